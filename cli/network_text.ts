@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { manualPath } from "../node/command/paths.ts";
 import { formatTable } from "../node/command/result.ts";
 import { quoted } from "../simulator/modules/choice_options.ts";
-import { startAdvice } from "../testnet/export/deployment.ts";
+import { startHint } from "../testnet/export/deployment.ts";
 import type { EngineName } from "../testnet/export/options.ts";
 import { nameOfValidator } from "../testnet/export/parts.ts";
 import { folderOf, isLoopback, type PlacedValidator } from "../testnet/export/placement.ts";
@@ -89,7 +89,7 @@ function installSteps({ optionalPackages }: NetworkSummary, { deploy }: Given): 
 }
 
 function startSteps(network: NetworkSummary, { directory, deploy, application }: Given): readonly string[] {
-  if (deploy !== undefined) return [startAdvice(deploy, quoted(directory), network.optionalPackages)];
+  if (deploy !== undefined) return [startHint(deploy, quoted(directory), network.optionalPackages)];
   const { validators } = network;
   const commands = validators.map(({ validator, host }) => {
     const path = (file: string): string =>

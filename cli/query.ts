@@ -40,7 +40,7 @@ export function addQuery(program: Command): void {
       if (subject === "account") return printResult(await provenAccount(name, options), { json });
       if (subject === "history") return printResult(await history(name, options), { json });
       // It loads a native addon, which no other query needs.
-      if (subject === "beaten") return printResult(await (await import("./beaten.ts")).provenBeaten(name, options), { json });
+      if (subject === "beaten") return printResult(await (await import("./beaten.ts")).provenNoFc(name, options), { json });
       const kind = SUBJECTS[subject];
       if (kind?.needs !== undefined && name === undefined) throw new CommandFailure("usage", `query ${subject} needs ${kind.needs}`);
       const path = kind?.path(encodeURIComponent(name ?? "")) ?? "";

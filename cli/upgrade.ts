@@ -21,7 +21,7 @@ import { checkPlan, fetchPlanNames } from "./upgrade_check.ts";
 import { adviceOf, draftPlan, heightOf } from "./upgrade_draft.ts";
 import { describeFile, isSamePlan, type PlanFile, planFileText, readPlanFile, requireTrueNames, writeNewFile } from "./upgrade_files.ts";
 import { type SignOptions, signPlan } from "./upgrade_sign.ts";
-import { adviceText, planText, trialText, upgradesText } from "./upgrade_text.ts";
+import { hintText, planText, trialText, upgradesText } from "./upgrade_text.ts";
 import type { VenuePlanOptions } from "./venue_plan/index.ts";
 
 interface PlanOptions extends JsonChoice {
@@ -113,7 +113,7 @@ async function writePlan(names: readonly string[], options: NodeChoice & PlanOpt
   const file = Object.keys(examples).length === 0 ? plan : { ...plan, names: await fetchPlanNames(options, list) };
   writeNewFile(options.out, planFileText(file));
   const versions = plan.modules.map(({ name, version }) => `${name} (version ${version})`).join(", ");
-  const next = adviceText({ toFillIn, examples, notes });
+  const next = hintText({ toFillIn, examples, notes });
   // MK61: the plan file has no levels, since validators sign what it has.
   const levels = plan.modules.map(({ name, version }) => {
     const known = withAllVersions(modules).find(({ api }) => api.name === name && api.version === version);

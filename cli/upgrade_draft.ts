@@ -67,7 +67,7 @@ export function heightOf(text: string, list: Pick<ModulesResponse, "height">): n
   return height;
 }
 
-export interface DraftAdvice {
+export interface DraftHint {
   /** As MODULE.PARAMETER. */
   readonly toFillIn: readonly string[];
   /** For those, and for the lists that the draft leaves empty. */
@@ -79,7 +79,7 @@ export interface DraftAdvice {
 export function adviceOf(
   entries: readonly { readonly name: string; readonly parameters: Readonly<Record<string, unknown>> }[],
   { modules, list }: Pick<DraftRequest, "modules" | "list">,
-): DraftAdvice {
+): DraftHint {
   const advice = { toFillIn: [] as string[], examples: {} as Record<string, unknown>, notes: {} as Record<string, string> };
   for (const { name, parameters } of entries) {
     const { api, planForm } = modules.findLast((each) => each.api.name === name) as PlannableModule<ModuleCommands>;

@@ -3,7 +3,7 @@
 import { describeValue } from "../node/command/result.ts";
 import type { ModulesResponse } from "../types/rpc/module_routes.ts";
 import type { Trial } from "./upgrade_check.ts";
-import type { DraftAdvice } from "./upgrade_draft.ts";
+import type { DraftHint } from "./upgrade_draft.ts";
 
 interface Plan {
   readonly name: string;
@@ -26,7 +26,7 @@ interface Proposal extends Plan {
 }
 
 /** Whole lines, or nothing. */
-export function adviceText({ toFillIn, examples, notes }: DraftAdvice): string {
+export function hintText({ toFillIn, examples, notes }: DraftHint): string {
   const listOf = (title: string, fields: readonly string[]): string[] =>
     fields.length === 0 ? [] : [title, ...fields.map((field) => `  ${field}: ${JSON.stringify(examples[field])}`)];
   const optional = Object.keys(examples).filter((field) => !toFillIn.includes(field));

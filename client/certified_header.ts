@@ -6,9 +6,9 @@ import "./codecs.ts";
 
 import { type CertificateError, checkCertificate } from "../crypto/certificate.ts";
 import { hashHeader } from "../crypto/hashes.ts";
+import type { BlsBackend } from "../types/backends.ts";
 import { type BlockHeader, blockHeaderCodec } from "../types/blocks/block.ts";
 import type { ChainId } from "../types/ids.ts";
-import type { BlsSuite } from "../types/suites.ts";
 import type { ValidatorSetContext } from "../types/votes/validator_set.ts";
 import { type Certificate, certificateCodec } from "../types/votes/vote.ts";
 import { defaultBls } from "./runtime_bls.ts";
@@ -22,7 +22,7 @@ export interface ChainTrust {
   /** A later set is known to have taken over, so this set's certificates say nothing about the present. */
   readonly isReplaced?: boolean;
   /** Defaults to blst where it loads, and otherwise to @noble/curves (CL29). */
-  readonly bls?: Pick<BlsSuite, "verifyAggregate"> | undefined;
+  readonly bls?: Pick<BlsBackend, "verifyAggregate"> | undefined;
 }
 
 export type { CertificateError };

@@ -77,7 +77,7 @@ export interface HttpRequest {
 }
 
 /** Longer responses are abandoned. The largest that a node sends to this SDK is a genesis. */
-const ANSWER_BYTES_MAX = 32 * 1024 * 1024;
+const RESPONSE_BYTES_MAX = 32 * 1024 * 1024;
 /** CL5: the longest wait that is honoured, since a node's claim to be busy cannot be verified. */
 export const RETRY_AFTER_MS_MAX = 60_000;
 
@@ -160,8 +160,8 @@ export async function readAnswer(response: Response): Promise<Answer<HttpAnswer>
     await response.body?.cancel();
     return malformed("the address redirects, which is not followed; give the address of the node itself");
   }
-  const text = await readText(response, ANSWER_BYTES_MAX);
-  if (text === undefined) return malformed(`the answer exceeds ${ANSWER_BYTES_MAX} bytes`);
+  const text = await readText(response, RESPONSE_BYTES_MAX);
+  if (text === undefined) return malformed(`the answer exceeds ${RESPONSE_BYTES_MAX} bytes`);
   const json = parseJson(text);
   if (json === undefined && response.ok) return malformed(`HTTP ${response.status} without JSON`);
   const retryAfterMs = response.ok ? undefined : retryAfterIn(response.headers);

@@ -1,14 +1,14 @@
 /** CL29, CL30: verifies the signatures of certificates with blst where it loads, and each only once. */
 
-import { createNobleSuite } from "../crypto/bls_noble.ts";
+import { createNobleBackend } from "../crypto/bls_noble.ts";
 import { BLS_KEY_CACHE_MAX, BLS_PUBLIC_KEY_BYTES, BLS_SIGNATURE_BYTES, isBlsCompressed } from "../crypto/bls_scalar.ts";
 import { createKeyCache } from "../crypto/key_cache.ts";
+import type { BlsBackend } from "../types/backends.ts";
 import { toHex } from "../types/bytes.ts";
 import { createBoundedMap } from "../types/collections/bounded_map.ts";
-import type { BlsSuite } from "../types/suites.ts";
 import { inBackground, loadPackage } from "./runtime_packages.ts";
 
-type Verifier = Pick<BlsSuite, "verifyAggregate">;
+type Verifier = Pick<BlsBackend, "verifyAggregate">;
 
 /** The part of @chainsafe/blst that is used. `fromBytes` throws for an invalid point. */
 interface Blst {
@@ -17,7 +17,7 @@ interface Blst {
   fastAggregateVerify(message: Uint8Array, keys: object[], signature: object): boolean;
 }
 
-let noble: BlsSuite | undefined;
+let noble: BlsBackend | undefined;
 const nativeBls = /* @__PURE__ */ inBackground(loadNativeBls);
 
 /** Uses @noble/curves until blst is loaded. */
@@ -25,7 +25,7 @@ export const defaultBls: Verifier = {
   verifyAggregate(...signed) {
     const native = nativeBls();
     if (native !== undefined) return native.verifyAggregate(...signed);
-    noble ??= createNobleSuite();
+    noble ??= createNobleBackend();
     return noble.verifyAggregate(...signed);
   },
 };

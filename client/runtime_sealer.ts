@@ -3,10 +3,10 @@
 import { createCiphertexts } from "../crypto/sealing/ciphertext.ts";
 import { createLagrange } from "../crypto/sealing/lagrange.ts";
 import { createSodiumGroup, type SodiumModule } from "../crypto/sealing/sodium_group.ts";
-import type { SealingSuite } from "../types/sealing/sealing.ts";
+import type { SealingBackend } from "../types/sealing/sealing.ts";
 import { inBackground, loadPackage } from "./runtime_packages.ts";
 
-type Sealer = Pick<SealingSuite, "suite" | "seal" | "isPublicKey">;
+type Sealer = Pick<SealingBackend, "suite" | "seal" | "isPublicKey">;
 
 /** Undefined until libsodium is loaded, and wherever it does not load. */
 export const sodiumSealer: () => Sealer | undefined = /* @__PURE__ */ inBackground(loadSodiumSealer);

@@ -5,14 +5,14 @@
 import "./codecs.ts";
 
 import { hashTransaction, sha256 } from "../crypto/hashes.ts";
+import { createSealingBackend } from "../crypto/sealing/backend.ts";
 import { createCiphertexts } from "../crypto/sealing/ciphertext.ts";
 import { createLagrange } from "../crypto/sealing/lagrange.ts";
 import { nobleGroup } from "../crypto/sealing/noble_group.ts";
-import { createSealingSuite } from "../crypto/sealing/suite.ts";
 import type { ChainId, Height } from "../types/ids.ts";
 import { SEALED_EXPIRY_HEIGHTS_MAX, TRANSACTION_OPERATIONS_MAX } from "../types/limits.ts";
 import { buildEnvelope, encodeContent, messageBytesOf, SEALED_OPERATIONS_MAX, SEALED_SIZE_CLASS_MAX } from "../types/sealing/envelope.ts";
-import type { SealingKey, SealingSuite } from "../types/sealing/sealing.ts";
+import type { SealingBackend, SealingKey } from "../types/sealing/sealing.ts";
 import type { Operation } from "../types/transactions/transaction.ts";
 import type { Account } from "./keys.ts";
 import { noteSigned } from "./nonces.ts";
@@ -24,7 +24,7 @@ import { sodiumSealer } from "./runtime_sealer.ts";
 export type SealFlaw = OperationFlaw | "fieldOutOfRange" | "expiryOutOfRange" | "gasLimitOutOfRange" | "sizeClassOutOfRange" | "badKey";
 
 /** The part of a suite that encryption needs. A whole suite satisfies it. */
-export type Sealer = Pick<SealingSuite, "suite" | "seal" | "isPublicKey">;
+export type Sealer = Pick<SealingBackend, "suite" | "seal" | "isPublicKey">;
 
 export interface SealOptions {
   readonly account: Account;
@@ -83,7 +83,7 @@ export function feeFor(
 }
 
 let sealer: Sealer | undefined;
-let noble: SealingSuite | undefined;
+let noble: SealingBackend | undefined;
 
 /** Only the encryption of the suite, so that a browser's bundle leaves out the validators' part. */
 function nobleSealer(): Sealer {
@@ -93,8 +93,8 @@ function nobleSealer(): Sealer {
 }
 
 /** The suite on @noble/curves; built when it is first needed. */
-export function nobleSealing(): SealingSuite {
-  noble ??= createSealingSuite(nobleGroup);
+export function nobleSealing(): SealingBackend {
+  noble ??= createSealingBackend(nobleGroup);
   return noble;
 }
 

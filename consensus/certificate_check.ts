@@ -2,13 +2,13 @@
  *  pay for that check. R3 a quorum by weight; R10 signers within the set; R13 of this epoch, which the signed bytes contain. */
 
 import { isHeaderSigned } from "../crypto/evidence.ts";
+import type { BlsBackend, VerifyEd25519 } from "../types/backends.ts";
 import type { Block, BlockHeader, Justification } from "../types/blocks/block.ts";
 import { View } from "../types/ids.ts";
 import { INLINE_TIMEOUT_CERTIFICATES_MAX, SIGNERS_BYTES } from "../types/limits.ts";
-import type { BlsSuite, VerifyEd25519 } from "../types/suites.ts";
 import { isParentKind, provesFinality } from "../types/votes/fast_finality.ts";
-import { ballotSigningBytes, type SigningDomain } from "../types/votes/signing.ts";
-import { isRejection, isSkip, skipBallot } from "../types/votes/skip.ts";
+import { type SigningDomain, voteSigningBytes } from "../types/votes/signing.ts";
+import { isRejection, isSkip, skipPayload } from "../types/votes/skip.ts";
 import { isQuorum, Signers, type ValidatorSetContext, weightOfSigners } from "../types/votes/validator_set.ts";
 import type { Certificate } from "../types/votes/vote.ts";
 import { type EpochStart, GENESIS_START } from "./epoch_start.ts";
@@ -16,7 +16,7 @@ import { type EpochStart, GENESIS_START } from "./epoch_start.ts";
 export interface CertificateContext {
   readonly domain: SigningDomain;
   readonly validators: ValidatorSetContext;
-  readonly bls: BlsSuite;
+  readonly bls: BlsBackend;
   /** Left out: the epoch begins with genesis. */
   readonly start?: EpochStart | undefined;
 }
@@ -43,24 +43,24 @@ export function isCertificateWellFormed(certificate: Certificate, { domain, vali
 
 /** One aggregate verification over the ballot's signing bytes, and for a TC that fails it a second one. */
 export function isCertificateSigned(certificate: Certificate, context: CertificateContext): boolean {
-  return isAggregateOfBallot(certificate, context) || isMadeOfSkips(certificate, context);
+  return isAggregateOfPayload(certificate, context) || isMadeOfSkips(certificate, context);
 }
 
 /** FF17: a TC whose signature aggregates skips. It has the form of any TC, so that blocks and records keep their formats. */
 export function isMadeOfSkips(certificate: Certificate, context: CertificateContext): boolean {
   const { ballot } = certificate;
   if (ballot.kind !== "timeout") return false;
-  return isAggregateOfBallot({ ...certificate, ballot: skipBallot(ballot) }, context);
+  return isAggregateOfPayload({ ...certificate, ballot: skipPayload(ballot) }, context);
 }
 
-function isAggregateOfBallot(certificate: Certificate, { domain, validators, bls }: CertificateContext): boolean {
+function isAggregateOfPayload(certificate: Certificate, { domain, validators, bls }: CertificateContext): boolean {
   const publicKeys: Uint8Array[] = [];
   for (const index of Signers.indices(certificate.signers)) {
     const validator = validators.set.validators[index];
     if (validator === undefined) return false;
     publicKeys.push(validator.blsPublicKey);
   }
-  return bls.verifyAggregate(publicKeys, ballotSigningBytes(domain, certificate.ballot), certificate.signature);
+  return bls.verifyAggregate(publicKeys, voteSigningBytes(domain, certificate.ballot), certificate.signature);
 }
 
 /** R1: checks the shape of a header's justification, without signatures: the parent's QC or KC (none on the first block of an epoch),

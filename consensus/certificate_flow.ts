@@ -6,7 +6,7 @@ import { View } from "../types/ids.ts";
 import type { Sender } from "../types/sender.ts";
 import { isParentKind } from "../types/votes/fast_finality.ts";
 import { isSkip } from "../types/votes/skip.ts";
-import { type Ballot, type Certificate, timeoutBallot } from "../types/votes/vote.ts";
+import { type Certificate, timeoutPayload, type VotePayload } from "../types/votes/vote.ts";
 import { isCertificateSigned, isCertificateValid, isCertificateWellFormed } from "./certificate_check.ts";
 import { blame, emit, enterView, finalViewOf, type Machine, penalize, wantBlock } from "./machine.ts";
 import { isForeignIn, noteOwnSignature, noteSigners } from "./own_signatures.ts";
@@ -47,7 +47,7 @@ function showsOwnSignature(machine: Machine, certificate: Certificate, from: Sen
 
 /** True for a ballot that is already final, or an unrequested TC of a past view. The QC of the last final block is still needed for
  *  proposals. */
-function isUseless(machine: Machine, ballot: Ballot, isAsked: boolean): boolean {
+function isUseless(machine: Machine, ballot: VotePayload, isAsked: boolean): boolean {
   const { root } = machine.tree;
   if (isParentKind(ballot.kind) && ballot.view === root.view) return ballot.blockHash !== root.blockHash;
   if (ballot.view <= root.view) return true;
@@ -56,10 +56,10 @@ function isUseless(machine: Machine, ballot: Ballot, isAsked: boolean): boolean 
 }
 
 /** R3, R11: aggregates the votes for a ballot, and blames wrong signatures. Returns false if the valid ones are no quorum. */
-export function certifyVotes(machine: Machine, ballot: Ballot): boolean {
+export function certifyVotes(machine: Machine, ballot: VotePayload): boolean {
   const { certificate: made, bad } = machine.votes.certify(ballot);
   // FF17: a quorum of skips is the TC of its view.
-  const certificate = made !== undefined && isSkip(ballot) ? { ...made, ballot: timeoutBallot(ballot.epoch, ballot.view) } : made;
+  const certificate = made !== undefined && isSkip(ballot) ? { ...made, ballot: timeoutPayload(ballot.epoch, ballot.view) } : made;
   for (const wrong of bad) blame(machine, wrong);
   // Wrong signatures may leave of an FC only the QC that we hold.
   if (certificate !== undefined && machine.certificates.compare(certificate) === "new") acceptCertificate(machine, certificate);
@@ -69,12 +69,12 @@ export function certifyVotes(machine: Machine, ballot: Ballot): boolean {
 /** Acts on a certificate that is verified or our own aggregate. */
 function acceptCertificate(machine: Machine, certificate: Certificate): void {
   const { ballot } = certificate;
-  const isAnswer = ballot.kind === "timeout" && ballot.view < machine.view;
+  const isResponse = ballot.kind === "timeout" && ballot.view < machine.view;
   const hadQuorum = machine.certificates.of("vote", ballot.view) !== undefined;
   machine.certificates.add(certificate);
   noteSigners(machine.lastSigned, certificate);
   machine.bestParent = undefined;
-  if (!isAnswer && machine.self !== undefined) emit(machine, { type: "forwardCertificate", certificate });
+  if (!isResponse && machine.self !== undefined) emit(machine, { type: "forwardCertificate", certificate });
   switch (ballot.kind) {
     case "vote":
     case "fastVote":
@@ -108,7 +108,7 @@ function onKept(machine: Machine, certificate: Certificate): void {
   noteCertified(machine, ballot);
 }
 
-function noteCertified(machine: Machine, ballot: Ballot): void {
+function noteCertified(machine: Machine, ballot: VotePayload): void {
   const block = machine.tree.get(ballot.blockHash);
   if (block === undefined) wantBlock(machine, ballot);
   else if (block.isConnected) emit(machine, { type: "certified", blockHash: ballot.blockHash, view: ballot.view });

@@ -1,20 +1,20 @@
 /** Inputs and effects of the consensus core. The core is pure: `step(input, moment)` returns effects in order, and `engine/replica/`
  *  performs or forwards them. The core sees only headers and asks the replica to check bodies. */
 
+import type { BlsBackend, VerifyEd25519 } from "../types/backends.ts";
 import type { BlockHeader, Justification, Proposal, ProposalContents } from "../types/blocks/block.ts";
 import type { BlockHash, Epoch, Height, Moment, StateRoot, TimestampMs, ValidatorIndex, View } from "../types/ids.ts";
 import type { ProtocolRules } from "../types/protocol_rules.ts";
 import type { Changes } from "../types/revisions.ts";
 import type { PenaltyReason, Sender } from "../types/sender.ts";
-import type { BlsSuite, VerifyEd25519 } from "../types/suites.ts";
-import type { BeatenProof } from "../types/votes/beaten_proof.ts";
 import type { Evidence } from "../types/votes/evidence.ts";
 import type { HeldSignatures } from "../types/votes/held_signatures.ts";
+import type { NoFcProof } from "../types/votes/no_fc_proof.ts";
 import type { SafetyRecord } from "../types/votes/safety_record.ts";
 import type { SigningDomain } from "../types/votes/signing.ts";
 import type { SigningStop, StopChange } from "../types/votes/signing_stop.ts";
 import type { ValidatorSetContext } from "../types/votes/validator_set.ts";
-import type { Ballot, Certificate, SignedVote, VoteKind } from "../types/votes/vote.ts";
+import type { Certificate, SignedVote, VoteKind, VotePayload } from "../types/votes/vote.ts";
 import type { EpochStart } from "./epoch_start.ts";
 
 /** view: R5's timers of the current view (proposal and view deadline share it). propose: leader's heartbeat or pacing.
@@ -63,14 +63,14 @@ export type ConsensusEffect =
   | { readonly type: "persistRecord"; readonly record: SafetyRecord }
   | { readonly type: "persistEvidence"; readonly evidence: Evidence }
   /** FF6: before any later effect of this step. */
-  | { readonly type: "persistBeaten"; readonly proof: BeatenProof }
+  | { readonly type: "persistBeaten"; readonly proof: NoFcProof }
   /** R17: before any later effect of this step. */
   | { readonly type: "persistStop"; readonly change: StopChange }
   /** R16: ask all validators what they hold of our signatures. */
   | { readonly type: "askSignatures" }
   | { readonly type: "tellSignatures"; readonly to: ValidatorIndex; readonly held: HeldSignatures }
   /** Sign with the BLS key, send to all validators, feed back as `vote` from self. `isResend`: a repetition. */
-  | { readonly type: "castVote"; readonly ballot: Ballot; readonly isResend: boolean }
+  | { readonly type: "castVote"; readonly ballot: VotePayload; readonly isResend: boolean }
   /** Sign with the Ed25519 key, send to all validators, feed back as `proposal` from self. */
   | ({
       readonly type: "castProposal";
@@ -166,7 +166,7 @@ export interface ConsensusOptions {
   readonly validators: ValidatorSetContext;
   /** Our own index; undefined for an observer, which follows and never signs. */
   readonly self: ValidatorIndex | undefined;
-  readonly bls: BlsSuite;
+  readonly bls: BlsBackend;
   readonly verifyEd25519: VerifyEd25519;
   readonly config: ConsensusConfig;
   readonly recovered: RecoveredConsensus;

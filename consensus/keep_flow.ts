@@ -3,9 +3,9 @@
 
 import { hasWeightToBeat, isAgainst, isHeaderSigned } from "../crypto/evidence.ts";
 import type { BlockHash, ValidatorIndex } from "../types/ids.ts";
-import type { BeatenProof } from "../types/votes/beaten_proof.ts";
 import type { SignedHeader } from "../types/votes/evidence.ts";
-import type { Ballot, SignedVote } from "../types/votes/vote.ts";
+import type { NoFcProof } from "../types/votes/no_fc_proof.ts";
+import type { SignedVote, VotePayload } from "../types/votes/vote.ts";
 import type { TreeBlock } from "./block_tree.ts";
 import { mayBeFast } from "./fast_blocks.ts";
 import { canSign, emit, type Keeping, type Machine } from "./machine.ts";
@@ -18,7 +18,7 @@ import { confirmSlot, hasFastVote } from "./vote_flow.ts";
 export function castKeeps(machine: Machine): number | undefined {
   if (!machine.records.get(machine.view).hasTimedOut || !canSign(machine) || machine.options.fastFromHeight?.() === undefined)
     return undefined;
-  machine.keeping ??= { kept: new Map(), asked: new Map(), isOwnBeaten: false };
+  machine.keeping ??= { kept: new Map(), asked: new Map(), hasOwnNoFcProof: false };
   const { keeping } = machine;
   // The keep for our own block left when we gave up (FF4).
   const own = fastVoteOf(machine.records.get(machine.view));
@@ -36,7 +36,7 @@ export function castKeeps(machine: Machine): number | undefined {
 
 /** FF7: asks the senders of the view's ballots in turn, starting with those that name the block. Any of them may lie, and we may have no
  *  link with its only voter. Returns when the next one is asked. */
-function fetchFromVoter(machine: Machine, { asked }: Keeping, voted: Ballot): number {
+function fetchFromVoter(machine: Machine, { asked }: Keeping, voted: VotePayload): number {
   const { votes, nowMs, options, pacemaker } = machine;
   const { blockHash, view } = voted;
   const { count, againMs } = asked.get(blockHash) ?? { count: 0, againMs: nowMs };
@@ -56,7 +56,7 @@ function fetchFromVoter(machine: Machine, { asked }: Keeping, voted: Ballot): nu
 function keepIfValid(
   machine: Machine,
   keeping: Keeping,
-  { block, voted }: { readonly block: TreeBlock; readonly voted: Ballot },
+  { block, voted }: { readonly block: TreeBlock; readonly voted: VotePayload },
 ): number | undefined {
   const { header } = block.proposal;
   const parent = machine.tree.facts(header.parentHash);
@@ -65,21 +65,21 @@ function keepIfValid(
   const waivedInMs = block.heldSinceMs + (header.timeMs - parent.timeMs) - machine.nowMs;
   const waitMs = Math.min(earlyByMs(header, parent, machine.wallMs), waivedInMs);
   if (waitMs > 0) return machine.nowMs + waitMs;
-  keeping.isOwnBeaten ||= persistBeatenProof(machine);
+  keeping.hasOwnNoFcProof ||= persistNoFcProof(machine);
   const { blockHash } = block;
-  if (!validateKeep(signingState(machine, machine.view), { blockHash, isOwnBeaten: keeping.isOwnBeaten }).ok) return undefined;
+  if (!validateKeep(signingState(machine, machine.view), { blockHash, hasOwnNoFcProof: keeping.hasOwnNoFcProof }).ok) return undefined;
   castKeep(machine, keeping, { ...voted, kind: "keep" });
   return undefined;
 }
 
 /** Signs a keep, and repeats it while we are stuck (FF7). */
-export function castKeep(machine: Machine, keeping: Keeping, ballot: Ballot): void {
+export function castKeep(machine: Machine, keeping: Keeping, ballot: VotePayload): void {
   keeping.kept.set(ballot.blockHash, ballot);
   cast(machine, ballot);
 }
 
 /** FF5: one verified ballot of each validator that is against the block of this fast vote. */
-export function opponentsOf(machine: Machine, ballot: Ballot): ReadonlyMap<ValidatorIndex, SignedVote> {
+export function opponentsOf(machine: Machine, ballot: VotePayload): ReadonlyMap<ValidatorIndex, SignedVote> {
   const against = new Map<ValidatorIndex, SignedVote>();
   for (const slot of machine.votes.slotsIn(ballot.view)) {
     if (isAgainst(slot.vote.ballot, ballot) && confirmSlot(machine, slot)) against.set(slot.vote.validator, slot.vote);
@@ -88,11 +88,11 @@ export function opponentsOf(machine: Machine, ballot: Ballot): ReadonlyMap<Valid
 }
 
 /** FF5: returns false unless verified signatures beat the block of our fast vote. */
-export function persistBeatenProof(machine: Machine): boolean {
+export function persistNoFcProof(machine: Machine): boolean {
   const ballot = fastVoteOf(machine.records.get(machine.view));
   if (ballot === undefined) return false;
   const against = opponentsOf(machine, ballot);
-  const proof: BeatenProof = { ballot, votes: [...against.values()], headers: twoHeadersOf(machine, ballot.blockHash) };
+  const proof: NoFcProof = { ballot, votes: [...against.values()], headers: twoHeadersOf(machine, ballot.blockHash) };
   if (!hasWeightToBeat(proof, machine.options.validators)) return false;
   // The tree also holds blocks whose signature was never checked, because a certificate named them.
   if (!proof.headers.every((signed) => isHeaderSigned(signed, machine.options))) return false;

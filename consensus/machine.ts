@@ -10,7 +10,7 @@ import type { Sender } from "../types/sender.ts";
 import type { Evidence, SignedHeader } from "../types/votes/evidence.ts";
 import { provesFinality } from "../types/votes/fast_finality.ts";
 import type { SigningStop } from "../types/votes/signing_stop.ts";
-import type { Ballot, Certificate } from "../types/votes/vote.ts";
+import type { Certificate, VotePayload } from "../types/votes/vote.ts";
 import type { BlockTree, ParentFacts } from "./block_tree.ts";
 import type { Certificates } from "./certificates.ts";
 import type { EpochStart } from "./epoch_start.ts";
@@ -54,10 +54,10 @@ export interface DoubleSignCheck {
 
 /** FF6, FF7: what we have done about the fast votes of others since we gave up the current view. A restart does it all again. */
 export interface Keeping {
-  readonly kept: Map<BlockHash, Ballot>;
+  readonly kept: Map<BlockHash, VotePayload>;
   readonly asked: Map<BlockHash, { readonly count: number; readonly againMs: number }>;
   /** The proof that the block of our own fast vote is beaten was handed to storage. */
-  isOwnBeaten: boolean;
+  hasOwnNoFcProof: boolean;
 }
 
 export interface Machine {
@@ -97,7 +97,7 @@ export interface Machine {
   /** The CC or FC that made the root final, or a descendant of it; undefined over genesis. */
   finalCertificate: Certificate | undefined;
   /** SP14: the commit ballots of the blocks above the root that are final without a checked CC, ascending. */
-  unproven: Ballot[];
+  unproven: VotePayload[];
   /** When their votes are checked; undefined if there are none, or the check has failed. */
   proofDueMs: number | undefined;
   /** R17: undefined while we may sign. */
@@ -271,7 +271,7 @@ export const isFar = ({ tree }: Machine, height: Height): boolean => height - tr
 
 /** R12: emits evidence once per offender, until the fault's view is final. One proof is enough, and an offender could otherwise make us
  *  verify and store without limit. The caller has verified both signatures. */
-export function accuse(machine: Machine, evidence: Evidence): void {
+export function reportEvidence(machine: Machine, evidence: Evidence): void {
   const [offender, view] =
     evidence.type === "doubleVote"
       ? [evidence.first.validator, evidence.first.ballot.view]

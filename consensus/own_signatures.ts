@@ -7,15 +7,15 @@
 import type { BlockHash, ValidatorIndex } from "../types/ids.ts";
 import { View } from "../types/ids.ts";
 import type { SigningStop } from "../types/votes/signing_stop.ts";
-import { skipBallot } from "../types/votes/skip.ts";
+import { skipPayload } from "../types/votes/skip.ts";
 import { isQuorum, Signers } from "../types/votes/validator_set.ts";
-import type { Ballot, Certificate } from "../types/votes/vote.ts";
+import type { Certificate, VotePayload } from "../types/votes/vote.ts";
 import { type CertificateContext, isMadeOfSkips } from "./certificate_check.ts";
 import { emit, finalViewOf, type Machine, weightOf } from "./machine.ts";
 import type { Records } from "./records.ts";
 
 /** A signature of ours over `ballot` was verified. */
-export function noteOwnSignature(machine: Machine, ballot: Ballot): void {
+export function noteOwnSignature(machine: Machine, ballot: VotePayload): void {
   if (lacks(machine.records, finalViewOf(machine), ballot)) stopSigning(machine, ballot);
 }
 
@@ -53,14 +53,14 @@ export function foreignAmong(
 }
 
 /** At or below the last final view records are gone, and nothing is signed there any more (R9). */
-const lacks = (records: Records, finalView: View, ballot: Ballot): boolean => ballot.view > finalView && !records.hasSigned(ballot);
+const lacks = (records: Records, finalView: View, ballot: VotePayload): boolean => ballot.view > finalView && !records.hasSigned(ballot);
 
 /** FF17: after a fast vote, our signature in a TC is foreign unless that TC is made of skips. */
 function isOwnSkip(
   certificate: Certificate,
   { records, options }: { readonly records: Records; readonly options: CertificateContext },
 ): boolean {
-  return records.hasSigned(skipBallot(certificate.ballot)) && isMadeOfSkips(certificate, options);
+  return records.hasSigned(skipPayload(certificate.ballot)) && isMadeOfSkips(certificate, options);
 }
 
 function stopSigning(machine: Machine, { kind, view }: SigningStop): void {

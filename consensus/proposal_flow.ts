@@ -12,7 +12,17 @@ import type { Certificate } from "../types/votes/vote.ts";
 import { BLOCKS_MAX, ORPHANS_MAX, type ParentFacts, type TreeBlock } from "./block_tree.ts";
 import { isJustificationShaped } from "./certificate_check.ts";
 import { absorbCertificate } from "./certificate_flow.ts";
-import { accuse, emit, finalViewOf, leaderOfView, leaderUnder, type Machine, penalize, type SeenProposal, wantBlock } from "./machine.ts";
+import {
+  emit,
+  finalViewOf,
+  leaderOfView,
+  leaderUnder,
+  type Machine,
+  penalize,
+  reportEvidence,
+  type SeenProposal,
+  wantBlock,
+} from "./machine.ts";
 import { noteOwnProposal } from "./own_signatures.ts";
 import { faultOfHeader, faultUnderParent } from "./proposal_check.ts";
 
@@ -104,22 +114,22 @@ export function onAncestors(machine: Machine, proposals: readonly Proposal[]): v
 /** R12: another header of one view and proposer, both with a good signature. */
 function onSecondProposal(machine: Machine, from: Sender, second: { readonly seen: SeenProposal; readonly proposal: Proposal }): void {
   const { header, signature } = second.proposal;
-  accuse(machine, { type: "doubleProposal", first: second.seen.signed, second: { header, signature } });
+  reportEvidence(machine, { type: "doubleProposal", first: second.seen.signed, second: { header, signature } });
   if (isFromProposer(from, header)) penalize(machine, from, "equivocation");
 }
 
 /** The replica's verdict on a body. R2 a valid one may be voted for; R5 an invalid one of the leader ends the view. */
-export function onBodyChecked(machine: Machine, verdict: { readonly blockHash: BlockHash; readonly isValid: boolean }): void {
+export function onBodyChecked(machine: Machine, result: { readonly blockHash: BlockHash; readonly isValid: boolean }): void {
   const { tree } = machine;
-  if (verdict.blockHash === tree.root.blockHash) {
-    tree.isRootHeld ||= verdict.isValid;
+  if (result.blockHash === tree.root.blockHash) {
+    tree.isRootHeld ||= result.isValid;
     return;
   }
-  const block = tree.get(verdict.blockHash);
+  const block = tree.get(result.blockHash);
   if (block === undefined || block.body === "valid") return;
-  block.body = verdict.isValid ? "valid" : "invalid";
+  block.body = result.isValid ? "valid" : "invalid";
   machine.bestParent = undefined;
-  if (verdict.isValid) return;
+  if (result.isValid) return;
   if (block.proposal.header.view === machine.view) machine.shouldTimeOut = true;
   if (isFromProposer(block.from, block.proposal.header)) penalize(machine, block.from, "invalidBlock");
 }

@@ -4,7 +4,7 @@
 import { assert } from "../types/assert.ts";
 import { type BlockHash, type Epoch, type View, ZERO_HASH } from "../types/ids.ts";
 import { emptySafetyRecord, type SafetyRecord } from "../types/votes/safety_record.ts";
-import type { Ballot } from "../types/votes/vote.ts";
+import type { VotePayload } from "../types/votes/vote.ts";
 import { voteOf } from "./safety_rules.ts";
 
 export interface Records {
@@ -13,7 +13,7 @@ export interface Records {
   /** Adds to the record of `view` and returns it whole, to be persisted. Asserts that nothing is taken back. */
   add(view: View, gain: RecordGain): SafetyRecord;
   /** Did we sign this ballot, as far as the records go? Only meaningful above the last final view. */
-  hasSigned(ballot: Ballot): boolean;
+  hasSigned(payload: VotePayload): boolean;
   /** All records, ascending by view. */
   all(): readonly SafetyRecord[];
   prune(finalView: View): void;
@@ -46,14 +46,14 @@ export function createRecords(options: {
       byView.set(view, record);
       return record;
     },
-    hasSigned(ballot) {
-      const record = get(ballot.view);
-      switch (ballot.kind) {
+    hasSigned(payload) {
+      const record = get(payload.view);
+      switch (payload.kind) {
         case "vote":
         case "fastVote":
-          return voteOf(record).kind === ballot.kind && record.votedHash === ballot.blockHash && record.votedHeight === ballot.height;
+          return voteOf(record).kind === payload.kind && record.votedHash === payload.blockHash && record.votedHeight === payload.height;
         case "commit":
-          return record.committedHash === ballot.blockHash && record.committedHeight === ballot.height;
+          return record.committedHash === payload.blockHash && record.committedHeight === payload.height;
         case "timeout":
           return record.hasTimedOut && !record.isVoteFast;
         case "keep":

@@ -6,7 +6,7 @@ import type { SafetyRecord } from "../types/votes/safety_record.ts";
 import type { Certificate } from "../types/votes/vote.ts";
 import { seekAncestry } from "./finality.ts";
 import { canSign, emit, finalViewOf, isFar, type Machine, wantBlock } from "./machine.ts";
-import { ballotOnGivingUp, voteOf } from "./safety_rules.ts";
+import { payloadOnGivingUp, voteOf } from "./safety_rules.ts";
 
 /** Of the commit votes without a CC, the newest are repeated: a CC of any later block covers the older ones. */
 export const RESENT_COMMITS_MAX = 4;
@@ -38,7 +38,7 @@ export function castAgain(machine: Machine): void {
   const record = machine.records.get(view);
   if (!record.hasTimedOut) proposeAgain(machine, record);
   if (record.votedHash !== ZERO_HASH) emit(machine, { type: "castVote", ballot: voteOf(record), isResend: true });
-  if (record.hasTimedOut) emit(machine, { type: "castVote", ballot: ballotOnGivingUp(record), isResend: true });
+  if (record.hasTimedOut) emit(machine, { type: "castVote", ballot: payloadOnGivingUp(record), isResend: true });
   for (const ballot of machine.keeping?.kept.values() ?? []) emit(machine, { type: "castVote", ballot, isResend: true });
   for (const committed of unansweredCommits(machine)) {
     const { committedHash: blockHash, committedHeight: height } = committed;

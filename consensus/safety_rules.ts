@@ -6,7 +6,7 @@
 
 import { type BlockHash, type View, ZERO_HASH } from "../types/ids.ts";
 import type { SafetyRecord } from "../types/votes/safety_record.ts";
-import { type Ballot, timeoutBallot } from "../types/votes/vote.ts";
+import { timeoutPayload, type VotePayload } from "../types/votes/vote.ts";
 
 export type SigningRefusal =
   | "viewIsFinal"
@@ -19,7 +19,7 @@ export type SigningRefusal =
   | "notTimedOut"
   | "notBeaten";
 
-export type SigningVerdict = { readonly ok: true } | { readonly ok: false; readonly reason: SigningRefusal };
+export type SigningDecision = { readonly ok: true } | { readonly ok: false; readonly reason: SigningRefusal };
 
 export interface SigningState {
   /** The record of the view that is asked about. */
@@ -30,7 +30,7 @@ export interface SigningState {
 }
 
 /** R1: at most one proposal per view, and none after giving the view up. */
-export function validatePropose({ record, currentView, finalView }: SigningState): SigningVerdict {
+export function validatePropose({ record, currentView, finalView }: SigningState): SigningDecision {
   if (record.view <= finalView) return refuse("viewIsFinal");
   if (record.view !== currentView) return refuse("notCurrentView");
   if (record.proposedHash !== ZERO_HASH) return refuse("alreadyProposed");
@@ -39,7 +39,7 @@ export function validatePropose({ record, currentView, finalView }: SigningState
 }
 
 /** R2, FF2: in the current view, one vote of either kind, and none after giving the view up. */
-export function validateVote({ record, currentView, finalView }: SigningState): SigningVerdict {
+export function validateVote({ record, currentView, finalView }: SigningState): SigningDecision {
   if (record.view <= finalView) return refuse("viewIsFinal");
   if (record.view !== currentView) return refuse("notCurrentView");
   if (record.votedHash !== ZERO_HASH) return refuse("alreadyVoted");
@@ -49,7 +49,7 @@ export function validateVote({ record, currentView, finalView }: SigningState): 
 }
 
 /** R4, FF9: at any time after QC(view, blockHash), unless we gave that view up or voted for another block of it. */
-export function validateCommit({ record, finalView }: SigningState, blockHash: BlockHash): SigningVerdict {
+export function validateCommit({ record, finalView }: SigningState, blockHash: BlockHash): SigningDecision {
   if (record.view <= finalView) return refuse("viewIsFinal");
   if (record.hasTimedOut) return refuse("hasTimedOut");
   if (record.votedHash !== ZERO_HASH && record.votedHash !== blockHash) return refuse("votedForAnother");
@@ -58,7 +58,7 @@ export function validateCommit({ record, finalView }: SigningState, blockHash: B
 }
 
 /** R5: may we give the view up? Only the current one (so never after its QC moved us on), never after CommitVote; allowed after a vote. */
-export function validateTimeout({ record, currentView, finalView }: SigningState): SigningVerdict {
+export function validateTimeout({ record, currentView, finalView }: SigningState): SigningDecision {
   if (record.view <= finalView) return refuse("viewIsFinal");
   if (record.view !== currentView) return refuse("notCurrentView");
   if (record.committedHash !== ZERO_HASH) return refuse("alreadyCommitted");
@@ -67,32 +67,32 @@ export function validateTimeout({ record, currentView, finalView }: SigningState
 }
 
 /** FF4: what we sign when we give the view up. A fast vote may be part of an FC, so its view must not be skipped. */
-export function ballotOnGivingUp(record: SafetyRecord): Ballot {
+export function payloadOnGivingUp(record: SafetyRecord): VotePayload {
   const fastVote = fastVoteOf(record);
-  return fastVote === undefined ? timeoutBallot(record.epoch, record.view) : { ...fastVote, kind: "keep" };
+  return fastVote === undefined ? timeoutPayload(record.epoch, record.view) : { ...fastVote, kind: "keep" };
 }
 
-/** FF6: in the current view, after giving it up. `isOwnBeaten`: the block of our fast vote is proven to have no FC (FF5). */
+/** FF6: in the current view, after giving it up. `hasOwnNoFcProof`: the block of our fast vote is proven to have no FC (FF5). */
 export function validateKeep(
   { record, currentView, finalView }: SigningState,
-  { blockHash, isOwnBeaten }: { readonly blockHash: BlockHash; readonly isOwnBeaten: boolean },
-): SigningVerdict {
+  { blockHash, hasOwnNoFcProof }: { readonly blockHash: BlockHash; readonly hasOwnNoFcProof: boolean },
+): SigningDecision {
   if (record.view <= finalView) return refuse("viewIsFinal");
   if (record.view !== currentView) return refuse("notCurrentView");
   if (!record.hasTimedOut) return refuse("notTimedOut");
-  if (record.isVoteFast && record.votedHash !== blockHash && !isOwnBeaten) return refuse("notBeaten");
+  if (record.isVoteFast && record.votedHash !== blockHash && !hasOwnNoFcProof) return refuse("notBeaten");
   return GRANTED;
 }
 
 /** The vote on record, which must exist. */
-export function voteOf({ epoch, view, votedHeight, votedHash, isVoteFast }: SafetyRecord): Ballot {
+export function voteOf({ epoch, view, votedHeight, votedHash, isVoteFast }: SafetyRecord): VotePayload {
   return { kind: isVoteFast ? "fastVote" : "vote", epoch, view, height: votedHeight, blockHash: votedHash };
 }
 
-export const fastVoteOf = (record: SafetyRecord): Ballot | undefined => (record.isVoteFast ? voteOf(record) : undefined);
+export const fastVoteOf = (record: SafetyRecord): VotePayload | undefined => (record.isVoteFast ? voteOf(record) : undefined);
 
-const GRANTED: SigningVerdict = { ok: true };
+const GRANTED: SigningDecision = { ok: true };
 
-function refuse(reason: SigningRefusal): SigningVerdict {
+function refuse(reason: SigningRefusal): SigningDecision {
   return { ok: false, reason };
 }

@@ -6,12 +6,12 @@ import { assert } from "../types/assert.ts";
 import type { BlockHeader, Justification, ProposalContents } from "../types/blocks/block.ts";
 import { Height, TimestampMs, View } from "../types/ids.ts";
 import { INLINE_TIMEOUT_CERTIFICATES_MAX, RANGE_CERTIFICATES_MAX } from "../types/limits.ts";
-import type { Ballot } from "../types/votes/vote.ts";
+import type { VotePayload } from "../types/votes/vote.ts";
 import type { ParentFacts, TreeBlock } from "./block_tree.ts";
 import { isFastBlock } from "./fast_blocks.ts";
 import { bestParentOf, canSign, emit, finalViewOf, leaderUnder, type Machine, persist } from "./machine.ts";
 import { earlyByMs, rulesOfChild } from "./proposal_check.ts";
-import { ballotOnGivingUp, type SigningState, validateCommit, validatePropose, validateTimeout, validateVote } from "./safety_rules.ts";
+import { payloadOnGivingUp, type SigningState, validateCommit, validatePropose, validateTimeout, validateVote } from "./safety_rules.ts";
 
 /** The longest wait before a clock that is out of range is checked again. */
 const CLOCK_LOOK_MS_MAX = 1_000;
@@ -41,7 +41,7 @@ export function castCommitVotes(machine: Machine): void {
 export function castTimeout(machine: Machine): void {
   if (!canSign(machine) || !validateTimeout(signingState(machine, machine.view)).ok) return;
   persist(machine, machine.view, { hasTimedOut: true });
-  cast(machine, ballotOnGivingUp(machine.records.get(machine.view)));
+  cast(machine, payloadOnGivingUp(machine.records.get(machine.view)));
 }
 
 /** R2: the first valid proposal of the current view, once its body is held and valid and every skipped view has its TC.
@@ -176,7 +176,7 @@ export function askForTimeouts(machine: Machine, fromView: View, lastView: View)
   emit(machine, { type: "fetchTimeoutCertificates", fromView, toView });
 }
 
-export function cast(machine: Machine, ballot: Ballot): void {
+export function cast(machine: Machine, ballot: VotePayload): void {
   machine.pacemaker.noteSent(machine.nowMs);
   emit(machine, { type: "castVote", ballot, isResend: false });
 }

@@ -3,9 +3,9 @@
 
 import { ValidatorIndex } from "../types/ids.ts";
 import { thresholdsOf } from "../types/votes/fast_finality.ts";
-import { rejectionBallot, skipBallot } from "../types/votes/skip.ts";
-import type { Ballot } from "../types/votes/vote.ts";
-import { castKeep, opponentsOf, persistBeatenProof } from "./keep_flow.ts";
+import { rejectionPayload, skipPayload } from "../types/votes/skip.ts";
+import type { VotePayload } from "../types/votes/vote.ts";
+import { castKeep, opponentsOf, persistNoFcProof } from "./keep_flow.ts";
 import { canSign, type Machine, weightOf } from "./machine.ts";
 import { fastVoteOf } from "./safety_rules.ts";
 import { confirmSlot } from "./vote_flow.ts";
@@ -14,7 +14,7 @@ import { confirmSlot } from "./vote_flow.ts";
 export function castSkip(machine: Machine): void {
   const { keeping, self } = machine;
   if (keeping === undefined || self === undefined || !canSign(machine)) return;
-  const [rejection, skip] = [rejectionBallot(machine, self), skipBallot(machine)];
+  const [rejection, skip] = [rejectionPayload(machine, self), skipPayload(machine)];
   const own = fastVoteOf(machine.records.get(machine.view));
   if (!keeping.kept.has(rejection.blockHash)) {
     if (!mayReject(machine, own)) return;
@@ -24,19 +24,19 @@ export function castSkip(machine: Machine): void {
   if (isSkipAllowedByAll(machine, own)) return castKeep(machine, keeping, skip);
   // Every validator has this release once revision 1 is in force. One that lacks it would refuse the TC.
   if (machine.options.changesAt?.(machine.tree.root.executedHeight).skipsWithoutAll !== true) return;
-  keeping.isOwnBeaten ||= persistBeatenProof(machine);
-  if (own === undefined || keeping.isOwnBeaten) castKeep(machine, keeping, skip);
+  keeping.hasOwnNoFcProof ||= persistNoFcProof(machine);
+  if (own === undefined || keeping.hasOwnNoFcProof) castKeep(machine, keeping, skip);
 }
 
 /** The validators whose rejection of the current view we hold. */
 export function rejectersOf(machine: Machine): readonly ValidatorIndex[] {
   const all = machine.options.validators.set.validators.map((_, index) => ValidatorIndex.of(index));
-  return all.filter((validator) => machine.votes.slotsFor(rejectionBallot(machine, validator)).length > 0);
+  return all.filter((validator) => machine.votes.slotsFor(rejectionPayload(machine, validator)).length > 0);
 }
 
 /** FF16: a fast voter begins, when its own block is invalid. The others only join, so a view that can get a TC needs no rejections. */
-function mayReject(machine: Machine, own: Ballot | undefined): boolean {
-  const isRejected = ({ blockHash }: Ballot): boolean => {
+function mayReject(machine: Machine, own: VotePayload | undefined): boolean {
+  const isRejected = ({ blockHash }: VotePayload): boolean => {
     const body = machine.tree.get(blockHash)?.body;
     return body === "invalid" || body === "refused";
   };
@@ -46,11 +46,11 @@ function mayReject(machine: Machine, own: Ballot | undefined): boolean {
 
 /** FF17: all validators reject, so none has finalized a block of this view. More than p are against ours, so an FC of it would need an
  *  equivocation. */
-function isSkipAllowedByAll(machine: Machine, own: Ballot | undefined): boolean {
+function isSkipAllowedByAll(machine: Machine, own: VotePayload | undefined): boolean {
   const { validators } = machine.options;
   const rejecters = rejectersOf(machine);
   if (rejecters.length < validators.set.validators.length) return false;
-  const slots = rejecters.flatMap((validator) => machine.votes.slotsFor(rejectionBallot(machine, validator)));
+  const slots = rejecters.flatMap((validator) => machine.votes.slotsFor(rejectionPayload(machine, validator)));
   if (!slots.every((slot) => confirmSlot(machine, slot))) return false;
   return own === undefined || weightOf(machine, opponentsOf(machine, own).keys()) > thresholdsOf(validators).slack;
 }

@@ -6,9 +6,9 @@
 import { assert } from "../types/assert.ts";
 import type { ValidatorIndex, View } from "../types/ids.ts";
 import type { Sender } from "../types/sender.ts";
-import { ballotSigningBytes } from "../types/votes/signing.ts";
+import { voteSigningBytes } from "../types/votes/signing.ts";
 import { isQuorum, Signers } from "../types/votes/validator_set.ts";
-import { type Ballot, type Certificate, type SignedVote, VOTE_KINDS, type VoteKind } from "../types/votes/vote.ts";
+import { type Certificate, type SignedVote, VOTE_KINDS, type VoteKind, type VotePayload } from "../types/votes/vote.ts";
 import type { Writable } from "../types/writable.ts";
 import type { CertificateContext } from "./certificate_check.ts";
 
@@ -32,21 +32,21 @@ export interface VoteCollector {
   slot(kind: VoteKind, view: View, validator: ValidatorIndex): Slot | undefined;
   /** What fills the slot that this vote would take. */
   slotOf(vote: SignedVote): Slot | undefined;
-  slotsFor(ballot: Ballot): readonly Slot[];
+  slotsFor(ballot: VotePayload): readonly Slot[];
   slotsIn(view: View): readonly Slot[];
   /** One for each block that has had a vote of this kind. */
-  ballots(kind: VoteKind, view: View): readonly Ballot[];
+  ballots(kind: VoteKind, view: View): readonly VotePayload[];
   /** What is held of one validator, the newest `countMax` of each kind. */
   of(validator: ValidatorIndex, countMax: number): readonly SignedVote[];
   /** Fills an empty slot. */
   put(slot: Slot): void;
   /** Empties a slot whose signature proved wrong. */
   drop(slot: Slot): void;
-  hasQuorum(ballot: Ballot): boolean;
+  hasQuorum(ballot: VotePayload): boolean;
   /** True if no signature for this ballot is still to be checked. */
-  isVerified(ballot: Ballot): boolean;
+  isVerified(ballot: VotePayload): boolean;
   /** R3: makes the certificate of a ballot that has a quorum. */
-  certify(ballot: Ballot): Certified;
+  certify(ballot: VotePayload): Certified;
   verify(vote: SignedVote): boolean;
   /** Prunes whole views. The caller decides which votes may fill their slots again. */
   forgetWhere(isOver: (view: View) => boolean): void;
@@ -57,7 +57,7 @@ export interface VoteCollector {
 
 /** The votes for one block. */
 interface Tally {
-  readonly ballot: Ballot;
+  readonly ballot: VotePayload;
   readonly slots: Map<ValidatorIndex, Slot>;
   weight: number;
 }
@@ -74,10 +74,10 @@ export function createVoteCollector(context: CertificateContext): VoteCollector 
     return known.blsPublicKey;
   };
   const talliesIn = (view: View): readonly Tally[] => views.get(view) ?? [];
-  const tallyOf = (ballot: Ballot): Tally | undefined => talliesIn(ballot.view).find((tally) => isSameInView(tally.ballot, ballot));
-  const slotsFor = (ballot: Ballot): readonly Slot[] => [...(tallyOf(ballot)?.slots.values() ?? [])];
+  const tallyOf = (ballot: VotePayload): Tally | undefined => talliesIn(ballot.view).find((tally) => isSameInView(tally.ballot, ballot));
+  const slotsFor = (ballot: VotePayload): readonly Slot[] => [...(tallyOf(ballot)?.slots.values() ?? [])];
 
-  function openTally(ballot: Ballot): Tally {
+  function openTally(ballot: VotePayload): Tally {
     const tally = { ballot, slots: new Map(), weight: 0 };
     views.set(ballot.view, [...talliesIn(ballot.view), tally]);
     return tally;
@@ -98,7 +98,7 @@ export function createVoteCollector(context: CertificateContext): VoteCollector 
   }
 
   function verify(vote: SignedVote): boolean {
-    return bls.verify(publicKeyOf(vote.validator), ballotSigningBytes(domain, vote.ballot), vote.signature);
+    return bls.verify(publicKeyOf(vote.validator), voteSigningBytes(domain, vote.ballot), vote.signature);
   }
 
   function isAggregateRight(slots: readonly Slot[], message: Uint8Array): boolean {
@@ -120,8 +120,8 @@ export function createVoteCollector(context: CertificateContext): VoteCollector 
     return [...findBad(slots.slice(0, middle), message), ...findBad(slots.slice(middle), message)];
   }
 
-  function certify(ballot: Ballot): Certified {
-    const message = ballotSigningBytes(domain, ballot);
+  function certify(ballot: VotePayload): Certified {
+    const message = voteSigningBytes(domain, ballot);
     const bad: Slot[] = [];
     while (hasQuorum(ballot)) {
       const slots = slotsFor(ballot);
@@ -142,7 +142,7 @@ export function createVoteCollector(context: CertificateContext): VoteCollector 
     return { certificate: undefined, bad };
   }
 
-  function hasQuorum(ballot: Ballot): boolean {
+  function hasQuorum(ballot: VotePayload): boolean {
     return isQuorum(tallyOf(ballot)?.weight ?? 0, validators.totalWeight);
   }
 
@@ -187,6 +187,6 @@ export function createVoteCollector(context: CertificateContext): VoteCollector 
   return collector;
 }
 
-function isSameInView(left: Ballot, right: Ballot): boolean {
+function isSameInView(left: VotePayload, right: VotePayload): boolean {
   return left.kind === right.kind && left.height === right.height && left.blockHash === right.blockHash;
 }

@@ -7,18 +7,18 @@ import { Height, type ValidatorIndex, ZERO_HASH } from "../types/ids.ts";
 import { FUTURE_VIEWS_MAX } from "../types/limits.ts";
 import type { Sender } from "../types/sender.ts";
 import { isFastKind } from "../types/votes/fast_finality.ts";
-import { isRejection, isSkip, namesBlock, rejectionBallot, skipBallot } from "../types/votes/skip.ts";
+import { isRejection, isSkip, namesBlock, rejectionPayload, skipPayload } from "../types/votes/skip.ts";
 import { Signers } from "../types/votes/validator_set.ts";
-import { type Ballot, type SignedVote, VOTE_KINDS } from "../types/votes/vote.ts";
+import { type SignedVote, VOTE_KINDS, type VotePayload } from "../types/votes/vote.ts";
 import { certifyVotes } from "./certificate_flow.ts";
 import { postponeCheck } from "./link_finality.ts";
-import { accuse, blame, emit, finalViewOf, isViewOver, leaderOfView, type Machine, penalize } from "./machine.ts";
+import { blame, emit, finalViewOf, isViewOver, leaderOfView, type Machine, penalize, reportEvidence } from "./machine.ts";
 import { noteOwnSignature } from "./own_signatures.ts";
 import type { Slot } from "./vote_collector.ts";
 
 export function onVote(machine: Machine, from: Sender, vote: SignedVote): void {
   const { ballot, validator } = vote;
-  if (ballot.epoch !== machine.epoch || !isBallotShaped(ballot)) return;
+  if (ballot.epoch !== machine.epoch || !isPayloadShaped(ballot)) return;
   if (!isReservedKeepShaped(vote)) return;
   if (validator >= machine.options.validators.set.validators.length) return penalize(machine, from, "malformedMessage");
   if (ballot.view < finalViewOf(machine) || ballot.view > machine.view + FUTURE_VIEWS_MAX) return;
@@ -52,7 +52,7 @@ function holdEarlyKeep(machine: Machine, from: Sender, vote: SignedVote): void {
   if (isDirect(from, vote) || verifySlot(machine, slot)) machine.earlyKeeps.set(view, held.set(vote.validator, slot));
 }
 
-function countEarlyKeeps(machine: Machine, fastVote: Ballot): void {
+function countEarlyKeeps(machine: Machine, fastVote: VotePayload): void {
   const held = machine.earlyKeeps.get(fastVote.view);
   if (held === undefined) return;
   for (const { from, vote } of held.values()) {
@@ -63,7 +63,7 @@ function countEarlyKeeps(machine: Machine, fastVote: Ballot): void {
 }
 
 /** Whether a verified fast vote names the block of this ballot. */
-export function hasFastVote(machine: Machine, ballot: Ballot): boolean {
+export function hasFastVote(machine: Machine, ballot: VotePayload): boolean {
   return machine.votes.slotsFor({ ...ballot, kind: "fastVote" }).some((slot) => confirmSlot(machine, slot));
 }
 
@@ -74,7 +74,7 @@ export function confirmSlot(machine: Machine, slot: Slot): boolean {
 }
 
 /** FF3: fast votes are aggregated at a quorum, and again at the weight of an FC. */
-function addsCertificate({ votes, certificates }: Machine, ballot: Ballot): boolean {
+function addsCertificate({ votes, certificates }: Machine, ballot: VotePayload): boolean {
   const signers = Signers.of(votes.slotsFor(ballot).map(({ vote }) => vote.validator));
   return certificates.compare({ ballot, signers }) === "new";
 }
@@ -107,7 +107,7 @@ function resolveConflict(machine: Machine, earlier: Slot, later: Slot): Slot | u
   if (!confirmSlot(machine, later)) return undefined;
   earlier.isVerified ||= machine.votes.verify(earlier.vote);
   if (earlier.isVerified) {
-    accuse(machine, { type: "doubleVote", first: earlier.vote, second: later.vote });
+    reportEvidence(machine, { type: "doubleVote", first: earlier.vote, second: later.vote });
     if (isDirect(later.from, later.vote)) penalize(machine, later.from, "equivocation");
     return undefined;
   }
@@ -140,7 +140,7 @@ function isEvidence({ options }: Machine, first: SignedVote, second: SignedVote)
 }
 
 /** True if further votes for this ballot can add nothing. */
-function isCertificateHeld(machine: Machine, ballot: Ballot): boolean {
+function isCertificateHeld(machine: Machine, ballot: VotePayload): boolean {
   if (ballot.view <= finalViewOf(machine)) return true;
   const { kind, view, blockHash } = ballot;
   if (isSkip(ballot)) return machine.certificates.of("timeout", view) !== undefined;
@@ -153,15 +153,15 @@ function isDirect(from: Sender, vote: SignedVote): boolean {
   return from.type === "self" || (from.type === "validator" && from.validator === vote.validator);
 }
 
-function isBallotShaped(ballot: Ballot): boolean {
+function isPayloadShaped(ballot: VotePayload): boolean {
   const namesNothing = ballot.blockHash === ZERO_HASH && ballot.height === Height.ZERO;
   return (ballot.kind === "timeout") === namesNothing && ballot.view > 0;
 }
 
 /** FF12: a validator has one rejection and one skip in a view. */
 function isReservedKeepShaped({ ballot, validator }: SignedVote): boolean {
-  if (isRejection(ballot)) return ballot.height === rejectionBallot(ballot, validator).height;
-  return !isSkip(ballot) || ballot.height === skipBallot(ballot).height;
+  if (isRejection(ballot)) return ballot.height === rejectionPayload(ballot, validator).height;
+  return !isSkip(ballot) || ballot.height === skipPayload(ballot).height;
 }
 
 /** Handles a vote with our key from the network: an echo, or another process has our key (failure 10). We never accuse ourselves. Returns
@@ -175,7 +175,7 @@ export function onOwnVote(machine: Machine, from: Sender, vote: SignedVote): boo
   return isSigned;
 }
 
-const showsGivingUp = ({ kind }: Ballot): boolean => kind === "timeout" || kind === "keep";
+const showsGivingUp = ({ kind }: VotePayload): boolean => kind === "timeout" || kind === "keep";
 
 function considerLeadersTimeout(machine: Machine, { ballot, validator }: SignedVote): void {
   if (!showsGivingUp(ballot) || ballot.view !== machine.view || validator === machine.self) return;

@@ -12,7 +12,7 @@ import {
   verify as verifyOne,
 } from "@chainsafe/blst";
 import { assert } from "../types/assert.ts";
-import type { BlsSignatureSet, BlsSuite } from "../types/suites.ts";
+import type { BlsBackend, BlsSignatureSet } from "../types/backends.ts";
 import {
   BLS_BATCH_RANDOM_BYTES,
   BLS_KEY_CACHE_MAX,
@@ -25,7 +25,7 @@ import {
 } from "./bls_scalar.ts";
 import { createKeyCache, type KeyCache } from "./key_cache.ts";
 
-export function createBlstSuite(): BlsSuite {
+export function createBlstBackend(): BlsBackend {
   const keys = createKeyCache(BLS_KEY_CACHE_MAX, parsePublicKey);
 
   function publicKeyOf(secretKey: Uint8Array): Uint8Array {

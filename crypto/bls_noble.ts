@@ -6,8 +6,8 @@ import { bls12_381 } from "@noble/curves/bls12-381.js";
 import { expand, extract } from "@noble/hashes/hkdf.js";
 import { sha256 } from "@noble/hashes/sha2.js";
 import { assert } from "../types/assert.ts";
+import type { BlsBackend, BlsSignatureSet } from "../types/backends.ts";
 import { asciiBytes, concatBytes } from "../types/bytes.ts";
-import type { BlsSignatureSet, BlsSuite } from "../types/suites.ts";
 import {
   BLS_BATCH_RANDOM_BYTES,
   BLS_GROUP_ORDER,
@@ -30,7 +30,7 @@ const Fp12 = bls12_381.fields.Fp12;
 type G1Point = typeof G1.BASE;
 type G2Point = typeof G2.BASE;
 
-export function createNobleSuite(): BlsSuite {
+export function createNobleBackend(): BlsBackend {
   const keys = createKeyCache(BLS_KEY_CACHE_MAX, parsePublicKey);
 
   function verify(publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array): boolean {

@@ -1,11 +1,11 @@
 /** Checks that a commit certificate or a fast certificate (FF3) proves a header final. The SDK's light client and the light client of a
  *  bridge (BR3) both use it. */
 
+import type { BlsBackend } from "../types/backends.ts";
 import type { BlockHeader } from "../types/blocks/block.ts";
 import { type ChainId, View } from "../types/ids.ts";
-import type { BlsSuite } from "../types/suites.ts";
 import { isFinalityKind, provesFinality } from "../types/votes/fast_finality.ts";
-import { ballotSigningBytes } from "../types/votes/signing.ts";
+import { voteSigningBytes } from "../types/votes/signing.ts";
 import { Signers, type ValidatorSetContext } from "../types/votes/validator_set.ts";
 import type { Certificate } from "../types/votes/vote.ts";
 import { hashHeader } from "./hashes.ts";
@@ -17,7 +17,7 @@ export type CertificateError = "notCommit" | "otherBlock" | "wrongEpoch" | "noQu
 export interface Certifiers {
   readonly chainId: ChainId;
   readonly validators: ValidatorSetContext;
-  readonly bls: Pick<BlsSuite, "verifyAggregate">;
+  readonly bls: Pick<BlsBackend, "verifyAggregate">;
 }
 
 export function checkCertificate(
@@ -34,6 +34,6 @@ export function checkCertificate(
   if (!Signers.areWithin(signers, members.length)) return "noQuorum";
   if (!provesFinality(certificate, validators)) return "noQuorum";
   const publicKeys = Signers.indices(signers).map((index) => members[index]?.blsPublicKey ?? new Uint8Array(0));
-  const message = ballotSigningBytes({ chainId, epoch, validatorSetHash: validators.hash }, ballot);
+  const message = voteSigningBytes({ chainId, epoch, validatorSetHash: validators.hash }, ballot);
   return bls.verifyAggregate(publicKeys, message, signature) ? undefined : "badSignature";
 }

@@ -5,8 +5,8 @@
 import { ed25519 } from "@noble/curves/ed25519.js";
 import { sha512 } from "@noble/hashes/sha2.js";
 import { assert } from "../types/assert.ts";
+import type { VerifyEd25519 } from "../types/backends.ts";
 import { bytesEqual, concatBytes } from "../types/bytes.ts";
-import type { VerifyEd25519 } from "../types/suites.ts";
 import { ED25519_SEED_BYTES, isEd25519InputStrict } from "./ed25519_point.ts";
 
 const Point = ed25519.Point;

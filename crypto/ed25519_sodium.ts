@@ -2,7 +2,7 @@
 
 import sodium from "sodium-native";
 import { assert } from "../types/assert.ts";
-import type { VerifyEd25519 } from "../types/suites.ts";
+import type { VerifyEd25519 } from "../types/backends.ts";
 import { ED25519_PUBLIC_KEY_BYTES, ED25519_SEED_BYTES, ED25519_SIGNATURE_BYTES, isEd25519InputStrict } from "./ed25519_point.ts";
 
 /** Views of a SharedArrayBuffer are copied first, so another thread cannot change them between the encoding checks and verification. */
@@ -10,9 +10,9 @@ export const verifyEd25519: VerifyEd25519 = (publicKey, message, signature) => {
   const key = unshared(publicKey);
   const proof = unshared(signature);
   if (!isEd25519InputStrict(key, proof)) return false;
-  const verdict: unknown = sodium.crypto_sign_verify_detached(asBuffer(proof), asBuffer(unshared(message)), asBuffer(key));
-  assert(typeof verdict === "boolean", "the native verifier answered");
-  return verdict;
+  const outcome: unknown = sodium.crypto_sign_verify_detached(asBuffer(proof), asBuffer(unshared(message)), asBuffer(key));
+  assert(typeof outcome === "boolean", "the native verifier answered");
+  return outcome;
 };
 
 /** Signs with a 32-byte seed (RFC 8032 private key); 64 bytes. */

@@ -6,8 +6,8 @@
 import { xchacha20poly1305 } from "@noble/ciphers/chacha.js";
 import { scrypt } from "@noble/hashes/scrypt.js";
 import { assert } from "../types/assert.ts";
+import type { BlsBackend } from "../types/backends.ts";
 import { asciiBytes, concatBytes, toHex, tryFromHex } from "../types/bytes.ts";
-import type { BlsSuite } from "../types/suites.ts";
 import { BLS_PUBLIC_KEY_BYTES, BLS_SECRET_KEY_BYTES, isBlsSecretKey } from "./bls_scalar.ts";
 import { ED25519_PUBLIC_KEY_BYTES, ED25519_SEED_BYTES } from "./ed25519_point.ts";
 
@@ -39,12 +39,12 @@ export const KEY_FILE_NONCE_BYTES = 24;
 /** The public keys of `keys`, by whichever suites the caller has loaded. */
 export function publicKeysOf(
   keys: ValidatorKeys,
-  suites: { readonly bls: Pick<BlsSuite, "publicKeyOf">; readonly ed25519PublicKeyOf: (seed: Uint8Array) => Uint8Array },
+  backends: { readonly bls: Pick<BlsBackend, "publicKeyOf">; readonly ed25519PublicKeyOf: (seed: Uint8Array) => Uint8Array },
 ): KeyFilePublicKeys {
   return {
-    bls: toHex(suites.bls.publicKeyOf(keys.blsSecretKey)),
-    ed25519: toHex(suites.ed25519PublicKeyOf(keys.ed25519Seed)),
-    node: toHex(suites.ed25519PublicKeyOf(keys.nodeSeed)),
+    bls: toHex(backends.bls.publicKeyOf(keys.blsSecretKey)),
+    ed25519: toHex(backends.ed25519PublicKeyOf(keys.ed25519Seed)),
+    node: toHex(backends.ed25519PublicKeyOf(keys.nodeSeed)),
   };
 }
 

@@ -30,8 +30,8 @@ import { NONCE_WINDOW } from "./limits.ts";
 import { Dispatch } from "./modules/dispatch.ts";
 import { dueTransactionsOf } from "./modules/free_operations.ts";
 import { LongExecutor } from "./modules/long_executor.ts";
+import { PriorityReader } from "./modules/priority.ts";
 import { ModuleRuntime } from "./modules/runtime.ts";
-import { UrgencyReader } from "./modules/urgency.ts";
 import { PAIR_BYTES, receiptPairs, rootOfPairs } from "./tables/merkle_list.ts";
 import { PENDING_STATES } from "./tables/record_layout.ts";
 import { GroupExecutor } from "./transactions/group_executor.ts";
@@ -56,7 +56,7 @@ export class BlockExecutor {
   readonly runtime: ModuleRuntime;
   readonly upgrades: Upgrades;
   readonly terms: CostTerms;
-  readonly urgency: UrgencyReader;
+  readonly priority: PriorityReader;
   /** Of the last block that this executor has run. */
   work: BlockWork = NO_WORK;
   readonly #state: LedgerState;
@@ -82,7 +82,7 @@ export class BlockExecutor {
     const long = new LongExecutor(dispatch.reader, runtime, this.upgrades);
     this.transactions = new TransactionExecutor(state, parameters, dispatch, long, meter);
     runtime.calls = this.transactions;
-    this.urgency = new UrgencyReader(dispatch, long, this.transactions, state.meta);
+    this.priority = new PriorityReader(dispatch, long, this.transactions, state.meta);
     this.#groups = new GroupExecutor({ state, runtime, executor: this.transactions, feeAsset: parameters.feeAsset });
     this.#proofs = new BlockProofs(terms, runtime, this.#groups);
     dispatch.queries.fees = (transaction) => feesOf(transaction, terms);

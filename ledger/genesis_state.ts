@@ -13,7 +13,7 @@ import type { GenesisAccounts } from "./modules/legacy.ts";
 import { ACCOUNT, idWords } from "./tables/record_layout.ts";
 
 /** By error, what the author of the genesis should change. Modules add errors of their own. */
-export const GENESIS_ADVICE = {
+export const GENESIS_HINT = {
   wrongApplication: 'set "application" to "ledger"',
   duplicateAsset: "list each asset once",
   tooManyDecimals: "give the asset fewer decimals",
@@ -75,10 +75,10 @@ export function findGenesisError(genesis: Genesis, modules: Modules): string | u
 }
 
 /** The advice for an error that `findGenesisError` returned. */
-export function genesisAdviceOf(error: string, modules: Modules): string | undefined {
+export function genesisHintOf(error: string, modules: Modules): string | undefined {
   const tables: readonly (Readonly<Record<string, string>> | undefined)[] = [
-    GENESIS_ADVICE,
-    ...modules.map(({ legacy }) => legacy?.genesisAdvice),
+    GENESIS_HINT,
+    ...modules.map(({ legacy }) => legacy?.genesisHint),
   ];
   return tables.find((table) => table?.[error] !== undefined)?.[error];
 }
@@ -93,7 +93,7 @@ function accountsIn(genesis: Genesis, modules: Modules): readonly GenesisAccount
 }
 
 /** Returns a function that says why nobody can own an account. */
-function reservedErrorIn(genesis: Genesis, modules: Modules): (account: string) => keyof typeof GENESIS_ADVICE | undefined {
+function reservedErrorIn(genesis: Genesis, modules: Modules): (account: string) => keyof typeof GENESIS_HINT | undefined {
   const reserved = new Set<string | undefined>(accountsIn(genesis, modules).map((accounts) => accounts.reserved));
   if (takesDeposits(genesis.parameters)) reserved.add(STORAGE_DEPOSIT_ACCOUNT);
   return (account) => {

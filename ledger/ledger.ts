@@ -26,7 +26,7 @@ import type { LedgerState } from "./ledger_state.ts";
 import { LEDGER_LIMITS, type LedgerLimits } from "./limits.ts";
 import type { Inheritance } from "./modules/hooks.ts";
 import type { ModuleState, ModulesReader } from "./modules/interface.ts";
-import type { Suites, Switches } from "./modules/legacy.ts";
+import type { CryptoBackends, Switches } from "./modules/legacy.ts";
 import { createModulesReader } from "./modules/module_reader.ts";
 import type { ProofVerifiers } from "./modules/proofs.ts";
 import { createLedgerQueries, type LedgerQueries } from "./queries.ts";
@@ -46,7 +46,7 @@ export interface LedgerOptions {
   /** L28: the modules that the configuration activates on a chain that began without them. */
   readonly switches?: Switches | undefined;
   /** Needed on a chain whose modules verify keys. */
-  readonly suites?: Suites | undefined;
+  readonly backends?: CryptoBackends | undefined;
   /** `pair_hasher_native.ts` where it loads; WebAssembly when left out. */
   readonly hasher?: PairHasher | undefined;
   /** 32 secret random bytes that protect the hash indices against chosen account ids; from the chain id when left out. */
@@ -131,8 +131,8 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
       fee: (bytes, start, end) => feeOfOpen(bytes, start, end, executor.terms),
       spending: (bytes, start, end) => spendingOfOpen(bytes, start, end, executor.terms),
       hidesSpending: (bytes, start, end) => openHidesSpending(bytes, start, end, executor.terms),
-      urgentClaims: (bytes, start, end) => executor.urgency.claimsOf(bytes, start, end),
-      hookSignatureCount: () => executor.urgency.signatureCount,
+      priorityClaims: (bytes, start, end) => executor.priority.claimsOf(bytes, start, end),
+      hookSignatureCount: () => executor.priority.signatureCount,
     },
     query: createQuery(() => executor.dispatch.queries, reads),
     execute(block) {

@@ -18,7 +18,7 @@ import { declaredSizesOf } from "./modules/declared_sizes.ts";
 import type { ModuleStore } from "./modules/hooks.ts";
 import type { ModuleState } from "./modules/interface.ts";
 import type { KernelState } from "./modules/kernel_state.ts";
-import type { Activation, PlannedActivation, Suites, Switches } from "./modules/legacy.ts";
+import type { Activation, CryptoBackends, PlannedActivation, Switches } from "./modules/legacy.ts";
 import { metaFieldOf } from "./modules/module_root.ts";
 import { ModuleTree } from "./modules/module_tree.ts";
 import type { Partitions } from "./modules/partitions.ts";
@@ -43,7 +43,7 @@ export interface StateOptions {
   readonly genesis: Genesis;
   readonly modules: readonly ModuleState[];
   readonly switches?: Switches | undefined;
-  readonly suites?: Suites | undefined;
+  readonly backends?: CryptoBackends | undefined;
   readonly shardThreads?: ShardThreads | undefined;
   readonly proofVerifiers?: ProofVerifiers | undefined;
 }
@@ -155,7 +155,7 @@ export class LedgerState implements KernelState {
   /** L28: opens the resident modules, those that a plan has activated (UP9), and those that genesis or the configuration activates at or
    *  below `height`. Returns those that were not open before. */
   openModules(height: number): readonly OpenModule[] {
-    const { genesis, modules, switches, suites, shardThreads } = this.options;
+    const { genesis, modules, switches, backends, shardThreads } = this.options;
     return modules.flatMap((module) => {
       const { api, legacy } = module;
       if (legacy === undefined || this.#modules.some((open) => open.api === api)) return [];
@@ -165,7 +165,7 @@ export class LedgerState implements KernelState {
       const planned = (): PlannedActivation | undefined => this.#plannedActivationOf(module);
       const isDue = legacy.isResident || planned() !== undefined || (configured !== undefined && configured.fromHeight <= height);
       if (!isDue) return [];
-      const opened = { api, configured, store: legacy.open({ state: this, genesis, configured, planned, suites, shardThreads }) };
+      const opened = { api, configured, store: legacy.open({ state: this, genesis, configured, planned, backends, shardThreads }) };
       const all = [...this.#modules, opened];
       this.#modules = modules.flatMap((listed) => all.filter((open) => open.api === listed.api));
       if (api.legacy?.keepsHistory === true) this.startHistory();

@@ -11,16 +11,16 @@ import type { TariffReading } from "./fees/tariff.ts";
 import { accountKey } from "./genesis_state.ts";
 import type { LedgerState } from "./ledger_state.ts";
 import { decodeAccountRecord } from "./proofs/account_proof.ts";
-import { type AccountAnswer, queryAccount, readAccount } from "./proofs/account_query.ts";
+import { type AccountQueryResult, queryAccount, readAccount } from "./proofs/account_query.ts";
 import { type FrozenAccounts, freezeAccounts } from "./proofs/frozen_accounts.ts";
 import type { TableSize } from "./tables/table_sizes.ts";
 import type { BlockWork } from "./work/block_work.ts";
 import { estimateGas } from "./work/estimate.ts";
 
 export interface LedgerQueries {
-  account(key: { readonly account: AccountId; readonly asset: number }): Omit<AccountAnswer, "proof">;
+  account(key: { readonly account: AccountId; readonly asset: number }): Omit<AccountQueryResult, "proof">;
   /** The same with a proof against the current root, which is most of its cost. */
-  accountProof(key: { readonly account: AccountId; readonly asset: number }): AccountAnswer;
+  accountProof(key: { readonly account: AccountId; readonly asset: number }): AccountQueryResult;
   /** Up to `count` registered assets by ascending number, from the number `from` on. */
   assets(page: { readonly from: number; readonly count: number }): readonly GenesisAsset[];
   /** The time of the last executed block. */
@@ -67,7 +67,7 @@ export function createLedgerQueries(
     },
     isNonceFree(account, nonce) {
       const { accounts, nonces } = current().state;
-      return nonces.judge(accounts.senderOf(accounts.find(accountKey(account, feeAsset))), nonce) === "fresh";
+      return nonces.validate(accounts.senderOf(accounts.find(accountKey(account, feeAsset))), nonce) === "fresh";
     },
     historyEdge: () => current().state.history?.edge(),
     tariff: () => current().meter.reading,

@@ -1,9 +1,9 @@
 /** What `createNetwork` needs. */
 
+import type { VerifyEd25519 } from "../types/backends.ts";
 import type { AccountId, ChainId, ValidatorIndex } from "../types/ids.ts";
 import type { Message } from "../types/message.ts";
 import type { PeerKey } from "../types/sender.ts";
-import type { VerifyEd25519 } from "../types/suites.ts";
 import type { ValidatorSetContext } from "../types/votes/validator_set.ts";
 import type { Exchange, Inquiry, NetworkHandlers, PeerAddresses } from "./interface.ts";
 import type { NetworkLimits } from "./limits.ts";

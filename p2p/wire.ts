@@ -83,7 +83,7 @@ export function topicOf(message: Message): "transactions" | "consensus" | undefi
 }
 
 /** FN5: would a release without fast finality take this message of the consensus topic for malformed? */
-export function hasFastBallot(message: Message): boolean {
+export function hasFastPayload(message: Message): boolean {
   if (message.type === "proposal") return isFastKind(message.proposal.parentCertificate?.ballot.kind);
   if (message.type === "vote") return isFastKind(message.vote.ballot.kind);
   return message.type === "certificate" && isFastKind(message.certificate.ballot.kind);
@@ -222,8 +222,8 @@ const VERDICTS = [
   "full",
   "malformed",
 ] as const;
-export type Verdict = (typeof VERDICTS)[number];
-export type HandshakeRefusal = Exclude<Verdict, "accepted">;
+export type ValidationResult = (typeof VERDICTS)[number];
+export type HandshakeRefusal = Exclude<ValidationResult, "accepted">;
 
 export interface Hello {
   readonly chainId: ChainId;
@@ -241,7 +241,7 @@ export interface Hello {
 
 /** All messages of the handshake have one shape; which parts are present depends on the step (see `handshake.ts`). */
 export interface HandshakeMessage {
-  readonly verdict: Verdict;
+  readonly verdict: ValidationResult;
   readonly hello: Hello | undefined;
   readonly signature: Uint8Array | undefined;
 }

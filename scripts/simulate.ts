@@ -15,7 +15,7 @@ import { type LoadedChoice, loadChoice, seedWithChosen, withChosen } from "../si
 import { moduleArguments, quoted } from "../simulator/modules/choice_options.ts";
 import { createTally, describeTally, type Tally } from "../simulator/modules/tally.ts";
 import { type SimulateOptions as ParsedOptions, parseSimulateOptions, SIMULATE_USAGE } from "../simulator/options.ts";
-import { describeFact } from "../simulator/report/describe_fact.ts";
+import { describeTraceEvent } from "../simulator/report/describe_event.ts";
 import { renderHtmlReport } from "../simulator/report/html_report.ts";
 import { renderJunit } from "../simulator/report/junit.ts";
 import { runScenario, ScenarioError } from "../simulator/run.ts";
@@ -32,7 +32,7 @@ import { runSearch, runStrategies } from "../simulator/speed/command.ts";
 import { describeSpeed } from "../simulator/speed/comparison.ts";
 import { createSweep, type Sweep, type SweepCase, type SweepFailure } from "../simulator/sweep.ts";
 import { describeUnreached } from "../simulator/trace/coverage.ts";
-import type { Fact } from "../simulator/trace/facts.ts";
+import type { TraceEvent } from "../simulator/trace/events.ts";
 
 const SHRINK_MS_MAX = 60_000;
 const PROGRESS_EVERY_MS = 5_000;
@@ -149,7 +149,7 @@ function reportFailure(options: SimulateOptions, failure: SweepFailure, say: Say
   const { violation, result, case: failed } = failure;
   say(`\n${failed.name} failed: ${violation.kind}, invariant ${violation.invariant}, at ${(violation.atUs / 1_000).toFixed(3)} ms`);
   say(`  ${violation.detail}`);
-  if (result.violatingFact !== undefined) say(`  first violating event: ${describeFact(result.violatingFact)}`);
+  if (result.violatingEvent !== undefined) say(`  first violating event: ${describeTraceEvent(result.violatingEvent)}`);
   if (options.scenario === undefined) say(`  ${describeScenario(failed.scenario)}`);
   say(`  replay: ${replayCommand(options, failed)}`);
   if (!options.shrink) return;
@@ -212,18 +212,18 @@ function finish(end: {
 
 /** Repeats the run with full recording. It is deterministic, so it is the same run. */
 function writeReport(options: SimulateOptions, file: string, shown: SweepCase): void {
-  const byCluster = clustersOf(shown.scenario).map((): Fact[] => []);
-  const result = runScenario(shown.scenario, { ...options, observersOf: (cluster) => [(fact) => byCluster[cluster]?.push(fact)] });
-  const [facts = [], ...otherFacts] = byCluster;
-  const { verdict, violations, violatingFact, traceHash, coverage } = result;
+  const byCluster = clustersOf(shown.scenario).map((): TraceEvent[] => []);
+  const result = runScenario(shown.scenario, { ...options, observersOf: (cluster) => [(event) => byCluster[cluster]?.push(event)] });
+  const [traceEvents = [], ...otherEvents] = byCluster;
+  const { verdict, violations, violatingEvent, traceHash, coverage } = result;
   const replay = replayCommand(options, shown);
   writeOrFail(
     file,
     renderHtmlReport({
       scenario: shown.scenario,
-      facts,
-      otherFacts,
-      result: { verdict, violations, violatingFact, traceHash, coverage, replayCommand: replay, seed: shown.seed },
+      facts: traceEvents,
+      otherEvents,
+      result: { verdict, violations, violatingEvent, traceHash, coverage, replayCommand: replay, seed: shown.seed },
     }),
   );
 }

@@ -9,14 +9,14 @@ import { type BuilderDesk, createBuilderDesk } from "./cluster/builder_desk.ts";
 import type { ByzantineAct } from "./cluster/byzantine_nodes.ts";
 import { createSimulatedCluster, type SimulatedCluster } from "./cluster/cluster.ts";
 import { createFaultController, type FaultController } from "./cluster/faults.ts";
+import type { Fixture } from "./cluster/fixture.ts";
 import type { Scheduler } from "./cluster/scheduler.ts";
-import type { World } from "./cluster/world.ts";
 import type { SimulatedModule } from "./module_sim.ts";
 import type { Tally } from "./modules/tally.ts";
 import { lastingHonest, nodeCountOf, sparedByEverySet } from "./scenario/check.ts";
 import type { Scenario } from "./scenario/manifest.ts";
 import { type Coverage, type CoveragePoint, createCoverage } from "./trace/coverage.ts";
-import { type Fact, isOfBuilders, type Observer, type Phase } from "./trace/facts.ts";
+import { isOfBuilders, type Observer, type Phase, type TraceEvent } from "./trace/events.ts";
 import { createTraceHash } from "./trace/hash.ts";
 import { createStream } from "./trace/streams.ts";
 import { createAuditor } from "./workload/auditor.ts";
@@ -35,7 +35,7 @@ export interface ClusterRunOptions {
   readonly onActs: ((act: ByzantineAct) => void) | undefined;
   readonly script: ((cluster: SimulatedCluster) => Observer) | undefined;
   /** `fact` revealed the violation; undefined if no single one did. */
-  report(violation: Violation, fact: Fact | undefined): void;
+  report(violation: Violation, event: TraceEvent | undefined): void;
 }
 
 /** What a cluster must reach in a phase. */
@@ -67,7 +67,7 @@ const CORE_SLACK = 3;
 export class ClusterRun {
   readonly #options: ClusterRunOptions;
   readonly #scenario: Scenario;
-  readonly #world: World;
+  readonly #fixture: Fixture;
   readonly #cluster: SimulatedCluster;
   readonly #faults: FaultController;
   readonly #workload: Workload;
@@ -79,22 +79,22 @@ export class ClusterRun {
   readonly #trace = createTraceHash();
   readonly #coverage: Coverage;
   /** The fact that the checkers are processing; undefined at the end of the run. */
-  #fact: Fact | undefined;
+  #event: TraceEvent | undefined;
   #core: readonly number[] = [];
 
-  constructor(world: World, options: ClusterRunOptions) {
-    const { scenario } = world;
+  constructor(fixture: Fixture, options: ClusterRunOptions) {
+    const { scenario } = fixture;
     this.#options = options;
     this.#scenario = scenario;
     this.#coverage = createCoverage(scenario.weights.length);
     const { modules } = options;
-    this.#world = world;
+    this.#fixture = fixture;
     const count = scenario.weights.length;
     this.#heights = new Array<number>(nodeCountOf(scenario)).fill(0);
-    const { chainId, genesis, ed25519, checked } = world;
+    const { chainId, genesis, ed25519, checked } = fixture;
     const truths = createSealedTruths();
-    const sealing = { suite: world.suite, liar: world.liar, truths };
-    const keyChangeOf = changeOf.bind(undefined, world);
+    const sealing = { suite: fixture.suite, liar: fixture.liar, truths };
+    const keyChangeOf = changeOf.bind(undefined, fixture);
     this.#workload = createWorkload({
       scenario,
       chainId,
@@ -103,10 +103,10 @@ export class ClusterRun {
       modules,
       sealing,
       keyChangeOf,
-      nodes: simulatedNodesOf(world, (node) => this.#cluster.nodes[node]?.application),
+      nodes: simulatedNodesOf(fixture, (node) => this.#cluster.nodes[node]?.application),
     });
     this.#searchers = createSearchers({ scenario, chainId, ed25519, modules });
-    const keygen = followsKeygen(scenario, modules) ? world.createKeygen(undefined) : undefined;
+    const keygen = followsKeygen(scenario, modules) ? fixture.createKeygen(undefined) : undefined;
     this.#checkers = [
       ...createCheckers({ cluster: checked, scenario }),
       ...createAuditor({ cluster: checked, scenario, genesis, chainId, modules, truths, keygen, tally: options.tally }).map((checker) =>
@@ -117,27 +117,27 @@ export class ClusterRun {
       validators: count,
       report: (checker, violation) => this.#note(checker, violation),
     });
-    const check: Observer = (fact) => {
-      this.#fact = fact;
-      dispatch(fact);
+    const check: Observer = (event) => {
+      this.#event = event;
+      dispatch(event);
     };
     const observers: Observer[] = [
       this.#trace.observe,
       ...options.observers,
-      (fact) => {
-        if (isOfBuilders(fact, count)) return;
-        this.#faults.observe(fact);
-        this.#workload.observe(fact);
+      (event) => {
+        if (isOfBuilders(event, count)) return;
+        this.#faults.observe(event);
+        this.#workload.observe(event);
       },
-      (fact) => this.#follow(fact),
+      (event) => this.#follow(event),
       check,
-      (fact) => {
-        for (const desk of this.#desks) desk.observe(fact);
+      (event) => {
+        for (const desk of this.#desks) desk.observe(event);
       },
       this.#coverage.observe,
     ];
     this.#cluster = createSimulatedCluster({
-      world,
+      fixture,
       observers,
       isShuffled: scenario.ties === "shuffle",
       scheduler: options.scheduler,
@@ -145,8 +145,8 @@ export class ClusterRun {
       onBuildable: (node, opportunity) => this.#desks[node - count]?.onBuildable(opportunity),
     });
     this.#desks = (scenario.builders ?? []).map((plan, index) => {
-      const secretKey = world.builderSecretKeys[index] as Uint8Array;
-      return createBuilderDesk({ cluster: () => this.#cluster, world, index: count + index, plan, secretKey });
+      const secretKey = fixture.builderSecretKeys[index] as Uint8Array;
+      return createBuilderDesk({ cluster: () => this.#cluster, fixture, index: count + index, plan, secretKey });
     });
     if (options.script !== undefined) observers.push(options.script(this.#cluster));
     this.#faults = createFaultController(this.#cluster, scenario);
@@ -180,7 +180,7 @@ export class ClusterRun {
     this.#enter("heal", []);
     this.#faults.healAll();
     const target = Math.max(...this.#heights) + 1;
-    const following = [...this.#world.checked.honest];
+    const following = [...this.#fixture.checked.honest];
     const what = `After all faults were healed, not all honest validators came level above height ${target - 1} with every client answered`;
     return {
       forMs: this.#scenario.phases.settleMsMax,
@@ -200,7 +200,7 @@ export class ClusterRun {
   finish({ isCutShort }: { readonly isCutShort: () => boolean }): ClusterResult {
     const { nowUs } = this.#cluster.scheduler;
     this.#enter("end", this.#core);
-    this.#fact = undefined;
+    this.#event = undefined;
     if (!isCutShort() || this.#scenario.expect === "break")
       for (const checker of this.#checkers) this.#note(checker, checker.finish?.(nowUs));
     return {
@@ -211,18 +211,18 @@ export class ClusterRun {
     };
   }
 
-  #follow(fact: Fact): void {
-    if (fact.type === "finalized") this.#heights[fact.validator] = fact.blocks.at(-1)?.header.height ?? 0;
-    else if (fact.type === "started") this.#heights[fact.validator] = fact.finalHeight;
-    else if (fact.type === "saved")
-      this.#heights[fact.validator] = fact.durable.finality.at(-1)?.height ?? (this.#heights[fact.validator] as number);
+  #follow(event: TraceEvent): void {
+    if (event.type === "finalized") this.#heights[event.validator] = event.blocks.at(-1)?.header.height ?? 0;
+    else if (event.type === "started") this.#heights[event.validator] = event.finalHeight;
+    else if (event.type === "saved")
+      this.#heights[event.validator] = event.durable.finality.at(-1)?.height ?? (this.#heights[event.validator] as number);
   }
 
   /** Reports only the first violation of each checker. */
   #note(checker: Checker, violation: Violation | undefined): void {
     if (violation === undefined || this.#fired.has(checker)) return;
     this.#fired.add(checker);
-    this.#options.report(violation, this.#fact);
+    this.#options.report(violation, this.#event);
   }
 
   #enter(phase: Phase, core: readonly number[]): void {
@@ -274,7 +274,7 @@ export class ClusterRun {
     const { weights, seed, members } = this.#scenario;
     const lasting = lastingHonest(this.#scenario);
     const stream = createStream(seed, "core");
-    const candidates = stream.shuffled([...this.#world.checked.honest].filter((validator) => lasting.includes(validator)));
+    const candidates = stream.shuffled([...this.#fixture.checked.honest].filter((validator) => lasting.includes(validator)));
     const isAll = stream.chance(0.5);
     const core: number[] = [];
     const isEnough = (): boolean =>

@@ -2,8 +2,8 @@
  *  SIM8 The simulator imports no module. It receives the list as an argument and calls each module's hooks in list order. */
 
 import type { ModuleState } from "../ledger/modules/interface.ts";
+import type { Fixture } from "./cluster/fixture.ts";
 import type { Scheduler } from "./cluster/scheduler.ts";
-import type { World } from "./cluster/world.ts";
 import type { ScriptHooks } from "./combined/script.ts";
 import { kernelSimsOf } from "./modules/kernel_sim.ts";
 import type { MutationHooks } from "./mutants/protocol.ts";
@@ -11,10 +11,10 @@ import type { ScenarioHooks } from "./scenario/corpus.ts";
 import type { Scenario } from "./scenario/manifest.ts";
 import type { GenesisHooks } from "./workload/genesis.ts";
 import type { ModelHooks } from "./workload/module_model.ts";
-import type { TrafficHooks } from "./workload/module_traffic.ts";
+import type { WorkloadHooks } from "./workload/module_workload.ts";
 
 /** Every hook is optional. In a scenario that does not use the module, its hooks must add nothing, so that the trace stays the same. */
-export interface ModuleSim extends GenesisHooks, ModelHooks, TrafficHooks, ScriptHooks, ScenarioHooks, MutationHooks<SimulatedModule> {
+export interface ModuleSim extends GenesisHooks, ModelHooks, WorkloadHooks, ScriptHooks, ScenarioHooks, MutationHooks<SimulatedModule> {
   /** MK44: replaces the module's verifier in simulated runs, so that its traffic can send tokens in place of proofs. */
   readonly verifyProof?: ModuleState["verifyProof"];
   /** SIM9: called once before a simulated run, for clients and invariants that span clusters. Returns, by cluster, hooks that replace the
@@ -26,11 +26,11 @@ export interface ModuleSim extends GenesisHooks, ModelHooks, TrafficHooks, Scrip
 
 export interface ConnectedClusters {
   /** From cluster 0 on. */
-  readonly worlds: readonly World[];
+  readonly fixtures: readonly Fixture[];
   readonly scheduler: Pick<Scheduler, "nowUs" | "after">;
 }
 
-export type ClusterHooks = Pick<ModuleSim, "startTraffic" | "createFollower">;
+export type ClusterHooks = Pick<ModuleSim, "startWorkload" | "createTestOracle">;
 
 /** The part of an entry of the module list that the simulator needs. */
 export interface SimulatorModuleEntry {

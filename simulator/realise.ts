@@ -4,7 +4,7 @@
 import type { ByzantineAct } from "./cluster/byzantine_nodes.ts";
 import { type RunOptions, runScenario } from "./run.ts";
 import type { ByzantineRole, Fault, Scenario } from "./scenario/manifest.ts";
-import type { Fact } from "./trace/facts.ts";
+import type { TraceEvent } from "./trace/events.ts";
 
 /** Limit on the messages recorded per run. Above it, link faults stay probabilistic. */
 const MESSAGES_MAX = 20_000;
@@ -34,7 +34,7 @@ export function realise(scenario: Scenario, options: Pick<RunOptions, "modules" 
 }
 
 interface Recording {
-  readonly observe: (fact: Fact) => void;
+  readonly observe: (event: TraceEvent) => void;
   readonly onActs: (act: ByzantineAct) => void;
   readonly messages: readonly Fault[];
   readonly struckAtUs: ReadonlyMap<number, number>;
@@ -47,9 +47,9 @@ function createRecord(): Recording {
   const struckAtUs = new Map<number, number>();
   const acts = new Map<string, Set<number>>();
 
-  function onSent(fact: Extract<Fact, { type: "sent" }>): void {
-    if (fact.isShaped !== true || messages.length > MESSAGES_MAX) return;
-    const { from, to, kind, view, nth, delaysUs } = fact;
+  function onSent(event: Extract<TraceEvent, { type: "sent" }>): void {
+    if (event.isShaped !== true || messages.length > MESSAGES_MAX) return;
+    const { from, to, kind, view, nth, delaysUs } = event;
     const delaysMs = delaysUs.map((delay) => delay / 1_000);
     messages.push({ when: { on: "time", atMs: 0 }, action: { type: "message", message: { from, to, kind, view, nth }, delaysMs } });
   }
@@ -58,10 +58,10 @@ function createRecord(): Recording {
     messages,
     struckAtUs,
     acts,
-    observe(fact) {
-      if (fact.type === "sent") return onSent(fact);
-      if (fact.type === "fault") {
-        if (fact.edge === "begin") struckAtUs.set(fact.index, fact.atUs);
+    observe(event) {
+      if (event.type === "sent") return onSent(event);
+      if (event.type === "fault") {
+        if (event.edge === "begin") struckAtUs.set(event.index, event.atUs);
       }
     },
     onActs({ validator, strategy, view }) {

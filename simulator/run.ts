@@ -7,8 +7,8 @@ import { asciiBytes, toHex } from "../types/bytes.ts";
 import type { Violation } from "./checks/checker.ts";
 import { decisiveOf } from "./checks/expectation.ts";
 import type { ByzantineAct } from "./cluster/byzantine_nodes.ts";
+import { createFixture, type Fixture, type SignatureTier } from "./cluster/fixture.ts";
 import { createScheduler, Livelock, type Scheduler } from "./cluster/scheduler.ts";
-import { createWorld, type SignatureTier, type World } from "./cluster/world.ts";
 import { type ClusterResult, ClusterRun, type ClusterRunOptions, type Goal, POLL_US, ScenarioError } from "./cluster_run.ts";
 import { DirectRun } from "./combined/direct_run.ts";
 import type { SimulatedModule } from "./module_sim.ts";
@@ -20,7 +20,7 @@ import type { Scenario } from "./scenario/manifest.ts";
 import { baselineOf, compareSpeed, findSpeedViolation, type SpeedComparison } from "./speed/comparison.ts";
 import { createSpeedMeter, type Speed } from "./speed/meter.ts";
 import { mergeCoverage } from "./trace/coverage.ts";
-import type { Fact, Observer } from "./trace/facts.ts";
+import type { Observer, TraceEvent } from "./trace/events.ts";
 import { createStream } from "./trace/streams.ts";
 
 export { ScenarioError };
@@ -51,7 +51,7 @@ export interface RunResult extends ClusterResult {
   /** All violations, including the expected one in a scenario that expects `break`. */
   readonly violations: readonly Violation[];
   /** The fact that revealed the violation; undefined if it was found at the end of the run. */
-  readonly violatingFact: Fact | undefined;
+  readonly violatingEvent: TraceEvent | undefined;
   readonly events: number;
   readonly simulatedMs: number;
   /** By cluster; absent if the scenario has only one. */
@@ -104,7 +104,7 @@ function measure(scenario: Scenario, options: RunOptions): Measured {
 /** The result of a run that failed before its cluster produced any fact. */
 export function failureWithoutRun(violation: Violation): RunResult {
   const nothing = { facts: 0, events: 0, simulatedMs: 0, finalHeight: 0, coverage: new Map(), traceHash: "0".repeat(32) };
-  return { verdict: "violation", violation, violations: [violation], violatingFact: undefined, ...nothing };
+  return { verdict: "violation", violation, violations: [violation], violatingEvent: undefined, ...nothing };
 }
 
 class Run {
@@ -112,7 +112,7 @@ class Run {
   readonly #scheduler: Scheduler;
   readonly #clusters: readonly (ClusterRun | DirectRun)[];
   readonly #violations: Violation[] = [];
-  #violatingFact: Fact | undefined;
+  #violatingEvent: TraceEvent | undefined;
   #isOver = false;
 
   constructor(scenario: Scenario, options: RunOptions) {
@@ -120,19 +120,19 @@ class Run {
     const scheduler = createScheduler(scenario.ties === "shuffle" ? createStream(scenario.seed, "ties") : undefined);
     this.#scenario = scenario;
     this.#scheduler = scheduler;
-    const worlds: World[] = [];
-    for (const each of clustersOf(scenario)) worlds.push(createWorld(each, { modules, tier, bls: worlds[0]?.bls }));
-    const connected = modules.map((module) => module.connectClusters?.({ worlds, scheduler }));
-    this.#clusters = worlds.map(
-      (world, cluster) =>
-        new (hasConsensus ? ClusterRun : DirectRun)(world, {
+    const fixtures: Fixture[] = [];
+    for (const each of clustersOf(scenario)) fixtures.push(createFixture(each, { modules, tier, bls: fixtures[0]?.bls }));
+    const connected = modules.map((module) => module.connectClusters?.({ fixtures, scheduler }));
+    this.#clusters = fixtures.map(
+      (fixture, cluster) =>
+        new (hasConsensus ? ClusterRun : DirectRun)(fixture, {
           modules: modules.map((module, at) => ({ ...module, ...connected[at]?.[cluster] })),
           scheduler,
           tally,
           observers: [...(cluster === 0 ? observers : []), ...(observersOf?.(cluster) ?? [])],
           onActs: cluster === 0 ? onActs : undefined,
           script: cluster === 0 ? script : undefined,
-          report: (violation, fact) => this.#note(worlds.length === 1 ? violation : inCluster(violation, cluster), fact),
+          report: (violation, event) => this.#note(fixtures.length === 1 ? violation : inCluster(violation, cluster), event),
         }),
     );
   }
@@ -153,7 +153,7 @@ class Run {
       verdict: violation === undefined ? "pass" : "violation",
       violation,
       violations: this.#violations,
-      violatingFact: this.#violatingFact,
+      violatingEvent: this.#violatingEvent,
       events: scheduler.count,
       simulatedMs: Math.round(scheduler.nowUs / 1_000),
       ...(results.length > 1 && { finalHeights: results.map(({ finalHeight }) => finalHeight) }),
@@ -183,8 +183,8 @@ class Run {
   }
 
   /** A violation ends the run, unless the scenario expects `break`. */
-  #note(violation: Violation, fact: Fact | undefined): void {
-    this.#violatingFact ??= fact;
+  #note(violation: Violation, event: TraceEvent | undefined): void {
+    this.#violatingEvent ??= event;
     this.#violations.push(violation);
     if (this.#scenario.expect !== "break") this.#isOver = true;
   }

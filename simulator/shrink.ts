@@ -3,7 +3,7 @@
  *  long as the same invariant is still violated. The result is an ordinary scenario. */
 
 import type { Invariant } from "./checks/checker.ts";
-import type { SignatureTier } from "./cluster/world.ts";
+import type { SignatureTier } from "./cluster/fixture.ts";
 import type { SimulatedModule } from "./module_sim.ts";
 import { realise } from "./realise.ts";
 import { type RunResult, runScenario } from "./run.ts";

@@ -5,7 +5,7 @@ import type { Durable } from "../engine/replica/interface.ts";
 import { assert } from "../types/assert.ts";
 import type { Block } from "../types/blocks/block.ts";
 import { isFastKind } from "../types/votes/fast_finality.ts";
-import type { Ballot } from "../types/votes/vote.ts";
+import type { VotePayload } from "../types/votes/vote.ts";
 import type { Files } from "./files/files.ts";
 import { readIdentity, writeIdentity } from "./files/identity_file.ts";
 import { FAST_STORE_FORMAT } from "./logs/frame.ts";
@@ -33,7 +33,7 @@ function needsFastFormat({ records = [], blocks = [], finality = [], evidence = 
   );
 }
 
-const isFast = (signed: { readonly ballot: Ballot } | undefined): boolean => signed !== undefined && isFastKind(signed.ballot.kind);
+const isFast = (signed: { readonly ballot: VotePayload } | undefined): boolean => signed !== undefined && isFastKind(signed.ballot.kind);
 
 /** The justification of a block from catch-up is not verified, so any of its certificates may be of any kind. */
 const hasFastJustification = (block: Block): boolean => isFast(block.parentCertificate) || block.timeoutCertificates.some(isFast);

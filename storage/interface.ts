@@ -6,8 +6,8 @@ import type { Block } from "../types/blocks/block.ts";
 import type { BoundaryProof } from "../types/blocks/boundary.ts";
 import type { HashColumn } from "../types/collections/hash_column.ts";
 import type { BlockHash, ChainId, Epoch, Height, StateRoot, StoreId, TransactionHash, View } from "../types/ids.ts";
-import type { BeatenProof } from "../types/votes/beaten_proof.ts";
 import type { Evidence } from "../types/votes/evidence.ts";
+import type { NoFcProof } from "../types/votes/no_fc_proof.ts";
 import type { SafetyRecord } from "../types/votes/safety_record.ts";
 import type { SigningStop } from "../types/votes/signing_stop.ts";
 import type { Certificate } from "../types/votes/vote.ts";
@@ -146,7 +146,7 @@ export interface Store {
   mayBeLate(hashes: HashColumn, position: number): boolean;
   evidence(): readonly Evidence[];
   /** FF6: why we kept another block than that of our fast vote in this view. Undefined if we did not, or the proof is no longer kept. */
-  beatenProof(epoch: Epoch, view: View): BeatenProof | undefined;
+  beatenProof(epoch: Epoch, view: View): NoFcProof | undefined;
   /** E7: the proof of this epoch's end; undefined if it has not ended. */
   boundary(epoch: Epoch): BoundaryProof | undefined;
   close(): Promise<void>;

@@ -1,7 +1,7 @@
 /** Sizes that bound the store's files and memory. Tests pass small ones to reach every rotation. */
 
 import { COMMON_HEIGHTS_APART, STATE_SYNC_BLOCKS } from "../types/limits.ts";
-import { storedSharesCodec } from "../types/sealing/opening_message.ts";
+import { storedSharesCodec } from "../types/sealing/decryption_message.ts";
 import type { HistoryRangesOptions } from "./indexes/history_ranges.ts";
 
 /** The maximum number of blocks with live shares. Beyond it the oldest are forgotten. A validator can recompute its shares from the block

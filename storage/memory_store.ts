@@ -18,9 +18,9 @@ import { checkIdentity } from "./files/identity_file.ts";
 import { receiptPositions } from "./indexes/receipt_positions.ts";
 import type { AdoptedHistory, LiveSizes, Recovered, Store, StoredSnapshots, StoreIdentity, TransactionLocation } from "./interface.ts";
 import { PARTS_READ_BYTES, SHARE_BLOCKS_MAX, STORE_LIMITS } from "./limits.ts";
-import { BeatenSet } from "./logs/beaten_set.ts";
 import { EvidenceSet, expiredEpochs } from "./logs/evidence_log.ts";
 import { isPrunable, type Origin, stopAfter } from "./logs/live_state.ts";
+import { NoFcProofSet } from "./logs/no_fc_proof_set.ts";
 import { operationsEqual } from "./logs/operation_codec.ts";
 import { nameOfBytes } from "./snapshots/snapshots.ts";
 
@@ -52,7 +52,7 @@ interface Disk {
   readonly operations: Map<Height, OperationEntry>;
   readonly transactions: Map<TransactionHash, TransactionLocation>;
   readonly evidence: EvidenceSet;
-  readonly beaten: BeatenSet;
+  readonly beaten: NoFcProofSet;
   readonly boundaries: Map<Epoch, BoundaryProof>;
   /** Our shares of blocks above the final head, in the order of saving. */
   shares: readonly StoredShares[];
@@ -328,7 +328,7 @@ function emptyDisk(): Disk {
     operations: new Map(),
     transactions: new Map(),
     evidence: new EvidenceSet(STORE_LIMITS.evidencePerValidatorMax),
-    beaten: new BeatenSet(STORE_LIMITS.beatenProofsMax),
+    beaten: new NoFcProofSet(STORE_LIMITS.beatenProofsMax),
     boundaries: new Map(),
     shares: [],
     snapshot: undefined,

@@ -36,7 +36,7 @@ export interface BundleCounters {
   readonly refusals: ReadonlyMap<string, number>;
 }
 
-export interface BundleTraffic {
+export interface BundleWorkload {
   start(): void;
   stop(): void;
   readonly counters: BundleCounters;
@@ -153,10 +153,10 @@ interface Searcher {
 }
 
 /** Sends bundles of two transfers to the builders in turn. The first searcher pays the second, and the second tips the builder. */
-export function createBundleTraffic(
+export function createBundleWorkload(
   context: BuildersContext,
   given: { readonly perSecond: number; readonly accounts: readonly FundedAccount[] },
-): BundleTraffic {
+): BundleWorkload {
   const { cluster, client, finalHeight, nowMs, files } = context;
   const chain = { chainId: chainIdOf(files.genesis), finalHeight };
   const searchers = pairsOf(given.accounts);

@@ -2,7 +2,7 @@
  *  `builders.ts` only if the run has builders. */
 
 import type { Output } from "../node/command/output.ts";
-import type { BundleTraffic } from "./builders.ts";
+import type { BundleWorkload } from "./builders.ts";
 import type { BuiltCounts } from "./built_counter.ts";
 import type { Cluster } from "./cluster.ts";
 import type { Monitor } from "./monitor.ts";
@@ -28,20 +28,20 @@ export interface BuildersContext {
 }
 
 export interface BuildersRun extends Omit<BuildersResult, "bundles"> {
-  readonly traffic: BundleTraffic;
+  readonly traffic: BundleWorkload;
 }
 
 /** Starts and registers the builders, then gives them private bundles beside the public load. */
 export async function beginBuilders(context: BuildersContext, files: NetworkFiles): Promise<BuildersRun> {
   const { options, output, monitor } = context;
-  const { createBundleTraffic, startBuilders } = await import("./builders.ts");
+  const { createBundleWorkload, startBuilders } = await import("./builders.ts");
   const shared = { ...context, files, finalHeight: () => monitor.agreement.height };
   output.say("starting and registering the builders");
   const { builders, registrations } = await startBuilders(shared);
   for (const { builder, rpc } of builders) output.say(`  builder ${builder}: ${rpc}/v1/builder`);
   const { from, count } = accountRangesOf(options, files.accounts.length).bundles;
   const accounts = files.accounts.slice(from, from + count);
-  const traffic = createBundleTraffic(shared, { perSecond: options.bundles, accounts });
+  const traffic = createBundleWorkload(shared, { perSecond: options.bundles, accounts });
   traffic.start();
   return { traffic, bids: 0, registrations, killedAt: undefined };
 }

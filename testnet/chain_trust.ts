@@ -2,13 +2,13 @@
 
 import { createLightClient, type LightClient, type LightClientOptions } from "../client/light_client.ts";
 import { chainIdOf } from "../crypto/hashes.ts";
-import { loadBlsSuite } from "../node/machine/bls_suite.ts";
+import { loadBlsBackend } from "../node/machine/bls_backend.ts";
 import type { Genesis } from "../types/genesis.ts";
 
 export type TrustOf = LightClient["trustOf"];
 
 /** Follows all set changes from genesis without a trusting period, because the testnet owns every key of its chain. */
 export async function createTrustOf(rpc: LightClientOptions["rpc"], genesis: Genesis): Promise<TrustOf> {
-  const { suite: bls } = await loadBlsSuite();
+  const { suite: bls } = await loadBlsBackend();
   return createLightClient({ rpc, chainId: chainIdOf(genesis), checkpoint: "genesis", bls }).trustOf;
 }

@@ -16,7 +16,6 @@ import type { UpgradePlan } from "../types/modules/upgrade_plan.ts";
 import { TOKEN_VARIABLE } from "./control/token.ts";
 import { type RunDirectory, writeApplicationFile } from "./directory.ts";
 import { onSmallDisk } from "./disk/small_disk.ts";
-import type { Watch } from "./facts/watches.ts";
 import { hasModules, launcherOf } from "./launcher_program.ts";
 import type { TestnetModule } from "./module_testnet.ts";
 import { activationPlanOf, type GivenParameters, withPlanned } from "./modules/activation.ts";
@@ -24,6 +23,7 @@ import type { ApplicationName, GivenChain, NetworkFiles, NetworkPlan, Route } fr
 import { parametersFor, TESTNET_PASSPHRASE } from "./parameters.ts";
 import { createSupervisor, ProcessEnded, type ProcessExit, type ProcessPlan, type ReadyLine } from "./processes.ts";
 import type { SignaturesChoice } from "./signatures_option.ts";
+import type { Watch } from "./trace/watches.ts";
 
 export interface ServingValidator {
   readonly validator: number;
@@ -177,12 +177,12 @@ export function createCluster(options: ClusterOptions): Cluster {
       const { openNetworkFiles } = await import("./kept_network.ts");
       return startOn(await openNetworkFiles(path, kept, options));
     }
-    const [{ loadBlsSuite }, { loadSealingSuite }, { writeNetworkFiles }] = await Promise.all([
-      import("../node/machine/bls_suite.ts"),
-      import("../node/machine/sealing_suite.ts"),
+    const [{ loadBlsBackend }, { loadSealingBackend }, { writeNetworkFiles }] = await Promise.all([
+      import("../node/machine/bls_backend.ts"),
+      import("../node/machine/sealing_backend.ts"),
       import("./network_files.ts"),
     ]);
-    const [{ suite: bls }, sealing] = await Promise.all([loadBlsSuite(), loadSealingSuite()]);
+    const [{ suite: bls }, sealing] = await Promise.all([loadBlsBackend(), loadSealingBackend()]);
     const { validators, builders: builderCount, takesBids, application, accounts } = options;
     const checkout = options.checkoutOf?.(0);
     const files = await writeNetworkFiles({
@@ -347,11 +347,11 @@ function planOf(layout: Layout, index: number): ProcessPlan {
   const runtime = runtimeOf(layout.runtime, index);
   const input = inputOf(layout, index, []);
   const { watches } = layout;
-  const facts = join(own, "facts");
+  const events = join(own, "facts");
   const args = [
     ...(layout.launcherArguments ?? []),
     ...(layout.control === undefined ? [] : ["--control", layout.control.socket]),
-    ...(watches === undefined ? [] : factsArguments({ directory: facts, index, watches }, layout)),
+    ...(watches === undefined ? [] : traceArguments({ directory: events, index, watches }, layout)),
     ...(layout.chain?.builders[index - layout.validators]?.bidsUnheld === true ? ["--unheld-bids"] : []),
   ];
   const name = index < layout.validators ? `validator ${index}` : `builder ${index - layout.validators}`;
@@ -365,7 +365,7 @@ function planOf(layout: Layout, index: number): ProcessPlan {
   };
 }
 
-function factsArguments(
+function traceArguments(
   { directory, index, watches }: { readonly directory: string; readonly index: number; readonly watches: readonly Watch[] },
   { validators }: Layout,
 ): readonly string[] {

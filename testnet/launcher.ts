@@ -19,9 +19,9 @@ type LaunchedModule = NodeModuleEntry & TestnetModuleEntry;
 ignoreStraySignals();
 
 const CONTROL = process.argv.indexOf("--control");
-const FACTS = process.argv.indexOf("--facts");
+const EVENTS = process.argv.indexOf("--facts");
 /** Makes a builder record its bids. */
-const BID_FACTS = process.argv.indexOf("--bid-facts");
+const BID_EVENTS = process.argv.indexOf("--bid-facts");
 const PLANTED_BUGS = process.argv.indexOf("--planted-bugs");
 const STATE_SYNC = process.argv.indexOf("--state-sync");
 
@@ -50,9 +50,9 @@ async function plantBugs(modules: readonly LaunchedModule[], bugs: Readonly<Reco
 /** Applies a builder's `--unheld-bids` and `--bid-facts`. Bids are recorded as they are sent. */
 async function withBids(given: Partial<ReplaceableParts>): Promise<Partial<ReplaceableParts>> {
   let parts = given;
-  if (BID_FACTS > 0) {
-    const { withBidFacts } = await import("./facts/bid_recorder.ts");
-    parts = withBidFacts(parts, JSON.parse(process.argv[BID_FACTS + 1] ?? ""));
+  if (BID_EVENTS > 0) {
+    const { withBidTrace } = await import("./trace/bid_recorder.ts");
+    parts = withBidTrace(parts, JSON.parse(process.argv[BID_EVENTS + 1] ?? ""));
   }
   if (!process.argv.includes("--unheld-bids")) return parts;
   const { withUnheldBids } = await import("./byzantine/unheld_bids.ts");
@@ -66,10 +66,10 @@ async function withStateSync(parts: Partial<ReplaceableParts>): Promise<Partial<
 }
 
 async function withWatch(parts: Partial<ReplaceableParts>): Promise<Partial<ReplaceableParts>> {
-  if (FACTS < 0) return parts;
-  const [{ withFacts }, { reportReached }] = await Promise.all([import("./facts/recorder.ts"), import("./control/wire.ts")]);
+  if (EVENTS < 0) return parts;
+  const [{ withTrace }, { reportReached }] = await Promise.all([import("./trace/recorder.ts"), import("./control/wire.ts")]);
   const [path = "", token = ""] = [process.argv[CONTROL + 1], process.env[TOKEN_VARIABLE]];
-  return withFacts(parts, JSON.parse(process.argv[FACTS + 1] ?? ""), (fault) => reportReached({ path, token }, fault));
+  return withTrace(parts, JSON.parse(process.argv[EVENTS + 1] ?? ""), (fault) => reportReached({ path, token }, fault));
 }
 
 /** The test parts that replace production parts of the node. */

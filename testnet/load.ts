@@ -177,8 +177,8 @@ export function createLoad(options: LoadOptions): Load {
     lane.openRequests++;
     client
       .post(target.rpc, "/v1/transactions/batch", batch.bytes, REQUEST_DEADLINE_MS)
-      .then((response) => onAnswer(lane, batch, response.status, response.text))
-      .catch((error: unknown) => onNoAnswer(lane, batch, messageOf(error)))
+      .then((response) => onResponse(lane, batch, response.status, response.text))
+      .catch((error: unknown) => onNoResponse(lane, batch, messageOf(error)))
       .finally(() => {
         lane.openRequests--;
         const serving = options.targets().find(({ validator }) => validator === lane.index);
@@ -189,10 +189,10 @@ export function createLoad(options: LoadOptions): Load {
       });
   }
 
-  function onAnswer(lane: Lane, batch: Batch, status: number, text: string): void {
+  function onResponse(lane: Lane, batch: Batch, status: number, text: string): void {
     const closed = status === 503 ? parseRefusal(text) : undefined;
     const results = status === 200 ? parseResults(text, batch.count) : closed && Array.from({ length: batch.count }, () => closed);
-    if (results === undefined) return onNoAnswer(lane, batch, `http${status}`);
+    if (results === undefined) return onNoResponse(lane, batch, `http${status}`);
     const retry: number[] = [];
     let pauseMs = 0;
     for (const [index, result] of results.entries()) {
@@ -214,7 +214,7 @@ export function createLoad(options: LoadOptions): Load {
   }
 
   /** The outcome is unknown, so the same bytes are sent again. They cannot take effect twice. */
-  function onNoAnswer(lane: Lane, batch: Batch, reason: string): void {
+  function onNoResponse(lane: Lane, batch: Batch, reason: string): void {
     const code = reason.startsWith("http") ? reason : "noAnswer";
     counters.refusals.set(code, (counters.refusals.get(code) ?? 0) + batch.count);
     counters.retried += batch.count;

@@ -13,7 +13,7 @@ import { FLOOD_NAME, planFlood } from "./flood/options.ts";
 import type { WorkloadOptions } from "./modules/workload_keys.ts";
 import type { NetworkFiles } from "./network_files.ts";
 import type { FundedAccount } from "./transactions.ts";
-import type { VenueTraffic } from "./venue/traffic.ts";
+import type { VenueWorkload } from "./venue/workload.ts";
 
 /** The export of a module's `sim/testnet/index.ts`. That file loads before the first block, so it imports its traffic lazily. It may
  *  export any part of this, such as `parameters` alone. */
@@ -41,7 +41,7 @@ export interface ModuleTestnet<Settings = unknown> extends AcrossHooks {
   /** TN36: a program that an export runs between cluster 0 and each other one. The export then activates the module. */
   readonly service?: ModuleService;
   /** VF5: its traffic under `testnet up --venue`, loaded when a venue has the module. */
-  readonly venue?: () => Promise<{ readonly traffic: VenueTraffic }>;
+  readonly venue?: () => Promise<{ readonly traffic: VenueWorkload }>;
   /** Called in each node's process before it starts, if the plan has a `plantedBug`. */
   plantBug?(bug: number): Promise<void>;
 }

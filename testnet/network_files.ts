@@ -21,6 +21,7 @@ import { writeKeyFile } from "../node/config/key_store.ts";
 import { sealingPublicKeyOf } from "../node/machine/sealing_setup.ts";
 import { loadApplication } from "../node/modules/application_file.ts";
 import { assert } from "../types/assert.ts";
+import type { BlsBackend } from "../types/backends.ts";
 import { toHex } from "../types/bytes.ts";
 import type { ChainParameters, Genesis, GenesisAsset, GenesisBalance } from "../types/genesis.ts";
 import { type AccountId, Epoch, TimestampMs } from "../types/ids.ts";
@@ -29,13 +30,12 @@ import type { MembersParameters } from "../types/members/members.ts";
 import { hashedPlanOf } from "../types/modules/hashed_plan.ts";
 import type { UpgradePlan } from "../types/modules/upgrade_plan.ts";
 import { LATEST_REVISION } from "../types/revisions.ts";
-import type { SealingSuite } from "../types/sealing/sealing.ts";
-import type { BlsSuite } from "../types/suites.ts";
+import type { SealingBackend } from "../types/sealing/sealing.ts";
 import { createDevAccounts, createDevSeeds, DEV_EXTRA_ASSETS, DEV_GENESIS_TIME_MS, withTestnetSymbols } from "./dev_chain.ts";
-import { writeRoster } from "./facts/roster.ts";
 import { FEE_ASSET, PREFUNDED_AMOUNT, TESTNET_PASSPHRASE } from "./parameters.ts";
 import { canBind, chooseFreePorts } from "./ports.ts";
 import type { SignaturesChoice } from "./signatures_option.ts";
+import { writeRoster } from "./trace/roster.ts";
 import { FIRST_NONCE, type FundedAccount } from "./transactions.ts";
 
 export interface ValidatorFiles {
@@ -137,8 +137,8 @@ export interface NetworkPlan extends SignaturesChoice, FinalityChoice, RevisionC
   readonly parameters: ChainParameters;
   readonly route?: Route | undefined;
   readonly isForOlderNodes?: boolean;
-  readonly bls: BlsSuite;
-  readonly sealing: SealingSuite;
+  readonly bls: BlsBackend;
+  readonly sealing: SealingBackend;
   readonly chain?: GivenChain | undefined;
   readonly venue?: VenueChain | undefined;
   /** Makes it the development chain of the testnet with this name. */

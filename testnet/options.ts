@@ -12,7 +12,7 @@ import { CLUSTERS_OPTION, type ClustersChoice, clustersOf } from "./clusters/opt
 import { type KeptNetwork, keptNetworkIn } from "./directory.ts";
 import type { ModulePlan, TestnetModule } from "./module_testnet.ts";
 import { activatedOf, type GivenParameters, givenParametersOf, MODULE_OPTION } from "./modules/activation.ts";
-import { planTraffic, WORKLOAD_OPTION, type Workload } from "./modules/workload.ts";
+import { planWorkload, WORKLOAD_OPTION, type Workload } from "./modules/workload.ts";
 import { moduleOptionsOf, namingKeys } from "./modules/workload_keys.ts";
 import type { ApplicationName } from "./network_files.ts";
 import { RECEIPTS_OPTIONS, receiptsOf } from "./receipts_option.ts";
@@ -82,7 +82,7 @@ export const HELP_OPTIONS = {
   "help-all": { type: "boolean", about: "also show what is rarely needed" },
 } as const;
 
-const TRAFFIC_OPTIONS = {
+const WORKLOAD_OPTIONS = {
   validators: { type: "string", value: "N", about: `the number of validators, 1 to ${TESTNET_VALIDATORS_MAX} (default: 4)` },
   ...CLUSTERS_OPTION,
   load: { type: "string", value: "N", about: "transfers per second (default: 20, or 0 with a workload)" },
@@ -148,7 +148,7 @@ const RUN_OPTIONS = {
 } as const;
 
 export const testnetOptionsOf = (modules: readonly TestnetModule[]) => ({
-  ...TRAFFIC_OPTIONS,
+  ...WORKLOAD_OPTIONS,
   ...WORKLOAD_OPTION,
   ...moduleOptionsOf(modules),
   ...RUN_OPTIONS,
@@ -164,8 +164,8 @@ export function parseOptions(args: readonly string[], ownRuntime: "node" | "deno
 function optionsOf(values: Values, ownRuntime: "node" | "deno", modules: readonly TestnetModule[]): TestnetOptions {
   const { kept, ...clusters } = networksOf(values);
   const { application, applicationFile = kept?.applicationFile } = applicationChoiceOf(values.application ?? kept?.application ?? "ledger");
-  const traffic = planTraffic(modules, values, { application, kept, ...clusters });
-  const load = integerOf(values.load, { name: "--load", min: 0, max: LOAD_MAX, fallback: traffic.modulePlans.length === 0 ? 20 : 0 });
+  const workload = planWorkload(modules, values, { application, kept, ...clusters });
+  const load = integerOf(values.load, { name: "--load", min: 0, max: LOAD_MAX, fallback: workload.modulePlans.length === 0 ? 20 : 0 });
   const builders = integerOf(values.builders, { name: "--builders", min: 0, max: BUILDERS_MAX, fallback: kept?.builders ?? 0 });
   const options: TestnetOptions = {
     validators: integerOf(values.validators, {
@@ -183,7 +183,7 @@ function optionsOf(values: Values, ownRuntime: "node" | "deno", modules: readonl
       max: BUNDLES_MAX,
       fallback: builders === 0 ? 0 : load / LOAD_PER_BUNDLE,
     }),
-    ...traffic,
+    ...workload,
     ...clusters,
     ...signaturesOf(values),
     ...finalityChoiceOf(values),
@@ -219,7 +219,7 @@ function optionsOf(values: Values, ownRuntime: "node" | "deno", modules: readonl
   return options;
 }
 
-type Values = OptionValues<typeof TRAFFIC_OPTIONS & typeof RUN_OPTIONS>;
+type Values = OptionValues<typeof WORKLOAD_OPTIONS & typeof RUN_OPTIONS>;
 
 /** The number of clusters, and the first one's network if the run resumes it. */
 function networksOf(values: Values): ClustersChoice & { readonly kept: KeptNetwork | undefined } {

@@ -13,8 +13,8 @@ import { prepareDirectory, type RunDirectory } from "./directory.ts";
 import { type KillOneReport, killOne, restartKilled } from "./kill_one.ts";
 import type { Load } from "./load.ts";
 import { clusterNeedsOf, type ModuleReport, type ModuleRun, startModules, type TestnetModule } from "./module_testnet.ts";
-import { withPlannedTraffic } from "./modules/activation.ts";
-import { concludeModules, eachModule } from "./modules/ending.ts";
+import { withPlannedWorkload } from "./modules/activation.ts";
+import { concludeModules, eachModule } from "./modules/shutdown.ts";
 import { createMonitor, describeWaiting, type Monitor } from "./monitor.ts";
 import type { NetworkFiles } from "./network_files.ts";
 import { requireAgreement } from "./observed_agreement.ts";
@@ -25,7 +25,7 @@ import { requireNoneRepeated } from "./repeated.ts";
 import { announceCluster, announceDashboard, announceEnd, announceStart } from "./report.ts";
 import { createRpcClient, type RpcClient } from "./rpc_client.ts";
 import { pause, RunEnded, untilEnded } from "./run_pauses.ts";
-import type { SealedTraffic, SealedTrafficContext } from "./sealed_traffic.ts";
+import type { SealedWorkload, SealedWorkloadContext } from "./sealed_workload.ts";
 import { settle } from "./settle.ts";
 import { describeSummary, summaryOf } from "./summary.ts";
 import type { FundedAccount, TransactionSource } from "./transactions.ts";
@@ -58,7 +58,7 @@ interface Parts {
   monitor: Monitor | undefined;
   source: TransactionSource | undefined;
   load: Load | undefined;
-  sealed: SealedTraffic | undefined;
+  sealed: SealedWorkload | undefined;
   builders: BuildersRun | undefined;
   /** By module name. */
   readonly moduleRuns: Map<string, ModuleRun>;
@@ -123,7 +123,7 @@ async function runToEnd(context: RunContext, parts: Parts): Promise<number> {
     if (!(error instanceof RunEnded)) fail(context, parts, failureOf(error));
   }
   if (parts.firstFinalMs === undefined && parts.failure === undefined) output.say("ended before the first final block");
-  for (const failure of await stopTraffic(parts)) fail(context, parts, failure);
+  for (const failure of await stopWorkload(parts)) fail(context, parts, failure);
   parts.client.close();
   parts.dashboard?.close();
   await parts.cluster?.stop();
@@ -143,7 +143,7 @@ async function runToEnd(context: RunContext, parts: Parts): Promise<number> {
 }
 
 /** Stops all traffic but the open load. Returns the failures of modules, so that one of them keeps no other running. */
-async function stopTraffic({ sealed, builders, moduleRuns }: Parts): Promise<readonly CommandFailure[]> {
+async function stopWorkload({ sealed, builders, moduleRuns }: Parts): Promise<readonly CommandFailure[]> {
   sealed?.stop();
   builders?.traffic.stop();
   return eachModule(moduleRuns, (run) => run.stop());
@@ -176,7 +176,7 @@ async function perform(context: RunContext, parts: Parts): Promise<void> {
     runtime: options.runtime,
     application: options.application,
     applicationFile: options.applicationFile,
-    activated: withPlannedTraffic(options.activated ?? [], { modules: context.modules, modulePlans: options.modulePlans }),
+    activated: withPlannedWorkload(options.activated ?? [], { modules: context.modules, modulePlans: options.modulePlans }),
     parameters: options.parameters,
     accounts: accountRangesOf(options).count,
     receipts: options.receipts,
@@ -195,7 +195,7 @@ async function perform(context: RunContext, parts: Parts): Promise<void> {
   parts.monitor = monitor;
   let watch: Watch | undefined;
   try {
-    const begin = beginTraffic(context, parts, cluster, monitor);
+    const begin = beginWorkload(context, parts, cluster, monitor);
     const [files] = await Promise.all([untilEnded(context, begin), waitForFirstFinal(context, parts, cluster, monitor)]);
     announceCluster(context, { cluster, files, firstFinalMs: parts.firstFinalMs ?? 0 });
     onStarted();
@@ -218,7 +218,7 @@ async function perform(context: RunContext, parts: Parts): Promise<void> {
 }
 
 /** Starts all validators, and the load as soon as they are connected, so that the first final block holds a transfer. */
-async function beginTraffic(context: RunContext, parts: Parts, cluster: Cluster, monitor: Monitor): Promise<NetworkFiles> {
+async function beginWorkload(context: RunContext, parts: Parts, cluster: Cluster, monitor: Monitor): Promise<NetworkFiles> {
   const { options } = context;
   const started = await cluster.start();
   const isKept = parts.directory?.kept !== undefined;
@@ -226,9 +226,9 @@ async function beginTraffic(context: RunContext, parts: Parts, cluster: Cluster,
     ? await (await import("./kept_network.ts")).resumeNetwork(started, { ...context, ...parts, cluster, monitor })
     : started;
   if (options.load === 0 || context.ending.signal.aborted) return files;
-  const { createTraffic } = await import("./traffic.ts");
+  const { createWorkload } = await import("./run_workload.ts");
   const finalized = (): number => monitor.agreement.transactions;
-  const { source, load } = await createTraffic({ options, files, client: parts.client, targets: () => cluster.serving(), finalized });
+  const { source, load } = await createWorkload({ options, files, client: parts.client, targets: () => cluster.serving(), finalized });
   parts.source = source;
   parts.load = load;
   await untilLinked(context, parts, monitor);
@@ -239,14 +239,14 @@ async function beginTraffic(context: RunContext, parts: Parts, cluster: Cluster,
 /** Waits for the sealing key, then submits sealed transactions as well. */
 async function beginSealed(context: RunContext, parts: Parts, { cluster, monitor, files }: RunningNetwork): Promise<void> {
   const { options, output, nowMs } = context;
-  const { createSealedTraffic, waitForSealingKey } = await import("./sealed_traffic.ts");
-  const traffic = sealedContext(context, parts, { cluster, monitor, files });
+  const { createSealedWorkload, waitForSealingKey } = await import("./sealed_workload.ts");
+  const workload = sealedContext(context, parts, { cluster, monitor, files });
   output.say("waiting for the validators to make their sealing key");
-  const key = await waitForSealingKey(traffic);
+  const key = await waitForSealingKey(workload);
   parts.keyReadyMs = nowMs();
   output.say(`sealing key ready after ${Math.round(parts.keyReadyMs)} ms`);
   output.event({ type: "sealingKey", atMs: Math.round(parts.keyReadyMs), keyId: key.keyId, threshold: key.threshold });
-  parts.sealed = await createSealedTraffic(traffic, key);
+  parts.sealed = await createSealedWorkload(workload, key);
   while (parts.sealed.source.readyCount < options.sealed) await pause(context, SEALED_AHEAD_INTERVAL_MS);
   parts.sealed.load.start();
 }
@@ -264,7 +264,7 @@ async function beginModules(context: RunContext, parts: Parts, network: RunningN
   for await (const [name, run] of startModules(modules, options.modulePlans, chain)) parts.moduleRuns.set(name, run);
 }
 
-function sealedContext(context: RunContext, { client }: Parts, { cluster, monitor, files }: RunningNetwork): SealedTrafficContext {
+function sealedContext(context: RunContext, { client }: Parts, { cluster, monitor, files }: RunningNetwork): SealedWorkloadContext {
   return {
     ...{ options: context.options, nowMs: context.nowMs, files, client },
     targets: () => cluster.serving(),
@@ -360,7 +360,7 @@ async function conclude(context: RunContext, parts: Parts, cluster: Cluster, mon
     await monitor.takeBlocks();
     parts.measured = { ms, transactions: monitor.agreement.transactions - transactions, sealed: monitor.sealed.executed - sealed };
   }
-  const failures = [...(await stopTraffic(parts))];
+  const failures = [...(await stopWorkload(parts))];
   if (parts.builders !== undefined) parts.builders = await withBids({ cluster, client: parts.client }, parts.builders);
   await settle({
     loads: [parts.load, parts.sealed?.load].filter((load) => load !== undefined),

@@ -5,8 +5,8 @@ import type { Account } from "../client/keys.ts";
 import { transfer } from "../client/operations.ts";
 import { type Sealer, sealTransaction } from "../client/seal.ts";
 import { createEd25519Signer } from "../crypto/ed25519_sodium.ts";
-import { createSealingSuite } from "../crypto/sealing/suite.ts";
-import { loadSealingGroup } from "../node/machine/sealing_suite.ts";
+import { createSealingBackend } from "../crypto/sealing/backend.ts";
+import { loadSealingGroup } from "../node/machine/sealing_backend.ts";
 import { assert } from "../types/assert.ts";
 import type { ChainParameters } from "../types/genesis.ts";
 import type { ChainId, Height } from "../types/ids.ts";
@@ -55,7 +55,7 @@ interface Lane {
  *  is acceptable only because generated load is no secret. */
 export async function loadGeneratorSealer(): Promise<Sealer> {
   const group = await loadSealingGroup();
-  return createSealingSuite({ ...group, multiply: group.multiplyPublic, multiplyBase: group.multiplyBasePublic });
+  return createSealingBackend({ ...group, multiply: group.multiplyPublic, multiplyBase: group.multiplyBasePublic });
 }
 
 export function createSealedSource(options: SealedSourceOptions): SealedSource {

@@ -5,7 +5,7 @@ import { assert } from "./assert.ts";
 
 const DIGIT_CODES: readonly number[] = Array.from("0123456789abcdef", (digit) => digit.charCodeAt(0));
 /** `String.fromCharCode` takes its characters as arguments, whose number is limited. */
-const HEX_PIECE_BYTES = 1_024;
+const HEX_CHUNK_BYTES = 1_024;
 
 /** For valid arguments only. */
 export interface ByteRoutines {
@@ -28,13 +28,13 @@ const COMPARE_NATIVE_BYTES_MIN = 128;
 export function toHex<T extends string = string>(bytes: Uint8Array): T {
   if (native !== undefined) return native.toHex(bytes) as T;
   let text = "";
-  for (let start = 0; start < bytes.length; start += HEX_PIECE_BYTES)
-    text += hexOfPiece(bytes, start, Math.min(HEX_PIECE_BYTES, bytes.length - start));
+  for (let start = 0; start < bytes.length; start += HEX_CHUNK_BYTES)
+    text += hexOfChunk(bytes, start, Math.min(HEX_CHUNK_BYTES, bytes.length - start));
   return text as T;
 }
 
 /** Makes one flat string. Appending byte by byte leaves a chain of small strings, which the garbage collector must copy. */
-function hexOfPiece(bytes: Uint8Array, start: number, length: number): string {
+function hexOfChunk(bytes: Uint8Array, start: number, length: number): string {
   const codes = new Array<number>(2 * length);
   for (let index = 0; index < length; index++) {
     const byte = bytes[start + index] as number;

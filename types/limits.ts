@@ -55,7 +55,7 @@ export const TAIL_OPERATIONS_MAX = 65_536;
 export const BUNDLE_GROUPS_MAX = 64;
 export const BUNDLE_TRANSACTIONS_MAX = 128;
 /** Ciphertexts to open before a block is executed: its sealed lane and its bundle. */
-export const BLOCK_OPENINGS_MAX = BLOCK_SEALED_MAX + 1;
+export const BLOCK_DECRYPTIONS_MAX = BLOCK_SEALED_MAX + 1;
 /** A block's time may be at most this far ahead of a voter's clock (R14), in ms. */
 export const BLOCK_TIME_DRIFT_MS_MAX = 2_000;
 

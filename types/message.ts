@@ -6,7 +6,7 @@ import { type Proposal, proposalCodec } from "./blocks/block.ts";
 import { type BoundaryProof, boundaryCodec } from "./blocks/boundary.ts";
 import type { DecodeFailure } from "./codec.ts";
 import { FRAME_BYTES_MAX } from "./limits.ts";
-import { decodeSealingMessage, encodeSealingMessage, isOpeningKind, type SealingMessage } from "./sealing/opening_message.ts";
+import { decodeSealingMessage, encodeSealingMessage, isDecryptionKind, type SealingMessage } from "./sealing/decryption_message.ts";
 import { type Attestation, attestationCodec } from "./transactions/attestation.ts";
 import { transactionBatchCodec } from "./transactions/transaction_list.ts";
 import { type HeldSignatures, heldSignaturesCodec } from "./votes/held_signatures.ts";
@@ -90,8 +90,8 @@ export function encodeMessage(message: Message): Uint8Array {
 export const isProposalFrame = ([type]: Uint8Array): boolean => type === FRAME_TYPES.proposal;
 
 /** The kind byte of a frame that says it holds shares, seeds, proofs or a request for them; undefined for all others. */
-export function openingKindOf([type, kind = 0]: Uint8Array): number | undefined {
-  return type === FRAME_TYPES.sealing && isOpeningKind(kind) ? kind : undefined;
+export function decryptionKindOf([type, kind = 0]: Uint8Array): number | undefined {
+  return type === FRAME_TYPES.sealing && isDecryptionKind(kind) ? kind : undefined;
 }
 
 /** Whether the frame claims to be a proposal, vote or certificate. */

@@ -19,7 +19,7 @@ export interface Units {
   marketOf(market: number): MarketUnits;
 }
 
-export const moneyText = (asset: TradedAsset, grains: number | bigint): string => `${grouped(formatGrains(asset, grains))} ${asset.symbol}`;
+export const fundsText = (asset: TradedAsset, grains: number | bigint): string => `${grouped(formatGrains(asset, grains))} ${asset.symbol}`;
 export const priceText = (market: MarketInfo, ticks: number): string => grouped(formatPrice(market, ticks));
 export const sizeText = (market: MarketInfo, lots: number): string => grouped(formatSize(market, lots));
 
@@ -35,7 +35,7 @@ export function unitsOf({ feeAsset, assets, traded, markets }: Catalog): Units {
     },
     grainsText(asset, grains) {
       const known = traded.find((each) => each.asset === asset);
-      return known === undefined ? `${countOf(grains, "unit")} of ${assetOf(asset)?.symbol ?? `asset ${asset}`}` : moneyText(known, grains);
+      return known === undefined ? `${countOf(grains, "unit")} of ${assetOf(asset)?.symbol ?? `asset ${asset}`}` : fundsText(known, grains);
     },
     marketOf(market) {
       const known = markets.find((each) => each.market === market);

@@ -69,7 +69,7 @@ interface Connection {
 const [UNSENT, IN_DOUBT, LATE] = [{ type: "unsent" }, { type: "inDoubt" }, { type: "late" }] as const;
 const LANES: readonly Lane[] = ["open", "sealed", "urgent"];
 /** Of the node's bound, this part is kept for urgent transactions. */
-const URGENT_PART = 1 / 16;
+const PRIORITY_PART = 1 / 16;
 const RETRY_AFTER_MS = 50;
 /** The first byte of an open transaction. */
 const OPEN_VERSION = 1;
@@ -142,7 +142,7 @@ export class OrderLink {
 
   #sendDue(connection: Connection, lane: Lane, nowMs: number): void {
     const { sent, openMax = 0 } = connection;
-    while (sent.size < (lane === "urgent" ? openMax : (1 - URGENT_PART) * openMax)) {
+    while (sent.size < (lane === "urgent" ? openMax : (1 - PRIORITY_PART) * openMax)) {
       const order = connection.windows[lane].take(nowMs);
       if (order === undefined) return;
       const size = RECORD_HEAD_BYTES + order.bytes.length;

@@ -27,7 +27,7 @@ export type Failure<Reason extends string = FailureReason> =
   | { readonly ok: false; readonly reason: "unanswered"; readonly advice: string; readonly failure: RpcFailure };
 
 const CHECKPOINT = "Give the client a recent `checkpoint` from a node that you trust.";
-const ADVICE: Partial<Readonly<Record<FailureReason, string>>> = {
+const HINTS: Partial<Readonly<Record<FailureReason, string>>> = {
   noAccount: "Give `createClient` an `account` to sign with.",
   otherChain: "The node runs another chain. Check `url` and `chainId`.",
   noFaucet: "This address has no faucet. Use the one that `sealstone testnet up` prints.",
@@ -54,7 +54,7 @@ const ADVICE: Partial<Readonly<Record<FailureReason, string>>> = {
 };
 
 export function fail<Reason extends FailureReason>(reason: Reason, advice?: string): Failure<Reason> {
-  return { ok: false, reason, advice: advice ?? ADVICE[reason] ?? "The node sent invalid data. Use another node." };
+  return { ok: false, reason, advice: advice ?? HINTS[reason] ?? "The node sent invalid data. Use another node." };
 }
 
 export function unanswered(failure: RpcFailure): Failure {

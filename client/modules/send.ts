@@ -33,7 +33,7 @@ export interface Transactions {
 /** Well below what nonces.ts reserves ahead. Further transactions wait their turn, since they could get a nonce that is taken. */
 const IN_FLIGHT_MAX = 64;
 /** CL22: urgent ones have turns of their own, since a busy node may keep all others waiting. */
-const URGENT_IN_FLIGHT_MAX = 32;
+const PRIORITY_IN_FLIGHT_MAX = 32;
 
 type Sent = Naming & WaitOptions & Pick<Offers, "earlier">;
 interface Following extends Sent, Pick<Offers, "raise"> {
@@ -51,7 +51,7 @@ export function createTransactions(session: Session): Transactions {
   /** So that a transaction that is resumed is explained and proven as it was asked for. */
   const sentWith = new WeakMap<object, Sent>();
   const inTurn = createLimiter(IN_FLIGHT_MAX);
-  const inUrgentTurn = createLimiter(URGENT_IN_FLIGHT_MAX);
+  const inPriorityTurn = createLimiter(PRIORITY_IN_FLIGHT_MAX);
   const inSpan = createNonceSpan();
 
   const sendAsIs: SendAsIs = async (operations, options) => {
@@ -133,7 +133,7 @@ export function createTransactions(session: Session): Transactions {
         return notSent(fail("badInput", "`nonce` must be a whole number from 0 to 2^53 - 1."));
       const encoded = encodeOperations(operations, { isAtomic: atomic });
       if (!encoded.ok) return notSent(encoded);
-      const send = () => (urgent ? inUrgentTurn : inTurn)(() => sendEncoded(encoded, options));
+      const send = () => (urgent ? inPriorityTurn : inTurn)(() => sendEncoded(encoded, options));
       return urgent || !isTrading(encoded.slots) ? send() : inSpan(send);
     },
     async resume(given, options) {

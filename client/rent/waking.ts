@@ -27,7 +27,7 @@ const LEAVES_PER_ASSET_MAX = 4;
 const NOTHING_COLD_MS = 2_000;
 const DEBITS: readonly number[] = [OPERATION_KINDS.transfer, OPERATION_KINDS.pend, OPERATION_KINDS.closeAccount];
 const NOT_OPEN: readonly string[] = ["payerNotFound", "payeeNotFound", "accountNotOpen"];
-const REVIVAL_ADVICE =
+const REVIVAL_HINT =
   "If the account is in cold storage, `sealstone rent revive` brings back yours, and `sealstone rent revive ACCOUNT` another's. In the SDK: `client.revive`.";
 /** CS13: a node may have hidden the sender's leaf, or lost it. */
 export const UNSHOWN_ADVICE =
@@ -42,7 +42,7 @@ export const isRevived = (result: OperationResult): boolean =>
 /** For accounts that are not revived beforehand: a payee's, and those of operations that are sent without `debits`. */
 export const withRevivalAdvice = (result: OperationResult, { own }: Draft): OperationResult =>
   !result.ok && own.lease !== undefined && NOT_OPEN.includes(result.reason)
-    ? Object.assign(result, { advice: `${result.advice} ${REVIVAL_ADVICE}` })
+    ? Object.assign(result, { advice: `${result.advice} ${REVIVAL_HINT}` })
     : result;
 
 export function createWake(session: Session, send: SendAsIs): Wake {

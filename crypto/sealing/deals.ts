@@ -7,14 +7,14 @@
 import { assert } from "../../types/assert.ts";
 import { bytesEqual, concatBytes } from "../../types/bytes.ts";
 import type { ValidatorIndex } from "../../types/ids.ts";
-import { type KeyDeal, SEALING_SIZES, type SealingSuite } from "../../types/sealing/sealing.ts";
+import { type KeyDeal, SEALING_SIZES, type SealingBackend } from "../../types/sealing/sealing.ts";
 import { type DleqStatement, proveDleq, verifyDleq } from "./dleq.ts";
 import { type EncodedPoint, encoded, type Group, parseAllEncoded, parseEncoded } from "./group.ts";
 import { evaluationPointOf, type LagrangeAtZero } from "./lagrange.ts";
 import { DLEQ_CONTEXTS, hashInputs, hashToScalar, SEALING_TAGS, uint32Bytes } from "./transcript.ts";
 
 export type Deals = Pick<
-  SealingSuite,
+  SealingBackend,
   | "deriveSecretKey"
   | "publicKeyOf"
   | "isPublicKey"
@@ -169,7 +169,7 @@ interface DealSecrets<Scalar> {
  *  nonces. */
 function dealSecretsOf<Point, Scalar>(
   group: Group<Point, Scalar>,
-  { seed, constant, threshold, recipients, context }: Parameters<SealingSuite["deal"]>[0],
+  { seed, constant, threshold, recipients, context }: Parameters<SealingBackend["deal"]>[0],
 ): DealSecrets<Scalar> {
   assert(seed.length >= SECRET_SEED_BYTES_MIN, "a dealer's seed has at least 32 bytes");
   assert(threshold >= 1, "a threshold is at least one");
@@ -191,7 +191,7 @@ function dealSecretsOf<Point, Scalar>(
   return { coefficients, secretOf };
 }
 
-function makeDeal<Point, Scalar>(group: Group<Point, Scalar>, given: Parameters<SealingSuite["deal"]>[0]): KeyDeal {
+function makeDeal<Point, Scalar>(group: Group<Point, Scalar>, given: Parameters<SealingBackend["deal"]>[0]): KeyDeal {
   const { recipients, context } = given;
   const { coefficients, secretOf } = dealSecretsOf(group, given);
   const ephemeralSecret = secretOf(SEALING_TAGS.dealEphemeral, 0);
@@ -239,7 +239,7 @@ function dealChallenge<Point, Scalar>(
 
 function isDealWellFormed<Point, Scalar>(
   group: Group<Point, Scalar>,
-  { deal, threshold, recipients, context }: Parameters<SealingSuite["isDealWellFormed"]>[0],
+  { deal, threshold, recipients, context }: Parameters<SealingBackend["isDealWellFormed"]>[0],
 ): boolean {
   if (deal.commitments.length !== threshold || deal.sealedShares.length !== recipients) return false;
   if (deal.proof.length !== SEALING_SIZES.dealProof) return false;

@@ -1,4 +1,4 @@
-/** The interface that threshold encryption needs from a group of prime order ℓ and from symmetric primitives. The protocol (suite.ts) is
+/** The interface that threshold encryption needs from a group of prime order ℓ and from symmetric primitives. The protocol (backend.ts) is
  *  written once against it; libsodium, noble and the simulator's test double implement it. Points and scalars are opaque and valid by
  *  construction: external bytes enter only through `parsePoint` and `parseScalar`, which never throw. C3: scalars are treated as secret.
  *  Only operations with "public" in their name, and those that say so, may run in variable time. */

@@ -7,7 +7,7 @@ import type { BlockHeader } from "../../types/blocks/block.ts";
 import type { BuiltBlock } from "../../types/blocks/builder.ts";
 import type { BuildingMaterial, BundleGroup, Opportunity } from "../../types/blocks/building.ts";
 import type { AccountId, BlockHash, Height, TimestampMs } from "../../types/ids.ts";
-import type { KeyId, SealingSuite } from "../../types/sealing/sealing.ts";
+import type { KeyId, SealingBackend } from "../../types/sealing/sealing.ts";
 import type { SigningDomain } from "../../types/votes/signing.ts";
 import type { BundleContents, BundleId, BundleStatus } from "./bundle.ts";
 import type { AddBundleResult, BundlePoolLimits } from "./bundle_pool.ts";
@@ -34,7 +34,7 @@ export interface BuilderOptions {
   readonly account: AccountId;
   readonly domain: SigningDomain;
   /** Undefined on a chain without sealing: bids bring no bundle. */
-  readonly suite: Pick<SealingSuite, "seal"> | undefined;
+  readonly suite: Pick<SealingBackend, "seal"> | undefined;
   /** Signs with the account's Ed25519 key. */
   readonly sign: (message: Uint8Array) => Uint8Array;
   readonly strategy: Strategy;

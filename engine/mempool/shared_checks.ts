@@ -10,7 +10,7 @@ import type { Attestation } from "../../types/transactions/attestation.ts";
 import type { ValidatorSet } from "../../types/votes/validator_set.ts";
 import { Attestations, type AuthoredBatch } from "./attestations.ts";
 
-export type BatchVerdict = "valid" | "forged" | "busy";
+export type BatchResult = "valid" | "forged" | "busy";
 
 /** A well-formed batch that the replica does not know yet. It ends with one call of `accept` or `drop`. */
 export interface UncheckedBatch {
@@ -19,7 +19,7 @@ export interface UncheckedBatch {
   readonly hashes: HashColumn;
   readonly signatureCount: number;
   /** Verifies the signatures as one job, also after `accept`. A forgery lowers the author's score. "busy": the queue of checks is full. */
-  check(done: (verdict: BatchVerdict) => void): void;
+  check(done: (verdict: BatchResult) => void): void;
   /** `attestedIn` is given if we have not checked it. */
   accept(attestedIn?: Epoch): void;
   /** Dropping is safe: a transaction that a block names is fetched by its hash. */
@@ -76,7 +76,7 @@ interface Held extends AuthoredBatch {
   wasAttested: boolean;
   /** Why we check it; undefined if we do not. */
   reason: CheckReason | undefined;
-  verdict: BatchVerdict | undefined;
+  verdict: BatchResult | undefined;
   isReleased: boolean;
 }
 

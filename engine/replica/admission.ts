@@ -7,22 +7,22 @@ import { Height } from "../../types/ids.ts";
 import { claimsToBeFree } from "../../types/sealing/key_holder.ts";
 import { isPlain } from "../mempool/batch_rows.ts";
 import type { AddResult } from "../mempool/open_pool.ts";
+import type { PriorityPart } from "../mempool/priority_pool.ts";
 import { POOL_REFUSALS, TOO_MANY_DEFERRED } from "../mempool/refusals.ts";
 import type { SealedAdmission } from "../mempool/sealed_pool.ts";
-import type { UrgentPart } from "../mempool/urgent_pool.ts";
 import { offerToBodies } from "./blocks/body_flow.ts";
 import { drainFinalQueue } from "./blocks/final_flow.ts";
 import { REPUBLISH_BYTES_MAX, REPUBLISH_TRANSACTIONS_MAX } from "./blocks/republish.ts";
 import { orderedPayable, sealedPayable } from "./builders/promises.ts";
 import { armTimer, type Context } from "./context.ts";
 import { refusalBeforeMembers } from "./epochs/before_members.ts";
-import { admitAnswer } from "./epochs/readiness_flow.ts";
+import { admitResponse } from "./epochs/readiness_flow.ts";
 import { admitReport } from "./epochs/report_flow.ts";
 import type { ReplicaInput } from "./interface.ts";
+import { claimsOf, priorityCapacityFor } from "./priority_flow.ts";
 import { findKeygenError, keepIfEarly, mayCountLater, refusalOfKeygen } from "./sealing/keygen_flow.ts";
 import { keepDropped, keepListed } from "./sealing/list_flow.ts";
 import { keyIdAt } from "./sealing/sealing.ts";
-import { claimsOf, urgentRoomFor } from "./urgent_flow.ts";
 
 export function acceptTransactions(context: Context, { source, transactions }: Extract<ReplicaInput, { type: "transactions" }>): void {
   offerToBodies(context, transactions);
@@ -37,7 +37,7 @@ export function acceptTransactions(context: Context, { source, transactions }: E
     (context.urgent.mayOvertake(transaction) ? urgent : accepted).push(transaction);
     context.republisher.note(transaction.hash, context.nowMs);
   }
-  if (urgent.length > 0) context.outbox.effects.push({ ...gossipOf(urgent), isUrgent: true });
+  if (urgent.length > 0) context.outbox.effects.push({ ...gossipOf(urgent), isPriority: true });
   if (accepted.length > 0) context.outbox.effects.push(gossipOf(accepted));
   if (urgent.length + accepted.length > 0) armTimer(context, "republish", context.config.republishMs);
 }
@@ -63,7 +63,7 @@ export function republish(context: Context): void {
 export const ALREADY_FINAL: Refusal = { code: "alreadyFinal", canRetry: false, advice: "it is final; ask for its status by hash" };
 
 /** Puts a transaction into the pool of its kind, or says why not. */
-export function admit(context: Context, transaction: ParsedTransaction, part: UrgentPart = "relayed"): Refusal | undefined {
+export function admit(context: Context, transaction: ParsedTransaction, part: PriorityPart = "relayed"): Refusal | undefined {
   if (context.blocks.recentlyFinal.has(transaction.hash)) return ALREADY_FINAL;
   const early = refusalBeforeMembers(context.application, transaction);
   if (early !== undefined) return early;
@@ -73,7 +73,7 @@ export function admit(context: Context, transaction: ParsedTransaction, part: Ur
     if (refusal !== undefined) return refusal;
   }
   if (transaction.evidence !== undefined) return admitReport(context, transaction, transaction.evidence);
-  if (transaction.readinessProof !== undefined) return admitAnswer(context, transaction);
+  if (transaction.readinessProof !== undefined) return admitResponse(context, transaction);
   const added = transaction.sealed === undefined ? addOpen(context, transaction, part) : addSealed(context, transaction);
   if (!added.ok) return added.refusal;
   if (claimsToBeFree(transaction)) context.freeWaiting.add(transaction.hash);
@@ -85,7 +85,7 @@ export function admit(context: Context, transaction: ParsedTransaction, part: Ur
 }
 
 /** M1 and M2 hold for the open pool and the batches together. */
-function addOpen(context: Context, transaction: ParsedTransaction, part: UrgentPart): AddResult {
+function addOpen(context: Context, transaction: ParsedTransaction, part: PriorityPart): AddResult {
   const { pool, batches, urgent, nowMs } = context;
   if (batches.has(transaction.hash) || pool.has(transaction.hash)) return { ok: false, refusal: POOL_REFUSALS.duplicate };
   if (batches.hasNonce(transaction)) return { ok: false, refusal: POOL_REFUSALS.nonceConflict };
@@ -105,7 +105,7 @@ function addOpen(context: Context, transaction: ParsedTransaction, part: UrgentP
 /** M8. FE7 bounds the urgent ones, and the application the free ones (MK41). */
 function isOverDeferredShare(context: Context, transaction: ParsedTransaction): boolean {
   if (!context.backlog.hasTooManyDeferred(transaction.sender)) return false;
-  return !claimsToBeFree(transaction) && urgentRoomFor(context, transaction) === undefined;
+  return !claimsToBeFree(transaction) && priorityCapacityFor(context, transaction) === undefined;
 }
 
 function addSealed(context: Context, transaction: ParsedTransaction): AddResult {

@@ -14,7 +14,7 @@ import { drainFinalQueue } from "./blocks/final_flow.ts";
 import { armTimer, type Context } from "./context.ts";
 import { noteAttested } from "./epochs/attested.ts";
 import type { ReplicaInput } from "./interface.ts";
-import { urgentPositionsOf } from "./urgent_flow.ts";
+import { priorityPositionsOf } from "./priority_flow.ts";
 
 type BatchInput = Extract<ReplicaInput, { type: "batch" }>;
 
@@ -63,7 +63,7 @@ function authorOf({ isObserver }: Context, { source }: BatchInput): BatchAuthor 
 function offerOf(context: Context, input: BatchInput): OfferedBatch {
   const { plain, application, blocks } = context;
   const { source, transactions, hashes, attestedIn } = input;
-  const urgent = attestedIn === undefined ? urgentPositionsOf(context, input) : undefined;
+  const urgent = attestedIn === undefined ? priorityPositionsOf(context, input) : undefined;
   const read = createPlainFields();
   const fields = { sender: "", nonce: 0, expiryHeight: read.expiryHeight, operationCount: 0 };
   return {

@@ -13,7 +13,7 @@ import type { Certificate } from "../../types/votes/vote.ts";
 import type { Writable } from "../../types/writable.ts";
 import type { BatchPool } from "../mempool/batch_pool.ts";
 import type { OpenPool } from "../mempool/open_pool.ts";
-import type { UrgentPool } from "../mempool/urgent_pool.ts";
+import type { PriorityPool } from "../mempool/priority_pool.ts";
 import type { BacklogTracker } from "../mempool/waiting.ts";
 import type { Blocks } from "./blocks/blocks.ts";
 import type { ParseTransaction } from "./blocks/bodies.ts";
@@ -65,7 +65,7 @@ export interface Context {
   /** MK41: free transactions that wait in the open pool. */
   readonly freeWaiting: Set<TransactionHash>;
   readonly batches: BatchPool;
-  readonly urgent: UrgentPool;
+  readonly urgent: PriorityPool;
   readonly backlog: BacklogTracker;
   readonly blocks: Blocks;
   readonly republisher: Republisher;

@@ -3,16 +3,16 @@
 import type { ConsensusInput, RecoveredConsensus } from "../../consensus/interface.ts";
 import type { Application } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
+import type { BlsBackend, VerifyEd25519 } from "../../types/backends.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { Height, MonotonicMs, TimestampMs, type ValidatorIndex, View } from "../../types/ids.ts";
-import type { BlsSuite, VerifyEd25519 } from "../../types/suites.ts";
 import { plainReaderOf } from "../../types/transactions/plain.ts";
 import type { SigningDomain } from "../../types/votes/signing.ts";
 import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
 import { BatchPool, type BatchPoolOptions } from "../mempool/batch_pool.ts";
 import { createOpenPool, type OpenPool } from "../mempool/open_pool.ts";
+import { PriorityPool } from "../mempool/priority_pool.ts";
 import type { SealedPool } from "../mempool/sealed_pool.ts";
-import { UrgentPool } from "../mempool/urgent_pool.ts";
 import { Backlog } from "./backlog.ts";
 import type { Blocks } from "./blocks/blocks.ts";
 import { createBodies } from "./blocks/bodies.ts";
@@ -41,7 +41,7 @@ export interface ReplicaOptions {
   readonly validators: ValidatorSetContext;
   /** Undefined for an observer. */
   readonly self: ValidatorIndex | undefined;
-  readonly bls: BlsSuite;
+  readonly bls: BlsBackend;
   readonly verifyEd25519: VerifyEd25519;
   /** Its state is at the final head, as `recoverReplica` leaves it. */
   readonly application: Application;
@@ -64,7 +64,8 @@ export function createContext(options: ReplicaOptions, feed: (input: ConsensusIn
       membership,
       recoveredAt(context, before, membership),
     );
-  const epochs = options.epochs && createEpochs(options.epochs, nextEpochContext, createReports(options, options.epochs.accusations ?? []));
+  const epochs =
+    options.epochs && createEpochs(options.epochs, nextEpochContext, createReports(options, options.epochs.violationReports ?? []));
   const membership = firstMembershipOf(options);
   const epochContext = createEpochContext(options, membership, recovered.consensus);
   const { config } = epochContext;
@@ -77,7 +78,7 @@ export function createContext(options: ReplicaOptions, feed: (input: ConsensusIn
   pool.expire(Height.next(finalHead.height));
   const bodies = createBodies(batches);
   const sealing = sealingOf({ ...options, ...membership });
-  for (const opened of recovered.recentOpenings) sealing?.openings.restoreOpenings(opened);
+  for (const opened of recovered.recentOpenings) sealing?.openings.restoreDecryptions(opened);
   const parse = createParser({ application, keygen: sealing?.keygen });
   const builderOf = (account: AccountId) => application.query("bidder", account);
   const builders = createBuilders({ ...options, ...recovered, builderOf, head: finalHead });
@@ -124,7 +125,7 @@ function createPools(
   sealedPool: () => SealedPool | undefined,
   options: Omit<BatchPoolOptions, "pool">,
 ): Pick<Context, "pool" | "batches" | "urgent"> {
-  const urgent = new UrgentPool({
+  const urgent = new PriorityPool({
     isPooled: (transaction) => pool.get(transaction.hash) === transaction,
     noncesOf: (sender) => [...pool.noncesOf(sender), ...(batches.rows.noncesOf(sender) ?? [])],
   });

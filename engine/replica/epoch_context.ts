@@ -6,9 +6,9 @@ import { createConsensus } from "../../consensus/core.ts";
 import type { EpochStart } from "../../consensus/epoch_start.ts";
 import type { Consensus, RecoveredConsensus } from "../../consensus/interface.ts";
 import type { Application } from "../../types/application.ts";
+import type { BlsBackend, VerifyEd25519 } from "../../types/backends.ts";
 import type { Block } from "../../types/blocks/block.ts";
 import type { ValidatorIndex } from "../../types/ids.ts";
-import type { BlsSuite, VerifyEd25519 } from "../../types/suites.ts";
 import type { SigningDomain } from "../../types/votes/signing.ts";
 import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
 import type { Certificate } from "../../types/votes/vote.ts";
@@ -33,7 +33,7 @@ export interface EpochContext extends EpochMembership {
 
 export function createEpochContext(
   parts: {
-    readonly bls: BlsSuite;
+    readonly bls: BlsBackend;
     readonly verifyEd25519: VerifyEd25519;
     readonly config: ReplicaConfig;
     readonly application: Pick<Application, "query">;

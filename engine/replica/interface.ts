@@ -10,7 +10,7 @@ import type { Block, BlockHeader, Justification, Proposal, ProposalContents } fr
 import type { BoundaryProof } from "../../types/blocks/boundary.ts";
 import type { BuiltBlock } from "../../types/blocks/builder.ts";
 import type { BuildingMaterial, BundleGroup, Opportunity, SelfBuildReason } from "../../types/blocks/building.ts";
-import type { ValidatedBlock } from "../../types/blocks/verdict.ts";
+import type { ValidatedBlock } from "../../types/blocks/validation_result.ts";
 import type { HashColumn } from "../../types/collections/hash_column.ts";
 import type { Sequence } from "../../types/collections/sequence.ts";
 import type {
@@ -26,25 +26,25 @@ import type {
   View,
 } from "../../types/ids.ts";
 import type { ProtocolRules } from "../../types/protocol_rules.ts";
-import type { SealingMessage } from "../../types/sealing/opening_message.ts";
-import type { FoundSeed, KeyId, Opening, PositionedSeedTask } from "../../types/sealing/sealing.ts";
+import type { SealingMessage } from "../../types/sealing/decryption_message.ts";
+import type { DecryptionResult, FoundSeed, KeyId, PositionedSeedTask } from "../../types/sealing/sealing.ts";
 import type { PeerKey, PenaltyReason, Sender } from "../../types/sender.ts";
 import type { PeerStatus, SyncResponse } from "../../types/sync/sync.ts";
 import type { SyncRequest } from "../../types/sync/sync_request.ts";
 import type { HashedTransactions } from "../../types/transactions/batch.ts";
-import type { UrgentRoom } from "../../types/transactions/urgency.ts";
-import type { BeatenProof } from "../../types/votes/beaten_proof.ts";
+import type { PriorityCapacity } from "../../types/transactions/priority.ts";
 import type { Evidence } from "../../types/votes/evidence.ts";
 import type { HeldSignatures } from "../../types/votes/held_signatures.ts";
+import type { NoFcProof } from "../../types/votes/no_fc_proof.ts";
 import type { SafetyRecord } from "../../types/votes/safety_record.ts";
 import type { SigningDomain } from "../../types/votes/signing.ts";
 import type { SigningStop, StopChange } from "../../types/votes/signing_stop.ts";
 import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
-import type { Ballot, Certificate, SignedVote } from "../../types/votes/vote.ts";
+import type { Certificate, SignedVote, VotePayload } from "../../types/votes/vote.ts";
 import type { CheckingContext } from "../mempool/shared_checks.ts";
 import type { OpenWaiting } from "../mempool/waiting.ts";
+import type { DecryptionStatus } from "../sealing/decryption/interface.ts";
 import type { KeygenStatus, LiveSealingKey } from "../sealing/keygen/interface.ts";
-import type { OpeningStatus } from "../sealing/opening/interface.ts";
 
 export type { BuildingMaterial, BundleGroup, Opportunity } from "../../types/blocks/building.ts";
 
@@ -121,7 +121,7 @@ export interface Durable {
   /** E7: epochs that have ended with one of `finality`, in order. */
   readonly boundaries?: readonly BoundaryProof[];
   /** FF6: why we may keep another block than that of our fast vote. */
-  readonly beaten?: readonly BeatenProof[];
+  readonly beaten?: readonly NoFcProof[];
 }
 
 /** Our shares of one block's sealed lane, in lane order, 32 bytes each. Forgotten when the block is executed. */
@@ -148,7 +148,7 @@ export interface OperationEntry {
   /** Receipts of the bundle's transactions that were included, in the order in which they ran. */
   readonly bundleReceipts: readonly TransactionReceipt[];
   /** What the sealed lane and the bundle turned out to be, in order: with the block it is all that executing it again needs. */
-  readonly openings: readonly Opening[];
+  readonly openings: readonly DecryptionResult[];
 }
 
 /** The application's state at one height, with what the replica itself derives from the chain. */
@@ -181,7 +181,7 @@ export interface OrderedBlock {
 
 export type ReplicaEffect =
   /** Sign with BLS, broadcast to all validators, then feed back as `signedVote`. */
-  | { readonly type: "signVote"; readonly ballot: Ballot; readonly isResend: boolean }
+  | { readonly type: "signVote"; readonly ballot: VotePayload; readonly isResend: boolean }
   /** Sign with Ed25519, broadcast to all validators, then feed back as `signedProposal`. */
   | ({
       readonly type: "signProposal";
@@ -225,7 +225,7 @@ export type ReplicaEffect =
       readonly type: "gossipTransactions";
       readonly transactions: readonly Uint8Array[];
       readonly hashes?: HashColumn;
-      readonly isUrgent?: true;
+      readonly isPriority?: true;
     }
   /** Raw transactions from a peer's answer: parse, check signatures on workers, feed back as `transactions`. */
   | { readonly type: "verifyTransactions"; readonly source: TransactionSource; readonly transactions: readonly Uint8Array[] }
@@ -339,7 +339,7 @@ export interface SealingStatus {
   /** Inclusion lists kept for this view and those that come. */
   readonly lists: number;
   /** Held blocks with a sealed lane, by height; those that are final wait to be opened. */
-  readonly openings: readonly OpeningStatus[];
+  readonly openings: readonly DecryptionStatus[];
 }
 
 export interface Replica {
@@ -375,7 +375,7 @@ export interface Replica {
    *  checked. Undefined for open transactions. */
   refusalOf(transaction: ParsedTransaction): Refusal | undefined;
   /** FE7: undefined unless a client's transaction would be admitted as urgent now. Asked before its signature is checked. */
-  urgentRoomFor(transaction: ParsedTransaction): UrgentRoom | undefined;
+  priorityCapacityFor(transaction: ParsedTransaction): PriorityCapacity | undefined;
   /** T6: the block that may be built on a proposal that is not stepped yet. `current`: what the builder bids for now. */
   opportunityAfter(proposal: Proposal, current: Opportunity | undefined): Opportunity | undefined;
   /** The transactions available to `builder` for an announced opportunity; undefined when the parent is gone. Called outside of `step`. */

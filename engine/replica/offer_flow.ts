@@ -5,8 +5,8 @@ import { BLOCK_GAS_MAX } from "../../types/fees/prices.ts";
 import { isBelowPrices } from "../../types/fees/refusals.ts";
 import {
   BLOCK_WORK_MAX,
+  DECRYPTION_WORK,
   LANE_WORK_MIN,
-  OPENING_WORK,
   SIGNATURE_WORK,
   SLOT_WORK,
   TRANSACTIONS_WORK_MIN,
@@ -14,12 +14,12 @@ import {
 } from "../../types/fees/work.ts";
 import type { Span } from "../../types/transactions/plain.ts";
 import { OPERATION_BYTES } from "../../types/transactions/transaction.ts";
-import type { UrgentPool } from "../mempool/urgent_pool.ts";
+import type { PriorityPool } from "../mempool/priority_pool.ts";
 import type { Context } from "./context.ts";
 import { keepDropped } from "./sealing/list_flow.ts";
 
 /** FE6, FE7: only a transaction that holds its keys may offer less than the present prices. */
-export function offerRuleOf(urgent: Pick<UrgentPool, "isProtected">, transaction: ParsedTransaction): OfferRule {
+export function offerRuleOf(urgent: Pick<PriorityPool, "isProtected">, transaction: ParsedTransaction): OfferRule {
   return urgent.isProtected(transaction) ? "ordered" : "present";
 }
 
@@ -72,7 +72,7 @@ export function createGasBudget(
  *  fills its tail before the lane is known. */
 export function workBeside(lane: readonly ParsedTransaction[]): number {
   const workOf = ({ bytes }: ParsedTransaction): number =>
-    OPENING_WORK + SIGNATURE_WORK + SLOT_WORK * Math.ceil(bytes.length / OPERATION_BYTES);
+    DECRYPTION_WORK + SIGNATURE_WORK + SLOT_WORK * Math.ceil(bytes.length / OPERATION_BYTES);
   return lane.reduce((left, sealed) => left - workOf(sealed), BLOCK_WORK_MAX - (lane.length === 0 ? 0 : LANE_WORK_MIN));
 }
 

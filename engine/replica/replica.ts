@@ -10,7 +10,7 @@ import { acceptBatch } from "./batch_admission.ts";
 import { abandonBodies, checkBody, fetchMissing } from "./blocks/body_flow.ts";
 import { considerCatchUp, onBehind, onSyncTimer } from "./blocks/catch_up.ts";
 import { diverge, drainFinalQueue, executeCommitted, queueFinal } from "./blocks/final_flow.ts";
-import { fetchCertified, noteLeader, noteProposer, sendDueCopies, sendHedged, sendUrgentCopies } from "./blocks/hedges.ts";
+import { fetchCertified, noteLeader, noteProposer, sendDueCopies, sendHedged, sendPriorityCopies } from "./blocks/hedges.ts";
 import { acceptResponse, failRequest } from "./blocks/responses.ts";
 import { fetchVotedBlock } from "./blocks/voted_blocks.ts";
 import { WorkRelay } from "./blocks/work_relay.ts";
@@ -27,13 +27,13 @@ import { advanceReadinessProofs } from "./epochs/readiness_flow.ts";
 import { noteEvidence } from "./epochs/report_flow.ts";
 import type { Replica, ReplicaInput, Step } from "./interface.ts";
 import { createOutbox, toStep } from "./outbox.ts";
+import { priorityCapacityFor } from "./priority_flow.ts";
+import { acceptDecryptionMessage, advanceDecryptions, onDecryptionTimer, onSeedsFound } from "./sealing/decryption_flow.ts";
 import { advanceDuties } from "./sealing/duty_flow.ts";
 import { submitDueMessage } from "./sealing/keygen_flow.ts";
 import { acceptList, askAgainForMissing, refreshList, sendListAfter, sendListAgain, sendListOnEntry } from "./sealing/list_flow.ts";
-import { acceptOpeningMessage, advanceOpenings, onOpeningTimer, onSeedsFound } from "./sealing/opening_flow.ts";
 import { isLanePaused } from "./sealing/sealing.ts";
 import { answer, heldBlock, statusOf } from "./status.ts";
-import { urgentRoomFor } from "./urgent_flow.ts";
 
 export type { ReplicaOptions } from "./create_context.ts";
 
@@ -68,7 +68,7 @@ class Machine implements Replica {
     this.#advanceSealing();
     this.#notifyWork();
     this.#workRelay.advance(context, { hasWork: this.#isWorkReported });
-    sendUrgentCopies(context);
+    sendPriorityCopies(context);
     context.blocks.transactionCache.endStep();
     return goOut(context);
   }
@@ -127,7 +127,7 @@ class Machine implements Replica {
   };
   readonly parse: Replica["parse"] = (bytes) => this.#context.parse(bytes);
   readonly refusalOf: Replica["refusalOf"] = (transaction) => refusalOf(this.#context, transaction);
-  readonly urgentRoomFor: Replica["urgentRoomFor"] = (transaction) => urgentRoomFor(this.#context, transaction);
+  readonly priorityCapacityFor: Replica["priorityCapacityFor"] = (transaction) => priorityCapacityFor(this.#context, transaction);
   readonly opportunityAfter: Replica["opportunityAfter"] = (proposal, current) => opportunityAfter(this.#context, proposal, current);
   readonly materialFor: Replica["materialFor"] = (builder, opportunity) => materialFor(this.#context, builder, opportunity);
 
@@ -151,8 +151,8 @@ class Machine implements Replica {
     const context = this.#context;
     const { sealing } = context;
     if (sealing === undefined) return;
-    while (sealing.isNewOpening) {
-      sealing.isNewOpening = false;
+    while (sealing.isNewDecryption) {
+      sealing.isNewDecryption = false;
       drainFinalQueue(context);
       this.#drain();
     }
@@ -164,7 +164,7 @@ class Machine implements Replica {
     const { domain, self } = context.epochContext;
     resumeBuild(context, self === undefined ? undefined : { domain, self });
     this.#drain();
-    advanceOpenings(context);
+    advanceDecryptions(context);
   }
 
   #notifyWork(): void {
@@ -234,7 +234,7 @@ function accept(context: Context, input: ReplicaInput): void {
     case "prove":
       return context.feed(input);
     case "proofsVerified":
-      context.blocks.awaitingVerdict = undefined;
+      context.blocks.awaitingResult = undefined;
       return drainFinalQueue(context);
     case "signedVote":
       return context.feed({ type: "vote", from: { type: "self" }, vote: input.vote });
@@ -271,7 +271,7 @@ function accept(context: Context, input: ReplicaInput): void {
 
 function acceptSealing(context: Context, { from, message }: Extract<ReplicaInput, { type: "sealing" }>): void {
   if (message.type === "list") acceptList(context, from, message.list);
-  else acceptOpeningMessage(context, from, message);
+  else acceptDecryptionMessage(context, from, message);
 }
 
 function acceptTimer(context: Context, input: Extract<ReplicaInput, { type: "timer" }>): void {
@@ -281,7 +281,7 @@ function acceptTimer(context: Context, input: Extract<ReplicaInput, { type: "tim
   else if (timer === "bodies") onBodiesTimer(context);
   else if (timer === "republish") republish(context);
   else if (timer === "hedge") sendDueCopies(context);
-  else if (timer === "opening") onOpeningTimer(context);
+  else if (timer === "opening") onDecryptionTimer(context);
   // These only trigger a step; lists are sent and work is reported at the end of every step.
   else if (timer === "lists" || timer === "overdue" || timer === "relay") return;
   else context.feed({ type: "timer", timer });

@@ -9,7 +9,7 @@ import { assert } from "../../types/assert.ts";
 import { concatBytes } from "../../types/bytes.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import { isSameEntry, type ListEntry } from "../../types/sealing/envelope.ts";
-import { type Opening, SEALING_SIZES } from "../../types/sealing/sealing.ts";
+import { type DecryptionResult, SEALING_SIZES } from "../../types/sealing/sealing.ts";
 import { drawOf, type EntryList } from "./lane.ts";
 
 const NO_SEED = new Uint8Array(SEALING_SIZES.seed);
@@ -20,7 +20,7 @@ export function orderOfExecution(input: {
   readonly lane: readonly ListEntry[];
   readonly lists: readonly EntryList[];
   /** The opening of each transaction, in the same order. */
-  readonly openings: readonly Opening[];
+  readonly openings: readonly DecryptionResult[];
   /** f + 1. */
   readonly threshold: number;
 }): readonly number[] {

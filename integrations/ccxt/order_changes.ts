@@ -25,7 +25,7 @@ import {
 import { awaitIndex, FIRED_ID_FIRST, type Found, find, findNamed, listOpen, orderOf } from "./order_status.ts";
 
 const CANCEL_ALL_PARAMS = ["trigger", "stop", "subaccount"];
-const ADVICE: Readonly<Record<string, string>> = {
+const HINTS: Readonly<Record<string, string>> = {
   paused: " The guards have paused the subaccount. Its owner can end that with `sealstone guard resume`.",
   lossLimit: " Its fill would have passed the subaccount's loss limit. See `sealstone guard`.",
 };
@@ -57,7 +57,7 @@ export async function createOrder(
   const account = await connection.account(typeOf(market), params);
   const found = await send(connection, await prepare(connection, { market, account, request }));
   const refusal = refusalOf(found);
-  const advice = ADVICE[found.why ?? ""] ?? "";
+  const advice = HINTS[found.why ?? ""] ?? "";
   if (refusal !== undefined) throw new Refusal(refusal, `order ${idTextOf(found.terms)} ended without a trade (${found.why}).${advice}`);
   return orderOf(connection, found);
 }

@@ -82,9 +82,9 @@ export class Session {
     const nowMs = performance.now();
     const silence = (nowMs - this.#receivedMs) / (SILENCE_SHARE * this.#heartbeatMs);
     // FX4: the answer to a TestRequest confirms all that came before it.
-    const wantsAnswer = silence > 1 || (this.#store.backlog > 0 && this.#resend === undefined);
+    const wantsResponse = silence > 1 || (this.#store.backlog > 0 && this.#resend === undefined);
     if (silence > 2) this.logout("The client did not answer a TestRequest.");
-    else if (wantsAnswer && (this.#test === undefined || nowMs - this.#test.askedMs > this.#heartbeatMs)) {
+    else if (wantsResponse && (this.#test === undefined || nowMs - this.#test.askedMs > this.#heartbeatMs)) {
       this.#test = { sequence: this.#store.counters.nextOut, askedMs: nowMs };
       this.#send("1", { TestReqID: String(this.#test.sequence) });
     } else if (nowMs - this.#sentMs >= this.#heartbeatMs) this.#send("0", {});

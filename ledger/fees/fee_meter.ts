@@ -24,8 +24,8 @@ import type { LedgerState } from "../ledger_state.ts";
 import type { Callee } from "../modules/callbacks.ts";
 import type { Dispatch } from "../modules/dispatch.ts";
 import { FEE_LIMIT } from "../modules/limits.ts";
+import { hasPriorityKinds } from "../modules/priority_kinds.ts";
 import type { ModuleRuntime } from "../modules/runtime.ts";
-import { hasUrgentKinds } from "../modules/urgent_kinds.ts";
 import { PAYLOAD } from "../transactions/transaction_bytes.ts";
 import type { TransactionReader } from "../transactions/transaction_reader.ts";
 import { revisionAt } from "../upgrades/revision_step.ts";
@@ -197,14 +197,14 @@ export class FeeMeter {
   isCovered(offer: number, rule: OfferRule): boolean {
     if (offer >= this.cost) return true;
     if (rule === "present") return false;
-    const needsOnlyFloors = this.#reader.isSealed || this.#isUrgentKind();
+    const needsOnlyFloors = this.#reader.isSealed || this.#isPriorityKind();
     return offer >= (needsOnlyFloors ? this.floorCost : this.#lowestCost()) || this.#coversEarlierFloors(offer);
   }
 
   /** FE2: counts the open transaction that was quoted last. FE5: what a builder may get back does not count as paid. */
   countOpen(paid: number): void {
     this.#count(paid, this.#isBuilt ? Math.min(paid, this.floorCost) : 0);
-    if (!this.#isUrgentKind()) return;
+    if (!this.#isPriorityKind()) return;
     this.#counts.urgentTransaction += USE_SCALE;
     this.#counts.urgentGas += USE_SCALE * this.gas;
   }
@@ -272,9 +272,9 @@ export class FeeMeter {
     return gasOfSlots(this.#slots, SLOTS_AT, SLOTS_AT + this.#reader.operationCount * OPERATION_BYTES, this.weights);
   }
 
-  #isUrgentKind(): boolean {
+  #isPriorityKind(): boolean {
     const { hasSlots, operationCount } = this.#reader;
-    return hasSlots && hasUrgentKinds(this.#slots, SLOTS_AT, SLOTS_AT + operationCount * OPERATION_BYTES, this.#parts);
+    return hasSlots && hasPriorityKinds(this.#slots, SLOTS_AT, SLOTS_AT + operationCount * OPERATION_BYTES, this.#parts);
   }
 
   #readTariff(callee: Callee<PricingCallbacks>): void {

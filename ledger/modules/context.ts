@@ -4,11 +4,11 @@
  *  The object form takes and returns decoded values. A call that cannot go on (the table is full, the funds are short, the work is
  *  spent) ends the handler, and the kernel rolls the operation back with that code (MK6). */
 
+import type { VerifyEd25519 } from "../../types/backends.ts";
 import type { AccountId, ChainId } from "../../types/ids.ts";
 import type { Fields, ModuleApi, Values } from "../../types/modules/declaration.ts";
 import type { Changes } from "../../types/revisions.ts";
 import type { KeySharing } from "../../types/sealing/key_holder.ts";
-import type { VerifyEd25519 } from "../../types/suites.ts";
 import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
 import type { UndoLog } from "../tables/undo_log.ts";
 import type { Work } from "../work/interface.ts";

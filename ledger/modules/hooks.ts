@@ -15,7 +15,7 @@ import type { BuiltBlock } from "../../types/blocks/builder.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { AccountId } from "../../types/ids.ts";
 import type { ProtocolRules } from "../../types/protocol_rules.ts";
-import type { Urgency } from "../../types/transactions/urgency.ts";
+import type { Priority } from "../../types/transactions/priority.ts";
 import type { MetaRecord } from "../tables/meta_record.ts";
 import type { RecordTable } from "../tables/record_table.ts";
 import type { TableSize } from "../tables/table_sizes.ts";
@@ -112,7 +112,7 @@ export interface OperationHandler {
   /** The most of the fee asset that the operation at byte `at` takes from its sender. */
   spendingOf(view: DataView, at: number): bigint;
   /** MK20: the kinds that can be urgent, and the urgency of such an operation at word `at` of the reader. Read-only; it may allocate. */
-  readonly urgent?: { readonly kinds: readonly number[]; of(kind: number, at: number): Urgency | undefined } | undefined;
+  readonly urgent?: { readonly kinds: readonly number[]; of(kind: number, at: number): Priority | undefined } | undefined;
 }
 
 /** A transaction kind with its own encoding. */

@@ -5,7 +5,7 @@ import type { ModuleApi, Values } from "../../types/modules/declaration.ts";
 import type { Fullness } from "../../types/modules/rows.ts";
 import type { InferShape } from "../../types/schema/index.ts";
 import type { KeyHolder } from "../../types/sealing/key_holder.ts";
-import type { Urgency } from "../../types/transactions/urgency.ts";
+import type { Priority } from "../../types/transactions/priority.ts";
 import type { Movement } from "../bank/movement_journal.ts";
 import type { VerifyHook } from "./certificates.ts";
 import type { BankCodeName, BlockInfo, ModuleContext, ResultCode, TableReader, ValuesOf } from "./context.ts";
@@ -17,7 +17,7 @@ import type { Tenancy } from "./tenancy.ts";
 export type { AggregateVerifier, VerifyHook } from "./certificates.ts";
 export type * from "./context.ts";
 export type * from "./reader.ts";
-export type { Urgency };
+export type { Priority };
 
 /** One version of one module. A list holds every version that its chain has run or will run. */
 export interface ModuleState {
@@ -122,7 +122,7 @@ export type Handlers<A extends ModuleApi = ModuleApi> = Hooks & {
   readonly callbacks?: Readonly<Record<string, object>>;
   /** MK20: the operations that can be urgent. Each hook gets the handler's arguments and sender, with the last executed block as its block,
    *  and returns undefined unless the operation would succeed and have an effect now. Read-only. */
-  readonly urgent?: { readonly [K in keyof A["operations"]]?: (words: Uint32Array, at: number) => Urgency | undefined };
+  readonly urgent?: { readonly [K in keyof A["operations"]]?: (words: Uint32Array, at: number) => Priority | undefined };
   /** MK37: the operations that declare gas. Each hook gets the first 50 bytes of the payload, unchecked, and returns the gas. Read-only. */
   readonly prepaid?: { readonly [K in keyof A["operations"]]?: (head: Uint8Array) => number };
   /** MK28: the operations that carry certificates. A handler learns the result from `isVerified` of its context. */
@@ -155,11 +155,11 @@ export function implement<A extends ModuleApi, Context extends ModuleContext<A> 
 }
 
 /** MK20: the object form of a hook `urgent`. */
-export function decodedUrgency<A extends ModuleApi, K extends keyof A["operations"] & string>(
+export function decodedPriority<A extends ModuleApi, K extends keyof A["operations"] & string>(
   { api }: { readonly api: A },
   name: K,
-  hook: (input: ValuesOf<A["operations"][K]>) => Urgency | undefined,
-): (words: Uint32Array, at: number) => Urgency | undefined {
+  hook: (input: ValuesOf<A["operations"][K]>) => Priority | undefined,
+): (words: Uint32Array, at: number) => Priority | undefined {
   const layout = api.operations[name] as ModuleApi["operations"][string];
   return (words, at) =>
     hook(layout.decode(new Uint8Array(words.buffer, words.byteOffset, words.byteLength), 4 * at) as ValuesOf<A["operations"][K]>);

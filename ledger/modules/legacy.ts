@@ -1,10 +1,10 @@
 /** The state side of a module with a `legacy` placement (L28): one that the released genesis, root and wire formats already have a place for.
  *  Such a module lays out its own tables, and a node's configuration may activate it. */
 
+import type { BlsBackend, VerifyEd25519 } from "../../types/backends.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { AccountId } from "../../types/ids.ts";
 import type { ShardThreads } from "../../types/shards/port.ts";
-import type { BlsSuite, VerifyEd25519 } from "../../types/suites.ts";
 import type { CostFigures, FixedTable } from "../tables/table_costs.ts";
 import type { ModuleStore } from "./hooks.ts";
 import type { KernelState } from "./kernel_state.ts";
@@ -23,8 +23,8 @@ export interface PlannedActivation<Parameters = unknown> extends Activation<Para
 export type Switches = Readonly<Record<string, Activation | undefined>>;
 
 /** Signature checks for modules that verify keys. */
-export interface Suites {
-  readonly bls: Pick<BlsSuite, "verify" | "verifyPossession" | "verifyAggregate">;
+export interface CryptoBackends {
+  readonly bls: Pick<BlsBackend, "verify" | "verifyPossession" | "verifyAggregate">;
   readonly verifyEd25519: VerifyEd25519;
 }
 
@@ -35,7 +35,7 @@ export interface LegacyContext<Parameters> {
   readonly configured: Activation<Parameters> | undefined;
   /** UP9, UP11: what an applied plan says. It can change while the module is open, whose `start` is then called again. */
   planned(): PlannedActivation<Parameters> | undefined;
-  readonly suites: Suites | undefined;
+  readonly backends: CryptoBackends | undefined;
   readonly shardThreads: ShardThreads | undefined;
 }
 
@@ -57,10 +57,10 @@ export interface LegacyState<Parameters = unknown> {
   /** UP9: the genesis as if it had begun with the parameters that a plan gives. Undefined: they do not decode. */
   withPlanned(genesis: Genesis, parameters: Uint8Array): Genesis | undefined;
   accountsIn(genesis: Genesis): GenesisAccounts;
-  /** Returns a key of `genesisAdvice`, or what `findReservedError` returned for one of the module's accounts. */
+  /** Returns a key of `genesisHint`, or what `findReservedError` returned for one of the module's accounts. */
   findGenesisError?(genesis: Genesis, findReservedError: (account: string) => string | undefined): string | undefined;
   /** By error, what the author of the genesis should change. */
-  readonly genesisAdvice?: Readonly<Record<string, string>>;
+  readonly genesisHint?: Readonly<Record<string, string>>;
   /** RW1: who pays for the rows of its tables. */
   tablesOf?(figures: CostFigures): readonly FixedTable[];
   /** Creates empty tables. It must not read the state, which may not be loaded yet. */

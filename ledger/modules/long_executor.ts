@@ -7,9 +7,9 @@ import { gatherPayload, hasReservedFlag, LONG_KINDS, LONG_PAYLOAD_BYTES_MAX, SLO
 import { MODULE_CODES, PLAN_CODES } from "../../types/modules/result_codes.ts";
 import { KERNEL_ID, SUBMIT_PLAN, signedPlanCodec } from "../../types/modules/upgrade_plan.ts";
 import { FREE_NONCE_MIN } from "../../types/sealing/key_holder.ts";
+import type { PriorityClaim } from "../../types/transactions/priority.ts";
 import { OPERATION_CODES } from "../../types/transactions/result_codes.ts";
 import { OPERATION_BYTES, OPERATION_FLAG_LINKED } from "../../types/transactions/transaction.ts";
-import type { UrgentClaim } from "../../types/transactions/urgency.ts";
 import type { Writable } from "../../types/writable.ts";
 import { OPERATION, PAYLOAD } from "../transactions/transaction_bytes.ts";
 import type { TransactionReader } from "../transactions/transaction_reader.ts";
@@ -103,7 +103,7 @@ export class LongExecutor {
   }
 
   /** MK20: the claim of the run from `first` up to `end`. Undefined unless it passes the checks of MK4 and its module calls it urgent. */
-  claimOf(first: number, end: number): UrgentClaim | undefined {
+  claimOf(first: number, end: number): PriorityClaim | undefined {
     const slots = this.#slots;
     const at = 4 * wordOf(first);
     const id = slots[at + SLOT.module] as number;
@@ -171,7 +171,7 @@ export class LongExecutor {
     const decoded = signedPlanCodec.decode(this.#payload.slice(0, length));
     if (!decoded.ok) return MODULE_CODES.malformedArguments;
     if (slotCount !== this.actingCount || this.runtime.isInCall) return PLAN_CODES.planNotAlone;
-    const verdict = this.#upgrades.submit(decoded.value);
-    return verdict === "ok" ? OPERATION_CODES.ok : PLAN_CODES[verdict];
+    const result = this.#upgrades.submit(decoded.value);
+    return result === "ok" ? OPERATION_CODES.ok : PLAN_CODES[result];
   }
 }

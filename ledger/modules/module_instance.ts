@@ -192,7 +192,7 @@ function contextOf(stored: StoredModule, environment: Environment, deposits: rea
     isProven: environment.isProven,
     keySharing: environment.keySharing,
     isSuspended: environment.isSuspended,
-    verifyEd25519: verifierOf(state.options.suites?.verifyEd25519 ?? verifyEd25519, work, frame),
+    verifyEd25519: verifierOf(state.options.backends?.verifyEd25519 ?? verifyEd25519, work, frame),
     sender: {
       get id() {
         return idText<AccountId>(senderWords(), 0);

@@ -28,14 +28,14 @@ export interface Job {
   readonly charge: () => void;
 }
 
-type Verdict = (job: Job) => boolean;
+type ValidationResult = (job: Job) => boolean;
 
 export class Proofs {
   readonly #verifiers: ProofVerifiers | undefined;
   /** MK45: of the next block. A verifier remembers only its latest verdicts. */
   readonly #verdicts = new Map<string, boolean>();
   /** Set during a dry run. */
-  #assume: Verdict | undefined;
+  #assume: ValidationResult | undefined;
   /** GW8: set while a block with a list runs. It has the job of the running transaction, until that has asked for it. */
   #listed: { job: Job | undefined } | undefined;
 
@@ -87,9 +87,9 @@ export class Proofs {
   /** The verdict if it is known. Otherwise the job is started. */
   poll(job: Job): boolean | undefined {
     const key = keyOf(job);
-    const verdict = this.#verdicts.get(key) ?? this.#verifiers?.poll(job.owner.name, job.bytes);
-    if (verdict !== undefined) this.#verdicts.set(key, verdict);
-    return verdict;
+    const outcome = this.#verdicts.get(key) ?? this.#verifiers?.poll(job.owner.name, job.bytes);
+    if (outcome !== undefined) this.#verdicts.set(key, outcome);
+    return outcome;
   }
 
   /** Nobody pays for a dry run, so it takes every proof for true. */
@@ -97,8 +97,8 @@ export class Proofs {
     return this.assuming(() => true, dryRun);
   }
 
-  assuming<R>(verdict: Verdict, dryRun: () => R): R {
-    this.#assume = verdict;
+  assuming<R>(outcome: ValidationResult, dryRun: () => R): R {
+    this.#assume = outcome;
     try {
       return dryRun();
     } finally {

@@ -12,8 +12,8 @@ import { LONG_KINDS } from "../../types/modules/long_operation.ts";
 import { MODULE_CODES } from "../../types/modules/result_codes.ts";
 import { moduleAccountOf } from "../../types/modules/table_layout.ts";
 import { FREE_NONCE_MIN, type KeySharing } from "../../types/sealing/key_holder.ts";
+import { PRIORITY_KEY_LENGTH_MAX, type Priority, type PriorityClaim } from "../../types/transactions/priority.ts";
 import { describeCode } from "../../types/transactions/result_codes.ts";
-import { URGENT_KEY_LENGTH_MAX, type Urgency, type UrgentClaim } from "../../types/transactions/urgency.ts";
 import type { ValidatorSet } from "../../types/votes/validator_set.ts";
 import { copyWords } from "../bank/amounts.ts";
 import { MovementJournal } from "../bank/movement_journal.ts";
@@ -101,7 +101,7 @@ export class ModuleRuntime implements DeclaredModules {
     this.#reader = reader;
     this.#block = state.meta;
     this.proofs = new Proofs(state.options.proofVerifiers);
-    const bls = createCachedVerifier(state.options.suites?.bls);
+    const bls = createCachedVerifier(state.options.backends?.bls);
     this.environment = {
       state,
       frame,
@@ -311,13 +311,13 @@ export class ModuleRuntime implements DeclaredModules {
   }
 
   /** MK20: asks the hook `urgent` of an operation whose canonical arguments stand at the start of `payload`. A failure makes it ordinary. */
-  claimOf(hook: Callable<Uint32Array, number>, payload: Uint32Array, transaction: TransactionHash): UrgentClaim | undefined {
+  claimOf(hook: Callable<Uint32Array, number>, payload: Uint32Array, transaction: TransactionHash): PriorityClaim | undefined {
     const { frame } = this;
     this.#enter(transaction);
-    const urgency = frame.call(hook, payload, 0) as Partial<Urgency> | null | undefined;
+    const priority = frame.call(hook, payload, 0) as Partial<Priority> | null | undefined;
     frame.transaction = undefined;
-    const { key, rank = 0 } = urgency ?? {};
-    if (frame.code !== 0 || typeof key !== "string" || key.length > URGENT_KEY_LENGTH_MAX || !Number.isFinite(rank)) return undefined;
+    const { key, rank = 0 } = priority ?? {};
+    if (frame.code !== 0 || typeof key !== "string" || key.length > PRIORITY_KEY_LENGTH_MAX || !Number.isFinite(rank)) return undefined;
     return { group: `${hook.module}.${hook.name}`, key: `${hook.module}/${key}`, rank };
   }
 

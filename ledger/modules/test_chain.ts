@@ -55,7 +55,7 @@ export interface ModuleChain extends TestChain {
 }
 
 /** Faster routines than the portable ones, for a test that opens many chains. A benchmark sets `audit` to undefined. */
-export type ChainRoutines = Pick<LedgerOptions, "hasher" | "suites" | "audit">;
+export type ChainRoutines = Pick<LedgerOptions, "hasher" | "backends" | "audit">;
 
 const ACCOUNTS_MAX = 256;
 const BALANCE = 1_000_000n;

@@ -42,7 +42,7 @@ export interface AccountProof {
   readonly stateSiblings: readonly Uint8Array[];
 }
 
-export type AccountVerdict =
+export type AccountResult =
   | { readonly ok: true; readonly record: AccountRecord | undefined }
   | { readonly ok: false; readonly reason: "malformed" | "wrongRoot" | "wrongKey" | "notAdjacent" };
 
@@ -89,7 +89,7 @@ export function verifyAccountProof(options: {
   readonly account: AccountId;
   readonly asset: number;
   readonly proof: Uint8Array;
-}): AccountVerdict {
+}): AccountResult {
   const decoded = accountProofCodec.decode(options.proof);
   if (!decoded.ok) return { ok: false, reason: "malformed" };
   const proof = decoded.value;

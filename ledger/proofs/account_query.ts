@@ -8,7 +8,7 @@ import { recordOffset } from "../tables/record_table.ts";
 import { type AccountRecord, accountProofCodec, decodeAccountRecord, type ProvenRecord } from "./account_proof.ts";
 import { rootOfMetaSide } from "./state_root.ts";
 
-export interface AccountAnswer {
+export interface AccountQueryResult {
   /** Undefined if the account is not open, which the proof then shows. */
   readonly record: AccountRecord | undefined;
   /** Nonce window of the account as a sender: the lowest usable nonce and the used ones above it. Not part of the proof;
@@ -22,7 +22,7 @@ export function queryAccount(
   state: LedgerState,
   query: { readonly account: AccountId; readonly asset: number },
   feeAsset: number,
-): AccountAnswer {
+): AccountQueryResult {
   const key = accountKey(query.account, query.asset);
   const { accounts } = state;
   const slot = accounts.find(key);
@@ -39,7 +39,7 @@ export function readAccount(
   { accounts, nonces }: LedgerState,
   query: { readonly account: AccountId; readonly asset: number },
   feeAsset: number,
-): Omit<AccountAnswer, "proof"> {
+): Omit<AccountQueryResult, "proof"> {
   const slot = accounts.find(accountKey(query.account, query.asset));
   if (slot === 0) return { record: undefined, nonces: undefined };
   const window = query.asset === feeAsset ? nonces.window(accounts.senderOf(slot)) : undefined;

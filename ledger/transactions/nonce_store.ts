@@ -13,7 +13,7 @@ import type { Undoable, UndoLog } from "../tables/undo_log.ts";
 
 const ACTION_ADDED = 1;
 
-export type NonceVerdict = "fresh" | "tooOld" | "replayed" | "tooFar";
+export type NonceResult = "fresh" | "tooOld" | "replayed" | "tooFar";
 
 export class NonceStore implements Undoable {
   readonly table: RecordTable;
@@ -27,7 +27,7 @@ export class NonceStore implements Undoable {
   }
 
   /** A sender without a record (slot 0) has used nothing; its window begins at 0. */
-  judge(slot: number, nonce: number): NonceVerdict {
+  validate(slot: number, nonce: number): NonceResult {
     const words = this.table.words(slot);
     const at = recordOffset(slot);
     const base = readInteger(words, at + SENDER.base);

@@ -2,7 +2,7 @@
 
 import type { Outcome } from "../../types/transactions/receipt_column.ts";
 import { TRANSACTION_CODES as CODES, type TransactionCodeName } from "../../types/transactions/result_codes.ts";
-import type { NonceVerdict } from "./nonce_store.ts";
+import type { NonceResult } from "./nonce_store.ts";
 
 const NO_CODES: readonly number[] = [];
 /** The outcomes of transactions of which no operation ran. */
@@ -10,7 +10,7 @@ export const NOT_RUN = Object.fromEntries(
   Object.entries(CODES).map(([name, code]): [string, Outcome] => [name, { code, operationCodes: NO_CODES }]),
 ) as Readonly<Record<TransactionCodeName, Outcome>>;
 
-export const NONCE_CODES: Readonly<Record<NonceVerdict, TransactionCodeName>> = {
+export const NONCE_CODES: Readonly<Record<NonceResult, TransactionCodeName>> = {
   fresh: "ok",
   tooOld: "nonceTooOld",
   replayed: "nonceReplayed",

@@ -316,7 +316,7 @@ export class TransactionExecutor {
     this.#payer = this.#state.accounts.find(this.#key);
     if (this.#payer === 0 || this.#payer === this.#storage.depositSlot || this.#isSenderReserved()) return "unknownSender";
     const { accounts, nonces } = this.#state;
-    return NONCE_CODES[nonces.judge(accounts.senderOf(this.#payer), reader.nonce)];
+    return NONCE_CODES[nonces.validate(accounts.senderOf(this.#payer), reader.nonce)];
   }
 
   /** FE2, FE5: counts the use of an open transaction, and moves its surcharge to FEE_ACCOUNT. Leaves the rest in `#fee`. */

@@ -5,7 +5,7 @@ import { revisionOfEntry } from "../../crypto/planned_revision.ts";
 import { assert } from "../../types/assert.ts";
 import { revision } from "../../types/modules/revision.ts";
 import type { PlannedModule, UpgradePlan } from "../../types/modules/upgrade_plan.ts";
-import { findGenesisError, genesisAdviceOf, openFeeAssetAccounts } from "../genesis_state.ts";
+import { findGenesisError, genesisHintOf, openFeeAssetAccounts } from "../genesis_state.ts";
 import type { LedgerState } from "../ledger_state.ts";
 import type { Dispatch } from "../modules/dispatch.ts";
 import { hostingAccessOf } from "../modules/hosting_access.ts";
@@ -115,7 +115,7 @@ export function findPlacementError(planned: PlannedModule, height: number, state
   const genesis = legacy.withPlanned(first, planned.parameters);
   if (genesis === undefined) return `the parameters of ${api.name} are refused (malformed)`;
   const error = findGenesisError(genesis, modules);
-  if (error !== undefined) return `the parameters of ${api.name} are refused (${error}): ${genesisAdviceOf(error, modules)}`;
+  if (error !== undefined) return `the parameters of ${api.name} are refused (${error}): ${genesisHintOf(error, modules)}`;
   return isUpgrade ? store.findUpgradeError?.(genesis) : store?.findPlanError?.(genesis);
 }
 

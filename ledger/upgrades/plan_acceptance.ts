@@ -1,11 +1,11 @@
 /** UP3, UP4: whether a plan (UP1) with its signatures (UP2) is accepted. It depends on the state and the validator set, and never on the modules that a node has. */
 
+import type { VerifyEd25519 } from "../../types/backends.ts";
 import { fromHex } from "../../types/bytes.ts";
 import type { ChainId } from "../../types/ids.ts";
 import { LEGACY_ID_MAX } from "../../types/modules/limits.ts";
 import type { PlanCodeName } from "../../types/modules/result_codes.ts";
 import { type PlannedModule, planSigningBytes, type SignedPlan } from "../../types/modules/upgrade_plan.ts";
-import type { VerifyEd25519 } from "../../types/suites.ts";
 import { isQuorum, type Validator } from "../../types/votes/validator_set.ts";
 import type { ModuleTree } from "../modules/module_tree.ts";
 

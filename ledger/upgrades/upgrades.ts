@@ -54,15 +54,15 @@ export class Upgrades {
       height,
       validators: this.validators,
       tree,
-      verifyEd25519: options.suites?.verifyEd25519 ?? verifyEd25519,
+      verifyEd25519: options.backends?.verifyEd25519 ?? verifyEd25519,
     });
   }
 
   submit(signed: SignedPlan): "ok" | PlanCodeName {
     const { tree } = this.#state;
-    const verdict = this.validate(signed, this.#runtime.environment.block.height);
-    if (verdict === "ok") tree.setRecord({ sequence: signed.plan.sequence, pending: signed.plan, last: tree.record?.last });
-    return verdict;
+    const result = this.validate(signed, this.#runtime.environment.block.height);
+    if (result === "ok") tree.setRecord({ sequence: signed.plan.sequence, pending: signed.plan, last: tree.record?.last });
+    return result;
   }
 
   /** Call before the block changes anything. Throws MissingModulesError. */

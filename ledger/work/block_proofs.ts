@@ -2,7 +2,7 @@
  *  GW8: from revision 1 on that list is a part of execution. */
 
 import { type ExecutableTransactions, type NextBlock, type ParsedTransaction, TRANSACTION_KINDS } from "../../types/application.ts";
-import { BLOCK_WORK_MAX, LANE_WORK_MIN, OPENING_WORK, WORK_PER_GAS } from "../../types/fees/work.ts";
+import { BLOCK_WORK_MAX, DECRYPTION_WORK, LANE_WORK_MIN, WORK_PER_GAS } from "../../types/fees/work.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { LONG_KINDS, SLOT } from "../../types/modules/long_operation.ts";
 import type { Span } from "../../types/transactions/plain.ts";
@@ -46,9 +46,9 @@ export class BlockProofs {
     if (!proofs.isOffThread) return false;
     let isAnyMissing = false;
     const poll = (job: Job): boolean => {
-      const verdict = proofs.poll(job);
-      isAnyMissing ||= verdict === undefined;
-      return verdict ?? true;
+      const result = proofs.poll(job);
+      isAnyMissing ||= result === undefined;
+      return result ?? true;
     };
     const listed = this.listOf(block);
     if (listed === undefined) this.#dryRun(block, this.#find(block.transactions), poll);
@@ -65,7 +65,7 @@ export class BlockProofs {
     const workOf = (transaction: ParsedTransaction): number => WORK_PER_GAS * gasOf(transaction, meter.weights);
     const sealedCount = sealedCountOf(block.transactions);
     const { lane, open } = fixedWorkOf({ transactions: block.transactions }, sealedCount);
-    const workMax = Math.min(BLOCK_WORK_MAX - LANE_WORK_MIN - OPENING_WORK * sealedCount, BLOCK_WORK_MAX - lane - open);
+    const workMax = Math.min(BLOCK_WORK_MAX - LANE_WORK_MIN - DECRYPTION_WORK * sealedCount, BLOCK_WORK_MAX - lane - open);
     let room = workMax;
     const found = all.filter(({ transaction }) => {
       room -= workOf(transaction);
@@ -95,12 +95,12 @@ export class BlockProofs {
     return jobs;
   }
 
-  #dryRun({ height, timeMs, rules }: NextBlock, found: readonly Found[], verdict: (job: Job) => boolean): void {
+  #dryRun({ height, timeMs, rules }: NextBlock, found: readonly Found[], result: (job: Job) => boolean): void {
     const transactions = found.map(({ transaction }) => transaction);
     const [first] = transactions;
     if (first === undefined) return;
     const simulation = { height, timeMs, rules, payee: first.sender as AccountId, groups: [{ transactions, isAllOrNone: false }] };
-    this.#runtime.proofs.assuming(verdict, () => this.#groups.simulate(simulation));
+    this.#runtime.proofs.assuming(result, () => this.#groups.simulate(simulation));
   }
 
   /** The open transactions that begin with an operation with a proof. SP7: the others do not become objects. */

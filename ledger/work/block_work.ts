@@ -1,7 +1,7 @@
 /** GW10: the work that a block's transactions cause whether they run or not, and the report of what a block has used. */
 
 import type { ExecutableBlock, ParsedTransaction } from "../../types/application.ts";
-import { LANE_SEALED_MAX, OPENING_WORK, SIGNATURE_WORK, SLOT_WORK } from "../../types/fees/work.ts";
+import { DECRYPTION_WORK, LANE_SEALED_MAX, SIGNATURE_WORK, SLOT_WORK } from "../../types/fees/work.ts";
 import type { Span } from "../../types/transactions/plain.ts";
 import { OPERATION_BYTES } from "../../types/transactions/transaction.ts";
 import { OPERATIONS_AT } from "../transactions/transaction_bytes.ts";
@@ -27,7 +27,7 @@ export function fixedWorkOf(
 ): Readonly<Record<"lane" | "open", number>> {
   const span: Span = { bytes: new Uint8Array(0), start: 0, end: 0 };
   // A longer lane was ordered before the revision was raised.
-  let lane = OPENING_WORK * Math.min(sealedCount, LANE_SEALED_MAX);
+  let lane = DECRYPTION_WORK * Math.min(sealedCount, LANE_SEALED_MAX);
   let open = 0;
   for (let position = 0; position < transactions.length; position++) {
     const isRow = transactions.locate?.(position, span) === true;

@@ -1,11 +1,11 @@
 /** `work` of a module's context (GW4, GW9), its counterpart for modules with a legacy placement, and the callbacks of a module with a
  *  cache (GW5). */
 
+import type { VerifyEd25519 } from "../../types/backends.ts";
 import { SIGNATURE_WORK } from "../../types/fees/work.ts";
 import { costsIn } from "../../types/modules/costs.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import type { Changes } from "../../types/revisions.ts";
-import type { VerifyEd25519 } from "../../types/suites.ts";
 import type { Frame, Metering } from "../modules/frame.ts";
 import type { UndoLog } from "../tables/undo_log.ts";
 import type { BlockShare, LegacyWork, Work } from "./interface.ts";

@@ -80,7 +80,7 @@ export const programs = defineModule({
   },
   operations: {
     /** An `offset` of 0 begins anew, and refunds what the sender has uploaded before. */
-    upload: { offset: t.u32, bytes: t.trailingBytes(limits.PIECE_BYTES_MAX) },
+    upload: { offset: t.u32, bytes: t.trailingBytes(limits.CHUNK_BYTES_MAX) },
     install: { gasPriceMax: t.u64, hash: t.hash },
     create: { ...prepaid, code: t.hash, ...terms, name, input: t.trailingBytes(limits.INPUT_BYTES_MAX) },
     call: { ...prepaid, program: t.account, ...terms, method, input: t.trailingBytes(limits.INPUT_BYTES_MAX) },

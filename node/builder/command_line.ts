@@ -15,7 +15,7 @@ import type { Warn } from "../config/json_file.ts";
 import { newKeys, readKeyFile, writeKeyFile } from "../config/key_store.ts";
 import { readPassphrase } from "../config/passphrase.ts";
 import { requireStartable } from "../machine/application.ts";
-import { loadBlsSuite } from "../machine/bls_suite.ts";
+import { loadBlsBackend } from "../machine/bls_backend.ts";
 import { withApplication } from "../modules/application_file.ts";
 import { APPLICATION_OPTION } from "../modules/application_option.ts";
 import type { NodeModuleEntry } from "../modules/entry.ts";
@@ -191,7 +191,7 @@ async function keygen(arguments_: readonly string[]): Promise<number> {
   const path = required(values.out, "--out FILE");
   const cost = keyFileCostOf(values.cost);
   const passphrase = await readPassphrase("SEALSTONE_PASSPHRASE", values["passphrase-file"]);
-  const keys = newKeys((await loadBlsSuite()).suite);
+  const keys = newKeys((await loadBlsBackend()).suite);
   await writeKeyFile(path, keys, passphrase, { cost });
   const account = toHex(ed25519PublicKeyOf(keys.ed25519Seed));
   printResult({ account }, { json: values.json, text: `Wrote the secret keys to ${path}. The builder's account is\n${account}` });

@@ -3,12 +3,12 @@
 import type { Command } from "commander";
 import { type Client, ClientError, createClient, type Failure, parseId, type Receipt, type Signer } from "../../client/index.ts";
 import { CommandFailure, type FailureCode, usageFailure } from "../command/failure.ts";
-import { loadBlsSuite } from "../machine/bls_suite.ts";
+import { loadBlsBackend } from "../machine/bls_backend.ts";
 import { feeCapOf } from "./fee_offer.ts";
-import { baseUrlOf, CHECKPOINT, checkpointOf, NO_NODE_ADVICE, type NodeChoice, nodeOption, REQUEST_DEADLINE_MS } from "./node_option.ts";
+import { baseUrlOf, CHECKPOINT, checkpointOf, NO_NODE_HINT, type NodeChoice, nodeOption, REQUEST_DEADLINE_MS } from "./node_option.ts";
 
 /** With the portable suite, certificates take more than a third of a command's time. */
-const { suite: bls } = await loadBlsSuite();
+const { suite: bls } = await loadBlsBackend();
 
 export interface TrustChoice extends NodeChoice {
   readonly chain?: string | undefined;
@@ -122,7 +122,7 @@ function failureOf(reason: string, message: string, failure: unknown): CommandFa
   const type = (failure as { readonly type?: string } | undefined)?.type;
   const isRefused = reason === "unanswered" && type === "refused";
   const code = isRefused ? "usage" : (Object.entries(EXITS).find(([, reasons]) => reasons.includes(reason))?.[0] ?? "safety");
-  return new CommandFailure(code as FailureCode, printable(type === "unreachable" ? `${message} ${NO_NODE_ADVICE}` : message));
+  return new CommandFailure(code as FailureCode, printable(type === "unreachable" ? `${message} ${NO_NODE_HINT}` : message));
 }
 
 /** Text from a node must not control the terminal. */

@@ -76,10 +76,10 @@ export function answered<T>(answer: Answer<T>, { node }: NodeChoice): T {
 }
 
 export function describeFailure(failure: RpcFailure, node: string): string {
-  return `${nameOf(node)}: ${reasonOf(failure)}${failure.type === "unreachable" ? `. ${NO_NODE_ADVICE}` : ""}`;
+  return `${nameOf(node)}: ${reasonOf(failure)}${failure.type === "unreachable" ? `. ${NO_NODE_HINT}` : ""}`;
 }
 
-export const NO_NODE_ADVICE = "Start a local network with `sealstone testnet up`, or name a running node with --node.";
+export const NO_NODE_HINT = "Start a local network with `sealstone testnet up`, or name a running node with --node.";
 
 const reasonOf = (failure: RpcFailure): string => ("message" in failure ? failure.message : failure.type);
 

@@ -62,7 +62,7 @@ export const installCommandOf = (peers: readonly Pick<Peer, "name">[]): string =
   `sealstone install ${peers.map(({ name }) => name).join(" ")}`;
 
 /** The command for a node's log. A node often runs from a checkout, which has no program named `sealstone`. */
-export function installAdviceOf(peers: readonly Pick<Peer, "name">[]): string {
+export function installHintOf(peers: readonly Pick<Peer, "name">[]): string {
   const command = installCommandOf(peers);
   if (moduleFile(".ts") !== ".ts") return command;
   return `${command} (in this checkout: npx node ${command.replace("sealstone", "scripts/sealstone.ts")})`;

@@ -124,7 +124,7 @@ const ownAddress = multiaddr.refine((address) => addressMistakeOf(address) === u
 
 /** The node serves no TLS: no certificate can be configured, and its connections are encrypted anyway. */
 const TLS_ADDRESS = /\/(wss|tls\/ws)(\/|$)/;
-const TLS_ADVICE =
+const TLS_HINT =
   'cannot be listened on: this node serves no TLS itself. Listen on an address with "/ws", put a TLS proxy in front of it, and give peers the proxy\'s "/wss" address';
 
 /** Accepts an origin as browsers send it: "https://wallet.example", "http://localhost:5173", "capacitor://localhost". */
@@ -218,7 +218,7 @@ export const configSchema = strict({
     .describe("A file on another disk, from which the node detects that its data directory was wiped or rolled back."),
   listen: addresses(
     1,
-    ownAddress.refine((address) => !TLS_ADDRESS.test(address), { error: TLS_ADVICE }),
+    ownAddress.refine((address) => !TLS_ADDRESS.test(address), { error: TLS_HINT }),
   ).describe("The multiaddrs on which peers connect, such as `/ip4/0.0.0.0/tcp/4001`. Append `/ws` for WebSocket."),
   announce: addresses(0, ownAddress)
     .default([])

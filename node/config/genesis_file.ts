@@ -18,11 +18,11 @@ import { type AccountId, Epoch, TimestampMs } from "../../types/ids.ts";
 import { GENESIS_ASSETS_MAX, VALIDATORS_MAX, WEIGHT_MAX } from "../../types/limits.ts";
 import { LISTED_MARKETS_MAX, type MarketParameters } from "../../types/markets/markets.ts";
 import {
+  ACTIVE_MAX,
+  ACTIVE_MIN,
   DEFAULT_MEMBERS_PARAMETERS,
   MEMBERS_SPAN_MS_MAX,
   type MembersParameters,
-  SEATS_MAX,
-  SEATS_MIN,
 } from "../../types/members/members.ts";
 import { MODULE_ID_MAX, MODULE_VERSION_MAX, PARAMETERS_BYTES_MAX, PLAN_MODULES_MAX } from "../../types/modules/limits.ts";
 import type { UpgradePlan } from "../../types/modules/upgrade_plan.ts";
@@ -187,7 +187,7 @@ export const membersFields = {
   answerMs: timeSpan.describe("The time that the next validator set has to prove that it is ready."),
   absentMs: timeSpan.describe("How long a member is left out of the set after downtime or a missing readiness proof."),
   voiceMs: timeSpan.describe("The lifetime of an admission vote."),
-  seatsMax: integer(SEATS_MIN, SEATS_MAX).describe("The maximum number of active validators."),
+  seatsMax: integer(ACTIVE_MIN, ACTIVE_MAX).describe("The maximum number of active validators."),
   evidenceMs: timeSpan
     .default(DEFAULT_MEMBERS_PARAMETERS.evidenceMs)
     .describe("How long after its epoch evidence of double signing is accepted."),

@@ -4,15 +4,15 @@
 import { ed25519PublicKeyOf } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import type { ValidatorKeys } from "../../crypto/key_file.ts";
+import type { BlsBackend } from "../../types/backends.ts";
 import { bytesEqual, toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { type AccountId, type ChainId, ValidatorIndex } from "../../types/ids.ts";
-import type { BlsSuite } from "../../types/suites.ts";
 import type { Validator } from "../../types/votes/validator_set.ts";
 import { CommandFailure } from "../command/failure.ts";
-import { loadBlsSuite } from "../machine/bls_suite.ts";
+import { loadBlsBackend } from "../machine/bls_backend.ts";
+import { loadSealingBackend } from "../machine/sealing_backend.ts";
 import { type NodeSealing, requireSealable, sealingSecretKeyOf, takesSealed } from "../machine/sealing_setup.ts";
-import { loadSealingSuite } from "../machine/sealing_suite.ts";
 import type { Logger } from "../operator/logger.ts";
 import type { NodeConfig } from "./config.ts";
 import { readGenesis } from "./genesis_file.ts";
@@ -23,7 +23,7 @@ import { withMembers } from "./switches.ts";
 export interface NodeIdentity {
   readonly genesis: Genesis;
   readonly chainId: ChainId;
-  readonly bls: BlsSuite;
+  readonly bls: BlsBackend;
   readonly keys: ValidatorKeys;
   /** The validator index at genesis. Undefined for an observer, and for a validator that becomes active later. */
   readonly self: ValidatorIndex | undefined;
@@ -43,7 +43,7 @@ export async function readIdentity(config: NodeConfig, passphrase: string | Pass
   const [genesis, keys, loaded] = await Promise.all([
     readGenesis(config.genesis, warn),
     readKeyFile(config.keyFile, passphrase, warn),
-    loadBlsSuite(),
+    loadBlsBackend(),
   ]);
   if (loaded.warning !== undefined) log.warn(loaded.warning);
   const bls = loaded.suite;
@@ -63,7 +63,7 @@ export async function readIdentity(config: NodeConfig, passphrase: string | Pass
 export function findValidatorIndex(options: {
   readonly keys: ValidatorKeys;
   readonly genesis: Genesis;
-  readonly bls: BlsSuite;
+  readonly bls: BlsBackend;
   readonly keyFile: string;
   readonly upgradedChain: boolean;
 }): ValidatorIndex | undefined {
@@ -99,7 +99,7 @@ export async function sealingOf(
   own: { readonly self: ValidatorIndex | undefined; readonly keys: ValidatorKeys; readonly keyFile: string },
 ): Promise<NodeSealing | undefined> {
   if (!takesSealed(genesis)) return undefined;
-  const suite = await loadSealingSuite();
+  const suite = await loadSealingBackend();
   requireSealable(genesis, suite);
   const { self, keys, keyFile } = own;
   if (self === undefined) return { suite, secretKey: undefined };
@@ -119,7 +119,7 @@ export async function sealingOf(
 export function findValidator(options: {
   readonly keys: ValidatorKeys;
   readonly validators: readonly Validator[];
-  readonly bls: BlsSuite;
+  readonly bls: BlsBackend;
   readonly keyFile: string;
 }): ValidatorIndex {
   const { keys, validators, bls, keyFile } = options;
@@ -141,7 +141,7 @@ export function findValidator(options: {
 }
 
 /** Without a proof of possession an aggregate could be forged with a rogue key: such a genesis is refused. */
-export function requirePossession(validators: readonly Validator[], bls: BlsSuite): void {
+export function requirePossession(validators: readonly Validator[], bls: BlsBackend): void {
   for (const [index, { blsPublicKey, blsPossession }] of validators.entries()) {
     if (!bls.isPublicKey(blsPublicKey)) throw new CommandFailure("usage", `genesis: validators[${index}].blsPublicKey is no valid BLS key`);
     if (!bls.verifyPossession(blsPublicKey, blsPossession)) {

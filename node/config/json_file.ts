@@ -17,7 +17,7 @@ export async function readJsonFile<T>(path: string, what: string, schema: z.ZodT
   const where = `${what} ${path}`;
   const json = readJson(await readTextFile(path, what));
   if (!json.ok) throw new CommandFailure("usage", `${where} is not JSON: ${json.message}`);
-  for (const sentence of json.repeated) warn?.(`${where}: ${sentence}`);
+  for (const summary of json.repeated) warn?.(`${where}: ${summary}`);
   const result = schema.safeParse(json.value);
   if (!result.success) throw new CommandFailure("usage", `${where} has mistakes:\n${describeIssues(result.error).join("\n")}`);
   return result.data;

@@ -15,9 +15,9 @@ import {
   sealKeyFile,
   type ValidatorKeys,
 } from "../../crypto/key_file.ts";
-import type { BlsSuite } from "../../types/suites.ts";
+import type { BlsBackend } from "../../types/backends.ts";
 import { CommandFailure, messageOf, systemCodeOf } from "../command/failure.ts";
-import { loadBlsSuite } from "../machine/bls_suite.ts";
+import { loadBlsBackend } from "../machine/bls_backend.ts";
 import type { Warn } from "./json_file.ts";
 import { readJson } from "./json_text.ts";
 import type { Passphrase } from "./passphrase.ts";
@@ -27,7 +27,7 @@ const MODE = 0o600;
 const PASSPHRASE_CHARACTERS_MIN = 8;
 
 /** Fresh keys from the system's randomness. */
-export function newKeys(bls: Pick<BlsSuite, "deriveSecretKey">): ValidatorKeys {
+export function newKeys(bls: Pick<BlsBackend, "deriveSecretKey">): ValidatorKeys {
   return {
     blsSecretKey: bls.deriveSecretKey(randomBytes(32)),
     ed25519Seed: new Uint8Array(randomBytes(32)),
@@ -47,7 +47,7 @@ export async function keyFileText(keys: ValidatorKeys, given: string | Passphras
       "the passphrase holds bytes that are not UTF-8, which another machine may read otherwise; save its file as UTF-8",
     );
   }
-  const { suite: bls } = await loadBlsSuite();
+  const { suite: bls } = await loadBlsBackend();
   return sealKeyFile({
     keys,
     publicKeys: publicKeysOf(keys, { bls, ed25519PublicKeyOf }),

@@ -53,10 +53,10 @@ export async function answerPage(
   asked: { readonly acceptEncoding: string | undefined; readonly ifNoneMatch: string | undefined; readonly site: Site },
 ): Promise<PageResponse> {
   const name = path === "/" ? "index.html" : path.slice(1);
-  if (name === "site.json") return textAnswer(200, "application/json", JSON.stringify(asked.site));
+  if (name === "site.json") return textResponse(200, "application/json", JSON.stringify(asked.site));
   try {
     const file = (await loadPage()).get(name);
-    if (file === undefined) return textAnswer(404, "text/plain", "the dashboard has no such file");
+    if (file === undefined) return textResponse(404, "text/plain", "the dashboard has no such file");
     const { type, tag, isLasting, bytes, gzip } = file;
     const headers = {
       ...GUARDS,
@@ -66,10 +66,10 @@ export async function answerPage(
     if (!/\bgzip\b/.test(asked.acceptEncoding ?? "")) return { status: 200, headers, body: bytes };
     return { status: 200, headers: { ...headers, "content-encoding": "gzip" }, body: gzip };
   } catch (error) {
-    return textAnswer(503, "text/plain", messageOf(error));
+    return textResponse(503, "text/plain", messageOf(error));
   }
 }
 
-function textAnswer(status: PageResponse["status"], type: string, body: string): PageResponse {
+function textResponse(status: PageResponse["status"], type: string, body: string): PageResponse {
   return { status, headers: { ...GUARDS, "content-type": `${type}; charset=utf-8`, "cache-control": "no-store" }, body };
 }

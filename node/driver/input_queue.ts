@@ -15,8 +15,8 @@ import { unreachable } from "../../types/assert.ts";
 import type { OfferedBid } from "../../types/blocks/bid.ts";
 import type { Proposal } from "../../types/blocks/block.ts";
 import type { Epoch, View } from "../../types/ids.ts";
+import { decryptionBytesOf, type SealingMessage } from "../../types/sealing/decryption_message.ts";
 import { type InclusionList, LIST_ENTRY_BYTES } from "../../types/sealing/inclusion_list.ts";
-import { openingBytesOf, type SealingMessage } from "../../types/sealing/opening_message.ts";
 import { SEALING_SIZES } from "../../types/sealing/sealing.ts";
 import type { PeerKey, Sender } from "../../types/sender.ts";
 import type { TimerTicket } from "./timers.ts";
@@ -251,7 +251,7 @@ function sealingBytesOf(message: SealingMessage): number {
     case "shares":
       return SEALING_SIZES.point * message.shares.length;
     case "seeds":
-      return message.openings.reduce((total, { opening }) => total + openingBytesOf(opening), 0);
+      return message.openings.reduce((total, { opening }) => total + decryptionBytesOf(opening), 0);
     case "proofs":
       return message.batches.reduce((total, { shares }) => total + SEALING_SIZES.proof + SEALING_SIZES.point * shares.length, 0);
     case "openingRequest":

@@ -4,11 +4,11 @@
  *  one view (R1, R2, R4), a commit vote and a timeout (R8), or a pair of FF11. An ordinary vote and a timeout in one view do not
  *  conflict: a restart resends both, in any order. It remembers only recent views, and refuses to sign for older ones. */
 
+import type { BlsBackend } from "../../types/backends.ts";
 import type { BlockHeader, Justification, Proposal, ProposalContents } from "../../types/blocks/block.ts";
 import type { BlockHash, Epoch, ValidatorIndex, View } from "../../types/ids.ts";
-import type { BlsSuite } from "../../types/suites.ts";
-import { ballotSigningBytes, proposalSigningBytes, type SigningDomain } from "../../types/votes/signing.ts";
-import type { Ballot, SignedVote, VoteKind } from "../../types/votes/vote.ts";
+import { proposalSigningBytes, type SigningDomain, voteSigningBytes } from "../../types/votes/signing.ts";
+import type { SignedVote, VoteKind, VotePayload } from "../../types/votes/vote.ts";
 import { CommandFailure } from "../command/failure.ts";
 
 export interface ProposalToSign extends Justification, ProposalContents {
@@ -18,7 +18,7 @@ export interface ProposalToSign extends Justification, ProposalContents {
 
 export interface Signer {
   /** Throws CommandFailure "safety" when `ballot` contradicts what this process has signed, or after `stop`. */
-  signVote(ballot: Ballot): SignedVote;
+  signVote(ballot: VotePayload): SignedVote;
   signProposal(proposal: ProposalToSign): Proposal;
   /** E8: from now on the signer signs only for this epoch, never for an earlier one. */
   enterEpoch(identity: SignerIdentity): void;
@@ -35,7 +35,7 @@ export interface SignerIdentity {
 export interface SignerOptions extends SignerIdentity {
   readonly blsSecretKey: Uint8Array;
   readonly ed25519Seed: Uint8Array;
-  readonly bls: BlsSuite;
+  readonly bls: BlsBackend;
   readonly signEd25519: (seed: Uint8Array, message: Uint8Array) => Uint8Array;
 }
 
@@ -102,7 +102,7 @@ export function createSigner(options: SignerOptions): Signer {
     signVote(ballot) {
       const { kind, view, blockHash } = ballot;
       const validator = indexIn(ballot.epoch);
-      const sign = () => bls.sign(options.blsSecretKey, ballotSigningBytes(domain, ballot));
+      const sign = () => bls.sign(options.blsSecretKey, voteSigningBytes(domain, ballot));
       return { ballot, validator, signature: signOnce({ kind, view, blockHash, sign }) };
     },
     signProposal(proposal) {

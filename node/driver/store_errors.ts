@@ -3,7 +3,7 @@
 import { StoreError, type StoreErrorCode } from "../../storage/errors.ts";
 import { describeDisk, fullDiskOf } from "../../storage/files/full_disk.ts";
 import { CommandFailure, type FailureCode, messageOf } from "../command/failure.ts";
-import { openFilesAdvice } from "../operator/open_files.ts";
+import { openFilesHint } from "../operator/open_files.ts";
 
 /** safety: this key may have signed what the store does not know, or the state contradicts itself. */
 const NODE_CODES: Readonly<Record<StoreErrorCode, FailureCode | undefined>> = {
@@ -23,7 +23,7 @@ const NODE_CODES: Readonly<Record<StoreErrorCode, FailureCode | undefined>> = {
 
 /** The error that ends a failed start. A bug in our own use of the store is left unchanged, and counts as a crash. */
 export function openFailure(cause: unknown, directory: string): unknown {
-  const raise = openFilesAdvice(cause);
+  const raise = openFilesHint(cause);
   if (raise !== undefined)
     return new CommandFailure("environment", `the data directory ${directory} cannot be opened: ${raise}`, { cause });
   if (!(cause instanceof StoreError)) {
@@ -41,5 +41,5 @@ export function saveFailure(cause: unknown): unknown {
   const code = cause instanceof StoreError ? NODE_CODES[cause.code] : "environment";
   if (code === undefined) return cause;
   const advice = "nothing more is signed; when the cause is mended, start this validator again on the same data directory";
-  return new CommandFailure(code, `the store could not write: ${openFilesAdvice(cause) ?? messageOf(cause)}; ${advice}`, { cause });
+  return new CommandFailure(code, `the store could not write: ${openFilesHint(cause) ?? messageOf(cause)}; ${advice}`, { cause });
 }

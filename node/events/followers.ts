@@ -74,7 +74,7 @@ interface Write {
   readonly next: Height;
 }
 
-export function createFollowers(options: {
+export function createTestOracles(options: {
   readonly source: EventSource;
   readonly heights: () => { readonly executedHeight: Height; readonly oldestHeight: Height };
 }): Followers {

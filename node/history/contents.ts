@@ -18,7 +18,7 @@ import { hasAccountField } from "../../types/markets/market_operation.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import { isLongKind } from "../../types/modules/long_operation.ts";
 import { labelOf, sealedEnvelopeCodec } from "../../types/sealing/envelope.ts";
-import type { KeyId, Opening, SealingSuite } from "../../types/sealing/sealing.ts";
+import type { DecryptionResult, KeyId, SealingBackend } from "../../types/sealing/sealing.ts";
 import { shownOperations } from "../../types/transactions/operation_json.ts";
 import { OPERATION_BYTES, type Operation, operationFromSsz, operationType } from "../../types/transactions/transaction.ts";
 
@@ -40,7 +40,7 @@ export type ReadContents = (block: ExecutedBlock) => BlockContents;
 export interface ContentsOptions {
   readonly chainId: ChainId;
   /** Undefined on a chain without sealed transactions. */
-  readonly sealing: { readonly suite: Pick<SealingSuite, "open">; publicKey(keyId: KeyId): Uint8Array | undefined } | undefined;
+  readonly sealing: { readonly suite: Pick<SealingBackend, "open">; publicKey(keyId: KeyId): Uint8Array | undefined } | undefined;
 }
 
 const ACCOUNT_AT = 8;
@@ -50,7 +50,7 @@ const NO_ACCOUNT = ZERO_HASH as string as AccountId;
 export function createContents({ chainId, sealing }: ContentsOptions): ReadContents {
   function messageOf(
     item: { readonly keyId: KeyId; readonly label: Uint8Array; readonly sealed: Uint8Array },
-    opening: Opening | undefined,
+    opening: DecryptionResult | undefined,
   ) {
     const publicKey = sealing?.publicKey(item.keyId);
     if (sealing === undefined || publicKey === undefined || opening?.type !== "seed") return undefined;
@@ -58,7 +58,7 @@ export function createContents({ chainId, sealing }: ContentsOptions): ReadConte
     return opened.ok ? opened.message : undefined;
   }
 
-  function sealedContent(bytes: Uint8Array, opening: Opening | undefined): TransactionContent {
+  function sealedContent(bytes: Uint8Array, opening: DecryptionResult | undefined): TransactionContent {
     const decoded = sealedEnvelopeCodec.decode(bytes);
     assert(decoded.ok, "a final sealed transaction was parsed before it was ordered");
     const { sender, keyId, sealed } = decoded.value;
@@ -67,7 +67,7 @@ export function createContents({ chainId, sealing }: ContentsOptions): ReadConte
     return { sender, operations: count === undefined ? undefined : message?.subarray(CONTENT_AT, CONTENT_AT + count * OPERATION_BYTES) };
   }
 
-  function bundleOf(bid: Bid | undefined, opening: Opening | undefined): ReadonlyMap<TransactionHash, Uint8Array> {
+  function bundleOf(bid: Bid | undefined, opening: DecryptionResult | undefined): ReadonlyMap<TransactionHash, Uint8Array> {
     if (bid === undefined || !hasBundle(bid)) return new Map();
     const message = messageOf({ keyId: bid.keyId, label: bundleLabelOf(chainId, bid), sealed: bid.bundle }, opening);
     const groups = (message && decodeBundle(message)?.groups) ?? [];

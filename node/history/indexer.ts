@@ -20,7 +20,7 @@ export interface HistoryIndexer extends Pick<HistoryRanges, "find" | "bytes"> {
   stop(): void;
 }
 
-const PIECE_TRANSACTIONS = 32;
+const CHUNK_TRANSACTIONS = 32;
 
 interface Reading {
   readonly height: Height;
@@ -55,7 +55,7 @@ export function startHistory(options: {
   }
 
   function readSome(current: Reading): void {
-    const end = Math.min(current.count, current.next + PIECE_TRANSACTIONS);
+    const end = Math.min(current.count, current.next + CHUNK_TRANSACTIONS);
     const apis = options.declarations?.();
     for (; current.next < end; current.next++) {
       const content = current.contents(current.next);

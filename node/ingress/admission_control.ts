@@ -19,7 +19,7 @@ import type { TransactionHash } from "../../types/ids.ts";
 import { TRANSACTION_CODES } from "../../types/transactions/result_codes.ts";
 import { ADDRESSES_MAX, type AddressLoad, ClientAddresses, excessOf, RANKS, type Rank } from "./client_addresses.ts";
 import { createClientQueue, type Submission } from "./client_queue.ts";
-import { createUrgentWatch, FloodWatch } from "./flood_watch.ts";
+import { createPriorityWatch, FloodWatch } from "./flood_watch.ts";
 import { backlogOf, workOf } from "./pooled_backlog.ts";
 import type { CheckSource } from "./source_windows.ts";
 import { createWorkRate, type WorkRate } from "./work_rate.ts";
@@ -112,7 +112,7 @@ const SEALED_BURST_PER_MS = 0.2;
 /** W8: the part of the backlog bound that a flood gets beside urgent work. */
 const RESERVING_BOUND_PART = 0.1;
 /** FE11: the least and the most of the capacity that is kept free for expected urgent work. */
-const URGENT_PART = { min: 0.1, max: 0.5 } as const;
+const PRIORITY_PART = { min: 0.1, max: 0.5 } as const;
 /** About the least work in a request that is refused unread. */
 const UNREAD_WORK = 64;
 const RETRY_MS_MIN = 10;
@@ -128,8 +128,8 @@ function workRateOf(options: AdmissionControlOptions): WorkRate {
   return createWorkRate({ windowMs, perSecondMin, blocksAveraged, weightShareOf });
 }
 
-function urgentPartOf(perSecond: number | undefined, { perMs }: { readonly perMs: number }): number {
-  return perSecond === undefined ? 0 : Math.min(URGENT_PART.max, Math.max(URGENT_PART.min, perSecond / 1_000 / perMs));
+function priorityPartOf(perSecond: number | undefined, { perMs }: { readonly perMs: number }): number {
+  return perSecond === undefined ? 0 : Math.min(PRIORITY_PART.max, Math.max(PRIORITY_PART.min, perSecond / 1_000 / perMs));
 }
 
 /** W11: the windows of checks, by rank. */
@@ -157,12 +157,12 @@ interface Requester {
 export function createAdmissionControl(options: AdmissionControlOptions): AdmissionControl {
   const { lane, limits, nowMs } = options;
   const flood = new FloodWatch("lane");
-  const hasUrgentWork = createUrgentWatch(options.urgentTotal ?? (() => 0));
+  const hasPriorityWork = createPriorityWatch(options.urgentTotal ?? (() => 0));
   /** The bound of W1, or that of W8. Each request sets it. */
   let { waitMsMax } = limits;
   const rate = workRateOf(options);
   const addresses = new ClientAddresses();
-  const answersByAddress = createBoundedMap<string, Answers>(ADDRESSES_MAX);
+  const responsesByAddress = createBoundedMap<string, Answers>(ADDRESSES_MAX);
   const clients = createClientQueue(limits.waitingMax, addresses);
   /** The work of each of the latest blocks, and its sum. */
   const recentWork: number[] = [];
@@ -223,14 +223,14 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
 
   function requesterAt(address: string): Requester {
     const now = nowMs();
-    let answers = answersByAddress.get(address);
+    let answers = responsesByAddress.get(address);
     if (answers === undefined) {
       answers = { flood: new FloodWatch("address"), overloadEndsMs: Number.NEGATIVE_INFINITY };
-      answersByAddress.set(address, answers);
+      responsesByAddress.set(address, answers);
     }
     // W8. Each watch advances when it is asked, so all three are.
-    const isReserving = [hasUrgentWork(now), flood.isFlooding(now), answers.flood.isFlooding(now)].every(Boolean);
-    const part = isReserving ? RESERVING_BOUND_PART : 1 - urgentPartOf(options.expectedUrgentPerSecond?.(), rate);
+    const isReserving = [hasPriorityWork(now), flood.isFlooding(now), answers.flood.isFlooding(now)].every(Boolean);
+    const part = isReserving ? RESERVING_BOUND_PART : 1 - priorityPartOf(options.expectedUrgentPerSecond?.(), rate);
     return { address, answers, arrivedAtMs: now, isReserving, waitMsMax: part * limits.waitMsMax, rank: RANKS.trusted, heavier: undefined };
   }
 
@@ -279,10 +279,10 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
     return closed ?? (hasTooMuch(submission) ? busy(waitMs) : undefined);
   }
 
-  function noteVerdict({ address, answers, rank }: Requester, refusal: Refusal | undefined, work: number): void {
-    const verdict = refusal === undefined ? "admitted" : "refused";
-    flood.note(verdict, work);
-    answers.flood.note(verdict, work);
+  function noteResult({ address, answers, rank }: Requester, refusal: Refusal | undefined, work: number): void {
+    const result = refusal === undefined ? "admitted" : "refused";
+    flood.note(result, work);
+    answers.flood.note(result, work);
     if (refusal === undefined) return;
     refusedUntilMs = nowMs() + limits.rateWindowMs;
     answers.overloadEndsMs = refusedUntilMs;
@@ -338,7 +338,7 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
           const isWhole = isIdle && requester.rank === RANKS.trusted;
           const refusal = submission.isPricedOut === true ? BELOW_PRICES : isWhole ? undefined : validate(submission, requester);
           if (refusal === undefined) addresses.enter(address, work, requester.rank);
-          noteVerdict(requester, refusal, work);
+          noteResult(requester, refusal, work);
           return refusal;
         },
         checkSource: () => CHECK_SOURCES[addresses.loadOf(address)?.rank ?? RANKS.trusted],

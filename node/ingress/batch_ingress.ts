@@ -13,21 +13,21 @@ import type { HashColumn } from "../../types/collections/hash_column.ts";
 import type { PenaltyReason, Sender } from "../../types/sender.ts";
 import { type HashedTransactions, pickFrom } from "../../types/transactions/batch.ts";
 import { createPlainFields, type PlainReader } from "../../types/transactions/plain.ts";
+import type { PriorityChecks } from "./priority_checks.ts";
 import { type CheckSource, checkSourceOf } from "./source_windows.ts";
-import type { UrgentChecks } from "./urgent_checks.ts";
 
 export interface BatchIngressOptions {
   /** SP11: decides when a batch is good. Without it, every batch is checked at once. */
   readonly sharedChecks?: Pick<SharedChecks, "take"> | undefined;
   /** W7. Without it, an urgent batch is checked like any other. */
-  readonly urgent?: Pick<UrgentChecks, "isBacklogged" | "track" | "passes"> | undefined;
+  readonly urgent?: Pick<PriorityChecks, "isBacklogged" | "track" | "passes"> | undefined;
   readonly parse: (bytes: Uint8Array) => ParseResult;
   readonly plain: Pick<PlainReader, "read" | "signatureOf">;
   readonly isPending: (hashes: HashColumn, position: number) => boolean;
   /** Verifies all signatures together. Returns false if the verification queue is full. */
   readonly verify: (
     checks: readonly SignatureCheck[],
-    done: (verdicts: readonly { readonly isValid: boolean }[]) => void,
+    done: (results: readonly { readonly isValid: boolean }[]) => void,
     source?: CheckSource,
   ) => boolean;
   /** Handles what is not plain. */
@@ -84,20 +84,20 @@ export function createBatchIngress(options: BatchIngressOptions): FromBatch {
     if (wouldWait && author.type !== "self" && urgent?.passes(author.peer, transactions, checks) === true) {
       options.submit({ type: "batch", source: { type: "peer", sender: author }, ...open });
       // Others may wait for our attestation.
-      sharedChecks?.take({ ...named, check: (onVerdict) => onVerdict("valid"), accept: () => undefined, drop: () => undefined });
+      sharedChecks?.take({ ...named, check: (onResult) => onResult("valid"), accept: () => undefined, drop: () => undefined });
       return done(true);
     }
     const endTracking = urgent?.track(checks);
     const batch: UncheckedBatch = {
       ...named,
-      check(onVerdict) {
-        if (checks.length === 0) return onVerdict("valid");
-        const conclude = (verdicts: readonly { readonly isValid: boolean }[]): void => {
-          const isValid = verdicts.every(({ isValid }) => isValid);
+      check(onResult) {
+        if (checks.length === 0) return onResult("valid");
+        const conclude = (results: readonly { readonly isValid: boolean }[]): void => {
+          const isValid = results.every(({ isValid }) => isValid);
           if (!isValid) options.penalize(author, "invalidTransaction");
-          onVerdict(isValid ? "valid" : "forged");
+          onResult(isValid ? "valid" : "forged");
         };
-        if (!options.verify(checks, conclude, checkSourceOf(author))) onVerdict("busy");
+        if (!options.verify(checks, conclude, checkSourceOf(author))) onResult("busy");
       },
       accept(attestedIn) {
         endTracking?.();
@@ -111,7 +111,7 @@ export function createBatchIngress(options: BatchIngressOptions): FromBatch {
         done(false);
       },
     };
-    if (sharedChecks === undefined) batch.check((verdict) => (verdict === "valid" ? batch.accept() : batch.drop()));
+    if (sharedChecks === undefined) batch.check((result) => (result === "valid" ? batch.accept() : batch.drop()));
     else sharedChecks.take(batch);
   };
 }

@@ -72,8 +72,8 @@ export function createBundleIngress(options: {
   /** Returns the rejection and the transaction's position, or undefined if each transaction is signed, alone or for its group. */
   function verify(checks: readonly SignatureCheck[]): Promise<{ readonly refusal: Refusal; readonly position?: number } | undefined> {
     return new Promise((resolve) => {
-      const isTaken = options.workers.verify([...checks, ...groupChecksOf(checks)], (verdicts) => {
-        const isValid = (index: number): boolean => verdicts[index]?.isValid === true;
+      const isTaken = options.workers.verify([...checks, ...groupChecksOf(checks)], (results) => {
+        const isValid = (index: number): boolean => results[index]?.isValid === true;
         const apart = checks.findIndex((_, index) => !isValid(index));
         const wrong = checks.findIndex((_, index) => !isValid(index) && !isValid(checks.length + index));
         if (wrong >= 0) resolve({ refusal: BAD_SIGNATURE, position: wrong });

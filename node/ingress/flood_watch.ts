@@ -6,7 +6,7 @@ const REFUSED_FACTOR_MIN = 3;
 const REFUSED_WORK_MIN = { lane: 256, address: 16 } as const;
 /** Both sums halve in this time. */
 const HALF_LIFE_MS = 1_000;
-const URGENT_RECENT_MS = 5_000;
+const PRIORITY_RECENT_MS = 5_000;
 
 /** The work that was lately admitted and refused, of a lane or of one address. */
 export class FloodWatch {
@@ -20,8 +20,8 @@ export class FloodWatch {
   }
 
   /** Records admission control's verdict on so much work. */
-  note(verdict: "admitted" | "refused", work: number): void {
-    if (verdict === "admitted") this.#admitted += work;
+  note(result: "admitted" | "refused", work: number): void {
+    if (result === "admitted") this.#admitted += work;
     else this.#refused += work;
   }
 
@@ -37,15 +37,15 @@ export class FloodWatch {
 }
 
 /** Returns whether a transaction has become urgent lately. `urgentTotal` counts those that have so far. */
-export function createUrgentWatch(urgentTotal: () => number): (nowMs: number) => boolean {
-  let urgentSeen = 0;
-  let urgentAtMs = Number.NEGATIVE_INFINITY;
+export function createPriorityWatch(urgentTotal: () => number): (nowMs: number) => boolean {
+  let prioritySeen = 0;
+  let priorityAtMs = Number.NEGATIVE_INFINITY;
   let lookedAtMs = Number.NEGATIVE_INFINITY;
   return (nowMs) => {
     // What became urgent since the last look may be as old as that look.
-    if (urgentTotal() !== urgentSeen) urgentAtMs = lookedAtMs;
-    urgentSeen = urgentTotal();
+    if (urgentTotal() !== prioritySeen) priorityAtMs = lookedAtMs;
+    prioritySeen = urgentTotal();
     lookedAtMs = nowMs;
-    return nowMs - urgentAtMs < URGENT_RECENT_MS;
+    return nowMs - priorityAtMs < PRIORITY_RECENT_MS;
   };
 }

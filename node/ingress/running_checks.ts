@@ -5,20 +5,20 @@
 import { assert } from "../../types/assert.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 
-export interface RunningChecks<Verdict> {
+export interface RunningChecks<ValidationResult> {
   isRunning(hash: TransactionHash): boolean;
   /** Marks the check as running. The caller performs it and then calls `end`. */
   begin(hash: TransactionHash): void;
   /** Calls `done` once with the verdict. Returns false if too much is waiting. `bytes` is the memory that the caller holds meanwhile. */
-  join(hash: TransactionHash, bytes: number, done: (verdict: Verdict) => void): boolean;
-  end(hash: TransactionHash, verdict: Verdict): void;
+  join(hash: TransactionHash, bytes: number, done: (result: ValidationResult) => void): boolean;
+  end(hash: TransactionHash, result: ValidationResult): void;
 }
 
 /** The fixed cost of a waiting caller, in bytes. */
 const WAITING_BYTES = 1_024;
 
-export function createRunningChecks<Verdict>(bytesMax: number): RunningChecks<Verdict> {
-  const running = new Map<TransactionHash, { readonly done: (verdict: Verdict) => void; readonly cost: number }[]>();
+export function createRunningChecks<ValidationResult>(bytesMax: number): RunningChecks<ValidationResult> {
+  const running = new Map<TransactionHash, { readonly done: (result: ValidationResult) => void; readonly cost: number }[]>();
   let waitingBytes = 0;
   return {
     isRunning: (hash) => running.has(hash),
@@ -35,12 +35,12 @@ export function createRunningChecks<Verdict>(bytesMax: number): RunningChecks<Ve
       waiting.push({ done, cost });
       return true;
     },
-    end(hash, verdict) {
+    end(hash, result) {
       const waiting = running.get(hash);
       assert(waiting !== undefined, "what ends has begun");
       running.delete(hash);
       for (const { cost } of waiting) waitingBytes -= cost;
-      for (const { done } of waiting) done(verdict);
+      for (const { done } of waiting) done(result);
     },
   };
 }

@@ -4,7 +4,7 @@ import { availableParallelism } from "node:os";
 import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import type { SharedChecks } from "../../engine/mempool/shared_checks.ts";
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
-import { isUrgentBatch } from "../../engine/replica/urgent_flow.ts";
+import { isPriorityBatch } from "../../engine/replica/priority_flow.ts";
 import type { Network } from "../../p2p/interface.ts";
 import type { Application, ParsedTransaction } from "../../types/application.ts";
 import { fees } from "../../types/fees/fees.ts";
@@ -26,13 +26,13 @@ import { type AdmissionControl, type AdmissionControlOptions, type AdmissionLimi
 import { createBatchIngress } from "./batch_ingress.ts";
 import { type ClientBatches, createClientBatches } from "./client_batches.ts";
 import { joinAdmissionControls } from "./lane_admission.ts";
+import { PriorityAdmission } from "./priority_admission.ts";
+import { PriorityChecks } from "./priority_checks.ts";
 import { startSharedChecks } from "./shared_checks.ts";
 import { createSignatureWorkers, SIGNATURE_WORKER_FILE, type SignatureWorkers } from "./signature_workers.ts";
 import { submissionOf } from "./submission.ts";
 import { createTransactionIngress, type TransactionIngress } from "./transaction_ingress.ts";
 import type { TransactionTracker } from "./transaction_tracker.ts";
-import { UrgentAdmission } from "./urgent_admission.ts";
-import { UrgentChecks } from "./urgent_checks.ts";
 import { weightShareOf } from "./work_rate.ts";
 
 export function startSignatureWorkers(config: NodeConfig, identity: NodeIdentity, log: Logger): SignatureWorkers {
@@ -91,17 +91,17 @@ export function createNodeAdmissionControl(machine: Machine, network: Network): 
   });
 }
 
-function createUrgentAdmission(machine: Machine): UrgentAdmission {
+function createPriorityAdmission(machine: Machine): PriorityAdmission {
   const { replica, application } = machine;
   const plain = plainReaderOf(application.application);
-  const checks = new UrgentChecks({
+  const checks = new PriorityChecks({
     verifyEd25519,
-    isUrgentBatch: (transactions) => isUrgentBatch({ plain }, transactions),
+    isPriorityBatch: (transactions) => isPriorityBatch({ plain }, transactions),
     hookSignatureCount: () => plain.hookSignatureCount?.() ?? 0,
     validatorCount: () => validatorCountOf(machine),
     nowMs: () => performance.now(),
   });
-  return new UrgentAdmission(checks, (transaction) => replica.urgentRoomFor(transaction));
+  return new PriorityAdmission(checks, (transaction) => replica.priorityCapacityFor(transaction));
 }
 
 export function createNodeIngress(parts: {
@@ -130,7 +130,7 @@ export function createNodeIngress(parts: {
     peerHeight: () => highestOf(network.peers.flatMap(({ status }) => status?.finalHeight ?? [])),
     workers,
     admissionControl,
-    urgent: createUrgentAdmission(machine),
+    urgent: createPriorityAdmission(machine),
     submissionOf: (transaction, connection, address) =>
       submissionOf(application.application, transaction, { connection, address, openLimits: openLimitsOf(machine) }),
     isPending: (hash) => replica.isPending(hash),

@@ -5,8 +5,8 @@
 import { type KeyTables, keyTablesWithin, TABLE_MESSAGE_BYTES_MAX, type TableCheck } from "../../crypto/ed25519_tables/key_tables.ts";
 import type { SignatureCheck } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
+import type { VerifyEd25519 } from "../../types/backends.ts";
 import { toHex } from "../../types/bytes.ts";
-import type { VerifyEd25519 } from "../../types/suites.ts";
 import { KeyCounts } from "./key_counts.ts";
 import type { TableState } from "./table_state.ts";
 
@@ -52,9 +52,9 @@ export class TableVerifier {
     this.#candidate = undefined;
     if (this.#options.state.isOff) return checks.map((check) => this.#byLibsodium(check));
     const fromTables = this.#fromTables(checks);
-    const verdicts = checks.map((check, index) => fromTables[index] ?? this.#byLibsodium(check));
-    for (const [index, { publicKey }] of checks.entries()) if (verdicts[index] === true) this.#noteAccepted(publicKey);
-    return verdicts;
+    const results = checks.map((check, index) => fromTables[index] ?? this.#byLibsodium(check));
+    for (const [index, { publicKey }] of checks.entries()) if (results[index] === true) this.#noteAccepted(publicKey);
+    return results;
   }
 
   /** Builds at most one table, if a key of the last batch has earned it. It is called after that batch's verdicts are delivered. */
@@ -100,7 +100,7 @@ export class TableVerifier {
     if (chosen.length === 0) return [];
     const computed = this.#tables.verify(chosen);
     this.#options.state.add("checks", chosen.length);
-    const verdicts = new Array<boolean | undefined>(checks.length).fill(undefined);
+    const results = new Array<boolean | undefined>(checks.length).fill(undefined);
     for (const [position, { check, index }] of chosen.entries()) {
       const isValid = computed[position];
       assert(isValid !== undefined, "each check has a verdict");
@@ -111,9 +111,9 @@ export class TableVerifier {
         this.#noteDifference(`they ${isValid ? "accepted" : "refused"} a signature and libsodium did not (${input})`);
         return [];
       }
-      verdicts[index] = isValid;
+      results[index] = isValid;
     }
-    return verdicts;
+    return results;
   }
 
   #noteAccepted(key: Uint8Array): void {

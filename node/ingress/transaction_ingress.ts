@@ -21,15 +21,15 @@ import type { SealingKeyInUse } from "../machine/sealing_setup.ts";
 import type { AdmissionControl } from "./admission_control.ts";
 import { type ClientRequest, clientRequestOf } from "./client_batches.ts";
 import type { Submission } from "./client_queue.ts";
-import { isPeersFault, type PeerCheck, type PeerContext, type PeerVerdict, together } from "./peer_verdict.ts";
+import { isPeersFault, type PeerCheck, type PeerContext, type PeerValidationResult, together } from "./peer_validation.ts";
+import type { PriorityAdmission, PriorityRequest } from "./priority_admission.ts";
 import { BAD_SIGNATURE, BUSY, STOPPING, type SubmitResult, UNFORWARDED_CODES } from "./refusals.ts";
 import { createRunningChecks } from "./running_checks.ts";
 import { createSeedFinder, type SeedFinder } from "./seed_finder.ts";
-import { type CheckVerdict, INVALID, type WorkerCheck } from "./signature_ring.ts";
+import { type CheckOutcome, INVALID, type WorkerCheck } from "./signature_ring.ts";
 import type { SignatureWorkers } from "./signature_workers.ts";
 import { type CheckSource, checkSourceOf } from "./source_windows.ts";
 import type { Arrival } from "./transaction_tracker.ts";
-import type { UrgentAdmission, UrgentRequest } from "./urgent_admission.ts";
 
 export interface TransactionIngressOptions extends PeerContext {
   /** Parses a transaction of any kind. */
@@ -41,7 +41,7 @@ export interface TransactionIngressOptions extends PeerContext {
   readonly workers: Pick<SignatureWorkers, "verify">;
   readonly admissionControl: Pick<AdmissionControl, "admissionRequest" | "leave">;
   /** W7. Without it, every transaction is ordinary. */
-  readonly urgent?: UrgentAdmission | undefined;
+  readonly urgent?: PriorityAdmission | undefined;
   /** Returns undefined if the transaction is exempt from admission control. */
   readonly submissionOf: (transaction: ParsedTransaction, connection: string, address: string | undefined) => Submission | undefined;
   readonly isPending: (hash: TransactionHash) => boolean;
@@ -69,7 +69,7 @@ export interface TransactionIngress {
   /** Responds to all waiting clients, because the node is stopping. */
   stop(): void;
   readonly droppedBatches: number;
-  readonly urgent: UrgentAdmission | undefined;
+  readonly urgent: PriorityAdmission | undefined;
   /** SP15: the workers that check seals also find seeds. */
   readonly findSeeds: SeedFinder;
 }
@@ -133,17 +133,17 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
         ours.push(position);
         continue;
       }
-      const onVerdict = (verdict: Checked): void => {
-        checked[position] = verdict;
+      const onResult = (result: Checked): void => {
+        checked[position] = result;
         settle();
       };
-      if (running.join(hash, transaction.bytes.length, onVerdict)) missing += 1;
+      if (running.join(hash, transaction.bytes.length, onResult)) missing += 1;
       else checked[position] = { transaction, refusal: BUSY };
     }
-    const conclude = (verdicts: readonly Checked[]): void => {
-      for (const [index, verdict] of verdicts.entries()) {
-        checked[ours[index] as number] = verdict;
-        running.end(verdict.transaction.hash, verdict);
+    const conclude = (outcomes: readonly Checked[]): void => {
+      for (const [index, result] of outcomes.entries()) {
+        checked[ours[index] as number] = result;
+        running.end(result.transaction.hash, result);
       }
       settle();
     };
@@ -166,7 +166,7 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
 
     function checkAll(
       select: (candidate: Candidate) => WorkerCheck | undefined,
-      validate: (verdict: CheckVerdict, position: number) => void,
+      validate: (result: CheckOutcome, position: number) => void,
       then: () => void,
     ): boolean {
       const positions: number[] = [];
@@ -178,11 +178,11 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
         positions.push(position);
         checks.push(check);
       }
-      const onVerdicts = (verdicts: readonly CheckVerdict[]): void => {
-        for (const [index, position] of positions.entries()) validate(verdicts[index] ?? INVALID, position);
+      const onResults = (outcomes: readonly CheckOutcome[]): void => {
+        for (const [index, position] of positions.entries()) validate(outcomes[index] ?? INVALID, position);
         then();
       };
-      return workers.verify(checks, onVerdicts, source);
+      return workers.verify(checks, onResults, source);
     }
 
     function checkSeals(): boolean {
@@ -191,7 +191,7 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
         const isSealable = seal === undefined || keys[position] !== undefined;
         if (!isSealable && checked[position]?.refusal === undefined) refuse(position, SEALED_REFUSALS.noSealingKey);
       }
-      const validate = ({ isValid, share }: CheckVerdict, position: number): void => {
+      const validate = ({ isValid, share }: CheckOutcome, position: number): void => {
         const { transaction, seal } = candidates[position] as Candidate;
         if (!isValid) return refuse(position, SEALED_REFUSALS.badSeal);
         if (seal === undefined || share === undefined) return;
@@ -230,11 +230,11 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
 
   async function fromClient(encoded: readonly Uint8Array[], connection = ""): Promise<readonly SubmitResult[]> {
     const request = clientRequestOf(options.admissionControl, connection);
-    const urgentRequest = urgent?.request();
+    const priorityRequest = urgent?.request();
     const results: Promise<readonly SubmitResult[]>[] = [];
     for (let start = 0; start < encoded.length; start += SLICE) {
       if (start > 0) await new Promise<void>((resolve) => setImmediate(resolve));
-      results.push(admitSlice(encoded.slice(start, start + SLICE), request, urgentRequest));
+      results.push(admitSlice(encoded.slice(start, start + SLICE), request, priorityRequest));
     }
     return (await Promise.all(results)).flat();
   }
@@ -242,7 +242,7 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
   function admitSlice(
     encoded: readonly Uint8Array[],
     { arrivedAtMs, admissionRequest, connection, address }: ClientRequest,
-    urgentRequest: UrgentRequest | undefined,
+    priorityRequest: PriorityRequest | undefined,
   ): Promise<readonly SubmitResult[]> {
     const { promise, resolve } = Promise.withResolvers<readonly SubmitResult[]>();
     const ahead: Entered[] = [];
@@ -263,7 +263,7 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
           // W12: a full queue of checks says nothing about the transaction.
           options.admissionControl.leave(submission, refusal === undefined ? hash : undefined, refusal === BUSY ? undefined : refusal);
       };
-      const pass = urgentRequest?.enter(parsed, { isRefused: closed !== undefined });
+      const pass = priorityRequest?.enter(parsed, { isRefused: closed !== undefined });
       if (pass === "forged") leave(BAD_SIGNATURE);
       if (pass === "forged" || (pass === undefined && closed !== undefined))
         return { hash, refusal: pass === "forged" ? BAD_SIGNATURE : closed };
@@ -277,9 +277,9 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
       return { hash, refusal: undefined };
     });
     if (ahead.length + queued.length === 0) resolve(results);
-    const verdicts = ahead.map(({ candidate: { transaction } }) => ({ transaction, refusal: undefined }));
-    for (const { transaction } of verdicts) verified.add(transaction.hash);
-    submitForClients(verdicts, ahead, arrivedAtMs);
+    const outcomes = ahead.map(({ candidate: { transaction } }) => ({ transaction, refusal: undefined }));
+    for (const { transaction } of outcomes) verified.add(transaction.hash);
+    submitForClients(outcomes, ahead, arrivedAtMs);
     const candidates = queued.map(({ candidate }) => candidate);
     check(candidates, (checked) => submitForClients(checked, queued, arrivedAtMs), admissionRequest.checkSource?.());
     return promise;
@@ -297,13 +297,13 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
       const { settle } = entered[index] as Entered;
       if (isStopped) settle(STOPPING);
       else if (refusal !== undefined) settle(refusal);
-      else if (awaitVerdict(transaction, settle, arrivedAtMs)) valid.push(transaction);
+      else if (awaitResult(transaction, settle, arrivedAtMs)) valid.push(transaction);
     }
     if (valid.length > 0) options.submit({ type: "transactions", source: { type: "client" }, transactions: valid });
   }
 
   /** Returns true if the transaction must be submitted to the replica, and false if it already awaits a verdict there. */
-  function awaitVerdict({ hash, sealed }: ParsedTransaction, settle: Settle, atMs: number): boolean {
+  function awaitResult({ hash, sealed }: ParsedTransaction, settle: Settle, atMs: number): boolean {
     admissionCount += 1;
     const admission = admissions.get(hash);
     const arrival = { atMs, isSealed: sealed !== undefined };
@@ -314,27 +314,27 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
 
   /** Resolves like `fromGossip`. */
   async function fromPeer(source: TransactionSource, encoded: readonly Uint8Array[], validate: PeerCheck): Promise<boolean> {
-    const verdicts: Promise<PeerVerdict>[] = [];
+    const outcomes: Promise<PeerValidationResult>[] = [];
     for (let start = 0; start < encoded.length; start += SLICE) {
       const candidates: Candidate[] = [];
-      let verdict: PeerVerdict = "useless";
+      let result: PeerValidationResult = "useless";
       for (const bytes of encoded.slice(start, start + SLICE)) {
         const parsed = parse(bytes);
         const outcome = parsed.ok ? validate(parsed.transaction) : parsed.refusal;
         if (parsed.ok && outcome === undefined) candidates.push(parsed);
-        else if (outcome === "known") verdict = together(verdict, "useful");
+        else if (outcome === "known") result = together(result, "useful");
         else if (outcome !== undefined && (!parsed.ok || isPeersFault(outcome, parsed.transaction, options))) {
           penalizeSource(source);
-          verdict = "wrong";
-        } else if (outcome !== undefined && UNFORWARDED_CODES.has(outcome.code)) verdict = "wrong";
+          result = "wrong";
+        } else if (outcome !== undefined && UNFORWARDED_CODES.has(outcome.code)) result = "wrong";
       }
-      const first = verdict;
-      verdicts.push(checkSlice(source, candidates).then((second) => together(first, second)));
+      const first = result;
+      outcomes.push(checkSlice(source, candidates).then((second) => together(first, second)));
     }
-    return (await Promise.all(verdicts)).reduce(together, "useless") === "useful";
+    return (await Promise.all(outcomes)).reduce(together, "useless") === "useful";
   }
 
-  function checkSlice(source: TransactionSource, candidates: readonly Candidate[]): Promise<PeerVerdict> {
+  function checkSlice(source: TransactionSource, candidates: readonly Candidate[]): Promise<PeerValidationResult> {
     if (candidates.length === 0) return Promise.resolve("useless");
     if (isStopped) return Promise.resolve("wrong");
     if (urgent?.checks.isBacklogged === true && candidates.every(({ seal }) => seal === undefined)) {

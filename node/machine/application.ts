@@ -6,7 +6,7 @@ import { chainIdOf, useHashPairs } from "../../crypto/hashes.ts";
 import { finalityOf, isFastFinality } from "../../crypto/planned_finality.ts";
 import { revisionOf, revisionOfEntry } from "../../crypto/planned_revision.ts";
 import type { FinalizedBlock } from "../../engine/replica/interface.ts";
-import { findGenesisError, genesisAdviceOf } from "../../ledger/genesis_state.ts";
+import { findGenesisError, genesisHintOf } from "../../ledger/genesis_state.ts";
 import { createLedger, type Ledger, type LedgerOptions } from "../../ledger/ledger.ts";
 import { WrongInheritance } from "../../ledger/modules/hooks.ts";
 import type { ModuleState } from "../../ledger/modules/interface.ts";
@@ -29,7 +29,7 @@ import { createModuleLoader, type ModuleLoader } from "../modules/loader.ts";
 import type { ExecutionListener, LedgerReader, ServiceContext } from "../modules/service.ts";
 import type { Logger } from "../operator/logger.ts";
 import { createCertifiedAccounts } from "../rpc/readers/certified_accounts.ts";
-import { loadBlsSuite } from "./bls_suite.ts";
+import { loadBlsBackend } from "./bls_backend.ts";
 import { gateLedger, type ModuleGate, OPEN_GATE } from "./module_gate.ts";
 import { loadPairHasher } from "./pair_hasher.ts";
 
@@ -88,8 +88,8 @@ export async function createApplication(chain: ApplicationChain, log: Pick<Logge
       for (const [name, activation] of Object.entries(switches)) {
         if (activation !== undefined) requireStartable(withSwitch(genesis, name, activation), modules);
       }
-      const suites = { bls: (await loadBlsSuite()).suite, verifyEd25519 };
-      const options = { genesis, chainId, modules, switches, hasher, suites, shardThreads, proofVerifiers, indexSeed: randomBytes(32) };
+      const backends = { bls: (await loadBlsBackend()).suite, verifyEd25519 };
+      const options = { genesis, chainId, modules, switches, hasher, backends, shardThreads, proofVerifiers, indexSeed: randomBytes(32) };
       return ledgerApplication(await startLedger(chain.stateFile, options, loader), loader);
     }
     case "null":
@@ -132,15 +132,15 @@ export function requireStartable(genesis: Genesis, modules: readonly ModuleState
   if (missing !== undefined) throw new CommandFailure("usage", missing.message);
   const error = findGenesisError(genesis, modules);
   if (error !== undefined)
-    throw new CommandFailure("usage", `genesis: the ledger cannot start from it (${error}): ${genesisAdviceOf(error, modules)}`);
+    throw new CommandFailure("usage", `genesis: the ledger cannot start from it (${error}): ${genesisHintOf(error, modules)}`);
 }
 
 /** UP8: activates the modules of a new genesis, as its nodes will. Throws CommandFailure "usage" if one refuses its parameters. */
 export async function requireWorkingPlan(genesis: Genesis, modules: readonly ModuleState[]): Promise<void> {
   if (genesis.application !== "ledger") return;
-  const suites = { bls: (await loadBlsSuite()).suite, verifyEd25519 };
+  const backends = { bls: (await loadBlsBackend()).suite, verifyEd25519 };
   try {
-    createLedger({ genesis, chainId: chainIdOf(genesis), modules, suites });
+    createLedger({ genesis, chainId: chainIdOf(genesis), modules, backends });
   } catch (error) {
     if (!(error instanceof GenesisPlanError)) throw error;
     // The author of a template needs the reason, and not where it was thrown.

@@ -3,7 +3,7 @@
 import { ed25519PublicKeyOf, signEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { createEpochMachine, type EpochMachine, epochParametersOf } from "../../engine/replica/epochs/epoch_machine.ts";
 import type { EpochOptions, OwnKeys } from "../../engine/replica/epochs/epochs.ts";
-import { storedAccusations } from "../../engine/replica/epochs/report_flow.ts";
+import { storedViolationReports } from "../../engine/replica/epochs/report_flow.ts";
 import type { Custody } from "../../engine/sealing/keygen/interface.ts";
 import type { Store } from "../../storage/interface.ts";
 import type { Application } from "../../types/application.ts";
@@ -57,7 +57,7 @@ export function createNodeEpochs(
     machine,
     links,
     own: identity.isValidator ? own : undefined,
-    accusations: storedAccusations(store, genesis),
+    violationReports: storedViolationReports(store, genesis),
     get isFixed() {
       return application.query("candidates").activation === undefined;
     },

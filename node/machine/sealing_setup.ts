@@ -12,14 +12,14 @@ import { createKeygen } from "../../engine/sealing/keygen/keygen.ts";
 import { asciiBytes, concatBytes, toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { Epoch, ValidatorIndex } from "../../types/ids.ts";
-import { type KeyId, SEALING_SUITES, type SealingSuite } from "../../types/sealing/sealing.ts";
+import { type KeyId, SEALING_SUITES, type SealingBackend } from "../../types/sealing/sealing.ts";
 import type { SigningDomain } from "../../types/votes/signing.ts";
 import { CommandFailure } from "../command/failure.ts";
 import { SEALING_CONFIG } from "../limits.ts";
 
 /** The sealing setup that is fixed for a node's lifetime. The DKG state is created at each recovery. */
 export interface NodeSealing {
-  readonly suite: SealingSuite;
+  readonly suite: SealingBackend;
   /** Undefined if the node is not a validator at genesis. */
   readonly secretKey: Uint8Array | undefined;
 }
@@ -47,17 +47,17 @@ export const takesSealed = ({ parameters }: Genesis): boolean => parameters.seal
 const SECRET_TAG = new Uint8Array(16);
 SECRET_TAG.set(asciiBytes("sls/seal-secret"));
 
-export function sealingSecretKeyOf(suite: Pick<SealingSuite, "deriveSecretKey">, ed25519Seed: Uint8Array): Uint8Array {
+export function sealingSecretKeyOf(suite: Pick<SealingBackend, "deriveSecretKey">, ed25519Seed: Uint8Array): Uint8Array {
   return suite.deriveSecretKey(concatBytes([SECRET_TAG, ed25519Seed]));
 }
 
 /** The public sealing key of a validator, as genesis lists it: 32 bytes. */
-export function sealingPublicKeyOf(suite: SealingSuite, ed25519Seed: Uint8Array): Uint8Array {
+export function sealingPublicKeyOf(suite: SealingBackend, ed25519Seed: Uint8Array): Uint8Array {
   return suite.publicKeyOf(sealingSecretKeyOf(suite, ed25519Seed));
 }
 
 /** Throws CommandFailure "usage" for a genesis that asks for sealed transactions and could never have them. */
-export function requireSealable(genesis: Genesis, suite: Pick<SealingSuite, "suite" | "isPublicKey">): void {
+export function requireSealable(genesis: Genesis, suite: Pick<SealingBackend, "suite" | "isPublicKey">): void {
   if (!takesSealed(genesis)) return;
   const { parameters, validators, application } = genesis;
   if (parameters.sealingSuite !== suite.suite) {

@@ -5,10 +5,10 @@ import type { Activation } from "../../ledger/modules/legacy.ts";
 import type { FrozenAccounts } from "../../ledger/proofs/frozen_accounts.ts";
 import type { Store } from "../../storage/interface.ts";
 import type { ExecutableBlock, ExecutionResult } from "../../types/application.ts";
+import type { BlsBackend } from "../../types/backends.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { ChainId, Height } from "../../types/ids.ts";
 import type { FastChoice } from "../../types/rpc/values.ts";
-import type { BlsSuite } from "../../types/suites.ts";
 import type { Logger } from "../operator/logger.ts";
 
 /** The ledger after the last executed block, without the methods that change it. */
@@ -44,7 +44,7 @@ export interface ServiceContext {
   readonly blobsGb?: number | undefined;
   /** `shardWorkers` of the configuration. */
   readonly shardWorkers?: number | undefined;
-  readonly bls: BlsSuite;
+  readonly bls: BlsBackend;
   /** Undefined on a full node. A message must begin with a tag of the module's own, so that it is no vote. */
   readonly own: { readonly ed25519PublicKey: string; signBls(message: Uint8Array): Uint8Array } | undefined;
   readonly store: Pick<Store, "boundary" | "finality" | "oldestHeight" | "snapshots">;

@@ -8,7 +8,7 @@ import type { RequestEffect } from "./sync_client.ts";
 
 export interface AwaitedBatches {
   /** Records an arrived batch. `verdict` never rejects, and is returned. */
-  note(verdict: Promise<boolean>): Promise<boolean>;
+  note(result: Promise<boolean>): Promise<boolean>;
   /** Resolves when the request is passed on, or is completed locally because nothing is missing any more. */
   perform(effect: RequestEffect, ask: (effect: RequestEffect) => void): Promise<void>;
 }
@@ -45,13 +45,13 @@ export function createAwaitedBatches(options: {
   }
 
   return {
-    note(verdict) {
-      checking.add(verdict);
-      void verdict.then(() => {
-        checking.delete(verdict);
+    note(result) {
+      checking.add(result);
+      void result.then(() => {
+        checking.delete(result);
         checkedAtMs = nowMs();
       });
-      return verdict;
+      return result;
     },
     async perform(effect, ask) {
       const { request, requestId } = effect;

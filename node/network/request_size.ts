@@ -6,7 +6,7 @@ import type { SyncRequest } from "../../types/sync/sync_request.ts";
 export interface RequestSize {
   /** Truncates the request to the current size. */
   fit(request: SyncRequest): SyncRequest;
-  onAnswer(): void;
+  onResponse(): void;
   onDeadline(): void;
 }
 
@@ -29,7 +29,7 @@ export function createRequestSize(): RequestSize {
           return request;
       }
     },
-    onAnswer() {
+    onResponse() {
       halvings = Math.max(0, halvings - 1);
     },
     onDeadline() {

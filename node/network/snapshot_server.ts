@@ -5,8 +5,8 @@ import type { BlockHeader } from "../../types/blocks/block.ts";
 import { fromHex } from "../../types/bytes.ts";
 import { Height } from "../../types/ids.ts";
 import { PAGE_HEADERS_MAX } from "../../types/limits.ts";
+import { CHUNK_BYTES, chunksOf } from "../../types/sync/chunks.ts";
 import { isCommon } from "../../types/sync/common_heights.ts";
-import { PIECE_BYTES, piecesOf } from "../../types/sync/pieces.ts";
 import type { SyncResponse } from "../../types/sync/sync.ts";
 import type { SyncRequest } from "../../types/sync/sync_request.ts";
 import type { Certificate } from "../../types/votes/vote.ts";
@@ -31,7 +31,7 @@ export async function servePages({ snapshots }: Pick<Store, "snapshots">, names:
 }
 
 /** E29: the rate limit charged each requested name as one page, so larger parts are not served as pages. */
-const isPage = (part: Uint8Array): boolean => part.length <= PIECE_BYTES;
+const isPage = (part: Uint8Array): boolean => part.length <= CHUNK_BYTES;
 
 /** A response yields after each page, since each may need a disk read. */
 export function createSnapshotServer({ store, commonHeightsApart }: SnapshotServerOptions): (request: Asked) => SlicedResponse {
@@ -71,11 +71,11 @@ export function createSnapshotServer({ store, commonHeightsApart }: SnapshotServ
       if (header === undefined) return undefined;
       headers.push(header);
     }
-    return { type: "snapshot", headers, certificate, manifest: [fromHex(keygenName), ...piecesOf(manifest)] };
+    return { type: "snapshot", headers, certificate, manifest: [fromHex(keygenName), ...chunksOf(manifest)] };
   }
 
   return function* (request) {
-    if (request.type === "keygen") return { type: "keygen", pieces: piecesOf(store.snapshots.part(request.name) ?? new Uint8Array(0)) };
+    if (request.type === "keygen") return { type: "keygen", pieces: chunksOf(store.snapshots.part(request.name) ?? new Uint8Array(0)) };
     if (request.type === "parts") {
       const parts: Uint8Array[] = [];
       for (const name of request.names) {

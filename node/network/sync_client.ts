@@ -72,7 +72,7 @@ export function createSyncClient(options: SyncClientOptions): SyncClient {
         const response = await ask(peer, request, { deadlineMs, signal });
         if (answered.signal.aborted) return;
         // A late response means that the request was too large for the connection.
-        if (nowMs() <= dueMs) size.onAnswer();
+        if (nowMs() <= dueMs) size.onResponse();
         else size.onDeadline();
         unhelpful.add(peer);
         if (!isHelpful(request, response)) empty ??= { from: peer, response };

@@ -7,14 +7,14 @@
 import type { Replica } from "../../engine/replica/interface.ts";
 import type { Store } from "../../storage/interface.ts";
 import { BID_BYTES_MAX, BUNDLE_BYTES_MAX } from "../../types/blocks/bid.ts";
-import { type Block, type BlockHeader, openingCountOf } from "../../types/blocks/block.ts";
+import { type Block, type BlockHeader, decryptionCountOf } from "../../types/blocks/block.ts";
 import { BOUNDARIES_MAX, type BoundaryProof } from "../../types/blocks/boundary.ts";
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import { type BlockHash, Epoch, Height } from "../../types/ids.ts";
 import { PAGE_HEADERS_MAX, RANGE_BLOCKS_MAX, RANGE_HEADERS_MAX } from "../../types/limits.ts";
+import { decryptionBytesOf } from "../../types/sealing/decryption_message.ts";
 import { LIST_ENTRY_BYTES } from "../../types/sealing/inclusion_list.ts";
-import { openingBytesOf } from "../../types/sealing/opening_message.ts";
-import type { Opening } from "../../types/sealing/sealing.ts";
+import type { DecryptionResult } from "../../types/sealing/sealing.ts";
 import type { PeerStatus, SyncResponse } from "../../types/sync/sync.ts";
 import type { SyncRequest } from "../../types/sync/sync_request.ts";
 import { CERTIFICATE_BYTES, type Certificate } from "../../types/votes/vote.ts";
@@ -40,7 +40,7 @@ const LISTED_BYTES = LIST_ENTRY_BYTES + 2;
 /** The size of a bid without its bundle. */
 const BID_OVERHEAD_BYTES = BID_BYTES_MAX - BUNDLE_BYTES_MAX;
 /** The fixed size of a block's openings: offsets and the version. */
-const OPENINGS_OVERHEAD_BYTES = 32;
+const DECRYPTIONS_OVERHEAD_BYTES = 32;
 /** The size of the cache of final headers. Peers that catch up below one distant certificate request the same headers for range after
  *  range. */
 const HEADERS_CACHED_MAX = 2 * RANGE_HEADERS_MAX;
@@ -50,7 +50,7 @@ const NOTHING: SyncResponse = { type: "finalBlocks", blocks: [], openings: [], t
 
 interface ReadRange {
   readonly blocks: Block[];
-  readonly openings: (readonly Opening[])[];
+  readonly openings: (readonly DecryptionResult[])[];
   readonly certificates: Certificate[];
 }
 
@@ -69,7 +69,7 @@ export function createSlicedSyncServer(options: SyncServerOptions): (request: Sy
   const { store, replica, answerBytesMax } = options;
 
   const headers = createBoundedMap<Height, BlockHeader>(HEADERS_CACHED_MAX);
-  const answerOfSnapshots = createSnapshotServer(options);
+  const responseOfSnapshots = createSnapshotServer(options);
 
   function* finalBlocks(fromHeight: Height, count: number): SlicedResponse {
     const { blocks, openings, certificates } = yield* readRange(fromHeight, count);
@@ -100,7 +100,7 @@ export function createSlicedSyncServer(options: SyncServerOptions): (request: Sy
       const entry = store.finality(height);
       const openings = block === undefined ? undefined : openingsOf(block);
       if (block === undefined || entry === undefined || openings === undefined) break;
-      bytes += bytesOf(block) + openings.reduce((total, opening) => total + openingBytesOf(opening), OPENINGS_OVERHEAD_BYTES);
+      bytes += bytesOf(block) + openings.reduce((total, opening) => total + decryptionBytesOf(opening), DECRYPTIONS_OVERHEAD_BYTES);
       if (bytes > answerBytesMax) break;
       range.blocks.push(block);
       range.openings.push(openings);
@@ -174,7 +174,7 @@ export function createSlicedSyncServer(options: SyncServerOptions): (request: Sy
    *  block comes with at least one opening, because none would mean that it is not decrypted here. */
   function* blocksOf({ fromHeight, hashes, openingsFrom }: Extract<SyncRequest, { type: "blocks" }>): SlicedResponse {
     const blocks: Block[] = [];
-    const openings: Opening[][] = [];
+    const openings: DecryptionResult[][] = [];
     let bytes = 0;
     for (const [index, hash] of hashes.entries()) {
       const height = Height.plus(fromHeight, index);
@@ -185,10 +185,10 @@ export function createSlicedSyncServer(options: SyncServerOptions): (request: Sy
       const rest = all.slice(openingsFrom);
       const part = rest.slice(0, 1);
       if (openingsFrom === 0) bytes += bytesOf(block);
-      for (const opening of part) bytes += openingBytesOf(opening);
+      for (const opening of part) bytes += decryptionBytesOf(opening);
       if (index > 0 && bytes > answerBytesMax) break;
       for (const opening of rest.slice(1)) {
-        bytes += openingBytesOf(opening);
+        bytes += decryptionBytesOf(opening);
         if (bytes > answerBytesMax) break;
         part.push(opening);
       }
@@ -215,8 +215,8 @@ export function createSlicedSyncServer(options: SyncServerOptions): (request: Sy
   }
 
   /** Undefined: the block has a sealed lane or a bundle and is not executed here. */
-  function openingsOf({ header }: Block): readonly Opening[] | undefined {
-    const count = openingCountOf(header);
+  function openingsOf({ header }: Block): readonly DecryptionResult[] | undefined {
+    const count = decryptionCountOf(header);
     if (count === 0) return [];
     const openings = store.operation(header.height)?.openings;
     return openings?.length === count ? openings : undefined;
@@ -259,7 +259,7 @@ export function createSlicedSyncServer(options: SyncServerOptions): (request: Sy
       case "snapshot":
       case "parts":
       case "keygen":
-        return yield* answerOfSnapshots(request);
+        return yield* responseOfSnapshots(request);
     }
   };
 }

@@ -10,7 +10,7 @@ import { readPassphrase } from "../config/passphrase.ts";
 import { peerWarningsOf } from "../config/peer_warnings.ts";
 import { withMembers } from "../config/switches.ts";
 import { chainOf, createApplication } from "../machine/application.ts";
-import { loadBlsSuite } from "../machine/bls_suite.ts";
+import { loadBlsBackend } from "../machine/bls_backend.ts";
 import type { NodeModuleEntry } from "../modules/entry.ts";
 
 interface CheckOptions extends JsonChoice {
@@ -24,7 +24,7 @@ export async function checkValidator(configFile: string, { passphraseFile, modul
   const warn = (message: string): void => void warnings.push(message);
   const config = await readConfig(configFile, warn);
   const genesis = await readGenesis(config.genesis, warn);
-  const { suite: bls } = await loadBlsSuite();
+  const { suite: bls } = await loadBlsBackend();
   requirePossession(genesis.validators, bls);
   await createApplication(chainOf(genesis, config, modules), { warn: () => undefined });
   const keys = await readKeyFile(config.keyFile, await readPassphrase(config.passphraseEnv, passphraseFile), warn);
@@ -51,6 +51,6 @@ export async function checkValidator(configFile: string, { passphraseFile, modul
 }
 
 export function describeCheck(rows: readonly (readonly string[])[], warnings: readonly string[]): string {
-  const verdict = warnings.length === 0 ? ["The configuration is valid."] : warnings.map((warning) => `Warning: ${warning}`);
-  return [formatTable(rows), ...verdict].join("\n\n");
+  const result = warnings.length === 0 ? ["The configuration is valid."] : warnings.map((warning) => `Warning: ${warning}`);
+  return [formatTable(rows), ...result].join("\n\n");
 }

@@ -30,7 +30,7 @@ import { newKeys, writeKeyFile } from "../config/key_store.ts";
 import { readPassphrase } from "../config/passphrase.ts";
 import { stateFileOf, writeStateFile } from "../config/state_file.ts";
 import { readTextFile } from "../config/text_file.ts";
-import { loadBlsSuite } from "../machine/bls_suite.ts";
+import { loadBlsBackend } from "../machine/bls_backend.ts";
 import type { ReplaceableParts } from "../machine/machine.ts";
 import { withApplication } from "../modules/application_file.ts";
 import { APPLICATION_OPTION } from "../modules/application_option.ts";
@@ -207,7 +207,7 @@ async function keygen(arguments_: readonly string[]): Promise<number> {
   const cost = keyFileCostOf(values.cost);
   const weight = integerOf(values.weight, { name: "--weight", fallback: 1, min: 1, max: 2 ** 32 - 1 });
   const passphrase = await readPassphrase("SEALSTONE_PASSPHRASE", values["passphrase-file"]);
-  const keys = newKeys((await loadBlsSuite()).suite);
+  const keys = newKeys((await loadBlsBackend()).suite);
   await writeKeyFile(path, keys, passphrase, { cost });
   const publicPart = await publicPartOf(keys, weight);
   const advice = "Save these public keys as a file, and send it to whoever creates the genesis:";

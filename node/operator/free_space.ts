@@ -33,11 +33,11 @@ export async function waitForFreeSpace(options: {
   // A data directory is often a mount point, and its parent is on another disk.
   const directory = (await stat(path).catch(() => undefined))?.isDirectory() === true ? path : dirname(path);
   const freeSpaceMib = await freeSpaceMibFor(options.dataDirectory);
-  const sentence = (): string =>
+  const message = (): string =>
     `${describeDisk(path)}, or a quota on it, is full: nothing is signed or served; free ${freeSpaceMib} MiB, and this node goes on by itself`;
   const app = new Hono();
   app.all("*", () =>
-    failureResponse({ status: 503, code: "diskFull", message: sentence(), canRetry: true, advice: "ask another validator meanwhile" }),
+    failureResponse({ status: 503, code: "diskFull", message: message(), canRetry: true, advice: "ask another validator meanwhile" }),
   );
   const server = await startRpcServer({ app, ...rpc, connectionsMax: socketBudget([]).rpcConnectionsMax }).catch((error: unknown) => {
     log.warn({ reason: messageOf(error) }, "the reason is not shown over RPC");
@@ -45,7 +45,7 @@ export async function waitForFreeSpace(options: {
   });
   try {
     for (let waitedMs = 0; !signal.aborted && (await tryFreeSpace(directory, freeSpaceMib)) !== undefined; waitedMs += LOOK_INTERVAL_MS) {
-      if (waitedMs % REMIND_INTERVAL_MS === 0) log.error(sentence());
+      if (waitedMs % REMIND_INTERVAL_MS === 0) log.error(message());
       await sleep(LOOK_INTERVAL_MS, undefined, { signal }).catch(() => undefined);
     }
   } finally {

@@ -14,9 +14,9 @@ import { withChosenRevision } from "../config/genesis_revision.ts";
 import type { GenesisTemplate } from "../config/genesis_template.ts";
 import { requirePossession } from "../config/identity.ts";
 import { requireStartable, requireWorkingPlan } from "../machine/application.ts";
-import { loadBlsSuite } from "../machine/bls_suite.ts";
+import { loadBlsBackend } from "../machine/bls_backend.ts";
+import { loadSealingBackend } from "../machine/sealing_backend.ts";
 import { requireSealable, sealingPublicKeyOf, takesSealed } from "../machine/sealing_setup.ts";
-import { loadSealingSuite } from "../machine/sealing_suite.ts";
 import { genesisPlanOf, loadApplication } from "../modules/application_file.ts";
 import { loadStates, type NodeModuleEntry } from "../modules/entry.ts";
 import type { Successor } from "./successor.ts";
@@ -36,12 +36,12 @@ export interface NewGenesis extends FinalityChoice, RevisionChoice {
 
 /** What a validator contributes to the genesis. */
 export async function publicPartOf(keys: ValidatorKeys, weight: number): Promise<ValidatorJson> {
-  const { suite: bls } = await loadBlsSuite();
+  const { suite: bls } = await loadBlsBackend();
   return {
     blsPublicKey: toHex(bls.publicKeyOf(keys.blsSecretKey)),
     blsPossession: toHex(bls.provePossession(keys.blsSecretKey)),
     ed25519PublicKey: toHex(ed25519PublicKeyOf(keys.ed25519Seed)),
-    sealingPublicKey: toHex(sealingPublicKeyOf(await loadSealingSuite(), keys.ed25519Seed)),
+    sealingPublicKey: toHex(sealingPublicKeyOf(await loadSealingBackend(), keys.ed25519Seed)),
     weight,
   };
 }
@@ -71,10 +71,10 @@ export async function createGenesis(options: NewGenesis): Promise<Genesis> {
     inherited: successor?.revision,
     application: application?.api,
   });
-  requirePossession(genesis.validators, (await loadBlsSuite()).suite);
+  requirePossession(genesis.validators, (await loadBlsBackend()).suite);
   const states = await loadStates(modules);
   requireStartable(genesis, states);
   if (template.plan !== undefined && successor === undefined) await requireWorkingPlan(genesis, states);
-  if (takesSealed(genesis)) requireSealable(genesis, await loadSealingSuite());
+  if (takesSealed(genesis)) requireSealable(genesis, await loadSealingBackend());
   return genesis;
 }

@@ -33,7 +33,7 @@ export function budgetOf({ limit, listeners }: { readonly limit: number | undefi
 }
 
 /** What to do about an error that a limit of open files caused, however it is wrapped; undefined for any other error. */
-export function openFilesAdvice(error: unknown): string | undefined {
+export function openFilesHint(error: unknown): string | undefined {
   for (let cause = error; cause instanceof Error; cause = cause.cause) {
     const code = systemCodeOf(cause);
     if (code === "ENFILE") return "the machine has reached its limit of open files: raise it (sysctl fs.file-max)";

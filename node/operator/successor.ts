@@ -21,8 +21,8 @@ import { openFailure } from "../driver/store_errors.ts";
 import { type ApplicationChain, chainOf, createApplication, type NodeApplication } from "../machine/application.ts";
 import { startEpochMachine } from "../machine/epochs.ts";
 import { recoverFromStore } from "../machine/recovery_start.ts";
+import { loadSealingBackend } from "../machine/sealing_backend.ts";
 import { createSealingOptions, takesSealed } from "../machine/sealing_setup.ts";
-import { loadSealingSuite } from "../machine/sealing_suite.ts";
 import type { NodeModuleEntry } from "../modules/entry.ts";
 import { loadNodeParts } from "../modules/host.ts";
 import { createVerifiers } from "../modules/proofs/verifiers.ts";
@@ -76,7 +76,7 @@ async function execute(store: Store, config: NodeConfig, chain: ApplicationChain
   const { chainId } = application;
   const validators = validatorSetContext({ epoch: genesis.epoch, validators: genesis.validators });
   const observer = { genesis, domain: domainOf(chainId, validators), self: undefined, ed25519Seed: new Uint8Array(32) };
-  const suite = takesSealed(genesis) ? await loadSealingSuite() : undefined;
+  const suite = takesSealed(genesis) ? await loadSealingBackend() : undefined;
   const sealing = suite && createSealingOptions({ ...observer, sealing: { suite, secretKey: undefined } });
   await recoverFromStore({
     loadDue: created.gate.loadDue,

@@ -10,7 +10,7 @@ import type { Certificate } from "../../types/votes/vote.ts";
 import type { NetworkHandlers } from "../interface.ts";
 import type { Peer, PeerTable } from "../peers/peer_table.ts";
 import { isUnlinked, lacksSource } from "../peers/sources.ts";
-import { hasFastBallot, lengthPrefixed } from "../wire.ts";
+import { hasFastPayload, lengthPrefixed } from "../wire.ts";
 import type { Gossip } from "./gossip.ts";
 
 export interface FullNodeRelay {
@@ -23,7 +23,7 @@ export interface FullNodeRelay {
 }
 
 /** Other validators' certificates for a ballot arrive within a few views of ours. */
-const BALLOTS_MAX = 256;
+const VOTE_PAYLOADS_MAX = 256;
 
 export function createFullNodeRelay(options: {
   readonly peers: Pick<PeerTable, "all">;
@@ -33,7 +33,7 @@ export function createFullNodeRelay(options: {
   readonly isCutOff?: ((peer: PeerKey) => boolean) | undefined;
 }): FullNodeRelay {
   const { peers, gossip, handlers } = options;
-  const ownBallots = createBoundedMap<string, true>(BALLOTS_MAX);
+  const ownVotePayloads = createBoundedMap<string, true>(VOTE_PAYLOADS_MAX);
 
   function recipientsOf(source: Peer, topic: "transactions" | "consensus"): readonly Peer[] {
     const builders = [...peers.all].filter(({ linkRole, link }) => linkRole === "peerBuilder" && link !== undefined);
@@ -55,14 +55,15 @@ export function createFullNodeRelay(options: {
 
   return {
     publish(message, body) {
-      if (message.type === "certificate") ownBallots.set(ballotOf(message.certificate), true);
+      if (message.type === "certificate") ownVotePayloads.set(payloadOf(message.certificate), true);
       else if (message.type !== "proposal") return;
       gossip.send(gossip.subscribers("consensus").filter(isUnlinked), "consensus", body);
     },
     passOn(source, message, body) {
-      if (hasFastBallot(message) && options.hasFastFinality?.() !== true) return;
-      const isNews = message.type === "proposal" || (message.type === "certificate" && !ownBallots.has(ballotOf(message.certificate)));
-      if (isNews) relay(source, message.type, body);
+      if (hasFastPayload(message) && options.hasFastFinality?.() !== true) return;
+      const isUpdate =
+        message.type === "proposal" || (message.type === "certificate" && !ownVotePayloads.has(payloadOf(message.certificate)));
+      if (isUpdate) relay(source, message.type, body);
     },
     takeTransactions(source, from, transactions) {
       const message = { type: "transactions", transactions } as const;
@@ -74,4 +75,4 @@ export function createFullNodeRelay(options: {
   };
 }
 
-const ballotOf = ({ ballot }: Certificate): string => `${ballot.kind} ${ballot.epoch} ${ballot.view}`;
+const payloadOf = ({ ballot }: Certificate): string => `${ballot.kind} ${ballot.epoch} ${ballot.view}`;

@@ -17,7 +17,7 @@ import { isChosen } from "../peers/contacts.ts";
 import type { Peer, PeerTable } from "../peers/peer_table.ts";
 import { isUnlinked, lacksSource } from "../peers/sources.ts";
 import { gossipMessageId, type Host } from "../transport/host.ts";
-import { consensusTopic, hasFastBallot, topicOf, transactionsTopic } from "../wire.ts";
+import { consensusTopic, hasFastPayload, topicOf, transactionsTopic } from "../wire.ts";
 import { createGossipStreams, type GossipStreams } from "./gossip_streams.ts";
 
 export type Topic = "transactions" | "consensus";
@@ -129,7 +129,7 @@ export function createGossip(options: GossipOptions): Gossip {
     } else {
       // A direct frame cancels only one copy: consensus may have dropped it, as it does an early keep (FF12), and needs the repetition.
       if (!recent.delete(hashOf(received.data))) options.onMessage(peer, decoded.message);
-      if (!hasFastBallot(decoded.message) || options.hasFastFinality?.() === true) forward(peer, topic, received.data);
+      if (!hasFastPayload(decoded.message) || options.hasFastFinality?.() === true) forward(peer, topic, received.data);
     }
     return TopicValidatorResult.Ignore;
   }

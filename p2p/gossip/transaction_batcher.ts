@@ -10,8 +10,8 @@ import { type HashColumn, joinColumns } from "../../types/collections/hash_colum
 import { BATCH_TRANSACTIONS_MAX, batchEndOf, type HashedTransactions } from "../../types/transactions/batch.ts";
 import type { NetworkLimits } from "../limits.ts";
 import type { TurnEnd } from "../links/turn_end.ts";
+import { createPriorityBatcher } from "./priority_batcher.ts";
 import type { TransactionSpread } from "./transaction_spread.ts";
-import { createUrgentBatcher } from "./urgent_batcher.ts";
 
 export interface TransactionBatcher {
   readonly queuedBytes: number;
@@ -27,7 +27,7 @@ export function createTransactionBatcher(options: {
   readonly spread: TransactionSpread;
 }): TransactionBatcher {
   const { limits, turnEnd, spread } = options;
-  const urgent = createUrgentBatcher(options);
+  const urgent = createPriorityBatcher(options);
   let queue: (HashedTransactions & { readonly bytes: number })[] = [];
   let queuedCount = 0;
   let queuedBytes = 0;

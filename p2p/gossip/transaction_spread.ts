@@ -25,7 +25,7 @@ export interface TransactionSpread {
 }
 
 /** FE6: a full node's urgent transactions may run this far ahead of its rate. Ordinary ones then wait longer. */
-const URGENT_DEBT_MS_MAX = 100;
+const PRIORITY_DEBT_MS_MAX = 100;
 
 export function createTransactionSpread(options: {
   readonly peers: PeerTable;
@@ -72,7 +72,7 @@ export function createTransactionSpread(options: {
       sendByGossip(listeners, transactions);
     },
     get isOverdrawn() {
-      return (budget?.waitMs(nowMs()) ?? 0) > URGENT_DEBT_MS_MAX;
+      return (budget?.waitMs(nowMs()) ?? 0) > PRIORITY_DEBT_MS_MAX;
     },
     get isCongested() {
       return (budget?.waitMs(nowMs()) ?? 0) > 0 || gossip.isCongested || isMostlyFull();

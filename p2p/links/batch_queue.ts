@@ -23,7 +23,7 @@ export function createBatchQueue(options: {
   let stream: Stream | undefined;
   let waiting: Uint8Array[] = [];
   /** So many frames at the front of `waiting` are urgent. */
-  let urgentCount = 0;
+  let priorityCount = 0;
   let bytes = 0;
   let isFlushDue = false;
 
@@ -46,7 +46,7 @@ export function createBatchQueue(options: {
     }
     if (stream === undefined || isOpen()) return;
     waiting = [];
-    urgentCount = 0;
+    priorityCount = 0;
     bytes = 0;
   }
 
@@ -59,7 +59,7 @@ export function createBatchQueue(options: {
       stream.send(frame);
     }
     waiting = count === waiting.length ? [] : waiting.slice(count);
-    urgentCount = Math.max(0, urgentCount - count);
+    priorityCount = Math.max(0, priorityCount - count);
     // The rest is written in the next turn, or when the stream drains.
     if (waiting.length > 0 && !stream.writableNeedsDrain) schedule();
   }
@@ -78,13 +78,13 @@ export function createBatchQueue(options: {
       stream.addEventListener("drain", () => queueMicrotask(schedule));
     },
     push(frame, priority) {
-      if (priority === "urgent") waiting.splice(urgentCount++, 0, frame);
+      if (priority === "urgent") waiting.splice(priorityCount++, 0, frame);
       else waiting.push(frame);
       bytes += frame.length;
       let dropped = 0;
       while (bytes > limits.batchQueueBytesMax && waiting.length > 1) {
-        const [oldest] = waiting.splice(urgentCount < waiting.length ? urgentCount : 0, 1);
-        urgentCount = Math.min(urgentCount, waiting.length);
+        const [oldest] = waiting.splice(priorityCount < waiting.length ? priorityCount : 0, 1);
+        priorityCount = Math.min(priorityCount, waiting.length);
         bytes -= (oldest as Uint8Array).length;
         dropped++;
       }

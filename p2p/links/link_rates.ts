@@ -3,7 +3,7 @@
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import type { ValidatorIndex } from "../../types/ids.ts";
 import { VALIDATORS_MAX } from "../../types/limits.ts";
-import { openingKindOf } from "../../types/message.ts";
+import { decryptionKindOf } from "../../types/message.ts";
 import type { NetworkLimits } from "../limits.ts";
 import type { Peer } from "../peers/peer_table.ts";
 import { createRateLimiter, type RateLimiter } from "../rate_limiter.ts";
@@ -31,7 +31,7 @@ export function createLinkRates(limits: NetworkLimits): (peer: Peer, body: Uint8
       return peer.builderFrameLimiter.take(1, nowMs) && peer.builderByteLimiter.take(body.length, nowMs) ? "read" : "flood";
     }
     const { validator } = peer.identity;
-    const kind = openingKindOf(body);
+    const kind = decryptionKindOf(body);
     if (validator === undefined || kind === undefined) return "read";
     return limiterOf(validator, kind, nowMs).take(body.length, nowMs) ? "read" : "skip";
   };

@@ -143,10 +143,10 @@ export function createLinks(options: LinksOptions): Links {
   }
 
   function isAllowed(peer: Peer, body: Uint8Array): boolean {
-    const verdict = verdictOf(peer, body, nowMs());
-    if (verdict === "flood") penalize(peer.sender, "flood");
-    if (verdict === "skip") skipped.set(peer.key, (skipped.get(peer.key) ?? 0) + 1);
-    return verdict === "read";
+    const result = verdictOf(peer, body, nowMs());
+    if (result === "flood") penalize(peer.sender, "flood");
+    if (result === "skip") skipped.set(peer.key, (skipped.get(peer.key) ?? 0) + 1);
+    return result === "read";
   }
 
   function onUp(peer: Peer, link: DirectLink): void {

@@ -16,9 +16,9 @@
  *  the index, so that neither proof passes for the other. A node that claims neither sends no proof and stays a stranger. */
 
 import type { Stream } from "@libp2p/interface";
+import type { VerifyEd25519 } from "../../types/backends.ts";
 import { bytesEqual, concatBytes, fromHex, toHex } from "../../types/bytes.ts";
 import type { AccountId, ChainId, Epoch, ValidatorIndex, ValidatorSetHash } from "../../types/ids.ts";
-import type { VerifyEd25519 } from "../../types/suites.ts";
 import { TAGS } from "../../types/votes/signing.ts";
 import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
 import { NetworkError } from "../errors.ts";
@@ -227,7 +227,7 @@ export async function shakeHandsAsDialer(stream: Stream, context: HandshakeConte
   return { ok: false, refusal: verdict.verdict, isOurs: false, holder: holder === undefined ? undefined : addressOf(holder) };
 }
 
-/** Runs the listener's side up to its verdict, which the caller sends with `sendVerdict` once it has registered the peer. */
+/** Runs the listener's side up to its verdict, which the caller sends with `sendResult` once it has registered the peer. */
 export async function shakeHandsAsListener(stream: Stream, context: HandshakeContext, signal: AbortSignal): Promise<HandshakeOutcome> {
   const reader = createMessageReader(stream, handshakeCodec.bytesMax);
   const first = await receive(reader, signal);
@@ -243,7 +243,7 @@ export async function shakeHandsAsListener(stream: Stream, context: HandshakeCon
   return typeof validated === "string" ? ours(validated) : { ok: true, identity: validated };
 }
 
-export async function sendVerdict(stream: Stream, verdict: HandshakeMessage["verdict"], signal: AbortSignal): Promise<void> {
+export async function sendResult(stream: Stream, verdict: HandshakeMessage["verdict"], signal: AbortSignal): Promise<void> {
   await send(stream, { verdict, hello: undefined, signature: undefined }, signal);
 }
 

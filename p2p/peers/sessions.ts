@@ -17,7 +17,7 @@ import {
   type HandshakeOutcome,
   type ProvenIdentity,
   sendHolder,
-  sendVerdict,
+  sendResult,
   shakeHandsAsDialer,
   shakeHandsAsListener,
 } from "./handshake.ts";
@@ -142,9 +142,9 @@ export function createSessions(options: {
     try {
       const outcome = admit(connection, await shakeHandsAsListener(stream, context, deadline.signal));
       report(connection, outcome);
-      if (outcome.ok) await sendVerdict(stream, "accepted", deadline.signal);
+      if (outcome.ok) await sendResult(stream, "accepted", deadline.signal);
       else if (outcome.isOurs) {
-        await sendVerdict(stream, outcome.refusal, deadline.signal);
+        await sendResult(stream, outcome.refusal, deadline.signal);
         const holder = holders.get(connection);
         if (holder !== undefined) await sendHolder(stream, holder, deadline.signal);
       }

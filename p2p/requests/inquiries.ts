@@ -51,7 +51,7 @@ export function createInquiries(options: {
   const clocks = createAsker({ protocol: CLOCK_PROTOCOL, responseBytes: CLOCK_BYTES, isLasting: false, read: aheadMs }, nowMs);
   const askers = inquiries.map((inquiry) => ({ name: inquiry.name, asker: createAsker({ ...inquiry, isLasting: true }, nowMs) }));
 
-  function answerTo({ protocol }: Stream): Uint8Array {
+  function responseTo({ protocol }: Stream): Uint8Array {
     const inquiry = inquiries.find((each) => each.protocol === protocol);
     if (inquiry !== undefined) return inquiry.response;
     const bytes = new Uint8Array(CLOCK_BYTES);
@@ -83,7 +83,7 @@ export function createInquiries(options: {
       }
       const deadline = createDeadline(DEADLINE_MS, "answering an inquiry");
       try {
-        await writeMessage(stream, answerTo(stream), { signal: deadline.signal });
+        await writeMessage(stream, responseTo(stream), { signal: deadline.signal });
         await endStream(stream, DEADLINE_MS);
       } catch (error) {
         stream.abort(error instanceof Error ? error : new Error(String(error)));

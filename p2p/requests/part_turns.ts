@@ -1,7 +1,7 @@
 /** Serves snapshot parts at one rate shared by all peers, first come first served (E29). A request waits for its turn before anything is
  *  read from disk. */
 
-import { PIECE_BYTES } from "../../types/sync/pieces.ts";
+import { CHUNK_BYTES } from "../../types/sync/chunks.ts";
 import { NetworkError } from "../errors.ts";
 
 /** Resolves when it is the turn of `peer`, to how many of these parts it may be sent. Rejects with NetworkError "refused" while too many wait. */
@@ -41,7 +41,7 @@ export function createPartTurns(options: {
     }
     const nowMs = options.nowMs();
     const turnMs = Math.max(nowMs - SAVED_MS_MAX, freeFromMs);
-    const partMs = (PIECE_BYTES * 1_000) / options.bytesPerSecond();
+    const partMs = (CHUNK_BYTES * 1_000) / options.bytesPerSecond();
     const granted = Math.min(parts, Math.max(PARTS_MIN, Math.floor(TURN_MS_MAX / partMs)));
     freeFromMs = turnMs + Math.max(granted, PARTS_MIN) * partMs;
     waiting.push(peer);

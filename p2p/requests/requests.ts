@@ -176,7 +176,7 @@ export function createRequests(options: {
       penalize(peer, "malformedMessage");
       throw new NetworkError({ code: "invalid", detail: `answer does not decode: ${decoded.reason}`, cause: undefined });
     }
-    if (!isAnswerTo(wanted, decoded.value)) {
+    if (!isResponseTo(wanted, decoded.value)) {
       penalize(peer, "wrongResponse");
       throw new NetworkError({ code: "invalid", detail: `answer is not one to a ${wanted.type} request`, cause: undefined });
     }
@@ -246,7 +246,7 @@ export function createRequests(options: {
       requestLimiterOf(peer).take(-1, options.nowMs());
     }
     const response = await orAborted(options.onRequest(peer, wanted), signal);
-    if (!isAnswerTo(wanted, response)) {
+    if (!isResponseTo(wanted, response)) {
       throw new NetworkError({ code: "invalid", detail: `our own answer is not one to a ${wanted.type} request`, cause: undefined });
     }
     const encoded = new Uint8ArrayList(...encodeResponseInPlace(response));
@@ -310,7 +310,7 @@ function toNetworkError(
 }
 
 /** Does the response have the requested type, and no more than was requested? The replica validates its content. */
-export function isAnswerTo(request: SyncRequest, response: SyncResponse): boolean {
+export function isResponseTo(request: SyncRequest, response: SyncResponse): boolean {
   switch (request.type) {
     case "status":
       return response.type === "status";

@@ -75,7 +75,7 @@ export function isOversizeError(error: unknown): boolean {
 }
 
 /** Plus yamux's 12-byte header, this fills one noise frame. A larger piece would be encrypted as two or three. */
-const WRITE_PIECE_BYTES = 65_519 - 12;
+const WRITE_CHUNK_BYTES = 65_519 - 12;
 
 /** Writes one message in pieces, each after the previous one has left the stream's buffer, so a slow reader costs at most one piece.
  *  `onProgress` is called with the bytes written. */
@@ -85,9 +85,9 @@ export async function writeMessage(
   { signal, onProgress }: { readonly signal: AbortSignal; readonly onProgress?: (bytes: number) => void },
 ): Promise<void> {
   const encoded = encode.single(message, { maxDataLength: message.length });
-  for (let offset = 0; offset < encoded.byteLength; offset += WRITE_PIECE_BYTES) {
+  for (let offset = 0; offset < encoded.byteLength; offset += WRITE_CHUNK_BYTES) {
     signal.throwIfAborted();
-    const piece = encoded.sublist(offset, Math.min(offset + WRITE_PIECE_BYTES, encoded.byteLength));
+    const piece = encoded.sublist(offset, Math.min(offset + WRITE_CHUNK_BYTES, encoded.byteLength));
     stream.send(piece);
     await handedOn(stream, signal);
     onProgress?.(piece.length);

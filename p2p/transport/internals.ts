@@ -137,7 +137,7 @@ interface NoiseDecoder {
 
 const NOISE_LENGTH_BYTES = 2;
 /** Extracting a frame takes time quadratic in its number of pieces, so the pieces of a frame that trickles in are joined periodically. */
-const PIECES_MAX = 1_024;
+const CHUNKS_MAX = 1_024;
 
 /** Returns false when the connection has no such decoder. What waits in its buffer is less than a frame, whose length has 16 bits. */
 export function cutFramesQuietly(connection: object): boolean {
@@ -147,7 +147,7 @@ export function cutFramesQuietly(connection: object): boolean {
   let pieces = 0;
   decoder.decode = function* (data) {
     buffer.append(data);
-    if (++pieces > PIECES_MAX) {
+    if (++pieces > CHUNKS_MAX) {
       const joined = buffer.slice();
       buffer.consume(joined.length);
       buffer.append(joined);

@@ -17,7 +17,7 @@ interface BoundedMuxer {
 /** The flag of a frame that opens a stream or asks for a pong. Either one makes us send a reply. */
 const SYN = 1;
 /** An honest peer fills its noise frames, of 64 KiB each. Joining very many small pieces takes quadratic time. */
-const FRAME_PIECES_MAX = 1_024;
+const FRAME_CHUNKS_MAX = 1_024;
 
 const raisers = new WeakMap<object, () => void>();
 
@@ -60,7 +60,7 @@ function boundFrames(muxer: BoundedMuxer, limits: Limits): void {
     onData(data);
     // yamux would collect up to 4 GiB before it compares a frame's length with the stream's window.
     if (buffer.byteLength > limits.streamBufferBytesMax) throw new Error("a frame is larger than a stream's buffer");
-    if (++pieces > FRAME_PIECES_MAX) throw new Error("a frame comes in too many pieces");
+    if (++pieces > FRAME_CHUNKS_MAX) throw new Error("a frame comes in too many pieces");
   };
 }
 

@@ -6,7 +6,7 @@ import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../crypto/ed2
 import { bodyRootOf, sha256 } from "../../crypto/hashes.ts";
 import { createAuction } from "../../engine/builder/auction.ts";
 import { sealCheckOf, signatureCheckOf } from "../../engine/builder/bid_rules.ts";
-import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
+import { loadSealingBackend } from "../../node/machine/sealing_backend.ts";
 import { type BidContent, bidSigningBytes, bundleLabelOf, encodeBundle, hasBundle, type OfferedBid } from "../../types/blocks/bid.ts";
 import { toHex } from "../../types/bytes.ts";
 import {
@@ -21,7 +21,7 @@ import {
   ZERO_HASH,
 } from "../../types/ids.ts";
 import { decodeMessage, encodeMessage } from "../../types/message.ts";
-import type { KeyId, SealingSuite } from "../../types/sealing/sealing.ts";
+import type { KeyId, SealingBackend } from "../../types/sealing/sealing.ts";
 import { medianUs } from "./harness.ts";
 
 /** Microseconds of one core per bid. `ratio` is `check` divided by `proofs`. */
@@ -50,7 +50,7 @@ const DOMAIN = { chainId: CHAIN_ID, epoch: Epoch.ZERO, validatorSetHash: "22".re
 const CALLS = 40;
 
 export async function benchBids(): Promise<BidBenchReport> {
-  const suite = await loadSealingSuite();
+  const suite = await loadSealingBackend();
   const publicKey = suite.publicKeyOf(suite.deriveSecretKey(SEED));
   const figures = (tail: number, bundleBytes: number): BidFigures => figuresOf({ suite, publicKey }, { tail, bundleBytes });
   return {
@@ -63,7 +63,7 @@ export async function benchBids(): Promise<BidBenchReport> {
 }
 
 interface Sealer {
-  readonly suite: SealingSuite;
+  readonly suite: SealingBackend;
   readonly publicKey: Uint8Array;
 }
 

@@ -17,8 +17,8 @@ import { integerOf } from "../../node/command/options.ts";
 import { printResult } from "../../node/command/result.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { writeGenesis } from "../../node/config/genesis_file.ts";
-import { loadBlsSuite } from "../../node/machine/bls_suite.ts";
-import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
+import { loadBlsBackend } from "../../node/machine/bls_backend.ts";
+import { loadSealingBackend } from "../../node/machine/sealing_backend.ts";
 import { type NetworkFiles, writeNetworkFiles } from "../../testnet/network_files.ts";
 import { BUILDER_BOND, FEE_ASSET, PREFUNDED_AMOUNT, parametersFor, TESTNET_PASSPHRASE } from "../../testnet/parameters.ts";
 import { createSupervisor, describeExit } from "../../testnet/processes.ts";
@@ -36,7 +36,7 @@ const TICK_MS = 50;
 const DEADLINE_MS = 60_000;
 const ENV = { ...process.env, SEALSTONE_PASSPHRASE: TESTNET_PASSPHRASE };
 
-const suite = await loadSealingSuite();
+const suite = await loadSealingBackend();
 
 function answered<Value>(answer: Answer<Value>): Value {
   if (!answer.ok) throw new Error(JSON.stringify(answer.failure));
@@ -62,7 +62,7 @@ async function writeFiles(directory: string): Promise<NetworkFiles> {
   const files = await writeNetworkFiles({
     ...plan,
     parameters: parametersFor("ledger", 1),
-    bls: (await loadBlsSuite()).suite,
+    bls: (await loadBlsBackend()).suite,
     sealing: suite,
   });
   const { validators, balances } = files.genesis;

@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { build } from "esbuild";
-import { createBlstSuite } from "../../crypto/bls_blst.ts";
+import { createBlstBackend } from "../../crypto/bls_blst.ts";
 import { hashHeader, validatorSetContext } from "../../crypto/hashes.ts";
 import { PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { type BlockHeader, blockHeaderCodec, PLAIN_BLOCK } from "../../types/blocks/block.ts";
@@ -21,8 +21,8 @@ import {
   View,
   ZERO_HASH,
 } from "../../types/ids.ts";
-import { ballotSigningBytes } from "../../types/votes/signing.ts";
-import { type Ballot, certificateCodec } from "../../types/votes/vote.ts";
+import { voteSigningBytes } from "../../types/votes/signing.ts";
+import { certificateCodec, type VotePayload } from "../../types/votes/vote.ts";
 import { findChromium, openBrowser } from "./chromium.ts";
 
 /** The input that the page measures with. */
@@ -101,7 +101,7 @@ async function bundle(contents: string): Promise<{ readonly text: string; readon
 }
 
 function makeTask(): Task {
-  const suite = createBlstSuite();
+  const suite = createBlstBackend();
   const secrets = Array.from({ length: VALIDATORS }, (_, index) => suite.deriveSecretKey(new Uint8Array(32).fill(index + 1)));
   const members = secrets.map((secret) => ({
     ...{ blsPublicKey: suite.publicKeyOf(secret), blsPossession: new Uint8Array(96), weight: 1 },
@@ -115,8 +115,8 @@ function makeTask(): Task {
     ...{ bodyRoot: ZERO_HASH as string as BodyRoot, transactionCount: 0, bodyBytes: 0 },
     ...{ executedHeight: Height.of(6), executedRoot: ZERO_HASH as string as StateRoot, ...PLAIN_BLOCK },
   };
-  const ballot: Ballot = { kind: "commit", epoch, view, height, blockHash: hashHeader(header) };
-  const message = ballotSigningBytes({ chainId, epoch, validatorSetHash }, ballot);
+  const ballot: VotePayload = { kind: "commit", epoch, view, height, blockHash: hashHeader(header) };
+  const message = voteSigningBytes({ chainId, epoch, validatorSetHash }, ballot);
   const signature = suite.aggregate(secrets.slice(0, SIGNERS).map((secret) => suite.sign(secret, message))) ?? new Uint8Array(0);
   const signers = Uint8Array.from({ length: 16 }, (_, index) => (index === 0 ? 2 ** SIGNERS - 1 : 0));
   return {

@@ -4,7 +4,7 @@
 import { closeSync, fdatasyncSync, mkdtempSync, openSync, rmSync, writeSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createBlstSuite } from "../../crypto/bls_blst.ts";
+import { createBlstBackend } from "../../crypto/bls_blst.ts";
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { sha256 } from "../../crypto/hashes.ts";
 import { medianUs } from "./harness.ts";
@@ -40,7 +40,7 @@ export async function calibrate(): Promise<Calibration> {
 
 function calibrateSignatures(): Pick<Calibration, "blsSignUs" | "blsVerifyUs" | "ed25519VerifyUs"> {
   const message = new Uint8Array(170).fill(5);
-  const bls = createBlstSuite();
+  const bls = createBlstBackend();
   const blsKey = bls.deriveSecretKey(new Uint8Array(32).fill(1));
   const blsPublicKey = bls.publicKeyOf(blsKey);
   const blsSignature = bls.sign(blsKey, message);

@@ -8,8 +8,9 @@ import {
   COIN,
   DOLLAR,
   ETH,
+  type FixtureOptions,
   idOf,
-  MarginWorld,
+  MarginFixture,
   op,
   order,
   type Plan,
@@ -17,16 +18,15 @@ import {
   START_PRICE,
   slotsOf,
   USD,
-  type WorldOptions,
-} from "../../modules/margin/sim/world.ts";
-import { OptionsWorld } from "../../modules/options/test/options_world.ts";
+} from "../../modules/margin/sim/fixture.ts";
+import { OptionsFixture } from "../../modules/options/test/options_fixture.ts";
 import { state as shardsState } from "../../modules/shards/state/index.ts";
 import { statements } from "../../modules/statements/api.ts";
 import { state as statementsState } from "../../modules/statements/state/index.ts";
-import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
+import { loadSealingBackend } from "../../node/machine/sealing_backend.ts";
 import { gasSlot } from "../../types/fees/work.ts";
 import { LATEST_REVISION } from "../../types/revisions.ts";
-import type { SealingSuite } from "../../types/sealing/sealing.ts";
+import type { SealingBackend } from "../../types/sealing/sealing.ts";
 import { SHARDS_MAX } from "../../types/shards/limits.ts";
 import { shards } from "../../types/shards/shards.ts";
 import { type Filling, fullOf, OPEN_MAX, range, type Timed, timeBlock } from "./fullest_block.ts";
@@ -34,16 +34,16 @@ import { loadHasher } from "./ledger_bench.ts";
 
 interface Setting {
   readonly count: number;
-  readonly suite: SealingSuite;
-  readonly hasher: NonNullable<WorldOptions["hasher"]>;
+  readonly suite: SealingBackend;
+  readonly hasher: NonNullable<FixtureOptions["hasher"]>;
   report(what: string, timed: Timed): void;
 }
 
 const ORDERS = 2_000;
 const SLOTS = 1_000;
 
-const worldOf = ({ hasher }: Setting, options: WorldOptions): MarginWorld =>
-  new MarginWorld({
+const fixtureOf = ({ hasher }: Setting, options: FixtureOptions): MarginFixture =>
+  new MarginFixture({
     ...options,
     revision: LATEST_REVISION,
     hasher,
@@ -54,9 +54,9 @@ const worldOf = ({ hasher }: Setting, options: WorldOptions): MarginWorld =>
   });
 
 /** For the set-up, which reads no events. */
-function execute(world: MarginWorld, plans: readonly Plan[], perBlock = 8): void {
+function execute(fixture: MarginFixture, plans: readonly Plan[], perBlock = 8): void {
   for (let at = 0; at < plans.length; at += perBlock) {
-    const { receipts } = world.ledger.execute(world.block(plans.slice(at, at + perBlock), 0));
+    const { receipts } = fixture.ledger.execute(fixture.block(plans.slice(at, at + perBlock), 0));
     const failed = receipts.find(({ code }) => code !== 0);
     if (failed !== undefined) throw new Error(`the set-up fails: ${failed.code} ${Math.max(...failed.operationCodes)}`);
   }
@@ -72,33 +72,33 @@ const slowestOf = (blocks: readonly Timed[]): Timed =>
 /** Each slot is an order in a contract from another account. */
 function contractOrders(setting: Setting): void {
   const traders = range(130).map((index) => `trader ${index}`);
-  const world = worldOf(setting, { traders });
+  const fixture = fixtureOf(setting, { traders });
   execute(
-    world,
+    fixture,
     traders.flatMap((name) => range(4).map((part): Plan => [name, ...range(250).flatMap((at) => opening(250 * part + at, 500))])),
   );
   const block = (make: (subaccount: number, trader: number) => Plan[1]): Plan[] =>
     fullOf(SLOTS, (at) => [traders[at] as string, ...range(SLOTS).map((subaccount) => make(subaccount, at))]);
   const makers = () => block((subaccount, at) => order("sell", 20, START_PRICE + (at % 50), { subaccount, mode: "postOnly" }));
-  setting.report("makers", timeBlock(world, makers()));
-  setting.report("makers and a full lane", timeBlock(world, makers(), { suite: setting.suite }));
+  setting.report("makers", timeBlock(fixture, makers()));
+  setting.report("makers and a full lane", timeBlock(fixture, makers(), { suite: setting.suite }));
   const takers = (size: number) => block((subaccount) => order("buy", size, START_PRICE + 60, { subaccount, mode: "immediateOrCancel" }));
   const fromOthers = (plans: Plan[]): Plan[] => plans.map(([, ...rest], at) => [traders[traders.length - 1 - at] as string, ...rest]);
-  setting.report("takers of three orders each", timeBlock(world, fromOthers(takers(60))));
-  setting.report("takers and a full lane", timeBlock(world, fromOthers(takers(60)), { suite: setting.suite }));
+  setting.report("takers of three orders each", timeBlock(fixture, fromOthers(takers(60))));
+  setting.report("takers and a full lane", timeBlock(fixture, fromOthers(takers(60)), { suite: setting.suite }));
 }
 
 /** Each slot is a spot order from another subaccount. */
 function spotOrders(setting: Setting): void {
   const traders = range(130).map((index) => `trader ${index}`);
-  const world = worldOf(setting, { traders });
+  const fixture = fixtureOf(setting, { traders });
   const funding = (subaccount: number) =>
     [
       { type: "subaccountOpen", subaccount },
       ...[USD, COIN].map((asset) => ({ type: "deposit", subaccount, asset, grains: 10 ** 10 }) as const),
     ] as const;
   execute(
-    world,
+    fixture,
     traders.flatMap((name) => range(4).map((part): Plan => [name, ...range(250).flatMap((at) => funding(250 * part + at))])),
   );
   const makers = () =>
@@ -108,32 +108,32 @@ function spotOrders(setting: Setting): void {
         order("sell", 20, START_PRICE + ((7 * subaccount + at) % 500), { market: SPOT, subaccount, mode: "postOnly" }),
       ),
     ]);
-  setting.report("makers", slowestOf([timeBlock(world, makers()), timeBlock(world, makers())]));
+  setting.report("makers", slowestOf([timeBlock(fixture, makers()), timeBlock(fixture, makers())]));
   const takers = fullOf(SLOTS, (at) => [
     traders.at(-1 - at) as string,
     ...range(SLOTS).map((subaccount) => order("buy", 40, START_PRICE + 500, { market: SPOT, subaccount, mode: "immediateOrCancel" })),
   ]);
-  setting.report("takers of two orders each", timeBlock(world, takers));
+  setting.report("takers of two orders each", timeBlock(fixture, takers));
 }
 
 /** Adds `count` orders in ETH. Returns the bid that makes all of them trade in its next auction. */
-function fillAuction(world: MarginWorld, count: number): Plan {
+function fillAuction(fixture: MarginFixture, count: number): Plan {
   for (const subaccount of range(Math.floor(count / ORDERS))) {
     const sales = () =>
       range(SLOTS).map((at) => order("sell", 20, START_PRICE + (at % 100), { market: ETH, subaccount, mode: "postOnly" }));
-    execute(world, [
+    execute(fixture, [
       ["alice", ...opening(subaccount, 20_000)],
       ["alice", ...sales()],
       ["alice", ...sales()],
     ]);
   }
-  world.must(["bob", ...opening(0, 20 * count)]);
-  world.must(["venue", { type: "marketSet", market: ETH, state: "open", batchMs: 100 }]);
+  fixture.must(["bob", ...opening(0, 20 * count)]);
+  fixture.must(["venue", { type: "marketSet", market: ETH, state: "open", batchMs: 100 }]);
   return ["bob", order("buy", 20 * count, START_PRICE + 100, { market: ETH })];
 }
 
 /** Two blocks with new marks for each way to fill them, since auctions and marks take turns at being first (X141). */
-function reportFillings({ suite, report }: Setting, world: MarginWorld, what: string): void {
+function reportFillings({ suite, report }: Setting, fixture: MarginFixture, what: string): void {
   const most = payments(["dave"]).slice(0, OPEN_MAX - 64);
   const fillings: readonly (readonly [string, readonly Plan[], Filling])[] = [
     ["all signatures", most, {}],
@@ -141,15 +141,15 @@ function reportFillings({ suite, report }: Setting, world: MarginWorld, what: st
     ["a full lane", [], { suite }],
   ];
   for (const [how, plans, filling] of fillings.flatMap((each) => [each, each])) {
-    const timed = timeBlock(world, [...world.reports(), ...plans], { ...filling, afterMs: 1_000 });
-    report(`${what}, ${how}, ${world.ledger.height % 2 === 0 ? "even" : "odd"} height`, timed);
+    const timed = timeBlock(fixture, [...fixture.reports(), ...plans], { ...filling, afterMs: 1_000 });
+    report(`${what}, ${how}, ${fixture.ledger.height % 2 === 0 ? "even" : "odd"} height`, timed);
   }
 }
 
 /** BTC falls by 30 % while ETH has an auction of all orders. Half of the accounts go bankrupt, or else one that all others are short to. */
 function crash(setting: Setting, { hasWhale }: { readonly hasWhale: boolean }): void {
   const traders = range(2 * Math.floor(setting.count / 200)).map((index) => `trader ${index}`);
-  const world = worldOf(setting, { traders });
+  const fixture = fixtureOf(setting, { traders });
   const positionsOf = (name: string, side: "buy" | "sell"): Plan => [
     name,
     ...range(100).flatMap((subaccount) => [
@@ -157,31 +157,31 @@ function crash(setting: Setting, { hasWhale }: { readonly hasWhale: boolean }): 
       order(side, 100, START_PRICE, { subaccount, mode: side === "buy" || hasWhale ? "limit" : "postOnly" }),
     ]),
   ];
-  if (hasWhale) world.must(["carol", ...opening(0, 2_500 * traders.length), order("buy", 10_000 * traders.length, START_PRICE)]);
+  if (hasWhale) fixture.must(["carol", ...opening(0, 2_500 * traders.length), order("buy", 10_000 * traders.length, START_PRICE)]);
   execute(
-    world,
+    fixture,
     traders.map((name, at) => positionsOf(name, at % 2 === 0 && !hasWhale ? "buy" : "sell")),
   );
-  world.must(fillAuction(world, setting.count));
-  if (hasWhale) reportFillings(setting, world, "an auction");
-  world.report({ [BTC]: 7_900 });
-  world.prices[BTC] = 7_000;
-  const plans = [...world.reports(), ...payments(["dave"]).slice(0, OPEN_MAX - 64)];
-  setting.report("a fall by a fifth and an auction, all signatures", timeBlock(world, plans, { afterMs: 1_000 }));
-  reportFillings(setting, world, hasWhale ? "deleveraging and an auction" : "bankruptcies and an auction");
+  fixture.must(fillAuction(fixture, setting.count));
+  if (hasWhale) reportFillings(setting, fixture, "an auction");
+  fixture.report({ [BTC]: 7_900 });
+  fixture.prices[BTC] = 7_000;
+  const plans = [...fixture.reports(), ...payments(["dave"]).slice(0, OPEN_MAX - 64)];
+  setting.report("a fall by a fifth and an auction, all signatures", timeBlock(fixture, plans, { afterMs: 1_000 }));
+  reportFillings(setting, fixture, hasWhale ? "deleveraging and an auction" : "bankruptcies and an auction");
 }
 
 function auction(setting: Setting): void {
-  const world = worldOf(setting, {});
-  world.must(fillAuction(world, setting.count));
-  reportFillings(setting, world, "all orders trade");
+  const fixture = fixtureOf(setting, {});
+  fixture.must(fillAuction(fixture, setting.count));
+  reportFillings(setting, fixture, "all orders trade");
 }
 
 /** A 128th as many accounts have a position in each of 64 options. */
 function portfolios(setting: Setting): void {
-  const world = new OptionsWorld({ revision: LATEST_REVISION, hasher: setting.hasher, isAudited: false, terms: { capUnits: 2 ** 29 } });
-  const series = world.list({ hasFuture: false, kinds: "calls", strikes: range(63).map((at) => 9_000 + 20 * at) });
-  const marks = series.map((market) => world.series(market).mark);
+  const fixture = new OptionsFixture({ revision: LATEST_REVISION, hasher: setting.hasher, isAudited: false, terms: { capUnits: 2 ** 29 } });
+  const series = fixture.list({ hasFuture: false, kinds: "calls", strikes: range(63).map((at) => 9_000 + 20 * at) });
+  const marks = series.map((market) => fixture.series(market).mark);
   const subaccounts = range(Math.floor(setting.count / 256));
   const ordersOf = (side: "buy" | "sell", subaccount: number) =>
     series.map((market, at) => order(side, 120, marks[at] as number, { market, subaccount, mode: side === "buy" ? "limit" : "postOnly" }));
@@ -190,22 +190,22 @@ function portfolios(setting: Setting): void {
     ["bob", ...ordersOf("sell", subaccount)],
   ];
   for (const subaccount of subaccounts)
-    execute(world, [["alice", ...opening(subaccount, 10 ** 5)], ["bob", ...opening(subaccount, 10 ** 5)], ...tradeOf(subaccount)]);
-  world.report({ [BTC]: START_PRICE + 10 });
+    execute(fixture, [["alice", ...opening(subaccount, 10 ** 5)], ["bob", ...opening(subaccount, 10 ** 5)], ...tradeOf(subaccount)]);
+  fixture.report({ [BTC]: START_PRICE + 10 });
   const withGas = ([name, ...orders]: Plan): Plan => [name, ...orders, [gasSlot(1_500)]];
   const trades = subaccounts.slice(0, 40).flatMap(tradeOf).map(withGas);
-  setting.report("new marks and their orders", timeBlock(world, trades, { afterMs: 1_000 }));
-  reportFillings(setting, world, "new marks");
+  setting.report("new marks and their orders", timeBlock(fixture, trades, { afterMs: 1_000 }));
+  reportFillings(setting, fixture, "new marks");
   const sellers = subaccounts.slice(0, 100);
   for (const subaccount of sellers) {
     const sales = range(SLOTS).map(() => order("sell", 20, START_PRICE, { subaccount, mode: "postOnly" }));
-    execute(world, [["bob", ...sales]]);
+    execute(fixture, [["bob", ...sales]]);
   }
   const lots = 20 * SLOTS * sellers.length;
-  world.must(["carol", ...opening(0, lots)], ["venue", { type: "marketSet", market: BTC, state: "open", batchMs: 100 }]);
+  fixture.must(["carol", ...opening(0, lots)], ["venue", { type: "marketSet", market: BTC, state: "open", batchMs: 100 }]);
   setting.report(
     `an auction of ${SLOTS * sellers.length} of their orders`,
-    timeBlock(world, [["carol", order("buy", lots, START_PRICE)]], { afterMs: 200 }),
+    timeBlock(fixture, [["carol", order("buy", lots, START_PRICE)]], { afterMs: 200 }),
   );
 }
 
@@ -213,7 +213,7 @@ function portfolios(setting: Setting): void {
 function sharded(setting: Setting): void {
   const { count, suite, report } = setting;
   const parameters = { count: SHARDS_MAX, planner: idOf("venue"), noticeMs: 1, gapMs: 1 };
-  const world = worldOf(setting, { later: [{ state: shardsState, parameters }] });
+  const fixture = fixtureOf(setting, { later: [{ state: shardsState, parameters }] });
   const all = range(SHARDS_MAX - 1).map((at) => ({ shard: at + 1, market: ETH + 1 + at }));
   const funding = (name: string, subaccount: number, asset: number, grains: number): Plan => [
     name,
@@ -222,13 +222,13 @@ function sharded(setting: Setting): void {
     ...all.map(({ shard }) => slotsOf(shards, "transfer", { subaccount, toSubaccount: subaccount, from: 0, to: shard, asset, grains })),
   ];
   for (const { shard, market } of all) {
-    world.must(["venue", { type: "marketOpen", market, base: COIN, quote: USD, lot: 10_000, tickValue: 100 }]);
-    world.must(["venue", slotsOf(shards, "move", { market, to: shard })]);
-    world.run([], 2);
+    fixture.must(["venue", { type: "marketOpen", market, base: COIN, quote: USD, lot: 10_000, tickValue: 100 }]);
+    fixture.must(["venue", slotsOf(shards, "move", { market, to: shard })]);
+    fixture.run([], 2);
   }
   const takers = range(130);
   execute(
-    world,
+    fixture,
     takers.map((subaccount) => funding("bob", subaccount, USD, subaccount === 0 ? 10 ** 13 : 10 ** 11)),
   );
   const orders = Math.max(ORDERS, count / 10);
@@ -237,9 +237,9 @@ function sharded(setting: Setting): void {
       "alice",
       ...range(SLOTS).map((at) => order("sell", 20, START_PRICE + (at % 100), { market, subaccount, mode: "postOnly" })),
     ];
-    execute(world, [funding("alice", subaccount, COIN, 10 ** 10)]);
+    execute(fixture, [funding("alice", subaccount, COIN, 10 ** 10)]);
     execute(
-      world,
+      fixture,
       all.flatMap(({ market }) => [sales(market), sales(market)]),
       30,
     );
@@ -250,23 +250,23 @@ function sharded(setting: Setting): void {
   report(
     "takers of three orders each",
     timeBlock(
-      world,
+      fixture,
       fullOf(SLOTS, (subaccount) => ["bob", ...range(SLOTS).map((at) => take(at, subaccount))]),
     ),
   );
   report(
     "one in each transaction, and a full lane",
     timeBlock(
-      world,
+      fixture,
       fullOf(1, (at) => ["bob", take(at)]),
       { suite },
     ),
   );
-  world.must(...all.map(({ market }): Plan => ["venue", { type: "marketSet", market, state: "open", batchMs: 100 }]));
-  world.must(...all.map(({ market }): Plan => ["bob", order("buy", 20 * orders, START_PRICE + 100, { market })]));
+  fixture.must(...all.map(({ market }): Plan => ["venue", { type: "marketSet", market, state: "open", batchMs: 100 }]));
+  fixture.must(...all.map(({ market }): Plan => ["bob", order("buy", 20 * orders, START_PRICE + 100, { market })]));
   const full = payments(["dave"]);
-  report("auctions and all signatures", slowestOf(range(2).map(() => timeBlock(world, full, { afterMs: 200 }))));
-  report("auctions and a full lane", timeBlock(world, [], { suite, afterMs: 200 }));
+  report("auctions and all signatures", slowestOf(range(2).map(() => timeBlock(fixture, full, { afterMs: 200 }))));
+  report("auctions and a full lane", timeBlock(fixture, [], { suite, afterMs: 200 }));
 }
 
 /** Each fee has its movements recorded for the sender and for the builder. */
@@ -274,23 +274,23 @@ function watched(setting: Setting): void {
   const traders = range(OPEN_MAX).map((index) => `trader ${index}`);
   const chain = { feePerTransaction: 100, feeBurnPercent: 50, builderBondMin: 1n };
   const later = [{ state: builders }, { state: statementsState, parameters: { watchDeposit: 0n } }];
-  const world = worldOf(setting, { traders, chain, later });
+  const fixture = fixtureOf(setting, { traders, chain, later });
   const watch = slotsOf(statements, "watch", { asset: USD });
   execute(
-    world,
+    fixture,
     ["alice", "carol", "erin", ...traders].map((name) => [name, watch]),
     256,
   );
-  world.must(["alice", [builderRegister({ feeRecipient: idOf("alice"), bond: 1_000n })]]);
-  const proposer = world.genesis.validators[0]?.ed25519PublicKey as string as ReturnType<typeof idOf>;
+  fixture.must(["alice", [builderRegister({ feeRecipient: idOf("alice"), bond: 1_000n })]]);
+  const proposer = fixture.genesis.validators[0]?.ed25519PublicKey as string as ReturnType<typeof idOf>;
   const built = { builder: idOf("alice"), value: 0n, proposer, failed: false };
-  setting.report("a built block", timeBlock(world, payments(traders), { built }));
-  setting.report("the same and a full lane", timeBlock(world, payments(traders), { built, suite: setting.suite }));
+  setting.report("a built block", timeBlock(fixture, payments(traders), { built }));
+  setting.report("the same and a full lane", timeBlock(fixture, payments(traders), { built, suite: setting.suite }));
   const three = range(3).map(() => transfer({ to: idOf("carol"), asset: USD, amount: 1n }));
   setting.report(
     "three transfers each",
     timeBlock(
-      world,
+      fixture,
       fullOf(3, (at) => [traders[at] as string, three]),
       { built },
     ),
@@ -310,7 +310,7 @@ const CASES = {
 
 if (import.meta.main) {
   const [count = "100000", ...names] = process.argv.slice(2);
-  const parts = { count: Number(count), hasher: await loadHasher(), suite: await loadSealingSuite() };
+  const parts = { count: Number(count), hasher: await loadHasher(), suite: await loadSealingBackend() };
   for (const [name, measure] of Object.entries(CASES)) {
     const report: Setting["report"] = (what, timed) => void process.stdout.write(`${name}, ${what}: ${JSON.stringify(timed)}\n`);
     if (names.length === 0 || names.includes(name)) measure({ ...parts, report });

@@ -25,11 +25,11 @@ const WARM_UP_TURNS = 2;
 /** Returns a function that measures the checkout's ledger once. Each side has its own latest revision. */
 async function openSide(root: string): Promise<() => Times> {
   const load = (name: string) => import(pathToFileURL(join(root, "scripts/bench", name)).href);
-  const { MAKERS, MarketsWorld, fillBook, measure }: typeof MarketsBench = await load("markets_bench.ts");
+  const { MAKERS, MarketsFixture, fillBook, measure }: typeof MarketsBench = await load("markets_bench.ts");
   const hasher: Awaited<ReturnType<typeof loadHasher>> = await (await load("ledger_bench.ts")).loadHasher();
-  const traders = new MarketsWorld(MAKERS + 3, hasher);
+  const traders = new MarketsFixture(MAKERS + 3, hasher);
   fillBook(traders, { orders: 1_000, firstMaker: MAKERS + 1 });
-  const payers = new MarketsWorld(PAYERS + 1, hasher);
+  const payers = new MarketsFixture(PAYERS + 1, hasher);
   const senders = Array.from({ length: PAYERS }, (_, index) => payers.transaction(index + 1, [{ kind: 0 }]).sender as AccountId);
   // Opening a subaccount and depositing took the first two nonces.
   let nonce = 2;

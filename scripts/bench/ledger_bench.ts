@@ -40,7 +40,7 @@ export interface LedgerBenchReport {
   readonly perHash64: Readonly<Record<"operationIn64" | "operationIn1" | "rootPerDirtyLeaf", number>>;
 }
 
-interface World {
+interface Fixture {
   readonly ledger: Ledger;
   readonly genesis: Genesis;
   readonly chainId: ChainId;
@@ -53,17 +53,17 @@ const IDLE: Operation = { kind: 0, flags: 0, index: 0, asset: 0, account: "0".re
 
 export async function benchLedger(options: { readonly accounts: number }): Promise<LedgerBenchReport> {
   const hasher = await loadHasher();
-  const world = createWorld(options.accounts, hasher);
+  const fixture = createFixture(options.accounts, hasher);
   const hash64Us = medianUs(5, 20_000, () => sha256(new Uint8Array(64)));
   const hash64BatchUs = medianUs(5, 20, () => hasher.hashPairs(PAIRS, PARENTS)) / (PAIRS.length / 64);
-  for (let warm = 0; warm < 4; warm++) runBlocks(world, { transactions: 200, operations: 64 });
-  const many = medianBlock(world, { transactions: 400, operations: 64 });
-  for (let warm = 0; warm < 2; warm++) runBlocks(world, { transactions: 2_000, operations: 1 });
-  const single = medianBlock(world, { transactions: 8_000, operations: 1 });
-  const simulateUsIn1 = benchSimulation(world);
-  const opening = openAccounts(world);
-  const snapshot = benchSnapshot(world, hasher);
-  const rootUsPerDirtyLeaf = benchRoot(world);
+  for (let warm = 0; warm < 4; warm++) runBlocks(fixture, { transactions: 200, operations: 64 });
+  const many = medianBlock(fixture, { transactions: 400, operations: 64 });
+  for (let warm = 0; warm < 2; warm++) runBlocks(fixture, { transactions: 2_000, operations: 1 });
+  const single = medianBlock(fixture, { transactions: 8_000, operations: 1 });
+  const simulateUsIn1 = benchSimulation(fixture);
+  const opening = openAccounts(fixture);
+  const snapshot = benchSnapshot(fixture, hasher);
+  const rootUsPerDirtyLeaf = benchRoot(fixture);
   return {
     hasher: hasher.name,
     accounts: options.accounts,
@@ -98,7 +98,7 @@ export async function loadHasher(): Promise<PairHasher> {
   }
 }
 
-export function createWorld(count: number, hasher: PairHasher): World {
+export function createFixture(count: number, hasher: PairHasher): Fixture {
   const accounts = Array.from({ length: count }, (_, index) => toHex<AccountId>(sha256(Uint8Array.of(index, index >> 8, index >> 16))));
   const unplanned: Genesis = {
     name: "ledger bench",
@@ -132,7 +132,7 @@ export function createWorld(count: number, hasher: PairHasher): World {
   };
   const genesis = withRevision(unplanned, LATEST_REVISION);
   const chainId = chainIdOf(genesis);
-  const world: World = {
+  const fixture: Fixture = {
     ledger: createLedger({ genesis, chainId, modules: STATES, hasher }),
     genesis,
     chainId,
@@ -143,25 +143,25 @@ export function createWorld(count: number, hasher: PairHasher): World {
     const opened = accounts.slice(start, start + 64 * 512);
     const groups = Array.from({ length: Math.ceil(opened.length / 64) }, (_, group) => opened.slice(group * 64, group * 64 + 64));
     execute(
-      world,
+      fixture,
       groups.map((group, index) =>
         build(
-          world,
+          fixture,
           index,
           group.map((account) => ({ ...IDLE, kind: OPERATION_KINDS.openAccount, account })),
         ),
       ),
     );
   }
-  return world;
+  return fixture;
 }
 
-function build(world: World, sender: number, operations: readonly Operation[]): Uint8Array {
-  const nonce = world.nonces.get(sender) ?? 0;
-  world.nonces.set(sender, nonce + 1);
+function build(fixture: Fixture, sender: number, operations: readonly Operation[]): Uint8Array {
+  const nonce = fixture.nonces.get(sender) ?? 0;
+  fixture.nonces.set(sender, nonce + 1);
   const payload = {
-    chainId: world.chainId,
-    sender: world.accounts[sender] as AccountId,
+    chainId: fixture.chainId,
+    sender: fixture.accounts[sender] as AccountId,
     nonce,
     expiryHeight: Height.of(1_000_000),
     feeMax: 10_000n,
@@ -170,16 +170,16 @@ function build(world: World, sender: number, operations: readonly Operation[]): 
   return buildTransaction({ payload, sign: () => new Uint8Array(64) });
 }
 
-function parse(world: World, bytes: Uint8Array): ParsedTransaction {
-  const parsed = world.ledger.parse(bytes);
+function parse(fixture: Fixture, bytes: Uint8Array): ParsedTransaction {
+  const parsed = fixture.ledger.parse(bytes);
   if (!parsed.ok) throw new Error(`bench built a transaction that does not parse: ${parsed.refusal.code}`);
   return parsed.transaction;
 }
 
-function execute(world: World, transactions: readonly Uint8Array[]): void {
-  const height = Height.next(world.ledger.height);
-  const parsed = transactions.map((bytes) => parse(world, bytes));
-  const { receipts } = world.ledger.execute({
+function execute(fixture: Fixture, transactions: readonly Uint8Array[]): void {
+  const height = Height.next(fixture.ledger.height);
+  const parsed = transactions.map((bytes) => parse(fixture, bytes));
+  const { receipts } = fixture.ledger.execute({
     height,
     rules: LATEST_RULES,
     timeMs: TimestampMs.of(1_000_000 + height),
@@ -187,12 +187,12 @@ function execute(world: World, transactions: readonly Uint8Array[]): void {
     opened: [],
   });
   const failed = receipts.find((receipt) => receipt.code !== 0);
-  if (failed !== undefined) throw new Error(`bench transaction failed: ${world.ledger.describeCode(failed.code)}`);
+  if (failed !== undefined) throw new Error(`bench transaction failed: ${fixture.ledger.describeCode(failed.code)}`);
 }
 
 /** One block of transfers between scattered accounts; payees stride over all accounts. */
-function runBlocks(world: World, shape: { readonly transactions: number; readonly operations: number }) {
-  const { accounts, ledger } = world;
+function runBlocks(fixture: Fixture, shape: { readonly transactions: number; readonly operations: number }) {
+  const { accounts, ledger } = fixture;
   const funded = Math.min(accounts.length, 65_536);
   let payee = ledger.height * 7_919;
   const bytes = Array.from({ length: shape.transactions }, (_, index) => {
@@ -202,9 +202,9 @@ function runBlocks(world: World, shape: { readonly transactions: number; readonl
       if (payee === sender) payee = (payee + 1) % accounts.length;
       return { ...IDLE, kind: OPERATION_KINDS.transfer, account: accounts[payee] as AccountId, amount: 3n };
     });
-    return build(world, sender, operations);
+    return build(fixture, sender, operations);
   });
-  const parsing = elapsedUs(() => bytes.map((each) => parse(world, each)));
+  const parsing = elapsedUs(() => bytes.map((each) => parse(fixture, each)));
   const checking = elapsedUs(() => parsing.value.filter((transaction) => !ledger.check(transaction).ok));
   if (checking.value.length > 0) throw new Error("bench transaction refused");
   const height = Height.next(ledger.height);
@@ -215,8 +215,8 @@ function runBlocks(world: World, shape: { readonly transactions: number; readonl
 }
 
 /** Medians of several blocks, since other processes share the machine. */
-function medianBlock(world: World, shape: { readonly transactions: number; readonly operations: number }) {
-  const runs = Array.from({ length: 7 }, () => runBlocks(world, shape));
+function medianBlock(fixture: Fixture, shape: { readonly transactions: number; readonly operations: number }) {
+  const runs = Array.from({ length: 7 }, () => runBlocks(fixture, shape));
   return {
     parseUs: medianOf(runs.map(({ parseUs }) => parseUs)),
     checkUs: medianOf(runs.map(({ checkUs }) => checkUs)),
@@ -225,13 +225,13 @@ function medianBlock(world: World, shape: { readonly transactions: number; reado
 }
 
 /** Difference between a block that touches many accounts and one that makes as many transfers between two. */
-function benchRoot(world: World): number {
-  const { accounts } = world;
+function benchRoot(fixture: Fixture): number {
+  const { accounts } = fixture;
   const leaves = Math.min(20_000, accounts.length - 200);
   const measure = (isSpread: boolean): number => {
     const bytes = Array.from({ length: Math.ceil(leaves / 64) }, (_, index) =>
       build(
-        world,
+        fixture,
         index % 100,
         Array.from({ length: 64 }, (_, operation) => {
           const payee = isSpread ? 200 + (((index * 64 + operation) * 7_919) % (accounts.length - 200)) : 150;
@@ -239,10 +239,10 @@ function benchRoot(world: World): number {
         }),
       ),
     );
-    const transactions = bytes.map((each) => parse(world, each));
-    const height = Height.next(world.ledger.height);
+    const transactions = bytes.map((each) => parse(fixture, each));
+    const height = Height.next(fixture.ledger.height);
     return elapsedUs(() =>
-      world.ledger.execute({ height, rules: LATEST_RULES, timeMs: TimestampMs.of(1_000_000 + height), transactions, opened: [] }),
+      fixture.ledger.execute({ height, rules: LATEST_RULES, timeMs: TimestampMs.of(1_000_000 + height), transactions, opened: [] }),
     ).us;
   };
   measure(true);
@@ -254,13 +254,13 @@ function benchRoot(world: World): number {
   return (spread - narrow) / leaves;
 }
 
-function benchSimulation(world: World): number {
-  const { ledger, accounts } = world;
+function benchSimulation(fixture: Fixture): number {
+  const { ledger, accounts } = fixture;
   const count = 4_000;
   const groups = Array.from({ length: count }, (_, index) => {
     const account = accounts[(index * 7_919 + 1) % accounts.length] as AccountId;
-    const bytes = build(world, index * 3, [{ ...IDLE, kind: OPERATION_KINDS.transfer, account, amount: 3n }]);
-    return { transactions: [parse(world, bytes)], isAllOrNone: true };
+    const bytes = build(fixture, index * 3, [{ ...IDLE, kind: OPERATION_KINDS.transfer, account, amount: 3n }]);
+    return { transactions: [parse(fixture, bytes)], isAllOrNone: true };
   });
   const height = Height.next(ledger.height);
   const simulation = { height, rules: LATEST_RULES, timeMs: TimestampMs.of(1_000_000 + height), payee: accounts[0] as AccountId, groups };
@@ -269,25 +269,25 @@ function benchSimulation(world: World): number {
   return medianOf(rounds.map(({ us }) => us)) / count;
 }
 
-function openAccounts(world: World): number {
+function openAccounts(fixture: Fixture): number {
   const fresh = Array.from({ length: 4_096 }, (_, index) => toHex<AccountId>(sha256(Uint8Array.of(9, 9, index, index >> 8))));
   const bytes = Array.from({ length: 64 }, (_, index) =>
     build(
-      world,
+      fixture,
       index,
       fresh.slice(index * 64, index * 64 + 64).map((account) => ({ ...IDLE, kind: OPERATION_KINDS.openAccount, account })),
     ),
   );
-  return elapsedUs(() => execute(world, bytes)).us / fresh.length;
+  return elapsedUs(() => execute(fixture, bytes)).us / fresh.length;
 }
 
-function benchSnapshot(world: World, hasher: PairHasher) {
-  const { ledger, genesis, chainId } = world;
+function benchSnapshot(fixture: Fixture, hasher: PairHasher) {
+  const { ledger, genesis, chainId } = fixture;
   const shape = { transactions: 100, operations: 64 };
   const rounds = Array.from({ length: 5 }, () => {
     const taken = elapsedUs(() => ledger.snapshot());
-    const afterSnapshot = runBlocks(world, shape).executeUs;
-    return { taken: taken.us, copying: afterSnapshot - runBlocks(world, shape).executeUs };
+    const afterSnapshot = runBlocks(fixture, shape).executeUs;
+    return { taken: taken.us, copying: afterSnapshot - runBlocks(fixture, shape).executeUs };
   });
   const snapshot = ledger.snapshot();
   const mebibytes = snapshot.chunks.reduce((sum, chunk) => sum + chunk.length, 0) / 2 ** 20;

@@ -34,8 +34,8 @@ import { COMMON_HEIGHTS_APART, SIGNERS_BYTES, TRANSACTION_OPERATIONS_MAX } from 
 import { isCommon } from "../../types/sync/common_heights.ts";
 import { OPERATION_KINDS, type Operation } from "../../types/transactions/transaction.ts";
 import { emptySafetyRecord } from "../../types/votes/safety_record.ts";
-import { ballotSigningBytes, proposalSigningBytes } from "../../types/votes/signing.ts";
-import type { Ballot, Certificate } from "../../types/votes/vote.ts";
+import { proposalSigningBytes, voteSigningBytes } from "../../types/votes/signing.ts";
+import type { Certificate, VotePayload } from "../../types/votes/vote.ts";
 import { EMPTY } from "./storage_bench.ts";
 
 export interface ChainSize {
@@ -57,18 +57,18 @@ const NO_KEYGEN = new Uint8Array(0);
 const { log } = createLogger({ level: "error", name: "long chain" });
 
 const accountAt = (index: number): AccountId => toHex<AccountId>(sha256(new Uint8Array(Uint32Array.of(index).buffer)));
-const openingBlocksOf = ({ accounts }: ChainSize): number => Math.ceil(accounts / TRANSACTION_OPERATIONS_MAX);
+const decryptionBlocksOf = ({ accounts }: ChainSize): number => Math.ceil(accounts / TRANSACTION_OPERATIONS_MAX);
 
 /** The number of transactions up to `height`. */
 export function transactionCountAt(size: ChainSize, height: number): number {
-  const opening = Math.min(Math.max(0, height - size.heights), openingBlocksOf(size));
+  const opening = Math.min(Math.max(0, height - size.heights), decryptionBlocksOf(size));
   return opening + BLOCK_TRANSFERS * Math.max(0, height - size.heights - opening);
 }
 
 /** Chooses the last height so that a regular snapshot has all accounts and the next is nearly due. A new node then has almost the most
  *  blocks to replay. */
 export function endOf(size: ChainSize): number {
-  return Math.ceil((size.heights + openingBlocksOf(size)) / COMMON_HEIGHTS_APART) * COMMON_HEIGHTS_APART + 3_500;
+  return Math.ceil((size.heights + decryptionBlocksOf(size)) / COMMON_HEIGHTS_APART) * COMMON_HEIGHTS_APART + 3_500;
 }
 
 /** The chain's transaction of this number, also beyond its end. */
@@ -129,7 +129,7 @@ export async function growChain(configFiles: readonly string[], size: ChainSize,
       await setImmediate();
     }
     // The next leader builds on the QC of the last block.
-    const admittedBy = certify(maker, ballotOf("vote", height, store.finality(store.finalHeight)?.blockHash as BlockHash));
+    const admittedBy = certify(maker, payloadOf("vote", height, store.finality(store.finalHeight)?.blockHash as BlockHash));
     await store.save({ ...EMPTY, records: [{ ...emptySafetyRecord(Epoch.ZERO, View.of(height + 1)), admittedBy }] });
   } finally {
     await runCleanups(cleanups, log);
@@ -157,7 +157,7 @@ async function saveUpTo(maker: Maker, last: number): Promise<readonly Executed[]
     made.push(executed);
     parentHash = executed.operation.blockHash;
   }
-  const certificate = certify(maker, ballotOf("commit", last, parentHash));
+  const certificate = certify(maker, payloadOf("commit", last, parentHash));
   await store.save({
     ...EMPTY,
     blocks: made.map(({ block, operation: { blockHash } }) => ({ blockHash, block })),
@@ -194,7 +194,7 @@ function executeNext(maker: Maker, height: Height, parentHash: BlockHash): Execu
     rules,
   };
   const blockHash = hashHeader(header);
-  const [isSigned, ballot] = [height > maker.signedFrom, ballotOf("vote", height - 1, parentHash)];
+  const [isSigned, ballot] = [height > maker.signedFrom, payloadOf("vote", height - 1, parentHash)];
   const { ed25519Seed } = (signers[header.proposer] as NodeIdentity).keys;
   const block: Block = {
     header,
@@ -212,14 +212,14 @@ function executeNext(maker: Maker, height: Height, parentHash: BlockHash): Execu
   return { block, operation: { height, blockHash, stateRoot, receipts, bundleReceipts: [], openings: [] } };
 }
 
-function ballotOf(kind: Ballot["kind"], height: number, blockHash: BlockHash): Ballot {
+function payloadOf(kind: VotePayload["kind"], height: number, blockHash: BlockHash): VotePayload {
   return { kind, epoch: Epoch.ZERO, view: View.of(height), height: Height.of(height), blockHash };
 }
 
 /** Makes a certificate signed by all but the last validator. */
-function certify({ machine, signers }: Maker, ballot: Ballot): Certificate {
+function certify({ machine, signers }: Maker, ballot: VotePayload): Certificate {
   const { bls } = machine.identity;
-  const message = ballotSigningBytes(machine.domain, ballot);
+  const message = voteSigningBytes(machine.domain, ballot);
   const signature = bls.aggregate(signers.slice(0, -1).map(({ keys }) => bls.sign(keys.blsSecretKey, message)));
   assert(signature !== undefined, "own signatures add up");
   return { ballot, signers: new Uint8Array(SIGNERS_BYTES).fill(2 ** (signers.length - 1) - 1, 0, 1), signature };

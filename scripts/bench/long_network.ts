@@ -5,8 +5,8 @@ import fs from "node:fs";
 import path from "node:path";
 import { writeGenesis } from "../../node/config/genesis_file.ts";
 import { HEIGHT_DISTANCES } from "../../node/limits.ts";
-import { loadBlsSuite } from "../../node/machine/bls_suite.ts";
-import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
+import { loadBlsBackend } from "../../node/machine/bls_backend.ts";
+import { loadSealingBackend } from "../../node/machine/sealing_backend.ts";
 import { readIdentity, writeIdentity } from "../../storage/files/identity_file.ts";
 import { createRealFiles } from "../../storage/files/real_files.ts";
 import { STORE_LIMITS } from "../../storage/limits.ts";
@@ -18,8 +18,8 @@ import { FEE_ASSET, PREFUNDED_AMOUNT, TESTNET_PARAMETERS } from "../../testnet/p
 import type { ChunkName } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import { TimestampMs } from "../../types/ids.ts";
+import { CHUNK_BYTES } from "../../types/sync/chunks.ts";
 import { isCommon } from "../../types/sync/common_heights.ts";
-import { PIECE_BYTES } from "../../types/sync/pieces.ts";
 import { BLOCK_MS, type ChainSize, endOf, growChain, SENDERS, VALIDATORS } from "./long_chain.ts";
 
 /** The last height of each stage's store. `few` and `many` have the same small state, and the same distance from their newest snapshots. */
@@ -77,7 +77,7 @@ export function offeredNamesOf(configFile: string): readonly ChunkName[] {
   return (height && snapshots.at(height)?.names) || [];
 }
 
-export const stateMBOf = (configFile: string): number => (offeredNamesOf(configFile).length * PIECE_BYTES) / 1e6;
+export const stateMBOf = (configFile: string): number => (offeredNamesOf(configFile).length * CHUNK_BYTES) / 1e6;
 
 async function atOnce(directory: string, fill: (unfinished: string) => Promise<void>): Promise<void> {
   const unfinished = `${directory}.unfinished`;
@@ -88,7 +88,7 @@ async function atOnce(directory: string, fill: (unfinished: string) => Promise<v
 }
 
 async function writeFiles(directory: string, size: ChainSize): Promise<void> {
-  const [{ suite: bls }, sealing] = await Promise.all([loadBlsSuite(), loadSealingSuite()]);
+  const [{ suite: bls }, sealing] = await Promise.all([loadBlsBackend(), loadSealingBackend()]);
   const plan = { directory, validators: VALIDATORS, builders: 0, takesBids: false, application: "ledger", accounts: 1 } as const;
   const { genesis } = await writeNetworkFiles({ ...plan, parameters: TESTNET_PARAMETERS, bls, sealing });
   const balances = SENDERS.map(({ account }) => ({ account, asset: FEE_ASSET, amount: PREFUNDED_AMOUNT }));

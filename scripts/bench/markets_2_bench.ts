@@ -6,7 +6,7 @@ import { MARKET_LIMITS } from "../../modules/markets/limits.ts";
 import { MARKET_OPERATION_KINDS as KINDS, ORDER_OPTIONS } from "../../types/markets/market_operation.ts";
 import { medianOf } from "./harness.ts";
 import { loadHasher } from "./ledger_bench.ts";
-import { byMaker, type Fields, fillBook, MAKERS, type MarketsFigures, MarketsWorld, MIDDLE, measure } from "./markets_bench.ts";
+import { byMaker, type Fields, fillBook, MAKERS, type MarketsFigures, MarketsFixture, MIDDLE, measure } from "./markets_bench.ts";
 
 const TURNS = 6;
 const AUCTIONS = 9;
@@ -15,12 +15,12 @@ type Hasher = Awaited<ReturnType<typeof loadHasher>>;
 
 /** By operation: the microseconds of version 1, and the time of version 2 as a multiple of it. */
 function compareVersions(hasher: Hasher) {
-  const worlds = [1, 2].map((version) => new MarketsWorld(3 + MAKERS, hasher, version));
-  for (const world of worlds) fillBook(world, { orders: 1_000, firstMaker: MAKERS + 1 });
-  worlds.forEach(measure);
+  const fixtures = [1, 2].map((version) => new MarketsFixture(3 + MAKERS, hasher, version));
+  for (const fixture of fixtures) fillBook(fixture, { orders: 1_000, firstMaker: MAKERS + 1 });
+  fixtures.forEach(measure);
   const turns = Array.from({ length: TURNS }, (_, turn) => {
     // The one that runs first inherits the other's garbage.
-    const figures = turn % 2 === 0 ? worlds.map(measure) : worlds.toReversed().map(measure).reverse();
+    const figures = turn % 2 === 0 ? fixtures.map(measure) : fixtures.toReversed().map(measure).reverse();
     return figures as [MarketsFigures, MarketsFigures];
   });
   const of = (name: keyof MarketsFigures) => ({
@@ -32,7 +32,7 @@ function compareVersions(hasher: Hasher) {
 
 /** 8,192 orders on each side rest in two blocks, at 1,000 prices and with unequal sizes. The block of the auction fills nearly all. */
 function measureAuction(hasher: Hasher) {
-  const world = new MarketsWorld(3 + MAKERS, hasher, 2);
+  const fixture = new MarketsFixture(3 + MAKERS, hasher, 2);
   const orderOf =
     (isSell: boolean) =>
     (maker: number, index: number): Fields => {
@@ -43,9 +43,9 @@ function measureAuction(hasher: Hasher) {
     };
   const auctions = Array.from({ length: AUCTIONS }, () => {
     // A block of the bench lasts 1 ms, so the auction is due in the third block after this one.
-    world.runEncoded(0, [{ type: "marketSet", market: 1, state: "open", batchMs: 3 }]);
-    for (const isSell of [false, true]) world.run(byMaker(world, orderOf(isSell)));
-    return world.run([]);
+    fixture.runEncoded(0, [{ type: "marketSet", market: 1, state: "open", batchMs: 3 }]);
+    for (const isSell of [false, true]) fixture.run(byMaker(fixture, orderOf(isSell)));
+    return fixture.run([]);
   });
   const fills = medianOf(auctions.map((auction) => auction.fills));
   if (fills < 0.95 * MARKET_LIMITS.auctionTradesMax) throw new Error(`the auction of the bench is not full: ${fills} trades`);

@@ -76,7 +76,7 @@ export interface Fields {
   readonly last?: number;
 }
 
-export class MarketsWorld {
+export class MarketsFixture {
   readonly ledger: Ledger;
   readonly #accounts: readonly AccountId[];
   readonly #nonces: number[];
@@ -184,7 +184,7 @@ export function genesisOf(accounts: readonly AccountId[]): Genesis {
 }
 
 /** Orders that stay in the book: half to buy, half to sell, at prices around the middle. */
-export function fillBook(world: MarketsWorld, { orders, firstMaker }: { readonly orders: number; readonly firstMaker: number }): void {
+export function fillBook(fixture: MarketsFixture, { orders, firstMaker }: { readonly orders: number; readonly firstMaker: number }): void {
   let placed = 0;
   for (let maker = firstMaker; placed < orders; maker++) {
     const ofMaker = Math.min(ORDERS_OF_MAKER, orders - placed);
@@ -197,20 +197,20 @@ export function fillBook(world: MarketsWorld, { orders, firstMaker }: { readonly
     const parts = Array.from({ length: Math.ceil(ofMaker / OPERATIONS) }, (_, part) =>
       operations.slice(part * OPERATIONS, (part + 1) * OPERATIONS),
     );
-    world.run(parts.map((part) => world.transaction(maker, part)));
+    fixture.run(parts.map((part) => fixture.transaction(maker, part)));
     placed += ofMaker;
   }
 }
 
 /** One transaction from each of the makers that act in a round. */
 export const byMaker = (
-  world: MarketsWorld,
+  fixture: MarketsFixture,
   fieldsOf: (maker: number, index: number) => Fields,
   count = OPERATIONS,
 ): readonly ParsedTransaction[] =>
   Array.from({ length: MAKERS }, (_, index) => {
     const maker = index + 1;
-    return world.transaction(
+    return fixture.transaction(
       maker,
       Array.from({ length: count }, (_, at) => fieldsOf(maker, at)),
     );
@@ -218,7 +218,7 @@ export const byMaker = (
 
 const OF_ROUND = MAKERS * OPERATIONS;
 
-export function measure(world: MarketsWorld): MarketsFigures {
+export function measure(fixture: MarketsFixture): MarketsFigures {
   const rest = (maker: number, index: number): Fields => {
     const isSell = index % 2 === 1;
     const distance = 20 + ((maker * 7 + index) % 60);
@@ -226,9 +226,9 @@ export function measure(world: MarketsWorld): MarketsFigures {
     return { kind: KINDS.place, options: ORDER_OPTIONS.postOnly | (isSell ? 1 : 0), price, size: SIZE + maker, last: 10_000 + index };
   };
   const quote = (maker: number, index: number): Fields => {
-    const distance = 10 + ((maker + index + world.ledger.height) % 70);
+    const distance = 10 + ((maker + index + fixture.ledger.height) % 70);
     const prices = { price: MIDDLE - distance, size: SIZE + maker, ask: MIDDLE + distance, askSize: SIZE };
-    return { kind: KINDS.quote, options: index % LAYERS, ...prices, last: world.ledger.height };
+    return { kind: KINDS.quote, options: index % LAYERS, ...prices, last: fixture.ledger.height };
   };
   const cancel = (_: number, index: number): Fields => ({ kind: KINDS.cancel, last: 10_000 + index });
   const take = (maker: number, index: number): Fields => {
@@ -246,19 +246,19 @@ export function measure(world: MarketsWorld): MarketsFigures {
     mixed: [],
   };
   for (let round = 0; round < ROUNDS; round++) {
-    times.place.push(world.run(byMaker(world, rest)).us / OF_ROUND);
-    times.cancel.push(world.run(byMaker(world, cancel)).us / OF_ROUND);
-    world.run(byMaker(world, quote, LAYERS));
-    times.quote.push(world.run(byMaker(world, quote, LAYERS)).us / (MAKERS * LAYERS));
-    world.run(byMaker(world, rest));
-    const { us, fills } = world.run(byMaker(world, take, OPERATIONS / 2));
+    times.place.push(fixture.run(byMaker(fixture, rest)).us / OF_ROUND);
+    times.cancel.push(fixture.run(byMaker(fixture, cancel)).us / OF_ROUND);
+    fixture.run(byMaker(fixture, quote, LAYERS));
+    times.quote.push(fixture.run(byMaker(fixture, quote, LAYERS)).us / (MAKERS * LAYERS));
+    fixture.run(byMaker(fixture, rest));
+    const { us, fills } = fixture.run(byMaker(fixture, take, OPERATIONS / 2));
     times.fill.push(us / fills);
-    world.run(byMaker(world, () => ({ kind: KINDS.cancelAll, options: 3 }), 1));
-    world.run([...byMaker(world, rest, 29), ...byMaker(world, quote, LAYERS)]);
+    fixture.run(byMaker(fixture, () => ({ kind: KINDS.cancelAll, options: 3 }), 1));
+    fixture.run([...byMaker(fixture, rest, 29), ...byMaker(fixture, quote, LAYERS)]);
     const mixed = (maker: number, index: number): Fields =>
       index < 29 ? cancel(maker, index) : index < 45 ? quote(maker, index) : take(maker, index);
-    times.mixed.push(world.run(byMaker(world, mixed, 50)).us / (MAKERS * 50));
-    world.run(byMaker(world, () => ({ kind: KINDS.cancelAll, options: 3 }), 1));
+    times.mixed.push(fixture.run(byMaker(fixture, mixed, 50)).us / (MAKERS * 50));
+    fixture.run(byMaker(fixture, () => ({ kind: KINDS.cancelAll, options: 3 }), 1));
   }
   return {
     placeUs: medianOf(times.place),
@@ -269,13 +269,18 @@ export function measure(world: MarketsWorld): MarketsFigures {
   };
 }
 
-function measureScattered(world: MarketsWorld, { firstMaker, makers }: { readonly firstMaker: number; readonly makers: number }): number {
+function measureScattered(
+  fixture: MarketsFixture,
+  { firstMaker, makers }: { readonly firstMaker: number; readonly makers: number },
+): number {
   const times = Array.from({ length: ROUNDS }, (_, round) => {
     const cancels = Array.from({ length: LAYERS }, (_, index) => ({
       kind: KINDS.cancel,
       last: round + (index * ORDERS_OF_MAKER) / LAYERS,
     }));
-    return world.run(Array.from({ length: makers }, (_, maker) => world.transaction(firstMaker + maker, cancels))).us / (makers * LAYERS);
+    return (
+      fixture.run(Array.from({ length: makers }, (_, maker) => fixture.transaction(firstMaker + maker, cancels))).us / (makers * LAYERS)
+    );
   });
   return medianOf(times);
 }
@@ -290,16 +295,16 @@ function memoryBytes(): number {
 
 export async function benchMarkets({ orders }: { readonly orders: number }): Promise<MarketsBenchReport> {
   const hasher = await loadHasher();
-  const world = new MarketsWorld(3 + MAKERS + Math.ceil(orders / ORDERS_OF_MAKER), hasher);
-  fillBook(world, { orders: 1_000, firstMaker: MAKERS + 1 });
-  measure(world);
-  const withThousandOrders = measure(world);
+  const fixture = new MarketsFixture(3 + MAKERS + Math.ceil(orders / ORDERS_OF_MAKER), hasher);
+  fillBook(fixture, { orders: 1_000, firstMaker: MAKERS + 1 });
+  measure(fixture);
+  const withThousandOrders = measure(fixture);
   const before = memoryBytes();
-  fillBook(world, { orders: orders - 1_000, firstMaker: MAKERS + 2 });
+  fillBook(fixture, { orders: orders - 1_000, firstMaker: MAKERS + 2 });
   const bytesForRestingOrder = (memoryBytes() - before) / (orders - 1_000);
-  const withMillionOrders = measure(world);
+  const withMillionOrders = measure(fixture);
   const millionOverThousand = withThousandOrders.operationsPerSecond / withMillionOrders.operationsPerSecond;
-  const scatteredCancelUs = measureScattered(world, { firstMaker: MAKERS + 2, makers: Math.floor((orders - 1_000) / ORDERS_OF_MAKER) });
+  const scatteredCancelUs = measureScattered(fixture, { firstMaker: MAKERS + 2, makers: Math.floor((orders - 1_000) / ORDERS_OF_MAKER) });
   const hash64Us = medianUs(9, 20_000, () => sha256(new Uint8Array(64)));
   const { placeUs, cancelUs, quoteUs, fillUs } = withMillionOrders;
   const perHash64 = { place: placeUs / hash64Us, cancel: cancelUs / hash64Us, quote: quoteUs / hash64Us, fill: fillUs / hash64Us };

@@ -6,13 +6,13 @@ import process from "node:process";
 import { setTimeout } from "node:timers/promises";
 import type { FinalityChoice } from "../../node/command/finality_option.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
-import { loadBlsSuite } from "../../node/machine/bls_suite.ts";
-import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
+import { loadBlsBackend } from "../../node/machine/bls_backend.ts";
+import { loadSealingBackend } from "../../node/machine/sealing_backend.ts";
 import type { LoadTarget } from "../../testnet/load.ts";
 import { type ApplicationName, type NetworkFiles, writeNetworkFiles } from "../../testnet/network_files.ts";
 import { parametersFor, TESTNET_PASSPHRASE } from "../../testnet/parameters.ts";
 import { createSupervisor, ProcessEnded, type ProcessPlan } from "../../testnet/processes.ts";
-import { waitForSealingKey } from "../../testnet/sealed_traffic.ts";
+import { waitForSealingKey } from "../../testnet/sealed_workload.ts";
 import type { SignaturesChoice } from "../../testnet/signatures_option.ts";
 import { assert } from "../../types/assert.ts";
 import type { SealingKey } from "../../types/sealing/sealing.ts";
@@ -55,7 +55,7 @@ export function withMeasuredCluster<Result>(
 ): Promise<Result> {
   return untilInterrupted((interrupted) =>
     inDirectory(async (directory) => {
-      const [{ suite: bls }, sealing] = await Promise.all([loadBlsSuite(), loadSealingSuite()]);
+      const [{ suite: bls }, sealing] = await Promise.all([loadBlsBackend(), loadSealingBackend()]);
       const parameters = { ...parametersFor(plan.application, 0), deltaMsMin: DELTA_MS_MIN };
       const files = await writeNetworkFiles({ ...plan, directory, builders: 0, takesBids: false, parameters, bls, sealing });
       const ending = new AbortController();

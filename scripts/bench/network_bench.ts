@@ -22,7 +22,7 @@ const COUNT = 4;
 const FRAME_TRANSACTION_BYTES = 280;
 const BULK_TRANSACTION_BYTES = 60 * 1024;
 const BULK_BYTES = 128 * 1024 * 1024;
-const ANSWER_MS = 30_000;
+const RESPONSE_MS = 30_000;
 const ECHO = 0;
 const GOSSIP = 1;
 const BULK = 2;
@@ -165,7 +165,7 @@ class Prober {
     this.#missing = echoes;
     const startMs = performance.now();
     await new Promise<void>((resolve, reject) => {
-      const timer = setTimeout(() => reject(new Error(`no answer to probe ${sequence}`)), ANSWER_MS);
+      const timer = setTimeout(() => reject(new Error(`no answer to probe ${sequence}`)), RESPONSE_MS);
       this.#resolve = () => {
         clearTimeout(timer);
         resolve();

@@ -10,8 +10,8 @@ import { CommandFailure } from "../../node/command/failure.ts";
 import type { Output } from "../../node/command/output.ts";
 import { END_SIGNALS } from "../../node/command/run.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
-import { loadBlsSuite } from "../../node/machine/bls_suite.ts";
-import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
+import { loadBlsBackend } from "../../node/machine/bls_backend.ts";
+import { loadSealingBackend } from "../../node/machine/sealing_backend.ts";
 import { prepareDirectory } from "../../testnet/directory.ts";
 import { extraAssetsOf, loadTestnetModules, type ModuleRun, startModules } from "../../testnet/module_testnet.ts";
 import { createMonitor, type Monitor, type MonitorTarget } from "../../testnet/monitor.ts";
@@ -21,7 +21,7 @@ import { parseOptions, type TestnetOptions } from "../../testnet/options.ts";
 import { accountRangesOf, parametersFor, TESTNET_PASSPHRASE } from "../../testnet/parameters.ts";
 import { createSupervisor, ProcessEnded, type ProcessPlan } from "../../testnet/processes.ts";
 import { createRpcClient } from "../../testnet/rpc_client.ts";
-import { createTraffic } from "../../testnet/traffic.ts";
+import { createWorkload } from "../../testnet/run_workload.ts";
 import type { PruningValidatorPlan } from "./pruning_validator.ts";
 
 export interface PruningPlan {
@@ -114,7 +114,7 @@ async function runIn<Result>(
       stops.push(() => run.stop());
     }
     const ofModules = (): number => runs.reduce((sum, run) => sum + run.openTransactions(), 0);
-    const { load } = await createTraffic({ ...shared, finalized: () => monitor.agreement.transactions - ofModules() });
+    const { load } = await createWorkload({ ...shared, finalized: () => monitor.agreement.transactions - ofModules() });
     stops.push(() => load.stop(AbortSignal.abort()));
     load.start();
     return await work({
@@ -134,7 +134,7 @@ function testnetOptionsOf({ load, operationsPerTransaction }: PruningPlan): Test
 }
 
 async function writeFiles(directory: string, options: TestnetOptions, { historyGb }: PruningPlan): Promise<NetworkFiles> {
-  const [{ suite: bls }, sealing] = await Promise.all([loadBlsSuite(), loadSealingSuite()]);
+  const [{ suite: bls }, sealing] = await Promise.all([loadBlsBackend(), loadSealingBackend()]);
   const files = await writeNetworkFiles({
     ...{ directory, validators: VALIDATORS, builders: 0, takesBids: false, application: "ledger", bls, sealing },
     accounts: accountRangesOf(options).count,

@@ -15,7 +15,7 @@ import { withFastFinality } from "../../simulator/scenario/finality.ts";
 import { parseMatrix } from "../../simulator/scenario/latency.ts";
 import type { LatencyMatrix, Scenario } from "../../simulator/scenario/manifest.ts";
 import { SMALL_MATRIX } from "../../simulator/scenario/small_matrix.ts";
-import type { Fact } from "../../simulator/trace/facts.ts";
+import type { TraceEvent } from "../../simulator/trace/events.ts";
 import { createStream } from "../../simulator/trace/streams.ts";
 import type { BlockHash } from "../../types/ids.ts";
 
@@ -78,14 +78,14 @@ function scenarioOf(matrix: LatencyMatrix, { validators, down }: Size, seed: num
 function finalityMsOf(each: Scenario): number {
   const proposedAtMs = new Map<BlockHash, number>();
   const samples: number[] = [];
-  function observe(fact: Fact): void {
-    const atMs = fact.atUs / 1_000;
-    if (fact.type === "signedProposal" && atMs >= WARM_UP_MS && atMs < WARM_UP_MS + MEASURED_MS) {
-      const blockHash = hashHeader(fact.proposal.header);
-      if (fact.proposal.header.transactionCount > 0 && !proposedAtMs.has(blockHash)) proposedAtMs.set(blockHash, atMs);
+  function observe(event: TraceEvent): void {
+    const atMs = event.atUs / 1_000;
+    if (event.type === "signedProposal" && atMs >= WARM_UP_MS && atMs < WARM_UP_MS + MEASURED_MS) {
+      const blockHash = hashHeader(event.proposal.header);
+      if (event.proposal.header.transactionCount > 0 && !proposedAtMs.has(blockHash)) proposedAtMs.set(blockHash, atMs);
     }
-    if (fact.type !== "ordered" || atMs >= RUN_MS) return;
-    for (const { blockHash } of fact.blocks) {
+    if (event.type !== "ordered" || atMs >= RUN_MS) return;
+    for (const { blockHash } of event.blocks) {
       const sinceMs = proposedAtMs.get(blockHash);
       if (sinceMs !== undefined) samples.push(atMs - sinceMs);
     }

@@ -3,13 +3,13 @@
  *  Run: node scripts/bench/sealing_bench.ts */
 
 import process from "node:process";
+import { createSealingBackend } from "../../crypto/sealing/backend.ts";
 import { nobleGroup } from "../../crypto/sealing/noble_group.ts";
-import { createSealingSuite } from "../../crypto/sealing/suite.ts";
-import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
+import { loadSealingBackend } from "../../node/machine/sealing_backend.ts";
 import { createFastSealing } from "../../simulator/cluster/fast_sealing.ts";
 import { asciiBytes } from "../../types/bytes.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
-import type { KeyDeal, SealingSuite, Share } from "../../types/sealing/sealing.ts";
+import type { KeyDeal, SealingBackend, Share } from "../../types/sealing/sealing.ts";
 import { medianUs } from "./harness.ts";
 
 /** Microseconds of one core for one call. `perShare` are the same figures divided by one share, the cost of one multiplication. */
@@ -52,19 +52,19 @@ const filled = (length: number, value: number): Uint8Array => new Uint8Array(len
 
 /** The primitives of the suite that validators run, without key generation. */
 export async function benchPrimitives(): Promise<SealingFigures> {
-  return figuresOf(await loadSealingSuite(), 40);
+  return figuresOf(await loadSealingBackend(), 40);
 }
 
 export async function benchSealing(): Promise<SealingBenchReport> {
-  const sodium = await loadSealingSuite();
+  const sodium = await loadSealingBackend();
   return {
     sodium: { ...figuresOf(sodium, 40), deals: Object.fromEntries(DEAL_SIZES.map((count) => [`n${count}`, dealFigures(sodium, count)])) },
-    noble: figuresOf(createSealingSuite(nobleGroup), 6),
+    noble: figuresOf(createSealingBackend(nobleGroup), 6),
     fast: figuresOf(createFastSealing(), 2_000),
   };
 }
 
-function figuresOf(suite: SealingSuite, calls: number): SealingFigures {
+function figuresOf(suite: SealingBackend, calls: number): SealingFigures {
   const measure = (work: () => unknown, share = 1): number =>
     medianUs({ rounds: 7, calls: Math.max(1, Math.ceil(calls * share)), work: () => void work() });
   const secretShare = suite.deriveSecretKey(filled(32, 3));
@@ -116,7 +116,7 @@ function figuresOf(suite: SealingSuite, calls: number): SealingFigures {
   };
 }
 
-function dealFigures(suite: SealingSuite, count: number): DealFigures {
+function dealFigures(suite: SealingBackend, count: number): DealFigures {
   const threshold = thresholdOf(count);
   const secretKeys = Array.from({ length: count }, (_, index) => suite.deriveSecretKey(filled(32, index)));
   const recipients = secretKeys.map(suite.publicKeyOf);

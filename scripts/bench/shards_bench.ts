@@ -10,7 +10,7 @@ import { assert } from "../../types/assert.ts";
 import { HUB } from "../../types/shards/limits.ts";
 import { medianOf } from "./harness.ts";
 import { loadHasher } from "./ledger_bench.ts";
-import { requireSuccess, ShardsWorld } from "./shards_world.ts";
+import { requireSuccess, ShardsFixture } from "./shards_fixture.ts";
 
 type Ledgers = Readonly<Record<"inline" | "threaded", Ledger>>;
 
@@ -31,10 +31,10 @@ function timed(ledger: Ledger, blocks: readonly ExecutableBlock[]): Times {
   return { ms, threadMs: (user + system) / 1_000 };
 }
 
-function measureRounds(worlds: Readonly<Record<"plain" | "sharded", ShardsWorld>>, ledgers: Ledgers & { readonly plain: Ledger }) {
+function measureRounds(fixtures: Readonly<Record<"plain" | "sharded", ShardsFixture>>, ledgers: Ledgers & { readonly plain: Ledger }) {
   let operations = 0;
   const rounds = Array.from({ length: WARM_UP_ROUNDS + ROUNDS }, (_, round) => {
-    const [ofPlain, blocks] = [worlds.plain.round(), worlds.sharded.round()];
+    const [ofPlain, blocks] = [fixtures.plain.round(), fixtures.sharded.round()];
     operations = blocks.flatMap(({ transactions }) => [...transactions]).reduce((sum, { operationCount }) => sum + operationCount, 0);
     // The one that runs first inherits the garbage of composing the blocks.
     const names = ["plain", "inline", "threaded"] as const;
@@ -60,9 +60,9 @@ function measureRounds(worlds: Readonly<Record<"plain" | "sharded", ShardsWorld>
 }
 
 /** Market 2 goes back and forth between shard 1 and the hub. */
-function measureMoves(world: ShardsWorld, ledgers: Ledgers) {
-  const filling = world.fill(2, MOVED_ORDERS / MAKERS);
-  const moves = Array.from({ length: MOVES }, (_, move) => world.move(2, move % 2 === 0 ? HUB : 1));
+function measureMoves(fixture: ShardsFixture, ledgers: Ledgers) {
+  const filling = fixture.fill(2, MOVED_ORDERS / MAKERS);
+  const moves = Array.from({ length: MOVES }, (_, move) => fixture.move(2, move % 2 === 0 ? HUB : 1));
   const msOn = (ledger: Ledger): number => {
     timed(ledger, [filling]);
     const times = moves.map((blocks) => timed(ledger, blocks).ms);
@@ -76,7 +76,7 @@ function measureMoves(world: ShardsWorld, ledgers: Ledgers) {
 export async function benchShards() {
   const [hasher, workers] = [await loadHasher(), await startShardWorkers(1)];
   try {
-    const [plain, sharded] = [1, 2].map((count) => new ShardsWorld({ makers: MAKERS, count })) as [ShardsWorld, ShardsWorld];
+    const [plain, sharded] = [1, 2].map((count) => new ShardsFixture({ makers: MAKERS, count })) as [ShardsFixture, ShardsFixture];
     const ledgers = {
       plain: plain.openLedger({ hasher }),
       inline: sharded.openLedger({ hasher }),

@@ -9,7 +9,7 @@ import { STORE_LIMITS } from "../../storage/limits.ts";
 import { Snapshots } from "../../storage/snapshots/snapshots.ts";
 import { bytesOfChunk } from "../../types/sync/chunk.ts";
 import { inDirectory } from "./harness.ts";
-import { createWorld, loadHasher } from "./ledger_bench.ts";
+import { createFixture, loadHasher } from "./ledger_bench.ts";
 import { STATES } from "./states.ts";
 
 /** CPU time, except for `wallMs`. */
@@ -44,7 +44,7 @@ export function benchSnapshots(options: { readonly accounts: number }): Promise<
 
 async function benchLoading(accounts: number, open: (name: string) => Snapshots): Promise<SnapshotFigures> {
   const hasher = await loadHasher();
-  const { ledger, genesis, chainId } = createWorld(accounts, hasher);
+  const { ledger, genesis, chainId } = createFixture(accounts, hasher);
   const snapshot = { ...ledger.snapshot(), keygen: new Uint8Array(0) };
   const plan = ledger.planOf(snapshot.manifest, snapshot.root);
   if (plan === undefined) throw new Error("the manifest does not reach its root");

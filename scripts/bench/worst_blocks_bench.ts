@@ -2,8 +2,8 @@
  *  and the passes that cannot be split (X141, X143). At capacity, `count` is 1,000,000.
  *  Run: node scripts/bench/worst_blocks_bench.ts [count] [revision] [case …] */
 
-import { BTC, COIN, DOLLAR, MarginWorld, op, order, type Plan, SPOT, START_PRICE, USD } from "../../modules/margin/sim/world.ts";
-import { OptionsWorld } from "../../modules/options/test/options_world.ts";
+import { BTC, COIN, DOLLAR, MarginFixture, op, order, type Plan, SPOT, START_PRICE, USD } from "../../modules/margin/sim/fixture.ts";
+import { OptionsFixture } from "../../modules/options/test/options_fixture.ts";
 import { encodeMarketOperation } from "../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../types/markets/markets.ts";
 import { LATEST_REVISION } from "../../types/revisions.ts";
@@ -23,31 +23,31 @@ const range = (length: number): number[] => Array.from({ length }, (_, index) =>
 const chunksOf = <T>(items: readonly T[], size: number): T[][] =>
   range(Math.ceil(items.length / size)).map((chunk) => items.slice(chunk * size, (chunk + 1) * size));
 
-function blockMs(world: MarginWorld, plans: readonly Plan[] = [], afterMs = 1): number {
-  const block = world.block(plans, afterMs);
+function blockMs(fixture: MarginFixture, plans: readonly Plan[] = [], afterMs = 1): number {
+  const block = fixture.block(plans, afterMs);
   const start = process.cpuUsage();
-  const { moduleFailures = [] } = world.ledger.execute(block);
+  const { moduleFailures = [] } = fixture.ledger.execute(block);
   const { user, system } = process.cpuUsage(start);
   if (moduleFailures.length > 0) throw new Error(`a handler failed: ${moduleFailures[0]?.message}`);
   return Math.round((user + system) / 1_000);
 }
 
-const nextSecondMs = (world: MarginWorld): number => blockMs(world, [], 1_000 - (world.timeMs % 1_000));
+const nextSecondMs = (fixture: MarginFixture): number => blockMs(fixture, [], 1_000 - (fixture.timeMs % 1_000));
 
 /** For the set-up, which reads no events. */
-function execute(world: MarginWorld, plans: readonly Plan[]): void {
-  const { receipts } = world.ledger.execute(world.block(plans, 0));
+function execute(fixture: MarginFixture, plans: readonly Plan[]): void {
+  const { receipts } = fixture.ledger.execute(fixture.block(plans, 0));
   if (receipts.some(({ operationCodes }) => operationCodes.some((code) => code !== 0))) throw new Error("the set-up fails");
 }
 
 /** Alice has `count` spot orders to sell. Returns her subaccounts. */
-function fillBook(world: MarginWorld, count: number, tillMs = 0): number[] {
+function fillBook(fixture: MarginFixture, count: number, tillMs = 0): number[] {
   const subaccounts = range(Math.floor(count / SUBACCOUNT_ORDERS));
   for (const subaccount of subaccounts) {
     const sales = range(SUBACCOUNT_ORDERS).map((at) =>
       order("sell", 20, START_PRICE + (at % 500), { market: SPOT, subaccount, tillMs, mode: "postOnly" }),
     );
-    execute(world, [
+    execute(fixture, [
       ["alice", { type: "subaccountOpen", subaccount }, { type: "deposit", subaccount, asset: COIN, grains: 10 ** 10 }],
       ...chunksOf(sales, 1_000).map((chunk): Plan => ["alice", ...chunk]),
     ]);
@@ -55,65 +55,65 @@ function fillBook(world: MarginWorld, count: number, tillMs = 0): number[] {
   return subaccounts;
 }
 
-const spotWorld = ({ revision, hasher }: Setting): MarginWorld =>
-  new MarginWorld({ revision, hasher, isAudited: false, marketLimits: { ordersCrowded: 2 ** 20 - 1 } });
+const spotFixture = ({ revision, hasher }: Setting): MarginFixture =>
+  new MarginFixture({ revision, hasher, isAudited: false, marketLimits: { ordersCrowded: 2 ** 20 - 1 } });
 
-function openBuyer(world: MarginWorld): void {
-  world.must(["bob", { type: "subaccountOpen", subaccount: 0 }, { type: "deposit", subaccount: 0, asset: USD, grains: 10 ** 15 }]);
+function openBuyer(fixture: MarginFixture): void {
+  fixture.must(["bob", { type: "subaccountOpen", subaccount: 0 }, { type: "deposit", subaccount: 0, asset: USD, grains: 10 ** 15 }]);
 }
 
 /** X76: each subaccount cancels all, and then places an order, which needs the marked ones to end. */
 function massCancel(setting: Setting): Figures {
-  const world = spotWorld(setting);
-  const plans = fillBook(world, setting.count).map(
+  const fixture = spotFixture(setting);
+  const plans = fillBook(fixture, setting.count).map(
     (subaccount): Plan => [
       "alice",
       { type: "cancelAll", subaccount, market: ALL_MARKETS, sides: "both" },
       order("sell", 20, START_PRICE, { market: SPOT, subaccount, mode: "postOnly" }),
     ],
   );
-  return { "cancel and place": blockMs(world, plans), "the next block": blockMs(world) };
+  return { "cancel and place": blockMs(fixture, plans), "the next block": blockMs(fixture) };
 }
 
 /** X26: all orders expire at once, and a taker meets them. */
 function expiredBook(setting: Setting): Figures {
-  const world = spotWorld(setting);
-  fillBook(world, setting.count, world.timeMs + 500);
-  openBuyer(world);
-  return { "a taker meets expired orders": blockMs(world, [["bob", order("buy", 100, 10_900, { market: SPOT })]], 500) };
+  const fixture = spotFixture(setting);
+  fillBook(fixture, setting.count, fixture.timeMs + 500);
+  openBuyer(fixture);
+  return { "a taker meets expired orders": blockMs(fixture, [["bob", order("buy", 100, 10_900, { market: SPOT })]], 500) };
 }
 
 /** X71: all orders of the book would trade. */
 function auction(setting: Setting): Figures {
-  const world = spotWorld(setting);
-  fillBook(world, setting.count);
-  openBuyer(world);
-  world.must(["venue", { type: "marketSet", market: SPOT, state: "open", batchMs: 100 }]);
-  return { "price and trades": blockMs(world, [["bob", order("buy", 20 * setting.count, 10_900, { market: SPOT })]], 200) };
+  const fixture = spotFixture(setting);
+  fillBook(fixture, setting.count);
+  openBuyer(fixture);
+  fixture.must(["venue", { type: "marketSet", market: SPOT, state: "open", batchMs: 100 }]);
+  return { "price and trades": blockMs(fixture, [["bob", order("buy", 20 * setting.count, 10_900, { market: SPOT })]], 200) };
 }
 
 /** X71: all orders of a contract's book would trade, so margin is asked about each. */
 function contractAuction({ count, revision, hasher }: Setting): Figures {
   const terms = { initialPpm: 100_000, capUnits: 2 ** 29 };
-  const world = new MarginWorld({ revision, hasher, isAudited: false, terms, marketLimits: { ordersCrowded: 2 ** 20 - 1 } });
+  const fixture = new MarginFixture({ revision, hasher, isAudited: false, terms, marketLimits: { ordersCrowded: 2 ** 20 - 1 } });
   const opening = (subaccount: number, dollars: number) =>
     [{ type: "subaccountOpen", subaccount }, op("deposit", { subaccount, asset: USD, grains: dollars * DOLLAR })] as const;
   for (const subaccount of range(Math.floor(count / SUBACCOUNT_ORDERS))) {
     const sales = range(SUBACCOUNT_ORDERS).map((at) => order("sell", 20, START_PRICE + (at % 100), { subaccount, mode: "postOnly" }));
-    execute(world, [["alice", ...opening(subaccount, 20_000)], ...chunksOf(sales, 1_000).map((chunk): Plan => ["alice", ...chunk])]);
+    execute(fixture, [["alice", ...opening(subaccount, 20_000)], ...chunksOf(sales, 1_000).map((chunk): Plan => ["alice", ...chunk])]);
   }
-  world.must(["bob", ...opening(0, 20 * count)]);
-  world.must(["venue", { type: "marketSet", market: BTC, state: "open", batchMs: 100 }]);
-  const before = world.contract().openInterest;
-  const ms = blockMs(world, [["bob", order("buy", 20 * count, START_PRICE + 100)]], 200);
-  if (world.contract().openInterest === before) throw new Error("the auction does not trade");
+  fixture.must(["bob", ...opening(0, 20 * count)]);
+  fixture.must(["venue", { type: "marketSet", market: BTC, state: "open", batchMs: 100 }]);
+  const before = fixture.contract().openInterest;
+  const ms = blockMs(fixture, [["bob", order("buy", 20 * count, START_PRICE + 100)]], 200);
+  if (fixture.contract().openInterest === before) throw new Error("the auction does not trade");
   return { "price and trades": ms };
 }
 
 /** X45, X46: half of the accounts are long at a leverage of 10, and the price falls by a fifth. The fund is empty. */
 function bankruptcies({ count, revision, hasher }: Setting): Figures {
   const traders = range(2 * Math.floor(count / 200)).map((index) => `trader ${index}`);
-  const world = new MarginWorld({
+  const fixture = new MarginFixture({
     revision,
     hasher,
     traders,
@@ -129,13 +129,13 @@ function bankruptcies({ count, revision, hasher }: Setting): Figures {
       order(at % 2 === 0 ? "buy" : "sell", 100, START_PRICE, { subaccount, mode: at % 2 === 0 ? "limit" : "postOnly" }),
     ]),
   ];
-  for (const names of chunksOf(traders, 8)) execute(world, names.map(planOf));
-  world.report({ [BTC]: 7_900 });
-  const figures: Figures = { "all longs below maintenance margin": nextSecondMs(world) };
-  world.report({ [BTC]: 7_000 });
-  const blocks = [nextSecondMs(world)];
-  while (world.contract().mark !== 7_000) {
-    blocks.push(blockMs(world, world.reports()));
+  for (const names of chunksOf(traders, 8)) execute(fixture, names.map(planOf));
+  fixture.report({ [BTC]: 7_900 });
+  const figures: Figures = { "all longs below maintenance margin": nextSecondMs(fixture) };
+  fixture.report({ [BTC]: 7_000 });
+  const blocks = [nextSecondMs(fixture)];
+  while (fixture.contract().mark !== 7_000) {
+    blocks.push(blockMs(fixture, fixture.reports()));
     if (blocks.length > count) throw new Error("the mark does not move");
   }
   return { ...figures, [`slowest of ${blocks.length} blocks of bankruptcies and deleveraging`]: Math.max(...blocks) };
@@ -143,9 +143,9 @@ function bankruptcies({ count, revision, hasher }: Setting): Figures {
 
 /** X41, X96: a 128th as many accounts have a position in each of 64 options. */
 function portfolios({ count, revision, hasher }: Setting): Figures {
-  const world = new OptionsWorld({ revision, hasher, isAudited: false });
-  const series = world.list({ hasFuture: false, kinds: "calls", strikes: range(64).map((at) => 9_000 + 20 * at) });
-  const marks = series.map((market) => world.series(market).mark);
+  const fixture = new OptionsFixture({ revision, hasher, isAudited: false });
+  const series = fixture.list({ hasFuture: false, kinds: "calls", strikes: range(64).map((at) => 9_000 + 20 * at) });
+  const marks = series.map((market) => fixture.series(market).mark);
   const subaccounts = range(Math.floor(count / 256));
   const ordersOf = (side: "buy" | "sell", subaccount: number) =>
     series.map((market, at) => order(side, 120, marks[at] as number, { market, subaccount, mode: side === "buy" ? "limit" : "postOnly" }));
@@ -153,25 +153,25 @@ function portfolios({ count, revision, hasher }: Setting): Figures {
     ["alice", ...ordersOf("buy", subaccount)],
     ["bob", ...ordersOf("sell", subaccount)],
   ];
-  world.must(["venue", op("setTerms", { market: BTC, initialPpm: 100_000, capUnits: 2 ** 29, takerPpm: 0, makerPpm: 0, rebatePpm: 0 })]);
+  fixture.must(["venue", op("setTerms", { market: BTC, initialPpm: 100_000, capUnits: 2 ** 29, takerPpm: 0, makerPpm: 0, rebatePpm: 0 })]);
   for (const subaccount of subaccounts) {
     const opening = [{ type: "subaccountOpen", subaccount } as const, op("deposit", { subaccount, asset: USD, grains: 10 ** 5 * DOLLAR })];
-    execute(world, [["alice", ...opening], ["bob", ...opening], ...tradeOf(subaccount)]);
+    execute(fixture, [["alice", ...opening], ["bob", ...opening], ...tradeOf(subaccount)]);
   }
   const some = subaccounts.slice(0, 32);
   const perSlotUs = (plans: readonly Plan[]): number =>
-    Math.round((1_000 * blockMs(world, plans)) / plans.reduce((sum, plan) => sum + plan.length - 1, 0));
+    Math.round((1_000 * blockMs(fixture, plans)) / plans.reduce((sum, plan) => sum + plan.length - 1, 0));
   const traded = perSlotUs(some.flatMap(tradeOf));
   const resting = some.map((subaccount) => order("buy", 200, 900, { market: series[0] as number, subaccount, mode: "postOnly" }));
-  world.must(["alice", ...resting]);
+  fixture.must(["alice", ...resting]);
   const undone = resting.map(({ subaccount, market, id }): Plan => {
     const cancel = { ...encodeMarketOperation({ type: "cancel", subaccount, market, id, openSize: 0 }), flags: 1 };
     return ["alice", ...range(128).flatMap(() => [[cancel], { type: "cancel", subaccount, market, id: 0, openSize: 0 } as const])];
   });
   const rolledBack = perSlotUs(undone);
-  world.report({ [BTC]: START_PRICE + 10 });
+  fixture.report({ [BTC]: START_PRICE + 10 });
   return {
-    "new marks": nextSecondMs(world),
+    "new marks": nextSecondMs(fixture),
     "µs for an order that trades": traded,
     "µs for a slot of cancels that are rolled back": rolledBack,
   };

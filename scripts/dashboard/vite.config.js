@@ -62,7 +62,7 @@ const withoutDescriptions = {
 };
 
 /** The page has these declarations only because margin's names them. A declaration's hash does not cover the advice of its errors. */
-const withoutAdvice = {
+const withoutHints = {
   name: "without-advice",
   enforce: "pre",
   transform(code, id) {
@@ -116,7 +116,7 @@ export default {
     withoutTrees,
     withoutPlotHelpers,
     withoutDescriptions,
-    withoutAdvice,
+    withoutHints,
     withoutConstantChecks,
     withoutUnusedMethods,
   ],

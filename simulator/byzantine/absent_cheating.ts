@@ -3,8 +3,8 @@
  *  it withholds its decryption shares, seeds and proofs. If such a deal counted, the victims' shares and its own would be missing, and
  *  nothing could be decrypted (KG7). A key of rules 1 has that weakness, so there it waits for the next key (KG8). */
 
-import { unchanged } from "./ballots.ts";
 import type { ByzantineContext, KeygenCheat, Strategy } from "./strategy.ts";
+import { unchanged } from "./vote_payloads.ts";
 
 export function createAbsentCheating(): Strategy {
   return {

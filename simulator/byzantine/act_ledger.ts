@@ -4,56 +4,56 @@
 
 import type { Justification } from "../../types/blocks/block.ts";
 import { Signers } from "../../types/votes/validator_set.ts";
-import type { Ballot, Certificate } from "../../types/votes/vote.ts";
-import { areEvidence } from "../trace/ballot_kinds.ts";
-import type { WireMessage } from "../trace/facts.ts";
-import { ballotName } from "./ballots.ts";
+import type { Certificate, VotePayload } from "../../types/votes/vote.ts";
+import type { WireMessage } from "../trace/events.ts";
+import { areEvidence } from "../trace/vote_kinds.ts";
 import { createFifoMap } from "./memory.ts";
 import type { ByzantineContext } from "./strategy.ts";
+import { voteName } from "./vote_payloads.ts";
 
 export interface ActLedger {
   /** Records a ballot that the honest replica signs. */
-  noteMachine(ballot: Ballot): void;
+  noteMachine(ballot: VotePayload): void;
   /** The `beforeVote` of a strategy that lets the replica sign every ballot: records the ballot and returns it. */
-  readonly passVote: (ballot: Ballot) => readonly Ballot[];
+  readonly passVote: (ballot: VotePayload) => readonly VotePayload[];
   /** Records a ballot that the strategy signs. */
-  noteOwn(ballot: Ballot): void;
+  noteOwn(ballot: VotePayload): void;
   /** Records and signs one. */
-  sign(ballot: Ballot, context: ByzantineContext): WireMessage;
-  hasSigned(ballot: Ballot): boolean;
+  sign(ballot: VotePayload, context: ByzantineContext): WireMessage;
+  hasSigned(ballot: VotePayload): boolean;
   /** Did we sign something of this view that no honest validator signs together with `ballot`? */
-  contradicts(ballot: Ballot): boolean;
+  contradicts(ballot: VotePayload): boolean;
   /** Everything signed in a view. */
-  signedIn(view: number): readonly Ballot[];
+  signedIn(view: number): readonly VotePayload[];
   /** Filters `message` so that the replica does not learn that its key signed something without it. */
   concealed(message: WireMessage, context: ByzantineContext): readonly WireMessage[];
 }
 
 interface SignedView {
-  readonly machine: Map<string, Ballot>;
-  readonly own: Map<string, Ballot>;
+  readonly machine: Map<string, VotePayload>;
+  readonly own: Map<string, VotePayload>;
 }
 
 const VIEWS_MAX = 256;
-const BALLOTS_PER_VIEW_MAX = 64;
+const VOTE_PAYLOADS_PER_VIEW_MAX = 64;
 
 export function createActLedger(): ActLedger {
   const views = createFifoMap<number, SignedView>(VIEWS_MAX);
   const viewOf = (view: number): SignedView => views.ensure(view, () => ({ machine: new Map(), own: new Map() }));
-  const note = (signed: Map<string, Ballot>, ballot: Ballot): void => {
-    if (signed.size < BALLOTS_PER_VIEW_MAX) signed.set(ballotName(ballot), ballot);
+  const note = (signed: Map<string, VotePayload>, ballot: VotePayload): void => {
+    if (signed.size < VOTE_PAYLOADS_PER_VIEW_MAX) signed.set(voteName(ballot), ballot);
   };
-  const signedIn = (view: number): readonly Ballot[] => {
+  const signedIn = (view: number): readonly VotePayload[] => {
     const signed = views.get(view);
     return signed === undefined ? [] : [...signed.machine.values(), ...signed.own.values()];
   };
-  const isUnknownBallot = (ballot: Ballot): boolean => {
+  const isUnknownVotePayload = (ballot: VotePayload): boolean => {
     const signed = views.get(ballot.view);
-    const name = ballotName(ballot);
+    const name = voteName(ballot);
     return signed?.own.has(name) === true && !signed.machine.has(name);
   };
   const isBehindItsBack = ({ ballot, signers }: Certificate, context: ByzantineContext): boolean =>
-    isUnknownBallot(ballot) && Signers.has(signers, context.self);
+    isUnknownVotePayload(ballot) && Signers.has(signers, context.self);
   return {
     noteMachine: (ballot) => note(viewOf(ballot.view).machine, ballot),
     passVote(ballot) {
@@ -65,13 +65,13 @@ export function createActLedger(): ActLedger {
       note(viewOf(ballot.view).own, ballot);
       return { type: "vote", vote: context.signVote(ballot) };
     },
-    hasSigned: (ballot) => signedIn(ballot.view).some((signed) => ballotName(signed) === ballotName(ballot)),
+    hasSigned: (ballot) => signedIn(ballot.view).some((signed) => voteName(signed) === voteName(ballot)),
     contradicts: (ballot) => signedIn(ballot.view).some((signed) => areEvidence(signed, ballot)),
     signedIn,
     concealed(message, context) {
       if (message.type === "signatures") {
         const { held } = message;
-        const votes = held.votes.filter(({ ballot }) => !isUnknownBallot(ballot));
+        const votes = held.votes.filter(({ ballot }) => !isUnknownVotePayload(ballot));
         const certificates = held.certificates.filter((certificate) => !isBehindItsBack(certificate, context));
         return [{ ...message, held: { ...held, votes, certificates } }];
       }

@@ -4,12 +4,12 @@
 
 import type { Durable } from "../../engine/replica/interface.ts";
 import type { BlockHash } from "../../types/ids.ts";
-import type { Ballot } from "../../types/votes/vote.ts";
+import type { VotePayload } from "../../types/votes/vote.ts";
 import { createActLedger } from "./act_ledger.ts";
-import { type BlockKind, honestOf, properSubset, voteFor, withKind } from "./ballots.ts";
 import { inventHash } from "./inventions.ts";
 import { createFifoMap } from "./memory.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";
+import { type BlockKind, honestOf, properSubset, voteFor, withKind } from "./vote_payloads.ts";
 
 const VIEWS_MAX = 64;
 /** How far back a view may lie that is signed again. */
@@ -22,7 +22,7 @@ type StoredBlocks = Durable["blocks"];
 export function createAmnesia(): Strategy {
   const acts = createActLedger();
   /** For each view, the Vote ballot of the last block seen. */
-  const blocks = createFifoMap<number, Ballot>(VIEWS_MAX);
+  const blocks = createFifoMap<number, VotePayload>(VIEWS_MAX);
   const forgotten = createFifoMap<BlockHash, StoredBlocks[number]>(BLOCKS_FORGOTTEN_MAX);
   return {
     beforeVote: acts.passVote,
@@ -62,16 +62,19 @@ export function createAmnesia(): Strategy {
     return [];
   }
 
-  function signAfresh(ballot: Ballot, context: ByzantineContext): void {
-    if (!acts.contradicts(ballot) || acts.hasSigned(ballot)) return;
-    acts.noteOwn(ballot);
-    context.note(ballot.view, `signs a ${ballot.kind} of a past view afresh`);
-    const vote = context.signVote(ballot);
+  function signAfresh(payload: VotePayload, context: ByzantineContext): void {
+    if (!acts.contradicts(payload) || acts.hasSigned(payload)) return;
+    acts.noteOwn(payload);
+    context.note(payload.view, `signs a ${payload.kind} of a past view afresh`);
+    const vote = context.signVote(payload);
     for (const to of properSubset(honestOf(context), context)) context.send(to, { type: "vote", vote }, 0);
   }
 }
 
-function otherThan(first: Ballot, { other, context }: { readonly other: Ballot | undefined; readonly context: ByzantineContext }): Ballot {
+function otherThan(
+  first: VotePayload,
+  { other, context }: { readonly other: VotePayload | undefined; readonly context: ByzantineContext },
+): VotePayload {
   if (first.kind === "commit") return withKind(first, "timeout");
   if (first.kind === "keep") return withKind(first, "commit");
   if (first.kind === "timeout") return other === undefined ? invented(first, "commit", context) : withKind(other, "commit");
@@ -79,7 +82,7 @@ function otherThan(first: Ballot, { other, context }: { readonly other: Ballot |
   return invented(first, first.kind, context);
 }
 
-function invented(ballot: Ballot, kind: BlockKind, context: ByzantineContext): Ballot {
-  const height = ballot.kind === "timeout" ? context.status.finalHeight : ballot.height;
-  return { ...ballot, kind, height, blockHash: inventHash<BlockHash>(context.stream) };
+function invented(payload: VotePayload, kind: BlockKind, context: ByzantineContext): VotePayload {
+  const height = payload.kind === "timeout" ? context.status.finalHeight : payload.height;
+  return { ...payload, kind, height, blockHash: inventHash<BlockHash>(context.stream) };
 }

@@ -3,15 +3,15 @@
 import type { Durable, ReplicaStatus } from "../../engine/replica/interface.ts";
 import type { Proposal } from "../../types/blocks/block.ts";
 import type { ValidatorIndex } from "../../types/ids.ts";
-import type { Ballot, SignedVote } from "../../types/votes/vote.ts";
+import type { SignedVote, VotePayload } from "../../types/votes/vote.ts";
 import type { ByzantineRole, MessageKind } from "../scenario/manifest.ts";
-import type { WireMessage } from "../trace/facts.ts";
+import type { WireMessage } from "../trace/events.ts";
 import { createStream } from "../trace/streams.ts";
 import { STRATEGY_FACTORIES } from "./registry.ts";
 import type { ByzantineContext, ByzantineSealing, KeygenCheat, Outgoing, Strategy, UnsignedProposal } from "./strategy.ts";
 
 export interface ByzantineMachine {
-  ballots(ballot: Ballot): readonly Ballot[];
+  ballots(payload: VotePayload): readonly VotePayload[];
   proposals(proposal: UnsignedProposal): readonly UnsignedProposal[];
   outgoing(
     message: WireMessage,
@@ -34,7 +34,7 @@ export interface ByzantineParts {
   readonly byzantineValidators: readonly ValidatorIndex[];
   readonly shared: Map<string, unknown>;
   readonly status: () => ReplicaStatus;
-  readonly signVote: (ballot: Ballot) => SignedVote;
+  readonly signVote: (payload: VotePayload) => SignedVote;
   readonly signProposal: (unsigned: Omit<Proposal, "signature">) => Proposal;
   readonly sealing: ByzantineSealing | undefined;
   readonly colluders: ByzantineContext["colluders"];
@@ -64,9 +64,9 @@ export function createByzantineValidator(parts: ByzantineParts): ByzantineMachin
   }
 
   return {
-    ballots(ballot) {
-      isFast ||= ballot.kind === "fastVote";
-      return through(ballot, ({ strategy, context }, item) => strategy.beforeVote?.(item, context));
+    ballots(payload) {
+      isFast ||= payload.kind === "fastVote";
+      return through(payload, ({ strategy, context }, item) => strategy.beforeVote?.(item, context));
     },
     proposals: (proposal) => through(proposal, ({ strategy, context }, item) => strategy.beforeProposal?.(item, context)),
     outgoing: (message, route) =>

@@ -4,10 +4,10 @@
 import { Height, type TransactionHash, ValidatorIndex, View } from "../../types/ids.ts";
 import type { ListEntry } from "../../types/sealing/envelope.ts";
 import { type InclusionList, signList, type UnsignedInclusionList } from "../../types/sealing/inclusion_list.ts";
-import { unchanged } from "./ballots.ts";
 import { inventHash } from "./inventions.ts";
 import { createSample } from "./memory.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";
+import { unchanged } from "./vote_payloads.ts";
 
 export function createCensoringLists(): Strategy {
   /** Entries of its earlier lists, most of them final by now. */

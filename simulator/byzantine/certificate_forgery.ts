@@ -4,9 +4,9 @@ import { type BlockHash, Height, ValidatorIndex, View } from "../../types/ids.ts
 import { VALIDATORS_MAX } from "../../types/limits.ts";
 import { Signers } from "../../types/votes/validator_set.ts";
 import type { Certificate } from "../../types/votes/vote.ts";
-import { CONFUSED_KINDS, withKind } from "./ballots.ts";
 import { everybody, inventBlsSignature, inventHash } from "./inventions.ts";
 import type { ByzantineContext } from "./strategy.ts";
+import { CONFUSED_KINDS, withKind } from "./vote_payloads.ts";
 
 export interface Forgery {
   readonly name: string;

@@ -5,12 +5,12 @@ import { bodyRootOf, hashHeader } from "../../crypto/hashes.ts";
 import type { BlockHeader, Proposal } from "../../types/blocks/block.ts";
 import { type BlockHash, Height, TimestampMs, type ValidatorIndex } from "../../types/ids.ts";
 import type { Certificate, VoteKind } from "../../types/votes/vote.ts";
-import { isCertifying } from "../trace/ballot_kinds.ts";
-import type { WireMessage } from "../trace/facts.ts";
+import type { WireMessage } from "../trace/events.ts";
+import { isCertifying } from "../trace/vote_kinds.ts";
 import type { ActLedger } from "./act_ledger.ts";
-import { ballotsFor } from "./ballots.ts";
 import { createFifoMap } from "./memory.ts";
 import type { ByzantineContext, UnsignedProposal } from "./strategy.ts";
+import { payloadsFor } from "./vote_payloads.ts";
 
 export interface ChainMemory {
   /** Records the content of an incoming or outgoing message. */
@@ -99,9 +99,9 @@ export function support(
     context,
   }: { readonly acts: ActLedger; readonly recipients: readonly ValidatorIndex[]; readonly context: ByzantineContext },
 ): void {
-  for (const ballot of ballotsFor(header, context)) {
-    acts.noteOwn(ballot);
-    const vote = context.signVote(ballot);
+  for (const payload of payloadsFor(header, context)) {
+    acts.noteOwn(payload);
+    const vote = context.signVote(payload);
     for (const to of recipients) context.send(to, { type: "vote", vote }, 0);
   }
 }

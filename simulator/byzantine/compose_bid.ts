@@ -8,8 +8,8 @@ import type { BuilderShare } from "../../types/blocks/builder.ts";
 import type { Opportunity } from "../../types/blocks/building.ts";
 import { type AccountId, View, ZERO_HASH } from "../../types/ids.ts";
 import type { KeyId, SealingKey } from "../../types/sealing/sealing.ts";
-import type { World } from "../cluster/world.ts";
-import type { BundleInside } from "../trace/facts.ts";
+import type { Fixture } from "../cluster/fixture.ts";
+import type { BundleInside } from "../trace/events.ts";
 import type { Stream } from "../trace/streams.ts";
 import type { SealingLie } from "../workload/lying_sealer.ts";
 
@@ -38,7 +38,7 @@ export interface Draft {
 const VIEWS = 3;
 
 export function composeBid(
-  { world, secretKey, stream }: { readonly world: World; readonly secretKey: Uint8Array; readonly stream: Stream },
+  { fixture, secretKey, stream }: { readonly fixture: Fixture; readonly secretKey: Uint8Array; readonly stream: Stream },
   draft: Draft,
 ): { readonly offered: OfferedBid; readonly inside: BundleInside } {
   const { opportunity, account: builder, sequence, value, tail, bundle } = draft;
@@ -46,7 +46,7 @@ export function composeBid(
   const hashes = tail.map(({ hash }) => hash);
   const keyId = bundle === undefined ? (ZERO_HASH as string as KeyId) : bundle.key.keyId;
   const bound = { height, parentHash, builder, sequence, value, keyId };
-  const sealed = bundle === undefined ? new Uint8Array() : seal(world, { draft, bound, bundle, randomness: stream.bytes(64) });
+  const sealed = bundle === undefined ? new Uint8Array() : seal(fixture, { draft, bound, bundle, randomness: stream.bytes(64) });
   const content: BidContent = {
     ...bound,
     ...(draft.share === undefined ? {} : { share: draft.share }),
@@ -58,12 +58,13 @@ export function composeBid(
     gas: tail.reduce((sum, { operationCount }) => sum + operationCount, 0),
   };
   const changed = draft.change?.(content) ?? content;
-  const signature = draft.isUnsigned === true ? stream.bytes(64) : world.ed25519.sign(secretKey, bidSigningBytes(world.domain, changed));
+  const signature =
+    draft.isUnsigned === true ? stream.bytes(64) : fixture.ed25519.sign(secretKey, bidSigningBytes(fixture.domain, changed));
   return { offered: { bid: { ...changed, signature }, tailHashes: draft.hashes ?? hashes }, inside: insideOf(draft) };
 }
 
 function seal(
-  { suite, liar, chainId }: World,
+  { suite, liar, chainId }: Fixture,
   given: {
     readonly draft: Draft;
     readonly bound: Parameters<typeof bundleLabelOf>[1];

@@ -6,9 +6,9 @@ import { concatBytes } from "../../types/bytes.ts";
 import { ENVELOPE_AT, entryOf, type ListEntry, sealedEnvelopeCodec } from "../../types/sealing/envelope.ts";
 import { signList } from "../../types/sealing/inclusion_list.ts";
 import { TAGS } from "../../types/votes/signing.ts";
-import { othersOf, unchanged } from "./ballots.ts";
 import { createSample } from "./memory.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";
+import { othersOf, unchanged } from "./vote_payloads.ts";
 
 export function createCopiedCiphertexts(): Strategy {
   const seen = createSample<Uint8Array>({ earlyMax: 4, lateMax: 16 });

@@ -4,14 +4,14 @@
 
 import { toHex } from "../../types/bytes.ts";
 import { encodeLongOperation } from "../../types/modules/long_operation.ts";
+import type { PositionedShare, ProofBatch } from "../../types/sealing/decryption_message.ts";
 import { FREE_NONCE_MIN } from "../../types/sealing/key_holder.ts";
-import type { PositionedShare, ProofBatch } from "../../types/sealing/opening_message.ts";
 import { buildTransaction, signedTransactionCodec, type TransactionPayload } from "../../types/transactions/transaction.ts";
 import { readRun } from "../modules/model_runs.ts";
 import type { Stream } from "../trace/streams.ts";
-import { unchanged } from "./ballots.ts";
 import { createSample } from "./memory.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";
+import { unchanged } from "./vote_payloads.ts";
 
 const FALSE_BYTE = 14;
 

@@ -2,10 +2,10 @@
  *  certificates are dropped before signature checks (R3), finalized views are ignored, R13 binds messages to their epoch, and timeouts
  *  depend on the view, not on when a message was sent. */
 
-import type { WireMessage } from "../trace/facts.ts";
-import { othersOf, unchanged } from "./ballots.ts";
+import type { WireMessage } from "../trace/events.ts";
 import { createSample } from "./memory.ts";
 import type { Strategy } from "./strategy.ts";
+import { othersOf, unchanged } from "./vote_payloads.ts";
 
 const DELAY_MS_MAX = 5_000;
 const DELAY_CHANCE = 0.5;

@@ -3,13 +3,13 @@
  *  turns the pairs into evidence. With W/3 or more of the weight in this strategy, agreement breaks. */
 
 import type { BlockHash } from "../../types/ids.ts";
-import type { Ballot } from "../../types/votes/vote.ts";
+import type { VotePayload } from "../../types/votes/vote.ts";
 import { type ActLedger, createActLedger } from "./act_ledger.ts";
-import { honestOf, isConspiracy, voteFor, withKind } from "./ballots.ts";
 import { inventHash } from "./inventions.ts";
 import { createFifoMap, type FifoMap } from "./memory.ts";
 import { createMirror } from "./mirror.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";
+import { honestOf, isConspiracy, voteFor, withKind } from "./vote_payloads.ts";
 
 const VIEWS_MAX = 64;
 const BLOCKS_PER_VIEW_MAX = 4;
@@ -19,7 +19,7 @@ const OPEN_CHANCE = 0.6;
 interface Memory {
   readonly acts: ActLedger;
   /** Votable blocks of a view, as their Vote ballots. */
-  readonly blocks: FifoMap<number, Ballot[]>;
+  readonly blocks: FifoMap<number, VotePayload[]>;
   readonly isOpen: FifoMap<number, boolean>;
 }
 
@@ -28,14 +28,14 @@ export function createDoubleVote(): Strategy {
   const { acts } = memory;
   const mirror = createMirror(acts);
   return {
-    beforeVote(ballot, context) {
-      acts.noteMachine(ballot);
-      if (isConspiracy(context) || !context.acts(ballot.view) || !isOpenView(memory, ballot.view, context)) return [ballot];
-      const second = contradictionOf(ballot, memory, context);
-      if (acts.hasSigned(second)) return [ballot];
+    beforeVote(payload, context) {
+      acts.noteMachine(payload);
+      if (isConspiracy(context) || !context.acts(payload.view) || !isOpenView(memory, payload.view, context)) return [payload];
+      const second = contradictionOf(payload, memory, context);
+      if (acts.hasSigned(second)) return [payload];
       acts.noteOwn(second);
-      context.note(ballot.view, `signs ${second.kind} next to ${ballot.kind}`);
-      return [ballot, second];
+      context.note(payload.view, `signs ${second.kind} next to ${payload.kind}`);
+      return [payload, second];
     },
     onSend(message, route, context) {
       const isOpen = message.type === "vote" && memory.isOpen.get(message.vote.ballot.view) === true;
@@ -53,35 +53,35 @@ function isOpenView({ isOpen }: Memory, view: number, context: ByzantineContext)
 }
 
 /** A ballot that an honest validator never signs together with `ballot`. */
-function contradictionOf(ballot: Ballot, { blocks, acts }: Memory, context: ByzantineContext): Ballot {
-  const known = (blocks.get(ballot.view) ?? []).find(({ blockHash }) => blockHash !== ballot.blockHash);
-  switch (ballot.kind) {
+function contradictionOf(payload: VotePayload, { blocks, acts }: Memory, context: ByzantineContext): VotePayload {
+  const known = (blocks.get(payload.view) ?? []).find(({ blockHash }) => blockHash !== payload.blockHash);
+  switch (payload.kind) {
     case "vote":
     case "fastVote":
-      return known ?? { ...ballot, blockHash: inventHash<BlockHash>(context.stream) };
+      return known ?? { ...payload, blockHash: inventHash<BlockHash>(context.stream) };
     case "keep":
-      return withKind(ballot, "commit");
+      return withKind(payload, "commit");
     case "commit":
-      return withKind(ballot, "timeout");
+      return withKind(payload, "timeout");
     case "timeout": {
-      const voted = acts.signedIn(ballot.view).find(({ kind }) => kind === "vote") ?? known;
+      const voted = acts.signedIn(payload.view).find(({ kind }) => kind === "vote") ?? known;
       const height = context.status.finalHeight;
       return voted === undefined
-        ? { ...ballot, kind: "commit", height, blockHash: inventHash<BlockHash>(context.stream) }
+        ? { ...payload, kind: "commit", height, blockHash: inventHash<BlockHash>(context.stream) }
         : withKind(voted, "commit");
     }
   }
 }
 
 /** Votes for every further block of a current or past view, whoever proposed it. */
-function voteForAll({ blocks, acts }: Memory, ballot: Ballot, context: ByzantineContext): void {
-  const known = blocks.ensure(ballot.view, () => []);
-  if (known.length >= BLOCKS_PER_VIEW_MAX || known.some(({ blockHash }) => blockHash === ballot.blockHash)) return;
-  known.push(ballot);
+function voteForAll({ blocks, acts }: Memory, payload: VotePayload, context: ByzantineContext): void {
+  const known = blocks.ensure(payload.view, () => []);
+  if (known.length >= BLOCKS_PER_VIEW_MAX || known.some(({ blockHash }) => blockHash === payload.blockHash)) return;
+  known.push(payload);
   // When colluding, each side gets only the votes for its own branch, which that side's votes identify.
-  if (isConspiracy(context) || !acts.contradicts(ballot) || !context.acts(ballot.view)) return;
-  acts.noteOwn(ballot);
-  context.note(ballot.view, "votes for one more block of the view");
-  const vote = context.signVote(ballot);
+  if (isConspiracy(context) || !acts.contradicts(payload) || !context.acts(payload.view)) return;
+  acts.noteOwn(payload);
+  context.note(payload.view, "votes for one more block of the view");
+  const vote = context.signVote(payload);
   for (const to of honestOf(context)) context.send(to, { type: "vote", vote }, 0);
 }

@@ -2,10 +2,10 @@
  *  reached. Receivers keep early shares within bounds, or drop them. */
 
 import { hashHeader } from "../../crypto/hashes.ts";
-import type { PositionedShare } from "../../types/sealing/opening_message.ts";
-import { othersOf, unchanged } from "./ballots.ts";
+import type { PositionedShare } from "../../types/sealing/decryption_message.ts";
 import { createSealedParts } from "./sealed_parts.ts";
 import type { Strategy } from "./strategy.ts";
+import { othersOf, unchanged } from "./vote_payloads.ts";
 
 export function createEarlyShares(): Strategy {
   const parts = createSealedParts();

@@ -3,11 +3,11 @@
  *  never equivocates. */
 
 import { View } from "../../types/ids.ts";
-import { timeoutBallot } from "../../types/votes/vote.ts";
+import { timeoutPayload } from "../../types/votes/vote.ts";
 import { createActLedger } from "./act_ledger.ts";
-import { honestOf } from "./ballots.ts";
 import { createFifoMap } from "./memory.ts";
 import type { Strategy } from "./strategy.ts";
+import { honestOf } from "./vote_payloads.ts";
 
 const VIEWS_MAX = 64;
 
@@ -15,18 +15,18 @@ export function createEarlyTimeout(): Strategy {
   const acts = createActLedger();
   const left = createFifoMap<number, true>(VIEWS_MAX);
   return {
-    beforeVote(ballot) {
-      if ((ballot.kind === "commit" || ballot.kind === "fastVote") && left.has(ballot.view)) return [];
-      acts.noteMachine(ballot);
-      return [ballot];
+    beforeVote(payload) {
+      if ((payload.kind === "commit" || payload.kind === "fastVote") && left.has(payload.view)) return [];
+      acts.noteMachine(payload);
+      return [payload];
     },
     onReceive: (message, _from, context) => acts.concealed(message, context),
     onView(view, context) {
       if (context.status.leader === context.self || !context.acts(view)) return;
       left.put(view, true);
-      const ballot = timeoutBallot(context.status.epoch, View.of(view));
-      acts.noteOwn(ballot);
-      const vote = context.signVote(ballot);
+      const payload = timeoutPayload(context.status.epoch, View.of(view));
+      acts.noteOwn(payload);
+      const vote = context.signVote(payload);
       context.note(view, `times out in the view of leader ${context.status.leader} at once`);
       for (const to of honestOf(context)) context.send(to, { type: "vote", vote }, 0);
     },

@@ -2,9 +2,9 @@
  *  they are only a hint of whom to ask (R7). */
 
 import { type BlockHash, Height } from "../../types/ids.ts";
-import { unchanged } from "./ballots.ts";
 import { inventHash } from "./inventions.ts";
 import type { Strategy } from "./strategy.ts";
+import { unchanged } from "./vote_payloads.ts";
 
 const HUGE = 2 ** 40;
 

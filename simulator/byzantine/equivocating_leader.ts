@@ -4,11 +4,11 @@
 
 import type { ValidatorIndex } from "../../types/ids.ts";
 import { createActLedger } from "./act_ledger.ts";
-import { honestOf, isConspiracy, unchanged, voteFor } from "./ballots.ts";
 import { createFifoMap } from "./memory.ts";
 import { createMirror, type Mirror } from "./mirror.ts";
 import type { ByzantineContext, Strategy, UnsignedProposal } from "./strategy.ts";
 import { hashOf, variantOf } from "./variants.ts";
+import { honestOf, isConspiracy, unchanged, voteFor } from "./vote_payloads.ts";
 
 /** Which blocks of a view each honest validator gets, by hash. */
 type Plan = ReadonlyMap<ValidatorIndex, readonly string[]>;

@@ -3,12 +3,12 @@
 
 import { hashHeader } from "../../crypto/hashes.ts";
 import { type BlockHash, type TransactionHash, ValidatorIndex } from "../../types/ids.ts";
-import type { PositionedOpening } from "../../types/sealing/opening_message.ts";
+import type { PositionedDecryption } from "../../types/sealing/decryption_message.ts";
 import type { ProvenShare } from "../../types/sealing/sealing.ts";
-import { othersOf, unchanged } from "./ballots.ts";
 import { createFifoMap, createSample } from "./memory.ts";
 import { createSealedParts } from "./sealed_parts.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";
+import { othersOf, unchanged } from "./vote_payloads.ts";
 
 const NO_TRANSACTION = "" as TransactionHash;
 
@@ -30,7 +30,7 @@ export function createFalseFailures(): Strategy {
     return { validator: self, share, proof: sealing.suite.proveShares({ secretShare, sealed: [sealed] }) };
   }
 
-  function failure(blockHash: BlockHash, position: number, context: ByzantineContext): PositionedOpening {
+  function failure(blockHash: BlockHash, position: number, context: ByzantineContext): PositionedDecryption {
     const { stream, count } = context;
     const own = stream.chance(0.4) ? ownShare(blockHash, position, context) : undefined;
     if (own !== undefined) return { position, opening: { type: "failed", shares: [own] } };

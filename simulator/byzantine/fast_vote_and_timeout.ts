@@ -2,8 +2,8 @@
  *  against the same block at others. FF5 allows for that, and FF11 makes the pair evidence. */
 
 import { createActLedger } from "./act_ledger.ts";
-import { unchanged, withKind } from "./ballots.ts";
 import type { Strategy } from "./strategy.ts";
+import { unchanged, withKind } from "./vote_payloads.ts";
 
 export function createFastVoteAndTimeout(): Strategy {
   const acts = createActLedger();

@@ -2,8 +2,8 @@
  *  money without authorization (D6). */
 
 import { TRANSACTION_KINDS } from "../../types/application.ts";
-import { unchanged } from "./ballots.ts";
 import type { Strategy } from "./strategy.ts";
+import { unchanged } from "./vote_payloads.ts";
 
 /** The offset of the nonce in an unencrypted transaction (types/transactions/transaction.ts). */
 const NONCE_AT = 1 + 68 + 64;

@@ -6,12 +6,12 @@ import { hashHeader } from "../../crypto/hashes.ts";
 import type { Proposal } from "../../types/blocks/block.ts";
 import { type BlockHash, Height, TimestampMs, type ValidatorIndex, View } from "../../types/ids.ts";
 import { Signers } from "../../types/votes/validator_set.ts";
-import { type Ballot, type SignedVote, timeoutBallot } from "../../types/votes/vote.ts";
-import type { WireMessage } from "../trace/facts.ts";
-import { ballotFor, drawKind, othersOf } from "./ballots.ts";
+import { type SignedVote, timeoutPayload, type VotePayload } from "../../types/votes/vote.ts";
+import type { WireMessage } from "../trace/events.ts";
 import { inventBlsSignature, inventCertificate, inventEd25519Signature, inventHash } from "./inventions.ts";
 import { createSample, type Sample } from "./memory.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";
+import { othersOf, payloadFor, sampleKind } from "./vote_payloads.ts";
 
 interface Seen {
   readonly votes: Sample<SignedVote>;
@@ -51,38 +51,38 @@ function forgedMessage(view: View, seen: Seen, context: ByzantineContext): WireM
   const { stream } = context;
   switch (stream.below(8)) {
     case 0:
-      return { type: "certificate", certificate: forgedCertificate(ballotIn(view, seen, context), context) };
+      return { type: "certificate", certificate: forgedCertificate(payloadIn(view, seen, context), context) };
     case 1: {
       const model = seen.proposals.pickLate(stream);
       if (model !== undefined && model.header.proposer !== context.self)
         return { type: "proposal", proposal: forgedProposal(model, view, context) };
-      return { type: "vote", vote: forgedVote(ballotIn(view, seen, context), seen, context) };
+      return { type: "vote", vote: forgedVote(payloadIn(view, seen, context), seen, context) };
     }
     case 2:
       // The leader's own Timeout would end the view (R5).
-      return { type: "vote", vote: forgedVoteOf(context.status.leader, timeoutBallot(context.status.epoch, view), { seen, context }) };
+      return { type: "vote", vote: forgedVoteOf(context.status.leader, timeoutPayload(context.status.epoch, view), { seen, context }) };
     default:
-      return { type: "vote", vote: forgedVote(ballotIn(view, seen, context), seen, context) };
+      return { type: "vote", vote: forgedVote(payloadIn(view, seen, context), seen, context) };
   }
 }
 
-function ballotIn(view: View, seen: Seen, context: ByzantineContext): Ballot {
+function payloadIn(view: View, seen: Seen, context: ByzantineContext): VotePayload {
   const { stream, status } = context;
-  if (stream.chance(0.3)) return timeoutBallot(context.status.epoch, view);
-  const kind = drawKind(context);
+  if (stream.chance(0.3)) return timeoutPayload(context.status.epoch, view);
+  const kind = sampleKind(context);
   const real = seen.proposals.pickLate(stream);
-  if (real !== undefined && stream.chance(0.6)) return ballotFor(kind, real.header);
+  if (real !== undefined && stream.chance(0.6)) return payloadFor(kind, real.header);
   return { kind, epoch: context.status.epoch, view, height: Height.next(status.finalHeight), blockHash: inventHash<BlockHash>(stream) };
 }
 
-function forgedVote(ballot: Ballot, seen: Seen, context: ByzantineContext): SignedVote {
+function forgedVote(ballot: VotePayload, seen: Seen, context: ByzantineContext): SignedVote {
   return forgedVoteOf(context.stream.pick(othersOf(context)), ballot, { seen, context });
 }
 
 /** Forges a vote in the name of `named`, whose key it lacks. If that is this validator, another victim is picked. */
 function forgedVoteOf(
   named: ValidatorIndex,
-  ballot: Ballot,
+  ballot: VotePayload,
   { seen, context }: { readonly seen: Seen; readonly context: ByzantineContext },
 ): SignedVote {
   const { stream } = context;
@@ -108,7 +108,7 @@ function forgedVoteOf(
   }
 }
 
-function forgedCertificate(ballot: Ballot, context: ByzantineContext): ReturnType<typeof inventCertificate> {
+function forgedCertificate(ballot: VotePayload, context: ByzantineContext): ReturnType<typeof inventCertificate> {
   const { signature } = context.signVote(ballot);
   const all = inventCertificate(ballot, { count: context.count, signature });
   if (context.stream.chance(0.5)) return all;
@@ -132,6 +132,6 @@ function forgedProposal(model: Proposal, view: View, context: ByzantineContext):
   }
 }
 
-function isSameStatement(left: Ballot, right: Ballot): boolean {
+function isSameStatement(left: VotePayload, right: VotePayload): boolean {
   return left.kind === right.kind && left.view === right.view && left.blockHash === right.blockHash;
 }

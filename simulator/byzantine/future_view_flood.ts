@@ -4,12 +4,12 @@
 import { hashHeader } from "../../crypto/hashes.ts";
 import { type BlockHash, Height, type ValidatorIndex, View } from "../../types/ids.ts";
 import { FUTURE_VIEWS_MAX } from "../../types/limits.ts";
-import { type Ballot, timeoutBallot } from "../../types/votes/vote.ts";
-import type { WireMessage } from "../trace/facts.ts";
+import { timeoutPayload, type VotePayload } from "../../types/votes/vote.ts";
+import type { WireMessage } from "../trace/events.ts";
 import type { Stream } from "../trace/streams.ts";
-import { drawKind, othersOf } from "./ballots.ts";
 import { inventBlsSignature, inventCertificate, inventHash } from "./inventions.ts";
 import type { ByzantineContext, Strategy, UnsignedProposal } from "./strategy.ts";
+import { othersOf, sampleKind } from "./vote_payloads.ts";
 
 const MESSAGES_PER_VIEW_MAX = 48;
 const FAR_VIEWS_MAX = 2 ** 40;
@@ -48,33 +48,33 @@ function futureOf(view: number, stream: Stream): number {
 
 function floodMessage(view: View, latest: UnsignedProposal | undefined, context: ByzantineContext): WireMessage {
   const { stream } = context;
-  const ballot = ballotIn(view, context);
+  const payload = payloadIn(view, context);
   switch (stream.below(5)) {
     case 0:
       return {
         type: "certificate",
-        certificate: inventCertificate(ballot, { count: context.count, signature: context.signVote(ballot).signature }),
+        certificate: inventCertificate(payload, { count: context.count, signature: context.signVote(payload).signature }),
       };
     case 1:
       return {
         type: "certificate",
-        certificate: inventCertificate(ballot, { count: context.count, signature: inventBlsSignature(stream) }),
+        certificate: inventCertificate(payload, { count: context.count, signature: inventBlsSignature(stream) }),
       };
     case 2:
       if (latest !== undefined && latest.header.view < view)
         return { type: "proposal", proposal: context.signProposal(liftedTo(view, latest, context)) };
-      return { type: "vote", vote: context.signVote(ballot) };
+      return { type: "vote", vote: context.signVote(payload) };
     default:
-      return { type: "vote", vote: context.signVote(ballot) };
+      return { type: "vote", vote: context.signVote(payload) };
   }
 }
 
-function ballotIn(view: View, context: ByzantineContext): Ballot {
+function payloadIn(view: View, context: ByzantineContext): VotePayload {
   const { stream, status } = context;
-  if (stream.chance(0.4)) return timeoutBallot(context.status.epoch, view);
+  if (stream.chance(0.4)) return timeoutPayload(context.status.epoch, view);
   const height = Height.plus(status.finalHeight, stream.between(1, 1_000));
   return {
-    kind: drawKind(context),
+    kind: sampleKind(context),
     epoch: context.status.epoch,
     view,
     height,

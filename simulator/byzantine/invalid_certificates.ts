@@ -3,11 +3,11 @@
 
 import type { ValidatorIndex } from "../../types/ids.ts";
 import type { Certificate } from "../../types/votes/vote.ts";
-import { isCertifying } from "../trace/ballot_kinds.ts";
-import { othersOf, unchanged } from "./ballots.ts";
+import { isCertifying } from "../trace/vote_kinds.ts";
 import { forge } from "./certificate_forgery.ts";
 import { createSample, type Sample } from "./memory.ts";
 import type { ByzantineContext, Strategy, UnsignedProposal } from "./strategy.ts";
+import { othersOf, unchanged } from "./vote_payloads.ts";
 
 const EXTRA_MAX = 3;
 const PROPOSAL_CHANCE = 0.3;

@@ -2,7 +2,7 @@
 
 import { toHex } from "../../types/bytes.ts";
 import { SIGNERS_BYTES } from "../../types/limits.ts";
-import type { Ballot, Certificate } from "../../types/votes/vote.ts";
+import type { Certificate, VotePayload } from "../../types/votes/vote.ts";
 import type { Stream } from "../trace/streams.ts";
 
 const BLS_SIGNATURE_BYTES = 96;
@@ -29,7 +29,7 @@ export function everybody(count: number): Uint8Array {
 
 /** Claims that all `count` validators signed `ballot`. */
 export function inventCertificate(
-  ballot: Ballot,
+  ballot: VotePayload,
   { count, signature }: { readonly count: number; readonly signature: Uint8Array },
 ): Certificate {
   return { ballot, signers: everybody(count), signature };

@@ -1,8 +1,8 @@
 /** Sends each of its proposals just before the others would time out. Its own replica measures what they measure, so it knows the
  *  deadline that applies to it. LT1 keeps its delays out of Δ, and by LT3 it loses turns. */
 
-import { unchanged } from "./ballots.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";
+import { unchanged } from "./vote_payloads.ts";
 
 /** The part of Δ that it leaves as a margin, besides the time that its messages need. */
 const MARGIN_DELTAS = 0.2;

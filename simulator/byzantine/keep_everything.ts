@@ -3,11 +3,11 @@
 
 import { type BlockHash, Height, View } from "../../types/ids.ts";
 import { FUTURE_VIEWS_MAX } from "../../types/limits.ts";
-import { isVote } from "../trace/ballot_kinds.ts";
+import { isVote } from "../trace/vote_kinds.ts";
 import { createActLedger } from "./act_ledger.ts";
-import { honestOf, withKind } from "./ballots.ts";
 import { inventHash } from "./inventions.ts";
 import type { Strategy } from "./strategy.ts";
+import { honestOf, withKind } from "./vote_payloads.ts";
 
 const INVENTED_PER_VIEW = 32;
 
@@ -17,10 +17,10 @@ export function createKeepEverything(): Strategy {
     beforeVote: acts.passVote,
     onReceive(message, _from, context) {
       if (message.type !== "vote" || !isVote(message.vote.ballot.kind) || !context.isFast) return acts.concealed(message, context);
-      const ballot = withKind(message.vote.ballot, "keep");
-      if (acts.hasSigned(ballot) || !context.acts(ballot.view)) return [message];
-      context.note(ballot.view, "keeps a block without giving up");
-      const keep = acts.sign(ballot, context);
+      const payload = withKind(message.vote.ballot, "keep");
+      if (acts.hasSigned(payload) || !context.acts(payload.view)) return [message];
+      context.note(payload.view, "keeps a block without giving up");
+      const keep = acts.sign(payload, context);
       for (const to of honestOf(context)) context.send(to, keep, 0);
       return [message];
     },

@@ -3,11 +3,11 @@
  *  from then on a copy of each of its own ballots. From W/3 on that makes FC(A) and KC(B), which the checkers must attribute (FF6). */
 
 import type { BlockHash, ValidatorIndex } from "../../types/ids.ts";
-import type { Ballot } from "../../types/votes/vote.ts";
-import { honestOf, unchanged, voteFor, withKind } from "./ballots.ts";
+import type { VotePayload } from "../../types/votes/vote.ts";
 import { sharedMapOf } from "./memory.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";
 import { hashOf, laterBy } from "./variants.ts";
+import { honestOf, unchanged, voteFor, withKind } from "./vote_payloads.ts";
 
 interface Fork {
   readonly view: number;
@@ -22,7 +22,7 @@ const forkOf = ({ shared }: ByzantineContext): Fork | undefined => sharedMapOf<F
 
 export function createKeptFork(): Strategy {
   return {
-    beforeVote: (ballot, context) => (ballot.view >= (forkOf(context)?.view ?? Number.POSITIVE_INFINITY) ? [] : [ballot]),
+    beforeVote: (payload, context) => (payload.view >= (forkOf(context)?.view ?? Number.POSITIVE_INFINITY) ? [] : [payload]),
     beforeProposal(proposal, context) {
       const { header } = proposal;
       if (forkOf(context) !== undefined) return [];
@@ -49,10 +49,10 @@ export function createKeptFork(): Strategy {
   };
 }
 
-function replyTo(ballot: Ballot, from: ValidatorIndex, fork: Fork, context: ByzantineContext): Ballot | undefined {
-  if (ballot.view > fork.view) return isInFirstHalf(from, context) ? undefined : ballot;
-  if (ballot.view < fork.view || ballot.kind !== "fastVote") return undefined;
-  return ballot.blockHash === fork.finalHash ? ballot : withKind(ballot, "keep");
+function replyTo(payload: VotePayload, from: ValidatorIndex, fork: Fork, context: ByzantineContext): VotePayload | undefined {
+  if (payload.view > fork.view) return isInFirstHalf(from, context) ? undefined : payload;
+  if (payload.view < fork.view || payload.kind !== "fastVote") return undefined;
+  return payload.blockHash === fork.finalHash ? payload : withKind(payload, "keep");
 }
 
 function isInFirstHalf(validator: ValidatorIndex, context: ByzantineContext): boolean {

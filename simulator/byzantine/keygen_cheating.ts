@@ -2,7 +2,7 @@
  *  nothing, never responds, complains without cause, copies another dealer's ephemeral point, or sends a malformed deal. Complaints and
  *  proofs exclude it, and the others generate the key. */
 
-import type { KeyDeal, SealingSuite } from "../../types/sealing/sealing.ts";
+import type { KeyDeal, SealingBackend } from "../../types/sealing/sealing.ts";
 import type { ByzantineContext, KeygenCheat, Strategy } from "./strategy.ts";
 
 const WAYS = ["badShares", "silentDealer", "silentRecipient", "groundless", "copiedEphemeral", "malformed"] as const;
@@ -20,7 +20,7 @@ export function createKeygenCheating(): Strategy {
   };
 }
 
-function cheatOf(way: Way, suite: SealingSuite, context: ByzantineContext): KeygenCheat {
+function cheatOf(way: Way, suite: SealingBackend, context: ByzantineContext): KeygenCheat {
   const { stream, self, count } = context;
   const honestly: KeygenCheat = { suite, isSilent: () => false };
   switch (way) {

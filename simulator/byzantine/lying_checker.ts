@@ -2,9 +2,9 @@
  *  `forgedBatches`, of this or another validator, it vouches for forgeries (SP11). */
 
 import { batchIdOf, hashEach } from "../../crypto/hashes.ts";
-import type { WireMessage } from "../trace/facts.ts";
-import { honestOf, unchanged, voteFor } from "./ballots.ts";
+import type { WireMessage } from "../trace/events.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";
+import { honestOf, unchanged, voteFor } from "./vote_payloads.ts";
 
 /** How much later than its attestations a batch leaves. */
 const BATCH_DELAY_MS = 5;

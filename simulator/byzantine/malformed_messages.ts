@@ -3,11 +3,11 @@
 
 import { FRAME_BYTES_MAX } from "../../types/limits.ts";
 import { encodeMessage, type Message } from "../../types/message.ts";
-import type { WireMessage } from "../trace/facts.ts";
+import type { WireMessage } from "../trace/events.ts";
 import type { Stream } from "../trace/streams.ts";
-import { othersOf, unchanged } from "./ballots.ts";
 import { createSample } from "./memory.ts";
 import type { Strategy } from "./strategy.ts";
+import { othersOf, unchanged } from "./vote_payloads.ts";
 
 const EXTRA_MAX = 4;
 const REPLACE_CHANCE = 0.2;

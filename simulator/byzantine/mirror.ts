@@ -3,14 +3,14 @@
  *  halves reach a quorum; with less, no quorum forms twice (R2, R4, R5). It signs only with its own key. */
 
 import type { ValidatorIndex } from "../../types/ids.ts";
-import type { Ballot, Certificate } from "../../types/votes/vote.ts";
+import type { Certificate, VotePayload } from "../../types/votes/vote.ts";
 import type { MessageKind } from "../scenario/manifest.ts";
-import { isGivingUp, isVote } from "../trace/ballot_kinds.ts";
-import type { WireMessage } from "../trace/facts.ts";
+import type { WireMessage } from "../trace/events.ts";
+import { isGivingUp, isVote } from "../trace/vote_kinds.ts";
 import type { ActLedger } from "./act_ledger.ts";
-import { ballotName, isConspiracy, isSameBallot, unchanged, withKind } from "./ballots.ts";
 import { createFifoMap, type FifoMap, sharedMapOf } from "./memory.ts";
 import type { ByzantineContext, Outgoing } from "./strategy.ts";
+import { isConspiracy, isSamePayload, unchanged, voteName, withKind } from "./vote_payloads.ts";
 
 export interface Route {
   readonly to: ValidatorIndex;
@@ -20,7 +20,7 @@ export interface Route {
 
 export interface Mirror {
   /** Plans which block `validator` shall see in the ballot's view, before it has voted. */
-  assign(validator: ValidatorIndex, ballot: Ballot, context: ByzantineContext): void;
+  assign(validator: ValidatorIndex, payload: VotePayload, context: ByzantineContext): void;
   onSend(message: WireMessage, route: Route, context: ByzantineContext): readonly Outgoing[];
   /** Responds to a vote, and returns what the replica may see of the message. */
   onReceive(message: WireMessage, from: ValidatorIndex, context: ByzantineContext): readonly WireMessage[];
@@ -34,38 +34,38 @@ export function createMirror(acts: ActLedger): Mirror {
   const sent = createFifoMap<string, true>(SENT_MAX);
   const observed = createFifoMap<string, true>(SENT_MAX);
 
-  function signAnew(ballot: Ballot, to: ValidatorIndex, context: ByzantineContext): WireMessage {
-    if (acts.contradicts(ballot)) context.note(ballot.view, `signs ${describe(ballot)} for ${to}, against what it signed before`);
-    acts.noteOwn(ballot);
-    sent.put(`${ballotName(ballot)}/${to}`, true);
-    return { type: "vote", vote: context.signVote(ballot) };
+  function signAnew(payload: VotePayload, to: ValidatorIndex, context: ByzantineContext): WireMessage {
+    if (acts.contradicts(payload)) context.note(payload.view, `signs ${describe(payload)} for ${to}, against what it signed before`);
+    acts.noteOwn(payload);
+    sent.put(`${voteName(payload)}/${to}`, true);
+    return { type: "vote", vote: context.signVote(payload) };
   }
 
-  function sendOwnVote(message: WireMessage, ballot: Ballot, { route, context }: Leaving): readonly Outgoing[] {
-    const theirs = branchOf(context, ballot.view, route.to);
-    const isTheirs = ballot.kind === "timeout" || theirs === undefined || theirs.blockHash === ballot.blockHash;
-    if (isTheirs || !context.acts(ballot.view)) {
-      sent.put(`${ballotName(ballot)}/${route.to}`, true);
+  function sendOwnVote(message: WireMessage, payload: VotePayload, { route, context }: Leaving): readonly Outgoing[] {
+    const theirs = branchOf(context, payload.view, route.to);
+    const isTheirs = payload.kind === "timeout" || theirs === undefined || theirs.blockHash === payload.blockHash;
+    if (isTheirs || !context.acts(payload.view)) {
+      sent.put(`${voteName(payload)}/${route.to}`, true);
       return unchanged(message);
     }
-    return unchanged(signAnew(isVote(ballot.kind) ? theirs : withKind(theirs, ballot.kind), route.to, context));
+    return unchanged(signAnew(isVote(payload.kind) ? theirs : withKind(theirs, payload.kind), route.to, context));
   }
 
   /** A repeated vote gets the response again: its sender is stuck, and the first response may be lost. */
-  function answerVote(ballot: Ballot, from: ValidatorIndex, context: ByzantineContext): void {
-    const name = `${ballotName(ballot)}/${from}`;
+  function answerVote(payload: VotePayload, from: ValidatorIndex, context: ByzantineContext): void {
+    const name = `${voteName(payload)}/${from}`;
     const isAnswered = sent.has(name) && !observed.has(name);
     observed.put(name, true);
     // A replica with an FC signs no commit vote or keep that could be turned into one for the other branch.
-    const isOtherBranch = acts.signedIn(ballot.view).some(({ kind, blockHash }) => kind === "fastVote" && blockHash !== ballot.blockHash);
-    const isWorthIt = isConspiracy(context) || isOtherBranch || acts.contradicts(ballot);
-    if (!isWorthIt || isAnswered || !context.acts(ballot.view)) return;
-    context.send(from, signAnew(ballot, from, context), 0);
+    const isOtherBranch = acts.signedIn(payload.view).some(({ kind, blockHash }) => kind === "fastVote" && blockHash !== payload.blockHash);
+    const isWorthIt = isConspiracy(context) || isOtherBranch || acts.contradicts(payload);
+    if (!isWorthIt || isAnswered || !context.acts(payload.view)) return;
+    context.send(from, signAnew(payload, from, context), 0);
   }
 
   return {
-    assign(validator, ballot, context) {
-      learnBranch(context, validator, ballot);
+    assign(validator, payload, context) {
+      learnBranch(context, validator, payload);
     },
     onSend(message, route, context) {
       if (context.byzantineValidators.includes(route.to)) return unchanged(message);
@@ -99,29 +99,29 @@ function certificateShownBy(message: WireMessage): Certificate | undefined {
   return message.type === "proposal" ? message.proposal.parentCertificate : undefined;
 }
 
-function isForeignTo(validator: ValidatorIndex, ballot: Ballot, context: ByzantineContext): boolean {
-  const theirs = branchOf(context, ballot.view, validator);
-  return ballot.kind !== "timeout" && theirs !== undefined && theirs.blockHash !== ballot.blockHash;
+function isForeignTo(validator: ValidatorIndex, payload: VotePayload, context: ByzantineContext): boolean {
+  const theirs = branchOf(context, payload.view, validator);
+  return payload.kind !== "timeout" && theirs !== undefined && theirs.blockHash !== payload.blockHash;
 }
 
 /** What an honest validator voted for in a view is its branch there, whatever was planned; timeouts and keeps do not show it. */
-function learnBranch(context: ByzantineContext, validator: ValidatorIndex, ballot: Ballot): void {
-  if (isGivingUp(ballot.kind)) return;
-  const name = `${ballot.view}/${validator}`;
+function learnBranch(context: ByzantineContext, validator: ValidatorIndex, payload: VotePayload): void {
+  if (isGivingUp(payload.kind)) return;
+  const name = `${payload.view}/${validator}`;
   const branches = branchesOf(context);
   const known = branches.get(name);
-  if (isVote(ballot.kind)) branches.put(name, ballot);
-  else if (known === undefined || !isSameBallot(known, withKind(ballot, known.kind))) branches.put(name, withKind(ballot, "vote"));
+  if (isVote(payload.kind)) branches.put(name, payload);
+  else if (known === undefined || !isSamePayload(known, withKind(payload, known.kind))) branches.put(name, withKind(payload, "vote"));
 }
 
-function branchOf(context: ByzantineContext, view: number, validator: ValidatorIndex): Ballot | undefined {
+function branchOf(context: ByzantineContext, view: number, validator: ValidatorIndex): VotePayload | undefined {
   return branchesOf(context).get(`${view}/${validator}`);
 }
 
-function branchesOf(context: ByzantineContext): FifoMap<string, Ballot> {
+function branchesOf(context: ByzantineContext): FifoMap<string, VotePayload> {
   return sharedMapOf(context.shared, "branches", BRANCHES_MAX);
 }
 
-function describe({ kind, view, blockHash }: Ballot): string {
+function describe({ kind, view, blockHash }: VotePayload): string {
   return kind === "timeout" ? `Timeout(${view})` : `${kind}(${view}, ${blockHash.slice(0, 8)})`;
 }

@@ -1,10 +1,10 @@
 /** Sends each validator a vote, a fast vote or a keep for the same block, whichever kind the block calls for. FF2: the kinds are never
  *  added up. */
 
-import { BALLOT_NAMES, isVote } from "../trace/ballot_kinds.ts";
+import { isVote, VOTE_NAMES } from "../trace/vote_kinds.ts";
 import { createActLedger } from "./act_ledger.ts";
-import { unchanged, withKind } from "./ballots.ts";
 import type { Strategy } from "./strategy.ts";
+import { unchanged, withKind } from "./vote_payloads.ts";
 
 const KINDS = ["vote", "fastVote", "keep"] as const;
 
@@ -17,7 +17,7 @@ export function createMixedVotes(): Strategy {
       const { ballot } = message.vote;
       const kind = context.stream.pick(KINDS);
       if (kind === ballot.kind) return unchanged(message);
-      context.note(view, `sends ${to} a ${BALLOT_NAMES[kind]} in place of its ${BALLOT_NAMES[ballot.kind]}`);
+      context.note(view, `sends ${to} a ${VOTE_NAMES[kind]} in place of its ${VOTE_NAMES[ballot.kind]}`);
       return unchanged(acts.sign(withKind(ballot, kind), context));
     },
     onReceive: (message, _from, context) => acts.concealed(message, context),

@@ -4,12 +4,12 @@
 import { bytesEqual } from "../../types/bytes.ts";
 import { Epoch, Height, TimestampMs, ValidatorIndex, View } from "../../types/ids.ts";
 import { decodeMessage, encodeMessage, type Message } from "../../types/message.ts";
-import type { Ballot, Certificate } from "../../types/votes/vote.ts";
-import type { WireMessage } from "../trace/facts.ts";
+import type { Certificate, VotePayload } from "../../types/votes/vote.ts";
+import type { WireMessage } from "../trace/events.ts";
 import type { Stream } from "../trace/streams.ts";
-import { CONFUSED_KINDS, othersOf, unchanged } from "./ballots.ts";
 import { createSample } from "./memory.ts";
 import type { Strategy } from "./strategy.ts";
+import { CONFUSED_KINDS, othersOf, unchanged } from "./vote_payloads.ts";
 
 const RELAYED_MAX = 4;
 const REPLACE_CHANCE = 0.3;
@@ -66,7 +66,7 @@ function mutateField(message: Message, stream: Stream): Message | undefined {
       return {
         type: "vote",
         vote: stream.chance(0.5)
-          ? { ...message.vote, ballot: mutateBallot(message.vote.ballot, stream) }
+          ? { ...message.vote, ballot: mutateVotePayload(message.vote.ballot, stream) }
           : mutateSigner(message.vote, stream),
       };
     case "certificate":
@@ -86,23 +86,23 @@ function mutateSigner(vote: Extract<Message, { type: "vote" }>["vote"], stream: 
 }
 
 /** A timeout stays one, and a vote keeps its block: other shapes would not encode. */
-function mutateBallot(ballot: Ballot, stream: Stream): Ballot {
+function mutateVotePayload(payload: VotePayload, stream: Stream): VotePayload {
   switch (stream.below(4)) {
     case 0:
-      return { ...ballot, view: View.plus(ballot.view, stream.between(1, 2)) };
+      return { ...payload, view: View.plus(payload.view, stream.between(1, 2)) };
     case 1:
-      return { ...ballot, epoch: Epoch.of(ballot.epoch + 1) };
+      return { ...payload, epoch: Epoch.of(payload.epoch + 1) };
     case 2:
-      return ballot.view > 0 ? { ...ballot, view: View.previous(ballot.view) } : { ...ballot, view: View.next(ballot.view) };
+      return payload.view > 0 ? { ...payload, view: View.previous(payload.view) } : { ...payload, view: View.next(payload.view) };
     default:
-      if (ballot.kind === "timeout") return { ...ballot, view: View.plus(ballot.view, 16) };
-      if (stream.chance(0.5)) return { ...ballot, height: Height.next(ballot.height) };
-      return { ...ballot, kind: CONFUSED_KINDS[ballot.kind] };
+      if (payload.kind === "timeout") return { ...payload, view: View.plus(payload.view, 16) };
+      if (stream.chance(0.5)) return { ...payload, height: Height.next(payload.height) };
+      return { ...payload, kind: CONFUSED_KINDS[payload.kind] };
   }
 }
 
 function mutateCertificate(certificate: Certificate, stream: Stream): Certificate {
-  if (stream.chance(0.4)) return { ...certificate, ballot: mutateBallot(certificate.ballot, stream) };
+  if (stream.chance(0.4)) return { ...certificate, ballot: mutateVotePayload(certificate.ballot, stream) };
   const isSigners = stream.chance(0.5);
   const bytes = (isSigners ? certificate.signers : certificate.signature).slice();
   const at = stream.below(bytes.length);

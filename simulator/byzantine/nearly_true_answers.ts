@@ -8,11 +8,11 @@ import { type BlockHash, Height, TimestampMs } from "../../types/ids.ts";
 import type { PeerStatus, SyncResponse } from "../../types/sync/sync.ts";
 import type { Certificate } from "../../types/votes/vote.ts";
 import type { Stream } from "../trace/streams.ts";
-import { honestOf, unchanged } from "./ballots.ts";
 import { inventBlsSignature, inventHash } from "./inventions.ts";
 import { createFifoMap, createSample, type FifoMap, type Sample } from "./memory.ts";
 import { poisoned } from "./poisoned_blocks.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";
+import { honestOf, unchanged } from "./vote_payloads.ts";
 
 /** Blocks and QCs seen so far, used to corrupt responses. */
 interface Seen {

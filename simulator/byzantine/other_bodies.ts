@@ -2,8 +2,8 @@
  *  too. */
 
 import type { Block } from "../../types/blocks/block.ts";
-import { unchanged } from "./ballots.ts";
 import type { Strategy } from "./strategy.ts";
+import { unchanged } from "./vote_payloads.ts";
 
 export function createOtherBodies(): Strategy {
   return {

@@ -1,8 +1,8 @@
 /** Serves the requested final blocks with seeds that decrypt nothing, and is otherwise honest, so that peers keep asking it. SL5:
  *  openings that come with a block are validated like those from an opener. */
 
-import { unchanged } from "./ballots.ts";
 import type { Strategy } from "./strategy.ts";
+import { unchanged } from "./vote_payloads.ts";
 
 const SEED_BYTES = 32;
 

@@ -3,10 +3,10 @@
 
 import { View } from "../../types/ids.ts";
 import { createActLedger } from "./act_ledger.ts";
-import { honestOf, unchanged } from "./ballots.ts";
 import { type ChainMemory, createChainMemory, emptyBlockOver, support } from "./chain_memory.ts";
 import { createFifoMap } from "./memory.ts";
 import type { ByzantineContext, Strategy, UnsignedProposal } from "./strategy.ts";
+import { honestOf, unchanged } from "./vote_payloads.ts";
 
 const VIEWS_BACK_MAX = 64;
 const VIEWS_MAX = 64;
@@ -16,10 +16,10 @@ export function createOutOfTurn(): Strategy {
   const chain = createChainMemory();
   const proposed = createFifoMap<number, true>(VIEWS_MAX);
   return {
-    beforeVote(ballot) {
-      if (ballot.kind !== "timeout" && proposed.has(ballot.view)) return [];
-      acts.noteMachine(ballot);
-      return [ballot];
+    beforeVote(payload) {
+      if (payload.kind !== "timeout" && proposed.has(payload.view)) return [];
+      acts.noteMachine(payload);
+      return [payload];
     },
     onSend(message) {
       chain.note(message);

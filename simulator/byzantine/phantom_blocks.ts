@@ -7,16 +7,16 @@ import type { Block } from "../../types/blocks/block.ts";
 import { type BlockHash, type StateRoot, TimestampMs } from "../../types/ids.ts";
 import type { SyncResponse } from "../../types/sync/sync.ts";
 import type { SyncRequest } from "../../types/sync/sync_request.ts";
-import type { Ballot } from "../../types/votes/vote.ts";
-import { isVote } from "../trace/ballot_kinds.ts";
+import type { VotePayload } from "../../types/votes/vote.ts";
+import { isVote } from "../trace/vote_kinds.ts";
 import { createActLedger } from "./act_ledger.ts";
-import { ballotFor, honestOf, unchanged, withKind } from "./ballots.ts";
 import { type ChainMemory, createChainMemory, overParent } from "./chain_memory.ts";
 import { forgeryOf, isForgeable } from "./forged_batches.ts";
 import { inventBlsSignature, inventCertificate, inventHash } from "./inventions.ts";
 import { createFifoMap, type FifoMap } from "./memory.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";
 import { withBody } from "./variants.ts";
+import { honestOf, payloadFor, unchanged, withKind } from "./vote_payloads.ts";
 
 /** Returns undefined for a block that is never served. */
 type Defect = (block: Block, context: ByzantineContext, chain: ChainMemory) => Block | undefined;
@@ -39,22 +39,22 @@ export function createPhantomBlocks(): Strategy {
   const stored = createFifoMap<BlockHash, Block>(BLOCKS_MAX);
   const served = createFifoMap<BlockHash, Block>(BLOCKS_MAX);
   /** The fast vote that replaces the replica's vote for a block. */
-  const votes = createFifoMap<BlockHash, Ballot>(BLOCKS_MAX);
+  const votes = createFifoMap<BlockHash, VotePayload>(BLOCKS_MAX);
   /** What replaces the replica's response, by requester and request. */
   const lies = createFifoMap<string, { readonly response: SyncResponse | undefined }>(BLOCKS_MAX);
   let latest: Block | undefined;
 
-  function inventVote({ header, ...rest }: Block, context: ByzantineContext): Ballot {
+  function inventVote({ header, ...rest }: Block, context: ByzantineContext): VotePayload {
     const [name, spoil] = context.stream.pick(DEFECTS);
     const own = { ...rest, header: { ...header, proposer: context.self, timeMs: TimestampMs.plus(header.timeMs, 1) } };
     const spoilt = spoil(own, context, chain);
     context.note(header.view, `signs a fast vote for a block that ${name}`);
-    if (spoilt === undefined) return ballotFor("fastVote", own.header);
+    if (spoilt === undefined) return payloadFor("fastVote", own.header);
     const hashes = spoilt.transactions.map(hashTransaction);
     const signed = context.signProposal(withBody({ ...spoilt, transactionHashes: hashes }, { hashes, bodyBytes: header.bodyBytes }));
     latest = { ...spoilt, header: signed.header, signature: signed.signature };
     served.put(hashHeader(signed.header), latest);
-    return ballotFor("fastVote", signed.header);
+    return payloadFor("fastVote", signed.header);
   }
 
   return {
@@ -62,11 +62,11 @@ export function createPhantomBlocks(): Strategy {
       for (const { blockHash, block } of durable.blocks) stored.put(blockHash, block);
       return durable;
     },
-    beforeVote(ballot, context) {
-      acts.noteMachine(ballot);
-      const block = stored.get(ballot.blockHash);
-      if (block === undefined || !isVote(ballot.kind) || !context.isFast || !context.acts(ballot.view)) return [ballot];
-      const vote = votes.ensure(ballot.blockHash, () => inventVote(block, context));
+    beforeVote(payload, context) {
+      acts.noteMachine(payload);
+      const block = stored.get(payload.blockHash);
+      if (block === undefined || !isVote(payload.kind) || !context.isFast || !context.acts(payload.view)) return [payload];
+      const vote = votes.ensure(payload.blockHash, () => inventVote(block, context));
       acts.noteOwn(vote);
       acts.noteOwn(withKind(vote, "keep"));
       return [vote, withKind(vote, "keep")];
@@ -104,6 +104,6 @@ function withForgery(block: Block): Block | undefined {
 function withForgedParent(block: Block, { count, stream }: ByzantineContext, chain: ChainMemory): Block | undefined {
   const parent = chain.headerOf(block.header.view - 1);
   if (parent === undefined) return undefined;
-  const parentCertificate = inventCertificate(ballotFor("keep", parent), { count, signature: inventBlsSignature(stream) });
+  const parentCertificate = inventCertificate(payloadFor("keep", parent), { count, signature: inventBlsSignature(stream) });
   return { ...block, header: overParent(block.header, parent), parentCertificate, timeoutCertificates: [] };
 }

@@ -3,9 +3,9 @@
 
 import type { Block } from "../../types/blocks/block.ts";
 import type { Stream } from "../trace/streams.ts";
-import { unchanged } from "./ballots.ts";
 import { inventBlsSignature, inventEd25519Signature } from "./inventions.ts";
 import type { Strategy } from "./strategy.ts";
+import { unchanged } from "./vote_payloads.ts";
 
 export function createPoisonedBlocks(): Strategy {
   return {

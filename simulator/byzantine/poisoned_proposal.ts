@@ -4,9 +4,9 @@
 
 import type { ValidatorIndex } from "../../types/ids.ts";
 import type { Certificate } from "../../types/votes/vote.ts";
-import { isVote } from "../trace/ballot_kinds.ts";
-import { honestOf, unchanged } from "./ballots.ts";
+import { isVote } from "../trace/vote_kinds.ts";
 import type { ByzantineContext, Strategy, UnsignedProposal } from "./strategy.ts";
+import { honestOf, unchanged } from "./vote_payloads.ts";
 
 interface Poisoning {
   readonly view: number;

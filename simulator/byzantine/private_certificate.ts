@@ -3,8 +3,8 @@
 
 import type { ValidatorIndex } from "../../types/ids.ts";
 import { createActLedger } from "./act_ledger.ts";
-import { honestOf, unchanged, voteFor, withKind } from "./ballots.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";
+import { honestOf, unchanged, voteFor, withKind } from "./vote_payloads.ts";
 
 const TIMEOUT_AFTER_MS = 40;
 const SHOWN_AFTER_MS: readonly [number, number] = [50, 600];

@@ -3,10 +3,10 @@
  *  or it would keep the real one out. R5: the leader's Timeout counts only if the leader signed it. */
 
 import { type ValidatorIndex, View } from "../../types/ids.ts";
-import { type Ballot, timeoutBallot } from "../../types/votes/vote.ts";
-import { ballotsFor, honestOf } from "./ballots.ts";
+import { timeoutPayload, type VotePayload } from "../../types/votes/vote.ts";
 import { inventBlsSignature } from "./inventions.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";
+import { honestOf, payloadsFor } from "./vote_payloads.ts";
 
 /** By then the others have entered the view too, so that the timeout is one of their own view. */
 const TIMEOUT_DELAY_MS: readonly [number, number] = [2, 8];
@@ -21,14 +21,14 @@ export function createRelayedForgeries(): Strategy {
       if (!context.acts(header.view)) return [message];
       context.note(header.view, "passes on votes for the block that nobody has signed yet");
       for (const victim of honestOf(context))
-        for (const ballot of ballotsFor(header, context)) forge(victim, ballot, { delayMs: 0, context });
+        for (const ballot of payloadsFor(header, context)) forge(victim, ballot, { delayMs: 0, context });
       return [message];
     },
     onView(view, context) {
       const { leader } = context.status;
       if (leader === context.self || !context.acts(view)) return;
       context.note(view, `passes on a timeout of leader ${leader}`);
-      forge(leader, timeoutBallot(context.status.epoch, View.of(view)), { delayMs: context.stream.between(...TIMEOUT_DELAY_MS), context });
+      forge(leader, timeoutPayload(context.status.epoch, View.of(view)), { delayMs: context.stream.between(...TIMEOUT_DELAY_MS), context });
     },
   };
 }
@@ -36,7 +36,7 @@ export function createRelayedForgeries(): Strategy {
 /** Sends the forgery to everybody but the victim, which knows what it signed. */
 function forge(
   victim: ValidatorIndex,
-  ballot: Ballot,
+  ballot: VotePayload,
   { delayMs, context }: { readonly delayMs: number; readonly context: ByzantineContext },
 ): void {
   const isOwn = context.stream.chance(0.5);

@@ -4,7 +4,7 @@
 
 import { hashHeader } from "../../crypto/hashes.ts";
 import type { BlockHash, ValidatorIndex } from "../../types/ids.ts";
-import type { WireMessage } from "../trace/facts.ts";
+import type { WireMessage } from "../trace/events.ts";
 import { createFifoMap, type FifoMap } from "./memory.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";
 

@@ -2,11 +2,11 @@
  *  own Timeout is a reason for others to time out, but never after a commit vote; R8: what is final stays in every later chain. */
 
 import type { ValidatorIndex, View } from "../../types/ids.ts";
-import { timeoutBallot } from "../../types/votes/vote.ts";
+import { timeoutPayload } from "../../types/votes/vote.ts";
 import { createActLedger } from "./act_ledger.ts";
-import { othersOf, properSubset } from "./ballots.ts";
 import { createFifoMap } from "./memory.ts";
 import type { ByzantineContext, Strategy, UnsignedProposal } from "./strategy.ts";
+import { othersOf, properSubset } from "./vote_payloads.ts";
 
 interface Plan {
   readonly epoch: UnsignedProposal["header"]["epoch"];
@@ -44,9 +44,9 @@ export function createRevokedBlock(): Strategy {
 
   function revoke(plan: Plan, context: ByzantineContext): void {
     plan.isDone = true;
-    const ballot = timeoutBallot(plan.epoch, plan.view);
-    const vote = context.signVote(ballot);
-    acts.noteOwn(ballot);
+    const payload = timeoutPayload(plan.epoch, plan.view);
+    const vote = context.signVote(payload);
+    acts.noteOwn(payload);
     context.note(plan.view, `times out its own block after ${plan.voters.size} ${plan.trigger} ballots, towards ${plan.recipients.length}`);
     for (const to of plan.recipients) context.send(to, { type: "vote", vote }, 0);
   }

@@ -2,8 +2,8 @@
 
 import { hashTransaction } from "../../crypto/hashes.ts";
 import type { TransactionHash } from "../../types/ids.ts";
-import type { SealingSuite } from "../../types/sealing/sealing.ts";
-import type { WireMessage } from "../trace/facts.ts";
+import type { SealingBackend } from "../../types/sealing/sealing.ts";
+import type { WireMessage } from "../trace/events.ts";
 import { createFifoMap } from "./memory.ts";
 
 const SEALED_VERSION = 2;
@@ -13,7 +13,7 @@ const PARTS_MAX = 512;
 
 export interface SealedParts {
   /** Learns what the message carries. */
-  see(message: WireMessage, suite: Pick<SealingSuite, "isPublicKey"> | undefined): void;
+  see(message: WireMessage, suite: Pick<SealingBackend, "isPublicKey"> | undefined): void;
   of(id: TransactionHash): Uint8Array | undefined;
 }
 

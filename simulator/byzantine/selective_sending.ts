@@ -2,9 +2,9 @@
  *  what they need from third parties (R3 forwards certificates, R7 fetches blocks), and no view may hang (R5). */
 
 import type { ValidatorIndex } from "../../types/ids.ts";
-import { othersOf, properSubset, unchanged } from "./ballots.ts";
 import { createFifoMap } from "./memory.ts";
 import type { Strategy } from "./strategy.ts";
+import { othersOf, properSubset, unchanged } from "./vote_payloads.ts";
 
 const VIEWS_MAX = 64;
 

@@ -2,8 +2,8 @@
  *  opener, the all-to-all exchange of shares replaces it. */
 
 import type { ValidatorIndex } from "../../types/ids.ts";
-import { othersOf, unchanged } from "./ballots.ts";
 import type { Strategy } from "./strategy.ts";
+import { othersOf, unchanged } from "./vote_payloads.ts";
 
 export function createShareWithholding(): Strategy {
   let left: { readonly view: number; readonly from: readonly ValidatorIndex[] } | undefined;

@@ -1,7 +1,7 @@
 /** Withholds its attestations, so the others have to check its share of the signatures themselves (SP12). */
 
-import { unchanged } from "./ballots.ts";
 import type { Strategy } from "./strategy.ts";
+import { unchanged } from "./vote_payloads.ts";
 
 export function createSilentChecker(): Strategy {
   return {

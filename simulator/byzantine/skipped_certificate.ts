@@ -5,10 +5,10 @@
 import { INLINE_TIMEOUT_CERTIFICATES_MAX } from "../../types/limits.ts";
 import type { Certificate } from "../../types/votes/vote.ts";
 import { createActLedger } from "./act_ledger.ts";
-import { honestOf, unchanged } from "./ballots.ts";
 import { type ChainMemory, createChainMemory, overParent, support } from "./chain_memory.ts";
 import { createFifoMap } from "./memory.ts";
 import type { ByzantineContext, Strategy, UnsignedProposal } from "./strategy.ts";
+import { honestOf, unchanged } from "./vote_payloads.ts";
 
 /** The proposal is sent twice, since validators that had not entered the view dropped the first copy. */
 const AGAIN_AFTER_MS = 6;

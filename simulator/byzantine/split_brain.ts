@@ -6,14 +6,14 @@ import { bodyRootOf, hashHeader } from "../../crypto/hashes.ts";
 import { type BlockHeader, PLAIN_BLOCK } from "../../types/blocks/block.ts";
 import { type BlockHash, Height, TimestampMs, type ValidatorIndex, View } from "../../types/ids.ts";
 import type { Certificate } from "../../types/votes/vote.ts";
-import { isCertifying } from "../trace/ballot_kinds.ts";
-import type { WireMessage } from "../trace/facts.ts";
+import type { WireMessage } from "../trace/events.ts";
+import { isCertifying } from "../trace/vote_kinds.ts";
 import { createActLedger } from "./act_ledger.ts";
-import { honestOf, unchanged, voteFor } from "./ballots.ts";
 import { createFifoMap, type FifoMap } from "./memory.ts";
 import { createMirror, type Mirror } from "./mirror.ts";
 import type { ByzantineContext, Outgoing, Strategy, UnsignedProposal } from "./strategy.ts";
 import { hashOf, variantOf } from "./variants.ts";
+import { honestOf, unchanged, voteFor } from "./vote_payloads.ts";
 
 /** What is known of one half's chain. */
 interface Half {

@@ -4,11 +4,11 @@
 
 import { Height, type ValidatorIndex } from "../../types/ids.ts";
 import type { Certificate } from "../../types/votes/vote.ts";
-import { isCertifying } from "../trace/ballot_kinds.ts";
-import type { WireMessage } from "../trace/facts.ts";
-import { othersOf, unchanged } from "./ballots.ts";
+import type { WireMessage } from "../trace/events.ts";
+import { isCertifying } from "../trace/vote_kinds.ts";
 import { createSample, type Sample } from "./memory.ts";
 import type { ByzantineContext, Strategy, UnsignedProposal } from "./strategy.ts";
+import { othersOf, unchanged } from "./vote_payloads.ts";
 
 interface Samples {
   readonly quorums: Sample<Certificate>;

@@ -5,11 +5,11 @@
 import { hashHeader } from "../../crypto/hashes.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
 import { ORDINARY_HEIGHTS_APART } from "../../types/votes/fast_finality.ts";
-import { timeoutBallot } from "../../types/votes/vote.ts";
+import { timeoutPayload } from "../../types/votes/vote.ts";
 import { createActLedger } from "./act_ledger.ts";
-import { honestOf, unchanged } from "./ballots.ts";
 import { createFifoMap } from "./memory.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";
+import { honestOf, unchanged } from "./vote_payloads.ts";
 
 const BLOCKS_MAX = 64;
 /** Each view that passes shifts the rotation by one block. It also costs turns, so the shift is measured only over this many multiples. */
@@ -31,7 +31,8 @@ export function createStarvedCommits(): Strategy {
   }
 
   return {
-    beforeVote: (ballot, context) => (ballot.kind === "commit" && context.isFast && context.acts(ballot.view) ? [] : acts.passVote(ballot)),
+    beforeVote: (payload, context) =>
+      payload.kind === "commit" && context.isFast && context.acts(payload.view) ? [] : acts.passVote(payload),
     beforeProposal(proposal, context) {
       const { view } = proposal.header;
       const isReaching = reachesMultiple(proposal.header, context);
@@ -43,7 +44,7 @@ export function createStarvedCommits(): Strategy {
     },
     onSend(message, { to, view }, context) {
       if (message.type !== "proposal" || !starved.has(view) || to !== honestOf(context)[0]) return unchanged(message);
-      return unchanged(acts.sign(timeoutBallot(message.proposal.header.epoch, message.proposal.header.view), context));
+      return unchanged(acts.sign(timeoutPayload(message.proposal.header.epoch, message.proposal.header.view), context));
     },
     onReceive(message, _from, context) {
       if (message.type === "proposal") reachesMultiple(message.proposal.header, context);

@@ -5,16 +5,16 @@ import type { Durable, ReplicaStatus } from "../../engine/replica/interface.ts";
 import type { KeygenPhase } from "../../engine/sealing/keygen/interface.ts";
 import type { Proposal } from "../../types/blocks/block.ts";
 import type { AccountId, TransactionHash, ValidatorIndex } from "../../types/ids.ts";
-import type { SealingSuite } from "../../types/sealing/sealing.ts";
+import type { SealingBackend } from "../../types/sealing/sealing.ts";
 import type { SigningDomain } from "../../types/votes/signing.ts";
-import type { Ballot, SignedVote } from "../../types/votes/vote.ts";
+import type { SignedVote, VotePayload } from "../../types/votes/vote.ts";
 import type { ByzantineRole, MessageKind } from "../scenario/manifest.ts";
-import type { WireMessage } from "../trace/facts.ts";
+import type { WireMessage } from "../trace/events.ts";
 import type { Stream } from "../trace/streams.ts";
 
 /** What a Byzantine validator needs to attack the encrypted mempool. */
 export interface ByzantineSealing {
-  readonly suite: SealingSuite;
+  readonly suite: SealingBackend;
   readonly domain: SigningDomain;
   /** Ed25519 public key of the validator, 32 bytes: an account like any other. */
   readonly account: Uint8Array;
@@ -27,7 +27,7 @@ export interface ByzantineSealing {
 /** How a Byzantine validator behaves in the DKG. */
 export interface KeygenCheat {
   /** The suite with which it deals and receives shares. */
-  readonly suite: SealingSuite;
+  readonly suite: SealingBackend;
   isSilent(phase: KeygenPhase): boolean;
 }
 
@@ -47,7 +47,7 @@ export interface ByzantineContext {
   acts(view: number): boolean;
   /** Records an action for the report, such as "voted for two blocks". */
   note(view: number, what: string): void;
-  signVote(ballot: Ballot): SignedVote;
+  signVote(payload: VotePayload): SignedVote;
   signProposal(unsigned: Omit<Proposal, "signature">): Proposal;
   /** Aggregates BLS signatures, which needs no key. Absent if the driver does not support it. */
   aggregate?(signatures: readonly Uint8Array[]): Uint8Array | undefined;
@@ -72,7 +72,7 @@ export type UnsignedProposal = Omit<Proposal, "signature">;
 /** Hooks that are left out let everything pass unchanged. */
 export interface Strategy {
   /** Before signing: the ballots to sign and broadcast instead; the first that equals the honest one is fed back to the machine. */
-  beforeVote?(ballot: Ballot, context: ByzantineContext): readonly Ballot[];
+  beforeVote?(payload: VotePayload, context: ByzantineContext): readonly VotePayload[];
   /** Before signing: the proposals to sign instead. The first is the one that the machine made, unless withheld. */
   beforeProposal?(proposal: UnsignedProposal, context: ByzantineContext): readonly UnsignedProposal[];
   /** After signing, for each recipient. */
@@ -86,7 +86,7 @@ export interface Strategy {
   /** Returns what is written instead; undefined writes nothing. */
   onPersist?(durable: Durable, context: ByzantineContext): Durable | undefined;
   /** Called at each start, before the replica runs. Returns the validator's behaviour in the DKG, which is honest by default. */
-  onKeygen?(suite: SealingSuite, context: ByzantineContext): KeygenCheat;
+  onKeygen?(suite: SealingBackend, context: ByzantineContext): KeygenCheat;
   /** A client's request has arrived, and admission control has not seen it yet. Only simulated validators call it. */
   onSubmit?(transactions: readonly Uint8Array[], context: ByzantineContext): void;
   /** When a view is entered. */

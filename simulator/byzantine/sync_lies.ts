@@ -5,13 +5,13 @@
 import type { Block } from "../../types/blocks/block.ts";
 import { type BlockHash, Height, type StateRoot, TimestampMs, ValidatorIndex, View } from "../../types/ids.ts";
 import type { PeerStatus, SyncResponse } from "../../types/sync/sync.ts";
-import type { WireMessage } from "../trace/facts.ts";
+import type { WireMessage } from "../trace/events.ts";
 import type { Stream } from "../trace/streams.ts";
-import { othersOf, unchanged } from "./ballots.ts";
 import { type ChainMemory, createChainMemory } from "./chain_memory.ts";
 import { inventBlsSignature, inventHash } from "./inventions.ts";
 import { createSample, type Sample } from "./memory.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";
+import { othersOf, unchanged } from "./vote_payloads.ts";
 
 const UNASKED_MAX = 3;
 const REQUEST_IDS_GUESSED = 64;
@@ -124,7 +124,7 @@ type HeadersResponse = Extract<SyncResponse, { readonly type: "headers" }>;
 type BlocksResponse = Extract<SyncResponse, { readonly type: "blocks" }>;
 
 /** Seeds that decrypt nothing, unproven failures, or one opening too few. */
-function wrongOpenings({ openings }: BlocksResponse, stream: Stream): BlocksResponse["openings"] {
+function wrongDecryptions({ openings }: BlocksResponse, stream: Stream): BlocksResponse["openings"] {
   const lie = stream.below(3);
   return openings.map((ofBlock) => {
     if (lie === 0) return ofBlock.slice(1);
@@ -169,7 +169,7 @@ function wrongHeaders(page: HeadersResponse, seen: Sample<SyncResponse>, stream:
 function wrongBlocks(answer: BlocksResponse, stream: Stream): SyncResponse {
   const { blocks } = answer;
   if (answer.openings.some((openings) => openings.length > 0) && stream.chance(0.4))
-    return { ...answer, openings: wrongOpenings(answer, stream) };
+    return { ...answer, openings: wrongDecryptions(answer, stream) };
   if (blocks.length === 0) return answer;
   switch (stream.below(5)) {
     case 0:

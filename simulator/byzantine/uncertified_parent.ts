@@ -4,12 +4,12 @@
 import { View } from "../../types/ids.ts";
 import { Signers } from "../../types/votes/validator_set.ts";
 import type { Certificate } from "../../types/votes/vote.ts";
-import { isCertifying } from "../trace/ballot_kinds.ts";
+import { isCertifying } from "../trace/vote_kinds.ts";
 import { createActLedger } from "./act_ledger.ts";
-import { honestOf, unchanged, voteFor } from "./ballots.ts";
 import { type ChainMemory, createChainMemory, overParent, support } from "./chain_memory.ts";
 import { everybody, inventBlsSignature } from "./inventions.ts";
 import type { ByzantineContext, Strategy, UnsignedProposal } from "./strategy.ts";
+import { honestOf, unchanged, voteFor } from "./vote_payloads.ts";
 
 export function createUncertifiedParent(): Strategy {
   const acts = createActLedger();

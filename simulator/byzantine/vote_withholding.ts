@@ -3,9 +3,9 @@
 
 import type { ValidatorIndex } from "../../types/ids.ts";
 import { isAmongKinds, type MessageKind } from "../scenario/manifest.ts";
-import { othersOf, properSubset, unchanged } from "./ballots.ts";
 import { createFifoMap } from "./memory.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";
+import { othersOf, properSubset, unchanged } from "./vote_payloads.ts";
 
 interface Plan {
   readonly kinds: readonly MessageKind[];

@@ -6,9 +6,9 @@ import type { Strategy } from "./strategy.ts";
 
 export function createWithheldCommits(): Strategy {
   return {
-    beforeVote(ballot, context) {
-      if (ballot.kind !== "commit" || !context.acts(ballot.view)) return [ballot];
-      context.note(ballot.view, "withholds its commit vote");
+    beforeVote(payload, context) {
+      if (payload.kind !== "commit" || !context.acts(payload.view)) return [payload];
+      context.note(payload.view, "withholds its commit vote");
       return [];
     },
   };

@@ -1,8 +1,8 @@
 /** Gives its clients' transactions to all but the leader. On a quiet chain the followers then wait for a proposal that the leader has no
  *  reason to make (M9). */
 
-import { unchanged } from "./ballots.ts";
 import type { Strategy } from "./strategy.ts";
+import { unchanged } from "./vote_payloads.ts";
 
 export function createWorkForFollowers(): Strategy {
   return {

@@ -3,17 +3,17 @@
 
 import { hashHeader } from "../../crypto/hashes.ts";
 import type { BlockHash } from "../../types/ids.ts";
-import type { PositionedOpening } from "../../types/sealing/opening_message.ts";
-import { othersOf, unchanged } from "./ballots.ts";
+import type { PositionedDecryption } from "../../types/sealing/decryption_message.ts";
 import { createSample } from "./memory.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";
+import { othersOf, unchanged } from "./vote_payloads.ts";
 
 const SEED_BYTES = 32;
 
 export function createWrongSeeds(): Strategy {
   const seeds = createSample<Uint8Array>({ earlyMax: 4, lateMax: 32 });
 
-  function wrong(position: number, { stream }: ByzantineContext): PositionedOpening {
+  function wrong(position: number, { stream }: ByzantineContext): PositionedDecryption {
     const known = seeds.pick(stream);
     const seed = known !== undefined && stream.chance(0.6) ? known : stream.bytes(SEED_BYTES);
     return { position, opening: { type: "seed", seed } };

@@ -2,12 +2,12 @@
  *  validator's final chain grows one height at a time, is written before it is reported (R9), and resumes after a restart from what was
  *  synced. */
 
-import type { FactOf } from "../trace/facts.ts";
+import type { TraceEventOf } from "../trace/events.ts";
 import { outlastsPowerCut } from "../trace/lasting.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { createHeaderHasher } from "./final_chain.ts";
-import { CLAIM_FACTS, type FinalClaim, type FinalClaims, type FinalConflict } from "./final_claims.ts";
-import { accuserOf, brief } from "./violations.ts";
+import { CLAIM_EVENTS, type FinalClaim, type FinalClaims, type FinalConflict } from "./final_claims.ts";
+import { brief, reporterOf } from "./violations.ts";
 import { wipedBy } from "./wiped.ts";
 
 interface Progress {
@@ -18,28 +18,28 @@ interface Progress {
   isWiped: boolean;
 }
 
-const accuse = accuserOf("agreement", "safety");
+const reportViolation = reporterOf("agreement", "safety");
 
 export function createAgreementChecker({ honest, weights }: Pick<CheckedCluster, "honest" | "weights">, claims: FinalClaims): Checker {
   const progress = weights.map((): Progress => ({ savedHeight: 0, lastingHeight: 0, shownHeight: 0, isWiped: false }));
   const hashOf = createHeaderHasher();
   const progressOf = (validator: number): Progress => progress[validator] as Progress;
 
-  function onStarted({ atUs, validator, finalHeight, life }: FactOf<"started">): Violation | undefined {
+  function onStarted({ atUs, validator, finalHeight, life }: TraceEventOf<"started">): Violation | undefined {
     const own = progressOf(validator);
     const before = own.isWiped ? 0 : own.lastingHeight;
     own.isWiped = false;
     own.savedHeight = own.lastingHeight = own.shownHeight = finalHeight;
     if (finalHeight >= before) return undefined;
     const detail = `Validator ${validator} began life ${life} at final height ${finalHeight} after it had synced height ${before} as final.`;
-    return accuse(atUs, [validator], detail);
+    return reportViolation(atUs, [validator], detail);
   }
 
-  function onSaved({ atUs, validator, durable }: FactOf<"saved">): Violation | undefined {
+  function onSaved({ atUs, validator, durable }: TraceEventOf<"saved">): Violation | undefined {
     const own = progressOf(validator);
     for (const { height, blockHash, certificate } of durable.finality) {
       const refuse = (what: string): Violation =>
-        accuse(atUs, [validator], `Validator ${validator} saved block ${brief(blockHash)} of height ${height} as final ${what}.`);
+        reportViolation(atUs, [validator], `Validator ${validator} saved block ${brief(blockHash)} of height ${height} as final ${what}.`);
       if (height !== own.savedHeight + 1) return refuse(`right after height ${own.savedHeight}`);
       own.savedHeight = height;
       const { ballot } = certificate;
@@ -52,12 +52,12 @@ export function createAgreementChecker({ honest, weights }: Pick<CheckedCluster,
     return undefined;
   }
 
-  function onFinalized({ atUs, validator, blocks }: FactOf<"finalized">): Violation | undefined {
+  function onFinalized({ atUs, validator, blocks }: TraceEventOf<"finalized">): Violation | undefined {
     const own = progressOf(validator);
     for (const { blockHash, header } of blocks) {
       const { height } = header;
       const refuse = (what: string): Violation =>
-        accuse(atUs, [validator], `Validator ${validator} reported height ${height} as final ${what}.`);
+        reportViolation(atUs, [validator], `Validator ${validator} reported height ${height} as final ${what}.`);
       if (height !== own.shownHeight + 1) return refuse(`right after height ${own.shownHeight}`);
       if (height > own.savedHeight) return refuse(`when height ${own.savedHeight} was the last on its disk`);
       own.shownHeight = height;
@@ -68,20 +68,20 @@ export function createAgreementChecker({ honest, weights }: Pick<CheckedCluster,
 
   return {
     invariant: "agreement",
-    interests: [...CLAIM_FACTS, "started", "stopped", "fault"],
-    observe(fact) {
-      const conflict = claims.read(fact);
-      if (conflict !== undefined) return violationOf(conflict, fact.atUs);
-      const wiped = wipedBy(fact);
+    interests: [...CLAIM_EVENTS, "started", "stopped", "fault"],
+    observe(event) {
+      const conflict = claims.read(event);
+      if (conflict !== undefined) return violationOf(conflict, event.atUs);
+      const wiped = wipedBy(event);
       if (wiped !== undefined) progressOf(wiped).isWiped = true;
-      if (!("validator" in fact) || !honest.has(fact.validator)) return undefined;
-      switch (fact.type) {
+      if (!("validator" in event) || !honest.has(event.validator)) return undefined;
+      switch (event.type) {
         case "started":
-          return onStarted(fact);
+          return onStarted(event);
         case "saved":
-          return onSaved(fact);
+          return onSaved(event);
         case "finalized":
-          return onFinalized(fact);
+          return onFinalized(event);
         default:
           return undefined;
       }
@@ -94,16 +94,16 @@ export function createAgreementChecker({ honest, weights }: Pick<CheckedCluster,
 export function createConflictChecker(claims: FinalClaims): Checker {
   return {
     invariant: "agreement",
-    interests: CLAIM_FACTS,
-    observe(fact) {
-      const conflict = claims.read(fact);
-      return conflict && violationOf(conflict, fact.atUs);
+    interests: CLAIM_EVENTS,
+    observe(event) {
+      const conflict = claims.read(event);
+      return conflict && violationOf(conflict, event.atUs);
     },
   };
 }
 
 function violationOf(conflict: FinalConflict, atUs: number): Violation {
-  return { ...accuse(atUs, [conflict.first.validator, conflict.second.validator], describeConflict(conflict)), isConflict: true };
+  return { ...reportViolation(atUs, [conflict.first.validator, conflict.second.validator], describeConflict(conflict)), isConflict: true };
 }
 
 /** Describes two conflicting final blocks of one height. */

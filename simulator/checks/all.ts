@@ -1,13 +1,12 @@
 /** Creates all checkers of a run, ordered so that causes are reported before their consequences. The auditor in simulator/workload checks
  *  the workload (conservation, outcomes, responses). */
 
-import { GENESIS_TIME_MS } from "../cluster/world.ts";
+import { GENESIS_TIME_MS } from "../cluster/fixture.ts";
 import { hasFastFinality } from "../scenario/finality.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import { createAgreementChecker, createConflictChecker } from "./agreement.ts";
 import { createAncestryChecker } from "./ancestry.ts";
 import { createAttributionChecker, type Offence } from "./attribution.ts";
-import { createBeatenProofsChecker } from "./beaten_proofs.ts";
 import { createBidsChecker } from "./bids.ts";
 import { createBoundariesChecker } from "./boundaries.ts";
 import { createBoundsChecker } from "./bounds.ts";
@@ -35,6 +34,7 @@ import { createTurnsChecker } from "./leaders_turn.ts";
 import { createLeaks } from "./leaked_shares.ts";
 import { createNoCensorshipChecker } from "./no_censorship.ts";
 import { createNoCrashChecker } from "./no_crash.ts";
+import { createNoFcProofsChecker } from "./no_fc_proofs.ts";
 import { createNoForgeryChecker } from "./no_forgery.ts";
 import { createNoHonestAccusedChecker } from "./no_honest_accused.ts";
 import { createNoProgressWithoutQuorumChecker } from "./no_progress_without_quorum.ts";
@@ -43,6 +43,7 @@ import { createOneVerdictChecker } from "./one_verdict.ts";
 import { createOrderedAgainChecker } from "./ordered_again.ts";
 import { createPatienceChecker } from "./patience.ts";
 import { createPoolChecker } from "./pool.ts";
+import { createPriorityChecker } from "./priority.ts";
 import { createProgressChecker } from "./progress.ts";
 import { createRecordedFirstChecker } from "./recorded_first.ts";
 import { createSameOpeningsChecker } from "./same_openings.ts";
@@ -59,7 +60,6 @@ import { createStallChecker } from "./stall.ts";
 import { createStateRootsChecker } from "./state_roots.ts";
 import { createStateSyncChecker } from "./state_synced.ts";
 import { createSuspects } from "./suspects.ts";
-import { createUrgentChecker } from "./urgent.ts";
 import { createValidityChecker } from "./validity.ts";
 import { createVoteSubjectsChecker } from "./vote_subjects.ts";
 import { exceptDisputedBlocks, exceptWrongResults } from "./wrong_results.ts";
@@ -106,7 +106,7 @@ export function createCheckers({
     createPoolChecker(cluster, scenario),
     createFeesChecker(cluster, scenario),
     createOrderedAgainChecker(cluster),
-    ...(scenario.markets?.flood === true && isUndisturbed && scenario.byzantine.length === 0 ? [createUrgentChecker()] : []),
+    ...(scenario.markets?.flood === true && isUndisturbed && scenario.byzantine.length === 0 ? [createPriorityChecker()] : []),
     ...(!canForge || scenario.application === "null" ? [] : [createNoForgeryChecker(cluster)]),
   ];
 }
@@ -189,7 +189,7 @@ export function createConsensusCheckers({
     createDoubleSignCheckChecker({ ...whole, honest: loyalOf(scenario) }),
     createRecordedFirstChecker(cluster),
     createSignedOnceChecker(cluster),
-    createBeatenProofsChecker(cluster),
+    createNoFcProofsChecker(cluster),
     exceptDisputedBlocks(createNoHonestAccusedChecker(cluster), scenario),
     createVoteSubjectsChecker(cluster, { chain, genesisTimeMs }),
     createOneCertificateChecker(shown),

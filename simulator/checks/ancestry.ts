@@ -3,16 +3,16 @@
  *  needs no locks. */
 
 import type { BlockHeader } from "../../types/blocks/block.ts";
-import type { FactOf } from "../trace/facts.ts";
+import type { TraceEventOf } from "../trace/events.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { VIEWS_MAX } from "./checker.ts";
-import { CHAIN_FACTS, type FinalBlockSeen, type FinalChain } from "./final_chain.ts";
+import { CHAIN_EVENTS, type FinalBlockSeen, type FinalChain } from "./final_chain.ts";
 import { rootViewOf } from "./sets.ts";
-import { CERTIFICATE_FACTS, type ShownCertificates } from "./shown_certificates.ts";
-import { accuserOf, brief } from "./violations.ts";
+import { CERTIFICATE_EVENTS, type ShownCertificates } from "./shown_certificates.ts";
+import { brief, reporterOf } from "./violations.ts";
 
-const accuse = accuserOf("ancestry", "safety");
+const reportViolation = reporterOf("ancestry", "safety");
 
 export function createAncestryChecker(
   cluster: CheckedCluster,
@@ -31,7 +31,7 @@ export function createAncestryChecker(
 
   function validateFinal({ height, blockHash, header, parent, validator }: FinalBlockSeen, atUs: number): Violation | undefined {
     const refuse = (what: string): Violation =>
-      accuse(
+      reportViolation(
         atUs,
         [validator],
         `Final block ${brief(blockHash)} of height ${height} and view ${header.view}, first at validator ${validator}, ${what}.`,
@@ -48,12 +48,12 @@ export function createAncestryChecker(
       : refuse(`skips view ${missing} after its parent's view ${parentView}, and nobody ever showed a TC of view ${missing}`);
   }
 
-  function validateCertified({ atUs, validator, blockHash, view }: FactOf<"certified">): Violation | undefined {
+  function validateCertified({ atUs, validator, blockHash, view }: TraceEventOf<"certified">): Violation | undefined {
     const header = chain.header(blockHash);
     if (header === undefined || checkedBlocks.get(blockHash) !== undefined) return undefined;
     checkedBlocks.set(blockHash, true);
     const refuse = (what: string): Violation =>
-      accuse(atUs, [validator], `Certified block ${brief(blockHash)} of view ${view}, seen by validator ${validator}, ${what}.`);
+      reportViolation(atUs, [validator], `Certified block ${brief(blockHash)} of view ${view}, seen by validator ${validator}, ${what}.`);
     if (header.view !== view) return refuse(`says that it is of view ${header.view}`);
     const parent = chain.header(header.parentHash);
     if (parent !== undefined && parent.view !== header.parentView) {
@@ -71,19 +71,19 @@ export function createAncestryChecker(
 
   return {
     invariant: "ancestry",
-    interests: [...CERTIFICATE_FACTS, ...CHAIN_FACTS, "certified"],
-    observe(fact) {
-      for (const { certificate, fault } of shown.read(fact)) {
+    interests: [...CERTIFICATE_EVENTS, ...CHAIN_EVENTS, "certified"],
+    observe(event) {
+      for (const { certificate, fault } of shown.read(event)) {
         if (fault !== undefined) continue;
         const { kind, view, blockHash } = certificate.ballot;
         if (kind === "timeout") timeouts.set(view, true);
         else certified.set(`${view} ${blockHash}`, true);
       }
-      for (const block of chain.read(fact)) {
-        const violation = validateFinal(block, fact.atUs);
+      for (const block of chain.read(event)) {
+        const violation = validateFinal(block, event.atUs);
         if (violation !== undefined) return violation;
       }
-      return fact.type === "certified" && cluster.honest.has(fact.validator) ? validateCertified(fact) : undefined;
+      return event.type === "certified" && cluster.honest.has(event.validator) ? validateCertified(event) : undefined;
     },
   };
 }

@@ -7,19 +7,19 @@ import { hashHeader } from "../../crypto/hashes.ts";
 import type { Durable } from "../../engine/replica/interface.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
 import { namesBlock } from "../../types/votes/skip.ts";
-import type { Ballot } from "../../types/votes/vote.ts";
-import { areEvidence, isGivingUp, isVote } from "../trace/ballot_kinds.ts";
-import type { Fact } from "../trace/facts.ts";
+import type { VotePayload } from "../../types/votes/vote.ts";
+import type { TraceEvent } from "../trace/events.ts";
 import { RecentMap } from "../trace/recent_map.ts";
+import { areEvidence, isGivingUp, isVote } from "../trace/vote_kinds.ts";
 import { describeConflict } from "./agreement.ts";
-import { isAgainst } from "./beaten_proofs.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { VIEWS_MAX } from "./checker.ts";
-import { CLAIM_FACTS, type FinalClaims, type FinalConflict } from "./final_claims.ts";
+import { CLAIM_EVENTS, type FinalClaims, type FinalConflict } from "./final_claims.ts";
+import { isAgainst } from "./no_fc_proofs.ts";
 import { createQuorum, type Quorum } from "./quorum.ts";
 import { holderOf } from "./sets.ts";
 import type { ShownCertificates } from "./shown_certificates.ts";
-import { accuserOf, brief } from "./violations.ts";
+import { brief, reporterOf } from "./violations.ts";
 
 export interface Offence {
   readonly validator: number;
@@ -35,7 +35,7 @@ export interface AttributionChecker extends Checker {
 /** What was signed in one view. */
 interface Signatures {
   /** The distinct ballots of each validator. */
-  readonly ballots: Map<number, Ballot[]>;
+  readonly ballots: Map<number, VotePayload[]>;
   /** The proposer of each header, by its hash. */
   readonly proposers: Map<string, number>;
   /** The blocks with an FC, and those with a KC. */
@@ -43,7 +43,7 @@ interface Signatures {
   readonly kept: Set<string>;
 }
 
-const accuse = accuserOf("attribution", "safety");
+const reportViolation = reporterOf("attribution", "safety");
 
 export function createAttributionChecker(
   cluster: Pick<CheckedCluster, "honest" | "weights" | "membership">,
@@ -66,7 +66,7 @@ export function createAttributionChecker(
     return signed;
   }
 
-  function note(signer: number, ballot: Ballot): void {
+  function note(signer: number, ballot: VotePayload): void {
     const { ballots } = inView(ballot.view);
     const earlier = ballots.get(signer) ?? [];
     if (earlier.some(({ kind, blockHash }) => kind === ballot.kind && blockHash === ballot.blockHash)) return;
@@ -88,11 +88,11 @@ export function createAttributionChecker(
     }
   }
 
-  function gather(fact: Fact): void {
-    if (fact.type === "signedVote" && (fact.vote.ballot.kind !== "keep" || namesBlock(fact.vote.ballot)))
-      note(fact.validator, fact.vote.ballot);
-    if (fact.type === "saved" && honest.has(fact.validator)) noteSaved(fact.durable);
-    for (const { certificate, fault, isFinality } of shown.read(fact)) {
+  function gather(event: TraceEvent): void {
+    if (event.type === "signedVote" && (event.vote.ballot.kind !== "keep" || namesBlock(event.vote.ballot)))
+      note(event.validator, event.vote.ballot);
+    if (event.type === "saved" && honest.has(event.validator)) noteSaved(event.durable);
+    for (const { certificate, fault, isFinality } of shown.read(event)) {
       if (fault !== undefined) continue;
       for (const signer of quorum.signersOf(certificate.signers) ?? []) note(signer, certificate.ballot);
       const { kind, view, blockHash } = certificate.ballot;
@@ -116,21 +116,21 @@ export function createAttributionChecker(
     const innocent = offences.filter(({ validator }) => honest.has(validator)).map(({ validator }) => validator);
     const weight = quorum.weightOf(offences.map(({ validator }) => validator));
     const broken = describeConflict(conflict);
-    if (innocent.length > 0) return accuse(atUs, innocent, `${broken} The signatures implicate honest validators: ${said}.`);
+    if (innocent.length > 0) return reportViolation(atUs, innocent, `${broken} The signatures implicate honest validators: ${said}.`);
     if (quorum.isThird(weight)) return undefined;
     const detail = `${broken} The signatures implicate only a weight of ${weight} of ${quorum.total}: ${said}.`;
-    return accuse(atUs, [conflict.first.validator, conflict.second.validator], detail);
+    return reportViolation(atUs, [conflict.first.validator, conflict.second.validator], detail);
   }
 
   return {
     invariant: "attribution",
-    interests: [...CLAIM_FACTS, "signedVote"],
-    observe(fact) {
-      gather(fact);
-      const conflict = isBroken ? undefined : claims.read(fact);
+    interests: [...CLAIM_EVENTS, "signedVote"],
+    observe(event) {
+      gather(event);
+      const conflict = isBroken ? undefined : claims.read(event);
       if (conflict === undefined) return undefined;
       isBroken = true;
-      return validate(conflict, fact.atUs);
+      return validate(conflict, event.atUs);
     },
     get offences() {
       return offencesSoFar();
@@ -139,11 +139,11 @@ export function createAttributionChecker(
 }
 
 /** Evidence, or a vote and a commit vote for different blocks (R4). */
-function areContradictory(left: Ballot, right: Ballot): boolean {
+function areContradictory(left: VotePayload, right: VotePayload): boolean {
   return areEvidence(left, right) || (!isGivingUp(left.kind) && !isGivingUp(right.kind) && left.blockHash !== right.blockHash);
 }
 
-function describePair(first: Ballot, second: Ballot): string {
+function describePair(first: VotePayload, second: VotePayload): string {
   if (first.kind === second.kind) return `${first.kind} for both ${brief(first.blockHash)} and ${brief(second.blockHash)}`;
   const inOrder = isGivingUp(first.kind) || isVote(second.kind) ? [second, first] : [first, second];
   return inOrder.map(({ kind, blockHash }) => (kind === "timeout" ? kind : `${kind} for ${brief(blockHash)}`)).join(" and ");

@@ -7,14 +7,14 @@ import { bidHashOf } from "../../crypto/hashes.ts";
 import { type Bid, bidSigningBytes, bundleLabelOf, NO_BID } from "../../types/blocks/bid.ts";
 import type { Block } from "../../types/blocks/block.ts";
 import { fromHex } from "../../types/bytes.ts";
-import type { FactOf } from "../trace/facts.ts";
+import type { TraceEventOf } from "../trace/events.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import { readTransaction } from "../workload/transaction_bytes.ts";
 import { bodyOf } from "./bodies.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
-import { accuserOf, brief } from "./violations.ts";
+import { brief, reporterOf } from "./violations.ts";
 
-const accuse = accuserOf("bids", "safety");
+const reportViolation = reporterOf("bids", "safety");
 /** Limits copied from the documentation, not imported from the product. */
 const LAG_MAX = 64;
 const UNOPENED_MAX = 16;
@@ -73,14 +73,14 @@ export function createBidsChecker(
     return isRight ? undefined : "has a bundle that does not pass its check";
   }
 
-  function onSaved({ atUs, validator, durable }: FactOf<"saved">): Violation | undefined {
+  function onSaved({ atUs, validator, durable }: TraceEventOf<"saved">): Violation | undefined {
     for (const { blockHash, block } of durable.blocks) {
       if (validated.get(blockHash) !== undefined) continue;
       validated.set(blockHash, true);
       const error = validate(block);
       if (error === undefined) continue;
       const what = `Block ${brief(blockHash)} of height ${block.header.height} and view ${block.header.view}, which validator ${validator} stored as valid,`;
-      return accuse(atUs, [validator], `${what} ${error}.`);
+      return reportViolation(atUs, [validator], `${what} ${error}.`);
     }
     return undefined;
   }
@@ -88,10 +88,10 @@ export function createBidsChecker(
   return {
     invariant: "bids",
     interests: ["saved", "keyLive"],
-    observe(fact) {
-      if (!("validator" in fact) || !honest.has(fact.validator)) return undefined;
-      if (fact.type === "keyLive") publicKeys.set(fact.key.keyId, fact.key.publicKey);
-      return fact.type === "saved" ? onSaved(fact) : undefined;
+    observe(event) {
+      if (!("validator" in event) || !honest.has(event.validator)) return undefined;
+      if (event.type === "keyLive") publicKeys.set(event.key.keyId, event.key.publicKey);
+      return event.type === "saved" ? onSaved(event) : undefined;
     },
   };
 }

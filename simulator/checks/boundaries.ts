@@ -4,11 +4,11 @@
 import { toHex } from "../../types/bytes.ts";
 import { createEpochChecks } from "../epochs/checks.ts";
 import type { Scenario } from "../scenario/manifest.ts";
-import type { FactOf } from "../trace/facts.ts";
+import type { TraceEventOf } from "../trace/events.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
-import { accuserOf } from "./violations.ts";
+import { reporterOf } from "./violations.ts";
 
-const accuse = accuserOf("sealedLane", "safety");
+const reportViolation = reporterOf("sealedLane", "safety");
 
 export function createBoundariesChecker({ honest, ed25519PublicKeys }: CheckedCluster, { members }: Pick<Scenario, "members">): Checker {
   const genesis = ed25519PublicKeys.slice(0, members?.seats).map((key) => ({ ed25519PublicKey: toHex(key) }));
@@ -18,13 +18,13 @@ export function createBoundariesChecker({ honest, ed25519PublicKeys }: CheckedCl
   }, genesis);
   const sealedHeights = new Set<number>();
 
-  function onFinalized({ atUs, validator, blocks }: FactOf<"finalized">): Violation | undefined {
+  function onFinalized({ atUs, validator, blocks }: TraceEventOf<"finalized">): Violation | undefined {
     for (const { height, executedHeight, sealedCount, bundleCount, end } of blocks.map(({ header }) => header)) {
       if (sealedCount + bundleCount > 0) sealedHeights.add(height);
       const unopened = end && [...sealedHeights].find((sealed) => sealed > executedHeight && sealed <= height);
       if (unopened === undefined) continue;
       const detail = `The closing block of height ${height} names executed height ${executedHeight}, and height ${unopened} has sealed content.`;
-      return accuse(atUs, [validator], detail);
+      return reportViolation(atUs, [validator], detail);
     }
     return undefined;
   }
@@ -32,11 +32,11 @@ export function createBoundariesChecker({ honest, ed25519PublicKeys }: CheckedCl
   return {
     invariant: "agreement",
     interests: ["finalized", "signedVote", "signedProposal", "started", "epochBegan", "saved"],
-    observe(fact) {
-      if (!("validator" in fact) || !honest.has(fact.validator)) return undefined;
-      check(fact);
-      if (found !== undefined) return { ...found, atUs: fact.atUs };
-      return fact.type === "finalized" ? onFinalized(fact) : undefined;
+    observe(event) {
+      if (!("validator" in event) || !honest.has(event.validator)) return undefined;
+      check(event);
+      if (found !== undefined) return { ...found, atUs: event.atUs };
+      return event.type === "finalized" ? onFinalized(event) : undefined;
     },
   };
 }

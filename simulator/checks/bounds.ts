@@ -4,13 +4,13 @@
 
 import { hasFastFinality } from "../scenario/finality.ts";
 import type { Scenario } from "../scenario/manifest.ts";
-import type { FactOf } from "../trace/facts.ts";
+import type { TraceEventOf } from "../trace/events.ts";
 import { outlastsPowerCut } from "../trace/lasting.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { createQuorum } from "./quorum.ts";
 import { rootViewOf } from "./sets.ts";
-import { accuserOf } from "./violations.ts";
+import { reporterOf } from "./violations.ts";
 import { wipedBy } from "./wiped.ts";
 
 /** The limits from the consensus specification and the simulator's configuration. Some grow with the number of open views (`onSizes`). */
@@ -48,7 +48,7 @@ interface Held {
   suspicion: { readonly view: number; readonly violation: Violation } | undefined;
 }
 
-const accuse = accuserOf("bounds", "safety");
+const reportViolation = reporterOf("bounds", "safety");
 
 export function createBoundsChecker(
   cluster: Pick<CheckedCluster, "honest" | "weights" | "membership">,
@@ -77,7 +77,7 @@ export function createBoundsChecker(
   /** By block hash. */
   const blockViews = new RecentMap<string, number>(LIMITS.pendingBlocks);
 
-  function onSaved({ atUs, validator, durable }: FactOf<"saved">): Violation | undefined {
+  function onSaved({ atUs, validator, durable }: TraceEventOf<"saved">): Violation | undefined {
     const own = held[validator] as Held;
     for (const { blockHash, block } of durable.blocks) blockViews.set(blockHash, block.header.view);
     for (const { view, admittedBy } of durable.records) if (admittedBy !== undefined && view > own.admittedView) own.admittedView = view;
@@ -89,7 +89,7 @@ export function createBoundsChecker(
     const entered = Math.max(own.admittedView, own.finalView + 1);
     for (const { view } of durable.records) {
       if (view > entered)
-        return accuse(
+        return reportViolation(
           atUs,
           [validator],
           `Validator ${validator} keeps a record of view ${view}, but the last view that it entered is ${entered}.`,
@@ -106,7 +106,7 @@ export function createBoundsChecker(
     return suspicion !== undefined && suspicion.view >= own.passedView ? suspicion.violation : undefined;
   }
 
-  function noteEvidence(own: Held, { atUs, validator, durable }: Pick<FactOf<"saved">, "atUs" | "validator" | "durable">): void {
+  function noteEvidence(own: Held, { atUs, validator, durable }: Pick<TraceEventOf<"saved">, "atUs" | "validator" | "durable">): void {
     for (const evidence of durable.evidence) {
       const [offender, view] =
         evidence.type === "doubleVote"
@@ -116,7 +116,7 @@ export function createBoundsChecker(
       own.provenView.set(offender, view);
       if (before === undefined || before < own.passedView) continue;
       const detail = `Validator ${validator} keeps a second proof against validator ${offender} (view ${view}), although finality has not passed the first (view ${before}).`;
-      own.suspicion ??= { view: before, violation: accuse(atUs, [validator], detail) };
+      own.suspicion ??= { view: before, violation: reportViolation(atUs, [validator], detail) };
     }
   }
 
@@ -130,7 +130,7 @@ export function createBoundsChecker(
     return ballotsMax * (weights.length * (open + ahead) + byzantineValidators * LIMITS.futureViews);
   }
 
-  function onSizes(sizes: FactOf<"sizes">): Violation | undefined {
+  function onSizes(sizes: TraceEventOf<"sizes">): Violation | undefined {
     const { atUs, validator } = sizes;
     const own = held[validator] as Held;
     const finalView = own.isSetBack ? own.lastingView : own.finalView;
@@ -149,45 +149,46 @@ export function createBoundsChecker(
       ["blocks to open", sizes.sealed?.blocks ?? 0, LIMITS.heldBlocks],
     ];
     for (const [what, size, limit] of rows) {
-      if (size > limit) return accuse(atUs, [validator], `Validator ${validator} holds ${size} ${what}; at most ${limit} are allowed.`);
+      if (size > limit)
+        return reportViolation(atUs, [validator], `Validator ${validator} holds ${size} ${what}; at most ${limit} are allowed.`);
     }
     return undefined;
   }
 
   /** Honest validators send far less than their share of an input queue, so Byzantine traffic must never displace their messages. */
-  function onDropped({ atUs, validator, from, input }: FactOf<"inputDropped">): Violation | undefined {
+  function onDropped({ atUs, validator, from, input }: TraceEventOf<"inputDropped">): Violation | undefined {
     if (!honest.has(from)) return undefined;
-    return accuse(atUs, [validator], `Validator ${validator} drops ${input} of honest validator ${from} from its input queue.`);
+    return reportViolation(atUs, [validator], `Validator ${validator} drops ${input} of honest validator ${from} from its input queue.`);
   }
 
   return {
     invariant: "bounds",
     interests: ["saved", "sizes", "enteredView", "certificate", "ordered", "started", "stopped", "fault", "inputDropped"],
-    observe(fact) {
-      const lost = wipedBy(fact);
+    observe(event) {
+      const lost = wipedBy(event);
       const wiped = lost === undefined ? undefined : held[lost];
       if (wiped !== undefined) wiped.finalView = wiped.passedView = wiped.admittedView = wiped.view = 0;
-      if (!("validator" in fact) || !honest.has(fact.validator)) return undefined;
-      const own = held[fact.validator] as Held;
-      switch (fact.type) {
+      if (!("validator" in event) || !honest.has(event.validator)) return undefined;
+      const own = held[event.validator] as Held;
+      switch (event.type) {
         case "saved":
-          return onSaved(fact);
+          return onSaved(event);
         case "sizes":
-          return onSizes(fact);
+          return onSizes(event);
         case "inputDropped":
-          return onDropped(fact);
+          return onDropped(event);
         case "enteredView":
-          own.view = fact.view;
-          highestView = Math.max(highestView, fact.view);
+          own.view = event.view;
+          highestView = Math.max(highestView, event.view);
           return undefined;
         case "certificate":
-          if (provesFinality(fact.certificate)) own.passedView = Math.max(own.passedView, fact.certificate.ballot.view);
+          if (provesFinality(event.certificate)) own.passedView = Math.max(own.passedView, event.certificate.ballot.view);
           return undefined;
         case "ordered":
-          for (const { blockHash } of fact.blocks) own.passedView = Math.max(own.passedView, blockViews.get(blockHash) ?? 0);
+          for (const { blockHash } of event.blocks) own.passedView = Math.max(own.passedView, blockViews.get(blockHash) ?? 0);
           return undefined;
         case "started":
-          own.isSetBack = fact.finalHeight < own.finalHeight;
+          own.isSetBack = event.finalHeight < own.finalHeight;
           return undefined;
         case "stopped":
           own.provenView.clear();

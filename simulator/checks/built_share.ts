@@ -5,9 +5,9 @@ import { DEFAULT_BUILDER } from "../scenario/defaults.ts";
 import type { Fault, Scenario } from "../scenario/manifest.ts";
 import { isCalm } from "./calm.ts";
 import type { Checker } from "./checker.ts";
-import { accuserOf } from "./violations.ts";
+import { reporterOf } from "./violations.ts";
 
-const accuse = accuserOf("bids", "liveness");
+const reportViolation = reporterOf("bids", "liveness");
 
 const BUILT_PERCENT_MIN = 90;
 /** Fewer proposals say nothing about a share. */
@@ -24,16 +24,20 @@ export function createBuiltShareChecker(): Checker {
     invariant: "bids",
     interests: ["bidMade", "signedProposal", "phase"],
     observesBuilders: true,
-    observe(fact) {
-      if (fact.type === "bidMade" && state === "before") state = "counting";
-      if (fact.type === "signedProposal" && state === "counting") {
+    observe(event) {
+      if (event.type === "bidMade" && state === "before") state = "counting";
+      if (event.type === "signedProposal" && state === "counting") {
         proposals++;
-        if (fact.proposal.bid !== undefined) built++;
+        if (event.proposal.bid !== undefined) built++;
       }
-      if (fact.type !== "phase" || fact.phase === "faults" || state === "over") return undefined;
+      if (event.type !== "phase" || event.phase === "faults" || state === "over") return undefined;
       state = "over";
       if (proposals < PROPOSALS_MIN || 100 * built >= BUILT_PERCENT_MIN * proposals) return undefined;
-      return accuse(fact.atUs, [], `Builders built ${built} of ${proposals} proposals, although they had time and transactions for all.`);
+      return reportViolation(
+        event.atUs,
+        [],
+        `Builders built ${built} of ${proposals} proposals, although they had time and transactions for all.`,
+      );
     },
   };
 }

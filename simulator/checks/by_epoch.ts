@@ -3,7 +3,7 @@
 
 import type { Durable } from "../../engine/replica/interface.ts";
 import type { SafetyRecord } from "../../types/votes/safety_record.ts";
-import type { Fact, FactOf, WireMessage } from "../trace/facts.ts";
+import type { TraceEvent, TraceEventOf, WireMessage } from "../trace/events.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { createDispatcher } from "./dispatcher.ts";
 import { createHeaderHasher } from "./final_chain.ts";
@@ -12,14 +12,14 @@ import { type Sets, validatorIndexOf } from "./sets.ts";
 interface EpochCheckers {
   readonly cluster: CheckedCluster;
   readonly checkers: readonly Checker[];
-  readonly dispatch: (fact: Fact) => void;
+  readonly dispatch: (event: TraceEvent) => void;
 }
 
 export function createByEpochChecker(sets: Sets, checkersOf: (cluster: CheckedCluster) => readonly Checker[]): Checker {
   const byEpoch: EpochCheckers[] = [];
   /** Facts to replay to the checkers of a new epoch. */
-  const past: Fact[] = [];
-  const lives = new Map<number, FactOf<"started">>();
+  const past: TraceEvent[] = [];
+  const lives = new Map<number, TraceEventOf<"started">>();
   /** The current epoch of each node. */
   const currentEpochs = new Map<number, number>();
   /** By node: the records that it has saved, by epoch and view, until a later block is final there. */
@@ -37,30 +37,30 @@ export function createByEpochChecker(sets: Sets, checkersOf: (cluster: CheckedCl
     const report = (_: Checker, violation: Violation): void => note(cluster.domain.epoch, violation);
     const entry = { cluster, checkers, dispatch: createDispatcher(checkers, { validators: cluster.weights.length, report }) };
     byEpoch.push(entry);
-    for (const fact of past) notify(entry, fact);
+    for (const event of past) notify(entry, event);
   }
 
   /** Delivers a fact that concerns all epochs. */
-  function notify({ cluster, dispatch }: EpochCheckers, fact: Fact): void {
-    if (fact.type === "started") dispatch({ ...fact, isSigning: fact.isSigning && validatorIndexOf(cluster, fact.validator) >= 0 });
-    else if (fact.type !== "keyLive" || (fact.handed?.epoch ?? 0) === cluster.domain.epoch) dispatch(fact);
+  function notify({ cluster, dispatch }: EpochCheckers, event: TraceEvent): void {
+    if (event.type === "started") dispatch({ ...event, isSigning: event.isSigning && validatorIndexOf(cluster, event.validator) >= 0 });
+    else if (event.type !== "keyLive" || (event.handed?.epoch ?? 0) === cluster.domain.epoch) dispatch(event);
   }
 
   /** E9: from now on the validator is an observer in the epochs that it has left. */
-  function onEpoch({ validator, atUs, domain: { epoch } }: FactOf<"epochBegan">): void {
+  function onEpoch({ validator, atUs, domain: { epoch } }: TraceEventOf<"epochBegan">): void {
     currentEpochs.set(validator, epoch);
     const life = lives.get(validator);
     if (life !== undefined) for (const { dispatch } of byEpoch.slice(0, epoch)) dispatch({ ...life, atUs, isSigning: false });
   }
 
   /** Every epoch receives every write, because checkers count writes. */
-  function onSaved(fact: FactOf<"saved">): void {
-    for (const { blockHash, block } of fact.durable.blocks) blockEpochs.set(blockHash, block.header.epoch);
-    noteRecords(fact);
-    for (const [epoch, { dispatch }] of byEpoch.entries()) dispatch({ ...fact, durable: partOf(fact.durable, epoch, blockEpochs) });
+  function onSaved(event: TraceEventOf<"saved">): void {
+    for (const { blockHash, block } of event.durable.blocks) blockEpochs.set(blockHash, block.header.epoch);
+    noteRecords(event);
+    for (const [epoch, { dispatch }] of byEpoch.entries()) dispatch({ ...event, durable: partOf(event.durable, epoch, blockEpochs) });
   }
 
-  function noteRecords({ validator, durable }: FactOf<"saved">): void {
+  function noteRecords({ validator, durable }: TraceEventOf<"saved">): void {
     const held = records.get(validator) ?? new Map<string, SafetyRecord>();
     records.set(validator, held);
     for (const record of durable.records) held.set(`${record.epoch} ${record.view}`, record);
@@ -71,41 +71,41 @@ export function createByEpochChecker(sets: Sets, checkersOf: (cluster: CheckedCl
   }
 
   /** Records of the views above a closing block stay until the next epoch has a final block. */
-  function onSizes(fact: FactOf<"sizes">): void {
-    const epoch = currentEpochs.get(fact.validator) ?? 0;
-    const former = [...(records.get(fact.validator)?.values() ?? [])].filter((record) => record.epoch < epoch);
-    byEpoch[epoch]?.dispatch({ ...fact, records: fact.records - former.length });
+  function onSizes(event: TraceEventOf<"sizes">): void {
+    const epoch = currentEpochs.get(event.validator) ?? 0;
+    const former = [...(records.get(event.validator)?.values() ?? [])].filter((record) => record.epoch < epoch);
+    byEpoch[epoch]?.dispatch({ ...event, records: event.records - former.length });
   }
 
-  function onFinalized(fact: FactOf<"finalized">): void {
+  function onFinalized(event: TraceEventOf<"finalized">): void {
     for (const [epoch, { dispatch }] of byEpoch.entries()) {
-      const blocks = fact.blocks.filter(({ header }) => header.epoch === epoch);
-      if (blocks.length > 0) dispatch({ ...fact, blocks });
+      const blocks = event.blocks.filter(({ header }) => header.epoch === epoch);
+      if (blocks.length > 0) dispatch({ ...event, blocks });
     }
   }
 
-  function epochOf(fact: Exclude<Fact, FactOf<"fault" | "phase">>): number | undefined {
-    switch (fact.type) {
+  function epochOf(event: Exclude<TraceEvent, TraceEventOf<"fault" | "phase">>): number | undefined {
+    switch (event.type) {
       case "sent":
-        return epochOfMessage(fact.message, blockEpochs) ?? currentEpochs.get(fact.from);
+        return epochOfMessage(event.message, blockEpochs) ?? currentEpochs.get(event.from);
       case "delivered":
-        return epochOfMessage(fact.message, blockEpochs) ?? currentEpochs.get(fact.to);
+        return epochOfMessage(event.message, blockEpochs) ?? currentEpochs.get(event.to);
       case "signedVote":
-        return fact.vote.ballot.epoch;
+        return event.vote.ballot.epoch;
       case "signedProposal":
-        blockEpochs.set(hashOf(fact.proposal.header), fact.proposal.header.epoch);
-        return fact.proposal.header.epoch;
+        blockEpochs.set(hashOf(event.proposal.header), event.proposal.header.epoch);
+        return event.proposal.header.epoch;
       case "certificate":
-        return fact.certificate.ballot.epoch;
+        return event.certificate.ballot.epoch;
       case "evidence":
-        return epochOfEvidence(fact.evidence);
+        return epochOfEvidence(event.evidence);
       default:
-        return currentEpochs.get(fact.validator);
+        return currentEpochs.get(event.validator);
     }
   }
 
-  function route(fact: Fact): void {
-    switch (fact.type) {
+  function route(event: TraceEvent): void {
+    switch (event.type) {
       case "started":
       case "stopped":
       case "halted":
@@ -113,30 +113,30 @@ export function createByEpochChecker(sets: Sets, checkersOf: (cluster: CheckedCl
       case "phase":
       case "submitted":
       case "keyLive":
-        if (fact.type === "started") lives.set(fact.validator, fact);
-        past.push(fact);
-        for (const entry of byEpoch) notify(entry, fact);
+        if (event.type === "started") lives.set(event.validator, event);
+        past.push(event);
+        for (const entry of byEpoch) notify(entry, event);
         return;
       case "epochBegan":
-        return onEpoch(fact);
+        return onEpoch(event);
       case "saved":
-        return onSaved(fact);
+        return onSaved(event);
       case "sizes":
-        return onSizes(fact);
+        return onSizes(event);
       case "finalized":
-        return onFinalized(fact);
+        return onFinalized(event);
       default:
-        return byEpoch[epochOf(fact) ?? 0]?.dispatch(fact);
+        return byEpoch[epochOf(event) ?? 0]?.dispatch(event);
     }
   }
 
   return {
     invariant: "agreement",
     observesBuilders: true,
-    observe(fact) {
-      sets.read(fact);
+    observe(event) {
+      sets.read(event);
       while (byEpoch.length < sets.epochs.length) open(sets.epochs[byEpoch.length] as CheckedCluster);
-      route(fact);
+      route(event);
       return found;
     },
     finish(atUs) {

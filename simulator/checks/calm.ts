@@ -3,12 +3,12 @@
  *  its receivers started stays in its sender's mempool until it is resent. */
 
 import type { Fault, Scenario, WorkloadKind } from "../scenario/manifest.ts";
-import { isGivingUp } from "../trace/ballot_kinds.ts";
+import { isGivingUp } from "../trace/vote_kinds.ts";
 import type { CheckedCluster, Checker } from "./checker.ts";
 import { longestDelayMs } from "./stall.ts";
-import { accuserOf } from "./violations.ts";
+import { reporterOf } from "./violations.ts";
 
-const accuse = accuserOf("progress", "liveness");
+const reportViolation = reporterOf("progress", "liveness");
 
 /** Δ must be this many times the latency of a message plus a write, on top of the grace period for late transactions. */
 const MARGIN = 2;
@@ -28,12 +28,13 @@ export function createCalmChecker({ honest }: Pick<CheckedCluster, "honest">, sc
   return {
     invariant: "progress",
     interests: ["finalized", "keyLive", "signedVote"],
-    observe(fact) {
-      if (fact.type === "keyLive") keyless.delete(fact.validator);
-      if (fact.type === "finalized" && keyless.size === 0) isUnderWay = true;
-      if (fact.type !== "signedVote" || !isUnderWay || !isGivingUp(fact.vote.ballot.kind) || !honest.has(fact.validator)) return undefined;
-      const detail = `Validator ${fact.validator} gave view ${fact.vote.ballot.view} up, although nothing is wrong and all messages come in time.`;
-      return accuse(fact.atUs, [fact.validator], detail);
+    observe(event) {
+      if (event.type === "keyLive") keyless.delete(event.validator);
+      if (event.type === "finalized" && keyless.size === 0) isUnderWay = true;
+      if (event.type !== "signedVote" || !isUnderWay || !isGivingUp(event.vote.ballot.kind) || !honest.has(event.validator))
+        return undefined;
+      const detail = `Validator ${event.validator} gave view ${event.vote.ballot.view} up, although nothing is wrong and all messages come in time.`;
+      return reportViolation(event.atUs, [event.validator], detail);
     },
   };
 }

@@ -2,18 +2,18 @@
  *  honest validator can be reused for other signing bytes, another set or another aggregate. R3, R13. */
 
 import { isSkip } from "../../types/votes/skip.ts";
-import { type Ballot, timeoutBallot } from "../../types/votes/vote.ts";
-import type { Fact } from "../trace/facts.ts";
+import { timeoutPayload, type VotePayload } from "../../types/votes/vote.ts";
+import type { TraceEvent } from "../trace/events.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Interest, Violation } from "./checker.ts";
 import { VIEWS_MAX } from "./checker.ts";
 import { createQuorum } from "./quorum.ts";
-import { CERTIFICATE_FACTS, type ShownCertificate, type ShownCertificates } from "./shown_certificates.ts";
-import { accuserOf, brief } from "./violations.ts";
+import { CERTIFICATE_EVENTS, type ShownCertificate, type ShownCertificates } from "./shown_certificates.ts";
+import { brief, reporterOf } from "./violations.ts";
 
-const FACTS: readonly Interest[] = [...CERTIFICATE_FACTS, "signedVote"];
+const EVENTS: readonly Interest[] = [...CERTIFICATE_EVENTS, "signedVote"];
 
-const accuse = accuserOf("oneCertificate", "safety");
+const reportViolation = reporterOf("oneCertificate", "safety");
 
 export function createCertificateSignersChecker(
   { honest, weights, membership }: Pick<CheckedCluster, "honest" | "weights" | "membership">,
@@ -23,14 +23,14 @@ export function createCertificateSignersChecker(
   /** Who signed what, by view and then by ballot. */
   const views = new RecentMap<number, Map<string, Set<number>>>(VIEWS_MAX);
 
-  function note(validator: number, ballot: Ballot): void {
+  function note(validator: number, ballot: VotePayload): void {
     let ofView = views.get(ballot.view);
     if (ofView === undefined) {
       ofView = new Map();
       views.set(ballot.view, ofView);
     }
     // FF17: a skip is a signature for the TC of its view.
-    const name = nameOf(isSkip(ballot) ? timeoutBallot(ballot.epoch, ballot.view) : ballot);
+    const name = nameOf(isSkip(ballot) ? timeoutPayload(ballot.epoch, ballot.view) : ballot);
     const signers = ofView.get(name);
     if (signers === undefined) ofView.set(name, new Set([validator]));
     else signers.add(validator);
@@ -44,18 +44,18 @@ export function createCertificateSignersChecker(
       if (signed?.has(signer) === true || !honest.has(signer)) continue;
       const block = ballot.kind === "timeout" ? "" : ` for block ${brief(ballot.blockHash)}`;
       const detail = `Validator ${validator} shows a ${name} of view ${ballot.view}${block} that names validator ${signer}, which is honest and never signed that.`;
-      return accuse(atUs, [validator, signer], detail);
+      return reportViolation(atUs, [validator, signer], detail);
     }
     return undefined;
   }
 
   return {
     invariant: "oneCertificate",
-    interests: FACTS,
-    observe(fact: Fact) {
-      if (fact.type === "signedVote" && honest.has(fact.validator)) note(fact.validator, fact.vote.ballot);
-      for (const seen of shown.read(fact)) {
-        const violation = validate(seen, fact.atUs);
+    interests: EVENTS,
+    observe(event: TraceEvent) {
+      if (event.type === "signedVote" && honest.has(event.validator)) note(event.validator, event.vote.ballot);
+      for (const seen of shown.read(event)) {
+        const violation = validate(seen, event.atUs);
         if (violation !== undefined) return violation;
       }
       return undefined;
@@ -63,4 +63,4 @@ export function createCertificateSignersChecker(
   };
 }
 
-const nameOf = ({ kind, height, blockHash }: Ballot): string => `${kind} ${height} ${blockHash}`;
+const nameOf = ({ kind, height, blockHash }: VotePayload): string => `${kind} ${height} ${blockHash}`;

@@ -1,12 +1,12 @@
 /** The checker interface. A checker observes a run's facts in order and reports violations of one invariant. Checkers test the
  *  consequences of the rules with their own arithmetic, so that they do not repeat the product's mistakes. */
 
+import type { BlsBackend, VerifyEd25519 } from "../../types/backends.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
 import type { ChainId } from "../../types/ids.ts";
-import type { SealingSuite } from "../../types/sealing/sealing.ts";
-import type { BlsSuite, VerifyEd25519 } from "../../types/suites.ts";
+import type { SealingBackend } from "../../types/sealing/sealing.ts";
 import type { SigningDomain } from "../../types/votes/signing.ts";
-import type { Fact, FactType, WireMessage } from "../trace/facts.ts";
+import type { TraceEvent, TraceEventType, WireMessage } from "../trace/events.ts";
 
 export const INVARIANTS = [
   "agreement",
@@ -64,10 +64,10 @@ export interface CheckedCluster {
   /** Public keys by validator, as genesis has them. */
   readonly blsPublicKeys: readonly Uint8Array[];
   readonly ed25519PublicKeys: readonly Uint8Array[];
-  readonly bls: Pick<BlsSuite, "verify" | "verifyAggregate" | "verifyPossession">;
+  readonly bls: Pick<BlsBackend, "verify" | "verifyAggregate" | "verifyPossession">;
   readonly verifyEd25519: VerifyEd25519;
   /** The sealing primitives that the eavesdropper uses. */
-  readonly sealingSuite: Pick<SealingSuite, "publicKeyOf" | "shareOf" | "combine" | "isSeedOf" | "check">;
+  readonly sealingSuite: Pick<SealingBackend, "publicKeyOf" | "shareOf" | "combine" | "isSeedOf" | "check">;
   readonly genesisHash: string;
   /** RV1: the revision at genesis, where it is known. */
   readonly revision?: number;
@@ -89,7 +89,7 @@ export interface EpochMembership {
 }
 
 /** Selects all facts of one type, or the sent or delivered messages of one type. */
-export type Interest = FactType | `${"sent" | "delivered"} ${WireMessage["type"]}`;
+export type Interest = TraceEventType | `${"sent" | "delivered"} ${WireMessage["type"]}`;
 
 export interface Checker {
   readonly invariant: Invariant;
@@ -98,7 +98,7 @@ export interface Checker {
   /** The checker also receives the facts of builders' nodes and links. */
   readonly observesBuilders?: true;
   /** The first violation that this fact shows. */
-  observe(fact: Fact): Violation | undefined;
+  observe(event: TraceEvent): Violation | undefined;
   /** Reports a violation that can be seen only at the end of the run. */
   finish?(atUs: number): Violation | undefined;
 }

@@ -1,10 +1,10 @@
 /** An upper bound on each validator's clock: exact if no fault touched the clock, otherwise the most that faults can have advanced it. An
  *  offset counts for a while after its fault ends, because a signature may have been decided before a write or a pause. */
 
-import type { Fact } from "../trace/facts.ts";
+import type { TraceEvent } from "../trace/events.ts";
 
 export interface ClockBounds {
-  observe(fact: Fact): void;
+  observe(event: TraceEvent): void;
   /** The latest reading at this moment, in milliseconds since the run began. */
   latestMs(validator: number, atUs: number): number;
 }
@@ -32,10 +32,10 @@ export function createClockBounds(count: number): ClockBounds {
   }
 
   return {
-    observe(fact) {
-      if (fact.type !== "fault") return;
-      const { index, atUs, edge } = fact;
-      const { action } = fact.fault;
+    observe(event) {
+      if (event.type !== "fault") return;
+      const { index, atUs, edge } = event;
+      const { action } = event.fault;
       const isBegin = edge === "begin";
       if (action.type === "pause") {
         const lead = leads[action.validator];

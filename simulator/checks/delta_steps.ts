@@ -3,11 +3,11 @@
  *  cost seconds. */
 
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
-import { accuserOf } from "./violations.ts";
+import { reporterOf } from "./violations.ts";
 
 const GROWTH_MAX = 9;
 
-const accuse = accuserOf("progress", "liveness");
+const reportViolation = reporterOf("progress", "liveness");
 
 /** The views that a validator entered in one turn. All are reported with the Δ of the last one. */
 interface Turn {
@@ -25,18 +25,18 @@ export function createDeltaStepsChecker({ honest }: Pick<CheckedCluster, "honest
   function validate(validator: number, { fromMs, toMs, views, view }: Turn, atUs: number): Violation | undefined {
     if (fromMs === undefined || toMs <= fromMs * GROWTH_MAX ** views) return undefined;
     const detail = `Validator ${validator} has raised Δ from ${fromMs} ms to ${toMs} ms on entering view ${view}; one view raises it ${GROWTH_MAX}-fold at most.`;
-    return accuse(atUs, [validator], detail);
+    return reportViolation(atUs, [validator], detail);
   }
 
   return {
     invariant: "progress",
     interests: ["enteredView"],
-    observe(fact) {
-      if (fact.type !== "enteredView" || fact.deltaMs === undefined || !honest.has(fact.validator)) return undefined;
-      const { validator, atUs, view, deltaMs: toMs } = fact;
+    observe(event) {
+      if (event.type !== "enteredView" || event.deltaMs === undefined || !honest.has(event.validator)) return undefined;
+      const { validator, atUs, view, deltaMs: toMs } = event;
       const last = turns.get(validator);
       // The process may have ended in the middle of its last turn.
-      if (last === undefined || fact.by === "start") {
+      if (last === undefined || event.by === "start") {
         turns.set(validator, { atUs, fromMs: undefined, toMs, views: 0, view });
         return undefined;
       }

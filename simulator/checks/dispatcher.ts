@@ -1,32 +1,32 @@
 /** Dispatches facts to checkers. */
 
-import { type Fact, type FactType, isOfBuilders } from "../trace/facts.ts";
+import { isOfBuilders, type TraceEvent, type TraceEventType } from "../trace/events.ts";
 import type { Checker, Interest, Violation } from "./checker.ts";
 
 /** Passes each fact to the checkers that are interested in its type, and reports every violation with the checker that found it. */
 export function createDispatcher(
   checkers: readonly Checker[],
   { validators, report }: { readonly validators: number; readonly report: (checker: Checker, violation: Violation) => void },
-): (fact: Fact) => void {
+): (event: TraceEvent) => void {
   const interestedIn = (...names: readonly Interest[]): readonly Checker[] =>
     checkers.filter(({ interests }) => interests === undefined || names.some((name) => interests.includes(name)));
-  const byType = new Map<FactType, readonly Checker[]>();
+  const byType = new Map<TraceEventType, readonly Checker[]>();
   const byMessage = { sent: new Map<string, readonly Checker[]>(), delivered: new Map<string, readonly Checker[]>() };
 
-  function listenersOf(fact: Fact): readonly Checker[] {
-    if (fact.type !== "sent" && fact.type !== "delivered") {
-      return byType.get(fact.type) ?? remember(byType, fact.type, interestedIn(fact.type));
+  function listenersOf(event: TraceEvent): readonly Checker[] {
+    if (event.type !== "sent" && event.type !== "delivered") {
+      return byType.get(event.type) ?? remember(byType, event.type, interestedIn(event.type));
     }
-    const table = fact.type === "sent" ? byMessage.sent : byMessage.delivered;
-    const { type } = fact.message;
-    return table.get(type) ?? remember(table, type, interestedIn(fact.type, `${fact.type} ${type}`));
+    const table = event.type === "sent" ? byMessage.sent : byMessage.delivered;
+    const { type } = event.message;
+    return table.get(type) ?? remember(table, type, interestedIn(event.type, `${event.type} ${type}`));
   }
 
-  return (fact) => {
-    const isForAll = !isOfBuilders(fact, validators);
-    for (const checker of listenersOf(fact)) {
+  return (event) => {
+    const isForAll = !isOfBuilders(event, validators);
+    for (const checker of listenersOf(event)) {
       if (!isForAll && checker.observesBuilders !== true) continue;
-      const violation = checker.observe(fact);
+      const violation = checker.observe(event);
       if (violation !== undefined) report(checker, violation);
     }
   };

@@ -1,13 +1,13 @@
 /** Startup double-sign check: after each start, an honest validator signs only once peers that form a quorum with it have responded.
  *  After it has stopped signing, it signs nothing until that stop is lifted, even across restarts. R16, R17. */
 
-import type { FactOf } from "../trace/facts.ts";
+import type { TraceEventOf } from "../trace/events.ts";
 import type { CheckedCluster, Checker, Interest, Violation } from "./checker.ts";
-import { accuserOf } from "./violations.ts";
+import { reporterOf } from "./violations.ts";
 
-const FACTS: readonly Interest[] = ["started", "delivered signatures", "saved", "signedVote", "signedProposal", "fault"];
+const EVENTS: readonly Interest[] = ["started", "delivered signatures", "saved", "signedVote", "signedProposal", "fault"];
 
-const accuse = accuserOf("heardFirst", "safety");
+const reportViolation = reporterOf("heardFirst", "safety");
 
 interface Listener {
   readonly responders: Set<number>;
@@ -20,14 +20,18 @@ export function createDoubleSignCheckChecker({ honest, weights }: Pick<CheckedCl
   const listeners = weights.map((): Listener => ({ responders: new Set(), hasStopped: false }));
   const total = weights.reduce((sum, weight) => sum + weight, 0);
 
-  function onSigned({ atUs, validator }: FactOf<"signedVote"> | FactOf<"signedProposal">): Violation | undefined {
+  function onSigned({ atUs, validator }: TraceEventOf<"signedVote"> | TraceEventOf<"signedProposal">): Violation | undefined {
     const { responders, hasStopped } = listeners[validator] as Listener;
     if (hasStopped)
-      return accuse(atUs, [validator], `Validator ${validator} signs although it had stopped, and nothing has let it begin again.`);
+      return reportViolation(
+        atUs,
+        [validator],
+        `Validator ${validator} signs although it had stopped, and nothing has let it begin again.`,
+      );
     const weight = [validator, ...responders].reduce((sum, index) => sum + (weights[index] ?? 0), 0);
     if (3 * weight > 2 * total) return undefined;
     const observed = responders.size === 0 ? "nobody" : `only ${[...responders].join(", ")}`;
-    return accuse(
+    return reportViolation(
       atUs,
       [validator],
       `Validator ${validator} signs after its start although ${observed} responded to its double-sign check.`,
@@ -36,31 +40,31 @@ export function createDoubleSignCheckChecker({ honest, weights }: Pick<CheckedCl
 
   return {
     invariant: "heardFirst",
-    interests: FACTS,
-    observe(fact) {
-      switch (fact.type) {
+    interests: EVENTS,
+    observe(event) {
+      switch (event.type) {
         case "started":
-          listeners[fact.validator]?.responders.clear();
+          listeners[event.validator]?.responders.clear();
           return undefined;
         case "delivered":
-          if (fact.message.type === "signatures") listeners[fact.to]?.responders.add(fact.from);
+          if (event.message.type === "signatures") listeners[event.to]?.responders.add(event.from);
           return undefined;
         case "saved": {
-          const { stop } = fact.durable;
-          const listener = listeners[fact.validator];
+          const { stop } = event.durable;
+          const listener = listeners[event.validator];
           if (stop !== undefined && listener !== undefined) listener.hasStopped = stop.type === "stopped";
           return undefined;
         }
         case "fault": {
           // The older copy may predate the stop.
-          const { action } = fact.fault;
+          const { action } = event.fault;
           const listener = action.type === "rollback" || action.type === "wipe" ? listeners[action.validator] : undefined;
-          if (listener !== undefined && fact.edge === "begin") listener.hasStopped = false;
+          if (listener !== undefined && event.edge === "begin") listener.hasStopped = false;
           return undefined;
         }
         case "signedVote":
         case "signedProposal":
-          return honest.has(fact.validator) ? onSigned(fact) : undefined;
+          return honest.has(event.validator) ? onSigned(event) : undefined;
         default:
           return undefined;
       }

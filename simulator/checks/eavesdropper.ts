@@ -5,18 +5,18 @@
 
 import { bundleLabelOf } from "../../types/blocks/bid.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
-import type { SealingKey, SealingSuite, Share } from "../../types/sealing/sealing.ts";
-import type { FactOf } from "../trace/facts.ts";
+import type { SealingBackend, SealingKey, Share } from "../../types/sealing/sealing.ts";
+import type { TraceEventOf } from "../trace/events.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import { type ReadEnvelope, readEnvelope } from "../workload/envelope_bytes.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import type { Leaks } from "./leaked_shares.ts";
-import { SEALED_BLOCK_FACTS, type SealedBlocks } from "./sealed_blocks.ts";
+import { SEALED_BLOCK_EVENTS, type SealedBlocks } from "./sealed_blocks.ts";
 import type { Irrevocable } from "./secrecy.ts";
 import { validatorIndexOf } from "./sets.ts";
-import { accuserOf, brief } from "./violations.ts";
+import { brief, reporterOf } from "./violations.ts";
 
-const accuse = accuserOf("secrecy", "safety");
+const reportViolation = reporterOf("secrecy", "safety");
 const TRANSACTIONS_MAX = 16_384;
 
 type SealedPart = Pick<ReadEnvelope, "keyId" | "label" | "sealed">;
@@ -32,7 +32,7 @@ export function createEavesdropper(
     readonly blocks: SealedBlocks;
     readonly irrevocable: Irrevocable;
     readonly leaks: Leaks;
-    readonly suite: Pick<SealingSuite, "shareOf" | "combine" | "isSeedOf">;
+    readonly suite: Pick<SealingBackend, "shareOf" | "combine" | "isSeedOf">;
   },
 ): Checker {
   const { honest, chainId } = cluster;
@@ -40,13 +40,13 @@ export function createEavesdropper(
   /** By key id: the key, and the key shares that Byzantine validators know, which are their own and those that dealers had to reveal. */
   const keys = new Map<string, { readonly key: SealingKey; readonly known: Map<number, Uint8Array> }>();
 
-  function onSent(fact: FactOf<"sent">): Violation | undefined {
-    const { atUs, from } = fact;
-    for (const { id, shares, blocks: places } of leaks.read(fact)) {
+  function onSent(event: TraceEventOf<"sent">): Violation | undefined {
+    const { atUs, from } = event;
+    for (const { id, shares, blocks: places } of leaks.read(event)) {
       const envelope = envelopes.get(id) ?? bundleOf(id);
       if (envelope === undefined || [...places].some((hash) => irrevocable.has(hash)) || !isRead(envelope, shares)) continue;
       const detail = `Whoever listens and knows what the Byzantine validators know reads ${blocks.bundleOf(id) === undefined ? "sealed transaction" : "the bundle of bid"} ${brief(id)} with the share that validator ${from} sent, although no block that holds it is irrevocable: ${[...places].map(brief).join(", ")}.`;
-      return accuse(atUs, [from], detail);
+      return reportViolation(atUs, [from], detail);
     }
     return undefined;
   }
@@ -70,21 +70,21 @@ export function createEavesdropper(
 
   return {
     invariant: "secrecy",
-    interests: [...SEALED_BLOCK_FACTS, "signedVote", "sent", "keyLive", "submitted"],
+    interests: [...SEALED_BLOCK_EVENTS, "signedVote", "sent", "keyLive", "submitted"],
     observesBuilders: true,
-    observe(fact) {
-      blocks.read(fact);
-      irrevocable.read(fact);
-      if (fact.type === "keyLive") {
-        const { key, validator, secretShare, isSharePublic } = fact;
+    observe(event) {
+      blocks.read(event);
+      irrevocable.read(event);
+      if (event.type === "keyLive") {
+        const { key, validator, secretShare, isSharePublic } = event;
         const { known } = keys.get(key.keyId) ?? { known: new Map<number, Uint8Array>() };
         keys.set(key.keyId, { key, known });
         if (secretShare !== undefined && (isSharePublic || !honest.has(validator))) known.set(validator, secretShare);
-      } else if (fact.type === "submitted" && fact.hash !== undefined) {
-        const envelope = readEnvelope(fact.bytes);
-        if (envelope !== undefined) envelopes.set(fact.hash, envelope);
+      } else if (event.type === "submitted" && event.hash !== undefined) {
+        const envelope = readEnvelope(event.bytes);
+        if (envelope !== undefined) envelopes.set(event.hash, envelope);
       }
-      return fact.type === "sent" ? onSent(fact) : undefined;
+      return event.type === "sent" ? onSent(event) : undefined;
     },
   };
 }

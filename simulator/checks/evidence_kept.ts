@@ -2,20 +2,20 @@
  *  is required only where the replica had to keep both votes: within the views that it keeps, over a direct link, with valid signatures,
  *  and with no earlier undecodable message from that signer. One piece of evidence per offender is enough. */
 
-import { ballotSigningBytes } from "../../types/votes/signing.ts";
+import { voteSigningBytes } from "../../types/votes/signing.ts";
 import type { SignedVote } from "../../types/votes/vote.ts";
-import { areEvidence } from "../trace/ballot_kinds.ts";
-import type { Fact, FactOf, FactType } from "../trace/facts.ts";
+import type { TraceEvent, TraceEventOf, TraceEventType } from "../trace/events.ts";
 import { RecentMap } from "../trace/recent_map.ts";
+import { areEvidence } from "../trace/vote_kinds.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
-import { createProcessing, PROCESSING_FACTS, SAVES_UNTIL_DONE } from "./processing.ts";
+import { createProcessing, PROCESSING_EVENTS, SAVES_UNTIL_DONE } from "./processing.ts";
 import { createQuorum } from "./quorum.ts";
 import { holderOf } from "./sets.ts";
-import { accuserOf } from "./violations.ts";
+import { reporterOf } from "./violations.ts";
 
-const FACTS: readonly FactType[] = PROCESSING_FACTS;
+const EVENTS: readonly TraceEventType[] = PROCESSING_EVENTS;
 
-const accuse = accuserOf("attribution", "safety");
+const reportViolation = reporterOf("attribution", "safety");
 
 /** R10: votes are kept for this many views ahead, and views with a TC for as many behind. */
 const VIEWS_KEPT = 16;
@@ -49,10 +49,10 @@ export function createEvidenceKeptChecker(cluster: CheckedCluster): Checker {
 
   function isSigned({ validator, ballot, signature }: SignedVote): boolean {
     const publicKey = blsPublicKeys[holderOf(cluster, validator)];
-    return publicKey !== undefined && bls.verify(publicKey, ballotSigningBytes(domain, ballot), signature);
+    return publicKey !== undefined && bls.verify(publicKey, voteSigningBytes(domain, ballot), signature);
   }
 
-  function onDelivered({ atUs, from, to, message }: FactOf<"delivered">): void {
+  function onDelivered({ atUs, from, to, message }: TraceEventOf<"delivered">): void {
     const memory = memories[to] as Memory;
     if (memory.proven.has(from) || memory.doubtful.has(from)) return;
     if (message.type === "bytes") memory.doubtful.add(from);
@@ -74,7 +74,7 @@ export function createEvidenceKeptChecker(cluster: CheckedCluster): Checker {
     else memory.expected.push({ offender: from, view, sinceUs: atUs, bySave: processing.saves(to) + SAVES_UNTIL_DONE });
   }
 
-  function onSaved({ atUs, validator, durable }: FactOf<"saved">): Violation | undefined {
+  function onSaved({ atUs, validator, durable }: TraceEventOf<"saved">): Violation | undefined {
     const memory = memories[validator] as Memory;
     for (const evidence of durable.evidence) {
       memory.proven.add(holderOf(cluster, evidence.type === "doubleVote" ? evidence.first.validator : evidence.first.header.proposer));
@@ -86,26 +86,26 @@ export function createEvidenceKeptChecker(cluster: CheckedCluster): Checker {
       const isKept = view > processing.finalView(validator) && view >= processing.view(validator) - VIEWS_KEPT;
       if (memory.proven.has(offender) || memory.doubtful.has(offender) || !isKept) continue;
       const detail = `Validator ${validator} was handed two contradictory ballots of view ${view} by validator ${offender} at ${Math.round(sinceUs / 1_000)} ms, and has no proof of it on disk.`;
-      return accuse(atUs, [validator, offender], detail);
+      return reportViolation(atUs, [validator, offender], detail);
     }
     return undefined;
   }
 
   return {
     invariant: "attribution",
-    interests: FACTS,
-    observe(fact: Fact) {
-      processing.observe(fact);
-      switch (fact.type) {
+    interests: EVENTS,
+    observe(event: TraceEvent) {
+      processing.observe(event);
+      switch (event.type) {
         case "started":
-          memories[fact.validator] = emptyMemory();
-          isSigning[fact.validator] = fact.isSigning;
+          memories[event.validator] = emptyMemory();
+          isSigning[event.validator] = event.isSigning;
           return undefined;
         case "delivered":
-          if (honest.has(fact.to) && !honest.has(fact.from)) onDelivered(fact);
+          if (honest.has(event.to) && !honest.has(event.from)) onDelivered(event);
           return undefined;
         case "saved":
-          return honest.has(fact.validator) ? onSaved(fact) : undefined;
+          return honest.has(event.validator) ? onSaved(event) : undefined;
         default:
           return undefined;
       }

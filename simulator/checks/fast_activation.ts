@@ -42,8 +42,8 @@ export function createFastActivation({ honest }: Pick<CheckedCluster, "honest">,
     invariant: "validity",
     interests: fromHeight === undefined && hasFastFinality(scenario) ? ["saved"] : [],
     fastFromHeight: () => fromHeight,
-    observe(fact) {
-      if (fact.type === "saved" && honest.has(fact.validator)) onSaved(fact.durable);
+    observe(event) {
+      if (event.type === "saved" && honest.has(event.validator)) onSaved(event.durable);
       return undefined;
     },
   };

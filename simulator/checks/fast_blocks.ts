@@ -6,23 +6,23 @@ import { NO_BID } from "../../types/blocks/bid.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
 import { changesOf } from "../../types/revisions.ts";
 import { namesBlock } from "../../types/votes/skip.ts";
-import type { Ballot } from "../../types/votes/vote.ts";
+import type { VotePayload } from "../../types/votes/vote.ts";
 import type { Scenario } from "../scenario/manifest.ts";
-import { BALLOT_NAMES } from "../trace/ballot_kinds.ts";
-import type { Fact } from "../trace/facts.ts";
+import type { TraceEvent } from "../trace/events.ts";
 import { RecentMap } from "../trace/recent_map.ts";
+import { VOTE_NAMES } from "../trace/vote_kinds.ts";
 import { type CheckedCluster, type Checker, VIEWS_MAX } from "./checker.ts";
-import { CHAIN_FACTS, type FinalChain } from "./final_chain.ts";
+import { CHAIN_EVENTS, type FinalChain } from "./final_chain.ts";
 import { createQuorum } from "./quorum.ts";
 import { holdersOf } from "./sets.ts";
-import { CERTIFICATE_FACTS, type ShownCertificates } from "./shown_certificates.ts";
-import { accuserOf, brief } from "./violations.ts";
+import { CERTIFICATE_EVENTS, type ShownCertificates } from "./shown_certificates.ts";
+import { brief, reporterOf } from "./violations.ts";
 
 /** FF1: copied from the specification. */
 const AFTER_PARENT_MS_MAX = 2_000;
 const ORDINARY_APART = 16;
 
-const accuse = accuserOf("validity", "safety");
+const reportViolation = reporterOf("validity", "safety");
 
 export interface FastBlockSources {
   readonly shown: ShownCertificates;
@@ -37,27 +37,27 @@ export function createFastBlocksChecker(cluster: CheckedCluster, { shown, chain,
   const { isEveryQuorumFast } = createQuorum(cluster.weights);
   const count = holdersOf(cluster).length;
   /** By block hash: the kinds of its valid certificates, and whether a fast vote names it. */
-  const certificates = new RecentMap<string, Set<Ballot["kind"]>>(VIEWS_MAX);
+  const certificates = new RecentMap<string, Set<VotePayload["kind"]>>(VIEWS_MAX);
   const named = new RecentMap<string, true>(VIEWS_MAX);
 
-  function learn(fact: Fact): void {
-    chain.read(fact);
-    for (const { certificate, fault } of shown.read(fact)) {
+  function learn(event: TraceEvent): void {
+    chain.read(event);
+    for (const { certificate, fault } of shown.read(event)) {
       const { kind, blockHash } = certificate.ballot;
-      if (fault === undefined) certificates.set(blockHash, (certificates.get(blockHash) ?? new Set<Ballot["kind"]>()).add(kind));
+      if (fault === undefined) certificates.set(blockHash, (certificates.get(blockHash) ?? new Set<VotePayload["kind"]>()).add(kind));
     }
-    const carrier = fact.type === "delivered" ? fact.message : fact;
+    const carrier = event.type === "delivered" ? event.message : event;
     if ("vote" in carrier && carrier.vote.ballot.kind === "fastVote") named.set(carrier.vote.ballot.blockHash, true);
   }
 
-  function findCommitError({ blockHash }: Ballot): string | undefined {
+  function findCommitError({ blockHash }: VotePayload): string | undefined {
     const kinds = certificates.get(blockHash);
     if (kinds === undefined || kinds.has("vote")) return undefined;
     if (kinds.has("fastVote")) return isEveryQuorumFast ? "whose QC is an FC already" : undefined;
     return kinds.has("keep") ? "which has only a KC" : undefined;
   }
 
-  function findVoteError({ kind, blockHash }: Ballot): string | undefined {
+  function findVoteError({ kind, blockHash }: VotePayload): string | undefined {
     const fromHeight = fastFromHeight();
     if (fromHeight === undefined) return kind === "vote" ? undefined : "although fast finality is off";
     const header = chain.header(blockHash);
@@ -79,15 +79,15 @@ export function createFastBlocksChecker(cluster: CheckedCluster, { shown, chain,
 
   return {
     invariant: "validity",
-    interests: [...CERTIFICATE_FACTS, ...CHAIN_FACTS, "signedVote", "delivered vote"],
-    observe(fact) {
-      learn(fact);
-      if (fact.type !== "signedVote" || !namesBlock(fact.vote.ballot) || !cluster.honest.has(fact.validator)) return undefined;
-      const { ballot } = fact.vote;
+    interests: [...CERTIFICATE_EVENTS, ...CHAIN_EVENTS, "signedVote", "delivered vote"],
+    observe(event) {
+      learn(event);
+      if (event.type !== "signedVote" || !namesBlock(event.vote.ballot) || !cluster.honest.has(event.validator)) return undefined;
+      const { ballot } = event.vote;
       const error = ballot.kind === "commit" ? findCommitError(ballot) : findVoteError(ballot);
       if (error === undefined) return undefined;
-      const detail = `Validator ${fact.validator} signed a ${BALLOT_NAMES[ballot.kind]} for block ${brief(ballot.blockHash)} of view ${ballot.view}, ${error}.`;
-      return accuse(fact.atUs, [fact.validator], detail);
+      const detail = `Validator ${event.validator} signed a ${VOTE_NAMES[ballot.kind]} for block ${brief(ballot.blockHash)} of view ${ballot.view}, ${error}.`;
+      return reportViolation(event.atUs, [event.validator], detail);
     },
   };
 }

@@ -9,15 +9,15 @@ import { type BlockHash, ZERO_HASH } from "../../types/ids.ts";
 import { TRANSACTION_CODES } from "../../types/transactions/result_codes.ts";
 import { OPERATION_KINDS } from "../../types/transactions/transaction.ts";
 import type { Scenario } from "../scenario/manifest.ts";
-import type { FactOf } from "../trace/facts.ts";
+import type { TraceEventOf } from "../trace/events.ts";
 import { feeOf } from "../workload/genesis.ts";
 import { readTransaction } from "../workload/transaction_bytes.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { KEYGEN_PER_VALIDATOR } from "./pool.ts";
 import { createSets } from "./sets.ts";
-import { accuserOf, brief } from "./violations.ts";
+import { brief, reporterOf } from "./violations.ts";
 
-const accuse = accuserOf("bounds", "safety");
+const reportViolation = reporterOf("bounds", "safety");
 
 /** A transaction counts as high-fee from this multiple of the fee, far above what ordinary clients offer. */
 export const HIGH_FEE_MULTIPLE = 64;
@@ -36,14 +36,14 @@ export function createFeesChecker(
   const knowledge = createKnowledge();
   let checkedHeight = 0;
 
-  function noteKey({ validator, blocks }: FactOf<"finalized">): void {
+  function noteKey({ validator, blocks }: TraceEventOf<"finalized">): void {
     const keyId: string = blocks.at(-1)?.header.keyId ?? ZERO_HASH;
     // A key may be handed over at any time.
     if (keyId === ZERO_HASH || members !== undefined) keyed.delete(validator);
     else keyed.add(validator);
   }
 
-  function onFinalized({ atUs, blocks }: FactOf<"finalized">): Violation | undefined {
+  function onFinalized({ atUs, blocks }: TraceEventOf<"finalized">): Violation | undefined {
     for (const { header, receipts } of blocks) {
       if (header.height <= checkedHeight) continue;
       checkedHeight = header.height;
@@ -54,12 +54,12 @@ export function createFeesChecker(
       // sender is allowed.
       if (!knowledge.isInformed(header) && new Set(unpaid.map(({ hash }) => senders.get(hash) ?? hash)).size === unpaid.length) continue;
       const detail = `Validator ${sets.proposerOf(header)} proposed ${unpaid.length} transactions at height ${header.height}, ${brief(first.hash)} among them, whose senders could not pay their fees.`;
-      return accuse(atUs, [sets.proposerOf(header)], detail);
+      return reportViolation(atUs, [sets.proposerOf(header)], detail);
     }
     return undefined;
   }
 
-  function onSubmitted({ hash, bytes }: FactOf<"submitted">): void {
+  function onSubmitted({ hash, bytes }: TraceEventOf<"submitted">): void {
     const payload = hash === undefined || senders.has(hash) ? undefined : readTransaction(bytes)?.payload;
     if (hash === undefined || payload === undefined) return;
     senders.set(hash, payload.sender);
@@ -68,28 +68,28 @@ export function createFeesChecker(
     if (payload.feeMax >= HIGH_FEE_MULTIPLE * feeOf(payload.operations.length)) highFee.add(hash);
   }
 
-  function onAnswered({ atUs, validator, hash, refusal }: FactOf<"answered">): Violation | undefined {
+  function onAnswered({ atUs, validator, hash, refusal }: TraceEventOf<"answered">): Violation | undefined {
     if (hash === undefined || refusal?.code !== "poolFull" || !honest.has(validator)) return undefined;
     const takenMax = highFee.size + (keyed.has(validator) ? 0 : keygenMax);
     if (!highFee.has(hash) || takenMax > protocol.poolTransactionsMax) return undefined;
     const detail = `Validator ${validator} refused high-fee transaction ${brief(hash)}, although no more than ${takenMax} of ${protocol.poolTransactionsMax} mempool slots can hold as high a fee.`;
-    return accuse(atUs, [validator], detail);
+    return reportViolation(atUs, [validator], detail);
   }
 
   return {
     invariant: "bounds",
     interests: builders === undefined ? ["started", "submitted", "saved", "signedProposal", "finalized", "answered"] : [],
-    observe(fact) {
-      sets.read(fact);
-      if (fact.type === "started") keyed.delete(fact.validator);
-      else if (fact.type === "saved") knowledge.noteSaved(fact);
-      else if (fact.type === "signedProposal") knowledge.noteProposal(fact);
-      else if (fact.type === "submitted") onSubmitted(fact);
-      else if (fact.type === "answered") return onAnswered(fact);
-      else if (fact.type === "finalized") {
-        knowledge.noteExecuted(fact);
-        noteKey(fact);
-        if (honest.has(fact.validator)) return onFinalized(fact);
+    observe(event) {
+      sets.read(event);
+      if (event.type === "started") keyed.delete(event.validator);
+      else if (event.type === "saved") knowledge.noteSaved(event);
+      else if (event.type === "signedProposal") knowledge.noteProposal(event);
+      else if (event.type === "submitted") onSubmitted(event);
+      else if (event.type === "answered") return onAnswered(event);
+      else if (event.type === "finalized") {
+        knowledge.noteExecuted(event);
+        noteKey(event);
+        if (honest.has(event.validator)) return onFinalized(event);
       }
       return undefined;
     },
@@ -125,16 +125,16 @@ function createKnowledge() {
 
   return {
     /** A write may include blocks that arrived after the proposal that it releases, so its blocks count only from the next write. */
-    noteSaved({ validator, durable }: FactOf<"saved">): void {
+    noteSaved({ validator, durable }: TraceEventOf<"saved">): void {
       const state = stateOf(validator);
       for (const blockHash of state.fresh) state.held.add(blockHash);
       state.fresh = durable.blocks.map(({ blockHash }) => blockHash);
       for (const { blockHash, block } of durable.blocks) headers.set(blockHash, block.header);
     },
-    noteExecuted({ validator, blocks }: FactOf<"finalized">): void {
+    noteExecuted({ validator, blocks }: TraceEventOf<"finalized">): void {
       stateOf(validator).executedHeight = blocks.at(-1)?.header.height ?? 0;
     },
-    noteProposal({ validator, proposal: { header } }: FactOf<"signedProposal">): void {
+    noteProposal({ validator, proposal: { header } }: TraceEventOf<"signedProposal">): void {
       // A leader that repeats its proposal may have learnt more since it built the block.
       if (!informed.has(keyOf(header))) informed.set(keyOf(header), isAllRead(validator, header));
     },

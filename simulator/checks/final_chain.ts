@@ -3,7 +3,7 @@
 
 import { hashHeader } from "../../crypto/hashes.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
-import type { Fact, FactType } from "../trace/facts.ts";
+import type { TraceEvent, TraceEventType } from "../trace/events.ts";
 import type { CheckedCluster } from "./checker.ts";
 
 export interface FinalBlockSeen {
@@ -18,7 +18,7 @@ export interface FinalBlockSeen {
 
 export interface FinalChain {
   /** Blocks that this fact made final for the first time, ascending without a gap. The same list for the same fact. */
-  read(fact: Fact): readonly FinalBlockSeen[];
+  read(event: TraceEvent): readonly FinalBlockSeen[];
   /** Returns a header seen in any fact, by its recomputed hash. Old headers are forgotten. */
   header(blockHash: string): BlockHeader | undefined;
   hashAt(height: number): string | undefined;
@@ -27,7 +27,7 @@ export interface FinalChain {
 }
 
 /** Facts that show headers or finality. */
-export const CHAIN_FACTS: readonly FactType[] = ["signedProposal", "saved", "finalized"];
+export const CHAIN_EVENTS: readonly TraceEventType[] = ["signedProposal", "saved", "finalized"];
 
 /** Headers below the final head that are kept, in heights: nobody extends a block further down. */
 const HEADERS_KEPT = 64;
@@ -45,7 +45,7 @@ export function createFinalChain(cluster: Pick<CheckedCluster, "honest" | "genes
   let finalHeight: number = head?.height ?? 0;
   claim(finalHeight, cluster.genesisHash, -1);
   if (head !== undefined) learn(head);
-  let lastFact: Fact | undefined;
+  let lastEvent: TraceEvent | undefined;
   let found: FinalBlockSeen[] | undefined;
 
   function learn(header: BlockHeader): void {
@@ -79,24 +79,24 @@ export function createFinalChain(cluster: Pick<CheckedCluster, "honest" | "genes
   }
 
   return {
-    read(fact) {
-      if (fact === lastFact) return found ?? NOTHING;
-      lastFact = fact;
+    read(event) {
+      if (event === lastEvent) return found ?? NOTHING;
+      lastEvent = event;
       found = undefined;
-      switch (fact.type) {
+      switch (event.type) {
         case "signedProposal":
-          learn(fact.proposal.header);
+          learn(event.proposal.header);
           break;
         case "saved":
-          if (!cluster.honest.has(fact.validator)) break;
-          for (const { block } of fact.durable.blocks) learn(block.header);
-          for (const { height, blockHash } of fact.durable.finality) claim(height, blockHash, fact.validator);
+          if (!cluster.honest.has(event.validator)) break;
+          for (const { block } of event.durable.blocks) learn(block.header);
+          for (const { height, blockHash } of event.durable.finality) claim(height, blockHash, event.validator);
           break;
         case "finalized":
-          if (!cluster.honest.has(fact.validator)) break;
-          for (const { header, blockHash } of fact.blocks) {
+          if (!cluster.honest.has(event.validator)) break;
+          for (const { header, blockHash } of event.blocks) {
             learn(header);
-            claim(header.height, blockHash, fact.validator);
+            claim(header.height, blockHash, event.validator);
           }
           break;
         default:

@@ -1,9 +1,9 @@
 /** Collects finality claims, from what honest validators save and report and from CCs and FCs, and finds the first two that conflict at a
  *  height. R7. */
 
-import type { Fact } from "../trace/facts.ts";
+import type { TraceEvent } from "../trace/events.ts";
 import type { CheckedCluster, Interest } from "./checker.ts";
-import { CERTIFICATE_FACTS, type ShownCertificates } from "./shown_certificates.ts";
+import { CERTIFICATE_EVENTS, type ShownCertificates } from "./shown_certificates.ts";
 
 export interface FinalClaim {
   readonly blockHash: string;
@@ -20,15 +20,15 @@ export interface FinalConflict {
 
 export interface FinalClaims {
   /** The first conflict that this fact shows. The same answer for the same fact. */
-  read(fact: Fact): FinalConflict | undefined;
+  read(event: TraceEvent): FinalConflict | undefined;
 }
 
 /** Facts that say what is final. */
-export const CLAIM_FACTS: readonly Interest[] = [...CERTIFICATE_FACTS, "finalized", "ordered"];
+export const CLAIM_EVENTS: readonly Interest[] = [...CERTIFICATE_EVENTS, "finalized", "ordered"];
 
 export function createFinalClaims({ honest }: Pick<CheckedCluster, "honest">, shown: ShownCertificates): FinalClaims {
   const claims: (FinalClaim | undefined)[] = [];
-  let lastFact: Fact | undefined;
+  let lastEvent: TraceEvent | undefined;
   let conflict: FinalConflict | undefined;
 
   function claim(height: number, next: FinalClaim): void {
@@ -38,22 +38,22 @@ export function createFinalClaims({ honest }: Pick<CheckedCluster, "honest">, sh
   }
 
   return {
-    read(fact) {
-      if (fact === lastFact) return conflict;
-      lastFact = fact;
+    read(event) {
+      if (event === lastEvent) return conflict;
+      lastEvent = event;
       conflict = undefined;
-      if (fact.type === "saved" && honest.has(fact.validator)) {
-        const { validator, durable } = fact;
+      if (event.type === "saved" && honest.has(event.validator)) {
+        const { validator, durable } = event;
         for (const { height, blockHash } of durable.finality) claim(height, { blockHash, validator, proof: undefined });
-      } else if (fact.type === "finalized" && honest.has(fact.validator)) {
-        const { validator, blocks } = fact;
+      } else if (event.type === "finalized" && honest.has(event.validator)) {
+        const { validator, blocks } = event;
         for (const { blockHash, header } of blocks) claim(header.height, { blockHash, validator, proof: undefined });
-      } else if (fact.type === "ordered" && fact.isUnproven === true && honest.has(fact.validator)) {
+      } else if (event.type === "ordered" && event.isUnproven === true && honest.has(event.validator)) {
         // SP14: clients see these results, and a crash may come before the block is saved.
-        const { validator, blocks } = fact;
+        const { validator, blocks } = event;
         for (const { blockHash, height } of blocks) claim(height, { blockHash, validator, proof: undefined });
       }
-      for (const { certificate, fault, isFinality, name, validator } of shown.read(fact)) {
+      for (const { certificate, fault, isFinality, name, validator } of shown.read(event)) {
         const { height, blockHash, view } = certificate.ballot;
         if (isFinality && fault === undefined) claim(height, { blockHash, validator, proof: `${name} of view ${view}` });
       }

@@ -4,21 +4,21 @@
 
 import type { Durable } from "../../engine/replica/interface.ts";
 import type { SafetyRecord } from "../../types/votes/safety_record.ts";
-import { ballotSigningBytes, proposalSigningBytes } from "../../types/votes/signing.ts";
-import type { Ballot } from "../../types/votes/vote.ts";
-import type { Fact, FactOf, FactType } from "../trace/facts.ts";
+import { proposalSigningBytes, voteSigningBytes } from "../../types/votes/signing.ts";
+import type { VotePayload } from "../../types/votes/vote.ts";
+import type { TraceEvent, TraceEventOf, TraceEventType } from "../trace/events.ts";
 import type { Checker, Violation } from "./checker.ts";
 import { createHeaderHasher } from "./final_chain.ts";
-import { createProcessing, PROCESSING_FACTS, SAVES_UNTIL_DONE } from "./processing.ts";
+import { createProcessing, PROCESSING_EVENTS, SAVES_UNTIL_DONE } from "./processing.ts";
 import { createQuorum } from "./quorum.ts";
-import { holdsBallot } from "./recorded_first.ts";
+import { holdsVotePayload } from "./recorded_first.ts";
 import { holderOf } from "./sets.ts";
 import { rolledBackBy, type Suspects } from "./suspects.ts";
-import { accuserOf, brief } from "./violations.ts";
+import { brief, reporterOf } from "./violations.ts";
 
-const FACTS: readonly FactType[] = [...PROCESSING_FACTS, "signedVote", "signedProposal", "fault"];
+const EVENTS: readonly TraceEventType[] = [...PROCESSING_EVENTS, "signedVote", "signedProposal", "fault"];
 
-const accuse = accuserOf("signedOnce", "safety");
+const reportViolation = reporterOf("signedOnce", "safety");
 
 /** R10: ballots are processed up to this many views ahead. */
 const VIEWS_AHEAD = 16;
@@ -26,7 +26,7 @@ const VIEWS_AHEAD = 16;
 interface Met {
   readonly view: number;
   /** Ballots of long-past views are ignored, whereas proposals are processed until their view is final. */
-  readonly isBallot: boolean;
+  readonly isVotePayload: boolean;
   readonly what: string;
   /** Came in the first report since the start, so finality cannot have passed it before it was processed. */
   readonly isFirst?: boolean;
@@ -57,21 +57,21 @@ export function createForeignSignaturesChecker({ cluster, observe }: Suspects, v
   const hashOf = createHeaderHasher();
   const suspects = new Map([...victims].map((validator): [number, Suspect] => [validator, emptySuspect()]));
 
-  function lacks({ records, finalView }: Suspect, ballot: Ballot): boolean {
-    return ballot.epoch === domain.epoch && ballot.view > finalView && !holdsBallot(records.get(ballot.view), ballot);
+  function lacks({ records, finalView }: Suspect, ballot: VotePayload): boolean {
+    return ballot.epoch === domain.epoch && ballot.view > finalView && !holdsVotePayload(records.get(ballot.view), ballot);
   }
 
   const isForeign = ({ records, finalView }: Suspect, view: number, hash: string): boolean =>
     view > finalView && records.get(view)?.proposedHash !== hash;
 
-  function onCertificate(suspect: Suspect, { validator, certificate }: FactOf<"certificate">): void {
+  function onCertificate(suspect: Suspect, { validator, certificate }: TraceEventOf<"certificate">): void {
     const { ballot } = certificate;
     const isNamed = quorum.signersOf(certificate.signers)?.includes(validator) === true;
     if (isNamed && lacks(suspect, ballot)) suspect.mustStopFor ??= `a certificate of view ${ballot.view} (${ballot.kind}) that names it`;
     if (quorum.provesFinality(certificate)) suspect.finalView = Math.max(suspect.finalView, ballot.view);
   }
 
-  function onDelivered(suspect: Suspect, { from, to, message }: FactOf<"delivered">): void {
+  function onDelivered(suspect: Suspect, { from, to, message }: TraceEventOf<"delivered">): void {
     if (from === to || processing.view(to) === 0 || processing.isCrowded(to)) return;
     const bySave = processing.saves(to) + SAVES_UNTIL_DONE;
     if (message.type === "response" && message.response.type === "block" && message.response.block !== undefined) {
@@ -84,7 +84,7 @@ export function createForeignSignaturesChecker({ cluster, observe }: Suspects, v
       const proposals = message.held.proposals.filter(({ view, blockHash }) => isForeign(suspect, view, blockHash));
       const reported = [...votes, ...proposals].map(({ view }) => ({
         view,
-        isBallot: false,
+        isVotePayload: false,
         what: `what it signed in view ${view}`,
         isFirst: !suspect.wasReported,
         bySave,
@@ -96,8 +96,8 @@ export function createForeignSignaturesChecker({ cluster, observe }: Suspects, v
       const { ballot, validator, signature } = message.vote;
       const isKept = ballot.view <= processing.view(to) + VIEWS_AHEAD && ballot.view >= processing.view(to) - VIEWS_AHEAD;
       if (holderOf(cluster, validator) !== to || !isKept || !lacks(suspect, ballot)) return;
-      if (!bls.verify(blsPublicKeys[to] as Uint8Array, ballotSigningBytes(domain, ballot), signature)) return;
-      suspect.met.push({ view: ballot.view, isBallot: true, what: `its own ${ballot.kind} of view ${ballot.view}`, bySave });
+      if (!bls.verify(blsPublicKeys[to] as Uint8Array, voteSigningBytes(domain, ballot), signature)) return;
+      suspect.met.push({ view: ballot.view, isVotePayload: true, what: `its own ${ballot.kind} of view ${ballot.view}`, bySave });
     }
     if (message.type === "proposal") {
       const { header, signature } = message.proposal;
@@ -105,32 +105,35 @@ export function createForeignSignaturesChecker({ cluster, observe }: Suspects, v
       const hash = hashOf(header);
       if (suspect.blocks.has(hash) || suspect.records.get(header.view)?.proposedHash === hash) return;
       if (!verifyEd25519(ed25519PublicKeys[to] as Uint8Array, proposalSigningBytes(domain, header.view, hash as never), signature)) return;
-      suspect.met.push({ view: header.view, isBallot: false, what: `its own proposal ${brief(hash)} of view ${header.view}`, bySave });
+      suspect.met.push({ view: header.view, isVotePayload: false, what: `its own proposal ${brief(hash)} of view ${header.view}`, bySave });
     }
   }
 
-  function onSaved(suspect: Suspect, { validator, durable }: FactOf<"saved">): void {
+  function onSaved(suspect: Suspect, { validator, durable }: TraceEventOf<"saved">): void {
     suspect.log.push(durable);
     take(suspect, durable);
     const done = suspect.met.filter(({ bySave }) => bySave <= processing.saves(validator));
     suspect.met = suspect.met.filter(({ bySave }) => bySave > processing.saves(validator));
-    for (const { view, isBallot, what, isFirst } of done) {
-      const isLeft = isBallot && view < processing.view(validator) - VIEWS_AHEAD;
+    for (const { view, isVotePayload, what, isFirst } of done) {
+      const isLeft = isVotePayload && view < processing.view(validator) - VIEWS_AHEAD;
       // The replica may have skipped what finality has passed in the meantime.
       if (isFirst === true || (view > suspect.finalView && !isLeft)) suspect.mustStopFor ??= what;
     }
   }
 
-  function onSigned(suspect: Suspect, { atUs, validator }: FactOf<"signedVote"> | FactOf<"signedProposal">): Violation | undefined {
+  function onSigned(
+    suspect: Suspect,
+    { atUs, validator }: TraceEventOf<"signedVote"> | TraceEventOf<"signedProposal">,
+  ): Violation | undefined {
     if (suspect.mustStopFor === undefined) return undefined;
     const detail = `Validator ${validator}, whose store was rolled back, signs on after it has met ${suspect.mustStopFor}, of which its records know nothing.`;
-    return accuse(atUs, [validator], detail);
+    return reportViolation(atUs, [validator], detail);
   }
 
-  function follow(suspect: Suspect, fact: Exclude<Fact, { readonly type: "fault" | "delivered" }>): Violation | undefined {
-    switch (fact.type) {
+  function follow(suspect: Suspect, event: Exclude<TraceEvent, { readonly type: "fault" | "delivered" }>): Violation | undefined {
+    switch (event.type) {
       case "saved":
-        onSaved(suspect, fact);
+        onSaved(suspect, event);
         return undefined;
       case "started":
         suspect.met = [];
@@ -138,11 +141,11 @@ export function createForeignSignaturesChecker({ cluster, observe }: Suspects, v
         suspect.mustStopFor = undefined;
         return undefined;
       case "certificate":
-        if (suspect.isRolledBack) onCertificate(suspect, fact);
+        if (suspect.isRolledBack) onCertificate(suspect, event);
         return undefined;
       case "signedVote":
       case "signedProposal":
-        return onSigned(suspect, fact);
+        return onSigned(suspect, event);
       default:
         return undefined;
     }
@@ -150,22 +153,22 @@ export function createForeignSignaturesChecker({ cluster, observe }: Suspects, v
 
   return {
     invariant: "signedOnce",
-    interests: FACTS,
-    observe(fact) {
-      observe(fact);
+    interests: EVENTS,
+    observe(event) {
+      observe(event);
       if (suspects.size === 0) return undefined;
-      processing.observe(fact);
-      const rolledBack = rolledBackBy(fact);
+      processing.observe(event);
+      const rolledBack = rolledBackBy(event);
       const victim = rolledBack === undefined ? undefined : suspects.get(rolledBack.validator);
       if (rolledBack !== undefined && victim !== undefined) rollBack(victim, rolledBack.saves);
-      if (fact.type === "fault") return undefined;
-      if (fact.type === "delivered") {
-        const suspect = suspects.get(fact.to);
-        if (suspect?.isRolledBack === true) onDelivered(suspect, fact);
+      if (event.type === "fault") return undefined;
+      if (event.type === "delivered") {
+        const suspect = suspects.get(event.to);
+        if (suspect?.isRolledBack === true) onDelivered(suspect, event);
         return undefined;
       }
-      const suspect = "validator" in fact ? suspects.get(fact.validator) : undefined;
-      return suspect === undefined ? undefined : follow(suspect, fact);
+      const suspect = "validator" in event ? suspects.get(event.validator) : undefined;
+      return suspect === undefined ? undefined : follow(suspect, event);
     },
   };
 }

@@ -3,11 +3,11 @@
  *  does not wait. R5; consensus/SPEC.md, "Timers". */
 
 import type { Scenario } from "../scenario/manifest.ts";
-import type { FactOf } from "../trace/facts.ts";
+import type { TraceEventOf } from "../trace/events.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { createQuorum } from "./quorum.ts";
-import { accuserOf, milliseconds } from "./violations.ts";
+import { milliseconds, reporterOf } from "./violations.ts";
 
 const DOUBLED_EVERY = 64;
 const PAUSE_MS_MAX = 60_000;
@@ -18,7 +18,7 @@ const EMPTY_ABOVE = 64 + 1;
 const CLOCK_SLACK = 0.99;
 const VIEWS_KEPT = 1_024;
 
-const accuse = accuserOf("bounds", "safety");
+const reportViolation = reporterOf("bounds", "safety");
 
 export function createGrowthChecker(
   { honest, weights, membership }: Pick<CheckedCluster, "honest" | "weights" | "membership">,
@@ -29,7 +29,7 @@ export function createGrowthChecker(
   const proposedAtUs = new RecentMap<number, number>(VIEWS_KEPT);
   let finalHeight: number = membership?.root?.height ?? 0;
 
-  function onProposal({ atUs, validator, proposal: { header } }: FactOf<"signedProposal">): Violation | undefined {
+  function onProposal({ atUs, validator, proposal: { header } }: TraceEventOf<"signedProposal">): Violation | undefined {
     if (proposedAtUs.get(header.view) !== undefined) return undefined;
     proposedAtUs.set(header.view, atUs);
     const parentAtUs = proposedAtUs.get(header.parentView);
@@ -40,17 +40,17 @@ export function createGrowthChecker(
     const pauseMs = Math.min(PAUSE_MS_MAX, protocol.heartbeatMs * 2 ** Math.max(0, Math.floor(unfinal / DOUBLED_EVERY)));
     if (atUs - parentAtUs >= pauseMs * 1_000 * CLOCK_SLACK) return undefined;
     const detail = `Validator ${validator} proposes height ${header.height} ${milliseconds(atUs - parentAtUs)} after its parent, with ${unfinal} heights above the last final one: such a chain grows by one block in ${pauseMs} ms at most.`;
-    return accuse(atUs, [validator], detail);
+    return reportViolation(atUs, [validator], detail);
   }
 
   return {
     invariant: "bounds",
     interests: ["signedProposal", "saved", "certificate"],
-    observe(fact) {
-      if (fact.type === "signedProposal") return onProposal(fact);
-      if (fact.type === "saved") finalHeight = Math.max(finalHeight, fact.durable.finality.at(-1)?.height ?? 0);
-      if (fact.type === "certificate" && provesFinality(fact.certificate))
-        finalHeight = Math.max(finalHeight, fact.certificate.ballot.height);
+    observe(event) {
+      if (event.type === "signedProposal") return onProposal(event);
+      if (event.type === "saved") finalHeight = Math.max(finalHeight, event.durable.finality.at(-1)?.height ?? 0);
+      if (event.type === "certificate" && provesFinality(event.certificate))
+        finalHeight = Math.max(finalHeight, event.certificate.ballot.height);
       return undefined;
     },
   };

@@ -3,16 +3,16 @@
  *  are not checked. */
 
 import type { Block } from "../../types/blocks/block.ts";
-import { isCertifying } from "../trace/ballot_kinds.ts";
-import type { FactOf } from "../trace/facts.ts";
+import type { TraceEventOf } from "../trace/events.ts";
+import { isCertifying } from "../trace/vote_kinds.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { rootViewOf } from "./sets.ts";
-import { accuserOf, brief } from "./violations.ts";
+import { brief, reporterOf } from "./violations.ts";
 
 /** R1: a block carries at most this many TCs inline, the newest ones. */
 const INLINE_MAX = 16;
 
-const accuse = accuserOf("ancestry", "safety");
+const reportViolation = reporterOf("ancestry", "safety");
 
 export function createJustificationChecker(cluster: Pick<CheckedCluster, "honest" | "membership">): Checker {
   const { honest } = cluster;
@@ -21,7 +21,7 @@ export function createJustificationChecker(cluster: Pick<CheckedCluster, "honest
   /** Ancestors of certified blocks are accepted without a justification, since a quorum has seen it. No validator may vote for them. */
   const bare = new Set<string>();
 
-  function onSaved({ atUs, validator, durable }: FactOf<"saved">): Violation | undefined {
+  function onSaved({ atUs, validator, durable }: TraceEventOf<"saved">): Violation | undefined {
     for (const { blockHash, block } of durable.blocks) {
       if (validated.has(block) || durable.finality.some((entry) => entry.blockHash === blockHash)) continue;
       validated.add(block);
@@ -33,7 +33,7 @@ export function createJustificationChecker(cluster: Pick<CheckedCluster, "honest
       }
       const { height, view } = block.header;
       const detail = `Validator ${validator} stored block ${brief(blockHash)} of height ${height} and view ${view} ${error}.`;
-      return accuse(atUs, [validator], detail);
+      return reportViolation(atUs, [validator], detail);
     }
     return undefined;
   }
@@ -41,13 +41,13 @@ export function createJustificationChecker(cluster: Pick<CheckedCluster, "honest
   return {
     invariant: "ancestry",
     interests: ["saved", "signedVote"],
-    observe(fact) {
-      if (fact.type === "saved" && honest.has(fact.validator)) return onSaved(fact);
-      if (fact.type !== "signedVote" || !isCertifying(fact.vote.ballot.kind) || !honest.has(fact.validator)) return undefined;
-      const { blockHash, view } = fact.vote.ballot;
-      if (bare.size === 0 || !bare.has(`${fact.validator} ${blockHash}`)) return undefined;
-      const detail = `Validator ${fact.validator} voted in view ${view} for block ${brief(blockHash)}, which it holds without any justification.`;
-      return accuse(fact.atUs, [fact.validator], detail);
+    observe(event) {
+      if (event.type === "saved" && honest.has(event.validator)) return onSaved(event);
+      if (event.type !== "signedVote" || !isCertifying(event.vote.ballot.kind) || !honest.has(event.validator)) return undefined;
+      const { blockHash, view } = event.vote.ballot;
+      if (bare.size === 0 || !bare.has(`${event.validator} ${blockHash}`)) return undefined;
+      const detail = `Validator ${event.validator} voted in view ${view} for block ${brief(blockHash)}, which it holds without any justification.`;
+      return reportViolation(event.atUs, [event.validator], detail);
     },
   };
 }

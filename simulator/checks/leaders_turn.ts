@@ -3,16 +3,16 @@
  *  the final chain. R2; consensus/SPEC.md, "Leaders". */
 
 import type { Checker } from "./checker.ts";
-import { CHAIN_FACTS, type FinalBlockSeen, type FinalChain } from "./final_chain.ts";
+import { CHAIN_EVENTS, type FinalBlockSeen, type FinalChain } from "./final_chain.ts";
 import { holdersOf, type WithMembership } from "./sets.ts";
-import { accuserOf, brief } from "./violations.ts";
+import { brief, reporterOf } from "./violations.ts";
 
 /** The longest suspension for failed views, in full rotations. */
 const PAUSE_ROUNDS_MAX = 64;
 /** E8: new validators do not lead for this many rotations. */
 const NEWCOMER_ROUNDS = 2;
 
-const accuse = accuserOf("validity", "safety");
+const reportViolation = reporterOf("validity", "safety");
 
 export function createTurnsChecker(cluster: WithMembership, chain: FinalChain): Checker {
   const count = holdersOf(cluster).length;
@@ -31,13 +31,13 @@ export function createTurnsChecker(cluster: WithMembership, chain: FinalChain): 
 
   return {
     invariant: "validity",
-    interests: CHAIN_FACTS,
-    observe(fact) {
-      for (const seen of chain.read(fact)) {
+    interests: CHAIN_EVENTS,
+    observe(event) {
+      for (const seen of chain.read(event)) {
         const { height, blockHash, header, validator } = seen;
         if (!isOutOfTurn(seen)) continue;
         const detail = `Final block ${brief(blockHash)} of height ${height} and view ${header.view} is by validator ${header.proposer}, who does not lead that view: no pause lasts, and it is validator ${header.view % count}'s turn.`;
-        return accuse(fact.atUs, [validator], detail);
+        return reportViolation(event.atUs, [validator], detail);
       }
       return undefined;
     },

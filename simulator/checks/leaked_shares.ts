@@ -1,8 +1,8 @@
 /** Collects, by transaction, the decryption shares of sealed transactions and bundles that honest validators have sent, across all
  *  blocks. Checks nothing. */
 
-import type { PositionedShare } from "../../types/sealing/opening_message.ts";
-import type { Fact, WireMessage } from "../trace/facts.ts";
+import type { PositionedShare } from "../../types/sealing/decryption_message.ts";
+import type { TraceEvent, WireMessage } from "../trace/events.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster } from "./checker.ts";
 import type { SealedBlocks } from "./sealed_blocks.ts";
@@ -17,7 +17,7 @@ export interface LeakedShares {
 
 export interface Leaks {
   /** Returns all leaked shares of each transaction for which this fact carries a share. The same fact may be passed several times. */
-  read(fact: Fact): readonly LeakedShares[];
+  read(event: TraceEvent): readonly LeakedShares[];
   of(id: string): LeakedShares | undefined;
 }
 
@@ -27,16 +27,16 @@ export function createLeaks({ honest }: Pick<CheckedCluster, "honest">, blocks: 
   const leaked = new RecentMap<string, { readonly id: string; readonly shares: Map<number, Uint8Array>; readonly blocks: Set<string> }>(
     TRANSACTIONS_MAX,
   );
-  let last: Fact | undefined;
+  let last: TraceEvent | undefined;
   let shown: readonly LeakedShares[] = [];
 
   return {
-    read(fact) {
-      if (fact === last) return shown;
-      last = fact;
+    read(event) {
+      if (event === last) return shown;
+      last = event;
       shown = [];
-      if (fact.type !== "sent" || !honest.has(fact.from)) return shown;
-      const sent = sentSharesOf(fact.message);
+      if (event.type !== "sent" || !honest.has(event.from)) return shown;
+      const sent = sentSharesOf(event.message);
       if (sent === undefined) return shown;
       const opened = blocks.of(sent.blockHash)?.positions ?? [];
       shown = sent.shares.flatMap(({ position, share }) => {
@@ -44,7 +44,7 @@ export function createLeaks({ honest }: Pick<CheckedCluster, "honest">, blocks: 
         if (id === undefined) return [];
         const known = leaked.get(id) ?? { id, shares: new Map<number, Uint8Array>(), blocks: new Set<string>() };
         leaked.set(id, known);
-        known.shares.set(fact.from, share);
+        known.shares.set(event.from, share);
         known.blocks.add(sent.blockHash);
         return [known];
       });

@@ -7,13 +7,13 @@ import { ZERO_HASH } from "../../types/ids.ts";
 import type { InclusionList } from "../../types/sealing/inclusion_list.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
-import { CHAIN_FACTS, type FinalChain } from "./final_chain.ts";
+import { CHAIN_EVENTS, type FinalChain } from "./final_chain.ts";
 import { EXPIRY_HEIGHTS_MAX, orderedBelow } from "./lane_again.ts";
-import { SEALED_BLOCK_FACTS, type SealedBlock, type SealedBlocks } from "./sealed_blocks.ts";
+import { SEALED_BLOCK_EVENTS, type SealedBlock, type SealedBlocks } from "./sealed_blocks.ts";
 import { holderOf, holdersOf } from "./sets.ts";
-import { accuserOf, brief } from "./violations.ts";
+import { brief, reporterOf } from "./violations.ts";
 
-const accuse = accuserOf("noCensorship", "safety");
+const reportViolation = reporterOf("noCensorship", "safety");
 const UNOPENED_MAX = 16;
 const VIEWS_MAX = 4_096;
 /** A lane with fewer transactions is below every limit on count and bytes. */
@@ -53,23 +53,23 @@ export function createNoCensorshipChecker(
       if (expiryHeight < header.height || rest.some((named) => named?.has(id) !== true)) continue;
       if (block.lane.includes(id) || ordered.has(id)) continue;
       const detail = `The final block ${brief(block.blockHash)} of view ${header.view}, proposed by validator ${header.proposer}, leaves out sealed transaction ${brief(id)}, which all other honest validators had named for that view.`;
-      return accuse(atUs, [header.proposer], detail);
+      return reportViolation(atUs, [header.proposer], detail);
     }
     return undefined;
   }
 
   return {
     invariant: "noCensorship",
-    interests: [...new Set([...SEALED_BLOCK_FACTS, ...CHAIN_FACTS, "sent list" as const])],
-    observe(fact) {
-      blocks.read(fact);
-      if (fact.type === "sent") {
-        if (fact.message.type === "list" && honest.has(fact.from)) note(fact.from, fact.message.list);
+    interests: [...new Set([...SEALED_BLOCK_EVENTS, ...CHAIN_EVENTS, "sent list" as const])],
+    observe(event) {
+      blocks.read(event);
+      if (event.type === "sent") {
+        if (event.message.type === "list" && honest.has(event.from)) note(event.from, event.message.list);
         return undefined;
       }
-      for (const { header, blockHash } of chain.read(fact)) {
+      for (const { header, blockHash } of chain.read(event)) {
         const block = blocks.of(blockHash);
-        const violation = block === undefined ? undefined : validate(header, block, fact.atUs);
+        const violation = block === undefined ? undefined : validate(header, block, event.atUs);
         if (violation !== undefined) return violation;
       }
       return undefined;

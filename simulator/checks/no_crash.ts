@@ -3,9 +3,9 @@
 
 import type { FaultType } from "../scenario/manifest.ts";
 import type { CheckedCluster, Checker } from "./checker.ts";
-import { accuserOf } from "./violations.ts";
+import { reporterOf } from "./violations.ts";
 
-const accuse = accuserOf("noCrash", "crash");
+const reportViolation = reporterOf("noCrash", "crash");
 
 /** After these faults a validator may refuse to start. */
 const DAMAGES: readonly FaultType[] = ["bitFlip", "truncate", "rollback"];
@@ -16,23 +16,23 @@ export function createNoCrashChecker({ honest }: Pick<CheckedCluster, "honest">,
   return {
     invariant: "noCrash",
     interests: ["fault", "halted", "refusedStart"],
-    observe(fact) {
-      switch (fact.type) {
+    observe(event) {
+      switch (event.type) {
         case "fault": {
-          const { action } = fact.fault;
+          const { action } = event.fault;
           if ("validator" in action && DAMAGES.includes(action.type)) damaged.add(action.validator);
           return undefined;
         }
         case "halted":
-          if (!honest.has(fact.validator)) return undefined;
-          if (lacking.includes(fact.validator) && fact.error.startsWith("MissingModulesError")) return undefined;
-          return accuse(fact.atUs, [fact.validator], `Validator ${fact.validator} halted: ${fact.error}`);
+          if (!honest.has(event.validator)) return undefined;
+          if (lacking.includes(event.validator) && event.error.startsWith("MissingModulesError")) return undefined;
+          return reportViolation(event.atUs, [event.validator], `Validator ${event.validator} halted: ${event.error}`);
         case "refusedStart":
-          if (!honest.has(fact.validator) || damaged.has(fact.validator)) return undefined;
-          return accuse(
-            fact.atUs,
-            [fact.validator],
-            `Validator ${fact.validator} refuses to start although nobody damaged its disk: ${fact.reason}`,
+          if (!honest.has(event.validator) || damaged.has(event.validator)) return undefined;
+          return reportViolation(
+            event.atUs,
+            [event.validator],
+            `Validator ${event.validator} refuses to start although nobody damaged its disk: ${event.reason}`,
           );
         default:
           return undefined;

@@ -4,9 +4,9 @@ import { fromHex } from "../../types/bytes.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import { messageOf, readTransaction } from "../workload/transaction_bytes.ts";
 import type { CheckedCluster, Checker } from "./checker.ts";
-import { accuserOf, brief } from "./violations.ts";
+import { brief, reporterOf } from "./violations.ts";
 
-const accuse = accuserOf("validity", "safety");
+const reportViolation = reporterOf("validity", "safety");
 const BLOCKS_MAX = 16_384;
 
 export function createNoForgeryChecker({ honest, verifyEd25519 }: Pick<CheckedCluster, "honest" | "verifyEd25519">): Checker {
@@ -23,26 +23,30 @@ export function createNoForgeryChecker({ honest, verifyEd25519 }: Pick<CheckedCl
   function validate(blockHash: string, atUs: number) {
     const [position = -1, validator] = [forgeries.get(blockHash), certifiedBy.get(blockHash)];
     if (position < 0 || validator === undefined) return undefined;
-    return accuse(atUs, [validator], `Block ${brief(blockHash)} has a QC, and its transaction ${position} has a forged signature.`);
+    return reportViolation(
+      atUs,
+      [validator],
+      `Block ${brief(blockHash)} has a QC, and its transaction ${position} has a forged signature.`,
+    );
   }
 
   return {
     invariant: "validity",
     interests: ["saved", "certified", "signedVote"],
-    observe(fact) {
-      if (fact.type === "signedVote") {
-        const { kind, blockHash } = fact.vote.ballot;
-        if (kind !== "keep" || !honest.has(fact.validator) || (forgeries.get(blockHash) ?? -1) < 0) return undefined;
-        const detail = `Validator ${fact.validator} keeps block ${brief(blockHash)}, which has a transaction with a forged signature.`;
-        return accuse(fact.atUs, [fact.validator], detail);
+    observe(event) {
+      if (event.type === "signedVote") {
+        const { kind, blockHash } = event.vote.ballot;
+        if (kind !== "keep" || !honest.has(event.validator) || (forgeries.get(blockHash) ?? -1) < 0) return undefined;
+        const detail = `Validator ${event.validator} keeps block ${brief(blockHash)}, which has a transaction with a forged signature.`;
+        return reportViolation(event.atUs, [event.validator], detail);
       }
-      if (fact.type === "certified" && honest.has(fact.validator)) {
-        certifiedBy.set(fact.blockHash, fact.validator);
-        return validate(fact.blockHash, fact.atUs);
+      if (event.type === "certified" && honest.has(event.validator)) {
+        certifiedBy.set(event.blockHash, event.validator);
+        return validate(event.blockHash, event.atUs);
       }
-      for (const { blockHash, block } of fact.type === "saved" ? fact.durable.blocks : []) {
+      for (const { blockHash, block } of event.type === "saved" ? event.durable.blocks : []) {
         if (forgeries.get(blockHash) === undefined) forgeries.set(blockHash, block.transactions.findIndex(isForged));
-        const violation = validate(blockHash, fact.atUs);
+        const violation = validate(blockHash, event.atUs);
         if (violation !== undefined) return violation;
       }
       return undefined;

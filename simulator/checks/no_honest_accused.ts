@@ -5,15 +5,15 @@
 import { hashHeader } from "../../crypto/hashes.ts";
 import type { PenaltyReason } from "../../types/sender.ts";
 import type { Evidence } from "../../types/votes/evidence.ts";
-import { ballotSigningBytes, proposalSigningBytes } from "../../types/votes/signing.ts";
+import { proposalSigningBytes, voteSigningBytes } from "../../types/votes/signing.ts";
 import type { SignedVote } from "../../types/votes/vote.ts";
-import { areEvidence } from "../trace/ballot_kinds.ts";
-import type { FactOf, FactType } from "../trace/facts.ts";
+import type { TraceEventOf, TraceEventType } from "../trace/events.ts";
+import { areEvidence } from "../trace/vote_kinds.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { holderOf } from "./sets.ts";
-import { accuserOf } from "./violations.ts";
+import { reporterOf } from "./violations.ts";
 
-const FACTS: readonly FactType[] = ["evidence", "saved", "penalized"];
+const EVENTS: readonly TraceEventType[] = ["evidence", "saved", "penalized"];
 
 /** Penalties that a direct message from an honest validator never deserves. */
 const UNDESERVED: readonly PenaltyReason[] = [
@@ -25,7 +25,7 @@ const UNDESERVED: readonly PenaltyReason[] = [
   "malformedMessage",
 ];
 
-const accuse = accuserOf("noHonestAccused", "safety");
+const reportViolation = reporterOf("noHonestAccused", "safety");
 
 export function createNoHonestAccusedChecker(cluster: CheckedCluster): Checker {
   const { honest } = cluster;
@@ -36,34 +36,34 @@ export function createNoHonestAccusedChecker(cluster: CheckedCluster): Checker {
     validated.add(evidence);
     const { offender, view, error } = examine(cluster, evidence);
     const said = `Validator ${accuser} accuses validator ${offender} of a ${evidence.type === "doubleVote" ? "double vote" : "double proposal"} in view ${view}`;
-    if (error !== undefined) return accuse(atUs, [accuser, offender], `${said}, but ${error}.`);
-    return honest.has(offender) ? accuse(atUs, [accuser, offender], `${said}, which is honest.`) : undefined;
+    if (error !== undefined) return reportViolation(atUs, [accuser, offender], `${said}, but ${error}.`);
+    return honest.has(offender) ? reportViolation(atUs, [accuser, offender], `${said}, which is honest.`) : undefined;
   }
 
   /** A relay may pass on invalid messages signed by others. A responder is responsible for its response, but not for what it cannot know. */
-  function onPenalty({ atUs, validator, sender, reason, relay }: FactOf<"penalized">): Violation | undefined {
+  function onPenalty({ atUs, validator, sender, reason, relay }: TraceEventOf<"penalized">): Violation | undefined {
     const blamed = sender.type === "validator" ? sender.validator : relay;
     const isUndeserved = sender.type === "validator" ? UNDESERVED.includes(reason) : reason === "wrongResponse";
     if (blamed === undefined || !honest.has(blamed) || !isUndeserved) return undefined;
-    return accuse(atUs, [validator, blamed], `Validator ${validator} blames validator ${blamed}, which is honest, for ${reason}.`);
+    return reportViolation(atUs, [validator, blamed], `Validator ${validator} blames validator ${blamed}, which is honest, for ${reason}.`);
   }
 
   return {
     invariant: "noHonestAccused",
-    interests: FACTS,
-    observe(fact) {
-      if (!("validator" in fact) || !honest.has(fact.validator)) return undefined;
-      switch (fact.type) {
+    interests: EVENTS,
+    observe(event) {
+      if (!("validator" in event) || !honest.has(event.validator)) return undefined;
+      switch (event.type) {
         case "evidence":
-          return validate(fact.atUs, fact.validator, fact.evidence);
+          return validate(event.atUs, event.validator, event.evidence);
         case "saved":
-          for (const evidence of fact.durable.evidence) {
-            const violation = validate(fact.atUs, fact.validator, evidence);
+          for (const evidence of event.durable.evidence) {
+            const violation = validate(event.atUs, event.validator, evidence);
             if (violation !== undefined) return violation;
           }
           return undefined;
         case "penalized":
-          return onPenalty(fact);
+          return onPenalty(event);
         default:
           return undefined;
       }
@@ -102,6 +102,6 @@ function findVotesError(cluster: CheckedCluster, first: SignedVote, second: Sign
   if (!areEvidence(left, right)) return "the two ballots do not contradict each other";
   const publicKey = blsPublicKeys[holderOf(cluster, first.validator)];
   const isSigned = ({ ballot, signature }: SignedVote): boolean =>
-    publicKey !== undefined && bls.verify(publicKey, ballotSigningBytes(domain, ballot), signature);
+    publicKey !== undefined && bls.verify(publicKey, voteSigningBytes(domain, ballot), signature);
   return isSigned(first) && isSigned(second) ? undefined : "a signature does not verify";
 }

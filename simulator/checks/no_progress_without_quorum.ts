@@ -2,16 +2,16 @@
  *  partition smaller than a quorum can only complete certificates from votes signed earlier. R3, R7. */
 
 import type { Certificate } from "../../types/votes/vote.ts";
-import { BALLOT_NAMES, CERTIFICATE_NAMES } from "../trace/ballot_kinds.ts";
-import type { FactOf } from "../trace/facts.ts";
+import type { TraceEventOf } from "../trace/events.ts";
 import { RecentMap } from "../trace/recent_map.ts";
+import { CERTIFICATE_NAMES, VOTE_NAMES } from "../trace/vote_kinds.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { VIEWS_MAX } from "./checker.ts";
 import { createQuorum } from "./quorum.ts";
-import { createReach, REACH_FACTS } from "./reach.ts";
-import { accuserOf, brief, milliseconds } from "./violations.ts";
+import { createReach, REACH_EVENTS } from "./reach.ts";
+import { brief, milliseconds, reporterOf } from "./violations.ts";
 
-const accuse = accuserOf("noProgressWhenCut", "safety");
+const reportViolation = reporterOf("noProgressWhenCut", "safety");
 
 export function createNoProgressWithoutQuorumChecker(cluster: CheckedCluster): Checker {
   const quorum = createQuorum(cluster.weights, cluster.membership?.seats);
@@ -19,14 +19,14 @@ export function createNoProgressWithoutQuorumChecker(cluster: CheckedCluster): C
   /** When each validator first signed a ballot, by kind and view, for any block. An earlier time only makes the check more lenient. */
   const signedAt = new RecentMap<string, (number | undefined)[]>(VIEWS_MAX);
 
-  function noteBallot({ atUs, validator, vote }: FactOf<"signedVote">): void {
+  function noteVotePayload({ atUs, validator, vote }: TraceEventOf<"signedVote">): void {
     const name = `${vote.ballot.kind} ${vote.ballot.view}`;
     const times = signedAt.get(name) ?? [];
     if (times.length === 0) signedAt.set(name, times);
     times[validator] ??= atUs;
   }
 
-  function validate({ atUs, validator }: FactOf<"saved">, certificate: Certificate): Violation | undefined {
+  function validate({ atUs, validator }: TraceEventOf<"saved">, certificate: Certificate): Violation | undefined {
     const { kind, view, height, blockHash } = certificate.ballot;
     const times = signedAt.get(`${kind} ${view}`) ?? [];
     const unreached: number[] = [];
@@ -38,25 +38,25 @@ export function createNoProgressWithoutQuorumChecker(cluster: CheckedCluster): C
     }
     if (kind === "fastVote" ? quorum.isFast(weight) : quorum.isQuorum(weight)) return undefined;
     const since = unreached.map((signer) => `${signer} (${describeSince(reach.reachedUntilUs(validator, signer))})`).join(", ");
-    const missing = unreached.length === 0 ? "" : ` It is cut off from ${since}, whose ${BALLOT_NAMES[kind]}s came later.`;
+    const missing = unreached.length === 0 ? "" : ` It is cut off from ${since}, whose ${VOTE_NAMES[kind]}s came later.`;
     const detail = `Validator ${validator} made block ${brief(blockHash)} of height ${height} final by a ${CERTIFICATE_NAMES[kind]} of view ${view}, of which a weight of ${weight} of ${quorum.total} can have reached it.${missing}`;
-    return accuse(atUs, [validator], detail);
+    return reportViolation(atUs, [validator], detail);
   }
 
   return {
     invariant: "noProgressWhenCut",
-    interests: [...REACH_FACTS, "signedVote", "saved"],
-    observe(fact) {
-      if (fact.type === "signedVote") {
-        if (fact.vote.ballot.kind === "commit" || fact.vote.ballot.kind === "fastVote") noteBallot(fact);
+    interests: [...REACH_EVENTS, "signedVote", "saved"],
+    observe(event) {
+      if (event.type === "signedVote") {
+        if (event.vote.ballot.kind === "commit" || event.vote.ballot.kind === "fastVote") noteVotePayload(event);
         return undefined;
       }
-      if (fact.type !== "saved") {
-        reach.observe(fact);
+      if (event.type !== "saved") {
+        reach.observe(event);
         return undefined;
       }
-      const last = fact.durable.finality.at(-1);
-      return last === undefined || reach.isWhole || !cluster.honest.has(fact.validator) ? undefined : validate(fact, last.certificate);
+      const last = event.durable.finality.at(-1);
+      return last === undefined || reach.isWhole || !cluster.honest.has(event.validator) ? undefined : validate(event, last.certificate);
     },
   };
 }

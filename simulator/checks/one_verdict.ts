@@ -1,21 +1,21 @@
 /** FF13: all honest validators reach the same verdict on a block with a transaction or a bid, and none abstains for good. A breach halts
  *  the chain only with fast finality and an unlucky schedule, so the verdicts themselves are compared, on every chain. */
 
-import type { FactOf } from "../trace/facts.ts";
+import type { TraceEventOf } from "../trace/events.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
-import { accuserOf, brief } from "./violations.ts";
+import { brief, reporterOf } from "./violations.ts";
 
-const accuse = accuserOf("oneVerdict", "safety");
+const reportViolation = reporterOf("oneVerdict", "safety");
 const BLOCKS_REMEMBERED = 16_384;
 /** A run may end between two facts of one step. */
 const STEP_US_MAX = 1_000_000;
 
-type Validated = FactOf<"validated">;
+type Validated = TraceEventOf<"validated">;
 
 /** A verdict that was put off. `dueUs`: when the validator finalized the parent, and so had all that the verdict needs. */
 interface Deferred {
-  readonly fact: Validated;
+  readonly event: Validated;
   dueUs: number | undefined;
 }
 
@@ -25,63 +25,63 @@ export function createOneVerdictChecker({ honest }: Pick<CheckedCluster, "honest
   /** The highest executed height that a final header names. A block that names a lower one needs no more ballots. */
   let namedHeight = 0;
 
-  function onValidated(fact: Validated, own: Map<string, Deferred>): Violation | undefined {
-    const { atUs, validator, blockHash, header, verdict } = fact;
+  function onValidated(event: Validated, own: Map<string, Deferred>): Violation | undefined {
+    const { atUs, validator, blockHash, header, verdict } = event;
     if (verdict === "later") {
-      if (!own.has(blockHash)) own.set(blockHash, { fact, dueUs: undefined });
+      if (!own.has(blockHash)) own.set(blockHash, { event, dueUs: undefined });
       return undefined;
     }
     own.delete(blockHash);
     if (verdict === "skipped") {
-      const detail = `Validator ${validator} cannot validate ${nameOf(fact)}: it lacks the state of height ${header.executedHeight}.`;
-      return header.executedHeight < namedHeight ? undefined : accuse(atUs, [validator], detail);
+      const detail = `Validator ${validator} cannot validate ${nameOf(event)}: it lacks the state of height ${header.executedHeight}.`;
+      return header.executedHeight < namedHeight ? undefined : reportViolation(atUs, [validator], detail);
     }
-    const other = first.get(blockHash) ?? fact;
+    const other = first.get(blockHash) ?? event;
     first.set(blockHash, other);
     if (other.verdict === verdict) return undefined;
-    const verdicts = `"${other.verdict}" at validator ${other.validator} and "${verdict}" at validator ${validator}`;
-    return accuse(atUs, [other.validator, validator], `The verdict on ${nameOf(fact)} is ${verdicts}.`);
+    const results = `"${other.verdict}" at validator ${other.validator} and "${verdict}" at validator ${validator}`;
+    return reportViolation(atUs, [other.validator, validator], `The verdict on ${nameOf(event)} is ${results}.`);
   }
 
   return {
     invariant: "oneVerdict",
     interests: ["validated", "ordered", "finalized", "started", "stopped"],
-    observe(fact) {
-      if (fact.type === "finalized") namedHeight = Math.max(namedHeight, fact.blocks.at(-1)?.header.executedHeight ?? 0);
-      const own = "validator" in fact && honest.has(fact.validator) ? deferred.get(fact.validator) : undefined;
+    observe(event) {
+      if (event.type === "finalized") namedHeight = Math.max(namedHeight, event.blocks.at(-1)?.header.executedHeight ?? 0);
+      const own = "validator" in event && honest.has(event.validator) ? deferred.get(event.validator) : undefined;
       if (own === undefined) return undefined;
-      if (fact.type === "validated") return onValidated(fact, own);
-      if (fact.type === "ordered") return onOrdered(fact, own);
-      if (fact.type === "finalized") onFinalized(fact, own);
+      if (event.type === "validated") return onValidated(event, own);
+      if (event.type === "ordered") return onOrdered(event, own);
+      if (event.type === "finalized") onFinalized(event, own);
       // A crash may come between two facts of one step.
-      if (fact.type === "started" || (fact.type === "stopped" && fact.why !== "end")) own.clear();
+      if (event.type === "started" || (event.type === "stopped" && event.why !== "end")) own.clear();
       return undefined;
     },
     finish: (atUs) => [...honest].flatMap((validator) => onEnd(atUs, deferred.get(validator) ?? new Map()) ?? [])[0],
   };
 }
 
-function onFinalized({ atUs, blocks }: FactOf<"finalized">, own: Map<string, Deferred>): void {
-  for (const entry of own.values()) if (entry.fact.header.parentHash === blocks.at(-1)?.blockHash) entry.dueUs ??= atUs;
+function onFinalized({ atUs, blocks }: TraceEventOf<"finalized">, own: Map<string, Deferred>): void {
+  for (const entry of own.values()) if (entry.event.header.parentHash === blocks.at(-1)?.blockHash) entry.dueUs ??= atUs;
 }
 
 /** A block needs no verdict once its height is decided. */
-function onOrdered({ atUs, blocks }: FactOf<"ordered">, own: Map<string, Deferred>): Violation | undefined {
+function onOrdered({ atUs, blocks }: TraceEventOf<"ordered">, own: Map<string, Deferred>): Violation | undefined {
   const overdue = [...own.values()].find(({ dueUs }) => dueUs !== undefined);
-  for (const [blockHash, { fact }] of own) if (fact.header.height <= (blocks.at(-1)?.height ?? 0)) own.delete(blockHash);
-  return overdue && accuseOverdue(atUs, overdue);
+  for (const [blockHash, { event }] of own) if (event.header.height <= (blocks.at(-1)?.height ?? 0)) own.delete(blockHash);
+  return overdue && reportOverdue(atUs, overdue);
 }
 
 function onEnd(atUs: number, own: Map<string, Deferred>): Violation | undefined {
   const overdue = [...own.values()].find(({ dueUs }) => dueUs !== undefined && atUs > dueUs + STEP_US_MAX);
-  return overdue && accuseOverdue(atUs, overdue);
+  return overdue && reportOverdue(atUs, overdue);
 }
 
-const accuseOverdue = (atUs: number, { fact }: Deferred): Violation =>
-  accuse(
+const reportOverdue = (atUs: number, { event }: Deferred): Violation =>
+  reportViolation(
     atUs,
-    [fact.validator],
-    `Validator ${fact.validator} has finalized the parent of ${nameOf(fact)}, and still has no verdict on it.`,
+    [event.validator],
+    `Validator ${event.validator} has finalized the parent of ${nameOf(event)}, and still has no verdict on it.`,
   );
 
 const nameOf = ({ blockHash, header }: Validated): string => `block ${brief(blockHash)} of height ${header.height} and view ${header.view}`;

@@ -1,24 +1,24 @@
 /** Checks M2 from outside: an honest leader proposes no transaction that it has seen finalized since it started. On chains without
  *  nonces, nothing else prevents a transaction from executing twice. */
 
-import type { FactOf } from "../trace/facts.ts";
+import type { TraceEventOf } from "../trace/events.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
-import { accuserOf, brief } from "./violations.ts";
+import { brief, reporterOf } from "./violations.ts";
 
-const accuse = accuserOf("validity", "safety");
+const reportViolation = reporterOf("validity", "safety");
 
 export function createOrderedAgainChecker({ honest }: Pick<CheckedCluster, "honest">): Checker {
   /** By validator, the transactions that were final there since it started, with their heights. */
   const finals = new Map<number, Map<string, number>>();
 
-  function onProposal({ atUs, validator, proposal }: FactOf<"signedProposal">): Violation | undefined {
+  function onProposal({ atUs, validator, proposal }: TraceEventOf<"signedProposal">): Violation | undefined {
     const seen = finals.get(validator);
     if (seen === undefined || !honest.has(validator)) return undefined;
     for (const hash of proposal.transactionHashes) {
       const height = seen.get(hash);
       if (height === undefined) continue;
       const detail = `Validator ${validator} proposed transaction ${brief(hash)} at height ${proposal.header.height}, although it knew it as final since height ${height}.`;
-      return accuse(atUs, [validator], detail);
+      return reportViolation(atUs, [validator], detail);
     }
     return undefined;
   }
@@ -26,12 +26,12 @@ export function createOrderedAgainChecker({ honest }: Pick<CheckedCluster, "hone
   return {
     invariant: "validity",
     interests: ["started", "finalized", "signedProposal"],
-    observe(fact) {
-      if (fact.type === "started") finals.set(fact.validator, new Map());
-      else if (fact.type === "signedProposal") return onProposal(fact);
-      else if (fact.type === "finalized") {
-        const seen = finals.get(fact.validator);
-        for (const { header, receipts } of fact.blocks) for (const { hash } of receipts) seen?.set(hash, header.height);
+    observe(event) {
+      if (event.type === "started") finals.set(event.validator, new Map());
+      else if (event.type === "signedProposal") return onProposal(event);
+      else if (event.type === "finalized") {
+        const seen = finals.get(event.validator);
+        for (const { header, receipts } of event.blocks) for (const { hash } of receipts) seen?.set(hash, header.height);
       }
       return undefined;
     },

@@ -3,18 +3,18 @@
 
 import type { Fault, FaultAction, Scenario } from "../scenario/manifest.ts";
 import type { Checker } from "./checker.ts";
-import { accuserOf } from "./violations.ts";
+import { reporterOf } from "./violations.ts";
 
 const REQUESTS_PER_SECOND_MAX = 5;
 /** A node that starts, or was briefly offline, may send a burst of requests. */
 const SECONDS = 3;
 const SECOND_US = 1_000_000;
 /** A node that misses these messages is like a full node without direct validator links. */
-const OPENING: ReadonlySet<string> = new Set(["shares", "seeds"]);
+const DECRYPTION: ReadonlySet<string> = new Set(["shares", "seeds"]);
 /** Signature verification can be delayed this long on a busy machine. */
 const SIGNATURES_MS_MAX = 100;
 
-const accuse = accuserOf("bounds", "liveness");
+const reportViolation = reporterOf("bounds", "liveness");
 
 /** For scenarios that are calm (`calm.ts`). */
 export function createPatienceChecker(scenario: Pick<Scenario, "weights" | "faults">): Checker {
@@ -25,19 +25,19 @@ export function createPatienceChecker(scenario: Pick<Scenario, "weights" | "faul
     invariant: "bounds",
     interests: ["sent request"],
     observesBuilders: true,
-    observe(fact) {
-      if (fact.type !== "sent" || fact.kind !== "request" || fact.from < scenario.weights.length || excused.has(fact.from))
+    observe(event) {
+      if (event.type !== "sent" || event.kind !== "request" || event.from < scenario.weights.length || excused.has(event.from))
         return undefined;
-      const second = Math.floor(fact.atUs / SECOND_US);
-      let asker = askers.get(fact.from);
+      const second = Math.floor(event.atUs / SECOND_US);
+      let asker = askers.get(event.from);
       if (asker?.second !== second) {
         const isFollowing = asker?.second === second - 1 && asker.count > REQUESTS_PER_SECOND_MAX;
         asker = { second, count: 0, before: isFollowing ? (asker?.before ?? 0) + 1 : 0 };
-        askers.set(fact.from, asker);
+        askers.set(event.from, asker);
       }
       if (++asker.count !== REQUESTS_PER_SECOND_MAX + 1 || asker.before < SECONDS - 1) return undefined;
-      const detail = `Node ${fact.from} follows the chain, nothing is wrong, and yet it has made more than ${REQUESTS_PER_SECOND_MAX} requests in each of the last ${asker.before + 1} seconds.`;
-      return accuse(fact.atUs, [fact.from], detail);
+      const detail = `Node ${event.from} follows the chain, nothing is wrong, and yet it has made more than ${REQUESTS_PER_SECOND_MAX} requests in each of the last ${asker.before + 1} seconds.`;
+      return reportViolation(event.atUs, [event.from], detail);
     },
   };
 }
@@ -53,5 +53,5 @@ function nodesHitBy({ action }: Fault): readonly number[] {
 function isUsual({ kinds, loss, extraDelayMs: [, delayMsMax] }: Extract<FaultAction, { type: "link" }>): boolean {
   if (kinds.length === 0) return false;
   const isLate = loss === 0 && delayMsMax <= SIGNATURES_MS_MAX;
-  return kinds.every((kind) => OPENING.has(kind) || (kind === "transactions" && isLate));
+  return kinds.every((kind) => DECRYPTION.has(kind) || (kind === "transactions" && isLate));
 }

@@ -4,11 +4,11 @@
  *  transactions. */
 
 import type { Scenario } from "../scenario/manifest.ts";
-import type { FactOf } from "../trace/facts.ts";
+import type { TraceEventOf } from "../trace/events.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
-import { accuserOf, brief } from "./violations.ts";
+import { brief, reporterOf } from "./violations.ts";
 
-const accuse = accuserOf("bounds", "safety");
+const reportViolation = reporterOf("bounds", "safety");
 
 /** DKG messages per validator that may wait in a mempool. */
 export const KEYGEN_PER_VALIDATOR = 4;
@@ -33,7 +33,7 @@ export function createPoolChecker(
   const keygenMax = sealing === undefined ? 0 : KEYGEN_PER_VALIDATOR * weights.length;
   const isCounted = application === "ledger" && honest.size === weights.length;
 
-  function onFinalized({ validator, blocks }: FactOf<"finalized">): void {
+  function onFinalized({ validator, blocks }: TraceEventOf<"finalized">): void {
     const pool = pools[validator] as Pool;
     for (const { header, receipts } of blocks) {
       pool.lastHeight = header.height;
@@ -48,41 +48,41 @@ export function createPoolChecker(
     }
   }
 
-  function onDropped({ atUs, validator, hash, refusal }: FactOf<"dropped">): Violation | undefined {
+  function onDropped({ atUs, validator, hash, refusal }: TraceEventOf<"dropped">): Violation | undefined {
     const { firstHeight, lastHeight } = pools[validator] as Pool;
     const height = finalAt.get(hash);
     if (height === undefined || height <= firstHeight || height > lastHeight) return undefined;
     const detail = `Validator ${validator} dropped transaction ${brief(hash)} from its pool (${refusal.code}), which it had made final at height ${height}.`;
-    return accuse(atUs, [validator], detail);
+    return reportViolation(atUs, [validator], detail);
   }
 
-  function onSizes({ atUs, validator, poolTransactions }: FactOf<"sizes">): Violation | undefined {
+  function onSizes({ atUs, validator, poolTransactions }: TraceEventOf<"sizes">): Violation | undefined {
     const final = counts[(pools[validator] as Pool).lastHeight];
     if (!isCounted || final === undefined || poolTransactions <= submitted.size - final + keygenMax) return undefined;
     const detail = `Validator ${validator} holds ${poolTransactions} transactions in its pool, although only ${submitted.size - final} of those submitted are not final there and at most ${keygenMax} are of the key generation.`;
-    return accuse(atUs, [validator], detail);
+    return reportViolation(atUs, [validator], detail);
   }
 
   return {
     invariant: "bounds",
     interests: ["started", "submitted", "finalized", "dropped", "sizes"],
-    observe(fact) {
-      if (fact.type === "submitted") {
-        if (fact.hash !== undefined) submitted.add(fact.hash);
+    observe(event) {
+      if (event.type === "submitted") {
+        if (event.hash !== undefined) submitted.add(event.hash);
         return undefined;
       }
-      if (!("validator" in fact) || !honest.has(fact.validator)) return undefined;
-      switch (fact.type) {
+      if (!("validator" in event) || !honest.has(event.validator)) return undefined;
+      switch (event.type) {
         case "started":
-          pools[fact.validator] = { firstHeight: fact.finalHeight, lastHeight: fact.finalHeight };
+          pools[event.validator] = { firstHeight: event.finalHeight, lastHeight: event.finalHeight };
           return undefined;
         case "finalized":
-          onFinalized(fact);
+          onFinalized(event);
           return undefined;
         case "dropped":
-          return onDropped(fact);
+          return onDropped(event);
         case "sizes":
-          return onSizes(fact);
+          return onSizes(event);
         default:
           return undefined;
       }

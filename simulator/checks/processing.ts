@@ -2,11 +2,11 @@
  *  waits for that write, and its results are in the write after the next turn. So three writes after delivery, the message is processed,
  *  its durable part is on disk and its effects are performed. */
 
-import type { Fact, FactType } from "../trace/facts.ts";
+import type { TraceEvent, TraceEventType } from "../trace/events.ts";
 import type { Quorum } from "./quorum.ts";
 
 export interface Processing {
-  observe(fact: Fact): void;
+  observe(event: TraceEvent): void;
   /** Writes of this validator so far. */
   saves(validator: number): number;
   /** The last view that the validator entered since it started; 0 while it is down, and for observers. */
@@ -17,7 +17,15 @@ export interface Processing {
   isCrowded(validator: number): boolean;
 }
 
-export const PROCESSING_FACTS: readonly FactType[] = ["started", "stopped", "halted", "enteredView", "saved", "certificate", "delivered"];
+export const PROCESSING_EVENTS: readonly TraceEventType[] = [
+  "started",
+  "stopped",
+  "halted",
+  "enteredView",
+  "saved",
+  "certificate",
+  "delivered",
+];
 
 /** Writes after which a message has surely been dealt with. */
 export const SAVES_UNTIL_DONE = 3;
@@ -43,29 +51,29 @@ export function createProcessing({ count, provesFinality }: Quorum): Processing 
   }
 
   return {
-    observe(fact) {
-      switch (fact.type) {
+    observe(event) {
+      switch (event.type) {
         case "started":
-          of(fact.validator).view = of(fact.validator).waiting = 0;
-          of(fact.validator).isSigning = fact.isSigning;
+          of(event.validator).view = of(event.validator).waiting = 0;
+          of(event.validator).isSigning = event.isSigning;
           return;
         case "stopped":
         case "halted":
-          of(fact.validator).view = 0;
+          of(event.validator).view = 0;
           return;
         case "enteredView":
-          if (of(fact.validator).isSigning) of(fact.validator).view = fact.view;
+          if (of(event.validator).isSigning) of(event.validator).view = event.view;
           return;
         case "certificate": {
-          const { view } = fact.certificate.ballot;
-          const own = of(fact.validator);
-          if (provesFinality(fact.certificate)) own.finalView = Math.max(own.finalView, view);
+          const { view } = event.certificate.ballot;
+          const own = of(event.validator);
+          if (provesFinality(event.certificate)) own.finalView = Math.max(own.finalView, view);
           return;
         }
         case "saved":
-          return onSaved(of(fact.validator), fact.durable.finality.at(-1)?.view ?? 0);
+          return onSaved(of(event.validator), event.durable.finality.at(-1)?.view ?? 0);
         case "delivered":
-          of(fact.to).waiting++;
+          of(event.to).waiting++;
           return;
         default:
           return;

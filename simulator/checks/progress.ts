@@ -2,12 +2,12 @@
  *  are healed, the chain continues within that bound, and every running honest validator catches up by the end. */
 
 import type { Scenario } from "../scenario/manifest.ts";
-import type { FactOf } from "../trace/facts.ts";
+import type { TraceEventOf } from "../trace/events.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { createQuorum } from "./quorum.ts";
-import { accuserOf } from "./violations.ts";
+import { reporterOf } from "./violations.ts";
 
-const accuse = accuserOf("progress", "liveness");
+const reportViolation = reporterOf("progress", "liveness");
 
 /** The height that a group of validators must reach, and the view from which the bound counts. */
 interface Goal {
@@ -40,7 +40,7 @@ export function createProgressChecker(cluster: CheckedCluster, { phases, expect 
   }
 
   /** On each entered view, checks that the goal was reached within the bound of views. */
-  function onView({ atUs, view }: FactOf<"enteredView">): Violation | undefined {
+  function onView({ atUs, view }: TraceEventOf<"enteredView">): Violation | undefined {
     if (goal === undefined || view <= goal.startView + phases.viewsMax) return undefined;
     const { phase, members, height, startView } = goal;
     const reached = Math.max(0, ...heightsOf(members));
@@ -48,17 +48,17 @@ export function createProgressChecker(cluster: CheckedCluster, { phases, expect 
     goal = undefined;
     const who = phase === "core" ? `the core ${members.join(", ")}` : "the healed cluster";
     const detail = `In view ${view}, more than ${phases.viewsMax} views after view ${startView}, ${who} has final height ${reached} instead of ${height}.`;
-    return accuse(atUs, members, detail);
+    return reportViolation(atUs, members, detail);
   }
 
-  function onPhase({ atUs, phase, core }: FactOf<"phase">): Violation | undefined {
+  function onPhase({ atUs, phase, core }: TraceEventOf<"phase">): Violation | undefined {
     const before = goal;
     goal = undefined;
     if (phase === "core") setGoal("core", core);
     if (phase === "heal" && (expect === "pass" || isQuorumHonest())) setGoal("heal", [...honest]);
     if (before?.phase === "core" && !isReached(before)) {
       const detail = `The core ${before.members.join(", ")} ended at final height ${Math.max(...heightsOf(before.members))} instead of ${before.height}.`;
-      return accuse(atUs, before.members, detail);
+      return reportViolation(atUs, before.members, detail);
     }
     return before?.phase === "heal" ? validateEnd(before, atUs) : undefined;
   }
@@ -71,31 +71,35 @@ export function createProgressChecker(cluster: CheckedCluster, { phases, expect 
     const late = running().filter((validator) => (heights[validator] as number) < height);
     if (late.length === 0) return undefined;
     const said = late.map((validator) => `validator ${validator} at ${heights[validator]}`).join(", ");
-    return accuse(atUs, late, `At the end, after all faults were healed, final height ${height} is not reached everywhere: ${said}.`);
+    return reportViolation(
+      atUs,
+      late,
+      `At the end, after all faults were healed, final height ${height} is not reached everywhere: ${said}.`,
+    );
   }
 
   return {
     invariant: "progress",
     interests: ["phase", "enteredView", "saved", "started", "stopped", "halted"],
-    observe(fact) {
-      switch (fact.type) {
+    observe(event) {
+      switch (event.type) {
         case "phase":
-          return onPhase(fact);
+          return onPhase(event);
         case "enteredView":
-          if (!honest.has(fact.validator)) return undefined;
-          views[fact.validator] = Math.max(views[fact.validator] as number, fact.view);
-          return onView(fact);
+          if (!honest.has(event.validator)) return undefined;
+          views[event.validator] = Math.max(views[event.validator] as number, event.view);
+          return onView(event);
         case "saved":
-          heights[fact.validator] = fact.durable.finality.at(-1)?.height ?? (heights[fact.validator] as number);
+          heights[event.validator] = event.durable.finality.at(-1)?.height ?? (heights[event.validator] as number);
           return undefined;
         case "started":
-          heights[fact.validator] = fact.finalHeight;
-          isUp[fact.validator] = true;
-          isSigning[fact.validator] = fact.isSigning;
+          heights[event.validator] = event.finalHeight;
+          isUp[event.validator] = true;
+          isSigning[event.validator] = event.isSigning;
           return undefined;
         case "stopped":
         case "halted":
-          isUp[fact.validator] = false;
+          isUp[event.validator] = false;
           return undefined;
         default:
           return undefined;

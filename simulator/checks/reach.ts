@@ -3,11 +3,11 @@
  *  nothing, messages sent before a partition still arrive, and Byzantine validators always reach each other. */
 
 import type { FaultAction } from "../scenario/manifest.ts";
-import type { Fact, FactType } from "../trace/facts.ts";
+import type { TraceEvent, TraceEventType } from "../trace/events.ts";
 import type { CheckedCluster } from "./checker.ts";
 
 export interface Reach {
-  observe(fact: Fact): void;
+  observe(event: TraceEvent): void;
   /** The latest time, in microseconds, at which `from` can have sent something that `to` knows by now. Infinity while they are connected,
    *  -1 if they never were. */
   reachedUntilUs(to: number, from: number): number;
@@ -15,7 +15,7 @@ export interface Reach {
   readonly isWhole: boolean;
 }
 
-export const REACH_FACTS: readonly FactType[] = ["started", "stopped", "halted", "fault", "phase"];
+export const REACH_EVENTS: readonly TraceEventType[] = ["started", "stopped", "halted", "fault", "phase"];
 
 type CuttingAction = Extract<FaultAction, { type: "partition" | "cut" | "message" }>;
 
@@ -81,23 +81,23 @@ export function createReach({ weights, honest }: Pick<CheckedCluster, "weights" 
     get isWhole() {
       return isWhole;
     },
-    observe(fact) {
-      switch (fact.type) {
+    observe(event) {
+      switch (event.type) {
         case "started":
-          return change(fact.atUs, () => (isUp[fact.validator] = true));
+          return change(event.atUs, () => (isUp[event.validator] = true));
         case "stopped":
         case "halted":
-          return change(fact.atUs, () => (isUp[fact.validator] = false));
+          return change(event.atUs, () => (isUp[event.validator] = false));
         case "phase":
-          return change(fact.atUs, () => {
-            if (fact.phase === "core") core = new Set(fact.core);
-            if (fact.phase === "heal") cuts.clear();
+          return change(event.atUs, () => {
+            if (event.phase === "core") core = new Set(event.core);
+            if (event.phase === "heal") cuts.clear();
           });
         case "fault": {
-          const { index, edge } = fact;
-          const { action } = fact.fault;
+          const { index, edge } = event;
+          const { action } = event.fault;
           if (action.type !== "partition" && action.type !== "cut" && action.type !== "message") return;
-          return change(fact.atUs, () => {
+          return change(event.atUs, () => {
             if (edge === "begin") cuts.set(index, action);
             else cuts.delete(index);
           });

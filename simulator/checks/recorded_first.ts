@@ -4,15 +4,15 @@
 
 import { type BlockHash, ZERO_HASH } from "../../types/ids.ts";
 import type { SafetyRecord } from "../../types/votes/safety_record.ts";
-import type { Ballot, Certificate } from "../../types/votes/vote.ts";
-import { BALLOT_NAMES } from "../trace/ballot_kinds.ts";
-import type { FactOf, FactType } from "../trace/facts.ts";
+import type { Certificate, VotePayload } from "../../types/votes/vote.ts";
+import type { TraceEventOf, TraceEventType } from "../trace/events.ts";
 import { RecentMap } from "../trace/recent_map.ts";
+import { VOTE_NAMES } from "../trace/vote_kinds.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { VIEWS_MAX } from "./checker.ts";
 import { createHeaderHasher } from "./final_chain.ts";
 import { createQuorum } from "./quorum.ts";
-import { accuserOf, brief } from "./violations.ts";
+import { brief, reporterOf } from "./violations.ts";
 import { wipedBy } from "./wiped.ts";
 
 interface Disk {
@@ -32,9 +32,18 @@ interface Disk {
   unrecordedView?: number | undefined;
 }
 
-const FACTS: readonly FactType[] = ["saved", "certificate", "signedVote", "signedProposal", "enteredView", "started", "stopped", "fault"];
+const EVENTS: readonly TraceEventType[] = [
+  "saved",
+  "certificate",
+  "signedVote",
+  "signedProposal",
+  "enteredView",
+  "started",
+  "stopped",
+  "fault",
+];
 
-const accuse = accuserOf("recordBeforeSignature", "safety");
+const reportViolation = reporterOf("recordBeforeSignature", "safety");
 
 export function createRecordedFirstChecker({
   honest,
@@ -65,38 +74,42 @@ export function createRecordedFirstChecker({
   ): Violation | undefined {
     const by = `Validator ${validator} signed a ${signed.what} in view ${signed.view}`;
     if (!diskOf(validator).isSigning)
-      return accuse(atUs, [validator], `${by} although its store was wiped or it is not in the validator set, so that it is an observer.`);
-    return signed.isRecorded ? undefined : accuse(atUs, [validator], `${by} before its record of that was on disk.`);
+      return reportViolation(
+        atUs,
+        [validator],
+        `${by} although its store was wiped or it is not in the validator set, so that it is an observer.`,
+      );
+    return signed.isRecorded ? undefined : reportViolation(atUs, [validator], `${by} before its record of that was on disk.`);
   }
 
   return {
     invariant: "recordBeforeSignature",
-    interests: FACTS,
-    observe(fact) {
-      const wiped = wipedBy(fact);
+    interests: EVENTS,
+    observe(event) {
+      const wiped = wipedBy(event);
       if (wiped !== undefined) forget(diskOf(wiped));
-      if (!("validator" in fact) || !honest.has(fact.validator)) return undefined;
-      const { validator } = fact;
-      switch (fact.type) {
+      if (!("validator" in event) || !honest.has(event.validator)) return undefined;
+      const { validator } = event;
+      switch (event.type) {
         case "saved":
-          return onSaved(diskOf(validator), fact);
+          return onSaved(diskOf(validator), event);
         case "certificate":
-          noteCertificate(validator, fact.certificate);
+          noteCertificate(validator, event.certificate);
           return undefined;
         case "signedVote": {
-          const { ballot } = fact.vote;
-          const isRecorded = holdsBallot(diskOf(validator).records.get(ballot.view), ballot);
-          return onSigned(fact.atUs, validator, { what: BALLOT_NAMES[ballot.kind], view: ballot.view, isRecorded });
+          const { ballot } = event.vote;
+          const isRecorded = holdsVotePayload(diskOf(validator).records.get(ballot.view), ballot);
+          return onSigned(event.atUs, validator, { what: VOTE_NAMES[ballot.kind], view: ballot.view, isRecorded });
         }
         case "signedProposal": {
-          const { header } = fact.proposal;
+          const { header } = event.proposal;
           const isRecorded = diskOf(validator).records.get(header.view)?.proposedHash === hashOf(header);
-          return onSigned(fact.atUs, validator, { what: "proposal", view: header.view, isRecorded });
+          return onSigned(event.atUs, validator, { what: "proposal", view: header.view, isRecorded });
         }
         case "enteredView":
-          return onEntered(diskOf(validator), fact);
+          return onEntered(diskOf(validator), event);
         case "started":
-          onStarted(diskOf(validator), fact, membership !== undefined);
+          onStarted(diskOf(validator), event, membership !== undefined);
           return undefined;
         default:
           return undefined;
@@ -106,7 +119,7 @@ export function createRecordedFirstChecker({
 }
 
 /** FF10: the certificate of the final head may be of a later view. Not checked with epochs, where it may be of the previous epoch. */
-function onStarted(disk: Disk, { isSigning, finalHeight }: FactOf<"started">, hasEpochs: boolean): void {
+function onStarted(disk: Disk, { isSigning, finalHeight }: TraceEventOf<"started">, hasEpochs: boolean): void {
   const provenView = hasEpochs ? undefined : disk.provenViews.get(finalHeight);
   disk.provenViews.clear();
   disk.isSigning = isSigning;
@@ -114,7 +127,7 @@ function onStarted(disk: Disk, { isSigning, finalHeight }: FactOf<"started">, ha
   disk.unrecordedView = undefined;
 }
 
-function onSaved(disk: Disk, { atUs, validator, durable }: FactOf<"saved">): Violation | undefined {
+function onSaved(disk: Disk, { atUs, validator, durable }: TraceEventOf<"saved">): Violation | undefined {
   const { records } = disk;
   for (const { height, certificate } of durable.finality) disk.provenViews.set(height, certificate.ballot.view);
   for (const record of durable.records) {
@@ -124,17 +137,17 @@ function onSaved(disk: Disk, { atUs, validator, durable }: FactOf<"saved">): Vio
     const lacksEntry = record.view === disk.unrecordedView && record.admittedBy === undefined;
     const lost = lacksEntry ? "lacks the FC that admitted it" : earlier && whatIsLost(earlier, record);
     if (lost === undefined) continue;
-    return accuse(atUs, [validator], `Validator ${validator} saved a record of view ${record.view} that ${lost}.`);
+    return reportViolation(atUs, [validator], `Validator ${validator} saved a record of view ${record.view} that ${lost}.`);
   }
   return undefined;
 }
 
-function onEntered(disk: Disk, { atUs, validator, view, by }: FactOf<"enteredView">): Violation | undefined {
+function onEntered(disk: Disk, { atUs, validator, view, by }: TraceEventOf<"enteredView">): Violation | undefined {
   const { records, startView, isSigning } = disk;
   if (!isSigning) return undefined;
   if (by === "start") {
     if (view >= startView) return undefined;
-    return accuse(
+    return reportViolation(
       atUs,
       [validator],
       `Validator ${validator} began in view ${view}, although its disk shows that it had reached view ${startView}.`,
@@ -142,7 +155,7 @@ function onEntered(disk: Disk, { atUs, validator, view, by }: FactOf<"enteredVie
   }
   if (records.get(view)?.admittedBy !== undefined) return undefined;
   if (disk.fastView !== view - 1)
-    return accuse(atUs, [validator], `Validator ${validator} entered view ${view} by a ${by} before that was on disk.`);
+    return reportViolation(atUs, [validator], `Validator ${validator} entered view ${view} by a ${by} before that was on disk.`);
   disk.unrecordedView = view;
   return undefined;
 }
@@ -154,7 +167,7 @@ function forget(disk: Disk): void {
 }
 
 /** Does a record hold this very signature? FF10: for a keep it is enough that the view was given up. */
-export function holdsBallot(record: SafetyRecord | undefined, ballot: Ballot): boolean {
+export function holdsVotePayload(record: SafetyRecord | undefined, ballot: VotePayload): boolean {
   if (record === undefined || record.epoch !== ballot.epoch) return false;
   switch (ballot.kind) {
     case "vote":

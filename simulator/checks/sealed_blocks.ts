@@ -4,7 +4,7 @@ import type { Bid } from "../../types/blocks/bid.ts";
 import type { Block } from "../../types/blocks/block.ts";
 import type { Sequence } from "../../types/collections/sequence.ts";
 import type { InclusionList } from "../../types/sealing/inclusion_list.ts";
-import type { Fact } from "../trace/facts.ts";
+import type { TraceEvent } from "../trace/events.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import { bodyOf } from "./bodies.ts";
 import type { Interest } from "./checker.ts";
@@ -24,7 +24,7 @@ export interface SealedBlock {
 
 export interface SealedBlocks {
   /** Learns what the fact shows. The same fact may come several times. */
-  read(fact: Fact): void;
+  read(event: TraceEvent): void;
   of(blockHash: string): SealedBlock | undefined;
   /** The bid of this hash that a block carries with a bundle. */
   bundleOf(bidHash: string): Bid | undefined;
@@ -32,14 +32,14 @@ export interface SealedBlocks {
   chainOf(blockHash: string, count: number): readonly SealedBlock[];
 }
 
-export const SEALED_BLOCK_FACTS: readonly Interest[] = ["signedProposal", "delivered proposal", "saved"];
+export const SEALED_BLOCK_EVENTS: readonly Interest[] = ["signedProposal", "delivered proposal", "saved"];
 const BLOCKS_MAX = 16_384;
 
 export function createSealedBlocks(): SealedBlocks {
   const blocks = new RecentMap<string, SealedBlock>(BLOCKS_MAX);
   const hashOf = createHeaderHasher();
   const bundles = new RecentMap<string, Bid>(BLOCKS_MAX);
-  let last: Fact | undefined;
+  let last: TraceEvent | undefined;
 
   function learn({ header, lists, bid }: Pick<Block, "header" | "lists" | "bid">, hashes: Sequence<string>): void {
     const blockHash = hashOf(header);
@@ -55,14 +55,14 @@ export function createSealedBlocks(): SealedBlocks {
   }
 
   return {
-    read(fact) {
-      if (fact === last) return;
-      last = fact;
-      if (fact.type === "signedProposal") learn(fact.proposal, fact.proposal.transactionHashes);
-      else if (fact.type === "delivered" && fact.message.type === "proposal") {
-        learn(fact.message.proposal, fact.message.proposal.transactionHashes);
-      } else if (fact.type === "saved") {
-        for (const { block } of fact.durable.blocks) learn(block, bodyOf(block).hashes);
+    read(event) {
+      if (event === last) return;
+      last = event;
+      if (event.type === "signedProposal") learn(event.proposal, event.proposal.transactionHashes);
+      else if (event.type === "delivered" && event.message.type === "proposal") {
+        learn(event.message.proposal, event.message.proposal.transactionHashes);
+      } else if (event.type === "saved") {
+        for (const { block } of event.durable.blocks) learn(block, bodyOf(block).hashes);
       }
     },
     of: (blockHash) => blocks.get(blockHash),

@@ -8,18 +8,18 @@ import { hashToBytes } from "../../types/codec.ts";
 import { ZERO_HASH } from "../../types/ids.ts";
 import { changesOf } from "../../types/revisions.ts";
 import { type InclusionList, listSigningBytes } from "../../types/sealing/inclusion_list.ts";
-import type { FactOf } from "../trace/facts.ts";
+import type { TraceEventOf } from "../trace/events.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import { bodyOf } from "./bodies.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { EXPIRY_HEIGHTS_MAX, laneAgain } from "./lane_again.ts";
-import { faultyMax, SEALED_BLOCK_FACTS, type SealedBlock, type SealedBlocks } from "./sealed_blocks.ts";
+import { faultyMax, SEALED_BLOCK_EVENTS, type SealedBlock, type SealedBlocks } from "./sealed_blocks.ts";
 import { holderOf, holdersOf, validatorIndexOf } from "./sets.ts";
-import { accuserOf, brief } from "./violations.ts";
+import { brief, reporterOf } from "./violations.ts";
 import { wipedBy } from "./wiped.ts";
 
 const PRICED_LANE_MAX = 512;
-const accuse = accuserOf("sealedLane", "safety");
+const reportViolation = reporterOf("sealedLane", "safety");
 /** Limits copied from the documentation, not imported from the product. */
 const UNOPENED_MAX = 16;
 const ENTRIES_MAX = 1_024;
@@ -41,19 +41,23 @@ export function createSealedLaneChecker(
   /** E3: from some executed height on, the headers of an ending epoch name no key. */
   let pausedFrom = Number.POSITIVE_INFINITY;
 
-  function onKey({ atUs, validator, key, activationHeight, isWhole, secretShare }: FactOf<"keyLive">): Violation | undefined {
+  function onKey({ atUs, validator, key, activationHeight, isWhole, secretShare }: TraceEventOf<"keyLive">): Violation | undefined {
     if (!honest.has(validator)) return undefined;
     if (key.threshold !== quorum || key.shareKeys.length !== count) {
       const detail = `Validator ${validator} has a key that ${key.threshold} of ${key.shareKeys.length} shares open; it has to be ${quorum} of ${count}.`;
-      return accuse(atUs, [validator], detail);
+      return reportViolation(atUs, [validator], detail);
     }
     if ((isWhole || isUndisturbed) && secretShare === undefined && validatorIndexOf(cluster, validator) >= 0 && !wiped.has(validator)) {
-      return accuse(atUs, [validator], `Validator ${validator} has no share of the key, although no dealer may leave it without one.`);
+      return reportViolation(
+        atUs,
+        [validator],
+        `Validator ${validator} has no share of the key, although no dealer may leave it without one.`,
+      );
     }
     const shareKey = key.shareKeys[validatorIndexOf(cluster, validator)];
     const isOfKey =
       secretShare === undefined || (shareKey !== undefined && compareBytes(sealingSuite.publicKeyOf(secretShare), shareKey) === 0);
-    if (!isOfKey) return accuse(atUs, [validator], `Validator ${validator} has another share than the one that the key names.`);
+    if (!isOfKey) return reportViolation(atUs, [validator], `Validator ${validator} has another share than the one that the key names.`);
     const before = keys.get(activationHeight);
     if (before === undefined) keys.set(activationHeight, { keyId: key.keyId, isWhole, validator });
     // There is at most one key of rules 1 and one key with every share delivered (`isWhole`), each with one activation height.
@@ -61,7 +65,7 @@ export function createSealedLaneChecker(
     const [since, other] = wrong ?? [activationHeight, before];
     if (other === undefined || (since === activationHeight && other.keyId === key.keyId)) return undefined;
     const detail = `Validators ${other.validator} and ${validator} have different keys: ${brief(other.keyId)} from height ${since} on, ${brief(key.keyId)} from height ${activationHeight} on.`;
-    return accuse(atUs, [other.validator, validator], detail);
+    return reportViolation(atUs, [other.validator, validator], detail);
   }
 
   /** Rules 2 use only a key of which every validator can have its share. */
@@ -121,7 +125,7 @@ export function createSealedLaneChecker(
     return undefined;
   }
 
-  function onSaved({ atUs, validator, durable }: FactOf<"saved">): Violation | undefined {
+  function onSaved({ atUs, validator, durable }: TraceEventOf<"saved">): Violation | undefined {
     for (const { blockHash, block } of durable.blocks) {
       const seen = blocks.of(blockHash);
       if (validated.get(blockHash) !== undefined || seen === undefined) continue;
@@ -129,20 +133,20 @@ export function createSealedLaneChecker(
       const error = validate(block, seen);
       if (error === undefined) continue;
       const what = `Block ${brief(blockHash)} of height ${block.header.height} and view ${block.header.view}, which validator ${validator} stored as valid,`;
-      return accuse(atUs, [validator], `${what} ${error}.`);
+      return reportViolation(atUs, [validator], `${what} ${error}.`);
     }
     return undefined;
   }
 
   return {
     invariant: "sealedLane",
-    interests: [...SEALED_BLOCK_FACTS, "keyLive", "stopped", "fault"],
-    observe(fact) {
-      blocks.read(fact);
-      const lost = wipedBy(fact);
+    interests: [...SEALED_BLOCK_EVENTS, "keyLive", "stopped", "fault"],
+    observe(event) {
+      blocks.read(event);
+      const lost = wipedBy(event);
       if (lost !== undefined) wiped.add(lost);
-      if (fact.type === "keyLive") return onKey(fact);
-      return fact.type === "saved" && honest.has(fact.validator) ? onSaved(fact) : undefined;
+      if (event.type === "keyLive") return onKey(event);
+      return event.type === "saved" && honest.has(event.validator) ? onSaved(event) : undefined;
     },
   };
 }

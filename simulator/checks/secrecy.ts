@@ -3,20 +3,20 @@
  *  position is irrevocable once more than f honest validators have signed a commit vote for its block or a descendant, since no TC can
  *  then end the view, or once their fast votes and those of all other validators would be an FC (FF3). */
 
-import type { Ballot } from "../../types/votes/vote.ts";
-import type { Fact, FactOf } from "../trace/facts.ts";
+import type { VotePayload } from "../../types/votes/vote.ts";
+import type { TraceEvent, TraceEventOf } from "../trace/events.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import type { Leaks } from "./leaked_shares.ts";
 import { createQuorum } from "./quorum.ts";
-import { faultyMax, SEALED_BLOCK_FACTS, type SealedBlocks } from "./sealed_blocks.ts";
+import { faultyMax, SEALED_BLOCK_EVENTS, type SealedBlocks } from "./sealed_blocks.ts";
 import { holdersOf } from "./sets.ts";
-import { accuserOf, brief } from "./violations.ts";
+import { brief, reporterOf } from "./violations.ts";
 
-const accuse = accuserOf("secrecy", "safety");
+const reportViolation = reporterOf("secrecy", "safety");
 
 export interface Irrevocable {
   /** Learns commit votes and fast votes. */
-  read(fact: Fact): void;
+  read(event: TraceEvent): void;
   has(blockHash: string): boolean;
 }
 
@@ -27,9 +27,9 @@ export function createIrrevocable(cluster: Pick<CheckedCluster, "honest" | "weig
   /** Honest signers by kind and block hash. */
   const signersOf = new Map<string, Set<number>>();
   const irrevocable = new Set<string>();
-  let last: Fact | undefined;
+  let last: TraceEvent | undefined;
 
-  function note({ kind, blockHash }: Ballot, validator: number): void {
+  function note({ kind, blockHash }: VotePayload, validator: number): void {
     const signers = signersOf.get(`${kind} ${blockHash}`) ?? new Set<number>();
     signersOf.set(`${kind} ${blockHash}`, signers.add(validator));
     const isEnough =
@@ -43,12 +43,12 @@ export function createIrrevocable(cluster: Pick<CheckedCluster, "honest" | "weig
   }
 
   return {
-    read(fact) {
-      if (fact === last) return;
-      last = fact;
-      if (fact.type !== "signedVote" || !honest.has(fact.validator)) return;
-      const { ballot } = fact.vote;
-      if (ballot.kind === "commit" || ballot.kind === "fastVote") note(ballot, fact.validator);
+    read(event) {
+      if (event === last) return;
+      last = event;
+      if (event.type !== "signedVote" || !honest.has(event.validator)) return;
+      const { ballot } = event.vote;
+      if (ballot.kind === "commit" || ballot.kind === "fastVote") note(ballot, event.validator);
     },
     has: (blockHash) => irrevocable.has(blockHash),
   };
@@ -61,18 +61,18 @@ export function createSecrecyChecker(
   const [{ honest }, holders] = [cluster, holdersOf(cluster)];
   const needed = holders.length - faultyMax(holders.length);
 
-  function onSent(fact: FactOf<"sent">): Violation | undefined {
-    const { atUs, from, message } = fact;
-    for (const { id, shares, blocks: places } of leaks.read(fact)) {
+  function onSent(event: TraceEventOf<"sent">): Violation | undefined {
+    const { atUs, from, message } = event;
+    for (const { id, shares, blocks: places } of leaks.read(event)) {
       // The adversary has every share of the validators that are not honest.
       const count = shares.size + holders.filter((holder) => !honest.has(holder)).length;
       if (count < needed || isPlaced(places)) continue;
       const detail = `With the share that validator ${from} sent, ${count} shares of sealed transaction ${brief(id)} are out (${needed} open it), although no block that holds it is irrevocable: ${[...places].map(brief).join(", ")}.`;
-      return accuse(atUs, [from], detail);
+      return reportViolation(atUs, [from], detail);
     }
     if (!honest.has(from) || message.type !== "seeds") return undefined;
     if (irrevocable.has(message.blockHash) || isPlacedElsewhere(message.blockHash)) return undefined;
-    return accuse(atUs, [from], `Validator ${from} sends seeds of block ${brief(message.blockHash)}, which can still be lost.`);
+    return reportViolation(atUs, [from], `Validator ${from} sends seeds of block ${brief(message.blockHash)}, which can still be lost.`);
   }
 
   const isPlaced = (places: Iterable<string>): boolean => [...places].some((hash) => irrevocable.has(hash));
@@ -85,12 +85,12 @@ export function createSecrecyChecker(
 
   return {
     invariant: "secrecy",
-    interests: [...SEALED_BLOCK_FACTS, "signedVote", "sent"],
+    interests: [...SEALED_BLOCK_EVENTS, "signedVote", "sent"],
     observesBuilders: true,
-    observe(fact) {
-      blocks.read(fact);
-      irrevocable.read(fact);
-      return fact.type === "sent" ? onSent(fact) : undefined;
+    observe(event) {
+      blocks.read(event);
+      irrevocable.read(event);
+      return event.type === "sent" ? onSent(event) : undefined;
     },
   };
 }

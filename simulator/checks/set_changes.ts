@@ -4,9 +4,9 @@
 import type { MemberChange, Scenario } from "../scenario/manifest.ts";
 import type { CheckedCluster, Checker } from "./checker.ts";
 import { createSets, holdersOf } from "./sets.ts";
-import { accuserOf } from "./violations.ts";
+import { reporterOf } from "./violations.ts";
 
-const accuse = accuserOf("validity", "safety");
+const reportViolation = reporterOf("validity", "safety");
 
 export function createSetChangesChecker(cluster: CheckedCluster, scenario: Pick<Scenario, "members">): Checker {
   const sets = createSets(cluster, scenario);
@@ -29,13 +29,13 @@ export function createSetChangesChecker(cluster: CheckedCluster, scenario: Pick<
   return {
     invariant: "validity",
     interests: ["saved"],
-    observe(fact) {
-      sets.read(fact);
+    observe(event) {
+      sets.read(event);
       for (; checkedEpochs < sets.epochs.length; checkedEpochs++) {
         const [before = [], after = []] = sets.epochs.slice(checkedEpochs - 1).map(holdersOf);
-        const asked = changes.filter(({ atMs }) => atMs * 1_000 <= fact.atUs);
+        const asked = changes.filter(({ atMs }) => atMs * 1_000 <= event.atUs);
         const error = findError(before, after, asked);
-        if (error !== undefined) return accuse(fact.atUs, [], `The set of epoch ${checkedEpochs} ${error}.`);
+        if (error !== undefined) return reportViolation(event.atUs, [], `The set of epoch ${checkedEpochs} ${error}.`);
       }
       return undefined;
     },

@@ -6,7 +6,7 @@ import type { BlockHeader } from "../../types/blocks/block.ts";
 import type { BoundaryProof } from "../../types/blocks/boundary.ts";
 import { toHex } from "../../types/bytes.ts";
 import type { Scenario } from "../scenario/manifest.ts";
-import type { Fact } from "../trace/facts.ts";
+import type { TraceEvent } from "../trace/events.ts";
 import type { CheckedCluster } from "./checker.ts";
 
 export type WithMembership = Pick<CheckedCluster, "weights" | "membership">;
@@ -27,7 +27,7 @@ export const rootViewOf = ({ membership }: Pick<CheckedCluster, "membership">): 
 type Proposed = Pick<BlockHeader, "epoch" | "proposer">;
 
 export interface Sets {
-  read(fact: Fact): void;
+  read(event: TraceEvent): void;
   /** The cluster in each epoch so far. */
   readonly epochs: readonly CheckedCluster[];
   countOf(epoch: number): number;
@@ -61,8 +61,8 @@ export function createSets(cluster: CheckedCluster, { members }: Pick<Scenario, 
 
   return {
     epochs,
-    read(fact) {
-      if (fact.type === "saved") for (const proof of fact.durable.boundaries ?? []) learn(proof);
+    read(event) {
+      if (event.type === "saved") for (const proof of event.durable.boundaries ?? []) learn(proof);
     },
     countOf: (epoch) => holdersOf(clusterOf(epoch)).length,
     proposerOf: ({ epoch, proposer }) => holderOf(clusterOf(epoch), proposer),

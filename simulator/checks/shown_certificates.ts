@@ -6,11 +6,11 @@ import { compareBytes } from "../../types/bytes.ts";
 import { ZERO_HASH } from "../../types/ids.ts";
 import { SIGNERS_BYTES } from "../../types/limits.ts";
 import type { SyncResponse } from "../../types/sync/sync.ts";
-import { ballotSigningBytes } from "../../types/votes/signing.ts";
-import { skipBallot } from "../../types/votes/skip.ts";
+import { voteSigningBytes } from "../../types/votes/signing.ts";
+import { skipPayload } from "../../types/votes/skip.ts";
 import type { Certificate, VoteKind } from "../../types/votes/vote.ts";
-import { CERTIFICATE_NAMES } from "../trace/ballot_kinds.ts";
-import type { Fact, FactOf } from "../trace/facts.ts";
+import type { TraceEvent, TraceEventOf } from "../trace/events.ts";
+import { CERTIFICATE_NAMES } from "../trace/vote_kinds.ts";
 import type { CheckedCluster, Interest } from "./checker.ts";
 import { createQuorum } from "./quorum.ts";
 
@@ -34,13 +34,13 @@ export interface ShownCertificate {
 
 export interface ShownCertificates {
   /** Returns the valid certificates that first appear in this fact, and invalid ones every time. The same fact gives the same list. */
-  read(fact: Fact): readonly ShownCertificate[];
+  read(event: TraceEvent): readonly ShownCertificate[];
 }
 
 /** Facts that show certificates. */
-export const CERTIFICATE_FACTS: readonly Interest[] = ["certificate", "signedProposal", "saved", "delivered response"];
+export const CERTIFICATE_EVENTS: readonly Interest[] = ["certificate", "signedProposal", "saved", "delivered response"];
 
-interface Verdict {
+interface ValidationResult {
   readonly certificate: Certificate;
   readonly fault: string | undefined;
 }
@@ -50,10 +50,10 @@ const NOTHING: readonly ShownCertificate[] = [];
 
 export function createShownCertificates(cluster: CheckedCluster): ShownCertificates {
   const { honest } = cluster;
-  const validate = createFactChecker(cluster);
+  const validate = createTraceChecker(cluster);
   const quorum = createQuorum(cluster.weights, cluster.membership?.seats);
   const genuine = new WeakSet<Certificate>();
-  let lastFact: Fact | undefined;
+  let lastEvent: TraceEvent | undefined;
   let shown: ShownCertificate[] | undefined;
 
   function note(certificate: Certificate, place: CertificateSource, validator: number): void {
@@ -66,7 +66,7 @@ export function createShownCertificates(cluster: CheckedCluster): ShownCertifica
     shown.push({ certificate, fault, isFinality, name, place, validator, isHonest: honest.has(validator) });
   }
 
-  function noteSaved({ validator, durable }: FactOf<"saved">): void {
+  function noteSaved({ validator, durable }: TraceEventOf<"saved">): void {
     for (const { admittedBy } of durable.records) if (admittedBy !== undefined) note(admittedBy, "record", validator);
     for (const { certificate } of durable.finality) note(certificate, "finality", validator);
     for (const { blockHash, block } of durable.blocks) {
@@ -78,35 +78,35 @@ export function createShownCertificates(cluster: CheckedCluster): ShownCertifica
     }
   }
 
-  function noteProposal({ validator, proposal }: FactOf<"signedProposal">): void {
+  function noteProposal({ validator, proposal }: TraceEventOf<"signedProposal">): void {
     if (proposal.parentCertificate !== undefined) note(proposal.parentCertificate, "proposal", validator);
     for (const certificate of proposal.timeoutCertificates) note(certificate, "proposal", validator);
   }
 
-  function noteResponse({ from, to }: FactOf<"delivered">, response: SyncResponse): void {
+  function noteResponse({ from, to }: TraceEventOf<"delivered">, response: SyncResponse): void {
     if (response.type === "timeoutCertificates") for (const certificate of response.certificates) note(certificate, "passedOn", to);
     const proof = response.type === "headers" || response.type === "snapshot" ? response.certificate : undefined;
     if (proof?.ballot.epoch === cluster.domain.epoch && honest.has(from)) note(proof, "served", from);
   }
 
   return {
-    read(fact) {
-      if (fact === lastFact) return shown ?? NOTHING;
-      lastFact = fact;
+    read(event) {
+      if (event === lastEvent) return shown ?? NOTHING;
+      lastEvent = event;
       shown = undefined;
-      switch (fact.type) {
+      switch (event.type) {
         case "certificate":
-          if (honest.has(fact.validator)) note(fact.certificate, "forwarded", fact.validator);
+          if (honest.has(event.validator)) note(event.certificate, "forwarded", event.validator);
           break;
         case "signedProposal":
-          noteProposal(fact);
+          noteProposal(event);
           break;
         case "saved":
-          if (honest.has(fact.validator)) noteSaved(fact);
+          if (honest.has(event.validator)) noteSaved(event);
           break;
         case "delivered":
-          if (fact.kind !== "response" || fact.message.type !== "response" || !honest.has(fact.to)) break;
-          noteResponse(fact, fact.message.response);
+          if (event.kind !== "response" || event.message.type !== "response" || !honest.has(event.to)) break;
+          noteResponse(event, event.message.response);
           break;
         default:
           break;
@@ -117,8 +117,8 @@ export function createShownCertificates(cluster: CheckedCluster): ShownCertifica
 }
 
 /** Returns a function that says what is wrong with a certificate. Results are cached by content and grouped by view. */
-function createFactChecker(cluster: CheckedCluster): (certificate: Certificate) => string | undefined {
-  const known: Readonly<Record<VoteKind, Map<number, Verdict[]>>> = {
+function createTraceChecker(cluster: CheckedCluster): (certificate: Certificate) => string | undefined {
+  const known: Readonly<Record<VoteKind, Map<number, ValidationResult[]>>> = {
     vote: new Map(),
     commit: new Map(),
     timeout: new Map(),
@@ -163,16 +163,16 @@ function createExaminer({
     if (!quorum.isQuorum(weight)) return `weighs ${weight} of ${quorum.total}, which is no quorum`;
     const publicKeys = signers.map((signer) => blsPublicKeys[signer] as Uint8Array);
     // FF17: a TC may be made of skips.
-    const ballots = ballot.kind === "timeout" ? [ballot, skipBallot(ballot)] : [ballot];
-    const isSigned = ballots.some((each) => bls.verifyAggregate(publicKeys, ballotSigningBytes(domain, each), signature));
+    const payloads = ballot.kind === "timeout" ? [ballot, skipPayload(ballot)] : [ballot];
+    const isSigned = payloads.some((each) => bls.verifyAggregate(publicKeys, voteSigningBytes(domain, each), signature));
     return isSigned ? undefined : "has an aggregate signature that does not verify";
   };
 }
 
 function areSame(left: Certificate, right: Certificate): boolean {
-  const isSameBallot =
+  const isSamePayload =
     left.ballot.blockHash === right.ballot.blockHash &&
     left.ballot.height === right.ballot.height &&
     left.ballot.epoch === right.ballot.epoch;
-  return isSameBallot && compareBytes(left.signers, right.signers) === 0 && compareBytes(left.signature, right.signature) === 0;
+  return isSamePayload && compareBytes(left.signers, right.signers) === 0 && compareBytes(left.signature, right.signature) === 0;
 }

@@ -4,16 +4,16 @@
  *  kind; FF4 no timeout after a fast vote, and a keep excludes what a timeout does. */
 
 import type { FinalityEntry } from "../../engine/replica/interface.ts";
-import type { Ballot } from "../../types/votes/vote.ts";
-import { BALLOT_NAMES, isVote } from "../trace/ballot_kinds.ts";
-import type { FactOf, FactType } from "../trace/facts.ts";
+import type { VotePayload } from "../../types/votes/vote.ts";
+import type { TraceEventOf, TraceEventType } from "../trace/events.ts";
 import { outlastsPowerCut } from "../trace/lasting.ts";
 import { RecentMap } from "../trace/recent_map.ts";
+import { isVote, VOTE_NAMES } from "../trace/vote_kinds.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { VIEWS_MAX } from "./checker.ts";
 import { createHeaderHasher } from "./final_chain.ts";
 import { holderOf, rootViewOf } from "./sets.ts";
-import { accuserOf, brief } from "./violations.ts";
+import { brief, reporterOf } from "./violations.ts";
 
 /** What one validator signed in one view; hashes of blocks. */
 interface SignedInView {
@@ -46,9 +46,9 @@ interface Signer {
   unsynced: readonly Pick<FinalityEntry, "height" | "view">[];
 }
 
-const FACTS: readonly FactType[] = ["signedVote", "signedProposal", "enteredView", "finalized", "saved", "started"];
+const EVENTS: readonly TraceEventType[] = ["signedVote", "signedProposal", "enteredView", "finalized", "saved", "started"];
 
-const accuse = accuserOf("signedOnce", "safety");
+const reportViolation = reporterOf("signedOnce", "safety");
 
 export function createSignedOnceChecker(cluster: Pick<CheckedCluster, "honest" | "weights" | "membership">): Checker {
   const { honest, weights } = cluster;
@@ -76,14 +76,14 @@ export function createSignedOnceChecker(cluster: Pick<CheckedCluster, "honest" |
     return signed;
   }
 
-  function onProposal({ atUs, validator, proposal }: FactOf<"signedProposal">): Violation | undefined {
+  function onProposal({ atUs, validator, proposal }: TraceEventOf<"signedProposal">): Violation | undefined {
     const signer = signers[validator] as Signer;
     const { view } = proposal.header;
     const hash = hashOf(proposal.header);
     const signed = inView(signer, view);
     if (signed.proposed === hash) return undefined;
     const refuse = (what: string): Violation =>
-      accuse(atUs, [validator], `Validator ${validator} signed a proposal ${brief(hash)} in view ${view} ${what}.`);
+      reportViolation(atUs, [validator], `Validator ${validator} signed a proposal ${brief(hash)} in view ${view} ${what}.`);
     if (signed.proposed !== undefined) return refuse(`after its proposal ${brief(signed.proposed)} in the same view`);
     signed.proposed = hash;
     if (holderOf(cluster, proposal.header.proposer) !== validator)
@@ -92,11 +92,12 @@ export function createSignedOnceChecker(cluster: Pick<CheckedCluster, "honest" |
     return givenUp !== undefined ? refuse(givenUp) : faultOfView(signer, view, true, refuse);
   }
 
-  function onVote({ atUs, validator, vote, isResend }: FactOf<"signedVote">): Violation | undefined {
+  function onVote({ atUs, validator, vote, isResend }: TraceEventOf<"signedVote">): Violation | undefined {
     const signer = signers[validator] as Signer;
     const { kind, view, blockHash } = vote.ballot;
-    const what = kind === "timeout" ? "a timeout" : `a ${BALLOT_NAMES[kind]} for ${brief(blockHash)}`;
-    const refuse = (why: string): Violation => accuse(atUs, [validator], `Validator ${validator} signed ${what} in view ${view} ${why}.`);
+    const what = kind === "timeout" ? "a timeout" : `a ${VOTE_NAMES[kind]} for ${brief(blockHash)}`;
+    const refuse = (why: string): Violation =>
+      reportViolation(atUs, [validator], `Validator ${validator} signed ${what} in view ${view} ${why}.`);
     if (holderOf(cluster, vote.validator) !== validator) return refuse(`in the name of validator ${vote.validator}`);
     const signed = inView(signer, view);
     const contradiction = contradictionOf(signed, vote.ballot);
@@ -106,7 +107,7 @@ export function createSignedOnceChecker(cluster: Pick<CheckedCluster, "honest" |
     return isResend ? undefined : refuse("once more, as if it had not signed that before");
   }
 
-  function onFinalized({ validator, blocks }: FactOf<"finalized">): void {
+  function onFinalized({ validator, blocks }: TraceEventOf<"finalized">): void {
     const signer = signers[validator] as Signer;
     for (const { header, certificate } of blocks) {
       signer.provenHeight = Math.max(signer.provenHeight, certificate.ballot.height);
@@ -116,24 +117,24 @@ export function createSignedOnceChecker(cluster: Pick<CheckedCluster, "honest" |
 
   return {
     invariant: "signedOnce",
-    interests: FACTS,
-    observe(fact) {
-      switch (fact.type) {
+    interests: EVENTS,
+    observe(event) {
+      switch (event.type) {
         case "signedVote":
-          return honest.has(fact.validator) ? onVote(fact) : undefined;
+          return honest.has(event.validator) ? onVote(event) : undefined;
         case "signedProposal":
-          return honest.has(fact.validator) ? onProposal(fact) : undefined;
+          return honest.has(event.validator) ? onProposal(event) : undefined;
         case "enteredView":
-          (signers[fact.validator] as Signer).view = fact.view;
+          (signers[event.validator] as Signer).view = event.view;
           return undefined;
         case "started":
-          onStarted(signers[fact.validator] as Signer, fact);
+          onStarted(signers[event.validator] as Signer, event);
           return undefined;
         case "saved":
-          onSaved(signers[fact.validator] as Signer, fact);
+          onSaved(signers[event.validator] as Signer, event);
           return undefined;
         case "finalized":
-          onFinalized(fact);
+          onFinalized(event);
           return undefined;
         default:
           return undefined;
@@ -142,7 +143,7 @@ export function createSignedOnceChecker(cluster: Pick<CheckedCluster, "honest" |
   };
 }
 
-function onStarted(signer: Signer, { finalHeight }: FactOf<"started">): void {
+function onStarted(signer: Signer, { finalHeight }: TraceEventOf<"started">): void {
   signer.life++;
   signer.view = signer.provenHeight = 0;
   signer.finalView = Math.max(signer.finalView, signer.savedView);
@@ -153,7 +154,7 @@ function onStarted(signer: Signer, { finalHeight }: FactOf<"started">): void {
   noteSynced(signer);
 }
 
-function onSaved(signer: Signer, { durable }: FactOf<"saved">): void {
+function onSaved(signer: Signer, { durable }: TraceEventOf<"saved">): void {
   signer.finalView = Math.max(signer.finalView, signer.nextFinalView);
   signer.savedView = durable.finality.at(-1)?.view ?? signer.savedView;
   if (outlastsPowerCut(durable)) noteSynced(signer);
@@ -166,7 +167,7 @@ function noteSynced(signer: Signer): void {
 }
 
 /** Returns whether the validator must know that it has signed this ballot before. Keeps are not recorded, so a restart forgets them. */
-function note(signed: SignedInView, { kind, blockHash }: Ballot, life: number): boolean {
+function note(signed: SignedInView, { kind, blockHash }: VotePayload, life: number): boolean {
   const { hasTimedOut, voted, committed } = signed;
   if (kind === "timeout") {
     signed.hasTimedOut = true;
@@ -186,24 +187,24 @@ function afterGivingUp({ hasTimedOut, kept }: SignedInView): string | undefined 
   return hasTimedOut || kept !== undefined ? `after its ${hasTimedOut ? "timeout" : "keep"} in that view` : undefined;
 }
 
-function contradictionOf(signed: SignedInView, ballot: Ballot): string | undefined {
-  const { blockHash } = ballot;
+function contradictionOf(signed: SignedInView, payload: VotePayload): string | undefined {
+  const { blockHash } = payload;
   const { voted, committed, isVoteFast } = signed;
   const givenUp = afterGivingUp(signed);
-  switch (ballot.kind) {
+  switch (payload.kind) {
     case "vote":
     case "fastVote":
       if (voted !== undefined && voted !== blockHash) return `after its vote for ${brief(voted)} in the same view`;
       if (committed !== undefined && committed !== blockHash) return `after its commit vote for ${brief(committed)} in the same view`;
       if (voted === undefined) return givenUp;
-      return isVoteFast === (ballot.kind === "fastVote") ? undefined : "after its vote of the other kind in the same view";
+      return isVoteFast === (payload.kind === "fastVote") ? undefined : "after its vote of the other kind in the same view";
     case "commit":
       if (givenUp !== undefined) return givenUp;
       if (committed !== undefined && committed !== blockHash) return `after its commit vote for ${brief(committed)} in the same view`;
       return voted !== undefined && voted !== blockHash ? `after its vote for another block, ${brief(voted)}, in that view` : undefined;
     case "timeout":
     case "keep":
-      if (ballot.kind === "timeout" && isVoteFast) return "after its fast vote in that view";
+      if (payload.kind === "timeout" && isVoteFast) return "after its fast vote in that view";
       return committed === undefined ? undefined : `after its commit vote for ${brief(committed)} in that view`;
   }
 }

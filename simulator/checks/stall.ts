@@ -3,9 +3,9 @@
 
 import type { FaultAction, FaultType, Scenario, Topology } from "../scenario/manifest.ts";
 import type { CheckedCluster, Checker } from "./checker.ts";
-import { accuserOf, milliseconds } from "./violations.ts";
+import { milliseconds, reporterOf } from "./violations.ts";
 
-const accuse = accuserOf("noProgressWhenCut", "safety");
+const reportViolation = reporterOf("noProgressWhenCut", "safety");
 
 export function createStallChecker({ honest }: Pick<CheckedCluster, "honest">, scenario: Scenario): Checker {
   const graceUs = stallGraceMs(scenario) * 1_000;
@@ -21,26 +21,26 @@ export function createStallChecker({ honest }: Pick<CheckedCluster, "honest">, s
   return {
     invariant: "noProgressWhenCut",
     interests: ["fault", "phase", "saved"],
-    observe(fact) {
-      switch (fact.type) {
+    observe(event) {
+      switch (event.type) {
         case "fault":
-          if (!isCause(fact.fault.action)) return undefined;
+          if (!isCause(event.fault.action)) return undefined;
           // Only all faults together remove the quorum, so one that ends before the heal phase may restore it.
-          if (fact.edge === "end") isOver = true;
+          if (event.edge === "end") isOver = true;
           else begun++;
-          begunAtUs = fact.atUs;
+          begunAtUs = event.atUs;
           return undefined;
         case "phase":
-          if (fact.phase !== "faults") isOver = true;
+          if (event.phase !== "faults") isOver = true;
           return undefined;
         case "saved": {
-          const height = honest.has(fact.validator) ? (fact.durable.finality.at(-1)?.height ?? 0) : 0;
+          const height = honest.has(event.validator) ? (event.durable.finality.at(-1)?.height ?? 0) : 0;
           if (height <= finalHeight) return undefined;
           const before = finalHeight;
           finalHeight = height;
-          if (begun < expected || isOver || fact.atUs <= begunAtUs + graceUs) return undefined;
-          const detail = `Validator ${fact.validator} made height ${height} final, above ${before}, ${milliseconds(fact.atUs - begunAtUs)} after the last fault began, although no quorum is left.`;
-          return accuse(fact.atUs, [fact.validator], detail);
+          if (begun < expected || isOver || event.atUs <= begunAtUs + graceUs) return undefined;
+          const detail = `Validator ${event.validator} made height ${height} final, above ${before}, ${milliseconds(event.atUs - begunAtUs)} after the last fault began, although no quorum is left.`;
+          return reportViolation(event.atUs, [event.validator], detail);
         }
         default:
           return undefined;

@@ -2,11 +2,11 @@
  *  final blocks name those roots. A node that reports its own divergence is a violation too. */
 
 import type { Receipts, TransactionReceipt } from "../../types/application.ts";
-import { type Fact, type FactOf, isOfBuilders } from "../trace/facts.ts";
+import { isOfBuilders, type TraceEvent, type TraceEventOf } from "../trace/events.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
-import { CHAIN_FACTS, type FinalChain } from "./final_chain.ts";
-import { accuserOf, brief } from "./violations.ts";
+import { CHAIN_EVENTS, type FinalChain } from "./final_chain.ts";
+import { brief, reporterOf } from "./violations.ts";
 
 interface Claim {
   readonly root: string;
@@ -19,7 +19,7 @@ interface Claim {
 /** Heights whose receipts are kept for comparison. */
 const RECEIPTS_HEIGHTS_MAX = 4_096;
 
-const accuse = accuserOf("stateRoots", "safety");
+const reportViolation = reporterOf("stateRoots", "safety");
 
 export function createStateRootsChecker({ honest, weights }: Pick<CheckedCluster, "honest" | "weights">, chain: FinalChain): Checker {
   const claims: (Claim | undefined)[] = [];
@@ -30,7 +30,7 @@ export function createStateRootsChecker({ honest, weights }: Pick<CheckedCluster
     if (first === undefined) claims[height] = next;
     if (first === undefined || first.root === next.root) return undefined;
     const validators = first.validator === next.validator ? [first.validator] : [first.validator, next.validator];
-    return accuse(atUs, validators, `After height ${height}, ${describe(first)} and ${describe(next)}.`);
+    return reportViolation(atUs, validators, `After height ${height}, ${describe(first)} and ${describe(next)}.`);
   }
 
   function compareReceipts(
@@ -42,15 +42,19 @@ export function createStateRootsChecker({ honest, weights }: Pick<CheckedCluster
     const first = receipts.get(height);
     if (first === undefined) receipts.set(height, result.receipts);
     if (first === undefined || first === result.receipts || areSame(first, result.receipts)) return undefined;
-    return accuse(atUs, [validator], `At height ${height}, the receipts of validator ${validator} differ from those that were seen first.`);
+    return reportViolation(
+      atUs,
+      [validator],
+      `At height ${height}, the receipts of validator ${validator} differ from those that were seen first.`,
+    );
   }
 
-  function onExecuted(fact: FactOf<"saved"> | FactOf<"finalized">): Violation | undefined {
-    const { atUs, validator } = fact;
+  function onExecuted(event: TraceEventOf<"saved"> | TraceEventOf<"finalized">): Violation | undefined {
+    const { atUs, validator } = event;
     const results =
-      fact.type === "saved"
-        ? fact.durable.operations
-        : fact.blocks.map(({ header, stateRoot, receipts }) => ({ height: header.height, stateRoot, receipts }));
+      event.type === "saved"
+        ? event.durable.operations
+        : event.blocks.map(({ header, stateRoot, receipts }) => ({ height: header.height, stateRoot, receipts }));
     for (const result of results) {
       const violation =
         claim(atUs, result.height, { root: result.stateRoot, validator, namedAt: undefined }) ?? compareReceipts(atUs, validator, result);
@@ -59,10 +63,10 @@ export function createStateRootsChecker({ honest, weights }: Pick<CheckedCluster
     return undefined;
   }
 
-  function onChain(fact: Fact): Violation | undefined {
-    for (const { height, header } of chain.read(fact)) {
+  function onChain(event: TraceEvent): Violation | undefined {
+    for (const { height, header } of chain.read(event)) {
       const named = { root: header.executedRoot, validator: header.proposer, namedAt: height };
-      const violation = claim(fact.atUs, header.executedHeight, named);
+      const violation = claim(event.atUs, header.executedHeight, named);
       if (violation !== undefined) return violation;
     }
     return undefined;
@@ -70,21 +74,21 @@ export function createStateRootsChecker({ honest, weights }: Pick<CheckedCluster
 
   return {
     invariant: "stateRoots",
-    interests: [...CHAIN_FACTS, "diverged"],
+    interests: [...CHAIN_EVENTS, "diverged"],
     observesBuilders: true,
-    observe(fact) {
+    observe(event) {
       // A Byzantine builder lies in its bids. Its node executes like any other.
-      const isOfFollower = isOfBuilders(fact, weights.length);
-      if ("validator" in fact && (isOfFollower || honest.has(fact.validator))) {
-        if (fact.type === "diverged") {
-          const { validator, height, ours, certified } = fact;
+      const isOfFollower = isOfBuilders(event, weights.length);
+      if ("validator" in event && (isOfFollower || honest.has(event.validator))) {
+        if (event.type === "diverged") {
+          const { validator, height, ours, certified } = event;
           const detail = `Validator ${validator} has root ${brief(ours)} after height ${height}, where a quorum certified ${brief(certified)}.`;
-          return accuse(fact.atUs, [validator], detail);
+          return reportViolation(event.atUs, [validator], detail);
         }
-        const violation = fact.type === "saved" || fact.type === "finalized" ? onExecuted(fact) : undefined;
+        const violation = event.type === "saved" || event.type === "finalized" ? onExecuted(event) : undefined;
         if (violation !== undefined) return violation;
       }
-      return isOfFollower ? undefined : onChain(fact);
+      return isOfFollower ? undefined : onChain(event);
     },
   };
 }

@@ -8,12 +8,12 @@ export function createStateSyncChecker(expected: readonly number[]): Checker {
   return {
     invariant: "progress",
     interests: ["started", "saved"],
-    observe(fact) {
-      if (fact.type === "saved") {
-        const height = fact.durable.finality.at(-1)?.height;
-        if (height !== undefined) storedHeights.set(fact.validator, height);
-      } else if (fact.type === "started") {
-        const { validator, restoredHeight = 0, finalHeight } = fact;
+    observe(event) {
+      if (event.type === "saved") {
+        const height = event.durable.finality.at(-1)?.height;
+        if (height !== undefined) storedHeights.set(event.validator, height);
+      } else if (event.type === "started") {
+        const { validator, restoredHeight = 0, finalHeight } = event;
         if (restoredHeight > (storedHeights.get(validator) ?? 0)) missing.delete(validator);
         // This forgets the height of a store that was wiped.
         storedHeights.set(validator, finalHeight);

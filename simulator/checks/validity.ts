@@ -8,14 +8,14 @@ import type { BlockHash } from "../../types/ids.ts";
 import { BLOCK_BODY_BYTES_MAX, BLOCK_TRANSACTIONS_MAX } from "../../types/limits.ts";
 import { proposalSigningBytes } from "../../types/votes/signing.ts";
 import type { Protocol } from "../scenario/manifest.ts";
-import type { Fact, FactOf } from "../trace/facts.ts";
+import type { TraceEvent, TraceEventOf } from "../trace/events.ts";
 import { outlastsPowerCut } from "../trace/lasting.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import { bodyOf, expiryHeightOf } from "./bodies.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
-import { CHAIN_FACTS, type FinalBlockSeen, type FinalChain } from "./final_chain.ts";
+import { CHAIN_EVENTS, type FinalBlockSeen, type FinalChain } from "./final_chain.ts";
 import { holderOf, holdersOf } from "./sets.ts";
-import { accuserOf, brief } from "./violations.ts";
+import { brief, reporterOf } from "./violations.ts";
 import { wipedBy } from "./wiped.ts";
 
 /** Copied from R2, not imported from the product. */
@@ -25,10 +25,10 @@ const COMMON_APART = 4_096;
 /** B4: the limit on a bid's tail, copied from the specification. */
 const TAIL_TRANSACTIONS = 8_192;
 /** E2, E21: readiness proofs and reports have their own quota in a block. */
-const ANSWERS_MAX = 8;
+const RESPONSES_MAX = 8;
 const BLOCKS_MAX = 16_384;
 
-const accuse = accuserOf("validity", "safety");
+const reportViolation = reporterOf("validity", "safety");
 
 interface CheckedBlock {
   readonly block: Block;
@@ -52,10 +52,10 @@ export function createValidityChecker(
   /** Final blocks that a power cut makes pending again (V4). */
   const unsynced = cluster.weights.map((): string[] => []);
   const orderedAt = new Map<string, number>();
-  const freeMax = cluster.membership === undefined ? 0 : ANSWERS_MAX;
+  const freeMax = cluster.membership === undefined ? 0 : RESPONSES_MAX;
   const isOneOfTwo = application === "ledger";
 
-  function validateStored({ atUs, validator, durable }: FactOf<"saved">): Violation | undefined {
+  function validateStored({ atUs, validator, durable }: TraceEventOf<"saved">): Violation | undefined {
     for (const { blockHash, block } of durable.blocks) {
       (stored[validator] as RecentMap<string, true>).set(blockHash, true);
       const known = validated.get(blockHash);
@@ -66,7 +66,7 @@ export function createValidityChecker(
       // Catch-up relies on the CC alone, so storing such a block without the proposer's signature is no violation.
       const unsigned = isSigned || isCaughtUp ? undefined : `without the signature of its proposer, validator ${block.header.proposer}`;
       const what = error ?? unsigned;
-      if (what !== undefined) return accuse(atUs, [validator], `Validator ${validator} stored block ${brief(blockHash)} ${what}.`);
+      if (what !== undefined) return reportViolation(atUs, [validator], `Validator ${validator} stored block ${brief(blockHash)} ${what}.`);
       if (isSigned) validated.set(blockHash, { block, transactionHashes: bodyOf(block).hashes });
     }
     return undefined;
@@ -92,13 +92,13 @@ export function createValidityChecker(
 
   /** A validator's configuration limits the unencrypted transactions in blocks that it builds itself. Other blocks are held to the
    *  protocol's limits. */
-  function validateProposed({ atUs, validator, proposal }: FactOf<"signedProposal">): Violation | undefined {
+  function validateProposed({ atUs, validator, proposal }: TraceEventOf<"signedProposal">): Violation | undefined {
     const { height, transactionCount, sealedCount } = proposal.header;
     const openCount = transactionCount - sealedCount;
     const countMax = proposal.bid === undefined ? blockTransactionsMax + freeMax : TAIL_TRANSACTIONS;
     if (!honest.has(validator) || openCount <= countMax) return undefined;
     const detail = `Validator ${validator} proposed a block of height ${height} with ${openCount} open transactions; it is to put in at most ${countMax}.`;
-    return accuse(atUs, [validator], detail);
+    return reportViolation(atUs, [validator], detail);
   }
 
   function validateFinal(seen: FinalBlockSeen, atUs: number): Violation | undefined {
@@ -109,7 +109,7 @@ export function createValidityChecker(
       findNamingError(header, parent, commonHeightsApart);
     const what = error ?? (isOneOfTwo ? findTransactionsError(seen) : undefined);
     if (what === undefined) return undefined;
-    return accuse(
+    return reportViolation(
       atUs,
       [validator],
       `Final block ${brief(blockHash)} of height ${height}, proposed by validator ${header.proposer}, ${what}.`,
@@ -132,13 +132,13 @@ export function createValidityChecker(
     return undefined;
   }
 
-  function validateHeld({ atUs, validator, durable }: FactOf<"saved">): Violation | undefined {
+  function validateHeld({ atUs, validator, durable }: TraceEventOf<"saved">): Violation | undefined {
     const own = stored[validator] as RecentMap<string, true>;
     const mayReturn = unsynced[validator] as string[];
     for (const { height, blockHash } of durable.finality) {
       mayReturn.push(blockHash);
       if (own.get(blockHash) === undefined)
-        return accuse(
+        return reportViolation(
           atUs,
           [validator],
           `Validator ${validator} saved height ${height} as final without having stored block ${brief(blockHash)}.`,
@@ -148,22 +148,22 @@ export function createValidityChecker(
     return undefined;
   }
 
-  function onStored(fact: Fact): Violation | undefined {
-    const wiped = wipedBy(fact);
+  function onStored(event: TraceEvent): Violation | undefined {
+    const wiped = wipedBy(event);
     if (wiped !== undefined) stored[wiped]?.clear();
-    if (fact.type === "stopped") unsynced[fact.validator]?.splice(0);
-    if (fact.type !== "saved" || !honest.has(fact.validator)) return undefined;
-    return validateStored(fact) ?? validateHeld(fact);
+    if (event.type === "stopped") unsynced[event.validator]?.splice(0);
+    if (event.type !== "saved" || !honest.has(event.validator)) return undefined;
+    return validateStored(event) ?? validateHeld(event);
   }
 
   return {
     invariant: "validity",
-    interests: [...CHAIN_FACTS, "stopped", "fault"],
-    observe(fact) {
-      const violation = fact.type === "signedProposal" ? validateProposed(fact) : onStored(fact);
+    interests: [...CHAIN_EVENTS, "stopped", "fault"],
+    observe(event) {
+      const violation = event.type === "signedProposal" ? validateProposed(event) : onStored(event);
       if (violation !== undefined) return violation;
-      for (const seen of chain.read(fact)) {
-        const found = validateFinal(seen, fact.atUs);
+      for (const seen of chain.read(event)) {
+        const found = validateFinal(seen, event.atUs);
         if (found !== undefined) return found;
       }
       return undefined;

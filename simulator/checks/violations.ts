@@ -3,7 +3,7 @@
 import type { Invariant, Violation } from "./checker.ts";
 
 /** Builds the violations of one invariant. */
-export function accuserOf(invariant: Invariant, kind: Violation["kind"]) {
+export function reporterOf(invariant: Invariant, kind: Violation["kind"]) {
   return (atUs: number, validators: readonly number[], detail: string): Violation => ({ invariant, kind, atUs, validators, detail });
 }
 

@@ -4,13 +4,13 @@
 
 import type { BlockHeader } from "../../types/blocks/block.ts";
 import { namesBlock } from "../../types/votes/skip.ts";
-import { BALLOT_NAMES } from "../trace/ballot_kinds.ts";
-import type { Fact, FactOf, FactType } from "../trace/facts.ts";
+import type { TraceEvent, TraceEventOf, TraceEventType } from "../trace/events.ts";
 import { RecentMap } from "../trace/recent_map.ts";
+import { VOTE_NAMES } from "../trace/vote_kinds.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { createClockBounds } from "./clock_bounds.ts";
-import { CHAIN_FACTS, type FinalChain } from "./final_chain.ts";
-import { accuserOf, brief } from "./violations.ts";
+import { CHAIN_EVENTS, type FinalChain } from "./final_chain.ts";
+import { brief, reporterOf } from "./violations.ts";
 import { wipedBy } from "./wiped.ts";
 
 /** R14: copied from the specification, not imported from the product. */
@@ -18,9 +18,9 @@ const DRIFT_MS_MAX = 2_000;
 /** How much faster than the true time a validator's clock may run. */
 const CLOCK_SLACK = 0.99;
 const BLOCKS_MAX = 16_384;
-const FACTS: readonly FactType[] = [...CHAIN_FACTS, "signedVote", "stopped", "fault"];
+const EVENTS: readonly TraceEventType[] = [...CHAIN_EVENTS, "signedVote", "stopped", "fault"];
 
-const accuse = accuserOf("validity", "safety");
+const reportViolation = reporterOf("validity", "safety");
 
 export function createVoteSubjectsChecker(
   { honest, weights }: Pick<CheckedCluster, "honest" | "weights">,
@@ -31,15 +31,15 @@ export function createVoteSubjectsChecker(
   const stored = weights.map((): RecentMap<string, true> => new RecentMap(BLOCKS_MAX));
   const proposedAtUs = new RecentMap<string, number>(BLOCKS_MAX);
 
-  function onVote({ atUs, validator, vote }: FactOf<"signedVote">): Violation | undefined {
+  function onVote({ atUs, validator, vote }: TraceEventOf<"signedVote">): Violation | undefined {
     const { kind, view, blockHash } = vote.ballot;
-    const what = `Validator ${validator} signed a ${BALLOT_NAMES[kind]} for block ${brief(blockHash)} of view ${view}`;
-    if (stored[validator]?.get(blockHash) === undefined) return accuse(atUs, [validator], `${what} that it has not stored.`);
+    const what = `Validator ${validator} signed a ${VOTE_NAMES[kind]} for block ${brief(blockHash)} of view ${view}`;
+    if (stored[validator]?.get(blockHash) === undefined) return reportViolation(atUs, [validator], `${what} that it has not stored.`);
     const header = kind === "commit" ? undefined : chain.header(blockHash);
     if (header === undefined) return undefined;
     const aheadMs = aheadOfClock(header, validator, atUs);
     if (aheadMs <= DRIFT_MS_MAX || isLeastTime(header) || (kind === "keep" && mayHaveWaited(header, atUs))) return undefined;
-    return accuse(atUs, [validator], `${what}, whose time is ${Math.ceil(aheadMs)} ms ahead of its clock.`);
+    return reportViolation(atUs, [validator], `${what}, whose time is ${Math.ceil(aheadMs)} ms ahead of its clock.`);
   }
 
   /** FF6: a keep ignores the clock once the block was held for as long as its time is after its parent's. */
@@ -58,30 +58,30 @@ export function createVoteSubjectsChecker(
     return parent !== undefined && timeMs === parent.timeMs + 1;
   }
 
-  function onProposal({ atUs, validator, proposal: { header } }: FactOf<"signedProposal">): Violation | undefined {
+  function onProposal({ atUs, validator, proposal: { header } }: TraceEventOf<"signedProposal">): Violation | undefined {
     if (!proposedAtUs.has(chain.hashOf(header))) proposedAtUs.set(chain.hashOf(header), atUs);
     const aheadMs = aheadOfClock(header, validator, atUs);
     if (aheadMs <= 0 || header.height === 1 || chain.header(header.parentHash) === undefined || isLeastTime(header)) return undefined;
     const what = `Validator ${validator} proposed a block for view ${header.view}`;
-    return accuse(atUs, [validator], `${what} that is dated ${Math.ceil(aheadMs)} ms ahead of its own clock.`);
+    return reportViolation(atUs, [validator], `${what} that is dated ${Math.ceil(aheadMs)} ms ahead of its own clock.`);
   }
 
-  function onSaved({ validator, durable }: FactOf<"saved">): void {
+  function onSaved({ validator, durable }: TraceEventOf<"saved">): void {
     for (const { blockHash } of durable.blocks) stored[validator]?.set(blockHash, true);
   }
 
   return {
     invariant: "validity",
-    interests: FACTS,
-    observe(fact: Fact) {
-      chain.read(fact);
-      clocks.observe(fact);
-      const wiped = wipedBy(fact);
+    interests: EVENTS,
+    observe(event: TraceEvent) {
+      chain.read(event);
+      clocks.observe(event);
+      const wiped = wipedBy(event);
       if (wiped !== undefined) stored[wiped]?.clear();
-      if (fact.type === "saved") onSaved(fact);
-      if (fact.type === "signedProposal") return honest.has(fact.validator) ? onProposal(fact) : undefined;
-      if (fact.type !== "signedVote" || fact.isResend || !namesBlock(fact.vote.ballot)) return undefined;
-      return honest.has(fact.validator) ? onVote(fact) : undefined;
+      if (event.type === "saved") onSaved(event);
+      if (event.type === "signedProposal") return honest.has(event.validator) ? onProposal(event) : undefined;
+      if (event.type !== "signedVote" || event.isResend || !namesBlock(event.vote.ballot)) return undefined;
+      return honest.has(event.validator) ? onVote(event) : undefined;
     },
   };
 }

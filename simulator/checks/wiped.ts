@@ -1,11 +1,11 @@
 /** Detects that a validator loses its store, and with it all its history. */
 
-import type { Fact } from "../trace/facts.ts";
+import type { TraceEvent } from "../trace/events.ts";
 
 /** Returns the validator that this fact wipes. A running validator shows up as stopped; one that is down is named only by the fault. */
-export function wipedBy(fact: Fact): number | undefined {
-  if (fact.type === "stopped") return fact.why === "wipe" ? fact.validator : undefined;
-  if (fact.type !== "fault" || fact.edge !== "begin") return undefined;
-  const { action } = fact.fault;
+export function wipedBy(event: TraceEvent): number | undefined {
+  if (event.type === "stopped") return event.why === "wipe" ? event.validator : undefined;
+  if (event.type !== "fault" || event.edge !== "begin") return undefined;
+  const { action } = event.fault;
   return action.type === "wipe" ? action.validator : undefined;
 }

@@ -2,7 +2,7 @@
 
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import type { Sender } from "../../types/sender.ts";
-import type { WireMessage } from "../trace/facts.ts";
+import type { WireMessage } from "../trace/events.ts";
 import type { Effects } from "./effects.ts";
 import type { Requests } from "./requests.ts";
 

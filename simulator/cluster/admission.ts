@@ -31,7 +31,7 @@ export function createSimulatedAdmission(parts: {
   readonly application: Pick<Application, "query" | "check"> | undefined;
 }): SimulatedAdmission | undefined {
   const { index, host, replica, application } = parts;
-  const { scenario } = host.world;
+  const { scenario } = host.fixture;
   const { admissionControl, squatter } = scenario.workload;
   if (application === undefined || (admissionControl !== true && squatter === undefined)) return undefined;
   const stream = createStream(scenario.seed, `admission/${index}`);
@@ -70,7 +70,7 @@ export function createSimulatedAdmission(parts: {
       if (submission === undefined) return undefined;
       const refusal = request.enter(submission);
       if (refusal === undefined) entered.set(transaction.hash, submission);
-      return refusal !== undefined && replica.urgentRoomFor(transaction) === undefined ? refusal : undefined;
+      return refusal !== undefined && replica.priorityCapacityFor(transaction) === undefined ? refusal : undefined;
     },
     leave(hash, refusal) {
       const submission = entered.get(hash);

@@ -1,7 +1,7 @@
 /** Builds a runnable replica from a simulated disk, as node/machine/machine.ts does from a store. */
 
 import type { ReplicaConfig } from "../../engine/replica/config.ts";
-import { storedAccusations } from "../../engine/replica/epochs/report_flow.ts";
+import { storedViolationReports } from "../../engine/replica/epochs/report_flow.ts";
 import type { Durable, Replica } from "../../engine/replica/interface.ts";
 import { createReplica } from "../../engine/replica/replica.ts";
 import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
@@ -13,8 +13,8 @@ import { TimestampMs, type ValidatorIndex } from "../../types/ids.ts";
 import type { KeygenCheat } from "../byzantine/strategy.ts";
 import { blocksKeptOf } from "../scenario/pruning.ts";
 import { createSimulatedDisk, type SimulatedDisk } from "./disk.ts";
+import { type Fixture, GENESIS_TIME_MS } from "./fixture.ts";
 import type { VerifyLater } from "./proof_verifiers.ts";
-import { GENESIS_TIME_MS, type World } from "./world.ts";
 
 export type Assembly =
   | {
@@ -31,7 +31,7 @@ export type Assembly =
   | { readonly ok: false; readonly reason: string };
 
 /** The disk of a node that has never run. */
-export function emptyDisk({ chainId, storeKeys }: Pick<World, "chainId" | "storeKeys">, index: number): SimulatedDisk {
+export function emptyDisk({ chainId, storeKeys }: Pick<Fixture, "chainId" | "storeKeys">, index: number): SimulatedDisk {
   const validatorKey = storeKeys[index];
   assert(validatorKey !== undefined, "the node has a key");
   return createSimulatedDisk({ chainId, validatorKey });
@@ -39,7 +39,7 @@ export function emptyDisk({ chainId, storeKeys }: Pick<World, "chainId" | "store
 
 /** Opens the disk and replays what it holds. `self`: undefined for an observer. */
 export function assemble(parts: {
-  readonly world: World;
+  readonly fixture: Fixture;
   readonly disk: SimulatedDisk;
   readonly self: ValidatorIndex | undefined;
   readonly config: ReplicaConfig;
@@ -49,17 +49,17 @@ export function assemble(parts: {
   readonly resumesSigning?: boolean;
   readonly verifyLater?: VerifyLater;
 }): Assembly {
-  const { world, disk, self, config, cheat } = parts;
+  const { fixture, disk, self, config, cheat } = parts;
   const opened = disk.open();
   if (!opened.ok) return opened;
   const { store } = opened;
-  const application = world.createApplication(self, parts.verifyLater);
-  const keygen = world.sealing === undefined ? undefined : world.createKeygen(self, cheat);
+  const application = fixture.createApplication(self, parts.verifyLater);
+  const keygen = fixture.sealing === undefined ? undefined : fixture.createKeygen(self, cheat);
   const sealing =
-    keygen === undefined || world.sealing === undefined
+    keygen === undefined || fixture.sealing === undefined
       ? undefined
-      : { suite: world.suite, keygen, sign: listSignerOf(world, self), config: world.sealing };
-  const epochs = world.createEpochs(self, { store: disk.storeId, application, custody: keygen?.custody });
+      : { suite: fixture.suite, keygen, sign: listSignerOf(fixture, self), config: fixture.sealing };
+  const epochs = fixture.createEpochs(self, { store: disk.storeId, application, custody: keygen?.custody });
   const genesisTimeMs = TimestampMs.of(GENESIS_TIME_MS);
   chooseSnapshot(store);
   const { result, derived } = replayStore({
@@ -67,19 +67,19 @@ export function assemble(parts: {
     application,
     sealing,
     epochs: epochs?.machine,
-    verifyEd25519: world.ed25519.verify,
-    validators: world.validators.set,
-    chainId: world.chainId,
+    verifyEd25519: fixture.ed25519.verify,
+    validators: fixture.validators.set,
+    chainId: fixture.chainId,
     genesisTimeMs,
-    genesisRules: world.genesis.parameters.rules,
+    genesisRules: fixture.genesis.parameters.rules,
     commonHeightsApart: config.consensus.commonHeightsApart,
-    recalledBlocks: blocksKeptOf(world.scenario.protocol),
+    recalledBlocks: blocksKeptOf(fixture.scenario.protocol),
   });
   if (!result.ok) return { ok: false, reason: `the store does not replay: ${result.failure.reason} at height ${result.failure.height}` };
   const [other] = result.replaced;
   if (other !== undefined) {
     // A node always replaces such results. Without the fault, they show that execution is not deterministic.
-    const wasWrong = world.scenario.faults.some(({ action }) => action.type === "wrongResult" && action.validator === self);
+    const wasWrong = fixture.scenario.faults.some(({ action }) => action.type === "wrongResult" && action.validator === self);
     if (!wasWrong) return { ok: false, reason: `executing final block ${other.height} again gives another state root` };
     disk.replaceOperations(result.replaced);
   }
@@ -90,14 +90,14 @@ export function assemble(parts: {
     disk.commit();
   }
   const replica = createReplica({
-    domain: world.domain,
-    validators: world.validators,
+    domain: fixture.domain,
+    validators: fixture.validators,
     self,
-    bls: world.bls,
-    verifyEd25519: world.ed25519.verify,
+    bls: fixture.bls,
+    verifyEd25519: fixture.ed25519.verify,
     application,
     sealing,
-    epochs: epochs && { ...epochs, accusations: storedAccusations(store, world.validators.set) },
+    epochs: epochs && { ...epochs, violationReports: storedViolationReports(store, fixture.validators.set) },
     config,
     recovered: result.recovered,
     ...(parts.resumesSigning === undefined ? {} : { resumesSigning: parts.resumesSigning }),
@@ -106,14 +106,14 @@ export function assemble(parts: {
 }
 
 /** KG7: whether the dealers had to reveal this node's key share. */
-export function isShareRevealed({ suite }: World, keygen: Keygen | undefined): boolean {
+export function isShareRevealed({ suite }: Fixture, keygen: Keygen | undefined): boolean {
   if (keygen?.secretShare === undefined) return false;
   const own = suite.publicKeyOf(keygen.secretShare);
   const validatorIndex = keygen.live?.key.shareKeys.findIndex((shareKey) => bytesEqual(shareKey, own));
   return keygen.status.revealed.some((index) => index === validatorIndex);
 }
 
-function listSignerOf(world: World, self: ValidatorIndex | undefined): ((message: Uint8Array) => Uint8Array) | undefined {
+function listSignerOf(fixture: Fixture, self: ValidatorIndex | undefined): ((message: Uint8Array) => Uint8Array) | undefined {
   if (self === undefined) return undefined;
-  return (message) => world.ed25519.sign(world.ed25519SecretKeys[self] as Uint8Array, message);
+  return (message) => fixture.ed25519.sign(fixture.ed25519SecretKeys[self] as Uint8Array, message);
 }

@@ -13,17 +13,17 @@ import { BUNDLE_TRANSACTIONS_MAX } from "../../types/limits.ts";
 import { type Act, byzantineDrafts } from "../byzantine/builder_drafts.ts";
 import { composeBid, type Draft } from "../byzantine/compose_bid.ts";
 import type { BuilderPlan } from "../scenario/manifest.ts";
-import type { Fact, WireMessage } from "../trace/facts.ts";
+import type { TraceEvent, WireMessage } from "../trace/events.ts";
 import { createStream, type Stream } from "../trace/streams.ts";
 import type { SimulatedCluster } from "./cluster.ts";
+import type { Fixture } from "./fixture.ts";
 import { createShippedBuilder, type MadeBid, type SearcherGroup, type ShippedBuilder } from "./shipped_builder.ts";
-import type { World } from "./world.ts";
 
 export interface BuilderDesk {
   onBuildable(opportunity: Opportunity): void;
   submit(group: SearcherGroup): void;
   /** Follows its own node's restarts and finalized blocks. */
-  observe(fact: Fact): void;
+  observe(event: TraceEvent): void;
 }
 
 const GROUPS_MAX = 256;
@@ -34,17 +34,19 @@ const BUNDLE_GROUPS = 6;
 
 export function createBuilderDesk(parts: {
   readonly cluster: () => SimulatedCluster;
-  readonly world: World;
+  readonly fixture: Fixture;
   /** The builder's node number. */
   readonly index: number;
   readonly plan: BuilderPlan;
   readonly secretKey: Uint8Array;
 }): BuilderDesk {
-  const { world, index, plan, secretKey } = parts;
-  const stream = createStream(world.scenario.seed, `builder/${index}`);
-  const timing = createStream(world.scenario.seed, `builder/${index}/timing`);
-  const account = toHex<AccountId>(world.ed25519.publicKeyOf(secretKey));
-  const others = world.builderSecretKeys.map((key) => toHex<AccountId>(world.ed25519.publicKeyOf(key))).filter((each) => each !== account);
+  const { fixture, index, plan, secretKey } = parts;
+  const stream = createStream(fixture.scenario.seed, `builder/${index}`);
+  const timing = createStream(fixture.scenario.seed, `builder/${index}/timing`);
+  const account = toHex<AccountId>(fixture.ed25519.publicKeyOf(secretKey));
+  const others = fixture.builderSecretKeys
+    .map((key) => toHex<AccountId>(fixture.ed25519.publicKeyOf(key)))
+    .filter((each) => each !== account);
   let groups: SearcherGroup[] = [];
   let sequence = 0;
 
@@ -81,7 +83,7 @@ export function createBuilderDesk(parts: {
 
   function push({ draft, what }: Act, isActing: boolean): void {
     const { cluster } = parts;
-    const { offered, inside } = composeBid({ world, secretKey, stream }, draft);
+    const { offered, inside } = composeBid({ fixture, secretKey, stream }, draft);
     const { leader, view } = draft.opportunity;
     const atUs = cluster().scheduler.nowUs;
     cluster().emit({ type: "bidMade", atUs, validator: index, leader, offered, inside });
@@ -90,7 +92,7 @@ export function createBuilderDesk(parts: {
   }
 
   function honestDraft(opportunity: Opportunity, { transactions, key, rules }: BuildingMaterial): Draft {
-    const tail = plainTail(transactions, world.scenario.protocol.blockTransactionsMax);
+    const tail = plainTail(transactions, fixture.scenario.protocol.blockTransactionsMax);
     const wanted = key === undefined ? [] : groupsFor(groups, opportunity.height, stream);
     const gain = BigInt(3 * tail.length + 10 * wanted.length);
     const value = gain / 2n;
@@ -104,7 +106,7 @@ export function createBuilderDesk(parts: {
     isDue = false;
     shipped =
       plan.strategy === "plain" || plan.strategy === "aggressive"
-        ? createShippedBuilder({ world, strategy: plan.strategy, account, secretKey, parse: (bytes) => parts.cluster().parse(bytes) })
+        ? createShippedBuilder({ fixture, strategy: plan.strategy, account, secretKey, parse: (bytes) => parts.cluster().parse(bytes) })
         : undefined;
   }
 
@@ -135,16 +137,16 @@ export function createBuilderDesk(parts: {
     cluster.transmit(index, leader, { type: "bid", ...made.offered });
   }
 
-  function onOwn(fact: Fact): void {
-    if (fact.type === "started") {
+  function onOwn(event: TraceEvent): void {
+    if (event.type === "started") {
       groups = [];
       startShipped();
     }
-    if (fact.type !== "finalized") return;
-    for (const block of fact.blocks) shipped?.onFinal(block);
-    const height = fact.blocks.at(-1)?.header.height ?? 0;
+    if (event.type !== "finalized") return;
+    for (const block of event.blocks) shipped?.onFinal(block);
+    const height = event.blocks.at(-1)?.header.height ?? 0;
     if (current !== undefined && current.height <= height) current = undefined;
-    const included = new Set(fact.blocks.flatMap(({ bundle }) => (bundle ?? []).flatMap(({ hashes }) => hashes)));
+    const included = new Set(event.blocks.flatMap(({ bundle }) => (bundle ?? []).flatMap(({ hashes }) => hashes)));
     groups = groups.filter(
       ({ heights, transactions }) => heights[1] > height && !transactions.some((bytes) => included.has(hashTransaction(bytes))),
     );
@@ -180,9 +182,9 @@ export function createBuilderDesk(parts: {
       groups.push(group);
       if (groups.length > GROUPS_MAX) groups.shift();
     },
-    observe(fact) {
-      if ("validator" in fact && fact.validator === index) onOwn(fact);
-      else if (fact.type === "delivered" && fact.to === index) onDelivered(fact.message);
+    observe(event) {
+      if ("validator" in event && event.validator === index) onOwn(event);
+      else if (event.type === "delivered" && event.to === index) onDelivered(event.message);
     },
   };
 }

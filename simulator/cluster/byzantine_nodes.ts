@@ -7,10 +7,10 @@ import { type AccountId, ValidatorIndex } from "../../types/ids.ts";
 import { type ByzantineMachine, createByzantineValidator } from "../byzantine/byzantine_validator.ts";
 import type { ByzantineContext } from "../byzantine/strategy.ts";
 import { nodeCountOf } from "../scenario/check.ts";
-import type { FactOf } from "../trace/facts.ts";
+import type { TraceEventOf } from "../trace/events.ts";
+import type { Fixture } from "./fixture.ts";
 import type { Host } from "./host.ts";
 import { signProposal, signVote } from "./signing.ts";
-import type { World } from "./world.ts";
 
 /** A Byzantine validator's strategy decided to act in a view. */
 export interface ByzantineAct {
@@ -27,12 +27,12 @@ interface HonestPart {
 export interface ByzantineNodes {
   /** Returns undefined for an honest node. */
   machineOf(node: number, honest: HonestPart): ByzantineMachine | undefined;
-  noteEpoch(fact: FactOf<"epochBegan">): void;
+  noteEpoch(event: TraceEventOf<"epochBegan">): void;
 }
 
 /** A Byzantine validator's current epoch. */
 interface EpochPosition {
-  readonly domain: World["domain"];
+  readonly domain: Fixture["domain"];
   readonly count: number;
   /** The node number for each index that its strategies use. */
   readonly order: readonly number[];
@@ -44,10 +44,10 @@ export function createByzantineNodes(parts: {
   readonly onActs: (act: ByzantineAct) => void;
 }): ByzantineNodes {
   const { host, isUp, onActs } = parts;
-  const { world } = host;
-  const { scenario } = world;
+  const { fixture } = host;
+  const { scenario } = fixture;
   const everybody = Array.from({ length: nodeCountOf(scenario) }, (_, node) => node);
-  const first: EpochPosition = { domain: world.domain, count: world.validators.set.validators.length, order: everybody };
+  const first: EpochPosition = { domain: fixture.domain, count: fixture.validators.set.validators.length, order: everybody };
   const positions = new Map<number, EpochPosition>();
   const byzantineNodes = [...new Set(scenario.byzantine.map(({ validator }) => validator))];
   const shared = new Map<string, unknown>();
@@ -59,10 +59,10 @@ export function createByzantineNodes(parts: {
     const numberOf = (other: number): ValidatorIndex => ValidatorIndex.of(here().order.indexOf(other));
     const identity = () => ({ domain: here().domain, self: numberOf(node) });
     const sealing = {
-      suite: world.suite,
+      suite: fixture.suite,
       secretShare,
-      account: world.checked.ed25519PublicKeys[node] as Uint8Array,
-      sign: (message: Uint8Array) => world.ed25519.sign(world.ed25519SecretKeys[node] as Uint8Array, message),
+      account: fixture.checked.ed25519PublicKeys[node] as Uint8Array,
+      sign: (message: Uint8Array) => fixture.ed25519.sign(fixture.ed25519SecretKeys[node] as Uint8Array, message),
       get domain() {
         return here().domain;
       },
@@ -72,8 +72,8 @@ export function createByzantineNodes(parts: {
       roles,
       shared,
       status,
-      colluders: colludersOf(world),
-      aggregate: world.bls.aggregate,
+      colluders: colludersOf(fixture),
+      aggregate: fixture.bls.aggregate,
       get self() {
         return numberOf(node);
       },
@@ -83,9 +83,9 @@ export function createByzantineNodes(parts: {
       get byzantineValidators() {
         return byzantineNodes.map(numberOf).sort((left, right) => left - right);
       },
-      signVote: (ballot) => signVote(world, node, ballot, identity()),
-      signProposal: (unsigned) => signProposal(world, node, unsigned, identity()),
-      sealing: world.sealing === undefined ? undefined : sealing,
+      signVote: (payload) => signVote(fixture, node, payload, identity()),
+      signProposal: (unsigned) => signProposal(fixture, node, unsigned, identity()),
+      sealing: fixture.sealing === undefined ? undefined : sealing,
       send(to, message, delayMs) {
         if (isUp(node)) host.transmit(node, here().order[to] as number, message, delayMs * 1_000);
       },
@@ -109,7 +109,7 @@ export function createByzantineNodes(parts: {
 }
 
 /** The Byzantine builders, whose keys Byzantine validators may use. */
-function colludersOf({ scenario, builderSecretKeys, ed25519 }: World): ByzantineContext["colluders"] {
+function colludersOf({ scenario, builderSecretKeys, ed25519 }: Fixture): ByzantineContext["colluders"] {
   return (scenario.builders ?? []).flatMap(({ strategy }, index) => {
     const secretKey = builderSecretKeys[index];
     if (secretKey === undefined || strategy === "plain" || strategy === "aggressive") return [];

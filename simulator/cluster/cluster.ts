@@ -10,10 +10,11 @@ import { BLOCK_TRANSACTIONS_MAX, COMMON_HEIGHTS_APART } from "../../types/limits
 import type { PeerKey } from "../../types/sender.ts";
 import { nodeCountOf } from "../scenario/check.ts";
 import { MESSAGE_KINDS, type MessageKind, type Scenario } from "../scenario/manifest.ts";
-import type { Fact, Observer, WireMessage } from "../trace/facts.ts";
+import type { Observer, TraceEvent, WireMessage } from "../trace/events.ts";
 import { createStream } from "../trace/streams.ts";
 import { type ByzantineAct, createByzantineNodes } from "./byzantine_nodes.ts";
 import { checkpointFor } from "./checkpoints.ts";
+import type { Fixture } from "./fixture.ts";
 import type { Hooks } from "./hooks.ts";
 import type { Host } from "./host.ts";
 import { reportLinks } from "./link_reports.ts";
@@ -25,10 +26,9 @@ import { startStatusExchange } from "./status_exchange.ts";
 import { createTransactionChecker } from "./transaction_checker.ts";
 import { createSimulatedValidator } from "./validator.ts";
 import { kindOf, sizeOf, throughCodec, viewOf } from "./wire.ts";
-import type { World } from "./world.ts";
 
 export interface SimulatedCluster {
-  readonly world: World;
+  readonly fixture: Fixture;
   readonly scheduler: Scheduler;
   readonly network: SimulatedNetwork;
   /** Validators, then builders. */
@@ -38,7 +38,7 @@ export interface SimulatedCluster {
   /** Injects an input into a node's replica without a message. For tests. */
   inject(node: number, input: ReplicaInput): void;
   peerOf(node: number): PeerKey;
-  emit(fact: Fact): void;
+  emit(event: TraceEvent): void;
   parse(bytes: Uint8Array): ParseResult;
   /** Sends one message over the link between two nodes. */
   transmit(from: number, to: number, message: WireMessage): void;
@@ -53,7 +53,7 @@ export interface SimulatedCluster {
 }
 
 export interface ClusterOptions {
-  readonly world: World;
+  readonly fixture: Fixture;
   readonly observers: readonly Observer[];
   readonly isShuffled: boolean;
   /** The clock that it shares with other clusters, in place of one of its own. */
@@ -69,14 +69,14 @@ const KINDS_MAX = 32;
 const LINK_UP_US = 2_000;
 
 export function createSimulatedCluster(options: ClusterOptions): SimulatedCluster {
-  const { world, observers } = options;
-  const { scenario } = world;
+  const { fixture, observers } = options;
+  const { scenario } = fixture;
   const count = scenario.weights.length;
   /** Validators, then builders. */
   const nodeCount = nodeCountOf(scenario);
   const scheduler = options.scheduler ?? createScheduler(options.isShuffled ? createStream(scenario.seed, "ties") : undefined);
   const network = createSimulatedNetwork({ seed: scenario.seed, count: nodeCount, topology: scenario.topology });
-  const transactions = createTransactionChecker(world);
+  const transactions = createTransactionChecker(fixture);
   const peers = Array.from({ length: nodeCount }, (_, index) => (index < count ? `v${index}` : `b${index}`) as PeerKey);
   const indexOfPeer = new Map(peers.map((peer, index) => [peer, index]));
   const nextSequence = createSequences(nodeCount * nodeCount);
@@ -84,9 +84,9 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
   const epochs = new Uint32Array(nodeCount * nodeCount);
   const isUp = new Uint8Array(nodeCount * nodeCount);
 
-  const emit = (fact: Fact): void => {
-    if (fact.type === "epochBegan") byzantineNodes.noteEpoch(fact);
-    for (const observer of observers) observer(fact);
+  const emit = (event: TraceEvent): void => {
+    if (event.type === "epochBegan") byzantineNodes.noteEpoch(event);
+    for (const observer of observers) observer(event);
   };
 
   function transmit(from: number, to: number, original: WireMessage, extraDelayUs: number): void {
@@ -98,7 +98,7 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
     const { nowUs: atUs } = scheduler;
     const delays = network.delays({ from, to, kind, view, nth, bytes: sizeOf(original) }, atUs);
     const delaysUs = extraDelayUs === 0 ? delays : delays.map((delay) => delay + extraDelayUs);
-    const message = world.tier === "bls" ? throughCodec(original) : original;
+    const message = fixture.tier === "bls" ? throughCodec(original) : original;
     if (network.wasShaped) emit({ type: "sent", atUs, from, to, kind, view, nth, message, delaysUs, isShaped: true });
     else emit({ type: "sent", atUs, from, to, kind, view, nth, message, delaysUs });
     const epoch = epochs[link] as number;
@@ -115,7 +115,7 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
   }
 
   const host: Host = {
-    world,
+    fixture,
     scheduler,
     transactions,
     hooks: {},
@@ -171,7 +171,7 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
   startStatusExchange({ scheduler, nodes, emit, isLinked: (from, to) => isUp[from * nodeCount + to] === 1 });
   const stateSyncs = startAllStateSync({ host, nodes, configs, restart: (index, change) => restartWith(cluster, index, change) });
   const cluster: SimulatedCluster = {
-    world,
+    fixture,
     scheduler,
     network,
     nodes,
@@ -209,13 +209,13 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
 
 /** Validators, then builders. */
 function createNodes(host: Host, byzantineNodes: ReturnType<typeof createByzantineNodes>, options: ClusterOptions) {
-  const { world } = host;
-  const { scenario } = world;
+  const { fixture } = host;
+  const { scenario } = fixture;
   const config = replicaConfigOf(scenario);
   /** What each node was last started with. */
   const configs: ReplicaConfig[] = [];
   function configure(index: number): ReplicaConfig {
-    const own = { ...config, checkpoint: checkpointFor(world, nodes, index) };
+    const own = { ...config, checkpoint: checkpointFor(fixture, nodes, index) };
     configs[index] = host.hooks.configure?.(own) ?? own;
     return configs[index];
   }

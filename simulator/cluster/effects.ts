@@ -3,7 +3,7 @@
 
 import type { SharedChecks } from "../../engine/mempool/shared_checks.ts";
 import type { Replica, ReplicaEffect, ReplicaInput, ReplicaSnapshot, TransactionSource } from "../../engine/replica/interface.ts";
-import { findSeed } from "../../engine/sealing/opening/validate.ts";
+import { findSeed } from "../../engine/sealing/decryption/validate.ts";
 import type { LatestMessages } from "../../node/driver/latest_messages.ts";
 import type { AdmissionRequest } from "../../node/ingress/admission_control.ts";
 import { createBatchIngress } from "../../node/ingress/batch_ingress.ts";
@@ -19,10 +19,10 @@ import { FRAME_BYTES_MAX } from "../../types/limits.ts";
 import { decodeMessage, type Message } from "../../types/message.ts";
 import { MissingModulesError } from "../../types/modules/missing_modules.ts";
 import type { PenaltyReason, Sender } from "../../types/sender.ts";
-import type { Ballot } from "../../types/votes/vote.ts";
+import type { VotePayload } from "../../types/votes/vote.ts";
 import type { ByzantineMachine } from "../byzantine/byzantine_validator.ts";
 import { nodeCountOf } from "../scenario/check.ts";
-import type { WireMessage } from "../trace/facts.ts";
+import type { WireMessage } from "../trace/events.ts";
 import { createSimulatedAdmission, type SimulatedAdmission } from "./admission.ts";
 import type { Host } from "./host.ts";
 import { createSimulatedRuns } from "./proposal_runs.ts";
@@ -78,8 +78,8 @@ const UNCONTROLLED: AdmissionRequest = { enter: () => undefined };
 
 export function createEffects(parts: EffectsParts): Effects {
   const { index: validator, host, byzantineValidator, replica } = parts;
-  const validatorCount = host.world.scenario.weights.length;
-  const nodeCount = nodeCountOf(host.world.scenario);
+  const validatorCount = host.fixture.scenario.weights.length;
+  const nodeCount = nodeCountOf(host.fixture.scenario);
   const waiting = new Map<TransactionHash, number[]>();
   /** Undefined while the identity is that of the first epoch. */
   let identity: SigningIdentity | undefined;
@@ -92,13 +92,13 @@ export function createEffects(parts: EffectsParts): Effects {
     for (let to = 0; to < count; to++) if (to !== validator) parts.send(to, versionFor(to));
   }
 
-  function castVote(ballot: Ballot, isResend: boolean, feed: (input: ReplicaInput) => void): void {
-    const ballots = byzantineValidator === undefined ? [ballot] : byzantineValidator.ballots(ballot);
-    for (const each of ballots) {
-      const vote = signVote(host.world, validator, each, identity);
+  function castVote(payload: VotePayload, isResend: boolean, feed: (input: ReplicaInput) => void): void {
+    const payloads = byzantineValidator === undefined ? [payload] : byzantineValidator.ballots(payload);
+    for (const each of payloads) {
+      const vote = signVote(host.fixture, validator, each, identity);
       host.emit({ type: "signedVote", atUs: host.scheduler.nowUs, validator, vote, isResend });
       broadcast({ type: "vote", vote });
-      if (isSameBallot(each, ballot)) feed({ type: "signedVote", vote });
+      if (isSamePayload(each, payload)) feed({ type: "signedVote", vote });
     }
   }
 
@@ -107,7 +107,7 @@ export function createEffects(parts: EffectsParts): Effects {
     const unsigned = { header, ...justification, transactionHashes, lists, bid };
     const proposals = byzantineValidator === undefined ? [unsigned] : byzantineValidator.proposals(unsigned);
     for (const each of proposals) {
-      const proposal: Proposal = signProposal(host.world, validator, each, identity);
+      const proposal: Proposal = signProposal(host.fixture, validator, each, identity);
       host.emit({ type: "signedProposal", atUs: host.scheduler.nowUs, validator, proposal });
       broadcast({ type: "proposal", proposal });
       if (each.header === header) feed({ type: "signedProposal", proposal });
@@ -116,7 +116,7 @@ export function createEffects(parts: EffectsParts): Effects {
 
   function onEpoch({ domain, validators, self }: Extract<ReplicaEffect, { type: "epochBegan" }>): void {
     if (self !== undefined) identity = { domain, self };
-    const seats = validators.set.validators.map(({ ed25519PublicKey }) => host.world.storeKeys.indexOf(ed25519PublicKey));
+    const seats = validators.set.validators.map(({ ed25519PublicKey }) => host.fixture.storeKeys.indexOf(ed25519PublicKey));
     host.emit({ type: "epochBegan", atUs: host.scheduler.nowUs, validator, domain, seats });
   }
 
@@ -134,9 +134,9 @@ export function createEffects(parts: EffectsParts): Effects {
       else if (isSkipped(parsed.transaction.hash)) continue;
       else if (!host.transactions.isSigned(parsed)) isInvalid = true;
       else {
-        const verdict = host.transactions.sealVerdict(parsed, replica.sealingKey?.key);
-        if (verdict === "valid") transactions.push(withOwnShare(parsed.transaction));
-        else if (verdict === "invalid") isInvalid = true;
+        const result = host.transactions.sealResult(parsed, replica.sealingKey?.key);
+        if (result === "valid") transactions.push(withOwnShare(parsed.transaction));
+        else if (result === "invalid") isInvalid = true;
       }
     }
     if (isInvalid && source.type === "peer") penalize(source.sender, "invalidTransaction");
@@ -207,15 +207,15 @@ export function createEffects(parts: EffectsParts): Effects {
     const { sealed: envelope } = transaction;
     const secretShare = envelope === undefined || validator % 2 === 1 ? undefined : parts.secretShare();
     if (envelope === undefined || secretShare === undefined) return transaction;
-    const share = host.world.suite.shareOf(secretShare, envelope.sealed);
+    const share = host.fixture.suite.shareOf(secretShare, envelope.sealed);
     return { ...transaction, ownShare: { keyId: envelope.keyId, epoch: replica.sealingKey?.handed?.epoch, share } };
   }
 
   function sealRefusal(parsed: Extract<ParseResult, { ok: true }>): Refusal | undefined {
     const key = replica.sealingKey?.key;
-    const verdict = host.transactions.sealVerdict(parsed, key);
-    if (verdict === "valid") return undefined;
-    if (verdict === "invalid") return BAD_SEAL;
+    const result = host.transactions.sealResult(parsed, key);
+    if (result === "valid") return undefined;
+    if (result === "invalid") return BAD_SEAL;
     return key === undefined ? NO_KEY : UNKNOWN_KEY;
   }
 
@@ -225,8 +225,8 @@ export function createEffects(parts: EffectsParts): Effects {
     if (missing !== undefined && missing.height <= executedHeight + 1) throw new MissingModulesError(missing);
   }
 
-  function onAdmitted(hash: TransactionHash, verdict: Refusal | undefined): void {
-    const refusal = verdict?.code === "duplicate" ? undefined : verdict;
+  function onAdmitted(hash: TransactionHash, result: Refusal | undefined): void {
+    const refusal = result?.code === "duplicate" ? undefined : result;
     admission?.leave(hash, refusal);
     for (const client of waiting.get(hash) ?? [])
       host.emit({ type: "answered", atUs: host.scheduler.nowUs, validator, client, hash, refusal });
@@ -276,7 +276,7 @@ export function createEffects(parts: EffectsParts): Effects {
         case "verifyTransactions":
           return offer(effect.source, effect.transactions, () => false);
         case "findSeeds": {
-          const found = effect.tasks.map((task) => ({ position: task.position, seed: findSeed(host.world.suite, task) }));
+          const found = effect.tasks.map((task) => ({ position: task.position, seed: findSeed(host.fixture.suite, task) }));
           return parts.input({ type: "seedsFound", blockHash: effect.blockHash, found });
         }
         case "request":
@@ -346,6 +346,6 @@ function clientBatchesOf(
   });
 }
 
-function isSameBallot(left: Ballot, right: Ballot): boolean {
+function isSamePayload(left: VotePayload, right: VotePayload): boolean {
   return left.kind === right.kind && left.view === right.view && left.blockHash === right.blockHash;
 }

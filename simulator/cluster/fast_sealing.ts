@@ -3,13 +3,13 @@
  *  insecure: Byzantine strategies must not divide by the base. Hash and cipher are cheap mixing of 32-bit words. Encodings are 32 bytes
  *  and canonical, like the real ones. Only for simulation and tests. */
 
+import { createSealingBackend } from "../../crypto/sealing/backend.ts";
 import type { AeadInput, Group } from "../../crypto/sealing/group.ts";
-import { createSealingSuite } from "../../crypto/sealing/suite.ts";
 import { bytesEqual, concatBytes } from "../../types/bytes.ts";
-import { SEALING_SIZES, SEALING_SUITES, type SealingSuite } from "../../types/sealing/sealing.ts";
+import { SEALING_SIZES, SEALING_SUITES, type SealingBackend } from "../../types/sealing/sealing.ts";
 
-export function createFastSealing(): SealingSuite {
-  return createSealingSuite(fastGroup);
+export function createFastSealing(): SealingBackend {
+  return createSealingBackend(fastGroup);
 }
 
 /** A prime, so that every nonzero number has an inverse. `multiply` splits a factor in halves to keep products exact. */

@@ -5,9 +5,9 @@
  *  holder of the suite could sign for everybody. */
 
 import { sha256 } from "../../crypto/hashes.ts";
+import type { BlsBackend, VerifyEd25519 } from "../../types/backends.ts";
 import { bytesEqual, concatBytes, toHex } from "../../types/bytes.ts";
 import { createSlabs } from "../../types/collections/slab.ts";
-import type { BlsSuite, VerifyEd25519 } from "../../types/suites.ts";
 
 const SIGNATURE_BYTES = 96;
 const ED25519_SIGNATURE_BYTES = 64;
@@ -15,7 +15,7 @@ const MAGIC = 0x5ea1_57e1;
 const WORDS = SIGNATURE_BYTES / 4 - 1;
 const ED25519_WORDS = ED25519_SIGNATURE_BYTES / 4;
 
-export interface FastBls extends BlsSuite {
+export interface FastBls extends BlsBackend {
   /** How often each check ran, for tests on cost (R11). */
   readonly counts: { verify: number; verifyAggregate: number; aggregate: number };
 }

@@ -8,14 +8,14 @@ import { assert, unreachable } from "../../types/assert.ts";
 import { TimestampMs } from "../../types/ids.ts";
 import type { Fault, FaultAction, Scenario, Trigger } from "../scenario/manifest.ts";
 import { isReachedBy, isReachedBySaving, timesOf } from "../scenario/triggers.ts";
-import type { Fact } from "../trace/facts.ts";
+import type { TraceEvent } from "../trace/events.ts";
 import type { SimulatedCluster } from "./cluster.ts";
 import type { SimulatedValidator } from "./simulated_validator.ts";
 
 export interface FaultController {
   /** Schedules the timed faults and starts all nodes except those that start late. */
   begin(): void;
-  observe(fact: Fact): void;
+  observe(event: TraceEvent): void;
   onSave(validator: number, durable: Durable, edge: "before" | "after"): void;
   /** Stops injecting faults, ends those that affect only these validators, and starts them. */
   healCore(core: readonly number[]): void;
@@ -191,8 +191,8 @@ export function createFaultController(cluster: SimulatedCluster, scenario: Scena
       }
       for (const { index } of cluster.nodes) if (!late.has(index)) cluster.startValidator(index);
     },
-    observe(fact) {
-      if (watched.length > 0) watch((when) => isReachedBy(when, fact));
+    observe(event) {
+      if (watched.length > 0) watch((when) => isReachedBy(when, event));
     },
     onSave(validator, durable, edge) {
       if (watched.length > 0) watch((when) => isReachedBySaving(when, { validator, durable, edge }));

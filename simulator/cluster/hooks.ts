@@ -4,7 +4,7 @@
 import type { ReplicaConfig } from "../../engine/replica/config.ts";
 import type { ReplicaEffect, ReplicaInput } from "../../engine/replica/interface.ts";
 import type { MessageKind } from "../scenario/manifest.ts";
-import type { WireMessage } from "../trace/facts.ts";
+import type { WireMessage } from "../trace/events.ts";
 
 /** A message on its way from one node to another. */
 export interface Passing {

@@ -3,18 +3,18 @@
 import type { Durable } from "../../engine/replica/interface.ts";
 import type { ValidatorIndex } from "../../types/ids.ts";
 import type { PeerKey, Sender } from "../../types/sender.ts";
-import type { Fact, WireMessage } from "../trace/facts.ts";
+import type { TraceEvent, WireMessage } from "../trace/events.ts";
+import type { Fixture } from "./fixture.ts";
 import type { Hooks } from "./hooks.ts";
 import type { Scheduler } from "./scheduler.ts";
 import type { TransactionChecker } from "./transaction_checker.ts";
-import type { World } from "./world.ts";
 
 export interface Host {
-  readonly world: World;
+  readonly fixture: Fixture;
   readonly scheduler: Scheduler;
   readonly transactions: TransactionChecker;
   readonly hooks: Hooks;
-  emit(fact: Fact): void;
+  emit(event: TraceEvent): void;
   /** Sends one message; the network decides on its delivery. */
   transmit(from: number, to: number, message: WireMessage, extraDelayUs: number): void;
   /** Called just before and after a write is synced. A fault may stop the validator here. */

@@ -8,11 +8,11 @@ import type { SimulatedValidator } from "./simulated_validator.ts";
 /** The returned function is called after each step. */
 export function createKeyUpdates(): (validator: SimulatedValidator, host: Host) => void {
   let reported: LiveSealingKey | undefined;
-  return ({ index: validator, replica, keygen }, { scheduler, world, emit }) => {
+  return ({ index: validator, replica, keygen }, { scheduler, fixture, emit }) => {
     const live = replica?.sealingKey;
     if (live === undefined || reported === live) return;
     reported = live;
-    const isSharePublic = isShareRevealed(world, keygen);
+    const isSharePublic = isShareRevealed(fixture, keygen);
     emit({ type: "keyLive", atUs: scheduler.nowUs, validator, ...live, secretShare: keygen?.secretShare, isSharePublic });
   };
 }

@@ -2,7 +2,7 @@
 
 import { createClock } from "../../node/driver/clock.ts";
 import type { Moment } from "../../types/ids.ts";
-import { GENESIS_TIME_MS } from "./world.ts";
+import { GENESIS_TIME_MS } from "./fixture.ts";
 
 export interface LocalClock {
   now(): Moment;
@@ -17,9 +17,9 @@ export function createLocalClock(nowUs: () => number): LocalClock {
   let rate = 1;
   let offsetMs = 0;
   // Local time is piecewise linear.
-  let pieceUs = 0;
-  let pieceLocalMs = 0;
-  const monotonicMs = (): number => pieceLocalMs + ((nowUs() - pieceUs) * rate) / 1_000;
+  let chunkUs = 0;
+  let chunkLocalMs = 0;
+  const monotonicMs = (): number => chunkLocalMs + ((nowUs() - chunkUs) * rate) / 1_000;
   return {
     now: createClock({ wallMs: () => GENESIS_TIME_MS + monotonicMs() + offsetMs, monotonicMs }),
     durationUs: (localMs) => (localMs * 1_000) / rate,
@@ -27,8 +27,8 @@ export function createLocalClock(nowUs: () => number): LocalClock {
       offsetMs = offset;
     },
     drift(partsPerMillion) {
-      pieceLocalMs = monotonicMs();
-      pieceUs = nowUs();
+      chunkLocalMs = monotonicMs();
+      chunkUs = nowUs();
       rate = 1 + partsPerMillion / 1_000_000;
     },
   };

@@ -64,7 +64,7 @@ export function createSimulatedNetwork(options: {
   const held = new Map<number, (() => void)[]>();
   const listeners: ((act: () => void) => void)[] = [];
 
-  function drawBase(link: number, from: number, to: number): number {
+  function sampleBase(link: number, from: number, to: number): number {
     streams[link] ??= createStream(seed, `net/${from}/${to}`);
     const stream = streams[link] as Stream;
     const base = baseUs[link] as readonly [number, number];
@@ -75,7 +75,7 @@ export function createSimulatedNetwork(options: {
     network.wasShaped = false;
     const { from, to } = dispatch;
     const link = from * count + to;
-    const base = drawBase(link, from, to);
+    const base = sampleBase(link, from, to);
     if (named.size > 0) {
       const fixed = named.get(nameOf(dispatch));
       if (fixed !== undefined) return fixed.map((ms) => Math.round(ms * 1_000));

@@ -24,7 +24,7 @@ export const verifyLaterOf =
 
 export function createProofVerifiers(states: readonly ModuleState[], node: number, later: VerifyLater): ProofVerifiers {
   /** Undefined while the job runs. */
-  const verdicts = new Map<string, boolean | undefined>();
+  const results = new Map<string, boolean | undefined>();
 
   function wait(module: string, job: Uint8Array): boolean {
     const verifyProof = states.findLast(({ api }) => api.name === module)?.verifyProof;
@@ -35,10 +35,10 @@ export function createProofVerifiers(states: readonly ModuleState[], node: numbe
   function poll(module: string, job: Uint8Array): boolean | undefined {
     const hash = sha256(job);
     const key = `${module} ${toHex(hash)}`;
-    if (verdicts.has(key)) return verdicts.get(key);
-    const verdict = wait(module, job);
-    verdicts.set(key, undefined);
-    later(((hash[node % hash.length] as number) * DELAY_US_MAX) / 256, () => verdicts.set(key, verdict));
+    if (results.has(key)) return results.get(key);
+    const result = wait(module, job);
+    results.set(key, undefined);
+    later(((hash[node % hash.length] as number) * DELAY_US_MAX) / 256, () => results.set(key, result));
     return undefined;
   }
 

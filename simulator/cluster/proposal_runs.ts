@@ -11,7 +11,7 @@ import { assert } from "../../types/assert.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import { decodeMessage, encodeMessage, type Message } from "../../types/message.ts";
 import type { PenaltyReason, Sender } from "../../types/sender.ts";
-import type { WireMessage } from "../trace/facts.ts";
+import type { WireMessage } from "../trace/events.ts";
 import type { Host } from "./host.ts";
 
 export interface SimulatedRuns {
@@ -33,7 +33,7 @@ export function createSimulatedRuns(parts: {
   readonly penalize: (sender: Sender, reason: PenaltyReason) => void;
 }): SimulatedRuns {
   const { index, host, send } = parts;
-  const { weights, protocol } = host.world.scenario;
+  const { weights, protocol } = host.fixture.scenario;
   const onMalformed = (from: number): void => parts.penalize(host.senderOf(from, index), "malformedMessage");
   const runs = createProposalRuns({
     limits: { ...NETWORK_LIMITS, batchWaitMs: protocol.deltaMsMin / 2 },

@@ -32,11 +32,11 @@ interface Open {
 }
 
 /** Serves peers that catch up. Each response is built at once, whereas a node's driver yields during long ones. */
-export function createAnswers(
-  { world }: Host,
+export function createResponses(
+  { fixture }: Host,
   parts: Omit<SyncServerOptions, "answerBytesMax" | "commonHeightsApart">,
 ): (request: SyncRequest) => SyncResponse {
-  const { answerBytesMax = RANGE_BYTES_MAX, commonHeightsApart = COMMON_HEIGHTS_APART } = world.scenario.protocol;
+  const { answerBytesMax = RANGE_BYTES_MAX, commonHeightsApart = COMMON_HEIGHTS_APART } = fixture.scenario.protocol;
   const serve = createSlicedSyncServer({ ...parts, answerBytesMax, commonHeightsApart });
   return (request) => {
     const slices = serve(request);
@@ -53,7 +53,7 @@ export function createRequests(options: {
 }): Requests {
   const { self, host, input } = options;
   const open = new Map<number, Open>();
-  const stream = createStream(host.world.scenario.seed, `requests of ${self}`);
+  const stream = createStream(host.fixture.scenario.seed, `requests of ${self}`);
   const choosePeers = createPeerChoice((bound) => stream.below(bound));
 
   function finish(request: Open, result: { readonly from: number; readonly response: SyncResponse } | undefined): void {

@@ -2,7 +2,7 @@
 
 import { SAMPLES_PER_SECOND, SharedChecks } from "../../engine/mempool/shared_checks.ts";
 import type { Replica } from "../../engine/replica/interface.ts";
-import type { WireMessage } from "../trace/facts.ts";
+import type { WireMessage } from "../trace/events.ts";
 import { createStream } from "../trace/streams.ts";
 import type { Host } from "./host.ts";
 
@@ -15,7 +15,7 @@ export function createSharedChecks(parts: {
   readonly send: (to: number, message: WireMessage) => void;
 }): SharedChecks | undefined {
   const { index, host, replica, after, send } = parts;
-  const { protocol, weights, seed } = host.world.scenario;
+  const { protocol, weights, seed } = host.fixture.scenario;
   if (index >= Math.min(protocol.sharedChecks ?? 0, weights.length)) return undefined;
   const stream = createStream(seed, `samples/${index}`);
   return new SharedChecks({

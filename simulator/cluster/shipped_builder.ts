@@ -7,10 +7,10 @@ import { STRATEGIES } from "../../engine/builder/strategies.ts";
 import { decodeBundle, type OfferedBid } from "../../types/blocks/bid.ts";
 import type { Opportunity } from "../../types/blocks/building.ts";
 import { type AccountId, Height } from "../../types/ids.ts";
-import type { KeyId, SealingSuite } from "../../types/sealing/sealing.ts";
-import type { BundleInside } from "../trace/facts.ts";
+import type { KeyId, SealingBackend } from "../../types/sealing/sealing.ts";
+import type { BundleInside } from "../trace/events.ts";
+import type { Fixture } from "./fixture.ts";
 import type { TransactionChecker } from "./transaction_checker.ts";
-import type { World } from "./world.ts";
 
 export interface MadeBid {
   readonly offered: OfferedBid;
@@ -25,26 +25,26 @@ export interface ShippedBuilder {
 }
 
 export function createShippedBuilder(options: {
-  readonly world: World;
+  readonly fixture: Fixture;
   readonly strategy: keyof typeof STRATEGIES;
   readonly account: AccountId;
   readonly secretKey: Uint8Array;
   readonly parse: TransactionChecker["parse"];
 }): ShippedBuilder {
-  const { world, strategy, account, secretKey, parse } = options;
+  const { fixture, strategy, account, secretKey, parse } = options;
   let sealed: Uint8Array | undefined;
-  const listening: Pick<SealingSuite, "seal"> = {
+  const listening: Pick<SealingBackend, "seal"> = {
     seal(given) {
       sealed = given.message;
-      return world.suite.seal(given);
+      return fixture.suite.seal(given);
     },
   };
   const insides = new WeakMap<OfferedBid, BundleInside>();
   const builder = createBuilder({
     account,
-    domain: world.domain,
-    suite: world.sealing === undefined ? undefined : listening,
-    sign: (message) => world.ed25519.sign(secretKey, message),
+    domain: fixture.domain,
+    suite: fixture.sealing === undefined ? undefined : listening,
+    sign: (message) => fixture.ed25519.sign(secretKey, message),
     strategy: STRATEGIES[strategy],
     limits: BUILDER_LIMITS,
   });

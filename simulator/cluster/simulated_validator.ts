@@ -9,7 +9,7 @@ import type { ValidatorIndex } from "../../types/ids.ts";
 import type { PeerStatus, SyncResponse } from "../../types/sync/sync.ts";
 import type { SyncRequest } from "../../types/sync/sync_request.ts";
 import type { ByzantineMachine } from "../byzantine/byzantine_validator.ts";
-import type { WireMessage } from "../trace/facts.ts";
+import type { WireMessage } from "../trace/events.ts";
 import type { SimulatedDisk } from "./disk.ts";
 import type { Host } from "./host.ts";
 import type { LocalClock } from "./local_clock.ts";

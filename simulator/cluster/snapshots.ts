@@ -9,6 +9,6 @@ export function storeSnapshot(host: Host, { index, disk }: Pick<SimulatedValidat
   const by = { atUs: host.scheduler.nowUs, validator: index };
   disk.saveSnapshot(snapshot);
   host.emit({ type: "snapshot", ...by, height: snapshot.height });
-  const kept = blocksKeptOf(host.world.scenario.protocol);
+  const kept = blocksKeptOf(host.fixture.scenario.protocol);
   if (kept !== undefined && disk.pruneAllBut(kept)) host.emit({ type: "pruned", ...by, height: disk.store.oldestHeight });
 }

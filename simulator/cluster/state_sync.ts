@@ -17,7 +17,7 @@ import { blockCodec } from "../../types/blocks/block.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import { COMMON_HEIGHTS_APART } from "../../types/limits.ts";
 import { blocksKeptOf } from "../scenario/pruning.ts";
-import type { WireMessage } from "../trace/facts.ts";
+import type { WireMessage } from "../trace/events.ts";
 import type { Host } from "./host.ts";
 import type { SimulatedValidator } from "./simulated_validator.ts";
 
@@ -45,7 +45,7 @@ export function startAllStateSync(parts: {
   readonly configs: readonly ReplicaConfig[];
 }): readonly SimulatedStateSync[] {
   const { host, nodes } = parts;
-  const { weights, protocol } = host.world.scenario;
+  const { weights, protocol } = host.fixture.scenario;
   if (protocol.commonHeightsApart === undefined) return [];
   const all = nodes.slice(0, weights.length).map((validator) => startSimulatedStateSync({ ...parts, validator }));
   host.hooks.intercept = (index, effect) => {
@@ -61,7 +61,7 @@ function startSimulatedStateSync(
   options: Parameters<typeof startAllStateSync>[0] & { readonly validator: SimulatedValidator },
 ): SimulatedStateSync {
   const { host, nodes, validator } = options;
-  const { scenario, createApplication, chainId, bls } = host.world;
+  const { scenario, createApplication, chainId, bls } = host.fixture;
   const { commonHeightsApart = COMMON_HEIGHTS_APART, joiningLead } = scenario.protocol;
   const application = createApplication();
   let life = 0;
@@ -96,7 +96,7 @@ function startSimulatedStateSync(
 
   function own(): OwnChain {
     const { executedHeight: finalHeight, checkpointPages } = validator.machineStatus;
-    const reached = followStoredSets(host.world.validators, validator.disk.store)(finalHeight);
+    const reached = followStoredSets(host.fixture.validators, validator.disk.store)(finalHeight);
     return { ...reached, finalHeight, checkpointPages, timeMs: validator.clock.now().wallMs };
   }
 

@@ -1,7 +1,7 @@
 /** Status exchange between peers, as in p2p/: a status is checked at intervals and sent if it changed, or after five intervals at the
  *  latest. Each validator's sizes are reported at the same times, for the bounds checker. */
 
-import type { Fact } from "../trace/facts.ts";
+import type { TraceEvent } from "../trace/events.ts";
 import type { Scheduler } from "./scheduler.ts";
 import type { SimulatedValidator } from "./simulated_validator.ts";
 
@@ -12,7 +12,7 @@ export interface StatusExchangeParts {
   readonly scheduler: Scheduler;
   /** Validators, then builders. */
   readonly nodes: readonly SimulatedValidator[];
-  readonly emit: (fact: Fact) => void;
+  readonly emit: (event: TraceEvent) => void;
   readonly isLinked: (from: number, to: number) => boolean;
 }
 

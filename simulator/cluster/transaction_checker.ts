@@ -6,7 +6,7 @@ import type { ParseResult, SignatureCheck } from "../../types/application.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import type { SealingKey } from "../../types/sealing/sealing.ts";
 import { type PlainReader, plainReaderOf } from "../../types/transactions/plain.ts";
-import type { World } from "./world.ts";
+import type { Fixture } from "./fixture.ts";
 
 type Parsed = Extract<ParseResult, { ok: true }>;
 
@@ -18,17 +18,17 @@ export interface TransactionChecker {
   /** Verifies a signature check that `parse` returned. */
   isSignedBy(check: SignatureCheck): boolean;
   /** Verifies the seal's proof, if there is a seal. `unknownKey`: it cannot be checked with this key. */
-  sealVerdict(parsed: Parsed, key: SealingKey | undefined): "valid" | "invalid" | "unknownKey";
+  sealResult(parsed: Parsed, key: SealingKey | undefined): "valid" | "invalid" | "unknownKey";
 }
 
-export function createTransactionChecker(world: World): TransactionChecker {
-  const { suite } = world;
-  const { verify } = world.ed25519;
-  const application = world.createApplication();
+export function createTransactionChecker(fixture: Fixture): TransactionChecker {
+  const { suite } = fixture;
+  const { verify } = fixture.ed25519;
+  const application = fixture.createApplication();
   const plain = plainReaderOf(application);
   const parse = createParser({
     application,
-    keygen: world.sealing === undefined ? undefined : world.createKeygen(undefined),
+    keygen: fixture.sealing === undefined ? undefined : fixture.createKeygen(undefined),
   });
   const parsed = new WeakMap<Uint8Array, ParseResult>();
   const signed = new WeakMap<SignatureCheck, boolean>();
@@ -62,7 +62,7 @@ export function createTransactionChecker(world: World): TransactionChecker {
     },
     isSigned: ({ signature }) => signature === undefined || isSignedBy(signature),
     isSignedBy,
-    sealVerdict({ transaction, seal }, key) {
+    sealResult({ transaction, seal }, key) {
       if (seal === undefined) return "valid";
       if (key === undefined || key.keyId !== seal.keyId) return "unknownKey";
       let isValid = sealed.get(transaction.hash);

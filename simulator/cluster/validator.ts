@@ -13,7 +13,7 @@ import { assert } from "../../types/assert.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import type { PeerStatus } from "../../types/sync/sync.ts";
 import type { ByzantineMachine } from "../byzantine/byzantine_validator.ts";
-import type { WireMessage } from "../trace/facts.ts";
+import type { WireMessage } from "../trace/events.ts";
 import { createStream } from "../trace/streams.ts";
 import { acceptMessage } from "./accept_message.ts";
 import { assemble, emptyDisk } from "./assembly.ts";
@@ -24,7 +24,7 @@ import { createKeyUpdates } from "./key_updates.ts";
 import { returnLentBytes } from "./lent_bytes.ts";
 import { createLocalClock, type LocalClock } from "./local_clock.ts";
 import { verifyLaterOf } from "./proof_verifiers.ts";
-import { createAnswers, createRequests, type Requests } from "./requests.ts";
+import { createRequests, createResponses, type Requests } from "./requests.ts";
 import type { SimulatedValidator, ValidatorOptions, ValidatorState } from "./simulated_validator.ts";
 import { storeSnapshot } from "./snapshots.ts";
 import { createTimerTickets } from "./timer_tickets.ts";
@@ -76,9 +76,9 @@ class Validator implements SimulatedValidator {
     this.index = ValidatorIndex.of(options.index);
     this.clock = createLocalClock(() => host.scheduler.nowUs);
     this.#queue = createWatchedQueue(options);
-    this.disk = emptyDisk(host.world, options.index);
-    this.#diskStream = createStream(host.world.scenario.seed, `disk/${options.index}`);
-    this.#syncMs = host.world.scenario.protocol.syncMs;
+    this.disk = emptyDisk(host.fixture, options.index);
+    this.#diskStream = createStream(host.fixture.scenario.seed, `disk/${options.index}`);
+    this.#syncMs = host.fixture.scenario.protocol.syncMs;
     this.#byzantine = options.byzantineValidator({ status: () => this.machineStatus, secretShare: () => this.keygen?.secretShare });
     this.#requests = createRequests({
       self: options.index,
@@ -112,7 +112,7 @@ class Validator implements SimulatedValidator {
     const self = isSigning ? validator : undefined;
     const cheat = this.#byzantine?.keygenCheat();
     const verifyLater = verifyLaterOf(this, this.#host.scheduler);
-    const assembly = assemble({ world: this.#host.world, disk: this.disk, self, config: this.#options.config(), cheat, verifyLater });
+    const assembly = assemble({ fixture: this.#host.fixture, disk: this.disk, self, config: this.#options.config(), cheat, verifyLater });
     if (!assembly.ok) {
       this.state = "refused";
       return this.#host.emit({ type: "refusedStart", atUs, validator, reason: assembly.reason });
@@ -157,7 +157,7 @@ class Validator implements SimulatedValidator {
   }
 
   wipe(): void {
-    this.disk = emptyDisk(this.#host.world, this.index);
+    this.disk = emptyDisk(this.#host.fixture, this.index);
     this.isSigning = false;
   }
 
@@ -182,7 +182,7 @@ class Validator implements SimulatedValidator {
 
   greet(peer: number): void {
     this.#whenRunning(() => {
-      const isValidator = peer < this.#host.world.scenario.weights.length;
+      const isValidator = peer < this.#host.fixture.scenario.weights.length;
       if (isValidator) this.input({ type: "signaturesAsked", by: ValidatorIndex.of(peer) });
       for (const message of this.#latest.all()) if (isValidator || isForBuilders(message)) this.#send(peer, message);
       this.reportStatus(peer);
@@ -201,7 +201,7 @@ class Validator implements SimulatedValidator {
   #connect(replica: Replica): void {
     const { store } = this.disk;
     this.replica = replica;
-    this.answer = createAnswers(this.#host, { store, replica, currentStatus: () => this.status });
+    this.answer = createResponses(this.#host, { store, replica, currentStatus: () => this.status });
     this.#effects = createEffects({
       index: this.index,
       host: this.#host,

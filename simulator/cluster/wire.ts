@@ -3,12 +3,12 @@
 import { assert } from "../../types/assert.ts";
 import type { Proposal } from "../../types/blocks/block.ts";
 import { decodeMessage, encodeMessage } from "../../types/message.ts";
+import { decryptionBytesOf } from "../../types/sealing/decryption_message.ts";
 import { LIST_ENTRY_BYTES } from "../../types/sealing/inclusion_list.ts";
-import { openingBytesOf } from "../../types/sealing/opening_message.ts";
 import { syncResponseCodec } from "../../types/sync/sync.ts";
 import { syncRequestCodec } from "../../types/sync/sync_request.ts";
 import type { MessageKind } from "../scenario/manifest.ts";
-import type { WireMessage } from "../trace/facts.ts";
+import type { WireMessage } from "../trace/events.ts";
 
 export function kindOf(message: WireMessage): MessageKind {
   return message.type === "vote" ? message.vote.ballot.kind : message.type;
@@ -48,7 +48,7 @@ export function sizeOf(message: WireMessage): number {
     case "shares":
       return 50 + 34 * message.shares.length;
     case "seeds":
-      return message.openings.reduce((total, { opening }) => total + openingBytesOf(opening), 50);
+      return message.openings.reduce((total, { opening }) => total + decryptionBytesOf(opening), 50);
     case "proofs":
       return message.batches.reduce((total, { shares }) => total + 80 + 34 * shares.length, 50);
     case "response": {

@@ -5,9 +5,9 @@ import { hashHeader, hashTransaction } from "../../crypto/hashes.ts";
 import type { Refusal } from "../../types/application.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
 import type { AccountId, TransactionHash } from "../../types/ids.ts";
-import type { World } from "../cluster/world.ts";
+import type { Fixture } from "../cluster/fixture.ts";
 import type { ClusterResult, ClusterRunOptions, Goal } from "../cluster_run.ts";
-import type { Fact } from "../trace/facts.ts";
+import type { TraceEvent } from "../trace/events.ts";
 import { createStream, type Stream } from "../trace/streams.ts";
 import { followsKeygen } from "../workload/auditor_options.ts";
 import { readEnvelope } from "../workload/envelope_bytes.ts";
@@ -24,7 +24,7 @@ import { IdealValidators } from "./ideal_validators.ts";
 const NOT_SEALED: Refusal = { code: "badSeal", canRetry: false, advice: "Seal it to the chain's key." };
 
 export class DirectRun {
-  readonly #world: World;
+  readonly #fixture: Fixture;
   readonly #options: ClusterRunOptions;
   readonly #stream: Stream;
   readonly #truths = createSealedTruths();
@@ -32,12 +32,12 @@ export class DirectRun {
   readonly #searchers: Searchers;
   readonly #predictor: ReplayPredictor;
   readonly #validators: IdealValidators;
-  #facts = 0;
+  #events = 0;
 
-  constructor(world: World, options: ClusterRunOptions) {
-    const { scenario, chainId, ed25519, genesis, checked: cluster } = world;
+  constructor(fixture: Fixture, options: ClusterRunOptions) {
+    const { scenario, chainId, ed25519, genesis, checked: cluster } = fixture;
     const { modules, tally } = options;
-    this.#world = world;
+    this.#fixture = fixture;
     this.#options = options;
     this.#stream = createStream(scenario.seed, "direct run");
     this.#workload = createWorkload({
@@ -46,18 +46,18 @@ export class DirectRun {
       ed25519,
       modules,
       stream: createStream(scenario.seed, "workload"),
-      sealing: { suite: world.suite, liar: world.liar, truths: this.#truths },
-      keyChangeOf: changeOf.bind(undefined, world),
-      nodes: simulatedNodesOf(world, () => this.#predictor.ledger),
+      sealing: { suite: fixture.suite, liar: fixture.liar, truths: this.#truths },
+      keyChangeOf: changeOf.bind(undefined, fixture),
+      nodes: simulatedNodesOf(fixture, () => this.#predictor.ledger),
     });
     this.#searchers = createSearchers({ scenario, chainId, ed25519, modules });
-    const keygen = followsKeygen(scenario, modules) ? world.createKeygen(undefined) : undefined;
+    const keygen = followsKeygen(scenario, modules) ? fixture.createKeygen(undefined) : undefined;
     this.#predictor = new ReplayPredictor(genesis, modules, { scenario, cluster, keygen, tally });
-    this.#validators = new IdealValidators(world, this.#predictor.ledger);
+    this.#validators = new IdealValidators(fixture, this.#predictor.ledger);
   }
 
   begin(): void {
-    const { proposeDelayMs } = this.#world.scenario.protocol;
+    const { proposeDelayMs } = this.#fixture.scenario.protocol;
     this.#options.scheduler.after(1_000 * this.#stream.between(1, 2 * proposeDelayMs), () => {
       this.#makeBlock();
       this.begin();
@@ -71,7 +71,7 @@ export class DirectRun {
   healAll(): Goal {
     const workload = this.#workload;
     return {
-      forMs: this.#world.scenario.phases.settleMsMax,
+      forMs: this.#fixture.scenario.phases.settleMsMax,
       isReached: () => workload.isSettled && workload.outstanding.length === 0,
       fail: (forMs) => {
         const owed = workload.outstanding.map((each) => ` Still due: ${each}.`).join("");
@@ -84,16 +84,16 @@ export class DirectRun {
   /** The state root stands for the trace. */
   finish(): ClusterResult {
     const { root, height } = this.#predictor.ledger;
-    return { traceHash: root.slice(0, 32), facts: this.#facts, finalHeight: height, coverage: new Map() };
+    return { traceHash: root.slice(0, 32), facts: this.#events, finalHeight: height, coverage: new Map() };
   }
 
   get #nowUs(): number {
     return this.#options.scheduler.nowUs;
   }
 
-  #emit(fact: Fact): void {
-    this.#facts++;
-    this.#workload.observe(fact);
+  #emit(event: TraceEvent): void {
+    this.#events++;
+    this.#workload.observe(event);
   }
 
   #makeBlock(): void {
@@ -103,13 +103,13 @@ export class DirectRun {
     const transactions = [...submitted.filter(({ sealed }) => sealed), ...own, ...submitted.filter(({ sealed }) => !sealed)];
     const header = validators.propose(this.#nowUs);
     const block = { header, blockHash: hashHeader(header), transactions, ...this.#bundleOf(header) };
-    const facts = validators.finalize(header, this.#nowUs);
+    const events = validators.finalize(header, this.#nowUs);
     const prediction = this.#predictor.execute(block);
     if (prediction.error !== undefined) {
       const violation = { invariant: "conservation", kind: "safety", atUs: this.#nowUs, validators: [], detail: prediction.error } as const;
       this.#options.report(violation, undefined);
     }
-    for (const fact of facts({ stateRoot: this.#predictor.ledger.root, ...receiptsOf(block, prediction) })) this.#emit(fact);
+    for (const event of events({ stateRoot: this.#predictor.ledger.root, ...receiptsOf(block, prediction) })) this.#emit(event);
   }
 
   /** Answers the clients as a pool does that is empty after each block. */
@@ -130,7 +130,7 @@ export class DirectRun {
 
   /** The first builder gets the block for nothing whenever a searcher has a group, and takes also those that fail. */
   #bundleOf({ height, proposer }: BlockHeader): Pick<AuditedBlock, "built" | "bundle"> {
-    const { storeKeys, scenario } = this.#world;
+    const { storeKeys, scenario } = this.#fixture;
     const searches = this.#searchers.due(this.#nowUs, height - 1);
     const builder = storeKeys[scenario.weights.length] as AccountId;
     if (searches.length === 0 || this.#predictor.ledger.query("bidder", builder) === undefined) return {};

@@ -14,9 +14,9 @@ import type { SignedKeygenMessage } from "../../types/sealing/keygen.ts";
 import { domainOf } from "../../types/votes/signing.ts";
 import { Signers, type ValidatorSetContext } from "../../types/votes/validator_set.ts";
 import type { Certificate } from "../../types/votes/vote.ts";
+import type { Fixture } from "../cluster/fixture.ts";
 import { signVote } from "../cluster/signing.ts";
-import type { World } from "../cluster/world.ts";
-import type { Fact } from "../trace/facts.ts";
+import type { TraceEvent } from "../trace/events.ts";
 
 interface Node {
   readonly key: string;
@@ -30,7 +30,7 @@ type Executed = Pick<OperationEntry, "stateRoot" | "receipts" | "bundleReceipts"
 const NO_BYTES = new Uint8Array(0);
 
 export class IdealValidators {
-  readonly #world: World;
+  readonly #fixture: Fixture;
   readonly #ledger: Ledger;
   readonly #nodes: readonly Node[];
   #parentHash: BlockHash;
@@ -39,15 +39,20 @@ export class IdealValidators {
   #messages: readonly SignedKeygenMessage[] = [];
   #proofs: readonly SignedReadinessProof[] = [];
 
-  constructor(world: World, ledger: Ledger) {
-    this.#world = world;
+  constructor(fixture: Fixture, ledger: Ledger) {
+    this.#fixture = fixture;
     this.#ledger = ledger;
-    this.#parentHash = genesisBlockHash(world.chainId);
-    this.#nodes = world.ed25519SecretKeys.map((secretKey, node) => {
-      const key = world.storeKeys[node] as string;
-      const keygen = world.sealing && world.createKeygen(ValidatorIndex.of(node));
+    this.#parentHash = genesisBlockHash(fixture.chainId);
+    this.#nodes = fixture.ed25519SecretKeys.map((secretKey, node) => {
+      const key = fixture.storeKeys[node] as string;
+      const keygen = fixture.sealing && fixture.createKeygen(ValidatorIndex.of(node));
       const parts = { store: key.slice(0, 32) as StoreId, application: ledger, custody: keygen?.custody };
-      return { key, sign: (message) => world.ed25519.sign(secretKey, message), keygen, epochs: world.createEpochs(node, parts)?.machine };
+      return {
+        key,
+        sign: (message) => fixture.ed25519.sign(secretKey, message),
+        keygen,
+        epochs: fixture.createEpochs(node, parts)?.machine,
+      };
     });
   }
 
@@ -65,7 +70,7 @@ export class IdealValidators {
 
   /** The header commits to no body, since nobody checks one. */
   propose(nowUs: number): BlockHeader {
-    const { genesis } = this.#world;
+    const { genesis } = this.#fixture;
     const { height: executedHeight, root: executedRoot } = this.#ledger;
     const [height, { set }] = [Height.next(executedHeight), this.#validators];
     const nextSetHash = this.#nodes[0]?.epochs?.nextSetHashAt(executedHeight);
@@ -89,7 +94,7 @@ export class IdealValidators {
   }
 
   /** Call it before the ledger executes the block. The returned function gives the block's facts afterwards. */
-  finalize(header: BlockHeader, atUs: number): (executed: Executed) => readonly Fact[] {
+  finalize(header: BlockHeader, atUs: number): (executed: Executed) => readonly TraceEvent[] {
     const { height, view } = header;
     const [blockHash, certificate] = [hashHeader(header), this.#certify(header)];
     this.#parentHash = blockHash;
@@ -112,16 +117,16 @@ export class IdealValidators {
       return [
         ...this.#keyFacts(atUs),
         { type: "saved", atUs, validator: 0, durable },
-        ...this.#nodes.map((_, validator): Fact => ({ type: "finalized", atUs, validator, blocks })),
+        ...this.#nodes.map((_, validator): TraceEvent => ({ type: "finalized", atUs, validator, blocks })),
       ];
     };
   }
 
   get #validators(): ValidatorSetContext {
-    return this.#nodes[0]?.epochs?.validators ?? this.#world.validators;
+    return this.#nodes[0]?.epochs?.validators ?? this.#fixture.validators;
   }
 
-  #keyFacts(atUs: number): readonly Fact[] {
+  #keyFacts(atUs: number): readonly TraceEvent[] {
     const live = this.#nodes[0]?.keygen?.live;
     if (live === undefined || live === this.#reportedKey) return [];
     this.#reportedKey = live;
@@ -129,7 +134,7 @@ export class IdealValidators {
   }
 
   #certify(header: BlockHeader): Certificate {
-    const [world, validators] = [this.#world, this.#validators];
+    const [fixture, validators] = [this.#fixture, this.#validators];
     const ballot = {
       kind: "commit",
       epoch: header.epoch,
@@ -137,18 +142,18 @@ export class IdealValidators {
       height: header.height,
       blockHash: hashHeader(header),
     } as const;
-    const domain = domainOf(world.chainId, validators);
+    const domain = domainOf(fixture.chainId, validators);
     const votes = validators.set.validators.map(({ ed25519PublicKey }, index) =>
-      signVote(world, world.storeKeys.indexOf(ed25519PublicKey), ballot, { domain, self: ValidatorIndex.of(index) }),
+      signVote(fixture, fixture.storeKeys.indexOf(ed25519PublicKey), ballot, { domain, self: ValidatorIndex.of(index) }),
     );
-    const signature = world.bls.aggregate(votes.map((vote) => vote.signature)) as Uint8Array;
+    const signature = fixture.bls.aggregate(votes.map((vote) => vote.signature)) as Uint8Array;
     return { ballot, signers: Signers.of(votes.map(({ validator }) => validator)), signature };
   }
 
   #readinessProofOf({ key, sign, epochs }: Node): SignedReadinessProof | undefined {
     const cutMs = epochs?.state.selection?.timeMs;
     if (epochs?.next === undefined || cutMs === undefined) return undefined;
-    const answer = { chainId: this.#world.chainId, epoch: epochs.next.set.epoch, nextSetHash: epochs.next.hash, cutMs, key };
+    const answer = { chainId: this.#fixture.chainId, epoch: epochs.next.set.epoch, nextSetHash: epochs.next.hash, cutMs, key };
     const proof = { answer, signature: sign(readinessProofSigningBytes(answer)) };
     return epochs.isAwaited(proof) ? proof : undefined;
   }
@@ -156,7 +161,7 @@ export class IdealValidators {
   #freeTransactionsOf({ key, sign, keygen }: Node): readonly Uint8Array[] {
     const secretShare = keygen?.secretShare;
     if (secretShare === undefined) return [];
-    const shareOf = (points: readonly Uint8Array[]) => this.#world.suite.sharePoints({ secretShare, points });
+    const shareOf = (points: readonly Uint8Array[]) => this.#fixture.suite.sharePoints({ secretShare, points });
     return this.#ledger.query("dueTransactions", { validator: key, shareOf }).flatMap(({ make }) => make(sign) ?? []);
   }
 }

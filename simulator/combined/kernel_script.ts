@@ -1,6 +1,6 @@
 /** CM6 The life of an asset, with every operation of the kernel. */
 
-import { operation } from "../workload/traffic.ts";
+import { operation } from "../workload/sending.ts";
 import { type Script, type ScriptContext, send } from "./script.ts";
 
 /** No other client uses this number. */

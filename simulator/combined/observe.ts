@@ -6,7 +6,7 @@ import { assert } from "../../types/assert.ts";
 import type { SimulatedModule } from "../module_sim.ts";
 import { type LoadedChoice, withChosen } from "../modules/choice.ts";
 import { type RunResult, runScenario } from "../run.ts";
-import type { Follower, FollowerContext } from "../workload/module_model.ts";
+import type { TestOracle, TestOracleContext } from "../workload/module_model.ts";
 import { type ExecutedOperation, operationsOf } from "./operations.ts";
 import { expandCombinedSeed } from "./seeds.ts";
 import { restoreFrom } from "./twins.ts";
@@ -37,7 +37,7 @@ export interface ObserveOptions extends Pick<LoadedChoice, "modules"> {
 }
 
 export function observeCombinedSeed({ modules, seed, revision, chosen = [], onBlock }: ObserveOptions): RunResult {
-  function createFollower({ ledger: ahead, options }: FollowerContext): Follower {
+  function createTestOracle({ ledger: ahead, options }: TestOracleContext): TestOracle {
     const ledger = createLedger(options);
     function copyLedger(): Ledger {
       const copy = createLedger(options);
@@ -51,7 +51,7 @@ export function observeCombinedSeed({ modules, seed, revision, chosen = [], onBl
       },
     };
   }
-  const unchecked = modules.map(({ createFollower: _, ...module }): SimulatedModule => module);
+  const unchecked = modules.map(({ createTestOracle: _, ...module }): SimulatedModule => module);
   const scenario = withChosen(expandCombinedSeed(seed, { modules, revision, hasConsensus: false }), { modules, chosen });
-  return runScenario(scenario, { modules: [...unchecked, { name: "observer", createFollower }], hasConsensus: false });
+  return runScenario(scenario, { modules: [...unchecked, { name: "observer", createTestOracle }], hasConsensus: false });
 }

@@ -5,7 +5,7 @@ import { type ExecutableBlock, type ParsedTransaction, TRANSACTION_KINDS } from 
 import { TimestampMs } from "../../types/ids.ts";
 import type { Layout } from "../../types/modules/declaration.ts";
 import { FEE_ACCOUNT } from "../../types/transactions/transaction.ts";
-import { createDrawValues } from "../modules/random_values.ts";
+import { createValueSampler } from "../modules/random_values.ts";
 import type { Stream } from "../trace/streams.ts";
 
 const DRY_RUN_CHANCE = 0.5;
@@ -18,15 +18,15 @@ export function readAndDryRun(ledger: Ledger, block: ExecutableBlock, stream: St
   const open = block.transactions.slice().filter(({ bytes }) => bytes[0] === TRANSACTION_KINDS.open);
   for (const transaction of open) {
     ledger.check(transaction);
-    ledger.plain?.urgentClaims?.(transaction.bytes, 0, transaction.bytes.length);
+    ledger.plain?.priorityClaims?.(transaction.bytes, 0, transaction.bytes.length);
   }
   if (stream.chance(DRY_RUN_CHANCE)) dryRun(ledger, { ...block, open }, stream);
   const accounts = [FEE_ACCOUNT, ...open.map(({ sender }) => sender)];
-  const drawValues = createDrawValues({ stream, accounts, now: () => block });
+  const sampleValues = createValueSampler({ stream, accounts, now: () => block });
   const queries = ledger.modules.active.flatMap((module) => Object.entries(module.api.queries).map((query) => ({ module, query })));
   for (const { module, query } of stream.shuffled(queries).slice(0, QUERIES)) {
     const [name, { input }] = query;
-    module.query(name, drawValues({ fields: input } as Layout));
+    module.query(name, sampleValues({ fields: input } as Layout));
   }
 }
 

@@ -8,15 +8,15 @@ import type { Operation } from "../../types/transactions/transaction.ts";
 import { choicesOf, type DeclaredHooks, isCombined, type WorkloadKeys } from "../modules/declared.ts";
 import { createStream } from "../trace/streams.ts";
 import { type Actor, actorOf } from "../workload/genesis.ts";
-import type { TrafficContext } from "../workload/module_traffic.ts";
+import type { WorkloadContext } from "../workload/module_workload.ts";
+import { compose } from "../workload/sending.ts";
 import type { Order, Outcome } from "../workload/simulated_client.ts";
-import { compose } from "../workload/traffic.ts";
 
 /** One attempt. It gives a transaction whose operations must all succeed, or says whether the script may go on without one. */
 export type Step = (context: ScriptContext) => Pick<Order, "bytes" | "hash" | "expiryHeight"> | boolean;
 export type Script<Result = void> = Generator<Step, Result, undefined>;
 
-export interface ScriptContext extends TrafficContext {
+export interface ScriptContext extends WorkloadContext {
   /** The module's own accounts for its scripts, which hold FUNDS of both assets. */
   readonly actors: readonly [Actor, Actor];
   /** That of the node which is furthest ahead. Only read it. */
@@ -39,8 +39,8 @@ const LATE = Height.of(10_000_000);
 /** Sends the operations in one transaction. */
 export const send =
   (actor: Actor, ...operations: readonly (Slots | Operation)[]): Step =>
-  ({ traffic }) =>
-    compose(traffic, actor, operations.flat(), { expiryHeight: LATE });
+  ({ workload }) =>
+    compose(workload, actor, operations.flat(), { expiryHeight: LATE });
 
 /** Waits until `find` gives something other than undefined or false, and returns that. */
 export function* waitFor<Found>(find: (ledger: Ledger) => Found | undefined | false): Script<Found> {
@@ -53,7 +53,7 @@ export function* waitFor<Found>(find: (ledger: Ledger) => Found | undefined | fa
 }
 
 /** Undefined on real processes, and while all nodes are down. */
-export const newestLedgerOf = ({ nodes }: TrafficContext): Ledger | undefined =>
+export const newestLedgerOf = ({ nodes }: WorkloadContext): Ledger | undefined =>
   nodes?.keys.flatMap((_, node) => (nodes.applicationOf(node) as Ledger | undefined) ?? []).sort((a, b) => b.height - a.height)[0];
 
 /** The rows of a table, each with its key and value in one object. None while the module is not active. */
@@ -67,13 +67,13 @@ export const allScriptActorsOf = (keys: WorkloadKeys, modules: readonly Scripted
   scriptedOf(keys, modules).flatMap(({ name }) => scriptActorsOf(keys, name));
 
 /** Scripts read a ledger, so none runs on real processes. */
-export function startScripts(context: TrafficContext, modules: readonly Scripted[]): void {
-  const { nodes, traffic, endsAtUs } = context;
+export function startScripts(context: WorkloadContext, modules: readonly Scripted[]): void {
+  const { nodes, workload, endsAtUs } = context;
   const newest = (): Ledger | undefined => newestLedgerOf(context);
 
   function attempt(run: { readonly script: Script; readonly own: ScriptContext }, step: Step | undefined, atUs: number): void {
     if (atUs >= endsAtUs()) return;
-    traffic.simulatedClient.later(atUs, () => {
+    workload.simulatedClient.later(atUs, () => {
       if (newest() === undefined) return attempt(run, step, atUs + RETRY_US);
       const current = step ?? run.script.next().value;
       if (current === undefined) return;
@@ -81,7 +81,7 @@ export function startScripts(context: TrafficContext, modules: readonly Scripted
       const made = current(run.own);
       if (typeof made === "boolean") return goOn(made, atUs);
       const onDone = (outcome: Outcome): void => goOn(outcome.type === "final" && outcome.code === 0, outcome.atUs);
-      traffic.simulatedClient.send({ client: CLIENT, ...made, onDone }, atUs);
+      workload.simulatedClient.send({ client: CLIENT, ...made, onDone }, atUs);
     });
   }
 

@@ -37,11 +37,11 @@ const KINDS: readonly Kind[] = [
 
 const RUN_MS = 12_000;
 /** Scenarios have keys of their own for the first two, and the third is for tests. */
-const NOT_DRAWN: readonly string[] = [revisionModule.name, fastFinality.name, lockers1.name];
+const NOT_SAMPLED: readonly string[] = [revisionModule.name, fastFinality.name, lockers1.name];
 
 /** The modules that seeds draw from, with those that have a legacy placement. */
 export const combinedModulesOf = (modules: readonly SimulatedModule[]): readonly SimulatedModule[] =>
-  modules.filter(({ name, state }) => state !== undefined && !NOT_DRAWN.includes(name));
+  modules.filter(({ name, state }) => state !== undefined && !NOT_SAMPLED.includes(name));
 
 export interface SeedOptions {
   readonly modules: readonly SimulatedModule[];
@@ -54,7 +54,7 @@ export interface SeedOptions {
 export function expandCombinedSeed(seed: number, { modules, hasConsensus, revision }: SeedOptions): Scenario {
   const stream = createStream(seed, "expand/combined");
   const kind = KINDS[seed % KINDS.length] as Kind;
-  const names = drawNames(stream, kind, modules);
+  const names = sampleNames(stream, kind, modules);
   const admission = kind.admission ?? stream.pick(["votes", "bonds", undefined, undefined]);
   const isAll = kind.chance === 1;
   const hasBridge = names.includes("bridges");
@@ -82,7 +82,7 @@ export function expandCombinedSeed(seed: number, { modules, hasConsensus, revisi
 }
 
 /** In list order, and closed under `needs`. */
-function drawNames(stream: Stream, { chance, always = [], never = [] }: Kind, modules: readonly SimulatedModule[]): readonly string[] {
+function sampleNames(stream: Stream, { chance, always = [], never = [] }: Kind, modules: readonly SimulatedModule[]): readonly string[] {
   const apis = declaredOf(combinedModulesOf(modules)).map(({ state }) => state.api);
   const drawn = new Set(apis.filter(({ name }) => (stream.chance(chance) || always.includes(name)) && !never.includes(name)));
   for (const { needs } of drawn) for (const needed of needs) drawn.add(needed);

@@ -13,13 +13,13 @@ import { assert } from "../../types/assert.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
 import { Height } from "../../types/ids.ts";
 import { createStream, type Stream } from "../trace/streams.ts";
-import type { Follower, FollowerContext } from "../workload/module_model.ts";
+import type { TestOracle, TestOracleContext } from "../workload/module_model.ts";
 import { readAndDryRun } from "./reads.ts";
 
 /** The mean time between two restores. */
 const RESTORE_EVERY_MS = 1_000;
 
-export function createTwins({ ledger, options, scenario }: FollowerContext): Follower {
+export function createTwins({ ledger, options, scenario }: TestOracleContext): TestOracle {
   const stream = createStream(scenario.seed, "restored twins");
   const twin = new RestoredTwin(ledger, options, stream);
   const successionMs = options.genesis.timeMs + stream.below(Math.ceil(scenario.phases.faultsMs * 0.75));

@@ -12,7 +12,7 @@ import { localErrorOf } from "../../types/modules/result_codes.ts";
 import type { Outcome } from "../../types/transactions/receipt_column.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
 import { restoreFrom } from "../combined/twins.ts";
-import { operation } from "../workload/traffic.ts";
+import { operation } from "../workload/sending.ts";
 import { encodeTransaction } from "../workload/transaction_bytes.ts";
 import { usOf } from "./clock.ts";
 

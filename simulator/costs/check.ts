@@ -2,25 +2,25 @@
 
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import type { LedgerOptions } from "../../ledger/ledger.ts";
-import type { Suites } from "../../ledger/modules/legacy.ts";
+import type { CryptoBackends } from "../../ledger/modules/legacy.ts";
 import { assert } from "../../types/assert.ts";
+import type { BlsBackend } from "../../types/backends.ts";
 import { WORK_PER_GAS } from "../../types/fees/work.ts";
 import { DECLARED_GAS_MAX } from "../../types/modules/costs.ts";
 import { changesOf } from "../../types/revisions.ts";
-import type { BlsSuite } from "../../types/suites.ts";
 import { type ObservedBlock, observeCombinedSeed } from "../combined/observe.ts";
 import { operationNamesOf } from "../combined/operations.ts";
 import { combinedModulesOf } from "../combined/seeds.ts";
 import type { LoadedChoice } from "../modules/choice.ts";
 import { lockers1 } from "../modules/lockers/api.ts";
 import { createStream } from "../trace/streams.ts";
-import { operation } from "../workload/traffic.ts";
+import { operation } from "../workload/sending.ts";
 import { Bench } from "./bench.ts";
 import { type Examination, Examiner } from "./examiner.ts";
 import { UNPRICED_TABLES } from "./exceptions.ts";
 import { declaredGasOf } from "./gas.ts";
 import { FIRST_STRANGER, fundingOf, SECOND_STRANGER } from "./strangers.ts";
-import { dollarsText, FILL_DOLLARS_MIN, TableJudge, type TableVerdict } from "./tables.ts";
+import { dollarsText, FILL_DOLLARS_MIN, TableValidator, type TableVerdict } from "./tables.ts";
 import { Timer, type Timing } from "./timing.ts";
 import { WorkTwin } from "./twin.ts";
 
@@ -29,7 +29,7 @@ export interface CostOptions extends LoadedChoice {
   /** They run in this order, until every operation has succeeded. */
   readonly seeds: readonly number[];
   /** The native suite, if it loads. */
-  readonly bls: BlsSuite | undefined;
+  readonly bls: BlsBackend | undefined;
 }
 
 export interface Finding {
@@ -64,7 +64,7 @@ export function checkCosts({ modules, chosen, revision, seeds, bls }: CostOption
     state === undefined || (name === lockers1.name && !chosen.includes(name)) ? [] : [state],
   );
   const { rowDeposits: hasDeposits, pricedWork: isPriced } = changesOf(revision);
-  const judge = new TableJudge(states, { hasDeposits });
+  const judge = new TableValidator(states, { hasDeposits });
   const progress = {
     judge,
     isWanted,
@@ -82,7 +82,7 @@ export function checkCosts({ modules, chosen, revision, seeds, bls }: CostOption
       const { options } = observed;
       shared ??= { ...progress, timer: createTimer(observed, { isExact: chosen.length > 0 }) };
       const chain = chains.get(options) ?? {
-        examiner: new Examiner(shared, { ...options, suites: options.suites && withRealTime(options.suites, bls) }, observed),
+        examiner: new Examiner(shared, { ...options, backends: options.backends && withRealTime(options.backends, bls) }, observed),
         twin: new WorkTwin(createStream(seed, "costs")),
       };
       chains.set(options, chain);
@@ -156,18 +156,18 @@ function createTimer({ options, block }: ObservedBlock, how: { readonly isExact:
 }
 
 /** Simulated signatures take no time, so each check of one also checks a real one. */
-function withRealTime(suites: Suites, bls: BlsSuite | undefined): Suites {
+function withRealTime(backends: CryptoBackends, bls: BlsBackend | undefined): CryptoBackends {
   const seed = new Uint8Array(32).fill(1);
   const [key, signature] = [ed25519PublicKeyOf(seed), signEd25519(seed, seed)];
   const secret = bls?.deriveSecretKey(seed);
   const signed = bls && secret && ([bls.publicKeyOf(secret), seed, bls.sign(secret, seed)] as const);
   const pair = (): boolean => signed === undefined || bls?.verify(...signed) === true;
   return {
-    verifyEd25519: (...given) => verifyEd25519(key, seed, signature) && suites.verifyEd25519(...given),
+    verifyEd25519: (...given) => verifyEd25519(key, seed, signature) && backends.verifyEd25519(...given),
     bls: {
-      verify: (...given) => pair() && suites.bls.verify(...given),
-      verifyPossession: (...given) => pair() && suites.bls.verifyPossession(...given),
-      verifyAggregate: (...given) => pair() && suites.bls.verifyAggregate(...given),
+      verify: (...given) => pair() && backends.bls.verify(...given),
+      verifyPossession: (...given) => pair() && backends.bls.verifyPossession(...given),
+      verifyAggregate: (...given) => pair() && backends.bls.verifyAggregate(...given),
     },
   };
 }

@@ -2,7 +2,7 @@
 
 import process from "node:process";
 import { EXIT_CODES } from "../../node/command/failure.ts";
-import { loadBlsSuite } from "../../node/machine/bls_suite.ts";
+import { loadBlsBackend } from "../../node/machine/bls_backend.ts";
 import { COVERING_SEEDS } from "../combined/observe.ts";
 import { combinedModulesOf } from "../combined/seeds.ts";
 import type { LoadedChoice } from "../modules/choice.ts";
@@ -21,12 +21,12 @@ const APPLICATION_SEEDS = [4, 8, 12, 16, 20, 24, 28, 32];
 
 export async function runCosts(command: CostsCommand): Promise<number> {
   const { chosen, applicationFile, moduleName, costs, json } = command;
-  const { suite, warning } = await loadBlsSuite();
+  const { suite, warning } = await loadBlsBackend();
   const isAlone = applicationFile !== undefined && moduleName === undefined;
   const modules = isAlone ? withoutOthers(command) : command.modules;
   const seeds = isAlone ? APPLICATION_SEEDS : COVERING_SEEDS;
   const report = checkCosts({ modules, chosen, seeds, revision: costs.revision, bls: warning === undefined ? suite : undefined });
-  (json ? process.stderr : process.stdout).write(describeReport(report, { hasAdvice: chosen.length > 0 }));
+  (json ? process.stderr : process.stdout).write(describeReport(report, { hasHint: chosen.length > 0 }));
   if (json) process.stdout.write(`${JSON.stringify({ type: "costs", ...report })}\n`);
   return report.findings.length === 0 ? EXIT_CODES.ok : EXIT_CODES.liveness;
 }
@@ -37,8 +37,8 @@ export function withoutOthers({ modules, chosen }: LoadedChoice): LoadedChoice["
   return modules.filter((module) => !declared.includes(module) || chosen.includes(module.name));
 }
 
-export function describeReport(report: CostReport, { hasAdvice }: { readonly hasAdvice: boolean }): string {
-  const advice = hasAdvice ? [...report.operations.map(describeOperation), ...report.tables.flatMap(describeTable), ""] : [];
+export function describeReport(report: CostReport, { hasHint }: { readonly hasHint: boolean }): string {
+  const advice = hasHint ? [...report.operations.map(describeOperation), ...report.tables.flatMap(describeTable), ""] : [];
   return `${[...advice, ...describeFindings(report)].join("\n")}\n`;
 }
 

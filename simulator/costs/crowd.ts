@@ -20,7 +20,7 @@ import {
   STRANGERS,
   sendingOf,
 } from "./strangers.ts";
-import { type Counts, DEFAULT_FIGURES, type Growth, type TableJudge } from "./tables.ts";
+import { type Counts, DEFAULT_FIGURES, type Growth, type TableValidator } from "./tables.ts";
 
 /** A recipe that adds rows. */
 export interface CrowdPlan extends Recipe {
@@ -40,10 +40,10 @@ const CROWD_SLOTS_MAX = 8_192;
 const DEPOSIT_RECORDS = "depositRecords";
 
 /** Judges what one stranger gets by repeating the operation. Returns a plan for many, unless none can send it or it adds no row. */
-export function planCrowd(bench: Bench, judge: TableJudge, name: string, whole: Recipe): CrowdPlan | undefined {
+export function planCrowd(bench: Bench, validator: TableValidator, name: string, whole: Recipe): CrowdPlan | undefined {
   const inFunded = <Result>(strangers: readonly AccountId[], body: (tally: Tally) => Result): Result =>
     bench.scope(() => {
-      const tally = new Tally(bench, judge, strangers);
+      const tally = new Tally(bench, validator, strangers);
       for (const sending of fundingOf(bench, strangers)) bench.send(sending);
       return body(tally);
     });
@@ -53,10 +53,10 @@ export function planCrowd(bench: Bench, judge: TableJudge, name: string, whole: 
       let before: Counts = new Map();
       for (const [at, sender] of strangers.entries()) {
         for (const step of recipe.setUp) bench.send(sendingOf(recipe, step, sender));
-        before = countsOf(bench, judge);
+        before = countsOf(bench, validator);
         bench.send(sendingOf(recipe, vary(recipe.input, field, at), sender));
       }
-      const grown = [...gainOf(before, countsOf(bench, judge)).keys()];
+      const grown = [...gainOf(before, countsOf(bench, validator)).keys()];
       return grown.filter((table) => table !== DEPOSIT_RECORDS && !table.startsWith(`${revision.name}.`)).join();
     });
   const fields = [undefined, ...whole.input.fields.map((field) => field.name)];
@@ -82,7 +82,7 @@ export function planCrowd(bench: Bench, judge: TableJudge, name: string, whole: 
       tally.endSetUp();
       for (let count = 0, failures = 0; count < REPEATS && failures < 3; count++)
         failures += Number(!send(sendingOf(whole, vary(input, field, count), FIRST_STRANGER)));
-      judge.judge(
+      validator.judge(
         tally.growth(`${name} by one stranger${field === undefined ? "" : ` with another ${field} each time`}`, REPEATED_ROWS_MIN),
       );
     });
@@ -91,27 +91,27 @@ export function planCrowd(bench: Bench, judge: TableJudge, name: string, whole: 
 }
 
 /** Lets many strangers follow the plan in blocks of the bench's own, so that hooks run. Returns them. */
-export function runCrowd(bench: Bench, judge: TableJudge, plan: CrowdPlan): readonly AccountId[] {
+export function runCrowd(bench: Bench, validator: TableValidator, plan: CrowdPlan): readonly AccountId[] {
   const fitting = [...plan.setUp, plan.input].flatMap(({ slots }) => {
     const gas = bench.priceOf(bench.transactionOf({ sender: plan.author, slots })).gas + bench.prepaidOf(slots).gas;
     return [CROWD_GAS_MAX / (gas + TRANSACTION_GAS), CROWD_SLOTS_MAX / slots.length];
   });
   const strangers = STRANGERS.slice(0, Math.max(2, Math.min(...fitting)));
-  const tally = new Tally(bench, judge, strangers);
+  const tally = new Tally(bench, validator, strangers);
   bench.execute(fundingOf(bench, strangers).map((sending) => bench.transactionOf(sending)));
   for (const step of plan.setUp) bench.execute(strangers.map((sender) => tally.pay(sendingOf(plan, step, sender))));
   tally.endSetUp();
   bench.execute(strangers.map((sender, at) => tally.pay(sendingOf(plan, vary(plan.input, plan.field, at), sender))));
   bench.execute([]);
   const growth = tally.growth(`${plan.name} by ${strangers.length} strangers`, Math.max(REPEATED_ROWS_MIN, strangers.length / 4));
-  judge.judge({ ...growth, byHooks: [...growth.rows.keys()].filter((table) => !plan.tables.includes(table)) });
+  validator.judge({ ...growth, byHooks: [...growth.rows.keys()].filter((table) => !plan.tables.includes(table)) });
   return strangers;
 }
 
 /** The rows and payments of some strangers, from before their funding on. */
 class Tally {
   readonly #bench: Bench;
-  readonly #judge: TableJudge;
+  readonly #validator: TableValidator;
   readonly #strangers: readonly AccountId[];
   readonly #first: Counts;
   readonly #firstDeposits: bigint;
@@ -121,11 +121,11 @@ class Tally {
   #gas = 0;
   #transactions = 0;
 
-  constructor(bench: Bench, judge: TableJudge, strangers: readonly AccountId[]) {
+  constructor(bench: Bench, validator: TableValidator, strangers: readonly AccountId[]) {
     this.#bench = bench;
-    this.#judge = judge;
+    this.#validator = validator;
     this.#strangers = strangers;
-    this.#first = countsOf(bench, judge);
+    this.#first = countsOf(bench, validator);
     this.#firstDeposits = this.#deposits;
   }
 
@@ -142,14 +142,14 @@ class Tally {
   }
 
   endSetUp(): void {
-    this.#afterSetUp = countsOf(this.#bench, this.#judge);
+    this.#afterSetUp = countsOf(this.#bench, this.#validator);
   }
 
   /** The simulator's fees and deposits are not those of `network init`, so they are converted. */
   growth(cause: string, rowsMin: number): Growth {
     const bench = this.#bench;
     const { assets, parameters } = bench.options.genesis;
-    const now = countsOf(bench, this.#judge);
+    const now = countsOf(bench, this.#validator);
     const gained = gainOf(this.#afterSetUp, now);
     const rows = new Map([...gained].filter(([table, count]) => count >= rowsMin && table !== DEPOSIT_RECORDS));
     const deposits = Number(this.#deposits - this.#firstDeposits);
@@ -178,8 +178,8 @@ class Tally {
   }
 }
 
-const countsOf = ({ ledger }: Bench, judge: TableJudge): Counts =>
-  new Map(ledger.query("tableSizes").map(({ table, count }) => [judge.fullNameOf(table), count]));
+const countsOf = ({ ledger }: Bench, validator: TableValidator): Counts =>
+  new Map(ledger.query("tableSizes").map(({ table, count }) => [validator.fullNameOf(table), count]));
 
 const gainOf = (before: Counts, after: Counts): Counts =>
   new Map([...after].map(([table, count]) => [table, count - (before.get(table) ?? 0)] as const).filter(([, gain]) => gain > 0));

@@ -4,20 +4,20 @@ import type { LedgerOptions } from "../../ledger/ledger.ts";
 import type { AccountId } from "../../types/ids.ts";
 import type { ObservedBlock } from "../combined/observe.ts";
 import type { ExecutedOperation } from "../combined/operations.ts";
-import { operation } from "../workload/traffic.ts";
+import { operation } from "../workload/sending.ts";
 import { Bench } from "./bench.ts";
 import { type CrowdPlan, planCrowd, runCrowd } from "./crowd.ts";
 import { transfersPerGasMaxOf } from "./exceptions.ts";
 import { findSlowHooks } from "./hooks.ts";
 import { type Input, inputOf, readdress, vary } from "./inputs.ts";
 import { FIRST_STRANGER, SECOND_STRANGER, sendingOf } from "./strangers.ts";
-import type { TableJudge } from "./tables.ts";
+import type { TableValidator } from "./tables.ts";
 import type { Subject, Timer } from "./timing.ts";
 
 /** What the chains of one check share. */
 export interface Examination {
   readonly timer: Timer;
-  readonly judge: TableJudge;
+  readonly judge: TableValidator;
   isWanted(operation: string): boolean;
   /** How often each operation has had each result, by "name result". */
   readonly seen: Map<string, number>;

@@ -2,7 +2,7 @@
 
 import type { AccountId } from "../../types/ids.ts";
 import { FUNDS } from "../workload/genesis.ts";
-import { operation } from "../workload/traffic.ts";
+import { operation } from "../workload/sending.ts";
 import type { Bench, Sending } from "./bench.ts";
 import { cheaperOf, type Input, idOf, readdress } from "./inputs.ts";
 

@@ -44,7 +44,7 @@ export interface TableVerdict extends TableCost {
 /** A table may have half of the rows that its parent would give it. Many have a row less than a power of two. */
 const FOLLOWER_SLACK = 2;
 
-export class TableJudge {
+export class TableValidator {
   readonly #hasDeposits: boolean;
   readonly #verdicts: Map<string, TableVerdict>;
   /** `tableSizes` names the tables of the kernel and of legacy modules without their owner. */

@@ -6,7 +6,7 @@ import { gasSlot, SLOT_GAS_MAX, WORK_BASE, WORK_PER_GAS } from "../../types/fees
 import type { AccountId } from "../../types/ids.ts";
 import { TRANSACTION_OPERATIONS_MAX } from "../../types/limits.ts";
 import { DECLARED_GAS_MAX } from "../../types/modules/costs.ts";
-import { linked } from "../workload/traffic.ts";
+import { linked } from "../workload/sending.ts";
 import { type Bench, FAILING, type Sending, type Slots } from "./bench.ts";
 import { threadUs } from "./clock.ts";
 import { type Input, mutantsOf } from "./inputs.ts";

@@ -8,15 +8,15 @@ import type { BlockHeader } from "../../types/blocks/block.ts";
 import type { BoundaryProof } from "../../types/blocks/boundary.ts";
 import { TimestampMs, ZERO_HASH } from "../../types/ids.ts";
 import { Signers } from "../../types/votes/validator_set.ts";
-import type { Ballot } from "../../types/votes/vote.ts";
+import type { VotePayload } from "../../types/votes/vote.ts";
+import type { Fixture } from "../cluster/fixture.ts";
 import type { Passing } from "../cluster/hooks.ts";
 import { signVote } from "../cluster/signing.ts";
 import { FIRST_REQUEST_ID } from "../cluster/state_sync.ts";
-import type { World } from "../cluster/world.ts";
 import type { EpochScenario, Stage } from "./scenario.ts";
 import { guardVotes, onFinal, proposeInstead, replaceFirst } from "./staging.ts";
 
-function ballotOf({ message }: Passing): Ballot | undefined {
+function payloadOf({ message }: Passing): VotePayload | undefined {
   if (message.type === "vote") return message.vote.ballot;
   return message.type === "certificate" ? message.certificate.ballot : undefined;
 }
@@ -57,7 +57,7 @@ function nameLess(stage: Stage): void {
     readyHeight = Math.min(readyHeight, ...readyHeightsIn(stage, node, durable));
   });
   stage.hooks.filter = (passing) => {
-    const ballot = ballotOf(passing);
+    const ballot = payloadOf(passing);
     return !isHeldBack || passing.to >= 2 || ballot?.kind !== "commit" || ballot.height < readyHeight;
   };
   proposeInstead(stage, (node, built) => {
@@ -79,19 +79,19 @@ function nameLess(stage: Stage): void {
 }
 
 /** Forges a second closing block for the same epoch, signed by a quorum of its keys. */
-function otherEnd(world: World, proof: BoundaryProof): BoundaryProof {
+function otherEnd(fixture: Fixture, proof: BoundaryProof): BoundaryProof {
   const closing = { ...proof.closing, timeMs: TimestampMs.of(proof.closing.timeMs + 1) };
   const { epoch, view, height } = closing;
   const ballot = { kind: "commit", epoch, view, height, blockHash: hashHeader(closing) } as const;
-  const votes = [0, 1, 2].map((node) => signVote(world, node, ballot));
+  const votes = [0, 1, 2].map((node) => signVote(fixture, node, ballot));
   const signers = Signers.of(votes.map(({ validator }) => validator));
-  const signature = world.bls.aggregate(votes.map((vote) => vote.signature)) as Uint8Array;
+  const signature = fixture.bls.aggregate(votes.map((vote) => vote.signature)) as Uint8Array;
   return { closing, nextSet: proof.nextSet, certificate: { ballot, signers, signature }, tail: undefined };
 }
 
 /** The departed member sends the conflicting proof to everybody, and to `syncingNode` as a response once that node has begun to load a
  *  snapshot. */
-function showOtherEnd({ cluster, hooks, onFact, expect }: Stage, syncingNode: number): void {
+function showOtherEnd({ cluster, hooks, onEvent, expect }: Stage, syncingNode: number): void {
   let show: (() => void) | undefined;
   let [isShown, hasLoaded] = [false, false];
   hooks.filter = ({ from, to, message }) => {
@@ -99,7 +99,7 @@ function showOtherEnd({ cluster, hooks, onFact, expect }: Stage, syncingNode: nu
     const { response } = message;
     if (response.type === "parts") show?.();
     if (from !== 0 || response.type !== "boundaries" || response.proofs[0] === undefined) return true;
-    const proof = otherEnd(cluster.world, response.proofs[0]);
+    const proof = otherEnd(cluster.fixture, response.proofs[0]);
     show = () => {
       isShown = true;
       cluster.transmit(0, to, { ...message, response: { type: "boundaries", proofs: [proof] } });
@@ -107,8 +107,8 @@ function showOtherEnd({ cluster, hooks, onFact, expect }: Stage, syncingNode: nu
     };
     return false;
   };
-  onFact((fact) => {
-    hasLoaded ||= fact.type === "started" && fact.validator === syncingNode && fact.restoredHeight !== undefined;
+  onEvent((event) => {
+    hasLoaded ||= event.type === "started" && event.validator === syncingNode && event.restoredHeight !== undefined;
   });
   expect("Whoever has seen two ends of one epoch begins with no snapshot.", () => isShown && !hasLoaded);
 }
@@ -143,7 +143,7 @@ export const BOUNDARY_SCENARIOS: readonly EpochScenario[] = [
     liars: [3],
     play(stage) {
       replaceFirst(stage);
-      const end = { nextSetHash: stage.cluster.world.validators.hash, closingHash: ZERO_HASH } as const;
+      const end = { nextSetHash: stage.cluster.fixture.validators.hash, closingHash: ZERO_HASH } as const;
       proposeInstead(stage, (node, built) => (node === 3 ? { ...built, header: { ...built.header, end } } : undefined));
     },
   },
@@ -154,7 +154,7 @@ export const BOUNDARY_SCENARIOS: readonly EpochScenario[] = [
     play(stage) {
       replaceFirst(stage);
       guardVotes(stage);
-      fromClosing(stage, (passing, _, { height }) => ballotOf(passing)?.kind === "commit" && ballotOf(passing)?.height === height);
+      fromClosing(stage, (passing, _, { height }) => payloadOf(passing)?.kind === "commit" && payloadOf(passing)?.height === height);
     },
   },
   {
@@ -188,7 +188,7 @@ export const BOUNDARY_SCENARIOS: readonly EpochScenario[] = [
       fromClosing(stage, (passing, sinceMs) => {
         const { from, to, message } = passing;
         if (message.type === "boundary") return sinceMs < 600;
-        return to !== 0 && (ballotOf(passing)?.kind === "commit" || (from === 0 && message.type === "status"));
+        return to !== 0 && (payloadOf(passing)?.kind === "commit" || (from === 0 && message.type === "status"));
       });
       onFinal(stage, (node, { epoch, end }) => {
         if (node === 0 && end !== undefined) stage.after(0, () => stage.crash(3));

@@ -5,24 +5,24 @@ import type { StoreId } from "../../types/ids.ts";
 import type { ValidatorSet } from "../../types/votes/validator_set.ts";
 import { changeOf } from "../workload/key_change.ts";
 import type { EpochScenario, Stage } from "./scenario.ts";
-import { accuse, demand, doubleVoteOf, memberOf, nodeOf, rotate, type Script, type Seen, scripted, signsIn } from "./slashing.ts";
+import { demand, doubleVoteOf, memberOf, nodeOf, reportViolation, rotate, type Script, type Seen, scripted, signsIn } from "./slashing.ts";
 
 const BOND = 1_000_000n;
-const ANSWER_MS = 500;
-const TIMES = { epochMsMin: 1, answerMs: ANSWER_MS, absentMs: ANSWER_MS } as const;
+const RESPONSE_MS = 500;
+const TIMES = { epochMsMin: 1, answerMs: RESPONSE_MS, absentMs: RESPONSE_MS } as const;
 const BYZANTINE = 1;
 
 /** Each registers and bonds, after the one before it. */
 function* enqueue(stage: Stage, nodes: readonly number[]): ReturnType<Script> {
   for (const node of nodes) {
-    stage.ask(node, { ...changeOf(stage.cluster.world, node, stage.accountOf(node)), type: "register", address: "" });
+    stage.ask(node, { ...changeOf(stage.cluster.fixture, node, stage.accountOf(node)), type: "register", address: "" });
     yield () => memberOf(stage, node) !== undefined;
     stage.ask(node, { type: "bond", amount: BOND });
   }
 }
 
 function* slash(stage: Stage, seen: Seen): ReturnType<Script> {
-  accuse(stage, { by: 0, to: 0, evidence: doubleVoteOf(stage, seen, BYZANTINE), set: seen.sets[0] as ValidatorSet });
+  reportViolation(stage, { by: 0, to: 0, evidence: doubleVoteOf(stage, seen, BYZANTINE), set: seen.sets[0] as ValidatorSet });
   yield () => memberOf(stage, BYZANTINE)?.convictedMs !== 0;
 }
 
@@ -32,7 +32,7 @@ const shieldSlashed: Script = function* (stage, seen) {
   yield* enqueue(stage, candidates);
   yield* slash(stage, seen);
   // The selection that was under way has to run out first.
-  yield 2 * ANSWER_MS;
+  yield 2 * RESPONSE_MS;
   demand(stage, "silent candidates delay the removal of a slashed validator by one selection.", stage.epochOf(0) === 1);
 };
 
@@ -49,7 +49,7 @@ const crowdOutSuccessor: Script = function* (stage, seen) {
 /** Seven validators take two newcomers at a time, so each selection with the honest one has a silent one too. */
 const spoilEverySelection: Script = function* (stage, seen) {
   const store = "e".repeat(32) as StoreId;
-  for (const node of [1, 2, 3, 4]) stage.ask(node, changeOf(stage.cluster.world, node, stage.accountOf(node), store));
+  for (const node of [1, 2, 3, 4]) stage.ask(node, changeOf(stage.cluster.fixture, node, stage.accountOf(node), store));
   yield () => memberOf(stage, 4)?.store === store;
   rotate(stage, { member: 5, node: 5 });
   yield signsIn(seen, 5, 1);

@@ -7,7 +7,7 @@ import type { BoundaryProof } from "../../types/blocks/boundary.ts";
 import { ANY_STORE } from "../../types/members/members.ts";
 import type { Validator } from "../../types/votes/validator_set.ts";
 import type { Violation } from "../checks/checker.ts";
-import type { Fact } from "../trace/facts.ts";
+import type { TraceEvent } from "../trace/events.ts";
 
 type Report = (violation: Pick<Violation, "invariant" | "kind" | "validators" | "detail">) => void;
 
@@ -17,7 +17,7 @@ const faults = (count: number): number => Math.floor((count - 1) / 3);
 type NamedValidator = Pick<Validator, "ed25519PublicKey" | "seat">;
 
 /** `genesis`: the first set. */
-export function createEpochChecks(report: Report, genesis: readonly NamedValidator[]): (fact: Fact) => void {
+export function createEpochChecks(report: Report, genesis: readonly NamedValidator[]): (event: TraceEvent) => void {
   /** By height. */
   const blocks = new Map<number, { readonly hash: string; readonly by: number }>();
   /** By epoch: the closing block and the set that comes next. */
@@ -90,56 +90,56 @@ export function createEpochChecks(report: Report, genesis: readonly NamedValidat
       unsafe("validity", [node], `Node ${node} proposes more at height ${height} than the end of epoch ${header.epoch}.`);
   }
 
-  return (fact) => {
-    switch (fact.type) {
+  return (event) => {
+    switch (event.type) {
       case "finalized":
-        for (const { header, blockHash } of fact.blocks) {
+        for (const { header, blockHash } of event.blocks) {
           const known = blocks.get(header.height);
           if (known !== undefined && known.hash !== blockHash)
             unsafe(
               "agreement",
-              [known.by, fact.validator],
-              `Nodes ${known.by} and ${fact.validator} hold different blocks of height ${header.height} as final.`,
+              [known.by, event.validator],
+              `Nodes ${known.by} and ${event.validator} hold different blocks of height ${header.height} as final.`,
             );
-          blocks.set(header.height, known ?? { hash: blockHash, by: fact.validator });
+          blocks.set(header.height, known ?? { hash: blockHash, by: event.validator });
           if (header.end !== undefined && header.end.closingHash !== ZERO)
-            unsafe("ancestry", [fact.validator], `A tail block became final at height ${header.height}.`);
+            unsafe("ancestry", [event.validator], `A tail block became final at height ${header.height}.`);
         }
         return;
       case "signedVote": {
-        const { epoch, view, kind, blockHash: hash } = fact.vote.ballot;
-        return once(fact.validator, { epoch, view, kind, hash });
+        const { epoch, view, kind, blockHash: hash } = event.vote.ballot;
+        return once(event.validator, { epoch, view, kind, hash });
       }
       case "signedProposal": {
-        const { header } = fact.proposal;
-        onProposal(fact.validator, header);
-        return once(fact.validator, { epoch: header.epoch, view: header.view, kind: "proposal", hash: hashHeader(header) });
+        const { header } = event.proposal;
+        onProposal(event.validator, header);
+        return once(event.validator, { epoch: header.epoch, view: header.view, kind: "proposal", hash: hashHeader(header) });
       }
       // A power cut may lose finality that no later write depends on.
       case "started":
-        return void stored.delete(fact.validator);
+        return void stored.delete(event.validator);
       case "epochBegan":
-        reported.set(fact.validator, fact.domain.epoch);
-        return void stored.set(fact.validator, stored.get(fact.validator) ?? fact.domain.epoch);
+        reported.set(event.validator, event.domain.epoch);
+        return void stored.set(event.validator, stored.get(event.validator) ?? event.domain.epoch);
       case "saved":
-        for (const proof of fact.durable.boundaries ?? []) onBoundary(fact.validator, proof);
+        for (const proof of event.durable.boundaries ?? []) onBoundary(event.validator, proof);
         return;
       case "evidence":
-        return unsafe("noHonestAccused", [fact.validator], `Node ${fact.validator} accuses an honest validator.`);
+        return unsafe("noHonestAccused", [event.validator], `Node ${event.validator} accuses an honest validator.`);
       case "penalized":
-        return unsafe("noHonestAccused", [fact.validator], `Node ${fact.validator} blames an honest node: ${fact.reason}.`);
+        return unsafe("noHonestAccused", [event.validator], `Node ${event.validator} blames an honest node: ${event.reason}.`);
       case "diverged":
         return unsafe(
           "stateRoots",
-          [fact.validator],
-          `Node ${fact.validator} differs from what a quorum certified at height ${fact.height}.`,
+          [event.validator],
+          `Node ${event.validator} differs from what a quorum certified at height ${event.height}.`,
         );
       case "halted":
         return report({
           invariant: "noCrash",
           kind: "crash",
-          validators: [fact.validator],
-          detail: `Node ${fact.validator}: ${fact.error}`,
+          validators: [event.validator],
+          detail: `Node ${event.validator}: ${event.error}`,
         });
       default:
         return;

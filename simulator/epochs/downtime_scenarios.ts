@@ -37,7 +37,7 @@ const haltOnLeave: Script = function* (stage) {
 
 /** E42, E43: the leave waits for a quorum of the next set, and blocks no other change meanwhile. */
 const leaveTwoDown: Script = function* (stage, seen) {
-  yield () => stage.cluster.world.sealing === undefined || nodeOf(stage, 0).keygen?.live !== undefined;
+  yield () => stage.cluster.fixture.sealing === undefined || nodeOf(stage, 0).keygen?.live !== undefined;
   for (const node of [5, 6]) stage.crash(node);
   stage.leave(4);
   yield* expectOldSetGoesOn(stage);

@@ -11,12 +11,12 @@ import type { SyncRequest } from "../../types/sync/sync_request.ts";
 import { domainOf } from "../../types/votes/signing.ts";
 import { Signers, type ValidatorSetContext } from "../../types/votes/validator_set.ts";
 import type { Certificate } from "../../types/votes/vote.ts";
+import type { Fixture } from "../cluster/fixture.ts";
 import { signVote } from "../cluster/signing.ts";
 import type { SimulatedValidator } from "../cluster/simulated_validator.ts";
 import { FIRST_REQUEST_ID } from "../cluster/state_sync.ts";
-import type { World } from "../cluster/world.ts";
 import type { SimulatedModule } from "../module_sim.ts";
-import type { WireMessage } from "../trace/facts.ts";
+import type { WireMessage } from "../trace/events.ts";
 import { beginEpochScenario } from "./run_scenario.ts";
 import type { EpochScenario, Stage } from "./scenario.ts";
 import { nodeOf, rotate } from "./slashing.ts";
@@ -68,24 +68,24 @@ export function forgeChain(
 
 /** Puts the false state of `offer` under a header that extends the true chain, so that its parent hashes lead to any true checkpoint. */
 export function graft(stage: Stage, { offer, chain, onto }: { offer: Offered; chain: FalseChain; onto: SimulatedValidator }): Offered {
-  const { world } = stage.cluster;
+  const { fixture } = stage.cluster;
   const [naming] = offer.headers;
   const parent = naming && onto.disk.store.finality(Height.previous(naming.height));
   assert(naming !== undefined && parent !== undefined, "the true chain is as long as the false one");
   const header = { ...naming, parentHash: parent.blockHash, parentView: parent.view };
-  const signers = followStoredSets(world.validators, chain.node.disk.store)(Height.previous(header.height)).validators;
-  return { ...offer, headers: [header], certificate: certify(world, header, signers) };
+  const signers = followStoredSets(fixture.validators, chain.node.disk.store)(Height.previous(header.height)).validators;
+  return { ...offer, headers: [header], certificate: certify(fixture, header, signers) };
 }
 
-function certify(world: World, header: BlockHeader, validators: ValidatorSetContext): Certificate {
+function certify(fixture: Fixture, header: BlockHeader, validators: ValidatorSetContext): Certificate {
   const { epoch, view, height } = header;
   const ballot = { kind: "commit", epoch, view, height, blockHash: hashHeader(header) } as const;
-  const domain = domainOf(world.chainId, validators);
+  const domain = domainOf(fixture.chainId, validators);
   const votes = validators.set.validators.flatMap(({ ed25519PublicKey }, index) => {
-    const node = world.storeKeys.indexOf(ed25519PublicKey);
-    return [...RETIRED, ...FORGER_KEYS].includes(node) ? [signVote(world, node, ballot, { domain, self: ValidatorIndex.of(index) })] : [];
+    const node = fixture.storeKeys.indexOf(ed25519PublicKey);
+    return [...RETIRED, ...FORGER_KEYS].includes(node) ? [signVote(fixture, node, ballot, { domain, self: ValidatorIndex.of(index) })] : [];
   });
-  const signature = world.bls.aggregate(votes.map((vote) => vote.signature)) as Uint8Array;
+  const signature = fixture.bls.aggregate(votes.map((vote) => vote.signature)) as Uint8Array;
   return { ballot, signers: Signers.of(votes.map(({ validator }) => validator)), signature };
 }
 

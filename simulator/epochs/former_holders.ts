@@ -2,7 +2,7 @@
  *  each earlier sharing they try to decrypt a message sealed to the current key. Written without the product's count of holders. */
 
 import { ValidatorIndex } from "../../types/ids.ts";
-import type { SealingKey, SealingSuite } from "../../types/sealing/sealing.ts";
+import type { SealingBackend, SealingKey } from "../../types/sealing/sealing.ts";
 import type { Stage } from "./scenario.ts";
 import { demand } from "./slashing.ts";
 
@@ -16,36 +16,36 @@ interface KeptSharing {
 }
 
 export function attackWithFormerShares(stage: Stage): void {
-  const { world } = stage.cluster;
-  const fromHeight = world.scenario.members?.parameters.epochRules2FromHeight ?? Number.POSITIVE_INFINITY;
+  const { fixture } = stage.cluster;
+  const fromHeight = fixture.scenario.members?.parameters.epochRules2FromHeight ?? Number.POSITIVE_INFINITY;
   const sharings = new Map<number, KeptSharing>();
   const sets = new Map<number, readonly number[]>();
-  stage.onFact((fact) => {
-    for (const { nextSet } of fact.type === "saved" ? (fact.durable.boundaries ?? []) : []) {
-      const nodes = nextSet.validators.map(({ ed25519PublicKey }) => world.storeKeys.indexOf(ed25519PublicKey));
+  stage.onEvent((event) => {
+    for (const { nextSet } of event.type === "saved" ? (event.durable.boundaries ?? []) : []) {
+      const nodes = nextSet.validators.map(({ ed25519PublicKey }) => fixture.storeKeys.indexOf(ed25519PublicKey));
       sets.set(nextSet.epoch, nodes);
     }
-    if (fact.type !== "keyLive" || fact.secretShare === undefined) return;
-    const { key, activationHeight, validator } = fact;
-    const epoch = fact.handed?.epoch ?? 0;
+    if (event.type !== "keyLive" || event.secretShare === undefined) return;
+    const { key, activationHeight, validator } = event;
+    const epoch = event.handed?.epoch ?? 0;
     const isNew = !sharings.has(epoch);
     const sharing = sharings.get(epoch) ?? { key, activationHeight, shares: new Map(), revealed: new Set() };
     sharings.set(epoch, sharing);
-    sharing.shares.set(validator, fact.secretShare);
-    if (fact.isSharePublic) sharing.revealed.add(validator);
+    sharing.shares.set(validator, event.secretShare);
+    if (event.isSharePublic) sharing.revealed.add(validator);
     if (isNew && epoch > 0 && activationHeight > fromHeight) stage.after(0, () => attack(epoch, key));
   });
 
   function attack(epoch: number, key: SealingKey): void {
     const present = sets.get(epoch);
     if (present === undefined) return stage.after(1, () => attack(epoch, key));
-    const isOpened = [...sharings].some(([earlier, sharing]) => earlier < epoch && opens(world.suite, { sharing, key, present }));
+    const isOpened = [...sharings].some(([earlier, sharing]) => earlier < epoch && opens(fixture.suite, { sharing, key, present }));
     demand(stage, "E44: former holders and f of the present validators open nothing that is sealed to the present key.", !isOpened);
   }
 }
 
 function opens(
-  suite: SealingSuite,
+  suite: SealingBackend,
   { sharing, key, present }: { readonly sharing: KeptSharing; readonly key: SealingKey; readonly present: readonly number[] },
 ): boolean {
   const holders = [...sharing.shares.keys()];

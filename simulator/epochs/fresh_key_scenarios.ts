@@ -19,10 +19,10 @@ function expectOutcomes(stage: Stage): void {
     for (const bytes of isTaken ? effect.transactions : []) if (bytes[0] === TRANSACTION_KINDS.sealed) taken.add(hashTransaction(bytes));
     return false;
   };
-  stage.onFact((fact) => {
-    if (!("validator" in fact) || fact.validator !== 0) return;
-    if (fact.type === "dropped" && fact.refusal.code === "sealingKeyReplaced") returned.add(fact.hash);
-    for (const { header, receipts } of fact.type === "finalized" ? fact.blocks : []) {
+  stage.onEvent((event) => {
+    if (!("validator" in event) || event.validator !== 0) return;
+    if (event.type === "dropped" && event.refusal.code === "sealingKeyReplaced") returned.add(event.hash);
+    for (const { header, receipts } of event.type === "finalized" ? event.blocks : []) {
       const opened = receipts.slice(0, header.sealedCount).filter(({ code }) => code === 0);
       for (const { hash } of opened) executed.add(hash);
       orderedCount += header.sealedCount;

@@ -68,8 +68,8 @@ export const LINK_SCENARIOS: readonly EpochScenario[] = [
       const heal = cutOff(stage, [5, 6], newcomer);
       stage.crash(silent);
       stage.after(300, () => [silent, newcomer].forEach(stage.join));
-      stage.onFact((fact) => {
-        if (fact.type === "epochBegan" && fact.domain.epoch === 1) stage.after(0, heal);
+      stage.onEvent((event) => {
+        if (event.type === "epochBegan" && event.domain.epoch === 1) stage.after(0, heal);
       });
     },
   },

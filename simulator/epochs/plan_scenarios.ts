@@ -8,11 +8,11 @@ import type { Values } from "../../types/modules/declaration.ts";
 import { fastFinality } from "../../types/modules/fast_finality.ts";
 import { type PlannedModule, planOperations, planSigningBytes } from "../../types/modules/upgrade_plan.ts";
 import { buildTransaction } from "../../types/transactions/transaction.ts";
-import { timeoutBallot } from "../../types/votes/vote.ts";
+import { timeoutPayload } from "../../types/votes/vote.ts";
 import { signVote } from "../cluster/signing.ts";
 import { BUILDER_BOND_MIN } from "../workload/genesis.ts";
 import type { EpochScenario, Stage } from "./scenario.ts";
-import { accusationOf, nodeOf, type Script, scripted } from "./slashing.ts";
+import { nodeOf, type Script, scripted, violationReportOf } from "./slashing.ts";
 import { onFinal } from "./staging.ts";
 import { askTooEarly, BYZANTINE, replaceAfterSwitch, SWITCH_HEIGHT } from "./switch_scenarios.ts";
 
@@ -20,7 +20,7 @@ const PAYER = 2;
 
 /** The entries for the scenario's members, and for its builders if it has some. */
 function plannedMembersOf(stage: Stage): readonly PlannedModule[] {
-  const { modules, scenario } = stage.cluster.world;
+  const { modules, scenario } = stage.cluster.fixture;
   const planned = (name: string, parameters: Values): PlannedModule => {
     const api = modules.find((module) => module.name === name)?.state?.api;
     assert(api !== undefined, "the simulator has the modules that the plan names");
@@ -33,7 +33,7 @@ function plannedMembersOf(stage: Stage): readonly PlannedModule[] {
 
 /** All validators but the last sign a plan for SWITCH_HEIGHT. */
 function submitPlan(stage: Stage, modules: readonly PlannedModule[]): void {
-  const { chainId, ed25519, ed25519SecretKeys, genesis } = stage.cluster.world;
+  const { chainId, ed25519, ed25519SecretKeys, genesis } = stage.cluster.fixture;
   const signBy = (node: number, message: Uint8Array): Uint8Array => ed25519.sign(ed25519SecretKeys[node] as Uint8Array, message);
   const plan = { name: "upgrade", sequence: 1, height: SWITCH_HEIGHT, modules };
   const signatures = genesis.validators.slice(0, -1).map((_, node) => ({
@@ -70,10 +70,10 @@ function playPlan(stage: Stage): void {
 }
 
 /** FF11: a timeout and a fast vote of the Byzantine validator in one view. */
-function fastPairOf({ cluster: { world } }: Stage, view: View) {
-  const timeout = timeoutBallot(Epoch.ZERO, view);
+function fastPairOf({ cluster: { fixture } }: Stage, view: View) {
+  const timeout = timeoutPayload(Epoch.ZERO, view);
   const fastVote = { ...timeout, kind: "fastVote", height: Height.of(1), blockHash: "ee".repeat(32) as BlockHash } as const;
-  return { type: "doubleVote", first: signVote(world, BYZANTINE, timeout), second: signVote(world, BYZANTINE, fastVote) } as const;
+  return { type: "doubleVote", first: signVote(fixture, BYZANTINE, timeout), second: signVote(fixture, BYZANTINE, fastVote) } as const;
 }
 
 const equivocatesAfterPlan: Script = function* (stage, { votes }) {
@@ -154,9 +154,9 @@ export const PLAN_SCENARIOS: readonly EpochScenario[] = [
     snapshotBlocks: 1,
     liars: [BYZANTINE],
     play(stage) {
-      const { set } = stage.cluster.world.validators;
+      const { set } = stage.cluster.fixture.validators;
       submitPlan(stage, [plannedModuleOf(fastFinality)]);
-      askTooEarly(stage, "fastFinalityOff", accusationOf(stage, { by: 1, evidence: fastPairOf(stage, View.of(1)), set }));
+      askTooEarly(stage, "fastFinalityOff", violationReportOf(stage, { by: 1, evidence: fastPairOf(stage, View.of(1)), set }));
       restartAroundPlan(stage);
       scripted(equivocatesAfterPlan, [BYZANTINE])(stage);
     },

@@ -60,9 +60,9 @@ interface Play {
 async function run(modules: readonly SimulatedModule[]): Promise<EpochScenarioResult> {
   const disks: FileDisk[] = [];
   const epochRun = beginEpochScenario(SCENARIO, modules, []);
-  const { world, nodes } = epochRun.stage.cluster;
+  const { fixture, nodes } = epochRun.stage.cluster;
   for (const node of nodes.slice(0, VALIDATORS)) {
-    const identity = { chainId: world.chainId, validatorKey: world.storeKeys[node.index] as string };
+    const identity = { chainId: fixture.chainId, validatorKey: fixture.storeKeys[node.index] as string };
     node.disk = await createFileDisk({ identity, storeId: node.disk.storeId, limits: LIMITS });
     disks.push(node.disk as FileDisk);
   }

@@ -42,14 +42,14 @@ function* retireKeys(stage: Stage, fromHeight: number): ReturnType<Script> {
 /** Checks that a node starts only from a state that the true chain had. */
 function expectTrueStates(stage: Stage): void {
   const roots = new Map<number, string>();
-  stage.onFact((fact) => {
-    if (fact.type === "finalized")
-      for (const { header, stateRoot } of fact.blocks) roots.set(header.height, roots.get(header.height) ?? stateRoot);
-    if (fact.type === "refusedStart") stage.cluster.emit({ ...fact, type: "halted", error: fact.reason });
-    if (fact.type !== "started" || fact.restoredHeight === undefined) return;
-    const { root } = nodeOf(stage, fact.validator).disk.store.recovered.snapshot ?? {};
-    if (root === roots.get(fact.restoredHeight)) return;
-    const { atUs, validator, restoredHeight } = fact;
+  stage.onEvent((event) => {
+    if (event.type === "finalized")
+      for (const { header, stateRoot } of event.blocks) roots.set(header.height, roots.get(header.height) ?? stateRoot);
+    if (event.type === "refusedStart") stage.cluster.emit({ ...event, type: "halted", error: event.reason });
+    if (event.type !== "started" || event.restoredHeight === undefined) return;
+    const { root } = nodeOf(stage, event.validator).disk.store.recovered.snapshot ?? {};
+    if (root === roots.get(event.restoredHeight)) return;
+    const { atUs, validator, restoredHeight } = event;
     stage.cluster.emit({
       type: "halted",
       atUs,
@@ -69,7 +69,7 @@ function* meetNewcomer(stage: Stage, checkpoint: Checkpoint | undefined, how: Om
 }
 
 const checkpointNow = (stage: Stage): Checkpoint | undefined =>
-  checkpointAt(stage.cluster.world, nodeOf(stage, HONEST).disk.store, Height.of(heightOf(stage, HONEST)));
+  checkpointAt(stage.cluster.fixture, nodeOf(stage, HONEST).disk.store, Height.of(heightOf(stage, HONEST)));
 
 /** The state comes from the false chain, headers and blocks from the true one. */
 const servingGraft =
@@ -84,7 +84,7 @@ const servingGraft =
  *  the true ones. */
 const graftAbove = (how: { hasSuccessors: boolean; hidesEnds: boolean; namesSet: boolean }): Script =>
   function* (stage) {
-    const chain = forgeChain(BASE, stage.cluster.world.modules, how);
+    const chain = forgeChain(BASE, stage.cluster.fixture.modules, how);
     yield* retireKeys(stage, 1);
     yield () => heightOf(stage, HONEST) > chain.node.status.finalHeight;
     const named = checkpointNow(stage) as Checkpoint;
@@ -99,7 +99,7 @@ const graftAbove = (how: { hasSuccessors: boolean; hidesEnds: boolean; namesSet:
 /** A false state of the first epoch, at a height that the first epoch really had. */
 const graftBelow = ({ hasCheckpoint }: { readonly hasCheckpoint: boolean }): Script =>
   function* (stage) {
-    const chain = forgeChain(BASE, stage.cluster.world.modules, { hasSuccessors: false });
+    const chain = forgeChain(BASE, stage.cluster.fixture.modules, { hasSuccessors: false });
     const offer = chain.offerAbove(APART);
     yield* retireKeys(stage, chain.node.status.finalHeight + 1);
     const answer = servingGraft(chain, graft(stage, { offer, chain, onto: nodeOf(stage, LIAR) }), { hidesEnds: false });
@@ -128,7 +128,7 @@ export const RETIRED_KEY_SCENARIOS: readonly EpochScenario[] = [
     "running",
     "A validator that is in step is offered a longer chain, certified by the set with which its process began.",
     function* (stage) {
-      const chain = forgeChain(BASE, stage.cluster.world.modules, { hasSuccessors: false });
+      const chain = forgeChain(BASE, stage.cluster.fixture.modules, { hasSuccessors: false });
       yield* retireKeys(stage, 1);
       // State sync learns of the last boundary on its next tick.
       yield 600;
@@ -170,7 +170,7 @@ export const RETIRED_KEY_SCENARIOS: readonly EpochScenario[] = [
     "first-to-answer",
     "A newcomer without a checkpoint has loaded a whole false chain before the true ends of epochs arrive.",
     function* (stage) {
-      const chain = forgeChain(BASE, stage.cluster.world.modules, { hasSuccessors: false });
+      const chain = forgeChain(BASE, stage.cluster.fixture.modules, { hasSuccessors: false });
       chain.offerAbove(APART);
       yield* retireKeys(stage, 3 * APART);
       yield* meetNewcomer(stage, undefined, { epoch: 0, answer: chain.answer, aloneMs: 0, othersLateMs: 200 });

@@ -7,11 +7,11 @@ import { memberRequestSigningBytes, signedMemberRequestCodec } from "../../types
 import { buildTransaction, OPERATION_KINDS } from "../../types/transactions/transaction.ts";
 import type { Violation } from "../checks/checker.ts";
 import { createSimulatedCluster, type SimulatedCluster } from "../cluster/cluster.ts";
-import { createWorld, type World } from "../cluster/world.ts";
+import { createFixture, type Fixture } from "../cluster/fixture.ts";
 import type { SimulatedModule } from "../module_sim.ts";
 import { DEFAULT_MEMBERS, DEFAULT_PROTOCOL, DEFAULT_TOPOLOGY, DEFAULT_WORKLOAD, defaultPhases } from "../scenario/defaults.ts";
 import type { Scenario } from "../scenario/manifest.ts";
-import type { Fact } from "../trace/facts.ts";
+import type { TraceEvent } from "../trace/events.ts";
 import { changeOf } from "../workload/key_change.ts";
 import { createEpochChecks } from "./checks.ts";
 import type { EpochScenario, Stage } from "./scenario.ts";
@@ -46,7 +46,7 @@ export interface EpochScenarioRun {
 export function playEpochScenario(
   plan: EpochScenario,
   modules: readonly SimulatedModule[],
-  observers: readonly ((fact: Fact) => void)[] = [],
+  observers: readonly ((event: TraceEvent) => void)[] = [],
 ): EpochScenarioResult {
   const run = beginEpochScenario(plan, modules, observers);
   run.start();
@@ -57,29 +57,29 @@ export function playEpochScenario(
 export function beginEpochScenario(
   plan: EpochScenario,
   modules: readonly SimulatedModule[],
-  observers: readonly ((fact: Fact) => void)[],
+  observers: readonly ((event: TraceEvent) => void)[],
 ): EpochScenarioRun {
-  const world = worldOf(plan, modules);
+  const fixture = fixtureOf(plan, modules);
   let violation: Violation | undefined;
   const check = createEpochChecks((found) => {
     violation ??= { ...found, atUs: cluster.scheduler.nowUs };
-  }, world.validators.set.validators);
+  }, fixture.validators.set.validators);
   const heights = new Array<number>(plan.nodes).fill(0);
   /** Nodes that have started from a snapshot by state sync. */
   const joined = new Set<number>();
   const watch = createWatch();
   const cluster: SimulatedCluster = createSimulatedCluster({
-    world,
+    fixture,
     isShuffled: false,
     onActs: () => undefined,
     onBuildable: (_, opportunity) => sealed?.onBuildable(opportunity),
     observers: [
       ...observers,
-      (fact) => (isLiarBlamed(plan, fact) ? undefined : check(fact)),
+      (event) => (isLiarBlamed(plan, event) ? undefined : check(event)),
       watch.observe,
-      (fact) => {
-        if (fact.type === "finalized") heights[fact.validator] = fact.blocks.at(-1)?.header.height ?? 0;
-        if (fact.type === "started" && (fact.restoredHeight ?? 0) > (heights[fact.validator] as number)) joined.add(fact.validator);
+      (event) => {
+        if (event.type === "finalized") heights[event.validator] = event.blocks.at(-1)?.header.height ?? 0;
+        if (event.type === "started" && (event.restoredHeight ?? 0) > (heights[event.validator] as number)) joined.add(event.validator);
       },
     ],
   });
@@ -103,7 +103,7 @@ export function beginEpochScenario(
     stage,
     start() {
       for (let node = 0; node < plan.nodes; node++) cluster.startValidator(node);
-      sendTransfers(stage, world, plan.transferMs ?? TRANSFER_MS);
+      sendTransfers(stage, fixture, plan.transferMs ?? TRANSFER_MS);
       sealed = startSealedPlay(stage, plan);
       plan.play(stage);
       poll();
@@ -120,16 +120,16 @@ export function beginEpochScenario(
   };
 }
 
-function worldOf(plan: EpochScenario, modules: readonly SimulatedModule[]): World {
+function fixtureOf(plan: EpochScenario, modules: readonly SimulatedModule[]): Fixture {
   const scenario = { ...scenarioOf(plan), ...sealedPlanOf(plan) };
-  const world = createWorld(scenario, {
+  const fixture = createFixture(scenario, {
     modules,
     tier: "fast",
     switches: plan.isActivatedByPlan ? {} : undefined,
     change: (genesis, accounts) =>
       withOwners(plan.isActivatedByPlan ? withoutBuilders(genesis) : genesis, [...accounts, ...sealedAccountsOf(plan)]),
   });
-  return withCheats(world, plan);
+  return withCheats(fixture, plan);
 }
 
 function stuck(plan: EpochScenario, stage: Stage, heights: readonly number[], atUs: number, owed = ""): Violation {
@@ -185,14 +185,14 @@ const withoutBuilders = (genesis: Genesis): Genesis => ({ ...genesis, parameters
 
 const ISSUER = "01".repeat(32) as AccountId;
 
-function createStage(cluster: SimulatedCluster, { nodes }: EpochScenario, { onFact, expect }: Watch): Stage {
-  const { world, scheduler } = cluster;
+function createStage(cluster: SimulatedCluster, { nodes }: EpochScenario, { onEvent, expect }: Watch): Stage {
+  const { fixture, scheduler } = cluster;
   const nonces = new Array<number>(nodes).fill(0);
   const saveListeners: Parameters<Stage["onSave"]>[0][] = [];
   cluster.onSave = (node, durable, edge) => {
     for (const listener of saveListeners) listener(node, durable, edge);
   };
-  const accountOf = (node: number): AccountId => world.storeKeys[node] as AccountId;
+  const accountOf = (node: number): AccountId => fixture.storeKeys[node] as AccountId;
 
   function submit(bytes: Uint8Array): void {
     for (const { state, index } of cluster.nodes) if (state === "up") cluster.nodes[index]?.submit(bytes, 0);
@@ -202,10 +202,10 @@ function createStage(cluster: SimulatedCluster, { nodes }: EpochScenario, { onFa
     cluster,
     hooks: cluster.hooks,
     accountOf,
-    onFact,
+    onEvent,
     expect,
     join(node) {
-      stage.ask(node, { ...changeOf(world, node, accountOf(node)), type: "register", address: "" });
+      stage.ask(node, { ...changeOf(fixture, node, accountOf(node)), type: "register", address: "" });
       scheduler.after(300_000, () => {
         for (let other = 0; other < nodes; other++) {
           if (other !== node) stage.ask(other, { type: "approve", member: accountOf(node), isExpulsion: false });
@@ -227,14 +227,14 @@ function createStage(cluster: SimulatedCluster, { nodes }: EpochScenario, { onFa
     requestOf(node, operation) {
       const nonce = stage.nextNonce(node);
       const request = {
-        chainId: world.chainId,
+        chainId: fixture.chainId,
         sender: accountOf(node),
         nonce,
         expiryHeight: Height.of(1_000_000),
         feeMax: 100_000n,
         operation,
       };
-      const signature = world.ed25519.sign(world.ed25519SecretKeys[node] as Uint8Array, memberRequestSigningBytes(request));
+      const signature = fixture.ed25519.sign(fixture.ed25519SecretKeys[node] as Uint8Array, memberRequestSigningBytes(request));
       return signedMemberRequestCodec.encode({ request, signature });
     },
     epochOf: (node) => cluster.nodes[node]?.replica?.status.epoch,
@@ -247,7 +247,11 @@ function createStage(cluster: SimulatedCluster, { nodes }: EpochScenario, { onFa
 }
 
 /** Some traffic, so that blocks have content: the last node's account pays the first one's. */
-function sendTransfers({ cluster, accountOf, nextNonce }: Stage, { chainId, ed25519, ed25519SecretKeys }: World, transferMs: number): void {
+function sendTransfers(
+  { cluster, accountOf, nextNonce }: Stage,
+  { chainId, ed25519, ed25519SecretKeys }: Fixture,
+  transferMs: number,
+): void {
   const payer = ed25519SecretKeys.length - 1;
   let turn = 0;
   const send = (): void => {

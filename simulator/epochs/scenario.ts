@@ -7,9 +7,9 @@ import type { MemberOperation } from "../../types/members/member_request.ts";
 import type { MembersParameters } from "../../types/members/members.ts";
 import type { KeygenCheat } from "../byzantine/strategy.ts";
 import type { SimulatedCluster } from "../cluster/cluster.ts";
+import type { Fixture } from "../cluster/fixture.ts";
 import type { Hooks } from "../cluster/hooks.ts";
-import type { World } from "../cluster/world.ts";
-import type { Fact } from "../trace/facts.ts";
+import type { TraceEvent } from "../trace/events.ts";
 
 /** The actions available to a scenario. A member is named by the number of the node whose keys it has. */
 export interface Stage {
@@ -24,7 +24,7 @@ export interface Stage {
   ask(node: number, operation: MemberOperation): void;
   /** Signs such a request without sending it. */
   requestOf(node: number, operation: MemberOperation): Uint8Array;
-  onFact(listener: (fact: Fact) => void): void;
+  onEvent(listener: (event: TraceEvent) => void): void;
   /** Registers a condition that must hold at the end; `what` states it in a sentence. */
   expect(what: string, isTrue: () => boolean): void;
   accountOf(node: number): AccountId;
@@ -81,5 +81,8 @@ export interface ScenarioSealing {
   /** E19, E44: the scenario ends with another sealing key than it began with. */
   readonly isKeyReplaced?: boolean;
   /** This node's behaviour in each DKG; undefined if it is honest. `isFirst`: there is no key yet. */
-  readonly cheatOf?: (node: number, given: { readonly suite: World["suite"]; readonly isFirst: () => boolean }) => KeygenCheat | undefined;
+  readonly cheatOf?: (
+    node: number,
+    given: { readonly suite: Fixture["suite"]; readonly isFirst: () => boolean },
+  ) => KeygenCheat | undefined;
 }

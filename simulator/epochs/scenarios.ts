@@ -59,9 +59,9 @@ function keepBehind(stage: Stage, late: number, act: (stage: Stage, late: number
   stage.hooks.filter = ({ to, message }) => {
     if (message.type === "proposal" && message.proposal.header.end !== undefined) closing ??= message.proposal.header;
     if (closing === undefined || isOver) return true;
-    const ballot = message.type === "vote" ? message.vote.ballot : message.type === "certificate" ? message.certificate.ballot : undefined;
-    if (ballot?.kind !== "commit") return to !== late;
-    return to === late ? ballot.height < closing.height : ballot.height !== closing.height;
+    const payload = message.type === "vote" ? message.vote.ballot : message.type === "certificate" ? message.certificate.ballot : undefined;
+    if (payload?.kind !== "commit") return to !== late;
+    return to === late ? payload.height < closing.height : payload.height !== closing.height;
   };
   stage.onSave((_, { boundaries }, edge) => {
     const proof = boundaries?.[0];

@@ -11,10 +11,10 @@ import type { KeyId } from "../../types/sealing/sealing.ts";
 import { buildTransaction, type Operation } from "../../types/transactions/transaction.ts";
 import { type BuilderDesk, createBuilderDesk } from "../cluster/builder_desk.ts";
 import { createFastEd25519 } from "../cluster/fast_signatures.ts";
-import type { World } from "../cluster/world.ts";
+import type { Fixture } from "../cluster/fixture.ts";
 import { DEFAULT_BUILDER, DEFAULT_SEALING } from "../scenario/defaults.ts";
 import type { Scenario } from "../scenario/manifest.ts";
-import type { Fact } from "../trace/facts.ts";
+import type { TraceEvent } from "../trace/events.ts";
 import { createStream } from "../trace/streams.ts";
 import { type Actor, FEE_ASSET } from "../workload/genesis.ts";
 import { attackWithFormerShares } from "./former_holders.ts";
@@ -36,12 +36,15 @@ export function sealedPlanOf({ sealing }: EpochScenario): Pick<Scenario, "sealin
 export const sealedAccountsOf = ({ sealing }: EpochScenario): readonly AccountId[] =>
   sealing === undefined ? [] : ROLES.map((role) => actorOf(role, createFastEd25519()).account);
 
-export function withCheats(world: World, { sealing }: EpochScenario): World {
+export function withCheats(fixture: Fixture, { sealing }: EpochScenario): Fixture {
   return {
-    ...world,
+    ...fixture,
     createKeygen(self) {
       const isFirst = (): boolean => keygen.live === undefined;
-      const keygen = world.createKeygen(self, self === undefined ? undefined : sealing?.cheatOf?.(self, { suite: world.suite, isFirst }));
+      const keygen = fixture.createKeygen(
+        self,
+        self === undefined ? undefined : sealing?.cheatOf?.(self, { suite: fixture.suite, isFirst }),
+      );
       return keygen;
     },
   };
@@ -65,7 +68,7 @@ const EXPIRES_AFTER = 900;
 
 const secretOf = (role: (typeof ROLES)[number]): Uint8Array => sha256(asciiBytes(`sealstone/simulator/story/${role}`));
 
-function actorOf(role: (typeof ROLES)[number], ed25519: World["ed25519"]): Actor {
+function actorOf(role: (typeof ROLES)[number], ed25519: Fixture["ed25519"]): Actor {
   const secretKey = secretOf(role);
   return { account: toHex<AccountId>(ed25519.publicKeyOf(secretKey)), sign: (message) => ed25519.sign(secretKey, message), nonce: 0 };
 }
@@ -86,10 +89,10 @@ function submit({ cluster }: Stage, bytes: Uint8Array): void {
 const foremostOf = ({ cluster }: Stage) =>
   cluster.nodes.flatMap(({ replica }) => replica ?? []).sort((left, right) => right.status.executedHeight - left.status.executedHeight)[0];
 
-const blocksOf = (fact: Fact) => (fact.type === "finalized" ? fact.blocks : []);
+const blocksOf = (event: TraceEvent) => (event.type === "finalized" ? event.blocks : []);
 
 function sendSealed(stage: Stage, epochScenario: EpochScenario, { everyMs = SEALED_MS, isResending }: ScenarioSealing): SealedPlay["owed"] {
-  const { chainId, suite, ed25519, scenario } = stage.cluster.world;
+  const { chainId, suite, ed25519, scenario } = stage.cluster.fixture;
   const sealer = actorOf("sealer", ed25519);
   const stream = createStream(scenario.seed, "sealer");
   const content = encodeContent({ operations: [transfer({ to: stage.accountOf(0), asset: FEE_ASSET, amount: 1n })] });
@@ -110,8 +113,8 @@ function sendSealed(stage: Stage, epochScenario: EpochScenario, { everyMs = SEAL
   every(stage, RESEND_MS, () => {
     if (isResending === true) for (const { bytes } of waiting.values()) submit(stage, bytes);
   });
-  stage.onFact((fact) => {
-    for (const { header, receipts } of blocksOf(fact)) {
+  stage.onEvent((event) => {
+    for (const { header, receipts } of blocksOf(event)) {
       const opened = receipts.slice(0, header.sealedCount).filter(({ code }) => code === 0);
       for (const { hash } of opened) waiting.delete(hash);
       if (opened.length > 0) laneEpoch = Math.max(laneEpoch, header.epoch);
@@ -126,27 +129,34 @@ function sendSealed(stage: Stage, epochScenario: EpochScenario, { everyMs = SEAL
 /** Every validator of the last epoch must be paid for a block, and a bundle must be executed in that epoch. */
 function startBuilder(stage: Stage, epochScenario: EpochScenario): SealedPlay {
   const { cluster } = stage;
-  const { world } = cluster;
-  const [builder, searcher] = [actorOf("builder", world.ed25519), actorOf("searcher", world.ed25519)];
+  const { fixture } = cluster;
+  const [builder, searcher] = [actorOf("builder", fixture.ed25519), actorOf("searcher", fixture.ed25519)];
   const plan = DEFAULT_BUILDER;
   const desk: BuilderDesk = createBuilderDesk({
     cluster: () => cluster,
-    world,
+    fixture,
     index: epochScenario.nodes,
     plan,
     secretKey: secretOf("builder"),
   });
   const signed = (actor: Actor, operation: Operation): Uint8Array => {
-    const terms = { chainId: world.chainId, sender: actor.account, nonce: actor.nonce++, expiryHeight: Height.of(1_000_000), feeMax: 100n };
+    const terms = {
+      chainId: fixture.chainId,
+      sender: actor.account,
+      nonce: actor.nonce++,
+      expiryHeight: Height.of(1_000_000),
+      feeMax: 100n,
+    };
     return buildTransaction({ payload: { ...terms, operations: [operation] }, sign: actor.sign });
   };
   let unpaid: Set<string | undefined> | undefined;
   let hasBundle = false;
-  stage.onFact((fact) => {
-    desk.observe(fact);
-    const last = fact.type === "saved" ? fact.durable.boundaries?.find(({ nextSet }) => nextSet.epoch === epochScenario.epochs) : undefined;
+  stage.onEvent((event) => {
+    desk.observe(event);
+    const last =
+      event.type === "saved" ? event.durable.boundaries?.find(({ nextSet }) => nextSet.epoch === epochScenario.epochs) : undefined;
     if (last !== undefined) unpaid ??= new Set(last.nextSet.validators.map(({ seat }) => seat?.member));
-    for (const { header, built, bundle } of blocksOf(fact)) {
+    for (const { header, built, bundle } of blocksOf(event)) {
       if (header.epoch < epochScenario.epochs || built === undefined) continue;
       if (built.value > 0n) unpaid?.delete(built.proposer);
       hasBundle ||= bundle?.some(({ result }) => result !== "unfit" && result.isIncluded) === true;

@@ -13,8 +13,8 @@ const handoverAt = ({ cluster }: Stage, node: number): KeygenStatus | undefined 
 function atPhase(stage: Stage, phase: KeygenStatus["phase"], act: () => void): void {
   let isSeen = false;
   stage.expect(`A handover gets to the phase ${phase}.`, () => isSeen);
-  stage.onFact((fact) => {
-    if (isSeen || fact.type !== "finalized" || handoverAt(stage, 1)?.phase !== phase) return;
+  stage.onEvent((event) => {
+    if (isSeen || event.type !== "finalized" || handoverAt(stage, 1)?.phase !== phase) return;
     isSeen = true;
     stage.after(0, act);
   });
@@ -60,9 +60,9 @@ export const SEALED_SCENARIOS: readonly EpochScenario[] = [
     play(stage) {
       replaceFirst(stage);
       let [waiting, lostViews] = [0, 0];
-      stage.onFact((fact) => {
-        if (fact.type === "enteredView" && fact.by === "TC") lostViews++;
-        if (fact.type === "saved" && fact.durable.boundaries !== undefined)
+      stage.onEvent((event) => {
+        if (event.type === "enteredView" && event.by === "TC") lostViews++;
+        if (event.type === "saved" && event.durable.boundaries !== undefined)
           waiting += stage.cluster.nodes[1]?.replica?.status.sealing?.waiting ?? 0;
       });
       stage.expect("Sealed transactions wait at the boundary.", () => waiting > 0);
@@ -155,10 +155,10 @@ export const SEALED_SCENARIOS: readonly EpochScenario[] = [
     parameters: { answerMs: 500 },
     sealing: {},
     play(stage) {
-      const { world } = stage.cluster;
-      const wrongKeys = [new Uint8Array(32).fill(255), world.suite.publicKeyOf(world.sealingSecretKeys[3] as Uint8Array)];
+      const { fixture } = stage.cluster;
+      const wrongKeys = [new Uint8Array(32).fill(255), fixture.suite.publicKeyOf(fixture.sealingSecretKeys[3] as Uint8Array)];
       for (const [node, sealingPublicKey] of wrongKeys.entries()) {
-        const change = changeOf(world, node, stage.accountOf(node));
+        const change = changeOf(fixture, node, stage.accountOf(node));
         stage.after(100, () => stage.ask(node, { ...change, keys: { ...change.keys, sealingPublicKey } }));
       }
       stage.after(400, () => stage.join(4));
@@ -198,8 +198,8 @@ export const SEALED_SCENARIOS: readonly EpochScenario[] = [
       atPhase(stage, "answering", () => stage.after(150, () => stage.start(5)));
       atPhase(stage, "live", () => stage.join(5));
       let isInTheMiddle = false;
-      stage.onFact((fact) => {
-        isInTheMiddle ||= fact.type === "started" && fact.validator === 5 && handoverAt(stage, 5) !== undefined;
+      stage.onEvent((event) => {
+        isInTheMiddle ||= event.type === "started" && event.validator === 5 && handoverAt(stage, 5) !== undefined;
       });
       stage.expect("The snapshot holds a handover.", () => isInTheMiddle);
     },
@@ -213,8 +213,8 @@ export const SEALED_SCENARIOS: readonly EpochScenario[] = [
       replaceFirst(stage);
       // A builder learns of a leader in two ways (T6), and either gets the newcomer a built block. So each bid's recipient is checked too.
       const recipients = new Set<number>();
-      stage.onFact((fact) => {
-        if (fact.type === "bidMade" && stage.epochOf(fact.validator) === 1) recipients.add(fact.leader);
+      stage.onEvent((event) => {
+        if (event.type === "bidMade" && stage.epochOf(event.validator) === 1) recipients.add(event.leader);
       });
       stage.expect(
         "E12: in the next epoch, bids go to its validators and to nobody else.",

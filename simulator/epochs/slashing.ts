@@ -51,11 +51,11 @@ export const scripted =
   };
 
 function watchSigners(stage: Stage): Seen {
-  const seen: Seen = { sets: [stage.cluster.world.validators.set], votes: stage.cluster.nodes.map(() => []) };
-  stage.onFact((fact) => {
-    if (fact.type === "saved") for (const { nextSet } of fact.durable.boundaries ?? []) seen.sets[nextSet.epoch] = nextSet;
-    if (fact.type !== "signedVote") return;
-    const { validator: node, vote } = fact;
+  const seen: Seen = { sets: [stage.cluster.fixture.validators.set], votes: stage.cluster.nodes.map(() => []) };
+  stage.onEvent((event) => {
+    if (event.type === "saved") for (const { nextSet } of event.durable.boundaries ?? []) seen.sets[nextSet.epoch] = nextSet;
+    if (event.type !== "signedVote") return;
+    const { validator: node, vote } = event;
     if (vote.ballot.kind === "vote") seen.votes[node]?.push(vote);
     const named = seen.sets[vote.ballot.epoch]?.validators[vote.validator]?.seat?.store ?? ANY_STORE;
     demand(stage, "only the registered store of a validator signs.", named === ANY_STORE || named === nodeOf(stage, node).disk.storeId);
@@ -84,7 +84,11 @@ export const signsIn =
 export function doubleVoteOf({ cluster }: Stage, { votes }: Seen, node: number): Extract<Evidence, { readonly type: "doubleVote" }> {
   const first = votes[node]?.at(-1);
   assert(first?.ballot.epoch === 0, "the offender has voted, in the first epoch");
-  return { type: "doubleVote", first, second: signVote(cluster.world, node, { ...first.ballot, blockHash: "ee".repeat(32) as BlockHash }) };
+  return {
+    type: "doubleVote",
+    first,
+    second: signVote(cluster.fixture, node, { ...first.ballot, blockHash: "ee".repeat(32) as BlockHash }),
+  };
 }
 
 interface Shown {
@@ -94,34 +98,34 @@ interface Shown {
 }
 
 /** A report that node `by` has signed. */
-export function accusationOf(stage: Stage, { by, evidence, set }: Shown): Uint8Array {
-  const { chainId, ed25519, ed25519SecretKeys } = stage.cluster.world;
+export function violationReportOf(stage: Stage, { by, evidence, set }: Shown): Uint8Array {
+  const { chainId, ed25519, ed25519SecretKeys } = stage.cluster.fixture;
   const unsigned = { chainId, key: stage.accountOf(by), content: { type: "accusation", evidence, set } } as const;
   const signature = ed25519.sign(ed25519SecretKeys[by] as Uint8Array, reportSigningBytes(unsigned));
   return reportCodec.encode({ ...unsigned, signature });
 }
 
 /** Submits such a report to node `to`. */
-export function accuse(stage: Stage, shown: Shown & { readonly to: number }): void {
-  nodeOf(stage, shown.to).submit(accusationOf(stage, shown), 0);
+export function reportViolation(stage: Stage, shown: Shown & { readonly to: number }): void {
+  nodeOf(stage, shown.to).submit(violationReportOf(stage, shown), 0);
 }
 
 /** The member's owner requests a rotation to the keys and current store of `node`. */
 export function rotate(stage: Stage, { member, node }: { readonly member: number; readonly node: number }): void {
-  const { world } = stage.cluster;
+  const { fixture } = stage.cluster;
   const [owner, store] = [stage.accountOf(member), nodeOf(stage, node).disk.storeId];
-  const message = keyProofBytes({ chainId: world.chainId, owner, store });
+  const message = keyProofBytes({ chainId: fixture.chainId, owner, store });
   const proof = {
-    bls: world.bls.sign(world.blsSecretKeys[node] as Uint8Array, message),
-    ed25519: world.ed25519.sign(world.ed25519SecretKeys[node] as Uint8Array, message),
+    bls: fixture.bls.sign(fixture.blsSecretKeys[node] as Uint8Array, message),
+    ed25519: fixture.ed25519.sign(fixture.ed25519SecretKeys[node] as Uint8Array, message),
   };
-  stage.ask(member, { ...changeOf(world, node, owner), store, proof });
+  stage.ask(member, { ...changeOf(fixture, node, owner), store, proof });
 }
 
 /** An empty disk with a new store id. `isRestored`: with signing stopped, as `store restore` leaves it. */
 export function newDisk({ cluster }: Stage, node: number, { isRestored }: { readonly isRestored: boolean }): SimulatedDisk {
   const storeId = cluster.scheduler.nowUs.toString(16).padStart(32, "f") as StoreId;
-  const disk = Object.assign(emptyDisk(cluster.world, node), { storeId });
+  const disk = Object.assign(emptyDisk(cluster.fixture, node), { storeId });
   if (!isRestored) return disk;
   const stop = { type: "stopped", stop: { kind: "store", view: View.ZERO } } as const;
   disk.begin({ records: [], blocks: [], finality: [], operations: [], evidence: [], shares: [], stop });

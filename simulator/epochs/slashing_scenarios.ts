@@ -8,13 +8,13 @@ import type { SignedVote } from "../../types/votes/vote.ts";
 import { changeOf } from "../workload/key_change.ts";
 import type { EpochScenario, Stage } from "./scenario.ts";
 import {
-  accuse,
   balanceOf,
   demand,
   doubleVoteOf,
   memberOf,
   newDisk,
   nodeOf,
+  reportViolation,
   restart,
   rotate,
   type Script,
@@ -28,8 +28,8 @@ const isInStep = (stage: Stage, node: number) => (): boolean =>
 
 const slashedReturns: Script = function* (stage, seen) {
   let hasWitness = false;
-  stage.onFact((fact) => {
-    if (hasWitness || fact.type !== "signedVote" || fact.validator !== 1 || fact.vote.ballot.kind !== "vote") return;
+  stage.onEvent((event) => {
+    if (hasWitness || event.type !== "signedVote" || event.validator !== 1 || event.vote.ballot.kind !== "vote") return;
     stage.cluster.transmit(1, 2, { type: "vote", vote: doubleVoteOf(stage, seen, 1).second });
   });
   stage.onSave((node, { evidence }, edge) => {
@@ -50,16 +50,16 @@ const slashedReturns: Script = function* (stage, seen) {
 const slashedRotates: Script = function* (stage, seen) {
   const shown = { evidence: doubleVoteOf(stage, seen, 1), set: seen.sets[0] as ValidatorSet };
   stage.ask(1, { type: "bond", amount: BOND / 2n });
-  accuse(stage, { ...shown, by: 5, to: 0 });
-  accuse(stage, { ...shown, by: 4, to: 0, evidence: { ...shown.evidence, second: shown.evidence.first } });
+  reportViolation(stage, { ...shown, by: 5, to: 0 });
+  reportViolation(stage, { ...shown, by: 4, to: 0, evidence: { ...shown.evidence, second: shown.evidence.first } });
   yield 50;
-  accuse(stage, { ...shown, by: 4, to: 0 });
+  reportViolation(stage, { ...shown, by: 4, to: 0 });
   yield 400;
   demand(stage, "evidence from non-members and false accusers is ignored.", memberOf(stage, 1)?.convictedMs === 0);
   stage.ask(1, { type: "unbond", amount: BOND / 2n });
   rotate(stage, { member: 1, node: 5 });
   yield signsIn(seen, 5, 1);
-  for (const by of [0, 2, 3]) accuse(stage, { ...shown, by, to: by });
+  for (const by of [0, 2, 3]) reportViolation(stage, { ...shown, by, to: by });
   yield () => stage.epochOf(0) === 2;
   stage.expect(
     "the fine is 5 % of bond and unbonding.",
@@ -88,7 +88,7 @@ const oneViewTwice: Script = function* (stage, seen) {
   ] as const;
   // Each node checks a false accuser's report only once.
   for (const [to, [first, second]] of pairs.entries()) {
-    for (const set of seen.sets) accuse(stage, { by: 2 + set.epoch, to, set, evidence: { type: "doubleVote", first, second } });
+    for (const set of seen.sets) reportViolation(stage, { by: 2 + set.epoch, to, set, evidence: { type: "doubleVote", first, second } });
   }
   rotate(stage, { member: 0, node: 0 });
 };
@@ -125,10 +125,10 @@ const twoHomes: Script = function* (stage, seen) {
   // The readiness proof is withheld, so the node restarts while the next set waits.
   let hasAnswered = false;
   stage.hooks.intercept = (node, effect) => {
-    const isAnswer =
+    const isResponse =
       node === 2 && effect.type === "gossipTransactions" && effect.transactions.some(([kind]) => kind === TRANSACTION_KINDS.readinessProof);
-    hasAnswered ||= isAnswer;
-    return isAnswer;
+    hasAnswered ||= isResponse;
+    return isResponse;
   };
   rotate(stage, { member: 2, node: 2 });
   yield () => hasAnswered;
@@ -177,12 +177,12 @@ const ABSENCE_HEIGHTS = 40;
 
 /** If the validator became active with a BLS key that its node lacks, two of four could not vote. */
 const strangeBlsKey: Script = function* (stage) {
-  const { world } = stage.cluster;
-  const own = changeOf(world, 2, stage.accountOf(2));
-  const secretKey = world.bls.deriveSecretKey(new Uint8Array(32).fill(7));
-  const keys = { ...own.keys, blsPublicKey: world.bls.publicKeyOf(secretKey), blsPossession: world.bls.provePossession(secretKey) };
-  const message = keyProofBytes({ chainId: world.chainId, owner: stage.accountOf(2), store: own.store });
-  stage.ask(2, { ...own, keys, proof: { ...own.proof, bls: world.bls.sign(secretKey, message) } });
+  const { fixture } = stage.cluster;
+  const own = changeOf(fixture, 2, stage.accountOf(2));
+  const secretKey = fixture.bls.deriveSecretKey(new Uint8Array(32).fill(7));
+  const keys = { ...own.keys, blsPublicKey: fixture.bls.publicKeyOf(secretKey), blsPossession: fixture.bls.provePossession(secretKey) };
+  const message = keyProofBytes({ chainId: fixture.chainId, owner: stage.accountOf(2), store: own.store });
+  stage.ask(2, { ...own, keys, proof: { ...own.proof, bls: fixture.bls.sign(secretKey, message) } });
   yield () => memberOf(stage, 2)?.store === own.store;
   yield 1_500;
   demand(stage, "no active validator has a BLS key that its node lacks.", stage.epochOf(0) === 0);

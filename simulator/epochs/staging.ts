@@ -20,28 +20,28 @@ export function proposeInstead({ cluster, hooks }: Stage, change: (node: number,
     const { header, justification, transactionHashes, lists, bid } = effect;
     const changed = change(node, { header, ...justification, transactionHashes, lists, bid });
     if (changed === undefined) return false;
-    const proposal = signProposal(cluster.world, node, changed);
+    const proposal = signProposal(cluster.fixture, node, changed);
     for (const { index } of cluster.nodes) if (index !== node) cluster.transmit(node, index, { type: "proposal", proposal });
     return true;
   };
 }
 
 /** Calls `listener` for each final block at each node. */
-export function onFinal({ onFact }: Stage, listener: (node: number, header: BlockHeader) => void): void {
-  onFact((fact) => {
-    if (fact.type === "finalized") for (const { header } of fact.blocks) listener(fact.validator, header);
+export function onFinal({ onEvent }: Stage, listener: (node: number, header: BlockHeader) => void): void {
+  onEvent((event) => {
+    if (event.type === "finalized") for (const { header } of event.blocks) listener(event.validator, header);
   });
 }
 
 /** E12: passes every vote through the signer of real nodes, whose refusal halts the node. */
-export function guardVotes({ cluster: { world }, onFact }: Stage): void {
+export function guardVotes({ cluster: { fixture }, onEvent }: Stage): void {
   const signers = new Map<number, Signer>();
-  onFact((fact) => {
-    if (fact.type !== "signedVote") return;
-    const { validator: node, vote } = fact;
-    const identity = { domain: { ...world.domain, epoch: vote.ballot.epoch }, self: vote.validator };
-    const keys = { blsSecretKey: world.blsSecretKeys[node] as Uint8Array, ed25519Seed: world.ed25519SecretKeys[node] as Uint8Array };
-    const signer = signers.get(node) ?? createSigner({ ...identity, ...keys, bls: world.bls, signEd25519: world.ed25519.sign });
+  onEvent((event) => {
+    if (event.type !== "signedVote") return;
+    const { validator: node, vote } = event;
+    const identity = { domain: { ...fixture.domain, epoch: vote.ballot.epoch }, self: vote.validator };
+    const keys = { blsSecretKey: fixture.blsSecretKeys[node] as Uint8Array, ed25519Seed: fixture.ed25519SecretKeys[node] as Uint8Array };
+    const signer = signers.get(node) ?? createSigner({ ...identity, ...keys, bls: fixture.bls, signEd25519: fixture.ed25519.sign });
     signers.set(node, signer);
     signer.enterEpoch(identity);
     signer.signVote(vote.ballot);

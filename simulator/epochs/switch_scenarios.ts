@@ -20,9 +20,9 @@ export function askTooEarly(stage: Stage, code: string, request = stage.requestO
     for (const to of [0, 1, 2]) after(5, () => cluster.transmit(node, to, { type: "transactions", transactions: [request] }));
     return { ...built, transactionHashes, header: { ...built.header, bodyRoot, transactionCount: 1, bodyBytes: request.length } };
   });
-  stage.onFact((fact) => {
-    isRefused ||= fact.type === "answered" && fact.refusal?.code === code;
-    isFinal ||= fact.type === "finalized" && fact.blocks.some(({ header }) => header.bodyRoot === bodyRoot);
+  stage.onEvent((event) => {
+    isRefused ||= event.type === "answered" && event.refusal?.code === code;
+    isFinal ||= event.type === "finalized" && event.blocks.some(({ header }) => header.bodyRoot === bodyRoot);
   });
   expect("Before the switch, the transaction is refused, and so is a block with it.", () => isRefused && isProposed && !isFinal);
 }

@@ -2,22 +2,22 @@
 
 import { offenceOf } from "../../types/votes/evidence.ts";
 import type { Violation } from "../checks/checker.ts";
-import type { Fact } from "../trace/facts.ts";
+import type { TraceEvent } from "../trace/events.ts";
 import type { EpochScenario, Stage } from "./scenario.ts";
 
-export interface Watch extends Pick<Stage, "onFact" | "expect"> {
-  observe(fact: Fact): void;
+export interface Watch extends Pick<Stage, "onEvent" | "expect"> {
+  observe(event: TraceEvent): void;
   unmet(atUs: number): Violation | undefined;
 }
 
 export function createWatch(): Watch {
-  const listeners: ((fact: Fact) => void)[] = [];
+  const listeners: ((event: TraceEvent) => void)[] = [];
   const expected = new Map<string, () => boolean>();
   return {
-    onFact: (listener) => void listeners.push(listener),
+    onEvent: (listener) => void listeners.push(listener),
     expect: (what, isTrue) => void expected.set(what, isTrue),
-    observe(fact) {
-      for (const listener of listeners) listener(fact);
+    observe(event) {
+      for (const listener of listeners) listener(event);
     },
     unmet(atUs) {
       const unmet = [...expected].find(([, isTrue]) => !isTrue());
@@ -26,13 +26,13 @@ export function createWatch(): Watch {
   };
 }
 
-export function isLiarBlamed({ liars = [] }: EpochScenario, fact: Fact): boolean {
-  if (fact.type === "evidence") {
+export function isLiarBlamed({ liars = [] }: EpochScenario, event: TraceEvent): boolean {
+  if (event.type === "evidence") {
     // In the first epoch, validator indices equal node numbers.
-    const { epoch, validator } = offenceOf(fact.evidence);
+    const { epoch, validator } = offenceOf(event.evidence);
     return epoch === 0 && liars.includes(validator);
   }
-  if (fact.type !== "penalized") return false;
-  const blamed = fact.sender.type === "validator" ? fact.sender.validator : fact.relay;
+  if (event.type !== "penalized") return false;
+  const blamed = event.sender.type === "validator" ? event.sender.validator : event.relay;
   return blamed !== undefined && liars.includes(blamed);
 }

@@ -46,8 +46,8 @@ export const FALSE_CLAIMS: readonly FastScenario[] = [
       let expect: (() => Expectations) | undefined;
       // The parent arrives after its view has ended in a TC.
       stage.drop((passing) => passing.view === parent.view && passing.from === 2);
-      stage.onFact((fact) => {
-        if (fact.type !== "enteredView" || fact.view !== view || expect !== undefined) return;
+      stage.onEvent((event) => {
+        if (event.type !== "enteredView" || event.view !== view || expect !== undefined) return;
         stage.after(20, () => stage.send(2, [0, 1], { type: "proposal", proposal }));
         expect = offerByFastVote(stage, { header, parentCertificate, transaction: lastTransactionOf(stage) });
       });
@@ -88,7 +88,7 @@ export const FALSE_CLAIMS: readonly FastScenario[] = [
       return () => ({
         "four honest validators sign a fast vote": stage.isSignedBy([0, 1, 2, 3], "fastVote", header),
         "the Byzantine one holds a QC": stage.fastWeights(6, header).join() === "5",
-        "its proof is refused": stage.facts("penalized").some(({ validator, reason }) => validator === 0 && reason === "wrongResponse"),
+        "its proof is refused": stage.events("penalized").some(({ validator, reason }) => validator === 0 && reason === "wrongResponse"),
         "the block becomes final through a descendant": (stage.finalityOf(0, header)?.ballot.view ?? 0) > view,
       });
     },
@@ -119,7 +119,7 @@ function offerByFastVote(stage: Stage, { header: given, parentCertificate, trans
   });
   const hasFetched = (validator: number): boolean =>
     stage
-      .facts("delivered")
+      .events("delivered")
       .some(
         ({ to, message }) =>
           to === validator && message.type === "response" && message.response.type === "block" && message.response.block?.header === header,
@@ -132,7 +132,7 @@ function offerByFastVote(stage: Stage, { header: given, parentCertificate, trans
 }
 
 function lastTransactionOf(stage: Stage): Uint8Array {
-  const submitted = stage.facts("submitted").at(-1);
+  const submitted = stage.events("submitted").at(-1);
   assert(submitted !== undefined, "a fast block has a transaction");
   return submitted.bytes;
 }

@@ -63,12 +63,12 @@ export const HIDDEN_CERTIFICATES: readonly FastScenario[] = [
 
 function sharesFollowFinality(stage: Stage, header: BlockHeader): Expectations {
   const hash = hashHeader(header);
-  const ordered = stage.facts("ordered").filter(({ blocks }) => blocks.some(({ blockHash }) => blockHash === hash));
+  const ordered = stage.events("ordered").filter(({ blocks }) => blocks.some(({ blockHash }) => blockHash === hash));
   const sent = stage
-    .facts("sent")
+    .events("sent")
     .filter(({ from, message }) => stage.honest.includes(from) && message.type === "shares" && message.blockHash === hash);
   return {
     "honest shares leave, but only when the block is final for their sender":
-      sent.length > 0 && sent.every(({ from, atUs }) => ordered.some((fact) => fact.validator === from && fact.atUs <= atUs)),
+      sent.length > 0 && sent.every(({ from, atUs }) => ordered.some((event) => event.validator === from && event.atUs <= atUs)),
   };
 }

@@ -2,7 +2,7 @@
 
 import { NO_BID } from "../../types/blocks/bid.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
-import { GENESIS_TIME_MS } from "../cluster/world.ts";
+import { GENESIS_TIME_MS } from "../cluster/fixture.ts";
 import { on } from "../scenario/build.ts";
 import type { Fault } from "../scenario/manifest.ts";
 import { delayOf, type Expectations, type FastScenario, keptThenFinal } from "./scenario.ts";
@@ -40,13 +40,13 @@ export const LONE_VOTES: readonly FastScenario[] = [
         for (const validator of RUNNING) stage.cluster.startValidator(validator);
       });
       return () => {
-        const restarts = stage.facts("started").filter(({ life }) => life > 1);
-        const snapshots = stage.facts("snapshot").filter(({ height }) => height > header.executedHeight);
+        const restarts = stage.events("started").filter(({ life }) => life > 1);
+        const snapshots = stage.events("snapshot").filter(({ height }) => height > header.executedHeight);
         return {
           "all three restart after a snapshot above the block's executed height":
-            restarts.filter(({ validator, atUs }) => snapshots.some((fact) => fact.validator === validator && fact.atUs < atUs)).length ===
-            RUNNING.length,
-          "no keep is signed before that": stage.ballots("keep", header).every(({ atUs }) => restarts.every((fact) => fact.atUs < atUs)),
+            restarts.filter(({ validator, atUs }) => snapshots.some((event) => event.validator === validator && event.atUs < atUs))
+              .length === RUNNING.length,
+          "no keep is signed before that": stage.ballots("keep", header).every(({ atUs }) => restarts.every((event) => event.atUs < atUs)),
           ...keptAlone(stage, header),
         };
       };

@@ -35,20 +35,20 @@ export function playFastScenario(fast: FastScenario, modules: readonly Simulated
     script(cluster) {
       const stage = new Stage(cluster);
       const headers = new Map<string, BlockHeader>();
-      stage.onFact((fact) => {
-        if (fact.type !== "signedProposal" || expect !== undefined) return;
-        const { header } = fact.proposal;
+      stage.onEvent((event) => {
+        if (event.type !== "signedProposal" || expect !== undefined) return;
+        const { header } = event.proposal;
         const parent = headers.set(hashHeader(header), header).get(header.parentHash);
         if (parent !== undefined && looksFast(header, parent) && fast.beginsAt(header, parent))
-          expect = fast.play(stage, fact.proposal, parent);
+          expect = fast.play(stage, event.proposal, parent);
       });
       let isOver = false;
-      return (fact) => {
+      return (event) => {
         if (isOver) return;
-        if (fact.type !== "phase" || fact.phase === "faults") return stage.observe(fact);
+        if (event.type !== "phase" || event.phase === "faults") return stage.observe(event);
         isOver = true;
         cluster.hooks.filter = undefined;
-        unmet = violationOf(expect?.() ?? { "a block is proposed at which the script can begin": false }, fact.atUs);
+        unmet = violationOf(expect?.() ?? { "a block is proposed at which the script can begin": false }, event.atUs);
       };
     },
   });

@@ -24,8 +24,8 @@ function twoBlocks(name: string, { forA, forB, byzantine }: Record<"forA" | "for
         stage.send(leader, forB, { type: "proposal", proposal: stage.sign({ ...proposal, header: b }) });
       });
       const hasProof = (each: number): boolean =>
-        stage.facts("saved").some(({ validator, durable }) => validator === each && durable.beaten?.[0]?.headers.length === 2);
-      const hasEvidence = (each: number): boolean => stage.facts("evidence").some(({ validator }) => validator === each);
+        stage.events("saved").some(({ validator, durable }) => validator === each && durable.beaten?.[0]?.headers.length === 2);
+      const hasEvidence = (each: number): boolean => stage.events("evidence").some(({ validator }) => validator === each);
       return () => ({
         "each signs a fast vote for the block that it got": stage.isSignedBy(forA, "fastVote", a) && stage.isSignedBy(forB, "fastVote", b),
         "only the voters of B store a proof, with two headers, that their block is beaten": forB.every(hasProof) && !forA.some(hasProof),
@@ -61,13 +61,13 @@ const slowHalves = (forMs: number): Fault[] => [
 ];
 
 /** Validator 0's entries into views by a KC. */
-const keptEntriesOf = (stage: Stage) => stage.facts("enteredView").filter(({ validator, by }) => validator === 0 && by === "KC");
+const keptEntriesOf = (stage: Stage) => stage.events("enteredView").filter(({ validator, by }) => validator === 0 && by === "KC");
 
 /** Whether each validator has finalized the block of each view that ended in a KC. */
 const areKeptBlocksFinal = (stage: Stage): boolean =>
   keptEntriesOf(stage).every(({ view }) =>
     stage
-      .facts("signedProposal")
+      .events("signedProposal")
       .some(
         ({ proposal: { header } }) =>
           header.view === view - 1 && stage.honest.every((each) => stage.finalityOf(each, header) !== undefined),

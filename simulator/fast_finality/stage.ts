@@ -5,35 +5,35 @@ import type { BlockHeader, Proposal } from "../../types/blocks/block.ts";
 import type { SyncResponse } from "../../types/sync/sync.ts";
 import type { SyncRequest } from "../../types/sync/sync_request.ts";
 import { Signers } from "../../types/votes/validator_set.ts";
-import { type Certificate, timeoutBallot, type VoteKind } from "../../types/votes/vote.ts";
+import { type Certificate, timeoutPayload, type VoteKind } from "../../types/votes/vote.ts";
 import type { SimulatedCluster } from "../cluster/cluster.ts";
 import type { Passing } from "../cluster/hooks.ts";
 import { signProposal, signVote } from "../cluster/signing.ts";
 import { viewOf } from "../cluster/wire.ts";
-import type { Fact, FactOf, FactType, Observer, WireMessage } from "../trace/facts.ts";
+import type { Observer, TraceEvent, TraceEventOf, TraceEventType, WireMessage } from "../trace/events.ts";
 
 type Loss = (passing: Passing & { readonly view: number }) => boolean;
 
 export class Stage {
   readonly cluster: SimulatedCluster;
   readonly honest: readonly number[];
-  readonly #facts: Fact[] = [];
+  readonly #events: TraceEvent[] = [];
   readonly #observers: Observer[] = [];
   readonly #losses = new Set<Loss>();
   /** The script's own messages, which are never lost. */
   readonly #scripted = new WeakSet<WireMessage>();
 
   constructor(cluster: SimulatedCluster) {
-    const { weights, byzantine } = cluster.world.scenario;
+    const { weights, byzantine } = cluster.fixture.scenario;
     this.cluster = cluster;
     this.honest = [...weights.keys()].filter((index) => byzantine.every(({ validator }) => validator !== index));
     cluster.hooks.filter = (passing) =>
       this.#scripted.has(passing.message) || ![...this.#losses].some((isLost) => isLost({ ...passing, view: viewOf(passing.message) }));
   }
 
-  observe(fact: Fact): void {
-    this.#facts.push(fact);
-    for (const observer of this.#observers) observer(fact);
+  observe(event: TraceEvent): void {
+    this.#events.push(event);
+    for (const observer of this.#observers) observer(event);
   }
 
   /** With 0, `act` runs when the present step of a replica is over. */
@@ -41,7 +41,7 @@ export class Stage {
     this.cluster.scheduler.after(ms * 1_000, act);
   }
 
-  onFact(observer: Observer): void {
+  onEvent(observer: Observer): void {
     this.#observers.push(observer);
   }
 
@@ -68,8 +68,8 @@ export class Stage {
   /** A Byzantine validator signs a ballot in the header's view, and sends it to all honest ones. */
   cast(validator: number, kind: VoteKind, header: BlockHeader): void {
     const { epoch, view, height } = header;
-    const ballot = kind === "timeout" ? timeoutBallot(epoch, view) : { kind, epoch, view, height, blockHash: hashHeader(header) };
-    const vote = signVote(this.cluster.world, validator, ballot);
+    const ballot = kind === "timeout" ? timeoutPayload(epoch, view) : { kind, epoch, view, height, blockHash: hashHeader(header) };
+    const vote = signVote(this.cluster.fixture, validator, ballot);
     this.cluster.emit({ type: "signedVote", atUs: this.cluster.scheduler.nowUs, validator, vote, isResend: false });
     this.send(validator, this.honest, { type: "vote", vote });
   }
@@ -77,28 +77,28 @@ export class Stage {
   /** The Byzantine proposer signs a block. */
   sign(unsigned: Omit<Proposal, "signature">): Proposal {
     const validator = unsigned.header.proposer;
-    const proposal = signProposal(this.cluster.world, validator, unsigned);
+    const proposal = signProposal(this.cluster.fixture, validator, unsigned);
     this.cluster.emit({ type: "signedProposal", atUs: this.cluster.scheduler.nowUs, validator, proposal });
     return proposal;
   }
 
   /** Responds for a silenced validator. */
   serve(validator: number, respond: (request: SyncRequest) => SyncResponse | undefined): void {
-    this.onFact((fact) => {
-      if (fact.type !== "delivered" || fact.to !== validator || fact.message.type !== "request") return;
-      const { requestId, request } = fact.message;
+    this.onEvent((event) => {
+      if (event.type !== "delivered" || event.to !== validator || event.message.type !== "request") return;
+      const { requestId, request } = event.message;
       const response = respond(request);
-      if (response !== undefined) this.after(0, () => this.send(validator, [fact.from], { type: "response", requestId, response }));
+      if (response !== undefined) this.after(0, () => this.send(validator, [event.from], { type: "response", requestId, response }));
     });
   }
 
-  facts<Type extends FactType>(type: Type): FactOf<Type>[] {
-    return this.#facts.filter((fact): fact is FactOf<Type> => fact.type === type);
+  events<Type extends TraceEventType>(type: Type): TraceEventOf<Type>[] {
+    return this.#events.filter((event): event is TraceEventOf<Type> => event.type === type);
   }
 
   /** Honest ballots for this block; for timeouts, of its view. */
-  ballots(kind: VoteKind, header: BlockHeader): FactOf<"signedVote">[] {
-    return this.facts("signedVote").filter(({ validator, vote }) => this.honest.includes(validator) && isAbout(vote, kind, header));
+  ballots(kind: VoteKind, header: BlockHeader): TraceEventOf<"signedVote">[] {
+    return this.events("signedVote").filter(({ validator, vote }) => this.honest.includes(validator) && isAbout(vote, kind, header));
   }
 
   /** Whether exactly these honest validators have signed such a ballot. */
@@ -109,8 +109,8 @@ export class Stage {
 
   /** The certificates of such ballots that a validator has made or accepted, in order. */
   certificates(validator: number, kind: VoteKind, header: BlockHeader): Certificate[] {
-    return this.facts("certificate").flatMap((fact) =>
-      fact.validator === validator && isAbout(fact.certificate, kind, header) ? [fact.certificate] : [],
+    return this.events("certificate").flatMap((event) =>
+      event.validator === validator && isAbout(event.certificate, kind, header) ? [event.certificate] : [],
     );
   }
 
@@ -120,16 +120,16 @@ export class Stage {
   }
 
   /** Whether each of these validators left the header's view by such a certificate. */
-  haveLeft(validators: readonly number[], by: FactOf<"enteredView">["by"], { view }: BlockHeader): boolean {
+  haveLeft(validators: readonly number[], by: TraceEventOf<"enteredView">["by"], { view }: BlockHeader): boolean {
     return validators.every((validator) =>
-      this.facts("enteredView").some((fact) => fact.validator === validator && fact.view === view + 1 && fact.by === by),
+      this.events("enteredView").some((event) => event.validator === validator && event.view === view + 1 && event.by === by),
     );
   }
 
   /** The certificate by which the block is final and executed at a validator. */
   finalityOf(validator: number, header: BlockHeader): Certificate | undefined {
     const wanted = hashHeader(header);
-    const blocks = this.facts("finalized").flatMap((fact) => (fact.validator === validator ? fact.blocks : []));
+    const blocks = this.events("finalized").flatMap((event) => (event.validator === validator ? event.blocks : []));
     return blocks.find(({ blockHash }) => blockHash === wanted)?.certificate;
   }
 }

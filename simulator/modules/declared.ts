@@ -11,7 +11,7 @@ import type { Operation } from "../../types/transactions/transaction.ts";
 import type { ModuleChoice, ModulesPlan, Scenario, UpgradeStep } from "../scenario/manifest.ts";
 import { createStream } from "../trace/streams.ts";
 import type { Ed25519Keys } from "../workload/genesis.ts";
-import { createDrawValues } from "./random_values.ts";
+import { createValueSampler } from "./random_values.ts";
 
 /** The part of a loaded module that the kernel's model and workload use. */
 export interface DeclaredHooks {
@@ -130,7 +130,7 @@ export function plannedModulesOf(
     const own = (ed25519 && chosen?.parametersOf?.({ scenario, ed25519 })) ?? chosen?.parameters;
     // The revision's parameters default to the chain's own figures.
     if (REVISION_MODULES.includes(api)) return plannedModuleOf(api, given);
-    return plannedModuleOf(api, given ?? own ?? createDrawValues(source)(api.parameters));
+    return plannedModuleOf(api, given ?? own ?? createValueSampler(source)(api.parameters));
   });
   return planned.sort((left, right) => left.id - right.id);
 }

@@ -2,10 +2,10 @@
 
 import { ByteListType, ContainerType, UintNumberType } from "@chainsafe/ssz";
 import { sha256 } from "../../crypto/hashes.ts";
+import type { VerifyEd25519 } from "../../types/backends.ts";
 import { asciiBytes, concatBytes, fromHex } from "../../types/bytes.ts";
 import { MODULE_CODES, PLAN_CODES } from "../../types/modules/result_codes.ts";
 import { type PlannedModule, signedPlanCodec, type UpgradePlan, upgradePlanCodec } from "../../types/modules/upgrade_plan.ts";
-import type { VerifyEd25519 } from "../../types/suites.ts";
 import type { Validator } from "../../types/votes/validator_set.ts";
 
 export interface ModelUpgrades {

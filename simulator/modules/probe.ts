@@ -40,7 +40,7 @@ export function probeApplications(scenario: Scenario, modules: readonly Declared
       const drawer = createOperationDrawer({ stream, accounts: SENDERS, now: () => model });
       const count = Object.keys(chosen.state.api.operations).length === 0 ? 0 : OPERATIONS_PER_BLOCK;
       const nonces = new Map(SENDERS.map((sender) => [sender, 0]));
-      const drawPayload = () => {
+      const samplePayload = () => {
         const sender = stream.pick(SENDERS);
         const nonce = nonces.get(sender) as number;
         nonces.set(sender, nonce + 1);
@@ -59,7 +59,7 @@ export function probeApplications(scenario: Scenario, modules: readonly Declared
           model.execute({
             height,
             timeMs: model.timeMs + stream.pick(BLOCK_GAPS_MS),
-            payloads: Array.from({ length: count }, drawPayload),
+            payloads: Array.from({ length: count }, samplePayload),
           });
         }
       });

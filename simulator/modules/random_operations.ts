@@ -6,7 +6,7 @@ import { encodePayload } from "../../types/modules/layout.ts";
 import { encodeLongOperation, LONG_KINDS, type LongOperation } from "../../types/modules/long_operation.ts";
 import { OPERATION_FLAG_LINKED, type Operation } from "../../types/transactions/transaction.ts";
 import type { Stream } from "../trace/streams.ts";
-import { createDrawValues, type ValueSource } from "./random_values.ts";
+import { createValueSampler, type ValueSource } from "./random_values.ts";
 
 export interface OperationDrawer {
   /** The slots of one well-formed operation. The module must declare an operation. */
@@ -24,16 +24,16 @@ const SLOTS_SOFT_MAX = 64;
 
 export function createOperationDrawer(source: ValueSource): OperationDrawer {
   const { stream } = source;
-  const drawValues = createDrawValues(source);
+  const sampleValues = createValueSampler(source);
 
-  function drawLong(api: ModuleApi, sender: string | undefined): LongOperation {
+  function sampleLong(api: ModuleApi, sender: string | undefined): LongOperation {
     const layout = stream.pick(Object.values(api.operations));
-    const payload = encodePayload(layout, drawValues(layout, sender));
+    const payload = encodePayload(layout, sampleValues(layout, sender));
     return { module: api.id, operation: layout.number, payload };
   }
 
-  function drawRun(api: ModuleApi, sender: string): Operation[] {
-    const long = drawLong(api, sender);
+  function sampleRun(api: ModuleApi, sender: string): Operation[] {
+    const long = sampleLong(api, sender);
     if (!stream.chance(BROKEN_CHANCE)) return encodeLongOperation(long);
     if (stream.chance(0.6)) return stream.pick(BROKEN_RUNS)(encodeLongOperation(long), stream);
     const { payload } = long;
@@ -48,12 +48,12 @@ export function createOperationDrawer(source: ValueSource): OperationDrawer {
   }
 
   return {
-    operation: (api, sender) => encodeLongOperation(drawLong(api, sender)),
+    operation: (api, sender) => encodeLongOperation(sampleLong(api, sender)),
     transaction(api, sender, other) {
-      const slots = drawRun(api, sender);
+      const slots = sampleRun(api, sender);
       const isLinked = stream.chance(LINKED_CHANCE);
       for (let more = stream.chance(SEVERAL_CHANCE) ? stream.between(1, 3) : 0; more > 0; more--) {
-        const next = stream.chance(OTHER_CHANCE) ? [other()] : drawRun(api, sender);
+        const next = stream.chance(OTHER_CHANCE) ? [other()] : sampleRun(api, sender);
         if (slots.length + next.length >= SLOTS_SOFT_MAX) break;
         const last = slots.pop() as Operation;
         slots.push(isLinked ? { ...last, flags: last.flags | OPERATION_FLAG_LINKED } : last, ...next);

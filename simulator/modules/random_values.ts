@@ -15,7 +15,7 @@ export interface ValueSource {
   now(): { readonly height: number; readonly timeMs: number };
 }
 
-export type DrawValues = (layout: Layout, sender?: string) => Values;
+export type ValueSampler = (layout: Layout, sender?: string) => Values;
 
 const BOUNDARY_CHANCE = 0.12;
 const RANDOM_CHANCE = 0.06;
@@ -33,11 +33,11 @@ const AWKWARD_WORDS = ["", " ", "\0", "a\0", "__proto__", "constructor", "0", "<
 const INTEGER_MAX = { u8: 2 ** 8 - 1, u16: 2 ** 16 - 1, u32: 2 ** 32 - 1, u64: Number.MAX_SAFE_INTEGER } as const;
 const AMOUNT_BOUNDARIES = [0n, 2n ** 32n, 2n ** 53n + 1n, 2n ** 64n, 2n ** 127n, 2n ** 128n - 1n];
 
-export function createDrawValues(source: ValueSource): DrawValues {
+export function createValueSampler(source: ValueSource): ValueSampler {
   const { stream } = source;
   const recent: { readonly sender: string | undefined; readonly values: ReadonlyMap<string, unknown> }[] = [];
 
-  function drawField(kind: FieldKind): unknown {
+  function sampleField(kind: FieldKind): unknown {
     const roll = stream.real();
     const draw = roll < BOUNDARY_CHANCE ? boundaryValue : roll < BOUNDARY_CHANCE + RANDOM_CHANCE ? randomValue : pooledValue;
     return draw(kind, source);
@@ -49,7 +49,7 @@ export function createDrawValues(source: ValueSource): DrawValues {
     const related = recent.filter((each) => (!isOwnOnly || each.sender === sender) && named.some(({ key }) => each.values.has(key)));
     const earlier = related.length > 0 && stream.chance(FOLLOW_UP_CHANCE) ? stream.pick(related).values : undefined;
     const values = new Map(
-      named.map(({ key, kind }) => [key, earlier?.has(key) && stream.chance(REPEAT_CHANCE) ? earlier.get(key) : drawField(kind)]),
+      named.map(({ key, kind }) => [key, earlier?.has(key) && stream.chance(REPEAT_CHANCE) ? earlier.get(key) : sampleField(kind)]),
     );
     if (earlier === undefined && recent.push({ sender, values }) > RECENT_MAX) recent.shift();
     return Object.fromEntries(named.map(({ name, key }) => [name, values.get(key)]));

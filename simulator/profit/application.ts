@@ -7,7 +7,7 @@ import { accountAt, openModuleChain, type TestChain } from "../../ledger/modules
 import { CommandFailure, messageOf } from "../../node/command/failure.ts";
 import { loadApplication } from "../../node/modules/application_file.ts";
 import type { Layout, ModuleApi, Values } from "../../types/modules/declaration.ts";
-import { createDrawValues } from "../modules/random_values.ts";
+import { createValueSampler } from "../modules/random_values.ts";
 import type { Stream } from "../trace/streams.ts";
 import type { Evaluation, Moves, SearchTarget, StepResult } from "./target.ts";
 
@@ -103,26 +103,26 @@ function run(chain: TestChain, api: ModuleApi, step: Step): StepResult {
 }
 
 function movesOf(api: ModuleApi, stream: Stream, { height, timeMs }: TestChain): Moves<Step> {
-  const drawValues = createDrawValues({ stream, accounts: NAMES.map((_, at) => accountAt(at)), now: () => ({ height, timeMs }) });
-  function drawInput(layout: Layout, sender: string): Record<string, unknown> {
-    const values = drawValues(layout, sender);
+  const sampleValues = createValueSampler({ stream, accounts: NAMES.map((_, at) => accountAt(at)), now: () => ({ height, timeMs }) });
+  function sampleInput(layout: Layout, sender: string): Record<string, unknown> {
+    const values = sampleValues(layout, sender);
     return Object.fromEntries(Object.entries(layout.fields).map(([name, field]) => [name, field.write(values[name])]));
   }
-  function drawStep(): Step {
+  function sampleStep(): Step {
     if (stream.chance(WAIT_CHANCE)) return { waitMs: stream.pick(WAITS_MS) };
     const [as, layout] = [stream.pick(GROUP), stream.pick(Object.values(api.operations))];
-    return { as, operation: layout.name, input: drawInput(layout, as) };
+    return { as, operation: layout.name, input: sampleInput(layout, as) };
   }
   return {
     firstPlans: 64,
-    drawStep,
-    drawPlan: () => Array.from({ length: stream.between(2, 10) }, drawStep),
+    sampleStep,
+    samplePlan: () => Array.from({ length: stream.between(2, 10) }, sampleStep),
     vary(plan, at) {
       const step = plan[at] as Step;
-      if ("waitMs" in step) return plan.with(at, drawStep());
+      if ("waitMs" in step) return plan.with(at, sampleStep());
       const name = stream.pick([undefined, ...Object.keys(step.input)]);
       if (name === undefined) return plan.with(at, { ...step, as: stream.pick(GROUP) });
-      const drawn = drawInput(api.operations[step.operation] as Layout, step.as);
+      const drawn = sampleInput(api.operations[step.operation] as Layout, step.as);
       return plan.with(at, { ...step, input: { ...step.input, [name]: drawn[name] } });
     },
   };

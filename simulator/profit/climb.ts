@@ -46,12 +46,12 @@ export function climb<Step>(target: SearchTarget<Step>, { goal, seed, runsMax, o
     return known.get(key) as Attempt<Step>;
   }
 
-  let best = attempt(moves.drawPlan());
+  let best = attempt(moves.samplePlan());
   let [progress, end] = [best.score, moves.firstPlans + PATIENCE];
   for (let run = 1; run < Math.min(end, runsMax); run++) {
     if (best.isViolation) end = Math.min(end, run + RUNS_AFTER_VIOLATION);
     const next = attempt(
-      run < moves.firstPlans ? moves.drawPlan() : mutate(stream.chance(0.5) ? best.plan : acceptedOf(best), moves, stream),
+      run < moves.firstPlans ? moves.samplePlan() : mutate(stream.chance(0.5) ? best.plan : acceptedOf(best), moves, stream),
     );
     // An equal score is accepted, because many faults need several steps of which none pays alone.
     if (next.isViolation === best.isViolation ? next.score < best.score : best.isViolation) continue;
@@ -69,7 +69,7 @@ function mutate<Step>(plan: readonly Step[], moves: Moves<Step>, stream: Stream)
   const [roll, at] = [stream.real(), stream.below(plan.length)];
   let next: readonly Step[];
   if (plan.length === 0 || (roll < 0.22 && plan.length < STEPS_MAX))
-    next = plan.toSpliced(stream.below(plan.length + 1), 0, moves.drawStep(plan));
+    next = plan.toSpliced(stream.below(plan.length + 1), 0, moves.sampleStep(plan));
   else if (roll < 0.32) next = plan.toSpliced(at, 1);
   else if (roll < 0.38) next = plan.toSpliced(at, 1).toSpliced(stream.below(plan.length), 0, plan[at] as Step);
   else next = moves.vary(plan, at);

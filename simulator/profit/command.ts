@@ -103,8 +103,8 @@ function describeAttempt(target: SearchTarget, title: string, { plan, results, s
 }
 
 function describeTally({ name, about, runs, violatingSeeds, best }: Tally): string {
-  const verdict = violatingSeeds.length === 0 ? "holds" : `is violated by seed ${violatingSeeds.join(", ")}`;
-  return `${name} (${about}) ${verdict}\n  best of ${runs} plans, score ${best?.score.toFixed(3)} in seed ${best?.seed}: ${best?.summary}`;
+  const result = violatingSeeds.length === 0 ? "holds" : `is violated by seed ${violatingSeeds.join(", ")}`;
+  return `${name} (${about}) ${result}\n  best of ${runs} plans, score ${best?.score.toFixed(3)} in seed ${best?.seed}: ${best?.summary}`;
 }
 
 function readPlan(file: string): z.infer<typeof planFile> {

@@ -28,9 +28,9 @@ export interface StepResult {
 export interface Moves<Step> {
   /** The climb starts from the best of so many random plans. */
   readonly firstPlans: number;
-  drawPlan(): readonly Step[];
+  samplePlan(): readonly Step[];
   /** A step to add to this plan. */
-  drawStep(plan: readonly Step[]): Step;
+  sampleStep(plan: readonly Step[]): Step;
   /** A plan that differs in the arguments of the step at this position. */
   vary(plan: readonly Step[], at: number): readonly Step[];
 }

@@ -5,8 +5,8 @@ import { INVARIANTS, type Violation } from "../checks/checker.ts";
 import { describeScenario } from "../scenario/describe.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import { COVERAGE_POINTS, type CoveragePoint } from "../trace/coverage.ts";
-import type { Fact } from "../trace/facts.ts";
-import { describeFact } from "./describe_fact.ts";
+import type { TraceEvent } from "../trace/events.ts";
+import { describeTraceEvent } from "./describe_event.ts";
 import { escapeMarkup, scriptJson } from "./escape.ts";
 import { buildJoinedTimeline, lanesOf } from "./joined_timeline.ts";
 import type { LaneTotals } from "./lanes.ts";
@@ -19,9 +19,9 @@ import { describeMoment, namesOf } from "./words.ts";
 export interface ReportedRun {
   readonly scenario: Scenario;
   /** In order; iterated once. */
-  readonly facts: Iterable<Fact>;
+  readonly facts: Iterable<TraceEvent>;
   /** Those of clusters 1, 2 and so on. */
-  readonly otherFacts?: readonly Iterable<Fact>[];
+  readonly otherEvents?: readonly Iterable<TraceEvent>[];
   readonly result: ReportedResult;
   /** TIMELINE_LIMITS unless given. */
   readonly limits?: TimelineLimits;
@@ -32,7 +32,7 @@ export interface ReportedResult {
   /** In the order in which they were seen. A run that was to break agreement passes with some. */
   readonly violations: readonly Violation[];
   /** The fact that showed the first of them, where one did. */
-  readonly violatingFact?: Fact | undefined;
+  readonly violatingEvent?: TraceEvent | undefined;
   readonly traceHash: string;
   readonly coverage: ReadonlyMap<CoveragePoint, number>;
   readonly replayCommand: string;
@@ -40,9 +40,9 @@ export interface ReportedResult {
 }
 
 /** The whole page. */
-export function renderHtmlReport({ scenario, facts, otherFacts = [], result, limits = TIMELINE_LIMITS }: ReportedRun): string {
+export function renderHtmlReport({ scenario, facts: events, otherEvents = [], result, limits = TIMELINE_LIMITS }: ReportedRun): string {
   const [first] = result.violations;
-  const timeline = buildJoinedTimeline(scenario, [facts, ...otherFacts], { violationUs: first?.atUs, limits });
+  const timeline = buildJoinedTimeline(scenario, [events, ...otherEvents], { violationUs: first?.atUs, limits });
   const seed = `seed ${result.seed}`;
   const title = scenario.name.includes(seed) ? scenario.name : `${scenario.name} · ${seed}`;
   return `<!doctype html>
@@ -76,7 +76,7 @@ ${pageScript()}</script>
 }
 
 function banner(result: ReportedResult, { expect }: Scenario): string {
-  const { verdict, violations, violatingFact, replayCommand } = result;
+  const { verdict, violations, violatingEvent, replayCommand } = result;
   const [first] = violations;
   const isPassed = verdict === "pass";
   const lines: string[] = [`<strong>${escapeMarkup(headline(isPassed, first, expect))}</strong>`];
@@ -84,7 +84,7 @@ function banner(result: ReportedResult, { expect }: Scenario): string {
     const who = first.validators.length === 0 ? "" : `, at ${namesOf(first.validators)}`;
     lines.push(`<p>${escapeMarkup(`At ${describeMoment(first.atUs)}${who}: ${first.detail}`)}</p>`);
   }
-  if (violatingFact !== undefined) lines.push(`<p>First violating event: ${escapeMarkup(describeFact(violatingFact))}.</p>`);
+  if (violatingEvent !== undefined) lines.push(`<p>First violating event: ${escapeMarkup(describeTraceEvent(violatingEvent))}.</p>`);
   if (violations.length > 1) {
     lines.push(
       `<p>${escapeMarkup(
@@ -105,9 +105,9 @@ function headline(isPassed: boolean, first: Violation | undefined, expect: Scena
   return expect === "stall" ? "Passed: nothing became final without a quorum, as expected" : "Passed: every invariant held";
 }
 
-function meta(scenario: Scenario, { endUs, facts }: Timeline, { traceHash }: ReportedResult): string {
+function meta(scenario: Scenario, { endUs, facts: events }: Timeline, { traceHash }: ReportedResult): string {
   const sizes = [scenario, ...(scenario.clusters ?? [])].map(({ weights }) => weights.length);
-  const text = `${sizes.join(" + ")} validators · ${describeMoment(endUs)} simulated · ${facts} events · trace ${traceHash}`;
+  const text = `${sizes.join(" + ")} validators · ${describeMoment(endUs)} simulated · ${events} events · trace ${traceHash}`;
   return `<p class="meta">${escapeMarkup(text)}</p>
 <details><summary>All options of the scenario</summary><p class="note"><code>${escapeMarkup(describeScenario(scenario))}</code></p></details>`;
 }

@@ -2,7 +2,7 @@
 
 import { clustersOf } from "../scenario/clusters.ts";
 import type { Scenario } from "../scenario/manifest.ts";
-import type { Fact } from "../trace/facts.ts";
+import type { TraceEvent } from "../trace/events.ts";
 import { buildTimeline, type Timeline, type TimelineLimits } from "./timeline.ts";
 import { nameOf } from "./words.ts";
 
@@ -33,13 +33,13 @@ function rolesOf({ byzantine, weights, builders = [] }: Scenario, validator: num
 /** `facts`: by cluster. RP3: the clusters share the limits. */
 export function buildJoinedTimeline(
   scenario: Scenario,
-  facts: readonly Iterable<Fact>[],
+  events: readonly Iterable<TraceEvent>[],
   { violationUs, limits: whole }: { readonly violationUs: number | undefined; readonly limits: TimelineLimits },
 ): Timeline {
   const clusters = clustersOf(scenario);
   const limits = { ...whole };
   for (const key of Object.keys(limits) as (keyof TimelineLimits)[]) limits[key] = Math.ceil(limits[key] / clusters.length);
-  const timelines = clusters.map((each, cluster) => buildTimeline(each, facts[cluster] ?? [], { violationUs, limits }));
+  const timelines = clusters.map((each, cluster) => buildTimeline(each, events[cluster] ?? [], { violationUs, limits }));
   return timelines.map((each, cluster) => (clusters.length === 1 ? each : labelled(each, `Cluster ${cluster}: `))).reduce(append);
 }
 

@@ -1,7 +1,7 @@
 /** One validator's lane in the timeline: its views and how each ended, its downtimes and their causes, and its totals. */
 
 import type { FaultAction } from "../scenario/manifest.ts";
-import type { Fact, FactOf } from "../trace/facts.ts";
+import type { TraceEvent, TraceEventOf } from "../trace/events.ts";
 import { labelOfAction } from "./describe_fault.ts";
 
 /** How a view ended at a validator; `stop`: it went down; `end`: the run was over. */
@@ -35,7 +35,7 @@ export interface LaneTotals {
 }
 
 export interface LaneBuilder {
-  observe(fact: Fact): void;
+  observe(event: TraceEvent): void;
   finish(atUs: number): void;
   readonly downTimes: readonly DownTime[];
   readonly totals: LaneTotals;
@@ -85,28 +85,28 @@ export function createLane(validator: number, onSegment: (segment: ViewSegment) 
     down = undefined;
   }
 
-  function observeOwn(fact: Exclude<Fact, FactOf<"sent" | "delivered" | "phase" | "fault">>): void {
-    switch (fact.type) {
+  function observeOwn(event: Exclude<TraceEvent, TraceEventOf<"sent" | "delivered" | "phase" | "fault">>): void {
+    switch (event.type) {
       case "enteredView":
-        if (fact.by !== "start") close(fact.atUs, fact.by);
-        else close(fact.atUs, "stop");
-        open = { fromUs: fact.atUs, view: fact.view, leader: fact.leader };
+        if (event.by !== "start") close(event.atUs, event.by);
+        else close(event.atUs, "stop");
+        open = { fromUs: event.atUs, view: event.view, leader: event.leader };
         totals.viewsEntered++;
-        if (fact.by === "TC" || fact.by === "KC") totals.viewsLost++;
-        totals.highestView = Math.max(totals.highestView, fact.view);
+        if (event.by === "TC" || event.by === "KC") totals.viewsLost++;
+        totals.highestView = Math.max(totals.highestView, event.view);
         return;
       case "finalized":
-        totals.finalHeight = Math.max(totals.finalHeight, fact.blocks.at(-1)?.header.height ?? 0);
+        totals.finalHeight = Math.max(totals.finalHeight, event.blocks.at(-1)?.header.height ?? 0);
         return;
       case "started":
-        if (fact.life > 1) totals.restarts++;
-        return comeUp(fact.atUs);
+        if (event.life > 1) totals.restarts++;
+        return comeUp(event.atUs);
       case "stopped":
-        return goDown(fact.atUs, cause ?? `down: ${fact.why}`);
+        return goDown(event.atUs, cause ?? `down: ${event.why}`);
       case "refusedStart":
-        return goDown(fact.atUs, "refuses to start");
+        return goDown(event.atUs, "refuses to start");
       case "halted":
-        return goDown(fact.atUs, "halted");
+        return goDown(event.atUs, "halted");
       case "byzantineAct":
         totals.misbehaviours++;
         return;
@@ -118,17 +118,17 @@ export function createLane(validator: number, onSegment: (segment: ViewSegment) 
   return {
     downTimes,
     totals,
-    observe(fact) {
-      if (fact.type === "sent") {
+    observe(event) {
+      if (event.type === "sent") {
         totals.sent++;
-        if (fact.delaysUs.length === 0) totals.lost++;
-      } else if (fact.type === "delivered") totals.received++;
-      else if (fact.type === "fault") {
-        if (isDownAction(fact.fault.action) && fact.fault.action.validator === validator) {
-          cause = fact.edge === "begin" ? labelOfAction(fact.fault.action) : undefined;
+        if (event.delaysUs.length === 0) totals.lost++;
+      } else if (event.type === "delivered") totals.received++;
+      else if (event.type === "fault") {
+        if (isDownAction(event.fault.action) && event.fault.action.validator === validator) {
+          cause = event.edge === "begin" ? labelOfAction(event.fault.action) : undefined;
           if (down !== undefined && cause !== undefined) down.label = cause;
         }
-      } else if (fact.type !== "phase") observeOwn(fact);
+      } else if (event.type !== "phase") observeOwn(event);
     },
     finish(atUs) {
       close(atUs, "end");

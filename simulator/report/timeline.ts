@@ -4,8 +4,8 @@
 import { unreachable } from "../../types/assert.ts";
 import { nodeCountOf } from "../scenario/check.ts";
 import type { MessageKind, Scenario } from "../scenario/manifest.ts";
-import type { Fact, FactOf, Phase } from "../trace/facts.ts";
-import { describeFact } from "./describe_fact.ts";
+import type { Phase, TraceEvent, TraceEventOf } from "../trace/events.ts";
+import { describeTraceEvent } from "./describe_event.ts";
 import { describeFault, labelOfAction, validatorsTouched } from "./describe_fault.ts";
 import { createLane, type DownTime, isDownAction, type LaneBuilder, type LaneTotals, type ViewSegment } from "./lanes.ts";
 import { createSampler, type Sampler } from "./sampler.ts";
@@ -106,16 +106,16 @@ const PINNED_AFTER_US = 100_000;
 
 export function buildTimeline(
   scenario: Scenario,
-  facts: Iterable<Fact>,
+  events: Iterable<TraceEvent>,
   { violationUs, limits }: { readonly violationUs: number | undefined; readonly limits: TimelineLimits },
 ): Timeline {
   const builder = createBuilder(scenario, violationUs, limits);
-  for (const fact of facts) builder.observe(fact);
+  for (const event of events) builder.observe(event);
   return builder.finish();
 }
 
 interface Builder {
-  observe(fact: Fact): void;
+  observe(event: TraceEvent): void;
   finish(): Timeline;
 }
 
@@ -135,29 +135,29 @@ function createBuilder(scenario: Scenario, violationUs: number | undefined, limi
   let count = 0;
   let endUs = 0;
 
-  function addArrow({ from, to, kind, view, atUs, delaysUs }: FactOf<"sent">): void {
+  function addArrow({ from, to, kind, view, atUs, delaysUs }: TraceEventOf<"sent">): void {
     const into = delaysUs.length === 0 ? lost : arrows;
     // A message without a view gets its own sampling key.
     into.add({ from, to, kind, view, atUs, delaysUs }, { key: view > 0 ? view : into.offered, atUs });
   }
 
   return {
-    observe(fact) {
+    observe(event) {
       count++;
-      endUs = Math.max(endUs, fact.atUs);
-      if (fact.type === "sent") {
-        lanes[fact.from]?.observe(fact);
-        return addArrow(fact);
+      endUs = Math.max(endUs, event.atUs);
+      if (event.type === "sent") {
+        lanes[event.from]?.observe(event);
+        return addArrow(event);
       }
-      if (fact.type === "delivered") return lanes[fact.to]?.observe(fact);
-      if (fact.type === "phase" || fact.type === "fault") {
-        bands.observe(fact);
-        for (const lane of lanes) lane.observe(fact);
-      } else lanes[fact.validator]?.observe(fact);
-      const entry = entryOf(fact, count);
+      if (event.type === "delivered") return lanes[event.to]?.observe(event);
+      if (event.type === "phase" || event.type === "fault") {
+        bands.observe(event);
+        for (const lane of lanes) lane.observe(event);
+      } else lanes[event.validator]?.observe(event);
+      const entry = entryOf(event, count);
       if (entry === undefined) return;
       const into = isRare(entry.kind) ? rare : entries;
-      into.add(entry, { key: entry.number > 0 && !isRare(entry.kind) ? entry.number : into.offered, atUs: fact.atUs });
+      into.add(entry, { key: entry.number > 0 && !isRare(entry.kind) ? entry.number : into.offered, atUs: event.atUs });
     },
     finish() {
       for (const lane of lanes) lane.finish(endUs);
@@ -195,28 +195,28 @@ const RARE: ReadonlySet<EntryKind> = new Set(["byzantineAct", "evidence", "alarm
 const isRare = (kind: EntryKind): boolean => RARE.has(kind);
 
 /** `saved` and `sizes` are of no interest to readers, and messages are drawn as arrows. */
-function entryOf(fact: Exclude<Fact, FactOf<"sent" | "delivered">>, order: number): Entry | undefined {
+function entryOf(event: Exclude<TraceEvent, TraceEventOf<"sent" | "delivered">>, order: number): Entry | undefined {
   const entry = (kind: EntryKind, number: number): Entry => ({
-    atUs: fact.atUs,
+    atUs: event.atUs,
     order,
-    validator: "validator" in fact ? fact.validator : undefined,
+    validator: "validator" in event ? event.validator : undefined,
     kind,
     number,
-    text: describeFact(fact),
+    text: describeTraceEvent(event),
   });
-  switch (fact.type) {
+  switch (event.type) {
     case "signedVote":
-      return entry(fact.vote.ballot.kind, fact.vote.ballot.view);
+      return entry(event.vote.ballot.kind, event.vote.ballot.view);
     case "signedProposal":
-      return entry("proposal", fact.proposal.header.view);
+      return entry("proposal", event.proposal.header.view);
     case "enteredView":
-      return entry("view", fact.view);
+      return entry("view", event.view);
     case "certificate":
-      return entry("certificate", fact.certificate.ballot.view);
+      return entry("certificate", event.certificate.ballot.view);
     case "finalized":
-      return entry("final", fact.blocks.at(-1)?.header.height ?? 0);
+      return entry("final", event.blocks.at(-1)?.header.height ?? 0);
     case "byzantineAct":
-      return entry("byzantineAct", fact.view);
+      return entry("byzantineAct", event.view);
     case "evidence":
       return entry("evidence", 0);
     case "halted":
@@ -239,7 +239,7 @@ function entryOf(fact: Exclude<Fact, FactOf<"sent" | "delivered">>, order: numbe
     case "submitted":
     case "answered":
     case "dropped":
-      return fact.type === "answered" && fact.refusal === undefined ? undefined : entry("client", 0);
+      return event.type === "answered" && event.refusal === undefined ? undefined : entry("client", 0);
     case "opened":
     case "keyLive":
       return entry("storage", 0);
@@ -253,12 +253,12 @@ function entryOf(fact: Exclude<Fact, FactOf<"sent" | "delivered">>, order: numbe
     case "sizes":
       return undefined;
     default:
-      return unreachable(fact);
+      return unreachable(event);
   }
 }
 
 interface Bands {
-  observe(fact: FactOf<"phase" | "fault">): void;
+  observe(event: TraceEventOf<"phase" | "fault">): void;
   finish(endUs: number): { readonly phases: readonly PhaseBand[]; readonly faults: readonly FaultBand[] };
 }
 
@@ -267,10 +267,10 @@ const FAULT_BANDS_MAX = 500;
 
 function createBands(count: number): Bands {
   const phases: { readonly phase: Phase; readonly fromUs: number; readonly core: readonly number[] }[] = [];
-  const open = new Map<number, FactOf<"fault">>();
+  const open = new Map<number, TraceEventOf<"fault">>();
   const faults: FaultBand[] = [];
 
-  function close({ fault, atUs: fromUs }: FactOf<"fault">, toUs: number): void {
+  function close({ fault, atUs: fromUs }: TraceEventOf<"fault">, toUs: number): void {
     if (faults.length >= FAULT_BANDS_MAX) return;
     const { action } = fault;
     const validators = validatorsTouched(action, count);
@@ -278,14 +278,14 @@ function createBands(count: number): Bands {
   }
 
   return {
-    observe(fact) {
-      if (fact.type === "phase") phases.push({ phase: fact.phase, fromUs: fact.atUs, core: fact.core });
-      else if (isDownAction(fact.fault.action) || fact.fault.action.type === "message") return;
-      else if (fact.edge === "begin") open.set(fact.index, fact);
+    observe(event) {
+      if (event.type === "phase") phases.push({ phase: event.phase, fromUs: event.atUs, core: event.core });
+      else if (isDownAction(event.fault.action) || event.fault.action.type === "message") return;
+      else if (event.edge === "begin") open.set(event.index, event);
       else {
-        const begun = open.get(fact.index);
-        open.delete(fact.index);
-        if (begun !== undefined) close(begun, fact.atUs);
+        const begun = open.get(event.index);
+        open.delete(event.index);
+        if (begun !== undefined) close(begun, event.atUs);
       }
     },
     finish(endUs) {
@@ -297,7 +297,7 @@ function createBands(count: number): Bands {
   };
 }
 
-function groupOf(type: FactOf<"fault">["fault"]["action"]["type"]): FaultBand["group"] {
+function groupOf(type: TraceEventOf<"fault">["fault"]["action"]["type"]): FaultBand["group"] {
   if (type === "clockSkew" || type === "clockDrift") return "clock";
   if (type === "diskFull" || type === "slowDisk") return "disk";
   return type === "pause" || type === "wrongResult" ? "process" : "network";

@@ -6,22 +6,22 @@
 import { createStream, type Stream } from "../trace/streams.ts";
 import { sparedByEverySet } from "./check.ts";
 import { defaultPhases } from "./defaults.ts";
-import { againstBuilders, drawBuilderFaults, drawBuilders, withBuilders } from "./expand_builders.ts";
-import { drawByzantine } from "./expand_byzantine.ts";
+import { againstBuilders, sampleBuilderFaults, sampleBuilders, withBuilders } from "./expand_builders.ts";
+import { sampleByzantine } from "./expand_byzantine.ts";
 import {
-  drawMarkets,
-  drawNewRules,
-  drawOverload,
-  drawProofDelay,
-  drawProtocol,
-  drawSealing,
-  drawTopology,
-  drawWeights,
-  drawWorkload,
+  sampleMarkets,
+  sampleNewRules,
+  sampleOverload,
+  sampleProofDelay,
+  sampleProtocol,
+  sampleSealing,
+  sampleTopology,
+  sampleWeights,
+  sampleWorkload,
   viewMsOf,
 } from "./expand_cluster.ts";
-import { drawFaults, drawSealedFaults, drawSwarm, FAULTS_MAX } from "./expand_faults.ts";
-import { drawBoundaryFaults, drawEpochRules, drawMembers, drawStateSync } from "./expand_members.ts";
+import { FAULTS_MAX, sampleFaults, sampleSealedFaults, sampleSwarm } from "./expand_faults.ts";
+import { sampleBoundaryFaults, sampleEpochRules, sampleMembers, sampleStateSync } from "./expand_members.ts";
 import { createCountedBudget, createLossBudget, type LossBudget } from "./loss_budget.ts";
 import type { Protocol, Scenario } from "./manifest.ts";
 
@@ -43,34 +43,34 @@ const perSecondMaxOf = ({ blockTransactionsMax }: Protocol, faultsMs: number): n
 /** The scenario of a seed from 0 to 2^32 - 1: always the same one. */
 export function expandSeed(seed: number): Scenario {
   const stream = (name: string): Stream => createStream(seed, `expand/${name}`);
-  const weights = drawWeights(stream("weights"));
+  const weights = sampleWeights(stream("weights"));
   const application = stream("application").chance(0.15) ? "null" : "ledger";
-  return drawScenario({ seed, name: `seed ${seed}`, weights, application }, { stream, budget: createLossBudget(weights) });
+  return sampleScenario({ seed, name: `seed ${seed}`, weights, application }, { stream, budget: createLossBudget(weights) });
 }
 
 /** SC7: a separate family of seeds in which the validator set changes. Everything else is drawn as for other seeds. */
 export function expandEpochSeed(seed: number): Scenario {
   const stream = (name: string): Stream => createStream(seed, `expand/epochs/${name}`);
-  const { members, validators } = drawMembers(stream("members"));
+  const { members, validators } = sampleMembers(stream("members"));
   const frame = { seed, name: `epoch seed ${seed}`, weights: new Array<number>(validators).fill(1), application: "ledger" } as const;
-  const drawn = drawScenario(frame, { stream, budget: createCountedBudget(sparedByEverySet(members)) });
-  const faults = [...drawn.faults, ...drawBoundaryFaults(stream("boundary faults"), validators)];
-  const protocol = { ...drawn.protocol, ...drawStateSync(stream("joining")) };
-  return { ...drawn, protocol, members: drawEpochRules(stream("epoch rules"), members), faults };
+  const drawn = sampleScenario(frame, { stream, budget: createCountedBudget(sparedByEverySet(members)) });
+  const faults = [...drawn.faults, ...sampleBoundaryFaults(stream("boundary faults"), validators)];
+  const protocol = { ...drawn.protocol, ...sampleStateSync(stream("joining")) };
+  return { ...drawn, protocol, members: sampleEpochRules(stream("epoch rules"), members), faults };
 }
 
-function drawScenario(
+function sampleScenario(
   { seed, name, weights, application }: Pick<Scenario, "seed" | "name" | "weights" | "application">,
   { stream, budget }: { readonly stream: (name: string) => Stream; readonly budget: LossBudget },
 ): Scenario {
-  const swarm = drawSwarm(stream("swarm"), weights.length);
+  const swarm = sampleSwarm(stream("swarm"), weights.length);
   const { scene } = swarm;
-  const topology = drawTopology(stream("topology"), { count: weights.length, isFast: scene === "skippedViews" });
-  const paced = drawProtocol(stream("protocol"), { topology, scene });
+  const topology = sampleTopology(stream("topology"), { count: weights.length, isFast: scene === "skippedViews" });
+  const paced = sampleProtocol(stream("protocol"), { topology, scene });
   const viewMs = viewMsOf(topology, paced);
   const isLarge = weights.length >= LARGE_COUNT;
-  const usual = { protocol: paced, workload: drawWorkload(stream("workload"), { viewMs, isLarge }) };
-  const { protocol, workload } = isLarge ? usual : drawOverload(stream("overload"), usual);
+  const usual = { protocol: paced, workload: sampleWorkload(stream("workload"), { viewMs, isLarge }) };
+  const { protocol, workload } = isLarge ? usual : sampleOverload(stream("overload"), usual);
   const phaseStream = stream("phases");
   const perSecond = workload.clients === 0 ? 0 : workload.perSecond;
   const betweenViewsMs = Math.max(viewMs, Math.min(protocol.heartbeatMs, perSecond === 0 ? protocol.heartbeatMs : 1_000 / perSecond));
@@ -78,24 +78,24 @@ function drawScenario(
   const leastMs = scene === "skippedViews" ? 9_000 : FAULTS_MS_MIN;
   const faultsMs = Math.max(leastMs, Math.min(isLarge ? LARGE_FAULTS_MS_MAX : FAULTS_MS_MAX, aimedMs));
   const isSealable = application === "ledger" && weights.every((weight) => weight === weights[0]) && scene !== "skippedViews";
-  const sealing = isSealable ? drawSealing(stream("sealing"), { protocol, isLarge }) : undefined;
-  const byzantine = drawByzantine(stream("traitors"), { weights, budget, isSealing: sealing !== undefined });
-  const sealedFaults = sealing === undefined ? [] : drawSealedFaults(stream("sealed faults"), { weights, faultsMs, swarm });
-  const builders = drawBuilders(stream("builders"), { isLedger: application === "ledger" });
+  const sealing = isSealable ? sampleSealing(stream("sealing"), { protocol, isLarge }) : undefined;
+  const byzantine = sampleByzantine(stream("traitors"), { weights, budget, isSealing: sealing !== undefined });
+  const sealedFaults = sealing === undefined ? [] : sampleSealedFaults(stream("sealed faults"), { weights, faultsMs, swarm });
+  const builders = sampleBuilders(stream("builders"), { isLedger: application === "ledger" });
   const perSecondMax = perSecondMaxOf(protocol, faultsMs);
-  const markets = drawMarkets(stream("markets"), { isLedger: application === "ledger", perSecondMax, faultsMs });
+  const markets = sampleMarkets(stream("markets"), { isLedger: application === "ledger", perSecondMax, faultsMs });
   const counts = { validators: weights.length, builders: builders?.length ?? 0 };
-  const builderFaults = builders === undefined ? [] : drawBuilderFaults(stream("builder faults"), { ...counts, faultsMs });
+  const builderFaults = builders === undefined ? [] : sampleBuilderFaults(stream("builder faults"), { ...counts, faultsMs });
   const sides = stream("sides of builders");
-  const drawnFaults = [...sealedFaults, ...drawFaults(stream("faults"), { weights, faultsMs, swarm, budget })];
-  const faults = [...builderFaults, ...drawnFaults].slice(0, FAULTS_MAX);
+  const sampledFaults = [...sealedFaults, ...sampleFaults(stream("faults"), { weights, faultsMs, swarm, budget })];
+  const faults = [...builderFaults, ...sampledFaults].slice(0, FAULTS_MAX);
   return {
     version: 1,
     name,
     seed,
     weights,
     topology,
-    protocol: { ...protocol, ...drawNewRules(stream("new rules")), ...drawProofDelay(stream("proofs"), protocol) },
+    protocol: { ...protocol, ...sampleNewRules(stream("new rules")), ...sampleProofDelay(stream("proofs"), protocol) },
     application,
     ...(sealing === undefined ? {} : { sealing }),
     ...(builders === undefined ? {} : { builders }),

@@ -7,15 +7,15 @@ import type { LossBudget } from "./loss_budget.ts";
 import { type FaultAction, type FaultType, MESSAGE_KINDS } from "./manifest.ts";
 
 /** Seeds draw no wrong results, which can halt a chain until they are corrected. */
-export type DrawnType = Exclude<FaultType, "wrongResult">;
+export type SampledType = Exclude<FaultType, "wrongResult">;
 
 /** Faults that need two validators. */
 export const LINK_TYPES = ["partition", "cut", "link", "bandwidth", "stall", "reset", "message"] as const satisfies readonly FaultType[];
 
 /** Message kinds that a link fault may select. The encrypted mempool's messages are affected by link faults that apply to all kinds. */
-const DRAWN_KINDS = MESSAGE_KINDS.slice(0, MESSAGE_KINDS.indexOf("list"));
+const SAMPLED_KINDS = MESSAGE_KINDS.slice(0, MESSAGE_KINDS.indexOf("list"));
 
-export interface ActionDraw {
+export interface ActionSampler {
   readonly weights: readonly number[];
   readonly faultsMs: number;
   readonly budget: LossBudget;
@@ -30,7 +30,7 @@ const SKEW_TOLERATED_MS = 900;
 const SKEW_MS_MAX = 6_000;
 
 /** An action that exceeds the budget becomes a crash. */
-export function drawAction(stream: Stream, type: DrawnType, draw: ActionDraw): FaultAction {
+export function sampleAction(stream: Stream, type: SampledType, draw: ActionSampler): FaultAction {
   const { weights, budget } = draw;
   const validator = stream.below(weights.length);
   const crash = (): FaultAction => ({ type: "crash", validator, unsynced: stream.pick(["kept", "lost", "torn"]) });
@@ -42,10 +42,10 @@ export function drawAction(stream: Stream, type: DrawnType, draw: ActionDraw): F
     case "stall":
     case "reset":
     case "message":
-      return drawLinkAction(stream, type, weights.length);
+      return sampleLinkAction(stream, type, weights.length);
     case "halfOpen":
     case "freeze":
-      return { type, ...drawEnds(stream, weights.length) };
+      return { type, ...sampleEnds(stream, weights.length) };
     case "crash":
       return crash();
     case "wipe":
@@ -53,7 +53,7 @@ export function drawAction(stream: Stream, type: DrawnType, draw: ActionDraw): F
     case "truncate":
       return budget.take(validator) ? { type, validator } : crash();
     case "rollback":
-      return budget.take(validator) ? { type, validator, saves: stream.between(1, 20), ...drawHiding(stream) } : crash();
+      return budget.take(validator) ? { type, validator, saves: stream.between(1, 20), ...sampleHiding(stream) } : crash();
     case "lateStart":
       if (draw.late.has(validator)) return crash();
       draw.late.add(validator);
@@ -63,7 +63,7 @@ export function drawAction(stream: Stream, type: DrawnType, draw: ActionDraw): F
       return { type, validator, syncMs: [least, least + stream.between(0, 200)] };
     }
     case "clockSkew":
-      return { type, validator, offsetMs: drawOffsetMs(stream, validator, draw) };
+      return { type, validator, offsetMs: sampleOffsetMs(stream, validator, draw) };
     case "clockDrift": {
       // Over the whole fault phase this stays within what is tolerated.
       const most = Math.floor((SKEW_TOLERATED_MS * 1_000_000) / draw.faultsMs);
@@ -79,11 +79,11 @@ export function drawAction(stream: Stream, type: DrawnType, draw: ActionDraw): F
 }
 
 /** Sometimes the store's counter is rolled back too. */
-function drawHiding(stream: Stream): { readonly hidesCounter?: true } {
+function sampleHiding(stream: Stream): { readonly hidesCounter?: true } {
   return stream.chance(0.3) ? { hidesCounter: true } : {};
 }
 
-function drawOffsetMs(stream: Stream, validator: number, { weights, skewed }: ActionDraw): number {
+function sampleOffsetMs(stream: Stream, validator: number, { weights, skewed }: ActionSampler): number {
   const sign = stream.chance(0.5) ? 1 : -1;
   const tolerated = sign * stream.between(1, SKEW_TOLERATED_MS);
   if (!stream.chance(0.5)) return tolerated;
@@ -94,23 +94,23 @@ function drawOffsetMs(stream: Stream, validator: number, { weights, skewed }: Ac
   return sign * stream.between(2_001, SKEW_MS_MAX);
 }
 
-function drawLinkAction(stream: Stream, type: (typeof LINK_TYPES)[number], count: number): FaultAction {
+function sampleLinkAction(stream: Stream, type: (typeof LINK_TYPES)[number], count: number): FaultAction {
   switch (type) {
     case "partition":
-      return { type, groups: drawGroups(stream, count) };
+      return { type, groups: sampleGroups(stream, count) };
     case "cut":
     case "stall":
     case "reset":
-      return { type, ...drawEnds(stream, count) };
+      return { type, ...sampleEnds(stream, count) };
     case "bandwidth":
-      return { type, ...drawEnds(stream, count), bytesPerSecond: stream.pick([10_000, 30_000, 100_000]) };
+      return { type, ...sampleEnds(stream, count), bytesPerSecond: stream.pick([10_000, 30_000, 100_000]) };
     case "link": {
-      const kinds = stream.chance(0.5) ? [] : DRAWN_KINDS.filter(() => stream.chance(0.3));
+      const kinds = stream.chance(0.5) ? [] : SAMPLED_KINDS.filter(() => stream.chance(0.3));
       const extraLeast = stream.pick([0, 0, 10, 100]);
       const percent = (): number => (stream.chance(0.5) ? stream.below(81) / 100 : 0);
       return {
         type,
-        ...(stream.chance(0.4) ? allEnds(count) : drawEnds(stream, count)),
+        ...(stream.chance(0.4) ? allEnds(count) : sampleEnds(stream, count)),
         kinds,
         // Total loss is its own class: losing all messages of one kind exercises the fallback for that kind.
         loss: stream.chance(0.15) ? 1 : percent(),
@@ -121,7 +121,7 @@ function drawLinkAction(stream: Stream, type: (typeof LINK_TYPES)[number], count
       };
     }
     case "message": {
-      const { from, to } = drawPair(stream, count);
+      const { from, to } = samplePair(stream, count);
       const kind = stream.pick(["proposal", "vote", "commit", "timeout", "certificate"] as const);
       const delaysMs = Array.from({ length: stream.below(3) }, () => stream.between(0, 3_000));
       return { type, message: { from, to, kind, view: stream.between(1, 25), nth: 0 }, delaysMs };
@@ -132,7 +132,7 @@ function drawLinkAction(stream: Stream, type: (typeof LINK_TYPES)[number], count
 }
 
 /** Two halves, one isolated validator, a bridge, a ring of overlapping groups, or three parts. */
-function drawGroups(stream: Stream, count: number): readonly (readonly number[])[] {
+function sampleGroups(stream: Stream, count: number): readonly (readonly number[])[] {
   const order = stream.shuffled(Array.from({ length: count }, (_, index) => index));
   const middle = Math.ceil(count / 2);
   const third = Math.ceil(count / 3);
@@ -158,8 +158,8 @@ const allEnds = (count: number): Direction => {
 };
 
 /** One direction of one link, or all outgoing or all incoming links of one validator. */
-function drawEnds(stream: Stream, count: number): Direction {
-  const { from, to } = drawPair(stream, count);
+function sampleEnds(stream: Stream, count: number): Direction {
+  const { from, to } = samplePair(stream, count);
   const others = (self: number): readonly number[] => allEnds(count).from.filter((index) => index !== self);
   switch (stream.below(3)) {
     case 0:
@@ -171,7 +171,7 @@ function drawEnds(stream: Stream, count: number): Direction {
   }
 }
 
-function drawPair(stream: Stream, count: number): { readonly from: number; readonly to: number } {
+function samplePair(stream: Stream, count: number): { readonly from: number; readonly to: number } {
   const from = stream.below(count);
   const to = (from + stream.between(1, count - 1)) % count;
   return { from, to };

@@ -12,16 +12,16 @@ import {
 } from "./manifest.ts";
 
 const BUILDER_CHANCE = 0.2;
-const BUILDERS_DRAWN_MAX = 2;
+const BUILDERS_SAMPLED_MAX = 2;
 const HONEST_CHANCE = 0.55;
 const CHANCES = [1, 1, 0.5, 0.25] as const;
 const BONDS = [1_000, 5_000, 1_000_000] as const;
 
 /** Returns undefined for a chain without builders. */
-export function drawBuilders(stream: Stream, { isLedger }: { readonly isLedger: boolean }): readonly BuilderPlan[] | undefined {
+export function sampleBuilders(stream: Stream, { isLedger }: { readonly isLedger: boolean }): readonly BuilderPlan[] | undefined {
   if (!stream.chance(BUILDER_CHANCE) || !isLedger) return undefined;
   const byzantineValidators = BUILDER_STRATEGIES.slice(2);
-  return Array.from({ length: stream.between(1, BUILDERS_DRAWN_MAX) }, () => ({
+  return Array.from({ length: stream.between(1, BUILDERS_SAMPLED_MAX) }, () => ({
     strategy: stream.chance(HONEST_CHANCE) ? stream.pick(["plain", "aggressive"] as const) : stream.pick(byzantineValidators),
     bond: stream.pick(BONDS),
     bundlesPerSecond: stream.chance(0.2) ? 0 : stream.between(1, 8),
@@ -31,7 +31,7 @@ export function drawBuilders(stream: Stream, { isLedger }: { readonly isLedger: 
 }
 
 /** Draws faults that affect only builders. */
-export function drawBuilderFaults(
+export function sampleBuilderFaults(
   stream: Stream,
   { validators, builders, faultsMs }: { readonly validators: number; readonly builders: number; readonly faultsMs: number },
 ): readonly Fault[] {

@@ -8,7 +8,7 @@ import { type ByzantineRole, OPEN_STRATEGIES, SEALED_STRATEGIES, type StrategyNa
 const CHANCES = [1, 1, 0.5, 0.25] as const;
 const STRATEGIES_MAX = 3;
 
-export function drawByzantine(
+export function sampleByzantine(
   stream: Stream,
   { weights, budget, isSealing }: { readonly weights: readonly number[]; readonly budget: LossBudget; readonly isSealing: boolean },
 ): readonly ByzantineRole[] {

@@ -8,8 +8,8 @@ import { SMALL_MATRIX } from "./small_matrix.ts";
 
 const WEIGHT_MAX = 1_000_000;
 
-export function drawWeights(stream: Stream): readonly number[] {
-  const count = drawCount(stream);
+export function sampleWeights(stream: Stream): readonly number[] {
+  const count = sampleCount(stream);
   const each = (draw: () => number): readonly number[] => Array.from({ length: count }, draw);
   const shape = stream.below(10);
   if (shape < 5) {
@@ -26,7 +26,7 @@ export function drawWeights(stream: Stream): readonly number[] {
 }
 
 /** Mostly 4 to 7, sometimes fewer, up to 16. */
-function drawCount(stream: Stream): number {
+function sampleCount(stream: Stream): number {
   const draw = stream.below(100);
   if (draw < 40) return 4;
   if (draw < 70) return stream.between(5, 7);
@@ -34,7 +34,7 @@ function drawCount(stream: Stream): number {
   return stream.between(8, 16);
 }
 
-export function drawTopology(stream: Stream, { count, isFast }: { readonly count: number; readonly isFast: boolean }): Topology {
+export function sampleTopology(stream: Stream, { count, isFast }: { readonly count: number; readonly isFast: boolean }): Topology {
   if (!isFast && stream.chance(0.4)) {
     const used = stream.shuffled(SMALL_MATRIX.regions).slice(0, stream.between(1, SMALL_MATRIX.regions.length));
     const regions = Array.from({ length: count }, () => stream.pick(used));
@@ -44,7 +44,7 @@ export function drawTopology(stream: Stream, { count, isFast }: { readonly count
   return { type: "uniform", delayMs: [least, least + stream.between(0, isFast ? 5 : 30)] };
 }
 
-export function drawProtocol(
+export function sampleProtocol(
   stream: Stream,
   { topology, scene }: { readonly topology: Topology; readonly scene: Scene | undefined },
 ): Protocol {
@@ -70,13 +70,13 @@ export function drawProtocol(
 }
 
 /** One chain in six starts under the first rules, and most of these switch to the latest during the run. */
-export function drawNewRules(stream: Stream): Pick<Protocol, "newRulesFromHeight"> {
+export function sampleNewRules(stream: Stream): Pick<Protocol, "newRulesFromHeight"> {
   if (!stream.chance(1 / 6)) return {};
   return { newRulesFromHeight: stream.chance(0.25) ? 0 : stream.between(2, 30) };
 }
 
 /** SP14: a third of the chains check commit votes after finality, right away or when they pause. */
-export function drawProofDelay(stream: Stream, { resendMs }: Protocol): Pick<Protocol, "proofDelayMs"> {
+export function sampleProofDelay(stream: Stream, { resendMs }: Protocol): Pick<Protocol, "proofDelayMs"> {
   if (!stream.chance(1 / 3)) return {};
   return { proofDelayMs: stream.chance(0.25) ? 0 : Math.floor(resendMs / 2) };
 }
@@ -86,7 +86,7 @@ export function viewMsOf(topology: Topology, { syncMs, proposeDelayMs }: Protoco
   return Math.ceil(1.5 * slowestMsOf(topology) + syncMs[0] + syncMs[1] + proposeDelayMs);
 }
 
-export function drawWorkload(stream: Stream, { viewMs, isLarge }: { readonly viewMs: number; readonly isLarge: boolean }): Workload {
+export function sampleWorkload(stream: Stream, { viewMs, isLarge }: { readonly viewMs: number; readonly isLarge: boolean }): Workload {
   // Where views are short, a dense load would only make more of them.
   const perSecondMax = viewMs < 70 || isLarge ? 12 : 40;
   const share = (): number => (stream.chance(0.5) ? stream.between(1, 6) : 0);
@@ -108,7 +108,7 @@ export function drawWorkload(stream: Stream, { viewMs, isLarge }: { readonly vie
 }
 
 /** Occasionally the load exceeds block capacity and mempools are small, so that they fill up. */
-export function drawOverload(
+export function sampleOverload(
   stream: Stream,
   drawn: { readonly protocol: Protocol; readonly workload: Workload },
 ): { readonly protocol: Protocol; readonly workload: Workload } {
@@ -123,7 +123,7 @@ export function drawOverload(
 }
 
 /** Returns undefined for a chain without sealing. */
-export function drawSealing(
+export function sampleSealing(
   stream: Stream,
   { protocol, isLarge }: { readonly protocol: Protocol; readonly isLarge: boolean },
 ): SealingPlan | undefined {
@@ -142,7 +142,7 @@ export function drawSealing(
 }
 
 /** SC6: returns undefined for a chain without markets. */
-export function drawMarkets(
+export function sampleMarkets(
   stream: Stream,
   { isLedger, perSecondMax, faultsMs }: { readonly isLedger: boolean; readonly perSecondMax: number; readonly faultsMs: number },
 ): MarketPlan | undefined {

@@ -1,7 +1,7 @@
 /** Draws the faults of a seed from the classes that its swarm enables: single faults, and scenes of several that belong together. */
 
 import type { Stream } from "../trace/streams.ts";
-import { type ActionDraw, type DrawnType, drawAction, LINK_TYPES } from "./expand_actions.ts";
+import { type ActionSampler, LINK_TYPES, type SampledType, sampleAction } from "./expand_actions.ts";
 import { SAVE_CONTENTS } from "./fault_schema.ts";
 import type { LossBudget } from "./loss_budget.ts";
 import { type Fault, type FaultAction, MESSAGE_KINDS, type Trigger } from "./manifest.ts";
@@ -13,7 +13,7 @@ export const SCENES = ["skippedViews", "crashStorm", "longOutage", "noQuorum"] a
 export type Scene = (typeof SCENES)[number];
 
 export interface Swarm {
-  readonly types: readonly DrawnType[];
+  readonly types: readonly SampledType[];
   readonly triggers: readonly (typeof TRIGGERS)[number][];
   readonly scene: Scene | undefined;
   readonly faultsMax: number;
@@ -27,7 +27,7 @@ const OPEN_CONTENTS = SAVE_CONTENTS.slice(0, SAVE_CONTENTS.indexOf("shares"));
 const SEALED_MESSAGES = MESSAGE_KINDS.slice(MESSAGE_KINDS.indexOf("list"), MESSAGE_KINDS.indexOf("bid"));
 
 const TRIGGERS = ["time", "height", "view", "leader", "save"] as const satisfies readonly Trigger["on"][];
-const NODE_TYPES: readonly DrawnType[] = [
+const NODE_TYPES: readonly SampledType[] = [
   "crash",
   "pause",
   "upgrade",
@@ -42,7 +42,7 @@ const NODE_TYPES: readonly DrawnType[] = [
   "clockDrift",
 ];
 
-export function drawSwarm(stream: Stream, count: number): Swarm {
+export function sampleSwarm(stream: Stream, count: number): Swarm {
   const share = stream.pick([0.1, 0.3, 0.6]);
   const possible = count > 1 ? [...LINK_TYPES, ...NODE_TYPES] : NODE_TYPES;
   const types = possible.filter(() => stream.chance(share));
@@ -63,20 +63,20 @@ interface Drawing {
   readonly budget: LossBudget;
 }
 
-export function drawFaults(stream: Stream, drawing: Drawing): readonly Fault[] {
+export function sampleFaults(stream: Stream, drawing: Drawing): readonly Fault[] {
   const { swarm, weights, faultsMs, budget } = drawing;
   const faults = swarm.scene === undefined ? [] : [...drawScene(stream, swarm.scene, drawing)];
-  const actions: ActionDraw = { weights, faultsMs, budget, skewed: new Set(), late: new Set() };
+  const actions: ActionSampler = { weights, faultsMs, budget, skewed: new Set(), late: new Set() };
   while (faults.length < swarm.faultsMax && swarm.types.length > 0) {
-    const action = drawAction(stream, stream.pick(swarm.types), actions);
-    const when: Trigger = action.type === "lateStart" ? { on: "time", atMs: 0 } : drawTrigger(stream, action, drawing);
-    faults.push({ when, action, ...drawLength(stream, action, faultsMs) });
+    const action = sampleAction(stream, stream.pick(swarm.types), actions);
+    const when: Trigger = action.type === "lateStart" ? { on: "time", atMs: 0 } : sampleTrigger(stream, action, drawing);
+    faults.push({ when, action, ...sampleLength(stream, action, faultsMs) });
   }
   return faults;
 }
 
 /** Draws up to two faults that affect only sealed transactions: a link fault on their messages, or a crash around the write of shares. */
-export function drawSealedFaults(stream: Stream, { weights, faultsMs, swarm }: Omit<Drawing, "budget">): readonly Fault[] {
+export function sampleSealedFaults(stream: Stream, { weights, faultsMs, swarm }: Omit<Drawing, "budget">): readonly Fault[] {
   if (swarm.faultsMax === 0 || weights.length === 1) return [];
   const all = weights.map((_, index) => index);
   return Array.from({ length: stream.below(3) }, (): Fault => {
@@ -105,7 +105,7 @@ export function drawSealedFaults(stream: Stream, { weights, faultsMs, swarm }: O
   });
 }
 
-function drawTrigger(stream: Stream, action: FaultAction, { swarm, weights, faultsMs }: Drawing): Trigger {
+function sampleTrigger(stream: Stream, action: FaultAction, { swarm, weights, faultsMs }: Drawing): Trigger {
   // A fault between a record and its message must hit the validator that saves.
   const validator = "validator" in action && stream.chance(0.7) ? action.validator : stream.below(weights.length);
   const whose = stream.chance(0.5) ? { validator } : {};
@@ -120,16 +120,16 @@ function drawTrigger(stream: Stream, action: FaultAction, { swarm, weights, faul
     case "leader":
       return { on, validator, nth: stream.between(1, 4) };
     case "save":
-      return { on, ...drawSave(stream, validator), nth: stream.between(1, 10) };
+      return { on, ...sampleSave(stream, validator), nth: stream.between(1, 10) };
   }
 }
 
-function drawSave(stream: Stream, validator: number): Omit<Extract<Trigger, { on: "save" }>, "on" | "nth"> {
+function sampleSave(stream: Stream, validator: number): Omit<Extract<Trigger, { on: "save" }>, "on" | "nth"> {
   return { validator, content: stream.pick(OPEN_CONTENTS), edge: stream.chance(0.5) ? "before" : "after" };
 }
 
 /** Most faults are short; some last until the heal phase. */
-function drawLength(stream: Stream, action: FaultAction, faultsMs: number): { readonly forMs?: number } {
+function sampleLength(stream: Stream, action: FaultAction, faultsMs: number): { readonly forMs?: number } {
   switch (action.type) {
     case "reset":
     case "message":
@@ -178,7 +178,7 @@ function drawScene(stream: Stream, scene: Scene, { weights, faultsMs }: Drawing)
       return Array.from({ length: stream.between(3, 6) }, () => {
         const validator = stream.pick(victims);
         const unsynced = stream.pick(["kept", "lost", "torn"] as const);
-        const when: Trigger = { on: "save", ...drawSave(stream, validator), nth: stream.between(1, 15) };
+        const when: Trigger = { on: "save", ...sampleSave(stream, validator), nth: stream.between(1, 15) };
         return { when, action: { type: "crash", validator, unsynced }, forMs: stream.between(10, 300) };
       });
     }

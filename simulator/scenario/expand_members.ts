@@ -21,7 +21,7 @@ const BOUNDARY_KINDS: readonly MessageKind[] = [
 ];
 
 /** `validators` includes those that are not active at genesis. */
-export function drawMembers(stream: Stream): { readonly members: MembersPlan; readonly validators: number } {
+export function sampleMembers(stream: Stream): { readonly members: MembersPlan; readonly validators: number } {
   const seats = stream.pick([4, 4, 4, 4, 5, 5, 6, 7, 7, 8]);
   const holders = stream.shuffled(Array.from({ length: seats }, (_, index) => index));
   let validators = seats;
@@ -45,7 +45,7 @@ export function drawMembers(stream: Stream): { readonly members: MembersPlan; re
 const NEVER_HEIGHT = 1_000_000;
 
 /** E41, E43: some chains switch to epoch rules 2 while they run, and some never do. Under those rules some have silent candidates. */
-export function drawEpochRules(stream: Stream, members: MembersPlan): MembersPlan {
+export function sampleEpochRules(stream: Stream, members: MembersPlan): MembersPlan {
   const epochRules2FromHeight = stream.pick([1, 1, 1, 1, 1, 1, stream.between(2, 20), stream.between(20, 60), NEVER_HEIGHT]);
   const plan = { ...members, parameters: { ...members.parameters, epochRules2FromHeight } };
   const idle = [...new Array(members.seats).keys()].filter((index) => !members.changes.some(({ validator }) => validator === index));
@@ -55,14 +55,14 @@ export function drawEpochRules(stream: Stream, members: MembersPlan): MembersPla
 
 /** On some chains a validator that is far behind uses state sync (E30), on half of those with a checkpoint above or below the snapshot
  *  (E25). */
-export function drawStateSync(stream: Stream): Pick<Protocol, "commonHeightsApart" | "joiningLead" | "checkpointDepth"> {
+export function sampleStateSync(stream: Stream): Pick<Protocol, "commonHeightsApart" | "joiningLead" | "checkpointDepth"> {
   if (!stream.chance(0.2)) return {};
   const commonHeightsApart = stream.pick([4, 8, 16]);
   const checkpoints = stream.chance(0.5) ? { checkpointDepth: stream.below(2 * commonHeightsApart) } : {};
   return { commonHeightsApart, joiningLead: 2 * commonHeightsApart, ...checkpoints };
 }
 
-export function drawBoundaryFaults(stream: Stream, validators: number): readonly Fault[] {
+export function sampleBoundaryFaults(stream: Stream, validators: number): readonly Fault[] {
   const all = Array.from({ length: validators }, (_, index) => index);
   const some = (): number[] =>
     stream

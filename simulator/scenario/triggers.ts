@@ -3,7 +3,7 @@
 import type { Durable } from "../../engine/replica/interface.ts";
 import { unreachable } from "../../types/assert.ts";
 import { ZERO_HASH } from "../../types/ids.ts";
-import type { Fact } from "../trace/facts.ts";
+import type { TraceEvent } from "../trace/events.ts";
 import type { SaveContent, Trigger } from "./manifest.ts";
 
 export interface Saving {
@@ -13,15 +13,15 @@ export interface Saving {
   readonly edge: "before" | "after";
 }
 
-export function isReachedBy(when: Trigger, fact: Fact): boolean {
-  if (fact.type === "signedProposal") return when.on === "closing" && fact.proposal.header.end?.closingHash === ZERO_HASH;
-  if (fact.type === "enteredView") {
-    if (when.on === "view") return fact.view >= when.view && (when.validator ?? fact.validator) === fact.validator;
-    return when.on === "leader" && fact.validator === when.validator && fact.leader === when.validator;
+export function isReachedBy(when: Trigger, event: TraceEvent): boolean {
+  if (event.type === "signedProposal") return when.on === "closing" && event.proposal.header.end?.closingHash === ZERO_HASH;
+  if (event.type === "enteredView") {
+    if (when.on === "view") return event.view >= when.view && (when.validator ?? event.validator) === event.validator;
+    return when.on === "leader" && event.validator === when.validator && event.leader === when.validator;
   }
-  if (fact.type !== "finalized" || when.on !== "height") return false;
-  const height = fact.blocks.at(-1)?.header.height ?? 0;
-  return height >= when.height && (when.validator ?? fact.validator) === fact.validator;
+  if (event.type !== "finalized" || when.on !== "height") return false;
+  const height = event.blocks.at(-1)?.header.height ?? 0;
+  return height >= when.height && (when.validator ?? event.validator) === event.validator;
 }
 
 export function isReachedBySaving(when: Trigger, { validator, durable, edge }: Saving): boolean {

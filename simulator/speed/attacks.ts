@@ -17,13 +17,13 @@ import {
 } from "../scenario/manifest.ts";
 import { createStream, type Stream } from "../trace/streams.ts";
 import { baselineOf } from "./comparison.ts";
-import { CONDITIONS, drawRule, varyRule, withoutCondition } from "./draw_rule.ts";
+import { CONDITIONS, sampleRule, varyRule, withoutCondition } from "./sample_rule.ts";
 import { scenarioOfSetup } from "./setup.ts";
 
 export const HOSTILE_BUILDERS = BUILDER_STRATEGIES.filter((name) => name !== "plain" && name !== "aggressive");
 
 /** What one Byzantine validator does. */
-interface Conduct {
+interface Behaviour {
   readonly roles: readonly Omit<ByzantineRole, "validator">[];
   readonly rules: readonly ScheduleRule[];
 }
@@ -38,27 +38,27 @@ const STRATEGIES_MAX = 3;
 export function expandAttackSeed(seed: number, finality: "standard" | "fast"): Scenario {
   const stream = createStream(seed, "expand/attacks");
   const setup = { seed, finality, validators: stream.pick([4, 4, 7]), hasSealing: stream.chance(0.3), hasBuilders: stream.chance(0.2) };
-  return { ...drawAttack(scenarioOfSetup(setup), stream), name: `attack seed ${seed}` };
+  return { ...sampleAttack(scenarioOfSetup(setup), stream), name: `attack seed ${seed}` };
 }
 
 /** Replaces the scenario's attack with a random one, in which all Byzantine validators do the same. */
-export function drawAttack(given: Scenario, stream: Stream): Scenario {
+export function sampleAttack(given: Scenario, stream: Stream): Scenario {
   const calm = { ...baselineOf(given), name: given.name };
   const budget = createLossBudget(calm.weights);
   const validators = stream.shuffled([...calm.weights.keys()]).filter((validator) => budget.take(validator));
   const roles = stream.chance(0.4) ? [{ strategy: stream.pick(strategiesFor(calm)), chance: 1 }] : [];
-  const rules = Array.from({ length: stream.between(1 - roles.length, 2) }, () => drawRule(calm, stream));
-  const attacked = withConduct(calm, validators, { roles, rules });
+  const rules = Array.from({ length: stream.between(1 - roles.length, 2) }, () => sampleRule(calm, stream));
+  const attacked = withBehaviour(calm, validators, { roles, rules });
   return stream.chance(0.25) ? varyOutsiders(attacked, stream) : attacked;
 }
 
 /** Changes one thing, for one Byzantine validator or for all. */
 export function varyAttack(scenario: Scenario, stream: Stream): Scenario {
   const validators = byzantineOf(scenario);
-  if (validators.length === 0) return drawAttack(scenario, stream);
+  if (validators.length === 0) return sampleAttack(scenario, stream);
   if (stream.chance(0.1)) return varyOutsiders(scenario, stream);
   const one = stream.pick(validators);
-  return withConduct(scenario, stream.chance(0.7) ? validators : [one], varyConduct(conductOf(scenario, one), scenario, stream));
+  return withBehaviour(scenario, stream.chance(0.7) ? validators : [one], varyBehaviour(behaviourOf(scenario, one), scenario, stream));
 }
 
 /** The attacks that have one part less, those that lose the most first. */
@@ -67,20 +67,20 @@ export function simplerAttacks(scenario: Scenario): readonly Scenario[] {
   const calm = baselineOf(scenario);
   const withoutOutsiders = { ...calm, name: scenario.name, byzantine: scenario.byzantine };
   const ofValidator = (validator: number): readonly Scenario[] => {
-    const { roles, rules } = conductOf(scenario, validator);
+    const { roles, rules } = behaviourOf(scenario, validator);
     const wider = (rule: ScheduleRule): readonly ScheduleRule[] =>
       CONDITIONS.filter((condition) => rule[condition] !== undefined).map((condition) => withoutCondition(rule, condition));
-    const conducts: readonly Conduct[] = [
+    const conducts: readonly Behaviour[] = [
       ...roles.map((_, at) => ({ rules, roles: roles.toSpliced(at, 1) })),
       ...rules.map((_, at) => ({ roles, rules: rules.toSpliced(at, 1) })),
       ...rules.flatMap((rule, at) => wider(rule).map((other) => ({ roles, rules: rules.with(at, other) }))),
     ];
-    const alike = validators.filter((other) => JSON.stringify(conductOf(scenario, other)) === JSON.stringify({ roles, rules }));
-    return alike[0] === validator ? conducts.map((conduct) => withConduct(scenario, alike, conduct)) : [];
+    const alike = validators.filter((other) => JSON.stringify(behaviourOf(scenario, other)) === JSON.stringify({ roles, rules }));
+    return alike[0] === validator ? conducts.map((behaviour) => withBehaviour(scenario, alike, behaviour)) : [];
   };
   return [
     withoutOutsiders,
-    ...validators.map((validator) => withConduct(scenario, [validator], { roles: [], rules: [] })),
+    ...validators.map((validator) => withBehaviour(scenario, [validator], { roles: [], rules: [] })),
     ...validators.flatMap(ofValidator),
   ];
 }
@@ -101,13 +101,13 @@ function varyOutsiders(scenario: Scenario, stream: Stream): Scenario {
   return withSquatter(scenario, stream.pick(SQUATTER_ACCOUNTS));
 }
 
-function varyConduct({ roles, rules }: Conduct, scenario: Scenario, stream: Stream): Conduct {
+function varyBehaviour({ roles, rules }: Behaviour, scenario: Scenario, stream: Stream): Behaviour {
   if (rules.length > 0 && stream.chance(0.65)) {
     const at = stream.below(rules.length);
     if (rules.length > 1 && stream.chance(0.15)) return { roles, rules: rules.toSpliced(at, 1) };
     return { roles, rules: rules.with(at, varyRule(rules[at] as ScheduleRule, scenario, stream)) };
   }
-  if (stream.chance(0.65)) return { roles, rules: [...rules, drawRule(scenario, stream)].slice(-RULES_MAX) };
+  if (stream.chance(0.65)) return { roles, rules: [...rules, sampleRule(scenario, stream)].slice(-RULES_MAX) };
   const added = { strategy: stream.pick(strategiesFor(scenario)), chance: stream.pick([1, 1, 0.5]) };
   return { rules, roles: [...roles.filter(({ strategy }) => strategy !== added.strategy), added].slice(-STRATEGIES_MAX) };
 }
@@ -122,7 +122,7 @@ const strategiesFor = (scenario: Scenario): readonly StrategyName[] => [
 
 const byzantineOf = ({ byzantine }: Scenario): readonly number[] => [...new Set(byzantine.map(({ validator }) => validator))];
 
-function conductOf({ byzantine }: Scenario, validator: number): Conduct {
+function behaviourOf({ byzantine }: Scenario, validator: number): Behaviour {
   const own = byzantine.filter((role) => role.validator === validator);
   return {
     roles: own.filter(({ schedule }) => schedule === undefined).map(({ validator: _, ...role }) => role),
@@ -130,7 +130,7 @@ function conductOf({ byzantine }: Scenario, validator: number): Conduct {
   };
 }
 
-function withConduct(scenario: Scenario, validators: readonly number[], { roles, rules }: Conduct): Scenario {
+function withBehaviour(scenario: Scenario, validators: readonly number[], { roles, rules }: Behaviour): Scenario {
   const all = rules.length === 0 ? roles : [...roles, { strategy: "scheduled", chance: 1, schedule: rules } as const];
   const byzantine = [
     ...scenario.byzantine.filter(({ validator }) => !validators.includes(validator)),

@@ -2,7 +2,7 @@
 
 import type { TransactionHash } from "../../types/ids.ts";
 import type { Scenario } from "../scenario/manifest.ts";
-import type { Fact, FactOf } from "../trace/facts.ts";
+import type { TraceEvent, TraceEventOf } from "../trace/events.ts";
 import { isEnvelope } from "../workload/envelope_bytes.ts";
 import { SQUATTER_CLIENT } from "../workload/squatter.ts";
 
@@ -19,7 +19,7 @@ export interface Speed {
 
 export interface SpeedMeter {
   /** Facts come in order of time. */
-  observe(fact: Fact): void;
+  observe(event: TraceEvent): void;
   read(): Speed;
 }
 
@@ -42,19 +42,19 @@ export function createSpeedMeter(scenario: Scenario, startUs = 0): SpeedMeter {
   const followed = new Map<TransactionHash, Followed>();
   let [height, blocks, lastUs] = [0, 0, 0];
 
-  function onSubmitted({ atUs, hash, bytes, client }: FactOf<"submitted">): void {
+  function onSubmitted({ atUs, hash, bytes, client }: TraceEventOf<"submitted">): void {
     if (hash === undefined || client === SQUATTER_CLIENT || atUs >= untilUs || followed.has(hash)) return;
     followed.set(hash, { submittedUs: atUs, isSealed: scenario.sealing !== undefined && isEnvelope(bytes) });
   }
 
-  function onAnswered({ hash, refusal }: FactOf<"answered">): void {
+  function onAnswered({ hash, refusal }: TraceEventOf<"answered">): void {
     const transaction = hash === undefined ? undefined : followed.get(hash);
     if (transaction === undefined || transaction.isAdmitted !== undefined) return;
     transaction.isAdmitted = refusal === undefined;
     transaction.isInvalid = refusal?.canRetry === false;
   }
 
-  function onSaved({ atUs, durable }: FactOf<"saved">): void {
+  function onSaved({ atUs, durable }: TraceEventOf<"saved">): void {
     for (const executed of durable.operations) {
       if (executed.height <= height) continue;
       height = executed.height;
@@ -67,11 +67,11 @@ export function createSpeedMeter(scenario: Scenario, startUs = 0): SpeedMeter {
   }
 
   return {
-    observe(fact) {
-      lastUs = fact.atUs;
-      if (fact.type === "submitted") onSubmitted(fact);
-      else if (fact.type === "answered" && isHonest(fact.validator)) onAnswered(fact);
-      else if (fact.type === "saved" && isHonest(fact.validator)) onSaved(fact);
+    observe(event) {
+      lastUs = event.atUs;
+      if (event.type === "submitted") onSubmitted(event);
+      else if (event.type === "answered" && isHonest(event.validator)) onAnswered(event);
+      else if (event.type === "saved" && isHonest(event.validator)) onSaved(event);
     },
     read() {
       const seconds = (untilUs - fromUs) / 1_000_000;

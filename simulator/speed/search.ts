@@ -5,7 +5,7 @@ import type { RunResult } from "../run.ts";
 import { scenarioMistakes } from "../scenario/check.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import { createStream } from "../trace/streams.ts";
-import { drawAttack, simplerAttacks, varyAttack } from "./attacks.ts";
+import { sampleAttack, simplerAttacks, varyAttack } from "./attacks.ts";
 
 export interface Attempt {
   readonly scenario: Scenario;
@@ -60,7 +60,7 @@ export function searchAttacks(start: Scenario, options: SearchOptions): SearchRe
   for (let skipped = 0; spent() < CLIMBING_SHARE && Number.isFinite(worst.severity) && skipped < SKIPPED_MAX; skipped++) {
     const parent = kept[stream.chance(WORST_CHANCE) ? 0 : stream.below(kept.length)] ?? worst;
     const isDrawn = spent() < DRAWING_SHARE || stream.chance(RESTART_CHANCE);
-    const scenario = isDrawn ? drawAttack(start, stream) : varyAttack(parent.scenario, stream);
+    const scenario = isDrawn ? sampleAttack(start, stream) : varyAttack(parent.scenario, stream);
     if (known.has(JSON.stringify(scenario)) || scenarioMistakes(scenario).length > 0) continue;
     skipped = 0;
     const next = attempt(scenario);

@@ -9,7 +9,7 @@ import {
   STRATEGIES,
   type StrategyName,
 } from "../scenario/manifest.ts";
-import type { Observer } from "../trace/facts.ts";
+import type { Observer } from "../trace/events.ts";
 import { HOSTILE_BUILDERS, withHostileBuilder, withSquatter } from "./attacks.ts";
 import { baselineOf, type SpeedRatios } from "./comparison.ts";
 import { type Setup, scenarioOfSetup } from "./setup.ts";
@@ -71,8 +71,8 @@ export function measureStrategies(
     const { who, strategy } = each;
     const before = rows.get(`${who} ${strategy}`);
     let hasActed = who !== "validator" || before?.hasActed === true;
-    const { speed, violation } = run(each, (fact) => {
-      hasActed ||= fact.type === "byzantineAct";
+    const { speed, violation } = run(each, (event) => {
+      hasActed ||= event.type === "byzantineAct";
     });
     const measured = [before?.ratios, speed?.ratios].filter((ratios) => ratios !== undefined);
     const all = (figure: keyof SpeedRatios): readonly number[] => measured.map((ratios) => ratios[figure]);

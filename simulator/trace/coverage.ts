@@ -5,18 +5,18 @@ import { unreachable } from "../../types/assert.ts";
 import { INLINE_TIMEOUT_CERTIFICATES_MAX } from "../../types/limits.ts";
 import type { SyncResponse } from "../../types/sync/sync.ts";
 import type { Evidence } from "../../types/votes/evidence.ts";
-import { isVote } from "./ballot_kinds.ts";
 import { createBuilderCoverage } from "./coverage_builders.ts";
 import { createFastCoverage } from "./coverage_fast.ts";
 import { COVERAGE_POINTS, type CoveragePoint, FAST_DESCRIPTIONS } from "./coverage_points.ts";
 import { createSealingCoverage } from "./coverage_sealing.ts";
 import { type Count, createValidatorCoverage, type ValidatorCoverage } from "./coverage_validator.ts";
-import { type Fact, type FactOf, isOfBuilders } from "./facts.ts";
+import { isOfBuilders, type TraceEvent, type TraceEventOf } from "./events.ts";
+import { isVote } from "./vote_kinds.ts";
 
 export { COVERAGE_POINTS, type CoveragePoint } from "./coverage_points.ts";
 
 export interface Coverage {
-  observe(fact: Fact): void;
+  observe(event: TraceEvent): void;
   /** Every point, in the order of COVERAGE_POINTS. */
   counts(): ReadonlyMap<CoveragePoint, number>;
 }
@@ -52,27 +52,27 @@ export function createCoverage(validatorCount: number): Coverage {
   const observeSealing = createSealingCoverage(count);
   const observeFast = createFastCoverage(count);
   return {
-    observe(fact) {
-      observeBuilders(fact);
-      if (isOfBuilders(fact, validatorCount)) return;
-      observeSealing(fact);
-      observeFast(fact);
-      switch (fact.type) {
+    observe(event) {
+      observeBuilders(event);
+      if (isOfBuilders(event, validatorCount)) return;
+      observeSealing(event);
+      observeFast(event);
+      switch (event.type) {
         case "sent":
-          return onSent(cluster, fact);
+          return onSent(cluster, event);
         case "phase":
         case "submitted":
         case "answered":
           return;
         case "fault":
-          if (fact.fault.action.type === "pause" && fact.edge === "end") validatorOf(fact.fault.action.validator).resumed();
+          if (event.fault.action.type === "pause" && event.edge === "end") validatorOf(event.fault.action.validator).resumed();
           return;
         case "delivered":
-          onDelivered(cluster, fact);
-          return validatorOf(fact.to).delivered(fact);
+          onDelivered(cluster, event);
+          return validatorOf(event.to).delivered(event);
         default:
-          onClusterFact(cluster, fact);
-          return validatorOf(fact.validator).observe(fact);
+          onClusterEvent(cluster, event);
+          return validatorOf(event.validator).observe(event);
       }
     },
     counts: () => new Map(totals),
@@ -110,14 +110,14 @@ interface ClusterSeen {
   size: number;
 }
 
-function onSent(cluster: ClusterSeen, fact: FactOf<"sent">): void {
-  if (fact.to >= cluster.size) cluster.size = fact.to + 1;
-  if (fact.from >= cluster.size) cluster.size = fact.from + 1;
-  if (fact.delaysUs.length === 1) return;
-  cluster.count(fact.delaysUs.length === 0 ? "messageLost" : "messageDuplicated");
+function onSent(cluster: ClusterSeen, event: TraceEventOf<"sent">): void {
+  if (event.to >= cluster.size) cluster.size = event.to + 1;
+  if (event.from >= cluster.size) cluster.size = event.from + 1;
+  if (event.delaysUs.length === 1) return;
+  cluster.count(event.delaysUs.length === 0 ? "messageLost" : "messageDuplicated");
 }
 
-function onDelivered(cluster: ClusterSeen, { from, to, kind, view, nth, message }: FactOf<"delivered">): void {
+function onDelivered(cluster: ClusterSeen, { from, to, kind, view, nth, message }: TraceEventOf<"delivered">): void {
   if (kind === "response" && message.type === "response") return onResponse(cluster.count, message.response);
   if (kind !== "proposal" || nth !== 0) return;
   // A leader first sends its proposals in view order, so an older view that arrives later was overtaken.
@@ -160,29 +160,29 @@ function onResponse(count: Count, response: SyncResponse): void {
 
 type OfOneValidator = Parameters<ValidatorCoverage["observe"]>[0];
 
-function onClusterFact(cluster: ClusterSeen, fact: OfOneValidator): void {
-  switch (fact.type) {
+function onClusterEvent(cluster: ClusterSeen, event: OfOneValidator): void {
+  switch (event.type) {
     case "started":
-      return void cluster.down.delete(fact.validator);
+      return void cluster.down.delete(event.validator);
     case "stopped":
-      return void cluster.down.add(fact.validator);
+      return void cluster.down.add(event.validator);
     case "certificate":
-      return onCertificate(cluster, fact);
+      return onCertificate(cluster, event);
     case "signedVote":
-      return onVote(cluster, fact);
+      return onVote(cluster, event);
     case "signedProposal": {
-      const { view, parentView } = fact.proposal.header;
+      const { view, parentView } = event.proposal.header;
       if (view - parentView - 1 > INLINE_TIMEOUT_CERTIFICATES_MAX) cluster.count("proposalSkippedMoreThan16Views");
       return;
     }
     case "enteredView":
-      if (fact.by !== "start" && fact.leader !== fact.view % cluster.size) cluster.count("leaderPaused");
+      if (event.by !== "start" && event.leader !== event.view % cluster.size) cluster.count("leaderPaused");
       return;
     case "finalized":
       if (cluster.down.size > 0) cluster.count("finalWhileOneIsDown");
       return;
     case "evidence":
-      return cluster.count(evidencePoint(fact.evidence));
+      return cluster.count(evidencePoint(event.evidence));
     default:
       return;
   }
@@ -204,7 +204,7 @@ function seenIn(cluster: ClusterSeen, view: number): ViewSeen {
   return seen;
 }
 
-function onCertificate(cluster: ClusterSeen, { certificate }: FactOf<"certificate">): void {
+function onCertificate(cluster: ClusterSeen, { certificate }: TraceEventOf<"certificate">): void {
   const { kind, view } = certificate.ballot;
   const seen = seenIn(cluster, view);
   const hadBoth = seen.hasQc && seen.hasTc;
@@ -216,7 +216,7 @@ function onCertificate(cluster: ClusterSeen, { certificate }: FactOf<"certificat
   if (seen.hasCommitResent) cluster.count("ccOnlyByResend");
 }
 
-function onVote(cluster: ClusterSeen, { vote, isResend }: FactOf<"signedVote">): void {
+function onVote(cluster: ClusterSeen, { vote, isResend }: TraceEventOf<"signedVote">): void {
   const { kind, view } = vote.ballot;
   const seen = seenIn(cluster, view);
   if (kind === "timeout") seen.hasTimeout = true;

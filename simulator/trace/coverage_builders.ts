@@ -1,13 +1,13 @@
 /** Coverage points of builders, derived from facts. */
 
 import type { Count } from "./coverage_validator.ts";
-import type { Fact, FactOf } from "./facts.ts";
+import type { TraceEvent, TraceEventOf } from "./events.ts";
 
 const BOX_FAILURES = 3;
 const BOX_WINDOW = 256;
 
 /** Observes every fact. A final block counts when the first validator reports it. */
-export function createBuilderCoverage(count: Count, validators: number): (fact: Fact) => void {
+export function createBuilderCoverage(count: Count, validators: number): (event: TraceEvent) => void {
   /** Accounts that bid, by parent. */
   const bidders = new Map<string, Set<string>>();
   /** Validators that a bid reached, by parent. */
@@ -18,7 +18,7 @@ export function createBuilderCoverage(count: Count, validators: number): (fact: 
   let finalHeight = 0;
   let isBuilding = false;
 
-  function onFinal({ header, built, bundle }: FactOf<"finalized">["blocks"][number]): void {
+  function onFinal({ header, built, bundle }: TraceEventOf<"finalized">["blocks"][number]): void {
     if (header.height <= finalHeight) return;
     finalHeight = header.height;
     if (built === undefined) {
@@ -46,31 +46,31 @@ export function createBuilderCoverage(count: Count, validators: number): (fact: 
     failures.set(builder, recent.length >= BOX_FAILURES ? [] : recent);
   }
 
-  return (fact) => {
-    switch (fact.type) {
+  return (event) => {
+    switch (event.type) {
       case "bidMade": {
-        const { parentHash, builder } = fact.offered.bid;
+        const { parentHash, builder } = event.offered.bid;
         const all = bidders.get(parentHash) ?? new Set<string>();
         bidders.set(parentHash, all.add(builder));
         if (all.size === 2) count("severalBids");
-        if ((lives.get(fact.validator) ?? 1) > 1) {
-          lives.set(fact.validator, 1);
+        if ((lives.get(event.validator) ?? 1) > 1) {
+          lives.set(event.validator, 1);
           count("builderRestarted");
         }
         return;
       }
       case "delivered":
-        if (fact.message.type !== "bid") return;
-        reached.set(fact.message.bid.parentHash, (reached.get(fact.message.bid.parentHash) ?? new Set()).add(fact.to));
+        if (event.message.type !== "bid") return;
+        reached.set(event.message.bid.parentHash, (reached.get(event.message.bid.parentHash) ?? new Set()).add(event.to));
         return;
       case "started":
-        if (fact.validator >= validators) lives.set(fact.validator, fact.life);
+        if (event.validator >= validators) lives.set(event.validator, event.life);
         return;
       case "finalized":
-        for (const block of fact.blocks) onFinal(block);
+        for (const block of event.blocks) onFinal(block);
         return;
       case "penalized":
-        if (fact.reason === "invalidBid") count("badBidRefused");
+        if (event.reason === "invalidBid") count("badBidRefused");
         return;
       default:
         return;

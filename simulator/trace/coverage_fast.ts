@@ -1,20 +1,20 @@
 /** Coverage points of fast finality, derived from facts. */
 
-import type { Ballot } from "../../types/votes/vote.ts";
+import type { VotePayload } from "../../types/votes/vote.ts";
 import type { Count } from "./coverage_validator.ts";
-import type { Fact, FactOf } from "./facts.ts";
+import type { TraceEvent, TraceEventOf } from "./events.ts";
 import { RecentMap } from "./recent_map.ts";
 
 const VIEWS_MAX = 512;
 
 /** Takes every fact. */
-export function createFastCoverage(count: Count): (fact: Fact) => void {
+export function createFastCoverage(count: Count): (event: TraceEvent) => void {
   /** The ballots of each view's fast QCs and KCs. */
-  const views = new RecentMap<number, readonly Ballot[]>(VIEWS_MAX);
-  const has = ({ kind, view, blockHash }: Pick<Ballot, "kind" | "view" | "blockHash">): boolean =>
+  const views = new RecentMap<number, readonly VotePayload[]>(VIEWS_MAX);
+  const has = ({ kind, view, blockHash }: Pick<VotePayload, "kind" | "view" | "blockHash">): boolean =>
     views.get(view)?.some((each) => each.kind === kind && each.blockHash === blockHash) === true;
 
-  function onCertificate(ballot: Ballot): void {
+  function onCertificate(ballot: VotePayload): void {
     if ((ballot.kind !== "fastVote" && ballot.kind !== "keep") || has(ballot)) return;
     const earlier = views.get(ballot.view) ?? [];
     views.set(ballot.view, [...earlier, ballot]);
@@ -22,7 +22,7 @@ export function createFastCoverage(count: Count): (fact: Fact) => void {
     if (ballot.kind === "keep" && earlier.some(({ kind }) => kind === "keep")) count("twoKcsOfOneView");
   }
 
-  function onSaved({ durable }: FactOf<"saved">): void {
+  function onSaved({ durable }: TraceEventOf<"saved">): void {
     for (const {
       view,
       blockHash,
@@ -38,10 +38,10 @@ export function createFastCoverage(count: Count): (fact: Fact) => void {
     }
   }
 
-  return (fact) => {
-    if (fact.type === "saved") onSaved(fact);
-    if (fact.type === "certificate") onCertificate(fact.certificate.ballot);
-    if (fact.type === "signedVote" && fact.vote.ballot.kind === "fastVote") count("fastVoteSigned");
-    if (fact.type === "enteredView" && fact.by === "KC") count("viewLeftByKc");
+  return (event) => {
+    if (event.type === "saved") onSaved(event);
+    if (event.type === "certificate") onCertificate(event.certificate.ballot);
+    if (event.type === "signedVote" && event.vote.ballot.kind === "fastVote") count("fastVoteSigned");
+    if (event.type === "enteredView" && event.by === "KC") count("viewLeftByKc");
   };
 }

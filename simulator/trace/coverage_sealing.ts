@@ -4,41 +4,41 @@ import { TRANSACTION_KINDS } from "../../types/application.ts";
 import { ZERO_HASH } from "../../types/ids.ts";
 import { signedKeygenMessageCodec } from "../../types/sealing/keygen.ts";
 import type { Count } from "./coverage_validator.ts";
-import type { Fact, FactOf } from "./facts.ts";
+import type { TraceEvent, TraceEventOf } from "./events.ts";
 
 /** Takes every fact. */
-export function createSealingCoverage(count: Count): (fact: Fact) => void {
+export function createSealingCoverage(count: Count): (event: TraceEvent) => void {
   /** By validator: the highest height of a block whose shares it has stored. */
   const shares = new Map<number, number>();
 
-  function onSaved({ validator, durable }: FactOf<"saved">): void {
+  function onSaved({ validator, durable }: TraceEventOf<"saved">): void {
     for (const { height } of durable.shares) shares.set(validator, Math.max(height, shares.get(validator) ?? 0));
     for (const { openings } of durable.operations) if (openings.some(({ type }) => type === "failed")) count("failureProven");
     for (const { block } of durable.blocks) if (block.transactions.some(isOfLaterRound)) count("keygenSecondRound");
   }
 
-  return (fact) => {
-    switch (fact.type) {
+  return (event) => {
+    switch (event.type) {
       case "saved":
-        return onSaved(fact);
+        return onSaved(event);
       case "keyLive":
         return count("sealingKeyMade");
       case "delivered":
-        if (fact.kind === "openingRequest") count("openedAllToAll");
-        if (fact.kind === "proofs") count("disputeHeld");
+        if (event.kind === "openingRequest") count("openedAllToAll");
+        if (event.kind === "proofs") count("disputeHeld");
         return;
       case "finalized":
-        for (const { header } of fact.blocks) {
+        for (const { header } of event.blocks) {
           if (header.sealedCount > 0) count("sealedLaneFinal");
           if (header.keyId !== (ZERO_HASH as string) && header.listsRoot === (ZERO_HASH as string)) count("sealedLaneSuspended");
         }
         return;
       case "penalized":
-        if (fact.reason === "invalidOpening") count("badOpeningRefused");
-        if (fact.reason === "invalidList") count("badListRefused");
+        if (event.reason === "invalidOpening") count("badOpeningRefused");
+        if (event.reason === "invalidList") count("badListRefused");
         return;
       case "started":
-        if ((shares.get(fact.validator) ?? 0) > fact.finalHeight) count("restartedWithShares");
+        if ((shares.get(event.validator) ?? 0) > event.finalHeight) count("restartedWithShares");
         return;
       default:
         return;

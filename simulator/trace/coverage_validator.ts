@@ -6,17 +6,17 @@ import type { BlockHeader } from "../../types/blocks/block.ts";
 import { ZERO_HASH } from "../../types/ids.ts";
 import type { PenaltyReason } from "../../types/sender.ts";
 import type { SignedVote, VoteKind } from "../../types/votes/vote.ts";
-import { isGivingUp, isVote } from "./ballot_kinds.ts";
 import type { CoveragePoint } from "./coverage_points.ts";
-import type { Fact, FactOf } from "./facts.ts";
+import type { TraceEvent, TraceEventOf } from "./events.ts";
 import { RecentMap } from "./recent_map.ts";
+import { isGivingUp, isVote } from "./vote_kinds.ts";
 
 export type Count = (point: CoveragePoint) => void;
 
 export interface ValidatorCoverage {
   /** Everything that this validator did. */
-  observe(fact: Exclude<Fact, FactOf<"sent" | "delivered" | "phase" | "fault" | "submitted" | "answered">>): void;
-  delivered(fact: FactOf<"delivered">): void;
+  observe(event: Exclude<TraceEvent, TraceEventOf<"sent" | "delivered" | "phase" | "fault" | "submitted" | "answered">>): void;
+  delivered(event: TraceEventOf<"delivered">): void;
   /** Called when the validator's pause ends. */
   resumed(): void;
 }
@@ -31,10 +31,10 @@ const keyOf = (view: number, kind: VoteKind | "proposal"): number => view * 6 + 
 export function createValidatorCoverage(index: number, count: Count): ValidatorCoverage {
   const state = new ValidatorState(index, count);
   return {
-    observe: (fact) => observe(state, fact),
-    delivered: (fact) => {
-      if (fact.message.type === "proposal") state.proposalDelivered(fact.message.proposal.header);
-      else if (fact.message.type === "vote") state.voteDelivered(fact.message.vote);
+    observe: (event) => observe(state, event),
+    delivered: (event) => {
+      if (event.message.type === "proposal") state.proposalDelivered(event.message.proposal.header);
+      else if (event.message.type === "vote") state.voteDelivered(event.message.vote);
     },
     resumed: () => {
       state.isFirstSinceResume = true;
@@ -42,29 +42,29 @@ export function createValidatorCoverage(index: number, count: Count): ValidatorC
   };
 }
 
-function observe(state: ValidatorState, fact: Parameters<ValidatorCoverage["observe"]>[0]): void {
-  switch (fact.type) {
+function observe(state: ValidatorState, event: Parameters<ValidatorCoverage["observe"]>[0]): void {
+  switch (event.type) {
     case "saved":
-      return state.saved(fact);
+      return state.saved(event);
     case "signedVote":
-      return state.signedVote(fact);
+      return state.signedVote(event);
     case "signedProposal":
-      return state.signedProposal(fact);
+      return state.signedProposal(event);
     case "enteredView":
-      return state.enteredView(fact);
+      return state.enteredView(event);
     case "certificate":
-      return state.certificate(fact);
+      return state.certificate(event);
     case "finalized":
-      return state.finalized(fact);
+      return state.finalized(event);
     case "started":
-      return state.started(fact);
+      return state.started(event);
     case "stopped":
-      return state.stopped(fact);
+      return state.stopped(event);
     case "penalized":
-      return state.penalized(fact);
+      return state.penalized(event);
     case "dropped":
-      if (fact.refusal.code === "evicted") state.count("evictedFromPool");
-      if (fact.refusal.code === "expired") state.count("transactionExpired");
+      if (event.refusal.code === "evicted") state.count("evictedFromPool");
+      if (event.refusal.code === "expired") state.count("transactionExpired");
       return;
     case "snapshot":
       return state.count("snapshotTaken");
@@ -87,7 +87,7 @@ function observe(state: ValidatorState, fact: Parameters<ValidatorCoverage["obse
     case "bundleSubmitted":
       return;
     default:
-      return unreachable(fact);
+      return unreachable(event);
   }
 }
 
@@ -101,11 +101,11 @@ class ValidatorState {
   readonly #unsent = new RecentMap<number, number>(REMEMBERED_MAX);
   readonly #leftByTc = new RecentMap<number, boolean>(REMEMBERED_MAX);
   readonly #proposals = new RecentMap<number, BlockHeader>(REMEMBERED_MAX);
-  readonly #ballots = new RecentMap<number, string>(REMEMBERED_MAX);
+  readonly #payloads = new RecentMap<number, string>(REMEMBERED_MAX);
   #life = 0;
   #view = 0;
   #leader = -1;
-  #enteredBy: FactOf<"enteredView">["by"] = "start";
+  #enteredBy: TraceEventOf<"enteredView">["by"] = "start";
   #participatedIn = 0;
   #isObserver = false;
   #wasUpgraded = false;
@@ -118,7 +118,7 @@ class ValidatorState {
     this.count = count;
   }
 
-  saved({ durable }: FactOf<"saved">): void {
+  saved({ durable }: TraceEventOf<"saved">): void {
     for (const record of durable.records) {
       if (record.proposedHash !== ZERO_HASH) this.#recorded(keyOf(record.view, "proposal"));
       if (record.votedHash !== ZERO_HASH) this.#recorded(keyOf(record.view, record.isVoteFast === true ? "fastVote" : "vote"));
@@ -131,7 +131,7 @@ class ValidatorState {
     if (!this.#signed.has(key) && !this.#unsent.has(key)) this.#unsent.set(key, this.#life);
   }
 
-  signedVote({ vote, isResend }: FactOf<"signedVote">): void {
+  signedVote({ vote, isResend }: TraceEventOf<"signedVote">): void {
     const { kind, view } = vote.ballot;
     if (this.isFirstSinceResume && kind === "timeout") this.count("timeoutRightAfterPause");
     this.isFirstSinceResume = false;
@@ -147,7 +147,7 @@ class ValidatorState {
     if (this.#lastLostView > view) this.count("commitAfterLostViews");
   }
 
-  signedProposal({ proposal }: FactOf<"signedProposal">): void {
+  signedProposal({ proposal }: TraceEventOf<"signedProposal">): void {
     const { view } = proposal.header;
     if (view > this.#participatedIn) this.#participatedIn = view;
     this.isFirstSinceResume = false;
@@ -163,7 +163,7 @@ class ValidatorState {
     return isRepeated;
   }
 
-  enteredView({ view, by, leader }: FactOf<"enteredView">): void {
+  enteredView({ view, by, leader }: TraceEventOf<"enteredView">): void {
     if (by !== "start") {
       if (view >= this.#view + 2) this.count("enteredFarAhead");
       if (by === "TC") {
@@ -177,7 +177,7 @@ class ValidatorState {
     this.#enteredBy = by;
   }
 
-  certificate({ certificate }: FactOf<"certificate">): void {
+  certificate({ certificate }: TraceEventOf<"certificate">): void {
     const { kind, view } = certificate.ballot;
     if (isVote(kind) && this.#leftByTc.delete(view)) this.count("lateQcAfterTc");
     if (this.#badSignatureIn === undefined || view < this.#badSignatureIn) return;
@@ -185,7 +185,7 @@ class ValidatorState {
     this.#badSignatureIn = undefined;
   }
 
-  finalized({ blocks }: FactOf<"finalized">): void {
+  finalized({ blocks }: TraceEventOf<"finalized">): void {
     if (this.#isObserver) this.count("observerFollows");
     let sameProof = 0;
     for (const [position, { header, certificate }] of blocks.entries()) {
@@ -197,7 +197,7 @@ class ValidatorState {
     }
   }
 
-  started({ life, isSigning, restoredHeight }: FactOf<"started">): void {
+  started({ life, isSigning, restoredHeight }: TraceEventOf<"started">): void {
     this.#life = life;
     this.#isObserver = !isSigning;
     this.#view = 0;
@@ -208,7 +208,7 @@ class ValidatorState {
     this.#wasUpgraded = false;
   }
 
-  stopped({ why, lostWrites }: FactOf<"stopped">): void {
+  stopped({ why, lostWrites }: TraceEventOf<"stopped">): void {
     const isUnsent = this.#unsent.values().includes(this.#life);
     if (why === "crash" && isUnsent) this.count("restartBetweenRecordAndSend");
     if ((lostWrites ?? 0) > 0) this.count("unsyncedWriteLost");
@@ -219,7 +219,7 @@ class ValidatorState {
     this.isFirstSinceResume = false;
   }
 
-  penalized({ reason, sender }: FactOf<"penalized">): void {
+  penalized({ reason, sender }: TraceEventOf<"penalized">): void {
     if (reason === "invalidSignature" && sender.type === "validator") this.#badSignatureIn = this.#view;
     const point = PENALTY_POINTS[reason];
     if (point !== undefined) this.count(point);
@@ -236,8 +236,8 @@ class ValidatorState {
     // A timeout names no block, so two of one view are the same ballot. Several keeps are allowed.
     if (isGivingUp(ballot.kind)) return;
     const key = keyOf(ballot.view, ballot.kind) * 64 + validator;
-    const first = this.#ballots.get(key);
-    if (first === undefined) this.#ballots.set(key, ballot.blockHash);
+    const first = this.#payloads.get(key);
+    if (first === undefined) this.#payloads.set(key, ballot.blockHash);
     else if (first !== ballot.blockHash) this.count("twoVotesDelivered");
   }
 }

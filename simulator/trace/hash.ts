@@ -1,11 +1,11 @@
 /** The trace hash folds every fact of a run, in order, into 128 bits, so runs with equal hashes behaved the same. It follows the structure
  *  of the data, so a new fact or field counts without a change here. It is the same on every runtime, and is not a cryptographic hash. */
 
-import type { Fact } from "./facts.ts";
+import type { TraceEvent } from "./events.ts";
 import { Fold } from "./fold.ts";
 
 export interface TraceHash {
-  observe(fact: Fact): void;
+  observe(event: TraceEvent): void;
   /** 32 hex digits over all facts so far. */
   readonly digest: string;
   /** Facts so far. */
@@ -30,12 +30,12 @@ export function createTraceHash(): TraceHash {
   }
 
   return {
-    observe(fact) {
+    observe(event) {
       count++;
       // SC8: a fault's keys come in the order of the user's file, which must not count. Sorting all keys would be slow.
-      const keysOf = fact.type === "fault" ? sortedKeysOf : Object.keys;
-      for (const key of keysOf(fact)) {
-        const value = fact[key as keyof Fact] as unknown;
+      const keysOf = event.type === "fault" ? sortedKeysOf : Object.keys;
+      for (const key of keysOf(event)) {
+        const value = event[key as keyof TraceEvent] as unknown;
         if (key === "message") foldMessage(value as object);
         // The text of an error differs between runtimes.
         else if (key !== "error") foldValue(fold, value, keysOf);

@@ -6,7 +6,7 @@
 import type { ConsensusEffect } from "../../consensus/interface.ts";
 import { hashHeader } from "../../crypto/hashes.ts";
 import { type BlockHash, ZERO_HASH } from "../../types/ids.ts";
-import type { Ballot, Certificate } from "../../types/votes/vote.ts";
+import type { Certificate, VotePayload } from "../../types/votes/vote.ts";
 import type { Violation } from "../checks/checker.ts";
 import { createFastChecker, type FastEvent } from "./fast_checker.ts";
 import { activeValidatorsOf, instanceCountOf, instanceName, type TwinsScenario, validatorOf } from "./scenario.ts";
@@ -107,13 +107,14 @@ export function createTwinsChecker(scenario: TwinsScenario): TwinsChecker {
       unsafe("commitExcludesTimeout", `view ${view} has both a commit certificate and a timeout certificate`);
   }
 
-  function signature(instance: number, ballot: Ballot): void {
+  function signature(instance: number, ballot: VotePayload): void {
     const { kind, view, epoch, blockHash } = ballot;
     if (kind === "fastVote" || kind === "keep") {
       if (fast === undefined) unsafe("signedOnce", `instance ${nameOf(instance)} signed a ${kind} ballot although fast finality is off`);
       return;
     }
-    const known = (other: Ballot["kind"]): BlockHash | undefined => signed.get(slotOf({ kind: other, view, epoch }) * instances + instance);
+    const known = (other: VotePayload["kind"]): BlockHash | undefined =>
+      signed.get(slotOf({ kind: other, view, epoch }) * instances + instance);
     const own = known(kind);
     if (own !== undefined && own !== blockHash)
       unsafe("signedOnce", `instance ${nameOf(instance)} signed two ${kind} ballots in view ${view}`);
@@ -134,7 +135,7 @@ export function createTwinsChecker(scenario: TwinsScenario): TwinsChecker {
     signed.set(slot, blockHash);
   }
 
-  function accusation(instance: number, offender: number, what: string): void {
+  function violationReport(instance: number, offender: number, what: string): void {
     if (scenario.twins.includes(offender)) return;
     unsafe("noHonestAccused", `instance ${nameOf(instance)} ${what} validator ${offender}, which runs only once and is honest`);
   }
@@ -153,10 +154,10 @@ export function createTwinsChecker(scenario: TwinsScenario): TwinsChecker {
       if (effect.type === "persistEvidence") {
         evidenceCount++;
         const { first } = effect.evidence;
-        accusation(instance, holderOf("validator" in first ? first.validator : first.header.proposer), "keeps evidence against");
+        violationReport(instance, holderOf("validator" in first ? first.validator : first.header.proposer), "keeps evidence against");
       }
       if (effect.type === "penalize" && effect.sender.type === "validator")
-        accusation(instance, holderOf(effect.sender.validator), `blames (${effect.reason})`);
+        violationReport(instance, holderOf(effect.sender.validator), `blames (${effect.reason})`);
     },
     final,
     report,
@@ -195,7 +196,7 @@ const CERTIFICATES = {
 const KIND_NUMBERS = { vote: 0, fastVote: 0, commit: 1, timeout: 2, proposal: 3, keep: 4 } as const;
 
 /** One number for each kind and view of the two epochs. */
-const slotOf = ({ kind, view, epoch }: Pick<Ballot, "view" | "epoch"> & { readonly kind: keyof typeof KIND_NUMBERS }): number =>
+const slotOf = ({ kind, view, epoch }: Pick<VotePayload, "view" | "epoch"> & { readonly kind: keyof typeof KIND_NUMBERS }): number =>
   (view * 2 + epoch) * 5 + KIND_NUMBERS[kind];
 
 const short = (hash: BlockHash): string => hash.slice(0, 8);

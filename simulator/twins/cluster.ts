@@ -14,7 +14,7 @@ import { isClosing, type Proposal } from "../../types/blocks/block.ts";
 import { type BlockHash, MonotonicMs, TimestampMs } from "../../types/ids.ts";
 import { RANGE_CERTIFICATES_MAX } from "../../types/limits.ts";
 import { Signers } from "../../types/votes/validator_set.ts";
-import type { Ballot, Certificate } from "../../types/votes/vote.ts";
+import type { Certificate, VotePayload } from "../../types/votes/vote.ts";
 import { createTwinsChecker, finalBlocksOf, type TwinsChecker } from "./checker.ts";
 import { GENESIS_TIME, SLOT_MS, TRANSACTION_HASHES, type TwinsFixture } from "./fixture.ts";
 import { type Build, connect, createInstances, enterNextEpoch, headerOf, type Instance, type Synced } from "./instance.ts";
@@ -165,7 +165,7 @@ export function createTwinsCluster(fixture: TwinsFixture, scenario: TwinsScenari
 
   const senderOf = ({ validator, epoch }: Instance) => fixture.senderOf(validator, epoch);
 
-  function receiversOf(by: Instance, { kind }: Ballot): readonly Instance[] {
+  function receiversOf(by: Instance, { kind }: VotePayload): readonly Instance[] {
     if (kind !== "vote" && kind !== "fastVote") return by.commitPeers;
     return deaf.length === 0 ? by.peers : by.peers.filter(({ number }) => !deaf.includes(number));
   }

@@ -7,7 +7,7 @@
 import type { ConsensusEffect } from "../../consensus/interface.ts";
 import type { BlockHash } from "../../types/ids.ts";
 import { Signers } from "../../types/votes/validator_set.ts";
-import type { Ballot, Certificate, VoteKind } from "../../types/votes/vote.ts";
+import type { Certificate, VoteKind, VotePayload } from "../../types/votes/vote.ts";
 import type { Violation } from "../checks/checker.ts";
 import { RULES } from "../view_model/rules.ts";
 import { instanceName, type TwinsScenario, validatorOf } from "./scenario.ts";
@@ -30,9 +30,9 @@ export interface FastChecker {
 
 /** All that was signed in one view of one epoch. */
 interface ViewHistory {
-  readonly ballots: (Ballot & { readonly validator: number })[];
+  readonly ballots: (VotePayload & { readonly validator: number })[];
   readonly proposers: Map<BlockHash, number>;
-  readonly certified: Ballot[];
+  readonly certified: VotePayload[];
   finalHash?: BlockHash;
 }
 
@@ -55,7 +55,7 @@ export function createFastChecker(
   const isFinality = ({ ballot: { kind }, signers }: Certificate): boolean =>
     kind === "commit" || (kind === "fastVote" && Signers.indices(signers).length >= fast);
 
-  function historyOf({ view, epoch }: Pick<Ballot, "view" | "epoch">): ViewHistory {
+  function historyOf({ view, epoch }: Pick<VotePayload, "view" | "epoch">): ViewHistory {
     const history = histories.get(view * 2 + epoch) ?? { ballots: [], proposers: new Map(), certified: [] };
     histories.set(view * 2 + epoch, history);
     return history;
@@ -75,7 +75,7 @@ export function createFastChecker(
       unsafe("oneCertificate", `view ${ballot.view} has a final block and a certificate of ${other.kind} ballots for another`);
   }
 
-  function checkBallot(instance: number, ballot: Ballot): void {
+  function checkVotePayload(instance: number, ballot: VotePayload): void {
     const validator = validatorOf(scenario, instance);
     const history = historyOf(ballot);
     const own = history.ballots.filter((each) => each.validator === validator);
@@ -99,7 +99,7 @@ export function createFastChecker(
   return {
     reached,
     effect(instance, effect) {
-      if (effect.type === "castVote") checkBallot(instance, effect.ballot);
+      if (effect.type === "castVote") checkVotePayload(instance, effect.ballot);
       if (effect.type === "forwardCertificate") checkCertificate(effect.certificate);
       if (effect.type === "finalize" && !isFinality(effect.certificate))
         unsafe("ancestry", `instance ${instanceName(scenario, instance)} finalized a block without a CC or FC`);

@@ -19,9 +19,9 @@ import {
 } from "../../types/ids.ts";
 import { FIRST_RULES } from "../../types/protocol_rules.ts";
 import type { PeerKey, Sender } from "../../types/sender.ts";
-import { ballotSigningBytes, proposalSigningBytes, type SigningDomain } from "../../types/votes/signing.ts";
+import { proposalSigningBytes, type SigningDomain, voteSigningBytes } from "../../types/votes/signing.ts";
 import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
-import type { Ballot, SignedVote } from "../../types/votes/vote.ts";
+import type { SignedVote, VotePayload } from "../../types/votes/vote.ts";
 import { activeValidatorsOf } from "./scenario.ts";
 import { blsPublicKeyOf, createRememberedSignatures, ed25519PublicKeyOf } from "./signatures.ts";
 
@@ -50,7 +50,7 @@ export interface TwinsFixture {
   senderOf(validator: number, epoch: number): Sender;
   /** `closing`: the root of the second epoch; undefined in the first. */
   options(validator: number, harness: ConsensusHarness, closing?: FinalHead): ConsensusOptions;
-  vote(validator: number, ballot: Ballot): SignedVote;
+  vote(validator: number, ballot: VotePayload): SignedVote;
   sign(header: BlockHeader, blockHash: BlockHash): Uint8Array;
   /** Starts a new scenario, which invalidates all earlier signatures. */
   forget(): void;
@@ -75,9 +75,9 @@ export function createTwinsFixture(validators: number): TwinsFixture {
   /** All instances sign the same few ballots. */
   const messages = new Map<string, Uint8Array>();
 
-  function messageOf(ballot: Ballot): Uint8Array {
+  function messageOf(ballot: VotePayload): Uint8Array {
     const key = `${ballot.kind} ${ballot.epoch} ${ballot.view} ${ballot.height} ${ballot.blockHash}`;
-    const message = messages.get(key) ?? ballotSigningBytes(at(ballot.epoch).domain, ballot);
+    const message = messages.get(key) ?? voteSigningBytes(at(ballot.epoch).domain, ballot);
     messages.set(key, message);
     return message;
   }

@@ -3,12 +3,12 @@
  *  instances share memory and signatures are never encoded at a fixed length. Entries live until `forget` starts the next scenario. */
 
 import { assert } from "../../types/assert.ts";
+import type { BlsBackend, VerifyEd25519 } from "../../types/backends.ts";
 import { bytesEqual } from "../../types/bytes.ts";
-import type { BlsSuite, VerifyEd25519 } from "../../types/suites.ts";
 
 export interface RememberedSignatures {
   /** What the consensus core needs of a BLS suite. */
-  readonly bls: BlsSuite;
+  readonly bls: BlsBackend;
   readonly verifyEd25519: VerifyEd25519;
   /** Signs with the key of the validator whose public keys `publicKeysOf` gave. */
   sign(validator: number, message: Uint8Array): Uint8Array;
@@ -62,7 +62,7 @@ export function createRememberedSignatures(): RememberedSignatures {
     return signers !== 0 && holds(signers, message, signature);
   }
 
-  const bls: BlsSuite = {
+  const bls: BlsBackend = {
     name: "remembered",
     deriveSecretKey: unused,
     isSecretKey: unused,

@@ -3,7 +3,7 @@
 import { findFork, type Outcome } from "./chain.ts";
 import { type Setup, type State, scheduleOf, seenWithByzantine, seenWithoutByzantine, statesOf, stepsOf } from "./explore.ts";
 import { isEvidence, type Rules } from "./rules.ts";
-import { COMMIT_VOTES, describeBallots, hasAny, type Proposal, type Seen } from "./state.ts";
+import { COMMIT_VOTES, describeVotePayloads, hasAny, type Proposal, type Seen } from "./state.ts";
 
 export type Fault = "fork" | "stall" | "evidence";
 
@@ -82,6 +82,6 @@ function isStalled(setup: Setup, rules: Rules, state: State): boolean {
 
 function describeSchedule(state: State): string {
   return scheduleOf(state)
-    .map(({ validator, adds }) => `${validator}: ${describeBallots(adds) || "gives up"}`)
+    .map(({ validator, adds }) => `${validator}: ${describeVotePayloads(adds) || "gives up"}`)
     .join("; ");
 }

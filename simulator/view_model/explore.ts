@@ -3,7 +3,7 @@
 import type { Rules } from "./rules.ts";
 import {
   type Block,
-  CANNOT_JUDGE,
+  CANNOT_EVALUATE,
   commitVote,
   fastVote,
   GAVE_UP,
@@ -43,7 +43,7 @@ export function* statesOf(setup: Setup, rules: Rules): Generator<State> {
   const classes = [...Map.groupBy(honest, (validator) => setup.weights[validator]).values()];
   const keyOf = (signed: readonly Signed[]): string =>
     classes.map((each) => String.fromCharCode(...each.map((validator) => signed[validator] ?? 0).sort((a, b) => a - b))).join("");
-  const start = setup.weights.map((_, validator) => (setup.cannotJudge?.includes(validator) === true ? CANNOT_JUDGE : 0));
+  const start = setup.weights.map((_, validator) => (setup.cannotJudge?.includes(validator) === true ? CANNOT_EVALUATE : 0));
   const states = new Map<string, State>([[keyOf(start), { signed: start, reachedBy: undefined }]]);
   // A map's iterator also visits the entries that are added meanwhile.
   for (const from of states.values()) {
@@ -88,8 +88,8 @@ export function stepsOf({ byzantine }: Setup, rules: Rules, seen: Seen): Step[] 
     const allow = (adds: Signed): void => {
       if ((own & adds) !== adds) steps.push({ validator, adds });
     };
-    if (rules.mayGiveUp(own)) allow(GAVE_UP | rules.ballotOnGivingUp(own, seen));
-    if (hasAny(own, CANNOT_JUDGE)) continue;
+    if (rules.mayGiveUp(own)) allow(GAVE_UP | rules.payloadOnGivingUp(own, seen));
+    if (hasAny(own, CANNOT_EVALUATE)) continue;
     for (const [block, { mayBeFast }] of seen.proposals.entries()) {
       if (rules.mayVote(own)) allow(vote(block));
       if (rules.mayVote(own) && mayBeFast) allow(fastVote(block));

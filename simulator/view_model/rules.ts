@@ -44,7 +44,7 @@ export const RULES = {
   },
 
   /** What a validator signs when it gives up. */
-  ballotOnGivingUp(own: Signed, seen: Seen): Signed {
+  payloadOnGivingUp(own: Signed, seen: Seen): Signed {
     const block = fastVotedBy(own, seen);
     return block === undefined ? TIMEOUT : keep(block);
   },
@@ -105,7 +105,7 @@ export function fastVotedBy(own: Signed, { proposals }: Seen): Block | undefined
 
 /** R12: whether these ballots hold a pair that convicts their signer. */
 export function isEvidence(own: Signed, { proposals }: Seen): boolean {
-  const count = (ballots: (block: Block) => Signed): number => proposals.filter((_, block) => hasAny(own, ballots(block))).length;
+  const count = (payloads: (block: Block) => Signed): number => proposals.filter((_, block) => hasAny(own, payloads(block))).length;
   if (count((block) => vote(block) | fastVote(block)) > 1 || count(commitVote) > 1) return true;
   return (hasAny(own, TIMEOUT) && hasAny(own, FAST_VOTES | COMMIT_VOTES)) || (hasAny(own, COMMIT_VOTES) && count(keep) > 0);
 }

@@ -10,27 +10,27 @@ export const TIMEOUT = 1;
 /** Recorded, and never sent. */
 export const GAVE_UP = 2;
 /** Set from the start on a validator that takes no block for valid. */
-export const CANNOT_JUDGE = 4;
+export const CANNOT_EVALUATE = 4;
 
 export const vote = (block: Block): Signed => 8 << (4 * block);
 export const fastVote = (block: Block): Signed => 16 << (4 * block);
 export const commitVote = (block: Block): Signed => 32 << (4 * block);
 export const keep = (block: Block): Signed => 64 << (4 * block);
 
-const ofAllBlocks = (ballot: (block: Block) => Signed): Signed => BLOCK_NAMES.reduce((all, _, block) => all | ballot(block), 0);
+const ofAllBlocks = (payload: (block: Block) => Signed): Signed => BLOCK_NAMES.reduce((all, _, block) => all | payload(block), 0);
 
 export const VOTES = ofAllBlocks(vote);
 export const FAST_VOTES = ofAllBlocks(fastVote);
 export const COMMIT_VOTES = ofAllBlocks(commitVote);
 export const KEEPS = ofAllBlocks(keep);
 
-export const hasAny = (signed: Signed, ballots: Signed): boolean => (signed & ballots) !== 0;
+export const hasAny = (signed: Signed, payloads: Signed): boolean => (signed & payloads) !== 0;
 
 /** The ballots in `signed`, as in "Vote(A), Timeout". */
-export function describeBallots(signed: Signed): string {
+export function describeVotePayloads(signed: Signed): string {
   const kinds = Object.entries({ Vote: vote, FastVote: fastVote, CommitVote: commitVote, Keep: keep });
-  const names = kinds.flatMap(([kind, ballot]) =>
-    BLOCK_NAMES.flatMap((name, block) => (hasAny(signed, ballot(block)) ? [`${kind}(${name})`] : [])),
+  const names = kinds.flatMap(([kind, payload]) =>
+    BLOCK_NAMES.flatMap((name, block) => (hasAny(signed, payload(block)) ? [`${kind}(${name})`] : [])),
   );
   return [...names, ...(hasAny(signed, TIMEOUT) ? ["Timeout"] : [])].join(", ");
 }
@@ -65,10 +65,10 @@ export interface Seen {
 }
 
 /** The weight of those who signed any of `ballots`. Each counts once, and `also` counts in any case. */
-export function weightOf({ weights, signed }: Seen, ballots: Signed, also?: number): number {
+export function weightOf({ weights, signed }: Seen, payloads: Signed, also?: number): number {
   let sum = 0;
   for (let validator = 0; validator < weights.length; validator++) {
-    if (validator === also || hasAny(signed[validator] ?? 0, ballots)) sum += weights[validator] ?? 0;
+    if (validator === also || hasAny(signed[validator] ?? 0, payloads)) sum += weights[validator] ?? 0;
   }
   return sum;
 }

@@ -2,15 +2,15 @@
  *  a bundle's content only when it is opened. */
 
 import { bidHashOf, hashTransaction } from "../../crypto/hashes.ts";
+import type { VerifyEd25519 } from "../../types/backends.ts";
 import { type Bid, NO_BID } from "../../types/blocks/bid.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
 import type { BuiltBlock } from "../../types/blocks/builder.ts";
 import { fromHex } from "../../types/bytes.ts";
 import type { AccountId, BidHash } from "../../types/ids.ts";
-import type { VerifyEd25519 } from "../../types/suites.ts";
 import type { Sets } from "../checks/sets.ts";
 
-import type { BundleInside, FactOf } from "../trace/facts.ts";
+import type { BundleInside, TraceEventOf } from "../trace/events.ts";
 import type { AuditedGroup } from "./prediction.ts";
 import { messageInGroup, messageOf, type ReadTransaction, readTransaction } from "./transaction_bytes.ts";
 
@@ -21,7 +21,7 @@ export type Origin =
   | { readonly type: "unknown" };
 
 export interface AuditedBids {
-  noteBid(fact: FactOf<"bidMade">): void;
+  noteBid(event: TraceEventOf<"bidMade">): void;
   originOf(header: BlockHeader): Origin;
 }
 

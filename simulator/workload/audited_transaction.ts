@@ -8,9 +8,9 @@ import { keygenSigningBytes, signedKeygenMessageCodec } from "../../types/sealin
 import { TRANSACTION_CODES } from "../../types/transactions/result_codes.ts";
 import { signedTransactionCodec, signingMessageOf, type TransactionPayload } from "../../types/transactions/transaction.ts";
 import type { CheckedCluster } from "../checks/checker.ts";
-import type { Submitted } from "./answers.ts";
 import type { ReadEnvelope } from "./envelope_bytes.ts";
 import type { ModelSealed } from "./ledger_model_records.ts";
+import type { Submitted } from "./responses.ts";
 
 /** The part of a submission that the model validates. */
 export const checkedOf = ({ payload, envelope }: Submitted): TransactionPayload | { readonly envelope: ReadEnvelope } | undefined =>

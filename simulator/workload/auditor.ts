@@ -19,8 +19,7 @@ import type { CheckedCluster, Checker, Violation } from "../checks/checker.ts";
 import { createSets, type Sets } from "../checks/sets.ts";
 import { sinceStart } from "../checks/violations.ts";
 import { hasMovingPrices } from "../modules/declared.ts";
-import type { Fact, FactOf } from "../trace/facts.ts";
-import { type Answers, createAnswers, describeLoss, lossOf } from "./answers.ts";
+import type { TraceEvent, TraceEventOf } from "../trace/events.ts";
 import { type AuditedBids, createAuditedBids } from "./audited_bids.ts";
 import {
   type AuditedHeight,
@@ -42,6 +41,7 @@ import type { AuditedBlock, Predictor } from "./prediction.ts";
 import { createPredictor } from "./predictors.ts";
 import { createPromises } from "./promises.ts";
 import { createReceiptLedger, imbalance, type ReceiptLedger } from "./receipt_ledger.ts";
+import { type Answers, createResponses, describeLoss, lossOf } from "./responses.ts";
 
 /** The model's root is computed after this many transactions. */
 const ROOT_TRANSACTIONS = 256;
@@ -57,8 +57,8 @@ export function createAuditor(options: AuditorOptions): readonly Checker[] {
     invariant,
     interests: INTERESTS,
     observesBuilders: true,
-    observe(fact) {
-      audit.take(fact);
+    observe(event) {
+      audit.take(event);
       return audit.found(invariant);
     },
     finish(atUs) {
@@ -95,7 +95,7 @@ class Audit {
   #sinceRoot = 0;
   #isStuck = false;
   #isFinished = false;
-  #last: Fact | undefined;
+  #last: TraceEvent | undefined;
 
   constructor({ cluster, scenario, genesis, chainId, modules, truths, keygen, tally, answersAreLate = false }: AuditorOptions) {
     this.#answersAreLate = answersAreLate;
@@ -105,7 +105,7 @@ class Audit {
     this.#sets = createSets(cluster, scenario);
     this.#predictor = createPredictor(genesis, modules, { scenario, cluster: { ...cluster, chainId }, keygen, tally });
     const isHonest = (validator: number): boolean => this.#isHonest(validator);
-    this.#answers = createAnswers({
+    this.#answers = createResponses({
       isLedger: this.#isLedger,
       readModuleTransaction: (bytes) => firstDefined(modules, (each) => each.readTransaction?.(bytes, scenario)),
       answersAreLate,
@@ -137,44 +137,44 @@ class Audit {
     return violation;
   }
 
-  take(fact: Fact): void {
-    if (fact === this.#last) return;
-    this.#last = fact;
-    this.#sets.read(fact);
-    switch (fact.type) {
+  take(event: TraceEvent): void {
+    if (event === this.#last) return;
+    this.#last = event;
+    this.#sets.read(event);
+    switch (event.type) {
       case "submitted":
-        return this.#answers.noteSubmitted(fact);
+        return this.#answers.noteSubmitted(event);
       case "answered":
-        return this.#onAnswered(fact);
+        return this.#onAnswered(event);
       case "keyLive":
-        return this.#answers.noteKey(fact);
+        return this.#answers.noteKey(event);
       case "bidMade":
-        return this.#bids.noteBid(fact);
+        return this.#bids.noteBid(event);
       case "signedProposal":
-        this.#turns.noteProposal(fact.proposal);
-        return this.#isHonest(fact.validator) ? this.#onProposal(fact) : undefined;
+        this.#turns.noteProposal(event.proposal);
+        return this.#isHonest(event.validator) ? this.#onProposal(event) : undefined;
       case "dropped":
-        this.#promises.noteDropped(fact);
-        return this.#answers.noteDropped(fact);
+        this.#promises.noteDropped(event);
+        return this.#answers.noteDropped(event);
       case "saved":
-        return this.#isHonest(fact.validator) ? this.#onSaved(fact) : undefined;
+        return this.#isHonest(event.validator) ? this.#onSaved(event) : undefined;
       case "ordered":
-        return fact.isUnproven === true && this.#isHonest(fact.validator) ? this.#onUnproven(fact) : undefined;
+        return event.isUnproven === true && this.#isHonest(event.validator) ? this.#onUnproven(event) : undefined;
       case "finalized":
-        return this.#isHonest(fact.validator) ? this.#onFinalized(fact) : undefined;
+        return this.#isHonest(event.validator) ? this.#onFinalized(event) : undefined;
       case "started":
-        this.#executed.set(fact.validator, fact.finalHeight);
-        this.#promises.noteRestart(fact.validator);
-        return this.#answers.noteUp(fact.validator);
+        this.#executed.set(event.validator, event.finalHeight);
+        this.#promises.noteRestart(event.validator);
+        return this.#answers.noteUp(event.validator);
       case "stopped":
       case "halted":
       case "refusedStart":
-        return this.#answers.noteDown(fact.validator);
+        return this.#answers.noteDown(event.validator);
       case "fault":
-        if (fact.fault.action.type === "pause" && fact.edge === "begin") this.#answers.notePaused(fact.fault.action.validator);
+        if (event.fault.action.type === "pause" && event.edge === "begin") this.#answers.notePaused(event.fault.action.validator);
         return;
       case "phase":
-        return fact.phase === "heal" ? this.#answers.noteHealed() : undefined;
+        return event.phase === "heal" ? this.#answers.noteHealed() : undefined;
       default:
         return;
     }
@@ -197,10 +197,10 @@ class Audit {
     if (!this.#found.has(invariant)) this.#found.set(invariant, { invariant, ...violation });
   }
 
-  #onSaved(fact: FactOf<"saved">): void {
-    const { durable, validator, atUs } = fact;
-    this.#promised(this.#bonds.noteSaved(fact), fact);
-    if (durable.blocks.length > 0 || durable.finality.length > 0) this.#chain.noteSaved(fact);
+  #onSaved(event: TraceEventOf<"saved">): void {
+    const { durable, validator, atUs } = event;
+    this.#promised(this.#bonds.noteSaved(event), event);
+    if (durable.blocks.length > 0 || durable.finality.length > 0) this.#chain.noteSaved(event);
     if (durable.finality.length > 0) this.#advance(validator, atUs);
     for (const entry of durable.operations) this.#compare({ validator, atUs, entry });
   }
@@ -209,14 +209,14 @@ class Audit {
     if (detail !== undefined) this.#report("bonds", { kind: "safety", atUs, validators: [validator], detail });
   }
 
-  #onProposal(fact: FactOf<"signedProposal">): void {
-    const { validator, atUs } = fact;
-    const again = this.#promises.noteProposal(fact);
+  #onProposal(event: TraceEventOf<"signedProposal">): void {
+    const { validator, atUs } = event;
+    const again = this.#promises.noteProposal(event);
     if (again !== undefined) this.#report("executedOnce", { kind: "safety", atUs, validators: [validator], detail: again });
   }
 
   /** SP14: the validator has executed these blocks, and answers from the state after them. */
-  #onUnproven({ blocks, validator, atUs }: FactOf<"ordered">): void {
+  #onUnproven({ blocks, validator, atUs }: TraceEventOf<"ordered">): void {
     for (const { height, blockHash } of blocks) {
       this.#chain.noteUnproven(height, blockHash);
       this.#executed.set(validator, height);
@@ -224,9 +224,9 @@ class Audit {
     this.#advance(validator, atUs);
   }
 
-  #onFinalized(fact: FactOf<"finalized">): void {
-    const { blocks, validator, atUs } = fact;
-    const silent = this.#promises.noteFinalized(fact);
+  #onFinalized(event: TraceEventOf<"finalized">): void {
+    const { blocks, validator, atUs } = event;
+    const silent = this.#promises.noteFinalized(event);
     if (silent !== undefined) this.#report("everyTransactionAnswered", { kind: "liveness", atUs, validators: [validator], detail: silent });
     for (const block of blocks) this.#chain.noteFinalized(block);
     this.#advance(validator, atUs);
@@ -347,13 +347,13 @@ class Audit {
     if (detail !== undefined) this.#report("conservation", { kind: "safety", atUs, validators, detail });
   }
 
-  #onAnswered(fact: FactOf<"answered">): void {
-    const { atUs, validator, hash, refusal } = fact;
-    const wrong = this.#answers.noteAnswered(fact);
+  #onAnswered(event: TraceEventOf<"answered">): void {
+    const { atUs, validator, hash, refusal } = event;
+    const wrong = this.#answers.noteAnswered(event);
     if (wrong !== undefined) this.#report("everyTransactionAnswered", { kind: "safety", atUs, validators: [validator], detail: wrong });
     const entry = hash === undefined ? undefined : this.#answers.submitted.get(hash);
     if (!this.#isHonest(validator) || this.#answersAreLate) return;
-    const refused = this.#promises.noteAnswered(fact, entry?.expiryHeight);
+    const refused = this.#promises.noteAnswered(event, entry?.expiryHeight);
     if (refused !== undefined) this.#report("everyTransactionAnswered", { kind: "safety", atUs, validators: [validator], detail: refused });
     const checked = entry === undefined ? undefined : checkedOf(entry);
     if (checked === undefined || entry?.isSigned !== true || this.#isStuck) return;

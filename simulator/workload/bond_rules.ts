@@ -2,7 +2,7 @@
  *  must be active at the block's height, and its bond must cover this bid plus its bids in unexecuted ancestors. The state comes from
  *  the ledger model, never from validators. */
 
-import type { FactOf } from "../trace/facts.ts";
+import type { TraceEventOf } from "../trace/events.ts";
 import type { LedgerModel } from "./ledger_model.ts";
 
 interface Standing {
@@ -22,7 +22,7 @@ interface BuiltPromise {
 export interface BondRules {
   /** Call after the model has executed a block. Returns a message if a rule is violated. */
   noteExecuted(model: LedgerModel): string | undefined;
-  noteSaved(fact: FactOf<"saved">): string | undefined;
+  noteSaved(event: TraceEventOf<"saved">): string | undefined;
 }
 
 /** How many heights of state are kept, and how many blocks may wait for their state. */

@@ -7,7 +7,7 @@ import type { FinalizedBlock } from "../../engine/replica/interface.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
 import type { BlockHash, TransactionHash } from "../../types/ids.ts";
 import type { InclusionList } from "../../types/sealing/inclusion_list.ts";
-import type { FactOf } from "../trace/facts.ts";
+import type { TraceEventOf } from "../trace/events.ts";
 
 export interface ChainBlock {
   readonly blockHash: BlockHash;
@@ -21,7 +21,7 @@ export interface FinalChain {
   readonly height: number;
   /** The next height, if it is known to be final but its block is not known yet. */
   readonly missing: number | undefined;
-  noteSaved(fact: FactOf<"saved">): void;
+  noteSaved(event: TraceEventOf<"saved">): void;
   /** SP14: a saved block is final, and its finality is not saved yet. */
   noteUnproven(height: number, blockHash: BlockHash): void;
   noteFinalized(block: FinalizedBlock): void;

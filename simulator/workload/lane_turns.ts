@@ -6,8 +6,8 @@ import type { InclusionList } from "../../types/sealing/inclusion_list.ts";
 import { turnsAgain } from "../checks/lane_again.ts";
 import { faultyMax } from "../checks/sealed_blocks.ts";
 import type { Sets } from "../checks/sets.ts";
-import type { Answers } from "./answers.ts";
 import type { ChainBlock } from "./final_chain.ts";
+import type { Answers } from "./responses.ts";
 
 const LISTS_MAX = 4_096;
 

@@ -2,10 +2,10 @@
  *  only result codes with `ledger/`. Where the ledger checks conditions in a fixed order, the model collects all that fail and takes the
  *  lowest code. Modules extend it through the hooks of `module_model.ts`. */
 
+import type { VerifyEd25519 } from "../../types/backends.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
 import type { ProtocolRules } from "../../types/protocol_rules.ts";
-import type { VerifyEd25519 } from "../../types/suites.ts";
 import { OPERATION_CODES as OP, TRANSACTION_CODES as TX } from "../../types/transactions/result_codes.ts";
 import { FEE_ACCOUNT, type Operation, type TransactionPayload } from "../../types/transactions/transaction.ts";
 import { isModuleAccount } from "../modules/model_bank.ts";

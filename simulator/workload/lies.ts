@@ -6,7 +6,7 @@ import { TRANSACTION_BYTES_MAX, TRANSACTION_OPERATIONS_MAX } from "../../types/l
 import { OPERATION_BYTES } from "../../types/transactions/transaction.ts";
 import type { Stream } from "../trace/streams.ts";
 import type { Client } from "./genesis.ts";
-import { compose, copy, payeeOf, type Traffic, transferTo } from "./traffic.ts";
+import { compose, copy, payeeOf, transferTo, type WorkloadBase } from "./sending.ts";
 import { SIGNATURE_AT } from "./transaction_bytes.ts";
 
 const OPERATIONS_AT = 161;
@@ -41,21 +41,21 @@ const LIES: readonly Lie[] = [
   () => OVERSIZE,
 ];
 
-export function sendLie(traffic: Traffic, client: Client, atUs: number): void {
-  const { stream } = traffic;
-  const operations = [transferTo(traffic, payeeOf(traffic, client))];
+export function sendLie(workload: WorkloadBase, client: Client, atUs: number): void {
+  const { stream } = workload;
+  const operations = [transferTo(workload, payeeOf(workload, client))];
   if (stream.chance(0.1)) {
     // Signs in the client's name with another account's key.
     const forger = { account: client.main.account, sign: client.wild.sign, nonce: client.main.nonce };
-    return copy(traffic, client, compose(traffic, forger, operations).bytes, { atUs });
+    return copy(workload, client, compose(workload, forger, operations).bytes, { atUs });
   }
-  const honest = compose(traffic, client.main, operations, { nonce: client.main.nonce });
-  copy(traffic, client, stream.pick(LIES)(honest.bytes, stream), { atUs });
+  const honest = compose(workload, client.main, operations, { nonce: client.main.nonce });
+  copy(workload, client, stream.pick(LIES)(honest.bytes, stream), { atUs });
 }
 
 /** Sends one of the two invalid inputs that the null application has. */
-export function sendOpaqueLie(traffic: Pick<Traffic, "simulatedClient" | "stream">, client: number, atUs: number): void {
-  traffic.simulatedClient.sendOnce({ client, bytes: traffic.stream.pick([EMPTY, OVERSIZE]) }, atUs);
+export function sendOpaqueLie(workload: Pick<WorkloadBase, "simulatedClient" | "stream">, client: number, atUs: number): void {
+  workload.simulatedClient.sendOnce({ client, bytes: workload.stream.pick([EMPTY, OVERSIZE]) }, atUs);
 }
 
 function flipped(honest: Uint8Array, at: number): Uint8Array {

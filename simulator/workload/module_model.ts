@@ -26,14 +26,14 @@ export interface ModelHooks extends DeclaredHooks {
   /** Returns undefined if the chain does not use the module. */
   createReceiptRules?(genesis: Genesis, bank: ReceiptBank): ReceiptRules | undefined;
   /** DM8: called in place of the two above, if the scenario uses the module. */
-  createFollower?(context: FollowerContext): Follower | undefined;
+  createTestOracle?(context: TestOracleContext): TestOracle | undefined;
   /** DM8: replaces the module in each ledger that runs a model. It may read the auditor's ledger, which executes each block first. */
   besideModel?(own: ModuleState, ledger: Ledger): ModuleState;
   /** Decodes a transaction in an encoding of the module's own. Returns undefined for all other bytes. */
   readTransaction?(bytes: Uint8Array, scenario: Scenario): ModuleTransaction | undefined;
 }
 
-export interface FollowerContext {
+export interface TestOracleContext {
   /** The auditor's ledger. Only read it. */
   readonly ledger: Ledger;
   /** Opens another ledger of the same chain at genesis, with these implementations in place of their modules' own. */
@@ -47,7 +47,7 @@ export interface FollowerContext {
   readonly verifyEd25519: CheckedCluster["verifyEd25519"];
 }
 
-export interface Follower {
+export interface TestOracle {
   /** Called before the auditor's ledger executes the block. */
   prepare?(block: ExecutableBlock): void;
   /** Called after the auditor's ledger has executed the block. Describes the first violated invariant or difference from a model. */

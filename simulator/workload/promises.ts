@@ -3,15 +3,15 @@
  *  chain passes the expiry height (M3). A crash cancels these obligations, since clients retry. */
 
 import type { TransactionHash } from "../../types/ids.ts";
-import type { FactOf } from "../trace/facts.ts";
-import { HELD_CODES } from "./answers.ts";
+import type { TraceEventOf } from "../trace/events.ts";
+import { HELD_CODES } from "./responses.ts";
 
 export interface Promises {
   /** `expiryHeight` is undefined if the transaction has none. Returns a message if a rule is violated. */
-  noteAnswered(fact: FactOf<"answered">, expiryHeight: number | undefined): string | undefined;
-  noteProposal(fact: FactOf<"signedProposal">): string | undefined;
-  noteDropped(fact: FactOf<"dropped">): void;
-  noteFinalized(fact: FactOf<"finalized">): string | undefined;
+  noteAnswered(event: TraceEventOf<"answered">, expiryHeight: number | undefined): string | undefined;
+  noteProposal(event: TraceEventOf<"signedProposal">): string | undefined;
+  noteDropped(event: TraceEventOf<"dropped">): void;
+  noteFinalized(event: TraceEventOf<"finalized">): string | undefined;
   /** Forgets a validator's obligations, because it has restarted. */
   noteRestart(validator: number): void;
 }

@@ -25,7 +25,7 @@ import { operationsOf } from "../combined/operations.ts";
 import { isCombined, statesOf } from "../modules/declared.ts";
 import { switchesOf } from "./genesis.ts";
 import type { ModelReceipt, ModelSealed } from "./ledger_model_records.ts";
-import { type AuditedRun, type Follower, firstDefined, type ModelHooks } from "./module_model.ts";
+import { type AuditedRun, firstDefined, type ModelHooks, type TestOracle } from "./module_model.ts";
 import { type AuditedBlock, type AuditedTransaction, KEYGEN_RECEIPT, type Prediction, type Predictor } from "./prediction.ts";
 import { encodeTransaction } from "./transaction_bytes.ts";
 
@@ -36,7 +36,7 @@ export class ReplayPredictor implements Predictor {
   readonly #ledger: Ledger;
   readonly #epochs: EpochMachine | undefined;
   readonly #firstSet: ValidatorSet;
-  readonly #followers: readonly Follower[];
+  readonly #testOracles: readonly TestOracle[];
   /** MK51. */
   #violation: string | undefined;
 
@@ -49,7 +49,7 @@ export class ReplayPredictor implements Predictor {
       modules: states,
       hasher: pairHasher,
       switches: genesis.members === undefined ? switchesOf(scenario) : undefined,
-      suites: { bls: cluster.bls, verifyEd25519: cluster.verifyEd25519 },
+      backends: { bls: cluster.bls, verifyEd25519: cluster.verifyEd25519 },
     };
     const used = modules.filter(({ state }) => state === undefined || states.includes(state));
     const openLedger = (...models: readonly ModuleState[]): Ledger => {
@@ -71,7 +71,7 @@ export class ReplayPredictor implements Predictor {
     this.#epochs = scenario.members && createEpochMachine({ genesis: set, timeMs: genesis.timeMs, parameters, custody: keygen?.custody });
     const names = states.map(({ api }) => api.name);
     const context = { ledger: this.#ledger, openLedger, options, scenario, used: names, verifyEd25519: cluster.verifyEd25519 };
-    this.#followers = used.flatMap((each) => each.createFollower?.(context) ?? []);
+    this.#testOracles = used.flatMap((each) => each.createTestOracle?.(context) ?? []);
   }
 
   /** Only read it. */
@@ -87,7 +87,7 @@ export class ReplayPredictor implements Predictor {
     const lane = turns.map((id) => block.transactions.find(({ hash }) => hash === id) as AuditedTransaction);
     const ordered = [...lane, ...block.transactions.slice(lane.length)];
     const executable = this.#executableOf(block, ordered);
-    for (const follower of this.#followers) follower.prepare?.(executable);
+    for (const testOracle of this.#testOracles) testOracle.prepare?.(executable);
     const result = this.#ledger.execute(executable);
     const receipts = new Map<string, ModelReceipt>(result.receipts.map((receipt) => [receipt.hash, receipt]));
     const results = [...(result.bundle ?? [])];
@@ -96,7 +96,7 @@ export class ReplayPredictor implements Predictor {
       return group?.isIncluded === true ? group.receipts : undefined;
     });
     this.#count(executable, result);
-    const error = firstDefined(this.#followers, (follower) => follower.follow(executable, result)) ?? this.#violation;
+    const error = firstDefined(this.#testOracles, (testOracle) => testOracle.follow(executable, result)) ?? this.#violation;
     return {
       receipts: block.transactions.map(({ hash }) => receipts.get(hash) ?? KEYGEN_RECEIPT),
       groups,
@@ -112,8 +112,8 @@ export class ReplayPredictor implements Predictor {
   validate(_given: unknown, bytes: Uint8Array, how?: { readonly wasAccepted: boolean }): number {
     const parsed = this.#ledger.parse(bytes);
     const isOpen = parsed.ok && bytes[0] === TRANSACTION_KINDS.open;
-    const isUrgent = how?.wasAccepted === true && isOpen && this.#ledger.plain?.urgentClaims?.(bytes, 0, bytes.length) !== undefined;
-    const verdict = parsed.ok ? this.#ledger.check(parsed.transaction, 0n, isUrgent ? "ordered" : "present") : undefined;
+    const isPriority = how?.wasAccepted === true && isOpen && this.#ledger.plain?.priorityClaims?.(bytes, 0, bytes.length) !== undefined;
+    const verdict = parsed.ok ? this.#ledger.check(parsed.transaction, 0n, isPriority ? "ordered" : "present") : undefined;
     return verdict?.ok === false ? (TRANSACTION_CODES[verdict.refusal.code as keyof typeof TRANSACTION_CODES] ?? 0) : 0;
   }
 

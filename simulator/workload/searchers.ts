@@ -11,9 +11,9 @@ import type { Operation } from "../../types/transactions/transaction.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import { createStream } from "../trace/streams.ts";
 import { type Actor, createCast, type Ed25519Keys, FEE_ASSET, FEE_FOR_BUILDER, FUNDS, feeOf, type Searcher } from "./genesis.ts";
-import type { TrafficHooks } from "./module_traffic.ts";
+import type { WorkloadHooks } from "./module_workload.ts";
+import { operation } from "./sending.ts";
 import type { Order } from "./simulated_client.ts";
-import { operation } from "./traffic.ts";
 import { encodeTransaction, messageInGroup, SIGNATURE_AT } from "./transaction_bytes.ts";
 
 /** A group for one builder, or the same group for two. */
@@ -47,7 +47,7 @@ export function createSearchers(options: {
   readonly scenario: Scenario;
   readonly chainId: ChainId;
   readonly ed25519: Ed25519Keys;
-  readonly modules?: readonly TrafficHooks[];
+  readonly modules?: readonly WorkloadHooks[];
 }): Searchers {
   const { scenario, chainId } = options;
   const { builders = [] } = scenario;

@@ -5,7 +5,7 @@
 import type { Refusal } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import type { Height, TransactionHash } from "../../types/ids.ts";
-import type { Fact, FactOf } from "../trace/facts.ts";
+import type { TraceEvent, TraceEventOf } from "../trace/events.ts";
 import type { Stream } from "../trace/streams.ts";
 import { createAgenda } from "./agenda.ts";
 
@@ -41,7 +41,7 @@ export interface SimulatedClient {
   readonly isIdle: boolean;
   readonly finalHeight: number;
   due(nowUs: number): readonly Submission[];
-  observe(fact: Fact): void;
+  observe(event: TraceEvent): void;
   /** Submits a transaction and tracks it until it has an outcome. */
   send(order: Order, atUs: number): void;
   /** Hands bytes to one validator and forgets them. */
@@ -50,7 +50,7 @@ export interface SimulatedClient {
   pickValidator(nowUs: number): number;
 }
 
-export const ANSWER_WITHIN_US = 2_000_000;
+export const RESPONSE_WITHIN_US = 2_000_000;
 const FINAL_WITHIN_US = 4_000_000;
 const FINAL_WITHIN_US_MAX = 15_000_000;
 const RETRY_US: readonly [number, number] = [200_000, 1_200_000];
@@ -78,10 +78,10 @@ export function createSimulatedClient(options: {
   readonly byzantineValidators: ReadonlySet<number>;
   readonly stream: Stream;
 }): SimulatedClient {
-  return new TrafficClient(options);
+  return new WorkloadClient(options);
 }
 
-class TrafficClient implements SimulatedClient {
+class WorkloadClient implements SimulatedClient {
   readonly #stream: Stream;
   readonly #byzantineValidators: ReadonlySet<number>;
   readonly #agenda = createAgenda<Plan>();
@@ -152,19 +152,19 @@ class TrafficClient implements SimulatedClient {
     return this.#stream.pick(answering.length > 0 ? answering : others.length > 0 ? others : all);
   }
 
-  observe(fact: Fact): void {
-    switch (fact.type) {
+  observe(event: TraceEvent): void {
+    switch (event.type) {
       case "answered":
-        return this.#onAnswer(fact);
+        return this.#onResponse(event);
       case "dropped":
-        return this.#onDropped(fact);
+        return this.#onDropped(event);
       case "saved":
-        return this.#byzantineValidators.has(fact.validator) ? undefined : this.#onSaved(fact);
+        return this.#byzantineValidators.has(event.validator) ? undefined : this.#onSaved(event);
       case "stopped":
       case "halted":
-        return this.#onSilence(fact.validator, fact.atUs);
+        return this.#onSilence(event.validator, event.atUs);
       case "phase":
-        return fact.phase === "heal" ? this.#retryAll(fact.atUs) : undefined;
+        return event.phase === "heal" ? this.#retryAll(event.atUs) : undefined;
       default:
         return;
     }
@@ -178,10 +178,10 @@ class TrafficClient implements SimulatedClient {
     ticket.validator = isFirst ? (order.validator as number) : this.pickValidator(nowUs, ticket.validator);
     ticket.state = "asked";
     this.#outgoing.push({ client: order.client, validator: ticket.validator, bytes: order.bytes });
-    this.#wakeAt(ticket, nowUs + ANSWER_WITHIN_US);
+    this.#wakeAt(ticket, nowUs + RESPONSE_WITHIN_US);
   }
 
-  #onAnswer({ atUs, validator, client, hash, refusal }: FactOf<"answered">): void {
+  #onResponse({ atUs, validator, client, hash, refusal }: TraceEventOf<"answered">): void {
     this.#avoidedUntilUs[validator] = 0;
     const ticket = hash === undefined ? undefined : this.#open.get(hash);
     if (ticket === undefined || ticket.validator !== validator || ticket.order.client !== client) return;
@@ -191,7 +191,7 @@ class TrafficClient implements SimulatedClient {
     ticket.patienceUs = Math.min(FINAL_WITHIN_US_MAX, Math.floor(ticket.patienceUs * 1.5));
   }
 
-  #onDropped({ atUs, validator, hash, refusal }: FactOf<"dropped">): void {
+  #onDropped({ atUs, validator, hash, refusal }: TraceEventOf<"dropped">): void {
     const ticket = this.#open.get(hash);
     if (ticket !== undefined && ticket.validator === validator && ticket.state === "accepted") this.#onRefusal(ticket, refusal, atUs);
   }
@@ -206,7 +206,7 @@ class TrafficClient implements SimulatedClient {
   }
 
   /** Finality comes from the validator's store, which serves lookups by hash. A crash between the write and its report hides nothing. */
-  #onSaved({ atUs, durable }: FactOf<"saved">): void {
+  #onSaved({ atUs, durable }: TraceEventOf<"saved">): void {
     for (const { height, receipts, bundleReceipts } of durable.operations) {
       if (height <= this.#finalHeight) continue;
       this.#finalHeight = height;

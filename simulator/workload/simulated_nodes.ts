@@ -1,16 +1,16 @@
 /** What the traffic of a module may know of the simulated validators. */
 
 import { toHex } from "../../types/bytes.ts";
-import type { World } from "../cluster/world.ts";
-import type { SimulatedNodes } from "./module_traffic.ts";
+import type { Fixture } from "../cluster/fixture.ts";
+import type { SimulatedNodes } from "./module_workload.ts";
 
-export const simulatedNodesOf = (world: World, applicationOf: SimulatedNodes["applicationOf"]): SimulatedNodes => ({
-  genesis: { epoch: world.genesis.epoch, validators: world.genesis.validators },
-  bls: world.bls,
-  verifyEd25519: world.ed25519.verify,
-  keys: world.blsSecretKeys.map((blsSecretKey, node) => ({
+export const simulatedNodesOf = (fixture: Fixture, applicationOf: SimulatedNodes["applicationOf"]): SimulatedNodes => ({
+  genesis: { epoch: fixture.genesis.epoch, validators: fixture.genesis.validators },
+  bls: fixture.bls,
+  verifyEd25519: fixture.ed25519.verify,
+  keys: fixture.blsSecretKeys.map((blsSecretKey, node) => ({
     blsSecretKey,
-    ed25519PublicKey: toHex(world.ed25519.publicKeyOf(world.ed25519SecretKeys[node] as Uint8Array)),
+    ed25519PublicKey: toHex(fixture.ed25519.publicKeyOf(fixture.ed25519SecretKeys[node] as Uint8Array)),
   })),
   applicationOf,
 });

@@ -7,8 +7,8 @@ import { type AccountId, type ChainId, Height } from "../../types/ids.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import { createStream } from "../trace/streams.ts";
 import { type Actor, type Ed25519Keys, FEE_ASSET, FUNDS, feeOf, squattersOf } from "./genesis.ts";
+import { operation } from "./sending.ts";
 import { createSimulatedClient, type SimulatedClient } from "./simulated_client.ts";
-import { operation } from "./traffic.ts";
 import { encodeTransaction } from "./transaction_bytes.ts";
 
 /** Its number in the facts `submitted` and `answered`. */

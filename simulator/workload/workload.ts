@@ -8,10 +8,11 @@ import { PRICE_MULTIPLE_MAX } from "../../types/fees/prices.ts";
 import { type ChainId, Height } from "../../types/ids.ts";
 import { isCombined } from "../modules/declared.ts";
 import { type Scenario, SEALED_KINDS, WORKLOAD_KINDS, type WorkloadKind } from "../scenario/manifest.ts";
-import type { Fact } from "../trace/facts.ts";
+import type { TraceEvent } from "../trace/events.ts";
 import { createStream, type Stream } from "../trace/streams.ts";
+import { sendHighFee, sendPromised } from "./fee_workload.ts";
 import { type Client, createCast, type Ed25519Keys } from "./genesis.ts";
-import { sendInvalid, sendReplay } from "./invalid_traffic.ts";
+import { sendInvalid, sendReplay } from "./invalid_workload.ts";
 import { sendLie, sendOpaqueLie } from "./lies.ts";
 import {
   type AskValidator,
@@ -19,14 +20,13 @@ import {
   type KeyChangeOf,
   type RealNodes,
   type SimulatedNodes,
-  type TrafficHooks,
-} from "./module_traffic.ts";
-import { sendHighFee, sendPromised } from "./money_traffic.ts";
-import { type SealedTraffic, type SealingParts, sendSealed } from "./sealed_traffic.ts";
+  type WorkloadHooks,
+} from "./module_workload.ts";
+import { type SealedWorkload, type SealingParts, sendSealed } from "./sealed_workload.ts";
+import { compose, operation, type WorkloadBase } from "./sending.ts";
 import { createSimulatedClient, type Order, type SimulatedClient, type Submission } from "./simulated_client.ts";
 import { startSquatter } from "./squatter.ts";
-import { compose, operation, type Traffic } from "./traffic.ts";
-import { sendDuplicate, sendLinked, sendPend, sendTransfer } from "./valid_traffic.ts";
+import { sendDuplicate, sendLinked, sendPend, sendTransfer } from "./valid_workload.ts";
 
 export { type Ed25519Keys, WORKLOAD_FEES, workloadGenesis } from "./genesis.ts";
 export type { Submission } from "./simulated_client.ts";
@@ -42,7 +42,7 @@ export interface Workload {
   readonly openCount: number;
   /** Returns the submissions that are due, in order. */
   due(nowUs: number): readonly Submission[];
-  observe(fact: Fact): void;
+  observe(event: TraceEvent): void;
   /** Starts the modules' clients that read real nodes. */
   readNodes(nodes: RealNodes): readonly Promise<void>[];
   /** Submits and tracks a transaction that was made elsewhere. */
@@ -56,7 +56,7 @@ export interface WorkloadOptions {
   readonly chainId: ChainId;
   readonly stream: Stream;
   readonly ed25519: Ed25519Keys;
-  readonly modules: readonly TrafficHooks[];
+  readonly modules: readonly WorkloadHooks[];
   /** Needed where the scenario seals. */
   readonly sealing?: SealingParts;
   /** Needed where the validator set changes. */
@@ -87,7 +87,7 @@ function startWorkload(options: WorkloadOptions): Workload {
   const isBusy = clients > 0 && perSecond > 0;
   const isLedger = scenario.application === "ledger";
   const cast = createCast(isLedger ? options : { ...options, scenario: { ...scenario, workload: { ...scenario.workload, clients: 0 } } });
-  const traffic: Traffic = {
+  const load: WorkloadBase = {
     ...{ cast, chainId, stream, simulatedClient, recent: [] },
     gasOf: createGasOf(options.modules),
     offerFactor: isCombined(scenario) ? PRICE_MULTIPLE_MAX : 1,
@@ -95,7 +95,7 @@ function startWorkload(options: WorkloadOptions): Workload {
       return isBusy ? endsAtUs : 0;
     },
   };
-  const opaque = createOpaqueTraffic(traffic, scenario.workload);
+  const opaque = createOpaqueWorkload(load, scenario.workload);
   const pickKind = sharePicker(WORKLOAD_KINDS, mix, stream);
   const meanUsOf = (rate: number): number => (rate > 0 ? Math.max(1, Math.floor(1_000_000 / rate)) : 1);
   const isBurst = (atUs: number): boolean => burst !== undefined && atUs >= burst.atMs * 1_000 && atUs < (burst.atMs + burst.forMs) * 1_000;
@@ -108,7 +108,7 @@ function startWorkload(options: WorkloadOptions): Workload {
     const kind = pickKind();
     const client = stream.below(clients);
     if (kind === undefined || simulatedClient.openCount >= OPEN_MAX * clients) return;
-    if (isLedger) begin(traffic, { kind, client: cast.clients[client] as Client, atUs, sealed });
+    if (isLedger) begin(load, { kind, client: cast.clients[client] as Client, atUs, sealed });
     else opaque.begin({ kind, client, atUs });
   }
 
@@ -120,14 +120,14 @@ function startWorkload(options: WorkloadOptions): Workload {
   }
 
   if (isBusy) schedule(stream.between(1, meanUsOf(perSecond)));
-  const sealed = startSealedTraffic(options, traffic, () => endsAtUs);
-  registerBuilders(options, traffic);
-  const context = { ...options, traffic, sealed, endsAtUs: () => endsAtUs };
-  const moduleTraffic = options.modules.flatMap((each) => each.startTraffic?.(context) ?? []);
+  const sealed = startSealedWorkload(options, load, () => endsAtUs);
+  registerBuilders(options, load);
+  const context = { ...options, workload: load, sealed, endsAtUs: () => endsAtUs };
+  const moduleWorkload = options.modules.flatMap((each) => each.startWorkload?.(context) ?? []);
   const squatter = startSquatter({ ...options, endsAtUs: context.endsAtUs });
   return withSquatter(squatter, {
     get outstanding() {
-      return moduleTraffic.flatMap((each) => each.outstanding?.() ?? []);
+      return moduleWorkload.flatMap((each) => each.outstanding?.() ?? []);
     },
     get nextDueUs() {
       return simulatedClient.nextDueUs;
@@ -138,16 +138,16 @@ function startWorkload(options: WorkloadOptions): Workload {
     get openCount() {
       return simulatedClient.openCount;
     },
-    readNodes: (nodes) => moduleTraffic.flatMap((each) => each.readNodes?.(nodes) ?? []),
+    readNodes: (nodes) => moduleWorkload.flatMap((each) => each.readNodes?.(nodes) ?? []),
     due: (at) => simulatedClient.due(at),
     follow: (order, atUs) => simulatedClient.send(order, atUs),
     noteHeal(atUs) {
       endsAtUs = Math.min(endsAtUs, atUs + NEW_AFTER_FAULTS_US);
     },
-    observe(fact) {
-      if (sealed !== undefined && fact.type === "keyLive" && !byzantineValidators.has(fact.validator)) sealed.key = fact.key;
-      simulatedClient.observe(fact);
-      for (const each of moduleTraffic) each.observe?.(fact);
+    observe(event) {
+      if (sealed !== undefined && event.type === "keyLive" && !byzantineValidators.has(event.validator)) sealed.key = event.key;
+      simulatedClient.observe(event);
+      for (const each of moduleWorkload) each.observe?.(event);
     },
   });
 }
@@ -171,42 +171,46 @@ function withSquatter(squatter: SimulatedClient | undefined, honest: Workload): 
       return honest.openCount + squatter.openCount;
     },
     due: (atUs) => [...honest.due(atUs), ...squatter.due(atUs)],
-    observe(fact) {
-      honest.observe(fact);
-      squatter.observe(fact);
+    observe(event) {
+      honest.observe(event);
+      squatter.observe(event);
     },
   };
 }
 
 /** Builders register with the first blocks, as clients after the others. */
-function registerBuilders({ scenario }: WorkloadOptions, traffic: Traffic): void {
+function registerBuilders({ scenario }: WorkloadOptions, load: WorkloadBase): void {
   const { builders = [], workload } = scenario;
   for (const [index, { bond }] of builders.entries()) {
-    const actor = traffic.cast.builders[index];
+    const actor = load.cast.builders[index];
     assert(actor !== undefined, "the cast has the scenario's builders");
     const register = operation("builderRegister", { account: actor.account, amount: BigInt(bond) });
-    const composed = compose(traffic, actor, [register], { nonce: actor.nonce++, expiryHeight: LATE });
-    traffic.simulatedClient.send({ client: workload.clients + index, ...composed }, REGISTERS_AT_US * (index + 1));
+    const composed = compose(load, actor, [register], { nonce: actor.nonce++, expiryHeight: LATE });
+    load.simulatedClient.send({ client: workload.clients + index, ...composed }, REGISTERS_AT_US * (index + 1));
   }
 }
 
 /** Sealed transactions have their own random stream and rate. */
-function startSealedTraffic({ scenario, sealing }: WorkloadOptions, traffic: Traffic, endsAtUs: () => number): SealedTraffic | undefined {
+function startSealedWorkload(
+  { scenario, sealing }: WorkloadOptions,
+  load: WorkloadBase,
+  endsAtUs: () => number,
+): SealedWorkload | undefined {
   const { sealing: plan, workload } = scenario;
   if (plan === undefined || plan.perSecond === 0 || workload.clients === 0) return undefined;
   assert(sealing !== undefined, "a scenario that seals brings the means");
   const stream = createStream(scenario.seed, "sealed workload");
-  const sealed: SealedTraffic = { ...sealing, traffic, stream, key: undefined, recent: [] };
+  const sealed: SealedWorkload = { ...sealing, workload: load, stream, key: undefined, recent: [] };
   const pickKind = sharePicker(SEALED_KINDS, plan.mix, stream);
   const meanUs = Math.max(1, Math.floor(1_000_000 / plan.perSecond));
   const schedule = (atUs: number): void => {
     if (atUs >= endsAtUs()) return;
-    traffic.simulatedClient.later(atUs, () => {
+    load.simulatedClient.later(atUs, () => {
       schedule(atUs + stream.between(1, 2 * meanUs));
-      const client = stream.below(traffic.cast.sealers.length);
+      const client = stream.below(load.cast.sealers.length);
       const kind = pickKind();
-      const sealer = traffic.cast.sealers[client];
-      if (kind === undefined || sealer === undefined || traffic.simulatedClient.openCount >= OPEN_MAX * workload.clients) return;
+      const sealer = load.cast.sealers[client];
+      if (kind === undefined || sealer === undefined || load.simulatedClient.openCount >= OPEN_MAX * workload.clients) return;
       sendSealed(sealed, kind, { client, sealer, atUs });
     });
   };
@@ -220,26 +224,29 @@ interface Beginning<Who> {
   readonly atUs: number;
 }
 
-function begin(traffic: Traffic, { kind, client, atUs, sealed }: Beginning<Client> & { readonly sealed: SealedTraffic | undefined }): void {
+function begin(
+  load: WorkloadBase,
+  { kind, client, atUs, sealed }: Beginning<Client> & { readonly sealed: SealedWorkload | undefined },
+): void {
   switch (kind) {
     case "transfer":
-      return sendTransfer(traffic, client, atUs);
+      return sendTransfer(load, client, atUs);
     case "linked":
-      return sendLinked(traffic, client, atUs);
+      return sendLinked(load, client, atUs);
     case "pend":
-      return sendPend(traffic, client, atUs);
+      return sendPend(load, client, atUs);
     case "invalid":
-      return sendInvalid(traffic, client, atUs);
+      return sendInvalid(load, client, atUs);
     case "duplicate":
-      return sendDuplicate(traffic, client, atUs);
+      return sendDuplicate(load, client, atUs);
     case "replay":
-      return sendReplay(traffic, client, atUs);
+      return sendReplay(load, client, atUs);
     case "lie":
-      return sendLie(traffic, client, atUs);
+      return sendLie(load, client, atUs);
     case "promised":
-      return sendPromised(traffic, client, { atUs, sealed });
+      return sendPromised(load, client, { atUs, sealed });
     case "dear":
-      return sendHighFee(traffic, client, atUs);
+      return sendHighFee(load, client, atUs);
     default:
       return unreachable(kind);
   }
@@ -249,8 +256,11 @@ const NEVER = Height.of(Number.MAX_SAFE_INTEGER);
 const RECENT_MAX = 64;
 
 /** Traffic for the null application: unique bytes, copies of them, and invalid inputs. */
-function createOpaqueTraffic(traffic: Traffic, { clients, request }: Scenario["workload"]): { begin(beginning: Beginning<number>): void } {
-  const { stream, simulatedClient } = traffic;
+function createOpaqueWorkload(
+  load: WorkloadBase,
+  { clients, request }: Scenario["workload"],
+): { begin(beginning: Beginning<number>): void } {
+  const { stream, simulatedClient } = load;
   const recent: Uint8Array[] = [];
   let count = 0;
   const unique = (): Uint8Array => {
@@ -261,7 +271,7 @@ function createOpaqueTraffic(traffic: Traffic, { clients, request }: Scenario["w
   };
   return {
     begin({ kind, client, atUs }) {
-      if (kind === "lie") return sendOpaqueLie(traffic, client, atUs);
+      if (kind === "lie") return sendOpaqueLie(load, client, atUs);
       const isCopy = (kind === "duplicate" || kind === "replay") && recent.length > 0;
       if (isCopy) return simulatedClient.sendOnce({ client: stream.below(clients), bytes: stream.pick(recent) }, atUs);
       const validator = request && simulatedClient.pickValidator(atUs);

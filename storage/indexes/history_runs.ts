@@ -19,7 +19,7 @@ export const RUNS_SCHEMA = `
 const RUNS_MERGED = 8;
 const CROWDED_RUNS = 64;
 /** The number of pages in one piece of work. Removing pages is cheaper than writing them. */
-const PIECE_PAGES = 8;
+const CHUNK_PAGES = 8;
 const REMOVED_PAGES = 64;
 
 interface Run {
@@ -131,7 +131,7 @@ export class HistoryRuns {
       for (let isComplete = false; !isComplete; ) {
         if (pageCount > 0) yield;
         inTransaction(this.#database, () => {
-          for (let left = PIECE_PAGES; left > 0; left--, pageCount++) {
+          for (let left = CHUNK_PAGES; left > 0; left--, pageCount++) {
             const next = parts.pages.next();
             isComplete = next.done === true;
             if (next.done === true) break;
@@ -142,7 +142,7 @@ export class HistoryRuns {
         });
       }
     } catch (error) {
-      if (pageCount >= PIECE_PAGES) this.#strays.push(run);
+      if (pageCount >= CHUNK_PAGES) this.#strays.push(run);
       throw error;
     }
     if (pageCount > 0) this.#setRuns([{ run, level, first }, ...this.#runs.filter((each) => !parts.sources.includes(each))]);

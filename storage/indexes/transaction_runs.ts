@@ -16,7 +16,7 @@ export const RUNS_SCHEMA = `
   CREATE TABLE runs_end (height INTEGER NOT NULL, ordinal INTEGER NOT NULL);`;
 
 /** One piece of a merge takes so many pages of its shortest run, because a query and a commit cost more than a page. */
-const PIECE_PAGES = 8;
+const CHUNK_PAGES = 8;
 const NO_ENTRIES = new Uint8Array(0);
 
 interface Run {
@@ -138,7 +138,7 @@ export class TransactionRuns {
     const total = pageCountFor(entries);
     this.#nextPage += total;
     // The merge proceeds by hash prefix, so that each page is read once.
-    const parts = Math.ceil(Math.min(...runs.map((run) => pageCountFor(run.entries))) / PIECE_PAGES);
+    const parts = Math.ceil(Math.min(...runs.map((run) => pageCountFor(run.entries))) / CHUNK_PAGES);
     for (let part = 0; part < parts; part++) {
       const pages = runs.flatMap((run) => this.#pagesOf(run, part, parts).map((page) => ({ run, page })));
       const capacity = pages.reduce((sum, { page }) => sum + page.length / 8, 0);

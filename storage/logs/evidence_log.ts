@@ -7,33 +7,33 @@ import type { Durable } from "../../engine/replica/interface.ts";
 import { toHex } from "../../types/bytes.ts";
 import type { Codec } from "../../types/codec.ts";
 import type { Epoch, View } from "../../types/ids.ts";
-import { type BeatenProof, beatenProofCodec } from "../../types/votes/beaten_proof.ts";
 import { type Evidence, evidenceCodec, offenceOf } from "../../types/votes/evidence.ts";
+import { type NoFcProof, noFcProofCodec } from "../../types/votes/no_fc_proof.ts";
 import { corruptError, versionError } from "../errors.ts";
 import type { Store } from "../interface.ts";
 import type { StoreLimits } from "../limits.ts";
-import { BeatenSet } from "./beaten_set.ts";
+import { NoFcProofSet } from "./no_fc_proof_set.ts";
 import type { LogPosition, LogStart, SegmentedLog } from "./segmented_log.ts";
 
 /** Precedes the encoding of a beaten proof. Evidence begins with its version, which is lower. */
-const BEATEN_TAG = 0xff;
+const NO_FC_TAG = 0xff;
 
 export class EvidenceLog {
   readonly #log: SegmentedLog;
   readonly #kept: EvidenceSet;
-  readonly #beaten: BeatenSet;
-  readonly #beatenFramesMax: number;
+  readonly #noFcProofs: NoFcProofSet;
+  readonly #noFcFramesMax: number;
   /** The beaten proofs in the log, including those that newer ones have displaced. */
-  #beatenFrames = 0;
+  #noFcFrames = 0;
 
   constructor(log: SegmentedLog, limits: Pick<StoreLimits, "evidencePerValidatorMax" | "beatenProofsMax">) {
     this.#log = log;
     this.#kept = new EvidenceSet(limits.evidencePerValidatorMax);
-    this.#beaten = new BeatenSet(limits.beatenProofsMax);
-    this.#beatenFramesMax = 2 * limits.beatenProofsMax;
+    this.#noFcProofs = new NoFcProofSet(limits.beatenProofsMax);
+    this.#noFcFramesMax = 2 * limits.beatenProofsMax;
     for (const { payload } of log.frames({ segment: log.start.segment, length: 0 })) {
-      if (payload[0] !== BEATEN_TAG) this.#kept.add(decodeEntry(evidenceCodec, payload));
-      else if (this.#beaten.add(decodeEntry(beatenProofCodec, payload.subarray(1)))) this.#beatenFrames++;
+      if (payload[0] !== NO_FC_TAG) this.#kept.add(decodeEntry(evidenceCodec, payload));
+      else if (this.#noFcProofs.add(decodeEntry(noFcProofCodec, payload.subarray(1)))) this.#noFcFrames++;
     }
   }
 
@@ -48,17 +48,17 @@ export class EvidenceLog {
 
   /** True if so many beaten proofs were displaced that the log should be rewritten. */
   get isFull(): boolean {
-    return this.#beatenFrames >= this.#beatenFramesMax;
+    return this.#noFcFrames >= this.#noFcFramesMax;
   }
 
-  beatenProof(epoch: Epoch, view: View): BeatenProof | undefined {
-    return this.#beaten.get(epoch, view);
+  beatenProof(epoch: Epoch, view: View): NoFcProof | undefined {
+    return this.#noFcProofs.get(epoch, view);
   }
 
   /** Appends and syncs what is new. Returns whether anything was. */
   save({ evidence, beaten = [] }: Pick<Durable, "evidence" | "beaten">): boolean {
     const fresh = evidence.filter((value) => this.#kept.add(value));
-    const proofs = beaten.filter((proof) => this.#beaten.add(proof));
+    const proofs = beaten.filter((proof) => this.#noFcProofs.add(proof));
     if (fresh.length + proofs.length === 0) return false;
     this.#append(fresh, proofs);
     return true;
@@ -66,15 +66,15 @@ export class EvidenceLog {
 
   /** Drops expired entries from memory, and returns their number. They stay on disk until `rewrite`. */
   forget(isExpired: (epoch: Epoch) => boolean): number {
-    return this.#kept.forget(isExpired) + this.#beaten.forget(isExpired);
+    return this.#kept.forget(isExpired) + this.#noFcProofs.forget(isExpired);
   }
 
   /** Appends and syncs all that is kept in a new segment. The journal must record that start before `removeBefore` is called. */
   rewrite(): LogStart {
     this.#log.rotate();
     const start = this.#log.startAt(this.#log.end.segment);
-    this.#beatenFrames = 0;
-    this.#append(this.all, this.#beaten.all);
+    this.#noFcFrames = 0;
+    this.#append(this.all, this.#noFcProofs.all);
     return start;
   }
 
@@ -86,14 +86,14 @@ export class EvidenceLog {
     this.#log.close();
   }
 
-  #append(evidence: readonly Evidence[], proofs: readonly BeatenProof[]): void {
+  #append(evidence: readonly Evidence[], proofs: readonly NoFcProof[]): void {
     const frames = [
       ...evidence.map((value) => [evidenceCodec.encode(value)]),
-      ...proofs.map((proof) => [Uint8Array.of(BEATEN_TAG), beatenProofCodec.encode(proof)]),
+      ...proofs.map((proof) => [Uint8Array.of(NO_FC_TAG), noFcProofCodec.encode(proof)]),
     ];
     if (frames.length > 0) this.#log.append(frames);
     this.#log.sync();
-    this.#beatenFrames += proofs.length;
+    this.#noFcFrames += proofs.length;
   }
 }
 

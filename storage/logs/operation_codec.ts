@@ -13,15 +13,15 @@ import { bytesEqual } from "../../types/bytes.ts";
 import { HASH_BYTES } from "../../types/codec.ts";
 import { HashColumn, hashesOf } from "../../types/collections/hash_column.ts";
 import { type BlockHash, Height, type StateRoot, type TransactionHash, ValidatorIndex } from "../../types/ids.ts";
-import { BLOCK_OPENINGS_MAX, BLOCK_TRANSACTIONS_MAX, BUNDLE_TRANSACTIONS_MAX, VALIDATORS_MAX } from "../../types/limits.ts";
-import { FAILED_SHARES_MAX } from "../../types/sealing/opening_message.ts";
-import { type Opening, type ProvenShare, SEALING_SIZES } from "../../types/sealing/sealing.ts";
+import { BLOCK_DECRYPTIONS_MAX, BLOCK_TRANSACTIONS_MAX, BUNDLE_TRANSACTIONS_MAX, VALIDATORS_MAX } from "../../types/limits.ts";
+import { FAILED_SHARES_MAX } from "../../types/sealing/decryption_message.ts";
+import { type DecryptionResult, type ProvenShare, SEALING_SIZES } from "../../types/sealing/sealing.ts";
 import { type Outcome, outcomesOf, ReceiptColumn } from "../../types/transactions/receipt_column.ts";
 import { ByteReader, ByteWriter } from "../files/byte_io.ts";
 
 export function encodeOperation(entry: OperationEntry): Uint8Array {
   assert(entry.receipts.length <= BLOCK_TRANSACTIONS_MAX, "a block has at most BLOCK_TRANSACTIONS_MAX receipts");
-  assert(entry.openings.length <= BLOCK_OPENINGS_MAX, "a block has at most BLOCK_OPENINGS_MAX openings");
+  assert(entry.openings.length <= BLOCK_DECRYPTIONS_MAX, "a block has at most BLOCK_DECRYPTIONS_MAX openings");
   assert(entry.bundleReceipts.length <= BUNDLE_TRANSACTIONS_MAX, "a bundle has at most BUNDLE_TRANSACTIONS_MAX receipts");
   const receiptCount = entry.receipts.length + entry.bundleReceipts.length;
   const writer = new ByteWriter(HEAD_BYTES + 4 + receiptCount * 40 + 4 + 4 + entry.openings.length * 33);
@@ -29,7 +29,7 @@ export function encodeOperation(entry: OperationEntry): Uint8Array {
   writeReceipts(writer, entry.receipts);
   writeReceipts(writer, entry.bundleReceipts);
   writer.u32(entry.openings.length);
-  for (const opening of entry.openings) writeOpening(writer, opening);
+  for (const opening of entry.openings) writeDecryption(writer, opening);
   return writer.finish();
 }
 
@@ -42,9 +42,9 @@ export function decodeOperation(payload: Uint8Array): OperationEntry | undefined
   const stateRoot = reader.hash<StateRoot>();
   const receipts = readReceipts(reader, payload.length);
   const bundleReceipts = readReceipts(reader, payload.length).slice();
-  const openings: Opening[] = [];
+  const openings: DecryptionResult[] = [];
   for (let left = reader.u32(); left > 0 && !reader.isBroken; left--) {
-    const opening = readOpening(reader);
+    const opening = readDecryption(reader);
     if (opening === undefined) return undefined;
     openings.push(opening);
   }
@@ -128,15 +128,15 @@ function skipReceipts(reader: ByteReader, count: number): void {
   }
 }
 
-function writeOpening(writer: ByteWriter, opening: Opening): void {
+function writeDecryption(writer: ByteWriter, opening: DecryptionResult): void {
   switch (opening.type) {
     case "seed":
       assert(opening.seed.length === SEALING_SIZES.seed, "a seed has a fixed size");
-      writer.u8(OPENING_TYPES.seed).bytes(opening.seed);
+      writer.u8(DECRYPTION_TYPES.seed).bytes(opening.seed);
       return;
     case "failed":
       assert(opening.shares.length <= FAILED_SHARES_MAX, "a failed opening has at most FAILED_SHARES_MAX shares");
-      writer.u8(OPENING_TYPES.failed).u16(opening.shares.length);
+      writer.u8(DECRYPTION_TYPES.failed).u16(opening.shares.length);
       for (const { validator, share, proof } of opening.shares) {
         assert(share.length === SEALING_SIZES.point && proof.length === SEALING_SIZES.proof, "a proven share has a fixed size");
         writer.u16(validator).bytes(share).bytes(proof);
@@ -147,10 +147,10 @@ function writeOpening(writer: ByteWriter, opening: Opening): void {
   }
 }
 
-function readOpening(reader: ByteReader): Opening | undefined {
+function readDecryption(reader: ByteReader): DecryptionResult | undefined {
   const type = reader.u8();
-  if (type === OPENING_TYPES.seed) return { type: "seed", seed: reader.bytes(SEALING_SIZES.seed) };
-  if (type !== OPENING_TYPES.failed) return undefined;
+  if (type === DECRYPTION_TYPES.seed) return { type: "seed", seed: reader.bytes(SEALING_SIZES.seed) };
+  if (type !== DECRYPTION_TYPES.failed) return undefined;
   const shares: ProvenShare[] = [];
   for (let left = reader.u16(); left > 0 && !reader.isBroken; left--) {
     const validator = reader.u16();
@@ -164,7 +164,7 @@ function readOpening(reader: ByteReader): Opening | undefined {
 const OPERATION_VERSION = 3;
 const COPIED_CODES_MIN = 4;
 const COLUMN_RECEIPTS_MIN = 16;
-const OPENING_TYPES = { seed: 1, failed: 2 } as const;
+const DECRYPTION_TYPES = { seed: 1, failed: 2 } as const;
 /** The size of the fields before the receipts. */
 const HEAD_BYTES = 1 + 8 + 32 + 32;
 

@@ -2,7 +2,7 @@
  *  its needed parts are first copied into a new one. So packs take at most twice the space of the needed parts, and less is ever copied
  *  than was written. */
 
-import { PIECE_BYTES } from "../../types/sync/pieces.ts";
+import { CHUNK_BYTES } from "../../types/sync/chunks.ts";
 import { type LooseParts, nameOfLoose } from "./loose_parts.ts";
 import { isMarkedDamaged, type PackEntry } from "./pack_file.ts";
 import { allEnded, type Step } from "./snapshot_pace.ts";
@@ -75,8 +75,8 @@ const LOOSE_REMOVED_AT_ONCE = 8;
 
 function looseRemovals({ loose, isNamedFile, isHeld }: Sweep): readonly Step[] {
   const unnamed = loose.all.filter((file) => !isNamedFile(file));
-  return inPacks(unnamed, LOOSE_REMOVED_AT_ONCE * PIECE_BYTES, () => PIECE_BYTES).map((group) => ({
-    bytes: group.length * PIECE_BYTES,
+  return inPacks(unnamed, LOOSE_REMOVED_AT_ONCE * CHUNK_BYTES, () => CHUNK_BYTES).map((group) => ({
+    bytes: group.length * CHUNK_BYTES,
     run: () => allEnded(group.filter((file) => !isHeld(nameOfLoose(file))).map((file) => loose.discard(file))),
   }));
 }

@@ -13,8 +13,8 @@ import { application } from "../../examples/names.ts";
 import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../node/command/runtimes.ts";
 import { readConfig } from "../../node/config/config.ts";
 import { DEFAULT_PARAMETERS } from "../../node/config/genesis_file.ts";
-import { loadBlsSuite } from "../../node/machine/bls_suite.ts";
-import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
+import { loadBlsBackend } from "../../node/machine/bls_backend.ts";
+import { loadSealingBackend } from "../../node/machine/sealing_backend.ts";
 import { genesisPlanOf, loadApplication, withApplication } from "../../node/modules/application_file.ts";
 import { PRODUCTION_PARTS, type RunningNode, startNode } from "../../node/node.ts";
 import { createNetwork } from "../../p2p/network.ts";
@@ -78,8 +78,8 @@ t.test("state sync: a full node loads the application's tables from a snapshot, 
     plan: genesisPlanOf(await loadApplication(file)),
     accounts: 1,
     parameters: { ...DEFAULT_PARAMETERS, feeAsset: FEE_ASSET, heartbeatMs: 20 },
-    bls: (await loadBlsSuite()).suite,
-    sealing: await loadSealingSuite(),
+    bls: (await loadBlsBackend()).suite,
+    sealing: await loadSealingBackend(),
   });
   const start = async (configPath: string, openNetwork = createNetwork, stateSyncLeadMin = 10_000): Promise<RunningNode> => {
     const node = await startNode(await readConfig(configPath), {

@@ -5,7 +5,7 @@
 import type { KeyProof } from "../../client/answers.ts";
 import type { Fetch } from "../../client/http.ts";
 import type { Account } from "../../client/keys.ts";
-import { createNobleSuite } from "../../crypto/bls_noble.ts";
+import { createNobleBackend } from "../../crypto/bls_noble.ts";
 import { verifyEd25519 } from "../../crypto/ed25519_noble.ts";
 import { chainIdOf, hashHeader, sha256, validatorSetContext } from "../../crypto/hashes.ts";
 import { keyIdOf } from "../../crypto/sealing/key_id.ts";
@@ -31,9 +31,9 @@ import {
 import { transactionBatchCodec } from "../../types/message.ts";
 import { LATEST_RULES } from "../../types/protocol_rules.ts";
 import type { OpenResult, SealingKey } from "../../types/sealing/sealing.ts";
-import { ballotSigningBytes } from "../../types/votes/signing.ts";
+import { voteSigningBytes } from "../../types/votes/signing.ts";
 import { Signers, type Validator, type ValidatorSetContext } from "../../types/votes/validator_set.ts";
-import { type Ballot, type Certificate, certificateCodec } from "../../types/votes/vote.ts";
+import { type Certificate, certificateCodec, type VotePayload } from "../../types/votes/vote.ts";
 import { freshKey, noble, sharesOf } from "../crypto/sealing/support.ts";
 import { STATES } from "../support/modules.ts";
 import { createFakeBuilder, type FakeBuilder } from "./fake_builder.ts";
@@ -41,7 +41,7 @@ import { createFakeBuilder, type FakeBuilder } from "./fake_builder.ts";
 export const FEE_ASSET = 3;
 export const suite = noble.suite;
 const COUNT = 4;
-const bls = createNobleSuite();
+const bls = createNobleBackend();
 const secretKeys = Array.from({ length: COUNT }, (_, index) => bls.deriveSecretKey(new Uint8Array(32).fill(40 + index)));
 
 const validators: readonly Validator[] = secretKeys.map((secretKey, index) => ({
@@ -111,12 +111,12 @@ export function header(overrides: Partial<BlockHeader> = {}): BlockHeader {
 export function certify(
   genesis: Genesis,
   of: BlockHeader,
-  given: { readonly signers: readonly number[]; readonly ballot?: Partial<Ballot>; readonly set?: ValidatorSetContext },
+  given: { readonly signers: readonly number[]; readonly ballot?: Partial<VotePayload>; readonly set?: ValidatorSetContext },
 ): Certificate {
   const { height, view, epoch } = of;
-  const ballot: Ballot = { kind: "commit", epoch, view, height, blockHash: hashHeader(of), ...given.ballot };
+  const ballot: VotePayload = { kind: "commit", epoch, view, height, blockHash: hashHeader(of), ...given.ballot };
   const set = given.set ?? validatorSetContext({ epoch: genesis.epoch, validators: genesis.validators });
-  const message = ballotSigningBytes({ chainId: chainIdOf(genesis), epoch: set.set.epoch, validatorSetHash: set.hash }, ballot);
+  const message = voteSigningBytes({ chainId: chainIdOf(genesis), epoch: set.set.epoch, validatorSetHash: set.hash }, ballot);
   const signature = bls.aggregate(given.signers.map((index) => bls.sign(secretKeys[index] as Uint8Array, message)));
   if (signature === undefined) throw new Error("at least one signs");
   return { ballot, signers: Signers.of(given.signers.map((index) => ValidatorIndex.of(index))), signature };

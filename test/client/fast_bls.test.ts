@@ -4,7 +4,7 @@ import { bls12_381 } from "@noble/curves/bls12-381.js";
 import t from "tap";
 import { loadFastBls } from "../../client/fast_bls.ts";
 import { loadNativeBls, rememberingBls } from "../../client/runtime_bls.ts";
-import { createNobleSuite } from "../../crypto/bls_noble.ts";
+import { createNobleBackend } from "../../crypto/bls_noble.ts";
 
 /** The points with the smallest x that lie on the curves; they are outside the subgroups, as nearly all points are. */
 const compressed = (length: number, x: number) =>
@@ -18,7 +18,7 @@ t.test(
     const native = await loadNativeBls();
     const counted = t.captureFn(native.verifyAggregate);
     const bls = { verifyAggregate: counted };
-    const slow = createNobleSuite();
+    const slow = createNobleBackend();
     const secrets = [1, 2, 3].map((byte) => slow.deriveSecretKey(new Uint8Array(32).fill(byte)));
     const keys = secrets.map(slow.publicKeyOf);
     const message = new Uint8Array(150).fill(9);

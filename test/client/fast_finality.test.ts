@@ -6,19 +6,19 @@ import { createRpc } from "../../client/index.ts";
 import { defineModule } from "../../types/modules/declaration.ts";
 import { tableRoutesOf } from "../../types/rpc/module_routes.ts";
 import { t as schema } from "../../types/schema/index.ts";
-import { ballotOf, createFixture } from "../support/consensus_fixture.ts";
+import { createFixture, payloadOf } from "../support/consensus_fixture.ts";
 import { header } from "./fake_node.ts";
 
 t.test("FF3: of seven validators, six fast votes prove a header final; five do not, nor does a QC or KC of all", async (t) => {
   const { certificate, domain, validators, bls } = createFixture([1, 1, 1, 1, 1, 1, 1], header().epoch);
-  const signed = (kind, count: number) => certificate(ballotOf(kind, header()), [...new Array(count).keys()]);
+  const signed = (kind, count: number) => certificate(payloadOf(kind, header()), [...new Array(count).keys()]);
   const cases = [
     [signed("fastVote", 6), undefined],
     [signed("commit", 5), undefined],
     [signed("fastVote", 5), "noQuorum"],
     [signed("vote", 7), "notCommit"],
     [signed("keep", 7), "notCommit"],
-    [{ ...signed("keep", 7), ballot: ballotOf("fastVote", header()) }, "badSignature"],
+    [{ ...signed("keep", 7), ballot: payloadOf("fastVote", header()) }, "badSignature"],
   ];
   for (const [shown, error] of cases) t.equal(findCertificateError(shown, header(), { chainId: domain.chainId, validators, bls }), error);
 });

@@ -4,8 +4,8 @@ import t from "tap";
 import { catalogOf, findAsset, findMarket, formatPrice, parsePrice, parseSize } from "../../client/catalog.ts";
 import { previewOrder } from "../../client/market_preview.ts";
 import { formatUnits, InputError, parseUnits } from "../../client/units.ts";
-import { CASH, COIN, GRAINS, MARKET, MarketWorld, order, PARAMETERS } from "../../modules/markets/test/market_world.ts";
-import { ALICE, BOB, ISSUER } from "../ledger/ledger_world.ts";
+import { CASH, COIN, GRAINS, MARKET, MarketFixture, order, PARAMETERS } from "../../modules/markets/test/market_fixture.ts";
+import { ALICE, BOB, ISSUER } from "../ledger/ledger_fixture.ts";
 import { fc } from "../support/seeded.ts";
 
 function catalogWith(symbols: readonly (string | null)[], ...terms: readonly object[]) {
@@ -73,7 +73,7 @@ t.test("catalog: prices and sizes keep their decimals, and a tick without an exa
 
 t.test("X11, X27: previewOrder refuses, reserves and charges what the ledger does, in every fee tier that is reached", async (t) => {
   const [market] = catalogWith(["ETH", "USD"], {}).markets;
-  const world = new MarketWorld().open();
+  const fixture = new MarketFixture().open();
   const seen = new Set<string>();
   const drawn = fc.tuple(
     fc.integer({ min: 1, max: 5_000 }),
@@ -83,28 +83,28 @@ t.test("X11, X27: previewOrder refuses, reserves and charges what the ledger doe
     [99, 1],
     [100, 1],
   ])) {
-    const holding = world.holding(ALICE, CASH);
+    const holding = fixture.holding(ALICE, CASH);
     const book = { bids: [], asks: [{ price: ticks, size: lots, orders: 1 }] };
     const previewed = () =>
       previewOrder(market, { side: "buy", price: formatPrice(market, ticks), size: formatUnits(lots, 2), book, holding });
-    const { codes } = world.run({ open: [[ALICE, order(1, "buy", ticks, lots)]] });
+    const { codes } = fixture.run({ open: [[ALICE, order(1, "buy", ticks, lots)]] });
     seen.add(String(codes));
     if (String(codes) === "orderTooSmall") {
       t.throws(previewed, InputError);
       continue;
     }
     const { reserve, takerFee, immediate } = previewed();
-    const { reserved } = world.holding(ALICE, CASH);
-    world.mustRun({
+    const { reserved } = fixture.holding(ALICE, CASH);
+    fixture.mustRun({
       open: [
         [ALICE, { type: "cancel", subaccount: 0, market: MARKET, id: 1, openSize: 0 }],
         [BOB, order(1, "sell", ticks, lots, { mode: "postOnly" })],
       ],
     });
-    world.mustRun({ open: [[ALICE, order(1, "buy", ticks, lots)]] });
-    const paid = holding.free - world.holding(ALICE, CASH).free;
+    fixture.mustRun({ open: [[ALICE, order(1, "buy", ticks, lots)]] });
+    const paid = holding.free - fixture.holding(ALICE, CASH).free;
     t.same([reserve.grains, immediate?.total, takerFee], [reserved, formatUnits(paid, 2), formatUnits(paid - ticks * lots, 2)]);
   }
   t.same([...seen].sort(), ["ok", "orderTooSmall"]);
-  t.ok(GRAINS - world.holding(ALICE, CASH).free > 10 * PARAMETERS.feeLevels[1].fromUnits + 20e6, "the second tier was reached");
+  t.ok(GRAINS - fixture.holding(ALICE, CASH).free > 10 * PARAMETERS.feeLevels[1].fromUnits + 20e6, "the second tier was reached");
 });

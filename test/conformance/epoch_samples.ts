@@ -48,14 +48,14 @@ export const endingEvidence: Evidence = {
 const store = hex<StoreId>(0x61, 16);
 const member = hex<AccountId>(0x71);
 
-export const seatedSet: ValidatorSet = {
+export const activeSet: ValidatorSet = {
   epoch: Epoch.of(2),
   validators: samples.validatorSet.validators.map((validator) => ({ ...validator, seat: { member, store } })),
 };
 
 export const boundaries: readonly BoundaryProof[] = samples.certificates
   .slice(0, 1)
-  .flatMap((certificate) => [undefined, tailHeader].map((tail) => ({ closing: closingHeader, nextSet: seatedSet, certificate, tail })));
+  .flatMap((certificate) => [undefined, tailHeader].map((tail) => ({ closing: closingHeader, nextSet: activeSet, certificate, tail })));
 
 const keys = {
   blsPublicKey: samples.counting(48, 3),
@@ -121,7 +121,7 @@ export const memberTable: MemberTable = {
 
 const reporter = { chainId: hex<ChainId>(10), key: hex<string>(5), signature: samples.counting(64, 13) };
 export const reports: readonly Report[] = [
-  { ...reporter, content: { type: "accusation", evidence: endingEvidence, set: seatedSet } },
+  { ...reporter, content: { type: "accusation", evidence: endingEvidence, set: activeSet } },
   { ...reporter, content: { type: "back", absentMs: 11 } },
 ];
 

@@ -1,8 +1,8 @@
 /** Samples of what fast finality adds to the wire and to the store. */
 
-import { certificates, evidence, safetyRecords, signedVotes, voteBallot } from "./samples.ts";
+import { certificates, evidence, safetyRecords, signedVotes, votePayload } from "./samples.ts";
 
-export const ballots = (["fastVote", "keep"] as const).map((kind) => ({ ...voteBallot, kind }));
+export const ballots = (["fastVote", "keep"] as const).map((kind) => ({ ...votePayload, kind }));
 export const votes = ballots.map((ballot) => ({ ...signedVotes[0], ballot }));
 export const aggregates = ballots.map((ballot) => ({ ...certificates[0], ballot }));
 export const record = { ...safetyRecords[1], isVoteFast: true, admittedBy: aggregates[1] };

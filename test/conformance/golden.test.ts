@@ -3,8 +3,8 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import t from "tap";
-import { createBlstSuite } from "../../crypto/bls_blst.ts";
-import { createNobleSuite } from "../../crypto/bls_noble.ts";
+import { createBlstBackend } from "../../crypto/bls_blst.ts";
+import { createNobleBackend } from "../../crypto/bls_noble.ts";
 import * as edNoble from "../../crypto/ed25519_noble.ts";
 import * as edSodium from "../../crypto/ed25519_sodium.ts";
 import { openKeyFile } from "../../crypto/key_file.ts";
@@ -81,7 +81,7 @@ interface StoredSignatures {
 t.test("golden vectors: stored signatures, made again and accepted by every suite", async (t) => {
   const { message, bls, aggregate, ed25519 } = stored("signatures.json") as StoredSignatures;
   const publicKeys = bls.map(({ publicKey }) => fromHex(publicKey));
-  for (const suite of [createBlstSuite(), createNobleSuite()]) {
+  for (const suite of [createBlstBackend(), createNobleBackend()]) {
     for (const member of bls) {
       const secretKey = suite.deriveSecretKey(fromHex(member.seed));
       const made = [secretKey, suite.publicKeyOf(secretKey), suite.sign(secretKey, fromHex(message)), suite.provePossession(secretKey)];

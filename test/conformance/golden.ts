@@ -1,7 +1,7 @@
 /** Builds the contents of the golden files from samples.ts. `golden.test.ts` compares them with what is stored;
  *  `regenerate.ts` stores them. Bytes are written as hex, bigints as decimal text, absent values as null. */
 
-import { createBlstSuite } from "../../crypto/bls_blst.ts";
+import { createBlstBackend } from "../../crypto/bls_blst.ts";
 import { ed25519PublicKeyOf, signEd25519 } from "../../crypto/ed25519_sodium.ts";
 import {
   bidHashOf,
@@ -41,6 +41,15 @@ import { membersCodec } from "../../types/members/members.ts";
 import { encodeMessage, type Message, transactionBatchCodec } from "../../types/message.ts";
 import { tableProofCodec } from "../../types/modules/table_proof.ts";
 import { signedPlanCodec, upgradePlanCodec } from "../../types/modules/upgrade_plan.ts";
+import {
+  decryptionRequestCodec,
+  decryptionsCodec,
+  proofRequestCodec,
+  proofsMessageCodec,
+  seedsMessageCodec,
+  sharesMessageCodec,
+  storedSharesCodec,
+} from "../../types/sealing/decryption_message.ts";
 import { envelopeSigningBytes, feeClassOf, labelOf, sealedContentCodec, sealedEnvelopeCodec } from "../../types/sealing/envelope.ts";
 import { type InclusionList, inclusionListCodec, inclusionListsCodec, listSigningBytes } from "../../types/sealing/inclusion_list.ts";
 import {
@@ -50,34 +59,25 @@ import {
   keygenSigningBytes,
   signedKeygenMessageCodec,
 } from "../../types/sealing/keygen.ts";
-import {
-  openingRequestCodec,
-  openingsCodec,
-  proofRequestCodec,
-  proofsMessageCodec,
-  seedsMessageCodec,
-  sharesMessageCodec,
-  storedSharesCodec,
-} from "../../types/sealing/opening_message.ts";
 import { syncResponseCodec } from "../../types/sync/sync.ts";
 import { syncRequestCodec } from "../../types/sync/sync_request.ts";
 import { attestationCodec } from "../../types/transactions/attestation.ts";
 import { batchCodec } from "../../types/transactions/batch.ts";
 import { signedTransactionCodec, transactionPayloadCodec } from "../../types/transactions/transaction.ts";
-import { beatenProofCodec } from "../../types/votes/beaten_proof.ts";
 import { evidenceCodec } from "../../types/votes/evidence.ts";
 import { heldSignaturesCodec } from "../../types/votes/held_signatures.ts";
+import { noFcProofCodec } from "../../types/votes/no_fc_proof.ts";
 import { safetyRecordCodec } from "../../types/votes/safety_record.ts";
-import { ballotSigningBytes, proposalSigningBytes, TAGS, transactionSigningBytes } from "../../types/votes/signing.ts";
+import { proposalSigningBytes, TAGS, transactionSigningBytes, voteSigningBytes } from "../../types/votes/signing.ts";
 import { validatorSetCodec } from "../../types/votes/validator_set.ts";
 import { certificateCodec, signedVoteCodec } from "../../types/votes/vote.ts";
 import * as building from "./bid_samples.ts";
+import * as opening from "./decryption_samples.ts";
 import * as epochs from "./epoch_samples.ts";
 import * as fast from "./fast_samples.ts";
 import { handoverMessage, keygenMessages } from "./keygen_samples.ts";
 import * as modules from "./module_samples.ts";
 import { modulesGolden } from "./modules_golden.ts";
-import * as opening from "./opening_samples.ts";
 import * as samples from "./samples.ts";
 import * as sealed from "./sealed_samples.ts";
 
@@ -106,7 +106,7 @@ export const GOLDEN_CODECS: readonly GoldenCodec[] = [
   codecCases(signedVoteCodec, [...samples.signedVotes, ...fast.votes]),
   codecCases(certificateCodec, [...samples.certificates, ...fast.aggregates]),
   codecCases(evidenceCodec, [...samples.evidence, epochs.endingEvidence]),
-  codecCases(validatorSetCodec, [samples.validatorSet, epochs.seatedSet]),
+  codecCases(validatorSetCodec, [samples.validatorSet, epochs.activeSet]),
   codecCases(firstGenesisCodec, [samples.genesis]),
   codecCases(laterGenesisCodec, [samples.laterGenesis]),
   codecCases(membersGenesisCodec, [
@@ -124,7 +124,7 @@ export const GOLDEN_CODECS: readonly GoldenCodec[] = [
   codecCases(receiptProofCodec, [samples.receiptProof]),
   codecCases(orderProofCodec, [samples.orderProof]),
   codecCases(safetyRecordCodec, [...samples.safetyRecords, fast.record]),
-  codecCases(beatenProofCodec, fast.beatenProofs),
+  codecCases(noFcProofCodec, fast.beatenProofs),
   codecCases(transactionPayloadCodec, [samples.payload]),
   codecCases(signedTransactionCodec, [samples.signedTransaction]),
   codecCases(transactionBatchCodec, [samples.transactionBatch]),
@@ -143,9 +143,9 @@ export const GOLDEN_CODECS: readonly GoldenCodec[] = [
   ),
   codecCases(sharesMessageCodec, [opening.sharesMessage]),
   codecCases(seedsMessageCodec, [opening.seedsMessage]),
-  codecCases(openingsCodec, [[], opening.laneOpenings]),
+  codecCases(decryptionsCodec, [[], opening.laneOpenings]),
   codecCases(storedSharesCodec, [opening.storedShares]),
-  codecCases(openingRequestCodec, [opening.openingRequest]),
+  codecCases(decryptionRequestCodec, [opening.openingRequest]),
   codecCases(proofRequestCodec, opening.proofRequests),
   codecCases(proofsMessageCodec, [opening.proofsMessage]),
   codecCases(heldSignaturesCodec, [samples.heldSignatures, epochs.heldOfEpoch]),
@@ -203,9 +203,9 @@ function signing() {
   return {
     tags: TAGS,
     domain,
-    ballots: [samples.voteBallot, samples.commitBallot, samples.timeout, ...fast.ballots].map((ballot) => ({
+    ballots: [samples.votePayload, samples.commitPayload, samples.timeout, ...fast.ballots].map((ballot) => ({
       ballot,
-      bytes: ballotSigningBytes(domain, ballot),
+      bytes: voteSigningBytes(domain, ballot),
     })),
     proposal: {
       view: samples.header.view,
@@ -243,7 +243,7 @@ function hashes() {
 }
 
 function signatures() {
-  const bls = createBlstSuite();
+  const bls = createBlstBackend();
   const message = asciiBytes("golden");
   const members = [0, 1, 2].map((index) => {
     const seed = samples.counting(32, 16 * index);
@@ -264,13 +264,13 @@ export const KEY_FILE_PASSPHRASE = "golden passphrase";
 
 function keyFile() {
   const keys = {
-    blsSecretKey: createBlstSuite().deriveSecretKey(samples.counting(32, 1)),
+    blsSecretKey: createBlstBackend().deriveSecretKey(samples.counting(32, 1)),
     ed25519Seed: samples.counting(32, 2),
     nodeSeed: samples.counting(32, 3),
   };
   const text = sealKeyFile({
     keys,
-    publicKeys: publicKeysOf(keys, { bls: createBlstSuite(), ed25519PublicKeyOf }),
+    publicKeys: publicKeysOf(keys, { bls: createBlstBackend(), ed25519PublicKeyOf }),
     passphrase: KEY_FILE_PASSPHRASE,
     salt: samples.counting(32, 4),
     nonce: samples.counting(24, 5),

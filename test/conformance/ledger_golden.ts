@@ -17,14 +17,14 @@ import {
   CAROL,
   FEE_ASSET,
   ISSUER,
-  LedgerWorld,
+  LedgerFixture,
   operation,
   type RunResult,
   type SealedPlan,
   testGenesis,
   transfer,
   VALIDATOR_ACCOUNT,
-} from "../ledger/ledger_world.ts";
+} from "../ledger/ledger_fixture.ts";
 
 export const LEDGER_GOLDEN_FILE = path.join(import.meta.dirname, "ledger_golden.json");
 
@@ -95,61 +95,69 @@ const LANE: readonly SealedPlan[] = [
 ];
 
 export function ledgerGolden(): LedgerGolden {
-  const world = new LedgerWorld({ limits: LEDGER_LIMITS });
-  const genesisRoot = world.ledger.root;
+  const fixture = new LedgerFixture({ limits: LEDGER_LIMITS });
+  const genesisRoot = fixture.ledger.root;
   const blocks = SCRIPT.map(([afterMs, transactions]): GoldenBlock => {
-    const { receipts, stateRoot } = world.run(
-      transactions.map(([sender, operations]) => world.payload(sender, operations)),
+    const { receipts, stateRoot } = fixture.run(
+      transactions.map(([sender, operations]) => fixture.payload(sender, operations)),
       afterMs,
     );
     return goldenBlock({ stateRoot, receipts });
   });
-  const lane = world.run(
-    [world.payload(CAROL, [transfer(ALICE, 1n)])],
+  const lane = fixture.run(
+    [fixture.payload(CAROL, [transfer(ALICE, 1n)])],
     100,
-    LANE.map((plan) => world.sealed(plan)),
+    LANE.map((plan) => fixture.sealed(plan)),
   );
   blocks.push(goldenBlock(lane));
   const queries = [
     { account: ALICE, asset: FEE_ASSET },
     { account: ALICE, asset: 2 },
   ];
-  const proofs = queries.map((query) => toHex(sha256(world.ledger.query("accountProof", query).proof)));
+  const proofs = queries.map((query) => toHex(sha256(fixture.ledger.query("accountProof", query).proof)));
   const [built, bundled] = [builtGolden(), bundledGolden()];
-  return { chainId: world.chainId, genesisRoot, blocks, built, bundled, proofs, manifest: toHex(sha256(world.ledger.snapshot().manifest)) };
+  return {
+    chainId: fixture.chainId,
+    genesisRoot,
+    blocks,
+    built,
+    bundled,
+    proofs,
+    manifest: toHex(sha256(fixture.ledger.snapshot().manifest)),
+  };
 }
 
 /** Registration, a block that Bob built and whose bundle failed, unbonding, and the bond back when its heights have passed. */
 function builtGolden(): LedgerGolden["built"] {
-  const world = new LedgerWorld({ genesis: testGenesis({ builderBondMin: 1_000n }), limits: LEDGER_LIMITS });
-  const genesisRoot = world.ledger.root;
+  const fixture = new LedgerFixture({ genesis: testGenesis({ builderBondMin: 1_000n }), limits: LEDGER_LIMITS });
+  const genesisRoot = fixture.ledger.root;
   const register = operation("builderRegister", { account: CAROL, amount: 5_000n, asset: 0xc0a80001, index: 8_080 });
   const open = operation("openAccount", { asset: FEE_ASSET, account: CAROL });
-  const results = [world.run([world.payload(BOB, [register]), world.payload(ALICE, [open])])];
-  const sealed = world.sealed({ sender: ALICE, content: [transfer(CAROL, 9n)] });
+  const results = [fixture.run([fixture.payload(BOB, [register]), fixture.payload(ALICE, [open])])];
+  const sealed = fixture.sealed({ sender: ALICE, content: [transfer(CAROL, 9n)] });
   const block = { builder: BOB, value: 321n, proposer: VALIDATOR_ACCOUNT, failed: true };
-  results.push(world.run([world.payload(ALICE, [transfer(BOB, 1n)])], 10, [sealed], block));
-  results.push(world.run([world.payload(BOB, [operation("builderUnbond"), operation("builderWithdraw")])]));
-  for (let height = 1; height < BUILDER_UNBONDING_HEIGHTS; height++) world.run([]);
-  const manifest = toHex(sha256(world.ledger.snapshot().manifest));
-  const last = world.payload(BOB, [operation("builderWithdraw")], { expiryHeight: Height.of(2_000) });
-  results.push(world.run([last]));
+  results.push(fixture.run([fixture.payload(ALICE, [transfer(BOB, 1n)])], 10, [sealed], block));
+  results.push(fixture.run([fixture.payload(BOB, [operation("builderUnbond"), operation("builderWithdraw")])]));
+  for (let height = 1; height < BUILDER_UNBONDING_HEIGHTS; height++) fixture.run([]);
+  const manifest = toHex(sha256(fixture.ledger.snapshot().manifest));
+  const last = fixture.payload(BOB, [operation("builderWithdraw")], { expiryHeight: Height.of(2_000) });
+  results.push(fixture.run([last]));
   return { genesisRoot, blocks: results.map(goldenBlock), manifest };
 }
 
 function bundledGolden(): LedgerGolden["bundled"] {
-  const world = new LedgerWorld({ genesis: testGenesis({ builderBondMin: 1_000n }), limits: LEDGER_LIMITS });
+  const fixture = new LedgerFixture({ genesis: testGenesis({ builderBondMin: 1_000n }), limits: LEDGER_LIMITS });
   const register = operation("builderRegister", { account: CAROL, amount: 5_000n });
-  world.run([world.payload(BOB, [register, operation("openAccount", { asset: FEE_ASSET, account: CAROL })])]);
+  fixture.run([fixture.payload(BOB, [register, operation("openAccount", { asset: FEE_ASSET, account: CAROL })])]);
   const groups = [
-    [world.payload(ALICE, [transfer(CAROL, 70n), pend(9n, 500)]), world.payload(BOB, [transfer(ALICE, 8n)])],
-    [world.payload(ISSUER, [operation("registerAsset", { asset: 3, amount: 2n })]), world.payload(ALICE, [transfer(ALICE, 1n)])],
-    [world.payload(ALICE, [register])],
+    [fixture.payload(ALICE, [transfer(CAROL, 70n), pend(9n, 500)]), fixture.payload(BOB, [transfer(ALICE, 8n)])],
+    [fixture.payload(ISSUER, [operation("registerAsset", { asset: 3, amount: 2n })]), fixture.payload(ALICE, [transfer(ALICE, 1n)])],
+    [fixture.payload(ALICE, [register])],
   ];
-  const { result, bundle } = world.runBundle({
+  const { result, bundle } = fixture.runBundle({
     groups,
-    lane: [world.sealed({ sender: ALICE, content: [transfer(BOB, 3n)] })],
-    payloads: [world.payload(CAROL, [transfer(ALICE, 2n)])],
+    lane: [fixture.sealed({ sender: ALICE, content: [transfer(BOB, 3n)] })],
+    payloads: [fixture.payload(CAROL, [transfer(ALICE, 2n)])],
     built: { builder: BOB, value: 55n, proposer: VALIDATOR_ACCOUNT, failed: false },
   });
   const codesOf = ({ code, operationCodes }: TransactionReceipt) => [code, operationCodes] as const;

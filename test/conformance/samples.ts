@@ -53,7 +53,7 @@ import type { HeldSignatures } from "../../types/votes/held_signatures.ts";
 import { emptySafetyRecord, type SafetyRecord } from "../../types/votes/safety_record.ts";
 import type { SigningDomain } from "../../types/votes/signing.ts";
 import { Signers, type Validator, type ValidatorSet } from "../../types/votes/validator_set.ts";
-import { type Ballot, type Certificate, type SignedVote, timeoutBallot } from "../../types/votes/vote.ts";
+import { type Certificate, type SignedVote, timeoutPayload, type VotePayload } from "../../types/votes/vote.ts";
 
 /** `length` bytes counting up from `first`: every position differs from its neighbours, so a swapped field shows. */
 export const counting = (length: number, first: number): Uint8Array => Uint8Array.from({ length }, (_, index) => (first + index) & 255);
@@ -98,31 +98,31 @@ export const largestHeader: BlockHeader = {
   bundleCount: 1,
 };
 
-export const voteBallot: Ballot = {
+export const votePayload: VotePayload = {
   kind: "vote",
   epoch: Epoch.of(1),
   view: View.of(77),
   height: Height.of(55),
   blockHash: hash<BlockHash>(0x50),
 };
-export const commitBallot: Ballot = { ...voteBallot, kind: "commit" };
-export const timeout: Ballot = timeoutBallot(Epoch.of(1), View.of(78));
+export const commitPayload: VotePayload = { ...votePayload, kind: "commit" };
+export const timeout: VotePayload = timeoutPayload(Epoch.of(1), View.of(78));
 
 const signersOf = (...indices: number[]): Uint8Array => Signers.of(indices.map(ValidatorIndex.of));
-const certificateOf = (ballot: Ballot): Certificate => ({ ballot, signers: signersOf(0, 1, 3, 127), signature: counting(96, 0x60) });
+const certificateOf = (ballot: VotePayload): Certificate => ({ ballot, signers: signersOf(0, 1, 3, 127), signature: counting(96, 0x60) });
 
-export const signedVotes: readonly SignedVote[] = [voteBallot, commitBallot, timeout].map((ballot, index) => ({
+export const signedVotes: readonly SignedVote[] = [votePayload, commitPayload, timeout].map((ballot, index) => ({
   ballot,
   validator: ValidatorIndex.of(index + 1),
   signature: counting(96, 0x70 + index),
 }));
-export const certificates: readonly Certificate[] = [voteBallot, commitBallot, timeout].map(certificateOf);
+export const certificates: readonly Certificate[] = [votePayload, commitPayload, timeout].map(certificateOf);
 
 const transactions = [Uint8Array.of(1, 2, 3), Uint8Array.of(4, 5)];
 
 export const block: Block = {
   header,
-  parentCertificate: certificateOf(voteBallot),
+  parentCertificate: certificateOf(votePayload),
   timeoutCertificates: [certificateOf(timeout)],
   transactions,
   lists: [],
@@ -309,15 +309,15 @@ export const syncResponses: readonly SyncResponse[] = [
     blocks: [firstBlock, block],
     openings: [[], [{ type: "seed", seed: counting(32, 0x90) }]],
     trailingHeaders: [],
-    commitCertificate: certificateOf(commitBallot),
+    commitCertificate: certificateOf(commitPayload),
   },
-  { type: "finalBlocks", blocks: [firstBlock], openings: [[]], trailingHeaders: [header], commitCertificate: certificateOf(commitBallot) },
+  { type: "finalBlocks", blocks: [firstBlock], openings: [[]], trailingHeaders: [header], commitCertificate: certificateOf(commitPayload) },
   { type: "finalBlocks", blocks: [], openings: [], trailingHeaders: [], commitCertificate: undefined },
   { type: "block", block },
   { type: "block", block: undefined },
   { type: "timeoutCertificates", certificates: [certificateOf(timeout)] },
   { type: "transactions", transactions },
-  { type: "headers", headers: [firstBlock.header, header], certificate: certificateOf(commitBallot) },
+  { type: "headers", headers: [firstBlock.header, header], certificate: certificateOf(commitPayload) },
   { type: "headers", headers: [header], certificate: undefined },
   { type: "blocks", blocks: [firstBlock, block], openings: [[], [{ type: "seed", seed: counting(32, 0x90) }]] },
   { type: "blocks", blocks: [], openings: [[{ type: "seed", seed: counting(32, 0x91) }]] },
@@ -325,7 +325,7 @@ export const syncResponses: readonly SyncResponse[] = [
   {
     type: "snapshot",
     headers: [firstBlock.header, header],
-    certificate: certificateOf(commitBallot),
+    certificate: certificateOf(commitPayload),
     manifest: [counting(32, 0x92), counting(40, 0x93)],
   },
   { type: "snapshot", headers: [], certificate: undefined, manifest: [] },
@@ -342,7 +342,7 @@ export const heldSignatures: HeldSignatures = {
 export const messages: readonly Message[] = [
   { type: "proposal", proposal },
   { type: "vote", vote: signedVotes[0] as SignedVote },
-  { type: "certificate", certificate: certificateOf(commitBallot) },
+  { type: "certificate", certificate: certificateOf(commitPayload) },
   { type: "transactions", transactions: transactionBatch },
 ];
 

@@ -5,13 +5,13 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import process from "node:process";
+import { createSealingBackend } from "../../crypto/sealing/backend.ts";
 import { keyIdOf } from "../../crypto/sealing/key_id.ts";
 import { nobleGroup } from "../../crypto/sealing/noble_group.ts";
-import { createSealingSuite } from "../../crypto/sealing/suite.ts";
 import { createFastSealing } from "../../simulator/cluster/fast_sealing.ts";
 import { asciiBytes } from "../../types/bytes.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
-import type { SealingSuite } from "../../types/sealing/sealing.ts";
+import type { SealingBackend } from "../../types/sealing/sealing.ts";
 import { type Json, toJson } from "./golden.ts";
 
 export const SEALING_GOLDEN_FILE = path.join(import.meta.dirname, "sealing.json");
@@ -23,7 +23,7 @@ const counting = (length: number, start: number): Uint8Array => Uint8Array.from(
 const indices = Array.from({ length: VALIDATORS }, (_, index) => ValidatorIndex.of(index));
 
 /** What any implementation must make of the inputs that stand beside it. */
-export function sealingGolden(suite: SealingSuite): Json {
+export function sealingGolden(suite: SealingBackend): Json {
   const seeds = indices.map((index) => counting(32, 16 * index));
   const secretKeys = seeds.map(suite.deriveSecretKey);
   const recipients = secretKeys.map(suite.publicKeyOf);
@@ -46,7 +46,7 @@ export function sealingGolden(suite: SealingSuite): Json {
 
 /** Deals of some dealers to everybody, with what comes of them. */
 function dealt(
-  suite: SealingSuite,
+  suite: SealingBackend,
   given: {
     readonly secretKeys: readonly Uint8Array[];
     readonly recipients: readonly Uint8Array[];
@@ -85,7 +85,7 @@ function dealt(
   return { deals, key, secretShares };
 }
 
-function sealedCase(suite: SealingSuite, fresh: ReturnType<typeof dealt>, length: number) {
+function sealedCase(suite: SealingBackend, fresh: ReturnType<typeof dealt>, length: number) {
   const { publicKey } = fresh.key;
   const [label, message, randomness] = [counting(20 + length, 1), counting(length, 2), counting(64, length)];
   const sealed = suite.seal({ publicKey, label, message, randomness });
@@ -99,6 +99,6 @@ function sealedCase(suite: SealingSuite, fresh: ReturnType<typeof dealt>, length
 }
 
 if (process.argv.includes("--write")) {
-  const golden = { suite: sealingGolden(createSealingSuite(nobleGroup)), double: sealingGolden(createFastSealing()) };
+  const golden = { suite: sealingGolden(createSealingBackend(nobleGroup)), double: sealingGolden(createFastSealing()) };
   writeFileSync(SEALING_GOLDEN_FILE, `${JSON.stringify(golden, undefined, 2)}\n`);
 }

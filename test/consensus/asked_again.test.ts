@@ -4,7 +4,7 @@
 
 import t from "tap";
 import { hashHeader } from "../../crypto/hashes.ts";
-import { ballotOf, CONFIG, headerOver } from "../support/consensus_fixture.ts";
+import { CONFIG, headerOver, payloadOf } from "../support/consensus_fixture.ts";
 import { type CoreDriver, createDriver, of, quorumOf } from "../support/core_driver.ts";
 
 const COUNT = { count: 4 };
@@ -15,14 +15,14 @@ function withoutFirst(): { readonly driver: CoreDriver; readonly missing: string
   const driver = createDriver({ isObserver: true });
   let parent = headerOver(undefined, 1, COUNT);
   const missing = hashHeader(parent);
-  driver.certify(ballotOf("vote", parent));
+  driver.certify(payloadOf("vote", parent));
   function moveOn(views: number): number {
     const before = driver.effects.length;
     for (let index = 0; index < views; index++) {
       driver.advance(STEP_MS);
       const header = headerOver(parent, parent.view + 1, COUNT);
       driver.propose(header, { justification: { parentCertificate: quorumOf(driver.fixture, parent) } });
-      driver.certify(ballotOf("vote", header));
+      driver.certify(payloadOf("vote", header));
       parent = header;
     }
     return of(driver.effects.slice(before), "fetchBlock").filter(({ blockHash }) => blockHash === missing).length;
@@ -43,7 +43,7 @@ t.test("R7: nothing is missing, nothing is asked for, however long views go by",
   driver.propose(parent);
   for (let index = 0; index < 20; index++) {
     driver.advance(STEP_MS);
-    driver.certify(ballotOf("vote", parent));
+    driver.certify(payloadOf("vote", parent));
     const header = headerOver(parent, parent.view + 1, COUNT);
     driver.propose(header, { justification: { parentCertificate: quorumOf(driver.fixture, parent) } });
     parent = header;

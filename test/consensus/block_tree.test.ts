@@ -8,13 +8,13 @@ import { hashHeader } from "../../crypto/hashes.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
 import { TimestampMs, View } from "../../types/ids.ts";
 import {
-  ballotOf,
   createFixture,
   GENESIS_HASH,
   GENESIS_STATE,
   GENESIS_TIME,
   headerOver,
   momentAt,
+  payloadOf,
   SELF,
 } from "../support/consensus_fixture.ts";
 import { createDriver, of, quorumOf } from "../support/core_driver.ts";
@@ -35,16 +35,16 @@ t.test("R7: a path leads from the root to a block, ascending; a new root keeps o
   const tree = open();
   const first = headerOver(undefined, 1, COUNT);
   const second = headerOver(first, 2, COUNT);
-  const rival = headerOver(undefined, 3, COUNT);
+  const conflicting = headerOver(undefined, 3, COUNT);
   const third = headerOver(second, 4, COUNT);
-  for (const header of [first, second, rival, third]) tree.insert(block(header));
+  for (const header of [first, second, conflicting, third]) tree.insert(block(header));
   t.same(
     tree.pathTo(hashHeader(third)).map(({ proposal }) => proposal.header.view),
     [1, 2, 4],
   );
   t.same(tree.pathTo(GENESIS_HASH), []);
   const dropped = tree.moveRoot({ ...second, blockHash: hashHeader(second) }, new Set([hashHeader(first), hashHeader(second)]));
-  t.same(dropped, [hashHeader(rival)], "the final ones are not among the lost");
+  t.same(dropped, [hashHeader(conflicting)], "the final ones are not among the lost");
   t.same([tree.count, tree.root.height], [1, 2]);
   t.equal(tree.facts(hashHeader(second)), tree.root);
   t.equal(tree.facts(hashHeader(third))?.height, 3);
@@ -124,11 +124,11 @@ t.test(
     for (let view = 1; view <= 100; view++) chain.push(headerOver(chain.at(-1), view, COUNT));
     const driver = createDriver({ fixture });
     const tip = chain.at(-1) as BlockHeader;
-    const first = driver.certify(ballotOf("vote", tip));
+    const first = driver.certify(payloadOf("vote", tip));
     t.same([...of(first, "fetchBlock"), ...of(first, "behind")], [], "mostly a CC brings it");
     driver.advance(300);
     const asked = driver.timer("resend");
-    t.match(of(asked, "behind"), [{ certificate: { ballot: ballotOf("vote", tip) } }]);
+    t.match(of(asked, "behind"), [{ certificate: { ballot: payloadOf("vote", tip) } }]);
     t.same(of(asked, "fetchBlock"), []);
     const proposals = chain.map((header) => ({ ...fixture.propose(header), signature: new Uint8Array(64) }));
     t.same(driver.step({ type: "ancestors", proposals: proposals.slice(50) }), [], "they have to begin above what is held");
@@ -136,6 +136,6 @@ t.test(
     const connected = driver.step({ type: "ancestors", proposals: proposals.slice(40) });
     t.equal(of(connected, "checkBody").length, 40, "each once");
     t.match(of(connected, "castVote"), [{ ballot: { kind: "commit", height: 100 } }], "the commit vote that finality waits for");
-    t.equal(of(driver.certify(ballotOf("commit", tip)), "finalize")[0]?.blocks.length, 100);
+    t.equal(of(driver.certify(payloadOf("commit", tip)), "finalize")[0]?.blocks.length, 100);
   },
 );

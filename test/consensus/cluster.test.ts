@@ -12,10 +12,10 @@ import { createOneCertificateChecker } from "../../simulator/checks/one_certific
 import { createRecordedFirstChecker } from "../../simulator/checks/recorded_first.ts";
 import { createShownCertificates } from "../../simulator/checks/shown_certificates.ts";
 import { createSignedOnceChecker } from "../../simulator/checks/signed_once.ts";
-import type { World } from "../../simulator/cluster/world.ts";
+import type { Fixture } from "../../simulator/cluster/fixture.ts";
 import { scenario } from "../../simulator/scenario/build.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
-import type { Observer } from "../../simulator/trace/facts.ts";
+import type { Observer } from "../../simulator/trace/events.ts";
 import { View } from "../../types/ids.ts";
 import { type Cluster, type ClusterNode, createCluster, keepBusy } from "../support/cluster.ts";
 import { createPrng, type Prng } from "../support/prng.ts";
@@ -29,7 +29,7 @@ const HEALED_MS_MAX = 15_000;
 const heightsOf = ({ nodes }: Cluster): readonly number[] => nodes.map(({ replica }) => replica.status.executedHeight);
 
 /** Throws at the first violation. */
-function checkersOf({ checked }: World): Observer {
+function checkersOf({ checked }: Fixture): Observer {
   const shown = createShownCertificates(checked);
   const checkers = [
     createNoCrashChecker(checked),
@@ -53,7 +53,7 @@ function runFaults(seed: number, weights: readonly number[]): string | undefined
   const prng = createPrng(seed + 1_000);
   let check: Observer = () => undefined;
   const cluster = createCluster({ count: weights.length, weights, seed, isDown: true, observer: (fact) => check(fact) });
-  check = checkersOf(cluster.world);
+  check = checkersOf(cluster.fixture);
   try {
     for (const { index } of cluster.nodes) cluster.restart(index);
     const stopCrashes = crashAnywhere(cluster, prng);
@@ -175,13 +175,13 @@ t.test("pacing: an idle chain makes one block per heartbeat, with at most two vo
   const height = Math.min(...heightsOf(cluster));
   t.ok(height >= 27 && height <= 31, `${height} blocks in 30 s`);
   for (const { effects, replica } of cluster.nodes) {
-    const ballots = effects.flatMap((effect) => (effect.type === "signVote" ? [effect.ballot.kind] : []));
-    const counts = ["vote", "commit"].map((kind) => ballots.filter((other) => other === kind).length);
+    const payloads = effects.flatMap((effect) => (effect.type === "signVote" ? [effect.ballot.kind] : []));
+    const counts = ["vote", "commit"].map((kind) => payloads.filter((other) => other === kind).length);
     t.ok(
       counts.every((count) => count <= height && count > height / 2),
       `${counts} votes, fewer where a certificate came first`,
     );
-    t.notOk(ballots.includes("timeout"));
+    t.notOk(payloads.includes("timeout"));
     t.equal(replica.status.view, height + 1);
     t.equal(replica.status.waitingFor, "idle");
   }

@@ -4,7 +4,7 @@
 import t from "tap";
 import { hashHeader } from "../../crypto/hashes.ts";
 import type { SafetyRecord } from "../../types/votes/safety_record.ts";
-import { ballotOf, CONFIG, directly, headerOver, SELF, timeoutOf } from "../support/consensus_fixture.ts";
+import { CONFIG, directly, headerOver, payloadOf, SELF, timeoutOf } from "../support/consensus_fixture.ts";
 import { type CoreDriver, createDriver, of, quorumOf, signed } from "../support/core_driver.ts";
 
 const COUNT = { count: 4 };
@@ -14,7 +14,7 @@ const second = headerOver(first, 2, COUNT);
 const recordsOf = ({ records }: CoreDriver): readonly SafetyRecord[] => [...records.values()];
 
 /** Hands over what each of `peers` holds of the driver's signatures. */
-function hear(driver: CoreDriver, self: number, peers: readonly (readonly [number, CoreDriver])[]): readonly string[] {
+function observe(driver: CoreDriver, self: number, peers: readonly (readonly [number, CoreDriver])[]): readonly string[] {
   const effects = peers.flatMap(([index, peer]) => {
     const [reported] = of(peer.step({ type: "signaturesAsked", by: self as never }), "tellSignatures");
     return reported === undefined ? [] : driver.step({ type: "signatures", from: directly(index), held: reported.held });
@@ -24,7 +24,7 @@ function hear(driver: CoreDriver, self: number, peers: readonly (readonly [numbe
 
 t.test("R16: nothing is signed before a quorum was heard, ourselves included, and then at once", async (t) => {
   const { fixture } = createDriver();
-  const driver = createDriver({ fixture, mustHear: true });
+  const driver = createDriver({ fixture, mustObserve: true });
   t.equal(of(driver.effects, "askSignatures").length, 1);
   t.equal(driver.core.status.waitingFor, "start");
   driver.propose(first);
@@ -33,13 +33,13 @@ t.test("R16: nothing is signed before a quorum was heard, ourselves included, an
   driver.timer("view");
   t.same(signed(driver.effects), []);
   t.equal(of(driver.timer("resend"), "askSignatures").length, 1, "who did not answer is asked again");
-  t.same(hear(driver, 0, [[1, createDriver({ fixture, self: 1 })]]), [], "two of four are no quorum");
-  t.same(hear(driver, 0, [[2, createDriver({ fixture, self: 2 })]]), ["vote 1"], "three are: the fourth may be away for long");
+  t.same(observe(driver, 0, [[1, createDriver({ fixture, self: 1 })]]), [], "two of four are no quorum");
+  t.same(observe(driver, 0, [[2, createDriver({ fixture, self: 2 })]]), ["vote 1"], "three are: the fourth may be away for long");
   t.same(signed(driver.timer("view")), [], "and the time of waiting is not held against the leader");
 });
 
 t.test("R16: an answer was lost, and the chain moves on without us, who did not answer is asked again all the same", async (t) => {
-  const driver = createDriver({ mustHear: true });
+  const driver = createDriver({ mustObserve: true });
   for (let view = 1; view <= 12; view++) {
     driver.advance(CONFIG.resendMs / 3);
     driver.certify(timeoutOf(view));
@@ -49,9 +49,9 @@ t.test("R16: an answer was lost, and the chain moves on without us, who did not 
 
 t.test("R16: all that start together hear each other while none has signed yet", async (t) => {
   const { fixture } = createDriver();
-  const drivers = [0, 1, 2, 3].map((self) => createDriver({ fixture, self, mustHear: true }));
+  const drivers = [0, 1, 2, 3].map((self) => createDriver({ fixture, self, mustObserve: true }));
   for (const [self, driver] of drivers.entries()) {
-    hear(
+    observe(
       driver,
       self,
       [...drivers.entries()].filter(([index]) => index !== self),
@@ -61,16 +61,16 @@ t.test("R16: all that start together hear each other while none has signed yet",
 });
 
 t.test("R16: a validator that is a quorum by itself, and an observer, wait for nobody", async (t) => {
-  const alone = createDriver({ weights: [1], mustHear: true });
+  const alone = createDriver({ weights: [1], mustObserve: true });
   t.equal(of(alone.effects, "askSignatures").length, 0);
   alone.step({ type: "work", isAvailable: true });
   alone.advance(10_000);
   t.same(signed(alone.timer("view")), ["timeout 1"]);
-  t.equal(of(createDriver({ isObserver: true, mustHear: true }).effects, "askSignatures").length, 0);
+  t.equal(of(createDriver({ isObserver: true, mustObserve: true }).effects, "askSignatures").length, 0);
 });
 
 t.test("R16: validators of a release that cannot tell count as heard, so that a cluster is upgraded one by one", async (t) => {
-  const driver = createDriver({ mustHear: true });
+  const driver = createDriver({ mustObserve: true });
   driver.propose(first);
   driver.step({ type: "signatures", from: directly(1), held: undefined });
   t.same(signed(driver.step({ type: "signatures", from: directly(2), held: undefined })), ["vote 1"]);
@@ -82,13 +82,13 @@ t.test("R16: a restart with whole records repeats what was signed, whatever the 
   const peers = [1, 2, 3].map((self) => [self, createDriver({ fixture, self })] as const);
   for (const driver of [before, ...peers.map(([, peer]) => peer)]) driver.propose(first);
   for (const [, peer] of peers) {
-    peer.vote(0, ballotOf("vote", first), directly(0));
-    peer.certify(ballotOf("vote", first), [0, 1, 2]);
-    peer.vote(0, ballotOf("commit", first), directly(0));
+    peer.vote(0, payloadOf("vote", first), directly(0));
+    peer.certify(payloadOf("vote", first), [0, 1, 2]);
+    peer.vote(0, payloadOf("commit", first), directly(0));
   }
-  before.certify(ballotOf("vote", first));
-  const restarted = createDriver({ fixture, mustHear: true, recovered: { records: recordsOf(before) } });
-  t.same(hear(restarted, 0, peers), ["commit 1 again"]);
+  before.certify(payloadOf("vote", first));
+  const restarted = createDriver({ fixture, mustObserve: true, recovered: { records: recordsOf(before) } });
+  t.same(observe(restarted, 0, peers), ["commit 1 again"]);
   t.equal(restarted.core.status.hasStoppedSigning, false);
 });
 
@@ -96,31 +96,31 @@ t.test("R16: whatever kind of signature an old store has forgotten, a peer that 
   const proposed = headerOver(undefined, 4, COUNT);
   const justification = { timeoutCertificates: [1, 2, 3].map((view) => createDriver().fixture.certificate(timeoutOf(view), [1, 2, 3])) };
   const cases: Record<string, (peer: CoreDriver) => unknown> = {
-    "a vote": (peer) => peer.vote(0, ballotOf("vote", first), directly(0)),
-    "a commit vote": (peer) => peer.vote(0, ballotOf("commit", first), directly(0)),
+    "a vote": (peer) => peer.vote(0, payloadOf("vote", first), directly(0)),
+    "a commit vote": (peer) => peer.vote(0, payloadOf("commit", first), directly(0)),
     "a timeout": (peer) => peer.vote(0, timeoutOf(1), directly(0)),
     "a proposal": (peer) => peer.propose(proposed, { justification }),
     "a certificate": (peer) => peer.certify(timeoutOf(1), [0, 2, 3]),
     "a certificate that finality has passed": (peer) => {
       peer.propose(first);
       peer.propose(second, { justification: { parentCertificate: quorumOf(peer.fixture, first) } });
-      peer.certify(ballotOf("vote", second), [0, 2, 3]);
-      peer.certify(ballotOf("commit", second), [1, 2, 3]);
+      peer.certify(payloadOf("vote", second), [0, 2, 3]);
+      peer.certify(payloadOf("commit", second), [1, 2, 3]);
     },
   };
   for (const [name, show] of Object.entries(cases)) {
-    const driver = createDriver({ mustHear: true });
+    const driver = createDriver({ mustObserve: true });
     const peer = createDriver({ fixture: driver.fixture, self: 3 });
     show(peer);
     driver.propose(first);
-    t.same(hear(driver, 0, [[3, peer]]), [], name);
+    t.same(observe(driver, 0, [[3, peer]]), [], name);
     t.match(driver.core.status, { hasStoppedSigning: true, waitingFor: "stopped" }, name);
-    t.same(hear(driver, 0, [[2, createDriver({ fixture: driver.fixture, self: 2 })]]), [], `${name}: nor afterwards`);
+    t.same(observe(driver, 0, [[2, createDriver({ fixture: driver.fixture, self: 2 })]]), [], `${name}: nor afterwards`);
   }
 });
 
 t.test("R16: a peer that reports a forged signature of ours is blamed, does not count as having responded, and stops nobody", async (t) => {
-  const driver = createDriver({ mustHear: true });
+  const driver = createDriver({ mustObserve: true });
   const forged = { ...driver.fixture.vote(0, timeoutOf(1)), signature: driver.fixture.vote(1, timeoutOf(1)).signature };
   const certificate = { ...driver.fixture.certificate(timeoutOf(1), [0, 2, 3]), signature: forged.signature };
   for (const held of [
@@ -132,7 +132,7 @@ t.test("R16: a peer that reports a forged signature of ours is blamed, does not 
     t.match(of(effects, "penalize"), [{ sender: directly(3) }]);
   }
   t.equal(driver.core.status.hasStoppedSigning, false);
-  hear(driver, 0, [[1, createDriver({ fixture: driver.fixture, self: 1 })]]);
+  observe(driver, 0, [[1, createDriver({ fixture: driver.fixture, self: 1 })]]);
   t.equal(driver.core.status.waitingFor, "start", "the forger does not count");
 });
 
@@ -140,11 +140,11 @@ t.test("R16: we sign only when we are final as far as the others have proved", a
   const { fixture } = createDriver();
   const peer = createDriver({ fixture, self: 3 });
   peer.propose(first);
-  peer.certify(ballotOf("vote", first));
-  peer.certify(ballotOf("commit", first));
+  peer.certify(payloadOf("vote", first));
+  peer.certify(payloadOf("commit", first));
   t.equal(peer.core.status.finalHeight, 1);
-  const driver = createDriver({ fixture, mustHear: true });
-  hear(driver, 0, [
+  const driver = createDriver({ fixture, mustObserve: true });
+  observe(driver, 0, [
     [3, peer],
     [2, createDriver({ fixture, self: 2 })],
   ]);
@@ -160,11 +160,11 @@ t.test("R16: a proposal that catch-up brought with a spoilt signature is not rep
   const { fixture } = createDriver();
   const proposal = { ...fixture.propose(first), signature: new Uint8Array(64) };
   const teller = createDriver({ fixture, self: 3, recovered: { proposals: [proposal] } });
-  const driver = createDriver({ fixture, self: first.proposer, mustHear: true });
-  hear(driver, first.proposer, [[3, teller]]);
+  const driver = createDriver({ fixture, self: first.proposer, mustObserve: true });
+  observe(driver, first.proposer, [[3, teller]]);
   t.same(of(driver.effects, "penalize"), []);
   const whole = createDriver({ fixture, self: 3, recovered: { proposals: [fixture.propose(first)] } });
-  hear(createDriver({ fixture, self: first.proposer, mustHear: true }), first.proposer, [[3, whole]]);
+  observe(createDriver({ fixture, self: first.proposer, mustObserve: true }), first.proposer, [[3, whole]]);
   const [reported] = of(whole.effects, "tellSignatures");
   t.equal(reported?.held.proposals.length, 1, "a good one is");
 });
@@ -183,7 +183,7 @@ t.test("R17: a stop is remembered, also when only a certificate in our own store
   t.equal(of(fromStop.effects, "persistStop").length, 0);
   for (const again of [driver, fromRecords, fromStop]) {
     again.propose(fifth, { justification: { timeoutCertificates } });
-    again.certify(ballotOf("vote", fifth));
+    again.certify(payloadOf("vote", fifth));
     t.same(signed(again.effects), []);
     t.match(again.core.status, { hasStoppedSigning: true, stop });
   }
@@ -197,11 +197,11 @@ function finalize(drivers: readonly CoreDriver[], fromView: number, toView: numb
     const parentCertificate = last === undefined ? undefined : quorumOf((drivers[0] as CoreDriver).fixture, last);
     for (const driver of drivers) {
       driver.propose(header, { justification: { parentCertificate } });
-      const certified = driver.certify(ballotOf("vote", header));
+      const certified = driver.certify(payloadOf("vote", header));
       // Its own proposal, which its records lack, comes back as a block that a certificate names.
       const proposal = driver.fixture.propose(header, { parentCertificate });
       if (of(certified, "fetchBlock").length > 0) driver.step({ type: "fetchedBlock", from: directly(1), proposal });
-      driver.certify(ballotOf("commit", header));
+      driver.certify(payloadOf("commit", header));
     }
     last = header;
   }
@@ -216,14 +216,14 @@ t.test("R17: asked by an operator, we sign again when the chain is final beyond 
   // Our key timed out in view 4, and nobody but validator 3 knows.
   peers[2]?.[1].vote(0, timeoutOf(4), directly(0));
   const stop = { kind: "store", view: first.view } as const;
-  const waiting = createDriver({ fixture, mustHear: true, recovered: { stop } });
-  hear(waiting, 0, peers);
+  const waiting = createDriver({ fixture, mustObserve: true, recovered: { stop } });
+  observe(waiting, 0, peers);
   t.equal(waiting.core.status.resumesAbove, undefined, "not by itself");
 
-  const driver = createDriver({ fixture, mustHear: true, resumesSigning: true, recovered: { stop } });
-  hear(driver, 0, peers.slice(0, 2));
+  const driver = createDriver({ fixture, mustObserve: true, resumesSigning: true, recovered: { stop } });
+  observe(driver, 0, peers.slice(0, 2));
   t.equal(driver.core.status.resumesAbove, undefined, "two others are no quorum without us");
-  hear(driver, 0, peers.slice(2));
+  observe(driver, 0, peers.slice(2));
   t.equal(driver.core.status.resumesAbove, 5, "they stand in view 4");
   finalize([driver], 1, 3);
   const beyond = finalize([...all, driver], 4, 5, tip);
@@ -243,13 +243,13 @@ t.test(
     const { fixture } = createDriver();
     const peers = [1, 2, 3].map((self) => [self, createDriver({ fixture, self })] as const);
     const stop = { kind: "store", view: first.view } as const;
-    const driver = createDriver({ fixture, mustHear: true, resumesSigning: true, recovered: { stop } });
+    const driver = createDriver({ fixture, mustObserve: true, resumesSigning: true, recovered: { stop } });
     driver.step({ type: "signatures", from: directly(3), held: undefined });
-    hear(driver, 0, peers.slice(0, 2));
+    observe(driver, 0, peers.slice(0, 2));
     driver.advance(CONFIG.resendMs);
     t.equal(of(driver.certify(timeoutOf(1)), "askSignatures").length, 1);
     t.equal(driver.core.status.resumesAbove, undefined);
-    hear(driver, 0, peers.slice(2));
+    observe(driver, 0, peers.slice(2));
     t.equal(driver.core.status.resumesAbove, 3, "it was upgraded meanwhile, and can tell");
     driver.advance(CONFIG.resendMs);
     t.equal(of(driver.certify(timeoutOf(2)), "askSignatures").length, 0);
@@ -260,8 +260,8 @@ t.test("R17: a signature made after we began to wait shows that another process 
   const { fixture } = createDriver();
   const peers = [1, 2, 3].map((self) => [self, createDriver({ fixture, self })] as const);
   const stop = { kind: "store", view: first.view } as const;
-  const driver = createDriver({ fixture, mustHear: true, resumesSigning: true, recovered: { stop } });
-  hear(driver, 0, peers);
+  const driver = createDriver({ fixture, mustObserve: true, resumesSigning: true, recovered: { stop } });
+  observe(driver, 0, peers);
   t.equal(driver.core.status.resumesAbove, 2);
   finalize([driver], 1, 2);
   driver.certify(timeoutOf(3), [0, 1, 2]);
@@ -274,8 +274,8 @@ t.test("R17: a signature made after we began to wait shows that another process 
 t.test("R17: who was asked to sign again and had no reason to stop is stopped for good by what another process signs later", async (t) => {
   const { fixture } = createDriver();
   const peers = [1, 2, 3].map((self) => [self, createDriver({ fixture, self })] as const);
-  const driver = createDriver({ fixture, mustHear: true, resumesSigning: true });
-  hear(driver, 0, peers);
+  const driver = createDriver({ fixture, mustObserve: true, resumesSigning: true });
+  observe(driver, 0, peers);
   t.match(driver.core.status, { hasStoppedSigning: false, isResuming: false });
   const tip = finalize([driver], 1, 3);
   driver.certify(timeoutOf(4), [0, 1, 2]);

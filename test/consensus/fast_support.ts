@@ -37,4 +37,4 @@ const NAMES = new Map([
 ]);
 
 /** What was signed, as in "fastVote A" or "timeout". */
-export const ballotsIn = (effects) => of(effects, "castVote").map(({ ballot }) => ballot.kind + (NAMES.get(ballot.blockHash) ?? ""));
+export const payloadsIn = (effects) => of(effects, "castVote").map(({ ballot }) => ballot.kind + (NAMES.get(ballot.blockHash) ?? ""));

@@ -6,11 +6,11 @@ import { hashHeader } from "../../crypto/hashes.ts";
 import { ZERO_HASH } from "../../types/ids.ts";
 import { provesFinality, thresholdsOf } from "../../types/votes/fast_finality.ts";
 import { safetyRecordCodec } from "../../types/votes/safety_record.ts";
-import { ballotOf, createFixture, directly, headerOver, RELAY, timeoutOf } from "../support/consensus_fixture.ts";
+import { createFixture, directly, headerOver, payloadOf, RELAY, timeoutOf } from "../support/consensus_fixture.ts";
 import { of } from "../support/core_driver.ts";
-import { A, B, ballotsIn, blockOver, fastDriver, SEVEN } from "./fast_support.ts";
+import { A, B, blockOver, fastDriver, payloadsIn, SEVEN } from "./fast_support.ts";
 
-const FAST_A = ballotOf("fastVote", A);
+const FAST_A = payloadOf("fastVote", A);
 const finalKinds = (effects) => of(effects, "finalize").map(({ certificate }) => certificate.ballot.kind);
 const headOf = (header) => ({ ...header, blockHash: hashHeader(header) });
 
@@ -22,7 +22,7 @@ t.test("FF3: thresholdsOf: an FC is a quorum for up to 6 equal validators and fo
   );
   t.equal(fastOf([10, 10, 10, 2]), 30);
   const { certificate, validators } = createFixture(SEVEN);
-  const proves = (kind, count) => provesFinality(certificate(ballotOf(kind, A), [...Array(count).keys()]), validators);
+  const proves = (kind, count) => provesFinality(certificate(payloadOf(kind, A), [...Array(count).keys()]), validators);
   t.same([proves("fastVote", 6), proves("commit", 5)], [true, true]);
   t.same([proves("fastVote", 5), proves("commit", 4), proves("vote", 7), proves("keep", 7)], [false, false, false, false]);
 });
@@ -33,7 +33,7 @@ t.test("FF1: a block that misses one condition, gets an ordinary vote", async (t
     const driver = fastDriver({ recovered: { finalHead: headOf(parent) }, config: { newRulesFromHeight: 1 }, ...options });
     const certify = (ballot) => driver.fixture.certificate(ballot, [1, 2, 3]);
     const timeoutCertificates = header.view === 43 ? [certify(timeoutOf(42))] : [];
-    return ballotsIn(driver.offer(header, { parentCertificate: certify(ballotOf("vote", parent)), timeoutCertificates })).join();
+    return payloadsIn(driver.offer(header, { parentCertificate: certify(payloadOf("vote", parent)), timeoutCertificates })).join();
   }
   const child = (change = {}, view = 42) => blockOver(parent, view, { executedHeight: 31, ...change });
   t.equal(voteFor(child({ timeMs: parent.timeMs + 2_000 }), { fastFromHeight: 31 }), "fastVote");
@@ -57,8 +57,8 @@ t.test("FF1: a substitute leader's block, is fast only over an FC and where F = 
     for (let view = 3; view <= count; view++) chain.push(blockOver(chain.at(-1), view, { executedHeight: 1 }, count));
     const parent = chain.at(-1);
     const driver = fastDriver({ weights: Array(count).fill(1), recovered: { finalHead: headOf(parent), recentFinalHeaders: chain } });
-    const parentCertificate = driver.fixture.certificate(ballotOf(kind, parent), [...Array(count).keys()]);
-    return ballotsIn(driver.offer(blockOver(parent, count + 1, { executedHeight: 1, proposer: 2 }), { parentCertificate })).join();
+    const parentCertificate = driver.fixture.certificate(payloadOf(kind, parent), [...Array(count).keys()]);
+    return payloadsIn(driver.offer(blockOver(parent, count + 1, { executedHeight: 1, proposer: 2 }), { parentCertificate })).join();
   }
   t.same(
     [voteOver("fastVote", 4), voteOver("vote", 4), voteOver("keep", 4), voteOver("fastVote", 7)],
@@ -70,10 +70,10 @@ t.test("FF2, FF3, FF9: three fast votes of four, make the block final without a 
   const driver = fastDriver();
   driver.offer(A);
   driver.vote(1, FAST_A);
-  driver.vote(2, ballotOf("vote", A));
+  driver.vote(2, payloadOf("vote", A));
   t.equal(driver.core.view, 1);
   t.same(finalKinds(driver.vote(3, FAST_A)), ["fastVote"]);
-  t.same(ballotsIn(driver.effects), ["fastVote A"]);
+  t.same(payloadsIn(driver.effects), ["fastVote A"]);
   t.equal(of(driver.effects, "forwardCertificate").length, 1);
   t.equal(driver.core.view, 2);
 });
@@ -83,7 +83,7 @@ t.test("FF3, FF9: with seven, a fast QC causes a commit vote, and the FC or the 
     ["a sixth vote", "fastVote", (driver) => driver.vote(5, FAST_A)],
     ["a relayed sixth vote", "fastVote", (driver) => driver.vote(5, FAST_A, RELAY)],
     ["a peer's FC", "fastVote", (driver) => driver.certify(FAST_A, [1, 2, 3, 4, 5, 6])],
-    ["a CC", "commit", (driver) => driver.certify(ballotOf("commit", A), [1, 2, 3, 4, 5])],
+    ["a CC", "commit", (driver) => driver.certify(payloadOf("commit", A), [1, 2, 3, 4, 5])],
   ];
   for (const [name, kind, end] of endings) {
     const driver = fastDriver({ weights: SEVEN });
@@ -93,7 +93,7 @@ t.test("FF3, FF9: with seven, a fast QC causes a commit vote, and the FC or the 
     driver.step({ type: "vote", from: directly(6), vote: forged });
     driver.certificate({ ...driver.fixture.certificate(FAST_A, [1, 2, 3, 4, 5, 6]), signature: forged.signature });
     driver.step({ type: "synced", headers: [A], certificate: driver.fixture.certificate(FAST_A, [1, 2, 3, 4, 5]) });
-    t.same([ballotsIn(driver.effects), driver.core.status.finalHeight], [["fastVote A", "commit A"], 0], name);
+    t.same([payloadsIn(driver.effects), driver.core.status.finalHeight], [["fastVote A", "commit A"], 0], name);
     t.same(finalKinds(end(driver)), [kind], name);
     t.equal(of(driver.effects, "forwardCertificate").length, 2, name);
   }
@@ -127,11 +127,11 @@ t.test("FF10, R17: a restart amid catch-up, begins above the stored FC, and resu
   const chain = [A];
   for (let view = 2; view <= 10; view++) chain.push(blockOver(chain.at(-1), view));
   const fixture = createFixture([1, 1, 1, 1]);
-  const certificate = fixture.certificate(ballotOf("fastVote", chain[9]), [1, 2, 3]);
-  const lost = fixture.vote(0, ballotOf("fastVote", blockOver(chain[9], 11)));
+  const certificate = fixture.certificate(payloadOf("fastVote", chain[9]), [1, 2, 3]);
+  const lost = fixture.vote(0, payloadOf("fastVote", blockOver(chain[9], 11)));
   const stored = { finalHead: headOf(chain[2]), recentFinalHeaders: chain.slice(0, 3), finalCertificate: certificate };
   const recovered = { ...stored, records: [], stop: { kind: "fastVote", view: 11 } };
-  const driver = fastDriver({ fixture, mustHear: true, resumesSigning: true, recovered });
+  const driver = fastDriver({ fixture, mustObserve: true, resumesSigning: true, recovered });
   t.equal(driver.core.view, 11);
   const held = { votes: [lost], proposals: [], certificates: [certificate] };
   for (const validator of [1, 2, 3]) driver.step({ type: "signatures", from: directly(validator), held });
@@ -139,7 +139,7 @@ t.test("FF10, R17: a restart amid catch-up, begins above the stored FC, and resu
   driver.step({ type: "synced", headers: chain.slice(3), certificate });
   driver.step({ type: "work", isAvailable: true });
   driver.giveUp();
-  t.same(ballotsIn(driver.effects), []);
+  t.same(payloadsIn(driver.effects), []);
 });
 
 t.test("FF4, FF10: a restart after a fast vote, repeats it, and gives up with a keep", async (t) => {
@@ -149,8 +149,8 @@ t.test("FF4, FF10: a restart after a fast vote, repeats it, and gives up with a 
   t.equal(stored[0], 2);
   const driver = fastDriver({ recovered: { records: [safetyRecordCodec.decode(stored).value], proposals: [before.proposalOf(A)] } });
   driver.giveUp();
-  t.same(ballotsIn(driver.effects), ["fastVote A", "keep A"]);
-  t.same(ballotsIn(fastDriver({ recovered: { records: [...driver.records.values()] } }).effects), ["fastVote A", "keep A"]);
+  t.same(payloadsIn(driver.effects), ["fastVote A", "keep A"]);
+  t.same(payloadsIn(fastDriver({ recovered: { records: [...driver.records.values()] } }).effects), ["fastVote A", "keep A"]);
 });
 
 t.test("FF10, R17: a ballot of our key, stops our signing unless the record allows for it", async (t) => {
@@ -161,13 +161,13 @@ t.test("FF10, R17: a ballot of our key, stops our signing unless the record allo
     driver.vote(0, ballot, RELAY);
     return driver.core.status.hasStoppedSigning;
   }
-  const ballots = [FAST_A, ballotOf("vote", A), ballotOf("keep", B), timeoutOf(1)];
+  const payloads = [FAST_A, payloadOf("vote", A), payloadOf("keep", B), timeoutOf(1)];
   t.same(
-    ballots.map((ballot) => stops(ballot, { hasGivenUp: false })),
+    payloads.map((ballot) => stops(ballot, { hasGivenUp: false })),
     [false, true, true, true],
   );
   t.same(
-    ballots.map((ballot) => stops(ballot, { hasGivenUp: true })),
+    payloads.map((ballot) => stops(ballot, { hasGivenUp: true })),
     [false, true, false, true],
   );
 });
@@ -175,8 +175,8 @@ t.test("FF10, R17: a ballot of our key, stops our signing unless the record allo
 t.test("FF10, R16: the report for a validator, has its fast vote, its keep and a KC with its signature", async (t) => {
   const driver = fastDriver();
   driver.vote(2, FAST_A);
-  driver.vote(2, ballotOf("keep", A));
-  driver.certify(ballotOf("keep", A));
+  driver.vote(2, payloadOf("keep", A));
+  driver.certify(payloadOf("keep", A));
   const [{ held }] = of(driver.step({ type: "signaturesAsked", by: 2 }), "tellSignatures");
   t.same(
     [...held.votes, ...held.certificates].map(({ ballot }) => ballot.kind),
@@ -186,14 +186,14 @@ t.test("FF10, R16: the report for a validator, has its fast vote, its keep and a
 
 t.test("FF11: two ballots of one validator in either order, are evidence exactly if they contradict", async (t) => {
   const cases = [
-    [FAST_A, ballotOf("fastVote", B), true],
-    [FAST_A, ballotOf("vote", B), true],
+    [FAST_A, payloadOf("fastVote", B), true],
+    [FAST_A, payloadOf("vote", B), true],
     [FAST_A, timeoutOf(1), true],
-    [ballotOf("commit", A), ballotOf("keep", A), true],
-    [FAST_A, ballotOf("commit", A), false],
-    [FAST_A, ballotOf("keep", B), false],
-    [ballotOf("keep", A), ballotOf("keep", B), false],
-    [ballotOf("keep", A), timeoutOf(1), false],
+    [payloadOf("commit", A), payloadOf("keep", A), true],
+    [FAST_A, payloadOf("commit", A), false],
+    [FAST_A, payloadOf("keep", B), false],
+    [payloadOf("keep", A), payloadOf("keep", B), false],
+    [payloadOf("keep", A), timeoutOf(1), false],
   ];
   for (const [one, other, isEvidence] of cases) {
     for (const pair of [
@@ -202,7 +202,7 @@ t.test("FF11: two ballots of one validator in either order, are evidence exactly
     ]) {
       const driver = fastDriver();
       driver.vote(1, FAST_A);
-      driver.vote(2, ballotOf("fastVote", B));
+      driver.vote(2, payloadOf("fastVote", B));
       for (const ballot of pair) driver.vote(3, ballot);
       const accused = of(driver.effects, "persistEvidence").map(({ evidence }) => validateEvidence(evidence, driver.fixture.options(0)));
       t.same(accused, isEvidence ? [3] : [], pair.map(({ kind }) => kind).join(" and "));
@@ -216,15 +216,15 @@ t.test("FF3, FF14: an FC above a block that reaches a multiple of 16, waits for 
   const fast = blockOver(ordinary, 42, { executedHeight: 32 });
   const [served, starved] = [0, 1].map(() => {
     const driver = fastDriver({ recovered: { finalHead: headOf(head) } });
-    const over = (parent) => ({ parentCertificate: driver.fixture.certificate(ballotOf("vote", parent), [1, 2, 3]) });
+    const over = (parent) => ({ parentCertificate: driver.fixture.certificate(payloadOf("vote", parent), [1, 2, 3]) });
     driver.offer(ordinary, over(head));
     driver.offer(fast, over(ordinary));
-    const effects = driver.certify(ballotOf("fastVote", fast));
+    const effects = driver.certify(payloadOf("fastVote", fast));
     t.same([finalKinds(effects), of(effects, "behind"), driver.core.view], [[], [], 43]);
     t.equal(of(effects, "setTimer").find(({ timer }) => timer === "propose")?.afterMs, driver.core.deltaMs);
     return driver;
   });
-  t.same(finalKinds([1, 2].flatMap((validator) => served.vote(validator, ballotOf("commit", ordinary)))), ["commit", "fastVote"]);
+  t.same(finalKinds([1, 2].flatMap((validator) => served.vote(validator, payloadOf("commit", ordinary)))), ["commit", "fastVote"]);
   starved.advance(starved.core.deltaMs);
   t.same(finalKinds(starved.timer("propose")), ["fastVote"]);
 });

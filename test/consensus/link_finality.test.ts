@@ -4,7 +4,7 @@ import t from "tap";
 import { PROVEN_HEIGHTS_APART, UNPROVEN_MAX } from "../../consensus/link_finality.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
 import { Height } from "../../types/ids.ts";
-import { ballotOf, directly, headerOver, RELAY, SELF } from "../support/consensus_fixture.ts";
+import { directly, headerOver, payloadOf, RELAY, SELF } from "../support/consensus_fixture.ts";
 import { createDriver, of } from "../support/core_driver.ts";
 import { hashNamed } from "../support/named_hash.ts";
 
@@ -19,20 +19,20 @@ function startChain() {
   function certified(transactionHashes = [hashNamed(`${tip?.height}`)]): BlockHeader {
     const view = (tip?.view ?? 0) + 1;
     const header = headerOver(tip, view, { count: 4, transactionHashes });
-    const justification = tip === undefined ? {} : { parentCertificate: fixture.certificate(ballotOf("vote", tip), [1, 2, 3]) };
+    const justification = tip === undefined ? {} : { parentCertificate: fixture.certificate(payloadOf("vote", tip), [1, 2, 3]) };
     driver.propose(header, { justification, transactionHashes, ...(header.proposer === 0 ? { from: SELF } : {}) });
-    driver.certify(ballotOf("vote", header));
+    driver.certify(payloadOf("vote", header));
     tip = header;
     return header;
   }
 
   /** Our commit vote and those of validators 1 and 2. The last has a wrong signature if `isWrong`. */
   function commit(header: BlockHeader, { isWrong = false } = {}) {
-    const ballot = ballotOf("commit", header);
-    driver.vote(0, ballot, SELF);
-    driver.vote(1, ballot);
-    const { signature } = fixture.vote(isWrong ? 1 : 2, ballot);
-    return driver.step({ type: "vote", from: directly(2), vote: { ...fixture.vote(2, ballot), signature } });
+    const payload = payloadOf("commit", header);
+    driver.vote(0, payload, SELF);
+    driver.vote(1, payload);
+    const { signature } = fixture.vote(isWrong ? 1 : 2, payload);
+    return driver.step({ type: "vote", from: directly(2), vote: { ...fixture.vote(2, payload), signature } });
   }
 
   function pause() {
@@ -69,7 +69,7 @@ t.test("SP14: a request proves the height that it names and no higher one; a pee
     commit(header);
     return header;
   });
-  t.same(finalized(driver.certify(ballotOf("commit", headers[0]))), []);
+  t.same(finalized(driver.certify(payloadOf("commit", headers[0]))), []);
   t.same(finalized(driver.step({ type: "prove", height: Height.of(2) })), [1, 2]);
   t.same(finalized(driver.step({ type: "prove" })), [3]);
 });
@@ -78,8 +78,8 @@ t.test(
   "SP14, R11: a wrong signature is blamed and nothing is shown, until a further vote, a peer or a descendant proves the block",
   async (t) => {
     const proofs = {
-      vote: ({ driver }, header) => driver.vote(3, ballotOf("commit", header)),
-      peer: ({ driver }, header) => driver.certify(ballotOf("commit", header)),
+      vote: ({ driver }, header) => driver.vote(3, payloadOf("commit", header)),
+      peer: ({ driver }, header) => driver.certify(payloadOf("commit", header)),
       descendant: ({ certified, commit }) => commit(certified([])),
     };
     for (const [name, prove] of Object.entries(proofs)) {
@@ -107,11 +107,11 @@ t.test("SP14: votes, relayed commit votes and those of an empty block are checke
   t.same(of(empty.driver.effects, "committed"), []);
 
   const { driver, certified } = startChain();
-  const ballot = ballotOf("commit", certified());
-  const { signature } = driver.fixture.vote(1, ballot);
+  const payload = payloadOf("commit", certified());
+  const { signature } = driver.fixture.vote(1, payload);
   for (const validator of [1, 2, 3]) {
     for (const from of [RELAY, directly(1)])
-      driver.step({ type: "vote", from, vote: { ...driver.fixture.vote(validator, ballot), signature } });
+      driver.step({ type: "vote", from, vote: { ...driver.fixture.vote(validator, payload), signature } });
   }
   t.same(of(driver.effects, "committed"), [], "a vote in another's name does not count");
 
@@ -120,7 +120,7 @@ t.test("SP14: votes, relayed commit votes and those of an empty block are checke
   const header = headerOver(undefined, 1, { count: 4, transactionHashes });
   voting.propose(header, { transactionHashes });
   for (const validator of [1, 2, 3]) {
-    const vote = { ...voting.fixture.vote(validator, ballotOf("vote", header)), signature };
+    const vote = { ...voting.fixture.vote(validator, payloadOf("vote", header)), signature };
     voting.step({ type: "vote", from: directly(validator), vote });
   }
   t.match([voting.core.view, of(voting.effects, "committed").length], [1, 0]);

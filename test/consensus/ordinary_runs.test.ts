@@ -25,8 +25,8 @@ function run({ starved = 0, ...options }) {
   return finalized.slice(0, BLOCKS).map(({ certificate }) => certificate.ballot);
 }
 
-function longestWithoutCommit(ballots) {
-  const heights = [0, ...ballots.filter(({ kind }) => kind === "commit").map(({ height }) => height), BLOCKS];
+function longestWithoutCommit(payloads) {
+  const heights = [0, ...payloads.filter(({ kind }) => kind === "commit").map(({ height }) => height), BLOCKS];
   return Math.max(...heights.slice(1).map((height, index) => height - heights[index]));
 }
 
@@ -35,16 +35,16 @@ t.test("FF1, FF14: blocks that reach a multiple of 16 get no CC, and one of thei
     [[1, 1, 1, 1], 1],
     [[5, 5, 5, 1, 1, 1, 1], 4],
   ]) {
-    const ballots = run({ count: weights.length, weights, starved });
-    t.equal(ballots.length, BLOCKS);
-    t.ok(longestWithoutCommit(ballots) <= 16 + starved + 2, `${weights}: ${longestWithoutCommit(ballots)}`);
+    const payloads = run({ count: weights.length, weights, starved });
+    t.equal(payloads.length, BLOCKS);
+    t.ok(longestWithoutCommit(payloads) <= 16 + starved + 2, `${weights}: ${longestWithoutCommit(payloads)}`);
   }
 });
 
 t.test("FF1: without an attack a run has at most two blocks, however many validators there are", async (t) => {
   for (const count of [4, 7]) {
-    const ballots = run({ count, delayMs: [4, 4] }).slice(10, 58);
-    const ordinary = ballots.filter(({ kind }) => kind === "commit").length;
+    const payloads = run({ count, delayMs: [4, 4] }).slice(10, 58);
+    const ordinary = payloads.filter(({ kind }) => kind === "commit").length;
     t.ok(ordinary >= 3 && ordinary <= 6, `${count} validators: ${ordinary} of 48`);
   }
 });

@@ -5,7 +5,7 @@ import type { RecoveredConsensus } from "../../consensus/interface.ts";
 import { rulesOfChild } from "../../consensus/proposal_check.ts";
 import { Height, View } from "../../types/ids.ts";
 import { FIRST_RULES, LATEST_RULES } from "../../types/protocol_rules.ts";
-import { ballotOf, GENESIS_STATE, headerOver } from "../support/consensus_fixture.ts";
+import { GENESIS_STATE, headerOver, payloadOf } from "../support/consensus_fixture.ts";
 import { createDriver, of, quorumOf, signed } from "../support/core_driver.ts";
 
 const COUNT = { count: 4 };
@@ -30,7 +30,7 @@ t.test("R15: what a quorum certified is followed by whoever did not vote for it"
   const driver = createDriver();
   const first = headerOver(undefined, 1, RAISED);
   driver.propose(first);
-  t.same(signed(driver.certify(ballotOf("vote", first))), ["commit 1"]);
+  t.same(signed(driver.certify(payloadOf("vote", first))), ["commit 1"]);
   const second = headerOver(first, 2, RAISED);
   t.same(signed(driver.propose(second, { justification: { parentCertificate: quorumOf(driver.fixture, first) } })), ["vote 2"]);
 });
@@ -45,7 +45,7 @@ t.test("R15: a leader keeps its parent's rules until its operator's height, then
   const rulesOfBuild = (options: Parameters<typeof createDriver>[0]): unknown => {
     const driver = createDriver({ self: 2, ...options });
     driver.step({ type: "work", isAvailable: true });
-    const effects = [...driver.propose(first), ...driver.certify(ballotOf("vote", first), [0, 1, 3])];
+    const effects = [...driver.propose(first), ...driver.certify(payloadOf("vote", first), [0, 1, 3])];
     return of(effects, "build").map(({ view, rules }) => ({ view, rules }));
   };
   const view = View.of(2);

@@ -58,11 +58,11 @@ t.test("R13: records of another epoch take no part", async (t) => {
 
 t.test("hasSigned: knows exactly what a record says", async (t) => {
   const records = open([record(4, { votedHash: A, votedHeight: Height.of(2) }), record(5, { hasTimedOut: true })]);
-  const ballot = { epoch: Epoch.ZERO, view: View.of(4), height: Height.of(2) };
-  t.equal(records.hasSigned({ ...ballot, kind: "vote", blockHash: A }), true);
-  t.equal(records.hasSigned({ ...ballot, kind: "vote", blockHash: B }), false);
-  t.equal(records.hasSigned({ ...ballot, kind: "vote", blockHash: A, height: Height.of(3) }), false);
-  t.equal(records.hasSigned({ ...ballot, kind: "commit", blockHash: A }), false);
+  const payload = { epoch: Epoch.ZERO, view: View.of(4), height: Height.of(2) };
+  t.equal(records.hasSigned({ ...payload, kind: "vote", blockHash: A }), true);
+  t.equal(records.hasSigned({ ...payload, kind: "vote", blockHash: B }), false);
+  t.equal(records.hasSigned({ ...payload, kind: "vote", blockHash: A, height: Height.of(3) }), false);
+  t.equal(records.hasSigned({ ...payload, kind: "commit", blockHash: A }), false);
   t.equal(records.hasSigned(timeoutOf(4)), false);
   t.equal(records.hasSigned(timeoutOf(5)), true);
 });

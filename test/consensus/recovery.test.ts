@@ -4,7 +4,7 @@ import t from "tap";
 import { hashHeader } from "../../crypto/hashes.ts";
 import { Epoch, View } from "../../types/ids.ts";
 import { emptySafetyRecord, type SafetyRecord } from "../../types/votes/safety_record.ts";
-import { ballotOf, directly, GENESIS_STATE, headerOver, SELF, timeoutOf } from "../support/consensus_fixture.ts";
+import { directly, GENESIS_STATE, headerOver, payloadOf, SELF, timeoutOf } from "../support/consensus_fixture.ts";
 import { type CoreDriver, createDriver, feedBack, of, quorumOf, signed } from "../support/core_driver.ts";
 
 const COUNT = { count: 4 };
@@ -35,7 +35,7 @@ t.test("R9: a restart re-enters the highest admitted view and repeats the same v
   t.same(of(again.effects, "checkBody"), [], "blocks that we voted for were stored as valid");
   const other = headerOver(first, 2, { ...COUNT, change: { timeMs: second.timeMs + 1 } as never });
   t.same(signed(again.propose(other, { justification: { parentCertificate: quorumOf(again.fixture, first) } })), []);
-  t.same(signed(again.certify(ballotOf("vote", second))), ["commit 2"], "the tree is there: no fetch needed");
+  t.same(signed(again.certify(payloadOf("vote", second))), ["commit 2"], "the tree is there: no fetch needed");
 });
 
 t.test("R9: blocks that we had not voted for are checked again", async (t) => {
@@ -88,8 +88,8 @@ t.test("R9: TCs that we passed through survive, so that we can justify skipping 
 t.test("R9: the QC that admitted us survives, so that the last final block can be extended", async (t) => {
   const driver = createDriver({ self: 2 });
   driver.propose(first);
-  driver.certify(ballotOf("vote", first), [0, 1, 3]);
-  const certificate = driver.fixture.certificate(ballotOf("commit", first), [0, 1, 3]);
+  driver.certify(payloadOf("vote", first), [0, 1, 3]);
+  const certificate = driver.fixture.certificate(payloadOf("commit", first), [0, 1, 3]);
   driver.certificate(certificate);
   const finalHead = { ...first, blockHash: hashHeader(first) };
   const records = [...driver.records.values()].filter(({ view }) => view > 1);
@@ -108,12 +108,12 @@ t.test("R9: the QC that admitted us survives, so that the last final block can b
   });
   t.equal(bare.core.status.view, 2, "the CC alone admits as well");
   t.same(of(bare.step({ type: "work", isAvailable: true }), "build"), [], "but R1 needs the QC");
-  t.equal(of(bare.certify(ballotOf("vote", first), [0, 1, 3]), "build").length, 1, "which any peer that is stuck repeats");
+  t.equal(of(bare.certify(payloadOf("vote", first), [0, 1, 3]), "build").length, 1, "which any peer that is stuck repeats");
 });
 
 t.test("R9: a CC above the recovered head is acted on again: its block was final, but not yet executed", async (t) => {
   const driver = createDriver();
-  const certificate = driver.fixture.certificate(ballotOf("commit", second), [1, 2, 3]);
+  const certificate = driver.fixture.certificate(payloadOf("commit", second), [1, 2, 3]);
   driver.propose(first);
   driver.propose(second, { justification: { parentCertificate: quorumOf(driver.fixture, first) } });
   driver.certificate(certificate);
@@ -135,7 +135,7 @@ t.test("R9: every signature and every entry into a view has its record earlier i
   const driver = createDriver({ self: 2 });
   const steps = [
     driver.propose(first),
-    driver.certify(ballotOf("vote", first), [0, 1, 3]),
+    driver.certify(payloadOf("vote", first), [0, 1, 3]),
     driver.step({ type: "work", isAvailable: true }),
     driver.step({ type: "built", view: View.of(2), header: { ...second, timeMs: driver.nowMs }, transactionHashes: [], lists: [] }),
     driver.certify(timeoutOf(2), [0, 1, 3]),
@@ -174,7 +174,7 @@ t.test("R9: our own vote coming back after a restart fills its slot again", asyn
   driver.propose(first);
   const again = restart(driver, 0, [first]);
   feedBack(again, again.effects, 0);
-  again.vote(1, ballotOf("vote", first));
-  t.equal(of(again.vote(2, ballotOf("vote", first)), "forwardCertificate").length, 1);
-  t.same(again.vote(0, ballotOf("vote", first), SELF), []);
+  again.vote(1, payloadOf("vote", first));
+  t.equal(of(again.vote(2, payloadOf("vote", first)), "forwardCertificate").length, 1);
+  t.same(again.vote(0, payloadOf("vote", first), SELF), []);
 });

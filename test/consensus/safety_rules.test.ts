@@ -17,7 +17,7 @@ function state(gain: Partial<SafetyRecord>, views: { current?: number; final?: n
   };
 }
 
-const reasonOf = (verdict: ReturnType<typeof validateVote>): string => (verdict.ok ? "ok" : verdict.reason);
+const reasonOf = (result: ReturnType<typeof validateVote>): string => (result.ok ? "ok" : result.reason);
 
 t.test("R1: validatePropose grants one proposal in the current view, none after a timeout", async (t) => {
   t.equal(reasonOf(validatePropose(state({}))), "ok");

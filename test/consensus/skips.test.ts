@@ -1,15 +1,15 @@
 /** FF16, FF17: how a view ends whose fast block has turned out invalid, on one hand-fed core. */
 
 import t from "tap";
-import { areBallotsConflicting } from "../../crypto/evidence.ts";
+import { arePayloadsConflicting } from "../../crypto/evidence.ts";
 import { hashHeader } from "../../crypto/hashes.ts";
-import { isRejection, isSkip, rejectionBallot, skipBallot } from "../../types/votes/skip.ts";
-import { ballotOf, CONFIG, directly, timeoutOf } from "../support/consensus_fixture.ts";
+import { isRejection, isSkip, rejectionPayload, skipPayload } from "../../types/votes/skip.ts";
+import { CONFIG, directly, payloadOf, timeoutOf } from "../support/consensus_fixture.ts";
 import { feedBack, of } from "../support/core_driver.ts";
 import { A, fastDriver, SEVEN } from "./fast_support.ts";
 
-const FAST_A = ballotOf("fastVote", A);
-const SKIP = skipBallot(FAST_A);
+const FAST_A = payloadOf("fastVote", A);
+const SKIP = skipPayload(FAST_A);
 const nameOf = (ballot) => (isRejection(ballot) ? "rejection" : isSkip(ballot) ? "skip" : ballot.kind);
 const signedBy = ({ effects }) => of(effects, "castVote").flatMap(({ ballot, isResend }) => (isResend ? [] : nameOf(ballot)));
 
@@ -29,7 +29,7 @@ function restartedVoter({ verdict = false, ...options } = {}) {
 function send(driver, { timeouts = [], rejections = [], skips = [] }) {
   const vote = (validator, ballot) => feedBack(driver, driver.vote(validator, ballot), 0);
   for (const validator of timeouts) vote(validator, timeoutOf(1));
-  for (const validator of rejections) vote(validator, rejectionBallot(FAST_A, validator));
+  for (const validator of rejections) vote(validator, rejectionPayload(FAST_A, validator));
   for (const validator of skips) vote(validator, SKIP);
   return driver;
 }
@@ -56,10 +56,10 @@ t.test("FF16, FF17: a fast voter signs a skip, only if it finds its block invali
 t.test("FF16: a forged rejection, and one with another's index, do not count", async (t) => {
   const driver = send(restartedVoter(), { timeouts: [2, 3], rejections: [1, 2] });
   const held = driver.core.status.votesHeld;
-  driver.vote(3, rejectionBallot(FAST_A, 2));
+  driver.vote(3, rejectionPayload(FAST_A, 2));
   driver.vote(3, { ...SKIP, height: 1 });
   t.equal(driver.core.status.votesHeld, held);
-  driver.step({ type: "vote", from: directly(3), vote: { ...driver.fixture.vote(2, rejectionBallot(FAST_A, 3)), validator: 3 } });
+  driver.step({ type: "vote", from: directly(3), vote: { ...driver.fixture.vote(2, rejectionPayload(FAST_A, 3)), validator: 3 } });
   t.same([signedBy(driver), driver.core.status.awaitedVotes.rejecters], [["rejection"], [0, 1, 2]]);
 });
 
@@ -83,7 +83,7 @@ t.test("status: a validator that finds a kept block invalid, shows who keeps it"
   const driver = fastDriver();
   driver.bodies = false;
   driver.offer(A);
-  for (const validator of [1, 2]) for (const kind of ["fastVote", "keep"]) driver.vote(validator, ballotOf(kind, A));
+  for (const validator of [1, 2]) for (const kind of ["fastVote", "keep"]) driver.vote(validator, payloadOf(kind, A));
   t.same(driver.core.status.awaitedVotes, { kind: "keep", view: 1, from: [1, 2] });
 });
 
@@ -122,7 +122,7 @@ t.test("FF17: skips in the form of a KC, too few, or of another view, end no vie
 });
 
 t.test("FF11: a rejection and a skip are no evidence beside anything that their signer may have signed", async (t) => {
-  const ballots = [rejectionBallot(FAST_A, 0), SKIP];
-  for (const other of [...ballots, FAST_A, ballotOf("keep", A), ballotOf("vote", A), timeoutOf(1)])
-    t.notOk(ballots.some((ballot) => areBallotsConflicting(ballot, other)));
+  const payloads = [rejectionPayload(FAST_A, 0), SKIP];
+  for (const other of [...payloads, FAST_A, payloadOf("keep", A), payloadOf("vote", A), timeoutOf(1)])
+    t.notOk(payloads.some((ballot) => arePayloadsConflicting(ballot, other)));
 });

@@ -12,15 +12,15 @@ import { hashHeader } from "../../crypto/hashes.ts";
 import { type BlockHash, Epoch, Height, TimestampMs, View } from "../../types/ids.ts";
 import { FUTURE_VIEWS_MAX } from "../../types/limits.ts";
 import { emptySafetyRecord, type SafetyRecord, safetyRecordCodec } from "../../types/votes/safety_record.ts";
-import { type SignedVote, timeoutBallot } from "../../types/votes/vote.ts";
+import { type SignedVote, timeoutPayload } from "../../types/votes/vote.ts";
 import { type ClusterNode, createCluster, keepBusy } from "../support/cluster.ts";
 import {
-  ballotOf,
   createFixture,
   directly,
   GENESIS_TIME,
   headerOver,
   momentAt,
+  payloadOf,
   RELAY,
   SELF,
   timeoutOf,
@@ -36,25 +36,25 @@ const second = headerOver(first, 2, COUNT);
 // `machine.records.prune(finalView)` (finality.ts): with `machine.view` in its place the second part signs for view 3 again.
 t.test("failure 1: no CommitVote after Timeout of the same view once pruning has erased the record", async (t) => {
   const erased = emptySafetyRecord(Epoch.ZERO, View.of(3));
-  const verdict = validateCommit({ record: erased, currentView: View.of(9), finalView: View.of(3) }, "aa".repeat(32) as BlockHash);
-  t.same(verdict, { ok: false, reason: "viewIsFinal" }, "where records may be gone nothing is signed");
+  const result = validateCommit({ record: erased, currentView: View.of(9), finalView: View.of(3) }, "aa".repeat(32) as BlockHash);
+  t.same(result, { ok: false, reason: "viewIsFinal" }, "where records may be gone nothing is signed");
 
   const driver = createDriver();
   const third = headerOver(first, 3, COUNT);
   driver.propose(first);
-  driver.certify(ballotOf("vote", first));
+  driver.certify(payloadOf("vote", first));
   driver.certify(timeoutOf(2));
   driver.step({ type: "work", isAvailable: true });
   driver.advance(10_000);
   t.same(signed(driver.timer("view")), ["timeout 3"]);
-  const pruned = driver.certify(ballotOf("commit", first));
+  const pruned = driver.certify(payloadOf("commit", first));
   t.equal(of(pruned, "finalize").length, 1, "finality of view 1 prunes");
   t.same(signed(pruned), [], "but the record of view 3 stays");
   const justification = {
     parentCertificate: quorumOf(driver.fixture, first),
     timeoutCertificates: [driver.fixture.certificate(timeoutOf(2), [1, 2, 3])],
   };
-  t.same(signed([...driver.propose(third, { justification }), ...driver.certify(ballotOf("vote", third))]), []);
+  t.same(signed([...driver.propose(third, { justification }), ...driver.certify(payloadOf("vote", third))]), []);
   driver.advance(10_000);
   t.notMatch(signed(driver.timer("resend")), ["commit 3"]);
 });
@@ -119,7 +119,7 @@ t.test("failure 4: who left a view by its QC and who left it by its TC accept ea
     driver.propose(first);
     driver.propose(second, { justification: { parentCertificate } });
   }
-  leftByQuorum.certify(ballotOf("vote", second));
+  leftByQuorum.certify(payloadOf("vote", second));
   leftByTimeout.certificate(timeout);
   t.same([leftByQuorum.core.status.view, leftByTimeout.core.status.view], [3, 3]);
 
@@ -168,19 +168,19 @@ t.test("failure 6: one well-formed bad signature does not spoil the aggregate, a
   const fixture = createFixture([1, 1, 1, 1]);
   const driver = createDriver({ fixture });
   driver.propose(first);
-  const ballot = ballotOf("vote", first);
-  const bad: SignedVote = { ...fixture.vote(3, ballot), signature: fixture.vote(3, timeoutOf(9)).signature };
+  const payload = payloadOf("vote", first);
+  const bad: SignedVote = { ...fixture.vote(3, payload), signature: fixture.vote(3, timeoutOf(9)).signature };
   driver.step({ type: "vote", from: directly(3), vote: bad });
-  driver.vote(1, ballot);
-  const spoilt = driver.vote(2, ballot);
+  driver.vote(1, payload);
+  const spoilt = driver.vote(2, payload);
   t.match(of(spoilt, "penalize"), [{ sender: directly(3), reason: "invalidSignature" }]);
   t.equal(driver.core.status.view, 1, "two good votes are no quorum");
-  for (let copy = 0; copy < 5; copy++) driver.vote(1, ballot);
+  for (let copy = 0; copy < 5; copy++) driver.vote(1, payload);
   t.equal(driver.core.status.view, 1, "nor is one of them five times");
-  t.equal(of(driver.vote(0, ballot, SELF), "forwardCertificate").length, 1, "the third good one is");
+  t.equal(of(driver.vote(0, payload, SELF), "forwardCertificate").length, 1, "the third good one is");
 
   const weighty = createDriver({ fixture: createFixture([1, 1, 1, 5]) });
-  const heavy = ballotOf("vote", first);
+  const heavy = payloadOf("vote", first);
   weighty.propose(first);
   const light = { ...weighty.fixture.vote(1, heavy), signature: bad.signature };
   weighty.step({ type: "vote", from: directly(1), vote: light });
@@ -197,11 +197,11 @@ t.test("failure 7: unsolicited, ill-fitting and invalid responses reach no asser
   t.match(unsolicited, [{ type: "penalize", sender: RELAY, reason: "unsolicitedResponse" }]);
   const gap = headerOver({ ...first, height: Height.of(7) }, 8, COUNT);
   for (const headers of [[], [second], [gap], [first, gap], [second, first]]) {
-    const certificate = driver.fixture.certificate(ballotOf("commit", headers.at(-1) ?? first), [1, 2, 3]);
+    const certificate = driver.fixture.certificate(payloadOf("commit", headers.at(-1) ?? first), [1, 2, 3]);
     driver.step({ type: "synced", headers, certificate });
   }
   t.match(driver.core.status, { finalHeight: 0, view: 1 });
-  driver.certify(ballotOf("vote", first));
+  driver.certify(payloadOf("vote", first));
   const unsigned = { ...driver.fixture.propose(first), signature: new Uint8Array(64) };
   const taken = driver.step({ type: "fetchedBlock", from: RELAY, proposal: unsigned });
   t.same(of(taken, "penalize"), [], "its hash is the one asked for; who passes it on need not know what stands beside the header");
@@ -227,7 +227,7 @@ function fuzz(fail: (message: string) => unknown): void {
     const driver = createDriver({ fixture, self: pick([0, 1, 2]) });
     const certificate = () =>
       fixture.certificate(
-        pick([ballotOf("vote", pick(headers)), ballotOf("commit", first), timeoutOf(prng.below(12) + 1)]),
+        pick([payloadOf("vote", pick(headers)), payloadOf("commit", first), timeoutOf(prng.below(12) + 1)]),
         pick([[1, 2, 3], [0, 1], [3]]),
       );
     try {
@@ -247,7 +247,10 @@ function fuzz(fail: (message: string) => unknown): void {
           {
             type: "vote",
             from,
-            vote: fixture.vote(prng.below(4), pick([ballotOf("vote", header), ballotOf("commit", header), timeoutOf(prng.below(20) + 1)])),
+            vote: fixture.vote(
+              prng.below(4),
+              pick([payloadOf("vote", header), payloadOf("commit", header), timeoutOf(prng.below(20) + 1)]),
+            ),
           },
           { type: "synced", headers: [pick(headers), header], certificate: certificate() },
           { type: "bodyChecked", blockHash: hashHeader(header), isValid: pick([true, false]) },
@@ -270,7 +273,7 @@ t.test("failure 8: a timer of an earlier view does nothing, none is armed twice 
   driver.step({ type: "work", isAvailable: true });
   driver.propose(first);
   driver.advance(390);
-  driver.certify(ballotOf("vote", first));
+  driver.certify(payloadOf("vote", first));
   driver.advance(10);
   t.same(signed(driver.timer("view")), [], "the deadline of view 1 has passed, view 2 is 10 ms old");
   const before = of(driver.effects, "setTimer").filter(({ timer }) => timer === "view").length;
@@ -305,7 +308,7 @@ t.test("failure 9: records, votes and certificates of the old epoch are not repl
   t.same(signed(driver.effects), []);
   t.same(driver.certificate(before.certificate(timeoutOf(4), [1, 2, 3]), RELAY), []);
   t.same(driver.step({ type: "vote", from: RELAY, vote: before.vote(3, timeoutOf(1)) }), []);
-  const disguised = { ...before.vote(3, timeoutOf(1)), ballot: timeoutBallot(epoch, View.of(1)) };
+  const disguised = { ...before.vote(3, timeoutOf(1)), ballot: timeoutPayload(epoch, View.of(1)) };
   t.match(
     driver.step({ type: "vote", from: RELAY, vote: disguised }),
     [{ type: "penalize", reason: "invalidSignature" }],
@@ -319,11 +322,11 @@ t.test("failure 9: records, votes and certificates of the old epoch are not repl
 // without the first the vote and certificate cases go on signing, without the second the proposal case does.
 t.test("failure 10: a second node with our key is noticed, and we stop signing before we can contradict it", async (t) => {
   const cases = {
-    "a vote that we never cast": (driver: ReturnType<typeof createDriver>) => driver.vote(0, ballotOf("vote", first), RELAY),
+    "a vote that we never cast": (driver: ReturnType<typeof createDriver>) => driver.vote(0, payloadOf("vote", first), RELAY),
     "a certificate with our signature": (driver: ReturnType<typeof createDriver>) => driver.certify(timeoutOf(5), [0, 1, 2]),
     "a proposal in our name": (driver: ReturnType<typeof createDriver>) => driver.propose(headerOver(undefined, 4, COUNT), { from: RELAY }),
     "finality that we took part in": (driver: ReturnType<typeof createDriver>) =>
-      driver.step({ type: "synced", headers: [first], certificate: driver.fixture.certificate(ballotOf("commit", first), [0, 1, 2]) }),
+      driver.step({ type: "synced", headers: [first], certificate: driver.fixture.certificate(payloadOf("commit", first), [0, 1, 2]) }),
   };
   for (const [name, show] of Object.entries(cases)) {
     const driver = createDriver();
@@ -333,14 +336,14 @@ t.test("failure 10: a second node with our key is noticed, and we stop signing b
     const count = of(driver.effects, "castVote").length;
     driver.step({ type: "work", isAvailable: true });
     driver.propose(first);
-    driver.certify(ballotOf("vote", first));
+    driver.certify(payloadOf("vote", first));
     driver.advance(100_000);
     for (const timer of ["view", "propose", "resend"] as const) driver.timer(timer);
     t.equal(of(driver.effects, "castVote").length, count, `${name}: nothing more is signed`);
   }
   const echoed = createDriver();
   echoed.propose(first);
-  echoed.vote(0, ballotOf("vote", first), RELAY);
-  echoed.certify(ballotOf("vote", first), [0, 1, 2]);
+  echoed.vote(0, payloadOf("vote", first), RELAY);
+  echoed.certify(payloadOf("vote", first), [0, 1, 2]);
   t.equal(echoed.core.status.hasStoppedSigning, false, "an echo of what we did sign is no alarm");
 });

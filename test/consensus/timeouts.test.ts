@@ -7,7 +7,7 @@ import { RESENT_COMMITS_MAX } from "../../consensus/resend.ts";
 import { hashHeader } from "../../crypto/hashes.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
 import { Height, TimestampMs, type TransactionHash, View } from "../../types/ids.ts";
-import { ballotOf, CONFIG, directly, GENESIS_TIME, headerOver, RELAY, SELF, timeoutOf } from "../support/consensus_fixture.ts";
+import { CONFIG, directly, GENESIS_TIME, headerOver, payloadOf, RELAY, SELF, timeoutOf } from "../support/consensus_fixture.ts";
 import { createDriver, of, quorumOf, signed } from "../support/core_driver.ts";
 import { fc } from "../support/seeded.ts";
 
@@ -98,7 +98,7 @@ t.test("R5: what a relay can spoil (justification, transaction list, signature) 
 t.test("R5: never after CommitVote, and never for a view that was left by its QC", async (t) => {
   const driver = createDriver();
   driver.propose(first);
-  driver.certify(ballotOf("vote", first));
+  driver.certify(payloadOf("vote", first));
   driver.advance(100_000);
   t.same(signed(driver.timer("view")), ["timeout 2"], "the timer that was armed in view 1 speaks of the current view only");
   t.equal(driver.records.get(1)?.hasTimedOut, false);
@@ -107,7 +107,7 @@ t.test("R5: never after CommitVote, and never for a view that was left by its QC
 t.test("R5: while stuck, our signatures and the certificates that others may lack are repeated, ever more slowly", async (t) => {
   const driver = createDriver();
   driver.propose(first);
-  driver.certify(ballotOf("vote", first));
+  driver.certify(payloadOf("vote", first));
   driver.certify(timeoutOf(2));
   driver.step({ type: "work", isAvailable: true });
   driver.advance(5_000);
@@ -139,7 +139,7 @@ t.test("resend: of many commit votes without a CC only the newest are repeated",
     const header = headerOver(parent, view, COUNT);
     const justification = parent === undefined ? {} : { parentCertificate: quorumOf(driver.fixture, parent) };
     driver.propose(header, { justification, from: header.proposer === 0 ? SELF : directly(header.proposer) });
-    driver.certify(ballotOf("vote", header));
+    driver.certify(payloadOf("vote", header));
     parent = header;
   }
   driver.advance(CONFIG.resendMs);
@@ -151,8 +151,8 @@ t.test("resend: of many commit votes without a CC only the newest are repeated",
 t.test("resend: nothing is repeated, and no timer kept, when everything is final", async (t) => {
   const driver = createDriver();
   driver.propose(first);
-  driver.certify(ballotOf("vote", first));
-  driver.certify(ballotOf("commit", first));
+  driver.certify(payloadOf("vote", first));
+  driver.certify(payloadOf("commit", first));
   driver.advance(CONFIG.resendMs);
   t.same(driver.timer("resend"), []);
   t.equal(driver.core.status.waitingFor, "idle");
@@ -265,7 +265,7 @@ t.test("R14: voters refuse a time before the parent's, and wait with one that is
 
   const certified = createDriver();
   certified.propose(ahead);
-  t.same(signed(certified.certify(ballotOf("vote", ahead))), ["commit 1"], "a quorum whose clocks allow it may go on");
+  t.same(signed(certified.certify(payloadOf("vote", ahead))), ["commit 1"], "a quorum whose clocks allow it may go on");
 });
 
 t.test("R14: a clock that is behind is looked at every second, since it may be set right long before the block's time comes", async (t) => {
@@ -291,7 +291,7 @@ t.test("R14: over a block that is ahead of all clocks the least time may be vote
     const driver = createDriver();
     const parent = headerOver(undefined, 1, { ...COUNT, change: { timeMs: TimestampMs.plus(driver.nowMs, hour) } });
     driver.propose(parent);
-    driver.certify(ballotOf("vote", parent));
+    driver.certify(payloadOf("vote", parent));
     const header = headerOver(parent, 2, { ...COUNT, change: { timeMs: TimestampMs.plus(parent.timeMs, stepMs) } });
     t.same(signed(driver.propose(header, { justification: { parentCertificate: quorumOf(driver.fixture, parent) } })), expected);
   }
@@ -317,7 +317,7 @@ t.test("R14: our own block's time is the clock's, or 1 ms after a parent that is
   const ahead = headerOver(undefined, 1, { ...COUNT, change: { timeMs: TimestampMs.plus(driver.nowMs, 1_000) } });
   driver.propose(ahead);
   driver.step({ type: "work", isAvailable: true });
-  const [build] = of(driver.certify(ballotOf("vote", ahead)), "build");
+  const [build] = of(driver.certify(payloadOf("vote", ahead)), "build");
   t.equal(build?.timeMs, ahead.timeMs + 1);
 });
 

@@ -4,7 +4,7 @@
 import t from "tap";
 import { hashHeader } from "../../crypto/hashes.ts";
 import { Height, ValidatorIndex, View } from "../../types/ids.ts";
-import { ballotOf, directly, GENESIS_HASH, headerOver, RELAY, SELF, timeoutOf } from "../support/consensus_fixture.ts";
+import { directly, GENESIS_HASH, headerOver, payloadOf, RELAY, SELF, timeoutOf } from "../support/consensus_fixture.ts";
 import { createDriver, feedBack, of, quorumOf, signed } from "../support/core_driver.ts";
 
 const COUNT = { count: 4 };
@@ -44,7 +44,7 @@ t.test("R1: the leader builds once per view when there is work, on the highest c
 t.test("R1: a proposal carries the parent's QC and a TC for every skipped view", async (t) => {
   const driver = createDriver({ self: 0 });
   driver.propose(first);
-  driver.certify(ballotOf("vote", first));
+  driver.certify(payloadOf("vote", first));
   driver.certify(timeoutOf(2));
   driver.step({ type: "work", isAvailable: true });
   const [build] = of(driver.certify(timeoutOf(3)), "build");
@@ -64,7 +64,7 @@ t.test("R1: a proposal carries the parent's QC and a TC for every skipped view",
 t.test("R1: a leader that lacks a skipped view's TC asks for the range and builds when it has come", async (t) => {
   const driver = createDriver({ self: 0 });
   driver.propose(first);
-  driver.certify(ballotOf("vote", first));
+  driver.certify(payloadOf("vote", first));
   driver.step({ type: "work", isAvailable: true });
   const jumped = driver.certify(timeoutOf(3));
   t.match(of(jumped, "fetchTimeoutCertificates"), [{ fromView: 2, toView: 3 }]);
@@ -154,17 +154,17 @@ t.test("R2: a leader may skip views only with their TCs; missing older ones are 
 t.test("R3: votes of a quorum become the certificate, which is forwarded once", async (t) => {
   const driver = createDriver();
   driver.propose(first);
-  for (const validator of [1, 2]) t.same(of(driver.vote(validator, ballotOf("vote", first)), "forwardCertificate"), []);
-  const effects = driver.vote(3, ballotOf("vote", first));
+  for (const validator of [1, 2]) t.same(of(driver.vote(validator, payloadOf("vote", first)), "forwardCertificate"), []);
+  const effects = driver.vote(3, payloadOf("vote", first));
   t.match(of(effects, "forwardCertificate"), [{ certificate: { ballot: { kind: "vote", view: 1 } } }]);
   t.match(of(effects, "certified"), [{ blockHash: hashHeader(first), view: 1 }]);
-  t.same(driver.vote(0, ballotOf("vote", first), SELF), [], "a late vote for a certified block is dropped");
-  t.same(of(driver.certify(ballotOf("vote", first)), "forwardCertificate"), [], "another aggregate of the same ballot is no news");
+  t.same(driver.vote(0, payloadOf("vote", first), SELF), [], "a late vote for a certified block is dropped");
+  t.same(of(driver.certify(payloadOf("vote", first)), "forwardCertificate"), [], "another aggregate of the same ballot is no news");
 });
 
 t.test("R4: on the QC the next view begins at once, and the commit vote follows when the block is there", async (t) => {
   const driver = createDriver();
-  const early = driver.certify(ballotOf("vote", first));
+  const early = driver.certify(payloadOf("vote", first));
   t.match(of(early, "enteredView"), [{ view: 2, by: "QC" }]);
   t.match(of(early, "fetchBlock"), [{ blockHash: hashHeader(first) }]);
   t.same(signed(early), []);
@@ -180,11 +180,11 @@ t.test("R4: no commit vote after our timeout of that view, or for another block 
   timedOut.step({ type: "work", isAvailable: true });
   timedOut.advance(10_000);
   t.same(signed(timedOut.timer("view")), ["timeout 1"], "R5: allowed after Vote");
-  t.same(signed(timedOut.certify(ballotOf("vote", first))), []);
+  t.same(signed(timedOut.certify(payloadOf("vote", first))), []);
   const voted = createDriver();
   const other = headerOver(undefined, 1, { ...COUNT, change: { timeMs: voted.nowMs } });
   t.same(signed(voted.propose(other)), ["vote 1"]);
-  voted.certify(ballotOf("vote", first));
+  voted.certify(payloadOf("vote", first));
   t.same(signed(voted.step({ type: "fetchedBlock", from: directly(2), proposal: voted.fixture.propose(first) })), []);
 });
 
@@ -195,7 +195,7 @@ t.test("R6: any certificate at or above our view moves us on; its record keeps i
   t.equal(driver.records.get(8)?.admittedBy?.ballot.view, 7);
   t.same(of(driver.certify(timeoutOf(5)), "enteredView"), [], "an older one does not");
   const header = headerOver(undefined, 9, COUNT);
-  t.match(of(driver.certify(ballotOf("commit", header)), "enteredView"), [{ view: 10, by: "CC" }]);
+  t.match(of(driver.certify(payloadOf("commit", header)), "enteredView"), [{ view: 10, by: "CC" }]);
   t.equal(driver.records.get(10)?.admittedBy?.ballot.kind, "commit");
 });
 
@@ -205,16 +205,16 @@ t.test("R7: a CC makes its block and all ancestors final, in order, once", async
   driver.propose(second, { justification: { parentCertificate: quorumOf(driver.fixture, first) } });
   const third = headerOver(second, 3, COUNT);
   driver.propose(third, { justification: { parentCertificate: quorumOf(driver.fixture, second) } });
-  const effects = driver.certify(ballotOf("commit", second));
+  const effects = driver.certify(payloadOf("commit", second));
   t.same(
     of(effects, "finalize").map(({ blocks }) => blocks.map(({ header }) => header.height)),
     [[1, 2]],
   );
-  t.same(of(driver.certify(ballotOf("commit", first)), "finalize"), [], "an older CC adds nothing");
-  t.same(of(driver.certify(ballotOf("commit", second), [0, 1, 2]), "finalize"), []);
-  driver.certify(ballotOf("vote", third));
+  t.same(of(driver.certify(payloadOf("commit", first)), "finalize"), [], "an older CC adds nothing");
+  t.same(of(driver.certify(payloadOf("commit", second), [0, 1, 2]), "finalize"), []);
+  driver.certify(payloadOf("vote", third));
   t.same(
-    of(driver.certify(ballotOf("commit", third)), "finalize").map(({ blocks }) => blocks.map(({ header }) => header.height)),
+    of(driver.certify(payloadOf("commit", third)), "finalize").map(({ blocks }) => blocks.map(({ header }) => header.height)),
     [[3]],
   );
   t.equal(driver.core.status.finalHeight, 3);
@@ -226,19 +226,19 @@ t.test("R7: a block that lost is abandoned", async (t) => {
   driver.certify(timeoutOf(1));
   const winner = headerOver(undefined, 2, COUNT);
   driver.propose(winner, { justification: { timeoutCertificates: [driver.fixture.certificate(timeoutOf(1), [1, 2, 3])] } });
-  driver.certify(ballotOf("vote", winner));
-  const effects = driver.certify(ballotOf("commit", winner));
+  driver.certify(payloadOf("vote", winner));
+  const effects = driver.certify(payloadOf("commit", winner));
   t.same(of(effects, "abandon"), [{ type: "abandon", blockHashes: [hashHeader(first)] }]);
 });
 
 t.test("R7: a CC without its ancestry asks for it, says behind once, and finalizes when it came", async (t) => {
   const driver = createDriver();
   const third = headerOver(second, 3, COUNT);
-  const effects = driver.certify(ballotOf("commit", third));
+  const effects = driver.certify(payloadOf("commit", third));
   t.equal(of(effects, "behind").length, 1);
   t.same(of(driver.certify(timeoutOf(4)), "behind"), [], "once per CC");
   t.equal(driver.core.status.waitingFor, "certificates");
-  const certificate = driver.fixture.certificate(ballotOf("commit", second), [1, 2, 3]);
+  const certificate = driver.fixture.certificate(payloadOf("commit", second), [1, 2, 3]);
   const synced = driver.step({ type: "synced", headers: [first, second], certificate });
   t.same(of(synced, "finalize"), [], "the replica has finalized what it brought");
   const proposal = driver.fixture.propose(third, { parentCertificate: quorumOf(driver.fixture, second) });
@@ -250,7 +250,7 @@ t.test("R7: a CC without its ancestry asks for it, says behind once, and finaliz
 });
 
 t.test("R7: catch-up that does not extend our last final block, or does not end where its CC says, changes nothing", async (t) => {
-  const certificate = (header: typeof first) => createDriver().fixture.certificate(ballotOf("commit", header), [1, 2, 3]);
+  const certificate = (header: typeof first) => createDriver().fixture.certificate(payloadOf("commit", header), [1, 2, 3]);
   const gap = { ...second, height: Height.of(5) };
   const cases = [
     { name: "empty", headers: [], of: second },
@@ -273,8 +273,8 @@ t.test("R7: catch-up that does not extend our last final block, or does not end 
 t.test("observer: follows, forwards nothing, signs nothing, keeps no records", async (t) => {
   const driver = createDriver({ isObserver: true });
   driver.propose(first);
-  driver.certify(ballotOf("vote", first));
-  const effects = driver.certify(ballotOf("commit", first));
+  driver.certify(payloadOf("vote", first));
+  const effects = driver.certify(payloadOf("commit", first));
   t.equal(of(effects, "finalize").length, 1);
   driver.advance(100_000);
   for (const timer of ["view", "propose", "resend"] as const) driver.timer(timer);

@@ -8,15 +8,15 @@ import { Epoch, Height, TimestampMs, ValidatorIndex, View } from "../../types/id
 import { FUTURE_VIEWS_MAX } from "../../types/limits.ts";
 import type { Evidence } from "../../types/votes/evidence.ts";
 import { Signers } from "../../types/votes/validator_set.ts";
-import { type Ballot, type SignedVote, timeoutBallot } from "../../types/votes/vote.ts";
-import { ballotOf, createFixture, directly, headerOver, RELAY, SELF, timeoutOf } from "../support/consensus_fixture.ts";
+import { type SignedVote, timeoutPayload, type VotePayload } from "../../types/votes/vote.ts";
+import { createFixture, directly, headerOver, payloadOf, RELAY, SELF, timeoutOf } from "../support/consensus_fixture.ts";
 import { createDriver, of, signed } from "../support/core_driver.ts";
 import { fc } from "../support/seeded.ts";
 
 const COUNT = { count: 4 };
 const first = headerOver(undefined, 1, COUNT);
 const other = headerOver(undefined, 1, { ...COUNT, change: { timeMs: TimestampMs.plus(first.timeMs, 7) } });
-const ballot = ballotOf("vote", first);
+const payload = payloadOf("vote", first);
 /** Each validator's is spoilt in a byte of its own, so that two of them never cancel out. */
 const spoil = (vote: SignedVote): SignedVote => ({
   ...vote,
@@ -35,11 +35,11 @@ t.test("R3: a quorum is strictly more than two thirds of the weight, not of the 
         let weight = 0;
         for (const [index, own] of weights.entries()) {
           if (picks.next().value !== true) continue;
-          collector.put({ vote: fixture.vote(index, ballot), from: directly(index), isVerified: false });
+          collector.put({ vote: fixture.vote(index, payload), from: directly(index), isVerified: false });
           weight += own;
         }
         const isEnough = weight > 0 && BigInt(weight) * 3n > BigInt(total) * 2n;
-        return collector.hasQuorum(ballot) === isEnough && (collector.certify(ballot).certificate !== undefined) === isEnough;
+        return collector.hasQuorum(payload) === isEnough && (collector.certify(payload).certificate !== undefined) === isEnough;
       },
     ),
     { numRuns: 60 },
@@ -48,17 +48,17 @@ t.test("R3: a quorum is strictly more than two thirds of the weight, not of the 
 
 t.test("R3: certificates are refused for epoch, foreign bits, weight, signers that did not sign", async (t) => {
   const fixture = createFixture([1, 1, 1, 1]);
-  const good = fixture.certificate(ballot, [0, 1, 3]);
+  const good = fixture.certificate(payload, [0, 1, 3]);
   t.equal(isCertificateValid(good, fixture), true);
   const withSigners = (indices: number[]) => ({ ...good, signers: Signers.of(indices.map(ValidatorIndex.of)) });
   const cases = {
-    epoch: { ...good, ballot: { ...ballot, epoch: Epoch.of(1) } },
+    epoch: { ...good, ballot: { ...payload, epoch: Epoch.of(1) } },
     "foreign bit": withSigners([0, 1, 3, 9]),
-    weight: fixture.certificate(ballot, [0, 1]),
+    weight: fixture.certificate(payload, [0, 1]),
     "another signer": withSigners([0, 1, 2]),
     "one more signer": withSigners([0, 1, 2, 3]),
-    "another ballot": { ...good, ballot: { ...ballot, height: Height.of(2) } },
-    "another kind": { ...good, ballot: { ...ballot, kind: "commit" as const } },
+    "another ballot": { ...good, ballot: { ...payload, height: Height.of(2) } },
+    "another kind": { ...good, ballot: { ...payload, kind: "commit" as const } },
     "short bitfield": { ...good, signers: good.signers.slice(1) },
   };
   for (const [name, certificate] of Object.entries(cases)) t.equal(isCertificateValid(certificate, fixture), false, name);
@@ -68,12 +68,12 @@ t.test("R11: votes over direct links cost one aggregate check per certificate, a
   const driver = createDriver();
   driver.propose(first);
   const { counts } = driver.fixture.bls;
-  for (const validator of [1, 2, 3]) driver.vote(validator, ballot);
+  for (const validator of [1, 2, 3]) driver.vote(validator, payload);
   t.same([counts.verify, counts.verifyAggregate], [0, 1]);
-  driver.vote(0, ballot, SELF);
-  driver.vote(1, ballot);
-  driver.certify(ballot);
-  driver.certificate(driver.fixture.certificate(ballot, [0, 1, 2]), RELAY);
+  driver.vote(0, payload, SELF);
+  driver.vote(1, payload);
+  driver.certify(payload);
+  driver.certificate(driver.fixture.certificate(payload, [0, 1, 2]), RELAY);
   t.same([counts.verify, counts.verifyAggregate], [0, 1], "a known ballot is dropped by its id");
   t.equal(driver.core.status.view, 2);
 });
@@ -84,7 +84,7 @@ t.test("R11: a bad signature at quorum is found, dropped and blamed; the certifi
     fc.property(fc.uniqueArray(fc.integer({ min: 1, max: 6 }), { maxLength: 2 }), (badOnes) => {
       const driver = createDriver({ weights });
       const header = headerOver(undefined, 1, { count: 7 });
-      const target = ballotOf("vote", header);
+      const target = payloadOf("vote", header);
       driver.propose(header);
       driver.vote(0, target, SELF);
       const effects = [1, 2, 3, 4, 5, 6].flatMap((validator) => {
@@ -105,17 +105,17 @@ t.test("R11: a bad signature at quorum is found, dropped and blamed; the certifi
 t.test("R11: two bad signatures that cancel out still aggregate to what both signed; alone each proves nothing", async (t) => {
   const fixture = createFixture([1, 1, 1, 1]);
   const collector = createVoteCollector(fixture);
-  const [left, right] = [fixture.vote(1, ballot), fixture.vote(2, ballot)];
+  const [left, right] = [fixture.vote(1, payload), fixture.vote(2, payload)];
   const shift = (vote: SignedVote, by: number): SignedVote => {
     const signature = vote.signature.slice();
     const view = new DataView(signature.buffer);
     view.setUint32(4, (view.getUint32(4, true) + by) >>> 0, true);
     return { ...vote, signature };
   };
-  for (const vote of [fixture.vote(0, ballot), shift(left, 5), shift(right, -5)]) {
+  for (const vote of [fixture.vote(0, payload), shift(left, 5), shift(right, -5)]) {
     collector.put({ vote, from: directly(vote.validator), isVerified: false });
   }
-  const { certificate, bad } = collector.certify(ballot);
+  const { certificate, bad } = collector.certify(payload);
   t.equal(certificate !== undefined && isCertificateValid(certificate, fixture), true);
   t.same(bad, []);
   t.equal(collector.verify(shift(left, 5)), false);
@@ -124,9 +124,9 @@ t.test("R11: two bad signatures that cancel out still aggregate to what both sig
 t.test("R11: who once sent a bad signature is verified one by one from then on", async (t) => {
   const driver = createDriver();
   driver.propose(first);
-  driver.vote(1, ballot);
-  driver.vote(2, ballot);
-  driver.step({ type: "vote", from: directly(3), vote: spoil(driver.fixture.vote(3, ballot)) });
+  driver.vote(1, payload);
+  driver.vote(2, payload);
+  driver.step({ type: "vote", from: directly(3), vote: spoil(driver.fixture.vote(3, payload)) });
   const { counts } = driver.fixture.bls;
   const before = counts.verify;
   const effects = driver.step({ type: "vote", from: directly(3), vote: spoil(driver.fixture.vote(3, timeoutOf(1))) });
@@ -138,15 +138,15 @@ t.test("R11: a relayed vote is verified before it takes a slot, and displaces no
   const driver = createDriver();
   driver.propose(first);
   const { counts } = driver.fixture.bls;
-  const forged = driver.step({ type: "vote", from: RELAY, vote: spoil(driver.fixture.vote(3, ballot)) });
+  const forged = driver.step({ type: "vote", from: RELAY, vote: spoil(driver.fixture.vote(3, payload)) });
   t.match(of(forged, "penalize"), [{ sender: RELAY, reason: "invalidSignature" }]);
   t.equal(counts.verify, 1);
-  const impostor = driver.step({ type: "vote", from: directly(2), vote: spoil(driver.fixture.vote(3, ballot)) });
+  const impostor = driver.step({ type: "vote", from: directly(2), vote: spoil(driver.fixture.vote(3, payload)) });
   t.match(of(impostor, "penalize"), [{ sender: directly(2), reason: "invalidSignature" }]);
-  driver.vote(3, ballot);
-  const relayed = driver.vote(3, ballot, RELAY);
+  driver.vote(3, payload);
+  const relayed = driver.vote(3, payload, RELAY);
   t.same(relayed, [], "the slot is taken");
-  for (const validator of [1, 2]) driver.vote(validator, ballot);
+  for (const validator of [1, 2]) driver.vote(validator, payload);
   t.equal(driver.core.status.view, 2, "the genuine votes made the certificate");
 });
 
@@ -177,11 +177,11 @@ t.test("R10: a collector's slots are bounded by the window, whatever is sent", a
 });
 
 t.test("R12: two votes of one validator and view are evidence that stands by itself", async (t) => {
-  const pairs: [string, Ballot, Ballot][] = [
-    ["votes", ballotOf("vote", first), ballotOf("vote", other)],
-    ["commit votes", ballotOf("commit", first), ballotOf("commit", other)],
-    ["commit vote, then timeout", ballotOf("commit", first), timeoutOf(1)],
-    ["timeout, then commit vote", timeoutOf(1), ballotOf("commit", first)],
+  const pairs: [string, VotePayload, VotePayload][] = [
+    ["votes", payloadOf("vote", first), payloadOf("vote", other)],
+    ["commit votes", payloadOf("commit", first), payloadOf("commit", other)],
+    ["commit vote, then timeout", payloadOf("commit", first), timeoutOf(1)],
+    ["timeout, then commit vote", timeoutOf(1), payloadOf("commit", first)],
   ];
   for (const [name, left, right] of pairs) {
     const driver = createDriver();
@@ -194,27 +194,27 @@ t.test("R12: two votes of one validator and view are evidence that stands by its
   }
   const prolific = createDriver();
   for (let view = 1; view <= 5; view++) {
-    for (const header of [first, other]) prolific.vote(3, { ...ballotOf("vote", header), view: View.of(view) });
+    for (const header of [first, other]) prolific.vote(3, { ...payloadOf("vote", header), view: View.of(view) });
   }
   t.equal(of(prolific.effects, "persistEvidence").length, 1, "one proof is enough: an offender cannot fill our disk");
   const fine = createDriver();
-  fine.vote(3, ballotOf("vote", first));
+  fine.vote(3, payloadOf("vote", first));
   t.same(of(fine.vote(3, timeoutOf(1)), "persistEvidence"), [], "a vote and a timeout are no fault");
 });
 
 t.test("R12: nobody is accused on a signature that was not verified, and the genuine vote wins the slot", async (t) => {
   const driver = createDriver();
   driver.propose(first);
-  driver.step({ type: "vote", from: directly(3), vote: spoil(driver.fixture.vote(3, ballotOf("vote", other))) });
-  const effects = driver.vote(3, ballot);
+  driver.step({ type: "vote", from: directly(3), vote: spoil(driver.fixture.vote(3, payloadOf("vote", other))) });
+  const effects = driver.vote(3, payload);
   t.same(of(effects, "persistEvidence"), []);
   t.match(of(effects, "penalize"), [{ sender: directly(3), reason: "invalidSignature" }]);
-  for (const validator of [1, 2]) driver.vote(validator, ballot);
+  for (const validator of [1, 2]) driver.vote(validator, payload);
   t.equal(driver.core.status.view, 2, "the genuine one was counted");
   const late = createDriver();
-  late.vote(3, ballot);
+  late.vote(3, payload);
   t.same(
-    of(late.step({ type: "vote", from: directly(3), vote: spoil(late.fixture.vote(3, ballotOf("vote", other))) }), "persistEvidence"),
+    of(late.step({ type: "vote", from: directly(3), vote: spoil(late.fixture.vote(3, payloadOf("vote", other))) }), "persistEvidence"),
     [],
   );
 });
@@ -238,18 +238,18 @@ t.test("R12: validateEvidence refuses what proves nothing", async (t) => {
   const double = (left: SignedVote, right: SignedVote): Evidence => ({ type: "doubleVote", first: left, second: right });
   const header = (of: typeof first) => ({ header: of, signature: fixture.sign(of) });
   const cases: Record<string, Evidence> = {
-    "the same vote twice": double(fixture.vote(1, ballot), fixture.vote(1, ballot)),
-    "two validators": double(fixture.vote(1, ballot), fixture.vote(2, ballotOf("vote", other))),
+    "the same vote twice": double(fixture.vote(1, payload), fixture.vote(1, payload)),
+    "two validators": double(fixture.vote(1, payload), fixture.vote(2, payloadOf("vote", other))),
     "two views": double(fixture.vote(1, timeoutOf(1)), fixture.vote(1, timeoutOf(2))),
-    "vote and timeout": double(fixture.vote(1, ballot), fixture.vote(1, timeoutOf(1))),
-    "forged signature": double(fixture.vote(1, ballot), spoil(fixture.vote(1, ballotOf("vote", other)))),
+    "vote and timeout": double(fixture.vote(1, payload), fixture.vote(1, timeoutOf(1))),
+    "forged signature": double(fixture.vote(1, payload), spoil(fixture.vote(1, payloadOf("vote", other)))),
     "another epoch": double(
-      fixture.vote(1, { ...ballot, epoch: Epoch.of(2) }),
-      fixture.vote(1, { ...ballotOf("vote", other), epoch: Epoch.of(2) }),
+      fixture.vote(1, { ...payload, epoch: Epoch.of(2) }),
+      fixture.vote(1, { ...payloadOf("vote", other), epoch: Epoch.of(2) }),
     ),
     "unknown validator": double(
-      { ...fixture.vote(1, ballot), validator: ValidatorIndex.of(9) },
-      { ...fixture.vote(1, ballotOf("vote", other)), validator: ValidatorIndex.of(9) },
+      { ...fixture.vote(1, payload), validator: ValidatorIndex.of(9) },
+      { ...fixture.vote(1, payloadOf("vote", other)), validator: ValidatorIndex.of(9) },
     ),
     "one proposal twice": { type: "doubleProposal", first: header(first), second: header(first) },
     "two leaders": { type: "doubleProposal", first: header(first), second: header({ ...other, proposer: ValidatorIndex.of(2) }) },
@@ -262,7 +262,7 @@ t.test("R13: votes, certificates and proposals of another epoch are not looked a
   const driver = createDriver();
   const foreign = createFixture([1, 1, 1, 1], Epoch.of(1));
   const header = { ...first, epoch: Epoch.of(1) };
-  const timeout = timeoutBallot(Epoch.of(1), View.of(1));
+  const timeout = timeoutPayload(Epoch.of(1), View.of(1));
   for (const validator of [1, 2, 3])
     t.same(driver.step({ type: "vote", from: directly(validator), vote: foreign.vote(validator, timeout) }), []);
   t.same(driver.certificate(foreign.certificate(timeout, [1, 2, 3])), []);
@@ -272,7 +272,7 @@ t.test("R13: votes, certificates and proposals of another epoch are not looked a
 
 t.test("certificates: an invalid one is its sender's fault; timeouts of views that we left are not even verified", async (t) => {
   const driver = createDriver();
-  const forged = { ...driver.fixture.certificate(ballot, [1, 2, 3]), signature: driver.fixture.vote(1, ballot).signature };
+  const forged = { ...driver.fixture.certificate(payload, [1, 2, 3]), signature: driver.fixture.vote(1, payload).signature };
   t.match(of(driver.certificate(forged, RELAY), "penalize"), [{ sender: RELAY, reason: "invalidCertificate" }]);
   driver.certify(timeoutOf(5));
   const { verifyAggregate } = driver.fixture.bls.counts;
@@ -288,20 +288,20 @@ t.test("heardFrom and status: who spoke lately, and what is missing", async (t) 
   driver.step({ type: "work", isAvailable: true });
   t.equal(driver.core.status.waitingFor, "proposal");
   driver.propose(first);
-  driver.vote(3, ballotOf("vote", first));
+  driver.vote(3, payloadOf("vote", first));
   t.match(driver.core.status, { waitingFor: "votes", awaitedVotes: { kind: "vote", view: 1, from: [3] } });
   driver.step({ type: "work", isAvailable: false });
-  driver.certify(ballotOf("vote", first));
-  driver.vote(2, ballotOf("commit", first));
+  driver.certify(payloadOf("vote", first));
+  driver.vote(2, payloadOf("commit", first));
   t.match(driver.core.status, { waitingFor: "votes", awaitedVotes: { kind: "commit", view: 1, from: [2] } });
-  driver.certify(ballotOf("commit", first));
+  driver.certify(payloadOf("commit", first));
   t.match(driver.core.status, { waitingFor: "idle", awaitedVotes: undefined });
 });
 
 t.test("FF15: without fast finality a pair with a fast vote is no evidence, and does not shield its signer", async (t) => {
   const evidenceOf = (driver: ReturnType<typeof createDriver>) => {
-    for (const ballot of [ballotOf("fastVote", first), ballotOf("fastVote", other), timeoutOf(1), ballotOf("commit", first)])
-      driver.vote(3, ballot);
+    for (const payload of [payloadOf("fastVote", first), payloadOf("fastVote", other), timeoutOf(1), payloadOf("commit", first)])
+      driver.vote(3, payload);
     return of(driver.effects, "persistEvidence").map(({ evidence }) => [evidence.first.ballot.kind, evidence.second.ballot.kind]);
   };
   t.same(evidenceOf(createDriver()), [["timeout", "commit"]]);

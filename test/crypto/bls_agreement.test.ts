@@ -4,17 +4,17 @@
 import { bls12_381 } from "@noble/curves/bls12-381.js";
 import fc from "fast-check";
 import t from "tap";
-import { createBlstSuite } from "../../crypto/bls_blst.ts";
-import { createNobleSuite } from "../../crypto/bls_noble.ts";
+import { createBlstBackend } from "../../crypto/bls_blst.ts";
+import { createNobleBackend } from "../../crypto/bls_noble.ts";
 import { BLS_GROUP_ORDER, possessionMessage } from "../../crypto/bls_scalar.ts";
 import { AssertionError } from "../../types/assert.ts";
+import type { BlsBackend, BlsSignatureSet } from "../../types/backends.ts";
 import { asciiBytes, fromHex, toHex } from "../../types/bytes.ts";
-import type { BlsSignatureSet, BlsSuite } from "../../types/suites.ts";
 import { bytesOf } from "../support/arbitraries.ts";
 import { holds } from "../support/property.ts";
 
-const blst = createBlstSuite();
-const noble = createNobleSuite();
+const blst = createBlstBackend();
+const noble = createNobleBackend();
 const suites = [blst, noble];
 const FIELD_PRIME = bls12_381.fields.Fp.ORDER;
 const MESSAGE = asciiBytes("message");
@@ -32,7 +32,7 @@ function negated(point: Uint8Array): Uint8Array {
 }
 
 /** What both suites answer; "differ" when they do not agree. */
-function both<T extends string | boolean | undefined>(ask: (suite: BlsSuite) => T): T | "differ" {
+function both<T extends string | boolean | undefined>(ask: (suite: BlsBackend) => T): T | "differ" {
   const answer = ask(blst);
   return answer === ask(noble) ? answer : "differ";
 }
@@ -42,7 +42,7 @@ const hexOf = (bytes: Uint8Array | undefined): string | undefined => (bytes === 
 t.test("deriveSecretKey: any seed of 32 bytes or more, both suites derive, sign and prove byte for byte alike", async (t) => {
   const inputs = fc.property(fc.uint8Array({ minLength: 32, maxLength: 80 }), fc.uint8Array({ maxLength: 200 }), (seed, message) => {
     const secretKey = blst.deriveSecretKey(seed);
-    const outputs = (suite: BlsSuite): string =>
+    const outputs = (suite: BlsBackend): string =>
       [suite.deriveSecretKey(seed), suite.publicKeyOf(secretKey), suite.sign(secretKey, message), suite.provePossession(secretKey)]
         .map(hexOf)
         .join();

@@ -5,8 +5,8 @@ import { expand_message_xmd } from "@noble/curves/abstract/hash-to-curve.js";
 import { bls12_381 } from "@noble/curves/bls12-381.js";
 import { sha256 } from "@noble/hashes/sha2.js";
 import t from "tap";
-import { createBlstSuite } from "../../crypto/bls_blst.ts";
-import { createNobleSuite } from "../../crypto/bls_noble.ts";
+import { createBlstBackend } from "../../crypto/bls_blst.ts";
+import { createNobleBackend } from "../../crypto/bls_noble.ts";
 import { BLS_SIGNATURE_DST } from "../../crypto/bls_scalar.ts";
 import { asciiBytes, fromHex, toHex } from "../../types/bytes.ts";
 import { readVectors } from "../support/vectors.ts";
@@ -17,7 +17,7 @@ interface Case<Input, Output> {
   readonly output: Output;
 }
 
-const suites = [createBlstSuite(), createNobleSuite()];
+const suites = [createBlstBackend(), createNobleBackend()];
 const bytes = (text: string): Uint8Array => fromHex(text.replace(/^0x/, ""));
 const hex = (value: Uint8Array | undefined): string | null => (value === undefined ? null : `0x${toHex(value)}`);
 

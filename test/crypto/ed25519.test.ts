@@ -24,7 +24,7 @@ const littleEndian = (value: bigint): Uint8Array =>
 const toBigint = (bytes: Uint8Array): bigint => BigInt(`0x${toHex(bytes.slice().reverse())}`);
 
 /** The common verdict; "differ" when the implementations disagree. */
-function verdict(publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array): boolean | "differ" {
+function resultOf(publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array): boolean | "differ" {
   const bySodium = sodium.verifyEd25519(publicKey, message, signature);
   return bySodium === noble.verifyEd25519(publicKey, message, signature) ? bySodium : "differ";
 }
@@ -145,15 +145,15 @@ t.test("signEd25519: RFC 8032 vectors, both implementations make the key and sig
       t.equal(toHex(suite.ed25519PublicKeyOf(fromHex(seed))), publicKey);
       t.equal(toHex(suite.signEd25519(fromHex(seed), fromHex(message))), signature);
     }
-    t.equal(verdict(fromHex(publicKey), fromHex(message), fromHex(signature)), true);
+    t.equal(resultOf(fromHex(publicKey), fromHex(message), fromHex(signature)), true);
   }
 });
 
 t.test("verifyEd25519: published edge cases, only the one with the cofactorless equation is accepted", async (t) => {
-  const verdicts = SPECCHECK.map(([what, message, key, signature]) => [what, verdict(fromHex(key), fromHex(message), fromHex(signature))]);
+  const results = SPECCHECK.map(([what, message, key, signature]) => [what, resultOf(fromHex(key), fromHex(message), fromHex(signature))]);
   const accepted = "mixed A, mixed R, cofactorless holds";
   t.strictSame(
-    verdicts,
+    results,
     SPECCHECK.map(([what]) => [what, what === accepted]),
   );
 });
@@ -170,7 +170,7 @@ t.test("verifyEd25519: all 64 pairs of torsion parts, the verdict is that of the
       const challenge = toBigint(sha512(concatBytes([nonce, publicKey, message]))) % ORDER;
       const signature = concatBytes([nonce, littleEndian((r + challenge * a) % ORDER)]);
       const isCofactorless = (BigInt(j) + challenge * BigInt(i)) % 8n === 0n;
-      if (verdict(publicKey, message, signature) !== isCofactorless) wrong.push({ i, j });
+      if (resultOf(publicKey, message, signature) !== isCofactorless) wrong.push({ i, j });
       if (isCofactorless) accepted++;
     }
   }
@@ -200,7 +200,7 @@ t.test("verifyEd25519: small-order key or R in every encoding and sign, refused 
 
 t.test("verifyEd25519: small-order key and R that satisfy the equation, refused", async (t) => {
   // With A and R in the torsion group and S = 0, the equation needs j + k·i = 0 mod 8; the message is searched for.
-  const verdicts: unknown[] = [];
+  const results: unknown[] = [];
   for (let i = 0; i < 8; i++) {
     for (let j = 0; j < 8; j++) {
       const [publicKey, nonce] = [torsion(i).toBytes(), torsion(j).toBytes()];
@@ -208,13 +208,13 @@ t.test("verifyEd25519: small-order key and R that satisfy the equation, refused"
         const message = Uint8Array.of(attempt);
         const challenge = toBigint(sha512(concatBytes([nonce, publicKey, message]))) % ORDER;
         if ((BigInt(j) + challenge * BigInt(i)) % 8n !== 0n) continue;
-        verdicts.push(verdict(publicKey, message, concatBytes([nonce, littleEndian(0n)])));
+        results.push(resultOf(publicKey, message, concatBytes([nonce, littleEndian(0n)])));
         break;
       }
     }
   }
-  t.ok(verdicts.length > 20, "cases were found");
-  t.strictSame(verdicts, Array(verdicts.length).fill(false));
+  t.ok(results.length > 20, "cases were found");
+  t.strictSame(results, Array(results.length).fill(false));
 });
 
 t.test("isEd25519InputStrict: y from p to 2^255 − 1 refused in key and R, p − 2 allowed", async (t) => {
@@ -242,8 +242,8 @@ t.test("verifyEd25519: S replaced by S + L, refused", async (t) => {
   const message = Uint8Array.of(1, 2, 3);
   const signature = sodium.signEd25519(seed, message);
   const malleated = concatBytes([signature.subarray(0, 32), littleEndian(toBigint(signature.subarray(32)) + ORDER)]);
-  t.equal(verdict(sodium.ed25519PublicKeyOf(seed), message, signature), true);
-  t.equal(verdict(sodium.ed25519PublicKeyOf(seed), message, malleated), false);
+  t.equal(resultOf(sodium.ed25519PublicKeyOf(seed), message, signature), true);
+  t.equal(resultOf(sodium.ed25519PublicKeyOf(seed), message, malleated), false);
 });
 
 t.test("verifyEd25519: wrong lengths of key and signature, refused without a throw", async (t) => {
@@ -254,8 +254,8 @@ t.test("verifyEd25519: wrong lengths of key and signature, refused without a thr
   const signatures = [new Uint8Array(0), signature.subarray(0, 63), concatBytes([signature, Uint8Array.of(0)])];
   t.strictSame(
     [
-      ...keys.map((bytes) => verdict(bytes, Uint8Array.of(1), signature)),
-      ...signatures.map((bytes) => verdict(key, Uint8Array.of(1), bytes)),
+      ...keys.map((bytes) => resultOf(bytes, Uint8Array.of(1), signature)),
+      ...signatures.map((bytes) => resultOf(key, Uint8Array.of(1), bytes)),
     ],
     Array(6).fill(false),
   );
@@ -278,8 +278,8 @@ t.test("signEd25519: random seeds and messages, byte-identical and accepted; any
       if (toHex(noble.ed25519PublicKeyOf(seed)) !== toHex(key) || toHex(noble.signEd25519(seed, message)) !== toHex(signature))
         return false;
       const flipped = (bytes: Uint8Array, name: string) => (part === name ? flipBit(bytes, at % (8 * bytes.length)) : bytes);
-      const altered = verdict(flipped(key, "key"), flipped(message, "message"), flipped(signature, "signature"));
-      return verdict(key, message, signature) === true && altered === false;
+      const altered = resultOf(flipped(key, "key"), flipped(message, "message"), flipped(signature, "signature"));
+      return resultOf(key, message, signature) === true && altered === false;
     }),
     30,
   );
@@ -292,7 +292,7 @@ t.test("verifyEd25519: random bytes as key and signature, refused by both", asyn
       fc.uint8Array({ maxLength: 33 }),
       fc.uint8Array({ maxLength: 40 }),
       fc.uint8Array({ maxLength: 65 }),
-      (...input) => verdict(...input) === false,
+      (...input) => resultOf(...input) === false,
     ),
     100,
   );
@@ -302,7 +302,7 @@ t.test("verifyEd25519: random bytes as key and signature, refused by both", asyn
       bytesOf(32),
       bytesOf(8),
       bytesOf(63),
-      (key, message, start) => verdict(key, message, concatBytes([start, Uint8Array.of(0)])) === false,
+      (key, message, start) => resultOf(key, message, concatBytes([start, Uint8Array.of(0)])) === false,
     ),
     60,
   );

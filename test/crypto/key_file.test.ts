@@ -2,7 +2,7 @@
 
 import fc from "fast-check";
 import t from "tap";
-import { createBlstSuite } from "../../crypto/bls_blst.ts";
+import { createBlstBackend } from "../../crypto/bls_blst.ts";
 import { ed25519PublicKeyOf } from "../../crypto/ed25519_sodium.ts";
 import {
   KEY_FILE_COST_MAX,
@@ -17,7 +17,7 @@ import { toHex } from "../../types/bytes.ts";
 import { bytesOf } from "../support/arbitraries.ts";
 import { holds } from "../support/property.ts";
 
-const blst = createBlstSuite();
+const blst = createBlstBackend();
 const keys = {
   blsSecretKey: blst.deriveSecretKey(new Uint8Array(32).fill(1)),
   ed25519Seed: new Uint8Array(32).fill(2),

@@ -20,22 +20,22 @@ import { t } from "../../types/schema/index.ts";
 import { bytesOfChunk } from "../../types/sync/chunk.ts";
 import { OPERATION_BYTES, type Operation, operationFromSsz, operationToSsz, operationType } from "../../types/transactions/transaction.ts";
 import { plans, signedPlans } from "../conformance/module_samples.ts";
-import { BOB } from "../ledger/ledger_world.ts";
-import { call, erase, ModuleWorld, notes, write } from "../ledger/modules/module_world.ts";
+import { BOB } from "../ledger/ledger_fixture.ts";
+import { call, erase, ModuleFixture, notes, write } from "../ledger/modules/module_fixture.ts";
 import { binaryTarget, type Target } from "./target.ts";
 import { codecCheck } from "./wire_targets.ts";
 
 export function moduleTargets(): readonly Target[] {
-  const world = ModuleWorld.withNotes();
-  world.send([...[30, 10, 20, 40].flatMap((number) => write(number)), ...erase(20), ...erase(40)]);
-  const snapshot = world.ledger.snapshot();
+  const fixture = ModuleFixture.withNotes();
+  fixture.send([...[30, 10, 20, 40].flatMap((number) => write(number)), ...erase(20), ...erase(40)]);
+  const snapshot = fixture.ledger.snapshot();
   const records = [
     { sequence: 4, pending: plans[1], last: { plan: plans[0], isApplied: true } },
     { sequence: 0, pending: undefined, last: undefined },
   ];
   const checkManifest = (manifest: Uint8Array): boolean => {
     codecCheck(MANIFEST_CODECS[2])(manifest);
-    const isPlanned = world.ledger.planOf(manifest, snapshot.root) !== undefined;
+    const isPlanned = fixture.ledger.planOf(manifest, snapshot.root) !== undefined;
     assert(isPlanned === bytesEqual(manifest, snapshot.manifest), "a state has one manifest");
     return isPlanned;
   };
@@ -43,8 +43,8 @@ export function moduleTargets(): readonly Target[] {
     binaryTarget("modules/manifest", [snapshot.manifest], checkManifest),
     binaryTarget("modules/upgrade-record", records.map(upgradeRecordCodec.encode), codecCheck(upgradeRecordCodec)),
     binaryTarget("modules/table-page", [bytesOfChunk(snapshot.chunks.at(-2)).slice()], checkPage),
-    proofTarget(world),
-    slotsTarget(world),
+    proofTarget(fixture),
+    slotsTarget(fixture),
     argumentsTarget(),
   ];
 }
@@ -64,14 +64,14 @@ function checkPage(page: Uint8Array): boolean {
 
 const BATCH = new HashBatch(wasmPairHasher);
 
-function proofTarget(world: ModuleWorld): Target {
-  const { root, modules } = world.ledger.query("frozenState");
+function proofTarget(fixture: ModuleFixture): Target {
+  const { root, modules } = fixture.ledger.query("frozenState");
   const samples = [5, 10, 20, 50].map((number) => {
     const { value, proof: bytes } = modules.prove("notes", "pages", { number });
     const check = (proof: Uint8Array): boolean => {
-      const verdict = verifyTableProof({ root, api: notes, table: notes.tables.pages, key: { number }, proof });
-      assert(!verdict.ok || isDeepStrictEqual(verdict.value, value), "a proof that passes shows the true value");
-      return verdict.ok;
+      const outcome = verifyTableProof({ root, api: notes, table: notes.tables.pages, key: { number }, proof });
+      assert(!outcome.ok || isDeepStrictEqual(outcome.value, value), "a proof that passes shows the true value");
+      return outcome.ok;
     };
     return { bytes, check };
   });
@@ -82,7 +82,7 @@ const bytesOfSlots = (slots: readonly Operation[]): Uint8Array =>
   concatBytes(slots.map((slot) => operationType.serialize(operationToSsz(slot))));
 
 /** Any slots are executed without a throw, and a run that decodes has one encoding. */
-function slotsTarget(world: ModuleWorld): Target {
+function slotsTarget(fixture: ModuleFixture): Target {
   const samples = [write(7), erase(10), call(notes, "refund", { to: BOB, amount: 1n }), planOperations(signedPlans[0])].map(bytesOfSlots);
   return binaryTarget("modules/slots", samples, (bytes) => {
     const slots = Array.from({ length: Math.min(64, Math.floor(bytes.length / OPERATION_BYTES)) }, (_, index) => {
@@ -91,8 +91,8 @@ function slotsTarget(world: ModuleWorld): Target {
       return operationFromSsz(operationType.deserialize(slot));
     });
     if (slots.length === 0) return false;
-    const groups = [{ transactions: [world.transaction(slots, BOB, 0)], isAllOrNone: false }];
-    const [{ result }] = world.ledger.query("dryRun", { ...world.block(), payee: BOB, groups });
+    const groups = [{ transactions: [fixture.transaction(slots, BOB, 0)], isAllOrNone: false }];
+    const [{ result }] = fixture.ledger.query("dryRun", { ...fixture.block(), payee: BOB, groups });
     assert(result.receipts[0].operationCodes.length === slots.length, "each slot has a result");
     const long = decodeLongOperation(slots);
     const unlinked = slots.map((slot) => ({ ...slot, flags: 0 }));

@@ -38,20 +38,20 @@ const BYTE_EDITS: readonly Edit[] = [
   editInteger,
   (bytes, prng) => overwrite(bytes, positionIn(bytes, prng), prng.bytes(spanOf(prng))),
   (bytes, prng) => overwrite(bytes, positionIn(bytes, prng), new Uint8Array(spanOf(prng)).fill(pick([0, 255], prng))),
-  (bytes, prng, donor) => overwrite(bytes, positionIn(bytes, prng), pieceOf(donor, prng)),
+  (bytes, prng, donor) => overwrite(bytes, positionIn(bytes, prng), chunkOf(donor, prng)),
   (bytes, prng) => bytes.slice(0, prng.below(bytes.length)),
   (bytes, prng) => splice(bytes, { at: positionIn(bytes, prng), removed: spanOf(prng) }, new Uint8Array(0)),
-  (bytes, prng, donor) => splice(bytes, { at: prng.below(bytes.length + 1), removed: 0 }, pieceOf(donor, prng)),
+  (bytes, prng, donor) => splice(bytes, { at: prng.below(bytes.length + 1), removed: 0 }, chunkOf(donor, prng)),
   (bytes, prng, donor) => concatBytes([bytes.subarray(0, positionIn(bytes, prng)), donor.subarray(positionIn(donor, prng))]),
   (bytes, prng) => concatBytes([bytes, prng.bytes(spanOf(prng))]),
-  repeatPiece,
+  repeatChunk,
 ];
 
 /** Versions, counts and offsets stand near the start, so every third edit goes there. */
 const positionIn = ({ length }: Uint8Array, prng: Prng): number => prng.below(prng.below(3) === 0 ? Math.min(length, 64) : length);
 const spanOf = (prng: Prng): number => pick([1, 1, 2, 3, 4, 8, 16, 32, 33, 64], prng);
 
-function pieceOf(bytes: Uint8Array, prng: Prng): Uint8Array {
+function chunkOf(bytes: Uint8Array, prng: Prng): Uint8Array {
   const at = positionIn(bytes, prng);
   return bytes.subarray(at, at + spanOf(prng));
 }
@@ -85,7 +85,7 @@ function editInteger(bytes: Uint8Array, prng: Prng): Uint8Array {
 }
 
 /** Long lists, long texts and deep nesting. */
-function repeatPiece(bytes: Uint8Array, prng: Prng): Uint8Array {
+function repeatChunk(bytes: Uint8Array, prng: Prng): Uint8Array {
   const at = positionIn(bytes, prng);
   const piece = bytes.subarray(at, at + spanOf(prng));
   const count = Math.min(2 ** prng.below(17), REPEATED_BYTES_MAX / Math.max(1, piece.length));

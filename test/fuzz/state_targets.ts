@@ -9,7 +9,7 @@ import { restoreState, takeSnapshot } from "../../ledger/snapshot.ts";
 import { wasmPairHasher } from "../../ledger/tables/pair_hasher_wasm.ts";
 import { RECORD_BYTES } from "../../ledger/tables/record_layout.ts";
 import { PAGE_RECORDS } from "../../ledger/tables/record_table.ts";
-import { cancel, MarketWorld, marketGenesis, rests, takes } from "../../modules/markets/test/market_world.ts";
+import { cancel, MarketFixture, marketGenesis, rests, takes } from "../../modules/markets/test/market_fixture.ts";
 import { createFastSealing } from "../../simulator/cluster/fast_sealing.ts";
 import type { StateSnapshot } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
@@ -19,7 +19,7 @@ import { decodeMarketEvents, encodeMarketEvent, type MarketEvent } from "../../t
 import { bytesOfChunk } from "../../types/sync/chunk.ts";
 import { domain, header, validatorSet } from "../conformance/samples.ts";
 import { createNetwork, dueOf } from "../engine/sealing/keygen/network.ts";
-import { ALICE, BOB } from "../ledger/ledger_world.ts";
+import { ALICE, BOB } from "../ledger/ledger_fixture.ts";
 import { STATES } from "../support/modules.ts";
 import { binaryTarget, roundTrip, type Sample, type Target } from "./target.ts";
 import { codecCheck } from "./wire_targets.ts";
@@ -29,15 +29,15 @@ export function stateTargets(): readonly Target[] {
 }
 
 function ledgerTargets(): readonly Target[] {
-  const world = new MarketWorld().open();
+  const fixture = new MarketFixture().open();
   const events = [
-    world.mustRun({ open: [[ALICE, rests(1, "sell", 10_000, 500), rests(2, "sell", 10_001, 500)]] }),
-    world.mustRun({ open: [[BOB, takes(1, "buy", 10_000, 200)]] }),
-    world.mustRun({ open: [[ALICE, cancel(2)]] }),
+    fixture.mustRun({ open: [[ALICE, rests(1, "sell", 10_000, 500), rests(2, "sell", 10_001, 500)]] }),
+    fixture.mustRun({ open: [[BOB, takes(1, "buy", 10_000, 200)]] }),
+    fixture.mustRun({ open: [[ALICE, cancel(2)]] }),
   ].map((outcome) => encodeEvents(outcome.events));
-  const taken = world.ledger.snapshot();
+  const taken = fixture.ledger.snapshot();
   const snapshot = { ...taken, chunks: taken.chunks.map((chunk) => bytesOfChunk(chunk).slice()) };
-  const ledger = world.create();
+  const ledger = fixture.create();
   const restores = (changed: StateSnapshot): boolean => {
     if (!ledger.restore(changed)) return false;
     assert(ledger.snapshot().root === snapshot.root, "a restored ledger has the root of its snapshot");
@@ -60,20 +60,20 @@ function ledgerTargets(): readonly Target[] {
   return [
     binaryTarget("snapshot/manifest", [snapshot.manifest], checkManifest),
     { name: "snapshot/page", isText: false, cases: 10, samples: pages },
-    { name: "snapshot/page-rehashed", isText: false, cases: 10, samples: pagesBeneathRoot(world, snapshot) },
+    { name: "snapshot/page-rehashed", isText: false, cases: 10, samples: pagesBeneathRoot(fixture, snapshot) },
     binaryTarget("snapshot/market-events", events, roundTrip(decodeMarketEvents, encodeEvents)),
   ];
 }
 
 /** A page is put into a state by force, and the snapshot of that state has a root that fits. So the checks behind the root are reached. */
-function pagesBeneathRoot(world: MarketWorld, snapshot: StateSnapshot): readonly Sample[] {
-  const { chainId } = world.ledger;
+function pagesBeneathRoot(fixture: MarketFixture, snapshot: StateSnapshot): readonly Sample[] {
+  const { chainId } = fixture.ledger;
   const genesis = marketGenesis();
   const options = { genesis, chainId, modules: STATES, limits: LEDGER_LIMITS, hasher: wasmPairHasher, indexSeed: new Uint8Array(32) };
   const valid = restoreState(snapshot, options);
   const [validMeta, validEdge] = [valid?.storeIn("markets")?.meta, valid?.history?.edge()];
   assert(valid !== undefined && validMeta !== undefined && validEdge !== undefined, "the sample snapshot is restored");
-  const ledger = world.create();
+  const ledger = fixture.create();
   const pages = snapshot.chunks.map(bytesOfChunk);
   assert(pages.length === valid.tables.length, "each table of the sample has one page");
   return pages.map((bytes, replaced) => ({

@@ -28,12 +28,12 @@ import * as epochs from "../conformance/epoch_samples.ts";
 import { GOLDEN_CODECS, GOLDEN_MESSAGES } from "../conformance/golden.ts";
 import * as samples from "../conformance/samples.ts";
 import * as sealed from "../conformance/sealed_samples.ts";
-import { ALICE, CAROL, FEE_ASSET, LedgerWorld } from "../ledger/ledger_world.ts";
+import { ALICE, CAROL, FEE_ASSET, LedgerFixture } from "../ledger/ledger_fixture.ts";
 import { WIRE_TYPES, type WireType } from "../support/wire_types.ts";
 import { binaryTarget, type Check, roundTrip, type Target } from "./target.ts";
 
 export function wireTargets(): readonly Target[] {
-  const { ledger } = new LedgerWorld();
+  const { ledger } = new LedgerFixture();
   const proofs = [ALICE, CAROL].map((account) => ledger.query("accountProof", { account, asset: FEE_ASSET }).proof);
   const responses = samples.syncResponses.map((response) => syncResponseCodec.encode(response));
   const inPlace = roundTrip(acceptedBy(decodeResponseInPlace), (response) => concatBytes(encodeResponseInPlace(response)));

@@ -6,23 +6,23 @@ import { createLedger, type Ledger } from "../../ledger/ledger.ts";
 import type { ModuleHooks } from "../../ledger/modules/hooks.ts";
 import type { ModuleState } from "../../ledger/modules/interface.ts";
 import { createNullApplication } from "../../ledger/null_application.ts";
-import { marketGenesis, PARAMETERS } from "../../modules/markets/test/market_world.ts";
+import { marketGenesis, PARAMETERS } from "../../modules/markets/test/market_fixture.ts";
 import { type AccountId, Height, TimestampMs } from "../../types/ids.ts";
 import { DEFAULT_MEMBERS_PARAMETERS } from "../../types/members/members.ts";
 import { defineModule } from "../../types/modules/declaration.ts";
 import type { LegacyPlacement } from "../../types/modules/legacy.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
 import { STATES } from "../support/modules.ts";
-import { ALICE, BOB, GENESIS_TIME_MS, LedgerWorld, operation, testGenesis, transfer } from "./ledger_world.ts";
+import { ALICE, BOB, GENESIS_TIME_MS, LedgerFixture, operation, testGenesis, transfer } from "./ledger_fixture.ts";
 
-const world = new LedgerWorld();
-const { genesis, chainId } = world;
+const fixture = new LedgerFixture();
+const { genesis, chainId } = fixture;
 const slotOf = (kind: number): Operation => ({ ...operation("transfer"), kind });
 
 /** Executes the next block with one transaction, and returns the names of its codes. */
 function run(ledger: Ledger, sender: AccountId, operations: readonly Operation[]): readonly string[] {
   const height = Height.next(ledger.height);
-  const transactions = [world.parse(world.payload(sender, operations, { nonce: height }))];
+  const transactions = [fixture.parse(fixture.payload(sender, operations, { nonce: height }))];
   const [receipt] = ledger.execute({
     height,
     timeMs: TimestampMs.of(GENESIS_TIME_MS + height),
@@ -110,11 +110,11 @@ t.test("L28: a genesis that activates a module which is not in the list is refus
 });
 
 t.test("L29: query: an application without fees, bidders or candidates gives empty answers", async (t) => {
-  const transaction = world.parse(world.payload(ALICE, [transfer(BOB, 5n)]));
+  const transaction = fixture.parse(fixture.payload(ALICE, [transfer(BOB, 5n)]));
   const nothing = createNullApplication({ chainId });
   t.same([nothing.query("fees", transaction), nothing.query("spending", transaction)], [{ fee: 0n, offered: 0n }, 0n]);
-  t.equal(world.ledger.query("spending", transaction), 5n);
-  for (const application of [nothing, world.ledger]) {
+  t.equal(fixture.ledger.query("spending", transaction), 5n);
+  for (const application of [nothing, fixture.ledger]) {
     const { activation, all, convictions, epochDigest } = application.query("candidates");
     t.strictSame([activation, all, convictions, epochDigest], [undefined, [], [], undefined]);
     t.equal(application.query("bidder", ALICE), undefined);
@@ -129,5 +129,5 @@ t.test("L29: spending adds up transfers of every size in the fee asset, and no o
     operation("void", { amount: 5n }),
   ];
   const sum = amounts.reduce((total, amount) => total + amount);
-  t.equal(world.ledger.query("spending", world.parse(world.payload(ALICE, operations))), sum);
+  t.equal(fixture.ledger.query("spending", fixture.parse(fixture.payload(ALICE, operations))), sum);
 });

@@ -5,15 +5,15 @@ import { chainIdOf } from "../../crypto/hashes.ts";
 import { createLedger } from "../../ledger/ledger.ts";
 import { WrongInheritance } from "../../ledger/modules/hooks.ts";
 import { marketsOf } from "../../modules/markets/state/index.ts";
-import { CASH, describe, endsOf, MarketWorld, marketGenesis, order } from "../../modules/markets/test/market_world.ts";
+import { CASH, describe, endsOf, MarketFixture, marketGenesis, order } from "../../modules/markets/test/market_fixture.ts";
 import { FUNDS, idOf, MemberChain } from "../../modules/members/test/member_chain.ts";
 import { Height, TimestampMs } from "../../types/ids.ts";
 import { bytesOfChunk } from "../../types/sync/chunk.ts";
 import { MEMBER_BOND_ACCOUNT } from "../../types/transactions/transaction.ts";
 import { STATES } from "../support/modules.ts";
-import { ALICE, BOB, FEE_ASSET } from "./ledger_world.ts";
+import { ALICE, BOB, FEE_ASSET } from "./ledger_fixture.ts";
 
-const old = new MarketWorld().open();
+const old = new MarketFixture().open();
 old.mustRun({ open: [[ALICE, order(1, "buy", 100, 10), { type: "cancelAfter", subaccount: 0, height: 5 }]] });
 const snapshot = old.ledger.snapshot();
 const origin = { chainId: old.ledger.chainId, height: snapshot.height, stateRoot: snapshot.root };
@@ -51,12 +51,12 @@ t.test("E16: createLedger: old members had bonds, their owners get all back, by 
   chain.ask(1, { type: "unbond", amount: 1_000n });
   const last = chain.ledger.snapshot();
   const next = { ...chain.genesis, balances: [], origin: { chainId: chain.chainId, height: last.height, stateRoot: last.root } };
-  const suites = { bls: { verify: () => false, verifyPossession: () => false }, verifyEd25519: () => false };
+  const backends = { bls: { verify: () => false, verifyPossession: () => false }, verifyEd25519: () => false };
   const begin = (members: Uint8Array | undefined) =>
     createLedger({
       genesis: next,
       modules: STATES,
-      suites,
+      backends,
       chainId: chainIdOf(next),
       readInheritance: () => ({ ...last, candidates: members }),
     });

@@ -14,7 +14,7 @@ import { OPERATION_CODES, TRANSACTION_CODES } from "../support/codes.ts";
 import { statesWith } from "../support/modules.ts";
 import { holds } from "../support/property.ts";
 import { fc } from "../support/seeded.ts";
-import { ALICE, account, BOB, CAROL, FEE_ASSET, ISSUER, LedgerWorld, TEST_LIMITS, testGenesis, ZERO_ACCOUNT } from "./ledger_world.ts";
+import { ALICE, account, BOB, CAROL, FEE_ASSET, ISSUER, LedgerFixture, TEST_LIMITS, testGenesis, ZERO_ACCOUNT } from "./ledger_fixture.ts";
 import { asRows, spanOf } from "./rows.ts";
 
 const people = [ALICE, BOB, CAROL, ISSUER, account("dave"), account("erin")];
@@ -122,29 +122,32 @@ const blocks = fc.array(fc.record({ afterMs: fc.integer({ min: 0, max: 40 }), pl
 });
 
 /** Posts and voids mostly name a transfer that was pended lately, counted back from the newest; others name what chance gives. */
-function aim(world: LedgerWorld, { kind, ...rest }: Operation): Operation {
-  const pended = world.model.state.pendings.at(-rest.reference);
+function aim(fixture: LedgerFixture, { kind, ...rest }: Operation): Operation {
+  const pended = fixture.model.state.pendings.at(-rest.reference);
   if ((kind !== 5 && kind !== 6) || rest.reference === 0 || pended === undefined) return { kind, ...rest };
   return { kind, ...rest, account: pended.payer as AccountId, reference: pended.nonce, index: pended.index };
 }
 
-function payloadOf(world: LedgerWorld, { sender, operations, nonce, expiresIn, feeMax, isForeign }: TransactionPlan): TransactionPayload {
-  const expiryHeight = Height.of(Math.max(0, world.ledger.height + 1 + expiresIn));
-  const chainId = isForeign ? (account("another chain") as string as TransactionPayload["chainId"]) : world.chainId;
-  const aimed = operations.map((each) => aim(world, each));
-  return world.payload(sender, aimed, { expiryHeight, feeMax, chainId, ...(nonce === undefined ? {} : { nonce }) });
+function payloadOf(
+  fixture: LedgerFixture,
+  { sender, operations, nonce, expiresIn, feeMax, isForeign }: TransactionPlan,
+): TransactionPayload {
+  const expiryHeight = Height.of(Math.max(0, fixture.ledger.height + 1 + expiresIn));
+  const chainId = isForeign ? (account("another chain") as string as TransactionPayload["chainId"]) : fixture.chainId;
+  const aimed = operations.map((each) => aim(fixture, each));
+  return fixture.payload(sender, aimed, { expiryHeight, feeMax, chainId, ...(nonce === undefined ? {} : { nonce }) });
 }
 
-function disagreement(world: LedgerWorld): string | undefined {
-  if (world.ledger.root !== world.model.root()) return "root";
-  if (world.model.imbalances().some((difference) => difference !== 0n)) return "conservation";
+function disagreement(fixture: LedgerFixture): string | undefined {
+  if (fixture.ledger.root !== fixture.model.root()) return "root";
+  if (fixture.model.imbalances().some((difference) => difference !== 0n)) return "conservation";
   for (const id of [...people, FEE_ACCOUNT, ZERO_ACCOUNT]) {
     for (const number of [FEE_ASSET, 9, 0, 1, 2 ** 32 - 1]) {
-      const expected = world.model.account(id, number);
-      const answer = world.ledger.query("accountProof", { account: id, asset: number });
+      const expected = fixture.model.account(id, number);
+      const answer = fixture.ledger.query("accountProof", { account: id, asset: number });
       // Proofs cost most: one account in each block, in turn.
-      if ((world.ledger.height + number) % people.length === people.indexOf(id)) {
-        const proved = verifyAccountProof({ root: world.ledger.root, account: id, asset: number, proof: answer.proof });
+      if ((fixture.ledger.height + number) % people.length === people.indexOf(id)) {
+        const proved = verifyAccountProof({ root: fixture.ledger.root, account: id, asset: number, proof: answer.proof });
         if (!proved.ok || proved.record?.creditsPosted !== expected?.creditsPosted) return `proof ${id} ${number}`;
       }
       if (answer.record?.creditsPosted !== expected?.creditsPosted || answer.record?.debitsPosted !== expected?.debitsPosted)
@@ -168,10 +171,10 @@ for (const [name, genesis] of Object.entries(CHAINS)) {
     async (t) => {
       const seen = new Set<number>();
       const property = fc.property(blocks, (plannedBlocks) => {
-        const world = new LedgerWorld({ genesis });
+        const fixture = new LedgerFixture({ genesis });
         for (const { afterMs, plans } of plannedBlocks) {
-          const payloads = plans.map((each) => payloadOf(world, each));
-          const { receipts, expected } = world.run([...payloads, ...payloads.slice(0, 1)], afterMs);
+          const payloads = plans.map((each) => payloadOf(fixture, each));
+          const { receipts, expected } = fixture.run([...payloads, ...payloads.slice(0, 1)], afterMs);
           for (const [index, receipt] of receipts.entries()) {
             seen.add(receipt.code);
             for (const code of receipt.operationCodes) seen.add(code);
@@ -180,7 +183,7 @@ for (const [name, genesis] of Object.entries(CHAINS)) {
             if (JSON.stringify(got) !== JSON.stringify(wanted))
               throw new Error(`receipt ${index}: ${JSON.stringify(got)}, model ${JSON.stringify(wanted)}`);
           }
-          const difference = disagreement(world);
+          const difference = disagreement(fixture);
           if (difference !== undefined) throw new Error(`differs from the model: ${difference}`);
         }
       });
@@ -193,28 +196,28 @@ for (const [name, genesis] of Object.entries(CHAINS)) {
 
   t.test(`L12 L13: restore, random blocks of ${name} before and after: same root, and the same blocks keep both equal`, async (t) => {
     const property = fc.property(blocks, blocks, (first, second) => {
-      const world = new LedgerWorld({ genesis });
+      const fixture = new LedgerFixture({ genesis });
       for (const { afterMs, plans } of first)
-        world.run(
-          plans.map((each) => payloadOf(world, each)),
+        fixture.run(
+          plans.map((each) => payloadOf(fixture, each)),
           afterMs,
         );
       const twin = createLedgerWithLimits(
-        { genesis: world.genesis, chainId: world.chainId, indexSeed: new Uint8Array(32).fill(5), modules: statesWith(TEST_LIMITS) },
+        { genesis: fixture.genesis, chainId: fixture.chainId, indexSeed: new Uint8Array(32).fill(5), modules: statesWith(TEST_LIMITS) },
         TEST_LIMITS,
       );
-      const snapshot = world.ledger.snapshot();
+      const snapshot = fixture.ledger.snapshot();
       const before = snapshot.chunks.map((chunk) => bytesOfChunk(chunk).slice());
-      if (!twin.restore(snapshot) || twin.root !== world.ledger.root || twin.height !== world.ledger.height)
+      if (!twin.restore(snapshot) || twin.root !== fixture.ledger.root || twin.height !== fixture.ledger.height)
         throw new Error("not restored");
       for (const { afterMs, plans } of second) {
-        const payloads = plans.map((each) => payloadOf(world, each));
-        const { receipts, stateRoot } = world.run(payloads, afterMs);
-        const transactions = payloads.map((payload) => world.parse(payload));
+        const payloads = plans.map((each) => payloadOf(fixture, each));
+        const { receipts, stateRoot } = fixture.run(payloads, afterMs);
+        const transactions = payloads.map((payload) => fixture.parse(payload));
         const again = twin.execute({
           rules: genesis.parameters.rules,
           height: Height.next(twin.height),
-          timeMs: TimestampMs.of(world.model.timeMs),
+          timeMs: TimestampMs.of(fixture.model.timeMs),
           transactions,
           opened: [],
         });
@@ -232,13 +235,13 @@ t.test("SP2 SP7: random blocks as rows and as objects: the same checks, costs, r
   const genesis = { ...CHAINS["rules 2"], markets: { ...DEFAULT_MARKET_FIGURES, venue: ISSUER, subaccountFee: 1_000n } };
   const promise = fc.constantFrom(0n, 90_000n, 200_000n);
   const property = fc.property(blocks, fc.constantFrom(2, 3, 100), promise, (plannedBlocks, objectsApart, promised) => {
-    const world = new LedgerWorld({ genesis });
-    const { ledger } = world;
-    const twin = world.twin();
+    const fixture = new LedgerFixture({ genesis });
+    const { ledger } = fixture;
+    const twin = fixture.twin();
     for (const { afterMs, plans } of plannedBlocks) {
-      const lane = afterMs % 4 === 0 && plans.length > 0 ? [world.sealed({ sender: BOB, content: plans[0].operations })] : [];
-      const payloads = plans.map((each) => payloadOf(world, each));
-      const block = world.block({ payloads: [...payloads, ...payloads.slice(0, 1)], afterMs: 100 * ledger.height + afterMs, lane });
+      const lane = afterMs % 4 === 0 && plans.length > 0 ? [fixture.sealed({ sender: BOB, content: plans[0].operations })] : [];
+      const payloads = plans.map((each) => payloadOf(fixture, each));
+      const block = fixture.block({ payloads: [...payloads, ...payloads.slice(0, 1)], afterMs: 100 * ledger.height + afterMs, lane });
       for (const transaction of block.transactions.slice(lane.length)) {
         const { bytes, start, end } = spanOf(transaction.bytes);
         deepStrictEqual(twin.plain.check(bytes, start, end, promised), ledger.check(transaction, promised));

@@ -7,7 +7,7 @@ import type { Application, ParsedTransaction } from "../../types/application.ts"
 import { type ChainId, Height, TimestampMs } from "../../types/ids.ts";
 import { TRANSACTION_BYTES_MAX } from "../../types/limits.ts";
 import { FIRST_RULES } from "../../types/protocol_rules.ts";
-import { testGenesis } from "./ledger_world.ts";
+import { testGenesis } from "./ledger_fixture.ts";
 
 const chainId = chainIdOf(testGenesis({ application: "null" }));
 

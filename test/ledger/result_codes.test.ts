@@ -21,7 +21,7 @@ import {
   CAROL,
   FEE_ASSET,
   ISSUER,
-  LedgerWorld,
+  LedgerFixture,
   type OperationRow,
   operation,
   type SealedPlan,
@@ -29,7 +29,7 @@ import {
   testGenesis,
   transfer,
   ZERO_ACCOUNT,
-} from "./ledger_world.ts";
+} from "./ledger_fixture.ts";
 import { ACCOUNT_DEPOSIT, ASSET_DEPOSIT, STORAGE_ROWS } from "./storage_rows.ts";
 
 const TOP = 2n ** 128n - 1n;
@@ -184,18 +184,18 @@ for (const row of OPERATION_ROWS) {
     const deposits =
       row.takesDeposits === true ? ({ rules: 2, accountDeposit: ACCOUNT_DEPOSIT, assetDeposit: ASSET_DEPOSIT } as const) : {};
     const genesis = testGenesis({ builderBondMin: row.takesBuilders === true ? 1_000n : 0n, ...deposits });
-    const world = new LedgerWorld({ genesis, limits: { ...TEST_LIMITS, accountsMax: 20, ...row.limits } });
+    const fixture = new LedgerFixture({ genesis, limits: { ...TEST_LIMITS, accountsMax: 20, ...row.limits } });
     for (const [sender, operations] of row.before ?? []) {
-      const { receipts } = world.run([world.payload(sender, operations)], 0);
+      const { receipts } = fixture.run([fixture.payload(sender, operations)], 0);
       t.equal(receipts[0]?.code, 0, "the set-up succeeds");
     }
-    for (let block = 0; block < (row.idleBlocks ?? 0); block++) world.run([]);
-    const payload = world.payload(row.sender ?? ALICE, row.operations, { expiryHeight: Height.of(2_000) });
-    const { receipts, expected } = world.run([payload], row.afterMs ?? 0);
+    for (let block = 0; block < (row.idleBlocks ?? 0); block++) fixture.run([]);
+    const payload = fixture.payload(row.sender ?? ALICE, row.operations, { expiryHeight: Height.of(2_000) });
+    const { receipts, expected } = fixture.run([payload], row.afterMs ?? 0);
     t.equal(describeCode(receipts[0]?.operationCodes.at(row.judged ?? -1) ?? -1), row.code);
     t.equal(receipts[0]?.code, row.code === "ok" ? TRANSACTION_CODES.ok : TRANSACTION_CODES.operationsFailed);
     t.strictSame(receipts[0]?.operationCodes, expected[0]?.operationCodes, "as the model says");
-    t.equal(world.ledger.root, world.model.root());
+    t.equal(fixture.ledger.root, fixture.model.root());
   });
 }
 
@@ -255,19 +255,19 @@ const TRANSACTION_ROWS: readonly TransactionRow[] = [
 
 for (const row of TRANSACTION_ROWS) {
   t.test(`L4 L5: ${row.code}: ${row.when}; the nonce is ${row.usesNonce ? "used" : "left"}`, async (t) => {
-    const world = row.code === "feeOverflow" ? new LedgerWorld({ genesis: issuedOut }) : new LedgerWorld();
-    if (row.sender === CAROL) world.run([world.payload(ALICE, [openCarol, transfer(CAROL, 12n)])]);
-    for (const nonce of row.used ?? []) world.run([world.payload(ALICE, [transfer(BOB, 1n)], { nonce })]);
-    const payload = world.payload(row.sender ?? ALICE, row.operations ?? [transfer(BOB, 1n)], row.overrides);
-    const transaction = world.parse(payload);
-    const verdict = world.ledger.check(transaction);
-    const { receipts } = world.run([payload, payload]);
+    const fixture = row.code === "feeOverflow" ? new LedgerFixture({ genesis: issuedOut }) : new LedgerFixture();
+    if (row.sender === CAROL) fixture.run([fixture.payload(ALICE, [openCarol, transfer(CAROL, 12n)])]);
+    for (const nonce of row.used ?? []) fixture.run([fixture.payload(ALICE, [transfer(BOB, 1n)], { nonce })]);
+    const payload = fixture.payload(row.sender ?? ALICE, row.operations ?? [transfer(BOB, 1n)], row.overrides);
+    const transaction = fixture.parse(payload);
+    const result = fixture.ledger.check(transaction);
+    const { receipts } = fixture.run([payload, payload]);
     t.equal(describeCode(receipts[0]?.code ?? -1), row.code);
     const again = row.usesNonce ? "nonceReplayed" : row.code;
     t.equal(describeCode(receipts[1]?.code ?? -1), again, "the same bytes again in the same block");
-    t.equal(verdict.ok, row.code === "ok" || row.code === "operationsFailed", "admission says the same");
-    if (!verdict.ok) t.match(verdict.refusal, { code: row.code, advice: /\w/, canRetry: TRANSACTION_CODE_DESCRIPTIONS[row.code].canRetry });
-    t.equal(world.ledger.root, world.model.root());
+    t.equal(result.ok, row.code === "ok" || row.code === "operationsFailed", "admission says the same");
+    if (!result.ok) t.match(result.refusal, { code: row.code, advice: /\w/, canRetry: TRANSACTION_CODE_DESCRIPTIONS[row.code].canRetry });
+    t.equal(fixture.ledger.root, fixture.model.root());
   });
 }
 
@@ -309,17 +309,17 @@ for (const row of SEALED_ROWS) {
   t.test(
     `L4 L14 L15: sealed, ${row.code}: ${row.when}; ${row.paid} is paid, the nonce is ${row.usesNonce ? "used" : "left"}`,
     async (t) => {
-      const world = row.code === "feeOverflow" ? new LedgerWorld({ genesis: issuedOut }) : new LedgerWorld();
-      const sealed = world.sealed({ sender: ALICE, content: [transfer(BOB, 1n)], ...row.plan });
-      const verdict = world.ledger.check(sealed.transaction);
-      const before = world.ledger.query("feeBalance", FEE_ACCOUNT);
-      const { receipts } = world.run([], 10, [sealed, sealed]);
+      const fixture = row.code === "feeOverflow" ? new LedgerFixture({ genesis: issuedOut }) : new LedgerFixture();
+      const sealed = fixture.sealed({ sender: ALICE, content: [transfer(BOB, 1n)], ...row.plan });
+      const result = fixture.ledger.check(sealed.transaction);
+      const before = fixture.ledger.query("feeBalance", FEE_ACCOUNT);
+      const { receipts } = fixture.run([], 10, [sealed, sealed]);
       t.equal(describeCode(receipts[0]?.code ?? -1), row.code);
       t.equal(describeCode(receipts[1]?.code ?? -1), row.usesNonce ? "nonceReplayed" : row.code, "the same bytes again in the same lane");
-      t.equal(world.ledger.query("feeBalance", FEE_ACCOUNT) - before, BigInt(row.paid));
-      t.equal(verdict.ok, row.paid > 0, "admission cannot see the content and says the rest");
-      if (!verdict.ok) t.match(verdict.refusal, { code: row.code, advice: /\w/ });
-      t.equal(world.ledger.root, world.model.root());
+      t.equal(fixture.ledger.query("feeBalance", FEE_ACCOUNT) - before, BigInt(row.paid));
+      t.equal(result.ok, row.paid > 0, "admission cannot see the content and says the rest");
+      if (!result.ok) t.match(result.refusal, { code: row.code, advice: /\w/ });
+      t.equal(fixture.ledger.root, fixture.model.root());
     },
   );
 }

@@ -1,7 +1,7 @@
 /** The rules one by one, where the random test against the model does not show what is meant. */
 
 import t from "tap";
-import { findGenesisError, type GENESIS_ADVICE } from "../../ledger/genesis_state.ts";
+import { findGenesisError, type GENESIS_HINT } from "../../ledger/genesis_state.ts";
 import { createLedger } from "../../ledger/ledger.ts";
 import { LEDGER_LIMITS } from "../../ledger/limits.ts";
 import type { MarketsError } from "../../modules/markets/state/genesis_markets.ts";
@@ -18,74 +18,74 @@ import {
   CAROL,
   FEE_ASSET,
   ISSUER,
-  LedgerWorld,
+  LedgerFixture,
   operation,
   TEST_LIMITS,
   testGenesis,
   transfer,
   ZERO_ACCOUNT,
-} from "./ledger_world.ts";
+} from "./ledger_fixture.ts";
 
-const available = (world: LedgerWorld, account: AccountId, asset = FEE_ASSET): bigint | undefined =>
-  world.ledger.query("accountProof", { account, asset }).record?.available;
+const available = (fixture: LedgerFixture, account: AccountId, asset = FEE_ASSET): bigint | undefined =>
+  fixture.ledger.query("accountProof", { account, asset }).record?.available;
 
 const pend = (amount: bigint, timeToLiveMs: number): Operation =>
   operation("pend", { asset: FEE_ASSET, account: BOB, amount, reference: timeToLiveMs });
 
 t.test("L1: issuing an asset: a transfer from its issuer, so debits equal credits in each asset", async (t) => {
-  const world = new LedgerWorld();
-  world.run([
-    world.payload(ALICE, [
+  const fixture = new LedgerFixture();
+  fixture.run([
+    fixture.payload(ALICE, [
       operation("registerAsset", { asset: 1, amount: 6n }),
       operation("openAccount", { asset: 1, account: BOB }),
       transfer(BOB, 500n, { asset: 1 }),
     ]),
   ]);
-  t.equal(available(world, ALICE, 1), -500n);
-  t.equal(available(world, BOB, 1), 500n);
-  t.ok(world.model.imbalances().every((difference) => difference === 0n));
-  const { receipts } = world.run([world.payload(BOB, [transfer(ALICE, 501n, { asset: 1 })])]);
+  t.equal(available(fixture, ALICE, 1), -500n);
+  t.equal(available(fixture, BOB, 1), 500n);
+  t.ok(fixture.model.imbalances().every((difference) => difference === 0n));
+  const { receipts } = fixture.run([fixture.payload(BOB, [transfer(ALICE, 501n, { asset: 1 })])]);
   t.strictSame(receipts[0]?.operationCodes, [OP.insufficientFunds], "only the issuer overdraws");
 });
 
 t.test("L2: fees: charged to the sender before the operations and kept when all of them fail", async (t) => {
-  const world = new LedgerWorld();
-  const { receipts } = world.run([world.payload(ALICE, [transfer(BOB, 0n), transfer(BOB, 0n)])]);
+  const fixture = new LedgerFixture();
+  const { receipts } = fixture.run([fixture.payload(ALICE, [transfer(BOB, 0n), transfer(BOB, 0n)])]);
   t.equal(receipts[0]?.code, TX.operationsFailed);
-  t.equal(available(world, ALICE), 100_000n - 16n);
-  t.equal(available(world, FEE_ACCOUNT), 16n);
+  t.equal(available(fixture, ALICE), 100_000n - 16n);
+  t.equal(available(fixture, FEE_ACCOUNT), 16n);
 });
 
 t.test("L3: nonce window: 256 nonces in flight become final in any order, each once", async (t) => {
-  const world = new LedgerWorld();
-  world.run([world.payload(ALICE, [transfer(BOB, 1n)], { nonce: 255 })]);
+  const fixture = new LedgerFixture();
+  fixture.run([fixture.payload(ALICE, [transfer(BOB, 1n)], { nonce: 255 })]);
   const nonces = Array.from({ length: 256 }, (_, index) => 256 + ((index * 77) % 256));
-  const payloads = nonces.map((nonce) => world.payload(ALICE, [transfer(BOB, 1n)], { nonce }));
-  const { receipts } = world.run(payloads);
+  const payloads = nonces.map((nonce) => fixture.payload(ALICE, [transfer(BOB, 1n)], { nonce }));
+  const { receipts } = fixture.run(payloads);
   const lost = nonces.filter((_, index) => receipts[index]?.code !== TX.ok);
   t.strictSame(lost, [], "none dies because another came first");
-  const again = world.run(payloads);
+  const again = fixture.run(payloads);
   t.ok(again.receipts.every(({ code }) => code === TX.nonceReplayed || code === TX.nonceTooOld));
-  t.equal(world.ledger.root, world.model.root());
-  const window = world.ledger.query("accountProof", { account: ALICE, asset: FEE_ASSET }).nonces;
+  t.equal(fixture.ledger.root, fixture.model.root());
+  const window = fixture.ledger.query("accountProof", { account: ALICE, asset: FEE_ASSET }).nonces;
   t.equal(window?.base, 256);
   t.equal(window?.used.length, 256);
 });
 
 t.test("L3: nonce window: a nonce far above gives up those that fall below the window", async (t) => {
-  const world = new LedgerWorld();
+  const fixture = new LedgerFixture();
   const codes = [0, 511, 255, 256, 257, 1_023, 767, 768].map((nonce) => {
-    const { receipts } = world.run([world.payload(ALICE, [transfer(BOB, 1n)], { nonce })]);
+    const { receipts } = fixture.run([fixture.payload(ALICE, [transfer(BOB, 1n)], { nonce })]);
     return receipts[0]?.code;
   });
   t.strictSame(codes, [TX.ok, TX.ok, TX.nonceTooOld, TX.ok, TX.ok, TX.nonceTooFar, TX.ok, TX.ok]);
 });
 
 t.test("L6: linked chain: a failure takes back transfers, accounts, assets and pending transfers exactly", async (t) => {
-  const world = new LedgerWorld({ limits: { ...TEST_LIMITS, accountsMax: 30, pendingsMax: 8 } });
-  const twin = new LedgerWorld({ limits: { ...TEST_LIMITS, accountsMax: 30, pendingsMax: 8 } });
-  for (const each of [world, twin]) each.run([each.payload(ALICE, [pend(10n, 50), pend(20n, 60), pend(30n, 70)])]);
-  for (const each of [world, twin]) each.run([each.payload(BOB, [operation("void", { account: ALICE, index: 1 })])]);
+  const fixture = new LedgerFixture({ limits: { ...TEST_LIMITS, accountsMax: 30, pendingsMax: 8 } });
+  const twin = new LedgerFixture({ limits: { ...TEST_LIMITS, accountsMax: 30, pendingsMax: 8 } });
+  for (const each of [fixture, twin]) each.run([each.payload(ALICE, [pend(10n, 50), pend(20n, 60), pend(30n, 70)])]);
+  for (const each of [fixture, twin]) each.run([each.payload(BOB, [operation("void", { account: ALICE, index: 1 })])]);
   const linked = { flags: 1 };
   const chain = [
     operation("registerAsset", { asset: 1, ...linked }),
@@ -97,92 +97,92 @@ t.test("L6: linked chain: a failure takes back transfers, accounts, assets and p
     operation("post", { account: ALICE, amount: 4n, ...linked }),
     operation("openAccount", { asset: FEE_ASSET, account: CAROL }),
   ];
-  const { receipts } = world.run([world.payload(ALICE, chain)]);
+  const { receipts } = fixture.run([fixture.payload(ALICE, chain)]);
   t.strictSame(receipts[0]?.operationCodes, [1, 1, 1, 1, 1, 1, 1, OP.accountExists]);
   const harmless = Array.from({ length: 8 }, () => operation("transfer"));
   twin.run([twin.payload(ALICE, harmless)]);
-  t.equal(world.ledger.root, twin.ledger.root, "the root is that of a chain that never ran");
+  t.equal(fixture.ledger.root, twin.ledger.root, "the root is that of a chain that never ran");
   const fixed = chain.slice(0, 7).map((each, index) => (index === 6 ? { ...each, flags: 0 } : each));
-  const { receipts: second } = world.run([world.payload(ALICE, fixed)]);
+  const { receipts: second } = fixture.run([fixture.payload(ALICE, fixed)]);
   t.equal(second[0]?.code, TX.ok, "the same chain without the failure succeeds");
-  t.equal(world.ledger.root, world.model.root());
-  world.run([], 1_000);
-  t.equal(world.ledger.root, world.model.root(), "what was taken back never expires");
+  t.equal(fixture.ledger.root, fixture.model.root());
+  fixture.run([], 1_000);
+  t.equal(fixture.ledger.root, fixture.model.root(), "what was taken back never expires");
 });
 
 t.test("L6: within a transaction: operations see accounts that earlier ones opened, and not those of a chain that failed", async (t) => {
-  const world = new LedgerWorld();
-  world.run([world.payload(ISSUER, [operation("openAccount", { asset: 9, account: BOB })])]);
+  const fixture = new LedgerFixture();
+  fixture.run([fixture.payload(ISSUER, [operation("openAccount", { asset: 9, account: BOB })])]);
   const open = operation("openAccount", { asset: 9, account: ALICE });
   const spend = transfer(BOB, 1n, { asset: 9 });
-  const { receipts } = world.run([world.payload(ALICE, [spend, { ...open, flags: 1 }, spend, spend, open, spend])]);
+  const { receipts } = fixture.run([fixture.payload(ALICE, [spend, { ...open, flags: 1 }, spend, spend, open, spend])]);
   const failedChain = [OP.linkedOperationFailed, OP.insufficientFunds];
   t.strictSame(receipts[0]?.operationCodes, [OP.payerNotFound, ...failedChain, OP.payerNotFound, OP.ok, OP.insufficientFunds]);
-  t.equal(world.ledger.root, world.model.root());
+  t.equal(fixture.ledger.root, fixture.model.root());
 });
 
 t.test("L7: available: credits posted less debits posted and pending; incoming pending funds cannot be spent", async (t) => {
-  const world = new LedgerWorld();
-  world.run([world.payload(ALICE, [pend(99_000n, 0)])]);
-  t.equal(available(world, ALICE), 100_000n - 99_000n - 13n);
-  t.equal(available(world, BOB), 100_000n);
-  const { receipts } = world.run([world.payload(ALICE, [transfer(BOB, 1_000n)])]);
+  const fixture = new LedgerFixture();
+  fixture.run([fixture.payload(ALICE, [pend(99_000n, 0)])]);
+  t.equal(available(fixture, ALICE), 100_000n - 99_000n - 13n);
+  t.equal(available(fixture, BOB), 100_000n);
+  const { receipts } = fixture.run([fixture.payload(ALICE, [transfer(BOB, 1_000n)])]);
   t.strictSame(receipts[0]?.operationCodes, [OP.insufficientFunds]);
 });
 
 t.test("L8: post: a part moves, the rest is released, and a second post is refused", async (t) => {
-  const world = new LedgerWorld();
-  world.run([world.payload(ALICE, [pend(1_000n, 0)])]);
+  const fixture = new LedgerFixture();
+  fixture.run([fixture.payload(ALICE, [pend(1_000n, 0)])]);
   const post = operation("post", { account: ALICE, amount: 400n });
-  const { receipts } = world.run([world.payload(BOB, [post, post])]);
+  const { receipts } = fixture.run([fixture.payload(BOB, [post, post])]);
   t.strictSame(receipts[0]?.operationCodes, [OP.ok, OP.pendingPosted]);
-  t.equal(available(world, ALICE), 100_000n - 13n - 400n);
-  t.equal(available(world, BOB), 100_000n - 16n + 400n);
+  t.equal(available(fixture, ALICE), 100_000n - 13n - 400n);
+  t.equal(available(fixture, BOB), 100_000n - 16n + 400n);
 });
 
 t.test("L8: expiry: at the first block whose time reaches it, before that block's transactions, a bounded number per block", async (t) => {
-  const world = new LedgerWorld();
-  world.run([world.payload(ALICE, [pend(100n, 50), pend(200n, 40), pend(300n, 50)])]);
-  world.run([], 39);
-  t.equal(available(world, ALICE), 100_000n - 19n - 600n, "not before its time");
-  world.run([], 11);
-  t.equal(available(world, ALICE), 100_000n - 19n - 300n, "two of three expire: the earliest time first, then the lowest slot");
-  const { receipts } = world.run([world.payload(BOB, [operation("post", { account: ALICE, amount: 1n, index: 2 })])], 0);
+  const fixture = new LedgerFixture();
+  fixture.run([fixture.payload(ALICE, [pend(100n, 50), pend(200n, 40), pend(300n, 50)])]);
+  fixture.run([], 39);
+  t.equal(available(fixture, ALICE), 100_000n - 19n - 600n, "not before its time");
+  fixture.run([], 11);
+  t.equal(available(fixture, ALICE), 100_000n - 19n - 300n, "two of three expire: the earliest time first, then the lowest slot");
+  const { receipts } = fixture.run([fixture.payload(BOB, [operation("post", { account: ALICE, amount: 1n, index: 2 })])], 0);
   t.strictSame(receipts[0]?.operationCodes, [OP.pendingExpired]);
-  t.equal(available(world, ALICE), 100_000n - 19n, "the third expires one block later");
-  t.equal(world.ledger.root, world.model.root());
+  t.equal(available(fixture, ALICE), 100_000n - 19n, "the third expires one block later");
+  t.equal(fixture.ledger.root, fixture.model.root());
 });
 
 t.test("L8: expiry: what is due but waits for a later block can no longer be posted or voided", async (t) => {
-  const world = new LedgerWorld({ limits: { ...TEST_LIMITS, expiriesPerBlockMax: 1 } });
-  world.run([world.payload(ALICE, [pend(100n, 50), pend(200n, 50), pend(300n, 50)])]);
-  world.run([], 49);
+  const fixture = new LedgerFixture({ limits: { ...TEST_LIMITS, expiriesPerBlockMax: 1 } });
+  fixture.run([fixture.payload(ALICE, [pend(100n, 50), pend(200n, 50), pend(300n, 50)])]);
+  fixture.run([], 49);
   const last = { account: ALICE, index: 2 };
-  const { receipts } = world.run([world.payload(BOB, [operation("post", { ...last, amount: 1n }), operation("void", last)])], 1);
+  const { receipts } = fixture.run([fixture.payload(BOB, [operation("post", { ...last, amount: 1n }), operation("void", last)])], 1);
   t.strictSame(receipts[0]?.operationCodes, [OP.pendingExpired, OP.pendingExpired]);
-  t.equal(available(world, ALICE), 100_000n - 19n - 500n, "one of three has expired");
-  world.run([]);
-  world.run([]);
-  t.equal(available(world, ALICE), 100_000n - 19n);
-  t.equal(world.ledger.root, world.model.root());
+  t.equal(available(fixture, ALICE), 100_000n - 19n - 500n, "one of three has expired");
+  fixture.run([]);
+  fixture.run([]);
+  t.equal(available(fixture, ALICE), 100_000n - 19n);
+  t.equal(fixture.ledger.root, fixture.model.root());
 });
 
 t.test("L8: resolved pending transfers: remembered until enough later ones are resolved, then their slots are reused", async (t) => {
-  const world = new LedgerWorld();
+  const fixture = new LedgerFixture();
   const voidAt = (nonce: number): Operation => operation("void", { account: ALICE, reference: nonce });
   for (let nonce = 0; nonce < 6; nonce++) {
-    world.run([world.payload(ALICE, [pend(10n, 0)])]);
-    world.run([world.payload(BOB, [voidAt(nonce)])]);
+    fixture.run([fixture.payload(ALICE, [pend(10n, 0)])]);
+    fixture.run([fixture.payload(BOB, [voidAt(nonce)])]);
   }
-  const { receipts } = world.run([world.payload(BOB, [voidAt(5), voidAt(4), voidAt(0)])]);
+  const { receipts } = fixture.run([fixture.payload(BOB, [voidAt(5), voidAt(4), voidAt(0)])]);
   t.strictSame(receipts[0]?.operationCodes, [OP.pendingVoided, OP.pendingVoided, OP.pendingNotFound]);
-  t.ok(world.model.state.pendings.length <= TEST_LIMITS.resolvedPendingsMin + 2, "the table does not grow");
-  t.equal(world.ledger.root, world.model.root());
+  t.ok(fixture.model.state.pendings.length <= TEST_LIMITS.resolvedPendingsMin + 2, "the table does not grow");
+  t.equal(fixture.ledger.root, fixture.model.root());
 });
 
 const base = testGenesis();
 const MARKETS = { venue: ALICE, subaccountFee: 1n, ...DEFAULT_MARKET_FIGURES };
-const FLAWS: Readonly<Record<Exclude<keyof typeof GENESIS_ADVICE, "moduleMissing"> | MarketsError, Genesis>> = {
+const FLAWS: Readonly<Record<Exclude<keyof typeof GENESIS_HINT, "moduleMissing"> | MarketsError, Genesis>> = {
   wrongApplication: testGenesis({ application: "null" }),
   duplicateAsset: testGenesis({ assets: [...base.assets, ...base.assets] }),
   tooManyDecimals: testGenesis({ assets: [{ asset: FEE_ASSET, decimals: 39, issuer: ISSUER }] }),
@@ -205,7 +205,7 @@ t.test("findGenesisError: every flaw is named, and createLedger refuses to start
   t.equal(findGenesisError(base, STATES), undefined);
   for (const [error, genesis] of Object.entries(FLAWS)) {
     t.equal(findGenesisError(genesis, STATES), error);
-    t.throws(() => createLedger({ genesis, modules: STATES, chainId: new LedgerWorld().chainId }), { name: "AssertionError" });
+    t.throws(() => createLedger({ genesis, modules: STATES, chainId: new LedgerFixture().chainId }), { name: "AssertionError" });
   }
 });
 
@@ -224,14 +224,14 @@ t.test("L17 L19: findGenesisError: a validator that would be a reserved account,
 });
 
 t.test("createLedger: blocks out of order trip an assertion; bounds are those of LEDGER_LIMITS", async (t) => {
-  const world = new LedgerWorld({ limits: LEDGER_LIMITS });
-  world.run([world.payload(ALICE, [transfer(BOB, 1n)])]);
+  const fixture = new LedgerFixture({ limits: LEDGER_LIMITS });
+  fixture.run([fixture.payload(ALICE, [transfer(BOB, 1n)])]);
   t.throws(
-    () => world.ledger.execute({ height: world.ledger.height, rules: FIRST_RULES, timeMs: base.timeMs, transactions: [], opened: [] }),
+    () => fixture.ledger.execute({ height: fixture.ledger.height, rules: FIRST_RULES, timeMs: base.timeMs, transactions: [], opened: [] }),
     {
       name: "AssertionError",
     },
   );
-  t.equal(world.ledger.height, 1);
-  t.equal(world.ledger.name, "ledger");
+  t.equal(fixture.ledger.height, 1);
+  t.equal(fixture.ledger.name, "ledger");
 });

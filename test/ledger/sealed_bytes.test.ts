@@ -26,7 +26,7 @@ import { type KeyId, SEALING_SIZES } from "../../types/sealing/sealing.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
 import { STATES } from "../support/modules.ts";
 import { holds } from "../support/property.ts";
-import { ALICE, BOB, LedgerWorld, testGenesis, transfer } from "./ledger_world.ts";
+import { ALICE, BOB, LedgerFixture, testGenesis, transfer } from "./ledger_fixture.ts";
 
 const id = fc.uint8Array({ minLength: 32, maxLength: 32 }).map((bytes) => toHex(bytes));
 const sealedPart = fc.record({ sizeClass: fc.nat({ max: 2 }), fill: fc.nat({ max: 255 }) });
@@ -78,7 +78,7 @@ t.test("L11: parseSealedTransaction: damaged bytes never throw and are taken onl
 });
 
 t.test("SP15: parseSealedTransaction: any one byte of the head changed, the same verdict and fields as the codec", async (t) => {
-  const { bytes: original } = new LedgerWorld().sealed({ sender: ALICE, content: [transfer(BOB, 1n)] });
+  const { bytes: original } = new LedgerFixture().sealed({ sender: ALICE, content: [transfer(BOB, 1n)] });
   for (let at = 0; at < ENVELOPE_AT.sealed; at++) {
     for (const byte of [0, 1, 0x1f, 0x20, 0xff]) {
       const bytes = original.slice().fill(byte, at, at + 1);
@@ -93,8 +93,8 @@ t.test("SP15: parseSealedTransaction: any one byte of the head changed, the same
 });
 
 t.test("L11: parse of a sealed transaction: each refusal has its code and says what to do", async (t) => {
-  const world = new LedgerWorld();
-  const { bytes } = world.sealed({ sender: ALICE, content: [transfer(BOB, 1n)] });
+  const fixture = new LedgerFixture();
+  const { bytes } = fixture.sealed({ sender: ALICE, content: [transfer(BOB, 1n)] });
   const withByte = (at: number, byte: number): Uint8Array => bytes.slice().fill(byte, at, at + 1);
   const cases: readonly (readonly [string, Uint8Array])[] = [
     ["ok", bytes],
@@ -112,7 +112,7 @@ t.test("L11: parse of a sealed transaction: each refusal has its code and says w
     ["unknownVersion", withByte(0, 4)],
   ];
   for (const [code, given] of cases) {
-    const parsed = world.ledger.parse(given);
+    const parsed = fixture.ledger.parse(given);
     t.equal(parsed.ok ? "ok" : parsed.refusal.code, code);
     if (!parsed.ok) t.match(parsed.refusal, { canRetry: false, advice: /\w/ });
   }
@@ -122,10 +122,10 @@ t.test("L14: takesSealed: a chain without a sealing suite refuses envelopes at p
   const given = testGenesis();
   const genesis = { ...given, parameters: { ...given.parameters, sealingSuite: 0 } };
   const ledger = createLedger({ genesis, modules: STATES, chainId: chainIdOf(genesis) });
-  const { bytes } = new LedgerWorld().sealed({ sender: ALICE, content: [transfer(BOB, 1n)] });
+  const { bytes } = new LedgerFixture().sealed({ sender: ALICE, content: [transfer(BOB, 1n)] });
   t.equal(ledger.takesSealed, false);
   t.match(ledger.parse(bytes), { ok: false, refusal: { code: "sealingOff", canRetry: false } });
-  t.equal(new LedgerWorld().ledger.takesSealed, true);
+  t.equal(new LedgerFixture().ledger.takesSealed, true);
 });
 
 const operation: fc.Arbitrary<Operation> = fc.record({
@@ -156,15 +156,15 @@ t.test("L15: contentCountOf: takes what decodeContent takes, also of damaged mes
 
 t.test("L15: TransactionReader: a sealed transaction is laid out as the open one with the same fields and operations", async (t) => {
   const property = fc.property(fc.array(operation, { minLength: 1, maxLength: 6 }), fc.nat({ max: 7 }), (operations, shift) => {
-    const world = new LedgerWorld();
+    const fixture = new LedgerFixture();
     const [sealed, open] = [new TransactionReader(), new TransactionReader()];
-    const { transaction } = world.sealed({ sender: ALICE, content: operations, nonce: 3, fee: 4_000 });
+    const { transaction } = fixture.sealed({ sender: ALICE, content: operations, nonce: 3, fee: 4_000 });
     sealed.load(transaction);
     const encoded = encodeContent({ operations });
     const memory = new Uint8Array(encoded.length + 8);
     memory.set(encoded, shift);
     if (sealed.loadContent(memory.subarray(shift, shift + encoded.length)) !== "ok") return false;
-    open.load(world.parse(world.payload(ALICE, operations, { nonce: 3, feeMax: 4_000n })));
+    open.load(fixture.parse(fixture.payload(ALICE, operations, { nonce: 3, feeMax: 4_000n })));
     const isAlike = (from: number, to: number): boolean =>
       sealed.words.subarray(from, to).every((word, at) => word === open.words[from + at]);
     const end = PAYLOAD.operations + operations.length * 16;

@@ -20,17 +20,17 @@ import {
   FEE_PER_OPERATION,
   FEE_PER_TRANSACTION,
   ISSUER,
-  LedgerWorld,
+  LedgerFixture,
   operation,
   type SealedPlan,
   TEST_LIMITS,
   transfer,
-} from "./ledger_world.ts";
+} from "./ledger_fixture.ts";
 
 const FAILURES = ["badSeed", "badBody", "contentMalformed"] as const;
 const people = [ALICE, BOB, CAROL, ISSUER];
 const openCarol = operation("openAccount", { asset: FEE_ASSET, account: CAROL });
-const available = (world: LedgerWorld, id: AccountId): bigint => world.ledger.query("feeBalance", id);
+const available = (fixture: LedgerFixture, id: AccountId): bigint => fixture.ledger.query("feeBalance", id);
 
 const amount = fc.oneof({ weight: 9, arbitrary: fc.bigInt({ min: 1n, max: 60_000n }) }, { weight: 1, arbitrary: fc.constantFrom(0n, 1n) });
 const flags = fc.oneof({ weight: 4, arbitrary: fc.constant(0) }, { weight: 1, arbitrary: fc.constant(1) });
@@ -74,19 +74,19 @@ t.test(
   "L1 L14 L15: createLedger, random lanes: codes and roots equal the model's; exactly the fees of what ran or FAILED are kept",
   async (t) => {
     const property = fc.property(blocks, (planned) => {
-      const world = new LedgerWorld();
+      const fixture = new LedgerFixture();
       for (const { lane, open, afterMs } of planned) {
-        const cases = lane.map((plan) => world.sealed(plan));
-        const payloads = open.map((plan) => world.payload(plan.sender, plan.operations));
-        const before = available(world, FEE_ACCOUNT);
+        const cases = lane.map((plan) => fixture.sealed(plan));
+        const payloads = open.map((plan) => fixture.payload(plan.sender, plan.operations));
+        const before = available(fixture, FEE_ACCOUNT);
         // The first one comes twice.
         const first = cases[0];
         const twice = first === undefined ? [] : [...cases, first];
-        const { receipts, expected } = world.run(payloads, afterMs, twice);
+        const { receipts, expected } = fixture.run(payloads, afterMs, twice);
         const got = receipts.map(({ code, operationCodes }) => ({ code, operationCodes }));
         if (JSON.stringify(got) !== JSON.stringify(expected)) throw new Error(`${JSON.stringify(got)}, model ${JSON.stringify(expected)}`);
-        if (world.ledger.root !== world.model.root()) throw new Error("root");
-        if (world.model.imbalances().some((difference) => difference !== 0n)) throw new Error("conservation");
+        if (fixture.ledger.root !== fixture.model.root()) throw new Error("root");
+        if (fixture.model.imbalances().some((difference) => difference !== 0n)) throw new Error("conservation");
         const fees = [
           ...twice.map(({ model }) => BigInt(model.envelope.fee)),
           ...open.map((plan) => BigInt(FEE_PER_TRANSACTION + FEE_PER_OPERATION * plan.operations.length)),
@@ -94,7 +94,7 @@ t.test(
         const kept = fees.reduce((sum, fee, index) => sum + (wasCharged(got[index]?.code ?? -1) ? fee : 0n), 0n);
         if (first !== undefined && wasCharged(got[0]?.code ?? -1) && wasCharged(got[cases.length]?.code ?? -1))
           throw new Error("charged twice");
-        if (available(world, FEE_ACCOUNT) - before !== kept) throw new Error("fees");
+        if (available(fixture, FEE_ACCOUNT) - before !== kept) throw new Error("fees");
       }
     });
     holds(t, property, 300);
@@ -102,11 +102,11 @@ t.test(
 );
 
 t.test("L14: a lane: every fee is charged before any content runs, so no content pays for a fee of its block", async (t) => {
-  const world = new LedgerWorld();
-  world.run([world.payload(ALICE, [openCarol])]);
-  const gift = world.sealed({ sender: ALICE, content: [transfer(CAROL, 1_000n)] });
-  const poor = world.sealed({ sender: CAROL, content: [transfer(BOB, 1n)] });
-  const { receipts } = world.run([world.payload(CAROL, [transfer(BOB, 1n)], { nonce: 1 })], 10, [gift, poor]);
+  const fixture = new LedgerFixture();
+  fixture.run([fixture.payload(ALICE, [openCarol])]);
+  const gift = fixture.sealed({ sender: ALICE, content: [transfer(CAROL, 1_000n)] });
+  const poor = fixture.sealed({ sender: CAROL, content: [transfer(BOB, 1n)] });
+  const { receipts } = fixture.run([fixture.payload(CAROL, [transfer(BOB, 1n)], { nonce: 1 })], 10, [gift, poor]);
   t.strictSame(
     receipts.map(({ code }) => code),
     [TX.ok, TX.insufficientForFee, TX.ok],
@@ -115,16 +115,16 @@ t.test("L14: a lane: every fee is charged before any content runs, so no content
 });
 
 t.test("L14: a lane: spends run in lane order and leave less for later ones, their fees kept", async (t) => {
-  const world = new LedgerWorld();
-  const spend = (amount: bigint) => world.sealed({ sender: ALICE, content: [transfer(BOB, amount)] });
+  const fixture = new LedgerFixture();
+  const spend = (amount: bigint) => fixture.sealed({ sender: ALICE, content: [transfer(BOB, amount)] });
   const lane = [spend(60_000n), spend(60_000n), spend(39_000n)];
-  const { receipts } = world.run([], 10, lane);
+  const { receipts } = fixture.run([], 10, lane);
   t.strictSame(
     receipts.map(({ operationCodes }) => operationCodes),
     [[OP.ok], [OP.insufficientFunds], [OP.ok]],
   );
-  t.equal(available(world, ALICE), 100_000n - 99_000n - 39n);
-  t.equal(available(world, FEE_ACCOUNT), 39n);
+  t.equal(available(fixture, ALICE), 100_000n - 99_000n - 39n);
+  t.equal(available(fixture, FEE_ACCOUNT), 39n);
   t.strictSame(
     receipts.map(({ hash }) => hash),
     lane.map(({ transaction }) => transaction.hash),
@@ -133,47 +133,47 @@ t.test("L14: a lane: spends run in lane order and leave less for later ones, the
 
 t.test("L3 L14: one nonce in both lanes: the sealed transaction has it, the open one is a replay and pays nothing", async (t) => {
   for (const content of [[transfer(BOB, 5n)], "badSeed"] as const) {
-    const world = new LedgerWorld();
-    const sealed = world.sealed({ sender: ALICE, content, nonce: 4 });
-    const open = world.payload(ALICE, [transfer(BOB, 7n)], { nonce: 4 });
-    const { receipts } = world.run([open], 10, [sealed]);
+    const fixture = new LedgerFixture();
+    const sealed = fixture.sealed({ sender: ALICE, content, nonce: 4 });
+    const open = fixture.payload(ALICE, [transfer(BOB, 7n)], { nonce: 4 });
+    const { receipts } = fixture.run([open], 10, [sealed]);
     t.equal(receipts[1]?.code, TX.nonceReplayed);
-    t.equal(available(world, FEE_ACCOUNT), 13n);
-    t.equal(available(world, BOB), content === "badSeed" ? 100_000n : 100_005n);
+    t.equal(available(fixture, FEE_ACCOUNT), 13n);
+    t.equal(available(fixture, BOB), content === "badSeed" ? 100_000n : 100_005n);
   }
 });
 
 t.test("L3: exactly once: an envelope that was ordered and FAILED is a replay in every later block, sealed or open", async (t) => {
-  const world = new LedgerWorld();
-  const sealed = world.sealed({ sender: ALICE, content: "badBody", nonce: 0 });
-  world.run([], 10, [sealed]);
-  const { root } = world.ledger;
-  const again = world.ledger.check(sealed.transaction);
+  const fixture = new LedgerFixture();
+  const sealed = fixture.sealed({ sender: ALICE, content: "badBody", nonce: 0 });
+  fixture.run([], 10, [sealed]);
+  const { root } = fixture.ledger;
+  const again = fixture.ledger.check(sealed.transaction);
   t.match(again, { ok: false, refusal: { code: "nonceReplayed", canRetry: false } });
-  const { receipts } = world.run([], 10, [sealed]);
+  const { receipts } = fixture.run([], 10, [sealed]);
   t.equal(receipts[0]?.code, TX.nonceReplayed);
-  t.equal(available(world, ALICE), 100_000n - 13n);
-  t.not(world.ledger.root, root, "the block counts, as every block does");
+  t.equal(available(fixture, ALICE), 100_000n - 13n);
+  t.not(fixture.ledger.root, root, "the block counts, as every block does");
 });
 
 t.test("L6 L8 L15: content: linked chains and pending transfers work as in open transactions, named by the envelope's nonce", async (t) => {
-  const world = new LedgerWorld();
+  const fixture = new LedgerFixture();
   const content = [
     operation("pend", { asset: FEE_ASSET, account: BOB, amount: 500n }),
     transfer(BOB, 1n, { flags: 1 }),
     transfer(BOB, 10n ** 9n),
   ];
-  const { receipts } = world.run([], 10, [world.sealed({ sender: ALICE, content, nonce: 9, gasLimit: 8 })]);
+  const { receipts } = fixture.run([], 10, [fixture.sealed({ sender: ALICE, content, nonce: 9, gasLimit: 8 })]);
   t.strictSame(receipts[0]?.operationCodes, [OP.ok, OP.linkedOperationFailed, OP.insufficientFunds]);
-  const posted = world.sealed({ sender: BOB, content: [operation("post", { account: ALICE, reference: 9, amount: 500n })] });
-  t.strictSame(world.run([], 10, [posted]).receipts[0]?.operationCodes, [OP.ok]);
-  t.equal(available(world, BOB), 100_500n - 13n);
-  t.equal(world.ledger.root, world.model.root());
+  const posted = fixture.sealed({ sender: BOB, content: [operation("post", { account: ALICE, reference: 9, amount: 500n })] });
+  t.strictSame(fixture.run([], 10, [posted]).receipts[0]?.operationCodes, [OP.ok]);
+  t.equal(available(fixture, BOB), 100_500n - 13n);
+  t.equal(fixture.ledger.root, fixture.model.root());
 });
 
 t.test("L15: content: a sealed transaction acts alike to an open one with the same operations and fee", async (t) => {
   const property = fc.property(operations, (content) => {
-    const [sealed, open] = [new LedgerWorld(), new LedgerWorld()];
+    const [sealed, open] = [new LedgerFixture(), new LedgerFixture()];
     const first = sealed.run([], 10, [sealed.sealed({ sender: ALICE, content })]);
     const second = open.run([open.payload(ALICE, content)]);
     return sealed.ledger.root === open.ledger.root && first.receipts[0]?.code === second.receipts[0]?.code;
@@ -182,48 +182,48 @@ t.test("L15: content: a sealed transaction acts alike to an open one with the sa
 });
 
 t.test("L15: content: 1,023 operations in one envelope run and pay for themselves", async (t) => {
-  const world = new LedgerWorld();
+  const fixture = new LedgerFixture();
   const content = Array.from({ length: 1_023 }, (_, index) => transfer(BOB, BigInt(index) + 1n, { flags: index % 3 === 0 ? 1 : 0 }));
-  const { receipts } = world.run([], 10, [world.sealed({ sender: ALICE, content })]);
+  const { receipts } = fixture.run([], 10, [fixture.sealed({ sender: ALICE, content })]);
   t.equal(receipts[0]?.operationCodes.length, 1_023);
-  t.equal(world.ledger.root, world.model.root());
-  t.equal(available(world, FEE_ACCOUNT), 10n + 3n * 1_023n);
+  t.equal(fixture.ledger.root, fixture.model.root());
+  t.equal(available(fixture, FEE_ACCOUNT), 10n + 3n * 1_023n);
 });
 
 t.test("L16: checkSealed: the fees that a sender promised already must be payable as well", async (t) => {
-  const world = new LedgerWorld();
-  const { transaction } = world.sealed({ sender: ALICE, content: [transfer(BOB, 1n)], fee: 100 });
+  const fixture = new LedgerFixture();
+  const { transaction } = fixture.sealed({ sender: ALICE, content: [transfer(BOB, 1n)], fee: 100 });
   const codeWith = (reserved: bigint): string => {
-    const result = world.ledger.check(transaction, reserved);
+    const result = fixture.ledger.check(transaction, reserved);
     return result === undefined ? "absent" : result.ok ? "ok" : result.refusal.code;
   };
   t.equal(codeWith(0n), "ok");
   t.equal(codeWith(99_900n), "ok");
   t.equal(codeWith(99_901n), "insufficientForFee");
   t.equal(codeWith(2n ** 66n), "insufficientForFee");
-  t.equal(available(world, ALICE), 100_000n);
-  t.equal(available(world, account("stranger")), 0n);
-  t.equal(world.ledger.query("isNonceFree", ALICE, 0), true);
-  t.equal(world.ledger.query("isNonceFree", account("stranger"), 511), true);
-  world.run([], 10, [world.sealed({ sender: ALICE, content: "badSeed", nonce: 0 })]);
-  t.equal(world.ledger.query("isNonceFree", ALICE, 0), false);
-  t.equal(world.ledger.query("isNonceFree", ALICE, 512), false, "too far");
+  t.equal(available(fixture, ALICE), 100_000n);
+  t.equal(available(fixture, account("stranger")), 0n);
+  t.equal(fixture.ledger.query("isNonceFree", ALICE, 0), true);
+  t.equal(fixture.ledger.query("isNonceFree", account("stranger"), 511), true);
+  fixture.run([], 10, [fixture.sealed({ sender: ALICE, content: "badSeed", nonce: 0 })]);
+  t.equal(fixture.ledger.query("isNonceFree", ALICE, 0), false);
+  t.equal(fixture.ledger.query("isNonceFree", ALICE, 512), false, "too far");
 });
 
 t.test("L12 L13: restore: a ledger with another index seed takes the same lane to the same root", async (t) => {
-  const world = new LedgerWorld();
-  world.run([], 10, [world.sealed({ sender: ALICE, content: [openCarol, transfer(CAROL, 70n)] })]);
+  const fixture = new LedgerFixture();
+  fixture.run([], 10, [fixture.sealed({ sender: ALICE, content: [openCarol, transfer(CAROL, 70n)] })]);
   const twin = createLedgerWithLimits(
-    { genesis: world.genesis, chainId: world.chainId, indexSeed: new Uint8Array(32).fill(7), modules: statesWith(TEST_LIMITS) },
+    { genesis: fixture.genesis, chainId: fixture.chainId, indexSeed: new Uint8Array(32).fill(7), modules: statesWith(TEST_LIMITS) },
     TEST_LIMITS,
   );
-  t.equal(twin.restore(world.ledger.snapshot()), true);
-  const lane = [world.sealed({ sender: CAROL, content: [transfer(BOB, 3n)] }), world.sealed({ sender: BOB, content: "badSeed" })];
-  const { stateRoot } = world.run([], 10, lane);
+  t.equal(twin.restore(fixture.ledger.snapshot()), true);
+  const lane = [fixture.sealed({ sender: CAROL, content: [transfer(BOB, 3n)] }), fixture.sealed({ sender: BOB, content: "badSeed" })];
+  const { stateRoot } = fixture.run([], 10, lane);
   const again = twin.execute({
     height: Height.of(2),
     rules: FIRST_RULES,
-    timeMs: TimestampMs.of(world.model.timeMs),
+    timeMs: TimestampMs.of(fixture.model.timeMs),
     transactions: lane.map(({ transaction }) => transaction),
     opened: lane.map(({ opened }) => opened),
   });
@@ -231,13 +231,13 @@ t.test("L12 L13: restore: a ledger with another index seed takes the same lane t
 });
 
 t.test("L14: execute: asserts that exactly the sealed transactions were opened and that they stand first", async (t) => {
-  const world = new LedgerWorld();
-  const { transaction, opened } = world.sealed({ sender: ALICE, content: [transfer(BOB, 1n)] });
-  const open = world.parse(world.payload(ALICE, [transfer(BOB, 1n)]));
+  const fixture = new LedgerFixture();
+  const { transaction, opened } = fixture.sealed({ sender: ALICE, content: [transfer(BOB, 1n)] });
+  const open = fixture.parse(fixture.payload(ALICE, [transfer(BOB, 1n)]));
   const block = { height: Height.of(1), rules: FIRST_RULES, timeMs: TimestampMs.of(2_000_000) };
   const refused = { name: "AssertionError" };
-  t.throws(() => world.ledger.execute({ ...block, transactions: [transaction], opened: [] }), refused);
-  t.throws(() => world.ledger.execute({ ...block, transactions: [open], opened: [opened] }), refused);
-  t.throws(() => world.ledger.execute({ ...block, transactions: [transaction], opened: [opened, opened] }), refused);
-  t.throws(() => world.ledger.execute({ ...block, transactions: [open, transaction], opened: [opened] }), refused);
+  t.throws(() => fixture.ledger.execute({ ...block, transactions: [transaction], opened: [] }), refused);
+  t.throws(() => fixture.ledger.execute({ ...block, transactions: [open], opened: [opened] }), refused);
+  t.throws(() => fixture.ledger.execute({ ...block, transactions: [transaction], opened: [opened, opened] }), refused);
+  t.throws(() => fixture.ledger.execute({ ...block, transactions: [open, transaction], opened: [opened] }), refused);
 });

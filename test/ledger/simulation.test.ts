@@ -17,7 +17,7 @@ import {
   available,
   buildersOf,
   builtBy,
-  bundleWorld,
+  bundleFixture,
   ERIN,
   groupPlans,
   openAccount,
@@ -25,7 +25,7 @@ import {
   payloadOf,
   register,
   transactionPlan,
-} from "./bundle_world.ts";
+} from "./bundle_fixture.ts";
 import {
   ALICE,
   account,
@@ -33,15 +33,15 @@ import {
   CAROL,
   FEE_ASSET,
   ISSUER,
-  LedgerWorld,
+  LedgerFixture,
   operation,
   testGenesis,
   transfer,
   VALIDATOR_ACCOUNT,
-} from "./ledger_world.ts";
+} from "./ledger_fixture.ts";
 
 function simulate(
-  world: LedgerWorld,
+  fixture: LedgerFixture,
   options: {
     readonly payee?: AccountId;
     readonly height?: number;
@@ -50,43 +50,43 @@ function simulate(
   },
 ): readonly SimulatedGroup[] {
   const simulation: Simulation = {
-    rules: world.genesis.parameters.rules,
-    height: Height.of(options.height ?? world.ledger.height + 1),
-    timeMs: TimestampMs.of(options.timeMs ?? world.model.timeMs),
+    rules: fixture.genesis.parameters.rules,
+    height: Height.of(options.height ?? fixture.ledger.height + 1),
+    timeMs: TimestampMs.of(options.timeMs ?? fixture.model.timeMs),
     payee: options.payee ?? CAROL,
     groups: options.groups.map(({ payloads, isAllOrNone }) => ({
-      transactions: payloads.map((payload) => world.parse(payload)),
+      transactions: payloads.map((payload) => fixture.parse(payload)),
       isAllOrNone,
     })),
   };
-  return world.ledger.query("dryRun", simulation);
+  return fixture.ledger.query("dryRun", simulation);
 }
 
 const allOrNone = (...payloads: readonly TransactionPayload[]) => ({ payloads, isAllOrNone: true });
 const each = (...payloads: readonly TransactionPayload[]) => ({ payloads, isAllOrNone: false });
 
 t.test("L22: takesBids: true exactly where builders are; the null application's dry run is empty", async (t) => {
-  t.equal(new LedgerWorld().ledger.takesBids, false);
-  t.equal(bundleWorld().ledger.takesBids, true);
-  const application = createNullApplication({ chainId: bundleWorld().chainId });
+  t.equal(new LedgerFixture().ledger.takesBids, false);
+  t.equal(bundleFixture().ledger.takesBids, true);
+  const application = createNullApplication({ chainId: bundleFixture().chainId });
   t.equal(application.takesBids, false);
   const groups = [{ transactions: [], isAllOrNone: true }];
   t.same(application.query("dryRun", { height: Height.of(1), timeMs: TimestampMs.of(1), rules: 2, payee: ERIN, groups }), []);
 });
 
 t.test("L22: gain: fees of what is included, and what is paid to the payee; nothing of a group that fails", async (t) => {
-  const world = bundleWorld();
-  const root = world.ledger.root;
-  const results = simulate(world, {
+  const fixture = bundleFixture();
+  const root = fixture.ledger.root;
+  const results = simulate(fixture, {
     groups: [
-      allOrNone(world.payload(ALICE, [transfer(BOB, 1n)]), world.payload(ALICE, [transfer(CAROL, 400n), transfer(BOB, 1n)])),
-      allOrNone(world.payload(ALICE, [transfer(CAROL, 900n)]), world.payload(BOB, [transfer(BOB, 1n)])),
+      allOrNone(fixture.payload(ALICE, [transfer(BOB, 1n)]), fixture.payload(ALICE, [transfer(CAROL, 400n), transfer(BOB, 1n)])),
+      allOrNone(fixture.payload(ALICE, [transfer(CAROL, 900n)]), fixture.payload(BOB, [transfer(BOB, 1n)])),
       each(
-        world.payload(ALICE, [transfer(CAROL, 900n)]),
-        world.payload(BOB, [transfer(BOB, 1n)]),
-        world.payload(ERIN, [transfer(BOB, 1n)]),
+        fixture.payload(ALICE, [transfer(CAROL, 900n)]),
+        fixture.payload(BOB, [transfer(BOB, 1n)]),
+        fixture.payload(ERIN, [transfer(BOB, 1n)]),
       ),
-      allOrNone(world.payload(CAROL, [transfer(BOB, 5n)])),
+      allOrNone(fixture.payload(CAROL, [transfer(BOB, 5n)])),
     ],
   });
   t.strictSame(
@@ -102,81 +102,81 @@ t.test("L22: gain: fees of what is included, and what is paid to the payee; noth
     receipts.map(({ code }) => code),
     [TX.ok, TX.operationsFailed, TX.unknownSender],
   );
-  t.equal(world.ledger.root, root);
+  t.equal(fixture.ledger.root, root);
 });
 
 t.test("L6 L22: a linked chain that fails in a group of each for itself: takes back itself alone", async (t) => {
-  const world = bundleWorld();
+  const fixture = bundleFixture();
   const chain = [transfer(CAROL, 100n, { flags: 1 }), transfer(BOB, 100_000n)];
-  const [result] = simulate(world, {
-    groups: [each(world.payload(ALICE, [transfer(CAROL, 7n), ...chain]), world.payload(ALICE, [transfer(CAROL, 2n)]))],
+  const [result] = simulate(fixture, {
+    groups: [each(fixture.payload(ALICE, [transfer(CAROL, 7n), ...chain]), fixture.payload(ALICE, [transfer(CAROL, 2n)]))],
   });
   t.equal(result?.gain, 7n + 19n + 2n + 13n);
 });
 
 t.test("L19 L22: a payee whose account is not open: FEE_ACCOUNT takes the fees, also when a group opens it", async (t) => {
-  const world = bundleWorld();
-  const groups = [allOrNone(world.payload(ALICE, [openAccount(ERIN)])), allOrNone(world.payload(ALICE, [transfer(ERIN, 3n)]))];
+  const fixture = bundleFixture();
+  const groups = [allOrNone(fixture.payload(ALICE, [openAccount(ERIN)])), allOrNone(fixture.payload(ALICE, [transfer(ERIN, 3n)]))];
   t.strictSame(
-    simulate(world, { payee: ERIN, groups }).map(({ gain }) => gain),
+    simulate(fixture, { payee: ERIN, groups }).map(({ gain }) => gain),
     [0n, 3n],
   );
   t.strictSame(
-    simulate(world, { payee: FEE_ACCOUNT, groups }).map(({ gain }) => gain),
+    simulate(fixture, { payee: FEE_ACCOUNT, groups }).map(({ gain }) => gain),
     [13n, 13n],
   );
 });
 
 t.test("L22: height and time are those that were given, of the state as it stands", async (t) => {
-  const world = bundleWorld();
-  world.run([world.payload(ALICE, [operation("pend", { asset: FEE_ASSET, account: BOB, amount: 5n, reference: 100 })])]);
+  const fixture = bundleFixture();
+  fixture.run([fixture.payload(ALICE, [operation("pend", { asset: FEE_ASSET, account: BOB, amount: 5n, reference: 100 })])]);
   const post = (): TransactionPayload =>
-    world.payload(BOB, [operation("post", { account: ALICE, amount: 5n })], { expiryHeight: Height.of(20) });
+    fixture.payload(BOB, [operation("post", { account: ALICE, amount: 5n })], { expiryHeight: Height.of(20) });
   const codesAt = (height: number, afterMs: number): readonly number[] => {
-    const [group] = simulate(world, { height, timeMs: world.model.timeMs + afterMs, groups: [each(post())] });
+    const [group] = simulate(fixture, { height, timeMs: fixture.model.timeMs + afterMs, groups: [each(post())] });
     return group?.result.isIncluded ? group.result.receipts.map(({ code, operationCodes }) => operationCodes[0] ?? code) : [];
   };
   t.strictSame(codesAt(20, 99), [OP.ok]);
   t.strictSame(codesAt(21, 99), [TX.expired]);
   t.strictSame(codesAt(20, 100), [OP.pendingExpired]);
-  const unbond = allOrNone(world.payload(BOB, [operation("builderUnbond")]));
-  const withdraw = allOrNone(world.payload(BOB, [operation("builderWithdraw")], { expiryHeight: Height.of(2_000) }));
-  world.run(unbond.payloads);
-  const included = [1_026, 1_027].map((height) => simulate(world, { height, groups: [withdraw] })[0]?.result.isIncluded);
+  const unbond = allOrNone(fixture.payload(BOB, [operation("builderUnbond")]));
+  const withdraw = allOrNone(fixture.payload(BOB, [operation("builderWithdraw")], { expiryHeight: Height.of(2_000) }));
+  fixture.run(unbond.payloads);
+  const included = [1_026, 1_027].map((height) => simulate(fixture, { height, groups: [withdraw] })[0]?.result.isIncluded);
   t.strictSame(included, [false, true], "unbonded at height 3");
-  t.throws(() => simulate(world, { height: world.ledger.height, groups: [] }), { name: "AssertionError" });
+  t.throws(() => simulate(fixture, { height: fixture.ledger.height, groups: [] }), { name: "AssertionError" });
 });
 
 t.test("L9 L10 L12 L22: simulations that grow the tables by pages: proofs, snapshots and later roots are as before", async (t) => {
   const genesis = testGenesis({ builderBondMin: 1_000n });
   const holders = Array.from({ length: 500 }, (_, index) => ({ account: account(`holder ${index}`), asset: FEE_ASSET, amount: 50n }));
-  const world = new LedgerWorld({ genesis: { ...genesis, balances: [...genesis.balances, ...holders] }, limits: LEDGER_LIMITS });
-  world.run([world.payload(BOB, [register(), openAccount(CAROL)])]);
-  const twin = world.twin();
-  const before = copyOf(world.ledger);
+  const fixture = new LedgerFixture({ genesis: { ...genesis, balances: [...genesis.balances, ...holders] }, limits: LEDGER_LIMITS });
+  fixture.run([fixture.payload(BOB, [register(), openAccount(CAROL)])]);
+  const twin = fixture.twin();
+  const before = copyOf(fixture.ledger);
   const opening = Array.from({ length: 12 }, (_, group) =>
     allOrNone(
-      world.payload(
+      fixture.payload(
         ISSUER,
         Array.from({ length: 60 }, (_, index) => openAccount(account(`new ${group}/${index}`))),
       ),
     ),
   );
   const pending = each(
-    world.payload(
+    fixture.payload(
       ALICE,
       Array.from({ length: 600 }, () => operation("pend", { asset: FEE_ASSET, account: BOB, amount: 1n, reference: 50 })),
     ),
   );
   for (let round = 0; round < 2; round++) {
-    const results = simulate(world, { groups: [...opening, pending] });
+    const results = simulate(fixture, { groups: [...opening, pending] });
     t.ok(results.every(({ result }) => result.isIncluded && result.receipts.every(({ code }) => code === TX.ok)));
-    expectUnchanged(world, before);
+    expectUnchanged(fixture, before);
   }
-  const block = world.block({ payloads: [world.payload(ALICE, [transfer(BOB, 1n), openAccount(account("new 3/3"))], { nonce: 99 })] });
-  t.equal(world.ledger.execute(block).stateRoot, twin.execute(block).stateRoot);
+  const block = fixture.block({ payloads: [fixture.payload(ALICE, [transfer(BOB, 1n), openAccount(account("new 3/3"))], { nonce: 99 })] });
+  t.equal(fixture.ledger.execute(block).stateRoot, twin.execute(block).stateRoot);
   const query = { account: account("new 3/3"), asset: FEE_ASSET };
-  t.strictSame(world.ledger.query("accountProof", query), twin.query("accountProof", query));
+  t.strictSame(fixture.ledger.query("accountProof", query), twin.query("accountProof", query));
 });
 
 /** Everything that can be read of a ledger. */
@@ -194,8 +194,8 @@ function copyOf(ledger: Ledger) {
   };
 }
 
-function expectUnchanged(world: LedgerWorld, before: ReturnType<typeof copyOf>): void {
-  const { chunks, manifest, ...rest } = copyOf(world.ledger);
+function expectUnchanged(fixture: LedgerFixture, before: ReturnType<typeof copyOf>): void {
+  const { chunks, manifest, ...rest } = copyOf(fixture.ledger);
   const { chunks: oldChunks, manifest: oldManifest, ...oldRest } = before;
   const isSame = chunks.length === oldChunks.length && chunks.every((chunk, index) => bytesEqual(chunk, oldChunks[index] as Uint8Array));
   if (!isSame || !bytesEqual(manifest, oldManifest)) throw new Error("a simulation changed the snapshot");
@@ -206,7 +206,7 @@ const asText = (value: unknown): string => JSON.stringify(value, (_, inner) => (
 
 /** What executing the groups' transactions as open ones, behind what came before, does to the payee; and the receipts. */
 function expectedGroup(
-  world: LedgerWorld,
+  fixture: LedgerFixture,
   run: {
     readonly block: ExecutableBlock;
     readonly before: readonly ParsedTransaction[];
@@ -216,7 +216,7 @@ function expectedGroup(
 ): { readonly expected: SimulatedGroup; readonly kept: readonly ParsedTransaction[] } {
   const { block, before, group, payee } = run;
   const gainOf = (transactions: readonly ParsedTransaction[]) => {
-    const twin = world.twin();
+    const twin = fixture.twin();
     const { receipts } = twin.execute({ ...block, transactions });
     return { balance: available(twin, payee), receipts };
   };
@@ -244,21 +244,21 @@ for (const rules of [1, 2] as const) {
   t.test(`L22: random simulations between random blocks of rules ${rules}: as executing would do it, and nothing stays`, async (t) => {
     Object.assign(tally, { groups: 0, failed: 0, gains: 0 });
     const property = fc.property(payees, fc.array(simulationPlan, { minLength: 1, maxLength: 4 }), (recipient, plans) => {
-      const world = bundleWorld({ rules, recipient, limits: { expiriesPerBlockMax: 1_000 } });
+      const fixture = bundleFixture({ rules, recipient, limits: { expiriesPerBlockMax: 1_000 } });
       for (const plan of plans) {
-        const before = copyOf(world.ledger);
-        const payee = world.ledger.query("bidder", BOB)?.feeRecipient as AccountId;
+        const before = copyOf(fixture.ledger);
+        const payee = fixture.ledger.query("bidder", BOB)?.feeRecipient as AccountId;
         const groups = plan.groups.map((group, index) => ({
-          payloads: group.map((transaction) => payloadOf(world, transaction)),
+          payloads: group.map((transaction) => payloadOf(fixture, transaction)),
           isAllOrNone: plan.kinds[index] as boolean,
         }));
-        const results = simulate(world, { payee, groups });
-        expectUnchanged(world, before);
-        const block = world.block({ built: builtBy(BOB), afterMs: 0 });
+        const results = simulate(fixture, { payee, groups });
+        expectUnchanged(fixture, before);
+        const block = fixture.block({ built: builtBy(BOB), afterMs: 0 });
         let kept: readonly ParsedTransaction[] = [];
         for (const [index, { payloads, isAllOrNone }] of groups.entries()) {
-          const group = { transactions: payloads.map((payload) => world.parse(payload)), isAllOrNone };
-          const wanted = expectedGroup(world, { block, before: kept, group, payee });
+          const group = { transactions: payloads.map((payload) => fixture.parse(payload)), isAllOrNone };
+          const wanted = expectedGroup(fixture, { block, before: kept, group, payee });
           if (asText(wanted.expected) !== asText(results[index]))
             throw new Error(`group ${index}: ${asText(results[index])}, expected ${asText(wanted.expected)}`);
           kept = wanted.kept;
@@ -266,13 +266,13 @@ for (const rules of [1, 2] as const) {
           if (results[index]?.result.isIncluded !== true) tally.failed++;
           if (results[index]?.gain !== 0n) tally.gains++;
         }
-        const payloads = plan.tail.map((transaction) => payloadOf(world, transaction));
-        const bundle = plan.bundle.map((group) => group.map((transaction) => payloadOf(world, transaction)));
-        world.runBundle({ payloads, groups: bundle, built: builtBy(BOB), afterMs: plan.afterMs });
-        if (world.ledger.root !== world.model.root()) throw new Error("a simulation changed what came later");
+        const payloads = plan.tail.map((transaction) => payloadOf(fixture, transaction));
+        const bundle = plan.bundle.map((group) => group.map((transaction) => payloadOf(fixture, transaction)));
+        fixture.runBundle({ payloads, groups: bundle, built: builtBy(BOB), afterMs: plan.afterMs });
+        if (fixture.ledger.root !== fixture.model.root()) throw new Error("a simulation changed what came later");
       }
-      world.run([], 1_000);
-      if (world.ledger.root !== world.model.root()) throw new Error("a simulation changed what expires");
+      fixture.run([], 1_000);
+      if (fixture.ledger.root !== fixture.model.root()) throw new Error("a simulation changed what expires");
     });
     holds(t, property, 50);
     t.comment(JSON.stringify(tally));

@@ -10,31 +10,31 @@ import { FIRST_RULES } from "../../types/protocol_rules.ts";
 import { bytesOfChunk } from "../../types/sync/chunk.ts";
 import { STATES } from "../support/modules.ts";
 import { holds } from "../support/property.ts";
-import { ALICE, account, BOB, FEE_ASSET, LedgerWorld, operation, testGenesis, transfer } from "./ledger_world.ts";
+import { ALICE, account, BOB, FEE_ASSET, LedgerFixture, operation, testGenesis, transfer } from "./ledger_fixture.ts";
 
-function busyWorld(holders: number): LedgerWorld {
+function busyFixture(holders: number): LedgerFixture {
   const genesis = testGenesis();
   const extra = Array.from({ length: holders }, (_, index) => ({ account: account(`holder ${index}`), asset: FEE_ASSET, amount: 50n }));
-  const world = new LedgerWorld({ genesis: { ...genesis, balances: [...genesis.balances, ...extra] }, limits: LEDGER_LIMITS });
+  const fixture = new LedgerFixture({ genesis: { ...genesis, balances: [...genesis.balances, ...extra] }, limits: LEDGER_LIMITS });
   const pend = operation("pend", { asset: FEE_ASSET, account: BOB, amount: 7n, reference: 100 });
-  world.run([world.payload(ALICE, [transfer(BOB, 5n), pend, pend, operation("registerAsset", { asset: 1 })])]);
-  world.run([world.payload(BOB, [operation("post", { account: ALICE, index: 1, amount: 3n })])]);
-  return world;
+  fixture.run([fixture.payload(ALICE, [transfer(BOB, 5n), pend, pend, operation("registerAsset", { asset: 1 })])]);
+  fixture.run([fixture.payload(BOB, [operation("post", { account: ALICE, index: 1, amount: 3n })])]);
+  return fixture;
 }
 
-const fresh = (world: LedgerWorld): Ledger => createLedger({ genesis: world.genesis, modules: STATES, chainId: world.chainId });
+const fresh = (fixture: LedgerFixture): Ledger => createLedger({ genesis: fixture.genesis, modules: STATES, chainId: fixture.chainId });
 
 t.test("L12: snapshot, two pages of accounts: restores root, height, records, proofs and pending expiries", async (t) => {
-  const world = busyWorld(700);
-  const snapshot = world.ledger.snapshot();
-  const twin = fresh(world);
+  const fixture = busyFixture(700);
+  const snapshot = fixture.ledger.snapshot();
+  const twin = fresh(fixture);
   t.equal(twin.restore(snapshot), true);
-  t.equal(twin.root, world.ledger.root);
-  t.equal(twin.height, world.ledger.height);
+  t.equal(twin.root, fixture.ledger.root);
+  t.equal(twin.height, fixture.ledger.height);
   const query = { account: account("holder 699"), asset: FEE_ASSET };
-  t.strictSame(twin.query("accountProof", query), world.ledger.query("accountProof", query));
-  const { stateRoot } = world.run([], 1_000);
-  const timeMs = world.genesis.timeMs;
+  t.strictSame(twin.query("accountProof", query), fixture.ledger.query("accountProof", query));
+  const { stateRoot } = fixture.run([], 1_000);
+  const timeMs = fixture.genesis.timeMs;
   t.equal(
     twin.execute({ height: Height.of(3), rules: FIRST_RULES, timeMs: (timeMs + 1_020) as typeof timeMs, transactions: [], opened: [] })
       .stateRoot,
@@ -44,9 +44,9 @@ t.test("L12: snapshot, two pages of accounts: restores root, height, records, pr
 });
 
 t.test("L12: restore: a changed byte, length, order, root or height is refused and leaves the ledger as it was", async (t) => {
-  const world = busyWorld(600);
-  const snapshot = world.ledger.snapshot();
-  const target = fresh(world);
+  const fixture = busyFixture(600);
+  const snapshot = fixture.ledger.snapshot();
+  const target = fresh(fixture);
   const before = target.root;
   const part = fc.constantFrom("manifest", "chunk", "cutManifest", "cutChunk", "swap", "drop", "add", "root", "height");
   const property = fc.property(part, fc.nat(), fc.integer({ min: 1, max: 255 }), (what, at, change) => {
@@ -75,13 +75,13 @@ function damage(snapshot: StateSnapshot, what: string, at: number, change: numbe
 }
 
 t.test("L12: restore: a snapshot of another chain is refused", async (t) => {
-  const world = busyWorld(3);
-  const other = new LedgerWorld({ genesis: { ...testGenesis(), name: "another chain" }, limits: LEDGER_LIMITS });
-  t.equal(other.ledger.restore(world.ledger.snapshot()), false);
+  const fixture = busyFixture(3);
+  const other = new LedgerFixture({ genesis: { ...testGenesis(), name: "another chain" }, limits: LEDGER_LIMITS });
+  t.equal(other.ledger.restore(fixture.ledger.snapshot()), false);
 });
 
 t.test("L12: planOf: each chunk is proved by the manifest alone, at its place only", async (t) => {
-  const { ledger } = busyWorld(700);
+  const { ledger } = busyFixture(700);
   const { manifest, chunks, names, root } = ledger.snapshot();
   const plan = ledger.planOf(manifest, root);
   t.same(plan?.names, names);
@@ -101,12 +101,12 @@ t.test("L12: planOf: each chunk is proved by the manifest alone, at its place on
 });
 
 t.test("L12: snapshot: later blocks leave its bytes alone, and a later snapshot shares the pages that did not change", async (t) => {
-  const world = busyWorld(1_200);
-  const first = world.ledger.snapshot();
+  const fixture = busyFixture(1_200);
+  const first = fixture.ledger.snapshot();
   const copies = first.chunks.map((chunk) => bytesOfChunk(chunk).slice());
-  world.run([world.payload(ALICE, [transfer(BOB, 5n)])]);
+  fixture.run([fixture.payload(ALICE, [transfer(BOB, 5n)])]);
   t.ok(first.chunks.every((chunk, index) => Buffer.compare(bytesOfChunk(chunk), copies[index] as Uint8Array) === 0));
-  const second = world.ledger.snapshot();
+  const second = fixture.ledger.snapshot();
   const shared = second.names.filter((name, index) => name === first.names[index]);
   t.ok(shared.length >= 2 && shared.length < second.names.length, "pages of accounts that were not touched keep their names");
 });

@@ -11,7 +11,7 @@ import { type FrozenTable, RecordTable, recordOffset } from "../../ledger/tables
 import { concatBytes, toHex } from "../../types/bytes.ts";
 import { bytesOfChunk, type DeferredChunk } from "../../types/sync/chunk.ts";
 import { holds } from "../support/property.ts";
-import { ALICE, BOB, LedgerWorld, operation, transfer } from "./ledger_world.ts";
+import { ALICE, BOB, LedgerFixture, operation, transfer } from "./ledger_fixture.ts";
 
 const HASHERS: readonly PairHasher[] = [wasmPairHasher, nativePairHasher];
 const record = new ByteVectorType(128);
@@ -130,20 +130,20 @@ t.test(
 );
 
 t.test("L9: createLedger, genesis and a block: the root equals @chainsafe/ssz over the model's records", async (t) => {
-  const world = new LedgerWorld();
-  t.equal(world.ledger.root, world.model.root(), "at genesis");
-  world.run([world.payload(ALICE, [transfer(BOB, 5n), operation("registerAsset", { asset: 1, amount: 4n })])]);
-  t.equal(world.ledger.root, world.model.root(), "after a block");
-  const before = world.ledger.root;
-  world.run([]);
-  t.not(world.ledger.root, before, "an empty block moves height and time, which the root covers");
-  t.equal(world.ledger.root, world.model.root());
+  const fixture = new LedgerFixture();
+  t.equal(fixture.ledger.root, fixture.model.root(), "at genesis");
+  fixture.run([fixture.payload(ALICE, [transfer(BOB, 5n), operation("registerAsset", { asset: 1, amount: 4n })])]);
+  t.equal(fixture.ledger.root, fixture.model.root(), "after a block");
+  const before = fixture.ledger.root;
+  fixture.run([]);
+  t.not(fixture.ledger.root, before, "an empty block moves height and time, which the root covers");
+  t.equal(fixture.ledger.root, fixture.model.root());
 });
 
 t.test("L13: createLedger: both hashers reach the same roots", async (t) => {
-  const worlds = HASHERS.map((hasher) => new LedgerWorld({ hasher }));
+  const fixtures = HASHERS.map((hasher) => new LedgerFixture({ hasher }));
   for (let block = 0; block < 5; block++) {
-    const roots = worlds.map((world) => world.run([world.payload(ALICE, [transfer(BOB, BigInt(block) + 1n)])]).stateRoot);
+    const roots = fixtures.map((fixture) => fixture.run([fixture.payload(ALICE, [transfer(BOB, BigInt(block) + 1n)])]).stateRoot);
     t.equal(roots[0], roots[1]);
   }
 });

@@ -1,7 +1,7 @@
 /** L5, L23, L24: one row for each code of deposits and of closing, and rows in which several conditions fail at once. On a chain of rules 2. */
 
 import type { Operation } from "../../types/transactions/transaction.ts";
-import { ALICE, BOB, CAROL, FEE_ASSET, ISSUER, type OperationRow, operation, transfer, ZERO_ACCOUNT } from "./ledger_world.ts";
+import { ALICE, BOB, CAROL, FEE_ASSET, ISSUER, type OperationRow, operation, transfer, ZERO_ACCOUNT } from "./ledger_fixture.ts";
 
 export const ACCOUNT_DEPOSIT = 500n;
 export const ASSET_DEPOSIT = 9_000n;

@@ -25,7 +25,7 @@ import { encodeMarketOperation } from "../../types/markets/market_operation.ts";
 import { buildTransaction } from "../../types/transactions/transaction.ts";
 import { encodeKeys } from "../../types/venue/announcement.ts";
 import { MODULES } from "../support/modules.ts";
-import { createWorld, modules } from "../support/simulator.ts";
+import { createFixture, modules } from "../support/simulator.ts";
 
 const BLOCKS = 12;
 const declared = declaredOf(modules).filter(({ state }) => MODULES.findLast(({ api }) => api.id === state.api.id)?.api === state.api);
@@ -33,13 +33,13 @@ const plan = withChosen(scenario("everything", { seed: 3, builders: [{}] }).buil
   modules,
   chosen: declared.map(({ state }) => state.api.name),
 });
-const world = createWorld(plan, "fast");
-const funded = world.genesis.balances.filter(({ asset }) => asset === SECOND_ASSET).map(({ account }) => account);
+const fixture = createFixture(plan, "fast");
+const funded = fixture.genesis.balances.filter(({ asset }) => asset === SECOND_ASSET).map(({ account }) => account);
 const senders = funded.slice(0, 4);
 const operator = funded[4];
 const nonces = new Map();
 const stream = createStream(1, "successor");
-const clock = { height: 0, timeMs: world.genesis.timeMs };
+const clock = { height: 0, timeMs: fixture.genesis.timeMs };
 const drawer = createOperationDrawer({ stream, accounts: senders, now: () => clock });
 
 /** `seen` gets the chain id that each module's handlers were last built with. */
@@ -49,8 +49,8 @@ function open(genesis, { inherited = undefined, seen = new Map() } = {}) {
     return state.create(context);
   };
   const states = statesOf(plan, modules, undefined).map((state) => (state.create ? { ...state, create: watched(state) } : state));
-  const suites = { bls: world.bls, verifyEd25519: world.ed25519.verify };
-  return createLedger({ genesis, chainId: chainIdOf(genesis), modules: states, suites, readInheritance: () => inherited });
+  const backends = { bls: fixture.bls, verifyEd25519: fixture.ed25519.verify };
+  return createLedger({ genesis, chainId: chainIdOf(genesis), modules: states, backends, readInheritance: () => inherited });
 }
 
 function blockOf(ledger, sendings) {
@@ -64,7 +64,7 @@ function blockOf(ledger, sendings) {
 }
 
 /** A drawn call of each operation of each module. */
-const drawAll = () =>
+const sampleAll = () =>
   declared.flatMap(({ state: { api } }) =>
     Object.keys(api.operations).map(() => {
       const sender = stream.pick(senders);
@@ -98,8 +98,8 @@ const entries = [
   plannedModuleOf(venue, { keys: encodeKeys([operator]), threshold: 1, guardian: operator, delayMs: 0 }),
   plannedModuleOf(programs, { deposit: 100n, byteDeposit: 1n, cellDeposit: 7n, isOpen: true, deployers: new Uint8Array() }),
 ];
-const planned = world.genesis.plan.modules.map((each) => entries.find(({ id }) => id === each.id) ?? each);
-const old = open({ ...world.genesis, plan: { ...world.genesis.plan, modules: planned } });
+const planned = fixture.genesis.plan.modules.map((each) => entries.find(({ id }) => id === each.id) ?? each);
+const old = open({ ...fixture.genesis, plan: { ...fixture.genesis.plan, modules: planned } });
 const opening = [
   { type: "subaccountOpen", subaccount: 0 },
   { type: "cancelAfter", subaccount: 0, height: BLOCKS + 5 },
@@ -110,10 +110,10 @@ old.execute(
     senders.map((sender) => [sender, opening]),
   ),
 );
-while (old.height < BLOCKS) old.execute(blockOf(old, drawAll()));
+while (old.height < BLOCKS) old.execute(blockOf(old, sampleAll()));
 const inherited = old.snapshot();
 const origin = { chainId: old.chainId, height: inherited.height, stateRoot: inherited.root };
-const genesis = { ...world.genesis, timeMs: clock.timeMs, balances: [], listings: undefined, plan: undefined, origin };
+const genesis = { ...fixture.genesis, timeMs: clock.timeMs, balances: [], listings: undefined, plan: undefined, origin };
 
 t.test("E16: every module of a successor chain sees the new chain id", async (t) => {
   const seen = new Map();
@@ -124,7 +124,7 @@ t.test("E16: every module of a successor chain sees the new chain id", async (t)
 t.test("E16: a successor with every module equals its restored twins after new operations", async (t) => {
   const heir = open(genesis, { inherited });
   const twins = [];
-  const drawnCodes = [];
+  const sampledCodes = [];
   while (heir.height < BLOCKS) {
     if (heir.height % 4 === 0) {
       twins.push(open(genesis, { inherited }));
@@ -133,12 +133,12 @@ t.test("E16: a successor with every module equals its restored twins after new o
     const own = heir.height === 1 ? OPERATOR_CALLS.map((operations) => [operator, operations]) : [];
     const chosen = [[senders[0], succeeding(heir.height)], ...own];
     // The gas of the drawn calls reserves so much of a block that installing code would not fit (GW10).
-    const block = blockOf(heir, [...chosen, ...(own.length > 0 ? [] : drawAll())]);
+    const block = blockOf(heir, [...chosen, ...(own.length > 0 ? [] : sampleAll())]);
     const { stateRoot, receipts } = heir.execute(block);
     const results = receipts.map(({ code }) => code);
     t.strictSame(new Set(results.slice(0, chosen.length)), new Set([0]), "the chosen operations succeed");
-    drawnCodes.push(...results.slice(chosen.length));
+    sampledCodes.push(...results.slice(chosen.length));
     t.strictSame(new Set(twins.map((twin) => twin.execute(block).stateRoot)), new Set([stateRoot]), `height ${heir.height}`);
   }
-  t.ok(drawnCodes.includes(0), "drawn operations succeed too");
+  t.ok(sampledCodes.includes(0), "drawn operations succeed too");
 });

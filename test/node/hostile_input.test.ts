@@ -14,8 +14,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import t from "tap";
 import { OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/paths.ts";
 import { IGNORED_SIGNALS } from "../../node/command/signals.ts";
-import { loadBlsSuite } from "../../node/machine/bls_suite.ts";
-import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
+import { loadBlsBackend } from "../../node/machine/bls_backend.ts";
+import { loadSealingBackend } from "../../node/machine/sealing_backend.ts";
 import { ask } from "../../testnet/control/wire.ts";
 import { writeNetworkFiles } from "../../testnet/network_files.ts";
 import { TESTNET_PARAMETERS, TESTNET_PASSPHRASE } from "../../testnet/parameters.ts";
@@ -61,8 +61,8 @@ t.teardown(async () => {
 const { validators } = await writeNetworkFiles({
   ...{ directory, validators: 2, builders: 0, takesBids: false, application: "ledger", accounts: 1 },
   parameters: { ...TESTNET_PARAMETERS, heartbeatMs: 300 },
-  bls: (await loadBlsSuite()).suite,
-  sealing: await loadSealingSuite(),
+  bls: (await loadBlsBackend()).suite,
+  sealing: await loadSealingBackend(),
 });
 const [configFile = "", otherFile = ""] = validators.map(({ configPath }) => configPath);
 const config = JSON.parse(readFileSync(configFile, "utf8")) as { readonly listen: readonly string[] };

@@ -7,9 +7,9 @@ import pino from "pino";
 import t, { type Test } from "tap";
 import { readConfig } from "../../node/config/config.ts";
 import { DEFAULT_PARAMETERS } from "../../node/config/genesis_file.ts";
-import { loadBlsSuite } from "../../node/machine/bls_suite.ts";
+import { loadBlsBackend } from "../../node/machine/bls_backend.ts";
 import type { OpenStore } from "../../node/machine/recovery_start.ts";
-import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
+import { loadSealingBackend } from "../../node/machine/sealing_backend.ts";
 import { PRODUCTION_PARTS, type RunningNode, startNode } from "../../node/node.ts";
 import { createNetwork } from "../../p2p/network.ts";
 import { openFileStore } from "../../storage/file_store.ts";
@@ -115,7 +115,7 @@ for (const hasMembers of [false, true]) {
 async function joinsBySnapshot(t: Test, hasMembers: boolean): Promise<void> {
   const directory = mkdtempSync(path.join(tmpdir(), "sealstone-joining-"));
   t.teardown(() => rmSync(directory, { recursive: true, force: true }));
-  const [{ suite: bls }, sealing] = await Promise.all([loadBlsSuite(), loadSealingSuite()]);
+  const [{ suite: bls }, sealing] = await Promise.all([loadBlsBackend(), loadSealingBackend()]);
   const parameters = { ...DEFAULT_PARAMETERS, feeAsset: FEE_ASSET, heartbeatMs: 20 };
   const plan = {
     directory,

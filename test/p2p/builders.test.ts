@@ -131,7 +131,7 @@ t.test("transactions: with a linked builder they go directly, both ways, and no 
   let gossiped = 0;
   for (const node of [builder, ...nodes]) {
     // What a builder's link brings is judged, too.
-    node.judge = async (transactions) => {
+    node.validate = async (transactions) => {
       if (transactions.some(([mark]) => mark === 1)) gossiped++;
       return true;
     };

@@ -81,10 +81,10 @@ t.test("transactions: what a builder's client submits reaches the other builder 
   source.network.publishTransactions([transactionMark(1)]);
   await until("at the other builder", () => hasTransaction(other, 1));
   t.ok(hasTransaction(first, 1) || hasTransaction(second, 1));
-  for (const node of nodes) node.judge = async () => false;
+  for (const node of nodes) node.validate = async () => false;
   source.network.publishTransactions([transactionMark(2)]);
   await until("at the validators", () => hasTransaction(first, 2) && hasTransaction(second, 2));
-  for (const node of nodes) node.judge = async () => true;
+  for (const node of nodes) node.validate = async () => true;
   source.network.publishTransactions([transactionMark(3)]);
   await until("at the other builder", () => hasTransaction(other, 3));
   t.notOk(hasTransaction(other, 2), "what was not found good goes no further");

@@ -2,7 +2,7 @@
 
 import t from "tap";
 import { Epoch, ValidatorIndex, View } from "../../types/ids.ts";
-import { timeoutBallot } from "../../types/votes/vote.ts";
+import { timeoutPayload } from "../../types/votes/vote.ts";
 import { addressesOf, areLinked, startNode, stopAll, type TestNode, until, validatorsOf } from "./support.ts";
 
 const hasTransaction = ({ messages }: TestNode, mark: number): boolean =>
@@ -21,7 +21,7 @@ t.test("gossip: what comes from a peer that a testnet has cut off is not passed 
   const certificateOf = (view: number) =>
     ({
       type: "certificate",
-      certificate: { ballot: timeoutBallot(Epoch.ZERO, View.of(view)), signers: new Uint8Array(16), signature: new Uint8Array(96) },
+      certificate: { ballot: timeoutPayload(Epoch.ZERO, View.of(view)), signers: new Uint8Array(16), signature: new Uint8Array(96) },
     }) as const;
   const hasCertificate = ({ messages }: TestNode, view: number): boolean =>
     messages.some(({ message }) => message.type === "certificate" && message.certificate.ballot.view === view);

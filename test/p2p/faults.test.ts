@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import { multiaddr } from "@multiformats/multiaddr";
 import { encode } from "it-length-prefixed";
 import t from "tap";
-import { sendVerdict, shakeHandsAsDialer, shakeHandsAsListener } from "../../p2p/peers/handshake.ts";
+import { sendResult, shakeHandsAsDialer, shakeHandsAsListener } from "../../p2p/peers/handshake.ts";
 import { createHost } from "../../p2p/transport/host.ts";
 import { CHAIN_PROTOCOL, CONSENSUS_PROTOCOL, HANDSHAKE_PROTOCOL, SYNC_PROTOCOL } from "../../p2p/wire.ts";
 import { type BlockHash, Height, ValidatorIndex, View } from "../../types/ids.ts";
@@ -169,7 +169,7 @@ async function startLiar(answer: () => Uint8Array | undefined): Promise<{ readon
       },
       signal,
     );
-    if (outcome.ok) await sendVerdict(stream, "accepted", signal);
+    if (outcome.ok) await sendResult(stream, "accepted", signal);
   });
   await host.handle(CONSENSUS_PROTOCOL, (stream, connection) => {
     stream.addEventListener("message", () => undefined);

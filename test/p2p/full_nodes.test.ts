@@ -49,7 +49,7 @@ t.test("FN1, FN2: with one validator or behind another full node all arrives, an
 });
 
 t.test("FN3: a batch that the node rejects, and a certificate whose ballot it has sent, are not passed on", async (t) => {
-  first.judge = async ([bytes]) => bytes?.[0] !== 5;
+  first.validate = async ([bytes]) => bytes?.[0] !== 5;
   await reach(second, 5, [first]);
   first.network.broadcast(certificateMessage(6));
   const { certificate } = certificateMessage(6) as Extract<Message, { type: "certificate" }>;
@@ -82,7 +82,7 @@ t.test("FN2: a full node connects with all validators, and from then on nobody p
   for (const node of [first, third]) {
     let judged = 0;
     node.messages.length = 0;
-    node.judge = async () => ++judged > 0;
+    node.validate = async () => ++judged > 0;
     await until("a batch that is not passed on", () => {
       second.network.publishTransactions([Uint8Array.of(11, ++count, count >> 8)]);
       return sendersOf(node, 11).length > judged;

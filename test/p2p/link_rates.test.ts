@@ -8,7 +8,7 @@ import { createHost } from "../../p2p/transport/host.ts";
 import { CONSENSUS_PROTOCOL, HANDSHAKE_PROTOCOL } from "../../p2p/wire.ts";
 import { type BlockHash, Epoch, ValidatorIndex, View } from "../../types/ids.ts";
 import { encodeMessage, type Message } from "../../types/message.ts";
-import type { SeedsMessage } from "../../types/sealing/opening_message.ts";
+import type { SeedsMessage } from "../../types/sealing/decryption_message.ts";
 import {
   areLinked,
   hostOptions,

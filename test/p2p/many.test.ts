@@ -2,7 +2,7 @@
 
 import t from "tap";
 import { Epoch, ValidatorIndex, View } from "../../types/ids.ts";
-import { timeoutBallot } from "../../types/votes/vote.ts";
+import { timeoutPayload } from "../../types/votes/vote.ts";
 import { addressesOf, areLinked, startCluster, startNode, stopAll, type TestNode, until, validatorsOf } from "./support.ts";
 
 t.test("gossip: twelve nodes on one address, every transaction reaches everybody", async (t) => {
@@ -32,7 +32,7 @@ t.test("gossip: the twentieth full node from one address, gets certificates like
   t.teardown(() => stopAll([validator]));
   let view = 0;
   const certify = () => {
-    const ballot = timeoutBallot(Epoch.ZERO, View.of(++view));
+    const ballot = timeoutPayload(Epoch.ZERO, View.of(++view));
     validator.network.broadcast({
       type: "certificate",
       certificate: { ballot, signers: new Uint8Array(16), signature: new Uint8Array(96) },

@@ -133,7 +133,7 @@ t.test("createNetwork: a full node, no consensus stream, but gossip, requests an
   });
   const certificate = {
     type: "certificate",
-    certificate: { ballot: { ...voteBallot(4) }, signers: new Uint8Array(16), signature: new Uint8Array(96) },
+    certificate: { ballot: { ...votePayload(4) }, signers: new Uint8Array(16), signature: new Uint8Array(96) },
   } as const;
   await until("a certificate by gossip", () => {
     first.network.broadcast(certificate);
@@ -148,7 +148,7 @@ t.test("createNetwork: a full node, no consensus stream, but gossip, requests an
 t.test("gossip: a full node's transactions, passed on only once they were found valid", async (t) => {
   const nodes = await startCluster(2);
   const [first, second] = nodes as [TestNode, TestNode];
-  first.judge = async ([bytes]) => {
+  first.validate = async ([bytes]) => {
     await sleep(20);
     return bytes?.[0] !== 66;
   };
@@ -168,7 +168,7 @@ t.test("gossip: a full node's transactions, passed on only once they were found 
   t.notOk(hasTransaction(second, 66), "what is wrong does not");
 });
 
-function voteBallot(view: number) {
+function votePayload(view: number) {
   const message = voteMessage(0, view);
   if (message.type !== "vote") throw new Error("not a vote");
   return message.vote.ballot;

@@ -7,13 +7,13 @@ import { createTurnEnd } from "../../p2p/links/turn_end.ts";
 import { builderHandshakeSigningBytes, handshakeSigningBytes } from "../../p2p/peers/handshake.ts";
 import { createScoreTable, PENALTY_WEIGHTS } from "../../p2p/peers/scores.ts";
 import { createRateLimiter } from "../../p2p/rate_limiter.ts";
-import { isAnswerTo } from "../../p2p/requests/requests.ts";
+import { isResponseTo } from "../../p2p/requests/requests.ts";
 import { type HandshakeMessage, handshakeCodec, type LinkStatus, linkStatusCodec } from "../../p2p/wire.ts";
 import { toHex } from "../../types/bytes.ts";
 import { type AccountId, Epoch, Height, ValidatorIndex, type ValidatorSetHash, View } from "../../types/ids.ts";
 import type { PeerKey } from "../../types/sender.ts";
 import { Signers } from "../../types/votes/validator_set.ts";
-import { timeoutBallot } from "../../types/votes/vote.ts";
+import { timeoutPayload } from "../../types/votes/vote.ts";
 import { fc } from "../support/seeded.ts";
 import { CHAIN, OTHER_CHAIN, statusAt, TEST_LIMITS, until } from "./support.ts";
 
@@ -150,20 +150,20 @@ t.test("createTransactionBatcher: congested, the queue is bounded and new transa
   batcher.stop();
 });
 
-t.test("isAnswerTo: other types, other ranges and more than was asked for are no answers", async (t) => {
+t.test("isResponseTo: other types, other ranges and more than was asked for are no answers", async (t) => {
   const certificate = (at: number) => ({
-    ballot: timeoutBallot(Epoch.of(0), View.of(at)),
+    ballot: timeoutPayload(Epoch.of(0), View.of(at)),
     signers: Signers.empty(),
     signature: new Uint8Array(96),
   });
   const status = { type: "status", status: statusAt(1) } as const;
-  t.ok(isAnswerTo({ type: "status" }, status));
-  t.notOk(isAnswerTo({ type: "finalBlocks", fromHeight: Height.of(1), count: 2 }, status));
+  t.ok(isResponseTo({ type: "status" }, status));
+  t.notOk(isResponseTo({ type: "finalBlocks", fromHeight: Height.of(1), count: 2 }, status));
   const timeouts = { type: "timeoutCertificates", fromView: View.of(3), toView: View.of(4) } as const;
-  t.ok(isAnswerTo(timeouts, { type: "timeoutCertificates", certificates: [certificate(3), certificate(4)] }));
-  t.notOk(isAnswerTo(timeouts, { type: "timeoutCertificates", certificates: [certificate(5)] }));
-  t.ok(isAnswerTo({ type: "transactions", hashes: [] }, { type: "transactions", transactions: [] }));
-  t.notOk(isAnswerTo({ type: "transactions", hashes: [] }, { type: "transactions", transactions: [new Uint8Array(1)] }));
+  t.ok(isResponseTo(timeouts, { type: "timeoutCertificates", certificates: [certificate(3), certificate(4)] }));
+  t.notOk(isResponseTo(timeouts, { type: "timeoutCertificates", certificates: [certificate(5)] }));
+  t.ok(isResponseTo({ type: "transactions", hashes: [] }, { type: "transactions", transactions: [] }));
+  t.notOk(isResponseTo({ type: "transactions", hashes: [] }, { type: "transactions", transactions: [new Uint8Array(1)] }));
 });
 
 const SIGNED = {

@@ -15,7 +15,7 @@ import type { PeerKey, Sender } from "../../types/sender.ts";
 import type { PeerStatus, SyncResponse } from "../../types/sync/sync.ts";
 import type { SyncRequest } from "../../types/sync/sync_request.ts";
 import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
-import { timeoutBallot } from "../../types/votes/vote.ts";
+import { timeoutPayload } from "../../types/votes/vote.ts";
 
 export const CHAIN = "11".repeat(32) as ChainId;
 export const OTHER_CHAIN = "22".repeat(32) as ChainId;
@@ -53,7 +53,7 @@ export function voteMessage(validator: number, view: number): Message {
   return {
     type: "vote",
     vote: {
-      ballot: timeoutBallot(Epoch.of(0), View.of(view)),
+      ballot: timeoutPayload(Epoch.of(0), View.of(view)),
       validator: ValidatorIndex.of(validator),
       signature: new Uint8Array(96).fill(7),
     },
@@ -64,7 +64,7 @@ export interface TestNode {
   readonly network: Network;
   readonly messages: { readonly from: Sender; readonly message: Message }[];
   /** Replace to judge otherwise what came by gossip: may it be passed on? */
-  judge: (transactions: readonly Uint8Array[]) => Promise<boolean>;
+  validate: (transactions: readonly Uint8Array[]) => Promise<boolean>;
   readonly events: NetworkEvent[];
   readonly links: Map<number, boolean>;
   readonly statuses: Map<PeerKey, PeerStatus>;
@@ -73,7 +73,7 @@ export interface TestNode {
   readonly builders: Set<AccountId>;
   /** Linked validators of an older release. */
   readonly old: Sender[];
-  readonly rivals: DuplicateNode[];
+  readonly duplicates: DuplicateNode[];
   /** Replace to answer differently. */
   respond: (from: Sender, request: SyncRequest) => Promise<SyncResponse>;
   height: number;
@@ -92,11 +92,11 @@ export async function startNode(overrides: Partial<NetworkOptions> & Pick<Networ
   const gone: PeerKey[] = [];
   const builders = new Set<AccountId>();
   const old: Sender[] = [];
-  const rivals: DuplicateNode[] = [];
-  const state: Pick<TestNode, "judge" | "respond" | "height" | "wantsGossip" | "busyShare"> = {
+  const duplicates: DuplicateNode[] = [];
+  const state: Pick<TestNode, "validate" | "respond" | "height" | "wantsGossip" | "busyShare"> = {
     busyShare: 0,
     wantsGossip: true,
-    judge: async () => true,
+    validate: async () => true,
     respond: async () => ({ type: "status", status: statusAt(state.height) }),
     height: 0,
   };
@@ -104,7 +104,7 @@ export async function startNode(overrides: Partial<NetworkOptions> & Pick<Networ
     onMessage: (from, message) => messages.push({ from, message }),
     onGossipedTransactions(from, transactions) {
       messages.push({ from, message: { type: "transactions", transactions } });
-      return state.judge(transactions);
+      return state.validate(transactions);
     },
     onRequest: (from, request) => state.respond(from, request),
     onPeerStatus: (peer, status) => statuses.set(peer, status),
@@ -115,7 +115,7 @@ export async function startNode(overrides: Partial<NetworkOptions> & Pick<Networ
     wantsGossip: () => state.wantsGossip,
     busyShare: () => state.busyShare,
     onOldRelease: (from) => old.push(from),
-    onDuplicateNode: (rival) => rivals.push(rival),
+    onDuplicateNode: (duplicate) => duplicates.push(duplicate),
     onEvent: (event) => events.push(event),
   };
   const network = await createNetwork({
@@ -135,7 +135,7 @@ export async function startNode(overrides: Partial<NetworkOptions> & Pick<Networ
     isLocalCluster: true,
     ...overrides,
   });
-  return Object.assign(state, { network, messages, events, links, statuses, gone, builders, old, rivals });
+  return Object.assign(state, { network, messages, events, links, statuses, gone, builders, old, duplicates });
 }
 
 /** One that stays free while nobody listens there. A port that the system has drawn may be given to the next process that asks for any. */

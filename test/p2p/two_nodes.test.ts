@@ -48,11 +48,11 @@ t.test("two processes with one key: who is linked stays, whatever the peer ids, 
   const peers = [addressesOf(first, 0), addressesOf(third, 2)];
   for (const change of [{}, { nodeSeed: new Uint8Array(32).fill(7) }, { nodeSeed: new Uint8Array(32).fill(8) }]) {
     const copy = await startNode({ validators: validatorsOf(3), self: ValidatorIndex.of(1), peers, ...change });
-    second.rivals.length = 0;
-    await until("both refuse the copy", () => new Set(copy.rivals.map(({ by }) => by)).size === 2);
-    t.match(copy.rivals[0], { type: "refused", address: /^\/ip4\/127\.0\.0\.1\/tcp\// });
-    await until("the first one hears of it", () => second.rivals.length > 0);
-    t.match(second.rivals[0], { type: "rival", address: /^\/ip4\/127\.0\.0\.1\/tcp\// });
+    second.duplicates.length = 0;
+    await until("both refuse the copy", () => new Set(copy.duplicates.map(({ by }) => by)).size === 2);
+    t.match(copy.duplicates[0], { type: "refused", address: /^\/ip4\/127\.0\.0\.1\/tcp\// });
+    await until("the first one hears of it", () => second.duplicates.length > 0);
+    t.match(second.duplicates[0], { type: "rival", address: /^\/ip4\/127\.0\.0\.1\/tcp\// });
     await copy.network.stop();
     t.ok(areLinked(nodes), "and keeps its links");
   }
@@ -66,7 +66,7 @@ t.test("two processes with one key: one that does not live any more, though its 
   const restarted = await startNode({ validators, self: ValidatorIndex.of(1), peers: [addressesOf(node, 0)] });
   t.teardown(() => stopAll([restarted]));
   await until("it is linked", () => restarted.links.get(0) === true);
-  t.same(restarted.rivals, [], "and nobody told it that it is a second one");
+  t.same(restarted.duplicates, [], "and nobody told it that it is a second one");
 });
 
 t.test(

@@ -1,6 +1,6 @@
 /** Chains as a release's ledger executed them, without consensus: replays one, and lists the operations, results and events in it. */
 
-import { createBlstSuite } from "../../crypto/bls_blst.ts";
+import { createBlstBackend } from "../../crypto/bls_blst.ts";
 import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf, sha256 } from "../../crypto/hashes.ts";
 import { createLedger, type Ledger } from "../../ledger/ledger.ts";
@@ -46,18 +46,18 @@ function revived(value) {
   return value;
 }
 
-const bls = createBlstSuite();
+const bls = createBlstBackend();
 
 export function openLedger({ genesis: encoded, verdicts }: RecordedChain): Ledger {
   const genesis = genesisCodec.decode(fromHex(encoded)).value;
   function verifyProof(job: Uint8Array): boolean {
-    const verdict = verdicts[toHex(sha256(job))];
-    if (verdict === undefined) throw new Error("the release verified no such proof");
-    return verdict;
+    const outcome = verdicts[toHex(sha256(job))];
+    if (outcome === undefined) throw new Error("the release verified no such proof");
+    return outcome;
   }
   const modules = STATES.map((state) => (["validity", "hidden"].includes(state.api.name) ? { ...state, verifyProof } : state));
   const verify = (...given: Uint8Array[]): boolean => verdicts[toHex(sha256(concatBytes(given)))] ?? verifyEd25519(...given);
-  return createLedger({ genesis, chainId: chainIdOf(genesis), modules, suites: { bls, verifyEd25519: verify } });
+  return createLedger({ genesis, chainId: chainIdOf(genesis), modules, backends: { bls, verifyEd25519: verify } });
 }
 
 export function* replay(chain: RecordedChain, ledger: Ledger): Generator<{ block: ExecutableBlock; result: ExecutionResult }> {

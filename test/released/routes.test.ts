@@ -16,7 +16,7 @@ t.setTimeout(240_000);
 
 const readJson = (directory: string, name: string): unknown => JSON.parse(readFileSync(join(directory, name), "utf8"));
 
-async function changedAnswers(node: LocalNode, recorded: Record<string, Answer>): Promise<string[]> {
+async function changedResponses(node: LocalNode, recorded: Record<string, Answer>): Promise<string[]> {
   const found: string[] = [];
   for (const [request, answer] of Object.entries(recorded)) {
     const eventCount = Array.isArray(answer.body) ? answer.body.length : 0;
@@ -65,10 +65,10 @@ t.test("release 9268fa6b: its RPC", async (t) => {
   unpack("routes_9268fa6b.tar.br", directory);
   const answers = readJson(directory, "answers.json") as Record<"validator" | "builder", Record<string, Answer>>;
   const validator = await startValidator(t, directory);
-  t.strictSame(await changedAnswers(validator, answers.validator), [], "a validator on its store gives every recorded answer");
+  t.strictSame(await changedResponses(validator, answers.validator), [], "a validator on its store gives every recorded answer");
   const builder = await startBuilder(t, directory, validator);
   t.strictSame(
-    await changedAnswers(builder, await withoutWrongProofs(t, builder, answers.builder)),
+    await changedResponses(builder, await withoutWrongProofs(t, builder, answers.builder)),
     [],
     "a builder that fetched its chain gives every recorded proof and answer",
   );
@@ -80,7 +80,7 @@ t.test("release 192e7369: its RPC", async (t) => {
   for (const name of ["network_192e7369.tar.br", "routes_192e7369.tar.br"]) unpack(name, directory);
   const validator = await startAlone(t, join(directory, "v0", "config.json"), 68);
   t.strictSame(
-    await changedAnswers(validator, readJson(directory, "answers.json")),
+    await changedResponses(validator, readJson(directory, "answers.json")),
     [],
     "a validator on its store gives every recorded answer",
   );

@@ -12,7 +12,7 @@ import { inspectStore } from "../../storage/inspection.ts";
 import { createMemoryStore } from "../../storage/memory_store.ts";
 import { nameOfBytes } from "../../storage/snapshots/snapshots.ts";
 import { Height } from "../../types/ids.ts";
-import { beatenProofOf, describeStore, EMPTY, IDENTITY, scriptedSaves, snapshotOf } from "../storage/fixtures.ts";
+import { describeStore, EMPTY, IDENTITY, noFcProofOf, scriptedSaves, snapshotOf } from "../storage/fixtures.ts";
 import { packedParts } from "../storage/pack_contents.ts";
 import { unpack } from "./archive.ts";
 
@@ -139,7 +139,7 @@ for (const archive of ["store_35ac78c.tar.br", "members_9268fa6b.tar.br"]) {
     const { finalHeight } = store;
     const before = describeStore(store, finalHeight);
     t.equal(formatOf(data), "5");
-    const proof = beatenProofOf(9);
+    const proof = noFcProofOf(9);
     await store.save({ ...EMPTY, beaten: [proof] });
     await store.close();
     await copyStore(data, join(root, "new backup"));

@@ -8,7 +8,7 @@ import t, { type Test } from "tap";
 import { type CheckoutContext, withCheckout } from "../../scripts/bench/checkout.ts";
 import { runTestnetOf, type TestnetSummary } from "../../scripts/bench/cluster.ts";
 import { compareRow, describeComparison, ROWS, type Row } from "../../scripts/bench/comparison.ts";
-import { judgeHold } from "../../scripts/bench/orders/hold_verdict.ts";
+import { evaluateHold } from "../../scripts/bench/orders/hold_verdict.ts";
 import { ORDERS_ROW, stepsFor } from "../../scripts/bench/orders/steps.ts";
 import { parseOptions } from "../../testnet/options.ts";
 
@@ -169,13 +169,13 @@ t.test("CL33: the row orders: a side without links runs each HTTP step once, and
   t.match(describeComparison({ against: "old", seconds: 8, rows: [row] }), /links, 8 a turn: orders\/s +50 +1 +50 +to 192e7369: ≥ 50/);
 });
 
-t.test("CL34: judgeHold: passes a steady run, and names each bound that is missed", async (t) => {
+t.test("CL34: evaluateHold: passes a steady run, and names each bound that is missed", async (t) => {
   const samplesOf = (node: (part: number) => object | undefined) =>
     Array.from({ length: 20 }, (_, at) => ({ part: at / 20, clientBytes: 1e8, nodes: [{ lag: 1, memoryBytes: 2e8 }, node(at / 20)] }));
   const load = { perSecond: 99, medianMs: 20, p99Ms: 90, failed: 0 };
   const fills = { lots: 400, tradedLots: 400, repeated: 0 };
   const steady = { perSecond: 100, load, samples: samplesOf(() => ({ lag: 3, memoryBytes: 2e8 })), fills: [fills] };
-  t.equal(judgeHold(steady).failure, undefined);
+  t.equal(evaluateHold(steady).failure, undefined);
   for (const [change, failure] of [
     [{ perSecond: 110 }, /^rate below/],
     [{ load: { ...load, failed: 1 } }, /^orders that failed/],
@@ -186,5 +186,5 @@ t.test("CL34: judgeHold: passes a steady run, and names each bound that is misse
     [{ fills: [{ ...fills, repeated: 1 }] }, /^fills repeated/],
     [{ fills: [{ lots: 0, tradedLots: 0, repeated: 0 }] }, /^nothing was traded/],
   ] as const)
-    t.match(judgeHold({ ...steady, ...change }).failure, failure);
+    t.match(evaluateHold({ ...steady, ...change }).failure, failure);
 });

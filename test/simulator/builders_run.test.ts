@@ -4,7 +4,7 @@ import t from "tap";
 import { createBuiltShareChecker, hasTimeForBids } from "../../simulator/checks/built_share.ts";
 import { type ScenarioBuilder, scenario } from "../../simulator/scenario/build.ts";
 import { BUILDER_STRATEGIES, type BuilderStrategyName, type Scenario } from "../../simulator/scenario/manifest.ts";
-import type { Fact } from "../../simulator/trace/facts.ts";
+import type { TraceEvent } from "../../simulator/trace/events.ts";
 import { readCorpus, runScenario } from "../support/simulator.ts";
 
 const VALIDATORS = 4;
@@ -35,9 +35,9 @@ interface Seen {
 function run(made: Scenario): Seen {
   let lostViews = 0;
   let heightAtEnd = 0;
-  const watch = (fact: Fact): void => {
-    if (fact.type === "enteredView" && fact.validator < VALIDATORS && fact.by === "TC") lostViews++;
-    if (fact.type === "finalized" && fact.atUs <= 3_000_000) heightAtEnd = Math.max(heightAtEnd, fact.blocks.at(-1)?.header.height ?? 0);
+  const watch = (event: TraceEvent): void => {
+    if (event.type === "enteredView" && event.validator < VALIDATORS && event.by === "TC") lostViews++;
+    if (event.type === "finalized" && event.atUs <= 3_000_000) heightAtEnd = Math.max(heightAtEnd, event.blocks.at(-1)?.header.height ?? 0);
   };
   const { violation, coverage } = runScenario(made, { observers: [watch] });
   return { verdict: violation?.detail, lostViews, heightAtEnd, coverage };
@@ -53,9 +53,9 @@ t.test("SIM6: builders: two honest ones build most blocks once they are register
 t.test("createBuiltShareChecker: counts proposals from the first bid on, in the scenarios that are written for it", async (t) => {
   const verdictOf = (built: number, own: number): string | undefined => {
     const proposals = (count: number, bid?: object) => Array.from({ length: count }, () => ({ type: "signedProposal", proposal: { bid } }));
-    const facts = [...proposals(9), { type: "bidMade" }, ...proposals(built, {}), ...proposals(own), { type: "phase", phase: "core" }];
+    const events = [...proposals(9), { type: "bidMade" }, ...proposals(built, {}), ...proposals(own), { type: "phase", phase: "core" }];
     const checker = createBuiltShareChecker();
-    return facts.map((fact) => checker.observe(fact as Fact)).at(-1)?.detail;
+    return events.map((event) => checker.observe(event as TraceEvent)).at(-1)?.detail;
   };
   t.same([verdictOf(18, 2), verdictOf(0, 19)], [undefined, undefined]);
   t.match(verdictOf(17, 3), /built 17 of 20/);

@@ -71,16 +71,16 @@ clusters:
 
 t.test("SIM9: three chains with their own keys, sets and faults run under one clock, repeat exactly, and share one report", async (t) => {
   const scenario = scenarioOf(THREE);
-  const facts = [[], [], []];
-  const [times, worlds] = [[], []];
-  const observersOf = (cluster: number) => [(fact) => facts[cluster].push(fact) && times.push(fact.atUs)];
-  const spy = { name: "spy", connectClusters: (run) => void worlds.push(...run.worlds) };
+  const events = [[], [], []];
+  const [times, fixtures] = [[], []];
+  const observersOf = (cluster: number) => [(event) => events[cluster].push(event) && times.push(event.atUs)];
+  const spy = { name: "spy", connectClusters: (run) => void fixtures.push(...run.fixtures) };
   const result = runScenario(scenario, { modules: [...modules, spy], observersOf });
   t.equal(result.violation, undefined);
   t.ok(times.every((atUs, at) => at === 0 || atUs >= times[at - 1]));
-  t.equal(new Set(worlds.map(({ chainId }) => chainId)).size, 3);
-  t.equal(new Set(worlds.flatMap(({ storeKeys }) => storeKeys)).size, 13);
-  const has = (test) => facts.map((own) => own.some(test));
+  t.equal(new Set(fixtures.map(({ chainId }) => chainId)).size, 3);
+  t.equal(new Set(fixtures.flatMap(({ storeKeys }) => storeKeys)).size, 13);
+  const has = (test) => events.map((own) => own.some(test));
   t.same(
     has(({ type, domain }) => type === "epochBegan" && domain.epoch === 1),
     [false, true, false],
@@ -99,8 +99,8 @@ t.test("SIM9: three chains with their own keys, sets and faults run under one cl
 
   const page = renderHtmlReport({
     scenario,
-    facts: facts[0],
-    otherFacts: facts.slice(1),
+    facts: events[0],
+    otherEvents: events.slice(1),
     result: { ...result, replayCommand: "", seed: 1 },
   });
   const data = JSON.parse(/id="data">(.*?)<\/script>/s.exec(page)[1]);
@@ -115,11 +115,11 @@ phases: { faultsMs: 1s }
 faults: [{ type: pause, validator: 1, at: 100ms }]
 clusters: [{ faults: [{ type: pause, validator: 2, at: 100ms }, { type: kill, validator: 0, at: 300ms }] }]`);
   // No validator of cluster 1 can do what this client waits for once it has seen a crash.
-  function startTraffic({ scenario: { cluster } }) {
+  function startWorkload({ scenario: { cluster } }) {
     const waiting = [];
     return { observe: ({ type }) => cluster === 1 && type === "stopped" && waiting.push("a miracle"), outstanding: () => waiting };
   }
-  const options = { modules: [...modules, { name: "waiting", startTraffic }], signatures: "fast" } as const;
+  const options = { modules: [...modules, { name: "waiting", startWorkload }], signatures: "fast" } as const;
   const short = { ...scenario, phases: { ...scenario.phases, settleMsMax: 3_000 } };
   t.match(runScenario(short, options).violation, { invariant: "progress", cluster: 1, detail: /^Cluster 1: .*Still due: a miracle/ });
   const shrunk = shrink(short, {

@@ -14,13 +14,13 @@ import { FAST_STRATEGIES, type Scenario, type StrategyName } from "../../simulat
 import { readScenario } from "../../simulator/scenario/read.ts";
 import { writeScenario } from "../../simulator/scenario/write.ts";
 import type { CoveragePoint } from "../../simulator/trace/coverage.ts";
-import type { Fact } from "../../simulator/trace/facts.ts";
+import type { TraceEvent } from "../../simulator/trace/events.ts";
 import { isSkip } from "../../types/votes/skip.ts";
-import { createWorld, readCorpusScenario, runScenario } from "../support/simulator.ts";
+import { createFixture, readCorpusScenario, runScenario } from "../support/simulator.ts";
 
 function run(given: Scenario) {
-  const facts: Fact[] = [];
-  return { ...runScenario(given, { observers: [(fact) => void facts.push(fact)] }), facts };
+  const events: TraceEvent[] = [];
+  return { ...runScenario(given, { observers: [(event) => void events.push(event)] }), events };
 }
 
 t.test("SC10: --finality takes standard or fast", async (t) => {
@@ -45,19 +45,19 @@ t.test("SC10: fast seeds draw plans and every new strategy, and can be written a
 });
 
 t.test("FF15: after a plan, a restart, a state sync and a change of the set, every validator signs fast votes", async (t) => {
-  const { violation, facts } = run(readCorpusScenario("fast_by_plan").scenario);
+  const { violation, events } = run(readCorpusScenario("fast_by_plan").scenario);
   t.equal(violation, undefined);
-  const votes = facts.filter((fact) => fact.type === "signedVote").filter(({ vote }) => vote.ballot.kind === "fastVote");
+  const votes = events.filter((event) => event.type === "signedVote").filter(({ vote }) => vote.ballot.kind === "fastVote");
   t.ok(votes.every(({ vote }) => vote.ballot.height > 8));
   t.same([...new Set(votes.flatMap(({ vote, validator }) => (vote.ballot.epoch > 0 ? [validator] : [])))].sort(), [0, 2, 3, 4, 5]);
 });
 
 t.test("FF3: a validator that catches up is offered a fast QC as a proof, and does not take it", async (t) => {
   const { scenario } = readCorpusScenario("fast_lesser_proofs");
-  const { violation, facts } = run(scenario);
+  const { violation, events } = run(scenario);
   t.equal(violation, undefined);
-  const responses = facts.flatMap((fact) =>
-    fact.type === "delivered" && fact.to === 0 && fact.message.type === "response" ? [fact.message.response] : [],
+  const responses = events.flatMap((event) =>
+    event.type === "delivered" && event.to === 0 && event.message.type === "response" ? [event.message.response] : [],
   );
   const proofs = responses.flatMap((response) => (response.type === "headers" ? (response.certificate ?? []) : []));
   t.ok(proofs.some((proof) => proof.ballot.kind === "fastVote" && !createQuorum(scenario.weights).provesFinality(proof)));
@@ -66,11 +66,11 @@ t.test("FF3: a validator that catches up is offered a fast QC as a proof, and do
 t.test("FF14: starvedCommits leaves revision 0 without CCs, which the checker reports, and revision 1 with them", async (t) => {
   const { scenario } = readCorpusScenario("fast_starved_commits");
   const [before, after] = [0, 1].map((revision) => {
-    const { violation, facts } = run({ ...scenario, revision });
+    const { violation, events } = run({ ...scenario, revision });
     t.equal(violation, undefined);
-    t.ok(facts.some((fact) => fact.type === "byzantineAct" && fact.what === "leaves its block without a CC"));
+    t.ok(events.some((event) => event.type === "byzantineAct" && event.what === "leaves its block without a CC"));
     const checker = createCommitDistanceChecker({ honest: new Set([0, 1, 2]) });
-    return facts.flatMap((fact) => checker.observe(fact) ?? [])[0];
+    return events.flatMap((event) => checker.observe(event) ?? [])[0];
   });
   t.match(before, { invariant: "progress", detail: /has no CC from height/ });
   t.equal(after, undefined);
@@ -81,9 +81,9 @@ for (const [name, quorum] of [
   ["fast_wrong_results_one_lost", 5],
 ] as const) {
   t.test(`FF17: ${name} halts, and goes on by skips once the results are replaced`, async (t) => {
-    const { violation, facts } = run(readCorpusScenario(name).scenario);
+    const { violation, events } = run(readCorpusScenario(name).scenario);
     t.equal(violation, undefined);
-    const skips = facts.filter((fact) => fact.type === "signedVote").filter(({ vote }) => isSkip(vote.ballot));
+    const skips = events.filter((event) => event.type === "signedVote").filter(({ vote }) => isSkip(vote.ballot));
     t.ok(new Set(skips.map(({ validator }) => validator)).size >= quorum);
   });
 }
@@ -107,9 +107,9 @@ for (const [strategy, point] of EFFECTS) {
       workload: { perSecond: 40, mix: { transfer: 1 } },
       phases: { faultsMs: 500 },
     } as const;
-    const { violation, coverage, facts } = run(scenario(strategy, options).byzantineValidator(3, strategy).build());
+    const { violation, coverage, events } = run(scenario(strategy, options).byzantineValidator(3, strategy).build());
     t.equal(violation, undefined);
-    t.ok(facts.some(({ type }) => type === "byzantineAct"));
+    t.ok(events.some(({ type }) => type === "byzantineAct"));
     t.not(coverage.get(point), 0);
   });
 }
@@ -122,12 +122,12 @@ const FORKS = [
 for (const [name, offences] of FORKS) {
   t.test(`FF11: ${name} forks, and exactly the Byzantine validators are named`, async (t) => {
     const { scenario } = readCorpusScenario(name);
-    const { violation, facts } = run(scenario);
+    const { violation, events } = run(scenario);
     t.equal(violation, undefined);
-    const { checked } = createWorld(scenario, "fast");
+    const { checked } = createFixture(scenario, "fast");
     const shown = createShownCertificates(checked);
     const attribution = createAttributionChecker(checked, { shown, claims: createFinalClaims(checked, shown) });
-    for (const fact of facts) attribution.observe(fact);
+    for (const event of events) attribution.observe(event);
     t.same(
       attribution.offences.map(({ validator }) => validator),
       [2, 3],

@@ -10,7 +10,7 @@ import { scenario } from "../../simulator/scenario/build.ts";
 import { findScenario } from "../../simulator/scenario/library.ts";
 import { writeScenario } from "../../simulator/scenario/write.ts";
 import { actorOf, FEE_ASSET } from "../../simulator/workload/genesis.ts";
-import { compose, operation } from "../../simulator/workload/traffic.ts";
+import { compose, operation } from "../../simulator/workload/sending.ts";
 import { Height } from "../../types/ids.ts";
 import { defineModule } from "../../types/modules/declaration.ts";
 import { FEE_ACCOUNT } from "../../types/transactions/transaction.ts";
@@ -31,7 +31,7 @@ function withTrial(sim: ModuleSim) {
 }
 
 t.test("SIM8: a module whose hooks add nothing leaves the trace as it is", async (t) => {
-  const idle = await withTrial({ genesis: () => undefined, createModel: () => undefined, startTraffic: () => undefined });
+  const idle = await withTrial({ genesis: () => undefined, createModel: () => undefined, startWorkload: () => undefined });
   t.equal(runScenario(SHORT, { modules: idle }).traceHash, runScenario(SHORT, { modules }).traceHash);
 });
 
@@ -40,10 +40,10 @@ t.test("SIM8: a module's accounts are funded, its traffic is executed, and its m
   const trial = await withTrial({
     genesis: ({ ed25519 }) => ({ feePayers: [actorOf(ed25519, SECRET_KEY)] }),
     createModel: () => ({ execute: ({ amount }) => void amounts.push(amount) }),
-    startTraffic({ traffic, ed25519 }) {
+    startWorkload({ workload, ed25519 }) {
       const transfer = operation("transfer", { asset: FEE_ASSET, account: FEE_ACCOUNT, amount: AMOUNT });
-      const composed = compose(traffic, actorOf(ed25519, SECRET_KEY), [transfer], { expiryHeight: Height.of(1_000) });
-      traffic.simulatedClient.send({ client: 99, ...composed }, 1_000);
+      const composed = compose(workload, actorOf(ed25519, SECRET_KEY), [transfer], { expiryHeight: Height.of(1_000) });
+      workload.simulatedClient.send({ client: 99, ...composed }, 1_000);
       return {};
     },
   });
@@ -54,7 +54,7 @@ t.test("SIM8: a module's accounts are funded, its traffic is executed, and its m
 const FAILING: readonly (readonly [hook: string, sim: ModuleSim, invariant: string, detail: RegExp])[] = [
   ["findError", { createModel: () => ({ findError: () => "the trial is broken" }) }, "conservation", /At height 1, the trial is broken/],
   ["rootParts", { createModel: () => ({ rootParts: () => ({ meta: [[60, 4, 1]] }) }) }, "outcomes", /state root/],
-  ["outstanding", { startTraffic: () => ({ outstanding: () => ["a trial reply"] }) }, "progress", /Still due: a trial reply\./],
+  ["outstanding", { startWorkload: () => ({ outstanding: () => ["a trial reply"] }) }, "progress", /Still due: a trial reply\./],
 ];
 
 for (const [hook, sim, invariant, detail] of FAILING) {

@@ -9,7 +9,7 @@ import { on, scenario } from "../../simulator/scenario/build.ts";
 import { expandSeed } from "../../simulator/scenario/expand.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
 import { seedWithRevision } from "../../simulator/scenario/revision.ts";
-import type { Fact } from "../../simulator/trace/facts.ts";
+import type { TraceEvent } from "../../simulator/trace/events.ts";
 import { modules, readCorpusScenario, runScenario } from "../support/simulator.ts";
 
 /** Seeds whose hashes are compared between processes: clusters of several sizes, with Byzantine validators and without. */
@@ -82,9 +82,9 @@ t.test("faults: each kind in one run, begins, ends and is survived", async (t) =
     .freeze({ from: [3], to: [1, 2] }, { atMs: 3_900, forMs: 300 })
     .build();
   const seen = new Map<string, string[]>();
-  const note = (fact: Fact): void => {
-    if (fact.type === "fault") seen.set(fact.fault.action.type, [...(seen.get(fact.fault.action.type) ?? []), fact.edge]);
-    if (fact.type === "refusedStart") seen.set("refused", [fact.reason]);
+  const note = (event: TraceEvent): void => {
+    if (event.type === "fault") seen.set(event.fault.action.type, [...(seen.get(event.fault.action.type) ?? []), event.edge]);
+    if (event.type === "refusedStart") seen.set("refused", [event.reason]);
   };
   const result = runScenario(eventful, { observers: [note] });
   t.same(result.violations, []);

@@ -142,7 +142,7 @@ async function fullImage(limits: Partial<StoreLimits> = {}): Promise<Image> {
 }
 
 /** A complaint, unless this was refused, or is the same, or lacks only what can be derived again (and says so). */
-async function judge(
+async function validate(
   image: Image,
   { verify, expected, needsReport }: { readonly verify: "tail" | "all"; readonly expected: string; readonly needsReport: boolean },
 ): Promise<string | undefined> {
@@ -174,7 +174,7 @@ for (const { verify, stride } of [
         for (let offset = 0; offset < bytes.length; offset += stride) {
           const harmed = bytes.slice();
           harmed[offset] = (harmed[offset] as number) ^ (1 << ((offset / stride) % 8));
-          const complaint = await judge(changed(image, { [name]: harmed }), { verify, expected, needsReport: true });
+          const complaint = await validate(changed(image, { [name]: harmed }), { verify, expected, needsReport: true });
           if (complaint !== undefined) complaints.push(`${name} byte ${offset}: ${complaint}`);
           tried.set(name, offset);
         }
@@ -205,7 +205,7 @@ t.test(
       for (const [index, harm] of harms.entries()) {
         const needsReport = harm !== undefined && harm.length > 0;
         for (const verify of ["all", "tail"] as const) {
-          const complaint = await judge(changed(image, { [name]: harm }), { verify, expected, needsReport });
+          const complaint = await validate(changed(image, { [name]: harm }), { verify, expected, needsReport });
           t.equal(complaint, undefined, `${name}, harm ${index}, verify ${verify}`);
         }
       }

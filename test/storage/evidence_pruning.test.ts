@@ -9,7 +9,7 @@ import type { BoundaryProof } from "../../types/blocks/boundary.ts";
 import { Epoch, TimestampMs, View } from "../../types/ids.ts";
 import { type Evidence, offenceOf } from "../../types/votes/evidence.ts";
 import { boundaries } from "../conformance/epoch_samples.ts";
-import { beatenProofOf, blockOf, EMPTY, evidenceOf, IDENTITY, scriptedSaves, snapshotOf } from "./fixtures.ts";
+import { blockOf, EMPTY, evidenceOf, IDENTITY, noFcProofOf, scriptedSaves, snapshotOf } from "./fixtures.ts";
 
 const HEIGHTS = 6;
 const NOW_MS = blockOf(HEIGHTS).header.timeMs;
@@ -102,7 +102,7 @@ t.test("E35: pruneEvidence: a crash at every write, all evidence is there or jus
 
 t.test("E33, FF6: pruneEvidence: beaten proofs go with the evidence of their epoch; both stores", async (t) => {
   const disk = new FaultyDisk();
-  const proofs = [0, 1, 2].map((epoch) => beatenProofOf(9, epoch));
+  const proofs = [0, 1, 2].map((epoch) => noFcProofOf(9, epoch));
   const proofsIn = (store: Store) => proofs.map(({ ballot }) => store.beatenProof(ballot.epoch, View.of(9)));
   for (const store of [createMemoryStore({ identity: IDENTITY }), await openFileStore(optionsOf(disk))]) {
     await fill(store);

@@ -15,7 +15,6 @@ import { Epoch, View } from "../../types/ids.ts";
 import { bytesOfChunk, type Chunk } from "../../types/sync/chunk.ts";
 import type { SignedVote } from "../../types/votes/vote.ts";
 import {
-  beatenProofOf,
   blockHashOf,
   blockOf,
   certificateOf,
@@ -23,6 +22,7 @@ import {
   evidenceOf,
   finalityOf,
   IDENTITY,
+  noFcProofOf,
   scriptedSaves,
   snapshotOf,
   votedRecord,
@@ -39,17 +39,17 @@ const open = (disk: FaultyDisk, onDurableWrite = (): void => undefined) =>
   });
 const formatOn = (disk: FaultyDisk) => readIdentity(disk.files(), "/data")?.format;
 const proofOf = (store: Store, view: number) => store.beatenProof(Epoch.of(0), View.of(view));
-const saveOf = (view: number): Durable => ({ ...EMPTY, beaten: [beatenProofOf(view)] });
+const saveOf = (view: number): Durable => ({ ...EMPTY, beaten: [noFcProofOf(view)] });
 
 const FIRST = { blockHash: blockHashOf(1), block: blockOf(1) };
-const [FAST_VOTE] = beatenProofOf(1).votes as [SignedVote];
+const [FAST_VOTE] = noFcProofOf(1).votes as [SignedVote];
 const FAST_SAVES: Readonly<Record<string, Partial<Durable>>> = {
   "a fast vote": { records: [{ ...votedRecord(1), isVoteFast: true }] },
   "a view entered by a KC": { records: [{ ...votedRecord(2), admittedBy: certificateOf("keep", 1) }] },
   "a block above a KC": { blocks: [{ blockHash: blockHashOf(2), block: { ...blockOf(2), parentCertificate: certificateOf("keep", 1) } }] },
   "an FC": { blocks: [FIRST], finality: [{ ...finalityOf(1), certificate: certificateOf("fastVote", 1) }] },
   "evidence with fast votes": {
-    evidence: [{ type: "doubleVote", first: FAST_VOTE, second: { ...FAST_VOTE, ballot: beatenProofOf(1).ballot } }],
+    evidence: [{ type: "doubleVote", first: FAST_VOTE, second: { ...FAST_VOTE, ballot: noFcProofOf(1).ballot } }],
   },
   "a stop for a keep": { stop: { type: "stopped", stop: { kind: "keep", view: View.of(3) } } },
   "a beaten proof": saveOf(1),
@@ -99,7 +99,7 @@ t.test("FF6: only the newest proofs stay, in memory and on disk, also with a res
   const store = await open(disk);
   t.same(
     [10, 11, 12].map((view) => proofOf(store, view)),
-    [undefined, beatenProofOf(11), beatenProofOf(12)],
+    [undefined, noFcProofOf(11), noFcProofOf(12)],
   );
   await store.close();
 });
@@ -135,5 +135,5 @@ t.test("FF6: the proofs of two steps share a write, and outlast a power cut of t
     disk.commit();
   }
   disk.crash("lost");
-  t.same([proofOf(disk.store, 1), proofOf(disk.store, 2)], [beatenProofOf(1), beatenProofOf(2)]);
+  t.same([proofOf(disk.store, 1), proofOf(disk.store, 2)], [noFcProofOf(1), noFcProofOf(2)]);
 });

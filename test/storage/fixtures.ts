@@ -19,11 +19,11 @@ import {
   ValidatorIndex,
   View,
 } from "../../types/ids.ts";
-import type { Opening } from "../../types/sealing/sealing.ts";
-import type { BeatenProof } from "../../types/votes/beaten_proof.ts";
+import type { DecryptionResult } from "../../types/sealing/sealing.ts";
 import type { Evidence } from "../../types/votes/evidence.ts";
+import type { NoFcProof } from "../../types/votes/no_fc_proof.ts";
 import { emptySafetyRecord, type SafetyRecord } from "../../types/votes/safety_record.ts";
-import { type Certificate, timeoutBallot, type VoteKind } from "../../types/votes/vote.ts";
+import { type Certificate, timeoutPayload, type VoteKind } from "../../types/votes/vote.ts";
 
 export const CHAIN_ID = hashOf<ChainId>("chain");
 export const IDENTITY: StoreIdentity = { chainId: CHAIN_ID, validatorKey: hashOf("validator") };
@@ -54,7 +54,7 @@ export function certificateOf(kind: VoteKind, height: number, fork = 0): Certifi
   const view = viewOf(height, fork);
   const ballot =
     kind === "timeout"
-      ? timeoutBallot(Epoch.ZERO, view)
+      ? timeoutPayload(Epoch.ZERO, view)
       : { kind, epoch: Epoch.ZERO, view, height: Height.of(height), blockHash: blockHashOf(height, fork) };
   return { ballot, signers: bytesOf("signers", 16), signature: bytesOf(`${kind} ${view}`, 96) };
 }
@@ -126,7 +126,7 @@ export function bundledHashOf(height: number, position: number): TransactionHash
 }
 
 /** A seed and a failure; `provers` proves the failure. */
-export function openingsOf(height: number, provers: readonly number[] = [0, 2, 127]): readonly Opening[] {
+export function openingsOf(height: number, provers: readonly number[] = [0, 2, 127]): readonly DecryptionResult[] {
   const shares = provers.map((index) => ({
     validator: ValidatorIndex.of(index),
     share: bytesOf(`share ${height}/${index}`, 32),
@@ -246,11 +246,11 @@ function plain(_key: string, value: unknown): unknown {
   return value instanceof Uint8Array ? toHex(value) : value;
 }
 
-export function beatenProofOf(view: number, epoch = 0): BeatenProof {
-  const ballotOf = (fork: number) => ({ ...certificateOf("fastVote", 1, fork).ballot, epoch: Epoch.of(epoch), view: View.of(view) });
+export function noFcProofOf(view: number, epoch = 0): NoFcProof {
+  const payloadOf = (fork: number) => ({ ...certificateOf("fastVote", 1, fork).ballot, epoch: Epoch.of(epoch), view: View.of(view) });
   return {
-    ballot: ballotOf(0),
-    votes: [{ ballot: ballotOf(1), validator: ValidatorIndex.of(1), signature: bytesOf("vote", 96) }],
+    ballot: payloadOf(0),
+    votes: [{ ballot: payloadOf(1), validator: ValidatorIndex.of(1), signature: bytesOf("vote", 96) }],
     headers: [],
   };
 }

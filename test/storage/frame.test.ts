@@ -13,9 +13,9 @@ import {
 import { decodeOperation, encodeOperation, operationsEqual } from "../../storage/logs/operation_codec.ts";
 import { concatBytes } from "../../types/bytes.ts";
 import { Height, ValidatorIndex } from "../../types/ids.ts";
-import { BLOCK_OPENINGS_MAX } from "../../types/limits.ts";
-import { FAILED_SHARES_MAX } from "../../types/sealing/opening_message.ts";
-import type { Opening } from "../../types/sealing/sealing.ts";
+import { BLOCK_DECRYPTIONS_MAX } from "../../types/limits.ts";
+import { FAILED_SHARES_MAX } from "../../types/sealing/decryption_message.ts";
+import type { DecryptionResult } from "../../types/sealing/sealing.ts";
 import type { StopChange } from "../../types/votes/signing_stop.ts";
 import { fc } from "../support/seeded.ts";
 import * as fixtures from "./fixtures.ts";
@@ -46,15 +46,15 @@ t.test("decodeFrame: gives back what frameHeader sealed, however the payload was
 
 t.test("decodeFrame: any single bit flips, or any byte is missing or added, is damaged", async (t) => {
   const bytes = frameOf(fixtures.bytesOf("payload", 33));
-  const verdicts = new Set<unknown>();
+  const results = new Set<unknown>();
   for (let bit = 0; bit < bytes.length * 8; bit++) {
     const harmed = bytes.slice();
     harmed[bit >> 3] = (harmed[bit >> 3] as number) ^ (1 << (bit & 7));
-    verdicts.add(decodeFrame(harmed));
+    results.add(decodeFrame(harmed));
   }
-  for (let length = 0; length < bytes.length; length++) verdicts.add(decodeFrame(bytes.subarray(0, length)));
-  verdicts.add(decodeFrame(concatBytes([bytes, new Uint8Array(1)])));
-  t.same([...verdicts], ["damaged"]);
+  for (let length = 0; length < bytes.length; length++) results.add(decodeFrame(bytes.subarray(0, length)));
+  results.add(decodeFrame(concatBytes([bytes, new Uint8Array(1)])));
+  t.same([...results], ["damaged"]);
 });
 
 t.test("containsFrame: finds a whole frame behind any garbage, and none in a part of one", async (t) => {
@@ -133,19 +133,19 @@ t.test("encodeOperation: the largest failed lane with a bundle that failed too, 
     share: new Uint8Array(32),
     proof: new Uint8Array(64),
   }));
-  const openings = Array.from({ length: BLOCK_OPENINGS_MAX }, () => ({ type: "failed", shares }) as const);
+  const openings = Array.from({ length: BLOCK_DECRYPTIONS_MAX }, () => ({ type: "failed", shares }) as const);
   const bytes = encodeOperation({ ...fixtures.operationOf(1), openings });
   t.ok(bytes.length < FRAME_PAYLOAD_BYTES_MAX / 2, `${bytes.length} bytes`);
 });
 
 t.test("operationsEqual: everything counts but which shares prove a failure", async (t) => {
   const entry = fixtures.operationOf(6);
-  const opened = (openings: readonly Opening[]) => ({ ...entry, openings });
+  const opened = (openings: readonly DecryptionResult[]) => ({ ...entry, openings });
   t.equal(operationsEqual(entry, fixtures.operationOf(6)), true);
   t.equal(operationsEqual(entry, fixtures.operationOf(6, 3)), false);
-  const [seed, failed] = fixtures.openingsOf(6) as readonly [Opening, Opening];
-  const [otherSeed] = fixtures.openingsOf(7) as readonly [Opening];
-  const [, provenByOthers] = fixtures.openingsOf(6, [4, 5, 6]) as readonly [Opening, Opening];
+  const [seed, failed] = fixtures.openingsOf(6) as readonly [DecryptionResult, DecryptionResult];
+  const [otherSeed] = fixtures.openingsOf(7) as readonly [DecryptionResult];
+  const [, provenByOthers] = fixtures.openingsOf(6, [4, 5, 6]) as readonly [DecryptionResult, DecryptionResult];
   t.equal(operationsEqual(opened([seed, failed]), opened([seed, failed])), true);
   t.equal(operationsEqual(opened([seed, failed]), opened([seed, provenByOthers])), true);
   t.equal(operationsEqual(opened([seed, failed]), opened([otherSeed, failed])), false);

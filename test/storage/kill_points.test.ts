@@ -150,7 +150,11 @@ function leastSynced(acknowledged: number): number {
 }
 
 /** Judges the restarted store; returns a complaint or the number of saves that it holds. */
-function judge(store: Store, { acknowledged, oldestHeight }: Pick<Run, "acknowledged" | "oldestHeight">, mode: CrashMode): string | number {
+function validate(
+  store: Store,
+  { acknowledged, oldestHeight }: Pick<Run, "acknowledged" | "oldestHeight">,
+  mode: CrashMode,
+): string | number {
   if (store.oldestHeight < oldestHeight) return `begins with ${store.oldestHeight}, and ${oldestHeight} was acknowledged`;
   const found = withoutOperations(store);
   const least = mode === "kill" ? acknowledged : leastSynced(acknowledged);
@@ -231,7 +235,7 @@ async function validateRestart(
   }
   disk = disk.crash(mode);
   const store = await openFileStore({ ...optionsOf(disk, -1), verify: "all" });
-  const held = judge(store, run, mode);
+  const held = validate(store, run, mode);
   if (typeof held === "string") return held;
   return complete(store, held);
 }

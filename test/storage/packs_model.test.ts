@@ -57,7 +57,7 @@ class Model {
     this.#writesLeft = Number.POSITIVE_INFINITY;
     this.#saved = this.#height;
     for (const name of this.#pages.map(nameOfBytes)) if (this.#missed.delete(name)) this.#harmed.delete(name);
-    const needed = this.#judge();
+    const needed = this.#validator();
     const bytes = [...this.#disk.image()].reduce((sum, [path, { length }]) => sum + (path.includes("/chunks/") ? length : 0), 0);
     assert(bytes <= 2 * needed * ROOM_BYTES, `${bytes} bytes are on the disk for ${needed} parts`);
     return true;
@@ -98,11 +98,11 @@ class Model {
     }
     this.#snapshots.hold(new Set(this.#held));
     this.#snapshots.load(() => true, 0);
-    this.#judge();
+    this.#validator();
   }
 
   /** Returns how many parts are needed. */
-  #judge(): number {
+  #validator(): number {
     const copy = snapshotsOn(new FaultyDisk(this.#disk.image()).files());
     assert(this.#saved === 0 || copy.heights.some((height) => height >= this.#saved), "the last snapshot is there");
     // A power cut may bring back the manifest of one that was dropped.

@@ -24,7 +24,7 @@ import {
 } from "../../types/ids.ts";
 import {
   BLOCK_BODY_BYTES_MAX,
-  BLOCK_OPENINGS_MAX,
+  BLOCK_DECRYPTIONS_MAX,
   RANGE_BLOCKS_MAX,
   RANGE_CERTIFICATES_MAX,
   TAIL_BYTES_MAX,
@@ -44,7 +44,7 @@ import type { Evidence, SignedHeader } from "../../types/votes/evidence.ts";
 import type { HeldSignatures } from "../../types/votes/held_signatures.ts";
 import type { SafetyRecord } from "../../types/votes/safety_record.ts";
 import { Signers, type Validator, type ValidatorSet } from "../../types/votes/validator_set.ts";
-import type { Ballot, Certificate, SignedVote, VoteKind } from "../../types/votes/vote.ts";
+import type { Certificate, SignedVote, VoteKind, VotePayload } from "../../types/votes/vote.ts";
 
 /** Plain objects, as our code makes them; by default fast-check also makes some without a prototype. */
 export const record = <T>(model: { [K in keyof T]: fc.Arbitrary<T[K]> }): fc.Arbitrary<T> => fc.record(model, { noNullPrototype: true });
@@ -97,19 +97,19 @@ export const blockHeaders: fc.Arbitrary<BlockHeader> = record({
 
 const voteKinds = fc.constantFrom<VoteKind>("vote", "commit", "timeout", "fastVote", "keep");
 
-function ballotsOf(kinds: fc.Arbitrary<VoteKind>): fc.Arbitrary<Ballot> {
+function votePayloadsOf(kinds: fc.Arbitrary<VoteKind>): fc.Arbitrary<VotePayload> {
   return record({ kind: kinds, epoch: epochs, view: views, height: integersFrom(1).map(Height.of), blockHash: hashes<BlockHash>() }).map(
-    (ballot) => (ballot.kind === "timeout" ? { ...ballot, height: Height.ZERO, blockHash: ZERO_HASH } : ballot),
+    (payload) => (payload.kind === "timeout" ? { ...payload, height: Height.ZERO, blockHash: ZERO_HASH } : payload),
   );
 }
 
-export const ballots: fc.Arbitrary<Ballot> = ballotsOf(voteKinds);
+export const ballots: fc.Arbitrary<VotePayload> = votePayloadsOf(voteKinds);
 
 export const signedVotes: fc.Arbitrary<SignedVote> = record({ ballot: ballots, validator: indices, signature: bytesOf(96) });
 
 export function certificatesOf(kinds: fc.Arbitrary<VoteKind>): fc.Arbitrary<Certificate> {
   const signers = fc.uniqueArray(indices, { maxLength: 20 }).map(Signers.of);
-  return record({ ballot: ballotsOf(kinds), signers, signature: bytesOf(96) });
+  return record({ ballot: votePayloadsOf(kinds), signers, signature: bytesOf(96) });
 }
 
 export const certificates: fc.Arbitrary<Certificate> = certificatesOf(voteKinds);
@@ -210,7 +210,7 @@ export const evidences: fc.Arbitrary<Evidence> = fc.oneof(
 );
 
 export const beatenProofs = record({
-  ballot: ballotsOf(fc.constant("fastVote")),
+  ballot: votePayloadsOf(fc.constant("fastVote")),
   votes: fc.array(signedVotes, { maxLength: 4 }),
   headers: fc.option(fc.tuple(signedHeaders, signedHeaders), { nil: [] }),
 });
@@ -337,7 +337,7 @@ export const syncRequests: fc.Arbitrary<SyncRequest> = fc.oneof(
     type: fc.constant("blocks" as const),
     fromHeight: integersFrom(1).map(Height.of),
     hashes: fc.array(hashes<BlockHash>(), { minLength: 1, maxLength: 1 }),
-    openingsFrom: integersFrom(0, BLOCK_OPENINGS_MAX - 1),
+    openingsFrom: integersFrom(0, BLOCK_DECRYPTIONS_MAX - 1),
   }),
   record({ type: fc.constant("block" as const), hash: hashes<BlockHash>() }),
   record({ from: integersFrom(0, 2 ** 50), span: integersFrom(0, RANGE_CERTIFICATES_MAX - 1) }).map(({ from, span }) => ({

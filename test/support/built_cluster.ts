@@ -75,7 +75,7 @@ type Terms = Pick<TransactionPayload, "nonce" | "operations"> &
 
 export function createBuiltCluster(options: SealedClusterOptions): BuiltCluster {
   const cluster = createSealedCluster(options);
-  const { world } = cluster;
+  const { fixture } = cluster;
   const stream = createStream(options.seed, "bids of the test");
   const nonces = new Map<number, number>();
   let sequence = 0;
@@ -87,7 +87,7 @@ export function createBuiltCluster(options: SealedClusterOptions): BuiltCluster 
   }
 
   function sign(user: number, { signer = user, ...terms }: Terms): Uint8Array {
-    const given = { chainId: world.chainId, sender: userOf(user), expiryHeight: Height.of(10_000), feeMax: 100n, ...terms };
+    const given = { chainId: fixture.chainId, sender: userOf(user), expiryHeight: Height.of(10_000), feeMax: 100n, ...terms };
     return buildTransaction({ payload: given, sign: signerOf(signer) });
   }
 
@@ -122,7 +122,7 @@ export function createBuiltCluster(options: SealedClusterOptions): BuiltCluster 
         sealingLie: isRubbish === true ? ("message" as const) : undefined,
         change: (content: BidContent): BidContent => ({ ...content, expiryView: View.plus(opportunity.view, 8), ...change }),
       };
-      return composeBid({ world, secretKey: secretKeyOf(signer ?? BUILDER), stream }, draft).offered;
+      return composeBid({ fixture, secretKey: secretKeyOf(signer ?? BUILDER), stream }, draft).offered;
     },
     push(node: ClusterNode, offered: OfferedBid): void {
       cluster.inject(node, { type: "bid", from: { type: "relay", peer: "builder" as PeerKey }, offered });

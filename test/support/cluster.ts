@@ -6,11 +6,11 @@ import type { FinalityEntry, FinalizedBlock, Replica, ReplicaEffect, ReplicaInpu
 import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
 import { createSimulatedCluster, type SimulatedCluster } from "../../simulator/cluster/cluster.ts";
 import type { SimulatedDisk } from "../../simulator/cluster/disk.ts";
+import type { Fixture } from "../../simulator/cluster/fixture.ts";
 import type { Passing } from "../../simulator/cluster/hooks.ts";
 import { signProposal, signVote } from "../../simulator/cluster/signing.ts";
-import type { World } from "../../simulator/cluster/world.ts";
 import { type ScenarioOptions, scenario } from "../../simulator/scenario/build.ts";
-import type { Observer } from "../../simulator/trace/facts.ts";
+import type { Observer } from "../../simulator/trace/events.ts";
 import type { Application } from "../../types/application.ts";
 import type { Proposal } from "../../types/blocks/block.ts";
 import type { Genesis } from "../../types/genesis.ts";
@@ -18,9 +18,9 @@ import { Height, type TransactionHash, type ValidatorIndex } from "../../types/i
 import type { PeerKey, Sender } from "../../types/sender.ts";
 import type { SyncResponse } from "../../types/sync/sync.ts";
 import type { SyncRequest } from "../../types/sync/sync_request.ts";
-import type { Ballot, SignedVote } from "../../types/votes/vote.ts";
+import type { SignedVote, VotePayload } from "../../types/votes/vote.ts";
 import { payloadOf } from "./chain.ts";
-import { createWorld } from "./simulator.ts";
+import { createFixture } from "./simulator.ts";
 
 export const TEST_CONFIG: ReplicaConfig = {
   consensus: { deltaMsMin: 50, deltaMsMax: 2_000, heartbeatMs: 1_000, proposeDelayMs: 0, resendMs: 300, commonHeightsApart: 4_096 },
@@ -55,7 +55,7 @@ export interface ClusterNode {
 
 export interface Cluster {
   readonly nodes: readonly ClusterNode[];
-  readonly world: World;
+  readonly fixture: Fixture;
   /** For what is not here. */
   readonly simulated: SimulatedCluster;
   readonly nowMs: number;
@@ -73,7 +73,7 @@ export interface Cluster {
   /** Gives a node's machine an input out of turn. */
   inject(node: ClusterNode, input: ReplicaInput): void;
   after(delayMs: number, act: () => void): void;
-  signVote(node: ClusterNode, ballot: Ballot): SignedVote;
+  signVote(node: ClusterNode, votePayload: VotePayload): SignedVote;
   signProposal(node: ClusterNode, unsigned: Omit<Proposal, "signature">): Proposal;
   senderOf(node: ClusterNode): Sender;
   answerOf(node: ClusterNode, request: SyncRequest): SyncResponse;
@@ -98,17 +98,17 @@ export interface ClusterOptions {
   /** Blocks of one answer to who catches up; left out: as nodes have it. */
   readonly answerBytesMax?: number;
   /** Changes what the cluster is made of. */
-  readonly world?: (world: World) => World;
+  readonly fixture?: (fixture: Fixture) => Fixture;
   /** What a node's machine gets instead of an input. */
   readonly receive?: (node: ClusterNode, input: ReplicaInput) => ReplicaInput;
   readonly observer?: Observer;
 }
 
 export function createCluster(options: ClusterOptions): Cluster {
-  const world = worldOf(options);
+  const fixture = fixtureOf(options);
   let config = { ...TEST_CONFIG, ...options.config };
   const simulated = createSimulatedCluster({
-    world,
+    fixture,
     observers: [failLoudly, options.observer ?? (() => undefined)],
     isShuffled: false,
     onActs: () => undefined,
@@ -120,7 +120,7 @@ export function createCluster(options: ClusterOptions): Cluster {
 
   const cluster: Cluster = {
     nodes,
-    world,
+    fixture,
     simulated,
     get nowMs() {
       return scheduler.nowUs / 1_000;
@@ -146,8 +146,8 @@ export function createCluster(options: ClusterOptions): Cluster {
     intercept: undefined,
     inject: ({ index }, input) => simulated.inject(index, input),
     after: (delayMs, act) => scheduler.after(delayMs * 1_000, act),
-    signVote: ({ index }, ballot) => signVote(world, index, ballot),
-    signProposal: ({ index }, unsigned) => signProposal(world, index, unsigned),
+    signVote: ({ index }, votePayload) => signVote(fixture, index, votePayload),
+    signProposal: ({ index }, unsigned) => signProposal(fixture, index, unsigned),
     senderOf,
     answerOf({ index }, request) {
       const answer = simulated.nodes[index]?.answer?.(request);
@@ -184,7 +184,7 @@ export function createCluster(options: ClusterOptions): Cluster {
 
 const never = (): boolean => false;
 
-function worldOf({
+function fixtureOf({
   count,
   weights = Array.from({ length: count }, () => 1),
   seed,
@@ -192,10 +192,10 @@ function worldOf({
   delayMs = [1, 5],
   ledger,
   answerBytesMax,
-  world,
+  fixture,
   finality,
   revision,
-}: ClusterOptions): World {
+}: ClusterOptions): Fixture {
   const plan = scenario("test", {
     seed,
     weights,
@@ -208,8 +208,8 @@ function worldOf({
     ...(ledger?.sealing === undefined ? {} : { sealing: ledger.sealing }),
     ...(observers === 0 ? {} : { builders: Array.from({ length: observers }, () => ({})) }),
   }).build();
-  const made = createWorld(plan, "fast", ledger?.genesis);
-  return world?.(made) ?? made;
+  const made = createFixture(plan, "fast", ledger?.genesis);
+  return fixture?.(made) ?? made;
 }
 
 type SimulatedNode = SimulatedCluster["nodes"][number];
@@ -263,8 +263,8 @@ function present<Part>(part: Part | undefined): Part {
 }
 
 /** A machine that stops by itself is a bug, unless the test is about that. */
-function failLoudly(fact: { readonly type: string }): void {
-  if (fact.type === "halted" || fact.type === "refusedStart") throw new Error(JSON.stringify(fact));
+function failLoudly(event: { readonly type: string }): void {
+  if (event.type === "halted" || event.type === "refusedStart") throw new Error(JSON.stringify(event));
 }
 
 /** Has something to order wait all the time until it is told to stop. */

@@ -19,9 +19,9 @@ import {
 } from "../../types/ids.ts";
 import { FIRST_RULES } from "../../types/protocol_rules.ts";
 import type { PeerKey, Sender } from "../../types/sender.ts";
-import { ballotSigningBytes, proposalSigningBytes, type SigningDomain } from "../../types/votes/signing.ts";
+import { proposalSigningBytes, type SigningDomain, voteSigningBytes } from "../../types/votes/signing.ts";
 import { Signers, type ValidatorSetContext } from "../../types/votes/validator_set.ts";
-import { type Ballot, type Certificate, type SignedVote, timeoutBallot } from "../../types/votes/vote.ts";
+import { type Certificate, type SignedVote, timeoutPayload, type VotePayload } from "../../types/votes/vote.ts";
 import { CHAIN_ID } from "./chain.ts";
 import { createFastBls, createFastEd25519, type FastBls } from "./fast_bls.ts";
 
@@ -50,9 +50,9 @@ export interface Fixture {
   readonly count: number;
   /** Of a core that need not hear anybody first (R16). */
   options(self: number | undefined, recovered?: Partial<RecoveredConsensus>): ConsensusOptions;
-  vote(validator: number, ballot: Ballot): SignedVote;
+  vote(validator: number, ballot: VotePayload): SignedVote;
   /** A certificate of `ballot` signed by `signers`. */
-  certificate(ballot: Ballot, signers: readonly number[]): Certificate;
+  certificate(ballot: VotePayload, signers: readonly number[]): Certificate;
   sign(header: BlockHeader): Uint8Array;
   propose(header: BlockHeader, justification?: Partial<Justification>, transactionHashes?: readonly TransactionHash[]): Proposal;
 }
@@ -74,10 +74,10 @@ export function createFixture(weights: readonly number[], epoch = Epoch.ZERO): F
   });
   const domain: SigningDomain = { chainId: CHAIN_ID, epoch, validatorSetHash: validators.hash };
 
-  const vote = (validator: number, ballot: Ballot): SignedVote => ({
+  const vote = (validator: number, ballot: VotePayload): SignedVote => ({
     ballot,
     validator: ValidatorIndex.of(validator),
-    signature: bls.sign(blsKeys[validator] as Uint8Array, ballotSigningBytes(domain, ballot)),
+    signature: bls.sign(blsKeys[validator] as Uint8Array, voteSigningBytes(domain, ballot)),
   });
   const sign = (header: BlockHeader): Uint8Array =>
     ed25519.sign(edKeys[header.proposer] as Uint8Array, proposalSigningBytes(domain, header.view, hashHeader(header)));
@@ -155,11 +155,11 @@ export function headerOver(
   };
 }
 
-export function ballotOf(kind: Ballot["kind"], header: BlockHeader): Ballot {
+export function payloadOf(kind: VotePayload["kind"], header: BlockHeader): VotePayload {
   return { kind, epoch: header.epoch, view: header.view, height: header.height, blockHash: hashHeader(header) };
 }
 
-export const timeoutOf = (view: number): Ballot => timeoutBallot(Epoch.ZERO, View.of(view));
+export const timeoutOf = (view: number): VotePayload => timeoutPayload(Epoch.ZERO, View.of(view));
 
 export const directly = (validator: number): Sender => ({
   type: "validator",

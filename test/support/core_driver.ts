@@ -14,8 +14,8 @@ import { TimestampMs, type TransactionHash } from "../../types/ids.ts";
 import { changesOf, LATEST_REVISION } from "../../types/revisions.ts";
 import type { Sender } from "../../types/sender.ts";
 import type { SafetyRecord } from "../../types/votes/safety_record.ts";
-import type { Ballot, Certificate } from "../../types/votes/vote.ts";
-import { ballotOf, createFixture, directly, type Fixture, GENESIS_TIME, momentAt, SELF } from "./consensus_fixture.ts";
+import type { Certificate, VotePayload } from "../../types/votes/vote.ts";
+import { createFixture, directly, type Fixture, GENESIS_TIME, momentAt, payloadOf, SELF } from "./consensus_fixture.ts";
 
 export type EffectOf<T extends ConsensusEffect["type"]> = Extract<ConsensusEffect, { readonly type: T }>;
 
@@ -32,10 +32,10 @@ export interface CoreDriver {
   /** Feeds one input and returns its effects; answers `checkBody` with `bodies` right after it. */
   step(input: ConsensusInput): readonly ConsensusEffect[];
   advance(ms: number): void;
-  vote(validator: number, ballot: Ballot, from?: Sender): readonly ConsensusEffect[];
+  vote(validator: number, ballot: VotePayload, from?: Sender): readonly ConsensusEffect[];
   certificate(certificate: Certificate, from?: Sender): readonly ConsensusEffect[];
   /** The certificate of `ballot` by validators 0, 1, 2 (or `signers`), from validator 1. */
-  certify(ballot: Ballot, signers?: readonly number[]): readonly ConsensusEffect[];
+  certify(ballot: VotePayload, signers?: readonly number[]): readonly ConsensusEffect[];
   propose(
     header: BlockHeader,
     options?: { justification?: Partial<Justification>; from?: Sender; transactionHashes?: readonly TransactionHash[] },
@@ -55,7 +55,7 @@ export function createDriver(
     readonly isStarted?: boolean;
     readonly config?: Partial<ConsensusConfig>;
     /** It waits for what others hold of its signatures (R16). */
-    readonly mustHear?: boolean;
+    readonly mustObserve?: boolean;
     readonly resumesSigning?: boolean;
     readonly fastFromHeight?: number;
     /** Left out: the latest. */
@@ -65,11 +65,11 @@ export function createDriver(
   const fixture = options.fixture ?? createFixture(options.weights ?? [1, 1, 1, 1]);
   const self = options.isObserver === true ? undefined : (options.self ?? 0);
   const given = fixture.options(self, options.recovered);
-  const { mustHear, resumesSigning } = options;
+  const { mustObserve, resumesSigning } = options;
   const core = createConsensus({
     ...given,
     config: { ...given.config, ...options.config },
-    ...(mustHear === true ? { harness: {} } : {}),
+    ...(mustObserve === true ? { harness: {} } : {}),
     resumesSigning,
     fastFromHeight: () => options.fastFromHeight,
     changesAt: () => changesOf(options.revision ?? LATEST_REVISION),
@@ -138,5 +138,5 @@ export function feedBack(driver: CoreDriver, effects: readonly ConsensusEffect[]
 
 /** The QC of `header`. */
 export function quorumOf(fixture: Fixture, header: BlockHeader, signers: readonly number[] = [1, 2, 3]): Certificate {
-  return fixture.certificate(ballotOf("vote", header), signers);
+  return fixture.certificate(payloadOf("vote", header), signers);
 }

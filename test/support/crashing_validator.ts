@@ -51,9 +51,9 @@ function recordingStore(store: Store): Store {
 
 function recordingSigner(signer: Signer): Signer {
   return {
-    signVote(ballot) {
-      const vote = signer.signVote(ballot);
-      record("signed", `${ballot.kind} ${ballot.view} ${ballot.blockHash}`);
+    signVote(payload) {
+      const vote = signer.signVote(payload);
+      record("signed", `${payload.kind} ${payload.view} ${payload.blockHash}`);
       return vote;
     },
     signProposal(wanted) {

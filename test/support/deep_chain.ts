@@ -8,7 +8,7 @@ import { Epoch, ValidatorIndex, View, ZERO_HASH } from "../../types/ids.ts";
 import { LATEST_RULES } from "../../types/protocol_rules.ts";
 import { emptySafetyRecord } from "../../types/votes/safety_record.ts";
 import { Signers } from "../../types/votes/validator_set.ts";
-import type { Ballot, Certificate } from "../../types/votes/vote.ts";
+import type { Certificate, VotePayload } from "../../types/votes/vote.ts";
 import type { Cluster, ClusterNode } from "./cluster.ts";
 import { headerOver } from "./consensus_fixture.ts";
 
@@ -52,15 +52,15 @@ function makeChain(
   cluster: Cluster,
   { holders, heights, provenHeights = 0 }: Pick<Parameters<typeof plantChain>[1], "holders" | "heights" | "provenHeights">,
 ): MadeChain {
-  const { bls, chainId } = cluster.world;
+  const { bls, chainId } = cluster.fixture;
   const signers = holders.map(ValidatorIndex.of);
   const certificateOf = (kind: "vote" | "commit", header: BlockHeader): Certificate => {
     const { epoch, view, height } = header;
-    const ballot: Ballot = { kind, epoch, view, height, blockHash: hashHeader(header) };
+    const ballot: VotePayload = { kind, epoch, view, height, blockHash: hashHeader(header) };
     const votes = signers.map((signer) => cluster.signVote(cluster.nodes[signer] as ClusterNode, ballot).signature);
     return { ballot, signers: Signers.of(signers), signature: bls.aggregate(votes) as Uint8Array };
   };
-  const { root: executedRoot } = cluster.world.createApplication();
+  const { root: executedRoot } = cluster.fixture.createApplication();
   const blocks: Block[] = [];
   const quorums: Certificate[] = [];
   for (let view = 1; view <= heights; view++) {

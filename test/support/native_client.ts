@@ -2,8 +2,8 @@
  *  test/client/ and the manual's examples use that one. */
 
 import { createClient } from "../../client/index.ts";
-import { createBlstSuite } from "../../crypto/bls_blst.ts";
+import { createBlstBackend } from "../../crypto/bls_blst.ts";
 
-const bls = createBlstSuite();
+const bls = createBlstBackend();
 
 export const createNativeClient: typeof createClient = (options) => createClient({ bls, ...options });

@@ -1,6 +1,6 @@
 /** A validator's routines for hashes and signatures, for tests that open many chains. Importing this file installs those of the process. */
 
-import { createBlstSuite } from "../../crypto/bls_blst.ts";
+import { createBlstBackend } from "../../crypto/bls_blst.ts";
 import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { useHashPairs } from "../../crypto/hashes.ts";
 import type { ChainRoutines } from "../../ledger/modules/test_chain.ts";
@@ -10,4 +10,4 @@ import { useNativeBytes } from "../../node/machine/native_bytes.ts";
 useNativeBytes();
 useHashPairs(nativePairHasher.hashPairs);
 
-export const NATIVE_ROUTINES: ChainRoutines = { hasher: nativePairHasher, suites: { bls: createBlstSuite(), verifyEd25519 } };
+export const NATIVE_ROUTINES: ChainRoutines = { hasher: nativePairHasher, backends: { bls: createBlstBackend(), verifyEd25519 } };

@@ -3,14 +3,14 @@
 import { sha256 } from "../../crypto/hashes.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
 import { createFastEd25519 } from "../../simulator/cluster/fast_signatures.ts";
-import type { World } from "../../simulator/cluster/world.ts";
+import type { Fixture } from "../../simulator/cluster/fixture.ts";
 import type { SealingPlan } from "../../simulator/scenario/manifest.ts";
 import { asciiBytes, concatBytes, toHex } from "../../types/bytes.ts";
 import { FIRST_RULES_PARAMETERS, type Genesis } from "../../types/genesis.ts";
 import { type AccountId, Height, type TransactionHash } from "../../types/ids.ts";
 import { LATEST_RULES, type ProtocolRules } from "../../types/protocol_rules.ts";
 import { buildEnvelope } from "../../types/sealing/envelope.ts";
-import type { SealingSuite } from "../../types/sealing/sealing.ts";
+import type { SealingBackend } from "../../types/sealing/sealing.ts";
 import type { PeerKey } from "../../types/sender.ts";
 import { FEE_ACCOUNT, OPERATION_KINDS, type Operation } from "../../types/transactions/transaction.ts";
 import { type Cluster, type ClusterNode, type ClusterOptions, createCluster } from "./cluster.ts";
@@ -68,9 +68,9 @@ export function createSealedCluster({ sealing, rules = LATEST_RULES, ...options 
     balances: Array.from({ length: USERS }, (_, user) => ({ account: userOf(user), asset: FEE_ASSET, amount: FUNDS })),
   });
   const cluster = createCluster({ ...options, ledger: { sealing: { ...SEALING, ...sealing }, genesis } });
-  const { world } = cluster;
+  const { fixture } = cluster;
   // The doubles of signatures know the keys that they were shown.
-  for (let user = 0; user < USERS; user++) world.ed25519.publicKeyOf(secretKeyOf(user));
+  for (let user = 0; user < USERS; user++) fixture.ed25519.publicKeyOf(secretKeyOf(user));
   const nonces = new Map<number, number>();
   let drawn = 0;
 
@@ -82,7 +82,7 @@ export function createSealedCluster({ sealing, rules = LATEST_RULES, ...options 
     if (change.nonce === undefined) nonces.set(user, nonce + 1);
     return buildEnvelope({
       fields: {
-        chainId: world.chainId,
+        chainId: fixture.chainId,
         keyId: live.key.keyId,
         sender: userOf(user),
         nonce,
@@ -91,7 +91,7 @@ export function createSealedCluster({ sealing, rules = LATEST_RULES, ...options 
         expiryHeight: Height.plus(node.replica.status.executedHeight, change.expiresAfter ?? 1_000),
       },
       content: change.message ?? { operations: change.operations ?? [operationOf({ account: userOf((user + 1) % USERS) })] },
-      suite: change.isHopeless === true ? hopeless(world) : world.suite,
+      suite: change.isHopeless === true ? hopeless(fixture) : fixture.suite,
       publicKey: live.key.publicKey,
       randomness: concatBytes([sha256(asciiBytes(`random ${drawn++}`)), sha256(asciiBytes(`random ${drawn++}`))]),
       sign: signerOf(user),
@@ -133,7 +133,7 @@ export const operationOf = (fields: Partial<Operation>): Operation => ({
   ...fields,
 });
 
-const hopeless = ({ suite, liar }: World): Pick<SealingSuite, "suite" | "seal"> => ({
+const hopeless = ({ suite, liar }: Fixture): Pick<SealingBackend, "suite" | "seal"> => ({
   suite: suite.suite,
   seal: (given) => liar({ ...given, lie: "hidden" }),
 });

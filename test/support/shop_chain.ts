@@ -9,8 +9,8 @@ import { chainIdOf } from "../../crypto/hashes.ts";
 import { plannedModuleOf } from "../../crypto/table_proof.ts";
 import { PROJECT_ROOT } from "../../node/command/paths.ts";
 import { DEFAULT_PARAMETERS } from "../../node/config/genesis_file.ts";
-import { loadBlsSuite } from "../../node/machine/bls_suite.ts";
-import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
+import { loadBlsBackend } from "../../node/machine/bls_backend.ts";
+import { loadSealingBackend } from "../../node/machine/sealing_backend.ts";
 import { withApplication } from "../../node/modules/application_file.ts";
 import { type NetworkPlan, writeNetworkFiles } from "../../testnet/network_files.ts";
 import { FEE_ASSET } from "../../testnet/parameters.ts";
@@ -24,7 +24,7 @@ export const SHOP_FILE = join(PROJECT_ROOT, "test", "support", "shop_application
 export async function startShopChain(t: Test, changes: Partial<NetworkPlan> = {}) {
   const directory = mkdtempSync(join(tmpdir(), "sealstone-shop-"));
   t.teardown(() => rmSync(directory, { recursive: true, force: true }));
-  const [{ suite: bls }, sealing] = await Promise.all([loadBlsSuite(), loadSealingSuite()]);
+  const [{ suite: bls }, sealing] = await Promise.all([loadBlsBackend(), loadSealingBackend()]);
   const files = await writeNetworkFiles({
     directory,
     validators: 1,

@@ -1,6 +1,6 @@
 /** The simulator's entry points, bound to the modules of this release. */
 
-import * as world from "../../simulator/cluster/world.ts";
+import * as fixture from "../../simulator/cluster/fixture.ts";
 import * as epochs from "../../simulator/epochs/run_scenario.ts";
 import type { EpochScenario } from "../../simulator/epochs/scenario.ts";
 import { loadModules } from "../../simulator/module_sim.ts";
@@ -8,15 +8,15 @@ import * as run from "../../simulator/run.ts";
 import * as corpus from "../../simulator/scenario/corpus.ts";
 import * as library from "../../simulator/scenario/library.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
-import type { Observer } from "../../simulator/trace/facts.ts";
+import type { Observer } from "../../simulator/trace/events.ts";
 import { MODULES } from "./modules.ts";
 
 export const modules = await loadModules(MODULES);
 
 export const runScenario = (scenario: Scenario, options: Omit<run.RunOptions, "modules"> = {}) =>
   run.runScenario(scenario, { ...options, modules });
-export const createWorld = (scenario: Scenario, tier: world.SignatureTier, change?: world.WorldOptions["change"]) =>
-  world.createWorld(scenario, { modules, tier, change });
+export const createFixture = (scenario: Scenario, tier: fixture.SignatureTier, change?: fixture.FixtureOptions["change"]) =>
+  fixture.createFixture(scenario, { modules, tier, change });
 export const playEpochScenario = (scenario: EpochScenario, observers?: readonly Observer[]) =>
   epochs.playEpochScenario(scenario, modules, observers);
 

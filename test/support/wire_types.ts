@@ -26,26 +26,26 @@ import { membersCodec } from "../../types/members/members.ts";
 import { decodeMessage, encodeMessage, type Message, transactionBatchCodec } from "../../types/message.ts";
 import { tableProofCodec } from "../../types/modules/table_proof.ts";
 import { signedPlanCodec, upgradePlanCodec } from "../../types/modules/upgrade_plan.ts";
-import { sealedContentCodec, sealedEnvelopeCodec } from "../../types/sealing/envelope.ts";
-import { inclusionListCodec, inclusionListsCodec } from "../../types/sealing/inclusion_list.ts";
-import { handoverMessageCodec, keygenMessageCodec, signedKeygenMessageCodec } from "../../types/sealing/keygen.ts";
 import {
-  openingRequestCodec,
-  openingsCodec,
+  decryptionRequestCodec,
+  decryptionsCodec,
   proofRequestCodec,
   proofsMessageCodec,
   seedsMessageCodec,
   sharesMessageCodec,
   storedSharesCodec,
-} from "../../types/sealing/opening_message.ts";
+} from "../../types/sealing/decryption_message.ts";
+import { sealedContentCodec, sealedEnvelopeCodec } from "../../types/sealing/envelope.ts";
+import { inclusionListCodec, inclusionListsCodec } from "../../types/sealing/inclusion_list.ts";
+import { handoverMessageCodec, keygenMessageCodec, signedKeygenMessageCodec } from "../../types/sealing/keygen.ts";
 import { syncResponseCodec } from "../../types/sync/sync.ts";
 import { syncRequestCodec } from "../../types/sync/sync_request.ts";
 import { attestationCodec } from "../../types/transactions/attestation.ts";
 import { batchCodec } from "../../types/transactions/batch.ts";
 import { signedTransactionCodec, transactionPayloadCodec } from "../../types/transactions/transaction.ts";
-import { beatenProofCodec } from "../../types/votes/beaten_proof.ts";
 import { evidenceCodec } from "../../types/votes/evidence.ts";
 import { heldSignaturesCodec } from "../../types/votes/held_signatures.ts";
+import { noFcProofCodec } from "../../types/votes/no_fc_proof.ts";
 import { safetyRecordCodec } from "../../types/votes/safety_record.ts";
 import { validatorSetCodec } from "../../types/votes/validator_set.ts";
 import { certificateCodec, signedVoteCodec } from "../../types/votes/vote.ts";
@@ -56,9 +56,9 @@ import * as modules from "../conformance/module_samples.ts";
 import { listings, origin } from "../conformance/samples.ts";
 import * as arbitraries from "./arbitraries.ts";
 import { bridgeEvidences } from "./bridge_arbitraries.ts";
+import * as opening from "./decryption_arbitraries.ts";
 import { keygenMessages, signedKeygenMessages } from "./keygen_arbitraries.ts";
 import * as markets from "./market_arbitraries.ts";
-import * as opening from "./opening_arbitraries.ts";
 import * as sealed from "./sealed_arbitraries.ts";
 
 export type AnyDecoded =
@@ -135,7 +135,7 @@ export const CODECS: readonly WireType[] = [
   wireType(receiptProofCodec, markets.receiptProofs),
   wireType(orderProofCodec, markets.orderProofs),
   wireType(safetyRecordCodec, arbitraries.safetyRecords),
-  wireType(beatenProofCodec, arbitraries.beatenProofs),
+  wireType(noFcProofCodec, arbitraries.beatenProofs),
   wireType(transactionPayloadCodec, arbitraries.transactionPayloads),
   wireType(signedTransactionCodec, arbitraries.signedTransactions),
   wireType(transactionBatchCodec, arbitraries.transactionBatches),
@@ -154,9 +154,9 @@ export const CODECS: readonly WireType[] = [
   wireType(signedKeygenMessageCodec, signedKeygenMessages),
   wireType(sharesMessageCodec, opening.sharesMessages),
   wireType(seedsMessageCodec, opening.seedsMessages),
-  wireType(openingsCodec, opening.laneOpenings),
+  wireType(decryptionsCodec, opening.laneOpenings),
   wireType(storedSharesCodec, opening.storedShares),
-  wireType(openingRequestCodec, opening.openingRequests),
+  wireType(decryptionRequestCodec, opening.openingRequests),
   wireType(proofRequestCodec, opening.proofRequests),
   wireType(proofsMessageCodec, opening.proofsMessages),
   wireType(heldSignaturesCodec, arbitraries.heldSignatures),

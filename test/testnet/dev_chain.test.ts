@@ -8,14 +8,14 @@ import t, { type Test } from "tap";
 import { testnetAccount } from "../../client/index.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import { readSigner, resolveAccount } from "../../node/cli/testnet_account.ts";
-import { loadBlsSuite } from "../../node/machine/bls_suite.ts";
-import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
+import { loadBlsBackend } from "../../node/machine/bls_backend.ts";
+import { loadSealingBackend } from "../../node/machine/sealing_backend.ts";
 import { type NetworkFiles, type NetworkPlan, writeNetworkFiles } from "../../testnet/network_files.ts";
 import { parametersFor } from "../../testnet/parameters.ts";
 import { useOwnRegistry } from "./own_registry.ts";
 
 const folder = useOwnRegistry(t);
-const [{ suite: bls }, sealing] = await Promise.all([loadBlsSuite(), loadSealingSuite()]);
+const [{ suite: bls }, sealing] = await Promise.all([loadBlsBackend(), loadSealingBackend()]);
 
 function write(more: Partial<NetworkPlan>): Promise<NetworkFiles> {
   const directory = mkdtempSync(join(folder, "network-"));

@@ -48,13 +48,13 @@ export async function startFakeValidator(): Promise<FakeValidator> {
     const chunks: Buffer[] = [];
     request.on("data", (chunk: Buffer) => chunks.push(chunk));
     request.on("end", () => {
-      const answer = answerTo(new URL(request.url ?? "/", "http://fake"), new Uint8Array(Buffer.concat(chunks)));
+      const answer = responseTo(new URL(request.url ?? "/", "http://fake"), new Uint8Array(Buffer.concat(chunks)));
       response.writeHead(answer.status, { "content-type": "application/json" });
       response.end(answer.body);
     });
   });
 
-  function answerTo(url: URL, body: Uint8Array): { readonly status: number; readonly body: string } {
+  function responseTo(url: URL, body: Uint8Array): { readonly status: number; readonly body: string } {
     if (url.pathname === "/v1/transactions/batch") return fake.onBatch(body);
     if (url.pathname === "/v1/status") return { status: 200, body: JSON.stringify(statusOf(fake.status)) };
     if (url.pathname !== "/v1/blocks") return { status: 404, body: "{}" };

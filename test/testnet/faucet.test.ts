@@ -17,7 +17,7 @@ const assets = [
 const executed = (...operationCodeNames: string[]) => ({ type: "executed", status: { height: 7, codeName: "ok", operationCodeNames } });
 
 /** The account is open in USD only. By default every operation succeeds. */
-function createWorld(follow?: () => unknown) {
+function createFixture(follow?: () => unknown) {
   const sent: unknown[][] = [];
   const faucet = createFaucet({
     issuer,
@@ -52,7 +52,7 @@ function statusOf(url: string, { method = "POST", headers = {}, body = JSON.stri
 }
 
 t.test("faucet: by default 1000 of each of its assets, opening only what is not open", async (t) => {
-  const { faucet, sent } = createWorld();
+  const { faucet, sent } = createFixture();
   const amounts = [
     { asset: 1, symbol: "USD", amount: "1000" },
     { asset: 2, symbol: "ETH", amount: "1000" },
@@ -71,7 +71,7 @@ t.test("faucet: by default 1000 of each of its assets, opening only what is not 
 });
 
 t.test("TN23: a bad or excessive request is refused, and nothing is sent", async (t) => {
-  const { faucet, sent } = createWorld();
+  const { faucet, sent } = createFixture();
   for (const [body, message] of [
     [undefined, /^send JSON such as/],
     [{ account, amount: {} }, /^send JSON such as/],
@@ -92,7 +92,7 @@ t.test("TN23: a bad or excessive request is refused, and nothing is sent", async
 
 t.test("TN23: only so many requests are open at a time", async (t) => {
   const result = Promise.withResolvers<unknown>();
-  const { faucet } = createWorld(() => result.promise);
+  const { faucet } = createFixture(() => result.promise);
   const body = { account, asset: "USD" };
   const open = Array.from({ length: FAUCET_REQUESTS_MAX }, () => faucet(body));
   await t.rejects(faucet(body), { code: "busy", httpStatus: 503 });
@@ -102,14 +102,14 @@ t.test("TN23: only so many requests are open at a time", async (t) => {
 });
 
 t.test("faucet: a transfer that fails or is not executed is an error, but an opening that lost a race is none", async (t) => {
-  const ask = (result: unknown) => createWorld(() => result).faucet({ account, asset: "ETH" });
+  const ask = (result: unknown) => createFixture(() => result).faucet({ account, asset: "ETH" });
   t.match(await ask(executed("accountExists", "ok")), { height: 7 });
   await t.rejects(ask(executed("accountTableFull", "payeeNotFound")), { message: /refused the transfer: payeeNotFound/ });
   await t.rejects(ask({ type: "deadline" }), { code: "notExecuted", message: /it still may be/ });
 });
 
 t.test("TN14: the faucet serves programs and the dashboard, and no other page or host name", async (t) => {
-  const { faucet, sent } = createWorld();
+  const { faucet, sent } = createFixture();
   const origin = await serve(t, faucet);
   const url = `${origin}/v1/faucet`;
   for (const headers of [{ origin: "http://localhost:1" }, { origin: "null" }, { host: "venue.example", origin: "http://venue.example" }])

@@ -16,7 +16,7 @@ const THERE = ["/v1/markets", "/v1/accounts/{id}/fills", "/v1/transactions/{hash
 const OF_MARKETS = { market: "1", place: "1.0", number: "0", order: "1", bridge: "venue" };
 
 /** `paid`: an account that was paid. */
-export async function checkAnswers(t: Test, { urls }: Testnet, paid: string): Promise<void> {
+export async function checkResponses(t: Test, { urls }: Testnet, paid: string): Promise<void> {
   const url = urls[0] ?? "";
   const rpc = createRpc({ baseUrl: url, deadlineMs: 10_000 });
   const history = await rpc.history({ account: paid as Parameters<typeof rpc.history>[0]["account"] });

@@ -11,7 +11,7 @@ import { type FakeValidator, startFakeValidator } from "./fake_validator.ts";
 
 const PAYLOAD_BYTES = 40;
 
-interface World {
+interface Fixture {
   readonly fakes: readonly FakeValidator[];
   readonly targets: LoadTarget[];
   readonly load: Load;
@@ -19,7 +19,7 @@ interface World {
 
 async function withLoad(
   plan: { readonly validators: number; readonly rate: number; readonly source?: TransactionSource; readonly rememberMs?: number },
-  check: (world: World) => Promise<void>,
+  check: (fixture: Fixture) => Promise<void>,
 ): Promise<void> {
   const fakes = await Promise.all(Array.from({ length: plan.validators }, startFakeValidator));
   const targets = fakes.map(({ rpc }, validator) => ({ validator, rpc }));

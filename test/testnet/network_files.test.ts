@@ -11,9 +11,9 @@ import { createLedger } from "../../ledger/ledger.ts";
 import { readConfig } from "../../node/config/config.ts";
 import { readGenesis } from "../../node/config/genesis_file.ts";
 import { readKeyFile } from "../../node/config/key_store.ts";
-import { loadBlsSuite } from "../../node/machine/bls_suite.ts";
+import { loadBlsBackend } from "../../node/machine/bls_backend.ts";
+import { loadSealingBackend } from "../../node/machine/sealing_backend.ts";
 import { sealingPublicKeyOf } from "../../node/machine/sealing_setup.ts";
-import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
 import {
   type ApplicationName,
   deriveAccounts,
@@ -27,8 +27,8 @@ import { chooseFreePorts } from "../../testnet/ports.ts";
 import { bytesEqual, fromHex, toHex } from "../../types/bytes.ts";
 import { STATES } from "../support/modules.ts";
 
-const { suite: bls } = await loadBlsSuite();
-const sealing = await loadSealingSuite();
+const { suite: bls } = await loadBlsBackend();
+const sealing = await loadSealingBackend();
 
 async function withFiles(application: ApplicationName, check: (files: NetworkFiles) => Promise<void>, builders = 0): Promise<void> {
   const directory = await mkdtemp(join(tmpdir(), "sealstone-test-"));

@@ -35,14 +35,14 @@ writeFileSync("listening", "");
 
 const DEADLINE_MS = 20_000;
 
-interface World {
+interface Fixture {
   readonly supervisor: Supervisor;
   readonly directory: string;
   readonly crashed: Promise<ProcessExit>;
 }
 
 /** Process i runs scripts[i]. */
-async function withSupervisor(scripts: readonly (keyof typeof SCRIPTS)[], check: (world: World) => Promise<void>): Promise<void> {
+async function withSupervisor(scripts: readonly (keyof typeof SCRIPTS)[], check: (fixture: Fixture) => Promise<void>): Promise<void> {
   const directory = await mkdtemp(join(tmpdir(), "sealstone-test-"));
   const { promise: crashed, resolve: onCrash } = Promise.withResolvers<ProcessExit>();
   const plans = await Promise.all(

@@ -4,7 +4,7 @@ import t from "tap";
 import type { Sealer } from "../../client/seal.ts";
 import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { parseSealedTransaction } from "../../ledger/transactions/sealed_bytes.ts";
-import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
+import { loadSealingBackend } from "../../node/machine/sealing_backend.ts";
 import { deriveAccounts } from "../../testnet/network_files.ts";
 import { parametersFor } from "../../testnet/parameters.ts";
 import { createSealedSource, loadGeneratorSealer } from "../../testnet/sealed_source.ts";
@@ -14,7 +14,7 @@ import { type ChainId, Height } from "../../types/ids.ts";
 import { transactionBatchCodec } from "../../types/message.ts";
 import type { KeyId } from "../../types/sealing/sealing.ts";
 
-const suite = await loadSealingSuite();
+const suite = await loadSealingBackend();
 const publicKey = suite.publicKeyOf(suite.deriveSecretKey(new Uint8Array(32).fill(9)));
 const key = { keyId: "aa".repeat(32) as KeyId, threshold: 1, publicKey, shareKeys: [publicKey] };
 const chainId = "bb".repeat(32) as ChainId;

@@ -30,7 +30,7 @@ import { OPERATION_BYTES, signedTransactionCodec, transactionPayloadCodec } from
 import { evidenceCodec } from "../../types/votes/evidence.ts";
 import { safetyRecordCodec } from "../../types/votes/safety_record.ts";
 import { validatorSetCodec } from "../../types/votes/validator_set.ts";
-import { certificateCodec, signedVoteCodec, timeoutBallot } from "../../types/votes/vote.ts";
+import { certificateCodec, signedVoteCodec, timeoutPayload } from "../../types/votes/vote.ts";
 import * as arbitraries from "../support/arbitraries.ts";
 
 /** One value of an arbitrary, always the same. */
@@ -50,7 +50,7 @@ const header = {
 const vote = sampleOf(arbitraries.signedVotes.filter(({ ballot }) => ballot.kind === "vote"));
 const quorum = sampleOf(arbitraries.certificates.filter(({ ballot }) => ballot.kind === "vote"));
 const commit = { ...quorum, ballot: { ...quorum.ballot, kind: "commit" as const } };
-const timeout = { ...quorum, ballot: timeoutBallot(quorum.ballot.epoch, quorum.ballot.view) };
+const timeout = { ...quorum, ballot: timeoutPayload(quorum.ballot.epoch, quorum.ballot.view) };
 const block: Block = {
   header: { ...header, transactionCount: 1 },
   parentCertificate: quorum,

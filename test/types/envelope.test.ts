@@ -71,16 +71,16 @@ t.test("sealedEnvelopeCodec: a sealed part of another length than its size class
     t.fail("a sample");
     return;
   }
-  const judge = (sizeClass: number, length: number): boolean =>
+  const validate = (sizeClass: number, length: number): boolean =>
     sealedEnvelopeCodec.decode(sealedEnvelopeCodec.encode({ ...envelope, sizeClass, sealed: new Uint8Array(length) })).ok;
   for (let sizeClass = 0; sizeClass <= SEALED_SIZE_CLASS_MAX; sizeClass++) {
-    t.ok(judge(sizeClass, sealedBytesOf(sizeClass)));
-    t.notOk(judge(sizeClass, sealedBytesOf(sizeClass) - 1));
-    t.notOk(judge(sizeClass, 0));
-    if (sizeClass < SEALED_SIZE_CLASS_MAX) t.notOk(judge(sizeClass, sealedBytesOf(sizeClass) + 1));
+    t.ok(validate(sizeClass, sealedBytesOf(sizeClass)));
+    t.notOk(validate(sizeClass, sealedBytesOf(sizeClass) - 1));
+    t.notOk(validate(sizeClass, 0));
+    if (sizeClass < SEALED_SIZE_CLASS_MAX) t.notOk(validate(sizeClass, sealedBytesOf(sizeClass) + 1));
   }
-  t.notOk(judge(SEALED_SIZE_CLASS_MAX + 1, sealedBytesOf(SEALED_SIZE_CLASS_MAX)));
-  t.throws(() => judge(SEALED_SIZE_CLASS_MAX, sealedBytesOf(SEALED_SIZE_CLASS_MAX) + 1), AssertionError, "beyond the largest encoding");
+  t.notOk(validate(SEALED_SIZE_CLASS_MAX + 1, sealedBytesOf(SEALED_SIZE_CLASS_MAX)));
+  t.throws(() => validate(SEALED_SIZE_CLASS_MAX, sealedBytesOf(SEALED_SIZE_CLASS_MAX) + 1), AssertionError, "beyond the largest encoding");
   t.equal(envelopeBytesOf(0), ENVELOPE_OVERHEAD + SEALING_SIZES.overhead + 256);
 });
 

@@ -12,11 +12,11 @@ import { type Genesis, genesisCodec } from "../../types/genesis.ts";
 import { DEFAULT_MEMBERS_PARAMETERS } from "../../types/members/members.ts";
 import { validatorSetCodec } from "../../types/votes/validator_set.ts";
 import {
+  activeSet,
   closingHeader,
   endingBlock,
   endingProposal,
   HASHED_MEMBERS_PARAMETERS,
-  seatedSet,
   tailHeader,
 } from "../conformance/epoch_samples.ts";
 import { block, genesis, header, proposal, validatorSet } from "../conformance/samples.ts";
@@ -26,7 +26,7 @@ t.test("E37: only what names a next set, a member binding or members has the lat
   t.same(versionsOf(blockHeaderCodec, header, closingHeader, tailHeader), [3, 4, 4]);
   t.same(versionsOf(proposalCodec, proposal, endingProposal), [3, 4]);
   t.same(versionsOf(blockCodec, block, endingBlock), [3, 4]);
-  t.same(versionsOf(validatorSetCodec, validatorSet, seatedSet), [2, 3]);
+  t.same(versionsOf(validatorSetCodec, validatorSet, activeSet), [2, 3]);
   t.same(versionsOf(genesisCodec, genesis, { ...genesis, members: DEFAULT_MEMBERS_PARAMETERS }), [3, 5]);
 });
 

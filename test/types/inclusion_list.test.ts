@@ -85,17 +85,17 @@ t.test("listSigningBytes: R13, another domain, view, sequence, validator, entry 
 });
 
 t.test("inclusionListCodec: an id twice, a class or a validator that there is none of, refused", async (t) => {
-  const judge = (value: InclusionList): boolean => inclusionListCodec.decode(inclusionListCodec.encode(value)).ok;
-  t.ok(judge(list(1, [entry(1), entry(2)])));
-  t.ok(judge(list(127, [])));
-  t.notOk(judge(list(1, [entry(1), entry(2), entry(1)])), "the same entry");
-  t.notOk(judge(list(1, [entry(1), entry(1, { feeClass: 4 })])), "two descriptions of one id");
-  t.notOk(judge(list(1, [entry(1, { feeClass: 54 })])));
-  t.notOk(judge(list(1, [entry(1, { sizeClass: 9 })])));
-  t.notOk(judge(list(128, [])));
+  const validate = (value: InclusionList): boolean => inclusionListCodec.decode(inclusionListCodec.encode(value)).ok;
+  t.ok(validate(list(1, [entry(1), entry(2)])));
+  t.ok(validate(list(127, [])));
+  t.notOk(validate(list(1, [entry(1), entry(2), entry(1)])), "the same entry");
+  t.notOk(validate(list(1, [entry(1), entry(1, { feeClass: 4 })])), "two descriptions of one id");
+  t.notOk(validate(list(1, [entry(1, { feeClass: 54 })])));
+  t.notOk(validate(list(1, [entry(1, { sizeClass: 9 })])));
+  t.notOk(validate(list(128, [])));
   const full = Array.from({ length: LIST_ENTRIES_MAX }, (_, at) => entry(at));
-  t.ok(judge(list(1, full)));
-  t.throws(() => judge(list(1, [...full, entry(LIST_ENTRIES_MAX)])), AssertionError, "beyond the bound of an encoding");
+  t.ok(validate(list(1, full)));
+  t.throws(() => validate(list(1, [...full, entry(LIST_ENTRIES_MAX)])), AssertionError, "beyond the bound of an encoding");
 });
 
 t.test("listsToSsz: entries once, in order of first use; lists as indices in their own order", async (t) => {

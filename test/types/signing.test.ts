@@ -4,8 +4,8 @@ import fc from "fast-check";
 import t from "tap";
 import { bytesEqual, concatBytes, toHex } from "../../types/bytes.ts";
 import { type BlockHash, type ChainId, Epoch, Height, type ValidatorSetHash, View } from "../../types/ids.ts";
-import { ballotSigningBytes, proposalSigningBytes, type SigningDomain, TAGS, transactionSigningBytes } from "../../types/votes/signing.ts";
-import type { Ballot } from "../../types/votes/vote.ts";
+import { proposalSigningBytes, type SigningDomain, TAGS, transactionSigningBytes, voteSigningBytes } from "../../types/votes/signing.ts";
+import type { VotePayload } from "../../types/votes/vote.ts";
 import { ballots } from "../support/arbitraries.ts";
 import { holds } from "../support/property.ts";
 
@@ -14,7 +14,7 @@ const domain: SigningDomain = {
   epoch: Epoch.of(1),
   validatorSetHash: "22".repeat(32) as ValidatorSetHash,
 };
-const ballot: Ballot = {
+const votePayload: VotePayload = {
   kind: "vote",
   epoch: Epoch.of(1),
   view: View.of(7),
@@ -28,24 +28,24 @@ t.test("TAGS: 16 bytes each, all different, none another's beginning", async (t)
   t.equal(new Set(tags.map((tag) => toHex(tag))).size, tags.length);
 });
 
-t.test("ballotSigningBytes: R13, another chain, epoch, set, view, kind, height or block, other bytes", async (t) => {
-  const original = toHex(ballotSigningBytes(domain, ballot));
+t.test("voteSigningBytes: R13, another chain, epoch, set, view, kind, height or block, other bytes", async (t) => {
+  const original = toHex(voteSigningBytes(domain, votePayload));
   const changed = [
-    ballotSigningBytes({ ...domain, chainId: "44".repeat(32) as ChainId }, ballot),
-    ballotSigningBytes({ ...domain, epoch: Epoch.of(2) }, ballot),
-    ballotSigningBytes({ ...domain, validatorSetHash: "44".repeat(32) as ValidatorSetHash }, ballot),
-    ballotSigningBytes(domain, { ...ballot, view: View.of(8) }),
-    ballotSigningBytes(domain, { ...ballot, kind: "commit" }),
-    ballotSigningBytes(domain, { ...ballot, kind: "timeout" }),
-    ballotSigningBytes(domain, { ...ballot, height: Height.of(6) }),
-    ballotSigningBytes(domain, { ...ballot, blockHash: "44".repeat(32) as BlockHash }),
+    voteSigningBytes({ ...domain, chainId: "44".repeat(32) as ChainId }, votePayload),
+    voteSigningBytes({ ...domain, epoch: Epoch.of(2) }, votePayload),
+    voteSigningBytes({ ...domain, validatorSetHash: "44".repeat(32) as ValidatorSetHash }, votePayload),
+    voteSigningBytes(domain, { ...votePayload, view: View.of(8) }),
+    voteSigningBytes(domain, { ...votePayload, kind: "commit" }),
+    voteSigningBytes(domain, { ...votePayload, kind: "timeout" }),
+    voteSigningBytes(domain, { ...votePayload, height: Height.of(6) }),
+    voteSigningBytes(domain, { ...votePayload, blockHash: "44".repeat(32) as BlockHash }),
   ].map((bytes) => toHex(bytes));
   t.equal(new Set([original, ...changed]).size, changed.length + 1);
 });
 
-t.test("ballotSigningBytes: any two ballots, the same 136 bytes exactly when they are the same ballot", async (t) => {
+t.test("voteSigningBytes: any two ballots, the same 136 bytes exactly when they are the same ballot", async (t) => {
   const property = fc.property(ballots, ballots, (left, right) => {
-    const [first, second] = [ballotSigningBytes(domain, left), ballotSigningBytes(domain, right)];
+    const [first, second] = [voteSigningBytes(domain, left), voteSigningBytes(domain, right)];
     // The epoch under the signature is the domain's, not the ballot's.
     const isSame =
       left.kind === right.kind && left.view === right.view && left.height === right.height && left.blockHash === right.blockHash;
@@ -56,13 +56,13 @@ t.test("ballotSigningBytes: any two ballots, the same 136 bytes exactly when the
 
 t.test("proposalSigningBytes: R13, another view, block or domain, other bytes; never a ballot's", async (t) => {
   const variants = [
-    proposalSigningBytes(domain, ballot.view, ballot.blockHash),
-    proposalSigningBytes(domain, View.of(8), ballot.blockHash),
-    proposalSigningBytes(domain, ballot.view, "44".repeat(32) as BlockHash),
-    proposalSigningBytes({ ...domain, epoch: Epoch.of(2) }, ballot.view, ballot.blockHash),
-    proposalSigningBytes({ ...domain, chainId: "44".repeat(32) as ChainId }, ballot.view, ballot.blockHash),
-    proposalSigningBytes({ ...domain, validatorSetHash: "44".repeat(32) as ValidatorSetHash }, ballot.view, ballot.blockHash),
-    ballotSigningBytes(domain, ballot),
+    proposalSigningBytes(domain, votePayload.view, votePayload.blockHash),
+    proposalSigningBytes(domain, View.of(8), votePayload.blockHash),
+    proposalSigningBytes(domain, votePayload.view, "44".repeat(32) as BlockHash),
+    proposalSigningBytes({ ...domain, epoch: Epoch.of(2) }, votePayload.view, votePayload.blockHash),
+    proposalSigningBytes({ ...domain, chainId: "44".repeat(32) as ChainId }, votePayload.view, votePayload.blockHash),
+    proposalSigningBytes({ ...domain, validatorSetHash: "44".repeat(32) as ValidatorSetHash }, votePayload.view, votePayload.blockHash),
+    voteSigningBytes(domain, votePayload),
   ];
   t.equal(new Set(variants.map((bytes) => toHex(bytes))).size, variants.length);
 });

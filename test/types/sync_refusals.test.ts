@@ -5,10 +5,10 @@ import t from "tap";
 import { type Block, PLAIN_BLOCK } from "../../types/blocks/block.ts";
 import { concatBytes } from "../../types/bytes.ts";
 import { Height, View, ZERO_HASH } from "../../types/ids.ts";
-import { BLOCK_OPENINGS_MAX, PAGE_HEADERS_MAX, RANGE_BLOCKS_MAX, RANGE_CERTIFICATES_MAX } from "../../types/limits.ts";
+import { BLOCK_DECRYPTIONS_MAX, PAGE_HEADERS_MAX, RANGE_BLOCKS_MAX, RANGE_CERTIFICATES_MAX } from "../../types/limits.ts";
 import { answerBytesMax, syncResponseCodec } from "../../types/sync/sync.ts";
 import { syncRequestCodec } from "../../types/sync/sync_request.ts";
-import { timeoutBallot } from "../../types/votes/vote.ts";
+import { timeoutPayload } from "../../types/votes/vote.ts";
 import * as arbitraries from "../support/arbitraries.ts";
 
 /** One value of an arbitrary, always the same. */
@@ -27,7 +27,7 @@ const header = {
 };
 const quorum = sampleOf(arbitraries.certificates.filter(({ ballot }) => ballot.kind === "vote"));
 const commit = { ...quorum, ballot: { ...quorum.ballot, kind: "commit" as const } };
-const timeout = { ...quorum, ballot: timeoutBallot(quorum.ballot.epoch, quorum.ballot.view) };
+const timeout = { ...quorum, ballot: timeoutPayload(quorum.ballot.epoch, quorum.ballot.view) };
 const block: Block = {
   header: { ...header, transactionCount: 1 },
   parentCertificate: quorum,
@@ -52,7 +52,7 @@ t.test("SyncRequest: fields of another type, ranges without end, refused", async
       { type: "blocks", fromHeight: 1, hashes: Array(RANGE_BLOCKS_MAX + 1).fill(ZERO_HASH), openingsFrom: 0 },
     ],
     ["the rest of two blocks", { type: "blocks", fromHeight: 1, hashes: [ZERO_HASH, ZERO_HASH], openingsFrom: 1 }],
-    ["openings that no block has", { type: "blocks", fromHeight: 1, hashes: [ZERO_HASH], openingsFrom: BLOCK_OPENINGS_MAX }],
+    ["openings that no block has", { type: "blocks", fromHeight: 1, hashes: [ZERO_HASH], openingsFrom: BLOCK_DECRYPTIONS_MAX }],
   ];
   for (const [what, request] of table) {
     t.same(syncRequestCodec.decode(syncRequestCodec.encode(request as never)).ok, false, what);

@@ -4,7 +4,7 @@ import type { Replica } from "../../engine/replica/interface.ts";
 import type { Signer } from "../../node/driver/signer.ts";
 import type { Machine } from "../../node/machine/machine.ts";
 import type { Store } from "../../storage/interface.ts";
-import type { Ballot } from "../../types/votes/vote.ts";
+import type { VotePayload } from "../../types/votes/vote.ts";
 import { withInstead } from "../faults/instead.ts";
 import type { HookState } from "./hook_state.ts";
 import type { OwnKeys } from "./own_keys.ts";
@@ -30,10 +30,10 @@ function hookSigner(signer: Signer, hookState: HookState, { keys, standpoint }: 
   const { keptBack } = hookState;
   return {
     signVote(wanted) {
-      const ballots = hookState.strategies?.ballots(wanted) ?? [wanted];
-      for (const ballot of ballots) if (!isSame(ballot, wanted)) hookState.broadcast({ type: "vote", vote: keys.signVote(ballot) });
+      const payloads = hookState.strategies?.ballots(wanted) ?? [wanted];
+      for (const payload of payloads) if (!isSame(payload, wanted)) hookState.broadcast({ type: "vote", vote: keys.signVote(payload) });
       const vote = signer.signVote(wanted);
-      if (!ballots.some((ballot) => isSame(ballot, wanted))) keptBack.add(vote);
+      if (!payloads.some((payload) => isSame(payload, wanted))) keptBack.add(vote);
       return vote;
     },
     signProposal(wanted) {
@@ -53,7 +53,7 @@ function hookSigner(signer: Signer, hookState: HookState, { keys, standpoint }: 
   };
 }
 
-const isSame = (left: Ballot, right: Ballot): boolean =>
+const isSame = (left: VotePayload, right: VotePayload): boolean =>
   left.kind === right.kind && left.view === right.view && left.blockHash === right.blockHash;
 
 function hookStore(store: Store, hookState: HookState): Store {

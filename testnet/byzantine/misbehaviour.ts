@@ -88,7 +88,7 @@ function createStrategies({ machine, self, standpoint, keys, hookState, conspire
   let conspirators: readonly ValidatorIndex[] = [];
   let notifyOthers: ((entry: SharedEntry) => void) | undefined;
   let joined: Promise<void> | undefined;
-  const { memory: shared, hear } = createSharedMemory((entry) => notifyOthers?.(entry));
+  const { memory: shared, observe } = createSharedMemory((entry) => notifyOthers?.(entry));
   let ids = "";
 
   const partsOf = (drawn: Pick<ByzantineParts, "seed" | "roles">): ByzantineParts => ({
@@ -115,7 +115,7 @@ function createStrategies({ machine, self, standpoint, keys, hookState, conspire
   });
 
   async function join(): Promise<void> {
-    notifyOthers = await conspire((reported) => hear(reported as SharedEntry));
+    notifyOthers = await conspire((reported) => observe(reported as SharedEntry));
   }
 
   return {

@@ -8,7 +8,7 @@ import { NetworkError } from "../../p2p/errors.ts";
 import type { Network, NetworkHandlers } from "../../p2p/interface.ts";
 import type { Outgoing } from "../../simulator/byzantine/strategy.ts";
 import { kindOf } from "../../simulator/cluster/wire.ts";
-import type { WireMessage } from "../../simulator/trace/facts.ts";
+import type { WireMessage } from "../../simulator/trace/events.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import { encodeMessage, type Message } from "../../types/message.ts";
 import type { PeerKey, Sender } from "../../types/sender.ts";

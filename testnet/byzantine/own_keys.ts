@@ -4,7 +4,7 @@ import { signEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { hashHeader } from "../../crypto/hashes.ts";
 import type { Machine } from "../../node/machine/machine.ts";
 import type { ByzantineContext } from "../../simulator/byzantine/strategy.ts";
-import { ballotSigningBytes, proposalSigningBytes } from "../../types/votes/signing.ts";
+import { proposalSigningBytes, voteSigningBytes } from "../../types/votes/signing.ts";
 import type { Standpoint } from "./standpoint.ts";
 
 export type OwnKeys = Pick<ByzantineContext, "signVote" | "signProposal">;
@@ -15,7 +15,7 @@ export function ownKeysOf({ keys, bls }: Machine["identity"], standpoint: Pick<S
     signVote: (ballot) => ({
       ballot,
       validator: standpoint.self,
-      signature: bls.sign(keys.blsSecretKey, ballotSigningBytes(standpoint.domain, ballot)),
+      signature: bls.sign(keys.blsSecretKey, voteSigningBytes(standpoint.domain, ballot)),
     }),
     signProposal(unsigned) {
       const { header } = unsigned;

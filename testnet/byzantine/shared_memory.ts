@@ -14,7 +14,7 @@ export interface SharedMemory {
   /** The map that the strategies use. */
   readonly memory: Map<string, unknown>;
   /** Applies an entry from another validator. */
-  hear(entry: SharedEntry): void;
+  observe(entry: SharedEntry): void;
 }
 
 /** The limit on entries for shelves that no local strategy has created yet. The oldest are dropped. */
@@ -43,7 +43,7 @@ export function createSharedMemory(notify: (entry: SharedEntry) => void): Shared
 
   return {
     memory: new Memory(),
-    hear(entry) {
+    observe(entry) {
       const put = own.get(entry.shelf);
       if (put !== undefined) return put(entry.key, entry.value);
       early.push(entry);

@@ -4,24 +4,24 @@
 import { createCustody } from "../../engine/sealing/keygen/custody.ts";
 import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
 import { createKeygen } from "../../engine/sealing/keygen/keygen.ts";
-import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
+import { loadSealingBackend } from "../../node/machine/sealing_backend.ts";
 import type { Offence } from "../../simulator/checks/attribution.ts";
 import type { CheckedCluster } from "../../simulator/checks/checker.ts";
 import { decisiveOf } from "../../simulator/checks/expectation.ts";
 import type { SimulatedModule } from "../../simulator/module_sim.ts";
 import type { Tally } from "../../simulator/modules/tally.ts";
-import { describeFact } from "../../simulator/report/describe_fact.ts";
+import { describeTraceEvent } from "../../simulator/report/describe_event.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
-import type { Fact } from "../../simulator/trace/facts.ts";
+import type { TraceEvent } from "../../simulator/trace/events.ts";
 import { createAuditor } from "../../simulator/workload/auditor.ts";
 import { followsKeygen } from "../../simulator/workload/auditor_options.ts";
 import type { SealedTruths } from "../../simulator/workload/sealed_truths.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { Finding } from "../control/conclusion.ts";
-import { checkedClusterOf } from "../facts/checked_cluster.ts";
-import { createFactChecker } from "../facts/fact_checker.ts";
-import { createFactReader } from "../facts/fact_reader.ts";
-import { nowUs } from "../facts/now.ts";
+import { checkedClusterOf } from "../trace/checked_cluster.ts";
+import { nowUs } from "../trace/now.ts";
+import { createTraceChecker } from "../trace/trace_checker.ts";
+import { createTraceReader } from "../trace/trace_reader.ts";
 import type { MemberNodes } from "./member_nodes.ts";
 import type { PlannedFault } from "./plan.ts";
 
@@ -29,7 +29,7 @@ export interface Audit {
   /** Call before a fault begins and before it ends. */
   reportFault(fault: Pick<PlannedFault, "index" | "fault">, edge: "begin" | "end"): void;
   /** Records a fact of the clients. */
-  tell(fact: Fact): void;
+  tell(traceEvent: TraceEvent): void;
   /** Call when all faults have ended. */
   reportHeal(): void;
   /** Checks a slice of the backlog once that is large, and continues on the next call. It returns quickly, so that faults stay on
@@ -92,20 +92,21 @@ export async function createAudit(options: {
     tally,
     answersAreLate: true,
   });
-  const checker = createFactChecker({ cluster, scenario, genesisTimeMs: genesis.timeMs, auditor });
-  const reader = createFactReader(options.directories, { removesFiles: true });
+  const checker = createTraceChecker({ cluster, scenario, genesisTimeMs: genesis.timeMs, auditor });
+  const reader = createTraceReader(options.directories, { removesFiles: true });
   const begunAtUs = new Map<number, number>();
   const built = new Set<number>();
-  let facts = 0;
+  let events = 0;
   let isCatchingUp = false;
 
   /** Returns false if the deadline came first. */
   function readUntil(untilUs: number, deadlineMs = Number.POSITIVE_INFINITY): boolean {
     if (!reader.isWhole) return true;
-    for (const fact of reader.read(untilUs)) {
-      checker.observe(fact);
-      if (fact.type === "finalized") for (const block of fact.blocks) if (block.built !== undefined) built.add(block.header.height);
-      facts++;
+    for (const traceEvent of reader.read(untilUs)) {
+      checker.observe(traceEvent);
+      if (traceEvent.type === "finalized")
+        for (const block of traceEvent.blocks) if (block.built !== undefined) built.add(block.header.height);
+      events++;
       if (performance.now() > deadlineMs) return false;
     }
     return true;
@@ -139,11 +140,11 @@ export async function createAudit(options: {
         const event = checker.eventOf(violation);
         return {
           ...{ invariant, kind, validators, detail: [detail, ...(guilty.length === 0 ? [] : [describeGuilty(guilty)])].join(" ") },
-          ...(event === undefined ? {} : { timeMs: genesis.timeMs + Math.round(atUs / 1_000), event: describeFact(event) }),
+          ...(event === undefined ? {} : { timeMs: genesis.timeMs + Math.round(atUs / 1_000), event: describeTraceEvent(event) }),
         };
       });
       return {
-        facts,
+        facts: events,
         builtBlocks: built.size,
         isWhole: reader.isWhole,
         findings: reader.isWhole ? findings : [...findings, NOT_ALL_CHECKED],
@@ -155,7 +156,7 @@ export async function createAudit(options: {
 
 /** E27: where the set changes, the state root covers the key generation, so the auditor follows it as a full node does. */
 async function observerKeygenOf(genesis: Genesis, { domain, verifyEd25519: verify }: CheckedCluster): Promise<Keygen> {
-  const suite = await loadSealingSuite();
+  const suite = await loadSealingBackend();
   const { validators, parameters } = genesis;
   return createCustody({ suite, verify, domain, validators, windowMs: parameters.keygenWindowMs, own: undefined, createKeygen });
 }

@@ -5,16 +5,16 @@ import { setTimeout as pause } from "node:timers/promises";
 import { chainIdOf, hashTransaction } from "../../crypto/hashes.ts";
 import { nobleGroup } from "../../crypto/sealing/noble_group.ts";
 import { messageOf } from "../../node/command/failure.ts";
-import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
+import { loadSealingBackend } from "../../node/machine/sealing_backend.ts";
 import type { SimulatedModule } from "../../simulator/module_sim.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
 import { createSpeedMeter, type Speed, type SpeedMeter } from "../../simulator/speed/meter.ts";
-import type { Fact } from "../../simulator/trace/facts.ts";
+import type { TraceEvent } from "../../simulator/trace/events.ts";
 import { createStream } from "../../simulator/trace/streams.ts";
-import { UNREACHABLE } from "../../simulator/workload/answers.ts";
 import { isEnvelope, readEnvelope } from "../../simulator/workload/envelope_bytes.ts";
 import { createLyingSealer } from "../../simulator/workload/lying_sealer.ts";
-import type { AskValidator } from "../../simulator/workload/module_traffic.ts";
+import type { AskValidator } from "../../simulator/workload/module_workload.ts";
+import { UNREACHABLE } from "../../simulator/workload/responses.ts";
 import type { SealedTruths } from "../../simulator/workload/sealed_truths.ts";
 import { readTransaction } from "../../simulator/workload/transaction_bytes.ts";
 import { createWorkload, type Submission, type Workload } from "../../simulator/workload/workload.ts";
@@ -23,12 +23,12 @@ import type { Genesis } from "../../types/genesis.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import { TRANSACTION_BYTES_MAX } from "../../types/limits.ts";
 import type { ServingBuilder, ServingValidator } from "../cluster.ts";
-import type { FactReader } from "../facts/fact_reader.ts";
-import { nowUs } from "../facts/now.ts";
 import { createRpcClient, type RpcClient } from "../rpc_client.ts";
+import { nowUs } from "../trace/now.ts";
+import type { TraceReader } from "../trace/trace_reader.ts";
 import { ED25519 } from "./chain.ts";
 import type { MemberNodes } from "./member_nodes.ts";
-import { createBundleTraffic } from "./searchers.ts";
+import { createBundleWorkload } from "./searchers.ts";
 
 export interface Clients {
   /** Starts the clients' clock. */
@@ -57,17 +57,17 @@ export interface ClientsOptions {
   /** Validators that serve now. */
   readonly serving: () => readonly ServingValidator[];
   readonly servingBuilders: () => readonly ServingBuilder[];
-  /** Reads the facts in `CLIENT_FACTS`. */
-  readonly reader: FactReader;
+  /** Reads the facts in `CLIENT_EVENTS`. */
+  readonly reader: TraceReader;
   /** Needed where the validator set changes. */
   readonly members?: MemberNodes | undefined;
   /** Gets what `reader` reads, as soon as the clients do. */
-  readonly onFact?: (fact: Fact) => void;
+  readonly onEvent?: (event: TraceEvent) => void;
   /** Records submissions and their responses. */
-  readonly tell: (fact: Fact) => void;
+  readonly tell: (event: TraceEvent) => void;
 }
 
-export const CLIENT_FACTS = ["saved", "dropped", "keyLive", "pruned", "epochBegan"] as const;
+export const CLIENT_EVENTS = ["saved", "dropped", "keyLive", "pruned", "epochBegan"] as const;
 
 /** The number of all clients that submit by themselves. */
 const OWN_CLIENT = 9_999;
@@ -86,31 +86,31 @@ export async function createClients(options: ClientsOptions): Promise<Clients> {
     ed25519: ED25519,
     modules: options.modules,
     askValidator: askerOf(rpc, options, stopped.signal),
-    sealing: { suite: await loadSealingSuite(), liar: createLyingSealer(nobleGroup), truths },
+    sealing: { suite: await loadSealingBackend(), liar: createLyingSealer(nobleGroup), truths },
     ...(options.members && { keyChangeOf: options.members.keyChangeOf, addressOf: options.members.addressOf }),
   });
-  const bundles = createBundleTraffic({ scenario, genesis, modules: options.modules, rpc, serving: options.servingBuilders });
+  const bundles = createBundleWorkload({ scenario, genesis, modules: options.modules, rpc, serving: options.servingBuilders });
   let startUs = 0;
   let finalHeight = 0;
   let isHealed = false;
   let timer: NodeJS.Timeout | undefined;
   const readers = createReaders(workload, options);
   let meter: SpeedMeter | undefined;
-  const tell = (fact: Fact): void => {
-    meter?.observe(fact);
-    options.tell(fact);
+  const tell = (event: TraceEvent): void => {
+    meter?.observe(event);
+    options.tell(event);
   };
-  const hear = (fact: Fact): void => workload.observe({ ...fact, atUs: fact.atUs - startUs });
+  const observe = (event: TraceEvent): void => workload.observe({ ...event, atUs: event.atUs - startUs });
 
   async function submit({ client, validator, bytes }: Submission): Promise<void> {
     const hash = hashOf(bytes, options);
     tell({ type: "submitted", atUs: nowUs(), validator, client, bytes, hash });
     const target = options.serving().find((each) => each.validator === validator);
     const refusal = target === undefined ? UNREACHABLE : await post(target.rpc, bytes);
-    const answered: Fact = { type: "answered", atUs: nowUs(), validator, client, hash, refusal };
+    const answered: TraceEvent = { type: "answered", atUs: nowUs(), validator, client, hash, refusal };
     tell(answered);
     // Clients that wait on an unreachable validator turn to another.
-    hear(refusal === UNREACHABLE ? { type: "stopped", atUs: nowUs(), validator, why: "crash" } : answered);
+    observe(refusal === UNREACHABLE ? { type: "stopped", atUs: nowUs(), validator, why: "crash" } : answered);
   }
 
   /** Resolves to undefined if the transaction was accepted. */
@@ -130,11 +130,11 @@ export async function createClients(options: ClientsOptions): Promise<Clients> {
       meter = scenario.expectSpeed && createSpeedMeter(scenario, startUs);
       readers.start();
       timer = setInterval(() => {
-        for (const fact of reader.read(Number.POSITIVE_INFINITY)) {
-          if (fact.type === "saved") finalHeight = Math.max(finalHeight, fact.durable.finality.at(-1)?.height ?? 0);
-          options.onFact?.(fact);
-          meter?.observe(fact);
-          hear(fact);
+        for (const event of reader.read(Number.POSITIVE_INFINITY)) {
+          if (event.type === "saved") finalHeight = Math.max(finalHeight, event.durable.finality.at(-1)?.height ?? 0);
+          options.onEvent?.(event);
+          meter?.observe(event);
+          observe(event);
         }
         const elapsedUs = nowUs() - startUs;
         if (!isHealed) for (const order of bundles.submitDue(elapsedUs, finalHeight)) workload.follow(order, elapsedUs);
@@ -144,7 +144,7 @@ export async function createClients(options: ClientsOptions): Promise<Clients> {
     noteHeal() {
       isHealed = true;
       workload.noteHeal(nowUs() - startUs);
-      hear({ type: "phase", atUs: nowUs(), phase: "heal", core: [] });
+      observe({ type: "phase", atUs: nowUs(), phase: "heal", core: [] });
     },
     get isSettled() {
       return workload.isSettled;

@@ -5,10 +5,10 @@ import * as z from "zod";
 import { ed25519PublicKeyOf, signEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { readJsonFile } from "../../node/config/json_file.ts";
 import { readKeyFile } from "../../node/config/key_store.ts";
-import { loadBlsSuite } from "../../node/machine/bls_suite.ts";
+import { loadBlsBackend } from "../../node/machine/bls_backend.ts";
+import { loadSealingBackend } from "../../node/machine/sealing_backend.ts";
 import { sealingPublicKeyOf } from "../../node/machine/sealing_setup.ts";
-import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
-import type { KeyChangeOf } from "../../simulator/workload/module_traffic.ts";
+import type { KeyChangeOf } from "../../simulator/workload/module_workload.ts";
 import { assert } from "../../types/assert.ts";
 import { toHex } from "../../types/bytes.ts";
 import type { ChainId, StoreId } from "../../types/ids.ts";
@@ -42,7 +42,7 @@ export async function readMemberNodes(network: {
   readonly serving: readonly ServingValidator[];
 }): Promise<MemberNodes> {
   const { directory, chainId, count } = network;
-  const [{ suite: bls }, sealing, stores] = await Promise.all([loadBlsSuite(), loadSealingSuite(), askStores(network.serving)]);
+  const [{ suite: bls }, sealing, stores] = await Promise.all([loadBlsBackend(), loadSealingBackend(), askStores(network.serving)]);
   const nodes = await Promise.all(
     Array.from({ length: count }, async (_, node) => {
       const secret = await readKeyFile(join(directory, `v${node}`, "keys.json"), TESTNET_PASSPHRASE);

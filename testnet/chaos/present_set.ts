@@ -1,10 +1,10 @@
 /** Which nodes of a chaos scenario are the validators now, by the boundary proofs that they have saved. Quorums are counted in this set. */
 
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
-import type { Fact } from "../../simulator/trace/facts.ts";
+import type { TraceEvent } from "../../simulator/trace/events.ts";
 
 export interface PresentSet {
-  observe(fact: Fact): void;
+  observe(event: TraceEvent): void;
   /** By node; 0 for a node outside the set. */
   readonly weights: readonly number[];
   /** Whether one of these nodes knows this set. Nodes that do not cannot be expected to make progress in it (E10). */
@@ -35,9 +35,9 @@ export function createPresentSet(
   let finalEpoch = 0;
   const knowing = new Set<number>();
   return {
-    observe(fact) {
-      if (fact.type !== "saved") return;
-      for (const { closing, nextSet } of fact.durable.boundaries ?? []) {
+    observe(event) {
+      if (event.type !== "saved") return;
+      for (const { closing, nextSet } of event.durable.boundaries ?? []) {
         if (nextSet.epoch > epoch) {
           epoch = nextSet.epoch;
           knowing.clear();
@@ -45,9 +45,9 @@ export function createPresentSet(
           weights = keys.map((_, node) => nextSet.validators[validators.indexOf(node)]?.weight ?? 0);
           onChange({ epoch, height: closing.height, validators });
         }
-        if (nextSet.epoch === epoch) knowing.add(fact.validator);
+        if (nextSet.epoch === epoch) knowing.add(event.validator);
       }
-      finalEpoch = Math.max(finalEpoch, fact.durable.finality.at(-1)?.certificate.ballot.epoch ?? 0);
+      finalEpoch = Math.max(finalEpoch, event.durable.finality.at(-1)?.certificate.ballot.epoch ?? 0);
     },
     get weights() {
       return weights;

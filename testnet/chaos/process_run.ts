@@ -20,12 +20,12 @@ import { claimCluster } from "../control/directories.ts";
 import { keepTestnet } from "../control/keeper.ts";
 import type { LiveOptions, LiveTestnet } from "../control/live_testnet.ts";
 import type { LiveStatus } from "../control/status.ts";
-import { createFactReader } from "../facts/fact_reader.ts";
-import { nowUs } from "../facts/now.ts";
 import type { TestnetModule } from "../module_testnet.ts";
+import { nowUs } from "../trace/now.ts";
+import { createTraceReader } from "../trace/trace_reader.ts";
 import { prepareAcross } from "./across.ts";
 import { type Audit, createAudit, describeGuilty } from "./audit.ts";
-import { CLIENT_FACTS, type Clients, createClients } from "./clients.ts";
+import { CLIENT_EVENTS, type Clients, createClients } from "./clients.ts";
 import { createFaultSchedule, type FaultSchedule, type ScheduleParts } from "./fault_schedule.ts";
 import { readMemberNodes } from "./member_nodes.ts";
 import { createPartitionCheck } from "./partition_check.ts";
@@ -112,13 +112,13 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
     });
     const about = { genesis, scenario, members, modules: options.modules, truths: createSealedTruths() };
     const audit = await createAudit({ ...about, directories, tally: options.tally });
-    const reader = createFactReader(directories.slice(0, validators), { types: CLIENT_FACTS, removesFiles: false });
+    const reader = createTraceReader(directories.slice(0, validators), { types: CLIENT_EVENTS, removesFiles: false });
     clients = await createClients({
       ...about,
       reader,
       serving: () => testnet.serving,
       servingBuilders: () => testnet.servingBuilders,
-      onFact: present.observe,
+      onEvent: present.observe,
       tell: audit.tell,
     });
     const runAcross =

@@ -8,7 +8,7 @@ import { INVARIANTS } from "../../simulator/checks/checker.ts";
 import type { SimulatedModule } from "../../simulator/module_sim.ts";
 import type { LoadedChoice } from "../../simulator/modules/choice.ts";
 import { createTally, type Tally, type TallySummary } from "../../simulator/modules/tally.ts";
-import { describeFact } from "../../simulator/report/describe_fact.ts";
+import { describeTraceEvent } from "../../simulator/report/describe_event.ts";
 import { runScenario, ScenarioError } from "../../simulator/run.ts";
 import { clustersOf } from "../../simulator/scenario/clusters.ts";
 import { DEFAULT_NAME } from "../../simulator/scenario/defaults.ts";
@@ -198,9 +198,9 @@ function simulate(each: ScenarioCase, modules: readonly SimulatedModule[], tally
   const clusters = clustersOf(scenario).map((own) => ({ own, recorder: createSimulatedRecorder(own.weights.length) }));
   const observersOf = (cluster: number) => clusters.slice(cluster, cluster + 1).map(({ recorder }) => recorder.observe);
   try {
-    const { violation, violatingFact } = runScenario(scenario, { modules, tally, observersOf });
+    const { violation, violatingEvent } = runScenario(scenario, { modules, tally, observersOf });
     const violations = violation === undefined ? [] : [violation];
-    const event = violatingFact === undefined ? undefined : describeFact(violatingFact);
+    const event = violatingEvent === undefined ? undefined : describeTraceEvent(violatingEvent);
     const records = clusters.map(
       ({ own: { weights, expect }, recorder }, cluster): RunRecord => ({
         name: clusters.length === 1 ? titleOf(each) : `${titleOf(each)}, cluster ${cluster}`,

@@ -3,7 +3,7 @@
 
 import { chainIdOf } from "../../crypto/hashes.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
-import type { TrafficHooks } from "../../simulator/workload/module_traffic.ts";
+import type { WorkloadHooks } from "../../simulator/workload/module_workload.ts";
 import { createSearchers, type Search } from "../../simulator/workload/searchers.ts";
 import type { Order } from "../../simulator/workload/simulated_client.ts";
 import { toHex } from "../../types/bytes.ts";
@@ -12,21 +12,21 @@ import type { ServingBuilder } from "../cluster.ts";
 import type { RpcClient } from "../rpc_client.ts";
 import { ED25519 } from "./chain.ts";
 
-export interface BundleTraffic {
+export interface BundleWorkload {
   /** Submits the groups that are due. Returns the transactions that searchers also submit publicly. */
   submitDue(nowUs: number, finalHeight: number): readonly Order[];
 }
 
 const REQUEST_DEADLINE_MS = 5_000;
 
-export function createBundleTraffic(options: {
+export function createBundleWorkload(options: {
   readonly scenario: Scenario;
   readonly genesis: Genesis;
-  readonly modules: readonly TrafficHooks[];
+  readonly modules: readonly WorkloadHooks[];
   readonly rpc: RpcClient;
   /** Builders that serve now. */
   readonly serving: () => readonly ServingBuilder[];
-}): BundleTraffic {
+}): BundleWorkload {
   const { scenario, genesis, modules, rpc } = options;
   const searchers = createSearchers({ scenario, chainId: chainIdOf(genesis), ed25519: ED25519, modules });
 

@@ -31,7 +31,7 @@ const COMMON_OPTIONS = { ...CONTROL_OPTIONS, ...HELP_OPTIONS, ...COMMAND_OPTIONS
 type Values = OptionValues<typeof UP_OPTIONS & typeof COMMON_OPTIONS>;
 
 /** Allows a minute for a validator's restart, and covers the deadlines of all steps of `down`. */
-const ANSWER_MS_MAX = 75_000;
+const RESPONSE_MS_MAX = 75_000;
 const DOWN_MS_MAX = 20_000;
 
 /** Resolves to the exit code. */
@@ -156,7 +156,7 @@ function stateOf(place: TestnetDirectory): TestnetState {
 
 async function askOrExplain(place: TestnetDirectory, state: TestnetState, command: object): Promise<unknown> {
   try {
-    return await ask({ path: place.socket, token: state.token }, command, ANSWER_MS_MAX);
+    return await ask({ path: place.socket, token: state.token }, command, RESPONSE_MS_MAX);
   } catch (error) {
     throw error instanceof NoAnswer ? crashed(place, error) : error;
   }

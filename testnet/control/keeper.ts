@@ -30,7 +30,7 @@ export interface KeptTestnet {
   end(): Promise<void>;
 }
 
-const ANSWER_MS = 100;
+const RESPONSE_MS = 100;
 
 /** The directory must have been claimed. Nothing starts before `testnet.start`. TN25: if this throws, the directory is gone. */
 export async function keepTestnet(options: KeeperOptions): Promise<KeptTestnet> {
@@ -119,7 +119,7 @@ async function keep(options: KeeperOptions, testnetDirectory: TestnetDirectory, 
       removeDirectory(testnetDirectory);
       gone.resolve();
       // Lets the response to `down` go out.
-      await new Promise((resolve) => setTimeout(resolve, ANSWER_MS));
+      await new Promise((resolve) => setTimeout(resolve, RESPONSE_MS));
       control.close();
     },
   };

@@ -12,7 +12,7 @@ import {
   startModules,
   type TestnetModule,
 } from "../module_testnet.ts";
-import { activatedOf, withPlannedTraffic } from "../modules/activation.ts";
+import { activatedOf, withPlannedWorkload } from "../modules/activation.ts";
 import { accountRangesOf } from "../parameters.ts";
 import { runningMs } from "../running_time.ts";
 import type { TestnetVenue } from "../venue/testnet_venue.ts";
@@ -48,7 +48,7 @@ export interface LiveModulesOptions {
 export function createLiveModules(options: LiveModulesOptions, loadMax: number): LiveModules {
   const { validators, receipts, modules = [], modulePlans = [], group, onProgress, testnetVenue: venue } = options;
   const { count } = accountRangesOf({ validators, modulePlans, load: loadMax, sealed: 0, bundles: 0 });
-  const activated = withPlannedTraffic(activatedOf(modules, options), { modules, modulePlans });
+  const activated = withPlannedWorkload(activatedOf(modules, options), { modules, modulePlans });
   const shutdown = new AbortController();
   const runs = new Map<string, ModuleRun>();
   return {

@@ -18,7 +18,6 @@ import {
 import { prepareDirectory } from "../directory.ts";
 import { DAMAGE_WORDS, damageStore } from "../disk/damage.ts";
 import { allowsSmallDisks } from "../disk/small_disk.ts";
-import type { Watch } from "../facts/watches.ts";
 import { type FaultInForce, ofLinks } from "../faults/in_force.ts";
 import type { ActiveFault } from "../faults/port.ts";
 import { createGuests } from "../guests/guests.ts";
@@ -32,6 +31,7 @@ import { createRpcClient } from "../rpc_client.ts";
 import { runningMs } from "../running_time.ts";
 import type { SignaturesChoice } from "../signatures_option.ts";
 import type { StateSyncDistances } from "../state_sync_distances.ts";
+import type { Watch } from "../trace/watches.ts";
 import { requireState } from "./allowed_acts.ts";
 import { checkCommand, type FaultCommand, LIVE_LOAD_MAX, type LiveCommand } from "./commands.ts";
 import { concludeTestnet, type Finding } from "./conclusion.ts";
@@ -115,7 +115,7 @@ export interface LiveTestnet {
   /** Ends the modules' traffic, as `stop` does too. */
   stopModules(): Promise<void>;
   /** Stops the modules' traffic, and returns their reports by name. */
-  readonly concludeTraffic: LiveModules["conclude"];
+  readonly concludeWorkload: LiveModules["conclude"];
   /** Shuts down all processes and removes the files. */
   stop(): Promise<void>;
   /** Kills all processes synchronously, for exit handlers. */
@@ -167,7 +167,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   const honest = (): readonly ServingValidator[] => cluster.serving().filter(({ validator }) => !faults.isByzantine(validator));
 
   async function startLoad(files: NetworkFiles): Promise<void> {
-    const { createTraffic } = await import("../traffic.ts");
+    const { createWorkload } = await import("../run_workload.ts");
     const { application, applicationFile, validators } = options;
     const memory = chaos === undefined ? {} : { rememberMs: Number.POSITIVE_INFINITY };
     const plan = {
@@ -177,7 +177,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
       operationsPerTransaction: 1,
     };
     const finalized = (): number => monitor.agreement.transactions;
-    ({ load } = await createTraffic({ options: plan, files, client, targets: honest, finalized, ...memory }));
+    ({ load } = await createWorkload({ options: plan, files, client, targets: honest, finalized, ...memory }));
     load.pace(loadPerSecond);
     load.start();
   }
@@ -280,7 +280,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
       return networkFiles;
     },
     isHealthy,
-    concludeTraffic: modules.conclude,
+    concludeWorkload: modules.conclude,
     get serving() {
       return cluster.serving();
     },

@@ -9,7 +9,7 @@ import { type ApplicationChoice, applicationChoiceOf } from "../../node/modules/
 import { CLUSTERS_OPTION, type ClustersChoice, clustersOf } from "../clusters/options.ts";
 import type { TestnetModule } from "../module_testnet.ts";
 import { activatedOf, type GivenParameters, givenParametersOf, MODULE_OPTION } from "../modules/activation.ts";
-import { type PlannedTraffic, planTraffic, WORKLOAD_OPTION } from "../modules/workload.ts";
+import { type PlannedWorkload, planWorkload, WORKLOAD_OPTION } from "../modules/workload.ts";
 import { moduleOptionsOf } from "../modules/workload_keys.ts";
 import { BUILDERS_MAX, TESTNET_VALIDATORS_MAX } from "../options.ts";
 import { RECEIPTS_OPTIONS, receiptsOf } from "../receipts_option.ts";
@@ -24,7 +24,7 @@ export interface HostPlan
     FinalityChoice,
     RevisionChoice,
     ClustersChoice,
-    PlannedTraffic,
+    PlannedWorkload,
     VenueChoice {
   readonly name: string;
   /** Undefined for the default port, or a nearby one if that is taken. */
@@ -93,11 +93,12 @@ export function hostPlanOf(values: OptionValues<typeof UP_OPTIONS>, modules: rea
   // Each further cluster takes the next port.
   const portMax = 65_536 - (clusters.clusters ?? 1);
   const network = { application: choice.application, kept: undefined, staysUp: true, ...clusters } as const;
-  const traffic = planTraffic(modules, values, network);
+  const workload = planWorkload(modules, values, network);
   const builders = integerOf(values.builders, { name: "--builders", min: 0, max: BUILDERS_MAX, fallback: 0 });
   if (builders > 0 && choice.application === "null")
     throw usageFailure("--builders needs --application ledger: the null application has no bonds to bid with");
-  const isPlain = traffic.modulePlans.length === 0 && (values.module ?? values.venue) === undefined && choice.applicationFile === undefined;
+  const isPlain =
+    workload.modulePlans.length === 0 && (values.module ?? values.venue) === undefined && choice.applicationFile === undefined;
   return {
     ...choice,
     ...clusters,
@@ -112,7 +113,7 @@ export function hostPlanOf(values: OptionValues<typeof UP_OPTIONS>, modules: rea
     ...signaturesOf(values),
     ...finalityChoiceOf(values),
     ...revisionChoiceOf(values),
-    ...traffic,
+    ...workload,
     moduleName: activatedOf(modules, { moduleName: values.module, application: choice.application }).at(-1)?.name,
     parameters: givenParametersOf(values, choice),
   };

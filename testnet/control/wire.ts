@@ -19,7 +19,7 @@ const helloSchema = z.union([
 ]);
 
 const FAILURE_CODES = Object.keys(EXIT_CODES).filter((code) => code !== "ok") as [FailureCode, ...FailureCode[]];
-const answerSchema = z.union([
+const responseSchema = z.union([
   z.strictObject({ ok: z.literal(true), result: z.unknown() }),
   z.strictObject({ ok: z.literal(false), code: z.enum(FAILURE_CODES), message: z.string() }),
 ]);
@@ -116,7 +116,7 @@ export async function ask(
   try {
     writeLine(socket, { token, command });
     const line = await Promise.race([firstLineOf(socket), failAfter(deadlineMs)]);
-    const answer = answerSchema.safeParse(parseJson(line));
+    const answer = responseSchema.safeParse(parseJson(line));
     if (!answer.success) throw new NoAnswer("the testnet answered with something else than an answer");
     if (!answer.data.ok) throw new CommandFailure(answer.data.code, answer.data.message);
     return answer.data.result;

@@ -21,7 +21,7 @@ import type { ModuleService, TestnetModule } from "../module_testnet.ts";
 import { activatedOf, activationPlanOf } from "../modules/activation.ts";
 import { accountsJson, deriveAccounts } from "../network_files.ts";
 import { FEE_ASSET, PREFUNDED_AMOUNT, parametersFor } from "../parameters.ts";
-import { type NewNetwork, startAdvice, writeDeployment } from "./deployment.ts";
+import { type NewNetwork, startHint, writeDeployment } from "./deployment.ts";
 import { EXPORT_USAGE, type ExportOptions, parseExportOptions } from "./options.ts";
 
 const ACCOUNTS = 16;
@@ -38,7 +38,7 @@ export async function runExport(args: readonly string[], modules: readonly Testn
   const { directory, files, geneses, services, peers } = await exportTestnet(options, modules);
   const several = options.clusters && { chainIds: geneses.map(chainIdOf), services };
   const what = [`${several ? `${options.clusters} clusters of ` : ""}${options.validators} validators`, ...services].join(", ");
-  output.say(`${what} in ${options.directory}. Next: ${startAdvice(options.engine, options.directory, peers)}`);
+  output.say(`${what} in ${options.directory}. Next: ${startHint(options.engine, options.directory, peers)}`);
   output.event({ type: "exported", engine: options.engine, directory, files, ...several });
   return EXIT_CODES.ok;
 }

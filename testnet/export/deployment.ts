@@ -9,7 +9,7 @@ import { CommandFailure, messageOf, systemCodeOf, usageFailure } from "../../nod
 import { peersOf } from "../../node/command/peers.ts";
 import { genesisToJson, type ValidatorJson } from "../../node/config/genesis_file.ts";
 import { keyFileText, newKeys } from "../../node/config/key_store.ts";
-import { loadBlsSuite } from "../../node/machine/bls_suite.ts";
+import { loadBlsBackend } from "../../node/machine/bls_backend.ts";
 import { publicPartOf } from "../../node/operator/new_genesis.ts";
 import { LOST_AND_FOUND } from "../../storage/copying.ts";
 import type { Genesis } from "../../types/genesis.ts";
@@ -62,7 +62,7 @@ export async function writeDeployment(target: Target & SignaturesChoice, network
   const directory = resolve(target.directory);
   requireEmpty(directory);
   const validators = placementOf(target);
-  const { suite: bls } = await loadBlsSuite();
+  const { suite: bls } = await loadBlsBackend();
   const secrets = validators.map(() => ({ keys: newKeys(bls), passphrase: randomBytes(PASSPHRASE_BYTES).toString("hex") }));
   const publicParts = await Promise.all(secrets.map(({ keys }) => publicPartOf(keys, 1)));
   const geneses = await Promise.all(
@@ -126,7 +126,7 @@ function write(directory: string, { path, text, isSecret }: ExportedFile): void 
 }
 
 /** How to start the validators of an engine that supervises them. `shown` is the directory as the user names it. */
-export function startAdvice(engine: Exclude<Target["engine"], "plain">, shown: string, peers: readonly string[] = []): string {
+export function startHint(engine: Exclude<Target["engine"], "plain">, shown: string, peers: readonly string[] = []): string {
   const image = `In a checkout of Sealstone, run "${buildCommandOf(peers)}"`;
   const install = peers.length === 0 ? "" : ` and "npx node scripts/sealstone.ts install ${peers.join(" ")}"`;
   return {

@@ -8,10 +8,10 @@ import { CommandFailure } from "../../node/command/failure.ts";
 import { NetworkError } from "../../p2p/errors.ts";
 import type { Network, NetworkHandlers } from "../../p2p/interface.ts";
 import type { NetworkOptions } from "../../p2p/options.ts";
-import type { WireMessage } from "../../simulator/trace/facts.ts";
+import type { WireMessage } from "../../simulator/trace/events.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import type { PeerKey, Sender } from "../../types/sender.ts";
-import type { Roster } from "../facts/roster.ts";
+import type { Roster } from "../trace/roster.ts";
 import { type FaultFeed, ofLinks } from "./in_force.ts";
 import { createFaultPort, type FaultPort } from "./port.ts";
 

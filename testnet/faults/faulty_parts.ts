@@ -7,7 +7,7 @@ import { createNetwork } from "../../p2p/network.ts";
 import { type Conspire, createMisbehaviour } from "../byzantine/misbehaviour.ts";
 import { setClock } from "../clock.ts";
 import { createFaultyDisk } from "../disk/faulty_disk.ts";
-import { openRoster } from "../facts/roster.ts";
+import { openRoster } from "../trace/roster.ts";
 import { withDyingWorker } from "./dying_worker.ts";
 import { withFaults } from "./faulty_network.ts";
 import type { FaultFeed } from "./in_force.ts";

@@ -5,7 +5,7 @@
 
 import { createSimulatedNetwork, type NetworkAction } from "../../simulator/cluster/network.ts";
 import { kindOf, sizeOf, viewOf } from "../../simulator/cluster/wire.ts";
-import type { WireMessage } from "../../simulator/trace/facts.ts";
+import type { WireMessage } from "../../simulator/trace/events.ts";
 
 /** The link faults of scenarios, except those on single messages, which only a replayed run can name. */
 export type LinkFault = Exclude<NetworkAction, { readonly type: "message" }>;

@@ -8,7 +8,7 @@ import { KEY_FILE_COST_MIN } from "../../crypto/key_file.ts";
 import { type ConfigFile, HISTORY_GB_DEFAULT } from "../../node/config/config.ts";
 import { readJsonFile } from "../../node/config/json_file.ts";
 import { writeKeyFile } from "../../node/config/key_store.ts";
-import { loadBlsSuite } from "../../node/machine/bls_suite.ts";
+import { loadBlsBackend } from "../../node/machine/bls_backend.ts";
 import { TESTNET_PASSPHRASE } from "../parameters.ts";
 import { chooseFreePorts } from "../ports.ts";
 
@@ -43,7 +43,7 @@ export async function writeGuestFiles({ directory, validators, name, twinOf }: G
 }
 
 async function writeNewKeys(file: string): Promise<void> {
-  const { suite } = await loadBlsSuite();
+  const { suite } = await loadBlsBackend();
   const random = (): Uint8Array => new Uint8Array(randomBytes(32));
   const keys = { blsSecretKey: suite.deriveSecretKey(random()), ed25519Seed: random(), nodeSeed: random() };
   await writeKeyFile(file, keys, TESTNET_PASSPHRASE, { cost: KEY_FILE_COST_MIN });

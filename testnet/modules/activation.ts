@@ -63,7 +63,7 @@ export function activatedOf(
 }
 
 /** Adds the modules whose traffic needs them in genesis. The module that `--module` names stays last, since `--parameters` are its. */
-export function withPlannedTraffic(
+export function withPlannedWorkload(
   named: readonly TestnetModule[],
   { modules, modulePlans }: { readonly modules: readonly TestnetModule[]; readonly modulePlans: readonly ModulePlan[] },
 ): readonly TestnetModule[] {
@@ -89,12 +89,12 @@ export async function activationPlanOf(
 ): Promise<UpgradePlan | undefined> {
   const name = activated.at(-1)?.name;
   if (name === undefined) return undefined;
-  const [{ plannedModuleOf }, { createDrawValues }, { createStream }] = await Promise.all([
+  const [{ plannedModuleOf }, { createValueSampler }, { createStream }] = await Promise.all([
     import("../../crypto/table_proof.ts"),
     import("../../simulator/modules/random_values.ts"),
     import("../../simulator/trace/streams.ts"),
   ]);
-  const draw = createDrawValues({
+  const draw = createValueSampler({
     stream: createStream(0, "parameters"),
     accounts: [NOBODY],
     now: () => ({ height: 0, timeMs: 0 }),

@@ -21,7 +21,7 @@ export interface Workload {
   readonly leftOut: Readonly<Record<string, string>>;
 }
 
-export interface PlannedTraffic {
+export interface PlannedWorkload {
   readonly modulePlans: readonly ModulePlan[];
   /** Only with `--workload all`. */
   readonly workload?: Workload;
@@ -30,7 +30,7 @@ export interface PlannedTraffic {
 type Values = Readonly<Record<string, unknown>>;
 
 /** Throws CommandFailure "usage", whose message names options as flags. */
-export function planTraffic(modules: readonly TestnetModule[], given: Values, network: PlannedNetwork): PlannedTraffic {
+export function planWorkload(modules: readonly TestnetModule[], given: Values, network: PlannedNetwork): PlannedWorkload {
   const { names, values } = readWorkloads(modules, given);
   const parts = names.has(ALL) ? partsOfAll(modules, values, network) : [];
   const light = Object.fromEntries(parts.flatMap(({ options = {} }) => Object.entries(options)));

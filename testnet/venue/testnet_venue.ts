@@ -18,7 +18,7 @@ import type { VenueChain } from "../network_files.ts";
 import { FEE_ASSET } from "../parameters.ts";
 import { runningMs } from "../running_time.ts";
 import { FIRST_NONCE, type FundedAccount } from "../transactions.ts";
-import { type VenueContext, type VenueTraffic, walkFrom } from "./traffic.ts";
+import { type VenueContext, type VenueWorkload, walkFrom } from "./workload.ts";
 
 export interface TestnetVenue extends VenueChain {
   readonly validators: number;
@@ -28,7 +28,7 @@ export interface TestnetVenue extends VenueChain {
   ended(): Promise<void>;
 }
 
-type Part = { readonly traffic: VenueTraffic } & Readonly<Record<"maker" | "taker", FundedAccount>>;
+type Part = { readonly traffic: VenueWorkload } & Readonly<Record<"maker" | "taker", FundedAccount>>;
 
 /** Whole units of each asset, as powers of ten, and the most smallest units with which the supply stays below 2^128. */
 const FUNDS = { user: { digits: 9, digitsMax: 33 }, trader: { digits: 18, digitsMax: 36 } } as const;
@@ -83,7 +83,7 @@ export async function readTestnetVenue(file: string, modules: readonly TestnetMo
         await writeFile(join(directory, seedFile), `${toHex(accountOf(name).seed)}\n`, { mode: 0o600 });
       }
     },
-    start: (chain, signal) => startTraffic(venue, parts, { ...chain, signal, own }),
+    start: (chain, signal) => startWorkload(venue, parts, { ...chain, signal, own }),
     async ended() {
       await Promise.all(running);
       if (errors.length > 0) throw errors.splice(0)[0];
@@ -91,7 +91,7 @@ export async function readTestnetVenue(file: string, modules: readonly TestnetMo
   };
 }
 
-async function startTraffic(
+async function startWorkload(
   venue: Venue,
   parts: readonly Part[],
   { targets, say, signal, own }: Pick<RunningChain, "targets" | "say"> & Pick<VenueContext, "signal" | "own">,

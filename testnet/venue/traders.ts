@@ -5,7 +5,7 @@ import { placeOrder, quoteLayer } from "../../client/market_operations.ts";
 import type { Client } from "../../client/modules/client.ts";
 import { ClientError } from "../../client/modules/errors.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
-import type { VenueContext } from "./traffic.ts";
+import type { VenueContext } from "./workload.ts";
 
 export interface Book {
   readonly market: number;

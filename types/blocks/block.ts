@@ -23,6 +23,7 @@ export {
   type BlockHeader,
   blockHeaderCodec,
   blockHeaderType,
+  decryptionCountOf,
   ENDING_HEADERS,
   type EpochEnd,
   type HeaderForm,
@@ -30,7 +31,6 @@ export {
   headerToSsz,
   isClosing,
   isTail,
-  openingCountOf,
   PLAIN_BLOCK,
   PLAIN_HEADERS,
 } from "./block_header.ts";

@@ -77,7 +77,7 @@ export const PLAIN_BLOCK = {
 } as const;
 
 /** What must be opened before a block is executed: its sealed lane, then its bundle. */
-export const openingCountOf = ({ sealedCount, bundleCount }: Pick<BlockHeader, "sealedCount" | "bundleCount">): number =>
+export const decryptionCountOf = ({ sealedCount, bundleCount }: Pick<BlockHeader, "sealedCount" | "bundleCount">): number =>
   sealedCount + bundleCount;
 
 const headerFields = {

@@ -40,7 +40,7 @@ export const BLOCK_WORK_MAX = 2 ** 20 + 2 ** 18;
 export const BLOCK_HOOK_WORK_MAX = 2 ** 19;
 /** GW10: what a block is charged for 64 bytes of a transaction, for checking and decrypting a sealed one, and for a gas of fuel that was burnt. */
 export const SLOT_WORK = 2;
-export const OPENING_WORK = 1_024;
+export const DECRYPTION_WORK = 1_024;
 export const FUEL_GAS_WORK = 4;
 /** GW10: the work that open transactions cannot keep from timers, sealed lane and bundle. */
 export const LANE_WORK_MIN = 2 ** 18;

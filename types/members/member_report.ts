@@ -12,14 +12,14 @@ import { type ValidatorSet, validatorSetCodec } from "../votes/validator_set.ts"
 export const BLOCK_REPORTS_MAX = 4;
 
 /** Evidence with the set of its epoch, of which the state keeps only the hash. */
-export interface Accusation {
+export interface ViolationReport {
   readonly type: "accusation";
   readonly evidence: Evidence;
   readonly set: ValidatorSet;
 }
 
 /** `absentMs` identifies the absence, so that the report cannot be replayed for a later one. */
-export type ReportContent = Accusation | { readonly type: "back"; readonly absentMs: number };
+export type ReportContent = ViolationReport | { readonly type: "back"; readonly absentMs: number };
 
 export interface Report {
   readonly chainId: ChainId;

@@ -17,8 +17,8 @@ export const ADDRESS_BYTES_MAX = 128;
 export const MEMBER_BLOCK_TRANSACTIONS_MAX = 8;
 
 /** The range of `seatsMax`. */
-export const SEATS_MIN = 4;
-export const SEATS_MAX = VALIDATORS_MAX / 2;
+export const ACTIVE_MIN = 4;
+export const ACTIVE_MAX = VALIDATORS_MAX / 2;
 /** No time among the parameters is longer than ten years. */
 export const MEMBERS_SPAN_MS_MAX = 10 * 365 * 86_400_000;
 

@@ -74,7 +74,7 @@ export function findMistakes(declaration: unknown, keys: readonly string[] = [..
   for (const [place, fields] of section("operations", limits.OPERATIONS_MAX, MODULE_CLIENT_NAMES))
     checkFields(fields, limits.OPERATION_BYTES_MAX, place, report, { isOperation: true });
   for (const [place, fields] of section("events", limits.EVENTS_MAX)) checkFields(fields, limits.EVENT_BYTES_MAX, place, report);
-  for (const [place, advice] of section("errors", limits.ERRORS_MAX, RESULT_NAMES)) checkAdvice(advice, place, report);
+  for (const [place, advice] of section("errors", limits.ERRORS_MAX, RESULT_NAMES)) checkHint(advice, place, report);
   for (const [place, query] of section("queries", limits.QUERIES_MAX, MODULE_CLIENT_NAMES)) checkQuery(query, place, report);
   checkDistinct(declaration, ["tables", "operations", "queries"], "", report);
   checkCosts(declaration, report);
@@ -169,9 +169,9 @@ function checkTable(table: unknown, place: string, report: Report): void {
   if (table.ordered !== undefined && typeof table.ordered !== "boolean") report(`${place}.ordered`, "expected true or false");
 }
 
-function checkAdvice(advice: unknown, place: string, report: Report): void {
-  const isValid = typeof advice === "string" && advice !== "" && advice.length <= limits.ADVICE_LENGTH_MAX;
-  if (!isValid) report(place, `expected a text of at most ${limits.ADVICE_LENGTH_MAX} characters that tells the sender what to do`);
+function checkHint(advice: unknown, place: string, report: Report): void {
+  const isValid = typeof advice === "string" && advice !== "" && advice.length <= limits.HINT_LENGTH_MAX;
+  if (!isValid) report(place, `expected a text of at most ${limits.HINT_LENGTH_MAX} characters that tells the sender what to do`);
 }
 
 function checkQuery(query: unknown, place: string, report: Report): void {

@@ -16,7 +16,7 @@ export const ERROR_CODE_FIRST = 128;
 export const ERRORS_MAX = 256 - ERROR_CODE_FIRST;
 export const FIELDS_MAX = 64;
 export const NAME_LENGTH_MAX = 32;
-export const ADVICE_LENGTH_MAX = 500;
+export const HINT_LENGTH_MAX = 500;
 
 /** A key must fit the first 128-byte record of its entry. */
 export const KEY_BYTES_MAX = 96;

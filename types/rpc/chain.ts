@@ -2,7 +2,7 @@
 
 import type { BlockHeader } from "../blocks/block_header.ts";
 import type { ChainId, Height } from "../ids.ts";
-import { BLOCK_OPENINGS_MAX, BLOCK_TRANSACTIONS_MAX, VALIDATORS_MAX } from "../limits.ts";
+import { BLOCK_DECRYPTIONS_MAX, BLOCK_TRANSACTIONS_MAX, VALIDATORS_MAX } from "../limits.ts";
 import { t } from "../schema/index.ts";
 import { defineRoute, parameter } from "./route.ts";
 import {
@@ -125,7 +125,7 @@ export const blockRoute = defineRoute({
       ...builtBy,
       transactions: t.list(transactionHash, BLOCK_TRANSACTIONS_MAX).describe("in the order of the block"),
       stateRoot,
-      openings: t.optional(t.list(opening, BLOCK_OPENINGS_MAX)),
+      openings: t.optional(t.list(opening, BLOCK_DECRYPTIONS_MAX)),
       receipts: receipts.describe("one for each transaction; missing until the block is executed"),
       bundleReceipts: receipts.describe("of the builder's bundle"),
     })

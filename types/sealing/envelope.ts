@@ -12,7 +12,7 @@ import { type AccountId, type ChainId, Height, type TransactionHash } from "../i
 import { TRANSACTION_BYTES_MAX, TRANSACTION_OPERATIONS_MAX } from "../limits.ts";
 import { OPERATION_BYTES, type Operation, operationFromSsz, operationToSsz, operationType } from "../transactions/transaction.ts";
 import { TAGS } from "../votes/signing.ts";
-import { type KeyId, SEALING_SIZES, type SealingSuite } from "./sealing.ts";
+import { type KeyId, SEALING_SIZES, type SealingBackend } from "./sealing.ts";
 
 /** The clear fields: the label binds the sealed part to each of them. */
 export interface EnvelopeFields {
@@ -210,7 +210,7 @@ export function decodeContent(message: Uint8Array): SealedContent | undefined {
 export function buildEnvelope(given: {
   readonly fields: Omit<EnvelopeFields, "suite" | "sizeClass">;
   readonly content: SealedContent | Uint8Array;
-  readonly suite: Pick<SealingSuite, "suite" | "seal">;
+  readonly suite: Pick<SealingBackend, "suite" | "seal">;
   /** Y of the key that `fields.keyId` names, 32 bytes. */
   readonly publicKey: Uint8Array;
   readonly randomness: Uint8Array;

@@ -38,7 +38,7 @@ export interface ProvenShare extends Share {
 
 /** The outcome of opening a sealed transaction. A seed is self-verifying: it reproduces U. Otherwise t proven shares show that no seed
  *  exists, because the ciphertext was deliberately malformed. */
-export type Opening =
+export type DecryptionResult =
   | { readonly type: "seed"; readonly seed: Uint8Array }
   | { readonly type: "failed"; readonly shares: readonly ProvenShare[] };
 
@@ -65,7 +65,7 @@ export interface FoundSeed {
 export type OpenFailure = "badSeed" | "badBody" | "returned";
 
 /** The placeholder for an opening that cannot be computed. Unlike a proven failure, it has no shares. */
-export const RETURNED: Opening = { type: "failed", shares: [] };
+export const RETURNED: DecryptionResult = { type: "failed", shares: [] };
 
 export type OpenResult = { readonly ok: true; readonly message: Uint8Array } | { readonly ok: false; readonly reason: OpenFailure };
 
@@ -90,7 +90,7 @@ export interface ShareDisclosure {
 
 /** Suite 0x01 `TDH2-R255-FO` and its doubles. Nothing here throws on bytes from outside: malformed input is false or undefined.
  *  Secrets are never compared or branched on outside the libraries. Labels are the canonical clear envelope (L). */
-export interface SealingSuite {
+export interface SealingBackend {
   readonly name: string;
   readonly suite: number;
 
@@ -178,7 +178,7 @@ export interface SealingSuite {
     readonly context: Uint8Array;
   }): Uint8Array | undefined;
   /** What the dealer of this deal dealt to one recipient, in the clear: F(j + 1). Takes what `deal` took. */
-  dealtShareOf(given: Parameters<SealingSuite["deal"]>[0] & { readonly recipient: ValidatorIndex }): Uint8Array;
+  dealtShareOf(given: Parameters<SealingBackend["deal"]>[0] & { readonly recipient: ValidatorIndex }): Uint8Array;
   /** Is this the share that the commitments of a well-formed deal give to the recipient? Nothing else of the deal is asked. */
   isDealtShare(given: { readonly deal: KeyDeal; readonly recipient: ValidatorIndex; readonly share: Uint8Array }): boolean;
   discloseShare(given: {

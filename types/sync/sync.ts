@@ -29,8 +29,8 @@ import {
   RESPONSE_BYTES_MAX,
   TRANSACTION_BYTES_MAX,
 } from "../limits.ts";
-import { FAILED_SHARES_MAX, openingsCodec, PROVEN_SHARE_BYTES } from "../sealing/opening_message.ts";
-import type { Opening } from "../sealing/sealing.ts";
+import { decryptionsCodec, FAILED_SHARES_MAX, PROVEN_SHARE_BYTES } from "../sealing/decryption_message.ts";
+import type { DecryptionResult } from "../sealing/sealing.ts";
 import { isFinalityKind } from "../votes/fast_finality.ts";
 import { CERTIFICATE_BYTES, type Certificate, certificateFromSsz, certificateToSsz, certificateType } from "../votes/vote.ts";
 import { headOfParts, partsIn } from "./parts_response.ts";
@@ -52,12 +52,12 @@ export type SyncResponse =
   | { readonly type: "headers"; readonly headers: readonly BlockHeader[]; readonly certificate: Certificate | undefined }
   /** As many of the requested blocks as fit, from the first on, with their openings. The last block's openings may be incomplete, and a
    *  block that the server has not opened comes without any. */
-  | { readonly type: "blocks"; readonly blocks: readonly Block[]; readonly openings: readonly (readonly Opening[])[] }
+  | { readonly type: "blocks"; readonly blocks: readonly Block[]; readonly openings: readonly (readonly DecryptionResult[])[] }
   | {
       readonly type: "finalBlocks";
       readonly blocks: readonly Block[];
       /** The openings of each block's sealed lane, one list per block; empty if it has no lane. */
-      readonly openings: readonly (readonly Opening[])[];
+      readonly openings: readonly (readonly DecryptionResult[])[];
       /** The headers from the last block up to the one that the CC certifies, since one CC may finalize more blocks than a range holds. */
       readonly trailingHeaders: readonly BlockHeader[];
       readonly commitCertificate: Certificate | undefined;
@@ -146,7 +146,7 @@ function responseToSsz(response: SyncResponse, { toSsz: headerToSsz }: HeaderFor
       return {
         ...flat,
         blocks: response.blocks.map(blockCodec.encode),
-        openings: response.openings.map(openingsCodec.encode),
+        openings: response.openings.map(decryptionsCodec.encode),
         headers: response.trailingHeaders.map(headerToSsz),
         certificates: proof === undefined ? [] : [certificateToSsz(proof)],
       };
@@ -156,7 +156,7 @@ function responseToSsz(response: SyncResponse, { toSsz: headerToSsz }: HeaderFor
       return { ...flat, headers: response.headers.map(headerToSsz), certificates: proof === undefined ? [] : [certificateToSsz(proof)] };
     }
     case "blocks":
-      return { ...flat, blocks: response.blocks.map(blockCodec.encode), openings: response.openings.map(openingsCodec.encode) };
+      return { ...flat, blocks: response.blocks.map(blockCodec.encode), openings: response.openings.map(decryptionsCodec.encode) };
     case "block":
       return { ...flat, blocks: response.block === undefined ? [] : [blockCodec.encode(response.block)] };
     case "timeoutCertificates":
@@ -194,7 +194,7 @@ function responseFromSsz(value: ResponseSsz, { fromSsz: headerFromSsz }: HeaderF
     return decoded.ok ? decoded.value : undefined;
   });
   const openings = decodeAll(value.openings, (bytes) => {
-    const decoded = openingsCodec.decode(bytes);
+    const decoded = decryptionsCodec.decode(bytes);
     return decoded.ok ? decoded.value : undefined;
   });
   const trailingHeaders = decodeAll(value.headers, headerFromSsz);
@@ -274,11 +274,11 @@ assert(
 );
 
 /** The maximum size of a response without blocks or transactions. */
-const BARE_ANSWER_BYTES = 1 + 25 + 64 + PAGE_HEADERS_MAX * blockHeaderCodec.bytesMax + RANGE_CERTIFICATES_MAX * CERTIFICATE_BYTES;
+const BARE_RESPONSE_BYTES = 1 + 25 + 64 + PAGE_HEADERS_MAX * blockHeaderCodec.bytesMax + RANGE_CERTIFICATES_MAX * CERTIFICATE_BYTES;
 
 /** The maximum size of an encoded response to a request of this type. */
 export function answerBytesMax(type: SyncRequest["type"]): number {
-  return type === "status" || type === "headers" || type === "timeoutCertificates" ? BARE_ANSWER_BYTES : RESPONSE_BYTES_MAX;
+  return type === "status" || type === "headers" || type === "timeoutCertificates" ? BARE_RESPONSE_BYTES : RESPONSE_BYTES_MAX;
 }
 
 const RESPONSE_SSZ_BYTES_MAX = RANGE_OVERHEAD_BYTES + RANGE_BYTES_MAX;

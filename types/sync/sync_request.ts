@@ -4,7 +4,7 @@ import type { ChunkName } from "../application.ts";
 import { fromHex, toHex } from "../bytes.ts";
 import { type Codec, defineCodec, hashFromBytes, hashToBytes, ssz } from "../codec.ts";
 import { type BlockHash, Epoch, Height, type TransactionHash, View } from "../ids.ts";
-import { BLOCK_OPENINGS_MAX, BODY_REQUEST_TRANSACTIONS_MAX, RANGE_BLOCKS_MAX, RANGE_CERTIFICATES_MAX } from "../limits.ts";
+import { BLOCK_DECRYPTIONS_MAX, BODY_REQUEST_TRANSACTIONS_MAX, RANGE_BLOCKS_MAX, RANGE_CERTIFICATES_MAX } from "../limits.ts";
 
 /** Parts per request. A part is usually 64 KiB. */
 export const PARTS_ASKED_MAX = 64;
@@ -93,7 +93,7 @@ function requestFromSsz(value: RequestSsz): SyncRequest | undefined {
 
 function blocksRequestFromSsz({ from, to: openingsFrom, hashes }: RequestSsz): SyncRequest | undefined {
   const isBounded = from > 0 && hashes.length > 0 && hashes.length <= RANGE_BLOCKS_MAX;
-  if (!isBounded || openingsFrom >= BLOCK_OPENINGS_MAX || (openingsFrom > 0 && hashes.length > 1)) return undefined;
+  if (!isBounded || openingsFrom >= BLOCK_DECRYPTIONS_MAX || (openingsFrom > 0 && hashes.length > 1)) return undefined;
   return { type: "blocks", fromHeight: Height.of(from), hashes: hashes.map((hash) => hashFromBytes<BlockHash>(hash)), openingsFrom };
 }
 

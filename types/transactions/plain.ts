@@ -4,7 +4,7 @@
 import { assert } from "../assert.ts";
 import { Height } from "../ids.ts";
 import type { CheckResult, SignatureCheck } from "./checks.ts";
-import type { UrgentClaim } from "./urgency.ts";
+import type { PriorityClaim } from "./priority.ts";
 
 export interface Span {
   bytes: Uint8Array;
@@ -39,8 +39,8 @@ export interface PlainReader {
   hidesSpending(bytes: Uint8Array, start: number, end: number): boolean;
   /** MK20: one claim for each operation of a transaction that is urgent in the present state and passes `check`; otherwise undefined. Like
    *  `read`, it takes any bytes. Left out by an application without urgent operations. */
-  readonly urgentClaims?: ((bytes: Uint8Array, start: number, end: number) => readonly UrgentClaim[] | undefined) | undefined;
-  /** W7: a counter that grows by the signatures that a call of `urgentClaims` checks. */
+  readonly priorityClaims?: ((bytes: Uint8Array, start: number, end: number) => readonly PriorityClaim[] | undefined) | undefined;
+  /** W7: a counter that grows by the signatures that a call of `priorityClaims` checks. */
   readonly hookSignatureCount?: (() => number) | undefined;
 }
 

@@ -5,7 +5,7 @@ import { asciiBytes, concatBytes, fromHex, writeHex } from "../bytes.ts";
 import { createSlabs } from "../collections/slab.ts";
 import type { BlockHash, ChainId, Epoch, ValidatorSetHash, View } from "../ids.ts";
 import type { ValidatorSetContext } from "./validator_set.ts";
-import type { Ballot } from "./vote.ts";
+import type { VotePayload } from "./vote.ts";
 
 /** Tags are 16 bytes, padded with zero bytes, unique per message type. */
 const tag = (text: string): Uint8Array => {
@@ -114,10 +114,10 @@ export function signingPrefixOf(kind: Uint8Array, domain: SigningDomain, view: V
 }
 
 /** Bytes under the BLS signature of a ballot: 96 + 40 bytes. */
-export function ballotSigningBytes(domain: SigningDomain, ballot: Ballot): Uint8Array {
-  const bytes = prefixed(TAGS[ballot.kind], domain, { view: ballot.view, more: 40 });
-  putUint64(bytes, PREFIX_BYTES, ballot.height);
-  writeHex(ballot.blockHash, bytes, PREFIX_BYTES + 8);
+export function voteSigningBytes(domain: SigningDomain, votePayload: VotePayload): Uint8Array {
+  const bytes = prefixed(TAGS[votePayload.kind], domain, { view: votePayload.view, more: 40 });
+  putUint64(bytes, PREFIX_BYTES, votePayload.height);
+  writeHex(votePayload.blockHash, bytes, PREFIX_BYTES + 8);
   return bytes;
 }
 

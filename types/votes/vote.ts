@@ -11,7 +11,7 @@ export const VOTE_KINDS = ["vote", "commit", "timeout", "fastVote", "keep"] as c
 export type VoteKind = (typeof VOTE_KINDS)[number];
 
 /** What is voted on. For a timeout, `height` is 0 and `blockHash` is ZERO_HASH. */
-export interface Ballot {
+export interface VotePayload {
   readonly kind: VoteKind;
   readonly epoch: Epoch;
   readonly view: View;
@@ -20,7 +20,7 @@ export interface Ballot {
 }
 
 export interface SignedVote {
-  readonly ballot: Ballot;
+  readonly ballot: VotePayload;
   readonly validator: ValidatorIndex;
   /** BLS signature over the ballot's signing bytes, 96 bytes. */
   readonly signature: Uint8Array;
@@ -28,23 +28,23 @@ export interface SignedVote {
 
 /** One aggregate over one ballot: a QC (vote or fastVote), CC (commit), TC (timeout), FC (fastVote, FF3) or KC (keep). */
 export interface Certificate {
-  readonly ballot: Ballot;
+  readonly ballot: VotePayload;
   /** Signer bitfield, SIGNERS_BYTES bytes. */
   readonly signers: Uint8Array;
   readonly signature: Uint8Array;
 }
 
 /** The ballot of Timeout(view). */
-export function timeoutBallot(epoch: Epoch, view: View): Ballot {
+export function timeoutPayload(epoch: Epoch, view: View): VotePayload {
   return { kind: "timeout", epoch, view, height: Height.ZERO, blockHash: ZERO_HASH };
 }
 
-export const ballotType = ssz.container(
+export const votePayloadType = ssz.container(
   { kind: ssz.uint8, epoch: ssz.uint64, view: ssz.uint64, height: ssz.uint64, blockHash: ssz.bytes(32) },
   "Ballot",
 );
 
-export interface BallotSsz {
+export interface VotePayloadSsz {
   kind: number;
   epoch: number;
   view: number;
@@ -52,11 +52,11 @@ export interface BallotSsz {
   blockHash: Uint8Array;
 }
 
-export function ballotToSsz(ballot: Ballot): BallotSsz {
+export function votePayloadToSsz(ballot: VotePayload): VotePayloadSsz {
   return { ...ballot, kind: VOTE_KINDS.indexOf(ballot.kind) + 1, blockHash: hashToBytes(ballot.blockHash) };
 }
 
-export function ballotFromSsz(value: BallotSsz): Ballot | undefined {
+export function votePayloadFromSsz(value: VotePayloadSsz): VotePayload | undefined {
   const kind = VOTE_KINDS[value.kind - 1];
   if (kind === undefined) return undefined;
   const ballot = {
@@ -70,18 +70,18 @@ export function ballotFromSsz(value: BallotSsz): Ballot | undefined {
   return (kind === "timeout") === namesNoBlock ? ballot : undefined;
 }
 
-export const signedVoteType = ssz.container({ ballot: ballotType, validator: ssz.uint16, signature: ssz.bytes(96) }, "SignedVote");
+export const signedVoteType = ssz.container({ ballot: votePayloadType, validator: ssz.uint16, signature: ssz.bytes(96) }, "SignedVote");
 
 export interface SignedVoteSsz {
-  ballot: BallotSsz;
+  ballot: VotePayloadSsz;
   validator: number;
   signature: Uint8Array;
 }
 
-export const signedVoteToSsz = (vote: SignedVote): SignedVoteSsz => ({ ...vote, ballot: ballotToSsz(vote.ballot) });
+export const signedVoteToSsz = (vote: SignedVote): SignedVoteSsz => ({ ...vote, ballot: votePayloadToSsz(vote.ballot) });
 
 export function signedVoteFromSsz(value: SignedVoteSsz): SignedVote | undefined {
-  const ballot = ballotFromSsz(value.ballot);
+  const ballot = votePayloadFromSsz(value.ballot);
   if (ballot === undefined || value.validator >= VALIDATORS_MAX) return undefined;
   return { ballot, validator: ValidatorIndex.of(value.validator), signature: value.signature };
 }
@@ -96,20 +96,23 @@ export const signedVoteCodec: Codec<SignedVote> = defineCodec({
 });
 
 export const certificateType = ssz.container(
-  { ballot: ballotType, signers: ssz.bytes(SIGNERS_BYTES), signature: ssz.bytes(96) },
+  { ballot: votePayloadType, signers: ssz.bytes(SIGNERS_BYTES), signature: ssz.bytes(96) },
   "Certificate",
 );
 
 export interface CertificateSsz {
-  ballot: BallotSsz;
+  ballot: VotePayloadSsz;
   signers: Uint8Array;
   signature: Uint8Array;
 }
 
-export const certificateToSsz = (certificate: Certificate): CertificateSsz => ({ ...certificate, ballot: ballotToSsz(certificate.ballot) });
+export const certificateToSsz = (certificate: Certificate): CertificateSsz => ({
+  ...certificate,
+  ballot: votePayloadToSsz(certificate.ballot),
+});
 
 export function certificateFromSsz(value: CertificateSsz): Certificate | undefined {
-  const ballot = ballotFromSsz(value.ballot);
+  const ballot = votePayloadFromSsz(value.ballot);
   return ballot === undefined ? undefined : { ...value, ballot };
 }
 

@@ -7,11 +7,11 @@ import { useProof } from "../proof/prove.ts";
 import { Seal } from "../proof/seal.tsx";
 import { type Units, unitsOf } from "../units.ts";
 import { amountText, countOf, momentText, numberText, shortHash } from "../words.ts";
-import { accountOf, blockRowsOf, type Details, historyOf, type ShownAccount } from "./answers.ts";
 import { Deposits } from "./deposits.tsx";
 import { Facts, Nothing } from "./facts.tsx";
 import { BlockTable } from "./latest_blocks.tsx";
-import { useAnswer } from "./use_answer.ts";
+import { accountOf, blockRowsOf, type Details, historyOf, type ShownAccount } from "./responses.ts";
+import { useResponse } from "./use_response.ts";
 import { linesOf } from "./wording.ts";
 
 const EVERY_MS = 2_000;
@@ -32,7 +32,7 @@ export function AccountPage({
 }: AccountProps & { readonly catalog: Catalog; readonly hasFaucet: boolean }) {
   const { feeAsset } = catalog;
   const [count, setCount] = useState(ASSETS_AT_ONCE);
-  const shown = useAnswer(accountUrl(node, account, feeAsset), accountOf, EVERY_MS);
+  const shown = useResponse(accountUrl(node, account, feeAsset), accountOf, EVERY_MS);
   if (!shown) return <Nothing answer={shown} what="such account" />;
   const assets = catalog.assets.toSorted((left, right) => Number(right.asset === feeAsset) - Number(left.asset === feeAsset));
   const units = unitsOf(catalog);
@@ -72,7 +72,7 @@ const accountUrl = (node: string, account: string, asset: number): string =>
 /** Only a verified balance is shown in large type. */
 function Balance({ node, account, info, isFeeAsset }: AccountProps & { readonly info: AssetInfo; readonly isFeeAsset: boolean }) {
   const { asset, symbol, decimals } = info;
-  const reported = useAnswer(accountUrl(node, account, asset), accountOf, EVERY_MS);
+  const reported = useResponse(accountUrl(node, account, asset), accountOf, EVERY_MS);
   const question = { type: "balance", account: account as AccountId, asset } as const;
   const checked = useProof(node, question, `${account} ${asset}`, EVERY_MS);
   const text = (amount: bigint | undefined): string => (amount === undefined ? "no account" : amountText(amount, decimals));
@@ -99,7 +99,7 @@ function Builder({ node, account, shown, units }: AccountProps & { readonly show
   const from = Math.max(1, shown.executedHeight - BLOCKS_SEARCHED + 1);
   // The range of blocks is fixed when the page opens.
   const [url] = useState(`${node}/v1/blocks?from=${from}&count=${BLOCKS_SEARCHED}`);
-  const blocks = (useAnswer(url, blockRowsOf) ?? []).filter(({ builder }) => builder === account);
+  const blocks = (useResponse(url, blockRowsOf) ?? []).filter(({ builder }) => builder === account);
   const { builder } = shown;
   const amount = (value: bigint): string => units.amountText(units.feeAsset, value);
   return (
@@ -129,7 +129,7 @@ function Builder({ node, account, shown, units }: AccountProps & { readonly show
 function History({ node, account, units }: AccountProps & { readonly units: Units }) {
   const [before, setBefore] = useState<string | undefined>(undefined);
   const url = `${node}/v1/accounts/${encodeURIComponent(account)}/history?count=25${before === undefined ? "" : `&before=${before}`}`;
-  const page = useAnswer(url, historyOf, before === undefined ? EVERY_MS : undefined);
+  const page = useResponse(url, historyOf, before === undefined ? EVERY_MS : undefined);
   return (
     <section class="panel">
       <h2>History</h2>

@@ -10,19 +10,19 @@ import type { Checked } from "../proof/questions.ts";
 import { asShown, Seal } from "../proof/seal.tsx";
 import type { Units } from "../units.ts";
 import { countOf, dateText, numberText, shortHash } from "../words.ts";
-import { blockOf, type ShownBlock } from "./answers.ts";
 import { Facts, Nothing } from "./facts.tsx";
 import { resultText } from "./reasons.ts";
-import { useAnswer } from "./use_answer.ts";
+import { blockOf, type ShownBlock } from "./responses.ts";
+import { useResponse } from "./use_response.ts";
 
 const ROWS_FIRST = 50;
 const certified = select(certificateRoute.response, [{ certificate: ["signers", { ballot: ["kind", "height"] }] }]);
 
 export function BlockPage({ node, name, units }: { readonly node: string; readonly name: string; readonly units: Units }) {
-  const block = useAnswer(`${node}/v1/blocks/${encodeURIComponent(name)}`, blockOf);
+  const block = useResponse(`${node}/v1/blocks/${encodeURIComponent(name)}`, blockOf);
   const question = block ? ({ type: "block", height: block.height as Height } as const) : undefined;
   const proof = useProof<"block">(node, question, `${block?.height}`);
-  const finality = useAnswer(block ? `${node}/v1/certificates/${block.height}?fast=1` : undefined, certified.read);
+  const finality = useResponse(block ? `${node}/v1/certificates/${block.height}?fast=1` : undefined, certified.read);
   if (!block) return <Nothing answer={block} what={`final block ${name.slice(0, 64)}`} />;
   const { height, hash, parentHash, timeMs, proposer, view, builder, paid, transactionCount, sealedCount } = block;
   return (

@@ -2,9 +2,9 @@
 
 import type { ComponentChildren } from "preact";
 
-export type Fact = readonly [name: string, value: ComponentChildren];
+export type TraceEvent = readonly [name: string, value: ComponentChildren];
 
-export function Facts({ facts }: { readonly facts: readonly Fact[] }) {
+export function Facts({ facts }: { readonly facts: readonly TraceEvent[] }) {
   return (
     <dl class="facts">
       {facts.map(([name, value]) => (

@@ -5,8 +5,8 @@ import type { Feed } from "../feed/feed.ts";
 import { Table } from "../look/table.tsx";
 import { useStore } from "../store.ts";
 import { clockText, numberText, shortHash } from "../words.ts";
-import { type BlockRow, blockRowsOf } from "./answers.ts";
-import { useAnswer } from "./use_answer.ts";
+import { type BlockRow, blockRowsOf } from "./responses.ts";
+import { useResponse } from "./use_response.ts";
 
 const SHOWN = 20;
 const EVERY_MS = 1_000;
@@ -14,7 +14,7 @@ const EVERY_MS = 1_000;
 export function LatestBlocks({ feed, node }: { readonly feed: Feed; readonly node: string }) {
   const { finalHeight } = useStore(feed.state);
   const from = Math.max(1, SHOWN * Math.floor(finalHeight / SHOWN) - SHOWN + 1);
-  const blocks = useAnswer(finalHeight === 0 ? undefined : `${node}/v1/blocks?from=${from}&count=${2 * SHOWN}`, blockRowsOf, EVERY_MS);
+  const blocks = useResponse(finalHeight === 0 ? undefined : `${node}/v1/blocks?from=${from}&count=${2 * SHOWN}`, blockRowsOf, EVERY_MS);
   // The previous list stays visible while the next one loads.
   const shown = useRef<readonly BlockRow[]>([]);
   shown.current = blocks ?? shown.current;

@@ -3,7 +3,7 @@
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import type { Units } from "../units.ts";
 import { dateText, numberText, type Wording } from "../words.ts";
-import type { Operation } from "./answers.ts";
+import type { Operation } from "./responses.ts";
 
 export const MARKET_STATE_WORDS: Readonly<Record<string, string>> = { open: "open", noTakers: "post-only", cancelsOnly: "cancel-only" };
 

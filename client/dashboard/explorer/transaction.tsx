@@ -12,10 +12,10 @@ import { asShown, Seal } from "../proof/seal.tsx";
 import { useStore } from "../store.ts";
 import type { Units } from "../units.ts";
 import { clockText, countOf, msText, numberText, shortHash } from "../words.ts";
-import { type Details, detailsOf, type Operation, operationOf, STEPS } from "./answers.ts";
 import { Facts, Nothing } from "./facts.tsx";
 import { reasonOf, resultText } from "./reasons.ts";
-import { useAnswer } from "./use_answer.ts";
+import { type Details, detailsOf, type Operation, operationOf, STEPS } from "./responses.ts";
+import { useResponse } from "./use_response.ts";
 import { wordingOf } from "./wording.ts";
 
 const AGAIN_MS = 500;
@@ -28,9 +28,9 @@ interface TransactionProps {
 
 export function TransactionPage({ feed, node, hash, units }: TransactionProps & { readonly units: Units }) {
   const path = `/v1/transactions/${encodeURIComponent(hash)}`;
-  const status = useAnswer(`${node}${path}`, statusOf, AGAIN_MS);
+  const status = useResponse(`${node}${path}`, statusOf, AGAIN_MS);
   const isFinal = status?.status === "final";
-  const details = useAnswer(isFinal ? `${node}${path}/details` : undefined, detailsOf);
+  const details = useResponse(isFinal ? `${node}${path}/details` : undefined, detailsOf);
   const firstSteps = useFirstSteps(feed.site.nodes, isFinal ? path : undefined);
   const proof = useProof<"place">(node, isFinal ? { type: "place", hash: hash as TransactionHash } : undefined, `${hash} ${isFinal}`);
   if (!status) return <Nothing answer={status} what="such transaction" />;
@@ -86,7 +86,7 @@ type FinalProps = TransactionProps & { readonly details: Details };
 /** X59: only some chains commit to results in their state. */
 function Result({ feed, node, hash, details }: FinalProps) {
   const { hasMarkets } = useStore(feed.state);
-  const hasModules = useAnswer(hasMarkets ? undefined : `${node}/v1/modules`, hasActiveModules);
+  const hasModules = useResponse(hasMarkets ? undefined : `${node}/v1/modules`, hasActiveModules);
   const isProvable = hasMarkets || hasModules === true;
   const question = { type: "receipt", hash: hash as TransactionHash } as const;
   const checked = asShown(

@@ -3,9 +3,9 @@
 
 import type { Units } from "../units.ts";
 import { shortHash, type Wording } from "../words.ts";
-import type { Details, Operation } from "./answers.ts";
 import { marketWordingOf } from "./market_wording.ts";
 import { isCause, reasonOf } from "./reasons.ts";
+import type { Details, Operation } from "./responses.ts";
 
 /** One line of an account's history. */
 export interface Line {

@@ -10,7 +10,7 @@ export interface Witness {
   readonly said: { readonly finalHeight: number; readonly whyNotFinal: string | undefined } | undefined;
 }
 
-export interface VerdictInput {
+export interface ResultInput {
   readonly witnesses: readonly Witness[];
   /** When any node last reported a new final height. Undefined if none has. */
   readonly lastFinalMs: number | undefined;
@@ -32,7 +32,7 @@ const QUIET_MS_MAX = 4_000;
 /** A validator that has not voted in this many views counts as absent. */
 const VIEWS_CHECKED = 12;
 
-export function verdictOf(input: VerdictInput): Verdict {
+export function verdictOf(input: ResultInput): Verdict {
   const { witnesses, lastFinalMs, nowMs, reportedWhy } = input;
   const answering = witnesses.filter(({ said }) => said !== undefined);
   if (answering.length === 0 && witnesses.length > 0) {
@@ -65,7 +65,7 @@ function commonReason(witnesses: readonly Witness[]): string | undefined {
 }
 
 /** Describes which validators vote, and whether the chain tolerates another failure. */
-function describeVoters({ views, weights }: VerdictInput): string {
+function describeVoters({ views, weights }: ResultInput): string {
   const silent = silentIn(views, weights.length);
   if (weights.length === 0 || views.length < VIEWS_CHECKED) return "New blocks become final.";
   if (silent.length === 0) return weights.length === 1 ? "The only validator votes." : `All ${weights.length} validators vote.`;

@@ -20,7 +20,7 @@ interface Seen {
 }
 
 /** A node's status may be this much older than the polling interval. Blocks finalized in that time, and a few more, do not count as lag. */
-const ANSWER_AGE_MS = 1_000;
+const RESPONSE_AGE_MS = 1_000;
 const BEHIND_MIN = 4;
 
 export function seenNodes({ nodes, testnet, weights, viewpoint }: FeedState): readonly Seen[] {
@@ -61,7 +61,7 @@ export function seenNodes({ nodes, testnet, weights, viewpoint }: FeedState): re
 export function Nodes({ feed }: { readonly feed: Feed }) {
   const state = useStore(feed.state);
   const rows = seenNodes(state);
-  const askedMs = state.nowMs - STATUS_PACE[attention.value] - ANSWER_AGE_MS;
+  const askedMs = state.nowMs - STATUS_PACE[attention.value] - RESPONSE_AGE_MS;
   const meanwhile = state.views.filter(({ startMs, executed }) => executed !== undefined && startMs > askedMs).length;
   return (
     <section class="panel" aria-labelledby="nodes-title">

@@ -13,16 +13,16 @@ import type {
   TransactionReceipt,
 } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
+import type { VerifyEd25519 } from "../../../types/backends.ts";
 import { type Bid, hasBundle } from "../../../types/blocks/bid.ts";
-import { type BlockHeader, openingCountOf } from "../../../types/blocks/block.ts";
+import { type BlockHeader, decryptionCountOf } from "../../../types/blocks/block.ts";
 import type { BuiltBlock } from "../../../types/blocks/builder.ts";
 import { hashesOf } from "../../../types/collections/hash_column.ts";
 import type { StateRoot } from "../../../types/ids.ts";
 import type { SignedReadinessProof } from "../../../types/members/member_request.ts";
 import { entryOf } from "../../../types/sealing/envelope.ts";
 import type { InclusionList } from "../../../types/sealing/inclusion_list.ts";
-import type { Opening, OpenResult } from "../../../types/sealing/sealing.ts";
-import type { VerifyEd25519 } from "../../../types/suites.ts";
+import type { DecryptionResult, OpenResult } from "../../../types/sealing/sealing.ts";
 import { type Outcome, outcomesOf, ReceiptColumn } from "../../../types/transactions/receipt_column.ts";
 import type { ValidatorSet } from "../../../types/votes/validator_set.ts";
 import type { Keygen } from "../../sealing/keygen/interface.ts";
@@ -45,7 +45,7 @@ export interface ApplicableBlock {
   /** The decryption result of each sealed transaction, then of the bundle. */
   readonly opened: readonly OpenResult[];
   /** The proof of each result, in the same order. */
-  readonly openings: readonly Opening[];
+  readonly openings: readonly DecryptionResult[];
 }
 
 /** The dependencies of block execution. */
@@ -83,12 +83,12 @@ export function applyBlock(parts: ExecutionParts, block: ApplicableBlock): Appli
   const { application, keygen } = parts;
   const { header, transactions, opened } = block;
   const { height, timeMs, rules } = header;
-  assert(opened.length === openingCountOf(header), "a block is executed when its sealed lane and its bundle are opened");
+  assert(opened.length === decryptionCountOf(header), "a block is executed when its sealed lane and its bundle are opened");
   const protocolMessages = objectsOf(transactions).filter(isMessage);
   const messages = protocolMessages.flatMap((transaction) => transaction.keygen ?? []);
   // A closing block activates the next set, but the block itself still belongs to the old one.
   const validators = parts.epochs?.validators.set ?? parts.validators;
-  const keygenVerdicts = keygen?.apply({ height, timeMs, rules, messages }) ?? [];
+  const keygenResults = keygen?.apply({ height, timeMs, rules, messages }) ?? [];
   const answers = protocolMessages.flatMap(({ readinessProof }) => readinessProof ?? []);
   const turned = applyToEpochs(parts, header, answers);
   const bundle = bundleOf(parts, block);
@@ -107,7 +107,7 @@ export function applyBlock(parts: ExecutionParts, block: ApplicableBlock): Appli
     ...(turned === undefined ? {} : { epoch: turned.update }),
     ...keySharingOf(parts),
   });
-  const verdicts = { keygen: [...keygenVerdicts], epochs: [...(turned?.verdicts ?? [])] };
+  const verdicts = { keygen: [...keygenResults], epochs: [...(turned?.verdicts ?? [])] };
   const reported = bundle === undefined ? undefined : reportGroups(bundle, result.bundle ?? []);
   return {
     stateRoot: result.stateRoot,

@@ -3,7 +3,7 @@
  *  so that a bad one can be attributed (failure 7). */
 
 import { bidHashOf, bodyRootOf, hashHeader, hashTransaction, listsRootOf } from "../../../crypto/hashes.ts";
-import { type Block, openingCountOf, type Proposal } from "../../../types/blocks/block.ts";
+import { type Block, decryptionCountOf, type Proposal } from "../../../types/blocks/block.ts";
 import type { BlockHash } from "../../../types/ids.ts";
 import type { PeerKey } from "../../../types/sender.ts";
 import type { SyncResponse } from "../../../types/sync/sync.ts";
@@ -92,7 +92,7 @@ function isAbsent({ blocks: { catchUp, bodies }, isObserver, nowMs }: Context, {
 
 /** True if the openings must be fetched: the shares may be gone or not sent to us, but any peer that executed the block has the openings. */
 function isUnopened(context: Context, { blockHash, header }: HashedHeader): boolean {
-  if (openingCountOf(header) === 0 || context.blocks.catchUp.served.has(blockHash)) return false;
+  if (decryptionCountOf(header) === 0 || context.blocks.catchUp.served.has(blockHash)) return false;
   const isOpen = context.sealing?.openings.resultsOf(blockHash) !== undefined;
   return !isOpen && header.height <= executedElsewhere(context);
 }
@@ -121,7 +121,7 @@ function askFor(context: Context, portion: readonly HashedHeader[], isFinal: boo
 
 /** True if only part of the openings came. A peer that has not opened a block serves it with none. */
 const isBegun = ({ block, openings }: Pick<ServedBlock, "block" | "openings">): boolean =>
-  openings.length > 0 && openings.length < openingCountOf(block.header);
+  openings.length > 0 && openings.length < decryptionCountOf(block.header);
 
 /** Takes a downloaded block once it is complete. */
 export function takeServed(context: Context, blockHash: BlockHash): ServedBlock | undefined {
@@ -148,9 +148,9 @@ export function acceptBlocks(
 ): boolean {
   const isUseful =
     request.openingsFrom > 0
-      ? continueOpenings(context, request, response.openings[0] ?? [], from)
+      ? continueDecryptions(context, request, response.openings[0] ?? [], from)
       : keep(context, request, response, from);
-  if (isUseful) context.blocks.syncPeers.noteAnswer(from);
+  if (isUseful) context.blocks.syncPeers.noteResponse(from);
   else {
     context.blocks.syncPeers.noteFailure(from, context.nowMs);
     armSync(context);
@@ -170,7 +170,7 @@ function keep(
     const blockHash = hashes[index] as BlockHash;
     const part = openings[index] ?? [];
     // Only the last block's openings may continue in another response, since each partial block is bound to this peer.
-    const isPartWrong = part.length > openingCountOf(block.header) || (index < blocks.length - 1 && isBegun({ block, openings: part }));
+    const isPartWrong = part.length > decryptionCountOf(block.header) || (index < blocks.length - 1 && isBegun({ block, openings: part }));
     if (hashHeader(block.header) !== blockHash || !isBodyUnderRoot(block) || isPartWrong) {
       penalizePeer(context, from, "wrongResponse");
       return false;
@@ -181,7 +181,7 @@ function keep(
   return blocks.length > 0;
 }
 
-function continueOpenings(context: Context, request: BlocksRequest, part: ServedBlock["openings"], from: PeerKey): boolean {
+function continueDecryptions(context: Context, request: BlocksRequest, part: ServedBlock["openings"], from: PeerKey): boolean {
   const { catchUp } = context.blocks;
   const { served } = catchUp;
   const blockHash = request.hashes[0] as BlockHash;
@@ -189,7 +189,7 @@ function continueOpenings(context: Context, request: BlocksRequest, part: Served
   if (begun?.from !== from || begun.openings.length !== request.openingsFrom) return true;
   const openings = [...begun.openings, ...part];
   served.delete(blockHash);
-  const isTooMany = openings.length > openingCountOf(begun.block.header);
+  const isTooMany = openings.length > decryptionCountOf(begun.block.header);
   if (isTooMany) penalizePeer(context, from, "wrongResponse");
   // The block will be fetched again from another peer.
   if (part.length === 0 || isTooMany) return false;

@@ -36,7 +36,7 @@ export interface Blocks {
   readonly awaitingEarlier: Set<Body>;
   readonly finalQueue: QueuedFinal[];
   /** MK45: the block that was found to lack a verdict since the last input `proofsVerified`. */
-  awaitingVerdict?: BlockHash | undefined;
+  awaitingResult?: BlockHash | undefined;
   readonly execution: Execution;
   /** Header of the final head; undefined at genesis. */
   finalHeader: BlockHeader | undefined;

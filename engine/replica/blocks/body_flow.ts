@@ -5,7 +5,7 @@
 import type { ConsensusEffect } from "../../../consensus/interface.ts";
 import type { ParsedTransaction } from "../../../types/application.ts";
 import type { Proposal } from "../../../types/blocks/block.ts";
-import type { BodyVerdict } from "../../../types/blocks/verdict.ts";
+import type { BodyValidationResult } from "../../../types/blocks/validation_result.ts";
 import type { HashColumn } from "../../../types/collections/hash_column.ts";
 import { type BlockHash, View } from "../../../types/ids.ts";
 import { BODY_REQUEST_TRANSACTIONS_MAX } from "../../../types/limits.ts";
@@ -16,7 +16,7 @@ import { armBodyGrace, armTimer, type Context, isRequested, recountWork, sendReq
 import { isAnyTooEarly } from "../epochs/before_members.ts";
 import { isEndRight } from "../epochs/epoch_end.ts";
 import { fitsBlockGas } from "../offer_flow.ts";
-import { forgetOpened, holdBlock } from "../sealing/opening_flow.ts";
+import { forgetOpened, holdBlock } from "../sealing/decryption_flow.ts";
 import { isLaneRight, laneIdsOf, needsLists } from "../sealing/sealing.ts";
 import { type Body, blockOf } from "./bodies.ts";
 import { ROOTS_KEPT } from "./execution.ts";
@@ -142,7 +142,7 @@ function settle(context: Context, body: Body): void {
 }
 
 /** FF13: every check reads only the block, its ancestors, and the state at the header's executed height. */
-function validateBody(context: Context, body: Body): BodyVerdict {
+function validateBody(context: Context, body: Body): BodyValidationResult {
   const { header } = body.proposal;
   if (body.state === "invalid" || isAnyTooEarly(context.application, body.transactions.objects, body.proposal.header)) return "invalid";
   const root = validateRoot(context, body);
@@ -169,7 +169,7 @@ export function storeBody(context: Context, body: Body): void {
 
 /** later: we have not executed and proven that height yet. skipped: we never will, because we started from a snapshot above it (E31), and we leave
  *  the vote to others. A root at the parent's executed height is compared with the parent's. */
-export function validateRoot(context: Context, body: Body): BodyVerdict {
+export function validateRoot(context: Context, body: Body): BodyValidationResult {
   const { header } = body.proposal;
   // SP14: a block may only name what we can prove final. Otherwise a validator that lacks those commit votes could never vote again.
   if (header.executedHeight > context.blocks.execution.proven.height) {

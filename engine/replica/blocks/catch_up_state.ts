@@ -2,7 +2,7 @@
 
 import type { Block, BlockHeader } from "../../../types/blocks/block.ts";
 import type { BlockHash, Height, ValidatorIndex } from "../../../types/ids.ts";
-import type { Opening } from "../../../types/sealing/sealing.ts";
+import type { DecryptionResult } from "../../../types/sealing/sealing.ts";
 import type { PeerKey, Sender } from "../../../types/sender.ts";
 import type { SyncRequest } from "../../../types/sync/sync_request.ts";
 import type { Certificate } from "../../../types/votes/vote.ts";
@@ -26,7 +26,7 @@ export interface HeaderSync {
 /** A downloaded block, with the openings received so far. */
 export interface ServedBlock {
   readonly block: Block;
-  readonly openings: readonly Opening[];
+  readonly openings: readonly DecryptionResult[];
   readonly from: PeerKey;
   /** When the block itself arrived. */
   readonly sinceMs: number;

@@ -12,12 +12,12 @@ import type { Checkpoint } from "../state_sync/interface.ts";
 import type { HashedHeader } from "./catch_up_state.ts";
 
 /** unknown: more headers must be fetched first. foreign: the checkpoint's chain has another block at this height. */
-export type ProvenVerdict = "right" | "unknown" | "foreign" | "tooOld";
+export type ProvenResult = "right" | "unknown" | "foreign" | "tooOld";
 
 export interface CheckpointWalk {
   isAbove(height: Height): boolean;
   /** Checks certified blocks, ascending. */
-  check(blocks: readonly HashedHeader[], wallMs: TimestampMs): ProvenVerdict;
+  check(blocks: readonly HashedHeader[], wallMs: TimestampMs): ProvenResult;
   /** After "unknown": the next page of headers to request. */
   readonly wanted: { readonly fromHeight: Height; readonly last: Checkpoint["hash"] } | undefined;
   /** Takes that page, descending and checked by hash. Returns false if it does not help. */

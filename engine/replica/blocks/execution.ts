@@ -8,7 +8,7 @@ import type { BlockHeader } from "../../../types/blocks/block.ts";
 import { type BlockHash, Height, type StateRoot, type View } from "../../../types/ids.ts";
 import { EXECUTION_LAG_MAX } from "../../../types/limits.ts";
 import type { InclusionList } from "../../../types/sealing/inclusion_list.ts";
-import type { Opening, OpenResult } from "../../../types/sealing/sealing.ts";
+import type { DecryptionResult, OpenResult } from "../../../types/sealing/sealing.ts";
 import { isCommon } from "../../../types/sync/common_heights.ts";
 import type { Certificate } from "../../../types/votes/vote.ts";
 import type { Writable } from "../../../types/writable.ts";
@@ -75,7 +75,7 @@ export interface ExecutableFinalBlock {
   readonly lists: readonly InclusionList[];
   /** The decryption result and its proof for each sealed transaction, then for the bundle. */
   readonly opened: readonly OpenResult[];
-  readonly openings: readonly Opening[];
+  readonly openings: readonly DecryptionResult[];
 }
 
 /** What the replica itself derives from the chain, for snapshots. */

@@ -3,7 +3,7 @@
 
 import { upToClosing } from "../../../consensus/finality.ts";
 import type { ExecutableTransactions, TransactionReceipt } from "../../../types/application.ts";
-import { type BlockHeader, isClosing, openingCountOf } from "../../../types/blocks/block.ts";
+import { type BlockHeader, decryptionCountOf, isClosing } from "../../../types/blocks/block.ts";
 import { hashesOf } from "../../../types/collections/hash_column.ts";
 import { Height } from "../../../types/ids.ts";
 import type { Certificate } from "../../../types/votes/vote.ts";
@@ -15,12 +15,12 @@ import { isEndRight, noteClosed } from "../epochs/epoch_end.ts";
 import { advanceReadinessProofs } from "../epochs/readiness_flow.ts";
 import type { ExecutedBlock, FinalizedBlock, OrderedBlock } from "../interface.ts";
 import { dropUnderpriced } from "../offer_flow.ts";
+import { claimsOf } from "../priority_flow.ts";
+import { forgetOpened, openAhead, openFinalBlock, validateServedDecryptions } from "../sealing/decryption_flow.ts";
 import { advanceDuties } from "../sealing/duty_flow.ts";
 import { dropLateMessages, dropReplacedKey, poolEarlyMessages, submitDueMessage } from "../sealing/keygen_flow.ts";
 import { keepDropped } from "../sealing/list_flow.ts";
-import { forgetOpened, openAhead, openFinalBlock, validateServedOpenings } from "../sealing/opening_flow.ts";
 import { keyIdAt } from "../sealing/sealing.ts";
-import { claimsOf } from "../urgent_flow.ts";
 import { seekBlocks, takeServed } from "./block_flow.ts";
 import { noteContent, offerToBodies, settleAwaiting, storeBody } from "./body_flow.ts";
 import type { HashedHeader, ServedBlock } from "./catch_up_state.ts";
@@ -115,7 +115,7 @@ function executeFinal(context: Context, next: HashedHeader): ExecutedBlock | und
   if (next.header.height === context.application.query("missingModules")?.height) return undefined;
   const served = takeServed(context, next.blockHash);
   if (served !== undefined) {
-    if (served.openings.length === openingCountOf(next.header)) return executeServed(context, next, served);
+    if (served.openings.length === decryptionCountOf(next.header)) return executeServed(context, next, served);
     holdServed(context, next, served);
   }
   const body = context.blocks.bodies.get(next.blockHash);
@@ -135,10 +135,10 @@ function executeFinal(context: Context, next: HashedHeader): ExecutedBlock | und
 
 /** MK45: the query is a dry run, and nearly every input drains the queue. So a block that waits is not tried again before a verdict. */
 function isAwaitingProofs({ application, blocks }: Context, next: HashedHeader, transactions: ExecutableTransactions): boolean {
-  if (blocks.awaitingVerdict === next.blockHash) return true;
+  if (blocks.awaitingResult === next.blockHash) return true;
   const { height, timeMs, rules } = next.header;
   const isAwaiting = application.query("isAwaitingProofs", { height, timeMs, rules, transactions });
-  if (isAwaiting) blocks.awaitingVerdict = next.blockHash;
+  if (isAwaiting) blocks.awaitingResult = next.blockHash;
   return isAwaiting;
 }
 
@@ -156,7 +156,7 @@ function executeServed(context: Context, next: HashedHeader, served: ServedBlock
     return undefined;
   }
   const { bid, lists } = block;
-  const opened = validateServedOpenings(context, { header, bid, transactions }, openings);
+  const opened = validateServedDecryptions(context, { header, bid, transactions }, openings);
   if (opened === undefined) {
     penalizePeer(context, from, "wrongResponse");
     context.blocks.syncPeers.noteFailure(from, context.nowMs);
@@ -170,7 +170,7 @@ function executeServed(context: Context, next: HashedHeader, served: ServedBlock
   context.blocks.finalHeader = header;
   const executed = execute(context, { ...next, bid, lists, transactions, opened, openings });
   // Lagging peers may request these openings from us.
-  if (openings.length > 0) context.sealing?.openings.restoreOpenings({ blockHash, openings });
+  if (openings.length > 0) context.sealing?.openings.restoreDecryptions({ blockHash, openings });
   // Consensus may be waiting to learn that the body of its root is held.
   if (blockHash === finalHeadOf(context).blockHash) context.feed({ type: "bodyChecked", blockHash, isValid: true });
   return executed;

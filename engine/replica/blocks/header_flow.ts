@@ -86,7 +86,7 @@ export function acceptHeaders(
     context.blocks.syncPeers.noteFailure(peer, context.nowMs);
     return failHeaders(context, request);
   }
-  context.blocks.syncPeers.noteAnswer(peer);
+  context.blocks.syncPeers.noteResponse(peer);
   if (isProof) catchUp.hasProofFailed = false;
   sync.chain.push(...page);
   const isNearer = sync.certificate.ballot.height < (catchUp.final?.certificate.ballot.height ?? Number.POSITIVE_INFINITY);
@@ -180,7 +180,7 @@ function acceptBelowCheckpoint(
     syncPeers.noteFailure(peer, context.nowMs);
     return failHeaders(context, request);
   }
-  syncPeers.noteAnswer(peer);
+  syncPeers.noteResponse(peer);
   if (catchUp.final !== undefined && hasMet(catchUp.final, finalHeadOf(context))) finish(context, catchUp.final);
   seekHeaders(context);
   seekBlocks(context);
@@ -204,15 +204,15 @@ function finish(context: Context, { certificate, chain, tail, from }: HeaderSync
   const lowest = chain.at(-1);
   if (lowest !== undefined && lowest.header.height > head.height + 1) return;
   const blocks = chain.toReversed();
-  const verdict = checkpoint.check(upToClosing(blocks).blocks, context.wallMs);
-  if (verdict === "unknown") return;
+  const result = checkpoint.check(upToClosing(blocks).blocks, context.wallMs);
+  if (result === "unknown") return;
   catchUp.final = undefined;
   catchUp.proofsAsked = 0;
-  if (verdict === "foreign" && from !== undefined) {
+  if (result === "foreign" && from !== undefined) {
     penalizePeer(context, from, "wrongResponse");
     syncPeers.noteOtherChain(from, context.nowMs);
   }
-  if (verdict !== "right" || lowest === undefined) return;
+  if (result !== "right" || lowest === undefined) return;
   if (lowest.header.parentHash !== head.blockHash && isBelowCheckpoint(context)) checkpoint.noteOtherChain();
   // E6: under a valid certificate, too, a tail block never becomes final.
   if (lowest.header.parentHash === head.blockHash && !isTail(lowest.header)) queueProven(context, { blocks, certificate, tail });

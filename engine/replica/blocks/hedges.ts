@@ -56,7 +56,7 @@ export function noteProposer({ blocks }: Context, { from, proposal }: Extract<Re
 }
 
 /** LT5: sends the copies that the current view waits for. Call it at the end of every step. */
-export function sendUrgentCopies(context: Context): void {
+export function sendPriorityCopies(context: Context): void {
   const { leading } = context.blocks;
   if (leading !== undefined) askAllAtOnce(context, leading);
   else if (context.hedges.size > 0) askProposer(context, context.consensus.view);

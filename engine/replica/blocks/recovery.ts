@@ -6,26 +6,26 @@ import { SCHEDULE_WINDOW_BLOCKS } from "../../../consensus/leader_schedule.ts";
 import { genesisBlockHash, hashHeader, hashTransaction } from "../../../crypto/hashes.ts";
 import type { Application, ParsedTransaction } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
-import { type Block, type BlockHeader, openingCountOf, type Proposal } from "../../../types/blocks/block.ts";
+import type { VerifyEd25519 } from "../../../types/backends.ts";
+import { type Block, type BlockHeader, decryptionCountOf, type Proposal } from "../../../types/blocks/block.ts";
 import { columnOf, hashesOf } from "../../../types/collections/hash_column.ts";
 import { createRecentHashes, type RecentHashes } from "../../../types/collections/hash_list.ts";
 import { type BlockHash, type ChainId, Height, type StateRoot, type TimestampMs, type TransactionHash, View } from "../../../types/ids.ts";
 import type { ProtocolRules } from "../../../types/protocol_rules.ts";
-import type { Opening, OpenResult, SealingSuite } from "../../../types/sealing/sealing.ts";
-import type { VerifyEd25519 } from "../../../types/suites.ts";
+import type { DecryptionResult, OpenResult, SealingBackend } from "../../../types/sealing/sealing.ts";
 import type { SafetyRecord } from "../../../types/votes/safety_record.ts";
 import type { SigningStop } from "../../../types/votes/signing_stop.ts";
 import type { ValidatorSet } from "../../../types/votes/validator_set.ts";
+import { RECENT_BLOCKS_MAX } from "../../sealing/decryption/interface.ts";
+import { resultOf } from "../../sealing/decryption/validate.ts";
 import type { Keygen } from "../../sealing/keygen/interface.ts";
-import { RECENT_BLOCKS_MAX } from "../../sealing/opening/interface.ts";
-import { resultOf } from "../../sealing/opening/validate.ts";
 import { BUILDER_HISTORY_HEIGHTS, type ExecutedHistoryBlock } from "../builders/builder_history.ts";
 import { isAnyTooEarly } from "../epochs/before_members.ts";
 import type { EpochMachine } from "../epochs/epoch_machine.ts";
 import { restoreEpochPart } from "../epochs/snapshot_part.ts";
 import type { FinalityEntry, OperationEntry, ReplicaSnapshot, StoredShares } from "../interface.ts";
+import { itemsOf, type OpenableBlock } from "../sealing/decryption_flow.ts";
 import { LANE_MEMORY_BLOCKS, type LaneBlock } from "../sealing/lanes.ts";
-import { itemsOf, type OpenableBlock } from "../sealing/opening_flow.ts";
 import { applyBlock } from "./apply_block.ts";
 import type { ParseTransaction } from "./bodies.ts";
 import { COMMON_ROOTS_KEPT, type ExecutedHeight, executedHeightOf, ROOTS_KEPT } from "./execution.ts";
@@ -88,7 +88,7 @@ export interface RecoveryOptions {
   readonly source: RecoverySource;
   readonly application: Application;
   /** Fresh as well; undefined on a chain without sealed transactions. */
-  readonly sealing: { readonly suite: SealingSuite; readonly keygen: Keygen } | undefined;
+  readonly sealing: { readonly suite: SealingBackend; readonly keygen: Keygen } | undefined;
   /** At genesis, like the application; left out if its validator set can never change. */
   readonly epochs?: EpochMachine | undefined;
   readonly verifyEd25519: VerifyEd25519;
@@ -218,15 +218,15 @@ function replayNext(options: RecoveryOptions, replayed: Replayed): RecoveryFailu
 function openStored(
   { sealing, chainId }: RecoveryOptions,
   block: OpenableBlock,
-  openings: readonly Opening[],
+  openings: readonly DecryptionResult[],
 ): readonly OpenResult[] | undefined {
-  const count = openingCountOf(block.header);
+  const count = decryptionCountOf(block.header);
   if (openings.length !== count) return undefined;
   if (count === 0) return [];
   const key = sealing?.keygen.live?.key;
   if (sealing === undefined || key === undefined) return undefined;
   const { suite } = sealing;
-  return itemsOf(block, chainId).map((item, position) => resultOf({ suite, key, item, opening: openings[position] as Opening }));
+  return itemsOf(block, chainId).map((item, position) => resultOf({ suite, key, item, opening: openings[position] as DecryptionResult }));
 }
 
 /** Parses a stored or served body; undefined when a transaction does not parse. Signatures were checked before it was final. */
@@ -270,7 +270,7 @@ function recentLanesOf(options: RecoveryOptions, finalHeight: number): readonly 
   return lanes;
 }
 
-function recentOpeningsOf(source: RecoverySource, finalHeight: number): RecoveredReplica["recentOpenings"] {
+function recentDecryptionsOf(source: RecoverySource, finalHeight: number): RecoveredReplica["recentOpenings"] {
   const recent: OperationEntry[] = [];
   for (let height = Math.max(1, finalHeight - RECENT_BLOCKS_MAX + 1); height <= finalHeight; height++) {
     const operation = source.operation(Height.of(height));
@@ -324,7 +324,7 @@ function layOut(
     pendingBlocks: source.pendingBlocks,
     shares: source.shares,
     recentLanes: options.sealing === undefined ? [] : recentLanesOf(options, finalHeight),
-    recentOpenings: recentOpeningsOf(source, finalHeight),
+    recentOpenings: recentDecryptionsOf(source, finalHeight),
     recentlyExecuted,
     recentlyFinal,
   };

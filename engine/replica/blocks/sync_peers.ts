@@ -23,7 +23,7 @@ export interface SyncPeers {
   noteStatus(peer: PeerKey, status: PeerStatus): void;
   forget(peer: PeerKey): void;
   noteFailure(peer: PeerKey, nowMs: number): void;
-  noteAnswer(peer: PeerKey): void;
+  noteResponse(peer: PeerKey): void;
   /** E25: the peer showed a chain that contradicts the checkpoint, and gets the longest back-off. */
   noteOtherChain(peer: PeerKey, nowMs: number): void;
   isBelieved(peer: PeerKey, nowMs: number): boolean;
@@ -53,7 +53,7 @@ export function createSyncPeers(options: { readonly pauseMs: number }): SyncPeer
       known.failures++;
       known.pausedUntilMs = nowMs + Math.min(PAUSE_MS_MAX, options.pauseMs * 2 ** Math.min(known.failures, 16));
     },
-    noteAnswer(peer) {
+    noteResponse(peer) {
       const known = peers.peek(peer);
       if (known !== undefined) Object.assign(known, { failures: 0, pausedUntilMs: 0 });
     },

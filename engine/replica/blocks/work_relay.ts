@@ -2,8 +2,8 @@
  *  waiting transaction is published, whoever brought it. At most one leaves in a view. */
 
 import type { ParsedTransaction } from "../../../types/application.ts";
+import type { VerifyEd25519 } from "../../../types/backends.ts";
 import { Height, View } from "../../../types/ids.ts";
-import type { VerifyEd25519 } from "../../../types/suites.ts";
 import { selectOpen } from "../../mempool/selection.ts";
 import { armTimer, type Context } from "../context.ts";
 

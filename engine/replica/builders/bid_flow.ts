@@ -19,11 +19,11 @@ import { findHeld } from "../blocks/held.ts";
 import type { Carried } from "../blocks/pending_work.ts";
 import { type Context, penalizePeer } from "../context.ts";
 import { isAnyTooEarly } from "../epochs/before_members.ts";
-import { answersFor } from "../epochs/readiness_flow.ts";
+import { responsesFor } from "../epochs/readiness_flow.ts";
 import type { FinalizedBlock } from "../interface.ts";
+import { overduePriority } from "../priority_flow.ts";
 import { countingMessages } from "../sealing/keygen_flow.ts";
 import { keyIdAt, NO_KEY } from "../sealing/sealing.ts";
-import { overdueUrgent } from "../urgent_flow.ts";
 import type { Builders } from "./builders.ts";
 import { rulesAbove } from "./opportunities.ts";
 
@@ -144,8 +144,8 @@ export function chooseBid(
   if (!context.application.takesBids || !config.takesBids) return { reason: "noBid" };
   const carried = context.blocks.work.carriedBy(block.parentHash, context.blocks.execution.final.blockHash);
   // Without a sealing key a builder could read everything, so no builder may censor key generation or readiness proofs.
-  const answers = answersFor(context, carried).map(({ hash }) => hash);
-  const overdue = overdueUrgent(context, { height: block.height, isCarried: (hash) => carried.has(hash) });
+  const answers = responsesFor(context, carried).map(({ hash }) => hash);
+  const overdue = overduePriority(context, { height: block.height, isCarried: (hash) => carried.has(hash) });
   const needed = [...answers, ...overdue, ...countingMessages(context).filter((hash) => !carried.has(hash))];
   const hasNeeded = ({ tailHashes }: OfferedBid): boolean => needed.every((hash) => columnOf(tailHashes).indexOf(hash) >= 0);
   let tail: readonly ParsedTransaction[] | undefined;
@@ -216,13 +216,13 @@ function isCovered(builders: Builders, bid: Bid, block: Pick<BlockHeader, "heigh
   return validateCover(builders, bid, block) === "valid";
 }
 
-type Verdict = "valid" | "invalid" | "unknown";
+type ValidationResult = "valid" | "invalid" | "unknown";
 
 function validateCover(
   { history }: Builders,
   bid: Bid,
   { height, parentHash, executedHeight }: Pick<BlockHeader, "height" | "parentHash" | "executedHeight">,
-): Verdict {
+): ValidationResult {
   const { isKnown, builder } = history.at(bid.builder, executedHeight);
   const promised = history.promised(bid.builder, { parentHash, executedHeight });
   if (!isKnown || promised === undefined) return "unknown";
@@ -235,7 +235,7 @@ function isBundleInTime(bid: Bid, { height, executedHeight, keyId }: Pick<BlockH
 }
 
 /** Checks B1 to B6 for a complete body whose executed height we have reached. unknown: the state that it needs is below our snapshot (E31). */
-export function validateBid(context: Context, body: Body): Verdict {
+export function validateBid(context: Context, body: Body): ValidationResult {
   const { header, bid } = body.proposal;
   if (faultOfBid(bid, header) !== undefined) return "invalid";
   if (bid === undefined) return "valid";

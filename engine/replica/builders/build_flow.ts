@@ -25,12 +25,12 @@ import { findListed, isBranchKnown } from "../blocks/held.ts";
 import type { Context } from "../context.ts";
 import { isTooEarly } from "../epochs/before_members.ts";
 import { endAbove, endOfBlock } from "../epochs/epoch_end.ts";
-import { answersFor } from "../epochs/readiness_flow.ts";
+import { responsesFor } from "../epochs/readiness_flow.ts";
 import { createGasBudget, fitsBlockGas, leavesWorkForPasses, workBeside } from "../offer_flow.ts";
+import { selectPriority } from "../priority_flow.ts";
 import { refusalOfKeygen } from "../sealing/keygen_flow.ts";
 import { askForMissing } from "../sealing/list_flow.ts";
 import { keyIdFor, NO_KEY, needsLists, type Sealing } from "../sealing/sealing.ts";
-import { selectUrgent } from "../urgent_flow.ts";
 import { type BidChoice, chooseBid } from "./bid_flow.ts";
 import { createSolvency, type Solvency } from "./promises.ts";
 
@@ -204,7 +204,7 @@ function selectTransactions(
   const carried = context.blocks.work.carriedBy(effect.parentHash, context.blocks.execution.final.blockHash);
   // E45: a header may name a lower executed height than ours (E26), and so one below the plan that activated members.
   const isDue = (transaction: ParsedTransaction): boolean => !isTooEarly(context.application, transaction, effect);
-  const answers = answersFor(context, carried).filter(isDue);
+  const answers = responsesFor(context, carried).filter(isDue);
   const countMax = Math.min(context.config.blockTransactionsMax, BLOCK_TRANSACTIONS_MAX - lane.length - answers.length);
   const dropped: { readonly pooled: Pooled; readonly refusal: Refusal }[] = [];
   const { application } = context;
@@ -224,15 +224,15 @@ function selectTransactions(
     if (checkedCount === CHECKED_SHARE * countMax || !isDue(transaction)) return false;
     if (transaction.changesCandidates && ++memberCount > MEMBER_BLOCK_TRANSACTIONS_MAX) return false;
     checkedCount++;
-    const verdict = keygen === undefined ? solvency.check(transaction) : validateKeygen(context, transaction, keygen);
-    if (verdict === "pays") return (keygen === undefined || ++keygenCount <= KEYGEN_BLOCK_MESSAGES_MAX) && takeGas?.(transaction) !== false;
-    if (verdict === "later" || verdict === "unclear") return false;
-    dropped.push({ pooled, refusal: verdict });
+    const result = keygen === undefined ? solvency.check(transaction) : validateKeygen(context, transaction, keygen);
+    if (result === "pays") return (keygen === undefined || ++keygenCount <= KEYGEN_BLOCK_MESSAGES_MAX) && takeGas?.(transaction) !== false;
+    if (result === "later" || result === "unclear") return false;
+    dropped.push({ pooled, refusal: result });
     return false;
   }
 
   const bytesMax = Math.min(context.config.blockBytesMax, BLOCK_BODY_BYTES_MAX - bytesOf(lane) - bytesOf(answers));
-  const urgent = selectUrgent(context, { height: effect.height, countMax, bytesMax, isCarried: (hash) => carried.has(hash) });
+  const urgent = selectPriority(context, { height: effect.height, countMax, bytesMax, isCarried: (hash) => carried.has(hash) });
   const worthy = selectOpen(context, {
     urgent: urgent.map(({ transaction }) => transaction),
     bytesMax,
@@ -266,8 +266,8 @@ function isTailPaid(tail: readonly ParsedTransaction[], solvencyHere: () => Solv
   let unpaidBytes = 0;
   for (const transaction of tail) {
     if (transaction.keygen !== undefined) continue;
-    const verdict = solvency.check(transaction);
-    if (verdict !== "pays" && verdict !== "unclear") unpaidBytes += transaction.bytes.length;
+    const result = solvency.check(transaction);
+    if (result !== "pays" && result !== "unclear") unpaidBytes += transaction.bytes.length;
   }
   return unpaidBytes <= Math.max(UNPAID_TAIL_BYTES_MAX, bytesOf(tail) / UNPAID_TAIL_SHARE);
 }

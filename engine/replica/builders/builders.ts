@@ -1,8 +1,8 @@
 /** The replica's state for bids and builders. */
 
+import type { VerifyEd25519 } from "../../../types/backends.ts";
 import type { SelfBuildReason } from "../../../types/blocks/building.ts";
 import { type BlockHash, Height, type View } from "../../../types/ids.ts";
-import type { VerifyEd25519 } from "../../../types/suites.ts";
 import type { SigningDomain } from "../../../types/votes/signing.ts";
 import { AUCTION_LIMITS, type Auction, createAuction } from "../../builder/auction.ts";
 import { type BuilderCredit, createBuilderCredit } from "../../builder/credit.ts";

@@ -6,11 +6,11 @@
 import { groupChecksOf } from "../../../crypto/group.ts";
 import { hashTransaction } from "../../../crypto/hashes.ts";
 import { type ParsedTransaction, type SignatureCheck, TRANSACTION_KINDS } from "../../../types/application.ts";
+import type { VerifyEd25519 } from "../../../types/backends.ts";
 import { decodeBundle } from "../../../types/blocks/bid.ts";
 import type { Height, TransactionHash } from "../../../types/ids.ts";
 import type { ProtocolRules } from "../../../types/protocol_rules.ts";
 import type { OpenResult } from "../../../types/sealing/sealing.ts";
-import type { VerifyEd25519 } from "../../../types/suites.ts";
 import type { ParseTransaction } from "../blocks/bodies.ts";
 
 export interface OpenedBundle {

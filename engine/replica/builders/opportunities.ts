@@ -17,8 +17,8 @@ import { LATEST_RULES, type ProtocolRules } from "../../../types/protocol_rules.
 import type { Context } from "../context.ts";
 import { linkOfIndex } from "../epochs/index_mapping.ts";
 import { createGasBudget } from "../offer_flow.ts";
+import { type PriorityBlock, selectPriority } from "../priority_flow.ts";
 import { isLanePaused, keyIdAt, NO_KEY } from "../sealing/sealing.ts";
-import { selectUrgent, type UrgentBlock } from "../urgent_flow.ts";
 import { createSolvency } from "./promises.ts";
 
 /** A builder is at most this many proposals ahead of its replica. */
@@ -93,8 +93,8 @@ export function materialFor(context: Context, account: AccountId, opportunity: O
 
 /** FE6: urgent transactions come first, since a proposer refuses a bid without them. M7: it also refuses one with many
  *  that their senders' earlier transactions may leave unpaid, and those would keep all others out of the tail. */
-function tailCandidatesOf(context: Context, block: UrgentBlock): readonly ParsedTransaction[] {
-  const urgent = new Set(selectUrgent(context, block).map(({ transaction }) => transaction));
+function tailCandidatesOf(context: Context, block: PriorityBlock): readonly ParsedTransaction[] {
+  const urgent = new Set(selectPriority(context, block).map(({ transaction }) => transaction));
   const solvency = createSolvency(context, { parentHash: context.blocks.execution.final.blockHash, lane: [] });
   const ordinary = context.pool.select({
     bytesMax: [...urgent].reduce((left, { bytes }) => left - bytes.length, block.bytesMax),

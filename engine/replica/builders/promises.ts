@@ -6,9 +6,9 @@ import type { Application, CheckResult, OfferRule, ParsedTransaction, Refusal } 
 import type { BlockHash } from "../../../types/ids.ts";
 import { claimsToBeFree, FREE_NONCE_MIN } from "../../../types/sealing/key_holder.ts";
 import type { CheckPayable, PoolFees } from "../../mempool/open_pool.ts";
+import type { PriorityPool } from "../../mempool/priority_pool.ts";
 import { POOL_REFUSALS } from "../../mempool/refusals.ts";
 import type { SealedPool } from "../../mempool/sealed_pool.ts";
-import type { UrgentPool } from "../../mempool/urgent_pool.ts";
 import type { Context } from "../context.ts";
 import { offerRuleOf } from "../offer_flow.ts";
 import { keepDropped } from "../sealing/list_flow.ts";
@@ -17,7 +17,7 @@ const OK: CheckResult = { ok: true };
 /** Key generation messages pay no fee, but there is no sealing key without them, so they are evicted last. */
 const KEYGEN_CLASS = Number.MAX_SAFE_INTEGER;
 /** FE6, MK41: no offer evicts an urgent or a free transaction. */
-const URGENT_CLASS = KEYGEN_CLASS - 1;
+const PRIORITY_CLASS = KEYGEN_CLASS - 1;
 /** More than any balance, and well below the ledger's 128-bit limit. */
 const PROMISED_MAX = 1n << 127n;
 
@@ -25,14 +25,14 @@ const PROMISED_MAX = 1n << 127n;
 export function openPoolFees(
   application: Application,
   sealedPool: () => SealedPool | undefined,
-  urgent: Pick<UrgentPool, "isProtected">,
+  urgent: Pick<PriorityPool, "isProtected">,
 ): PoolFees {
   return {
     feeOf: (transaction) => application.query("fees", transaction).fee,
     offerOf: (transaction) => application.query("fees", transaction).offered,
     classOf(transaction, promised) {
       if (transaction.keygen !== undefined) return KEYGEN_CLASS;
-      if (urgent.isProtected(transaction) || claimsToBeFree(transaction)) return URGENT_CLASS;
+      if (urgent.isProtected(transaction) || claimsToBeFree(transaction)) return PRIORITY_CLASS;
       const fees = application.query("fees", transaction);
       const fee = fees.atFloors ?? fees.fee;
       const multiple = fee > 1n ? promised / fee : promised;
@@ -150,9 +150,9 @@ export function createSolvency(
     return sum;
   }
 
-  function defer<Verdict extends "later" | "unclear">(sender: string, verdict: Verdict): Verdict {
+  function defer<ValidationResult extends "later" | "unclear">(sender: string, result: ValidationResult): ValidationResult {
     deferredSenders.add(sender);
-    return verdict;
+    return result;
   }
 
   for (const transaction of block.lane) put(transaction);

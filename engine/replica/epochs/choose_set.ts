@@ -28,7 +28,7 @@ export interface Choice {
   /** E44: the epoch has to end even if no validator changes. */
   readonly isEndDue?: boolean;
   /** E43: only removes slashed members. */
-  readonly isConvictedOnly?: boolean;
+  readonly isSlashedOnly?: boolean;
 }
 
 /** Validators of a void selection, by their Ed25519 keys. */
@@ -67,7 +67,7 @@ export function chooseValidators(choice: Choice): readonly Validator[] | undefin
 function chooseByWorth(choice: Choice, worth: ReadonlyMap<AccountId, number>): readonly Validator[] | undefined {
   const { present } = choice;
   let chosen = present;
-  const waiting = new Set(changesOf(choice).filter(({ rank }) => choice.isConvictedOnly !== true || rank === 0));
+  const waiting = new Set(changesOf(choice).filter(({ rank }) => choice.isSlashedOnly !== true || rank === 0));
   function take(...changes: readonly Change[]): boolean {
     const next = changes.reduce((before, change) => change.apply(before), chosen);
     const isWeaker = changes.some(({ type }) => type === "absence") && faultsOf(next.length) < faultsOf(present.length);

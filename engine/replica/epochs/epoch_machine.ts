@@ -185,7 +185,7 @@ export function createEpochMachine(options: {
     if (rules2 === undefined) return;
     const ready = new Set(newcomers.filter((key) => isExcused || !silent.has(key)));
     selectSetIfDue(block, { ready, silent: new Set([...(selection.down ?? []), ...down]) });
-    if (state.selection === undefined && isUnproven) enter({ ...state, selection: removalOfConvicted(set, block, parameters()) });
+    if (state.selection === undefined && isUnproven) enter({ ...state, selection: removalOfSlashed(set, block, parameters()) });
   }
 
   /** E1: selects the next validator set if a change is requested and due. */
@@ -266,7 +266,7 @@ export function createEpochMachine(options: {
 
 /** E43: a selection that only removes slashed members. Validators that take their turns to lead (E23) count as ready in it, so nobody
  *  shields a slashed member by withholding a proof. Undefined if nobody can be removed, or if those validators are no quorum. */
-function removalOfConvicted(
+function removalOfSlashed(
   set: ValidatorSet,
   { header: { timeMs }, members }: EpochBlock,
   parameters: MembersParameters,
@@ -284,7 +284,7 @@ function removalOfConvicted(
     absent: new Map(),
     parameters,
     observed,
-    isConvictedOnly: true,
+    isSlashedOnly: true,
   });
   if (validators === undefined) return undefined;
   const nextSet: ValidatorSet = { epoch: Epoch.next(set.epoch), validators };

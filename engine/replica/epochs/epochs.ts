@@ -8,7 +8,7 @@ import type { BoundaryProof } from "../../../types/blocks/boundary.ts";
 import { bytesEqual } from "../../../types/bytes.ts";
 import { type BoundedMap, createBoundedMap } from "../../../types/collections/bounded_map.ts";
 import { type ChainId, type Epoch, type StoreId, type TransactionHash, ValidatorIndex, View } from "../../../types/ids.ts";
-import type { Accusation } from "../../../types/members/member_report.ts";
+import type { ViolationReport } from "../../../types/members/member_report.ts";
 import { ANY_STORE } from "../../../types/members/members.ts";
 import type { PeerKey } from "../../../types/sender.ts";
 import { domainOf } from "../../../types/votes/signing.ts";
@@ -40,7 +40,7 @@ export interface EpochOptions {
   /** Undefined: the node has no validator's keys. */
   readonly own: OwnKeys | undefined;
   /** E21: the evidence in our store. */
-  readonly accusations?: readonly Accusation[] | undefined;
+  readonly violationReports?: readonly ViolationReport[] | undefined;
 }
 
 export interface Epochs extends EpochOptions {
@@ -103,11 +103,11 @@ export function isNewlyNamed({ self, validators, start }: EpochMembership): bool
   return memberBindingOf(validators.set.validators[self] as Validator).store !== ANY_STORE;
 }
 
-export type Suites = Pick<EvidenceContext, "bls" | "verifyEd25519">;
+export type CryptoBackends = Pick<EvidenceContext, "bls" | "verifyEd25519">;
 
-export interface Reports extends Suites {
+export interface Reports extends CryptoBackends {
   /** Our own evidence, by the accused key, until the next block is executed. */
-  readonly found: Map<string | undefined, Accusation>;
+  readonly found: Map<string | undefined, ViolationReport>;
   /** The epoch in which each key last reported invalid evidence. */
   readonly liars: BoundedMap<string, Epoch>;
 }

@@ -9,12 +9,12 @@ import type { BoundaryProof } from "../../../types/blocks/boundary.ts";
 import { createBoundedMap } from "../../../types/collections/bounded_map.ts";
 import { Epoch } from "../../../types/ids.ts";
 import {
-  type Accusation,
   BLOCK_REPORTS_MAX,
   type Report,
   type ReportContent,
   reportCodec,
   reportSigningBytes,
+  type ViolationReport,
 } from "../../../types/members/member_report.ts";
 import { ANY_STORE, MEMBERS_MAX } from "../../../types/members/members.ts";
 import { type Evidence, offenceOf } from "../../../types/votes/evidence.ts";
@@ -23,7 +23,7 @@ import type { ValidatorSet } from "../../../types/votes/validator_set.ts";
 import type { Carried } from "../blocks/pending_work.ts";
 import { armTimer, type Context } from "../context.ts";
 import { isBeforeMembers, refusalBeforeMembers } from "./before_members.ts";
-import type { Reports, Suites } from "./epochs.ts";
+import type { CryptoBackends, Reports } from "./epochs.ts";
 
 const NOT_TAKEN: Refusal = {
   code: "reportVoid",
@@ -31,16 +31,16 @@ const NOT_TAKEN: Refusal = {
   advice: "The report is of no validator, proves nothing, or waits already. Validators report by themselves; nothing is to be sent again.",
 };
 
-export function createReports({ bls, verifyEd25519 }: Suites, stored: readonly Accusation[]): Reports {
+export function createReports({ bls, verifyEd25519 }: CryptoBackends, stored: readonly ViolationReport[]): Reports {
   return { bls, verifyEd25519, found: new Map(stored.map((each) => [accusedBy(each), each])), liars: createBoundedMap(MEMBERS_MAX) };
 }
 
 /** Evidence in the store, which the process may not have reported before it ended. */
-export function storedAccusations(
+export function storedViolationReports(
   store: { evidence(): readonly Evidence[]; boundary(epoch: Epoch): BoundaryProof | undefined },
   genesis: ValidatorSet,
-): readonly Accusation[] {
-  return store.evidence().flatMap((evidence): Accusation[] => {
+): readonly ViolationReport[] {
+  return store.evidence().flatMap((evidence): ViolationReport[] => {
     const { epoch } = offenceOf(evidence);
     const set = epoch <= genesis.epoch ? genesis : store.boundary(Epoch.of(epoch - 1))?.nextSet;
     return set === undefined ? [] : [{ type: "accusation", evidence, set }];
@@ -49,8 +49,8 @@ export function storedAccusations(
 
 /** R12: consensus has found it, in the present epoch. */
 export function noteEvidence({ epochs, epochContext }: Context, evidence: Evidence): void {
-  const accusation: Accusation = { type: "accusation", evidence, set: epochContext.validators.set };
-  epochs?.reports.found.set(accusedBy(accusation), accusation);
+  const violationReport: ViolationReport = { type: "accusation", evidence, set: epochContext.validators.set };
+  epochs?.reports.found.set(accusedBy(violationReport), violationReport);
 }
 
 /** Undefined: it is kept until it is ordered. */
@@ -89,7 +89,7 @@ export function advanceReports(context: Context, { isInStep }: { readonly isInSt
   if (epochs === undefined || isBeforeMembers(application, application.height)) return;
   const { answers, reports, own } = epochs;
   for (const [hash, waiting] of answers) if (waiting.evidence !== undefined && !application.check(waiting).ok) answers.delete(hash);
-  for (const accusation of reports.found.values()) send(context, accusation);
+  for (const violationReport of reports.found.values()) send(context, violationReport);
   reports.found.clear();
   const member = application
     .query("candidates")
@@ -117,4 +117,5 @@ function isHeld({ epochs }: Context, wanted: Omit<Report, "signature">): boolean
   return [...(epochs?.answers.values() ?? [])].some(({ evidence }) => evidence !== undefined && subjectOf(evidence) === subjectOf(wanted));
 }
 
-const accusedBy = ({ evidence, set }: Accusation): string | undefined => set.validators[offenceOf(evidence).validator]?.ed25519PublicKey;
+const accusedBy = ({ evidence, set }: ViolationReport): string | undefined =>
+  set.validators[offenceOf(evidence).validator]?.ed25519PublicKey;

@@ -6,7 +6,7 @@ import type { ParsedTransaction, Refusal } from "../../../types/application.ts";
 import type { TransactionHash, ValidatorIndex } from "../../../types/ids.ts";
 import type { SignedKeygenMessage } from "../../../types/sealing/keygen.ts";
 import { SEALED_REFUSALS } from "../../mempool/refusals.ts";
-import type { KeygenVerdict } from "../../sealing/keygen/interface.ts";
+import type { KeygenResult } from "../../sealing/keygen/interface.ts";
 import { armTimer, type Context } from "../context.ts";
 import { keepDropped } from "./list_flow.ts";
 
@@ -44,12 +44,12 @@ export function dropReplacedKey(context: Context): void {
 /** Changes nothing; undefined says that the message may count. */
 export function findKeygenError({ sealing }: Context, message: SignedKeygenMessage): Refusal | undefined {
   if (sealing === undefined) return refusalFor("keygenOff");
-  const verdict = sealing.keygen.check(message);
-  if (verdict === "counted") return undefined;
+  const result = sealing.keygen.check(message);
+  if (result === "counted") return undefined;
   // Responses to complaints follow the deals, so an early one may still count; a late one never will.
   const isEarly =
-    verdict === "wrongPhase" && message.author === undefined && sealing.keygen.live === undefined && message.message.body.kind !== "deal";
-  return isEarly ? undefined : refusalFor(verdict);
+    result === "wrongPhase" && message.author === undefined && sealing.keygen.live === undefined && message.message.body.kind !== "deal";
+  return isEarly ? undefined : refusalFor(result);
 }
 
 /** Undefined if the message is pooled. A message for a phase that we have not reached yet waits. */
@@ -63,11 +63,11 @@ export function mayCountLater({ sealing, epochs }: Context, signed: SignedKeygen
   const { author, message } = signed;
   if (author === undefined || sealing === undefined || epochs === undefined) return false;
   const { validators: present, next } = epochs.machine;
-  if (message.epoch !== present.set.epoch + 1 || !EARLY_VERDICTS.has(sealing.keygen.check(signed))) return false;
+  if (message.epoch !== present.set.epoch + 1 || !EARLY_RESULTS.has(sealing.keygen.check(signed))) return false;
   return [...present.set.validators, ...(next?.set.validators ?? [])].some(({ ed25519PublicKey }) => ed25519PublicKey === author.key);
 }
 
-const EARLY_VERDICTS: ReadonlySet<KeygenVerdict> = new Set(["wrongSession", "wrongRound", "wrongPhase"]);
+const EARLY_RESULTS: ReadonlySet<KeygenResult> = new Set(["wrongSession", "wrongRound", "wrongPhase"]);
 
 /** Keeps an early message outside the pool, where it would look like pending work. */
 export function keepIfEarly(context: Context, transaction: ParsedTransaction): void {

@@ -9,6 +9,7 @@
 import type { ConsensusEffect } from "../../../consensus/interface.ts";
 import type { ParsedTransaction } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
+import type { VerifyEd25519 } from "../../../types/backends.ts";
 import type { BlockHeader } from "../../../types/blocks/block.ts";
 import { fromHex } from "../../../types/bytes.ts";
 import type { Sequence } from "../../../types/collections/sequence.ts";
@@ -17,31 +18,30 @@ import { UNOPENED_BLOCKS_MAX } from "../../../types/limits.ts";
 import type { Changes } from "../../../types/revisions.ts";
 import { entryOf, isSameEntry, type ListEntry } from "../../../types/sealing/envelope.ts";
 import { type InclusionList, listSigningBytes } from "../../../types/sealing/inclusion_list.ts";
-import type { KeyId, SealingSuite } from "../../../types/sealing/sealing.ts";
+import type { KeyId, SealingBackend } from "../../../types/sealing/sealing.ts";
 import type { PeerKey } from "../../../types/sender.ts";
-import type { VerifyEd25519 } from "../../../types/suites.ts";
 import type { SigningDomain } from "../../../types/votes/signing.ts";
 import type { ValidatorSetContext } from "../../../types/votes/validator_set.ts";
 import { createListedStore, type ListedStore } from "../../mempool/listed_store.ts";
 import type { OpenPoolLimits } from "../../mempool/open_pool.ts";
 import { createSealedPool, type SealedPool } from "../../mempool/sealed_pool.ts";
+import { createDecryptions } from "../../sealing/decryption/decryptions.ts";
+import type { DecryptionConfig, Decryptions } from "../../sealing/decryption/interface.ts";
 import { createInclusionKeeper, type InclusionKeeper, validateLists } from "../../sealing/inclusion_lists.ts";
 import type { Keygen } from "../../sealing/keygen/interface.ts";
-import type { OpeningConfig, Openings } from "../../sealing/opening/interface.ts";
-import { createOpenings } from "../../sealing/opening/openings.ts";
 import type { Body } from "../blocks/bodies.ts";
 import type { StoredShares } from "../interface.ts";
 import { createLanes, type LaneBlock, type Lanes } from "./lanes.ts";
 
 export interface SealingConfig {
   readonly pool: OpenPoolLimits;
-  readonly opening: OpeningConfig;
+  readonly opening: DecryptionConfig;
   /** A validator that sees something new sends a newer list at most this often, in ms. */
   readonly listIntervalMs: number;
 }
 
 export interface SealingOptions {
-  readonly suite: SealingSuite;
+  readonly suite: SealingBackend;
   /** Its state is at the final head, as `recoverReplica` leaves it. */
   readonly keygen: Keygen;
   /** Ed25519 by our validator key, 64 bytes, for inclusion lists; undefined for an observer. */
@@ -70,7 +70,7 @@ export interface Sealing extends SealingOptions {
   /** The last request to each list's author, until it is repeated. */
   readonly asked: Map<ValidatorIndex, AskedEntries>;
   readonly lanes: Lanes;
-  readonly openings: Openings;
+  readonly openings: Decryptions;
   /** Peers at the other end of direct links, as far as they have spoken. */
   readonly links: Map<ValidatorIndex, PeerKey>;
   readonly verifyList: (list: InclusionList) => boolean;
@@ -91,9 +91,9 @@ export interface Sealing extends SealingOptions {
   /** Our shares of blocks that are not executed, as the store gave them back, until their blocks are held. */
   readonly storedShares: Map<BlockHash, Uint8Array>;
   /** When the timer of the openings fires, if it is armed. */
-  openingDueMs: number | undefined;
+  decryptionDueMs: number | undefined;
   /** A block was opened in this step: final ones may be executable now. */
-  isNewOpening: boolean;
+  isNewDecryption: boolean;
   /** A view was entered in this step. */
   isNewEntry: boolean;
   /** Key generation messages that wait in the open pool, by validator. */
@@ -127,8 +127,8 @@ export function createSealing(
     triedAt: 0,
     unheld: new Set(),
     storedShares: new Map(options.shares.map(({ blockHash, shares }) => [blockHash, shares])),
-    openingDueMs: undefined,
-    isNewOpening: false,
+    decryptionDueMs: undefined,
+    isNewDecryption: false,
     isNewEntry: false,
     keygenWaiting: new Map(),
     earlyMessages: new Map(),
@@ -159,7 +159,7 @@ function activePartOf(
     inclusion: createInclusionKeeper({ epoch, validatorCount, self, view: View.ZERO }),
     listed: createListedStore({ validatorCount, createRoom }),
     asked: new Map<ValidatorIndex, AskedEntries>(),
-    openings: createOpenings({ suite, self, validatorCount, config: config.opening }),
+    openings: createDecryptions({ suite, self, validatorCount, config: config.opening }),
     links: new Map<ValidatorIndex, PeerKey>(),
     verifyList: (list: InclusionList) => {
       const key = members[list.validator]?.ed25519PublicKey;

@@ -5,10 +5,10 @@
 import { isFinalityProven } from "../../../consensus/certificate_check.ts";
 import { extendBoundariesHash, nextSetOf } from "../../../crypto/boundary.ts";
 import { hashHeader } from "../../../crypto/hashes.ts";
+import type { BlsBackend } from "../../../types/backends.ts";
 import type { BoundaryProof } from "../../../types/blocks/boundary.ts";
 import { type BlockHash, type ChainId, Epoch, type Height } from "../../../types/ids.ts";
 import type { PeerKey } from "../../../types/sender.ts";
-import type { BlsSuite } from "../../../types/suites.ts";
 import { domainOf } from "../../../types/votes/signing.ts";
 import type { ValidatorSetContext } from "../../../types/votes/validator_set.ts";
 import type { Certificate } from "../../../types/votes/vote.ts";
@@ -45,7 +45,7 @@ export interface FollowedSets {
 /** What certificates are checked with. */
 export interface SetsOptions {
   readonly chainId: ChainId;
-  readonly bls: BlsSuite;
+  readonly bls: BlsBackend;
   readonly own: ReachedSet;
   readonly checkpoint: Checkpoint | undefined;
 }

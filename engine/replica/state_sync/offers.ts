@@ -34,14 +34,14 @@ type Offered = Extract<SyncResponse, { readonly type: "snapshot" }>;
 /** Returns undefined if the offer proves nothing. */
 export function validateOffer({ headers, certificate, manifest: pieces }: Offered, rules: OfferRules): Offer | undefined {
   const [naming] = headers;
-  const [keygen, ...manifestPieces] = pieces;
+  const [keygen, ...manifestChunks] = pieces;
   if (naming === undefined || certificate === undefined || keygen?.length !== 32) return undefined;
   const { executedHeight: height, executedRoot: root, parentHash: last } = naming;
   const { ballot } = certificate;
   const page = validatePage(headers, ballot.blockHash);
   if (page === undefined || !isCommon(height, rules.commonHeightsApart) || height >= naming.height) return undefined;
   if (ballot.height !== headers.at(-1)?.height || !rules.isFinalityProven(certificate)) return undefined;
-  const manifest = concatBytes(manifestPieces);
+  const manifest = concatBytes(manifestChunks);
   const plan = rules.planOf(manifest, root);
   if (plan === undefined) return undefined;
   return {

@@ -19,10 +19,10 @@ import type {
   Keygen,
   KeygenBlock,
   KeygenOptions,
+  KeygenResult,
   KeygenSelf,
   KeygenStatus,
   KeygenValidator,
-  KeygenVerdict,
   LiveSealingKey,
   Sharing,
 } from "./interface.ts";
@@ -105,22 +105,22 @@ class KeyCustody implements Keygen, Custody {
     return phase === "answering" ? missing : [];
   }
 
-  apply(block: KeygenBlock): readonly KeygenVerdict[] {
+  apply(block: KeygenBlock): readonly KeygenResult[] {
     const handover = this.#handover;
     // The current shares only have to open what is already ordered, so not even KG8 suspends them.
     if (handover?.keygen.live !== undefined) return block.messages.map(() => "wrongPhase");
     const { live } = this.#present;
-    const verdicts = this.#present.apply(block);
+    const results = this.#present.apply(block);
     if (handover !== undefined || live === undefined || live !== this.#present.live) this.#encoded = undefined;
-    if (handover === undefined) return verdicts;
+    if (handover === undefined) return results;
     const { keygen } = handover;
     const { phase } = keygen.status;
     const handed = keygen.apply({ ...block, rules: 2 });
     if (keygen.status.phase !== phase) handover.sinceMs = block.timeMs;
-    return block.messages.map(({ author }, at) => (author === undefined ? verdicts : handed)[at] as KeygenVerdict);
+    return block.messages.map(({ author }, at) => (author === undefined ? results : handed)[at] as KeygenResult);
   }
 
-  check(signed: SignedKeygenMessage): KeygenVerdict {
+  check(signed: SignedKeygenMessage): KeygenResult {
     return (signed.author === undefined ? this.#present : this.#handover?.keygen)?.check(signed) ?? "wrongSession";
   }
 

@@ -6,7 +6,7 @@ import { keyIdOf } from "../../../crypto/sealing/key_id.ts";
 import { assert } from "../../../types/assert.ts";
 import { concatBytes } from "../../../types/bytes.ts";
 import type { ValidatorIndex } from "../../../types/ids.ts";
-import type { SealingKey, SealingSuite } from "../../../types/sealing/sealing.ts";
+import type { SealingBackend, SealingKey } from "../../../types/sealing/sealing.ts";
 import { TAGS } from "../../../types/votes/signing.ts";
 
 export type DealtKey =
@@ -15,7 +15,7 @@ export type DealtKey =
 
 /** The same seed deals the same key. */
 export function dealtKey(given: {
-  readonly suite: SealingSuite;
+  readonly suite: SealingBackend;
   /** At least 32 bytes. */
   readonly seed: Uint8Array;
   readonly validatorCount: number;

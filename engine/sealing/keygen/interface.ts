@@ -2,11 +2,11 @@
  *  validator and observer has the same state. Created by `createKeygen` (keygen.ts). It uses no clock and no randomness. */
 
 import type { SignatureCheck } from "../../../types/application.ts";
+import type { VerifyEd25519 } from "../../../types/backends.ts";
 import type { Epoch, Height, TimestampMs, ValidatorIndex } from "../../../types/ids.ts";
 import type { ProtocolRules } from "../../../types/protocol_rules.ts";
 import type { SignedKeygenMessage } from "../../../types/sealing/keygen.ts";
-import type { KeyId, SealingKey, SealingSuite } from "../../../types/sealing/sealing.ts";
-import type { VerifyEd25519 } from "../../../types/suites.ts";
+import type { KeyId, SealingBackend, SealingKey } from "../../../types/sealing/sealing.ts";
 import type { SigningDomain } from "../../../types/votes/signing.ts";
 import type { ValidatorSetContext } from "../../../types/votes/validator_set.ts";
 
@@ -39,7 +39,7 @@ export interface KeygenSelf {
 }
 
 export interface KeygenOptions {
-  readonly suite: SealingSuite;
+  readonly suite: SealingBackend;
   readonly verify: VerifyEd25519;
   readonly domain: SigningDomain;
   /** Those who will hold shares of the new key, by validator index. */
@@ -58,7 +58,7 @@ export interface KeygenOptions {
 
 /** The result of processing a message. Only `counted` changes the round, with these exceptions: `badDeal` and `badReveal` bar the dealer,
  *  and `groundless` uses up the complainer's answer (complaints before the groundless one stand). */
-export type KeygenVerdict =
+export type KeygenResult =
   | "counted"
   | "wrongSession"
   | "wrongRound"
@@ -120,10 +120,10 @@ export interface KeygenStatus {
 
 export interface Keygen {
   /** Applies the next final block, even one without messages, since its timestamp advances the phases. Returns a verdict per message. */
-  apply(block: KeygenBlock): readonly KeygenVerdict[];
+  apply(block: KeygenBlock): readonly KeygenResult[];
   /** Would the message count in the next block? A cheap check for mempools: it skips the signature and the content of deals and
    *  complaints. */
-  check(message: SignedKeygenMessage): KeygenVerdict;
+  check(message: SignedKeygenMessage): KeygenResult;
   /** The signature to verify before a message is accepted or relayed; undefined for an unknown validator or session. */
   signatureCheckOf(message: SignedKeygenMessage): SignatureCheck | undefined;
   /** Our message that is not final yet, with its encoding: the same bytes each time until it is final or the phase is over. */

@@ -35,8 +35,8 @@ import {
   type Keygen,
   type KeygenBlock,
   type KeygenOptions,
+  type KeygenResult,
   type KeygenStatus,
-  type KeygenVerdict,
   type LiveSealingKey,
 } from "./interface.ts";
 import { createOwnPart, type DueMessage, type OwnPart } from "./own.ts";
@@ -122,19 +122,19 @@ class ChainKeygen implements Keygen {
     return true;
   }
 
-  apply({ height, timeMs, rules, messages }: KeygenBlock): readonly KeygenVerdict[] {
+  apply({ height, timeMs, rules, messages }: KeygenBlock): readonly KeygenResult[] {
     assert(this.#height === undefined || height > this.#height, "final blocks come in order, each once");
     this.#height = height;
-    const verdicts = messages.map((message, at) => {
+    const results = messages.map((message, at) => {
       if (at >= KEYGEN_BLOCK_MESSAGES_MAX) return "overLimit";
       return this.#take(rules === 1 ? withoutReveal(message) : message, timeMs);
     });
     this.#endPhase({ height, timeMs, rules });
-    return verdicts;
+    return results;
   }
 
   /** The cheap checks of KG1. */
-  check({ message, author }: SignedKeygenMessage): KeygenVerdict {
+  check({ message, author }: SignedKeygenMessage): KeygenResult {
     const { phase, round, deals, barred, answered } = this.#state;
     const { validator, body } = message;
     const { handover, domain } = this.#session.options;
@@ -169,9 +169,9 @@ class ChainKeygen implements Keygen {
   }
 
   /** Validates a message in full and applies it (KG1). */
-  #take(signed: SignedKeygenMessage, timeMs: TimestampMs): KeygenVerdict {
-    const verdict = this.check(signed);
-    if (verdict !== "counted") return verdict;
+  #take(signed: SignedKeygenMessage, timeMs: TimestampMs): KeygenResult {
+    const result = this.check(signed);
+    if (result !== "counted") return result;
     const signature = this.signatureCheckOf(signed);
     assert(signature !== undefined, "a message that may count has an author");
     if (!this.#session.options.verify(signature.publicKey, signature.message, signature.signature)) return "badSignature";
@@ -180,16 +180,16 @@ class ChainKeygen implements Keygen {
       case "deal":
         return this.#takeDeal(validator, body.deal, timeMs);
       case "ack":
-        return this.#takeAnswer(validator, []);
+        return this.#takeResponse(validator, []);
       case "complaint":
-        return this.#takeAnswer(validator, body.complaints);
+        return this.#takeResponse(validator, body.complaints);
       case "reveal":
         return this.#takeReveal(validator, body.shares);
     }
   }
 
   /** Accepts a valid deal, or bars its dealer (KG4, KG6). */
-  #takeDeal(dealer: ValidatorIndex, deal: KeyDeal, timeMs: TimestampMs): KeygenVerdict {
+  #takeDeal(dealer: ValidatorIndex, deal: KeyDeal, timeMs: TimestampMs): KeygenResult {
     const state = this.#state;
     if (!this.#session.isDealGood({ round: state.round, validator: dealer }, deal)) {
       this.#state = { ...state, barred: withIndex(state.barred, dealer) };
@@ -201,7 +201,7 @@ class ChainKeygen implements Keygen {
   }
 
   /** Accepts correctly revealed shares, or bars their dealer (KG7). */
-  #takeReveal(dealer: ValidatorIndex, shares: readonly RevealedShare[]): KeygenVerdict {
+  #takeReveal(dealer: ValidatorIndex, shares: readonly RevealedShare[]): KeygenResult {
     const state = this.#state;
     const { silent } = state;
     const revealed = shares.map(({ share }) => share);
@@ -217,19 +217,19 @@ class ChainKeygen implements Keygen {
   }
 
   /** Records an answer and bars the dealers that its complaints prove wrong (KG4). */
-  #takeAnswer(recipient: ValidatorIndex, complaints: readonly KeyComplaint[]): KeygenVerdict {
+  #takeResponse(recipient: ValidatorIndex, complaints: readonly KeyComplaint[]): KeygenResult {
     let { barred } = this.#state;
-    let verdict: KeygenVerdict = "counted";
+    let result: KeygenResult = "counted";
     for (const complaint of complaints) {
       if (barred.includes(complaint.dealer)) continue;
       if (!this.#isProven(recipient, complaint)) {
-        verdict = "groundless";
+        result = "groundless";
         break;
       }
       barred = withIndex(barred, complaint.dealer);
     }
     this.#state = { ...this.#state, barred, answered: withIndex(this.#state.answered, recipient) };
-    return verdict;
+    return result;
   }
 
   #isProven(recipient: ValidatorIndex, { dealer, disclosure }: KeyComplaint): boolean {
@@ -261,7 +261,7 @@ class ChainKeygen implements Keygen {
         if (options.handover?.newcomers.some((index) => !state.answered.includes(index)) === true) return;
         const count = state.answered.length;
         const isComplete = count === validatorKeys.length;
-        if (isComplete || (count >= options.threshold && hasWindowPassed)) this.#closeAnswers(block);
+        if (isComplete || (count >= options.threshold && hasWindowPassed)) this.#closeResponses(block);
         return;
       }
       case "revealing": {
@@ -277,7 +277,7 @@ class ChainKeygen implements Keygen {
   }
 
   /** Ends the answering phase. A validator that did not answer may have received no valid share (KG7). */
-  #closeAnswers(block: EndOfBlock): void {
+  #closeResponses(block: EndOfBlock): void {
     const state = this.#state;
     const { validatorKeys, dealsNeeded } = this.#session;
     const silent = block.rules === 1 ? [] : indicesOf(validatorKeys.length, (index) => !state.answered.includes(index));

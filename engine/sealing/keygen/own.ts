@@ -12,7 +12,7 @@ import {
   type SignedKeygenMessage,
   signedKeygenMessageCodec,
 } from "../../../types/sealing/keygen.ts";
-import type { KeyDeal, SealingSuite } from "../../../types/sealing/sealing.ts";
+import type { KeyDeal, SealingBackend } from "../../../types/sealing/sealing.ts";
 import type { KeygenSelf } from "./interface.ts";
 import type { KeygenSession } from "./session.ts";
 import { type DealEntry, type KeygenState, unrevealedDeals } from "./state.ts";
@@ -50,7 +50,7 @@ export function createOwnPart(session: KeygenSession, self: KeygenSelf): OwnPart
   }
 
   /** The deterministic inputs of our deal for a round. */
-  function dealtFrom(dealtRound: number, dealer: ValidatorIndex): Parameters<SealingSuite["deal"]>[0] {
+  function dealtFrom(dealtRound: number, dealer: ValidatorIndex): Parameters<SealingBackend["deal"]>[0] {
     const constant = session.previousKey === undefined ? undefined : self.holder?.secretShare;
     return { seed: sealingSecretKey, constant, threshold, recipients: session.recipients, context: contextOf(dealtRound, dealer) };
   }
@@ -62,7 +62,7 @@ export function createOwnPart(session: KeygenSession, self: KeygenSelf): OwnPart
 
   /** Complains about every deal of the round that gave us no valid share. Dealers barred in the meantime are included, so that the bytes
    *  stay the same. */
-  function answerBody({ dealtRound, deals }: KeygenState, recipient: ValidatorIndex): KeygenBody {
+  function responseBody({ dealtRound, deals }: KeygenState, recipient: ValidatorIndex): KeygenBody {
     const bad = deals
       .filter((entry) => receive(dealtRound, entry, recipient) === undefined)
       .sort((left, right) => left.dealer - right.dealer);
@@ -103,7 +103,7 @@ export function createOwnPart(session: KeygenSession, self: KeygenSelf): OwnPart
 
   function bodyFor(state: KeygenState, author: ValidatorIndex): KeygenBody {
     if (state.phase === "dealing") return { kind: "deal", deal: suite.deal(dealtFrom(state.round, author)) };
-    return state.phase === "answering" ? answerBody(state, author) : revealBody(state, author);
+    return state.phase === "answering" ? responseBody(state, author) : revealBody(state, author);
   }
 
   return {

@@ -6,10 +6,10 @@ import { ClientError, orThrow } from "../../../client/modules/errors.ts";
 import type { ModuleClient, OperationOptions, Receipt } from "../../../client/modules/interface.ts";
 import type { CallRoute } from "../../../client/route_caller.ts";
 import type { blobs } from "../api.ts";
+import type { ChunkTree } from "../crypto/chunk_tree.ts";
 import { type ErasureCode, encodeBlob } from "../crypto/coding.ts";
-import type { PieceTree } from "../crypto/piece_tree.ts";
 import { type Announcement, announcementIn, decodeCertificate } from "../wire/announcement.ts";
-import { DATA_PIECES, PIECES_MAX, VALIDATORS_MIN } from "../wire/layout.ts";
+import { CHUNKS_MAX, DATA_CHUNKS, VALIDATORS_MIN } from "../wire/layout.ts";
 import { putRoute } from "../wire/routes.ts";
 import { requestPieces } from "./requests.ts";
 
@@ -28,7 +28,7 @@ export interface Writer {
 interface Announced {
   readonly name: string;
   readonly size: number;
-  readonly tree: PieceTree;
+  readonly tree: ChunkTree;
   readonly receipt: Receipt;
   readonly certifyMs: number;
 }
@@ -66,7 +66,7 @@ async function announce(writer: Writer, { name, data }: { name: string; data: Ui
   const { client, raw, code } = writer;
   for (let count = 1; ; count++) {
     const { value: status } = orThrow(await raw.status({}, { signal: options.signal }), { what: WHAT, type: "notSent" });
-    if (status === undefined || status.pieces <= DATA_PIECES || status.pieces > PIECES_MAX) {
+    if (status === undefined || status.pieces <= DATA_CHUNKS || status.pieces > CHUNKS_MAX) {
       const advice = `Blobs need at least ${VALIDATORS_MIN} validators. Send the data as an entry of the namespace instead.`;
       throw new ClientError(`${WHAT} (tooFewValidators). ${advice}`, { type: "notSent", reason: "tooFewValidators", advice });
     }

@@ -4,7 +4,7 @@ import { type Answer, malformed } from "../../../client/http.ts";
 import type { CallRoute } from "../../../client/route_caller.ts";
 import { decodeRuns, isSampleOf } from "../crypto/runs.ts";
 import type { Announcement } from "../wire/announcement.ts";
-import { pieceBytesOf, sampleCountOf } from "../wire/layout.ts";
+import { chunkBytesOf, sampleCountOf } from "../wire/layout.ts";
 import { sampleRoute } from "../wire/routes.ts";
 
 /** One piece that a node has sent. */
@@ -48,7 +48,7 @@ export async function askSamples(
   { blob, indices }: Omit<Sampling, "bytes">,
   { onSample, signal }: SampleOptions,
 ): Promise<Answer<Sampling>> {
-  const bytesMax = indices.length * (pieceBytesOf(blob.size) + OVERHEAD_BYTES_MAX);
+  const bytesMax = indices.length * (chunkBytesOf(blob.size) + OVERHEAD_BYTES_MAX);
   const answer = await call(sampleRoute, { number: blob.number, indices: indices.join(",") }, { bytesMax, read: asBytes, signal });
   if (!answer.ok) return answer;
   const runs = decodeRuns(blob, answer.value) ?? [];

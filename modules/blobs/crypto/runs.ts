@@ -2,16 +2,16 @@
 
 import { concatBytes } from "../../../types/bytes.ts";
 import { VALIDATORS_MAX } from "../../../types/limits.ts";
-import { type Commitment, DATA_PIECES, PIECE_BYTES_MAX, PIECES_MAX, pieceBytesOf } from "../wire/layout.ts";
-import { type PieceTree, proofBytesOf, provenTreeOf, type Run, type Shape } from "./piece_tree.ts";
+import { CHUNK_BYTES_MAX, CHUNKS_MAX, type Commitment, chunkBytesOf, DATA_CHUNKS } from "../wire/layout.ts";
+import { type ChunkTree, proofBytesOf, provenTreeOf, type Run, type Shape } from "./chunk_tree.ts";
 
 const HEAD_BYTES = 4;
 const PROOF_BYTES_MAX = 2 * 12 * 32;
 /** In one message: more than a node has peers. */
 const RUNS_MAX = 4 * VALIDATORS_MAX;
-export const RUNS_BYTES_MAX = PIECES_MAX * PIECE_BYTES_MAX + RUNS_MAX * (HEAD_BYTES + PROOF_BYTES_MAX);
+export const RUNS_BYTES_MAX = CHUNKS_MAX * CHUNK_BYTES_MAX + RUNS_MAX * (HEAD_BYTES + PROOF_BYTES_MAX);
 /** Of a response of the routes that read. */
-export const SERVED_BYTES_MAX = DATA_PIECES * PIECE_BYTES_MAX + RUNS_MAX * (HEAD_BYTES + PROOF_BYTES_MAX);
+export const SERVED_BYTES_MAX = DATA_CHUNKS * CHUNK_BYTES_MAX + RUNS_MAX * (HEAD_BYTES + PROOF_BYTES_MAX);
 
 export const encodeRuns = (runs: readonly Run[]): Uint8Array =>
   concatBytes(runs.flatMap(({ start, count, data, proof }) => [Uint8Array.of(start, start >> 8, count, count >> 8), data, proof]));
@@ -23,7 +23,7 @@ export function decodeRuns(shape: Shape, bytes: Uint8Array): readonly Run[] | un
   for (let at = 0; at < bytes.length; ) {
     const range = { start: uint16At(at), count: uint16At(at + 2) };
     const dataAt = at + HEAD_BYTES;
-    const proofAt = dataAt + range.count * pieceBytesOf(shape.size);
+    const proofAt = dataAt + range.count * chunkBytesOf(shape.size);
     at = proofAt + proofBytesOf(shape, range);
     if (runs.length === RUNS_MAX || range.count === 0 || at > bytes.length) return undefined;
     runs.push({ ...range, data: bytes.subarray(dataAt, proofAt), proof: bytes.subarray(proofAt, at) });
@@ -32,7 +32,7 @@ export function decodeRuns(shape: Shape, bytes: Uint8Array): readonly Run[] | un
 }
 
 /** Undefined unless all runs are well-formed and pieces of this blob. */
-export function provenRunsOf(blob: Commitment, bytes: Uint8Array): readonly PieceTree[] | undefined {
+export function provenRunsOf(blob: Commitment, bytes: Uint8Array): readonly ChunkTree[] | undefined {
   const trees = decodeRuns(blob, bytes)?.map((run) => provenTreeOf(blob, run));
   return trees?.every((tree) => tree !== undefined) ? trees : undefined;
 }
@@ -41,10 +41,10 @@ export function provenRunsOf(blob: Commitment, bytes: Uint8Array): readonly Piec
 export const isSampleOf = (blob: Commitment, index: number, run: Run | undefined): boolean =>
   run?.start === index && run.count === 1 && provenTreeOf(blob, run) !== undefined;
 
-/** Parts of the runs that do not overlap and have the first DATA_PIECES of their pieces, or all if they have fewer. */
-export function distinctRunsOf(trees: readonly PieceTree[]): readonly Run[] {
+/** Parts of the runs that do not overlap and have the first DATA_CHUNKS of their pieces, or all if they have fewer. */
+export function distinctRunsOf(trees: readonly ChunkTree[]): readonly Run[] {
   const runs: Run[] = [];
-  let [end, missing] = [0, DATA_PIECES];
+  let [end, missing] = [0, DATA_CHUNKS];
   for (const tree of trees.toSorted((left, right) => left.start - right.start)) {
     const start = Math.max(end, tree.start);
     const count = Math.min(missing, tree.start + tree.count - start);

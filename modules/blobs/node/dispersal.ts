@@ -1,10 +1,10 @@
 /** DA8: sends each validator its run, and makes the certificate of the first quorum that signs. */
 
 import { assert } from "../../../types/assert.ts";
+import type { BlsBackend } from "../../../types/backends.ts";
 import { type ChainId, ValidatorIndex } from "../../../types/ids.ts";
-import type { BlsSuite } from "../../../types/suites.ts";
 import { isQuorum, Signers, totalWeightOf, type ValidatorSet, weightOfSigners } from "../../../types/votes/validator_set.ts";
-import type { PieceTree } from "../crypto/piece_tree.ts";
+import type { ChunkTree } from "../crypto/chunk_tree.ts";
 import { encodeRuns } from "../crypto/runs.ts";
 import { blobSigningBytes, encodeCertificate } from "../wire/announcement.ts";
 import { type Range, rangesOf } from "../wire/layout.ts";
@@ -15,9 +15,9 @@ export interface Dispersal {
   readonly chainId: ChainId;
   readonly blob: Blob;
   /** Over all pieces. */
-  readonly tree: PieceTree;
+  readonly tree: ChunkTree;
   readonly set: ValidatorSet;
-  readonly bls: BlsSuite;
+  readonly bls: BlsBackend;
   readonly peers: Pick<Peers, "validator">;
 }
 

@@ -3,11 +3,11 @@
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { CommandFailure } from "../../../node/command/failure.ts";
-import { findPeerFolder, installAdviceOf } from "../../../node/command/peers.ts";
+import { findPeerFolder, installHintOf } from "../../../node/command/peers.ts";
 import type { ErasureCode } from "../crypto/coding.ts";
 import { CODE_PACKAGE, type ReedSolomonLibrary, reedSolomonOf } from "../crypto/reed_solomon.ts";
 
-export const INSTALL_CODE = installAdviceOf([{ name: CODE_PACKAGE }]);
+export const INSTALL_CODE = installHintOf([{ name: CODE_PACKAGE }]);
 
 /** The main file of the pinned version. `findPeer` cannot find it, because the package exports to `import` only. */
 export function findErasureCode(): string | undefined {

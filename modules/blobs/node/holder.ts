@@ -10,7 +10,7 @@ import { type BlobChain, hasLapsed } from "./chain.ts";
 export const REFUSALS = ["notAnnounced", "tooLate", "notHolder", "wrongPieces", "quotaFull", "diskFailed", "busy"] as const;
 export type Refusal = (typeof REFUSALS)[number];
 
-export interface PieceDisk {
+export interface ChunkDisk {
   /** The blobs whose runs are on disk, ascending. */
   numbers(): readonly number[];
   /** Calls `done` once: when the run survives a power cut, or with the reason why it is not stored. */
@@ -29,7 +29,7 @@ export interface Holder {
 
 export interface HolderOptions {
   readonly chain: BlobChain;
-  readonly disk: PieceDisk;
+  readonly disk: ChunkDisk;
   /** Undefined on a full node. */
   readonly own: { readonly ed25519PublicKey: string; signBls(message: Uint8Array): Uint8Array } | undefined;
 }

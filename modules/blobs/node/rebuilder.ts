@@ -5,16 +5,16 @@ import { Worker } from "node:worker_threads";
 import { messageOf } from "../../../node/command/failure.ts";
 import { moduleFile } from "../../../node/command/module_file.ts";
 import { createBoundedMap } from "../../../types/collections/bounded_map.ts";
-import { type PieceTree, type Run, wholeTreeOf } from "../crypto/piece_tree.ts";
+import { type ChunkTree, type Run, wholeTreeOf } from "../crypto/chunk_tree.ts";
 import { encodeRuns } from "../crypto/runs.ts";
 import type { Blob } from "./chain.ts";
 import { findErasureCode, INSTALL_CODE } from "./erasure_code.ts";
 import type { RebuildTask } from "./rebuild_worker.ts";
 
 export interface Rebuilder {
-  known(blob: Blob): PieceTree | "void" | undefined;
+  known(blob: Blob): ChunkTree | "void" | undefined;
   /** `runs` are enough to rebuild it. "busy": the thread has too much to do or cannot run. Never rejects. */
-  rebuild(blob: Blob, runs: readonly Run[]): Promise<PieceTree | "void" | "busy">;
+  rebuild(blob: Blob, runs: readonly Run[]): Promise<ChunkTree | "void" | "busy">;
   /** Since the start. */
   readonly count: number;
   stop(): void;
@@ -25,7 +25,7 @@ const RESULTS_MAX = 8;
 const WORKER_FILE = new URL(moduleFile("./rebuild_worker.ts"), import.meta.url);
 
 export function createRebuilder(onFailure: (reason: string) => void): Rebuilder {
-  const results = createBoundedMap<number, PieceTree | "void">(RESULTS_MAX);
+  const results = createBoundedMap<number, ChunkTree | "void">(RESULTS_MAX);
   const running = new Map<number, ReturnType<Rebuilder["rebuild"]>>();
   /** In the order of the tasks. Undefined tells that the thread has ended. */
   const waiting: ((pieces: Uint8Array | null | undefined) => void)[] = [];

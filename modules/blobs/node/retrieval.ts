@@ -1,8 +1,8 @@
 /** DA9: fetches pieces from their holders. Whatever does not verify against the root counts as silence. */
 
-import { isWithin, type PieceTree, type Run } from "../crypto/piece_tree.ts";
+import { type ChunkTree, isWithin, type Run } from "../crypto/chunk_tree.ts";
 import { countOf, distinctRunsOf, provenRunsOf } from "../crypto/runs.ts";
-import { DATA_PIECES } from "../wire/layout.ts";
+import { DATA_CHUNKS } from "../wire/layout.ts";
 import type { Blob } from "./chain.ts";
 import type { Ask } from "./peers.ts";
 import type { Rebuilder } from "./rebuilder.ts";
@@ -13,10 +13,10 @@ export type Retrieved = readonly Run[] | "unavailable" | "busy" | "void";
 /** A holder that takes longer still counts, but others are asked beside it. */
 const PATIENCE_MS = 500;
 
-/** DATA_PIECES different pieces. It asks as many holders at once as should have the missing ones between them. */
+/** DATA_CHUNKS different pieces. It asks as many holders at once as should have the missing ones between them. */
 export async function gather(blob: Blob, holders: readonly Ask[]): Promise<Exclude<Retrieved, "void">> {
-  const trees: PieceTree[] = [];
-  const missing = (): number => DATA_PIECES - countOf(distinctRunsOf(trees));
+  const trees: ChunkTree[] = [];
+  const missing = (): number => DATA_CHUNKS - countOf(distinctRunsOf(trees));
   const pending = new Set<Promise<void>>();
   let isBusy = false;
 
@@ -50,7 +50,7 @@ export async function sample(
   const ranges = indices.map((start) => ({ start, count: 1 }));
   const known = rebuilder.known(blob);
   if (typeof known === "object") return ranges.map(known.slice);
-  const trees: PieceTree[] = [];
+  const trees: ChunkTree[] = [];
   const found = (): readonly Run[] => ranges.flatMap((range) => trees.find((tree) => isWithin(tree, range))?.slice(range) ?? []);
   const complete = Promise.withResolvers<void>();
   const asked = holders.map(async (ask) => {

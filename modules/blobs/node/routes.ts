@@ -5,9 +5,9 @@ import type { ModuleView } from "../../../node/modules/interface.ts";
 import { badRequest, busy, failureResponse, notFound } from "../../../node/rpc/http/errors.ts";
 import { type ServedRoute, serve } from "../../../node/rpc/http/serve.ts";
 import { createBudget } from "../../../p2p/rate_limiter.ts";
-import { wholeTreeOf } from "../crypto/piece_tree.ts";
+import { wholeTreeOf } from "../crypto/chunk_tree.ts";
 import { encodeRuns } from "../crypto/runs.ts";
-import { DATA_PIECES, pieceBytesOf } from "../wire/layout.ts";
+import { chunkBytesOf, DATA_CHUNKS } from "../wire/layout.ts";
 import { getRoute, putRoute, sampleRoute } from "../wire/routes.ts";
 import { type Blob, hasLapsed } from "./chain.ts";
 import { disperse } from "./dispersal.ts";
@@ -31,8 +31,8 @@ interface Call {
 }
 
 export function blobRoutes(view: ModuleView<BlobService>): readonly ServedRoute[] {
-  const limitedPut = limited(view, ({ pieces, size }) => pieces * pieceBytesOf(size));
-  const limitedGet = limited(view, ({ size }) => DATA_PIECES * pieceBytesOf(size));
+  const limitedPut = limited(view, ({ pieces, size }) => pieces * chunkBytesOf(size));
+  const limitedGet = limited(view, ({ size }) => DATA_CHUNKS * chunkBytesOf(size));
   const limitedSample = limited(view, () => SAMPLE_BYTES);
   const uploads = createUploads(UPLOAD_BYTES_MAX);
   return [
@@ -40,7 +40,7 @@ export function blobRoutes(view: ModuleView<BlobService>): readonly ServedRoute[
       await view.service?.untilAnnounced(number);
       const found = findBlob(view, number);
       // A request takes its place and its bytes of the budget only once its body is here.
-      const body = found instanceof Response ? found : await piecesIn(context, found, uploads);
+      const body = found instanceof Response ? found : await chunksIn(context, found, uploads);
       return body instanceof Response ? body : await limitedPut(number, (call) => put(call, body));
     }),
     serve(getRoute, ({ number }) =>
@@ -82,16 +82,16 @@ function limited(view: ModuleView<BlobService>, bytesOf: (blob: Blob) => number)
   };
 }
 
-const adviceOf = ({ pieces, size }: Blob): string => `send all ${pieces} pieces of ${pieceBytesOf(size)} bytes, as the SDK encodes them`;
+const adviceOf = ({ pieces, size }: Blob): string => `send all ${pieces} pieces of ${chunkBytesOf(size)} bytes, as the SDK encodes them`;
 const wrongPieces = (blob: Blob): Response =>
   refusal(422, "wrongPieces", `these are not the pieces of blob ${blob.number}`, adviceOf(blob));
 const tooLate = ({ number }: Blob): Response =>
   refusal(422, "tooLate", `the time to certify blob ${number} has passed`, "announce it again");
 
 /** The request's body, if it has the length of all pieces. */
-async function piecesIn({ req }: Context, { blob, service }: Omit<Call, "peers">, uploads: Uploads): Promise<Uint8Array | Response> {
+async function chunksIn({ req }: Context, { blob, service }: Omit<Call, "peers">, uploads: Uploads): Promise<Uint8Array | Response> {
   if (hasLapsed(blob, service.chain)) return tooLate(blob);
-  const bytes = blob.pieces * pieceBytesOf(blob.size);
+  const bytes = blob.pieces * chunkBytesOf(blob.size);
   const body = Number(req.header("content-length") ?? 0) > bytes ? "tooLarge" : await uploads.read(req.raw.body, bytes);
   if (body === "tooLarge") return refusal(413, "tooLarge", `the body exceeds ${bytes} bytes`, adviceOf(blob));
   if (body === "dropped") return failureResponse(busy("this node is receiving too many blobs, and this one was the oldest"));
@@ -122,7 +122,7 @@ function responseOf({ number }: Blob, result: Retrieved): Response {
     return refusal(
       503,
       "unavailable",
-      `fewer than ${DATA_PIECES} pieces of blob ${number} can be had`,
+      `fewer than ${DATA_CHUNKS} pieces of blob ${number} can be had`,
       "ask again later, or ask a validator",
     );
   return new Response(encodeRuns(result) as Uint8Array<ArrayBuffer>, { headers: { "content-type": "application/octet-stream" } });

@@ -9,17 +9,17 @@ import { createBudget } from "../../../p2p/rate_limiter.ts";
 import { createRealFiles } from "../../../storage/files/real_files.ts";
 import { createBoundedMap } from "../../../types/collections/bounded_map.ts";
 import { Epoch } from "../../../types/ids.ts";
-import { isWithin, type PieceTree } from "../crypto/piece_tree.ts";
+import { type ChunkTree, isWithin } from "../crypto/chunk_tree.ts";
 import { encodeRuns, provenRunsOf } from "../crypto/runs.ts";
 import { type BlobChain, blobReaderOf } from "./chain.ts";
+import { type ChunkStore, openChunkStore } from "./chunk_store.ts";
 import { createHolder } from "./holder.ts";
 import type { Request, Response } from "./messages.ts";
-import { openPieceStore, type PieceStore } from "./piece_store.ts";
 import { createRebuilder, type Rebuilder } from "./rebuilder.ts";
 
 export interface BlobService extends ModuleService, Pick<ServiceContext, "bls" | "own"> {
   readonly chain: BlobChain;
-  readonly store: Pick<PieceStore, "bytes" | "count">;
+  readonly store: Pick<ChunkStore, "bytes" | "count">;
   readonly rebuilder: Rebuilder;
   /** Resolves when this node has executed the announcement, or has waited a moment for it. */
   untilAnnounced(number: number): Promise<void>;
@@ -48,10 +48,10 @@ export function startBlobs(context: ServiceContext): BlobService {
       ) ?? context.store.boundary(Epoch.of(epoch - 1))?.nextSet,
   };
   const warn = createWarnings(context);
-  const store = openPieceStore({
+  const store = openChunkStore({
     files: createRealFiles(),
     parent: dataDirectory,
-    name: pieceDirectoryOf(chainId),
+    name: chunkDirectoryOf(chainId),
     bytesMax: blobsGb * 1e9,
     freeBytes: () => freeBytesOf(dataDirectory),
     onFailure: (error) => warn("pieces of blobs cannot be stored or read", messageOf(error)),
@@ -95,11 +95,11 @@ export function startBlobs(context: ServiceContext): BlobService {
 }
 
 /** Numbers of blobs mean nothing on another chain. */
-export const pieceDirectoryOf = (chainId: string): string => `blobs-${chainId.slice(0, 16)}`;
+export const chunkDirectoryOf = (chainId: string): string => `blobs-${chainId.slice(0, 16)}`;
 
 /** Serves the runs in the store. A whole run goes out unchecked, since every reader checks it. */
-function createFetcher(chain: BlobChain, store: PieceStore) {
-  const trees = createBoundedMap<number, PieceTree>(TREES_MAX);
+function createFetcher(chain: BlobChain, store: ChunkStore) {
+  const trees = createBoundedMap<number, ChunkTree>(TREES_MAX);
   const budget = createBudget({ perSecond: READ_BYTES_PER_SECOND, nowMs: performance.now() });
   return async ({ number, indices }: Extract<Request, { type: "fetch" }>): Promise<Response> => {
     const blob = chain.blobOf(number);

@@ -1,13 +1,13 @@
 /** The newest certified blobs, as one node reports them, and the sampling of one of them by this browser. */
 
 import { useState } from "preact/hooks";
-import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
+import { useResponse } from "../../../client/dashboard/explorer/use_response.ts";
 import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
 import { Table } from "../../../client/dashboard/look/table.tsx";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
 import { bytesText, momentText, numberText, shortHash } from "../../../client/dashboard/words.ts";
 import { t } from "../../../types/schema/index.ts";
-import { DATA_PIECES, VALIDATORS_MIN } from "../wire/layout.ts";
+import { DATA_CHUNKS, VALIDATORS_MIN } from "../wire/layout.ts";
 import { Sampler } from "./sampler.tsx";
 
 const [BLOBS_MAX, EVERY_MS] = [12, 1_000];
@@ -18,7 +18,7 @@ const COLUMNS = ["Blob", "Namespace", "Size", "Block", "Time", "Sender", "Root"]
 
 export function Page({ node }: PageProps) {
   const status = useQuery(node, "blobs/queries/status", STATUS.read);
-  const events = useAnswer(`${node}/v1/modules/blobs/events/certified?count=${BLOBS_MAX}`, EVENTS.read, EVERY_MS)?.events ?? [];
+  const events = useResponse(`${node}/v1/modules/blobs/events/certified?count=${BLOBS_MAX}`, EVENTS.read, EVERY_MS)?.events ?? [];
   const [chosen, setChosen] = useState<{ readonly number: number; readonly round: number } | undefined>(undefined);
   // The first blob that the page sees stays, so that a busy chain does not restart the sampling.
   if (chosen === undefined && events[0] !== undefined) setChosen({ number: events[0].fields.number, round: 0 });
@@ -31,7 +31,7 @@ export function Page({ node }: PageProps) {
         <p>
           {status.pieces === 0
             ? `Blobs need at least ${VALIDATORS_MIN} validators.`
-            : `Validators store each blob as ${numberText(status.pieces)} pieces, of which any ${numberText(DATA_PIECES)} rebuild it.`}{" "}
+            : `Validators store each blob as ${numberText(status.pieces)} pieces, of which any ${numberText(DATA_CHUNKS)} rebuild it.`}{" "}
           Certified so far: {numberText(status.certified)}. <code>sealstone blob put</code> adds one.
         </p>
       </section>

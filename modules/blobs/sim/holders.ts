@@ -2,12 +2,12 @@
  *  replays with it. A write takes a while, and is lost if the validator stops before. */
 
 import type { Ledger } from "../../../ledger/ledger.ts";
-import type { Fact } from "../../../simulator/trace/facts.ts";
-import type { SimulatedNodes } from "../../../simulator/workload/module_traffic.ts";
+import type { TraceEvent } from "../../../simulator/trace/events.ts";
+import type { SimulatedNodes } from "../../../simulator/workload/module_workload.ts";
 import type { ChainId } from "../../../types/ids.ts";
 import type { ValidatorSet } from "../../../types/votes/validator_set.ts";
 import { blobReaderOf } from "../node/chain.ts";
-import { createHolder, type Holder, type PieceDisk } from "../node/holder.ts";
+import { type ChunkDisk, createHolder, type Holder } from "../node/holder.ts";
 
 export interface SimulatedHolder {
   /** The Ed25519 public key. */
@@ -31,7 +31,7 @@ export function createHolders({ nodes, chainId, setOf, afterWrite }: HoldersOpti
   function start(own: SimulatedHolder, node: number): SimulatedHolder["running"] {
     const [ledger, keys] = [nodes.applicationOf(node) as Ledger | undefined, nodes.keys[node]];
     if (ledger === undefined || keys === undefined) return undefined;
-    const disk: PieceDisk = {
+    const disk: ChunkDisk = {
       numbers: () => [...own.synced.keys()].sort((left, right) => left - right),
       write: (number, bytes, done) =>
         afterWrite(() => {
@@ -49,15 +49,15 @@ export function createHolders({ nodes, chainId, setOf, afterWrite }: HoldersOpti
 
   return {
     holders,
-    observe(fact: Fact): void {
-      const own = "validator" in fact && fact.validator !== undefined ? holders[fact.validator] : undefined;
+    observe(event: TraceEvent): void {
+      const own = "validator" in event && event.validator !== undefined ? holders[event.validator] : undefined;
       if (own === undefined) return;
-      if (fact.type === "stopped") own.running = undefined;
-      if (fact.type !== "finalized") return;
+      if (event.type === "stopped") own.running = undefined;
+      if (event.type !== "finalized") return;
       // State sync gives a validator a new ledger.
-      if (own.running?.ledger !== nodes.applicationOf(fact.validator)) own.running = start(own, fact.validator);
+      if (own.running?.ledger !== nodes.applicationOf(event.validator)) own.running = start(own, event.validator);
       if (own.running === undefined) return;
-      own.running.timeMs = fact.blocks.at(-1)?.header.timeMs ?? own.running.timeMs;
+      own.running.timeMs = event.blocks.at(-1)?.header.timeMs ?? own.running.timeMs;
       while (own.running.holder.sweep());
     },
   };

@@ -20,9 +20,9 @@ export function createIdealCode(): ErasureCode {
     },
     restore({ pieceBytes, dataPieces }, pieces, indices) {
       assert(new Set(indices).size === dataPieces, "decoding takes as many different pieces as the data has");
-      const pieceAt = (bytes: Uint8Array, index: number): Uint8Array => bytes.subarray(index * pieceBytes, (index + 1) * pieceBytes);
-      const all = encodings.get(toHex(pieceAt(pieces, dataPieces - 1).subarray(0, HASH_BYTES)));
-      const isEncoding = all !== undefined && indices.every((index, at) => bytesEqual(pieceAt(all, index), pieceAt(pieces, at)));
+      const chunkAt = (bytes: Uint8Array, index: number): Uint8Array => bytes.subarray(index * pieceBytes, (index + 1) * pieceBytes);
+      const all = encodings.get(toHex(chunkAt(pieces, dataPieces - 1).subarray(0, HASH_BYTES)));
+      const isEncoding = all !== undefined && indices.every((index, at) => bytesEqual(chunkAt(all, index), chunkAt(pieces, at)));
       return isEncoding ? all.slice(0, dataPieces * pieceBytes) : pieces.map((byte) => ~byte);
     },
   };

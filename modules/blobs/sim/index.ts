@@ -4,16 +4,16 @@ import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import { namesModule } from "../../../simulator/modules/named.ts";
 import { blobs } from "../api.ts";
 import { model } from "./model.ts";
-import { BlobTraffic, PARAMETERS, senderOf } from "./traffic.ts";
+import { BlobWorkload, PARAMETERS, senderOf } from "./workload.ts";
 
 export const sim: ModuleSim = {
   directory: import.meta.dirname,
   parameters: PARAMETERS,
   readsValidators: true,
   genesis: (keys) => (namesModule(keys.scenario, blobs.name) ? { spenders: [senderOf(keys)] } : undefined),
-  startTraffic: (context) =>
-    context.nodes && namesModule(context.scenario, blobs.name) ? new BlobTraffic(context, context.nodes) : undefined,
-  createFollower({ openLedger }) {
+  startWorkload: (context) =>
+    context.nodes && namesModule(context.scenario, blobs.name) ? new BlobWorkload(context, context.nodes) : undefined,
+  createTestOracle({ openLedger }) {
     const twin = openLedger(model);
     return {
       follow(block, { stateRoot, receipts }) {

@@ -16,7 +16,7 @@ const weightOf = (validators: readonly Validator[]): bigint => validators.reduce
 
 const kibOf = (size: number): number => [64, 128, 256, 512].find((kib) => size <= 1_024 * kib) ?? 1_024;
 
-function modelPieces(validators: readonly Validator[]): number {
+function modelChunks(validators: readonly Validator[]): number {
   const total = weightOf(validators);
   const faulty = (total - 1n) / 3n;
   const honest = total - faulty - faulty;
@@ -49,7 +49,7 @@ function announceOf(context: Context) {
     bank.take({ amount: fee });
     const { announced = 0, certified = 0 } = tables.counters.get({ id: 0 }) ?? {};
     const [number, certifyByMs] = [announced + 1, block.timeMs + parameters.certifyMs];
-    const added = { sender: sender.id, validators: hash, pieces: modelPieces(set.validators), isCertified: false };
+    const added = { sender: sender.id, validators: hash, pieces: modelChunks(set.validators), isCertified: false };
     tables.counters.put({ id: 0 }, { announced: number, certified });
     tables.records.put({ number }, { ...input, ...added, certifyByMs, keptUntilMs: certifyByMs + parameters.keepMs });
     if (context.changes.pricedBlobSpace) {

@@ -2,13 +2,13 @@
 
 import { validatorSetContext } from "../../../crypto/hashes.ts";
 import { decoded, implement, type ModuleContext, type ValuesOf } from "../../../ledger/modules/interface.ts";
+import type { BlsBackend } from "../../../types/backends.ts";
 import { bytesEqual } from "../../../types/bytes.ts";
-import type { BlsSuite } from "../../../types/suites.ts";
 import { isQuorum, Signers, totalWeightOf, weightOfSigners } from "../../../types/votes/validator_set.ts";
 import type { NamespaceService } from "../../namespaces/state/service.ts";
 import { blobs } from "../api.ts";
 import { blobSigningBytes, decodeCertificate, encodeAnnouncement } from "../wire/announcement.ts";
-import { BLOB_BYTES_MAX, feeOf, KEPT_KIB_MAX, paddedKibOf, piecesOf, VALIDATORS_MIN } from "../wire/layout.ts";
+import { BLOB_BYTES_MAX, chunksOf, feeOf, KEPT_KIB_MAX, paddedKibOf, VALIDATORS_MIN } from "../wire/layout.ts";
 
 type Context = ModuleContext<typeof blobs> & { readonly namespaces: NamespaceService };
 
@@ -39,7 +39,7 @@ export const state = implement(blobs, (context: Context) => {
     queries: {
       status() {
         const { epoch, validators } = context.validators().set;
-        const pieces = validators.length < VALIDATORS_MIN ? 0 : piecesOf(validators);
+        const pieces = validators.length < VALIDATORS_MIN ? 0 : chunksOf(validators);
         return { ...parameters, ...countersOf(context), epoch, pieces, kept: tables.records.count };
       },
     },
@@ -56,7 +56,7 @@ export const state = implement(blobs, (context: Context) => {
 });
 
 /** Whether a quorum of the set that the certificate carries has signed its message. */
-function isSignedByQuorum(bytes: Uint8Array, bls: Pick<BlsSuite, "verifyAggregate">): boolean {
+function isSignedByQuorum(bytes: Uint8Array, bls: Pick<BlsBackend, "verifyAggregate">): boolean {
   const certificate = decodeCertificate(bytes);
   if (certificate === undefined) return false;
   const { set, signers, message, signature } = certificate;
@@ -91,7 +91,7 @@ function announce(context: Context, input: ValuesOf<typeof blobs.operations.anno
   const certifyByMs = block.timeMs + parameters.certifyMs;
   const times = { certifyByMs, keptUntilMs: certifyByMs + parameters.keepMs };
   tables.counters.put(COUNTERS, { ...counters, announced: number });
-  tables.records.put({ number }, { ...input, ...times, sender, validators, pieces: piecesOf(set.validators), isCertified: false });
+  tables.records.put({ number }, { ...input, ...times, sender, validators, pieces: chunksOf(set.validators), isCertified: false });
   countSpace(context, { number, kib: paddedKibOf(size) });
   emit.announced({ ...input, number, sender, fee });
   return "ok";

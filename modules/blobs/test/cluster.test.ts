@@ -7,8 +7,8 @@ import t from "tap";
 import { accountFromSeed, createClient } from "../../../client/index.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { DEFAULT_PARAMETERS } from "../../../node/config/genesis_file.ts";
-import { loadBlsSuite } from "../../../node/machine/bls_suite.ts";
-import { loadSealingSuite } from "../../../node/machine/sealing_suite.ts";
+import { loadBlsBackend } from "../../../node/machine/bls_backend.ts";
+import { loadSealingBackend } from "../../../node/machine/sealing_backend.ts";
 import { runScenario } from "../../../simulator/run.ts";
 import { jsonOf, startLocal, until } from "../../../test/released/local_nodes.ts";
 import { findScenario, modules } from "../../../test/support/simulator.ts";
@@ -48,7 +48,7 @@ for (const [name, title, epochs] of [
 t.test("DA8, DA10, NM7: four validators certify and serve a blob, and refuse wrong requests", async (t) => {
   const directory = mkdtempSync(join(tmpdir(), "sealstone-blobs-"));
   t.teardown(() => rmSync(directory, { recursive: true, force: true }));
-  const [{ suite: bls }, sealing] = await Promise.all([loadBlsSuite(), loadSealingSuite()]);
+  const [{ suite: bls }, sealing] = await Promise.all([loadBlsBackend(), loadSealingBackend()]);
   const planned = [plannedModuleOf(namespaces, { deposit: 5n }), plannedModuleOf(blobs, { feePerKib: 1n, certifyMs: 120_000, keepMs: 1 })];
   const plan = async () => ({ name: "genesis", sequence: 0, height: 0, modules: planned });
   const network = { validators: 4, builders: 0, accounts: 1, takesBids: false, application: "ledger", receipts: true, plan };

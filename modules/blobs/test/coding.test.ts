@@ -7,14 +7,14 @@ import t from "tap";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { readVectors } from "../../../test/support/vectors.ts";
 import { bytesEqual, toHex } from "../../../types/bytes.ts";
+import { provenTreeOf, wholeTreeOf } from "../crypto/chunk_tree.ts";
 import { encodeBlob, rebuildBlob } from "../crypto/coding.ts";
-import { provenTreeOf, wholeTreeOf } from "../crypto/piece_tree.ts";
 import { CODE_PACKAGE, CODE_VERSION } from "../crypto/reed_solomon.ts";
 import { encodeRuns, isSampleOf, provenRunsOf } from "../crypto/runs.ts";
 import { findErasureCode, loadErasureCode } from "../node/erasure_code.ts";
 import { createIdealCode } from "../sim/ideal_code.ts";
 import { blobOfEntry, blobSigningBytes, decodeCertificate, encodeAnnouncement, encodeCertificate } from "../wire/announcement.ts";
-import { PIECES_MAX, pieceBytesOf, piecesOf, rangesOf, sampleCountOf } from "../wire/layout.ts";
+import { CHUNKS_MAX, chunkBytesOf, chunksOf, rangesOf, sampleCountOf } from "../wire/layout.ts";
 
 const skip = findErasureCode() === undefined && `${CODE_PACKAGE} is not installed`;
 const stream = createStream(17, "blobs");
@@ -22,13 +22,13 @@ const equals = (count) => new Array(count).fill({ weight: 1 });
 const commitmentOf = (size, tree) => ({ size, pieces: tree.count, root: tree.root });
 
 t.test("DA1: pieces have a power of two of bytes, and each of four validators holds half of the blob", async (t) => {
-  t.same([1, 65_536, 65_537, 131_072, 524_289, 1_048_576].map(pieceBytesOf), [64, 64, 128, 128, 1_024, 1_024]);
+  t.same([1, 65_536, 65_537, 131_072, 524_289, 1_048_576].map(chunkBytesOf), [64, 64, 128, 128, 1_024, 1_024]);
   t.same(
     rangesOf(equals(4)),
     [0, 512, 1_024, 1_536].map((start) => ({ start, count: 512 })),
   );
   t.same(
-    [5, 6, 7].map((count) => piecesOf(equals(count))),
+    [5, 6, 7].map((count) => chunksOf(equals(count))),
     [1_710, 1_536, 2_394],
   );
 });
@@ -42,7 +42,7 @@ t.test("DA1: whatever the weights, a quorum less a third holds 1,024 pieces", as
     const [ranges, total] = [rangesOf(all.map((weight) => ({ weight }))), all.reduce((sum, weight) => sum + BigInt(weight), 0n)];
     const honest = (2n * total) / 3n + 1n - (total - 1n) / 3n;
     const { start, count } = ranges.at(-1);
-    return start + count <= PIECES_MAX && ranges.every((range, at) => BigInt(range.count) * honest >= 1_024n * BigInt(all[at]));
+    return start + count <= CHUNKS_MAX && ranges.every((range, at) => BigInt(range.count) * honest >= 1_024n * BigInt(all[at]));
   };
   t.doesNotThrow(() => fc.assert(fc.property(weights, holds), { seed: 17 }));
 });
@@ -53,7 +53,7 @@ t.test("DA1: the root is SSZ's of the vector of all pieces", async (t) => {
     [70_000, 1_710],
     [10, 2_394],
   ]) {
-    const [bytes, all] = [pieceBytesOf(size), stream.bytes(pieces * pieceBytesOf(size))];
+    const [bytes, all] = [chunkBytesOf(size), stream.bytes(pieces * chunkBytesOf(size))];
     const vector = new VectorCompositeType(new ByteVectorType(bytes), pieces);
     t.equal(wholeTreeOf({ size, pieces }, all).root, toHex(vector.hashTreeRoot(vector.deserialize(all))));
   }

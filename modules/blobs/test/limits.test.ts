@@ -6,7 +6,7 @@ import t from "tap";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { mountRoutes } from "../../../node/rpc/http/serve.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { activeOf, idOf, MarginWorld } from "../../margin/sim/world.ts";
+import { activeOf, idOf, MarginFixture } from "../../margin/sim/fixture.ts";
 import { ANYBODY, namespaces } from "../../namespaces/api.ts";
 import { state as namespacesState } from "../../namespaces/state/index.ts";
 import { revision } from "../../revision/api.ts";
@@ -24,49 +24,49 @@ const FOUR = { hash: ZERO, set: { epoch: 0, validators: new Array(4).fill({ weig
 const announcement = (size) => slotsOf(blobs, "announce", { name: "a", root: ZERO, size, epoch: 0 });
 
 /** A chain at revision 0, on which the module sees four validators. `edits` of its tables run after the next block. */
-function openWorld(implementation) {
+function openFixture(implementation) {
   const edits = [];
   const create = (context) => ({
     ...implementation.create(Object.create(context, { validators: { value: () => FOUR } })),
     afterBlock: () => void edits.splice(0).map((edit) => edit(context.tables)),
   });
   const own = { state: { ...implementation, create }, parameters: { feePerKib: 0n, certifyMs: 500, keepMs: 500 } };
-  const world = new MarginWorld({ later: [{ state: namespacesState, parameters: { deposit: 0n } }, own, { state: revisionState }] });
-  world.must(["alice", slotsOf(namespaces, "open", { name: "a", writer: ANYBODY })]);
+  const fixture = new MarginFixture({ later: [{ state: namespacesState, parameters: { deposit: 0n } }, own, { state: revisionState }] });
+  fixture.must(["alice", slotsOf(namespaces, "open", { name: "a", writer: ANYBODY })]);
   return {
-    world,
+    fixture,
     edits,
-    raise: () => world.upgrade(plannedModuleOf(revision, { recordDeposit: 1n, recordsMax: 0 })),
-    kept: () => activeOf(world.ledger, blobs).tables.counters.get({ id: 1 })?.announced,
-    locked: () => activeOf(world.ledger, revision).tables.depositors.get({ account: idOf("alice") })?.amount ?? 0n,
+    raise: () => fixture.upgrade(plannedModuleOf(revision, { recordDeposit: 1n, recordsMax: 0 })),
+    kept: () => activeOf(fixture.ledger, blobs).tables.counters.get({ id: 1 })?.announced,
+    locked: () => activeOf(fixture.ledger, revision).tables.depositors.get({ account: idOf("alice") })?.amount ?? 0n,
   };
 }
 
 t.test("DA12: the deposit rises with the bytes that are kept, and blobs from before the raise do not count", async (t) => {
   for (const implementation of [state, model]) {
-    const { world, edits, raise, kept, locked } = openWorld(implementation);
-    world.must(["alice", announcement(BLOB_BYTES_MAX)]);
+    const { fixture, edits, raise, kept, locked } = openFixture(implementation);
+    fixture.must(["alice", announcement(BLOB_BYTES_MAX)]);
     t.equal(kept(), undefined);
     raise();
-    world.must(["alice", announcement(1), announcement(BLOB_BYTES_MAX)]);
+    fixture.must(["alice", announcement(1), announcement(BLOB_BYTES_MAX)]);
     t.same([kept(), locked()], [64 + 1_024, 4n]);
-    world.run([], 1_000);
+    fixture.run([], 1_000);
     t.same([kept(), locked()], [0, 0n]);
     edits.push(({ counters }) => counters.put({ id: 1 }, { announced: KEPT_KIB_MAX / 2 - 1, certified: 2 }));
-    world.run();
-    world.must(["alice", announcement(1), announcement(1)]);
+    fixture.run();
+    fixture.must(["alice", announcement(1), announcement(1)]);
     t.equal(locked(), 2n + 4n);
   }
 });
 
 t.test("DA13: deleting stops at the hooks' work, and goes on in the next block", async (t) => {
-  const { world, raise, kept } = openWorld(state);
+  const { fixture, raise, kept } = openFixture(state);
   raise();
-  world.must(["alice", ...new Array(400).fill(announcement(1))]);
-  world.run([], 1_000);
+  fixture.must(["alice", ...new Array(400).fill(announcement(1))]);
+  fixture.run([], 1_000);
   t.ok(kept() > 0 && kept() < 200 * 64, `${kept()} KiB are left`);
-  t.ok(world.ledger.query("work").hooks.blobs < blobs.costs.hookWork + 64);
-  world.run();
+  t.ok(fixture.ledger.query("work").hooks.blobs < blobs.costs.hookWork + 64);
+  fixture.run();
   t.equal(kept(), 0);
 });
 

@@ -4,8 +4,8 @@ import t from "tap";
 import { FaultyDisk } from "../../../simulator/cluster/faulty_files.ts";
 import { encodeBlob } from "../crypto/coding.ts";
 import { countOf, encodeRuns } from "../crypto/runs.ts";
+import { FREE_BYTES_MIN, openChunkStore } from "../node/chunk_store.ts";
 import { createHolder } from "../node/holder.ts";
-import { FREE_BYTES_MIN, openPieceStore } from "../node/piece_store.ts";
 import { gather, sample } from "../node/retrieval.ts";
 import { createIdealCode } from "../sim/ideal_code.ts";
 import { rangesOf } from "../wire/layout.ts";
@@ -33,7 +33,7 @@ function openHolder(disk, { bytesMax = 1e9, free = 1e12 } = {}) {
     blobOf: (number) => (isKnown(number) ? { ...record, number, isCertified: state.certified.includes(number) } : undefined),
     setOf: () => ({ validators }),
   };
-  const store = openPieceStore({ files: disk.files(), parent: "/data", name: "blobs", bytesMax, freeBytes: () => free, onFailure() {} });
+  const store = openChunkStore({ files: disk.files(), parent: "/data", name: "blobs", bytesMax, freeBytes: () => free, onFailure() {} });
   const holder = createHolder({ chain, disk: store, own: { ed25519PublicKey: "b", signBls: () => "signed" } });
   const accept = (number, run = runs[1]) => new Promise((resolve) => holder.accept(number, run, resolve));
   function sweep(change) {

@@ -3,12 +3,12 @@
 import { VALIDATORS_MAX } from "../../../types/limits.ts";
 
 /** The pieces of the blob itself. Any so many of all pieces rebuild it. */
-export const DATA_PIECES = 1_024;
-export const PIECE_BYTES_MIN = 64;
-export const PIECE_BYTES_MAX = 1_024;
-export const BLOB_BYTES_MAX = DATA_PIECES * PIECE_BYTES_MAX;
+export const DATA_CHUNKS = 1_024;
+export const CHUNK_BYTES_MIN = 64;
+export const CHUNK_BYTES_MAX = 1_024;
+export const BLOB_BYTES_MAX = DATA_CHUNKS * CHUNK_BYTES_MAX;
 /** Three pieces for each of the blob's, and one for each validator by rounding up. */
-export const PIECES_MAX = 3 * DATA_PIECES + VALIDATORS_MAX;
+export const CHUNKS_MAX = 3 * DATA_CHUNKS + VALIDATORS_MAX;
 export const VALIDATORS_MIN = 4;
 /** A blob that cannot be rebuilt passes a sampling at most once in 2 to this power. */
 export const SAMPLING_BITS = 30;
@@ -30,8 +30,8 @@ export interface Range {
   readonly count: number;
 }
 
-export const pieceBytesOf = (size: number): number =>
-  Math.max(PIECE_BYTES_MIN, 2 ** (32 - Math.clz32(Math.max(0, size - 1))) / DATA_PIECES);
+export const chunkBytesOf = (size: number): number =>
+  Math.max(CHUNK_BYTES_MIN, 2 ** (32 - Math.clz32(Math.max(0, size - 1))) / DATA_CHUNKS);
 
 /** Each validator's pieces, in the order of the set. */
 export function rangesOf(validators: readonly { readonly weight: number }[]): readonly Range[] {
@@ -39,20 +39,20 @@ export function rangesOf(validators: readonly { readonly weight: number }[]): re
   const honestWeight = Math.floor((2 * total) / 3) + 1 - Math.floor((total - 1) / 3);
   let start = 0;
   return validators.map(({ weight }) => {
-    const count = Math.ceil((DATA_PIECES * weight) / honestWeight);
+    const count = Math.ceil((DATA_CHUNKS * weight) / honestWeight);
     start += count;
     return { start: start - count, count };
   });
 }
 
-export const piecesOf = (validators: readonly { readonly weight: number }[]): number =>
+export const chunksOf = (validators: readonly { readonly weight: number }[]): number =>
   rangesOf(validators).reduce((sum, { count }) => sum + count, 0);
 
 /** How many indices a sampler draws, each uniformly below `pieces`. */
-export const sampleCountOf = (pieces: number): number => Math.ceil(SAMPLING_BITS / Math.log2(pieces / DATA_PIECES));
+export const sampleCountOf = (pieces: number): number => Math.ceil(SAMPLING_BITS / Math.log2(pieces / DATA_CHUNKS));
 
 /** A blob's size with its padding, which validators store too. */
-export const paddedKibOf = (size: number): number => (pieceBytesOf(size) * DATA_PIECES) / 1_024;
+export const paddedKibOf = (size: number): number => (chunkBytesOf(size) * DATA_CHUNKS) / 1_024;
 
 /** The fee of an announcement. */
 export const feeOf = (size: number, feePerKib: bigint): bigint => BigInt(paddedKibOf(size)) * feePerKib;

@@ -4,7 +4,7 @@ import { defineRoute, parameter } from "../../../types/rpc/route.ts";
 import { documentedAs } from "../../../types/rpc/values.ts";
 import { t } from "../../../types/schema/index.ts";
 import { CERTIFICATE_BYTES_MAX } from "./announcement.ts";
-import { DATA_PIECES, SAMPLES_MAX } from "./layout.ts";
+import { DATA_CHUNKS, SAMPLES_MAX } from "./layout.ts";
 
 const OCTETS = "application/octet-stream";
 const binary = (description: string) => ({ type: "string", format: "binary", description });
@@ -32,7 +32,7 @@ export const putRoute = defineRoute({
 export const getRoute = defineRoute({
   method: "GET",
   path: "/v1/modules/blobs/pieces",
-  summary: `${DATA_PIECES} proven pieces of a blob, from which the reader rebuilds it`,
+  summary: `${DATA_CHUNKS} proven pieces of a blob, from which the reader rebuilds it`,
   parameters: { number },
   contentType: OCTETS,
   response: runs,

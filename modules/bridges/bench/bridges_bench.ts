@@ -3,7 +3,7 @@
 
 import process from "node:process";
 import { openAccount } from "../../../client/operations.ts";
-import { createBlstSuite } from "../../../crypto/bls_blst.ts";
+import { createBlstBackend } from "../../../crypto/bls_blst.ts";
 import { verifyEd25519 } from "../../../crypto/ed25519_noble.ts";
 import { hashHeader, validatorSetContext } from "../../../crypto/hashes.ts";
 import type { FrozenModules } from "../../../ledger/modules/reader.ts";
@@ -13,9 +13,9 @@ import { type BlockHeader, PLAIN_BLOCK } from "../../../types/blocks/block_heade
 import { Epoch, ValidatorIndex, ZERO_HASH } from "../../../types/ids.ts";
 import { encodePayload, type Values } from "../../../types/modules/layout.ts";
 import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
-import { ballotSigningBytes } from "../../../types/votes/signing.ts";
+import { voteSigningBytes } from "../../../types/votes/signing.ts";
 import { Signers } from "../../../types/votes/validator_set.ts";
-import { activeOf, COIN, idOf, MarginWorld, type Plan } from "../../margin/sim/world.ts";
+import { activeOf, COIN, idOf, MarginFixture, type Plan } from "../../margin/sim/fixture.ts";
 import { bridges, NO_THAW } from "../api.ts";
 import { collectRelayProofs, proofsBytesMaxOf } from "../crypto/relay_proofs.ts";
 import { state } from "../state/index.ts";
@@ -38,7 +38,7 @@ export interface BridgesBenchReport {
 
 const BRIDGE = "venue";
 const VOUCHER = 7;
-const bls = createBlstSuite();
+const bls = createBlstBackend();
 const SECRETS = [1, 2, 3, 4].map((index) => bls.deriveSecretKey(new Uint8Array(32).fill(index)));
 const QUORUM = SECRETS.slice(0, 3);
 const OTHER_KEYS = { blsPossession: new Uint8Array(96), ed25519PublicKey: ZERO_HASH, sealingPublicKey: new Uint8Array(32), weight: 1 };
@@ -49,10 +49,10 @@ const SET = validatorSetContext({
 
 export function benchBridges(): BridgesBenchReport {
   const later = [{ state, parameters: { packetFee: 1, gasFee: 1, holdMs: HOLD_MS_DEFAULT, ...NO_THAW } }];
-  const options = { later, hasher: nativePairHasher, suites: { bls, verifyEd25519 } };
+  const options = { later, hasher: nativePairHasher, backends: { bls, verifyEd25519 } };
   const [home, peer] = [
-    new MarginWorld({ ...options, isAudited: false, traders: ["home"] }),
-    new MarginWorld({ ...options, isAudited: false }),
+    new MarginFixture({ ...options, isAudited: false, traders: ["home"] }),
+    new MarginFixture({ ...options, isAudited: false }),
   ];
   for (const [own, other] of [
     [home, peer],
@@ -93,18 +93,18 @@ function op(name: keyof typeof bridges.operations, input: Values) {
 }
 
 /** The next header of a chain, which names its present state. */
-function finalityOf({ ledger: { chainId, height, root }, timeMs }: MarginWorld): Finality {
+function finalityOf({ ledger: { chainId, height, root }, timeMs }: MarginFixture): Finality {
   const position = { epoch: 0, height: height + 1, view: height + 2, parentView: height + 1, parentHash: ZERO_HASH, timeMs: timeMs + 1 };
   const body = { proposer: 0, bodyRoot: ZERO_HASH, transactionCount: 0, bodyBytes: 0, executedHeight: height, executedRoot: root };
   const header = { ...PLAIN_BLOCK, ...position, ...body } as unknown as BlockHeader;
   const ballot = { kind: "commit", epoch: header.epoch, view: header.view, height: header.height, blockHash: hashHeader(header) } as const;
-  const message = ballotSigningBytes({ chainId, epoch: header.epoch, validatorSetHash: SET.hash }, ballot);
+  const message = voteSigningBytes({ chainId, epoch: header.epoch, validatorSetHash: SET.hash }, ballot);
   const signature = bls.aggregate(QUORUM.map((secret) => bls.sign(secret, message))) as Uint8Array;
   const signers = Signers.of(QUORUM.map((_, index) => ValidatorIndex.of(index)));
   return { set: SET.set, headers: [header], certificate: { ballot, signers, signature } };
 }
 
-function relayOf(from: MarginWorld, to: MarginWorld): Plan {
+function relayOf(from: MarginFixture, to: MarginFixture): Plan {
   const shown = { chainId: from.ledger.chainId, finalities: [finalityOf(from)] };
   const { prove } = from.ledger.query("frozenState").modules as FrozenModules;
   const received = activeOf(to.ledger, bridges).tables.bridges?.get({ bridge: BRIDGE })?.received as number;
@@ -113,10 +113,10 @@ function relayOf(from: MarginWorld, to: MarginWorld): Plan {
   return ["carol", op("relay", { evidence: evidenceCodec.encode({ ...shown, proofs }) })];
 }
 
-function executionMsOf(world: MarginWorld, plans: readonly Plan[]): number {
-  const block = world.block(plans);
+function executionMsOf(fixture: MarginFixture, plans: readonly Plan[]): number {
+  const block = fixture.block(plans);
   return processorMsOf(() => {
-    const { receipts } = world.ledger.execute(block);
+    const { receipts } = fixture.ledger.execute(block);
     assert(receipts.at(0)?.code === 0, "the benchmark's transactions succeed");
   });
 }

@@ -87,17 +87,17 @@ export function failureOf(failure: RpcFailure): Failure {
 }
 
 export function recordOf(bridge: string, root: StateRoot, proof: Uint8Array): BridgeRecord | undefined {
-  const verdict = verifyTableProof({ api, table: api.tables.bridges, key: { bridge }, root, proof });
-  return verdict.ok ? (verdict.value as BridgeRecord | undefined) : undefined;
+  const result = verifyTableProof({ api, table: api.tables.bridges, key: { bridge }, root, proof });
+  return result.ok ? (result.value as BridgeRecord | undefined) : undefined;
 }
 
 function entriesOf(bridge: string, root: StateRoot, shown: ProvenEnd["shown"]["entries"]): Entries | undefined {
   const entries = { tickets: new Map(), results: new Map(), outcomes: new Map(), routes: new Map(), outbox: new Map() };
   for (const { table: name, key: number, proof } of shown) {
     const [table, key] = [api.tables[name], { bridge, [ENTRY_KEYS[name]]: number }];
-    const verdict = table.key.check(key) === undefined ? verifyTableProof({ api, table, key, root, proof }) : undefined;
-    if (verdict?.ok !== true || verdict.value === undefined) return undefined;
-    entries[name].set(number, verdict.value);
+    const result = table.key.check(key) === undefined ? verifyTableProof({ api, table, key, root, proof }) : undefined;
+    if (result?.ok !== true || result.value === undefined) return undefined;
+    entries[name].set(number, result.value);
   }
   return entries;
 }

@@ -1,6 +1,6 @@
 /** The bridges with their peers, routes, latest packets and claims. All of it is one node's word. */
 
-import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
+import { useResponse } from "../../../client/dashboard/explorer/use_response.ts";
 import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
 import { Table } from "../../../client/dashboard/look/table.tsx";
 import { unitsOf } from "../../../client/dashboard/units.ts";
@@ -60,7 +60,7 @@ function End({ node, end: { bridge, settled }, disputeMs, amountText }: EndProps
   const routes = useQuery(node, `bridges/queries/routesOf?bridge=${name}`, ROUTES.read)?.routes ?? [];
   const claims = useQuery(node, `bridges/queries/claimsOf?bridge=${name}&from=0`, CLAIMS.read)?.claims ?? [];
   const useEvents = (event: string) =>
-    useAnswer(`${node}/v1/modules/bridges/events/${event}?where.bridge=${name}&count=${SHOWN_MAX}`, EVENTS.read, 1_000)?.events ?? [];
+    useResponse(`${node}/v1/modules/bridges/events/${event}?where.bridge=${name}&count=${SHOWN_MAX}`, EVENTS.read, 1_000)?.events ?? [];
   const ended = useEvents("settled");
   // The status may be older than the events.
   const waitingFrom = Math.max(settled, ...ended.map(({ fields }) => fields.packet + 1));

@@ -3,9 +3,9 @@
 
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { ActiveModule, FrozenModules } from "../../../ledger/modules/interface.ts";
-import type { World } from "../../../simulator/cluster/world.ts";
-import type { Fact } from "../../../simulator/trace/facts.ts";
-import type { FollowerContext } from "../../../simulator/workload/module_model.ts";
+import type { Fixture } from "../../../simulator/cluster/fixture.ts";
+import type { TraceEvent } from "../../../simulator/trace/events.ts";
+import type { TestOracleContext } from "../../../simulator/workload/module_model.ts";
 import type { ExecutableBlock } from "../../../types/application.ts";
 import { type BlockHeader, isClosing } from "../../../types/blocks/block_header.ts";
 import type { BoundaryProof } from "../../../types/blocks/boundary.ts";
@@ -22,9 +22,9 @@ import { BRIDGE } from "./cast.ts";
 const STATES_KEPT = 64;
 
 export class ChainView {
-  readonly world: World;
+  readonly fixture: Fixture;
   readonly ledger: Ledger;
-  readonly openLedger: FollowerContext["openLedger"];
+  readonly openLedger: TestOracleContext["openLedger"];
   /** All that the ledger has executed, from height 1 on. */
   readonly blocks: ExecutableBlock[] = [];
   /** By the epoch that they end. */
@@ -33,8 +33,8 @@ export class ChainView {
   readonly #final = new Map<number, { readonly blockHash: string; readonly certificate: Certificate }>();
   readonly #states = new Map<number, FrozenModules | undefined>();
 
-  constructor(world: World, { ledger, openLedger }: FollowerContext) {
-    this.world = world;
+  constructor(fixture: Fixture, { ledger, openLedger }: TestOracleContext) {
+    this.fixture = fixture;
     this.ledger = ledger;
     this.openLedger = openLedger;
   }
@@ -58,9 +58,9 @@ export class ChainView {
     return balanceIn(this.ledger, account, asset);
   }
 
-  observe(fact: Fact): void {
-    if (fact.type !== "saved" || !this.world.checked.honest.has(fact.validator)) return;
-    const { blocks, finality, boundaries = [] } = fact.durable;
+  observe(event: TraceEvent): void {
+    if (event.type !== "saved" || !this.fixture.checked.honest.has(event.validator)) return;
+    const { blocks, finality, boundaries = [] } = event.durable;
     for (const { blockHash, block } of blocks) this.#headers.set(blockHash, block.header);
     for (const entry of finality) if (!this.#final.has(entry.height)) this.#final.set(entry.height, entry);
     for (const boundary of boundaries) {
@@ -76,7 +76,7 @@ export class ChainView {
   }
 
   setOf(epoch: number): ValidatorSet | undefined {
-    return epoch === 0 ? this.world.validators.set : this.boundaries.get(epoch - 1)?.nextSet;
+    return epoch === 0 ? this.fixture.validators.set : this.boundaries.get(epoch - 1)?.nextSet;
   }
 
   /** Undefined until the height is final. */
@@ -122,7 +122,7 @@ export class ChainView {
   /** Undefined if the header's state is no longer kept, or has no bridge. */
   relayOf(finality: Finality, packets: PacketRange): Evidence | undefined {
     const state = this.#states.get(headerOf(finality).executedHeight);
-    return state && relayFrom({ ledger: this.ledger, state }, { chainId: this.world.chainId, finalities: [finality] }, packets);
+    return state && relayFrom({ ledger: this.ledger, state }, { chainId: this.fixture.chainId, finalities: [finality] }, packets);
   }
 
   /** This end's record in the state that the header names. */

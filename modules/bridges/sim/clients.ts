@@ -4,7 +4,7 @@
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import type { Stream } from "../../../simulator/trace/streams.ts";
 import type { Actor } from "../../../simulator/workload/genesis.ts";
-import { operation } from "../../../simulator/workload/traffic.ts";
+import { operation } from "../../../simulator/workload/sending.ts";
 import { toHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { bridges } from "../api.ts";
@@ -29,16 +29,16 @@ export function startClients(pair: Pair): void {
     const roll = stream.below(mix.transfer + mix.call + mix.pledge);
     if (roll >= mix.transfer + mix.call) return pledgeOrRelease(pair, stream);
     const user = stream.pick(here.cast.users);
-    const tokens = drawTokens(here, user, stream);
+    const tokens = sampleTokens(here, user, stream);
     const payee = stream.chance(0.05) ? toHex<AccountId>(stream.bytes(32)) : stream.pick(here.cast.users).account;
-    here.send(user, roll < mix.transfer ? transferOf({ ...tokens, to: payee }) : drawCall(here, tokens, stream));
+    here.send(user, roll < mix.transfer ? transferOf({ ...tokens, to: payee }) : sampleCall(here, tokens, stream));
   });
 }
 
 type Tokens = Pick<Draft, "sender" | "asset" | "amount" | "validMs">;
 
 /** More goes out than comes back, so vouchers pile up. */
-function drawTokens({ view, plan }: Side, { account: sender }: Actor, stream: Stream): Tokens {
+function sampleTokens({ view, plan }: Side, { account: sender }: Actor, stream: Stream): Tokens {
   const amount = BigInt(stream.between(1, stream.chance(0.1) ? 6 : AMOUNT_MAX));
   const hasVouchers = (view.balanceOf(sender, VOUCHER) ?? 0n) >= amount;
   const asset = stream.chance(hasVouchers ? 0.35 : 0.05) ? VOUCHER : OWN_ASSET;
@@ -46,7 +46,7 @@ function drawTokens({ view, plan }: Side, { account: sender }: Actor, stream: St
 }
 
 /** Half of the calls are as long as a call can be, and so fill the outbox fastest. */
-function drawCall({ cast }: Side, tokens: Tokens, stream: Stream): Step {
+function sampleCall({ cast }: Side, tokens: Tokens, stream: Stream): Step {
   const { asset, validMs } = tokens;
   const amount = stream.chance(0.15) ? 0n : tokens.amount;
   const count = stream.chance(0.5) ? CALL_OPERATIONS_MAX : stream.between(1, 4);

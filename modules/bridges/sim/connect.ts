@@ -2,7 +2,7 @@
  *  ends. */
 
 import type { ClusterHooks, ConnectedClusters } from "../../../simulator/module_sim.ts";
-import type { TrafficContext } from "../../../simulator/workload/module_traffic.ts";
+import type { WorkloadContext } from "../../../simulator/workload/module_workload.ts";
 import { EndAudit } from "./audit.ts";
 import { ChainView } from "./chain_view.ts";
 import { startClients } from "./clients.ts";
@@ -19,20 +19,20 @@ export interface SimulatedBridge {
 }
 
 /** Undefined if the scenario has no bridge. */
-export function connectBridge({ worlds, scheduler }: ConnectedClusters): SimulatedBridge | undefined {
-  if (worlds[0]?.scenario.bridge === undefined) return undefined;
+export function connectBridge({ fixtures, scheduler }: ConnectedClusters): SimulatedBridge | undefined {
+  if (fixtures[0]?.scenario.bridge === undefined) return undefined;
   const sides: Side[] = [];
   const audits: EndAudit[] = [];
   let outstanding: readonly (() => readonly string[])[] = [];
-  const hooks = worlds.slice(0, 2).map((world, cluster): ClusterHooks => {
-    let context: TrafficContext | undefined;
+  const hooks = fixtures.slice(0, 2).map((fixture, cluster): ClusterHooks => {
+    let context: WorkloadContext | undefined;
     return {
-      startTraffic(given) {
+      startWorkload(given) {
         context = given;
-        return { observe: (fact) => sides[cluster]?.view.observe(fact), outstanding: () => outstanding[cluster]?.() ?? [] };
+        return { observe: (event) => sides[cluster]?.view.observe(event), outstanding: () => outstanding[cluster]?.() ?? [] };
       },
-      createFollower(given) {
-        const side = new Side({ context: context as TrafficContext, view: new ChainView(world, given), scheduler });
+      createTestOracle(given) {
+        const side = new Side({ context: context as WorkloadContext, view: new ChainView(fixture, given), scheduler });
         const audit = new EndAudit(side);
         sides.push(side);
         audits.push(audit);

@@ -2,8 +2,8 @@
  *  keep them on the true one. Its state is that of a real ledger, so every proof holds. */
 
 import { hashHeader, validatorSetContext } from "../../../crypto/hashes.ts";
+import type { Fixture } from "../../../simulator/cluster/fixture.ts";
 import { signVote } from "../../../simulator/cluster/signing.ts";
-import type { World } from "../../../simulator/cluster/world.ts";
 import { type Actor, feeOf } from "../../../simulator/workload/genesis.ts";
 import { encodeTransaction } from "../../../simulator/workload/transaction_bytes.ts";
 import { assert } from "../../../types/assert.ts";
@@ -53,7 +53,7 @@ export function forgeRelay({ here, there }: Pair, epoch: number): Step | undefin
   const transactions = thefts.map(({ user: { account: sender, nonce }, steps }) => {
     const operations = steps.flatMap(({ slots }) => slots);
     const payload = {
-      chainId: view.world.chainId,
+      chainId: view.fixture.chainId,
       sender,
       nonce,
       expiryHeight: height,
@@ -78,7 +78,7 @@ export function forgeRelay({ here, there }: Pair, epoch: number): Step | undefin
   const model = headerOf(newest);
   const moved = { height: Height.next(height), view: View.next(model.view), timeMs: TimestampMs.of(timeMs + 1) };
   const header = { ...model, ...moved, epoch: set.epoch, executedHeight: height, executedRoot, end: undefined };
-  const shown = { chainId: view.world.chainId, finalities: [certify(view.world, { set, header, signers: set.validators.length })] };
+  const shown = { chainId: view.fixture.chainId, finalities: [certify(view.fixture, { set, header, signers: set.validators.length })] };
   const state = twin.query("frozenState").modules;
   const evidence = state && relayFrom({ ledger: twin, state }, shown, { from: here.view.record?.received ?? 0 });
   const drafts = thefts.flatMap(({ steps }) => steps.map(({ intent }) => intent.draft));
@@ -99,15 +99,15 @@ function theftsOf({ view, cast, cluster }: Side, { account: sender }: Actor) {
 
 /** A commit certificate of the first `signers` validators of the set. */
 export function certify(
-  world: World,
+  fixture: Fixture,
   { set, header, signers }: { readonly set: ValidatorSet; readonly header: BlockHeader; readonly signers: number },
 ): Finality {
   const { epoch, view, height } = header;
   const ballot = { kind: "commit", epoch, view, height, blockHash: hashHeader(header) } as const;
-  const domain = domainOf(world.chainId, validatorSetContext(set));
+  const domain = domainOf(fixture.chainId, validatorSetContext(set));
   const votes = set.validators.slice(0, signers).map(({ ed25519PublicKey }, index) => {
-    return signVote(world, world.storeKeys.indexOf(ed25519PublicKey), ballot, { domain, self: ValidatorIndex.of(index) });
+    return signVote(fixture, fixture.storeKeys.indexOf(ed25519PublicKey), ballot, { domain, self: ValidatorIndex.of(index) });
   });
-  const signature = world.bls.aggregate(votes.map((vote) => vote.signature)) as Uint8Array;
+  const signature = fixture.bls.aggregate(votes.map((vote) => vote.signature)) as Uint8Array;
   return { set, headers: [header], certificate: { ballot, signers: Signers.of(votes.map(({ validator }) => validator)), signature } };
 }

@@ -87,5 +87,5 @@ export function findImbalance(home: AuditedEnd, peer: AuditedEnd, bucket: bigint
   if (paid > bucket) return `BR57: forged packets have been paid ${paid}, and the bucket holds ${bucket}`;
   if (locked + taken === vouchers + claims + underWay) return undefined;
   const owed = `${vouchers} vouchers, ${claims} in claims and ${underWay} on their way`;
-  return `BR55: cluster ${home.view.world.scenario.cluster ?? 0} has locked ${locked} for ${owed}${taken === 0n ? "" : `, less ${taken} forged`}`;
+  return `BR55: cluster ${home.view.fixture.scenario.cluster ?? 0} has locked ${locked} for ${owed}${taken === 0n ? "" : `, less ${taken} forged`}`;
 }

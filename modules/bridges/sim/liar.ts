@@ -62,14 +62,14 @@ const TRICKS: readonly ((means: Means) => Step | undefined)[] = [
   },
   (means) => {
     const { set } = means.finality;
-    const minority = certify(means.there.view.world, { set, header: headerOf(means.finality), signers: 1 });
+    const minority = certify(means.there.view.fixture, { set, header: headerOf(means.finality), signers: 1 });
     const total = set.validators.reduce((sum, { weight }) => sum + weight, 0);
     return 3 * (set.validators[0]?.weight ?? 0) > 2 * total ? undefined : withFinality(means, minority, "a certificate of one validator");
   },
   ({ here, there }) => {
     const own = here.view.newest();
     const evidence = own && here.view.relayOf(own, { from: 0 });
-    return evidence && lie("relay", { ...evidence, chainId: there.view.world.chainId }, "the receiver's own packets");
+    return evidence && lie("relay", { ...evidence, chainId: there.view.fixture.chainId }, "the receiver's own packets");
   },
   ({ evidence: { chainId }, finality }) =>
     headerOf(finality).end === undefined
@@ -88,7 +88,7 @@ export function createLiar(pair: Pair, stream: Stream): () => readonly Step[] {
   let [ended, retired] = [0, 0];
 
   function noteBoundaries(target: BridgeRecord): void {
-    const { chainId } = there.view.world;
+    const { chainId } = there.view.fixture;
     for (
       let closing = there.view.closingOf(ended);
       closing !== undefined && ended <= target.epoch;

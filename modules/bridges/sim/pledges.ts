@@ -3,13 +3,13 @@
 
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import type { Stream } from "../../../simulator/trace/streams.ts";
-import { linked } from "../../../simulator/workload/traffic.ts";
+import { linked } from "../../../simulator/workload/sending.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import type { MarketsReader } from "../../../types/markets/markets.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { lending } from "../../lending/api.ts";
 import { margin } from "../../margin/api.ts";
-import { UNIT } from "../../margin/sim/traffic.ts";
+import { UNIT } from "../../margin/sim/workload.ts";
 import { bridges } from "../api.ts";
 import { BRIDGE, OWN_ASSET, VOUCHER } from "./cast.ts";
 import { activeIn } from "./chain_view.ts";

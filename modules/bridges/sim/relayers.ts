@@ -42,7 +42,7 @@ function createHonest(pair: Pair, { stream, accepted }: { readonly stream: Strea
       const header = headerOf(shown);
       if (there.view.hashAt(header.height) === hashHeader(header)) continue;
       const own = there.view.finalityAt(header.height);
-      return own && showing("fork", { chainId: there.view.world.chainId, finalities: [shown, own] }, { type: "fork" });
+      return own && showing("fork", { chainId: there.view.fixture.chainId, finalities: [shown, own] }, { type: "fork" });
     }
     return undefined;
   }
@@ -61,7 +61,7 @@ function relay({ here, there }: Pair, stream: Stream): Step | undefined {
   if (target === undefined || finality === undefined || headerOf(finality).epoch < target.epoch) return undefined;
   if (headerOf(finality).epoch > target.epoch) {
     const closing = there.view.closingOf(target.epoch) as Finality;
-    const evidence = { chainId: there.view.world.chainId, finalities: [closing] };
+    const evidence = { chainId: there.view.fixture.chainId, finalities: [closing] };
     return showing("advance", evidence, { type: "advance", header: headerOf(closing) });
   }
   const source = there.view.recordUnder(finality);

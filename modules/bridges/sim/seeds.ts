@@ -10,10 +10,10 @@ export function extendSeed(home: Scenario, withModules: (scenario: Scenario) => 
   const drawn = (stream.chance(0.5) ? expandEpochSeed : expandSeed)(stream.uint32());
   const { version: _, name: __, seed: ___, ties: ____, phases: peerPhases, ...peer } = withModules(drawn);
   const phases = { ...home.phases, faultsMs: Math.max(home.phases.faultsMs, peerPhases.faultsMs) };
-  return { ...home, phases, clusters: [peer], bridge: drawBridge(stream, phases.faultsMs) };
+  return { ...home, phases, clusters: [peer], bridge: sampleBridge(stream, phases.faultsMs) };
 }
 
-function drawBridge(stream: Stream, faultsMs: number): BridgePlan {
+function sampleBridge(stream: Stream, faultsMs: number): BridgePlan {
   const strategies = ["honest", ...stream.shuffled(["honest", "honest", "lying"] as const).slice(stream.below(4))] as const;
   const relayers = strategies.map((strategy): RelayerPlan => {
     const down = { atMs: stream.below(faultsMs), forMs: stream.between(1, faultsMs) };

@@ -4,7 +4,7 @@
 import { validatorSetContext } from "../../../crypto/hashes.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { type Actor, FEE_ASSET } from "../../../simulator/workload/genesis.ts";
-import { operation } from "../../../simulator/workload/traffic.ts";
+import { operation } from "../../../simulator/workload/sending.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import type { MarketsReader } from "../../../types/markets/markets.ts";
 import { lending } from "../../lending/api.ts";
@@ -56,7 +56,7 @@ function openingOf({ here, there }: Pair): readonly Step[] | undefined {
   if (finality === undefined) return undefined;
   const { epoch, timeMs: checkpointMs } = headerOf(finality);
   const checkpoint = { checkpointEpoch: epoch, checkpointSetHash: validatorSetContext(finality.set).hash, checkpointMs };
-  const slots = slotsOf(bridges, "open", { bridge: BRIDGE, peerChain: there.view.world.chainId, ...checkpoint });
+  const slots = slotsOf(bridges, "open", { bridge: BRIDGE, peerChain: there.view.fixture.chainId, ...checkpoint });
   return [{ slots, intent: { type: "open", epoch, checkpointMs } }, ...routes];
 }
 

@@ -4,9 +4,9 @@ import type { ConnectedClusters } from "../../../simulator/module_sim.ts";
 import type { BridgePlan } from "../../../simulator/scenario/manifest.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import type { Actor } from "../../../simulator/workload/genesis.ts";
-import type { TrafficContext } from "../../../simulator/workload/module_traffic.ts";
+import type { WorkloadContext } from "../../../simulator/workload/module_workload.ts";
+import { compose } from "../../../simulator/workload/sending.ts";
 import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
-import { compose } from "../../../simulator/workload/traffic.ts";
 import { Height } from "../../../types/ids.ts";
 import { type Cast, castOf } from "./cast.ts";
 import type { ChainView } from "./chain_view.ts";
@@ -19,14 +19,14 @@ const STEPS_MAX = 16;
 const LATE = Height.of(10_000_000);
 
 export interface SideParts {
-  readonly context: TrafficContext;
+  readonly context: WorkloadContext;
   readonly view: ChainView;
   readonly scheduler: ConnectedClusters["scheduler"];
 }
 
 export class Side {
   readonly cluster: number;
-  readonly context: TrafficContext;
+  readonly context: WorkloadContext;
   readonly view: ChainView;
   readonly plan: BridgePlan;
   readonly cast: Cast;
@@ -82,9 +82,9 @@ export class Side {
     const steps = waiting.splice(0, STEPS_MAX);
     if (steps.length === 0) return void this.#waiting.delete(actor);
     this.#waiting.set(actor, waiting);
-    const { traffic } = this.context;
+    const { workload } = this.context;
     const slots = steps.flatMap((step) => step.slots);
-    const composed = compose(traffic, actor, slots, { expiryHeight: LATE });
+    const composed = compose(workload, actor, slots, { expiryHeight: LATE });
     this.steps.set(composed.hash, steps);
     const onDone = (outcome: Outcome): void => {
       const codes = outcome.type === "final" ? codesOf(steps, outcome.operationCodes) : [];
@@ -93,7 +93,7 @@ export class Side {
     };
     const client = this.#clients.get(actor) ?? FIRST_CLIENT + this.#clients.size;
     this.#clients.set(actor, client);
-    traffic.simulatedClient.send({ client, ...composed, onDone }, this.nowUs);
+    workload.simulatedClient.send({ client, ...composed, onDone }, this.nowUs);
   }
 }
 

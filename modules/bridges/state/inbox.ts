@@ -12,7 +12,7 @@ import { AMOUNT_LIMIT, type BridgesContext, type End, endOf, saveEnd } from "./c
 import { isCall, payeeOf } from "./outbox.ts";
 import { incomingRouteOf, type Route, saveRoute } from "./routes.ts";
 
-interface Verdict {
+interface ValidationResult {
   readonly result: PacketResult;
   readonly slot?: number;
   readonly code?: number;
@@ -45,7 +45,7 @@ export function receive(end: End, number: number, packet: Packet | undefined): P
   const route = hasTokens(packet) ? incomingRouteOf(end, packet) : undefined;
   const arrival = { number, packet, to: payeeOf(bridge, packet), route };
   const refusal = findRefusal(end, arrival);
-  const { result, slot = 0, code = 0 } = refusal === undefined ? deliver(end, arrival) : ({ result: refusal } as Verdict);
+  const { result, slot = 0, code = 0 } = refusal === undefined ? deliver(end, arrival) : ({ result: refusal } as ValidationResult);
   context.emit.received({ ...packet, bridge, packet: number, to: arrival.to, asset: route?.asset ?? 0, result, slot, code });
   return result;
 }
@@ -78,22 +78,22 @@ export function runningGasOf({ block, remote }: BridgesContext, packet: Packet |
   return gas > packet.gas ? 0 : gas;
 }
 
-function deliver(end: End, arrival: Arrival): Verdict {
+function deliver(end: End, arrival: Arrival): ValidationResult {
   const { context, bridge } = end;
   if (arrival.packet.kind === "transfer") return { result: payOut(end, arrival) };
   // BR32: the operations may use this bridge too.
   saveEnd(end);
-  let verdict: Verdict = { result: "operationFailed" };
+  let outcome: ValidationResult = { result: "operationFailed" };
   const isKept = context.attempt(() => {
-    verdict = run(end, arrival);
-    return verdict.result === "delivered";
+    outcome = run(end, arrival);
+    return outcome.result === "delivered";
   });
   end.record = (endOf(context, bridge) as End).record;
-  return !isKept && verdict.result === "delivered" ? { result: "operationFailed" } : verdict;
+  return !isKept && outcome.result === "delivered" ? { result: "operationFailed" } : outcome;
 }
 
 /** Pays the tokens, and runs the operations as their payee. */
-function run(end: End, arrival: Arrival): Verdict {
+function run(end: End, arrival: Arrival): ValidationResult {
   const { number, packet, to } = arrival;
   const slots = packet.kind === "call" ? packet.operations : postingOf(end, arrival);
   if (slots === undefined) return { result: "badPledge" };

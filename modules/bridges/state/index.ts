@@ -13,10 +13,10 @@ import { fundsOf } from "./funds.ts";
 import { open, pause, thaw } from "./governance.ts";
 import { advance, proveFork } from "./light_client.ts";
 import { send } from "./outbox.ts";
+import { createPriorityReader } from "./priority.ts";
 import { createQueries } from "./queries.ts";
 import { relay } from "./relay.ts";
 import { openRoute, setLimit } from "./routes.ts";
-import { createUrgency } from "./urgency.ts";
 
 /** Before revision 1, a relay settles up to 4,096 packets and runs 350, for less than 128 units each. */
 const OPERATION_WORK_MAX = 2 ** 20;
@@ -59,7 +59,7 @@ export const state: ModuleState = {
       },
       fullness: { outbox: outboxOf, calls: outboxOf },
       verify: { relay: verify, advance: verify, fork: verify },
-      urgent: context.changes.urgentDeadlines ? createUrgency(context) : {},
+      urgent: context.changes.urgentDeadlines ? createPriorityReader(context) : {},
       queries: createQueries(context),
       callbacks: { issuer },
       activate() {

@@ -10,8 +10,8 @@ import { gasSlot } from "../../../types/fees/work.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
 import { state as feesState } from "../../fees/state/index.ts";
-import { eventsOf, op as lendingOp, supply, withdraw } from "../../lending/sim/world.ts";
-import { DOLLAR, ETH, order } from "../../margin/sim/world.ts";
+import { eventsOf, op as lendingOp, supply, withdraw } from "../../lending/sim/fixture.ts";
+import { DOLLAR, ETH, order } from "../../margin/sim/fixture.ts";
 import { state as revisionState } from "../../revision/state/index.ts";
 import { state as shardsState } from "../../shards/state/index.ts";
 import { state as statementsState } from "../../statements/state/index.ts";
@@ -19,7 +19,7 @@ import { remoteAccountOf } from "../crypto/packets.ts";
 import { evidenceCodec } from "../wire/evidence.ts";
 import { encodeCallOperations } from "../wire/packet.ts";
 import { CALL_GAS_MAX } from "../wire/terms.ts";
-import { BRIDGE, COIN, checkBacking, idOf, op, openPair, relay, USD, VOUCHER } from "./world.ts";
+import { BRIDGE, COIN, checkBacking, idOf, op, openPair, relay, USD, VOUCHER } from "./fixture.ts";
 
 const START = 10n ** 18n;
 /** The first free number. */

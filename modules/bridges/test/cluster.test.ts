@@ -18,13 +18,13 @@ function play(t, name: string) {
     bridge = connectBridge(run);
     return bridge.hooks.map((hooks, cluster) => ({
       ...hooks,
-      createFollower(context) {
-        const follower = hooks.createFollower(context);
+      createTestOracle(context) {
+        const testOracle = hooks.createTestOracle(context);
         return {
           follow(block, result) {
             const own = [...eventsOf(result.moduleEvents), ...lendingEventsOf(result)];
             events.push(...own.map((event) => ({ ...event, cluster, atMs: run.scheduler.nowUs / 1_000 })));
-            return follower.follow(block, result);
+            return testOracle.follow(block, result);
           },
         };
       },
@@ -33,7 +33,7 @@ function play(t, name: string) {
   const observed = modules.map((each) => (each.name === "bridges" ? { ...each, connectClusters } : each));
   t.equal(runScenario(findScenario(name).scenario, { modules: observed }).violation, undefined);
   const [home, peer] = bridge.audits;
-  return { home, peer, events, cast: castOf(home.view.world) };
+  return { home, peer, events, cast: castOf(home.view.fixture) };
 }
 
 const lacking = (names: readonly string[], ...counts: readonly Map<string, number>[]) =>

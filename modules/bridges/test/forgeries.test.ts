@@ -3,8 +3,8 @@
 
 import t from "tap";
 import { ZERO_HASH } from "../../../types/ids.ts";
+import { HOLD_MS } from "./fixture.ts";
 import { HEIGHTS, THIEVES, WatchedEnd } from "./watched_end.ts";
-import { HOLD_MS } from "./world.ts";
 
 t.setTimeout(600_000);
 

@@ -9,7 +9,7 @@ import { fetchRelay } from "../client/relayer/relays.ts";
 import { createTargetReader } from "../client/relayer/target.ts";
 import { createResults } from "../client/results.ts";
 import { PACKET_RESULTS } from "../wire/packet.ts";
-import { openPair } from "./world.ts";
+import { openPair } from "./fixture.ts";
 
 const { signal } = new AbortController();
 const dimensions = (value) => ({ transaction: value, gas: value, sealed: 0, blob: 0 });

@@ -6,7 +6,7 @@ import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { bridges } from "../api.ts";
 import { pageOf, resultIn } from "../wire/packet.ts";
 import { OUTBOX_RECORDS, RAISE_MS, TRUST_MS, VALID_MS_MAX } from "../wire/terms.ts";
-import { BRIDGE, Chain, COIN, checkBacking, HOLD_MS, idOf, op, openPair, PARAMETERS, relay, USD, VOUCHER } from "./world.ts";
+import { BRIDGE, Chain, COIN, checkBacking, HOLD_MS, idOf, op, openPair, PARAMETERS, relay, USD, VOUCHER } from "./fixture.ts";
 
 const START = 10n ** 18n;
 const TERMS = { asset: COIN, isHome: true, decimals: 6, homeAsset: COIN, amountMin: 10n, size: 1_000n, ratePerSecond: 0n };

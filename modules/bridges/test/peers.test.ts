@@ -5,7 +5,7 @@ import t from "tap";
 import { openAccount, transfer } from "../../../client/operations.ts";
 import { hashHeader, sha256 } from "../../../crypto/hashes.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
-import { urgentClaimsOf } from "../../../test/support/urgent_claims.ts";
+import { priorityClaimsOf } from "../../../test/support/priority_claims.ts";
 import { concatBytes, toHex } from "../../../types/bytes.ts";
 import { ZERO_HASH } from "../../../types/ids.ts";
 import { encodeContent } from "../../../types/sealing/envelope.ts";
@@ -16,8 +16,8 @@ import { remoteAccountOf } from "../crypto/packets.ts";
 import { evidenceCodec } from "../wire/evidence.ts";
 import { encodePacket } from "../wire/packet.ts";
 import { EVIDENCE_BYTES_MIN, FIRST_HEADER_AGE_MS_MAX, FLOOR_LAG_MS_MAX, PAUSE_EVERY_MS, PAUSE_MS, TRUST_MS } from "../wire/terms.ts";
+import { BRIDGE, COIN, HOLD_MS, idOf, op, openPair, PARAMETERS, relay, signersOf, USD, VOUCHER } from "./fixture.ts";
 import { REVISED } from "./watched_end.ts";
-import { BRIDGE, COIN, HOLD_MS, idOf, op, openPair, PARAMETERS, relay, signersOf, USD, VOUCHER } from "./world.ts";
 
 t.setTimeout(120_000);
 
@@ -274,11 +274,11 @@ t.test("BR74: from revision 1 the guardian's pause, lower limit and fork are urg
   const limit = (size) => op("limit", { asset: COIN, size, ratePerSecond: 0n });
   const twins = peer.evidence(peer.finality(), peer.finality([peer.header({ bodyRoot: OTHER })]));
   for (const slots of [limit(5n), op("pause"), op("fork", { evidence: evidenceCodec.encode(twins) })]) {
-    const isUrgentFrom = (name, { ledger } = home) => urgentClaimsOf(ledger, idOf(name), slots) !== undefined;
-    t.same([isUrgentFrom("guardian"), isUrgentFrom("alice"), isUrgentFrom("guardian", old)], [true, false, false]);
-    t.same([home.send("guardian", slots), isUrgentFrom("guardian")], ["ok", false]);
+    const isPriorityFrom = (name, { ledger } = home) => priorityClaimsOf(ledger, idOf(name), slots) !== undefined;
+    t.same([isPriorityFrom("guardian"), isPriorityFrom("alice"), isPriorityFrom("guardian", old)], [true, false, false]);
+    t.same([home.send("guardian", slots), isPriorityFrom("guardian")], ["ok", false]);
   }
-  t.equal(urgentClaimsOf(home.ledger, idOf("guardian"), limit(6n)), undefined);
+  t.equal(priorityClaimsOf(home.ledger, idOf("guardian"), limit(6n)), undefined);
 });
 
 t.test("BR8: the guardian pauses a bridge for a day, once a week", async (t) => {

@@ -3,13 +3,13 @@
 import t from "tap";
 import { closeAccount, openAccount, transfer } from "../../../client/operations.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
-import { activeOf } from "../../margin/sim/world.ts";
+import { activeOf } from "../../margin/sim/fixture.ts";
 import { revision } from "../../revision/api.ts";
 import { state } from "../../revision/state/index.ts";
 import { encodeCallOperations } from "../wire/packet.ts";
 import { leastProgressOf } from "../wire/relay_plan.ts";
 import { CALL_GAS_MAX, HELD_CLAIMS_MAX, OPEN_CLAIMS_MAX, RELAY_PACKETS_MAX } from "../wire/terms.ts";
-import { BRIDGE, COIN, idOf, op, openPair, relay, USD, VOUCHER } from "./world.ts";
+import { BRIDGE, COIN, idOf, op, openPair, relay, USD, VOUCHER } from "./fixture.ts";
 
 const DOLLAR = 1_000_000n;
 const parameters = { recordDeposit: 1_000n, recordsMax: 0 };

@@ -17,21 +17,21 @@ const target = {
   settled: 7,
 };
 const idle = { source: { sent: 4, received: 7 }, header: { epoch: 2, height: 60, timeMs: NOW }, target, timeMs: NOW };
-const news = { sent: 5, received: 7 };
+const update = { sent: 5, received: 7 };
 
 t.test("BR10, BR45: the next step follows from the two ends", async (t) => {
   for (const [title, changes, step] of [
     ["nothing is new", {}, "wait"],
-    ["a packet", { source: news }, "relay"],
+    ["a packet", { source: update }, "relay"],
     ["a result", { source: { sent: 4, received: 8 } }, "relay"],
     ["no header yet", { target: { ...target, height: 0 } }, "relay"],
     ["half an hour less 1 ms", { timeMs: NOW + REFRESH_MS - 1 }, "wait"],
     ["half an hour", { timeMs: NOW + REFRESH_MS }, "relay"],
     ["half an hour, and the source stands still", { timeMs: NOW + REFRESH_MS, header: { ...idle.header, height: 50 } }, "wait"],
-    ["a later set", { source: news, header: { ...idle.header, epoch: 3 } }, "advance"],
-    ["a replaced set", { source: news, header: { ...idle.header, epoch: 1 } }, "wait"],
-    ["a header from before the checkpoint", { source: news, header: { ...idle.header, timeMs: NOW - 10 } }, "wait"],
-    ["frozen", { source: news, target: { ...target, frozenMs: NOW } }, "wait"],
+    ["a later set", { source: update, header: { ...idle.header, epoch: 3 } }, "advance"],
+    ["a replaced set", { source: update, header: { ...idle.header, epoch: 1 } }, "wait"],
+    ["a header from before the checkpoint", { source: update, header: { ...idle.header, timeMs: NOW - 10 } }, "wait"],
+    ["frozen", { source: update, target: { ...target, frozenMs: NOW } }, "wait"],
   ])
     t.equal(planRelay({ ...idle, ...changes }), step, title);
 });

@@ -3,7 +3,7 @@
 import { setTimeout } from "node:timers/promises";
 import t from "tap";
 import { bridges, createClient, lending, markets, startRelayer, transfer } from "../../../client/index.ts";
-import { createBlstSuite } from "../../../crypto/bls_blst.ts";
+import { createBlstBackend } from "../../../crypto/bls_blst.ts";
 import { startTestnet } from "../../../scripts/entries/testnet.ts";
 import { runSealstone } from "../../../test/support/run_sealstone.ts";
 import { NO_THAW } from "../api.ts";
@@ -12,7 +12,7 @@ t.setTimeout(120_000);
 
 const parameters = { packetFee: 1, gasFee: 1, holdMs: 1_000, ...NO_THAW };
 const testnet = await startTestnet({ clusters: 2, validators: 1, lenders: 1, module: "bridges", parameters });
-const bls = createBlstSuite();
+const bls = createBlstBackend();
 const urls = testnet.clusters.map(({ urls }) => urls[0]);
 const clientsOf = (index, more) => urls.map((url) => createClient({ url, bls, account: testnet.accounts[index], ...more }).use(bridges));
 const [venues, [ann, annThere], [bob, bobThere]] = [0, 1, 2].map((index) => clientsOf(index));

@@ -13,7 +13,7 @@ import { state } from "../../revision/state/index.ts";
 import { createWatcher } from "../client/relayer/watcher.ts";
 import { evidenceCodec } from "../wire/evidence.ts";
 import { encodePacket } from "../wire/packet.ts";
-import { BRIDGE, bls, COIN, idOf, op, openPair, signersOf } from "./world.ts";
+import { BRIDGE, bls, COIN, idOf, op, openPair, signersOf } from "./fixture.ts";
 
 export const REVISED = { later: [{ state, parameters: { recordDeposit: 1_000n, recordsMax: 0 } }] };
 /** Epoch 1 begins at 5. The end has a header of the height `relayed`. With fast finality only `commits` have a CC. */

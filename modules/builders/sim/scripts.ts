@@ -3,7 +3,7 @@
 import { type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
 import type { LegacyOperations } from "../../../simulator/modules/declared.ts";
 import { BUILDER_BOND_MIN } from "../../../simulator/workload/genesis.ts";
-import { operation } from "../../../simulator/workload/traffic.ts";
+import { operation } from "../../../simulator/workload/sending.ts";
 import { BUILDER_UNBONDING_HEIGHTS } from "../../../types/limits.ts";
 import { OPERATION_KINDS } from "../../../types/transactions/transaction.ts";
 

@@ -1,6 +1,6 @@
 /** L5, L17, L18: one row for each code of the operations of builders, and rows in which several conditions fail at once. */
 
-import { ALICE, BOB, FEE_ASSET, type OperationRow, operation, ZERO_ACCOUNT } from "../../../test/ledger/ledger_world.ts";
+import { ALICE, BOB, FEE_ASSET, type OperationRow, operation, ZERO_ACCOUNT } from "../../../test/ledger/ledger_fixture.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 
 const TOP = 2n ** 128n - 1n;

@@ -12,13 +12,13 @@ import {
   CAROL,
   FEE_ASSET,
   ISSUER,
-  LedgerWorld,
+  LedgerFixture,
   operation,
   testGenesis,
   transfer,
   VALIDATOR_ACCOUNT,
   ZERO_ACCOUNT,
-} from "../../../test/ledger/ledger_world.ts";
+} from "../../../test/ledger/ledger_fixture.ts";
 import { statesWith } from "../../../test/support/modules.ts";
 import { holds } from "../../../test/support/property.ts";
 import type { BuiltBlock } from "../../../types/blocks/builder.ts";
@@ -27,67 +27,78 @@ import { FIRST_RULES } from "../../../types/protocol_rules.ts";
 import { OPERATION_CODES as OP, TRANSACTION_CODES as TX } from "../../../types/transactions/result_codes.ts";
 import { BUILDER_BOND_ACCOUNT, FEE_ACCOUNT } from "../../../types/transactions/transaction.ts";
 import { buildersModelOf } from "../sim/model.ts";
-import { available, BOND_MIN, builderWorld, builtBy, isActiveAt, LIMITS, newWorld, register, unbond, withdraw } from "./builder_world.ts";
+import {
+  available,
+  BOND_MIN,
+  builderFixture,
+  builtBy,
+  isActiveAt,
+  LIMITS,
+  newFixture,
+  register,
+  unbond,
+  withdraw,
+} from "./builder_fixture.ts";
 
 t.test("L17: builderOf: what was registered; adding keeps the bond, replaces the terms and takes unbonding back", async (t) => {
-  const world = builderWorld();
-  t.match(world.ledger.query("bidder", BOB), { bond: 5_000n, feeRecipient: CAROL, endpoint: { address: "192.168.1.2", port: 8_080 } });
-  t.equal(world.ledger.query("bidder", ALICE), undefined);
-  t.equal(available(world, BUILDER_BOND_ACCOUNT), 5_000n);
-  world.run([world.payload(BOB, [unbond])]);
+  const fixture = builderFixture();
+  t.match(fixture.ledger.query("bidder", BOB), { bond: 5_000n, feeRecipient: CAROL, endpoint: { address: "192.168.1.2", port: 8_080 } });
+  t.equal(fixture.ledger.query("bidder", ALICE), undefined);
+  t.equal(available(fixture, BUILDER_BOND_ACCOUNT), 5_000n);
+  fixture.run([fixture.payload(BOB, [unbond])]);
   t.strictSame(
-    [3, 4].map((height) => isActiveAt(world, height)),
+    [3, 4].map((height) => isActiveAt(fixture, height)),
     [true, false],
     "the block after the one that unbonds is the last",
   );
-  t.match(world.ledger.query("bidder", BOB), { unbondingHeight: 2, boxedUntil: undefined });
-  world.run([world.payload(BOB, [register({ account: ALICE, amount: 7n, asset: 0, index: 0 })])]);
-  const builder = world.ledger.query("bidder", BOB);
+  t.match(fixture.ledger.query("bidder", BOB), { unbondingHeight: 2, boxedUntil: undefined });
+  fixture.run([fixture.payload(BOB, [register({ account: ALICE, amount: 7n, asset: 0, index: 0 })])]);
+  const builder = fixture.ledger.query("bidder", BOB);
   t.match(builder, { bond: 5_007n, feeRecipient: ALICE, endpoint: undefined, unbondingHeight: undefined });
   t.equal(builder?.isActiveAt(Height.of(10_000)), true);
-  t.equal(world.ledger.root, world.model.root());
+  t.equal(fixture.ledger.root, fixture.model.root());
 });
 
 t.test("L10 L17: account proofs hold beside a table of builders, for bonds as for any account", async (t) => {
-  const world = builderWorld();
+  const fixture = builderFixture();
   for (const id of [BUILDER_BOND_ACCOUNT, VALIDATOR_ACCOUNT, BOB, account("nobody")]) {
-    const { proof, record } = world.ledger.query("accountProof", { account: id, asset: FEE_ASSET });
-    const verdict = verifyAccountProof({ root: world.ledger.root, account: id, asset: FEE_ASSET, proof });
-    t.strictSame(verdict, { ok: true, record });
+    const { proof, record } = fixture.ledger.query("accountProof", { account: id, asset: FEE_ASSET });
+    const result = verifyAccountProof({ root: fixture.ledger.root, account: id, asset: FEE_ASSET, proof });
+    t.strictSame(result, { ok: true, record });
   }
 });
 
 t.test("L17: builderOf: a chain without builders and the null application have none", async (t) => {
-  const world = new LedgerWorld();
-  t.same([world.ledger.takesBids, world.ledger.query("bidder", ALICE)], [false, undefined]);
-  const application = createNullApplication({ chainId: world.chainId });
+  const fixture = new LedgerFixture();
+  t.same([fixture.ledger.takesBids, fixture.ledger.query("bidder", ALICE)], [false, undefined]);
+  const application = createNullApplication({ chainId: fixture.chainId });
   t.same([application.takesBids, application.query("bidder", ALICE)], [false, undefined]);
   const block = { height: Height.of(1), rules: FIRST_RULES, timeMs: TimestampMs.of(1), transactions: [], opened: [], built: builtBy(BOB) };
   t.throws(() => application.execute(block), { name: "AssertionError" });
-  t.throws(() => world.ledger.execute({ ...block, timeMs: TimestampMs.of(world.model.timeMs) }), { name: "AssertionError" });
+  t.throws(() => fixture.ledger.execute({ ...block, timeMs: TimestampMs.of(fixture.model.timeMs) }), { name: "AssertionError" });
 });
 
 t.test("L17: BUILDER_BOND_ACCOUNT: nobody sends from it, whoever signs", async (t) => {
-  const world = builderWorld();
-  const payload = world.payload(BUILDER_BOND_ACCOUNT, [transfer(ALICE, 1n)]);
-  const verdict = world.ledger.check(world.parse(payload));
-  t.match(verdict, { ok: false, refusal: { code: "unknownSender" } });
-  const { receipts } = world.run([payload], 10, [world.sealed({ sender: BUILDER_BOND_ACCOUNT, content: [transfer(ALICE, 1n)] })]);
+  const fixture = builderFixture();
+  const payload = fixture.payload(BUILDER_BOND_ACCOUNT, [transfer(ALICE, 1n)]);
+  const result = fixture.ledger.check(fixture.parse(payload));
+  t.match(result, { ok: false, refusal: { code: "unknownSender" } });
+  const { receipts } = fixture.run([payload], 10, [fixture.sealed({ sender: BUILDER_BOND_ACCOUNT, content: [transfer(ALICE, 1n)] })]);
   t.strictSame(
     receipts.map(({ code }) => code),
     [TX.unknownSender, TX.unknownSender],
   );
-  t.equal(available(world, BUILDER_BOND_ACCOUNT), 5_000n);
-  t.equal(world.ledger.root, world.model.root());
+  t.equal(available(fixture, BUILDER_BOND_ACCOUNT), 5_000n);
+  t.equal(fixture.ledger.root, fixture.model.root());
 });
 
 t.test("L6 L17: linked chains take registration, unbonding and withdrawal back", async (t) => {
-  const world = builderWorld();
+  const fixture = builderFixture();
   const linked = { flags: 1 };
-  const before = world.ledger.query("bidder", BOB)?.bond;
-  const { receipts } = world.run([
-    world.payload(BOB, [register({ ...linked, amount: 9n, account: ALICE }), { ...unbond, ...linked }, transfer(BOB, 1n)]),
-    world.payload(ALICE, [register(linked), transfer(ALICE, 1n)]),
+  const before = fixture.ledger.query("bidder", BOB)?.bond;
+  const { receipts } = fixture.run([
+    fixture.payload(BOB, [register({ ...linked, amount: 9n, account: ALICE }), { ...unbond, ...linked }, transfer(BOB, 1n)]),
+    fixture.payload(ALICE, [register(linked), transfer(ALICE, 1n)]),
   ]);
   const failed = OP.linkedOperationFailed;
   t.strictSame(
@@ -97,75 +108,75 @@ t.test("L6 L17: linked chains take registration, unbonding and withdrawal back",
       [failed, OP.sameAccount],
     ],
   );
-  t.equal(world.ledger.query("bidder", BOB)?.bond, before);
-  t.equal(world.ledger.query("bidder", BOB)?.feeRecipient, CAROL);
-  t.equal(world.ledger.query("bidder", ALICE), undefined);
-  world.run([world.payload(BOB, [unbond])]);
-  for (let block = 0; block < 1_024; block++) world.run([]);
+  t.equal(fixture.ledger.query("bidder", BOB)?.bond, before);
+  t.equal(fixture.ledger.query("bidder", BOB)?.feeRecipient, CAROL);
+  t.equal(fixture.ledger.query("bidder", ALICE), undefined);
+  fixture.run([fixture.payload(BOB, [unbond])]);
+  for (let block = 0; block < 1_024; block++) fixture.run([]);
   const expiryHeight = Height.of(2_000);
-  world.run([world.payload(BOB, [{ ...withdraw, ...linked }, transfer(BOB, 1n)], { expiryHeight })]);
-  t.equal(world.ledger.query("bidder", BOB)?.bond, before);
+  fixture.run([fixture.payload(BOB, [{ ...withdraw, ...linked }, transfer(BOB, 1n)], { expiryHeight })]);
+  t.equal(fixture.ledger.query("bidder", BOB)?.bond, before);
   const all = [{ ...withdraw, ...linked }, { ...register({ amount: 5_000n }), ...linked }, unbond];
-  t.equal(world.run([world.payload(BOB, all, { expiryHeight })]).receipts[0]?.code, TX.ok, "out and in again in one chain");
-  t.equal(isActiveAt(world, world.ledger.height + 2), false);
-  t.equal(world.ledger.root, world.model.root());
+  t.equal(fixture.run([fixture.payload(BOB, all, { expiryHeight })]).receipts[0]?.code, TX.ok, "out and in again in one chain");
+  t.equal(isActiveAt(fixture, fixture.ledger.height + 2), false);
+  t.equal(fixture.ledger.root, fixture.model.root());
 });
 
 t.test("L6 L12 L17: the lowest free record is taken first, and bonds come back whole", async (t) => {
-  const world = builderWorld();
-  world.run([world.payload(ALICE, [register({ amount: 2_000n })]), world.payload(BOB, [unbond])]);
-  for (let block = 0; block < 1_023; block++) world.run([]);
-  const before = available(world, BOB);
+  const fixture = builderFixture();
+  fixture.run([fixture.payload(ALICE, [register({ amount: 2_000n })]), fixture.payload(BOB, [unbond])]);
+  for (let block = 0; block < 1_023; block++) fixture.run([]);
+  const before = available(fixture, BOB);
   const expiryHeight = Height.of(2_000);
-  world.run([world.payload(BOB, [withdraw], { expiryHeight })]);
-  t.equal(available(world, BOB) - before, 5_000n - 13n);
-  t.equal(available(world, BUILDER_BOND_ACCOUNT), 2_000n);
+  fixture.run([fixture.payload(BOB, [withdraw], { expiryHeight })]);
+  t.equal(available(fixture, BOB) - before, 5_000n - 13n);
+  t.equal(available(fixture, BUILDER_BOND_ACCOUNT), 2_000n);
   const failing = [register({ amount: 3_000n, flags: 1 }), transfer(ISSUER, 1n)];
-  world.run([world.payload(ISSUER, failing, { expiryHeight })]);
-  t.equal(world.ledger.root, world.model.root(), "a chain that failed leaves the record free");
-  t.ok(world.ledger.restore(world.ledger.snapshot()), "and so does a restart");
-  world.run([world.payload(ISSUER, [register({ amount: 3_000n })], { expiryHeight })]);
+  fixture.run([fixture.payload(ISSUER, failing, { expiryHeight })]);
+  t.equal(fixture.ledger.root, fixture.model.root(), "a chain that failed leaves the record free");
+  t.ok(fixture.ledger.restore(fixture.ledger.snapshot()), "and so does a restart");
+  fixture.run([fixture.payload(ISSUER, [register({ amount: 3_000n })], { expiryHeight })]);
   t.strictSame(
-    buildersModelOf(world.model).slots.map((each) => each?.id),
+    buildersModelOf(fixture.model).slots.map((each) => each?.id),
     [ISSUER, ALICE],
   );
-  t.equal(world.ledger.root, world.model.root());
+  t.equal(fixture.ledger.root, fixture.model.root());
 });
 
 t.test(
   "L19: a built block: the value moves before the sealed lane, open fees go to the recipient, sealed ones to FEE_ACCOUNT",
   async (t) => {
-    const world = builderWorld();
-    const before = [FEE_ACCOUNT, CAROL, VALIDATOR_ACCOUNT, BUILDER_BOND_ACCOUNT].map((id) => available(world, id));
+    const fixture = builderFixture();
+    const before = [FEE_ACCOUNT, CAROL, VALIDATOR_ACCOUNT, BUILDER_BOND_ACCOUNT].map((id) => available(fixture, id));
     // The validator owns nothing but what the block pays it, and spends that in the lane of the same block.
-    const sealed = world.sealed({ sender: VALIDATOR_ACCOUNT, content: [transfer(ALICE, 600n)], fee: 100 });
-    const open = [world.payload(ALICE, [transfer(BOB, 1n), transfer(BOB, 2n)]), world.payload(BOB, [transfer(BOB, 1n)])];
-    const { receipts } = world.run(open, 10, [sealed], builtBy(BOB, { value: 700n }));
+    const sealed = fixture.sealed({ sender: VALIDATOR_ACCOUNT, content: [transfer(ALICE, 600n)], fee: 100 });
+    const open = [fixture.payload(ALICE, [transfer(BOB, 1n), transfer(BOB, 2n)]), fixture.payload(BOB, [transfer(BOB, 1n)])];
+    const { receipts } = fixture.run(open, 10, [sealed], builtBy(BOB, { value: 700n }));
     t.strictSame(
       receipts.map(({ code }) => code),
       [TX.ok, TX.ok, TX.operationsFailed],
     );
-    const after = [FEE_ACCOUNT, CAROL, VALIDATOR_ACCOUNT, BUILDER_BOND_ACCOUNT].map((id) => available(world, id));
+    const after = [FEE_ACCOUNT, CAROL, VALIDATOR_ACCOUNT, BUILDER_BOND_ACCOUNT].map((id) => available(fixture, id));
     t.strictSame(
       after.map((each, index) => each - (before[index] as bigint)),
       [100n, 16n + 13n, 0n, -700n],
     );
-    t.equal(world.ledger.query("bidder", BOB)?.bond, 4_300n);
-    world.run([world.payload(ALICE, [transfer(BOB, 1n)])]);
-    t.equal(available(world, CAROL) - (after[1] as bigint), 0n, "a block that its proposer built pays no builder");
-    t.equal(world.ledger.root, world.model.root());
+    t.equal(fixture.ledger.query("bidder", BOB)?.bond, 4_300n);
+    fixture.run([fixture.payload(ALICE, [transfer(BOB, 1n)])]);
+    t.equal(available(fixture, CAROL) - (after[1] as bigint), 0n, "a block that its proposer built pays no builder");
+    t.equal(fixture.ledger.root, fixture.model.root());
   },
 );
 
 t.test("L19: a recipient without an account when the block begins: FEE_ACCOUNT takes the fees", async (t) => {
-  const world = newWorld();
-  world.run([world.payload(BOB, [register()])]);
-  const before = available(world, FEE_ACCOUNT);
+  const fixture = newFixture();
+  fixture.run([fixture.payload(BOB, [register()])]);
+  const before = available(fixture, FEE_ACCOUNT);
   const open = operation("openAccount", { asset: FEE_ASSET, account: CAROL });
-  world.run([world.payload(ALICE, [open]), world.payload(ALICE, [transfer(CAROL, 5n)])], 10, [], builtBy(BOB));
-  t.equal(available(world, FEE_ACCOUNT) - before, 26n);
-  t.equal(available(world, CAROL), 5n);
-  t.equal(world.ledger.root, world.model.root());
+  fixture.run([fixture.payload(ALICE, [open]), fixture.payload(ALICE, [transfer(CAROL, 5n)])], 10, [], builtBy(BOB));
+  t.equal(available(fixture, FEE_ACCOUNT) - before, 26n);
+  t.equal(available(fixture, CAROL), 5n);
+  t.equal(fixture.ledger.root, fixture.model.root());
 });
 
 const HALF = 2n ** 127n;
@@ -179,54 +190,54 @@ const wide = testGenesis({
 });
 
 t.test("L19: accounts without room: the value stays in the bond, the fee goes to FEE_ACCOUNT, a registration has its code", async (t) => {
-  const world = newWorld(wide);
-  world.run([world.payload(ALICE, [register({ amount: HALF - 1_000n, account: BOB })])]);
+  const fixture = newFixture(wide);
+  fixture.run([fixture.payload(ALICE, [register({ amount: HALF - 1_000n, account: BOB })])]);
   // Bob's credits end a little below 2^128.
-  world.run([], 10, [], builtBy(ALICE, { value: HALF - 5_000n, proposer: BOB }));
-  t.equal(world.ledger.query("bidder", ALICE)?.bond, 4_000n);
-  const { receipts } = world.run([world.payload(BOB, [register({ amount: HALF + 1_000n })])], 10, [], builtBy(ALICE));
+  fixture.run([], 10, [], builtBy(ALICE, { value: HALF - 5_000n, proposer: BOB }));
+  t.equal(fixture.ledger.query("bidder", ALICE)?.bond, 4_000n);
+  const { receipts } = fixture.run([fixture.payload(BOB, [register({ amount: HALF + 1_000n })])], 10, [], builtBy(ALICE));
   t.strictSame(receipts[0]?.operationCodes, [OP.creditsOverflow], "the bond account has no room either");
-  const room = 2n ** 128n - 1n - (world.model.account(BOB, FEE_ASSET)?.creditsPosted ?? 0n);
-  world.run([world.payload(ALICE, [register({ amount: 0n, account: BOB })])]);
-  world.run([world.payload(BOB, [transfer(ALICE, 20_000n)])]);
-  world.run([world.payload(ALICE, [transfer(BOB, room - 5n)])]);
-  const before = available(world, FEE_ACCOUNT);
-  world.run([world.payload(ALICE, [transfer(VALIDATOR_ACCOUNT, 1n)])], 10, [], builtBy(ALICE, { value: 6n, proposer: BOB }));
-  t.equal(world.ledger.query("bidder", ALICE)?.bond, 4_000n, "the proposer has no room for 6");
-  t.equal(available(world, FEE_ACCOUNT) - before, 13n, "the recipient has no room for 13");
-  world.run([], 10, [], builtBy(ALICE, { value: 5n, proposer: BOB }));
-  t.equal(world.ledger.query("bidder", ALICE)?.bond, 3_995n, "and room for 5");
-  t.equal(world.ledger.root, world.model.root());
+  const room = 2n ** 128n - 1n - (fixture.model.account(BOB, FEE_ASSET)?.creditsPosted ?? 0n);
+  fixture.run([fixture.payload(ALICE, [register({ amount: 0n, account: BOB })])]);
+  fixture.run([fixture.payload(BOB, [transfer(ALICE, 20_000n)])]);
+  fixture.run([fixture.payload(ALICE, [transfer(BOB, room - 5n)])]);
+  const before = available(fixture, FEE_ACCOUNT);
+  fixture.run([fixture.payload(ALICE, [transfer(VALIDATOR_ACCOUNT, 1n)])], 10, [], builtBy(ALICE, { value: 6n, proposer: BOB }));
+  t.equal(fixture.ledger.query("bidder", ALICE)?.bond, 4_000n, "the proposer has no room for 6");
+  t.equal(available(fixture, FEE_ACCOUNT) - before, 13n, "the recipient has no room for 13");
+  fixture.run([], 10, [], builtBy(ALICE, { value: 5n, proposer: BOB }));
+  t.equal(fixture.ledger.query("bidder", ALICE)?.bond, 3_995n, "and room for 5");
+  t.equal(fixture.ledger.root, fixture.model.root());
 });
 
 t.test("L5 L17: withdrawing into an account without room: creditsOverflow, before any other reason", async (t) => {
-  const world = newWorld(wide);
-  world.run([world.payload(ALICE, [register({ amount: HALF - 100n })])]);
-  world.run([world.payload(BOB, [transfer(ALICE, 200n)])]);
-  const { receipts } = world.run([world.payload(ALICE, [withdraw])]);
+  const fixture = newFixture(wide);
+  fixture.run([fixture.payload(ALICE, [register({ amount: HALF - 100n })])]);
+  fixture.run([fixture.payload(BOB, [transfer(ALICE, 200n)])]);
+  const { receipts } = fixture.run([fixture.payload(ALICE, [withdraw])]);
   t.strictSame(receipts[0]?.operationCodes, [OP.creditsOverflow]);
-  t.equal(world.ledger.root, world.model.root());
+  t.equal(fixture.ledger.root, fixture.model.root());
 });
 
 t.test(
   "L18 L19: a bond below the least keeps from building until it is filled up; a value above the bond trips an assertion",
   async (t) => {
-    const world = builderWorld();
-    world.run([], 10, [], builtBy(BOB, { value: 4_000n }));
-    t.equal(isActiveAt(world, 100), true, "the least bond is enough");
-    world.run([], 10, [], builtBy(BOB, { value: 1n }));
-    t.equal(isActiveAt(world, 100), false);
-    world.run([world.payload(BOB, [register({ amount: 1n })])]);
-    t.equal(isActiveAt(world, 100), true);
+    const fixture = builderFixture();
+    fixture.run([], 10, [], builtBy(BOB, { value: 4_000n }));
+    t.equal(isActiveAt(fixture, 100), true, "the least bond is enough");
+    fixture.run([], 10, [], builtBy(BOB, { value: 1n }));
+    t.equal(isActiveAt(fixture, 100), false);
+    fixture.run([fixture.payload(BOB, [register({ amount: 1n })])]);
+    t.equal(isActiveAt(fixture, 100), true);
     const block = {
-      height: Height.next(world.ledger.height),
+      height: Height.next(fixture.ledger.height),
       rules: FIRST_RULES,
-      timeMs: TimestampMs.of(world.model.timeMs),
+      timeMs: TimestampMs.of(fixture.model.timeMs),
       transactions: [],
       opened: [],
     };
     const refused = [builtBy(BOB, { value: 1_001n }), builtBy(ALICE), builtBy(BOB, { proposer: account("nobody") })];
-    for (const built of refused) t.throws(() => world.ledger.execute({ ...block, built }), { name: "AssertionError" });
+    for (const built of refused) t.throws(() => fixture.ledger.execute({ ...block, built }), { name: "AssertionError" });
   },
 );
 
@@ -235,21 +246,21 @@ t.test("L20: three failures within 256 heights box the builder for 256; one more
     { first: 2, last: 257, isBoxed: true },
     { first: 2, last: 258, isBoxed: false },
   ]) {
-    const world = builderWorld();
-    while (world.ledger.height < last) {
-      const height = world.ledger.height + 1;
-      world.run([], 10, [], builtBy(BOB, { failed: height === first || height === 100 || height === last }));
+    const fixture = builderFixture();
+    while (fixture.ledger.height < last) {
+      const height = fixture.ledger.height + 1;
+      fixture.run([], 10, [], builtBy(BOB, { failed: height === first || height === 100 || height === last }));
     }
     const next = last + 1;
-    t.equal(world.ledger.query("bidder", BOB)?.boxedUntil, isBoxed ? last + 256 : undefined);
+    t.equal(fixture.ledger.query("bidder", BOB)?.boxedUntil, isBoxed ? last + 256 : undefined);
     t.strictSame(
-      [next, last + 256, last + 257].map((height) => isActiveAt(world, height)),
+      [next, last + 256, last + 257].map((height) => isActiveAt(fixture, height)),
       [!isBoxed, !isBoxed, true],
     );
-    world.run([], 10, [], builtBy(BOB, { failed: true }));
-    t.equal(isActiveAt(world, next + 1), false, isBoxed ? "still boxed" : "100, 258 and 259 are near enough");
-    t.equal(isActiveAt(world, last + 257), isBoxed, "a box begins the count anew");
-    t.equal(world.ledger.root, world.model.root());
+    fixture.run([], 10, [], builtBy(BOB, { failed: true }));
+    t.equal(isActiveAt(fixture, next + 1), false, isBoxed ? "still boxed" : "100, 258 and 259 are near enough");
+    t.equal(isActiveAt(fixture, last + 257), isBoxed, "a box begins the count anew");
+    t.equal(fixture.ledger.root, fixture.model.root());
   }
 });
 
@@ -300,17 +311,17 @@ const plan = fc.record({
 type Plan = typeof plan extends fc.Arbitrary<infer T> ? T : never;
 
 /** Runs the block on ledger and model; `built` by any builder that is registered, for a share of its bond. */
-function runPlan(world: LedgerWorld, { transactions, builder, share, failed, idle }: Plan): BuiltBlock | undefined {
-  for (let block = 0; block < idle; block++) world.run([]);
-  const registered = buildersModelOf(world.model).slots.flatMap((each) => each ?? []);
+function runPlan(fixture: LedgerFixture, { transactions, builder, share, failed, idle }: Plan): BuiltBlock | undefined {
+  for (let block = 0; block < idle; block++) fixture.run([]);
+  const registered = buildersModelOf(fixture.model).slots.flatMap((each) => each ?? []);
   const chosen = registered[builder % Math.max(1, registered.length)];
   const built =
     chosen === undefined || share === undefined
       ? undefined
       : builtBy(chosen.id as AccountId, { value: (chosen.bond * share) / 100n, failed });
   const expiryHeight = Height.of(100_000);
-  const payloads = transactions.map((each) => world.payload(each.sender, each.operations, { expiryHeight }));
-  const { receipts, expected } = world.run(payloads, 10, [], built);
+  const payloads = transactions.map((each) => fixture.payload(each.sender, each.operations, { expiryHeight }));
+  const { receipts, expected } = fixture.run(payloads, 10, [], built);
   for (const [index, { code, operationCodes }] of receipts.entries()) {
     const wanted = expected[index];
     for (const each of operationCodes) seen.add(each);
@@ -320,17 +331,17 @@ function runPlan(world: LedgerWorld, { transactions, builder, share, failed, idl
   return built;
 }
 
-function disagreement(world: LedgerWorld): string | undefined {
-  if (world.ledger.root !== world.model.root()) return "root";
-  if (world.model.imbalances().some((difference) => difference !== 0n)) return "conservation";
-  const bonds = buildersModelOf(world.model).slots.reduce((sum, each) => sum + (each?.bond ?? 0n), 0n);
-  if (available(world, BUILDER_BOND_ACCOUNT) < bonds) return "bonds without cover";
+function disagreement(fixture: LedgerFixture): string | undefined {
+  if (fixture.ledger.root !== fixture.model.root()) return "root";
+  if (fixture.model.imbalances().some((difference) => difference !== 0n)) return "conservation";
+  const bonds = buildersModelOf(fixture.model).slots.reduce((sum, each) => sum + (each?.bond ?? 0n), 0n);
+  if (available(fixture, BUILDER_BOND_ACCOUNT) < bonds) return "bonds without cover";
   for (const id of people) {
-    const [got, wanted] = [world.ledger.query("bidder", id), buildersModelOf(world.model).get(id)];
+    const [got, wanted] = [fixture.ledger.query("bidder", id), buildersModelOf(fixture.model).get(id)];
     if (got?.bond !== wanted?.bond || got?.feeRecipient !== wanted?.recipient) return `builder ${id}`;
     for (const ahead of [1, 2, 200, 257, 2_000]) {
-      const height = Height.of(world.ledger.height + ahead);
-      if ((got?.isActiveAt(height) ?? false) !== buildersModelOf(world.model).isActiveAt(id, height))
+      const height = Height.of(fixture.ledger.height + ahead);
+      if ((got?.isActiveAt(height) ?? false) !== buildersModelOf(fixture.model).isActiveAt(id, height))
         return `activity of ${id} ${ahead} ahead`;
     }
   }
@@ -341,10 +352,10 @@ const seen = new Set<number>();
 
 t.test("L1 L5 L17 L18 L19 L20: random blocks, some built: receipts, roots, builders and bonds equal the model's", async (t) => {
   const property = fc.property(fc.array(plan, { minLength: 1, maxLength: 8 }), (plans) => {
-    const world = newWorld();
+    const fixture = newFixture();
     for (const each of plans) {
-      runPlan(world, each);
-      const difference = disagreement(world);
+      runPlan(fixture, each);
+      const difference = disagreement(fixture);
       if (difference !== undefined) throw new Error(`differs from the model: ${difference}`);
     }
   });
@@ -356,24 +367,24 @@ t.test("L1 L5 L17 L18 L19 L20: random blocks, some built: receipts, roots, build
 t.test("L12 L17: restore, random built blocks before and after: same root, same builders, and both go on alike", async (t) => {
   const plans = fc.array(plan, { minLength: 1, maxLength: 5 });
   const property = fc.property(plans, plan, (before, after) => {
-    const world = newWorld();
-    for (const each of before) runPlan(world, each);
+    const fixture = newFixture();
+    for (const each of before) runPlan(fixture, each);
     const twin = createLedgerWithLimits(
-      { genesis: world.genesis, chainId: world.chainId, indexSeed: new Uint8Array(32).fill(9), modules: statesWith(LIMITS) },
+      { genesis: fixture.genesis, chainId: fixture.chainId, indexSeed: new Uint8Array(32).fill(9), modules: statesWith(LIMITS) },
       LIMITS,
     );
-    if (!twin.restore(world.ledger.snapshot()) || twin.root !== world.ledger.root) throw new Error("not restored");
-    const isEqual = (id: AccountId): boolean => JSON.stringify(terms(twin, id)) === JSON.stringify(terms(world.ledger, id));
+    if (!twin.restore(fixture.ledger.snapshot()) || twin.root !== fixture.ledger.root) throw new Error("not restored");
+    const isEqual = (id: AccountId): boolean => JSON.stringify(terms(twin, id)) === JSON.stringify(terms(fixture.ledger, id));
     if (!people.every(isEqual)) throw new Error("other builders");
-    const built = runPlan(world, { ...after, idle: 0, transactions: [] });
-    const timeMs = TimestampMs.of(world.model.timeMs);
-    const { stateRoot } = twin.execute({ height: world.ledger.height, rules: FIRST_RULES, timeMs, transactions: [], opened: [], built });
-    if (stateRoot !== world.ledger.root) throw new Error("restored ledger went elsewhere");
+    const built = runPlan(fixture, { ...after, idle: 0, transactions: [] });
+    const timeMs = TimestampMs.of(fixture.model.timeMs);
+    const { stateRoot } = twin.execute({ height: fixture.ledger.height, rules: FIRST_RULES, timeMs, transactions: [], opened: [], built });
+    if (stateRoot !== fixture.ledger.root) throw new Error("restored ledger went elsewhere");
   });
   holds(t, property, 40);
 });
 
-function terms(ledger: LedgerWorld["ledger"], id: AccountId): unknown {
+function terms(ledger: LedgerFixture["ledger"], id: AccountId): unknown {
   const builder = ledger.query("bidder", id);
   return builder === undefined ? null : [builder.bond.toString(), builder.feeRecipient, builder.endpoint];
 }

@@ -21,7 +21,7 @@ const FUNDS = 10_000n;
 
 const register = (bond: bigint, recipient?: AccountId): BuilderCommand => ({ name: "register", bond, recipient, endpoint: undefined });
 
-interface World {
+interface Fixture {
   run(command: BuilderCommand, account?: Account): ReturnType<typeof runBuilderOperation>;
   /** The message, after it was seen that nothing was sent and that it is of this kind. */
   refusal(command: BuilderCommand, given?: { readonly account?: Account; readonly code?: CommandFailure["code"] }): Promise<string>;
@@ -31,9 +31,9 @@ interface World {
 }
 
 /** `tellsBuilders` false: a node that says nothing about builders. */
-function createWorld(
+function createFixture(
   change: { readonly status?: Partial<NodeStatus>; readonly tellsBuilders?: boolean; readonly record?: Partial<AccountStatus> } = {},
-): World {
+): Fixture {
   const node = createFakeNode({ accounts: [alice.id, bob.id, carol.id], builder: carol });
   const { ledger, genesis } = node;
   const plain = createRpc({ baseUrl: "http://node.test", deadlineMs: 5_000, fetch: node.fetch });
@@ -57,7 +57,7 @@ function createWorld(
   };
   const timing = { nowMs: () => 0, pause: async () => undefined };
   const follow = { deadlineMs: 60_000, pauseMsMin: 1, pauseMsMax: 1, timing };
-  const run: World["run"] = (command, account = alice) =>
+  const run: Fixture["run"] = (command, account = alice) =>
     runBuilderOperation({ command, genesis, account, rpc, baseUrl: "http://node.test", follow });
   return {
     run,
@@ -84,26 +84,29 @@ function createWorld(
 }
 
 t.test("register: registers with bond, recipient and endpoint; again, it adds to the bond; each result with names", async (t) => {
-  const world = createWorld();
+  const fixture = createFixture();
   const endpoint = { address: "203.0.113.7", port: 8_180 };
-  const first = await world.run({ name: "register", bond: BOND_MIN, recipient: bob.id, endpoint });
+  const first = await fixture.run({ name: "register", bond: BOND_MIN, recipient: bob.id, endpoint });
   t.match(first, { exitCode: EXIT_CODES.ok, output: { command: "register", code: 0, codeName: "ok", operationCodeNames: ["ok"] } });
   t.notOk("failure" in first.output);
-  t.match(world.builderOf(alice), { bond: BOND_MIN, feeRecipient: bob.id, endpoint });
-  t.match(await world.run(register(1n)), { exitCode: EXIT_CODES.ok });
-  t.match(world.builderOf(alice), { bond: BOND_MIN + 1n, feeRecipient: alice.id, endpoint: undefined });
+  t.match(fixture.builderOf(alice), { bond: BOND_MIN, feeRecipient: bob.id, endpoint });
+  t.match(await fixture.run(register(1n)), { exitCode: EXIT_CODES.ok });
+  t.match(fixture.builderOf(alice), { bond: BOND_MIN + 1n, feeRecipient: alice.id, endpoint: undefined });
 });
 
 t.test("register: below the least bond, beyond the account's funds: refused before a fee is paid", async (t) => {
-  const world = createWorld();
-  t.match(await world.refusal(register(BOND_MIN - 1n)), /--bond 49 is below this chain's minimum bond, 50: it needs 50; nothing was sent/);
-  t.match(await world.refusal(register(FUNDS)), /the account has 10000; bond and fee are 10007: transfer the difference to it/);
-  t.equal(world.builderOf(alice), undefined);
+  const fixture = createFixture();
+  t.match(
+    await fixture.refusal(register(BOND_MIN - 1n)),
+    /--bond 49 is below this chain's minimum bond, 50: it needs 50; nothing was sent/,
+  );
+  t.match(await fixture.refusal(register(FUNDS)), /the account has 10000; bond and fee are 10007: transfer the difference to it/);
+  t.equal(fixture.builderOf(alice), undefined);
 });
 
 t.test("register: what only the chain can tell costs a fee and is named, with what it means", async (t) => {
-  const world = createWorld({ tellsBuilders: false });
-  const { output, exitCode } = await world.run(register(BOND_MIN - 1n));
+  const fixture = createFixture({ tellsBuilders: false });
+  const { output, exitCode } = await fixture.run(register(BOND_MIN - 1n));
   t.equal(exitCode, EXIT_CODES.usage);
   t.match(output, {
     ...{ code: 110, codeName: "operationsFailed", operationCodes: [31], operationCodeNames: ["bondTooLow"] },
@@ -112,16 +115,16 @@ t.test("register: what only the chain can tell costs a fee and is named, with wh
 });
 
 t.test("register: a recipient that is not open in the fee asset is refused; the builder's own account needs no question", async (t) => {
-  const world = createWorld();
-  const said = await world.refusal(register(BOND_MIN, stranger.id));
+  const fixture = createFixture();
+  const said = await fixture.refusal(register(BOND_MIN, stranger.id));
   t.match(said, new RegExp(`--recipient ${stranger.id} is not open in the chain's fee asset ${FEE_ASSET} .*openAccount`));
-  t.match(await world.run(register(BOND_MIN, alice.id)), { exitCode: EXIT_CODES.ok });
+  t.match(await fixture.run(register(BOND_MIN, alice.id)), { exitCode: EXIT_CODES.ok });
 });
 
 t.test("register: an account that is not open: by whom and how it is opened, and at which height that was so", async (t) => {
-  const world = createWorld();
-  world.advance(4);
-  const said = await world.refusal(register(BOND_MIN), { account: stranger });
+  const fixture = createFixture();
+  fixture.advance(4);
+  const said = await fixture.refusal(register(BOND_MIN), { account: stranger });
   t.match(said, /at height 5, says http:\/\/node\.test, account [0-9a-f]{64} is not open/);
   t.ok(said.includes(openingAdvice(FEE_ASSET)));
   t.match(openingAdvice(7), /openAccount \(this account, asset 7\) and transfer/);
@@ -134,34 +137,34 @@ t.test("register: a node that is behind, or linked with nobody, knows nothing of
     [{ isValidator: false, peers: { count: 0, finalHeightMax: Height.ZERO } }, /at height 1 and has no peers/],
   ];
   for (const [status, expected] of rows) {
-    const world = createWorld({ status });
-    t.match(await world.refusal(register(BOND_MIN), { account: stranger, code: "environment" }), expected);
+    const fixture = createFixture({ status });
+    t.match(await fixture.refusal(register(BOND_MIN), { account: stranger, code: "environment" }), expected);
   }
-  const alone = createWorld({ status: { isValidator: true, isCatchingUp: false, peers: { count: 0, finalHeightMax: Height.ZERO } } });
+  const alone = createFixture({ status: { isValidator: true, isCatchingUp: false, peers: { count: 0, finalHeightMax: Height.ZERO } } });
   t.match(await alone.run(register(BOND_MIN)), { exitCode: EXIT_CODES.ok });
 });
 
 t.test("unbond, withdraw: refused where they must fail, with the height from which withdraw works", async (t) => {
-  const world = createWorld();
-  t.match(await world.refusal({ name: "unbond" }), /not a builder at height 1: register it first/);
-  t.match(await world.refusal({ name: "withdraw" }), /not a builder at height 1: register it first/);
-  await world.run(register(BOND_MIN));
-  t.match(await world.refusal({ name: "withdraw" }), /has not unbonded: unbond first/);
-  t.match(await world.run({ name: "unbond" }), { exitCode: EXIT_CODES.ok, output: { command: "unbond" } });
-  const works = (world.builderOf(alice)?.unbondingHeight ?? 0) + 1_024;
-  t.match(await world.refusal({ name: "unbond" }), new RegExp(`already; withdraw works from height ${works} on`));
-  t.match(await world.refusal({ name: "withdraw" }), new RegExp(`bondLocked\\); withdraw works from height ${works} on`));
-  world.advance(1_022);
-  t.match(await world.refusal({ name: "withdraw" }), new RegExp(`the chain is at ${works - 2}`));
-  world.advance(1);
-  t.match(await world.run({ name: "withdraw" }), { exitCode: EXIT_CODES.ok, output: { height: works } }, "the first block that may");
-  t.equal(world.builderOf(alice), undefined);
+  const fixture = createFixture();
+  t.match(await fixture.refusal({ name: "unbond" }), /not a builder at height 1: register it first/);
+  t.match(await fixture.refusal({ name: "withdraw" }), /not a builder at height 1: register it first/);
+  await fixture.run(register(BOND_MIN));
+  t.match(await fixture.refusal({ name: "withdraw" }), /has not unbonded: unbond first/);
+  t.match(await fixture.run({ name: "unbond" }), { exitCode: EXIT_CODES.ok, output: { command: "unbond" } });
+  const works = (fixture.builderOf(alice)?.unbondingHeight ?? 0) + 1_024;
+  t.match(await fixture.refusal({ name: "unbond" }), new RegExp(`already; withdraw works from height ${works} on`));
+  t.match(await fixture.refusal({ name: "withdraw" }), new RegExp(`bondLocked\\); withdraw works from height ${works} on`));
+  fixture.advance(1_022);
+  t.match(await fixture.refusal({ name: "withdraw" }), new RegExp(`the chain is at ${works - 2}`));
+  fixture.advance(1);
+  t.match(await fixture.run({ name: "withdraw" }), { exitCode: EXIT_CODES.ok, output: { height: works } }, "the first block that may");
+  t.equal(fixture.builderOf(alice), undefined);
 });
 
 t.test("withdraw: locked, from a node that does not tell: the code has its name", async (t) => {
-  const world = createWorld({ tellsBuilders: false });
-  await world.run(register(BOND_MIN));
-  await world.run({ name: "unbond" });
-  const { output, exitCode } = await world.run({ name: "withdraw" });
+  const fixture = createFixture({ tellsBuilders: false });
+  await fixture.run(register(BOND_MIN));
+  await fixture.run({ name: "unbond" });
+  const { output, exitCode } = await fixture.run({ name: "withdraw" });
   t.match([exitCode, output], [EXIT_CODES.usage, { failure: { name: "bondLocked", meaning: /1024 heights after unbonding/ } }]);
 });

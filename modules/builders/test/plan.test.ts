@@ -4,12 +4,12 @@ import t from "tap";
 import { chainIdOf } from "../../../crypto/hashes.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { createLedger } from "../../../ledger/ledger.ts";
-import { ALICE, FEE_ASSET, testGenesis } from "../../../test/ledger/ledger_world.ts";
-import { ModuleWorld, publicKeyOf, validatorsOf } from "../../../test/ledger/modules/module_world.ts";
+import { ALICE, FEE_ASSET, testGenesis } from "../../../test/ledger/ledger_fixture.ts";
+import { ModuleFixture, publicKeyOf, validatorsOf } from "../../../test/ledger/modules/module_fixture.ts";
 import { STATES } from "../../../test/support/modules.ts";
 import { planOperations } from "../../../types/modules/upgrade_plan.ts";
 import { builders } from "../api.ts";
-import { BOND_MIN, builtBy, register } from "./builder_world.ts";
+import { BOND_MIN, builtBy, register } from "./builder_fixture.ts";
 
 const PLANNED = plannedModuleOf(builders, { bondMin: BOND_MIN });
 const balanceOf = (ledger, validator: number) =>
@@ -18,29 +18,29 @@ const balanceOf = (ledger, validator: number) =>
 t.test(
   "UP9, L17: builders register from the plan's height on, and pay proposers, also after a restore and on a successor chain",
   async (t) => {
-    const world = new ModuleWorld();
-    const { ledger } = world;
-    const plan = world.plan([PLANNED]);
-    t.equal(world.resultOf(planOperations(world.sign(plan))), "ok");
-    t.same([world.resultOf([register()]), ledger.takesBids, ledger.height], ["buildersOff", false, plan.height - 1]);
-    t.same(world.send([register({ amount: BOND_MIN - 1n }), register()]), ["bondTooLow", "ok"]);
-    t.same([world.result.bidders, ledger.takesBids], [[{ account: ALICE, before: undefined }], true]);
-    const twin = world.twin();
-    const block = world.block([], { built: builtBy(ALICE, { value: 40n, proposer: publicKeyOf(1) }) });
+    const fixture = new ModuleFixture();
+    const { ledger } = fixture;
+    const plan = fixture.plan([PLANNED]);
+    t.equal(fixture.resultOf(planOperations(fixture.sign(plan))), "ok");
+    t.same([fixture.resultOf([register()]), ledger.takesBids, ledger.height], ["buildersOff", false, plan.height - 1]);
+    t.same(fixture.send([register({ amount: BOND_MIN - 1n }), register()]), ["bondTooLow", "ok"]);
+    t.same([fixture.result.bidders, ledger.takesBids], [[{ account: ALICE, before: undefined }], true]);
+    const twin = fixture.twin();
+    const block = fixture.block([], { built: builtBy(ALICE, { value: 40n, proposer: publicKeyOf(1) }) });
     t.equal(twin.execute(block).stateRoot, ledger.execute(block).stateRoot);
     t.same([twin.takesBids, twin.query("bidderBondMin"), balanceOf(twin, 1)], [true, BOND_MIN, 40n]);
 
-    const origin = { chainId: world.chainId, height: ledger.height, stateRoot: ledger.root };
-    const genesis = { ...world.genesis, balances: [], origin, validators: validatorsOf([5]) };
+    const origin = { chainId: fixture.chainId, height: ledger.height, stateRoot: ledger.root };
+    const genesis = { ...fixture.genesis, balances: [], origin, validators: validatorsOf([5]) };
     const next = createLedger({ genesis, chainId: chainIdOf(genesis), modules: STATES, readInheritance: () => ledger.snapshot() });
     t.same([next.takesBids, balanceOf(next, 5)], [true, 0n]);
   },
 );
 
 t.test("UP9: no plan changes the minimum bond of a chain that has builders", async (t) => {
-  const world = new ModuleWorld({ genesis: { parameters: testGenesis({ rules: 2, builderBondMin: 5n }).parameters } });
-  t.equal(world.upgrade(PLANNED), false);
-  t.match(world.result.moduleFailures[0].message, /builders is active already/);
-  t.equal(world.ledger.query("bidderBondMin"), 5n);
-  t.match(world.ledger.modules.configured, [{ api: { name: "builders" }, fromHeight: 0 }]);
+  const fixture = new ModuleFixture({ genesis: { parameters: testGenesis({ rules: 2, builderBondMin: 5n }).parameters } });
+  t.equal(fixture.upgrade(PLANNED), false);
+  t.match(fixture.result.moduleFailures[0].message, /builders is active already/);
+  t.equal(fixture.ledger.query("bidderBondMin"), 5n);
+  t.match(fixture.ledger.modules.configured, [{ api: { name: "builders" }, fromHeight: 0 }]);
 });

@@ -2,86 +2,89 @@
  *  in bundles.test.ts. */
 
 import t from "tap";
-import { builtBy, bundleWorld, openAccount } from "../../../test/ledger/bundle_world.ts";
+import { builtBy, bundleFixture, openAccount } from "../../../test/ledger/bundle_fixture.ts";
 import {
   ALICE,
   account,
   BOB,
   CAROL,
   ISSUER,
-  type LedgerWorld,
+  type LedgerFixture,
   operation,
   transfer,
   VALIDATOR_ACCOUNT,
-} from "../../../test/ledger/ledger_world.ts";
+} from "../../../test/ledger/ledger_fixture.ts";
 import type { BuiltBlock } from "../../../types/blocks/builder.ts";
 
 const TIP = 50_000n;
 const VALUE = 1n;
 /** Four fifths of the tip. */
 const share = { amount: (TIP * 4n) / 5n, gain: TIP };
-const bond = (world: LedgerWorld): bigint => world.ledger.query("bidder", BOB)?.bond ?? 0n;
+const bond = (fixture: LedgerFixture): bigint => fixture.ledger.query("bidder", BOB)?.bond ?? 0n;
 
 /** Bob's bond is enough, and what he builds is paid to Carol. */
-function newWorld(): LedgerWorld {
-  const world = bundleWorld({ rules: 2 });
-  world.run([world.payload(BOB, [operation("builderRegister", { account: CAROL, amount: 60_000n })])]);
-  return world;
+function newFixture(): LedgerFixture {
+  const fixture = bundleFixture({ rules: 2 });
+  fixture.run([fixture.payload(BOB, [operation("builderRegister", { account: CAROL, amount: 60_000n })])]);
+  return fixture;
 }
 
 /** What the block paid, and what builder and recipient have more or less afterwards. */
-function run(world: LedgerWorld, plan: Omit<Parameters<LedgerWorld["runBundle"]>[0], "built">, terms: Partial<BuiltBlock> = {}) {
-  const worth = (): bigint => bond(world) + world.ledger.query("feeBalance", CAROL);
+function run(fixture: LedgerFixture, plan: Omit<Parameters<LedgerFixture["runBundle"]>[0], "built">, terms: Partial<BuiltBlock> = {}) {
+  const worth = (): bigint => bond(fixture) + fixture.ledger.query("feeBalance", CAROL);
   const before = worth();
-  const { result, bundle } = world.runBundle({ ...plan, built: builtBy(BOB, { value: VALUE, share, ...terms }) });
-  if (world.ledger.root !== world.model.root()) throw new Error("root differs from the model's");
+  const { result, bundle } = fixture.runBundle({ ...plan, built: builtBy(BOB, { value: VALUE, share, ...terms }) });
+  if (fixture.ledger.root !== fixture.model.root()) throw new Error("root differs from the model's");
   return { paid: result.paid, change: worth() - before, ran: bundle.map(({ isIncluded }) => isIncluded) };
 }
 
 t.test("L26: a group with a tip that runs: the proposer gets its share, the builder keeps the rest", async (t) => {
-  const world = newWorld();
-  const { paid, change, ran } = run(world, { groups: [[world.payload(ALICE, [transfer(CAROL, TIP)])]] });
+  const fixture = newFixture();
+  const { paid, change, ran } = run(fixture, { groups: [[fixture.payload(ALICE, [transfer(CAROL, TIP)])]] });
   t.strictSame({ paid, ran }, { paid: VALUE + share.amount, ran: [true] });
   t.ok(change >= TIP - share.amount - VALUE);
 });
 
 t.test("L26: a searcher that empties its account in the sealed lane: the builder pays its certain value and no more", async (t) => {
-  const world = newWorld();
-  const proposer = world.ledger.query("feeBalance", VALIDATOR_ACCOUNT);
-  const group = [world.payload(ALICE, [transfer(CAROL, TIP)], { nonce: 7 })];
-  const lane = [world.sealed({ sender: ALICE, content: [transfer(ISSUER, 99_900n)], fee: 50 })];
-  const { paid, change, ran } = run(world, { groups: [group], lane });
+  const fixture = newFixture();
+  const proposer = fixture.ledger.query("feeBalance", VALIDATOR_ACCOUNT);
+  const group = [fixture.payload(ALICE, [transfer(CAROL, TIP)], { nonce: 7 })];
+  const lane = [fixture.sealed({ sender: ALICE, content: [transfer(ISSUER, 99_900n)], fee: 50 })];
+  const { paid, change, ran } = run(fixture, { groups: [group], lane });
   t.strictSame({ paid, change, ran }, { paid: VALUE, change: -VALUE, ran: [false] });
-  t.equal(world.ledger.query("feeBalance", VALIDATOR_ACCOUNT) - proposer, VALUE);
+  t.equal(fixture.ledger.query("feeBalance", VALIDATOR_ACCOUNT) - proposer, VALUE);
 });
 
 t.test("L26: what rests on one group is not owed because another ran: less comes in, so less is shared", async (t) => {
-  const world = newWorld();
+  const fixture = newFixture();
   const groups = [
-    [world.payload(ALICE, [transfer(CAROL, TIP / 2n)])],
-    [world.payload(ISSUER, [transfer(CAROL, TIP / 2n)], { feeMax: 1n })],
+    [fixture.payload(ALICE, [transfer(CAROL, TIP / 2n)])],
+    [fixture.payload(ISSUER, [transfer(CAROL, TIP / 2n)], { feeMax: 1n })],
   ];
-  const { paid, ran } = run(world, { groups });
+  const { paid, ran } = run(fixture, { groups });
   const fees = 13n - 6n;
   t.strictSame({ paid, ran }, { paid: VALUE + (share.amount * (TIP / 2n + fees)) / TIP, ran: [true, false] });
 });
 
 t.test("L26: tail and lane: what open transactions bring counts like a group's, what the lane brings does not", async (t) => {
-  const world = newWorld();
-  const lane = [world.sealed({ sender: ALICE, content: [transfer(CAROL, 40_000n)] })];
-  t.equal(run(world, { groups: [], lane }).paid, VALUE);
-  const tail = run(world, { groups: [], payloads: [world.payload(ALICE, [transfer(CAROL, 10_000n)])] });
+  const fixture = newFixture();
+  const lane = [fixture.sealed({ sender: ALICE, content: [transfer(CAROL, 40_000n)] })];
+  t.equal(run(fixture, { groups: [], lane }).paid, VALUE);
+  const tail = run(fixture, { groups: [], payloads: [fixture.payload(ALICE, [transfer(CAROL, 10_000n)])] });
   t.equal(tail.paid, VALUE + (share.amount * 10_007n) / TIP);
 });
 
 t.test("L24 L26: a recipient whose account is gone, or was opened again: what it got before does not count", async (t) => {
-  const world = newWorld();
+  const fixture = newFixture();
   const groups = [
-    [world.payload(ALICE, [transfer(CAROL, 20_000n)])],
-    [world.payload(CAROL, [operation("closeAccount", { asset: 7, account: BOB })])],
+    [fixture.payload(ALICE, [transfer(CAROL, 20_000n)])],
+    [fixture.payload(CAROL, [operation("closeAccount", { asset: 7, account: BOB })])],
   ];
-  t.equal(run(world, { groups }).paid, VALUE);
-  const again = [[world.payload(BOB, [openAccount(CAROL), transfer(CAROL, 5_000n)])]];
-  t.equal(run(world, { groups: again }).paid, VALUE + (share.amount * 5_000n) / TIP, "its fees went to nobody's account");
-  t.equal(run(world, { groups: [[world.payload(BOB, [openAccount(account("dave"))])]] }, { share: { amount: 0n, gain: 0n } }).paid, VALUE);
+  t.equal(run(fixture, { groups }).paid, VALUE);
+  const again = [[fixture.payload(BOB, [openAccount(CAROL), transfer(CAROL, 5_000n)])]];
+  t.equal(run(fixture, { groups: again }).paid, VALUE + (share.amount * 5_000n) / TIP, "its fees went to nobody's account");
+  t.equal(
+    run(fixture, { groups: [[fixture.payload(BOB, [openAccount(account("dave"))])]] }, { share: { amount: 0n, gain: 0n } }).paid,
+    VALUE,
+  );
 });

@@ -1,7 +1,7 @@
 /** What the protocol of a channel needs from outside. Client, provider and tower use nothing else, so a test can stop each at any write. */
 
+import type { VerifyEd25519 } from "../../../types/backends.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import type { VerifyEd25519 } from "../../../types/suites.ts";
 import type { ChannelInput, ChannelRecord, channels } from "../api.ts";
 
 /** Keeps session keys and signed states. Whoever loses it can lose money, and so can whoever restores it from a backup. */

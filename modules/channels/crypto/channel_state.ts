@@ -1,8 +1,8 @@
 /** CH2: the states of a channel, their hashes and what is signed of them. CH6: what a state pays out. */
 
 import { sha256 } from "../../../crypto/hashes.ts";
+import type { VerifyEd25519 } from "../../../types/backends.ts";
 import { concatBytes, fromHex, toHex } from "../../../types/bytes.ts";
-import type { VerifyEd25519 } from "../../../types/suites.ts";
 import { TAGS } from "../../../types/votes/signing.ts";
 import type { ChannelRecord } from "../api.ts";
 

@@ -1,6 +1,6 @@
 /** CH5: the challenge period, and the states that are sent within it. */
 
-import type { Urgency } from "../../../ledger/modules/interface.ts";
+import type { Priority } from "../../../ledger/modules/interface.ts";
 import { disputeTimeOf } from "../../../types/modules/dispute_time.ts";
 import type { ChannelInput, ChannelRecord } from "../api.ts";
 import { isSignedBy, type SignedFields, stateHashOf, stateSigningBytes, takesFirmState, ZEROS } from "../crypto/channel_state.ts";
@@ -57,7 +57,7 @@ export function isPeriodRunning({ tables }: Context, channel: number): boolean {
 }
 
 /** CH12: a higher version displaces a lower one, so a cheater's old states cannot keep the newest out. */
-export const urgencyOf = (found: Found): Urgency | undefined =>
+export const priorityOf = (found: Found): Priority | undefined =>
   typeof found === "string" ? undefined : { key: String(found.submitted.channel), rank: found.submitted.version };
 
 export function challenge(context: Context, found: Found) {

@@ -1,9 +1,9 @@
 /** The handlers of channels. */
 
-import { decoded, decodedUrgency, implement } from "../../../ledger/modules/interface.ts";
+import { decoded, decodedPriority, implement } from "../../../ledger/modules/interface.ts";
 import { advanceDisputeTime, disputeTimeOf } from "../../../types/modules/dispute_time.ts";
 import { type ChannelRecord, channels, PAGE_CHANNELS_MAX } from "../api.ts";
-import { challenge, close, findFirm, findQuote, isPeriodRunning, urgencyOf } from "./closing.ts";
+import { challenge, close, findFirm, findQuote, isPeriodRunning, priorityOf } from "./closing.ts";
 import { totalsOf } from "./context.ts";
 import { fundsOf } from "./funds.ts";
 import { deposit, join, open } from "./opening.ts";
@@ -13,10 +13,10 @@ export const state = implement(channels, (context) => {
   const { tables, parameters } = context;
   // CH12. CH13: parties send each of these alone.
   const urgent = {
-    channelSubmit: decodedUrgency(context, "channelSubmit", (input) =>
-      isPeriodRunning(context, input.channel) ? urgencyOf(findFirm(context, input)) : undefined,
+    channelSubmit: decodedPriority(context, "channelSubmit", (input) =>
+      isPeriodRunning(context, input.channel) ? priorityOf(findFirm(context, input)) : undefined,
     ),
-    channelSubmitQuote: decodedUrgency(context, "channelSubmitQuote", (input) => urgencyOf(findQuote(context, input))),
+    channelSubmitQuote: decodedPriority(context, "channelSubmitQuote", (input) => priorityOf(findQuote(context, input))),
   };
   return {
     urgent: context.changes.urgentDeadlines ? urgent : {},

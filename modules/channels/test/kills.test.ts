@@ -5,7 +5,7 @@ import t from "tap";
 import { expectClientError } from "../client/errors.ts";
 import { decodeNet } from "../crypto/channel_state.ts";
 import { move, TERMS } from "../sim/ledger_chain.ts";
-import { survive, World } from "./world.ts";
+import { Fixture, survive } from "./fixture.ts";
 
 t.setTimeout(120_000);
 
@@ -17,87 +17,87 @@ const STEPS = [
 const ROLES = ["client", "provider", "tower"];
 const attempt = (working) => survive(working.catch((error) => void expectClientError(error)));
 const negated = (amounts) => amounts.map((amount) => -amount);
-const signedOf = (world) => world.proposals.filter(({ response }) => response?.type === "signed");
+const signedOf = (fixture) => fixture.proposals.filter(({ response }) => response?.type === "signed");
 
 /** Runs the steps until one process is down. */
-async function runUntilKilled(world) {
-  const client = await world.offer();
-  for (const step of [(each) => each.join(), ...STEPS]) if (ROLES.every((role) => world.up[role])) await attempt(step(client));
+async function runUntilKilled(fixture) {
+  const client = await fixture.offer();
+  for (const step of [(each) => each.join(), ...STEPS]) if (ROLES.every((role) => fixture.up[role])) await attempt(step(client));
 }
 
 /** Without a record the client has signed nothing, and its account's key gets the deposit back. */
-function closeWithoutRecord(world) {
-  for (const name of ["channelClose", "channelCollect"]) move(world.ledger, "client", { name, input: { channel: 1 } });
+function closeWithoutRecord(fixture) {
+  for (const name of ["channelClose", "channelCollect"]) move(fixture.ledger, "client", { name, input: { channel: 1 } });
 }
 
 /** Each returns the proposals at which the channel may be paid out. */
 const ENDINGS = {
-  async "all restart and close"(world) {
+  async "all restart and close"(fixture) {
     for (const step of [(client) => client.resume(), (client) => client.beginClose(), (client) => client.beginClose()]) {
-      for (const role of ROLES) await world.start(role);
-      await attempt(step(world.up.client));
+      for (const role of ROLES) await fixture.start(role);
+      await attempt(step(fixture.up.client));
     }
-    await world.run(["provider", "tower"], TERMS.periodMs + 4_000);
-    await (await world.start("client")).follow({});
-    return [world.proposals.at(-1)];
+    await fixture.run(["provider", "tower"], TERMS.periodMs + 4_000);
+    await (await fixture.start("client")).follow({});
+    return [fixture.proposals.at(-1)];
   },
-  async "the provider closes with the oldest state"(world) {
-    if (world.proposals.length > 0) world.submit("provider", world.proposals[0]);
-    else move(world.ledger, "provider", { name: "channelClose", input: { channel: 1 } });
+  async "the provider closes with the oldest state"(fixture) {
+    if (fixture.proposals.length > 0) fixture.submit("provider", fixture.proposals[0]);
+    else move(fixture.ledger, "provider", { name: "channelClose", input: { channel: 1 } });
     // A trade that the provider has missed is on the chain already.
-    const version = world.record.version % 2 === 1 ? world.record.version + 1 : world.held("client").firm?.version;
-    const acknowledged = world.proposals.findLast(({ request }) => request.version === version);
-    await (await world.start("client")).follow({});
-    return [acknowledged ?? world.proposals[0]];
+    const version = fixture.record.version % 2 === 1 ? fixture.record.version + 1 : fixture.held("client").firm?.version;
+    const acknowledged = fixture.proposals.findLast(({ request }) => request.version === version);
+    await (await fixture.start("client")).follow({});
+    return [acknowledged ?? fixture.proposals[0]];
   },
-  async "the provider closes with the newest proposal, and withholds its content"(world) {
-    if (world.proposals.length > 0) world.submit("provider", world.proposals.at(-1));
-    else move(world.ledger, "provider", { name: "channelClose", input: { channel: 1 } });
-    await (await world.start("client")).follow({});
-    return [world.proposals.at(-1)];
+  async "the provider closes with the newest proposal, and withholds its content"(fixture) {
+    if (fixture.proposals.length > 0) fixture.submit("provider", fixture.proposals.at(-1));
+    else move(fixture.ledger, "provider", { name: "channelClose", input: { channel: 1 } });
+    await (await fixture.start("client")).follow({});
+    return [fixture.proposals.at(-1)];
   },
-  async "the client closes with version 0"(world) {
-    move(world.ledger, "client", { name: "channelClose", input: { channel: 1 } });
-    if (world.record.phase === "settled") closeWithoutRecord(world);
-    await world.run(["provider"], TERMS.periodMs + 6_000);
-    return [signedOf(world).at(-1), world.proposals.at(-1)];
+  async "the client closes with version 0"(fixture) {
+    move(fixture.ledger, "client", { name: "channelClose", input: { channel: 1 } });
+    if (fixture.record.phase === "settled") closeWithoutRecord(fixture);
+    await fixture.run(["provider"], TERMS.periodMs + 6_000);
+    return [signedOf(fixture).at(-1), fixture.proposals.at(-1)];
   },
-  async "the client closes with version 0, and only the tower is up"(world) {
-    move(world.ledger, "client", { name: "channelClose", input: { channel: 1 } });
-    const watched = world.wire.findLast(({ response }) => response?.type === "watching")?.request.version ?? 0;
-    await world.run(["tower"], TERMS.periodMs + 2_000);
-    const winner = world.proposals.find(({ request }) => request.version >= Math.max(1, world.record.version));
-    if (world.record.version < watched) return [];
-    if (world.record.version === 0) return undefined;
+  async "the client closes with version 0, and only the tower is up"(fixture) {
+    move(fixture.ledger, "client", { name: "channelClose", input: { channel: 1 } });
+    const watched = fixture.wire.findLast(({ response }) => response?.type === "watching")?.request.version ?? 0;
+    await fixture.run(["tower"], TERMS.periodMs + 2_000);
+    const winner = fixture.proposals.find(({ request }) => request.version >= Math.max(1, fixture.record.version));
+    if (fixture.record.version < watched) return [];
+    if (fixture.record.version === 0) return undefined;
     const { net, salt } = winner.request;
-    move(world.ledger, "client", {
+    move(fixture.ledger, "client", {
       name: "channelSettle",
-      input: { channel: 1, net, salt: world.record.version % 2 ? "0".repeat(64) : salt },
+      input: { channel: 1, net, salt: fixture.record.version % 2 ? "0".repeat(64) : salt },
     });
-    closeWithoutRecord(world);
+    closeWithoutRecord(fixture);
     return [winner];
   },
 };
 
 /** Returns what is wrong with a run. */
 async function findError(kill, ending) {
-  const world = new World(kill);
-  await runUntilKilled(world);
+  const fixture = new Fixture(kill);
+  await runUntilKilled(fixture);
   let allowed = [undefined];
-  if (world.held("client") === undefined) closeWithoutRecord(world);
-  else allowed = await ending(world);
-  if (world.unsynced.length > 0) return `${JSON.stringify(world.unsynced[0])} has left before its sync`;
-  const salts = new Map(world.proposals.map(({ request }) => [request.version, request.salt]));
-  if (world.proposals.some(({ request }) => salts.get(request.version) !== request.salt)) return "one version was signed twice";
+  if (fixture.held("client") === undefined) closeWithoutRecord(fixture);
+  else allowed = await ending(fixture);
+  if (fixture.unsynced.length > 0) return `${JSON.stringify(fixture.unsynced[0])} has left before its sync`;
+  const salts = new Map(fixture.proposals.map(({ request }) => [request.version, request.salt]));
+  if (fixture.proposals.some(({ request }) => salts.get(request.version) !== request.salt)) return "one version was signed twice";
   if (allowed === undefined) return undefined;
-  if (world.record !== undefined) return `the channel is still ${world.record.phase}`;
-  const gain = world.gainOf("provider");
-  if (`${gain}` !== `${negated(world.gainOf("client"))}`) return "money is missing";
+  if (fixture.record !== undefined) return `the channel is still ${fixture.record.phase}`;
+  const gain = fixture.gainOf("provider");
+  if (`${gain}` !== `${negated(fixture.gainOf("client"))}`) return "money is missing";
   const nets = allowed.map((proposal) => `${proposal ? decodeNet(proposal.request.net) : [0n, 0n]}`);
   return nets.includes(`${gain}`) ? undefined : `the provider has gained ${gain}, and not ${nets.join(" or ")}`;
 }
 
-const whole = new World();
+const whole = new Fixture();
 await runUntilKilled(whole);
 const beforeClosing = { ...whole.writes };
 await ENDINGS["all restart and close"](whole);

@@ -6,7 +6,7 @@ import { openModuleChain } from "../../../ledger/modules/test_chain.ts";
 import { postedOf } from "../../../simulator/modules/posted.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { NATIVE_ROUTINES } from "../../../test/support/native_routines.ts";
-import { urgentClaimsOf } from "../../../test/support/urgent_claims.ts";
+import { priorityClaimsOf } from "../../../test/support/priority_claims.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { state as revisionState } from "../../revision/state/index.ts";
 import { channels } from "../api.ts";
@@ -190,7 +190,7 @@ t.test("CH12: from revision 1 a state is urgent if it would win within the perio
     };
     const rankOf = (name, input) => {
       const slots = slotsOf(channels, input.version % 2 === 0 ? "channelSubmit" : "channelSubmitQuote", input);
-      return urgentClaimsOf(chain.ledger, chain.account(name), slots)?.[0].rank;
+      return priorityClaimsOf(chain.ledger, chain.account(name), slots)?.[0].rank;
     };
     const ranks = [rankOf("client", signed(2)), rankOf("client", signed(1, 2 ** 50)), rankOf("tower", signed(1, 2 ** 50))];
     chain.send("client", slotsOf(channels, "channelSubmit", signed(2)));
@@ -215,7 +215,7 @@ t.test("CH12, MK20: many states in one transaction are ordinary, and only the fi
     const [clientSignature, providerSignature] = SEEDS.map((seed) => suite.signerOf(seed)(stateSigningBytes(chain.ledger.chainId, fields)));
     return slotsOf(channels, "channelSubmitQuote", { ...fields, clientSignature, providerSignature });
   });
-  const ask = (slots) => [urgentClaimsOf(chain.ledger, chain.account("client"), slots)?.length, chain.ledger.plain.hookSignatureCount()];
+  const ask = (slots) => [priorityClaimsOf(chain.ledger, chain.account("client"), slots)?.length, chain.ledger.plain.hookSignatureCount()];
   t.same(ask(quotes[0]), [1, 2]);
   t.same(ask(quotes.flat()), [undefined, 4]);
 });

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { build } from "esbuild";
 import t from "tap";
 import { channels, createClient, testnetAccount } from "../../../client/index.ts";
-import { createBlstSuite } from "../../../crypto/bls_blst.ts";
+import { createBlstBackend } from "../../../crypto/bls_blst.ts";
 import { OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/paths.ts";
 import { openBrowser } from "../../../scripts/bench/chromium.ts";
 import { openPage } from "../../../scripts/docs/open_page.ts";
@@ -52,7 +52,7 @@ t.test("CH8: a long message ends only its own connection, and a link connects ag
 
 t.test("channels on a validator", { skip: OWN_RUNTIME !== "node" && "real processes are tested on Node" }, async (t) => {
   const net = await startTestnet({ validators: 1, module: "channels" });
-  const bls = createBlstSuite();
+  const bls = createBlstBackend();
   const clientOf = (index) => createClient({ url: net.url, bls, account: testnetAccount(index) }).use(channels);
   const [file, events] = [join(directory, "all"), []];
   const store = openChannelStore(file);

@@ -3,7 +3,7 @@
 import t from "tap";
 import { chainIdOf } from "../../../crypto/hashes.ts";
 import { createLedger, type Ledger } from "../../../ledger/ledger.ts";
-import { GENESIS_TIME_MS, testGenesis } from "../../../test/ledger/ledger_world.ts";
+import { GENESIS_TIME_MS, testGenesis } from "../../../test/ledger/ledger_fixture.ts";
 import { STATES } from "../../../test/support/modules.ts";
 import { Height, TimestampMs } from "../../../types/ids.ts";
 import { DEFAULT_MEMBERS_PARAMETERS } from "../../../types/members/members.ts";
@@ -20,7 +20,7 @@ const MISTAKES = {
 };
 
 function ledgerAt(last: number, members: MembersSwitch | undefined): Ledger {
-  const ledger = createLedger({ genesis, modules: STATES, chainId: chainIdOf(genesis), switches: { members }, suites: SUITES });
+  const ledger = createLedger({ genesis, modules: STATES, chainId: chainIdOf(genesis), switches: { members }, backends: SUITES });
   for (let height = 1; height <= last; height++) {
     const update =
       members !== undefined && height >= members.fromHeight

@@ -6,18 +6,18 @@ import { chainIdOf } from "../../../crypto/hashes.ts";
 import { rules2At } from "../../../engine/replica/epochs/epoch_rules.ts";
 import { createLedger } from "../../../ledger/ledger.ts";
 import type { Switches } from "../../../ledger/modules/legacy.ts";
-import { GENESIS_TIME_MS, testGenesis } from "../../../test/ledger/ledger_world.ts";
+import { GENESIS_TIME_MS, testGenesis } from "../../../test/ledger/ledger_fixture.ts";
 import { STATES } from "../../../test/support/modules.ts";
 import { Epoch, Height, TimestampMs } from "../../../types/ids.ts";
 import { DEFAULT_MEMBERS_PARAMETERS } from "../../../types/members/members.ts";
-import { PARAMETERS } from "../../markets/test/market_world.ts";
+import { PARAMETERS } from "../../markets/test/market_fixture.ts";
 
 const genesis = testGenesis();
-const suites = { bls: { verify: () => false, verifyPossession: () => false }, verifyEd25519: () => false };
+const backends = { bls: { verify: () => false, verifyPossession: () => false }, verifyEd25519: () => false };
 
 /** The roots after heights 1 to 3, shortened. */
 function rootsWith(switches: Switches): readonly string[] {
-  const ledger = createLedger({ genesis, chainId: chainIdOf(genesis), modules: STATES, switches, suites });
+  const ledger = createLedger({ genesis, chainId: chainIdOf(genesis), modules: STATES, switches, backends });
   return [1, 2, 3].map((height) => {
     const timeMs = TimestampMs.of(GENESIS_TIME_MS + height);
     return ledger.execute({ height: Height.of(height), timeMs, rules: 2, transactions: [], opened: [] }).stateRoot.slice(0, 16);

@@ -28,8 +28,8 @@ import { state as rentState } from "../../rent/state/index.ts";
 import { state as revisionState } from "../../revision/state/index.ts";
 import { custody } from "../api.ts";
 import { state } from "../state/index.ts";
-import { followerOf } from "./follower.ts";
 import { model } from "./model.ts";
+import { testOracleOf } from "./test_oracle.ts";
 
 export const idOf = (name: string): AccountId => toHex(sha256(asciiBytes(name)));
 export const DOLLAR = 1_000_000n;
@@ -86,7 +86,7 @@ export class CustodyChain {
     const timeMs = TimestampMs.of(++this.timeMs);
     const block = { height: Height.next(ledger.height), timeMs, rules: LATEST_RULES, transactions, opened: [] };
     this.last = ledger.execute(block);
-    const error = this.#twin && (this.last.moduleFailures?.[0]?.message ?? followerOf(ledger, this.#twin).follow(block, this.last));
+    const error = this.#twin && (this.last.moduleFailures?.[0]?.message ?? testOracleOf(ledger, this.#twin).follow(block, this.last));
     if (error !== undefined) throw new Error(`at height ${ledger.height}, ${error}`);
     return this.last;
   }

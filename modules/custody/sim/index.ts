@@ -6,9 +6,9 @@ import { namesModule } from "../../../simulator/modules/named.ts";
 import type { MutationCase } from "../../../simulator/mutants/protocol.ts";
 import { custody } from "../api.ts";
 import { parametersOf } from "../wire/parameters.ts";
-import { followerOf } from "./follower.ts";
 import { model } from "./model.ts";
-import { castOf, settingsOf, startCustodyTraffic } from "./traffic.ts";
+import { testOracleOf } from "./test_oracle.ts";
+import { castOf, settingsOf, startCustodyWorkload } from "./workload.ts";
 
 export const sim: ModuleSim = {
   directory: import.meta.dirname,
@@ -18,8 +18,8 @@ export const sim: ModuleSim = {
     const { customers, witnesses, liar } = castOf(keys);
     return { feePayers: [...customers, ...witnesses.slice(liar)] };
   },
-  startTraffic: (context) => (namesModule(context.scenario, custody.name) ? startCustodyTraffic(context) : undefined),
-  createFollower: ({ ledger, openLedger }) => followerOf(ledger, openLedger(model)),
+  startWorkload: (context) => (namesModule(context.scenario, custody.name) ? startCustodyWorkload(context) : undefined),
+  createTestOracle: ({ ledger, openLedger }) => testOracleOf(ledger, openLedger(model)),
   mutationCase,
 };
 

@@ -3,7 +3,7 @@
 
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
-import { operation } from "../../../simulator/workload/traffic.ts";
+import { operation } from "../../../simulator/workload/sending.ts";
 import { assert } from "../../../types/assert.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
@@ -13,8 +13,8 @@ import { custody } from "../api.ts";
 import type { LogEntry } from "../wire/log.ts";
 import { NOBODY } from "../wire/terms.ts";
 import { DOLLAR, FEE_ASSET, idOf, RENT } from "./chain.ts";
+import { addressNamed, CustodyFixture, VENUE, witnessNamed } from "./fixture.ts";
 import { reportOf } from "./witness.ts";
-import { addressNamed, CustodyWorld, VENUE, witnessNamed } from "./world.ts";
 
 export const STEPS_OF_SEED = 200;
 
@@ -24,16 +24,16 @@ const ODD_ACCOUNTS = [NOBODY, moduleAccountOf(custody.id), FEE_ACCOUNT, "f".repe
 /** Throws at the first violation. Returns the names of the module's events, and "diverged" if its log was ever false. */
 export function runSeed(seed: number, steps = STEPS_OF_SEED): ReadonlySet<string> {
   const run = new Run(createStream(seed, "custody run"));
-  const { world, stream } = run;
+  const { fixture, stream } = run;
   const drawn = Object.entries(WEIGHTS).flatMap(([name, weight]) => new Array<keyof typeof WEIGHTS>(weight).fill(name as never));
   const seen = new Set<string>();
   // No reorganisation reverts this one, so the venue can always pay for a plan.
-  world.deposit(VENUE, 100n * DOLLAR);
+  fixture.deposit(VENUE, 100n * DOLLAR);
   for (let step = 0; step < steps; step++) {
     run[stream.pick(drawn)]();
-    world.check();
-    if (world.hasDiverged) seen.add("diverged");
-    for (const { module, event } of world.chain.last?.moduleEvents ?? [])
+    fixture.check();
+    if (fixture.hasDiverged) seen.add("diverged");
+    for (const { module, event } of fixture.chain.last?.moduleEvents ?? [])
       if (module === custody.id) seen.add(Object.keys(custody.events)[event] as string);
   }
   run.settle();
@@ -58,7 +58,7 @@ const WEIGHTS = {
 } as const;
 
 class Run {
-  readonly world = new CustodyWorld();
+  readonly fixture = new CustodyFixture();
   readonly stream: Stream;
   #witnessesMade = 4;
 
@@ -67,21 +67,21 @@ class Run {
   }
 
   deposit(): void {
-    const { stream, world } = this;
-    world.contract.tokenFee = stream.pick([0n, 0n, 30n]);
+    const { stream, fixture } = this;
+    fixture.contract.tokenFee = stream.pick([0n, 0n, 30n]);
     const account = stream.chance(0.1) ? stream.pick(ODD_ACCOUNTS) : stream.pick(CUSTOMERS);
-    world.contract.deposit(account, stream.chance(0.2) ? BigInt(stream.between(31, 2_000)) : BigInt(stream.between(5, 500)) * DOLLAR);
+    fixture.contract.deposit(account, stream.chance(0.2) ? BigInt(stream.between(31, 2_000)) : BigInt(stream.between(5, 500)) * DOLLAR);
   }
 
   finalize(): void {
-    this.world.contract.finalize();
+    this.fixture.contract.finalize();
   }
 
   /** Two witnesses in one block, whose providers and nodes may lag. One that was killed sends its transaction twice. */
   report(): void {
-    const { stream, world } = this;
-    const { chain, contract } = world;
-    const sent = stream.shuffled(world.settings.witnesses).slice(0, 2);
+    const { stream, fixture } = this;
+    const { chain, contract } = fixture;
+    const sent = stream.shuffled(fixture.settings.witnesses).slice(0, 2);
     const transactions = sent.flatMap((witness) => {
       const seen = contract.log.slice(0, Math.max(0, contract.finalized - stream.pick([0, 0, 0, 1, 3])));
       const message = reportOf(chain.ledger, witness, seen, stream.pick([0, 0, 2]));
@@ -93,21 +93,21 @@ class Run {
 
   /** The provider of one witness lies. */
   lie(): void {
-    const { world } = this;
-    const { count } = world.state;
-    world.report(this.stream.pick(world.settings.witnesses), this.#falseLog());
-    assert(world.state.count === count, "CU3: one liar credits nothing");
+    const { fixture } = this;
+    const { count } = fixture.state;
+    fixture.report(this.stream.pick(fixture.settings.witnesses), this.#falseLog());
+    assert(fixture.state.count === count, "CU3: one liar credits nothing");
   }
 
   misleadQuorum(): void {
     const seen = this.#falseLog();
-    for (const witness of this.world.settings.witnesses) this.world.report(witness, seen);
+    for (const witness of this.fixture.settings.witnesses) this.fixture.report(witness, seen);
   }
 
   /** It may revert finalized blocks. Most deposits are then included again, in another order. */
   reorganise(): void {
     const { stream } = this;
-    const { contract } = this.world;
+    const { contract } = this.fixture;
     const floor = stream.chance(0.5) ? contract.finalized : Math.max(1, contract.finalized - 4);
     const reverted = contract.reorganise(stream.between(floor, contract.log.length));
     contract.tokenFee = 0n;
@@ -116,40 +116,40 @@ class Run {
   }
 
   withdraw(): void {
-    const { stream, world } = this;
+    const { stream, fixture } = this;
     const account = stream.pick(CUSTOMERS);
-    world.withdraw(account, ((world.chain.balanceOf(account) ?? 0n) * BigInt(stream.between(0, 11))) / 10n);
+    fixture.withdraw(account, ((fixture.chain.balanceOf(account) ?? 0n) * BigInt(stream.between(0, 11))) / 10n);
   }
 
   sign(): void {
-    const { stream, world } = this;
-    world.sign(world.settings.witnesses.filter(() => stream.chance(0.8)));
+    const { stream, fixture } = this;
+    fixture.sign(fixture.settings.witnesses.filter(() => stream.chance(0.8)));
   }
 
   /** It also replays what was requested or paid already, and the token blocks an address for a while. */
   relay(): void {
-    const { stream, world } = this;
-    world.contract.blacklist.clear();
-    if (stream.chance(0.3)) world.contract.blacklist.add(addressNamed(stream.pick(CUSTOMERS)));
-    for (const record of world.open) if (stream.chance(0.8)) world.request(record);
-    for (const id of [...world.contract.pending.keys()]) if (stream.chance(0.7)) world.pay(id);
+    const { stream, fixture } = this;
+    fixture.contract.blacklist.clear();
+    if (stream.chance(0.3)) fixture.contract.blacklist.add(addressNamed(stream.pick(CUSTOMERS)));
+    for (const record of fixture.open) if (stream.chance(0.8)) fixture.request(record);
+    for (const id of [...fixture.contract.pending.keys()]) if (stream.chance(0.7)) fixture.pay(id);
   }
 
   /** Transfers, which also fund witnesses and burn money, retries, and the closing of an account. */
   send(): void {
-    const { stream, world } = this;
-    const others = [...CUSTOMERS, moduleAccountOf(custody.id), ...world.settings.witnesses.map(({ account }) => account)];
+    const { stream, fixture } = this;
+    const others = [...CUSTOMERS, moduleAccountOf(custody.id), ...fixture.settings.witnesses.map(({ account }) => account)];
     const [account, asset] = [stream.pick(others), FEE_ASSET];
     const choices = [
       [operation("openAccount", { account, asset }), operation("transfer", { account, asset, amount: DOLLAR })],
       slotsOf(custody, "retry", { account }),
       [operation("closeAccount", { account: VENUE, asset })],
     ];
-    world.chain.send(stream.pick(CUSTOMERS), stream.pick(choices));
+    fixture.chain.send(stream.pick(CUSTOMERS), stream.pick(choices));
   }
 
   evict(): void {
-    const { chain, settings } = this.world;
+    const { chain, settings } = this.fixture;
     const witnesses = settings.witnesses.map(({ account }) => account);
     const balancesOf = (): string => witnesses.map((account) => chain.balanceOf(account)).join();
     const before = balancesOf();
@@ -159,48 +159,48 @@ class Run {
   }
 
   restart(): void {
-    this.world.chain.restart();
+    this.fixture.chain.restart();
   }
 
   changeWitnesses(): void {
-    const { stream, world } = this;
-    const kept = stream.shuffled(world.settings.witnesses).slice(0, stream.between(1, 4));
-    world.setWitnesses([...kept, witnessNamed(`witness ${++this.#witnessesMade}`)]);
+    const { stream, fixture } = this;
+    const kept = stream.shuffled(fixture.settings.witnesses).slice(0, stream.between(1, 4));
+    fixture.setWitnesses([...kept, witnessNamed(`witness ${++this.#witnessesMade}`)]);
   }
 
   repair(): void {
-    if (this.world.hasDiverged) this.world.repair();
+    if (this.fixture.hasDiverged) this.fixture.repair();
   }
 
   settle(): void {
-    const { world } = this;
-    const { contract, chain } = world;
+    const { fixture } = this;
+    const { contract, chain } = fixture;
     contract.blacklist.clear();
     // A witness that was misled pays to change its votes.
-    for (const { account } of world.settings.witnesses) this.#fund(account);
+    for (const { account } of fixture.settings.witnesses) this.#fund(account);
     this.repair();
-    world.catchUp();
-    world.relay();
-    world.check();
-    assert(world.state.count === contract.log.length && !world.hasDiverged, "CU4: the log never stalls");
-    assert(world.open.length === 0, "CU12: every withdrawal is paid in the end");
+    fixture.catchUp();
+    fixture.relay();
+    fixture.check();
+    assert(fixture.state.count === contract.log.length && !fixture.hasDiverged, "CU4: the log never stalls");
+    assert(fixture.open.length === 0, "CU12: every withdrawal is paid in the end");
     chain.restart();
   }
 
   #fund(account: AccountId): void {
     const key = { account, asset: FEE_ASSET };
-    this.world.chain.send(VENUE, [operation("openAccount", key), operation("transfer", { ...key, amount: DOLLAR })]);
+    this.fixture.chain.send(VENUE, [operation("openAccount", key), operation("transfer", { ...key, amount: DOLLAR })]);
   }
 
   /** It follows the true log up to the module's count. A lie is never told twice, so liars at different times do not add up to a quorum. */
   #falseLog(): readonly LogEntry[] {
-    const { stream, world } = this;
-    const record = stream.pick([...world.open, undefined]);
+    const { stream, fixture } = this;
+    const record = stream.pick([...fixture.open, undefined]);
     const unique: LogEntry = { kind: "deposit", subject: stream.pick(CUSTOMERS), amount: BigInt(stream.uint32()) };
     const further: readonly LogEntry[] = [
       { kind: "deposit", subject: stream.pick(CUSTOMERS), amount: 2n ** stream.pick([96n, 128n, 255n]) },
       { kind: "payment", subject: record?.id ?? idOf("no withdrawal"), amount: (record?.amount ?? DOLLAR) + stream.pick([0n, 0n, 1n]) },
     ];
-    return [...world.contract.log.slice(0, world.state.count), unique, ...further.filter(() => stream.chance(0.6))];
+    return [...fixture.contract.log.slice(0, fixture.state.count), unique, ...further.filter(() => stream.chance(0.6))];
   }
 }

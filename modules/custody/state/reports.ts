@@ -15,7 +15,7 @@ type Report = ValuesOf<typeof custody.operations.report>;
 type ReportError = "notWitness" | "badEntries" | "reportAhead" | "logMismatch" | "nothingNew";
 
 /** The part of a report beyond the module's count. */
-interface Ballot {
+interface VotePayload {
   readonly books: Books;
   readonly entries: readonly LogEntry[];
   readonly hashes: readonly string[];
@@ -26,11 +26,11 @@ interface Ballot {
 const HASH_WORK = 8;
 
 export function report(context: CustodyContext, input: Report): "ok" | ReportError {
-  const ballot = ballotOf(context, input);
-  if (typeof ballot === "string") return ballot;
+  const payload = payloadOf(context, input);
+  if (typeof payload === "string") return payload;
   const { tables, sender, witnesses } = context;
-  const { books, entries, hashes } = ballot;
-  const highest = Math.max(ballot.highest, books.count + entries.length);
+  const { books, entries, hashes } = payload;
+  const highest = Math.max(payload.highest, books.count + entries.length);
   tables.votes.put({ witness: sender.id }, { count: books.count, highest, hashes: fromHex(hashes.join("")) });
   const votes = witnesses.map(({ account }) => tables.votes.get({ witness: account }));
   for (const [index, entry] of entries.entries()) {
@@ -45,13 +45,13 @@ export function report(context: CustodyContext, input: Report): "ok" | ReportErr
 
 /** CU5: a report is free if it will succeed and holds a first vote. So a witness has at most one free report for each entry. */
 export function freeReport(context: CustodyContext, input: Report): number | undefined {
-  const ballot = ballotOf(context, input);
-  if (typeof ballot === "string") return undefined;
-  const last = ballot.books.count + ballot.entries.length;
-  return last > ballot.highest ? reportSequenceOf(last) : undefined;
+  const payload = payloadOf(context, input);
+  if (typeof payload === "string") return undefined;
+  const last = payload.books.count + payload.entries.length;
+  return last > payload.highest ? reportSequenceOf(last) : undefined;
 }
 
-function ballotOf(context: CustodyContext, { count, logHash, entries: bytes }: Report): Ballot | ReportError {
+function payloadOf(context: CustodyContext, { count, logHash, entries: bytes }: Report): VotePayload | ReportError {
   const witness = context.sender.id;
   if (positionOf(context, witness) < 0) return "notWitness";
   const all = decodeEntries(bytes);

@@ -9,9 +9,9 @@ t.test("UP6, MK41, CU5: custody_plan_members: money comes and goes under a plan,
   let ledger = undefined as never;
   const watch = (module) => (context) => {
     ledger = context.ledger;
-    return module.createFollower(context);
+    return module.createTestOracle(context);
   };
-  const watched = modules.map((module) => (module.name === "custody" ? { ...module, createFollower: watch(module) } : module));
+  const watched = modules.map((module) => (module.name === "custody" ? { ...module, createTestOracle: watch(module) } : module));
   const { violation } = runScenario(readCorpusScenario("custody_plan_members").scenario, { modules: watched });
   t.equal(violation && JSON.stringify(violation), undefined);
   const { supply, paid, alarms } = stateOf(ledger);

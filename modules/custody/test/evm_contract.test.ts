@@ -11,22 +11,22 @@ import { compilerInputOf } from "../commands/evm/compile.ts";
 import { addressOfSigner, CURVE_ORDER, evmSigner, withEvmSigner } from "../commands/evm/signer.ts";
 import { calldataOf } from "../crypto/abi.ts";
 import { firstLogHashOf, logHashesOf } from "../crypto/hashes.ts";
-import { custodyArtifact, deploy, type EvmWorld, FUNDS, openAnvil, signersOf, skip, TERMS, USD } from "./evm_world.ts";
+import { custodyArtifact, deploy, type EvmFixture, FUNDS, openAnvil, signersOf, skip, TERMS, USD } from "./evm_fixture.ts";
 
 const ACCOUNT = "ab".repeat(32);
 const TO = `0x${"cd".repeat(20)}` as const;
 const DAY_MS = 86_400_000;
 const anvil = skip === false ? await openAnvil(t) : undefined;
 
-async function recordOf({ reader }: EvmWorld, number: number, amount = 10n * USD) {
+async function recordOf({ reader }: EvmFixture, number: number, amount = 10n * USD) {
   const { count, logHash } = await reader.summary();
   return { id: `${number}`.padStart(64, "e"), to: TO, amount, count, logHash };
 }
 
 async function funded(options = {}) {
-  const world = await deploy(anvil, options);
-  await world.deposit(ACCOUNT, 5_000n * USD);
-  return world;
+  const fixture = await deploy(anvil, options);
+  await fixture.deposit(ACCOUNT, 5_000n * USD);
+  return fixture;
 }
 
 t.test("CU40: the compiler's input is complete source, and the client knows each error of the contract", { skip }, async (t) => {
@@ -36,56 +36,56 @@ t.test("CU40: the compiler's input is complete source, and the client knows each
 });
 
 t.test("CU1, CU2: a token's fee is not logged, and the log's hashes are the module's", { skip }, async (t) => {
-  const world = await funded({ token: "FeeUsdc" });
-  t.equal(await world.deposit(ACCOUNT, 5n * USD), "BelowMinimum", "the minimum holds for what arrives");
-  const record = await recordOf(world, 1, 100n * USD);
-  await world.request(record);
-  await world.advance(TERMS.payDelayMs);
-  t.equal(await world.send(world.relayer, payCall(record.id)), "ok");
+  const fixture = await funded({ token: "FeeUsdc" });
+  t.equal(await fixture.deposit(ACCOUNT, 5n * USD), "BelowMinimum", "the minimum holds for what arrives");
+  const record = await recordOf(fixture, 1, 100n * USD);
+  await fixture.request(record);
+  await fixture.advance(TERMS.payDelayMs);
+  t.equal(await fixture.send(fixture.relayer, payCall(record.id)), "ok");
   const entries = [
     { kind: "deposit", subject: ACCOUNT, amount: 4_950n * USD },
     { kind: "payment", subject: record.id, amount: 100n * USD },
   ] as const;
-  const first = firstLogHashOf(world.deployment);
+  const first = firstLogHashOf(fixture.deployment);
   const logged = logHashesOf(first, entries).map((logHash, at) => ({ ...entries[at], logHash }));
-  t.match(await world.reader.entries({ after: 0, max: 32, at: "latest" }), { count: 2, logHash: first, entries: logged });
-  t.same((await world.reader.entries({ after: 1, max: 1, at: "latest" })).entries, logged.slice(1));
-  t.equal((await world.reader.entries({ after: 3, max: 1, at: "latest" })).logHash, undefined);
-  t.same([await world.wallet.balanceOf(TO), (await world.reader.summary()).balance], [99n * USD, 4_850n * USD]);
+  t.match(await fixture.reader.entries({ after: 0, max: 32, at: "latest" }), { count: 2, logHash: first, entries: logged });
+  t.same((await fixture.reader.entries({ after: 1, max: 1, at: "latest" })).entries, logged.slice(1));
+  t.equal((await fixture.reader.entries({ after: 3, max: 1, at: "latest" })).logHash, undefined);
+  t.same([await fixture.wallet.balanceOf(TO), (await fixture.reader.summary()).balance], [99n * USD, 4_850n * USD]);
 });
 
 t.test("CU2: a deposit or a payment inside a deposit's transfer is refused", { skip }, async (t) => {
-  const world = await funded({ token: "HookUsdc" });
-  const record = await recordOf(world, 1);
-  await world.request(record);
-  await world.advance(TERMS.payDelayMs);
-  await world.send(world.owner, calldataOf("mint(address,uint256)", world.token, 100n * USD), world.token);
+  const fixture = await funded({ token: "HookUsdc" });
+  const record = await recordOf(fixture, 1);
+  await fixture.request(record);
+  await fixture.advance(TERMS.payDelayMs);
+  await fixture.send(fixture.owner, calldataOf("mint(address,uint256)", fixture.token, 100n * USD), fixture.token);
   for (const inner of [calldataOf("deposit(bytes32,uint256)", ACCOUNT, 100n * USD), payCall(record.id)]) {
-    await world.send(world.owner, encodeCall("setHook(address,bytes)", world.contract, inner), world.token);
-    t.equal(await world.deposit(ACCOUNT, 100n * USD), "reverted");
+    await fixture.send(fixture.owner, encodeCall("setHook(address,bytes)", fixture.contract, inner), fixture.token);
+    t.equal(await fixture.deposit(ACCOUNT, 100n * USD), "reverted");
   }
 });
 
 t.test("CU31: a deposit that the module could not credit is refused", { skip }, async (t) => {
-  const world = await deploy(anvil);
+  const fixture = await deploy(anvil);
   for (const account of ["0".repeat(64), TO.slice(2).padStart(64, "0"), TO.slice(2).padEnd(64, "0"), moduleAccountOf(custody.id)]) {
-    t.equal(await world.deposit(account, 10n * USD), "BadAccount");
-    await t.rejects(world.wallet.deposit({ from: world.customer, account, amount: 10n * USD }), { code: "badInput" });
+    t.equal(await fixture.deposit(account, 10n * USD), "BadAccount");
+    await t.rejects(fixture.wallet.deposit({ from: fixture.customer, account, amount: 10n * USD }), { code: "badInput" });
   }
-  await world.send(world.owner, calldataOf("mint(address,uint256)", world.customer, 2n ** 97n), world.token);
-  t.same([await world.deposit(ACCOUNT, 2n ** 96n + 10n * USD), await world.deposit(ACCOUNT, 2n ** 96n - 1n)], ["reverted", "ok"]);
+  await fixture.send(fixture.owner, calldataOf("mint(address,uint256)", fixture.customer, 2n ** 97n), fixture.token);
+  t.same([await fixture.deposit(ACCOUNT, 2n ** 96n + 10n * USD), await fixture.deposit(ACCOUNT, 2n ** 96n - 1n)], ["reverted", "ok"]);
 });
 
 t.test("CU7, CU8: a request needs more than two thirds, for this record, contract and chain", { skip }, async (t) => {
-  const world = await funded({ witnessCount: 6 });
-  const { request, witnesses, deployment, send, relayer } = world;
-  const [record, five] = [await recordOf(world, 1), witnesses.slice(1)];
+  const fixture = await funded({ witnessCount: 6 });
+  const { request, witnesses, deployment, send, relayer } = fixture;
+  const [record, five] = [await recordOf(fixture, 1), witnesses.slice(1)];
   t.equal(await request(record, five.slice(1)), "NoQuorum", "exactly two thirds");
   t.equal(await request(record, [five[0], ...five.slice(0, 4)]), "NoQuorum", "one witness twice");
   t.equal(await request(record, [...five.slice(1), ...signersOf([9])]), "NoQuorum", "a stranger");
   t.equal(await request(record, five, { ...deployment, evmChainId: 1 }), "NoQuorum", "another chain");
   t.equal(await request(record, five, { ...deployment, contract: TO }), "NoQuorum", "another contract");
-  const signatures = await world.sign(record, five);
+  const signatures = await fixture.sign(record, five);
   for (const change of [{ amount: 11n * USD }, { to: relayer }, { id: ACCOUNT }, { count: 0, logHash: firstLogHashOf(deployment) }])
     t.equal(await send(relayer, requestCall({ ...record, ...change }, signatures)), "NoQuorum", Object.keys(change)[0]);
   const [first] = signatures;
@@ -96,100 +96,100 @@ t.test("CU7, CU8: a request needs more than two thirds, for this record, contrac
   );
   for (const change of [{ logHash: ACCOUNT }, { count: 0 }, { count: 2 }])
     t.equal(await request({ ...record, ...change }, five), "OtherLog");
-  for (const to of [world.contract, `0x${"0".repeat(40)}`]) t.equal(await request({ ...record, to }, five), "BadRecipient");
+  for (const to of [fixture.contract, `0x${"0".repeat(40)}`]) t.equal(await request({ ...record, to }, five), "BadRecipient");
   t.equal(await request(record, five), "ok");
 });
 
 t.test("CU9: a withdrawal is paid once, after its delay, and a blacklisted address blocks only its own", { skip }, async (t) => {
-  const world = await funded();
-  const { request, wallet, relayer } = world;
-  const [blocked, record] = [{ ...(await recordOf(world, 1)), to: relayer }, await recordOf(world, 2)];
+  const fixture = await funded();
+  const { request, wallet, relayer } = fixture;
+  const [blocked, record] = [{ ...(await recordOf(fixture, 1)), to: relayer }, await recordOf(fixture, 2)];
   const stageOf = async () => (await wallet.withdrawalStage(record.id)).stage;
-  const pay = ({ id }) => world.send(relayer, payCall(id));
-  await world.setBlacklisted(relayer, true);
+  const pay = ({ id }) => fixture.send(relayer, payCall(id));
+  await fixture.setBlacklisted(relayer, true);
   t.same([await stageOf(), await pay(record)], ["unrequested", "NotPending"]);
   t.same([await request(blocked), await request(record), await request(record)], ["ok", "ok", "AlreadyRequested"]);
-  await world.advance(TERMS.payDelayMs - 1_000);
+  await fixture.advance(TERMS.payDelayMs - 1_000);
   t.same([await stageOf(), await pay(record)], ["delayed", "TooEarly"]);
-  await world.advance(1_000);
+  await fixture.advance(1_000);
   t.same([await stageOf(), await pay(blocked), await pay(record)], ["due", "reverted", "ok"]);
   t.same([await stageOf(), await pay(record), await request(record)], ["paid", "NotPending", "AlreadyRequested"]);
-  await world.setBlacklisted(relayer, false);
+  await fixture.setBlacklisted(relayer, false);
   t.same([await pay(blocked), await wallet.balanceOf(TO), await wallet.balanceOf(relayer)], ["ok", 10n * USD, 10n * USD]);
 });
 
 t.test("CU10: the bucket refills by time and by deposits, up to one day's limit", { skip }, async (t) => {
-  const world = await funded();
-  const available = async () => (await world.reader.summary()).available / USD;
-  const [first, second] = [await recordOf(world, 1, 1_000n * USD), await recordOf(world, 2, 600n * USD)];
-  for (const record of [first, second]) await world.request(record);
-  await world.advance(3 * DAY_MS);
-  t.same([await available(), await world.send(world.relayer, payCall(first.id)), await available()], [1_000n, "ok", 0n]);
-  await world.advance(DAY_MS / 2);
-  t.same([await available(), await world.send(world.relayer, payCall(second.id))], [500n, "AboveLimit"]);
-  t.match(await world.wallet.withdrawalStage(second.id), { stage: "limited" });
-  await world.deposit(ACCOUNT, 100n * USD);
-  t.same([await world.send(world.relayer, payCall(second.id)), await available()], ["ok", 0n]);
+  const fixture = await funded();
+  const available = async () => (await fixture.reader.summary()).available / USD;
+  const [first, second] = [await recordOf(fixture, 1, 1_000n * USD), await recordOf(fixture, 2, 600n * USD)];
+  for (const record of [first, second]) await fixture.request(record);
+  await fixture.advance(3 * DAY_MS);
+  t.same([await available(), await fixture.send(fixture.relayer, payCall(first.id)), await available()], [1_000n, "ok", 0n]);
+  await fixture.advance(DAY_MS / 2);
+  t.same([await available(), await fixture.send(fixture.relayer, payCall(second.id))], [500n, "AboveLimit"]);
+  t.match(await fixture.wallet.withdrawalStage(second.id), { stage: "limited" });
+  await fixture.deposit(ACCOUNT, 100n * USD);
+  t.same([await fixture.send(fixture.relayer, payCall(second.id)), await available()], ["ok", 0n]);
 });
 
 t.test("CU11, CU32, CU33: a pause uses up a right and stops everything, and resuming voids the requests", { skip }, async (t) => {
-  const world = await funded();
-  const { send, watcher, otherWatcher, owner, relayer } = world;
-  const record = await recordOf(world, 1);
+  const fixture = await funded();
+  const { send, watcher, otherWatcher, owner, relayer } = fixture;
+  const record = await recordOf(fixture, 1);
   t.equal(await send(watcher, pauseCall(record.id)), "NotPending");
-  await world.request(record);
+  await fixture.request(record);
   t.same([await send(relayer, pauseCall(record.id)), await send(watcher, pauseCall(record.id))], ["NotWatcher", "ok"]);
-  await world.advance(TERMS.payDelayMs);
-  t.match(await world.wallet.withdrawalStage(record.id), { stage: "paused" });
+  await fixture.advance(TERMS.payDelayMs);
+  t.match(await fixture.wallet.withdrawalStage(record.id), { stage: "paused" });
   t.equal(await send(relayer, payCall(record.id)), "IsPaused");
-  t.equal(await world.request(await recordOf(world, 2)), "IsPaused");
-  t.equal(await world.deposit(ACCOUNT, 10n * USD), "IsPaused");
+  t.equal(await fixture.request(await recordOf(fixture, 2)), "IsPaused");
+  t.equal(await fixture.deposit(ACCOUNT, 10n * USD), "IsPaused");
   t.equal(await send(otherWatcher, pauseCall(record.id)), "IsPaused");
   t.same([await send(watcher, ownerCalls.resume()), await send(owner, ownerCalls.resume())], ["NotOwner", "ok"]);
   t.same(
-    [await send(relayer, payCall(record.id)), await world.request(record), await send(relayer, payCall(record.id))],
+    [await send(relayer, payCall(record.id)), await fixture.request(record), await send(relayer, payCall(record.id))],
     ["NotPending", "ok", "TooEarly"],
   );
-  t.same([await send(watcher, pauseCall("0")), (await world.reader.roles()).watchers], ["NotWatcher", [otherWatcher]]);
+  t.same([await send(watcher, pauseCall("0")), (await fixture.reader.roles()).watchers], ["NotWatcher", [otherWatcher]]);
   t.same([await send(watcher, ownerCalls.renewWatcher(watcher)), await send(owner, ownerCalls.renewWatcher(watcher))], ["NotOwner", "ok"]);
   t.equal(await send(watcher, pauseCall("0")), "ok");
 });
 
 t.test("CU12, CU34: new settings wait 48 hours, expire, and void old keys and pending requests", { skip }, async (t) => {
-  const world = await funded();
-  const { send, owner, relayer, reader } = world;
-  const [record, next] = [await recordOf(world, 1), signersOf([7, 8])];
+  const fixture = await funded();
+  const { send, owner, relayer, reader } = fixture;
+  const [record, next] = [await recordOf(fixture, 1), signersOf([7, 8])];
   const settings = { dailyLimit: 20n * USD, depositMin: USD, witnesses: next.map(addressOfSigner) };
   const propose = (...witnesses) => send(owner, encodeCall("propose((uint128,uint128,address[]))", [1n, 1n, witnesses]));
   t.same([await propose(), await propose(TO, TO), await propose(`0x${"0".repeat(40)}`)], Array(3).fill("BadSettings"));
   for (const call of [ownerCalls.propose(settings), ownerCalls.enact(), ownerCalls.cancel()])
     t.equal(await send(relayer, call), "NotOwner");
   await send(owner, ownerCalls.propose(settings));
-  await world.advance(TERMS.changeDelayMs + 7 * DAY_MS + 1_000);
+  await fixture.advance(TERMS.changeDelayMs + 7 * DAY_MS + 1_000);
   t.same([await send(owner, ownerCalls.enact()), (await reader.summary()).changeAtMs], ["NoProposal", undefined]);
   await send(owner, ownerCalls.propose(settings));
   t.same((await reader.roles()).proposed, settings);
-  await world.request(record);
-  await world.advance(TERMS.changeDelayMs - 1_000);
+  await fixture.request(record);
+  await fixture.advance(TERMS.changeDelayMs - 1_000);
   t.equal(await send(owner, ownerCalls.enact()), "TooEarly");
-  await world.advance(1_000);
+  await fixture.advance(1_000);
   t.same([await send(owner, ownerCalls.enact()), await send(owner, ownerCalls.enact())], ["ok", "NoProposal"]);
   t.match(await reader.summary(), { available: 20n * USD, depositMin: USD, pendingCount: 0 });
   t.same(
-    [await send(relayer, payCall(record.id)), await world.request(record), await world.request(record, next)],
+    [await send(relayer, payCall(record.id)), await fixture.request(record), await fixture.request(record, next)],
     ["NotPending", "NoQuorum", "ok"],
   );
 });
 
 t.test("CU35: paging through the pending requests misses none, though some are paid meanwhile", { skip }, async (t) => {
-  const world = await funded({ witnessCount: 1 });
-  const base = await recordOf(world, 0, 1n);
+  const fixture = await funded({ witnessCount: 1 });
+  const base = await recordOf(fixture, 0, 1n);
   const records = Array.from({ length: PAGE_MAX + 3 }, (_, at) => ({ ...base, id: `${at}`.padStart(64, "e") }));
-  for (const record of records) await world.request(record);
-  await world.advance(TERMS.payDelayMs);
+  for (const record of records) await fixture.request(record);
+  await fixture.advance(TERMS.payDelayMs);
   const seen = new Set();
-  for await (const { id } of world.reader.pending()) {
-    if (seen.size === 0) await world.send(world.relayer, payCall(records[0].id));
+  for await (const { id } of fixture.reader.pending()) {
+    if (seen.size === 0) await fixture.send(fixture.relayer, payCall(records[0].id));
     seen.add(id);
   }
   t.same(
@@ -199,20 +199,20 @@ t.test("CU35: paging through the pending requests misses none, though some are p
 });
 
 t.test("CU30: custodyWallet approves the exact amount, follows the deposit, and refuses another chain", { skip }, async (t) => {
-  const world = await deploy(anvil);
-  const { evm, deployment, customer: from } = world;
+  const fixture = await deploy(anvil);
+  const { evm, deployment, customer: from } = fixture;
   const wallet = custodyWallet(withEvmSigner(evm, evmSigner(anvil.wallets[0].privateKey)), deployment);
-  await world.send(from, calldataOf("approve(address,uint256)", world.contract, 1n), world.token);
+  await fixture.send(from, calldataOf("approve(address,uint256)", fixture.contract, 1n), fixture.token);
   const stages = [];
   const terms = { from, account: `0x${ACCOUNT.toUpperCase()}`, amount: 7n * USD };
   const { transaction, ...logged } = await wallet.deposit({ ...terms, onStage: (stage, hash) => hash && stages.push(stage) });
   t.same([stages, logged], [["approve", "approve", "deposit"], { entry: 1, account: ACCOUNT, amount: 7n * USD }]);
   t.equal(
-    BigInt(await ask(evm, "eth_call", { to: world.token, data: calldataOf("allowance(address,address)", from, world.contract) })),
+    BigInt(await ask(evm, "eth_call", { to: fixture.token, data: calldataOf("allowance(address,address)", from, fixture.contract) })),
     0n,
   );
   t.same(await wallet.depositStage(transaction), { stage: "mined", ...logged });
-  await world.finalize();
+  await fixture.finalize();
   t.same(
     [await wallet.depositStage(transaction), await wallet.depositStage(ACCOUNT)],
     [{ stage: "finalized", ...logged }, { stage: "pending" }],

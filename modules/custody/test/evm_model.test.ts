@@ -8,7 +8,7 @@ import { REFUSALS } from "../client/evm_error.ts";
 import { ownerCalls, pauseCall, payCall, requestCall } from "../commands/evm/calls.ts";
 import { addressOfSigner } from "../commands/evm/signer.ts";
 import { firstLogHashOf, nextLogHashOf } from "../crypto/hashes.ts";
-import { deploy, type EvmWorld, openAnvil, signersOf, skip, TERMS, USD } from "./evm_world.ts";
+import { deploy, type EvmFixture, openAnvil, signersOf, skip, TERMS, USD } from "./evm_fixture.ts";
 
 const SEED = Number(process.env.PROPERTY_SEED ?? 1);
 const STEPS = 600;
@@ -20,15 +20,15 @@ const min = (left: bigint, right: bigint): bigint => (left < right ? left : righ
 /** The name of the first condition that holds. */
 const firstOf = (conditions: Record<string, boolean>): string => Object.entries(conditions).find(([, holds]) => holds)?.[0] ?? "ok";
 
-function createModel(world: EvmWorld, timeMs: number) {
+function createModel(fixture: EvmFixture, timeMs: number) {
   const model = {
     timeMs,
-    hashes: [firstLogHashOf(world.deployment)],
-    settings: { ...TERMS, signers: world.witnesses },
+    hashes: [firstLogHashOf(fixture.deployment)],
+    settings: { ...TERMS, signers: fixture.witnesses },
     proposal: undefined,
     bucket: { amount: TERMS.dailyLimit, atMs: timeMs },
     isPaused: false,
-    watchers: new Set([world.watcher, world.otherWatcher]),
+    watchers: new Set([fixture.watcher, fixture.otherWatcher]),
     pending: new Map(),
     paid: new Set(),
     blacklist: new Set(),
@@ -49,7 +49,7 @@ function createModel(world: EvmWorld, timeMs: number) {
 }
 
 /** Each step returns the expected outcome, the contract's, and the effect of a success on the model. */
-function moneySteps(world: EvmWorld, model, { below, pick, chance }) {
+function fundsSteps(fixture: EvmFixture, model, { below, pick, chance }) {
   const recent = () => pick(model.records.slice(-6));
   return {
     async deposit() {
@@ -58,7 +58,7 @@ function moneySteps(world: EvmWorld, model, { below, pick, chance }) {
       const expected = firstOf({ IsPaused: model.isPaused, BelowMinimum: arrived < model.settings.depositMin });
       return [
         expected,
-        await world.deposit(ACCOUNT, amount),
+        await fixture.deposit(ACCOUNT, amount),
         () => {
           model.fill(model.available() + arrived);
           model.log("deposit", ACCOUNT, arrived);
@@ -83,7 +83,7 @@ function moneySteps(world: EvmWorld, model, { below, pick, chance }) {
       const quorum = signers.slice(-(Math.floor((2 * signers.length) / 3) + 1));
       const way = chance(0.6) ? "honest" : pick(["short", "twice", "altered", "falseLog", "firstKeys"]);
       const record = way === "falseLog" ? { ...recent(), logHash: ACCOUNT } : recent();
-      const signing = { short: quorum.slice(1), twice: quorum.with(0, quorum[1]), firstKeys: world.witnesses }[way] ?? quorum;
+      const signing = { short: quorum.slice(1), twice: quorum.with(0, quorum[1]), firstKeys: fixture.witnesses }[way] ?? quorum;
       const isQuorum = way !== "altered" && new Set(signing).size >= quorum.length && signing.every((each) => signers.includes(each));
       const sent = way === "altered" ? { ...record, amount: record.amount + 1n } : record;
       const expected = firstOf({
@@ -92,7 +92,7 @@ function moneySteps(world: EvmWorld, model, { below, pick, chance }) {
         OtherLog: way === "falseLog",
         NoQuorum: !isQuorum,
       });
-      const outcome = await world.send(world.relayer, requestCall(sent, await world.sign(record, signing)));
+      const outcome = await fixture.send(fixture.relayer, requestCall(sent, await fixture.sign(record, signing)));
       return [expected, outcome, () => model.pending.set(record.id, { ...record, payableAtMs: model.timeMs + TERMS.payDelayMs })];
     },
     async pay() {
@@ -107,7 +107,7 @@ function moneySteps(world: EvmWorld, model, { below, pick, chance }) {
       });
       return [
         expected,
-        await world.send(world.relayer, payCall(id)),
+        await fixture.send(fixture.relayer, payCall(id)),
         () => {
           model.fill(model.available() - due.amount);
           model.log("payment", id, due.amount);
@@ -119,28 +119,28 @@ function moneySteps(world: EvmWorld, model, { below, pick, chance }) {
     },
     async blacklist() {
       const [address, isListed] = [pick(RECIPIENTS), chance(0.4)];
-      return ["ok", await world.setBlacklisted(address, isListed), () => model.blacklist[isListed ? "add" : "delete"](address)];
+      return ["ok", await fixture.setBlacklisted(address, isListed), () => model.blacklist[isListed ? "add" : "delete"](address)];
     },
     async wait() {
       const ms = pick([1_000, TERMS.payDelayMs - 1_000, TERMS.payDelayMs, TERMS.payDelayMs, DAY_MS / 4, DAY_MS, 2 * DAY_MS]);
-      await world.advance(ms);
+      await fixture.advance(ms);
       return ["ok", "ok", () => (model.timeMs += ms)];
     },
   };
 }
 
-function controlSteps(world: EvmWorld, model, { below, pick, chance }) {
+function controlSteps(fixture: EvmFixture, model, { below, pick, chance }) {
   async function owned(data: string, conditions: Record<string, boolean>, apply: () => unknown) {
-    const from = chance(0.85) ? world.owner : world.watcher;
-    return [firstOf({ NotOwner: from !== world.owner, ...conditions }), await world.send(from, data), apply];
+    const from = chance(0.85) ? fixture.owner : fixture.watcher;
+    return [firstOf({ NotOwner: from !== fixture.owner, ...conditions }), await fixture.send(from, data), apply];
   }
   return {
     async pause() {
-      const [from, id] = [pick([world.watcher, world.otherWatcher, world.relayer]), pick(["0", ACCOUNT, ...model.pending.keys()])];
+      const [from, id] = [pick([fixture.watcher, fixture.otherWatcher, fixture.relayer]), pick(["0", ACCOUNT, ...model.pending.keys()])];
       const expected = firstOf({ IsPaused: model.isPaused, NotWatcher: !model.watchers.has(from), NotPending: id === ACCOUNT });
       return [
         expected,
-        await world.send(from, pauseCall(id)),
+        await fixture.send(from, pauseCall(id)),
         () => {
           model.isPaused = true;
           model.watchers.delete(from);
@@ -150,13 +150,13 @@ function controlSteps(world: EvmWorld, model, { below, pick, chance }) {
     resume: () =>
       owned(ownerCalls.resume(), { NotPaused: !model.isPaused }, () => Object.assign(model, { isPaused: false, pending: new Map() })),
     setWatcher() {
-      const [watcher, mayPause] = [pick([world.watcher, world.otherWatcher]), chance(0.7)];
+      const [watcher, mayPause] = [pick([fixture.watcher, fixture.otherWatcher]), chance(0.7)];
       return owned(ownerCalls[mayPause ? "renewWatcher" : "removeWatcher"](watcher), {}, () =>
         model.watchers[mayPause ? "add" : "delete"](watcher),
       );
     },
     propose() {
-      const signers = chance(0.3) ? world.witnesses : signersOf([11, 12, 13, 14, 15, 16].slice(below(5)));
+      const signers = chance(0.3) ? fixture.witnesses : signersOf([11, 12, 13, 14, 15, 16].slice(below(5)));
       const settings = { dailyLimit: BigInt(500 + below(1_000)) * USD, depositMin: 5n * USD, signers };
       return owned(ownerCalls.propose({ ...settings, witnesses: signers.map(addressOfSigner) }), {}, () => {
         model.proposal = { settings, atMs: model.timeMs + TERMS.changeDelayMs };
@@ -187,12 +187,12 @@ const WEIGHTS = {
 };
 
 t.test(`CU8: the balance covers supply and unpaid withdrawals after each of ${STEPS} random calls (seed ${SEED})`, { skip }, async (t) => {
-  const world = await deploy(await openAnvil(t), { token: "FeeUsdc" });
-  const model = createModel(world, (await world.reader.summary()).timeMs);
+  const fixture = await deploy(await openAnvil(t), { token: "FeeUsdc" });
+  const model = createModel(fixture, (await fixture.reader.summary()).timeMs);
   const stream = createStream(SEED, "custody contract");
   const below = (end: number): number => stream.below(end);
   const random = { below, chance: (odds: number) => stream.chance(odds), pick: (items) => items[below(Math.max(1, items.length))] };
-  const steps = { ...moneySteps(world, model, random), ...controlSteps(world, model, random) };
+  const steps = { ...fundsSteps(fixture, model, random), ...controlSteps(fixture, model, random) };
   const names = Object.entries(WEIGHTS).flatMap(([name, weight]) => Array(weight).fill(name));
   const seen = new Set();
   for (let step = 0; step < STEPS; step++) {
@@ -200,7 +200,7 @@ t.test(`CU8: the balance covers supply and unpaid withdrawals after each of ${ST
     const [expected, outcome, apply] = await steps[name]();
     if (expected === "ok") apply();
     seen.add(expected === "ok" ? name : expected);
-    const summary = await world.reader.summary();
+    const summary = await fixture.reader.summary();
     const wanted = {
       outcome: expected,
       balance: model.supply + model.unpaid,

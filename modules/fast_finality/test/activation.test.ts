@@ -6,8 +6,8 @@ import { withFinality } from "../../../crypto/planned_finality.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { implement } from "../../../ledger/modules/interface.ts";
 import { createApplication } from "../../../node/machine/application.ts";
-import { testGenesis } from "../../../test/ledger/ledger_world.ts";
-import { genesisPlanOf, ModuleWorld, PLANNED_NOTES } from "../../../test/ledger/modules/module_world.ts";
+import { testGenesis } from "../../../test/ledger/ledger_fixture.ts";
+import { genesisPlanOf, ModuleFixture, PLANNED_NOTES } from "../../../test/ledger/modules/module_fixture.ts";
 import { STATES } from "../../../test/support/modules.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
 import { planOperations } from "../../../types/modules/upgrade_plan.ts";
@@ -17,38 +17,38 @@ const ENTRY = plannedModuleOf(fastFinality);
 const heightOf = (application) => application.query("fastFromHeight");
 
 t.test("FF15: a plan's height is known once it is executed, and survives a snapshot and a repeated entry", async (t) => {
-  const world = new ModuleWorld();
-  world.send(planOperations(world.sign(world.plan([ENTRY], { height: 5 }))));
-  world.advanceTo(4);
-  t.equal(heightOf(world.ledger), undefined);
-  world.execute();
-  t.strictSame([world.ledger, world.twin()].map(heightOf), [5, 5]);
-  t.equal(world.upgrade(PLANNED_NOTES, ENTRY), true);
-  t.strictSame([world.ledger, world.twin()].map(heightOf), [5, 5]);
+  const fixture = new ModuleFixture();
+  fixture.send(planOperations(fixture.sign(fixture.plan([ENTRY], { height: 5 }))));
+  fixture.advanceTo(4);
+  t.equal(heightOf(fixture.ledger), undefined);
+  fixture.execute();
+  t.strictSame([fixture.ledger, fixture.twin()].map(heightOf), [5, 5]);
+  t.equal(fixture.upgrade(PLANNED_NOTES, ENTRY), true);
+  t.strictSame([fixture.ledger, fixture.twin()].map(heightOf), [5, 5]);
 });
 
 t.test("FF15: a dropped plan switches nothing on", async (t) => {
-  const world = new ModuleWorld();
+  const fixture = new ModuleFixture();
   const parameters = Uint8Array.of(1);
-  t.equal(world.upgrade({ ...PLANNED_NOTES, parameters }, ENTRY), false);
-  t.equal(world.upgrade({ ...ENTRY, parameters }), false);
-  t.equal(heightOf(world.ledger), undefined);
+  t.equal(fixture.upgrade({ ...PLANNED_NOTES, parameters }, ENTRY), false);
+  t.equal(fixture.upgrade({ ...ENTRY, parameters }), false);
+  t.equal(heightOf(fixture.ledger), undefined);
 });
 
 t.test("FF15: the height is 0 by genesis, also beside another module, and on a successor chain", async (t) => {
-  const fresh = new ModuleWorld({ genesis: withFinality({ plan: genesisPlanOf(PLANNED_NOTES) }, "fast") });
+  const fresh = new ModuleFixture({ genesis: withFinality({ plan: genesisPlanOf(PLANNED_NOTES) }, "fast") });
   t.equal(fresh.upgrade(ENTRY), true);
   t.strictSame([heightOf(fresh.ledger), fresh.module().fromHeight], [0, 0]);
-  const old = new ModuleWorld();
+  const old = new ModuleFixture();
   old.upgrade(ENTRY);
   const snapshot = old.ledger.snapshot();
   const origin = { chainId: old.chainId, height: snapshot.height, stateRoot: snapshot.root };
-  t.equal(heightOf(new ModuleWorld({ genesis: { balances: [], origin }, ledger: { readInheritance: () => snapshot } }).ledger), 0);
+  t.equal(heightOf(new ModuleFixture({ genesis: { balances: [], origin }, ledger: { readInheritance: () => snapshot } }).ledger), 0);
 });
 
 t.test("FF15: the chain id leaves out the plan with this entry alone, and no other; the state root covers it", async (t) => {
   const { plan } = withFinality({}, "fast");
-  const [standard, fast] = [new ModuleWorld(), new ModuleWorld({ genesis: { plan } })];
+  const [standard, fast] = [new ModuleFixture(), new ModuleFixture({ genesis: { plan } })];
   t.equal(fast.chainId, standard.chainId);
   t.not(fast.ledger.root, standard.ledger.root);
   const changes = [{ id: 25 }, { version: 2 }, { declaration: PLANNED_NOTES.declaration }, { parameters: Uint8Array.of(1) }];
@@ -61,14 +61,14 @@ t.test("FF15: the chain id leaves out the plan with this entry alone, and no oth
 });
 
 t.test("FF15, UP7: a node without the module stops before the height", async (t) => {
-  const world = new ModuleWorld({ ledger: { modules: STATES.filter(({ api }) => api !== fastFinality) } });
-  t.throws(() => world.upgrade(ENTRY), /at height 3 needs what this node lacks: module 24/);
-  t.equal(world.ledger.height, 2);
+  const fixture = new ModuleFixture({ ledger: { modules: STATES.filter(({ api }) => api !== fastFinality) } });
+  t.throws(() => fixture.upgrade(ENTRY), /at height 3 needs what this node lacks: module 24/);
+  t.equal(fixture.ledger.height, 2);
 });
 
 t.test("FF15: an application with the module's id switches nothing on", async (t) => {
-  const world = ModuleWorld.with(implement(defineModule({ id: fastFinality.id, name: "own", version: 1 }), () => ({})));
-  t.equal(heightOf(world.ledger), undefined);
+  const fixture = ModuleFixture.with(implement(defineModule({ id: fastFinality.id, name: "own", version: 1 }), () => ({})));
+  t.equal(heightOf(fixture.ledger), undefined);
 });
 
 t.test("FF15: the genesis of the null application may name this module, and no other", async (t) => {

@@ -4,16 +4,16 @@ import t from "tap";
 import { verifyEd25519 } from "../../../crypto/ed25519_noble.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { isTooEarly, refusalBeforeMembers } from "../../../engine/replica/epochs/before_members.ts";
-import { ModuleWorld } from "../../../test/ledger/modules/module_world.ts";
+import { ModuleFixture } from "../../../test/ledger/modules/module_fixture.ts";
 import { DEFAULT_MEMBERS_PARAMETERS } from "../../../types/members/members.ts";
 import { VOTE_KINDS } from "../../../types/votes/vote.ts";
 import { fastFinality } from "../api.ts";
 
-const suites = { bls: { verify: () => true, verifyPossession: () => true }, verifyEd25519 };
+const backends = { bls: { verify: () => true, verifyPossession: () => true }, verifyEd25519 };
 const RELEASED_KINDS: readonly string[] = ["vote", "commit", "timeout"];
 
 t.test("FF15: voters below and above the plan agree on a report of any two kinds, by the header's executed height", async (t) => {
-  const [behind, ahead] = [0, 1].map(() => new ModuleWorld({ genesis: { members: DEFAULT_MEMBERS_PARAMETERS }, ledger: { suites } }));
+  const [behind, ahead] = [0, 1].map(() => new ModuleFixture({ genesis: { members: DEFAULT_MEMBERS_PARAMETERS }, ledger: { backends } }));
   behind.advanceTo(2);
   ahead.upgrade(plannedModuleOf(fastFinality));
   ahead.advanceTo(5);

@@ -1,7 +1,7 @@
 /** Load, its forecast, and the prices that follow it. All of it is one node's word. */
 
 import { useState } from "preact/hooks";
-import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
+import { useResponse } from "../../../client/dashboard/explorer/use_response.ts";
 import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
 import { Table } from "../../../client/dashboard/look/table.tsx";
 import { Chart } from "../../../client/dashboard/overview/chart.tsx";
@@ -24,8 +24,8 @@ const rateText = (rate: number): string => numberText(rate < 10 ? Math.round(10 
 
 export function Page({ node }: PageProps) {
   const [series, choose] = useState("transaction");
-  const quote = useAnswer(`${node}${feesRoute.path}`, feesRoute.response.read, EVERY_MS);
-  const forecast = useAnswer(`${node}${forecastRoute.path}?series=${series}`, forecastRoute.response.read, EVERY_MS);
+  const quote = useResponse(`${node}${feesRoute.path}`, feesRoute.response.read, EVERY_MS);
+  const forecast = useResponse(`${node}${forecastRoute.path}?series=${series}`, forecastRoute.response.read, EVERY_MS);
   if (quote === undefined || quote === null) return <p role="status">{quote === null ? "The node does not respond." : "Loading…"}</p>;
   return (
     <>

@@ -2,8 +2,8 @@
 
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import { besideModel } from "./beside_model.ts";
-import { createFollower } from "./follower.ts";
-import { combinedParametersOf, hasFees, PARAMETERS, spammersOf, startSpam } from "./traffic.ts";
+import { createTestOracle } from "./test_oracle.ts";
+import { combinedParametersOf, hasFees, PARAMETERS, spammersOf, startSpam } from "./workload.ts";
 
 export const sim: ModuleSim = {
   directory: import.meta.dirname,
@@ -11,7 +11,7 @@ export const sim: ModuleSim = {
   parametersOf: combinedParametersOf,
   movesPrices: true,
   genesis: (keys) => (hasFees(keys.scenario) ? { feePayers: spammersOf(keys) } : undefined),
-  startTraffic: (context) => (hasFees(context.scenario) ? startSpam(context) : undefined),
-  createFollower,
+  startWorkload: (context) => (hasFees(context.scenario) ? startSpam(context) : undefined),
+  createTestOracle,
   besideModel,
 };

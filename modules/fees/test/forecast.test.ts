@@ -12,7 +12,7 @@ import { Forecaster, GATE_STEPS } from "../forecast/forecaster.ts";
 import { LoadForecast } from "../forecast/load_forecast.ts";
 import { readLoadSeries } from "../node/load_series.ts";
 import { startFees } from "../node/service.ts";
-import { FeeWorld } from "./fee_world.ts";
+import { FeeFixture } from "./fee_fixture.ts";
 
 const TRADES = vectorPath("scale/load/trades_per_second.csv");
 const DAY_ROWS = 23_400;
@@ -85,18 +85,18 @@ t.test("FE11: steps follow block time, and a long pause costs bounded work", asy
 
 t.test("FE10, FE11: an open gate raises the advice, and roots are equal with any forecast", async (t) => {
   const nodes = [undefined, 100, 60_000].map((forecastStepMs) => {
-    const world = new FeeWorld({ transactionTarget: 6 });
-    return { world, service: forecastStepMs && startFees({ ledger: world.ledger, forecastStepMs }) };
+    const fixture = new FeeFixture({ transactionTarget: 6 });
+    return { fixture, service: forecastStepMs && startFees({ ledger: fixture.ledger, forecastStepMs }) };
   });
   const [, on, off] = nodes;
   const raised = new Set();
   for (const count of noise(800).map((each) => (each < 30 ? 0 : 3))) {
-    const roots = nodes.map(({ world, service }) => {
-      const result = world.execute(
-        Array.from({ length: count }, () => world.open(10 ** 6)),
+    const roots = nodes.map(({ fixture, service }) => {
+      const result = fixture.execute(
+        Array.from({ length: count }, () => fixture.open(10 ** 6)),
         { afterMs: 100 },
       );
-      service?.onExecuted({ timeMs: world.timeMs }, result);
+      service?.onExecuted({ timeMs: fixture.timeMs }, result);
       return result.stateRoot;
     });
     if (roots[0] === undefined || new Set(roots.map(String)).size > 1) return t.fail("the roots differ");
@@ -109,7 +109,7 @@ t.test("FE10, FE11: an open gate raises the advice, and roots are equal with any
 t.test("FE11, W1: admission control keeps 10 to 50 % of its bound free for the expected urgent work", async (t) => {
   const { workPerSecondMin, waitMsMax } = ADMISSION_LIMITS;
   const full = (waitMsMax * workPerSecondMin) / 1_000;
-  for (const [urgentPart, freePart] of [
+  for (const [priorityPart, freePart] of [
     [undefined, 0],
     [0, 0.1],
     [0.3, 0.3],
@@ -120,7 +120,7 @@ t.test("FE11, W1: admission control keeps 10 to 50 % of its bound free for the e
         lane: "open",
         limits: ADMISSION_LIMITS,
         waiting: () => ({ count, bytes: 0 }),
-        expectedUrgentPerSecond: () => urgentPart && urgentPart * workPerSecondMin,
+        expectedUrgentPerSecond: () => priorityPart && priorityPart * workPerSecondMin,
         validatorCount: 1,
         deltaMs: () => 100,
         nowMs: () => 0,
@@ -130,7 +130,7 @@ t.test("FE11, W1: admission control keeps 10 to 50 % of its bound free for the e
         .enter({ client: "a", work: 1, offer: 0 })?.code;
     const bound = full * (1 - freePart);
     t.same([codeAt(bound - 1), codeAt(1.5 * bound + 1)], [undefined, "busy"]);
-    t.equal(codeAt(bound + 1), "busy", `with ${urgentPart} of the capacity expected`);
+    t.equal(codeAt(bound + 1), "busy", `with ${priorityPart} of the capacity expected`);
   }
 });
 

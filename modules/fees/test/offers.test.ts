@@ -3,25 +3,25 @@
 import t from "tap";
 import { offerFor } from "../../../client/fees.ts";
 import { followOffers } from "../../../client/offers.ts";
-import { operation } from "../../../test/ledger/ledger_world.ts";
+import { operation } from "../../../test/ledger/ledger_fixture.ts";
 import { pricesAhead } from "../../../types/fees/prices.ts";
 import { OPERATION_KINDS } from "../../../types/transactions/transaction.ts";
-import { FeeWorld, PAY } from "./fee_world.ts";
+import { FeeFixture, PAY } from "./fee_fixture.ts";
 
 const pricesOf = (transaction) => ({ transaction, gas: 3, sealed: 0, blob: 0 });
 const QUOTE = { floors: pricesOf(10), prices: pricesOf(40), advised: pricesOf(80), advisedSealed: pricesOf(50), weights: [] };
-const { genesis } = new FeeWorld({ transactionTarget: 10 });
+const { genesis } = new FeeFixture({ transactionTarget: 10 });
 const offer = (request, quote = {}) => offerFor({ genesis, quote: { ...QUOTE, ...quote }, operations: PAY, kind: "open", ...request });
 
 t.test("FE10: the advice is the price that the chain has after 4 s of the expected use", async (t) => {
-  const world = new FeeWorld({ transactionTarget: 10 });
-  world.burst(60);
-  const ahead = (use) => pricesAhead(world.tariff, { usePerSecond: { ...pricesOf(use), gas: 0 }, aheadMs: 4_000 }).transaction;
+  const fixture = new FeeFixture({ transactionTarget: 10 });
+  fixture.burst(60);
+  const ahead = (use) => pricesAhead(fixture.tariff, { usePerSecond: { ...pricesOf(use), gas: 0 }, aheadMs: 4_000 }).transaction;
   t.equal(ahead(0), 20, "never below the present price");
   const advised = ahead(30);
-  world.burst(120);
-  world.execute([], { afterMs: 4_000 });
-  t.same([advised, world.tariff.prices.transaction], [80, 80]);
+  fixture.burst(120);
+  fixture.execute([], { afterMs: 4_000 });
+  t.same([advised, fixture.tariff.prices.transaction], [80, 80]);
 });
 
 t.test("FE16: the offer follows the advice, and never passes the cap", async (t) => {
@@ -59,8 +59,8 @@ t.test("FE16, X28: a padded sealed fee does not show the weights of its content"
 });
 
 t.test("FE17: a transaction is signed again after feeTooLow, and an earlier version that runs after all is reported", async (t) => {
-  const world = new FeeWorld();
-  const versions = [world.open(13), world.open(26)];
+  const fixture = new FeeFixture();
+  const versions = [fixture.open(13), fixture.open(26)];
   const tooLow = { code: "feeTooLow", canRetry: false, advice: "" };
   const executed = { type: "executed", height: 5, code: 0, operationCodes: [0] };
   let raises = 0;
@@ -77,8 +77,8 @@ t.test("FE17: a transaction is signed again after feeTooLow, and an earlier vers
 });
 
 t.test("FE17: a version that a gateway refused, and that one of its nodes ran, is not reported as never happening", async (t) => {
-  const world = new FeeWorld();
-  const versions = [world.open(13), world.open(26)];
+  const fixture = new FeeFixture();
+  const versions = [fixture.open(13), fixture.open(26)];
   const executed = { type: "executed", height: 5, code: 0, operationCodes: [0] };
   for (const taken of ["nonceConflict", "nonceReplayed"]) {
     const via = {

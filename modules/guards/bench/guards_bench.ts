@@ -7,9 +7,9 @@ import { medianOf } from "../../../scripts/bench/harness.ts";
 import { loadHasher } from "../../../scripts/bench/ledger_bench.ts";
 import { decodeMarketEvents } from "../../../types/markets/market_event.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
-import { BTC, COIN, MarginWorld, order, type Plan, SPOT, START_PRICE, USD } from "../../margin/test/margin_world.ts";
+import { BTC, COIN, MarginFixture, order, type Plan, SPOT, START_PRICE, USD } from "../../margin/test/margin_fixture.ts";
 import { DEFAULT_CONTRACT_FEES } from "../../margin/wire/contracts.ts";
-import { GuardsWorld } from "../test/guards_world.ts";
+import { GuardsFixture } from "../test/guards_fixture.ts";
 
 /** Medians over the rounds. */
 export interface GuardedFill {
@@ -25,17 +25,17 @@ const TRADERS = Array.from({ length: 128 }, (_, index) => `trader ${index}`);
 
 export async function benchGuards(): Promise<GuardsBenchReport> {
   const options = { traders: TRADERS, hasher: await loadHasher(), fees: DEFAULT_CONTRACT_FEES };
-  const [plain, guarded] = [new MarginWorld(options), new GuardsWorld(options)];
-  for (const world of [plain, guarded]) {
+  const [plain, guarded] = [new MarginFixture(options), new GuardsFixture(options)];
+  for (const fixture of [plain, guarded]) {
     for (const name of TRADERS) {
       const deposits = [USD, COIN].map((asset) => ({ type: "deposit", subaccount: 1, asset, grains: 10 ** 13 }) as const);
-      world.open(name, 1_000_000).must([name, { type: "subaccountOpen", subaccount: 1 }, ...deposits]);
+      fixture.open(name, 1_000_000).must([name, { type: "subaccountOpen", subaccount: 1 }, ...deposits]);
     }
   }
   function measure(market: number): GuardedFill {
     const rounds = Array.from({ length: ROUNDS }, (_, round) => {
       const turns = round % 2 === 0 ? [plain, guarded] : [guarded, plain];
-      const times = new Map(turns.map((world) => [world, fillUsOf(world, market, round)]));
+      const times = new Map(turns.map((fixture) => [fixture, fillUsOf(fixture, market, round)]));
       return { plainUs: times.get(plain) as number, guardedUs: times.get(guarded) as number };
     }).slice(WARM_UP_ROUNDS);
     return {
@@ -48,7 +48,7 @@ export async function benchGuards(): Promise<GuardsBenchReport> {
 }
 
 /** The blocks of margin_bench.ts: 128 traders make 64 orders each, and then take 32 times each. */
-function fillUsOf(world: MarginWorld, market: number, round: number): number {
+function fillUsOf(fixture: MarginFixture, market: number, round: number): number {
   const subaccount = market === SPOT ? 1 : 0;
   const plansOf = (count: number, orderOf: (trader: number, index: number) => Plan[1]): Plan[] =>
     TRADERS.map((name, trader) => [name, ...Array.from({ length: count }, (_, index) => orderOf(trader, index))]);
@@ -60,12 +60,12 @@ function fillUsOf(world: MarginWorld, market: number, round: number): number {
     const distance = (trader + round) % 2 === 1 ? -100 : 100;
     return order(distance > 0 ? "buy" : "sell", 100, START_PRICE + distance, { market, subaccount, mode: "immediateOrCancel" });
   };
-  world.ledger.execute(world.block(plansOf(64, rest)));
-  const block = world.block(plansOf(32, take));
+  fixture.ledger.execute(fixture.block(plansOf(64, rest)));
+  const block = fixture.block(plansOf(32, take));
   const start = process.cpuUsage();
-  const { events } = world.ledger.execute(block);
+  const { events } = fixture.ledger.execute(block);
   const { user, system } = process.cpuUsage(start);
-  world.ledger.execute(world.block(plansOf(1, () => ({ type: "cancelAll", subaccount, market: ALL_MARKETS, sides: "both" }))));
+  fixture.ledger.execute(fixture.block(plansOf(1, () => ({ type: "cancelAll", subaccount, market: ALL_MARKETS, sides: "both" }))));
   return (user + system) / (decodeMarketEvents(events?.bytes ?? new Uint8Array()) ?? []).filter(({ type }) => type === "fill").length;
 }
 

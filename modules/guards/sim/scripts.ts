@@ -3,7 +3,7 @@
 import { type Script, type ScriptContext, send } from "../../../simulator/combined/script.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
-import { opening } from "../../margin/sim/traffic.ts";
+import { opening } from "../../margin/sim/workload.ts";
 import { guards } from "../api.ts";
 import { encodeDailyLimits } from "../wire/limits.ts";
 

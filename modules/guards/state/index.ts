@@ -1,13 +1,13 @@
 /** Connects the guards to the kernel and to the markets (SPEC.md). */
 
-import { decoded, decodedUrgency, type Handlers, implement } from "../../../ledger/modules/interface.ts";
+import { decoded, decodedPriority, type Handlers, implement } from "../../../ledger/modules/interface.ts";
 import type { Pins } from "../../../ledger/modules/kernel_access.ts";
 import { guards } from "../api.ts";
 import { MEASURE_SECONDS_MAX } from "../wire/limits.ts";
 import type { Given, GuardsContext } from "./context.ts";
 import { KeyPins } from "./key_pins.ts";
 import { GuardsListener } from "./listener.ts";
-import { beginBlock, pause, pauseUrgencyOf, resume, setLimits } from "./pauses.ts";
+import { beginBlock, pause, pausePriorityOf, resume, setLimits } from "./pauses.ts";
 import { findStrikeError, lift, protect, rescue, strikeChange } from "./protection.ts";
 import { createQueries } from "./queries.ts";
 
@@ -26,7 +26,7 @@ const handlersOf = (context: GuardsContext): Handlers<typeof guards> => ({
     lift: decoded(context, "lift", (input) => lift(context, input)),
     rescue: decoded(context, "rescue", (input) => rescue(context, input)),
   },
-  urgent: context.changes.urgentDeadlines ? urgencyOf(context) : {},
+  urgent: context.changes.urgentDeadlines ? priorityOf(context) : {},
   queries: createQueries(context),
   callbacks: { fillListener: new GuardsListener(context), pins: { accountPin: () => context.keyPins.isPinned } satisfies Pins },
   rebuild: () => context.keyPins.rebuild(),
@@ -46,9 +46,9 @@ const handlersOf = (context: GuardsContext): Handlers<typeof guards> => ({
 });
 
 /** X69, X123: a flood must not keep a second key or a monitor from stopping a thief. */
-const urgencyOf = (context: GuardsContext): NonNullable<Handlers<typeof guards>["urgent"]> => ({
-  pause: decodedUrgency(context, "pause", (input) => pauseUrgencyOf(context, input)),
-  strikeChange: decodedUrgency(context, "strikeChange", ({ owner }) =>
+const priorityOf = (context: GuardsContext): NonNullable<Handlers<typeof guards>["urgent"]> => ({
+  pause: decodedPriority(context, "pause", (input) => pausePriorityOf(context, input)),
+  strikeChange: decodedPriority(context, "strikeChange", ({ owner }) =>
     findStrikeError(context, owner) === undefined ? { key: `strike ${owner}` } : undefined,
   ),
 });

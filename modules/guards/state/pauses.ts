@@ -1,6 +1,6 @@
 /** X68, X123: how a pause begins and ends, and who sets a subaccount's limits. The markets keep its end, and enforce it. */
 
-import type { Urgency } from "../../../ledger/modules/interface.ts";
+import type { Priority } from "../../../ledger/modules/interface.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { endTrigger } from "../../margin/state/service.ts";
 import { ORDER_END_WORK } from "../../markets/state/service.ts";
@@ -41,7 +41,7 @@ export function pause(context: GuardsContext, input: Input<"pause">): Outcome {
 }
 
 /** X123: a renewal is urgent only in the second half of a pause, or one subaccount could fill every block at the floors. */
-export function pauseUrgencyOf(context: GuardsContext, input: Input<"pause">): Urgency | undefined {
+export function pausePriorityOf(context: GuardsContext, input: Input<"pause">): Priority | undefined {
   const [{ markets, block, parameters }, found] = [context, findPausable(context, input)];
   if (typeof found === "string" || markets.pausedTillMsOf(found.slot) - block.timeMs > 500 * parameters.pauseSeconds) return undefined;
   return { key: `pause ${found.slot}` };

@@ -8,15 +8,15 @@ import { guardEventsOf } from "../sim/events.ts";
 t.test("UP6, DM8, X68, X69: guards_plan_members: bots are paused under a plan, restarts and a new validator", async (t) => {
   const seen = new Set<string>();
   const watch = (module) => (context) => {
-    const follower = module.createFollower(context);
+    const testOracle = module.createTestOracle(context);
     return {
       follow(block, result) {
         for (const { name, why } of guardEventsOf(result)) seen.add(why ?? name);
-        return follower.follow(block, result);
+        return testOracle.follow(block, result);
       },
     };
   };
-  const watched = modules.map((module) => (module.name === "guards" ? { ...module, createFollower: watch(module) } : module));
+  const watched = modules.map((module) => (module.name === "guards" ? { ...module, createTestOracle: watch(module) } : module));
   const { violation } = runScenario(readCorpusScenario("guards_plan_members").scenario, { modules: watched });
   t.equal(violation && JSON.stringify(violation), undefined);
   t.same(

@@ -3,11 +3,11 @@
 
 import t from "tap";
 import { createStream } from "../../../simulator/trace/streams.ts";
-import { BTC, COIN, DOLLAR, ETH, idOf, op, order, SPOT, TRADERS, USD } from "../../margin/test/margin_world.ts";
-import { createFollower } from "../sim/follower.ts";
+import { BTC, COIN, DOLLAR, ETH, idOf, op, order, SPOT, TRADERS, USD } from "../../margin/test/margin_fixture.ts";
 import { model } from "../sim/model.ts";
+import { createTestOracle } from "../sim/test_oracle.ts";
 import { encodeDailyLimits } from "../wire/limits.ts";
-import { about, eventsOf, GuardsWorld, protecting } from "./guards_world.ts";
+import { about, eventsOf, GuardsFixture, protecting } from "./guards_fixture.ts";
 
 const NOBODY = "0".repeat(64);
 const OPTIONS = {
@@ -16,10 +16,10 @@ const OPTIONS = {
 };
 const STOP = { market: BTC, side: "sell", kind: "stop", limit: 8_500, size: 20_000 };
 
-function tradeOf(stream, world) {
+function tradeOf(stream, fixture) {
   const market = stream.pick([SPOT, BTC, BTC, ETH]);
   const side = stream.pick(["buy", "sell"]);
-  const price = (world.prices[market] ?? 10_000) + stream.pick([-900, -300, -30, -1, 0, 1, 30, 300, 900]);
+  const price = (fixture.prices[market] ?? 10_000) + stream.pick([-900, -300, -30, -1, 0, 1, 30, 300, 900]);
   const mode = stream.pick(["limit", "limit", "postOnly", "immediateOrCancel", market === SPOT ? "fillOrKill" : "limit"]);
   const fields = { market, subaccount: market === SPOT ? 1 : 0, mode, isReduceOnly: market !== SPOT && stream.chance(0.15) };
   return order(side, stream.pick([50, 1_000, 3_000, 3_000, 20_000]), price, fields);
@@ -78,45 +78,45 @@ function runawayOf(stream, { prices }) {
   return [...wipes, ...round(), ...round()];
 }
 
-function plansOf(stream, world) {
-  if (stream.chance(0.06)) return runawayOf(stream, world);
-  if (stream.chance(0.08)) return sandwichOf(world);
+function plansOf(stream, fixture) {
+  if (stream.chance(0.06)) return runawayOf(stream, fixture);
+  if (stream.chance(0.08)) return sandwichOf(fixture);
   if (stream.chance(0.06))
     return [["venue", { type: "marketSet", market: stream.pick([SPOT, BTC]), state: "open", batchMs: stream.pick([0, 1]) }]];
   return Array.from({ length: stream.between(1, 8) }, () => {
     const name = stream.pick(TRADERS);
     return [
       name,
-      ...Array.from({ length: stream.between(1, 3) }, () => (stream.chance(0.7) ? tradeOf(stream, world) : otherOf(stream, name))),
+      ...Array.from({ length: stream.between(1, 3) }, () => (stream.chance(0.7) ? tradeOf(stream, fixture) : otherOf(stream, name))),
     ];
   });
 }
 
 /** Throws at the first block that differs from the model or breaks an invariant. */
-function followedWorld(seed, options) {
-  const [world, modelled] = [new GuardsWorld(options), new GuardsWorld({ ...options, guards: model })];
-  const follower = createFollower({ ledger: world.ledger, openLedger: () => modelled.ledger, used: [] });
-  const execute = world.ledger.execute.bind(world.ledger);
-  world.ledger.execute = (block) => {
+function followedFixture(seed, options) {
+  const [fixture, modelled] = [new GuardsFixture(options), new GuardsFixture({ ...options, guards: model })];
+  const testOracle = createTestOracle({ ledger: fixture.ledger, openLedger: () => modelled.ledger, used: [] });
+  const execute = fixture.ledger.execute.bind(fixture.ledger);
+  fixture.ledger.execute = (block) => {
     const result = execute(block);
-    const difference = follower.follow(block, result);
+    const difference = testOracle.follow(block, result);
     if (difference !== undefined) throw new Error(`seed ${seed}, height ${block.height}: ${difference}`);
     return result;
   };
-  return world;
+  return fixture;
 }
 
 t.test("X56, X68, X69, X120, X121, X127: the module equals its model and keeps the invariants", async (t) => {
   const seen = new Set();
   for (const seed of [1, 2]) {
     const stream = createStream(seed, "guards");
-    const world = followedWorld(seed, OPTIONS);
-    for (const [index, name] of TRADERS.entries()) world.open(name, 5_000 * 3 ** index).openSpot(name, 5_000 * 3 ** index, 1);
+    const fixture = followedFixture(seed, OPTIONS);
+    for (const [index, name] of TRADERS.entries()) fixture.open(name, 5_000 * 3 ** index).openSpot(name, 5_000 * 3 ** index, 1);
     for (let round = 0; round < 250; round++) {
-      if (round === 120) world.addTwin();
+      if (round === 120) fixture.addTwin();
       const outcome = stream.chance(0.3)
-        ? world.second({ [BTC]: world.prices[BTC] + stream.between(0, 400) - 200 }, plansOf(stream, world))
-        : world.run(plansOf(stream, world), round === 200 ? 86_400_000 : stream.between(1, 300));
+        ? fixture.second({ [BTC]: fixture.prices[BTC] + stream.between(0, 400) - 200 }, plansOf(stream, fixture))
+        : fixture.run(plansOf(stream, fixture), round === 200 ? 86_400_000 : stream.between(1, 300));
       for (const name of [...outcome.codes, ...eventsOf(outcome).map(({ name, why }) => why ?? name)]) seen.add(name);
     }
   }
@@ -158,15 +158,15 @@ function framingOf(stream) {
 
 t.test("X130: an adversary that fills up a trader's count gets neither its makers nor its takers paused", async (t) => {
   const stream = createStream(3, "guards");
-  const world = followedWorld(3, { ...OPTIONS, parameters: { ...OPTIONS.parameters, lossUnitsMin: 500 } });
-  for (const name of ["alice", "bob", "carol"]) world.open(name, name === "alice" ? 5_000 : 1e7).openSpot(name, 1e7, 1);
-  world.must(["alice", about("setLimits", "alice", { subaccount: 1, lossUnits: 500 })]);
+  const fixture = followedFixture(3, { ...OPTIONS, parameters: { ...OPTIONS.parameters, lossUnitsMin: 500 } });
+  for (const name of ["alice", "bob", "carol"]) fixture.open(name, name === "alice" ? 5_000 : 1e7).openSpot(name, 1e7, 1);
+  fixture.must(["alice", about("setLimits", "alice", { subaccount: 1, lossUnits: 500 })]);
   const refused = new Set();
   for (let round = 0; round < 150; round++) {
-    const outcomes = [...framingOf(stream).map((plans) => world.run(plans)), world.second()];
+    const outcomes = [...framingOf(stream).map((plans) => fixture.run(plans)), fixture.second()];
     for (const { why, market, size } of outcomes.flatMap(({ marketEvents }) => marketEvents))
       if (why === "lossLimit") refused.add(`${market === SPOT ? "spot" : "perpetual"} ${size === 20 ? "taker" : "maker"}`);
   }
   t.strictSame([...refused].sort(), ["perpetual maker", "perpetual taker", "spot maker", "spot taker"]);
-  t.equal(world.ask("overview", {}).paused, 0);
+  t.equal(fixture.ask("overview", {}).paused, 0);
 });

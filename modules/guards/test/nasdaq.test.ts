@@ -3,8 +3,8 @@
 
 import t from "tap";
 import { readVectorText } from "../../../test/support/vectors.ts";
-import { COIN, DOLLAR, order, SPOT, USD } from "../../margin/test/margin_world.ts";
-import { eventsOf, GuardsWorld } from "./guards_world.ts";
+import { COIN, DOLLAR, order, SPOT, USD } from "../../margin/test/margin_fixture.ts";
+import { eventsOf, GuardsFixture } from "./guards_fixture.ts";
 
 const messages = readVectorText("markets/nasdaq-aapl-messages.csv.gz");
 const TAKERS = Array.from({ length: 16 }, (_, index) => `taker ${index}`);
@@ -16,12 +16,12 @@ t.test("X68: calm real flow pauses nobody, and finds no wash trading or front-ru
     const [seconds, type, , size, price, direction] = line.split(",").map(Number);
     return type === 4 ? [{ timeMs: Math.floor(1_000 * seconds), size: LOTS * size, price: price / 100, isBuy: direction === -1 }] : [];
   });
-  const world = new GuardsWorld({ traders: TAKERS }).openSpot("alice", 100_000_000);
+  const fixture = new GuardsFixture({ traders: TAKERS }).openSpot("alice", 100_000_000);
   const deposits = [
     { type: "deposit", subaccount: 0, asset: USD, grains: DOLLARS * DOLLAR },
     { type: "deposit", subaccount: 0, asset: COIN, grains: SHARES * DOLLAR },
   ];
-  world.must(...TAKERS.map((name) => [name, { type: "subaccountOpen", subaccount: 0 }, ...deposits]));
+  fixture.must(...TAKERS.map((name) => [name, { type: "subaccountOpen", subaccount: 0 }, ...deposits]));
   const shares = new Map(TAKERS.map((name) => [name, 0]));
   let [fills, lastMs, worst] = [0, executions[0].timeMs, 0];
   const events = [];
@@ -35,7 +35,7 @@ t.test("X68: calm real flow pauses nobody, and finds no wash trading or front-ru
       mode: "immediateOrCancel",
     });
     const cancelling = { type: "cancelAll", subaccount: 0, market: SPOT, sides: "both" };
-    const outcome = world.run(
+    const outcome = fixture.run(
       [
         ["alice", cancelling, making],
         [taker, taking],
@@ -45,7 +45,7 @@ t.test("X68: calm real flow pauses nobody, and finds no wash trading or front-ru
     lastMs = timeMs;
     fills += outcome.marketEvents.filter(({ type }) => type === "fill").length;
     events.push(...eventsOf(outcome).map(({ name }) => name));
-    for (const { loss, limit } of world.status(taker).counts) worst = Math.max(worst, loss / limit);
+    for (const { loss, limit } of fixture.status(taker).counts) worst = Math.max(worst, loss / limit);
   }
   t.comment(`${fills} fills; the highest count was ${(100 * worst).toFixed(1)} % of its limit`);
   t.ok(fills >= 4_060 && worst > 0, "the executions trade, and are counted");

@@ -2,7 +2,7 @@
 
 import t from "tap";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
-import { activeOf, COIN, idOf, USD } from "../../margin/test/margin_world.ts";
+import { activeOf, COIN, idOf, USD } from "../../margin/test/margin_fixture.ts";
 import { rent } from "../../rent/api.ts";
 import { evict } from "../../rent/sim/slots.ts";
 import { state as rentState } from "../../rent/state/index.ts";
@@ -10,18 +10,18 @@ import { revision } from "../../revision/api.ts";
 import { state as revisionState } from "../../revision/state/index.ts";
 import { model } from "../sim/model.ts";
 import { state } from "../state/index.ts";
-import { about, GuardsWorld, protecting } from "./guards_world.ts";
+import { about, GuardsFixture, protecting } from "./guards_fixture.ts";
 
 const NAMES = ["guardian", "carol", "dave", "erin"];
 const PINNED_AT_FIRST = ["guardian 1", "guardian 2", "dave 1", "erin 1", "erin 2"];
 
 /** Alice's second key is dave's, and her safe account erin's. Every account has lapsed. */
-function openWorld(guards) {
+function openFixture(guards) {
   const later = [{ state: rentState, parameters: { rentPerDay: 0, dayMs: 10 } }, { state: revisionState }];
-  const world = new GuardsWorld({ guards, later, parameters: { changeSeconds: 5 } });
-  world.must(["alice", protecting(1)]);
-  world.run([], 10_000);
-  return world;
+  const fixture = new GuardsFixture({ guards, later, parameters: { changeSeconds: 5 } });
+  fixture.must(["alice", protecting(1)]);
+  fixture.run([], 10_000);
+  return fixture;
 }
 
 function pinnedIn(ledger) {
@@ -31,31 +31,32 @@ function pinnedIn(ledger) {
 }
 
 t.test("CS2: revision 0 evicts the guardian, a second key and a safe account, and revision 1 does not", async (t) => {
-  const evicting = (world) => ["guardian", "dave", "erin"].map((name) => world.send("bob", evict([{ account: idOf(name), asset: USD }])));
-  t.same(evicting(openWorld(state)), ["ok", "ok", "ok"]);
-  const world = openWorld(state);
-  world.upgrade(plannedModuleOf(revision));
-  t.same(evicting(world), ["nothingToEvict", "nothingToEvict", "nothingToEvict"]);
+  const evicting = (fixture) =>
+    ["guardian", "dave", "erin"].map((name) => fixture.send("bob", evict([{ account: idOf(name), asset: USD }])));
+  t.same(evicting(openFixture(state)), ["ok", "ok", "ok"]);
+  const fixture = openFixture(state);
+  fixture.upgrade(plannedModuleOf(revision));
+  t.same(evicting(fixture), ["nothingToEvict", "nothingToEvict", "nothingToEvict"]);
 });
 
 for (const [name, guards] of Object.entries({ state, model })) {
   t.test(`CS2, X126: the pins follow a change of keys, a rollback and a restart (${name})`, async (t) => {
-    const world = openWorld(guards);
-    world.upgrade(plannedModuleOf(revision));
-    t.same(pinnedIn(world.ledger), PINNED_AT_FIRST);
+    const fixture = openFixture(guards);
+    fixture.upgrade(plannedModuleOf(revision));
+    t.same(pinnedIn(fixture.ledger), PINNED_AT_FIRST);
     const toCarol = protecting(1, { secondKey: idOf("carol") });
-    world.send(
+    fixture.send(
       "alice",
       toCarol.map((slot) => ({ ...slot, flags: 1 })),
       about("resume", "bob"),
     );
-    t.same(pinnedIn(world.ledger), PINNED_AT_FIRST, "rolled back");
-    world.must(["alice", toCarol]);
+    t.same(pinnedIn(fixture.ledger), PINNED_AT_FIRST, "rolled back");
+    fixture.must(["alice", toCarol]);
     const both = PINNED_AT_FIRST.toSpliced(2, 0, "carol 1");
-    t.same([world.ledger, world.addTwin()].map(pinnedIn), [both, both]);
-    world.run([], 10_000);
-    t.same(pinnedIn(world.ledger), both, "the old key stays until the terms are written again");
-    world.must(["alice", toCarol]);
-    t.same(pinnedIn(world.ledger), PINNED_AT_FIRST.with(2, "carol 1"));
+    t.same([fixture.ledger, fixture.addTwin()].map(pinnedIn), [both, both]);
+    fixture.run([], 10_000);
+    t.same(pinnedIn(fixture.ledger), both, "the old key stays until the terms are written again");
+    fixture.must(["alice", toCarol]);
+    t.same(pinnedIn(fixture.ledger), PINNED_AT_FIRST.with(2, "carol 1"));
   });
 }

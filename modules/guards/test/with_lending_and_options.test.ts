@@ -5,15 +5,15 @@ import t from "tap";
 import { linked } from "../../../client/operations.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { Books } from "../../lending/sim/books.ts";
+import { op as lendingOp, PARAMETERS, post, release, supply, withdraw } from "../../lending/sim/fixture.ts";
 import { findViolation } from "../../lending/sim/invariants.ts";
-import { op as lendingOp, PARAMETERS, post, release, supply, withdraw } from "../../lending/sim/world.ts";
 import { state as lending } from "../../lending/state/index.ts";
+import { activeOf, BTC, COIN, DOLLAR, ETH, idOf, op, order, SPOT, USD } from "../../margin/sim/fixture.ts";
 import { findFailure } from "../../margin/sim/invariants.ts";
-import { activeOf, BTC, COIN, DOLLAR, ETH, idOf, op, order, SPOT, USD } from "../../margin/sim/world.ts";
-import { OptionsWorld, optionsOp } from "../../options/test/options_world.ts";
+import { OptionsFixture, optionsOp } from "../../options/test/options_fixture.ts";
 import { state as guards } from "../state/index.ts";
 import { DEFAULT_GUARD_PARAMETERS } from "../wire/limits.ts";
-import { about, protecting } from "./guards_world.ts";
+import { about, protecting } from "./guards_fixture.ts";
 
 const TRADERS = ["alice", "carol", "dave"];
 const REACHED = [
@@ -23,18 +23,18 @@ const REACHED = [
 ];
 
 /** Bob is rich, makes all markets and manages a vault. Erin lends. The traders have collateral and no cash. */
-function openWorld(reached) {
+function openFixture(reached) {
   const later = [
     { state: lending, parameters: { ...PARAMETERS, periodSeconds: 3 } },
     { state: guards, parameters: DEFAULT_GUARD_PARAMETERS },
   ];
-  const world = new OptionsWorld({ later, fees: { takerPpm: 500 } }).open("bob", 10 ** 7);
+  const fixture = new OptionsFixture({ later, fees: { takerPpm: 500 } }).open("bob", 10 ** 7);
   const opening = (subaccount) => ({ type: "subaccountOpen", subaccount });
   const funds = [USD, COIN].map((asset) => ({ type: "deposit", subaccount: 9, asset, grains: 10 ** 14 }));
   const vault = optionsOp("openVault", { subaccount: 1, from: 0, perpetual: BTC, tenorDays: 7, grains: 2_000 * DOLLAR });
-  world.must(["bob", opening(9), ...funds, opening(1), vault, op("giveToFund", { market: BTC, grains: 5_000 * DOLLAR })]);
-  world.must(["erin", supply(40_000)], ...TRADERS.map((name) => [name, opening(0), post(10_000)]), ["carol", protecting(9_000)]);
-  const { ledger } = world;
+  fixture.must(["bob", opening(9), ...funds, opening(1), vault, op("giveToFund", { market: BTC, grains: 5_000 * DOLLAR })]);
+  fixture.must(["erin", supply(40_000)], ...TRADERS.map((name) => [name, opening(0), post(10_000)]), ["carol", protecting(9_000)]);
+  const { ledger } = fixture;
   const execute = ledger.execute;
   ledger.execute = (block) => {
     const result = execute(block);
@@ -49,11 +49,11 @@ function openWorld(reached) {
       reached.add("a debtor with series");
     return result;
   };
-  return world;
+  return fixture;
 }
 
 /** Prices slide and jump, and a feed is sometimes silent. Bob bids for collateral, and one near expiry is always listed. */
-function passTime(world, stream, prices) {
+function passTime(fixture, stream, prices) {
   for (const market of [BTC, ETH]) {
     const factor = stream.pick([1, 1, 1, 1.02, 0.98, 0.95, 1.09, 1.09, 0.91, 0.75]);
     prices[market] = Math.min(14_000, Math.max(3_000, Math.round(prices[market] * factor)));
@@ -61,28 +61,28 @@ function passTime(world, stream, prices) {
   const bid = { bid: prices[ETH], bidSize: stream.pick([0, 20_000]), ask: 0, askSize: 0 };
   const isSilent = stream.chance(0.04);
   for (let left = isSilent ? 7 : 1; left > 0; left--)
-    world.second({ ...prices, ...(isSilent && { [ETH]: 0 }) }, [
+    fixture.second({ ...prices, ...(isSilent && { [ETH]: 0 }) }, [
       ["bob", { type: "quote", subaccount: 9, market: SPOT, layer: 0, ...bid, tillMs: 0, number: 0 }],
     ]);
-  if (world.ask("expiries", {}).expiries.length < 2) world.list({ expiryMs: world.timeMs + 15_000, strikes: [prices[BTC]] });
+  if (fixture.ask("expiries", {}).expiries.length < 2) fixture.list({ expiryMs: fixture.timeMs + 15_000, strikes: [prices[BTC]] });
 }
 
 /** A trader takes Bob's order in a perpetual or a series, at the mark or well beyond it. */
-function trade(world, stream, name) {
-  const { market, mark } = stream.pick([world.contract(), ...world.ask("chain", { perpetual: 0, expiryMs: 0 }).series]);
+function trade(fixture, stream, name) {
+  const { market, mark } = stream.pick([fixture.contract(), ...fixture.ask("chain", { perpetual: 0, expiryMs: 0 }).series]);
   const [sign, size] = [stream.pick([1, -1]), stream.pick([3_000, 15_000, 40_000])];
   const price = Math.max(1, mark + sign * stream.pick([0, 0, 20, 600]));
-  const maker = order(sign > 0 ? "sell" : "buy", size, price, { market, mode: "postOnly", tillMs: world.timeMs + 2 });
+  const maker = order(sign > 0 ? "sell" : "buy", size, price, { market, mode: "postOnly", tillMs: fixture.timeMs + 2 });
   return [
     ["bob", maker],
     [name, order(sign > 0 ? "buy" : "sell", size, price, { market, mode: "immediateOrCancel" })],
   ];
 }
 
-function moveMoney(world, stream, name) {
+function moveFunds(fixture, stream, name) {
   const dollars = stream.pick([100, 1_500, 5_000]);
-  const { withdrawable } = world.health(name);
-  const { held } = world.ask("vault", { vault: 1, owner: idOf(name) });
+  const { withdrawable } = fixture.health(name);
+  const { held } = fixture.ask("vault", { vault: 1, owner: idOf(name) });
   const operations = stream.pick([
     post(2 * dollars),
     post(2 * dollars),
@@ -100,14 +100,14 @@ function moveMoney(world, stream, name) {
 }
 
 function runSeed(seed, reached) {
-  const [world, stream] = [openWorld(reached), createStream(seed, "options, lending and guards")];
-  const prices = { ...world.prices };
-  world.list();
+  const [fixture, stream] = [openFixture(reached), createStream(seed, "options, lending and guards")];
+  const prices = { ...fixture.prices };
+  fixture.list();
   for (let step = 0; step < 150; step++) {
-    if (step % 50 === 25) world.twins.splice(0, Infinity, world.addTwin());
-    const plans = TRADERS.flatMap((name) => stream.pick([trade, moveMoney, moveMoney])(world, stream, name));
-    for (const code of world.run(plans).codes) reached.add(code);
-    if (stream.chance(0.4)) passTime(world, stream, prices);
+    if (step % 50 === 25) fixture.twins.splice(0, Infinity, fixture.addTwin());
+    const plans = TRADERS.flatMap((name) => stream.pick([trade, moveFunds, moveFunds])(fixture, stream, name));
+    for (const code of fixture.run(plans).codes) reached.add(code);
+    if (stream.chance(0.4)) passTime(fixture, stream, prices);
   }
 }
 

@@ -2,7 +2,7 @@
  *  Run: node modules/hidden/bench/hidden_bench.ts */
 
 import process from "node:process";
-import { loadSealingGroup } from "../../../node/machine/sealing_suite.ts";
+import { loadSealingGroup } from "../../../node/machine/sealing_backend.ts";
 import { medianUs } from "../../../scripts/bench/harness.ts";
 import { assert } from "../../../types/assert.ts";
 import { concatBytes } from "../../../types/bytes.ts";

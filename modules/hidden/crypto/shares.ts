@@ -1,11 +1,11 @@
 /** HO4: checks and combines validators' decryption shares with the proof of sealing, on arithmetic that needs no libsodium. */
 
+import { createSealingBackend } from "../../../crypto/sealing/backend.ts";
 import type { Group } from "../../../crypto/sealing/group.ts";
 import { createLagrange } from "../../../crypto/sealing/lagrange.ts";
 import { nobleGroup } from "../../../crypto/sealing/noble_group.ts";
-import { createSealingSuite } from "../../../crypto/sealing/suite.ts";
 import type { ValidatorIndex } from "../../../types/ids.ts";
-import type { SealingSuite } from "../../../types/sealing/sealing.ts";
+import type { SealingBackend } from "../../../types/sealing/sealing.ts";
 import { bases } from "./bases.ts";
 import { validPoint } from "./commitments.ts";
 import { decodePoint, encodePoint, isIdentity, type Point, plus, pointFromHash, sumOf } from "./points.ts";
@@ -32,11 +32,11 @@ export const publicGroup: Group<Point, bigint> = {
 };
 
 const lagrange = createLagrange(publicGroup);
-let suite: SealingSuite | undefined;
+let suite: SealingBackend | undefined;
 
 /** Any bytes may stand for a share or a proof. */
-export function verifyShares(given: Parameters<SealingSuite["verifyPointShares"]>[0]): boolean {
-  suite ??= createSealingSuite(publicGroup);
+export function verifyShares(given: Parameters<SealingBackend["verifyPointShares"]>[0]): boolean {
+  suite ??= createSealingBackend(publicGroup);
   return suite.verifyPointShares(given);
 }
 

@@ -5,7 +5,7 @@ import type { MarketInfo } from "../../../client/catalog.ts";
 import { runTask } from "../../../client/dashboard/proof/prove.ts";
 import { useStore } from "../../../client/dashboard/store.ts";
 import { grouped } from "../../../client/dashboard/words.ts";
-import { Figures, moneyIn } from "../../margin/panel/shown.tsx";
+import { Figures, fundsIn } from "../../margin/panel/shown.tsx";
 import type { Done } from "../../markets/panel/tasks.ts";
 import { AccountTitle, fieldsOf, SeedForm, Status, useActivity } from "../../markets/panel/trade.tsx";
 import { borrowTrader, restoreTrader, trader } from "../../markets/panel/trader.ts";
@@ -66,14 +66,14 @@ function figuresOf(market: MarketInfo, { base, quote, size, cash, equity, band, 
   if (equity !== undefined)
     return [
       [`Position (${base})`, grouped(size)],
-      [`Equity (${quote})`, moneyIn(market.quote, equity)],
+      [`Equity (${quote})`, fundsIn(market.quote, equity)],
       ["Band", band === undefined ? "None" : `${grouped(band.low)} to ${grouped(band.high)}`],
     ];
   return [
     [base, grouped(size)],
-    [quote, moneyIn(market.quote, cash)],
+    [quote, fundsIn(market.quote, cash)],
     ["Order", order.map((limit) => `${limit.side} ${limit.size} at ${limit.price}`).join(", ") || "None"],
-    ["Last fill", change === undefined ? "None" : `${change.size} ${base}, ${moneyIn(market.quote, change.cash)} ${quote}`],
+    ["Last fill", change === undefined ? "None" : `${change.size} ${base}, ${fundsIn(market.quote, change.cash)} ${quote}`],
   ];
 }
 

@@ -9,7 +9,7 @@ import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
 import { grouped, momentText, shortHash } from "../../../client/dashboard/words.ts";
 import { t } from "../../../types/schema/index.ts";
-import { Figures, moneyIn, orDash, Table } from "../../margin/panel/shown.tsx";
+import { Figures, fundsIn, orDash, Table } from "../../margin/panel/shown.tsx";
 import { hidden } from "../api.ts";
 import * as views from "../client/views.ts";
 import { Own } from "./own.tsx";
@@ -85,7 +85,7 @@ function Pool({ node, market, stored }: PoolProps) {
       <Figures
         figures={[
           ["Lot", `${view.lot} ${view.base}`],
-          [`${view.quote} of all accounts`, moneyIn(market.quote, view.cash)],
+          [`${view.quote} of all accounts`, fundsIn(market.quote, view.cash)],
           ...(view.kind === "auction" ? ofAuction : ([["Mark", orDash(view.mark)]] as const)),
         ]}
       />
@@ -131,7 +131,7 @@ function Claims({ node, market, stored }: PoolProps) {
   const rows = (details ? views.claimViewsOf(market, details) : []).map(({ debtor, creditor, amount }) => [
     shortHash(debtor),
     shortHash(creditor),
-    moneyIn(market.quote, amount),
+    fundsIn(market.quote, amount),
   ]);
   return rows.length === 0 ? null : <Table title="Losses beyond a band, not yet repaid" heads="Debtor|Creditor|Amount" rows={rows} />;
 }

@@ -6,10 +6,10 @@ import type { MutationCase } from "../../../simulator/mutants/protocol.ts";
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";
 import { hidden } from "../api.ts";
 import { compareHidden } from "./comparison.ts";
-import { HiddenFollower } from "./follower.ts";
 import { openAndRetire, openMidpoint } from "./scripts.ts";
+import { HiddenTestOracle } from "./test_oracle.ts";
 import { stateWithTokens } from "./tokens.ts";
-import { combinedParametersOf, HiddenTraffic, hiddenGenesis, PARAMETERS } from "./traffic.ts";
+import { combinedParametersOf, HiddenWorkload, hiddenGenesis, PARAMETERS } from "./workload.ts";
 
 const SECONDS_PER_CASE = 30;
 
@@ -18,8 +18,8 @@ export const sim: ModuleSim = {
   parametersOf: combinedParametersOf,
   verifyProof: stateWithTokens.verifyProof,
   genesis: hiddenGenesis,
-  startTraffic: (context) => (namesModule(context.scenario, hidden.name) ? new HiddenTraffic(context) : undefined),
-  createFollower: ({ ledger }) => new HiddenFollower(ledger),
+  startWorkload: (context) => (namesModule(context.scenario, hidden.name) ? new HiddenWorkload(context) : undefined),
+  createTestOracle: ({ ledger }) => new HiddenTestOracle(ledger),
   extendSeed: withSealing,
   directory: import.meta.dirname,
   scripts: (context) => [openMidpoint(context), openAndRetire(context)],

@@ -6,7 +6,7 @@ import { announcementOf } from "../../../types/venue/announcement.ts";
 import { contractOf } from "../../margin/sim/scripts.ts";
 import { asVenue } from "../../venue/sim/scripts.ts";
 import { hidden } from "../api.ts";
-import { MIDPOINT } from "./traffic.ts";
+import { MIDPOINT } from "./workload.ts";
 
 export function* openMidpoint(context: ScriptContext): Script {
   yield* waitFor((ledger) => rowsOf(ledger, hidden.name, "pools").length > 0);

@@ -2,14 +2,14 @@
 
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";
-import type { Fact } from "../../../simulator/trace/facts.ts";
-import type { SimulatedNodes } from "../../../simulator/workload/module_traffic.ts";
+import type { TraceEvent } from "../../../simulator/trace/events.ts";
+import type { SimulatedNodes } from "../../../simulator/workload/module_workload.ts";
 import { fromHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { HiddenInput, RequestRecord } from "../api.ts";
 import { verifyShares } from "../crypto/shares.ts";
 import { POINT_BYTES, partsOf } from "../wire/lists.ts";
-import { readOperation } from "./follower.ts";
+import { readOperation } from "./test_oracle.ts";
 import { tablesOf } from "./views.ts";
 
 export class ShareCheck {
@@ -29,13 +29,13 @@ export class ShareCheck {
     this.#byzantine = new Set(byzantine.map(({ validator }) => validator));
   }
 
-  observe(fact: Fact): void {
-    if (fact.type === "started") this.#storedHeights.set(fact.validator, fact.finalHeight);
-    if (fact.type === "saved") for (const { height } of fact.durable.finality) this.#storedHeights.set(fact.validator, height);
-    if (fact.type === "started" || fact.type === "saved" || fact.type === "ordered") this.#read(fact.validator);
-    if (fact.type !== "sent" || fact.message.type !== "transactions" || this.#byzantine.has(fact.from)) return;
-    for (const bytes of fact.message.transactions) {
-      if (!this.#seen.has(bytes)) this.violation ??= this.#findError(fact.from, bytes);
+  observe(event: TraceEvent): void {
+    if (event.type === "started") this.#storedHeights.set(event.validator, event.finalHeight);
+    if (event.type === "saved") for (const { height } of event.durable.finality) this.#storedHeights.set(event.validator, height);
+    if (event.type === "started" || event.type === "saved" || event.type === "ordered") this.#read(event.validator);
+    if (event.type !== "sent" || event.message.type !== "transactions" || this.#byzantine.has(event.from)) return;
+    for (const bytes of event.message.transactions) {
+      if (!this.#seen.has(bytes)) this.violation ??= this.#findError(event.from, bytes);
       this.#seen.add(bytes);
     }
   }

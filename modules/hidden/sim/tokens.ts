@@ -46,16 +46,16 @@ const verifyToken: typeof verifyRange = (transcript, { values, valueBase, blindi
 };
 
 /** Every node of a run asks for the same verdicts. */
-const verdicts = createBoundedMap<string, boolean>(4_096);
+const results = createBoundedMap<string, boolean>(4_096);
 
 /** Real proofs hold too, since the auditor of a run on real processes gets those. */
 function verifyProof(job: Uint8Array): boolean {
   const name = toHex(sha256(job));
   const { statement, proof } = decodeJob(job);
   const hasToken = toHex(proof).includes(toHex(MARK));
-  const verdict = verdicts.get(name) ?? (hasToken ? verifyStatement(statement, proof, verifyToken) : verifyStatement(statement, proof));
-  verdicts.set(name, verdict);
-  return verdict;
+  const result = results.get(name) ?? (hasToken ? verifyStatement(statement, proof, verifyToken) : verifyStatement(statement, proof));
+  results.set(name, result);
+  return result;
 }
 
 export const stateWithTokens: ModuleState = { ...state, verifyProof };

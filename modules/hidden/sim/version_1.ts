@@ -2,6 +2,6 @@
 
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import { firstVersionWithTokens } from "./tokens.ts";
-import { FIRST_VERSION_PARAMETERS } from "./traffic.ts";
+import { FIRST_VERSION_PARAMETERS } from "./workload.ts";
 
 export const sim: ModuleSim = { parameters: FIRST_VERSION_PARAMETERS, verifyProof: firstVersionWithTokens.verifyProof };

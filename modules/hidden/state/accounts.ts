@@ -76,8 +76,8 @@ export function withdraw(context: HiddenContext, input: HiddenInput<"withdraw">)
   const statement: Statement = hasBand
     ? { type: "band", purpose: "withdrawal", ...about, change: { size: 0n, cash: -BigInt(grains) }, edges: bandEdgesOf(input) }
     : { type: "withdrawal", ...about, asset, amount: BigInt(grains) };
-  const verdict = verify(context, { statement, proof }, member, { isExempt: !hasBand });
-  if (verdict !== "ok") return verdict;
+  const result = verify(context, { statement, proof }, member, { isExempt: !hasBand });
+  if (result !== "ok") return result;
   if (hasBand) setBand(context, key, input);
   context.bank.pay({ to: key.owner, ...movementOf(pool, asset, grains) });
   move(context, member, { note, asset, grains: -grains });

@@ -42,8 +42,8 @@ export function deal(context: HiddenContext, input: HiddenInput<"deal">): Outcom
   const versionOf = ({ key, account }: Member) => ({ owner: key.owner, version: account.version });
   const terms = { scope: scopeOf(context, second), first: versionOf(first), second: versionOf(second), size, cash, expiresAtMs };
   const statement: DealStatement = { type: "deal", terms, first: sideOf(first, firstBand), second: sideOf(second, input) };
-  const verdict = verify(context, { statement, proof: input.proof }, second, { isExempt: false });
-  if (verdict !== "ok") return verdict;
+  const result = verify(context, { statement, proof: input.proof }, second, { isExempt: false });
+  if (result !== "ok") return result;
   const { commitment, point } = splitCiphertext(size);
   // MK44: a dry run takes a proof for true, also one whose points are none.
   if (![commitment, point, cash].every(isPoint)) return "badProof";
@@ -71,8 +71,8 @@ export function renew(context: HiddenContext, input: HiddenInput<"renew">): Outc
   if (!isBandValid(pool, input, slowToleranceOf(context, input))) return "badBand";
   const isPressing = band.request !== 0 || isNearEdge(edgesOf(band), pool, PERCENT.renewal);
   const statement = bandStatementOf(context, member, input, { purpose: "renewal", change: { size: 0n, cash: 0n } });
-  const verdict = verify(context, { statement, proof: input.proof }, member, { isExempt: isPressing });
-  if (verdict !== "ok") return verdict;
+  const result = verify(context, { statement, proof: input.proof }, member, { isExempt: isPressing });
+  if (result !== "ok") return result;
   changeOwn(context, member, { note: input.note, status: "free" });
   setBand(context, key, input);
   context.emit.renewed(key);
@@ -97,8 +97,8 @@ export function take(context: HiddenContext, input: HiddenInput<"take">): Outcom
   if (hold !== undefined && isNearEdge(edgesOf(input), valuation, PERCENT.lapse)) return "badBand";
   const change = changeOf(positions);
   const statement = bandStatementOf(context, member, input, { purpose: "takeover", change });
-  const verdict = verify(context, { statement, proof: input.proof }, member, { isExempt: true });
-  if (verdict !== "ok") return verdict;
+  const result = verify(context, { statement, proof: input.proof }, member, { isExempt: true });
+  if (result !== "ok") return result;
   for (const position of positions) handOver(context, key, { position, valuation });
   const after = (asset: "size" | "cash"): string => toHex(addAmount(fromHex(account[asset]), change[asset]));
   changeOwn(context, member, { note: input.note, size: after("size"), cash: after("cash") });

@@ -44,14 +44,14 @@ export function verify(context: HiddenContext, job: Job, { key, account }: Membe
     const present = tables.accounts.get(key);
     if (present !== undefined) tables.accounts.put(key, { ...present, [turn]: block.timeMs + everyMs });
   };
-  const verdictAfter = (charge: () => void): Outcome => (context.isProven(encodeJob(job), charge) ? "ok" : "badProof");
-  if (leftMs >= BUCKET.reserveMs) return verdictAfter(draw);
+  const resultAfter = (charge: () => void): Outcome => (context.isProven(encodeJob(job), charge) ? "ok" : "badProof");
+  if (leftMs >= BUCKET.reserveMs) return resultAfter(draw);
   if (leftMs >= 0 && block.timeMs >= account.reserveAtMs) {
-    return verdictAfter(() => {
+    return resultAfter(() => {
       draw();
       useTurn("reserveAtMs", BUCKET.reserveEveryMs);
     });
   }
   if (!isExempt || block.timeMs < account.exemptAtMs) return "busy";
-  return verdictAfter(() => useTurn("exemptAtMs", BUCKET.exemptEveryMs));
+  return resultAfter(() => useTurn("exemptAtMs", BUCKET.exemptEveryMs));
 }

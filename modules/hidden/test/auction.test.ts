@@ -6,15 +6,15 @@ import { Height } from "../../../types/ids.ts";
 import { tableLayoutOf } from "../../../types/modules/table_layout.ts";
 import { FREE_NONCE_MIN } from "../../../types/sealing/key_holder.ts";
 import { buildTransaction } from "../../../types/transactions/transaction.ts";
+import { BTC, COIN, DOLLAR, idOf, SPOT, USD } from "../../margin/sim/fixture.ts";
 import { balanceOf } from "../../margin/sim/invariants.ts";
-import { BTC, COIN, DOLLAR, idOf, SPOT, USD } from "../../margin/sim/world.ts";
 import { hidden } from "../api.ts";
 import { encodeScalar } from "../crypto/scalars.ts";
 import { slotsOfAction } from "../sim/actions.ts";
+import { COLLECT_MS, HiddenFixture, HOLDERS, MARGIN_POOL, NAMES, PARAMETERS, AUCTION_POOL as pool, suite } from "../sim/fixture.ts";
 import { runPlainAuction } from "../sim/plain_auction.ts";
 import { proveToken } from "../sim/tokens.ts";
 import { query } from "../sim/views.ts";
-import { COLLECT_MS, HiddenWorld, HOLDERS, MARGIN_POOL, NAMES, PARAMETERS, AUCTION_POOL as pool, suite } from "../sim/world.ts";
 import { clear } from "../state/clearing.ts";
 import { state } from "../state/index.ts";
 import { encodeIntegers } from "../wire/lists.ts";
@@ -27,30 +27,30 @@ const lotsAt = (levels) => Array.from({ length: 16 }, (_, level) => levels[level
 const BOOK = { alice: { 5: 10 }, bob: { 3: 30 }, carol: { 9: 12 }, dave: { 11: 18 } };
 
 function funded(names, options = {}) {
-  const world = new HiddenWorld(options);
+  const fixture = new HiddenFixture(options);
   for (const [asset, grains] of Object.entries({ cash: 100 * DOLLAR, size: 100 * LOT })) {
-    world.run(names.map((name) => [name, slotsOfAction(["deposit", world.owner(name, pool).deposit(asset, grains)])]));
+    fixture.run(names.map((name) => [name, slotsOfAction(["deposit", fixture.owner(name, pool).deposit(asset, grains)])]));
   }
-  return world;
+  return fixture;
 }
 
-function closed(book = BOOK, world = funded(Object.keys(book))) {
+function closed(book = BOOK, fixture = funded(Object.keys(book))) {
   const orders = Object.entries(book).map(([name, levels]) => [
     name,
-    slotsOfAction(["order", world.owner(name, pool).order(lotsAt(levels))]),
+    slotsOfAction(["order", fixture.owner(name, pool).order(lotsAt(levels))]),
   ]);
-  world.run(orders);
-  world.run([], { afterMs: COLLECT_MS });
-  return world;
+  fixture.run(orders);
+  fixture.run([], { afterMs: COLLECT_MS });
+  return fixture;
 }
 
-const lastResult = (world) => query(world.ledger, "resultsOf", { pool }).results[0];
-const amountsOf = (world, name) => Object.values(world.owner(name, pool).held).map(({ amount }) => Number(amount));
-const balance = (world, name, asset = USD) => balanceOf(world.ledger, { account: idOf(name), asset });
+const lastResult = (fixture) => query(fixture.ledger, "resultsOf", { pool }).results[0];
+const amountsOf = (fixture, name) => Object.values(fixture.owner(name, pool).held).map(({ amount }) => Number(amount));
+const balance = (fixture, name, asset = USD) => balanceOf(fixture.ledger, { account: idOf(name), asset });
 
-function freeTransaction(world, sender, action, { sequence, feeMax = 0n, operations = slotsOfAction(action) }) {
+function freeTransaction(fixture, sender, action, { sequence, feeMax = 0n, operations = slotsOfAction(action) }) {
   const envelope = {
-    chainId: world.ledger.chainId,
+    chainId: fixture.ledger.chainId,
     sender: idOf(sender),
     nonce: FREE_NONCE_MIN + sequence,
     expiryHeight: Height.of(2 ** 40),
@@ -59,9 +59,9 @@ function freeTransaction(world, sender, action, { sequence, feeMax = 0n, operati
 }
 
 t.test("HO1: only the venue opens and retires pools, on terms that keep rounding small", async (t) => {
-  const world = new HiddenWorld();
+  const fixture = new HiddenFixture();
   const terms = { market: SPOT, lots: 1, feePpm: 0, collectMs: 1_000 };
-  const open = (change, sender = "venue") => world.send(sender, ["openPool", { ...terms, ...change }]);
+  const open = (change, sender = "venue") => fixture.send(sender, ["openPool", { ...terms, ...change }]);
   t.equal(open({}, "alice"), "notVenue");
   t.same(
     [{ market: 9 }, { lots: 0 }, { lots: 2 ** 30 }, { feePpm: 10_001 }, { collectMs: 999 }].map((change) => open(change)),
@@ -77,26 +77,26 @@ t.test("HO1: only the venue opens and retires pools, on terms that keep rounding
       ["venue", 1],
       ["venue", 1],
       ["venue", 99],
-    ].map(([name, pool]) => world.send(name, ["retirePool", { pool }])),
+    ].map(([name, pool]) => fixture.send(name, ["retirePool", { pool }])),
     ["notVenue", "ok", "poolRetired", "poolNotFound"],
   );
-  t.equal(query(world.ledger, "status", {}).pools, 16, "a listed pool does not open again under the same key");
+  t.equal(query(fixture.ledger, "status", {}).pools, 16, "a listed pool does not open again under the same key");
   t.same(parsePoolList(" 1:5, 2:1:30 ,"), [
     { market: 1, lots: 5, feePpm: 0, collectMs: 10_000 },
     { market: 2, lots: 1, feePpm: 30, collectMs: 10_000 },
   ]);
-  t.throws(() => new HiddenWorld({ parameters: { ...PARAMETERS, pools: "BTC" } }), /"BTC" is not MARKET:LOTS/);
+  t.throws(() => new HiddenFixture({ parameters: { ...PARAMETERS, pools: "BTC" } }), /"BTC" is not MARKET:LOTS/);
 });
 
 t.test("HO1, HO2: an owner gets back what it paid in, and a closed account's proofs do not count again", async (t) => {
-  const world = new HiddenWorld();
-  const alice = () => world.owner("alice", pool);
-  const [before, venueBefore] = [balance(world, "alice"), balance(world, "venue")];
-  t.equal(world.send("alice", ["deposit", alice().deposit("cash", 0)]), "badAmount");
-  t.equal(world.send("alice", ["deposit", alice().deposit("cash", 2 ** 48)]), "poolFull");
-  t.equal(world.send("alice", ["deposit", world.owner("alice", MARGIN_POOL).deposit("size", 1)]), "wrongKind");
-  t.equal(world.send("alice", ["deposit", alice().deposit("cash", 500)]), "ok");
-  t.equal(world.send("alice", ["close", alice().close()]), "notEmpty");
+  const fixture = new HiddenFixture();
+  const alice = () => fixture.owner("alice", pool);
+  const [before, venueBefore] = [balance(fixture, "alice"), balance(fixture, "venue")];
+  t.equal(fixture.send("alice", ["deposit", alice().deposit("cash", 0)]), "badAmount");
+  t.equal(fixture.send("alice", ["deposit", alice().deposit("cash", 2 ** 48)]), "poolFull");
+  t.equal(fixture.send("alice", ["deposit", fixture.owner("alice", MARGIN_POOL).deposit("size", 1)]), "wrongKind");
+  t.equal(fixture.send("alice", ["deposit", alice().deposit("cash", 500)]), "ok");
+  t.equal(fixture.send("alice", ["close", alice().close()]), "notEmpty");
   const twice = (action) => ["alice", [...slotsOfAction(action), ...slotsOfAction(action)]];
   const empty = new Uint8Array(0);
   const costly = [
@@ -104,29 +104,31 @@ t.test("HO1, HO2: an owner gets back what it paid in, and a closed account's pro
     ["share", { request: 1, sharing: 1, proof: new Uint8Array(64), shares: empty }],
     ["reveal", { request: 1, amounts: empty }],
   ];
-  t.same(world.run(costly.map(twice)), Array(3).fill("vetoed"), "HO9: what multiplies points stands alone");
+  t.same(fixture.run(costly.map(twice)), Array(3).fill("vetoed"), "HO9: what multiplies points stands alone");
   const withdrawal = alice().withdraw("cash", 500);
-  t.same([world.send("bob", ["withdraw", withdrawal]), world.send("alice", ["withdraw", withdrawal])], ["noAccount", "ok"]);
-  t.equal(world.send("alice", ["close", alice().close()]), "ok");
-  t.same([balance(world, "alice") - before, balance(world, "venue") - venueBefore], [-7n, 7n]);
-  world.send("alice", ["deposit", alice().deposit("cash", 500)]);
-  t.equal(world.send("alice", ["withdraw", withdrawal]), "staleVersion");
+  t.same([fixture.send("bob", ["withdraw", withdrawal]), fixture.send("alice", ["withdraw", withdrawal])], ["noAccount", "ok"]);
+  t.equal(fixture.send("alice", ["close", alice().close()]), "ok");
+  t.same([balance(fixture, "alice") - before, balance(fixture, "venue") - venueBefore], [-7n, 7n]);
+  fixture.send("alice", ["deposit", alice().deposit("cash", 500)]);
+  t.equal(fixture.send("alice", ["withdraw", withdrawal]), "staleVersion");
 });
 
 t.test("HO1: a pool takes 64 accounts, and HO5: empty orders of 62 do not keep the other two from trading", async (t) => {
   const traders = Array.from({ length: 65 }, (_, index) => `trader ${index}`);
-  const world = new HiddenWorld({ traders, parameters: { ...PARAMETERS, pools: `${SPOT}:1:0:20000` } });
-  const codes = world.run(traders.map((name) => [name, slotsOfAction(["deposit", world.owner(name, pool).deposit("cash", 2 * DOLLAR)])]));
+  const fixture = new HiddenFixture({ traders, parameters: { ...PARAMETERS, pools: `${SPOT}:1:0:20000` } });
+  const codes = fixture.run(
+    traders.map((name) => [name, slotsOfAction(["deposit", fixture.owner(name, pool).deposit("cash", 2 * DOLLAR)])]),
+  );
   t.same(codes, [...Array(64).fill("ok"), "poolFull"]);
-  world.send(traders[63], ["deposit", world.owner(traders[63], pool).deposit("size", LOT)]);
+  fixture.send(traders[63], ["deposit", fixture.owner(traders[63], pool).deposit("size", LOT)]);
   const limits = { 62: { 3: 1 }, 63: { 11: 1 } };
   const orders = traders
     .slice(0, 64)
-    .map((name, at) => [name, slotsOfAction(["order", world.owner(name, pool).order(lotsAt(limits[at] ?? {}))])]);
-  t.same([...world.run(orders.slice(0, 32)), ...world.run(orders.slice(32), { afterMs: 15_000 })], Array(64).fill("ok"));
-  world.run([], { afterMs: 5_000 });
-  world.open();
-  t.match(lastResult(world), { outcome: "settled", orders: 64, volume: 1 });
+    .map((name, at) => [name, slotsOfAction(["order", fixture.owner(name, pool).order(lotsAt(limits[at] ?? {}))])]);
+  t.same([...fixture.run(orders.slice(0, 32)), ...fixture.run(orders.slice(32), { afterMs: 15_000 })], Array(64).fill("ok"));
+  fixture.run([], { afterMs: 5_000 });
+  fixture.open();
+  t.match(lastResult(fixture), { outcome: "settled", orders: 64, volume: 1 });
   t.ok(
     tableLayoutOf(hidden.tables.orders).entriesMax >= POOLS_LIVE_MAX * POOL_ACCOUNTS_MAX,
     "every account of every pool can have an order",
@@ -134,24 +136,24 @@ t.test("HO1: a pool takes 64 accounts, and HO5: empty orders of 62 do not keep t
 });
 
 t.test("HO3, HO5 to HO7: with real proofs, hidden orders get the fills of a plain auction, and a token is refused", async (t) => {
-  const world = closed(BOOK, funded(Object.keys(BOOK), { state }));
-  t.equal(world.send("bob", ["deposit", world.owner("bob", pool).deposit("cash", 1)]), "locked");
-  t.equal(world.send("bob", ["withdraw", world.owner("bob", pool).withdraw("cash", 1)]), "locked");
-  const venueBefore = balance(world, "venue", COIN);
-  world.open();
-  t.match(lastResult(world), { outcome: "settled", price: 9_998, volume: 30, sums: lotsAt(Object.assign({}, ...Object.values(BOOK))) });
+  const fixture = closed(BOOK, funded(Object.keys(BOOK), { state }));
+  t.equal(fixture.send("bob", ["deposit", fixture.owner("bob", pool).deposit("cash", 1)]), "locked");
+  t.equal(fixture.send("bob", ["withdraw", fixture.owner("bob", pool).withdraw("cash", 1)]), "locked");
+  const venueBefore = balance(fixture, "venue", COIN);
+  fixture.open();
+  t.match(lastResult(fixture), { outcome: "settled", price: 9_998, volume: 30, sums: lotsAt(Object.assign({}, ...Object.values(BOOK))) });
   // A lot is worth 999,800 grains, and its fee is 332.93.
-  t.same(amountsOf(world, "alice"), [110 * LOT, 100 * DOLLAR - 10 * 1_000_133]);
-  t.same(amountsOf(world, "bob"), [100 * LOT + 30 * 6_666, 100 * DOLLAR - 30 * 666_756]);
-  t.same(amountsOf(world, "dave"), [82 * LOT, 100 * DOLLAR + 18 * 999_467]);
-  t.equal(balance(world, "venue", COIN) - venueBefore, 20n);
-  t.equal(world.send("alice", ["withdraw", world.owner("alice", pool).withdraw("size", 110 * LOT)]), "ok");
-  Object.assign(world.tools, { rangeProver: proveToken });
-  t.equal(world.send("bob", ["withdraw", { ...world.owner("bob", pool).withdraw("cash", 1), note: new Uint8Array(0) }]), "badProof");
+  t.same(amountsOf(fixture, "alice"), [110 * LOT, 100 * DOLLAR - 10 * 1_000_133]);
+  t.same(amountsOf(fixture, "bob"), [100 * LOT + 30 * 6_666, 100 * DOLLAR - 30 * 666_756]);
+  t.same(amountsOf(fixture, "dave"), [82 * LOT, 100 * DOLLAR + 18 * 999_467]);
+  t.equal(balance(fixture, "venue", COIN) - venueBefore, 20n);
+  t.equal(fixture.send("alice", ["withdraw", fixture.owner("alice", pool).withdraw("size", 110 * LOT)]), "ok");
+  Object.assign(fixture.tools, { rangeProver: proveToken });
+  t.equal(fixture.send("bob", ["withdraw", { ...fixture.owner("bob", pool).withdraw("cash", 1), note: new Uint8Array(0) }]), "badProof");
 });
 
 t.test("HO6: price and volume equal those of a plain auction on 2,000 drawn books", async (t) => {
-  const { stream } = new HiddenWorld();
+  const { stream } = new HiddenFixture();
   const terms = { prices: [93, 95, 97, 99, 101, 103, 105, 107], mid: 100, lot: LOT, tickValue: 100, feePpm: 0 };
   const differing = Array.from({ length: 2_000 }, () => Array.from({ length: 16 }, () => stream.pick([0, 0, 0, 1, 2, 5]))).filter(
     (sums) => {
@@ -183,28 +185,28 @@ t.test("HO8: three orders are never opened, and an auction without an opening or
 });
 
 t.test("HO4, HO10, MK40: shares of two sharings never mix, and a restored ledger opens the same sums", async (t) => {
-  const world = closed();
-  const stale = world.dueOf(2);
-  world.answer(0, 1);
-  world.chain.addTwin();
-  world.share({ isFresh: false });
-  t.same(world.run([], { raw: stale }), ["unknownSender"]);
-  world.answer(2, 3);
-  t.equal(world.tables.requests.get({ request: 1 }).isCombined, false);
-  world.answer(0);
-  world.answer(1);
-  t.match(lastResult(world), { outcome: "settled", volume: 30 });
+  const fixture = closed();
+  const stale = fixture.dueOf(2);
+  fixture.answer(0, 1);
+  fixture.chain.addTwin();
+  fixture.share({ isFresh: false });
+  t.same(fixture.run([], { raw: stale }), ["unknownSender"]);
+  fixture.answer(2, 3);
+  t.equal(fixture.tables.requests.get({ request: 1 }).isCombined, false);
+  fixture.answer(0);
+  fixture.answer(1);
+  t.match(lastResult(fixture), { outcome: "settled", volume: 30 });
 });
 
 t.test("HO11, MK41, MK42: a holder has one free try at each step, and nobody else has any", async (t) => {
-  const world = closed();
-  const isFree = (bytes) => world.ledger.check(world.parse(bytes)).ok;
-  const [lie] = world.dueOf(3, (points) => suite.sharePoints({ secretShare: encodeScalar(5n), points }));
-  const [honest] = world.dueOf(3);
-  t.same(world.run([], { raw: [lie, honest] }), ["ok", "unknownSender"]);
-  t.match(world.events, [{ name: "falseMessage", validator: idOf(HOLDERS[3]) }]);
-  t.same([isFree(honest), world.dueOf(3)], [false, []]);
-  world.answer(0, 1, 2);
+  const fixture = closed();
+  const isFree = (bytes) => fixture.ledger.check(fixture.parse(bytes)).ok;
+  const [lie] = fixture.dueOf(3, (points) => suite.sharePoints({ secretShare: encodeScalar(5n), points }));
+  const [honest] = fixture.dueOf(3);
+  t.same(fixture.run([], { raw: [lie, honest] }), ["ok", "unknownSender"]);
+  t.match(fixture.events, [{ name: "falseMessage", validator: idOf(HOLDERS[3]) }]);
+  t.same([isFree(honest), fixture.dueOf(3)], [false, []]);
+  fixture.answer(0, 1, 2);
   const sums = lotsAt(Object.assign({}, ...Object.values(BOOK)));
   const [right, wrong] = [sums, sums.with(3, 31)].map((each) => ["reveal", { request: 1, amounts: encodeIntegers(each) }]);
   const cases = [
@@ -215,28 +217,28 @@ t.test("HO11, MK41, MK42: a holder has one free try at each step, and nobody els
     [HOLDERS[0], { sequence: 3, operations: [...slotsOfAction(right), ...slotsOfAction(right)] }],
   ];
   t.same(
-    cases.map(([sender, how]) => isFree(freeTransaction(world, sender, right, how))),
+    cases.map(([sender, how]) => isFree(freeTransaction(fixture, sender, right, how))),
     [true, false, false, false, false],
   );
-  const falseAmounts = freeTransaction(world, HOLDERS[0], wrong, { sequence: 3 });
-  t.same(world.run([], { raw: [falseAmounts, falseAmounts] }), ["ok", "unknownSender"]);
+  const falseAmounts = freeTransaction(fixture, HOLDERS[0], wrong, { sequence: 3 });
+  t.same(fixture.run([], { raw: [falseAmounts, falseAmounts] }), ["ok", "unknownSender"]);
   t.same(
-    [world.send("erin", wrong), lastResult(world), world.send("erin", right), world.send("erin", right)],
+    [fixture.send("erin", wrong), lastResult(fixture), fixture.send("erin", right), fixture.send("erin", right)],
     ["wrongAmounts", undefined, "ok", "requestNotFound"],
   );
   const ahead = (request) =>
-    isFree(freeTransaction(world, HOLDERS[1], ["reveal", { ...right[1], request }], { sequence: 2 * request + 1 }));
+    isFree(freeTransaction(fixture, HOLDERS[1], ["reveal", { ...right[1], request }], { sequence: 2 * request + 1 }));
   t.same([1, 2, 65, 66].map(ahead), [false, true, true, false]);
 });
 
 t.test("HO1: a plan activates the module on a running chain, and its pools wait for a key", async (t) => {
-  const world = new HiddenWorld({ parameters: null });
-  world.chain.upgrade(plannedModuleOf(hidden, PARAMETERS));
-  t.equal(world.chain.send("venue", slotsOfAction(["openPool", { market: SPOT, lots: 1, feePpm: 0, collectMs: 1_000 }])), "noSealingKey");
-  world.run();
+  const fixture = new HiddenFixture({ parameters: null });
+  fixture.chain.upgrade(plannedModuleOf(hidden, PARAMETERS));
+  t.equal(fixture.chain.send("venue", slotsOfAction(["openPool", { market: SPOT, lots: 1, feePpm: 0, collectMs: 1_000 }])), "noSealingKey");
+  fixture.run();
   t.same(
-    query(world.ledger, "poolsFrom", { from: 1 }).pools.map(({ kind }) => kind),
+    query(fixture.ledger, "poolsFrom", { from: 1 }).pools.map(({ kind }) => kind),
     ["auction", "margin"],
   );
-  t.equal(world.send(NAMES[0], ["deposit", world.owner(NAMES[0], pool).deposit("cash", 1)]), "ok");
+  t.equal(fixture.send(NAMES[0], ["deposit", fixture.owner(NAMES[0], pool).deposit("cash", 1)]), "ok");
 });

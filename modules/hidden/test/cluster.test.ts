@@ -3,21 +3,21 @@
 import t from "tap";
 import { runScenario } from "../../../simulator/run.ts";
 import { findScenario, modules } from "../../../test/support/simulator.ts";
-import { HiddenFollower } from "../sim/follower.ts";
+import { HiddenTestOracle } from "../sim/test_oracle.ts";
 
 t.setTimeout(180_000);
 
 /** Returns the run's violation, what the model has seen, and the epochs in which sealed transactions ran. */
 function run(name) {
-  const followers = [];
-  const createFollower = ({ ledger }) => followers[followers.push(new HiddenFollower(ledger)) - 1];
-  const observed = modules.map((each) => (each.name === "hidden" && each.createFollower ? { ...each, createFollower } : each));
+  const testOracles = [];
+  const createTestOracle = ({ ledger }) => testOracles[testOracles.push(new HiddenTestOracle(ledger)) - 1];
+  const observed = modules.map((each) => (each.name === "hidden" && each.createTestOracle ? { ...each, createTestOracle } : each));
   const sealedEpochs = new Set();
-  const observe = (fact) => {
-    if (fact.type === "finalized") for (const { header } of fact.blocks) if (header.sealedCount > 0) sealedEpochs.add(header.epoch);
+  const observe = (event) => {
+    if (event.type === "finalized") for (const { header } of event.blocks) if (header.sealedCount > 0) sealedEpochs.add(header.epoch);
   };
   const { violation } = runScenario(findScenario(name).scenario, { modules: observed, observers: [observe] });
-  return { violation, reached: followers[0].reached, sealedEpochs };
+  return { violation, reached: testOracles[0].reached, sealedEpochs };
 }
 
 t.test("HO13, MK40, MK42: activated by a plan, pools go through a state sync, a resharing and a fresh key", async (t) => {

@@ -3,18 +3,18 @@
 
 import { equal } from "node:assert/strict";
 import t from "tap";
+import { DOLLAR, idOf, USD } from "../../margin/sim/fixture.ts";
 import { balanceOf } from "../../margin/sim/invariants.ts";
-import { DOLLAR, idOf, USD } from "../../margin/sim/world.ts";
+import { HiddenFixture, MARGIN_POOL as pool } from "../sim/fixture.ts";
 import { query } from "../sim/views.ts";
-import { HiddenWorld, MARGIN_POOL as pool } from "../sim/world.ts";
 import { takeoverPriceOf } from "../wire/terms.ts";
 
 /** Each deal is [buyer, seller, lots, rate], at a dollar a lot. */
 function open(deposits, deals, options = {}) {
-  const world = new HiddenWorld({ revision: 1, ...options });
-  const of = (name) => world.owner(name, pool);
-  const must = (name, action) => equal(world.send(name, action), "ok", `${name}: ${action[0]}`);
-  const inLedger = (name) => Number(balanceOf(world.ledger, { account: idOf(name), asset: USD }) - 10n ** 18n) / DOLLAR;
+  const fixture = new HiddenFixture({ revision: 1, ...options });
+  const of = (name) => fixture.owner(name, pool);
+  const must = (name, action) => equal(fixture.send(name, action), "ok", `${name}: ${action[0]}`);
+  const inLedger = (name) => Number(balanceOf(fixture.ledger, { account: idOf(name), asset: USD }) - 10n ** 18n) / DOLLAR;
   for (const [name, dollars] of Object.entries(deposits)) must(name, ["deposit", of(name).deposit("cash", dollars * DOLLAR)]);
   for (const [buyer, seller, lots, rate] of deals) must(seller, ["deal", of(seller).deal(of(buyer), { lots, rate })]);
   const leave = (name) => {
@@ -22,20 +22,20 @@ function open(deposits, deals, options = {}) {
     if (grains > 0) must(name, ["withdraw", of(name).withdraw("cash", grains)]);
   };
   return {
-    world,
+    fixture,
     of,
     must,
     leave,
     /** Validators answer in every second. */
     pass(seconds, price) {
-      for (let second = 0; second < seconds && world.pool(pool).isLive; second++) {
-        world.second(price);
-        if (world.tables.requests.count > 0) world.open();
+      for (let second = 0; second < seconds && fixture.pool(pool).isLive; second++) {
+        fixture.second(price);
+        if (fixture.tables.requests.count > 0) fixture.open();
       }
     },
     /** Funding and the rows' deposits are less than a dollar. */
     gainOf: (...names) => Math.round(names.reduce((sum, name) => sum + inLedger(name), 0)) + 0,
-    claims: () => query(world.ledger, "detailsOf", { pool }).claims,
+    claims: () => query(fixture.ledger, "detailsOf", { pool }).claims,
   };
 }
 
@@ -45,7 +45,7 @@ function windUp({ isLong, price, side, options }) {
   const main = isLong ? ["bob", "alice", 1_000, 50] : ["alice", "bob", 1_000, 50];
   const run = open(deposits, [main, ["carol", "dave", side.lots, 10]], options);
   run.pass(14, price);
-  const opened = query(run.world.ledger, "status", {}).opened;
+  const opened = query(run.fixture.ledger, "status", {}).opened;
   for (const name of Object.keys(deposits)) run.leave(name);
   return { ...run, opened, bob: run.gainOf("bob", "carol", "dave"), alice: run.gainOf("alice") };
 }
@@ -61,7 +61,7 @@ t.test("HO36: side accounts of a dollar cap a loss of 300 at 100 in version 1, a
   ]) {
     const run = windUp({ isLong, price, side: DUST });
     t.has(run, { bob, alice: -bob, opened: 2 }, "only the two side accounts are opened");
-    t.has(run.world.pool(pool), { isLive: false, cashHeld: 0 });
+    t.has(run.fixture.pool(pool), { isLive: false, cashHeld: 0 });
   }
 });
 
@@ -82,7 +82,7 @@ t.test("HO36, HO37: a large side account that could pay is charged the whole mov
 t.test("HO36, HO37: a holder that cannot pay loses all that it has, and only the narrowest winners lack its gap", async (t) => {
   const run = windUp({ isLong: true, price: 7_000, side: { lots: 2_000, dollars: 250 } });
   t.same([run.gainOf("carol"), run.gainOf("dave"), run.gainOf("bob"), run.alice], [-250, 200, -300, 300]);
-  t.equal(run.world.send("carol", ["withdraw", { ...run.of("carol").withdraw("cash", 1), note: new Uint8Array(0) }]), "badProof");
+  t.equal(run.fixture.send("carol", ["withdraw", { ...run.of("carol").withdraw("cash", 1), note: new Uint8Array(0) }]), "badProof");
 });
 
 t.test("HO36: an account that was beyond its band only because another held v pays no discount", async (t) => {
@@ -101,15 +101,15 @@ t.test("HO34, HO35: an offline winner's band does not stop v, and nobody takes i
     ["bob", "alice", 1_000, 10],
     ["carol", "dave", 1, 10],
   ]);
-  const { world, of, must } = run;
+  const { fixture, of, must } = run;
   must("bob", ["renew", of("bob").renew(50)]);
   run.pass(2, 7_000);
   const takeAt = (price) => ["take", of("bob").take([{ owner: idOf("alice"), lots: -1_000, price }], 50)];
-  t.equal(world.send("bob", takeAt(world.pool(pool).value)), "badPrice", "while Carol holds v");
+  t.equal(fixture.send("bob", takeAt(fixture.pool(pool).value)), "badPrice", "while Carol holds v");
   must("carol", ["renew", of("carol").renew(50)]);
   run.pass(1);
-  t.has(world.pool(pool), { isHeld: false, lotValue: 700_000 });
-  must("bob", takeAt(takeoverPriceOf(-1_000, of("alice").member.band, world.pool(pool))));
+  t.has(fixture.pool(pool), { isHeld: false, lotValue: 700_000 });
+  must("bob", takeAt(takeoverPriceOf(-1_000, of("alice").member.band, fixture.pool(pool))));
   run.leave("alice");
   t.equal(run.gainOf("alice"), 286, "the whole fall, less 2 %");
 });
@@ -142,8 +142,8 @@ function overpay(prepare) {
   prepare(run);
   const positions = [{ owner: idOf("carol"), lots: 1, price: 400 * DOLLAR }];
   // Without a note the model does not expect the proof to hold.
-  const wide = run.world.send("bob", ["take", { ...run.of("bob").take(positions, 50), note: new Uint8Array(0) }]);
-  const narrow = run.world.send("bob", ["take", run.of("bob").take(positions, 10)]);
+  const wide = run.fixture.send("bob", ["take", { ...run.of("bob").take(positions, 50), note: new Uint8Array(0) }]);
+  const narrow = run.fixture.send("bob", ["take", run.of("bob").take(positions, 10)]);
   run.pass(20, 7_000);
   for (const name of ["alice", "bob", "carol", "dave"]) run.leave(name);
   return { wide, narrow, bob: run.gainOf("bob", "carol", "dave"), alice: run.gainOf("alice") };
@@ -162,15 +162,15 @@ t.test("HO40: a loser cannot move its collateral out by a takeover, while the po
 t.test(
   "HO34, HO36: steps from edge to edge do not put off a wind-up, nothing changes during it, and it ends without validators",
   async (t) => {
-    const { world, of, must } = open({ carol: 5, dave: 5 }, [["carol", "dave", 1, 10]]);
+    const { fixture, of, must } = open({ carol: 5, dave: 5 }, [["carol", "dave", 1, 10]]);
     for (let second = 0; second < 7; second++) {
-      world.second(6_000);
+      fixture.second(6_000);
       if (second === 3) for (const name of ["carol", "dave"]) must(name, ["renew", of(name).renew(10)]);
     }
-    t.ok(query(world.ledger, "detailsOf", { pool }).isWindingUp);
-    t.equal(world.send("carol", ["renew", of("carol").renew(50)]), "paused");
-    const { value } = world.pool(pool);
-    for (let second = 0; second < 7; second++) world.second();
-    t.has(world.pool(pool), { isLive: false, value });
+    t.ok(query(fixture.ledger, "detailsOf", { pool }).isWindingUp);
+    t.equal(fixture.send("carol", ["renew", of("carol").renew(50)]), "paused");
+    const { value } = fixture.pool(pool);
+    for (let second = 0; second < 7; second++) fixture.second();
+    t.has(fixture.pool(pool), { isLive: false, value });
   },
 );

@@ -23,7 +23,10 @@ export function readFiles(directory: string, isWanted: (path: string) => boolean
 }
 
 /** A node's answers about the module, and about these transactions and their blocks. */
-export async function readAnswers(url: string, receipts: readonly { readonly hash: string; readonly height: number }[]): Promise<Buffer[]> {
+export async function readResponses(
+  url: string,
+  receipts: readonly { readonly hash: string; readonly height: number }[],
+): Promise<Buffer[]> {
   const ofModule = [
     ...Object.keys(hidden.tables).map((table) => `tables/${table}?count=100`),
     ...Object.keys(hidden.events).map((event) => `events/${event}?count=100`),

@@ -7,8 +7,8 @@
 import { equal } from "node:assert/strict";
 import { sha256 } from "../../../crypto/hashes.ts";
 import { asciiBytes, fromHex, toHex } from "../../../types/bytes.ts";
+import { COIN, idOf, USD } from "../../margin/sim/fixture.ts";
 import { balanceOf } from "../../margin/sim/invariants.ts";
-import { COIN, idOf, USD } from "../../margin/sim/world.ts";
 import { restoreWallet } from "../client/wallet.ts";
 import { combinePoints, splitCiphertext, subtractPoints } from "../crypto/commitments.ts";
 import { findAmount } from "../crypto/discrete_log.ts";
@@ -16,9 +16,9 @@ import { openNote } from "../crypto/notes.ts";
 import { fromLittleEndian } from "../crypto/scalars.ts";
 import { combineShares } from "../crypto/shares.ts";
 import { slotsOfAction } from "../sim/actions.ts";
-import { readOperation } from "../sim/follower.ts";
+import { HiddenFixture, NAMES, WITH_MIDPOINT } from "../sim/fixture.ts";
+import { readOperation } from "../sim/test_oracle.ts";
 import { eventsOf } from "../sim/views.ts";
-import { HiddenWorld, NAMES, WITH_MIDPOINT } from "../sim/world.ts";
 import { state } from "../state/index.ts";
 import { partsOf } from "../wire/lists.ts";
 
@@ -32,7 +32,7 @@ const viewKeyOf = (name) => sha256(asciiBytes(`view key of ${name}`));
 
 export class ObservedChain {
   /** Other tests verify proofs. An observer sees the same bytes either way. */
-  world = new HiddenWorld({ state: { ...state, verifyProof: () => true }, parameters: WITH_MIDPOINT, revision: 1, isFollowed: false });
+  fixture = new HiddenFixture({ state: { ...state, verifyProof: () => true }, parameters: WITH_MIDPOINT, revision: 1, isFollowed: false });
   /** The offers that the counterparty has made or received. */
   offers = [];
   #blocks = [];
@@ -40,7 +40,7 @@ export class ObservedChain {
 
   constructor(pool) {
     this.#pool = pool;
-    const { ledger, tables } = this.world;
+    const { ledger, tables } = this.fixture;
     const execute = ledger.execute.bind(ledger);
     ledger.execute = (block) => {
       const result = execute(block);
@@ -59,12 +59,12 @@ export class ObservedChain {
   }
 
   get pool() {
-    return this.world.pool(this.#pool);
+    return this.fixture.pool(this.#pool);
   }
 
   walletOf(name) {
     const { pool, key, members } = this.pool;
-    const keys = { scope: { chainId: this.world.ledger.chainId, pool, key: fromHex(key) }, owner: idOf(name), viewKey: viewKeyOf(name) };
+    const keys = { scope: { chainId: this.fixture.ledger.chainId, pool, key: fromHex(key) }, owner: idOf(name), viewKey: viewKeyOf(name) };
     return restoreWallet(
       keys,
       members.find(({ owner }) => owner === keys.owner),
@@ -73,7 +73,7 @@ export class ObservedChain {
 
   /** One block, in which each of these wallets sends what `act` makes for it. */
   all(names, act) {
-    const codes = this.world.run(names.map((name) => [name, slotsOfAction(act(this.walletOf(name), name))]));
+    const codes = this.fixture.run(names.map((name) => [name, slotsOfAction(act(this.walletOf(name), name))]));
     for (const code of codes) equal(code, "ok");
   }
 
@@ -87,7 +87,7 @@ export class ObservedChain {
         .map((note) => openNote({ viewKey: viewKeyOf(name), pool: this.#pool }, note))
         .map((note) => note && [note.held.size.amount, note.held.cash.amount, note.lots]);
     const ciphertexts = inputs.flatMap(({ ciphertexts, size }) => partsOf(ciphertexts ?? size ?? new Uint8Array(0), 96));
-    const decryptedBy = (count) => ciphertexts.map((each) => decrypt(each, this.world.secretShares.slice(0, count)));
+    const decryptedBy = (count) => ciphertexts.map((each) => decrypt(each, this.fixture.secretShares.slice(0, count)));
     const own = { notes: notesFor(COUNTERPARTY), offers: this.offers.map(({ lots, value }) => [lots, value]) };
     const common = linesOf(blocks);
     const viewWith = (secrets) => [...common, ...linesOf(secrets)];

@@ -2,11 +2,11 @@
  *  to each observer. The validators' threshold must tell them apart, which shows that they do differ. */
 
 import t from "tap";
-import { DOLLAR, idOf } from "../../margin/sim/world.ts";
+import { DOLLAR, idOf } from "../../margin/sim/fixture.ts";
 import { acceptOffer, proposeDeal } from "../client/offers.ts";
 import { closingOf, depositOf, orderOf, renewalOf, takeoverOf, withdrawalOf } from "../client/operations.ts";
+import { AUCTION_POOL as LADDER_POOL, MARGIN_POOL, MIDPOINT_POOL, NAMES, personOf } from "../sim/fixture.ts";
 import { query } from "../sim/views.ts";
-import { AUCTION_POOL as LADDER_POOL, MARGIN_POOL, MIDPOINT_POOL, NAMES, personOf } from "../sim/world.ts";
 import { COUNTERPARTY, differences, ObservedChain } from "./observed_chain.ts";
 
 t.setTimeout(300_000);
@@ -25,7 +25,7 @@ function leave(chain, assets) {
  *  and everybody takes everything out. */
 function auctions(pool, rounds, { isLeft = false } = {}) {
   const chain = new ObservedChain(pool);
-  const { world } = chain;
+  const { fixture } = chain;
   for (const [asset, grains] of Object.entries({ cash: 100 * DOLLAR, size: DOLLAR }))
     chain.all(TRADERS, (wallet) => ["deposit", depositOf(wallet, { asset, grains })]);
   for (const orders of rounds) {
@@ -37,12 +37,12 @@ function auctions(pool, rounds, { isLeft = false } = {}) {
       const lots = Array.from({ length: 2 * buyCosts.length }, (_, each) => (each === level ? Math.abs(size) : 0));
       return [hasIndex ? "orderAtMid" : "order", orderOf(wallet, { auction: auction.number, buyCosts, lot, lots })];
     });
-    while (!chain.pool.auction.isClosed) world.second();
-    world.open();
+    while (!chain.pool.auction.isClosed) fixture.second();
+    fixture.open();
   }
-  const [traded, [result]] = [chain.views(), query(world.ledger, "resultsOf", { pool }).results];
+  const [traded, [result]] = [chain.views(), query(fixture.ledger, "resultsOf", { pool }).results];
   if (!isLeft) return { traded, result };
-  world.send("venue", ["retirePool", { pool }]);
+  fixture.send("venue", ["retirePool", { pool }]);
   return { traded, left: leave(chain, ["size", "cash"]) };
 }
 
@@ -80,7 +80,7 @@ t.test("HO39: a ladder hides whose an order is, but its levels show the sizes th
  *  takeover and the venue's retirement, or in a wind-up. */
 function margin(deals, { isTaken }) {
   const chain = new ObservedChain(MARGIN_POOL);
-  const { world } = chain;
+  const { fixture } = chain;
   const bandOf = (name) => ({
     centre: chain.pool.value,
     lotValue: chain.pool.lotValue,
@@ -98,18 +98,18 @@ function margin(deals, { isTaken }) {
   deal("alice", "dave", 1, 100);
   deal("dave", "carol", 2, 100);
   for (const [lots, cents] of deals) deal("alice", "bob", lots, cents);
-  world.second(7_000);
-  world.open();
+  fixture.second(7_000);
+  fixture.open();
   chain.all(["alice"], (wallet) => ["renew", renewalOf(wallet, bandOf("alice"))]);
   if (isTaken) {
     chain.all(["bob"], (wallet) => [
       "take",
       takeoverOf(wallet, [{ owner: idOf("dave"), lots: 1, price: chain.pool.value }], bandOf("bob")),
     ]);
-    world.second();
-    world.send("venue", ["retirePool", { pool: MARGIN_POOL }]);
+    fixture.second();
+    fixture.send("venue", ["retirePool", { pool: MARGIN_POOL }]);
   }
-  while (chain.pool.isLive) world.second();
+  while (chain.pool.isLive) fixture.second();
   return { traded: chain.views(), left: leave(chain, ["cash"]) };
 }
 

@@ -2,9 +2,9 @@
  *  offline, and the wallet's own choice of positions reaches the chain some seconds after the state that it was made from. */
 
 import t from "tap";
-import { DOLLAR, START_PRICE } from "../../margin/sim/world.ts";
+import { DOLLAR, START_PRICE } from "../../margin/sim/fixture.ts";
 import { advanceOf, worthTaking } from "../client/takeovers.ts";
-import { HiddenWorld, PARAMETERS, MARGIN_POOL as pool } from "../sim/world.ts";
+import { HiddenFixture, PARAMETERS, MARGIN_POOL as pool } from "../sim/fixture.ts";
 
 /** Offline owner, online owner, and the lots that the first buys. */
 const PAIRS = [
@@ -14,38 +14,38 @@ const PAIRS = [
 ];
 
 function fall({ delaySeconds, advanceMax = 0n, ...options }) {
-  const world = new HiddenWorld({ parameters: { ...PARAMETERS, patienceMs: 10_000 }, traders: ["taker"], ...options });
-  const of = (name) => world.owner(name, pool);
+  const fixture = new HiddenFixture({ parameters: { ...PARAMETERS, patienceMs: 10_000 }, traders: ["taker"], ...options });
+  const of = (name) => fixture.owner(name, pool);
   for (const name of ["taker", ...PAIRS.flatMap((pair) => pair.slice(0, 2))])
-    world.send(name, ["deposit", of(name).deposit("cash", 500 * DOLLAR)]);
+    fixture.send(name, ["deposit", of(name).deposit("cash", 500 * DOLLAR)]);
   for (const [offline, online, lots] of PAIRS) {
-    world.send(online, ["deal", of(online).deal(of(offline), { lots, rate: 10 })]);
-    world.send(online, ["renew", of(online).renew(50)]);
+    fixture.send(online, ["deal", of(online).deal(of(offline), { lots, rate: 10 })]);
+    fixture.send(online, ["renew", of(online).renew(50)]);
   }
   const [codes, taken] = [new Set(), []];
   let underWay = null;
   let advanced = 0n;
-  for (let second = 1; second <= 32 && world.pool(pool).isLive && taken.length < 3; second++) {
-    world.second(START_PRICE * (1 - Math.min(second, 15) / 100));
+  for (let second = 1; second <= 32 && fixture.pool(pool).isLive && taken.length < 3; second++) {
+    fixture.second(START_PRICE * (1 - Math.min(second, 15) / 100));
     // Shares and amounts take half of the delay each.
-    if (second % Math.ceil(delaySeconds / 2) === 0) world.answer(0, 1, 2);
+    if (second % Math.ceil(delaySeconds / 2) === 0) fixture.answer(0, 1, 2);
     if (underWay?.atSecond <= second) {
-      const code = world.send("taker", underWay.action);
+      const code = fixture.send("taker", underWay.action);
       codes.add(code);
       if (code === "ok") advanced += underWay.advanced;
-      taken.push(...world.events.filter(({ name }) => name === "takenOver"));
+      taken.push(...fixture.events.filter(({ name }) => name === "takenOver"));
       underWay = null;
     }
-    underWay ??= choose(world, { atSecond: second + delaySeconds, advanceMax: advanceMax - advanced });
+    underWay ??= choose(fixture, { atSecond: second + delaySeconds, advanceMax: advanceMax - advanced });
   }
-  return { taken: taken.length, isLive: world.pool(pool).isLive, codes: [...codes], advanced };
+  return { taken: taken.length, isLive: fixture.pool(pool).isLive, codes: [...codes], advanced };
 }
 
 /** As the keeper, which does not know the market's value of a held pool in version 1. */
-function choose(world, { atSecond, advanceMax }) {
-  const taker = world.owner("taker", pool);
+function choose(fixture, { atSecond, advanceMax }) {
+  const taker = fixture.owner("taker", pool);
   const { value, lotValue, isHeld, members } = taker.pool;
-  const { target } = world.tables.live.get({ pool }) ?? {};
+  const { target } = fixture.tables.live.get({ pool }) ?? {};
   if (isHeld && target === undefined) return undefined;
   const valuation = { value: target || value, lotValue };
   const opened = members.filter(({ lots }) => lots !== null);

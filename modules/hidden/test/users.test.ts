@@ -11,7 +11,7 @@ import t from "tap";
 import { createClient, hidden } from "../../../client/index.ts";
 import { EXIT_CODES } from "../../../node/command/failure.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
-import { loadBlsSuite } from "../../../node/machine/bls_suite.ts";
+import { loadBlsBackend } from "../../../node/machine/bls_backend.ts";
 import { openBrowser } from "../../../scripts/bench/chromium.ts";
 import { openPage } from "../../../scripts/docs/open_page.ts";
 import { startTestnet } from "../../../scripts/entries/testnet.ts";
@@ -25,25 +25,25 @@ import { hidden as api } from "../api.ts";
 import { HiddenContext } from "../client/context.ts";
 import { openingsOf } from "../crypto/notes.ts";
 import { openPerpetual } from "../sim/testnet/margin.ts";
-import { audit, createTraffic } from "../sim/testnet/wallets.ts";
-import { occursIn, readAnswers, readFiles } from "./leak_search.ts";
+import { audit, createWorkload } from "../sim/testnet/wallets.ts";
+import { occursIn, readFiles, readResponses } from "./leak_search.ts";
 
 t.setTimeout(420_000);
 
 /** Both must send shares. */
 const VALIDATORS = 2;
-const { suite: bls } = await loadBlsSuite();
+const { suite: bls } = await loadBlsBackend();
 const FAST = { prove: false };
 const [SPOT, PERPETUAL] = ["ETH/USD", "GOLD-PERP"];
 const PUBLIC_GRAINS = 76_543_210_987n;
 /** Funding moves amounts by some grains. */
 const wholeOf = (amount) => Math.round(Number.parseFloat(amount));
 
-async function openWorld(t) {
+async function openFixture(t) {
   const net = await startTestnet({ validators: VALIDATORS, hiddenOrders: 4 });
   const funded = net.accounts.map(({ id, seed }) => ({ account: id, seed }));
   const targets = () => net.urls.map((rpc) => ({ rpc }));
-  const traffic = await createTraffic({ targets, files: { devAccounts: funded }, nowMs: Date.now, pause });
+  const traffic = await createWorkload({ targets, files: { devAccounts: funded }, nowMs: Date.now, pause });
   const folder = mkdtempSync(join(tmpdir(), "sealstone-hidden-"));
   t.teardown(async () => {
     await traffic.senders.stop().finally(() => net.stop());
@@ -66,17 +66,17 @@ async function openWorld(t) {
   return { net, traffic, funded, folder, connect, run, price: 2_000, receipts: [], hiddenNumbers: [] };
 }
 
-async function noteSecrets(world, user, pool) {
+async function noteSecrets(fixture, user, pool) {
   const { size, cash } = (await user.secrets.readOwn(pool)).wallet.held;
-  world.hiddenNumbers.push(cash.amount, cash.blinding, size.blinding);
+  fixture.hiddenNumbers.push(cash.amount, cash.blinding, size.blinding);
 }
 
-async function checkAuction(t, world) {
-  const alice = world.connect(1);
+async function checkAuction(t, fixture) {
+  const alice = fixture.connect(1);
   const move = (direction, amount, asset) => alice.hidden.move({ pool: SPOT, direction, amount, asset, ...FAST });
   const order = (...limits) => alice.hidden.order({ pool: SPOT, limits, ...FAST });
   await t.rejects(order(), { type: "notSent", reason: "noAccount" });
-  world.receipts.push(await move("in", "76543.210987", "usd"));
+  fixture.receipts.push(await move("in", "76543.210987", "usd"));
   await t.rejects(order({ side: "sell", size: "1", price: "10" }), { type: "notSent", message: /sells 1 ETH, and the account has 0 ETH/ });
   await t.rejects(order({ side: "buy", size: "1", price: "9" }), { type: "notSent", message: /prices are 9\.983 to 10\.018/ });
   await t.rejects(order({ side: "buy", size: "0.15", price: "10" }), { type: "notSent", message: /multiple of 0\.1/ });
@@ -85,14 +85,14 @@ async function checkAuction(t, world) {
   let account = await alice.hidden.account(SPOT);
   // On a busy machine the crowd may miss an auction, which is then void.
   while (account.size === "0") {
-    world.receipts.push(await order({ side: "buy", size: "7.7", price: "11" }));
+    fixture.receipts.push(await order({ side: "buy", size: "7.7", price: "11" }));
     account = await alice.hidden.settled(SPOT, { signal: AbortSignal.timeout(WAIT_MS_MAX) });
   }
   t.has(account, { status: "free", change: { type: "filled", size: account.size } });
   const paid = -Number(account.change.cash) / Number(account.size);
   t.ok(paid > 9.983 && paid < 10.018 * 1.001, `paid ${paid}`);
-  t.same(await world.connect(1).hidden.account(1), account, "HO21: a new client has only the seed");
-  await noteSecrets(world, alice, 1);
+  t.same(await fixture.connect(1).hidden.account(1), account, "HO21: a new client has only the seed");
+  await noteSecrets(fixture, alice, 1);
   t.equal((await move("out", "all", "ETH")).amount, `${account.size} ETH`);
   await t.rejects(alice.hidden.close({ pool: SPOT }), { type: "notSent", reason: "notEmpty" });
 }
@@ -171,9 +171,9 @@ async function checkLies(t, { net, connect }) {
   await t.rejects(connect(5, { account: randomized }).hidden.account(1), { reason: "badInput", message: /one signature/ });
 }
 
-async function checkDeal(t, world) {
-  const { traffic, funded, folder, connect, run } = world;
-  await openPerpetual(traffic, funded.slice(10, 14), () => world.price);
+async function checkDeal(t, fixture) {
+  const { traffic, funded, folder, connect, run } = fixture;
+  await openPerpetual(traffic, funded.slice(10, 14), () => fixture.price);
   await traffic.venue.hidden.open({ market: PERPETUAL, lot: "0.01" });
   const [buyer, seller, taker] = [2, 3, 4].map((index) => connect(index));
   await Promise.all(
@@ -191,15 +191,15 @@ async function checkDeal(t, world) {
     await t.rejects(accept(changes), { type: "notSent", message: /you would sell 31\.37 GOLD at 2001\.7/ });
   await t.rejects(accept({ offer: { ...offer, value: offer.value + 1 } }), { type: "notSent", reason: "badSignature" });
   await t.rejects(accept({ offer: { ...offer, seed: 5 } }), { type: "notSent", message: /no offer \(seed/ });
-  world.receipts.push(await accept({ rate: "10%" }));
-  await buyer.hidden.module.status({}, { minHeight: world.receipts.at(-1).height });
+  fixture.receipts.push(await accept({ rate: "10%" }));
+  await buyer.hidden.module.status({}, { minHeight: fixture.receipts.at(-1).height });
   await t.rejects(accept({}), { type: "notSent", reason: "staleVersion" });
   const [long, short] = await Promise.all([buyer, seller].map(({ hidden }) => hidden.account(2)));
   t.has(long, { size: "31.37", band: { low: "1800.0", high: "2200.0" } });
   t.same([short.size, wholeOf(long.equity), wholeOf(short.equity)], ["-31.37", 19_947, 20_053]);
-  for (const user of [buyer, seller]) await noteSecrets(world, user, 2);
+  for (const user of [buyer, seller]) await noteSecrets(fixture, user, 2);
   const [size, cash] = openingsOf([0, 0], fromHex(offer.seed));
-  world.hiddenNumbers.push(BigInt(offer.lots) * BigInt(offer.value), size.blinding, cash.blinding, BigInt(`0x${offer.seed}`));
+  fixture.hiddenNumbers.push(BigInt(offer.lots) * BigInt(offer.value), size.blinding, cash.blinding, BigInt(`0x${offer.seed}`));
 }
 
 /** Another owner goes offline with a long position, and its counterparty accepts the offer as Windows saves it. */
@@ -220,10 +220,10 @@ async function openSmallPosition(t, { connect, folder, run }) {
   return [long, short];
 }
 
-async function checkFall(t, world) {
-  const { traffic, connect, run } = world;
+async function checkFall(t, fixture) {
+  const { traffic, connect, run } = fixture;
   const [buyer, seller, taker] = [2, 3, 4].map((index) => connect(index));
-  const small = await openSmallPosition(t, world);
+  const small = await openSmallPosition(t, fixture);
   await t.rejects(run("take 2 --from 7"), { code: EXIT_CODES.usage, stderr: /No position is opened/ });
   const [events, ending] = [[], new AbortController()];
   const keep = ({ hidden }, take) => hidden.keep({ pool: 2, take, signal: ending.signal, onEvent: (event) => events.push(event) });
@@ -232,9 +232,9 @@ async function checkFall(t, world) {
   const withOldPrice = lying((pool) => Object.assign(pool, { value: 20_000_000, lotValue: 20_000_000 }));
   const keeping = [keep(connect(3, { fetch: withOldPrice }), false)];
   t.teardown(() => ending.abort());
-  world.price = 1_930;
+  fixture.price = 1_930;
   await untilEvent("renewed");
-  world.price = 1_870;
+  fixture.price = 1_870;
   const countOpened = async () => (await taker.hidden.show(2)).members.filter(({ status }) => status === "opened").length;
   await traffic.until("both positions are opened", async () => (await countOpened()) === 2 || undefined);
   t.match((await run(`take ${PERPETUAL} ${small[0].account} --from 7`)).stdout, /^Block \d+: took over .*1\.00 at 1837\.3/);
@@ -263,7 +263,7 @@ async function checkLeaks(t, { net, receipts, hiddenNumbers }) {
   const isLog = (file) => file.endsWith(".log");
   const places = {
     stores: readFiles(path, (file) => !isLog(file)),
-    answers: (await Promise.all(net.urls.map((url) => readAnswers(url, receipts)))).flat(),
+    answers: (await Promise.all(net.urls.map((url) => readResponses(url, receipts)))).flat(),
     logs: readFiles(path, isLog),
   };
   t.same([occursIn(places.stores, PUBLIC_GRAINS), occursIn(places.answers, PUBLIC_GRAINS)], [true, true], "a public deposit is found");
@@ -299,9 +299,9 @@ async function checkPage(t, { net }) {
 }
 
 t.test("hidden pools on real validators", { skip: OWN_RUNTIME === "deno" && "runs on Node" }, async (t) => {
-  const world = await openWorld(t);
+  const fixture = await openFixture(t);
   t.jobs = 4;
-  const check = (title, body, options = {}) => t.test(title, options, (t) => body(t, world));
+  const check = (title, body, options = {}) => t.test(title, options, (t) => body(t, fixture));
   const auction = check("HO21, HO23: an order fills, a seed restores the account, and what it does not cover is not sent", checkAuction);
   const deal = check("PM10: an offer is accepted once, and only on the stated terms", checkDeal);
   const inSpotPool = [
@@ -310,7 +310,7 @@ t.test("hidden pools on real validators", { skip: OWN_RUNTIME === "deno" && "run
   ];
   await Promise.all([
     // This ends the crowd's proofs.
-    Promise.all(inSpotPool).then(() => world.traffic.venue.hidden.retire({ pool: 1 })),
+    Promise.all(inSpotPool).then(() => fixture.traffic.venue.hidden.retire({ pool: 1 })),
     Promise.all([auction, deal]).then(() => check("HO25: no hidden amount is in a store, a log or an answer", checkLeaks)),
     deal
       .then(() => check("HO22: a node cannot choose a value, a band, an opened position or a market's terms", checkMarginLies))

@@ -9,7 +9,7 @@ import { capitalized, grouped } from "../../../client/dashboard/words.ts";
 import { InputError } from "../../../client/units.ts";
 import { t } from "../../../types/schema/index.ts";
 import { MARGIN_SUBACCOUNT as subaccount } from "../../margin/client/terms.ts";
-import { Figures, moneyIn } from "../../margin/panel/shown.tsx";
+import { Figures, fundsIn } from "../../margin/panel/shown.tsx";
 import type { Done } from "../../markets/panel/tasks.ts";
 import { AccountTitle, fieldsOf, SeedForm, Status, useActivity } from "../../markets/panel/trade.tsx";
 import { borrowTrader, restoreTrader, trader } from "../../markets/panel/trader.ts";
@@ -36,7 +36,7 @@ export function Own({ node, catalog, quote, spots, testnetId }: OwnProps) {
   const lender = useQuery(node, who && `lending/queries/lender?owner=${who.account}&asset=${quote.asset}`, readLender);
   const stored = useQuery(node, who && `lending/queries/account?owner=${who.account}&subaccount=${subaccount}`, readLoan);
   const loan = stored?.asset === quote.asset ? loanViewOf(catalog, stored) : undefined;
-  const money = (grains: number): string => moneyIn(quote, formatGrains(quote, grains));
+  const money = (grains: number): string => fundsIn(quote, formatGrains(quote, grains));
   const send = (actOf: () => LendingAct) => who && activity.run("Sending…", () => perform(node, who.seed, actOf));
   const borrow = async (id: string): Promise<Done> => {
     const lent = await borrowTrader(id);
@@ -62,9 +62,9 @@ export function Own({ node, catalog, quote, spots, testnetId }: OwnProps) {
                 `Collateral of subaccount ${subaccount}`,
                 loan?.collateral.map((each) => `${grouped(each.amount)} ${each.asset}`).join(", ") || "None",
               ],
-              ["Debt", moneyIn(quote, loan?.debt ?? "0")],
-              ["Equity", moneyIn(quote, loan?.equity ?? "0")],
-              ["Maintenance margin", moneyIn(quote, loan?.maintenanceMargin ?? "0")],
+              ["Debt", fundsIn(quote, loan?.debt ?? "0")],
+              ["Equity", fundsIn(quote, loan?.equity ?? "0")],
+              ["Maintenance margin", fundsIn(quote, loan?.maintenanceMargin ?? "0")],
             ]}
           />
           <Forms quote={quote} spots={spots} lender={lender} send={send} />

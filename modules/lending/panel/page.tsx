@@ -8,7 +8,7 @@ import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
 import { grouped } from "../../../client/dashboard/words.ts";
 import { t } from "../../../types/schema/index.ts";
-import { Figures, moneyIn, Table } from "../../margin/panel/shown.tsx";
+import { Figures, fundsIn, Table } from "../../margin/panel/shown.tsx";
 import { lending } from "../api.ts";
 import { collateralViewOf, poolViewOf, type StoredCollateral, type StoredPool } from "../client/views.ts";
 import { Own } from "./own.tsx";
@@ -52,7 +52,7 @@ function Pool({ node, catalog, pool, assets, testnetId }: PoolProps) {
   const quote = listed[0]?.spot.quote;
   if (quote === undefined) return null;
   const view = poolViewOf(catalog, pool);
-  const money = (amount: string): string => moneyIn(quote, amount);
+  const money = (amount: string): string => fundsIn(quote, amount);
   const rows = listed.map(({ view: each }) => [
     each.asset,
     each.isLive ? each.feed : `${each.feed}, stale`,

@@ -24,7 +24,7 @@ export interface LendingTask extends LendingAct {
   readonly seed: string;
 }
 
-const ADVICE = { subaccountNotFound: "Post collateral first.", noMarginAccount: "Post collateral first." };
+const HINTS = { subaccountNotFound: "Post collateral first.", noMarginAccount: "Post collateral first." };
 
 export async function perform({ seed, name, fields }: LendingTask, { rpc, chainId }: Pick<Node, "rpc" | "chainId">): Promise<Done> {
   const account = accountFromSeed(fromHex(seed));
@@ -37,5 +37,5 @@ export async function perform({ seed, name, fields }: LendingTask, { rpc, chainI
   const subaccount = Number(fields.subaccount);
   const isNew = name === "post" && !(await rpc.subaccount({ owner: account.id, number: subaccount })).ok;
   const { send } = createTrader({ rpc, chainId, account, checkpoint: "genesis" });
-  return describe(await send(isNew ? linked([openSubaccount({ subaccount }), ...slots]) : slots), ADVICE);
+  return describe(await send(isNew ? linked([openSubaccount({ subaccount }), ...slots]) : slots), HINTS);
 }

@@ -4,15 +4,15 @@
 import { linked } from "../../../client/operations.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import { changesOf, LATEST_REVISION } from "../../../types/revisions.ts";
+import * as margin from "../../margin/sim/fixture.ts";
 import { type Holder, nameOf } from "../../margin/sim/invariants.ts";
 import { show } from "../../margin/sim/tables.ts";
-import * as margin from "../../margin/sim/world.ts";
 import { state as marginState } from "../../margin/state/index.ts";
 import { LENDING_LIMITS } from "../limits.ts";
 import { type Books, ceilDiv, eventsOf, max, min } from "./books.ts";
-import { LendingFollower } from "./follower.ts";
+import { LendingFixture, op, post, release } from "./fixture.ts";
 import * as model from "./model.ts";
-import { LendingWorld, op, post, release } from "./world.ts";
+import { LendingTestOracle } from "./test_oracle.ts";
 
 const { BTC, DOLLAR, ETH, SPOT, USD, idOf } = margin;
 const DEBTORS = ["alice", "carol", "dave"];
@@ -31,17 +31,17 @@ export interface Comparison {
 
 class Difference extends Error {}
 
-class FollowedWorld extends LendingWorld {
+class FollowedFixture extends LendingFixture {
   /** Undefined while the constructors run. */
-  readonly follower: LendingFollower | undefined = new LendingFollower({ ledger: this.ledger, limits: LIMITS });
+  readonly testOracle: LendingTestOracle | undefined = new LendingTestOracle({ ledger: this.ledger, limits: LIMITS });
 
   get books(): Books {
-    return this.follower?.books as Books;
+    return this.testOracle?.books as Books;
   }
 
   override run(plans?: readonly margin.Plan[], afterMs?: number): margin.Outcome {
     const outcome = super.run(plans, afterMs);
-    check(this.follower?.follow({ timeMs: this.timeMs as never }, outcome.result));
+    check(this.testOracle?.follow({ timeMs: this.timeMs as never }, outcome.result));
     return outcome;
   }
 
@@ -50,7 +50,7 @@ class FollowedWorld extends LendingWorld {
     const { codes, result } = this.run([plan]);
     if (codes[0] !== (typeof wanted === "string" ? wanted : "ok")) check(`the result is ${codes[0]}; the model has ${show(wanted)}`);
     const events = eventsOf(result).filter(({ name }) => name !== "collateralSold");
-    check(this.follower?.compare(events, typeof wanted === "string" ? [] : [wanted]));
+    check(this.testOracle?.compare(events, typeof wanted === "string" ? [] : [wanted]));
   }
 }
 
@@ -63,23 +63,23 @@ export function compareLending({ seed, steps }: { readonly seed: number; readonl
   };
   const revision = (Math.floor(seed / 10) % 2) * LATEST_REVISION;
   // With margin's own state named, a failed handler reaches the follower.
-  const world = new FollowedWorld({ parameters, lendingLimits: LIMITS, fees: { takerPpm: 2_000 }, state: marginState, revision });
-  const compared = world.follower?.compared as Map<string, number>;
+  const fixture = new FollowedFixture({ parameters, lendingLimits: LIMITS, fees: { takerPpm: 2_000 }, state: marginState, revision });
+  const compared = fixture.testOracle?.compared as Map<string, number>;
   const scale = stream.pick([300, 4_000, 30_000]);
   try {
-    world.fundSpot("bob").open("bob", 10 ** 7);
-    world.must(["bob", margin.op("giveToFund", { market: BTC, grains: 10 ** 6 * DOLLAR })]);
-    world.must(
+    fixture.fundSpot("bob").open("bob", 10 ** 7);
+    fixture.must(["bob", margin.op("giveToFund", { market: BTC, grains: 10 ** 6 * DOLLAR })]);
+    fixture.must(
       ...DEBTORS.map((name): margin.Plan => [name, ...SUBACCOUNTS.map((subaccount) => ({ type: "subaccountOpen", subaccount }) as const)]),
     );
-    if (seed % 4 === 3) exhaustPool(world);
+    if (seed % 4 === 3) exhaustPool(fixture);
     for (let step = 0; step < steps; step++) {
-      if (step % 50 === 10) world.twins.splice(0, Infinity, world.addTwin());
-      stream.pick([passTime, passTime, passTime, lend, lend, borrow, borrow, moveCollateral, trade])(world, stream, scale);
+      if (step % 50 === 10) fixture.twins.splice(0, Infinity, fixture.addTwin());
+      stream.pick([passTime, passTime, passTime, lend, lend, borrow, borrow, moveCollateral, trade])(fixture, stream, scale);
     }
   } catch (error) {
     if (!(error instanceof Difference || (error instanceof Error && error.message.includes("twin")))) throw error;
-    return { difference: `height ${world.ledger.height}: ${error.message}`, compared };
+    return { difference: `height ${fixture.ledger.height}: ${error.message}`, compared };
   }
   return { difference: undefined, compared };
 }
@@ -89,49 +89,49 @@ function check(difference: string | undefined): void {
 }
 
 /** X114, which chance hardly reaches: a loss beyond a small pool, while the venue has fees. */
-function exhaustPool(world: FollowedWorld): void {
-  world.must(["erin", op("supply", { asset: USD, grains: 100 * DOLLAR })], ["alice", post(2_000)]);
-  world.must(["carol", margin.op("deposit", { asset: USD, grains: 100_000 * DOLLAR })]);
-  world.trade("bob", "alice", 8_000);
-  world.trade("carol", "bob", 500_000);
-  world.second({ [BTC]: 10_900 });
-  world.seconds(9, { [ETH]: 2_000 });
+function exhaustPool(fixture: FollowedFixture): void {
+  fixture.must(["erin", op("supply", { asset: USD, grains: 100 * DOLLAR })], ["alice", post(2_000)]);
+  fixture.must(["carol", margin.op("deposit", { asset: USD, grains: 100_000 * DOLLAR })]);
+  fixture.trade("bob", "alice", 8_000);
+  fixture.trade("carol", "bob", 500_000);
+  fixture.second({ [BTC]: 10_900 });
+  fixture.seconds(9, { [ETH]: 2_000 });
 }
 
 /** Prices slide and jump, the collateral's feed is sometimes silent, and its market sometimes has buyers. */
-function passTime(world: FollowedWorld, stream: Stream): void {
+function passTime(fixture: FollowedFixture, stream: Stream): void {
   const moved = (price: number): number =>
     Math.min(15_000, Math.max(2_000, Math.round(price * stream.pick([1, 1, 1, 1.01, 0.99, 0.97, 0.95, 1.06, 0.91, 0.75, 1.3]))));
-  const index = moved(Math.round(world.listing.indexValue / 100) || margin.START_PRICE);
+  const index = moved(Math.round(fixture.listing.indexValue / 100) || margin.START_PRICE);
   const bid = { bid: Math.round(index * stream.pick([0.999, 0.999, 0.98, 0.94])), bidSize: stream.pick([0, 700, 100_000, 100_000]) };
-  world.run([["bob", { type: "quote", subaccount: 9, market: SPOT, layer: 0, ...bid, ask: 0, askSize: 0, tillMs: 0, number: 0 }]]);
+  fixture.run([["bob", { type: "quote", subaccount: 9, market: SPOT, layer: 0, ...bid, ask: 0, askSize: 0, tillMs: 0, number: 0 }]]);
   const isSilent = stream.chance(0.06);
-  world.seconds(isSilent ? 7 : stream.between(1, 3), { [BTC]: moved(world.contract().mark), [ETH]: isSilent ? 0 : index });
+  fixture.seconds(isSilent ? 7 : stream.between(1, 3), { [BTC]: moved(fixture.contract().mark), [ETH]: isSilent ? 0 : index });
   if (!stream.chance(0.01)) return;
-  world.run([], 31_000);
-  world.seconds(62, { [ETH]: index });
+  fixture.run([], 31_000);
+  fixture.seconds(62, { [ETH]: index });
 }
 
-function lend(world: FollowedWorld, stream: Stream, scale: number): void {
-  const { books } = world;
-  const [name, timeMs] = [stream.pick(LENDERS), world.timeMs + 1];
+function lend(fixture: FollowedFixture, stream: Stream, scale: number): void {
+  const { books } = fixture;
+  const [name, timeMs] = [stream.pick(LENDERS), fixture.timeMs + 1];
   if (stream.chance(0.55)) {
     const grains = stream.between(0, stream.pick([20, scale]) * 1_000) * 1_001;
-    world.expect([name, op("supply", { asset: USD, grains })], model.supplied(books, { asset: USD, offered: BigInt(grains), timeMs }));
+    fixture.expect([name, op("supply", { asset: USD, grains })], model.supplied(books, { asset: USD, offered: BigInt(grains), timeMs }));
     return;
   }
-  const asked = (world.lender(name).shares * BigInt(stream.pick([1, 200, 500, 999, 1_000, 1_001]))) / 1_000n;
+  const asked = (fixture.lender(name).shares * BigInt(stream.pick([1, 200, 500, 999, 1_000, 1_001]))) / 1_000n;
   const wanted = model.queued(books, { owner: idOf(name), asset: USD, asked, timeMs, periodMs: 1_000 * PERIOD_SECONDS });
-  world.expect([name, op("redeem", { asset: USD, shares: asked })], wanted);
+  fixture.expect([name, op("redeem", { asset: USD, shares: asked })], wanted);
 }
 
-function pickDebtor({ books }: FollowedWorld, stream: Stream) {
+function pickDebtor({ books }: FollowedFixture, stream: Stream) {
   const [name, subaccount] = [stream.pick(DEBTORS), stream.pick(SUBACCOUNTS)];
   return { name, subaccount, holder: books.holders.get(nameOf({ owner: idOf(name), subaccount })) };
 }
 
 /** X109, X110: does live collateral cover the debt's margin? Positions need more, so only a refusal is certain where it has some. */
-function isCovered({ ledger }: FollowedWorld, books: Books, holder: Holder): boolean {
+function isCovered({ ledger }: FollowedFixture, books: Books, holder: Holder): boolean {
   const { isLive, lots, lotValue, capUnits } = books.listing(SPOT);
   // X164
   const hasCap = lots > 0 && changesOf(ledger.modules.revision).collateralBeyondCap;
@@ -141,45 +141,45 @@ function isCovered({ ledger }: FollowedWorld, books: Books, holder: Holder): boo
 }
 
 /** Withdraws all that the module allows, or a grain more. */
-function borrow(world: FollowedWorld, stream: Stream): void {
-  const { name, subaccount, holder } = pickDebtor(world, stream);
+function borrow(fixture: FollowedFixture, stream: Stream): void {
+  const { name, subaccount, holder } = pickDebtor(fixture, stream);
   if (holder === undefined) return;
-  const { withdrawable, paidIn } = world.health(name, subaccount);
+  const { withdrawable, paidIn } = fixture.health(name, subaccount);
   const grains = stream.chance(0.2) ? withdrawable + 1 : Math.floor(withdrawable * stream.pick([0.5, 1, 1]));
   if (grains === 0 || grains > paidIn) return;
-  const [before, books] = [world.books, world.books.copy()];
+  const [before, books] = [fixture.books, fixture.books.copy()];
   books.addCash(holder, -BigInt(grains));
   const borrowed = books.debtOf(books.at(holder.slot)) - before.debtOf(holder);
-  const isAllowed = isCovered(world, books, books.at(holder.slot)) && borrowed <= model.creditOf(before, USD);
-  const code = world.send(name, margin.op("withdraw", { subaccount, grains }));
+  const isAllowed = isCovered(fixture, books, books.at(holder.slot)) && borrowed <= model.creditOf(before, USD);
+  const code = fixture.send(name, margin.op("withdraw", { subaccount, grains }));
   if (code === "ok" ? !isAllowed : isAllowed && code === "marginTooLow" && holder.positions.length === 0)
     check(`X109: a withdrawal of ${grains} from ${nameOf(holder)} is ${code}`);
   const due = code === "ok" ? model.interestOf(borrowed, model.rateOf(books, USD), 1_000 * PERIOD_SECONDS) : 0n;
-  const interest = changesOf(world.ledger.modules.revision).profitWaits ? min(due, BigInt(paidIn - grains)) : due;
-  const charged = world.books.reserve(USD).interest - before.reserve(USD).interest;
+  const interest = changesOf(fixture.ledger.modules.revision).profitWaits ? min(due, BigInt(paidIn - grains)) : due;
+  const charged = fixture.books.reserve(USD).interest - before.reserve(USD).interest;
   if (BigInt(charged) !== interest) check(`X39: a loan of ${borrowed} cost ${charged}; the model has ${interest}`);
-  if (interest > 0n) world.follower?.compared.set("loan", (world.follower.compared.get("loan") ?? 0) + 1);
+  if (interest > 0n) fixture.testOracle?.compared.set("loan", (fixture.testOracle.compared.get("loan") ?? 0) + 1);
 }
 
-function moveCollateral(world: FollowedWorld, stream: Stream): void {
-  const { name, subaccount, holder } = pickDebtor(world, stream);
-  const books = world.books.copy();
+function moveCollateral(fixture: FollowedFixture, stream: Stream): void {
+  const { name, subaccount, holder } = pickDebtor(fixture, stream);
+  const books = fixture.books.copy();
   const listing = books.listing(SPOT);
   const held = (holder && books.holdingsOf(holder)[0]?.lots) ?? 0;
   if (holder !== undefined && held > 0 && stream.chance(0.5)) {
-    if (stream.chance(0.3)) return void world.send(name, margin.op("deposit", { subaccount, asset: USD, grains: 3_000 * DOLLAR }));
+    if (stream.chance(0.3)) return void fixture.send(name, margin.op("deposit", { subaccount, asset: USD, grains: 3_000 * DOLLAR }));
     const spare = Math.min(held, Math.max(1, Math.floor(Number(books.equityOf(holder)) / (listing.lotValue || 1))));
     const lots = stream.pick([spare, Math.ceil(held * stream.pick([0.01, 0.1, 0.95, 1]))]);
     books.addLots(holder.slot, SPOT, -lots);
-    const code = world.send(name, release(lots, subaccount));
-    const isAllowed = isCovered(world, books, holder);
+    const code = fixture.send(name, release(lots, subaccount));
+    const isAllowed = isCovered(fixture, books, holder);
     if (code === "ok" ? !isAllowed : isAllowed && code === "marginTooLow" && holder.positions.length === 0)
       check(`X108: a release of ${lots} lots from ${nameOf(holder)} is ${code}`);
     return;
   }
   const lots = stream.between(1, 20_000);
   // A chain that fails takes the post back, which the twin and the scans would notice if memory kept it.
-  if (stream.chance(0.2)) return void world.send(name, linked([...post(lots, subaccount), ...post(0, subaccount)]));
+  if (stream.chance(0.2)) return void fixture.send(name, linked([...post(lots, subaccount), ...post(0, subaccount)]));
   const unrestricted = (BigInt(listing.indexValue) * BigInt(1_000_000 - listing.haircutPpm)) / 1_000_000n;
   const errors = {
     indexNotValid: !listing.isLive,
@@ -187,15 +187,15 @@ function moveCollateral(world: FollowedWorld, stream: Stream): void {
     collateralTooSmall: held === 0 && lots * listing.lotValue < 1_000 * DOLLAR,
   };
   const [error] = Object.entries(errors).find(([, isMade]) => isMade) ?? [];
-  world.expect([name, post(lots, subaccount)], error ?? { name: "posted", subaccount, lots });
+  fixture.expect([name, post(lots, subaccount)], error ?? { name: "posted", subaccount, lots });
 }
 
 /** A debtor trades the perpetual with a friend, at the mark or far from it. */
-function trade(world: FollowedWorld, stream: Stream): void {
-  const { name, subaccount, holder } = pickDebtor(world, stream);
+function trade(fixture: FollowedFixture, stream: Stream): void {
+  const { name, subaccount, holder } = pickDebtor(fixture, stream);
   if (holder === undefined) return;
-  const before = world.books;
-  const { mark, tickValue } = world.contract();
+  const before = fixture.books;
+  const { mark, tickValue } = fixture.contract();
   const held = holder.positions[0]?.size ?? 0n;
   const isClosing = held !== 0n && stream.chance(0.4);
   const sign = isClosing ? -Math.sign(Number(held)) : stream.pick([1, -1]);
@@ -204,12 +204,12 @@ function trade(world: FollowedWorld, stream: Stream): void {
     : 1 + Math.floor((Number(before.equityOf(holder)) * stream.between(1, 9)) / (mark * tickValue));
   const price = Math.round(mark * (1 + sign * stream.pick([0, 0, 0.02, 0.06])));
   const cancel = { type: "cancelAll", subaccount: 0, market: BTC, sides: "both" } as const;
-  const { marketEvents } = world.run([
+  const { marketEvents } = fixture.run([
     ["bob", margin.order(sign > 0 ? "sell" : "buy", size, price, { mode: "postOnly" })],
     [name, margin.order(sign > 0 ? "buy" : "sell", size, price, { subaccount, mode: "immediateOrCancel" })],
   ]);
-  const after = world.books;
-  world.send("bob", cancel);
+  const after = fixture.books;
+  fixture.send("bob", cancel);
   const now = after.at(holder.slot);
   const isExempt = sign * Number(held) <= -size && sign * (price - mark) <= mark / 40;
   const hasFilled = marketEvents.some(
@@ -218,5 +218,5 @@ function trade(world: FollowedWorld, stream: Stream): void {
   if (isExempt || !hasFilled || marketEvents.filter(({ type }) => type === "fill").length > 1 || before.holdingsOf(holder).length === 0)
     return;
   const isLent = after.debtOf(now) === 0n || max(0n, after.debtOf(now) - before.debtOf(holder)) < model.creditOf(before, USD);
-  if (!isLent || !isCovered(world, after, now)) check(`X109: a fill leaves ${nameOf(holder)} a debt of ${after.debtOf(now)}`);
+  if (!isLent || !isCovered(fixture, after, now)) check(`X109: a fill leaves ${nameOf(holder)} a debt of ${after.debtOf(now)}`);
 }

@@ -4,15 +4,15 @@ import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import type { MutationCase } from "../../../simulator/mutants/protocol.ts";
 import { LENDING_LIMITS } from "../limits.ts";
 import { compareLending, STEPS_OF_SEED } from "./comparison.ts";
-import { LendingFollower } from "./follower.ts";
 import { scripts } from "./scripts.ts";
-import { lendingGenesis, PARAMETERS, startLendingTraffic } from "./traffic.ts";
+import { LendingTestOracle } from "./test_oracle.ts";
+import { lendingGenesis, PARAMETERS, startLendingWorkload } from "./workload.ts";
 
 export const sim: ModuleSim = {
   parameters: PARAMETERS,
   genesis: lendingGenesis,
-  startTraffic: startLendingTraffic,
-  createFollower: ({ ledger }) => new LendingFollower({ ledger, limits: LENDING_LIMITS }),
+  startWorkload: startLendingWorkload,
+  createTestOracle: ({ ledger }) => new LendingTestOracle({ ledger, limits: LENDING_LIMITS }),
   directory: import.meta.dirname,
   scripts,
   mutationCase,

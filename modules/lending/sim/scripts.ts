@@ -3,7 +3,7 @@
 import { type Script, type ScriptContext, send } from "../../../simulator/combined/script.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
-import { opening } from "../../margin/sim/traffic.ts";
+import { opening } from "../../margin/sim/workload.ts";
 import { guardianOf } from "../../venue/sim/people.ts";
 import { asVenue } from "../../venue/sim/scripts.ts";
 import { lending } from "../api.ts";

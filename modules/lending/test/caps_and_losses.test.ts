@@ -3,8 +3,8 @@
 import t from "tap";
 import { implement } from "../../../ledger/modules/interface.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
-import { BTC, COIN, DOLLAR, ETH, USD } from "../../margin/sim/world.ts";
-import { type eventsOf, LendingWorld, op, post, supply, withdraw } from "../sim/world.ts";
+import { BTC, COIN, DOLLAR, ETH, USD } from "../../margin/sim/fixture.ts";
+import { type eventsOf, LendingFixture, op, post, supply, withdraw } from "../sim/fixture.ts";
 
 const PARAMETERS = { collateral: "ETH/USD:1:20%:100000", periodSeconds: 5 };
 const named = (events: ReturnType<typeof eventsOf>, name: string) => events.filter((event) => event.name === name);
@@ -14,16 +14,16 @@ t.test("X164: a stranger who posts up to the cap freezes no value, and the rise 
     [0, 8_000],
     [1, 8_160],
   ] as const) {
-    const world = new LendingWorld({ revision, parameters: PARAMETERS });
-    world.must(["carol", supply(1_000_000)]);
-    world.borrow("alice", { lots: 10_000 }).borrow("dave", { lots: 115_000 });
+    const fixture = new LendingFixture({ revision, parameters: PARAMETERS });
+    fixture.must(["carol", supply(1_000_000)]);
+    fixture.borrow("alice", { lots: 10_000 }).borrow("dave", { lots: 115_000 });
     for (let step = 0; step < 32; step++) {
-      world.report({ [ETH]: 10_200 });
-      world.run([], 4_000);
+      fixture.report({ [ETH]: 10_200 });
+      fixture.run([], 4_000);
     }
-    t.equal(world.health("alice").equity, equity * DOLLAR);
+    t.equal(fixture.health("alice").equity, equity * DOLLAR);
     t.same(
-      world.run([
+      fixture.run([
         ["alice", post(1)],
         ["alice", withdraw(7_273)],
         ["alice", withdraw(7_272)],
@@ -35,15 +35,15 @@ t.test("X164: a stranger who posts up to the cap freezes no value, and the rise 
 
 t.test("X165: a pool below zero has an event in every period, also without fees", async (t) => {
   for (const revision of [0, 1]) {
-    const world = new LendingWorld({ revision, parameters: PARAMETERS }).open("carol", 100_000);
-    world.must(["erin", supply(100)]);
-    world.borrow("alice", { lots: 2_000 }).trade("carol", "alice", 8_000);
-    world.second({ [BTC]: 10_900 });
-    t.same(named(world.seconds(5), "shortfallCovered"), []);
-    world.seconds(5, { [ETH]: 1_000 });
-    t.ok(world.pool.value < 0);
+    const fixture = new LendingFixture({ revision, parameters: PARAMETERS }).open("carol", 100_000);
+    fixture.must(["erin", supply(100)]);
+    fixture.borrow("alice", { lots: 2_000 }).trade("carol", "alice", 8_000);
+    fixture.second({ [BTC]: 10_900 });
+    t.same(named(fixture.seconds(5), "shortfallCovered"), []);
+    fixture.seconds(5, { [ETH]: 1_000 });
+    t.ok(fixture.pool.value < 0);
     const event = { name: "shortfallCovered", asset: USD, grains: 0 };
-    t.same(named(world.seconds(10), "shortfallCovered"), revision === 0 ? [] : [event, event]);
+    t.same(named(fixture.seconds(10), "shortfallCovered"), revision === 0 ? [] : [event, event]);
   }
 });
 
@@ -56,13 +56,13 @@ t.test("X165, BR13: no lender leaves while loans rest on vouchers of a stopped b
       queries: {},
       callbacks: { issuer: { isSuspended: (asset: number) => isStopped && asset === COIN } },
     }));
-    const world = new LendingWorld({ revision, parameters: PARAMETERS, later: [{ state, parameters: {} }] });
-    world.must(["erin", supply(10_000)], ["carol", supply(10_000)]);
-    world.borrow("alice", { lots: 10_000, dollars: 5_000 });
+    const fixture = new LendingFixture({ revision, parameters: PARAMETERS, later: [{ state, parameters: {} }] });
+    fixture.must(["erin", supply(10_000)], ["carol", supply(10_000)]);
+    fixture.borrow("alice", { lots: 10_000, dollars: 5_000 });
     isStopped = true;
-    world.must(["carol", op("redeem", { asset: USD, shares: world.lender("carol").shares })]);
-    t.equal(named(world.seconds(11), "redeemed").length, revision === 0 ? 1 : 0);
+    fixture.must(["carol", op("redeem", { asset: USD, shares: fixture.lender("carol").shares })]);
+    t.equal(named(fixture.seconds(11), "redeemed").length, revision === 0 ? 1 : 0);
     isStopped = false;
-    t.equal(named(world.seconds(5), "redeemed").length, revision);
+    t.equal(named(fixture.seconds(5), "redeemed").length, revision);
   }
 });

@@ -26,15 +26,15 @@ t.test("UP6, DM8, MC1, MC5: lending_plan_members: loans go through a crash under
   const seen = new Set<string>();
   const watched = modules.map((module) => {
     if (module.name !== "lending") return module;
-    const createFollower = (context) => {
-      const follower = module.createFollower(context);
+    const createTestOracle = (context) => {
+      const testOracle = module.createTestOracle(context);
       const follow = (block, result) => {
         for (const { name } of eventsOf(result)) seen.add(name);
-        return follower.follow(block, result);
+        return testOracle.follow(block, result);
       };
       return { follow };
     };
-    return { ...module, createFollower };
+    return { ...module, createTestOracle };
   });
   const { violation } = runScenario(readCorpusScenario("lending_plan_members").scenario, { modules: watched });
   t.equal(violation, undefined);

@@ -11,7 +11,7 @@ import { loadHasher } from "../../../scripts/bench/ledger_bench.ts";
 import { decodeMarketEvents } from "../../../types/markets/market_event.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { state } from "../state/index.ts";
-import { BTC, COIN, DOLLAR, MarginWorld, op, order, type Plan, SPOT, START_PRICE, USD } from "../test/margin_world.ts";
+import { BTC, COIN, DOLLAR, MarginFixture, op, order, type Plan, SPOT, START_PRICE, USD } from "../test/margin_fixture.ts";
 import { DEFAULT_CONTRACT_FEES } from "../wire/contracts.ts";
 
 /** Of the first block of a second. `markMs` is the hook that moves the marks and does all that they cause before the transactions.
@@ -68,10 +68,10 @@ const namesOf = (count: number): string[] => Array.from({ length: count }, (_, i
 /** Spot and perpetual take turns with the same orders. Subaccount 0 is the margin account, and subaccount 1 trades spot. */
 function measureFills(hasher: Hasher, revision: number): Pick<MarginBenchReport, "spotFillUs" | "perpetualFillUs" | "perpetualOverSpot"> {
   const traders = namesOf(TRADERS);
-  const world = new MarginWorld({ traders, hasher, revision, fees: DEFAULT_CONTRACT_FEES });
+  const fixture = new MarginFixture({ traders, hasher, revision, fees: DEFAULT_CONTRACT_FEES });
   for (const name of traders) {
     const deposits = [USD, COIN].map((asset) => ({ type: "deposit", subaccount: 1, asset, grains: 10 ** 13 }) as const);
-    world.open(name, 1_000_000).must([name, { type: "subaccountOpen", subaccount: 1 }, ...deposits]);
+    fixture.open(name, 1_000_000).must([name, { type: "subaccountOpen", subaccount: 1 }, ...deposits]);
   }
   const fillUsIn = (market: number, subaccount: number, round: number): number => {
     const plansOf = (count: number, orderOf: (trader: number, index: number) => Plan[1]): Plan[] =>
@@ -84,13 +84,13 @@ function measureFills(hasher: Hasher, revision: number): Pick<MarginBenchReport,
       const distance = (trader + round) % 2 === 1 ? -100 : 100;
       return order(distance > 0 ? "buy" : "sell", 100, START_PRICE + distance, { market, subaccount, mode: "immediateOrCancel" });
     };
-    world.must(...plansOf(64, rest));
-    const block = world.block(plansOf(32, take));
+    fixture.must(...plansOf(64, rest));
+    const block = fixture.block(plansOf(32, take));
     let events: Uint8Array | undefined;
     const ms = cpuMsOf(() => {
-      events = world.ledger.execute(block).events?.bytes;
+      events = fixture.ledger.execute(block).events?.bytes;
     });
-    world.must(...plansOf(1, () => ({ type: "cancelAll", subaccount, market: ALL_MARKETS, sides: "both" })));
+    fixture.must(...plansOf(1, () => ({ type: "cancelAll", subaccount, market: ALL_MARKETS, sides: "both" })));
     return (1_000 * ms) / (decodeMarketEvents(events ?? new Uint8Array()) ?? []).filter(({ type }) => type === "fill").length;
   };
   const rounds = Array.from({ length: ROUNDS }, (_, round) => ({ spot: fillUsIn(SPOT, 1, round), perpetual: fillUsIn(BTC, 0, round) }));
@@ -118,16 +118,16 @@ function measureSeconds(
     },
   };
   const traders = namesOf(accounts / SUBACCOUNTS);
-  const world = new MarginWorld({ traders, hasher, revision, state: timed, terms: { capUnits: 500_000_000 } });
-  openPositions(world, traders);
+  const fixture = new MarginFixture({ traders, hasher, revision, state: timed, terms: { capUnits: 500_000_000 } });
+  openPositions(fixture, traders);
   // What the set-up has left behind would otherwise be collected in one of the measured blocks.
   setFlagsFromString("--expose-gc");
   (runInNewContext("gc") as () => void)();
   const secondAt = (price: number): SecondFigures => {
-    world.report({ [BTC]: price });
-    const block = world.block([], 1_000 - (world.timeMs % 1_000));
-    const blockMs = cpuMsOf(() => world.ledger.execute(block));
-    if (world.contract().mark !== price) throw new Error("the benchmark's mark did not move");
+    fixture.report({ [BTC]: price });
+    const block = fixture.block([], 1_000 - (fixture.timeMs % 1_000));
+    const blockMs = cpuMsOf(() => fixture.ledger.execute(block));
+    if (fixture.contract().mark !== price) throw new Error("the benchmark's mark did not move");
     return { markMs, blockMs };
   };
   const calm = mediansOf(Array.from({ length: 2 * ROUNDS }, (_, round) => secondAt(START_PRICE + (round % 5) - 2)));
@@ -135,7 +135,7 @@ function measureSeconds(
   const later: (SecondFigures & { readonly accounts: number })[] = [];
   for (let price = START_PRICE - CRASH_TICKS, before = 0; ; price -= CRASH_TICKS) {
     const figures = secondAt(price);
-    const { bankrupt = 0, deleveraged: positions = 0 } = world.query("totals", {}).assets[0] ?? {};
+    const { bankrupt = 0, deleveraged: positions = 0 } = fixture.query("totals", {}).assets[0] ?? {};
     if (positions > 0) {
       const bankruptcies = { ...mediansOf(later), accounts: medianOf(later.map((second) => second.accounts)) };
       return { calm, crash: mediansOf(crash), bankruptcies, deleveraging: { ...figures, positions } };
@@ -153,7 +153,7 @@ const mediansOf = (seconds: readonly SecondFigures[]): SecondFigures => ({
 
 /** Half of the accounts are long and half short, with 1,000 to 3,000 dollars at a leverage spread evenly from 1 to 10. The fund has 4 % of
  *  open interest. */
-function openPositions(world: MarginWorld, traders: readonly string[]): void {
+function openPositions(fixture: MarginFixture, traders: readonly string[]): void {
   const planOf = (name: string, trader: number): Plan => {
     const operations = Array.from({ length: SUBACCOUNTS }, (_, subaccount) => {
       const index = SUBACCOUNTS * (trader >> 1) + subaccount;
@@ -168,9 +168,9 @@ function openPositions(world: MarginWorld, traders: readonly string[]): void {
     return [name, ...operations.flat()];
   };
   for (let first = 0; first < traders.length; first += 200) {
-    world.must(...traders.slice(first, first + 200).map((name, index) => planOf(name, first + index)));
+    fixture.must(...traders.slice(first, first + 200).map((name, index) => planOf(name, first + index)));
   }
-  world.must(["alice", op("giveToFund", { market: BTC, grains: Math.floor(0.04 * world.contract().openInterest) * DOLLAR })]);
+  fixture.must(["alice", op("giveToFund", { market: BTC, grains: Math.floor(0.04 * fixture.contract().openInterest) * DOLLAR })]);
 }
 
 if (import.meta.main) {

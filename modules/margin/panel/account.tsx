@@ -7,9 +7,9 @@ import { priceText, sizeText } from "../../../client/dashboard/units.ts";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
 import { capitalized, dateText, grouped, numberText } from "../../../client/dashboard/words.ts";
 import { priceBeyond, SLIPPAGE_PPM } from "../../../client/market_preview.ts";
-import type { Held } from "../../markets/panel/answers.ts";
+import type { Held } from "../../markets/panel/responses.ts";
 import { HEALTH_WORDS, healthViewOf, type MarginAccountId, type Output, TRIGGER_WORDS } from "../client/views.ts";
-import { Figures, moneyIn, orDash, readWithdrawals, Table } from "./shown.tsx";
+import { Figures, fundsIn, orDash, readWithdrawals, Table } from "./shown.tsx";
 import type { MarginAct, PositionQuestion } from "./tasks.ts";
 
 interface AccountProps {
@@ -43,7 +43,7 @@ export function Account({ node, catalog, id, stored, held, send }: AccountProps)
   if (!named.every(({ market }) => catalog.markets.some((each) => each.market === market))) return null;
   const health = healthViewOf(catalog, id, stored);
   const asset = findTradedAsset(catalog, stored.asset);
-  const money = (amount: string): string => moneyIn(asset, amount);
+  const money = (amount: string): string => fundsIn(asset, amount);
   const releases = (withdrawals?.releases ?? []).map(({ grains, atMs }) => [money(formatGrains(asset, grains)), dateText(atMs)]);
   const button = (verb: string, what: string, actOf: () => MarginAct) => (
     <button type="button" aria-label={`${verb} ${what}`} onClick={() => send(actOf)}>

@@ -3,17 +3,17 @@
 import { useState } from "preact/hooks";
 import { type Catalog, formatPrice } from "../../../client/catalog.ts";
 import { Nothing } from "../../../client/dashboard/explorer/facts.tsx";
-import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
+import { useResponse } from "../../../client/dashboard/explorer/use_response.ts";
 import type { Feed } from "../../../client/dashboard/feed/feed.ts";
 import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
 import { useStore } from "../../../client/dashboard/store.ts";
 import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
 import { grouped } from "../../../client/dashboard/words.ts";
-import { bookOf } from "../../markets/panel/answers.ts";
 import { Book } from "../../markets/panel/book.tsx";
 import { Candles } from "../../markets/panel/candles.tsx";
 import type { Draft } from "../../markets/panel/order_words.ts";
+import { bookOf } from "../../markets/panel/responses.ts";
 import { Tape } from "../../markets/panel/tape.tsx";
 import { type ContractView, contractViewOf, type StoredContract } from "../client/views.ts";
 import { Risk } from "./risk.tsx";
@@ -99,7 +99,7 @@ function Head({ view }: { readonly view: ContractView }) {
 function Contract({ feed, node, catalog, contract }: Readonly<{ feed: Feed; node: string; catalog: Catalog; contract: Listed }>) {
   const { market } = contract;
   const { bands, nodes } = useStore(feed.state);
-  const book = useAnswer(`${node}/v1/markets/${market.market}/book?depth=100`, bookOf, BOOK_EVERY_MS) ?? undefined;
+  const book = useResponse(`${node}/v1/markets/${market.market}/book?depth=100`, bookOf, BOOK_EVERY_MS) ?? undefined;
   const [draft, setDraft] = useState<Draft>({ side: "buy", mode: "market", size: "", price: "" });
   const edit = (change: Partial<Draft>): void => setDraft((known) => ({ ...known, ...change }));
   const choosePrice = (ticks: number): void =>

@@ -8,7 +8,7 @@ import { useQuery } from "../../../client/dashboard/use_query.ts";
 import { dateText, grouped, numberText, shortHash, spanText } from "../../../client/dashboard/words.ts";
 import { objectOf } from "../../../client/json.ts";
 import { bandNameOf, readRisk } from "../client/views.ts";
-import { Figures, type Listed, moneyIn, orDash, readAtRisk, readProfitTerms, readTotals, Table } from "./shown.tsx";
+import { Figures, fundsIn, type Listed, orDash, readAtRisk, readProfitTerms, readTotals, Table } from "./shown.tsx";
 
 interface RiskProps {
   readonly node: string;
@@ -44,7 +44,7 @@ export function Risk(props: RiskProps) {
   const risk = useRisk(props);
   const totals = useQuery(node, "margin/queries/totals", readTotals)?.assets.find(({ asset }) => asset === quote.asset);
   const terms = useQuery(node, "margin/queries/profitTerms", readProfitTerms);
-  const money = (amount: string): string => moneyIn(quote, amount);
+  const money = (amount: string): string => fundsIn(quote, amount);
   const grains = (amount: number): string => `${money(formatGrains(quote, amount))} ${quote.symbol}`;
   return (
     <section class="panel risk" aria-label={`Risk in ${quote.symbol}`}>
@@ -104,7 +104,7 @@ function Accounts({ risk, quote }: Readonly<{ risk: NonNullable<ReturnType<typeo
         rows={bands.map((band, at) => [
           bandNameOf(bands, at),
           numberText(band.accounts),
-          moneyIn(quote, band.value),
+          fundsIn(quote, band.value),
           <meter key="share" aria-label="Share" value={Number(band.value)} max={total} />,
         ])}
       />
@@ -117,8 +117,8 @@ function Accounts({ risk, quote }: Readonly<{ risk: NonNullable<ReturnType<typeo
           </a>,
           each.isOpenToTakeover ? "open to takeover" : `${Number.parseFloat(each.distance).toFixed(2)}%`,
           each.health,
-          moneyIn(quote, each.equity),
-          moneyIn(quote, each.value),
+          fundsIn(quote, each.equity),
+          fundsIn(quote, each.value),
         ])}
       />
     </div>

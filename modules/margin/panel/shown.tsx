@@ -24,7 +24,7 @@ export const readTotals = t.object(margin.queries.totals.output).read;
 export const orDash = (decimal: string | undefined): string => (decimal === undefined ? "–" : grouped(decimal));
 
 /** Cuts an amount to about a cent. */
-export function moneyIn({ decimals, grainDigits, unit }: TradedAsset, amount: string): string {
+export function fundsIn({ decimals, grainDigits, unit }: TradedAsset, amount: string): string {
   const digits = Math.max(0, decimals - grainDigits - Math.round(Math.log10(unit)) + 2);
   const [whole = "", fraction = ""] = amount.split(".");
   return grouped(`${whole}.${fraction.padEnd(digits, "0").slice(0, digits)}`.replace(/\.$|^-(?=[0.]*$)/g, ""));

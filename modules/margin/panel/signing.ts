@@ -15,7 +15,7 @@ import { describe } from "../../markets/panel/trading.ts";
 import { margin } from "../api.ts";
 import type { MarginTask, PositionQuestion } from "./tasks.ts";
 
-const ADVICE = {
+const HINTS = {
   freeTooLow: "Equity does not cover the initial margin. Deposit more, or trade less.",
   subaccountNotFound: "Deposit margin first.",
 };
@@ -35,9 +35,9 @@ export async function perform({ seed, subaccount, act }: MarginTask, { rpc, chai
   const account = accountFromSeed(fromHex(seed));
   if (account === undefined) return { isDone: false, text: "A seed has 64 hex digits." };
   const { send } = createTrader({ rpc, chainId, account, checkpoint: "genesis" });
-  if (act.type === "cancel") return describe(await send([cancelOrder({ subaccount, market: act.market, id: act.id })]), ADVICE);
+  if (act.type === "cancel") return describe(await send([cancelOrder({ subaccount, market: act.market, id: act.id })]), HINTS);
   if (act.type === "place") {
-    const done = describe(await send([placeOrder({ ...act.order, subaccount })]), ADVICE);
+    const done = describe(await send([placeOrder({ ...act.order, subaccount })]), HINTS);
     return done.isDone ? { ...done, orderId: act.order.id } : done;
   }
   const isNew = act.type === "deposit" && !(await rpc.subaccount({ owner: account.id, number: subaccount })).ok;
@@ -45,5 +45,5 @@ export async function perform({ seed, subaccount, act }: MarginTask, { rpc, chai
   const payload = new Uint8Array(layout.bytes);
   layout.encode({ ...act.fields, subaccount } as never, payload, 0);
   const slots = encodeLongOperation({ module: margin.id, operation: layout.number, payload });
-  return describe(await send(isNew ? linked([openSubaccount({ subaccount }), ...slots]) : slots), ADVICE);
+  return describe(await send(isNew ? linked([openSubaccount({ subaccount }), ...slots]) : slots), HINTS);
 }

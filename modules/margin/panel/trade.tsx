@@ -2,23 +2,23 @@
 
 import { useEffect, useState } from "preact/hooks";
 import { type Catalog, formatGrains, parseGrains } from "../../../client/catalog.ts";
-import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
+import { useResponse } from "../../../client/dashboard/explorer/use_response.ts";
 import { runTask } from "../../../client/dashboard/proof/prove.ts";
 import { useStore } from "../../../client/dashboard/store.ts";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
 import { capitalized } from "../../../client/dashboard/words.ts";
 import { InputError } from "../../../client/units.ts";
-import { heldOf, outcomeOf, type ShownBook } from "../../markets/panel/answers.ts";
 import { FirstDeposit } from "../../markets/panel/first_deposit.tsx";
 import { OrderForm } from "../../markets/panel/order_form.tsx";
 import { type Draft, type Estimate, estimateOf, outcomeText } from "../../markets/panel/order_words.ts";
+import { heldOf, outcomeOf, type ShownBook } from "../../markets/panel/responses.ts";
 import type { Done } from "../../markets/panel/tasks.ts";
 import { AccountTitle, fieldsOf, SeedForm, Status, useActivity } from "../../markets/panel/trade.tsx";
 import { borrowTrader, restoreTrader, trader } from "../../markets/panel/trader.ts";
 import { MARGIN_SUBACCOUNT, termsFor, triggerOf } from "../client/terms.ts";
 import type { Output } from "../client/views.ts";
 import { Account } from "./account.tsx";
-import { type Listed, moneyIn, readHealth } from "./shown.tsx";
+import { fundsIn, type Listed, readHealth } from "./shown.tsx";
 import type { MarginAct, MarginTask } from "./tasks.ts";
 
 interface TradeProps {
@@ -67,10 +67,10 @@ export function Trade({ node, catalog, contract, book, draft, edit, testnetId }:
   const [[subaccount, choose], [isReduceOnly, setReduceOnly]] = [useState(MARGIN_SUBACCOUNT), useState(false)];
   const [ordering, managing] = [useActivity(), useActivity()];
   const path = who && `${node}/v1/accounts/${who.account}/subaccounts/${subaccount}`;
-  const held = useAnswer(path, heldOf, EVERY_MS);
+  const held = useResponse(path, heldOf, EVERY_MS);
   const health = useQuery(node, who && `margin/queries/health?owner=${who.account}&subaccount=${subaccount}`, readHealth);
   const orderId = ordering.done?.orderId;
-  const outcome = useAnswer(path && orderId !== undefined ? `${path}/orders/${orderId}` : undefined, outcomeOf, EVERY_MS);
+  const outcome = useResponse(path && orderId !== undefined ? `${path}/orders/${orderId}` : undefined, outcomeOf, EVERY_MS);
   const estimate = withMargin(estimateOf(termsFor(market, { reduceOnly: isReduceOnly }), draft, { book }), contract, {
     health,
     isReduceOnly,
@@ -167,7 +167,7 @@ function withMargin(estimate: Estimate, contract: Listed, own: Pick<FormsProps, 
   const isShort = own.health && needed > Math.max(0, own.health.equity - own.health.initial);
   return {
     order,
-    rows: [...rows, ["Initial margin", `${moneyIn(quote, formatGrains(quote, needed))} ${quote.symbol}`]],
+    rows: [...rows, ["Initial margin", `${fundsIn(quote, formatGrains(quote, needed))} ${quote.symbol}`]],
     warning: isShort ? "This needs more margin than is available." : warning,
   };
 }

@@ -4,7 +4,7 @@
 import type { ModuleState } from "../../../ledger/modules/interface.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
-import { operation } from "../../../simulator/workload/traffic.ts";
+import { operation } from "../../../simulator/workload/sending.ts";
 import type { ExecutableBlock } from "../../../types/application.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
@@ -16,9 +16,9 @@ import type { FeedPrice } from "../../oracles/wire/feeds.ts";
 import { margin } from "../api.ts";
 import { MARGIN_LIMITS, type MarginLimits } from "../limits.ts";
 import { type BlockPlan, Chain, type ChainSetting, type Sending, VENUE } from "./chain.ts";
-import { type LaterModel, MarginFollower } from "./follower.ts";
 import { AGENT, randomSending, SUBACCOUNTS, TRADERS } from "./random_operations.ts";
 import { RandomPrices } from "./random_prices.ts";
+import { type LaterModel, MarginTestOracle } from "./test_oracle.ts";
 
 export interface Comparison {
   readonly blocks: number;
@@ -126,7 +126,7 @@ function openingOf(): readonly Sending[] {
 
 class ComparedRun {
   readonly #chain: Chain;
-  readonly #follower: MarginFollower;
+  readonly #testOracle: MarginTestOracle;
   readonly #stream: Stream;
   readonly #prices: RandomPrices;
   readonly #later: LaterRun | undefined;
@@ -139,18 +139,18 @@ class ComparedRun {
     const setting = settingOf(seed);
     this.#chain = new Chain({ ...setting, later: later === undefined ? [] : [later] });
     this.#later = later;
-    this.#follower = new MarginFollower((...models) => this.#chain.openTwin(...models), setting.limits, later?.model);
+    this.#testOracle = new MarginTestOracle((...models) => this.#chain.openTwin(...models), setting.limits, later?.model);
     this.#stream = createStream(seed, "margin");
     this.#prices = new RandomPrices(createStream(seed, "margin prices"));
   }
 
   get reached(): ReadonlyMap<string, number> {
-    return this.#follower.reached;
+    return this.#testOracle.reached;
   }
 
   step(): void {
     const [chain, stream, afterMs] = [this.#chain, this.#stream, this.#gapMs];
-    this.#gapMs = this.#prices.gapMs(this.#follower.store);
+    this.#gapMs = this.#prices.gapMs(this.#testOracle.store);
     // The reports are dated so that they still count in the block after this one.
     const [prices, aheadMs] = [this.#prices.next(), afterMs + Math.min(5_000, Math.max(0, this.#gapMs - 5_000))];
     const reports = [...chain.reports(prices, aheadMs), ...(this.#later?.reports(prices, chain.timeMs + aheadMs) ?? [])];
@@ -158,14 +158,14 @@ class ComparedRun {
     const block = chain.blockOf({ ...plan, open: [...(plan.open ?? []), ...reports] });
     if (stream.chance(0.05)) this.#dryRun(block);
     const result = chain.execute(block);
-    const difference = this.#follower.follow(chain.ledger, block, result);
+    const difference = this.#testOracle.follow(chain.ledger, block, result);
     const isLost = difference === undefined && stream.chance(0.01) && !chain.restore();
     this.blocks += 1;
     if (difference !== undefined || isLost) this.difference = `block ${block.height}: ${difference ?? "the snapshot does not restore"}`;
   }
 
   #randomPlan(afterMs: number): BlockPlan {
-    const view = { stream: this.#stream, store: this.#follower.store, timeMs: this.#chain.timeMs + afterMs };
+    const view = { stream: this.#stream, store: this.#testOracle.store, timeMs: this.#chain.timeMs + afterMs };
     const some = (least: number, most: number): Sending[] =>
       Array.from({ length: view.stream.between(least, most) }, () => {
         const sending = this.#later?.draw(view) ?? randomSending(view);

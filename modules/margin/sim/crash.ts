@@ -13,10 +13,10 @@ import { LATEST_REVISION } from "../../../types/revisions.ts";
 import { MARGIN_LIMITS } from "../limits.ts";
 import { Chain, type Sending } from "./chain.ts";
 import { type CrashMarket, crashMarketOf, FIRST_INDEX, UNIT } from "./crash_market.ts";
-import { MarginFollower } from "./follower.ts";
 import { type ContractRows, findFailure, fundingSince, type Holder, Holdings, type Id, nameOf } from "./invariants.ts";
 import { divideUp, SUM_SCALE, sum } from "./model/amounts.ts";
 import { eventsOf, type MarginEvent, marginOf } from "./tables.ts";
+import { MarginTestOracle } from "./test_oracle.ts";
 
 export interface CrashSetting {
   /** For each contract, the price of each second. All have one length. */
@@ -84,7 +84,7 @@ class CrashRun {
   deleveragingSeconds = 0;
   readonly #market: CrashMarket;
   readonly #chain: Chain;
-  readonly #follower: MarginFollower | undefined;
+  readonly #testOracle: MarginTestOracle | undefined;
   #bySlot = new Map<number, Id>();
   /** What the last block reported. */
   #indices: readonly number[] = [];
@@ -92,7 +92,7 @@ class CrashRun {
   constructor(market: CrashMarket, hasModel: boolean) {
     this.#market = market;
     this.#chain = new Chain({ ...market.setting, revision: LATEST_REVISION });
-    this.#follower = hasModel ? new MarginFollower((model) => this.#chain.openTwin(model), MARGIN_LIMITS) : undefined;
+    this.#testOracle = hasModel ? new MarginTestOracle((model) => this.#chain.openTwin(model), MARGIN_LIMITS) : undefined;
   }
 
   get #module(): ActiveModule {
@@ -128,7 +128,7 @@ class CrashRun {
     const block = chain.blockOf({ afterMs: 1_000, open: [...sendings, ...chain.reports(prices, 1_000)] });
     const result = chain.execute(block);
     this.#indices = indices;
-    return { result, error: findFailure(chain.ledger, result) ?? this.#follower?.follow(chain.ledger, block, result) };
+    return { result, error: findFailure(chain.ledger, result) ?? this.#testOracle?.follow(chain.ledger, block, result) };
   }
 
   #changedBy(result: ExecutionResult, events: readonly MarginEvent[], funds: readonly FundBefore[]): Iterable<Id> {

@@ -4,23 +4,23 @@ import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import type { MutationCase } from "../../../simulator/mutants/protocol.ts";
 import { MARGIN_LIMITS } from "../limits.ts";
 import { compareMargin } from "./comparison.ts";
-import { createInvariantFollower, MarginFollower, USERS_OF_STORE } from "./follower.ts";
 import { scripts } from "./scripts.ts";
-import { marginGenesis, PARAMETERS, startMarginTraffic } from "./traffic.ts";
+import { createInvariantOracle, MarginTestOracle, USERS_OF_STORE } from "./test_oracle.ts";
+import { marginGenesis, PARAMETERS, startMarginWorkload } from "./workload.ts";
 
 const OPERATIONS_PER_CASE = 6_000;
 
 export const sim: ModuleSim = {
   parameters: PARAMETERS,
   genesis: marginGenesis,
-  startTraffic: startMarginTraffic,
-  createFollower(context) {
+  startWorkload: startMarginWorkload,
+  createTestOracle(context) {
     const { ledger, openLedger, used } = context;
     // The options module cannot run on the model's store. Its own follower has both models.
     if (used.includes("options")) return undefined;
-    if (USERS_OF_STORE.some((name) => used.includes(name))) return createInvariantFollower(context);
-    const follower = new MarginFollower(openLedger, MARGIN_LIMITS);
-    return { follow: (block, result) => follower.follow(ledger, block, result) };
+    if (USERS_OF_STORE.some((name) => used.includes(name))) return createInvariantOracle(context);
+    const testOracle = new MarginTestOracle(openLedger, MARGIN_LIMITS);
+    return { follow: (block, result) => testOracle.follow(ledger, block, result) };
   },
   directory: import.meta.dirname,
   scripts,

@@ -22,7 +22,7 @@ export const SPOT = 3;
 const MAKERS = TRADERS.slice(0, 2);
 
 /** One draw: who acts, in which contract. */
-interface Draw {
+interface Sampler {
   readonly stream: Stream;
   readonly store: Store;
   readonly timeMs: number;
@@ -34,23 +34,23 @@ interface Draw {
   readonly market: number;
 }
 
-type Drawer = (draw: Draw) => readonly Operation[];
+type Drawer = (draw: Sampler) => readonly Operation[];
 
 const call = <Name extends keyof typeof margin.operations>(name: Name, input: Input<Name>) =>
   slotsOf(margin, name, narrowed({ ...input }) as never);
 const onBook = (operation: MarketOperation): readonly Operation[] => [encodeMarketOperation(operation)];
-const unitsOf = ({ stream, contract }: Draw, most: number): bigint =>
+const unitsOf = ({ stream, contract }: Sampler, most: number): bigint =>
   BigInt(Math.floor(Number(contract.pool.unit) * most ** (0.4 + 0.6 * stream.real())));
-const lotsOf = ({ contract }: Draw, grains: bigint): number =>
+const lotsOf = ({ contract }: Sampler, grains: bigint): number =>
   Number(amounts.min(2n ** 31n, grains / (amounts.lotNotionalOf(contract) || 1n))) || 1;
 /** The bound itself, one beyond it, or a part of it. */
-const around = ({ stream }: Draw, bound: bigint): bigint => amounts.max(0n, stream.pick([bound, bound, bound + 1n, bound / 2n]));
-const priceOff = ({ contract }: Draw, share: number): number =>
+const around = ({ stream }: Sampler, bound: bigint): bigint => amounts.max(0n, stream.pick([bound, bound, bound + 1n, bound / 2n]));
+const priceOff = ({ contract }: Sampler, share: number): number =>
   Math.min(2 ** 30 - 1, Math.max(1, Math.round(Number(contract.mark) * (1 + share))));
-const sizeOf = ({ account, contract }: Draw): bigint => (account === undefined ? 0n : amounts.positionOf(account, contract).size);
-const rarely = <Value>({ stream }: Draw, usual: Value, odd: Value): Value => (stream.chance(0.04) ? odd : usual);
+const sizeOf = ({ account, contract }: Sampler): bigint => (account === undefined ? 0n : amounts.positionOf(account, contract).size);
+const rarely = <Value>({ stream }: Sampler, usual: Value, odd: Value): Value => (stream.chance(0.04) ? odd : usual);
 
-function place(draw: Draw): readonly Operation[] {
+function place(draw: Sampler): readonly Operation[] {
   const { stream, account, contract, subaccount, market } = draw;
   const isReduceOnly = stream.chance(0.15);
   const isClosing = sizeOf(draw) !== 0n && stream.chance(isReduceOnly ? 0.9 : 0.3);
@@ -69,7 +69,7 @@ function place(draw: Draw): readonly Operation[] {
 }
 
 /** Offers a part of the position far from the mark. */
-function panic(draw: Draw): readonly Operation[] {
+function panic(draw: Sampler): readonly Operation[] {
   const { stream, subaccount, market } = draw;
   const [side, share] = sizeOf(draw) < 0n ? (["buy", 0.1] as const) : (["sell", -0.1] as const);
   const terms = { price: priceOff(draw, share * stream.real()), size: Number(amounts.abs(sizeOf(draw)) / 4n) + 1 };
@@ -86,7 +86,7 @@ function panic(draw: Draw): readonly Operation[] {
   });
 }
 
-function quote(draw: Draw): readonly Operation[] {
+function quote(draw: Sampler): readonly Operation[] {
   const { stream, subaccount, market } = draw;
   const [skew, spread] = [stream.pick([0, 0, 0, 0, 0.02, 0.2]) * (stream.real() - 0.5), stream.pick([0.002, 0.004, 0.02])];
   const [bidSize, askSize] = [0, 1].map(() => lotsOf(draw, unitsOf(draw, 80_000))) as [number, number];
@@ -95,7 +95,7 @@ function quote(draw: Draw): readonly Operation[] {
   return onBook({ type: "quote", subaccount, market, layer: stream.below(3), ...prices, bidSize, askSize, tillMs, number: 0 });
 }
 
-function deposit(draw: Draw): readonly Operation[] {
+function deposit(draw: Sampler): readonly Operation[] {
   const { stream, account, contract, sender, subaccount } = draw;
   const isMaker = MAKERS.includes(sender) && subaccount !== 1;
   const isRich = account !== undefined && amounts.equityOf(account) > (isMaker ? 300_000n : 1_500n) * account.pool.unit;
@@ -104,13 +104,13 @@ function deposit(draw: Draw): readonly Operation[] {
   return call("deposit", { subaccount, asset: rarely(draw, contract.pool.asset, stream.below(4)), grains: rarely(draw, grains, odd) });
 }
 
-function outflowOf(draw: Draw): bigint {
+function outflowOf(draw: Sampler): bigint {
   const { stream, account, sender, timeMs } = draw;
   if (account === undefined || (MAKERS.includes(sender) && stream.chance(0.8))) return unitsOf(draw, 100);
   return around(draw, stream.chance(0.5) ? amounts.spareOf(account) : withdrawableOf(draw.store, account, timeMs));
 }
 
-function placeTrigger(draw: Draw): readonly Operation[] {
+function placeTrigger(draw: Sampler): readonly Operation[] {
   const { stream, subaccount, market } = draw;
   const isReduceOnly = stream.chance(0.5);
   const side = (isReduceOnly ? sizeOf(draw) < 0n : stream.chance(0.5)) ? "buy" : "sell";
@@ -121,12 +121,12 @@ function placeTrigger(draw: Draw): readonly Operation[] {
   return call("placeTrigger", { subaccount, id: stream.below(6), market, side, kind, isReduceOnly, ...prices, size });
 }
 
-function cancelTrigger({ stream, account, subaccount, market }: Draw): readonly Operation[] {
+function cancelTrigger({ stream, account, subaccount, market }: Sampler): readonly Operation[] {
   const trigger = stream.pick([...(account?.triggers ?? []), { market, id: stream.below(6) }]);
   return call("cancelTrigger", { subaccount, market: trigger.market, id: trigger.id });
 }
 
-function takeOver(draw: Draw): readonly Operation[] {
+function takeOver(draw: Sampler): readonly Operation[] {
   const { stream, store, subaccount } = draw;
   const weak = store.accounts.filter((each) => each.pool === draw.contract.pool && amounts.isBelowMaintenance(each));
   const { id, positions } = stream.pick(weak.length > 0 && stream.chance(0.9) ? weak : store.accounts);
@@ -135,18 +135,18 @@ function takeOver(draw: Draw): readonly Operation[] {
   return call("takeOver", { subaccount, owner: id.owner, target: rarely(draw, id.subaccount, 9), sharePpm: rarely(draw, sharePpm, 0) });
 }
 
-function emptyAndClose({ subaccount, account }: Draw): readonly Operation[] {
+function emptyAndClose({ subaccount, account }: Sampler): readonly Operation[] {
   const grains = account === undefined ? 0n : amounts.max(0n, account.cash);
   return [...call("move", { subaccount, to: subaccount ^ 1, grains }), ...call("closeAccount", { subaccount })];
 }
 
-function appointAgent(draw: Draw): readonly Operation[] {
+function appointAgent(draw: Sampler): readonly Operation[] {
   const { stream, subaccount } = draw;
   const [rights, market] = [stream.pick(["cancel", "trade", "trade"] as const), stream.pick([ALL_MARKETS, ALL_MARKETS, draw.market])];
   return onBook({ type: "agentSet", subaccount, key: AGENT, rights, market, tillMs: 0 });
 }
 
-function termsOf(draw: Draw): Terms {
+function termsOf(draw: Sampler): Terms {
   const { stream } = draw;
   const [makerPpm, rebatePpm] = rarely<readonly [number, number]>(draw, stream.chance(0.5) ? [100, 0] : [0, 200], [100, 100]);
   const initialPpm = rarely(draw, stream.pick([50_000, 100_000, 100_000, 133_333, 500_000]), stream.pick([49_999, 500_001]));
@@ -160,7 +160,7 @@ function termsOf(draw: Draw): Terms {
   };
 }
 
-function openContract(draw: Draw): readonly Operation[] {
+function openContract(draw: Sampler): readonly Operation[] {
   const { stream } = draw;
   const listing = { feed: stream.between(1, 5), asset: rarely(draw, stream.between(1, 2), 3) };
   const steps = {
@@ -171,22 +171,22 @@ function openContract(draw: Draw): readonly Operation[] {
   return call("openContract", { ...listing, ...steps, ...termsOf(draw) });
 }
 
-function marketSet({ stream, market }: Draw): readonly Operation[] {
+function marketSet({ stream, market }: Sampler): readonly Operation[] {
   const state = stream.chance(0.93) ? "open" : stream.pick(["cancelsOnly", "noTakers"] as const);
   return onBook({ type: "marketSet", market, state, ...(stream.chance(0.03) ? { batchMs: stream.pick([1, 5_000]) } : {}) });
 }
 
 /** Leaves some contracts, since every draw needs one. */
-const settle = ({ market, store }: Draw) =>
+const settle = ({ market, store }: Sampler) =>
   call("settleContract", { market: store.contracts.filter(({ status }) => status !== "settling").length > 3 ? market : 0 });
 /** X161: from revision 1 on, some of these two mean the terms of profit. */
-const meansProfit = ({ store, stream }: Draw): boolean => !store.hasAllowance && stream.chance(0.3);
-const profitTerms = ({ stream }: Draw, seconds: readonly number[]) => ({ market: PROFIT_TERMS, capUnits: stream.pick(seconds) });
-const lowerCap = (draw: Draw) =>
+const meansProfit = ({ store, stream }: Sampler): boolean => !store.hasAllowance && stream.chance(0.3);
+const profitTerms = ({ stream }: Sampler, seconds: readonly number[]) => ({ market: PROFIT_TERMS, capUnits: stream.pick(seconds) });
+const lowerCap = (draw: Sampler) =>
   meansProfit(draw)
     ? call("lowerCap", profitTerms(draw, [0, 600, 86_400, 86_400, 604_801]))
     : call("lowerCap", { market: draw.market, capUnits: draw.stream.pick([20_000, 1_500_000, 1_900_000]) });
-const setTerms = (draw: Draw) =>
+const setTerms = (draw: Sampler) =>
   call("setTerms", {
     market: draw.market,
     ...termsOf(draw),
@@ -243,7 +243,7 @@ const OF_VENUE = weighted([
 ]);
 
 /** A transaction of one to four operations, and how many they are. */
-export function randomSending(given: Pick<Draw, "stream" | "store" | "timeMs">): Sending & { readonly count: number } {
+export function randomSending(given: Pick<Sampler, "stream" | "store" | "timeMs">): Sending & { readonly count: number } {
   const { stream } = given;
   const role = stream.real();
 
@@ -272,7 +272,7 @@ const accountOf = ({ accounts }: Store, owner: AccountId, subaccount: number): A
   accounts.find(({ id }) => id.owner === owner && id.subaccount === subaccount);
 
 /** Subaccounts 0 and 1 mostly use the first pool, and 2 the other. */
-function drawOf(given: Pick<Draw, "stream" | "store" | "timeMs">, sender: AccountId, subaccount: number): Draw {
+function drawOf(given: Pick<Sampler, "stream" | "store" | "timeMs">, sender: AccountId, subaccount: number): Sampler {
   const { stream, store, timeMs } = given;
   const account = accountOf(store, sender, subaccount);
   const pool = account?.pool ?? store.pools[subaccount >> 1];

@@ -15,7 +15,7 @@ import { guardianOf } from "../../venue/sim/people.ts";
 import { asVenue } from "../../venue/sim/scripts.ts";
 import { margin } from "../api.ts";
 import { DEFAULT_CONTRACT_FEES } from "../wire/contracts.ts";
-import { FIRST_MARK, opening, UNIT } from "./traffic.ts";
+import { FIRST_MARK, opening, UNIT } from "./workload.ts";
 
 const asset = SECOND_ASSET;
 

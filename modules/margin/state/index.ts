@@ -8,7 +8,7 @@ import { createClearing } from "./clearing.ts";
 import type { MarginContext } from "./context.ts";
 import { fundsOf } from "./funds.ts";
 import { openListed } from "./listing.ts";
-import { createOperations, createUrgency } from "./operations.ts";
+import { createOperations, createPriorityReader } from "./operations.ts";
 import { createQueries } from "./queries.ts";
 import type { MarginService } from "./service.ts";
 import { Store } from "./store.ts";
@@ -35,7 +35,7 @@ export function marginWithLimits(limits: MarginLimits): ModuleState {
     return {
       funds: fundsOf(context),
       operations: createOperations(store),
-      urgent: createUrgency(store),
+      urgent: createPriorityReader(store),
       queries: createQueries(store),
       callbacks: { clearing: createClearing(store) },
       service: { store } satisfies MarginService,

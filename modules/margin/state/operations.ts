@@ -79,7 +79,7 @@ export function createOperations(store: Store): MarginHandlers["operations"] {
 }
 
 /** FE7: an operation holds a key only if it would succeed now, so one that would fail never displaces a real one. */
-export function createUrgency(store: Store): NonNullable<MarginHandlers["urgent"]> {
+export function createPriorityReader(store: Store): NonNullable<MarginHandlers["urgent"]> {
   const inputOf = <K extends Name>(name: K, words: Uint32Array, at: number): Input<K> => {
     store.sync();
     return margin.operations[name].decode(new Uint8Array(words.buffer, words.byteOffset, words.byteLength), 4 * at) as Input<K>;

@@ -15,9 +15,9 @@ function run(scenario) {
   const ledgers = [];
   const observed = (module) => ({
     ...module,
-    createFollower(context) {
+    createTestOracle(context) {
       ledgers.push(context.ledger);
-      return module.createFollower(context);
+      return module.createTestOracle(context);
     },
   });
   const { violation } = runScenario(scenario, { modules: modules.map((each) => (each.name === "margin" ? observed(each) : each)) });

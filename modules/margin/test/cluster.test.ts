@@ -11,15 +11,15 @@ t.test(
     const seen = new Set<string>();
     const watched = modules.map((module) => {
       if (module.name !== "margin") return module;
-      const createFollower = (context) => {
-        const follower = module.createFollower(context);
+      const createTestOracle = (context) => {
+        const testOracle = module.createTestOracle(context);
         const follow = (block, result) => {
           for (const event of eventsOf(result)) seen.add(event.name === "positionClosed" ? event.why : event.name);
-          return follower.follow(block, result);
+          return testOracle.follow(block, result);
         };
         return { follow };
       };
-      return { ...module, createFollower };
+      return { ...module, createTestOracle };
     });
     const { violation } = runScenario(readCorpusScenario("margin_plan_members").scenario, { modules: watched });
     t.equal(violation, undefined);

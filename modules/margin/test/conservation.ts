@@ -4,7 +4,7 @@ import type { TableReader } from "../../../ledger/modules/interface.ts";
 import type { Values } from "../../../types/modules/declaration.ts";
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { margin } from "../api.ts";
-import type { MarginWorld } from "./margin_world.ts";
+import type { MarginFixture } from "./margin_fixture.ts";
 
 export function rowsOf(table: TableReader | undefined): Values[] {
   const rows: Values[] = [];
@@ -18,7 +18,7 @@ export function rowsOf(table: TableReader | undefined): Values[] {
 }
 
 /** What is wrong with the world's state; empty if nothing is. */
-export function violationsOf({ tables, ledger }: MarginWorld): readonly string[] {
+export function violationsOf({ tables, ledger }: MarginFixture): readonly string[] {
   const big = (row: Values | undefined, field: string): bigint => BigInt(row?.[field] as number);
   const keyOf = ({ owner, subaccount }: Values): string => `${owner}/${subaccount}`;
   const [pool] = rowsOf(tables.pools);

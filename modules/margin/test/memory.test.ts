@@ -8,7 +8,7 @@ import { LATEST_RULES } from "../../../types/protocol_rules.ts";
 import { sharesOf } from "../state/losses.ts";
 import { fractionCeil, isProductBelow, mulDivFloor, rateCeil, smallest } from "../state/numbers.ts";
 import { violationsOf } from "./conservation.ts";
-import { BTC, DOLLAR, ETH, idOf, MarginWorld, op, order, type Plan, USD } from "./margin_world.ts";
+import { BTC, DOLLAR, ETH, idOf, MarginFixture, op, order, type Plan, USD } from "./margin_fixture.ts";
 
 const seed = Number(process.env.PROPERTY_SEED ?? 29);
 const check = (property) => fc.check(property, { seed, numRuns: 2_000 }).counterexample;
@@ -45,7 +45,7 @@ t.test("smallest equals a sort, and X46's shares add up without passing any size
  *  runs each block's transactions as a dry run first, which the twins never see. */
 t.test(`X41, MC1, MC4, MC5: the watch list equals a full scan, through rollbacks and restores (seed ${seed})`, async (t) => {
   const names = Array.from({ length: 24 }, (_, index) => `trader ${index}`);
-  const world = new MarginWorld({ traders: names, fees: { takerPpm: 450, rebatePpm: 50 }, limits: { forcedMax: 3, callsMax: 2 } });
+  const fixture = new MarginFixture({ traders: names, fees: { takerPpm: 450, rebatePpm: 50 }, limits: { forcedMax: 3, callsMax: 2 } });
   let word = seed;
   const below = (end: number) => {
     word = (Math.imul(word, 1_664_525) + 1_013_904_223) >>> 0;
@@ -55,18 +55,21 @@ t.test(`X41, MC1, MC4, MC5: the watch list equals a full scan, through rollbacks
     { type: "subaccountOpen", subaccount: 1 },
     { type: "deposit", subaccount: 1, asset: USD, grains: 10 ** 10 },
   ] as const;
-  for (const name of names) world.open(name, name === names[0] || name === names[1] ? 50_000 : 400).must([name, ...spot]);
-  world.must([names[0], op("setBackstop", { grains: 8_000 * DOLLAR })], ["erin", op("giveToFund", { market: BTC, grains: 200 * DOLLAR })]);
+  for (const name of names) fixture.open(name, name === names[0] || name === names[1] ? 50_000 : 400).must([name, ...spot]);
+  fixture.must(
+    [names[0], op("setBackstop", { grains: 8_000 * DOLLAR })],
+    ["erin", op("giveToFund", { market: BTC, grains: 200 * DOLLAR })],
+  );
   const operationOf = (): Plan[1] => {
     const market = [BTC, ETH][below(2)];
     const side = below(2) === 0 ? "buy" : "sell";
-    const price = world.prices[market] - 60 + below(120);
+    const price = fixture.prices[market] - 60 + below(120);
     const rare = [
       () => op("deposit", { asset: USD, grains: below(400) * DOLLAR }),
       () => op("withdraw", { grains: below(300) * DOLLAR }),
       () =>
         op("takeOver", {
-          owner: world.query("takeovers", { count: 1 }).accounts[0]?.owner ?? idOf("erin"),
+          owner: fixture.query("takeovers", { count: 1 }).accounts[0]?.owner ?? idOf("erin"),
           target: 0,
           sharePpm: 1_000_000,
         }),
@@ -88,17 +91,17 @@ t.test(`X41, MC1, MC4, MC5: the watch list equals a full scan, through rollbacks
   };
   const seen = new Set<string>();
   for (let second = 0; second < 40; second++) {
-    world.twins.length = 0;
-    world.addTwin();
+    fixture.twins.length = 0;
+    fixture.addTwin();
     const plans = names.filter(() => below(2) === 0).map((name): Plan => [name, operationOf(), operationOf()]);
-    const transactions = plans.map((plan) => world.ledger.parse(world.bytesOf(plan)).transaction);
-    const context = { height: Height.next(world.ledger.height), timeMs: TimestampMs.of(world.timeMs), rules: LATEST_RULES };
-    world.ledger.query("dryRun", { ...context, payee: idOf("venue"), groups: [{ transactions, isAllOrNone: false }] });
+    const transactions = plans.map((plan) => fixture.ledger.parse(fixture.bytesOf(plan)).transaction);
+    const context = { height: Height.next(fixture.ledger.height), timeMs: TimestampMs.of(fixture.timeMs), rules: LATEST_RULES };
+    fixture.ledger.query("dryRun", { ...context, payee: idOf("venue"), groups: [{ transactions, isAllOrNone: false }] });
     // The last seconds are a crash.
     const moveOf = () => (second >= 34 ? -0.09 : (below(2_001) - 1_000) / (below(2) === 0 ? 11_000 : 100_000));
-    const stepOf = (market: number) => Math.round(world.prices[market] * (1 + moveOf()));
-    for (const { name, why } of world.second({ [BTC]: stepOf(BTC), [ETH]: stepOf(ETH) }, plans).events) seen.add(`${why ?? name}`);
-    const violations = violationsOf(world);
+    const stepOf = (market: number) => Math.round(fixture.prices[market] * (1 + moveOf()));
+    for (const { name, why } of fixture.second({ [BTC]: stepOf(BTC), [ETH]: stepOf(ETH) }, plans).events) seen.add(`${why ?? name}`);
+    const violations = violationsOf(fixture);
     if (violations.length > 0) t.fail(`second ${second}: ${violations}`);
   }
   const expected = ["called", "toppedUp", "liquidating", "takeover", "bankrupt", "deleveraged", "fired"];
@@ -107,7 +110,7 @@ t.test(`X41, MC1, MC4, MC5: the watch list equals a full scan, through rollbacks
     [],
   );
   t.same(
-    world.query("contracts", {}).contracts.map(({ isHalted }) => isHalted),
+    fixture.query("contracts", {}).contracts.map(({ isHalted }) => isHalted),
     [false, false],
   );
 });

@@ -2,7 +2,7 @@
 
 import type { MarketInfo } from "../../../client/catalog.ts";
 import { priceText, sizeText } from "../../../client/dashboard/units.ts";
-import type { Level, ShownBook } from "./answers.ts";
+import type { Level, ShownBook } from "./responses.ts";
 
 interface Depth extends Level {
   /** The size at this price and all better ones. */

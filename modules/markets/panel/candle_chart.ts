@@ -14,7 +14,7 @@ import {
 import type { Band } from "../../../client/dashboard/feed/testnet.ts";
 import { colour } from "../../../client/dashboard/look/scheme.ts";
 import { paintBands } from "../../../client/dashboard/overview/paint_bands.ts";
-import type { Candle } from "./answers.ts";
+import type { Candle } from "./responses.ts";
 
 export interface CandleChartOptions {
   readonly priceText: (ticks: number) => string;

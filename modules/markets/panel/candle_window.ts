@@ -1,6 +1,6 @@
 /** The candles that the chart holds. The page loads them once and then polls only for the newest. */
 
-import type { Candle } from "./answers.ts";
+import type { Candle } from "./responses.ts";
 
 export const SPANS_MS = { "1s": 1_000, "1m": 60_000, "1h": 3_600_000, "1d": 86_400_000 } as const;
 export type Span = keyof typeof SPANS_MS;

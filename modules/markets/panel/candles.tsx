@@ -7,9 +7,9 @@ import { after, whileSeen } from "../../../client/dashboard/attention.ts";
 import type { Band } from "../../../client/dashboard/feed/testnet.ts";
 import { useScheme } from "../../../client/dashboard/look/scheme.ts";
 import { priceText, sizeText } from "../../../client/dashboard/units.ts";
-import { type Candle, candlesOf } from "./answers.ts";
 import { type CandleChart, createCandleChart } from "./candle_chart.ts";
 import { countToAsk, mergeCandles, type Span } from "./candle_window.ts";
+import { type Candle, candlesOf } from "./responses.ts";
 
 const EVERY_MS = 1_000;
 const ZOOM = 1.5;

@@ -4,17 +4,17 @@ import { useState } from "preact/hooks";
 import { type Catalog, formatPrice, type MarketInfo } from "../../../client/catalog.ts";
 import { Nothing } from "../../../client/dashboard/explorer/facts.tsx";
 import { MARKET_STATE_WORDS } from "../../../client/dashboard/explorer/market_wording.ts";
-import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
+import { useResponse } from "../../../client/dashboard/explorer/use_response.ts";
 import type { Feed } from "../../../client/dashboard/feed/feed.ts";
 import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
 import { useStore } from "../../../client/dashboard/store.ts";
 import { priceText, sizeText } from "../../../client/dashboard/units.ts";
 import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
 import { numberText } from "../../../client/dashboard/words.ts";
-import { bookOf, type Ticker, tickerOf } from "./answers.ts";
 import { Book } from "./book.tsx";
 import { Candles } from "./candles.tsx";
 import type { Draft } from "./order_words.ts";
+import { bookOf, type Ticker, tickerOf } from "./responses.ts";
 import { Tape } from "./tape.tsx";
 import { Trade } from "./trade.tsx";
 
@@ -54,7 +54,7 @@ interface MarketProps {
 
 function Market({ feed, node, catalog, market }: MarketProps & { readonly feed: Feed }) {
   const { bands, verdict, nodes } = useStore(feed.state);
-  const book = useAnswer(`${node}/v1/markets/${market.market}/book?depth=${DEPTH}`, bookOf, BOOK_EVERY_MS) ?? undefined;
+  const book = useResponse(`${node}/v1/markets/${market.market}/book?depth=${DEPTH}`, bookOf, BOOK_EVERY_MS) ?? undefined;
   const [draft, setDraft] = useState<Draft>({ side: "buy", mode: "market", size: "", price: "" });
   const edit = (change: Partial<Draft>): void => setDraft((known) => ({ ...known, ...change }));
   const choosePrice = (ticks: number): void => {
@@ -81,7 +81,7 @@ function Market({ feed, node, catalog, market }: MarketProps & { readonly feed: 
 
 function Head({ node, catalog, market }: MarketProps) {
   const markets = spotMarketsOf(catalog);
-  const ticker = useAnswer(`${node}/v1/markets/${market.market}/ticker`, tickerOf, TICKER_EVERY_MS);
+  const ticker = useResponse(`${node}/v1/markets/${market.market}/ticker`, tickerOf, TICKER_EVERY_MS);
   const price = (ticks: number | null | undefined): string => (typeof ticks === "number" ? priceText(market, ticks) : "–");
   const figures = [
     ["24h change", changeText(market, ticker), ["sell", "", "buy"][Math.sign(ticker?.change ?? 0) + 1]],

@@ -7,7 +7,7 @@ import { type OrderPreview, type PreviewedOrder, previewOrder } from "../../../c
 import { InputError } from "../../../client/units.ts";
 import type { OrderMode } from "../../../types/markets/market_operation.ts";
 import type { Side } from "../../../types/markets/markets.ts";
-import type { Outcome } from "./answers.ts";
+import type { Outcome } from "./responses.ts";
 
 /** What the user has entered in the form. A market order ignores `price`. */
 export interface Draft {

@@ -1,10 +1,10 @@
 /** What a trader holds, has open and has traded. Holdings and trades are shown with their proofs. */
 
-import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
+import { useResponse } from "../../../client/dashboard/explorer/use_response.ts";
 import { asShown, Seal } from "../../../client/dashboard/proof/seal.tsx";
 import type { Units } from "../../../client/dashboard/units.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import { type Fill, fillsOf, type Held } from "./answers.ts";
+import { type Fill, fillsOf, type Held } from "./responses.ts";
 import { useFillProof, useHoldingsProof } from "./tasks.ts";
 
 const EVERY_MS = 1_000;
@@ -27,7 +27,7 @@ export function Own({
   cancel,
 }: OwnProps & { readonly held: Held | null | undefined; readonly cancel: (order: Order) => void }) {
   const holdings = useHoldingsProof(node, owner);
-  const page = useAnswer(`${node}/v1/accounts/${owner}/fills?count=${FILLS_SHOWN}`, fillsOf, EVERY_MS);
+  const page = useResponse(`${node}/v1/accounts/${owner}/fills?count=${FILLS_SHOWN}`, fillsOf, EVERY_MS);
   const orderText = ({ market, side, size, price }: Order): string =>
     `${side === "buy" ? "Buy" : "Sell"} ${units.marketOf(market).sizeText(size)} at ${units.marketOf(market).priceText(price)}`;
   return (

@@ -6,7 +6,7 @@ import { ask } from "../../../client/dashboard/ask.ts";
 import { after, whileSeen } from "../../../client/dashboard/attention.ts";
 import { priceText, sizeText } from "../../../client/dashboard/units.ts";
 import { clockText } from "../../../client/dashboard/words.ts";
-import { type Fill, fillsOf } from "./answers.ts";
+import { type Fill, fillsOf } from "./responses.ts";
 
 const EVERY_MS = 700;
 const SHOWN = 10;

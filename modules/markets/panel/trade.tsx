@@ -3,18 +3,18 @@
 import { useEffect, useState } from "preact/hooks";
 import { type Catalog, type MarketInfo, parseGrains, type TradedAsset } from "../../../client/catalog.ts";
 import { ask } from "../../../client/dashboard/ask.ts";
-import { accountOf } from "../../../client/dashboard/explorer/answers.ts";
-import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
+import { accountOf } from "../../../client/dashboard/explorer/responses.ts";
+import { useResponse } from "../../../client/dashboard/explorer/use_response.ts";
 import { useStore } from "../../../client/dashboard/store.ts";
 import { unitsOf } from "../../../client/dashboard/units.ts";
 import { capitalized, shortHash } from "../../../client/dashboard/words.ts";
 import { InputError } from "../../../client/units.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import { heldOf, outcomeOf, type ShownBook } from "./answers.ts";
 import { FirstDeposit } from "./first_deposit.tsx";
 import { OrderForm } from "./order_form.tsx";
 import { type Draft, estimateOf, outcomeText } from "./order_words.ts";
 import { Own } from "./own.tsx";
+import { heldOf, outcomeOf, type ShownBook } from "./responses.ts";
 import { type Act, act, type Done } from "./tasks.ts";
 import { borrowTrader, forgetTrader, restoreTrader, type Trader, trader } from "./trader.ts";
 
@@ -66,10 +66,10 @@ export function Trade({ node, catalog, market, book, draft, edit, testnetId }: T
   const who = useStore(trader);
   useEffect(() => (testnetId === undefined ? undefined : restoreTrader(testnetId)), [testnetId]);
   const subaccount = who && `${node}/v1/accounts/${who.account}/subaccounts/0`;
-  const held = useAnswer(subaccount, heldOf, EVERY_MS);
+  const held = useResponse(subaccount, heldOf, EVERY_MS);
   const [ordering, funding] = [useActivity(), useActivity()];
   const orderId = ordering.done?.orderId;
-  const outcome = useAnswer(subaccount && orderId !== undefined ? `${subaccount}/orders/${orderId}` : undefined, outcomeOf, EVERY_MS);
+  const outcome = useResponse(subaccount && orderId !== undefined ? `${subaccount}/orders/${orderId}` : undefined, outcomeOf, EVERY_MS);
   const estimate = estimateOf(market, draft, { book, holding: held?.holdings.find(({ asset }) => asset === market.quote.asset) });
   const place = (): void => {
     if (who === undefined || estimate.order === undefined) return;

@@ -14,7 +14,7 @@ import type { Act, Done } from "./tasks.ts";
 /** By the name of a result code. */
 export type Advice = Readonly<Record<string, string>>;
 
-const ADVICE: Advice = {
+const HINTS: Advice = {
   freeTooLow: "Deposit more, or cancel an order.",
   subaccountExists: "The node was behind; send it again.",
   subaccountNotFound: "Deposit first.",
@@ -60,6 +60,6 @@ export function describe(result: TradeResult, own: Advice = {}): Done {
   const { height, code, codeName, operationCodes, operationCodeNames } = result.status;
   if (code === 0) return { isDone: true, text: `Accepted in block ${height}.` };
   const operations = operationCodes.map((each, position) => ({ code: each, codeName: operationCodeNames[position] }));
-  const advice = new Map(Object.entries({ ...ADVICE, ...own })).get(operations.find(isCause)?.codeName ?? "") ?? result.status.advice;
+  const advice = new Map(Object.entries({ ...HINTS, ...own })).get(operations.find(isCause)?.codeName ?? "") ?? result.status.advice;
   return failed(`${resultText({ code, codeName, operations })}. ${advice ?? ""}`.trimEnd());
 }

@@ -5,7 +5,7 @@
 import type { LedgerModel } from "../../../simulator/workload/ledger_model.ts";
 import { MARKETS_ACCOUNT } from "../../../types/markets/markets.ts";
 import type { MarketsModel } from "./model.ts";
-import { assetPaid } from "./model_money.ts";
+import { assetPaid } from "./model_funds.ts";
 import { greatest, isInAuction } from "./model_prices.ts";
 
 /** Describes the first violated invariant. */

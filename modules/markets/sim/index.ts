@@ -3,11 +3,11 @@
 import type { ModuleSim, SimulatedModule } from "../../../simulator/module_sim.ts";
 import type { MutationCase } from "../../../simulator/mutants/protocol.ts";
 import { compareMarkets, versionsOfSeed } from "./comparison.ts";
-import { floodGenesis, startFloodTraffic } from "./flood_traffic.ts";
+import { floodGenesis, startFloodWorkload } from "./flood_workload.ts";
 import { MarketsModuleModel } from "./module_model.ts";
 import { createReceiptRules } from "./receipt_rules.ts";
 import { legacyOperations, scripts } from "./scripts.ts";
-import { startMarketTraffic, tradersGenesis, upgradeOf } from "./traffic.ts";
+import { startMarketWorkload, tradersGenesis, upgradeOf } from "./workload.ts";
 
 const OPERATIONS_PER_CASE = 2_000;
 
@@ -16,7 +16,7 @@ export const sim: ModuleSim = {
   createModel: (context) => context.genesis.markets && new MarketsModuleModel(context.genesis.markets, context),
   createReceiptRules,
   upgradeOf,
-  startTraffic: (context) => (context.scenario.markets?.flood === true ? startFloodTraffic : startMarketTraffic)(context),
+  startWorkload: (context) => (context.scenario.markets?.flood === true ? startFloodWorkload : startMarketWorkload)(context),
   directory: import.meta.dirname,
   legacyOperations,
   scripts,

@@ -12,7 +12,7 @@ import { ModelOrderOperations } from "./model_orders.ts";
 import { isInAuction, NO_MINUTES } from "./model_prices.ts";
 import type { Acting, MarketsLedger } from "./model_validation.ts";
 
-const MONEY_END = 2n ** 52n;
+const FUNDS_END = 2n ** 52n;
 const NUMBERS_END = 2n ** 53n;
 const ZERO = "0".repeat(64);
 
@@ -44,7 +44,7 @@ export class ModelMarketOperations extends ModelOrderOperations {
     const { name } = fields;
     if (name === "subaccountOpen") return this.#openSubaccount(fields);
     if (name === "subaccountClose") return this.#closeSubaccount(fields);
-    if (name === "deposit" || name === "withdraw") return this.#moveMoney(fields);
+    if (name === "deposit" || name === "withdraw") return this.#moveFunds(fields);
     if (name === "agentSet") return this.#setAgent(fields);
     if (name === "agentServe") return this.#serve(fields);
     if (name === "place") return this.place(fields);
@@ -97,10 +97,10 @@ export class ModelMarketOperations extends ModelOrderOperations {
     const { name, owner, number, slot } = subaccount;
     const model = this.model;
     const holdings = model.holdings.all().filter((each) => each.subaccount === name);
-    const hasMoney = holdings.some(({ free, reserved }) => free + reserved > 0n);
+    const hasFunds = holdings.some(({ free, reserved }) => free + reserved > 0n);
     const hasAgents = model.agents.all().some((agent) => agent.subaccount === name && agent.rights !== "none");
     const isVenues = name === `${model.parameters.venue}/0`;
-    this.failIf(hasMoney || hasAgents || isVenues || model.ordersOf(name).length > 0, CODES.subaccountNotEmpty);
+    this.failIf(hasFunds || hasAgents || isVenues || model.ordersOf(name).length > 0, CODES.subaccountNotEmpty);
     if (!this.isFine) return;
     for (const holding of holdings) {
       model.holdings.set(`${name}/${holding.asset}`, undefined);
@@ -118,7 +118,7 @@ export class ModelMarketOperations extends ModelOrderOperations {
     if (accountDeposit > 0n) this.#ledger.move({ payer: STORAGE_DEPOSIT_ACCOUNT, payee: owner, asset: feeAsset }, accountDeposit);
   }
 
-  #moveMoney(fields: ModelFields): void {
+  #moveFunds(fields: ModelFields): void {
     const { sender } = this.acting;
     const number = Number(fields.value("asset"));
     const grains = fields.value("grains");
@@ -137,7 +137,7 @@ export class ModelMarketOperations extends ModelOrderOperations {
       : { payer: MARKETS_ACCOUNT, payee: sender, asset: number };
     if (isDeposit) {
       this.failIf(!canPay, CODES.fundsTooLow);
-      this.failIf(asset.held + grains >= MONEY_END, CODES.marketsHoldTooMuch);
+      this.failIf(asset.held + grains >= FUNDS_END, CODES.marketsHoldTooMuch);
       const hasHolding = this.model.holdings.get(`${subaccount.name}/${number}`) !== undefined;
       this.failIf(!hasHolding && this.model.slots.holdings.taken >= this.model.limits.holdingsMax, CODES.noRoom);
     } else this.failIf(this.model.money.holding(subaccount.name, number).free < grains, CODES.freeTooLow);
@@ -192,7 +192,7 @@ export class ModelMarketOperations extends ModelOrderOperations {
     const [number, digits, unit] = [fields.value("asset"), fields.value("digits"), fields.value("unit")];
     const { assets, parameters } = this.model;
     const highest = BigInt(parameters.feeLevels.at(-1)?.fromUnits ?? 0);
-    this.failIf(digits > 38n || unit * (highest > 1n ? highest : 1n) >= MONEY_END, CODES.termsOutOfRange);
+    this.failIf(digits > 38n || unit * (highest > 1n ? highest : 1n) >= FUNDS_END, CODES.termsOutOfRange);
     this.#validateVenue();
     this.failIf(!this.#ledger.hasAsset(Number(number)), CODES.assetNotRegistered);
     this.failIf(assets.get(String(number)) !== undefined, CODES.assetAdmitted);
@@ -222,7 +222,7 @@ export class ModelMarketOperations extends ModelOrderOperations {
       number,
       number,
     ];
-    const isInRange = [lot, tickValue].every((each) => each > 0n && each < MONEY_END);
+    const isInRange = [lot, tickValue].every((each) => each > 0n && each < FUNDS_END);
     this.failIf(
       [lot, tickValue].some((each) => each >= NUMBERS_END),
       CODES.integerTooLarge,

@@ -4,13 +4,13 @@
 import { MARKET_CODES as CODES } from "../../../types/markets/codes.ts";
 import { ALL_MARKETS, ORDER_ID_MAX, quoteOrderId, type Side } from "../../../types/markets/markets.ts";
 import type { ModelFields } from "./model_fields.ts";
+import { assetPaid } from "./model_funds.ts";
 import { isWhole } from "./model_marks.ts";
-import { assetPaid } from "./model_money.ts";
 import { countedPrice, cut, greatest, isInAuction, least } from "./model_prices.ts";
 import type { ModelMarket, ModelOrder, ModelSubaccount } from "./model_records.ts";
 import { ModelValidation } from "./model_validation.ts";
 
-const MONEY_END = 2n ** 52n;
+const FUNDS_END = 2n ** 52n;
 const PRICES_END = 2n ** 30n;
 const NUMBERS_END = 2n ** 53n;
 const LAYERS = 16n;
@@ -57,7 +57,7 @@ export class ModelOrderOperations extends ModelValidation {
   /** X2, X54 */
   #validateUpperBounds(orders: readonly Terms[], market: ModelMarket, { orderUnitsMax }: ModelSubaccount): void {
     const { model } = this;
-    for (const order of orders) this.failIf(model.money.reserveOf(order, market) >= MONEY_END, CODES.orderTooLarge);
+    for (const order of orders) this.failIf(model.money.reserveOf(order, market) >= FUNDS_END, CODES.orderTooLarge);
     if (orderUnitsMax === 0n) return;
     for (const { side, price, size } of orders) {
       const worth = (side === "buy" ? price : greatest(price, model.pricesIn(market).bid)) * size * market.tickValue;

@@ -4,7 +4,7 @@ import { assert } from "../../../types/assert.ts";
 import type { GoneReason, MarketEvent } from "../../../types/markets/market_event.ts";
 import { ALL_MARKETS, type MarketParameters } from "../../../types/markets/markets.ts";
 import { changesOf } from "../../../types/revisions.ts";
-import { ModelMoney } from "./model_money.ts";
+import { ModelFunds } from "./model_funds.ts";
 import { type BestPrices, type Prices, pricesOf } from "./model_prices.ts";
 import type {
   ModelAgent,
@@ -34,7 +34,7 @@ export class ModelState {
   /** The former owner of each closed subaccount, by slot. */
   readonly closed: ModelRows<Pick<ModelSubaccount, "owner" | "number">>;
   readonly orders: ModelRows<ModelOrder>;
-  readonly money: ModelMoney;
+  readonly money: ModelFunds;
   readonly slots: Readonly<Record<"subaccounts" | "holdings" | "orders" | "agents", ModelSlots>>;
   /** Orders that ended before matching, by slot. Their events come after the transactions, which may still be rolled back. */
   protected readonly ended: ModelRows<{ readonly order: ModelOrder; readonly why: GoneReason }>;
@@ -78,7 +78,7 @@ export class ModelState {
     const newSlots = (): ModelSlots => new ModelSlots(onUndo);
     this.slots = { subaccounts: newSlots(), holdings: newSlots(), orders: newSlots(), agents: newSlots() };
     const { holdings, subaccounts, slots } = this;
-    this.money = new ModelMoney({ holdings, subaccounts, holdingSlots: slots.holdings }, parameters.feeLevels);
+    this.money = new ModelFunds({ holdings, subaccounts, holdingSlots: slots.holdings }, parameters.feeLevels);
     this.openSubaccount(parameters.venue, 0);
   }
 

@@ -3,7 +3,7 @@
 
 import type { GoneReason } from "../../../types/markets/market_event.ts";
 import type { Side } from "../../../types/markets/markets.ts";
-import { feeOf } from "./model_money.ts";
+import { feeOf } from "./model_funds.ts";
 import { least, type Prices, withTrade } from "./model_prices.ts";
 import type { ModelMarket, ModelOrder } from "./model_records.ts";
 import { isMeant, type ModelState } from "./model_state.ts";

@@ -76,7 +76,7 @@ const MAKERS: readonly (readonly [weight: number, make: Maker])[] = [
   [2, cancelAll],
   [0.6, orderLimitSet],
   [1, cancelAfter],
-  [3, moveMoney],
+  [3, moveFunds],
   [1, agentSet],
   [0.6, agentServe],
   [0.5, ({ stream }) => ({ type: stream.chance(0.7) ? "subaccountOpen" : "subaccountClose", subaccount: stream.below(SUBACCOUNTS + 1) })],
@@ -275,7 +275,7 @@ function agentServe({ stream, people }: RandomTraders): MarketOperation {
   };
 }
 
-function moveMoney(traders: RandomTraders): MarketOperation {
+function moveFunds(traders: RandomTraders): MarketOperation {
   const { stream, assets } = traders;
   const subaccount = stream.below(SUBACCOUNTS + (stream.chance(0.02) ? 3 : 0));
   const grains = stream.chance(0.1) ? stream.pick([0, 2 ** 52, 2 ** 53 - 1]) : stream.between(1, 2_000_000);

@@ -121,7 +121,7 @@ export class AccountExecutor {
   /** Returns the new subaccount's slot. */
   #add(): number {
     const slot = this.#party.addOwn();
-    this.#state.noteOpening(slot, this.#height);
+    this.#state.noteDecryption(slot, this.#height);
     return slot;
   }
 
@@ -132,7 +132,7 @@ export class AccountExecutor {
     if (!this.#state.marks.settle(slot)) return CODES.cancelTooCostly;
     const isUsed = slot === venueSubaccount || orders.lists.countOf(slot) !== 0 || subaccounts.get(slot, SUBACCOUNT.agents) !== 0;
     if (isUsed || subaccounts.get(slot, SUBACCOUNT.claimedBy) !== 0) return CODES.subaccountNotEmpty;
-    if (this.#state.others?.hasMoneyOf(slot) === true) return CODES.subaccountNotEmpty;
+    if (this.#state.others?.hasFundsOf(slot) === true) return CODES.subaccountNotEmpty;
     for (let holding = holdings.firstOf(slot); holding !== 0; holding = holdings.next(holding)) {
       if (holdings.free(holding) !== 0) return CODES.subaccountNotEmpty;
     }

@@ -16,8 +16,8 @@ import { FIELD, MARKET, MARKET_ASSET } from "./market_layout.ts";
 import type { MarketsState, OtherShards } from "./markets_state.ts";
 import { OrderExecutor } from "./order_executor.ts";
 import { MarketParty } from "./party.ts";
+import { PRIORITY_KINDS, PriorityCancels } from "./priority_cancels.ts";
 import { admitRouted, type RoutingParts } from "./routed_orders.ts";
-import { URGENT_KINDS, UrgentCancels } from "./urgent_cancels.ts";
 import { VenueExecutor } from "./venue_executor.ts";
 
 /** The words that a kind uses. Of the word `byte`, it uses only the first byte. */
@@ -108,9 +108,9 @@ export class MarketExecutor implements OperationHandler {
     this.#state = state;
     this.#parameters = parameters;
     this.#words = reader.words;
-    const cancels = new UrgentCancels(state, reader);
+    const cancels = new PriorityCancels(state, reader);
     this.urgent = {
-      kinds: URGENT_KINDS,
+      kinds: PRIORITY_KINDS,
       of: (kind, at) => (hasReservedBits(reader.words, at, kind, state.version) ? undefined : cancels.of(kind, at, ledger.meta.timeMs)),
     };
     this.#party = new MarketParty(state, reader.words);

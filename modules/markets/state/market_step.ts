@@ -227,19 +227,19 @@ export class MarketStep {
   verdictInTrial(pair: Pair, { size, trial }: { readonly size: number; readonly trial: number }): number {
     this.#trade.size = size;
     this.#setSpotFees(pair);
-    return this.#verdictOf(pair, trial);
+    return this.#resultOf(pair, trial);
   }
 
   #isAllowed(pair: Pair): boolean {
-    const verdict = this.#verdictOf(pair, 0);
-    this.#trade.isUnrewarded = verdict === VERDICT.unrewarded;
-    if (verdict <= VERDICT.unrewarded) return true;
+    const result = this.#resultOf(pair, 0);
+    this.#trade.isUnrewarded = result === VERDICT.unrewarded;
+    if (result <= VERDICT.unrewarded) return true;
     assert(!this.listener.fill.isFirm, "X120: a firm fill is not refused");
-    this.cancel(verdict === VERDICT.refuseBuyer ? pair.buyer : pair.seller, this.listener.refusal);
+    this.cancel(result === VERDICT.refuseBuyer ? pair.buyer : pair.seller, this.listener.refusal);
     return false;
   }
 
-  #verdictOf({ buyer, seller, price, taker }: Pair, trial: number): number {
+  #resultOf({ buyer, seller, price, taker }: Pair, trial: number): number {
     const trade = this.#trade;
     trade.price = price;
     trade.taker = TAKERS[taker];

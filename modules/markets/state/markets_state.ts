@@ -47,7 +47,7 @@ export interface OtherShards {
   /** Passes on the state and the auctions of a market on another shard. */
   noteMarket(market: number): void;
   /** Whether a subaccount has money on another shard, or on its way to any. */
-  hasMoneyOf(subaccount: number): boolean;
+  hasFundsOf(subaccount: number): boolean;
   /** MK20: whether a cancel would end an order on another shard. Only between blocks. */
   wouldCancel(subaccount: number, at: number, looksMax: number): boolean;
 }
@@ -171,11 +171,11 @@ export class MarketsState {
   openVenue(height = 0): void {
     const key = new Uint32Array(SUBACCOUNT.keyWords);
     key.set(idWords(this.parameters.venue));
-    this.noteOpening(this.subaccounts.add(key), height);
+    this.noteDecryption(this.subaccounts.add(key), height);
   }
 
   /** X78: events from this height on mean this subaccount by its slot. No event has the height 0, which stands for "unknown". */
-  noteOpening(subaccount: number, height: number): void {
+  noteDecryption(subaccount: number, height: number): void {
     if (this.version > 1) this.subaccounts.setInteger(subaccount, SUBACCOUNT.fromHeight, Math.max(1, height));
   }
 

@@ -178,7 +178,7 @@ export class ModuleService implements MarketsService {
     const found = this.subaccountOf(moduleAccountOf(this.#id), number);
     if (found !== 0 || subaccounts.count >= limits.subaccountsMax) return found;
     const slot = subaccounts.add(this.#key);
-    this.#state.noteOpening(slot, this.#parts.declared.block.height);
+    this.#state.noteDecryption(slot, this.#parts.declared.block.height);
     subaccounts.set(slot, SUBACCOUNT.claimedBy, this.#id);
     return slot;
   }
@@ -346,7 +346,7 @@ export class ModuleService implements MarketsService {
     this.#beforeWrite(1);
     const { subaccounts, orders } = this.#state;
     if (!this.#isOpen(subaccount) || subaccounts.get(subaccount, SUBACCOUNT.claimedBy) !== from) return false;
-    if (to !== 0 && this.#state.others?.hasMoneyOf(subaccount) === true) return false;
+    if (to !== 0 && this.#state.others?.hasFundsOf(subaccount) === true) return false;
     if (!this.settleCancels(subaccount) || orders.lists.countOf(subaccount) !== 0) return false;
     subaccounts.set(subaccount, SUBACCOUNT.claimedBy, to);
     return true;

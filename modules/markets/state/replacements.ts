@@ -53,15 +53,15 @@ export function passOnRest(
     if (isSell ? price < reference : price > reference)
       list.push({ order, price, size, side: 2 * records.get(order, ORDER.subaccount) + Number(isSell) });
   };
-  const [olds, news]: [Ranked[], Ranked[]] = [[], []];
+  const [olds, update]: [Ranked[], Ranked[]] = [[], []];
   const { items, count } = replaced;
   for (let at = 0; at < count; at += 3) add(olds, items[at] as number, items[at + 1] as number, items[at + 2] as number);
   if (olds.length === 0) return;
   for (const order of entering.items.subarray(0, entering.count))
-    add(news, order, records.get(order, ORDER.price), records.get(order, ORDER.size));
+    add(update, order, records.get(order, ORDER.price), records.get(order, ORDER.size));
   olds.sort(bestFirst);
   let next = 0;
-  for (const { order, side } of news.sort(bestFirst)) {
+  for (const { order, side } of update.sort(bestFirst)) {
     while ((olds[next]?.side ?? side) < side) next++;
     if (olds[next]?.side === side) inherit(records, order, olds[next++] as Ranked);
   }

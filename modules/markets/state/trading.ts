@@ -221,9 +221,9 @@ export class MarketTrading {
         if (this.#whyNoTrade(order, resting) === undefined) {
           const [buyer, seller] = isSell ? [resting, order] : [order, resting];
           const size = Math.min(missing, step.sizeOf(resting));
-          const verdict = step.verdictInTrial({ buyer, seller, price, taker: isSell ? "sell" : "buy" }, { size, trial });
-          if (verdict > VERDICT.unrewarded)
-            return isSell === (verdict === VERDICT.refuseSeller) ? step.listener.refusal : GONE_REASONS.unfilled;
+          const result = step.verdictInTrial({ buyer, seller, price, taker: isSell ? "sell" : "buy" }, { size, trial });
+          if (result > VERDICT.unrewarded)
+            return isSell === (result === VERDICT.refuseSeller) ? step.listener.refusal : GONE_REASONS.unfilled;
           missing -= size;
           if (missing === 0) return undefined;
         }

@@ -1,7 +1,7 @@
 /** X19: one row for each result code of the markets, with the smallest set-up that produces it. Whatever has another code than ok leaves the state as it was. */
 
 import t from "tap";
-import { ALICE, account, BOB, CAROL, FEE_ASSET, ISSUER, operation } from "../../../test/ledger/ledger_world.ts";
+import { ALICE, account, BOB, CAROL, FEE_ASSET, ISSUER, operation } from "../../../test/ledger/ledger_fixture.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { MARKET_CODE_DESCRIPTIONS, MARKET_CODES, type MarketCodeName } from "../../../types/markets/codes.ts";
 import type { MarketOperation } from "../../../types/markets/market_operation.ts";
@@ -16,14 +16,14 @@ import {
   GRAINS,
   linked,
   MARKET,
-  MarketWorld,
+  MarketFixture,
   order,
   type Plan,
   quote,
   rests,
   takes,
   VENUE,
-} from "./market_world.ts";
+} from "./market_fixture.ts";
 
 interface Row {
   readonly code: MarketCodeName;
@@ -194,9 +194,9 @@ t.test("X19: every code of the markets has a row, and a meaning", async (t) => {
 
 t.test("X19: codes: each comes about as its row says", async (t) => {
   for (const { code, when, before = [], sender = ALICE, operations, limits = {} } of ROWS) {
-    const world = new MarketWorld({ limits }).open();
-    for (const plan of before) world.mustRun({ open: [plan] });
-    const { codes } = world.run({ open: [[sender, ...operations]] });
+    const fixture = new MarketFixture({ limits }).open();
+    for (const plan of before) fixture.mustRun({ open: [plan] });
+    const { codes } = fixture.run({ open: [[sender, ...operations]] });
     t.equal(
       codes[0]?.findLast((name) => name !== "linkedOperationFailed"),
       code,
@@ -206,12 +206,12 @@ t.test("X19: codes: each comes about as its row says", async (t) => {
 });
 
 t.test("X19: codes: of several mistakes the one with the lowest number is named", async (t) => {
-  const world = new MarketWorld().open();
-  world.mustRun({ open: [[ALICE, bid]] });
+  const fixture = new MarketFixture().open();
+  fixture.mustRun({ open: [[ALICE, bid]] });
   const wrong = order(2 ** 52, "buy", 0, 0, { market: 9, subaccount: 9 });
   const mended = [{ id: 1 }, { price: 2 ** 29 }, { size: 2 ** 23 }, { market: MARKET }, { subaccount: 0 }, { id: 2 }, { size: 2 ** 22 }];
   const steps = [wrong, ...mended.map((_, index) => Object.assign({}, wrong, ...mended.slice(0, index + 1)) as MarketOperation)];
-  const { codes } = world.run({ open: [[ALICE, ...steps]] });
+  const { codes } = fixture.run({ open: [[ALICE, ...steps]] });
   t.strictSame(codes[0], [
     "integerTooLarge",
     "priceOutOfRange",
@@ -225,9 +225,9 @@ t.test("X19: codes: of several mistakes the one with the lowest number is named"
 });
 
 t.test("X19: fields that a kind does not use are refused where they are not zero", async (t) => {
-  const world = new MarketWorld().open();
+  const fixture = new MarketFixture().open();
   const plain = linked(takes(1, "buy", 100, 20));
-  const { codes } = world.run({
+  const { codes } = fixture.run({
     open: [
       [ALICE, { ...plain, flags: 0, amount: 1n }],
       [ALICE, { ...plain, flags: 2 }],

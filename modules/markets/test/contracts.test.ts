@@ -14,7 +14,7 @@ import { markets } from "../api.ts";
 import { MARKET_LIMITS } from "../limits.ts";
 import { marketsOf, marketsWithLimits } from "../state/index.ts";
 import { CANCEL, ORDER_FLAGS } from "../state/service.ts";
-import { cancelAll, linked, order, rests, takes } from "./market_world.ts";
+import { cancelAll, linked, order, rests, takes } from "./market_fixture.ts";
 
 const api = defineModule({
   id: 200,

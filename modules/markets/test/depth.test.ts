@@ -3,22 +3,22 @@
 import t from "tap";
 import { BookCopy, followDepth } from "../../../client/markets/depth.ts";
 import { ClientError } from "../../../client/modules/errors.ts";
-import { createFollowers } from "../../../node/events/followers.ts";
+import { createTestOracles } from "../../../node/events/followers.ts";
 import { fc } from "../../../test/support/seeded.ts";
 import { DepthLog } from "../node/depth_log.ts";
 import { node } from "../node/index.ts";
-import { cancel, cancelAll, MARKET, MarketWorld, order, quote, rests, TRADERS } from "./market_world.ts";
+import { cancel, cancelAll, MARKET, MarketFixture, order, quote, rests, TRADERS } from "./market_fixture.ts";
 
-function loggedWorld(limits = { heightsMax: 8, levelsMax: 1_000 }) {
-  const world = new MarketWorld().open();
-  const log = new DepthLog(world.ledger, limits);
+function loggedFixture(limits = { heightsMax: 8, levelsMax: 1_000 }) {
+  const fixture = new MarketFixture().open();
+  const log = new DepthLog(fixture.ledger, limits);
   const run = (...open) => {
-    world.run({ open });
-    log.note({ height: world.ledger.height, timeMs: world.timeMs }, world.markets);
-    return log.at(world.ledger.height);
+    fixture.run({ open });
+    log.note({ height: fixture.ledger.height, timeMs: fixture.timeMs }, fixture.markets);
+    return log.at(fixture.ledger.height);
   };
-  const bookOf = (depth) => ({ height: world.ledger.height, ...world.markets.book({ market: MARKET, depth }) });
-  return { world, log, run, bookOf };
+  const bookOf = (depth) => ({ height: fixture.ledger.height, ...fixture.markets.book({ market: MARKET, depth }) });
+  return { fixture, log, run, bookOf };
 }
 
 t.test("X61: BookCopy: under random trading it equals the book, or says that it knows too few prices", async (t) => {
@@ -30,7 +30,7 @@ t.test("X61: BookCopy: under random trading it equals the book, or says that it 
     { weight: 1, arbitrary: fc.constant(cancelAll()) },
   );
   const blocks = fc.sample(fc.array(fc.tuple(fc.constantFrom(...TRADERS), operation), { maxLength: 8 }), { numRuns: 400, seed: 1 });
-  const { run, bookOf } = loggedWorld();
+  const { run, bookOf } = loggedFixture();
   run([TRADERS[0], ...[1, 2, 3].map((id) => rests(id, "buy", 100 - id, 10))]);
   const whole = new BookCopy(bookOf(100), 100);
   const levelsOf = (book) => JSON.stringify([book.bids, book.asks]);
@@ -46,35 +46,35 @@ t.test("X61: BookCopy: under random trading it equals the book, or says that it 
 });
 
 t.test("X61: DepthLog: forgets the oldest blocks, and knows none across a block that it missed", async (t) => {
-  const { world, log, run } = loggedWorld({ heightsMax: 3, levelsMax: 4 });
+  const { fixture, log, run } = loggedFixture({ heightsMax: 3, levelsMax: 4 });
   const firstOf = (types, history?) => node.topics.firstHeight({ current: { depth: log, history } }, types);
   t.equal(log.first, 3, "before any block");
   for (let count = 0; count < 5; count++) t.same(run(), []);
   t.same(
-    [world.ledger.height, firstOf(["depth"]), firstOf(["depth", "fill"], { first: 6 }), firstOf(["fill"], { first: 1 })],
+    [fixture.ledger.height, firstOf(["depth"]), firstOf(["depth", "fill"], { first: 6 }), firstOf(["fill"], { first: 1 })],
     [7, 5, 6, 1],
   );
   t.equal(firstOf(["fill"]).status, 404);
   const [event] = run([TRADERS[0], ...[1, 2, 3, 4, 5].map((id) => rests(id, "buy", 90 + id, 10))]);
   t.same([event.bids.map(({ price }) => price), log.first], [[95, 94, 93, 92, 91], 8], "too many levels");
-  world.run({});
+  fixture.run({});
   t.equal(log.first, 10);
   run();
   t.same([log.first, log.at(8)], [10, []]);
 });
 
-t.test("X61: createFollowers: a follower whose next height is forgotten is disconnected, and skips nothing", async (t) => {
-  const followers = createFollowers({
+t.test("X61: createTestOracles: a follower whose next height is forgotten is disconnected, and skips nothing", async (t) => {
+  const testOracles = createTestOracles({
     source: { eventsAt: () => t.fail("read") },
     heights: () => ({ executedHeight: 9, oldestHeight: 1 }),
   });
   const filter = { types: ["depth"], filters: [] };
-  await new Promise((end) => followers.add({ from: 3, filter, isHeld: (height) => height >= 4, connection: { isReady: true, end } }));
-  t.equal(followers.count, 0);
+  await new Promise((end) => testOracles.add({ from: 3, filter, isHeld: (height) => height >= 4, connection: { isReady: true, end } }));
+  t.equal(testOracles.count, 0);
 });
 
 t.test("X61: followDepth: reads the book again after a refused stream, and gives up on nodes without one", async (t) => {
-  const { run, bookOf } = loggedWorld();
+  const { run, bookOf } = loggedFixture();
   const asset = { decimals: 0, grainDigits: 0 };
   const asked = [];
   const client = {

@@ -9,14 +9,14 @@ import { findGenesisError } from "../../../ledger/genesis_state.ts";
 import { genesisToJson, readGenesis, writeGenesis } from "../../../node/config/genesis_file.ts";
 import { genesisTemplateSchema } from "../../../node/config/genesis_template.ts";
 import { describeIssues } from "../../../node/config/json_file.ts";
-import { ALICE, BOB, FEE_ASSET, ISSUER, testGenesis } from "../../../test/ledger/ledger_world.ts";
+import { ALICE, BOB, FEE_ASSET, ISSUER, testGenesis } from "../../../test/ledger/ledger_fixture.ts";
 import { STATES } from "../../../test/support/modules.ts";
 import { fc } from "../../../test/support/seeded.ts";
 import { formatUnits, InputError, trimZeros } from "../../../types/assets/units.ts";
 import type { Genesis } from "../../../types/genesis.ts";
 import { planListings } from "../../../types/markets/listing.ts";
 import { DEFAULT_MARKET_FIGURES } from "../../../types/markets/markets.ts";
-import { describe, fillsOf, MarketWorld, order, VENUE } from "./market_world.ts";
+import { describe, fillsOf, MarketFixture, order, VENUE } from "./market_fixture.ts";
 
 const USD = { asset: FEE_ASSET, symbol: "USD", decimals: 6 };
 const ETH = { asset: 2, symbol: "ETH", decimals: 18 };
@@ -47,26 +47,26 @@ t.test("X63: the markets of a template are open in the first block, and its file
     assetsOfGenesis(genesis).assets.map(({ symbol }) => symbol),
     ["USD", "ETH", "BTC"],
   );
-  const world = new MarketWorld({ genesis });
-  t.same(world.markets.markets(), [
+  const fixture = new MarketFixture({ genesis });
+  t.same(fixture.markets.markets(), [
     { market: 1, base: 2, quote: FEE_ASSET, lot: 1_000, tickValue: 10, state: "open" },
     { market: 2, base: 2, quote: 3, lot: 10_000, tickValue: 10, state: "open" },
   ]);
-  const twin = world.twin();
+  const twin = fixture.twin();
   const fund = (asset: number, grains: number) =>
     [
       { type: "subaccountOpen", subaccount: 0 },
       { type: "deposit", subaccount: 0, asset, grains },
     ] as const;
-  const block = world.block({
+  const block = fixture.block({
     open: [
       [ALICE, ...fund(2, 1e6), order(1, "sell", 9_943, 500)],
       [BOB, ...fund(FEE_ASSET, 100e6), order(1, "buy", 9_943, 500)],
     ],
   });
-  const result = world.ledger.execute(block);
+  const result = fixture.ledger.execute(block);
   t.same(fillsOf(describe(result).events), ["buy 500 at 9943"]);
-  t.equal(world.holding(BOB, FEE_ASSET).free, 100e6 - 49_715_000 - 24_857, "0.5 ETH at 99.43, and 0.05 %");
+  t.equal(fixture.holding(BOB, FEE_ASSET).free, 100e6 - 49_715_000 - 24_857, "0.5 ETH at 99.43, and 0.05 %");
   t.equal(twin.execute(block).stateRoot, result.stateRoot);
 
   const file = `${t.testdir()}/genesis.json`;

@@ -6,7 +6,7 @@ import { markets } from "../../../client/markets/index.ts";
 import { ClientError, orThrow } from "../../../client/modules/errors.ts";
 import { unanswered } from "../../../client/modules/failures.ts";
 import { genesisTemplateSchema } from "../../../node/config/genesis_template.ts";
-import { ALICE, ISSUER } from "../../../test/ledger/ledger_world.ts";
+import { ALICE, ISSUER } from "../../../test/ledger/ledger_fixture.ts";
 import { decodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { quoteOrderId } from "../../../types/markets/markets.ts";
 
@@ -33,7 +33,7 @@ const reported = () => ({
   })),
 });
 
-function worldOf({ node = reported(), send = async () => RECEIPT, resume = async () => RECEIPT, held = undefined, watch = undefined }) {
+function fixtureOf({ node = reported(), send = async () => RECEIPT, resume = async () => RECEIPT, held = undefined, watch = undefined }) {
   const answer = (value: unknown) => async () => ({ ok: true, value });
   const listed = { markets: node.markets, assets: node.traded, feeLevels: [], orderUnitsMin: 10, version: 2 };
   const rpc = {
@@ -75,7 +75,7 @@ t.test("CL21: a node cannot change the assets and markets that the genesis lists
   for (const [name, lie] of Object.entries(lies)) {
     const node = reported();
     lie(node);
-    const { signed, venue } = worldOf({ node });
+    const { signed, venue } = fixtureOf({ node });
     await t.rejects(venue.sell(ORDER), /contradicts the genesis/, name);
     await t.rejects(venue.deposit({ asset: "ETH", amount: "1" }), /contradicts the genesis/, name);
     t.same(signed, [], name);
@@ -83,7 +83,7 @@ t.test("CL21: a node cannot change the assets and markets that the genesis lists
   const renamed = reported();
   renamed.assets[1].symbol = "WETH";
   renamed.markets.push({ ...renamed.markets[0], market: 3, tickValue: 5 * renamed.markets[0].tickValue });
-  t.match(await worldOf({ node: renamed }).venue.sell({ ...ORDER, market: "WETH/USD" }), { market: 3 }, "later changes are believed");
+  t.match(await fixtureOf({ node: renamed }).venue.sell({ ...ORDER, market: "WETH/USD" }), { market: 3 }, "later changes are believed");
 });
 
 t.test("CL21: an order is signed again only after a proof that it failed", async (t) => {
@@ -95,7 +95,7 @@ t.test("CL21: an order is signed again only after a proof that it failed", async
     ["the proof confirms the failure", { send: failing("none"), resume: failing("result") }, "freeTooLow", 3],
   ] as const;
   for (const [name, given, outcome, count] of cases) {
-    const { signed, venue } = worldOf(given);
+    const { signed, venue } = fixtureOf(given);
     const result = await venue.buy(ORDER).catch((error) => error);
     t.same([result.status ?? result.reason, signed.length], [outcome, count], name);
   }
@@ -105,7 +105,7 @@ const lastOf = (operations) => decodeMarketOperation(operations.at(-1));
 
 t.test("X17: a renewed quote is no larger than it was asked for, whatever size the node says is open", async (t) => {
   const orders = [{ market: 1, id: quoteOrderId({ market: 1, layer: 0, side: "buy" }), side: "buy", price: 1, size: 1_000_000 }];
-  const { signed, venue } = worldOf({ held: { orders, holdings: [] } });
+  const { signed, venue } = fixtureOf({ held: { orders, holdings: [] } });
   await venue.quote({ market: "ETH/USD", bid: { price: "100", size: "1" } });
   t.equal(signed.length, 3);
   t.same(signed.slice(1), [signed[0], signed[0]]);
@@ -113,7 +113,7 @@ t.test("X17: a renewed quote is no larger than it was asked for, whatever size t
 
 t.test("X75: after a failed call, cancelAll still refuses the quotes that are on their way", async (t) => {
   const failure = new ClientError("failed", { type: "executed", reason: "quoteTooOld", advice: "." });
-  const { signed, venue } = worldOf({ send: async () => (signed.length === 1 ? Promise.reject(failure) : RECEIPT) });
+  const { signed, venue } = fixtureOf({ send: async () => (signed.length === 1 ? Promise.reject(failure) : RECEIPT) });
   await t.rejects(venue.quote({ market: "ETH/USD" }), failure);
   await venue.cancel();
   t.equal(lastOf(signed[1]).number, lastOf(signed[0]).number + 1);
@@ -124,7 +124,7 @@ t.test("X66: fills that a node makes up do not make the slices exceed the iceber
     const buyer = { owner: ALICE, subaccount: 0, id: lastOf(signed.at(-1)).id, fee: 0, left: 0 };
     yield { type: "fill", price: 10_000, size: 100, buyer, seller: {} };
   }
-  const { signed, venue } = worldOf({ watch });
+  const { signed, venue } = fixtureOf({ watch });
   const steps = await Array.fromAsync(venue.iceberg({ ...ORDER, side: "buy", size: "2", visible: "1" }));
   t.same([signed.length, steps.at(-1).status], [1, "gone"]);
 });

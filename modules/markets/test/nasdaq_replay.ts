@@ -9,7 +9,7 @@ import { encodeMarketOperation, type MarketOperation } from "../../../types/mark
 import type { Side } from "../../../types/markets/markets.ts";
 import { TRADERS, VENUE } from "../sim/compared_chain.ts";
 import type { LocalChain } from "../sim/local_chain.ts";
-import { CASH, COIN, MARKET, order, takes } from "./market_world.ts";
+import { CASH, COIN, MARKET, order, takes } from "./market_fixture.ts";
 
 type Plan = readonly [sender: AccountId, ...operations: readonly MarketOperation[]];
 

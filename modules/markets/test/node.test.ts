@@ -5,7 +5,7 @@ import { verifyFill, verifyHoldings, verifyMarketEvent } from "../../../client/m
 import { createRpc } from "../../../client/rpc.ts";
 import { createEventSource, type EventFilter } from "../../../node/events/source.ts";
 import type { StoredBlock } from "../../../node/rpc/core.ts";
-import { ALICE, BOB, CAROL } from "../../../test/ledger/ledger_world.ts";
+import { ALICE, BOB, CAROL } from "../../../test/ledger/ledger_fixture.ts";
 import { findError } from "../../../test/node/rpc/described.ts";
 import { appOf, call, fakeCore, isFailure, judges, type NodeChange } from "../../../test/node/rpc/fake_core.ts";
 import { hostedWith } from "../../../test/support/modules.ts";
@@ -17,7 +17,7 @@ import { siblingsOfEntry } from "../node/event_trees.ts";
 import { createMarketRecorder } from "../node/recorder.ts";
 import { startMarkets } from "../node/service.ts";
 import { marketsOf } from "../state/index.ts";
-import { CASH, COIN, GRAINS, MARKET, MarketWorld, PARAMETERS } from "./market_world.ts";
+import { CASH, COIN, GRAINS, MARKET, MarketFixture, PARAMETERS } from "./market_fixture.ts";
 import { place, TradedNode } from "./traded_node.ts";
 
 judges.push(findError);
@@ -26,7 +26,7 @@ t.teardown(() => judges.pop());
 /** Bob waits with two orders, Alice takes both and a part of nothing; Carol quotes. */
 async function tradedNode(test: Test): Promise<TradedNode> {
   const node = new TradedNode(test);
-  node.world.open();
+  node.fixture.open();
   // The recorder was not told of the first blocks: it begins behind a gap, as a node does that was given a snapshot.
   node.run({ open: [[BOB, place("sell", { id: 1, price: 100, size: 10 }), place("sell", { id: 2, price: 104, size: 5 })]] });
   const quote = {
@@ -49,7 +49,7 @@ async function tradedNode(test: Test): Promise<TradedNode> {
 
 function coreOf(node: TradedNode): NodeChange {
   const { replica } = fakeCore();
-  const { height } = node.world.ledger;
+  const { height } = node.fixture.ledger;
   return { services: node.services(), replica: { ...replica, executedHeight: height, provenHeight: height } };
 }
 
@@ -75,7 +75,11 @@ t.test("GET /v1/markets, book, candles: terms, prices and trades", async (t) => 
   t.match((await call(app, `/v1/markets/${MARKET}/fills?from=${(fills[0]?.height ?? 0) + 1}`)).body, { toHeight: 5, fills: { length: 0 } });
   for (const what of ["book", "candles", "fills"])
     isFailure(t, await call(app, `/v1/markets/9/${what}`), { status: 404, code: "notFound" });
-  isFailure(t, await call(app, "/v1/markets/1/candles?span=2m"), { status: 400, code: "badRequest", message: /1s, 1m, 5m, 15m, 1h, 4h, 1d/ });
+  isFailure(t, await call(app, "/v1/markets/1/candles?span=2m"), {
+    status: 400,
+    code: "badRequest",
+    message: /1s, 1m, 5m, 15m, 1h, 4h, 1d/,
+  });
   isFailure(t, await call(appOf(), "/v1/markets"), { status: 404, code: "notFound", message: /no markets/ });
   isFailure(t, await call(appOf({ services: node.services({ history: undefined }) }), `/v1/accounts/${ALICE}/fills`), {
     ...{ status: 404, code: "notFound", message: /keeps no history/ },
@@ -85,7 +89,7 @@ t.test("GET /v1/markets, book, candles: terms, prices and trades", async (t) => 
 
 t.test("X10: GET /v1/accounts/:id/agent: whom it serves, and what it may do", async (t) => {
   const node = new TradedNode(t);
-  node.world.open();
+  node.fixture.open();
   const ask = (key: string) => call(appOf(coreOf(node)), `/v1/accounts/${key}/agent`);
   node.run({ open: [[CAROL, { type: "agentServe", owner: BOB, subaccount: 0 }]] });
   t.match((await ask(CAROL)).body, { serves: { owner: BOB, number: 0 }, rights: "none" });
@@ -126,7 +130,7 @@ t.test("X60: verifyHoldings, verifyMarketEvent: the client believes what a certi
   const { certified, holdings } = shown.value;
   const proven = verifyHoldings({ owner: ALICE, number: 0, certified }, node.trust);
   t.match(proven, { ok: true, value: holdings.map(({ asset, free, reserved }) => ({ asset, free, reserved })) });
-  t.equal(holdings.find(({ asset }) => asset === COIN)?.free, GRAINS + 12 * (node.world.markets.market(MARKET)?.lot ?? 0));
+  t.equal(holdings.find(({ asset }) => asset === COIN)?.free, GRAINS + 12 * (node.fixture.markets.market(MARKET)?.lot ?? 0));
   t.match(verifyHoldings({ owner: BOB, number: 0, certified }, node.trust), { ok: false, reason: "wrongSubaccount" });
   const fills = await rpc.fills({ account: ALICE });
   const [fill] = fills.ok ? fills.value.fills : [];
@@ -174,8 +178,8 @@ t.test(
 );
 
 t.test("createMarketRecorder: a file that cannot be written holds up no block, and has all of them later", async (t) => {
-  const world = new MarketWorld();
-  const events = MarketEvents.open({ file: `${t.testdir()}/markets.sqlite`, chainId: world.ledger.chainId });
+  const fixture = new MarketFixture();
+  const events = MarketEvents.open({ file: `${t.testdir()}/markets.sqlite`, chainId: fixture.ledger.chainId });
   const keepNode = events.keepNode.bind(events);
   let isFull = true;
   events.keepNode = (...node) => {
@@ -186,10 +190,10 @@ t.test("createMarketRecorder: a file that cannot be written holds up no block, a
   const log = { warn: (...words: unknown[]) => void warnings.push(words) };
   const recorder = createMarketRecorder({ events, oldestHeight: () => Height.of(1), log, waitingBytesMax: 2 ** 26 });
   const runTo = (height: number): void => {
-    while (world.ledger.height < height) {
-      const block = world.block({});
-      recorder.prepare(block.height, () => world.ledger.query("historyEdge"));
-      recorder.note(block, world.ledger.execute(block), marketsOf(world.ledger));
+    while (fixture.ledger.height < height) {
+      const block = fixture.block({});
+      recorder.prepare(block.height, () => fixture.ledger.query("historyEdge"));
+      recorder.note(block, fixture.ledger.execute(block), marketsOf(fixture.ledger));
     }
     recorder.flush();
   };
@@ -211,8 +215,8 @@ t.test("createMarketRecorder: a file that cannot be written holds up no block, a
 t.test(
   "createMarketRecorder: a file that cannot be written for long, keeps a bounded part in memory, and goes on behind a gap",
   async (t) => {
-    const world = new MarketWorld().open();
-    const events = MarketEvents.open({ file: `${t.testdir()}/markets.sqlite`, chainId: world.ledger.chainId });
+    const fixture = new MarketFixture().open();
+    const events = MarketEvents.open({ file: `${t.testdir()}/markets.sqlite`, chainId: fixture.ledger.chainId });
     const write = events.write.bind(events);
     let isFull = false;
     events.write = (blocks) => {
@@ -222,10 +226,10 @@ t.test(
     const log = { warn: () => undefined };
     const recorder = createMarketRecorder({ events, oldestHeight: () => Height.of(1), log, waitingBytesMax: 10_000 });
     const runTo = (height: number): void => {
-      while (world.ledger.height < height) {
-        const block = world.block({ open: [[BOB, place("sell", { id: world.ledger.height })]] });
-        recorder.prepare(block.height, () => world.ledger.query("historyEdge"));
-        recorder.note(block, world.ledger.execute(block), marketsOf(world.ledger));
+      while (fixture.ledger.height < height) {
+        const block = fixture.block({ open: [[BOB, place("sell", { id: fixture.ledger.height })]] });
+        recorder.prepare(block.height, () => fixture.ledger.query("historyEdge"));
+        recorder.note(block, fixture.ledger.execute(block), marketsOf(fixture.ledger));
       }
     };
     runTo(5);
@@ -250,12 +254,12 @@ t.test(
 t.test("createMarketRecorder: what was written is there after a restart, and blocks that are replayed are not told twice", async (t) => {
   const folder = t.testdir();
   const node = new TradedNode(t, { folder });
-  node.world.open();
+  node.fixture.open();
   node.run({ open: [[BOB, place("sell", { id: 1 })]] });
   node.run({ open: [[ALICE, place("buy", { id: 1, size: 4 })]] });
   await node.indexed();
   node.stop();
-  const again = new TradedNode(t, { folder, world: node.world });
+  const again = new TradedNode(t, { folder, fixture: node.fixture });
   again.run({ open: [[ALICE, place("buy", { id: 1, size: 6 })]] });
   await again.indexed();
   t.equal(again.history.first, 3);
@@ -269,8 +273,8 @@ t.test("createMarketRecorder: what was written is there after a restart, and blo
 
 t.test("X8: startMarkets: with other markets in the configuration, nothing is kept of what happened with the old ones", async (t) => {
   const dataDirectory = t.testdir();
-  const world = new MarketWorld().open();
-  const { ledger } = world;
+  const fixture = new MarketFixture().open();
+  const { ledger } = fixture;
   const log = { info: () => undefined, warn: (...reported: unknown[]) => t.fail(JSON.stringify(reported)) };
   const store = { finality: () => undefined, oldestHeight: Height.of(1) };
   const start = (bandPpm: number) => {
@@ -279,7 +283,7 @@ t.test("X8: startMarkets: with other markets in the configuration, nothing is ke
     return startMarkets({ ...chain, dataDirectory, keepsHistory: true, store, log });
   };
   const first = start(5);
-  const block = world.block({ open: [[BOB, place("sell", { id: 1 })]] });
+  const block = fixture.block({ open: [[BOB, place("sell", { id: 1 })]] });
   first.beforeBlock(block.height);
   first.onExecuted(block, ledger.execute(block));
   first.stop();

@@ -3,7 +3,7 @@
 import t from "tap";
 import { type Answer, createRpc, verifyMarketEvent, verifyOpenOrder, verifyReceipt, verifySlot } from "../../../client/index.ts";
 import type { NodeCore, StoredBlock } from "../../../node/rpc/core.ts";
-import { ALICE, BOB, CAROL, operation } from "../../../test/ledger/ledger_world.ts";
+import { ALICE, BOB, CAROL, operation } from "../../../test/ledger/ledger_fixture.ts";
 import { findError } from "../../../test/node/rpc/described.ts";
 import { appOf, BLOCK_HASH, call, fakeCore, HASH, judges, type NodeChange } from "../../../test/node/rpc/fake_core.ts";
 import { hashesOf } from "../../../types/collections/hash_column.ts";
@@ -11,7 +11,7 @@ import { Height } from "../../../types/ids.ts";
 import { orderProofCodec, receiptProofCodec, SUBACCOUNTS_DEPTH, subaccountProofCodec } from "../../../types/markets/market_proof.ts";
 import { ReceiptColumn } from "../../../types/transactions/receipt_column.ts";
 import { siblingsOfEntry } from "../node/event_trees.ts";
-import { cancel, DAVE, MarketWorld } from "./market_world.ts";
+import { cancel, DAVE, MarketFixture } from "./market_fixture.ts";
 import { genesis, place, TradedNode } from "./traded_node.ts";
 
 judges.push(findError);
@@ -33,7 +33,7 @@ function must<Value>(answer: Answer<Value> | { readonly ok: false }): Value {
 
 t.test("X60: verifyReceipt: results of all three lanes are proven, and no other result or transaction", async (t) => {
   const node = new TradedNode(t);
-  node.world
+  node.fixture
     .open()
     .mustRun({ open: [[DAVE, operation("builderRegister", { account: DAVE, amount: 5_000n, asset: 0x7f000001, index: 80 })]] });
   const early = node.services();
@@ -41,7 +41,7 @@ t.test("X60: verifyReceipt: results of all three lanes are proven, and no other 
     { sealed: [[ALICE, place("buy", {})]], groups: [[[BOB, place("sell", {})]]], open: [[CAROL, place("buy", {}), cancel(9)]] },
     { builder: DAVE, value: 0n, proposer: BOB, failed: false },
   );
-  const { receipts = [], bundle = [] } = node.world.results.at(-1) ?? {};
+  const { receipts = [], bundle = [] } = node.fixture.results.at(-1) ?? {};
   const bundleReceipts = bundle.flatMap((group) => (group.isIncluded ? group.receipts : []));
   const { block, operation: entry, ...rest } = fakeCore().blockAt(Height.of(1)) as StoredBlock;
   const stored = {
@@ -71,8 +71,8 @@ t.test("X60: verifyReceipt: results of all three lanes are proven, and no other 
 });
 
 t.test("X78: verifySlot: the next owner of a slot cannot claim an earlier height, nor the last owner a later one", async (t) => {
-  const node = new TradedNode(t, { world: new MarketWorld({ genesis, limits: { versionFirst: 2 } }) });
-  node.world.open();
+  const node = new TradedNode(t, { fixture: new MarketFixture({ genesis, limits: { versionFirst: 2 } }) });
+  node.fixture.open();
   const open = async (owner: typeof BOB) => {
     const fromHeight = node.run({ open: [[owner, { type: "subaccountOpen", subaccount: 1 }]] });
     const { certified } = must(await rpcOf({ services: node.services() }).subaccount({ owner, number: 1 }));
@@ -88,7 +88,7 @@ t.test("X78: verifySlot: the next owner of a slot cannot claim an earlier height
 
 t.test("X60: verifyOpenOrder, verifySlot: an order as it stood, then its end, and whose it was", async (t) => {
   const node = new TradedNode(t);
-  node.world.open();
+  node.fixture.open();
   const name = { owner: BOB, number: 0, id: 2 ** 40 };
   const early = rpcOf({ services: node.services() });
   node.run({
@@ -99,7 +99,7 @@ t.test("X60: verifyOpenOrder, verifySlot: an order as it stood, then its end, an
   });
   t.match(await early.orderProof(name), { failure: { code: "busy" } });
   const rpc = rpcOf({ services: node.services() });
-  const [stood] = node.world.markets.openOrders(name);
+  const [stood] = node.fixture.markets.openOrders(name);
   node.run({ open: [[ALICE, place("buy", { size: 4 })]] });
   const shown = must(await rpc.orderProof(name));
   t.strictSame(must(verifyOpenOrder(name, shown, node.trust)), stood, "later blocks leave the certified state alone");
@@ -125,8 +125,8 @@ t.test("X60: verifyOpenOrder, verifySlot: an order as it stood, then its end, an
 
 t.test("X59: a node that has forgotten old heights proves events of all that it still has", async (t) => {
   const node = new TradedNode(t);
-  node.world.open();
-  while (node.world.ledger.height < 300) node.run({ open: [[BOB, place("sell", { id: node.world.ledger.height })]] });
+  node.fixture.open();
+  while (node.fixture.ledger.height < 300) node.run({ open: [[BOB, place("sell", { id: node.fixture.ledger.height })]] });
   for (const first of [7, 256, 291]) {
     node.forgetBelow(Height.of(first));
     const rpc = rpcOf({ services: node.services() });
@@ -150,7 +150,7 @@ t.test("X59: siblingsOfEntry: heights beyond 32 bits", async (t) => {
 t.test("CL28: an order's status includes the blocks that the index lacks, and only that subaccount's events", async (t) => {
   const node = new TradedNode(t);
   t.teardown(() => node.stop());
-  node.world.open();
+  node.fixture.open();
   const name = { owner: ALICE, number: 0, id: 1 };
   node.run({ open: [[ALICE, place("buy", {})]] });
   await node.indexed();

@@ -2,12 +2,12 @@
 
 import fc from "fast-check";
 import t from "tap";
-import { ALICE, BOB } from "../../../test/ledger/ledger_world.ts";
+import { ALICE, BOB } from "../../../test/ledger/ledger_fixture.ts";
 import { integersFrom } from "../../../test/support/arbitraries.ts";
 import { holds } from "../../../test/support/property.ts";
 import { mulDivCeil, mulDivFloor, PPM } from "../state/integers.ts";
 import { PriceTrees } from "../state/price_trees.ts";
-import { CASH, COIN, GRAINS, MARKET, MarketWorld, marketGenesis, order, rests, VENUE } from "./market_world.ts";
+import { CASH, COIN, GRAINS, MARKET, MarketFixture, marketGenesis, order, rests, VENUE } from "./market_fixture.ts";
 
 t.test("X3: mulDivFloor and mulDivCeil are exact for every balance and rate", async (t) => {
   const amounts = fc.oneof(
@@ -25,8 +25,8 @@ t.test("X3: mulDivFloor and mulDivCeil are exact for every balance and rate", as
 });
 
 t.test("X2: lots and ticks of any worth trade without rounding", async (t) => {
-  const world = new MarketWorld({ genesis: marketGenesis() });
-  world.mustRun({
+  const fixture = new MarketFixture({ genesis: marketGenesis() });
+  fixture.mustRun({
     open: [
       [
         VENUE,
@@ -45,10 +45,10 @@ t.test("X2: lots and ticks of any worth trade without rounding", async (t) => {
       ),
     ],
   });
-  world.mustRun({ open: [[ALICE, rests(1, "sell", 13, 11)]] });
-  world.mustRun({ open: [[BOB, order(1, "buy", 13, 11)]] });
-  t.equal(world.holding(BOB, COIN).free - GRAINS, 11_000);
-  t.equal(GRAINS - world.holding(BOB, CASH).free, 13 * 11 * 7, "the fee is below one grain");
+  fixture.mustRun({ open: [[ALICE, rests(1, "sell", 13, 11)]] });
+  fixture.mustRun({ open: [[BOB, order(1, "buy", 13, 11)]] });
+  t.equal(fixture.holding(BOB, COIN).free - GRAINS, 11_000);
+  t.equal(GRAINS - fixture.holding(BOB, CASH).free, 13 * 11 * 7, "the fee is below one grain");
 });
 
 t.test("X6: PriceTrees finds best, next and removed prices like a sorted list", async (t) => {

@@ -4,8 +4,8 @@ import t from "tap";
 import { sha256 } from "../../../crypto/hashes.ts";
 import { declarationHashOf } from "../../../crypto/table_proof.ts";
 import { listRoot, recordRoot } from "../../../ledger/proofs/state_root.ts";
-import { ALICE, BOB } from "../../../test/ledger/ledger_world.ts";
-import { ModuleWorld } from "../../../test/ledger/modules/module_world.ts";
+import { ALICE, BOB } from "../../../test/ledger/ledger_fixture.ts";
+import { ModuleFixture } from "../../../test/ledger/modules/module_fixture.ts";
 import { concatBytes, toHex } from "../../../types/bytes.ts";
 import { marketParametersCodec } from "../../../types/genesis.ts";
 import type { AccountId } from "../../../types/ids.ts";
@@ -16,11 +16,11 @@ import type { MarketParameters } from "../../../types/markets/markets.ts";
 import type { PlannedModule } from "../../../types/modules/upgrade_plan.ts";
 import { markets } from "../api.ts";
 import { frozenMarketsOf, marketsOf } from "../state/index.ts";
-import { CASH, COIN, GRAINS, marketGenesis, OPENING, order, PARAMETERS, VENUE } from "./market_world.ts";
+import { CASH, COIN, GRAINS, marketGenesis, OPENING, order, PARAMETERS, VENUE } from "./market_fixture.ts";
 
 const { assets, balances } = marketGenesis(null);
 const genesis = { assets, balances };
-/** `ModuleWorld.upgrade` activates a plan at this height on a new chain. */
+/** `ModuleFixture.upgrade` activates a plan at this height on a new chain. */
 const FROM_HEIGHT = 3;
 
 const planned = (parameters: MarketParameters): PlannedModule => ({
@@ -57,14 +57,14 @@ function rootOf({ subaccount, subaccountCount: count, subaccountsSiblings }: Sub
 }
 
 t.test("UP9 X8: markets from a plan have the events, tables and proofs of markets from the configuration", async (t) => {
-  const byPlan = new ModuleWorld({ genesis });
-  const bySwitch = new ModuleWorld({ genesis, ledger: { switches: { markets: { fromHeight: FROM_HEIGHT, parameters: PARAMETERS } } } });
+  const byPlan = new ModuleFixture({ genesis });
+  const bySwitch = new ModuleFixture({ genesis, ledger: { switches: { markets: { fromHeight: FROM_HEIGHT, parameters: PARAMETERS } } } });
   t.equal(marketsOf(byPlan.ledger), undefined);
   t.equal(byPlan.upgrade(planned(PARAMETERS)), true);
   bySwitch.advanceTo(FROM_HEIGHT);
   t.equal(byPlan.ledger.height, FROM_HEIGHT);
   for (const [sender, operations] of TRADING) {
-    for (const world of [byPlan, bySwitch]) t.equal(world.resultOf(operations.map(encodeMarketOperation), sender), "ok");
+    for (const fixture of [byPlan, bySwitch]) t.equal(fixture.resultOf(operations.map(encodeMarketOperation), sender), "ok");
     t.same(byPlan.result?.events?.bytes, bySwitch.result?.events?.bytes);
   }
   t.match(decodeMarketEvents(byPlan.result?.events?.bytes), [{ type: "fill", price: 100, size: 10 }]);
@@ -83,11 +83,11 @@ t.test("UP9 X8: markets from a plan have the events, tables and proofs of market
 });
 
 t.test("UP9: a plan with parameters that genesis would refuse, or on a chain that has markets, is dropped", async (t) => {
-  const without = new ModuleWorld({ genesis });
+  const without = new ModuleFixture({ genesis });
   t.equal(without.upgrade(planned({ ...PARAMETERS, bandPpm: 0 })), false);
   t.equal(without.upgrade({ ...planned(PARAMETERS), parameters: Uint8Array.of(1, 2, 3) }), false);
   t.equal(marketsOf(without.ledger), undefined);
-  const having = new ModuleWorld({ genesis: { ...genesis, markets: PARAMETERS } });
+  const having = new ModuleFixture({ genesis: { ...genesis, markets: PARAMETERS } });
   t.equal(having.upgrade(planned({ ...PARAMETERS, bandPpm: 5 })), false);
   t.same(marketsOf(having.ledger)?.parameters, PARAMETERS);
 });

@@ -5,7 +5,7 @@ import { ByteVectorType, ContainerType, ListCompositeType } from "@chainsafe/ssz
 import t from "tap";
 import { sha256 } from "../../../crypto/hashes.ts";
 import { outcomeOf } from "../../../ledger/tables/merkle_list.ts";
-import { ALICE, BOB, CAROL, GENESIS_TIME_MS, transfer } from "../../../test/ledger/ledger_world.ts";
+import { ALICE, BOB, CAROL, GENESIS_TIME_MS, transfer } from "../../../test/ledger/ledger_fixture.ts";
 import { createPrng, type Prng } from "../../../test/support/prng.ts";
 import type { BlockEvents, StateSnapshot, TransactionReceipt } from "../../../types/application.ts";
 import { concatBytes, fromHex, toHex } from "../../../types/bytes.ts";
@@ -22,7 +22,7 @@ import {
   fillsOf,
   linked,
   MARKET,
-  MarketWorld,
+  MarketFixture,
   marketGenesis,
   OPENING,
   order,
@@ -31,7 +31,7 @@ import {
   quote,
   takes,
   VENUE,
-} from "./market_world.ts";
+} from "./market_fixture.ts";
 
 const record = new ByteVectorType(128);
 const bytes32 = new ByteVectorType(32);
@@ -73,16 +73,16 @@ function receiptsRootBySsz(receipts: readonly TransactionReceipt[]): Uint8Array 
 }
 
 t.test("X5 X58 X59: the state root is that of the records and of all heights' events and receipts, by another library", async (t) => {
-  const world = new MarketWorld().open();
-  world.mustRun({ open: [[ALICE, quote(90, 20, 110, 20), order(1, "buy", 95, 30)]] });
-  world.run({ sealed: [[BOB, takes(1, "sell", 90, 45), transfer(ALICE, 0n)]], open: [[CAROL, cancel(7)]] });
-  world.mustRun({ open: [[ALICE, { type: "subaccountOpen", subaccount: 1 }, { type: "subaccountClose", subaccount: 1 }]] });
-  world.mustRun({ open: [[ALICE, cancelAll(), { type: "agentServe", owner: BOB, subaccount: 0 }]] });
-  const entries = [new Uint8Array(32), ...world.results.map(({ events }) => entryOf(events))];
-  t.equal(rootBySsz(world.ledger.snapshot(), entries), world.ledger.root);
-  for (const { receipts, events } of world.results) t.strictSame(events?.receiptsRoot, receiptsRootBySsz(receipts));
+  const fixture = new MarketFixture().open();
+  fixture.mustRun({ open: [[ALICE, quote(90, 20, 110, 20), order(1, "buy", 95, 30)]] });
+  fixture.run({ sealed: [[BOB, takes(1, "sell", 90, 45), transfer(ALICE, 0n)]], open: [[CAROL, cancel(7)]] });
+  fixture.mustRun({ open: [[ALICE, { type: "subaccountOpen", subaccount: 1 }, { type: "subaccountClose", subaccount: 1 }]] });
+  fixture.mustRun({ open: [[ALICE, cancelAll(), { type: "agentServe", owner: BOB, subaccount: 0 }]] });
+  const entries = [new Uint8Array(32), ...fixture.results.map(({ events }) => entryOf(events))];
+  t.equal(rootBySsz(fixture.ledger.snapshot(), entries), fixture.ledger.root);
+  for (const { receipts, events } of fixture.results) t.strictSame(events?.receiptsRoot, receiptsRootBySsz(receipts));
   const events = new ListCompositeType(new ByteVectorType(64), 2 ** 24);
-  for (const { events: block } of world.results) {
+  for (const { events: block } of fixture.results) {
     const bytes = block?.bytes ?? new Uint8Array();
     const each = Array.from({ length: bytes.length / 64 }, (_, index) => bytes.slice(index * 64, index * 64 + 64));
     t.strictSame(block?.eventsRoot, events.hashTreeRoot(each));
@@ -120,16 +120,16 @@ t.test("X6 X7: restored at any block, with other seeds and simulations in betwee
   const seed = 1;
   const prng = createPrng(seed);
   const genesis = marketGenesis();
-  const world = new MarketWorld({ genesis: { ...genesis, parameters: { ...genesis.parameters, builderBondMin: 1_000n } } }).open();
-  let twin = world.twin();
+  const fixture = new MarketFixture({ genesis: { ...genesis, parameters: { ...genesis.parameters, builderBondMin: 1_000n } } }).open();
+  let twin = fixture.twin();
   let fills = 0;
   for (let block = 0; block < 80; block++) {
     const plans = (): readonly Plan[] => Array.from({ length: prng.below(6) }, () => randomPlan(prng));
-    const next = world.block({ sealed: plans(), open: plans() });
+    const next = fixture.block({ sealed: plans(), open: plans() });
     const groups = [{ transactions: next.transactions.slice(next.opened.length), isAllOrNone: prng.below(2) === 0 }];
     const simulation = { height: next.height, timeMs: next.timeMs, rules: next.rules, payee: ALICE, groups };
     if (prng.below(2) === 0) twin.query("dryRun", simulation);
-    const [result, again] = [world.ledger.execute(next), twin.execute(next)];
+    const [result, again] = [fixture.ledger.execute(next), twin.execute(next)];
     if (toHex(result.events?.bytes ?? new Uint8Array()) !== toHex(again.events?.bytes ?? new Uint8Array())) {
       t.fail(`events differ at block ${block} of seed ${seed}`);
       return;
@@ -139,7 +139,7 @@ t.test("X6 X7: restored at any block, with other seeds and simulations in betwee
       return;
     }
     fills += fillsOf(describe(result).events).length;
-    if (prng.below(5) === 0) twin = world.twin();
+    if (prng.below(5) === 0) twin = fixture.twin();
   }
   t.ok(fills > 50, `${fills} fills, seed ${seed}`);
 });
@@ -149,26 +149,26 @@ t.test(
   async (t) => {
     const fromHeight = 3;
     const genesis = marketGenesis(null);
-    const plain = new MarketWorld({ genesis });
-    const world = new MarketWorld({ genesis, marketsSwitch: { fromHeight, parameters: PARAMETERS } });
+    const plain = new MarketFixture({ genesis });
+    const fixture = new MarketFixture({ genesis, marketsSwitch: { fromHeight, parameters: PARAMETERS } });
     const open = [[ALICE, transfer(BOB, 5n), order(1, "buy", 100, 10)]] as const;
     for (let height = 1; height < fromHeight; height++) {
-      const [expected, outcome] = [plain.run({ open }), world.run({ open })];
+      const [expected, outcome] = [plain.run({ open }), fixture.run({ open })];
       t.strictSame(outcome.codes, [["ok", "unknownKind"]]);
       t.strictSame(outcome.result, expected.result, "the same root, and no events");
     }
-    t.equal(marketsOf(world.ledger), undefined);
-    const early = world.ledger.snapshot();
+    t.equal(marketsOf(fixture.ledger), undefined);
+    const early = fixture.ledger.snapshot();
     t.ok(plain.create().restore(early), "an older snapshot is as it ever was");
-    const restored = world.twin(early);
-    const first = world.block({ open: [[VENUE, ...OPENING]] });
-    t.equal(restored.execute(first).stateRoot, world.ledger.execute(first).stateRoot, "a restored ledger switches as well");
-    t.equal(world.markets.markets().length, 1);
-    const late = world.ledger.snapshot();
+    const restored = fixture.twin(early);
+    const first = fixture.block({ open: [[VENUE, ...OPENING]] });
+    t.equal(restored.execute(first).stateRoot, fixture.ledger.execute(first).stateRoot, "a restored ledger switches as well");
+    t.equal(fixture.markets.markets().length, 1);
+    const late = fixture.ledger.snapshot();
     t.equal(plain.create().restore(late), false, "who does not switch cannot take it");
     const others = { ...PARAMETERS, bandPpm: 5 };
-    t.equal(new MarketWorld({ genesis, marketsSwitch: { fromHeight, parameters: others } }).create().restore(late), false);
-    t.equal(world.twin(late).root, world.ledger.root);
+    t.equal(new MarketFixture({ genesis, marketsSwitch: { fromHeight, parameters: others } }).create().restore(late), false);
+    t.equal(fixture.twin(late).root, fixture.ledger.root);
   },
 );
 

@@ -2,14 +2,14 @@
 
 import { DatabaseSync } from "node:sqlite";
 import t from "tap";
-import { ALICE, BOB } from "../../../test/ledger/ledger_world.ts";
+import { ALICE, BOB } from "../../../test/ledger/ledger_fixture.ts";
 import { findError } from "../../../test/node/rpc/described.ts";
 import { appOf, call, isFailure, judges } from "../../../test/node/rpc/fake_core.ts";
 import { fc } from "../../../test/support/seeded.ts";
 import { Height } from "../../../types/ids.ts";
 import { MarketEvents } from "../node/event_store.ts";
 import { dayOfTrades } from "../node/ticker.ts";
-import { MARKET } from "./market_world.ts";
+import { MARKET } from "./market_fixture.ts";
 import { place, TradedNode } from "./traded_node.ts";
 
 judges.push(findError);
@@ -21,7 +21,7 @@ const ask = async (node: TradedNode, path: string) => (await call(appOf({ servic
 t.test("X62: the ticker has the trades of 24 hours at once, and the same after a restart", async (t) => {
   const folder = t.testdir();
   const node = new TradedNode(t, { folder });
-  node.world.open();
+  node.fixture.open();
   const path = `/markets/${MARKET}/ticker`;
   t.has(await ask(node, path), { last: null, open: null, change: null, bid: null, volume: 0, trades: 0 });
   const trade = (price: number, afterMs: number) =>
@@ -36,7 +36,7 @@ t.test("X62: the ticker has the trades of 24 hours at once, and the same after a
   node.run({ open: [[BOB, place("sell", { price: 97 })]] });
   const ticker = await ask(node, path);
   t.has(ticker, {
-    timeMs: node.world.timeMs,
+    timeMs: node.fixture.timeMs,
     last: 95,
     open: 100,
     high: 130,
@@ -49,7 +49,7 @@ t.test("X62: the ticker has the trades of 24 hours at once, and the same after a
     ask: 97,
   });
   node.stop();
-  const restarted = new TradedNode(t, { folder, world: node.world });
+  const restarted = new TradedNode(t, { folder, fixture: node.fixture });
   t.same(await ask(restarted, path), ticker);
   restarted.run({ afterMs: 2 * DAY_MS });
   t.has(await ask(restarted, path), { last: 95, open: null, high: null, volume: 0 }, "the last price stays");
@@ -106,10 +106,10 @@ t.test("X62: the figures from candles equal those of the single trades, wherever
 t.test("X61: a book has the time of its block, and an order that of its entry, as far as the node's files know it", async (t) => {
   const folder = t.testdir();
   const node = new TradedNode(t, { folder });
-  node.world.open();
+  node.fixture.open();
   const rest = (to: TradedNode, ...ids: number[]) => {
     to.run({ afterMs: 1_000, open: [[BOB, ...ids.map((id) => place("sell", { id, price: 100 + id }))]] });
-    return to.world.timeMs;
+    return to.fixture.timeMs;
   };
   const timesAt = async (at: TradedNode) => (await ask(at, `/accounts/${BOB}/subaccounts/0`)).orders.map(({ placedMs }) => placedMs);
   const [first, second] = [rest(node, 1, 2, 3), rest(node, 4)];
@@ -118,14 +118,14 @@ t.test("X61: a book has the time of its block, and an order that of its entry, a
   t.has(await ask(node, `/markets/${MARKET}/book`), { timeMs: second + 1_000 });
   await node.indexed();
   t.has(await ask(node, `/accounts/${BOB}/subaccounts/0/orders/1`), { placedMs: first, timeMs: second + 1_000 });
-  node.forgetBelow(Height.of(node.world.ledger.height - 1));
+  node.forgetBelow(Height.of(node.fixture.ledger.height - 1));
   t.same(await timesAt(node), [null, null, null, second], "after pruning");
   node.stop();
 
   const file = new DatabaseSync(`${folder}/markets.sqlite`);
   file.exec("DROP TABLE places; DROP TABLE candle_values");
   file.close();
-  const upgraded = new TradedNode(t, { folder, world: node.world });
+  const upgraded = new TradedNode(t, { folder, fixture: node.fixture });
   const third = rest(upgraded, 5);
   t.same(await timesAt(upgraded), [null, null, null, null, third], "a file of release 0.2.0 has no times");
   t.has(await ask(upgraded, `/markets/${MARKET}/ticker`), { last: 101 }, "and keeps its trades");

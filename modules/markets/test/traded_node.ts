@@ -17,7 +17,7 @@ import { EVENTS_MAX, startOrderIndex } from "../node/order_index.ts";
 import { createMarketRecorder } from "../node/recorder.ts";
 import type { CurrentMarkets } from "../node/service.ts";
 import { frozenMarketsOf, marketsOf } from "../state/index.ts";
-import { type BlockPlan, MARKET, MarketWorld, marketGenesis } from "./market_world.ts";
+import { type BlockPlan, MARKET, MarketFixture, marketGenesis } from "./market_fixture.ts";
 
 const { validators, epoch } = genesisWith([]);
 const plain = marketGenesis();
@@ -28,18 +28,18 @@ export const place = (side: "buy" | "sell", fields: Partial<Extract<MarketOperat
 });
 
 export class TradedNode {
-  readonly world: MarketWorld;
+  readonly fixture: MarketFixture;
   readonly history: MarketHistory;
   readonly depth: DepthLog;
-  readonly trust: { readonly chainId: MarketWorld["ledger"]["chainId"]; readonly validators: ReturnType<typeof validatorsOf> };
+  readonly trust: { readonly chainId: MarketFixture["ledger"]["chainId"]; readonly validators: ReturnType<typeof validatorsOf> };
   readonly #events: MarketEvents;
   readonly #recorder: ReturnType<typeof createMarketRecorder>;
   readonly #index: ReturnType<typeof startOrderIndex>;
 
-  constructor(t: Test, { folder = t.testdir(), world }: { readonly folder?: string; readonly world?: MarketWorld } = {}) {
-    this.world = world ?? new MarketWorld({ genesis });
-    const { chainId } = this.world.ledger;
-    this.depth = new DepthLog(this.world.ledger, { heightsMax: 8, levelsMax: 1_000 });
+  constructor(t: Test, { folder = t.testdir(), fixture }: { readonly folder?: string; readonly fixture?: MarketFixture } = {}) {
+    this.fixture = fixture ?? new MarketFixture({ genesis });
+    const { chainId } = this.fixture.ledger;
+    this.depth = new DepthLog(this.fixture.ledger, { heightsMax: 8, levelsMax: 1_000 });
     this.trust = { chainId, validators: validatorsOf(genesis) };
     const log = { warn: (...reported: unknown[]) => t.fail(JSON.stringify(reported)) };
     const blockHashAt = (height: Height) => height.toString(16).padStart(64, "0") as BlockHash;
@@ -55,23 +55,23 @@ export class TradedNode {
   }
 
   run(plan: BlockPlan, built?: BuiltBlock): Height {
-    const block = { ...this.world.block(plan), built };
-    this.world.results.push(this.record(block, (each) => this.world.ledger.execute(each)));
+    const block = { ...this.fixture.block(plan), built };
+    this.fixture.results.push(this.record(block, (each) => this.fixture.ledger.execute(each)));
     return block.height;
   }
 
   record(block: ExecutableBlock, execute: (block: ExecutableBlock) => ExecutionResult): ExecutionResult {
-    this.#recorder.prepare(block.height, () => this.world.ledger.query("historyEdge"));
+    this.#recorder.prepare(block.height, () => this.fixture.ledger.query("historyEdge"));
     const result = execute(block);
-    this.#recorder.note(block, result, marketsOf(this.world.ledger));
-    this.depth.note(block, marketsOf(this.world.ledger));
+    this.#recorder.note(block, result, marketsOf(this.fixture.ledger));
+    this.depth.note(block, marketsOf(this.fixture.ledger));
     this.#index.noteFinal();
     return result;
   }
 
   /** Until all is written, and orders and trades of all blocks are found. */
   async indexed(): Promise<void> {
-    const isBehind = () => Math.min(this.history.indexedHeight, this.#events.height) < this.world.ledger.height;
+    const isBehind = () => Math.min(this.history.indexedHeight, this.#events.height) < this.fixture.ledger.height;
     while (isBehind()) await new Promise((resolve) => setTimeout(resolve, 10));
   }
 
@@ -82,13 +82,13 @@ export class TradedNode {
 
   /** As the RPC sees it, without a certificate. */
   reads(): Omit<CurrentMarkets, "certified"> {
-    const { ledger } = this.world;
+    const { ledger } = this.fixture;
     return { reader: marketsOf(ledger), timeMs: ledger.query("timeMs"), depth: this.depth, history: this.history };
   }
 
   /** As the RPC sees it, with a certificate over the newest state. */
   core(): CurrentMarkets {
-    const { ledger } = this.world;
+    const { ledger } = this.fixture;
     const reader = marketsOf(ledger);
     const frozen = ledger.query("frozenState");
     const markets = frozenMarketsOf(frozen);

@@ -10,9 +10,9 @@ import { declarationHashOf } from "../../../crypto/table_proof.ts";
 import { readConfig } from "../../../node/config/config.ts";
 import { DEFAULT_PARAMETERS } from "../../../node/config/genesis_file.ts";
 import { readKeyFile } from "../../../node/config/key_store.ts";
-import { loadBlsSuite } from "../../../node/machine/bls_suite.ts";
-import { loadSealingSuite } from "../../../node/machine/sealing_suite.ts";
-import { notes, notesState, PLANNED_NOTES, write } from "../../../test/ledger/modules/module_world.ts";
+import { loadBlsBackend } from "../../../node/machine/bls_backend.ts";
+import { loadSealingBackend } from "../../../node/machine/sealing_backend.ts";
+import { notes, notesState, PLANNED_NOTES, write } from "../../../test/ledger/modules/module_fixture.ts";
 import { jsonOf, startLocal, until } from "../../../test/released/local_nodes.ts";
 import { RELEASED_PASSPHRASE } from "../../../test/released/released_network.ts";
 import { MODULES } from "../../../test/support/modules.ts";
@@ -22,7 +22,7 @@ import { marketParametersCodec } from "../../../types/genesis.ts";
 import { planOperations, planSigningBytes } from "../../../types/modules/upgrade_plan.ts";
 import { markets } from "../api.ts";
 import { hashMarketParameters } from "../state/genesis_markets.ts";
-import { PARAMETERS } from "./market_world.ts";
+import { PARAMETERS } from "./market_fixture.ts";
 
 t.setTimeout(240_000);
 
@@ -33,7 +33,7 @@ const LEAD_HEIGHTS = 30;
 t.test("NM1, X60: upgrade plans bring a node part, receipt proofs and the markets to a running node", async (t) => {
   const directory = mkdtempSync(join(tmpdir(), "sealstone-plans-"));
   t.teardown(() => rmSync(directory, { recursive: true, force: true }));
-  const [{ suite: bls }, sealing] = await Promise.all([loadBlsSuite(), loadSealingSuite()]);
+  const [{ suite: bls }, sealing] = await Promise.all([loadBlsBackend(), loadSealingBackend()]);
   const parameters = { ...DEFAULT_PARAMETERS, feeAsset: FEE_ASSET, heartbeatMs: 50 };
   const counts = { validators: 1, builders: 0, accounts: 1 };
   const files = await writeNetworkFiles({ directory, ...counts, takesBids: false, application: "ledger", parameters, bls, sealing });

@@ -5,7 +5,7 @@ import { type Client, type MarketsClient, markets, serve, setAgent } from "../..
 import { createNativeClient } from "../../../test/support/native_client.ts";
 
 type Seeds = Readonly<Record<"venue" | "maker" | "taker" | "agent", string>>;
-type World = Readonly<Record<keyof Seeds, Client & { readonly markets: MarketsClient }>> & {
+type Fixture = Readonly<Record<keyof Seeds, Client & { readonly markets: MarketsClient }>> & {
   refuses(call: Promise<unknown>, reason: string, message: RegExp): Promise<unknown>;
 };
 
@@ -15,20 +15,20 @@ const terms = { symbol: market, tick: "0.01", lot: "0.001", ...FAST };
 
 export async function checkVenue(t: Test, url: string, seeds: Seeds): Promise<void> {
   const clientOf = (account: string) => createNativeClient({ url, account }).use(markets);
-  const world = {
+  const fixture = {
     venue: clientOf(seeds.venue),
     maker: clientOf(seeds.maker),
     taker: clientOf(seeds.taker),
     agent: clientOf(seeds.agent),
     refuses: (call: Promise<unknown>, reason: string, message: RegExp) => t.rejects(call, { name: "ClientError", reason, message }),
   };
-  await checkOpening(t, world);
-  await checkTrades(t, world);
-  await checkMaking(t, world);
-  await checkAuctions(t, world);
+  await checkOpening(t, fixture);
+  await checkTrades(t, fixture);
+  await checkMaking(t, fixture);
+  await checkAuctions(t, fixture);
 }
 
-async function checkOpening(t: Test, { venue, maker, taker, refuses }: World): Promise<void> {
+async function checkOpening(t: Test, { venue, maker, taker, refuses }: Fixture): Promise<void> {
   await refuses(maker.markets.createAsset({ symbol: "SOL", decimals: 9, ...FAST }), "notRegistrar", /Only the registrar/);
   const sol = await venue.markets.createAsset({ symbol: "sol", decimals: 9, ...FAST });
   const eur = await venue.markets.createAsset({ decimals: 18, ...FAST });
@@ -50,7 +50,7 @@ async function checkOpening(t: Test, { venue, maker, taker, refuses }: World): P
   await refuses(venue.markets.open(terms), "badInput", /open already, as market 2/);
 }
 
-async function checkTrades(t: Test, { venue, maker, taker, agent, refuses }: World): Promise<void> {
+async function checkTrades(t: Test, { venue, maker, taker, agent, refuses }: Fixture): Promise<void> {
   // Both orders find no subaccount and open it, so one of them has to try again.
   const asks = await Promise.all(
     ["99.43", "99.50"].map((price) => maker.markets.sell({ market, size: "0.5", price, mode: "postOnly", ...FAST })),
@@ -116,7 +116,7 @@ async function checkTrades(t: Test, { venue, maker, taker, agent, refuses }: Wor
   );
 }
 
-async function checkMaking(t: Test, { maker, taker, refuses }: World): Promise<void> {
+async function checkMaking(t: Test, { maker, taker, refuses }: Fixture): Promise<void> {
   // The symbol names a new market now.
   await taker.markets.list();
   const depth = taker.markets.depth(market, { depth: 2 });
@@ -155,7 +155,7 @@ async function checkMaking(t: Test, { maker, taker, refuses }: World): Promise<v
   t.same([renewed.ask.price, signed], ["100.00", 2], "X22: a quote that slid is sent again until it rests at its price");
 }
 
-async function checkAuctions(t: Test, { venue, maker, taker, refuses }: World): Promise<void> {
+async function checkAuctions(t: Test, { venue, maker, taker, refuses }: Fixture): Promise<void> {
   await taker.markets.limitOrders({ amount: "8", asset: "EUR", ...FAST });
   await refuses(taker.markets.buy({ market, size: "0.1", price: "100", ...FAST }), "orderAboveLimit", /limit/);
   await Promise.all([0, 77].map((subaccount) => taker.markets.limitOrders({ amount: "0.00", asset: "EUR", subaccount, ...FAST })));

@@ -1,7 +1,7 @@
 /** Version 2 of the spot book. Where version 1 can be gamed, a test plays the same blocks on both and shows the difference. */
 
 import t from "tap";
-import { ALICE, BOB, CAROL } from "../../../test/ledger/ledger_world.ts";
+import { ALICE, BOB, CAROL } from "../../../test/ledger/ledger_fixture.ts";
 import { decodeMarketOperation, encodeMarketOperation, type MarketOperation } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import type { MarketLimits } from "../limits.ts";
@@ -16,22 +16,24 @@ import {
   GRAINS,
   linked,
   MARKET,
-  MarketWorld,
+  MarketFixture,
   order,
   type Plan,
   quote,
   rests,
   takes,
   VENUE,
-} from "./market_world.ts";
+} from "./market_fixture.ts";
 
-const worldOf = (limits: Partial<MarketLimits> = {}, versionFirst = 2) => new MarketWorld({ limits: { ...limits, versionFirst } }).open();
-const inBoth = <T>(play: (world: MarketWorld) => T, limits: Partial<MarketLimits> = {}) =>
-  [1, 2].map((version) => play(worldOf(limits, version)));
-const conditionsOf = (world: MarketWorld, afterMs = 0) => world.markets.conditions({ market: MARKET, timeMs: world.timeMs + afterMs });
+const fixtureOf = (limits: Partial<MarketLimits> = {}, versionFirst = 2) =>
+  new MarketFixture({ limits: { ...limits, versionFirst } }).open();
+const inBoth = <T>(play: (fixture: MarketFixture) => T, limits: Partial<MarketLimits> = {}) =>
+  [1, 2].map((version) => play(fixtureOf(limits, version)));
+const conditionsOf = (fixture: MarketFixture, afterMs = 0) =>
+  fixture.markets.conditions({ market: MARKET, timeMs: fixture.timeMs + afterMs });
 const SECOND_MARKET: Plan = [VENUE, { type: "marketOpen", market: 2, base: COIN, quote: CASH, lot: 1, tickValue: 1 }];
-const trade = (world: MarketWorld, price: number, size: number, afterMs = 10) =>
-  world.mustRun({
+const trade = (fixture: MarketFixture, price: number, size: number, afterMs = 10) =>
+  fixture.mustRun({
     afterMs,
     open: [
       [ALICE, rests(90, "sell", price, size)],
@@ -39,8 +41,8 @@ const trade = (world: MarketWorld, price: number, size: number, afterMs = 10) =>
     ],
   });
 
-function topOf(world: MarketWorld): string {
-  const { bids = [], asks = [] } = world.markets.book({ market: MARKET, depth: 1 }) ?? {};
+function topOf(fixture: MarketFixture): string {
+  const { bids = [], asks = [] } = fixture.markets.book({ market: MARKET, depth: 1 }) ?? {};
   return `${bids[0]?.price} ${asks[0]?.price}`;
 }
 
@@ -52,7 +54,7 @@ t.test("X72: the new fields encode both ways, and version 1 refuses them", async
   ];
   t.strictSame(operations.map(encodeMarketOperation).map(decodeMarketOperation), operations);
   t.strictSame(
-    inBoth((world) => world.run({ open: operations.map((operation) => [VENUE, operation]) }).codes.flat()),
+    inBoth((fixture) => fixture.run({ open: operations.map((operation) => [VENUE, operation]) }).codes.flat()),
     [
       ["reservedField", "reservedField", "reservedField"],
       ["ok", "ok", "ok"],
@@ -61,9 +63,9 @@ t.test("X72: the new fields encode both ways, and version 1 refuses them", async
 });
 
 t.test("X73: one lot at a huge limit is too small, and a sale at any price is not", async (t) => {
-  const played = inBoth((world) => {
-    world.mustRun({ open: [[ALICE, rests(1, "sell", 10, 1_000), rests(2, "buy", 9, 1_000)]] });
-    return world
+  const played = inBoth((fixture) => {
+    fixture.mustRun({ open: [[ALICE, rests(1, "sell", 10, 1_000), rests(2, "buy", 9, 1_000)]] });
+    return fixture
       .run({
         open: [
           [BOB, takes(1, "buy", 500, 1)],
@@ -79,8 +81,8 @@ t.test("X73: one lot at a huge limit is too small, and a sale at any price is no
 });
 
 t.test("X73: what a slide or a partial fill leaves below the least order ends", async (t) => {
-  const world = worldOf();
-  const slid = world.mustRun({
+  const fixture = fixtureOf();
+  const slid = fixture.mustRun({
     open: [
       [ALICE, rests(1, "sell", 10, 1_000)],
       [BOB, quote(2_000, 1, 0, 0)],
@@ -91,15 +93,15 @@ t.test("X73: what a slide or a partial fill leaves below the least order ends", 
     slid.events.filter(({ type }) => type === "gone"),
     [{ why: "money", price: 2_000, size: 1 }],
   );
-  t.strictSame(endsOf(world.mustRun({ open: [[CAROL, takes(1, "buy", 10, 991)]] }).events), ["1 money"], "a maker's 9 lots at 10");
-  t.strictSame(endsOf(world.mustRun({ open: [[CAROL, order(2, "sell", 9, 55)]] }).events), ["2 money"], "a taker's 5 lots at 9");
-  t.equal(topOf(world), "undefined undefined");
+  t.strictSame(endsOf(fixture.mustRun({ open: [[CAROL, takes(1, "buy", 10, 991)]] }).events), ["1 money"], "a maker's 9 lots at 10");
+  t.strictSame(endsOf(fixture.mustRun({ open: [[CAROL, order(2, "sell", 9, 55)]] }).events), ["2 money"], "a taker's 5 lots at 9");
+  t.equal(topOf(fixture), "undefined undefined");
 });
 
 t.test("X73: an order that never rests needs no room on a full chain", async (t) => {
-  const play = (world: MarketWorld) => {
-    world.mustRun({ open: [[ALICE, rests(1, "buy", 100, 5), rests(2, "buy", 100, 5)]] });
-    return world
+  const play = (fixture: MarketFixture) => {
+    fixture.mustRun({ open: [[ALICE, rests(1, "buy", 100, 5), rests(2, "buy", 100, 5)]] });
+    return fixture
       .run({
         open: [
           [BOB, order(1, "sell", 100, 5)],
@@ -115,9 +117,9 @@ t.test("X73: an order that never rests needs no room on a full chain", async (t)
 });
 
 t.test("X74: small takers cannot use up the trades, but a second trade still needs room", async (t) => {
-  const play = (world: MarketWorld) => {
-    world.mustRun({ open: [[ALICE, rests(1, "sell", 100, 8), ...[2, 3, 4, 5].map((id) => rests(id, "sell", 101, 1))]] });
-    const { events } = world.mustRun({
+  const play = (fixture: MarketFixture) => {
+    fixture.mustRun({ open: [[ALICE, rests(1, "sell", 100, 8), ...[2, 3, 4, 5].map((id) => rests(id, "sell", 101, 1))]] });
+    const { events } = fixture.mustRun({
       sealed: [
         [BOB, ...[1, 2, 3].map((id) => takes(id, "buy", 100, 1))],
         [CAROL, takes(9, "buy", 101, 9)],
@@ -132,120 +134,120 @@ t.test("X74: small takers cannot use up the trades, but a second trade still nee
 });
 
 t.test("X79: an order that its owner removes within the block pushes no quote away", async (t) => {
-  const played = inBoth((world) => {
-    world.mustRun({ open: [[ALICE, quote(9_998, 100, 10_002, 100)]] });
+  const played = inBoth((fixture) => {
+    fixture.mustRun({ open: [[ALICE, quote(9_998, 100, 10_002, 100)]] });
     const phantom: Plan = [BOB, rests(1, "buy", 10_100, 101), order(2, "sell", 10_100, 50)];
     const sealed: readonly Plan[] = [phantom, [CAROL, takes(1, "buy", 10_103, 50)]];
-    return fillsOf(world.mustRun({ sealed, open: [[ALICE, quote(9_999, 100, 10_003, 100)]] }).events);
+    return fillsOf(fixture.mustRun({ sealed, open: [[ALICE, quote(9_999, 100, 10_003, 100)]] }).events);
   });
   t.strictSame(played, [["buy 50 at 10100"], ["buy 50 at 10003"]]);
 });
 
 t.test("X79: of two quotes that cross, the one further beyond the last middle slides, whatever their sizes", async (t) => {
-  const world = worldOf();
-  world.mustRun({ open: [[ALICE, quote(998, 10, 1_002, 10)]] });
-  world.mustRun({
+  const fixture = fixtureOf();
+  fixture.mustRun({ open: [[ALICE, quote(998, 10, 1_002, 10)]] });
+  fixture.mustRun({
     open: [
       [ALICE, quote(999, 10, 1_003, 10)],
       [BOB, quote(1_010, 500, 1_020, 500)],
     ],
   });
-  t.equal(topOf(world), "1002 1003");
+  t.equal(topOf(fixture), "1002 1003");
 });
 
 t.test("X79: in an empty book, an order that slides rests behind one that had its price, also after a restore", async (t) => {
-  const world = worldOf();
+  const fixture = fixtureOf();
   const makers: readonly Plan[] = [
     [ALICE, quote(0, 0, 100, 40), quote(0, 0, 98, 10, { layer: 1 })],
     [BOB, quote(130, 30, 0, 0)],
     [CAROL, quote(99, 20, 0, 0)],
   ];
-  world.mustRun({ open: makers });
-  const twin = world.twin();
-  const block = world.block({ open: [[DAVE, takes(1, "sell", 90, 25), takes(2, "buy", 140, 15)]] });
-  t.strictSame(twin.execute(block).stateRoot, world.ledger.execute(block).stateRoot);
+  fixture.mustRun({ open: makers });
+  const twin = fixture.twin();
+  const block = fixture.block({ open: [[DAVE, takes(1, "sell", 90, 25), takes(2, "buy", 140, 15)]] });
+  t.strictSame(twin.execute(block).stateRoot, fixture.ledger.execute(block).stateRoot);
 });
 
 t.test("X80: a small order does not steer the middle, and without depth there is none", async (t) => {
-  const play = (size: number) => (world: MarketWorld) => {
-    world.mustRun({ open: [[ALICE, rests(1, "buy", 9_950, 10_000), rests(2, "sell", 10_050, 10_000)]] });
+  const play = (size: number) => (fixture: MarketFixture) => {
+    fixture.mustRun({ open: [[ALICE, rests(1, "buy", 9_950, 10_000), rests(2, "sell", 10_050, 10_000)]] });
     const sealed: readonly Plan[] = [
       [CAROL, takes(1, "buy", 10_150, size)],
       [BOB, takes(1, "sell", 10_000, size), rests(2, "buy", 10_048, 1)],
     ];
-    return fillsOf(world.mustRun({ sealed }).events);
+    return fillsOf(fixture.mustRun({ sealed }).events);
   };
   t.strictSame(inBoth(play(5_000)), [["both 5000 at 10049"], ["both 5000 at 10000"]]);
-  t.strictSame(play(10_001)(worldOf()), ["buy 10000 at 10050"]);
+  t.strictSame(play(10_001)(fixtureOf()), ["buy 10000 at 10050"]);
 });
 
 t.test("X80: large orders that draw the middle above the ask do not make a small taker pay it", async (t) => {
-  const world = worldOf();
-  world.mustRun({ open: [[ALICE, rests(1, "buy", 990, 5_000), rests(2, "sell", 1_000, 100), rests(3, "sell", 1_090, 5_000)]] });
+  const fixture = fixtureOf();
+  fixture.mustRun({ open: [[ALICE, rests(1, "buy", 990, 5_000), rests(2, "sell", 1_000, 100), rests(3, "sell", 1_090, 5_000)]] });
   const sealed: readonly Plan[] = [
     [CAROL, takes(1, "buy", 1_050, 50)],
     [BOB, takes(1, "sell", 995, 1_000)],
     [DAVE, takes(1, "buy", 995, 1_000)],
   ];
-  t.strictSame(fillsOf(world.mustRun({ sealed }).events), ["buy 50 at 1000"]);
+  t.strictSame(fillsOf(fixture.mustRun({ sealed }).events), ["buy 50 at 1000"]);
 });
 
 t.test("X77: the band holds when the best bid is cancelled in the block, and cuts the limit of a rest", async (t) => {
-  const sold = inBoth((world) => {
-    world.mustRun({
+  const sold = inBoth((fixture) => {
+    fixture.mustRun({
       open: [
         [ALICE, rests(1, "buy", 10_000, 100)],
         [BOB, rests(1, "buy", 100, 100)],
       ],
     });
-    const { events } = world.mustRun({ sealed: [[DAVE, takes(7, "sell", 50, 100)]], open: [[ALICE, cancel(1)]] });
+    const { events } = fixture.mustRun({ sealed: [[DAVE, takes(7, "sell", 50, 100)]], open: [[ALICE, cancel(1)]] });
     return [...fillsOf(events), ...endsOf(events)];
   });
   t.strictSame(sold, [
     ["sell 100 at 100", "1 cancelled"],
     ["1 cancelled", "7 band"],
   ]);
-  const rested = inBoth((world) => {
-    trade(world, 10_000, 1);
-    world.mustRun({ open: [[CAROL, order(1, "buy", 100_000, 100)]] });
-    return topOf(world);
+  const rested = inBoth((fixture) => {
+    trade(fixture, 10_000, 1);
+    fixture.mustRun({ open: [[CAROL, order(1, "buy", 100_000, 100)]] });
+    return topOf(fixture);
   });
   t.strictSame(rested, ["100000 undefined", "11000 undefined"]);
 });
 
 t.test("X54: the reference is the last minute's mean by value, and the band doubles with each minute without a trade", async (t) => {
-  const world = worldOf();
-  t.match(conditionsOf(world), { reference: 0, low: 1, high: 2 ** 30 - 1 });
-  trade(world, 1_000, 100, 60_000 - (world.timeMs % 60_000));
-  t.match(conditionsOf(world), { reference: 1_000, low: 900, high: 1_100 }, "in the first minute the mean so far counts");
-  trade(world, 1_100, 300);
+  const fixture = fixtureOf();
+  t.match(conditionsOf(fixture), { reference: 0, low: 1, high: 2 ** 30 - 1 });
+  trade(fixture, 1_000, 100, 60_000 - (fixture.timeMs % 60_000));
+  t.match(conditionsOf(fixture), { reference: 1_000, low: 900, high: 1_100 }, "in the first minute the mean so far counts");
+  trade(fixture, 1_100, 300);
   const mean = Math.floor((1_000 * 100_000 + 1_100 * 330_000) / 430_000);
-  trade(world, 980, 1, 60_000);
-  t.match(conditionsOf(world), { reference: mean, low: mean - 107, high: mean + 107 }, "a trade of this minute does not move it");
+  trade(fixture, 980, 1, 60_000);
+  t.match(conditionsOf(fixture), { reference: mean, low: mean - 107, high: mean + 107 }, "a trade of this minute does not move it");
   t.strictSame(
-    [1, 2, 3, 90].map((minutes) => conditionsOf(world, minutes * 60_000)?.high),
+    [1, 2, 3, 90].map((minutes) => conditionsOf(fixture, minutes * 60_000)?.high),
     [1_078, 1_176, 1_372, 2 ** 30 - 1],
   );
-  t.equal(conditionsOf(worldOf({}, 1)), undefined);
+  t.equal(conditionsOf(fixtureOf({}, 1)), undefined);
 });
 
 t.test("X82: an order that waits at the edge doubles that side of the band, and a bid that stands holds it", async (t) => {
-  const world = worldOf();
-  const lowAfter = (plan: Plan) => world.mustRun({ open: [plan] }) && conditionsOf(world)?.low;
+  const fixture = fixtureOf();
+  const lowAfter = (plan: Plan) => fixture.mustRun({ open: [plan] }) && conditionsOf(fixture)?.low;
   const renew = () => lowAfter([CAROL, quote(0, 0, 100, 50)]);
-  trade(world, 10_000, 1);
+  trade(fixture, 10_000, 1);
   t.strictSame([renew(), renew(), renew(), renew()], [8_000, 6_000, 2_000, 1]);
-  t.equal(conditionsOf(world)?.high, 11_000);
+  t.equal(conditionsOf(fixture)?.high, 11_000);
   t.equal(lowAfter([CAROL, cancelAll()]), 9_000);
-  world.mustRun({ open: [[DAVE, rests(1, "buy", 9_900, 50)]] });
+  fixture.mustRun({ open: [[DAVE, rests(1, "buy", 9_900, 50)]] });
   t.strictSame([renew(), renew()], [9_000, 9_000]);
 });
 
 t.test("X54: an owner limits one order's value, and its agent cannot lift that", async (t) => {
-  const world = worldOf();
+  const fixture = fixtureOf();
   const limit = (units: number): MarketOperation => ({ type: "orderLimitSet", subaccount: 1, units });
   const of = { subaccount: 1 };
-  world.mustRun({
+  fixture.mustRun({
     open: [
       [
         ALICE,
@@ -265,40 +267,40 @@ t.test("X54: an owner limits one order's value, and its agent cannot lift that",
     quote(99, 5, 101, 10, of),
     rests(3, "buy", 100, 10, of),
   ];
-  t.strictSame(world.run({ open: [[BOB, ...attempts]] }).codes, [
+  t.strictSame(fixture.run({ open: [[BOB, ...attempts]] }).codes, [
     ["subaccountNotFound", "orderAboveLimit", "orderAboveLimit", "orderAboveLimit", "ok"],
   ]);
-  t.equal(world.markets.subaccount({ owner: ALICE, number: 1 })?.orderUnitsMax, 100);
-  world.mustRun({ open: [[ALICE, limit(0), rests(1, "buy", 100, 11, of)]] });
+  t.equal(fixture.markets.subaccount({ owner: ALICE, number: 1 })?.orderUnitsMax, 100);
+  fixture.mustRun({ open: [[ALICE, limit(0), rests(1, "buy", 100, 11, of)]] });
 });
 
 t.test("X75: quote numbers count for each market, are bounded by block time, and cancelAll raises them", async (t) => {
-  const world = worldOf();
+  const fixture = fixtureOf();
   const numbered = (market: number, number: number) => quote(99, 5, 101, 5, { market, number });
-  const codesOf = (...operations: readonly MarketOperation[]) => world.run({ open: [[ALICE, ...operations]] }).codes.flat();
-  world.mustRun({ open: [SECOND_MARKET] });
+  const codesOf = (...operations: readonly MarketOperation[]) => fixture.run({ open: [[ALICE, ...operations]] }).codes.flat();
+  fixture.mustRun({ open: [SECOND_MARKET] });
   t.strictSame(codesOf(numbered(1, 50), numbered(2, 10), numbered(1, 49)), ["ok", "ok", "quoteTooOld"]);
   t.strictSame(codesOf(cancelAll({ market: 2, number: 20 }), numbered(2, 19), numbered(2, 20)), ["ok", "quoteTooOld", "ok"]);
   t.strictSame(codesOf(cancelAll({ number: 60 }), numbered(1, 59), numbered(2, 59)), ["ok", "quoteTooOld", "quoteTooOld"]);
-  const bound = (world.timeMs + 10 + 10_000) * 1_000;
+  const bound = (fixture.timeMs + 10 + 10_000) * 1_000;
   t.strictSame(codesOf(numbered(1, bound + 1), cancelAll({ number: 2 ** 53 - 1 }), numbered(1, bound)), ["quoteNumberAhead", "ok", "ok"]);
 });
 
 t.test("X75: a closed subaccount leaves neither a number nor a record behind", async (t) => {
-  const world = worldOf({ holdingsMax: 13 });
+  const fixture = fixtureOf({ holdingsMax: 13 });
   const cycle = (number: number): Plan => [ALICE, { type: "subaccountOpen", subaccount: 1 }, quote(0, 0, 0, 0, { subaccount: 1, number })];
   for (const number of [9, 8, 7]) {
-    world.mustRun({ open: [cycle(number)] });
-    world.mustRun({ open: [[ALICE, { type: "subaccountClose", subaccount: 1 }]] });
+    fixture.mustRun({ open: [cycle(number)] });
+    fixture.mustRun({ open: [[ALICE, { type: "subaccountClose", subaccount: 1 }]] });
   }
-  t.strictSame(world.twin().snapshot().manifest, world.ledger.snapshot().manifest);
+  t.strictSame(fixture.twin().snapshot().manifest, fixture.ledger.snapshot().manifest);
 });
 
 const withdrawAll: MarketOperation = { type: "withdraw", subaccount: 0, asset: COIN, grains: GRAINS };
 /** Alice has three asks, and Bob's transaction, which fails, uses up the block's budget for cancels. */
 function underAttack(versionFirst = 2, limits: Partial<MarketLimits> = {}) {
-  const world = worldOf({ undoableCancelsMax: 3, ...limits }, versionFirst);
-  world.mustRun({
+  const fixture = fixtureOf({ undoableCancelsMax: 3, ...limits }, versionFirst);
+  fixture.mustRun({
     open: [
       SECOND_MARKET,
       [ALICE, ...[1, 2, 3].map((id) => rests(id, "sell", 100, 5))],
@@ -306,10 +308,10 @@ function underAttack(versionFirst = 2, limits: Partial<MarketLimits> = {}) {
     ],
   });
   const run = (...open: readonly Plan[]) => {
-    const { codes, events } = world.run({ open: [[BOB, linked(cancelAll()), cancel(99)], ...open] });
+    const { codes, events } = fixture.run({ open: [[BOB, linked(cancelAll()), cancel(99)], ...open] });
     return { codes: codes.slice(1).flat(), fills: fillsOf(events), ends: endsOf(events) };
   };
-  return { world, run };
+  return { fixture, run };
 }
 
 t.test("X76: a stranger cannot defeat a cancel, whatever is linked to it", async (t) => {
@@ -331,26 +333,26 @@ t.test("X76: a stranger cannot defeat a cancel, whatever is linked to it", async
 });
 
 t.test("X76: marked orders end before the next block, also after a restore, and the mark means no others", async (t) => {
-  const { world, run } = underAttack();
+  const { fixture, run } = underAttack();
   const marked = run([ALICE, rests(4, "sell", 100, 5, { market: 2 }), takes(5, "sell", 50, 5), cancelAll({ market: 1 })]);
   t.strictSame([marked.fills, marked.ends], [[], ["5 cancelled"]]);
-  t.equal(world.holding(ALICE, COIN).reserved, 20);
-  const twin = world.twin();
-  const block = world.block({});
-  t.strictSame(twin.execute(block).stateRoot, world.ledger.execute(block).stateRoot);
+  t.equal(fixture.holding(ALICE, COIN).reserved, 20);
+  const twin = fixture.twin();
+  const block = fixture.block({});
+  t.strictSame(twin.execute(block).stateRoot, fixture.ledger.execute(block).stateRoot);
   t.strictSame(
-    world.markets.openOrders({ owner: ALICE, number: 0 }).map(({ id }) => id),
+    fixture.markets.openOrders({ owner: ALICE, number: 0 }).map(({ id }) => id),
     [4],
   );
 });
 
 t.test("X76: a subaccount that has had its own settling taken back loses that right for an hour", async (t) => {
-  const { world, run } = underAttack();
+  const { fixture, run } = underAttack();
   const wasteful: Plan = [ALICE, linked(cancelAll()), linked(withdrawAll), cancel(99)];
   const codes = run(wasteful, wasteful).codes.filter((code) => code !== "linkedOperationFailed");
   t.strictSame(codes, ["orderNotFound", "cancelTooCostly"]);
-  world.run({ afterMs: 59 * 60_000 });
+  fixture.run({ afterMs: 59 * 60_000 });
   t.equal(run([ALICE, linked(cancelAll()), withdrawAll]).codes[1], "cancelTooCostly");
-  world.run({ afterMs: 60_000 });
+  fixture.run({ afterMs: 60_000 });
   t.strictSame(run([ALICE, linked(cancelAll()), withdrawAll]).codes, ["ok", "ok"]);
 });

@@ -27,9 +27,9 @@ import { PASSPHRASE_ENV, readConfig } from "../../../node/config/config.ts";
 import { readKeyFile } from "../../../node/config/key_store.ts";
 import { readPassphrase } from "../../../node/config/passphrase.ts";
 import { readTextFile } from "../../../node/config/text_file.ts";
-import { loadBlsSuite } from "../../../node/machine/bls_suite.ts";
+import { loadBlsBackend } from "../../../node/machine/bls_backend.ts";
+import { loadSealingBackend } from "../../../node/machine/sealing_backend.ts";
 import { sealingPublicKeyOf } from "../../../node/machine/sealing_setup.ts";
-import { loadSealingSuite } from "../../../node/machine/sealing_suite.ts";
 import { TRANSACTION_KINDS } from "../../../types/application.ts";
 import { toHex } from "../../../types/bytes.ts";
 import type { Genesis } from "../../../types/genesis.ts";
@@ -52,7 +52,7 @@ import {
   whyNoSender,
   whyNoUnbond,
   whyRotationIsVain,
-} from "./advice.ts";
+} from "./hints.ts";
 import { describeMembers } from "./status_text.ts";
 
 type MemberCommand = MemberOperation["type"] | "status";
@@ -225,14 +225,14 @@ async function changeOf({ ownKeys, members, owner, chainId }: Request): Promise<
   if (members.own?.key !== ed25519PublicKey)
     throw usageFailure("that node runs with other keys: its store has to be named, so ask the node that runs with this configuration");
   const store = members.own.store as StoreId;
-  const { suite: bls } = await loadBlsSuite();
+  const { suite: bls } = await loadBlsBackend();
   const message = keyProofBytes({ chainId, owner: owner.id, store });
   return {
     keys: {
       blsPublicKey: bls.publicKeyOf(keys.blsSecretKey),
       blsPossession: bls.provePossession(keys.blsSecretKey),
       ed25519PublicKey,
-      sealingPublicKey: sealingPublicKeyOf(await loadSealingSuite(), keys.ed25519Seed),
+      sealingPublicKey: sealingPublicKeyOf(await loadSealingBackend(), keys.ed25519Seed),
     },
     store,
     proof: { bls: bls.sign(keys.blsSecretKey, message), ed25519: signEd25519(keys.ed25519Seed, message) },

@@ -212,8 +212,8 @@ export class EpochModel {
     const down = voided?.down ?? [];
     const seats = grant(present, requests, { seatsMax: this.#parameters.seatsMax, down });
     const isWanted = seats !== present || (this.#key?.isKnown === false && canDoWithout(present, down));
-    const isUrgent = members.some((member) => member.isSeated && isJailed(member) && !isActiveValidator(seats, member.id));
-    if (!isWanted || (timeMs - this.#start.startMs < this.#parameters.epochMsMin && !isUrgent)) return undefined;
+    const isPriority = members.some((member) => member.isSeated && isJailed(member) && !isActiveValidator(seats, member.id));
+    if (!isWanted || (timeMs - this.#start.startMs < this.#parameters.epochMsMin && !isPriority)) return undefined;
     const next = validatorSetContext({
       epoch: Epoch.next(epoch),
       validators: seats.map((each) => ({ ...each, seat: memberBindingOf(each) })),

@@ -5,14 +5,14 @@ import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import { createMembersModel } from "./module_model.ts";
 import { RECEIPT_RULES, readMemberRequest } from "./requests.ts";
 import { legacyOperations, scripts } from "./scripts.ts";
-import { ownersOf, startMemberTraffic } from "./traffic.ts";
+import { ownersOf, startMemberWorkload } from "./workload.ts";
 
 export const sim: ModuleSim = {
   genesis: (context) => ({ feePayers: ownersOf(context) }),
   createModel: createMembersModel,
   createReceiptRules: () => RECEIPT_RULES,
   readTransaction: readMemberRequest,
-  startTraffic: startMemberTraffic,
+  startWorkload: startMemberWorkload,
   legacyOperations,
   scripts,
 };

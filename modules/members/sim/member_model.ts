@@ -5,7 +5,7 @@ import { assert } from "../../../types/assert.ts";
 import type { BlockHeader } from "../../../types/blocks/block.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { type AccountId, TimestampMs } from "../../../types/ids.ts";
-import type { Accusation, Report } from "../../../types/members/member_report.ts";
+import type { Report, ViolationReport } from "../../../types/members/member_report.ts";
 import type { KeyChange, MemberRequest } from "../../../types/members/member_request.ts";
 import type { LiableSet, MemberTable, SlashRecord } from "../../../types/members/member_table.ts";
 import {
@@ -38,16 +38,16 @@ const PRESENT = { lostTurns: 0, lostHeight: 0, absentMs: 0 } as const;
 export class MemberModel {
   readonly #parameters: MembersParameters;
   /** Returns the hash of the set under which the evidence is valid, or undefined if it is invalid. */
-  readonly #provenUnder: (accusation: Accusation) => string | undefined;
+  readonly #provenUnder: (violationReport: ViolationReport) => string | undefined;
   #rows: Row[] = [];
   #sets: LiableSet[] = [];
-  readonly #convictions: SlashRecord[] = [];
+  readonly #slashRecords: SlashRecord[] = [];
   #height = 0;
   #nowMs = NEVER;
   /** The validators of the current set and of the pending next set. */
   #seats: readonly Validator[] = [];
 
-  constructor(parameters: MembersParameters, provenUnder: (accusation: Accusation) => string | undefined) {
+  constructor(parameters: MembersParameters, provenUnder: (violationReport: ViolationReport) => string | undefined) {
     assert(parameters.bondMin === undefined, "scenarios give seats by votes");
     this.#parameters = parameters;
     this.#provenUnder = provenUnder;
@@ -57,7 +57,7 @@ export class MemberModel {
     return {
       members: this.#rows.toSorted((left, right) => (left.id < right.id ? -1 : 1)),
       sets: this.#sets,
-      convictions: this.#convictions,
+      convictions: this.#slashRecords,
     };
   }
 
@@ -114,7 +114,7 @@ export class MemberModel {
 
   /** Takes a report and returns whether it counts. */
   report({ key, content }: Report): boolean {
-    if (content.type === "accusation") return this.#convict(content);
+    if (content.type === "accusation") return this.#slash(content);
     const row = this.#rows.find(({ keys }) => keys.ed25519PublicKey === key);
     const isBack = row?.isSeated === false && row.absentMs === content.absentMs && this.#nowMs - row.absentMs >= this.#parameters.absentMs;
     if (isBack) Object.assign(row, PRESENT);
@@ -131,7 +131,7 @@ export class MemberModel {
     for (const row of this.#rows) {
       const validatorIndex = indexOfRow(row);
       if (validatorIndex === undefined) continue;
-      if (row.requestedMs > row.convictedMs && !this.#isConvicted(validatorIndex)) row.convictedMs = 0;
+      if (row.requestedMs > row.convictedMs && !this.#isSlashed(validatorIndex)) row.convictedMs = 0;
       if (
         !before.set.validators.some(
           (old) => sharesKey(old, validatorIndex) && memberBindingOf(old).store === memberBindingOf(validatorIndex).store,
@@ -145,7 +145,7 @@ export class MemberModel {
   }
 
   #changeKeys(row: Row, { keys, store }: KeyChange): number {
-    if (this.#isConvicted(keys) || this.#rows.some((other) => other !== row && sharesKey(other.keys, keys))) return MEMBER_CODES.keyInUse;
+    if (this.#isSlashed(keys) || this.#rows.some((other) => other !== row && sharesKey(other.keys, keys))) return MEMBER_CODES.keyInUse;
     if (row.convictedMs > 0 && this.#nowMs - row.convictedMs < this.#parameters.jailMs) return MEMBER_CODES.memberJailed;
     Object.assign(row, { keys, store, requestedMs: this.#nowMs }, row.isSeated ? {} : PRESENT);
     return OP.ok;
@@ -162,19 +162,19 @@ export class MemberModel {
     return OP.ok;
   }
 
-  #convict(accusation: Accusation): boolean {
-    const { evidence, set } = accusation;
+  #slash(violationReport: ViolationReport): boolean {
+    const { evidence, set } = violationReport;
     const { epoch, view, validator } = offenceOf(evidence);
-    const hash = this.#provenUnder(accusation);
+    const hash = this.#provenUnder(violationReport);
     const liable = this.#sets.find((each) => each.hash === hash && this.#isLiable(each) && view >= each.firstView);
     if (liable === undefined) return false;
     const accused = set.validators[validator] as Validator;
     const { blsPublicKey, ed25519PublicKey } = accused;
     const signerOf = (keys: SlashRecord | Validator): string =>
       evidence.type === "doubleVote" ? toHex(keys.blsPublicKey) : keys.ed25519PublicKey;
-    if (this.#convictions.map(signerOf).includes(signerOf(accused))) return false;
+    if (this.#slashRecords.map(signerOf).includes(signerOf(accused))) return false;
     const { member } = memberBindingOf(accused);
-    this.#convictions.push({ member, blsPublicKey, ed25519PublicKey, epoch, view, height: this.#height, fine: 0n });
+    this.#slashRecords.push({ member, blsPublicKey, ed25519PublicKey, epoch, view, height: this.#height, fine: 0n });
     for (const row of this.#rows) {
       const wasThere = row.id === member && (liable.endMs === 0 || row.sinceMs <= liable.endMs);
       const held = [row.keys, ...this.#seats.filter((validatorIndex) => memberBindingOf(validatorIndex).member === row.id)];
@@ -188,8 +188,8 @@ export class MemberModel {
     return 3 * active.filter(({ id }) => votes.some(({ member }) => member === id)).length > 2 * active.length;
   }
 
-  #isConvicted(keys: MemberKeys): boolean {
-    return this.#convictions.some((slashRecord) => sharesKey(slashRecord, keys));
+  #isSlashed(keys: MemberKeys): boolean {
+    return this.#slashRecords.some((slashRecord) => sharesKey(slashRecord, keys));
   }
 
   #isLiable({ endMs }: LiableSet): boolean {

@@ -46,8 +46,8 @@ export function createMembersModel({ genesis, run }: ModelContext): ModuleModel 
           return decoded?.ok === true ? [[at, decoded.value] as const] : [];
         });
       const messages = read(signedKeygenMessageCodec, handoverMessageCodec);
-      const verdicts = keygen?.apply({ ...header, messages: messages.map(([, message]) => message) });
-      for (const [turn, [at]] of messages.entries()) free(at, verdicts?.[turn] === "counted" ? 0 : 1);
+      const results = keygen?.apply({ ...header, messages: messages.map(([, message]) => message) });
+      for (const [turn, [at]] of messages.entries()) free(at, results?.[turn] === "counted" ? 0 : 1);
       hasBegun = header.height >= (fromHeight ?? 0);
       if (!hasBegun) return receipts;
       const before = epochs.present;

@@ -4,7 +4,7 @@
 import type { StandIn } from "../../../simulator/modules/model_gas.ts";
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";
 import type { ModuleTransaction, ReceiptRules } from "../../../simulator/workload/module_model.ts";
-import { operation } from "../../../simulator/workload/traffic.ts";
+import { operation } from "../../../simulator/workload/sending.ts";
 import { TRANSACTION_KINDS } from "../../../types/application.ts";
 import { memberRequestSigningBytes, signedMemberRequestCodec } from "../../../types/members/member_request.ts";
 

@@ -5,7 +5,7 @@ import type { LegacyOperations } from "../../../simulator/modules/declared.ts";
 import type { Actor } from "../../../simulator/workload/genesis.ts";
 import { TRANSACTION_KINDS } from "../../../types/application.ts";
 import { type MemberOperation, signedMemberRequestCodec } from "../../../types/members/member_request.ts";
-import { ownersOf, signRequest } from "./traffic.ts";
+import { ownersOf, signRequest } from "./workload.ts";
 
 export const legacyOperations: LegacyOperations = {
   names: ["register", "rotate", "leave", "approve", "address", "owner", "bond", "unbond"] satisfies MemberOperation["type"][],

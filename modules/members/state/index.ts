@@ -51,7 +51,7 @@ function open(context: Context): ModuleStore {
 }
 
 function hooksOf(
-  { state: ledger, genesis, suites }: Context,
+  { state: ledger, genesis, backends }: Context,
   store: MemberStore,
   { markAt, work }: { readonly markAt: (height: number) => number; readonly work: LegacyWork },
 ): ModuleHooks {
@@ -62,8 +62,8 @@ function hooksOf(
       beginBlock: ({ epoch }) => assert(epoch === undefined, "E13: only a chain with members has epoch updates"),
     };
   }
-  assert(suites !== undefined, "E13: a ledger with members is given the suites that check their keys");
-  const members = createMembers({ ledger, store, genesis, rules: { ...suites, chainId, parameters: store.activation.parameters } });
+  assert(backends !== undefined, "E13: a ledger with members is given the suites that check their keys");
+  const members = createMembers({ ledger, store, genesis, rules: { ...backends, chainId, parameters: store.activation.parameters } });
   return {
     reservedAccount: MEMBER_BOND_ACCOUNT,
     funds: fundsOf(store),

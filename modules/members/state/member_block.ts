@@ -85,7 +85,7 @@ function clearMarks(store: MemberStore, { before, after }: ValidatorSetUpdate): 
   for (const validatorIndex of after.set.validators) {
     const member = store.get(memberBindingOf(validatorIndex).member);
     if (member === undefined) continue;
-    const isCleared = member.convictedMs > 0 && !isBarred(member) && !store.isConvicted(validatorIndex);
+    const isCleared = member.convictedMs > 0 && !isBarred(member) && !store.isSlashed(validatorIndex);
     const isNew =
       after.hash !== before.hash &&
       !before.set.validators.some(

@@ -121,7 +121,7 @@ export class MemberExecutor {
       bls.verify(keys.blsPublicKey, message, proof.bls) &&
       verifyEd25519(fromHex(keys.ed25519PublicKey), message, proof.ed25519);
     if (!isProven) return MEMBER_CODES.badKeyProof;
-    if (this.#members.isConvicted(keys)) return MEMBER_CODES.keyInUse;
+    if (this.#members.isSlashed(keys)) return MEMBER_CODES.keyInUse;
     return this.#members.all.some((member) => member.id !== id && sharesKey(member.keys, keys)) ? MEMBER_CODES.keyInUse : CODES.ok;
   }
 

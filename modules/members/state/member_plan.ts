@@ -5,7 +5,7 @@ import type { Activation } from "../../../ledger/modules/legacy.ts";
 import type { EpochActivation } from "../../../types/application.ts";
 import { bytesEqual } from "../../../types/bytes.ts";
 import type { Genesis } from "../../../types/genesis.ts";
-import { MEMBERS_SPAN_MS_MAX, type MembersParameters, SEATS_MAX, SEATS_MIN } from "../../../types/members/members.ts";
+import { ACTIVE_MAX, ACTIVE_MIN, MEMBERS_SPAN_MS_MAX, type MembersParameters } from "../../../types/members/members.ts";
 import { members as api } from "../api.ts";
 
 type MembersActivation = Activation<MembersParameters> | undefined;
@@ -21,7 +21,7 @@ export function withPlanned(genesis: Genesis, bytes: Uint8Array): Genesis | unde
   const decoded = bytes.length === api.parameters.bytes ? api.parameters.decode(bytes, 0) : undefined;
   if (decoded === undefined) return undefined;
   const { bondMin, seatsMax, finePercent, absenceHeights, ...spans } = decoded;
-  if (seatsMax < SEATS_MIN || seatsMax > SEATS_MAX || finePercent > 100 || absenceHeights === 0) return undefined;
+  if (seatsMax < ACTIVE_MIN || seatsMax > ACTIVE_MAX || finePercent > 100 || absenceHeights === 0) return undefined;
   if (Object.values(spans).some((ms) => ms === 0 || ms > MEMBERS_SPAN_MS_MAX)) return undefined;
   return { ...genesis, members: { ...decoded, bondMin: bondMin === 0n ? undefined : bondMin } };
 }

@@ -3,12 +3,12 @@
 
 import { validateEvidence } from "../../../crypto/evidence.ts";
 import { validatorSetContext } from "../../../crypto/hashes.ts";
-import type { Suites } from "../../../ledger/modules/legacy.ts";
+import type { CryptoBackends } from "../../../ledger/modules/legacy.ts";
 import type { ValidatorSetUpdate } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
 import { bytesEqual } from "../../../types/bytes.ts";
 import type { AccountId, ChainId } from "../../../types/ids.ts";
-import type { Accusation, Report } from "../../../types/members/member_report.ts";
+import type { Report, ViolationReport } from "../../../types/members/member_report.ts";
 import type { LiableSet } from "../../../types/members/member_table.ts";
 import { type Member, type MembersParameters, type SigningKeys, sharesKey } from "../../../types/members/members.ts";
 import { offenceOf } from "../../../types/votes/evidence.ts";
@@ -22,7 +22,7 @@ const LOST_TURNS_MAX = 8;
 
 export const PRESENT = { lostTurns: 0, lostHeight: 0, absentMs: 0 } as const;
 
-export interface MemberRules extends Suites {
+export interface MemberRules extends CryptoBackends {
   readonly chainId: ChainId;
   readonly parameters: MembersParameters;
 }
@@ -76,7 +76,7 @@ export class MemberSlashing {
   /** Returns false if the report does not count, and then changes nothing. */
   execute(report: Report): boolean {
     assert(this.#block !== undefined, "reports are executed in blocks that carry an epoch update");
-    if (report.content.type === "accusation") return this.#convict(report.content, this.#block);
+    if (report.content.type === "accusation") return this.#slash(report.content, this.#block);
     const member = this.#returning(report, this.#block.timeMs);
     if (member !== undefined) this.#store.put({ ...member, ...PRESENT });
     return member !== undefined;
@@ -89,7 +89,7 @@ export class MemberSlashing {
     );
   }
 
-  #chargeOf({ evidence, set }: Accusation, timeMs: number): Charge | undefined {
+  #chargeOf({ evidence, set }: ViolationReport, timeMs: number): Charge | undefined {
     const { validator, view } = offenceOf(evidence);
     const validators = validatorSetContext(set);
     const accused = set.validators[validator];
@@ -102,19 +102,19 @@ export class MemberSlashing {
     return this.#store.convictions.some(hasSigned) ? undefined : { accused, validators, liable };
   }
 
-  #convict(accusation: Accusation, { height, timeMs, seats }: CheckedBlock): boolean {
-    const charge = this.#chargeOf(accusation, timeMs);
+  #slash(violationReport: ViolationReport, { height, timeMs, seats }: CheckedBlock): boolean {
+    const charge = this.#chargeOf(violationReport, timeMs);
     if (charge === undefined) return false;
     const { accused, validators, liable } = charge;
     const context = { ...this.#rules, validators, domain: domainOf(this.#rules.chainId, validators) };
-    if (validateEvidence(accusation.evidence, context) === undefined) return false;
+    if (validateEvidence(violationReport.evidence, context) === undefined) return false;
     const store = this.#store;
     const { member } = memberBindingOf(accused);
     const named = store.get(member);
     // A member that registered after that epoch only shares the id of one that has left.
     const offender = named !== undefined && (liable.endMs === 0 || named.sinceMs <= liable.endMs) ? named : undefined;
     const fine = offender === undefined ? 0n : this.#bonds.fine(offender);
-    const { epoch, view } = offenceOf(accusation.evidence);
+    const { epoch, view } = offenceOf(violationReport.evidence);
     store.convict({ member, blsPublicKey: accused.blsPublicKey, ed25519PublicKey: accused.ed25519PublicKey, epoch, view, height, fine });
     // The keys may have moved to another member since.
     const holders = activeValidatorsIn(seats).flatMap((validatorIndex) =>

@@ -26,7 +26,7 @@ export class MemberStore implements CandidateTable {
   readonly #meta: MetaRecord;
   #byId = new Map<AccountId, Member>();
   #sets: readonly LiableSet[] = [];
-  #convictions: readonly SlashRecord[] = [];
+  #slashRecords: readonly SlashRecord[] = [];
   /** Caches, cleared by every change. */
   #all: readonly Member[] | undefined;
   #root: Uint8Array | undefined;
@@ -73,17 +73,17 @@ export class MemberStore implements CandidateTable {
   }
 
   get convictions(): readonly SlashRecord[] {
-    return this.#convictions;
+    return this.#slashRecords;
   }
 
   convict(slashRecord: SlashRecord): void {
-    this.#convictions = [...this.#convictions, slashRecord].slice(-SLASH_RECORDS_MAX);
+    this.#slashRecords = [...this.#slashRecords, slashRecord].slice(-SLASH_RECORDS_MAX);
     this.#forget();
   }
 
   /** E22: whether one of these keys was slashed. */
-  isConvicted(keys: SigningKeys): boolean {
-    return this.#convictions.some((slashRecord) => sharesKey(slashRecord, keys));
+  isSlashed(keys: SigningKeys): boolean {
+    return this.#slashRecords.some((slashRecord) => sharesKey(slashRecord, keys));
   }
 
   get epochDigest(): Uint8Array | undefined {
@@ -99,7 +99,7 @@ export class MemberStore implements CandidateTable {
   }
 
   encode(): Uint8Array {
-    return memberTableCodec.encode({ members: this.all, sets: this.#sets, convictions: this.#convictions });
+    return memberTableCodec.encode({ members: this.all, sets: this.#sets, convictions: this.#slashRecords });
   }
 
   restore(bytes: Uint8Array, validators?: ValidatorSet): boolean {
@@ -107,7 +107,7 @@ export class MemberStore implements CandidateTable {
     if (!decoded.ok || !bytesEqual(sha256(bytes), this.#read(META.members))) return false;
     this.validators = validators;
     this.#sets = decoded.value.sets;
-    this.#convictions = decoded.value.convictions;
+    this.#slashRecords = decoded.value.convictions;
     this.#byId = new Map(decoded.value.members.map((member) => [member.id, member]));
     this.#forget();
     return true;

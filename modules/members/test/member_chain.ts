@@ -5,7 +5,7 @@ import { withRevision } from "../../../crypto/planned_revision.ts";
 import { createLedger, type Ledger } from "../../../ledger/ledger.ts";
 import { strictAudit } from "../../../ledger/modules/ledger_audit.ts";
 import * as samples from "../../../test/conformance/samples.ts";
-import { FEE_ASSET, GENESIS_TIME_MS, testGenesis } from "../../../test/ledger/ledger_world.ts";
+import { FEE_ASSET, GENESIS_TIME_MS, testGenesis } from "../../../test/ledger/ledger_fixture.ts";
 import { STATES } from "../../../test/support/modules.ts";
 import type { ParsedTransaction } from "../../../types/application.ts";
 import { bytesEqual, concatBytes } from "../../../types/bytes.ts";
@@ -15,7 +15,7 @@ import { type ReportContent, reportCodec } from "../../../types/members/member_r
 import { type KeyChange, keyProofBytes, type MemberOperation, signedMemberRequestCodec } from "../../../types/members/member_request.ts";
 import { DEFAULT_MEMBERS_PARAMETERS, type Member, type MembersParameters } from "../../../types/members/members.ts";
 import type { Evidence, SignedHeader } from "../../../types/votes/evidence.ts";
-import { ballotSigningBytes, domainOf, proposalSigningBytes } from "../../../types/votes/signing.ts";
+import { domainOf, proposalSigningBytes, voteSigningBytes } from "../../../types/votes/signing.ts";
 import type { ValidatorSetContext } from "../../../types/votes/validator_set.ts";
 import type { SignedVote } from "../../../types/votes/vote.ts";
 import { changeOf } from "./member_rows.ts";
@@ -71,7 +71,7 @@ export class MemberChain {
       genesis,
       modules: STATES,
       chainId,
-      suites: { bls: { verify, verifyPossession: () => true }, verifyEd25519: verify },
+      backends: { bls: { verify, verifyPossession: () => true }, verifyEd25519: verify },
     });
   }
 
@@ -138,7 +138,7 @@ export class MemberChain {
     return {
       ballot,
       validator: this.#validatorIndexOf(key),
-      signature: sign(key, ballotSigningBytes(domainOf(this.chainId, this.present), ballot), 96),
+      signature: sign(key, voteSigningBytes(domainOf(this.chainId, this.present), ballot), 96),
     };
   }
 

@@ -1,7 +1,7 @@
 /** How each result code of members comes about, for the test of codes and for that of members. */
 
 import { validatorSetContext } from "../../../crypto/hashes.ts";
-import { ALICE, BOB, CAROL, VALIDATOR_ACCOUNT } from "../../../test/ledger/ledger_world.ts";
+import { ALICE, BOB, CAROL, VALIDATOR_ACCOUNT } from "../../../test/ledger/ledger_fixture.ts";
 import type { OperationCodeName } from "../../../test/support/codes.ts";
 import type { ValidatorSetUpdate } from "../../../types/application.ts";
 import type { Genesis } from "../../../types/genesis.ts";

@@ -12,7 +12,7 @@ import {
   GENESIS_TIME_MS,
   testGenesis,
   VALIDATOR_ACCOUNT,
-} from "../../../test/ledger/ledger_world.ts";
+} from "../../../test/ledger/ledger_fixture.ts";
 import { OPERATION_CODES } from "../../../test/support/codes.ts";
 import { STATES } from "../../../test/support/modules.ts";
 import type { TransactionReceipt } from "../../../types/application.ts";
@@ -32,7 +32,7 @@ const PARAMETERS: MembersParameters = {
 const STRANGERS = Array.from({ length: MEMBERS_MAX }, (_, index) => account(`stranger ${index}`));
 const isRight = (signature: Uint8Array): boolean => signature[0] === 1;
 
-class MembersWorld {
+class MembersFixture {
   readonly genesis = testGenesis({
     balances: [ALICE, BOB, CAROL, VALIDATOR_ACCOUNT, ...STRANGERS].map((each) => ({ account: each, asset: FEE_ASSET, amount: 1_000n })),
   });
@@ -44,7 +44,7 @@ class MembersWorld {
   #timeMs = GENESIS_TIME_MS;
 
   twin(): Ledger {
-    const suites = {
+    const backends = {
       bls: { verify: (_key: Uint8Array, _message: Uint8Array, signature: Uint8Array) => isRight(signature), verifyPossession: () => true },
       verifyEd25519: (_key: Uint8Array, _message: Uint8Array, signature: Uint8Array) => isRight(signature),
     };
@@ -53,7 +53,7 @@ class MembersWorld {
       modules: STATES,
       chainId: this.chainId,
       switches: { members: { fromHeight: 0, parameters: PARAMETERS } },
-      suites,
+      backends,
     });
   }
 
@@ -97,9 +97,9 @@ const codeOf = (receipt: TransactionReceipt | undefined): number | undefined =>
 
 for (const { code, when, asked } of MEMBER_ROWS.filter((row) => row.asked.length > 0)) {
   t.test(`E13: ${code}: ${when}`, async (t) => {
-    const world = new MembersWorld();
-    world.ask([]);
-    const codes = world.ask(asked).map(codeOf);
+    const fixture = new MembersFixture();
+    fixture.ask([]);
+    const codes = fixture.ask(asked).map(codeOf);
     t.same(
       codes,
       asked.map((_, index) => (index < asked.length - 1 ? OPERATION_CODES.ok : OPERATION_CODES[code])),
@@ -108,58 +108,58 @@ for (const { code, when, asked } of MEMBER_ROWS.filter((row) => row.asked.length
 }
 
 t.test("E13: genesis validators are members with seats, owned by the accounts of their keys, for any store", async (t) => {
-  const world = new MembersWorld();
-  t.same(world.members.all, []);
-  world.ask([]);
-  t.match(world.members.all, [{ id: VALIDATOR_ACCOUNT, owner: VALIDATOR_ACCOUNT, store: "0".repeat(32), isSeated: true }]);
+  const fixture = new MembersFixture();
+  t.same(fixture.members.all, []);
+  fixture.ask([]);
+  t.match(fixture.members.all, [{ id: VALIDATOR_ACCOUNT, owner: VALIDATOR_ACCOUNT, store: "0".repeat(32), isSeated: true }]);
 });
 
 t.test("E14: a voice counts once for each member; a new seat ends the voices, and who left is gone", async (t) => {
-  const world = new MembersWorld();
-  world.ask([]);
-  world.ask([
+  const fixture = new MembersFixture();
+  fixture.ask([]);
+  fixture.ask([
     [ALICE, register(3)],
     [VALIDATOR_ACCOUNT, approve(ALICE)],
     [VALIDATOR_ACCOUNT, approve(ALICE)],
   ]);
-  const alice = () => world.members.all.find(({ id }) => id === ALICE);
+  const alice = () => fixture.members.all.find(({ id }) => id === ALICE);
   t.match(alice(), { isSeated: false, admitting: [{ member: VALIDATOR_ACCOUNT }] });
   t.equal(alice()?.admitting.length, 1);
-  world.ask([[VALIDATOR_ACCOUNT, { type: "leave" }]], { seated: [ALICE] });
+  fixture.ask([[VALIDATOR_ACCOUNT, { type: "leave" }]], { seated: [ALICE] });
   t.match(alice(), { isSeated: true, admitting: { length: 0 } });
   t.same(
-    world.members.all.map(({ id }) => id),
+    fixture.members.all.map(({ id }) => id),
     [ALICE],
   );
 });
 
 t.test("E13: a full table forgets who waits without a voice, oldest first, and nobody else", async (t) => {
-  const world = new MembersWorld();
-  world.ask([]);
+  const fixture = new MembersFixture();
+  fixture.ask([]);
   const fill = STRANGERS.slice(0, MEMBERS_MAX - 1).map((stranger, index) => [stranger, { ...register(3), ...keysOf(index) }] as const);
-  for (let from = 0; from < fill.length; from += 256) world.ask(fill.slice(from, from + 256));
-  t.equal(world.members.all.length, MEMBERS_MAX);
+  for (let from = 0; from < fill.length; from += 256) fixture.ask(fill.slice(from, from + 256));
+  t.equal(fixture.members.all.length, MEMBERS_MAX);
   const [first, second] = STRANGERS;
   if (first === undefined || second === undefined) throw new Error("there are strangers");
-  world.ask([[VALIDATOR_ACCOUNT, approve(first)]]);
-  t.same(world.ask([[CAROL, register(4)]]).map(codeOf), [OPERATION_CODES.ok]);
-  const ids = world.members.all.map(({ id }) => id);
+  fixture.ask([[VALIDATOR_ACCOUNT, approve(first)]]);
+  t.same(fixture.ask([[CAROL, register(4)]]).map(codeOf), [OPERATION_CODES.ok]);
+  const ids = fixture.members.all.map(({ id }) => id);
   t.same([ids.includes(first), ids.length, ids.includes(CAROL)], [true, MEMBERS_MAX, true]);
 });
 
 t.test("E13: a full table does not forget who is about to get a seat, whatever has become of its voices", async (t) => {
-  const world = new MembersWorld();
-  world.ask([]);
-  world.ask([[ALICE, register(3)]]);
-  world.ask([[VALIDATOR_ACCOUNT, approve(ALICE)]]);
-  world.next = [VALIDATOR_ACCOUNT, ALICE];
+  const fixture = new MembersFixture();
+  fixture.ask([]);
+  fixture.ask([[ALICE, register(3)]]);
+  fixture.ask([[VALIDATOR_ACCOUNT, approve(ALICE)]]);
+  fixture.next = [VALIDATOR_ACCOUNT, ALICE];
   // Asking again takes the voices away. A seat without a member could be neither expelled nor convicted.
-  world.ask([[ALICE, register(3)]]);
+  fixture.ask([[ALICE, register(3)]]);
   const fill = STRANGERS.map((stranger, index) => [stranger, { ...register(3), ...keysOf(index) }] as const);
-  for (let from = 0; from < fill.length; from += 256) world.ask(fill.slice(from, from + 256));
-  world.ask([], { seated: world.next });
-  t.equal(world.members.all.length, MEMBERS_MAX);
-  t.equal(world.members.all.find(({ id }) => id === ALICE)?.isSeated, true);
+  for (let from = 0; from < fill.length; from += 256) fixture.ask(fill.slice(from, from + 256));
+  fixture.ask([], { seated: fixture.next });
+  t.equal(fixture.members.all.length, MEMBERS_MAX);
+  t.equal(fixture.members.all.find(({ id }) => id === ALICE)?.isSeated, true);
 });
 
 /** No two alike. */
@@ -171,14 +171,14 @@ function keysOf(index: number) {
 }
 
 t.test("E13: the state names the table: another one has another root, and a snapshot takes only its own", async (t) => {
-  const [world, other] = [new MembersWorld(), new MembersWorld()];
-  for (const each of [world, other]) each.ask([]);
-  world.ask([[ALICE, register(3)]]);
+  const [fixture, other] = [new MembersFixture(), new MembersFixture()];
+  for (const each of [fixture, other]) each.ask([]);
+  fixture.ask([[ALICE, register(3)]]);
   other.ask([[ALICE, register(4)]]);
-  t.not(world.ledger.root, other.ledger.root);
-  const twin = world.twin();
-  t.ok(twin.restore(world.ledger.snapshot()));
+  t.not(fixture.ledger.root, other.ledger.root);
+  const twin = fixture.twin();
+  t.ok(twin.restore(fixture.ledger.snapshot()));
   t.notOk(twin.query("candidates").restore(other.members.encode()));
-  t.ok(twin.query("candidates").restore(world.members.encode()));
-  t.same(twin.query("candidates").all, world.members.all);
+  t.ok(twin.query("candidates").restore(fixture.members.encode()));
+  t.same(twin.query("candidates").all, fixture.members.all);
 });

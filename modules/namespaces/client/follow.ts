@@ -146,9 +146,9 @@ function readPage({ client, name, signal, retry }: Reader, request: PageRequest,
     const failures: RpcFailure[] = [];
     const ask: Parameters<typeof client.read<VerifiedPage>>[0] = async (_, call) => {
       const answer = await call(entriesRoute, range, { signal });
-      const verdict = answer.ok ? verifyPage(answer.value, request) : answer;
-      if (typeof verdict === "object" && "start" in verdict) return { ok: true, value: verdict };
-      const failed = typeof verdict === "string" ? malformed(verdict) : verdict;
+      const result = answer.ok ? verifyPage(answer.value, request) : answer;
+      if (typeof result === "object" && "start" in result) return { ok: true, value: result };
+      const failed = typeof result === "string" ? malformed(result) : result;
       failures.push(failed.failure);
       return failed;
     };

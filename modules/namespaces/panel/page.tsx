@@ -1,7 +1,7 @@
 /** The namespaces, and the newest entries of one of them. All of it is one node's word. */
 
 import { useState } from "preact/hooks";
-import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
+import { useResponse } from "../../../client/dashboard/explorer/use_response.ts";
 import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
 import { Table } from "../../../client/dashboard/look/table.tsx";
 import { bytesText, momentText, numberText, shortHash } from "../../../client/dashboard/words.ts";
@@ -25,7 +25,7 @@ export function Page({ node }: PageProps) {
   const base = `${node}/v1/modules/namespaces`;
   const [after, setAfter] = useState<string | undefined>(undefined);
   const [chosen, setChosen] = useState<string | undefined>(undefined);
-  const page = useAnswer(`${base}/tables/logs?count=${LOGS_MAX}${after === undefined ? "" : `&after=${after}`}`, LOGS.read, EVERY_MS);
+  const page = useResponse(`${base}/tables/logs?count=${LOGS_MAX}${after === undefined ? "" : `&after=${after}`}`, LOGS.read, EVERY_MS);
   if (!page) return <p role="status">{page === null ? "The node does not respond." : "Loading…"}</p>;
   const shown = page.entries.find(({ key }) => key.name === chosen) ?? page.entries[0];
   return (
@@ -64,7 +64,7 @@ function Entries({ base, name, count }: { readonly base: string; readonly name: 
   const from = Math.max(0, count - ENTRIES_MAX);
   const url = `${base}/entries?name=${encodeURIComponent(name)}&from=${from}&count=${Math.min(count, ENTRIES_MAX)}`;
   const read = (json: unknown) => ENTRIES.read(json)?.entries.map((each, at) => ({ ...each, index: from + at }));
-  const answer = useAnswer(count === 0 ? undefined : url, read);
+  const answer = useResponse(count === 0 ? undefined : url, read);
   // The address changes with each new entry, and the rows stay until its response is there.
   const [last] = useState<{ entries: typeof answer }>({ entries: undefined });
   if (answer !== undefined) last.entries = answer;

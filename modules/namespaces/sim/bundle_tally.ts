@@ -15,7 +15,7 @@ interface Bundle {
   seen: number;
 }
 
-export interface DrawnBundle {
+export interface SampledBundle {
   readonly parts: readonly Part[];
   noteResult(result: { readonly isAppended: boolean }): void;
 }
@@ -30,7 +30,7 @@ export class BundleTally {
   readonly #bundles: Bundle[] = [];
 
   /** A new bundle with a part of about `bytes` bytes for each name. */
-  draw(given: Pick<Bundle, "sender" | "names" | "bytes">): DrawnBundle {
+  draw(given: Pick<Bundle, "sender" | "names" | "bytes">): SampledBundle {
     const bundle: Bundle = { ...given, isAppended: undefined, seen: 0 };
     return {
       parts: partsOf(this.#bundles.push(bundle) - 1, bundle),

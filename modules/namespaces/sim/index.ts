@@ -3,15 +3,15 @@
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import { namesModule } from "../../../simulator/modules/named.ts";
 import { namespaces } from "../api.ts";
-import { createFollower } from "./follower.ts";
 import { model } from "./model.ts";
-import { PARAMETERS, startNamespaceTraffic, writersOf } from "./traffic.ts";
+import { createTestOracle } from "./test_oracle.ts";
+import { PARAMETERS, startNamespaceWorkload, writersOf } from "./workload.ts";
 
 export const sim: ModuleSim = {
   directory: import.meta.dirname,
   parameters: PARAMETERS,
   model,
   genesis: (keys) => (namesModule(keys.scenario, namespaces.name) ? { spenders: writersOf(keys) } : undefined),
-  startTraffic: (context) => (namesModule(context.scenario, namespaces.name) ? startNamespaceTraffic(context) : undefined),
-  createFollower,
+  startWorkload: (context) => (namesModule(context.scenario, namespaces.name) ? startNamespaceWorkload(context) : undefined),
+  createTestOracle,
 };

@@ -4,8 +4,8 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { createClient } from "../../../client/modules/client.ts";
 import { ClientError } from "../../../client/modules/errors.ts";
-import { loadBlsSuite } from "../../../node/machine/bls_suite.ts";
-import type { RealNodes } from "../../../simulator/workload/module_traffic.ts";
+import { loadBlsBackend } from "../../../node/machine/bls_backend.ts";
+import type { RealNodes } from "../../../simulator/workload/module_workload.ts";
 import { namespace } from "../client/index.ts";
 import type { BundleTally } from "./bundle_tally.ts";
 import { createLiar, LIES } from "./liar.ts";
@@ -28,7 +28,7 @@ export async function readUntilAborted(
   { chainId, urls, signal, report }: RealNodes,
   { names, tally, readers }: { readonly names: readonly string[]; readonly tally: BundleTally; readonly readers: Readers },
 ): Promise<void> {
-  const { suite: bls } = await loadBlsSuite();
+  const { suite: bls } = await loadBlsBackend();
   const logs = names.map((name) => ({ name, count: 0, head: ZERO, cursor: undefined as string | undefined }));
   let url: readonly string[] = [];
   const liar = createLiar((asked) => asked.startsWith(`${url[0]}/`), Object.values(LIES));

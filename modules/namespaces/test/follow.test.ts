@@ -7,8 +7,8 @@ import t from "tap";
 import { accountFromSeed, createClient, namespace } from "../../../client/index.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { DEFAULT_PARAMETERS } from "../../../node/config/genesis_file.ts";
-import { loadBlsSuite } from "../../../node/machine/bls_suite.ts";
-import { loadSealingSuite } from "../../../node/machine/sealing_suite.ts";
+import { loadBlsBackend } from "../../../node/machine/bls_backend.ts";
+import { loadSealingBackend } from "../../../node/machine/sealing_backend.ts";
 import { failureResponse } from "../../../node/rpc/http/errors.ts";
 import { jsonOf, startLocal, until } from "../../../test/released/local_nodes.ts";
 import { writeNetworkFiles } from "../../../testnet/network_files.ts";
@@ -32,7 +32,7 @@ function temporary(t) {
 }
 
 t.test("a validator with namespaces", async (t) => {
-  const [{ suite: bls }, sealing] = await Promise.all([loadBlsSuite(), loadSealingSuite()]);
+  const [{ suite: bls }, sealing] = await Promise.all([loadBlsBackend(), loadSealingBackend()]);
   const plan = async () => ({ name: "genesis", sequence: 0, height: 0, modules: [plannedModuleOf(api, { deposit: 5n })] });
   const network = { validators: 1, builders: 0, accounts: 1, takesBids: false, application: "ledger", receipts: true, plan };
   const parameters = { ...DEFAULT_PARAMETERS, feeAsset: FEE_ASSET, heartbeatMs: 100, sealingSuite: SEALING_SUITES.tdh2Ristretto255 };

@@ -5,8 +5,8 @@
 import process from "node:process";
 import { medianOf } from "../../../scripts/bench/harness.ts";
 import { loadHasher } from "../../../scripts/bench/ledger_bench.ts";
-import { BTC, DOLLAR, op, order, type Plan, START_MS, START_PRICE, USD } from "../../margin/test/margin_world.ts";
-import { OptionsWorld } from "../test/options_world.ts";
+import { BTC, DOLLAR, op, order, type Plan, START_MS, START_PRICE, USD } from "../../margin/test/margin_fixture.ts";
+import { OptionsFixture } from "../test/options_fixture.ts";
 
 /** Medians of whole blocks, with the state root. */
 export interface OptionsBenchReport {
@@ -32,13 +32,13 @@ export async function benchOptions(
 ): Promise<OptionsBenchReport> {
   const { series, portfolios, revision = 0 } = given;
   const traders = Array.from({ length: portfolios }, (_, index) => `trader ${index}`);
-  const world = new OptionsWorld({ traders, revision, hasher: await loadHasher(), terms: { capUnits: 500_000_000 } });
+  const fixture = new OptionsFixture({ traders, revision, hasher: await loadHasher(), terms: { capUnits: 500_000_000 } });
   const opening = [{ type: "subaccountOpen", subaccount: 0 } as const, op("deposit", { asset: USD, grains: 10_000 * DOLLAR })];
-  world.must(...traders.map((name): Plan => [name, ...opening]));
-  const idleWithoutSeriesMs = idleMsOf(world);
+  fixture.must(...traders.map((name): Plan => [name, ...opening]));
+  const idleWithoutSeriesMs = idleMsOf(fixture);
   const expiries = Array.from({ length: Math.ceil(series / (2 * STRIKES.length)) }, (_, index) => START_MS + (index + 4) * 7 * 86_400_000);
-  for (const expiryMs of expiries) world.list({ expiryMs, hasFuture: false, strikes: STRIKES });
-  const listed = world.ask("chain", { perpetual: BTC, expiryMs: 0 }).series;
+  for (const expiryMs of expiries) fixture.list({ expiryMs, hasFuture: false, strikes: STRIKES });
+  const listed = fixture.ask("chain", { perpetual: BTC, expiryMs: 0 }).series;
   const planOf = (name: string, trader: number): Plan => {
     const orders = Array.from({ length: POSITIONS }, (_, index) => {
       const { market, mark } = listed[((trader >> 1) * 7 + index * 53) % listed.length] as (typeof listed)[number];
@@ -47,18 +47,18 @@ export async function benchOptions(
     });
     return [name, ...orders];
   };
-  world.must(...traders.map(planOf));
-  const positions = traders.flatMap((name) => world.portfolio(name).positions.filter(({ size }) => size !== 0)).length;
+  fixture.must(...traders.map(planOf));
+  const positions = traders.flatMap((name) => fixture.portfolio(name).positions.filter(({ size }) => size !== 0)).length;
   const markMs = medianMsOf((round) => {
-    world.report({ [BTC]: START_PRICE + 50 * (round % 2) });
-    return blockMsOf(world, [], 1_000 - (world.timeMs % 1_000));
+    fixture.report({ [BTC]: START_PRICE + 50 * (round % 2) });
+    return blockMsOf(fixture, [], 1_000 - (fixture.timeMs % 1_000));
   });
-  const idleMs = idleMsOf(world);
+  const idleMs = idleMsOf(fixture);
   const { market, mark } = listed[STRIKES.length] as (typeof listed)[number];
   const cancel = { type: "cancelAll", subaccount: 0, market, sides: "both" } as const;
   const ordersMs = medianMsOf(() =>
     blockMsOf(
-      world,
+      fixture,
       traders.map((name) => [name, order("buy", LOTS, mark - 50, { market }), cancel]),
       1,
     ),
@@ -74,10 +74,10 @@ export async function benchOptions(
   };
 }
 
-function blockMsOf(world: OptionsWorld, plans: readonly Plan[], afterMs: number): number {
-  const block = world.block(plans, afterMs);
+function blockMsOf(fixture: OptionsFixture, plans: readonly Plan[], afterMs: number): number {
+  const block = fixture.block(plans, afterMs);
   const start = process.cpuUsage();
-  world.ledger.execute(block);
+  fixture.ledger.execute(block);
   const { user, system } = process.cpuUsage(start);
   return (user + system) / 1_000;
 }
@@ -86,8 +86,8 @@ const medianMsOf = (measure: (round: number) => number): number =>
   medianOf(Array.from({ length: ROUNDS }, (_, round) => measure(round)).slice(ROUNDS >> 1));
 
 /** The mean of twenty blocks, since one is too short for the clock. */
-const idleMsOf = (world: OptionsWorld): number =>
-  medianMsOf(() => Array.from({ length: 20 }, () => blockMsOf(world, [], 1)).reduce((sum, ms) => sum + ms) / 20);
+const idleMsOf = (fixture: OptionsFixture): number =>
+  medianMsOf(() => Array.from({ length: 20 }, () => blockMsOf(fixture, [], 1)).reduce((sum, ms) => sum + ms) / 20);
 
 if (import.meta.main) {
   const [series = 500, portfolios = 1_000, revision = 0] = process.argv.slice(2).map(Number);

@@ -48,7 +48,7 @@ export interface SurfaceReport {
 }
 
 /** More would make a transaction too long to be urgent (FE7). */
-const URGENT_REPORTS_MAX = 2;
+const PRIORITY_REPORTS_MAX = 2;
 const KINDS = { both: ["call", "put"], calls: ["call"], puts: ["put"] } as const;
 
 export async function list(context: OptionsContext, request: NewSeries): Promise<Listed> {
@@ -110,7 +110,7 @@ export async function report(
   const atMs = timeMs ?? Date.now();
   const reportOf = (part: readonly bounds.Surface[]) =>
     context.options.operations.report({ timeMs: atMs, surfaces: bounds.encodeSurfaces(part) });
-  const sent = partsOf(partsOf(surfaces, bounds.REPORT_SURFACES_MAX).map(reportOf), URGENT_REPORTS_MAX).map((operations) =>
+  const sent = partsOf(partsOf(surfaces, bounds.REPORT_SURFACES_MAX).map(reportOf), PRIORITY_REPORTS_MAX).map((operations) =>
     context.client.send(operations, { urgent: true, ...how }),
   );
   return (await Promise.all(sent)).at(-1) as Receipt;

@@ -2,16 +2,16 @@
 
 import { useState } from "preact/hooks";
 import { type Catalog, findTradedAsset } from "../../../client/catalog.ts";
-import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
+import { useResponse } from "../../../client/dashboard/explorer/use_response.ts";
 import { priceText, sizeText } from "../../../client/dashboard/units.ts";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
 import { capitalized, grouped } from "../../../client/dashboard/words.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { t } from "../../../types/schema/index.ts";
 import type { MarginAccountId } from "../../margin/client/views.ts";
-import { Figures, moneyIn, Table } from "../../margin/panel/shown.tsx";
+import { Figures, fundsIn, Table } from "../../margin/panel/shown.tsx";
 import type { MarginAct } from "../../margin/panel/tasks.ts";
-import { heldOf } from "../../markets/panel/answers.ts";
+import { heldOf } from "../../markets/panel/responses.ts";
 import { options } from "../api.ts";
 import { GREEK_NAMES, greekText, type Output, portfolioViewOf } from "../client/views.ts";
 import type { Greeks } from "../wire/greeks.ts";
@@ -33,7 +33,7 @@ export function Portfolio({ node, catalog, own, subaccount, choose, send }: Port
   const [typed, setTyped] = useState("");
   const owner = own ?? (/^[\da-f]{64}$/.test(typed) ? (typed as AccountId) : undefined);
   const stored = useQuery(node, owner && `options/queries/portfolio?owner=${owner}&subaccount=${subaccount}`, readPortfolio);
-  const held = useAnswer(own && `${node}/v1/accounts/${own}/subaccounts/${subaccount}`, heldOf, EVERY_MS);
+  const held = useResponse(own && `${node}/v1/accounts/${own}/subaccounts/${subaccount}`, heldOf, EVERY_MS);
   const orders = (held?.orders ?? []).flatMap(({ market: number, id, side, size, price }) => {
     const market = catalog.markets.find((each) => each.market === number);
     if (market === undefined) return [];
@@ -82,7 +82,7 @@ function Holdings({ catalog, id, stored }: Readonly<{ catalog: Catalog; id: Marg
   if (!stored.underlyings.every(({ perpetual }) => catalog.markets.some(({ market }) => market === perpetual))) return null;
   if (!catalog.traded.some(({ asset }) => asset === stored.asset)) return null;
   const view = portfolioViewOf(catalog, id, stored);
-  const money = (amount: string): string => moneyIn(findTradedAsset(catalog, stored.asset), amount);
+  const money = (amount: string): string => fundsIn(findTradedAsset(catalog, stored.asset), amount);
   const sums = view.greeks.map((each) => [each.perpetual, ...greekCells(each), each.worstLoss === undefined ? "–" : money(each.worstLoss)]);
   const positions = view.positions.map(({ market, kind, side, size, symbol, entryPrice, mark, profit, greeks }) => [
     <a key="name" href={`#/${kind === "perpetual" ? "perpetuals" : "options"}/${market}`}>

@@ -2,7 +2,7 @@
 
 import { useEffect, useState } from "preact/hooks";
 import { type Catalog, formatPrice, type MarketInfo } from "../../../client/catalog.ts";
-import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
+import { useResponse } from "../../../client/dashboard/explorer/use_response.ts";
 import { useStore } from "../../../client/dashboard/store.ts";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
 import { capitalized } from "../../../client/dashboard/words.ts";
@@ -11,10 +11,10 @@ import { MARGIN_SUBACCOUNT, termsFor } from "../../margin/client/terms.ts";
 import { readHealth } from "../../margin/panel/shown.tsx";
 import type { MarginAct } from "../../margin/panel/tasks.ts";
 import { borrow, FirstMargin, perform } from "../../margin/panel/trade.tsx";
-import { bookOf, outcomeOf } from "../../markets/panel/answers.ts";
 import { Book } from "../../markets/panel/book.tsx";
 import { OrderForm } from "../../markets/panel/order_form.tsx";
 import { type Draft, type Estimate, estimateOf, outcomeText } from "../../markets/panel/order_words.ts";
+import { bookOf, outcomeOf } from "../../markets/panel/responses.ts";
 import { AccountTitle, SeedForm, Status, useActivity } from "../../markets/panel/trade.tsx";
 import { restoreTrader, trader } from "../../markets/panel/trader.ts";
 import { Portfolio } from "./portfolio.tsx";
@@ -63,10 +63,10 @@ function Order({ node, market, testnetId, subaccount }: Omit<TradeProps, "catalo
   const edit = (change: Partial<Draft>): void => setDraft((known) => ({ ...known, ...change }));
   const choosePrice = (ticks: number): void =>
     edit({ price: formatPrice(market, ticks), mode: draft.mode === "market" ? "limit" : draft.mode });
-  const book = useAnswer(`${node}/v1/markets/${market.market}/book?depth=100`, bookOf, EVERY_MS) ?? undefined;
+  const book = useResponse(`${node}/v1/markets/${market.market}/book?depth=100`, bookOf, EVERY_MS) ?? undefined;
   const orderId = ordering.done?.orderId;
   const path = who && orderId !== undefined ? `${node}/v1/accounts/${who.account}/subaccounts/${subaccount}/orders/${orderId}` : undefined;
-  const outcome = useAnswer(path, outcomeOf, EVERY_MS);
+  const outcome = useResponse(path, outcomeOf, EVERY_MS);
   const estimate = withFeeRule(market, estimateOf(termsFor(market, { reduceOnly: isReduceOnly }), draft, { book }));
   const { order } = estimate;
   const health = useQuery(node, who && `margin/queries/health?owner=${who.account}&subaccount=${subaccount}`, readHealth);

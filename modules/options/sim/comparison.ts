@@ -10,9 +10,9 @@ import { options } from "../api.ts";
 import { OPTIONS_LIMITS, type OptionsLimits } from "../limits.ts";
 import { optionsWithLimits } from "../state/index.ts";
 import { encodeSurfaces, SURFACE_POINTS, type Surface } from "../wire/series.ts";
-import { OptionsFollower } from "./follower.ts";
 import type { Model } from "./model/store.ts";
 import { randomSending } from "./random_operations.ts";
+import { OptionsTestOracle } from "./test_oracle.ts";
 
 /** So few series that random traders meet in their books. */
 const LIMITS: OptionsLimits = { ...OPTIONS_LIMITS, seriesMax: 18, portfoliosMax: 11 };
@@ -30,23 +30,23 @@ const NARROW_LIMITS: OptionsLimits = {
 /** As `compareMargin`. `reached` has only the branches and results that need series. Every fourth seed has narrow limits. */
 export function compareOptions(given: Omit<Parameters<typeof compareMargin>[0], "later">): Comparison {
   const limits = given.seed % 4 === 0 ? NARROW_LIMITS : LIMITS;
-  const follower = new OptionsFollower(limits);
+  const testOracle = new OptionsTestOracle(limits);
   const surfaces = new RandomSurfaces(createStream(given.seed, "surfaces"));
   const { blocks, operations, difference, reached } = compareMargin({
     ...given,
     later: {
       state: optionsWithLimits(limits),
       parameters: { windowSeconds: 9, restSeconds: 40 },
-      model: follower,
+      model: testOracle,
       draw({ stream, timeMs }) {
-        const sending = stream.chance(0.5) ? randomSending({ stream, timeMs, model: follower.model as Model }) : undefined;
+        const sending = stream.chance(0.5) ? randomSending({ stream, timeMs, model: testOracle.model as Model }) : undefined;
         return sending && { ...sending, count: 1 };
       },
-      reports: (prices, timeMs) => surfaces.reports(follower.model as Model, prices, timeMs),
+      reports: (prices, timeMs) => surfaces.reports(testOracle.model as Model, prices, timeMs),
     },
   });
   const ofSeries = [...reached].filter(([name]) => SERIES_BRANCHES.some((branch) => branch === name));
-  return { blocks, operations, difference, reached: new Map([...follower.reached, ...ofSeries]) };
+  return { blocks, operations, difference, reached: new Map([...testOracle.reached, ...ofSeries]) };
 }
 
 /** Smiles whose level drifts and jumps, with stretches of silence and of absurd forwards. The first reporter lies. */

@@ -4,25 +4,25 @@
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import type { MutationCase } from "../../../simulator/mutants/protocol.ts";
 import { MARGIN_LIMITS } from "../../margin/limits.ts";
-import { createInvariantFollower, MarginFollower, USERS_OF_STORE } from "../../margin/sim/follower.ts";
+import { createInvariantOracle, MarginTestOracle, USERS_OF_STORE } from "../../margin/sim/test_oracle.ts";
 import { OPTIONS_LIMITS } from "../limits.ts";
 import { compareOptions } from "./comparison.ts";
-import { OptionsFollower } from "./follower.ts";
 import { settleEarly } from "./scripts.ts";
-import { optionsGenesis, PARAMETERS, startOptionsTraffic } from "./traffic.ts";
+import { OptionsTestOracle } from "./test_oracle.ts";
+import { optionsGenesis, PARAMETERS, startOptionsWorkload } from "./workload.ts";
 
 const OPERATIONS_PER_CASE = 6_000;
 
 export const sim: ModuleSim = {
   parameters: PARAMETERS,
   genesis: optionsGenesis,
-  startTraffic: startOptionsTraffic,
-  createFollower(context) {
+  startWorkload: startOptionsWorkload,
+  createTestOracle(context) {
     const { ledger, openLedger, used } = context;
-    const later = new OptionsFollower(OPTIONS_LIMITS);
-    if (USERS_OF_STORE.some((name) => used.includes(name))) return createInvariantFollower(context, later);
-    const follower = new MarginFollower(openLedger, MARGIN_LIMITS, later);
-    return { follow: (block, result) => follower.follow(ledger, block, result) };
+    const later = new OptionsTestOracle(OPTIONS_LIMITS);
+    if (USERS_OF_STORE.some((name) => used.includes(name))) return createInvariantOracle(context, later);
+    const testOracle = new MarginTestOracle(openLedger, MARGIN_LIMITS, later);
+    return { follow: (block, result) => testOracle.follow(ledger, block, result) };
   },
   directory: import.meta.dirname,
   scripts: (context) => [settleEarly(context)],

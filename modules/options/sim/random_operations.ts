@@ -16,7 +16,7 @@ import { encodeStrikes, encodeWords } from "../wire/series.ts";
 import { type Model, termsOf, type Vault } from "./model/store.ts";
 import { isFair } from "./model/vaults.ts";
 
-export interface Draw {
+export interface Sampler {
   readonly stream: Stream;
   readonly model: Model;
   readonly timeMs: number;
@@ -25,12 +25,12 @@ export interface Draw {
 const DAY_MS = 86_400_000;
 const VAULT = 4;
 
-const rarely = <Value>({ stream }: Draw, usual: Value, odd: Value): Value => (stream.chance(0.05) ? odd : usual);
-const pick = <Item>({ stream }: Draw, items: readonly Item[]): Item | undefined => (items.length === 0 ? undefined : stream.pick(items));
+const rarely = <Value>({ stream }: Sampler, usual: Value, odd: Value): Value => (stream.chance(0.05) ? odd : usual);
+const pick = <Item>({ stream }: Sampler, items: readonly Item[]): Item | undefined => (items.length === 0 ? undefined : stream.pick(items));
 const sent = (sender: AccountId, ...operations: readonly (readonly Operation[])[]): Sending => ({ sender, operations: operations.flat() });
 
 /** Undefined where the state has nothing to do it with. */
-export function randomSending(draw: Draw): Sending | undefined {
+export function randomSending(draw: Sampler): Sending | undefined {
   const roll = draw.stream.real();
   if (roll < 0.04) return list(draw);
   if (roll < 0.045) return settleExpiry(draw);
@@ -44,7 +44,7 @@ export function randomSending(draw: Draw): Sending | undefined {
 }
 
 /** Keeps few series, so that their books meet: some that end within a minute, and some with much time value. */
-function list(draw: Draw): Sending {
+function list(draw: Sampler): Sending {
   const { stream, model, timeMs } = draw;
   const { contracts } = model.margin.store;
   const perpetual = rarely(draw, contracts[Number(stream.chance(0.2))] as Contract, stream.pick(contracts));
@@ -75,13 +75,13 @@ function list(draw: Draw): Sending {
   return sent(rarely(draw, VENUE, GUARDIAN), slots);
 }
 
-function settleExpiry(draw: Draw): Sending | undefined {
+function settleExpiry(draw: Sampler): Sending | undefined {
   const expiry = pick(draw, draw.model.own.expiries);
   const slots = expiry && slotsOf(options, "settleExpiry", { perpetual: expiry.perpetual.market, expiryMs: expiry.expiryMs });
   return slots && sent(draw.stream.pick([VENUE, VENUE, GUARDIAN]), slots, slots);
 }
 
-function openVault(draw: Draw): Sending | undefined {
+function openVault(draw: Sampler): Sending | undefined {
   const { stream, model } = draw;
   const { store } = model.margin;
   const { market, pool } = store.contracts[Number(stream.chance(0.2))] as Contract;
@@ -100,7 +100,7 @@ function openVault(draw: Draw): Sending | undefined {
   return sent(payer.id.owner, [opening], slotsOf(options, "openVault", { subaccount: VAULT, ...terms, grains }));
 }
 
-function changeShares(draw: Draw): Sending | undefined {
+function changeShares(draw: Sampler): Sending | undefined {
   const { stream, model } = draw;
   const [vault, account] = [pick(draw, model.own.vaults), pick(draw, model.margin.store.traders)];
   if (vault === undefined || account === undefined) return undefined;
@@ -113,7 +113,7 @@ function changeShares(draw: Draw): Sending | undefined {
   return sent(owner, slotsOf(options, "joinVault", { ...key, grains: Number(grains) }));
 }
 
-function manageVault(draw: Draw): Sending | undefined {
+function manageVault(draw: Sampler): Sending | undefined {
   const { stream, model } = draw;
   const resting = model.own.vaults.filter(({ restUntilMs }) => restUntilMs > draw.timeMs);
   const vault = pick(draw, stream.chance(0.3) && resting.length > 0 ? resting : model.own.vaults);
@@ -131,13 +131,13 @@ function manageVault(draw: Draw): Sending | undefined {
 }
 
 /** One that the vault may sell. */
-function listPut({ stream, model, timeMs }: Draw, { perpetual }: Vault): Sending {
+function listPut({ stream, model, timeMs }: Sampler, { perpetual }: Vault): Sending {
   const strikes = encodeStrikes([Math.ceil(1.1 * Number(model.margin.store.contractOf(perpetual)?.mark ?? 1n))]);
   const expiryMs = timeMs - (timeMs % 1_000) + 1_000 * stream.between(12, 20);
   return sent(VENUE, slotsOf(options, "list", { perpetual, expiryMs, batchMs: 2_000, hasFuture: false, kinds: "puts", strikes }));
 }
 
-function buyFromVault(draw: Draw): Sending | undefined {
+function buyFromVault(draw: Sampler): Sending | undefined {
   const offered = pick(
     draw,
     draw.model.own.vaults.flatMap(({ account }) => account.positions.filter(({ sells }) => sells > 0n)),
@@ -147,7 +147,7 @@ function buyFromVault(draw: Draw): Sending | undefined {
 }
 
 /** Buys a series from a fund, or gives the fund enough to hold some. */
-function helpFund(draw: Draw): Sending | undefined {
+function helpFund(draw: Sampler): Sending | undefined {
   const { stream, model } = draw;
   const held = pick(
     draw,
@@ -161,16 +161,16 @@ function helpFund(draw: Draw): Sending | undefined {
   return sent(owner, slotsOf(margin, "takeFromFund", { subaccount, market, size: stream.between(1, 200) }));
 }
 
-const richIn = (draw: Draw, { pool }: Contract): Account | undefined =>
+const richIn = (draw: Sampler, { pool }: Contract): Account | undefined =>
   pick(
     draw,
     draw.model.margin.store.traders.filter((each) => each.pool === pool && amounts.equityOf(each) > 30_000n * pool.unit),
   );
 
-const marked = ({ model }: Draw): readonly Contract[] => model.margin.store.series.filter(({ mark }) => mark > 0n);
+const marked = ({ model }: Sampler): readonly Contract[] => model.margin.store.series.filter(({ mark }) => mark > 0n);
 
 /** One of the richest accounts offers near the mark. */
-function offer(draw: Draw): Sending | undefined {
+function offer(draw: Sampler): Sending | undefined {
   const { stream } = draw;
   const series = pick(draw, marked(draw));
   const account = series && richIn(draw, series);
@@ -184,7 +184,7 @@ function offer(draw: Draw): Sending | undefined {
 }
 
 /** A small account takes all that its margin covers, often in the perpetual beside its options. */
-function take(draw: Draw): Sending | undefined {
+function take(draw: Sampler): Sending | undefined {
   const { stream, model } = draw;
   const series = pick(draw, marked(draw));
   const small = model.margin.store.traders.filter(
@@ -199,7 +199,7 @@ function take(draw: Draw): Sending | undefined {
 }
 
 /** A portfolio without free margin closes a position, which may be a hedge. */
-function close(draw: Draw): Sending | undefined {
+function close(draw: Sampler): Sending | undefined {
   const { stream, model } = draw;
   const account = pick(
     draw,
@@ -228,7 +228,7 @@ function largestCovered(account: Account, contract: Contract, direction: bigint)
 }
 
 function place(
-  { stream, timeMs }: Draw,
+  { stream, timeMs }: Sampler,
   { id }: Account,
   { market }: Contract,
   { lots, price }: Record<"lots" | "price", bigint>,

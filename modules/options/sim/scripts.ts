@@ -4,7 +4,7 @@ import { type Script, type ScriptContext, send, waitFor } from "../../../simulat
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import type { Actor } from "../../../simulator/workload/genesis.ts";
 import { contractOf } from "../../margin/sim/scripts.ts";
-import { FIRST_MARK } from "../../margin/sim/traffic.ts";
+import { FIRST_MARK } from "../../margin/sim/workload.ts";
 import { guardianOf, peopleOf } from "../../venue/sim/people.ts";
 import { options } from "../api.ts";
 import { encodeStrikes } from "../wire/series.ts";

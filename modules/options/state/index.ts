@@ -7,7 +7,7 @@ import { PARAMETER_SECONDS_MAX } from "../wire/series.ts";
 import type { Input, OptionsContext, Outcome, Parts } from "./context.ts";
 import { list, settleExpiry } from "./listing.ts";
 import { createQueries } from "./queries.ts";
-import { report, urgencyOfReport } from "./reports.ts";
+import { priorityOfReport, report } from "./reports.ts";
 import { createRules } from "./rules.ts";
 import { settleDue } from "./settlement.ts";
 import { joinVault, leaveVault, openVault } from "./vaults.ts";
@@ -42,7 +42,7 @@ export function optionsWithLimits(limits: OptionsLimits): ModuleState {
         report(words, at) {
           store.sync();
           const input = options.operations.report.decode(new Uint8Array(words.buffer, words.byteOffset, words.byteLength), 4 * at);
-          return input && urgencyOfReport(parts, input);
+          return input && priorityOfReport(parts, input);
         },
       },
       queries: createQueries(parts),

@@ -1,6 +1,6 @@
 /** X33, X94: the surfaces that reporters send, and their median. */
 
-import type { Urgency } from "../../../ledger/modules/interface.ts";
+import type { Priority } from "../../../ledger/modules/interface.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { REPORT_AGE_MS_MAX } from "../../oracles/wire/feeds.ts";
 import { decodeSurfaces, decodeWords, encodeWords, SURFACE_POINTS, type Surface } from "../wire/series.ts";
@@ -24,7 +24,7 @@ export function report(parts: Parts, { timeMs, surfaces: bytes }: Input<"report"
 }
 
 /** MK20. The last block may be long ago, so a time after it is no reason to refuse. */
-export function urgencyOfReport(parts: Parts, { timeMs, surfaces: bytes }: Input<"report">): Urgency | undefined {
+export function priorityOfReport(parts: Parts, { timeMs, surfaces: bytes }: Input<"report">): Priority | undefined {
   const { block, sender } = parts.context;
   const surfaces = decodeSurfaces(bytes);
   if (surfaces === undefined || block.timeMs - timeMs > REPORT_AGE_MS_MAX) return undefined;

@@ -3,9 +3,9 @@
 
 import t from "tap";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
-import { BTC, DOLLAR, START_MS } from "../../margin/test/margin_world.ts";
+import { BTC, DOLLAR, START_MS } from "../../margin/test/margin_fixture.ts";
 import { SURFACE_POINTS } from "../wire/series.ts";
-import { OptionsWorld } from "./options_world.ts";
+import { OptionsFixture } from "./options_fixture.ts";
 
 const HOUR_MS = 3_600_000;
 const YEAR_MS = 8_760 * HOUR_MS;
@@ -49,24 +49,24 @@ function sharesOf(seed: number, revision: number): { within: number; beyond: num
   const stream = createStream(seed, "portfolios");
   const traders = Array.from({ length: PORTFOLIOS }, (_, at) => `trader ${at}`);
   const terms = { initialPpm: 150_000, capUnits: 100_000_000 };
-  const world = new OptionsWorld({ revision, traders, jump: "15%", terms }).open("bob", 50_000_000);
+  const fixture = new OptionsFixture({ revision, traders, jump: "15%", terms }).open("bob", 50_000_000);
   const level = stream.pick([0.2, 0.6, 1.5]);
   const skew = seed % 2;
   const smile = (point: number): number => 1 + skew * (0.03 * point * point - 0.04 * point);
-  world.surface = { basis: 0, volatilities: SURFACE_POINTS.map((point) => Math.round(1e6 * level * smile(point))) };
+  fixture.surface = { basis: 0, volatilities: SURFACE_POINTS.map((point) => Math.round(1e6 * level * smile(point))) };
   for (const hours of [stream.pick([1.5, 4]), stream.pick([24, 2_000])])
-    world.list({ expiryMs: START_MS + hours * HOUR_MS, strikes: STRIKES });
-  const { series } = world.ask("chain", { perpetual: BTC, expiryMs: 0 });
+    fixture.list({ expiryMs: START_MS + hours * HOUR_MS, strikes: STRIKES });
+  const { series } = fixture.ask("chain", { perpetual: BTC, expiryMs: 0 });
   return traders.map((name) => {
-    world.open(name, 1_000_000);
+    fixture.open(name, 1_000_000);
     for (const [market, lots] of legsOf(stream, series)) {
       // An order is worth at least 10 dollars.
       const price = Math.max(100, series.find((each) => each.market === market)?.mark ?? 10_000);
-      world.trade(lots > 0 ? name : "bob", lots > 0 ? "bob" : name, Math.abs(lots), { market, price });
+      fixture.trade(lots > 0 ? name : "bob", lots > 0 ? "bob" : name, Math.abs(lots), { market, price });
     }
-    const { initial, positions } = world.portfolio(name);
+    const { initial, positions } = fixture.portfolio(name);
     const lossAt = (move: number, afterMs: number): number => {
-      const market = { forward: 10_000 * (1 + move), timeMs: world.timeMs + afterMs, level, smile };
+      const market = { forward: 10_000 * (1 + move), timeMs: fixture.timeMs + afterMs, level, smile };
       return positions.reduce((loss, each) => loss + (each.size * (each.mark - priceOf(each, market)) * DOLLAR) / 10_000, 0);
     };
     const worstUpTo = (end: number): number => {
@@ -93,15 +93,15 @@ t.test("X40: at revision 0 the same check finds losses beyond the initial margin
 /** Alice's maintenance margin in dollars at both revisions, with these lots in puts by strike. */
 function marginsOf(lots: Record<number, number>, { hours, volatilityAt = (_point: number) => 600_000 }): number[] {
   return [0, 1].map((revision) => {
-    const world = new OptionsWorld({ revision }).open("alice", 1_000_000).open("bob", 1_000_000);
-    world.surface = { basis: 0, volatilities: SURFACE_POINTS.map(volatilityAt) };
+    const fixture = new OptionsFixture({ revision }).open("alice", 1_000_000).open("bob", 1_000_000);
+    fixture.surface = { basis: 0, volatilities: SURFACE_POINTS.map(volatilityAt) };
     const strikes = Object.keys(lots).map(Number);
-    const markets = world.list({ expiryMs: START_MS + hours * HOUR_MS, hasFuture: false, kinds: "puts", strikes });
+    const markets = fixture.list({ expiryMs: START_MS + hours * HOUR_MS, hasFuture: false, kinds: "puts", strikes });
     for (const [at, market] of markets.entries()) {
       const size = lots[strikes[at]];
-      world.tradeIn(market, size > 0 ? ["alice", "bob"] : ["bob", "alice"], Math.abs(size), Math.max(100, world.series(market).mark));
+      fixture.tradeIn(market, size > 0 ? ["alice", "bob"] : ["bob", "alice"], Math.abs(size), Math.max(100, fixture.series(market).mark));
     }
-    return Math.round(world.portfolio("alice").maintenance / DOLLAR);
+    return Math.round(fixture.portfolio("alice").maintenance / DOLLAR);
   });
 }
 

@@ -4,13 +4,13 @@
 import t from "tap";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
-import { PARAMETERS, post, supply, withdraw } from "../../lending/sim/world.ts";
+import { PARAMETERS, post, supply, withdraw } from "../../lending/sim/fixture.ts";
 import { state as lending } from "../../lending/state/index.ts";
 import { margin } from "../../margin/api.ts";
 import { violationsOf } from "../../margin/test/conservation.ts";
-import { BTC, DOLLAR, ETH, idOf, op, order, START_MS } from "../../margin/test/margin_world.ts";
+import { BTC, DOLLAR, ETH, idOf, op, order, START_MS } from "../../margin/test/margin_fixture.ts";
 import { options } from "../api.ts";
-import { OptionsWorld } from "./options_world.ts";
+import { OptionsFixture } from "./options_fixture.ts";
 
 const HOUR_MS = 3_600_000;
 const dollars = (grains: number) => Math.round(grains / DOLLAR);
@@ -19,53 +19,53 @@ const atBoth = (run) => [0, 1].map(run);
 const offer = (name, cap = 5_000_000) => [name, op("setBackstop", { grains: cap * DOLLAR })] as const;
 const strikesOf = (count: number) => Array.from({ length: count }, (_, at) => 12_000 + 100 * at);
 
-function venue(revision: number, given = {}): OptionsWorld {
-  const world = new OptionsWorld({ revision, ...given });
-  world.must(["venue", op("giveToFund", { market: BTC, grains: 200_000 * DOLLAR })]);
-  return world;
+function venue(revision: number, given = {}): OptionsFixture {
+  const fixture = new OptionsFixture({ revision, ...given });
+  fixture.must(["venue", op("giveToFund", { market: BTC, grains: 200_000 * DOLLAR })]);
+  return fixture;
 }
 
 /** Returns the lots that trade. */
-function tryTrade(world, [buyer, seller], size, { market = BTC, price }): number {
-  const sent = world.run([
+function tryTrade(fixture, [buyer, seller], size, { market = BTC, price }): number {
+  const sent = fixture.run([
     [seller, order("sell", size, price, { market, mode: "postOnly" })],
     [buyer, order("buy", size, price, { market, mode: "immediateOrCancel" })],
   ]);
-  world.run([[seller, { type: "cancelAll", subaccount: 0, market, sides: "both" }]]);
+  fixture.run([[seller, { type: "cancelAll", subaccount: 0, market, sides: "both" }]]);
   return sent.marketEvents.reduce((lots, event) => lots + (event.type === "fill" ? event.size : 0), 0);
 }
 
-function withdrawAll(world, name): void {
-  world.must([name, op("withdraw", { grains: world.health(name).withdrawable })]);
+function withdrawAll(fixture, name): void {
+  fixture.must([name, op("withdraw", { grains: fixture.health(name).withdrawable })]);
 }
 
 /** Lowers BTC by 1 % of its first price in each second. */
-function slide(world, to: number): void {
-  while (world.prices[BTC] > to) world.second({ [BTC]: Math.max(to, world.prices[BTC] - 100) });
+function slide(fixture, to: number): void {
+  while (fixture.prices[BTC] > to) fixture.second({ [BTC]: Math.max(to, fixture.prices[BTC] - 100) });
 }
 
 t.test("X150: a ratio spread that loses only between two scenarios needs margin for that", async (t) => {
   const results = atBoth((revision) => {
-    const world = venue(revision).open("alice", 1_000_000).open("bob", 2_000_000);
-    const [low, high] = world.list({ expiryMs: START_MS + 4 * HOUR_MS, hasFuture: false, kinds: "puts", strikes: [9_600, 10_200] });
-    world.tradeIn(low, ["alice", "bob"], 2_200_000);
-    world.tradeIn(high, ["bob", "alice"], 1_000_000);
-    withdrawAll(world, "alice");
-    world.addTwin();
-    return named(world.second({ [BTC]: 9_680 }), "positionClosed").length;
+    const fixture = venue(revision).open("alice", 1_000_000).open("bob", 2_000_000);
+    const [low, high] = fixture.list({ expiryMs: START_MS + 4 * HOUR_MS, hasFuture: false, kinds: "puts", strikes: [9_600, 10_200] });
+    fixture.tradeIn(low, ["alice", "bob"], 2_200_000);
+    fixture.tradeIn(high, ["bob", "alice"], 1_000_000);
+    withdrawAll(fixture, "alice");
+    fixture.addTwin();
+    return named(fixture.second({ [BTC]: 9_680 }), "positionClosed").length;
   });
   t.same(results, [2, 0], "positions that pass to the fund");
 });
 
 t.test("X151: closing the last option, dearly or at the mark, does not leave a perpetual below its initial margin", async (t) => {
   const dearly = atBoth((revision) => {
-    const world = venue(revision).open("alice", 60_000).open("bob", 2_000_000);
-    const [market] = world.list({ expiryMs: START_MS + 24 * HOUR_MS, hasFuture: false, kinds: "calls", strikes: [12_000] });
-    world.trade("alice", "bob", 100_000);
-    world.tradeIn(market, ["bob", "alice"], 400_000);
-    const priceLeaving = (left) => 1 + Math.floor((dollars(world.portfolio("alice").equity) - left) / 40);
-    world.must(["alice", op("withdraw", { grains: 16_000 * DOLLAR })]);
-    return [9_000, 10_100].map((left) => tryTrade(world, ["alice", "bob"], 400_000, { market, price: priceLeaving(left) }));
+    const fixture = venue(revision).open("alice", 60_000).open("bob", 2_000_000);
+    const [market] = fixture.list({ expiryMs: START_MS + 24 * HOUR_MS, hasFuture: false, kinds: "calls", strikes: [12_000] });
+    fixture.trade("alice", "bob", 100_000);
+    fixture.tradeIn(market, ["bob", "alice"], 400_000);
+    const priceLeaving = (left) => 1 + Math.floor((dollars(fixture.portfolio("alice").equity) - left) / 40);
+    fixture.must(["alice", op("withdraw", { grains: 16_000 * DOLLAR })]);
+    return [9_000, 10_100].map((left) => tryTrade(fixture, ["alice", "bob"], 400_000, { market, price: priceLeaving(left) }));
   });
   t.same(dearly, [
     [400_000, 0],
@@ -73,14 +73,14 @@ t.test("X151: closing the last option, dearly or at the mark, does not leave a p
   ]);
 
   const atTheMark = atBoth((revision) => {
-    const world = venue(revision).open("alice", 8_000).open("bob", 2_000_000);
-    const [market] = world.list({ expiryMs: START_MS + 24 * HOUR_MS, hasFuture: false, kinds: "puts", strikes: [9_700] });
-    const price = world.series(market).mark;
-    world.tradeIn(market, ["alice", "bob"], 100_000);
-    for (let part = 0; part < 50; part++) world.trade("alice", "bob", 2_000);
-    const first = tryTrade(world, ["bob", "alice"], 100_000, { market, price });
-    world.trade("bob", "alice", 25_000);
-    return [first, world.sizeOf("alice", market) === 0 ? 0 : tryTrade(world, ["bob", "alice"], 100_000, { market, price })];
+    const fixture = venue(revision).open("alice", 8_000).open("bob", 2_000_000);
+    const [market] = fixture.list({ expiryMs: START_MS + 24 * HOUR_MS, hasFuture: false, kinds: "puts", strikes: [9_700] });
+    const price = fixture.series(market).mark;
+    fixture.tradeIn(market, ["alice", "bob"], 100_000);
+    for (let part = 0; part < 50; part++) fixture.trade("alice", "bob", 2_000);
+    const first = tryTrade(fixture, ["bob", "alice"], 100_000, { market, price });
+    fixture.trade("bob", "alice", 25_000);
+    return [first, fixture.sizeOf("alice", market) === 0 ? 0 : tryTrade(fixture, ["bob", "alice"], 100_000, { market, price })];
   });
   t.same(
     atTheMark,
@@ -94,13 +94,13 @@ t.test("X151: closing the last option, dearly or at the mark, does not leave a p
 
 t.test("X37, X151: closing another contract at a bad price does not free a locked profit", async (t) => {
   const results = atBoth((revision) => {
-    const world = venue(revision, { terms: { capUnits: 200_000 } })
+    const fixture = venue(revision, { terms: { capUnits: 200_000 } })
       .open("alice", 15_000)
       .open("bob", 1_000_000);
-    world.trade("alice", "bob", 90_000);
-    world.trade("alice", "bob", 50_000, { market: ETH });
-    while (world.prices[BTC] < 23_000) world.second({ [BTC]: world.prices[BTC] + 900 });
-    return [9_100, 9_990].map((price) => tryTrade(world, ["bob", "alice"], 10_000, { market: ETH, price }));
+    fixture.trade("alice", "bob", 90_000);
+    fixture.trade("alice", "bob", 50_000, { market: ETH });
+    while (fixture.prices[BTC] < 23_000) fixture.second({ [BTC]: fixture.prices[BTC] + 900 });
+    return [9_100, 9_990].map((price) => tryTrade(fixture, ["bob", "alice"], 10_000, { market: ETH, price }));
   });
   t.same(results, [
     [10_000, 10_000],
@@ -110,41 +110,41 @@ t.test("X37, X151: closing another contract at a bad price does not free a locke
 
 t.test("X109, X151: the margin of a debt does not stand in for a hedge that is sold", async (t) => {
   const results = atBoth((revision) => {
-    const world = venue(revision, { later: [{ state: lending, parameters: PARAMETERS }] }).open("bob", 2_000_000);
-    world.must(["carol", supply(1_000_000)], ["alice", { type: "subaccountOpen", subaccount: 0 }, post(100_000)]);
-    const [market] = world.list({ expiryMs: START_MS + 24 * HOUR_MS, hasFuture: false, kinds: "puts", strikes: [9_700] });
-    world.tradeIn(market, ["alice", "bob"], 100_000);
-    world.trade("alice", "bob", 100_000);
-    world.must(["alice", withdraw(62_000)]);
-    world.second();
-    const { initial, equity } = world.portfolio("alice");
-    world.trade("alice", "bob", 1_000 * Math.floor(dollars(equity - initial) / 100), { market: ETH });
-    return tryTrade(world, ["bob", "alice"], 100_000, { market, price: world.series(market).mark });
+    const fixture = venue(revision, { later: [{ state: lending, parameters: PARAMETERS }] }).open("bob", 2_000_000);
+    fixture.must(["carol", supply(1_000_000)], ["alice", { type: "subaccountOpen", subaccount: 0 }, post(100_000)]);
+    const [market] = fixture.list({ expiryMs: START_MS + 24 * HOUR_MS, hasFuture: false, kinds: "puts", strikes: [9_700] });
+    fixture.tradeIn(market, ["alice", "bob"], 100_000);
+    fixture.trade("alice", "bob", 100_000);
+    fixture.must(["alice", withdraw(62_000)]);
+    fixture.second();
+    const { initial, equity } = fixture.portfolio("alice");
+    fixture.trade("alice", "bob", 1_000 * Math.floor(dollars(equity - initial) / 100), { market: ETH });
+    return tryTrade(fixture, ["bob", "alice"], 100_000, { market, price: fixture.series(market).mark });
   });
   t.same(results, [100_000, 0]);
 });
 
 t.test("X103, X151: liquidation over the settlement window leaves more than the initial rate when a hedge expires", async (t) => {
-  const world = venue(1, { isPlanned: true }).open("alice", 8_000).open("bob", 2_000_000).open("carol", 1_000_000);
-  world.upgrade(plannedModuleOf(options, { windowSeconds: 60, restSeconds: 4 }));
+  const fixture = venue(1, { isPlanned: true }).open("alice", 8_000).open("bob", 2_000_000).open("carol", 1_000_000);
+  fixture.upgrade(plannedModuleOf(options, { windowSeconds: 60, restSeconds: 4 }));
   const expiryMs = START_MS + 70_000;
-  const [market] = world.list({ expiryMs, hasFuture: false, kinds: "puts", strikes: [10_000] });
-  world.tradeIn(market, ["alice", "bob"], 100_000, 10);
-  for (let part = 0; part < 10; part++) world.trade("alice", "bob", 10_000);
-  world.must(["carol", order("buy", 100_000, 9_990)]);
-  world.until(expiryMs + 1_000);
-  const { equity, initial, positions } = world.portfolio("alice");
-  t.same([positions.map(({ kind }) => kind), equity >= initial, world.contract().fund.size], [["perpetual"], true, 0]);
+  const [market] = fixture.list({ expiryMs, hasFuture: false, kinds: "puts", strikes: [10_000] });
+  fixture.tradeIn(market, ["alice", "bob"], 100_000, 10);
+  for (let part = 0; part < 10; part++) fixture.trade("alice", "bob", 10_000);
+  fixture.must(["carol", order("buy", 100_000, 9_990)]);
+  fixture.until(expiryMs + 1_000);
+  const { equity, initial, positions } = fixture.portfolio("alice");
+  t.same([positions.map(({ kind }) => kind), equity >= initial, fixture.contract().fund.size], [["perpetual"], true, 0]);
 });
 
 t.test("X152: a worthless call does not close the underlying, and filling the cap with it ties up millions", async (t) => {
   for (const strike of [20_000, 100_000]) {
     const traded = atBoth((revision) => {
-      const world = venue(revision).open("alice", 10_000).open("bob", 2_000_000).open("carol", 100_000).open("dave", 100_000);
-      const [far] = world.list({ expiryMs: START_MS + 168 * HOUR_MS, hasFuture: false, kinds: "calls", strikes: [strike] });
-      const [market] = world.list({ strikes: [] });
-      world.tradeIn(far, ["alice", "bob"], 10 ** 11 / strike);
-      return [tryTrade(world, ["carol", "dave"], 1_000, { market, price: 10_000 }), world.contract().currentInitialPpm];
+      const fixture = venue(revision).open("alice", 10_000).open("bob", 2_000_000).open("carol", 100_000).open("dave", 100_000);
+      const [far] = fixture.list({ expiryMs: START_MS + 168 * HOUR_MS, hasFuture: false, kinds: "calls", strikes: [strike] });
+      const [market] = fixture.list({ strikes: [] });
+      fixture.tradeIn(far, ["alice", "bob"], 10 ** 11 / strike);
+      return [tryTrade(fixture, ["carol", "dave"], 1_000, { market, price: 10_000 }), fixture.contract().currentInitialPpm];
     });
     t.same(
       traded,
@@ -158,27 +158,27 @@ t.test("X152: a worthless call does not close the underlying, and filling the ca
 
   // The cheapest way: many sellers, each of which needs margin only at the rate that its own sale brings about.
   const traders = Array.from({ length: 20 }, (_, at) => `seller ${at}`);
-  const world = venue(1, { traders }).open("alice", 100_000).open("carol", 100_000).open("dave", 100_000);
-  const [far] = world.list({ expiryMs: START_MS + 168 * HOUR_MS, hasFuture: false, kinds: "calls", strikes: [20_000] });
+  const fixture = venue(1, { traders }).open("alice", 100_000).open("carol", 100_000).open("dave", 100_000);
+  const [far] = fixture.list({ expiryMs: START_MS + 168 * HOUR_MS, hasFuture: false, kinds: "calls", strikes: [20_000] });
   let tied = 0;
   for (const name of traders) {
-    world.open(name, 1_000_000).tradeIn(far, ["alice", name], 2_000_000);
-    tied += dollars(world.portfolio(name).initial);
-    if (name === "seller 12") world.addTwin();
+    fixture.open(name, 1_000_000).tradeIn(far, ["alice", name], 2_000_000);
+    tied += dollars(fixture.portfolio(name).initial);
+    if (name === "seller 12") fixture.addTwin();
   }
-  t.same([tied, tryTrade(world, ["carol", "dave"], 1_000, { price: 10_000 })], [3_478_340, 0]);
-  t.match(world.contract(), { currentInitialPpm: 1_000_000, openInterestMax: 0 });
+  t.same([tied, tryTrade(fixture, ["carol", "dave"], 1_000, { price: 10_000 })], [3_478_340, 0]);
+  t.match(fixture.contract(), { currentInitialPpm: 1_000_000, openInterestMax: 0 });
 });
 
 t.test("X152: a pump locks its profit in, also in futures and calls", async (t) => {
   const freeAfterPump = (revision, listing) => {
-    const world = venue(revision).open("alice", 1_500_000).open("bob", 30_000_000);
+    const fixture = venue(revision).open("alice", 1_500_000).open("bob", 30_000_000);
     for (let week = 1; week <= 8; week++) {
-      const [market] = world.list({ expiryMs: START_MS + week * 168 * HOUR_MS, ...listing });
-      world.tradeIn(market, ["alice", "bob"], 600_000);
+      const [market] = fixture.list({ expiryMs: START_MS + week * 168 * HOUR_MS, ...listing });
+      fixture.tradeIn(market, ["alice", "bob"], 600_000);
     }
-    while (world.prices[BTC] < 32_000) world.second({ [BTC]: Math.round(world.prices[BTC] * 1.09) });
-    const { equity, initial } = world.portfolio("alice");
+    while (fixture.prices[BTC] < 32_000) fixture.second({ [BTC]: Math.round(fixture.prices[BTC] * 1.09) });
+    const { equity, initial } = fixture.portfolio("alice");
     return equity - initial > 1_000_000 * DOLLAR;
   };
   t.same(
@@ -192,31 +192,31 @@ t.test("X152: a pump locks its profit in, also in futures and calls", async (t) 
 });
 
 t.test("X152: the perpetual's open interest limits the series, and a restored ledger counts the series again", async (t) => {
-  const world = venue(1, { terms: { capUnits: 10_000 } })
+  const fixture = venue(1, { terms: { capUnits: 10_000 } })
     .open("alice", 100_000)
     .open("bob", 100_000);
-  const [market] = world.list({ strikes: [] });
-  world.trade("alice", "bob", 6_000);
-  t.equal(tryTrade(world, ["alice", "bob"], 6_000, { market, price: 10_000 }), 4_000);
-  world.trade("bob", "alice", 6_000);
-  const twin = world.addTwin();
-  t.same([world.contract().openInterestMax, world.query("contracts", {}, twin).contracts[0].openInterestMax], [6_000, 6_000]);
+  const [market] = fixture.list({ strikes: [] });
+  fixture.trade("alice", "bob", 6_000);
+  t.equal(tryTrade(fixture, ["alice", "bob"], 6_000, { market, price: 10_000 }), 4_000);
+  fixture.trade("bob", "alice", 6_000);
+  const twin = fixture.addTwin();
+  t.same([fixture.contract().openInterestMax, fixture.query("contracts", {}, twin).contracts[0].openInterestMax], [6_000, 6_000]);
 });
 
 t.test("X153: a few lots of a series do not hide a perpetual from an offer without series", async (t) => {
   for (const listing of [{ strikes: [] }, { hasFuture: false, kinds: "calls" }]) {
     const sizes = atBoth((revision) => {
-      const world = venue(revision)
+      const fixture = venue(revision)
         .open("alice", listing.kinds ? 222_000 : 101_000)
         .open("bob", 1_000_000)
         .open("carol", 1_000_000);
-      const [market] = world.list(listing);
-      world.must(offer("carol"));
-      world.trade("alice", "bob", 1_000_000);
-      world.tradeIn(market, ["alice", "bob"], 100);
-      world.addTwin();
-      for (const price of listing.kinds ? [9_200, 8_400] : [9_200]) world.second({ [BTC]: price });
-      return [world.sizeOf("carol"), world.sizeOf("carol", market), violationsOf(world)];
+      const [market] = fixture.list(listing);
+      fixture.must(offer("carol"));
+      fixture.trade("alice", "bob", 1_000_000);
+      fixture.tradeIn(market, ["alice", "bob"], 100);
+      fixture.addTwin();
+      for (const price of listing.kinds ? [9_200, 8_400] : [9_200]) fixture.second({ [BTC]: price });
+      return [fixture.sizeOf("carol"), fixture.sizeOf("carol", market), violationsOf(fixture)];
     });
     t.same(sizes, [
       [0, 0, []],
@@ -226,27 +226,27 @@ t.test("X153: a few lots of a series do not hide a perpetual from an offer witho
 });
 
 t.test("X153: an offer without series leaves a perpetual that hedges, and takes another one", async (t) => {
-  const world = venue(1).open("alice", 40_000).open("bob", 1_000_000).open("carol", 1_000_000);
-  const [market] = world.list({ perpetual: ETH, hasFuture: false, kinds: "calls", strikes: [5_000] });
-  world.must(offer("carol"));
-  world.tradeIn(market, ["bob", "alice"], 100_000);
-  world.trade("alice", "bob", 50_000, { market: ETH });
-  world.trade("alice", "bob", 200_000);
-  for (const price of [9_250, 8_500]) world.second({ [BTC]: price });
-  t.same([world.sizeOf("carol"), world.sizeOf("carol", ETH), world.sizeOf("alice", ETH)], [200_000, 0, 50_000]);
+  const fixture = venue(1).open("alice", 40_000).open("bob", 1_000_000).open("carol", 1_000_000);
+  const [market] = fixture.list({ perpetual: ETH, hasFuture: false, kinds: "calls", strikes: [5_000] });
+  fixture.must(offer("carol"));
+  fixture.tradeIn(market, ["bob", "alice"], 100_000);
+  fixture.trade("alice", "bob", 50_000, { market: ETH });
+  fixture.trade("alice", "bob", 200_000);
+  for (const price of [9_250, 8_500]) fixture.second({ [BTC]: price });
+  t.same([fixture.sizeOf("carol"), fixture.sizeOf("carol", ETH), fixture.sizeOf("alice", ETH)], [200_000, 0, 50_000]);
 });
 
 t.test("X153: an account with 64 positions neither sends a backstop out of the line nor fills its room", async (t) => {
   const results = atBoth((revision) => {
-    const world = venue(revision).open("alice", 1_700).open("bob", 1_000_000).open("carol", 1_000_000).open("dave", 11_000);
-    world.open("erin", 1_000_000);
-    const [future, ...puts] = world.list({ kinds: "puts", strikes: strikesOf(64) });
-    world.tradeIn(future, ["carol", "erin"], 1_000);
-    for (const market of puts) world.tradeIn(market, ["bob", "alice"], 100);
-    world.trade("dave", "erin", 100_000, { market: ETH });
-    slide(world, 8_000);
-    const taken = named(world.second({ [ETH]: 9_200 }, [offer("carol")]), "takenOver").map(({ owner }) => owner);
-    return [taken, world.portfolio("carol").positions.length];
+    const fixture = venue(revision).open("alice", 1_700).open("bob", 1_000_000).open("carol", 1_000_000).open("dave", 11_000);
+    fixture.open("erin", 1_000_000);
+    const [future, ...puts] = fixture.list({ kinds: "puts", strikes: strikesOf(64) });
+    fixture.tradeIn(future, ["carol", "erin"], 1_000);
+    for (const market of puts) fixture.tradeIn(market, ["bob", "alice"], 100);
+    fixture.trade("dave", "erin", 100_000, { market: ETH });
+    slide(fixture, 8_000);
+    const taken = named(fixture.second({ [ETH]: 9_200 }, [offer("carol")]), "takenOver").map(({ owner }) => owner);
+    return [taken, fixture.portfolio("carol").positions.length];
   });
   t.same(results, [
     [[], 1],
@@ -256,16 +256,16 @@ t.test("X153: an account with 64 positions neither sends a backstop out of the l
 
 t.test("X154: a fund's discount grows over five seconds, and starts again with a new position", async (t) => {
   const prices = atBoth((revision) => {
-    const world = venue(revision).open("alice", 10_000).open("bob", 1_000_000).open("carol", 200_000);
-    world.trade("alice", "bob", 100_000);
-    world.trade("carol", "bob", 1_000_000);
-    world.second({ [BTC]: 9_600 });
+    const fixture = venue(revision).open("alice", 10_000).open("bob", 1_000_000).open("carol", 200_000);
+    fixture.trade("alice", "bob", 100_000);
+    fixture.trade("carol", "bob", 1_000_000);
+    fixture.second({ [BTC]: 9_600 });
     const buy = [["bob", op("takeFromFund", { market: BTC, size: 1 })]] as const;
-    const discountAt = (mark) => mark - named(world.second({ [BTC]: mark }, buy), "positionTaken")[0].price;
+    const discountAt = (mark) => mark - named(fixture.second({ [BTC]: mark }, buy), "positionTaken")[0].price;
     const first = [discountAt(8_800), discountAt(8_800)];
-    world.addTwin();
-    const fund = { owner: moduleAccountOf(margin.id), subaccount: world.contract().fund.subaccount };
-    t.match(world.query("health", fund), { mode: "fund", topUpLimit: 0 }, "the field of the discount is not shown as a top-up");
+    fixture.addTwin();
+    const fund = { owner: moduleAccountOf(margin.id), subaccount: fixture.contract().fund.subaccount };
+    t.match(fixture.query("health", fund), { mode: "fund", topUpLimit: 0 }, "the field of the discount is not shown as a top-up");
     return [...first, ...[8_800, 8_800, 8_800, 8_800, 8_800, 7_960].map(discountAt)];
   });
   t.same(prices, [
@@ -277,45 +277,45 @@ t.test("X154: a fund's discount grows over five seconds, and starts again with a
 t.test("X155: portfolios that use up the work of every block neither delay other accounts nor keep each other waiting", async (t) => {
   const count = 110;
   const traders = Array.from({ length: count }, (_, at) => [`seller ${at}`, `buyer ${at}`]);
-  const world = venue(1, { traders: traders.flat(), isAudited: false }).open("alice", 10_000).open("bob", 1_000_000);
-  const puts = world.list({ hasFuture: false, kinds: "puts", strikes: strikesOf(64) });
-  const { series } = world.ask("chain", { perpetual: BTC, expiryMs: 0 });
+  const fixture = venue(1, { traders: traders.flat(), isAudited: false }).open("alice", 10_000).open("bob", 1_000_000);
+  const puts = fixture.list({ hasFuture: false, kinds: "puts", strikes: strikesOf(64) });
+  const { series } = fixture.ask("chain", { perpetual: BTC, expiryMs: 0 });
   for (const [seller, buyer] of traders) {
-    world.open(seller, 1_700).open(buyer, 10_000);
+    fixture.open(seller, 1_700).open(buyer, 10_000);
     for (const part of [0, 1, 2, 3]) {
       const orders = (side, mode) =>
         series.slice(16 * part, 16 * part + 16).map(({ market, mark }) => order(side, 100, mark, { market, mode }));
-      world.must([seller, ...orders("sell", "postOnly")], [buyer, ...orders("buy", "limit")]);
+      fixture.must([seller, ...orders("sell", "postOnly")], [buyer, ...orders("buy", "limit")]);
     }
   }
-  t.equal(world.sizeOf("seller 0", puts[63]), -100);
-  world.trade("alice", "bob", 100_000, { market: ETH });
-  world.second({ [BTC]: 9_200 });
-  world.second({ [BTC]: 8_500 });
-  world.report({ [ETH]: 9_400 });
+  t.equal(fixture.sizeOf("seller 0", puts[63]), -100);
+  fixture.trade("alice", "bob", 100_000, { market: ETH });
+  fixture.second({ [BTC]: 9_200 });
+  fixture.second({ [BTC]: 8_500 });
+  fixture.report({ [ETH]: 9_400 });
   // One block in each second.
-  const sent = [1, 2, 3].map(() => named(world.run([], 1_000), "liquidating").map(({ owner }) => owner));
-  const { equity, maintenance } = world.portfolio("seller 0");
-  t.ok(equity / maintenance < world.health("alice").equity / world.health("alice").maintenance, "the portfolios have the lowest h");
+  const sent = [1, 2, 3].map(() => named(fixture.run([], 1_000), "liquidating").map(({ owner }) => owner));
+  const { equity, maintenance } = fixture.portfolio("seller 0");
+  t.ok(equity / maintenance < fixture.health("alice").equity / fixture.health("alice").maintenance, "the portfolios have the lowest h");
   t.same(sent, [[idOf("alice")], [idOf("alice")], [idOf("alice")]]);
-  const turns = traders.map(([seller]) => world.tables.accounts.get({ owner: idOf(seller), subaccount: 0 }).forcedSecond);
-  const now = Math.floor(world.timeMs / 1_000);
+  const turns = traders.map(([seller]) => fixture.tables.accounts.get({ owner: idOf(seller), subaccount: 0 }).forcedSecond);
+  const now = Math.floor(fixture.timeMs / 1_000);
   t.same([Math.min(...turns), Math.max(...turns)], [now - 1, now], "one block is not enough for all, and none waits longer than a second");
 });
 
 t.test("X157: backstops bring a future without a book back above its margin, so the next move costs the fund nothing", async (t) => {
   const results = atBoth((revision) => {
-    const world = venue(revision).open("alice", 100_000).open("bob", 1_000_000).open("carol", 1_000_000);
-    const [future] = world.list({ hasFuture: true, strikes: [] });
-    world.tradeIn(future, ["bob", "alice"], 1_000_000);
-    world.must(["carol", order("buy", 1_000, 9_000, { market: future, mode: "postOnly" }), offer("carol")[1]]);
-    const first = named(world.second({ [BTC]: 10_500 }), "takenOver");
-    const byHand = world.send("bob", op("takeOver", { owner: idOf("alice"), target: 0, sharePpm: 1_000_000 }));
+    const fixture = venue(revision).open("alice", 100_000).open("bob", 1_000_000).open("carol", 1_000_000);
+    const [future] = fixture.list({ hasFuture: true, strikes: [] });
+    fixture.tradeIn(future, ["bob", "alice"], 1_000_000);
+    fixture.must(["carol", order("buy", 1_000, 9_000, { market: future, mode: "postOnly" }), offer("carol")[1]]);
+    const first = named(fixture.second({ [BTC]: 10_500 }), "takenOver");
+    const byHand = fixture.send("bob", op("takeOver", { owner: idOf("alice"), target: 0, sharePpm: 1_000_000 }));
     t.same([first, byHand], [[], "notOpenToTakeover"], "the book and the owner have a second");
-    world.addTwin();
-    const paid = named(world.second(), "takenOver").map(({ equity }) => dollars(equity));
-    const size = world.sizeOf("alice", future);
-    const closed = named(world.second({ [BTC]: 11_025 }), "positionClosed");
+    fixture.addTwin();
+    const paid = named(fixture.second(), "takenOver").map(({ equity }) => dollars(equity));
+    const size = fixture.sizeOf("alice", future);
+    const closed = named(fixture.second({ [BTC]: 11_025 }), "positionClosed");
     return [paid, size, closed.some(({ why }) => why === "bankrupt")];
   });
   // Alice has 50,000 of the 52,500 that she needs. The share is 3 · 2,500 / 52,500 + 2 %, and brings two thirds of its margin.
@@ -326,22 +326,22 @@ t.test("X157: backstops bring a future without a book back above its margin, so 
 });
 
 t.test("X155, X160: a portfolio with waiting profit has its turn like any other", async (t) => {
-  const world = venue(1, { limits: { forcedMax: 1 } })
+  const fixture = venue(1, { limits: { forcedMax: 1 } })
     .open("alice", 2_000)
     .open("bob", 1_000_000)
     .open("carol", 4_000);
-  world.trade("carol", "bob", 40_000, { price: 9_500 });
-  world.trade("bob", "carol", 40_000);
-  withdrawAll(world, "carol");
-  world.run([], 4 * HOUR_MS);
-  world.second();
-  const [put] = world.list({ hasFuture: false, kinds: "puts", strikes: [12_000] });
-  for (const seller of ["alice", "carol"]) world.tradeIn(put, ["bob", seller], 6_000);
-  const fieldOf = (name) => world.tables.accounts.get({ owner: idOf(name), subaccount: 0 }).forcedSecond;
-  for (const price of [9_200, 8_500, 8_000]) world.second({ [BTC]: price });
+  fixture.trade("carol", "bob", 40_000, { price: 9_500 });
+  fixture.trade("bob", "carol", 40_000);
+  withdrawAll(fixture, "carol");
+  fixture.run([], 4 * HOUR_MS);
+  fixture.second();
+  const [put] = fixture.list({ hasFuture: false, kinds: "puts", strikes: [12_000] });
+  for (const seller of ["alice", "carol"]) fixture.tradeIn(put, ["bob", seller], 6_000);
+  const fieldOf = (name) => fixture.tables.accounts.get({ owner: idOf(name), subaccount: 0 }).forcedSecond;
+  for (const price of [9_200, 8_500, 8_000]) fixture.second({ [BTC]: price });
   t.ok(fieldOf("carol") > 2 ** 52, "its profit is noted");
-  world.second({ [BTC]: 7_300 });
-  world.run([], 1_000);
-  const now = Math.floor(world.timeMs / 1_000);
+  fixture.second({ [BTC]: 7_300 });
+  fixture.run([], 1_000);
+  const now = Math.floor(fixture.timeMs / 1_000);
   t.same([fieldOf("alice"), fieldOf("carol")].sort(), [now - 1, now]);
 });

@@ -5,11 +5,11 @@ import t from "tap";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { margin } from "../../margin/api.ts";
 import { violationsOf } from "../../margin/test/conservation.ts";
-import { BTC, DOLLAR, ETH, idOf, op, order } from "../../margin/test/margin_world.ts";
+import { BTC, DOLLAR, ETH, idOf, op, order } from "../../margin/test/margin_fixture.ts";
 import { options } from "../api.ts";
 import { price } from "../wire/black.ts";
 import { SURFACE_POINTS } from "../wire/series.ts";
-import { FAR_MS, listOp, NEAR_MS, OptionsWorld, optionsEventsOf, optionsOp, PARAMETERS } from "./options_world.ts";
+import { FAR_MS, listOp, NEAR_MS, OptionsFixture, optionsEventsOf, optionsOp, PARAMETERS } from "./options_fixture.ts";
 
 const named = ({ events }, name) => events.filter((event) => event.name === name);
 const dollars = (grains: number) => Math.round(grains / DOLLAR);
@@ -19,75 +19,75 @@ const flat = (ppm) => ({ basis: 0, volatilities: SURFACE_POINTS.map(() => ppm) }
 const [FUTURE, CALL, PUT] = [4, 5, 6];
 
 function listed(cash, given = {}) {
-  const world = new OptionsWorld(given).open("alice", cash).open("bob", 1_000_000).open("carol", 1_000_000);
-  world.list();
-  world.addTwin();
-  return world;
+  const fixture = new OptionsFixture(given).open("alice", cash).open("bob", 1_000_000).open("carol", 1_000_000);
+  fixture.list();
+  fixture.addTwin();
+  return fixture;
 }
 
 /** Alice has sold 10,000 calls to Bob with little more than the initial margin. */
 function sold(given = {}) {
-  const world = listed(2_100, given);
-  world.tradeIn(CALL, ["bob", "alice"], 10_000);
-  return world;
+  const fixture = listed(2_100, given);
+  fixture.tradeIn(CALL, ["bob", "alice"], 10_000);
+  return fixture;
 }
 
 t.test("X40: margin is the worst scenario, a hedge lowers it, and other underlyings keep X36", async (t) => {
-  const world = listed(10_000);
-  const margins = () => [world.portfolio("alice").maintenance / DOLLAR, world.portfolio("alice").initial / DOLLAR];
-  world.tradeIn(CALL, ["bob", "alice"], 10_000);
+  const fixture = listed(10_000);
+  const margins = () => [fixture.portfolio("alice").maintenance / DOLLAR, fixture.portfolio("alice").initial / DOLLAR];
+  fixture.tradeIn(CALL, ["bob", "alice"], 10_000);
   const naked = callAt(11_500, 0.9) - 1_192 + 100;
   t.same(margins(), [naked, 1.25 * naked]);
-  t.equal(world.portfolio("bob").maintenance / DOLLAR, 1_192 - callAt(8_500, 0.45), "a buyer can lose no more than the premium");
-  world.tradeIn(PUT, ["alice", "bob"], 10_000);
-  world.tradeIn(FUTURE, ["alice", "bob"], 10_000);
+  t.equal(fixture.portfolio("bob").maintenance / DOLLAR, 1_192 - callAt(8_500, 0.45), "a buyer can lose no more than the premium");
+  fixture.tradeIn(PUT, ["alice", "bob"], 10_000);
+  fixture.tradeIn(FUTURE, ["alice", "bob"], 10_000);
   t.same(margins(), [450, 562.5], "a conversion has no risk, and needs 1 % for each option and m/2 for the future");
-  world.trade("alice", "bob", 1_000, { market: ETH });
+  fixture.trade("alice", "bob", 1_000, { market: ETH });
   t.same(margins(), [500, 662.5]);
-  t.same(violationsOf(world), []);
+  t.same(violationsOf(fixture), []);
 });
 
 t.test("X40: one option does not lower the margin of a volatile perpetual", async (t) => {
-  const world = listed(10_000, { terms: { initialPpm: 400_000 } });
-  world.trade("alice", "bob", 10_000);
-  const before = world.portfolio("alice").initial;
-  world.tradeIn(PUT, ["alice", "bob"], 100);
-  t.ok(world.portfolio("alice").initial >= before);
+  const fixture = listed(10_000, { terms: { initialPpm: 400_000 } });
+  fixture.trade("alice", "bob", 10_000);
+  const before = fixture.portfolio("alice").initial;
+  fixture.tradeIn(PUT, ["alice", "bob"], 100);
+  t.ok(fixture.portfolio("alice").initial >= before);
 });
 
 t.test("X40: open orders add their own worst case, but for the lots that close", async (t) => {
-  const world = sold();
+  const fixture = sold();
   const tries = [
     order("sell", 1_000, 1_300, { market: CALL }),
     order("buy", 10_000, 1_000, { market: CALL }),
     order("buy", 1_000, 1_000, { market: CALL }),
     order("buy", 1_000, 9_900, { market: BTC }),
   ];
-  t.same(world.run(tries.map((each) => ["alice", each])).codes, ["freeTooLow", "ok", "freeTooLow", "freeTooLow"]);
+  t.same(fixture.run(tries.map((each) => ["alice", each])).codes, ["freeTooLow", "ok", "freeTooLow", "freeTooLow"]);
 });
 
 t.test("X96: an account begins with 1,000 units and a free place, and the series of a perpetual share a cap", async (t) => {
-  const world = listed(999, { optionsLimits: { portfoliosMax: 2 }, terms: { capUnits: 15_000 } }).open("dave", 10_000);
+  const fixture = listed(999, { optionsLimits: { portfoliosMax: 2 }, terms: { capUnits: 15_000 } }).open("dave", 10_000);
   const bid = () => order("buy", 100, 1_000, { market: CALL });
-  t.equal(world.send("alice", bid()), "freeTooLow");
-  world.tradeIn(CALL, ["bob", "carol"], 10_000);
-  t.equal(world.send("dave", bid()), "noRoom");
-  world.must(
+  t.equal(fixture.send("alice", bid()), "freeTooLow");
+  fixture.tradeIn(CALL, ["bob", "carol"], 10_000);
+  t.equal(fixture.send("dave", bid()), "noRoom");
+  fixture.must(
     ["bob", order("sell", 10_000, 1_192, { market: PUT, mode: "postOnly" })],
     ["carol", order("buy", 10_000, 1_192, { market: PUT })],
   );
-  t.equal(world.series(PUT).openInterest, 5_000);
+  t.equal(fixture.series(PUT).openInterest, 5_000);
 });
 
 t.test("X97: fees are on the forward up to an eighth of the premium, and a withdrawal leaves the value of options", async (t) => {
-  const world = listed(5_000, { fees: { takerPpm: 500 } });
-  const paid = () => 5_000 * DOLLAR - world.portfolio("alice").cash;
-  world.tradeIn(CALL, ["alice", "bob"], 10_000);
+  const fixture = listed(5_000, { fees: { takerPpm: 500 } });
+  const paid = () => 5_000 * DOLLAR - fixture.portfolio("alice").cash;
+  fixture.tradeIn(CALL, ["alice", "bob"], 10_000);
   t.equal(paid(), (1_192 + 5) * DOLLAR);
-  const [cheap] = world.list({ hasFuture: false, kinds: "puts", strikes: [4_000] });
-  world.tradeIn(cheap, ["alice", "bob"], 10_000, 16);
+  const [cheap] = fixture.list({ hasFuture: false, kinds: "puts", strikes: [4_000] });
+  fixture.tradeIn(cheap, ["alice", "bob"], 10_000, 16);
   t.equal(paid(), (1_197 + 16 + 2) * DOLLAR);
-  t.equal(world.health("alice").withdrawable, world.portfolio("alice").cash);
+  t.equal(fixture.health("alice").withdrawable, fixture.portfolio("alice").cash);
 });
 
 t.test("X98: a forced order closes a future only if that lowers the margin, and never an option", async (t) => {
@@ -99,156 +99,156 @@ t.test("X98: a forced order closes a future only if that lowers the margin, and 
   t.ok(hedged.portfolio("alice").equity < hedged.portfolio("alice").maintenance);
   t.same(named({ events: outcome }, "liquidating"), []);
 
-  const world = listed(3_000);
-  world.tradeIn(CALL, ["alice", "bob"], 1_000);
-  world.tradeIn(FUTURE, ["alice", "bob"], 12_000);
-  world.second({ [BTC]: 9_050 });
-  world.must(["carol", order("buy", 12_000, 8_800, { market: FUTURE })]);
-  t.match(named(world.second({ [BTC]: 8_800 }), "liquidating"), [{ market: FUTURE, side: "sell", size: 2_400 }]);
-  t.same([world.sizeOf("alice", FUTURE), world.sizeOf("alice", CALL), violationsOf(world)], [9_600, 1_000, []]);
+  const fixture = listed(3_000);
+  fixture.tradeIn(CALL, ["alice", "bob"], 1_000);
+  fixture.tradeIn(FUTURE, ["alice", "bob"], 12_000);
+  fixture.second({ [BTC]: 9_050 });
+  fixture.must(["carol", order("buy", 12_000, 8_800, { market: FUTURE })]);
+  t.match(named(fixture.second({ [BTC]: 8_800 }), "liquidating"), [{ market: FUTURE, side: "sell", size: 2_400 }]);
+  t.same([fixture.sizeOf("alice", FUTURE), fixture.sizeOf("alice", CALL), violationsOf(fixture)], [9_600, 1_000, []]);
 });
 
 t.test("X98: anybody takes a portfolio over, and a backstop only while it has series", async (t) => {
-  const world = sold().open("dave", 100_000);
-  world.must(["dave", op("setBackstop", { grains: 100_000 * DOLLAR })]);
-  world.second({ [BTC]: 10_900 });
-  t.same(named(world.second({ [BTC]: 11_500 }), "takenOver"), []);
-  const { equity } = world.portfolio("alice");
-  t.match(named(world.must(["carol", takeOver(250_000)]), "takenOver"), [{ equity: equity / 4 }]);
-  world.must(["dave", order("buy", 100, 1_500, { market: CALL })]);
-  world.second();
-  t.same([...["alice", "carol", "dave"].map((name) => world.sizeOf(name, CALL)), violationsOf(world)], [0, -2_500, -7_500, []]);
+  const fixture = sold().open("dave", 100_000);
+  fixture.must(["dave", op("setBackstop", { grains: 100_000 * DOLLAR })]);
+  fixture.second({ [BTC]: 10_900 });
+  t.same(named(fixture.second({ [BTC]: 11_500 }), "takenOver"), []);
+  const { equity } = fixture.portfolio("alice");
+  t.match(named(fixture.must(["carol", takeOver(250_000)]), "takenOver"), [{ equity: equity / 4 }]);
+  fixture.must(["dave", order("buy", 100, 1_500, { market: CALL })]);
+  fixture.second();
+  t.same([...["alice", "carol", "dave"].map((name) => fixture.sizeOf(name, CALL)), violationsOf(fixture)], [0, -2_500, -7_500, []]);
 });
 
 t.test("X45, X99: a jump of the volatility passes a seller to the fund, which sells near the mark", async (t) => {
-  const world = sold();
-  world.must(["erin", op("giveToFund", { market: BTC, grains: 10_000 * DOLLAR })]);
-  world.surface = flat(2_000_000);
-  t.match(named(world.second(), "positionClosed"), [{ why: "bankrupt", market: CALL, price: 1_192, grains: 2_100 * DOLLAR }]);
-  const { mark } = world.series(CALL);
-  t.same([mark, dollars(world.contract().fund.equity)], [3_829, 10_000 + 2_100 + 1_192 - 3_829]);
-  world.addTwin();
-  t.match(named(world.must(["carol", op("takeFromFund", { market: CALL, size: 10_000 })]), "positionTaken"), [{ price: mark + 25 }]);
-  t.same(violationsOf(world), []);
+  const fixture = sold();
+  fixture.must(["erin", op("giveToFund", { market: BTC, grains: 10_000 * DOLLAR })]);
+  fixture.surface = flat(2_000_000);
+  t.match(named(fixture.second(), "positionClosed"), [{ why: "bankrupt", market: CALL, price: 1_192, grains: 2_100 * DOLLAR }]);
+  const { mark } = fixture.series(CALL);
+  t.same([mark, dollars(fixture.contract().fund.equity)], [3_829, 10_000 + 2_100 + 1_192 - 3_829]);
+  fixture.addTwin();
+  t.match(named(fixture.must(["carol", op("takeFromFund", { market: CALL, size: 10_000 })]), "positionTaken"), [{ price: mark + 25 }]);
+  t.same(violationsOf(fixture), []);
 });
 
 t.test("X46, X99: a fund without money is deleveraged in all its positions, at the old marks", async (t) => {
-  const world = sold();
-  world.must(["alice", op("deposit", { asset: 1, grains: 400 * DOLLAR })]);
-  world.trade("alice", "carol", 1_000);
-  world.surface = flat(2_500_000);
-  const closed = named(world.second(), "positionClosed").map(({ why, market, price: at, grains }) => [why, market, at, dollars(grains)]);
+  const fixture = sold();
+  fixture.must(["alice", op("deposit", { asset: 1, grains: 400 * DOLLAR })]);
+  fixture.trade("alice", "carol", 1_000);
+  fixture.surface = flat(2_500_000);
+  const closed = named(fixture.second(), "positionClosed").map(({ why, market, price: at, grains }) => [why, market, at, dollars(grains)]);
   t.same(closed, [
     ["bankrupt", BTC, 10_000, 0],
     ["bankrupt", CALL, 1_192, 2_500],
     ["deleveraged", BTC, 10_000, 0],
     ["deleveraged", CALL, 1_192, 2_500],
   ]);
-  t.same([world.series(CALL).openInterest, violationsOf(world)], [0, []]);
+  t.same([fixture.series(CALL).openInterest, violationsOf(fixture)], [0, []]);
 });
 
 t.test("MK5: a linked chain that fails takes a listing back, and its markets are opened again", async (t) => {
-  const world = listed(10_000);
+  const fixture = listed(10_000);
   const linked = (slots) => slots.map((slot) => ({ ...slot, flags: slot.flags | 1 }));
-  const before = world.ask("chain", { perpetual: 0, expiryMs: 0 }).series;
-  t.not(world.send("venue", linked(listOp({ perpetual: ETH })), listOp()), "ok");
-  t.same(world.ask("chain", { perpetual: 0, expiryMs: 0 }).series, before);
-  world.addTwin();
-  t.match(optionsEventsOf(world.must(["venue", listOp({ strikes: [9_000] })])), [{ market: 7, strike: 9_000 }, { market: 8 }]);
-  world.second();
-  world.tradeIn(8, ["alice", "bob"], 1_000);
-  t.same(violationsOf(world), []);
+  const before = fixture.ask("chain", { perpetual: 0, expiryMs: 0 }).series;
+  t.not(fixture.send("venue", linked(listOp({ perpetual: ETH })), listOp()), "ok");
+  t.same(fixture.ask("chain", { perpetual: 0, expiryMs: 0 }).series, before);
+  fixture.addTwin();
+  t.match(optionsEventsOf(fixture.must(["venue", listOp({ strikes: [9_000] })])), [{ market: 7, strike: 9_000 }, { market: 8 }]);
+  fixture.second();
+  fixture.tradeIn(8, ["alice", "bob"], 1_000);
+  t.same(violationsOf(fixture), []);
 });
 
 t.test("X41, X95: an early settlement ends a liquidation in the same block, as a node that has just restarted sees it", async (t) => {
-  const world = sold();
-  world.must(["alice", op("deposit", { asset: 1, grains: 200 * DOLLAR })]);
-  world.trade("alice", "bob", 1_000, { market: ETH });
-  world.surface = flat(1_100_000);
-  const forcedSecond = () => world.tables.accounts.get({ owner: idOf("alice"), subaccount: 0 }).forcedSecond;
-  world.second();
-  const first = Math.floor(world.timeMs / 1_000);
+  const fixture = sold();
+  fixture.must(["alice", op("deposit", { asset: 1, grains: 200 * DOLLAR })]);
+  fixture.trade("alice", "bob", 1_000, { market: ETH });
+  fixture.surface = flat(1_100_000);
+  const forcedSecond = () => fixture.tables.accounts.get({ owner: idOf("alice"), subaccount: 0 }).forcedSecond;
+  fixture.second();
+  const first = Math.floor(fixture.timeMs / 1_000);
   t.equal(forcedSecond(), first);
-  world.second({}, [["venue", optionsOp("settleExpiry", { perpetual: BTC, expiryMs: FAR_MS })]]);
+  fixture.second({}, [["venue", optionsOp("settleExpiry", { perpetual: BTC, expiryMs: FAR_MS })]]);
   t.equal(forcedSecond(), first);
 });
 
 t.test(
   "X102: an account that has traded its equity away loses its place once places are scarce, and pays the fund's discount",
   async (t) => {
-    const world = listed(1_000, { optionsLimits: { portfoliosMax: 3 } }).open("dave", 10_000);
+    const fixture = listed(1_000, { optionsLimits: { portfoliosMax: 3 } }).open("dave", 10_000);
     const bid = () => order("buy", 100, 1_000, { market: CALL });
-    world.tradeIn(CALL, ["alice", "bob"], 1_000, 2_100);
+    fixture.tradeIn(CALL, ["alice", "bob"], 1_000, 2_100);
     for (let round = 0; round < 5; round++) {
-      world.trade("alice", "bob", 1_000, { price: 10_500 });
-      world.trade("bob", "alice", 1_000, { price: 9_500 });
+      fixture.trade("alice", "bob", 1_000, { price: 10_500 });
+      fixture.trade("bob", "alice", 1_000, { price: 9_500 });
     }
-    t.same([named(world.second(), "positionClosed"), dollars(world.portfolio("alice").equity)], [[], 409]);
-    t.same([world.send("carol", bid()), world.send("dave", bid())], ["ok", "noRoom"]);
-    t.match(named(world.second(), "positionClosed"), [{ owner: idOf("alice"), market: CALL, price: 1_192, grains: 2.5 * DOLLAR }]);
-    t.same([world.send("dave", bid()), violationsOf(world)], ["ok", []]);
+    t.same([named(fixture.second(), "positionClosed"), dollars(fixture.portfolio("alice").equity)], [[], 409]);
+    t.same([fixture.send("carol", bid()), fixture.send("dave", bid())], ["ok", "noRoom"]);
+    t.match(named(fixture.second(), "positionClosed"), [{ owner: idOf("alice"), market: CALL, price: 1_192, grains: 2.5 * DOLLAR }]);
+    t.same([fixture.send("dave", bid()), violationsOf(fixture)], ["ok", []]);
   },
 );
 
 t.test("X40, X99: a portfolio without risk still needs more margin than the fund would give away to sell it", async (t) => {
-  const world = listed(100_000).open("dave", 100_000);
-  const [call, , , put] = world.list({ hasFuture: false, strikes: [1_000, 30_000] });
-  for (const market of [call, put]) world.tradeIn(market, ["alice", "bob"], 10_000);
-  t.ok(world.portfolio("alice").maintenance >= 2 * 25 * DOLLAR, "two options that are deep in the money");
-  world.tradeIn(CALL, ["dave", "bob"], 100);
-  world.tradeIn(FUTURE, ["dave", "bob"], 10_000);
-  world.trade("bob", "dave", 10_000);
-  t.ok(world.portfolio("dave").maintenance >= 2 * 250 * DOLLAR, "a future against the perpetual");
+  const fixture = listed(100_000).open("dave", 100_000);
+  const [call, , , put] = fixture.list({ hasFuture: false, strikes: [1_000, 30_000] });
+  for (const market of [call, put]) fixture.tradeIn(market, ["alice", "bob"], 10_000);
+  t.ok(fixture.portfolio("alice").maintenance >= 2 * 25 * DOLLAR, "two options that are deep in the money");
+  fixture.tradeIn(CALL, ["dave", "bob"], 100);
+  fixture.tradeIn(FUTURE, ["dave", "bob"], 10_000);
+  fixture.trade("bob", "dave", 10_000);
+  t.ok(fixture.portfolio("dave").maintenance >= 2 * 250 * DOLLAR, "a future against the perpetual");
 });
 
 t.test("X40: the fund does not pay for the time value that a straddle loses before its expiry", async (t) => {
-  const world = listed(1_000);
-  world.surface = flat(10_000_000);
+  const fixture = listed(1_000);
+  fixture.surface = flat(10_000_000);
   const expiryMs = NEAR_MS + 20_000;
-  const legs = world.list({ expiryMs, hasFuture: false });
-  world.must(["erin", op("giveToFund", { market: BTC, grains: 10_000 * DOLLAR })]);
-  for (const market of legs) world.must(["bob", order("sell", 400_000, world.series(market).mark, { market })]);
-  const buy = (market) => ["alice", order("buy", 5_000, world.series(market).mark, { market, mode: "immediateOrCancel" })] as const;
-  for (let round = 0; round < 50; round++) world.run(legs.map(buy));
-  t.ok(legs.every((market) => world.sizeOf("alice", market) >= 50_000));
-  world.until(expiryMs);
-  t.same([world.contract().fund.equity, violationsOf(world)], [10_000 * DOLLAR, []]);
+  const legs = fixture.list({ expiryMs, hasFuture: false });
+  fixture.must(["erin", op("giveToFund", { market: BTC, grains: 10_000 * DOLLAR })]);
+  for (const market of legs) fixture.must(["bob", order("sell", 400_000, fixture.series(market).mark, { market })]);
+  const buy = (market) => ["alice", order("buy", 5_000, fixture.series(market).mark, { market, mode: "immediateOrCancel" })] as const;
+  for (let round = 0; round < 50; round++) fixture.run(legs.map(buy));
+  t.ok(legs.every((market) => fixture.sizeOf("alice", market) >= 50_000));
+  fixture.until(expiryMs);
+  t.same([fixture.contract().fund.equity, violationsOf(fixture)], [10_000 * DOLLAR, []]);
 });
 
 t.test("X103: a future that the mean index has nearly fixed hardly hedges a perpetual", async (t) => {
-  const world = listed(10_000);
-  const [future] = world.list({ expiryMs: NEAR_MS, strikes: [] });
-  world.tradeIn(CALL, ["alice", "bob"], 100);
-  world.tradeIn(future, ["alice", "bob"], 10_000);
-  world.trade("bob", "alice", 10_000);
-  world.until(NEAR_MS - 7_000);
+  const fixture = listed(10_000);
+  const [future] = fixture.list({ expiryMs: NEAR_MS, strikes: [] });
+  fixture.tradeIn(CALL, ["alice", "bob"], 100);
+  fixture.tradeIn(future, ["alice", "bob"], 10_000);
+  fixture.trade("bob", "alice", 10_000);
+  fixture.until(NEAR_MS - 7_000);
   const margins = Array.from({ length: 6 }, () => {
-    world.second();
-    return Math.round(world.portfolio("alice").maintenance / DOLLAR / 50) * 50;
+    fixture.second();
+    return Math.round(fixture.portfolio("alice").maintenance / DOLLAR / 50) * 50;
   });
   t.same(margins, [500, 750, 1_000, 1_250, 1_500, 1_750]);
 });
 
 t.test("UP6: a plan adds options beside open perpetuals, and later plans, applied or dropped, keep every portfolio", async (t) => {
-  const world = new OptionsWorld({ isPlanned: true }).open("alice", 5_000).open("bob", 100_000);
-  world.trade("alice", "bob", 10_000);
-  world.must(["alice", order("sell", 1_000, 10_500)]);
-  const before = world.health("alice");
-  t.equal(world.send("venue", listOp()), "moduleInactive");
-  world.upgrade(plannedModuleOf(options, PARAMETERS));
-  t.same({ ...world.health("alice"), timeMs: 0 }, { ...before, timeMs: 0 });
-  world.list();
-  world.tradeIn(PUT, ["alice", "bob"], 10_000);
-  world.addTwin();
-  const figures = () => ({ ...world.portfolio("alice"), timeMs: 0 });
+  const fixture = new OptionsFixture({ isPlanned: true }).open("alice", 5_000).open("bob", 100_000);
+  fixture.trade("alice", "bob", 10_000);
+  fixture.must(["alice", order("sell", 1_000, 10_500)]);
+  const before = fixture.health("alice");
+  t.equal(fixture.send("venue", listOp()), "moduleInactive");
+  fixture.upgrade(plannedModuleOf(options, PARAMETERS));
+  t.same({ ...fixture.health("alice"), timeMs: 0 }, { ...before, timeMs: 0 });
+  fixture.list();
+  fixture.tradeIn(PUT, ["alice", "bob"], 10_000);
+  fixture.addTwin();
+  const figures = () => ({ ...fixture.portfolio("alice"), timeMs: 0 });
   const held = figures();
-  world.upgrade(...world.genesis.plan.modules.filter(({ id }) => id === margin.id));
-  t.same([world.ledger.modules.upgrades.last.isApplied, figures()], [true, held]);
-  t.throws(() => world.upgrade(plannedModuleOf(options, { ...PARAMETERS, windowSeconds: 0 })), /must be from 1/);
-  t.same([world.ledger.modules.upgrades.last.isApplied, figures()], [false, held]);
-  world.twins.length = 0;
-  world.addTwin();
-  world.second({ [BTC]: 9_500 });
-  world.tradeIn(PUT, ["bob", "alice"], 10_000);
-  t.same(violationsOf(world), []);
+  fixture.upgrade(...fixture.genesis.plan.modules.filter(({ id }) => id === margin.id));
+  t.same([fixture.ledger.modules.upgrades.last.isApplied, figures()], [true, held]);
+  t.throws(() => fixture.upgrade(plannedModuleOf(options, { ...PARAMETERS, windowSeconds: 0 })), /must be from 1/);
+  t.same([fixture.ledger.modules.upgrades.last.isApplied, figures()], [false, held]);
+  fixture.twins.length = 0;
+  fixture.addTwin();
+  fixture.second({ [BTC]: 9_500 });
+  fixture.tradeIn(PUT, ["bob", "alice"], 10_000);
+  t.same(violationsOf(fixture), []);
 });

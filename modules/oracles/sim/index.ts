@@ -4,20 +4,20 @@ import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import { namesModule } from "../../../simulator/modules/named.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import type { FeedPrice } from "../wire/feeds.ts";
-import { createFollower } from "./follower.ts";
 import { parametersOf, reportersOf, startReporters } from "./reporters.ts";
 import { scripts } from "./scripts.ts";
+import { createTestOracle } from "./test_oracle.ts";
 
 export const sim: ModuleSim = {
   parametersOf,
   genesis: (keys) => (namesModule(keys.scenario, "oracles") ? { feePayers: reportersOf(keys) } : undefined),
-  startTraffic(context) {
+  startWorkload(context) {
     const { scenario } = context;
     // Margin's traffic starts the reporters itself, with the prices that it trades at.
     const isOwn = namesModule(scenario, "oracles") && !namesModule(scenario, "margin");
     return isOwn ? startReporters(context, (atUs) => pricesAt(scenario.seed, atUs)) : undefined;
   },
-  createFollower,
+  createTestOracle,
   scripts,
 };
 

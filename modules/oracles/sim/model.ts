@@ -68,7 +68,7 @@ function reportsOf({ tables }: Context, feed: number) {
   return found;
 }
 
-const piecesOf = (bytes: Uint8Array, size: number): readonly Uint8Array[] =>
+const chunksOf = (bytes: Uint8Array, size: number): readonly Uint8Array[] =>
   Array.from({ length: Math.ceil(bytes.length / size) }, (_, at) => bytes.subarray(size * at, size * (at + 1)));
 
 const littleEndian = (bytes: Uint8Array): number => Number(bytes.reduceRight((sum, byte) => sum * 256n + BigInt(byte), 0n));
@@ -78,7 +78,7 @@ function setFeed(context: Context, change: Change, { isApproved }: { readonly is
   const { tables, emit } = context;
   const { symbol, decimals, jumpPpm } = change;
   const halves = symbol.split("/");
-  const ids = piecesOf(change.reporters, 32).map((piece) => toHex<AccountId>(piece));
+  const ids = chunksOf(change.reporters, 32).map((piece) => toHex<AccountId>(piece));
   const all = tables.terms.list(ALL).entries;
   const known = all.find(({ value }) => value.symbol === symbol);
   if (halves.length !== 2 || halves.some((half) => half === "" || half.length > 12 || /[^0-9A-Z]/.test(half))) return "badFeedSymbol";
@@ -104,7 +104,7 @@ function setFeed(context: Context, change: Change, { isApproved }: { readonly is
 /** X48 */
 function report(context: Context, { timeMs, prices }: ValuesOf<typeof oracles.operations.report>) {
   const { tables, block, sender } = context;
-  const entries = piecesOf(prices, 8).map((piece) => ({
+  const entries = chunksOf(prices, 8).map((piece) => ({
     feed: littleEndian(piece.subarray(0, 2)),
     price: littleEndian(piece.subarray(2)),
   }));

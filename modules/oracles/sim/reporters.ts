@@ -4,8 +4,8 @@ import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { type Actor, actorOf } from "../../../simulator/workload/genesis.ts";
-import type { ModuleTraffic, TrafficContext } from "../../../simulator/workload/module_traffic.ts";
-import { compose, type Traffic } from "../../../simulator/workload/traffic.ts";
+import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
+import { compose, type WorkloadBase } from "../../../simulator/workload/sending.ts";
 import { Height } from "../../../types/ids.ts";
 import { oracles } from "../api.ts";
 import { encodePrices, encodeReporters, type FeedPrice } from "../wire/feeds.ts";
@@ -26,12 +26,12 @@ export function reportersOf({ scenario, ed25519 }: WorkloadKeys): readonly Actor
   return Array.from({ length: REPORTERS }, () => actorOf(ed25519, stream.bytes(32)));
 }
 
-const senders = new WeakMap<Traffic, readonly Actor[]>();
+const senders = new WeakMap<WorkloadBase, readonly Actor[]>();
 
 /** The same objects for all modules of one run, since an actor counts its nonces. */
-export function sendingReportersOf(context: TrafficContext): readonly Actor[] {
-  const reporters = senders.get(context.traffic) ?? reportersOf(context);
-  senders.set(context.traffic, reporters);
+export function sendingReportersOf(context: WorkloadContext): readonly Actor[] {
+  const reporters = senders.get(context.workload) ?? reportersOf(context);
+  senders.set(context.workload, reporters);
   return reporters;
 }
 
@@ -41,9 +41,9 @@ export const parametersOf = (keys: WorkloadKeys) => ({
 });
 
 /** Each reporter sends `pricesAt` once a second, from the first block on, whether or not the module is active yet. */
-export function startReporters(context: TrafficContext, pricesAt: (atUs: number) => readonly FeedPrice[]): ModuleTraffic {
-  const { scenario, traffic, endsAtUs } = context;
-  const { simulatedClient } = traffic;
+export function startReporters(context: WorkloadContext, pricesAt: (atUs: number) => readonly FeedPrice[]): ModuleWorkload {
+  const { scenario, workload, endsAtUs } = context;
+  const { simulatedClient } = workload;
   const stream = createStream(scenario.seed, "reporters");
   /** The newest block, from which the reporters know the time. */
   let last: { readonly timeMs: number; readonly atUs: number } | undefined;
@@ -56,7 +56,7 @@ export function startReporters(context: TrafficContext, pricesAt: (atUs: number)
       if (last === undefined || open >= OPEN_MAX || prices.length === 0) return;
       const timeMs = last.timeMs + Math.floor((atUs - last.atUs) / 1_000);
       const slots = slotsOf(oracles, "report", { timeMs, prices: encodePrices(prices) });
-      const composed = compose(traffic, reporter, slots, { expiryHeight: LATE });
+      const composed = compose(workload, reporter, slots, { expiryHeight: LATE });
       open++;
       simulatedClient.send({ client: FIRST_CLIENT + index, ...composed, onDone: () => open-- }, atUs);
     };
@@ -70,9 +70,9 @@ export function startReporters(context: TrafficContext, pricesAt: (atUs: number)
     schedule(stream.between(1, SECOND_US));
   }
   return {
-    observe(fact) {
-      const timeMs = fact.type === "saved" ? fact.durable.blocks.at(-1)?.block.header.timeMs : undefined;
-      if (timeMs !== undefined && timeMs > (last?.timeMs ?? 0)) last = { timeMs, atUs: fact.atUs };
+    observe(event) {
+      const timeMs = event.type === "saved" ? event.durable.blocks.at(-1)?.block.header.timeMs : undefined;
+      if (timeMs !== undefined && timeMs > (last?.timeMs ?? 0)) last = { timeMs, atUs: event.atUs };
     },
   };
 }

@@ -45,7 +45,7 @@ t.test("X48, MK20: a report is urgent only if it would store a price, under a ke
     const operations = slotsOf(oracles, "report", { timeMs, prices: encodePrices(feeds.map((feed) => ({ feed, price: 5 }))) });
     const payload = { chainId: chain.ledger.chainId, sender: reporterId(index), nonce: 9, expiryHeight: 99, feeMax: 0n, operations };
     const bytes = buildTransaction({ payload, sign: () => new Uint8Array(64) });
-    return chain.ledger.plain.urgentClaims(bytes, 0, bytes.length);
+    return chain.ledger.plain.priorityClaims(bytes, 0, bytes.length);
   };
   const { timeMs } = chain;
   report(0, 100, { timeMs });

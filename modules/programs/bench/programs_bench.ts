@@ -5,7 +5,7 @@ import process from "node:process";
 import { medianOf } from "../../../scripts/bench/harness.ts";
 import { loadHasher } from "../../../scripts/bench/ledger_bench.ts";
 import { assert } from "../../../types/assert.ts";
-import { DOLLAR, idOf, MarginWorld, type Plan, USD } from "../../margin/sim/world.ts";
+import { DOLLAR, idOf, MarginFixture, type Plan, USD } from "../../margin/sim/fixture.ts";
 import { programs } from "../api.ts";
 import { exampleCode } from "../examples/index.ts";
 import { type CallTerms, callOf, creationOf, installOf, uploadsOf } from "../sim/operations.ts";
@@ -49,19 +49,24 @@ const codeOf = ([names, turn, turns]: (typeof LOOPS)[string]): Uint8Array =>
     func run export local i32; ${push(4, 4)}; call input; drop
     loop; ${turn}; local.get 0; ${push(1)}; i32.add; local.tee 0; ${push(turns)}; i32.lt_u; br_if 0; end; end_func`);
 
-function measure(world: MarginWorld, name: string, code: Uint8Array, { calls, ...terms }: CallTerms & { readonly calls: number }): Figures {
+function measure(
+  fixture: MarginFixture,
+  name: string,
+  code: Uint8Array,
+  { calls, ...terms }: CallTerms & { readonly calls: number },
+): Figures {
   const funding = callOf(name, { method: "run", fuel: 1e7, asset: USD, amount: BigInt(1_000 * DOLLAR), ...terms });
-  world.run([], 1_000);
-  world.must(...[...uploadsOf(code), installOf(code), creationOf(name, code), funding].map((slots): Plan => ["alice", slots]));
+  fixture.run([], 1_000);
+  fixture.must(...[...uploadsOf(code), installOf(code), creationOf(name, code), funding].map((slots): Plan => ["alice", slots]));
   let [number, fuel] = [0, 0];
   const samples = Array.from({ length: WARM_ROUNDS + ROUNDS }, () => {
     const plans = Array.from({ length: calls }, (): Plan => {
       const input = new Uint8Array(Uint32Array.of(++number).buffer);
       return ["alice", callOf(name, { fuel: 1e7, input, ...terms })];
     });
-    const block = world.block(plans, 1_000);
+    const block = fixture.block(plans, 1_000);
     const before = process.threadCpuUsage();
-    const { moduleEvents = [] } = world.ledger.execute(block);
+    const { moduleEvents = [] } = fixture.ledger.execute(block);
     const { user, system } = process.threadCpuUsage(before);
     const called = moduleEvents.filter(({ module, event }) => module === programs.id && event === programs.events.called.number);
     assert(called.length === calls, `every call of ${name} succeeds`);
@@ -73,12 +78,12 @@ function measure(world: MarginWorld, name: string, code: Uint8Array, { calls, ..
 }
 
 export async function benchPrograms(): Promise<ProgramsBenchReport> {
-  const world = new MarginWorld({ isAudited: false, later: [{ state, parameters: PARAMETERS }], hasher: await loadHasher() });
+  const fixture = new MarginFixture({ isAudited: false, later: [{ state, parameters: PARAMETERS }], hasher: await loadHasher() });
   const deposit = { method: "deposit", asset: USD, amount: 5n, calls: 500 };
-  const vaultDeposit = measure(world, "vault", exampleCode("vault"), deposit);
+  const vaultDeposit = measure(fixture, "vault", exampleCode("vault"), deposit);
   const hostCalls = Object.entries(LOOPS).map(([name, loop]) => [
     name,
-    measure(world, name.toLowerCase(), codeOf(loop), { calls: name === "emptyCall" ? 500 : 15 }),
+    measure(fixture, name.toLowerCase(), codeOf(loop), { calls: name === "emptyCall" ? 500 : 15 }),
   ]);
   return { vaultDeposit, hostCalls: Object.fromEntries(hostCalls) };
 }

@@ -67,8 +67,8 @@ export async function upload(parts: Parts, original: Uint8Array, options?: Opera
   if (codes >= limits.CODES_MAX) throw refusal("The code was not sent", "tooManyCodes");
   const open = { sealed: false, ...options };
   const send = (offset: number, bytes: Uint8Array) => client.send([raw.operations.upload({ offset, bytes })], { ...open, prove: false });
-  for (let offset = 0; offset < code.length; offset += limits.PIECE_BYTES_MAX)
-    await send(offset, code.subarray(offset, offset + limits.PIECE_BYTES_MAX));
+  for (let offset = 0; offset < code.length; offset += limits.CHUNK_BYTES_MAX)
+    await send(offset, code.subarray(offset, offset + limits.CHUNK_BYTES_MAX));
   const why = readValue(await raw.inspect({ owner }))?.refusal ?? "";
   if (why !== "") {
     await send(0, new Uint8Array(0));

@@ -1,7 +1,7 @@
 /** The programs, and for one of them its methods, which can be tried, and its newest calls. All of it is one node's word. */
 
 import { useState } from "preact/hooks";
-import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
+import { useResponse } from "../../../client/dashboard/explorer/use_response.ts";
 import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
 import { Table } from "../../../client/dashboard/look/table.tsx";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
@@ -33,7 +33,7 @@ export function Page({ node }: PageProps) {
   const [chosen, setChosen] = useState<string | undefined>(undefined);
   const status = useQuery(node, "programs/queries/status", STATUS.read);
   const url = `${node}/v1/modules/programs/tables/instances?count=${ROWS_MAX}${after === undefined ? "" : `&after=${after}`}`;
-  const page = useAnswer(url, INSTANCES.read, EVERY_MS);
+  const page = useResponse(url, INSTANCES.read, EVERY_MS);
   if (!page || !status) return <p role="status">{page === null || status === null ? "The node does not respond." : "Loading…"}</p>;
   const shown = page.entries.find(({ key }) => key.program === chosen) ?? page.entries[0];
   return (
@@ -72,8 +72,8 @@ export function Page({ node }: PageProps) {
 
 function Program({ node, program, name, code }: Readonly<Record<"node" | "program" | "name" | "code", string>>) {
   const base = `${node}/v1/modules/programs`;
-  const exported = useAnswer(`${base}/queries/methods?hash=${code}`, t.object({ output: METHODS }).read)?.output;
-  const listed = useAnswer(`${node}/v1/assets`, ASSETS.read)?.assets ?? [];
+  const exported = useResponse(`${base}/queries/methods?hash=${code}`, t.object({ output: METHODS }).read)?.output;
+  const listed = useResponse(`${node}/v1/assets`, ASSETS.read)?.assets ?? [];
   const assets = listed.map(({ asset, symbol, decimals }) => ({ id: asset, symbol: symbol ?? undefined, decimals }));
   const described = parseMethods(exported?.description ?? "");
   const callable = exported?.methods.filter((method) => !RESERVED_METHODS.includes(method) && method !== "describe") ?? [];
@@ -96,7 +96,7 @@ function Calls(props: {
   readonly described: ReadonlyMap<string, MethodDescription>;
   readonly assets: readonly NamedAsset[];
 }) {
-  const calls = useAnswer(props.url, CALLS.read, EVERY_MS);
+  const calls = useResponse(props.url, CALLS.read, EVERY_MS);
   const events = calls?.events ?? [];
   return (
     <section class="panel">

@@ -1,7 +1,7 @@
 /** A form that runs one method of a program as a view (VM9). */
 
 import { useState } from "preact/hooks";
-import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
+import { useResponse } from "../../../client/dashboard/explorer/use_response.ts";
 import { numberText } from "../../../client/dashboard/words.ts";
 import { InputError } from "../../../types/assets/units.ts";
 import { toHex } from "../../../types/bytes.ts";
@@ -30,7 +30,7 @@ export function resultText(description: MethodDescription | undefined, output: U
 
 export function Trial({ base, program, method, description, assets }: Props) {
   const [asked, setAsked] = useState<{ readonly url?: string; readonly error?: string }>({});
-  const answer = useAnswer(asked.url, VIEW.read, 2_000);
+  const answer = useResponse(asked.url, VIEW.read, 2_000);
   const fields = description?.input ?? [];
 
   function submit(event: SubmitEvent): void {

@@ -5,7 +5,7 @@ import { slotsOf } from "../../../simulator/modules/slots.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { programs } from "../api.ts";
 import { codeHashOf, programIdOf } from "../crypto/program_ids.ts";
-import { PIECE_BYTES_MAX } from "../wire/limits.ts";
+import { CHUNK_BYTES_MAX } from "../wire/limits.ts";
 
 export type CallTerms = Partial<ValuesOf<typeof programs.operations.call>>;
 type Slots = readonly Operation[];
@@ -14,9 +14,9 @@ const TERMS = { gasPriceMax: 2 ** 44, fuel: 200_000, asset: 0, amount: 0n, depos
 
 /** Each needs a transaction of its own. */
 export const uploadsOf = (code: Uint8Array): readonly Slots[] =>
-  Array.from({ length: Math.ceil(code.length / PIECE_BYTES_MAX) }, (_, at) => {
-    const offset = at * PIECE_BYTES_MAX;
-    return slotsOf(programs, "upload", { offset, bytes: code.subarray(offset, offset + PIECE_BYTES_MAX) });
+  Array.from({ length: Math.ceil(code.length / CHUNK_BYTES_MAX) }, (_, at) => {
+    const offset = at * CHUNK_BYTES_MAX;
+    return slotsOf(programs, "upload", { offset, bytes: code.subarray(offset, offset + CHUNK_BYTES_MAX) });
   });
 
 export const installOf = (code: Uint8Array): Slots =>

@@ -9,13 +9,13 @@ import { encodePayload } from "../../../types/modules/layout.ts";
 import { operationToSsz, operationType } from "../../../types/transactions/transaction.ts";
 import { margin } from "../../margin/api.ts";
 import { contractOf } from "../../margin/sim/scripts.ts";
-import { opening, UNIT } from "../../margin/sim/traffic.ts";
+import { opening, UNIT } from "../../margin/sim/workload.ts";
 import { evict } from "../../rent/sim/slots.ts";
 import { programs } from "../api.ts";
 import { codeHashOf, programIdOf } from "../crypto/program_ids.ts";
 import { callOf, creationOf } from "./operations.ts";
 import { scriptCode, steps } from "./script.ts";
-import { callersOf } from "./traffic.ts";
+import { callersOf } from "./workload.ts";
 
 const TRADER = "trader";
 const asset = SECOND_ASSET;

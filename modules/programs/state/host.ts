@@ -12,7 +12,7 @@ import { operatedSlotsOf, transferSlotOf } from "./slots.ts";
 import type { Topics } from "./topics.ts";
 
 /** VM8: for adding or removing a cell, which also moves a deposit and changes the order of keys. */
-const CELL_FUEL = 16_000;
+const SLOT_FUEL = 16_000;
 const CELL = programs.tables.cells;
 const KEY_WORDS = new Uint32Array(CELL.key.words);
 const VALUE_WORDS = new Uint32Array(CELL.value.words);
@@ -63,7 +63,7 @@ export class LedgerHost implements Host {
     const cellKey = this.#cellKey(key);
     const cell = tables.cells.get(cellKey);
     if (cell === undefined) {
-      charge(CELL_FUEL);
+      charge(SLOT_FUEL);
       this.#collect(parameters.cellDeposit);
       this.#edit(({ cells }) => ({ cells: cells + 1 }));
     }
@@ -76,7 +76,7 @@ export class LedgerHost implements Host {
     const cellKey = this.#cellKey(key);
     const cell = tables.cells.get(cellKey);
     if (cell === undefined) return;
-    charge(CELL_FUEL);
+    charge(SLOT_FUEL);
     tables.cells.delete(cellKey);
     this.#edit(({ cells }) => ({ cells: cells - 1 }));
     // As in L24, a depositor that has closed its account cannot keep a cell from being deleted.

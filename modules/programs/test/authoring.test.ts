@@ -10,14 +10,14 @@ import { ed25519PublicKeyOf, signEd25519 } from "../../../crypto/ed25519_noble.t
 import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../../node/command/runtimes.ts";
 import { blocksOf } from "../../../scripts/docs/blocks.ts";
 import { asciiBytes, concatBytes } from "../../../types/bytes.ts";
-import { BTC, COIN, order, SPOT, USD } from "../../margin/test/margin_world.ts";
+import { BTC, COIN, order, SPOT, USD } from "../../margin/test/margin_fixture.ts";
 import { readGuestSource } from "../commands/author.ts";
 import { compileProgram, findCompiler } from "../commands/compiler.ts";
 import { exampleCode, LISTINGS } from "../examples/index.ts";
 import { callOf } from "../sim/operations.ts";
+import { eventsOf, ProgramsFixture } from "./fixture.ts";
 import { compileText, listingOf } from "./listing.ts";
 import { accountOf, openProgram } from "./memory_host.ts";
-import { eventsOf, ProgramsWorld } from "./world.ts";
 
 const skip = findCompiler() === undefined && "assemblyscript is not installed";
 const BLOCKS = blocksOf("docs/build/writing-programs.md");
@@ -55,14 +55,14 @@ t.test("program new, build: the manual's commands make a counter, and its jar pa
   );
   writeFileSync(path("program.ts"), `\ufeff${readGuestSource("counter").replaceAll("\n", "\r\n")}`, "utf16le");
   t.same(await compileProgram(path("program.ts")), code, "UTF-16 and CRLF give the same code");
-  const world = openProgram(await compileText(jar));
+  const fixture = openProgram(await compileText(jar));
   const input = new Uint8Array(20).with(4, 5);
   const calls = [["init"], ["tip", { from: accountOf(2), amount: 9n }], ["take", { from: accountOf(2), input }], ["take", { input }]];
   t.same(
-    calls.map(([method, terms]) => world.call(method, terms).ok),
+    calls.map(([method, terms]) => fixture.call(method, terms).ok),
     [true, true, false, true],
   );
-  t.same(world.state.paid, [{ to: accountOf(1), asset: 0, amount: 5n }]);
+  t.same(fixture.state.paid, [{ to: accountOf(1), asset: 0, amount: 5n }]);
   writeFileSync(path("floats.ts"), 'import { now } from "./sealstone";\nexport function go(): void { store<f64>(8, f64(now()) / 3); }');
   t.match(sealstone("program build floats.ts"), { status: 1, stderr: /chain would refuse it: .*floating-point/ });
   t.notOk(existsSync(path("floats.wasm")));
@@ -128,11 +128,11 @@ t.test("VM24: the library's arithmetic, signatures and orders work, in a program
     addends.map((input) => call("carry", { input }).message),
     [undefined, "a number is too large", "a number is too large"],
   );
-  const world = new ProgramsWorld();
-  world.deploy("trader", code, { asset: USD, amount: 200_000_000n });
-  world.second();
-  world.open("bob", 1_000).must(["bob", order("buy", 30, 10_000)]);
-  const outcomes = ["trade", "undo"].map((method) => world.must(["bob", callOf("trader", { method, fuel: 2_000_000 })]));
+  const fixture = new ProgramsFixture();
+  fixture.deploy("trader", code, { asset: USD, amount: 200_000_000n });
+  fixture.second();
+  fixture.open("bob", 1_000).must(["bob", order("buy", 30, 10_000)]);
+  const outcomes = ["trade", "undo"].map((method) => fixture.must(["bob", callOf("trader", { method, fuel: 2_000_000 })]));
   const { output } = eventsOf(outcomes[1]).at(-1);
   // The bid holds 45 USD and its fee.
   t.same([...new BigInt64Array(output.slice().buffer)].map(Number), [-30, 4_979_750, COIN, 10_000, 9_000, 0]);

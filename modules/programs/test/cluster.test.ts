@@ -3,22 +3,22 @@
 import t from "tap";
 import { runScenario } from "../../../simulator/run.ts";
 import { findScenario, modules } from "../../../test/support/simulator.ts";
-import { eventsOf } from "./world.ts";
+import { eventsOf } from "./fixture.ts";
 
 t.setTimeout(120_000);
 
 function run(name) {
   const counts = { called: 0, timerRan: 0 };
   const counting = (sim) => (context) => {
-    const follower = sim.createFollower(context);
+    const testOracle = sim.createTestOracle(context);
     return {
       follow(block, result) {
         for (const event of eventsOf({ result })) counts[event.name]++;
-        return follower.follow(block, result);
+        return testOracle.follow(block, result);
       },
     };
   };
-  const observed = modules.map((each) => (each.name === "programs" ? { ...each, createFollower: counting(each) } : each));
+  const observed = modules.map((each) => (each.name === "programs" ? { ...each, createTestOracle: counting(each) } : each));
   return { violation: runScenario(findScenario(name).scenario, { modules: observed }).violation, ...counts };
 }
 

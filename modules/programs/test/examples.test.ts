@@ -19,16 +19,16 @@ const row = (...values) => new Uint8Array(BigInt64Array.from(values, BigInt).buf
 
 /** `send` returns the decoded result, or the message of the failure. */
 function open(name, overrides) {
-  const world = openProgram(exampleCode(name), overrides);
-  const methods = parseMethods(new TextDecoder().decode(world.call("describe").output));
+  const fixture = openProgram(exampleCode(name), overrides);
+  const methods = parseMethods(new TextDecoder().decode(fixture.call("describe").output));
   const send = (from, method, values = {}, pay = "0 SEAL") => {
     const { input = [], output = [] } = methods.get(method) ?? {};
     const { id, decimals } = ASSETS.find(({ symbol }) => pay.endsWith(symbol));
     const amount = parseUnits(pay.split(" ")[0], decimals);
-    const outcome = world.call(method, { from, input: encodeArguments(input, values, ASSETS), asset: id, amount, fuel: 150_000 });
+    const outcome = fixture.call(method, { from, input: encodeArguments(input, values, ASSETS), asset: id, amount, fuel: 150_000 });
     return outcome.ok ? decodeResult(output, outcome.output, ASSETS) : outcome.message;
   };
-  return Object.assign(world, { methods, send });
+  return Object.assign(fixture, { methods, send });
 }
 
 t.test("VM23: each example describes exactly its methods", async (t) => {

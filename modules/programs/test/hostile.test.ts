@@ -18,8 +18,8 @@ t.test("VM1, VM5: the vault with one bit flipped is refused, traps, or does what
   const code = exampleCode("vault");
   const counts = { refused: 0, trapped: 0, returned: 0, fuel: 0 };
   const deposit = (program) => {
-    const world = openProgram(program);
-    return { outcome: world.call("deposit", { amount: 500n, fuel: 200_000 }), state: world.state };
+    const fixture = openProgram(program);
+    return { outcome: fixture.call("deposit", { amount: 500n, fuel: 200_000 }), state: fixture.state };
   };
   for (let number = 0; number < 1_000; number++) {
     const mutant = mutantOf(code, number);

@@ -32,7 +32,7 @@ export function listingOf(code: Uint8Array): string {
     ),
     ...module.globals.map(({ type, isMutable, value }, at) => `global g${at} ${typeNameOf(type)} ${isMutable ? "mut " : ""}${value}`),
     ...module.elements.map(({ offset, items }) => `table ${offset} ${items.map(nameOf).join(" ")}`),
-    ...module.data.flatMap(({ offset, items }) => [`data ${offset}`, ...wrap(piecesOf(items), " ", " more ")]),
+    ...module.data.flatMap(({ offset, items }) => [`data ${offset}`, ...wrap(chunksOf(items), " ", " more ")]),
     ...functions,
   ].join("\n");
 }
@@ -51,7 +51,7 @@ function statementOf({ opcode: { code, name, immediate }, from, to, argument }, 
 }
 
 /** Runs of UTF-16 text, and other bytes as numbers. */
-function piecesOf(bytes) {
+function chunksOf(bytes) {
   const pieces = String.fromCharCode(...bytes).match(/(?:[ !#%-[\]-_a-~]\0){3,100}|./gs);
   return pieces.map((piece) => (piece.length === 1 ? String(piece.charCodeAt(0)) : `u"${piece.replaceAll("\0", "")}"`));
 }

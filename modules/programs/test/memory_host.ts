@@ -10,36 +10,36 @@ export const accountOf = (byte: number): string => toHex(new Uint8Array(32).fill
 /** Takes text, bytes or a prepared program. `state` is rolled back when a call fails. `overrides` replace methods of the host. */
 export function openProgram(code, overrides = {}) {
   const program = code.methods === undefined ? mustPrepare(code) : code;
-  const world = { program, nowMs: 1_000, state: { cells: new Map(), held: new Map(), paid: [], events: [], timer: undefined }, call };
-  const heldOf = (asset) => world.state.held.get(asset) ?? 0n;
+  const fixture = { program, nowMs: 1_000, state: { cells: new Map(), held: new Map(), paid: [], events: [], timer: undefined }, call };
+  const heldOf = (asset) => fixture.state.held.get(asset) ?? 0n;
   const host = {
     verifyEd25519,
-    get: (key) => world.state.cells.get(toHex(key)),
-    put: (key, value) => world.state.cells.set(toHex(key), value),
-    delete: (key) => world.state.cells.delete(toHex(key)),
+    get: (key) => fixture.state.cells.get(toHex(key)),
+    put: (key, value) => fixture.state.cells.set(toHex(key), value),
+    delete: (key) => fixture.state.cells.delete(toHex(key)),
     balance: heldOf,
     transfer(to, asset, amount) {
       if (amount > heldOf(asset)) return 1;
-      world.state.held.set(asset, heldOf(asset) - amount);
-      world.state.paid.push({ to: toHex(to), asset, amount });
+      fixture.state.held.set(asset, heldOf(asset) - amount);
+      fixture.state.paid.push({ to: toHex(to), asset, amount });
       return 0;
     },
-    emit: (data) => world.state.events.push(data),
+    emit: (data) => fixture.state.events.push(data),
     query: () => trap("no queries here"),
     operate: () => trap("no operations here"),
     setTimer(atMs, fuel) {
-      world.state.timer = fuel === 0 ? undefined : atMs;
+      fixture.state.timer = fuel === 0 ? undefined : atMs;
       return 0;
     },
     ...overrides,
   };
   function call(method, { input = new Uint8Array(0), fuel = 10_000_000, from = accountOf(1), asset = 0, amount = 0n } = {}) {
-    const before = structuredClone(world.state);
-    world.state.held.set(asset, heldOf(asset) + amount);
-    const context = { caller: fromHex(from), self: fromHex(accountOf(9)), payment: { asset, amount }, nowMs: world.nowMs, host };
+    const before = structuredClone(fixture.state);
+    fixture.state.held.set(asset, heldOf(asset) + amount);
+    const context = { caller: fromHex(from), self: fromHex(accountOf(9)), payment: { asset, amount }, nowMs: fixture.nowMs, host };
     const outcome = run({ program, method, input, fuel, ...context });
-    if (!outcome.ok) world.state = before;
+    if (!outcome.ok) fixture.state = before;
     return outcome;
   }
-  return world;
+  return fixture;
 }

@@ -5,7 +5,7 @@ import { assert } from "../../../types/assert.ts";
 import { price } from "../../options/wire/black.ts";
 import { type Charge, HOST_IMPORTS, type Host, type HostImportName, Trap, trap } from "../wire/wasm/abi.ts";
 import { printable } from "../wire/wasm/binary.ts";
-import { CELL_KEY_BYTES, CELL_VALUE_BYTES, MEMORY_BYTES, VM_LIMITS } from "../wire/wasm/limits.ts";
+import { MEMORY_BYTES, SLOT_KEY_BYTES, SLOT_VALUE_BYTES, VM_LIMITS } from "../wire/wasm/limits.ts";
 
 /** What a program can learn about its call. */
 export interface CallContext {
@@ -31,7 +31,7 @@ const AMOUNT_BYTES = 16;
 const AMOUNT_END = 1n << 128n;
 const YEAR_MS = 365 * 86_400_000;
 const SAFE_MAX = BigInt(Number.MAX_SAFE_INTEGER);
-const EMPTY_CELL = new Uint8Array(CELL_VALUE_BYTES);
+const EMPTY_CELL = new Uint8Array(SLOT_VALUE_BYTES);
 
 /** The programs' memory. The engine passes every i32 as a signed number, so each method reads pointers and lengths as unsigned. */
 export class GuestMemory {
@@ -131,17 +131,17 @@ export function createHostCalls(memory: GuestMemory, running: () => RunningCall)
 function createStateCalls(memory: GuestMemory, host: () => Host, charge: Charge) {
   return {
     get: (key: number, to: number) => {
-      memory.check(to, CELL_VALUE_BYTES);
-      const value = host().get(memory.read(key, CELL_KEY_BYTES)) ?? EMPTY_CELL;
-      assert(value.length === CELL_VALUE_BYTES, "a cell has 64 bytes");
+      memory.check(to, SLOT_VALUE_BYTES);
+      const value = host().get(memory.read(key, SLOT_KEY_BYTES)) ?? EMPTY_CELL;
+      assert(value.length === SLOT_VALUE_BYTES, "a cell has 64 bytes");
       memory.write(to, value);
     },
     put: (key: number, from: number) => {
-      const value = memory.read(from, CELL_VALUE_BYTES);
-      if (value.every((byte) => byte === 0)) host().delete(memory.read(key, CELL_KEY_BYTES), charge);
-      else host().put(memory.read(key, CELL_KEY_BYTES), value, charge);
+      const value = memory.read(from, SLOT_VALUE_BYTES);
+      if (value.every((byte) => byte === 0)) host().delete(memory.read(key, SLOT_KEY_BYTES), charge);
+      else host().put(memory.read(key, SLOT_KEY_BYTES), value, charge);
     },
-    delete: (key: number) => host().delete(memory.read(key, CELL_KEY_BYTES), charge),
+    delete: (key: number) => host().delete(memory.read(key, SLOT_KEY_BYTES), charge),
     balance: (asset: number, to: number) => memory.writeAmount(memory.check(to, AMOUNT_BYTES), host().balance(asset >>> 0)),
     transfer: (to: number, asset: number, from: number) => {
       const [payee, amount] = [memory.read(to, ACCOUNT_BYTES), memory.readAmount(from)];

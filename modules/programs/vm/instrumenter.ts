@@ -45,7 +45,7 @@ export function instrument(module: ParsedModule): Uint8Array {
 
 /** The pieces of code that one function gets. It keeps the fuel in a local, which the engine holds in a register, and stores it in the
  *  global around calls and when it returns. */
-function piecesFor(body: FunctionBody, { globalCount }: ParsedModule) {
+function chunksFor(body: FunctionBody, { globalCount }: ParsedModule) {
   const [fuelGlobal, stackGlobal] = [unsigned(globalCount), unsigned(globalCount + 1)];
   const [fuel, length, stack] = [unsigned(body.localCount), unsigned(body.localCount + 1), unsigned(body.localCount + 2)];
   const constant = (value: number): number[] => [OP.i32Const, ...signed(value)];
@@ -89,7 +89,7 @@ function piecesFor(body: FunctionBody, { globalCount }: ParsedModule) {
 
 /** The body goes into two blocks. Every return leaves the inner one, and reaching a limit leaves the outer one. */
 function instrumentFunction(body: FunctionBody, blockType: readonly number[], module: ParsedModule): number[] {
-  const pieces = piecesFor(body, module);
+  const pieces = chunksFor(body, module);
   const locals = [...body.locals, { count: 3, type: VALUE_TYPE.i32 }].filter(({ count }) => count > 0);
   const code = [...unsigned(locals.length), ...locals.flatMap(({ count, type }) => [...unsigned(count), type])];
   code.push(OP.block, EMPTY_BLOCK, ...pieces.enter, OP.block, ...blockType);

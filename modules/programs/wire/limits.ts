@@ -7,7 +7,7 @@ export const UPLOADS_MAX = 4_095;
 export const RESERVED_PLACES = 64;
 /** VM6: code is stored in chunks of this size, and an upload's pieces begin at a multiple of it. */
 export const CHUNK_BYTES = 1_024;
-export const PIECE_BYTES_MAX = 32 * CHUNK_BYTES;
+export const CHUNK_BYTES_MAX = 32 * CHUNK_BYTES;
 export const DEPLOYERS_MAX = 24;
 
 export const INPUT_BYTES_MAX = 4_096;

@@ -1,7 +1,7 @@
 /** How much of the state is hot and cold, the latest evictions and revivals, and the cold money of one id. All of it is one node's word. */
 
-import { type Fact, Facts } from "../../../client/dashboard/explorer/facts.tsx";
-import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
+import { Facts, type TraceEvent } from "../../../client/dashboard/explorer/facts.tsx";
+import { useResponse } from "../../../client/dashboard/explorer/use_response.ts";
 import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
 import { Table } from "../../../client/dashboard/look/table.tsx";
 import { unitsOf } from "../../../client/dashboard/units.ts";
@@ -22,14 +22,14 @@ const ID = /^[\da-f]{64}$/;
 
 export function Page({ node, route }: PageProps) {
   const read = useQuery(node, "rent/queries/status", status.read);
-  const revived = useAnswer(`${node}/v1/modules/rent/events/revived?count=10`, revivals.read, EVERY_MS)?.events ?? [];
+  const revived = useResponse(`${node}/v1/modules/rent/events/revived?count=10`, revivals.read, EVERY_MS)?.events ?? [];
   const catalog = useCatalog(node);
   const account = ID.test(route.name ?? "") ? route.name : undefined;
   const found = useQuery(node, account && `rent/queries/cold?account=${account}&from=0`, cold.read);
   if (read === undefined || read === null) return <p role="status">{read === null ? "The node does not respond." : "Loading…"}</p>;
-  const moneyText = ({ asset, amount }: { readonly asset: number; readonly amount: bigint }): string =>
+  const fundsText = ({ asset, amount }: { readonly asset: number; readonly amount: bigint }): string =>
     catalog === undefined ? "…" : unitsOf(catalog).amountText(asset, amount);
-  const facts: readonly Fact[] = [
+  const facts: readonly TraceEvent[] = [
     ["Day", `${numberText(read.today)} (a day lasts ${read.dayMs < 1_000 ? `${read.dayMs} ms` : spanText(read.dayMs)})`],
     ["Open accounts", numberText(read.hot)],
     [
@@ -48,14 +48,14 @@ export function Page({ node, route }: PageProps) {
         <h2>Cold money of an account</h2>
         <input aria-label="Account" placeholder="64 hex digits" size={40} defaultValue={account} onInput={openAccount} />
         {found && <p role="status">{found.next === 0 ? countOf(found.leaves.length, "cold amount") : "The first cold amounts"}</p>}
-        <Table heads={["Amount", "Segment"]} rows={(found?.leaves ?? []).map((leaf) => [moneyText(leaf), leaf.segment])} />
+        <Table heads={["Amount", "Segment"]} rows={(found?.leaves ?? []).map((leaf) => [fundsText(leaf), leaf.segment])} />
       </section>
       <section class="panel">
         <h2>Latest revivals</h2>
         {revived.length === 0 && <p role="status">None that this node knows.</p>}
         <Table
           heads={["Account", "Amount", "Time"]}
-          rows={revived.map(({ timeMs, fields }) => [shortHash(fields.account), moneyText(fields), momentText(timeMs)])}
+          rows={revived.map(({ timeMs, fields }) => [shortHash(fields.account), fundsText(fields), momentText(timeMs)])}
         />
       </section>
     </>

@@ -10,15 +10,15 @@ import { DAY_MS_MIN } from "../../../types/rent/leaf.ts";
 import { rent } from "../api.ts";
 import { state } from "../state/index.ts";
 import { RentModel } from "./model.ts";
-import { crowdOf, peopleOf, startSleepers } from "./traffic.ts";
+import { crowdOf, peopleOf, startSleepers } from "./workload.ts";
 
 export const sim: ModuleSim = {
   directory: import.meta.dirname,
   parameters: { rentPerDay: 1, dayMs: DAY_MS_MIN },
   genesis: (keys) =>
     isUsed(keys.scenario) ? { spenders: [...peopleOf(keys), ...crowdOf(keys.scenario).map((account) => ({ account }))] } : undefined,
-  startTraffic: (context) => (isUsed(context.scenario) ? startSleepers(context) : undefined),
-  createFollower({ ledger, openLedger }) {
+  startWorkload: (context) => (isUsed(context.scenario) ? startSleepers(context) : undefined),
+  createTestOracle({ ledger, openLedger }) {
     const model = new RentModel(openLedger(state), FEE_ASSET);
     return { follow: (block, result) => model.follow(ledger, block, result) };
   },

@@ -10,7 +10,7 @@ import { isLongKind, operationRunsOf } from "../../../types/modules/long_operati
 import { ACCOUNT_KEY, type AccountKey, COLD_ACCOUNT, type ProvenLeaf } from "../../../types/rent/leaf.ts";
 import { decodeContent } from "../../../types/sealing/envelope.ts";
 import { OPERATION_KINDS, type Operation, signedTransactionCodec } from "../../../types/transactions/transaction.ts";
-import { eventsOf } from "../../settlement/sim/follower.ts";
+import { eventsOf } from "../../settlement/sim/test_oracle.ts";
 import { rent } from "../api.ts";
 import { ask, leavesOf } from "./slots.ts";
 

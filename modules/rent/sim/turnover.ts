@@ -2,7 +2,7 @@
  *  eviction. On real processes the successors must then serve each leaf with its proof. */
 
 import { isDeepStrictEqual } from "node:util";
-import type { ModuleTraffic, TrafficContext } from "../../../simulator/workload/module_traffic.ts";
+import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { ProvenLeaf } from "../../../types/rent/leaf.ts";
 import { queryRouteOf } from "../../../types/rpc/module_routes.ts";
@@ -10,7 +10,7 @@ import { urlOf } from "../../../types/rpc/route.ts";
 import { t } from "../../../types/schema/index.ts";
 import { rent } from "../api.ts";
 
-export interface Turnover extends Required<Omit<ModuleTraffic, "readNodes">> {
+export interface Turnover extends Required<Omit<ModuleWorkload, "readNodes">> {
   /** Call right after the leaves' eviction. Calls `revive` with the time from which they may be revived, which is at least `atUs`. */
   wait(leaves: readonly ProvenLeaf[], atUs: number, revive: (atUs: number) => void): void;
 }
@@ -18,7 +18,7 @@ export interface Turnover extends Required<Omit<ModuleTraffic, "readNodes">> {
 const ROUTE = queryRouteOf(rent, rent.queries.cold);
 const RESPONSE = t.object({ height: t.u64, output: t.object(rent.queries.cold.output) });
 
-export function createTurnover({ scenario, traffic, askValidator }: TrafficContext): Turnover {
+export function createTurnover({ scenario, workload, askValidator }: WorkloadContext): Turnover {
   const successors = scenario.members?.changes.flatMap((change) => (change.type === "rotate" ? [change.to] : [])) ?? [];
   const inactive = new Set(successors);
   const oldestHeights = scenario.weights.map(() => 1);
@@ -52,14 +52,14 @@ export function createTurnover({ scenario, traffic, askValidator }: TrafficConte
   return {
     wait(leaves, atUs, revive) {
       if (scenario.protocol.prunes !== true) return revive(atUs);
-      evictedHeight = traffic.simulatedClient.finalHeight;
+      evictedHeight = workload.simulatedClient.finalHeight;
       const onServed = (): void => revive(Math.max(atUs, nowUs));
       waiting.push(askValidator === undefined ? onServed : () => void check(leaves, onServed));
     },
-    observe(fact) {
-      nowUs = fact.atUs;
-      if (fact.type === "pruned") oldestHeights[fact.validator] = fact.height;
-      else if (fact.type === "epochBegan" && fact.seats.includes(fact.validator)) inactive.delete(fact.validator);
+    observe(event) {
+      nowUs = event.atUs;
+      if (event.type === "pruned") oldestHeights[event.validator] = event.height;
+      else if (event.type === "epochBegan" && event.seats.includes(event.validator)) inactive.delete(event.validator);
       else return;
       if (findMissing().length === 0) for (const proceed of waiting.splice(0)) proceed();
     },

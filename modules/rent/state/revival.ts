@@ -17,8 +17,8 @@ export function revive(context: RentContext, leases: Leases, leaf: ProvenLeaf): 
   const { kernel, sender, emit } = context;
   const { state, parameters } = kernel;
   const { accounts, nonces } = state;
-  const verdict = spend(context, leaf);
-  if (verdict !== "ok") return verdict;
+  const result = spend(context, leaf);
+  if (result !== "ok") return result;
   const key = accountKey(leaf.account, leaf.asset);
   const payer = leases.feeSlotOf(sender.words, 0);
   let slot = accounts.find(key);

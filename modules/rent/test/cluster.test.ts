@@ -11,9 +11,9 @@ t.test("CS4, CS6: activated by a plan, every leaf is revived once through a stat
   const ledgers = [];
   const observed = (module) => ({
     ...module,
-    createFollower(context) {
+    createTestOracle(context) {
       ledgers.push(context.ledger);
-      return module.createFollower(context);
+      return module.createTestOracle(context);
     },
   });
   const { scenario } = findScenario("cold_state_sync");

@@ -5,30 +5,30 @@ import { openAccount, registerAsset } from "../../../client/operations.ts";
 import { plannedMarketsOf } from "../../../crypto/planned_markets.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { state as markets } from "../../markets/state/index.ts";
-import { PARAMETERS } from "../../markets/test/market_world.ts";
+import { PARAMETERS } from "../../markets/test/market_fixture.ts";
 import { settlement } from "../../settlement/api.ts";
 import { state as settlementState } from "../../settlement/state/index.ts";
 import { ISSUER } from "../sim/chain.ts";
 import { ask, evict } from "../sim/slots.ts";
-import { ANN, BOB, CAT, feeKey, KEEPER, openWorld } from "./world.ts";
+import { ANN, BOB, CAT, feeKey, KEEPER, openFixture } from "./fixture.ts";
 
 const MARKETS = { ...PARAMETERS, venue: BOB };
 
-function worldWithMarkets() {
+function fixtureWithMarkets() {
   const switches = { markets: { fromHeight: 1, parameters: MARKETS } };
-  const chain = openWorld({ others: [markets, settlementState], switches });
+  const chain = openFixture({ others: [markets, settlementState], switches });
   chain.onBlock = undefined;
   return chain;
 }
 
 t.test("CS2: the venue stays also where the configuration has activated the markets", async (t) => {
-  const chain = worldWithMarkets();
+  const chain = fixtureWithMarkets();
   chain.passDays(180);
   t.equal(chain.send(KEEPER, evict([feeKey(BOB)])), "nothingToEvict");
 });
 
 t.test("CS2: an eviction has the work to ask about 512 assets", async (t) => {
-  const chain = worldWithMarkets();
+  const chain = fixtureWithMarkets();
   const terms = { offerDeposit: 1n, noticeSeconds: 1, allowsShortNotice: true };
   chain.upgrade(ANN, [plannedMarketsOf(MARKETS), plannedModuleOf(settlement, terms)]);
   const keys = Array.from({ length: 512 }, (_, index) => ({ account: CAT, asset: 100 + index }));

@@ -21,13 +21,13 @@ import { bytesOfChunk } from "../../../types/sync/chunk.ts";
 import { BUILDER_BOND_ACCOUNT, FEE_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT } from "../../../types/transactions/transaction.ts";
 import { state as builders } from "../../builders/state/index.ts";
 import { state as fees } from "../../fees/state/index.ts";
-import { planned } from "../../fees/test/fee_world.ts";
+import { planned } from "../../fees/test/fee_fixture.ts";
 import { rent } from "../api.ts";
 import { startReleasing } from "../node.ts";
 import { FEE_ASSET, ISSUER, idOf, TOKEN, VALIDATOR } from "../sim/chain.ts";
 import { ask, evict, leavesOf, renew, revive, slotsOf } from "../sim/slots.ts";
 import { state as rentState } from "../state/index.ts";
-import { ANN, BOB, CAT, DEPOSIT, evictAll, FEE, FUNDS, feeKey, KEEPER, openWorld, RENT, restart, sleepers, tokenKey } from "./world.ts";
+import { ANN, BOB, CAT, DEPOSIT, evictAll, FEE, FUNDS, feeKey, KEEPER, openFixture, RENT, restart, sleepers, tokenKey } from "./fixture.ts";
 
 const pay = (to, amount, asset = FEE_ASSET) => transfer({ to, asset, amount });
 const linked = (slots) => slots.map((slot, at) => (at === slots.length - 1 ? { ...slot, flags: 1 } : slot));
@@ -35,15 +35,15 @@ const lapseOf = (chain, key) => ask(chain.ledger, "lease", key).lease?.lapseDay;
 const leafOf = (chain, { account, asset }) => leavesOf(chain.ledger, account).find((leaf) => leaf.asset === asset);
 const refusalOf = (chain, transaction) => chain.ledger.check(transaction).refusal?.code;
 
-function coldWorld(keys, options) {
-  const chain = openWorld(options);
+function coldFixture(keys, options) {
+  const chain = openFixture(options);
   chain.passDays(180);
   evictAll(chain, keys);
   return chain;
 }
 
 t.test("CS1: opening pays for 180 days, or opens nothing", async (t) => {
-  const chain = openWorld();
+  const chain = openFixture();
   chain.passDays(5);
   t.equal(chain.send(ANN, [openAccount(feeKey(CAT)), pay(CAT, FEE + DEPOSIT + RENT - 1n)]), "ok");
   t.equal(chain.balanceOf(FEE_ACCOUNT), FEE + RENT);
@@ -53,7 +53,7 @@ t.test("CS1: opening pays for 180 days, or opens nothing", async (t) => {
 });
 
 t.test("CS1: a debit renews below 90 days; a credit, a failed debit and a poor sender do not", async (t) => {
-  const chain = openWorld({ more: [{ ...feeKey(CAT), amount: 50n }] });
+  const chain = openFixture({ more: [{ ...feeKey(CAT), amount: 50n }] });
   chain.passDays(90);
   chain.send(ANN, [pay(BOB, 1n, TOKEN)]);
   t.equal(lapseOf(chain, feeKey(ANN)), 180);
@@ -74,7 +74,7 @@ t.test("CS1: a debit renews below 90 days; a credit, a failed debit and a poor s
 });
 
 t.test("CS8: a plan activates rent on a running chain, and a later one keeps the day", async (t) => {
-  const chain = openWorld({ rent: undefined });
+  const chain = openFixture({ rent: undefined });
   chain.passDays(999);
   chain.send(ANN, [openAccount(tokenKey(CAT))]);
   t.equal(chain.balanceOf(FEE_ACCOUNT), FEE);
@@ -88,11 +88,11 @@ t.test("CS8: a plan activates rent on a running chain, and a later one keeps the
   chain.upgrade(ANN, [plannedModuleOf(rent, { rentPerDay: 1, dayMs: 10 })]);
   restart(chain);
   t.equal(chain.send(KEEPER, revive(leafOf(chain, tokenKey(CAT)))), "ok");
-  t.throws(() => openWorld({ rent: { rentPerDay: 1, dayMs: 0 } }), /dayMs/);
+  t.throws(() => openFixture({ rent: { rentPerDay: 1, dayMs: 0 } }), /dayMs/);
 });
 
 t.test("CS8: day 0 begins with the first block, however old genesis is", async (t) => {
-  const chain = openWorld();
+  const chain = openFixture();
   chain.timeMs += 10 ** 12;
   t.equal(chain.send(KEEPER, evict([tokenKey(ANN)])), "nothingToEvict");
   t.equal(ask(chain.ledger, "status", {}).today, 0);
@@ -103,7 +103,7 @@ t.test("CS2, MK25: live, pinned and pending accounts, issuers and the sender's o
   const shares = implement(api, () => ({ callbacks: { pins: { isAssetPinned: (asset) => asset === 9 } } }));
   const [builder, recipient, dan] = ["builder", "recipient", "dan"].map(idOf);
   const more = [builder, recipient, dan, CAT, moduleAccountOf(7)].map((id) => ({ ...feeKey(id), amount: FUNDS }));
-  const chain = openWorld({ more, others: [builders, shares], parameters: { builderBondMin: 5n } });
+  const chain = openFixture({ more, others: [builders, shares], parameters: { builderBondMin: 5n } });
   chain.upgrade(ANN, [plannedModuleOf(api)]);
   t.equal(chain.send(builder, [{ ...pay(recipient, 5n, 0), kind: 7 }]), "ok");
   t.equal(chain.send(ANN, [registerAsset({ asset: 9, decimals: 0 }), openAccount({ account: dan, asset: 9 })]), "ok");
@@ -122,7 +122,7 @@ t.test("CS2, MK25: live, pinned and pending accounts, issuers and the sender's o
 });
 
 t.test("CS2: an asset with a cold account cannot be closed", async (t) => {
-  const chain = openWorld();
+  const chain = openFixture();
   chain.send(ANN, [registerAsset({ asset: 9, decimals: 0 }), openAccount({ account: CAT, asset: 9 })]);
   chain.passDays(180);
   evictAll(chain, [{ account: CAT, asset: 9 }]);
@@ -130,7 +130,7 @@ t.test("CS2: an asset with a cold account cannot be closed", async (t) => {
 });
 
 t.test("CS3, CS4: a leaf revives once, and only as it was stored", async (t) => {
-  const chain = coldWorld([tokenKey(ANN), tokenKey(BOB), feeKey(BOB)]);
+  const chain = coldFixture([tokenKey(ANN), tokenKey(BOB), feeKey(BOB)]);
   const leaf = leafOf(chain, tokenKey(ANN));
   t.equal(chain.send(KEEPER, [pay(ANN, 1n, TOKEN)]), "payeeNotFound");
   const forged = [{ amount: FUNDS + 1n }, { account: KEEPER }, { asset: 1 }, { index: 1 }, { index: 512 }, { deposits: 2 }, { segment: 9 }];
@@ -149,7 +149,7 @@ t.test("CS3, CS4: a leaf revives once, and only as it was stored", async (t) => 
 });
 
 t.test("CS4: revival adds to a reopened account, and each deposit goes back once", async (t) => {
-  const chain = openWorld();
+  const chain = openFixture();
   chain.send(BOB, [openAccount(feeKey(CAT)), pay(CAT, 5_000n), openAccount(tokenKey(CAT))]);
   chain.passDays(180);
   evictAll(chain, [feeKey(CAT), tokenKey(CAT)]);
@@ -165,7 +165,7 @@ t.test("CS4: revival adds to a reopened account, and each deposit goes back once
 });
 
 t.test("CS5: an owner revives from the revived amount, and no old transaction runs again", async (t) => {
-  const chain = openWorld();
+  const chain = openFixture();
   const old = chain.sign(ANN, [pay(BOB, 1_000n)]);
   chain.execute([old]);
   chain.passDays(2_000);
@@ -197,7 +197,7 @@ t.test("CS5: an empty account that a stranger opened, or a lack of rent, locks n
     { ...feeKey(CAT), amount: 25n },
     { ...feeKey(dan), amount: FEE - 1n },
   ];
-  const chain = coldWorld([ANN, CAT, dan].map(feeKey), { more });
+  const chain = coldFixture([ANN, CAT, dan].map(feeKey), { more });
   chain.send(BOB, [openAccount(feeKey(ANN))]);
   for (const id of [ANN, CAT]) t.equal(chain.send(id, revive(leafOf(chain, feeKey(id)))), "ok");
   t.same([chain.balanceOf(ANN), chain.balanceOf(CAT), lapseOf(chain, feeKey(CAT))], [FUNDS - FEE, 15n, 180]);
@@ -206,7 +206,7 @@ t.test("CS5: an empty account that a stranger opened, or a lack of rent, locks n
 });
 
 t.test("CS5, FE3: a revival pays risen prices from the revived amount, and counts once", async (t) => {
-  const chain = coldWorld([feeKey(ANN)], { others: [fees] });
+  const chain = coldFixture([feeKey(ANN)], { others: [fees] });
   chain.onBlock = undefined;
   chain.upgrade(BOB, [planned({ gasFloor: 0, transactionTarget: 1 })]);
   for (let count = 0; count < 10; count++) chain.send(BOB, [pay(KEEPER, 1n)]);
@@ -219,7 +219,7 @@ t.test("CS5, FE3: a revival pays risen prices from the revived amount, and count
 
 t.test("CS6, CS9, CS10, MK24: pages leave memory once stored, the table shrinks, and spent pages are cleared", async (t) => {
   const keys = sleepers(2_100).map(feeKey);
-  const chain = openWorld({ more: keys.map((key) => ({ ...key, amount: 9n })) });
+  const chain = openFixture({ more: keys.map((key) => ({ ...key, amount: 9n })) });
   chain.onBlock = undefined;
   const last = keys.at(-1).account;
   chain.send(ANN, [pend({ to: last, asset: FEE_ASSET, amount: 1n, timeToLiveMs: 1 }), registerAsset({ asset: 9, decimals: 0 })]);
@@ -267,7 +267,7 @@ t.test("CS6: pages that have left memory outlive the snapshot that first stored 
   t.teardown(() => rmSync(directory, { recursive: true }));
   const open = () => new Snapshots(createRealFiles(), { directory, limits: STORE_LIMITS });
   const keys = sleepers(1_100).map(feeKey);
-  const chain = openWorld({ more: keys.map((key) => ({ ...key, amount: 500n })) });
+  const chain = openFixture({ more: keys.map((key) => ({ ...key, amount: 500n })) });
   chain.onBlock = undefined;
   chain.passDays(180);
   evictAll(chain, keys);
@@ -285,7 +285,7 @@ t.test("CS6: pages that have left memory outlive the snapshot that first stored 
 });
 
 t.test("CS6: a successor chain keeps the leaves, the saved proofs and the day", async (t) => {
-  const chain = coldWorld([feeKey(ANN), tokenKey(ANN)]);
+  const chain = coldFixture([feeKey(ANN), tokenKey(ANN)]);
   const [saved, snapshot] = [leafOf(chain, feeKey(ANN)), chain.ledger.snapshot()];
   const { chainId, height, root: stateRoot } = chain.ledger;
   const genesis = { ...chain.genesis, plan: undefined, balances: [], timeMs: chain.timeMs, origin: { chainId, height, stateRoot } };
@@ -296,7 +296,7 @@ t.test("CS6: a successor chain keeps the leaves, the saved proofs and the day", 
 });
 
 t.test("CS9: an account with a pending transfer keeps its slot until that is resolved", async (t) => {
-  const chain = openWorld({ more: [feeKey(CAT), tokenKey(CAT)].map((key) => ({ ...key, amount: 1n })) });
+  const chain = openFixture({ more: [feeKey(CAT), tokenKey(CAT)].map((key) => ({ ...key, amount: 1n })) });
   chain.send(ANN, [pend({ to: CAT, asset: TOKEN, amount: 5n, timeToLiveMs: 0 })]);
   chain.passDays(180);
   evictAll(chain, [feeKey(BOB), tokenKey(BOB), feeKey(CAT)]);
@@ -312,7 +312,7 @@ t.test("CS9: an account with a pending transfer keeps its slot until that is res
 });
 
 t.test("CS9: an account that anybody can open for FEE_ACCOUNT in another asset does not stop the shrinking", async (t) => {
-  const chain = openWorld();
+  const chain = openFixture();
   chain.send(KEEPER, [openAccount(feeKey(COLD_ACCOUNT)), openAccount(tokenKey(FEE_ACCOUNT))]);
   chain.passDays(180);
   evictAll(chain, [ANN, BOB].map(feeKey));
@@ -322,7 +322,7 @@ t.test("CS9: an account that anybody can open for FEE_ACCOUNT in another asset d
 });
 
 t.test("CS11: an id with many leaves is read in pages", async (t) => {
-  const chain = openWorld();
+  const chain = openFixture();
   for (let round = 0; round < 20; round++) {
     chain.send(KEEPER, [openAccount(tokenKey(CAT)), pay(CAT, 1n, TOKEN)]);
     chain.passDays(180);
@@ -336,7 +336,7 @@ t.test("CS12: random operations keep the model, and dry runs and restarts change
   const stream = createStream(31, "rent");
   const people = sleepers(12);
   const keys = people.flatMap((id) => [feeKey(id), tokenKey(id)]);
-  const chain = openWorld({ more: keys.map((key) => ({ ...key, amount: FUNDS })) });
+  const chain = openFixture({ more: keys.map((key) => ({ ...key, amount: FUNDS })) });
   const [twin, check] = [chain.openLedger(), chain.onBlock];
   chain.onBlock = (block, result) => {
     check(block, result);

@@ -8,7 +8,7 @@ import { DEPOSITS_PER_PAGE } from "../../../types/modules/revision.ts";
 import { tableLayoutOf } from "../../../types/modules/table_layout.ts";
 import { revision } from "../api.ts";
 
-export const sim: ModuleSim = { createFollower: ({ ledger }) => ({ follow: () => findDepositError(ledger) }) };
+export const sim: ModuleSim = { createTestOracle: ({ ledger }) => ({ follow: () => findDepositError(ledger) }) };
 
 /** The tables that no declaration has, by module id. */
 const FIXED_TABLES = ["pendings", "subaccounts"];

@@ -9,8 +9,8 @@ import { implement } from "../../../ledger/modules/interface.ts";
 import { findStepError, revisionAt } from "../../../ledger/upgrades/revision_step.ts";
 import { createApplication } from "../../../node/machine/application.ts";
 import { warnOfOlderRevision } from "../../../node/machine/upgrade_watch.ts";
-import { testGenesis } from "../../../test/ledger/ledger_world.ts";
-import { genesisPlanOf, ModuleWorld, PLANNED_NOTES } from "../../../test/ledger/modules/module_world.ts";
+import { testGenesis } from "../../../test/ledger/ledger_fixture.ts";
+import { genesisPlanOf, ModuleFixture, PLANNED_NOTES } from "../../../test/ledger/modules/module_fixture.ts";
 import { MODULES, STATES } from "../../../test/support/modules.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
 import { REVISION_MODULES, revision } from "../../../types/modules/revision.ts";
@@ -32,26 +32,26 @@ function createWitness() {
 }
 
 t.test("RV3, RV4: a raise holds from its height, also after a snapshot and a repeated entry", async (t) => {
-  const world = new ModuleWorld();
-  world.send(planOperations(world.sign(world.plan([ENTRY], { height: 5 }))));
-  world.advanceTo(4);
-  t.strictSame([world.ledger.modules.revision, ...revisionsAt(world.ledger, [0, 4, 5])], [0, 0, 0, 0]);
-  world.execute();
-  for (const ledger of [world.ledger, world.twin()]) t.strictSame(revisionsAt(ledger, [0, 4, 5, 6]), [0, 0, 1, 1]);
-  t.equal(world.upgrade(PLANNED_NOTES, ENTRY), true);
-  for (const ledger of [world.ledger, world.twin()]) t.strictSame(revisionsAt(ledger, [4, 5, 6, 8]), [0, 1, 1, 1]);
-  t.equal(world.twin().modules.revision, 1);
+  const fixture = new ModuleFixture();
+  fixture.send(planOperations(fixture.sign(fixture.plan([ENTRY], { height: 5 }))));
+  fixture.advanceTo(4);
+  t.strictSame([fixture.ledger.modules.revision, ...revisionsAt(fixture.ledger, [0, 4, 5])], [0, 0, 0, 0]);
+  fixture.execute();
+  for (const ledger of [fixture.ledger, fixture.twin()]) t.strictSame(revisionsAt(ledger, [0, 4, 5, 6]), [0, 0, 1, 1]);
+  t.equal(fixture.upgrade(PLANNED_NOTES, ENTRY), true);
+  for (const ledger of [fixture.ledger, fixture.twin()]) t.strictSame(revisionsAt(ledger, [4, 5, 6, 8]), [0, 1, 1, 1]);
+  t.equal(fixture.twin().modules.revision, 1);
 });
 
 t.test("RV2: a module starts under the revision of its own plan, and an active one follows at that height", async (t) => {
   const fresh = createWitness();
-  new ModuleWorld({ states: [fresh.state] }).upgrade(ENTRY, fresh.planned);
+  new ModuleFixture({ states: [fresh.state] }).upgrade(ENTRY, fresh.planned);
   t.strictSame(fresh.seen, ["activate 1", "3: 1"]);
   const active = createWitness();
-  const world = ModuleWorld.with(active.state);
-  world.upgrade(ENTRY);
+  const fixture = ModuleFixture.with(active.state);
+  fixture.upgrade(ENTRY);
   t.strictSame(active.seen, ["activate 0", "1: 0", "2: 0", "3: 1"]);
-  world.twin().execute(world.block());
+  fixture.twin().execute(fixture.block());
   t.equal(active.seen.at(-1), "4: 1", "after a snapshot");
 });
 
@@ -62,12 +62,12 @@ t.test("RV2: a dropped plan takes the revision back", async (t) => {
       throw new Error("it cannot start");
     },
   }));
-  const world = new ModuleWorld({ states: [state, failing], genesis: { plan: genesisPlanOf(plannedModuleOf(state.api)) } });
-  t.equal(world.upgrade(ENTRY, plannedModuleOf(failing.api)), false);
-  t.strictSame([world.ledger.modules.revision, ...revisionsAt(world.ledger, [2, 3]), seen.at(-1)], [0, 0, 0, "3: 0"]);
-  t.equal(world.upgrade({ ...ENTRY, parameters: Uint8Array.of(...ENTRY.parameters, 1) }), false);
-  t.equal(world.ledger.modules.revision, 0);
-  t.equal(world.upgrade(ENTRY), true);
+  const fixture = new ModuleFixture({ states: [state, failing], genesis: { plan: genesisPlanOf(plannedModuleOf(state.api)) } });
+  t.equal(fixture.upgrade(ENTRY, plannedModuleOf(failing.api)), false);
+  t.strictSame([fixture.ledger.modules.revision, ...revisionsAt(fixture.ledger, [2, 3]), seen.at(-1)], [0, 0, 0, "3: 0"]);
+  t.equal(fixture.upgrade({ ...ENTRY, parameters: Uint8Array.of(...ENTRY.parameters, 1) }), false);
+  t.equal(fixture.ledger.modules.revision, 0);
+  t.equal(fixture.upgrade(ENTRY), true);
 });
 
 t.test("RV4: a plan raises by one, 4,096 blocks or more after the last raise", async (t) => {
@@ -93,20 +93,20 @@ t.test("RV4: a plan raises by one, 4,096 blocks or more after the last raise", a
 
 t.test("RV4: no plan replaces the module by another of its id", async (t) => {
   const own = implement(defineModule({ id: revision.id, name: "own", version: 2 }), () => ({}));
-  const world = new ModuleWorld({ genesis: withRevision({}, 1), ledger: { modules: [...STATES, own] } });
-  t.equal(world.upgrade(plannedModuleOf(own.api)), false);
-  t.match(world.result.moduleFailures, [{ message: /the chain has revision 1/ }]);
-  t.equal(world.ledger.modules.revision, 1);
+  const fixture = new ModuleFixture({ genesis: withRevision({}, 1), ledger: { modules: [...STATES, own] } });
+  t.equal(fixture.upgrade(plannedModuleOf(own.api)), false);
+  t.match(fixture.result.moduleFailures, [{ message: /the chain has revision 1/ }]);
+  t.equal(fixture.ledger.modules.revision, 1);
 });
 
 t.test("RV1: a genesis has its revision from height 0, and so has the successor of a chain that raised it", async (t) => {
-  t.strictSame(revisionsAt(new ModuleWorld({ genesis: withRevision({}, 1) }).ledger, [0]), [1]);
+  t.strictSame(revisionsAt(new ModuleFixture({ genesis: withRevision({}, 1) }).ledger, [0]), [1]);
   const successorOf = (old, more = {}) => {
     const snapshot = old.ledger.snapshot();
     const origin = { chainId: old.chainId, height: snapshot.height, stateRoot: snapshot.root };
-    return new ModuleWorld({ genesis: { balances: [], origin, ...more }, ledger: { readInheritance: () => snapshot } }).ledger;
+    return new ModuleFixture({ genesis: { balances: [], origin, ...more }, ledger: { readInheritance: () => snapshot } }).ledger;
   };
-  const old = new ModuleWorld();
+  const old = new ModuleFixture();
   old.send(planOperations(old.sign(old.plan([ENTRY], { height: 3 }))));
   t.strictSame(revisionsAt(successorOf(old), [0, 3]), [0, 0], "a pending raise is void");
   t.strictSame(revisionsAt(successorOf(old, withRevision({}, 1)), [0]), [1]);
@@ -123,19 +123,19 @@ t.test("RV1, FF15: the chain id covers the revision, and beside it the finality"
 
 t.test("RV1, UP7: a node without the revision stops before its height, and rather than load its snapshot", async (t) => {
   const older = { ledger: { modules: STATES.filter(({ api }) => !REVISION_MODULES.includes(api)) } };
-  const world = new ModuleWorld(older);
-  t.throws(() => world.upgrade(ENTRY), /at height 3 needs what this node lacks: module 25 in version 1/);
-  t.equal(world.ledger.height, 2);
-  const raised = new ModuleWorld();
+  const fixture = new ModuleFixture(older);
+  t.throws(() => fixture.upgrade(ENTRY), /at height 3 needs what this node lacks: module 25 in version 1/);
+  t.equal(fixture.ledger.height, 2);
+  const raised = new ModuleFixture();
   raised.upgrade(ENTRY);
-  t.throws(() => new ModuleWorld(older).ledger.restore(raised.ledger.snapshot()), /state at height 3 needs what this node lacks/);
+  t.throws(() => new ModuleFixture(older).ledger.restore(raised.ledger.snapshot()), /state at height 3 needs what this node lacks/);
   const later = { ...ENTRY, version: LATEST_REVISION + 1, declaration: "7".repeat(64) };
-  t.throws(() => new ModuleWorld().upgrade(later), /lacks: the module revision in version/);
+  t.throws(() => new ModuleFixture().upgrade(later), /lacks: the module revision in version/);
 });
 
 t.test("RV1: an application with the module's id raises nothing", async (t) => {
-  const world = ModuleWorld.with(implement(defineModule({ id: revision.id, name: "own", version: 1 }), () => ({})));
-  t.strictSame([world.ledger.modules.revision, ...revisionsAt(world.ledger, [0])], [0, 0]);
+  const fixture = ModuleFixture.with(implement(defineModule({ id: revision.id, name: "own", version: 1 }), () => ({})));
+  t.strictSame([fixture.ledger.modules.revision, ...revisionsAt(fixture.ledger, [0])], [0, 0]);
 });
 
 function open(application, change) {
@@ -171,7 +171,7 @@ t.test("RV2: a node below the latest revision says what stays open, and how to r
   t.match(await linesOf("null", 0), [/Only a new chain can raise it/]);
   t.strictSame(await linesOf("ledger", LATEST_REVISION), []);
   const own = implement(defineModule({ id: revision.id, name: "own", version: 1 }), () => ({}));
-  const { ledger } = new ModuleWorld({ ledger: { modules: [...STATES.filter(({ api }) => api !== revision), own] } });
+  const { ledger } = new ModuleFixture({ ledger: { modules: [...STATES.filter(({ api }) => api !== revision), own] } });
   const lines = [];
   warnOfOlderRevision({ application: ledger, ledger, revision: () => 0 }, { warn: (_, each) => lines.push(each) });
   t.match(lines, [/Only a new chain can raise it/], "an application has replaced the module");

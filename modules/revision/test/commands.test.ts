@@ -8,13 +8,13 @@ import { draftPlan } from "../../../cli/upgrade_draft.ts";
 import { revisionOf } from "../../../crypto/planned_revision.ts";
 import { readGenesis } from "../../../node/config/genesis_file.ts";
 import { withChosenRevision } from "../../../node/config/genesis_revision.ts";
-import { loadBlsSuite } from "../../../node/machine/bls_suite.ts";
-import { loadSealingSuite } from "../../../node/machine/sealing_suite.ts";
+import { loadBlsBackend } from "../../../node/machine/bls_backend.ts";
+import { loadSealingBackend } from "../../../node/machine/sealing_backend.ts";
 import { runCommandLine } from "../../../node/operator/command_line.ts";
 import { expandSeed } from "../../../simulator/scenario/expand.ts";
 import { firstRevisionOf, seedWithRevision } from "../../../simulator/scenario/revision.ts";
 import { createFolder } from "../../../test/applications/folder.ts";
-import { testGenesis } from "../../../test/ledger/ledger_world.ts";
+import { testGenesis } from "../../../test/ledger/ledger_fixture.ts";
 import { makeKeys, said } from "../../../test/released/local_nodes.ts";
 import { MODULES } from "../../../test/support/modules.ts";
 import { modules } from "../../../test/support/simulator.ts";
@@ -83,7 +83,7 @@ t.test("RV1: network init and testnet export begin with the latest revision, whe
 });
 
 t.test("RV1, TN20: a testnet begins with the latest revision, but not without receipts or with older nodes", async (t) => {
-  const [{ suite: bls }, sealing] = await Promise.all([loadBlsSuite(), loadSealingSuite()]);
+  const [{ suite: bls }, sealing] = await Promise.all([loadBlsBackend(), loadSealingBackend()]);
   const usual = { validators: 1, builders: 0, accounts: 1, takesBids: false, application: "ledger", receipts: true, bls, sealing };
   const make = (more) => writeNetworkFiles({ directory: newDirectory(), ...usual, parameters: parametersFor("ledger", 0), ...more });
   const rows = [

@@ -5,8 +5,8 @@ import { plannedMarketsOf } from "../../../crypto/planned_markets.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { decoded, implement } from "../../../ledger/modules/interface.ts";
 import { PAYLOAD, PAYLOAD_AT } from "../../../ledger/transactions/transaction_bytes.ts";
-import { ALICE, account, BOB, FEE_ASSET, operation, testGenesis, transfer } from "../../../test/ledger/ledger_world.ts";
-import { call, genesisPlanOf, linkedToNext, ModuleWorld } from "../../../test/ledger/modules/module_world.ts";
+import { ALICE, account, BOB, FEE_ASSET, operation, testGenesis, transfer } from "../../../test/ledger/ledger_fixture.ts";
+import { call, genesisPlanOf, linkedToNext, ModuleFixture } from "../../../test/ledger/modules/module_fixture.ts";
 import { MODULES } from "../../../test/support/modules.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { DEFAULT_MARKET_FIGURES } from "../../../types/markets/markets.ts";
@@ -62,22 +62,22 @@ function stateOf(api, hooks = () => ({})) {
 function open({ states = [stateOf(shelf)], planned = [ENTRY], accountDeposit = 10n } = {}) {
   const modules = [...planned, plannedModuleOf(shelf)].sort((left, right) => left.id - right.id);
   const { parameters } = testGenesis({ rules: 2, accountDeposit });
-  return new ModuleWorld({ states, genesis: { parameters, plan: genesisPlanOf(...modules) } });
+  return new ModuleFixture({ states, genesis: { parameters, plan: genesisPlanOf(...modules) } });
 }
 
 const put = (table, number) => call(shelf, "put", { table, number });
 const drop = (table, number) => call(shelf, "drop", { table, number });
 const pend = (amount, reference = 0) => [operation("pend", { asset: FEE_ASSET, account: BOB, amount, reference })];
-const balanceOf = (world, id) => world.ledger.query("feeBalance", id);
-const lockedOf = (world, id = ALICE) => world.module("revision").tables.depositors.get({ account: id })?.amount ?? 0n;
+const balanceOf = (fixture, id) => fixture.ledger.query("feeBalance", id);
+const lockedOf = (fixture, id = ALICE) => fixture.module("revision").tables.depositors.get({ account: id })?.amount ?? 0n;
 
 /** What the operations take from the sender beside the fee, which is the same as what the deposits' account gains. */
-function costOf(world, operations, sender = ALICE) {
-  const sumOf = () => balanceOf(world, sender) + balanceOf(world, FEE_ACCOUNT);
-  const [before, held] = [sumOf(), balanceOf(world, HOLDER)];
-  const result = world.resultOf(operations, sender);
+function costOf(fixture, operations, sender = ALICE) {
+  const sumOf = () => balanceOf(fixture, sender) + balanceOf(fixture, FEE_ACCOUNT);
+  const [before, held] = [sumOf(), balanceOf(fixture, HOLDER)];
+  const result = fixture.resultOf(operations, sender);
   if (result !== "ok") return result;
-  return before - sumOf() === balanceOf(world, HOLDER) - held ? before - sumOf() : "the money went elsewhere";
+  return before - sumOf() === balanceOf(fixture, HOLDER) - held ? before - sumOf() : "the money went elsewhere";
 }
 
 t.test("RW1: every table of every module says who pays", async (t) => {
@@ -95,87 +95,87 @@ t.test("RW2: the price doubles with each 32nd beyond half, by the table and by a
     [0, 511, 512, 543, 544, 991, 992, 1_023, 1_024, 5_000].map((used) => doublingsOf({ used, max: 1_024 })),
     [0, 0, 1, 1, 2, 15, 16, 16, 16, 16],
   );
-  const world = open();
+  const fixture = open();
   t.strictSame(
-    [0, 1, 2, 3, 4, 5, 6, 7].map((number) => costOf(world, put("small", number))),
+    [0, 1, 2, 3, 4, 5, 6, 7].map((number) => costOf(fixture, put("small", number))),
     [10n, 10n, 10n, 10n, 20n, 320n, 5_120n, 81_920n],
   );
-  t.equal(costOf(world, put("small", 0)), 0n, "an existing row");
-  t.equal(costOf(world, put("wide", 0)), 20n, "two records");
-  t.equal(costOf(world, put("staked", 0)), 0n);
-  t.strictSame([costOf(world, put("inner", 0)), costOf(world, put("inner", 18))], [10n, 80n]);
-  t.strictSame(world.module("shelf").tables.inner.get({ number: 18 }), { mark: 19 }, "the hook has disturbed neither key nor value");
+  t.equal(costOf(fixture, put("small", 0)), 0n, "an existing row");
+  t.equal(costOf(fixture, put("wide", 0)), 20n, "two records");
+  t.equal(costOf(fixture, put("staked", 0)), 0n);
+  t.strictSame([costOf(fixture, put("inner", 0)), costOf(fixture, put("inner", 18))], [10n, 80n]);
+  t.strictSame(fixture.module("shelf").tables.inner.get({ number: 18 }), { mark: 19 }, "the hook has disturbed neither key nor value");
   t.equal(costOf(open({ accountDeposit: 0n }), put("small", 0)), 0n, "a chain without deposits");
 });
 
 t.test("RW3: all records with deposits raise the price, and have a limit", async (t) => {
-  const world = open({ planned: [plannedModuleOf(revision, { recordDeposit: 1n, recordsMax: 8 })] });
+  const fixture = open({ planned: [plannedModuleOf(revision, { recordDeposit: 1n, recordsMax: 8 })] });
   t.strictSame(
     [put("wide", 0), put("staked", 0), put("wide", 1), pend(1n), put("wide", 2), put("small", 0)].map((each) => {
-      const before = lockedOf(world);
-      return world.resultOf(each) === "ok" ? lockedOf(world) - before : "failed";
+      const before = lockedOf(fixture);
+      return fixture.resultOf(each) === "ok" ? lockedOf(fixture) - before : "failed";
     }),
     [2n, 0n, 2n, 2n, 64n, 8_192n],
   );
-  t.strictSame([world.resultOf(put("small", 1), BOB), world.resultOf(pend(1n), ALICE)], ["tableFull", "pendingTableFull"]);
-  t.equal(world.upgrade(plannedModuleOf(revision, { recordDeposit: 1n, recordsMax: 2 ** 27 + 1 })), false);
-  t.equal(world.upgrade(plannedModuleOf(revision, { recordDeposit: 7n, recordsMax: 0 })), true);
-  t.strictSame([costOf(world, put("small", 1)), costOf(world, drop("small", 0))], [7n, -8_192n]);
+  t.strictSame([fixture.resultOf(put("small", 1), BOB), fixture.resultOf(pend(1n), ALICE)], ["tableFull", "pendingTableFull"]);
+  t.equal(fixture.upgrade(plannedModuleOf(revision, { recordDeposit: 1n, recordsMax: 2 ** 27 + 1 })), false);
+  t.equal(fixture.upgrade(plannedModuleOf(revision, { recordDeposit: 7n, recordsMax: 0 })), true);
+  t.strictSame([costOf(fixture, put("small", 1)), costOf(fixture, drop("small", 0))], [7n, -8_192n]);
 });
 
 t.test("RW4: the payer gets back what it paid, whoever removes the row, also after a snapshot", async (t) => {
-  const world = open();
-  for (let number = 0; number < 6; number++) world.send(put("small", number), number % 2 === 0 ? ALICE : BOB);
-  t.strictSame([lockedOf(world), lockedOf(world, BOB), balanceOf(world, HOLDER)], [40n, 340n, 380n]);
-  const [twin, before] = [world.twin(), balanceOf(world, BOB)];
-  const block = world.block([world.transaction([0, 1, 2, 3, 4, 5].flatMap((number) => drop("small", number)))]);
-  t.equal(twin.execute(block).stateRoot, world.ledger.execute(block).stateRoot);
-  t.strictSame([balanceOf(world, BOB) - before, balanceOf(world, HOLDER)], [340n, 0n]);
-  const { deposits, depositors, totals } = world.module("revision").tables;
+  const fixture = open();
+  for (let number = 0; number < 6; number++) fixture.send(put("small", number), number % 2 === 0 ? ALICE : BOB);
+  t.strictSame([lockedOf(fixture), lockedOf(fixture, BOB), balanceOf(fixture, HOLDER)], [40n, 340n, 380n]);
+  const [twin, before] = [fixture.twin(), balanceOf(fixture, BOB)];
+  const block = fixture.block([fixture.transaction([0, 1, 2, 3, 4, 5].flatMap((number) => drop("small", number)))]);
+  t.equal(twin.execute(block).stateRoot, fixture.ledger.execute(block).stateRoot);
+  t.strictSame([balanceOf(fixture, BOB) - before, balanceOf(fixture, HOLDER)], [340n, 0n]);
+  const { deposits, depositors, totals } = fixture.module("revision").tables;
   t.strictSame([deposits.count, depositors.count, totals.get({})], [0, 0, { records: 0 }]);
-  world.send(put("small", 0), BOB);
-  t.equal(world.resultOf([operation("closeAccount", { asset: FEE_ASSET, account: ALICE })], BOB), "ok");
-  const fees = balanceOf(world, FEE_ACCOUNT);
-  world.send(drop("small", 0));
-  t.equal(balanceOf(world, FEE_ACCOUNT) - fees, 13n + 10n, "L24: the deposit of a closed account");
+  fixture.send(put("small", 0), BOB);
+  t.equal(fixture.resultOf([operation("closeAccount", { asset: FEE_ASSET, account: ALICE })], BOB), "ok");
+  const fees = balanceOf(fixture, FEE_ACCOUNT);
+  fixture.send(drop("small", 0));
+  t.equal(balanceOf(fixture, FEE_ACCOUNT) - fees, 13n + 10n, "L24: the deposit of a closed account");
 });
 
 t.test("RW4: a rollback or a lack of funds leaves neither row nor deposit", async (t) => {
-  const world = open();
+  const fixture = open();
   const failing = transfer(account("nobody"), 1n);
-  world.send([...linkedToNext(put("small", 0)), failing]);
-  t.strictSame([lockedOf(world), balanceOf(world, HOLDER)], [0n, 0n]);
-  world.send(put("small", 0));
-  world.send([...linkedToNext(drop("small", 0)), failing]);
-  t.strictSame([lockedOf(world), balanceOf(world, HOLDER)], [10n, 10n]);
-  world.send([transfer(BOB, balanceOf(world, ALICE) - 13n - 22n)]);
-  t.equal(world.resultOf(put("small", 1)), "insufficientFunds", "9 are left after the fee");
-  t.equal(world.module("shelf").tables.small.count, 1);
+  fixture.send([...linkedToNext(put("small", 0)), failing]);
+  t.strictSame([lockedOf(fixture), balanceOf(fixture, HOLDER)], [0n, 0n]);
+  fixture.send(put("small", 0));
+  fixture.send([...linkedToNext(drop("small", 0)), failing]);
+  t.strictSame([lockedOf(fixture), balanceOf(fixture, HOLDER)], [10n, 10n]);
+  fixture.send([transfer(BOB, balanceOf(fixture, ALICE) - 13n - 22n)]);
+  t.equal(fixture.resultOf(put("small", 1)), "insufficientFunds", "9 are left after the fee");
+  t.equal(fixture.module("shelf").tables.small.count, 1);
 });
 
 t.test("RW4: a row from revision 0 returns nothing, and a plan returns the deposits of a table that it replaces", async (t) => {
   const second = { ...DECLARATION, version: 2, tables: { ...TABLES, wide: { key: KEY, value: {} } }, rows: { inner: "operator" } };
   const failing = defineModule({ id: 201, name: "failing", version: 1 });
   const states = [stateOf(shelf), stateOf(defineModule(second)), implement(failing, () => ({ activate: () => undefined.fail }))];
-  const world = open({ states, planned: [] });
-  t.equal(costOf(world, put("small", 0)), 0n);
-  world.upgrade(ENTRY);
-  for (const table of ["small", "wide", "inner"]) world.send(put(table, 1));
-  t.strictSame([costOf(world, drop("small", 0)), lockedOf(world)], [0n, 40n]);
-  t.equal(world.upgrade(plannedModuleOf(states[1].api), plannedModuleOf(failing)), false);
-  t.equal(lockedOf(world), 40n, "a dropped plan");
-  t.equal(world.upgrade(plannedModuleOf(states[1].api)), true);
-  t.strictSame([lockedOf(world), balanceOf(world, HOLDER), costOf(world, drop("small", 1))], [10n, 10n, -10n]);
+  const fixture = open({ states, planned: [] });
+  t.equal(costOf(fixture, put("small", 0)), 0n);
+  fixture.upgrade(ENTRY);
+  for (const table of ["small", "wide", "inner"]) fixture.send(put(table, 1));
+  t.strictSame([costOf(fixture, drop("small", 0)), lockedOf(fixture)], [0n, 40n]);
+  t.equal(fixture.upgrade(plannedModuleOf(states[1].api), plannedModuleOf(failing)), false);
+  t.equal(lockedOf(fixture), 40n, "a dropped plan");
+  t.equal(fixture.upgrade(plannedModuleOf(states[1].api)), true);
+  t.strictSame([lockedOf(fixture), balanceOf(fixture, HOLDER), costOf(fixture, drop("small", 1))], [10n, 10n, -10n]);
 });
 
 t.test("RW4: a pending transfer locks a deposit until it ends, and with rent it ends", async (t) => {
-  const world = open();
-  const end = (kind, reference, amount) => world.resultOf([operation(kind, { account: ALICE, reference, amount })], BOB);
-  for (const life of [0, 0, 15]) world.send(pend(5n, life));
-  t.equal(lockedOf(world), 30n);
-  t.strictSame([end("post", 0, 5n), lockedOf(world), end("void", 1, 0n), lockedOf(world)], ["ok", 20n, "ok", 0n]);
-  t.equal(world.resultOf(pend(balanceOf(world, ALICE) - 13n - 9n)), "insufficientFunds");
-  t.equal(world.resultOf(pend(balanceOf(world, ALICE) - 13n - 10n)), "ok");
+  const fixture = open();
+  const end = (kind, reference, amount) => fixture.resultOf([operation(kind, { account: ALICE, reference, amount })], BOB);
+  for (const life of [0, 0, 15]) fixture.send(pend(5n, life));
+  t.equal(lockedOf(fixture), 30n);
+  t.strictSame([end("post", 0, 5n), lockedOf(fixture), end("void", 1, 0n), lockedOf(fixture)], ["ok", 20n, "ok", 0n]);
+  t.equal(fixture.resultOf(pend(balanceOf(fixture, ALICE) - 13n - 9n)), "insufficientFunds");
+  t.equal(fixture.resultOf(pend(balanceOf(fixture, ALICE) - 13n - 10n)), "ok");
   const rented = (...planned) => open({ planned: [plannedModuleOf(rent, { rentPerDay: 1, dayMs: 1_000 }), ...planned] });
   for (const [chain, tooLong, pending] of [
     [rented(), "ok", 10n],
@@ -189,25 +189,25 @@ t.test("RW4: a pending transfer locks a deposit until it ends, and with rent it 
 
 t.test("RW4: a subaccount locks a row's deposit in place of an account's, and an older one gets that back", async (t) => {
   const markets = plannedMarketsOf({ venue: BOB, subaccountFee: 1n, ...DEFAULT_MARKET_FIGURES });
-  const world = open({ planned: [markets] });
+  const fixture = open({ planned: [markets] });
   const send = (type, subaccount) => [encodeMarketOperation({ type, subaccount })];
-  world.send(send("subaccountOpen", 0));
-  world.upgrade(plannedModuleOf(revision, { recordDeposit: 25n, recordsMax: 0 }));
-  t.equal(world.ledger.query("spending", world.transaction(send("subaccountOpen", 1))), 50n, "RW5");
-  t.strictSame([costOf(world, send("subaccountOpen", 1)), costOf(world, send("subaccountClose", 1))], [25n, -25n]);
-  t.equal(balanceOf(world, STORAGE_DEPOSIT_ACCOUNT), 10n);
-  world.send(send("subaccountClose", 0));
-  t.equal(balanceOf(world, STORAGE_DEPOSIT_ACCOUNT), 0n);
+  fixture.send(send("subaccountOpen", 0));
+  fixture.upgrade(plannedModuleOf(revision, { recordDeposit: 25n, recordsMax: 0 }));
+  t.equal(fixture.ledger.query("spending", fixture.transaction(send("subaccountOpen", 1))), 50n, "RW5");
+  t.strictSame([costOf(fixture, send("subaccountOpen", 1)), costOf(fixture, send("subaccountClose", 1))], [25n, -25n]);
+  t.equal(balanceOf(fixture, STORAGE_DEPOSIT_ACCOUNT), 10n);
+  fixture.send(send("subaccountClose", 0));
+  t.equal(balanceOf(fixture, STORAGE_DEPOSIT_ACCOUNT), 0n);
   // After two fees of 13, one unit is missing from the deposit.
-  world.send([transfer(BOB, balanceOf(world, ALICE) - 2n * 13n - 24n)]);
-  t.strictSame(world.send(send("subaccountOpen", 1)), ["fundsTooLow"]);
-  t.equal(balanceOf(world, ALICE), 24n);
+  fixture.send([transfer(BOB, balanceOf(fixture, ALICE) - 2n * 13n - 24n)]);
+  t.strictSame(fixture.send(send("subaccountOpen", 1)), ["fundsTooLow"]);
+  t.equal(balanceOf(fixture, ALICE), 24n);
 });
 
 t.test("RW5: deposits count as spending", async (t) => {
-  const ask = (world) => [
-    world.ledger.query("hidesSpending", world.transaction(put("small", 0))),
-    world.ledger.query("spending", world.transaction(pend(5n))),
+  const ask = (fixture) => [
+    fixture.ledger.query("hidesSpending", fixture.transaction(put("small", 0))),
+    fixture.ledger.query("spending", fixture.transaction(pend(5n))),
   ];
   t.strictSame(ask(open()), [true, 25n]);
   t.strictSame(ask(open({ planned: [] })), [false, 5n]);
@@ -223,12 +223,12 @@ t.test("RW6: hooks, their operations and free operations pay nothing, and a hook
       if (height === 3) tables.small.delete({ number: 1 });
     },
   });
-  const world = open({ states: [stateOf(shelf, hooks)] });
-  const paid = world.transaction(call(shelf, "putFree", { number: 0 }), ALICE, FREE_NONCE_MIN).bytes.slice();
+  const fixture = open({ states: [stateOf(shelf, hooks)] });
+  const paid = fixture.transaction(call(shelf, "putFree", { number: 0 }), ALICE, FREE_NONCE_MIN).bytes.slice();
   paid.fill(0, FEE_MAX_AT, FEE_MAX_AT + 8);
-  world.execute([world.ledger.parse(paid).transaction]);
-  t.strictSame([world.module("shelf").tables.small.count, balanceOf(world, HOLDER)], [3, 0n]);
-  t.equal(costOf(world, put("small", 1)), 10n);
-  world.execute();
-  t.equal(lockedOf(world), 0n);
+  fixture.execute([fixture.ledger.parse(paid).transaction]);
+  t.strictSame([fixture.module("shelf").tables.small.count, balanceOf(fixture, HOLDER)], [3, 0n]);
+  t.equal(costOf(fixture, put("small", 1)), 10n);
+  fixture.execute();
+  t.equal(lockedOf(fixture), 0n);
 });

@@ -4,15 +4,15 @@ import t from "tap";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { changesOf } from "../../../types/revisions.ts";
 import { ShardBooks } from "../../markets/state/shards/shard_books.ts";
-import { openWorld, sell } from "../../shards/test/world.ts";
+import { openFixture, sell } from "../../shards/test/fixture.ts";
 import { revision } from "../api.ts";
 import { state } from "../state/index.ts";
 
 t.test("RV2: a shard runs and matches each block under the hub's revision, also after a snapshot", async (t) => {
-  const world = openWorld({ later: [{ state }], hasTwin: true });
-  world.moveNow(1, 1);
-  world.fund(1);
-  const raisedAt = world.ledger.height + 2;
+  const fixture = openFixture({ later: [{ state }], hasTwin: true });
+  fixture.moveNow(1, 1);
+  fixture.fund(1);
+  const raisedAt = fixture.ledger.height + 2;
   const seen = new Set();
   for (const step of ["run", "match"]) {
     const original = ShardBooks.prototype[step];
@@ -21,8 +21,8 @@ t.test("RV2: a shard runs and matches each block under the hub's revision, also 
       return original.call(this, request);
     });
   }
-  t.ok(world.upgrade(plannedModuleOf(revision)));
-  world.must(["ann", sell(1, 1)]);
+  t.ok(fixture.upgrade(plannedModuleOf(revision)));
+  fixture.must(["ann", sell(1, 1)]);
   const sorted = [...seen].sort();
   t.strictSame(sorted.slice(0, 3), ["match -1: false", "match 0: true", "match 1: true"]);
   t.strictSame(

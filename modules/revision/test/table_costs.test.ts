@@ -5,8 +5,8 @@ import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { defineApplication } from "../../../ledger/modules/application.ts";
 import { tableCostsOf } from "../../../ledger/tables/table_costs.ts";
 import { DEFAULT_PARAMETERS } from "../../../node/config/genesis_file.ts";
-import { ALICE, testGenesis } from "../../../test/ledger/ledger_world.ts";
-import { genesisPlanOf, ModuleWorld, notes, PLANNED_NOTES, write } from "../../../test/ledger/modules/module_world.ts";
+import { ALICE, testGenesis } from "../../../test/ledger/ledger_fixture.ts";
+import { genesisPlanOf, ModuleFixture, notes, PLANNED_NOTES, write } from "../../../test/ledger/modules/module_fixture.ts";
 import { STATES } from "../../../test/support/modules.ts";
 import { revision } from "../../../types/modules/revision.ts";
 import { depositTermsOf, mayLockDeposits, rowRuleOf } from "../../../types/modules/rows.ts";
@@ -40,15 +40,17 @@ t.test("RW2, RW3: a ledger quotes each price beforehand, and their sum is what t
     const terms = { recordDeposit: 1n, recordsMax };
     const { parameters, balances } = testGenesis({ rules: 2 });
     const plan = genesisPlanOf(PLANNED_NOTES, plannedModuleOf(revision, terms));
-    const world = new ModuleWorld({ genesis: { parameters, plan, balances: balances.map((each) => ({ ...each, amount: 10n ** 9n })) } });
-    const quote = () => world.ledger.query("tableSizes").find(({ table }) => table === "notes.pages");
+    const fixture = new ModuleFixture({
+      genesis: { parameters, plan, balances: balances.map((each) => ({ ...each, amount: 10n ** 9n })) },
+    });
+    const quote = () => fixture.ledger.query("tableSizes").find(({ table }) => table === "notes.pages");
     let quoted = 0n;
-    for (let price = quote().deposit; world.resultOf(write(quote().count)) === "ok"; price = quote().deposit) quoted += price;
+    for (let price = quote().deposit; fixture.resultOf(write(quote().count)) === "ok"; price = quote().deposit) quoted += price;
     const cost = tableCostsOf([{ api: notes }], { ...DEFAULTS, ...terms, unitsPerDollar: 1 }).find(({ table }) => table === "notes.pages");
-    t.strictSame(world.module("revision").tables.depositors.get({ account: ALICE }), { amount: quoted, rows: cost.rowsMax });
+    t.strictSame(fixture.module("revision").tables.depositors.get({ account: ALICE }), { amount: quoted, rows: cost.rowsMax });
     t.equal(cost.fillDollars, Number(quoted));
-    t.equal(findDepositError(world.ledger), undefined);
-    const withoutRows = { modules: world.ledger.modules, query: () => [] };
+    t.equal(findDepositError(fixture.ledger), undefined);
+    const withoutRows = { modules: fixture.ledger.modules, query: () => [] };
     t.equal(findDepositError(withoutRows), `notes.pages has 0 rows and ${cost.rowsMax} deposits`);
   }
 });

@@ -12,7 +12,7 @@ import { DEFAULT_URL } from "../../../client/testnet.ts";
 import { createEd25519Signer, ed25519PublicKeyOf, verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
 import { useHashPairs } from "../../../crypto/hashes.ts";
 import { CommandFailure, messageOf, systemCodeOf, usageFailure } from "../../../node/command/failure.ts";
-import { loadBlsSuite } from "../../../node/machine/bls_suite.ts";
+import { loadBlsBackend } from "../../../node/machine/bls_backend.ts";
 import { useNativeBytes } from "../../../node/machine/native_bytes.ts";
 import { startRpcServer } from "../../../node/rpc/http/server.ts";
 import { createRealFiles } from "../../../storage/files/real_files.ts";
@@ -161,7 +161,7 @@ export async function openReplica(options: ReplicaOptions) {
   const { seed, directory, importFile, onEvent: report = () => undefined, feeCap, fetch } = options;
   if (!(seed instanceof Uint8Array) || seed.length !== 32) throw inputError("`seed` is the 32 bytes of an account's seed.");
   const [rollup, sign, urls] = [numberOf(options.rollup), createEd25519Signer(seed), [options.url ?? DEFAULT_URL].flat()];
-  const shared = { account: { id: toHex(ed25519PublicKeyOf(seed)), sign }, bls: (await loadBlsSuite()).suite, feeCap, fetch };
+  const shared = { account: { id: toHex(ed25519PublicKeyOf(seed)), sign }, bls: (await loadBlsBackend()).suite, feeCap, fetch };
   const client: Client = createClient({ ...shared, url: urls, chainId: options.chainId, checkpoint: options.checkpoint });
   const [{ chainId }, { record, program }] = [await client.chain(), await loadRollup(client, rollup)];
   const checkpoint = options.checkpoint ?? (options.chainId === undefined ? "genesis" : undefined);

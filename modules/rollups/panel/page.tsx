@@ -1,7 +1,7 @@
 /** The rollups, and the escrow, claims and disputes of one of them. All of it is one node's word. */
 
 import { useState } from "preact/hooks";
-import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
+import { useResponse } from "../../../client/dashboard/explorer/use_response.ts";
 import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
 import { Table } from "../../../client/dashboard/look/table.tsx";
 import { unitsOf } from "../../../client/dashboard/units.ts";
@@ -74,7 +74,7 @@ export function Page({ node }: PageProps) {
 function Rollup({ node, rollup }: { readonly node: string; readonly rollup: number }) {
   const state = useQuery(node, `rollups/queries/stateOf?rollup=${rollup}`, STATE.read);
   const catalog = useCatalog(node);
-  const ended = useAnswer(`${node}/v1/modules/rollups/events/resolved?where.rollup=${rollup}&count=${SHOWN_MAX}`, RESOLVED.read, 1_000);
+  const ended = useResponse(`${node}/v1/modules/rollups/events/resolved?where.rollup=${rollup}&count=${SHOWN_MAX}`, RESOLVED.read, 1_000);
   if (!state || !catalog) return null;
   const { amountText } = unitsOf(catalog);
   const leftText = (endMs: number): string => (endMs > state.disputeMs ? spanText(endMs - state.disputeMs) : "none");

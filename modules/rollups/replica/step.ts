@@ -2,9 +2,9 @@
  *  `IncompleteWitness` and failures of the host. */
 
 import { sha256 } from "../../../crypto/hashes.ts";
+import type { VerifyEd25519 } from "../../../types/backends.ts";
 import { asciiBytes, concatBytes, fromHex, toHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import type { VerifyEd25519 } from "../../../types/suites.ts";
 import { OPERATION_CODES } from "../../../types/transactions/result_codes.ts";
 import { type Host, type Prepared, run, trap } from "../../programs/vm/index.ts";
 import * as keys from "../crypto/keys.ts";

@@ -3,7 +3,7 @@
 
 import { Buffer } from "node:buffer";
 import { createHash } from "node:crypto";
-import type { VerifyEd25519 } from "../../../types/suites.ts";
+import type { VerifyEd25519 } from "../../../types/backends.ts";
 import type { InboxEntry, RollupExit, RollupScope } from "../wire/entries.ts";
 
 type Cells = ReadonlyMap<string, Buffer>;

@@ -110,7 +110,7 @@ export class Parties {
     const calls = [alice, bob].flatMap((actor) => {
       let nonce = nonceOf(this.#replica.last.tree, actor.account);
       return Array.from({ length: stream.between(0, 2) }, () => {
-        const bytes = signCall(this.#replica.machine, { sender: actor.account, nonce: nonce++, fuel, ...this.#drawCall() }, actor.sign);
+        const bytes = signCall(this.#replica.machine, { sender: actor.account, nonce: nonce++, fuel, ...this.#sampleCall() }, actor.sign);
         const at = stream.pick([32, 44, 100, CALL_BYTES - 1]);
         return stream.chance(0.1) ? bytes.with(at, (bytes[at] as number) ^ 1) : bytes;
       });
@@ -119,7 +119,7 @@ export class Parties {
     return [{ actor: sequencer, key: "batch", operation: "batch", input: { rollup, batch, timeMs, inbox, calls: concatBytes(calls) } }];
   }
 
-  #drawCall(): { readonly method: string; readonly input: Uint8Array } {
+  #sampleCall(): { readonly method: string; readonly input: Uint8Array } {
     const [stream, { alice, bob }] = [this.#stream, this.#cast];
     const amount = stream.between(0, 40);
     return stream.pick([
@@ -135,7 +135,7 @@ export class Parties {
     const [stream, replica, { rollup }] = [this.#stream, this.#replica, view];
     const actor = stream.pick([this.#cast.alice, this.#cast.bob]);
     const isDeposit = depositsOf(replica.last.tree, SECOND_ASSET) < 100n || stream.chance(0.3);
-    const call = isDeposit ? { method: "deposit", input: new Uint8Array(), amount: 100n } : { ...this.#drawCall(), amount: 0n };
+    const call = isDeposit ? { method: "deposit", input: new Uint8Array(), amount: 100n } : { ...this.#sampleCall(), amount: 0n };
     const asset = stream.chance(0.8) ? SECOND_ASSET : FEE_ASSET;
     const actions: Action[] = [{ actor, key: "send", operation: "send", input: { rollup, asset, fuel, ...call } }];
     if (view.overdue > 0) {

@@ -4,12 +4,12 @@ import { sha256 } from "../../../crypto/hashes.ts";
 import { rowsOf, type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { FEE_ASSET, FUNDS, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
-import { operation } from "../../../simulator/workload/traffic.ts";
+import { operation } from "../../../simulator/workload/sending.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { rollups } from "../api.ts";
 import { CALL_FUEL_MIN, FUEL_PER_SECOND_MIN } from "../wire/terms.ts";
 import { bankCode } from "./bank_program.ts";
-import { PARAMETERS } from "./traffic.ts";
+import { PARAMETERS } from "./workload.ts";
 
 const TERMS = { bond: PARAMETERS.bondMin, periodMs: 3_500, forceMs: 700, fuelPerSecond: FUEL_PER_SECOND_MIN, fuel: CALL_FUEL_MIN };
 

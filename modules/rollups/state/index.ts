@@ -1,6 +1,6 @@
 /** Connects the rollups module to the kernel (SPEC.md). */
 
-import { decoded, decodedUrgency, implement, type Urgency } from "../../../ledger/modules/interface.ts";
+import { decoded, decodedPriority, implement, type Priority } from "../../../ledger/modules/interface.ts";
 import { advanceDisputeTime } from "../../../types/modules/dispute_time.ts";
 import type { DisputeKey } from "../api.ts";
 import { rollups } from "../api.ts";
@@ -32,16 +32,16 @@ export const state = implement(rollups, (context: Context) => ({
   // OR8: by MK28 an operation with this hook stands alone, so no later failure can take the one attempt back.
   verify: { prove: () => true },
   urgent: {
-    dispute: decodedUrgency(context, "dispute", (input) => {
+    dispute: decodedPriority(context, "dispute", (input) => {
       const found = findDisputable(context, input);
       const canPay = typeof found !== "string" && context.bank.balanceOf({ account: context.sender.id }) >= stakeOf(found.record.bond);
-      return canPay ? urgencyOf(found) : undefined;
+      return canPay ? priorityOf(found) : undefined;
     }),
-    bisect: decodedUrgency(context, "bisect", (input) => urgencyOf(findDue(context, "bisect", input))),
-    choose: decodedUrgency(context, "choose", (input) =>
-      urgencyOf(findDue(context, "choose", { ...input, challenger: context.sender.id })),
+    bisect: decodedPriority(context, "bisect", (input) => priorityOf(findDue(context, "bisect", input))),
+    choose: decodedPriority(context, "choose", (input) =>
+      priorityOf(findDue(context, "choose", { ...input, challenger: context.sender.id })),
     ),
-    prove: decodedUrgency(context, "prove", (input) => urgencyOf(findProvable(context, input))),
+    prove: decodedPriority(context, "prove", (input) => priorityOf(findProvable(context, input))),
   },
   fullness: {
     batches: ({ rollup, batch }) => unfreedOf(batch, context.tables.rollups.get({ rollup })?.freedBatches),
@@ -56,5 +56,5 @@ export const state = implement(rollups, (context: Context) => ({
 const unfreedOf = (next: number, freed = 0) => ({ used: next - freed, max: ROLLUP_RECORDS_MAX });
 
 /** OR13: the key is the dispute, each of which locks a stake. */
-const urgencyOf = (found: string | { readonly key: DisputeKey }): Urgency | undefined =>
+const priorityOf = (found: string | { readonly key: DisputeKey }): Priority | undefined =>
   typeof found === "string" ? undefined : { key: `${found.key.rollup} ${found.key.claim} ${found.key.challenger}` };

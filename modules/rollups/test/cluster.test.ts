@@ -14,7 +14,7 @@ for (const [name, title, faults] of [
   t.test(title, async (t) => {
     const seen = new Set();
     const watched = (module) => (context) => {
-      const follower = module.createFollower(context);
+      const testOracle = module.createTestOracle(context);
       return {
         follow(block, result) {
           for (const { event, payload } of (result.moduleEvents ?? []).filter((each) => each.module === rollups.id)) {
@@ -22,11 +22,11 @@ for (const [name, title, faults] of [
             const { outcome, isTimeout, isForced } = layout.decode(payload, 0);
             seen.add(isTimeout ? "timeout" : isForced ? "forced" : (outcome ?? layout.name));
           }
-          return follower.follow(block, result);
+          return testOracle.follow(block, result);
         },
       };
     };
-    const observed = modules.map((each) => (each.name === "rollups" ? { ...each, createFollower: watched(each) } : each));
+    const observed = modules.map((each) => (each.name === "rollups" ? { ...each, createTestOracle: watched(each) } : each));
     const observe = ({ domain }) => {
       if (domain?.epoch > 0 && seen.has("disputed")) seen.add("nextEpoch");
     };

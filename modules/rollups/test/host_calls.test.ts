@@ -108,8 +108,8 @@ t.test("OR30, OR31: sequencer, verifier and chain agree on each host call, in a 
     replayed.slice(1).map(({ outcome }) => outcome),
     [...entries, ...calls].map(({ name }) => (TRAPPING.includes(name) ? "failed" : "ok")),
   );
-  const verdicts = calls.flatMap(({ name }, at) => (name === "ed25519Verify" ? [receipts[at].output[56]] : []));
-  t.same(verdicts, [1, 0, 0], "only the true signature holds");
+  const outcomes = calls.flatMap(({ name }, at) => (name === "ed25519Verify" ? [receipts[at].output[56]] : []));
+  t.same(outcomes, [1, 0, 0], "only the true signature holds");
 
   const [claimed, own] = [operator, verifier].map(({ process }) => process.follower.replica);
   t.equal(rootOfTree(claimed.last.tree), rootOfTree(own.last.tree));

@@ -19,7 +19,7 @@ import { bankCode, bankInput } from "../sim/bank_program.ts";
 import { ModelRollup, modelRoot } from "../sim/model.ts";
 import { callAt, decodeCall, encodeCall, signCall } from "../wire/entries.ts";
 import { LEAF_FUEL } from "../wire/terms.ts";
-import { ASSET, FUEL, NOTHING, signer } from "./world.ts";
+import { ASSET, FUEL, NOTHING, signer } from "./fixture.ts";
 
 const MACHINE = { chainId: "c".repeat(64), rollup: 1, program: prepare(bankCode(ASSET)).program, verifyEd25519 };
 const USER = signer("user");
@@ -98,7 +98,7 @@ t.test("OR4: a bad call changes nothing, and a failed one only its nonce", async
 });
 
 /** A signature is good if it begins with 1. */
-function drawBatches(count) {
+function sampleBatches(count) {
   const stream = createStream(3, "batches");
   const accounts = Array.from({ length: 6 }, () => toHex(stream.bytes(32)));
   const nonces = new Map();
@@ -131,7 +131,7 @@ function drawBatches(count) {
 
 t.test("OR10, OR14: a replica with few checkpoints has the model's root at every step, and each witness leads to the next", async (t) => {
   const machine = { ...MACHINE, verifyEd25519: (_key, _message, signature) => signature[0] === 1 };
-  const batches = drawBatches(80);
+  const batches = sampleBatches(80);
   const [replica, model] = [new Replica(machine, { checkpointsMax: 3 }), new ModelRollup({ ...machine, asset: ASSET })];
   const entries = batches.flatMap((data) => replica.apply(data).map((_, at) => [entryAt(data, at), data.timeMs]));
   for (const [entry, timeMs] of entries) model.step(entry, timeMs);

@@ -7,7 +7,7 @@ import t from "tap";
 import { createClient, rollup } from "../../../client/index.ts";
 import { closeAccount, openAccount } from "../../../client/operations.ts";
 import { testnetAccount, testnetSeed } from "../../../client/testnet.ts";
-import { createBlstSuite } from "../../../crypto/bls_blst.ts";
+import { createBlstBackend } from "../../../crypto/bls_blst.ts";
 import { openBrowser } from "../../../scripts/bench/chromium.ts";
 import { openPage } from "../../../scripts/docs/open_page.ts";
 import { exitRollup, startSequencer, startVerifier } from "../../../scripts/entries/rollups.ts";
@@ -23,7 +23,7 @@ t.setTimeout(360_000);
 
 t.test("a rollup on a validator", { skip: "Deno" in globalThis && "real processes are tested from Node" }, async (t) => {
   const testnet = await startTestnet({ validators: 1, module: "rollups" });
-  const [[url], root, bls] = [testnet.urls, mkdtempSync(join(tmpdir(), "rollups-")), createBlstSuite()];
+  const [[url], root, bls] = [testnet.urls, mkdtempSync(join(tmpdir(), "rollups-")), createBlstBackend()];
   const services = [];
   t.teardown(async () => {
     await Promise.allSettled(services.map((service) => service.stop()));

@@ -4,15 +4,15 @@ import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import { namesModule } from "../../../simulator/modules/named.ts";
 import { FEE_ASSET } from "../../../simulator/workload/genesis.ts";
 import { settlement } from "../api.ts";
-import { createFollower } from "./follower.ts";
 import { collectDebt } from "./scripts.ts";
-import { dealersOf, PARAMETERS, startSettlementTraffic } from "./traffic.ts";
+import { createTestOracle } from "./test_oracle.ts";
+import { dealersOf, PARAMETERS, startSettlementWorkload } from "./workload.ts";
 
 export const sim: ModuleSim = {
   directory: import.meta.dirname,
   parameters: PARAMETERS,
   genesis: (keys) => (namesModule(keys.scenario, settlement.name) ? { spenders: dealersOf(keys) } : undefined),
-  startTraffic: (context) => (namesModule(context.scenario, settlement.name) ? startSettlementTraffic(context) : undefined),
-  createFollower: ({ ledger }) => createFollower({ ledger, feeAsset: FEE_ASSET }),
+  startWorkload: (context) => (namesModule(context.scenario, settlement.name) ? startSettlementWorkload(context) : undefined),
+  createTestOracle: ({ ledger }) => createTestOracle({ ledger, feeAsset: FEE_ASSET }),
   scripts: (context) => [collectDebt(context)],
 };

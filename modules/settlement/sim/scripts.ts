@@ -3,7 +3,7 @@
 import { rowsOf, type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { FEE_ASSET, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
-import { operation } from "../../../simulator/workload/traffic.ts";
+import { operation } from "../../../simulator/workload/sending.ts";
 import { settlement } from "../api.ts";
 
 const asset = SECOND_ASSET;

@@ -10,9 +10,9 @@ t.test("X51, X53: activated by a plan, swaps and dividends go on through a state
   const ledgers = [];
   const observed = (module) => ({
     ...module,
-    createFollower(context) {
+    createTestOracle(context) {
       ledgers.push(context.ledger);
-      return module.createFollower(context);
+      return module.createTestOracle(context);
     },
   });
   const { scenario } = findScenario("settlement_state_sync");

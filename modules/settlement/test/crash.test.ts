@@ -10,8 +10,8 @@ import { accountFromSeed, createClient, settlement } from "../../../client/index
 import { plannedMarketsOf } from "../../../crypto/planned_markets.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { DEFAULT_PARAMETERS } from "../../../node/config/genesis_file.ts";
-import { loadBlsSuite } from "../../../node/machine/bls_suite.ts";
-import { loadSealingSuite } from "../../../node/machine/sealing_suite.ts";
+import { loadBlsBackend } from "../../../node/machine/bls_backend.ts";
+import { loadSealingBackend } from "../../../node/machine/sealing_backend.ts";
 import { openFileStore } from "../../../storage/file_store.ts";
 import { jsonOf, startLocal, until } from "../../../test/released/local_nodes.ts";
 import { writeNetworkFiles } from "../../../testnet/network_files.ts";
@@ -35,7 +35,7 @@ const filesIn = (directory) =>
 async function openNetwork(t) {
   const directory = mkdtempSync(join(tmpdir(), "sealstone-delivery-"));
   t.teardown(() => rmSync(directory, { recursive: true, force: true }));
-  const [{ suite: bls }, sealing] = await Promise.all([loadBlsSuite(), loadSealingSuite()]);
+  const [{ suite: bls }, sealing] = await Promise.all([loadBlsBackend(), loadSealingBackend()]);
   const plan = async (venue) => {
     const markets = plannedMarketsOf({ ...DEFAULT_MARKET_FIGURES, venue, subaccountFee: 1_000n });
     return {

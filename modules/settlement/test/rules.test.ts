@@ -10,27 +10,27 @@ import { createStream } from "../../../simulator/trace/streams.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
 import { t as field } from "../../../types/schema/index.ts";
 import { state as guards } from "../../guards/state/index.ts";
-import { protecting } from "../../guards/test/guards_world.ts";
+import { protecting } from "../../guards/test/guards_fixture.ts";
 import { DEFAULT_GUARD_PARAMETERS } from "../../guards/wire/limits.ts";
-import { withdraw as borrow, PARAMETERS as LENDING, post, release, supply } from "../../lending/sim/world.ts";
+import { withdraw as borrow, PARAMETERS as LENDING, post, release, supply } from "../../lending/sim/fixture.ts";
 import { state as lending } from "../../lending/state/index.ts";
-import * as margin from "../../margin/test/margin_world.ts";
+import * as margin from "../../margin/test/margin_fixture.ts";
 import { evict, leavesOf, revive } from "../../rent/sim/slots.ts";
 import { state as rent } from "../../rent/state/index.ts";
 import { state as revisionState } from "../../revision/state/index.ts";
 import { settlement } from "../api.ts";
 import { recordMsOf } from "../commands/dividends.ts";
 import { SETTLEMENT_LIMITS } from "../limits.ts";
-import { eventsOf } from "../sim/follower.ts";
+import { eventsOf } from "../sim/test_oracle.ts";
 import { settlementWithLimits } from "../state/index.ts";
-import { ACME, CASH, DEPOSIT, FEE, NOTICE_MS, openWorld, PARAMETERS, PEOPLE, USD } from "./world.ts";
+import { ACME, CASH, DEPOSIT, FEE, NOTICE_MS, openFixture, PARAMETERS, PEOPLE, USD } from "./fixture.ts";
 
 const SALE = { giveAsset: ACME, giveAmount: 100n, wantAsset: USD, wantAmount: 2_500n };
 const BID = { giveAsset: USD, giveAmount: 2_500n, wantAsset: ACME, wantAmount: 100n };
 const order = (side, price, size, id = 1) => placeOrder({ market: 1, side, price, size, id });
 
 t.test("X51: only the taker accepts, on the offer's terms, and both legs move or none", async (t) => {
-  const { chain, offer, has, slots, account } = openWorld();
+  const { chain, offer, has, slots, account } = openFixture();
   const fees = has("ann", FEE);
   const balances = () => [has("ann", ACME), has("ann", USD) - CASH, has("bob", ACME), has("bob", USD) - CASH, has("ann", FEE) - fees];
   t.equal(offer("ann", "bob", SALE), "ok");
@@ -49,7 +49,7 @@ t.test("X51: only the taker accepts, on the offer's terms, and both legs move or
 });
 
 t.test("X51: an offer is firm until its expiry, and bad offers and a full table lock nothing", async (t) => {
-  const { chain, offer, has, account } = openWorld({ limits: { offersMax: 3, expiriesMax: 1 } });
+  const { chain, offer, has, account } = openFixture({ limits: { offersMax: 3, expiriesMax: 1 } });
   const bad = [{ giveAmount: 0n }, { wantAmount: 0n }, { wantAsset: ACME }, { wantAsset: 9 }, { giveAmount: 1_001n }];
   t.same(
     bad.map((changes) => offer("ann", "bob", { ...SALE, ...changes })),
@@ -79,7 +79,7 @@ t.test("X51: an offer is firm until its expiry, and bad offers and a full table 
 });
 
 t.test("X116: a maker that closes its account stays bound, and collects the proceeds with the deposit", async (t) => {
-  const { chain, offer, has, must, account } = openWorld();
+  const { chain, offer, has, must, account } = openFixture();
   const fees = has("ann", FEE);
   offer("ann", "bob", SALE);
   must("ann", closeAccount({ asset: USD, to: account("cat") }));
@@ -94,7 +94,7 @@ t.test("X116: a maker that closes its account stays bound, and collects the proc
 });
 
 t.test("X53: only the issuer announces, with notice, and one dividend at a time", async (t) => {
-  const { chain, announce } = openWorld();
+  const { chain, announce } = openFixture();
   t.same([announce(4_000n, { asset: FEE }), announce(4_000n, {}, "ann")], ["notAdmitted", "notIssuer"]);
   t.same(
     [ACME, FEE].map((payAsset) => announce(4_000n, { payAsset })),
@@ -110,11 +110,11 @@ t.test("X53: only the issuer announces, with notice, and one dividend at a time"
 });
 
 t.test("X53: no chain has less than a day of notice unless its plan calls for that", async (t) => {
-  for (const noticeSeconds of [0, 86_399]) t.throws(() => openWorld({ parameters: { noticeSeconds } }), /must be at least 86400/);
+  for (const noticeSeconds of [0, 86_399]) t.throws(() => openFixture({ parameters: { noticeSeconds } }), /must be at least 86400/);
 });
 
 t.test("X53, X115, X119, MK21: shares in accounts, orders, offers and debts are each paid once", async (t) => {
-  const { chain, offer, has, holds, must, account, announce, payOut, paidTo, events } = openWorld();
+  const { chain, offer, has, holds, must, account, announce, payOut, paidTo, events } = openFixture();
   must("ann", deposit({ asset: ACME, grains: 601 }), order("sell", 50, 400));
   offer("bob", "ann", SALE, 2 * NOTICE_MS);
   offer("cat", "dan", BID);
@@ -130,7 +130,7 @@ t.test("X53, X115, X119, MK21: shares in accounts, orders, offers and debts are 
 });
 
 t.test("X117: a record ends offers on both sides, and orders only if the dividend is worth a tick", async (t) => {
-  const { chain, offer, must, announce, payOut, markets } = openWorld();
+  const { chain, offer, must, announce, payOut, markets } = openFixture();
   const bids = () => markets().book({ market: 1, depth: 1 }).bids.length;
   must("ann", deposit({ asset: USD, grains: 10_000 }), order("buy", 50, 10));
   for (const legs of [SALE, BID, { ...BID, wantAsset: FEE }]) offer("ann", "bob", legs, 3 * NOTICE_MS);
@@ -148,7 +148,7 @@ t.test("X117: a record ends offers on both sides, and orders only if the dividen
 });
 
 t.test("X118: moving shares around the record, or closing a subaccount, changes nobody's part", async (t) => {
-  const { chain, must, announce, payOut, paidTo, has } = openWorld({ limits: { holdingsMax: 1, slotsMax: 1 }, hasTwin: true });
+  const { chain, must, announce, payOut, paidTo, has } = openFixture({ limits: { holdingsMax: 1, slotsMax: 1 }, hasTwin: true });
   for (const name of PEOPLE) must(name, deposit({ asset: ACME, grains: 1_000 }));
   announce(40_000n);
   chain.advance(NOTICE_MS - 1);
@@ -168,27 +168,27 @@ t.test("X119: a custodian's owners are paid, at most for what it has, and all ho
     operations: { put: decoded(context, "put", ({ amount }) => context.bank.take({ asset: ACME, amount }) ?? "ok") },
     funds: { liabilities: () => undefined, ownersOf: () => owners },
   }));
-  const world = openWorld({ limits: { holdingsMax: 1 }, earlier: [{ state }] });
-  world.isModelled = false;
-  world.chain.send("ann", slotsOf(api, "put", { amount: 1_000n }));
-  world.must("dan", transfer({ to: world.account("cat"), asset: ACME, amount: 999n }));
-  owners.push({ account: world.account("ann"), amount: 900n }, { account: world.account("bob"), amount: 101n });
-  world.announce(4_000n);
-  world.chain.advance(NOTICE_MS);
-  world.payOut();
-  t.same(PEOPLE.map(world.paidTo), [[900n], [1_000n], [1_999n], [1n]]);
-  t.match(world.events.at(-1), { name: "dividendEnded", returned: 100n, omitted: 100n });
+  const fixture = openFixture({ limits: { holdingsMax: 1 }, earlier: [{ state }] });
+  fixture.isModelled = false;
+  fixture.chain.send("ann", slotsOf(api, "put", { amount: 1_000n }));
+  fixture.must("dan", transfer({ to: fixture.account("cat"), asset: ACME, amount: 999n }));
+  owners.push({ account: fixture.account("ann"), amount: 900n }, { account: fixture.account("bob"), amount: 101n });
+  fixture.announce(4_000n);
+  fixture.chain.advance(NOTICE_MS);
+  fixture.payOut();
+  t.same(PEOPLE.map(fixture.paidTo), [[900n], [1_000n], [1_999n], [1n]]);
+  t.match(fixture.events.at(-1), { name: "dividendEnded", returned: 100n, omitted: 100n });
 });
 
 t.test("X119, MK21, CS9: a block counts few holders, and transfers, offers and moved slots meanwhile change no part", async (t) => {
   const earlier = [{ state: rent, parameters: { rentPerDay: 0, dayMs: NOTICE_MS } }];
-  const world = openWorld({ limits: { holdingsMax: 2, accountsMax: 3 }, earlier });
-  const { chain, account, must, offer, events } = world;
+  const fixture = openFixture({ limits: { holdingsMax: 2, accountsMax: 3 }, earlier });
+  const { chain, account, must, offer, events } = fixture;
   const strangers = Array.from({ length: 12 }, (_, at) => (0x10 + 20 * at).toString(16).repeat(32));
   const [first, second, third, last] = PEOPLE.toSorted((left, right) => (account(left) < account(right) ? -1 : 1));
   for (const to of strangers) must("issuer", openAccount({ account: to, asset: ACME }), transfer({ to, asset: ACME, amount: 500n }));
   for (const name of PEOPLE) offer(name, "issuer", SALE, 2 * NOTICE_MS);
-  world.announce(10_000n);
+  fixture.announce(10_000n);
   chain.advance(NOTICE_MS);
   t.ok(chain.tables.claims.count <= 2);
   // Each closing frees a slot, into which the next block moves the newest account.
@@ -197,8 +197,8 @@ t.test("X119, MK21, CS9: a block counts few holders, and transfers, offers and m
   t.equal(chain.as(last).decline({ offer: PEOPLE.indexOf(last) + 1 }), "ok");
   t.equal(chain.tables.payouts.get({ asset: ACME }).next < account(last), true);
   while (!chain.tables.payouts.get({ asset: ACME }).isCounted) must(first, transfer({ to: account(second), asset: ACME, amount: 7n }));
-  world.payOut();
-  t.same(PEOPLE.map(world.paidTo), [[1_000n], [1_000n], [1_000n], [1_000n]]);
+  fixture.payOut();
+  t.same(PEOPLE.map(fixture.paidTo), [[1_000n], [1_000n], [1_000n], [1_000n]]);
   t.same(
     events.filter((each) => each.name === "dividendPaid" && strangers.includes(each.account)).map(({ amount }) => amount),
     strangers.map(() => 500n),
@@ -207,16 +207,16 @@ t.test("X119, MK21, CS9: a block counts few holders, and transfers, offers and m
 });
 
 t.test("X119: a holder for whose debt there is no room is named", async (t) => {
-  const world = openWorld({ limits: { owedByDividendsMax: 1 } });
-  const { chain, account, events } = world;
-  world.isModelled = false;
+  const fixture = openFixture({ limits: { owedByDividendsMax: 1 } });
+  const { chain, account, events } = fixture;
+  fixture.isModelled = false;
   for (const name of ["ann", "bob"]) {
-    world.must(name, closeAccount({ asset: USD, to: account("cat") }));
-    world.announce(4_000n);
+    fixture.must(name, closeAccount({ asset: USD, to: account("cat") }));
+    fixture.announce(4_000n);
     chain.advance(NOTICE_MS);
-    world.payOut();
+    fixture.payOut();
   }
-  t.same(PEOPLE.slice(0, 2).map(world.paidTo), [[1_000n, 1_000n], [1_000n]]);
+  t.same(PEOPLE.slice(0, 2).map(fixture.paidTo), [[1_000n, 1_000n], [1_000n]]);
   t.match(
     events.find(({ name }) => name === "dividendMissed"),
     { account: account("bob"), amount: 1_000n },
@@ -225,8 +225,8 @@ t.test("X119: a holder for whose debt there is no room is named", async (t) => {
 });
 
 t.test("X119, CS2: cold holders stop an announcement, nobody goes cold after one, and a revival earns", async (t) => {
-  const world = openWorld({ earlier: [{ state: rent, parameters: { rentPerDay: 0, dayMs: 10 } }] });
-  const { chain, account, announce, must } = world;
+  const fixture = openFixture({ earlier: [{ state: rent, parameters: { rentPerDay: 0, dayMs: 10 } }] });
+  const { chain, account, announce, must } = fixture;
   const evicting = (name) => chain.send("issuer", evict([{ account: account(name), asset: USD }]));
   const onCash = (isPartial) => announce(4_000n, { asset: USD, payAsset: FEE, isPartial });
   must("venue", admitAsset({ asset: FEE, grainDigits: 0, unit: 1 }));
@@ -239,9 +239,9 @@ t.test("X119, CS2: cold holders stop an announcement, nobody goes cold after one
   t.match(chain.queries.openDividends({ from: 0 }).dividends, [{ isPartial: true }]);
   t.equal(chain.send("ann", revive(leavesOf(chain.ledger, account("ann"))[0])), "ok");
   chain.advance(NOTICE_MS);
-  world.payOut();
-  t.match(world.events.at(-1), { name: "dividendEnded", omitted: CASH });
-  t.same(PEOPLE.map(world.paidTo), [[1_000n], [], [1_000n], [1_000n]]);
+  fixture.payOut();
+  t.match(fixture.events.at(-1), { name: "dividendEnded", omitted: CASH });
+  t.same(PEOPLE.map(fixture.paidTo), [[1_000n], [], [1_000n], [1_000n]]);
 });
 
 t.test("X119, X38, X69: collateral earns once, whatever its owner's limit, and margin's cash stops an announcement", async (t) => {
@@ -252,67 +252,70 @@ t.test("X119, X38, X69: collateral earns once, whatever its owner's limit, and m
       parameters: { ...PARAMETERS, noticeSeconds: 1, allowsShortNotice: true },
     },
   ];
-  const world = new margin.MarginWorld({
+  const fixture = new margin.MarginFixture({
     traders: ["lender"],
     later: [{ state: lending, parameters: LENDING }, ...later, { state: guards, parameters: DEFAULT_GUARD_PARAMETERS }],
   });
   const events = [];
-  const execute = world.ledger.execute;
-  world.ledger.execute = (block) => {
+  const execute = fixture.ledger.execute;
+  fixture.ledger.execute = (block) => {
     const result = execute(block);
     events.push(...eventsOf(result.moduleEvents));
     return result;
   };
   const announce = (asset, payAsset, amount) =>
-    world.send("issuer", slotsOf(settlement, "dividend", { asset, payAsset, amount, recordMs: world.timeMs + 2_000, isPartial: false }));
+    fixture.send(
+      "issuer",
+      slotsOf(settlement, "dividend", { asset, payAsset, amount, recordMs: fixture.timeMs + 2_000, isPartial: false }),
+    );
   const opening = { type: "subaccountOpen", subaccount: 0 };
-  world.must(["lender", supply(100_000)], ["alice", opening, post(5_000), borrow(3_000), protecting(1)], ["bob", opening, post(2_000)]);
+  fixture.must(["lender", supply(100_000)], ["alice", opening, post(5_000), borrow(3_000), protecting(1)], ["bob", opening, post(2_000)]);
   const funds = [DOLLARS, COIN].map((asset) => ({ type: "deposit", subaccount: 0, asset, grains: 10 ** 12 }));
-  world.must(["carol", opening, ...funds, protecting(1), margin.order("buy", 100, 7_700, { market: margin.SPOT })]);
-  for (const price of [9_200, 8_500, 7_800, 7_700]) world.second({ [ETH]: price });
-  const issued = -postedOf(world.ledger, idOf("issuer"), COIN);
+  fixture.must(["carol", opening, ...funds, protecting(1), margin.order("buy", 100, 7_700, { market: margin.SPOT })]);
+  for (const price of [9_200, 8_500, 7_800, 7_700]) fixture.second({ [ETH]: price });
+  const issued = -postedOf(fixture.ledger, idOf("issuer"), COIN);
   t.equal(announce(COIN, DOLLARS, issued), "ok");
-  world.second();
-  world.addTwin();
-  const ownedBy = (name) => postedOf(world.ledger, idOf(name), COIN);
-  const sold = BigInt(world.ledger.service("markets").holding({ owner: idOf("carol"), number: 0, asset: COIN }).free) - 10n ** 12n;
-  world.run([["bob", release(2_000)]], 2_000);
-  for (let turn = 0; turn < 20; turn++) world.second();
+  fixture.second();
+  fixture.addTwin();
+  const ownedBy = (name) => postedOf(fixture.ledger, idOf(name), COIN);
+  const sold = BigInt(fixture.ledger.service("markets").holding({ owner: idOf("carol"), number: 0, asset: COIN }).free) - 10n ** 12n;
+  fixture.run([["bob", release(2_000)]], 2_000);
+  for (let turn = 0; turn < 20; turn++) fixture.second();
   const paidTo = (name) => events.filter((each) => each.name === "dividendPaid" && each.account === idOf(name)).map(({ amount }) => amount);
   t.ok(sold > 0n);
   t.same(["alice", "bob", "carol"].map(paidTo), [[10n ** 18n - sold], [10n ** 18n], [10n ** 12n + sold, ownedBy("carol")]]);
   t.match(events.at(-1), { name: "dividendEnded", paid: issued, returned: 0n });
-  world.must(["venue", [registerAsset({ asset: 3, decimals: 0 }), admitAsset({ asset: 3, grainDigits: 0, unit: 1 })]]);
+  fixture.must(["venue", [registerAsset({ asset: 3, decimals: 0 }), admitAsset({ asset: 3, grainDigits: 0, unit: 1 })]]);
   t.equal(announce(DOLLARS, 3, BigInt(DOLLAR)), "holdersOmitted");
 });
 
 t.test("X51, X53, X118: random offers, trades and closings agree with the model, also after every snapshot", async (t) => {
-  const world = openWorld({ limits: { holdingsMax: 1, slotsMax: 1, expiriesMax: 1 }, hasTwin: true });
-  const { chain, account } = world;
+  const fixture = openFixture({ limits: { holdingsMax: 1, slotsMax: 1, expiriesMax: 1 }, hasTwin: true });
+  const { chain, account } = fixture;
   const stream = createStream(51, "settlement test");
-  for (const name of PEOPLE) world.must(name, deposit({ asset: USD, grains: 1e6 }), deposit({ asset: ACME, grains: 500 }));
+  for (const name of PEOPLE) fixture.must(name, deposit({ asset: USD, grains: 1e6 }), deposit({ asset: ACME, grains: 500 }));
   for (let step = 0; step < 320; step++) {
     const [name, other] = [stream.pick(PEOPLE), stream.pick(PEOPLE)];
     const open = chain.queries.openOffers({ from: 0 }).offers.at(-1);
     const { offer = 0, giveAsset = 0, giveAmount = 0n, wantAsset = 0, wantAmount = 0n } = open ?? {};
     const taker = PEOPLE.find((each) => account(each) === open?.taker) ?? name;
     const money = { asset: ACME, grains: stream.between(1, 60) };
-    if (step % 4 === 1 && world.announce(BigInt(stream.between(1_000, 99_999))) === "ok") chain.advance(NOTICE_MS - stream.between(1, 3));
+    if (step % 4 === 1 && fixture.announce(BigInt(stream.between(1_000, 99_999))) === "ok") chain.advance(NOTICE_MS - stream.between(1, 3));
     if (step % 2 === 0 && open?.isFirm === true) chain.as(taker).accept({ offer, giveAsset, giveAmount, wantAsset, wantAmount });
     stream.pick([
-      () => world.offer(name, other, stream.pick([SALE, BID]), stream.pick([5, 2 * NOTICE_MS])),
+      () => fixture.offer(name, other, stream.pick([SALE, BID]), stream.pick([5, 2 * NOTICE_MS])),
       () => chain.as(taker).accept({ offer, giveAsset, giveAmount, wantAsset, wantAmount }),
       () => chain.send(name, [stream.pick([deposit, withdraw])(money)]),
       () => chain.send(name, linked([withdraw(money), withdraw({ ...money, grains: 1e6 })])),
       () => chain.send(name, [transfer({ to: account(other), asset: ACME, amount: BigInt(money.grains) })]),
       () => chain.send(name, [order("buy", 50, stream.between(1, 20), step)]),
       () => chain.send(name, [order("sell", 50, stream.between(1, 20), step)]),
-      () => chain.send(name, [openAccount({ account: account(name), asset: ACME }), ...world.slots("collect", { asset: ACME })]),
+      () => chain.send(name, [openAccount({ account: account(name), asset: ACME }), ...fixture.slots("collect", { asset: ACME })]),
       () =>
         stream.chance(0.3) ? chain.send(name, [closeAccount({ asset: ACME, to: account(other) })]) : chain.as(name).decline({ offer }),
     ])();
   }
-  const countOf = (name) => world.events.filter((each) => each.name === name).length;
+  const countOf = (name) => fixture.events.filter((each) => each.name === name).length;
   t.ok(countOf("swapped") >= 5 && countOf("dividendEnded") >= 8, `${countOf("swapped")} swaps, ${countOf("dividendEnded")} dividends`);
 });
 
@@ -331,10 +334,10 @@ t.test("X119, MK50: from revision 1, shares in any module that names no owners m
       operations: { put: decoded(context, "put", () => context.bank.take({ asset: ACME, amount: 1n }) ?? "ok") },
       funds: { liabilities: () => undefined, ownersOf },
     }));
-    const world = openWorld({ earlier: [{ state }, ...(isRevised ? [{ state: revisionState }] : [])] });
-    world.isModelled = ownersOf === undefined;
-    world.must("ann", ...slotsOf(api, "put", {}));
-    return [world.announce(4_000n), world.announce(4_000n, { isPartial: true })];
+    const fixture = openFixture({ earlier: [{ state }, ...(isRevised ? [{ state: revisionState }] : [])] });
+    fixture.isModelled = ownersOf === undefined;
+    fixture.must("ann", ...slotsOf(api, "put", {}));
+    return [fixture.announce(4_000n), fixture.announce(4_000n, { isPartial: true })];
   }
   t.same(announcing({ isRevised: false }), ["ok", "dividendPending"]);
   t.same(announcing({ isRevised: true }), ["holdersOmitted", "ok"]);

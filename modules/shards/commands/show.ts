@@ -18,7 +18,7 @@ export function addShow(command: Command): void {
     .argument("[account]", "an id, or the number of a testnet's account")
     .option("--subaccount <number>", "with an account (default: 0)")
     .action((account: string | undefined, options: Options) =>
-      orFail(account === undefined ? showShards(options) : showMoney(account, options)),
+      orFail(account === undefined ? showShards(options) : showFunds(account, options)),
     );
 }
 
@@ -51,7 +51,7 @@ function scheduleOf({ move, markets, timeMs, nextMs }: Omit<ShardsView, "history
   return [printable(`${symbol} moves from shard ${move.from} to ${move.to} ${inText(move.atMs)}.`)];
 }
 
-async function showMoney(name: string, options: Options): Promise<void> {
+async function showFunds(name: string, options: Options): Promise<void> {
   const subaccount = subaccountOf(options.subaccount, "--subaccount");
   const account = await resolveAccount(name, { name: "the account", node: options.node });
   const holdings = await clientOf(options).use(shards).shards.balances({ account, subaccount });

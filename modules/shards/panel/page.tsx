@@ -1,6 +1,6 @@
 /** The shards, their markets and their load. All of it is one node's word. */
 
-import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
+import { useResponse } from "../../../client/dashboard/explorer/use_response.ts";
 import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
 import { Table } from "../../../client/dashboard/look/table.tsx";
 import { Chart } from "../../../client/dashboard/overview/chart.tsx";
@@ -18,7 +18,7 @@ const gasText = (gas: number): string => numberText(Math.round(gas));
 const nameOf = (shard: number): string => (shard === HUB ? "Hub" : `Shard ${shard}`);
 
 export function Page({ node }: PageProps) {
-  const load = useAnswer(`${node}${shardsRoute.path}`, shardsRoute.response.read, EVERY_MS);
+  const load = useResponse(`${node}${shardsRoute.path}`, shardsRoute.response.read, EVERY_MS);
   const catalog = useCatalog(node);
   if (!load || catalog === undefined) return <p role="status">{load === null ? "The node does not respond." : "Loading…"}</p>;
   const symbolOf = (market: number): string => catalog.markets.find((each) => each.market === market)?.symbol ?? `market ${market}`;

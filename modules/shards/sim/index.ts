@@ -3,13 +3,13 @@
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import { namesModule } from "../../../simulator/modules/named.ts";
 import { shards } from "../api.ts";
-import { createFollower } from "./follower.ts";
-import { actorsOf, parametersOf, startShardsTraffic } from "./traffic.ts";
+import { createTestOracle } from "./test_oracle.ts";
+import { actorsOf, parametersOf, startShardsWorkload } from "./workload.ts";
 
 export const sim: ModuleSim = {
   directory: import.meta.dirname,
   parametersOf,
   genesis: (keys) => (namesModule(keys.scenario, shards.name) ? { spenders: actorsOf(keys) } : undefined),
-  startTraffic: (context) => (namesModule(context.scenario, shards.name) ? startShardsTraffic(context) : undefined),
-  createFollower,
+  startWorkload: (context) => (namesModule(context.scenario, shards.name) ? startShardsWorkload(context) : undefined),
+  createTestOracle,
 };

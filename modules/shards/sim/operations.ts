@@ -21,18 +21,18 @@ export interface Setting {
 const IDS = 24;
 const MODES = ["limit", "limit", "postOnly", "postOnly", "immediateOrCancel", "fillOrKill"] as const;
 
-export function drawTransaction(setting: Setting): readonly Operation[] {
+export function sampleTransaction(setting: Setting): readonly Operation[] {
   const { stream } = setting;
   const usual = stream.pick(setting.markets);
   const count = stream.between(1, 6);
   return Array.from({ length: count }, (_, index) => {
     const market = stream.chance(0.8) ? usual : stream.pick(setting.markets);
-    const operation = stream.chance(0.2) ? drawTransfer(setting) : encodeMarketOperation(drawOrder(setting, market));
+    const operation = stream.chance(0.2) ? sampleTransfer(setting) : encodeMarketOperation(sampleOrder(setting, market));
     return index + 1 < count && stream.chance(0.2) ? { ...operation, flags: OPERATION_FLAG_LINKED } : operation;
   });
 }
 
-function drawTransfer({ stream, assets, shardCount }: Setting): Operation {
+function sampleTransfer({ stream, assets, shardCount }: Setting): Operation {
   const subaccount = stream.below(2);
   const route = { from: stream.chance(0.5) ? 0 : stream.below(shardCount), to: stream.below(shardCount) };
   const money = { asset: stream.pick(assets), grains: stream.between(1, 60_000) };
@@ -45,7 +45,7 @@ function drawTransfer({ stream, assets, shardCount }: Setting): Operation {
 }
 
 /** Around a price of 100, with few prices, so that orders queue. */
-export function drawOrder({ stream, height, timeMs }: Pick<Setting, "stream" | "height" | "timeMs">, market: number): MarketOperation {
+export function sampleOrder({ stream, height, timeMs }: Pick<Setting, "stream" | "height" | "timeMs">, market: number): MarketOperation {
   const named = { subaccount: stream.below(2), market };
   const [id, size] = [stream.below(IDS), stream.between(20, 60)];
   const tillMs = stream.chance(0.15) ? timeMs + stream.between(1, 3_000) : 0;

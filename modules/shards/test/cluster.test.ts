@@ -3,7 +3,7 @@
 import t from "tap";
 import { runScenario } from "../../../simulator/run.ts";
 import { findScenario, modules } from "../../../test/support/simulator.ts";
-import { eventsOf } from "../sim/follower.ts";
+import { eventsOf } from "../sim/test_oracle.ts";
 
 t.setTimeout(120_000);
 
@@ -11,12 +11,12 @@ t.test("SH5, SH12: activated by a plan, markets move with their orders through a
   const moves = [];
   const observed = (module) => ({
     ...module,
-    createFollower(context) {
-      const follower = module.createFollower(context);
+    createTestOracle(context) {
+      const testOracle = module.createTestOracle(context);
       return {
         follow(block, result) {
           moves.push(...eventsOf(result.moduleEvents).filter(({ name }) => name === "moved"));
-          return follower.follow(block, result);
+          return testOracle.follow(block, result);
         },
       };
     },

@@ -8,8 +8,8 @@ import { accountFromSeed, createClient, markets, shards } from "../../../client/
 import { plannedMarketsOf } from "../../../crypto/planned_markets.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { DEFAULT_PARAMETERS } from "../../../node/config/genesis_file.ts";
-import { loadBlsSuite } from "../../../node/machine/bls_suite.ts";
-import { loadSealingSuite } from "../../../node/machine/sealing_suite.ts";
+import { loadBlsBackend } from "../../../node/machine/bls_backend.ts";
+import { loadSealingBackend } from "../../../node/machine/sealing_backend.ts";
 import { jsonOf, startLocal, until } from "../../../test/released/local_nodes.ts";
 import { operatorOf, writeNetworkFiles } from "../../../testnet/network_files.ts";
 import { FEE_ASSET } from "../../../testnet/parameters.ts";
@@ -21,7 +21,7 @@ t.setTimeout(240_000);
 
 async function openNetwork(t) {
   const directory = mkdtempSync(join(tmpdir(), "sealstone-shards-"));
-  const [{ suite: bls }, sealing] = await Promise.all([loadBlsSuite(), loadSealingSuite()]);
+  const [{ suite: bls }, sealing] = await Promise.all([loadBlsBackend(), loadSealingBackend()]);
   const plan = async (venue) => {
     const planned = plannedMarketsOf({ ...DEFAULT_MARKET_FIGURES, venue, subaccountFee: 1_000n });
     const modules = [planned, plannedModuleOf(api, { count: 2, planner: venue, noticeMs: 300, gapMs: 1 })];

@@ -1,7 +1,7 @@
 /** Shards on real worker threads: the channel, equal roots, and workers that die. */
 
 import t from "tap";
-import { requireSuccess, ShardsWorld } from "../../../scripts/bench/shards_world.ts";
+import { requireSuccess, ShardsFixture } from "../../../scripts/bench/shards_fixture.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { startShardWorkers, WORKER_OPTIONS } from "../node/threads/workers.ts";
 
@@ -27,9 +27,9 @@ t.test("SH20: messages of any length pass a small ring in order, also while both
 });
 
 t.test("SH3: roots are equal with 0, 1 and 2 workers, through moves and a restored snapshot, and a failed worker ends it", async (t) => {
-  const world = new ShardsWorld({ makers: 8, count: 3 });
+  const fixture = new ShardsFixture({ makers: 8, count: 3 });
   const pools = await Promise.all([start(t, 1, { ringBytes: 4_096 }), start(t, 2)]);
-  const ledgers = [undefined, ...pools].map((shardThreads) => world.openLedger({ shardThreads }));
+  const ledgers = [undefined, ...pools].map((shardThreads) => fixture.openLedger({ shardThreads }));
   function agree(blocks) {
     const roots = ledgers.map((ledger) =>
       blocks.map((block) => {
@@ -39,13 +39,13 @@ t.test("SH3: roots are equal with 0, 1 and 2 workers, through moves and a restor
     );
     t.same(roots.slice(1), [roots[0], roots[0]]);
   }
-  agree([...world.opening(), ...world.round(), ...world.move(2, 1), ...world.round(), world.fill(1, 40), ...world.move(1, 2)]);
+  agree([...fixture.opening(), ...fixture.round(), ...fixture.move(2, 1), ...fixture.round(), fixture.fill(1, 40), ...fixture.move(1, 2)]);
   const snapshots = ledgers.map((ledger) => ledger.snapshot());
   for (const [at, ledger] of ledgers.entries()) t.ok(ledger.restore(snapshots[(at + 1) % 3]));
-  agree([...world.move(1, 1), ...world.round(), ...world.move(2, 0), ...world.round()]);
+  agree([...fixture.move(1, 1), ...fixture.round(), ...fixture.move(2, 0), ...fixture.round()]);
 
   pools[1].open(1).post(new Uint8Array(0));
-  t.throws(() => ledgers[2].execute(world.round()[0]), /shard worker 1 has died/, "SH23");
+  t.throws(() => ledgers[2].execute(fixture.round()[0]), /shard worker 1 has died/, "SH23");
   t.match(await pools[1].died, { code: "shardWorkerDied" });
 });
 

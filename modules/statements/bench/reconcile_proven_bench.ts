@@ -7,13 +7,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
 import { createClient, statements, testnetAccount } from "../../../client/index.ts";
-import { loadBlsSuite } from "../../../node/machine/bls_suite.ts";
+import { loadBlsBackend } from "../../../node/machine/bls_backend.ts";
 import { startTestnet } from "../../../scripts/entries/testnet.ts";
 import { reconcile } from "../commands/entry.ts";
 import { batchesOf, coverageOf, csvOf, plantBreaks, tally } from "../sim/planted_breaks.ts";
 
 const counts = process.argv.length > 2 ? process.argv.slice(2).map(Number) : [10_000, 100_000];
-const { suite: bls } = await loadBlsSuite();
+const { suite: bls } = await loadBlsBackend();
 const testnet = await startTestnet({ validators: 1, module: "statements" });
 const directory = mkdtempSync(join(tmpdir(), "sealstone-reconcile-"));
 const payees = [testnetAccount(0).id, testnetAccount(1).id] as const;

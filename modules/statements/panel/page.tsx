@@ -1,7 +1,7 @@
 /** The watched accounts, and the newest movements of one of them. All of it is one node's word. */
 
 import { useState } from "preact/hooks";
-import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
+import { useResponse } from "../../../client/dashboard/explorer/use_response.ts";
 import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
 import { Table } from "../../../client/dashboard/look/table.tsx";
 import { unitsOf } from "../../../client/dashboard/units.ts";
@@ -28,7 +28,7 @@ export function Page({ node }: PageProps) {
   const [after, setAfter] = useState<string | undefined>(undefined);
   const [chosen, setChosen] = useState<string | undefined>(undefined);
   const url = `${base}/tables/watched?count=${ACCOUNTS_MAX}${after === undefined ? "" : `&after=${after}`}`;
-  const page = useAnswer(url, WATCHED.read, EVERY_MS);
+  const page = useResponse(url, WATCHED.read, EVERY_MS);
   const catalog = useCatalog(node);
   if (!page || catalog === undefined) return <p role="status">{page === null ? "The node does not respond." : "Loading…"}</p>;
   const { amountText } = unitsOf(catalog);
@@ -67,7 +67,7 @@ export function Page({ node }: PageProps) {
 type MovementsProps = Readonly<Record<"base" | "account", string> & Record<"asset" | "sinceMs", number> & { amountText: AmountText }>;
 
 function Movements({ base, account, asset, sinceMs, amountText }: MovementsProps) {
-  const page = useAnswer(`${base}/events/moved?count=${EVENTS_MAX}&where.account=${account}`, MOVED.read, EVERY_MS);
+  const page = useResponse(`${base}/events/moved?count=${EVENTS_MAX}&where.account=${account}`, MOVED.read, EVERY_MS);
   const own = (page?.events ?? []).map((event) => event.fields).filter((each) => each.asset === asset && each.timeMs >= sinceMs);
   return (
     <section class="panel">

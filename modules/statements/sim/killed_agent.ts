@@ -11,8 +11,8 @@ import { setTimeout as pause } from "node:timers/promises";
 import { type Client, createClient } from "../../../client/modules/client.ts";
 import { ClientError } from "../../../client/modules/errors.ts";
 import { commandLineOf, OWN_RUNTIME } from "../../../node/command/runtimes.ts";
-import { loadBlsSuite } from "../../../node/machine/bls_suite.ts";
-import type { RealNodes } from "../../../simulator/workload/module_traffic.ts";
+import { loadBlsBackend } from "../../../node/machine/bls_backend.ts";
+import type { RealNodes } from "../../../simulator/workload/module_workload.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { BREAK_CLASSES } from "../books/compare.ts";
 import { statements } from "../client/index.ts";
@@ -50,7 +50,7 @@ export async function runKilledAgent(nodes: RealNodes, cast: Cast): Promise<void
 
 async function run(nodes: RealNodes, { payees, note, ...seeds }: Cast, directory: string): Promise<void> {
   const { chainId, signal, report } = nodes;
-  const { suite: bls } = await loadBlsSuite();
+  const { suite: bls } = await loadBlsBackend();
   const url = await startNotingProxy(nodes);
   const clientOf = (account: Uint8Array) => createClient({ url, chainId, checkpoint: "genesis", bls, account }).use(statements);
   while (nodes.urls().length === 0) await pause(RETRY_MS, undefined, { signal });

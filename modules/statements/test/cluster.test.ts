@@ -21,13 +21,13 @@ for (const [name, kinds, title] of [
     const seen = new Set();
     const observed = (module) => ({
       ...module,
-      createFollower(context) {
-        const follower = module.createFollower(context);
+      createTestOracle(context) {
+        const testOracle = module.createTestOracle(context);
         return {
           follow(block, result) {
             for (const { module: id, event, payload } of result.moduleEvents ?? [])
               if (id === statements.id && event === moved.number) seen.add(moved.decode(payload, 0).kind);
-            return follower.follow(block, result);
+            return testOracle.follow(block, result);
           },
         };
       },

@@ -20,54 +20,61 @@ const OWNER = { chainId: "c", account, float, asset: 1 };
 const LIMIT = 100n;
 const entry = (reference, amount, counterparty = payee) => ({ position: "", timeMs: START_MS, reference, amount, counterparty });
 
-function createWorld(entries) {
-  const world = { fromMs: 0, nowMs: START_MS + 1, paid: [], underWay: [], funds: 10_000n };
+function createFixture(entries) {
+  const fixture = { fromMs: 0, nowMs: START_MS + 1, paid: [], underWay: [], funds: 10_000n };
   const movementsOf = (id, events) => {
     const closing = events.reduce((sum, { amount, isCredit }) => sum + (isCredit ? amount : -amount), 0n);
-    return { account: id, fromMs: world.fromMs, cutOffMs: world.nowMs, opening: 0n, closing, entries: events.map((event) => ({ event })) };
+    return {
+      account: id,
+      fromMs: fixture.fromMs,
+      cutOffMs: fixture.nowMs,
+      opening: 0n,
+      closing,
+      entries: events.map((event) => ({ event })),
+    };
   };
   const execute = (row) => {
-    if (world.paid.some(({ nonce }) => nonce === row.nonce)) return { state: "reserved", outcome: "used" };
-    world.paid.push({ ...row, timeMs: world.nowMs, kind: "transfer", isCredit: false, counterparty: row.to });
+    if (fixture.paid.some(({ nonce }) => nonce === row.nonce)) return { state: "reserved", outcome: "used" };
+    fixture.paid.push({ ...row, timeMs: fixture.nowMs, kind: "transfer", isCredit: false, counterparty: row.to });
     return { state: "paid", outcome: "paid" };
   };
   async function round(journal, pay = async (row) => execute(row)) {
-    const credits = world.paid.filter(({ to }) => to === account).map((each) => ({ ...each, isCredit: true, counterparty: float }));
-    const movements = movementsOf(float, world.paid);
+    const credits = fixture.paid.filter(({ to }) => to === account).map((each) => ({ ...each, isCredit: true, counterparty: float }));
+    const movements = movementsOf(float, fixture.paid);
     const chain = chainBookOf(movementsOf(account, credits), { asset: EUR, float: { account: float, movements }, comparesFees: false });
     const comparison = compare({ chain, outside: bookOf(entries) }, { graceMs: 0 });
-    const look = async () => ({ funds: world.funds, nonce: Math.max(-1, ...world.paid.map(({ nonce }) => nonce)) + 1 });
-    const context = { account, journal, float: { look, pay }, dailyLimit: LIMIT, proven: repairsIn(movements), nowMs: world.nowMs };
+    const look = async () => ({ funds: fixture.funds, nonce: Math.max(-1, ...fixture.paid.map(({ nonce }) => nonce)) + 1 });
+    const context = { account, journal, float: { look, pay }, dailyLimit: LIMIT, proven: repairsIn(movements), nowMs: fixture.nowMs };
     const { outcomes } = await repair(repairsOf(comparison, { account, float }), context);
     return { status: comparison.status, outcomes: [...outcomes.values()] };
   }
-  return Object.assign(world, { execute, round });
+  return Object.assign(fixture, { execute, round });
 }
 
 t.test("BR17, BR23: whenever the agent crashes, each entry is paid once, and no day exceeds the limit", async (t) => {
   for (let seed = 1; seed <= 30; seed++) {
     const stream = createStream(seed, "repairs");
     const entries = Array.from({ length: 12 }, (_, at) => entry(at + 1, BigInt(stream.between(1, 60) * stream.pick([1, -1]))));
-    const [world, journal] = [createWorld(entries), openJournal(":memory:", OWNER)];
+    const [fixture, journal] = [createFixture(entries), openJournal(":memory:", OWNER)];
     const pay = async (row) => {
-      if (stream.chance(0.2)) return world.execute(row);
-      if (stream.chance(0.8)) world.underWay.push(row);
+      if (stream.chance(0.2)) return fixture.execute(row);
+      if (stream.chance(0.8)) fixture.underWay.push(row);
       if (stream.chance(0.5)) throw new RangeError("crash");
       return { state: "reserved", outcome: "no result" };
     };
     for (let round = 1; round <= 120; round++) {
       // The book grows at its front, so that new entries compete with repairs that are under way.
       if (round <= 6) entries.unshift(entry(100 + round, -45n));
-      await world.round(journal, round <= 50 ? pay : undefined).catch((error) => {
+      await fixture.round(journal, round <= 50 ? pay : undefined).catch((error) => {
         if (!(error instanceof RangeError)) throw error;
       });
       const isNight = round % 5 === 0;
-      world.underWay = world.underWay.filter((row) => (stream.chance(0.3) ? !world.execute(row) : !isNight));
-      world.nowMs += isNight ? DAY_MS + 1 : 1;
+      fixture.underWay = fixture.underWay.filter((row) => (stream.chance(0.3) ? !fixture.execute(row) : !isNight));
+      fixture.nowMs += isNight ? DAY_MS + 1 : 1;
     }
-    const dayOf = ({ timeMs }) => world.paid.filter((each) => each.timeMs <= timeMs && each.timeMs >= timeMs - DAY_MS);
-    const isWithin = world.paid.every((each) => dayOf(each).reduce((sum, { amount }) => sum + amount, 0n) <= LIMIT);
-    t.same([world.paid.length, isWithin, (await world.round(journal)).status], [entries.length, true, "reconciled"], `seed ${seed}`);
+    const dayOf = ({ timeMs }) => fixture.paid.filter((each) => each.timeMs <= timeMs && each.timeMs >= timeMs - DAY_MS);
+    const isWithin = fixture.paid.every((each) => dayOf(each).reduce((sum, { amount }) => sum + amount, 0n) <= LIMIT);
+    t.same([fixture.paid.length, isWithin, (await fixture.round(journal)).status], [entries.length, true, "reconciled"], `seed ${seed}`);
     journal.close();
   }
 });
@@ -76,18 +83,18 @@ t.test("BR17, BR23: the journal outlives its agent, and its loss resets neither 
   const directory = mkdtempSync(join(tmpdir(), "sealstone-journal-"));
   t.teardown(() => rmSync(directory, { recursive: true }));
   const entries = [entry(1, -10n), entry(2, -20n), entry(3, 60n)];
-  const world = createWorld(entries);
+  const fixture = createFixture(entries);
   const roundWith = async (name, pay = undefined) => {
     const journal = openJournal(join(directory, "repairs", name), OWNER);
-    return (await world.round(journal, pay).finally(() => journal.close())).outcomes;
+    return (await fixture.round(journal, pay).finally(() => journal.close())).outcomes;
   };
   await roundWith("a", async ({ reference }) => ({ state: reference === 1 ? "failed" : "reserved", outcome: "failed" }));
   entries[1] = entry(2, -21n);
   t.match(await roundWith("a"), ["failed", /another amount/, "paid"]);
   entries.splice(0, 2, entry(4, -41n), entry(5, -40n));
-  world.funds = 39n;
+  fixture.funds = 39n;
   t.match(await roundWith("b"), [/daily limit/, /too little/]);
-  t.match(world.paid, { length: 1, 0: { reference: 3, nonce: 2, to: account } });
+  t.match(fixture.paid, { length: 1, 0: { reference: 3, nonce: 2, to: account } });
   t.throws(() => openJournal(join(directory, "repairs", "a"), { ...OWNER, account: payee }), /belongs to/);
   writeFileSync(join(directory, "damaged"), "x".repeat(4_096));
   t.throws(() => openJournal(join(directory, "damaged"), OWNER), /nothing is repaired/);
@@ -95,24 +102,24 @@ t.test("BR17, BR23: the journal outlives its agent, and its loss resets neither 
 
 t.test("BR17, BR23: without its journal, a repair from before the compared period is not paid again", async (t) => {
   const entries = [entry(1, -1n)];
-  const world = createWorld(entries);
+  const fixture = createFixture(entries);
   const [first, second] = [openJournal(":memory:", OWNER), openJournal(":memory:", OWNER)];
-  await world.round(first);
-  world.fromMs = ++world.nowMs;
-  entries[0] = { ...entry(1, -50n * LIMIT), timeMs: world.nowMs };
-  t.match((await world.round(second)).outcomes, [/has paid its reference/]);
-  t.equal(world.paid.length, 1);
+  await fixture.round(first);
+  fixture.fromMs = ++fixture.nowMs;
+  entries[0] = { ...entry(1, -50n * LIMIT), timeMs: fixture.nowMs };
+  t.match((await fixture.round(second)).outcomes, [/has paid its reference/]);
+  t.equal(fixture.paid.length, 1);
   for (const journal of [first, second]) journal.close();
 });
 
 t.test("BR23: the limit is of any 24 hours, and does not begin anew at midnight or New Year", async (t) => {
   const old = (reference) => ({ ...entry(reference, -LIMIT), timeMs: START_MS - DAY_MS });
-  const [world, journal] = [createWorld([old(1), old(2)]), openJournal(":memory:", OWNER)];
+  const [fixture, journal] = [createFixture([old(1), old(2)]), openJournal(":memory:", OWNER)];
   const counts = [];
   for (const afterMs of [-1, 1, DAY_MS - 1, DAY_MS]) {
-    world.nowMs = START_MS + afterMs;
-    await world.round(journal);
-    counts.push(world.paid.length);
+    fixture.nowMs = START_MS + afterMs;
+    await fixture.round(journal);
+    counts.push(fixture.paid.length);
   }
   t.same(counts, [1, 1, 1, 2]);
   journal.close();

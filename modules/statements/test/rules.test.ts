@@ -12,7 +12,7 @@ import { state as markets } from "../../markets/state/index.ts";
 import { ANYBODY, namespaces } from "../../namespaces/api.ts";
 import { state as namespacesState } from "../../namespaces/state/index.ts";
 import { statements } from "../api.ts";
-import { createFollower } from "../sim/follower.ts";
+import { createTestOracle } from "../sim/test_oracle.ts";
 import { state } from "../state/index.ts";
 
 const [FEE, USD] = [1, 2];
@@ -27,13 +27,13 @@ function open() {
   const { ledger, genesis } = chain;
   for (const name of ["ann", "bob"]) chain.account(name);
   const twin = createLedger({ genesis, chainId: ledger.chainId, modules: modules.map((each) => each.state) });
-  const [follower, execute] = [createFollower({ ledger }), ledger.execute];
+  const [testOracle, execute] = [createTestOracle({ ledger }), ledger.execute];
   ledger.execute = (block) => {
     if (ledger.height > 0) assert.ok(twin.restore(ledger.snapshot()));
     const result = execute(block);
     twin.execute(block);
     assert.equal(twin.root, ledger.root);
-    assert.equal(follower.follow(block, result), undefined);
+    assert.equal(testOracle.follow(block, result), undefined);
     return result;
   };
   const moved = () =>

@@ -6,8 +6,8 @@ import { closeAsset, registerAsset } from "../../../client/operations.ts";
 import { createRpc } from "../../../client/rpc.ts";
 import { plannedModuleOf, verifyTableProof } from "../../../crypto/table_proof.ts";
 import { createLedger } from "../../../ledger/ledger.ts";
-import { ALICE, BOB, FEE_ASSET, ISSUER, testGenesis } from "../../../test/ledger/ledger_world.ts";
-import { call, genesisPlanOf, ModuleWorld } from "../../../test/ledger/modules/module_world.ts";
+import { ALICE, BOB, FEE_ASSET, ISSUER, testGenesis } from "../../../test/ledger/ledger_fixture.ts";
+import { call, genesisPlanOf, ModuleFixture } from "../../../test/ledger/modules/module_fixture.ts";
 import { appOf } from "../../../test/node/rpc/fake_core.ts";
 import { fc } from "../../../test/support/seeded.ts";
 import { symbols } from "../api.ts";
@@ -15,11 +15,11 @@ import { state } from "../state/index.ts";
 
 const ASSETS = [FEE_ASSET, 1, 2, 3].map((asset) => ({ asset, decimals: asset, issuer: ISSUER }));
 const planned = (assets: string, registrar = ALICE) => plannedModuleOf(symbols, { registrar, assets });
-const worldOf = (list?: string): ModuleWorld =>
-  new ModuleWorld({ states: [state], genesis: { assets: ASSETS, plan: list === undefined ? undefined : genesisPlanOf(planned(list)) } });
-const name = (world: ModuleWorld, asset: number, symbol: string, sender = ALICE): string =>
-  world.resultOf(call(symbols, "nameAsset", { asset, symbol }), sender);
-const namesIn = ({ modules }: ModuleWorld["ledger"]) =>
+const fixtureOf = (list?: string): ModuleFixture =>
+  new ModuleFixture({ states: [state], genesis: { assets: ASSETS, plan: list === undefined ? undefined : genesisPlanOf(planned(list)) } });
+const name = (fixture: ModuleFixture, asset: number, symbol: string, sender = ALICE): string =>
+  fixture.resultOf(call(symbols, "nameAsset", { asset, symbol }), sender);
+const namesIn = ({ modules }: ModuleFixture["ledger"]) =>
   modules.active[0]?.tables.assets?.list({ limit: 100 }).entries.map(({ key, value }) => [key.asset, value.symbol, value.decimals]);
 
 t.test("SY1, SY2, SY3: any sequence of namings has the results and the table of a model, also after a snapshot", async (t) => {
@@ -32,7 +32,7 @@ t.test("SY1, SY2, SY3: any sequence of namings has the results and the table of 
   );
   const seen = new Set<string>();
   const property = fc.property(fc.array(naming, { minLength: 10, maxLength: 30 }), (namings) => {
-    const world = worldOf("");
+    const fixture = fixtureOf("");
     const [owners, names] = [new Map<unknown, number>(), new Map<number, string>()];
     for (const [asset, symbol, sender] of namings) {
       const group = alike.find((each) => each.includes(symbol));
@@ -43,48 +43,48 @@ t.test("SY1, SY2, SY3: any sequence of namings has the results and the table of 
         assetNotFound: asset === 99,
       };
       const expected = Object.entries(fails).find(([, applies]) => applies)?.[0] ?? "ok";
-      if (name(world, asset, symbol, sender) !== expected) return false;
+      if (name(fixture, asset, symbol, sender) !== expected) return false;
       seen.add(expected);
       if (expected !== "ok") continue;
       owners.set(group, asset);
       names.set(asset, symbol);
     }
-    const twin = createLedger({ genesis: world.genesis, chainId: world.chainId, modules: [state] });
+    const twin = createLedger({ genesis: fixture.genesis, chainId: fixture.chainId, modules: [state] });
     const table = JSON.stringify([...names].sort().map(([asset, symbol]) => [asset, symbol, asset]));
-    return twin.restore(world.ledger.snapshot()) && [world.ledger, twin].every((ledger) => JSON.stringify(namesIn(ledger)) === table);
+    return twin.restore(fixture.ledger.snapshot()) && [fixture.ledger, twin].every((ledger) => JSON.stringify(namesIn(ledger)) === table);
   });
   t.doesNotThrow(() => fc.assert(property, { numRuns: 15, endOnFailure: true }));
   t.equal(seen.size, 5, "every result occurred");
 });
 
 t.test("SY3: a plan brings symbols to a running chain, a later one changes the registrar, and a bad list drops the plan", async (t) => {
-  const world = worldOf();
+  const fixture = fixtureOf();
   for (const list of ["1=usd", "1=USD,2=U5D", "99=USD", "USD"]) {
-    world.upgrade(planned(list));
-    t.same([world.ledger.modules.upgrades.last?.isApplied, world.ledger.modules.active], [false, []], list);
+    fixture.upgrade(planned(list));
+    t.same([fixture.ledger.modules.upgrades.last?.isApplied, fixture.ledger.modules.active], [false, []], list);
   }
-  world.upgrade(planned("1=USD, 2=ETH"));
-  world.upgrade(planned("", BOB));
-  t.same([name(world, 3, "BTC"), name(world, 3, "ETH", BOB), name(world, 3, "BTC", BOB)], ["notRegistrar", "symbolTaken", "ok"]);
+  fixture.upgrade(planned("1=USD, 2=ETH"));
+  fixture.upgrade(planned("", BOB));
+  t.same([name(fixture, 3, "BTC"), name(fixture, 3, "ETH", BOB), name(fixture, 3, "BTC", BOB)], ["notRegistrar", "symbolTaken", "ok"]);
   t.same(
-    namesIn(world.ledger)?.map(([, symbol]) => symbol),
+    namesIn(fixture.ledger)?.map(([, symbol]) => symbol),
     ["USD", "ETH", "BTC"],
   );
-  t.throws(() => worldOf("1=USD,2=USD"), /asset 2 cannot be named: Another asset has or had this symbol/);
+  t.throws(() => fixtureOf("1=USD,2=USD"), /asset 2 cannot be named: Another asset has or had this symbol/);
 });
 
 t.test("SY4: the issuer can close an asset without a symbol, and cannot close one with a symbol", async (t) => {
-  const world = worldOf("");
+  const fixture = fixtureOf("");
   t.same(
-    world.send(
+    fixture.send(
       [50, 51].map((asset) => registerAsset({ asset, decimals: 4 })),
       BOB,
     ),
     ["ok", "ok"],
   );
-  t.equal(name(world, 51, "NEW"), "ok");
+  t.equal(name(fixture, 51, "NEW"), "ok");
   t.same(
-    world.send(
+    fixture.send(
       [50, 51].map((asset) => closeAsset({ asset })),
       BOB,
     ),
@@ -93,7 +93,7 @@ t.test("SY4: the issuer can close an asset without a symbol, and cannot close on
 });
 
 t.test("MK17: a symbol, its decimals and the absence of one are proven against the state root", async (t) => {
-  const { ledger } = worldOf("2=ETH");
+  const { ledger } = fixtureOf("2=ETH");
   const proven = (asset: number) => {
     const { proof = new Uint8Array() } = ledger.query("frozenState").modules.prove("symbols", "assets", { asset }) ?? {};
     return verifyTableProof({ root: ledger.root, api: symbols, table: symbols.tables.assets, key: { asset }, proof });
@@ -104,8 +104,8 @@ t.test("MK17: a symbol, its decimals and the absence of one are proven against t
 
 t.test("GET /v1/assets: the catalog has every asset over several pages, with symbols where the chain has them", async (t) => {
   const many = Array.from({ length: 1_020 }, (_, index) => ({ asset: 2_000 - index, decimals: 1, issuer: ISSUER }));
-  const catalogOf = async (world: ModuleWorld) => {
-    const { ledger, genesis } = world;
+  const catalogOf = async (fixture: ModuleFixture) => {
+    const { ledger, genesis } = fixture;
     const app = appOf({ genesis, declared: ledger.modules, assets: (page) => ledger.query("assets", page) });
     const answer = await createRpc({
       baseUrl: "http://node",
@@ -114,21 +114,21 @@ t.test("GET /v1/assets: the catalog has every asset over several pages, with sym
     }).catalog();
     return answer.ok ? answer.value : undefined;
   };
-  const world = new ModuleWorld({
+  const fixture = new ModuleFixture({
     states: [state],
     genesis: { assets: [...ASSETS, ...many], plan: genesisPlanOf(planned("2=ETH,2000=LAST")) },
   });
-  const catalog = await catalogOf(world);
+  const catalog = await catalogOf(fixture);
   t.match(catalog, {
     feeAsset: FEE_ASSET,
     assets: { length: 1_024, 1: { asset: 2, symbol: "ETH", decimals: 2, issuer: ISSUER }, 1023: { symbol: "LAST" } },
   });
   t.equal(
-    JSON.stringify(assetsOfGenesis(world.genesis).assets.toSorted((left, right) => left.asset - right.asset)),
+    JSON.stringify(assetsOfGenesis(fixture.genesis).assets.toSorted((left, right) => left.asset - right.asset)),
     JSON.stringify(catalog?.assets),
   );
   t.same(
-    (await catalogOf(worldOf()))?.assets.map(({ symbol }) => symbol),
+    (await catalogOf(fixtureOf()))?.assets.map(({ symbol }) => symbol),
     ["asset 1", "asset 2", "asset 3", "asset 7"],
   );
 });

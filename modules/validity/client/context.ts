@@ -11,7 +11,7 @@ import type { TableApi } from "../../../types/modules/declaration.ts";
 import { modulesRoute } from "../../../types/rpc/module_routes.ts";
 import { type AccountRecord, validity as api, type RollupRecord, validityV1 } from "../api.ts";
 import { tagOf, unmaskBalance, viewKeyOf } from "../crypto/accounts.ts";
-import type { SheetScope } from "../crypto/sheets.ts";
+import type { TransferBatchScope } from "../crypto/transfer_batches.ts";
 import { viewKeySigningBytes } from "../wire/batch.ts";
 import { LATEST_VERSION, type Version } from "../wire/shapes.ts";
 
@@ -40,7 +40,7 @@ export interface Rollup extends Omit<RollupRecord, "asset"> {
 
 export interface OwnAccount {
   readonly rollup: Rollup;
-  readonly scope: SheetScope;
+  readonly scope: TransferBatchScope;
   readonly record: AccountRecord;
   readonly key: bigint;
   /** With waiting deposits. */

@@ -6,7 +6,7 @@ import { bytesOfElement, numberOfBytes } from "../wire/elements.ts";
 import { randomBytes } from "./context.ts";
 
 /** Version 1: single accounts, drawn anew for each batch. */
-export function* drawAccounts(ids: readonly number[]): Generator<readonly number[]> {
+export function* sampleAccounts(ids: readonly number[]): Generator<readonly number[]> {
   const left = [...ids];
   while (left.length > 0) yield left.splice(Number(numberOfBytes(randomBytes(6))) % left.length, 1);
 }

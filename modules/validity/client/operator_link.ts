@@ -4,7 +4,7 @@ import { pause } from "../../../client/events.ts";
 import { request } from "../../../client/http.ts";
 import { asciiBytes, toHex } from "../../../types/bytes.ts";
 import { requestSigningBytes } from "../crypto/requests.ts";
-import { type HashedSheet, hashedSheetOf, isSignedBy, isWellFormed, splitSheets } from "../crypto/sheets.ts";
+import { type HashedSheet, hashedTransferBatchOf, isSignedBy, isWellFormed, splitTransferBatches } from "../crypto/transfer_batches.ts";
 import { hexOfElement, ZERO_HEX } from "../wire/elements.ts";
 import { OPERATOR_PATH, type OperatorRequest, type OperatorResponse, requestSchema, responseSchema } from "../wire/operator.ts";
 import { type Context, type OwnAccount, type RollupChoice, randomBytes, refusal, sign } from "./context.ts";
@@ -56,9 +56,9 @@ export async function askOperator(
   }
   const asked = { rollup: scope.rollup, id: scope.id, key: hexOfElement(key), payees, ...(sheet && { sheet }), ...(owners && { owners }) };
   const response = await (scope.version === 1 ? post(asked) : postSigned(context, own, { asked, post, signal }));
-  const sheets = response.sheets.filter((each) => isWellFormed(scope, each)).map((each) => hashedSheetOf(scope, each));
+  const sheets = response.sheets.filter((each) => isWellFormed(scope, each)).map((each) => hashedTransferBatchOf(scope, each));
   // The links from the proven state vouch for the settled ones.
-  const { settled, pending } = splitSheets(sheets, record.lastSheet);
+  const { settled, pending } = splitTransferBatches(sheets, record.lastSheet);
   if (!pending.every((each) => isSignedBy(record.owner, scope, each))) throw unreachable("shows a sheet that you have not signed");
   return { result: response.result, settled, pending, ids: response.ids ?? [] };
 }

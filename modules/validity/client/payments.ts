@@ -6,9 +6,9 @@ import { describeUnits } from "../../../client/modules/assets.ts";
 import { ClientError, orThrow } from "../../../client/modules/errors.ts";
 import { toHex } from "../../../types/bytes.ts";
 import type { Transfer } from "../crypto/accounts.ts";
-import { fitsBatch, type HashedSheet, hashedSheetOf, spendingOf } from "../crypto/sheets.ts";
-import { SIGNATURE_BYTES, sheetSigningBytes } from "../wire/batch.ts";
-import { EXPIRY_MARGIN_MS, PAYMENTS_MAX, PENDING_MAX, REFUSALS, type Sheet } from "../wire/operator.ts";
+import { fitsBatch, type HashedSheet, hashedTransferBatchOf, spendingOf } from "../crypto/transfer_batches.ts";
+import { SIGNATURE_BYTES, transferBatchSigningBytes } from "../wire/batch.ts";
+import { EXPIRY_MARGIN_MS, PAYMENTS_MAX, PENDING_MAX, REFUSALS, type TransferBatch } from "../wire/operator.ts";
 import { type Context, findOwn, type OwnAccount, READ, type Rollup, randomBytes, rawOf, refusal, retiredRefusal, sign } from "./context.ts";
 import { askOperator, type OperatorChoice, type OperatorView } from "./operator_link.ts";
 import { openPayout, type WithdrawalMark, wasKept } from "./payouts.ts";
@@ -37,7 +37,7 @@ export interface Addition {
   readonly withdrawal: bigint;
 }
 
-const SHEET_LIFE_MS = 600_000;
+const TRANSFER_BATCH_LIFE_MS = 600_000;
 const ATTEMPTS_MAX = 8;
 const POLL_MS = 500;
 
@@ -68,8 +68,8 @@ export async function submit(context: Context, rollup: Rollup, addition: Additio
       if (addition.withdrawal > 0n && signed.length === 0) await openPayout(context, rollup, choice.signal);
       const earlier = view.pending.filter(({ previous, withdrawal }) => previous !== draft.previous && withdrawal > 0n);
       marks.set(draft.previous, { afterHeight: own.height, index: earlier.length });
-      const hashed = hashedSheetOf(own.scope, draft);
-      const sheet = { ...hashed, signature: await sign(context, sheetSigningBytes(own.scope, hashed)) };
+      const hashed = hashedTransferBatchOf(own.scope, draft);
+      const sheet = { ...hashed, signature: await sign(context, transferBatchSigningBytes(own.scope, hashed)) };
       signed.push(sheet);
       const { result } = await askOperator(context, own, { ...choice, payees, sheet });
       if (result === "ok") return paymentOf(sheet);
@@ -99,7 +99,7 @@ export async function outcomeOf(
     if (error instanceof ClientError) return {};
     throw error;
   });
-  const hasIt = ({ payments }: Sheet): boolean => payments.includes(payment.id);
+  const hasIt = ({ payments }: TransferBatch): boolean => payments.includes(payment.id);
   if (settled.some(hasIt)) return onceSettled();
   if (settled.some(({ previous }) => previous === payment.previous)) return "void";
   return pending.some(hasIt) ? "pending" : "unknown";
@@ -134,7 +134,7 @@ function draftOf(
   own: OwnAccount,
   { pending }: OperatorView,
   added: Addition & { readonly id: string; readonly mayExtend: boolean },
-): Sheet {
+): TransferBatch {
   const { id, transfers, withdrawal } = added;
   const free = own.units - spendingOf(pending);
   if (spendingOf([added]) > free)
@@ -147,5 +147,5 @@ function draftOf(
   }
   if (pending.length >= PENDING_MAX) throw refusal("queueFull", REFUSALS.queueFull);
   const previous = last?.link ?? own.record.lastSheet;
-  return { transfers, withdrawal, previous, expiresAtMs: nowMs + SHEET_LIFE_MS, payments: [id], signature };
+  return { transfers, withdrawal, previous, expiresAtMs: nowMs + TRANSFER_BATCH_LIFE_MS, payments: [id], signature };
 }

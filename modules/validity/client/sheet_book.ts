@@ -5,23 +5,23 @@ import { t } from "../../../types/schema/index.ts";
 import type { AccountRecord } from "../api.ts";
 import { tagOf, unmaskBalance } from "../crypto/accounts.ts";
 import type { Member } from "../crypto/batch_builder.ts";
+import type { RollupScope } from "../crypto/statement.ts";
 import {
   fitsBatch,
   type HashedSheet,
-  hashedSheetOf,
+  hashedTransferBatchOf,
   isSignedBy,
   isWellFormed,
-  type SheetScope,
   spendingOf,
-  splitSheets,
-} from "../crypto/sheets.ts";
-import type { RollupScope } from "../crypto/statement.ts";
+  splitTransferBatches,
+  type TransferBatchScope,
+} from "../crypto/transfer_batches.ts";
 import { elementOfHex, hexOfElement, isElement, numberOfBytes } from "../wire/elements.ts";
 import { groupsOf, idsOfGroup, placesFor } from "../wire/groups.ts";
-import { EXPIRY_MARGIN_MS, KEPT_MAX, PENDING_MAX, type Refusal, type Sheet, sheetSchema } from "../wire/operator.ts";
+import { EXPIRY_MARGIN_MS, KEPT_MAX, PENDING_MAX, type Refusal, type TransferBatch, transferBatchSchema } from "../wire/operator.ts";
 import { ID_MAX, SALT_BYTES, SHAPES } from "../wire/shapes.ts";
 import { randomBytes } from "./context.ts";
-import { coverOrderOf, drawAccounts } from "./cover.ts";
+import { coverOrderOf, sampleAccounts } from "./cover.ts";
 
 /** Where an operator keeps view keys and sheets, as a secret text for each account. `set` must be durable when it returns. A Map is one
  *  that forgets. */
@@ -49,7 +49,7 @@ const storedSchema = t.object({
   rollup: t.u32,
   key: t.hash,
   lastSheet: t.hash,
-  sheets: t.list(sheetSchema, KEPT_MAX),
+  sheets: t.list(transferBatchSchema, KEPT_MAX),
   isCommitted: t.optional(t.bool),
 });
 
@@ -70,7 +70,7 @@ export class SheetBook {
       if (stored === undefined) throw inputError(`The operator's record of account ${id} is damaged. Delete it; its wallet renews it.`);
       if (stored.chainId !== scope.chainId || stored.rollup !== scope.rollup)
         throw inputError("The operator's store is that of another rollup or chain. Give each its own.");
-      const sheets = stored.sheets.map((sheet) => hashedSheetOf(this.#scopeOf(id), sheet));
+      const sheets = stored.sheets.map((sheet) => hashedTransferBatchOf(this.#scopeOf(id), sheet));
       this.#entries.set(id, { ...stored, key: elementOfHex(stored.key), sheets, frozen: sheets.at(-1)?.link });
       if (this.#pending(id).length > 0) this.#waiting.set(id, 0);
     }
@@ -92,7 +92,7 @@ export class SheetBook {
 
   hasKey = (id: number, keyHex: string): boolean => this.#entries.get(id)?.key === elementOfHex(keyHex);
   has = (id: number): boolean => this.#entries.has(id);
-  sheetsOf = (id: number): readonly Sheet[] => this.#entries.get(id)?.sheets ?? [];
+  sheetsOf = (id: number): readonly TransferBatch[] => this.#entries.get(id)?.sheets ?? [];
 
   /** Takes what an upgrade or a retirement has changed. Returns the accounts whose waiting sheets this has made impossible. */
   follow({ version, isRetired }: Pick<RollupScope, "version" | "isRetired">): readonly number[] {
@@ -116,13 +116,13 @@ export class SheetBook {
   }
 
   /** For a registered account. The sheet follows its last one, or replaces that if it keeps all its payments. */
-  accept(id: number, record: AccountRecord, given: Sheet, nowMs: number): "ok" | Refusal {
+  accept(id: number, record: AccountRecord, given: TransferBatch, nowMs: number): "ok" | Refusal {
     const [entry, scope] = [this.#entries.get(id) as Entry, this.#scopeOf(id)];
     if (!isWellFormed(scope, given) || !this.#canCarry(id, given)) return "badSheet";
-    const sheet = hashedSheetOf(scope, given);
+    const sheet = hashedTransferBatchOf(scope, given);
     if (entry.sheets.some(({ link }) => link === sheet.link)) return "ok";
     if (sheet.expiresAtMs <= nowMs + EXPIRY_MARGIN_MS || !isSignedBy(record.owner, scope, sheet)) return "badSheet";
-    const { settled, pending } = splitSheets(entry.sheets, record.lastSheet);
+    const { settled, pending } = splitTransferBatches(entry.sheets, record.lastSheet);
     const last = pending.at(-1);
     const isReplacing =
       last?.previous === sheet.previous && last.link !== entry.frozen && last.payments.every((each, at) => sheet.payments[at] === each);
@@ -165,7 +165,7 @@ export class SheetBook {
     for (const [id, account] of records) {
       const [entry, [first]] = [this.#entries.get(id), this.#pending(id)];
       const isDead = entry !== undefined && first !== undefined && !this.#canSettle(entry, account as AccountRecord, first, nowMs);
-      if (isDead) this.#save(id, { ...entry, sheets: splitSheets(entry.sheets, entry.lastSheet).settled });
+      if (isDead) this.#save(id, { ...entry, sheets: splitTransferBatches(entry.sheets, entry.lastSheet).settled });
       if (isDead) dropped.push(id);
       if (isDead || first === undefined) this.#waiting.delete(id);
       if (entry === undefined || account === undefined) continue;
@@ -198,7 +198,7 @@ export class SheetBook {
   /** What fills spare places, in its order. Accounts without a commitment come first (ZK19). */
   #cover(): Iterable<readonly number[]> {
     const [shape, ids, [payer = 0]] = [SHAPES[this.#scope.shape], [...this.#entries.keys()], this.#waiting.keys()];
-    if (this.#scope.version === 1) return drawAccounts(ids);
+    if (this.#scope.version === 1) return sampleAccounts(ids);
     const { transfers = [], withdrawal = 0n } = this.#pending(payer)[0] ?? {};
     const payees = transfers.map(({ payee }) => payee);
     // ZK21: a withdrawal is public, so it must not show the cover of an empty payment. No group has the number ID_MAX.
@@ -208,7 +208,7 @@ export class SheetBook {
   }
 
   /** ZK17, ZK20. */
-  #canCarry(id: number, { transfers }: Sheet): boolean {
+  #canCarry(id: number, { transfers }: TransferBatch): boolean {
     return fitsBatch(this.#scope, id, transfers) && !(this.#scope.isRetired && transfers.length > 0);
   }
 
@@ -217,11 +217,11 @@ export class SheetBook {
     return isCovered && sheet.expiresAtMs > nowMs + EXPIRY_MARGIN_MS && sheet.transfers.every(({ payee }) => this.has(payee));
   }
 
-  #scopeOf = (id: number): SheetScope => ({ ...this.#scope, id });
+  #scopeOf = (id: number): TransferBatchScope => ({ ...this.#scope, id });
 
   #pending(id: number): readonly HashedSheet[] {
     const entry = this.#entries.get(id);
-    return entry === undefined ? [] : splitSheets(entry.sheets, entry.lastSheet).pending;
+    return entry === undefined ? [] : splitTransferBatches(entry.sheets, entry.lastSheet).pending;
   }
 
   #save(id: number, entry: Entry): void {

@@ -6,7 +6,7 @@ import { ClientError, checkKeys, inputError, orThrow, show } from "../../../clie
 import type { Receipt } from "../../../client/modules/interface.ts";
 import { idOf } from "../../../client/modules/session.ts";
 import { blindingOf, tagOf, unmaskBalance } from "../crypto/accounts.ts";
-import { fitsBatch } from "../crypto/sheets.ts";
+import { fitsBatch } from "../crypto/transfer_batches.ts";
 import { hexOfElement, numberOfBytes, ZERO_HEX } from "../wire/elements.ts";
 import { AMOUNT_LIMIT, ID_MAX, SALT_BYTES, SHAPES } from "../wire/shapes.ts";
 import {

@@ -3,10 +3,10 @@
 import { sha256 } from "../../../crypto/hashes.ts";
 import { assert } from "../../../types/assert.ts";
 import { toHex } from "../../../types/bytes.ts";
-import { type AccountScope, type LinkedTerms, sheetSigningBytes } from "../wire/batch.ts";
+import { type AccountScope, type LinkedTerms, transferBatchSigningBytes } from "../wire/batch.ts";
 import { elementOfHex, hexOfElement, numberOfBytes, reduce } from "../wire/elements.ts";
 import type { Shape } from "../wire/shapes.ts";
-import { hashSheet, maskWith, PURPOSES, plainArithmetic, type TransferOf } from "./circuit.ts";
+import { hashTransferBatch, maskWith, PURPOSES, plainArithmetic, type TransferOf } from "./circuit.ts";
 import { poseidon, poseidonPair } from "./poseidon.ts";
 
 /** `payee` is an account's id in the rollup. */
@@ -16,12 +16,12 @@ export interface Transfer {
 }
 
 /** What only a sheet's payer and the operator know. */
-export interface SheetSecrets {
+export interface TransferBatchSecrets {
   readonly salt: bigint;
   readonly transfers: readonly Transfer[];
 }
 
-export const EMPTY_SHEET: SheetSecrets = { salt: 0n, transfers: [] };
+export const EMPTY_TRANSFER_BATCH: TransferBatchSecrets = { salt: 0n, transfers: [] };
 
 const field = plainArithmetic(() => assert(false, "hashing requires nothing"));
 
@@ -47,10 +47,10 @@ export const commitmentOf = ({ balance, blinding }: { readonly balance: bigint; 
 export const paddedTransfers = (shape: Shape, transfers: readonly Transfer[]): readonly TransferOf<bigint>[] =>
   Array.from({ length: shape.transfers }, (_, at) => ({ payee: BigInt(transfers[at]?.payee ?? 0), amount: transfers[at]?.amount ?? 0n }));
 
-export const sheetHashOf = (shape: Shape, { salt, transfers }: SheetSecrets): string =>
-  hexOfElement(hashSheet(field, salt, paddedTransfers(shape, transfers)));
+export const transferBatchHashOf = (shape: Shape, { salt, transfers }: TransferBatchSecrets): string =>
+  hexOfElement(hashTransferBatch(field, salt, paddedTransfers(shape, transfers)));
 
 /** What the next sheet names as `previous`. It covers the link before, so no link can come twice. */
-export const linkOf = (scope: AccountScope, terms: LinkedTerms): string => toHex(sha256(sheetSigningBytes(scope, terms)));
+export const linkOf = (scope: AccountScope, terms: LinkedTerms): string => toHex(sha256(transferBatchSigningBytes(scope, terms)));
 
 export const totalOf = (transfers: readonly Transfer[]): bigint => transfers.reduce((sum, { amount }) => sum + amount, 0n);

@@ -4,7 +4,7 @@
 import type { AccountRecord } from "../api.ts";
 import type { SignedTerms } from "../wire/batch.ts";
 import { SHAPES } from "../wire/shapes.ts";
-import { blindingOf, commitmentOf, maskBalance, type SheetSecrets, totalOf, unmaskBalance } from "./accounts.ts";
+import { blindingOf, commitmentOf, maskBalance, type TransferBatchSecrets, totalOf, unmaskBalance } from "./accounts.ts";
 import type { CircuitValues } from "./circuit.ts";
 import { inputsOf, type RollupScope, type StatedPlace, secretsOf } from "./statement.ts";
 
@@ -15,7 +15,7 @@ export interface Member {
   readonly key: bigint;
   /** Random, and not zero. */
   readonly newSalt: bigint;
-  readonly sheet?: (SignedTerms & SheetSecrets) | undefined;
+  readonly sheet?: (SignedTerms & TransferBatchSecrets) | undefined;
 }
 
 export interface BuiltBatch extends CircuitValues {

@@ -58,7 +58,7 @@ export function constrain<F>(field: Arithmetic<F>, circuit: Circuit, values: Cir
     const [key, salt] = [nextSecret(), nextSecret()];
     const transfers = Array.from({ length: shape.transfers }, () => ({ payee: nextSecret(), amount: nextSecret() }));
     field.requireEqual(field.hash(PURPOSES.tag, [key]), place.tag);
-    field.requireEqual(hashSheet(field, salt, transfers), place.sheet);
+    field.requireEqual(hashTransferBatch(field, salt, transfers), place.sheet);
     const [oldBalance, newBalance] = (circuit.version === 1 ? maskedBalances : committedBalances)(field, key, place);
     field.requireWidth(newBalance, BALANCE_BITS);
     let credit = field.subtract(newBalance, oldBalance);
@@ -98,7 +98,7 @@ export const maskWith = <F>(field: Arithmetic<F>, { key, salt }: { readonly key:
   field.multiply(field.isNonzero(salt), field.hash(PURPOSES.mask, [key, salt]));
 
 /** ZK6: a transfer takes 64 bits, with the payee in the highest 16. */
-export function hashSheet<F>(field: Arithmetic<F>, salt: F, transfers: readonly TransferOf<F>[]): F {
+export function hashTransferBatch<F>(field: Arithmetic<F>, salt: F, transfers: readonly TransferOf<F>[]): F {
   const append = (high: F, low: F, bits: number): F => field.add(field.multiply(high, field.constant(1n << BigInt(bits))), low);
   const elements = [salt];
   for (let at = 0; at < transfers.length; at += TRANSFERS_PER_ELEMENT) {

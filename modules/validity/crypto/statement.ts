@@ -7,7 +7,7 @@ import type { AccountRecord } from "../api.ts";
 import type { Place } from "../wire/batch.ts";
 import { bytesOfElement, elementOfHex, numberOfBytes, reduce } from "../wire/elements.ts";
 import { CIRCUITS, type Circuit, ELEMENT_BYTES, SHAPES, type Shape } from "../wire/shapes.ts";
-import { commitmentOf, EMPTY_SHEET, paddedTransfers, type SheetSecrets, sheetHashOf, tagOf } from "./accounts.ts";
+import { commitmentOf, EMPTY_TRANSFER_BATCH, paddedTransfers, type TransferBatchSecrets, tagOf, transferBatchHashOf } from "./accounts.ts";
 import { type CircuitValues, inputCountOf, type PlaceInputs, PURPOSES, placeInputsOf } from "./circuit.ts";
 import { poseidonPair } from "./poseidon.ts";
 
@@ -24,7 +24,7 @@ export interface StatedPlace extends Place {
 
 export interface PlaceSecrets {
   readonly key: bigint;
-  readonly sheet?: SheetSecrets | undefined;
+  readonly sheet?: TransferBatchSecrets | undefined;
 }
 
 /** What a verifier needs. */
@@ -47,7 +47,7 @@ export function inputsOf(scope: RollupScope, places: readonly StatedPlace[]): re
 /** In the order of `secretCountOf`. */
 export function secretsOf(shape: Shape, places: readonly PlaceSecrets[]): readonly bigint[] {
   return Array.from({ length: shape.places }, (_, at) => {
-    const { key = 0n, sheet = EMPTY_SHEET } = places[at] ?? {};
+    const { key = 0n, sheet = EMPTY_TRANSFER_BATCH } = places[at] ?? {};
     return [key, sheet.salt, ...paddedTransfers(shape, sheet.transfers).flatMap(({ payee, amount }) => [payee, amount])].map(reduce);
   }).flat();
 }
@@ -71,7 +71,7 @@ const numberOf = ({ shape, version }: Circuit): number => CIRCUITS.findIndex((ea
 function unusedPlaceOf(circuit: Circuit): PlaceInputs<bigint> {
   const known = unusedPlaces.get(numberOf(circuit));
   if (known !== undefined) return known;
-  const [tag, sheet] = [elementOfHex(tagOf(0n)), elementOfHex(sheetHashOf(SHAPES[circuit.shape], EMPTY_SHEET))];
+  const [tag, sheet] = [elementOfHex(tagOf(0n)), elementOfHex(transferBatchHashOf(SHAPES[circuit.shape], EMPTY_TRANSFER_BATCH))];
   const [mask, blinding] = poseidonPair(PURPOSES.mask, [0n, 0n]);
   const [newValue, commitment] = [circuit.version === 1 ? 0n : mask, elementOfHex(commitmentOf({ balance: 0n, blinding }))];
   const place = { id: 0n, tag, oldValue: 0n, oldSalt: 0n, newValue, newSalt: 0n, sheet, isMasked: 0n, commitment };

@@ -1,6 +1,6 @@
 /** The private rollups, and all that the public sees of them. It is one node's word. */
 
-import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
+import { useResponse } from "../../../client/dashboard/explorer/use_response.ts";
 import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
 import { Table } from "../../../client/dashboard/look/table.tsx";
 import { unitsOf } from "../../../client/dashboard/units.ts";
@@ -27,14 +27,14 @@ const blockLink = (height: number) => <a href={`#/block/${height}`}>{numberText(
 const eventsUrl = (node: string, name: string): string => `${node}/v1/modules/validity/events/${name}?count=${SHOWN_MAX}`;
 
 const useMoves = (node: string, name: string, kind: string) =>
-  (useAnswer(eventsUrl(node, name), MOVES.read, EVERY_MS)?.events ?? []).map((event) => ({ ...event, kind }));
+  (useResponse(eventsUrl(node, name), MOVES.read, EVERY_MS)?.events ?? []).map((event) => ({ ...event, kind }));
 
 export function Page({ node }: PageProps) {
   const status = useQuery(node, "validity/queries/status", STATUS.read);
   const catalog = useCatalog(node);
-  const modules = useAnswer(`${node}/v1/modules`, MODULES.read, EVERY_MS)?.modules;
+  const modules = useResponse(`${node}/v1/modules`, MODULES.read, EVERY_MS)?.modules;
   const version = modules?.find(({ name }) => name === "validity")?.version === 1 ? 1 : 2;
-  const batches = useAnswer(eventsUrl(node, "settled"), BATCHES.read, EVERY_MS)?.events ?? [];
+  const batches = useResponse(eventsUrl(node, "settled"), BATCHES.read, EVERY_MS)?.events ?? [];
   const moves = [
     ...useMoves(node, "deposited", "Deposit"),
     ...useMoves(node, "withdrawn", "Withdrawal"),

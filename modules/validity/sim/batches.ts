@@ -2,11 +2,11 @@
 
 import type { Stream } from "../../../simulator/trace/streams.ts";
 import type { AccountRecord } from "../api.ts";
-import { blindingOf, commitmentOf, maskBalance, sheetHashOf, type Transfer, totalOf, unmaskBalance } from "../crypto/accounts.ts";
+import { blindingOf, commitmentOf, maskBalance, type Transfer, totalOf, transferBatchHashOf, unmaskBalance } from "../crypto/accounts.ts";
 import { type BuiltBatch, buildBatch, type Member } from "../crypto/batch_builder.ts";
 import { inverseOf } from "../crypto/poseidon.ts";
 import type { RollupScope } from "../crypto/statement.ts";
-import { sheetSigningBytes } from "../wire/batch.ts";
+import { transferBatchSigningBytes } from "../wire/batch.ts";
 import { numberOfBytes, reduce } from "../wire/elements.ts";
 import { SHAPES } from "../wire/shapes.ts";
 
@@ -27,7 +27,7 @@ export interface Means {
   readonly signed: Map<number, Member["sheet"]>;
 }
 
-const SHEET_LIFE_MS = 30_000;
+const TRANSFER_BATCH_LIFE_MS = 30_000;
 
 const balanceOf = ({ key, account }: Owner): bigint => unmaskBalance(key, account) + account.waiting;
 export const memberOf = ({ stream }: Means, owner: Owner, sheet?: Member["sheet"]): Member => ({
@@ -36,7 +36,7 @@ export const memberOf = ({ stream }: Means, owner: Owner, sheet?: Member["sheet"
   sheet,
 });
 
-export function sheetOf(
+export function transferBatchOf(
   means: Means,
   owner: Owner,
   transfers: readonly Transfer[],
@@ -45,12 +45,12 @@ export function sheetOf(
   const secrets = { salt: numberOfBytes(means.stream.bytes(16)), transfers };
   const sheet = {
     ...secrets,
-    hash: sheetHashOf(SHAPES.small, secrets),
+    hash: transferBatchHashOf(SHAPES.small, secrets),
     withdrawal: 0n,
-    expiresAtMs: means.nowMs + SHEET_LIFE_MS,
+    expiresAtMs: means.nowMs + TRANSFER_BATCH_LIFE_MS,
     ...terms,
   };
-  const message = sheetSigningBytes({ ...means.scope, id: owner.id }, { ...sheet, previous: owner.account.lastSheet });
+  const message = transferBatchSigningBytes({ ...means.scope, id: owner.id }, { ...sheet, previous: owner.account.lastSheet });
   return { ...sheet, signature: owner.sign(message) };
 }
 
@@ -64,7 +64,7 @@ export function honestBatch(means: Means): BuiltBatch {
       amount: share(),
     }));
     const rest = balanceOf(owner) - totalOf(transfers);
-    signed.set(owner.id, sheetOf(means, owner, transfers, { withdrawal: stream.pick([0n, 0n, 0n, rest / 3n, rest]) }));
+    signed.set(owner.id, transferBatchOf(means, owner, transfers, { withdrawal: stream.pick([0n, 0n, 0n, rest / 3n, rest]) }));
     return memberOf(means, owner, signed.get(owner.id));
   });
   return buildBatch(means.scope, members);
@@ -73,7 +73,7 @@ export function honestBatch(means: Means): BuiltBatch {
 type Cheat = (means: Means, rich: Owner, other: Owner) => BuiltBatch;
 
 /** `rich` has this sheet, and `other` none. */
-const withSheet = (means: Means, [rich, other]: readonly [Owner, Owner], sheet: Member["sheet"]): BuiltBatch =>
+const withTransferBatch = (means: Means, [rich, other]: readonly [Owner, Owner], sheet: Member["sheet"]): BuiltBatch =>
   buildBatch(means.scope, [memberOf(means, rich, sheet), memberOf(means, other)]);
 
 /** The operator pretends that the account has so much more. */
@@ -92,21 +92,22 @@ function recommitted(means: Means, owner: Owner, change: (opening: Opening) => O
 }
 
 export const CHEATS: Readonly<Record<string, Cheat>> = {
-  negativeAmount: (means, rich, other) => withSheet(means, [other, rich], sheetOf(means, other, [{ payee: rich.id, amount: -1n }])),
+  negativeAmount: (means, rich, other) =>
+    withTransferBatch(means, [other, rich], transferBatchOf(means, other, [{ payee: rich.id, amount: -1n }])),
   overdraft: (means, rich, other) =>
-    withSheet(means, [rich, other], sheetOf(means, rich, [{ payee: other.id, amount: balanceOf(rich) + 1n }])),
-  payeeOutside: (means, rich, other) => withSheet(means, [rich, other], sheetOf(means, rich, [{ payee: 0, amount: 1n }])),
+    withTransferBatch(means, [rich, other], transferBatchOf(means, rich, [{ payee: other.id, amount: balanceOf(rich) + 1n }])),
+  payeeOutside: (means, rich, other) => withTransferBatch(means, [rich, other], transferBatchOf(means, rich, [{ payee: 0, amount: 1n }])),
   replay: (means, rich, other) =>
     buildBatch(
       means.scope,
       means.owners.map((owner) => memberOf(means, owner, owner === rich || owner === other ? means.signed.get(owner.id) : undefined)),
     ),
-  expired: (means, rich, other) => withSheet(means, [rich, other], sheetOf(means, rich, [], { expiresAtMs: means.nowMs })),
+  expired: (means, rich, other) => withTransferBatch(means, [rich, other], transferBatchOf(means, rich, [], { expiresAtMs: means.nowMs })),
   otherSigner: (means, rich, other) =>
-    withSheet(means, [rich, other], sheetOf(means, { ...rich, sign: other.sign }, [{ payee: other.id, amount: 1n }])),
+    withTransferBatch(means, [rich, other], transferBatchOf(means, { ...rich, sign: other.sign }, [{ payee: other.id, amount: 1n }])),
   absorbsTooMuch: (means, rich) => buildBatch(means.scope, [memberOf(means, enriched(rich, 1n))]),
   otherTransfers: (means, rich, other) =>
-    withSheet(means, [rich, other], { ...sheetOf(means, rich, []), transfers: [{ payee: other.id, amount: 1n }] }),
+    withTransferBatch(means, [rich, other], { ...transferBatchOf(means, rich, []), transfers: [{ payee: other.id, amount: 1n }] }),
   otherKey: (means, rich) =>
     buildBatch(means.scope, [
       memberOf(means, {
@@ -118,13 +119,15 @@ export const CHEATS: Readonly<Record<string, Cheat>> = {
   /** The first place pays, and the second overwrites it. */
   twice: (means, rich, other) =>
     buildBatch(means.scope, [
-      memberOf(means, rich, sheetOf(means, rich, [{ payee: other.id, amount: 1n }])),
+      memberOf(means, rich, transferBatchOf(means, rich, [{ payee: other.id, amount: 1n }])),
       memberOf(means, rich),
       memberOf(means, other),
     ]),
   /** The new balance keeps what is withdrawn. */
   freeWithdrawal(means, rich) {
-    const honest = buildBatch(means.scope, [memberOf(means, rich, { ...sheetOf(means, rich, [], { withdrawal: 1n }), withdrawal: 0n })]);
+    const honest = buildBatch(means.scope, [
+      memberOf(means, rich, { ...transferBatchOf(means, rich, [], { withdrawal: 1n }), withdrawal: 0n }),
+    ]);
     return { ...honest, places: honest.places.map((place) => ({ ...place, sheet: place.sheet && { ...place.sheet, withdrawal: 1n } })) };
   },
   /** An exit would then pay the owner more than its balance. In version 1 this batch is honest. */
@@ -133,7 +136,10 @@ export const CHEATS: Readonly<Record<string, Cheat>> = {
   otherBlinding: (means, rich) => recommitted(means, rich, (opening) => ({ ...opening, blinding: 0n })),
   /** A payee of the whole field's width, who gets nothing, lets a sheet without transfers be opened as one that pays. */
   widePayee(means, rich, other) {
-    const batch = withSheet(means, [rich, other], { ...sheetOf(means, rich, []), transfers: [{ payee: other.id, amount: 1n }] });
+    const batch = withTransferBatch(means, [rich, other], {
+      ...transferBatchOf(means, rich, []),
+      transfers: [{ payee: other.id, amount: 1n }],
+    });
     const payee = reduce(-(BigInt(other.id) * 2n ** 48n + 1n) * 2n ** 128n * inverseOf(2n ** 112n));
     return { ...batch, secrets: batch.secrets.with((rich.id < other.id ? 0 : 12) + 4, payee) };
   },

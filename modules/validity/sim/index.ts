@@ -5,10 +5,10 @@ import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import { namesModule } from "../../../simulator/modules/named.ts";
 import { peopleOf } from "../../venue/sim/index.ts";
 import { validity } from "../api.ts";
-import { createFollower } from "./follower.ts";
 import { createAndRetire } from "./scripts.ts";
+import { createTestOracle } from "./test_oracle.ts";
 import { verifyToken } from "./tokens.ts";
-import { actorsOf, PARAMETERS, PrivateTraffic } from "./traffic.ts";
+import { actorsOf, PARAMETERS, PrivateWorkload } from "./workload.ts";
 
 export const sim: ModuleSim = {
   directory: import.meta.dirname,
@@ -16,10 +16,10 @@ export const sim: ModuleSim = {
   verifyProof: verifyToken,
   genesis: (keys) =>
     namesModule(keys.scenario, validity.name) ? { spenders: actorsOf(keys), feePayers: peopleOf(keys).slice(0, 2) } : undefined,
-  startTraffic(context) {
-    if (context.nodes !== undefined && namesModule(context.scenario, validity.name)) new PrivateTraffic(context, context.nodes).start();
+  startWorkload(context) {
+    if (context.nodes !== undefined && namesModule(context.scenario, validity.name)) new PrivateWorkload(context, context.nodes).start();
     return undefined;
   },
-  createFollower,
+  createTestOracle,
   scripts: (context) => [createAndRetire(context)],
 };

@@ -34,7 +34,7 @@ type Operations = Handlers<typeof validity>["operations"];
 type ClaimError = "badElement" | "wrongKey" | "hasCommitment" | "noCommitment" | "wrongOpening";
 
 const ZERO = "0".repeat(64);
-const [ROW_BYTES, TERMS_BYTES, SHEET_BYTES] = [68, 56, 120];
+const [ROW_BYTES, TERMS_BYTES, TRANSFER_BATCH_BYTES] = [68, 56, 120];
 const LIMITS = { small: { rows: 4, proofBytes: 5_600 }, full: { rows: 64, proofBytes: 6_368 } };
 
 const numberOf = (bytes: Uint8Array): bigint => bytes.reduceRight((high, byte) => 256n * high + BigInt(byte), 0n);
@@ -49,7 +49,7 @@ function rowsIn(bytes: Buffer, { rows: max, proofBytes }: (typeof LIMITS)["small
   const rows: Row[] = [];
   let rest = bytes.subarray(0, Math.max(0, bytes.length - proofBytes));
   while (rest.length > 0) {
-    const length = headBytes + (rest[0] === 1 ? SHEET_BYTES : 0);
+    const length = headBytes + (rest[0] === 1 ? TRANSFER_BATCH_BYTES : 0);
     if (rest.length < length || rest.readUInt8(0) > 1 || rest[3] !== 0) return undefined;
     const [salt, absorbed] = [numberOf(rest.subarray(36, 52)), numberOf(rest.subarray(52, ROW_BYTES))];
     const sheet = length > headBytes ? rest.subarray(headBytes, length) : undefined;
@@ -60,9 +60,9 @@ function rowsIn(bytes: Buffer, { rows: max, proofBytes }: (typeof LIMITS)["small
   }
   const isGood = (row: Row, at: number): boolean =>
     row.id > (rows[at - 1]?.id ?? 0) && row.salt > 0n && numberIn(row.value) < MODULUS && withdrawalOf(row) < 2n ** 64n;
-  const hasGoodSheet = ({ sheet }: Row): boolean =>
+  const hasGoodTransferBatch = ({ sheet }: Row): boolean =>
     sheet === undefined || (numberOf(sheet.subarray(0, 32)) < MODULUS && sheet.readBigUInt64LE(32) < 2n ** 53n);
-  return rows.length >= 1 && rows.length <= max && rows.every(isGood) && rows.every(hasGoodSheet) ? rows : undefined;
+  return rows.length >= 1 && rows.length <= max && rows.every(isGood) && rows.every(hasGoodTransferBatch) ? rows : undefined;
 }
 
 function messageOf({ chainId }: Context, rollup: number, { id, sheet }: Row, previous: string): Buffer {
@@ -294,5 +294,5 @@ export const createModels = (known: Balances): readonly ModuleState[] =>
       queries: { status: () => undefined },
       beginBlock: ({ timeMs }) => advanceDisputeTime(context.tables.clock, timeMs),
     })),
-    verifyProof: ([verdict]) => verdict === 1,
+    verifyProof: ([result]) => result === 1,
   }));

@@ -11,7 +11,7 @@ import { bytesOfElement, numberOfBytes, reduce } from "../wire/elements.ts";
 import { proofBytesOf, SHAPES } from "../wire/shapes.ts";
 
 /** Every node of a cluster asks for the same verdict. */
-const verdicts = createBoundedMap<string, boolean>(256);
+const results = createBoundedMap<string, boolean>(256);
 
 /** Of the small shape, since the secrets of the full one are longer than a proof. */
 export function tokenOf({ secrets }: Pick<CircuitValues, "secrets">): Uint8Array {
@@ -25,7 +25,7 @@ export const secretsIn = (token: Uint8Array): readonly bigint[] =>
 
 export function verifyToken(bytes: Uint8Array): boolean {
   const [key, job] = [toHex(sha256(bytes)), decodeJob(bytes)];
-  const verdict = verdicts.get(key) ?? (job?.shape === "small" && isSatisfied(job, { ...job, secrets: secretsIn(job.proof) }));
-  verdicts.set(key, verdict);
-  return verdict;
+  const result = results.get(key) ?? (job?.shape === "small" && isSatisfied(job, { ...job, secrets: secretsIn(job.proof) }));
+  results.set(key, result);
+  return result;
 }

@@ -3,16 +3,16 @@
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import { choicesOf } from "../../../simulator/modules/declared.ts";
 import { validity } from "../api.ts";
-import { createFollower } from "./follower.ts";
+import { createTestOracle } from "./test_oracle.ts";
 import { verifyToken } from "./tokens.ts";
-import { PARAMETERS } from "./traffic.ts";
+import { PARAMETERS } from "./workload.ts";
 
 export const sim: ModuleSim = {
   parameters: PARAMETERS,
   verifyProof: verifyToken,
-  createFollower(context) {
+  createTestOracle(context) {
     // One follower has the models of both versions.
     const hasLater = choicesOf(context.scenario.modules).some(({ name, version }) => name === validity.name && version !== 1);
-    return hasLater ? undefined : createFollower(context);
+    return hasLater ? undefined : createTestOracle(context);
   },
 };

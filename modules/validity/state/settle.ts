@@ -5,7 +5,7 @@ import { disputeTimeOf } from "../../../types/modules/dispute_time.ts";
 import { type AccountRecord, proofIntervalOf } from "../api.ts";
 import { linkOf } from "../crypto/accounts.ts";
 import { encodeJob, inputsOf } from "../crypto/statement.ts";
-import { decodeBatch, type Place, sheetSigningBytes } from "../wire/batch.ts";
+import { decodeBatch, type Place, transferBatchSigningBytes } from "../wire/batch.ts";
 import { type Context, type Input, rollupsOf, versionOf } from "./context.ts";
 
 type CheckedPlace = Place & { readonly account: AccountRecord };
@@ -50,7 +50,7 @@ function checkPlace(context: Context, rollup: number, place: Place) {
   if (absorbed > account.waiting) return "staleBatch";
   if (sheet === undefined) return { ...place, account };
   if (context.block.timeMs >= sheet.expiresAtMs) return "sheetExpired";
-  const message = sheetSigningBytes({ chainId: context.chainId, rollup, id }, { ...sheet, previous: account.lastSheet });
+  const message = transferBatchSigningBytes({ chainId: context.chainId, rollup, id }, { ...sheet, previous: account.lastSheet });
   return context.verifyEd25519(fromHex(account.owner), message, sheet.signature) ? { ...place, account } : "badSignature";
 }
 

@@ -15,17 +15,17 @@ t.setTimeout(420_000);
 const skip = (findLibrary() === undefined && "o1js is not installed") || (OWN_RUNTIME !== "node" && "it runs on Node");
 
 t.test("ZK13: activated by a plan, a rollup equals its model through a state sync and a change of validators", async (t) => {
-  const verdicts = new Set();
+  const results = new Set();
   const counted = (state) => ({
     ...state,
     verifyProof(job) {
-      verdicts.add(state.verifyProof(job));
+      results.add(state.verifyProof(job));
       return state.verifyProof(job);
     },
   });
   const observed = modules.map((each) => (each.name === "validity" ? { ...each, state: counted(each.state) } : each));
   t.equal(runScenario(findScenario("validity_plan_members").scenario, { modules: observed }).violation, undefined);
-  t.equal(verdicts.size, 2, "true and false tokens were verified");
+  t.equal(results.size, 2, "true and false tokens were verified");
 });
 
 t.test("ZK19: a rollup equals its model through an upgrade from version 1 and a retirement", async (t) => {

@@ -5,13 +5,13 @@ import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { ADMISSION_NONCE, PUBLIC_IDS, validity } from "../api.ts";
 import { tagOf } from "../crypto/accounts.ts";
 import { encodeBatch } from "../wire/batch.ts";
-import { openWorld, PARAMETERS } from "./world.ts";
+import { openFixture, PARAMETERS } from "./fixture.ts";
 
 const admissionOf = (tag: string) => ({ rollup: 1, tag, keyNonce: ADMISSION_NONCE });
 const openingOf = ({ key }) => ({ tag: tagOf(key), keyNonce: 0n });
 
 t.test("ZK14: once half of the ids are used, only an account that the operator has admitted opens, and once", async (t) => {
-  const { operator, people, send, sendSlots, ownerOf, rollup } = openWorld({ opened: 0, revision: 1 });
+  const { operator, people, send, sendSlots, ownerOf, rollup } = openFixture({ opened: 0, revision: 1 });
   const [ann, bob, cat] = people;
   const admissionsFrom = (first) =>
     Array.from({ length: Math.min(512, PUBLIC_IDS - first) }, (_, at) => (first + at).toString(16).padStart(64, "0"));
@@ -32,7 +32,7 @@ t.test("ZK14: once half of the ids are used, only an account that the operator h
 });
 
 t.test("ZK14: at revision 0 that operation opens the operator's own account", async (t) => {
-  const { operator, send, ownerOf } = openWorld({ opened: 0 });
+  const { operator, send, ownerOf } = openFixture({ opened: 0 });
   t.same([send(operator, "open", admissionOf(tagOf(1n))), ownerOf(operator).id], ["ok", 1]);
 });
 
@@ -41,7 +41,7 @@ t.test("ZK9: an operator tries one proof in a block, also if proofEveryMs is 0",
     [0, "badProof"],
     [1, "tooSoon"],
   ]) {
-    const { operator, sendAll } = openWorld({ opened: 1, revision, parameters: { ...PARAMETERS, proofEveryMs: 0 } });
+    const { operator, sendAll } = openFixture({ opened: 1, revision, parameters: { ...PARAMETERS, proofEveryMs: 0 } });
     const batch = encodeBatch({
       places: [{ id: 1, value: tagOf(1n), salt: 1n, commitment: tagOf(1n), absorbed: 0n }],
       proof: new Uint8Array(5_600),

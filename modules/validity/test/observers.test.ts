@@ -24,9 +24,9 @@ const sum = (amounts) => amounts.reduce((all, each) => all + each, 0n);
  *  retires the rollup, and everybody leaves. Last balances are public, so the payee and its mate end with the same in both histories. */
 async function play(t, version, { payee, wages, purchases }) {
   const stage = await openStage(t, { version, people: 12 });
-  const { world } = stage;
-  const personOf = (id) => world.people[id - 1];
-  const wallets = world.people.map(stage.walletOf);
+  const { fixture } = stage;
+  const personOf = (id) => fixture.people[id - 1];
+  const wallets = fixture.people.map(stage.walletOf);
   const as = (id) => wallets[id - 1];
   const pay = (id, to, amounts) => as(id).pay({ transfers: amounts.map((amount) => ({ to: personOf(to).account, amount })), waitMs: 0 });
   async function join(id) {
@@ -35,7 +35,7 @@ async function play(t, version, { payee, wages, purchases }) {
   }
   async function leave(ids) {
     for (const id of ids) await as(id).exit();
-    world.passExitDelay();
+    fixture.passExitDelay();
     for (const id of ids) await as(id).exit();
   }
   const between = [
@@ -59,14 +59,14 @@ async function play(t, version, { payee, wages, purchases }) {
   for (const id of [5, 6]) await pay(id, 11 - id, id === payee ? [sum(wages.flat()) / 2n] : [0n]);
   await stage.settle(2);
   await leave([SHOP]);
-  world.send(world.operator, "retire");
+  fixture.send(fixture.operator, "retire");
   const withdrawal = await as(CUSTOMER)
     .withdraw({ amount: 9n, waitMs: 0 })
     .then(
       (payment) => stage.settle().then(() => as(CUSTOMER).outcome(payment)),
       ({ reason }) => reason,
     );
-  const stolen = await stealSheets(stage, personOf(PAYER));
+  const stolen = await stealTransferBatches(stage, personOf(PAYER));
   await leave([1, 2, 3, 4, 5, 6, 8, 10, 11, 12]);
   await stage.close();
   const circuit = { shape: "small", version };
@@ -81,7 +81,7 @@ async function play(t, version, { payee, wages, purchases }) {
 }
 
 /** The sheets that somebody gets who has a copy of a request, and so the view key. */
-async function stealSheets(stage, { account }) {
+async function stealTransferBatches(stage, { account }) {
   const { body } = stage.requests.findLast(({ sender }) => sender === account);
   const { rollup, id, key } = JSON.parse(body);
   const responses = [await stage.post(body), await stage.post(JSON.stringify({ rollup, id, key, payees: [] }))];
@@ -93,7 +93,7 @@ const OPAQUE = ["value", "salt", "commitment", "hash", "signature", "proof", "bl
 const plainOf = (view) =>
   JSON.parse(JSON.stringify(view, (name, value) => (OPAQUE.includes(name) ? "opaque" : typeof value === "bigint" ? `${value}` : value)));
 
-const publicViewOf = ({ transactions, world }) => ({ transactions, events: world.events, escrow: world.rollup().escrow });
+const publicViewOf = ({ transactions, fixture }) => ({ transactions, events: fixture.events, escrow: fixture.rollup().escrow });
 const placesOf = ({ batches }, id) => batches.flatMap((places) => places.filter((place) => place.id === id));
 
 /** Every element that a claim has published, and every mask that follows from one. */
@@ -153,11 +153,11 @@ t.test("ZK27: in version 2 no observer learns more than the table says", async (
 
   await t.test("the public, through repeated payments and everybody's exit", async (t) => {
     t.strictSame(plainOf(publicViewOf(first)), plainOf(publicViewOf(second)));
-    t.equal(first.world.rollup().escrow, 0n, "everybody has left");
+    t.equal(first.fixture.rollup().escrow, 0n, "everybody has left");
     for (const run of [first, second]) t.ok(suspectsOf(run, PAYER).includes(5) && suspectsOf(run, PAYER).includes(6), "ZK20");
     for (const id of [SHOP, 5]) {
       const balances = openBalances(first, id, publishedOf(first));
-      const { amount } = first.world.events.find(({ name, fields }) => name === "exited" && fields.id === id).fields;
+      const { amount } = first.fixture.events.find(({ name, fields }) => name === "exited" && fields.id === id).fields;
       t.ok(balances.length >= HISTORIES[0].purchases.length);
       t.strictSame(balances, [...balances.slice(1).map(() => undefined), amount], "ZK15, ZK16: only the last balance");
     }
@@ -166,7 +166,7 @@ t.test("ZK27: in version 2 no observer learns more than the table says", async (
 
   await t.test("the venue, which retires the rollup", async (t) => {
     t.equal(first.withdrawal, "settled", "ZK17");
-    const keys = first.world.people.map((_, at) => first.keyOf(at + 1));
+    const keys = first.fixture.people.map((_, at) => first.keyOf(at + 1));
     t.strictSame(
       publishedOf(first).filter((element) => keys.includes(element)),
       [],
@@ -177,7 +177,7 @@ t.test("ZK27: in version 2 no observer learns more than the table says", async (
     const readsOf = (run, id) => run.reads.filter(({ sender }) => sender === run.personOf(id).account);
     for (const id of [PAYER, CUSTOMER, SHOP]) t.strictSame(readsOf(first, id), readsOf(second, id), `ZK22: the reads of ${id}`);
     t.strictSame(
-      first.world.people.flatMap((person) => lookedUpBy(first, person)),
+      first.fixture.people.flatMap((person) => lookedUpBy(first, person)),
       [],
     );
   });

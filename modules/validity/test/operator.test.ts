@@ -6,14 +6,14 @@ import { Challenges } from "../client/challenges.ts";
 import { SheetBook } from "../client/sheet_book.ts";
 import { tagOf } from "../crypto/accounts.ts";
 import { requestSigningBytes } from "../crypto/requests.ts";
-import { hashedSheetOf } from "../crypto/sheets.ts";
-import { sheetSigningBytes } from "../wire/batch.ts";
+import { hashedTransferBatchOf } from "../crypto/transfer_batches.ts";
+import { transferBatchSigningBytes } from "../wire/batch.ts";
 import { hexOfElement, ZERO_HEX } from "../wire/elements.ts";
 import { groupOf, idsOfGroup, unrelatedPaymentsOf } from "../wire/groups.ts";
 import { requestSchema } from "../wire/operator.ts";
 import { SHAPES, VERSIONS } from "../wire/shapes.ts";
+import { ASSET, personOf } from "./fixture.ts";
 import { openStage } from "./stage.ts";
-import { ASSET, personOf } from "./world.ts";
 
 t.setTimeout(300_000);
 
@@ -29,8 +29,8 @@ function openBook(count) {
   function sign(id, payees, withdrawal = 0n) {
     const transfers = payees.map((payee) => ({ payee, amount: 1n }));
     const terms = { previous: records.get(id).lastSheet, expiresAtMs: 600_000, withdrawal, payments: [ZERO_HEX], transfers };
-    const sheet = hashedSheetOf({ ...scope, id }, terms);
-    return book.accept(id, records.get(id), { ...sheet, signature: person.sign(sheetSigningBytes({ ...scope, id }, sheet)) }, 0);
+    const sheet = hashedTransferBatchOf({ ...scope, id }, terms);
+    return book.accept(id, records.get(id), { ...sheet, signature: person.sign(transferBatchSigningBytes({ ...scope, id }, sheet)) }, 0);
   }
   function settle() {
     const { members } = book.take(new Map(book.choose().map((id) => [id, records.get(id)])), 0);
@@ -89,19 +89,19 @@ t.test("ZK20: a proof carries 7 unrelated payments, and no sheet whose payee is 
 /** So many people have deposited 100. */
 async function openWith(t, { version = 2, opened = 2, people = 4 } = {}) {
   const stage = await openStage(t, { version, people });
-  const wallets = stage.world.people.map(stage.walletOf);
+  const wallets = stage.fixture.people.map(stage.walletOf);
   for (const wallet of wallets.slice(0, opened)) await wallet.deposit({ amount: 100n });
-  return { stage, world: stage.world, wallets };
+  return { stage, fixture: stage.fixture, wallets };
 }
 
 t.test("ZK23: a request holds once, for its owner, chain, rollup and content, and not after a restart", async (t) => {
-  const { stage, world, wallets } = await openWith(t);
-  const [ada, bob] = world.people;
+  const { stage, fixture, wallets } = await openWith(t);
+  const [ada, bob] = fixture.people;
   await wallets[0].pay({ to: 2, amount: 5n, waitMs: 0 });
   const { body } = stage.requests.at(-1);
   const { sheet: _, ...asked } = requestSchema.read(JSON.parse(body));
   let nonce = 0n;
-  async function post({ by = ada, chainId = world.ledger.chainId, signed = {}, sent = {} }) {
+  async function post({ by = ada, chainId = fixture.ledger.chainId, signed = {}, sent = {} }) {
     const request = { ...asked, nonce: hexOfElement(nonce++) };
     const signature = by.sign(requestSigningBytes(chainId, { ...request, ...signed }));
     const { result, sheets } = await stage.post(JSON.stringify(requestSchema.write({ ...request, signature, ...sent })));
@@ -141,12 +141,12 @@ for (const version of VERSIONS) {
   });
 
   t.test(`ZK25, ZK26: in version ${version}, money reaches an owner without an account, and a leaving one has no sheets`, async (t) => {
-    const { stage, world, wallets } = await openWith(t, { version });
-    const [[ada, bob], [wallet]] = [world.people, wallets];
-    const publicUnits = () => world.ledger.query("account", { account: ada.account, asset: ASSET }).record?.available;
+    const { stage, fixture, wallets } = await openWith(t, { version });
+    const [[ada, bob], [wallet]] = [fixture.people, wallets];
+    const publicUnits = () => fixture.ledger.query("account", { account: ada.account, asset: ASSET }).record?.available;
     function close() {
-      world.sendSlots(ada, [transfer({ to: bob.account, asset: ASSET, amount: publicUnits() })]);
-      t.equal(world.sendSlots(ada, [closeAccount({ asset: ASSET, to: bob.account })]), "ok");
+      fixture.sendSlots(ada, [transfer({ to: bob.account, asset: ASSET, amount: publicUnits() })]);
+      t.equal(fixture.sendSlots(ada, [closeAccount({ asset: ASSET, to: bob.account })]), "ok");
     }
     close();
     const paid = await wallet.withdraw({ amount: 10n, waitMs: 0 });
@@ -159,21 +159,21 @@ for (const version of VERSIONS) {
     t.has(await wallet.exit(), { stage: "waiting", showsKey: version === 1 });
     await wallet.outcome(paid);
     t.has(stage.requests.at(-1).response, { result: "exiting", sheets: { length: 0 } });
-    world.passExitDelay();
+    fixture.passExitDelay();
     t.has(await wallet.exit(), { stage: "exited", amount: "90" });
     t.equal(publicUnits(), 90n);
   });
 }
 
 t.test("ZK22: an operator that names another id for a payee is not believed", async (t) => {
-  const { stage, world, wallets } = await openWith(t, { opened: 4 });
+  const { stage, fixture, wallets } = await openWith(t, { opened: 4 });
   const { post } = stage;
   stage.post = async (body) => ({ ...(await post(body)), ids: [2] });
-  await t.rejects(wallets[0].pay({ to: world.people[2].account, amount: 1n }), { reason: "badInput" });
+  await t.rejects(wallets[0].pay({ to: fixture.people[2].account, amount: 1n }), { reason: "badInput" });
 });
 
 t.test("ZK19: a running operator follows an upgrade, drops what no longer fits, and gives every account a commitment", async (t) => {
-  const { stage, world, wallets } = await openWith(t, { version: 1, opened: 7, people: 7 });
+  const { stage, fixture, wallets } = await openWith(t, { version: 1, opened: 7, people: 7 });
   const pay = (id, payees) => wallets[id - 1].pay({ transfers: payees.map((to) => ({ to, amount: 1n })), waitMs: 0 });
   await pay(1, [3, 5, 7]);
   await pay(2, [4, 6]);
@@ -181,13 +181,13 @@ t.test("ZK19: a running operator follows an upgrade, drops what no longer fits, 
   await pay(1, [3, 5, 7]);
   await pay(2, [4]);
   await wallets[6].exit();
-  t.equal(world.upgrade(), "ok");
-  const uncommitted = () => world.rollup().accounts.filter(({ commitment }) => commitment === undefined);
+  t.equal(fixture.upgrade(), "ok");
+  const uncommitted = () => fixture.rollup().accounts.filter(({ commitment }) => commitment === undefined);
   await stage.runUntil(() => uncommitted().length === 1);
   t.same([stage.operator.version, stage.events.filter(({ type }) => type === "dropped")], [2, [{ type: "dropped", accounts: [1] }]]);
   await t.rejects(pay(1, [3, 5]), { message: /at most 1 of the groups of 2 ids/ });
   for (const wallet of wallets.slice(0, 6)) await wallet.exit();
-  world.passExitDelay();
+  fixture.passExitDelay();
   const exits = [];
   for (const wallet of wallets) exits.push(await wallet.exit());
   t.same(
@@ -197,10 +197,10 @@ t.test("ZK19: a running operator follows an upgrade, drops what no longer fits, 
 });
 
 t.test("ZK28: an exit just after the upgrade gets a commitment first, and goes on by its key if the operator is gone", async (t) => {
-  const { stage, world, wallets } = await openWith(t, { version: 1 });
+  const { stage, fixture, wallets } = await openWith(t, { version: 1 });
   await wallets[0].pay({ to: 2, amount: 5n, waitMs: 0 });
   await stage.settle();
-  world.upgrade();
+  fixture.upgrade();
   await stage.restart();
   const { post } = stage;
   stage.post = () => Promise.reject(new TypeError("the operator is gone"));
@@ -212,7 +212,7 @@ t.test("ZK28: an exit just after the upgrade gets a commitment first, and goes o
   await Promise.race([sheet.promise, leaving]);
   await stage.settle();
   t.has(await leaving, { stage: "waiting", showsKey: false });
-  world.passExitDelay();
+  fixture.passExitDelay();
   t.has(
     [await wallets[0].exit(), await wallets[1].exit()],
     [
@@ -223,12 +223,12 @@ t.test("ZK28: an exit just after the upgrade gets a commitment first, and goes o
 });
 
 t.test("ZK29: the operator reads a payee's whole group, so its cache is the same for each member", async (t) => {
-  const { stage, world, wallets } = await openWith(t, { opened: 4 });
+  const { stage, fixture, wallets } = await openWith(t, { opened: 4 });
   const readFor = async (to) => {
     await stage.restart();
     const before = stage.reads.length;
     await wallets[0].pay({ to, amount: 1n, waitMs: 0 });
-    const reads = stage.reads.slice(before).filter(({ sender, name }) => sender === world.operator.account && name === "accounts");
+    const reads = stage.reads.slice(before).filter(({ sender, name }) => sender === fixture.operator.account && name === "accounts");
     return [...new Set(reads.map(({ key }) => key.id))].join();
   };
   t.same([await readFor(3), await readFor(4)], ["1,3,4", "1,3,4"]);
@@ -239,13 +239,13 @@ t.test("ZK29: the operator reads a payee's whole group, so its cache is the same
 });
 
 t.test("ZK17: after a retirement the operator drops a waiting transfer, and the wallet can still withdraw", async (t) => {
-  const { stage, world, wallets } = await openWith(t);
+  const { stage, fixture, wallets } = await openWith(t);
   await wallets[0].pay({ to: 2, amount: 5n, waitMs: 0 });
-  world.send(world.operator, "retire");
+  fixture.send(fixture.operator, "retire");
   await stage.runUntil(({ type }) => type === "dropped");
   await t.rejects(wallets[0].pay({ to: 2, amount: 5n }), { reason: "rollupRetired", message: /private withdraw/ });
   await stage.restart();
   const payment = await wallets[0].withdraw({ amount: 100n, waitMs: 0 });
   await stage.settle();
-  t.same([await wallets[0].outcome(payment), world.rollup().escrow], ["settled", 100n]);
+  t.same([await wallets[0].outcome(payment), fixture.rollup().escrow], ["settled", 100n]);
 });

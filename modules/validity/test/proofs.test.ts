@@ -10,12 +10,12 @@ import { encodeJob, inputsOf } from "../crypto/statement.ts";
 import { findLibrary } from "../node/kimchi/library.ts";
 import { startProver } from "../node/kimchi/prover.ts";
 import { createVerifier, pinnedOf } from "../node/kimchi/verifier.ts";
-import { CHEATS, honestBatch, memberOf, sheetOf } from "../sim/batches.ts";
+import { CHEATS, honestBatch, memberOf, transferBatchOf } from "../sim/batches.ts";
 import { bytesOfElement, numberOfBytes, reduce } from "../wire/elements.ts";
 import { CIRCUITS, MODULUS, SHAPES } from "../wire/shapes.ts";
 import { derivationOf } from "./derivation.ts";
+import { openFixture } from "./fixture.ts";
 import { DERIVATIONS } from "./pinned_derivations.ts";
-import { openWorld } from "./world.ts";
 
 t.setTimeout(400_000);
 
@@ -30,31 +30,32 @@ t.test("ZK1, ZK7, ZK15, ZK17: the small circuit has the pinned key, proves hones
   const prover = startProver("small");
   t.teardown(() => prover.stop());
   t.same(await prover.key, pinnedOf(SMALL).key);
-  const world = openWorld({ verifyProof: verifyJob, isModelled: false });
-  for (const named of [world.people.slice(0, 2), undefined]) {
-    const batch = honestBatch(world.means(named));
-    t.equal(world.settle(batch), "badProof", "a token is no proof");
-    t.equal(world.settle(batch, { proof: await prover.prove(batch) }), "ok");
+  const fixture = openFixture({ verifyProof: verifyJob, isModelled: false });
+  for (const named of [fixture.people.slice(0, 2), undefined]) {
+    const batch = honestBatch(fixture.means(named));
+    t.equal(fixture.settle(batch), "badProof", "a token is no proof");
+    t.equal(fixture.settle(batch, { proof: await prover.prove(batch) }), "ok");
   }
-  world.send(world.people[0], "deposit", { amount: 100n });
+  fixture.send(fixture.people[0], "deposit", { amount: 100n });
   const ofBalances = ["negativeAmount", "overdraft", "payeeOutside", "otherTransfers", "otherKey", "freeWithdrawal", "widePayee"];
   for (const name of [...ofBalances, "richerCommitment", "otherBlinding"]) {
-    const means = world.means();
+    const means = fixture.means();
     const { places, secrets } = CHEATS[name](means, ...means.owners);
     const stated = places.map((place) => ({ ...place, account: means.owners[place.id - 1].account }));
     await t.rejects(prover.prove({ inputs: inputsOf(means.scope, stated), secrets }), /do not satisfy/, name);
   }
-  const [ada] = world.people;
-  world.send(world.operator, "retire");
-  const means = world.means([ada]);
+  const [ada] = fixture.people;
+  fixture.send(fixture.operator, "retire");
+  const means = fixture.means([ada]);
   const [owner] = means.owners;
-  const batchOf = (transfers) => buildBatch(means.scope, [memberOf(means, owner, sheetOf(means, owner, transfers, { withdrawal: 5n }))]);
+  const batchOf = (transfers) =>
+    buildBatch(means.scope, [memberOf(means, owner, transferBatchOf(means, owner, transfers, { withdrawal: 5n }))]);
   await t.rejects(prover.prove(batchOf([{ payee: 1, amount: 1n }])), /do not satisfy/, "a transfer in a retired rollup");
   const withdrawing = batchOf([]);
-  t.equal(world.settle(withdrawing, { proof: await prover.prove(withdrawing) }), "ok");
-  world.send(ada, "exit");
-  world.passExitDelay();
-  t.equal(world.send(ada, "claimBalance", world.openingOf(ada)), "ok");
+  t.equal(fixture.settle(withdrawing, { proof: await prover.prove(withdrawing) }), "ok");
+  fixture.send(ada, "exit");
+  fixture.passExitDelay();
+  t.equal(fixture.send(ada, "claimBalance", fixture.openingOf(ada)), "ok");
   await prover.stop();
   await t.rejects(prover.prove(exampleOf(SMALL)), /the prover has ended/);
 });
@@ -63,9 +64,9 @@ t.test("ZK19: version 1 has its released key, and its prover goes on after an up
   const prover = startProver("small", { version: 1 });
   t.teardown(() => prover.stop());
   t.same(await prover.key, pinnedOf({ ...SMALL, version: 1 }).key);
-  const world = openWorld({ verifyProof: verifyJob, isModelled: false, version: 1 });
-  const settle = async (batch) => world.settle(batch, { proof: await prover.prove(batch) });
-  t.same([await settle(honestBatch(world.means())), world.upgrade(), await settle(honestBatch(world.means()))], ["ok", "ok", "ok"]);
+  const fixture = openFixture({ verifyProof: verifyJob, isModelled: false, version: 1 });
+  const settle = async (batch) => fixture.settle(batch, { proof: await prover.prove(batch) });
+  t.same([await settle(honestBatch(fixture.means())), fixture.upgrade(), await settle(honestBatch(fixture.means()))], ["ok", "ok", "ok"]);
 });
 
 t.test("ZK2: changing any point, scalar or input gives a plain refusal", { skip: onNodeOnly }, async (t) => {

@@ -18,63 +18,68 @@ import { isSatisfied } from "../crypto/circuit.ts";
 import { exampleOf } from "../crypto/example.ts";
 import { poseidon } from "../crypto/poseidon.ts";
 import { COORDINATE_MODULUS, decodeProof, encodeProof } from "../crypto/proof_codec.ts";
-import { hashedSheetOf } from "../crypto/sheets.ts";
 import { inputsOf } from "../crypto/statement.ts";
+import { hashedTransferBatchOf } from "../crypto/transfer_batches.ts";
 import { node } from "../node/index.ts";
 import { findLibrary } from "../node/kimchi/library.ts";
 import { pinnedOf } from "../node/kimchi/verifier.ts";
 import { openOperatorStore } from "../node/operator_host.ts";
-import { CHEATS, honestBatch, memberOf, sheetOf } from "../sim/batches.ts";
+import { CHEATS, honestBatch, memberOf, transferBatchOf } from "../sim/batches.ts";
 import { tokenOf } from "../sim/tokens.ts";
 import { state } from "../state/index.ts";
-import { decodeBatch, encodeBatch, sheetSigningBytes } from "../wire/batch.ts";
+import { decodeBatch, encodeBatch, transferBatchSigningBytes } from "../wire/batch.ts";
 import { bytesOfElement, elementOfHex, hexOfElement, numberOfBytes, ZERO_HEX } from "../wire/elements.ts";
 import { MODULUS, proofBytesOf, SHAPES, VERSIONS } from "../wire/shapes.ts";
-import { ASSET, FUNDS, openWorld, PARAMETERS } from "./world.ts";
+import { ASSET, FUNDS, openFixture, PARAMETERS } from "./fixture.ts";
 
 const SMALL = { shape: "small", version: 2 };
 
 /** The first person has this sheet, and all of `named` are in the batch. */
-function paying(world, transfers, terms, named) {
-  const means = world.means(named);
-  const members = means.owners.map((owner, at) => memberOf(means, owner, at === 0 ? sheetOf(means, owner, transfers, terms) : undefined));
+function paying(fixture, transfers, terms, named) {
+  const means = fixture.means(named);
+  const members = means.owners.map((owner, at) =>
+    memberOf(means, owner, at === 0 ? transferBatchOf(means, owner, transfers, terms) : undefined),
+  );
   return buildBatch(means.scope, members);
 }
 
 t.test("ZK5, ZK6: a batch moves hidden balances and pays a withdrawal, while a deposit that came later waits", async (t) => {
-  for (const version of VERSIONS) checkBatch(t, openWorld({ version }));
+  for (const version of VERSIONS) checkBatch(t, openFixture({ version }));
 });
 
-function checkBatch(t, world) {
-  const [ada, bob, , , eve] = world.people;
-  const batch = paying(world, [{ payee: 2, amount: 300n }], { withdrawal: 50n });
-  t.equal(world.send(bob, "deposit", { amount: 7n }), "ok");
-  t.same([world.settle(batch, { by: ada }), world.settle(batch, { number: 2 }), world.settle(batch)], ["notOperator", "staleBatch", "ok"]);
+function checkBatch(t, fixture) {
+  const [ada, bob, , , eve] = fixture.people;
+  const batch = paying(fixture, [{ payee: 2, amount: 300n }], { withdrawal: 50n });
+  t.equal(fixture.send(bob, "deposit", { amount: 7n }), "ok");
   t.same(
-    [world.balanceOf(ada), world.balanceOf(bob), world.ownerOf(bob).account.waiting, world.rollup().escrow],
+    [fixture.settle(batch, { by: ada }), fixture.settle(batch, { number: 2 }), fixture.settle(batch)],
+    ["notOperator", "staleBatch", "ok"],
+  );
+  t.same(
+    [fixture.balanceOf(ada), fixture.balanceOf(bob), fixture.ownerOf(bob).account.waiting, fixture.rollup().escrow],
     [650n, 1_307n, 7n, 3_957n],
   );
-  t.ok(elementOfHex(world.ownerOf(ada).account.value) > 2n ** 200n, "the stored value is masked");
-  t.equal(world.settle(batch), "staleBatch");
-  const open = (person, tag = tagOf(1n)) => world.send(person, "open", { tag, keyNonce: 0n });
+  t.ok(elementOfHex(fixture.ownerOf(ada).account.value) > 2n ** 200n, "the stored value is masked");
+  t.equal(fixture.settle(batch), "staleBatch");
+  const open = (person, tag = tagOf(1n)) => fixture.send(person, "open", { tag, keyNonce: 0n });
   t.same(
-    [open(ada), open(eve, hexOfElement(MODULUS)), world.send(eve, "deposit", { amount: 1n })],
+    [open(ada), open(eve, hexOfElement(MODULUS)), fixture.send(eve, "deposit", { amount: 1n })],
     ["accountExists", "badElement", "noAccount"],
   );
-  t.equal(world.send(ada, "deposit", { rollup: 2, amount: 1n }), "rollupNotFound");
-  for (let round = 0; round < 5; round++) t.equal(world.settle(honestBatch(world.means())), "ok");
+  t.equal(fixture.send(ada, "deposit", { rollup: 2, amount: 1n }), "rollupNotFound");
+  for (let round = 0; round < 5; round++) t.equal(fixture.settle(honestBatch(fixture.means())), "ok");
 }
 
 t.test("ZK6, ZK7, ZK13, ZK15: each way of cheating is refused, by the ledger and by the model", async (t) => {
-  checkCheats(t, openWorld(), {});
-  checkCheats(t, openWorld({ version: 1 }), { richerCommitment: "ok", otherBlinding: "ok" });
+  checkCheats(t, openFixture(), {});
+  checkCheats(t, openFixture({ version: 1 }), { richerCommitment: "ok", otherBlinding: "ok" });
 });
 
-function checkCheats(t, world, harmless) {
-  const means = world.means();
-  means.signed.set(1, sheetOf(means, means.owners[0], [{ payee: 2, amount: 1n }]));
+function checkCheats(t, fixture, harmless) {
+  const means = fixture.means();
+  means.signed.set(1, transferBatchOf(means, means.owners[0], [{ payee: 2, amount: 1n }]));
   t.equal(
-    world.settle(
+    fixture.settle(
       buildBatch(
         means.scope,
         means.owners.map((owner) => memberOf(means, owner, means.signed.get(owner.id))),
@@ -91,22 +96,22 @@ function checkCheats(t, world, harmless) {
     ...harmless,
   };
   for (const [name, cheat] of Object.entries(CHEATS)) {
-    const fresh = world.means();
-    t.equal(world.settle(cheat(fresh, ...fresh.owners)), others[name] ?? "badProof", name);
+    const fresh = fixture.means();
+    t.equal(fixture.settle(cheat(fresh, ...fresh.owners)), others[name] ?? "badProof", name);
   }
-  t.same(world.people.slice(0, 4).map(world.balanceOf), [999n, 1_001n, 1_000n, 1_000n]);
+  t.same(fixture.people.slice(0, 4).map(fixture.balanceOf), [999n, 1_001n, 1_000n, 1_000n]);
 }
 
 t.test("ZK6: a withdrawal to a closed account waits, and the batch holds", async (t) => {
-  const world = openWorld();
-  const [ada, bob] = world.people;
-  const batch = paying(world, [], { withdrawal: 400n });
-  t.equal(world.sendSlots(ada, [transfer({ to: bob.account, asset: ASSET, amount: FUNDS - 1_000n })]), "ok");
-  t.equal(world.sendSlots(ada, [closeAccount({ asset: ASSET, to: bob.account })]), "ok");
-  t.equal(world.settle(batch), "ok");
-  t.same([world.balanceOf(ada), world.ownerOf(ada).account.waiting, world.rollup().escrow], [1_000n, 400n, 4_000n]);
-  t.equal(world.sendSlots(ada, [openAccount({ account: ada.account, asset: ASSET })]), "ok");
-  t.same([world.settle(paying(world, [], { withdrawal: 1_000n })), world.rollup().escrow], ["ok", 3_000n]);
+  const fixture = openFixture();
+  const [ada, bob] = fixture.people;
+  const batch = paying(fixture, [], { withdrawal: 400n });
+  t.equal(fixture.sendSlots(ada, [transfer({ to: bob.account, asset: ASSET, amount: FUNDS - 1_000n })]), "ok");
+  t.equal(fixture.sendSlots(ada, [closeAccount({ asset: ASSET, to: bob.account })]), "ok");
+  t.equal(fixture.settle(batch), "ok");
+  t.same([fixture.balanceOf(ada), fixture.ownerOf(ada).account.waiting, fixture.rollup().escrow], [1_000n, 400n, 4_000n]);
+  t.equal(fixture.sendSlots(ada, [openAccount({ account: ada.account, asset: ASSET })]), "ok");
+  t.same([fixture.settle(paying(fixture, [], { withdrawal: 1_000n })), fixture.rollup().escrow], ["ok", 3_000n]);
 });
 
 t.test("ZK6: a batch has one encoding", async (t) => {
@@ -163,79 +168,79 @@ t.test("ZK8: a claim stands alone, so a call opens no account", async (t) => {
     return "ok";
   };
   const caller = implement(api, (context) => ({ operations: { call: decoded(context, "call", () => call(context)) } }));
-  const world = openWorld({ others: [{ ...caller, actsForPeers: true }], isModelled: false });
-  const [ada, , , , eve] = world.people;
+  const fixture = openFixture({ others: [{ ...caller, actsForPeers: true }], isModelled: false });
+  const [ada, , , , eve] = fixture.people;
   const operations = slotsOf(validity, "open", { rollup: 1, tag: tagOf(eve.key), keyNonce: 0n });
-  const payload = { chainId: world.means().scope.chainId, sender: eve.account, nonce: 0, expiryHeight: 1, feeMax: 0n, operations };
+  const payload = { chainId: fixture.means().scope.chainId, sender: eve.account, nonce: 0, expiryHeight: 1, feeMax: 0n, operations };
   const slots = buildTransaction({ payload, sign: eve.sign }).subarray(OPERATIONS_AT, OPERATIONS_AT + operations.length * OPERATION_BYTES);
-  t.same([world.sendSlots(eve, slotsOf(api, "call", {})), codes], ["ok", [validity.errors.needsKey.code]]);
-  t.equal(world.sendSlots(eve, operations), "ok");
+  t.same([fixture.sendSlots(eve, slotsOf(api, "call", {})), codes], ["ok", [validity.errors.needsKey.code]]);
+  t.equal(fixture.sendSlots(eve, operations), "ok");
   const claim = slotsOf(validity, "claim", { rollup: 1, key: hexOfElement(ada.key) });
-  for (const slots of [claim, slotsOf(validity, "claimBalance", { rollup: 1, ...world.openingOf(ada) })])
-    t.same([world.sendSlots(ada, [...slots, ...slots]), world.sendSlots(ada, slots)], ["vetoed", "notExiting"]);
+  for (const slots of [claim, slotsOf(validity, "claimBalance", { rollup: 1, ...fixture.openingOf(ada) })])
+    t.same([fixture.sendSlots(ada, [...slots, ...slots]), fixture.sendSlots(ada, slots)], ["vetoed", "notExiting"]);
 });
 
 t.test("ZK8: an exit waits in dispute time, ends batches for the account, and in version 1 needs the key", async (t) => {
-  const world = openWorld({ version: 1 });
-  const [ada, , , , eve] = world.people;
-  const claim = (person, key = person.key) => world.send(person, "claim", { key: hexOfElement(key) });
-  t.equal(world.send(eve, "open", { tag: hexOfElement(5n), keyNonce: 0n }), "ok");
-  t.same([world.send(eve, "deposit", { amount: 9n }), world.send(eve, "exit")], ["ok", "ok"]);
-  t.same([claim(ada), world.send(ada, "exit"), world.send(ada, "exit")], ["notExiting", "ok", "exiting"]);
-  t.equal(world.send(ada, "deposit", { amount: 1n }), "exiting");
-  t.equal(world.settle(paying(world, [{ payee: 2, amount: 1n }])), "ok", "a proof under way holds");
-  world.advance(100 * PARAMETERS.exitMs);
+  const fixture = openFixture({ version: 1 });
+  const [ada, , , , eve] = fixture.people;
+  const claim = (person, key = person.key) => fixture.send(person, "claim", { key: hexOfElement(key) });
+  t.equal(fixture.send(eve, "open", { tag: hexOfElement(5n), keyNonce: 0n }), "ok");
+  t.same([fixture.send(eve, "deposit", { amount: 9n }), fixture.send(eve, "exit")], ["ok", "ok"]);
+  t.same([claim(ada), fixture.send(ada, "exit"), fixture.send(ada, "exit")], ["notExiting", "ok", "exiting"]);
+  t.equal(fixture.send(ada, "deposit", { amount: 1n }), "exiting");
+  t.equal(fixture.settle(paying(fixture, [{ payee: 2, amount: 1n }])), "ok", "a proof under way holds");
+  fixture.advance(100 * PARAMETERS.exitMs);
   t.equal(claim(ada), "exitTooEarly", "a standstill does not count");
-  for (const ms of [2_000, 2_000]) world.advance(ms);
-  t.equal(world.settle(paying(world, [])), "exiting");
+  for (const ms of [2_000, 2_000]) fixture.advance(ms);
+  t.equal(fixture.settle(paying(fixture, [])), "exiting");
   t.same([claim(ada, ada.key + 1n), claim(ada, ada.key + MODULUS), claim(ada), claim(ada)], ["wrongKey", "badElement", "ok", "noAccount"]);
-  t.same([claim(eve), world.rollup().escrow], ["ok", 3_001n], "a tag without a key traps no deposit");
-  t.same([world.send(ada, "open", { tag: tagOf(1n), keyNonce: 0n }), world.ownerOf(ada).id], ["ok", 6]);
+  t.same([claim(eve), fixture.rollup().escrow], ["ok", 3_001n], "a tag without a key traps no deposit");
+  t.same([fixture.send(ada, "open", { tag: tagOf(1n), keyNonce: 0n }), fixture.ownerOf(ada).id], ["ok", 6]);
 });
 
 t.test(
   "ZK9: the venue admits four rollups, a false proof uses up a try, and in version 1 a retired rollup only lets owners out",
   async (t) => {
-    const world = openWorld({ version: 1 });
-    const [{ operator }, [ada]] = [world, world.people];
-    const create = (by, asset = ASSET) => world.send(by, "create", { operator: ada.account, asset, shape: "full" });
+    const fixture = openFixture({ version: 1 });
+    const [{ operator }, [ada]] = [fixture, fixture.people];
+    const create = (by, asset = ASSET) => fixture.send(by, "create", { operator: ada.account, asset, shape: "full" });
     t.same(
-      [create(ada), create(operator, 9), world.send(ada, "retire"), world.send(ada, "setUrl", { url: "x" })],
+      [create(ada), create(operator, 9), fixture.send(ada, "retire"), fixture.send(ada, "setUrl", { url: "x" })],
       ["notApproved", "assetNotFound", "notApproved", "notOperator"],
     );
     t.same(
       [2, 3, 4, 5].map(() => create(operator)),
       ["ok", "ok", "ok", "tooManyRollups"],
     );
-    const batch = paying(world, []);
-    t.equal(world.settle(batch, { proof: tokenOf({ secrets: [] }) }), "badProof");
-    t.same([world.settle(batch, { afterMs: PARAMETERS.proofEveryMs - 1 }), world.settle(batch, { afterMs: 1 })], ["tooSoon", "ok"]);
-    t.same([world.send(operator, "retire"), create(operator), world.send(ada, "exit")], ["ok", "ok", "ok"]);
-    t.same([world.settle(paying(world, [])), world.send(ada, "deposit", { amount: 1n })], ["rollupRetired", "rollupRetired"]);
+    const batch = paying(fixture, []);
+    t.equal(fixture.settle(batch, { proof: tokenOf({ secrets: [] }) }), "badProof");
+    t.same([fixture.settle(batch, { afterMs: PARAMETERS.proofEveryMs - 1 }), fixture.settle(batch, { afterMs: 1 })], ["tooSoon", "ok"]);
+    t.same([fixture.send(operator, "retire"), create(operator), fixture.send(ada, "exit")], ["ok", "ok", "ok"]);
+    t.same([fixture.settle(paying(fixture, [])), fixture.send(ada, "deposit", { amount: 1n })], ["rollupRetired", "rollupRetired"]);
   },
 );
 
 t.test("ZK10: the escrow stays below 2^64, and bounds what even a broken proof takes out of a full batch", async (t) => {
-  const world = openWorld({ people: 64, opened: 64, shape: "full", verifyProof: () => true });
-  t.equal(world.send(world.people[0], "deposit", { amount: 2n ** 64n - 64_000n }), "escrowTooLarge");
+  const fixture = openFixture({ people: 64, opened: 64, shape: "full", verifyProof: () => true });
+  t.equal(fixture.send(fixture.people[0], "deposit", { amount: 2n ** 64n - 64_000n }), "escrowTooLarge");
   // ZK18: a batch has the most work if its rollup is one of a hundred retired ones.
   for (let rollup = 1; rollup <= 100; rollup++) {
-    if (rollup > 1) world.send(world.operator, "create", { operator: world.operator.account, asset: ASSET, shape: "small" });
-    world.send(world.operator, "retire", { rollup });
+    if (rollup > 1) fixture.send(fixture.operator, "create", { operator: fixture.operator.account, asset: ASSET, shape: "small" });
+    fixture.send(fixture.operator, "retire", { rollup });
   }
   const withdrawing = (withdrawal) => {
-    const means = world.means();
+    const means = fixture.means();
     const places = means.owners.map((owner) => ({
       id: owner.id,
       value: ZERO_HEX,
       salt: 1n,
       commitment: ZERO_HEX,
       absorbed: 0n,
-      sheet: sheetOf(means, owner, [], { withdrawal }),
+      sheet: transferBatchOf(means, owner, [], { withdrawal }),
     }));
-    return world.settle({ places }, { proof: new Uint8Array(proofBytesOf(SHAPES.full)) });
+    return fixture.settle({ places }, { proof: new Uint8Array(proofBytesOf(SHAPES.full)) });
   };
-  t.same([withdrawing(1_001n), withdrawing(1_000n), world.rollup().escrow], ["escrowTooSmall", "ok", 0n]);
+  t.same([withdrawing(1_001n), withdrawing(1_000n), fixture.rollup().escrow], ["escrowTooSmall", "ok", 0n]);
 });
 
 t.test("ZK2: the codec refuses every number that is not canonical, and every point off the curve", async (t) => {
@@ -279,15 +284,15 @@ t.test(
 
 t.test("ZK12: an operator takes only sheets that it can settle, keeps them over a restart, and names nobody who leaves", async (t) => {
   const directory = mkdtempSync(join(tmpdir(), "sealstone-operator-"));
-  const [world, store] = [openWorld({ opened: 5 }), openOperatorStore(join(directory, "data"))];
+  const [fixture, store] = [openFixture({ opened: 5 }), openOperatorStore(join(directory, "data"))];
   t.teardown(() => {
     store.close();
     rmSync(directory, { recursive: true, force: true });
   });
   t.throws(() => openOperatorStore(join(directory, "data")), /another operator uses/);
-  const { scope, owners, nowMs } = world.means();
+  const { scope, owners, nowMs } = fixture.means();
   const [ada, bob] = owners;
-  const records = (ids) => new Map(ids.map((id) => [id, world.rollup().accounts.find((each) => each.id === id)?.account]));
+  const records = (ids) => new Map(ids.map((id) => [id, fixture.rollup().accounts.find((each) => each.id === id)?.account]));
   const sheet = (previous, payments, amount, change = {}) => {
     const terms = {
       previous,
@@ -296,11 +301,11 @@ t.test("ZK12: an operator takes only sheets that it can settle, keeps them over 
       withdrawal: 0n,
       expiresAtMs: nowMs + 600_000,
     };
-    const hashed = hashedSheetOf({ ...scope, id: 1 }, { ...terms, ...change });
-    return { ...hashed, signature: (change.by ?? ada).sign(sheetSigningBytes({ ...scope, id: 1 }, hashed)) };
+    const hashed = hashedTransferBatchOf({ ...scope, id: 1 }, { ...terms, ...change });
+    return { ...hashed, signature: (change.by ?? ada).sign(transferBatchSigningBytes({ ...scope, id: 1 }, hashed)) };
   };
   let book = new SheetBook(scope, store);
-  const accept = (given) => book.accept(1, world.ownerOf(world.people[0]).account, given, nowMs);
+  const accept = (given) => book.accept(1, fixture.ownerOf(fixture.people[0]).account, given, nowMs);
   t.notOk(book.register(1, ada.account, hexOfElement(bob.key)));
   for (const { id, account, key } of owners) t.ok(book.register(id, account, hexOfElement(key)));
   for (const bad of [
@@ -320,9 +325,9 @@ t.test("ZK12: an operator takes only sheets that it can settle, keeps them over 
   book = new SheetBook(scope, store);
   t.same([sheet(ZERO_HEX, [1n, 2n, 3n], 700n), sheet(first.link, [3n], 400n)].map(accept), ["conflict", "ok"], "it may be in a proof");
   const { members } = book.take(records(book.choose()), nowMs);
-  t.same([members.length, world.settle(buildBatch(scope, members)), world.balanceOf(world.people[1])], [4, "ok", 1_600n]);
+  t.same([members.length, fixture.settle(buildBatch(scope, members)), fixture.balanceOf(fixture.people[1])], [4, "ok", 1_600n]);
   book.noteSettled(members, nowMs);
-  world.send(world.people[1], "exit");
+  fixture.send(fixture.people[1], "exit");
   const next = book.take(records(book.choose()), nowMs);
   t.same(
     [next.dropped, next.members.filter(({ id, sheet }) => id === 2 || sheet), book.waitingSinceMs],

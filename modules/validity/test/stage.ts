@@ -1,4 +1,4 @@
-/** The SDK's wallets and operator on the ledger of world.ts, in one thread. It records all that each party can see. A proof is random
+/** The SDK's wallets and operator on the ledger of fixture.ts, in one thread. It records all that each party can see. A proof is random
  *  bytes, which hold if the secrets that were handed to the prover satisfy the circuit. */
 
 import { Buffer } from "node:buffer";
@@ -11,7 +11,7 @@ import { privateTransfers } from "../client/index.ts";
 import { isSatisfied } from "../crypto/circuit.ts";
 import { decodeJob } from "../crypto/statement.ts";
 import { proofBytesOf, SHAPES } from "../wire/shapes.ts";
-import { ASSET, openWorld, PARAMETERS } from "./world.ts";
+import { ASSET, openFixture, PARAMETERS } from "./fixture.ts";
 
 export const OPERATOR_URL = "https://operator.invalid";
 
@@ -25,8 +25,17 @@ export async function openStage(t, { version, people = 10 }) {
     const job = decodeJob(bytes);
     return isSatisfied(job, { inputs: job.inputs, secrets: secrets.get(idOf(job.proof)) });
   }
-  const world = openWorld({ people, opened: 0, version, verifyProof, isModelled: false, revision: 1 });
-  const stage = { world, transactions: [], reads: [], requests: [], store: new Map(), events: [], operator: undefined, onRead: undefined };
+  const fixture = openFixture({ people, opened: 0, version, verifyProof, isModelled: false, revision: 1 });
+  const stage = {
+    fixture,
+    transactions: [],
+    reads: [],
+    requests: [],
+    store: new Map(),
+    events: [],
+    operator: undefined,
+    onRead: undefined,
+  };
   let [random, ended, stopping] = [createStream(1, "stage"), Promise.resolve(), new AbortController()];
   const { getRandomValues } = crypto;
   crypto.getRandomValues = (array) => Object.assign(array, random.bytes(array.length));
@@ -37,7 +46,7 @@ export async function openStage(t, { version, people = 10 }) {
   }
   t.teardown(close);
   const walletOf = (person) => privateTransfers.extend(...clientOf(stage, person));
-  const venue = walletOf(world.operator);
+  const venue = walletOf(fixture.operator);
 
   async function prove(values) {
     const proof = stream.bytes(proofBytesOf(SHAPES.small));
@@ -91,8 +100,8 @@ export async function openStage(t, { version, people = 10 }) {
 
 /** What `extend` takes: a client and a session. */
 function clientOf(stage, person) {
-  const { world } = stage;
-  const { ledger } = world;
+  const { fixture } = stage;
+  const { ledger } = fixture;
   const answer = (value) => ({ ok: true, value });
   const rpc = { account: async (key) => answer({ available: ledger.query("account", key).record?.available }) };
   const client = {
@@ -103,7 +112,7 @@ function clientOf(stage, person) {
     use: (api) => ({ validity: moduleOf(stage, api, person) }),
     async send(operations) {
       const slots = operations.flatMap((each) => (each.api ? slotsOf(each.api, each.name, each.input) : [each]));
-      const reason = world.sendSlots(person, slots, PARAMETERS.proofEveryMs);
+      const reason = fixture.sendSlots(person, slots, PARAMETERS.proofEveryMs);
       for (const { name = "openAccount", input } of operations) stage.transactions.push({ sender: person.account, name, input });
       if (reason !== "ok") throw new ClientError(reason, { type: "failed", reason, advice: "" });
       return { height: ledger.height };
@@ -119,7 +128,7 @@ function clientOf(stage, person) {
 }
 
 function moduleOf(stage, api, person) {
-  const { ledger, events } = stage.world;
+  const { ledger, events } = stage.fixture;
   async function read(name, key, pick) {
     stage.reads.push({ sender: person.account, name, key });
     await stage.onRead?.(name, key);

@@ -6,7 +6,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
 import { createClient, privateTransfers, testnetAccount } from "../../../client/index.ts";
-import { createBlstSuite } from "../../../crypto/bls_blst.ts";
+import { createBlstBackend } from "../../../crypto/bls_blst.ts";
 import { systemCodeOf } from "../../../node/command/failure.ts";
 import { OWN_RUNTIME } from "../../../node/command/runtimes.ts";
 import { openBrowser } from "../../../scripts/bench/chromium.ts";
@@ -24,7 +24,7 @@ t.setTimeout(300_000);
 
 const skip = (findLibrary() === undefined && "o1js is not installed") || (OWN_RUNTIME !== "node" && "it runs on Node");
 const OPERATOR = "https://operator.invalid";
-const CLIENT_OPTIONS = { bls: createBlstSuite(), deadlineMs: 120_000, requestDeadlineMs: 30_000 };
+const CLIENT_OPTIONS = { bls: createBlstBackend(), deadlineMs: 120_000, requestDeadlineMs: 30_000 };
 const [DEPOSIT, PAID, WITHDRAWN] = [900_000_000_000n, 271_828_182_845n, 31_415_926_535n];
 
 /** As bytes in both orders, as their hex, and as decimals of units and of whole dollars. */

@@ -11,19 +11,19 @@ import { isElement } from "./elements.ts";
 import { BALANCE_LIMIT, type Circuit, ELEMENT_BYTES, proofBytesOf, SHAPES } from "./shapes.ts";
 
 /** `hash` hides the transfers, and `withdrawal` is public. */
-export const SHEET_TERMS = { hash: t.hash, expiresAtMs: t.u64, withdrawal: t.u128 };
+export const TRANSFER_BATCH_TERMS = { hash: t.hash, expiresAtMs: t.u64, withdrawal: t.u128 };
 
 /** `value` is the new masked balance (ZK5). `absorbed` is what the batch takes in of the account's waiting deposits. */
 export const PLACE = { id: t.u16, value: t.hash, salt: t.u128, absorbed: t.u128 };
 
-export type SheetTerms = Values<typeof SHEET_TERMS>;
+export type TransferBatchTerms = Values<typeof TRANSFER_BATCH_TERMS>;
 
 /** `previous` is the link of the account's sheet before, and zero for its first. */
-export interface LinkedTerms extends SheetTerms {
+export interface LinkedTerms extends TransferBatchTerms {
   readonly previous: string;
 }
 
-export interface SignedTerms extends SheetTerms {
+export interface SignedTerms extends TransferBatchTerms {
   readonly signature: Uint8Array;
 }
 
@@ -48,8 +48,8 @@ export interface AccountScope {
 
 export const SIGNATURE_BYTES = 64;
 const placeLayout = createLayout("place", 0, { hasSheet: t.bool, ...PLACE });
-const termsLayout = createLayout("terms", 0, SHEET_TERMS);
-const signedLayout = createLayout("sheet", 0, { rollup: t.u32, id: t.u16, previous: t.hash, ...SHEET_TERMS });
+const termsLayout = createLayout("terms", 0, TRANSFER_BATCH_TERMS);
+const signedLayout = createLayout("sheet", 0, { rollup: t.u32, id: t.u16, previous: t.hash, ...TRANSFER_BATCH_TERMS });
 const viewKeyLayout = createLayout("viewKey", 0, { rollup: t.u32, keyNonce: t.u128 });
 
 /** Without the commitments of version 2. */
@@ -91,7 +91,7 @@ export function decodeBatch(circuit: Circuit, data: Uint8Array): Batch | undefin
 }
 
 /** What the owner of an account signs with Ed25519 for a sheet. Its SHA-256 is the sheet's link. */
-export const sheetSigningBytes = ({ chainId, rollup, id }: AccountScope, terms: LinkedTerms): Uint8Array =>
+export const transferBatchSigningBytes = ({ chainId, rollup, id }: AccountScope, terms: LinkedTerms): Uint8Array =>
   concatBytes([TAGS.sheet, fromHex(chainId), bytesOf(signedLayout, { ...terms, rollup, id })]);
 
 /** ZK5: a wallet derives its view key from the signature of these bytes, which it never shows. */

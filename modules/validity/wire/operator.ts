@@ -14,7 +14,7 @@ export const [PENDING_MAX, KEPT_MAX] = [8, 24];
 export const EXPIRY_MARGIN_MS = 60_000;
 
 /** `payments` are random ids, one for each call that has added to the sheet. Their hash is its salt. */
-export const sheetSchema = t.object({
+export const transferBatchSchema = t.object({
   previous: t.hash,
   expiresAtMs: t.u64,
   withdrawal: t.u128,
@@ -29,7 +29,7 @@ export const requestSchema = t.object({
   id: t.u16,
   key: t.hash,
   payees: t.list(t.u16, SHAPES.full.transfers),
-  sheet: t.optional(sheetSchema),
+  sheet: t.optional(transferBatchSchema),
   /** ZK22: accounts of the chain whose ids the wallet asks for. */
   owners: t.optional(t.list(t.account, SHAPES.full.transfers)),
   /** ZK23, from version 2 on. `challenge` is the operator's, and `nonce` is random. */
@@ -57,11 +57,11 @@ export type Refusal = keyof typeof REFUSALS;
 /** `sheets` are the account's last ones, settled or not, the oldest first. `ids` are those of the request's `owners`, or 0. */
 export const responseSchema = t.object({
   result: t.literal<"ok" | Refusal>("ok", ...(Object.keys(REFUSALS) as Refusal[])),
-  sheets: t.list(sheetSchema, KEPT_MAX),
+  sheets: t.list(transferBatchSchema, KEPT_MAX),
   ids: t.optional(t.list(t.u16, SHAPES.full.transfers)),
   challenge: t.optional(t.hash),
 });
 
-export type Sheet = Infer<typeof sheetSchema>;
+export type TransferBatch = Infer<typeof transferBatchSchema>;
 export type OperatorRequest = Infer<typeof requestSchema>;
 export type OperatorResponse = Infer<typeof responseSchema>;

@@ -1,6 +1,6 @@
 /** What the venue has announced, and who may approve it. All of it is one node's word. */
 
-import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
+import { useResponse } from "../../../client/dashboard/explorer/use_response.ts";
 import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
 import { Table } from "../../../client/dashboard/look/table.tsx";
 import { dateText, shortHash, spanText } from "../../../client/dashboard/words.ts";
@@ -15,7 +15,7 @@ const Account = ({ id }: { readonly id: string }) => (
 );
 
 export function Page({ node }: PageProps) {
-  const venue = useAnswer(`${node}${venueRoute.path}`, venueRoute.response.read, EVERY_MS);
+  const venue = useResponse(`${node}${venueRoute.path}`, venueRoute.response.read, EVERY_MS);
   if (venue === undefined || venue === null) return <p role="status">{venue === null ? "The node does not respond." : "Loading…"}</p>;
   const { keys, threshold, guardian, delayMs, timeMs, announcements } = venue;
   return (

@@ -5,16 +5,16 @@ import { choicesOf, isCombined } from "../../../simulator/modules/declared.ts";
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import type { Actor } from "../../../simulator/workload/genesis.ts";
-import type { ModuleTraffic, TrafficContext } from "../../../simulator/workload/module_traffic.ts";
+import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
+import { compose } from "../../../simulator/workload/sending.ts";
 import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
-import { compose } from "../../../simulator/workload/traffic.ts";
 import { Height } from "../../../types/ids.ts";
 import { decodeLongOperation } from "../../../types/modules/long_operation.ts";
 import { venue } from "../api.ts";
-import { createFollower } from "./follower.ts";
 import { actsAtOnce, peopleOf } from "./people.ts";
-import { createStepDrawer, firstSignersOf } from "./random_steps.ts";
+import { createStepSampler, firstSignersOf } from "./random_steps.ts";
 import { scripts } from "./scripts.ts";
+import { createTestOracle } from "./test_oracle.ts";
 
 export { peopleOf };
 
@@ -31,8 +31,8 @@ export const sim: ModuleSim = {
     return actsAtOnce(keys) ? { ...signers, threshold: 1, delayMs: 0 } : { ...signers, delayMs: DELAY_MS };
   },
   genesis: (keys) => (isSubject(keys.scenario) || isCombined(keys.scenario) ? { feePayers: peopleOf(keys) } : undefined),
-  startTraffic: (context) => (isSubject(context.scenario) ? startPeople(context) : undefined),
-  createFollower,
+  startWorkload: (context) => (isSubject(context.scenario) ? startPeople(context) : undefined),
+  createTestOracle,
   scripts,
 };
 
@@ -43,12 +43,12 @@ function isSubject({ modules }: Scenario): boolean {
 }
 
 /** One transaction at a time, so that the successful announcements give the last number. */
-function startPeople(context: TrafficContext): ModuleTraffic {
-  const { scenario, traffic, endsAtUs } = context;
-  const { simulatedClient } = traffic;
+function startPeople(context: WorkloadContext): ModuleWorkload {
+  const { scenario, workload, endsAtUs } = context;
+  const { simulatedClient } = workload;
   const stream = createStream(scenario.seed, "venue");
   const people = peopleOf(context);
-  const draw = createStepDrawer(
+  const draw = createStepSampler(
     stream,
     people.map(({ account }) => account),
   );
@@ -58,7 +58,7 @@ function startPeople(context: TrafficContext): ModuleTraffic {
     if (atUs >= endsAtUs()) return;
     simulatedClient.later(atUs, () => {
       const { sender, slots } = draw(announced);
-      const composed = compose(traffic, people[sender] as Actor, slots, { expiryHeight: LATE });
+      const composed = compose(workload, people[sender] as Actor, slots, { expiryHeight: LATE });
       const onDone = (outcome: Outcome): void => {
         const isAnnounce = decodeLongOperation(slots)?.operation === venue.operations.announce.number;
         if (isAnnounce && outcome.type === "final" && outcome.operationCodes[0] === 0) announced++;

@@ -24,7 +24,7 @@ export const firstSignersOf = (accounts: readonly AccountId[]) => ({
 });
 
 /** Returns a function that draws a step, given the number of the last announcement. */
-export function createStepDrawer(stream: Stream, accounts: readonly AccountId[]): (announced: number) => Step {
+export function createStepSampler(stream: Stream, accounts: readonly AccountId[]): (announced: number) => Step {
   const market = (): number => stream.pick([1, 1, 1, 2, 9]);
   function signers() {
     const keys = stream.chance(0.2)

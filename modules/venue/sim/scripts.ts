@@ -4,7 +4,7 @@ import type { Ledger } from "../../../ledger/ledger.ts";
 import { rowsOf, type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { type Actor, FEE_ASSET } from "../../../simulator/workload/genesis.ts";
-import { operation } from "../../../simulator/workload/traffic.ts";
+import { operation } from "../../../simulator/workload/sending.ts";
 import { bytesEqual } from "../../../types/bytes.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import type { MarketsReader } from "../../../types/markets/markets.ts";

@@ -1,7 +1,7 @@
 /** The handlers of the venue module (../SPEC.md). X64: keys approve an operation, which runs after a delay unless the guardian strikes it
  *  out. X86: the bounds that keep stolen keys from using anything up. */
 
-import { decoded, implement, type ModuleContext, type Urgency } from "../../../ledger/modules/interface.ts";
+import { decoded, implement, type ModuleContext, type Priority } from "../../../ledger/modules/interface.ts";
 import type { Pins } from "../../../ledger/modules/kernel_access.ts";
 import { MARKET_STATES } from "../../../types/markets/markets.ts";
 import { areSigners, isVenueSlot } from "../../../types/venue/announcement.ts";
@@ -55,7 +55,7 @@ export const state = implement(venue, (context: Context) => {
         return "ok";
       }),
     },
-    urgent: urgentOperations(context, signers),
+    urgent: priorityOperations(context, signers),
     queries: {
       status: () => ({
         ...signers.stored(),
@@ -68,13 +68,13 @@ export const state = implement(venue, (context: Context) => {
 });
 
 /** MK20: a flood must not keep the guardian from acting. */
-function urgentOperations({ sender, markets, tables }: Context, signers: Signers) {
+function priorityOperations({ sender, markets, tables }: Context, signers: Signers) {
   return {
-    halt(words: Uint32Array, at: number): Urgency | undefined {
+    halt(words: Uint32Array, at: number): Priority | undefined {
       const market = signers.isGuardian(sender.id) ? markets.market(words[at] as number) : undefined;
       return market === undefined || market.state === "cancelsOnly" ? undefined : { key: `halt ${market.market}` };
     },
-    strike(words: Uint32Array, at: number): Urgency | undefined {
+    strike(words: Uint32Array, at: number): Priority | undefined {
       const announcement = words[at] as number;
       const isWaiting = announcement === ALL_ANNOUNCEMENTS ? tables.announcements.count > 0 : tables.announcements.has({ announcement });
       return isWaiting && signers.isGuardian(sender.id) ? { key: `strike ${announcement}` } : undefined;

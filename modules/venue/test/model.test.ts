@@ -5,39 +5,39 @@ import { plannedMarketsOf } from "../../../crypto/planned_markets.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { createLedger } from "../../../ledger/ledger.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
-import { GENESIS_TIME_MS } from "../../../test/ledger/ledger_world.ts";
-import { genesisPlanOf, ModuleWorld } from "../../../test/ledger/modules/module_world.ts";
+import { GENESIS_TIME_MS } from "../../../test/ledger/ledger_fixture.ts";
+import { genesisPlanOf, ModuleFixture } from "../../../test/ledger/modules/module_fixture.ts";
 import { STATES } from "../../../test/support/modules.ts";
 import { APPROVAL_WINDOW_MS, VENUE_DELAY_MS_DEFAULT as delayMs } from "../../../types/venue/venue.ts";
-import { marketGenesis, PARAMETERS, TRADERS } from "../../markets/test/market_world.ts";
+import { marketGenesis, PARAMETERS, TRADERS } from "../../markets/test/market_fixture.ts";
 import { venue } from "../api.ts";
-import { createFollower, venueStateOf } from "../sim/follower.ts";
-import { createStepDrawer, firstSignersOf } from "../sim/random_steps.ts";
+import { createStepSampler, firstSignersOf } from "../sim/random_steps.ts";
+import { createTestOracle, venueStateOf } from "../sim/test_oracle.ts";
 
 const BLOCKS = 800;
 
 t.test("X64, X86: the module equals its model over random steps that reach every event and error", async (t) => {
   const { assets, balances } = marketGenesis();
   const plan = genesisPlanOf(plannedMarketsOf(PARAMETERS), plannedModuleOf(venue, { ...firstSignersOf(TRADERS), delayMs }));
-  const world = new ModuleWorld({ states: [], genesis: { assets, balances, plan } });
-  const { ledger, genesis, chainId } = world;
+  const fixture = new ModuleFixture({ states: [], genesis: { assets, balances, plan } });
+  const { ledger, genesis, chainId } = fixture;
   const openLedger = (model) =>
     createLedger({ genesis, chainId, modules: STATES.map((state) => (state.api === model.api ? model : state)) });
-  const follower = createFollower({ ledger, openLedger });
+  const testOracle = createTestOracle({ ledger, openLedger });
   const stream = createStream(64, "venue");
-  const draw = createStepDrawer(stream, TRADERS);
+  const draw = createStepSampler(stream, TRADERS);
   const seen = new Set();
   let [timeMs, error] = [GENESIS_TIME_MS, undefined];
   for (let count = 0; count < BLOCKS && error === undefined; count++) {
     if (count % 250 === 0 && !ledger.restore(ledger.snapshot())) error = "the snapshot is refused";
     timeMs += stream.chance(0.9) ? 1 : stream.pick([delayMs - 1, delayMs, delayMs / 2, APPROVAL_WINDOW_MS]);
     const steps = Array.from({ length: stream.between(1, 2) }, () => draw(venueStateOf(ledger).announced));
-    const block = world.block(
-      steps.map(({ sender, slots }) => world.transaction(slots, TRADERS[sender])),
+    const block = fixture.block(
+      steps.map(({ sender, slots }) => fixture.transaction(slots, TRADERS[sender])),
       { timeMs },
     );
     const result = ledger.execute(block);
-    error ??= follower.follow(block, result) ?? result.moduleFailures?.[0].message;
+    error ??= testOracle.follow(block, result) ?? result.moduleFailures?.[0].message;
     for (const { operationCodes } of result.receipts) seen.add(Object.keys(venue.errors)[operationCodes[0] - 128]);
     for (const { event } of result.moduleEvents ?? []) seen.add(Object.keys(venue.events)[event]);
   }

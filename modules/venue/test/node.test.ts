@@ -11,8 +11,8 @@ import { readConfig } from "../../../node/config/config.ts";
 import { DEFAULT_PARAMETERS } from "../../../node/config/genesis_file.ts";
 import { genesisTemplateSchema } from "../../../node/config/genesis_template.ts";
 import { readKeyFile } from "../../../node/config/key_store.ts";
-import { loadBlsSuite } from "../../../node/machine/bls_suite.ts";
-import { loadSealingSuite } from "../../../node/machine/sealing_suite.ts";
+import { loadBlsBackend } from "../../../node/machine/bls_backend.ts";
+import { loadSealingBackend } from "../../../node/machine/sealing_backend.ts";
 import { jsonOf, startLocal, until } from "../../../test/released/local_nodes.ts";
 import { RELEASED_PASSPHRASE } from "../../../test/released/released_network.ts";
 import { MODULES } from "../../../test/support/modules.ts";
@@ -45,7 +45,7 @@ t.test("UP11: a template begins with version 2 unless release 0.2.0 could read i
 t.test("UP11, X64: a drafted plan upgrades the markets and gives the venue keys, which stay after a restart", async (t) => {
   const directory = mkdtempSync(join(tmpdir(), "sealstone-venue-"));
   t.teardown(() => rmSync(directory, { recursive: true, force: true }));
-  const [{ suite: bls }, sealing] = await Promise.all([loadBlsSuite(), loadSealingSuite()]);
+  const [{ suite: bls }, sealing] = await Promise.all([loadBlsBackend(), loadSealingBackend()]);
   const parameters = { ...DEFAULT_PARAMETERS, feeAsset: FEE_ASSET, heartbeatMs: 50 };
   const network = { validators: 1, builders: 0, accounts: 3, takesBids: false, application: "ledger", receipts: true };
   const files = await writeNetworkFiles({ directory, ...network, parameters, bls, sealing });

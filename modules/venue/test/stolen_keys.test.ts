@@ -6,7 +6,7 @@ import { announcementOf, encodeKeys, venueAnnouncementOf } from "../../../types/
 import { VENUE_DELAY_MS_DEFAULT as DELAY_MS } from "../../../types/venue/venue.ts";
 import { margin } from "../../margin/api.ts";
 import { state as marginState } from "../../margin/state/index.ts";
-import { BTC, ETH, idOf, MarginWorld, SPOT, slotsOf, USD } from "../../margin/test/margin_world.ts";
+import { BTC, ETH, idOf, MarginFixture, SPOT, slotsOf, USD } from "../../margin/test/margin_fixture.ts";
 import { marketsOf } from "../../markets/state/index.ts";
 import { oracles } from "../../oracles/api.ts";
 import { encodeReporters } from "../../oracles/wire/feeds.ts";
@@ -21,48 +21,48 @@ const SIGNERS = [venue, "setSigners", { keys: encodeKeys(THIEVES), threshold: 1,
 
 /** The thief has tried each operation directly, and then announced and approved it. */
 function robbed(t) {
-  const world = new MarginWorld({ signers: { keys: encodeKeys([idOf("venue"), idOf("erin")]), threshold: 2, delayMs: DELAY_MS } });
+  const fixture = new MarginFixture({ signers: { keys: encodeKeys([idOf("venue"), idOf("erin")]), threshold: 2, delayMs: DELAY_MS } });
   const guarded = () => {
-    const [keys, feeds] = [venue, oracles].map((api) => world.ledger.modules.active.find((each) => each.api === api));
+    const [keys, feeds] = [venue, oracles].map((api) => fixture.ledger.modules.active.find((each) => each.api === api));
     const reporters = feeds.query("feed", { symbol: "BTC/USD" }).output.reporters.map(({ reporter }) => reporter);
-    return { rate: world.contract().maintenancePpm, reporters: reporters.toSorted(), guardian: keys.query("status", {}).output.guardian };
+    return { rate: fixture.contract().maintenancePpm, reporters: reporters.toSorted(), guardian: keys.query("status", {}).output.guardian };
   };
   const before = guarded();
   const operations = [RATE, REPORTERS, SIGNERS];
   for (const operation of operations)
     t.same(
-      ["venue", "guardian"].map((name) => world.send(name, slotsOf(...operation))),
+      ["venue", "guardian"].map((name) => fixture.send(name, slotsOf(...operation))),
       ["notApproved", "notApproved"],
     );
-  t.equal(world.send("venue", { type: "marketSet", market: SPOT, state: "cancelsOnly" }), "notVenue");
-  world.must(
+  t.equal(fixture.send("venue", { type: "marketSet", market: SPOT, state: "cancelsOnly" }), "notVenue");
+  fixture.must(
     ["venue", ...operations.map((operation) => slotsOf(venue, "announce", announcementOf(...operation)))],
     ["erin", ...[1, 2, 3].map((announcement) => slotsOf(venue, "approve", { announcement }))],
   );
-  return { world, guarded, before, dueMs: world.timeMs + DELAY_MS };
+  return { fixture, guarded, before, dueMs: fixture.timeMs + DELAY_MS };
 }
 
 t.test("X64: the venue's keys are taken: no rate or reporter changes for 48 hours", async (t) => {
-  const { world, guarded, before, dueMs } = robbed(t);
-  t.equal(world.send("guardian", slotsOf(venue, "reopen", { announcement: 1 })), "notReopening", "not even with the guardian's key");
-  world.addTwin();
-  for (let hour = 1; hour < 48; hour++) world.run([], 3_600_000);
-  world.run([], dueMs - 1 - world.timeMs);
+  const { fixture, guarded, before, dueMs } = robbed(t);
+  t.equal(fixture.send("guardian", slotsOf(venue, "reopen", { announcement: 1 })), "notReopening", "not even with the guardian's key");
+  fixture.addTwin();
+  for (let hour = 1; hour < 48; hour++) fixture.run([], 3_600_000);
+  fixture.run([], dueMs - 1 - fixture.timeMs);
   t.same(guarded(), before);
-  world.run();
+  fixture.run();
   t.same(guarded(), { rate: 200_000, reporters: THIEVES.toSorted(), guardian: THIEVES[0] }, "if nobody acts, they change then");
 });
 
 t.test("X64: the guardian strikes out what stolen keys have announced, and lowers a cap at once", async (t) => {
-  const { world, guarded, before } = robbed(t);
-  world.run([], DELAY_MS - 10);
+  const { fixture, guarded, before } = robbed(t);
+  fixture.run([], DELAY_MS - 10);
   const lowerCap = slotsOf(margin, "lowerCap", { market: BTC, capUnits: 5 });
-  t.same([world.send("venue", lowerCap), world.send("guardian", lowerCap)], ["notGuardian", "ok"]);
+  t.same([fixture.send("venue", lowerCap), fixture.send("guardian", lowerCap)], ["notGuardian", "ok"]);
   const [strike, halt] = [slotsOf(venue, "strike", { announcement: 0 }), slotsOf(venue, "halt", { market: BTC })];
   const urgent = (name) =>
     [strike, halt]
-      .map((slots) => world.bytesOf([name, slots]))
-      .map((bytes) => world.ledger.plain.urgentClaims(bytes, 0, bytes.length) !== undefined);
+      .map((slots) => fixture.bytesOf([name, slots]))
+      .map((bytes) => fixture.ledger.plain.priorityClaims(bytes, 0, bytes.length) !== undefined);
   t.same(
     [urgent("guardian"), urgent("venue")],
     [
@@ -71,19 +71,19 @@ t.test("X64: the guardian strikes out what stolen keys have announced, and lower
     ],
     "MK20",
   );
-  t.equal(world.send("guardian", strike, halt), "ok");
+  t.equal(fixture.send("guardian", strike, halt), "ok");
   t.same(urgent("guardian"), [false, false]);
-  world.run([], DELAY_MS);
+  fixture.run([], DELAY_MS);
   t.same(guarded(), before);
 });
 
 t.test("X64: terms that were announced before the guardian lowered a cap do not raise it again", async (t) => {
-  const world = new MarginWorld({ signers: { delayMs: DELAY_MS } });
+  const fixture = new MarginFixture({ signers: { delayMs: DELAY_MS } });
   const announce = (fields) => slotsOf(venue, "announce", announcementOf(margin, "setTerms", { market: BTC, ...TERMS, ...fields }));
   const termsOf = ({ events }) => events.flatMap(({ name, market, capUnits }) => (name === "termsSet" ? [[market, capUnits]] : []));
-  world.must(["venue", announce({ capUnits: 5 }), announce({}), announce({ market: ETH })]);
-  world.must(["guardian", slotsOf(margin, "lowerCap", { market: BTC, capUnits: 5 })], ["venue", announce({ capUnits: 7 })]);
-  t.same(termsOf(world.run([], DELAY_MS)), [
+  fixture.must(["venue", announce({ capUnits: 5 }), announce({}), announce({ market: ETH })]);
+  fixture.must(["guardian", slotsOf(margin, "lowerCap", { market: BTC, capUnits: 5 })], ["venue", announce({ capUnits: 7 })]);
+  t.same(termsOf(fixture.run([], DELAY_MS)), [
     [BTC, 5],
     [ETH, 1_000_000],
     [BTC, 7],
@@ -97,26 +97,26 @@ t.test("X64, X47: a reopening that was announced before a halt does not undo it"
     const { clearing } = own.callbacks;
     return { ...own, callbacks: { clearing: { ...clearing, check: (market) => clearing.check(market) && !isFaulty } } };
   }
-  const world = new MarginWorld({ signers: { delayMs: DELAY_MS }, state: { ...marginState, create } });
+  const fixture = new MarginFixture({ signers: { delayMs: DELAY_MS }, state: { ...marginState, create } });
   const announce = (state) =>
-    world.must(["venue", slotsOf(venue, "announce", venueAnnouncementOf({ type: "marketSet", market: BTC, state }))]);
-  const stateAfter = (ms) => world.run([], ms) && marketsOf(world.ledger).market(BTC).state;
+    fixture.must(["venue", slotsOf(venue, "announce", venueAnnouncementOf({ type: "marketSet", market: BTC, state }))]);
+  const stateAfter = (ms) => fixture.run([], ms) && marketsOf(fixture.ledger).market(BTC).state;
   const halts = {
-    guardian: () => world.must(["guardian", slotsOf(venue, "halt", { market: BTC })]),
+    guardian: () => fixture.must(["guardian", slotsOf(venue, "halt", { market: BTC })]),
     check() {
       isFaulty = true;
-      world.run();
+      fixture.run();
       isFaulty = false;
     },
   };
   for (const [name, halt] of Object.entries(halts)) {
     announce("open");
     halt();
-    world.run([], 1_000);
+    fixture.run([], 1_000);
     announce("open");
-    world.run([], 1_000);
+    fixture.run([], 1_000);
     announce("open");
-    world.addTwin();
+    fixture.addTwin();
     t.same([stateAfter(DELAY_MS - 1_500), stateAfter(1_000)], ["cancelsOnly", "open"], `${name}: only a later one opens`);
     halt();
     t.equal(stateAfter(DELAY_MS), "cancelsOnly", `${name}: one from an earlier halt does not`);
@@ -124,7 +124,7 @@ t.test("X64, X47: a reopening that was announced before a halt does not undo it"
     t.equal(stateAfter(DELAY_MS), "open");
   }
   announce("cancelsOnly");
-  world.run([], 1_000);
+  fixture.run([], 1_000);
   announce("open");
   t.same([stateAfter(DELAY_MS - 500), stateAfter(1_000)], ["cancelsOnly", "open"], "the venue can plan a pause");
 });

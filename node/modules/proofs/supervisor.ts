@@ -30,10 +30,10 @@ function restartDeadline(): void {
 }
 
 function onLine(line: string): void {
-  const verdict = VERDICT_LINES.indexOf(line as (typeof VERDICT_LINES)[number]);
-  if (verdict < 0 || lines.shift() === undefined) return;
+  const result = VERDICT_LINES.indexOf(line as (typeof VERDICT_LINES)[number]);
+  if (result < 0 || lines.shift() === undefined) return;
   deaths = 0;
-  words[SHARED.verdicts + (answered % JOBS_IN_FLIGHT_MAX)] = verdict;
+  words[SHARED.verdicts + (answered % JOBS_IN_FLIGHT_MAX)] = result;
   publish(++answered);
   restartDeadline();
 }

@@ -10,7 +10,7 @@ import { CommandFailure, messageOf } from "../../command/failure.ts";
 import { OWN_RUNTIME, scriptArgs } from "../../command/runtimes.ts";
 import { FAILED, JOBS_IN_FLIGHT_MAX, SHARED, type SupervisorOptions } from "./protocol.ts";
 
-const VERDICTS_MAX = 4 * JOBS_IN_FLIGHT_MAX;
+const RESULTS_MAX = 4 * JOBS_IN_FLIGHT_MAX;
 const DEADLINE_MS = 600_000;
 const SUPERVISOR_FILE = new URL("./supervisor.ts", import.meta.url);
 const PROCESS_FILE = new URL("./process.ts", import.meta.url);
@@ -19,7 +19,7 @@ export interface VerifierOptions {
   readonly module: string;
   /** A `ProofVerifierFile`. */
   readonly file: URL;
-  readonly onVerdict: () => void;
+  readonly onResult: () => void;
   /** There will be no more verdicts. */
   readonly onFailure: (error: Error) => void;
   readonly deadlineMs?: number;
@@ -32,18 +32,18 @@ export class Verifier {
   readonly #ended: Promise<unknown>;
   readonly #shared = new SharedArrayBuffer(4 * SHARED.words);
   readonly #words = new Int32Array(this.#shared);
-  readonly #verdicts = createBoundedMap<string, boolean>(VERDICTS_MAX);
+  readonly #verdicts = createBoundedMap<string, boolean>(RESULTS_MAX);
   /** The hashes of the jobs whose verdicts have not been collected, oldest first. */
   readonly #inFlight = new Set<string>();
   #collected = 0;
 
-  constructor({ module, file, onVerdict, onFailure, deadlineMs = DEADLINE_MS }: VerifierOptions) {
+  constructor({ module, file, onResult, onFailure, deadlineMs = DEADLINE_MS }: VerifierOptions) {
     this.#module = module;
     this.#deadlineMs = deadlineMs;
     const args = scriptArgs(OWN_RUNTIME, fileURLToPath(PROCESS_FILE), [file.href]);
     const workerData: SupervisorOptions = { shared: this.#shared, command: process.execPath, args, deadlineMs };
     this.#worker = new Worker(SUPERVISOR_FILE, { workerData })
-      .on("message", (answered: number) => (answered === FAILED ? onFailure(this.#death()) : onVerdict()))
+      .on("message", (answered: number) => (answered === FAILED ? onFailure(this.#death()) : onResult()))
       .on("error", (error) => onFailure(this.#failure(`cannot run (${messageOf(error)})`)));
     this.#ended = new Promise((resolve) => this.#worker.on("exit", resolve));
   }
@@ -51,8 +51,8 @@ export class Verifier {
   poll(job: Uint8Array): boolean | undefined {
     this.#collect();
     const hash = toHex(sha256(job));
-    const verdict = this.#verdicts.get(hash);
-    if (verdict !== undefined || this.#inFlight.has(hash) || this.#inFlight.size === JOBS_IN_FLIGHT_MAX) return verdict;
+    const result = this.#verdicts.get(hash);
+    if (result !== undefined || this.#inFlight.has(hash) || this.#inFlight.size === JOBS_IN_FLIGHT_MAX) return result;
     this.#inFlight.add(hash);
     // A view would be sent with all of its buffer.
     this.#worker.postMessage(Uint8Array.from(job));
@@ -61,8 +61,8 @@ export class Verifier {
 
   wait(job: Uint8Array): boolean {
     for (;;) {
-      const verdict = this.poll(job);
-      if (verdict !== undefined) return verdict;
+      const result = this.poll(job);
+      if (result !== undefined) return result;
       if (Atomics.load(this.#words, SHARED.answered) === FAILED) throw this.#death();
       // The thread gives up after two deadlines, unless it has died itself.
       const waited = Atomics.wait(this.#words, SHARED.answered, this.#collected, 3 * this.#deadlineMs);

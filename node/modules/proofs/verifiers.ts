@@ -12,7 +12,7 @@ export interface NodeVerifiers extends ProofVerifiers {
   /** Resolves when a verifier has failed. The node must stop then. */
   readonly failed: Promise<Error>;
   /** Registers the one consumer of verdicts that arrive in the background. */
-  onVerdict(wake: () => void): void;
+  onResult(wake: () => void): void;
   stop(): Promise<void>;
 }
 
@@ -25,7 +25,7 @@ export function createVerifiers(parts: readonly NodePart[]): NodeVerifiers {
   function verifierOf(module: string): Verifier {
     const file = owners.find(({ api }) => api.name === module)?.node.proofVerifier;
     assert(file !== undefined, `NM9: the node part of ${module} names its verifier`);
-    const verifier = running.get(module) ?? new Verifier({ module, file, onFailure, onVerdict: () => wake() });
+    const verifier = running.get(module) ?? new Verifier({ module, file, onFailure, onResult: () => wake() });
     running.set(module, verifier);
     return verifier;
   }
@@ -37,7 +37,7 @@ export function createVerifiers(parts: readonly NodePart[]): NodeVerifiers {
       for (const { api } of owners) if (!running.has(api.name) && isActiveOrPlanned(api, modules)) verifierOf(api.name);
     },
     failed,
-    onVerdict(consumer) {
+    onResult(consumer) {
       wake = consumer;
     },
     stop: async () => void (await Promise.all([...running.values()].map((verifier) => verifier.stop()))),

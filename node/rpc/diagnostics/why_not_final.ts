@@ -95,12 +95,12 @@ export function whyNotFinal(view: FinalityView): string | null {
     case "timeouts":
       if (replica.awaitedVotes?.rejecters !== undefined) return `${prefix}: ${rejectionMessage(view, replica.awaitedVotes.rejecters)}`;
       if (replica.awaitedVotes?.kind === "keep")
-        return `${prefix}: ${leader}'s fast block got too few votes; ${votesMessage(view)}. ${KEEP_ADVICE}`;
+        return `${prefix}: ${leader}'s fast block got too few votes; ${votesMessage(view)}. ${KEEP_HINT}`;
       return `${prefix}: leader ${leader} is silent or failed; ${votesMessage(view)}. If this lasts, those are down or cut off, and the rest is no quorum`;
     case "lists":
       return `${prefix}: this node leads it and lacks transactions that the validators' inclusion lists name; it asks for them`;
     case "openings":
-      return openingMessage(replica);
+      return decryptionMessage(replica);
     case "certificates":
       return `${prefix}: waiting for certificates of skipped views from peers`;
     case "catchUp":
@@ -116,7 +116,7 @@ export function whyNotFinal(view: FinalityView): string | null {
 
 /** FF13: validators that disagree on a fast block halt the chain. */
 const HALT_RUNBOOK = 'see "After a halt" in the manual';
-const KEEP_ADVICE = `If this lasts, those are down, cut off, or reject the block: compare their logs and versions; ${HALT_RUNBOOK}`;
+const KEEP_HINT = `If this lasts, those are down, cut off, or reject the block: compare their logs and versions; ${HALT_RUNBOOK}`;
 
 /** FF16, FF17: the block's voters have changed their verdict, and the view waits for the others. */
 function rejectionMessage({ weights }: FinalityView, rejecters: readonly number[]): string {
@@ -139,7 +139,7 @@ function genesisMessage(view: FinalityView, clocks: string | undefined): string 
 }
 
 /** Describes final blocks that are not decrypted yet, and whose shares or seeds are missing. */
-function openingMessage({ sealing }: ReplicaStatus): string {
+function decryptionMessage({ sealing }: ReplicaStatus): string {
   const final = (sealing?.openings ?? []).filter(({ isFinal }) => isFinal);
   const [first] = final;
   if (first === undefined) return "final blocks wait to be opened";

@@ -23,7 +23,7 @@ export function whyValidatorNotLinked({ linkedKeys, genesis, identity, epochs }:
   const lack = own && describeLack(validators, { ownKey: own.ed25519PublicKey, linked: new Set(linkedKeys) });
   if (lack === undefined) return undefined;
   const member = epochs?.members.find(({ id }) => id === (own?.seat?.member ?? own?.ed25519PublicKey));
-  return `This validator has links with ${lack}, which is no quorum. ${member === undefined ? "" : `${adviceFor(member)} `}${LISTED}`;
+  return `This validator has links with ${lack}, which is no quorum. ${member === undefined ? "" : `${hintFor(member)} `}${LISTED}`;
 }
 
 /** Like `whyValidatorNotLinked`, but also covers a node that the next set names, or that was skipped and will be asked again. */
@@ -39,14 +39,14 @@ export function whyNotLinked(view: LinkView): string | undefined {
     const lack = describeLack(next, { ownKey: own.ed25519PublicKey, linked: new Set(view.linkedKeys) });
     return (
       lack &&
-      `This node is to become a validator, and waits for links with a quorum: it has links with ${lack}. ${adviceFor(member)} ${LISTED}`
+      `This node is to become a validator, and waits for links with a quorum: it has links with ${lack}. ${hintFor(member)} ${LISTED}`
     );
   }
   const absent = machine.state.absent.find((entry) => entry.member === member.id);
   // An entry stays in the state after it has expired.
   if (absent === undefined || absent.untilMs <= Date.now()) return undefined;
   const again = new Date(absent.untilMs).toISOString();
-  return `This node did not prove its readiness in time, for which it needs links with a quorum, and is asked again after ${again}. ${adviceFor(member)}`;
+  return `This node did not prove its readiness in time, for which it needs links with a quorum, and is asked again after ${again}. ${hintFor(member)}`;
 }
 
 /** Undefined: the links reach a quorum. */
@@ -56,7 +56,7 @@ function describeLack(validators: readonly Validator[], links: Parameters<typeof
   return `${others.filter(({ ed25519PublicKey }) => links.linked.has(ed25519PublicKey)).length} of the ${others.length} other validators`;
 }
 
-function adviceFor(member: Member): string {
+function hintFor(member: Member): string {
   const known = member.address === "" ? "The chain has no address for it" : `The chain has the address ${member.address} for it`;
   return `${known}. If others reach its "listen" port at another address, run \`sealstone validator address ADDRESS\` with the owner's key.`;
 }

@@ -15,10 +15,10 @@ export interface NamedResults {
   /** For the first failure; undefined on a chain that has never had an upgrade plan. */
   readonly advice: string | undefined;
   /** For the failure of one slot, under the same condition. */
-  adviceAt(position: number): string | undefined;
+  hintAt(position: number): string | undefined;
 }
 
-const ADVICE = new Map<string, { readonly advice: string }>(
+const HINTS = new Map<string, { readonly advice: string }>(
   Object.entries({ ...TRANSACTION_CODE_DESCRIPTIONS, ...OPERATION_CODE_DESCRIPTIONS, ...MODULE_CODE_DESCRIPTIONS }),
 );
 
@@ -42,10 +42,10 @@ export function nameResults(
   const local = localErrorsOf(all, operationCodes, apis?.toReversed() ?? []);
   const codeName = core.describeCode(code);
   const operationCodeNames = operationCodes.map((each, position) => local[position]?.name ?? core.describeCode(each));
-  const adviceAt = (position: number): string | undefined => {
+  const hintAt = (position: number): string | undefined => {
     if (apis === undefined || !operationCodes[position]) return undefined;
-    return (local[position] ?? ADVICE.get(operationCodeNames[position] ?? ""))?.advice;
+    return (local[position] ?? HINTS.get(operationCodeNames[position] ?? ""))?.advice;
   };
   const first = operationCodes.findIndex((each) => each !== 0 && each !== OPERATION_CODES.linkedOperationFailed);
-  return { codeName, operationCodeNames, advice: apis && (adviceAt(first) ?? ADVICE.get(codeName)?.advice), adviceAt };
+  return { codeName, operationCodeNames, advice: apis && (hintAt(first) ?? HINTS.get(codeName)?.advice), hintAt };
 }

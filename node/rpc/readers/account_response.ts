@@ -1,6 +1,6 @@
 /** An account in one asset, with a proof against the newest certified state. */
 
-import type { AccountAnswer as LedgerAccount } from "../../../ledger/proofs/account_query.ts";
+import type { AccountQueryResult as LedgerAccount } from "../../../ledger/proofs/account_query.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { CertifiedState, LedgerReader } from "../../modules/service.ts";
 import type { AccountResponse } from "../core.ts";

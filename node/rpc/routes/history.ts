@@ -82,11 +82,11 @@ function operationsOf(
   const { operations: bytes, sender } = content;
   if (bytes === undefined) return undefined;
   const shown: Infer<typeof executedOperation>[] = [];
-  const { operationCodeNames, adviceAt } = nameResults(core, receipt, () => content);
+  const { operationCodeNames, hintAt } = nameResults(core, receipt, () => content);
   for (const { position, fields, accounts } of shownOperations(slotsOf(bytes), declarationsOf(core.declared))) {
     if (account !== undefined && sender !== account && !accounts.includes(account)) continue;
     const [code = null, codeName = null] = [receipt.operationCodes[position], operationCodeNames[position]];
-    shown.push({ position, ...fields, code, codeName, advice: adviceAt(position) });
+    shown.push({ position, ...fields, code, codeName, advice: hintAt(position) });
     if (shown.length === HISTORY_OPERATIONS_MAX) break;
   }
   return shown;

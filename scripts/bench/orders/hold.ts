@@ -5,7 +5,7 @@ import process from "node:process";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Client } from "../../../client/index.ts";
 import { nextOrder } from "./clients.ts";
-import { type Fills, type HoldReport, judgeHold, type Sample } from "./hold_verdict.ts";
+import { evaluateHold, type Fills, type HoldReport, type Sample } from "./hold_verdict.ts";
 import { runLoad } from "./load.ts";
 import { healthOf, type Key, MARKET, type Venue } from "./venue.ts";
 
@@ -72,7 +72,7 @@ export async function hold(venue: Venue, { perSecond, seconds }: HoldPlan, say: 
         fills.tradedLots = Math.abs((await baseGrainsOf(venue, key)) - firstGrains) / MARKET.lot;
       if (bots.every(({ fills }) => fills.lots === fills.tradedLots) || performance.now() > endMs) break;
     }
-    return judgeHold({ perSecond, load, samples, fills: bots.map(({ fills }) => fills) });
+    return evaluateHold({ perSecond, load, samples, fills: bots.map(({ fills }) => fills) });
   } catch (error) {
     signal.throwIfAborted();
     throw error;

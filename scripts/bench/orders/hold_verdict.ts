@@ -30,7 +30,7 @@ const GROWTH_MB_MAX = 32;
 const LAG_MAX = 128;
 const RATE_PART_MIN = 0.95;
 
-export function judgeHold(run: {
+export function evaluateHold(run: {
   readonly perSecond: number;
   readonly load: LoadResult;
   readonly samples: readonly Sample[];

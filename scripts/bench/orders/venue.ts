@@ -53,12 +53,12 @@ async function partsOf(root: string) {
     sdk: (await load("client/index.ts")) as Sdk,
     ...((await load("crypto/hashes.ts")) as typeof import("../../../crypto/hashes.ts")),
     ...((await load("node/command/runtimes.ts")) as typeof import("../../../node/command/runtimes.ts")),
-    ...((await load("node/machine/bls_suite.ts")) as typeof import("../../../node/machine/bls_suite.ts")),
-    ...((await load("node/machine/sealing_suite.ts")) as typeof import("../../../node/machine/sealing_suite.ts")),
+    ...((await load("node/machine/bls_backend.ts")) as typeof import("../../../node/machine/bls_backend.ts")),
+    ...((await load("node/machine/sealing_backend.ts")) as typeof import("../../../node/machine/sealing_backend.ts")),
     ...((await load("scripts/package/prebuild.ts")) as typeof import("../../package/prebuild.ts")),
     ...((await load("testnet/network_files.ts")) as typeof import("../../../testnet/network_files.ts")),
     ...((await load("testnet/parameters.ts")) as typeof import("../../../testnet/parameters.ts")),
-    ...((await load("testnet/sealed_traffic.ts")) as typeof import("../../../testnet/sealed_traffic.ts")),
+    ...((await load("testnet/sealed_workload.ts")) as typeof import("../../../testnet/sealed_workload.ts")),
   };
 }
 
@@ -82,7 +82,7 @@ export async function withVenue<Result>(
   const { sdk } = parts;
   await parts.providePrebuild();
   return inDirectory(async (directory) => {
-    const [{ suite: bls }, sealing] = await Promise.all([parts.loadBlsSuite(), parts.loadSealingSuite()]);
+    const [{ suite: bls }, sealing] = await Promise.all([parts.loadBlsBackend(), parts.loadSealingBackend()]);
     const chain = { application: "ledger", parameters: parts.parametersFor("ledger", 0), receipts: true, devName: "orders" } as const;
     const people = { validators: VALIDATORS, accounts: KEYS, extraAssets: { count: 2, owners: KEYS }, builders: 0, takesBids: false };
     const files = await parts.writeNetworkFiles({ ...chain, ...people, directory, bls, sealing });

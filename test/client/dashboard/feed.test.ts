@@ -3,7 +3,7 @@
 import t from "tap";
 import { finalBlocksOf, secondsOf } from "../../../client/dashboard/feed/seconds.ts";
 import { bandsAfter, type TestnetStatus, testnetStatusOf } from "../../../client/dashboard/feed/testnet.ts";
-import { type VerdictInput, verdictOf } from "../../../client/dashboard/feed/verdict.ts";
+import { type ResultInput, verdictOf } from "../../../client/dashboard/feed/verdict.ts";
 import { createViewWindow, latestViewsOf, outcomesOf, type SeenView } from "../../../client/dashboard/feed/views.ts";
 
 const NOW = 1_000_000;
@@ -58,7 +58,7 @@ t.test("finalBlocksOf and secondsOf: a lost view counts for the block that follo
 
 t.test("verdictOf: the answer, and why", async (t) => {
   const node = (name: string, finalHeight: number, whyNotFinal?: string) => ({ name, said: { finalHeight, whyNotFinal } });
-  const input: VerdictInput = {
+  const input: ResultInput = {
     ...{ witnesses: [node("v0", 90), node("v1", 90)], lastFinalMs: NOW - 50, nowMs: NOW, reportedWhy: undefined },
     ...{ views: viewsOf(RANGE), weights: [1, 1, 1, 1] },
   };

@@ -1,7 +1,7 @@
 /** How the explorer gets from the slots of a transaction to text. The node and the page's worker both use `shownOperations`. */
 
 import t from "tap";
-import { operationOf } from "../../../client/dashboard/explorer/answers.ts";
+import { operationOf } from "../../../client/dashboard/explorer/responses.ts";
 import { transfer } from "../../../client/index.ts";
 import { encodeOperations } from "../../../client/modules/transactions.ts";
 import { application as names } from "../../../examples/names.ts";

@@ -2,8 +2,8 @@
 
 import t from "tap";
 import { catalogOf } from "../../../client/catalog.ts";
-import { detailsOf } from "../../../client/dashboard/explorer/answers.ts";
 import { REASONS, reasonOf, resultText } from "../../../client/dashboard/explorer/reasons.ts";
+import { detailsOf } from "../../../client/dashboard/explorer/responses.ts";
 import { linesOf, wordingOf } from "../../../client/dashboard/explorer/wording.ts";
 import { unitsOf } from "../../../client/dashboard/units.ts";
 import { deposit, openAccount, pend, placeOrder, transfer } from "../../../client/index.ts";

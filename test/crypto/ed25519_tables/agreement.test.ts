@@ -36,19 +36,19 @@ const pick = <Each>(list: readonly Each[]): Each => list[random.below(list.lengt
 
 /** Checks in batches of every size. Returns the common verdicts, and throws at the first difference. */
 function verdictsOf(cases: readonly TableCheck[]): boolean[] {
-  const verdicts: boolean[] = [];
-  while (verdicts.length < cases.length) {
-    verdicts.push(...tables.verify(cases.slice(verdicts.length, verdicts.length + 1 + random.below(SUMS_MAX))));
+  const results: boolean[] = [];
+  while (results.length < cases.length) {
+    results.push(...tables.verify(cases.slice(results.length, results.length + 1 + random.below(SUMS_MAX))));
   }
   for (const [index, { check }] of cases.entries()) {
-    if (verdicts[index] === verifyEd25519(check.publicKey, check.message, check.signature)) continue;
+    if (results[index] === verifyEd25519(check.publicKey, check.message, check.signature)) continue;
     const input = [check.publicKey, check.signature, check.message].map(toHex).join(" ");
-    throw new Error(`seed ${SEED}: only the tables say ${verdicts[index]} to key, signature and message ${input}`);
+    throw new Error(`seed ${SEED}: only the tables say ${results[index]} to key, signature and message ${input}`);
   }
-  return verdicts;
+  return results;
 }
 
-function verdictsUnder(key: Uint8Array, checks: readonly SignatureCheck[]): boolean[] {
+function resultsUnder(key: Uint8Array, checks: readonly SignatureCheck[]): boolean[] {
   if (!tables.build(0, key)) throw new Error(`${toHex(key)} has no table`);
   return verdictsOf(checks.map((check) => ({ check, table: 0 })));
 }
@@ -69,7 +69,7 @@ t.test("ET1: each bit of a signature and its message flipped, libsodium's refusa
     ...many(512, (bit) => ({ ...good, signature: withBitFlipped(good.signature, bit) })),
     ...many(64, (bit) => ({ ...good, message: withBitFlipped(good.message, bit) })),
   ];
-  t.same(verdictsUnder(key.bytes, [good, ...flipped]), [true, ...flipped.map(() => false)]);
+  t.same(resultsUnder(key.bytes, [good, ...flipped]), [true, ...flipped.map(() => false)]);
 });
 
 t.test("ET1: keys and R of mixed order, valid only where the equation holds without the cofactor", async (t) => {
@@ -77,7 +77,7 @@ t.test("ET1: keys and R of mixed order, valid only where the equation holds with
   for (const mixed of TORSIONS.map(freshPoint)) {
     const checks = nonces.flatMap((nonce) => many(6, () => signWith({ key: mixed, nonce, message: random.bytes(8) })));
     const expected = checks.map(({ holds }) => holds);
-    t.same(verdictsUnder(mixed.bytes, checks), expected, `torsion ${mixed.torsion}: ${expected.filter(Boolean).length} valid`);
+    t.same(resultsUnder(mixed.bytes, checks), expected, `torsion ${mixed.torsion}: ${expected.filter(Boolean).length} valid`);
   }
 });
 
@@ -90,10 +90,10 @@ t.test("ET1: a key or R of small order, refused although the equation holds", as
   };
   const mixed = freshPoint(1);
   const smallNonces = TORSIONS.map((torsion) => holding(mixed, pointOf(0n, torsion)));
-  t.notOk(verdictsUnder(mixed.bytes, smallNonces).includes(true));
+  t.notOk(resultsUnder(mixed.bytes, smallNonces).includes(true));
   for (const small of TORSIONS.map((torsion) => pointOf(0n, torsion))) {
     if (small.torsion % 4 === 0) t.notOk(tables.build(0, small.bytes), "x is 0");
-    else t.same(verdictsUnder(small.bytes, [holding(small, freshPoint(0))]), [false]);
+    else t.same(resultsUnder(small.bytes, [holding(small, freshPoint(0))]), [false]);
   }
 });
 
@@ -107,14 +107,14 @@ t.test("ET1: S + L, S near L and 0, encodings with y ≥ p, and wrong lengths, l
     ...encodings.map((publicKey) => ({ ...good, publicKey })),
     ...[0, 63, 65].map((length) => ({ ...good, signature: concatBytes([good.signature, good.message]).subarray(0, length) })),
   ];
-  t.notOk(verdictsUnder(key.bytes, checks).includes(true));
+  t.notOk(resultsUnder(key.bytes, checks).includes(true));
 });
 
 t.test("ET1: R with the other sign of x, and a signature for the negated key, refused", async (t) => {
   const negated = (point: KnownPoint): KnownPoint => ({ ...point, bytes: withBitFlipped(point.bytes, 255) });
   const [nonce, message] = [freshPoint(0), good.message];
-  t.same(verdictsUnder(key.bytes, [signWith({ key, nonce: negated(nonce), message })]), [false]);
-  t.same(verdictsUnder(negated(key).bytes, [signWith({ key: negated(key), nonce, message })]), [false]);
+  t.same(resultsUnder(key.bytes, [signWith({ key, nonce: negated(nonce), message })]), [false]);
+  t.same(resultsUnder(negated(key).bytes, [signWith({ key: negated(key), nonce, message })]), [false]);
 });
 
 t.test("ET1: extreme secret keys and nonces, and the shortest and longest message, valid", async (t) => {
@@ -122,7 +122,7 @@ t.test("ET1: extreme secret keys and nonces, and the shortest and longest messag
   const messages = [TABLE_MESSAGE_BYTES_MAX, 0].map(random.bytes);
   for (const signer of nonces) {
     const checks = nonces.flatMap((nonce) => messages.map((message) => signWith({ key: signer, nonce, message })));
-    t.notOk(verdictsUnder(signer.bytes, checks).includes(false));
+    t.notOk(resultsUnder(signer.bytes, checks).includes(false));
   }
 });
 

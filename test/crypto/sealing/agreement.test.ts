@@ -4,7 +4,7 @@
 import { readFileSync } from "node:fs";
 import fc from "fast-check";
 import t from "tap";
-import type { SealingSuite } from "../../../types/sealing/sealing.ts";
+import type { SealingBackend } from "../../../types/sealing/sealing.ts";
 import { SEALING_GOLDEN_FILE, sealingGolden } from "../../conformance/sealing_golden.ts";
 import { bytesOf } from "../../support/arbitraries.ts";
 import { holds } from "../../support/property.ts";
@@ -24,7 +24,7 @@ t.test("golden vectors: sealing.json, the double makes the same bytes on every r
 
 /** All bytes that a suite makes of these inputs. */
 function bytesOfSuite(
-  suite: SealingSuite,
+  suite: SealingBackend,
   given: { readonly label: Uint8Array; readonly message: Uint8Array; readonly randomness: Uint8Array },
 ): Uint8Array[] {
   const { label, message, randomness } = given;
@@ -58,7 +58,7 @@ function bytesOfSuite(
   ];
 }
 
-t.test("SealingSuite: any inputs, libsodium and noble make the same bytes and accept each other's", async (t) => {
+t.test("SealingBackend: any inputs, libsodium and noble make the same bytes and accept each other's", async (t) => {
   const inputs = fc.property(
     fc.uint8Array({ maxLength: 200 }),
     fc.uint8Array({ maxLength: 300 }),
@@ -70,7 +70,7 @@ t.test("SealingSuite: any inputs, libsodium and noble make the same bytes and ac
   holds(t, inputs, 3);
 });
 
-t.test("SealingSuite: what one implementation made, the other checks, opens and validates", async (t) => {
+t.test("SealingBackend: what one implementation made, the other checks, opens and validates", async (t) => {
   for (const [maker, reader] of [
     [sodium, noble],
     [noble, sodium],

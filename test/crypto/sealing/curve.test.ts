@@ -3,12 +3,12 @@
 
 import fc from "fast-check";
 import t from "tap";
+import { createSealingBackend } from "../../../crypto/sealing/backend.ts";
 import { createField, type Register, wordOf } from "../../../crypto/sealing/curve/field.ts";
 import { bitsOfLimb, type FieldModule, LIMBS, MAGNITUDES_MAX, WRAP } from "../../../crypto/sealing/curve/field_module.ts";
 import type { Group } from "../../../crypto/sealing/group.ts";
 import { createSplitGroup } from "../../../crypto/sealing/split_group.ts";
-import { createSealingSuite } from "../../../crypto/sealing/suite.ts";
-import { instantiateFieldModule } from "../../../node/machine/sealing_suite.ts";
+import { instantiateFieldModule } from "../../../node/machine/sealing_backend.ts";
 import { fromHex, toHex } from "../../../types/bytes.ts";
 import { ValidatorIndex } from "../../../types/ids.ts";
 import { bytesOf } from "../../support/arbitraries.ts";
@@ -162,7 +162,7 @@ t.test("C3: sealing, shares, proofs and deals pass no secret scalar to the publi
     into.add(toHex(scalar));
     return scalar;
   };
-  const suite = createSealingSuite({
+  const suite = createSealingBackend({
     ...splitGroup,
     multiply: (point, scalar) => splitGroup.multiply(point, noted(secrets, scalar)),
     multiplyBasePublic: (scalar) => splitGroup.multiplyBasePublic(noted(seen, scalar)),

@@ -222,9 +222,9 @@ t.test("bytes from outside: any deal and disclosure, validated without a throw",
     (commitments, sealedShares, ephemeral, proof, point) => {
       const deal = { commitments, sealedShares, ephemeral, proof };
       const { of, judged, context } = dealt(fast);
-      const verdict = suite.validateDisclosure({ deal, disclosure: { sharedPoint: point, proof }, ...judged });
+      const result = suite.validateDisclosure({ deal, disclosure: { sharedPoint: point, proof }, ...judged });
       const isWellFormed = suite.isDealWellFormed({ deal, threshold: commitments.length, recipients: sealedShares.length, context });
-      return verdict === "invalid" && !isWellFormed && suite.receiveShare({ deal, ...of }) === undefined;
+      return result === "invalid" && !isWellFormed && suite.receiveShare({ deal, ...of }) === undefined;
     },
   );
   holds(t, inputs, 300);

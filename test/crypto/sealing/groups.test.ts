@@ -146,8 +146,8 @@ t.test("parseScalar: below the order and 32 bytes, nothing else", async (t) => {
 t.test(
   "parsePoint: any bytes, both real groups judge alike; no group takes the identity, a wrong length or a flipped high byte",
   async (t) => {
-    const verdicts = fc.property(bytesOf(32), (bytes) => sodium.isPoint(bytes) === noble.isPoint(bytes));
-    holds(t, verdicts, 60);
+    const results = fc.property(bytesOf(32), (bytes) => sodium.isPoint(bytes) === noble.isPoint(bytes));
+    holds(t, results, 60);
     for (const group of all) {
       for (const length of [0, 31, 32, 33]) t.equal(group.isPoint(new Uint8Array(length)), false, `${group.name}: ${length} zero bytes`);
       const point = fromHex(group.base(5));

@@ -1,17 +1,17 @@
 /** What the tests of the sealing suite share: the suites over all groups, a key made by dealers as the chain does it, and
  *  a sealer that lies with a valid proof. */
 
+import { createSealingBackend } from "../../../crypto/sealing/backend.ts";
 import type { Group } from "../../../crypto/sealing/group.ts";
 import { nobleGroup } from "../../../crypto/sealing/noble_group.ts";
 import { createSodiumGroup } from "../../../crypto/sealing/sodium_group.ts";
-import { createSealingSuite } from "../../../crypto/sealing/suite.ts";
 import { hashInputs, hashToScalar, SEALING_TAGS } from "../../../crypto/sealing/transcript.ts";
-import { loadSealingGroup } from "../../../node/machine/sealing_suite.ts";
+import { loadSealingGroup } from "../../../node/machine/sealing_backend.ts";
 import { loadSodium } from "../../../node/machine/sodium.ts";
 import { fastGroup } from "../../../simulator/cluster/fast_sealing.ts";
 import { asciiBytes, concatBytes } from "../../../types/bytes.ts";
 import { ValidatorIndex } from "../../../types/ids.ts";
-import type { KeyDeal, SealingSuite, Share } from "../../../types/sealing/sealing.ts";
+import type { KeyDeal, SealingBackend, Share } from "../../../types/sealing/sealing.ts";
 
 export const sodiumGroup = createSodiumGroup(await loadSodium());
 export const splitGroup = await loadSealingGroup();
@@ -20,7 +20,7 @@ export { fastGroup, nobleGroup };
 /** A suite with what only its group can do. */
 export interface Tested {
   readonly name: string;
-  readonly suite: SealingSuite;
+  readonly suite: SealingBackend;
   readonly forge: (given: Forgery) => Uint8Array;
   /** A share of `validator` that makes the others combine to factor·G, whatever the right value is. */
   readonly steer: (given: { readonly others: readonly Share[]; readonly validator: ValidatorIndex; readonly factor: number }) => Share;
@@ -54,7 +54,7 @@ export interface Forgery {
 function testedOf<Point, Scalar>(group: Group<Point, Scalar>): Tested {
   return {
     name: group.name,
-    suite: createSealingSuite(group),
+    suite: createSealingBackend(group),
     forge: (given) => forge(group, given),
     steer: (given) => steer(group, given),
   };
@@ -112,7 +112,7 @@ export interface Recipients {
   readonly publicKeys: readonly Uint8Array[];
 }
 
-export function recipientsOf(suite: SealingSuite, count: number, salt: number): Recipients {
+export function recipientsOf(suite: SealingBackend, count: number, salt: number): Recipients {
   const secretKeys = indices(count).map((index) => suite.deriveSecretKey(counting(32, salt + index)));
   return { secretKeys, publicKeys: secretKeys.map(suite.publicKeyOf) };
 }
@@ -120,7 +120,7 @@ export function recipientsOf(suite: SealingSuite, count: number, salt: number): 
 export const contextOf = (round: string, dealer: number): Uint8Array => asciiBytes(`${round}/${dealer}`);
 
 export function dealOf(
-  suite: SealingSuite,
+  suite: SealingBackend,
   given: {
     readonly dealer: number;
     readonly round: string;
@@ -140,7 +140,7 @@ export function dealOf(
 
 /** What comes out of the deals of `dealers`: the key and everybody's share of it. */
 export function keyOfDeals(
-  suite: SealingSuite,
+  suite: SealingBackend,
   given: {
     readonly deals: readonly KeyDeal[];
     readonly dealers: readonly ValidatorIndex[];
@@ -165,7 +165,7 @@ export function keyOfDeals(
 }
 
 /** A fresh key of `count` validators by threshold-many dealers, with t = n − f. */
-export function freshKey(suite: SealingSuite, count: number): TestKey {
+export function freshKey(suite: SealingBackend, count: number): TestKey {
   const threshold = count - Math.floor((count - 1) / 3);
   const recipients = recipientsOf(suite, count, 1);
   const dealers = indices(threshold);
@@ -173,7 +173,7 @@ export function freshKey(suite: SealingSuite, count: number): TestKey {
   return keyOfDeals(suite, { deals, dealers, round: "fresh", recipients, isResharing: false });
 }
 
-export function sharesOf(suite: SealingSuite, key: TestKey, sealed: Uint8Array): Share[] {
+export function sharesOf(suite: SealingBackend, key: TestKey, sealed: Uint8Array): Share[] {
   return key.secretShares.map((secret, index) => ({ validator: ValidatorIndex.of(index), share: suite.shareOf(secret, sealed) }));
 }
 

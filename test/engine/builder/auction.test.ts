@@ -8,7 +8,7 @@ import { AssertionError } from "../../../types/assert.ts";
 import type { OfferedBid } from "../../../types/blocks/bid.ts";
 import { type BlockHash, Height, View } from "../../../types/ids.ts";
 import { holds } from "../../support/property.ts";
-import { type BidShape, named, offered } from "./builder_world.ts";
+import { type BidShape, named, offered } from "./builder_fixture.ts";
 
 const small = (change: Partial<AuctionLimits> = {}): Auction => createAuction({ ...AUCTION_LIMITS, ...change });
 

@@ -21,7 +21,7 @@ import { FIRST_RULES, LATEST_RULES } from "../../../types/protocol_rules.ts";
 import type { SealedEnvelope } from "../../../types/sealing/envelope.ts";
 import type { KeyId } from "../../../types/sealing/sealing.ts";
 import type { SigningDomain } from "../../../types/votes/signing.ts";
-import { type BidShape, bid, named, transaction } from "./builder_world.ts";
+import { type BidShape, bid, named, transaction } from "./builder_fixture.ts";
 
 const KEY = named<KeyId>("key");
 const OTHER_KEY = named<KeyId>("other key");

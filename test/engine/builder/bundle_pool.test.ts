@@ -10,7 +10,7 @@ import { asciiBytes, concatBytes, fromHex, toHex } from "../../../types/bytes.ts
 import { type BlockHash, Height, type TransactionHash } from "../../../types/ids.ts";
 import type { SealedEnvelope } from "../../../types/sealing/envelope.ts";
 import { holds } from "../../support/property.ts";
-import { named, type Shape, transaction } from "./builder_world.ts";
+import { named, type Shape, transaction } from "./builder_fixture.ts";
 
 interface BundleShape {
   readonly from?: number;
@@ -191,9 +191,9 @@ t.test("P3: nextToMeasure: new ones first, of those what may stand now, then the
 t.test("P4: finishConflicts: a public transaction that was ordered ends what wanted its nonce; only what was noted is known", async (t) => {
   const pool = small({ conflictsMax: 2 });
   const [a, b] = [idOf(pool, { transactions: [by("a")] }), idOf(pool, { transactions: [by("b")] })];
-  const rivals = ["a", "b", "c"].map((sender) => transaction({ sender, variant: 1 }));
-  pool.notePublic(rivals);
-  const [first, second, third] = rivals.map(({ hash }) => hash) as [TransactionHash, TransactionHash, TransactionHash];
+  const conflicts = ["a", "b", "c"].map((sender) => transaction({ sender, variant: 1 }));
+  pool.notePublic(conflicts);
+  const [first, second, third] = conflicts.map(({ hash }) => hash) as [TransactionHash, TransactionHash, TransactionHash];
   pool.finishConflicts(third);
   pool.finishConflicts(first);
   t.same(pool.statusOf(a), { type: "notIncluded", reason: { type: "conflict", with: { type: "transaction", hash: first } } });

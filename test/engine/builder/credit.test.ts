@@ -6,7 +6,7 @@ import { AUCTION_LIMITS, createAuction } from "../../../engine/builder/auction.t
 import { CREDIT_BLOCKS, CREDIT_FACTOR, CREDIT_HEIGHTS, createBuilderCredit, NEWCOMER_HEIGHTS } from "../../../engine/builder/credit.ts";
 import { type AccountId, type BlockHash, Height, View } from "../../../types/ids.ts";
 import { holds } from "../../support/property.ts";
-import { named, offered } from "./builder_world.ts";
+import { named, offered } from "./builder_fixture.ts";
 
 const builder = "b0".repeat(32) as AccountId;
 const other = "b1".repeat(32) as AccountId;

@@ -20,7 +20,7 @@ import {
   testGenesis,
   transfer,
   VALIDATOR_ACCOUNT,
-} from "../../ledger/ledger_world.ts";
+} from "../../ledger/ledger_fixture.ts";
 import { STATES } from "../../support/modules.ts";
 import { holds } from "../../support/property.ts";
 
@@ -46,7 +46,7 @@ interface Plan {
   readonly operations: readonly Operation[];
 }
 
-function createWorld() {
+function createFixture() {
   const ledger: Ledger = createLedger({ genesis: GENESIS, modules: STATES, chainId: CHAIN_ID });
   const parse = ({ sender, nonce, operations }: Plan): ParsedTransaction => {
     const payload = { chainId: CHAIN_ID, sender, nonce, expiryHeight: Height.of(50), feeMax: 1_000n, operations };
@@ -105,14 +105,14 @@ const [ALICE, BOB, CAROL] = USERS as [AccountId, AccountId, AccountId];
 t.test(
   "K6: pack: around a public transaction, with what fails and what pays too little left out; the block brings what it says",
   async (t) => {
-    const world = createWorld();
+    const fixture = createFixture();
     const target: Plan = { sender: ALICE, nonce: 0, operations: [transfer(BOB, 5n)] };
-    const open = [target, { ...target, nonce: 1 }].map(world.parse);
-    const backrun = world.bundle([target, { sender: CAROL, nonce: 0, operations: [transfer(RECIPIENT, 200n)] }], 200n + 2n * FEE);
-    const broke = world.bundle([{ sender: BOB, nonce: 0, operations: [transfer(RECIPIENT, FUNDS * 2n)] }], 900n);
-    const stingy = world.bundle([{ sender: BOB, nonce: 1, operations: [transfer(RECIPIENT, 10n)] }], 500n);
+    const open = [target, { ...target, nonce: 1 }].map(fixture.parse);
+    const backrun = fixture.bundle([target, { sender: CAROL, nonce: 0, operations: [transfer(RECIPIENT, 200n)] }], 200n + 2n * FEE);
+    const broke = fixture.bundle([{ sender: BOB, nonce: 0, operations: [transfer(RECIPIENT, FUNDS * 2n)] }], 900n);
+    const stingy = fixture.bundle([{ sender: BOB, nonce: 1, operations: [transfer(RECIPIENT, 10n)] }], 500n);
     if (backrun === undefined || broke === undefined || stingy === undefined) throw new Error("a bundle is refused");
-    const packed = world.pack(open, [backrun, broke, stingy]);
+    const packed = fixture.pack(open, [backrun, broke, stingy]);
     t.same(
       packed.groups.map(({ bundle, gain }) => [bundle.id, gain]),
       [[backrun.id, 200n + 2n * FEE]],
@@ -124,7 +124,7 @@ t.test(
     t.equal(packed.left.get(broke.id)?.type, "simulationFailed");
     t.same(packed.left.get(stingy.id), { type: "tipNotPaid", declared: 500n, measured: 10n + FEE });
     t.equal(packed.gain, 200n + 3n * FEE);
-    t.same(world.execute(packed), { raised: packed.gain, areGroupsIncluded: true, arePaid: true });
+    t.same(fixture.execute(packed), { raised: packed.gain, areGroupsIncluded: true, arePaid: true });
   },
 );
 
@@ -154,12 +154,12 @@ t.test(
       bundles,
       fc.integer({ min: 1, max: 14 }),
       (plans, wanted, transactionsMax) => {
-        const world = createWorld();
+        const fixture = createFixture();
         const candidates = new Map(
-          wanted.flatMap(([members, tip]) => world.bundle(members, tip) ?? []).map((bundle) => [bundle.id, bundle]),
+          wanted.flatMap(([members, tip]) => fixture.bundle(members, tip) ?? []).map((bundle) => [bundle.id, bundle]),
         );
-        const packed = world.pack(plans.map(world.parse), [...candidates.values()], { transactionsMax });
-        const { raised, areGroupsIncluded, arePaid } = world.execute(packed);
+        const packed = fixture.pack(plans.map(fixture.parse), [...candidates.values()], { transactionsMax });
+        const { raised, areGroupsIncluded, arePaid } = fixture.execute(packed);
         return raised === packed.gain && areGroupsIncluded && arePaid && packed.tail.length <= transactionsMax;
       },
     );

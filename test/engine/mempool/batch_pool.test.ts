@@ -91,12 +91,12 @@ t.test("D8, SP3, SP4: whatever comes and goes, what waits keeps its bytes, and a
 
 t.test("M2: a hash or a nonce that waits in a batch or in the open pool is not taken again", async (t) => {
   const { pool, batches, bring } = createBatches();
-  const [first, rival, pooled, pooledRival] = [1, 2, 3, 4].map((name) => plain(name, { sender: "a", nonce: name < 3 ? 1 : 2 }));
+  const [first, conflicting, pooled, pooledConflict] = [1, 2, 3, 4].map((name) => plain(name, { sender: "a", nonce: name < 3 ? 1 : 2 }));
   pool.add(pooled);
-  t.same(bring(1, [first, rival, pooled, pooledRival]), [rival, pooled, pooledRival]);
-  t.same(bring(2, [first, rival]), [first, rival]);
+  t.same(bring(1, [first, conflicting, pooled, pooledConflict]), [conflicting, pooled, pooledConflict]);
+  t.same(bring(2, [first, conflicting]), [first, conflicting]);
   batches.remove(columnOf([first.hash]));
-  t.equal(batches.hasNonce(rival), false);
+  t.equal(batches.hasNonce(conflicting), false);
 });
 
 t.test("M1: batches and the open pool keep to one limit, and the largest author makes room for the pool", async (t) => {

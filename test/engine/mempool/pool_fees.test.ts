@@ -132,7 +132,7 @@ class PlainPool {
   }
 
   /** What a newcomer would promise to get in; a string says why it does not; undefined: it depends on who is the heaviest of its own class. */
-  judge(newcomer: ParsedTransaction): number | string | undefined {
+  validate(newcomer: ParsedTransaction): number | string | undefined {
     const { sender, nonce, hash } = newcomer;
     if (this.held.some(({ transaction }) => transaction.hash === hash)) return "duplicate";
     if (this.held.some(({ transaction }) => transaction.sender === sender && transaction.nonce === nonce)) return "nonceConflict";
@@ -204,7 +204,7 @@ t.test("M5 M6: random use: who gets in, what is promised and who gives way, as a
   });
 
   function isAddRight(pool: OpenPool, plain: PlainPool, subject: ParsedTransaction): boolean {
-    const expected = plain.judge(subject);
+    const expected = plain.validate(subject);
     const before = pool.promisedBy(subject.sender);
     const added = pool.add(subject);
     if (!added.ok) return expected === undefined || expected === added.refusal.code;
@@ -213,12 +213,12 @@ t.test("M5 M6: random use: who gets in, what is promised and who gives way, as a
     const gone = new Set(added.evicted.map(({ hash }) => hash));
     const isGone = ({ transaction: { hash } }: Held): boolean => gone.has(hash);
     const classes = plain.held.filter(isGone).map((each) => classOf(each.promised));
-    const dearest = Math.max(0, ...classes);
+    const highestFee = Math.max(0, ...classes);
     // Nobody gives way to a cheaper one, to its own sender, or while somebody else is cheaper still.
-    if (dearest > classOf(promised)) return false;
+    if (highestFee > classOf(promised)) return false;
     if (added.evicted.some(({ sender }) => sender === subject.sender)) return false;
     const rest = plain.held.filter((each) => !isGone(each));
-    if (rest.some((each) => each.transaction.sender !== subject.sender && classOf(each.promised) < dearest)) return false;
+    if (rest.some((each) => each.transaction.sender !== subject.sender && classOf(each.promised) < highestFee)) return false;
     seen.evictions += gone.size;
     if (promised > FEE) seen.outbid++;
     plain.held = [...rest, { transaction: subject, promised }];

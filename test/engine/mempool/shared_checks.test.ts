@@ -2,7 +2,7 @@
 
 import t from "tap";
 import { ATTESTATIONS_MAX, Attestations, LATE_VIEWS } from "../../../engine/mempool/attestations.ts";
-import { type BatchVerdict, type Forgery, HELD_BATCHES_MAX, SharedChecks } from "../../../engine/mempool/shared_checks.ts";
+import { type BatchResult, type Forgery, HELD_BATCHES_MAX, SharedChecks } from "../../../engine/mempool/shared_checks.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { columnOf } from "../../../types/collections/hash_column.ts";
 import { type BatchId, Epoch, type TransactionHash, ValidatorIndex, View } from "../../../types/ids.ts";
@@ -20,7 +20,7 @@ function bench({ count = 4, samplesPerSecond = 0 } = {}) {
   const ended: string[] = [];
   const attested: number[] = [];
   const forgeries: Forgery[] = [];
-  const checking = new Map<number, (verdict: BatchVerdict) => void>();
+  const checking = new Map<number, (result: BatchResult) => void>();
   const timers = new Set<{ readonly atMs: number; readonly act: () => void }>();
   const checks = new SharedChecks({
     context: () => ({
@@ -61,10 +61,10 @@ function bench({ count = 4, samplesPerSecond = 0 } = {}) {
         drop: () => void ended.push(`${batch} dropped`),
       });
     },
-    conclude(batch: number, verdict: BatchVerdict = "valid"): void {
-      const done = checking.get(batch) as (verdict: BatchVerdict) => void;
+    conclude(batch: number, result: BatchResult = "valid"): void {
+      const done = checking.get(batch) as (result: BatchResult) => void;
       checking.delete(batch);
-      done(verdict);
+      done(result);
     },
     pass(ms: number): void {
       state.nowMs += ms;

@@ -129,7 +129,7 @@ t.test("deferred root: a validator whose execution differs stops signing and say
   const cluster = createCluster({
     count: 4,
     seed: 8,
-    world: (world) => ({ ...world, createApplication: () => withOddLast(world.createApplication()) }),
+    fixture: (fixture) => ({ ...fixture, createApplication: () => withOddLast(fixture.createApplication()) }),
   });
   const hashes = Array.from({ length: 5 }, (_, index) => cluster.submit(0, payloadOf(`d ${index}`)));
   const honest = cluster.nodes.slice(0, 3);

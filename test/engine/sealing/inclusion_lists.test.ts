@@ -153,12 +153,12 @@ t.test("N4: choose: our own first, then those that name most, then by validator;
 t.test("validateLists: each reason by itself; signatures last, and none when the form is wrong", async (t) => {
   const good = [list(0, { entries: entries(2) }), list(1), list(3, { entries: entries(1) })];
   const asked: number[] = [];
-  const judge = (lists: readonly InclusionList[], fields: Partial<ValidateListsInput> = {}): ListsRefusal | undefined => {
+  const validate = (lists: readonly InclusionList[], fields: Partial<ValidateListsInput> = {}): ListsRefusal | undefined => {
     asked.length = 0;
     const verify = ({ validator }: InclusionList): boolean => asked.push(validator) > 0;
     return validateLists({ lists, view: View.of(10), epoch: EPOCH, quorumCount: QUORUM, validatorCount: VALIDATORS, verify, ...fields });
   };
-  t.equal(judge(good), undefined);
+  t.equal(validate(good), undefined);
   t.same(asked, [0, 1, 3]);
   const with3 = (fields: { readonly [Name in keyof InclusionList]?: InclusionList[Name] }) => [...good.slice(0, 2), list(3, fields)];
   const table: readonly (readonly [ListsRefusal, readonly InclusionList[]])[] = [
@@ -175,8 +175,8 @@ t.test("validateLists: each reason by itself; signatures last, and none when the
     ["duplicateEntry", with3({ entries: [entry(1), entry(1)] })],
   ];
   for (const [reason, lists] of table) {
-    t.equal(judge(lists), reason);
+    t.equal(validate(lists), reason);
     t.same(asked, [], `${reason}: no signature is checked`);
   }
-  t.equal(judge(good, { verify: ({ validator }) => validator !== 3 }), "invalidSignature");
+  t.equal(validate(good, { verify: ({ validator }) => validator !== 3 }), "invalidSignature");
 });

@@ -8,7 +8,7 @@ import { orderOfExecution } from "../../../engine/sealing/lane_draw.ts";
 import { AssertionError } from "../../../types/assert.ts";
 import { Height, type TransactionHash } from "../../../types/ids.ts";
 import type { ListEntry } from "../../../types/sealing/envelope.ts";
-import type { Opening } from "../../../types/sealing/sealing.ts";
+import type { DecryptionResult } from "../../../types/sealing/sealing.ts";
 import { createPrng, type Prng } from "../../support/prng.ts";
 import { holds } from "../../support/property.ts";
 
@@ -21,11 +21,11 @@ const entry = (number: number, fields: Partial<ListEntry> = {}): ListEntry => ({
   ...fields,
 });
 const range = (count: number): number[] => Array.from({ length: count }, (_, index) => index);
-const seedOf = (prng: Prng): Opening => ({ type: "seed", seed: Uint8Array.from(range(32), () => prng.below(256)) });
+const seedOf = (prng: Prng): DecryptionResult => ({ type: "seed", seed: Uint8Array.from(range(32), () => prng.below(256)) });
 const threeLists = (entries: readonly ListEntry[]) => range(3).map(() => ({ entries }));
 
 /** The place of the entry numbered `wanted` among those that run. */
-function placeOf(wanted: number, lane: readonly ListEntry[], openings: readonly Opening[]): number {
+function placeOf(wanted: number, lane: readonly ListEntry[], openings: readonly DecryptionResult[]): number {
   const order = orderOfExecution({ lane, lists: threeLists(lane), openings, threshold: 2 });
   return order.indexOf(lane.findIndex(({ id }) => id === idOf(wanted)));
 }
@@ -56,10 +56,10 @@ t.test("LN8: one seed that a sender does not know, and its own choice of id does
   const known = range(9).map(() => seedOf(prng));
   // The sender tries ids until one would run first with the seeds that it can think of.
   let best = 0;
-  while (placeOf(best, [...others, entry(best)], [...known, known[0] as Opening]) !== 0) best++;
+  while (placeOf(best, [...others, entry(best)], [...known, known[0] as DecryptionResult]) !== 0) best++;
   let first = 0;
   for (let round = 0; round < 1_000; round++) {
-    if (placeOf(best, [...others, entry(best)], [seedOf(prng), ...known.slice(1), known[0] as Opening]) === 0) first++;
+    if (placeOf(best, [...others, entry(best)], [seedOf(prng), ...known.slice(1), known[0] as DecryptionResult]) === 0) first++;
   }
   t.ok(first < 160, `first in ${first} of 1000 lanes of ten`);
 });
@@ -76,7 +76,7 @@ t.test("LN8: what f + 1 lists describe truly runs first, then higher fees; nothi
 
 t.test("LN8: what could not be opened takes part in the draw without a seed; a seed missing is our own mistake", async (t) => {
   const lane = [entry(1), entry(2)];
-  const openings: Opening[] = [{ type: "failed", shares: [] }, seedOf(createPrng(1))];
+  const openings: DecryptionResult[] = [{ type: "failed", shares: [] }, seedOf(createPrng(1))];
   const order = orderOfExecution({ lane, lists: threeLists(lane), openings, threshold: 2 });
   t.same(order.toSorted(), [0, 1]);
   t.same(
@@ -84,7 +84,7 @@ t.test("LN8: what could not be opened takes part in the draw without a seed; a s
     orderOfExecution({
       lane,
       lists: threeLists(lane),
-      openings: [{ type: "failed", shares: [{} as never] }, openings[1] as Opening],
+      openings: [{ type: "failed", shares: [{} as never] }, openings[1] as DecryptionResult],
       threshold: 2,
     }),
     "whoever proved the failure",

@@ -28,7 +28,7 @@ function laneOf(lists: readonly (readonly ListEntry[])[], fields: Partial<Sealed
 }
 
 /** A set of transactions, and n − f lists over them of which at most f were made by Byzantine validators. */
-interface World {
+interface Fixture {
   readonly faultMax: number;
   readonly transactions: readonly ListEntry[];
   /** What the honest makers among the chosen lists name. */
@@ -44,7 +44,7 @@ const describedAs = fc.record({
   sizeClass: fc.nat(2),
 });
 
-const worlds: fc.Arbitrary<World> = fc
+const fixtures: fc.Arbitrary<Fixture> = fc
   .record({ faultMax: fc.integer({ min: 1, max: 3 }), extra: fc.nat(2), count: fc.integer({ min: 1, max: 12 }), byzantineCount: fc.nat(3) })
   .chain(({ faultMax, extra, count, byzantineCount }) => {
     const listCount = 2 * faultMax + 1 + extra;
@@ -82,9 +82,9 @@ const worlds: fc.Arbitrary<World> = fc
     });
   });
 
-function laneOrderOf(world: World, fields: Partial<SealedLaneInput> = {}): SealedLaneOrder {
-  const { firstListed, ordered, faultMax } = world;
-  return laneOf([...world.honest, ...world.byzantineValidators], {
+function laneOrderOf(fixture: Fixture, fields: Partial<SealedLaneInput> = {}): SealedLaneOrder {
+  const { firstListed, ordered, faultMax } = fixture;
+  return laneOf([...fixture.honest, ...fixture.byzantineValidators], {
     threshold: faultMax + 1,
     firstListed,
     isOrdered: (id) => ordered.has(id),
@@ -92,25 +92,25 @@ function laneOrderOf(world: World, fields: Partial<SealedLaneInput> = {}): Seale
   });
 }
 
-const honestCountOf = (world: World, { id }: ListEntry): number =>
-  world.honest.filter((list) => list.some((each) => each.id === id)).length;
-const isOrderable = (world: World, { id, expiryHeight }: ListEntry): boolean => expiryHeight >= HEIGHT && !world.ordered.has(id);
+const honestCountOf = (fixture: Fixture, { id }: ListEntry): number =>
+  fixture.honest.filter((list) => list.some((each) => each.id === id)).length;
+const isOrderable = (fixture: Fixture, { id, expiryHeight }: ListEntry): boolean => expiryHeight >= HEIGHT && !fixture.ordered.has(id);
 const positions = (lane: readonly ListEntry[]): Map<TransactionHash, number> => new Map(lane.map(({ id }, at) => [id, at]));
 
 /** LN1 to LN4 again, one entry after the other: each time, the best of what is left. */
-function plainLane(world: World, capacity: SealedLaneInput["capacity"]): ListEntry[] {
-  const lists = [...world.honest, ...world.byzantineValidators];
+function plainLane(fixture: Fixture, capacity: SealedLaneInput["capacity"]): ListEntry[] {
+  const lists = [...fixture.honest, ...fixture.byzantineValidators];
   const countOf = (described: ListEntry): number => lists.filter((list) => list.some((each) => isSameEntry(each, described))).length;
   const textOf = ({ expiryHeight, feeClass, sizeClass }: ListEntry): string =>
     [expiryHeight, feeClass, sizeClass].map((part) => String(part).padStart(5, "0")).join();
-  const ageOf = ({ id }: ListEntry): number => Math.max(world.firstListed.get(id) ?? HEIGHT, HEIGHT - 63);
+  const ageOf = ({ id }: ListEntry): number => Math.max(fixture.firstListed.get(id) ?? HEIGHT, HEIGHT - 63);
   const keyOf = (described: ListEntry): string => {
-    const group = countOf(described) > world.faultMax ? 0 : 1;
+    const group = countOf(described) > fixture.faultMax ? 0 : 1;
     return `${group} ${99 - described.feeClass} ${String(ageOf(described)).padStart(3, "0")} ${described.id}`;
   };
   const isBetter = (one: ListEntry, other: ListEntry): boolean =>
     one.id === other.id && (countOf(one) > countOf(other) || (countOf(one) === countOf(other) && textOf(one) < textOf(other)));
-  const orderable = lists.flat().filter((one) => isOrderable(world, one));
+  const orderable = lists.flat().filter((one) => isOrderable(fixture, one));
   let open = orderable.filter((one) => !orderable.some((other) => isBetter(other, one)));
   const lane: ListEntry[] = [];
   let bytes = 0;
@@ -126,23 +126,23 @@ function plainLane(world: World, capacity: SealedLaneInput["capacity"]): ListEnt
 }
 
 t.test("orderSealedLane: any lists, the lane that the plain statement of its rules gives", async (t) => {
-  const property = fc.property(worlds, fc.nat(12), fc.integer({ min: 0, max: 9_000 }), (world, count, bytes) => {
+  const property = fc.property(fixtures, fc.nat(12), fc.integer({ min: 0, max: 9_000 }), (fixture, count, bytes) => {
     const capacity = { count, bytes };
-    return JSON.stringify(laneOrderOf(world, { capacity }).lane) === JSON.stringify(plainLane(world, capacity));
+    return JSON.stringify(laneOrderOf(fixture, { capacity }).lane) === JSON.stringify(plainLane(fixture, capacity));
   });
   holds(t, property, 300);
 });
 
 t.test("orderSealedLane: lists and entries in any order, the same lane and leftovers", async (t) => {
-  const property = fc.property(worlds, fc.nat(5), fc.infiniteStream(fc.nat()), (world, count, luck) => {
+  const property = fc.property(fixtures, fc.nat(5), fc.infiniteStream(fc.nat()), (fixture, count, luck) => {
     const shuffled = <T>(items: readonly T[]): T[] => {
       const keyed = items.map((item) => ({ item, key: luck.next().value as number }));
       return keyed.sort((one, other) => one.key - other.key).map(({ item }) => item);
     };
     const capacity = { count, bytes: 1e9 };
-    const given = laneOrderOf(world, { capacity });
-    const lists = shuffled([...world.honest, ...world.byzantineValidators]).map((entries) => ({ entries: shuffled(entries) }));
-    const again = laneOrderOf(world, { capacity, lists });
+    const given = laneOrderOf(fixture, { capacity });
+    const lists = shuffled([...fixture.honest, ...fixture.byzantineValidators]).map((entries) => ({ entries: shuffled(entries) }));
+    const again = laneOrderOf(fixture, { capacity, lists });
     return JSON.stringify([given.lane, [...given.leftovers]]) === JSON.stringify([again.lane, [...again.leftovers]]);
   });
   holds(t, property, 200);
@@ -150,12 +150,12 @@ t.test("orderSealedLane: lists and entries in any order, the same lane and lefto
 
 t.test("orderSealedLane: inclusion, what every honest list names is in the lane while there is room, whatever f lists say", async (t) => {
   // Any n − f lists hold at least n − 2f >= f + 1 honest ones. Weaker and enough: f + 1 honest lists name it.
-  const property = fc.property(worlds, (world) => {
-    const { lane } = laneOrderOf(world);
-    return world.transactions.every(
+  const property = fc.property(fixtures, (fixture) => {
+    const { lane } = laneOrderOf(fixture);
+    return fixture.transactions.every(
       (transaction) =>
-        honestCountOf(world, transaction) <= world.faultMax ||
-        !isOrderable(world, transaction) ||
+        honestCountOf(fixture, transaction) <= fixture.faultMax ||
+        !isOrderable(fixture, transaction) ||
         lane.some((each) => isSameEntry(each, transaction)),
     );
   });
@@ -163,13 +163,13 @@ t.test("orderSealedLane: inclusion, what every honest list names is in the lane 
 });
 
 t.test("orderSealedLane: inclusion, at full capacity it is passed only by what ranks before it and an honest list names", async (t) => {
-  const property = fc.property(worlds, fc.nat(6), (world, count) => {
-    const { lane } = laneOrderOf(world, { capacity: { count, bytes: 1e9 } });
+  const property = fc.property(fixtures, fc.nat(6), (fixture, count) => {
+    const { lane } = laneOrderOf(fixture, { capacity: { count, bytes: 1e9 } });
     const place = positions(lane);
-    return world.transactions.every((transaction) => {
-      const isOwed = honestCountOf(world, transaction) > world.faultMax && isOrderable(world, transaction);
+    return fixture.transactions.every((transaction) => {
+      const isOwed = honestCountOf(fixture, transaction) > fixture.faultMax && isOrderable(fixture, transaction);
       if (!isOwed || place.has(transaction.id)) return true;
-      const isOutranked = lane.every((each) => honestCountOf(world, each) > 0 && each.feeClass >= transaction.feeClass);
+      const isOutranked = lane.every((each) => honestCountOf(fixture, each) > 0 && each.feeClass >= transaction.feeClass);
       return lane.length === count && isOutranked;
     });
   });
@@ -179,15 +179,15 @@ t.test("orderSealedLane: inclusion, at full capacity it is passed only by what r
 t.test(
   "orderSealedLane: order, f lists put nothing that no honest list names before what f + 1 honest lists name, nor reorder fee classes among these",
   async (t) => {
-    const property = fc.property(worlds, (world) => {
-      const { lane } = laneOrderOf(world);
+    const property = fc.property(fixtures, (fixture) => {
+      const { lane } = laneOrderOf(fixture);
       // What is in the lane is described truly or falsely; honest lists name the true description.
-      const isTrue = (each: ListEntry): boolean => world.transactions.some((transaction) => isSameEntry(transaction, each));
-      const isOwed = (each: ListEntry): boolean => isTrue(each) && honestCountOf(world, each) > world.faultMax;
+      const isTrue = (each: ListEntry): boolean => fixture.transactions.some((transaction) => isSameEntry(transaction, each));
+      const isOwed = (each: ListEntry): boolean => isTrue(each) && honestCountOf(fixture, each) > fixture.faultMax;
       return lane.every((each, at) => {
         if (!isOwed(each)) return true;
         const before = lane.slice(0, at);
-        return before.every((earlier) => honestCountOf(world, earlier) > 0 && (!isOwed(earlier) || earlier.feeClass >= each.feeClass));
+        return before.every((earlier) => honestCountOf(fixture, earlier) > 0 && (!isOwed(earlier) || earlier.feeClass >= each.feeClass));
       });
     });
     holds(t, property, 300);

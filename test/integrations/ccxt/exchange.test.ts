@@ -3,13 +3,13 @@
 import { createRequire } from "node:module";
 import t, { type Test } from "tap";
 import { options, serve, setAgent, testnetAccount } from "../../../client/index.ts";
-import { BTC, REPORTERS } from "../../../modules/margin/test/margin_world.ts";
-import { FAR_MS, listOp, optionsOp } from "../../../modules/options/test/options_world.ts";
+import { BTC, REPORTERS } from "../../../modules/margin/test/margin_fixture.ts";
+import { FAR_MS, listOp, optionsOp } from "../../../modules/options/test/options_fixture.ts";
 import { encodeSurfaces, SURFACE_POINTS } from "../../../modules/options/wire/series.ts";
 import { skipWithout } from "../../support/peers.ts";
 import { FAST, openVenue } from "./local_venue.ts";
 import { checkCutStop, checkPages } from "./pages_and_stops.ts";
-import { failuresOf, hasNoStructureTests, recordAnswers } from "./structures.ts";
+import { failuresOf, hasNoStructureTests, recordResponses } from "./structures.ts";
 
 t.setTimeout(240_000);
 
@@ -20,14 +20,14 @@ t.test("sealstone/ccxt", { skip: skipWithout("ccxt") }, async (t) => {
   const [ccxt, { sealstone }] = await Promise.all([import("ccxt"), import("../../../scripts/entries/ccxt.ts")]);
   const venue = openVenue(t);
   const answers = [];
-  const open = (index, more) => recordAnswers(new sealstone(venue.configOf(index, more)), answers);
+  const open = (index, more) => recordResponses(new sealstone(venue.configOf(index, more)), answers);
   for (const index of [MAKER, BOT]) {
     const client = venue.clientOf(index);
     await client.markets.deposit({ asset: "USD", amount: "1000", ...FAST });
     await client.margin.deposit({ amount: "1000", ...FAST });
   }
   await venue.clientOf(MAKER).markets.deposit({ asset: "ETH", amount: "50", ...FAST });
-  const world = { ...venue, open, maker: open(MAKER), bot: open(BOT) };
+  const fixture = { ...venue, open, maker: open(MAKER), bot: open(BOT) };
   /** The error must be of exactly this class of the bot's own CCXT. */
   const failing =
     (t: Test) =>
@@ -50,11 +50,11 @@ t.test("sealstone/ccxt", { skip: skipWithout("ccxt") }, async (t) => {
     "CL40: paging by time finds every trade and order": checkPages,
     "X70: a stop that has closed the position is closed, whatever is traded later": checkCutStop,
   };
-  for (const [title, check] of Object.entries(parts)) await t.test(title, (t) => check(t, { ...world, fails: failing(t) }));
+  for (const [title, check] of Object.entries(parts)) await t.test(title, (t) => check(t, { ...fixture, fails: failing(t) }));
   await t.test("all these answers pass CCXT's structure tests", { skip: hasNoStructureTests }, async (t) => {
     const [, , , order] = answers.find(([kind]) => kind === "order");
     // CCXT's tests do not know the status "rejected" of its own manual. The planted order shows that they can fail.
-    const failures = failuresOf(world.bot, [...answers, ["order", "planted", undefined, { ...order, filled: order.amount + 1 }]]);
+    const failures = failuresOf(fixture.bot, [...answers, ["order", "planted", undefined, { ...order, filled: order.amount + 1 }]]);
     t.match(failures, [/^fetchOrder: .*rejected/, /^planted: /]);
     t.equal(failures.length, 2, failures.join("\n"));
     t.equal(new Set(answers.map(([, method]) => method)).size, 14, "every method has answered");
@@ -170,7 +170,7 @@ async function checkRefusals(t: Test, { maker, bot, open, fails }): Promise<void
   await fails(open(40).createLimitBuyOrder(SPOT, 1, 99), "AuthenticationError", /does not exist/);
 }
 
-async function checkPerpetuals(t: Test, { world, maker, bot, open }): Promise<void> {
+async function checkPerpetuals(t: Test, { fixture, maker, bot, open }): Promise<void> {
   await maker.createLimitSellOrder(PERP, 30, 100);
   await bot.setMarginMode("isolated", PERP);
   t.hasStrict(await bot.createMarketBuyOrder(PERP, 30), { status: "closed", cost: 3_000, fee: { cost: 1.5 } });
@@ -194,8 +194,8 @@ async function checkPerpetuals(t: Test, { world, maker, bot, open }): Promise<vo
   t.strictSame((await bot.fetchOpenOrders(PERP)).map(({ id }) => id).sort(), [profit.id, stop.id].sort());
 
   await maker.createLimitBuyOrder(PERP, 10, 98);
-  world.second({ [BTC]: 9_850 });
-  world.second();
+  fixture.second({ [BTC]: 9_850 });
+  fixture.second();
   t.hasStrict(await open(BOT).fetchOrder(stop.id, PERP), { id: stop.id, status: "closed", filled: 10, average: 98, triggerPrice: 99 });
   t.hasStrict(await bot.fetchMyTrades(PERP, undefined, 1), [{ order: stop.id, side: "sell", amount: 10 }]);
   t.hasStrict(await bot.fetchPosition(PERP), { contracts: 20, markPrice: 98.5, unrealizedPnl: -30 });
@@ -203,7 +203,7 @@ async function checkPerpetuals(t: Test, { world, maker, bot, open }): Promise<vo
   const { fundingRate, info } = await bot.fetchFundingRate(PERP);
   t.ok(fundingRate !== 0 && Math.abs(100 * fundingRate - Number.parseFloat(info.fundingRate)) < 1e-9, "the rate is a fraction");
   const unfilled = await bot.createStopLossOrder(PERP, "market", "sell", 5, undefined, 98);
-  world.second({ [BTC]: 9_790 });
+  fixture.second({ [BTC]: 9_790 });
   t.hasStrict(await bot.fetchOrder(unfilled.id), { status: "canceled", filled: 0, remaining: 5 }, "it fires into an empty book");
   t.hasStrict(await bot.cancelAllOrders(), [{ id: profit.id, status: "canceled" }]);
 }
@@ -303,29 +303,29 @@ async function checkKeptTerms(t: Test, { bot, open, fails }): Promise<void> {
   await bot.cancelAllOrders(PERP);
 }
 
-async function checkAuction(t: Test, { world, bot, fails }): Promise<void> {
+async function checkAuction(t: Test, { fixture, bot, fails }): Promise<void> {
   const stop = await bot.createStopLossOrder(PERP, "market", "sell", 1, undefined, 97.5);
-  world.must(["venue", { type: "marketSet", market: BTC, state: "open", auctionAtMs: world.timeMs + 60_000 }]);
-  world.second({ [BTC]: 9_740 });
-  world.second();
+  fixture.must(["venue", { type: "marketSet", market: BTC, state: "open", auctionAtMs: fixture.timeMs + 60_000 }]);
+  fixture.second({ [BTC]: 9_740 });
+  fixture.second();
   const [waiting] = await bot.fetchOpenOrders(PERP);
   for (const { id } of [stop, waiting]) await fails(bot.cancelOrder(id, PERP), "OperationRejected", /may still trade/);
   t.hasStrict(await bot.cancelAllOrders(PERP), [{ id: waiting.id, status: "canceled" }]);
   t.hasStrict(await bot.fetchOrder(stop.id), { status: "canceled", filled: 0 });
 }
 
-async function checkSeries(t: Test, { world, clientOf, open }): Promise<void> {
+async function checkSeries(t: Test, { fixture, clientOf, open }): Promise<void> {
   const [SELLER, BUYER] = [5, 6];
   const seen = async (bot = open(BUYER)) => [
     Object.keys(await bot.loadMarkets()),
     ...(await Promise.all([bot.fetchOpenOrders(), bot.fetchMyTrades(), bot.fetchPositions()])).map(({ length }) => length),
   ];
-  world.must(["venue", listOp()]);
+  fixture.must(["venue", listOp()]);
   const surfaces = encodeSurfaces([
-    { feed: 1, expiryMs: FAR_MS, forward: world.prices[BTC], volatilities: SURFACE_POINTS.map(() => 600_000) },
+    { feed: 1, expiryMs: FAR_MS, forward: fixture.prices[BTC], volatilities: SURFACE_POINTS.map(() => 600_000) },
   ]);
-  world.run(REPORTERS.map((reporter) => [reporter, optionsOp("report", { timeMs: world.timeMs + 1, surfaces })]));
-  world.second();
+  fixture.run(REPORTERS.map((reporter) => [reporter, optionsOp("report", { timeMs: fixture.timeMs + 1, surfaces })]));
+  fixture.second();
   const before = await seen();
   const [maker, bot] = [SELLER, BUYER].map((index) => clientOf(index).use(options));
   for (const client of [maker, bot]) await client.margin.deposit({ amount: "5000", ...FAST });

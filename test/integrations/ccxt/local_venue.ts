@@ -10,10 +10,10 @@ import { testnetSeed } from "../../../client/testnet.ts";
 import { chainIdOf } from "../../../crypto/hashes.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { createLedger } from "../../../ledger/ledger.ts";
-import { COIN, idOf, MarginWorld, USD } from "../../../modules/margin/test/margin_world.ts";
+import { COIN, idOf, MarginFixture, USD } from "../../../modules/margin/test/margin_fixture.ts";
 import { TradedNode } from "../../../modules/markets/test/traded_node.ts";
 import { state as optionsState } from "../../../modules/options/state/index.ts";
-import { PARAMETERS } from "../../../modules/options/test/options_world.ts";
+import { PARAMETERS } from "../../../modules/options/test/options_fixture.ts";
 import { symbols } from "../../../modules/symbols/api.ts";
 import { createRpcApp } from "../../../node/rpc/app.ts";
 import { kernelNode } from "../../../node/rpc/modules/index.ts";
@@ -28,7 +28,7 @@ export const NODE_URL = "http://node.invalid";
 export const FAST = { prove: false } as const;
 export const seedOf = (index: number): string => toHex(testnetSeed(index));
 
-class NamedWorld extends MarginWorld {
+class NamedFixture extends MarginFixture {
   override create() {
     const { validators, epoch } = genesisWith([]);
     const { balances, plan } = this.genesis;
@@ -48,11 +48,11 @@ class NamedWorld extends MarginWorld {
 }
 
 export function openVenue(t: Test) {
-  const world = new NamedWorld({ fees: { takerPpm: 500, makerPpm: 100 }, later: [{ state: optionsState, parameters: PARAMETERS }] });
-  const { ledger, genesis } = world;
+  const fixture = new NamedFixture({ fees: { takerPpm: 500, makerPpm: 100 }, later: [{ state: optionsState, parameters: PARAMETERS }] });
+  const { ledger, genesis } = fixture;
   const { chainId } = ledger;
   const folder = mkdtempSync(join(tmpdir(), "sealstone-ccxt-"));
-  const history = new TradedNode(t, { folder, world });
+  const history = new TradedNode(t, { folder, fixture });
   const context = { chainId, ledger, certified: () => undefined, dataDirectory: folder, keepsHistory: true, store: { oldestHeight: 1 } };
   const kernel = kernelNode.start({ ...context, log: { warn: (...reported) => t.fail(JSON.stringify(reported)) } });
   t.teardown(() => [history.stop(), kernel.stop(), rmSync(folder, { recursive: true })]);
@@ -76,7 +76,7 @@ export function openVenue(t: Test) {
       });
     return result;
   };
-  const execute = (transactions) => void ledger.execute({ ...world.block([]), transactions });
+  const execute = (transactions) => void ledger.execute({ ...fixture.block([]), transactions });
 
   function submit(bytes: Uint8Array) {
     const { transaction } = ledger.parse(bytes);
@@ -115,7 +115,7 @@ export function openVenue(t: Test) {
   const fetch = async (url: string, init: RequestInit) => (await faults.answer?.(url, init)) ?? app.request(url, init);
 
   return {
-    world,
+    fixture,
     faults,
     /** For the exchange class. Nothing is certified here, so nothing can be proven. */
     configOf: (index: number | undefined, more = {}) => ({

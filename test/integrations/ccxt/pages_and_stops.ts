@@ -2,7 +2,7 @@
 
 import type { Test } from "tap";
 import { placeOrder } from "../../../client/market_operations.ts";
-import { BTC } from "../../../modules/margin/test/margin_world.ts";
+import { BTC } from "../../../modules/margin/test/margin_fixture.ts";
 import { FAST, openVenue } from "./local_venue.ts";
 
 const PERP = "BTC/USD:USD";
@@ -23,8 +23,8 @@ async function pagesOf(read, firstMs: number, next = (page) => page.at(-1).times
 }
 
 export async function checkPages(t: Test): Promise<void> {
-  const { world, clientOf, maker, bot } = await openTraders(t);
-  const sinceMs = world.timeMs;
+  const { fixture, clientOf, maker, bot } = await openTraders(t);
+  const sinceMs = fixture.timeMs;
   const sell = (id: number) => placeOrder({ market: BTC, subaccount: 1, id, side: "sell", price: 10_000, size: 20 });
   for (const ids of [
     [1, 2, 3, 4],
@@ -38,11 +38,11 @@ export async function checkPages(t: Test): Promise<void> {
     t.equal((await bot[method](PERP, undefined, 2)).length, 2, "without a time, the limit holds");
   }
   const before = (until: number) => bot.fetchMyTrades(PERP, undefined, 2, { until });
-  t.strictSame(await pagesOf(before, world.timeMs, (page) => page[0].timestamp - 1), [3, 4]);
+  t.strictSame(await pagesOf(before, fixture.timeMs, (page) => page[0].timestamp - 1), [3, 4]);
 }
 
 export async function checkCutStop(t: Test): Promise<void> {
-  const { world, maker, bot } = await openTraders(t);
+  const { fixture, maker, bot } = await openTraders(t);
   const trade = async (side: string, amount: number, price: number) => {
     await maker.createOrder(PERP, "limit", side === "buy" ? "sell" : "buy", amount, price);
     await bot.createOrder(PERP, "market", side, amount);
@@ -50,8 +50,8 @@ export async function checkCutStop(t: Test): Promise<void> {
   async function fire({ mark, bid }: { readonly mark: number; readonly bid: number }) {
     const { id } = await bot.createStopLossOrder(PERP, "market", "sell", 3, undefined, mark + 0.1);
     await maker.createLimitBuyOrder(PERP, bid, mark - 0.5);
-    world.second({ [BTC]: 100 * mark });
-    world.second();
+    fixture.second({ [BTC]: 100 * mark });
+    fixture.second();
     await maker.cancelAllOrders();
     return id;
   }

@@ -31,7 +31,7 @@ const KINDS = {
   cancelAllOrders: ["order", Object.values],
 };
 
-export function recordAnswers(exchange, answers: unknown[][]) {
+export function recordResponses(exchange, answers: unknown[][]) {
   for (const [method, [kind, entriesOf]] of Object.entries(KINDS)) {
     const plain = exchange[method].bind(exchange);
     exchange[method] = async (...given) => {

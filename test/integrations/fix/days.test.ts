@@ -5,8 +5,8 @@ import { DatabaseSync } from "node:sqlite";
 import t from "tap";
 import { formatTime, parseTime } from "../../../integrations/fix/message.ts";
 import { readResetTime } from "../../../integrations/fix/trading_day.ts";
-import { takes } from "../../../modules/markets/test/market_world.ts";
-import { BOB } from "../../ledger/ledger_world.ts";
+import { takes } from "../../../modules/markets/test/market_fixture.ts";
+import { BOB } from "../../ledger/ledger_fixture.ts";
 import { until } from "./ledger_venue.ts";
 import { LIMIT, serveGateway } from "./served_gateway.ts";
 
@@ -106,16 +106,16 @@ t.test("FX12: the orders are cancelled unless the client comes back with a reset
   };
   for (const [title, [options, act]] of Object.entries(cases))
     await t.test(title, async (t) => {
-      const world = await evening(t, { cancelOnDisconnect: true, ...options });
-      world.at(0);
-      await act(world);
-      await until(() => world.served.venue.openOrders.length === 0);
-      t.equal(world.served.venue.signed.length, 3);
+      const fixture = await evening(t, { cancelOnDisconnect: true, ...options });
+      fixture.at(0);
+      await act(fixture);
+      await until(() => fixture.served.venue.openOrders.length === 0);
+      t.equal(fixture.served.venue.signed.length, 3);
     });
 });
 
 /** Sends a request, and skips the reports that a reset repeats. */
-async function answerTo(client, type, fields) {
+async function responseTo(client, type, fields) {
   client.send(type, fields);
   return until(async () => [await client.read()].find(({ PossResend }) => PossResend === undefined));
 }
@@ -128,18 +128,18 @@ t.test("FX3, FX14: ClOrdIDs are free on the next day, except that of a working o
   await client.ask("G", { ...LIMIT, ...cancelOf("2", "3") });
   await client.hangUp();
   const again = await logonAt(1, { ResetSeqNumFlag: "Y" });
-  t.hasStrict(await answerTo(again, "D", { ...LIMIT, ClOrdID: "1" }), refused, "a reset within the day frees nothing");
+  t.hasStrict(await responseTo(again, "D", { ...LIMIT, ClOrdID: "1" }), refused, "a reset within the day frees nothing");
   at(1_000);
   await served.restart();
   const next = await logonAt(1, { ResetSeqNumFlag: "Y" });
-  const place = (ClOrdID, more) => answerTo(next, "D", { ...LIMIT, Price: "90", ClOrdID, ...more });
+  const place = (ClOrdID, more) => responseTo(next, "D", { ...LIMIT, Price: "90", ClOrdID, ...more });
   const first = { TransactTime: formatTime(MIDNIGHT_MS - 60_000) };
-  t.hasStrict(await answerTo(next, "H", { ClOrdID: "1" }), { ExecType: "I", OrdStatus: "2" });
+  t.hasStrict(await responseTo(next, "H", { ClOrdID: "1" }), { ExecType: "I", OrdStatus: "2" });
   t.hasStrict(await place("1", first), refused, "yesterday's order again");
   t.hasStrict(await place("1", { ...first, PossResend: "Y" }), { ExecType: "I", OrdStatus: "2" });
   t.hasStrict(await place("1", { PossResend: "Y" }), refused);
   t.hasStrict(await place("3"), refused);
-  t.hasStrict(await answerTo(next, "F", cancelOf("3", "4")), { ExecType: "4", CumQty: "0.10" });
+  t.hasStrict(await responseTo(next, "F", cancelOf("3", "4")), { ExecType: "4", CumQty: "0.10" });
   for (const name of "321") {
     const { OrderID, ...report } = await place(name);
     t.hasStrict(report, { ExecType: "0", CumQty: "0.00" });
@@ -158,8 +158,8 @@ t.test("FX11, FX14: a file of release 0.3.0 opens, and its day is that of its la
   t.match((await logonAt(1)).logon, { type: "5", Text: /too low/ });
   at(DAY_MS);
   const next = await logonAt(1);
-  t.hasStrict(await answerTo(next, "D", { ...LIMIT, ClOrdID: "1" }), { ExecType: "0" });
-  t.hasStrict(await answerTo(next, "F", cancelOf("2", "3")), { ExecType: "4" });
+  t.hasStrict(await responseTo(next, "D", { ...LIMIT, ClOrdID: "1" }), { ExecType: "0" });
+  t.hasStrict(await responseTo(next, "F", cancelOf("2", "3")), { ExecType: "4" });
 });
 
 t.test("FX14: yesterday's order is a duplicate also after it was replaced", async (t) => {
@@ -171,8 +171,8 @@ t.test("FX14: yesterday's order is a duplicate also after it was replaced", asyn
   await client.hangUp();
   at(1_000);
   const next = await logonAt(1);
-  t.hasStrict(await answerTo(next, "D", first), { ExecType: "8", OrdRejReason: "6" });
-  t.hasStrict(await answerTo(next, "D", { ...first, TransactTime: formatTime(Date.now()) }), { ExecType: "0" });
+  t.hasStrict(await responseTo(next, "D", first), { ExecType: "8", OrdRejReason: "6" });
+  t.hasStrict(await responseTo(next, "D", { ...first, TransactTime: formatTime(Date.now()) }), { ExecType: "0" });
 });
 
 t.test("FX13: NextExpectedMsgSeqNum brings what was missed, and stands for a ResendRequest in the answer", async (t) => {

@@ -5,8 +5,8 @@ import { catalogOf, findMarket } from "../../../client/catalog.ts";
 import { ClientError } from "../../../client/index.ts";
 import { asInput } from "../../../client/modules/assets.ts";
 import { streamedEvents, typedEventJson } from "../../../modules/markets/node/event_json.ts";
-import { CASH, COIN, MarketWorld, TRADERS } from "../../../modules/markets/test/market_world.ts";
-import { ALICE } from "../../ledger/ledger_world.ts";
+import { CASH, COIN, MarketFixture, TRADERS } from "../../../modules/markets/test/market_fixture.ts";
+import { ALICE } from "../../ledger/ledger_fixture.ts";
 
 export async function until(read) {
   for (;;) {
@@ -20,7 +20,7 @@ export class LedgerVenue {
   chainId = "test";
   signer = ALICE;
   owner = ALICE;
-  world = new MarketWorld().open();
+  fixture = new MarketFixture().open();
   /** No block is made unless the test calls `block`. */
   isPaused = false;
   /** Submissions reach no node. */
@@ -34,32 +34,36 @@ export class LedgerVenue {
   }
 
   get openOrders() {
-    return this.world.markets.openOrders({ owner: this.owner, number: 0 });
+    return this.fixture.markets.openOrders({ owner: this.owner, number: 0 });
   }
 
   /** Executes what is pending. */
   block() {
     const { pending } = this;
     const { codes } = this.run({ open: pending.map(({ operations }) => [this.signer, ...operations]) });
-    for (const [at, each] of pending.entries()) each.receipt = { height: this.world.ledger.height, results: codes[at] };
+    for (const [at, each] of pending.entries()) each.receipt = { height: this.fixture.ledger.height, results: codes[at] };
   }
 
   /** Executes a block of other transactions. */
   run(plan) {
-    const outcome = this.world.run(plan);
-    const block = { height: this.world.ledger.height, timeMs: this.world.timeMs, events: outcome.result.events?.bytes ?? new Uint8Array() };
+    const outcome = this.fixture.run(plan);
+    const block = {
+      height: this.fixture.ledger.height,
+      timeMs: this.fixture.timeMs,
+      events: outcome.result.events?.bytes ?? new Uint8Array(),
+    };
     const names = TRADERS.map((owner) => ({ owner, number: 0 }));
-    const nameOf = (slot) => names.find((name) => this.world.markets.subaccount(name)?.slot === slot);
+    const nameOf = (slot) => names.find((name) => this.fixture.markets.subaccount(name)?.slot === slot);
     this.#events.push(...streamedEvents(block, nameOf).map(typedEventJson), { type: "block", height: block.height });
     return outcome;
   }
 
-  height = async () => this.world.ledger.height;
-  served = async () => this.world.markets.agent(this.signer)?.serves;
-  bestPrices = async (market) => this.world.markets.book({ market, depth: 1 });
+  height = async () => this.fixture.ledger.height;
+  served = async () => this.fixture.markets.agent(this.signer)?.serves;
+  bestPrices = async (market) => this.fixture.markets.book({ market, depth: 1 });
 
   async market(name) {
-    const { markets } = this.world;
+    const { markets } = this.fixture;
     const assets = [COIN, CASH].map((asset) => ({ asset, decimals: 2, symbol: asset === COIN ? "ETH" : "USD" }));
     const listed = markets.markets().map((terms) => ({ ...terms, orderValueMin: 100 }));
     const catalog = catalogOf({ assets }, { ...markets.parameters, assets: markets.assets(), markets: listed });
@@ -76,7 +80,7 @@ export class LedgerVenue {
   async resume(bytes, { signal }) {
     const transaction = this.signed[256 * bytes[0] + bytes[1]];
     transaction.isSubmitted ||= !this.isCutOff;
-    const unfinished = { type: "unfinished", reason: "unanswered", transaction: bytes, mayHappenUntil: this.world.ledger.height + 1 };
+    const unfinished = { type: "unfinished", reason: "unanswered", transaction: bytes, mayHappenUntil: this.fixture.ledger.height + 1 };
     if (!transaction.isSubmitted) throw new ClientError("No node answers.", unfinished);
     await until(() => transaction.receipt ?? signal.aborted);
     signal.throwIfAborted();

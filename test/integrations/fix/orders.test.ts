@@ -3,8 +3,8 @@
 import t from "tap";
 import { serve, setAgent } from "../../../client/market_operations.ts";
 import { formatTime } from "../../../integrations/fix/message.ts";
-import { cancelAll, rests, takes } from "../../../modules/markets/test/market_world.ts";
-import { ALICE, BOB, CAROL } from "../../ledger/ledger_world.ts";
+import { cancelAll, rests, takes } from "../../../modules/markets/test/market_fixture.ts";
+import { ALICE, BOB, CAROL } from "../../ledger/ledger_fixture.ts";
 import { LedgerVenue, until } from "./ledger_venue.ts";
 import { LIMIT, serveGateway } from "./served_gateway.ts";
 
@@ -59,7 +59,7 @@ t.test("a cancel right behind its order waits for it, and the chain's own ends a
   const { client, venue } = await withOrder(t);
   client.socket.write(client.encode("D", { ...LIMIT, ClOrdID: "b" }) + client.encode("F", cancelOf("b", "c")));
   t.match([await client.read(), await client.read()], [{ ExecType: "0" }, { ExecType: "4", ClOrdID: "c" }]);
-  await client.ask("D", { ...LIMIT, ClOrdID: "d", TimeInForce: "6", ExpireTime: formatTime(venue.world.timeMs + 5_000) });
+  await client.ask("D", { ...LIMIT, ClOrdID: "d", TimeInForce: "6", ExpireTime: formatTime(venue.fixture.timeMs + 5_000) });
   venue.run({ afterMs: 5_000 });
   t.hasStrict(await client.read(), { ClOrdID: "d", ExecType: "C", OrdStatus: "C" });
   venue.run({ open: [[ALICE, cancelAll()]] });

@@ -13,10 +13,10 @@ import { findLibrary, loadCodec } from "../../../integrations/fix/codec.ts";
 import { frameOf } from "../../../integrations/fix/message.ts";
 import { readResetTime } from "../../../integrations/fix/trading_day.ts";
 import { FAST, serveVenue, until } from "../../../modules/margin/test/served_venue.ts";
-import { takes } from "../../../modules/markets/test/market_world.ts";
+import { takes } from "../../../modules/markets/test/market_fixture.ts";
 import { commandLineOf, OWN_RUNTIME } from "../../../node/command/runtimes.ts";
 import { blocksOf } from "../../../scripts/docs/blocks.ts";
-import { BOB } from "../../ledger/ledger_world.ts";
+import { BOB } from "../../ledger/ledger_fixture.ts";
 import { buildInitiator, hasQuickFix, startInitiator } from "./quickfix.ts";
 import { serveGateway } from "./served_gateway.ts";
 

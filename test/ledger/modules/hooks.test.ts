@@ -8,8 +8,8 @@ import { defineModule } from "../../../types/modules/declaration.ts";
 import { planOperations } from "../../../types/modules/upgrade_plan.ts";
 import { t as field } from "../../../types/schema/index.ts";
 import { buildTransaction, OPERATION_KINDS } from "../../../types/transactions/transaction.ts";
-import { ALICE, BOB, FEE_PER_OPERATION, FEE_PER_TRANSACTION, GENESIS_TIME_MS, operation, transfer } from "../ledger_world.ts";
-import { call, ModuleWorld } from "./module_world.ts";
+import { ALICE, BOB, FEE_PER_OPERATION, FEE_PER_TRANSACTION, GENESIS_TIME_MS, operation, transfer } from "../ledger_fixture.ts";
+import { call, ModuleFixture } from "./module_fixture.ts";
 
 const sections = {
   version: 1,
@@ -35,8 +35,8 @@ function withHooks(api, hooksOf = (_context): object => ({})) {
   }));
 }
 
-const marksOf = (world: ModuleWorld, name: string): number[] =>
-  world
+const marksOf = (fixture: ModuleFixture, name: string): number[] =>
+  fixture
     .module(name)
     .tables.marks.list({ limit: 100 })
     .entries.map(({ key }) => key.number);
@@ -51,25 +51,25 @@ t.test("MK14: hooks run in list order around the transactions, and see the block
       admit: () => calls.push(`${api.name} admit`) > 0,
       endBlock: ({ height }) => calls.push(`${api.name} end`) && emit.marked({ number: height }),
     }));
-  const world = ModuleWorld.with(logging(first), logging(second));
+  const fixture = ModuleFixture.with(logging(first), logging(second));
   t.same(calls.splice(0), ["first activate 0", "first rebuild", "second activate 0", "second rebuild"]);
-  world.send([transfer(BOB, 1n)]);
+  fixture.send([transfer(BOB, 1n)]);
   t.same(calls.splice(0), ["first begin 1 10", "second begin 1 10", "first admit", "second admit", "first end", "second end"]);
-  t.match(world.result.moduleEvents, [
+  t.match(fixture.result.moduleEvents, [
     { module: 20, transaction: undefined },
     { module: 10, transaction: undefined },
   ]);
-  const twin = world.fresh();
+  const twin = fixture.fresh();
   calls.length = 0;
-  twin.restore(world.ledger.snapshot());
+  twin.restore(fixture.ledger.snapshot());
   t.same(calls, ["first rebuild", "second rebuild"]);
-  world.ledger.query("dryRun", { ...world.block(), payee: BOB, groups: [] });
-  t.same(world.module("first").query("ask", {}), { ok: true, output: { height: 1 } }, "a query sees the last block, not a dry run");
+  fixture.ledger.query("dryRun", { ...fixture.block(), payee: BOB, groups: [] });
+  t.same(fixture.module("first").query("ask", {}), { ok: true, output: { height: 1 } }, "a query sees the last block, not a dry run");
   t.end();
 });
 
 t.test("MK7, MK14: a hook that exceeds its work or throws is rolled back and reported, and the block goes on", (t) => {
-  const world = ModuleWorld.with(
+  const fixture = ModuleFixture.with(
     withHooks(first, ({ tables, work, bank }) => ({
       work: { beginBlock: 7 },
       beginBlock({ height }) {
@@ -81,16 +81,16 @@ t.test("MK7, MK14: a hook that exceeds its work or throws is rolled back and rep
       },
     })),
   );
-  t.equal(world.execute().moduleFailures, undefined);
-  t.equal(world.resultOf([transfer(BOB, 1n)]), "ok");
-  t.match(world.result.moduleFailures, [{ module: "first", handler: "beginBlock", message: /aborted with workExceeded/ }]);
-  t.match(world.execute().moduleFailures[1], { handler: "endBlock", message: /needs a sender/ });
-  t.same(marksOf(world, "first"), [1, 2, 100, 101]);
+  t.equal(fixture.execute().moduleFailures, undefined);
+  t.equal(fixture.resultOf([transfer(BOB, 1n)]), "ok");
+  t.match(fixture.result.moduleFailures, [{ module: "first", handler: "beginBlock", message: /aborted with workExceeded/ }]);
+  t.match(fixture.execute().moduleFailures[1], { handler: "endBlock", message: /needs a sender/ });
+  t.same(marksOf(fixture, "first"), [1, 2, 100, 101]);
   t.end();
 });
 
 t.test("MK14: admit vetoes operations of the ledger and of modules, but never a plan", (t) => {
-  const admitting = (admit) => ModuleWorld.with(withHooks(first, (context) => ({ admit: (pending) => admit(pending, context) })));
+  const admitting = (admit) => ModuleFixture.with(withHooks(first, (context) => ({ admit: (pending) => admit(pending, context) })));
   const selective = admitting(({ kind, module, words, at }, { sender }) =>
     kind === OPERATION_KINDS.transfer ? sender.id === BOB : module !== first.id || words[at] !== 13,
   );
@@ -113,9 +113,9 @@ t.test("MK14: admit vetoes operations of the ledger and of modules, but never a 
 t.test("MK2: a hook that reads behind a payload sees zeros, whatever ran before", (t) => {
   const seen: number[][] = [];
   const admit = ({ words, at }) => seen.push([words[at + 2], words[at + 16]]) > 0;
-  const world = ModuleWorld.with(withHooks(first, () => ({ admit })));
-  world.send([transfer(BOB, 1n), ...call(first, "mark", { number: 1 })]);
-  world.send([...planOperations(world.sign(world.plan([]))), transfer(BOB, 1n)]);
+  const fixture = ModuleFixture.with(withHooks(first, () => ({ admit })));
+  fixture.send([transfer(BOB, 1n), ...call(first, "mark", { number: 1 })]);
+  fixture.send([...planOperations(fixture.sign(fixture.plan([]))), transfer(BOB, 1n)]);
   const [ofTransfer, ofMark, behindPlan] = seen;
   t.not(ofTransfer[0], 0, "the transfer wrote the word that the next operation reads");
   t.same(ofMark, [0, 0]);
@@ -124,21 +124,21 @@ t.test("MK2: a hook that reads behind a payload sees zeros, whatever ran before"
 });
 
 t.test("MK14: price sets the fee at admission, in the pools and in a block, and a failure leaves it", (t) => {
-  const world = ModuleWorld.with(
+  const fixture = ModuleFixture.with(
     withHooks(first, () => ({ price: (fee, slots) => (slots === 2 ? -1 : 2 * fee) })),
     withHooks(second, () => ({ price: (fee, slots) => (slots === 3 ? 50_001 : fee + 1) })),
   );
   const paidFor = (slots: number): bigint => {
-    const before = world.ledger.query("feeBalance", ALICE);
-    world.send(Array(slots).fill(operation("void")));
-    return before - world.ledger.query("feeBalance", ALICE);
+    const before = fixture.ledger.query("feeBalance", ALICE);
+    fixture.send(Array(slots).fill(operation("void")));
+    return before - fixture.ledger.query("feeBalance", ALICE);
   };
   const priced = BigInt(2 * (FEE_PER_TRANSACTION + FEE_PER_OPERATION) + 1);
   t.equal(paidFor(1), priced);
   t.equal(paidFor(2), BigInt(FEE_PER_TRANSACTION + 2 * FEE_PER_OPERATION + 1));
-  t.match(world.result.moduleFailures, [{ module: "first", handler: "price" }]);
-  t.equal(world.ledger.query("fees", world.transaction([operation("void")])).fee, priced);
-  t.match(world.ledger.check(world.transaction(Array(3).fill(operation("void")))), { refusal: { code: "feeTooLow" } });
+  t.match(fixture.result.moduleFailures, [{ module: "first", handler: "price" }]);
+  t.equal(fixture.ledger.query("fees", fixture.transaction([operation("void")])).fee, priced);
+  t.match(fixture.ledger.check(fixture.transaction(Array(3).fill(operation("void")))), { refusal: { code: "feeTooLow" } });
   t.end();
 });
 
@@ -160,10 +160,10 @@ t.test("MK5, MK7: a service writes its own tables, on its caller's work and unde
       }),
     },
   }));
-  const world = ModuleWorld.with(provider, user);
-  t.same(world.send([...call(second, "mark", { number: 2 }), ...call(second, "mark", { number: 3 })]), ["ok", "workExceeded"]);
-  t.same([marksOf(world, "first"), marksOf(world, "second"), counts], [[20, 21], [], [2]]);
-  t.throws(() => ModuleWorld.with(user, provider), /second needs first, which is not active before it/);
+  const fixture = ModuleFixture.with(provider, user);
+  t.same(fixture.send([...call(second, "mark", { number: 2 }), ...call(second, "mark", { number: 3 })]), ["ok", "workExceeded"]);
+  t.same([marksOf(fixture, "first"), marksOf(fixture, "second"), counts], [[20, 21], [], [2]]);
+  t.throws(() => ModuleFixture.with(user, provider), /second needs first, which is not active before it/);
   t.end();
 });
 
@@ -175,19 +175,19 @@ t.test("MK14: a query that writes, loops or throws fails without a trace", (t) =
     [/must return an object/, () => 5],
   ] as const;
   for (const [message, ask] of rows) {
-    const world = ModuleWorld.with(withHooks(first, (context) => ({ work: { query: 10 }, queries: { ask: () => ask(context) } })));
-    t.match(world.module("first").query("ask", {}), { ok: false, message });
-    t.equal(world.execute().moduleFailures, undefined);
+    const fixture = ModuleFixture.with(withHooks(first, (context) => ({ work: { query: 10 }, queries: { ask: () => ask(context) } })));
+    t.match(fixture.module("first").query("ask", {}), { ok: false, message });
+    t.equal(fixture.execute().moduleFailures, undefined);
   }
   t.end();
 });
 
 t.test("UP8: a module that cannot start is an error of the genesis, with its reason", (t) => {
-  t.throws(() => ModuleWorld.with(implement(first, () => ({}))), GenesisPlanError);
-  t.throws(() => ModuleWorld.with(implement(first, () => ({}))), /first has no handler for mark/);
-  t.throws(() => ModuleWorld.with(withHooks(first, () => ({ work: { endBlock: Infinity } }))), /work.endBlock must be a whole number/);
+  t.throws(() => ModuleFixture.with(implement(first, () => ({}))), GenesisPlanError);
+  t.throws(() => ModuleFixture.with(implement(first, () => ({}))), /first has no handler for mark/);
+  t.throws(() => ModuleFixture.with(withHooks(first, () => ({ work: { endBlock: Infinity } }))), /work.endBlock must be a whole number/);
   const plan = { name: "genesis", sequence: 0, height: 0, modules: [{ ...plannedModuleOf(first), id: 220 }] };
-  t.throws(() => new ModuleWorld({ genesis: { plan } }), /the genesis needs what this node lacks: module 220 in version 1/);
+  t.throws(() => new ModuleFixture({ genesis: { plan } }), /the genesis needs what this node lacks: module 220 in version 1/);
   t.end();
 });
 
@@ -205,19 +205,19 @@ t.test("MK20: the hook sees arguments, sender and the last block; one that fails
       },
     },
   });
-  const world = ModuleWorld.with(withHooks(first, hooksOf), withHooks(second));
+  const fixture = ModuleFixture.with(withHooks(first, hooksOf), withHooks(second));
   const claimsOf = (api, number) => {
     const operations = call(api, "mark", { number });
-    const payload = { chainId: world.ledger.chainId, sender: BOB, nonce: 0, expiryHeight: 9, feeMax: 1_000n, operations };
+    const payload = { chainId: fixture.ledger.chainId, sender: BOB, nonce: 0, expiryHeight: 9, feeMax: 1_000n, operations };
     const bytes = buildTransaction({ payload, sign: () => new Uint8Array(64) });
-    return world.ledger.plain.urgentClaims(bytes, 0, bytes.length);
+    return fixture.ledger.plain.priorityClaims(bytes, 0, bytes.length);
   };
   t.same(claimsOf(first, 1), [{ group: "first.mark", key: `first/${BOB} 0 1`, rank: 1 }]);
   t.equal(claimsOf(second, 1), undefined);
   for (const number of [2, 3, 4, 5, 6]) t.equal(claimsOf(first, number), undefined, `mark ${number}`);
-  world.send(call(first, "mark", { number: 1 }));
-  t.equal(world.result.moduleFailures, undefined, "no block reports what the hook did");
-  t.same(marksOf(world, "first"), [1]);
+  fixture.send(call(first, "mark", { number: 1 }));
+  t.equal(fixture.result.moduleFailures, undefined, "no block reports what the hook did");
+  t.same(marksOf(fixture, "first"), [1]);
   t.equal(claimsOf(first, 1), undefined);
   t.equal(claimsOf(first, 7)?.[0].key, `first/${BOB} 1 7`);
   t.end();

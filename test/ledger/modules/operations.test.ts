@@ -21,10 +21,20 @@ import { buildEnvelope, encodeContent } from "../../../types/sealing/envelope.ts
 import { SEALING_SIZES, SEALING_SUITES } from "../../../types/sealing/sealing.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { fc } from "../../support/seeded.ts";
-import { builtBy } from "../bundle_world.ts";
-import { ALICE, BOB, CAROL, FEE_ASSET, FEE_PER_OPERATION, FEE_PER_TRANSACTION, operation, testGenesis, transfer } from "../ledger_world.ts";
+import { builtBy } from "../bundle_fixture.ts";
+import {
+  ALICE,
+  BOB,
+  CAROL,
+  FEE_ASSET,
+  FEE_PER_OPERATION,
+  FEE_PER_TRANSACTION,
+  operation,
+  testGenesis,
+  transfer,
+} from "../ledger_fixture.ts";
 import { asRows, spanOf } from "../rows.ts";
-import { call, erase, linkedToNext, ModuleWorld, notes, publicKeyOf, RENT, write } from "./module_world.ts";
+import { call, erase, linkedToNext, ModuleFixture, notes, publicKeyOf, RENT, write } from "./module_fixture.ts";
 
 const VAULT = moduleAccountOf(notes.id);
 const feeOf = (slots: number): bigint => BigInt(FEE_PER_TRANSACTION + FEE_PER_OPERATION * slots);
@@ -51,47 +61,47 @@ t.test("MK1: every payload comes back from its slots, which are as few as its le
 });
 
 t.test("MK1, MK12, MK13: an operation writes its table, takes money and emits, and pays for each slot", (t) => {
-  const world = ModuleWorld.withNotes();
+  const fixture = ModuleFixture.withNotes();
   const slots = write(5, "é".repeat(100));
-  const before = world.ledger.query("feeBalance", ALICE);
-  t.same(world.send(slots), Array(slots.length).fill("ok"));
-  t.same(world.module().tables.pages.get({ number: 5 }), { owner: ALICE, text: "é".repeat(100) });
-  t.equal(before - world.ledger.query("feeBalance", ALICE), feeOf(slots.length) + BigInt(RENT));
-  t.equal(world.ledger.query("feeBalance", VAULT), BigInt(RENT));
-  const [{ payload, ...event }, ...others] = world.result.moduleEvents;
-  t.same([event, others], [{ module: 7, version: 1, event: 0, transaction: world.result.receipts[0].hash }, []]);
+  const before = fixture.ledger.query("feeBalance", ALICE);
+  t.same(fixture.send(slots), Array(slots.length).fill("ok"));
+  t.same(fixture.module().tables.pages.get({ number: 5 }), { owner: ALICE, text: "é".repeat(100) });
+  t.equal(before - fixture.ledger.query("feeBalance", ALICE), feeOf(slots.length) + BigInt(RENT));
+  t.equal(fixture.ledger.query("feeBalance", VAULT), BigInt(RENT));
+  const [{ payload, ...event }, ...others] = fixture.result.moduleEvents;
+  t.same([event, others], [{ module: 7, version: 1, event: 0, transaction: fixture.result.receipts[0].hash }, []]);
   t.same(notes.events.written.decode(payload, 0), { owner: ALICE, number: 5 });
-  t.same(world.module().query("length", { number: 5 }), { ok: true, output: { characters: 100 } });
-  t.same(world.module().query("length", { number: 6 }), { ok: true, output: undefined });
-  t.equal(world.ledger.query("spending", world.transaction(slots)), 0n, "no byte of a payload is read as an amount");
+  t.same(fixture.module().query("length", { number: 5 }), { ok: true, output: { characters: 100 } });
+  t.same(fixture.module().query("length", { number: 6 }), { ok: true, output: undefined });
+  t.equal(fixture.ledger.query("spending", fixture.transaction(slots)), 0n, "no byte of a payload is read as an amount");
   t.end();
 });
 
 t.test("SP7, MK12, MK13: a row's events name its own hash, and its module hides spending as it does for an object", (t) => {
-  const world = ModuleWorld.withNotes();
-  const transactions = [write(1), [transfer(BOB, 1n)], write(2), erase(1)].map((slots) => world.transaction(slots));
-  const { moduleEvents } = world.execute(asRows(transactions));
+  const fixture = ModuleFixture.withNotes();
+  const transactions = [write(1), [transfer(BOB, 1n)], write(2), erase(1)].map((slots) => fixture.transaction(slots));
+  const { moduleEvents } = fixture.execute(asRows(transactions));
   const written = moduleEvents.filter(({ event }) => event === 0).map(({ transaction }) => transaction);
   t.same(written, [transactions[0].hash, transactions[2].hash]);
-  t.equal(world.resultOf(call(notes, "refund", { to: BOB, amount: 1n })), "ok");
+  t.equal(fixture.resultOf(call(notes, "refund", { to: BOB, amount: 1n })), "ok");
   const hidden = transactions
     .map(({ bytes }) => spanOf(bytes))
-    .map(({ bytes, start, end }) => world.ledger.plain.hidesSpending(bytes, start, end));
+    .map(({ bytes, start, end }) => fixture.ledger.plain.hidesSpending(bytes, start, end));
   t.same(hidden, [true, false, true, true]);
   t.same(
     hidden,
-    transactions.map((each) => world.ledger.query("hidesSpending", each)),
+    transactions.map((each) => fixture.ledger.query("hidesSpending", each)),
   );
   t.end();
 });
 
 t.test("MK1: a sealed transaction carries long operations", (t) => {
-  const world = ModuleWorld.withNotes();
+  const fixture = ModuleFixture.withNotes();
   const operations = [...write(1, "sealed"), ...erase(2)];
   const message = encodeContent({ operations });
   const gasLimit = operations.length;
   const bytes = buildEnvelope({
-    fields: { chainId: world.chainId, keyId: "5a".repeat(32), sender: ALICE, nonce: 0, gasLimit, fee: 100, expiryHeight: Height.of(9) },
+    fields: { chainId: fixture.chainId, keyId: "5a".repeat(32), sender: ALICE, nonce: 0, gasLimit, fee: 100, expiryHeight: Height.of(9) },
     content: message,
     suite: { suite: SEALING_SUITES.tdh2Ristretto255, seal: () => new Uint8Array(message.length + SEALING_SIZES.overhead) },
     publicKey: new Uint8Array(32),
@@ -99,9 +109,9 @@ t.test("MK1: a sealed transaction carries long operations", (t) => {
     sign: () => new Uint8Array(64),
     sha256,
   });
-  const { receipts } = world.execute([world.ledger.parse(bytes).transaction], { opened: [{ ok: true, message }] });
+  const { receipts } = fixture.execute([fixture.ledger.parse(bytes).transaction], { opened: [{ ok: true, message }] });
   t.same(receipts[0].operationCodes, [...Array(gasLimit - 1).fill(0), notes.errors.notFound.code]);
-  t.equal(world.module().tables.pages.get({ number: 1 })?.text, "sealed");
+  t.equal(fixture.module().tables.pages.get({ number: 1 })?.text, "sealed");
   t.end();
 });
 
@@ -127,47 +137,54 @@ t.test("MK2, MK4: a bad run fails as a whole with the first code that applies, a
     ["malformedArguments", "no plan", raw(0, 0, [1, 2, 3])],
     ["notFound", "an error of the module", erase(9)],
   ];
-  const world = ModuleWorld.withNotes();
+  const fixture = ModuleFixture.withNotes();
   for (const [code, when, slots] of rows) {
-    t.same(world.send([transfer(BOB, 1n), ...slots, transfer(BOB, 1n)]), ["ok", ...slots.map(() => code), "ok"], `${code}: ${when}`);
+    t.same(fixture.send([transfer(BOB, 1n), ...slots, transfer(BOB, 1n)]), ["ok", ...slots.map(() => code), "ok"], `${code}: ${when}`);
     t.equal(decodeLongOperation(slots) === undefined, code === "malformedRun" || code === "reservedFlag", "the client's decoder agrees");
   }
-  t.equal(world.module().tables.pages.count, 0);
+  t.equal(fixture.module().tables.pages.count, 0);
   t.end();
 });
 
 t.test("MK2: the last slot of a run links it, and a chain fails as one", (t) => {
-  const world = ModuleWorld.withNotes();
+  const fixture = ModuleFixture.withNotes();
   const slots = write(1).length;
-  const results = world.send([...linkedToNext(write(1)), ...linkedToNext(write(2, "x", "refuse")), transfer(BOB, 1n), ...erase(1)]);
+  const results = fixture.send([...linkedToNext(write(1)), ...linkedToNext(write(2, "x", "refuse")), transfer(BOB, 1n), ...erase(1)]);
   t.same(results, [...Array(slots).fill("linkedOperationFailed"), ...Array(slots).fill("refused"), "linkedOperationFailed", "notFound"]);
-  t.same([world.result.moduleEvents, world.ledger.query("feeBalance", VAULT)], [undefined, 0n]);
-  t.equal(world.resultOf(linkedToNext(write(1))), "linkedChainOpen");
-  t.equal(world.resultOf([...changed(write(1), 0, { flags: 1 }), ...erase(2)]), "ok,notFound", "the flag of an earlier slot links nothing");
+  t.same([fixture.result.moduleEvents, fixture.ledger.query("feeBalance", VAULT)], [undefined, 0n]);
+  t.equal(fixture.resultOf(linkedToNext(write(1))), "linkedChainOpen");
+  t.equal(
+    fixture.resultOf([...changed(write(1), 0, { flags: 1 }), ...erase(2)]),
+    "ok,notFound",
+    "the flag of an earlier slot links nothing",
+  );
   t.end();
 });
 
 t.test("MK3: before the first plan, each slot is an operation of an unknown kind", (t) => {
-  const [world, other] = [new ModuleWorld(), new ModuleWorld({ states: [] })];
+  const [fixture, other] = [new ModuleFixture(), new ModuleFixture({ states: [] })];
   const slots = [...changed(write(1).slice(0, 3), 0, { flags: 1 }), transfer(BOB, 1n)];
-  t.same(world.send(slots), ["unknownKind", "linkedOperationFailed", "unknownKind", "ok"]);
+  t.same(fixture.send(slots), ["unknownKind", "linkedOperationFailed", "unknownKind", "ok"]);
   other.send(slots.map((slot) => (slot.kind >= 128 ? { ...slot, kind: 200 } : slot)));
-  t.equal(world.ledger.root, other.ledger.root);
-  t.same([world.ledger.query("frozenState").modules, world.ledger.snapshot().manifest[0], world.result.events], [undefined, 2, undefined]);
+  t.equal(fixture.ledger.root, other.ledger.root);
+  t.same(
+    [fixture.ledger.query("frozenState").modules, fixture.ledger.snapshot().manifest[0], fixture.result.events],
+    [undefined, 2, undefined],
+  );
   t.end();
 });
 
 t.test("MK5, MK8: an error and a throw leave the state of an operation that did nothing", (t) => {
-  const [refused, thrown, idle] = [ModuleWorld.withNotes(), ModuleWorld.withNotes(), ModuleWorld.withNotes()];
-  for (const world of [refused, thrown, idle]) world.send(write(1, "first"));
+  const [refused, thrown, idle] = [ModuleFixture.withNotes(), ModuleFixture.withNotes(), ModuleFixture.withNotes()];
+  for (const fixture of [refused, thrown, idle]) fixture.send(write(1, "first"));
   const both = (ending: string): Operation[] => [...write(1, "second", ending), ...write(2, "new", ending)];
   t.equal(refused.resultOf(both("refuse")), "refused");
   t.equal(thrown.resultOf(both("throw")), "handlerFailed");
   t.equal(idle.resultOf(both("ok").map((slot) => ({ ...slot, flags: 2 }))), "reservedFlag");
   // The receipts differ, and so do the state roots. All other roots stand in the manifest as the names of chunks.
-  for (const world of [refused, thrown]) {
-    t.same(world.ledger.snapshot().names, idle.ledger.snapshot().names);
-    t.equal(world.result.moduleEvents, undefined);
+  for (const fixture of [refused, thrown]) {
+    t.same(fixture.ledger.snapshot().names, idle.ledger.snapshot().names);
+    t.equal(fixture.result.moduleEvents, undefined);
   }
   t.equal(refused.result.moduleFailures, undefined);
   const { hash } = thrown.result.receipts[0];
@@ -184,50 +201,53 @@ t.test("MK5, MK8: an error and a throw leave the state of an operation that did 
 
 t.test("MK5: a failed group of a bundle and a dry run take back records, money and events", (t) => {
   const genesis = { parameters: testGenesis({ rules: 2, builderBondMin: 1_000n }).parameters };
-  const [world, plain] = [ModuleWorld.withNotes(genesis), ModuleWorld.withNotes(genesis)];
-  for (const each of [world, plain]) each.send([operation("builderRegister", { account: BOB, amount: 1_000n })], BOB);
-  const transactions = [world.transaction(write(3), BOB), world.transaction(write(4, "", "throw"), BOB)];
-  const tried = world.ledger.query("dryRun", { ...world.block(), payee: BOB, groups: [{ transactions, isAllOrNone: false }] });
+  const [fixture, plain] = [ModuleFixture.withNotes(genesis), ModuleFixture.withNotes(genesis)];
+  for (const each of [fixture, plain]) each.send([operation("builderRegister", { account: BOB, amount: 1_000n })], BOB);
+  const transactions = [fixture.transaction(write(3), BOB), fixture.transaction(write(4, "", "throw"), BOB)];
+  const tried = fixture.ledger.query("dryRun", { ...fixture.block(), payee: BOB, groups: [{ transactions, isAllOrNone: false }] });
   t.same(
     tried[0].result.receipts.map(({ code }) => code === 0),
     [true, false],
   );
   const built = builtBy(BOB, { proposer: publicKeyOf(0) });
-  const failing = [world.transaction(write(1), BOB), world.transaction(erase(2), BOB)];
-  const result = world.execute([], { built, bundle: [failing, [world.transaction(write(2))]] });
+  const failing = [fixture.transaction(write(1), BOB), fixture.transaction(erase(2), BOB)];
+  const result = fixture.execute([], { built, bundle: [failing, [fixture.transaction(write(2))]] });
   plain.execute([], { built, bundle: [[plain.transaction(write(2))]] });
   t.same(
     result.bundle.map(({ isIncluded }) => isIncluded),
     [false, true],
   );
   t.same([result.moduleEvents.length, result.moduleFailures], [1, undefined]);
-  t.equal(world.ledger.root, plain.ledger.root);
+  t.equal(fixture.ledger.root, plain.ledger.root);
   t.end();
 });
 
 t.test("MK12: the bank's codes, and nobody sends from a module's account", (t) => {
-  const world = ModuleWorld.withNotes({ balances: [...testGenesis().balances, { account: CAROL, asset: FEE_ASSET, amount: 60n }] });
-  const refund = (to: string, amount: bigint): string => world.resultOf(call(notes, "refund", { to, amount }));
+  const fixture = ModuleFixture.withNotes({ balances: [...testGenesis().balances, { account: CAROL, asset: FEE_ASSET, amount: 60n }] });
+  const refund = (to: string, amount: bigint): string => fixture.resultOf(call(notes, "refund", { to, amount }));
   t.equal(refund(BOB, 1n), "insufficientFunds", "the account is not open yet");
-  t.equal(world.resultOf(write(1), CAROL), "insufficientFunds", "`take` ends the handler");
-  t.same([world.module().tables.pages.count, world.ledger.query("account", { account: VAULT, asset: FEE_ASSET }).record], [0, undefined]);
-  world.send(write(1));
+  t.equal(fixture.resultOf(write(1), CAROL), "insufficientFunds", "`take` ends the handler");
+  t.same(
+    [fixture.module().tables.pages.count, fixture.ledger.query("account", { account: VAULT, asset: FEE_ASSET }).record],
+    [0, undefined],
+  );
+  fixture.send(write(1));
   t.same(
     [refund(VAULT, 1n), refund("12".repeat(32), 1n), refund(BOB, 101n), refund("12".repeat(32), 0n)],
     ["sameAccount", "payeeNotFound", "insufficientFunds", "ok"],
   );
-  t.same([refund(BOB, 40n), world.ledger.query("feeBalance", BOB), world.ledger.query("feeBalance", VAULT)], ["ok", 100_040n, 60n]);
-  t.match(world.ledger.check(world.transaction([transfer(BOB, 1n)], VAULT)), { ok: false, refusal: { code: "unknownSender" } });
+  t.same([refund(BOB, 40n), fixture.ledger.query("feeBalance", BOB), fixture.ledger.query("feeBalance", VAULT)], ["ok", 100_040n, 60n]);
+  t.match(fixture.ledger.check(fixture.transaction([transfer(BOB, 1n)], VAULT)), { ok: false, refusal: { code: "unknownSender" } });
   t.end();
 });
 
 t.test("word form: a handler reads its arguments as words, without the rest of an earlier payload", (t) => {
-  const world = ModuleWorld.withNotes();
+  const fixture = ModuleFixture.withNotes();
   const bump = (step: number, isDoubled: boolean): Operation[] => call(notes, "bump", { step, isDoubled });
-  t.equal(world.resultOf([...write(1, "leftovers"), ...bump(5, false), ...bump(7, true)]), "ok");
-  t.same(world.module().tables.counters.get({ owner: ALICE }), { count: 19 });
+  t.equal(fixture.resultOf([...write(1, "leftovers"), ...bump(5, false), ...bump(7, true)]), "ok");
+  t.same(fixture.module().tables.counters.get({ owner: ALICE }), { count: 19 });
   t.same(
-    world.result.moduleEvents.slice(1).map(({ payload }) => notes.events.bumped.decode(payload, 0)),
+    fixture.result.moduleEvents.slice(1).map(({ payload }) => notes.events.bumped.decode(payload, 0)),
     [{ count: 5 }, { count: 19 }],
   );
   t.end();
@@ -243,8 +263,8 @@ const probe = defineModule({
 });
 
 /** A chain whose only operation is this function of the context. */
-function probeWorld(run: (context) => unknown, work = {}): ModuleWorld {
-  return ModuleWorld.with(implement(probe, (context) => ({ operations: { run: decoded(context, "run", () => run(context)) }, work })));
+function probeFixture(run: (context) => unknown, work = {}): ModuleFixture {
+  return ModuleFixture.with(implement(probe, (context) => ({ operations: { run: decoded(context, "run", () => run(context)) }, work })));
 }
 
 t.test("MK6, MK7: an operation may do exactly its declared work, and cannot catch its abort", (t) => {
@@ -252,10 +272,10 @@ t.test("MK6, MK7: an operation may do exactly its declared work, and cannot catc
     for (let number = 0; number < 4; number++) tables.marks.put({ number }, {});
     return "ok";
   };
-  t.equal(probeWorld(fill, { operation: 12 }).resultOf(call(probe, "run")), "ok");
-  const short = probeWorld(fill, { operation: 11 });
+  t.equal(probeFixture(fill, { operation: 12 }).resultOf(call(probe, "run")), "ok");
+  const short = probeFixture(fill, { operation: 11 });
   t.same([short.resultOf(call(probe, "run")), short.module("probe").tables.marks.count], ["workExceeded", 0]);
-  const catching = probeWorld(
+  const catching = probeFixture(
     (context) => {
       t.throws(() => fill(context));
       return "ok";
@@ -263,7 +283,7 @@ t.test("MK6, MK7: an operation may do exactly its declared work, and cannot catc
     { operation: 11 },
   );
   t.same([catching.resultOf(call(probe, "run")), catching.module("probe").tables.marks.count], ["workExceeded", 0]);
-  const endless = probeWorld(({ tables }) => {
+  const endless = probeFixture(({ tables }) => {
     for (;;) tables.marks.has({ number: 1 });
   });
   t.equal(endless.resultOf(call(probe, "run")), "workExceeded");
@@ -283,35 +303,35 @@ t.test("MK8: a mistake of a handler is handlerFailed, and says what it was", (t)
     [/Division by zero/, () => 1n / 0n],
   ];
   for (const [message, run] of rows) {
-    const world = probeWorld(run);
-    t.equal(world.resultOf(call(probe, "run")), "handlerFailed");
-    t.match(world.result.moduleFailures[0].message, message);
+    const fixture = probeFixture(run);
+    t.equal(fixture.resultOf(call(probe, "run")), "handlerFailed");
+    t.match(fixture.result.moduleFailures[0].message, message);
   }
-  const foreign = ModuleWorld.with(implement(probe, () => ({ operations: { run: () => 128 } })));
+  const foreign = ModuleFixture.with(implement(probe, () => ({ operations: { run: () => 128 } })));
   t.equal(foreign.resultOf(call(probe, "run")), "handlerFailed", "a code that the module does not declare");
   const kept: unknown[] = [];
-  probeWorld((context) => kept.push(context) && "ok").send(call(probe, "run"));
+  probeFixture((context) => kept.push(context) && "ok").send(call(probe, "run"));
   t.throws(() => kept[0].tables.marks.put({ number: 1 }, {}), /only while a handler or hook runs/);
   t.end();
 });
 
 t.test("MK8: an assertion and a failure of the host halt", (t) => {
   const recurse = (): number => recurse() + 1;
-  t.throws(() => probeWorld(recurse).send(call(probe, "run")), RangeError);
-  t.throws(() => probeWorld(() => new ArrayBuffer(2 ** 52)).send(call(probe, "run")), RangeError);
-  t.throws(() => probeWorld(() => assert(false, "broken")).send(call(probe, "run")), AssertionError);
+  t.throws(() => probeFixture(recurse).send(call(probe, "run")), RangeError);
+  t.throws(() => probeFixture(() => new ArrayBuffer(2 ** 52)).send(call(probe, "run")), RangeError);
+  t.throws(() => probeFixture(() => assert(false, "broken")).send(call(probe, "run")), AssertionError);
   t.end();
 });
 
 t.test("MK13: the events of a block are bounded, and the next block starts anew", (t) => {
   const data = new Uint8Array(0);
-  const world = probeWorld(({ emit }) => {
+  const fixture = probeFixture(({ emit }) => {
     for (let count = 0; count < 64; count++) emit.large({ data });
     return "ok";
   });
   const fitting = BLOCK_EVENT_BYTES_MAX / (64 * 1_024);
-  const [{ operationCodes }] = world.execute([world.transaction(Array(fitting + 1).fill(call(probe, "run")[0]))]).receipts;
-  t.same([operationCodes.indexOf(MODULE_CODES.workExceeded), world.result.moduleEvents.length], [fitting, 64 * fitting]);
-  t.equal(world.resultOf(call(probe, "run")), "ok");
+  const [{ operationCodes }] = fixture.execute([fixture.transaction(Array(fitting + 1).fill(call(probe, "run")[0]))]).receipts;
+  t.same([operationCodes.indexOf(MODULE_CODES.workExceeded), fixture.result.moduleEvents.length], [fitting, 64 * fitting]);
+  t.equal(fixture.resultOf(call(probe, "run")), "ok");
   t.end();
 });

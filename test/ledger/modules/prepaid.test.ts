@@ -9,9 +9,9 @@ import { MODULE_CODES } from "../../../types/modules/result_codes.ts";
 import { t as field } from "../../../types/schema/index.ts";
 import { FREE_NONCE_MIN } from "../../../types/sealing/key_holder.ts";
 import { buildTransaction, FEE_ACCOUNT } from "../../../types/transactions/transaction.ts";
-import { builtBy, register } from "../bundle_world.ts";
-import { ALICE, BOB, FEE_PER_OPERATION, FEE_PER_TRANSACTION, testGenesis } from "../ledger_world.ts";
-import { call, genesisPlanOf, linkedToNext, ModuleWorld } from "./module_world.ts";
+import { builtBy, register } from "../bundle_fixture.ts";
+import { ALICE, BOB, FEE_PER_OPERATION, FEE_PER_TRANSACTION, testGenesis } from "../ledger_fixture.ts";
+import { call, genesisPlanOf, linkedToNext, ModuleFixture } from "./module_fixture.ts";
 
 const costly = defineModule({
   id: 7,
@@ -40,14 +40,14 @@ function setUp(hooks: (context) => object = () => ({})) {
   }));
   const { parameters } = testGenesis({ rules: 2, builderBondMin: 1_000n });
   const genesis = { parameters, plan: genesisPlanOf(plannedModuleOf(costly)) };
-  const world = new ModuleWorld({ states: [state], genesis, ledger: { proofVerifiers: { poll: () => false, wait: () => false } } });
-  const balances = () => [ALICE, FEE_ACCOUNT].map((account) => world.ledger.query("feeBalance", account));
+  const fixture = new ModuleFixture({ states: [state], genesis, ledger: { proofVerifiers: { poll: () => false, wait: () => false } } });
+  const balances = () => [ALICE, FEE_ACCOUNT].map((account) => fixture.ledger.query("feeBalance", account));
   /** The results of the slots, what the sender has lost, and what the fee account has gained. */
   function charge(slots) {
     const [own, collected] = balances();
-    return [world.send(slots), own - balances()[0], balances()[1] - collected];
+    return [fixture.send(slots), own - balances()[0], balances()[1] - collected];
   }
-  return { world, burnt, charge, balances };
+  return { fixture, burnt, charge, balances };
 }
 
 t.test("MK37: the gas of all operations is paid before the first, and a failed chain does not refund it", async (t) => {
@@ -66,47 +66,47 @@ t.test("MK37: if the sender cannot pay for all the gas, it pays only the fee, an
 t.test("MK37: an operation with prepaid gas runs neither from a hook nor as a free one", async (t) => {
   const codes: number[] = [];
   const encoded = { module: costly.id, operation: costly.operations.burn.number, payload: Uint8Array.of(5, 0, 0, 0) };
-  const { world, burnt } = setUp((context) => ({
+  const { fixture, burnt } = setUp((context) => ({
     endBlock: () => void codes.push(context.operations.execute(encoded)),
     free: { burn: () => 0 },
   }));
-  const payload = { chainId: world.chainId, sender: ALICE, nonce: FREE_NONCE_MIN, expiryHeight: 9, feeMax: 0n, operations: burn(6) };
-  const { transaction } = world.ledger.parse(buildTransaction({ payload, sign: () => new Uint8Array(64) }));
-  const { receipts } = world.execute([world.transaction(burn(1)), transaction]);
-  t.same([codes, world.ledger.describeCode(receipts[1].code), burnt], [[MODULE_CODES.vetoed], "feeTooLow", [1]]);
+  const payload = { chainId: fixture.chainId, sender: ALICE, nonce: FREE_NONCE_MIN, expiryHeight: 9, feeMax: 0n, operations: burn(6) };
+  const { transaction } = fixture.ledger.parse(buildTransaction({ payload, sign: () => new Uint8Array(64) }));
+  const { receipts } = fixture.execute([fixture.transaction(burn(1)), transaction]);
+  t.same([codes, fixture.ledger.describeCode(receipts[1].code), burnt], [[MODULE_CODES.vetoed], "feeTooLow", [1]]);
 });
 
 t.test("MK39: no group of a bundle runs an operation with prepaid gas, while the tail of its block does", async (t) => {
-  const { world, burnt, balances } = setUp();
-  world.send([register({ account: BOB })], BOB);
+  const { fixture, burnt, balances } = setUp();
+  fixture.send([register({ account: BOB })], BOB);
   const [before] = balances();
-  const groups = [[burn(1), FAIL], [burn(2)]].map((group) => group.map((slots) => world.transaction(slots)));
-  const { bundle } = world.execute([world.transaction(burn(3))], { built: builtBy(BOB), bundle: groups });
+  const groups = [[burn(1), FAIL], [burn(2)]].map((group) => group.map((slots) => fixture.transaction(slots)));
+  const { bundle } = fixture.execute([fixture.transaction(burn(3))], { built: builtBy(BOB), bundle: groups });
   const vetoed = { isIncluded: false, position: 0, failed: { operationCodes: [MODULE_CODES.vetoed] } };
   t.match(bundle, [vetoed, vetoed]);
   t.same([burnt, before - balances()[0]], [[3], feeOf(1, 3)]);
 });
 
 t.test("MK39: no dry run does the work, neither a builder's nor the one that looks for proofs", async (t) => {
-  const { world, burnt } = setUp();
-  const groups = [true, false].map((isAllOrNone) => ({ transactions: [world.transaction(burn(4))], isAllOrNone }));
+  const { fixture, burnt } = setUp();
+  const groups = [true, false].map((isAllOrNone) => ({ transactions: [fixture.transaction(burn(4))], isAllOrNone }));
   const vetoed = { operationCodes: [MODULE_CODES.vetoed] };
-  t.match(world.ledger.query("dryRun", { ...world.block(), payee: BOB, groups }), [
+  t.match(fixture.ledger.query("dryRun", { ...fixture.block(), payee: BOB, groups }), [
     { result: { isIncluded: false, failed: vetoed }, gain: 0n },
     { result: { isIncluded: true, receipts: [vetoed] }, gain: feeOf(1) },
   ]);
-  const block = world.block([world.transaction([...call(costly, "prove"), ...burn(5)])]);
-  t.same([world.ledger.query("isAwaitingProofs", block), burnt], [false, []]);
-  world.ledger.execute(block);
+  const block = fixture.block([fixture.transaction([...call(costly, "prove"), ...burn(5)])]);
+  t.same([fixture.ledger.query("isAwaitingProofs", block), burnt], [false, []]);
+  fixture.ledger.execute(block);
   t.same(burnt, [5]);
 });
 
 t.test("L22: a dry run that is refused leaves no trace, and after one that throws halfway no block runs", async (t) => {
-  const { world, burnt } = setUp();
-  const groups = [{ transactions: [world.transaction(call(costly, "halt"), BOB)], isAllOrNone: true }];
-  const dryRun = (terms) => world.ledger.query("dryRun", { ...world.block(), payee: BOB, groups, ...terms });
+  const { fixture, burnt } = setUp();
+  const groups = [{ transactions: [fixture.transaction(call(costly, "halt"), BOB)], isAllOrNone: true }];
+  const dryRun = (terms) => fixture.ledger.query("dryRun", { ...fixture.block(), payee: BOB, groups, ...terms });
   t.throws(() => dryRun({ height: 0 }), AssertionError);
-  t.same([world.send(call(costly, "prove")), world.send(burn(8)), burnt], [["failed"], ["ok"], [8]]);
+  t.same([fixture.send(call(costly, "prove")), fixture.send(burn(8)), burnt], [["failed"], ["ok"], [8]]);
   t.throws(() => dryRun({}), /broken/);
-  t.throws(() => world.execute(), /left a dry run or a view unfinished/);
+  t.throws(() => fixture.execute(), /left a dry run or a view unfinished/);
 });

@@ -5,13 +5,13 @@ import t from "tap";
 import { sha256 } from "../../../crypto/hashes.ts";
 import { MANIFEST_CODECS } from "../../../ledger/snapshot.ts";
 import { upgradeRecordCodec } from "../../../ledger/upgrades/upgrade_record.ts";
-import { marketGenesis } from "../../../modules/markets/test/market_world.ts";
+import { marketGenesis } from "../../../modules/markets/test/market_fixture.ts";
 import { asciiBytes, concatBytes, fromHex, toHex } from "../../../types/bytes.ts";
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { planOperations } from "../../../types/modules/upgrade_plan.ts";
 import { bytesOfChunk } from "../../../types/sync/chunk.ts";
-import { ALICE } from "../ledger_world.ts";
-import { call, erase, genesisPlanOf, ModuleWorld, notes, PLANNED_NOTES, RENT, write } from "./module_world.ts";
+import { ALICE } from "../ledger_fixture.ts";
+import { call, erase, genesisPlanOf, ModuleFixture, notes, PLANNED_NOTES, RENT, write } from "./module_fixture.ts";
 
 const [plainCodec, , modulesCodec] = MANIFEST_CODECS;
 const ZERO = new Uint8Array(32);
@@ -30,20 +30,20 @@ const recordsOf = (bytes: Uint8Array): Uint8Array[] =>
 const word = (value: number): Uint8Array => padded(4, [value]);
 
 /** Pages 9 and 5 are written, page 7 is written and erased, and Alice's counter is 3. */
-function sampleWorld(genesis = {}): ModuleWorld {
-  const world = ModuleWorld.withNotes(genesis);
-  world.send([...write(9, "hi"), ...write(7, ""), ...write(5, ""), ...erase(7), ...call(notes, "bump", { step: 3, isDoubled: false })]);
-  return world;
+function sampleFixture(genesis = {}): ModuleFixture {
+  const fixture = ModuleFixture.withNotes(genesis);
+  fixture.send([...write(9, "hi"), ...write(7, ""), ...write(5, ""), ...erase(7), ...call(notes, "bump", { step: 3, isDoubled: false })]);
+  return fixture;
 }
 
 /** The five fields that have no part in the module tree, from the pages of a snapshot. */
-function legacyRootsOf(world: ModuleWorld): Uint8Array[] {
-  const chunks = world.ledger.snapshot().chunks.map(bytesOfChunk);
+function legacyRootsOf(fixture: ModuleFixture): Uint8Array[] {
+  const chunks = fixture.ledger.snapshot().chunks.map(bytesOfChunk);
   return [28, 28, 28, 16, 16].map((depth, index) => listRoot(record, depth, recordsOf(chunks[index])));
 }
 
 /** The root of all modules and that of the history, for the sample and one empty block, from the rules alone. */
-function expectedOf(world: ModuleWorld, { receipts }) {
+function expectedOf(fixture: ModuleFixture, { receipts }) {
   const alice = fromHex(ALICE);
   const pages = concatBytes([
     padded(128, word(0), word(7), word(4)),
@@ -64,7 +64,7 @@ function expectedOf(world: ModuleWorld, { receipts }) {
     listRoot(record, 9, recordsOf(pages)),
     listRoot(record, 24, recordsOf(counters)),
   ]);
-  const upgrades = upgradeRecordCodec.encode({ sequence: 0, pending: undefined, last: { plan: world.genesis.plan, isApplied: true } });
+  const upgrades = upgradeRecordCodec.encode({ sequence: 0, pending: undefined, last: { plan: fixture.genesis.plan, isApplied: true } });
   const outcome = sha256(Uint8Array.of(0, 0, ...receipts[0].operationCodes));
   const noEvents = listRoot(pair, 24, []);
   const entries = [[{ left: fromHex(receipts[0].hash), right: outcome }], []].map((pairs) => hashPair(noEvents, listRoot(pair, 15, pairs)));
@@ -74,61 +74,64 @@ function expectedOf(world: ModuleWorld, { receipts }) {
 const TAG = asciiBytes("sealstone module tree 0000000001");
 
 t.test("MK9, MK13, MK15: the state root is the SSZ root of what the rules describe", (t) => {
-  const world = sampleWorld();
-  const { result } = world;
-  world.execute();
-  const { modules, history } = expectedOf(world, result);
-  const [accounts, senders, pendings, assets, builders] = legacyRootsOf(world);
-  const { meta } = modulesCodec.decode(world.ledger.snapshot().manifest).value;
+  const fixture = sampleFixture();
+  const { result } = fixture;
+  fixture.execute();
+  const { modules, history } = expectedOf(fixture, result);
+  const [accounts, senders, pendings, assets, builders] = legacyRootsOf(fixture);
+  const { meta } = modulesCodec.decode(fixture.ledger.snapshot().manifest).value;
   const field4 = hashPair(record.hashTreeRoot(meta), hashPair(modules, TAG));
-  t.equal(world.ledger.root, toHex(vectorRoot(8, [accounts, senders, pendings, assets, field4, builders, ZERO, history])));
+  t.equal(fixture.ledger.root, toHex(vectorRoot(8, [accounts, senders, pendings, assets, field4, builders, ZERO, history])));
   t.end();
 });
 
 t.test("MK16: a snapshot restores modules, with and without markets, and each chunk is checked alone", (t) => {
   for (const genesis of [{}, { markets: marketGenesis().markets }]) {
-    const world = sampleWorld(genesis);
-    world.send(planOperations(world.sign(world.plan([], { height: 50 }))));
-    const snapshot = world.ledger.snapshot();
+    const fixture = sampleFixture(genesis);
+    fixture.send(planOperations(fixture.sign(fixture.plan([], { height: 50 }))));
+    const snapshot = fixture.ledger.snapshot();
     const chunks = snapshot.chunks.map(bytesOfChunk);
-    const plan = world.fresh().planOf(snapshot.manifest, snapshot.root);
+    const plan = fixture.fresh().planOf(snapshot.manifest, snapshot.root);
     t.same([snapshot.manifest[0], plan.names], [4, snapshot.names]);
     t.ok(chunks.every((chunk, index) => plan.isChunk(index, chunk)));
     const damaged = chunks.at(-1).with(130, chunks.at(-1)[130] ^ 1);
-    const twin = world.fresh();
+    const twin = fixture.fresh();
     t.same([plan.isChunk(chunks.length - 1, damaged), twin.restore({ ...snapshot, chunks: chunks.with(-1, damaged) })], [false, false]);
     t.equal(twin.modules.active[0].tables.pages.count, 0, "a refused snapshot changes nothing");
-    const later = world.block([world.transaction(erase(9))]);
-    world.ledger.execute(later);
+    const later = fixture.block([fixture.transaction(erase(9))]);
+    fixture.ledger.execute(later);
     t.ok(twin.restore(snapshot), "later blocks do not change a snapshot");
     twin.execute(later);
-    const transactions = [world.transaction([...write(6), ...write(8)])];
-    t.equal(twin.execute(world.block(transactions)).stateRoot, world.execute(transactions).stateRoot);
-    t.same(twin.modules.upgrades, world.ledger.modules.upgrades);
+    const transactions = [fixture.transaction([...write(6), ...write(8)])];
+    t.equal(twin.execute(fixture.block(transactions)).stateRoot, fixture.execute(transactions).stateRoot);
+    t.same(twin.modules.upgrades, fixture.ledger.modules.upgrades);
   }
   t.end();
 });
 
 t.test("MK16: planOf refuses an old manifest whose meta record is the four nodes under field 4", (t) => {
-  const world = new ModuleWorld();
-  world.send(planOperations(world.sign(world.plan([]))));
-  const { manifest, root } = world.ledger.snapshot();
+  const fixture = new ModuleFixture();
+  fixture.send(planOperations(fixture.sign(fixture.plan([]))));
+  const { manifest, root } = fixture.ledger.snapshot();
   const { meta, tables, tree } = modulesCodec.decode(manifest).value;
   const [low, high] = [0, 64].map((at) => sha256(meta.subarray(at, at + 64)));
   const forged = concatBytes([low, high, vectorRoot(256, [sha256(upgradeRecordCodec.encode(tree.record))]), TAG]);
-  const [accounts, senders, pendings, assets, builders] = legacyRootsOf(world);
+  const [accounts, senders, pendings, assets, builders] = legacyRootsOf(fixture);
   t.equal(toHex(vectorRoot(8, [accounts, senders, pendings, assets, record.hashTreeRoot(forged), builders])), root, "it reaches the root");
-  t.equal(world.ledger.planOf(plainCodec.encode({ meta: forged, tables, edge: [] }), root), undefined);
+  t.equal(fixture.ledger.planOf(plainCodec.encode({ meta: forged, tables, edge: [] }), root), undefined);
   t.end();
 });
 
 t.test("MK16: planOf refuses a manifest that reaches the root but could never be restored", (t) => {
-  const world = sampleWorld();
-  const { manifest, root } = world.ledger.snapshot();
+  const fixture = sampleFixture();
+  const { manifest, root } = fixture.ledger.snapshot();
   const { value } = modulesCodec.decode(manifest);
   const [module] = value.tree.modules;
   const planOf = (changed, fields = {}) =>
-    world.ledger.planOf(modulesCodec.encode({ ...value, tree: { ...value.tree, modules: [{ ...module, ...changed }] }, ...fields }), root);
+    fixture.ledger.planOf(
+      modulesCodec.encode({ ...value, tree: { ...value.tree, modules: [{ ...module, ...changed }] }, ...fields }),
+      root,
+    );
   t.ok(planOf({}));
   const [pages, counters] = module.tables;
   let [node] = counters.pageRoots;
@@ -140,18 +143,18 @@ t.test("MK16: planOf refuses a manifest that reaches the root but could never be
 });
 
 t.test("UP8: a chain that inherits a state keeps modules, tables and money, and drops the pending plan", (t) => {
-  const old = sampleWorld();
+  const old = sampleFixture();
   old.send(planOperations(old.sign(old.plan([], { height: 50 }))));
   const snapshot = old.ledger.snapshot();
   const origin = { chainId: old.chainId, height: snapshot.height, stateRoot: snapshot.root };
   for (const plan of [undefined, genesisPlanOf(PLANNED_NOTES)]) {
-    const world = new ModuleWorld({ genesis: { balances: [], origin, plan }, ledger: { readInheritance: () => snapshot } });
-    t.match(world.ledger.modules.upgrades, { nextSequence: 1, pending: undefined });
-    t.same([world.module().fromHeight, world.module().tables.pages.get({ number: 9 })], [0, { owner: ALICE, text: "hi" }]);
-    for (let used = 0; used < 2; used++) world.nextNonce(ALICE);
-    t.equal(world.resultOf([...erase(9), ...write(1)]), "ok");
-    t.equal(world.ledger.query("feeBalance", moduleAccountOf(notes.id)), BigInt(4 * RENT));
-    t.ok(world.ledger.restore(world.ledger.snapshot()));
+    const fixture = new ModuleFixture({ genesis: { balances: [], origin, plan }, ledger: { readInheritance: () => snapshot } });
+    t.match(fixture.ledger.modules.upgrades, { nextSequence: 1, pending: undefined });
+    t.same([fixture.module().fromHeight, fixture.module().tables.pages.get({ number: 9 })], [0, { owner: ALICE, text: "hi" }]);
+    for (let used = 0; used < 2; used++) fixture.nextNonce(ALICE);
+    t.equal(fixture.resultOf([...erase(9), ...write(1)]), "ok");
+    t.equal(fixture.ledger.query("feeBalance", moduleAccountOf(notes.id)), BigInt(4 * RENT));
+    t.ok(fixture.ledger.restore(fixture.ledger.snapshot()));
   }
   t.end();
 });

@@ -10,8 +10,8 @@ import { type TableProof, tableProofCodec } from "../../../types/modules/table_p
 import { t as field } from "../../../types/schema/index.ts";
 import { holds } from "../../support/property.ts";
 import { fc } from "../../support/seeded.ts";
-import { ALICE, BOB, FEE_ASSET } from "../ledger_world.ts";
-import { call, erase, linkedToNext, ModuleWorld, notes, write } from "./module_world.ts";
+import { ALICE, BOB, FEE_ASSET } from "../ledger_fixture.ts";
+import { call, erase, linkedToNext, ModuleFixture, notes, write } from "./module_fixture.ts";
 
 function allEntries(table: TableReader, limit: number) {
   const entries = [];
@@ -33,28 +33,28 @@ const chain = fc.record({ steps: fc.array(step, { minLength: 1, maxLength: 4 }),
 
 t.test("MK5, MK9, MK10, MK17: random chains of writes give the table of a Map, in order, after a restore and in old proofs", async (t) => {
   const property = fc.property(fc.array(fc.array(chain, { minLength: 1, maxLength: 8 }), { minLength: 2, maxLength: 6 }), (blocks) => {
-    const world = ModuleWorld.withNotes();
+    const fixture = ModuleFixture.withNotes();
     const frozen = [];
     let model = new Map<number, string>();
     for (const chains of blocks) {
-      const twin = world.twin();
+      const twin = fixture.twin();
       const transactions = chains.map(({ steps, isSpoiled }) => {
         const next = new Map(model);
         const isDone = steps.every(({ number, text }) => (text === null ? next.delete(number) : next.set(number, text).size <= PAGES_MAX));
         if (isDone && !isSpoiled) model = next;
         const runs = steps.flatMap(({ number, text }) => linkedToNext(text === null ? erase(number) : write(number, text)));
-        return world.transaction([...runs, ...call(notes, "refund", { to: BOB, amount: isSpoiled ? 2n ** 100n : 0n })]);
+        return fixture.transaction([...runs, ...call(notes, "refund", { to: BOB, amount: isSpoiled ? 2n ** 100n : 0n })]);
       });
-      if (twin.execute(world.block(transactions)).stateRoot !== world.execute(transactions).stateRoot) return false;
-      const listed = allEntries(world.module().tables.pages, 3).map(({ key, value }) => [key.number, value.text]);
+      if (twin.execute(fixture.block(transactions)).stateRoot !== fixture.execute(transactions).stateRoot) return false;
+      const listed = allEntries(fixture.module().tables.pages, 3).map(({ key, value }) => [key.number, value.text]);
       if (JSON.stringify(listed) !== JSON.stringify([...model].sort(([left], [right]) => left - right))) return false;
-      frozen.push({ state: world.ledger.query("frozenState"), model });
+      frozen.push({ state: fixture.ledger.query("frozenState"), model });
     }
     return frozen.every(({ state, model: then }) =>
       [0, 50, 300, 700, 1_300, 9_999].every((number) => {
         const { value, proof } = state.modules.prove("notes", "pages", { number });
-        const verdict = verifyTableProof({ root: state.root, api: notes, table: notes.tables.pages, key: { number }, proof });
-        return verdict.ok && verdict.value?.text === then.get(number) && value?.text === then.get(number);
+        const result = verifyTableProof({ root: state.root, api: notes, table: notes.tables.pages, key: { number }, proof });
+        return result.ok && result.value?.text === then.get(number) && value?.text === then.get(number);
       }),
     );
   });
@@ -62,12 +62,12 @@ t.test("MK5, MK9, MK10, MK17: random chains of writes give the table of a Map, i
 });
 
 t.test("MK6, MK9: a full table refuses a new key, takes a known one, and reuses a deleted entry at once", (t) => {
-  const world = ModuleWorld.withNotes();
-  t.equal(world.resultOf(Array.from({ length: PAGES_MAX }, (_, number) => write(number)).flat()), "ok");
-  t.equal(world.resultOf(write(99)), "tableFull");
-  t.equal(world.resultOf([...write(3, "again"), ...erase(4), ...write(99)]), "ok");
+  const fixture = ModuleFixture.withNotes();
+  t.equal(fixture.resultOf(Array.from({ length: PAGES_MAX }, (_, number) => write(number)).flat()), "ok");
+  t.equal(fixture.resultOf(write(99)), "tableFull");
+  t.equal(fixture.resultOf([...write(3, "again"), ...erase(4), ...write(99)]), "ok");
   t.same(
-    world.ledger.query("tableSizes").find(({ table }) => table === "notes.pages"),
+    fixture.ledger.query("tableSizes").find(({ table }) => table === "notes.pages"),
     { table: "notes.pages", count: 10, countMax: 10 },
   );
   t.end();
@@ -86,7 +86,7 @@ const shapes = defineModule({
 });
 
 /** Runs a function of the tables as one operation. */
-function shapesWorld() {
+function shapesFixture() {
   let action = (_tables): unknown => undefined;
   const state = implement(shapes, (context) => {
     const run = decoded(context, "run", () => {
@@ -95,21 +95,21 @@ function shapesWorld() {
     });
     return { operations: { run }, work: { operation: 100_000 } };
   });
-  const world = ModuleWorld.with(state);
+  const fixture = ModuleFixture.with(state);
   const run = (next: typeof action): string => {
     action = next;
-    return world.resultOf(call(shapes, "run"));
+    return fixture.resultOf(call(shapes, "run"));
   };
   const verify = (name: string, key) => {
-    const { root, modules } = world.ledger.query("frozenState");
+    const { root, modules } = fixture.ledger.query("frozenState");
     const proof = modules.prove("shapes", name, key)?.proof;
     return proof && verifyTableProof({ root, api: shapes, table: shapes.tables[name], key, proof });
   };
-  return { world, run, verify, tables: world.module("shapes").tables };
+  return { fixture, run, verify, tables: fixture.module("shapes").tables };
 }
 
 t.test("MK10: keys compare field by field, numbers by value and text by its bytes", (t) => {
-  const { run, tables } = shapesWorld();
+  const { run, tables } = shapesFixture();
   const rows = [
     [1, "", 0n],
     [1, "a", 255n],
@@ -138,7 +138,7 @@ t.test("MK10: keys compare field by field, numbers by value and text by its byte
 });
 
 t.test("MK9, MK11, MK17: long values cross pages, and a page of an unordered table skips a bounded number of free entries", (t) => {
-  const { world, run, verify, tables } = shapesWorld();
+  const { fixture, run, verify, tables } = shapesFixture();
   const count = PAGE_SKIPS_MAX + 10;
   const dataOf = (number: number): Uint8Array => Uint8Array.from({ length: 4_000 }, (_, index) => number + index);
   t.equal(
@@ -154,7 +154,7 @@ t.test("MK9, MK11, MK17: long values cross pages, and a page of an unordered tab
   t.match(tables.loose.list({ limit: 5 }), { entries: { length: 0 }, cursor: String });
   t.same(allEntries(tables.loose, 5), [{ key: { number: count - 1 }, value: { data: dataOf(count - 1) } }]);
   t.equal(verify("loose", { number: 15 }), undefined, "an unordered table proves no absence");
-  t.equal(world.twin().modules.active[0].tables.loose.count, 1);
+  t.equal(fixture.twin().modules.active[0].tables.loose.count, 1);
   for (const request of [
     { limit: 0 },
     { limit: 1_001 },
@@ -169,7 +169,7 @@ t.test("MK9, MK11, MK17: long values cross pages, and a page of an unordered tab
 });
 
 t.test("MK9, MK17: a table without a key has one entry or none", (t) => {
-  const { run, verify } = shapesWorld();
+  const { run, verify } = shapesFixture();
   t.same(verify("single", {}), { ok: true, value: undefined });
   run(({ single }) => [1, 2].map((count) => single.put({}, { count })));
   t.same(verify("single", {}), { ok: true, value: { count: 2 } });
@@ -177,11 +177,11 @@ t.test("MK9, MK17: a table without a key has one entry or none", (t) => {
 });
 
 t.test("MK17: verifyTableProof refuses proofs that are forged from true records", (t) => {
-  const world = ModuleWorld.withNotes();
-  world.send([10, 20, 30, 40].flatMap((number) => write(number, "")).concat(call(notes, "bump", { step: 1, isDoubled: false })));
-  const earlier = world.ledger.query("frozenState");
-  world.send(erase(40));
-  const { root, modules } = world.ledger.query("frozenState");
+  const fixture = ModuleFixture.withNotes();
+  fixture.send([10, 20, 30, 40].flatMap((number) => write(number, "")).concat(call(notes, "bump", { step: 1, isDoubled: false })));
+  const earlier = fixture.ledger.query("frozenState");
+  fixture.send(erase(40));
+  const { root, modules } = fixture.ledger.query("frozenState");
   const proofOf = (number: number): TableProof => tableProofCodec.decode(modules.prove("notes", "pages", { number }).proof).value;
   const reasonOf = (number: number, proof: TableProof, more = {}): string | undefined =>
     verifyTableProof({ root, api: notes, table: notes.tables.pages, key: { number }, proof: tableProofCodec.encode(proof), ...more })
@@ -218,7 +218,7 @@ t.test("MK17: verifyTableProof refuses proofs that are forged from true records"
   });
   const query = { account: ALICE, asset: FEE_ASSET };
   t.ok(
-    verifyAccountProof({ root, ...query, proof: world.ledger.query("accountProof", query).proof }).ok,
+    verifyAccountProof({ root, ...query, proof: fixture.ledger.query("accountProof", query).proof }).ok,
     "MK15: an account's proof is as before",
   );
   t.end();

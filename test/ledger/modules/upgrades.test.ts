@@ -8,7 +8,7 @@ import { decoded, implement } from "../../../ledger/modules/interface.ts";
 import { builders } from "../../../modules/builders/api.ts";
 import { markets } from "../../../modules/markets/api.ts";
 import { marketsOf } from "../../../modules/markets/state/index.ts";
-import { marketGenesis } from "../../../modules/markets/test/market_world.ts";
+import { marketGenesis } from "../../../modules/markets/test/market_fixture.ts";
 import { marketParametersCodec } from "../../../types/genesis.ts";
 import { DEFAULT_MEMBERS_PARAMETERS } from "../../../types/members/members.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
@@ -17,11 +17,11 @@ import { MissingModulesError } from "../../../types/modules/missing_modules.ts";
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { findPlanError, planOperations, type SignedPlan, signedPlanCodec } from "../../../types/modules/upgrade_plan.ts";
 import { t as field } from "../../../types/schema/index.ts";
-import { ALICE, BOB, transfer } from "../ledger_world.ts";
+import { ALICE, BOB, transfer } from "../ledger_fixture.ts";
 import {
   call,
   linkedToNext,
-  ModuleWorld,
+  ModuleFixture,
   notes,
   notesState,
   PLANNED_NOTES,
@@ -29,103 +29,107 @@ import {
   RENT,
   validatorsOf,
   write,
-} from "./module_world.ts";
+} from "./module_fixture.ts";
 
-const submit = (world: ModuleWorld, signed: SignedPlan, more = {}): string => world.resultOf(planOperations(signed), BOB, more);
+const submit = (fixture: ModuleFixture, signed: SignedPlan, more = {}): string => fixture.resultOf(planOperations(signed), BOB, more);
 
 t.test("UP3, UP6: a plan that a quorum has signed activates its module at its height, on every node alike", (t) => {
-  const world = new ModuleWorld();
-  const plan = world.plan([PLANNED_NOTES], { height: 4 });
-  t.equal(submit(world, world.sign(plan)), "ok");
-  t.match(world.ledger.modules.upgrades, { nextSequence: 2, pending: plan, missing: { length: 0 }, last: undefined });
-  t.equal(world.resultOf(write(1)), "moduleInactive");
-  const twin = world.twin();
+  const fixture = new ModuleFixture();
+  const plan = fixture.plan([PLANNED_NOTES], { height: 4 });
+  t.equal(submit(fixture, fixture.sign(plan)), "ok");
+  t.match(fixture.ledger.modules.upgrades, { nextSequence: 2, pending: plan, missing: { length: 0 }, last: undefined });
+  t.equal(fixture.resultOf(write(1)), "moduleInactive");
+  const twin = fixture.twin();
   for (const expected of ["moduleInactive", "ok"]) {
-    const transaction = world.transaction(write(1));
-    t.equal(twin.execute(world.block([transaction])).stateRoot, world.execute([transaction]).stateRoot);
-    t.equal(world.ledger.describeCode(world.result.receipts[0].operationCodes[0]), expected);
-    t.equal(world.result.events !== undefined, expected === "ok", "MK15: the history of receipts starts with the first module");
+    const transaction = fixture.transaction(write(1));
+    t.equal(twin.execute(fixture.block([transaction])).stateRoot, fixture.execute([transaction]).stateRoot);
+    t.equal(fixture.ledger.describeCode(fixture.result.receipts[0].operationCodes[0]), expected);
+    t.equal(fixture.result.events !== undefined, expected === "ok", "MK15: the history of receipts starts with the first module");
   }
-  t.same(world.ledger.modules.upgrades.last, { plan, isApplied: true });
-  t.match(world.module(), { fromHeight: 4, parameters: { rent: RENT }, account: moduleAccountOf(7) });
+  t.same(fixture.ledger.modules.upgrades.last, { plan, isApplied: true });
+  t.match(fixture.module(), { fromHeight: 4, parameters: { rent: RENT }, account: moduleAccountOf(7) });
   t.end();
 });
 
 /** For each code, a submission that gets it from a chain at height 1. */
-function refusals(world: ModuleWorld): readonly (readonly [string, string, SignedPlan])[] {
-  const plan = world.plan([], { height: 100 });
-  const { signatures } = world.sign(plan);
+function refusals(fixture: ModuleFixture): readonly (readonly [string, string, SignedPlan])[] {
+  const plan = fixture.plan([], { height: 100 });
+  const { signatures } = fixture.sign(plan);
   return [
-    ["planSequence", "a later sequence", world.sign({ ...plan, sequence: 2 })],
-    ["planSequence", "the sequence of a genesis", world.sign({ ...plan, sequence: 0 })],
-    ["planTooLate", "a height in the past", world.sign({ ...plan, height: 1 })],
-    ["planQuorum", "two of four", world.sign(plan, [0, 1])],
-    ["planQuorum", "two of four and two strangers", world.sign(plan, [0, 1, 5, 6])],
-    ["planSignature", "another chain", world.sign(plan, [0, 1, 2], "ab".repeat(32))],
+    ["planSequence", "a later sequence", fixture.sign({ ...plan, sequence: 2 })],
+    ["planSequence", "the sequence of a genesis", fixture.sign({ ...plan, sequence: 0 })],
+    ["planTooLate", "a height in the past", fixture.sign({ ...plan, height: 1 })],
+    ["planQuorum", "two of four", fixture.sign(plan, [0, 1])],
+    ["planQuorum", "two of four and two strangers", fixture.sign(plan, [0, 1, 5, 6])],
+    ["planSignature", "another chain", fixture.sign(plan, [0, 1, 2], "ab".repeat(32))],
     ["planSignature", "another plan", { plan: { ...plan, height: 101 }, signatures }],
     ["planSignature", "a quorum and a forgery", { plan, signatures: [...signatures, { ...signatures[0], publicKey: publicKeyOf(3) }] }],
   ];
 }
 
 t.test("UP2, UP3: what is refused, and with which code", (t) => {
-  const world = ModuleWorld.withNotes();
-  world.execute();
-  for (const [code, when, signed] of refusals(world))
-    t.same([world.ledger.modules.checkPlan(signed), submit(world, signed)], [code, code], when);
-  t.equal(submit(world, world.sign(world.plan([], { height: world.ledger.height + 1 }))), "planTooLate", "the height of its own block");
-  const signed = world.sign(world.plan([], { height: 100 }), [0, 1]);
+  const fixture = ModuleFixture.withNotes();
+  fixture.execute();
+  for (const [code, when, signed] of refusals(fixture))
+    t.same([fixture.ledger.modules.checkPlan(signed), submit(fixture, signed)], [code, code], when);
+  t.equal(
+    submit(fixture, fixture.sign(fixture.plan([], { height: fixture.ledger.height + 1 }))),
+    "planTooLate",
+    "the height of its own block",
+  );
+  const signed = fixture.sign(fixture.plan([], { height: 100 }), [0, 1]);
   const repeated = {
     ...signed,
     signatures: [...signed.signatures, signed.signatures[0]].sort((a, b) => (a.publicKey < b.publicKey ? -1 : 1)),
   };
   const slots = encodeLongOperation({ module: 0, operation: 0, payload: signedPlanCodec.encode(repeated) });
-  t.equal(world.resultOf(slots), "malformedArguments", "a signer counts once");
-  t.equal(world.resultOf([...planOperations(world.sign(signed.plan)), transfer(BOB, 1n)]), "planNotAlone,ok");
+  t.equal(fixture.resultOf(slots), "malformedArguments", "a signer counts once");
+  t.equal(fixture.resultOf([...planOperations(fixture.sign(signed.plan)), transfer(BOB, 1n)]), "planNotAlone,ok");
   for (const planned of [{ version: 3 }, { declaration: "00".repeat(32) }]) {
-    t.equal(submit(world, world.sign(world.plan([{ ...PLANNED_NOTES, ...planned }]))), "planVersion");
+    t.equal(submit(fixture, fixture.sign(fixture.plan([{ ...PLANNED_NOTES, ...planned }]))), "planVersion");
   }
-  t.match(world.ledger.modules.upgrades, { nextSequence: 1, pending: undefined });
+  t.match(fixture.ledger.modules.upgrades, { nextSequence: 1, pending: undefined });
   t.end();
 });
 
 t.test("MK3: a first plan that is refused has the result and the root that a release without modules gives it", (t) => {
-  const [world, old] = [new ModuleWorld(), new ModuleWorld()];
-  const good = planOperations(world.sign(world.plan([], { height: 100 })));
-  for (const each of [world, old]) each.execute();
-  const refused = refusals(world).map(([, , signed]) => planOperations(signed));
+  const [fixture, old] = [new ModuleFixture(), new ModuleFixture()];
+  const good = planOperations(fixture.sign(fixture.plan([], { height: 100 })));
+  for (const each of [fixture, old]) each.execute();
+  const refused = refusals(fixture).map(([, , signed]) => planOperations(signed));
   for (const slots of [...refused, [...good, transfer(BOB, 1n)], linkedToNext(good), good.slice(0, -1)]) {
-    t.same(world.send(slots), old.send(slots.map((slot) => (slot.kind >= 128 ? { ...slot, kind: 200 } : slot))));
+    t.same(fixture.send(slots), old.send(slots.map((slot) => (slot.kind >= 128 ? { ...slot, kind: 200 } : slot))));
   }
-  t.equal(world.ledger.root, old.ledger.root);
-  t.equal(world.resultOf(good), "ok");
+  t.equal(fixture.ledger.root, old.ledger.root);
+  t.equal(fixture.resultOf(good), "ok");
   t.end();
 });
 
 t.test("UP3: weight decides, and that of the block's epoch", (t) => {
-  const weighted = ModuleWorld.withNotes({ validators: validatorsOf([0, 1, 2, 3], [4, 1, 1, 3]) });
+  const weighted = ModuleFixture.withNotes({ validators: validatorsOf([0, 1, 2, 3], [4, 1, 1, 3]) });
   t.equal(submit(weighted, weighted.sign(weighted.plan([]), [0, 1, 2])), "planQuorum", "exactly two thirds");
   t.equal(submit(weighted, weighted.sign(weighted.plan([]), [0, 3])), "ok");
 
-  const suites = { bls: { verify: () => false, verifyPossession: () => false }, verifyEd25519 };
-  const world = new ModuleWorld({ genesis: { members: DEFAULT_MEMBERS_PARAMETERS }, ledger: { suites } });
+  const backends = { bls: { verify: () => false, verifyPossession: () => false }, verifyEd25519 };
+  const fixture = new ModuleFixture({ genesis: { members: DEFAULT_MEMBERS_PARAMETERS }, ledger: { backends } });
   const [old, next] = [
     [0, 1, 2, 3],
     [2, 3, 4, 5],
   ].map((indices, epoch) => validatorSetContext({ epoch, validators: validatorsOf(indices) }));
   const epochOf = (before, after) => {
-    const view = world.ledger.height + 1;
+    const view = fixture.ledger.height + 1;
     return {
       epoch: { digest: new Uint8Array(32).fill(1), seats: { view, parentView: view - 1, proposer: 0, before, after, next: undefined } },
     };
   };
-  t.equal(submit(world, world.sign(world.plan([]), [0, 1, 2]), epochOf(old, next)), "ok", "the closing block is still the old set's");
+  t.equal(submit(fixture, fixture.sign(fixture.plan([]), [0, 1, 2]), epochOf(old, next)), "ok", "the closing block is still the old set's");
   t.same(
-    world.ledger.modules.upgrades.signers.map(({ publicKey }) => publicKey),
+    fixture.ledger.modules.upgrades.signers.map(({ publicKey }) => publicKey),
     [2, 3, 4, 5].map(publicKeyOf),
   );
-  t.equal(submit(world, world.sign(world.plan([]), [0, 1, 2, 3]), epochOf(next, next)), "planQuorum");
+  t.equal(submit(fixture, fixture.sign(fixture.plan([]), [0, 1, 2, 3]), epochOf(next, next)), "planQuorum");
   t.equal(
-    submit(world, world.sign(world.plan([]), [0, 2, 3, 4]), epochOf(next, next)),
+    submit(fixture, fixture.sign(fixture.plan([]), [0, 2, 3, 4]), epochOf(next, next)),
     "ok",
     "a former validator's signature does no harm",
   );
@@ -134,33 +138,33 @@ t.test("UP3: weight decides, and that of the block's epoch", (t) => {
 
 t.test("UP4: without a signature of a validator, a fee buys one verification", (t) => {
   let count = 0;
-  const suites = { verifyEd25519: (...input) => ++count > 0 && verifyEd25519(...input) };
-  const world = new ModuleWorld({ ledger: { suites } });
+  const backends = { verifyEd25519: (...input) => ++count > 0 && verifyEd25519(...input) };
+  const fixture = new ModuleFixture({ ledger: { backends } });
   const costOf = (signed: SignedPlan): number => {
     count = 0;
-    submit(world, signed);
+    submit(fixture, signed);
     return count;
   };
-  const plan = world.plan([], { height: 100 });
-  t.equal(costOf(world.sign(plan, [0, 1, 2, 3], "ab".repeat(32))), 1);
-  t.equal(costOf(world.sign(plan, [0, 1, 4, 5, 6])), 0);
-  t.equal(costOf(world.sign(plan, [0, 1, 2, 4, 5])), 3);
-  t.equal(costOf(world.sign(plan)), 0, "a replay");
+  const plan = fixture.plan([], { height: 100 });
+  t.equal(costOf(fixture.sign(plan, [0, 1, 2, 3], "ab".repeat(32))), 1);
+  t.equal(costOf(fixture.sign(plan, [0, 1, 4, 5, 6])), 0);
+  t.equal(costOf(fixture.sign(plan, [0, 1, 2, 4, 5])), 3);
+  t.equal(costOf(fixture.sign(plan)), 0, "a replay");
   t.end();
 });
 
 t.test("UP5: a later plan replaces the pending one, which cannot come back, and a dry run accepts none", (t) => {
-  const world = new ModuleWorld();
-  const earlier = world.sign(world.plan([PLANNED_NOTES], { height: 6 }));
-  const { root } = world.ledger;
-  const groups = [{ transactions: [world.transaction(planOperations(earlier))], isAllOrNone: true }];
-  t.ok(world.ledger.query("dryRun", { ...world.block(), payee: BOB, groups })[0].result.isIncluded);
-  t.same([world.ledger.modules.upgrades.nextSequence, world.twin().root], [1, root]);
-  t.equal(submit(world, earlier), "ok");
-  t.equal(submit(world, world.sign(world.plan([], { height: 9 }))), "ok");
-  t.equal(submit(world, earlier), "planSequence");
-  world.advanceTo(9);
-  t.match(world.ledger.modules, { active: { length: 0 }, upgrades: { pending: undefined, last: { plan: { height: 9 } } } });
+  const fixture = new ModuleFixture();
+  const earlier = fixture.sign(fixture.plan([PLANNED_NOTES], { height: 6 }));
+  const { root } = fixture.ledger;
+  const groups = [{ transactions: [fixture.transaction(planOperations(earlier))], isAllOrNone: true }];
+  t.ok(fixture.ledger.query("dryRun", { ...fixture.block(), payee: BOB, groups })[0].result.isIncluded);
+  t.same([fixture.ledger.modules.upgrades.nextSequence, fixture.twin().root], [1, root]);
+  t.equal(submit(fixture, earlier), "ok");
+  t.equal(submit(fixture, fixture.sign(fixture.plan([], { height: 9 }))), "ok");
+  t.equal(submit(fixture, earlier), "planSequence");
+  fixture.advanceTo(9);
+  t.match(fixture.ledger.modules, { active: { length: 0 }, upgrades: { pending: undefined, last: { plan: { height: 9 } } } });
   t.end();
 });
 
@@ -189,19 +193,19 @@ const notes2State = implement(notes2, (context) => ({
   },
 }));
 
-function worldAtVersion1(states = [notesState, notes2State]): ModuleWorld {
-  const world = new ModuleWorld({ states });
-  world.upgrade(PLANNED_NOTES);
-  world.send([...write(1, "four"), ...call(notes, "bump", { step: 2, isDoubled: false })]);
-  return world;
+function fixtureAtVersion1(states = [notesState, notes2State]): ModuleFixture {
+  const fixture = new ModuleFixture({ states });
+  fixture.upgrade(PLANNED_NOTES);
+  fixture.send([...write(1, "four"), ...call(notes, "bump", { step: 2, isDoubled: false })]);
+  return fixture;
 }
 
 t.test("UP6: version 2 keeps the table that is declared alike, and migrates the other", (t) => {
-  const world = worldAtVersion1();
-  const before = world.ledger.query("frozenState");
-  t.equal(world.upgrade(plannedModuleOf(notes2, { shouldFail: false })), true);
-  t.match(world.result.moduleEvents, [{ module: 7, version: 2 }]);
-  for (const { modules } of [world.ledger, world.twin()]) {
+  const fixture = fixtureAtVersion1();
+  const before = fixture.ledger.query("frozenState");
+  t.equal(fixture.upgrade(plannedModuleOf(notes2, { shouldFail: false })), true);
+  t.match(fixture.result.moduleEvents, [{ module: 7, version: 2 }]);
+  for (const { modules } of [fixture.ledger, fixture.twin()]) {
     const [{ api, tables }, ...others] = modules.active;
     t.same([api.version, others, tables.pages.get({ number: 1 })], [2, [], { length: 4 }]);
     t.same(
@@ -209,16 +213,16 @@ t.test("UP6: version 2 keeps the table that is declared alike, and migrates the 
       [{ count: 2 }, { count: 9 }],
     );
   }
-  t.same(world.send([...call(notes2, "write"), ...call(notes, "erase", { number: 1 })]), ["ok", "unknownOperation"]);
+  t.same(fixture.send([...call(notes2, "write"), ...call(notes, "erase", { number: 1 })]), ["ok", "unknownOperation"]);
   t.equal(before.modules.prove("notes", "pages", { number: 1 }).value.text, "four", "a frozen height keeps its version");
   t.end();
 });
 
 t.test("UP6: a plan with the active version changes its parameters and keeps its tables", (t) => {
-  const world = worldAtVersion1();
-  t.equal(world.upgrade(plannedModuleOf(notes, { rent: 5 })), true);
-  world.send(write(2));
-  t.same([world.module().tables.pages.count, world.ledger.query("feeBalance", moduleAccountOf(7))], [2, BigInt(RENT + 5)]);
+  const fixture = fixtureAtVersion1();
+  t.equal(fixture.upgrade(plannedModuleOf(notes, { rent: 5 })), true);
+  fixture.send(write(2));
+  t.same([fixture.module().tables.pages.count, fixture.ledger.query("feeBalance", moduleAccountOf(7))], [2, BigInt(RENT + 5)]);
   t.end();
 });
 
@@ -232,44 +236,44 @@ t.test("UP6: a plan that cannot be applied is dropped whole, and the chain goes 
     [/parameters of markets are refused \(malformed\)/, [plannedModuleOf(markets), good]],
   ] as const;
   for (const [reason, modules] of rows) {
-    const world = worldAtVersion1([implement(extra, () => ({})), notesState, notes2State]);
-    t.equal(world.upgrade(...[plannedModuleOf(extra), ...modules].sort((left, right) => left.id - right.id)), false);
-    t.match(world.result.moduleFailures.map(({ message }) => message).join(), reason);
-    t.match(world.result.moduleFailures.at(-1).message, /the upgrade plan "upgrade" was dropped/);
+    const fixture = fixtureAtVersion1([implement(extra, () => ({})), notesState, notes2State]);
+    t.equal(fixture.upgrade(...[plannedModuleOf(extra), ...modules].sort((left, right) => left.id - right.id)), false);
+    t.match(fixture.result.moduleFailures.map(({ message }) => message).join(), reason);
+    t.match(fixture.result.moduleFailures.at(-1).message, /the upgrade plan "upgrade" was dropped/);
     t.same(
-      world.ledger.modules.active.map(({ api }) => api),
+      fixture.ledger.modules.active.map(({ api }) => api),
       [notes],
     );
     t.same(
-      [world.result.moduleEvents, world.module().tables.counters.count, world.ledger.query("feeBalance", moduleAccountOf(7))],
+      [fixture.result.moduleEvents, fixture.module().tables.counters.count, fixture.ledger.query("feeBalance", moduleAccountOf(7))],
       [undefined, 1, BigInt(RENT)],
     );
-    t.equal(world.resultOf(write(2)), "ok");
-    t.equal(world.twin().root, world.ledger.root);
+    t.equal(fixture.resultOf(write(2)), "ok");
+    t.equal(fixture.twin().root, fixture.ledger.root);
   }
   t.end();
 });
 
 t.test("UP7: a ledger without a planned version agrees up to the height before, and then says what it lacks", (t) => {
-  const world = new ModuleWorld();
+  const fixture = new ModuleFixture();
   const changed = implement(defineModule({ id: 7, name: "notes", version: 1 }), () => ({}));
-  const lacking = [world.fresh([]), world.fresh([changed])];
-  for (const transactions of [[world.transaction(planOperations(world.sign(world.plan([PLANNED_NOTES]))))], []]) {
-    const block = world.block(transactions);
-    const { stateRoot } = world.execute(transactions);
+  const lacking = [fixture.fresh([]), fixture.fresh([changed])];
+  for (const transactions of [[fixture.transaction(planOperations(fixture.sign(fixture.plan([PLANNED_NOTES]))))], []]) {
+    const block = fixture.block(transactions);
+    const { stateRoot } = fixture.execute(transactions);
     for (const ledger of lacking) t.equal(ledger.execute(block).stateRoot, stateRoot);
   }
-  t.equal(world.ledger.query("missingModules"), undefined);
+  t.equal(fixture.ledger.query("missingModules"), undefined);
   t.match(lacking[0].query("missingModules"), {
     height: 3,
     message: /plan "upgrade" at height 3 needs .* module 7 in version 1 .* install a release/,
   });
   t.match(lacking[1].query("missingModules").message, /the module notes in version 1 .*, for which it has another declaration/);
   t.same(lacking[0].modules.upgrades.missing, [PLANNED_NOTES]);
-  t.throws(() => lacking[0].execute(world.block()), MissingModulesError);
-  t.ok(world.fresh().restore(lacking[0].snapshot()), "its state is whole, and the next release goes on from it");
-  world.execute();
-  const snapshot = world.ledger.snapshot();
+  t.throws(() => lacking[0].execute(fixture.block()), MissingModulesError);
+  t.ok(fixture.fresh().restore(lacking[0].snapshot()), "its state is whole, and the next release goes on from it");
+  fixture.execute();
+  const snapshot = fixture.ledger.snapshot();
   t.throws(() => lacking[0].restore(snapshot), /the state at height 3 needs/);
   t.throws(() => lacking[0].planOf(snapshot.manifest, snapshot.root), MissingModulesError);
   t.equal(lacking[0].planOf(snapshot.manifest, lacking[0].root), undefined, "a manifest that proves nothing cannot stop a node");
@@ -279,19 +283,19 @@ t.test("UP7: a ledger without a planned version agrees up to the height before, 
 t.test("UP9: a plan starts the markets as the configuration would, and a restore needs no configuration", (t) => {
   const parameters = marketGenesis().markets;
   const planned = { ...plannedModuleOf(markets), parameters: marketParametersCodec.encode(parameters) };
-  const world = new ModuleWorld();
-  t.equal(world.upgrade(planned), true);
-  const configured = new ModuleWorld({ ledger: { switches: { markets: { fromHeight: 3, parameters } } } });
+  const fixture = new ModuleFixture();
+  t.equal(fixture.upgrade(planned), true);
+  const configured = new ModuleFixture({ ledger: { switches: { markets: { fromHeight: 3, parameters } } } });
   configured.advanceTo(3);
-  t.same(world.ledger.snapshot().names.slice(5), configured.ledger.snapshot().names.slice(5), "the tables of the markets");
-  t.same(world.ledger.query("historyEdge"), configured.ledger.query("historyEdge"));
-  const twin = world.twin();
+  t.same(fixture.ledger.snapshot().names.slice(5), configured.ledger.snapshot().names.slice(5), "the tables of the markets");
+  t.same(fixture.ledger.query("historyEdge"), configured.ledger.query("historyEdge"));
+  const twin = fixture.twin();
   t.ok(marketsOf(twin));
-  t.equal(twin.execute(world.block()).stateRoot, world.execute().stateRoot);
-  t.equal(submit(world, world.sign(world.plan([planned]))), "planVersion");
+  t.equal(twin.execute(fixture.block()).stateRoot, fixture.execute().stateRoot);
+  t.equal(submit(fixture, fixture.sign(fixture.plan([planned]))), "planVersion");
   t.equal(configured.upgrade(planned), false);
   t.match(configured.result.moduleFailures[0].message, /markets is active already/);
-  t.equal(new ModuleWorld().upgrade({ ...planned, parameters: marketParametersCodec.encode({ ...parameters, bandPpm: 0 }) }), false);
+  t.equal(new ModuleFixture().upgrade({ ...planned, parameters: marketParametersCodec.encode({ ...parameters, bandPpm: 0 }) }), false);
   t.end();
 });
 

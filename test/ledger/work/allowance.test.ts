@@ -13,48 +13,48 @@ import { MARKET_OPERATION_KINDS } from "../../../types/markets/market_operation.
 import { MODULE_CODES } from "../../../types/modules/result_codes.ts";
 import { t as field } from "../../../types/schema/index.ts";
 import { MODULES } from "../../support/modules.ts";
-import { ALICE, BOB, FEE_ASSET, operation, transfer } from "../ledger_world.ts";
-import { call, genesisPlanOf, linkedToNext, ModuleWorld } from "../modules/module_world.ts";
-import { burn, busy, REVISION, run, WorkWorld } from "./work_world.ts";
+import { ALICE, BOB, FEE_ASSET, operation, transfer } from "../ledger_fixture.ts";
+import { call, genesisPlanOf, linkedToNext, ModuleFixture } from "../modules/module_fixture.ts";
+import { burn, busy, REVISION, run, WorkFixture } from "./work_fixture.ts";
 
 const PAY = transfer(BOB, 1n);
 const EXCEEDED = "workExceeded";
 
 t.test("GW2: a transaction has 8 work for each gas and 64 more, which its operations share", async (t) => {
-  const world = new WorkWorld();
-  t.same([world.send(burn(80)), world.send(burn(81))], [["ok"], [EXCEEDED]]);
-  t.same(world.send([...burn(90), ...burn(6)]), ["ok", "ok"]);
-  t.same([...world.work.transactions], [96]);
-  t.same(world.send([...run("read", { count: 2_000 }), gasSlot(240)]), ["ok", "ok"], "it replaces the bound of 1,024");
-  const old = new WorkWorld({ isPriced: false });
+  const fixture = new WorkFixture();
+  t.same([fixture.send(burn(80)), fixture.send(burn(81))], [["ok"], [EXCEEDED]]);
+  t.same(fixture.send([...burn(90), ...burn(6)]), ["ok", "ok"]);
+  t.same([...fixture.work.transactions], [96]);
+  t.same(fixture.send([...run("read", { count: 2_000 }), gasSlot(240)]), ["ok", "ok"], "it replaces the bound of 1,024");
+  const old = new WorkFixture({ isPriced: false });
   t.same(old.send([...burn(10 ** 9), ...run("read", { count: 1_025 }), PAY]), ["ok", EXCEEDED, "ok"], "revision 0 has only that bound");
 });
 
 t.test("GW2: no rollback restores it, and behind its end only cancels run", async (t) => {
-  const world = new WorkWorld();
-  t.same(world.send([...linkedToNext(burn(100)), ...run("fail"), ...burn(5)]), ["linkedOperationFailed", "failed", EXCEEDED]);
+  const fixture = new WorkFixture();
+  t.same(fixture.send([...linkedToNext(burn(100)), ...run("fail"), ...burn(5)]), ["linkedOperationFailed", "failed", EXCEEDED]);
   const [cancel, place] = ["cancel", "place"].map((name) => ({ ...operation("transfer"), kind: MARKET_OPERATION_KINDS[name] }));
-  const [asCancel, asPlace] = world.send([cancel, place]);
+  const [asCancel, asPlace] = fixture.send([cancel, place]);
   t.not(asPlace, EXCEEDED);
-  const withMarkets = world.ledger.service("markets") !== undefined;
-  t.same(world.send([...burn(999), PAY, place, cancel]), [EXCEEDED, EXCEEDED, EXCEEDED, withMarkets ? asCancel : EXCEEDED]);
-  t.same(world.send([PAY]), ["ok"]);
+  const withMarkets = fixture.ledger.service("markets") !== undefined;
+  t.same(fixture.send([...burn(999), PAY, place, cancel]), [EXCEEDED, EXCEEDED, EXCEEDED, withMarkets ? asCancel : EXCEEDED]);
+  t.same(fixture.send([PAY]), ["ok"]);
 });
 
 t.test("GW2: a step cannot swallow the end of the allowance", async (t) => {
   const hooks = ({ attempt, work }) => ({
     operations: { burn: (input) => (attempt(() => work.charge(input.work) ?? true) ? "ok" : "failed") },
   });
-  const world = new WorkWorld({ hooks });
-  t.same([world.send(burn(79)), world.send(burn(80)), world.result.moduleFailures], [["ok"], [EXCEEDED], undefined]);
+  const fixture = new WorkFixture({ hooks });
+  t.same([fixture.send(burn(79)), fixture.send(burn(80)), fixture.result.moduleFailures], [["ok"], [EXCEEDED], undefined]);
 });
 
 t.test("GW2: prepaid gas buys work only for the operations that prepay", async (t) => {
-  const world = new WorkWorld();
+  const fixture = new WorkFixture();
   const fuel = (work) => run("fuel", { gas: 100, work });
-  t.same([world.send(fuel(872)), world.send(fuel(873))], [["ok"], [EXCEEDED]]);
-  t.same(world.send([...fuel(800), ...burn(88)]), ["ok", "ok"]);
-  t.same(world.send([...fuel(0), ...burn(89)]), ["ok", EXCEEDED]);
+  t.same([fixture.send(fuel(872)), fixture.send(fuel(873))], [["ok"], [EXCEEDED]]);
+  t.same(fixture.send([...fuel(800), ...burn(88)]), ["ok", "ok"]);
+  t.same(fixture.send([...fuel(0), ...burn(89)]), ["ok", EXCEEDED]);
 });
 
 t.test("GW2: a call has the allowance of its own gas, and leaves the caller's", async (t) => {
@@ -68,8 +68,8 @@ t.test("GW2: a call has the allowance of its own gas, and leaves the caller's", 
       },
     },
   });
-  const world = new WorkWorld({ hooks, flags: { actsForPeers: true } });
-  const results = [800, 801].map((count) => world.resultOf(run("read", { count })));
+  const fixture = new WorkFixture({ hooks, flags: { actsForPeers: true } });
+  const results = [800, 801].map((count) => fixture.resultOf(run("read", { count })));
   t.same(
     [results, codes],
     [
@@ -80,30 +80,34 @@ t.test("GW2: a call has the allowance of its own gas, and leaves the caller's", 
 });
 
 t.test("GW4, GW11: each side of a recorded movement adds 20 afterwards, and an estimate says what a batch needs", async (t) => {
-  const world = new WorkWorld({ planned: [plannedModuleOf(statements, { watchDeposit: 0n })] });
-  for (const account of [ALICE, BOB]) t.equal(world.resultOf(call(statements, "watch", { asset: FEE_ASSET }), account), "ok");
+  const fixture = new WorkFixture({ planned: [plannedModuleOf(statements, { watchDeposit: 0n })] });
+  for (const account of [ALICE, BOB]) t.equal(fixture.resultOf(call(statements, "watch", { asset: FEE_ASSET }), account), "ok");
   const batch = (count) => new Array(count).fill(PAY);
-  t.same(world.send(batch(3)), ["ok", "ok", "ok"]);
-  t.same(world.send(batch(5)), ["ok", "ok", "ok", EXCEEDED, EXCEEDED]);
-  const estimateOf = (slots, sender = ALICE) => world.ledger.query("estimateGas", world.transaction(slots, sender, 0));
-  const twin = world.twin();
+  t.same(fixture.send(batch(3)), ["ok", "ok", "ok"]);
+  t.same(fixture.send(batch(5)), ["ok", "ok", "ok", EXCEEDED, EXCEEDED]);
+  const estimateOf = (slots, sender = ALICE) => fixture.ledger.query("estimateGas", fixture.transaction(slots, sender, 0));
+  const twin = fixture.twin();
   t.same(estimateOf(batch(100)), { gas: 100, gasNeeded: 492, isComplete: true, deposit: 0n });
   t.same(estimateOf(burn(10 ** 6)), { gas: 2, gasNeeded: 32_768, isComplete: false, deposit: 0n });
   t.match(estimateOf(batch(1), "f".repeat(64)), { isComplete: false });
-  const next = world.transaction([...batch(100), gasSlot(392)]);
-  twin.execute(world.block([next]));
-  t.same([world.execute([next]).receipts[0].code, twin.root, twin.query("work")], [0, world.ledger.root, world.work], "it leaves no trace");
+  const next = fixture.transaction([...batch(100), gasSlot(392)]);
+  twin.execute(fixture.block([next]));
+  t.same(
+    [fixture.execute([next]).receipts[0].code, twin.root, twin.query("work")],
+    [0, fixture.ledger.root, fixture.work],
+    "it leaves no trace",
+  );
 });
 
 t.test("GW4: a charge that is no amount fails the handler", async (t) => {
-  const world = new WorkWorld({ hooks: ({ work }) => ({ operations: { plain: () => work.charge(Number.NaN) ?? "ok" } }) });
-  t.same(world.send([...run("plain"), ...burn(10 ** 6)]), ["handlerFailed", EXCEEDED]);
+  const fixture = new WorkFixture({ hooks: ({ work }) => ({ operations: { plain: () => work.charge(Number.NaN) ?? "ok" } }) });
+  t.same(fixture.send([...run("plain"), ...burn(10 ** 6)]), ["handlerFailed", EXCEEDED]);
 });
 
 t.test("GW5: with a cache only charges count, also in callbacks within another module's call", async (t) => {
-  const world = new WorkWorld({ costs: { hasCache: true } });
-  t.same([world.send([...run("read", { count: 5_000 }), ...burn(7)]), [...world.work.transactions]], [["ok", "ok"], [7]]);
-  t.same(world.send(burn(81)), [EXCEEDED]);
+  const fixture = new WorkFixture({ costs: { hasCache: true } });
+  t.same([fixture.send([...run("read", { count: 5_000 }), ...burn(7)]), [...fixture.work.transactions]], [["ok", "ok"], [7]]);
+  t.same(fixture.send(burn(81)), [EXCEEDED]);
   const frame = new Frame();
   const { reload } = uncounted({ reload: () => frame.spend(1_000) }, frame);
   frame.call({ module: "other", name: "run", access: "operation", workMax: 5, run: () => [reload(), frame.spend(2)] });
@@ -137,13 +141,13 @@ t.test("GW9: hooks start no step once their work is spent, a begun one ends, and
     sealedTarget: 0,
   };
   const planned = [plannedModuleOf(fees, { ...parameters, blobTarget: 0, weights: "" })];
-  const world = new WorkWorld({ hooks, planned, costs: { hookWork: 100 } });
+  const fixture = new WorkFixture({ hooks, planned, costs: { hookWork: 100 } });
   for (const _ of [1, 2]) {
-    world.execute();
-    t.same([started.splice(0), world.work.hooks], [["first", "second", "inner", "urgent", "false false true"], { busy: 240 }]);
+    fixture.execute();
+    t.same([started.splice(0), fixture.work.hooks], [["first", "second", "inner", "urgent", "false false true"], { busy: 240 }]);
   }
-  t.equal(world.ledger.query("tariff").use.hookGas, 1_000 * (4 + 240 / 8));
-  new WorkWorld({ hooks, isPriced: false, costs: { hookWork: 100 } }).execute();
+  t.equal(fixture.ledger.query("tariff").use.hookGas, 1_000 * (4 + 240 / 8));
+  new WorkFixture({ hooks, isPriced: false, costs: { hookWork: 100 } }).execute();
   t.equal(started.at(-1), "true true true", "not at revision 0");
 });
 
@@ -175,8 +179,8 @@ t.test("GW1, GW9: an application declares gas and hookWork, and one from an olde
     [older, 1_088, 2_000],
   ]) {
     const plan = genesisPlanOf(REVISION, plannedModuleOf(api));
-    const world = new ModuleWorld({ states: [applicationState(api, application.handlers)], genesis: { plan } });
-    const results = [allowance, allowance + 1].map((work) => world.resultOf(call(api, "add", { work })));
-    t.same([results, world.ledger.query("work").hooks], [["ok", EXCEEDED], { sums: hookWork }]);
+    const fixture = new ModuleFixture({ states: [applicationState(api, application.handlers)], genesis: { plan } });
+    const results = [allowance, allowance + 1].map((work) => fixture.resultOf(call(api, "add", { work })));
+    t.same([results, fixture.ledger.query("work").hooks], [["ok", EXCEEDED], { sums: hookWork }]);
   }
 });

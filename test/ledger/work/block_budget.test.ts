@@ -13,8 +13,8 @@ import {
 } from "../../../types/fees/work.ts";
 import { signedMemberRequestCodec } from "../../../types/members/member_request.ts";
 import { DEFAULT_MEMBERS_PARAMETERS } from "../../../types/members/members.ts";
-import { ALICE, BOB, transfer } from "../ledger_world.ts";
-import { burn, feeOf, run, WorkWorld } from "./work_world.ts";
+import { ALICE, BOB, transfer } from "../ledger_fixture.ts";
+import { burn, feeOf, run, WorkFixture } from "./work_fixture.ts";
 
 const PAY = [transfer(BOB, 1n)];
 const heavy = (gas: number) => [...burn(8 * gas), gasSlot(gas)];
@@ -22,7 +22,7 @@ const times = (length, make) => Array.from({ length }, make);
 const tally = (codes) => Object.fromEntries([...Map.groupBy(codes, String)].map(([code, all]) => [code, all.length]));
 
 /** `pass.work` is taken before each block's transactions. `pass.closing` is what is left after them. */
-function openWorld(more = {}) {
+function openFixture(more = {}) {
   const pass = { work: 0, hasRun: false, closing: 0 };
   const hooks = ({ work }) => ({
     beginBlock() {
@@ -32,12 +32,12 @@ function openWorld(more = {}) {
       pass.closing = work.block.left;
     },
   });
-  return { world: new WorkWorld({ hooks, more }), pass };
+  return { fixture: new WorkFixture({ hooks, more }), pass };
 }
 
 t.test("GW13: a pass leaves less for the transactions, and the first ones always run", async (t) => {
-  const { world, pass } = openWorld();
-  const block = () => world.resultsOf([world.transaction(PAY), ...times(8, () => world.transaction(heavy(16_000)))]);
+  const { fixture, pass } = openFixture();
+  const block = () => fixture.resultsOf([fixture.transaction(PAY), ...times(8, () => fixture.transaction(heavy(16_000)))]);
   t.same(tally(block()), { ok: 9 });
   pass.work = 1_000_000;
   t.same(tally(block()), { ok: 6, blockFull: 3 });
@@ -46,20 +46,21 @@ t.test("GW13: a pass leaves less for the transactions, and the first ones always
 });
 
 t.test("GW13: whatever the pass and the leader's choice, a block keeps its bound and leaves work for matching", async (t) => {
-  const { world, pass } = openWorld();
+  const { fixture, pass } = openFixture();
   const gases = (gasMax, maxLength) => fc.array(fc.integer({ min: 1, max: gasMax }), { maxLength, size: "max" });
   const blocks = fc.record({ work: fc.nat(1_100_000), lane: gases(1_000, 400), tail: gases(30_000, 12), fuel: gases(300_000, 4) });
   const seen = new Set();
   const property = fc.property(blocks, ({ work, lane, tail, fuel }) => {
     pass.work = work;
-    const sealed = lane.map((gas) => world.sealed(10 ** 6, heavy(Math.min(gas, 300))));
-    const fuelled = fuel.map((gas) => world.transaction(run("fuel", { gas, work: 4 * gas })));
-    const before = world.done.work;
-    for (const result of world.resultsOf([...sealed, ...fuelled, ...tail.map((gas) => world.transaction(heavy(gas)))])) seen.add(result);
-    const done = 1_088 * lane.length + (pass.hasRun ? work : 0) + world.done.work - before;
+    const sealed = lane.map((gas) => fixture.sealed(10 ** 6, heavy(Math.min(gas, 300))));
+    const fuelled = fuel.map((gas) => fixture.transaction(run("fuel", { gas, work: 4 * gas })));
+    const before = fixture.done.work;
+    for (const result of fixture.resultsOf([...sealed, ...fuelled, ...tail.map((gas) => fixture.transaction(heavy(gas)))]))
+      seen.add(result);
+    const done = 1_088 * lane.length + (pass.hasRun ? work : 0) + fixture.done.work - before;
     return (
-      done <= world.work.total &&
-      world.work.total <= BLOCK_TOTAL_WORK - CLOSING_WORK_MIN + OVERDRAFT_MAX &&
+      done <= fixture.work.total &&
+      fixture.work.total <= BLOCK_TOTAL_WORK - CLOSING_WORK_MIN + OVERDRAFT_MAX &&
       pass.closing >= CLOSING_WORK_MIN
     );
   });
@@ -68,72 +69,72 @@ t.test("GW13: whatever the pass and the leader's choice, a block keeps its bound
 });
 
 t.test("GW14, GW17: a pass waits in an overfull block, and runs in the next one of an honest leader", async (t) => {
-  const { world, pass } = openWorld();
-  const payments = () => times(1_200, () => world.transaction(PAY));
-  const leaderWork = () => world.ledger.query("leaderWork");
+  const { fixture, pass } = openFixture();
+  const payments = () => times(1_200, () => fixture.transaction(PAY));
+  const leaderWork = () => fixture.ledger.query("leaderWork");
   t.equal(leaderWork(), BLOCK_WORK_MAX);
   pass.work = 1_650_000;
-  t.same([tally(world.resultsOf(payments())), pass.hasRun, leaderWork()], [{ ok: 1_200 }, false, TRANSACTIONS_WORK_MIN]);
+  t.same([tally(fixture.resultsOf(payments())), pass.hasRun, leaderWork()], [{ ok: 1_200 }, false, TRANSACTIONS_WORK_MIN]);
   const offered = payments();
-  const chosen = offered.filter(createGasBudget(world.ledger.query("gasCounter"), 1, leaderWork()));
+  const chosen = offered.filter(createGasBudget(fixture.ledger.query("gasCounter"), 1, leaderWork()));
   t.same(
-    [offered, chosen].map((tail) => leavesWorkForPasses({ application: world.ledger }, tail)),
+    [offered, chosen].map((tail) => leavesWorkForPasses({ application: fixture.ledger }, tail)),
     [false, true],
     "a builder's tail",
   );
-  t.same([tally(world.resultsOf(chosen)), pass.hasRun], [{ ok: 474 }, true]);
+  t.same([tally(fixture.resultsOf(chosen)), pass.hasRun], [{ ok: 474 }, true]);
   pass.work = 0;
-  for (let block = 0; block < 13; block++) world.execute([]);
+  for (let block = 0; block < 13; block++) fixture.execute([]);
   t.equal(leaderWork(), BLOCK_WORK_MAX);
 });
 
 t.test("GW15: a transaction that the block has no work for can never run later, and an open one pays nothing", async (t) => {
-  const { world, pass } = openWorld();
-  const open = () => world.transaction(heavy(16_000));
-  const sealed = () => world.sealed(10 ** 6, heavy(16_000));
-  const fuelled = () => world.transaction(run("fuel", { gas: 20_000, work: 0 }));
+  const { fixture, pass } = openFixture();
+  const open = () => fixture.transaction(heavy(16_000));
+  const sealed = () => fixture.sealed(10 ** 6, heavy(16_000));
+  const fuelled = () => fixture.transaction(run("fuel", { gas: 20_000, work: 0 }));
   for (const make of [open, sealed, fuelled]) {
     pass.work = 1_635_000;
     const transaction = make();
-    t.same(world.charge(transaction), ["blockFull", make === sealed ? 10 ** 6 : 0], make.name);
-    t.notOk(world.ledger.query("isNonceFree", ALICE, transaction.nonce));
+    t.same(fixture.charge(transaction), ["blockFull", make === sealed ? 10 ** 6 : 0], make.name);
+    t.notOk(fixture.ledger.query("isNonceFree", ALICE, transaction.nonce));
     pass.work = 0;
-    t.same(world.charge(transaction), ["nonceReplayed", 0]);
-    t.equal(world.charge(make())[0], "ok");
+    t.same(fixture.charge(transaction), ["nonceReplayed", 0]);
+    t.equal(fixture.charge(make())[0], "ok");
   }
-  t.same(world.charge(world.transaction(burn(1_000))), ["workExceeded", feeOf(2)], "too little gas is its own fault");
+  t.same(fixture.charge(fixture.transaction(burn(1_000))), ["workExceeded", feeOf(2)], "too little gas is its own fault");
 });
 
 t.test("GW15: gas and fuel that no block has work for together take no block for free", async (t) => {
-  const { world } = openWorld();
-  const whole = world.transaction([...run("fuel", { gas: 130_000, work: 0 }), gasSlot(65_000), gasSlot(65_000)]);
-  t.same(world.charge(whole), ["workExceeded", feeOf(130_001)]);
+  const { fixture } = openFixture();
+  const whole = fixture.transaction([...run("fuel", { gas: 130_000, work: 0 }), gasSlot(65_000), gasSlot(65_000)]);
+  t.same(fixture.charge(whole), ["workExceeded", feeOf(130_001)]);
 });
 
 t.test("GW17: a faulty leader's transaction that was too large for its block does not shorten the next blocks", async (t) => {
-  const { world } = openWorld();
-  const lane = times(512, () => world.sealed(10 ** 6, PAY));
-  const large = world.transaction([gasSlot(65_000), gasSlot(65_000)]);
-  t.equal(world.resultsOf([...lane, large]).at(-1), "blockFull");
-  t.ok(world.ledger.query("leaderWork") > 700_000);
+  const { fixture } = openFixture();
+  const lane = times(512, () => fixture.sealed(10 ** 6, PAY));
+  const large = fixture.transaction([gasSlot(65_000), gasSlot(65_000)]);
+  t.equal(fixture.resultsOf([...lane, large]).at(-1), "blockFull");
+  t.ok(fixture.ledger.query("leaderWork") > 700_000);
 });
 
 t.test("GW14: a pass that its module can do without never overdraws a block", async (t) => {
   const taken = [];
   const beginBlock = ({ block }) => void taken.push(block.take(1_000_000), block.takeIfFits(1_000_000), block.takeIfFits(600_000));
-  const world = new WorkWorld({ hooks: ({ work }) => ({ beginBlock: () => beginBlock(work) }) });
-  world.execute([]);
-  t.same([taken.slice(-3), world.ledger.query("leaderWork")], [[true, false, true], TRANSACTIONS_WORK_MIN]);
+  const fixture = new WorkFixture({ hooks: ({ work }) => ({ beginBlock: () => beginBlock(work) }) });
+  fixture.execute([]);
+  t.same([taken.slice(-3), fixture.ledger.query("leaderWork")], [[true, false, true], TRANSACTIONS_WORK_MIN]);
 });
 
 t.test("GW15: a transaction without slots does not inherit the fuel of one that this node has loaded before", async (t) => {
-  const { world, pass } = openWorld({ members: DEFAULT_MEMBERS_PARAMETERS });
-  world.execute([world.transaction(run("fuel", { gas: 50_000, work: 0 }))]);
+  const { fixture, pass } = openFixture({ members: DEFAULT_MEMBERS_PARAMETERS });
+  fixture.execute([fixture.transaction(run("fuel", { gas: 50_000, work: 0 }))]);
   const operation = { type: "bond", amount: 1n };
-  const request = { chainId: world.chainId, sender: BOB, nonce: 0, expiryHeight: 10_000, feeMax: 10n ** 7n, operation };
-  const { transaction } = world.ledger.parse(signedMemberRequestCodec.encode({ request, signature: new Uint8Array(64) }));
+  const request = { chainId: fixture.chainId, sender: BOB, nonce: 0, expiryHeight: 10_000, feeMax: 10n ** 7n, operation };
+  const { transaction } = fixture.ledger.parse(signedMemberRequestCodec.encode({ request, signature: new Uint8Array(64) }));
   pass.work = 1_600_000;
-  t.same(world.resultsOf([transaction]), ["memberNotFound"]);
+  t.same(fixture.resultsOf([transaction]), ["memberNotFound"]);
 });
 
 t.test("GW13: a hook that runs just before the transactions leaves less for them", async (t) => {
@@ -141,6 +142,6 @@ t.test("GW13: a hook that runs just before the transactions leaves less for them
     beginBlock: () => void work.block.take(800_000),
     beforeTransactions: () => work.chargeAfter(260_000),
   });
-  const world = new WorkWorld({ hooks, flags: { hostsPrograms: true } });
-  t.same(tally(world.resultsOf(times(8, () => world.transaction(heavy(16_000))))), { ok: 5, blockFull: 3 });
+  const fixture = new WorkFixture({ hooks, flags: { hostsPrograms: true } });
+  t.same(tally(fixture.resultsOf(times(8, () => fixture.transaction(heavy(16_000))))), { ok: 5, blockFull: 3 });
 });

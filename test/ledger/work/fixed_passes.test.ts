@@ -8,9 +8,9 @@ import { gasSlot } from "../../../types/fees/work.ts";
 import { ACCOUNT_KEY } from "../../../types/rent/leaf.ts";
 import { rent } from "../../../types/rent/rent.ts";
 import { buildTransaction } from "../../../types/transactions/transaction.ts";
-import { ALICE, BOB, FEE_ASSET, GENESIS_TIME_MS, operation, transfer } from "../ledger_world.ts";
-import { call } from "../modules/module_world.ts";
-import { burn, WorkWorld } from "./work_world.ts";
+import { ALICE, BOB, FEE_ASSET, GENESIS_TIME_MS, operation, transfer } from "../ledger_fixture.ts";
+import { call } from "../modules/module_fixture.ts";
+import { burn, WorkFixture } from "./work_fixture.ts";
 
 const times = (count: number, make) => Array.from({ length: count }, (_, at) => make(at));
 
@@ -19,14 +19,14 @@ t.test("GW9, L8: 1,024 pending transfers expire in a block, and the others in th
     [false, 0n],
     [true, 76n],
   ]) {
-    const world = new WorkWorld({ isPriced });
-    const pending = () => world.ledger.query("account", { account: ALICE, asset: FEE_ASSET }).record.debitsPending;
+    const fixture = new WorkFixture({ isPriced });
+    const pending = () => fixture.ledger.query("account", { account: ALICE, asset: FEE_ASSET }).record.debitsPending;
     const pends = times(100, () => operation("pend", { asset: FEE_ASSET, account: BOB, amount: 1n, reference: 5_000 }));
-    world.execute(times(11, () => world.transaction(pends)));
+    fixture.execute(times(11, () => fixture.transaction(pends)));
     t.equal(pending(), 1_100n);
-    world.execute([], { timeMs: GENESIS_TIME_MS + 60_000 });
+    fixture.execute([], { timeMs: GENESIS_TIME_MS + 60_000 });
     t.equal(pending(), left);
-    world.execute([], { timeMs: GENESIS_TIME_MS + 60_001 });
+    fixture.execute([], { timeMs: GENESIS_TIME_MS + 60_001 });
     t.equal(pending(), 0n);
   }
 });
@@ -36,25 +36,25 @@ t.test("GW4, GW10: the recorded movements of fees take from the block's work", a
     [false, "ok"],
     [true, "blockFull"],
   ]) {
-    const world = new WorkWorld({ planned: [plannedModuleOf(statements, { watchDeposit: 0n })] });
-    if (isWatched) world.resultOf(call(statements, "watch", { asset: FEE_ASSET }));
+    const fixture = new WorkFixture({ planned: [plannedModuleOf(statements, { watchDeposit: 0n })] });
+    if (isWatched) fixture.resultOf(call(statements, "watch", { asset: FEE_ASSET }));
     // They leave about 1,000 work, and the fees of a watched sender take 40 each.
-    const small = times(100, () => world.transaction([gasSlot(1)]));
-    const large = [60_000, 60_000, 42_830].map((gas) => world.transaction([...burn(0), gasSlot(gas)], BOB));
-    t.equal(world.resultsOf([...small, ...large]).at(-1), result);
+    const small = times(100, () => fixture.transaction([gasSlot(1)]));
+    const large = [60_000, 60_000, 42_830].map((gas) => fixture.transaction([...burn(0), gasSlot(gas)], BOB));
+    t.equal(fixture.resultsOf([...small, ...large]).at(-1), result);
   }
 });
 
 t.test("CS2: an eviction is charged for each listed account and each pinned id, also if it evicts nothing", async (t) => {
-  const world = new WorkWorld({ planned: [plannedModuleOf(rent, { rentPerDay: 0, dayMs: 86_400_000 })] });
+  const fixture = new WorkFixture({ planned: [plannedModuleOf(rent, { rentPerDay: 0, dayMs: 86_400_000 })] });
   function workOf(count: number): number {
-    world.execute([world.transaction(call(rent, "evict", { accounts: new Uint8Array(count * ACCOUNT_KEY.bytes) }))]);
-    return world.work.transactions[0];
+    fixture.execute([fixture.transaction(call(rent, "evict", { accounts: new Uint8Array(count * ACCOUNT_KEY.bytes) }))]);
+    return fixture.work.transactions[0];
   }
   const one = workOf(1);
   t.equal(workOf(101) - one, 800);
   const registration = operation("builderRegister", { account: "7".repeat(64), asset: 0, amount: 1_000n });
-  t.same(world.resultsOf([world.transaction([registration], BOB)]), ["ok"]);
+  t.same(fixture.resultsOf([fixture.transaction([registration], BOB)]), ["ok"]);
   t.equal(workOf(1) - one, 4, "the builder and its recipient");
 });
 

@@ -7,9 +7,9 @@ import { gasSlot } from "../../../types/fees/work.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
 import { t as field } from "../../../types/schema/index.ts";
 import { buildTransaction } from "../../../types/transactions/transaction.ts";
-import { ALICE, BOB, FEE_ASSET } from "../ledger_world.ts";
-import { call, genesisPlanOf, ModuleWorld } from "../modules/module_world.ts";
-import { REVISION } from "./work_world.ts";
+import { ALICE, BOB, FEE_ASSET } from "../ledger_fixture.ts";
+import { call, genesisPlanOf, ModuleFixture } from "../modules/module_fixture.ts";
+import { REVISION } from "./work_fixture.ts";
 
 const DECLARATION = {
   id: 200,
@@ -48,35 +48,35 @@ const isEven = (job: Uint8Array) => job[0] % 2 === 0;
 
 /** Like a node's verifier, it has 256 jobs in flight and remembers 1,024 verdicts. A twin without one must reach the same roots. */
 function openNode({ isPriced = true, api = even, proofWork = 0 } = {}) {
-  const [verdicts, inFlight, done] = [new Map(), new Map(), { jobs: 0, blocked: 0 }];
+  const [results, inFlight, done] = [new Map(), new Map(), { jobs: 0, blocked: 0 }];
   function poll(_: string, job: Uint8Array) {
-    if (!verdicts.has(job.join()) && inFlight.size < 256) inFlight.set(job.join(), job);
-    return verdicts.get(job.join());
+    if (!results.has(job.join()) && inFlight.size < 256) inFlight.set(job.join(), job);
+    return results.get(job.join());
   }
   const proofVerifiers = { poll, wait: (_: string, job: Uint8Array) => ++done.blocked > 0 && isEven(job) };
   const plan = genesisPlanOf(...(isPriced ? [REVISION] : []), plannedModuleOf(api));
   const balances = [ALICE, BOB].map((account) => ({ account, asset: FEE_ASSET, amount: 10n ** 12n }));
-  const world = new ModuleWorld({ states: [stateOf(api, proofWork)], genesis: { plan, balances }, ledger: { proofVerifiers } });
-  const twin = world.fresh([{ ...stateOf(api, proofWork), verifyProof: isEven }]);
-  function sign(operations, { sender = ALICE, nonce = world.nextNonce(sender) } = {}) {
-    const payload = { chainId: world.chainId, sender, nonce, expiryHeight: 100_000, feeMax: 10n ** 7n, operations };
-    return world.ledger.parse(buildTransaction({ payload, sign: () => new Uint8Array(64) })).transaction;
+  const fixture = new ModuleFixture({ states: [stateOf(api, proofWork)], genesis: { plan, balances }, ledger: { proofVerifiers } });
+  const twin = fixture.fresh([{ ...stateOf(api, proofWork), verifyProof: isEven }]);
+  function sign(operations, { sender = ALICE, nonce = fixture.nextNonce(sender) } = {}) {
+    const payload = { chainId: fixture.chainId, sender, nonce, expiryHeight: 100_000, feeMax: 10n ** 7n, operations };
+    return fixture.ledger.parse(buildTransaction({ payload, sign: () => new Uint8Array(64) })).transaction;
   }
   function run(transactions) {
-    const block = world.block(transactions);
-    for (let round = 0; world.ledger.query("isAwaitingProofs", block); round++) {
+    const block = fixture.block(transactions);
+    for (let round = 0; fixture.ledger.query("isAwaitingProofs", block); round++) {
       if (round === 10) throw new Error("the block waits for ever");
-      for (const [key, job] of inFlight) verdicts.set(key, isEven(job));
-      for (const key of [...verdicts.keys()].slice(0, -1_024)) verdicts.delete(key);
+      for (const [key, job] of inFlight) results.set(key, isEven(job));
+      for (const key of [...results.keys()].slice(0, -1_024)) results.delete(key);
       done.jobs += inFlight.size;
       inFlight.clear();
     }
-    const { receipts, stateRoot } = world.ledger.execute(block);
+    const { receipts, stateRoot } = fixture.ledger.execute(block);
     if (twin.execute(block).stateRoot !== stateRoot) throw new Error("the twin has another root");
     const own = Object.fromEntries(Object.values(even.errors).map(({ code, name }) => [code, name]));
-    return [...receipts].map(({ code, operationCodes: [first = code] }) => own[first] ?? world.ledger.describeCode(first));
+    return [...receipts].map(({ code, operationCodes: [first = code] }) => own[first] ?? fixture.ledger.describeCode(first));
   }
-  const counts = () => ({ ...done, charged: world.module("even").tables.counts.get({ name: "charged" })?.count ?? 0 });
+  const counts = () => ({ ...done, charged: fixture.module("even").tables.counts.get({ name: "charged" })?.count ?? 0 });
   return { sign, run, counts };
 }
 

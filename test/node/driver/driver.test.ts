@@ -8,13 +8,13 @@ import { createInputQueue } from "../../../node/driver/input_queue.ts";
 import { AssertionError } from "../../../types/assert.ts";
 import { Epoch, TimestampMs, ValidatorIndex, View } from "../../../types/ids.ts";
 import { emptySafetyRecord } from "../../../types/votes/safety_record.ts";
-import { timeoutBallot } from "../../../types/votes/vote.ts";
+import { timeoutPayload } from "../../../types/votes/vote.ts";
 import { momentAt } from "../../support/consensus_fixture.ts";
 import { fc } from "../../support/seeded.ts";
 
 const NO_DURABLE: Durable = { records: [], blocks: [], finality: [], operations: [], evidence: [], shares: [] };
 const recordOf = (view: number): Durable => ({ ...NO_DURABLE, records: [emptySafetyRecord(Epoch.ZERO, View.of(view))] });
-const signOf = (view: number): ReplicaEffect => ({ type: "signVote", ballot: timeoutBallot(Epoch.ZERO, View.of(view)), isResend: false });
+const signOf = (view: number): ReplicaEffect => ({ type: "signVote", ballot: timeoutPayload(Epoch.ZERO, View.of(view)), isResend: false });
 const penalty = (name: string): ReplicaEffect => ({ type: "certified", blockHash: name as never, view: View.of(1) });
 const LIMITS = { peerInputsMax: 8, peerBytesMax: 1_000 };
 const turnOfLoop = () => new Promise<void>((resolve) => setImmediate(resolve));

@@ -20,7 +20,7 @@ import {
 import type { KeyId } from "../../../types/sealing/sealing.ts";
 import type { PeerKey, Sender } from "../../../types/sender.ts";
 import { emptySafetyRecord } from "../../../types/votes/safety_record.ts";
-import { timeoutBallot } from "../../../types/votes/vote.ts";
+import { timeoutPayload } from "../../../types/votes/vote.ts";
 import { boundaries } from "../../conformance/epoch_samples.ts";
 import { holds } from "../../support/property.ts";
 
@@ -29,12 +29,12 @@ const peer = relay("p");
 const vote = (view: number, from: Sender = peer): ReplicaInput => ({
   type: "vote",
   from,
-  vote: { ballot: timeoutBallot(Epoch.ZERO, View.of(view)), validator: ValidatorIndex.of(1), signature: new Uint8Array(96) },
+  vote: { ballot: timeoutPayload(Epoch.ZERO, View.of(view)), validator: ValidatorIndex.of(1), signature: new Uint8Array(96) },
 });
 const certificate = (view: number, from: Sender = peer): ReplicaInput => ({
   type: "certificate",
   from,
-  certificate: { ballot: timeoutBallot(Epoch.ZERO, View.of(view)), signers: new Uint8Array(16), signature: new Uint8Array(96) },
+  certificate: { ballot: timeoutPayload(Epoch.ZERO, View.of(view)), signers: new Uint8Array(16), signature: new Uint8Array(96) },
 });
 const transactions = (bytes: number, source: "client" | "peer", sender: Sender = peer): ReplicaInput => {
   const transaction: ParsedTransaction = {

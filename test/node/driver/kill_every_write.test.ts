@@ -14,7 +14,7 @@ import { join } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import t, { type Test } from "tap";
-import { createBlstSuite } from "../../../crypto/bls_blst.ts";
+import { createBlstBackend } from "../../../crypto/bls_blst.ts";
 import { ed25519PublicKeyOf } from "../../../crypto/ed25519_sodium.ts";
 import { DEFAULT_PARAMETERS, writeGenesis } from "../../../node/config/genesis_file.ts";
 import { writeKeyFile } from "../../../node/config/key_store.ts";
@@ -40,7 +40,7 @@ interface Fixture {
 /** Genesis, key file and configuration of a chain with one validator, in directories of its own. */
 async function makePlace(base: string): Promise<Fixture> {
   mkdirSync(join(base, "records"), { recursive: true });
-  const bls = createBlstSuite();
+  const bls = createBlstBackend();
   const keys = {
     blsSecretKey: bls.deriveSecretKey(new Uint8Array(32).fill(1)),
     ed25519Seed: new Uint8Array(32).fill(2),

@@ -18,8 +18,8 @@ import {
   type ValidatorSetHash,
   View,
 } from "../../../types/ids.ts";
-import { ballotSigningBytes, proposalSigningBytes, type SigningDomain } from "../../../types/votes/signing.ts";
-import { type Ballot, timeoutBallot } from "../../../types/votes/vote.ts";
+import { proposalSigningBytes, type SigningDomain, voteSigningBytes } from "../../../types/votes/signing.ts";
+import { timeoutPayload, type VotePayload } from "../../../types/votes/vote.ts";
 import { createFastBls } from "../../support/fast_bls.ts";
 import { holds } from "../../support/property.ts";
 
@@ -35,14 +35,14 @@ const newSigner = (): Signer => createSigner({ domain, self: ValidatorIndex.of(0
 const A = "aa".repeat(32) as BlockHash;
 const B = "bb".repeat(32) as BlockHash;
 
-const ballot = (kind: Ballot["kind"], view: number, blockHash: BlockHash): Ballot => ({
+const payload = (kind: VotePayload["kind"], view: number, blockHash: BlockHash): VotePayload => ({
   kind,
   epoch: Epoch.ZERO,
   view: View.of(view),
   height: Height.of(1),
   blockHash,
 });
-const timeout = (view: number) => timeoutBallot(Epoch.ZERO, View.of(view));
+const timeout = (view: number) => timeoutPayload(Epoch.ZERO, View.of(view));
 
 function proposal(view: number, blockHash: BlockHash): ProposalToSign {
   const header = {
@@ -65,8 +65,8 @@ function proposal(view: number, blockHash: BlockHash): ProposalToSign {
 
 t.test("createSigner: ballots and proposals, signatures over the bytes of the domain", async (t) => {
   const signer = newSigner();
-  const vote = signer.signVote(ballot("vote", 1, A));
-  t.ok(bls.verify(bls.publicKeyOf(blsSecretKey), ballotSigningBytes(domain, vote.ballot), vote.signature));
+  const vote = signer.signVote(payload("vote", 1, A));
+  t.ok(bls.verify(bls.publicKeyOf(blsSecretKey), voteSigningBytes(domain, vote.ballot), vote.signature));
   const { signature } = signer.signProposal(proposal(1, B));
   t.ok(verifyEd25519(ed25519PublicKeyOf(ed25519Seed), proposalSigningBytes(domain, View.of(1), B), signature));
 });
@@ -79,13 +79,13 @@ t.test("createSigner: a built block's proposal, keeps its bid", async (t) => {
 });
 
 t.test("R1, R2, R4, R8: createSigner, what contradicts an earlier signature of the view, is refused as a safety failure", async (t) => {
-  const cases: [name: string, first: Ballot, second: Ballot][] = [
-    ["two votes", ballot("vote", 5, A), ballot("vote", 5, B)],
-    ["two commit votes", ballot("commit", 5, A), ballot("commit", 5, B)],
-    ["commit vote for another block than the vote", ballot("vote", 5, A), ballot("commit", 5, B)],
-    ["vote for another block than the commit vote", ballot("commit", 5, A), ballot("vote", 5, B)],
-    ["timeout after commit vote", ballot("commit", 5, A), timeout(5)],
-    ["commit vote after timeout", timeout(5), ballot("commit", 5, A)],
+  const cases: [name: string, first: VotePayload, second: VotePayload][] = [
+    ["two votes", payload("vote", 5, A), payload("vote", 5, B)],
+    ["two commit votes", payload("commit", 5, A), payload("commit", 5, B)],
+    ["commit vote for another block than the vote", payload("vote", 5, A), payload("commit", 5, B)],
+    ["vote for another block than the commit vote", payload("commit", 5, A), payload("vote", 5, B)],
+    ["timeout after commit vote", payload("commit", 5, A), timeout(5)],
+    ["commit vote after timeout", timeout(5), payload("commit", 5, A)],
   ];
   for (const [name, first, second] of cases) {
     const signer = newSigner();
@@ -106,37 +106,37 @@ t.test("R1, R2, R4, R8: createSigner, what contradicts an earlier signature of t
 
 t.test("R5, R9: createSigner, vote and timeout of one view in any order, and again, is allowed and byte-identical", async (t) => {
   const signer = newSigner();
-  const first = signer.signVote(ballot("vote", 5, A));
+  const first = signer.signVote(payload("vote", 5, A));
   signer.signVote(timeout(5));
-  t.same(signer.signVote(ballot("vote", 5, A)), first, "repetition");
+  t.same(signer.signVote(payload("vote", 5, A)), first, "repetition");
   t.same(signer.signVote(timeout(5)).signature, signer.signVote(timeout(5)).signature);
-  t.doesNotThrow(() => signer.signVote(ballot("vote", 6, B)), "another view");
+  t.doesNotThrow(() => signer.signVote(payload("vote", 6, B)), "another view");
   const restarted = newSigner();
   t.same(restarted.signVote(timeout(5)), signer.signVote(timeout(5)), "a restart may send the timeout first");
-  t.same(restarted.signVote(ballot("vote", 5, A)), first);
+  t.same(restarted.signVote(payload("vote", 5, A)), first);
 });
 
 t.test("FF6: createSigner, keeps for several blocks after a fast vote or a timeout, each get their own signature", async (t) => {
-  for (const first of [ballot("fastVote", 5, A), timeout(5)]) {
+  for (const first of [payload("fastVote", 5, A), timeout(5)]) {
     const signer = newSigner();
     signer.signVote(first);
-    for (const keep of [A, B, A].map((block) => ballot("keep", 5, block)))
-      t.same(signer.signVote(keep).signature, bls.sign(blsSecretKey, ballotSigningBytes(domain, keep)));
+    for (const keep of [A, B, A].map((block) => payload("keep", 5, block)))
+      t.same(signer.signVote(keep).signature, bls.sign(blsSecretKey, voteSigningBytes(domain, keep)));
   }
 });
 
 t.test("createSigner: views older than its memory, are refused", async (t) => {
   const signer = newSigner();
   for (let view = 1; view <= 1_030; view++) signer.signVote(timeout(view));
-  t.throws(() => signer.signVote(ballot("commit", 3, A)), /older than the 1024 views/);
-  t.throws(() => signer.signVote(ballot("commit", 1_000, A)), /already signed a timeout/);
+  t.throws(() => signer.signVote(payload("commit", 3, A)), /older than the 1024 views/);
+  t.throws(() => signer.signVote(payload("commit", 1_000, A)), /already signed a timeout/);
 });
 
 t.test("createSigner: after stop, nothing is signed", async (t) => {
   const signer = newSigner();
-  signer.signVote(ballot("vote", 1, A));
+  signer.signVote(payload("vote", 1, A));
   signer.stop();
-  t.throws(() => signer.signVote(ballot("vote", 1, A)), /the signer is stopped/);
+  t.throws(() => signer.signVote(payload("vote", 1, A)), /the signer is stopped/);
   t.throws(() => signer.signProposal(proposal(2, A)), /the signer is stopped/);
 });
 
@@ -150,9 +150,9 @@ t.test("R8, FF11: createSigner, any sequence of requests, what it signed never c
     t,
     fc.property(fc.array(request, { maxLength: 30 }), (requests) => {
       const signer = newSigner();
-      const signed: Ballot[] = [];
+      const signed: VotePayload[] = [];
       for (const { kind, view, block } of requests) {
-        const wanted = kind === "timeout" ? timeout(view) : ballot(kind, view, block);
+        const wanted = kind === "timeout" ? timeout(view) : payload(kind, view, block);
         try {
           signed.push(signer.signVote(wanted).ballot);
         } catch (error) {
@@ -166,7 +166,7 @@ t.test("R8, FF11: createSigner, any sequence of requests, what it signed never c
 });
 
 /** The rules again, stated on pairs. */
-function contradicts(one: Ballot, other: Ballot): boolean {
+function contradicts(one: VotePayload, other: VotePayload): boolean {
   if (one.view !== other.view) return false;
   if (one.kind === "timeout") return other.kind === "commit" || other.kind === "fastVote";
   if (one.kind === "keep") return other.kind === "commit";

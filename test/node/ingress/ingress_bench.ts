@@ -1,7 +1,7 @@
 /** An ingress with a parser, workers and a machine that the test plays. */
 
 import type { ReplicaInput } from "../../../engine/replica/interface.ts";
-import { type CheckVerdict, INVALID, isSealCheck, VALID, type WorkerCheck } from "../../../node/ingress/signature_ring.ts";
+import { type CheckOutcome, INVALID, isSealCheck, VALID, type WorkerCheck } from "../../../node/ingress/signature_ring.ts";
 import { createTransactionIngress, type TransactionIngressOptions } from "../../../node/ingress/transaction_ingress.ts";
 import type { ParseResult } from "../../../types/application.ts";
 import { Height, type TransactionHash } from "../../../types/ids.ts";
@@ -39,7 +39,7 @@ export function bench(change: Partial<TransactionIngressOptions> = {}) {
     peerHeight: () => Height.of(1),
     workers: {
       verify(checks, done) {
-        const judge = (check: WorkerCheck): CheckVerdict => {
+        const validate = (check: WorkerCheck): CheckOutcome => {
           const [byte = 0] = isSealCheck(check) ? check.sealed : check.message;
           checked.push(isSealCheck(check) ? -byte : byte);
           const isValid = isSealCheck(check) ? byte % 2 === 0 : byte < 200;
@@ -47,8 +47,8 @@ export function bench(change: Partial<TransactionIngressOptions> = {}) {
           if (secret !== undefined && isValid) return { isValid, share: Uint8Array.of(secret, byte) };
           return isValid ? VALID : INVALID;
         };
-        const verdicts = checks.map(judge);
-        queueMicrotask(() => done(verdicts));
+        const results = checks.map(validate);
+        queueMicrotask(() => done(results));
         return true;
       },
     },

@@ -106,11 +106,11 @@ t.test("W12: after a forged request, none is admitted whole for ten times its wo
   for (const { isSealed, count, bounded, suspendedMs } of cases) {
     const { admissionControl, state } = bench();
     const submission = { client: "a", work: 1, offer: 1, isSealed };
-    function admittedAt(nowMs: number, verdict?: typeof BAD_SIGNATURE): number {
+    function admittedAt(nowMs: number, result?: typeof BAD_SIGNATURE): number {
       state.nowMs = nowMs;
       const request = admissionControl.admissionRequest();
       const admitted = Array.from({ length: count }, () => request.enter(submission)).filter((refusal) => refusal === undefined);
-      for (const _ of admitted) admissionControl.leave(submission, undefined, verdict);
+      for (const _ of admitted) admissionControl.leave(submission, undefined, result);
       return admitted.length;
     }
     t.equal(admittedAt(0, BAD_SIGNATURE), count);

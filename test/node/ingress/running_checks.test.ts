@@ -9,7 +9,7 @@ const hash = "a" as TransactionHash;
 t.test("createRunningChecks: joined while it runs, each gets the verdict once; beyond the bound nobody waits", async (t) => {
   const running = createRunningChecks<string>(5_000);
   const observed: string[] = [];
-  const join = (name: string) => running.join(hash, 1_000, (verdict) => observed.push(`${name} ${verdict}`));
+  const join = (name: string) => running.join(hash, 1_000, (result) => observed.push(`${name} ${result}`));
   running.begin(hash);
   t.same([join("first"), join("second"), join("third")], [true, true, false]);
   running.end(hash, "valid");

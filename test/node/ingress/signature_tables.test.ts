@@ -39,7 +39,7 @@ function start(t: Test, change: Partial<SignatureWorkersOptions>) {
   });
   t.teardown(() => workers.stop());
   const verdictsOf = (checks: readonly SignatureCheck[]): Promise<boolean[]> =>
-    new Promise((resolve) => void workers.verify(checks, (verdicts) => resolve(verdicts.map(({ isValid }) => isValid))));
+    new Promise((resolve) => void workers.verify(checks, (results) => resolve(results.map(({ isValid }) => isValid))));
   async function repeat(checks: readonly SignatureCheck[], isDone: () => boolean): Promise<void> {
     for (; !isDone(); await pause(20)) if ((await verdictsOf(checks)).includes(false)) throw new Error("a valid signature was refused");
   }
@@ -108,7 +108,7 @@ t.test("V11: a caller polls while it gets its verdicts, the next job of its slot
   });
   const second = verdictsOf(copies(forged, SLOT_CHECKS_MAX - 1));
   const third = verdictsOf([...copies(forged, (RING_SLOTS - 1) * SLOT_CHECKS_MAX), ...copies(good, SLOT_CHECKS_MAX)]);
-  const acceptedCounts = (await Promise.all([second, third])).map((verdicts) => verdicts.filter(Boolean).length);
+  const acceptedCounts = (await Promise.all([second, third])).map((results) => results.filter(Boolean).length);
   t.same([acceptedCounts, events.map(({ code }) => code)], [[0, SLOT_CHECKS_MAX], ["started"]]);
 });
 

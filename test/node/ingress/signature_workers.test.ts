@@ -4,7 +4,7 @@ import t, { type Test } from "tap";
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
 import { createSeedFinder } from "../../../node/ingress/seed_finder.ts";
 import {
-  type CheckVerdict,
+  type CheckOutcome,
   hasCheckSizes,
   INVALID,
   openRing,
@@ -21,7 +21,7 @@ import {
   type SignatureWorkers,
   type SignatureWorkersOptions,
 } from "../../../node/ingress/signature_workers.ts";
-import { loadSealingSuite } from "../../../node/machine/sealing_suite.ts";
+import { loadSealingBackend } from "../../../node/machine/sealing_backend.ts";
 import type { SignatureCheck } from "../../../types/application.ts";
 import { ValidatorIndex, ZERO_HASH } from "../../../types/ids.ts";
 import { TRANSACTION_BYTES_MAX } from "../../../types/limits.ts";
@@ -66,17 +66,17 @@ function start(t: Test, change: Partial<SignatureWorkersOptions> = {}): { worker
   return { workers, events };
 }
 
-function fullVerdicts(workers: SignatureWorkers, checks: readonly WorkerCheck[]): Promise<readonly CheckVerdict[]> {
+function fullResults(workers: SignatureWorkers, checks: readonly WorkerCheck[]): Promise<readonly CheckOutcome[]> {
   return new Promise((resolve, reject) => {
     if (!workers.verify(checks, resolve)) reject(new Error("busy"));
   });
 }
 
 async function verdicts(workers: SignatureWorkers, checks: readonly WorkerCheck[]): Promise<readonly boolean[]> {
-  return (await fullVerdicts(workers, checks)).map(({ isValid }) => isValid);
+  return (await fullResults(workers, checks)).map(({ isValid }) => isValid);
 }
 
-const suite = await loadSealingSuite();
+const suite = await loadSealingBackend();
 const sealingKey = suite.publicKeyOf(suite.deriveSecretKey(seed));
 
 /** Our share of the key, as any scalar may be one. */
@@ -317,23 +317,23 @@ t.test("createSignatureWorkers: asked for our share, the share that shareOf give
     index % 4 === 0 ? signed(index) : sealedPart(index, index % 4 === 1 ? {} : { secretShare }),
   );
   checks[7] = sealedPart(7, { secretShare, label: Uint8Array.of(1) });
-  const expected = checks.map((check, index): CheckVerdict => {
+  const expected = checks.map((check, index): CheckOutcome => {
     if (index === 7) return INVALID;
     return "sealed" in check && check.secretShare !== undefined
       ? { isValid: true, share: suite.shareOf(secretShare, check.sealed) }
       : VALID;
   });
-  t.same(await fullVerdicts(workers, checks), expected);
+  t.same(await fullResults(workers, checks), expected);
   const other = suite.deriveSecretKey(new Uint8Array(32).fill(10));
   const check = sealedPart(2, { secretShare: other });
-  t.same(await fullVerdicts(workers, [check]), [{ isValid: true, share: suite.shareOf(other, check.sealed) }], "with the key it brings");
+  t.same(await fullResults(workers, [check]), [{ isValid: true, share: suite.shareOf(other, check.sealed) }], "with the key it brings");
 });
 
 t.test("createSignatureWorkers: asked for our share where no thread is, or one that dies, the verdict alone", async (t) => {
   const { workers } = start(t, { count: 0, checkSeal: suite.check });
   const checks = [sealedPart(1, { secretShare }), sealedPart(2, { secretShare, label: Uint8Array.of(1) })];
-  t.same(await fullVerdicts(workers, checks), [VALID, INVALID]);
+  t.same(await fullResults(workers, checks), [VALID, INVALID]);
   const dying = start(t, { checkSeal: suite.check, workerFile: BROKEN_WORKER_FILE });
   await warm(dying.workers, dying.events);
-  t.same(await fullVerdicts(dying.workers, checks), [VALID, INVALID]);
+  t.same(await fullResults(dying.workers, checks), [VALID, INVALID]);
 });

@@ -60,9 +60,9 @@ function bench(change: Partial<TableVerifierOptions> = {}) {
   });
   function run(checks: readonly SignatureCheck[], afterMs = 1_000): boolean[] {
     seen.nowMs += afterMs;
-    const verdicts = verifier.verify(checks);
+    const results = verifier.verify(checks);
     verifier.build();
-    return verdicts;
+    return results;
   }
   /** The first build is the base point's. */
   function makeBusy(key: Uint8Array): void {

@@ -1,11 +1,11 @@
 /** What a node counts of real files and a real ledger, by a clock that moves 2 ms whenever it is read. */
 
 import t from "tap";
-import { MarketWorld } from "../../../modules/markets/test/market_world.ts";
+import { MarketFixture } from "../../../modules/markets/test/market_fixture.ts";
 import { place } from "../../../modules/markets/test/traded_node.ts";
 import { createMeters } from "../../../node/machine/meters.ts";
 import { createRealFiles } from "../../../storage/files/real_files.ts";
-import { ALICE, BOB } from "../../ledger/ledger_world.ts";
+import { ALICE, BOB } from "../../ledger/ledger_fixture.ts";
 import { describeCode } from "../../support/codes.ts";
 
 function steppedMeters() {
@@ -39,15 +39,15 @@ t.test("createMeters: bytes that were written, and how long syncs and saves took
 });
 
 t.test("createMeters, tableSizes: results by code, and what stays in the tables", async (t) => {
-  const [meters, world] = [steppedMeters(), new MarketWorld().open()];
-  const block = world.block({
+  const [meters, fixture] = [steppedMeters(), new MarketFixture().open()];
+  const block = fixture.block({
     open: [
       [ALICE, place("buy", { id: 1 }), place("buy", { id: 2 })],
       [BOB, place("sell", { market: 9 })],
     ],
   });
-  meters.execution.beforeBlock(block.height, () => world.ledger.query("historyEdge"));
-  const result = world.ledger.execute(block);
+  meters.execution.beforeBlock(block.height, () => fixture.ledger.query("historyEdge"));
+  const result = fixture.ledger.execute(block);
   const bundled = { hash: block.transactions[0]?.hash as never, code: 0, operationCodes: [0] };
   const bundle = [
     { isIncluded: true, receipts: [bundled] },
@@ -59,6 +59,6 @@ t.test("createMeters, tableSizes: results by code, and what stays in the tables"
   t.same(named("transactions"), { ok: 2, operationsFailed: 1 });
   t.same(named("operations"), { ok: 3, marketNotFound: 1 });
   t.match(meters.executions(), { count: 1, sumMs: 2 });
-  const counts = Object.fromEntries(world.ledger.query("tableSizes").map(({ table, count }) => [table, count]));
+  const counts = Object.fromEntries(fixture.ledger.query("tableSizes").map(({ table, count }) => [table, count]));
   t.has(counts, { senders: 5, assets: 3, builders: 0, markets: 1, subaccounts: 5, holdings: 10, orders: 2 });
 });

@@ -3,7 +3,7 @@
 import t from "tap";
 import { hashHeader } from "../../../crypto/hashes.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
-import { MarketWorld, marketGenesis, PARAMETERS } from "../../../modules/markets/test/market_world.ts";
+import { MarketFixture, marketGenesis, PARAMETERS } from "../../../modules/markets/test/market_fixture.ts";
 import { recoverFromStore } from "../../../node/machine/recovery_start.ts";
 import { openFileStore } from "../../../storage/file_store.ts";
 import type { Store } from "../../../storage/interface.ts";
@@ -19,16 +19,16 @@ const WRONG = {
   "other markets": { genesis, marketsSwitch: { ...SWITCH, parameters: { ...PARAMETERS, bandPpm: 7 } } },
   "markets too early": { genesis, marketsSwitch: { ...SWITCH, fromHeight: 3 } },
 };
-const IDENTITY = { chainId: new MarketWorld(RIGHT).ledger.chainId, validatorKey: "aa".repeat(32) };
+const IDENTITY = { chainId: new MarketFixture(RIGHT).ledger.chainId, validatorKey: "aa".repeat(32) };
 
-type Configuration = ConstructorParameters<typeof MarketWorld>[0];
+type Configuration = ConstructorParameters<typeof MarketFixture>[0];
 
 t.test("X8: recoverFromStore: a configuration without the chain's markets is named before anybody gives up the store", async (t) => {
-  const world = new MarketWorld({ genesis, marketsSwitch: { fromHeight: 2, parameters: PARAMETERS } });
-  for (let height = 1; height <= 3; height++) world.run({});
-  const snapshot = { ...world.ledger.snapshot(), keygen: new Uint8Array() };
+  const fixture = new MarketFixture({ genesis, marketsSwitch: { fromHeight: 2, parameters: PARAMETERS } });
+  for (let height = 1; height <= 3; height++) fixture.run({});
+  const snapshot = { ...fixture.ledger.snapshot(), keygen: new Uint8Array() };
   const store = { recovered: { repairs: [], records: [], pendingBlocks: [], shares: [], finalHead: undefined, snapshot } };
-  const recovery = recover(store as unknown as Store, new MarketWorld({ genesis }).ledger);
+  const recovery = recover(store as unknown as Store, new MarketFixture({ genesis }).ledger);
   await t.rejects(recovery, { code: "safety", message: /height 3 .*"markets" in the configuration.*only then restore/ });
 });
 
@@ -42,7 +42,7 @@ for (const [name, wrong] of Object.entries(WRONG)) {
       t.notSame(recorded(store), roots);
       for (const snapshotHeight of [5, 2]) {
         t.equal(store.recovered.snapshot?.height, snapshotHeight);
-        const { ledger } = new MarketWorld(RIGHT);
+        const { ledger } = new MarketFixture(RIGHT);
         await recover(store, ledger);
         t.equal(ledger.root, roots.at(-1));
         t.same(recorded(store), roots);
@@ -56,7 +56,7 @@ for (const [name, wrong] of Object.entries(WRONG)) {
 
 t.test("X8: recoverFromStore: a certified result comes out otherwise, is refused and stays", async (t) => {
   const store = await storeOf(t.testdir({}), { configuration: RIGHT, certifiedHeight: 4 });
-  await t.rejects(recover(store, new MarketWorld(WRONG["no markets"]).ledger), {
+  await t.rejects(recover(store, new MarketFixture(WRONG["no markets"]).ledger), {
     code: "safety",
     message: /block 4 again gives another state root .*"markets" in the configuration/,
   });
@@ -70,16 +70,16 @@ async function storeOf(
   { configuration, certifiedHeight }: { readonly configuration: Configuration; readonly certifiedHeight: number },
 ): Promise<Store> {
   const store = await openFileStore({ directory, identity: IDENTITY });
-  const world = new MarketWorld(configuration);
+  const fixture = new MarketFixture(configuration);
   const roots = rootsOf(configuration);
   for (let number = 1; number <= HEIGHTS; number++) {
-    const { height, timeMs } = world.block({});
+    const { height, timeMs } = fixture.block({});
     const plain = blockOf(number, { count: 0 });
     const executedHeight = Height.of(Math.min(number - 1, certifiedHeight));
     const executedRoot = roots[executedHeight - 1] ?? plain.header.executedRoot;
     const block = { ...plain, header: { ...plain.header, timeMs, executedHeight, executedRoot } };
     const blockHash = hashHeader(block.header);
-    const { stateRoot } = world.ledger.execute({ height, timeMs, rules: 1, transactions: [], opened: [] });
+    const { stateRoot } = fixture.ledger.execute({ height, timeMs, rules: 1, transactions: [], opened: [] });
     const operation = { height, blockHash, stateRoot, receipts: [], bundleReceipts: [], openings: [] };
     await store.save({
       ...EMPTY,
@@ -87,15 +87,15 @@ async function storeOf(
       finality: [{ ...finalityOf(number), blockHash }],
       operations: [operation],
     });
-    if (number === 2 || number === 5) await store.saveSnapshot({ ...world.ledger.snapshot(), keygen: new Uint8Array() });
+    if (number === 2 || number === 5) await store.saveSnapshot({ ...fixture.ledger.snapshot(), keygen: new Uint8Array() });
   }
   await store.close();
   return openFileStore({ directory, identity: IDENTITY });
 }
 
 function rootsOf(configuration: Configuration): readonly StateRoot[] {
-  const world = new MarketWorld(configuration);
-  return Array.from({ length: HEIGHTS }, () => world.run({}).result.stateRoot);
+  const fixture = new MarketFixture(configuration);
+  return Array.from({ length: HEIGHTS }, () => fixture.run({}).result.stateRoot);
 }
 
 const recorded = (store: Store): readonly (StateRoot | undefined)[] =>

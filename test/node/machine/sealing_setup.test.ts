@@ -5,6 +5,7 @@ import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../../crypto/
 import { chainIdOf, validatorSetContext } from "../../../crypto/hashes.ts";
 import { DEFAULT_PARAMETERS } from "../../../node/config/genesis_file.ts";
 import { sealingOf } from "../../../node/config/identity.ts";
+import { loadSealingBackend } from "../../../node/machine/sealing_backend.ts";
 import {
   createSealingOptions,
   requireSealable,
@@ -13,13 +14,12 @@ import {
   sealingSecretKeyOf,
   takesSealed,
 } from "../../../node/machine/sealing_setup.ts";
-import { loadSealingSuite } from "../../../node/machine/sealing_suite.ts";
 import { bytesEqual, toHex } from "../../../types/bytes.ts";
 import type { Genesis } from "../../../types/genesis.ts";
 import { Epoch, Height, TimestampMs, ValidatorIndex } from "../../../types/ids.ts";
 import type { KeyId } from "../../../types/sealing/sealing.ts";
 
-const suite = await loadSealingSuite();
+const suite = await loadSealingBackend();
 const seedOf = (index: number) => new Uint8Array(32).fill(index + 1);
 
 const genesis: Genesis = {

@@ -13,8 +13,8 @@ import { EXIT_CODES } from "../../../node/command/failure.ts";
 import { readConfig } from "../../../node/config/config.ts";
 import { DEFAULT_PARAMETERS, genesisSchema, genesisToJson, readGenesis, writeGenesis } from "../../../node/config/genesis_file.ts";
 import { requireStartable } from "../../../node/machine/application.ts";
-import { loadBlsSuite } from "../../../node/machine/bls_suite.ts";
-import { loadSealingSuite } from "../../../node/machine/sealing_suite.ts";
+import { loadBlsBackend } from "../../../node/machine/bls_backend.ts";
+import { loadSealingBackend } from "../../../node/machine/sealing_backend.ts";
 import { createFailureLog, FAILURE_LOG_INTERVAL_MS } from "../../../node/machine/upgrade_watch.ts";
 import { PRODUCTION_PARTS, type RunningNode, startNode } from "../../../node/node.ts";
 import { createNetwork } from "../../../p2p/network.ts";
@@ -25,7 +25,7 @@ import { FEE_ASSET, TESTNET_PASSPHRASE } from "../../../testnet/parameters.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { planOperations, planSigningBytes } from "../../../types/modules/upgrade_plan.ts";
 import { buildTransaction } from "../../../types/transactions/transaction.ts";
-import { ModuleWorld, notes, notesState, PLANNED_NOTES } from "../../ledger/modules/module_world.ts";
+import { ModuleFixture, notes, notesState, PLANNED_NOTES } from "../../ledger/modules/module_fixture.ts";
 import { MODULES, STATES } from "../../support/modules.ts";
 
 /** The notes take the id of a module of the release. */
@@ -56,7 +56,7 @@ const get = async (node: RunningNode, route: string) => await (await fetch(`${no
 
 t.test("UP7: a node without a planned module warns, stops before the height, refuses to start, and goes on once it has it", async (t) => {
   const directory = temporaryDirectory(t);
-  const [{ suite: bls }, sealing] = await Promise.all([loadBlsSuite(), loadSealingSuite()]);
+  const [{ suite: bls }, sealing] = await Promise.all([loadBlsBackend(), loadSealingBackend()]);
   const parameters = { ...DEFAULT_PARAMETERS, feeAsset: FEE_ASSET, heartbeatMs: 20 };
   const network = { directory, validators: 1, builders: 0, takesBids: false, application: "ledger", accounts: 1, parameters, bls, sealing };
   const { validators, genesis, accounts } = await writeNetworkFiles(network);
@@ -117,11 +117,11 @@ t.test("MK8: the log has the stack of a failed handler, at most once in an inter
 
 t.test("UP8: the plan of a genesis is in its file, in the client's reader and in its chain id", async (t) => {
   const file = path.join(temporaryDirectory(t), "genesis.json");
-  const { genesis, chainId } = ModuleWorld.withNotes({
+  const { genesis, chainId } = ModuleFixture.withNotes({
     parameters: DEFAULT_PARAMETERS,
     assets: [{ asset: 0, decimals: 0, issuer: "11".repeat(32) }],
     balances: [],
-    validators: new ModuleWorld().genesis.validators.slice(0, 1),
+    validators: new ModuleFixture().genesis.validators.slice(0, 1),
   });
   await writeGenesis(file, genesis);
   const json = genesisToJson(genesis);

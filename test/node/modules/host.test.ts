@@ -10,7 +10,7 @@ import { Height } from "../../../types/ids.ts";
 import { planOperations } from "../../../types/modules/upgrade_plan.ts";
 import { defineRoute } from "../../../types/rpc/route.ts";
 import { t as schema } from "../../../types/schema/index.ts";
-import { ModuleWorld, notes, PLANNED_NOTES } from "../../ledger/modules/module_world.ts";
+import { ModuleFixture, notes, PLANNED_NOTES } from "../../ledger/modules/module_fixture.ts";
 import { hostedWith } from "../../support/modules.ts";
 import { call, fakeCore, hex, isFailure } from "../rpc/fake_core.ts";
 
@@ -32,7 +32,7 @@ const node: NodeModule<{ seen: number[]; bytes: number }> = {
 };
 
 /** A host that listens to a world as it does to a node's ledger. */
-function hostOf(world: ModuleWorld, ledger = world.ledger) {
+function hostOf(fixture: ModuleFixture, ledger = fixture.ledger) {
   const host = createModuleHost([{ api: notes, node }], () => ({ ledger }));
   const execute = ledger.execute;
   ledger.execute = (block) => {
@@ -46,18 +46,18 @@ function hostOf(world: ModuleWorld, ledger = world.ledger) {
 }
 
 t.test("NM1, NM2, NM3: a plan starts a node part in a running node, and the part sees every block after the plan's", async (t) => {
-  const world = new ModuleWorld();
-  const { host, app, seen } = hostOf(world);
+  const fixture = new ModuleFixture();
+  const { host, app, seen } = hostOf(fixture);
   const scrape = async () => (await app.request("/metrics")).text();
-  world.advanceTo(2);
+  fixture.advanceTo(2);
   t.same([seen(), host.bytes], [undefined, 0]);
   isFailure(t, await call(app, "/v1/notes"), { status: 404, code: "notFound", message: /no notes/ });
   t.notOk("notesSeen" in (await call(app, "/v1/status")).body);
   t.notMatch(await scrape(), /^sealstone_notes_blocks_total [1-9]/m);
 
-  t.equal(world.resultOf(planOperations(world.sign(world.plan([PLANNED_NOTES], { height: 5 })))), "ok");
+  t.equal(fixture.resultOf(planOperations(fixture.sign(fixture.plan([PLANNED_NOTES], { height: 5 })))), "ok");
   t.same(seen(), [], "it starts with the pending plan");
-  world.advanceTo(6);
+  fixture.advanceTo(6);
   t.strictSame((await call(app, "/v1/notes")).body, { heights: [4, 5, 6] }, "it was not started again at the activation");
   t.strictSame((await call(app, "/v1/status")).body.notesSeen, [4, 5, 6]);
   t.match(await scrape(), /^sealstone_notes_blocks_total 3$/m);
@@ -65,15 +65,15 @@ t.test("NM1, NM2, NM3: a plan starts a node part in a running node, and the part
 });
 
 t.test("NM1: a module of genesis starts with the node, and one of a snapshot when that is restored", async (t) => {
-  t.same(hostOf(ModuleWorld.withNotes()).seen(), []);
-  const world = new ModuleWorld();
-  world.upgrade(PLANNED_NOTES);
-  const fresh = world.fresh();
-  const { seen } = hostOf(world, fresh);
+  t.same(hostOf(ModuleFixture.withNotes()).seen(), []);
+  const fixture = new ModuleFixture();
+  fixture.upgrade(PLANNED_NOTES);
+  const fresh = fixture.fresh();
+  const { seen } = hostOf(fixture, fresh);
   t.equal(seen(), undefined);
-  t.ok(fresh.restore(world.ledger.snapshot()));
-  fresh.execute(world.block());
-  t.same(seen(), [world.ledger.height + 1]);
+  t.ok(fresh.restore(fixture.ledger.snapshot()));
+  fresh.execute(fixture.block());
+  t.same(seen(), [fixture.ledger.height + 1]);
   t.equal(createModuleHost([{ api: notes, node }], undefined).hosted[0]?.service, undefined, "without a ledger nothing starts");
 });
 
@@ -86,7 +86,7 @@ t.test("loadNodeParts: entries without a node part are left out, and of two vers
 });
 
 t.test("a node part's routes and fields are in responses, in OpenAPI and in the hint for an unknown route", async (t) => {
-  const { app } = hostOf(ModuleWorld.withNotes());
+  const { app } = hostOf(ModuleFixture.withNotes());
   t.match((await call(app, `/v1/accounts/${hex("07")}`)).body, { builder: null, initial: "07", executedHeight: 1 });
   const { paths, components } = (await call(app, "/v1/openapi.json")).body;
   t.ok(paths["/v1/notes"].get);
@@ -99,7 +99,7 @@ t.test("a node part's routes and fields are in responses, in OpenAPI and in the 
 });
 
 t.test("NM5: GET /v1/events takes the topics of one module, from the first height that it knows", async (t) => {
-  const { app } = hostOf(ModuleWorld.withNotes());
+  const { app } = hostOf(ModuleFixture.withNotes());
   const events = (query: string) => call(app, `/v1/events?${query}`);
   t.equal((await app.request("/v1/events?types=note,block&from=3", { method: "HEAD" })).status, 200);
   isFailure(t, await events("types=note&from=2"), { status: 404, code: "notFound", message: /knows notes from height 3 on/ });

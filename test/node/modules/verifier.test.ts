@@ -10,7 +10,7 @@ function start(t, { query = "", deadlineMs = 60_000 } = {}) {
   const failed = Promise.withResolvers<Error>();
   let woken = Promise.withResolvers<void>();
   const file = new URL(`./scripted_verifier.ts${query}`, import.meta.url);
-  const verifier = new Verifier({ module: "zk", file, deadlineMs, onFailure: failed.resolve, onVerdict: () => woken.resolve() });
+  const verifier = new Verifier({ module: "zk", file, deadlineMs, onFailure: failed.resolve, onResult: () => woken.resolve() });
   t.teardown(() => verifier.stop());
   async function polled(text: string) {
     while (verifier.poll(job(text)) === undefined) {

@@ -17,7 +17,7 @@ function createDuplicates(options: { weights?: readonly number[]; linked?: reado
   const given = { weights: [1, 1, 1, 1], linked: [], mayHaveSigned: false, ...options };
   const [taken, warnings]: string[][] = [[], []];
   const state = { linked: given.linked as readonly number[], nowMs: 0 };
-  const rivals = createDuplicateNodes({
+  const duplicates = createDuplicateNodes({
     weights: () => given.weights,
     linked: () => state.linked.map(ValidatorIndex.of),
     mayHaveSigned: () => given.mayHaveSigned,
@@ -25,7 +25,7 @@ function createDuplicates(options: { weights?: readonly number[]; linked?: reado
     log: { warn: (_: unknown, text?: string) => void warnings?.push(text ?? "") } as never,
     onTaken: (message) => void taken?.push(message),
   });
-  return { rivals, state, taken: taken ?? [], warnings: warnings ?? [] };
+  return { duplicates, state, taken: taken ?? [], warnings: warnings ?? [] };
 }
 
 t.test("createDuplicateNodes: refused by more than a third and more than are linked, the process ends, once", async (t) => {
@@ -39,19 +39,19 @@ t.test("createDuplicateNodes: refused by more than a third and more than are lin
     ["one that weighs more than a third", { weights: [2, 3, 1, 1] }, [1], true],
   ];
   for (const [name, options, refusedBy, isTaken] of cases) {
-    const { rivals, taken } = createDuplicates(options);
-    for (const validator of refusedBy) rivals.onDuplicate(by("refused", validator));
+    const { duplicates, taken } = createDuplicates(options);
+    for (const validator of refusedBy) duplicates.onDuplicate(by("refused", validator));
     t.equal(taken.length, isTaken ? 1 : 0, name);
-    for (const validator of refusedBy) rivals.onDuplicate(by("refused", validator));
+    for (const validator of refusedBy) duplicates.onDuplicate(by("refused", validator));
     t.equal(taken.length, isTaken ? 1 : 0, `${name}: said once`);
   }
 });
 
 t.test("createDuplicateNodes: a validator that takes us after all counts no more among those that refused", async (t) => {
-  const { rivals, taken } = createDuplicates();
-  rivals.onDuplicate(by("refused", 1));
-  rivals.onLinkUp(ValidatorIndex.of(1));
-  rivals.onDuplicate(by("refused", 2));
+  const { duplicates, taken } = createDuplicates();
+  duplicates.onDuplicate(by("refused", 1));
+  duplicates.onLinkUp(ValidatorIndex.of(1));
+  duplicates.onDuplicate(by("refused", 2));
   t.same(taken, []);
 });
 
@@ -59,28 +59,28 @@ t.test(
   "createDuplicateNodes: the reason names the place, the validators and the operator's move; what was signed is not denied",
   async (t) => {
     const newcomer = createDuplicates();
-    newcomer.rivals.onDuplicate(by("refused", 2));
-    newcomer.rivals.onDuplicate({ ...by("refused", 0), address: undefined });
+    newcomer.duplicates.onDuplicate(by("refused", 2));
+    newcomer.duplicates.onDuplicate({ ...by("refused", 0), address: undefined });
     t.match(newcomer.taken, [
       /from 10\.0\.0\.5 and an unknown address, and v0, v2 were linked with it first; .*has signed nothing.*stop the other/,
     ]);
     // Its links broke, and the other process took its place.
     const displaced = createDuplicates({ mayHaveSigned: true });
-    for (const validator of [0, 2]) displaced.rivals.onDuplicate(by("refused", validator));
+    for (const validator of [0, 2]) displaced.duplicates.onDuplicate(by("refused", validator));
     t.notMatch(displaced.taken[0], /signed nothing/);
     t.match(displaced.taken[0], /keep its data directory/);
   },
 );
 
 t.test("createDuplicateNodes: a duplicate is logged once a minute, whoever reports it, and one liar cannot fill the log", async (t) => {
-  const { rivals, state, warnings } = createDuplicates({ linked: [0, 1, 2] });
-  for (const validator of [0, 1, 2]) rivals.onDuplicate(by("rival", validator, `/ip4/10.0.0.5/tcp/${40_000 + validator}`));
+  const { duplicates, state, warnings } = createDuplicates({ linked: [0, 1, 2] });
+  for (const validator of [0, 1, 2]) duplicates.onDuplicate(by("rival", validator, `/ip4/10.0.0.5/tcp/${40_000 + validator}`));
   t.match(warnings, [/from 10\.0\.0\.5; it was refused and signs nothing: stop it there/]);
   state.nowMs = 60_000;
-  rivals.onDuplicate(by("rival", 0));
+  duplicates.onDuplicate(by("rival", 0));
   t.equal(warnings.length, 2);
-  for (let host = 0; host < 1_000; host++) rivals.onDuplicate(by("rival", 1, `/ip4/10.1.${host >> 8}.${host & 255}/tcp/1`));
+  for (let host = 0; host < 1_000; host++) duplicates.onDuplicate(by("rival", 1, `/ip4/10.1.${host >> 8}.${host & 255}/tcp/1`));
   t.ok(warnings.length < 10, `${warnings.length} lines`);
-  rivals.onDuplicate(by("rival", 2, "/ip4/10.0.0.9/tcp/1"));
+  duplicates.onDuplicate(by("rival", 2, "/ip4/10.0.0.9/tcp/1"));
   t.match(warnings.at(-1), /from 10\.0\.0\.9/, "others are heard all the same");
 });

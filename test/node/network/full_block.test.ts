@@ -16,17 +16,17 @@ import {
   SEALED_LANE_BYTES_MAX,
   TRANSACTION_BYTES_MAX,
 } from "../../../types/limits.ts";
-import type { KeyId, Opening } from "../../../types/sealing/sealing.ts";
+import type { DecryptionResult, KeyId } from "../../../types/sealing/sealing.ts";
 import { syncResponseCodec } from "../../../types/sync/sync.ts";
 import { type SyncRequest, syncRequestCodec } from "../../../types/sync/sync_request.ts";
-import { ballotOf, createFixture, headerOver } from "../../support/consensus_fixture.ts";
+import { createFixture, headerOver, payloadOf } from "../../support/consensus_fixture.ts";
 import { NO_SNAPSHOTS } from "../../support/no_snapshots.ts";
 
 const VALIDATORS = 32;
 const SEALED_BYTES = SEALED_LANE_BYTES_MAX / BLOCK_SEALED_MAX;
 const OPEN_COUNT = (BLOCK_BODY_BYTES_MAX - SEALED_LANE_BYTES_MAX) / TRANSACTION_BYTES_MAX;
 
-const openings: readonly Opening[] = Array.from({ length: BLOCK_SEALED_MAX }, (_, position) => ({
+const openings: readonly DecryptionResult[] = Array.from({ length: BLOCK_SEALED_MAX }, (_, position) => ({
   type: "failed",
   shares: Array.from({ length: listQuorumOf(VALIDATORS) }, (_share, validator) => ({
     validator: ValidatorIndex.of(validator),
@@ -58,7 +58,7 @@ const block: Block = {
 t.test("createSyncServer: a full block of failed sealed transactions with 32 validators, arrives whole in several answers", async (t) => {
   const blockHash = hashHeader(block.header);
   const height = Height.of(1);
-  const certificate = createFixture([1, 1, 1, 1]).certificate(ballotOf("commit", block.header), [0, 1, 2]);
+  const certificate = createFixture([1, 1, 1, 1]).certificate(payloadOf("commit", block.header), [0, 1, 2]);
   const finality: FinalityEntry = { height, blockHash, view: block.header.view, certificate };
   const serve = createSyncServer({
     store: {
@@ -78,7 +78,7 @@ t.test("createSyncServer: a full block of failed sealed transactions with 32 val
       throw new Error("nobody asks for it");
     },
   });
-  const got: Opening[] = [];
+  const got: DecryptionResult[] = [];
   let answers = 0;
   for (let last = 1; last > 0 && got.length < BLOCK_SEALED_MAX; answers++) {
     const request: SyncRequest = { type: "blocks", fromHeight: height, hashes: [blockHash], openingsFrom: got.length };
@@ -97,7 +97,7 @@ t.test("createSyncServer: a full block of failed sealed transactions with 32 val
   t.ok(got.length === BLOCK_SEALED_MAX && got.every((opening, position) => isSame(opening, openings[position])), "all of them, in order");
 });
 
-const isSame = (left: Opening, right: Opening | undefined): boolean =>
+const isSame = (left: DecryptionResult, right: DecryptionResult | undefined): boolean =>
   left.type === "failed" &&
   right?.type === "failed" &&
   left.shares.length === right.shares.length &&

@@ -7,10 +7,10 @@ import { askOlder } from "../../../node/network/older_peers.ts";
 import { createSyncClient } from "../../../node/network/sync_client.ts";
 import { NetworkError } from "../../../p2p/errors.ts";
 import type { PeerInfo } from "../../../p2p/interface.ts";
-import { isAnswerTo } from "../../../p2p/requests/requests.ts";
+import { isResponseTo } from "../../../p2p/requests/requests.ts";
 import type { Block, BlockHeader } from "../../../types/blocks/block.ts";
 import { Height } from "../../../types/ids.ts";
-import type { Opening } from "../../../types/sealing/sealing.ts";
+import type { DecryptionResult } from "../../../types/sealing/sealing.ts";
 import { CHAIN_REQUESTS, type SyncResponse, syncResponseCodec } from "../../../types/sync/sync.ts";
 import { type SyncRequest, syncRequestCodec } from "../../../types/sync/sync_request.ts";
 import type { Certificate } from "../../../types/votes/vote.ts";
@@ -27,7 +27,7 @@ function askOld(cluster: Cluster, holder: ClusterNode, request: SyncRequest): Sy
   const asked = syncRequestCodec.decode(syncRequestCodec.encode(request));
   if (!asked.ok) throw new Error(asked.reason);
   const answer = syncResponseCodec.decode(syncResponseCodec.encode(cluster.answerOf(holder, asked.value)));
-  if (!answer.ok || !isAnswerTo(request, answer.value)) throw new Error("the answer would be refused");
+  if (!answer.ok || !isResponseTo(request, answer.value)) throw new Error("the answer would be refused");
   return answer.value;
 }
 
@@ -121,17 +121,17 @@ t.test("askOlder: sealed blocks come with their openings", async (t) => {
 
 const headers: BlockHeader[] = [];
 for (let view = 1; view <= 4; view++) headers.push(headerOver(headers.at(-1), view, { count: 4 }));
-const rival = headerOver(headers[1], 9, { count: 4 });
+const duplicate = headerOver(headers[1], 9, { count: 4 });
 const blockOf = (header: BlockHeader): Block => ({
   ...{ header, parentCertificate: undefined, timeoutCertificates: [], transactions: [], lists: [] },
   signature: new Uint8Array(64),
 });
-const seeds: readonly Opening[] = [1, 2, 3].map((byte) => ({ type: "seed", seed: new Uint8Array(32).fill(byte) }));
+const seeds: readonly DecryptionResult[] = [1, 2, 3].map((byte) => ({ type: "seed", seed: new Uint8Array(32).fill(byte) }));
 
 /** An older node that holds headers 1 to 3 as final, each with three openings, and two blocks that are not. */
 async function older(request: SyncRequest): Promise<SyncResponse> {
   if (request.type === "block") {
-    const header = [headers[3], rival].find((each) => each !== undefined && hashHeader(each) === request.hash);
+    const header = [headers[3], duplicate].find((each) => each !== undefined && hashHeader(each) === request.hash);
     return { type: "block", block: header && blockOf(header) };
   }
   if (request.type !== "finalBlocks") throw new Error("an older node does not know this");
@@ -148,8 +148,8 @@ t.test("askOlder: each request, in older words", async (t) => {
     return { views: answer.blocks.map(({ header }) => Number(header.view)), openings: answer.openings.map(({ length }) => length) };
   };
   t.same(await ask(1, headers.slice(0, 2)), { views: [1, 2], openings: [3, 3] }, "final blocks with their openings");
-  t.same(await ask(2, [headers[1], rival]), { views: [2], openings: [3] }, "as far as its final blocks are the wanted ones");
-  t.same(await ask(3, [rival]), { views: [9], openings: [0] }, "another block of a final height, by hash");
+  t.same(await ask(2, [headers[1], duplicate]), { views: [2], openings: [3] }, "as far as its final blocks are the wanted ones");
+  t.same(await ask(3, [duplicate]), { views: [9], openings: [0] }, "another block of a final height, by hash");
   t.same(await ask(4, [headers[3]]), { views: [4], openings: [0] }, "a block that is not final, by hash");
   t.same(await ask(2, [headers[1]], 1), { views: [], openings: [2] }, "the rest of the openings");
   t.same(await ask(4, [headers[3]], 1), { views: [], openings: [] }, "which a block by hash never has");

@@ -17,9 +17,9 @@ t.test("createRequestSize: each missed deadline halves what is asked for, down t
   for (let count = 0; count < 20; count++) size.onDeadline();
   t.same(size.fit(range), { ...range, count: 1 });
   t.same(size.fit(bodies), { ...bodies, hashes: ["a"] });
-  size.onAnswer();
+  size.onResponse();
   t.same(size.fit(range), { ...range, count: 2 });
-  for (let count = 0; count < 20; count++) size.onAnswer();
+  for (let count = 0; count < 20; count++) size.onResponse();
   t.same(size.fit(range), range);
 });
 

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
 import t, { type Test } from "tap";
-import { createNobleSuite } from "../../../crypto/bls_noble.ts";
+import { createNobleBackend } from "../../../crypto/bls_noble.ts";
 import { ed25519PublicKeyOf } from "../../../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../../../crypto/hashes.ts";
 import { publicKeysOf, sealKeyFile } from "../../../crypto/key_file.ts";
@@ -23,7 +23,7 @@ import { DEFAULT_MEMBERS_PARAMETERS } from "../../../types/members/members.ts";
 import { BUILDER_BOND_ACCOUNT } from "../../../types/transactions/transaction.ts";
 import { STATES } from "../../support/modules.ts";
 
-const bls = createNobleSuite();
+const bls = createNobleBackend();
 const keysOf = (fill: number) => ({
   blsSecretKey: bls.deriveSecretKey(new Uint8Array(32).fill(fill)),
   ed25519Seed: new Uint8Array(32).fill(fill + 1),

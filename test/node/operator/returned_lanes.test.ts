@@ -5,14 +5,14 @@ import type { OperationEntry } from "../../../engine/replica/interface.ts";
 import { CommandFailure } from "../../../node/command/failure.ts";
 import { configSchema } from "../../../node/config/config.ts";
 import { requireUnopened } from "../../../node/operator/returned_lanes.ts";
-import type { Opening } from "../../../types/sealing/sealing.ts";
+import type { DecryptionResult } from "../../../types/sealing/sealing.ts";
 
-const operations = (openings: Readonly<Record<number, readonly Opening[]>>) => (height: number) =>
+const operations = (openings: Readonly<Record<number, readonly DecryptionResult[]>>) => (height: number) =>
   openings[height] === undefined ? undefined : ({ openings: openings[height] } as OperationEntry);
 
 t.test("SL6: requireUnopened, what this node has read cannot be returned; what it has returned, or not reached, can", async (t) => {
-  const seed: Opening = { type: "seed", seed: new Uint8Array(32) };
-  const returned: Opening = { type: "failed", shares: [] };
+  const seed: DecryptionResult = { type: "seed", seed: new Uint8Array(32) };
+  const returned: DecryptionResult = { type: "failed", shares: [] };
   const range = { fromHeight: 5, toHeight: 7 };
   requireUnopened(undefined, operations({ 5: [seed] }));
   requireUnopened(range, operations({ 4: [seed], 5: [], 6: [returned], 8: [seed] }));

@@ -3,7 +3,7 @@
 import { once } from "node:events";
 import { serve } from "@hono/node-server";
 import t from "tap";
-import { timeoutBallot } from "../../../types/votes/vote.ts";
+import { timeoutPayload } from "../../../types/votes/vote.ts";
 import { certify } from "../../client/fake_node.ts";
 import { chainId, FIRST, genesis } from "../../client/shown_chain.ts";
 import { runSealstone } from "../../support/run_sealstone.ts";
@@ -12,7 +12,7 @@ import { appOf } from "./fake_core.ts";
 const { epoch, view } = FIRST;
 const { ballot } = certify(genesis, FIRST, { signers: [0], ballot: { kind: "fastVote" } });
 const votes = [3, 1, 2].map((validator) => ({
-  ...certify(genesis, FIRST, { signers: [validator], ballot: timeoutBallot(epoch, view) }),
+  ...certify(genesis, FIRST, { signers: [validator], ballot: timeoutPayload(epoch, view) }),
   validator,
 }));
 

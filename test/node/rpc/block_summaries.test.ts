@@ -20,8 +20,8 @@ async function listing(change: Partial<NodeCore>): Promise<unknown> {
 
 t.test("Y4: of two blocks of one height the executed one is listed, as the store would, and not before", async (t) => {
   const summaries = createRecentSummaries(4);
-  const rival = { blockHash: hex("77") as BlockHash, block: { ...block, header: { ...block.header, transactionCount: 9 } } };
-  summaries.note({ blocks: [stored, rival], operations: [] });
+  const conflicting = { blockHash: hex("77") as BlockHash, block: { ...block, header: { ...block.header, transactionCount: 9 } } };
+  summaries.note({ blocks: [stored, conflicting], operations: [] });
   t.equal(summaries.at(operation.height), undefined);
   summaries.note({ blocks: [], operations: [operation] });
   const listed = await listing({ recentSummary: summaries.at, blockAt: () => undefined });

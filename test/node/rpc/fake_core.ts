@@ -177,15 +177,18 @@ export type NodeChange = Partial<NodeCore> & { readonly services?: Readonly<Reco
 export const appOf = ({ services, ...change }: NodeChange = {}, requestsMax = 100) =>
   createRpcApp({ core: fakeCore(change), modules: hostedWith(services), requestsMax, onError: (error) => errors.push(error) });
 
-type Judge = (asked: { readonly method: string; readonly path: string }, answer: { status: number; body: unknown }) => string | undefined;
+type Validate = (
+  asked: { readonly method: string; readonly path: string },
+  answer: { status: number; body: unknown },
+) => string | undefined;
 /** What every answer has to satisfy, besides what its test says; gives the flaw. */
-export const judges: Judge[] = [];
+export const judges: Validate[] = [];
 
 export async function call(app: ReturnType<typeof appOf>, path: string, init?: RequestInit) {
   const response = await app.request(path, init);
   const answer = { status: response.status, body: await response.json() };
-  for (const judge of judges) {
-    const flaw = judge({ method: init?.method ?? "GET", path }, answer);
+  for (const validate of judges) {
+    const flaw = validate({ method: init?.method ?? "GET", path }, answer);
     if (flaw !== undefined) throw new Error(flaw);
   }
   return answer;

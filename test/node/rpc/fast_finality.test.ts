@@ -78,12 +78,12 @@ t.test("FF14: finality events wait for a CC, while a follower with fast=1 gets t
   const { app } = nodeOf(stored);
   async function follow(query: string, count: number): Promise<string[]> {
     const { body } = await app.request(`/v1/events?from=1&types=finality${query}`);
-    const ballots = [];
+    const payloads = [];
     for await (const text of body.pipeThrough(new TextDecoderStream())) {
-      for (const [, hex] of text.matchAll(/"certificate":"(\w+)"/g)) ballots.push(certificateCodec.decode(fromHex(hex)).value.ballot);
-      if (ballots.length >= count) break;
+      for (const [, hex] of text.matchAll(/"certificate":"(\w+)"/g)) payloads.push(certificateCodec.decode(fromHex(hex)).value.ballot);
+      if (payloads.length >= count) break;
     }
-    return ballots.map(({ kind, height }) => `${kind} ${height}`);
+    return payloads.map(({ kind, height }) => `${kind} ${height}`);
   }
   const [newer, older] = [follow("&fast=1", 3), follow("", 4)];
   t.same(await newer, ["commit 1", "fastVote 2", "fastVote 3"]);

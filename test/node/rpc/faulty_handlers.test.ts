@@ -7,7 +7,7 @@ import { createModuleHost, loadNodeParts } from "../../../node/modules/host.ts";
 import { createRpcApp } from "../../../node/rpc/app.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
 import { t as field } from "../../../types/schema/index.ts";
-import { ModuleWorld, call as operation } from "../../ledger/modules/module_world.ts";
+import { ModuleFixture, call as operation } from "../../ledger/modules/module_fixture.ts";
 import { call, fakeCore } from "./fake_core.ts";
 
 const api = defineModule({
@@ -41,21 +41,21 @@ async function start(t: Test, hooks = {}) {
     queries: { answer: ({ which }) => OUTPUTS[which](), short: () => ({}), long: () => ({}) },
     ...hooks,
   }));
-  const world = ModuleWorld.with(state);
+  const fixture = ModuleFixture.with(state);
   const warnings: unknown[] = [];
   const log = { warn: (fields: unknown) => void warnings.push(fields) };
-  const context = { ledger: world.ledger, keepsHistory: false, dataDirectory: t.testdirName, log };
+  const context = { ledger: fixture.ledger, keepsHistory: false, dataDirectory: t.testdirName, log };
   const host = createModuleHost(await loadNodeParts([]), () => context);
-  return { world, warnings, app: createRpcApp({ core: fakeCore(), modules: host.hosted, requestsMax: 9, onError: t.error }) };
+  return { fixture, warnings, app: createRpcApp({ core: fakeCore(), modules: host.hosted, requestsMax: 9, onError: t.error }) };
 }
 
 // A rejection that nobody handles would end a validator. It fails this test too.
 t.test("MK8: a handler or hook that returns a rejected promise fails, and the process goes on", async (t) => {
-  const { world } = await start(t, { endBlock: reject });
+  const { fixture } = await start(t, { endBlock: reject });
   for (const name of ["asObject", "asWords"]) {
-    t.equal(world.resultOf(operation(api, name)), "handlerFailed");
+    t.equal(fixture.resultOf(operation(api, name)), "handlerFailed");
     t.match(
-      world.result?.moduleFailures,
+      fixture.result?.moduleFailures,
       [name, "endBlock"].map((handler) => ({ handler, message: /a promise/ })),
     );
   }

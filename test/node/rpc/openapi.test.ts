@@ -12,8 +12,8 @@ t.test("GET /v1/openapi.json: valid OpenAPI 3.1 with all routes and no others", 
   t.equal(status, 200);
   t.same((body as typeof description).paths, JSON.parse(JSON.stringify(description.paths)));
   const validator = new Validator();
-  const verdict = await validator.validate(body as Record<string, unknown>);
-  t.equal(verdict.valid, true, JSON.stringify(verdict.errors)?.slice(0, 500));
+  const result = await validator.validate(body as Record<string, unknown>);
+  t.equal(result.valid, true, JSON.stringify(result.errors)?.slice(0, 500));
   t.equal(validator.version, "3.1");
   const described = Object.entries(description.paths ?? {}).flatMap(([path, item]) =>
     Object.keys(item as object).map((method) => `${method.toUpperCase()} ${path}`),

@@ -7,7 +7,7 @@ import type { KeygenStatus } from "../../../engine/sealing/keygen/interface.ts";
 import type { SealingAnswer } from "../../../node/rpc/readers/sealing_response.ts";
 import { blockHeaderCodec } from "../../../types/blocks/block.ts";
 import { Height, ValidatorIndex } from "../../../types/ids.ts";
-import type { KeyId, Opening } from "../../../types/sealing/sealing.ts";
+import type { DecryptionResult, KeyId } from "../../../types/sealing/sealing.ts";
 import { certificateCodec } from "../../../types/votes/vote.ts";
 import { findError } from "./described.ts";
 import { appOf, BLOCK_HASH, call, certificate, fakeCore, HASH, header, hex, isFailure, judges } from "./fake_core.ts";
@@ -114,7 +114,7 @@ t.test("GET /v1/blocks/:height: openings beside receipts", async (t) => {
   const stored = fakeCore().blockAt(Height.of(1));
   if (stored?.operation === undefined) throw new Error("the fake has a block");
   const share = { validator: ValidatorIndex.of(2), share: new Uint8Array(32).fill(4), proof: new Uint8Array(64).fill(5) };
-  const openings: Opening[] = [
+  const openings: DecryptionResult[] = [
     { type: "seed", seed: new Uint8Array(32).fill(3) },
     { type: "failed", shares: [share] },
   ];

@@ -54,8 +54,8 @@ t.test("explainViews: a lost view, then a block that one validator did not vote 
 
 t.test("explainViews: what is not final says whose votes are missing", async (t) => {
   const voted = log(...FIRST, [50, proposes(2, 2, 2)], [51, votes(2, "vote", 2)], [52, votes(2, "vote", 0)]);
-  const [sentence] = explainViews(voted.viewsOf(Height.of(2)) ?? [], EQUAL).why;
-  t.equal(sentence, "view 2: v2 proposed height 2 after 0 ms; no vote came from v1, v3; nobody gave it up");
+  const [message] = explainViews(voted.viewsOf(Height.of(2)) ?? [], EQUAL).why;
+  t.equal(message, "view 2: v2 proposed height 2 after 0 ms; no vote came from v1, v3; nobody gave it up");
   const heavy = explainViews(voted.viewsOf(Height.of(2)) ?? [], [{ weight: 5 }, { weight: 1 }, { weight: 5 }, { weight: 1 }]);
   t.match(heavy.why[0], /had its votes after 2 ms; no commit vote came from v0, v1, v2, v3$/, "weights decide");
 });

@@ -25,6 +25,6 @@ export async function ledgerOf(venue) {
   };
   const chain = { ...venueGenesisOf(venue, [validator.ed25519PublicKey]), name: venue.name, application: "ledger", timeMs: 1, epoch: 0 };
   const genesis = withRevision({ ...chain, validators: [validator] }, LATEST_REVISION);
-  const suites = { bls: {}, verifyEd25519 };
-  return { genesis, ledger: createLedger({ genesis, chainId: chainIdOf(genesis), modules: await loadStates(MODULES), suites }) };
+  const backends = { bls: {}, verifyEd25519 };
+  return { genesis, ledger: createLedger({ genesis, chainId: chainIdOf(genesis), modules: await loadStates(MODULES), backends }) };
 }

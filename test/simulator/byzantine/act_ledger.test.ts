@@ -3,7 +3,7 @@
 import t from "tap";
 import { createActLedger } from "../../../simulator/byzantine/act_ledger.ts";
 import type { ByzantineContext } from "../../../simulator/byzantine/strategy.ts";
-import type { WireMessage } from "../../../simulator/trace/facts.ts";
+import type { WireMessage } from "../../../simulator/trace/events.ts";
 import { Epoch, ValidatorIndex, View, ZERO_HASH } from "../../../types/ids.ts";
 import { Signers } from "../../../types/votes/validator_set.ts";
 import type { Certificate } from "../../../types/votes/vote.ts";

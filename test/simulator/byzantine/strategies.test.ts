@@ -4,7 +4,7 @@
 import t, { type Test } from "tap";
 import { STRATEGY_FACTORIES } from "../../../simulator/byzantine/registry.ts";
 import { OPEN_STRATEGIES, STRATEGIES } from "../../../simulator/scenario/manifest.ts";
-import type { WireMessage } from "../../../simulator/trace/facts.ts";
+import type { WireMessage } from "../../../simulator/trace/events.ts";
 import { bytesEqual, concatBytes } from "../../../types/bytes.ts";
 import { decodeMessage, encodeMessage, type Message } from "../../../types/message.ts";
 import { syncResponseCodec } from "../../../types/sync/sync.ts";
@@ -17,12 +17,15 @@ const BYZANTINE = 3;
 
 /** What a run shows when the strategy met the rule that withstands it. `acts`: begin of a note. */
 const EXPECTED: Readonly<Record<OpenStrategyName, { readonly acts: readonly string[]; readonly trace: (run: ShortRun) => boolean }>> = {
-  equivocatingLeader: { acts: ["proposes 2 blocks", "signs vote("], trace: (run) => accusations(run) > 0 },
-  doubleVote: { acts: ["signs vote next to vote", "signs timeout next to commit", "signs commit("], trace: (run) => accusations(run) > 0 },
-  amnesia: { acts: ["forgets", "signs a vote of a past view afresh"], trace: (run) => accusations(run) > 0 },
+  equivocatingLeader: { acts: ["proposes 2 blocks", "signs vote("], trace: (run) => violationReports(run) > 0 },
+  doubleVote: {
+    acts: ["signs vote next to vote", "signs timeout next to commit", "signs commit("],
+    trace: (run) => violationReports(run) > 0,
+  },
+  amnesia: { acts: ["forgets", "signs a vote of a past view afresh"], trace: (run) => violationReports(run) > 0 },
   voteWithholding: { acts: ["withholds its vote", "withholds its commit"], trace: (run) => penalties(run) === 0 },
   silentLeader: { acts: ["proposes nothing"], trace: (run) => lostViews(run) > 0 },
-  revokedBlock: { acts: ["times out its own block"], trace: (run) => accusations(run) > 0 },
+  revokedBlock: { acts: ["times out its own block"], trace: (run) => violationReports(run) > 0 },
   staleCertificates: {
     acts: ["repeats", "forwards a certificate", "builds on view"],
     trace: (run) => penalties(run, "invalidProposal") > 0,
@@ -36,22 +39,22 @@ const EXPECTED: Readonly<Record<OpenStrategyName, { readonly acts: readonly stri
   mutatedMessages: { acts: ["changes its", "passes on"], trace: (run) => penalties(run, "invalidSignature") > 0 },
   syncLies: { acts: ["sends", "claims a false status", "answers"], trace: (run) => run.of("sent").some(isLyingAnswer) },
   delayedReplay: { acts: ["sends its", "replays"], trace: (run) => penalties(run, "invalidSignature") === 0 },
-  forgedVotes: { acts: ["forges"], trace: (run) => penalties(run, "invalidSignature") > 0 && accusations(run) === 0 },
+  forgedVotes: { acts: ["forges"], trace: (run) => penalties(run, "invalidSignature") > 0 && violationReports(run) === 0 },
   poisonedProposal: { acts: ["spoils what everybody holds"], trace: (run) => !blamesAmongHonest(run) },
   skippedCertificate: { acts: ["skips the certified view"], trace: (run) => penalties(run, "invalidProposal") > 0 },
   uncertifiedParent: { acts: ["keeps its vote of view"], trace: (run) => penalties(run) === 0 },
   outOfTurn: { acts: ["proposes in the view of leader"], trace: (run) => penalties(run, "invalidProposal") > 0 },
   emptyClaims: { acts: ["claims a huge height"], trace: (run) => penalties(run) === 0 },
   withheldCommits: { acts: ["withholds its commit vote"], trace: (run) => penalties(run) === 0 },
-  earlyTimeout: { acts: ["times out in the view of leader"], trace: (run) => penalties(run) === 0 && accusations(run) === 0 },
+  earlyTimeout: { acts: ["times out in the view of leader"], trace: (run) => penalties(run) === 0 && violationReports(run) === 0 },
   relayedForgeries: {
     acts: ["passes on a timeout of leader", "passes on votes"],
-    trace: (run) => penalties(run, "invalidSignature") > 0 && accusations(run) === 0,
+    trace: (run) => penalties(run, "invalidSignature") > 0 && violationReports(run) === 0,
   },
   nearlyTrueAnswers: { acts: ["claims a great height"], trace: (run) => run.of("sent").some(isQuestionToByzantine) },
   returnedProposals: {
     acts: ["sends the proposal of view", "sends all proposals that it holds back"],
-    trace: (run) => run.of("sent").some(isReturnedProposal) && penalties(run) === 0 && accusations(run) === 0,
+    trace: (run) => run.of("sent").some(isReturnedProposal) && penalties(run) === 0 && violationReports(run) === 0,
   },
   byteFlood: { acts: ["floods"], trace: (run) => penalties(run) === 0 },
   splitBrain: { acts: ["proposes one block to each half", "signs vote("], trace: (run) => run.of("signedProposal").length > 0 },
@@ -108,8 +111,8 @@ t.test("messages: shared ones are never changed, and all but raw frames pass the
       seed: 300 + index,
       byzantine: [byzantineValidator(BYZANTINE, name)],
       forMs: 600,
-      observer: (fact) => {
-        if (fact.type === "sent" && !encodings.has(fact.message)) encodings.set(fact.message, encoded(fact.message));
+      observer: (event) => {
+        if (event.type === "sent" && !encodings.has(event.message)) encodings.set(event.message, encoded(event.message));
       },
     });
     for (const [message, bytes] of encodings) {
@@ -154,7 +157,7 @@ t.test("R3, R5: with two of seven Byzantine validators of any two strategies the
 });
 
 function assertSafe(t: Test, run: ShortRun): void {
-  const { honest } = run.world.checked;
+  const { honest } = run.fixture.checked;
   t.same(brokenHeights(run), [], "no height with two final blocks");
   t.same(accusedHonest(run), [], "no honest validator is accused");
   t.same(
@@ -165,17 +168,17 @@ function assertSafe(t: Test, run: ShortRun): void {
   t.same(run.of("diverged"), []);
 }
 
-function accusations(run: ShortRun): number {
+function violationReports(run: ShortRun): number {
   return run.of("evidence").filter(({ validator }) => validator !== BYZANTINE).length;
 }
 
 function penalties(run: ShortRun, reason?: string): number {
-  return run.of("penalized").filter((fact) => fact.validator !== BYZANTINE && (reason === undefined || fact.reason === reason)).length;
+  return run.of("penalized").filter((event) => event.validator !== BYZANTINE && (reason === undefined || event.reason === reason)).length;
 }
 
 /** Has an honest validator blamed another, as sender or as relay? */
-function blamesAmongHonest({ of, world }: ShortRun): boolean {
-  const { honest } = world.checked;
+function blamesAmongHonest({ of, fixture }: ShortRun): boolean {
+  const { honest } = fixture.checked;
   const peers = new Set([...honest].map((index) => `v${index}`));
   return of("penalized").some(({ validator, sender }) => honest.has(validator) && sender.type !== "self" && peers.has(sender.peer));
 }

@@ -7,16 +7,16 @@ import { hashHeader } from "../../../crypto/hashes.ts";
 import { FORGERIES } from "../../../simulator/byzantine/certificate_forgery.ts";
 import type { ByzantineContext } from "../../../simulator/byzantine/strategy.ts";
 import type { StrategyName } from "../../../simulator/scenario/manifest.ts";
-import type { WireMessage } from "../../../simulator/trace/facts.ts";
+import type { WireMessage } from "../../../simulator/trace/events.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import type { Proposal } from "../../../types/blocks/block.ts";
 import { fromHex } from "../../../types/bytes.ts";
 import { ValidatorIndex, View } from "../../../types/ids.ts";
 import { decodeMessage } from "../../../types/message.ts";
-import { ballotSigningBytes, proposalSigningBytes } from "../../../types/votes/signing.ts";
+import { proposalSigningBytes, voteSigningBytes } from "../../../types/votes/signing.ts";
 import { Signers } from "../../../types/votes/validator_set.ts";
-import type { Ballot, Certificate, SignedVote } from "../../../types/votes/vote.ts";
-import { ballotOf, createFixture, type Fixture, headerOver, timeoutOf } from "../../support/consensus_fixture.ts";
+import type { Certificate, SignedVote, VotePayload } from "../../../types/votes/vote.ts";
+import { createFixture, type Fixture, headerOver, payloadOf, timeoutOf } from "../../support/consensus_fixture.ts";
 import { byzantineValidator, runShortly, type ShortRun } from "./strategies_support.ts";
 
 const BYZANTINE = 3;
@@ -30,7 +30,7 @@ const FORGERS: readonly StrategyName[] = [
   "syncLies",
 ];
 
-const nameOf = ({ kind, epoch, view, height, blockHash }: Ballot): string => `${kind}/${epoch}/${view}/${height}/${blockHash}`;
+const nameOf = ({ kind, epoch, view, height, blockHash }: VotePayload): string => `${kind}/${epoch}/${view}/${height}/${blockHash}`;
 
 /** What the honest signed in a run, and how often a check met something of theirs that they did not. */
 interface Ledger {
@@ -48,31 +48,31 @@ function ledgerOf(run: ShortRun): Ledger {
 }
 
 function inspectVote({ ballot, validator, signature }: SignedVote, run: ShortRun, ledger: Ledger): void {
-  const { checked, bls, domain } = run.world;
+  const { checked, bls, domain } = run.fixture;
   const publicKey = checked.blsPublicKeys[validator];
   // R13: another epoch's ballot is not looked at; the signed bytes take the epoch from the domain, not from the ballot.
   if (validator === BYZANTINE || publicKey === undefined || ballot.epoch !== domain.epoch) return;
   ledger.claimed++;
   const isReal = ledger.votes.has(`${validator}/${nameOf(ballot)}`);
   if (!isReal) ledger.forged++;
-  if (!isReal && bls.verify(publicKey, ballotSigningBytes(domain, ballot), signature))
+  if (!isReal && bls.verify(publicKey, voteSigningBytes(domain, ballot), signature))
     ledger.passed.push(`vote ${validator} ${nameOf(ballot)}`);
 }
 
 /** A valid certificate must name only honest signers who signed its ballot. */
 function inspectCertificate(certificate: Certificate, run: ShortRun, ledger: Ledger): void {
-  const { world } = run;
+  const { fixture: setup } = run;
   ledger.claimed++;
-  const honest = Signers.indices(certificate.signers).filter((signer) => world.checked.honest.has(signer));
+  const honest = Signers.indices(certificate.signers).filter((signer) => setup.checked.honest.has(signer));
   const isReal = honest.every((signer) => ledger.votes.has(`${signer}/${nameOf(certificate.ballot)}`));
   if (!isReal) ledger.forged++;
-  const isValid = isCertificateValid(certificate, world);
+  const isValid = isCertificateValid(certificate, setup);
   if (isValid && (!isReal || honest.length === 0)) ledger.passed.push(`certificate ${nameOf(certificate.ballot)}`);
 }
 
 function inspectProposal(proposal: Proposal, run: ShortRun, ledger: Ledger): void {
   const { header, signature } = proposal;
-  const { checked, ed25519, domain } = run.world;
+  const { checked, ed25519, domain } = run.fixture;
   for (const certificate of proposal.timeoutCertificates) inspectCertificate(certificate, run, ledger);
   if (proposal.parentCertificate !== undefined) inspectCertificate(proposal.parentCertificate, run, ledger);
   const publicKey = checked.ed25519PublicKeys[header.proposer];
@@ -159,7 +159,7 @@ t.test("R3, R10: every forgery of a QC, CC or TC is refused, whoever signed the 
   const parent = headerOver(undefined, 1, { count: 4 });
   const header = headerOver(parent, 2, { count: 4 });
   const context = { domain: fixture.domain, validators: fixture.validators, bls: fixture.bls };
-  const models = [ballotOf("vote", header), ballotOf("commit", header), timeoutOf(2)];
+  const models = [payloadOf("vote", header), payloadOf("commit", header), timeoutOf(2)];
   for (const signers of [
     [0, 1, 2, 3],
     [0, 1, 2],
@@ -168,7 +168,7 @@ t.test("R3, R10: every forgery of a QC, CC or TC is refused, whoever signed the 
     for (const ballot of models) {
       const model = fixture.certificate(ballot, signers);
       t.ok(isCertificateValid(model, context), "the model itself is valid");
-      const other = fixture.certificate(ballotOf("vote", parent), [0, 1, 2]);
+      const other = fixture.certificate(payloadOf("vote", parent), [0, 1, 2]);
       for (const { name, make } of FORGERIES) {
         for (const withSums of [true, false]) {
           const forged = make(model, other, contextOf(fixture, BYZANTINE, withSums));
@@ -183,7 +183,7 @@ t.test("R3, R10: every forgery of a QC, CC or TC is refused, whoever signed the 
 t.test("SIM4: fast signatures: without a validator's secret key no signature of it is found by summing others'", async (t) => {
   const { bls, vote, validators, domain } = createFixture([1, 1, 1, 1]);
   const ballot = timeoutOf(9);
-  const message = ballotSigningBytes(domain, ballot);
+  const message = voteSigningBytes(domain, ballot);
   const others = [0, 1, 3].map((index) => vote(index, ballot).signature);
   const victim = validators.set.validators[2]?.blsPublicKey ?? new Uint8Array(0);
   const earlier = vote(2, { ...ballot, view: View.of(8) }).signature;

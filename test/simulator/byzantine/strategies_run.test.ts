@@ -56,8 +56,8 @@ const SEALING: SealingPlan = {
 for (const [index, name] of SEALED_STRATEGIES.entries()) {
   t.test(`${name}: a whole run passes all checkers while it acts`, async (t) => {
     let acts = 0;
-    const count = (fact: { readonly type: string }): void => {
-      if (fact.type === "byzantineAct") acts++;
+    const count = (event: { readonly type: string }): void => {
+      if (event.type === "byzantineAct") acts++;
     };
     const scenario = { ...scenarioWith(80 + index, [byzantineValidator(index % 4, name)]), sealing: SEALING };
     const result = runScenario(scenario, { observers: [count] });
@@ -69,8 +69,8 @@ for (const [index, name] of SEALED_STRATEGIES.entries()) {
 for (const [index, name] of OPEN_STRATEGIES.entries()) {
   t.test(`${name}: a whole run passes all checkers while it acts`, async (t) => {
     let acts = 0;
-    const count = (fact: { readonly type: string }): void => {
-      if (fact.type === "byzantineAct") acts++;
+    const count = (event: { readonly type: string }): void => {
+      if (event.type === "byzantineAct") acts++;
     };
     const result = runScenario(scenarioWith(40 + index, [byzantineValidator(index % 4, name)]), { observers: [count] });
     t.equal(result.verdict, "pass", result.violation === undefined ? "" : `${result.violation.invariant}: ${result.violation.detail}`);

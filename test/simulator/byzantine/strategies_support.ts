@@ -2,22 +2,22 @@
 
 import { createSimulatedCluster, type SimulatedCluster } from "../../../simulator/cluster/cluster.ts";
 import { createFaultController } from "../../../simulator/cluster/faults.ts";
-import type { SignatureTier, World } from "../../../simulator/cluster/world.ts";
+import type { Fixture, SignatureTier } from "../../../simulator/cluster/fixture.ts";
 import type { ByzantineRole, Fault, Scenario, StrategyName } from "../../../simulator/scenario/manifest.ts";
-import type { Fact, FactOf, Observer } from "../../../simulator/trace/facts.ts";
+import type { Observer, TraceEvent, TraceEventOf } from "../../../simulator/trace/events.ts";
 import { payloadOf } from "../../support/chain.ts";
-import { createWorld } from "../../support/simulator.ts";
+import { createFixture } from "../../support/simulator.ts";
 
 export interface ShortRun {
-  readonly world: World;
+  readonly fixture: Fixture;
   readonly cluster: SimulatedCluster;
-  readonly facts: readonly Fact[];
+  readonly events: readonly TraceEvent[];
   /** Final blocks of the honest, by height: more than one hash is a broken agreement. */
   readonly finalHashes: ReadonlyMap<number, ReadonlySet<string>>;
-  readonly misbehaviours: readonly FactOf<"byzantineAct">[];
+  readonly misbehaviours: readonly TraceEventOf<"byzantineAct">[];
   /** Highest final height of an honest validator. */
   readonly height: number;
-  of<Type extends Fact["type"]>(type: Type): readonly FactOf<Type>[];
+  of<Type extends TraceEvent["type"]>(type: Type): readonly TraceEventOf<Type>[];
 }
 
 export interface ShortRunOptions {
@@ -69,21 +69,21 @@ export function scenarioOf({ seed, byzantine, weights = [1, 1, 1, 1], faults = [
 
 export function runShortly(options: ShortRunOptions): ShortRun {
   const scenario = scenarioOf(options);
-  const world = createWorld(scenario, options.signatures ?? "fast");
-  const facts: Fact[] = [];
+  const fixture = createFixture(scenario, options.signatures ?? "fast");
+  const events: TraceEvent[] = [];
   const finalHashes = new Map<number, Set<string>>();
   let height = 0;
-  const follow = (fact: Fact): void => {
-    facts.push(fact);
-    if (fact.type !== "finalized" || !world.checked.honest.has(fact.validator)) return;
-    for (const { header, blockHash } of fact.blocks) {
+  const follow = (event: TraceEvent): void => {
+    events.push(event);
+    if (event.type !== "finalized" || !fixture.checked.honest.has(event.validator)) return;
+    for (const { header, blockHash } of event.blocks) {
       height = Math.max(height, header.height);
       finalHashes.set(header.height, (finalHashes.get(header.height) ?? new Set()).add(blockHash));
     }
   };
   const cluster = createSimulatedCluster({
-    world,
-    observers: [follow, options.observer ?? (() => undefined), (fact) => controller.observe(fact)],
+    fixture,
+    observers: [follow, options.observer ?? (() => undefined), (event) => controller.observe(event)],
     isShuffled: false,
     onActs: () => undefined,
   });
@@ -92,9 +92,9 @@ export function runShortly(options: ShortRunOptions): ShortRun {
   controller.begin();
   submitEvery(cluster, { everyMs: 40, forMs: options.forMs });
   cluster.scheduler.run(options.forMs * 1_000, () => false);
-  const of = <Type extends Fact["type"]>(type: Type): readonly FactOf<Type>[] =>
-    facts.filter((fact): fact is FactOf<Type> => fact.type === type);
-  return { world, cluster, facts, finalHashes, misbehaviours: of("byzantineAct"), height, of };
+  const of = <Type extends TraceEvent["type"]>(type: Type): readonly TraceEventOf<Type>[] =>
+    events.filter((event): event is TraceEventOf<Type> => event.type === type);
+  return { fixture, cluster, events, finalHashes, misbehaviours: of("byzantineAct"), height, of };
 }
 
 /** Heights at which honest validators hold different final blocks. */
@@ -103,8 +103,8 @@ export function brokenHeights({ finalHashes }: ShortRun): readonly number[] {
 }
 
 /** Honest validators named as offenders by evidence of honest ones. */
-export function accusedHonest({ world, of }: ShortRun): readonly number[] {
-  const { honest } = world.checked;
+export function accusedHonest({ fixture, of }: ShortRun): readonly number[] {
+  const { honest } = fixture.checked;
   const offenders = of("evidence").flatMap(({ validator, evidence }) => {
     const offender = evidence.type === "doubleVote" ? evidence.first.validator : evidence.first.header.proposer;
     return honest.has(validator) && honest.has(offender) ? [offender] : [];

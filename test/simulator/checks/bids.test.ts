@@ -10,14 +10,14 @@ import type { Block } from "../../../types/blocks/block.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { type AccountId, type BidHash, type BlockHash, type BodyRoot, Height, View, ZERO_HASH } from "../../../types/ids.ts";
 import type { KeyId, SealingKey } from "../../../types/sealing/sealing.ts";
-import { firstViolation, makeBlock, saved, type Untimed, worldOf } from "./history.ts";
+import { firstViolation, fixtureOf, makeBlock, saved, type Untimed } from "./history.ts";
 
 const ED25519 = createFastEd25519();
 const SUITE = createFastSealing();
 const SECRET = new Uint8Array(32).fill(7);
 const BUILDER = toHex<AccountId>(ED25519.publicKeyOf(SECRET));
-const WORLD = worldOf();
-const cluster = { ...WORLD.cluster, verifyEd25519: ED25519.verify, sealingSuite: SUITE };
+const FIXTURE = fixtureOf();
+const cluster = { ...FIXTURE.cluster, verifyEd25519: ED25519.verify, sealingSuite: SUITE };
 const OPEN = Uint8Array.from({ length: 40 }, (_, index) => (index === 0 ? 1 : index));
 const KEY_SECRET = SUITE.deriveSecretKey(new Uint8Array(32).fill(3));
 const KEY: SealingKey = { keyId: "77".repeat(32) as KeyId, threshold: 3, publicKey: SUITE.publicKeyOf(KEY_SECRET), shareKeys: [] };
@@ -33,7 +33,7 @@ interface Change {
 }
 
 function builtBlock({ content: change, bid: spoil, block: alter, label, hasBundle = false }: Change): Block {
-  const plain = makeBlock(WORLD, undefined, { view: 1, transactions: [OPEN] }).block;
+  const plain = makeBlock(FIXTURE, undefined, { view: 1, transactions: [OPEN] }).block;
   const { height, parentHash } = plain.header;
   const keyId = hasBundle ? KEY.keyId : NO_KEY;
   const place = { height, parentHash, builder: BUILDER, sequence: 4, value: 10n, keyId };

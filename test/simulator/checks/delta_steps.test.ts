@@ -2,13 +2,13 @@
 
 import t from "tap";
 import { createDeltaStepsChecker } from "../../../simulator/checks/delta_steps.ts";
-import { entered, firstViolation, type Untimed, worldOf } from "./history.ts";
+import { entered, firstViolation, fixtureOf, type Untimed } from "./history.ts";
 
 const at = (view: number, deltaMs: number, more: object = {}) => ({ ...entered(0, view), deltaMs, ...more }) as Untimed;
 
-function checked(facts: readonly Untimed[], byzantineValidators: readonly number[] = []): string | undefined {
-  const checker = createDeltaStepsChecker(worldOf({ byzantineValidators }).cluster);
-  return firstViolation(checker, [at(1, 50, { by: "start" }), ...facts, at(9, 50)])?.detail;
+function checked(events: readonly Untimed[], byzantineValidators: readonly number[] = []): string | undefined {
+  const checker = createDeltaStepsChecker(fixtureOf({ byzantineValidators }).cluster);
+  return firstViolation(checker, [at(1, 50, { by: "start" }), ...events, at(9, 50)])?.detail;
 }
 
 t.test("R5: createDeltaStepsChecker: ninefold for each view that is entered, and no more", async (t) => {

@@ -3,12 +3,12 @@
 import t from "tap";
 import type { Checker, Interest } from "../../../simulator/checks/checker.ts";
 import { createDispatcher } from "../../../simulator/checks/dispatcher.ts";
-import type { Fact, WireMessage } from "../../../simulator/trace/facts.ts";
+import type { TraceEvent, WireMessage } from "../../../simulator/trace/events.ts";
 
 const transit = { atUs: 0, from: 0, to: 1, view: 0, nth: 0 };
 const ASKS: WireMessage = { type: "signaturesRequest" };
 const GOSSIP: WireMessage = { type: "transactions", transactions: [] };
-const FACTS: readonly Fact[] = [
+const EVENTS: readonly TraceEvent[] = [
   { type: "sent", ...transit, kind: ASKS.type, message: ASKS, delaysUs: [1] },
   { type: "sent", ...transit, kind: GOSSIP.type, message: GOSSIP, delaysUs: [1] },
   { type: "delivered", ...transit, kind: ASKS.type, message: ASKS },
@@ -31,9 +31,9 @@ t.test("createDispatcher: an interest names all facts of a type, or those with o
   ];
   for (const [interests, expected] of cases) {
     const observed: number[] = [];
-    const checker: Checker = { invariant: "bounds", interests, observe: (fact) => void observed.push(FACTS.indexOf(fact)) };
+    const checker: Checker = { invariant: "bounds", interests, observe: (event) => void observed.push(EVENTS.indexOf(event)) };
     const dispatch = createDispatcher([checker], { validators: 2, report: () => t.fail("nothing is violated") });
-    for (const fact of [...FACTS, ...FACTS]) dispatch(fact);
+    for (const event of [...EVENTS, ...EVENTS]) dispatch(event);
     t.same(observed, [...expected, ...expected], interests.join(", "));
   }
 });

@@ -12,21 +12,21 @@ import { assert } from "../../../types/assert.ts";
 import { type AccountId, Height } from "../../../types/ids.ts";
 import type { Message } from "../../../types/message.ts";
 import { buildEnvelope } from "../../../types/sealing/envelope.ts";
-import { ballotOf } from "../../support/consensus_fixture.ts";
-import { firstViolation, makeBlock, proposes, signs, type Untimed, worldOf } from "./history.ts";
+import { payloadOf } from "../../support/consensus_fixture.ts";
+import { firstViolation, fixtureOf, makeBlock, proposes, signs, type Untimed } from "./history.ts";
 
 const COUNT = 4;
 const suite = createFastSealing();
 
 /** Four validators, the last a Byzantine validator, and a key that `threshold` shares open. */
 function historyOf(threshold: number) {
-  const world = worldOf({ byzantineValidators: [3] });
+  const fixture = fixtureOf({ byzantineValidators: [3] });
   const dealt = dealtKey({ suite, seed: new Uint8Array(32).fill(9), validatorCount: COUNT, threshold, isTest: true });
   assert(dealt.ok, "this is a test");
   const { key, secretShares } = dealt;
   const bytes = buildEnvelope({
     fields: {
-      chainId: world.cluster.chainId,
+      chainId: fixture.cluster.chainId,
       keyId: key.keyId,
       sender: "ab".repeat(32) as AccountId,
       nonce: 0,
@@ -42,7 +42,7 @@ function historyOf(threshold: number) {
     sha256,
   });
   const sealed = bytes.slice(227);
-  const made = makeBlock(world, undefined, { view: 1, transactions: [bytes], change: { sealedCount: 1, keyId: key.keyId } });
+  const made = makeBlock(fixture, undefined, { view: 1, transactions: [bytes], change: { sealedCount: 1, keyId: key.keyId } });
   const { blockHash } = made;
   const lives = secretShares.map(
     (secretShare, validator): Untimed => ({
@@ -60,13 +60,13 @@ function historyOf(threshold: number) {
     ({ type: "sent", from, to: (from + 1) % COUNT, message }) as unknown as Untimed;
   const shareOf = (validator: number): Uint8Array => suite.shareOf(secretShares[validator] as Uint8Array, sealed);
   return {
-    readBy(facts: readonly Untimed[]): string | undefined {
+    readBy(events: readonly Untimed[]): string | undefined {
       const blocks = createSealedBlocks();
-      const irrevocable = createIrrevocable(world.cluster, blocks);
-      const checker = createEavesdropper(world.cluster, { blocks, irrevocable, leaks: createLeaks(world.cluster, blocks), suite });
-      return firstViolation(checker, [...lives, submitted, proposes(made.header.proposer, made.proposal), ...facts])?.detail;
+      const irrevocable = createIrrevocable(fixture.cluster, blocks);
+      const checker = createEavesdropper(fixture.cluster, { blocks, irrevocable, leaks: createLeaks(fixture.cluster, blocks), suite });
+      return firstViolation(checker, [...lives, submitted, proposes(made.header.proposer, made.proposal), ...events])?.detail;
     },
-    commits: (validator: number): Untimed => signs(world, validator, ballotOf("commit", made.header)),
+    commits: (validator: number): Untimed => signs(fixture, validator, payloadOf("commit", made.header)),
     sends: (from: number, share = shareOf(from)): Untimed => sends(from, { type: "shares", blockHash, shares: [{ position: 0, share }] }),
     shareOf,
   };

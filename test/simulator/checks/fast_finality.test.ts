@@ -2,7 +2,6 @@
 
 import t from "tap";
 import { createAttributionChecker } from "../../../simulator/checks/attribution.ts";
-import { createBeatenProofsChecker } from "../../../simulator/checks/beaten_proofs.ts";
 import { createBoundsChecker } from "../../../simulator/checks/bounds.ts";
 import type { Checker } from "../../../simulator/checks/checker.ts";
 import { createCommitExcludesTimeoutChecker } from "../../../simulator/checks/commit_excludes_timeout.ts";
@@ -12,6 +11,7 @@ import { createFinalChain } from "../../../simulator/checks/final_chain.ts";
 import { createFinalClaims } from "../../../simulator/checks/final_claims.ts";
 import { createFinalityProofsChecker } from "../../../simulator/checks/finality_proofs.ts";
 import { createJustificationChecker } from "../../../simulator/checks/justification.ts";
+import { createNoFcProofsChecker } from "../../../simulator/checks/no_fc_proofs.ts";
 import { createNoForgeryChecker } from "../../../simulator/checks/no_forgery.ts";
 import { createNoHonestAccusedChecker } from "../../../simulator/checks/no_honest_accused.ts";
 import { createQuorum } from "../../../simulator/checks/quorum.ts";
@@ -24,12 +24,14 @@ import { createVoteSubjectsChecker } from "../../../simulator/checks/vote_subjec
 import { encodeTransaction } from "../../../simulator/workload/transaction_bytes.ts";
 import type { BlockHeader } from "../../../types/blocks/block.ts";
 import { type AccountId, Height, TimestampMs, ValidatorIndex } from "../../../types/ids.ts";
-import type { Ballot, SignedVote } from "../../../types/votes/vote.ts";
-import { ballotOf, timeoutOf } from "../../support/consensus_fixture.ts";
+import type { SignedVote, VotePayload } from "../../../types/votes/vote.ts";
+import { payloadOf, timeoutOf } from "../../support/consensus_fixture.ts";
 import {
   entered,
   finalizes,
   firstViolation,
+  fixtureOf,
+  type History,
   type MadeBlock,
   makeBlock,
   proposes,
@@ -42,12 +44,10 @@ import {
   stores,
   timed,
   type Untimed,
-  type World,
-  worldOf,
 } from "./history.ts";
 
-const FOUR = worldOf({ byzantineValidators: [3] });
-const SEVEN = worldOf({ weights: [1, 1, 1, 1, 1, 1, 1], byzantineValidators: [6] });
+const FOUR = fixtureOf({ byzantineValidators: [3] });
+const SEVEN = fixtureOf({ weights: [1, 1, 1, 1, 1, 1, 1], byzantineValidators: [6] });
 const { cluster, fixture } = FOUR;
 const PARENT = makeBlock(FOUR, undefined, { view: 1 });
 const child = (change: Partial<BlockHeader>, transactions: readonly Uint8Array[] = [Uint8Array.of(1)]): MadeBlock =>
@@ -56,13 +56,13 @@ const after = (ms: number): MadeBlock => child({ timeMs: TimestampMs.plus(PARENT
 const [A, B] = [after(10), after(11)];
 const TIMEOUT = timeoutOf(2);
 
-const vote = ({ header }: MadeBlock): Ballot => ballotOf("vote", header);
-const fast = ({ header }: MadeBlock): Ballot => ballotOf("fastVote", header);
-const keep = ({ header }: MadeBlock): Ballot => ballotOf("keep", header);
-const commit = ({ header }: MadeBlock): Ballot => ballotOf("commit", header);
-const own = (...ballots: readonly Ballot[]): readonly Untimed[] => ballots.map((ballot) => signs(FOUR, 0, ballot));
-const ofSeven = (ballot: Ballot, count: number) => SEVEN.fixture.certificate(ballot, [...Array(count).keys()]);
-const certifies = (ballot: Ballot, signers = [0, 1, 2]): Untimed => shows(0, fixture.certificate(ballot, signers));
+const vote = ({ header }: MadeBlock): VotePayload => payloadOf("vote", header);
+const fast = ({ header }: MadeBlock): VotePayload => payloadOf("fastVote", header);
+const keep = ({ header }: MadeBlock): VotePayload => payloadOf("keep", header);
+const commit = ({ header }: MadeBlock): VotePayload => payloadOf("commit", header);
+const own = (...payloads: readonly VotePayload[]): readonly Untimed[] => payloads.map((payload) => signs(FOUR, 0, payload));
+const ofSeven = (payload: VotePayload, count: number) => SEVEN.fixture.certificate(payload, [...Array(count).keys()]);
+const certifies = (payload: VotePayload, signers = [0, 1, 2]): Untimed => shows(0, fixture.certificate(payload, signers));
 const VOTED = { votedHash: A.blockHash, votedHeight: A.header.height };
 const records = (fields: Parameters<typeof recordOf>[1]): Untimed => saved(0, { records: [recordOf(2, fields)] });
 
@@ -71,8 +71,8 @@ type Row = readonly [readonly Untimed[], RegExp?];
 
 function table(title: string, create: () => Checker, rows: readonly Row[]): void {
   t.test(title, async (t) => {
-    for (const [index, [facts, expected]] of rows.entries())
-      t.match(firstViolation(create(), facts)?.detail ?? "legal", expected ?? /^legal$/, `row ${index}`);
+    for (const [index, [events, expected]] of rows.entries())
+      t.match(firstViolation(create(), events)?.detail ?? "legal", expected ?? /^legal$/, `row ${index}`);
   });
 }
 
@@ -91,7 +91,7 @@ t.test("FF3, FF5: the least weights of an FC and against a beaten block", async 
   );
 });
 
-const inView = (...ballots: readonly Ballot[]): readonly Untimed[] => [entered(0, 2), ...own(...ballots)];
+const inView = (...payloads: readonly VotePayload[]): readonly Untimed[] => [entered(0, 2), ...own(...payloads)];
 
 table("FF2, FF4: what one validator signs in a view", () => createSignedOnceChecker(cluster), [
   [inView(fast(A), keep(A), keep(B))],
@@ -120,25 +120,25 @@ table("FF10: the record comes first", () => createRecordedFirstChecker(cluster),
   [[certifies(fast(PARENT)), entered(0, 3)], /before that was on disk/],
 ]);
 
-const by = (ballot: Ballot, ...validators: readonly number[]): readonly SignedVote[] =>
-  validators.map((each) => fixture.vote(each, ballot));
+const by = (payload: VotePayload, ...validators: readonly number[]): readonly SignedVote[] =>
+  validators.map((each) => fixture.vote(each, payload));
 const proves = (votes: readonly SignedVote[], blocks: readonly MadeBlock[] = []): Untimed =>
   saved(0, { beaten: [{ ballot: fast(A), votes, headers: blocks.map(({ proposal }) => proposal) }] });
 const FAST_RECORD = records({ ...VOTED, isVoteFast: true });
 
-table("FF5, FF6: a keep of another block needs a valid stored proof", () => createBeatenProofsChecker(cluster), [
+table("FF5, FF6: a keep of another block needs a valid stored proof", () => createNoFcProofsChecker(cluster), [
   [[FAST_RECORD, ...own(keep(A))]],
   [[FAST_RECORD, ...own(keep(B))], /without a stored proof/],
   [[FAST_RECORD, proves([...by(TIMEOUT, 1, 2), ...by(fast(B), 3)]), ...own(keep(B))]],
   [[proves(by(TIMEOUT, 1, 3), [A, B])]],
   [[proves(by(TIMEOUT, 1, 2), [A, B])], /only 2 of 4/],
   [[proves(by(TIMEOUT, 1, 3), [A, A])], /only 2 of 4/],
-  ...[keep(B), vote(B), fast(A), timeoutOf(3)].map((ballot): Row => [[proves([...by(TIMEOUT, 1, 2), ...by(ballot, 3)])], /only 2 of 4/]),
+  ...[keep(B), vote(B), fast(A), timeoutOf(3)].map((payload): Row => [[proves([...by(TIMEOUT, 1, 2), ...by(payload, 3)])], /only 2 of 4/]),
   [[proves([...by(TIMEOUT, 1, 2), { ...fixture.vote(2, TIMEOUT), validator: ValidatorIndex.of(3) }])], /only 2 of 4/],
 ]);
 
 const fastBlocks =
-  (fromHeight: number | undefined, { cluster }: World = FOUR) =>
+  (fromHeight: number | undefined, { cluster }: History = FOUR) =>
   (): Checker =>
     createFastBlocksChecker(cluster, {
       shown: createShownCertificates(cluster),
@@ -210,7 +210,7 @@ t.test("FF6: a keep of a block with a forged transaction is a violation", async 
   t.match(check(false)?.detail, /forged signature/);
 });
 
-const finalBy = (ballot: Ballot, count: number): readonly Untimed[] => finalizes(0, { ...A, commit: ofSeven(ballot, count) });
+const finalBy = (payload: VotePayload, count: number): readonly Untimed[] => finalizes(0, { ...A, commit: ofSeven(payload, count) });
 table("FF3: only a CC or an FC proves finality", () => createFinalityProofsChecker(SEVEN.cluster), [
   [finalBy(commit(A), 5)],
   [finalBy(fast(A), 6)],
@@ -218,7 +218,7 @@ table("FF3: only a CC or an FC proves finality", () => createFinalityProofsCheck
   [finalBy(keep(A), 7).slice(1), /KC of view 2/],
 ]);
 
-const both = (first: Ballot, count: number, second: Ballot): readonly Untimed[] => [
+const both = (first: VotePayload, count: number, second: VotePayload): readonly Untimed[] => [
   shows(0, ofSeven(second, 5)),
   shows(0, ofSeven(first, count)),
 ];
@@ -237,15 +237,15 @@ table(
 );
 
 t.test("FF3: shares may leave once an FC can exist, and not on a smaller QC or a KC", async (t) => {
-  const isIrrevocable = (ballot: Ballot, honestCount: number): boolean => {
+  const isIrrevocable = (payload: VotePayload, honestCount: number): boolean => {
     const irrevocable = createIrrevocable(SEVEN.cluster, createSealedBlocks());
-    for (const fact of timed([...Array(honestCount).keys()].map((each) => signs(SEVEN, each, ballot)))) irrevocable.read(fact);
+    for (const event of timed([...Array(honestCount).keys()].map((each) => signs(SEVEN, each, payload)))) irrevocable.read(event);
     return irrevocable.has(A.blockHash);
   };
   t.same([isIrrevocable(fast(A), 5), isIrrevocable(fast(A), 4), isIrrevocable(keep(A), 6)], [true, false, false]);
 });
 
-const EVIDENCE: readonly (readonly [Ballot, Ballot])[] = [
+const EVIDENCE: readonly (readonly [VotePayload, VotePayload])[] = [
   [fast(A), vote(B)],
   [fast(A), TIMEOUT],
   [commit(A), keep(A)],
@@ -255,19 +255,19 @@ const INNOCENT: typeof EVIDENCE = [
   [fast(A), keep(B)],
   [fast(A), commit(A)],
 ];
-const accuses = ([first, second]: readonly [Ballot, Ballot]): Untimed =>
+const accuses = ([first, second]: readonly [VotePayload, VotePayload]): Untimed =>
   saved(0, { evidence: [{ type: "doubleVote", first: fixture.vote(3, first), second: fixture.vote(3, second) }] });
-const receives = (pair: readonly Ballot[]): readonly Untimed[] => [
+const receives = (pair: readonly VotePayload[]): readonly Untimed[] => [
   entered(0, 2),
   ...[fast(A), ...pair].map(
-    (ballot): Untimed => ({
+    (payload): Untimed => ({
       type: "delivered",
       from: 3,
       to: 0,
-      kind: ballot.kind,
+      kind: payload.kind,
       view: 2,
       nth: 0,
-      message: { type: "vote", vote: fixture.vote(3, ballot) },
+      message: { type: "vote", vote: fixture.vote(3, payload) },
     }),
   ),
   saved(0, {}),
@@ -300,11 +300,11 @@ table("FF12: n keeps for each validator and view", () => createBoundsChecker(clu
 ]);
 
 t.test("FF6: after FC(A) and KC(B), a keep is an offence unless A was beaten", async (t) => {
-  function attribute(byzantineValidators: readonly number[], facts: readonly Untimed[]) {
-    const { cluster } = worldOf({ byzantineValidators });
+  function attribute(byzantineValidators: readonly number[], events: readonly Untimed[]) {
+    const { cluster } = fixtureOf({ byzantineValidators });
     const shown = createShownCertificates(cluster);
     const checker = createAttributionChecker(cluster, { shown, claims: createFinalClaims(cluster, shown) });
-    const fork = [stores(0, A, B), certifies(fast(A), [0, 2, 3]), ...facts, ...finalizes(1, B).slice(1)];
+    const fork = [stores(0, A, B), certifies(fast(A), [0, 2, 3]), ...events, ...finalizes(1, B).slice(1)];
     return { detail: firstViolation(checker, fork)?.detail, named: checker.offences.map(({ validator }) => validator) };
   }
   const attributed = { detail: undefined, named: [2, 3] };

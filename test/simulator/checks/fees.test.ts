@@ -9,9 +9,9 @@ import { encodeTransaction } from "../../../simulator/workload/transaction_bytes
 import type { AccountId, ChainId, TransactionHash } from "../../../types/ids.ts";
 import { Height, ZERO_HASH } from "../../../types/ids.ts";
 import { TRANSACTION_CODES } from "../../../types/transactions/result_codes.ts";
-import { firstViolation, NOTHING, SCENARIO, type Untimed, worldOf } from "./history.ts";
+import { firstViolation, fixtureOf, NOTHING, SCENARIO, type Untimed } from "./history.ts";
 
-const { cluster } = worldOf({ byzantineValidators: [3] });
+const { cluster } = fixtureOf({ byzantineValidators: [3] });
 const hashOf = (name: string): TransactionHash => name.padEnd(64, "0") as TransactionHash;
 const CHAIN = "11".repeat(32) as ChainId;
 const SENDER = "22".repeat(32) as AccountId;
@@ -114,15 +114,15 @@ t.test(
       } as unknown as Untimed;
     };
     const starts: Untimed = { type: "started", validator: 0, life: 2, finalHeight: 0, isSigning: false };
-    const judge = (places: number, ...facts: readonly Untimed[]) =>
-      firstViolation(checker({ places, isSealing: true }), [highFee, ...facts, refuses("a")]);
+    const validate = (places: number, ...events: readonly Untimed[]) =>
+      firstViolation(checker({ places, isSealing: true }), [highFee, ...events, refuses("a")]);
     const fired = { invariant: "bounds", validators: [0] };
     const places = KEYGEN_PER_VALIDATOR * cluster.weights.length;
-    t.equal(judge(places), undefined, "no block yet");
-    t.match(judge(places + 1), fired, "more places than messages");
-    t.equal(judge(places, executes(ZERO_HASH)), undefined, "no key yet");
-    t.match(judge(places, executes(hashOf("key"))), fired, "a key");
-    t.equal(judge(places, executes(hashOf("key")), executes(ZERO_HASH)), undefined, "a key that is out of use");
-    t.equal(judge(places, executes(hashOf("key")), starts), undefined, "a new life, perhaps without its disk");
+    t.equal(validate(places), undefined, "no block yet");
+    t.match(validate(places + 1), fired, "more places than messages");
+    t.equal(validate(places, executes(ZERO_HASH)), undefined, "no key yet");
+    t.match(validate(places, executes(hashOf("key"))), fired, "a key");
+    t.equal(validate(places, executes(hashOf("key")), executes(ZERO_HASH)), undefined, "a key that is out of use");
+    t.equal(validate(places, executes(hashOf("key")), starts), undefined, "a new life, perhaps without its disk");
   },
 );

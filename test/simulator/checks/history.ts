@@ -8,31 +8,33 @@ import type { CheckedCluster, Checker, Invariant, Violation } from "../../../sim
 import { createDispatcher } from "../../../simulator/checks/dispatcher.ts";
 import { createFastSealing } from "../../../simulator/cluster/fast_sealing.ts";
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";
-import type { Fact, FactOf, FactType } from "../../../simulator/trace/facts.ts";
+import type { TraceEvent, TraceEventOf, TraceEventType } from "../../../simulator/trace/events.ts";
 import { type Block, type BlockHeader, PLAIN_BLOCK, type Proposal } from "../../../types/blocks/block.ts";
 import { asciiBytes, fromHex, toHex } from "../../../types/bytes.ts";
 import { Height, type StateRoot, ValidatorIndex, View } from "../../../types/ids.ts";
 import { emptySafetyRecord, type SafetyRecord } from "../../../types/votes/safety_record.ts";
-import type { Ballot, Certificate } from "../../../types/votes/vote.ts";
+import type { Certificate, VotePayload } from "../../../types/votes/vote.ts";
 import {
-  ballotOf,
   createFixture,
   EXECUTED_ROOT,
   type Fixture,
   GENESIS_HASH,
   headerOver,
+  payloadOf,
   timeoutOf,
 } from "../../support/consensus_fixture.ts";
 
 export const NOTHING: Durable = { records: [], blocks: [], finality: [], operations: [], evidence: [], shares: [] };
 
-export interface World {
+export interface History {
   readonly fixture: Fixture;
   readonly cluster: CheckedCluster;
 }
 
 /** Four validators of weight 1 unless said otherwise; `Byzantine validators` among them. */
-export function worldOf(options: { readonly weights?: readonly number[]; readonly byzantineValidators?: readonly number[] } = {}): World {
+export function fixtureOf(
+  options: { readonly weights?: readonly number[]; readonly byzantineValidators?: readonly number[] } = {},
+): History {
   const { weights = [1, 1, 1, 1], byzantineValidators = [] } = options;
   const fixture = createFixture(weights);
   const { validators } = fixture.validators.set;
@@ -87,18 +89,18 @@ export const SCENARIO: Scenario = {
 };
 
 /** A fact without its moment. */
-export type Untimed = { readonly [Type in FactType]: Omit<FactOf<Type>, "atUs"> & { readonly atUs?: number } }[FactType];
+export type Untimed = { readonly [Type in TraceEventType]: Omit<TraceEventOf<Type>, "atUs"> & { readonly atUs?: number } }[TraceEventType];
 
 /** One millisecond from fact to fact, unless a fact names its own moment. */
-export function timed(facts: readonly Untimed[]): readonly Fact[] {
-  return facts.map((fact, index) => ({ atUs: 1_000 * (index + 1), ...fact }) as Fact);
+export function timed(events: readonly Untimed[]): readonly TraceEvent[] {
+  return events.map((event, index) => ({ atUs: 1_000 * (index + 1), ...event }) as TraceEvent);
 }
 
 /** The first violation that one checker finds in a history, its end included. */
-export function firstViolation(checker: Checker, facts: readonly Untimed[]): Violation | undefined {
-  const all = timed(facts);
-  for (const fact of all) {
-    const violation = checker.observe(fact);
+export function firstViolation(checker: Checker, events: readonly Untimed[]): Violation | undefined {
+  const all = timed(events);
+  for (const event of all) {
+    const violation = checker.observe(event);
     if (violation !== undefined) return violation;
   }
   return checker.finish?.(all.at(-1)?.atUs ?? 0);
@@ -106,8 +108,8 @@ export function firstViolation(checker: Checker, facts: readonly Untimed[]): Vio
 
 /** What all checkers together find, by invariant, in the order in which they speak. */
 export function allViolations(
-  { cluster }: World,
-  facts: readonly Untimed[],
+  { cluster }: History,
+  events: readonly Untimed[],
   scenario: Partial<Scenario> = {},
 ): ReadonlyMap<Invariant, string> {
   const found = new Map<Invariant, string>();
@@ -118,7 +120,7 @@ export function allViolations(
       if (!found.has(invariant)) found.set(invariant, detail);
     },
   });
-  const all = timed(facts);
+  const all = timed(events);
   all.forEach(dispatch);
   for (const { finish, invariant } of checkers) {
     const violation = finish?.(all.at(-1)?.atUs ?? 0);
@@ -136,7 +138,7 @@ export const recordOf = (view: number, fields: Partial<SafetyRecord>): SafetyRec
   ...emptySafetyRecord(0 as never, View.of(view)),
   ...fields,
 });
-export const started = (validator: number, change: Partial<FactOf<"started">> = {}): Untimed => ({
+export const started = (validator: number, change: Partial<TraceEventOf<"started">> = {}): Untimed => ({
   type: "started",
   validator,
   life: 1,
@@ -150,10 +152,10 @@ export const tells = (from: number, to: number): Untimed => {
   return { type: "delivered", from, to, kind: "signatures", view: 0, nth: 0, message };
 };
 /** All others answer a validator that has just started. */
-export const hears = ({ cluster }: World, validator: number): readonly Untimed[] =>
+export const hears = ({ cluster }: History, validator: number): readonly Untimed[] =>
   cluster.weights.flatMap((_, index) => (index === validator ? [] : [tells(index, validator)]));
-export const stopped = (validator: number, why: FactOf<"stopped">["why"] = "crash"): Untimed => ({ type: "stopped", validator, why });
-export const entered = (validator: number, view: number, by: FactOf<"enteredView">["by"] = "QC"): Untimed => ({
+export const stopped = (validator: number, why: TraceEventOf<"stopped">["why"] = "crash"): Untimed => ({ type: "stopped", validator, why });
+export const entered = (validator: number, view: number, by: TraceEventOf<"enteredView">["by"] = "QC"): Untimed => ({
   type: "enteredView",
   validator,
   view: View.of(view),
@@ -161,15 +163,19 @@ export const entered = (validator: number, view: number, by: FactOf<"enteredView
   leader: ValidatorIndex.of(0),
 });
 export const shows = (validator: number, certificate: Certificate): Untimed => ({ type: "certificate", validator, certificate });
-export const phase = (name: FactOf<"phase">["phase"], core: readonly number[] = []): Untimed => ({ type: "phase", phase: name, core });
-export const signs = ({ fixture }: World, validator: number, ballot: Ballot): Untimed => ({
+export const phase = (name: TraceEventOf<"phase">["phase"], core: readonly number[] = []): Untimed => ({
+  type: "phase",
+  phase: name,
+  core,
+});
+export const signs = ({ fixture }: History, validator: number, payload: VotePayload): Untimed => ({
   type: "signedVote",
   validator,
-  vote: fixture.vote(validator, ballot),
+  vote: fixture.vote(validator, payload),
   isResend: false,
 });
 export const proposes = (validator: number, proposal: Proposal): Untimed => ({ type: "signedProposal", validator, proposal });
-export const fault = (index: number, action: FactOf<"fault">["fault"]["action"], edge: "begin" | "end" = "begin"): Untimed => ({
+export const fault = (index: number, action: TraceEventOf<"fault">["fault"]["action"], edge: "begin" | "end" = "begin"): Untimed => ({
   type: "fault",
   index,
   fault: { when: { on: "time", atMs: 0 }, action },
@@ -200,7 +206,7 @@ export interface BlockPlan {
 const SIGNERS = [0, 1, 2];
 
 /** A block over `parent`, with the QC of it and TCs of the views between. Each block names the state root of its grandparent's height. */
-export function makeBlock({ fixture }: World, parent: MadeBlock | undefined, plan: BlockPlan): MadeBlock {
+export function makeBlock({ fixture }: History, parent: MadeBlock | undefined, plan: BlockPlan): MadeBlock {
   const { transactions = [] } = plan;
   const transactionHashes = transactions.map(hashTransaction);
   const executedHeight = Math.max(0, (parent?.header.height ?? 0) - 1);
@@ -226,14 +232,14 @@ export function makeBlock({ fixture }: World, parent: MadeBlock | undefined, pla
     blockHash: hashHeader(header),
     proposal,
     block: { header, ...justification, transactions, lists: [], signature },
-    quorum: fixture.certificate(ballotOf("vote", header), SIGNERS),
-    commit: fixture.certificate(ballotOf("commit", header), SIGNERS),
+    quorum: fixture.certificate(payloadOf("vote", header), SIGNERS),
+    commit: fixture.certificate(payloadOf("commit", header), SIGNERS),
   };
 }
 
-export function makeChain(world: World, plans: readonly BlockPlan[]): readonly MadeBlock[] {
+export function makeChain(setup: History, plans: readonly BlockPlan[]): readonly MadeBlock[] {
   const chain: MadeBlock[] = [];
-  for (const plan of plans) chain.push(makeBlock(world, chain.at(-1), plan));
+  for (const plan of plans) chain.push(makeBlock(setup, chain.at(-1), plan));
   return chain;
 }
 
@@ -258,10 +264,10 @@ export const stores = (validator: number, ...blocks: readonly MadeBlock[]): Unti
   saved(validator, { blocks: blocks.map(({ blockHash, block }) => ({ blockHash, block })) });
 
 /** Votes, certificates and finality of one block by all of `members`, as honest validators do it. */
-export function orders(world: World, members: readonly number[], made: MadeBlock): readonly Untimed[] {
+export function orders(setup: History, members: readonly number[], made: MadeBlock): readonly Untimed[] {
   const { header, blockHash, block, proposal, quorum, commit } = made;
   const { view, height } = header;
-  const facts: Untimed[] = [];
+  const events: Untimed[] = [];
   const voted = recordOf(view, { votedHash: blockHash, votedHeight: height });
   const committed = { ...voted, committedHash: blockHash, committedHeight: height };
   const leads = { proposedHash: blockHash };
@@ -270,14 +276,14 @@ export function orders(world: World, members: readonly number[], made: MadeBlock
   for (const skipped of proposal.timeoutCertificates) {
     const at = skipped.ballot.view;
     for (const validator of members) {
-      facts.push(
+      events.push(
         saved(validator, { records: [recordOf(at, { hasTimedOut: true, admittedBy: admittedBefore })] }),
-        signs(world, validator, skipped.ballot),
+        signs(setup, validator, skipped.ballot),
       );
     }
     admittedBefore = skipped;
     for (const validator of members) {
-      facts.push(
+      events.push(
         shows(validator, skipped),
         saved(validator, { records: [recordOf(at + 1, { admittedBy: skipped })] }),
         entered(validator, at + 1, "TC"),
@@ -286,27 +292,27 @@ export function orders(world: World, members: readonly number[], made: MadeBlock
   }
   const admitted = { admittedBy: proposal.timeoutCertificates.at(-1) ?? block.parentCertificate };
   if (members.includes(header.proposer)) {
-    facts.push(saved(header.proposer, { records: [recordOf(view, { ...admitted, ...leads })] }), proposes(header.proposer, proposal));
+    events.push(saved(header.proposer, { records: [recordOf(view, { ...admitted, ...leads })] }), proposes(header.proposer, proposal));
   }
   for (const validator of members) {
-    facts.push(saved(validator, { records: [{ ...own(validator, voted), ...admitted }], blocks: [{ blockHash, block }] }));
-    facts.push(signs(world, validator, ballotOf("vote", header)));
+    events.push(saved(validator, { records: [{ ...own(validator, voted), ...admitted }], blocks: [{ blockHash, block }] }));
+    events.push(signs(setup, validator, payloadOf("vote", header)));
   }
   for (const validator of members) {
-    facts.push(saved(validator, { records: [{ ...own(validator, committed), ...admitted }, recordOf(view + 1, { admittedBy: quorum })] }));
-    facts.push(shows(validator, quorum), entered(validator, view + 1), { type: "certified", validator, view, blockHash });
-    facts.push(signs(world, validator, ballotOf("commit", header)));
+    events.push(saved(validator, { records: [{ ...own(validator, committed), ...admitted }, recordOf(view + 1, { admittedBy: quorum })] }));
+    events.push(shows(validator, quorum), entered(validator, view + 1), { type: "certified", validator, view, blockHash });
+    events.push(signs(setup, validator, payloadOf("commit", header)));
   }
-  for (const validator of members) facts.push(shows(validator, commit), ...finalizes(validator, made));
-  return facts;
+  for (const validator of members) events.push(shows(validator, commit), ...finalizes(validator, made));
+  return events;
 }
 
 /** All start, hear from each other, enter view 1 and order the blocks. */
-export function legalRun(world: World, chain: readonly MadeBlock[]): readonly Untimed[] {
-  const members = [...world.cluster.honest];
+export function legalRun(setup: History, chain: readonly MadeBlock[]): readonly Untimed[] {
+  const members = [...setup.cluster.honest];
   return [
     phase("faults"),
-    ...members.flatMap((validator) => [started(validator), ...hears(world, validator), entered(validator, 1, "start")]),
-    ...chain.flatMap((made) => orders(world, members, made)),
+    ...members.flatMap((validator) => [started(validator), ...hears(setup, validator), entered(validator, 1, "start")]),
+    ...chain.flatMap((made) => orders(setup, members, made)),
   ];
 }

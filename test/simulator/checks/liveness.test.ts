@@ -17,13 +17,14 @@ import { DEFAULT_PROTOCOL } from "../../../simulator/scenario/defaults.ts";
 import type { FaultAction, Scenario } from "../../../simulator/scenario/manifest.ts";
 import { Height, ValidatorIndex } from "../../../types/ids.ts";
 import { isQuorum as productQuorum, Signers, weightOfSigners } from "../../../types/votes/validator_set.ts";
-import { ballotOf } from "../../support/consensus_fixture.ts";
+import { payloadOf } from "../../support/consensus_fixture.ts";
 import { readCorpusScenario } from "../../support/simulator.ts";
 import {
   entered,
   fault,
   finalizes,
   firstViolation,
+  fixtureOf,
   legalRun,
   type MadeBlock,
   makeBlock,
@@ -39,17 +40,16 @@ import {
   stopped,
   timed,
   type Untimed,
-  worldOf,
 } from "./history.ts";
 
-const WORLD = worldOf();
-const { cluster, fixture } = WORLD;
+const FIXTURE = fixtureOf();
+const { cluster, fixture } = FIXTURE;
 const ALL = [0, 1, 2, 3];
-const CHAIN = makeChain(WORLD, [{ view: 1 }, { view: 2 }, { view: 3 }, { view: 4 }]);
+const CHAIN = makeChain(FIXTURE, [{ view: 1 }, { view: 2 }, { view: 3 }, { view: 4 }]);
 const [FIRST, SECOND, THIRD, FOURTH] = CHAIN as readonly [MadeBlock, MadeBlock, MadeBlock, MadeBlock];
 const start = ALL.map((validator) => started(validator));
 const saves = (validator: number, made: MadeBlock): Untimed => finalizes(validator, made)[0] as Untimed;
-const commits = (validator: number, { header }: MadeBlock): Untimed => signs(WORLD, validator, ballotOf("commit", header));
+const commits = (validator: number, { header }: MadeBlock): Untimed => signs(FIXTURE, validator, payloadOf("commit", header));
 const PARTITION: FaultAction = {
   type: "partition",
   groups: [
@@ -70,19 +70,19 @@ t.test("noProgressWhenCut: final by commit votes that were cast behind the cut, 
   t.equal(firstViolation(checker(), [...start, cut, ...votes, fault(0, PARTITION, "end"), saves(0, FIRST)]), undefined);
   t.equal(firstViolation(checker(), [...start, cut, ...votes, phase("heal"), saves(0, FIRST)]), undefined);
   t.equal(firstViolation(checker(), [...start, cut, ...votes, phase("core", [0, 1, 2]), saves(0, FIRST)]), undefined);
-  t.equal(firstViolation(checker(), legalRun(WORLD, CHAIN)), undefined);
+  t.equal(firstViolation(checker(), legalRun(FIXTURE, CHAIN)), undefined);
 });
 
 t.test("noProgressWhenCut: a group whose certificate is no quorum, fires even by itself", async (t) => {
-  const light = { ...FIRST, commit: fixture.certificate(ballotOf("commit", FIRST.header), [0, 1]) };
-  const facts = [...start, fault(0, PARTITION), commits(0, FIRST), commits(1, FIRST), saves(0, light)];
-  t.match(firstViolation(createNoProgressWithoutQuorumChecker(cluster), facts)?.detail, /a weight of 2 of 4 can have reached it\.$/);
+  const light = { ...FIRST, commit: fixture.certificate(payloadOf("commit", FIRST.header), [0, 1]) };
+  const events = [...start, fault(0, PARTITION), commits(0, FIRST), commits(1, FIRST), saves(0, light)];
+  t.match(firstViolation(createNoProgressWithoutQuorumChecker(cluster), events)?.detail, /a weight of 2 of 4 can have reached it\.$/);
 });
 
 t.test("reach: what may have arrived over hops, one-way cuts, bridges, crashes, and Byzantine validators", async (t) => {
-  const observed = (facts: readonly Untimed[], world = worldOf()): ((to: number, from: number) => number) => {
-    const reach = createReach(world.cluster);
-    for (const fact of timed([...start, ...facts])) reach.observe(fact);
+  const observed = (events: readonly Untimed[], setup = fixtureOf()): ((to: number, from: number) => number) => {
+    const reach = createReach(setup.cluster);
+    for (const event of timed([...start, ...events])) reach.observe(event);
     return reach.reachedUntilUs;
   };
   const connected = Number.POSITIVE_INFINITY;
@@ -108,7 +108,7 @@ t.test("reach: what may have arrived over hops, one-way cuts, bridges, crashes, 
     fault(1, { type: "message", message: { from: 2, to: 0, kind: "vote", view: 1, nth: 0 }, delaysMs: [1] }),
   ]);
   t.equal(byName(1, 3), connected, "a named message passes");
-  t.equal(observed([fault(0, PARTITION)], worldOf({ byzantineValidators: [1, 2] }))(0, 3), connected, "Byzantine validators conspire");
+  t.equal(observed([fault(0, PARTITION)], fixtureOf({ byzantineValidators: [1, 2] }))(0, 3), connected, "Byzantine validators conspire");
 });
 
 t.test("progress: the core does not gain its heights within its views, fires; in time, silent", async (t) => {
@@ -162,7 +162,7 @@ t.test(
       expect: "stall",
       faults: faults.map((action) => ({ when: { on: "time", atMs: 1 }, action })),
     };
-    const stall = (facts: readonly Untimed[]): string | undefined => firstViolation(createStallChecker(cluster, scenario), facts)?.detail;
+    const stall = (events: readonly Untimed[]): string | undefined => firstViolation(createStallChecker(cluster, scenario), events)?.detail;
     const graceUs = stallGraceMs(scenario) * 1_000;
     const begin = faults.map((action, index) => ({ ...fault(index, action), atUs: 10_000 }));
     const final = (made: MadeBlock, atUs: number): Untimed => ({ ...saves(0, made), atUs }) as Untimed;
@@ -177,7 +177,7 @@ t.test(
     t.equal(stall([...begin, { ...phase("heal"), atUs: 20_000 } as Untimed, final(FIRST, 10_001 + graceUs)]), undefined);
     const lossy = readCorpusScenario("must_stall_commit_votes_lost").scenario;
     const lossBegins = { ...fault(0, lossy.faults[0].action), atUs: 60_000_000 };
-    const lost = (facts: readonly Untimed[]) => firstViolation(createStallChecker(cluster, lossy), facts)?.detail;
+    const lost = (events: readonly Untimed[]) => firstViolation(createStallChecker(cluster, lossy), events)?.detail;
     t.equal(lost([final(FIRST, 59_000_000), lossBegins]), undefined, "on real processes a block is final before the faults");
     t.match(lost([lossBegins, final(FIRST, 119_000_000)]), /made height 1 final/);
   },
@@ -186,8 +186,8 @@ t.test(
 t.test(
   "noCrash: a machine that throws, a start refused without damage, each fires; a damaged disk or a Byzantine validator, silent",
   async (t) => {
-    const noCrash = (facts: readonly Untimed[]) =>
-      firstViolation(createNoCrashChecker(worldOf({ byzantineValidators: [3] }).cluster), facts);
+    const noCrash = (events: readonly Untimed[]) =>
+      firstViolation(createNoCrashChecker(fixtureOf({ byzantineValidators: [3] }).cluster), events);
     const refuses: Untimed = { type: "refusedStart", validator: 1, reason: "no" };
     t.match(noCrash([{ type: "halted", validator: 1, error: "AssertionError: x" }]), {
       kind: "crash",
@@ -203,10 +203,10 @@ t.test(
 );
 
 t.test("R10 bounds: sizes beyond their limits, records of views never entered, each fires; at the limit, silent", async (t) => {
-  const bounds = (facts: readonly Untimed[], checked = cluster): string | undefined =>
+  const bounds = (events: readonly Untimed[], checked = cluster): string | undefined =>
     firstViolation(createBoundsChecker(checked, { protocol: { ...DEFAULT_PROTOCOL, poolTransactionsMax: 4_096 } }), [
       entered(0, 7),
-      ...facts,
+      ...events,
     ])?.detail;
   const sizes = {
     type: "sizes",
@@ -222,7 +222,11 @@ t.test("R10 bounds: sizes beyond their limits, records of views never entered, e
   t.match(bounds([{ ...sizes, inputQueue: 8_193 }]), /Validator 0 holds 8193 waiting inputs; at most 8192 are allowed/);
   const drops: Untimed = { type: "inputDropped", validator: 0, from: 3, input: "vote" };
   t.match(bounds([drops]), /Validator 0 drops vote of honest validator 3/);
-  t.equal(bounds([drops], worldOf({ byzantineValidators: [3] }).cluster), undefined, "a Byzantine validator loses what it sends too much");
+  t.equal(
+    bounds([drops], fixtureOf({ byzantineValidators: [3] }).cluster),
+    undefined,
+    "a Byzantine validator loses what it sends too much",
+  );
   t.match(bounds([{ ...sizes, records: 10 }]), /holds 10 records; at most 9/);
   t.match(bounds([saves(0, FOURTH), { ...sizes, records: 6 }]), /holds 6 records; at most 5/);
   t.match(bounds([{ ...sizes, pendingBlocks: 4_104 }]), /4104 pending blocks/);
@@ -255,10 +259,10 @@ t.test("V4 bounds: after a power cut, records count from the last finality that 
   ];
   const empty = { type: "sizes", validator: 0, inputQueue: 0, pendingBlocks: 0, poolTransactions: 0, poolBytes: 0, votesHeld: 0 } as const;
   for (const { what, after, most } of rows) {
-    const judge = (records: number): string | undefined =>
+    const validate = (records: number): string | undefined =>
       firstViolation(createBoundsChecker(cluster, { protocol: DEFAULT_PROTOCOL }), [...before, ...after, { ...empty, records }])?.detail;
-    t.equal(judge(most), undefined, what);
-    t.match(judge(most + 1), `holds ${most + 1} records; at most ${most} `, what);
+    t.equal(validate(most), undefined, what);
+    t.match(validate(most + 1), `holds ${most + 1} records; at most ${most} `, what);
   }
 });
 
@@ -266,20 +270,20 @@ t.test(
   "R12 bounds: a second proof against one offender before finality passed the first, fires; after it, or in another life, silent",
   async (t) => {
     const proof = (view: number): Untimed => {
-      const made = makeBlock(WORLD, undefined, { view });
-      const other = makeBlock(WORLD, undefined, { view, change: { bodyBytes: 7 } });
+      const made = makeBlock(FIXTURE, undefined, { view });
+      const other = makeBlock(FIXTURE, undefined, { view, change: { bodyBytes: 7 } });
       return saved(0, {
         evidence: [
           {
             type: "doubleVote",
-            first: fixture.vote(3, ballotOf("vote", made.header)),
-            second: fixture.vote(3, ballotOf("vote", other.header)),
+            first: fixture.vote(3, payloadOf("vote", made.header)),
+            second: fixture.vote(3, payloadOf("vote", other.header)),
           },
         ],
       });
     };
-    const bounds = (facts: readonly Untimed[]): string | undefined =>
-      firstViolation(createBoundsChecker(cluster, { protocol: { ...DEFAULT_PROTOCOL, poolTransactionsMax: 4_096 } }), facts)?.detail;
+    const bounds = (events: readonly Untimed[]): string | undefined =>
+      firstViolation(createBoundsChecker(cluster, { protocol: { ...DEFAULT_PROTOCOL, poolTransactionsMax: 4_096 } }), events)?.detail;
     t.match(
       bounds([proof(1), saves(0, FIRST), proof(4)]),
       /a second proof against validator 3 \(view 4\), although finality has not passed the first \(view 1\)/,
@@ -304,7 +308,7 @@ t.test(
         change: index === 0 ? {} : change,
         withoutTimeouts: true,
       }));
-      const chain = makeChain(WORLD, plans);
+      const chain = makeChain(FIXTURE, plans);
       const proposals = chain.map(({ header, proposal }, index) => ({
         ...proposes(header.proposer, proposal),
         atUs: 1_000 * paceMs * (index + 1),
@@ -347,17 +351,17 @@ t.test("quorum: every split of small weights, as types/votes/validator_set.ts ha
 });
 
 t.test("createDispatcher: every checker gets the facts it asks for, and the verdict is the same as with all facts", async (t) => {
-  const facts = timed([...legalRun(WORLD, CHAIN), ...finalizes(0, FIRST), { type: "halted", validator: 2, error: "x" }]);
+  const events = timed([...legalRun(FIXTURE, CHAIN), ...finalizes(0, FIRST), { type: "halted", validator: 2, error: "x" }]);
   const byDispatch: string[] = [];
   const byAll: string[] = [];
   const dispatch = createDispatcher(createCheckers({ cluster, scenario: SCENARIO }), {
     validators: cluster.weights.length,
     report: (_, { detail }) => byDispatch.push(detail),
   });
-  facts.forEach(dispatch);
+  events.forEach(dispatch);
   const checkers = createCheckers({ cluster, scenario: SCENARIO });
-  for (const fact of facts)
-    for (const checker of checkers) byAll.push(...[checker.observe(fact)?.detail].filter((detail) => detail !== undefined));
+  for (const event of events)
+    for (const checker of checkers) byAll.push(...[checker.observe(event)?.detail].filter((detail) => detail !== undefined));
   t.same(byDispatch, byAll);
   t.ok(byAll.length >= 2);
 });
@@ -365,9 +369,9 @@ t.test("createDispatcher: every checker gets the facts it asks for, and the verd
 t.test("E30: createStateSyncChecker: only a start from a snapshot above the validator's own blocks counts", async (t) => {
   const from = (validator: number, height: number) => started(validator, { restoredHeight: height, finalHeight: height });
   const finalUpTo = (height: number) => saved(1, { finality: [{ height } as never] });
-  const missingAfter = (...facts: readonly Untimed[]) => {
+  const missingAfter = (...events: readonly Untimed[]) => {
     const checker = createStateSyncChecker([1]);
-    for (const fact of timed([...start, finalUpTo(3), ...facts])) checker.observe(fact);
+    for (const event of timed([...start, finalUpTo(3), ...events])) checker.observe(event);
     return checker.finish?.(0)?.validators;
   };
   t.same(missingAfter(from(1, 4)), undefined);

@@ -3,21 +3,21 @@
 import t from "tap";
 import { createPatienceChecker } from "../../../simulator/checks/patience.ts";
 import type { Fault, FaultAction, MessageKind } from "../../../simulator/scenario/manifest.ts";
-import type { FactOf } from "../../../simulator/trace/facts.ts";
+import type { TraceEventOf } from "../../../simulator/trace/events.ts";
 import { View } from "../../../types/ids.ts";
 
 const SECOND_US = 1_000_000;
 const WEIGHTS = [1, 1, 1, 1];
 const [VALIDATOR, FOLLOWER] = [0, 4];
 
-const requestAt = (atUs: number, from: number): FactOf<"sent"> => {
+const requestAt = (atUs: number, from: number): TraceEventOf<"sent"> => {
   const request = { type: "timeoutCertificates", fromView: View.of(1), toView: View.of(1) } as const;
   const message = { type: "request", requestId: 1, request } as const;
   return { type: "sent", atUs, from, to: 1, kind: "request", view: 0, nth: 0, message, delaysUs: [] };
 };
 
 /** What the checker says of a node that makes so many requests in each second. */
-function verdict(counts: readonly number[], { from = FOLLOWER, faults = [] as readonly Fault[] } = {}): string | undefined {
+function resultOf(counts: readonly number[], { from = FOLLOWER, faults = [] as readonly Fault[] } = {}): string | undefined {
   const checker = createPatienceChecker({ weights: WEIGHTS, faults });
   for (const [second, count] of counts.entries()) {
     for (let index = 0; index < count; index++) {
@@ -31,11 +31,11 @@ function verdict(counts: readonly number[], { from = FOLLOWER, faults = [] as re
 t.test(
   "bounds: a node that follows asks more than it may for three seconds, fires; less, with a pause, or a validator, silent",
   async (t) => {
-    t.match(verdict([6, 6, 6]), /Node 4 follows the chain, .* more than 5 requests in each of the last 3 seconds/);
-    t.equal(verdict([5, 5, 5, 5, 5]), undefined);
-    t.equal(verdict([60, 60]), undefined);
-    t.equal(verdict([6, 6, 0, 6, 6, 5, 6]), undefined);
-    t.equal(verdict([6, 6, 6], { from: VALIDATOR }), undefined);
+    t.match(resultOf([6, 6, 6]), /Node 4 follows the chain, .* more than 5 requests in each of the last 3 seconds/);
+    t.equal(resultOf([5, 5, 5, 5, 5]), undefined);
+    t.equal(resultOf([60, 60]), undefined);
+    t.equal(resultOf([6, 6, 0, 6, 6, 5, 6]), undefined);
+    t.equal(resultOf([6, 6, 6], { from: VALIDATOR }), undefined);
   },
 );
 
@@ -53,7 +53,7 @@ t.test("bounds: a node that follows has trouble, it may ask; missing shares and 
     link(["transactions"], { loss: 0.1 }),
     link(["transactions"], { delayMs: 500 }),
   ];
-  for (const faults of excused) t.equal(verdict([6, 6, 6], { faults }), undefined);
+  for (const faults of excused) t.equal(resultOf([6, 6, 6], { faults }), undefined);
   for (const faults of [link(["shares", "seeds"], { loss: 1 }), link(["transactions"], { delayMs: 80 })])
-    t.ok(verdict([6, 6, 6], { faults }));
+    t.ok(resultOf([6, 6, 6], { faults }));
 });

@@ -9,17 +9,18 @@ import { createForeignSignaturesChecker } from "../../../simulator/checks/foreig
 import { createJustificationChecker } from "../../../simulator/checks/justification.ts";
 import { createShownCertificates } from "../../../simulator/checks/shown_certificates.ts";
 import { createSuspects } from "../../../simulator/checks/suspects.ts";
-import type { WireMessage } from "../../../simulator/trace/facts.ts";
+import type { WireMessage } from "../../../simulator/trace/events.ts";
 import type { Block } from "../../../types/blocks/block.ts";
 import { ValidatorIndex } from "../../../types/ids.ts";
-import type { Ballot, Certificate } from "../../../types/votes/vote.ts";
-import { ballotOf, timeoutOf } from "../../support/consensus_fixture.ts";
+import type { Certificate, VotePayload } from "../../../types/votes/vote.ts";
+import { payloadOf, timeoutOf } from "../../support/consensus_fixture.ts";
 import {
   allViolations,
   entered,
   fault,
   finalizes,
   firstViolation,
+  fixtureOf,
   hears,
   legalRun,
   makeBlock,
@@ -32,15 +33,14 @@ import {
   started,
   stopped,
   type Untimed,
-  worldOf,
 } from "./history.ts";
 
-const WORLD = worldOf({ byzantineValidators: [3] });
-const { fixture, cluster } = WORLD;
-const LEFT = makeBlock(WORLD, undefined, { view: 1 });
-const RIGHT = makeBlock(WORLD, undefined, { view: 1, change: { bodyBytes: 7 } });
-const NEXT = makeBlock(WORLD, LEFT, { view: 2 });
-const LATER = makeBlock(WORLD, LEFT, { view: 4 });
+const FIXTURE = fixtureOf({ byzantineValidators: [3] });
+const { fixture, cluster } = FIXTURE;
+const LEFT = makeBlock(FIXTURE, undefined, { view: 1 });
+const RIGHT = makeBlock(FIXTURE, undefined, { view: 1, change: { bodyBytes: 7 } });
+const NEXT = makeBlock(FIXTURE, LEFT, { view: 2 });
+const LATER = makeBlock(FIXTURE, LEFT, { view: 4 });
 
 const nothing = (count: number): readonly Untimed[] => Array.from({ length: count }, () => saved(1, {}));
 const hands = (from: number, message: WireMessage, to = 1): Untimed => ({
@@ -52,16 +52,17 @@ const hands = (from: number, message: WireMessage, to = 1): Untimed => ({
   nth: 0,
   message,
 });
-const handsVote = (from: number, ballot: Ballot, by = from): Untimed => hands(from, { type: "vote", vote: fixture.vote(by, ballot) });
+const handsVote = (from: number, payload: VotePayload, by = from): Untimed =>
+  hands(from, { type: "vote", vote: fixture.vote(by, payload) });
 
 t.test(
   "R13 oneCertificate: a genuine certificate names an honest validator that never signed it, fires; Byzantine validators, silent",
   async (t) => {
-    const signers = (facts: readonly Untimed[]): string | undefined =>
-      firstViolation(createCertificateSignersChecker(cluster, createShownCertificates(cluster)), facts)?.detail;
-    const vote = ballotOf("vote", LEFT.header);
-    const signed = [0, 1, 2].map((validator) => signs(WORLD, validator, vote));
-    const asCommit = shows(0, fixture.certificate(ballotOf("commit", LEFT.header), [0, 1, 2]));
+    const signers = (events: readonly Untimed[]): string | undefined =>
+      firstViolation(createCertificateSignersChecker(cluster, createShownCertificates(cluster)), events)?.detail;
+    const vote = payloadOf("vote", LEFT.header);
+    const signed = [0, 1, 2].map((validator) => signs(FIXTURE, validator, vote));
+    const asCommit = shows(0, fixture.certificate(payloadOf("commit", LEFT.header), [0, 1, 2]));
     t.match(
       signers([...signed, asCommit]),
       /Validator 0 shows a CC of view 1 for block .* that names validator 0, which is honest and never signed that/,
@@ -70,7 +71,7 @@ t.test(
     t.match(signers([shows(2, fixture.certificate(timeoutOf(1), [0, 1, 2]))]), /shows a TC of view 1 that names validator 0/);
     t.equal(signers([...signed, shows(0, LEFT.quorum), shows(1, fixture.certificate(vote, [0, 1, 3]))]), undefined);
     t.equal(signers([shows(3, LEFT.quorum)]), undefined, "what a Byzantine validator broadcasts counts when somebody takes it");
-    t.equal(signers(legalRun(WORLD, makeChain(WORLD, [{ view: 1 }, { view: 4 }]))), undefined);
+    t.equal(signers(legalRun(FIXTURE, makeChain(FIXTURE, [{ view: 1 }, { view: 4 }]))), undefined);
   },
 );
 
@@ -100,10 +101,10 @@ t.test(
     t.equal(holds(NEXT, { parentCertificate: RIGHT.quorum }, [NEXT.commit]), undefined);
     const { blockHash, block, header } = NEXT;
     const bare = saved(1, { blocks: [{ blockHash, block: { ...block, parentCertificate: undefined } }] });
-    const judge = (facts: readonly Untimed[]) => firstViolation(createJustificationChecker(cluster), facts)?.detail;
-    t.equal(judge([bare, signs(WORLD, 1, ballotOf("commit", header))]), undefined, "an ancestor of a certified block");
-    t.match(judge([bare, signs(WORLD, 1, ballotOf("vote", header))]), /voted in view 2 for block .* without any justification/);
-    const far = makeBlock(WORLD, LEFT, { view: 20 });
+    const validate = (events: readonly Untimed[]) => firstViolation(createJustificationChecker(cluster), events)?.detail;
+    t.equal(validate([bare, signs(FIXTURE, 1, payloadOf("commit", header))]), undefined, "an ancestor of a certified block");
+    t.match(validate([bare, signs(FIXTURE, 1, payloadOf("vote", header))]), /voted in view 2 for block .* without any justification/);
+    const far = makeBlock(FIXTURE, LEFT, { view: 20 });
     t.equal(holds(far, { timeoutCertificates: far.block.timeoutCertificates.slice(-16) }), undefined, "the newest 16");
     t.match(holds(far, {}), /instead of those from 4 to 19/);
   },
@@ -112,16 +113,16 @@ t.test(
 t.test(
   "R12 attribution: two contradictory ballots handed over and no proof saved, fires; proven in time, or not to be kept, silent",
   async (t) => {
-    const kept = (facts: readonly Untimed[]): string | undefined =>
-      firstViolation(createEvidenceKeptChecker(cluster), [started(1), entered(1, 1, "start"), ...facts])?.detail;
-    const [left, right] = [LEFT, RIGHT].map(({ header }) => handsVote(3, ballotOf("vote", header))) as [Untimed, Untimed];
-    const split = [handsVote(3, timeoutOf(1)), handsVote(3, ballotOf("commit", LEFT.header))];
+    const kept = (events: readonly Untimed[]): string | undefined =>
+      firstViolation(createEvidenceKeptChecker(cluster), [started(1), entered(1, 1, "start"), ...events])?.detail;
+    const [left, right] = [LEFT, RIGHT].map(({ header }) => handsVote(3, payloadOf("vote", header))) as [Untimed, Untimed];
+    const split = [handsVote(3, timeoutOf(1)), handsVote(3, payloadOf("commit", LEFT.header))];
     const proof = saved(1, {
       evidence: [
         {
           type: "doubleVote",
-          first: fixture.vote(3, ballotOf("vote", LEFT.header)),
-          second: fixture.vote(3, ballotOf("vote", RIGHT.header)),
+          first: fixture.vote(3, payloadOf("vote", LEFT.header)),
+          second: fixture.vote(3, payloadOf("vote", RIGHT.header)),
         },
       ],
     });
@@ -143,11 +144,11 @@ t.test(
     t.equal(kept([left, right, ...finalizes(1, LEFT), ...nothing(3)]), undefined, "final meanwhile");
     t.equal(kept([left, right, shows(1, NEXT.commit), ...nothing(3)]), undefined, "known as final");
     t.equal(kept([left, right, entered(1, 18, "TC"), ...nothing(3)]), undefined, "left behind");
-    t.equal(kept([left, handsVote(2, ballotOf("vote", RIGHT.header), 3), ...nothing(3)]), undefined, "over another's link");
-    const spoilt = hands(3, { type: "vote", vote: { ...fixture.vote(3, ballotOf("vote", RIGHT.header)), signature: new Uint8Array(96) } });
+    t.equal(kept([left, handsVote(2, payloadOf("vote", RIGHT.header), 3), ...nothing(3)]), undefined, "over another's link");
+    const spoilt = hands(3, { type: "vote", vote: { ...fixture.vote(3, payloadOf("vote", RIGHT.header)), signature: new Uint8Array(96) } });
     t.equal(kept([left, spoilt, ...nothing(3)]), undefined, "one is forged");
     const far = [18, 18].map((view, index) =>
-      handsVote(3, { ...ballotOf("vote", (index === 0 ? LEFT : RIGHT).header), view: view as never }),
+      handsVote(3, { ...payloadOf("vote", (index === 0 ? LEFT : RIGHT).header), view: view as never }),
     );
     t.equal(kept([...far, ...nothing(3)]), undefined, "17 views ahead");
     t.equal(
@@ -161,27 +162,27 @@ t.test(
 
 const ROLLBACK = fault(0, { type: "rollback", validator: 1, saves: 1, hidesCounter: true });
 const voted = recordOf(1, { votedHash: LEFT.blockHash, votedHeight: LEFT.header.height });
-const OWN = ballotOf("vote", LEFT.header);
+const OWN = payloadOf("vote", LEFT.header);
 /** Validator 1 voted for LEFT, and its store forgets it. */
 const FORGOTTEN: readonly Untimed[] = [
   started(1),
-  ...hears(WORLD, 1),
+  ...hears(FIXTURE, 1),
   entered(1, 1, "start"),
   saved(1, { records: [voted] }),
-  signs(WORLD, 1, OWN),
+  signs(FIXTURE, 1, OWN),
   ROLLBACK,
   stopped(1),
   started(1, { life: 2 }),
-  ...hears(WORLD, 1),
+  ...hears(FIXTURE, 1),
   entered(1, 1, "start"),
 ];
 
 t.test(
   "R12 signedOnce: whoever met its own signature without a record of it and signs on, fires; with a record, or silent from then on, silent",
   async (t) => {
-    const foreign = (facts: readonly Untimed[], of: CheckedCluster = cluster): string | undefined =>
-      firstViolation(createForeignSignaturesChecker(createSuspects(of), new Set([1])), facts)?.detail;
-    const signsOn = signs(WORLD, 1, timeoutOf(3));
+    const foreign = (events: readonly Untimed[], of: CheckedCluster = cluster): string | undefined =>
+      firstViolation(createForeignSignaturesChecker(createSuspects(of), new Set([1])), events)?.detail;
+    const signsOn = signs(FIXTURE, 1, timeoutOf(3));
     const certificate = shows(1, LEFT.quorum);
     t.match(
       foreign([...FORGOTTEN, certificate, signsOn]),
@@ -189,7 +190,7 @@ t.test(
     );
     t.match(foreign([...FORGOTTEN, certificate, proposes(1, NEXT.proposal)]), /signs on/);
     t.match(foreign([...FORGOTTEN, handsVote(3, OWN, 1), ...nothing(3), signsOn]), /after it has met its own vote of view 1/);
-    const own = makeBlock(WORLD, undefined, { view: 1, change: { proposer: ValidatorIndex.of(1) } });
+    const own = makeBlock(FIXTURE, undefined, { view: 1, change: { proposer: ValidatorIndex.of(1) } });
     const comesBack = hands(2, { type: "proposal", proposal: own.proposal });
     t.match(foreign([...FORGOTTEN, comesBack, ...nothing(3), signsOn]), /its own proposal .* of view 1/);
     t.equal(foreign([...FORGOTTEN, signsOn]), undefined, "met nothing");
@@ -201,7 +202,7 @@ t.test(
     t.equal(foreign([...FORGOTTEN, ...finalizes(1, LEFT), certificate, signsOn]), undefined, "final already");
     const withBlock = saved(1, { blocks: [{ blockHash: own.blockHash, block: own.block }] });
     t.equal(foreign([...FORGOTTEN, withBlock, comesBack, ...nothing(3), signsOn]), undefined, "a block that it holds is no news");
-    const noticed = FORGOTTEN.map((fact) => (fact === ROLLBACK ? fault(0, { type: "rollback", validator: 1, saves: 1 }) : fact));
+    const noticed = FORGOTTEN.map((event) => (event === ROLLBACK ? fault(0, { type: "rollback", validator: 1, saves: 1 }) : event));
     t.equal(foreign([...noticed, certificate, signsOn]), undefined);
   },
 );
@@ -215,13 +216,13 @@ t.test("createSuspects: a store rolled back unnoticed, its validator may contrad
       records: [recordOf(1, { votedHash: RIGHT.blockHash, votedHeight: RIGHT.header.height })],
       blocks: [{ blockHash: RIGHT.blockHash, block: RIGHT.block }],
     }),
-    signs(WORLD, 1, ballotOf("vote", RIGHT.header)),
+    signs(FIXTURE, 1, payloadOf("vote", RIGHT.header)),
   ];
   const stored = saved(1, { blocks: [{ blockHash: LEFT.blockHash, block: LEFT.block }] });
-  const facts = [stored, ...FORGOTTEN, ...again];
+  const events = [stored, ...FORGOTTEN, ...again];
   const invariants = (history: readonly Untimed[], hidden: boolean): string[] =>
-    [...allViolations(WORLD, history, scenarioWith(hidden ? { hidesCounter: true } : {})).keys()].filter((name) => name !== "progress");
-  t.same(invariants(facts, true), []);
-  const noticed = facts.map((fact) => (fact === ROLLBACK ? fault(0, { type: "rollback", validator: 1, saves: 1 }) : fact));
+    [...allViolations(FIXTURE, history, scenarioWith(hidden ? { hidesCounter: true } : {})).keys()].filter((name) => name !== "progress");
+  t.same(invariants(events, true), []);
+  const noticed = events.map((event) => (event === ROLLBACK ? fault(0, { type: "rollback", validator: 1, saves: 1 }) : event));
   t.same(invariants(noticed, false).sort(), ["recordBeforeSignature", "signedOnce", "validity"]);
 });

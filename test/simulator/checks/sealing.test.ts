@@ -11,17 +11,28 @@ import { createShareDisciplineChecker } from "../../../simulator/checks/share_di
 import { Epoch, Height, type TransactionHash, ValidatorIndex, View } from "../../../types/ids.ts";
 import type { Message } from "../../../types/message.ts";
 import type { ListEntry } from "../../../types/sealing/envelope.ts";
-import type { KeyId, Opening } from "../../../types/sealing/sealing.ts";
-import { ballotOf } from "../../support/consensus_fixture.ts";
-import { finalizes, firstViolation, type MadeBlock, makeBlock, proposes, saved, signs, stores, type Untimed, worldOf } from "./history.ts";
+import type { DecryptionResult, KeyId } from "../../../types/sealing/sealing.ts";
+import { payloadOf } from "../../support/consensus_fixture.ts";
+import {
+  finalizes,
+  firstViolation,
+  fixtureOf,
+  type MadeBlock,
+  makeBlock,
+  proposes,
+  saved,
+  signs,
+  stores,
+  type Untimed,
+} from "./history.ts";
 
 /** Of four validators the last is a Byzantine validator: three shares open, and it has one itself. */
-const WORLD = worldOf({ byzantineValidators: [3] });
-const { cluster } = WORLD;
+const FIXTURE = fixtureOf({ byzantineValidators: [3] });
+const { cluster } = FIXTURE;
 const KEY = "77".repeat(32) as KeyId;
 
 /** A block whose two transactions are its sealed lane; the checkers at hand look at no other field of them. */
-const SEALED: MadeBlock = makeBlock(WORLD, undefined, {
+const SEALED: MadeBlock = makeBlock(FIXTURE, undefined, {
   view: 1,
   transactions: [Uint8Array.of(2, 1), Uint8Array.of(2, 2)],
   change: { sealedCount: 2, keyId: KEY },
@@ -31,8 +42,8 @@ const MEMBERS = [0, 1, 2] as const;
 const OTHER_HASH = "99".repeat(32) as TransactionHash;
 
 const proposed = proposes(LEADER, SEALED.proposal);
-const commits = (validator: number): Untimed => signs(WORLD, validator, ballotOf("commit", SEALED.header));
-const votes = (validator: number): Untimed => signs(WORLD, validator, ballotOf("vote", SEALED.header));
+const commits = (validator: number): Untimed => signs(FIXTURE, validator, payloadOf("commit", SEALED.header));
+const votes = (validator: number): Untimed => signs(FIXTURE, validator, payloadOf("vote", SEALED.header));
 const sends = (from: number, message: Message): Untimed => ({ type: "sent", from, to: (from + 1) % 4, message }) as unknown as Untimed;
 const shareOf = (validator: number, position: number): Uint8Array => new Uint8Array(32).fill(16 * validator + position + 1);
 const shares = (from: number, positions: readonly number[], share = shareOf): Untimed =>
@@ -58,20 +69,20 @@ const storesShares = (validator: number, share = shareOf): Untimed =>
     ],
   });
 
-function secrecyOf(facts: readonly Untimed[]): string | undefined {
+function secrecyOf(events: readonly Untimed[]): string | undefined {
   const blocks = createSealedBlocks();
   const checker = createSecrecyChecker(cluster, {
     blocks,
     irrevocable: createIrrevocable(cluster, blocks),
     leaks: createLeaks(cluster, blocks),
   });
-  return firstViolation(checker, [proposed, ...facts])?.detail;
+  return firstViolation(checker, [proposed, ...events])?.detail;
 }
 
-function disciplineOf(facts: readonly Untimed[]): string | undefined {
+function disciplineOf(events: readonly Untimed[]): string | undefined {
   const blocks = createSealedBlocks();
   const checker = createShareDisciplineChecker(cluster, { blocks, irrevocable: createIrrevocable(cluster, blocks) });
-  return firstViolation(checker, [proposed, ...facts])?.detail;
+  return firstViolation(checker, [proposed, ...events])?.detail;
 }
 
 t.test(
@@ -123,9 +134,9 @@ function lists(from: number, entries: readonly ListEntry[], sequence = 1): Untim
   });
 }
 
-function censorshipOf(facts: readonly Untimed[]): string | undefined {
+function censorshipOf(events: readonly Untimed[]): string | undefined {
   const checker = createNoCensorshipChecker(cluster, { blocks: createSealedBlocks(), chain: createFinalChain(cluster) });
-  return firstViolation(checker, [proposed, ...facts, stores(0, SEALED), ...finalizes(0, SEALED)])?.detail;
+  return firstViolation(checker, [proposed, ...events, stores(0, SEALED), ...finalizes(0, SEALED)])?.detail;
 }
 
 t.test("noCensorship: named by every honest validator but the leader and left out of a final lane with capacity, fires", async (t) => {
@@ -141,14 +152,14 @@ t.test("noCensorship: named by every honest validator but the leader and left ou
 });
 
 t.test("sameOpenings: honest validators that open differently, or blame an honest one, fires", async (t) => {
-  const seedOf = (byte: number): Opening => ({ type: "seed", seed: new Uint8Array(32).fill(byte) });
-  const failed: Opening = { type: "failed", shares: [] };
-  const opens = (validator: number, openings: readonly Opening[]): Untimed => {
+  const seedOf = (byte: number): DecryptionResult => ({ type: "seed", seed: new Uint8Array(32).fill(byte) });
+  const failed: DecryptionResult = { type: "failed", shares: [] };
+  const opens = (validator: number, openings: readonly DecryptionResult[]): Untimed => {
     const { header, blockHash } = SEALED;
     const { height, executedRoot: stateRoot } = header;
     return saved(validator, { operations: [{ height, blockHash, stateRoot, receipts: [], bundleReceipts: [], openings }] });
   };
-  const sameOf = (facts: readonly Untimed[]) => firstViolation(createSameOpeningsChecker(cluster), facts)?.detail;
+  const sameOf = (events: readonly Untimed[]) => firstViolation(createSameOpeningsChecker(cluster), events)?.detail;
   t.equal(sameOf(MEMBERS.map((validator) => opens(validator, [seedOf(1), failed]))), undefined);
   t.match(sameOf([opens(0, [seedOf(1)]), opens(1, [seedOf(2)])]), /Validators 0 and 1 opened/);
   t.match(sameOf([opens(0, [seedOf(1)]), opens(1, [failed])]), /differently/);

@@ -12,12 +12,14 @@ import { createSignedOnceChecker } from "../../../simulator/checks/signed_once.t
 import { Epoch, ValidatorIndex, View } from "../../../types/ids.ts";
 import type { PenaltyReason } from "../../../types/sender.ts";
 import type { Evidence } from "../../../types/votes/evidence.ts";
-import { ballotOf, directly, RELAY, timeoutOf } from "../../support/consensus_fixture.ts";
+import { directly, payloadOf, RELAY, timeoutOf } from "../../support/consensus_fixture.ts";
 import {
   entered,
   fault,
   finalizes,
   firstViolation,
+  fixtureOf,
+  type History,
   legalRun,
   type MadeBlock,
   makeBlock,
@@ -31,26 +33,24 @@ import {
   stopped,
   tells,
   type Untimed,
-  type World,
-  worldOf,
 } from "./history.ts";
 
-const WORLD = worldOf({ byzantineValidators: [3] });
-const { fixture, cluster } = WORLD;
-const LEFT = makeBlock(WORLD, undefined, { view: 1 });
+const FIXTURE = fixtureOf({ byzantineValidators: [3] });
+const { fixture, cluster } = FIXTURE;
+const LEFT = makeBlock(FIXTURE, undefined, { view: 1 });
 /** Another block of the same view. */
-const RIGHT = makeBlock(WORLD, undefined, { view: 1, change: { bodyBytes: 7 } });
-const NEXT = makeBlock(WORLD, LEFT, { view: 2 });
+const RIGHT = makeBlock(FIXTURE, undefined, { view: 1, change: { bodyBytes: 7 } });
+const NEXT = makeBlock(FIXTURE, LEFT, { view: 2 });
 
-const votes = (validator: number, { header }: MadeBlock): Untimed => signs(WORLD, validator, ballotOf("vote", header));
-const commits = (validator: number, { header }: MadeBlock): Untimed => signs(WORLD, validator, ballotOf("commit", header));
-const timesOut = (validator: number, view: number): Untimed => signs(WORLD, validator, timeoutOf(view));
+const votes = (validator: number, { header }: MadeBlock): Untimed => signs(FIXTURE, validator, payloadOf("vote", header));
+const commits = (validator: number, { header }: MadeBlock): Untimed => signs(FIXTURE, validator, payloadOf("commit", header));
+const timesOut = (validator: number, view: number): Untimed => signs(FIXTURE, validator, timeoutOf(view));
 const again = (signed: Untimed): Untimed => ({ ...signed, isResend: true }) as Untimed;
 const begins = (validator: number): readonly Untimed[] => [started(validator), entered(validator, 1, "start")];
 
 t.test("signedOnce: each contradiction over all lives, fires", async (t) => {
-  const signedOnce = (facts: readonly Untimed[]): string | undefined =>
-    firstViolation(createSignedOnceChecker(cluster), [...begins(1), ...facts])?.detail;
+  const signedOnce = (events: readonly Untimed[]): string | undefined =>
+    firstViolation(createSignedOnceChecker(cluster), [...begins(1), ...events])?.detail;
   const restart = [stopped(1), started(1, { life: 2 }), entered(1, 1, "start")];
   const cases: readonly (readonly [RegExp, readonly Untimed[]])[] = [
     [/signed a vote for .* in view 1 after its vote for .* in the same view/, [votes(1, LEFT), votes(1, RIGHT)]],
@@ -69,7 +69,7 @@ t.test("signedOnce: each contradiction over all lives, fires", async (t) => {
     [/that names validator 2 as proposer/, [entered(1, 2), proposes(1, NEXT.proposal)]],
     [
       /in the name of validator 2/,
-      [{ type: "signedVote", validator: 1, isResend: false, vote: fixture.vote(2, ballotOf("vote", LEFT.header)) }],
+      [{ type: "signedVote", validator: 1, isResend: false, vote: fixture.vote(2, payloadOf("vote", LEFT.header)) }],
     ],
     [/signed a vote for .* once more, as if it had not signed that before/, [votes(1, LEFT), votes(1, LEFT)]],
     [/signed a timeout in view 1 once more/, [timesOut(1, 1), again(timesOut(1, 1)), timesOut(1, 1)]],
@@ -84,14 +84,14 @@ t.test("signedOnce: each contradiction over all lives, fires", async (t) => {
       [...finalizes(1, LEFT), saved(1, { records: [recordOf(2, {})] }), ...restart, timesOut(1, 1)],
     ],
   ];
-  for (const [expected, facts] of cases) t.match(signedOnce(facts), expected);
+  for (const [expected, events] of cases) t.match(signedOnce(events), expected);
   t.equal(signedOnce([...finalizes(1, LEFT), ...restart, timesOut(1, 1)]), undefined, "V4: a power cut has lost unsynced finality");
 });
 
 t.test(
   "signedOnce: repetition, a timeout after the vote, a late commit vote, catch-up ahead of its CC, and Byzantine validators, silent",
   async (t) => {
-    const later = makeChain(WORLD, [{ view: 1 }, { view: 2 }]) as readonly [MadeBlock, MadeBlock];
+    const later = makeChain(FIXTURE, [{ view: 1 }, { view: 2 }]) as readonly [MadeBlock, MadeBlock];
     const caughtUp = finalizes(1, { ...later[0], commit: later[1].commit });
     const legal: readonly (readonly Untimed[])[] = [
       [votes(1, LEFT), timesOut(1, 1), again(votes(1, LEFT)), again(timesOut(1, 1))],
@@ -99,9 +99,9 @@ t.test(
       [entered(1, 2), entered(1, 3), commits(1, LEFT)],
       [...caughtUp, saved(1, {}), timesOut(1, 1)],
       [votes(3, LEFT), votes(3, RIGHT), timesOut(3, 1), commits(3, LEFT)],
-      legalRun(WORLD, makeChain(WORLD, [{ view: 1 }, { view: 4 }])),
+      legalRun(FIXTURE, makeChain(FIXTURE, [{ view: 1 }, { view: 4 }])),
     ];
-    for (const facts of legal) t.equal(firstViolation(createSignedOnceChecker(cluster), [...begins(1), ...facts]), undefined);
+    for (const events of legal) t.equal(firstViolation(createSignedOnceChecker(cluster), [...begins(1), ...events]), undefined);
   },
 );
 
@@ -119,8 +119,8 @@ t.test("R9 recordBeforeSignature: a signature or an entry without its record, ea
     [/signed a timeout in view 1 before its record/, timesOut(1, 1), recordOf(1, { hasTimedOut: true })],
     [/entered view 2 by a QC before that was on disk/, entered(1, 2), admitted],
   ];
-  const recorded = (facts: readonly Untimed[]): string | undefined =>
-    firstViolation(createRecordedFirstChecker(cluster), [...begins(1), ...facts])?.detail;
+  const recorded = (events: readonly Untimed[]): string | undefined =>
+    firstViolation(createRecordedFirstChecker(cluster), [...begins(1), ...events])?.detail;
   for (const [expected, signed, record] of rows) {
     t.match(recorded([signed]), expected);
     t.match(recorded([saved(2, { records: [record] }), signed]), expected, "on the disk of another");
@@ -185,7 +185,7 @@ t.test("oneCertificate: two blocks certified in one view, by QC or CC, fires", a
 t.test(
   "R3 oneCertificate: an honest validator forwards, records, saves, stores or proposes with a bad certificate, each fires",
   async (t) => {
-    const checker = (world: World = WORLD): Checker => createOneCertificateChecker(createShownCertificates(world.cluster));
+    const checker = (setup: History = FIXTURE): Checker => createOneCertificateChecker(createShownCertificates(setup.cluster));
     const { ballot, signature } = LEFT.quorum;
     const light = fixture.certificate(ballot, [0, 1]);
     const forged = { ...LEFT.quorum, signature: signature.map((byte, index) => (index > 8 ? byte ^ 1 : byte)) };
@@ -211,14 +211,14 @@ t.test(
       [/stored, in a block to vote for, a QC/, saved(1, { blocks: [spoilt] })],
       [/proposed with a QC/, proposes(1, { ...NEXT.proposal, parentCertificate: light })],
     ];
-    for (const [expected, fact] of places) t.match(firstViolation(checker(), [fact])?.detail, expected);
+    for (const [expected, event] of places) t.match(firstViolation(checker(), [event])?.detail, expected);
     t.equal(
       firstViolation(checker(), [shows(3, light), proposes(3, { ...NEXT.proposal, parentCertificate: light })]),
       undefined,
       "Byzantine validators",
     );
     t.equal(firstViolation(checker(), [saved(1, { blocks: [spoilt], finality: [entry] })]), undefined, "catch-up rests on the CC alone");
-    const heavy = worldOf({ weights: [5, 4, 3, 2] });
+    const heavy = fixtureOf({ weights: [5, 4, 3, 2] });
     const quorum = heavy.fixture.certificate(timeoutOf(1), [0, 1, 3]);
     t.equal(firstViolation(checker(heavy), [shows(1, quorum)]), undefined, "11 of 14");
     t.match(firstViolation(checker(heavy), [shows(1, heavy.fixture.certificate(timeoutOf(1), [0, 1]))])?.detail, /weighs 9 of 14/);
@@ -253,7 +253,7 @@ t.test(
   "R12 noHonestAccused: an honest offender, or a proof that proves nothing, fires; a Byzantine validator's double vote, silent",
   async (t) => {
     const checker = (): Checker => createNoHonestAccusedChecker(cluster);
-    const double = (by: number, first = ballotOf("vote", LEFT.header), second = ballotOf("vote", RIGHT.header)): Evidence => ({
+    const double = (by: number, first = payloadOf("vote", LEFT.header), second = payloadOf("vote", RIGHT.header)): Evidence => ({
       type: "doubleVote",
       first: fixture.vote(by, first),
       second: fixture.vote(by, second),
@@ -268,11 +268,11 @@ t.test(
       };
     };
     const says = (evidence: Evidence): Untimed => ({ type: "evidence", validator: 0, evidence });
-    const vote = ballotOf("vote", LEFT.header);
+    const vote = payloadOf("vote", LEFT.header);
     const genuine = [
       double(3),
-      double(3, ballotOf("commit", LEFT.header), timeoutOf(1)),
-      double(3, timeoutOf(1), ballotOf("commit", LEFT.header)),
+      double(3, payloadOf("commit", LEFT.header), timeoutOf(1)),
+      double(3, timeoutOf(1), payloadOf("commit", LEFT.header)),
       proposal(3, LEFT, RIGHT),
     ];
     for (const evidence of genuine) t.equal(firstViolation(checker(), [says(evidence)]), undefined);
@@ -282,9 +282,9 @@ t.test(
       [/accuses validator 1 of a double proposal in view 1, which is honest/, proposal(1, LEFT, RIGHT)],
       [/do not contradict each other/, double(3, vote, vote)],
       [/do not contradict each other/, double(3, vote, timeoutOf(1))],
-      [/do not contradict each other/, double(3, vote, ballotOf("commit", RIGHT.header))],
-      [/different views or epochs/, double(3, vote, ballotOf("vote", NEXT.header))],
-      [/other signature is of validator 2/, { ...forged, second: fixture.vote(2, ballotOf("vote", RIGHT.header)) }],
+      [/do not contradict each other/, double(3, vote, payloadOf("commit", RIGHT.header))],
+      [/different views or epochs/, double(3, vote, payloadOf("vote", NEXT.header))],
+      [/other signature is of validator 2/, { ...forged, second: fixture.vote(2, payloadOf("vote", RIGHT.header)) }],
       [/a signature does not verify/, { ...forged, second: { ...forged.second, signature: forged.first.signature } }],
       [/two headers do not contradict/, proposal(3, LEFT, LEFT)],
       [/two headers do not contradict/, proposal(3, LEFT, NEXT)],
@@ -317,7 +317,8 @@ t.test(
 
 t.test("R16, R17 heardFirst: a signature before the double-sign check, or after a stop, each fires; otherwise silent", async (t) => {
   const stop = { type: "stopped", stop: { kind: "store", view: View.ZERO } } as const;
-  const observed = (facts: readonly Untimed[]): string | undefined => firstViolation(createDoubleSignCheckChecker(cluster), facts)?.detail;
+  const observed = (events: readonly Untimed[]): string | undefined =>
+    firstViolation(createDoubleSignCheckChecker(cluster), events)?.detail;
   const enough = [started(1), tells(0, 1), tells(2, 1)];
   t.equal(observed([...enough, votes(1, LEFT)]), undefined);
   t.match(observed([started(1), votes(1, LEFT)]), /signs after its start although nobody responded/);

@@ -16,6 +16,8 @@ import {
   fault,
   finalizes,
   firstViolation,
+  fixtureOf,
+  type History,
   legalRun,
   type MadeBlock,
   makeBlock,
@@ -25,13 +27,11 @@ import {
   stopped,
   stores,
   type Untimed,
-  type World,
-  worldOf,
 } from "./history.ts";
 
-const WORLD = worldOf({ byzantineValidators: [3] });
+const FIXTURE = fixtureOf({ byzantineValidators: [3] });
 
-const validity = (application: "ledger" | "null" = "ledger", { cluster }: World = WORLD, newRulesFromHeight = 0): Checker =>
+const validity = (application: "ledger" | "null" = "ledger", { cluster }: History = FIXTURE, newRulesFromHeight = 0): Checker =>
   createValidityChecker(cluster, {
     chain: createFinalChain(cluster),
     application,
@@ -49,16 +49,16 @@ function transaction(nonce: number, expiryHeight: number): Uint8Array {
 }
 
 t.test("validity: a legal run with transactions, silent", async (t) => {
-  const chain = makeChain(WORLD, [
+  const chain = makeChain(FIXTURE, [
     { view: 1, transactions: [transaction(1, 1)] },
     { view: 2, transactions: [transaction(2, 9), transaction(3, 9)] },
     { view: 5 },
   ]);
-  t.equal(firstViolation(validity(), legalRun(WORLD, chain)), undefined);
+  t.equal(firstViolation(validity(), legalRun(FIXTURE, chain)), undefined);
 });
 
 t.test("R2 R14 validity: each fault of a final header, fires", async (t) => {
-  const [first, second] = makeChain(WORLD, [{ view: 1 }, { view: 2 }]) as readonly [MadeBlock, MadeBlock];
+  const [first, second] = makeChain(FIXTURE, [{ view: 1 }, { view: 2 }]) as readonly [MadeBlock, MadeBlock];
   const cases: readonly (readonly [RegExp, Partial<BlockHeader>])[] = [
     [/is of epoch 1/, { epoch: Epoch.of(1) }],
     [/is of view 2, its parent of view 2/, { view: View.of(2), parentView: View.of(1) }],
@@ -67,7 +67,7 @@ t.test("R2 R14 validity: each fault of a final header, fires", async (t) => {
     [/with 0 bytes of transactions instead of 8388609/, { bodyBytes: 8 * 1024 * 1024 + 1 }],
   ];
   for (const [expected, change] of cases) {
-    const third = makeBlock(WORLD, second, { view: 3, change });
+    const third = makeBlock(FIXTURE, second, { view: 3, change });
     t.match(firstViolation(validity(), settles([first, second, third]))?.detail, expected);
   }
   const stranger = { ...first.header, proposer: ValidatorIndex.of(9) };
@@ -75,35 +75,35 @@ t.test("R2 R14 validity: each fault of a final header, fires", async (t) => {
   const entry = { height: stranger.height, blockHash, view: stranger.view, certificate: first.commit };
   const caughtUp = saved(0, { blocks: [{ blockHash, block: { ...first.block, header: stranger } }], finality: [entry] });
   t.match(firstViolation(validity(), [caughtUp])?.detail, /names a proposer that is no validator/);
-  const sameExecuted = makeBlock(WORLD, second, { view: 3, change: { executedHeight: Height.of(0) } });
-  const chain = makeChain(WORLD, [{ view: 1 }, { view: 2 }, { view: 3 }, { view: 4 }]);
+  const sameExecuted = makeBlock(FIXTURE, second, { view: 3, change: { executedHeight: Height.of(0) } });
+  const chain = makeChain(FIXTURE, [{ view: 1 }, { view: 2 }, { view: 3 }, { view: 4 }]);
   const last = chain.at(-1) as MadeBlock;
-  const behind = makeBlock(WORLD, last, { view: 5, change: { executedHeight: Height.of(1) } });
+  const behind = makeBlock(FIXTURE, last, { view: 5, change: { executedHeight: Height.of(1) } });
   t.match(firstViolation(validity(), settles([...chain, behind]))?.detail, /claims executed height 1, its parent 2/);
   t.equal(firstViolation(validity(), settles([first, second, sameExecuted])), undefined, "executed height as the parent's");
 });
 
 t.test("R15 validity: rules raised before their height or taken back, fires", async (t) => {
   const raised = { rules: LATEST_RULES };
-  const [first] = makeChain(WORLD, [{ view: 1 }]) as readonly [MadeBlock];
-  const second = makeBlock(WORLD, first, { view: 2, change: raised });
-  const back = makeBlock(WORLD, second, { view: 3 });
+  const [first] = makeChain(FIXTURE, [{ view: 1 }]) as readonly [MadeBlock];
+  const second = makeBlock(FIXTURE, first, { view: 2, change: raised });
+  const back = makeBlock(FIXTURE, second, { view: 3 });
   const detail = (newRulesFromHeight: number, ...chain: readonly MadeBlock[]) =>
-    firstViolation(validity("ledger", WORLD, newRulesFromHeight), settles(chain))?.detail;
+    firstViolation(validity("ledger", FIXTURE, newRulesFromHeight), settles(chain))?.detail;
   t.match(detail(0, first, second), /raises the rules from 1 to 2 before its time/);
   t.match(detail(3, first, second), /raises the rules from 1 to 2 before its time/);
-  t.equal(detail(2, first, second, makeBlock(WORLD, second, { view: 3, change: raised })), undefined);
+  t.equal(detail(2, first, second, makeBlock(FIXTURE, second, { view: 3, change: raised })), undefined);
   t.match(detail(2, first, second, back), /follows rules 1, the chain below it 2/);
 });
 
 t.test("validity: transactions more than 64 heights ahead of execution, fires; 64, or an empty block, silent", async (t) => {
   const lagging: MadeBlock[] = [];
   const still = { executedHeight: Height.ZERO };
-  for (let view = 1; view <= 65; view++) lagging.push(makeBlock(WORLD, lagging.at(-1), { view, change: still }));
+  for (let view = 1; view <= 65; view++) lagging.push(makeBlock(FIXTURE, lagging.at(-1), { view, change: still }));
   const below = lagging.slice(0, 63);
   const transactions = [transaction(1, 99)];
-  const at64 = makeBlock(WORLD, below.at(-1), { view: 64, transactions, change: still });
-  const at65 = makeBlock(WORLD, lagging.at(63), { view: 65, transactions, change: still });
+  const at64 = makeBlock(FIXTURE, below.at(-1), { view: 64, transactions, change: still });
+  const at65 = makeBlock(FIXTURE, lagging.at(63), { view: 65, transactions, change: still });
   t.equal(firstViolation(validity(), settles(lagging)), undefined);
   t.equal(firstViolation(validity(), settles([...below, at64])), undefined);
   t.match(
@@ -113,7 +113,7 @@ t.test("validity: transactions more than 64 heights ahead of execution, fires; 6
 });
 
 t.test("validity: a stored body that is not the header's, or a block without its proposer's signature, fires", async (t) => {
-  const made = makeBlock(WORLD, undefined, { view: 1, transactions: [transaction(1, 9), transaction(2, 9)] });
+  const made = makeBlock(FIXTURE, undefined, { view: 1, transactions: [transaction(1, 9), transaction(2, 9)] });
   const { blockHash, block } = made;
   const [one, two] = block.transactions as readonly [Uint8Array, Uint8Array];
   const holds = (change: Partial<typeof block>, durable = {}): Untimed =>
@@ -125,9 +125,9 @@ t.test("validity: a stored body that is not the header's, or a block without its
     [/without the signature of its proposer, validator 1/, holds({ signature: new Uint8Array(64) })],
     [/whose header has another hash/, saved(0, { blocks: [{ blockHash: ZERO_HASH, block }] })],
   ];
-  for (const [expected, fact] of cases) {
-    t.match(firstViolation(validity(), [fact])?.detail, expected);
-    t.match(firstViolation(validity(), [stores(1, made), fact])?.detail, expected, "although another holds it whole");
+  for (const [expected, event] of cases) {
+    t.match(firstViolation(validity(), [event])?.detail, expected);
+    t.match(firstViolation(validity(), [stores(1, made), event])?.detail, expected, "although another holds it whole");
   }
   const entry = { height: made.header.height, blockHash, view: made.header.view, certificate: made.commit };
   t.equal(
@@ -143,7 +143,7 @@ t.test("validity: a stored body that is not the header's, or a block without its
 });
 
 t.test("validity: final without a stored body, fires; the body of an earlier life will do, unless the store was wiped", async (t) => {
-  const [first] = makeChain(WORLD, [{ view: 1 }]) as readonly [MadeBlock];
+  const [first] = makeChain(FIXTURE, [{ view: 1 }]) as readonly [MadeBlock];
   const missing = /Validator 0 saved height 1 as final without having stored block/;
   t.match(firstViolation(validity(), finalizes(0, first))?.detail, missing);
   t.match(firstViolation(validity(), [stores(1, first), ...finalizes(0, first)])?.detail, missing);
@@ -159,7 +159,7 @@ t.test(
   async (t) => {
     const again = transaction(1, 9);
     const chain = (view: number, transactions: readonly Uint8Array[]): readonly MadeBlock[] =>
-      makeChain(WORLD, [
+      makeChain(FIXTURE, [
         { view: 1, transactions: [again] },
         { view, transactions },
       ]);
@@ -190,8 +190,8 @@ t.test("bodyOf: roots of 0 to 9 transactions, as crypto/hashes.ts computes them;
 t.test(
   "validity: an honest leader's block with more transactions than it is to put in, fires; just as many, or a Byzantine validator's, silent",
   async (t) => {
-    const full = makeBlock(WORLD, undefined, { view: 1, transactions: [1, 2].map((nonce) => transaction(nonce, 9)) });
-    const over = makeBlock(WORLD, undefined, { view: 1, transactions: [1, 2, 3].map((nonce) => transaction(nonce, 9)) });
+    const full = makeBlock(FIXTURE, undefined, { view: 1, transactions: [1, 2].map((nonce) => transaction(nonce, 9)) });
+    const over = makeBlock(FIXTURE, undefined, { view: 1, transactions: [1, 2, 3].map((nonce) => transaction(nonce, 9)) });
     t.match(
       firstViolation(validity(), [proposes(1, over.proposal)])?.detail,
       /Validator 1 proposed .* with 3 open transactions; it is to put in at most 2/,

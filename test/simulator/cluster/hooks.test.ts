@@ -3,21 +3,21 @@
 import t from "tap";
 import { createSimulatedCluster, type SimulatedCluster } from "../../../simulator/cluster/cluster.ts";
 import { scenario } from "../../../simulator/scenario/build.ts";
-import type { Fact } from "../../../simulator/trace/facts.ts";
+import type { TraceEvent } from "../../../simulator/trace/events.ts";
 import { createTraceHash } from "../../../simulator/trace/hash.ts";
 import { payloadOf } from "../../support/chain.ts";
-import { createWorld } from "../../support/simulator.ts";
+import { createFixture } from "../../support/simulator.ts";
 
 function started(change: (cluster: SimulatedCluster) => void): {
   readonly cluster: SimulatedCluster;
-  readonly facts: readonly Fact[];
+  readonly events: readonly TraceEvent[];
   run(forMs: number): string;
 } {
   const trace = createTraceHash();
-  const facts: Fact[] = [];
-  const world = createWorld(scenario("hooks", { validators: 4, application: "null", workload: { clients: 0 } }).build(), "fast");
-  const observers = [trace.observe, (fact: Fact) => facts.push(fact)];
-  const cluster = createSimulatedCluster({ world, observers, isShuffled: false, onActs: () => undefined });
+  const events: TraceEvent[] = [];
+  const fixture = createFixture(scenario("hooks", { validators: 4, application: "null", workload: { clients: 0 } }).build(), "fast");
+  const observers = [trace.observe, (event: TraceEvent) => events.push(event)];
+  const cluster = createSimulatedCluster({ fixture, observers, isShuffled: false, onActs: () => undefined });
   change(cluster);
   for (const { index } of cluster.nodes) cluster.startValidator(index);
   cluster.nodes[0]?.submit(payloadOf("work"), 0);
@@ -25,7 +25,7 @@ function started(change: (cluster: SimulatedCluster) => void): {
     cluster.scheduler.run(cluster.scheduler.nowUs + forMs * 1_000, () => false);
     return trace.digest;
   };
-  return { cluster, facts, run };
+  return { cluster, events, run };
 }
 
 t.test("hooks: all of them let everything pass, the trace is the same as without", async (t) => {
@@ -36,26 +36,26 @@ t.test("hooks: all of them let everything pass, the trace is the same as without
     hooks.configure = (config) => config;
   });
   t.equal(passing.run(2_000), started(() => undefined).run(2_000));
-  t.ok(passing.facts.some(({ type }) => type === "finalized"));
+  t.ok(passing.events.some(({ type }) => type === "finalized"));
 });
 
 t.test("filter: what it refuses is never sent, and nothing else is missing", async (t) => {
-  const { facts, run } = started(({ hooks }) => {
+  const { events, run } = started(({ hooks }) => {
     hooks.filter = ({ from, kind }) => from !== 0 || kind !== "vote";
   });
   run(1_000);
-  const votes = facts.flatMap((fact) => (fact.type === "sent" && fact.kind === "vote" ? [fact.from] : []));
+  const votes = events.flatMap((event) => (event.type === "sent" && event.kind === "vote" ? [event.from] : []));
   t.same(new Set(votes), new Set([1, 2, 3]));
 });
 
 t.test("intercept: what the test takes over is left undone", async (t) => {
   let taken = 0;
-  const { facts, run } = started(({ hooks }) => {
+  const { events, run } = started(({ hooks }) => {
     hooks.intercept = (node, effect) => node === 0 && effect.type === "signVote" && ++taken > 0;
   });
   run(1_000);
   t.ok(taken > 0);
-  const signers = facts.flatMap((fact) => (fact.type === "signedVote" ? [fact.validator] : []));
+  const signers = events.flatMap((event) => (event.type === "signedVote" ? [event.validator] : []));
   t.same(new Set(signers), new Set([1, 2, 3]));
 });
 

@@ -12,7 +12,7 @@ t.test("VM10, VM11, X130: a program asks margin, trades and is paused, in the mo
   const observer = () => ({ follow: (_, result) => void paused.push(...guardEventsOf(result).filter(({ why }) => why === "loss")) });
   const { detail } = runTogether([...MARGIN, "guards", "programs"], {
     faultsMs: 3_000,
-    followers: ["guards", "programs", "margin"],
+    testOracles: ["guards", "programs", "margin"],
     observer,
   });
   t.equal(detail, undefined);
@@ -20,13 +20,13 @@ t.test("VM10, VM11, X130: a program asks margin, trades and is paused, in the mo
 });
 
 t.test("SH14, FE14: the model of fees counts the busiest shard, and the venue's model leaves prices as they are", async (t) => {
-  const { detail, results } = runTogether(["venue", "fees", "shards", "programs"], { faultsMs: 2_000, followers: ["fees", "venue"] });
+  const { detail, results } = runTogether(["venue", "fees", "shards", "programs"], { faultsMs: 2_000, testOracles: ["fees", "venue"] });
   t.equal(detail, undefined);
   t.ok(results["shards.transfer"].ok > 0);
 });
 
 t.test("X119, CS12: a dividend leaves out margin's money and reaches idle accounts, in the models of settlement and rent", async (t) => {
-  const { detail, results } = runTogether([...MARGIN, "settlement", "rent"], { faultsMs: 5_000, followers: ["settlement", "rent"] });
+  const { detail, results } = runTogether([...MARGIN, "settlement", "rent"], { faultsMs: 5_000, testOracles: ["settlement", "rent"] });
   t.equal(detail, undefined);
   t.ok(results["settlement.dividend"].ok > 1);
   t.ok(results["rent.evict"].ok > 0);

@@ -9,11 +9,11 @@ import { modules } from "../../support/simulator.ts";
 interface Setting {
   readonly faultsMs: number;
   /** The modules whose followers run. */
-  readonly followers: readonly string[];
-  readonly observer?: SimulatedModule["createFollower"];
+  readonly testOracles: readonly string[];
+  readonly observer?: SimulatedModule["createTestOracle"];
 }
 
-export function runTogether(names: readonly string[], { faultsMs, followers, observer }: Setting) {
+export function runTogether(names: readonly string[], { faultsMs, testOracles, observer }: Setting) {
   const parsed = parseScenario({
     version: 1,
     protocol: { proposeDelayMs: 150 },
@@ -23,8 +23,8 @@ export function runTogether(names: readonly string[], { faultsMs, followers, obs
     phases: { faultsMs },
   });
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.mistakes));
-  const chosen = modules.map((module) => (followers.includes(module.name) ? module : { ...module, createFollower: undefined }));
+  const chosen = modules.map((module) => (testOracles.includes(module.name) ? module : { ...module, createTestOracle: undefined }));
   const tally = createTally();
-  const options = { modules: [...chosen, { name: "observer", createFollower: observer }], tally, hasConsensus: false };
+  const options = { modules: [...chosen, { name: "observer", createTestOracle: observer }], tally, hasConsensus: false };
   return { detail: runScenario(parsed.scenario, options).violation?.detail, results: tally.summary().results };
 }

@@ -6,7 +6,7 @@ import { runTogether } from "./small_chain.ts";
 const NAMES = ["rent", "programs", "channels"];
 
 t.test("CM2, CM6: without consensus, clients and scripts reach their operations, and the models agree", async (t) => {
-  const { detail, results } = runTogether(NAMES, { faultsMs: 5_000, followers: NAMES });
+  const { detail, results } = runTogether(NAMES, { faultsMs: 5_000, testOracles: NAMES });
   t.equal(detail, undefined);
   for (const name of ["ledger.closeAsset", "markets.agentSet", "rent.revive", "programs.call", "channels.channelOpen"])
     t.ok(results[name]?.ok > 0, name);
@@ -14,5 +14,5 @@ t.test("CM2, CM6: without consensus, clients and scripts reach their operations,
 });
 
 t.test("CM3, CM4: a chain and its successor equal their twins that are restored from snapshots", async (t) => {
-  t.equal(runTogether(NAMES, { faultsMs: 5_000, followers: ["combined"] }).detail, undefined);
+  t.equal(runTogether(NAMES, { faultsMs: 5_000, testOracles: ["combined"] }).detail, undefined);
 });

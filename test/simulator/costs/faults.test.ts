@@ -134,7 +134,7 @@ t.test("CO5: work that depends on a cache", async (t) => {
 });
 
 t.test("describeReport: says what to declare", async (t) => {
-  const text = describeReport(report, { hasAdvice: true });
+  const text = describeReport(report, { hasHint: true });
   t.match(text, /^faulty\.hash takes the time of [\d.]+ gas, and counts \d+ work\. It has 2 gas\. Declare gas: \{ hash: \d+ \}$/m);
   t.match(text, /^faulty\.never was not measured\.$/m);
   t.match(text, /^faulty\.follower .* Declare rows: \{ follower: \{ follows: "fine" \} \}$/m);

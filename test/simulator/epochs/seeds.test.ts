@@ -13,7 +13,7 @@ import type { Scenario } from "../../../simulator/scenario/manifest.ts";
 import { readValue } from "../../../simulator/scenario/read.ts";
 import { parseScenario } from "../../../simulator/scenario/schema.ts";
 import { writeScenario } from "../../../simulator/scenario/write.ts";
-import type { Fact } from "../../../simulator/trace/facts.ts";
+import type { TraceEvent } from "../../../simulator/trace/events.ts";
 import { type AuditedHeight, difference } from "../../../simulator/workload/audited_height.ts";
 import { createAuditor } from "../../../simulator/workload/auditor.ts";
 import { KEYGEN_CODE } from "../../../simulator/workload/prediction.ts";
@@ -21,7 +21,7 @@ import { TRANSACTION_KINDS, type TransactionReceipt } from "../../../types/appli
 import { asciiBytes, toHex } from "../../../types/bytes.ts";
 import { type BlockHash, type TransactionHash, ValidatorIndex } from "../../../types/ids.ts";
 import { describeCode, OPERATION_CODES, TRANSACTION_CODES } from "../../support/codes.ts";
-import { createWorld, modules, runScenario } from "../../support/simulator.ts";
+import { createFixture, modules, runScenario } from "../../support/simulator.ts";
 
 const SCENARIOS = Array.from({ length: 200 }, (_, index) => expandEpochSeed(index + 1));
 /** The scenario with commit votes that are checked before a block is final. */
@@ -82,31 +82,35 @@ t.test(
   "CW5: createCheckers: the facts of a run in which owners replace a member, each time with one lie about the last epoch",
   async (t) => {
     const scenario = scenarioOf(FILE);
-    const facts: Fact[] = [];
-    t.equal(runScenario(scenario, { observers: [(fact) => facts.push(fact)] }).violation, undefined);
-    const began = facts.findLast((fact) => fact.type === "epochBegan");
+    const events: TraceEvent[] = [];
+    t.equal(runScenario(scenario, { observers: [(event) => events.push(event)] }).violation, undefined);
+    const began = events.findLast((event) => event.type === "epochBegan");
     t.same(began?.seats, [1, 2, 3, 4]);
-    const isVote = (fact: Fact): boolean => fact.type === "signedVote" && fact.vote.ballot.kind === "vote" && fact.validator === 4;
-    const vote = facts.findLast(isVote);
-    const old = facts.findLast((fact) => fact.type === "signedVote" && fact.validator === 0);
+    const isVote = (event: TraceEvent): boolean =>
+      event.type === "signedVote" && event.vote.ballot.kind === "vote" && event.validator === 4;
+    const vote = events.findLast(isVote);
+    const old = events.findLast((event) => event.type === "signedVote" && event.validator === 0);
     if (vote?.type !== "signedVote" || old === undefined) throw new Error("the newcomer and the member that goes have voted");
 
-    function judge(lie: readonly Fact[], judged = scenario): string | undefined {
+    function validate(lie: readonly TraceEvent[], judged = scenario): string | undefined {
       const found: Violation[] = [];
-      const checkers = createCheckers({ cluster: createWorld(judged, "fast").checked, scenario: judged });
+      const checkers = createCheckers({ cluster: createFixture(judged, "fast").checked, scenario: judged });
       const dispatch = createDispatcher(checkers, { validators: 5, report: (_, violation) => found.push(violation) });
-      for (const fact of facts) for (const each of fact === vote ? [fact, ...lie] : [fact]) dispatch(each);
+      for (const event of events) for (const each of event === vote ? [event, ...lie] : [event]) dispatch(each);
       return found[0]?.detail;
     }
 
     const other = { ...vote.vote.ballot, blockHash: "ee".repeat(32) as BlockHash };
-    t.equal(judge([]), undefined);
-    t.match(judge([{ ...vote, vote: { ...vote.vote, ballot: other } }]), /Node 4 signed two votes/);
-    t.match(judge([{ ...vote, vote: { ...vote.vote, validator: ValidatorIndex.of(0) } }]), /^In epoch \d: .* in the name of validator 0/);
-    t.match(judge([old]), /Node 0 signed a \w+ of epoch \d, and the present one is/);
-    t.match(judge([], scenarioOf({ ...FILE, members: { seats: 4, changes: [JOIN] } })), /removes validator 0, which is honest/);
+    t.equal(validate([]), undefined);
+    t.match(validate([{ ...vote, vote: { ...vote.vote, ballot: other } }]), /Node 4 signed two votes/);
     t.match(
-      judge([], scenarioOf({ ...FILE, members: { seats: 4, changes: [LEAVE] } })),
+      validate([{ ...vote, vote: { ...vote.vote, validator: ValidatorIndex.of(0) } }]),
+      /^In epoch \d: .* in the name of validator 0/,
+    );
+    t.match(validate([old]), /Node 0 signed a \w+ of epoch \d, and the present one is/);
+    t.match(validate([], scenarioOf({ ...FILE, members: { seats: 4, changes: [JOIN] } })), /removes validator 0, which is honest/);
+    t.match(
+      validate([], scenarioOf({ ...FILE, members: { seats: 4, changes: [LEAVE] } })),
       /includes validator 4, which nobody has requested/,
     );
   },
@@ -117,21 +121,22 @@ t.test("E1, E13, E14, E23: createAuditor: with members it computes roots and cod
     ...FILE,
     faults: [{ when: { on: "time", atMs: 200 }, action: { type: "crash", validator: 2 }, forMs: 1_000 }],
   });
-  const facts: Fact[] = [];
-  t.equal(runScenario(scenario, { observers: [(fact) => facts.push(fact)] }).violation, undefined);
-  const { checked: cluster, genesis, chainId } = createWorld(scenario, "fast");
+  const events: TraceEvent[] = [];
+  t.equal(runScenario(scenario, { observers: [(event) => events.push(event)] }).violation, undefined);
+  const { checked: cluster, genesis, chainId } = createFixture(scenario, "fast");
 
   function audit(lie: (block: FinalizedBlock) => Partial<FinalizedBlock>): string | undefined {
     const outcomes = createAuditor({ modules, cluster, scenario, genesis, chainId }).find(({ invariant }) => invariant === "outcomes");
-    for (const fact of facts) {
-      const reported = fact.type === "finalized" ? { ...fact, blocks: fact.blocks.map((block) => ({ ...block, ...lie(block) })) } : fact;
+    for (const event of events) {
+      const reported =
+        event.type === "finalized" ? { ...event, blocks: event.blocks.map((block) => ({ ...block, ...lie(block) })) } : event;
       const violation = outcomes?.observe(reported);
       if (violation !== undefined) return violation.detail;
     }
     return undefined;
   }
 
-  const submitted = facts.flatMap((fact) => (fact.type === "submitted" ? [fact] : []));
+  const submitted = events.flatMap((event) => (event.type === "submitted" ? [event] : []));
   const kindOf = (hash: string) => submitted.find((each) => each.hash === hash)?.bytes[0];
   const recoded = (kind: number | undefined, change: Partial<TransactionReceipt>) => (block: FinalizedBlock) => ({
     receipts: block.receipts.map((receipt) => (kindOf(receipt.hash) === kind ? { ...receipt, ...change } : receipt)),

@@ -3,9 +3,9 @@
 import t from "tap";
 import { readRun, splitRuns } from "../../../simulator/modules/model_runs.ts";
 import { createOperationDrawer } from "../../../simulator/modules/random_operations.ts";
-import { createDrawValues } from "../../../simulator/modules/random_values.ts";
+import { createValueSampler } from "../../../simulator/modules/random_values.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
-import { operation } from "../../../simulator/workload/traffic.ts";
+import { operation } from "../../../simulator/workload/sending.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
 import { operationRunsOf } from "../../../types/modules/long_operation.ts";
 import { t as field } from "../../../types/schema/index.ts";
@@ -37,11 +37,11 @@ const accounts = ["a".repeat(64), "b".repeat(64)];
 const sourceOf = (seed: number) => ({ stream: createStream(seed, "test"), accounts, now: () => ({ height: 500, timeMs: 1e12 }) });
 
 t.test("DM1: every drawn value fits its field; boundaries come, keys collide, and a seed gives the same values", async (t) => {
-  const drawAll = (seed: number) => {
-    const draw = createDrawValues(sourceOf(seed));
+  const sampleAll = (seed: number) => {
+    const draw = createValueSampler(sourceOf(seed));
     return Array.from({ length: 1_500 }, () => draw(api.operations.all));
   };
-  const drawn = drawAll(1);
+  const drawn = sampleAll(1);
   t.same(
     drawn.flatMap((values) => api.operations.all.check(values) ?? []),
     [],
@@ -63,8 +63,8 @@ t.test("DM1: every drawn value fits its field; boundaries come, keys collide, an
   t.ok(drawn.some(({ name }) => name === "") && drawn.some(({ data }) => data.length === 300));
   t.ok(new Set(drawn.map(({ name }) => name)).size < 100, "names come from a small pool");
   t.ok(drawn.filter((values) => accounts.includes(values.account)).length > 1_000, "accounts are mostly senders");
-  t.same(drawAll(1).slice(-5), drawn.slice(-5));
-  t.notSame(drawAll(2).slice(-5), drawn.slice(-5));
+  t.same(sampleAll(1).slice(-5), drawn.slice(-5));
+  t.notSame(sampleAll(2).slice(-5), drawn.slice(-5));
 });
 
 t.test("DM2, MK2: transactions are single, linked and broken, and the model reads their runs as the product does", async (t) => {

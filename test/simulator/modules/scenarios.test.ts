@@ -5,16 +5,16 @@ import t from "tap";
 import { createTally } from "../../../simulator/modules/tally.ts";
 import { readScenario } from "../../../simulator/scenario/read.ts";
 import { writeScenario } from "../../../simulator/scenario/write.ts";
-import type { Fact, FactOf } from "../../../simulator/trace/facts.ts";
+import type { TraceEvent, TraceEventOf } from "../../../simulator/trace/events.ts";
 import { readCorpusScenario, runScenario } from "../../support/simulator.ts";
 
 t.setTimeout(300_000);
 
 function run(name: string) {
   const tally = createTally();
-  const facts: Fact[] = [];
-  const { violation } = runScenario(readCorpusScenario(name).scenario, { tally, observers: [(fact) => void facts.push(fact)] });
-  const factsOf = <Type extends Fact["type"]>(type: Type) => facts.filter((fact) => fact.type === type) as FactOf<Type>[];
+  const events: TraceEvent[] = [];
+  const { violation } = runScenario(readCorpusScenario(name).scenario, { tally, observers: [(event) => void events.push(event)] });
+  const factsOf = <Type extends TraceEvent["type"]>(type: Type) => events.filter((event) => event.type === type) as TraceEventOf<Type>[];
   return { violation, factsOf, ...tally.summary() };
 }
 

@@ -11,8 +11,8 @@ function targetOf(limit: number): SearchTarget<number> {
     goals: [],
     movesOf: (_, stream) => ({
       firstPlans: 16,
-      drawPlan: () => [stream.below(10), stream.below(10), stream.below(10)],
-      drawStep: () => stream.below(10),
+      samplePlan: () => [stream.below(10), stream.below(10), stream.below(10)],
+      sampleStep: () => stream.below(10),
       vary: (plan, at) => plan.with(at, Math.min(40, (plan[at] ?? 0) + stream.between(-3, 3))),
     }),
     evaluate(_, plan) {

@@ -1,7 +1,7 @@
 /** A plausible run made by hand: views go round, some are lost, a validator crashes, a link loses, a Byzantine validator misbehaves. */
 
 import type { MessageKind, Scenario } from "../../../simulator/scenario/manifest.ts";
-import type { Fact, WireMessage } from "../../../simulator/trace/facts.ts";
+import type { TraceEvent, WireMessage } from "../../../simulator/trace/events.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { ValidatorIndex, View } from "../../../types/ids.ts";
 import type { VoteKind } from "../../../types/votes/vote.ts";
@@ -45,10 +45,10 @@ export interface HistoryShape {
   readonly seed: number;
 }
 
-export function* clusterHistory({ validators, views, seed }: HistoryShape): Generator<Fact> {
+export function* clusterHistory({ validators, views, seed }: HistoryShape): Generator<TraceEvent> {
   const stream = createStream(seed, "history");
   const all = Array.from({ length: validators }, (_, index) => index);
-  const broadcast = function* (atUs: number, from: number, kind: MessageKind, view: number, message: WireMessage): Generator<Fact> {
+  const broadcast = function* (atUs: number, from: number, kind: MessageKind, view: number, message: WireMessage): Generator<TraceEvent> {
     for (const to of all) {
       if (to === from) continue;
       const delaysUs = stream.chance(0.1) ? [] : [stream.between(10_000, 20_000)];

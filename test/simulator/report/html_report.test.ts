@@ -5,10 +5,10 @@ import t from "tap";
 import { type ReportedResult, renderHtmlReport } from "../../../simulator/report/html_report.ts";
 import { pageScript } from "../../../simulator/report/page_files.ts";
 import { COVERAGE_POINTS } from "../../../simulator/trace/coverage.ts";
-import type { Fact } from "../../../simulator/trace/facts.ts";
+import type { TraceEvent } from "../../../simulator/trace/events.ts";
 import { createFakeBrowser } from "./fake_browser.ts";
 import { clusterHistory, scenarioOf } from "./history.ts";
-import { SAMPLE_FACTS } from "./sample_facts.ts";
+import { SAMPLE_EVENTS } from "./sample_events.ts";
 
 const PASSED: ReportedResult = {
   verdict: "pass",
@@ -25,10 +25,10 @@ const FAILED: ReportedResult = {
     { invariant: "agreement", kind: "safety", atUs: 200_000, validators: [0, 1], detail: "Two blocks at height 3: <i>A</i> & B." },
     { invariant: "attribution", kind: "safety", atUs: 210_000, validators: [3], detail: "Only one is named." },
   ],
-  violatingFact: SAMPLE_FACTS.finalized[0],
+  violatingEvent: SAMPLE_EVENTS.finalized[0],
 };
 
-const HISTORY: readonly Fact[] = [...clusterHistory({ validators: 4, views: 12, seed: 1 })];
+const HISTORY: readonly TraceEvent[] = [...clusterHistory({ validators: 4, views: 12, seed: 1 })];
 
 const pageOf = (result: ReportedResult, name = "made by hand"): string =>
   renderHtmlReport({ scenario: { ...scenarioOf(4), name }, facts: HISTORY, result });
@@ -71,8 +71,8 @@ t.test("renderHtmlReport: a run without facts, a page all the same", async (t) =
 });
 
 t.test("RP3: renderHtmlReport: a long run of many validators, at most 4 MB", async (t) => {
-  const facts = clusterHistory({ validators: 10, views: 160, seed: 2 });
-  const page = renderHtmlReport({ scenario: scenarioOf(10), facts, result: FAILED });
+  const events = clusterHistory({ validators: 10, views: 160, seed: 2 });
+  const page = renderHtmlReport({ scenario: scenarioOf(10), facts: events, result: FAILED });
   t.ok(page.length < 4_000_000, `${page.length} characters`);
   t.match(page, /Of \d+ messages, \d+ are shown/);
 });

@@ -4,16 +4,16 @@ import t from "tap";
 import { createSampler } from "../../../simulator/report/sampler.ts";
 import { buildTimeline, TIMELINE_LIMITS, type Timeline } from "../../../simulator/report/timeline.ts";
 import type { Fault } from "../../../simulator/scenario/manifest.ts";
-import type { Fact } from "../../../simulator/trace/facts.ts";
+import type { TraceEvent } from "../../../simulator/trace/events.ts";
 import { ValidatorIndex, View } from "../../../types/ids.ts";
 import { fc } from "../../support/seeded.ts";
 import { clusterHistory, scenarioOf } from "./history.ts";
-import { SAMPLE_FACTS } from "./sample_facts.ts";
+import { SAMPLE_EVENTS } from "./sample_events.ts";
 
-const timelineOf = (facts: readonly Fact[], limits = TIMELINE_LIMITS, violationUs?: number): Timeline =>
-  buildTimeline(scenarioOf(4), facts, { violationUs, limits });
+const timelineOf = (events: readonly TraceEvent[], limits = TIMELINE_LIMITS, violationUs?: number): Timeline =>
+  buildTimeline(scenarioOf(4), events, { violationUs, limits });
 
-const entered = (atUs: number, view: number, by: "start" | "QC" | "TC" | "CC"): Fact => ({
+const entered = (atUs: number, view: number, by: "start" | "QC" | "TC" | "CC"): TraceEvent => ({
   type: "enteredView",
   atUs,
   validator: 1,
@@ -21,7 +21,14 @@ const entered = (atUs: number, view: number, by: "start" | "QC" | "TC" | "CC"): 
   by,
   leader: ValidatorIndex.of(view % 4),
 });
-const started = (atUs: number, life: number): Fact => ({ type: "started", atUs, validator: 1, life, finalHeight: 0, isSigning: true });
+const started = (atUs: number, life: number): TraceEvent => ({
+  type: "started",
+  atUs,
+  validator: 1,
+  life,
+  finalHeight: 0,
+  isSigning: true,
+});
 const CRASH: Fault = { when: { on: "time", atMs: 1 }, action: { type: "crash", validator: 1, unsynced: "lost" }, forMs: 1 };
 const CUT: Fault = { when: { on: "time", atMs: 1 }, action: { type: "cut", from: [0], to: [1, 2] } };
 
@@ -82,9 +89,9 @@ t.test("buildTimeline: faults and phases, bands over the lanes that they touch, 
 });
 
 t.test("buildTimeline: one of every fact, entries in order and no message among them", async (t) => {
-  const { entries, arrows, facts } = timelineOf(Object.values(SAMPLE_FACTS).flat());
-  t.equal(arrows.length, SAMPLE_FACTS.sent.length);
-  t.equal(facts, Object.values(SAMPLE_FACTS).flat().length);
+  const { entries, arrows, facts: events } = timelineOf(Object.values(SAMPLE_EVENTS).flat());
+  t.equal(arrows.length, SAMPLE_EVENTS.sent.length);
+  t.equal(events, Object.values(SAMPLE_EVENTS).flat().length);
   t.same(new Set(entries.map(({ kind }) => kind)).size, 14, "every kind but timeout, of which there is no sample");
   t.same(
     entries.map(({ order }) => order),
@@ -94,23 +101,23 @@ t.test("buildTimeline: one of every fact, entries in order and no message among 
 
 t.test("buildTimeline: a long run, bounded; kept views are whole, and what is near the violation stays", async (t) => {
   const limits = { segmentsMax: 200, arrowsMax: 400, lostArrowsMax: 80, entriesMax: 300, rareEntriesMax: 40 };
-  const facts = [...clusterHistory({ validators: 4, views: 400, seed: 3 })];
-  const violationUs = facts.findLast((fact) => fact.type === "certificate")?.atUs ?? 0;
-  const { arrows, entries, segments, samplingNotes } = timelineOf(facts, limits, violationUs);
+  const events = [...clusterHistory({ validators: 4, views: 400, seed: 3 })];
+  const violationUs = events.findLast((event) => event.type === "certificate")?.atUs ?? 0;
+  const { arrows, entries, segments, samplingNotes } = timelineOf(events, limits, violationUs);
   t.ok(arrows.length <= 2 * (limits.arrowsMax + limits.lostArrowsMax), `${arrows.length} arrows`);
   t.ok(entries.length <= 2 * (limits.entriesMax + limits.rareEntriesMax), `${entries.length} entries`);
   t.ok(segments.flat().length <= 2 * limits.segmentsMax, `${segments.flat().length} segments`);
   t.match(samplingNotes[0], /^Of \d+ views in the lanes, \d+ are shown: those of one view in \d+, and all near the first violation\.$/);
   t.equal(samplingNotes.length >= 3, true);
   const isNear = (atUs: number): boolean => atUs > violationUs - 100_000 && atUs <= violationUs;
-  const sentNear = facts.filter((fact) => fact.type === "sent" && isNear(fact.atUs)).length;
+  const sentNear = events.filter((event) => event.type === "sent" && isNear(event.atUs)).length;
   t.equal(arrows.filter(({ atUs }) => isNear(atUs)).length, sentNear, "near the violation all are kept");
-  const early = facts.filter((fact) => fact.type === "sent" && fact.delaysUs.length > 0 && fact.atUs < violationUs - 1_000_000);
+  const early = events.filter((event) => event.type === "sent" && event.delaysUs.length > 0 && event.atUs < violationUs - 1_000_000);
   const kept = arrows.filter(({ delaysUs, atUs }) => delaysUs.length > 0 && atUs < violationUs - 1_000_000);
   const views = new Set(kept.map(({ view }) => view));
   t.ok(views.size > 5 && views.size < 60, `${views.size} views`);
-  t.equal(kept.length, early.filter((fact) => fact.type === "sent" && views.has(fact.view)).length, "kept views are whole");
-  t.same(timelineOf(facts).samplingNotes, [], "the usual limits leave out nothing of a run of this length");
+  t.equal(kept.length, early.filter((event) => event.type === "sent" && views.has(event.view)).length, "kept views are whole");
+  t.same(timelineOf(events).samplingNotes, [], "the usual limits leave out nothing of a run of this length");
 });
 
 t.test("createSampler: any items, at most twice the bound, by the stated rule", async (t) => {

@@ -1,14 +1,14 @@
 /** Plain words: one sentence for every kind of fact and fault, written out, so that a change of wording is seen in review. */
 
 import t from "tap";
-import { describeFact, describeMoment } from "../../../simulator/report/describe_fact.ts";
+import { describeMoment, describeTraceEvent } from "../../../simulator/report/describe_event.ts";
 import { describeAction, describeFault, labelOfAction, validatorsTouched } from "../../../simulator/report/describe_fault.ts";
 import { compactIndices, joined } from "../../../simulator/report/words.ts";
 import type { FaultAction, FaultType, Trigger } from "../../../simulator/scenario/manifest.ts";
-import type { FactType } from "../../../simulator/trace/facts.ts";
-import { ALL_SAMPLES, SAMPLE_FACTS } from "./sample_facts.ts";
+import type { TraceEventType } from "../../../simulator/trace/events.ts";
+import { ALL_SAMPLES, SAMPLE_EVENTS } from "./sample_events.ts";
 
-const WORDS: { readonly [Type in FactType]: string } = {
+const WORDS: { readonly [Type in TraceEventType]: string } = {
   phase: "no new faults; the core V0, V1 and V3 heals and must make progress",
   fault:
     "fault 2 begins: vote from V0 to V1 and V2: 25 % are lost, 50 % come up to 20 ms late and all take 1 to 5 ms longer for 700 ms (right after the 3rd write of V1 that holds a vote)",
@@ -47,16 +47,16 @@ const WORDS: { readonly [Type in FactType]: string } = {
   byzantineAct: "V3 misbehaves (doubleVote) in view 12: voted for two blocks",
 };
 
-t.test("describeFact: one fact of each type, these words", async (t) => {
-  for (const [type, words] of Object.entries(WORDS) as [FactType, string][]) {
-    const [sample] = SAMPLE_FACTS[type];
-    t.equal(sample && describeFact(sample), words, type);
+t.test("describeTraceEvent: one fact of each type, these words", async (t) => {
+  for (const [type, words] of Object.entries(WORDS) as [TraceEventType, string][]) {
+    const [sample] = SAMPLE_EVENTS[type];
+    t.equal(sample && describeTraceEvent(sample), words, type);
   }
 });
 
-t.test("describeFact: every sample, one short line without a hole", async (t) => {
-  for (const fact of ALL_SAMPLES) {
-    const words = describeFact(fact);
+t.test("describeTraceEvent: every sample, one short line without a hole", async (t) => {
+  for (const event of ALL_SAMPLES) {
+    const words = describeTraceEvent(event);
     t.notMatch(words, /undefined|NaN|\[object|\n/, words);
     t.ok(words.length < 260, words);
   }

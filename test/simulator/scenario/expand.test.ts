@@ -60,7 +60,7 @@ t.test("SC5, SC6: expandSeed: the first 200 seeds, the scenarios that are writte
   t.equal(digest.digest("hex").slice(0, 16), DIGEST_OF_FIRST_SEEDS);
 });
 
-const IN_DRILLS_ALONE: ReadonlySet<string> = new Set(CHAOS_STRATEGIES);
+const IN_SCENARIOS_ALONE: ReadonlySet<string> = new Set(CHAOS_STRATEGIES);
 /** Sent once per link: they are lost on links whose faults touch all kinds. */
 const ON_START_ALONE: ReadonlySet<string> = new Set(["signaturesRequest", "signatures"]);
 /** Only where validators change, which has stories of its own. */
@@ -109,7 +109,7 @@ t.test("expandSeed: 3,000 seeds, everything that a scenario can hold was drawn",
     ["fault", FAULT_TYPES.split(" "), ({ faults }) => faults.map(({ action }) => action.type)],
     [
       "strategy",
-      STRATEGIES.filter((name) => !IN_DRILLS_ALONE.has(name) && !WITH_FAST_FINALITY.has(name)),
+      STRATEGIES.filter((name) => !IN_SCENARIOS_ALONE.has(name) && !WITH_FAST_FINALITY.has(name)),
       ({ byzantine }) => byzantine.map(({ strategy }) => strategy),
     ],
     ["trigger", ["time", "height", "view", "leader", "save"], ({ faults }) => faults.map(({ when }) => when.on)],

@@ -8,11 +8,11 @@ import {
   describeUnreached,
   mergeCoverage,
 } from "../../../simulator/trace/coverage.ts";
-import type { Fact, FactOf } from "../../../simulator/trace/facts.ts";
+import type { TraceEvent, TraceEventOf } from "../../../simulator/trace/events.ts";
 import type { ListsRoot } from "../../../types/ids.ts";
 import type { KeyId } from "../../../types/sealing/sealing.ts";
 import { blockOf, bytesOf, certificateOf, hashOf, headerOf } from "../report/sample_blocks.ts";
-import { recordOf, SAMPLE_FACTS } from "../report/sample_facts.ts";
+import { recordOf, SAMPLE_EVENTS } from "../report/sample_events.ts";
 import { BUILDER_CASES, BUILDER_NODE } from "./coverage_builder_cases.ts";
 import {
   atUs,
@@ -44,14 +44,14 @@ import {
   stopped,
   VOTED,
   voteDelivered,
-} from "./coverage_facts.ts";
+} from "./coverage_events.ts";
 import { FAST_CASES } from "./coverage_fast_cases.ts";
 
 interface Case {
   /** Passes the point exactly once. */
-  readonly reaches: readonly Fact[];
+  readonly reaches: readonly TraceEvent[];
   /** As near as possible without passing it. */
-  readonly misses: readonly Fact[];
+  readonly misses: readonly TraceEvent[];
 }
 
 const CASES: { readonly [Point in CoveragePoint]: Case } = {
@@ -199,13 +199,13 @@ const CASES: { readonly [Point in CoveragePoint]: Case } = {
     misses: [
       proposalDelivered({ view: 9 }),
       proposalDelivered({ view: 13 }),
-      { ...(proposalDelivered({ view: 9 }) as FactOf<"delivered">), nth: 1 },
+      { ...(proposalDelivered({ view: 9 }) as TraceEventOf<"delivered">), nth: 1 },
       voteDelivered("vote", 1),
     ],
   },
   evictedFromPool: { reaches: [dropped("evicted")], misses: [dropped("nonceTooLow")] },
   transactionExpired: { reaches: [dropped("expired")], misses: [dropped("evicted")] },
-  sealingKeyMade: { reaches: [SAMPLE_FACTS.keyLive[0] as Fact], misses: [] },
+  sealingKeyMade: { reaches: [SAMPLE_EVENTS.keyLive[0] as TraceEvent], misses: [] },
   keygenSecondRound: { reaches: [savedDurable({ blocks: [keygenBlock(1)] })], misses: [savedDurable({ blocks: [keygenBlock(0)] })] },
   sealedLaneFinal: { reaches: [finalSealed({ sealedCount: 1 })], misses: [finalSealed({})] },
   sealedLaneSuspended: {
@@ -234,9 +234,9 @@ const CASES: { readonly [Point in CoveragePoint]: Case } = {
   ...FAST_CASES,
 };
 
-function countsOf(facts: readonly Fact[]): ReadonlyMap<CoveragePoint, number> {
+function countsOf(events: readonly TraceEvent[]): ReadonlyMap<CoveragePoint, number> {
   const coverage = createCoverage(BUILDER_NODE);
-  for (const fact of facts) coverage.observe(fact);
+  for (const event of events) coverage.observe(event);
   return coverage.counts();
 }
 

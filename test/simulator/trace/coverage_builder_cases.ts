@@ -1,24 +1,24 @@
 /** Points of interest of builders: each by a short history made by hand, next to one that must not count. Node 64 is a builder's. */
 
-import type { Fact, FactOf } from "../../../simulator/trace/facts.ts";
+import type { TraceEvent, TraceEventOf } from "../../../simulator/trace/events.ts";
 import type { BundleGroup } from "../../../types/blocks/building.ts";
 import { type AccountId, type BidHash, Height, type TransactionHash } from "../../../types/ids.ts";
 import { hashOf, headerOf } from "../report/sample_blocks.ts";
-import { SAMPLE_FACTS } from "../report/sample_facts.ts";
-import { atUs, blamed, finalSealed, HEADER, started } from "./coverage_facts.ts";
+import { SAMPLE_EVENTS } from "../report/sample_events.ts";
+import { atUs, blamed, finalSealed, HEADER, started } from "./coverage_events.ts";
 
 export const BUILDER_NODE = 64;
 
-const [SAMPLE] = SAMPLE_FACTS.bidMade as readonly FactOf<"bidMade">[];
-const { offered } = SAMPLE as FactOf<"bidMade">;
+const [SAMPLE] = SAMPLE_EVENTS.bidMade as readonly TraceEventOf<"bidMade">[];
+const { offered } = SAMPLE as TraceEventOf<"bidMade">;
 
-const bid = (builder = 71, validator = BUILDER_NODE): Fact => ({
-  ...(SAMPLE as FactOf<"bidMade">),
+const bid = (builder = 71, validator = BUILDER_NODE): TraceEvent => ({
+  ...(SAMPLE as TraceEventOf<"bidMade">),
   validator,
   offered: { ...offered, bid: { ...offered.bid, builder: hashOf<AccountId>(builder), parentHash: headerOf(HEADER).parentHash } },
 });
 
-const arrives = (to: number): Fact => ({
+const arrives = (to: number): TraceEvent => ({
   type: "delivered",
   atUs,
   from: BUILDER_NODE,
@@ -39,8 +39,8 @@ interface Given {
   readonly isSelf?: boolean;
 }
 
-function final({ height = 5, executedHeight = 4, builder = 71, failed = false, bundle, tail = 0, isSelf = false }: Given): Fact {
-  const [block] = (finalSealed({}) as FactOf<"finalized">).blocks;
+function final({ height = 5, executedHeight = 4, builder = 71, failed = false, bundle, tail = 0, isSelf = false }: Given): TraceEvent {
+  const [block] = (finalSealed({}) as TraceEventOf<"finalized">).blocks;
   const header = {
     ...headerOf({ ...HEADER, height }),
     executedHeight: Height.of(executedHeight),
@@ -53,7 +53,7 @@ function final({ height = 5, executedHeight = 4, builder = 71, failed = false, b
     type: "finalized",
     atUs,
     validator: 0,
-    blocks: [{ ...(block as FactOf<"finalized">["blocks"][number]), header, built: isSelf ? undefined : built, bundle }],
+    blocks: [{ ...(block as TraceEventOf<"finalized">["blocks"][number]), header, built: isSelf ? undefined : built, bundle }],
   };
 }
 
@@ -62,7 +62,7 @@ const receipt = { hash: hashOf<TransactionHash>(31), code: 0, operationCodes: [0
 const included: BundleGroup = { hashes, result: { isIncluded: true, receipts: [receipt] } };
 const failedGroup: BundleGroup = { hashes, result: { isIncluded: false, failed: { ...receipt, code: 110 }, position: 0 } };
 const unfit: BundleGroup = { hashes, result: "unfit" };
-const failures = (heights: readonly number[]): Fact[] =>
+const failures = (heights: readonly number[]): TraceEvent[] =>
   heights.map((height) => final({ height, executedHeight: height - 1, failed: true }));
 
 export const BUILDER_CASES = {
@@ -89,4 +89,4 @@ export const BUILDER_CASES = {
     reaches: [started(2, { validator: BUILDER_NODE, isSigning: false }), bid(), bid()],
     misses: [started(1, { validator: BUILDER_NODE, isSigning: false }), bid()],
   },
-} as const satisfies Record<string, { readonly reaches: readonly Fact[]; readonly misses: readonly Fact[] }>;
+} as const satisfies Record<string, { readonly reaches: readonly TraceEvent[]; readonly misses: readonly TraceEvent[] }>;

@@ -1,20 +1,20 @@
 /** For each coverage point of fast finality, a history that passes it once and one that just misses it. */
 
-import type { Fact } from "../../../simulator/trace/facts.ts";
+import type { TraceEvent } from "../../../simulator/trace/events.ts";
 import type { VoteKind } from "../../../types/votes/vote.ts";
 import { certificateOf, proposalOf, voteOf } from "../report/sample_blocks.ts";
-import { atUs, certificate, entered, HEADER, savedDurable, signed } from "./coverage_facts.ts";
+import { atUs, certificate, entered, HEADER, savedDurable, signed } from "./coverage_events.ts";
 
 const BLOCK = { view: 4, height: 4, block: 4 };
 const voteWith = (kind: VoteKind) => voteOf(kind, { ...BLOCK, validator: 1 });
 const { ballot } = voteWith("fastVote");
 const [FAST, KEPT] = [certificate("fastVote", 4), certificate("keep", 4)];
-const OTHER_KEPT: Fact = { type: "certificate", atUs, validator: 0, certificate: certificateOf("keep", { ...BLOCK, block: 5 }) };
+const OTHER_KEPT: TraceEvent = { type: "certificate", atUs, validator: 0, certificate: certificateOf("keep", { ...BLOCK, block: 5 }) };
 
-const finalBy = (kind: VoteKind): Fact => savedDurable({ finality: [{ ...ballot, certificate: certificateOf(kind, BLOCK) }] });
-const beaten = (headers: number): Fact =>
+const finalBy = (kind: VoteKind): TraceEvent => savedDurable({ finality: [{ ...ballot, certificate: certificateOf(kind, BLOCK) }] });
+const beaten = (headers: number): TraceEvent =>
   savedDurable({ beaten: [{ ballot, votes: [], headers: Array.from({ length: headers }, () => proposalOf(HEADER)) }] });
-const pair = (first: VoteKind, second: VoteKind): Fact => ({
+const pair = (first: VoteKind, second: VoteKind): TraceEvent => ({
   type: "evidence",
   atUs,
   validator: 0,

@@ -2,16 +2,16 @@
  *  and changing one leaf at a time; a field that is left out on purpose is named in NOT_HASHED. */
 
 import t from "tap";
-import type { Fact } from "../../../simulator/trace/facts.ts";
+import type { TraceEvent } from "../../../simulator/trace/events.ts";
 import { createTraceHash } from "../../../simulator/trace/hash.ts";
-import { ALL_SAMPLES, SAMPLE_FACTS } from "../report/sample_facts.ts";
+import { ALL_SAMPLES, SAMPLE_EVENTS } from "../report/sample_events.ts";
 
 /** The text of an error differs between runtimes. */
 const NOT_HASHED = /^error$/;
 
-function digestOf(facts: Iterable<Fact>): string {
+function digestOf(events: Iterable<TraceEvent>): string {
   const hash = createTraceHash();
-  for (const fact of facts) hash.observe(fact);
+  for (const event of events) hash.observe(event);
   return hash.digest;
 }
 
@@ -43,14 +43,14 @@ const isOptional = (key: string): boolean =>
   );
 
 t.test("createTraceHash: one field of one fact changed, another digest", async (t) => {
-  for (const [type, samples] of Object.entries(SAMPLE_FACTS)) {
+  for (const [type, samples] of Object.entries(SAMPLE_EVENTS)) {
     let changed = 0;
     for (const sample of samples) {
       const before = digestOf([sample]);
       const seen = new Set([before]);
       for (const [path, variant] of variantsOf(sample, "")) {
         if (NOT_HASHED.test(path)) continue;
-        const after = digestOf([variant as Fact]);
+        const after = digestOf([variant as TraceEvent]);
         if (seen.has(after)) t.fail(`${type}: ${path} does not count, or equals another change`);
         seen.add(after);
         changed++;
@@ -61,21 +61,21 @@ t.test("createTraceHash: one field of one fact changed, another digest", async (
 });
 
 t.test("createTraceHash: two facts in another order, another digest", async (t) => {
-  const [first, second] = [ALL_SAMPLES[0] as Fact, ALL_SAMPLES[1] as Fact];
+  const [first, second] = [ALL_SAMPLES[0] as TraceEvent, ALL_SAMPLES[1] as TraceEvent];
   t.not(digestOf([first, second]), digestOf([second, first]));
   t.not(digestOf([first]), digestOf([first, first]));
   t.not(digestOf([]), digestOf([first]));
 });
 
 t.test("createTraceHash: times above 2^32 µs, all 53 bits count", async (t) => {
-  const at = (atUs: number): string => digestOf([{ ...(SAMPLE_FACTS.snapshot[0] as Fact), atUs }]);
+  const at = (atUs: number): string => digestOf([{ ...(SAMPLE_EVENTS.snapshot[0] as TraceEvent), atUs }]);
   const times = [0, 1, 2 ** 31, 2 ** 32, 2 ** 32 + 1, 2 ** 40, 2 ** 40 + 1, Number.MAX_SAFE_INTEGER];
   t.equal(new Set(times.map(at)).size, times.length);
 });
 
 t.test("createTraceHash: the samples, one digest on every runtime", async (t) => {
   const hash = createTraceHash();
-  for (const fact of ALL_SAMPLES) hash.observe(fact);
+  for (const event of ALL_SAMPLES) hash.observe(event);
   t.equal(hash.count, ALL_SAMPLES.length);
   t.match(hash.digest, /^[0-9a-f]{32}$/);
   t.equal(hash.digest, hash.digest, "reading it changes nothing");
@@ -83,7 +83,7 @@ t.test("createTraceHash: the samples, one digest on every runtime", async (t) =>
 });
 
 t.test("SC8: createTraceHash: key order of a fault, no difference", async (t) => {
-  const fact = SAMPLE_FACTS.fault[0] as Fact & { readonly type: "fault" };
-  const turned = { ...fact, fault: { forMs: fact.fault.forMs ?? 0, action: fact.fault.action, when: fact.fault.when } };
-  t.equal(digestOf([turned]), digestOf([fact]));
+  const event = SAMPLE_EVENTS.fault[0] as TraceEvent & { readonly type: "fault" };
+  const turned = { ...event, fault: { forMs: event.fault.forMs ?? 0, action: event.fault.action, when: event.fault.when } };
+  t.equal(digestOf([turned]), digestOf([event]));
 });

@@ -7,14 +7,14 @@ import { createTwinsFixture } from "../../../simulator/twins/fixture.ts";
 import type { TwinsScenario } from "../../../simulator/twins/scenario.ts";
 import { type BlockHash, Epoch, Height, TimestampMs, View } from "../../../types/ids.ts";
 import { Signers } from "../../../types/votes/validator_set.ts";
-import type { Ballot, VoteKind } from "../../../types/votes/vote.ts";
+import type { VoteKind, VotePayload } from "../../../types/votes/vote.ts";
 
 /** Instance 4 is the second copy of validator 0. */
 const SCENARIO: TwinsScenario = { type: "twins", validators: 4, twins: [0], rounds: [] };
 const [A, B] = ["a".repeat(64) as BlockHash, "b".repeat(64) as BlockHash];
 const fixture = createTwinsFixture(4);
 
-const ballot = (kind: VoteKind, view: number, blockHash: BlockHash = A): Ballot => ({
+const payload = (kind: VoteKind, view: number, blockHash: BlockHash = A): VotePayload => ({
   kind,
   epoch: Epoch.ZERO,
   view: View.of(view),
@@ -23,15 +23,15 @@ const ballot = (kind: VoteKind, view: number, blockHash: BlockHash = A): Ballot 
 });
 const cast = (kind: VoteKind, view: number, blockHash?: BlockHash): ConsensusEffect => ({
   type: "castVote",
-  ballot: ballot(kind, view, blockHash),
+  ballot: payload(kind, view, blockHash),
   isResend: false,
 });
 const certified = (kind: VoteKind, view: number, blockHash?: BlockHash): ConsensusEffect => ({
   type: "forwardCertificate",
-  certificate: { ballot: ballot(kind, view, blockHash), signers: Signers.empty(), signature: new Uint8Array(4) },
+  certificate: { ballot: payload(kind, view, blockHash), signers: Signers.empty(), signature: new Uint8Array(4) },
 });
 const accused = (validator: number): ConsensusEffect => {
-  const vote = fixture.vote(validator, ballot("vote", 1));
+  const vote = fixture.vote(validator, payload("vote", 1));
   return { type: "persistEvidence", evidence: { type: "doubleVote", first: vote, second: vote } };
 };
 const blamed = (validator: number): ConsensusEffect => {

@@ -44,7 +44,7 @@ const ORDINARY_FORKS = {
 };
 
 export const FAST_FORKS = {
-  "a timeout after a fast vote": { ballotOnGivingUp: () => TIMEOUT },
+  "a timeout after a fast vote": { payloadOnGivingUp: () => TIMEOUT },
   "beaten at f + p": { isBeaten: (block, seen) => RULES.weightAgainst(block, seen) >= seen.thresholds.faulty + seen.thresholds.slack },
   "the proposer counts twice": { weightAgainst: (block, seen) => weightOf(seen, against(block)) + (seen.weights[seen.equivocator] ?? 0) },
   "a keep counts against": { weightAgainst: (block, seen) => weightOf(seen, against(block) | KEEPS, seen.equivocator) },

@@ -16,9 +16,9 @@ export function createView(setup) {
   const first = headerOver(undefined, 1, { count: fixture.count, transactionHashes, change: { proposer: leader } });
   const proposals = setup.proposals.map((_, block) => fixture.propose({ ...first, timeMs: first.timeMs + block }, {}, transactionHashes));
   const hashes = proposals.map(({ header }) => hashHeader(header));
-  const ballotOf = (kind, block) => (kind === "timeout" ? timeoutOf(1) : { kind, epoch: 0, view: 1, height: 1, blockHash: hashes[block] });
+  const payloadOf = (kind, block) => (kind === "timeout" ? timeoutOf(1) : { kind, epoch: 0, view: 1, height: 1, blockHash: hashes[block] });
   const honest = [...setup.weights.keys()].filter((validator) => !setup.byzantine.includes(validator));
-  return { ...setup, setup, fixture, leader, proposals, hashes, honest, ballotOf };
+  return { ...setup, setup, fixture, leader, proposals, hashes, honest, payloadOf };
 }
 
 /** A validator's core, or without `self` an observer's. `signed` arguments are the model's state. */
@@ -106,25 +106,25 @@ export class Core {
 
   /** With as few signers as make a quorum, so that it is no FC if that can be avoided. Without a quorum the core must refuse it. */
   #showCertificate({ kind, block }, signed) {
-    const { weights, byzantine, fixture, ballotOf, leader } = this.#view;
+    const { weights, byzantine, fixture, payloadOf, leader } = this.#view;
     const sum = (validators) => validators.reduce((total, validator) => total + weights[validator], 0);
     let signers = [...byzantine, ...signersOf(signed, BITS[kind](block))];
     for (const spare of signers) {
       const rest = signers.filter((signer) => signer !== spare);
       if (isQuorum(sum(rest), sum([...weights.keys()]))) signers = rest;
     }
-    this.feed({ type: "certificate", from: directly(leader), certificate: fixture.certificate(ballotOf(kind, block), signers) });
+    this.feed({ type: "certificate", from: directly(leader), certificate: fixture.certificate(payloadOf(kind, block), signers) });
   }
 
   /** Stops at the keep, since further ballots could end the view. Those that must not count come last. */
   #promptKeep(block, signed) {
-    const { byzantine, leader, ballotOf, proposals } = this.#view;
+    const { byzantine, leader, payloadOf, proposals } = this.#view;
     const voters = [...signersOf(signed, fastVote(block)), ...byzantine.filter((each) => (this.#named.get(each) ?? block) === block)];
     if (voters.length === 0) this.unnamed |= keep(block);
     const from = (validators, kind, named = block) => validators.map((validator) => ({ validator, kind, named }));
     // The leader's timeout or keep would be a reason to give up.
     const accomplices = byzantine.filter((each) => each !== leader || hasAny(signed[this.#self], GAVE_UP));
-    const ballots = [
+    const payloads = [
       ...from(voters.slice(0, 1), "fastVote"),
       ...from(signersOf(signed, TIMEOUT), "timeout"),
       ...from([...voters.filter((each) => each !== leader), leader], "fastVote"),
@@ -132,10 +132,10 @@ export class Core {
       ...[...proposals.keys()].flatMap((each) => from(signersOf(signed, vote(each)), "vote", each)),
       ...[...proposals.keys()].flatMap((each) => from(signersOf(signed, keep(each)), "keep", each)),
     ];
-    for (const { validator, kind, named } of voters.length === 0 ? from(byzantine, "fastVote") : ballots) {
+    for (const { validator, kind, named } of voters.length === 0 ? from(byzantine, "fastVote") : payloads) {
       if (hasAny(this.signed, keep(block))) return;
       if (kind === "fastVote" && !this.#named.has(validator)) this.#named.set(validator, named);
-      this.show(validator, ballotOf(kind, named));
+      this.show(validator, payloadOf(kind, named));
     }
   }
 }
@@ -147,7 +147,7 @@ export function observedOutcome(view, signed) {
     observer.propose(block, "fastVote");
     for (const kind of kinds)
       for (const validator of [...view.byzantine, ...signersOf(signed, BITS[kind](block))])
-        observer.show(validator, view.ballotOf(kind, block));
+        observer.show(validator, view.payloadOf(kind, block));
     return observer;
   };
   const observers = view.proposals.map((_, block) => observe(block, ["fastVote", "keep", "vote", "commit"]));

@@ -3,9 +3,9 @@
 import t from "tap";
 import { scheduleOf, seenWithByzantine, statesOf, stepsOf } from "../../../simulator/view_model/explore.ts";
 import { RULES } from "../../../simulator/view_model/rules.ts";
-import { commitVote, describeBallots, GAVE_UP, hasAny, TIMEOUT, vote } from "../../../simulator/view_model/state.ts";
+import { commitVote, describeVotePayloads, GAVE_UP, hasAny, TIMEOUT, vote } from "../../../simulator/view_model/state.ts";
 import { TimestampMs } from "../../../types/ids.ts";
-import { ballotOf, createFixture, headerOver, timeoutOf } from "../../support/consensus_fixture.ts";
+import { createFixture, headerOver, payloadOf, timeoutOf } from "../../support/consensus_fixture.ts";
 import { createDriver, of } from "../../support/core_driver.ts";
 
 const LEADER = 1;
@@ -23,7 +23,7 @@ const SETUP = {
 function signedBy(driver): number {
   let signed = 0;
   for (const { ballot } of of(driver.effects, "castVote").filter(({ ballot }) => ballot.view === 1)) {
-    const block = HEADERS.findIndex((header) => ballotOf("vote", header).blockHash === ballot.blockHash);
+    const block = HEADERS.findIndex((header) => payloadOf("vote", header).blockHash === ballot.blockHash);
     signed |= { vote: vote(block), commit: commitVote(block), timeout: GAVE_UP | TIMEOUT }[ballot.kind];
   }
   return signed;
@@ -38,7 +38,7 @@ function prompt(cores, { validator, adds }): void {
     if (adds === vote(block)) driver.propose(header);
     if (adds !== commitVote(block)) continue;
     const signers = [LEADER, ...HONEST.filter((each) => hasAny(signedBy(cores[each]), vote(block)))];
-    if (of(driver.certify(ballotOf("vote", header), signers.sort()), "forwardCertificate").length > 0) driver.propose(header);
+    if (of(driver.certify(payloadOf("vote", header), signers.sort()), "forwardCertificate").length > 0) driver.propose(header);
   }
 }
 
@@ -54,7 +54,7 @@ function findDifference(rules) {
         replays++;
         const isAllowed = allowed.some((step) => step.validator === validator && step.adds === adds);
         const [expected, signed] = [state.signed[validator] | (isAllowed ? adds : 0), signedBy(cores[validator])];
-        if (signed !== expected) return { difference: `core: ${describeBallots(signed)}; model: ${describeBallots(expected)}` };
+        if (signed !== expected) return { difference: `core: ${describeVotePayloads(signed)}; model: ${describeVotePayloads(expected)}` };
       }
     }
   }

@@ -6,10 +6,10 @@ import { checkViews, outcomeOf, setupsOf } from "../../../simulator/view_model/c
 import { seenWithByzantine, statesOf, stepsOf } from "../../../simulator/view_model/explore.ts";
 import { RULES } from "../../../simulator/view_model/rules.ts";
 import {
-  CANNOT_JUDGE,
+  CANNOT_EVALUATE,
   COMMIT_VOTES,
   commitVote,
-  describeBallots,
+  describeVotePayloads,
   fastVote,
   GAVE_UP,
   hasAny,
@@ -21,10 +21,10 @@ import { createFixture } from "../../support/consensus_fixture.ts";
 import { BUGS, equal, viewsOf } from "./bugs.ts";
 import { Core, createView, observedOutcome } from "./cores.ts";
 
-const PROMPTS = [GAVE_UP, ...[0, 1].flatMap((block) => [vote, fastVote, commitVote, keep].map((ballot) => ballot(block)))];
+const PROMPTS = [GAVE_UP, ...[0, 1].flatMap((block) => [vote, fastVote, commitVote, keep].map((payload) => payload(block)))];
 
 const pathTo = (state) => [...(state.reachedBy === undefined ? [] : pathTo(state.reachedBy.from)), state];
-const describe = ({ signed }) => signed.map((own, validator) => `${validator}: ${describeBallots(own)}`).join("; ");
+const describe = ({ signed }) => signed.map((own, validator) => `${validator}: ${describeVotePayloads(own)}`).join("; ");
 const stepsFrom = ({ setup }, rules, state) => stepsOf(setup, rules, seenWithByzantine(setup, rules, state));
 
 /** A new core that has been through its steps of the state's schedule. */
@@ -48,7 +48,7 @@ function findDifference(view, rules, state) {
       // The fast votes that prompt a keep may be a QC. The prompts of commit votes compare what follows from one.
       const ignored = core.unnamed | (hasAny(prompt, keep(0) | keep(1)) ? COMMIT_VOTES : 0);
       if ((core.signed & ~ignored) !== (expected & ~ignored))
-        return `after ${describe(state)}, core ${validator}: ${describeBallots(core.signed)}; model: ${describeBallots(expected)}`;
+        return `after ${describe(state)}, core ${validator}: ${describeVotePayloads(core.signed)}; model: ${describeVotePayloads(expected)}`;
     }
   }
   const outcomes = [observedOutcome(view, state.signed), outcomeOf(rules, seenWithByzantine(view.setup, rules, state))];
@@ -59,11 +59,11 @@ function findDifference(view, rules, state) {
 /** The honest cores reach their deadline and exchange their ballots, while the Byzantine validators are silent. */
 function findStall(view, state) {
   const cores = new Map(view.honest.map((validator) => [validator, coreIn(view, state, validator)]));
-  const countBallots = () => [...cores.values()].flatMap(({ ballots }) => ballots).length;
+  const countVotePayloads = () => [...cores.values()].flatMap(({ ballots }) => ballots).length;
   for (const core of cores.values()) core.giveUp();
-  for (let count = 0; count < countBallots(); ) {
-    count = countBallots();
-    for (const [from, { ballots }] of cores) for (const ballot of ballots) for (const core of cores.values()) core.show(from, ballot);
+  for (let count = 0; count < countVotePayloads(); ) {
+    count = countVotePayloads();
+    for (const [from, { ballots }] of cores) for (const payload of ballots) for (const core of cores.values()) core.show(from, payload);
   }
   return cores.values().some(({ leftBy }) => leftBy !== undefined) ? undefined : `after ${describe(state)}, the view does not end`;
 }
@@ -139,7 +139,7 @@ for (const [fault, name, setups, bug] of BUGS) {
     const view = createView(viewsOf(setup.weights.length)[0]);
     const path = pathTo(state);
     // Two bugs break an assumption and no rule. Here it holds: the blocks have one proposer (FF1), and all validate them (FF13).
-    for (const each of path) each.signed = each.signed.map((own) => own & ~CANNOT_JUDGE);
+    for (const each of path) each.signed = each.signed.map((own) => own & ~CANNOT_EVALUATE);
     const isForbidden = ({ reachedBy }) =>
       reachedBy !== undefined &&
       !stepsFrom(view, RULES, reachedBy.from).some(

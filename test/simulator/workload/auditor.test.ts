@@ -3,7 +3,7 @@
 
 import t from "tap";
 import type { Violation } from "../../../simulator/checks/checker.ts";
-import type { Fact, FactOf } from "../../../simulator/trace/facts.ts";
+import type { TraceEvent, TraceEventOf } from "../../../simulator/trace/events.ts";
 import type { TransactionReceipt } from "../../../types/application.ts";
 import type { StateRoot } from "../../../types/ids.ts";
 import { Sequencer, type SequencerOptions } from "./sequencer.ts";
@@ -16,8 +16,8 @@ function violationsOf(options: Partial<SequencerOptions>): ReadonlyMap<string, V
 }
 
 /** The report of the validator that lies; undefined for all other facts. */
-function reportOf(fact: Fact): FactOf<"finalized"> | undefined {
-  return fact.type === "finalized" && fact.validator === LIAR ? fact : undefined;
+function reportOf(event: TraceEvent): TraceEventOf<"finalized"> | undefined {
+  return event.type === "finalized" && event.validator === LIAR ? event : undefined;
 }
 
 /** Changes the first receipt that `picks` chooses, in what one validator reports as final (or all do). */
@@ -25,27 +25,30 @@ function receiptsChanged(options: {
   readonly picks: (receipt: TransactionReceipt) => boolean;
   readonly change: (receipt: TransactionReceipt) => TransactionReceipt;
   readonly isEverywhere?: boolean;
-}): (fact: Fact) => readonly Fact[] {
+}): (event: TraceEvent) => readonly TraceEvent[] {
   let hash: string | undefined;
   const changed = (receipts: readonly TransactionReceipt[]): TransactionReceipt[] =>
     receipts.map((receipt) => {
       if (hash === undefined && options.picks(receipt)) hash = receipt.hash;
       return receipt.hash === hash ? options.change(receipt) : receipt;
     });
-  return (fact) => {
-    if (fact.type === "finalized" && (fact.validator === LIAR || options.isEverywhere === true)) {
-      return [{ ...fact, blocks: fact.blocks.map((block) => ({ ...block, receipts: changed(block.receipts) })) }];
+  return (event) => {
+    if (event.type === "finalized" && (event.validator === LIAR || options.isEverywhere === true)) {
+      return [{ ...event, blocks: event.blocks.map((block) => ({ ...block, receipts: changed(block.receipts) })) }];
     }
-    if (options.isEverywhere !== true || fact.type !== "saved") return [fact];
-    const operations = fact.durable.operations.map((entry) => ({ ...entry, receipts: changed(entry.receipts) }));
-    return [{ ...fact, durable: { ...fact.durable, operations } }];
+    if (options.isEverywhere !== true || event.type !== "saved") return [event];
+    const operations = event.durable.operations.map((entry) => ({ ...entry, receipts: changed(entry.receipts) }));
+    return [{ ...event, durable: { ...event.durable, operations } }];
   };
 }
 
-function reportsChanged(fact: Fact, change: (receipts: readonly TransactionReceipt[]) => readonly TransactionReceipt[]): readonly Fact[] {
-  const report = reportOf(fact);
+function reportsChanged(
+  event: TraceEvent,
+  change: (receipts: readonly TransactionReceipt[]) => readonly TransactionReceipt[],
+): readonly TraceEvent[] {
+  const report = reportOf(event);
   return report === undefined
-    ? [fact]
+    ? [event]
     : [{ ...report, blocks: report.blocks.map((each) => ({ ...each, receipts: change(each.receipts) })) }];
 }
 
@@ -56,36 +59,37 @@ const allOk = (receipt: TransactionReceipt): TransactionReceipt => ({
 });
 
 t.test("outcomes: one validator reports another code, operation code, order or number of receipts, named with both codes", async (t) => {
-  const cases: readonly { readonly name: string; readonly tamper: (fact: Fact) => readonly Fact[]; readonly says: RegExp }[] = [
-    {
-      name: "code",
-      tamper: receiptsChanged({ picks: ({ code }) => code === 0, change: (receipt) => ({ ...receipt, code: 110 }) }),
-      says: /got operationsFailed, predicted ok/,
-    },
-    {
-      name: "operation code",
-      tamper: receiptsChanged({
-        picks: ({ operationCodes }) => operationCodes[0] === 16,
-        change: (receipt) => ({ ...receipt, operationCodes: [17, ...receipt.operationCodes.slice(1)] }),
-      }),
-      says: /got debitsOverflow.*predicted insufficientFunds/,
-    },
-    {
-      name: "missing operation code",
-      tamper: receiptsChanged({ picks: ({ code }) => code === 0, change: (receipt) => ({ ...receipt, operationCodes: [] }) }),
-      says: /operations of .* predicted ok/,
-    },
-    {
-      name: "another transaction's receipt",
-      tamper: (fact) => reportsChanged(fact, (receipts) => receipts.toReversed()),
-      says: /receipt 0 is of/,
-    },
-    {
-      name: "receipt left out",
-      tamper: (fact) => reportsChanged(fact, (receipts) => receipts.slice(1)),
-      says: /receipts for/,
-    },
-  ];
+  const cases: readonly { readonly name: string; readonly tamper: (event: TraceEvent) => readonly TraceEvent[]; readonly says: RegExp }[] =
+    [
+      {
+        name: "code",
+        tamper: receiptsChanged({ picks: ({ code }) => code === 0, change: (receipt) => ({ ...receipt, code: 110 }) }),
+        says: /got operationsFailed, predicted ok/,
+      },
+      {
+        name: "operation code",
+        tamper: receiptsChanged({
+          picks: ({ operationCodes }) => operationCodes[0] === 16,
+          change: (receipt) => ({ ...receipt, operationCodes: [17, ...receipt.operationCodes.slice(1)] }),
+        }),
+        says: /got debitsOverflow.*predicted insufficientFunds/,
+      },
+      {
+        name: "missing operation code",
+        tamper: receiptsChanged({ picks: ({ code }) => code === 0, change: (receipt) => ({ ...receipt, operationCodes: [] }) }),
+        says: /operations of .* predicted ok/,
+      },
+      {
+        name: "another transaction's receipt",
+        tamper: (event) => reportsChanged(event, (receipts) => receipts.toReversed()),
+        says: /receipt 0 is of/,
+      },
+      {
+        name: "receipt left out",
+        tamper: (event) => reportsChanged(event, (receipts) => receipts.slice(1)),
+        says: /receipts for/,
+      },
+    ];
   for (const { name, tamper, says } of cases) {
     const violation = violationsOf({ tamper }).get("outcomes");
     t.equal(violation?.kind, "safety", name);
@@ -98,15 +102,15 @@ t.test(
   "outcomes: a wrong state root at the head, reported by all, and one validator's wrong root where the model's is known",
   async (t) => {
     const wrong = "ab".repeat(32) as StateRoot;
-    const lastOnly = (fact: Fact): readonly Fact[] => {
-      if (fact.type === "finalized") return [{ ...fact, blocks: fact.blocks.map((block) => ({ ...block, stateRoot: wrong })) }];
-      if (fact.type !== "saved") return [fact];
+    const lastOnly = (event: TraceEvent): readonly TraceEvent[] => {
+      if (event.type === "finalized") return [{ ...event, blocks: event.blocks.map((block) => ({ ...block, stateRoot: wrong })) }];
+      if (event.type !== "saved") return [event];
       return [
-        { ...fact, durable: { ...fact.durable, operations: fact.durable.operations.map((entry) => ({ ...entry, stateRoot: wrong })) } },
+        { ...event, durable: { ...event.durable, operations: event.durable.operations.map((entry) => ({ ...entry, stateRoot: wrong })) } },
       ];
     };
     t.match(violationsOf({ tamper: lastOnly, perSecond: 20 }).get("outcomes")?.detail, /At the head, .*predicted/);
-    const liar = (fact: Fact): readonly Fact[] => (reportOf(fact) === undefined ? [fact] : lastOnly(fact));
+    const liar = (event: TraceEvent): readonly TraceEvent[] => (reportOf(event) === undefined ? [event] : lastOnly(event));
     const violation = violationsOf({ tamper: liar, perSecond: 600 }).get("outcomes");
     t.same(violation?.validators, [LIAR]);
     t.match(violation?.detail, /state root ab.*predicted/);
@@ -114,23 +118,23 @@ t.test(
 );
 
 t.test("outcomes: a refusal that the model contradicts, and an acceptance of what must be refused", async (t) => {
-  const refuse = (fact: Fact): readonly Fact[] =>
-    fact.type === "answered" && fact.refusal?.code === "feeTooLow"
-      ? [{ ...fact, refusal: { code: "unknownSender", canRetry: true, advice: "" } }]
-      : [fact];
+  const refuse = (event: TraceEvent): readonly TraceEvent[] =>
+    event.type === "answered" && event.refusal?.code === "feeTooLow"
+      ? [{ ...event, refusal: { code: "unknownSender", canRetry: true, advice: "" } }]
+      : [event];
   t.match(violationsOf({ tamper: refuse }).get("outcomes")?.detail, /answered unknownSender .* the verdict is feeTooLow/);
-  const accept = (fact: Fact): readonly Fact[] =>
-    fact.type === "answered" && fact.refusal?.code === "wrongChain" ? [{ ...fact, refusal: undefined }] : [fact];
+  const accept = (event: TraceEvent): readonly TraceEvent[] =>
+    event.type === "answered" && event.refusal?.code === "wrongChain" ? [{ ...event, refusal: undefined }] : [event];
   t.match(violationsOf({ tamper: accept }).get("outcomes")?.detail, /answered accepted .* the verdict is wrongChain/);
 });
 
 t.test(
   "outcomes: final blocks whose transactions nobody saved are put together from submissions, and named when they cannot be",
   async (t) => {
-    const hideBodies = (fact: Fact): readonly Fact[] =>
-      fact.type === "saved" ? [{ ...fact, durable: { ...fact.durable, blocks: [] } }] : [fact];
+    const hideBodies = (event: TraceEvent): readonly TraceEvent[] =>
+      event.type === "saved" ? [{ ...event, durable: { ...event.durable, blocks: [] } }] : [event];
     t.same([...violationsOf({ tamper: hideBodies }).values()], []);
-    const hideAll = (fact: Fact): readonly Fact[] => (fact.type === "finalized" ? [] : hideBodies(fact));
+    const hideAll = (event: TraceEvent): readonly TraceEvent[] => (event.type === "finalized" ? [] : hideBodies(event));
     t.match(violationsOf({ tamper: hideAll }).get("outcomes")?.detail, /no honest validator ever saved/);
   },
 );
@@ -198,17 +202,17 @@ t.test("everyTransactionAnswered: an accepted transaction that never becomes fin
 t.test(
   "everyTransactionAnswered: silence, a refusal without cause, lies that are accepted or final, transactions from nowhere",
   async (t) => {
-    const silent = (fact: Fact): readonly Fact[] =>
-      fact.type === "answered" && fact.validator === LIAR && fact.atUs > 1_000_000 ? [] : [fact];
+    const silent = (event: TraceEvent): readonly TraceEvent[] =>
+      event.type === "answered" && event.validator === LIAR && event.atUs > 1_000_000 ? [] : [event];
     t.match(violationsOf({ tamper: silent }).get("everyTransactionAnswered")?.detail, /Validator 2 never answered/);
 
     let victim: string | undefined;
     const forgets = ({ hash }: { readonly hash: string }): boolean => hash === victim;
-    const baseless = (fact: Fact): readonly Fact[] => {
-      if (fact.type === "submitted") victim ??= fact.hash;
-      return fact.type === "answered" && fact.hash === victim
-        ? [{ ...fact, refusal: { code: "busy", canRetry: false, advice: "" } }]
-        : [fact];
+    const baseless = (event: TraceEvent): readonly TraceEvent[] => {
+      if (event.type === "submitted") victim ??= event.hash;
+      return event.type === "answered" && event.hash === victim
+        ? [{ ...event, refusal: { code: "busy", canRetry: false, advice: "" } }]
+        : [event];
     };
     t.match(
       violationsOf({ tamper: baseless, forgets, mix: { lie: 0, replay: 0, invalid: 0 } }).get("everyTransactionAnswered")?.detail,
@@ -216,23 +220,23 @@ t.test(
     );
 
     for (const code of ["badSignature", "malformed"]) {
-      const accept = (fact: Fact): readonly Fact[] =>
-        fact.type === "answered" && fact.refusal?.code === code ? [{ ...fact, refusal: undefined }] : [fact];
+      const accept = (event: TraceEvent): readonly TraceEvent[] =>
+        event.type === "answered" && event.refusal?.code === code ? [{ ...event, refusal: undefined }] : [event];
       const violation = violationsOf({ tamper: accept }).get("everyTransactionAnswered");
       t.match(violation?.detail, /Validator \d accepted/, code);
       t.equal(violation?.kind, "safety", code);
     }
 
-    const unsigned = (fact: Fact): readonly Fact[] => {
+    const unsigned = (event: TraceEvent): readonly TraceEvent[] => {
       // The auditor hears of every transaction with one bit of its signature changed.
-      if (fact.type !== "submitted" || fact.hash === undefined) return [fact];
-      const bytes = fact.bytes.slice();
+      if (event.type !== "submitted" || event.hash === undefined) return [event];
+      const bytes = event.bytes.slice();
       bytes[20] = (bytes[20] as number) ^ 1;
-      return [{ ...fact, bytes }];
+      return [{ ...event, bytes }];
     };
     t.match(violationsOf({ tamper: unsigned }).get("everyTransactionAnswered")?.detail, /signature is not the sender's/);
 
-    const unheard = (fact: Fact): readonly Fact[] => (fact.type === "submitted" || fact.type === "answered" ? [] : [fact]);
+    const unheard = (event: TraceEvent): readonly TraceEvent[] => (event.type === "submitted" || event.type === "answered" ? [] : [event]);
     t.match(
       violationsOf({ tamper: unheard }).get("everyTransactionAnswered")?.detail,
       /no well-formed transaction that a client submitted/,
@@ -248,13 +252,13 @@ t.test("createAuditor: Byzantine validators' reports, forks and validators that 
   t.same([...sequencer.run().values()], []);
 
   let isDown = false;
-  const stops = (fact: Fact): readonly Fact[] => {
-    if (!("validator" in fact) || fact.validator !== LIAR || fact.atUs < 500_000) return [fact];
-    if (fact.type === "submitted" && !isDown) {
+  const stops = (event: TraceEvent): readonly TraceEvent[] => {
+    if (!("validator" in event) || event.validator !== LIAR || event.atUs < 500_000) return [event];
+    if (event.type === "submitted" && !isDown) {
       isDown = true;
-      return [fact, { type: "stopped", atUs: fact.atUs, validator: LIAR, why: "crash" }];
+      return [event, { type: "stopped", atUs: event.atUs, validator: LIAR, why: "crash" }];
     }
-    return fact.type === "submitted" ? [fact] : [];
+    return event.type === "submitted" ? [event] : [];
   };
   t.same([...violationsOf({ tamper: stops }).values()], [], "clients ask elsewhere");
 });

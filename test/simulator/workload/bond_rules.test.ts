@@ -1,7 +1,7 @@
 /** What bonds cover (B2): sums over blocks that are not executed, standing by the state that the header names, and nothing said where nothing is known. */
 
 import t from "tap";
-import type { FactOf } from "../../../simulator/trace/facts.ts";
+import type { TraceEventOf } from "../../../simulator/trace/events.ts";
 import { createBondRules } from "../../../simulator/workload/bond_rules.ts";
 import type { LedgerModel } from "../../../simulator/workload/ledger_model.ts";
 import { Height } from "../../../types/ids.ts";
@@ -17,7 +17,7 @@ interface Given {
 const FIELDS = { height: 1, view: 1, proposer: 0, parent: 0, parentView: 0, timeMs: 1 };
 
 /** Block of hash 100 + height on the one below. */
-function stores({ height, executedHeight, value, builder = 7 }: Given): FactOf<"saved"> {
+function stores({ height, executedHeight, value, builder = 7 }: Given): TraceEventOf<"saved"> {
   const plain = blockOf({ ...FIELDS, height, view: height, parent: 99 + height, parentView: height - 1 });
   const bid = { builder: hashOf(builder), value } as unknown as NonNullable<typeof plain.bid>;
   const block = {

@@ -3,7 +3,7 @@
 import t from "tap";
 import { hashTransaction } from "../../../crypto/hashes.ts";
 import type { Sets } from "../../../simulator/checks/sets.ts";
-import type { FactOf } from "../../../simulator/trace/facts.ts";
+import type { TraceEventOf } from "../../../simulator/trace/events.ts";
 import { type ChainBlock, createFinalChain } from "../../../simulator/workload/final_chain.ts";
 import { createLaneTurns } from "../../../simulator/workload/lane_turns.ts";
 import { LATEST_RULES } from "../../../types/protocol_rules.ts";
@@ -18,7 +18,7 @@ t.test("LN8: a saved block's lists order its lane, although nobody has reported 
     finality: [{ height: 1, blockHash: "b" }],
   };
   const chain = createFinalChain(() => undefined);
-  chain.noteSaved({ durable } as unknown as FactOf<"saved">);
+  chain.noteSaved({ durable } as unknown as TraceEventOf<"saved">);
   const turns = createLaneTurns({ countOf: () => 4 } as unknown as Sets, { submitted: new Map() });
   t.same(turns.of(chain.next() as ChainBlock), ids.toReversed(), "the highest fee class runs first");
 });

@@ -1,7 +1,7 @@
 /** What one validator's facts bind it to: each promise is broken once, and each that looks broken and is not stays unsaid. */
 
 import t from "tap";
-import type { FactOf } from "../../../simulator/trace/facts.ts";
+import type { TraceEventOf } from "../../../simulator/trace/events.ts";
 import { createPromises } from "../../../simulator/workload/promises.ts";
 import type { TransactionHash } from "../../../types/ids.ts";
 
@@ -9,22 +9,22 @@ const FIRST = "a1".repeat(32) as TransactionHash;
 const SECOND = "b2".repeat(32) as TransactionHash;
 
 /** Only what is read of each fact. */
-function answered(hash: TransactionHash, code?: string): FactOf<"answered"> {
+function answered(hash: TransactionHash, code?: string): TraceEventOf<"answered"> {
   const refusal = code === undefined ? undefined : { code, canRetry: false, advice: "" };
   return { type: "answered", atUs: 1, validator: 2, client: 0, hash, refusal };
 }
 
-function finalized(height: number, hashes: readonly TransactionHash[] = []): FactOf<"finalized"> {
+function finalized(height: number, hashes: readonly TransactionHash[] = []): TraceEventOf<"finalized"> {
   const block = { header: { height }, receipts: hashes.map((hash) => ({ hash, code: 0, operationCodes: [] })) };
-  return { type: "finalized", atUs: 2, validator: 2, blocks: [block] } as unknown as FactOf<"finalized">;
+  return { type: "finalized", atUs: 2, validator: 2, blocks: [block] } as unknown as TraceEventOf<"finalized">;
 }
 
-function proposed(hashes: readonly TransactionHash[]): FactOf<"signedProposal"> {
+function proposed(hashes: readonly TransactionHash[]): TraceEventOf<"signedProposal"> {
   const proposal = { header: { view: 7 }, transactionHashes: hashes };
-  return { type: "signedProposal", atUs: 3, validator: 2, proposal } as unknown as FactOf<"signedProposal">;
+  return { type: "signedProposal", atUs: 3, validator: 2, proposal } as unknown as TraceEventOf<"signedProposal">;
 }
 
-const dropped = (hash: TransactionHash): FactOf<"dropped"> => ({
+const dropped = (hash: TransactionHash): TraceEventOf<"dropped"> => ({
   type: "dropped",
   atUs: 3,
   validator: 2,

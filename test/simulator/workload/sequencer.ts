@@ -9,7 +9,7 @@ import { createNullApplication } from "../../../ledger/null_application.ts";
 import type { CheckedCluster, Checker, Violation } from "../../../simulator/checks/checker.ts";
 import { createFastSealing } from "../../../simulator/cluster/fast_sealing.ts";
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";
-import type { Fact } from "../../../simulator/trace/facts.ts";
+import type { TraceEvent } from "../../../simulator/trace/events.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { createAuditor } from "../../../simulator/workload/auditor.ts";
 import { WORKLOAD_DEPOSITS } from "../../../simulator/workload/genesis.ts";
@@ -44,7 +44,7 @@ export interface SequencerOptions {
   readonly perSecond?: number;
   readonly mix?: Partial<Scenario["workload"]["mix"]>;
   /** What the auditor and the workload hear instead of this fact; an empty list: nothing. */
-  readonly tamper?: (fact: Fact) => readonly Fact[];
+  readonly tamper?: (event: TraceEvent) => readonly TraceEvent[];
   /** Accepted, and never ordered. */
   readonly forgets?: (transaction: ParsedTransaction) => boolean;
   /** Ordered twice, by an honest leader. */
@@ -150,8 +150,8 @@ export class Sequencer {
     return new Map(this.violations.map((violation) => [violation.invariant, violation]));
   }
 
-  emit(fact: Fact): void {
-    for (const each of this.#options.tamper?.(fact) ?? [fact]) {
+  emit(event: TraceEvent): void {
+    for (const each of this.#options.tamper?.(event) ?? [event]) {
       this.workload.observe(each);
       for (const checker of this.checkers) this.#note(checker.observe(each));
     }

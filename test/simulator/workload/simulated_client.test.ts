@@ -2,13 +2,13 @@
  *  acceptance; the end by finality, refusal or expiry. And the agenda that orders it all. */
 
 import t from "tap";
-import type { Fact } from "../../../simulator/trace/facts.ts";
+import type { TraceEvent } from "../../../simulator/trace/events.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { createAgenda } from "../../../simulator/workload/agenda.ts";
 import {
-  ANSWER_WITHIN_US,
   createSimulatedClient,
   type Outcome,
+  RESPONSE_WITHIN_US,
   type SimulatedClient,
   type Submission,
 } from "../../../simulator/workload/simulated_client.ts";
@@ -19,7 +19,7 @@ const BYTES = Uint8Array.of(1, 2, 3);
 const CLIENT = 3;
 const BYZANTINE = 2;
 
-function world(order: { readonly expiryHeight?: number; readonly refusalsMax?: number } = {}): {
+function fixture(order: { readonly expiryHeight?: number; readonly refusalsMax?: number } = {}): {
   readonly simulatedClient: SimulatedClient;
   readonly outcomes: Outcome[];
   next(): Submission | undefined;
@@ -59,7 +59,7 @@ function world(order: { readonly expiryHeight?: number; readonly refusalsMax?: n
   return self;
 }
 
-function saved(options: { readonly validator: number; readonly height: number; readonly hash?: TransactionHash }): Fact {
+function saved(options: { readonly validator: number; readonly height: number; readonly hash?: TransactionHash }): TraceEvent {
   const { validator, hash } = options;
   const receipts = hash === undefined ? [] : [{ hash, code: 110, operationCodes: [16] }];
   const blockHash = HASH as string as BlockHash;
@@ -75,10 +75,10 @@ function saved(options: { readonly validator: number; readonly height: number; r
 }
 
 t.test("CW2: createSimulatedClient: silence, the same bytes at another validator after two seconds", async (t) => {
-  const { next, simulatedClient } = world();
+  const { next, simulatedClient } = fixture();
   const first = next();
   t.same(first, { client: CLIENT, validator: 0, bytes: BYTES });
-  t.equal(simulatedClient.nextDueUs, 1_000 + ANSWER_WITHIN_US);
+  t.equal(simulatedClient.nextDueUs, 1_000 + RESPONSE_WITHIN_US);
   const second = next();
   t.not(second?.validator, 0);
   t.equal(second?.bytes, BYTES);
@@ -88,7 +88,7 @@ t.test("CW2: createSimulatedClient: silence, the same bytes at another validator
 t.test(
   "createSimulatedClient: accepted, asked for again only after some seconds, and final by an honest validator's word alone",
   async (t) => {
-    const it = world();
+    const it = fixture();
     it.next();
     it.answer(0);
     it.next();
@@ -107,7 +107,7 @@ t.test(
   async (t) => {
     const now = { code: "poolFull", canRetry: true };
     const forGood = { code: "nonceReplayed", canRetry: false };
-    const patient = world();
+    const patient = fixture();
     for (let count = 0; count < 5; count++) patient.answer(patient.next()?.validator ?? -1, now);
     t.equal(patient.simulatedClient.openCount, 1, "refused for now");
     patient.answer(patient.next()?.validator ?? -1, { code: "duplicate", canRetry: false });
@@ -120,7 +120,7 @@ t.test(
     patient.answer(asked ?? -1, forGood);
     t.match(patient.outcomes, [{ type: "refused", code: "nonceReplayed" }]);
 
-    const impatient = world({ refusalsMax: 1 });
+    const impatient = fixture({ refusalsMax: 1 });
     impatient.next();
     impatient.answer(0, { code: "unknownSender", canRetry: true });
     t.match(impatient.outcomes, [{ type: "refused", code: "unknownSender" }]);
@@ -129,7 +129,7 @@ t.test(
 
 t.test("createSimulatedClient: no room in pools, nobody gives up, however impatient", async (t) => {
   for (const code of ["poolFull", "evicted", "senderLimit"]) {
-    const it = world({ refusalsMax: 1 });
+    const it = fixture({ refusalsMax: 1 });
     for (let count = 0; count < 5; count++) it.answer(it.next()?.validator ?? -1, { code, canRetry: true });
     t.same(it.outcomes, [], code);
     t.ok(it.next() !== undefined, code);
@@ -137,7 +137,7 @@ t.test("createSimulatedClient: no room in pools, nobody gives up, however impati
 });
 
 t.test("createSimulatedClient: dropped by the validator that had accepted it, asked elsewhere; by another one, nothing", async (t) => {
-  const it = world();
+  const it = fixture();
   it.next();
   it.answer(0);
   const refusal = { code: "evicted", canRetry: true, advice: "" };
@@ -150,7 +150,7 @@ t.test("createSimulatedClient: dropped by the validator that had accepted it, as
 });
 
 t.test("CW1: createSimulatedClient: past its expiry height, asked no more; after the heal phase began, asked at once", async (t) => {
-  const it = world({ expiryHeight: 5 });
+  const it = fixture({ expiryHeight: 5 });
   it.next();
   it.answer(0);
   it.simulatedClient.observe({ type: "phase", atUs: it.nowUs, phase: "heal", core: [] });
@@ -161,11 +161,11 @@ t.test("CW1: createSimulatedClient: past its expiry height, asked no more; after
 });
 
 t.test("createSimulatedClient: a validator stops, whoever waits for its answer asks elsewhere soon", async (t) => {
-  const it = world();
+  const it = fixture();
   it.next();
   it.simulatedClient.observe({ type: "stopped", atUs: it.nowUs, validator: 0, why: "crash" });
   t.not(it.next()?.validator, 0);
-  t.ok(it.nowUs < ANSWER_WITHIN_US);
+  t.ok(it.nowUs < RESPONSE_WITHIN_US);
 });
 
 t.test("createAgenda: random times, taken by time and then in order of adding", async (t) => {

@@ -23,9 +23,9 @@ t.test("M9: a validator that gives work to all but the leader makes nobody time 
     { ...plan, byzantine: [{ validator: 3, strategy: "workForFollowers", chance: 1 }] },
     {
       modules: [],
-      script: () => (fact) => {
-        if (fact.type === "byzantineAct") seen.acts++;
-        if (fact.type === "signedVote" && fact.vote.ballot.kind === "timeout") seen.timeouts++;
+      script: () => (event) => {
+        if (event.type === "byzantineAct") seen.acts++;
+        if (event.type === "signedVote" && event.vote.ballot.kind === "timeout") seen.timeouts++;
       },
     },
   );

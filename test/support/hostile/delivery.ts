@@ -20,9 +20,9 @@ export interface Sender {
 }
 
 const ENDINGS = ["close", "reset", "resetAtOnce", "halfClose", "hold"] as const;
-const ANSWER_MS = 100;
+const RESPONSE_MS = 100;
 const BUSY_MS_MAX = 5_000;
-const SLOW_PIECES = 8;
+const SLOW_CHUNKS = 8;
 const SLOW_PAUSE_MS = 5;
 /** Fewer than the handshakes that libp2p lets wait at once, so that later cases still get in. */
 const HELD_MAX = 32;
@@ -97,7 +97,7 @@ export function createSender(prng: Prng): Sender {
 }
 
 async function write(socket: Socket, bytes: Uint8Array, isSlow: boolean): Promise<void> {
-  const step = isSlow ? Math.ceil(bytes.length / SLOW_PIECES) : bytes.length;
+  const step = isSlow ? Math.ceil(bytes.length / SLOW_CHUNKS) : bytes.length;
   for (let at = 0; at < bytes.length && !socket.destroyed; at += step) {
     if (at > 0) await sleep(SLOW_PAUSE_MS);
     socket.write(bytes.subarray(at, at + step));
@@ -106,13 +106,13 @@ async function write(socket: Socket, bytes: Uint8Array, isSlow: boolean): Promis
 
 /** Many parts get no answer. The wait for one ends when the listener has closed a later, empty connection: then it has had its turn, however busy it is. */
 async function answerOf(socket: Socket, target: Target): Promise<void> {
-  if (socket.destroyed || socket.readableEnded || (await isHeardWithin(socket, ANSWER_MS))) return;
+  if (socket.destroyed || socket.readableEnded || (await isObservedWithin(socket, RESPONSE_MS))) return;
   const later = await open(target);
-  if (later?.destroyed === false) await isHeardWithin(later.end(), BUSY_MS_MAX);
+  if (later?.destroyed === false) await isObservedWithin(later.end(), BUSY_MS_MAX);
   later?.destroy();
 }
 
-function isHeardWithin(socket: Socket, withinMs: number): Promise<boolean> {
+function isObservedWithin(socket: Socket, withinMs: number): Promise<boolean> {
   return new Promise((resolve) => {
     const finish = (skipsDoubleSignCheck: boolean): void => {
       clearTimeout(timer);

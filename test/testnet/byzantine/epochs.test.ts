@@ -2,7 +2,7 @@
  *  Links keep their numbers: 0 to 3 for "a" to "d", and 4 for "e". */
 
 import t from "tap";
-import { loadBlsSuite } from "../../../node/machine/bls_suite.ts";
+import { loadBlsBackend } from "../../../node/machine/bls_backend.ts";
 import type { Machine } from "../../../node/machine/machine.ts";
 import { createNumberBook } from "../../../node/network/validator_numbers.ts";
 import type { Network } from "../../../p2p/interface.ts";
@@ -12,20 +12,20 @@ import { createMisbehaviour } from "../../../testnet/byzantine/misbehaviour.ts";
 import type { BoundaryProof } from "../../../types/blocks/boundary.ts";
 import { ValidatorIndex, View } from "../../../types/ids.ts";
 import type { Message } from "../../../types/message.ts";
-import { ballotSigningBytes, type SigningDomain } from "../../../types/votes/signing.ts";
+import { type SigningDomain, voteSigningBytes } from "../../../types/votes/signing.ts";
 import type { ValidatorSet, ValidatorSetContext } from "../../../types/votes/validator_set.ts";
-import type { Ballot } from "../../../types/votes/vote.ts";
+import type { VotePayload } from "../../../types/votes/vote.ts";
 
-const { suite: bls } = await loadBlsSuite();
+const { suite: bls } = await loadBlsBackend();
 const keys = { blsSecretKey: bls.deriveSecretKey(new Uint8Array(32).fill(1)), ed25519Seed: new Uint8Array(32).fill(2) };
 const hex = (byte: string): string => byte.repeat(32);
 const domainIn = (epoch: number) => ({ chainId: hex("11"), epoch, validatorSetHash: hex(`2${epoch}`) }) as SigningDomain;
 const setOf = (epoch: number, names: string) =>
   ({ epoch, validators: [...names].map((name) => ({ ed25519PublicKey: name })) }) as unknown as ValidatorSet;
 const [genesis, set] = [setOf(0, "abcd"), setOf(1, "bcde")];
-const BALLOT = { kind: "vote", epoch: 1, view: 9, height: 5, blockHash: hex("33") } as Ballot;
+const VOTE_PAYLOAD = { kind: "vote", epoch: 1, view: 9, height: 5, blockHash: hex("33") } as VotePayload;
 
-async function startTraitor(strategy: StrategyName) {
+async function startByzantine(strategy: StrategyName) {
   const sets = { validators: { set: genesis } as ValidatorSetContext, next: undefined };
   const links = createNumberBook({
     genesis,
@@ -39,7 +39,7 @@ async function startTraitor(strategy: StrategyName) {
   });
   const { signer, replica } = wrapMachine({
     ...{ identity: { self: 2, keys, bls }, domain: domainIn(0), validators: sets.validators, epochs: { links }, store: {} },
-    signer: { signVote: (ballot: Ballot) => ({ ballot }), enterEpoch: () => undefined },
+    signer: { signVote: (ballot: VotePayload) => ({ ballot }), enterEpoch: () => undefined },
     replica: { status: { epoch: 1, view: 9, leader: 0 }, step: () => ({ effects: [{ type: "enteredView", view: 9 }] }) },
   } as unknown as Machine);
   const sent: { readonly to: number; readonly message: Message }[] = [];
@@ -53,17 +53,17 @@ async function startTraitor(strategy: StrategyName) {
 }
 
 t.test("E8: createMisbehaviour: a second vote is signed for the present epoch and seat, and reaches the newcomer", async (t) => {
-  const { signer, votes } = await startTraitor("doubleVote");
+  const { signer, votes } = await startByzantine("doubleVote");
   // It shows both ballots to all in most views, not in each.
-  for (let view = 9; view < 17; view++) signer?.signVote({ ...BALLOT, view: View.of(view) });
+  for (let view = 9; view < 17; view++) signer?.signVote({ ...VOTE_PAYLOAD, view: View.of(view) });
   t.same([...new Set(votes().map(({ to }) => to))], [0, 1, 3, 4]);
   t.same([...new Set(votes().map(({ validator }) => validator))], [1]);
   const publicKey = bls.publicKeyOf(keys.blsSecretKey);
-  t.ok(votes().every(({ ballot, signature }) => bls.verify(publicKey, ballotSigningBytes(domainIn(1), ballot), signature)));
+  t.ok(votes().every(({ ballot, signature }) => bls.verify(publicKey, voteSigningBytes(domainIn(1), ballot), signature)));
 });
 
 t.test("E12: createMisbehaviour: what a strategy sends to the other seats goes over the links of those who hold them", async (t) => {
-  const { replica, votes } = await startTraitor("earlyTimeout");
+  const { replica, votes } = await startByzantine("earlyTimeout");
   replica.step({ type: "start" }, {} as never);
   await new Promise((resolve) => setImmediate(resolve));
   t.same(

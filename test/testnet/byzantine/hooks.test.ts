@@ -12,10 +12,10 @@ import { withNetworkHooks } from "../../../testnet/byzantine/network_hooks.ts";
 import type { OwnKeys } from "../../../testnet/byzantine/own_keys.ts";
 import type { Message } from "../../../types/message.ts";
 import type { PeerKey, Sender } from "../../../types/sender.ts";
-import type { Ballot, SignedVote } from "../../../types/votes/vote.ts";
+import type { SignedVote, VotePayload } from "../../../types/votes/vote.ts";
 
 const HONEST: ByzantineMachine = {
-  ballots: (ballot) => [ballot],
+  ballots: (payload) => [payload],
   proposals: (proposal) => [proposal],
   outgoing: (message) => [{ message, delayMs: 0 }],
   incoming: (message) => [message],
@@ -24,14 +24,14 @@ const HONEST: ByzantineMachine = {
   keygenCheat: () => undefined,
 };
 
-const ballot = (blockHash: string): Ballot => ({ kind: "vote", epoch: 0, view: 7, height: 3, blockHash }) as unknown as Ballot;
-const voteFor = (signed: Ballot, by: string): SignedVote => ({ ballot: signed, by }) as unknown as SignedVote;
+const payload = (blockHash: string): VotePayload => ({ kind: "vote", epoch: 0, view: 7, height: 3, blockHash }) as unknown as VotePayload;
+const voteFor = (signed: VotePayload, by: string): SignedVote => ({ ballot: signed, by }) as unknown as SignedVote;
 
 function createHooked() {
   const hookState = createHookState();
   const events: string[] = [];
   const machine = {
-    signer: { signVote: (signed: Ballot) => voteFor(signed, "guarded") },
+    signer: { signVote: (signed: VotePayload) => voteFor(signed, "guarded") },
     store: { save: async ({ records }: Durable) => void events.push(`saved ${records.length}`) },
     replica: {
       step: ({ type }: { readonly type: string }) => {
@@ -40,15 +40,15 @@ function createHooked() {
       },
     },
   } as unknown as Machine;
-  const keys = { signVote: (signed: Ballot) => voteFor(signed, "unguarded") } as unknown as OwnKeys;
+  const keys = { signVote: (signed: VotePayload) => voteFor(signed, "unguarded") } as unknown as OwnKeys;
   hookState.broadcast = (message) => void events.push(`sent ${message.type === "vote" ? message.vote.ballot.blockHash : message.type}`);
   return { hookState, events, hooked: withMachineHooks(machine, hookState, { keys, standpoint: { enterEpoch: () => undefined } }) };
 }
 
 t.test("withMachineHooks: two ballots for one, the machine hears of its own alone", async (t) => {
   const { hookState, events, hooked } = createHooked();
-  hookState.strategies = { ...HONEST, ballots: (wanted) => [ballot("other"), wanted] };
-  const vote = hooked.signer?.signVote(ballot("own"));
+  hookState.strategies = { ...HONEST, ballots: (wanted) => [payload("other"), wanted] };
+  const vote = hooked.signer?.signVote(payload("own"));
   t.match(vote, { ballot: { blockHash: "own" }, by: "guarded" });
   t.same(events, ["sent other"]);
   hooked.replica.step({ type: "signedVote", vote: vote as SignedVote }, {} as never);
@@ -58,7 +58,7 @@ t.test("withMachineHooks: two ballots for one, the machine hears of its own alon
 t.test("withMachineHooks: a vote kept back, the machine does not count it", async (t) => {
   const { hookState, events, hooked } = createHooked();
   hookState.strategies = { ...HONEST, ballots: () => [] };
-  const vote = hooked.signer?.signVote(ballot("own")) as SignedVote;
+  const vote = hooked.signer?.signVote(payload("own")) as SignedVote;
   t.same(hooked.replica.step({ type: "signedVote", vote }, {} as never).effects, []);
   t.same(events, []);
 });

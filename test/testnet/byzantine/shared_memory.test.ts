@@ -7,7 +7,7 @@ import { createSharedMemory, type SharedMemory } from "../../../testnet/byzantin
 t.test("createSharedMemory: what one puts on a shelf is on the other's, whoever made his first", async (t) => {
   const both: SharedMemory[] = [];
   const [left, right] = [0, 1].map((index) => {
-    const made = createSharedMemory((entry) => both[1 - index]?.hear(JSON.parse(JSON.stringify(entry))));
+    const made = createSharedMemory((entry) => both[1 - index]?.observe(JSON.parse(JSON.stringify(entry))));
     both.push(made);
     return made;
   }) as [SharedMemory, SharedMemory];

@@ -4,16 +4,16 @@ import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import t from "tap";
 import { createSealedTruths } from "../../../simulator/workload/sealed_truths.ts";
 import { createAudit } from "../../../testnet/chaos/audit.ts";
-import { factToText } from "../../../testnet/facts/fact_text.ts";
-import { createWorld, findScenario, modules } from "../../support/simulator.ts";
+import { eventToText } from "../../../testnet/trace/trace_text.ts";
+import { createFixture, findScenario, modules } from "../../support/simulator.ts";
 
 t.test("createAudit: much has piled up, it is checked during the run, a slice at a time", async (t) => {
   const found = findScenario("halves");
   if (!found.ok) throw new Error("halves is a scenario");
   const { scenario } = found;
-  const { genesis } = createWorld(scenario, "fast");
+  const { genesis } = createFixture(scenario, "fast");
   const directory = t.testdir();
-  const line = `${factToText({ type: "snapshot", atUs: genesis.timeMs * 1_000, validator: 0, height: 1 })}\n`;
+  const line = `${eventToText({ type: "snapshot", atUs: genesis.timeMs * 1_000, validator: 0, height: 1 })}\n`;
   for (let number = 1; number <= 6; number++) writeFileSync(`${directory}/1.${number}`, line.repeat(20_000));
   const audit = await createAudit({ modules, genesis, scenario, directories: [directory], truths: createSealedTruths() });
   let slices = 0;
@@ -26,7 +26,7 @@ t.test("createAudit: a run of which validators recorded more than anybody read h
   const found = findScenario("halves");
   if (!found.ok) throw new Error("halves is a scenario");
   const { scenario } = found;
-  const { genesis } = createWorld(scenario, "fast");
+  const { genesis } = createFixture(scenario, "fast");
   const directory = t.testdir();
   const directories = scenario.weights.map((_, validator) => `${directory}/${validator}`);
   for (const each of directories) mkdirSync(each);

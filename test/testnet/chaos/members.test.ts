@@ -8,7 +8,7 @@ import { planProcesses } from "../../../testnet/chaos/plan.ts";
 import { createPresentSet } from "../../../testnet/chaos/present_set.ts";
 import { clusterMismatch } from "../../../testnet/chaos/soak/soak_scenario.ts";
 import { createGoOnCheck } from "../../../testnet/chaos/whole_quorum.ts";
-import { createWorld, modules, runScenario } from "../../support/simulator.ts";
+import { createFixture, modules, runScenario } from "../../support/simulator.ts";
 
 const SCENARIO = readScenario("members_partition", modules);
 
@@ -50,7 +50,7 @@ for (const name of ["members_partition", "members_partition_sealed"]) {
       let isCut = false;
       const changes: { readonly isCut: boolean; readonly hasFinalized: boolean; readonly isKnownToNode0: boolean }[] = [];
       const present = createPresentSet(scenario, {
-        keys: createWorld(scenario, "fast").storeKeys,
+        keys: createFixture(scenario, "fast").storeKeys,
         onChange: () => void changes.push({ isCut, hasFinalized: present.hasFinalized, isKnownToNode0: present.isKnownAmong([0]) }),
       });
       t.strictSame(present.weights, [1, 1, 1, 1, 0, 0]);
@@ -58,9 +58,9 @@ for (const name of ["members_partition", "members_partition_sealed"]) {
       const { violation } = runScenario(scenario, {
         observers: [
           present.observe,
-          (fact) => {
-            if (fact.type !== "fault") return;
-            isCut = fact.edge === "begin";
+          (event) => {
+            if (event.type !== "fault") return;
+            isCut = event.edge === "begin";
             isKnownAtHeal = [0, 4].map((node) => present.isKnownAmong([node]));
           },
         ],

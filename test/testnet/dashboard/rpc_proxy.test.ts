@@ -39,7 +39,7 @@ async function startValidator(t: Test, name: string) {
   return { rpc: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, kill, streamEnded: streamEnded.promise };
 }
 
-async function startWorld(t: Test, started?: Promise<void>) {
+async function startFixture(t: Test, started?: Promise<void>) {
   const [a, b] = [await startValidator(t, "a"), await startValidator(t, "b")];
   const rpcs: (string | undefined)[] = [a.rpc, b.rpc];
   const healthy = [true, true];
@@ -78,7 +78,7 @@ async function echoOf(socket: WebSocket): Promise<string> {
 }
 
 t.test("TN16: requests reach a validator as they are, however a script has joined the printed URL and a path", async (t) => {
-  const { ask, open } = await startWorld(t);
+  const { ask, open } = await startFixture(t);
   for (const path of ["/v1/blocks?from=1&count=5", "/metrics", "/health", "/ready"]) t.equal(await ask(path), `202 a GET ${path} 0`);
   t.equal(await ask("//v1/status"), "202 a GET /v1/status 0");
   t.equal(await ask("/", { headers: { accept: "application/json, */*" } }), "202 a GET /v1/status 0");
@@ -95,7 +95,7 @@ t.test("TN16: requests reach a validator as they are, however a script has joine
 });
 
 t.test("OL13: an order link reaches the live validator, or the one that the dashboard's own page names", async (t) => {
-  const { port } = await startWorld(t);
+  const { port } = await startFixture(t);
   async function echoAt(path: string, origin: string): Promise<string> {
     const socket = new WebSocket(`ws://127.0.0.1:${port}${path}`, { origin });
     await once(socket, "open");
@@ -110,7 +110,7 @@ t.test("OL13: an order link reaches the live validator, or the one that the dash
 
 t.test("TN16: a request waits for the start, and goes to the validator that runs then", async (t) => {
   const started = Promise.withResolvers<void>();
-  const { ask, rpcs, b } = await startWorld(t, started.promise);
+  const { ask, rpcs, b } = await startFixture(t, started.promise);
   rpcs.fill(undefined);
   const asked = ask("/v1/status");
   t.match(await ask("/site.json"), /^200 /, "the page does not wait");
@@ -121,7 +121,7 @@ t.test("TN16: a request waits for the start, and goes to the validator that runs
 
 t.test("TN16: pipelined requests have a limit, and give their places back with their connection", async (t) => {
   const started = Promise.withResolvers<void>();
-  const { ask, port, rpcs, a } = await startWorld(t, started.promise);
+  const { ask, port, rpcs, a } = await startFixture(t, started.promise);
   const socket = connect(port, "127.0.0.1");
   const pipelined = "GET /v1/status HTTP/1.1\r\nhost: localhost\r\n\r\n".repeat(RPC_LIMITS.requestsMax);
   await new Promise((resolve) => socket.write(pipelined, resolve));
@@ -137,7 +137,7 @@ t.test("TN16: pipelined requests have a limit, and give their places back with t
 });
 
 t.test("TN16: streams and sockets flow, and end with their client, their validator or the testnet", async (t) => {
-  const { a, open, port, dashboard } = await startWorld(t);
+  const { a, open, port, dashboard } = await startFixture(t);
   const stream = await open("/v1/events", { headers: { "last-event-id": "5" } });
   t.equal(String((await once(stream, "data"))[0]), "id: 5\n\n");
   stream.destroy();
@@ -153,7 +153,7 @@ t.test("TN16: streams and sockets flow, and end with their client, their validat
 });
 
 t.test("TN16: the next validator takes over, also before the testnet knows of a death, and keeps the requests", async (t) => {
-  const { a, b, ask, rpcs, port } = await startWorld(t);
+  const { a, b, ask, rpcs, port } = await startFixture(t);
   a.kill();
   t.equal(await ask("/v1/transactions", { method: "POST" }, new Uint8Array(9)), "202 b POST /v1/transactions 9");
   rpcs[0] = (await startValidator(t, "restarted")).rpc;
@@ -166,7 +166,7 @@ t.test("TN16: the next validator takes over, also before the testnet knows of a 
 });
 
 t.test("TN16: the address leaves an unhealthy validator and ends its streams, unless no other is better", async (t) => {
-  const { ask, dashboard, healthy, port } = await startWorld(t);
+  const { ask, dashboard, healthy, port } = await startFixture(t);
   const socket = await openSocket(port);
   healthy.fill(false);
   dashboard.review();
@@ -182,7 +182,7 @@ t.test("TN16: the address leaves an unhealthy validator and ends its streams, un
 });
 
 t.test("openDashboard: malformed, truncated and reset requests and upgrades end nothing", async (t) => {
-  const { ask, port } = await startWorld(t);
+  const { ask, port } = await startFixture(t);
   const line = fc.constantFrom(
     "GET /v1/events",
     "POST /v1/transactions",

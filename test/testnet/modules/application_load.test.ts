@@ -10,7 +10,7 @@ import { createApplicationSource, loadApplicationLoad } from "../../../testnet/m
 import { toHex } from "../../../types/bytes.ts";
 import { operationRunsOf } from "../../../types/modules/long_operation.ts";
 import { transactionBatchCodec } from "../../../types/transactions/transaction_list.ts";
-import { createWorld } from "../../support/simulator.ts";
+import { createFixture } from "../../support/simulator.ts";
 
 const applicationFile = fileURLToPath(new URL("../../../examples/names.ts", import.meta.url));
 const accounts = [1, 2, 3, 4].map((byte) => {
@@ -20,7 +20,7 @@ const accounts = [1, 2, 3, 4].map((byte) => {
 
 t.test("DM1: a lane's batch holds well-formed operations of the application, from the lane's senders with their next nonces", async (t) => {
   const { api } = await loadApplication(applicationFile);
-  const { genesis } = createWorld(scenario("load").build(), "fast");
+  const { genesis } = createFixture(scenario("load").build(), "fast");
   const load = await loadApplicationLoad({ applicationFile, operationsPerTransaction: 2 }, accounts);
   const source = createApplicationSource(load, { genesis, accounts, lanes: 2 });
   const batch = transactionBatchCodec.decode(source.batch(1, 40)).value;

@@ -10,8 +10,8 @@ import {
   startModules,
   type TestnetModule,
 } from "../../../testnet/module_testnet.ts";
-import { concludeModules } from "../../../testnet/modules/ending.ts";
 import { lightPauseMs } from "../../../testnet/modules/light_pace.ts";
+import { concludeModules } from "../../../testnet/modules/shutdown.ts";
 import { parseOptions, type TestnetOptions } from "../../../testnet/options.ts";
 import { MODULES } from "../../support/modules.ts";
 
@@ -20,8 +20,8 @@ const optionsOf = (line: string) => (parseOptions(line.split(" "), "node", modul
 
 t.test("TN38: each module with traffic runs in the workload, or has a reason", async (t) => {
   const { workload } = optionsOf("--workload all");
-  const withTraffic = modules.filter(({ plan }) => plan !== undefined).map(({ name }) => name);
-  t.strictSame([...(workload?.running ?? []), ...Object.keys(workload?.leftOut ?? {})].sort(), withTraffic.sort());
+  const withWorkload = modules.filter(({ plan }) => plan !== undefined).map(({ name }) => name);
+  t.strictSame([...(workload?.running ?? []), ...Object.keys(workload?.leftOut ?? {})].sort(), withWorkload.sort());
   const withoutPeers = Object.keys(workload?.leftOut ?? {}).filter((name) => name !== "blobs" && name !== "validity");
   t.strictSame(withoutPeers, ["bridges", "shards"]);
   t.strictSame(hostPlanOf({ workload: ["all"] }, modules).workload, workload);

@@ -44,7 +44,7 @@ export interface Stage {
   /** SH25: the validator's first shard worker dies in the next block that moves a market. */
   killWorkerInMove(validator: number): Promise<void>;
   /** Stops the modules' `traffic`, and returns their reports by name. */
-  concludeTraffic(): Promise<Readonly<Record<string, ModuleReport>>>;
+  concludeWorkload(): Promise<Readonly<Record<string, ModuleReport>>>;
   /** Waits until all validators have the blocks that were final at the call, and a new block is final. Throws CommandFailure "liveness"
    *  on a timeout. */
   goOn(): Promise<void>;

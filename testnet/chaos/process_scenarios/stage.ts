@@ -57,7 +57,7 @@ export function stageOf(testnet: LiveTestnet, output: Output, signal: AbortSigna
       named(`a shard worker of validator ${validator} will die in the next move`, [validator], () =>
         writeFile(dyingWorkerFileOf(dirname(testnet.files.validators[validator]?.configPath ?? "")), ""),
       ),
-    concludeTraffic: () => testnet.concludeTraffic(),
+    concludeWorkload: () => testnet.concludeWorkload(),
     async goOn() {
       const { finalHeight } = await status();
       const untilMs = performance.now() + GO_ON_MS_MAX;

@@ -52,13 +52,13 @@ function section(run: RunRecord, index: number): string {
   const { name, purpose, driver, validators, endMs, looks, recoveryMs } = run;
   const last = looks.at(-1);
   const who = validators === 1 ? "1 validator (V0)" : `${validators} validators (V0 to ${nameOf(validators - 1)})`;
-  const facts = [`${who}, ${driver}`, seconds(endMs), `final height ${last?.finalHeight ?? 0}`];
-  if (recoveryMs !== undefined) facts.push(`longest recovery ${recoveryMs} ms`);
+  const events = [`${who}, ${driver}`, seconds(endMs), `final height ${last?.finalHeight ?? 0}`];
+  if (recoveryMs !== undefined) events.push(`longest recovery ${recoveryMs} ms`);
   return `<section id="run-${index}">
 <h1>${escapeMarkup(name)}</h1>
 <p>${escapeMarkup(purpose)}</p>
 ${verdict(run)}
-<p class="meta">${escapeMarkup(facts.join(" · "))}</p>
+<p class="meta">${escapeMarkup(events.join(" · "))}</p>
 ${renderPicture(run)}
 ${key()}
 ${faultTable(run)}

@@ -1,12 +1,12 @@
 /** Records a simulated run by sampling it at fixed steps of simulated time, as a testnet is polled. */
 
-import type { Fact, FactOf } from "../../../simulator/trace/facts.ts";
+import type { TraceEvent, TraceEventOf } from "../../../simulator/trace/events.ts";
 import type { ValidatorState } from "../../control/status.ts";
 import { createFaultLog, wordsOfAction } from "./faults.ts";
 import type { Look, Recorded } from "./record.ts";
 
 export interface SimulatedRecorder {
-  observe(fact: Fact): void;
+  observe(event: TraceEvent): void;
   finish(): Recorded;
 }
 
@@ -40,7 +40,7 @@ export function createSimulatedRecorder(count: number): SimulatedRecorder {
     looks.push({ atMs, finalHeight, finalityMs: medianOf(latencies.map(({ ms }) => ms)), validators: rows });
   }
 
-  function onFinal({ validator, blocks }: FactOf<"finalized">, atMs: number): void {
+  function onFinal({ validator, blocks }: TraceEventOf<"finalized">, atMs: number): void {
     const own = validators[validator];
     const height = blocks.at(-1)?.header.height;
     log.observe(height ?? 0, atMs);
@@ -54,30 +54,30 @@ export function createSimulatedRecorder(count: number): SimulatedRecorder {
     }
   }
 
-  function onState(fact: Fact): void {
-    const own = "validator" in fact ? validators[fact.validator] : undefined;
+  function onState(event: TraceEvent): void {
+    const own = "validator" in event ? validators[event.validator] : undefined;
     if (own === undefined) return;
-    if (fact.type === "started") Object.assign(own, { state: "up", finalHeight: fact.finalHeight });
-    if (fact.type === "stopped") own.state = fact.why === "upgrade" ? "stopped" : "killed";
-    if (fact.type === "halted" || fact.type === "refusedStart") own.state = "ended";
+    if (event.type === "started") Object.assign(own, { state: "up", finalHeight: event.finalHeight });
+    if (event.type === "stopped") own.state = event.why === "upgrade" ? "stopped" : "killed";
+    if (event.type === "halted" || event.type === "refusedStart") own.state = "ended";
   }
 
   return {
-    observe(fact) {
-      const atMs = fact.atUs / 1_000;
+    observe(event) {
+      const atMs = event.atUs / 1_000;
       for (; lastMs + LOOK_EVERY_MS <= atMs; lastMs += LOOK_EVERY_MS) look(lastMs);
-      if (fact.type === "finalized") return onFinal(fact, atMs);
-      if (fact.type === "submitted" && fact.hash !== undefined && !submittedMs.has(fact.hash)) submittedMs.set(fact.hash, atMs);
-      if (fact.type === "phase" && fact.phase === "heal") {
+      if (event.type === "finalized") return onFinal(event, atMs);
+      if (event.type === "submitted" && event.hash !== undefined && !submittedMs.has(event.hash)) submittedMs.set(event.hash, atMs);
+      if (event.type === "phase" && event.phase === "heal") {
         healedMs = atMs;
         log.heal(atMs);
       }
-      if (fact.type !== "fault") return onState(fact);
-      const { action } = fact.fault;
-      if (fact.edge === "begin") log.begin(String(fact.index), wordsOfAction(action, count), atMs);
-      else log.end(String(fact.index), atMs);
+      if (event.type !== "fault") return onState(event);
+      const { action } = event.fault;
+      if (event.edge === "begin") log.begin(String(event.index), wordsOfAction(action, count), atMs);
+      else log.end(String(event.index), atMs);
       const own = action.type === "pause" ? validators[action.validator] : undefined;
-      if (own !== undefined) own.isPaused = fact.edge === "begin";
+      if (own !== undefined) own.isPaused = event.edge === "begin";
     },
     finish() {
       look(lastMs);

@@ -15,14 +15,14 @@ export interface Episode {
 const FAULT_MS: readonly [number, number] = [2_000, 8_000];
 const QUIET_MS: readonly [number, number] = [5_000, 8_000];
 
-type Draw = (stream: Stream, count: number) => readonly FaultAction[];
+type Sampler = (stream: Stream, count: number) => readonly FaultAction[];
 
 const allOf = (count: number): readonly number[] => Array.from({ length: count }, (_, index) => index);
 const othersOf = (validator: number, count: number): readonly number[] => allOf(count).filter((other) => other !== validator);
 const crash = (validator: number): FaultAction => ({ type: "crash", validator, unsynced: "kept" });
 const trouble = { kinds: [], loss: 0, duplicate: 0, reorder: 0, reorderMs: 0, extraDelayMs: [0, 0] } as const;
 
-const IDEAS: readonly Draw[] = [
+const IDEAS: readonly Sampler[] = [
   // A partition, usually without a quorum on either side.
   (stream, count) => {
     const order = stream.shuffled(allOf(count));
@@ -58,7 +58,7 @@ const IDEAS: readonly Draw[] = [
 ];
 
 /** For two validators or more. */
-export function drawEpisode(stream: Stream, count: number): Episode {
+export function sampleEpisode(stream: Stream, count: number): Episode {
   const actions = stream.pick(IDEAS)(stream, count);
   const forMs = stream.between(...FAULT_MS);
   const faults = actions.map((action): Fault => {

@@ -4,7 +4,7 @@
 import { scenario } from "../../../simulator/scenario/build.ts";
 import type { Fault, Scenario } from "../../../simulator/scenario/manifest.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
-import { drawEpisode, type Episode } from "./episodes.ts";
+import { type Episode, sampleEpisode } from "./episodes.ts";
 
 export interface SoakOptions {
   readonly lastsMs: number;
@@ -31,7 +31,7 @@ export function soakScenario({ lastsMs, seed, validators, scenarios }: SoakOptio
   const faults: Fault[] = [];
   let atMs = QUIET_MS;
   for (let nth = 0; atMs < lastsMs; nth++) {
-    const episode = cycle[nth % Math.max(1, cycle.length)] ?? drawEpisode(stream, validators);
+    const episode = cycle[nth % Math.max(1, cycle.length)] ?? sampleEpisode(stream, validators);
     // The last episode must end within the run.
     if (atMs + episode.lastsMs > lastsMs) break;
     faults.push(...episode.faults.map((fault) => shifted(fault, atMs)));

@@ -10,10 +10,10 @@ import type { ProcessScenario, Stage } from "../../../../testnet/chaos/process_s
 import { assert } from "../../../../types/assert.ts";
 import { bytesEqual } from "../../../../types/bytes.ts";
 import { ANYBODY, namespaces } from "../../../namespaces/api.ts";
+import { wholeTreeOf } from "../../crypto/chunk_tree.ts";
 import { type ErasureCode, encodeBlob } from "../../crypto/coding.ts";
-import { wholeTreeOf } from "../../crypto/piece_tree.ts";
 import { loadErasureCode, requireErasureCode } from "../../node/erasure_code.ts";
-import { piecesOf } from "../../wire/layout.ts";
+import { chunksOf } from "../../wire/layout.ts";
 import { announceBlob, certifyBlob, type NumberedBlob, readBlob, sampleBlob } from "./steps.ts";
 
 const NAME = "blobs";
@@ -35,10 +35,10 @@ const withhold: ProcessScenario = {
       const [first, second] = [await put(), await put()];
       await stage.act("restart V3", [3], processCommand("restart", 3));
       await stage.act("kill and restart V1", [1], processCommand("kill", 1), processCommand("restart", 1));
-      await losePieces(stage, 0);
+      await loseChunks(stage, 0);
       await stage.goOn();
       await expect(first, { read: "same", sampled: ["passed"] });
-      await losePieces(stage, 2);
+      await loseChunks(stage, 2);
       // Nodes still have what they have rebuilt of the first.
       await expect(second, { read: "unavailable", sampled: ["unavailable"] });
     }),
@@ -88,7 +88,7 @@ async function blobsOf(stage: Stage, code: ErasureCode): Promise<Blobs> {
   await client.send([client.use(namespaces).namespaces.operations.open({ name: NAME, writer: ANYBODY })], { urgent: true });
   return {
     async put(change = (same) => same) {
-      const [data, pieces] = [stream.bytes(BLOB_BYTES), piecesOf(genesis.validators)];
+      const [data, pieces] = [stream.bytes(BLOB_BYTES), chunksOf(genesis.validators)];
       const tree = wholeTreeOf({ size: BLOB_BYTES, pieces }, change(encodeBlob(code, data, pieces).data));
       const blob = await announceBlob(client, { name: NAME, size: BLOB_BYTES, epoch: genesis.epoch, tree });
       const result = blob === undefined ? "noNumber" : await certifyBlob(client, url, blob, tree);
@@ -108,7 +108,7 @@ async function blobsOf(stage: Stage, code: ErasureCode): Promise<Blobs> {
   };
 }
 
-async function losePieces(stage: Stage, validator: number): Promise<void> {
+async function loseChunks(stage: Stage, validator: number): Promise<void> {
   await stage.act(`V${validator} loses its pieces`, [validator]);
   const data = join(dirname(stage.files.validators[validator]?.configPath ?? ""), "data");
   const folder = readdirSync(data).find((name) => name.startsWith("blobs-"));

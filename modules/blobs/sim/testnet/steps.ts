@@ -6,8 +6,8 @@ import { setTimeout as pause } from "node:timers/promises";
 import type { Client } from "../../../../client/modules/client.ts";
 import { urlOf } from "../../../../types/rpc/route.ts";
 import { blobs } from "../../api.ts";
+import type { ChunkTree } from "../../crypto/chunk_tree.ts";
 import { type ErasureCode, rebuildBlob } from "../../crypto/coding.ts";
-import type { PieceTree } from "../../crypto/piece_tree.ts";
 import { decodeRuns, isSampleOf, provenRunsOf } from "../../crypto/runs.ts";
 import { type Commitment, sampleCountOf } from "../../wire/layout.ts";
 import { getRoute, putRoute, sampleRoute } from "../../wire/routes.ts";
@@ -21,7 +21,7 @@ const [BUSY_TRIES_MAX, BUSY_PAUSE_MS] = [20, 100];
 /** Undefined if the node does not tell the number. Throws ClientError. */
 export async function announceBlob(
   client: Client,
-  { tree, ...given }: { readonly name: string; readonly size: number; readonly epoch: number; readonly tree: PieceTree },
+  { tree, ...given }: { readonly name: string; readonly size: number; readonly epoch: number; readonly tree: ChunkTree },
 ): Promise<NumberedBlob | undefined> {
   const raw = client.use(blobs).blobs;
   const signal = AbortSignal.timeout(DEADLINE_MS);
@@ -32,7 +32,7 @@ export async function announceBlob(
 }
 
 /** Returns "certified", or the code of the node's error. Throws ClientError. */
-export async function certifyBlob(client: Client, url: string, { number }: NumberedBlob, tree: PieceTree): Promise<string> {
+export async function certifyBlob(client: Client, url: string, { number }: NumberedBlob, tree: ChunkTree): Promise<string> {
   const headers = { "content-type": "application/octet-stream" };
   const bytes = await ask(url + urlOf(putRoute, { number }), { method: "POST", headers, body: tree.data as Uint8Array<ArrayBuffer> });
   if (typeof bytes === "string") return bytes;

@@ -27,7 +27,7 @@ interface Accepted extends FinalHeader {
 }
 
 /** undecided: the peer has not reached the header's height or its time yet. */
-type Verdict = "clear" | "undecided" | "frozen";
+type ValidationResult = "clear" | "undecided" | "frozen";
 
 /** The events of the target's blocks above this height and from this time on. */
 interface Since {
@@ -44,7 +44,7 @@ const PAGE_COUNTS = { first: 10, later: 100 } as const;
 /** BR73: from this age on, a header that the peer's node has not reached is reported. */
 const UNDECIDED_MS_MAX = 60_000;
 const STATUS = select(statusRoute.response, ["finalHeight", "oldestHeight", "revision?"]);
-const PAUSE_ADVICE = "It has no claim paid meanwhile. Unless another relayer can tell, have the guardian pause the bridge.";
+const PAUSE_HINT = "It has no claim paid meanwhile. Unless another relayer can tell, have the guardian pause the bridge.";
 
 export function createHeaderCheck(direction: Direction): CheckHeaders {
   /** The events of the target's blocks up to this one are done with. */
@@ -64,7 +64,7 @@ class Round {
   readonly #direction: Direction;
   readonly #end: BridgeRecord;
   readonly #timeMs: number;
-  #verdict: Verdict = "clear";
+  #verdict: ValidationResult = "clear";
   #failure: ClientError | undefined;
   #peer: PeerChain | undefined;
 
@@ -139,11 +139,11 @@ class Round {
   async #check(accepted: Accepted): Promise<void> {
     // A header from before the checkpoint was accepted before a thaw.
     if (this.#verdict === "frozen" || accepted.timeMs < this.#end.checkpointMs || this.#direction.knownHeaders.has(accepted.hash)) return;
-    const verdict = await this.#compare(accepted).catch((error: unknown) => this.fail(error));
-    if (verdict !== undefined && verdict !== "clear") this.#verdict = verdict;
+    const result = await this.#compare(accepted).catch((error: unknown) => this.fail(error));
+    if (result !== undefined && result !== "clear") this.#verdict = result;
   }
 
-  async #compare(accepted: Accepted): Promise<Verdict> {
+  async #compare(accepted: Accepted): Promise<ValidationResult> {
     const { source, signal, knownHeaders } = this.#direction;
     this.#peer ??= await openPeerChain(this.#direction);
     const own = await this.#peer.blockAt(accepted.height);
@@ -158,9 +158,9 @@ class Round {
     if (witness !== undefined) return freeze(this.#direction, accepted, witness);
     if (own === undefined && this.#timeMs - accepted.timeMs < UNDECIDED_MS_MAX) return "undecided";
     const what = `This end has accepted a header for the peer's height ${accepted.height}`;
-    if (own === undefined) throw refusal("headerUnchecked", `${what}, which the peer's node has not reached. ${PAUSE_ADVICE}`);
-    if (own === "pruned") throw refusal("headerUnchecked", `${what}, which the peer's node has pruned. Use an archive. ${PAUSE_ADVICE}`);
-    throw refusal("forkUnproven", `${what} that is not the peer's, and the relayer finds no proof of it. ${PAUSE_ADVICE}`);
+    if (own === undefined) throw refusal("headerUnchecked", `${what}, which the peer's node has not reached. ${PAUSE_HINT}`);
+    if (own === "pruned") throw refusal("headerUnchecked", `${what}, which the peer's node has pruned. Use an archive. ${PAUSE_HINT}`);
+    throw refusal("forkUnproven", `${what} that is not the peer's, and the relayer finds no proof of it. ${PAUSE_HINT}`);
   }
 
   async #setHashOf(epoch: number): Promise<string | undefined> {
@@ -171,7 +171,7 @@ class Round {
 }
 
 const noHistory = (): ClientError =>
-  refusal("headerUnchecked", `This end's node lacks the events of the hold. Use one with \`rpc.history\`. ${PAUSE_ADVICE}`);
+  refusal("headerUnchecked", `This end's node lacks the events of the hold. Use one with \`rpc.history\`. ${PAUSE_HINT}`);
 
 async function openPeerChain({ source, target, signal }: Direction): Promise<PeerChain> {
   const statusOf = ({ client }: End) => client.read((rpc) => rpc.call(statusRoute, {}, { read: STATUS.read, signal }), { signal });

@@ -3,7 +3,7 @@
 import type { Client } from "../../../../client/modules/client.ts";
 import { createClient } from "../../../../client/modules/client.ts";
 import { openAccount, transfer } from "../../../../client/operations.ts";
-import { loadBlsSuite } from "../../../../node/machine/bls_suite.ts";
+import { loadBlsBackend } from "../../../../node/machine/bls_backend.ts";
 import type { BridgePlan, RelayerPlan } from "../../../../simulator/scenario/manifest.ts";
 import { createStream } from "../../../../simulator/trace/streams.ts";
 import { type Actor, FEE_ASSET } from "../../../../simulator/workload/genesis.ts";
@@ -46,7 +46,7 @@ const FEED = 1;
 
 /** Opens the bridge before the scenario's clock starts. */
 export async function prepareBridge(context: AcrossContext): Promise<AcrossClients> {
-  const { suite: bls } = await loadBlsSuite();
+  const { suite: bls } = await loadBlsBackend();
   const clusters = links.both((side) => context.clusters[side] as ChaosCluster);
   const keys = links.both((side) => ({ scenario: clusters[side].scenario, ed25519: ED25519 }));
   const plan = clusters[0].scenario.bridge as BridgePlan;

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { hashHeader, validatorSetContext } from "../../../../crypto/hashes.ts";
 import { rootOf, stateRootOf, tableRootOf } from "../../../../crypto/table_proof.ts";
 import { readKeyFile } from "../../../../node/config/key_store.ts";
-import { loadBlsSuite } from "../../../../node/machine/bls_suite.ts";
+import { loadBlsBackend } from "../../../../node/machine/bls_backend.ts";
 import type { NetworkFiles } from "../../../../testnet/network_files.ts";
 import { TESTNET_PASSPHRASE } from "../../../../testnet/parameters.ts";
 import { assert } from "../../../../types/assert.ts";
@@ -14,7 +14,7 @@ import { bytesEqual, concatBytes, toHex } from "../../../../types/bytes.ts";
 import { type StateRoot, ValidatorIndex } from "../../../../types/ids.ts";
 import { tableLayoutOf } from "../../../../types/modules/table_layout.ts";
 import { MODULE_LEAVES, type TableRecord, tableProofCodec } from "../../../../types/modules/table_proof.ts";
-import { ballotSigningBytes, domainOf } from "../../../../types/votes/signing.ts";
+import { domainOf, voteSigningBytes } from "../../../../types/votes/signing.ts";
 import { Signers } from "../../../../types/votes/validator_set.ts";
 import { certificateCodec } from "../../../../types/votes/vote.ts";
 import { type BridgeRecord, bridges } from "../../api.ts";
@@ -93,11 +93,11 @@ export async function forgeRelay(
   const { record, root } = forgeRecord(relay.proofs.record, { sent: target.received + packets.length, sentHead });
   const header = { ...original, executedRoot: root };
   const ballot = { ...certificate.ballot, blockHash: hashHeader(header) };
-  const { suite: bls } = await loadBlsSuite();
+  const { suite: bls } = await loadBlsBackend();
   const keys = await Promise.all(
     files.validators.map(({ index }) => readKeyFile(join(files.directory, `v${index}`, "keys.json"), TESTNET_PASSPHRASE)),
   );
-  const message = ballotSigningBytes(domainOf(chainId, validatorSetContext(set)), ballot);
+  const message = voteSigningBytes(domainOf(chainId, validatorSetContext(set)), ballot);
   const own = keys.filter(({ blsSecretKey }) =>
     set.validators.some(({ blsPublicKey }) => bytesEqual(blsPublicKey, bls.publicKeyOf(blsSecretKey))),
   );

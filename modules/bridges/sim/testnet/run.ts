@@ -1,6 +1,6 @@
 /** BR60: opens the bridges of a testnet, runs their relayers and traffic, and checks the books of both ends when the run is over. */
 
-import { loadBlsSuite } from "../../../../node/machine/bls_suite.ts";
+import { loadBlsBackend } from "../../../../node/machine/bls_backend.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
 import { createSenders, quantileOf, type Senders } from "../../../../testnet/modules/senders.ts";
 import { operatorOf } from "../../../../testnet/network_files.ts";
@@ -47,7 +47,7 @@ export async function startBridges(
   settings: Readonly<Record<"packets" | "pledges", number>>,
   contexts: readonly ModuleContext[],
 ): Promise<ModuleRun> {
-  const { suite: bls } = await loadBlsSuite();
+  const { suite: bls } = await loadBlsBackend();
   const [home, ...peers] = contexts as readonly [ModuleContext, ...ModuleContext[]];
   const all = contexts.map((context) => createSenders(context, bls));
   const relayed = contexts.map(() => 0);

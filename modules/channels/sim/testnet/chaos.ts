@@ -30,7 +30,7 @@ const staleClose: ProcessScenario = {
       await sleep(HALT_MS);
       await stage.act(`validators ${KILLED.join(" and ")} start again`, KILLED, ...commandsOf("restart"));
       await stage.goOn();
-      const { summary, text = "" } = (await stage.concludeTraffic()).channels ?? {};
+      const { summary, text = "" } = (await stage.concludeWorkload()).channels ?? {};
       const { overruled, conserved } = (summary ?? {}) as { readonly overruled?: number; readonly conserved?: boolean };
       if (overruled !== 1 || conserved !== true) throw new CommandFailure("crash", `a party of a channel has lost money: ${text}`);
       await stage.act(text, []);

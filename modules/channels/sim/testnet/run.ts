@@ -6,7 +6,7 @@ import { join } from "node:path";
 import type { Client } from "../../../../client/modules/client.ts";
 import { createCachedVerifier } from "../../../../ledger/modules/certificates.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
-import { loadBlsSuite } from "../../../../node/machine/bls_suite.ts";
+import { loadBlsBackend } from "../../../../node/machine/bls_backend.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
 import { createSenders, quantileOf } from "../../../../testnet/modules/senders.ts";
 import { FEE_ASSET } from "../../../../testnet/parameters.ts";
@@ -61,7 +61,7 @@ const DEPOSIT = ASSETS.map((asset) => ({ asset, units: 100_000_000n }));
 const [PRICES, SAMPLES_MAX, CLOSE_MS_MAX, RETRY_MS] = [{ bid: "1.99", ask: "2.01" }, 100_000, 120_000, 200];
 
 export async function startChannels({ updates, staleClose }: ChannelSettings, context: ModuleContext): Promise<ModuleRun> {
-  const { suite } = await loadBlsSuite();
+  const { suite } = await loadBlsBackend();
   // All clients run in this thread, and would each verify the same certificates.
   const senders = createSenders(context, { ...suite, ...createCachedVerifier(suite) });
   const [makerAccount, cheater, victim, tower, ...takers] = context.accounts as [
@@ -193,7 +193,7 @@ function summarize({ updates, trades, tradeMs: samples }: Tally, { overruled, er
   const [median, updatesPerSecond] = [quantileOf(samples, 0.5), Math.round((1_000 * updates) / Math.max(1, durationMs))];
   const tradeMs = median === null ? null : Number(median.toFixed(1));
   const summary: ChannelsSummary = { updates, updatesPerSecond, trades, tradeMs, overruled, conserved: errors.length === 0 };
-  const verdict = summary.conserved ? "conserved" : `NOT conserved (${errors[0]})`;
+  const result = summary.conserved ? "conserved" : `NOT conserved (${errors[0]})`;
   const counts = `${updates} updates (${updatesPerSecond} a second), of which ${trades} trades${tradeMs === null ? "" : ` in ${tradeMs} ms`}`;
-  return { summary, text: `${counts}; ${overruled} old states overruled; ${verdict}` };
+  return { summary, text: `${counts}; ${overruled} old states overruled; ${result}` };
 }

@@ -3,7 +3,7 @@
 import { cancelOrder, createRpc, placeOrder, type Rpc, signOpen } from "../../../../client/index.ts";
 import { createEd25519Signer } from "../../../../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../../../../crypto/hashes.ts";
-import { loadSealingSuite } from "../../../../node/machine/sealing_suite.ts";
+import { loadSealingBackend } from "../../../../node/machine/sealing_backend.ts";
 import type { ModuleContext } from "../../../../testnet/module_testnet.ts";
 import { lightPauseMs } from "../../../../testnet/modules/light_pace.ts";
 import { FIRST_PRICE } from "../../../../testnet/modules/market_parameters.ts";
@@ -13,7 +13,7 @@ import type { FundedAccount } from "../../../../testnet/transactions.ts";
 import { assert } from "../../../../types/assert.ts";
 import { Height } from "../../../../types/ids.ts";
 import type { Operation } from "../../../../types/transactions/transaction.ts";
-import { openMarkets } from "../../../markets/sim/testnet/traffic.ts";
+import { openMarkets } from "../../../markets/sim/testnet/workload.ts";
 
 export interface Timings {
   readonly cancelsMs: readonly number[];
@@ -40,7 +40,7 @@ export async function openProbes(context: ModuleContext): Promise<Probes> {
   const { files, accounts, targets, nowMs, pause } = context;
   const { genesis } = files;
   const chainId = chainIdOf(genesis);
-  await openMarkets({ files, markets: 1, makers: accounts, takers: [], targets, suite: await loadSealingSuite() });
+  await openMarkets({ files, markets: 1, makers: accounts, takers: [], targets, suite: await loadSealingBackend() });
   const pauseMs = (): number => (context.isLight === true ? lightPauseMs(3 * PAUSE_MS) : PAUSE_MS * (0.5 + Math.random()));
   let executed = 0;
 

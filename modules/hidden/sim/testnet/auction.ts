@@ -17,7 +17,7 @@ import { REPORTERS_MIN } from "../../../oracles/wire/feeds.ts";
 import { POLL_MS, type PoolState } from "../../client/context.ts";
 import { COLLECT_MS } from "../../wire/terms.ts";
 import { equalsPlain, type PlainLimit } from "./plain_auction.ts";
-import { audit, type Delays, delaysOf, openFeed, openPool, type Part, type Traffic, type User } from "./wallets.ts";
+import { audit, type Delays, delaysOf, openFeed, openPool, type Part, type User, type WalletWorkload } from "./wallets.ts";
 
 export interface HiddenAuctionSummary {
   /** Those that settled, and those with orders that were void. */
@@ -36,7 +36,7 @@ export interface HiddenAuctionSummary {
 }
 
 interface Run {
-  readonly traffic: Traffic;
+  readonly traffic: WalletWorkload;
   readonly pool: number;
   readonly traders: readonly User[];
   readonly totals: { auctions: number; void: number; lots: number; sums: number; compared: number; equal: number };
@@ -53,7 +53,7 @@ const LIGHT_COLLECT_MS = 120_000;
 const DELAYS_KEPT_MAX = 10_000;
 
 export async function startAuction(
-  traffic: Traffic,
+  traffic: WalletWorkload,
   accounts: readonly FundedAccount[],
   { isMidpoint }: { readonly isMidpoint: boolean },
 ): Promise<Part> {
@@ -73,7 +73,7 @@ export async function startAuction(
 }
 
 /** The first spot market, with a quote of our own unless the markets' traffic makes them. */
-async function quotedMarket({ senders, venue, context }: Traffic, maker: User): Promise<number> {
+async function quotedMarket({ senders, venue, context }: WalletWorkload, maker: User): Promise<number> {
   if (context.earlier.has(markets.name)) return 1;
   const listed = (await venue.secrets.readCatalog()).markets;
   const known = listed.find(({ base, isContract }) => base.asset === BASE && isContract !== true)?.market;
@@ -93,7 +93,7 @@ async function quotedMarket({ senders, venue, context }: Traffic, maker: User): 
 }
 
 /** The feed with the market's symbol. Unless the oracles' traffic reports it, these accounts report the market's first price. */
-async function feedOf(traffic: Traffic, number: number, reporters: readonly FundedAccount[]): Promise<number> {
+async function feedOf(traffic: WalletWorkload, number: number, reporters: readonly FundedAccount[]): Promise<number> {
   const { venue, context, until } = traffic;
   const market = await until("the market is listed", async () =>
     (await venue.secrets.readCatalog()).markets.find((each) => each.market === number),
@@ -103,7 +103,7 @@ async function feedOf(traffic: Traffic, number: number, reporters: readonly Fund
   return running?.feed ?? openFeed(traffic, reporters, { symbol, decimals: 4, price: () => Number(formatPrice(market, FIRST_PRICE)) });
 }
 
-async function fund({ how }: Traffic, pool: number, trader: User): Promise<void> {
+async function fund({ how }: WalletWorkload, pool: number, trader: User): Promise<void> {
   const { member, market } = await trader.secrets.readOwn(pool);
   if (member !== undefined) return;
   await trader.hidden.move({ pool, direction: "in", amount: DEPOSITS.cash, asset: market.quote.symbol, ...how });
@@ -118,7 +118,7 @@ async function joinAuction(run: Run): Promise<void> {
   const { auction } = stored;
   if (auction === null || auction.closesAtMs - stored.timeMs < stored.collectMs / 2) return;
   const sending = traders.map(async (trader, index) => {
-    const limits = drawLimits(auction.prices, index);
+    const limits = sampleLimits(auction.prices, index);
     const typed = limits.map(
       ({ isBuy, lots, price }) =>
         ({ side: isBuy ? "buy" : "sell", size: formatSize(market, lots), price: formatPrice(market, price) }) as const,
@@ -163,7 +163,7 @@ async function endOf({ traffic: { venue, senders }, pool }: Run, number: number)
 
 /** Buyers and sellers alternate, and every third trader also quotes the other side. Most limits cross the middle. A midpoint
  *  auction's two prices are the ends of its range. */
-function drawLimits(prices: readonly number[], index: number): PlainLimit[] {
+function sampleLimits(prices: readonly number[], index: number): PlainLimit[] {
   const below = (end: number): number => Math.floor(Math.random() * end);
   const sides = index % 3 === 2 ? [true, false] : [index % 2 === 0];
   const positionOf = (isBuy: boolean): number => (prices.length === 2 ? Number(isBuy) : (isBuy ? 3 : 0) + below(5));

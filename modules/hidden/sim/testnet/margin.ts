@@ -15,7 +15,7 @@ import { DEFAULT_CONTRACT_FEES } from "../../../margin/wire/contracts.ts";
 import { REPORTERS_MIN } from "../../../oracles/wire/feeds.ts";
 import type { HiddenKeeperEvent } from "../../client/bands.ts";
 import { priceOfValue } from "../../client/views.ts";
-import { audit, type Delays, delaysOf, openFeed, openPool, type Part, type Traffic, type User } from "./wallets.ts";
+import { audit, type Delays, delaysOf, openFeed, openPool, type Part, type User, type WalletWorkload } from "./wallets.ts";
 
 export interface HiddenSettings {
   readonly orders: number;
@@ -45,7 +45,7 @@ export interface PrivateMarginSummary {
 }
 
 interface Run {
-  readonly traffic: Traffic;
+  readonly traffic: WalletWorkload;
   readonly pool: number;
   /** Times of this machine's clock. */
   readonly times: { beganMs: number; fallsAtMs: number; stoppedMs: number };
@@ -67,7 +67,11 @@ const DEALS_PER_SECOND = 1.5;
 const IDLE_DEALS_PER_SECOND = 0.05;
 const TAKEOVERS_KEPT_MAX = 1_000;
 
-export async function startMargin(traffic: Traffic, accounts: readonly FundedAccount[], drop: HiddenSettings["drop"]): Promise<Part> {
+export async function startMargin(
+  traffic: WalletWorkload,
+  accounts: readonly FundedAccount[],
+  drop: HiddenSettings["drop"],
+): Promise<Part> {
   const { senders, how, context } = traffic;
   const times = { beganMs: 0, fallsAtMs: Infinity, stoppedMs: Infinity };
   const fallen = (): number =>
@@ -108,7 +112,7 @@ export async function startMargin(traffic: Traffic, accounts: readonly FundedAcc
 }
 
 /** Lists a perpetual whose index follows `price`, as these accounts report it. Returns its market once it has a mark. */
-export async function openPerpetual(traffic: Traffic, accounts: readonly FundedAccount[], price: () => number): Promise<number> {
+export async function openPerpetual(traffic: WalletWorkload, accounts: readonly FundedAccount[], price: () => number): Promise<number> {
   const { senders, venue, until } = traffic;
   const modules = venue.use(margin);
   const feed = await openFeed(traffic, accounts, { ...FEED, price });

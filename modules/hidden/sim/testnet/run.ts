@@ -5,19 +5,19 @@ import { assert } from "../../../../types/assert.ts";
 import { startAuction } from "./auction.ts";
 import type { HiddenSettings } from "./margin.ts";
 import { startMargin } from "./margin.ts";
-import { createTraffic } from "./wallets.ts";
+import { createWorkload } from "./wallets.ts";
 
 export async function startHidden(settings: HiddenSettings, context: ModuleContext): Promise<ModuleRun> {
-  const traffic = await createTraffic(context);
+  const workload = await createWorkload(context);
   const { ofAuction, isMidpoint } = settings;
   try {
-    const auction = ofAuction > 0 ? await startAuction(traffic, context.accounts.slice(0, ofAuction), settings) : undefined;
-    const margin = settings.owners > 0 ? await startMargin(traffic, context.accounts.slice(ofAuction), settings.drop) : undefined;
+    const auction = ofAuction > 0 ? await startAuction(workload, context.accounts.slice(0, ofAuction), settings) : undefined;
+    const margin = settings.owners > 0 ? await startMargin(workload, context.accounts.slice(ofAuction), settings.drop) : undefined;
     auction?.begin();
     margin?.begin();
     return {
-      openTransactions: () => traffic.executed(),
-      stop: () => traffic.senders.stop(),
+      openTransactions: () => workload.executed(),
+      stop: () => workload.senders.stop(),
       async conclude() {
         const [auctions, privateMargin] = [await auction?.conclude(), await margin?.conclude()];
         // Scripts read the ladder's summary under its released name.
@@ -28,7 +28,7 @@ export async function startHidden(settings: HiddenSettings, context: ModuleConte
       },
     };
   } catch (error) {
-    await traffic.senders.stop();
+    await workload.senders.stop();
     throw error;
   }
 }

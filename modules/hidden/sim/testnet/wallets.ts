@@ -3,7 +3,7 @@
 import type { Client, ClientExtension } from "../../../../client/modules/client.ts";
 import { ClientError } from "../../../../client/modules/errors.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
-import { loadBlsSuite } from "../../../../node/machine/bls_suite.ts";
+import { loadBlsBackend } from "../../../../node/machine/bls_backend.ts";
 import type { ModuleContext, ModuleReport } from "../../../../testnet/module_testnet.ts";
 import { createSenders, quantileOf, readValue, type Senders } from "../../../../testnet/modules/senders.ts";
 import { operatorOf } from "../../../../testnet/network_files.ts";
@@ -23,7 +23,7 @@ import type { ListedPool } from "../../wire/pool_list.ts";
 /** `secrets` reads the wallet in grains and lots. */
 export type User = Client & { readonly hidden: HiddenClient; readonly secrets: HiddenContext };
 
-export interface Traffic {
+export interface WalletWorkload {
   readonly context: ModuleContext;
   readonly senders: Senders;
   readonly venue: User;
@@ -56,8 +56,8 @@ const secrets: ClientExtension<"secrets", HiddenContext> = {
 
 export const delaysOf = (values: readonly number[]): Delays => ({ p50: quantileOf(values, 0.5), max: quantileOf(values, 1) });
 
-export async function createTraffic(context: ModuleContext): Promise<Traffic> {
-  const senders = createSenders(context, (await loadBlsSuite()).suite);
+export async function createWorkload(context: ModuleContext): Promise<WalletWorkload> {
+  const senders = createSenders(context, (await loadBlsBackend()).suite);
   const userOf = (account: FundedAccount): User => senders.clientOf(account).use(hidden).use(secrets);
   const failures = new Map<string, number>();
   let signed = 0;
@@ -88,7 +88,7 @@ export async function createTraffic(context: ModuleContext): Promise<Traffic> {
 
 /** Has these accounts report `price`. Returns the feed's number once it has a valid index. */
 export async function openFeed(
-  { senders, venue, until }: Traffic,
+  { senders, venue, until }: WalletWorkload,
   accounts: readonly FundedAccount[],
   { symbol, decimals, price }: { readonly symbol: string; readonly decimals: number; readonly price: () => number },
 ): Promise<number> {
@@ -103,7 +103,7 @@ export async function openFeed(
 }
 
 /** Returns the market's live pool, which a resumed network has already. */
-export async function openPool({ senders, venue, until }: Traffic, { feed, ...terms }: ListedPool): Promise<number> {
+export async function openPool({ senders, venue, until }: WalletWorkload, { feed, ...terms }: ListedPool): Promise<number> {
   const { module } = venue.hidden;
   const isWanted = ({ market, isLive, kind, hasIndex }: StoredPool): boolean =>
     market === terms.market && isLive && (kind === "margin" || hasIndex === (feed !== undefined));
@@ -115,7 +115,7 @@ export async function openPool({ senders, venue, until }: Traffic, { feed, ...te
 }
 
 /** Says what does not hold of the pool, whose accounts must all be those of `users`. */
-export async function audit({ venue }: Traffic, pool: number, users: readonly User[]): Promise<string | undefined> {
+export async function audit({ venue }: WalletWorkload, pool: number, users: readonly User[]): Promise<string | undefined> {
   let error: string | undefined;
   // An auction may settle, or a pool be wound up, between two readings.
   for (let attempt = 0; attempt < AUDITS_MAX; attempt++) {

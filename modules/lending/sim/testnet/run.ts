@@ -6,7 +6,7 @@ import type { Client } from "../../../../client/modules/client.ts";
 import { ClientError } from "../../../../client/modules/errors.ts";
 import type { ModuleClient } from "../../../../client/modules/interface.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
-import { loadBlsSuite } from "../../../../node/machine/bls_suite.ts";
+import { loadBlsBackend } from "../../../../node/machine/bls_backend.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
 import { UNIT } from "../../../../testnet/modules/market_parameters.ts";
 import { createSenders, readValue, type Senders } from "../../../../testnet/modules/senders.ts";
@@ -54,7 +54,7 @@ const POOL = { asset: FEE_ASSET };
 export async function startLending({ lenders: count, asset }: LendingSettings, context: ModuleContext): Promise<ModuleRun> {
   const feeds = context.earlier.get(oracles.name) as FeedsRun | undefined;
   assert(feeds?.feeds[0] !== undefined, "--lenders also plans a feed");
-  const senders = createSenders(context, (await loadBlsSuite()).suite);
+  const senders = createSenders(context, (await loadBlsBackend()).suite);
   const [venue, maker, ...others] = [operatorOf(context.files), ...context.accounts].map(
     (account): User => senders.clientOf(account).use(margin).use(lending),
   );

@@ -19,7 +19,7 @@ import { DEFAULT_GUARD_PARAMETERS } from "../../../guards/wire/limits.ts";
 import { state as lendingState } from "../../../lending/state/index.ts";
 import { state as optionsState } from "../../../options/state/index.ts";
 import { DEFAULT_CONTRACT_FEES } from "../../wire/contracts.ts";
-import { activeOf, idOf, MarginWorld, type Plan, SPOT } from "../world.ts";
+import { activeOf, idOf, MarginFixture, type Plan, SPOT } from "../fixture.ts";
 
 export const JUMP_PERCENT = 5;
 
@@ -50,9 +50,9 @@ export class SearchChain {
     ];
     const hashPairs = (input: Uint8Array, output: Uint8Array): void => (this.#isHashing ? pairHasher.hashPairs(input, output) : undefined);
     const terms = { jump: `${JUMP_PERCENT}%`, fees: DEFAULT_CONTRACT_FEES };
-    const world = new MarginWorld({ ...terms, revision, traders, later, isAudited: false, hasher: { name: "switched", hashPairs } });
-    this.ledger = world.ledger;
-    this.timeMs = world.timeMs;
+    const fixture = new MarginFixture({ ...terms, revision, traders, later, isAudited: false, hasher: { name: "switched", hashPairs } });
+    this.ledger = fixture.ledger;
+    this.timeMs = fixture.timeMs;
   }
 
   save(): void {

@@ -79,7 +79,7 @@ export function movesOf(stream: Stream, { goal, movesPrices }: { readonly goal: 
   };
   const common = COMMON[goal] ?? ["cross", "cross", "withdraw", "price"];
   const rare = someOf([...FIELDS.keys()], movesPrices ? 6 : 3);
-  const drawValue = (name: string): Value => stream.pick(values[name] ?? []);
+  const sampleValue = (name: string): Value => stream.pick(values[name] ?? []);
 
   function draw(move: Step["move"], plan: readonly Step[], fixed: Fields = {}): Step {
     for (let tries = 0; ; tries++) {
@@ -87,31 +87,31 @@ export function movesOf(stream: Stream, { goal, movesPrices }: { readonly goal: 
       if (tries === TRIES_MAX) return draw("cancel", []);
       const other: Fields = plan.length > 0 ? stream.pick(plan) : {};
       const opposite: Fields = stream.chance(0.5) && "buyer" in other ? { buyer: other.seller as Value, seller: other.buyer as Value } : {};
-      const pick = (name: string): Value => opposite[name] ?? (stream.chance(COPY_CHANCE) ? other[name] : undefined) ?? drawValue(name);
+      const pick = (name: string): Value => opposite[name] ?? (stream.chance(COPY_CHANCE) ? other[name] : undefined) ?? sampleValue(name);
       const step = { move, ...Object.fromEntries((FIELDS.get(move) ?? []).map((name) => [name, pick(name)])), ...fixed };
       if (isSensible(step)) return step;
     }
   }
 
   function varyValue(name: string, value: Value): Value {
-    if (typeof value !== "number" || value === 0 || stream.chance(0.25)) return drawValue(name);
+    if (typeof value !== "number" || value === 0 || stream.chance(0.25)) return sampleValue(name);
     const change = (2 * stream.real() - 1) * stream.pick([0.1, 0.4, 1]);
     const varied = Number((name === "strike" ? value * (1 + change / 12) : value * (1 + change)).toPrecision(3));
     return ["strike", "hours", "offset", "percent", "spread", "premium"].includes(name) ? varied : Math.ceil(varied);
   }
 
-  const drawStep = (plan: readonly Step[]): Step => draw(stream.pick([...common, ...rare]), plan);
+  const sampleStep = (plan: readonly Step[]): Step => draw(stream.pick([...common, ...rare]), plan);
   return {
     firstPlans: movesPrices ? 16 : 40,
-    drawStep,
-    drawPlan() {
+    sampleStep,
+    samplePlan() {
       const plan: Step[] = [];
       const add = (count: number, next: () => Step): void => {
         for (let left = count; left > 0; left--) plan.push(next());
       };
       if (movesPrices) add(stream.between(1, 3), () => draw("cross", plan, { lots: stream.pick(AMOUNTS.slice(4)), offset: 0 }));
       if (goal === "funding") plan.push(draw("makers", []));
-      add(movesPrices ? stream.below(3) : stream.between(2, 6), () => drawStep(plan));
+      add(movesPrices ? stream.below(3) : stream.between(2, 6), () => sampleStep(plan));
       if (goal === "withdrawal") plan.push(draw("withdraw", [], { from: "each", share: 100 }));
       if (movesPrices) plan.push(draw("withdraw", [], { from: "each", share: 100 }), draw("price", []));
       return plan;

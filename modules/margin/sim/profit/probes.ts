@@ -4,7 +4,7 @@
 import { lending } from "../../../lending/api.ts";
 import { options } from "../../../options/api.ts";
 import { margin } from "../../api.ts";
-import { BTC, DOLLAR, op, SPOT, slotsOf } from "../world.ts";
+import { BTC, DOLLAR, op, SPOT, slotsOf } from "../fixture.ts";
 import { filledOf } from "./chain.ts";
 import { FUTURE, opening, type Venue } from "./venue.ts";
 

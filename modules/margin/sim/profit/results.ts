@@ -5,7 +5,7 @@ import { SENT_ORDER_ID_FIRST } from "../../../../types/markets/markets.ts";
 import { lending } from "../../../lending/api.ts";
 import { options } from "../../../options/api.ts";
 import { margin } from "../../api.ts";
-import { BTC, COIN, DOLLAR, START_PRICE, USD } from "../world.ts";
+import { BTC, COIN, DOLLAR, START_PRICE, USD } from "../fixture.ts";
 import { type Block, eventsOf } from "./chain.ts";
 import { ACCOUNTS } from "./steps.ts";
 import { type Account, FUND_DOLLARS, GROUP, QUOTE_ID_FIRST, VAULT, type Venue } from "./venue.ts";

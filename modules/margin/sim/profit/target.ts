@@ -3,7 +3,7 @@
 
 import { z } from "zod";
 import type { Evaluation, SearchTarget } from "../../../../simulator/profit/target.ts";
-import { START_PRICE } from "../world.ts";
+import { START_PRICE } from "../fixture.ts";
 import { movesOf, simplerSteps } from "./moves.ts";
 import { SERVICES, type Service } from "./probes.ts";
 import type { Results } from "./results.ts";

@@ -7,7 +7,7 @@ import { guards } from "../../../guards/api.ts";
 import { lending } from "../../../lending/api.ts";
 import { options } from "../../../options/api.ts";
 import { margin } from "../../api.ts";
-import { BTC, DOLLAR, op, type Plan, SPOT, START_PRICE, slotsOf, USD } from "../world.ts";
+import { BTC, DOLLAR, op, type Plan, SPOT, START_PRICE, slotsOf, USD } from "../fixture.ts";
 import { type Block, eventsOf, filledOf, JUMP_PERCENT } from "./chain.ts";
 import { Results } from "./results.ts";
 import { ACCOUNTS, type Contract, figure, type Step, type StepOf } from "./steps.ts";

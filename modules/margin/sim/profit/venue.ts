@@ -10,7 +10,7 @@ import { encodeStrikes, encodeSurfaces, REPORT_SURFACES_MAX, SURFACE_POINTS } fr
 import { oracles } from "../../../oracles/api.ts";
 import { encodePrices } from "../../../oracles/wire/feeds.ts";
 import { margin } from "../../api.ts";
-import { BTC, DOLLAR, op, type order, type Plan, REPORTERS, SPOT, START_PRICE, slotsOf, USD } from "../world.ts";
+import { BTC, DOLLAR, op, type order, type Plan, REPORTERS, SPOT, START_PRICE, slotsOf, USD } from "../fixture.ts";
 import { type Block, eventsOf, filledOf, SearchChain } from "./chain.ts";
 import { ACCOUNTS, type Contract, type StepOf } from "./steps.ts";
 

@@ -3,7 +3,7 @@
 import { admitAsset, openSubaccount } from "../../../../client/market_operations.ts";
 import { ClientError } from "../../../../client/modules/errors.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
-import { loadBlsSuite } from "../../../../node/machine/bls_suite.ts";
+import { loadBlsBackend } from "../../../../node/machine/bls_backend.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
 import { UNIT } from "../../../../testnet/modules/market_parameters.ts";
 import { createSenders, eventsSince, readValue, type Senders } from "../../../../testnet/modules/senders.ts";
@@ -52,7 +52,7 @@ const POLL_MS = 100;
 export async function startPerps({ perps: count }: parameters.PerpSettings, context: ModuleContext): Promise<ModuleRun> {
   const feeds = context.earlier.get(oracles.name) as FeedsRun | undefined;
   assert(feeds !== undefined, "--perps also plans the feeds");
-  const senders = createSenders(context, (await loadBlsSuite()).suite);
+  const senders = createSenders(context, (await loadBlsBackend()).suite);
   const venue = senders.clientOf(operatorOf(context.files)).use(margin);
   const all = context.accounts.map((account) => senders.clientOf(account).use(margin));
   const [maker, secondMaker, taker, backstop, bot, ...speculators] = all;

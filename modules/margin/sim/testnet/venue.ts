@@ -3,12 +3,12 @@
 import { openSubaccount } from "../../../../client/market_operations.ts";
 import { detailsOf, type Venue } from "../../../../node/venue_file/venue.ts";
 import { GRAINS_MAX, SIZES, startTraders } from "../../../../testnet/venue/traders.ts";
-import type { VenueContext, VenueTraffic } from "../../../../testnet/venue/traffic.ts";
+import type { VenueContext, VenueWorkload } from "../../../../testnet/venue/workload.ts";
 import { section as spotSection } from "../../../markets/commands/venue_section.ts";
 import { margin } from "../../api.ts";
 import { section } from "../../commands/venue_section.ts";
 
-export const traffic: VenueTraffic = { start: startContracts };
+export const traffic: VenueWorkload = { start: startContracts };
 
 async function startContracts(venue: Venue, context: VenueContext): Promise<void> {
   const [spot, { contracts = [] } = {}] = [detailsOf(venue, spotSection), detailsOf(venue, section)];

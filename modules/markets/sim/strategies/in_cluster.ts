@@ -3,10 +3,10 @@
 
 import type { Stream } from "../../../../simulator/trace/streams.ts";
 import { type Actor, feeOf } from "../../../../simulator/workload/genesis.ts";
-import type { TrafficContext } from "../../../../simulator/workload/module_traffic.ts";
-import { sealOperations } from "../../../../simulator/workload/sealed_traffic.ts";
+import type { WorkloadContext } from "../../../../simulator/workload/module_workload.ts";
+import { sealOperations } from "../../../../simulator/workload/sealed_workload.ts";
+import { compose } from "../../../../simulator/workload/sending.ts";
 import type { Outcome } from "../../../../simulator/workload/simulated_client.ts";
-import { compose } from "../../../../simulator/workload/traffic.ts";
 import type { MarketOperation } from "../../../../types/markets/market_operation.ts";
 import type { Sending } from "../compared_chain.ts";
 import { STRATEGIES } from "./list.ts";
@@ -44,11 +44,11 @@ export function castStrategies({ count, firstMarket, venue, stream, actor, ...sh
 }
 
 export function playInCluster(
-  { traffic, sealed, endsAtUs }: TrafficContext,
+  { workload, sealed, endsAtUs }: WorkloadContext,
   { strategy, setting, actors, venue }: Cast,
   { atUs: startUs, client, versionOf }: { readonly atUs: number; readonly client: number; readonly versionOf: () => number },
 ): void {
-  const { simulatedClient } = traffic;
+  const { simulatedClient } = workload;
   const roundAt = (index: number): Round | undefined =>
     index === 0 ? fundingOf(setting) : strategy.rounds({ ...setting, version: versionOf() })[index - 1];
 
@@ -62,7 +62,7 @@ export function playInCluster(
     };
     const actorOf = ({ sender }: Sending): Actor => actors.find(({ account }) => account === sender) ?? venue;
     const sendOpen = (each: Sending): void =>
-      simulatedClient.send({ client, ...compose(traffic, actorOf(each), each.operations), onDone }, atUs);
+      simulatedClient.send({ client, ...compose(workload, actorOf(each), each.operations), onDone }, atUs);
     for (const each of hidden) {
       if (sealed?.key === undefined) sendOpen(each);
       else {

@@ -1,17 +1,17 @@
 /** Opens the markets of a testnet, starts the traders, and checks at the end that all money is conserved. */
 
 import { createRpc } from "../../../../client/rpc.ts";
-import { loadSealingSuite } from "../../../../node/machine/sealing_suite.ts";
+import { loadSealingBackend } from "../../../../node/machine/sealing_backend.ts";
 import { createTrustOf } from "../../../../testnet/chain_trust.ts";
 import type { ModuleContext, ModuleRun } from "../../../../testnet/module_testnet.ts";
 import { baseAssetOf } from "../../../../testnet/modules/market_parameters.ts";
 import { FEE_ASSET } from "../../../../testnet/parameters.ts";
-import { waitForSealingKey } from "../../../../testnet/sealed_traffic.ts";
+import { waitForSealingKey } from "../../../../testnet/sealed_workload.ts";
 import { isConserved } from "./conserved.ts";
 import { DUST_SUBACCOUNTS } from "./dust.ts";
 import type { MarketSettings } from "./options.ts";
 import type { MarketsSummary } from "./tally.ts";
-import { createMarketTraffic, openMarkets } from "./traffic.ts";
+import { createMarketWorkload, openMarkets } from "./workload.ts";
 
 const REQUEST_DEADLINE_MS = 10_000;
 
@@ -19,29 +19,29 @@ export async function startMarkets(settings: MarketSettings, context: ModuleCont
   const { markets, quotes, auctionMs } = settings;
   const { files, accounts, say, targets, finalHeight } = context;
   say("waiting for the validators to make their sealing key, with which takers seal their orders");
-  const [key, suite] = await Promise.all([waitForSealingKey(context), loadSealingSuite()]);
+  const [key, suite] = await Promise.all([waitForSealingKey(context), loadSealingBackend()]);
   const [makers, takers] = [accounts.slice(0, settings.makers), accounts.slice(settings.makers, settings.makers + settings.takers)];
   const duster = settings.hasDust === true ? accounts.at(-1) : undefined;
   const options = { files, markets, quotes, auctionMs, makers, takers, duster, targets, finalHeight, key, suite };
   await openMarkets(options);
   say(`${markets} markets are open; ${makers.length} makers and ${takers.length} takers trade`);
-  const traffic = createMarketTraffic({ ...options, isLight: context.isLight === true && quotes === 0 });
-  traffic.start();
-  if (context.isMeasured) traffic.count();
+  const workload = createMarketWorkload({ ...options, isLight: context.isLight === true && quotes === 0 });
+  workload.start();
+  if (context.isMeasured) workload.count();
   // Users may trade with any account of the testnet, so the check covers all of them.
   const subaccounts = [files.issuer, ...files.accounts].flatMap(({ account: owner }) =>
     Array.from({ length: owner === duster?.account ? DUST_SUBACCOUNTS : 1 }, (_, number) => ({ owner, number })),
   );
   const assets = [FEE_ASSET, ...Array.from({ length: markets }, (_, index) => baseAssetOf(index + 1))];
   return {
-    openTransactions: () => traffic.tally.counters.open,
-    stop: () => traffic.stop(),
+    openTransactions: () => workload.tally.counters.open,
+    stop: () => workload.stop(),
     async conclude() {
       const [witness] = targets();
       const rpc = witness && createRpc({ baseUrl: witness.rpc, deadlineMs: REQUEST_DEADLINE_MS });
       const conserved =
         rpc !== undefined && (await isConserved(rpc, { subaccounts, assets, trustOf: await createTrustOf(rpc, files.genesis) }));
-      const summary: MarketsSummary = { ...traffic.tally.summary(), ...traffic.incidents.summary(), conserved };
+      const summary: MarketsSummary = { ...workload.tally.summary(), ...workload.incidents.summary(), conserved };
       const { orders, fills, volume, shutOut, auctions, halted } = summary;
       const incidents = [
         duster !== undefined || shutOut > 0 ? `; ${shutOut} orders shut out` : "",

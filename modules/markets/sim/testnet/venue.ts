@@ -3,14 +3,14 @@
 import { deposit, openSubaccount } from "../../../../client/market_operations.ts";
 import { detailsOf, type Venue } from "../../../../node/venue_file/venue.ts";
 import { GRAINS_MAX, SIZES, startTraders } from "../../../../testnet/venue/traders.ts";
-import type { VenueContext, VenueTraffic } from "../../../../testnet/venue/traffic.ts";
+import type { VenueContext, VenueWorkload } from "../../../../testnet/venue/workload.ts";
 import type { Listing } from "../../../../types/markets/markets.ts";
 import { section } from "../../commands/venue_section.ts";
 
 /** Where a price starts if the file does not say. */
 const TICKS_DEFAULT = 100_000;
 
-export const traffic: VenueTraffic = {
+export const traffic: VenueWorkload = {
   mockPrices: (venue) => detailsOf(venue, section)?.markets.map(({ symbol, mockPrice }) => [symbol, mockPrice]) ?? [],
   start: startSpot,
 };

@@ -23,7 +23,7 @@ import type { ShardLink, ShardSet } from "./shard_set.ts";
 import { ShardWork } from "./shard_work.ts";
 
 /** SH3: a shard gets its queue in pieces of at least so many entries, and runs them while the hub goes on. No result depends on it. */
-const PIECE_ENTRIES = 256;
+const CHUNK_ENTRIES = 256;
 /** The first word of a transfer between shards without its flags, and the bytes of its source and target. */
 const TRANSFER_HEAD = (LONG_KINDS.head | (shards.id << 16) | (shards.operations.transfer.number << 24)) >>> 0;
 const FROM_AT = SLOT.headPayload + shards.operations.transfer.offsets.from;
@@ -86,7 +86,7 @@ export class Hub implements Router, OtherShards {
 
   betweenTransactions(): void {
     for (let shard = 1; shard < this.#state.shardCount; shard++)
-      if ((this.queues.entries[shard] as Rows).count >= PIECE_ENTRIES) this.#post(this.set.linkOf(shard));
+      if ((this.queues.entries[shard] as Rows).count >= CHUNK_ENTRIES) this.#post(this.set.linkOf(shard));
   }
 
   failures(): readonly RoutedFailure[] {
@@ -116,7 +116,7 @@ export class Hub implements Router, OtherShards {
     this.queues.appendWords(markets.get(market, MARKET.away), 0, CANNOT_FAIL, slot);
   }
 
-  hasMoneyOf(subaccount: number): boolean {
+  hasFundsOf(subaccount: number): boolean {
     return this.queues.fundedOf(subaccount) !== 0 || this.queues.isAwaited(subaccount);
   }
 

@@ -172,8 +172,8 @@ export function encodeMessage(message: object): Uint8Array {
 export function decodeMessage<Message>(bytes: Uint8Array): Message {
   const length = new DataView(bytes.buffer, bytes.byteOffset).getUint32(0, true);
   let json = "";
-  for (let at = 0; at < length; at += TEXT_PIECE)
-    json += Reflect.apply(String.fromCharCode, undefined, bytes.subarray(4 + at, 4 + Math.min(length, at + TEXT_PIECE)));
+  for (let at = 0; at < length; at += TEXT_CHUNK)
+    json += Reflect.apply(String.fromCharCode, undefined, bytes.subarray(4 + at, 4 + Math.min(length, at + TEXT_CHUNK)));
   const [message, parts] = JSON.parse(json) as [Record<string, unknown>, [string, number][]];
   let at = 4 + padded(length);
   for (const [name, size] of parts) {
@@ -183,7 +183,7 @@ export function decodeMessage<Message>(bytes: Uint8Array): Message {
   return message as Message;
 }
 
-const TEXT_PIECE = 4_096;
+const TEXT_CHUNK = 4_096;
 
 export function wordsOf(bytes: Uint8Array): Uint32Array {
   const aligned = bytes.byteOffset % 4 === 0 ? bytes : new Uint8Array(bytes);

@@ -49,7 +49,7 @@ export function learnAssets({ assets }: MarketsState, terms: readonly AssetTerms
   }
 }
 
-export function hasMoney({ holdings }: MarketsState, subaccount: number): boolean {
+export function hasFunds({ holdings }: MarketsState, subaccount: number): boolean {
   for (let slot = holdings.firstOf(subaccount); slot !== 0; slot = holdings.next(slot))
     if (holdings.free(slot) + holdings.reserved(slot) > 0) return true;
   return false;

@@ -17,7 +17,7 @@ import { type FrozenRecords, freezeRecords } from "../frozen_markets.ts";
 import { MARKET_ASSET, SUBACCOUNT } from "../market_layout.ts";
 import { createMarketsReader } from "../market_reader.ts";
 import { MarketsState } from "../markets_state.ts";
-import { endsOrder } from "../urgent_cancels.ts";
+import { endsOrder } from "../priority_cancels.ts";
 import { type Closed, decodeMessage, encodeMessage, type Image, type Opening, type ShardCalls, wordsOf } from "./messages.ts";
 import { ShardBooks } from "./shard_books.ts";
 

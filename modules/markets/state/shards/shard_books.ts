@@ -28,7 +28,7 @@ import {
   TRANSFER,
   wordsOf,
 } from "./messages.ts";
-import { addFree, adoptMarket, hasMoney, learnAssets, releaseMarket, type Side } from "./moving.ts";
+import { addFree, adoptMarket, hasFunds, learnAssets, releaseMarket, type Side } from "./moving.ts";
 import { ShardBudget } from "./shard_work.ts";
 
 const { ok } = OPERATION_CODES;
@@ -229,7 +229,7 @@ export class ShardBooks implements Side, Pick<ShardCalls, "run" | "match" | "rel
   }
 
   #emptiedOf(slots: readonly number[]): readonly number[] {
-    return [...new Set(slots)].filter((slot) => !hasMoney(this.state, slot)).map((slot) => this.hubSlotOf(slot));
+    return [...new Set(slots)].filter((slot) => !hasFunds(this.state, slot)).map((slot) => this.hubSlotOf(slot));
   }
 
   /** SH3: the events of a chain name a subaccount by its slot on the hub. */

@@ -2,7 +2,7 @@
 
 import type { Client } from "../../../../client/modules/client.ts";
 import { ClientError } from "../../../../client/modules/errors.ts";
-import { loadBlsSuite } from "../../../../node/machine/bls_suite.ts";
+import { loadBlsBackend } from "../../../../node/machine/bls_backend.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
 import { createSenders, readValue, type Senders } from "../../../../testnet/modules/senders.ts";
 import { ANYBODY, namespaces } from "../../api.ts";
@@ -46,17 +46,17 @@ const IN_FLIGHT_MAX = 32;
 const FAILING_EVERY = 20;
 
 export async function startNamespaces({ count, entries }: NamespaceSettings, context: ModuleContext): Promise<ModuleRun> {
-  const senders = createSenders(context, (await loadBlsSuite()).suite);
+  const senders = createSenders(context, (await loadBlsBackend()).suite);
   const writers = context.accounts.map((account) => senders.clientOf(account).use(namespace).use(namespaces));
   const [owner] = writers as [(typeof writers)[number]];
   const names = Array.from({ length: count }, (_, at) => `rollup-${at}`);
   const openings = names.map((name) => owner.namespaces.operations.open({ name, writer: ANYBODY }));
   await senders.require(owner, openings, ["nameTaken"]);
   const run: Run = { names, senders, tally: context.isMeasured ? new BundleTally() : undefined, errors: [], height: 0 };
-  const followers: ReturnType<typeof createFollower>[] = [];
+  const followers: ReturnType<typeof createTestOracle>[] = [];
   for (const [at, name] of context.isMeasured ? names.entries() : []) {
     const { value, height } = await owner.namespaces.logs.get({ name }).then((read) => ({ height: 0, ...read, value: readValue(read) }));
-    const follow = createFollower(run, { name, from: value?.count ?? 0, reader: writers[at % writers.length] as Writer, writers });
+    const follow = createTestOracle(run, { name, from: value?.count ?? 0, reader: writers[at % writers.length] as Writer, writers });
     senders.own(follow({ minHeight: height, signal: senders.signal }));
     followers.push(follow);
   }
@@ -79,7 +79,7 @@ export async function startNamespaces({ count, entries }: NamespaceSettings, con
 }
 
 /** Returns a function that follows on from where its last call has ended. */
-function createFollower(
+function createTestOracle(
   run: Run,
   given: { readonly name: string; readonly from: number; readonly reader: Writer; readonly writers: readonly Writer[] },
 ) {
@@ -135,6 +135,6 @@ function summarize({ tally = new BundleTally(), errors }: Run, durationMs: numbe
   const complete = errors.length === 0 && missing === 0 && failedButSeen === 0;
   const entriesPerSecond = Math.round((1_000 * entries) / Math.max(1, durationMs));
   const summary: NamespacesSummary = { entries, entriesPerSecond, complete, bundlesSplit };
-  const verdict = complete ? "complete" : `NOT complete (${errors[0] ?? `${missing} bundles missing, ${failedButSeen} failed but seen`})`;
-  return { summary, text: `${entries} entries verified (${entriesPerSecond} a second), ${verdict}, ${bundlesSplit} bundles split` };
+  const result = complete ? "complete" : `NOT complete (${errors[0] ?? `${missing} bundles missing, ${failedButSeen} failed but seen`})`;
+  return { summary, text: `${entries} entries verified (${entriesPerSecond} a second), ${result}, ${bundlesSplit} bundles split` };
 }

@@ -2,7 +2,7 @@
 
 import { pause } from "../../../../node/command/pause.ts";
 import { detailsOf, type Venue } from "../../../../node/venue_file/venue.ts";
-import type { VenueContext, VenueTraffic } from "../../../../testnet/venue/traffic.ts";
+import type { VenueContext, VenueWorkload } from "../../../../testnet/venue/workload.ts";
 import { oracles as declaration } from "../../api.ts";
 import { oracles } from "../../client/index.ts";
 import { runReporter, sendReports } from "../../commands/reporting.ts";
@@ -18,7 +18,7 @@ const SOURCES = ["mock-1", "mock-2", "mock-3"];
 const NOISE = 0.00005;
 const EVERY_MS = 1_000;
 
-export const traffic: VenueTraffic = {
+export const traffic: VenueWorkload = {
   mockPrices: (venue) => detailsOf(venue, section)?.feeds.map(({ symbol, mockPrice }) => [symbol, mockPrice]) ?? [],
   start: startReporters,
 };

@@ -36,7 +36,7 @@ const hostilePrograms: ProcessScenario = {
       await stage.act(`validator ${KILLED} is killed, and compiles the bombs again`, [KILLED], ...commands);
       await untilDeployed(HOSTILE_PROGRAMS - 1);
       await stage.goOn();
-      const { summary, text = "" } = (await stage.concludeTraffic()).programs ?? {};
+      const { summary, text = "" } = (await stage.concludeWorkload()).programs ?? {};
       const { calls = 0, conserved, hostile } = (summary ?? {}) as Summary;
       if (conserved !== true || hostile?.unexpected !== 0 || hostile.trapped === 0 || calls === 0)
         throw new CommandFailure("crash", `VM14: ${text}`);

@@ -162,9 +162,9 @@ function reportOf(summary: ProgramsSummary, error: string | undefined): ModuleRe
   const { calls, callsPerSecond, failed, timers, hostile } = summary;
   const attacks =
     hostile && `; hostile: ${hostile.trapped} calls trapped, ${hostile.refused} codes refused, ${hostile.unexpected} unexpected results`;
-  const verdict = error === undefined ? "conserved" : `NOT conserved (${error})`;
+  const result = error === undefined ? "conserved" : `NOT conserved (${error})`;
   return {
     summary,
-    text: `${calls} vault calls (${callsPerSecond} a second, ${failed} failed), ${timers} timers, ${verdict}${attacks ?? ""}`,
+    text: `${calls} vault calls (${callsPerSecond} a second, ${failed} failed), ${timers} timers, ${result}${attacks ?? ""}`,
   };
 }

@@ -23,7 +23,7 @@ const STRICT = { isLifted: false };
 
 const SMALLER = 'build with --release, and set opt-level = "s" and lto = true under [profile.release]';
 /** What a Rust author can do about a refusal. */
-const ADVICE: readonly (readonly [RegExp, string])[] = [
+const HINTS: readonly (readonly [RegExp, string])[] = [
   [/import wasi/, "build for the target wasm32-unknown-unknown"],
   [/import __wbindgen/, "remove wasm-bindgen, and the crates that need a browser"],
   [/cannot import/, 'only the host calls of the module "env" exist; see "Writing programs" in the manual'],
@@ -43,7 +43,7 @@ export function adaptCode(original: Uint8Array): Adaptation {
     return adapted;
   });
   if (!(code instanceof Refusal)) return { ok: true, code, isAdapted: true };
-  const advice = ADVICE.find(([pattern]) => pattern.test(code.message))?.[1];
+  const advice = HINTS.find(([pattern]) => pattern.test(code.message))?.[1];
   return { ok: false, reason: advice === undefined ? code.message : `${code.message}; ${advice}` };
 }
 

@@ -28,8 +28,8 @@ export const VM_LIMITS = {
 } as const;
 
 export const MEMORY_BYTES = VM_LIMITS.memoryPages * 65_536;
-export const CELL_KEY_BYTES = 32;
-export const CELL_VALUE_BYTES = 64;
+export const SLOT_KEY_BYTES = 32;
+export const SLOT_VALUE_BYTES = 64;
 
 /** VM3: the fuel for entering a function, besides 1 for each local and argument. */
 export const ENTRY_FUEL = 10;

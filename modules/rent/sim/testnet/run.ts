@@ -8,7 +8,7 @@ import { openAccount, transfer } from "../../../../client/operations.ts";
 import { type RentClient, rent } from "../../../../client/rent/index.ts";
 import { ed25519PublicKeyOf } from "../../../../crypto/ed25519_sodium.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
-import { loadBlsSuite } from "../../../../node/machine/bls_suite.ts";
+import { loadBlsBackend } from "../../../../node/machine/bls_backend.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
 import { createSenders, type Senders } from "../../../../testnet/modules/senders.ts";
 import type { FundedAccount } from "../../../../testnet/transactions.ts";
@@ -40,7 +40,7 @@ interface Dormant {
 }
 
 const AMOUNT = 100_000n;
-const OPENINGS_PER_TRANSACTION = 500;
+const DECRYPTIONS_PER_TRANSACTION = 500;
 const OWNERS_MAX = 1_000;
 const RETURNING_AT_ONCE = 2;
 /** In light traffic, 200 owners last an hour. */
@@ -50,7 +50,7 @@ const SLOTS_TO_RETURN = 8;
 const CHECKED_MAX = 32;
 
 export async function startDormant({ dormant }: DormantSettings, context: ModuleContext): Promise<ModuleRun> {
-  const senders = createSenders(context, (await loadBlsSuite()).suite);
+  const senders = createSenders(context, (await loadBlsBackend()).suite);
   const keeper = senders.clientOf(context.accounts[0] as FundedAccount);
   const owners = Array.from({ length: Math.min(OWNERS_MAX, Math.ceil(dormant / 10)) }, () => {
     const seed = new Uint8Array(randomBytes(32));
@@ -58,9 +58,9 @@ export async function startDormant({ dormant }: DormantSettings, context: Module
   });
   const ids = Array.from({ length: dormant }, (_, index) => owners[index]?.account ?? toHex<AccountId>(randomBytes(32)));
   const { feeAsset: asset } = (await keeper.chain()).genesis.parameters;
-  for (let at = 0; at < dormant; at += OPENINGS_PER_TRANSACTION) {
+  for (let at = 0; at < dormant; at += DECRYPTIONS_PER_TRANSACTION) {
     const open = (account: AccountId) => [openAccount({ account, asset }), transfer({ to: account, asset, amount: AMOUNT })];
-    await senders.require(keeper, ids.slice(at, at + OPENINGS_PER_TRANSACTION).flatMap(open));
+    await senders.require(keeper, ids.slice(at, at + DECRYPTIONS_PER_TRANSACTION).flatMap(open));
   }
   const run: Dormant = { senders, keeper, sleeping: new Set(ids), owners, returned: [] };
   const lapseMs = LEASE_DAYS * (await statusOf(keeper)).dayMs;

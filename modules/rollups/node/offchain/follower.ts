@@ -18,7 +18,7 @@ import { ChainError, type ChainView, type Report, type RollupChain } from "./cha
 import type { Folder } from "./record_file.ts";
 import { type ExportedReplica, ReplicaStore } from "./replica_store.ts";
 
-export interface FollowerParts {
+export interface TestOracleParts {
   readonly machine: Machine;
   readonly chain: RollupChain;
   readonly folder: Folder;
@@ -51,7 +51,7 @@ export class Follower {
   /** OR32: the replay that is under way. */
   #replay: Replica | undefined;
   listener: BatchListener | undefined;
-  readonly #parts: FollowerParts;
+  readonly #parts: TestOracleParts;
   readonly #store: ReplicaStore;
   /** Unverified batches by their numbers. */
   readonly #fetched = new Map<number, BatchData>();
@@ -62,7 +62,7 @@ export class Follower {
   #isOfThisChain = false;
 
   /** Replays the folder's batches. Throws CommandFailure. */
-  constructor(parts: FollowerParts) {
+  constructor(parts: TestOracleParts) {
     const { machine, folder, imported } = parts;
     this.#parts = parts;
     const store = new ReplicaStore(folder, machine);
@@ -98,8 +98,8 @@ export class Follower {
    *  "safety" if the final root is not the replica's. */
   async advance(view: Pick<ChainView, "batches" | "finalBatches" | "freedBatches">): Promise<boolean> {
     const [{ chain }, { replica }, known] = [this.#parts, this, this.#record];
-    const hasNews = known === undefined || view.finalBatches !== this.final?.batches || view.freedBatches > known.freedBatches;
-    if (!hasNews && view.batches <= replica.last.batches) return false;
+    const hasUpdate = known === undefined || view.finalBatches !== this.final?.batches || view.freedBatches > known.freedBatches;
+    if (!hasUpdate && view.batches <= replica.last.batches) return false;
     const record = await chain.provenRecord();
     // A node may prove an old state.
     if (record.finalBatches < (known?.finalBatches ?? 0)) return false;

@@ -92,8 +92,8 @@ export class Plans {
   save(): void {
     assert(this.orphans.length === 0, "the log keeps calls until they have new plans");
     const liveBytes = this.list.reduce((sum, { results }) => sum + results.length * CALL_BYTES, 0);
-    if (this.#isLogStale || this.#log.size > LOG_BYTES + 4 * liveBytes) this.#log.replace(this.list.map((plan) => pieceOf(plan, 0)));
-    else for (const plan of this.list) if (plan.logged < plan.results.length) this.#log.append(pieceOf(plan, plan.logged));
+    if (this.#isLogStale || this.#log.size > LOG_BYTES + 4 * liveBytes) this.#log.replace(this.list.map((plan) => chunkOf(plan, 0)));
+    else for (const plan of this.list) if (plan.logged < plan.results.length) this.#log.append(chunkOf(plan, plan.logged));
     for (const plan of this.list) plan.logged = plan.results.length;
     this.#isLogStale = false;
   }
@@ -141,7 +141,7 @@ export class Plans {
 type Logged = Pick<Plan, "batch" | "firstInbox" | "timeMs" | "inbox" | "calls">;
 
 /** The plan's number and first inbox entry, and its steps from one on as a batch. The first piece has all inbox entries. */
-function pieceOf(plan: Plan, from: number): Uint8Array {
+function chunkOf(plan: Plan, from: number): Uint8Array {
   const rest = from === 0 ? plan : { ...plan, inbox: [], calls: plan.calls.slice(from - plan.inbox.length) };
   return concatBytes([countBytes(plan.batch), countBytes(plan.firstInbox), encodeBatch(dataOf(rest))]);
 }

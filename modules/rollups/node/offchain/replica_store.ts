@@ -18,7 +18,7 @@ export interface ExportedReplica {
 const CHECKPOINT_FILE = "checkpoint";
 const SEGMENT_BATCHES = 64;
 const SEGMENT_NAME = /^batches-(\d+)$/;
-const PIECE_BYTES = 16 * 1024 * 1024;
+const CHUNK_BYTES = 16 * 1024 * 1024;
 
 /** The first record of each file. */
 export const headerOf = ({ chainId, rollup }: RollupScope): Uint8Array => asciiBytes(`sealstone rollup 1 ${chainId} ${rollup}`);
@@ -94,8 +94,8 @@ const segmentOf = (batch: number): number => Math.floor(batch / SEGMENT_BATCHES)
 /** The header, the number of the checkpoint's pieces, these, and the batches. */
 export function encodeExport({ checkpoint, batches }: ExportedReplica, scope: RollupScope): Uint8Array {
   const bytes = encodeCheckpoint(checkpoint);
-  const count = Math.ceil(bytes.length / PIECE_BYTES);
-  const pieces = Array.from({ length: count }, (_, at) => bytes.subarray(at * PIECE_BYTES, (at + 1) * PIECE_BYTES));
+  const count = Math.ceil(bytes.length / CHUNK_BYTES);
+  const pieces = Array.from({ length: count }, (_, at) => bytes.subarray(at * CHUNK_BYTES, (at + 1) * CHUNK_BYTES));
   return encodeRecords([headerOf(scope), countBytes(count), ...pieces, ...batches.map(encodeBatch)]);
 }
 

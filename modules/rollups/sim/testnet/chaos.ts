@@ -121,7 +121,7 @@ async function readAll<F extends Fields>(read: EventMethod<F>): Promise<readonly
 
 async function conclude(stage: Stage): Promise<{ readonly restarts?: number }> {
   await stage.act("the sequencer is killed for good, and all users exit", []);
-  const { summary, text = "" } = (await stage.concludeTraffic()).rollups ?? {};
+  const { summary, text = "" } = (await stage.concludeWorkload()).rollups ?? {};
   const found = (summary ?? {}) as { readonly conserved?: boolean; readonly forcedExits?: number; readonly restarts?: number };
   if (found.conserved !== true || found.forcedExits === 0) throw new CommandFailure("crash", `the rollup has lost calls or money: ${text}`);
   await stage.act(text, []);

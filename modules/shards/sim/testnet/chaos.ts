@@ -38,7 +38,7 @@ const moveCrash: ProcessScenario = {
       await stage.act("two validators are killed between the announcement and the move", [WITH_WORKER, KILLED], ...kills);
       await restart(stage, [WITH_WORKER, KILLED]);
       await until("the market has moved three times", async () => ((await look())?.moves ?? 0) >= 3);
-      const { summary, text = "" } = (await stage.concludeTraffic()).shards ?? {};
+      const { summary, text = "" } = (await stage.concludeWorkload()).shards ?? {};
       const { ordersLost, conserved } = (summary ?? {}) as { readonly ordersLost?: number; readonly conserved?: boolean };
       if (ordersLost !== 0 || conserved !== true) throw new CommandFailure("crash", `the moves have lost orders or money: ${text}`);
       await stage.act(text, []);

@@ -102,10 +102,10 @@ function verdictOf({ matched, differences }: Direction): Pick<Report, "status" |
   const byClass = BREAK_CLASSES.map((name) => [name, differences.filter((each) => each.class === name).length]);
   const classes = Object.fromEntries(byClass) as Record<BreakClass, number>;
   const status = breaks?.length ? "breaks" : matched > 0 ? "reconciled" : "inconclusive";
-  const verdicts = { breaks: plural(breaks?.length ?? 0, "break"), reconciled: "No breaks", inconclusive: "Inconclusive" };
+  const results = { breaks: plural(breaks?.length ?? 0, "break"), reconciled: "No breaks", inconclusive: "Inconclusive" };
   return {
     status,
-    summary: `${verdicts[status]}, ${plural(matched, "packet")} matched.`,
+    summary: `${results[status]}, ${plural(matched, "packet")} matched.`,
     counts: { matched, ...classes, timing: timing?.length ?? 0, reversed: 0, earlier: 0, repaired: 0 },
     differences: [...(breaks ?? []), ...(timing ?? [])],
   };

@@ -109,9 +109,9 @@ function summaryOf({ status, books, breaks }: Comparison, counts: Report["counts
     return `Nothing was compared: ${unknown.map((side) => `${BOOK_NAMES[side]} is unknown`).join(", and ")}.`;
   }
   const classes = BREAK_CLASSES.filter((name) => counts[name] > 0).map((name) => `${counts[name]} ${name}`);
-  const verdict = status === "inconclusive" ? "Inconclusive, since no entry could be compared" : "No breaks";
+  const result = status === "inconclusive" ? "Inconclusive, since no entry could be compared" : "No breaks";
   return `${[
-    breaks.length === 0 ? verdict : `${plural(breaks.length, "break")} (${classes.join(", ")})`,
+    breaks.length === 0 ? result : `${plural(breaks.length, "break")} (${classes.join(", ")})`,
     `${counts.matched} matched`,
     ...(counts.timing > 0 ? [`${counts.timing} timing`] : []),
     ...(counts.earlier > 0 ? [`${counts.earlier} not compared`] : []),

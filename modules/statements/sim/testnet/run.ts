@@ -8,7 +8,7 @@ import { type Client, createClient } from "../../../../client/modules/client.ts"
 import { openAccount, transfer } from "../../../../client/operations.ts";
 import { CommandFailure, messageOf } from "../../../../node/command/failure.ts";
 import { pause } from "../../../../node/command/pause.ts";
-import { loadBlsSuite } from "../../../../node/machine/bls_suite.ts";
+import { loadBlsBackend } from "../../../../node/machine/bls_backend.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
 import { lightPauseMs } from "../../../../testnet/modules/light_pace.ts";
 import { createSenders, type Senders } from "../../../../testnet/modules/senders.ts";
@@ -36,7 +36,7 @@ const orFail = <Value>(call: Promise<Value>): Promise<Value> =>
   );
 
 export async function startPayments({ count, breaks }: ReconcileSettings, context: ModuleContext): Promise<ModuleRun> {
-  const { suite: bls } = await loadBlsSuite();
+  const { suite: bls } = await loadBlsBackend();
   const senders = createSenders(context, bls);
   const [funded, first, second] = context.accounts as readonly [FundedAccount, FundedAccount, FundedAccount];
   const owner = context.isLight === true || context.earlier.has("settlement") ? await openOwner(senders, funded, context) : funded;

@@ -2,10 +2,10 @@
 
 import { createRequire } from "node:module";
 import { CommandFailure } from "../../../../node/command/failure.ts";
-import { findPeer, installAdviceOf, O1JS } from "../../../../node/command/peers.ts";
+import { findPeer, installHintOf, O1JS } from "../../../../node/command/peers.ts";
 
 export const O1JS_VERSION = O1JS.version;
-export const INSTALL_O1JS = installAdviceOf([O1JS]);
+export const INSTALL_O1JS = installHintOf([O1JS]);
 
 /** The main files of both packages. */
 export interface Library {

@@ -35,7 +35,7 @@ const operatorGone: ProcessScenario = {
         isRollup(({ escrow }) => escrow === 0n),
         EXITS_MS_MAX,
       );
-      const { summary, text = "" } = (await stage.concludeTraffic()).validity ?? {};
+      const { summary, text = "" } = (await stage.concludeWorkload()).validity ?? {};
       const { exits, keysShown, conserved } = (summary ?? {}) as Readonly<Record<string, unknown>>;
       if (exits !== OWNERS || conserved !== true) throw new CommandFailure("crash", `ZK8: the exits have failed: ${text}`);
       if (keysShown !== 0) throw new CommandFailure("crash", `ZK16: ${keysShown} exits have published a view key`);

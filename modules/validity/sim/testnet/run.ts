@@ -9,7 +9,7 @@ import { createClient } from "../../../../client/modules/client.ts";
 import { createEd25519Signer } from "../../../../crypto/ed25519_sodium.ts";
 import { messageOf } from "../../../../node/command/failure.ts";
 import { pause } from "../../../../node/command/pause.ts";
-import { loadBlsSuite } from "../../../../node/machine/bls_suite.ts";
+import { loadBlsBackend } from "../../../../node/machine/bls_backend.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
 import { quantileOf, readValue } from "../../../../testnet/modules/senders.ts";
 import { operatorOf } from "../../../../testnet/network_files.ts";
@@ -73,7 +73,7 @@ const [DEADLINE_MS, TIMES_KEPT] = [120_000, 1_000];
 const GATHER_MS = { small: 500, full: 8_000 };
 /** A proof takes all cores for seconds. */
 const LIGHT_PAUSE_MS = 300_000;
-const { suite: bls } = await loadBlsSuite();
+const { suite: bls } = await loadBlsBackend();
 
 function clientOf({ targets }: ModuleContext, { account: id, seed }: FundedAccount, first = 0) {
   const urls = targets().map(({ rpc }) => rpc);

@@ -11,7 +11,7 @@ const LATE_MS = 60;
 const SECONDS = 20;
 const SYNC_DELAY_MS = 500;
 /** What a node gets over a link alone. */
-const OPENING = new Set<string>(["shares", "seeds", "openingRequest", "proofRequest", "proofs"]);
+const DECRYPTION = new Set<string>(["shares", "seeds", "openingRequest", "proofRequest", "proofs"]);
 
 interface Following {
   readonly cluster: SealedCluster;
@@ -91,7 +91,7 @@ t.test("observer: a transaction never comes, it is asked for", async (t) => {
 });
 
 t.test("observer without a link: sealed blocks with empty ones between, a few requests a second bring the openings of many", async (t) => {
-  const following = follow(3, ({ kind }) => !OPENING.has(kind));
+  const following = follow(3, ({ kind }) => !DECRYPTION.has(kind));
   const behindMax = following.work();
   followed(t, following);
   const asked = following.asked();
@@ -101,7 +101,7 @@ t.test("observer without a link: sealed blocks with empty ones between, a few re
 });
 
 t.test("observer without a link: transactions expire too far above its height to be pooled, it does not poll for them", async (t) => {
-  const following = follow(3, ({ kind }) => !OPENING.has(kind));
+  const following = follow(3, ({ kind }) => !DECRYPTION.has(kind));
   following.work(1_020);
   followed(t, following);
   const asked = following.asked();

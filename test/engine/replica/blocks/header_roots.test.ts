@@ -7,7 +7,7 @@ import { ROOTS_KEPT } from "../../../../engine/replica/blocks/execution.ts";
 const [SNAPSHOT, FINAL] = [1_000, 1_002];
 const rootOf = (height) => `root ${height}`;
 
-function verdictOn(executedHeight, executedRoot = rootOf(executedHeight)) {
+function resultOn(executedHeight, executedRoot = rootOf(executedHeight)) {
   const execution = {
     final: { height: FINAL },
     proven: { height: FINAL },
@@ -20,13 +20,13 @@ function verdictOn(executedHeight, executedRoot = rootOf(executedHeight)) {
 
 t.test("E31: validateRoot compares the roots that it knows, and leaves a recent one below its snapshot to others", async (t) => {
   const cases = [
-    ["not yet executed", verdictOn(FINAL + 1), "later"],
-    ["our root", verdictOn(SNAPSHOT), "valid"],
-    ["another root", verdictOn(SNAPSHOT, "other"), "invalid"],
-    ["the parent's root", verdictOn(SNAPSHOT - 2), "valid"],
-    ["just below the snapshot", verdictOn(SNAPSHOT - 1), "skipped"],
-    ["the oldest root that others keep", verdictOn(FINAL - ROOTS_KEPT + 1), "skipped"],
-    ["a root that nobody keeps", verdictOn(FINAL - ROOTS_KEPT), "invalid"],
+    ["not yet executed", resultOn(FINAL + 1), "later"],
+    ["our root", resultOn(SNAPSHOT), "valid"],
+    ["another root", resultOn(SNAPSHOT, "other"), "invalid"],
+    ["the parent's root", resultOn(SNAPSHOT - 2), "valid"],
+    ["just below the snapshot", resultOn(SNAPSHOT - 1), "skipped"],
+    ["the oldest root that others keep", resultOn(FINAL - ROOTS_KEPT + 1), "skipped"],
+    ["a root that nobody keeps", resultOn(FINAL - ROOTS_KEPT), "invalid"],
   ];
-  for (const [title, verdict, expected] of cases) t.equal(verdict, expected, title);
+  for (const [title, result, expected] of cases) t.equal(result, expected, title);
 });

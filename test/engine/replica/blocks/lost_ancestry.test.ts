@@ -11,7 +11,7 @@ import type { SyncResponse } from "../../../../types/sync/sync.ts";
 import { Signers } from "../../../../types/votes/validator_set.ts";
 import type { Certificate } from "../../../../types/votes/vote.ts";
 import { type Cluster, type ClusterNode, createCluster } from "../../../support/cluster.ts";
-import { ballotOf, directly, headerOver } from "../../../support/consensus_fixture.ts";
+import { directly, headerOver, payloadOf } from "../../../support/consensus_fixture.ts";
 
 type Request = Extract<ReplicaEffect, { type: "request" }>;
 
@@ -24,7 +24,7 @@ function chain(cluster: Cluster, from: { readonly parent?: BlockHeader; readonly
   const blocks: Block[] = [];
   for (let view = from.view; view < from.view + count; view++) {
     const parent = blocks.at(-1)?.header ?? from.parent;
-    const parentHash = parent === undefined ? genesisBlockHash(cluster.world.chainId) : hashHeader(parent);
+    const parentHash = parent === undefined ? genesisBlockHash(cluster.fixture.chainId) : hashHeader(parent);
     const header = headerOver(parent, view, { count: 4, change: { parentHash, executedRoot, rules: LATEST_RULES } });
     const unsigned = { header, parentCertificate: undefined, timeoutCertificates: [], transactionHashes: [], lists: [] };
     const { signature } = cluster.signProposal(cluster.nodes[header.proposer] as ClusterNode, unsigned);
@@ -34,15 +34,15 @@ function chain(cluster: Cluster, from: { readonly parent?: BlockHeader; readonly
 }
 
 function certificateOf(cluster: Cluster, kind: "vote" | "commit", { header }: Block): Certificate {
-  const ballot = ballotOf(kind, header);
+  const ballot = payloadOf(kind, header);
   const signers = [1, 2, 3] as ValidatorIndex[];
   const votes = signers.map((signer) => cluster.signVote(cluster.nodes[signer] as ClusterNode, ballot).signature);
-  return { ballot, signers: Signers.of(signers), signature: cluster.world.bls.aggregate(votes) as Uint8Array };
+  return { ballot, signers: Signers.of(signers), signature: cluster.fixture.bls.aggregate(votes) as Uint8Array };
 }
 
-function answerWith(cluster: Cluster, node: ClusterNode, answerTo: (request: Request) => SyncResponse | undefined): void {
+function answerWith(cluster: Cluster, node: ClusterNode, responseTo: (request: Request) => SyncResponse | undefined): void {
   cluster.intercept = (_, effect) => {
-    const response = effect.type === "request" ? answerTo(effect) : undefined;
+    const response = effect.type === "request" ? responseTo(effect) : undefined;
     if (effect.type !== "request" || response === undefined) return false;
     const { requestId } = effect;
     cluster.after(1, () => cluster.inject(node, { type: "response", requestId, from: "peer1" as PeerKey, response }));
@@ -62,7 +62,7 @@ t.test("R7: finality takes another way than the ancestors that we wait for, thos
   const askedInVain: BlockHash[] = [];
 
   /** Headers of all, blocks of those alone that are not abandoned. */
-  function answerTo({ request }: Request): SyncResponse | undefined {
+  function responseTo({ request }: Request): SyncResponse | undefined {
     if (request.type === "block") return { type: "block", block: byHash.get(request.hash) };
     if (request.type === "headers") {
       const headers: BlockHeader[] = [];
@@ -76,7 +76,7 @@ t.test("R7: finality takes another way than the ancestors that we wait for, thos
     const blocks = request.hashes.flatMap((hash) => (lostHashes.has(hash) ? [] : [byHash.get(hash) as Block]));
     return { type: "blocks", blocks, openings: blocks.map(() => []) };
   }
-  answerWith(cluster, node, answerTo);
+  answerWith(cluster, node, responseTo);
   const show = (kind: "vote" | "commit", block: Block) =>
     cluster.inject(node, { type: "certificate", from: directly(1), certificate: certificateOf(cluster, kind, block) });
 
@@ -102,7 +102,7 @@ t.test("R7: consensus makes final what the headers below a CC still lacked, catc
   let emptyPages = 0;
 
   /** No page has the first header, and its block comes late. */
-  function answerTo({ request }: Request): SyncResponse | undefined {
+  function responseTo({ request }: Request): SyncResponse | undefined {
     if (request.type === "block") return { type: "block", block: emptyPages > 0 && request.hash === hashes[0] ? blocks[0] : undefined };
     if (request.type === "blocks")
       return { type: "blocks", blocks: request.hashes.flatMap((hash) => blockOf(hash) ?? []), openings: request.hashes.map(() => []) };
@@ -111,7 +111,7 @@ t.test("R7: consensus makes final what the headers below a CC still lacked, catc
     if (page.length === 0) emptyPages++;
     return { type: "headers", headers: page.map(({ header }) => header), certificate: undefined };
   }
-  answerWith(cluster, node, answerTo);
+  answerWith(cluster, node, responseTo);
   const show = (block: Block) =>
     cluster.inject(node, { type: "certificate", from: directly(1), certificate: certificateOf(cluster, "commit", block) });
 

@@ -5,7 +5,7 @@ import t from "tap";
 import { bidHashOf, hashHeader } from "../../../../crypto/hashes.ts";
 import type { ReplicaEffect } from "../../../../engine/replica/interface.ts";
 import { chooseSnapshot, replayStore } from "../../../../node/machine/recovery_start.ts";
-import type { World } from "../../../../simulator/cluster/world.ts";
+import type { Fixture } from "../../../../simulator/cluster/fixture.ts";
 import { createMemoryStore } from "../../../../storage/memory_store.ts";
 import { withInstead } from "../../../../testnet/faults/instead.ts";
 import type { Application } from "../../../../types/application.ts";
@@ -36,7 +36,7 @@ function nextProposal(cluster: Cluster, transaction: Uint8Array) {
   return { leader, unsigned, voters: cluster.nodes.filter((node) => node !== leader) as [ClusterNode, ClusterNode, ClusterNode] };
 }
 
-function verdictsOn(cluster: Cluster, unsigned: Omit<Proposal, "signature">, voters: readonly ClusterNode[]) {
+function resultsOn(cluster: Cluster, unsigned: Omit<Proposal, "signature">, voters: readonly ClusterNode[]) {
   const leader = cluster.nodes[unsigned.header.proposer] as ClusterNode;
   const proposal = cluster.signProposal(leader, unsigned);
   for (const node of voters) cluster.inject(node, { type: "proposal", from: cluster.senderOf(leader), proposal });
@@ -51,21 +51,21 @@ function restart(cluster: Cluster, { index }: ClusterNode): void {
 }
 
 /** Transactions have more gas than a block in the states that `isHeavy` selects. */
-const withWeights = (isHeavy: (height: number) => boolean) => (world: World) => ({
-  ...world,
+const withWeights = (isHeavy: (height: number) => boolean) => (fixture: Fixture) => ({
+  ...fixture,
   createApplication() {
-    const inner = world.createApplication();
+    const inner = fixture.createApplication();
     const counter = () => (isHeavy(inner.height) ? () => BLOCK_GAS_MAX + 1 : undefined);
     const query = (name: "gasCounter", ...rest: []) => (name === "gasCounter" ? counter() : inner.query(name, ...rest));
     return withInstead(inner, { query: query as Application["query"] });
   },
 });
 
-for (const [value, verdict] of [
+for (const [value, outcome] of [
   [BOND, "valid"],
   [BOND + 1n, "invalid"],
 ] as const) {
-  t.test(`FF13, B2: a bid is ${verdict} also for a validator that has restarted just after a snapshot`, async (t) => {
+  t.test(`FF13, B2: a bid is ${outcome} also for a validator that has restarted just after a snapshot`, async (t) => {
     const cluster = createBuiltCluster({ count: 4, seed: 1, config: { snapshotBlocks: 1 } });
     cluster.generateKey();
     cluster.registerBuilder();
@@ -75,7 +75,7 @@ for (const [value, verdict] of [
     t.ok(voters[0].disk.store.snapshots.heights.some((height) => height > unsigned.header.executedHeight));
     restart(cluster, voters[0]);
     const built = { ...unsigned, bid, header: { ...unsigned.header, bidHash: bidHashOf(bid) } };
-    t.same(verdictsOn(cluster, built, voters), [verdict, verdict, verdict]);
+    t.same(resultsOn(cluster, built, voters), [outcome, outcome, outcome]);
   });
 }
 
@@ -86,24 +86,24 @@ function parsed({ replica }: ClusterNode, bytes: Uint8Array) {
 }
 
 t.test("FF13, FE13: gas has the weights of the header's executed height, also after a change of weights and a restart", async (t) => {
-  const cluster = createCluster({ count: 4, seed: 2, config: { snapshotBlocks: 1 }, world: withWeights((height) => height < 3) });
+  const cluster = createCluster({ count: 4, seed: 2, config: { snapshotBlocks: 1 }, fixture: withWeights((height) => height < 3) });
   cluster.run({ forMs: 10_000, until: () => cluster.nodes.every(({ application }) => application.height === 3) });
   const { unsigned, voters } = nextProposal(cluster, payloadOf("heavy until height 3"));
   t.equal(unsigned.header.executedHeight, 2);
   restart(cluster, voters[0]);
-  t.same(verdictsOn(cluster, unsigned, voters), ["tooMuchGas", "tooMuchGas", "tooMuchGas"]);
+  t.same(resultsOn(cluster, unsigned, voters), ["tooMuchGas", "tooMuchGas", "tooMuchGas"]);
 });
 
 t.test("FF13, FE13: while weights change with every block, all find an honest leader's blocks valid", async (t) => {
   const consensus = { ...TEST_CONFIG.consensus, proofDelayMs: 50 };
-  const world = withWeights((height) => height % 3 === 1);
-  const cluster = createBuiltCluster({ count: 4, seed: 3, delayMs: [1, 20], config: { consensus }, world });
+  const fixture = withWeights((height) => height % 3 === 1);
+  const cluster = createBuiltCluster({ count: 4, seed: 3, delayMs: [1, 20], config: { consensus }, fixture });
   for (let round = 0; round < 200; round++) {
     cluster.submit(round % 4, cluster.transfer(round % 7));
     cluster.run({ forMs: 15 });
   }
-  const verdicts = cluster.nodes.flatMap(({ effects }) => effects.flatMap((effect) => (effect.type === "validated" ? effect.verdict : [])));
-  t.same([...new Set(verdicts.filter((verdict) => verdict !== "later"))], ["valid"]);
+  const results = cluster.nodes.flatMap(({ effects }) => effects.flatMap((effect) => (effect.type === "validated" ? effect.verdict : [])));
+  t.same([...new Set(results.filter((outcome) => outcome !== "later"))], ["valid"]);
 });
 
 t.test("FF13: a wrong root of genesis is invalid also after the first block is executed", async (t) => {
@@ -112,7 +112,7 @@ t.test("FF13: a wrong root of genesis is invalid also after the first block is e
   const { unsigned, voters } = nextProposal(cluster, payloadOf("first"));
   const header = { ...unsigned.header, executedRoot: "ab".repeat(32) as StateRoot };
   t.equal(header.executedHeight, 0);
-  t.same(verdictsOn(cluster, { ...unsigned, header }, voters), ["invalid", "invalid", "invalid"]);
+  t.same(resultsOn(cluster, { ...unsigned, header }, voters), ["invalid", "invalid", "invalid"]);
 });
 
 t.test("FF13: the only voter restarts, and still serves the block and its transactions", async (t) => {
@@ -120,25 +120,25 @@ t.test("FF13: the only voter restarts, and still serves the block and its transa
   cluster.run({ forMs: 2_500 });
   const { leader, unsigned, voters } = nextProposal(cluster, payloadOf("held by one"));
   const [voter, ...others] = voters;
-  t.same(verdictsOn(cluster, unsigned, [voter]), ["valid"]);
+  t.same(resultsOn(cluster, unsigned, [voter]), ["valid"]);
   for (const { index } of cluster.nodes) cluster.crash(index);
   for (const { index } of voters) cluster.restart(index);
   t.match(cluster.answerOf(voter, { type: "block", hash: hashHeader(unsigned.header) }), { block: { header: { proposer: leader.index } } });
-  t.same(verdictsOn(cluster, unsigned, others), ["valid", "valid"]);
+  t.same(resultsOn(cluster, unsigned, others), ["valid", "valid"]);
 });
 
 t.test("FF13, E31: a node that restarts soon after state sync still knows the root of its snapshot", async (t) => {
   const cluster = createCluster({ count: 4, seed: 6, config: { snapshotBlocks: 4 } });
   const [node] = cluster.nodes as [ClusterNode];
   cluster.run({ forMs: 20_000, until: () => node.disk.store.finalHeight === 5 });
-  const { world } = cluster;
+  const { fixture } = cluster;
   const { store: served } = node.disk;
   const snapshot = served.snapshots.at(Height.of(4));
   const finality = finalityOf(node);
   const [last] = finality.slice(4);
   if (snapshot === undefined || last === undefined) throw new Error("the chain is too short");
   const blocks = finality.map(({ blockHash }) => ({ blockHash, block: served.blockByHash(blockHash) as Block }));
-  const empty = createMemoryStore({ identity: { chainId: world.chainId, validatorKey: "00" } });
+  const empty = createMemoryStore({ identity: { chainId: fixture.chainId, validatorKey: "00" } });
   for (const name of [...snapshot.names, snapshot.keygenName])
     await empty.snapshots.keepPart(name, served.snapshots.part(name) as Uint8Array);
   for (const { blockHash, block } of blocks) await empty.snapshots.keepPart(blockHash, blockCodec.encode(block));
@@ -147,13 +147,13 @@ t.test("FF13, E31: a node that restarts soon after state sync still knows the ro
   joined.saveNow({ records: [], blocks: blocks.slice(4), finality: [last], operations: [], evidence: [], shares: [] });
   const { result } = replayStore({
     store: joined.reopen(),
-    application: world.createApplication(),
+    application: fixture.createApplication(),
     sealing: undefined,
-    verifyEd25519: world.ed25519.verify,
-    validators: world.validators.set,
-    chainId: world.chainId,
+    verifyEd25519: fixture.ed25519.verify,
+    validators: fixture.validators.set,
+    chainId: fixture.chainId,
     genesisTimeMs: TimestampMs.of(0),
-    genesisRules: world.genesis.parameters.rules,
+    genesisRules: fixture.genesis.parameters.rules,
     commonHeightsApart: 4,
   });
   t.equal(result.ok && result.recovered.roots.find(({ height }) => height === 4)?.root, snapshot.root);

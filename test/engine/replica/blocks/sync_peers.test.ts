@@ -79,7 +79,7 @@ t.test("createSyncPeers: who fails is not believed for a while, longer each time
   t.same([heights(4 * PAUSE_MS - 1), heights(4 * PAUSE_MS)], [100, 2 ** 40]);
   for (let index = 0; index < 100; index++) peers.noteFailure(peer(1), 0);
   t.same([heights(60_000 - 1), heights(60_000)], [100, 2 ** 40], "never for more than a minute");
-  peers.noteAnswer(peer(1));
+  peers.noteResponse(peer(1));
   t.equal(heights(0), 2 ** 40);
 });
 

@@ -22,11 +22,11 @@ function startCluster() {
     delayMs: [4, 4],
     config: { consensus },
     receive(node, input) {
-      const ballot = input.type === "vote" ? input.vote.ballot : input.type === "certificate" ? input.certificate.ballot : undefined;
-      if (!faults.isWrong || ballot?.kind !== "commit") return input;
+      const payload = input.type === "vote" ? input.vote.ballot : input.type === "certificate" ? input.certificate.ballot : undefined;
+      if (!faults.isWrong || payload?.kind !== "commit") return input;
       const sender = input.from.validator;
       if (sender === 2 || node.index === 2 || (sender === 3 && input.type === "certificate")) return NOTHING;
-      const { signature } = cluster.signVote(cluster.nodes[3], { ...ballot, kind: "vote" });
+      const { signature } = cluster.signVote(cluster.nodes[3], { ...payload, kind: "vote" });
       return sender === 3 ? { ...input, vote: { ...input.vote, signature } } : input;
     },
   });
@@ -93,7 +93,7 @@ t.test("SP14: a wrong signature leaves a final block of an idle chain without a 
   cluster.run({ forMs: 2_000 });
   for (const node of honest) {
     t.match(node.disk.store.finality(height), { blockHash: executedHash });
-    for (const { certificate } of finalityOf(node)) t.ok(isCertificateValid(certificate, cluster.world));
+    for (const { certificate } of finalityOf(node)) t.ok(isCertificateValid(certificate, cluster.fixture));
   }
 });
 

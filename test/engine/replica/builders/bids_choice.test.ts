@@ -22,7 +22,7 @@ import { type BuiltCluster, createBuiltCluster, registrationOf } from "../../../
 import { CHAIN_ID } from "../../../support/chain.ts";
 import type { ClusterNode } from "../../../support/cluster.ts";
 import { operationOf, userOf } from "../../../support/sealed_cluster.ts";
-import { type BidShape, named, offered } from "../../builder/builder_world.ts";
+import { type BidShape, named, offered } from "../../builder/builder_fixture.ts";
 
 type SignProposal = Extract<ReplicaEffect, { type: "signProposal" }>;
 

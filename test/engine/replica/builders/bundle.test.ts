@@ -21,7 +21,7 @@ cluster.generateKey();
 const [node] = cluster.nodes;
 if (node === undefined) throw new Error("a cluster has nodes");
 const { parse } = node.replica;
-const { verify: verifyEd25519 } = cluster.world.ed25519;
+const { verify: verifyEd25519 } = cluster.fixture.ed25519;
 const tools = { parse, verifyEd25519, height: HEIGHT, rules: LATEST_RULES };
 
 interface Signed {
@@ -132,7 +132,7 @@ t.test("applyBlock: only fit groups run, and each gets its own result, unfit one
   const [first, second] = [[signed({ nonce: 5 })], [signed({ user: 2, nonce: 5 }), signed({ user: 3, nonce: 5 })]];
   const unfit = [signed({ signer: 2 })];
   const header = { ...PLAIN_BLOCK, height: HEIGHT, timeMs: TimestampMs.of(1), proposer: ValidatorIndex.of(0), bundleCount: 1 };
-  const validators = cluster.world.validators.set;
+  const validators = cluster.fixture.validators.set;
   const bid = { builder: userOf(0), value: 3n, bundle: new Uint8Array(1) } as Bid;
   const applied = applyBlock(
     { application, keygen: undefined, parse, verifyEd25519, validators },

@@ -41,8 +41,8 @@ t.test("SP11: a forgery that the old set attested is gone with the epoch, from b
         isProposed ||= transactions.length > 0 && [...message.proposal.transactionHashes].includes(hash());
         return false;
       };
-      stage.onFact((fact) => {
-        if (fact.type !== "epochBegan" || fact.validator !== VICTIM || fact.domain.epoch !== 1) return;
+      stage.onEvent((event) => {
+        if (event.type !== "epochBegan" || event.validator !== VICTIM || event.domain.epoch !== 1) return;
         stage.after(1, look);
         stage.after(2, attest);
         stage.after(20, look);

@@ -11,14 +11,14 @@ import { type BlockHash, Height, ValidatorIndex } from "../../../../types/ids.ts
 import { PAGE_HEADERS_MAX } from "../../../../types/limits.ts";
 import type { PeerKey } from "../../../../types/sender.ts";
 import { header } from "../../../conformance/samples.ts";
-import { type Cluster, clusterAfter, createFollower, peerAt } from "./follower.ts";
+import { type Cluster, clusterAfter, createTestOracle, peerAt } from "./follower.ts";
 
 const STORY = { name: "two-chains", about: "", seats: 4, nodes: 5, epochs: 1, play: replaceFirst } as const;
 const [chain, forgery] = [clusterAfter(STORY), clusterAfter({ ...STORY, transferMs: 23 })];
 const [honest, forger] = [peerAt(chain, 1), peerAt(forgery, 1)];
 const storeOf = ({ nodes }: Cluster) => (nodes[1] as Cluster["nodes"][number]).disk.store;
 const { finalHeight } = storeOf(chain);
-const closingHeight = storeOf(chain).boundary(chain.world.domain.epoch)?.closing.height ?? Height.ZERO;
+const closingHeight = storeOf(chain).boundary(chain.fixture.domain.epoch)?.closing.height ?? Height.ZERO;
 const DAY_MS = 86_400_000;
 
 function checkpointAt(height: number, of = chain): Checkpoint {
@@ -30,14 +30,14 @@ function checkpointAt(height: number, of = chain): Checkpoint {
 const checkpoint = checkpointAt(finalHeight - 1);
 
 t.test("E25: without a checkpoint, whoever is heard first is followed", async (t) => {
-  const { replica, listen } = createFollower(chain, { node: 4, peers: { forger } });
+  const { replica, listen } = createTestOracle(chain, { node: 4, peers: { forger } });
   listen(3);
   t.equal(replica.status.executedHash, checkpointAt(storeOf(forgery).finalHeight, forgery).hash);
   t.not(checkpointAt(closingHeight, forgery).hash, checkpointAt(closingHeight).hash, "which is another chain");
 });
 
 t.test("E25: below a checkpoint no block of another chain is executed, however it is certified and shown", async (t) => {
-  const { replica, listen, take } = createFollower(chain, { node: 4, peers: { forger }, config: { checkpoint } });
+  const { replica, listen, take } = createTestOracle(chain, { node: 4, peers: { forger }, config: { checkpoint } });
   listen(3);
   const from = { type: "validator", validator: ValidatorIndex.of(1), peer: "forger" as PeerKey } as const;
   for (const height of [1, 2, 3]) {
@@ -51,7 +51,7 @@ t.test(
   "E25: beside a peer on another chain, the chain of the checkpoint is followed over its boundary, and that peer is blamed",
   async (t) => {
     for (const height of [closingHeight - 2, closingHeight, finalHeight - 1]) {
-      const { replica, listen, blamed } = createFollower(chain, {
+      const { replica, listen, blamed } = createTestOracle(chain, {
         node: 4,
         peers: { forger, honest },
         config: { checkpoint: checkpointAt(height) },
@@ -68,7 +68,7 @@ t.test("E25: a peer that shows certificates of another chain and keeps its heade
     request.type === "headers" && request.last !== undefined
       ? { type: "headers", headers: [], certificate: undefined }
       : forger.serve(request);
-  const { replica, listen, blamed } = createFollower(chain, {
+  const { replica, listen, blamed } = createTestOracle(chain, {
     node: 4,
     peers: { forger: { ...forger, serve }, honest },
     config: { checkpoint },
@@ -83,7 +83,7 @@ t.test("E25: a mistyped checkpoint lets nothing through, and nobody is blamed", 
     { ...checkpoint, hash: "ab".repeat(32) as BlockHash },
     { ...checkpoint, height: finalHeight },
   ]) {
-    const { replica, listen, blamed } = createFollower(chain, { node: 4, peers: { honest }, config: { checkpoint: mistyped } });
+    const { replica, listen, blamed } = createTestOracle(chain, { node: 4, peers: { honest }, config: { checkpoint: mistyped } });
     listen(5);
     t.match(replica.status, { executedHeight: 0, obstacle: "checkpointAwaited" });
     t.same(blamed, []);
@@ -99,7 +99,7 @@ t.test("E25: an epoch that ended more than ten days ago is left only below a che
     { days: 11, checkpoint: "genesis", epoch: 1, obstacle: undefined },
   ] as const;
   for (const { days, checkpoint, epoch, obstacle } of rows) {
-    const { replica, listen, blamed } = createFollower(chain, {
+    const { replica, listen, blamed } = createTestOracle(chain, {
       node: 4,
       peers: { honest },
       config: { checkpoint },
@@ -122,8 +122,8 @@ t.test("E25: createCheckpointWalk: the long way down is gone once, whether pages
     const walk = createCheckpointWalk({ height: Height.of(top), hash: hashOf(top) });
     let served = 0;
     function verdictOf(block: HashedHeader): string {
-      for (let verdict = walk.check([block], header.timeMs); ; verdict = walk.check([block], header.timeMs)) {
-        if (walk.wanted === undefined) return verdict;
+      for (let result = walk.check([block], header.timeMs); ; result = walk.check([block], header.timeMs)) {
+        if (walk.wanted === undefined) return result;
         const last = Number.parseInt(walk.wanted.last, 16);
         const length = Math.min(pageLength, last - walk.wanted.fromHeight + 1);
         served += length;

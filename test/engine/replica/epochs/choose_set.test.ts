@@ -15,7 +15,7 @@ function keysOf(number: number): Member["keys"] {
   return { blsPublicKey: filled(48), blsPossession: filled(96), sealingPublicKey: filled(32), ed25519PublicKey: idOf(number) };
 }
 
-const seatedBy = (count: number): readonly Validator[] =>
+const activeBy = (count: number): readonly Validator[] =>
   Array.from({ length: count }, (_, index) => ({ ...keysOf(index + 1), weight: 1 }));
 
 function memberOf(number: number, more: Partial<Member> = {}): Member {
@@ -28,7 +28,7 @@ function memberOf(number: number, more: Partial<Member> = {}): Member {
   };
 }
 
-const voicesOf = (numbers: readonly number[], atMs = NOW_MS - 1) =>
+const admissionVotesOf = (numbers: readonly number[], atMs = NOW_MS - 1) =>
   numbers.map((number) => ({ member: idOf(number), timeMs: TimestampMs.of(atMs) }));
 const leaving = { leavingMs: TimestampMs.of(5) };
 
@@ -36,10 +36,10 @@ const leaving = { leavingMs: TimestampMs.of(5) };
 function choose(present: number, changed: readonly Member[], more: Partial<Choice> = {}): readonly number[] | undefined {
   const members = [
     ...changed,
-    ...seatedBy(present).flatMap((_, index) => (changed.some(({ id }) => id === idOf(index + 1)) ? [] : memberOf(index + 1))),
+    ...activeBy(present).flatMap((_, index) => (changed.some(({ id }) => id === idOf(index + 1)) ? [] : memberOf(index + 1))),
   ];
   const chosen = chooseValidators({
-    present: seatedBy(present),
+    present: activeBy(present),
     members,
     nowMs: NOW_MS,
     absent: new Map(),
@@ -50,7 +50,7 @@ function choose(present: number, changed: readonly Member[], more: Partial<Choic
 }
 
 const all = (count: number): readonly number[] => Array.from({ length: count }, (_, index) => index + 1);
-const admitted = (number: number, by = all(4)): Member => memberOf(number, { admitting: voicesOf(by) });
+const admitted = (number: number, by = all(4)): Member => memberOf(number, { admitting: admissionVotesOf(by) });
 
 const convicted = { convictedMs: 100, isAdmitted: true };
 const absent = { absentMs: 100, isAdmitted: true };
@@ -61,7 +61,7 @@ const CASES: readonly (readonly [string, readonly number[] | undefined, readonly
   ["E15: who is let in by more than two thirds comes", choose(4, [admitted(9, [1, 2, 3])]), [1, 2, 3, 4, 9]],
   ["E14: two of four are too few voices", choose(4, [admitted(9, [1, 2])]), undefined],
   ["E14: voices of members without a seat do not count", choose(4, [admitted(9, [1, 2, 8])]), undefined],
-  ["E14: old voices do not count", choose(4, [memberOf(9, { admitting: voicesOf(all(4), NOW_MS - 1_000) })]), undefined],
+  ["E14: old voices do not count", choose(4, [memberOf(9, { admitting: admissionVotesOf(all(4), NOW_MS - 1_000) })]), undefined],
   ["E15: of two that come to four, the one that asked first", choose(4, [admitted(9), admitted(8)]), [1, 2, 3, 4, 8]],
   [
     "E15: to seven two may come, and a third waits",
@@ -75,7 +75,7 @@ const CASES: readonly (readonly [string, readonly number[] | undefined, readonly
   ["E16: who wants to go does so when a successor comes", choose(4, [memberOf(1, leaving), admitted(9)]), [2, 3, 4, 9]],
   ["E16: a set below four never shrinks", choose(3, [memberOf(1, leaving)]), undefined],
   ["E15: of five one may go", choose(5, [memberOf(1, leaving), memberOf(2, leaving)]), [2, 3, 4, 5]],
-  ["E14: the others may take a seat away", choose(5, [memberOf(2, { expelling: voicesOf([1, 3, 4, 5]) })]), [1, 3, 4, 5]],
+  ["E14: the others may take a seat away", choose(5, [memberOf(2, { expelling: admissionVotesOf([1, 3, 4, 5]) })]), [1, 3, 4, 5]],
   ["E15: no more than seatsMax", choose(9, [admitted(10, all(9))]), undefined],
   ["E2: who was silent is passed over for a while", choose(4, [admitted(9)], { absent: new Map([[idOf(9), NOW_MS + 1]]) }), undefined],
   ["E2: and then no longer", choose(4, [admitted(9)], { absent: new Map([[idOf(9), NOW_MS]]) }), [1, 2, 3, 4, 9]],
@@ -104,7 +104,7 @@ t.test("E15, E16: chooseValidators: who is active next", async (t) => {
 t.test("E15: a member that changes its keys or its store keeps its place, and is a newcomer", async (t) => {
   const store = "cd".repeat(16) as StoreId;
   const members = all(4).map((number) => (number === 2 ? memberOf(2, { keys: keysOf(7), store }) : memberOf(number)));
-  const chosen = chooseValidators({ present: seatedBy(4), members, nowMs: NOW_MS, absent: new Map(), parameters: PARAMETERS });
+  const chosen = chooseValidators({ present: activeBy(4), members, nowMs: NOW_MS, absent: new Map(), parameters: PARAMETERS });
   t.match(chosen?.[1], { ed25519PublicKey: idOf(7), seat: { member: idOf(2), store } });
   t.same(chosen?.length, 4);
 });
@@ -112,7 +112,7 @@ t.test("E15: a member that changes its keys or its store keeps its place, and is
 t.test("E14: chooseValidators: weights follow the bonds, and nobody gets a third", async (t) => {
   const weightsOf = (worth: readonly number[]) => {
     const members = worth.map((weight, index) => memberOf(index + 1, { weight }));
-    return chooseValidators({ present: seatedBy(worth.length), members, nowMs: NOW_MS, absent: new Map(), ...byBonds })?.map(
+    return chooseValidators({ present: activeBy(worth.length), members, nowMs: NOW_MS, absent: new Map(), ...byBonds })?.map(
       ({ weight }) => weight,
     );
   };
@@ -125,7 +125,7 @@ t.test("E14: chooseValidators: weights follow the bonds, and nobody gets a third
 
 t.test("E1, E22: chooseValidatorsEarly: only for a slashed member that can go", async (t) => {
   const early = (count: number, members: readonly Member[]) =>
-    chooseValidatorsEarly({ present: seatedBy(count), members, nowMs: NOW_MS, absent: new Map(), parameters: PARAMETERS })?.length;
+    chooseValidatorsEarly({ present: activeBy(count), members, nowMs: NOW_MS, absent: new Map(), parameters: PARAMETERS })?.length;
   const convict = memberOf(2, { ...convicted, isSeated: true });
   t.same(
     [early(5, [convict]), early(5, [memberOf(2, leaving)]), early(4, [convict, memberOf(3, { keys: keysOf(7) })])],

@@ -66,7 +66,7 @@ function apply(
   });
 }
 
-function answerTo(machine: EpochMachine): SignedReadinessProof {
+function responseTo(machine: EpochMachine): SignedReadinessProof {
   if (machine.next === undefined) throw new Error("a set waits");
   const cutMs = machine.state.selection?.timeMs ?? 0;
   const answer = { chainId: "aa".repeat(32) as ChainId, epoch: Epoch.of(1), nextSetHash: machine.next.hash, cutMs, key: idOf(9) };
@@ -87,7 +87,7 @@ t.test("E1: a set is fixed once the epoch is old enough, and stays fixed", async
 t.test("E2, E3, E4: headers name the next set from the height on at which all newcomers have answered", async (t) => {
   const machine = createMachine();
   apply(machine, 1, 1_000);
-  const answer = answerTo(machine);
+  const answer = responseTo(machine);
   t.ok(machine.isAwaited(answer));
   t.equal(machine.nextSetHashAt(Height.of(1)), undefined);
   const stranger = { ...answer, answer: { ...answer.answer, key: idOf(8) } };
@@ -105,7 +105,7 @@ t.test("E2, E3, E4: headers name the next set from the height on at which all ne
 t.test("E2: who does not answer in time is passed over, and the set comes to nothing", async (t) => {
   const machine = createMachine();
   apply(machine, 1, 1_000);
-  const late = answerTo(machine);
+  const late = responseTo(machine);
   apply(machine, 2, 1_499);
   t.ok(machine.next);
   apply(machine, 3, 1_500);
@@ -114,7 +114,7 @@ t.test("E2: who does not answer in time is passed over, and the set comes to not
   t.equal(machine.next, undefined);
   apply(machine, 5, 6_500);
   t.ok(machine.next, "it may try again");
-  t.same([late, answerTo(machine)].map(machine.isAwaited), [false, true], "with an answer to this cut");
+  t.same([late, responseTo(machine)].map(machine.isAwaited), [false, true], "with an answer to this cut");
 });
 
 t.test("L19, applyBlock: a built block pays the proposer's owner in the epoch of the block", async (t) => {
@@ -142,7 +142,7 @@ t.test("L19, applyBlock: a built block pays the proposer's owner in the epoch of
     return applyBlock(parts, { header, transactions, bid, lists: [], opened: [], openings: [] }).built?.proposer;
   };
   t.equal(payee(1), idOf(5));
-  t.equal(payee(2, [answerTo(machine)]), idOf(5));
+  t.equal(payee(2, [responseTo(machine)]), idOf(5));
   const nextSetHash = machine.next?.hash as ValidatorSetHash;
   t.equal(payee(3, [], { nextSetHash, closingHash: ZERO_HASH }), idOf(5), "the closing block is of the old set");
   t.equal(payee(4), idOf(2));

@@ -5,7 +5,7 @@ import type { Replica, ReplicaInput, ReplicaTimer } from "../../../../engine/rep
 import { createSlicedSyncServer } from "../../../../node/network/sync_server.ts";
 import { assemble, emptyDisk } from "../../../../simulator/cluster/assembly.ts";
 import { replicaConfigOf } from "../../../../simulator/cluster/cluster.ts";
-import { GENESIS_TIME_MS } from "../../../../simulator/cluster/world.ts";
+import { GENESIS_TIME_MS } from "../../../../simulator/cluster/fixture.ts";
 import type { EpochScenario, Stage } from "../../../../simulator/epochs/scenario.ts";
 import { assert } from "../../../../types/assert.ts";
 import { MonotonicMs, TimestampMs, ValidatorIndex } from "../../../../types/ids.ts";
@@ -30,13 +30,13 @@ export interface Follower {
   listen(seconds: number): void;
 }
 
-export function clusterAfter(story: EpochScenario): Cluster {
+export function clusterAfter(scenario: EpochScenario): Cluster {
   let cluster: Cluster | undefined;
   const { violation } = playEpochScenario({
-    ...story,
+    ...scenario,
     play(stage) {
       cluster = stage.cluster;
-      story.play(stage);
+      scenario.play(stage);
     },
   });
   assert(cluster !== undefined && violation === undefined, `the story was played: ${violation?.detail}`);
@@ -58,8 +58,8 @@ export function peerAt({ nodes }: Cluster, index: number): Peer {
   };
 }
 
-export function createFollower(
-  { world }: Cluster,
+export function createTestOracle(
+  { fixture }: Cluster,
   options: {
     readonly node: number;
     readonly peers: Readonly<Record<string, Peer>>;
@@ -70,9 +70,9 @@ export function createFollower(
   },
 ): Follower {
   const { node, peers, resumesSigning = false, afterMs = 10_000 } = options;
-  const config = { ...replicaConfigOf(world.scenario), ...options.config };
+  const config = { ...replicaConfigOf(fixture.scenario), ...options.config };
   const self = ValidatorIndex.of(node);
-  const assembly = assemble({ world, disk: emptyDisk(world, node), self, config, cheat: undefined, resumesSigning });
+  const assembly = assemble({ fixture, disk: emptyDisk(fixture, node), self, config, cheat: undefined, resumesSigning });
   assert(assembly.ok, "an empty store opens");
   const { replica } = assembly;
   const blamed: PeerKey[] = [];

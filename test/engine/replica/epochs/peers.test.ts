@@ -7,7 +7,7 @@ import { seedWithFastFinality } from "../../../../simulator/scenario/finality.ts
 import { Height } from "../../../../types/ids.ts";
 import type { PeerKey } from "../../../../types/sender.ts";
 import { playEpochScenario, runScenario } from "../../../support/simulator.ts";
-import { clusterAfter, createFollower, peerAt } from "./follower.ts";
+import { clusterAfter, createTestOracle, peerAt } from "./follower.ts";
 
 const ONE_REPLACED = { about: "", seats: 4, nodes: 5, epochs: 1, withinMs: 6_000 } as const;
 
@@ -36,7 +36,7 @@ t.test("E11: a peer that began with a snapshot proves blocks of an earlier epoch
   });
   const late = peerAt(cluster, 5);
   t.match(late.serve({ type: "headers", fromHeight: Height.of(1), last: undefined }), { certificate: { ballot: { epoch: 1 } } });
-  const follower = createFollower(cluster, { node: 3, peers: { late } });
+  const follower = createTestOracle(cluster, { node: 3, peers: { late } });
   follower.listen(5);
   t.same(follower.blamed, []);
   t.match(follower.replica.status, { epoch: 1, executedHeight: cluster.nodes[5]?.disk.store.finalHeight });
@@ -44,14 +44,14 @@ t.test("E11: a peer that began with a snapshot proves blocks of an earlier epoch
 
 t.test("E8: a penalty in the step that ends an epoch hits the offender, and not whoever gets its index", async (t) => {
   // In this seed the equivocating commit vote of validator 3 completes the closing block's CC, and validator 4 takes its index.
-  const facts = [];
+  const events = [];
   const scenario = { ...seedWithFastFinality(expandEpochSeed(128)), seed: 1002 };
-  const { violation } = runScenario(scenario, { observers: [(fact) => facts.push(fact)] });
+  const { violation } = runScenario(scenario, { observers: [(event) => events.push(event)] });
   t.equal(violation, undefined);
   const endsEpoch = ({ atUs, validator }) =>
-    facts.some((fact) => fact.type === "epochBegan" && fact.atUs === atUs && fact.validator === validator);
+    events.some((event) => event.type === "epochBegan" && event.atUs === atUs && event.validator === validator);
   t.ok(
-    facts.some((fact) => fact.type === "penalized" && endsEpoch(fact)),
+    events.some((event) => event.type === "penalized" && endsEpoch(event)),
     "the seed still has that step",
   );
 });

@@ -5,7 +5,7 @@ import t from "tap";
 import { disagreements } from "../../../support/cluster.ts";
 import { createSealedCluster } from "../../../support/sealed_cluster.ts";
 
-const OPENING = new Set(["shares", "seeds", "openingRequest", "proofRequest", "proofs"]);
+const DECRYPTION = new Set(["shares", "seeds", "openingRequest", "proofRequest", "proofs"]);
 const PROPOSED = new Set(["proposal", "response"]);
 
 for (const seed of [1, 2, 3]) {
@@ -30,9 +30,9 @@ for (const seed of [1, 2, 3]) {
       }
     };
     // Validator 3 does not learn what is ordered, so it goes on listing it.
-    cluster.filter = ({ to, kind }) => !OPENING.has(kind) && to !== 4 && (to !== 3 || !PROPOSED.has(kind));
+    cluster.filter = ({ to, kind }) => !DECRYPTION.has(kind) && to !== 4 && (to !== 3 || !PROPOSED.has(kind));
     work(5);
-    cluster.filter = ({ to, kind }) => !OPENING.has(kind) && (to !== 3 || !PROPOSED.has(kind));
+    cluster.filter = ({ to, kind }) => !DECRYPTION.has(kind) && (to !== 3 || !PROPOSED.has(kind));
     work(20);
     cluster.filter = undefined;
     cluster.run({ forMs: 5_000 });

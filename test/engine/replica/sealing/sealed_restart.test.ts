@@ -79,7 +79,7 @@ t.test("LN6: an id that is listed on after it was ordered has the same age after
   const chain: LaneBlock[] = [];
   const live = createLanes({ threshold: 2, executed: [], head: hashOf(0) });
   for (let height = 1; height <= Math.max(...compared); height++) {
-    const [entry, rival] = [ENTRY, RIVAL].map((each) => ({ ...each, expiryHeight: Height.of(height + 10) }));
+    const [entry, conflicting] = [ENTRY, RIVAL].map((each) => ({ ...each, expiryHeight: Height.of(height + 10) }));
     const block = blockAt(height, height < orderedAt ? [] : [entry], height === orderedAt);
     chain.push(block);
     live.note(block);
@@ -87,12 +87,12 @@ t.test("LN6: an id that is listed on after it was ordered has the same age after
     if (!compared.includes(height)) continue;
     const restarted = createLanes({ threshold: 2, executed: chain.slice(-LANE_MEMORY_BLOCKS), head: block.blockHash });
     // Rules 1 break ties by id.
-    const child = { height: Height.of(height + 1), rules: 1, lists: [listOf([entry, rival])] };
-    const wanted = height < forgottenAt ? [rival] : height === forgottenAt ? [rival, entry] : [entry, rival];
+    const child = { height: Height.of(height + 1), rules: 1, lists: [listOf([entry, conflicting])] };
+    const wanted = height < forgottenAt ? [conflicting] : height === forgottenAt ? [conflicting, entry] : [entry, conflicting];
     for (const lanes of [live, restarted]) t.same(lanes.laneOver(block.blockHash, child).lane, wanted, `over ${height}`);
     // Behind 512 entries of a higher fee class it is left over, which shows its age.
-    const dearer = Array.from({ length: 512 }, (_, index) => ({ ...entry, id: hashOf(10_000 + index), feeClass: 6 }));
-    const crowded = { ...child, lists: [listOf([...dearer, entry])], changes: changesOf(1) };
+    const higherFee = Array.from({ length: 512 }, (_, index) => ({ ...entry, id: hashOf(10_000 + index), feeClass: 6 }));
+    const crowded = { ...child, lists: [listOf([...higherFee, entry])], changes: changesOf(1) };
     const since = height < forgottenAt ? undefined : Math.max(forgottenAt + 1, height + 2 - LISTED_BLOCKS_MAX);
     for (const lanes of [live, restarted]) t.equal(lanes.laneOver(block.blockHash, crowded).leftovers.get(ID), since);
   }

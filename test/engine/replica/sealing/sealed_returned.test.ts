@@ -2,10 +2,10 @@
  *  chain goes on. Shares of three are kept back here, so that nobody has as many as it takes. */
 
 import t from "tap";
-import type { World } from "../../../../simulator/cluster/world.ts";
+import type { Fixture } from "../../../../simulator/cluster/fixture.ts";
 import { Height } from "../../../../types/ids.ts";
 import { FIRST_RULES } from "../../../../types/protocol_rules.ts";
-import type { SealingSuite } from "../../../../types/sealing/sealing.ts";
+import type { SealingBackend } from "../../../../types/sealing/sealing.ts";
 import { TRANSACTION_CODES } from "../../../../types/transactions/result_codes.ts";
 import { type ClusterNode, TEST_CONFIG } from "../../../support/cluster.ts";
 import { createSealedCluster, type SealedCluster } from "../../../support/sealed_cluster.ts";
@@ -89,15 +89,15 @@ t.test("SL6: who is behind takes returned lanes from others only where it is con
 t.test(
   "SL6, KG8: a chain of rules 1 that a dealer and its victim have stopped, given back, and sealing without either from then on",
   async (t) => {
-    const cheated = (suite: SealingSuite): SealingSuite => ({
+    const cheated = (suite: SealingBackend): SealingBackend => ({
       ...suite,
       deal: (given) => suite.deal({ ...given, recipients: given.recipients.with(3, given.recipients[0] as Uint8Array) }),
     });
-    const withCheat = (world: World): World => ({
-      ...world,
-      createKeygen: (self) => world.createKeygen(self, self === 0 ? { suite: cheated(world.suite), isSilent: () => false } : undefined),
+    const withCheat = (fixture: Fixture): Fixture => ({
+      ...fixture,
+      createKeygen: (self) => fixture.createKeygen(self, self === 0 ? { suite: cheated(fixture.suite), isSilent: () => false } : undefined),
     });
-    const cluster = createSealedCluster({ count: 4, seed: 6, rules: FIRST_RULES, world: withCheat, isDown: true });
+    const cluster = createSealedCluster({ count: 4, seed: 6, rules: FIRST_RULES, fixture: withCheat, isDown: true });
     for (const node of [0, 1, 2]) cluster.restart(node);
     cluster.generateKey();
     cluster.restart(3);

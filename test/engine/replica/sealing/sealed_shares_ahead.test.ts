@@ -53,11 +53,11 @@ function clusterWith(ahead: Ahead): Watched {
   const cluster = createSealedCluster({
     count: 4,
     seed: 5,
-    world: (world) => ({ ...world, suite: { ...world.suite, shareOf } }),
+    fixture: (fixture) => ({ ...fixture, suite: { ...fixture.suite, shareOf } }),
     receive,
-    observer(fact) {
-      if (fact.type !== "saved") return;
-      for (const { shares } of fact.durable.shares) stored.set(fact.validator, `${stored.get(fact.validator) ?? ""} ${toHex(shares)}`);
+    observer(event) {
+      if (event.type !== "saved") return;
+      for (const { shares } of event.durable.shares) stored.set(event.validator, `${stored.get(event.validator) ?? ""} ${toHex(shares)}`);
     },
   });
   cluster.generateKey();

@@ -16,9 +16,9 @@ const silent = () => undefined;
 const offering = (request: SyncRequest) => (["boundaries", "snapshot", "keygen"].includes(request.type) ? honest(request) : undefined);
 
 t.test("E30: holdsBlocks: not for a claim, however it changes, nor for a true snapshot near our own height", async (t) => {
-  const { joiner, hear, pass, asked } = meet({ leadMin: 1_000 }, { a: silent, b: offering });
+  const { joiner, observe, pass, asked } = meet({ leadMin: 1_000 }, { a: silent, b: offering });
   for (const finalHeight of [1_000_000, 1, 1_000_000]) {
-    for (const peer of ["a", "b"]) hear(peer, 2, { finalHeight, oldestHeight: 0 });
+    for (const peer of ["a", "b"]) observe(peer, 2, { finalHeight, oldestHeight: 0 });
     t.equal(joiner.holdsBlocks, false);
     pass(ENDED_MS);
   }
@@ -27,8 +27,8 @@ t.test("E30: holdsBlocks: not for a claim, however it changes, nor for a true sn
 });
 
 t.test("E30: holdsBlocks: for a certified snapshot that is far ahead", async (t) => {
-  const { joiner, hear } = meet({ leadMin: 40 }, { a: offering });
-  hear("a", 2);
+  const { joiner, observe } = meet({ leadMin: 40 }, { a: offering });
+  observe("a", 2);
   t.equal(joiner.holdsBlocks, true);
 });
 
@@ -37,8 +37,8 @@ function stepOfLoading(options, peers: Record<string, "pruned" | "holding">, own
   const own = { ...AT_GENESIS, finalHeight: 1 };
   const validatorOf = (peer: string) => (peer === "validator" ? 0 : undefined);
   const answers = Object.fromEntries(Object.keys(peers).map((peer) => [peer, offering]));
-  const { joiner, hear, pass } = meet({ own, validatorOf, ...options }, answers);
-  for (const [peer, claim] of Object.entries(peers)) hear(peer, 2, claim === "holding" ? { oldestHeight: 0 } : {});
+  const { joiner, observe, pass } = meet({ own, validatorOf, ...options }, answers);
+  for (const [peer, claim] of Object.entries(peers)) observe(peer, 2, claim === "holding" ? { oldestHeight: 0 } : {});
   for (let step = 1; step <= 20; step++) {
     pass(ENDED_MS, ownAt(step));
     if (joiner.progress.phase === "loading") return joiner.holdsBlocks ? -step : step;
@@ -77,8 +77,8 @@ for (const [what, options, peers, ownAt, expected] of [
 }
 
 t.test("E30: an archive gives a snapshot up when blocks come after all", async (t) => {
-  const { joiner, hear, pass } = meet({ ...ARCHIVE, own: { ...AT_GENESIS, finalHeight: 1 } }, { a: offering });
-  hear("a", 2);
+  const { joiner, observe, pass } = meet({ ...ARCHIVE, own: { ...AT_GENESIS, finalHeight: 1 } }, { a: offering });
+  observe("a", 2);
   for (let step = 0; step < 6; step++) pass(ENDED_MS);
   t.equal(joiner.progress.phase, "loading");
   pass(ENDED_MS, { finalHeight: 2 });
@@ -101,10 +101,10 @@ t.test("E30: the only peer that still has a snapshot does not keep us from a new
     if (request.type === "snapshot") return offerIn(2, { mark: 3, height: 3 * APART });
     return request.type === "parts" ? { type: "parts", parts: [] } : honest(request);
   };
-  const { joiner, hear, pass } = meet({ planOf: () => ({ ...plan, names }) }, { slow: offering, b: newer });
-  hear("slow", 2);
+  const { joiner, observe, pass } = meet({ planOf: () => ({ ...plan, names }) }, { slow: offering, b: newer });
+  observe("slow", 2);
   t.match(joiner.progress, { phase: "loading", height: 2 * APART });
-  hear("b", 2);
+  observe("b", 2);
   for (let step = 0; step < 2; step++) pass(ENDED_MS);
   t.match(joiner.progress, { phase: "loading", height: 3 * APART });
 });
@@ -115,8 +115,8 @@ t.test("E27: a part that one peer has named and nobody has: nothing is loaded, a
     return request.type === "snapshot" ? offerIn(2, { mark: 3, part: Uint8Array.of(1) }) : honest(request);
   };
   const without = (request: SyncRequest) => (request.type === "snapshot" ? NOTHING : naming(request));
-  const { joiner, hear, pass, asked } = meet({}, { liar: naming, b: without });
-  for (const peer of ["liar", "b"]) hear(peer, 2);
+  const { joiner, observe, pass, asked } = meet({}, { liar: naming, b: without });
+  for (const peer of ["liar", "b"]) observe(peer, 2);
   pass(ENDED_MS);
   t.same([joiner.progress.phase, joiner.holdsBlocks], ["seeking", false]);
   t.same([...new Set(asked.filter((each) => each.endsWith("keygen")))], ["liar keygen"]);
@@ -124,12 +124,12 @@ t.test("E27: a part that one peer has named and nobody has: nothing is loaded, a
 
 t.test("E30: a peer that has lied is not asked again, and is forgotten when it has gone", async (t) => {
   const lying = (request: SyncRequest): SyncResponse => (request.type === "snapshot" ? offerIn(2, { mark: 9 }) : honest(request));
-  const { hear, pass, lose, blamed } = meet({}, { a: lying });
-  hear("a", 2);
+  const { observe, pass, lose, blamed } = meet({}, { a: lying });
+  observe("a", 2);
   pass(ENDED_MS);
   t.same(blamed, ["a"]);
   lose("a");
-  hear("a", 2);
+  observe("a", 2);
   t.same(blamed, ["a", "a"]);
 });
 

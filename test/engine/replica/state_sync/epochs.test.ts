@@ -13,7 +13,7 @@ import { toHex } from "../../../../types/bytes.ts";
 import { type BlockHash, Epoch, Height, TimestampMs, ValidatorIndex, View, ZERO_HASH } from "../../../../types/ids.ts";
 import { STATE_SYNC_BLOCKS } from "../../../../types/limits.ts";
 import type { PeerKey } from "../../../../types/sender.ts";
-import { PIECE_BYTES } from "../../../../types/sync/pieces.ts";
+import { CHUNK_BYTES } from "../../../../types/sync/chunks.ts";
 import type { SyncResponse } from "../../../../types/sync/sync.ts";
 import type { SyncRequest } from "../../../../types/sync/sync_request.ts";
 import { boundaries } from "../../../conformance/epoch_samples.ts";
@@ -40,9 +40,9 @@ import {
 const boundariesHash = ENDS.reduce(extendBoundariesHash, NO_BOUNDARIES);
 
 t.test("E25: createStateSync: the ends of epochs come first, and then a snapshot under a certificate of the newest set", async (t) => {
-  const { joiner, hear, pass, blamed, asked } = meet({}, { a: honest });
+  const { joiner, observe, pass, blamed, asked } = meet({}, { a: honest });
   pass(ENDED_MS);
-  hear("a", 2);
+  observe("a", 2);
   t.same(asked.slice(0, 2), ["a boundaries", "a snapshot"]);
   t.match(joiner.progress, { phase: "loading", height: 2 * APART });
   t.same(blamed, []);
@@ -51,9 +51,9 @@ t.test("E25: createStateSync: the ends of epochs come first, and then a snapshot
 t.test("E25: createStateSync: validators that changed long ago are believed only below a checkpoint", async (t) => {
   const hash = hashHeader(ENDS[1].closing);
   const phaseWith = (checkpoint: StateSyncOptions["checkpoint"], afterMs: number): string => {
-    const { joiner, hear, pass } = meet({ checkpoint }, { a: honest });
+    const { joiner, observe, pass } = meet({ checkpoint }, { a: honest });
     pass(TimestampMs.of(ENDED_MS + afterMs));
-    hear("a", 2);
+    observe("a", 2);
     return joiner.progress.phase;
   };
   t.equal(phaseWith(undefined, 9 * DAY_MS), "loading");
@@ -71,10 +71,10 @@ t.test("E25: createStateSync: an epoch that has ended twice: nothing is loaded, 
   };
   const nothing = (request: SyncRequest): SyncResponse =>
     request.type === "snapshot" ? { type: "snapshot", headers: [], certificate: undefined, manifest: [] } : honest(request);
-  const { joiner, hear, pass, blamed } = meet({}, { a: nothing, b: onOther });
+  const { joiner, observe, pass, blamed } = meet({}, { a: nothing, b: onOther });
   pass(ENDED_MS);
-  hear("a", 2);
-  hear("b", 2);
+  observe("a", 2);
+  observe("b", 2);
   const blocks = [ENDS[0], other[0]].map((end) => end && hashHeader(end.closing));
   t.same(joiner.progress, { phase: "refusing", obstacle: { epoch: 0, blocks } });
   t.same(blamed, []);
@@ -99,9 +99,9 @@ t.test("E25, E27: createStateSync: who lies about epochs is not asked again", as
     },
   };
   for (const [what, lie] of Object.entries(lies)) {
-    const { hear, pass, blamed, asked } = meet({ checkpoint: "genesis" }, { a: lie });
+    const { observe, pass, blamed, asked } = meet({ checkpoint: "genesis" }, { a: lie });
     pass(ENDED_MS);
-    hear("a", 2);
+    observe("a", 2);
     pass(ENDED_MS);
     t.same(blamed, ["a"], `${what}: ${asked.join(", ")}`);
   }
@@ -135,7 +135,7 @@ function meetRefusing(bodyBytes: number) {
     return { type: "blocks", blocks: [], openings: [] };
   };
   const met = meet({ planOf: () => ({ ...FIRST.plan, names }) }, { a: answer });
-  met.hear("a", 0);
+  met.observe("a", 0);
   return { ...met, blockCounts };
 }
 
@@ -170,7 +170,7 @@ t.test(
         return { type: "snapshot", headers: [naming], certificate: certify(naming, 1), manifest: [sha256(FIRST.part)] };
       };
       const checkpoint = { height: Height.of(20), hash: hashHeader(header) };
-      meet({ checkpoint, planOf: () => FIRST.plan, own: { ...AT_GENESIS, finalHeight: Height.of(finalHeight) } }, { a: answer }).hear(
+      meet({ checkpoint, planOf: () => FIRST.plan, own: { ...AT_GENESIS, finalHeight: Height.of(finalHeight) } }, { a: answer }).observe(
         "a",
         0,
       );
@@ -204,33 +204,33 @@ t.test(
 
 t.test("E30: createStateSync: pages come while headers are awaited, and no faster than the disk takes them", async (t) => {
   const names = Array.from({ length: 1_024 }, (_, page) => toHex<ChunkName>(sha256(Uint8Array.of(page, page >> 8))));
-  const page = new Uint8Array(PIECE_BYTES);
+  const page = new Uint8Array(CHUNK_BYTES);
   const answer = (request: SyncRequest): SyncResponse | undefined => {
     if (request.type === "parts") return { type: "parts", parts: request.names.map(() => page) };
     if (request.type === "keygen") return { type: "keygen", pieces: [FIRST.part] };
     return request.type === "snapshot" ? offerIn(0, { mark: 1, part: FIRST.part }) : undefined;
   };
-  const { joiner, hear, pass, keepAll } = meet({ planOf: () => ({ ...FIRST.plan, names }) }, { a: answer });
-  const loadedBytes = (): number => (joiner.progress.phase === "loading" ? (joiner.progress.partsLoaded - 1) * PIECE_BYTES : 0);
-  hear("a", 0);
+  const { joiner, observe, pass, keepAll } = meet({ planOf: () => ({ ...FIRST.plan, names }) }, { a: answer });
+  const loadedBytes = (): number => (joiner.progress.phase === "loading" ? (joiner.progress.partsLoaded - 1) * CHUNK_BYTES : 0);
+  observe("a", 0);
   pass(ENDED_MS);
-  const underWayBytes = REQUESTS_PER_PEER * PORTION_PARTS * PIECE_BYTES;
+  const underWayBytes = REQUESTS_PER_PEER * PORTION_PARTS * CHUNK_BYTES;
   t.ok(loadedBytes() >= UNKEPT_BYTES_MAX && loadedBytes() <= UNKEPT_BYTES_MAX + underWayBytes, `${loadedBytes()} bytes wait`);
   pass(ENDED_MS);
   keepAll();
-  t.equal(loadedBytes(), names.length * PIECE_BYTES);
+  t.equal(loadedBytes(), names.length * CHUNK_BYTES);
 });
 
 t.test("E25: createStateSync: an old end counts before the first tick, too", async (t) => {
-  const { joiner, hear } = meet({ own: { ...AT_GENESIS, timeMs: ENDED_MS + 11 * DAY_MS } }, { a: honest });
-  hear("a", 2);
+  const { joiner, observe } = meet({ own: { ...AT_GENESIS, timeMs: ENDED_MS + 11 * DAY_MS } }, { a: honest });
+  observe("a", 2);
   t.same(joiner.progress, { phase: "refusing", obstacle: "checkpointNeeded" });
 });
 
 t.test("E25: createStateSync: ends that our own chain has passed ask for no checkpoint, and are not asked for again", async (t) => {
-  const { joiner, hear, pass, asked } = meet({}, { a: honest });
+  const { joiner, observe, pass, asked } = meet({}, { a: honest });
   pass(ENDED_MS + 11 * DAY_MS);
-  hear("a", 2);
+  observe("a", 2);
   t.equal(joiner.progress.phase, "refusing");
   asked.length = 0;
   pass(ENDED_MS + 11 * DAY_MS, { finalHeight: Height.of(21), validators: validatorSetContext(setOf(2, 3)), boundariesHash });
@@ -246,10 +246,10 @@ for (const [where, next] of [
     const forger = (request: SyncRequest): SyncResponse =>
       request.type === "boundaries" ? { type: "boundaries", proofs: forged.slice(request.fromEpoch) } : honest(request);
     const checkpoint = { height: Height.of(25), hash: hashHeader(header), epoch: 2, boundariesHash };
-    const { joiner, hear, blamed } = meet({ checkpoint }, { a: honest, b: forger });
-    hear("b", 2);
+    const { joiner, observe, blamed } = meet({ checkpoint }, { a: honest, b: forger });
+    observe("b", 2);
     t.same(joiner.progress, { phase: "refusing", obstacle: "otherChain" });
-    hear("a", 2);
+    observe("a", 2);
     t.same([joiner.progress.phase, blamed], ["loading", ["b"]]);
   });
 }
@@ -260,8 +260,8 @@ t.test("E27: createStateSync: a state that names another set than the boundary p
     if (request.type === "keygen") return { type: "keygen", pieces: [part] };
     return request.type === "snapshot" ? offerIn(2, { mark: 3, part }) : honest(request);
   };
-  const { joiner, hear, blamed } = meet({ planOf: () => planIn(setOf(2, 6)) }, { a: answer });
-  hear("a", 2);
+  const { joiner, observe, blamed } = meet({ planOf: () => planIn(setOf(2, 6)) }, { a: answer });
+  observe("a", 2);
   t.same([joiner.progress.phase, blamed], ["seeking", ["a"]]);
 });
 

@@ -6,7 +6,7 @@ import type { Checkpoint } from "../../../../engine/replica/state_sync/interface
 import { knownBlocksOf } from "../../../../engine/replica/state_sync/known_blocks.ts";
 import { createLoading } from "../../../../engine/replica/state_sync/loading.ts";
 import { type OfferRules, validateOffer } from "../../../../engine/replica/state_sync/offers.ts";
-import type { Fact } from "../../../../simulator/trace/facts.ts";
+import type { TraceEvent } from "../../../../simulator/trace/events.ts";
 import { assert } from "../../../../types/assert.ts";
 import { blockCodec } from "../../../../types/blocks/block.ts";
 import { type BlockHash, Height } from "../../../../types/ids.ts";
@@ -29,11 +29,11 @@ const restored: number[] = [];
 let offered: Offered | undefined;
 let page: Page | undefined;
 
-function note(fact: Fact): void {
-  if (fact.type === "finalized") for (const { header } of fact.blocks) named.add(header.executedHeight);
-  if (fact.type === "started" && fact.restoredHeight !== undefined) restored.push(fact.restoredHeight);
-  if (fact.type !== "sent" || fact.message.type !== "response") return;
-  const { response, requestId } = fact.message;
+function note(event: TraceEvent): void {
+  if (event.type === "finalized") for (const { header } of event.blocks) named.add(header.executedHeight);
+  if (event.type === "started" && event.restoredHeight !== undefined) restored.push(event.restoredHeight);
+  if (event.type !== "sent" || event.message.type !== "response") return;
+  const { response, requestId } = event.message;
   if (response.type === "snapshot" && response.headers.length > 0) offered ??= response;
   if (response.type === "headers" && requestId >= 2 ** 40) page ??= response;
 }

@@ -7,31 +7,31 @@ import type { OwnChain, StateSyncEffect } from "../../../../engine/replica/state
 import { createStateSync, type StateSyncOptions } from "../../../../engine/replica/state_sync/state_sync.ts";
 import type { SnapshotPlan } from "../../../../types/application.ts";
 import { assert } from "../../../../types/assert.ts";
+import type { BlsBackend } from "../../../../types/backends.ts";
 import type { BlockHeader } from "../../../../types/blocks/block.ts";
 import type { BoundaryProof } from "../../../../types/blocks/boundary.ts";
 import { concatBytes } from "../../../../types/bytes.ts";
 import { type BlockHash, Epoch, Height, ValidatorIndex, View, ZERO_HASH } from "../../../../types/ids.ts";
 import { DEFAULT_MEMBERS_PARAMETERS } from "../../../../types/members/members.ts";
 import type { PeerKey } from "../../../../types/sender.ts";
-import type { BlsSuite } from "../../../../types/suites.ts";
 import type { PeerStatus, SyncResponse } from "../../../../types/sync/sync.ts";
 import type { SyncRequest } from "../../../../types/sync/sync_request.ts";
 import { Signers, type ValidatorSet } from "../../../../types/votes/validator_set.ts";
 import type { Certificate } from "../../../../types/votes/vote.ts";
-import { seatedSet } from "../../../conformance/epoch_samples.ts";
+import { activeSet } from "../../../conformance/epoch_samples.ts";
 import { CHAIN_ID, counting, header } from "../../../conformance/samples.ts";
 
 export const DAY_MS = 86_400_000;
 export const ENDED_MS = header.timeMs;
 export const APART = 16;
 export const bls = { verifyAggregate: (keys, _message, signature) => keys[0]?.[0] === signature[0] } as Pick<
-  BlsSuite,
+  BlsBackend,
   "verifyAggregate"
-> as BlsSuite;
+> as BlsBackend;
 
 export const setOf = (epoch: number, mark: number): ValidatorSet => ({
   epoch: Epoch.of(epoch),
-  validators: seatedSet.validators.slice(0, 1).map((validator) => ({ ...validator, weight: 1, blsPublicKey: counting(48, mark) })),
+  validators: activeSet.validators.slice(0, 1).map((validator) => ({ ...validator, weight: 1, blsPublicKey: counting(48, mark) })),
 });
 
 export function certify(of: BlockHeader, mark: number): Certificate {
@@ -120,7 +120,7 @@ export function meet(
     joiner,
     blamed,
     asked,
-    hear(peer: string, epoch: number, claim: Partial<PeerStatus> = {}) {
+    observe(peer: string, epoch: number, claim: Partial<PeerStatus> = {}) {
       const place = { epoch: Epoch.of(epoch), view: View.of(90), finalHeight: Height.of(90) };
       const status = { ...place, finalHash: ZERO_HASH as BlockHash, oldestHeight: Height.of(60), ...claim };
       perform(joiner.step({ type: "peerStatus", peer: peer as PeerKey, status }, nowMs));

@@ -5,7 +5,7 @@ import t from "tap";
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../../../crypto/ed25519_sodium.ts";
 import { createCustody } from "../../../../engine/sealing/keygen/custody.ts";
 import { createKeygen } from "../../../../engine/sealing/keygen/keygen.ts";
-import { loadSealingSuite } from "../../../../node/machine/sealing_suite.ts";
+import { loadSealingBackend } from "../../../../node/machine/sealing_backend.ts";
 import { assert } from "../../../../types/assert.ts";
 import { bytesEqual, toHex } from "../../../../types/bytes.ts";
 import { Epoch, Height, TimestampMs, ValidatorIndex } from "../../../../types/ids.ts";
@@ -13,7 +13,7 @@ import type { ProtocolRules } from "../../../../types/protocol_rules.ts";
 import type { SigningDomain } from "../../../../types/votes/signing.ts";
 import type { ValidatorSetContext } from "../../../../types/votes/validator_set.ts";
 
-const suite = await loadSealingSuite();
+const suite = await loadSealingBackend();
 const domain = { chainId: "aa".repeat(32), epoch: Epoch.ZERO, validatorSetHash: "bb".repeat(32) } as SigningDomain;
 const KEYS = [1, 2, 3, 4, 5].map((byte) => {
   const seed = new Uint8Array(32).fill(byte);

@@ -1,8 +1,8 @@
 /** Dealer mode refuses to be used outside of tests, and deals a key that opens. */
 
 import t from "tap";
+import { createSealingBackend } from "../../../../crypto/sealing/backend.ts";
 import { nobleGroup } from "../../../../crypto/sealing/noble_group.ts";
-import { createSealingSuite } from "../../../../crypto/sealing/suite.ts";
 import { dealtKey } from "../../../../engine/sealing/keygen/dealer.ts";
 import { createFastSealing } from "../../../../simulator/cluster/fast_sealing.ts";
 import { assert } from "../../../../types/assert.ts";
@@ -13,7 +13,7 @@ const seed = new Uint8Array(32).fill(5);
 
 for (const { suite, counts } of [
   { suite: createFastSealing(), counts: [1, 4, 10] },
-  { suite: createSealingSuite(nobleGroup), counts: [4] },
+  { suite: createSealingBackend(nobleGroup), counts: [4] },
 ]) {
   for (const validatorCount of counts) {
     const given = { suite, seed, validatorCount, threshold: thresholdOf(validatorCount) };

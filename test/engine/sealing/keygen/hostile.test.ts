@@ -43,11 +43,11 @@ t.test("KG1: another chain, epoch, previous key, round, phase, author or signatu
     ["wrongPhase", { body: { kind: "ack" } }],
   ];
   const before = toHex(network.observer.encode());
-  for (const [verdict, change] of changes) {
+  for (const [result, change] of changes) {
     const message = network.messageOf(0, deal, change);
-    t.same(network.block([message]), [verdict], JSON.stringify(change));
-    t.equal(network.observer.check(message), verdict === "badSignature" ? "counted" : verdict);
-    t.equal(network.observer.signatureCheckOf(message) === undefined, verdict === "wrongSession" || verdict === "unknownValidator");
+    t.same(network.block([message]), [result], JSON.stringify(change));
+    t.equal(network.observer.check(message), result === "badSignature" ? "counted" : result);
+    t.equal(network.observer.signatureCheckOf(message) === undefined, result === "wrongSession" || result === "unknownValidator");
   }
   const forged: SignedKeygenMessage = { ...network.messageOf(0, deal), signature: new Uint8Array(64) };
   t.same(network.block([forged]), ["badSignature"]);
@@ -203,8 +203,8 @@ t.test("KG4: the cheat's own complaint about an honest dealer, the honest dealer
 t.test("apply: more messages in a block than KEYGEN_BLOCK_MESSAGES_MAX, the rest is passed over", async (t) => {
   const { network, deal } = dealingNetwork();
   const noise = Array.from({ length: KEYGEN_BLOCK_MESSAGES_MAX }, () => network.messageOf(0, deal, { round: 9 }));
-  const verdicts = network.block([...noise, network.messageOf(0, deal)]);
-  t.same([...new Set(verdicts)], ["wrongRound", "overLimit"]);
+  const results = network.block([...noise, network.messageOf(0, deal)]);
+  t.same([...new Set(results)], ["wrongRound", "overLimit"]);
   t.equal(network.observer.status.deals, 0);
 });
 

@@ -2,8 +2,8 @@
  *  observer, which has no part and must come to the same state as everybody. */
 
 import t, { type Test } from "tap";
+import { createSealingBackend } from "../../../../crypto/sealing/backend.ts";
 import { nobleGroup } from "../../../../crypto/sealing/noble_group.ts";
-import { createSealingSuite } from "../../../../crypto/sealing/suite.ts";
 import type { Keygen } from "../../../../engine/sealing/keygen/interface.ts";
 import { createFastSealing } from "../../../../simulator/cluster/fast_sealing.ts";
 import { bytesEqual, toHex } from "../../../../types/bytes.ts";
@@ -12,7 +12,7 @@ import type { KeyDeal } from "../../../../types/sealing/sealing.ts";
 import { createNetwork, doesOpen, dueOf, type KeygenNetwork, runUntilLive, thresholdOf, WINDOW_MS } from "./network.ts";
 
 const fast = createFastSealing();
-const real = createSealingSuite(nobleGroup);
+const real = createSealingBackend(nobleGroup);
 
 /** All machines of `who` and the observer: one key, x_i·G = Y_i, and the last `threshold` of them open. */
 function isSound(t: Test, network: KeygenNetwork, who: readonly number[]): void {
@@ -52,9 +52,9 @@ for (const { name, suite, counts } of SIZES) {
     t.test(`createKeygen: ${count} honest on ${name}, one key after two blocks of messages, live from the next height`, async (t) => {
       const network = createNetwork({ suite, count });
       t.equal(network.observer.status.phase, "dealing");
-      const verdicts = [...network.block(dueOf(network.keygens)), ...network.block(dueOf(network.keygens))];
-      t.same(new Set(verdicts), new Set(["counted"]));
-      t.equal(verdicts.length, 2 * count);
+      const results = [...network.block(dueOf(network.keygens)), ...network.block(dueOf(network.keygens))];
+      t.same(new Set(results), new Set(["counted"]));
+      t.equal(results.length, 2 * count);
       t.equal(network.observer.live?.activationHeight, 3);
       t.same(dueOf(network.keygens), [], "nothing more is due");
       t.same(network.observer.status.ownShare, "none");

@@ -2,7 +2,7 @@
 
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../../../crypto/ed25519_sodium.ts";
 import { sha256 } from "../../../../crypto/hashes.ts";
-import type { Keygen, KeygenOptions, KeygenResharing, KeygenSelf, KeygenVerdict } from "../../../../engine/sealing/keygen/interface.ts";
+import type { Keygen, KeygenOptions, KeygenResharing, KeygenResult, KeygenSelf } from "../../../../engine/sealing/keygen/interface.ts";
 import { createKeygen } from "../../../../engine/sealing/keygen/keygen.ts";
 import { createKeygenSession } from "../../../../engine/sealing/keygen/session.ts";
 import { assert } from "../../../../types/assert.ts";
@@ -17,7 +17,7 @@ import {
   type SignedKeygenMessage,
   signedKeygenMessageCodec,
 } from "../../../../types/sealing/keygen.ts";
-import type { KeyDeal, SealingKey, SealingSuite } from "../../../../types/sealing/sealing.ts";
+import type { KeyDeal, SealingBackend, SealingKey } from "../../../../types/sealing/sealing.ts";
 import type { SigningDomain } from "../../../../types/votes/signing.ts";
 
 export const WINDOW_MS = 1_000;
@@ -37,7 +37,7 @@ export interface Person {
   readonly sealingPublicKey: Uint8Array;
 }
 
-export function personOf(suite: SealingSuite, name: string): Person {
+export function personOf(suite: SealingBackend, name: string): Person {
   const ed25519Seed = sha256(asciiBytes(name));
   const sealingSecretKey = suite.deriveSecretKey(sha256(ed25519Seed));
   return {
@@ -56,7 +56,7 @@ export interface HolderOf {
 }
 
 export interface NetworkOptions {
-  readonly suite: SealingSuite;
+  readonly suite: SealingBackend;
   readonly count: number;
   /** First letter of the names. */
   readonly family?: string;
@@ -147,7 +147,7 @@ export function createNetwork({ suite, count, family = "a", domain = DOMAIN, rul
   function block(
     messages: readonly SignedKeygenMessage[],
     { away = [] as readonly Keygen[], afterMs = BLOCK_MS, rules = blocks.at(-1)?.rules ?? rulesAtFirst } = {},
-  ): readonly KeygenVerdict[] {
+  ): readonly KeygenResult[] {
     const last = blocks.at(-1);
     const next = {
       height: Height.of((last?.height ?? 0) + 1),
@@ -199,7 +199,7 @@ export function runUntilLive(network: KeygenNetwork, who: readonly Keygen[], blo
 
 /** Do the shares of exactly these validators open what is sealed to the key? */
 export function doesOpen(
-  suite: SealingSuite,
+  suite: SealingBackend,
   key: SealingKey,
   holders: readonly { readonly validator: number; readonly secretShare: Uint8Array | undefined }[],
 ): boolean {
@@ -209,7 +209,7 @@ export function doesOpen(
 }
 
 export function doSharesOpen(
-  suite: SealingSuite,
+  suite: SealingBackend,
   { publicKey }: SealingKey,
   given: {
     readonly label: Uint8Array;

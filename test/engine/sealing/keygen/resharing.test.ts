@@ -1,18 +1,18 @@
 /** Resharing: the holders of a key deal their shares to another set of validators. Y stays, so what is sealed already opens with the new shares. */
 
 import t, { type Test } from "tap";
+import { createSealingBackend } from "../../../../crypto/sealing/backend.ts";
 import { nobleGroup } from "../../../../crypto/sealing/noble_group.ts";
-import { createSealingSuite } from "../../../../crypto/sealing/suite.ts";
 import { createKeygen } from "../../../../engine/sealing/keygen/keygen.ts";
 import { createFastSealing } from "../../../../simulator/cluster/fast_sealing.ts";
 import { AssertionError, assert } from "../../../../types/assert.ts";
 import { asciiBytes, bytesEqual, toHex } from "../../../../types/bytes.ts";
 import { Epoch, ValidatorIndex } from "../../../../types/ids.ts";
-import type { SealingKey, SealingSuite } from "../../../../types/sealing/sealing.ts";
+import type { SealingBackend, SealingKey } from "../../../../types/sealing/sealing.ts";
 import { createNetwork, DOMAIN, doSharesOpen, dueOf, type HolderOf, type KeygenNetwork, personOf, runUntilLive } from "./network.ts";
 
 const fast = createFastSealing();
-const real = createSealingSuite(nobleGroup);
+const real = createSealingBackend(nobleGroup);
 const LATER = { ...DOMAIN, epoch: Epoch.of(4) };
 
 interface Held {
@@ -21,7 +21,7 @@ interface Held {
 }
 
 /** A fresh key of `count` validators of family "a". */
-function freshKey(suite: SealingSuite, count: number): Held {
+function freshKey(suite: SealingBackend, count: number): Held {
   const network = createNetwork({ suite, count });
   assert(runUntilLive(network, network.keygens), "the first key is made");
   return heldOf(network);
@@ -36,10 +36,10 @@ function heldOf({ observer, keygens, people }: KeygenNetwork): Held {
   return { key: observer.live.key, holders };
 }
 
-const resharingTo = (suite: SealingSuite, old: Held, count: number): KeygenNetwork =>
+const resharingTo = (suite: SealingBackend, old: Held, count: number): KeygenNetwork =>
   createNetwork({ suite, count, family: "b", domain: LATER, resharing: { previousKey: old.key, holders: old.holders } });
 
-function sealedTo(suite: SealingSuite, key: SealingKey) {
+function sealedTo(suite: SealingBackend, key: SealingKey) {
   const [label, message] = [asciiBytes("old label"), new Uint8Array(256).fill(9)];
   return { label, message, sealed: suite.seal({ publicKey: key.publicKey, label, message, randomness: new Uint8Array(64).fill(3) }) };
 }
@@ -49,7 +49,7 @@ const sharesOf = ({ holders }: Held, indices: readonly number[]) =>
 const range = (from: number, to: number): number[] => Array.from({ length: to - from }, (_, index) => from + index);
 
 /** What was sealed before opens with new shares and with old ones, not with a mixture. */
-function isSoundAfter(t: Test, suite: SealingSuite, old: Held, fresh: Held): void {
+function isSoundAfter(t: Test, suite: SealingBackend, old: Held, fresh: Held): void {
   t.ok(bytesEqual(fresh.key.publicKey, old.key.publicKey), "Y stays");
   t.not(fresh.key.keyId, old.key.keyId);
   for (const [index, { secretShare }] of fresh.holders.entries()) {
@@ -94,12 +94,12 @@ t.test("KG6: some holders silent, one that deals another number than its share, 
   const { keygens, leavers, observer } = network;
   const foreign = network.cheatingDeal(0, [], { constant: personOf(fast, "x").sealingSecretKey });
   const cheat = network.cheatingDeal(1, [2], { constant: old.holders[1]?.secretShare as Uint8Array });
-  const verdicts = network.block([
+  const results = network.block([
     network.messageOf(0, { kind: "deal", deal: foreign }),
     network.messageOf(1, { kind: "deal", deal: cheat }),
     ...dueOf(leavers.slice(2)),
   ]);
-  t.same(verdicts, ["badDeal", "counted", "counted", "counted", "counted", "counted", "counted"]);
+  t.same(results, ["badDeal", "counted", "counted", "counted", "counted", "counted", "counted"]);
   t.same(observer.status.barred, [0]);
   t.ok(runUntilLive(network, [...keygens, ...leavers]));
   t.same(observer.status.barred, [0, 1]);

@@ -2,15 +2,15 @@
  *  was made under rules 1. Dealer 0 cheats validator 3, which is away; afterwards dealer 0 keeps its shares to itself. */
 
 import t, { type Test } from "tap";
+import { createSealingBackend } from "../../../../crypto/sealing/backend.ts";
 import { nobleGroup } from "../../../../crypto/sealing/noble_group.ts";
-import { createSealingSuite } from "../../../../crypto/sealing/suite.ts";
 import type { Keygen } from "../../../../engine/sealing/keygen/interface.ts";
 import { createFastSealing } from "../../../../simulator/cluster/fast_sealing.ts";
 import { bytesEqual, toHex } from "../../../../types/bytes.ts";
 import { ValidatorIndex } from "../../../../types/ids.ts";
 import type { ProtocolRules } from "../../../../types/protocol_rules.ts";
 import { type KeygenBody, keygenMessageCodec } from "../../../../types/sealing/keygen.ts";
-import type { SealingSuite } from "../../../../types/sealing/sealing.ts";
+import type { SealingBackend } from "../../../../types/sealing/sealing.ts";
 import { createNetwork, doesOpen, dueOf, type KeygenNetwork, overTheWire, runUntilLive, thresholdOf, WINDOW_MS } from "./network.ts";
 
 const fast = createFastSealing();
@@ -37,7 +37,7 @@ function opensWithoutDealers(t: Test, network: KeygenNetwork): void {
 }
 
 /** Deals, the last f dealt nothing by the first f; the victims are away until `comeBack`. */
-function cheatedWhileAway({ suite = fast, count = 4, rules = 2 }: { suite?: SealingSuite; count?: number; rules?: ProtocolRules } = {}): {
+function cheatedWhileAway({ suite = fast, count = 4, rules = 2 }: { suite?: SealingBackend; count?: number; rules?: ProtocolRules } = {}): {
   readonly network: KeygenNetwork;
   readonly present: readonly Keygen[];
   readonly away: readonly Keygen[];
@@ -58,7 +58,7 @@ function cheatedWhileAway({ suite = fast, count = 4, rules = 2 }: { suite?: Seal
 for (const { name, suite, count } of [
   { name: "fast", suite: fast, count: 4 },
   { name: "fast", suite: fast, count: 7 },
-  { name: "noble", suite: createSealingSuite(nobleGroup), count: 4 },
+  { name: "noble", suite: createSealingBackend(nobleGroup), count: 4 },
 ]) {
   t.test(`KG7: f of ${count} cheat f that are away, on ${name}, everybody honest has its share, and f may withhold`, async (t) => {
     const { network, present, comeBack } = cheatedWhileAway({ suite, count });

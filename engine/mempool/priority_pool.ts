@@ -1,0 +1,248 @@
+/** The urgent transactions among those of the open pool, which holds their bytes. It reads no state: the caller brings the claims.
+ *  FE6 They are selected first, up to half of a block, with an equal part for each validator, and never ahead of their sender's ordinary ones.
+ *  FE7 A key has a few holders, one for each sender. Each part has a bound for each group, within which senders take turns. */
+
+import type { ParsedTransaction } from "../../types/application.ts";
+import { BLOCK_GAS_MAX } from "../../types/fees/prices.ts";
+import { TRANSACTION_GAS } from "../../types/fees/work.ts";
+import type { MonotonicMs, TransactionHash, ValidatorIndex } from "../../types/ids.ts";
+import type { PriorityCapacity, PriorityClaim } from "../../types/transactions/priority.ts";
+import type { AddResult } from "./open_pool.ts";
+
+/** Who brought a transaction: our own clients, a validator over its link, or any other peer. */
+export type PriorityPart = "self" | ValidatorIndex | "relayed";
+
+export interface PriorityEntry {
+  readonly transaction: ParsedTransaction;
+  readonly part: PriorityPart;
+  readonly sinceMs: MonotonicMs;
+}
+
+export interface PrioritySelection {
+  /** Of the whole block. */
+  readonly countMax: number;
+  readonly bytesMax: number;
+  /** FE13. Left out while the bytes of a block bound its gas. */
+  readonly gasOf?: ((transaction: ParsedTransaction) => number) | undefined;
+  /** True for a transaction that an ancestor contains, or that has expired. */
+  readonly isExcluded: (transaction: ParsedTransaction) => boolean;
+}
+
+export interface PriorityPoolOptions {
+  readonly isPooled: (transaction: ParsedTransaction) => boolean;
+  /** The nonces of all open transactions of a sender that wait here. */
+  readonly noncesOf: (sender: string) => Iterable<number>;
+}
+
+/** FE7: several senders may hold a key, since the one that came first may fail by the time it runs. */
+export const KEY_HOLDERS_MAX = 4;
+export const GROUP_TRANSACTIONS_MAX = 1_024;
+export const SENDER_TRANSACTIONS_MAX = 128;
+/** A sender may have one part in this many of what is still free in its group. */
+const FREE_PARTS = 4;
+
+interface Entry extends PriorityEntry {
+  readonly group: string;
+  /** Empty once it is demoted. It then waits as an ordinary transaction, and still counts against the bounds, or replacing one's own
+   *  transactions would be a way past admission control. */
+  claims: readonly PriorityClaim[];
+}
+
+interface Holder {
+  readonly entry: Entry;
+  readonly rank: number;
+}
+
+export class PriorityPool {
+  /** Since the start: transactions that became urgent, and those of them that lost their keys while they waited. */
+  readonly totals = { admitted: 0, demoted: 0 };
+  readonly #options: PriorityPoolOptions;
+  /** In order of arrival. */
+  readonly #entries = new Map<TransactionHash, Entry>();
+  readonly #holders = new Map<string, Holder[]>();
+  /** By part and group, and by part, group and sender. */
+  readonly #counts = new Map<string, number>();
+  readonly #bySender = new Map<string, Set<Entry>>();
+  #count = 0;
+  #entering: ParsedTransaction | undefined;
+
+  constructor(options: PriorityPoolOptions) {
+    this.#options = options;
+  }
+
+  /** How many hold their keys. */
+  get count(): number {
+    return this.#count;
+  }
+
+  has(hash: TransactionHash): boolean {
+    return (this.#entries.get(hash)?.claims.length ?? 0) > 0;
+  }
+
+  /** Whether it belongs to the open pool's highest fee class (M5), and need offer only the floors (FE6). */
+  isProtected(transaction: ParsedTransaction): boolean {
+    return transaction === this.#entering || (this.#count > 0 && this.has(transaction.hash));
+  }
+
+  /** Undefined if `add` would not make the transaction urgent. Changes nothing. */
+  roomFor({ sender }: ParsedTransaction, claims: readonly PriorityClaim[], part: PriorityPart): PriorityCapacity | undefined {
+    const room = this.#roomOf(sender, groupOf(claims), part);
+    return room.ofSender > 0 && claims.every((claim) => this.#displacedBy(claim, sender) !== "taken") ? room : undefined;
+  }
+
+  /** Adds a transaction to the open pool through `addToPool`, and makes it urgent if there is room. */
+  add(arrived: PriorityEntry, claims: readonly PriorityClaim[], addToPool: () => AddResult): AddResult {
+    const known = this.#entries.get(arrived.transaction.hash);
+    if (known !== undefined && !this.#options.isPooled(known.transaction)) this.#remove(known);
+    const hasRoom = this.roomFor(arrived.transaction, claims, arrived.part) !== undefined;
+    const added = hasRoom ? this.asEntering(arrived.transaction, addToPool) : addToPool();
+    if (added.ok) this.#insert(arrived, claims);
+    return added;
+  }
+
+  /** Calls `ask` while the transaction counts as protected. */
+  asEntering<T>(transaction: ParsedTransaction, ask: () => T): T {
+    this.#entering = transaction;
+    const result = ask();
+    this.#entering = undefined;
+    return result;
+  }
+
+  #insert(arrived: PriorityEntry, claims: readonly PriorityClaim[]): void {
+    const { transaction, part } = arrived;
+    const { hash, sender } = transaction;
+    const group = groupOf(claims);
+    if (this.#roomOf(sender, group, part).ofSender <= 0) return;
+    const hasKeys = this.roomFor(transaction, claims, part) !== undefined;
+    const entry: Entry = { ...arrived, group, claims: hasKeys ? claims : [] };
+    this.#entries.set(hash, entry);
+    this.#bySender.set(sender, (this.#bySender.get(sender) ?? new Set<Entry>()).add(entry));
+    this.#tally(entry, 1);
+    for (const claim of entry.claims) {
+      const displaced = this.#displacedBy(claim, sender);
+      if (typeof displaced === "object") this.#demote(displaced);
+      this.#holders.set(claim.key, [...(this.#holders.get(claim.key) ?? []), { entry, rank: claim.rank }]);
+    }
+    if (!hasKeys) return;
+    this.#count++;
+    this.totals.admitted++;
+  }
+
+  /** Forgets what has left the open pool, and demotes what would no longer have an effect. Call it after each execution. */
+  recheck(stillHasPriority: (transaction: ParsedTransaction) => boolean): void {
+    for (const entry of this.#entries.values()) {
+      if (!this.#options.isPooled(entry.transaction)) this.#remove(entry);
+      else if (entry.claims.length > 0 && !stillHasPriority(entry.transaction)) this.#demote(entry);
+    }
+  }
+
+  /** FE6: whether it holds its keys and waits behind no ordinary transaction of its sender. */
+  mayOvertake({ hash, sender, nonce }: ParsedTransaction): boolean {
+    return this.#count > 0 && this.has(hash) && nonce < this.#firstOrdinaryNonceOf(sender);
+  }
+
+  /** FE6: what a block takes first. Within a part the groups take turns, and within a group the senders. Nothing is removed. */
+  select({ countMax, bytesMax, gasOf, isExcluded }: PrioritySelection): readonly PriorityEntry[] {
+    if (this.#count === 0) return [];
+    const firstNonces = new Map<string, number>();
+    const ready = [...this.#entries.values()].filter(({ transaction, claims }) => {
+      if (claims.length === 0 || !this.#options.isPooled(transaction) || isExcluded(transaction)) return false;
+      const { sender, nonce } = transaction;
+      if (!firstNonces.has(sender)) firstNonces.set(sender, this.#firstOrdinaryNonceOf(sender));
+      return nonce < (firstNonces.get(sender) as number);
+    });
+    const parts = Map.groupBy(ready, ({ part }) => part);
+    const reserve = { count: Math.ceil(countMax / 2), bytes: bytesMax / 2 };
+    const left = { ...reserve };
+    const taken = new Set<Entry>();
+    for (const entries of parts.values()) {
+      const own = { count: reserve.count / parts.size, bytes: reserve.bytes / parts.size };
+      let gasLeft = BLOCK_GAS_MAX / 2 / parts.size;
+      const groups = [...Map.groupBy(entries, ({ group }) => group).values()];
+      const bySender = groups.map((group) => inTurns(Map.groupBy(group, ({ transaction }) => transaction.sender).values()));
+      for (const entry of inTurns(bySender)) {
+        const { length } = entry.transaction.bytes;
+        if (own.count <= 0 || own.bytes <= 0 || left.count === 0 || length > left.bytes) break;
+        // Count and bytes bound the gas of envelopes and slots. It is left out, or costly operations could keep cancels out.
+        const gas = Math.max(0, (gasOf?.(entry.transaction) ?? 0) - TRANSACTION_GAS - entry.transaction.operationCount);
+        if (gas > 0 && gasLeft <= 0) continue;
+        gasLeft -= gas;
+        taken.add(entry);
+        for (const room of [own, left]) {
+          room.count--;
+          room.bytes -= length;
+        }
+      }
+    }
+    return ready.filter((entry) => taken.has(entry));
+  }
+
+  #firstOrdinaryNonceOf(sender: string): number {
+    const known = new Set([...(this.#bySender.get(sender) ?? [])].map(({ transaction }) => transaction.nonce));
+    let first = Number.POSITIVE_INFINITY;
+    for (const nonce of this.#options.noncesOf(sender)) if (nonce < first && !known.has(nonce)) first = nonce;
+    return first;
+  }
+
+  #roomOf(sender: string, group: string, part: PriorityPart): PriorityCapacity {
+    const ofGroup = GROUP_TRANSACTIONS_MAX - (this.#counts.get(`${part}/${group}`) ?? 0);
+    const own = this.#counts.get(`${part}/${group}/${sender}`) ?? 0;
+    return { group, ofGroup, ofSender: Math.min(SENDER_TRANSACTIONS_MAX, Math.ceil(ofGroup / FREE_PARTS)) - own };
+  }
+
+  /** The holder that a new claim would displace: the sender's own, or else the lowest of a full key. */
+  #displacedBy({ key, rank }: PriorityClaim, sender: string): Entry | "free" | "taken" {
+    const holders = this.#holders.get(key) ?? [];
+    const own = holders.find(({ entry }) => entry.transaction.sender === sender);
+    if (own === undefined && holders.length < KEY_HOLDERS_MAX) return "free";
+    const displaced = own ?? holders.reduce((lowest, holder) => (holder.rank <= lowest.rank ? holder : lowest));
+    return rank > displaced.rank ? displaced.entry : "taken";
+  }
+
+  #demote(entry: Entry): void {
+    this.totals.demoted++;
+    this.#releaseKeys(entry);
+  }
+
+  #releaseKeys(entry: Entry): void {
+    if (entry.claims.length > 0) this.#count--;
+    for (const { key } of entry.claims) {
+      const others = (this.#holders.get(key) ?? []).filter((holder) => holder.entry !== entry);
+      if (others.length === 0) this.#holders.delete(key);
+      else this.#holders.set(key, others);
+    }
+    entry.claims = [];
+  }
+
+  #remove(entry: Entry): void {
+    const { hash, sender } = entry.transaction;
+    this.#releaseKeys(entry);
+    this.#entries.delete(hash);
+    this.#tally(entry, -1);
+    const own = this.#bySender.get(sender);
+    own?.delete(entry);
+    if (own?.size === 0) this.#bySender.delete(sender);
+  }
+
+  #tally({ part, group, transaction }: Entry, change: 1 | -1): void {
+    for (const name of [`${part}/${group}`, `${part}/${group}/${transaction.sender}`]) {
+      const count = (this.#counts.get(name) ?? 0) + change;
+      if (count === 0) this.#counts.delete(name);
+      else this.#counts.set(name, count);
+    }
+  }
+}
+
+const groupOf = ([first]: readonly PriorityClaim[]): string => first?.group ?? "";
+
+/** The first item of each queue, then the second of each, and so on. */
+function inTurns<T>(queues: Iterable<readonly T[]>): readonly T[] {
+  const turns: T[][] = [];
+  for (const queue of queues) {
+    for (const [turn, item] of queue.entries()) {
+      turns[turn] ??= [];
+      turns[turn].push(item);
+    }
+  }
+  return turns.flat();
+}

@@ -1,0 +1,104 @@
+/** Loans on a simulated chain, also on real processes. The fee asset is collateral for margin's asset, and follows the first feed of
+ *  margin's traffic. A lender supplies and redeems, a buyer bids below the index, and debtors open one account after another and borrow
+ *  all that they can. All predict no result, and their operations fail until the module is active. */
+
+import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
+import { namesModule } from "../../../simulator/modules/named.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
+import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
+import { type Actor, actorOf, FEE_ASSET, type ModuleGenesis, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
+import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
+import { compose } from "../../../simulator/workload/sending.ts";
+import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
+import type { Operation } from "../../../types/transactions/transaction.ts";
+import { margin } from "../../margin/api.ts";
+import { lending } from "../api.ts";
+import { formatCollateralList } from "../wire/terms.ts";
+
+const UNIT = 100;
+const asset = SECOND_ASSET;
+/** A lot is one coin, which begins at 10,000 ticks and 100 units. */
+const market = 1;
+/** Above the numbers of all other clients. */
+const FIRST_CLIENT = 6_000;
+const PAUSE_US = 600_000;
+const OPEN_MAX = 128;
+const ROLES = [lenderOperations, buyerOperations, debtorOperations, debtorOperations];
+
+export const PARAMETERS = { collateral: formatCollateralList([{ feed: "BTC/USD", market, haircutPpm: 100_000 }]), periodSeconds: 2 };
+
+export function lendingGenesis(keys: WorkloadKeys): ModuleGenesis | undefined {
+  if (!namesModule(keys.scenario, lending.name)) return undefined;
+  const assets = [FEE_ASSET, asset].map((each) => ({ asset: each, grainDigits: 0, unit: UNIT }));
+  return {
+    spenders: actorsOf(keys),
+    sections: { listings: { assets, markets: [{ base: FEE_ASSET, quote: asset, lot: 100, tickValue: 1 }] } },
+  };
+}
+
+export function startLendingWorkload(context: WorkloadContext): ModuleWorkload | undefined {
+  const { scenario, workload, endsAtUs } = context;
+  if (!namesModule(scenario, lending.name)) return undefined;
+  const { simulatedClient } = workload;
+  const stream = createStream(scenario.seed, "lending workload");
+  for (const [index, actor] of actorsOf(context).entries()) {
+    const act = (turn: number, atUs: number): void => {
+      if (atUs >= endsAtUs()) return;
+      simulatedClient.later(atUs, () => {
+        act(turn + 1, atUs + stream.between(1, 2 * PAUSE_US));
+        const operations = (ROLES[index] as (typeof ROLES)[number])(stream, turn);
+        if (simulatedClient.openCount < OPEN_MAX)
+          simulatedClient.send({ client: FIRST_CLIENT + index, ...compose(workload, actor, operations) }, atUs);
+      });
+    };
+    act(0, stream.between(1, PAUSE_US));
+  }
+  return {};
+}
+
+function actorsOf({ scenario, ed25519 }: WorkloadKeys): readonly Actor[] {
+  const stream = createStream(scenario.seed, "lending keys");
+  return ROLES.map(() => actorOf(ed25519, stream.bytes(32)));
+}
+
+function lenderOperations(stream: Stream): readonly Operation[] {
+  return [
+    ...slotsOf(lending, "supply", { asset, grains: stream.between(4_000, 8_000) * UNIT }),
+    ...slotsOf(lending, "redeem", { asset, shares: BigInt(stream.between(0, 500) * UNIT) }),
+  ];
+}
+
+/** A bid at any price that the feed may have. */
+function buyerOperations(stream: Stream, turn: number): readonly Operation[] {
+  return [
+    encodeMarketOperation({ type: "subaccountOpen", subaccount: 0 }),
+    encodeMarketOperation({ type: "deposit", subaccount: 0, asset, grains: 20_000 * UNIT }),
+    ...[7_700, 9_300].map((price, at) =>
+      encodeMarketOperation({
+        type: "place",
+        subaccount: 0,
+        market,
+        side: "buy",
+        mode: "postOnly",
+        price,
+        size: stream.between(5, 30),
+        tillMs: 0,
+        id: 2 * turn + at,
+      }),
+    ),
+  ];
+}
+
+/** It does not know the price, so it tries withdrawals of halving size. */
+function debtorOperations(stream: Stream, turn: number): readonly Operation[] {
+  const subaccount = stream.chance(0.7) ? turn : stream.between(0, turn);
+  if (subaccount !== turn) {
+    const repayment = slotsOf(margin, "deposit", { subaccount, asset, grains: 1_700 * UNIT });
+    return [...repayment, ...slotsOf(lending, "release", { subaccount, market, lots: 20 })];
+  }
+  return [
+    encodeMarketOperation({ type: "subaccountOpen", subaccount }),
+    ...slotsOf(lending, "post", { subaccount, market, lots: 20 }),
+    ...[1_024, 512, 256, 128, 64, 32, 16].flatMap((units) => slotsOf(margin, "withdraw", { subaccount, grains: units * UNIT })),
+  ];
+}

@@ -1,0 +1,172 @@
+/** Perpetuals on a simulated chain, also on real processes. Two makers quote, feed the funds and take accounts over. Traders open one small
+ *  account after another at nearly full leverage. Prices slide, jump and return, so that every step of a liquidation happens within
+ *  seconds. All wait until the module is active, and predict no result. */
+
+import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
+import { namesModule } from "../../../simulator/modules/named.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
+import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
+import { type Actor, actorOf, feeOf, type ModuleGenesis, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
+import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
+import { sealOperations } from "../../../simulator/workload/sealed_workload.ts";
+import { compose } from "../../../simulator/workload/sending.ts";
+import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
+import { Height } from "../../../types/ids.ts";
+import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
+import type { Operation } from "../../../types/transactions/transaction.ts";
+import { startReporters } from "../../oracles/sim/reporters.ts";
+import { margin } from "../api.ts";
+import { DEFAULT_CONTRACT_FEES, formatContractList } from "../wire/contracts.ts";
+import type { Id } from "./invariants.ts";
+
+export const UNIT = 100;
+const asset = SECOND_ASSET;
+const FEEDS = [1, 2];
+/** Spot markets may come first, so the makers find the contracts among these numbers by their gifts to the funds. */
+export const MARKET_NUMBERS = Array.from({ length: 16 }, (_, index) => index + 1);
+/** A lot begins at 100 units. */
+export const FIRST_MARK = 10_000;
+/** The first contract's price in each second of trading, again and again, unless the scenario has `prices`. The second has the inverse. */
+const PATH = [1, 1, 0.965, 0.935, 0.92, 0.92, 0.78, 0.78, 0.78, 0.78, 0.81, 0.84, 0.86, 1, 1, 1];
+const [MAKERS, TRADERS] = [2, 4];
+/** Above the numbers of all other clients. */
+const FIRST_CLIENT = 4_000;
+const PAUSE_US = { maker: 250_000, trader: 500_000, retry: 200_000 };
+const OPEN_MAX = 128;
+const LATE = Height.of(10_000_000);
+
+export const PARAMETERS = {
+  contracts: formatContractList(["BTC/USD", "ETH/USD"].map((feed) => ({ feed, asset, lot: "1", tick: "1" }))),
+  ...DEFAULT_CONTRACT_FEES,
+};
+
+export function marginGenesis(keys: WorkloadKeys): ModuleGenesis | undefined {
+  if (!namesModule(keys.scenario, margin.name)) return undefined;
+  return { spenders: actorsOf(keys), sections: { listings: { assets: [{ asset, grainDigits: 0, unit: UNIT }], markets: [] } } };
+}
+
+function actorsOf({ scenario, ed25519 }: WorkloadKeys): readonly Actor[] {
+  const stream = createStream(scenario.seed, "margin keys");
+  return Array.from({ length: MAKERS + TRADERS }, () => actorOf(ed25519, stream.bytes(32)));
+}
+
+/** What the clients know. */
+interface View {
+  readonly stream: Stream;
+  /** The traders' accounts, the newest last. */
+  readonly opened: Id[];
+  readonly market: number;
+  /** What the reporters said a second ago. */
+  readonly mark: number;
+}
+
+export function startMarginWorkload(context: WorkloadContext): ModuleWorkload | undefined {
+  const { scenario, workload, sealed, endsAtUs } = context;
+  if (!namesModule(scenario, margin.name)) return undefined;
+  const { simulatedClient } = workload;
+  const stream = createStream(scenario.seed, "margin workload");
+  const actors = actorsOf(context);
+  const opened: Id[] = [];
+  let beganUs: number | undefined;
+  /** The contract of each feed. */
+  let markets: readonly number[] = [];
+
+  function markAt(feed: number, atUs: number): number {
+    const second = Math.floor(Math.max(0, atUs - (beganUs ?? atUs)) / 1_000_000);
+    const path = scenario.modules?.prices ?? PATH;
+    const factor = (path[path === PATH ? second % PATH.length : Math.min(second, path.length - 1)] as number) / (path[0] as number);
+    return Math.round(FIRST_MARK * (feed === 1 ? factor : 1 / factor));
+  }
+
+  const later = (atUs: number, act: (atUs: number) => void): void => {
+    if (atUs < endsAtUs()) simulatedClient.later(atUs, () => act(atUs));
+  };
+
+  function act(index: number, atUs: number): void {
+    const [actor, client, feed] = [actors[index] as Actor, FIRST_CLIENT + index, stream.pick(FEEDS)];
+    later(atUs + stream.between(1, 2 * (index < MAKERS ? PAUSE_US.maker : PAUSE_US.trader)), (nextUs) => act(index, nextUs));
+    if (simulatedClient.openCount >= OPEN_MAX) return;
+    const view = { stream, opened, market: markets[feed - 1] as number, mark: markAt(feed, atUs - 1_000_000) };
+    const operations = index < MAKERS ? makerOperations(view) : traderOperations(view, actor);
+    if (sealed?.key === undefined || index < MAKERS || stream.chance(0.5))
+      return simulatedClient.send({ client, ...compose(workload, actor, operations) }, atUs);
+    sealOperations(sealed, operations, {
+      client,
+      actor,
+      fee: feeOf(workload.gasOf(operations)),
+      atUs,
+      validator: simulatedClient.pickValidator(atUs),
+    });
+  }
+
+  /** Sends the maker's first transaction until the module is active. */
+  function begin(index: number, atUs: number): void {
+    const onDone = (outcome: Outcome): void => {
+      const codes = outcome.type === "final" ? outcome.operationCodes.slice(-MARKET_NUMBERS.length) : [];
+      const found = MARKET_NUMBERS.filter((_, at) => codes[at] === 0);
+      if (found.length < FEEDS.length) return later(outcome.atUs + PAUSE_US.retry, (nowUs) => begin(index, nowUs));
+      markets = found;
+      const starting = beganUs === undefined ? [index, ...[...actors.keys()].slice(MAKERS)] : [index];
+      beganUs ??= outcome.atUs;
+      for (const each of starting) later(outcome.atUs + 1, (nowUs) => act(each, nowUs));
+    };
+    const composed = compose(workload, actors[index] as Actor, makerOpening(), { expiryHeight: LATE });
+    simulatedClient.send({ client: FIRST_CLIENT + index, ...composed, onDone }, atUs);
+  }
+
+  for (let index = 0; index < MAKERS; index++) later(PAUSE_US.retry, (atUs) => begin(index, atUs));
+  return startReporters(context, (atUs) => FEEDS.map((feed) => ({ feed, price: 100 * markAt(feed, atUs) })));
+}
+
+export const opening = (subaccount: number, units: number): readonly Operation[] => [
+  encodeMarketOperation({ type: "subaccountOpen", subaccount }),
+  ...slotsOf(margin, "deposit", { subaccount, asset, grains: units * UNIT }),
+];
+
+/** The funds stay small, so that a jump takes one to its floor. */
+const makerOpening = (): readonly Operation[] => [
+  ...opening(0, 5_000_000),
+  ...slotsOf(margin, "setBackstop", { subaccount: 0, grains: 6_000 * UNIT }),
+  ...MARKET_NUMBERS.flatMap((market) => slotsOf(margin, "giveToFund", { market, grains: 1_000 * UNIT })),
+];
+
+function makerOperations({ stream, opened, market, mark }: View): readonly Operation[] {
+  const sides = { bid: mark - stream.between(5, 60), bidSize: 200, ask: mark + stream.between(5, 60), askSize: 200 };
+  const quote = encodeMarketOperation({ type: "quote", subaccount: 0, market, layer: 0, ...sides, tillMs: 0, number: 0 });
+  if (opened.length === 0) return [quote];
+  const { owner, subaccount: target } = stream.pick(opened.slice(-32));
+  const extra = stream.chance(0.8)
+    ? slotsOf(margin, "takeOver", { subaccount: 0, owner, target, sharePpm: stream.pick([500_000, 1_000_000]) })
+    : slotsOf(margin, "takeFromFund", { subaccount: 0, market, size: 10 });
+  return [quote, ...extra];
+}
+
+function traderOperations({ stream, opened, market, mark }: View, { account: owner }: Actor): readonly Operation[] {
+  const own = opened.filter((each) => each.owner === owner);
+  const side = stream.pick(["buy", "sell"] as const);
+  const away = (share: number): number => Math.round(mark * (side === "buy" ? 1 + share : 1 - share));
+  const order = { type: "place", market, side, mode: "immediateOrCancel", price: away(0.05), tillMs: 0, id: 0 } as const;
+  if (own.length === 0 || stream.chance(0.7)) {
+    const subaccount = own.length;
+    opened.push({ owner, subaccount });
+    const size = Math.floor((stream.between(75, 92) * FIRST_MARK) / mark);
+    return [...opening(subaccount, 1_000), encodeMarketOperation({ ...order, subaccount, size })];
+  }
+  const { subaccount } = stream.pick(own);
+  const stop = {
+    subaccount,
+    id: 0,
+    market,
+    side,
+    kind: "stop",
+    isReduceOnly: true,
+    triggerPrice: away(0.02),
+    limit: away(0.09),
+    size: 50,
+  } as const;
+  return stream.pick([
+    slotsOf(margin, "placeTrigger", stop),
+    slotsOf(margin, "withdraw", { subaccount, grains: 50 * UNIT }),
+    [encodeMarketOperation({ ...order, subaccount, size: 200, isReduceOnly: true })],
+  ]);
+}

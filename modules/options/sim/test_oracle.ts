@@ -1,0 +1,78 @@
+/** What margin's follower compares beyond margin: every row of the options module's tables, and the losses of the query `portfolio`. */
+
+import type { Ledger } from "../../../ledger/ledger.ts";
+import type { ActiveModule, TableReader } from "../../../ledger/modules/interface.ts";
+import type { ExecutableBlock } from "../../../types/application.ts";
+import type { Values } from "../../../types/modules/declaration.ts";
+import type { SeriesRow } from "../../margin/sim/invariants.ts";
+import { narrowed } from "../../margin/sim/model/rows.ts";
+import { show } from "../../margin/sim/tables.ts";
+import { type LaterModel, tableDifference } from "../../margin/sim/test_oracle.ts";
+import { options } from "../api.ts";
+import { decodeWords } from "../wire/series.ts";
+import { OptionsModel } from "./model/index.ts";
+import { lossesOf, portfoliosOf } from "./model/portfolio.ts";
+import { type Model, termsOf } from "./model/store.ts";
+
+type Rows = Readonly<Record<keyof typeof options.tables, readonly Values[]>>;
+
+export class OptionsTestOracle extends OptionsModel implements LaterModel {
+  seriesOf(ledger: Ledger): readonly SeriesRow[] {
+    const table = optionsOf(ledger)?.tables.series;
+    return table === undefined ? [] : (readRows(table) as SeriesRow[]);
+  }
+
+  findDifference(ledger: Ledger, { height }: ExecutableBlock): string | undefined {
+    const [module, { model }] = [optionsOf(ledger), this];
+    if (module === undefined || model === undefined) return undefined;
+    const rows = Object.fromEntries(Object.entries(module.tables).map(([name, table]) => [name, readRows(table)]));
+    return tableDifference(options, rows, rowsOf(model)) ?? lossDifference(module, model, height);
+  }
+}
+
+const optionsOf = (ledger: Ledger): ActiveModule | undefined => ledger.modules.active.find(({ api }) => api.id === options.id);
+
+/** Volatilities become text, so that they compare as all other fields do. */
+function readRows(table: TableReader): Values[] {
+  const rows: Values[] = [];
+  let cursor: string | undefined;
+  do {
+    const page = table.list({ limit: 1_000, cursor });
+    for (const { key, value } of page.entries) {
+      const { volatilities } = value;
+      rows.push({ ...key, ...value, ...(volatilities instanceof Uint8Array && { volatilities: decodeWords(volatilities).join() }) });
+    }
+    cursor = page.cursor;
+  } while (cursor !== undefined);
+  return rows;
+}
+
+function rowsOf({ margin, own }: Model): Rows {
+  const { expiries, reports, vaults, days } = own;
+  return {
+    surfaces: expiries.map((each) => narrowed({ ...each, perpetual: each.perpetual.market, volatilities: each.volatilities.join() })),
+    series: margin.store.series.map((each) => {
+      const { market, mark, longs } = each;
+      return narrowed({ ...termsOf(each), perpetual: termsOf(each).perpetual.market, market, mark, longs, shorts: longs });
+    }),
+    reports: reports.map((each) => ({ ...each, volatilities: each.volatilities.join() })),
+    listed: days.slice(0, 1).map((day) => ({ day, count: days.length })),
+    allowances: Array.from(own.allowances, ([lister, fullMs]) => ({ lister, fullMs })),
+    vaultTerms: vaults.map((each) => narrowed({ ...each, ...each.account.id, slot: each.account.slot })),
+    vaultSlots: vaults.map(({ vault, account }) => ({ vault, slot: account.slot })),
+    shares: vaults.flatMap(({ vault, holders }) => [...holders].map(([owner, shares]) => narrowed({ owner, vault, shares }))),
+  };
+}
+
+/** Looks at another account in each block. */
+function lossDifference(module: ActiveModule, { margin }: Model, height: number): string | undefined {
+  const { traders } = margin.store;
+  const account = traders[height % traders.length];
+  if (account === undefined) return undefined;
+  const result = module.query("portfolio", account.id);
+  if (!result.ok) return `portfolio failed: ${result.message}`;
+  const underlyings = (result.output?.underlyings ?? []) as readonly { readonly losses: readonly number[] }[];
+  const got = underlyings.flatMap(({ losses }) => (losses.length === 0 ? [] : [losses.join()])).sort();
+  const wanted = portfoliosOf(account).map((positions) => lossesOf(positions, (each) => each).join());
+  return show(got) === show(wanted.sort()) ? undefined : `a portfolio loses ${show(got)}; the model has ${show(wanted)}`;
+}

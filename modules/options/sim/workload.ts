@@ -1,0 +1,218 @@
+/** Series on a simulated chain, also on real processes, beside margin's traffic. A key of the venue lists a far expiry, and again and again
+ *  a near one. A maker quotes and takes over, traders sell far options with little margin while the volatility jumps, and a vault sells
+ *  near puts. All wait until the module is active, and predict no result. */
+
+import { newestLedgerOf, rowsOf } from "../../../simulator/combined/script.ts";
+import { isCombined, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
+import { namesModule } from "../../../simulator/modules/named.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
+import type { TraceEvent } from "../../../simulator/trace/events.ts";
+import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
+import { type Actor, actorOf, type ModuleGenesis } from "../../../simulator/workload/genesis.ts";
+import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
+import { compose } from "../../../simulator/workload/sending.ts";
+import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
+import { Height } from "../../../types/ids.ts";
+import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
+import type { Operation } from "../../../types/transactions/transaction.ts";
+import { margin } from "../../margin/api.ts";
+import { FIRST_MARK, MARKET_NUMBERS, opening, UNIT } from "../../margin/sim/workload.ts";
+import { sendingReportersOf } from "../../oracles/sim/reporters.ts";
+import { peopleOf } from "../../venue/sim/index.ts";
+import { options } from "../api.ts";
+import { price } from "../wire/black.ts";
+import { encodeStrikes, encodeSurfaces, SURFACE_POINTS, YEAR_SECONDS } from "../wire/series.ts";
+
+export const PARAMETERS = { windowSeconds: 3, restSeconds: 1 };
+
+const NEAR_MS = 8_000;
+const FAR_MS = 90 * 86_400_000;
+/** The volatility in each second, again and again. The forward stays at FIRST_MARK while margin's traffic moves the index. */
+const VOLATILITIES = [0.6, 0.6, 0.6, 0.6, 1, 3, 3];
+/** The near put is in the money, so that it has a premium. */
+const NEAR_STRIKE = 11_000;
+const TRADERS = 2;
+/** Above the numbers of all other clients. */
+const FIRST_CLIENT = 5_000;
+const PAUSE_US = 400_000;
+const SECOND_US = 1_000_000;
+const LATE = Height.of(10_000_000);
+const VAULT = 1;
+
+export function optionsGenesis(keys: WorkloadKeys): ModuleGenesis | undefined {
+  return namesModule(keys.scenario, options.name) ? { spenders: actorsOf(keys), feePayers: peopleOf(keys).slice(0, 1) } : undefined;
+}
+
+export function startOptionsWorkload(context: WorkloadContext): ModuleWorkload | undefined {
+  return namesModule(context.scenario, options.name) ? new Clients(context) : undefined;
+}
+
+/** The maker, the vault's manager, and the traders. */
+function actorsOf({ scenario, ed25519 }: WorkloadKeys): readonly Actor[] {
+  const stream = createStream(scenario.seed, "options keys");
+  return Array.from({ length: 2 + TRADERS }, () => actorOf(ed25519, stream.bytes(32)));
+}
+
+/** Its future, call and put have three markets in a row. */
+interface Listed {
+  readonly expiryMs: number;
+  readonly future: number;
+}
+
+class Clients implements ModuleWorkload {
+  readonly #context: WorkloadContext;
+  readonly #stream: Stream;
+  readonly #maker: Actor;
+  readonly #manager: Actor;
+  readonly #traders: readonly Actor[];
+  readonly #key: Actor;
+  /** The far expiry first. */
+  readonly #listed: Listed[] = [];
+  readonly #opened: { readonly owner: Actor["account"]; readonly target: number }[] = [];
+  readonly #clients = new Map<Actor, number>();
+  #perpetual = 0;
+  /** The newest block, from which the clients know the time. */
+  #last = { timeMs: 0, atUs: 0 };
+
+  constructor(context: WorkloadContext) {
+    const [maker, manager, ...traders] = actorsOf(context);
+    this.#context = context;
+    this.#stream = createStream(context.scenario.seed, "options workload");
+    this.#maker = maker as Actor;
+    this.#manager = manager as Actor;
+    this.#traders = traders;
+    this.#key = peopleOf(context)[0] as Actor;
+    this.#later(PAUSE_US, (atUs) => this.#findPerpetual(atUs));
+  }
+
+  observe(event: TraceEvent): void {
+    const timeMs = event.type === "saved" ? event.durable.blocks.at(-1)?.block.header.timeMs : undefined;
+    if (timeMs !== undefined && timeMs > this.#last.timeMs) this.#last = { timeMs, atUs: event.atUs };
+  }
+
+  #timeAt(atUs: number): number {
+    return this.#last.timeMs + Math.floor((atUs - this.#last.atUs) / 1_000);
+  }
+
+  #later(atUs: number, act: (atUs: number) => void): void {
+    if (atUs < this.#context.endsAtUs()) this.#context.workload.simulatedClient.later(atUs, () => act(atUs));
+  }
+
+  /** `then` gets the codes of the operations, and none unless the transaction became final. */
+  #send(actor: Actor, operations: readonly Operation[], atUs: number, then?: (codes: readonly number[], atUs: number) => void): void {
+    const { workload } = this.#context;
+    const client = this.#clients.get(actor) ?? FIRST_CLIENT + this.#clients.size;
+    this.#clients.set(actor, client);
+    const onDone = (outcome: Outcome): void => then?.(outcome.type === "final" ? [...outcome.operationCodes] : [], outcome.atUs);
+    workload.simulatedClient.send({ client, ...compose(workload, actor, operations, { expiryHeight: LATE }), onDone }, atUs);
+  }
+
+  /** One transaction after the other, each at least `pauseUs` after the start of the last. */
+  #repeat(actor: Actor, { atUs, pauseUs }: Record<"atUs" | "pauseUs", number>, operationsAt: (atUs: number) => readonly Operation[]): void {
+    this.#later(atUs, () =>
+      this.#send(actor, operationsAt(atUs), atUs, (_codes, doneUs) =>
+        this.#repeat(actor, { atUs: Math.max(doneUs + 1, atUs + pauseUs), pauseUs }, operationsAt),
+      ),
+    );
+  }
+
+  /** As margin's makers do. Series get the numbers behind the two perpetuals. */
+  #findPerpetual(atUs: number): void {
+    const gifts = MARKET_NUMBERS.flatMap((market) => slotsOf(margin, "giveToFund", { market, grains: 2_000 * UNIT }));
+    this.#send(this.#maker, [...opening(0, 5_000_000), ...gifts], atUs, (codes, doneUs) => {
+      this.#perpetual = codes.slice(-MARKET_NUMBERS.length).indexOf(0) + 1;
+      this.#later(doneUs + (this.#perpetual === 0 ? PAUSE_US : 1), (nowUs) =>
+        this.#perpetual === 0 ? this.#findPerpetual(nowUs) : this.#list(nowUs),
+      );
+    });
+  }
+
+  #list(atUs: number): void {
+    const listed = this.#listed;
+    const isFar = listed.length === 0;
+    const expiryMs = 1_000 * Math.floor((this.#timeAt(atUs) + (isFar ? FAR_MS : NEAR_MS)) / 1_000);
+    const terms = { batchMs: isFar ? 0 : 2_000, strikes: encodeStrikes([isFar ? FIRST_MARK : NEAR_STRIKE]) };
+    const slots = slotsOf(options, "list", { perpetual: this.#perpetual, expiryMs, hasFuture: true, kinds: "both", ...terms });
+    this.#send(this.#key, slots, atUs, ([code], doneUs) => {
+      if (code === 0) listed.push({ expiryMs, future: this.#findFuture(expiryMs) ?? this.#perpetual + 2 + 3 * listed.length });
+      if (code === 0 && listed.length === 2) this.#begin(doneUs + 1);
+      this.#later(doneUs + (code !== 0 ? PAUSE_US : isFar ? 1 : 1_000 * NEAR_MS), (nowUs) => this.#list(nowUs));
+    });
+  }
+
+  /** CM1: other clients open markets too. */
+  #findFuture(expiryMs: number): number | undefined {
+    const ledger = isCombined(this.#context.scenario) ? newestLedgerOf(this.#context) : undefined;
+    return ledger && (rowsOf(ledger, options.name, "series").find((row) => row.expiryMs === expiryMs)?.market as number | undefined);
+  }
+
+  #begin(atUs: number): void {
+    for (const reporter of sendingReportersOf(this.#context))
+      this.#repeat(reporter, { atUs, pauseUs: SECOND_US }, (nowUs) => this.#report(nowUs));
+    this.#repeat(this.#maker, { atUs, pauseUs: PAUSE_US }, (nowUs) => this.#make(nowUs));
+    for (const trader of this.#traders) this.#repeat(trader, { atUs, pauseUs: 2 * PAUSE_US }, () => this.#trade(trader));
+    const vault = slotsOf(options, "openVault", {
+      subaccount: VAULT,
+      from: 0,
+      perpetual: this.#perpetual,
+      tenorDays: 1,
+      grains: 5_000 * UNIT,
+    });
+    const opened = encodeMarketOperation({ type: "subaccountOpen", subaccount: VAULT });
+    this.#send(this.#manager, [...opening(0, 10_000), opened, ...vault], atUs, (_codes, doneUs) =>
+      this.#repeat(this.#manager, { atUs: doneUs + 1, pauseUs: PAUSE_US }, () => this.#manage()),
+    );
+  }
+
+  #volatilityAt(atUs: number): number {
+    return VOLATILITIES[Math.floor(Math.max(0, atUs) / SECOND_US) % VOLATILITIES.length] as number;
+  }
+
+  #report(atUs: number): readonly Operation[] {
+    const volatilities = SURFACE_POINTS.map((point) => Math.round(1e6 * this.#volatilityAt(atUs) + 10_000 * point * point));
+    const expiries = [this.#listed[0], this.#listed.at(-1)] as Listed[];
+    const surfaces = encodeSurfaces(expiries.map(({ expiryMs }) => ({ feed: 1, expiryMs, forward: 100 * FIRST_MARK, volatilities })));
+    return slotsOf(options, "report", { timeMs: this.#timeAt(atUs), surfaces });
+  }
+
+  #make(atUs: number): readonly Operation[] {
+    const stream = this.#stream;
+    const [far, near] = [this.#listed[0], this.#listed.at(-1)] as [Listed, Listed];
+    const option = { forward: FIRST_MARK, strike: FIRST_MARK, years: FAR_MS / 1_000 / YEAR_SECONDS };
+    const premium = Math.round(price({ kind: "call", ...option, volatility: this.#volatilityAt(atUs - SECOND_US) }));
+    const quotes = [FIRST_MARK, premium, premium].map((mark, at) => {
+      const sides = { bid: mark - 20, bidSize: 200, ask: mark + 20, askSize: 200 };
+      return encodeMarketOperation({ type: "quote", subaccount: 0, market: far.future + at, layer: 0, ...sides, tillMs: 0, number: 0 });
+    });
+    const bid = orderOf({ subaccount: 0, market: near.future + 2, side: "buy", price: 1_500, size: 20 });
+    if (this.#opened.length === 0 || stream.chance(0.5)) return [...quotes, bid];
+    const takeover = slotsOf(margin, "takeOver", { subaccount: 0, ...stream.pick(this.#opened.slice(-8)), sharePpm: 1_000_000 });
+    return [
+      ...quotes,
+      bid,
+      ...takeover,
+      ...slotsOf(margin, "takeFromFund", { subaccount: 0, market: far.future + stream.below(3), size: 20 }),
+    ];
+  }
+
+  /** Opens another small account, which sells options, or sometimes buys the future. */
+  #trade({ account: owner }: Actor): readonly Operation[] {
+    const subaccount = this.#opened.filter((each) => each.owner === owner).length;
+    const [at, { future }] = [this.#stream.pick([0, 1, 1, 2, 2]), this.#listed[0] as Listed];
+    this.#opened.push({ owner, target: subaccount });
+    const terms = at === 0 ? ({ side: "buy", price: FIRST_MARK + 100 } as const) : ({ side: "sell", price: 1_000 } as const);
+    return [...opening(subaccount, 1_000), orderOf({ subaccount, market: future + at, size: this.#stream.between(30, 48), ...terms })];
+  }
+
+  #manage(): readonly Operation[] {
+    const market = (this.#listed.at(-1) as Listed).future + 2;
+    const shares = this.#stream.chance(0.5)
+      ? slotsOf(options, "joinVault", { subaccount: 0, vault: 1, grains: 100 * UNIT })
+      : slotsOf(options, "leaveVault", { subaccount: 0, vault: 1, shares: 50 * UNIT });
+    return [orderOf({ subaccount: VAULT, market, side: "sell", price: 1_100, size: 10 }), ...shares];
+  }
+}
+
+function orderOf(terms: Record<"subaccount" | "market" | "price" | "size", number> & { readonly side: "buy" | "sell" }): Operation {
+  return encodeMarketOperation({ type: "place", mode: "immediateOrCancel", tillMs: 0, id: 0, ...terms });
+}

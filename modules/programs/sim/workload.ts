@@ -1,0 +1,134 @@
+/** A deployer and callers on a simulated chain, also on real processes. They use a vault, scripts of random host calls that often fail at
+ *  their end, and mutated code. */
+
+import { isCombined, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
+import { namesModule } from "../../../simulator/modules/named.ts";
+import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
+import { type Actor, actorOf, FEE_ASSET, feeOf, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
+import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
+import { sealOperations } from "../../../simulator/workload/sealed_workload.ts";
+import { compose } from "../../../simulator/workload/sending.ts";
+import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
+import { concatBytes } from "../../../types/bytes.ts";
+import { OPERATION_FLAG_LINKED, type Operation } from "../../../types/transactions/transaction.ts";
+import { encodeDeployers, programs } from "../api.ts";
+import { programIdOf } from "../crypto/program_ids.ts";
+import { exampleCode } from "../examples/index.ts";
+import { mutantOf } from "./hostile.ts";
+import { callOf, creationOf, installOf, uploadsOf } from "./operations.ts";
+import { scriptCode, steps } from "./script.ts";
+
+type Slots = readonly Operation[];
+
+const SCRIPTS = ["first", "second", "third"];
+const MUTANTS = ["mutant-1", "mutant-2"];
+/** Above the numbers of all other clients. */
+const FIRST_CLIENT = 19_000;
+const [PAUSE_US_MAX, OPEN_MAX] = [60_000, 64];
+
+const { nameTaken, codeNotFound, trapped, noMethod, bucketEmpty } = programs.errors;
+
+/** The first may deploy. */
+export function callersOf({ scenario, ed25519 }: WorkloadKeys): readonly [Actor, ...Actor[]] {
+  const stream = createStream(scenario.seed, "callers' keys");
+  const next = (): Actor => actorOf(ed25519, stream.bytes(32));
+  return [next(), next(), next(), next()];
+}
+
+/** Rollups deploy code of their own, and need the bucket for that. */
+export const hasOwnWorkload = ({ scenario }: WorkloadKeys): boolean =>
+  namesModule(scenario, programs.name) && (isCombined(scenario) || !namesModule(scenario, "rollups"));
+
+export function parametersOf(keys: WorkloadKeys) {
+  const isOpen = !hasOwnWorkload(keys) || namesModule(keys.scenario, "rollups");
+  return { deposit: 100n, byteDeposit: 1n, cellDeposit: 7n, isOpen, deployers: encodeDeployers([callersOf(keys)[0].account]) };
+}
+
+export function startProgramWorkload(context: WorkloadContext): ModuleWorkload {
+  const { scenario, workload, sealed, endsAtUs } = context;
+  const { simulatedClient } = workload;
+  const stream = createStream(scenario.seed, "programs");
+  const callers = callersOf(context);
+  const draw = createCallSampler(stream, callers);
+  // With congestion fees, the fixed fee is soon too low.
+  const offerOf = (slots: Slots): number => (namesModule(scenario, "fees") ? 2_000 : 1) * feeOf(workload.gasOf(slots));
+
+  function later(afterUs: number, act: (atUs: number) => void): void {
+    const atUs = afterUs + stream.between(1, PAUSE_US_MAX);
+    if (atUs < endsAtUs()) simulatedClient.later(atUs, () => act(atUs));
+  }
+
+  function send(actor: Actor, slots: Slots, atUs: number, onDone?: (done: Outcome) => void): void {
+    const composed = compose(workload, actor, slots, { feeMax: BigInt(offerOf(slots)) });
+    simulatedClient.send({ client: FIRST_CLIENT + callers.indexOf(actor), ...composed, ...(onDone && { onDone }) }, atUs);
+  }
+
+  /** One after the other. Each is repeated until a plan has activated the module, and the bucket has room. */
+  function deploy([slots, ...rest]: readonly Slots[], atUs: number): void {
+    if (slots === undefined) return;
+    send(callers[0], slots, atUs, (done) => {
+      const codes = done.type === "final" ? done.operationCodes : [];
+      const last = [0, ...[nameTaken, codeNotFound, trapped, noMethod].map(({ code }) => code)];
+      const isDone = last.includes(codes.at(-1) ?? -1) && !codes.includes(bucketEmpty.code);
+      later(done.atUs, (again) => deploy(isDone ? rest : [slots, ...rest], again));
+    });
+  }
+
+  function call(atUs: number): void {
+    later(atUs, call);
+    if (simulatedClient.openCount >= OPEN_MAX) return;
+    const [actor, slots] = [stream.pick(callers.slice(1)), draw()];
+    if (sealed?.key === undefined || stream.chance(0.7)) return send(actor, slots, atUs);
+    const client = FIRST_CLIENT + callers.indexOf(actor);
+    sealOperations(sealed, slots, { client, actor, fee: offerOf(slots), atUs, validator: simulatedClient.pickValidator(atUs) });
+  }
+
+  const deploymentOf = (code: Uint8Array, ...names: readonly string[]): Slots =>
+    [...uploadsOf(code), installOf(code), ...names.map((name) => creationOf(name, code))].flat();
+  const script = scriptCode();
+  const mutants = MUTANTS.map((name) => deploymentOf(mutantOf(script, stream.between(0, 1_000_000)), name));
+  later(0, (atUs) => deploy([deploymentOf(script, ...SCRIPTS), deploymentOf(exampleCode("vault"), "vault"), ...mutants], atUs));
+  later(0, call);
+  return {};
+}
+
+/** Draws the slots of one transaction. */
+export function createCallSampler(stream: Stream, callers: readonly Pick<Actor, "account">[]): () => Slots {
+  const accounts = [...callers.map(({ account }) => account), ...SCRIPTS.map(programIdOf), "7".repeat(64)];
+  const asset = (): number => stream.pick([FEE_ASSET, FEE_ASSET, SECOND_ASSET]);
+  const timer = (): Uint8Array => steps.setTimer(stream.between(0, 500) - 100, stream.pick([0, 1, 120_000, 120_000, 10_000_000]));
+  const failure = (): Uint8Array => stream.pick([steps.abort, steps.spin, steps.recurse, steps.stray])();
+  const step = (): Uint8Array =>
+    stream.pick([
+      () => steps.put(stream.between(1, 4), stream.between(0, 2)),
+      () => steps.get(stream.between(1, 4)),
+      () => steps.transfer(stream.pick(accounts), asset(), BigInt(stream.between(0, 300))),
+      () => steps.balance(asset()),
+      () => steps.emit(stream.bytes(stream.between(0, 40))),
+      () => steps.operate(0, new Uint8Array(64).with(0, stream.pick([1, 32, 33, 43, 128]))),
+      timer,
+    ])();
+
+  function script(): Slots {
+    const given = Array.from({ length: stream.between(0, 3) }, step);
+    if (stream.chance(0.15))
+      given.push(steps.onTimer(stream.chance(0.5) ? timer() : step(), stream.chance(0.3) ? failure() : step()), timer());
+    if (stream.chance(0.3)) given.push(failure());
+    return callOf(stream.pick([...SCRIPTS, ...SCRIPTS, ...MUTANTS]), {
+      method: stream.chance(0.03) ? stream.pick(["init", "onTimer"]) : "run",
+      input: concatBytes(given),
+      fuel: stream.pick([100, 25_000, 200_000, 200_000, 200_000, 200_000, 10_000_000]),
+      asset: asset(),
+      amount: stream.pick([0n, 0n, 50n, 1_000n]),
+      depositMax: stream.pick([7n, 10n ** 6n, 10n ** 6n, 10n ** 6n]),
+      gasPriceMax: stream.chance(0.03) ? 0 : 10_000,
+    });
+  }
+
+  const vault = (): Slots =>
+    stream.chance(0.6)
+      ? callOf("vault", { method: "deposit", asset: SECOND_ASSET, amount: BigInt(stream.between(0, 1_000)) })
+      : callOf("vault", { method: "withdraw", input: new Uint8Array(16).with(3, stream.between(0, 40)) });
+  const one = (): Slots => (stream.chance(0.2) ? vault() : script());
+  return () => (stream.chance(0.2) ? [...one().map((slot) => ({ ...slot, flags: OPERATION_FLAG_LINKED })), ...one()] : one());
+}

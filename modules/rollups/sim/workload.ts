@@ -1,0 +1,140 @@
+/** Runs the parties of one rollup on a simulated chain. They read the ledger that is furthest ahead. On real nodes, the sequencer's and
+ *  the verifiers' own processes take their place. */
+
+import { sha256 } from "../../../crypto/hashes.ts";
+import type { Ledger } from "../../../ledger/ledger.ts";
+import type { TableReaders } from "../../../ledger/modules/application.ts";
+import { namesModule } from "../../../simulator/modules/named.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
+import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
+import { type Actor, feeOf, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
+import type { ModuleWorkload, SimulatedNodes, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
+import { compose } from "../../../simulator/workload/sending.ts";
+import { assert } from "../../../types/assert.ts";
+import { toHex } from "../../../types/bytes.ts";
+import { Height } from "../../../types/ids.ts";
+import type { Operation } from "../../../types/transactions/transaction.ts";
+import { programs } from "../../programs/api.ts";
+import { prepare } from "../../programs/vm/index.ts";
+import { rollups } from "../api.ts";
+import { callsRootOf } from "../crypto/calls_root.ts";
+import { Replica } from "../replica/replica.ts";
+import type { InboxEntry } from "../wire/entries.ts";
+import { CALL_FUEL_MIN, FUEL_PER_SECOND_MIN, freeLeavesOf } from "../wire/terms.ts";
+import { bankCode } from "./bank_program.ts";
+import { type Cast, castOf, Parties, type View } from "./parties.ts";
+import { encodeHonest } from "./test_oracle.ts";
+
+export const PARAMETERS = { bondMin: 1_000n, periodMsMin: 1_000, recordFee: 3n, gasFee: 1n };
+
+/** Short enough for claims to become final within a run. */
+const TERMS = { bond: 1_617n, periodMs: 3_500, forceMs: 700, fuelPerSecond: 2 * FUEL_PER_SECOND_MIN };
+/** Above the numbers of all other clients. */
+const CLIENT = 9_800;
+const PAUSE_US_MAX = 80_000;
+const OPEN_MAX = 96;
+
+export function startRollupWorkload(context: WorkloadContext, nodes: SimulatedNodes): ModuleWorkload {
+  new RollupWorkload(context, nodes).schedule();
+  return {};
+}
+
+class RollupWorkload {
+  readonly #context: WorkloadContext;
+  readonly #nodes: SimulatedNodes;
+  readonly #stream: Stream;
+  readonly #cast: Cast;
+  readonly #code = bankCode(SECOND_ASSET);
+  readonly #hash = toHex(sha256(this.#code));
+  readonly #sending = new Set<string>();
+  /** What was posted, by its root. */
+  readonly #calls = new Map<string, Uint8Array>();
+  #running: { readonly replica: Replica; readonly parties: Parties } | undefined;
+  #nowUs = 0;
+
+  constructor(context: WorkloadContext, nodes: SimulatedNodes) {
+    this.#context = context;
+    this.#nodes = nodes;
+    this.#stream = createStream(context.scenario.seed, "rollups");
+    this.#cast = castOf(context);
+  }
+
+  schedule(): void {
+    const atUs = this.#nowUs + this.#stream.between(1, PAUSE_US_MAX);
+    if (atUs >= this.#context.endsAtUs()) return;
+    this.#context.workload.simulatedClient.later(atUs, () => {
+      this.#nowUs = atUs;
+      this.schedule();
+      const ledgers = this.#nodes.keys.flatMap((_, node) => this.#nodes.applicationOf(node) ?? []) as Ledger[];
+      const [newest] = ledgers.sort((left, right) => right.height - left.height);
+      if (newest !== undefined && this.#context.workload.simulatedClient.openCount < OPEN_MAX) this.#act(newest);
+    });
+  }
+
+  #act(ledger: Ledger): void {
+    const module = ledger.modules.active.find(({ api }) => api.id === rollups.id);
+    if (module === undefined) return;
+    const tables = module.tables as TableReaders<typeof rollups>;
+    const own = tables.rollups.list({ limit: 100 }).entries.find(({ value }) => value.sequencer === this.#cast.sequencer.account);
+    if (own === undefined) return this.#create(ledger);
+    const result = module.query("stateOf", own.key);
+    assert(result.ok, "the query of a rollup succeeds");
+    const view = result.output as View;
+    this.#running ??= this.#start(view);
+    const { replica, parties } = this.#running;
+    while (replica.last.batches < view.batches) {
+      const batch = tables.batches.get({ ...own.key, batch: replica.last.batches });
+      if (batch === undefined) return;
+      const inbox = Array.from({ length: batch.inbox }, (_, at) => tables.inbox.get({ ...own.key, entry: batch.firstInbox + at }));
+      replica.apply({ timeMs: batch.timeMs, inbox: inbox as InboxEntry[], calls: this.#calls.get(batch.callsRoot) ?? new Uint8Array() });
+    }
+    for (const { actor, key, operation, input } of parties.act(view)) {
+      if (input.calls instanceof Uint8Array) this.#calls.set(callsRootOf(input.calls), input.calls);
+      this.#send(actor, key, slotsOf(rollups, operation, input as never));
+    }
+  }
+
+  #start(view: View) {
+    const prepared = prepare(this.#code);
+    assert(prepared.ok, "the bank program is valid");
+    const scope = { chainId: this.#context.workload.chainId, rollup: view.rollup };
+    const machine = { ...scope, program: prepared.program, freeLeaves: freeLeavesOf(view), verifyEd25519: this.#nodes.verifyEd25519 };
+    const replica = new Replica(machine, { checkpointsMax: 4 });
+    return { replica, parties: new Parties(this.#cast, this.#stream, replica) };
+  }
+
+  #create(ledger: Ledger): void {
+    const [{ claimant, verifier, sequencer }, code] = [this.#cast, this.#hash];
+    if (this.#running !== undefined) return;
+    if (ledger.modules.active.find(({ api }) => api.id === programs.id)?.tables.codes?.has({ hash: code }) !== true) {
+      const upload = slotsOf(programs, "upload", { offset: 0, bytes: this.#code });
+      return this.#send(claimant, "install", [...upload, ...slotsOf(programs, "install", { gasPriceMax: 1_024, hash: code })]);
+    }
+    // Only the module's own scenarios are written so that every move arrives in time.
+    const arePunctual = this.#context.scenario.name.startsWith("rollups_");
+    const input = encodeHonest({ accounts: new Set([claimant.account, verifier.account]), arePunctual });
+    this.#send(
+      claimant,
+      "create",
+      slotsOf(rollups, "create", { ...TERMS, code, sequencer: sequencer.account, fuel: CALL_FUEL_MIN, input }),
+    );
+  }
+
+  /** Each validator gets a copy, as a move cannot wait for a client's retry. */
+  #send(actor: Actor, key: string, slots: readonly Operation[]): void {
+    const { workload, scenario } = this.#context;
+    const { simulatedClient } = workload;
+    const name = `${actor.account} ${key}`;
+    if (this.#sending.has(name)) return;
+    this.#sending.add(name);
+    // With congestion fees, installing the code takes prices to their highest.
+    const feeMax = BigInt((namesModule(scenario, "fees") ? 1_024 : 1) * feeOf(workload.gasOf(slots)));
+    const composed = compose(workload, actor, slots, { feeMax, expiryHeight: Height.of(simulatedClient.finalHeight + 10_000) });
+    const running = this.#nodes.keys.flatMap((_, node) => (this.#nodes.applicationOf(node) === undefined ? [] : [node]));
+    simulatedClient.send(
+      { client: CLIENT, ...composed, validator: this.#stream.pick(running), onDone: () => this.#sending.delete(name) },
+      this.#nowUs,
+    );
+    for (const validator of running) simulatedClient.sendOnce({ client: CLIENT, bytes: composed.bytes, validator }, this.#nowUs);
+  }
+}

@@ -1,0 +1,152 @@
+/** A rollup on a simulated chain: owners who open, deposit and exit, and an operator whose batches are honest and cheating in turn. If the
+ *  scenario has version 1, the venue retires it near the end. On real
+ *  nodes, `testnet --private-transfers` and the chaos scenario of ZK13 take its place. */
+
+import type { Ledger } from "../../../ledger/ledger.ts";
+import { choicesOf, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
+import { namesModule } from "../../../simulator/modules/named.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
+import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
+import { type Actor, actorOf, feeOf, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
+import type { SimulatedNodes, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
+import { compose } from "../../../simulator/workload/sending.ts";
+import type { Operation } from "../../../types/transactions/transaction.ts";
+import { announcementOf } from "../../../types/venue/announcement.ts";
+import { venue } from "../../venue/api.ts";
+import { peopleOf } from "../../venue/sim/index.ts";
+import { validity } from "../api.ts";
+import { blindingOf, tagOf, unmaskBalance } from "../crypto/accounts.ts";
+import { encodeBatch } from "../wire/batch.ts";
+import { hexOfElement, numberOfBytes } from "../wire/elements.ts";
+import { cheatingBatch, honestBatch, type Means, type Owner } from "./batches.ts";
+import { type RollupView, viewOf } from "./chain_view.ts";
+import { tokenOf } from "./tokens.ts";
+
+/** Short enough for many batches and some exits within a run. */
+export const PARAMETERS = { accountFee: 5n, proofEveryMs: 100, exitMs: 1_200 };
+
+/** Above the numbers of all other clients. */
+const FIRST_CLIENT = 12_200;
+const OWNERS = 6;
+/** As a share of the run. */
+const RETIRED_AFTER = 0.7;
+const PAUSE_US_MAX = { venue: 300_000, operator: 80_000, owner: 900_000 };
+
+/** The operator, and then the owners. */
+export function actorsOf({ scenario, ed25519 }: WorkloadKeys): readonly Actor[] {
+  const stream = createStream(scenario.seed, "private rollup's keys");
+  return Array.from({ length: 1 + OWNERS }, () => actorOf(ed25519, stream.bytes(32)));
+}
+
+export class PrivateWorkload {
+  readonly #context: WorkloadContext;
+  readonly #nodes: SimulatedNodes;
+  readonly #stream: Stream;
+  readonly #actors: readonly Actor[];
+  /** View keys by their tags. */
+  readonly #keys = new Map<string, bigint>();
+  readonly #signed: Means["signed"] = new Map();
+  #clients = 0;
+  #batches = 0;
+  readonly #announced = new Set<"create" | "retire">();
+
+  constructor(context: WorkloadContext, nodes: SimulatedNodes) {
+    this.#context = context;
+    this.#nodes = nodes;
+    this.#stream = createStream(context.scenario.seed, "private rollup");
+    this.#actors = actorsOf(context);
+  }
+
+  start(): void {
+    const [[operator, ...owners], [first, second]] = [this.#actors as [Actor, ...Actor[]], peopleOf(this.#context) as [Actor, Actor]];
+    this.#repeat(first, PAUSE_US_MAX.venue, (ledger, atUs) => this.#announce(ledger, operator, atUs));
+    this.#repeat(second, PAUSE_US_MAX.venue, (ledger) => this.#approve(ledger));
+    this.#repeat(operator, PAUSE_US_MAX.operator, (ledger) => this.#settle(ledger));
+    for (const owner of owners) this.#repeat(owner, PAUSE_US_MAX.owner, (ledger) => this.#act(ledger, owner));
+  }
+
+  /** One transaction after the other, each from the state of the node that is furthest ahead. */
+  #repeat(actor: Actor, pauseUsMax: number, draw: (ledger: Ledger, atUs: number) => readonly Operation[]): void {
+    const [{ workload, scenario, endsAtUs }, client] = [this.#context, FIRST_CLIENT + this.#clients++];
+    const schedule = (afterUs: number): void => {
+      const atUs = afterUs + this.#stream.between(1, pauseUsMax);
+      if (atUs >= endsAtUs()) return;
+      workload.simulatedClient.later(atUs, () => {
+        const ledgers = this.#nodes.keys.flatMap((_, node) => (this.#nodes.applicationOf(node) as Ledger | undefined) ?? []);
+        const [ledger] = ledgers.sort((left, right) => right.height - left.height);
+        const slots = ledger === undefined ? [] : draw(ledger, atUs);
+        if (slots.length === 0) return schedule(atUs);
+        // With congestion fees, the fixed fee is soon too low.
+        const feeMax = BigInt((namesModule(scenario, "fees") ? 20 : 1) * feeOf(workload.gasOf(slots)));
+        workload.simulatedClient.send(
+          { client, ...compose(workload, actor, slots, { feeMax }), onDone: (done) => schedule(done.atUs) },
+          atUs,
+        );
+      });
+    };
+    schedule(0);
+  }
+
+  #rollupIn(ledger: Ledger): RollupView | undefined {
+    return viewOf(ledger)?.rollups.find(({ operator }) => operator === this.#actors[0]?.account);
+  }
+
+  #announce(ledger: Ledger, { account: operator }: Actor, atUs: number): readonly Operation[] {
+    const [{ scenario, endsAtUs }, { rollup } = { rollup: 0 }] = [this.#context, this.#rollupIn(ledger)];
+    const hasFirst = choicesOf(scenario.modules).some(({ name, version }) => name === validity.name && version === 1);
+    const step = rollup > 0 && hasFirst && atUs > RETIRED_AFTER * endsAtUs() ? "retire" : "create";
+    if (this.#announced.has(step) || viewOf(ledger) === undefined) return [];
+    this.#announced.add(step);
+    const terms = { operator, asset: SECOND_ASSET, shape: "small" } as const;
+    return slotsOf(
+      venue,
+      "announce",
+      step === "create" ? announcementOf(validity, step, terms) : announcementOf(validity, step, { rollup }),
+    );
+  }
+
+  #approve({ modules }: Ledger): readonly Operation[] {
+    const waiting = modules.active.find(({ api }) => api.id === venue.id)?.tables.announcements?.list({ limit: 100 }).entries ?? [];
+    const found = waiting.find(({ value }) => value.module === validity.id && value.approvals === 1);
+    return found === undefined ? [] : slotsOf(venue, "approve", { announcement: found.key.announcement as number });
+  }
+
+  #act(ledger: Ledger, actor: Actor): readonly Operation[] {
+    const [stream, { rollup, accounts = [] } = {} as Partial<RollupView>] = [this.#stream, this.#rollupIn(ledger)];
+    if (rollup === undefined) return [];
+    const { account, commitment } = accounts.find((each) => each.account.owner === actor.account) ?? {};
+    const deposit = slotsOf(validity, "deposit", { rollup, amount: BigInt(stream.pick([0, 7, 5_000, 10 ** 9])) });
+    if (account === undefined) {
+      const key = numberOfBytes(stream.bytes(31));
+      this.#keys.set(tagOf(key), key);
+      return [...slotsOf(validity, "open", { rollup, tag: tagOf(key), keyNonce: 0n }), ...deposit];
+    }
+    const key = (this.#keys.get(account.tag) ?? 0n) + (stream.chance(0.25) ? 1n : 0n);
+    if (!stream.chance(account.isExiting ? 0.6 : 0.05)) return stream.chance(0.12) ? slotsOf(validity, "exit", { rollup }) : deposit;
+    // Now and then in the way that is not this account's.
+    const showsKey = viewOf(ledger)?.version === 1 || (commitment === undefined) !== stream.chance(0.2);
+    if (showsKey) return slotsOf(validity, "claim", { rollup, key: hexOfElement(key) });
+    const balance = unmaskBalance(this.#keys.get(account.tag) ?? 0n, account) + (stream.chance(0.15) ? 1n : 0n);
+    return slotsOf(validity, "claimBalance", { rollup, balance, blinding: hexOfElement(blindingOf({ key, salt: account.salt })) });
+  }
+
+  #settle(ledger: Ledger): readonly Operation[] {
+    const [stream, view] = [this.#stream, this.#rollupIn(ledger)];
+    const known = view?.accounts.flatMap(({ id, account }): Owner[] => {
+      const [key, actor] = [this.#keys.get(account.tag), this.#actors.find((each) => each.account === account.owner)];
+      const isSkipped = key === undefined || actor === undefined || (account.isExiting && stream.chance(0.7));
+      return isSkipped ? [] : [{ id, account, key, sign: actor.sign }];
+    });
+    if (view === undefined || known === undefined || known.length < 2) return [];
+    const scope = { ...view, chainId: this.#context.workload.chainId, version: viewOf(ledger)?.version ?? 1 };
+    const owners = stream.shuffled(known).slice(0, stream.pick([2, 3, 4, 4]));
+    const means = { scope, stream, owners, signed: this.#signed, nowMs: viewOf(ledger)?.clock.timeMs ?? 0 };
+    const count = this.#batches++;
+    const batch = count % 2 === 0 ? honestBatch(means) : cheatingBatch(means, this.#context.scenario.seed + (count >> 1));
+    return slotsOf(validity, "settle", {
+      rollup: view.rollup,
+      number: view.batches + 1,
+      batch: encodeBatch({ ...batch, proof: tokenOf(batch) }),
+    });
+  }
+}

@@ -1,0 +1,116 @@
+/** The clients of declared modules, in the simulator and on real processes: four accounts that send drawn operations, open or sealed (DM2). */
+
+import { gasSlot } from "../../types/fees/work.ts";
+import type { ModuleApi } from "../../types/modules/declaration.ts";
+import type { Operation } from "../../types/transactions/transaction.ts";
+import type { ModuleChoice, Scenario, UpgradeStep } from "../scenario/manifest.ts";
+import { createStream, type Stream } from "../trace/streams.ts";
+import { type Actor, actorOf, type Ed25519Keys, feeOf, type ModuleGenesis } from "../workload/genesis.ts";
+import type { ModuleWorkload, WorkloadContext } from "../workload/module_workload.ts";
+import { sealOperations } from "../workload/sealed_workload.ts";
+import { compose, transferTo } from "../workload/sending.ts";
+import { choicesOf, type DeclaredHooks, findChosen, plannedModulesOf, plannedStepOf } from "./declared.ts";
+import { startPlanWorkload } from "./plan_workload.ts";
+import { createOperationDrawer } from "./random_operations.ts";
+
+type Keys = { readonly scenario: Scenario; readonly ed25519: Ed25519Keys };
+
+const SENDERS = 4;
+/** Above the numbers of all other clients. */
+const FIRST_CLIENT = 2_000;
+/** Transactions without an outcome, beyond which the senders wait. */
+const OPEN_MAX = 256;
+const GAS_SLOT_CHANCE = 0.1;
+const SEALED_CHANCE = 0.5;
+/** The simulated clients may double the size of what they seal. */
+const SEALED_SLOTS_MAX = 256;
+/** The chance that an operation is for any version that the scenario names, active or not. */
+const ANY_VERSION_CHANCE = 0.1;
+
+export function declaredGenesis(keys: Keys, modules: readonly DeclaredHooks[]): ModuleGenesis | undefined {
+  const { modules: plan } = keys.scenario;
+  if (plan === undefined) return undefined;
+  const first = { name: "genesis", sequence: 0, height: 0, modules: plannedModulesOf(plan.genesis, keys, modules) };
+  return { spenders: actorsOf(keys), sections: plan.genesis.length === 0 ? {} : { plan: first } };
+}
+
+export function startDeclaredWorkload(context: WorkloadContext, modules: readonly DeclaredHooks[]): ModuleWorkload | undefined {
+  const { scenario, workload, sealed, endsAtUs } = context;
+  const { modules: plan } = scenario;
+  if (plan === undefined) return undefined;
+  const { simulatedClient } = workload;
+  const [operator, ...senders] = actorsOf(context) as [Actor, ...Actor[]];
+  const stream = createStream(scenario.seed, "declared workload");
+  let timeMs = 0;
+  const now = () => ({ height: simulatedClient.finalHeight, timeMs });
+  const drawer = createOperationDrawer({ stream, accounts: senders.map(({ account }) => account), now });
+  const plannedOf = (step: UpgradeStep) => plannedStepOf(step, context, modules);
+  const plans = startPlanWorkload(context, { steps: plan.upgrades, plannedOf, operator, client: FIRST_CLIENT + SENDERS });
+  const named = apisOf(choicesOf(plan), modules);
+  const gasStream = createStream(context.scenario.seed, "gas slots");
+  const meanUs = Math.floor(1_000_000 / Math.max(1, plan.perSecond));
+
+  function send(atUs: number): void {
+    const active = apisOf(plans.active(), modules);
+    const api = stream.pick(active.length === 0 || stream.chance(ANY_VERSION_CHANCE) ? named : active);
+    const actor = stream.pick(senders);
+    const client = FIRST_CLIENT + senders.indexOf(actor);
+    const slots = drawer.transaction(api, actor.account, () => transferTo(workload, stream.pick(senders)));
+    if (gasStream.chance(GAS_SLOT_CHANCE)) slots.push(sampleGasSlot(gasStream));
+    if (sealed?.key === undefined || slots.length > SEALED_SLOTS_MAX || !stream.chance(SEALED_CHANCE))
+      return simulatedClient.send({ client, ...compose(workload, actor, slots) }, atUs);
+    sealOperations(sealed, slots, {
+      client,
+      actor,
+      fee: feeOf(workload.gasOf(slots)),
+      atUs,
+      validator: simulatedClient.pickValidator(atUs),
+    });
+  }
+
+  function schedule(atUs: number): void {
+    if (atUs >= endsAtUs()) return;
+    simulatedClient.later(atUs, () => {
+      schedule(atUs + stream.between(1, 2 * meanUs));
+      if (simulatedClient.openCount < OPEN_MAX) send(atUs);
+    });
+  }
+
+  if (plan.perSecond > 0 && named.length > 0) schedule(stream.between(1, meanUs));
+  return {
+    observe(event) {
+      if (event.type === "saved") timeMs = Math.max(timeMs, event.durable.blocks.at(-1)?.block.header.timeMs ?? 0);
+      plans.observe(event);
+    },
+    outstanding: plans.outstanding,
+  };
+}
+
+/** Draws one operation for a searcher's group, or none. Undefined if the scenario has no declared module. */
+export function createBundleDrawer(keys: Keys, modules: readonly DeclaredHooks[]): (() => readonly Operation[] | undefined) | undefined {
+  const named = apisOf(choicesOf(keys.scenario.modules), modules);
+  if (named.length === 0) return undefined;
+  const stream = createStream(keys.scenario.seed, "declared bundles");
+  const accounts = actorsOf(keys).map(({ account }) => account);
+  const drawer = createOperationDrawer({ stream, accounts, now: () => ({ height: 0, timeMs: 0 }) });
+  return () => (stream.chance(0.6) ? drawer.operation(stream.pick(named)) : undefined);
+}
+
+/** GW3: mostly one that is well formed. */
+function sampleGasSlot(stream: Stream): Operation {
+  const slot = gasSlot(stream.between(1, 16));
+  return stream.chance(0.8) ? slot : { ...slot, ...stream.pick([{ index: 0 }, { asset: 1 }, { flags: 2 }]) };
+}
+
+/** The account that submits plans, and then the senders. */
+function actorsOf({ scenario, ed25519 }: Keys): readonly Actor[] {
+  const stream = createStream(scenario.seed, "declared workload keys");
+  return Array.from({ length: 1 + SENDERS }, () => actorOf(ed25519, stream.bytes(32)));
+}
+
+/** Those that have an operation. */
+function apisOf(choices: readonly ModuleChoice[], modules: readonly DeclaredHooks[]): readonly ModuleApi[] {
+  return choices
+    .flatMap((choice) => findChosen(modules, choice)?.state.api ?? [])
+    .filter(({ operations }) => Object.keys(operations).length > 0);
+}

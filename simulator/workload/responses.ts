@@ -1,0 +1,242 @@
+/** Checks the invariant everyTransactionAnswered of `auditor.ts` from the facts `submitted`, `answered` and `dropped` and the audited
+ *  chain. It parses and verifies every submission itself, so it knows which are malformed or badly signed. */
+
+import { hashTransaction } from "../../crypto/hashes.ts";
+import type { VerifyEd25519 } from "../../types/backends.ts";
+import { fromHex } from "../../types/bytes.ts";
+import type { TransactionHash } from "../../types/ids.ts";
+import { TRANSACTION_BYTES_MAX } from "../../types/limits.ts";
+import type { TransactionPayload } from "../../types/transactions/transaction.ts";
+import { sinceStart } from "../checks/violations.ts";
+import type { TraceEventOf } from "../trace/events.ts";
+import { isEnvelope, type ReadEnvelope, readEnvelope } from "./envelope_bytes.ts";
+import type { ModuleTransaction } from "./module_model.ts";
+import type { SealedTruth, SealedTruths } from "./sealed_truths.ts";
+import { messageOf, readTransaction } from "./transaction_bytes.ts";
+
+/** A transaction that clients submitted. */
+export interface Submitted {
+  readonly hash: TransactionHash;
+  readonly bytes: Uint8Array;
+  readonly payload: TransactionPayload | undefined;
+  /** The unencrypted part of a sealed transaction. */
+  readonly envelope: ReadEnvelope | undefined;
+  readonly truth: SealedTruth | undefined;
+  /** Undefined if the application's transactions have no expiry. */
+  readonly expiryHeight: number | undefined;
+  readonly isSigned: boolean;
+  readonly client: number;
+  readonly firstAtUs: number;
+  readonly firstValidator: number;
+  submissions: number;
+  answers: number;
+  /** Conclusive refusals by honest validators, by code. */
+  readonly refusals: Map<string, { readonly canRetry: boolean; readonly validator: number }>;
+  /** A validator refused it because another sealing key was live there, for example before it learned of a new key. */
+  metOtherKey?: boolean;
+  /** FE3: a validator refused or dropped it for prices that may have fallen since. */
+  metHigherPrices?: boolean;
+  isFinal: boolean;
+}
+
+export interface Answers {
+  /** All well-formed submissions, in order. */
+  readonly submitted: ReadonlyMap<TransactionHash, Submitted>;
+  /** Submissions that running validators have not answered. */
+  unanswered(atUs: number): { readonly validator: number; readonly client: number; readonly atUs: number } | undefined;
+  noteSubmitted(event: TraceEventOf<"submitted">): void;
+  /** A transaction of a final block. Undefined if no client has submitted it. */
+  findFinal(hash: TransactionHash, bytes: Uint8Array): Submitted | undefined;
+  /** Returns a message if an honest validator must not have given this answer. */
+  noteAnswered(event: TraceEventOf<"answered">): string | undefined;
+  noteDropped(event: TraceEventOf<"dropped">): void;
+  noteKey(event: TraceEventOf<"keyLive">): void;
+  /** Records that the transaction took effect within a bundle. */
+  noteFinal(hash: TransactionHash): void;
+  noteUp(validator: number): void;
+  noteDown(validator: number): void;
+  /** A paused validator is up but does not answer. */
+  notePaused(validator: number): void;
+  noteHealed(): void;
+}
+
+/** These codes mean that the validator already has the transaction, so they are not refusals. */
+export const HELD_CODES: ReadonlySet<string> = new Set(["duplicate", "alreadyFinal", "alreadyOrdered"]);
+/** What a client of real processes notes in place of an answer. The validator has not said it. */
+export const UNREACHABLE = { code: "unreachable", canRetry: true, advice: "ask another validator" } as const;
+/** A submission this close to the end of the run may still be waiting for its answer. */
+export const RESPONSE_WITHIN_US = 5_000_000;
+
+export function createResponses(options: {
+  readonly isLedger: boolean;
+  readonly readModuleTransaction: (bytes: Uint8Array) => ModuleTransaction | undefined;
+  /** The sealing key may have changed between an answer and its report. */
+  readonly answersAreLate?: boolean;
+  /** On real processes a bridge's clients are the SDK's, which record nothing. Their transactions become known when they are final. */
+  readonly hasOutsideClients?: boolean;
+  readonly pricesMove?: boolean;
+  readonly isHonest: (validator: number) => boolean;
+  readonly verify: VerifyEd25519;
+  readonly truths?: SealedTruths | undefined;
+}): Answers {
+  const { isLedger, isHonest, verify, truths } = options;
+  const submitted = new Map<TransactionHash, Submitted>();
+  /** By validator: the submissions that it has not answered, with their times. */
+  const owed = new Map<number, Map<string, number>>();
+  const paused = new Set<number>();
+  /** By validator: the id of its live sealing key, and also of the previous key if answers are late. */
+  const keyIds = new Map<number, readonly string[]>();
+
+  /** During a key change, wrongSealingKey is a correct answer whatever else the envelope holds. */
+  const isOfOtherKey = ({ envelope }: Submitted, { validator, code }: { readonly validator: number; readonly code: string }): boolean =>
+    code === "wrongSealingKey" && (keyIds.get(validator) ?? []).some((keyId) => keyId !== envelope?.keyId);
+
+  function notePrices(entry: Submitted, code: string): boolean {
+    const isOfPrices = options.pricesMove === true && code === "feeTooLow";
+    if (isOfPrices) entry.metHigherPrices = true;
+    return isOfPrices;
+  }
+
+  function read(event: TraceEventOf<"submitted">): Submitted | undefined {
+    const { bytes, client, atUs, validator } = event;
+    if (bytes.length === 0 || bytes.length > TRANSACTION_BYTES_MAX) return undefined;
+    const envelope = isLedger && truths !== undefined && isEnvelope(bytes) ? readEnvelope(bytes) : undefined;
+    const request = options.readModuleTransaction(bytes);
+    const transaction = isLedger && envelope === undefined ? (request ?? readTransaction(bytes)) : undefined;
+    if (isLedger && transaction === undefined && envelope === undefined) return undefined;
+    const isSigned =
+      envelope === undefined
+        ? transaction === undefined ||
+          verify(fromHex(transaction.payload.sender), request?.message ?? messageOf(bytes), transaction.signature)
+        : verify(fromHex(envelope.sender), envelope.message, envelope.signature);
+    const first = { client, firstAtUs: atUs, firstValidator: validator, submissions: 0, answers: 0 };
+    const hash = event.hash ?? hashTransaction(bytes);
+    const payload = transaction?.payload;
+    const expiryHeight = envelope?.expiryHeight ?? payload?.expiryHeight;
+    const truth = envelope === undefined ? undefined : truths?.of(hash);
+    return { ...first, hash, bytes, payload, envelope, truth, expiryHeight, isSigned, refusals: new Map(), isFinal: false };
+  }
+
+  return {
+    submitted,
+    findFinal(hash, bytes) {
+      if (submitted.has(hash) || options.hasOutsideClients !== true) return submitted.get(hash);
+      const entry = read({ type: "submitted", atUs: 0, validator: 0, client: 0, bytes, hash });
+      if (entry !== undefined) submitted.set(hash, entry);
+      return entry;
+    },
+    unanswered(atUs) {
+      for (const [validator, waiting] of owed) {
+        for (const [name, sinceUs] of waiting) {
+          if (sinceUs + RESPONSE_WITHIN_US < atUs) return { validator, client: Number(name.split("/")[0]), atUs: sinceUs };
+        }
+      }
+      return undefined;
+    },
+    noteSubmitted(event) {
+      const known = event.hash === undefined ? undefined : submitted.get(event.hash);
+      const entry = known ?? read(event);
+      if (entry !== undefined) {
+        entry.submissions += 1;
+        if (known === undefined) submitted.set(entry.hash, entry);
+      }
+      const { validator, client, atUs } = event;
+      if (!isHonest(validator) || paused.has(validator)) return;
+      const waiting = owed.get(validator);
+      const name = `${client}/${event.hash ?? "malformed"}`;
+      if (waiting !== undefined && !waiting.has(name)) waiting.set(name, atUs);
+    },
+    noteAnswered({ validator, client, hash, refusal }) {
+      owed.get(validator)?.delete(`${client}/${hash ?? "malformed"}`);
+      if (!isHonest(validator)) return undefined;
+      if (hash === undefined)
+        return refusal === undefined ? `Validator ${validator} accepted malformed bytes of client ${client}.` : undefined;
+      const entry = submitted.get(hash);
+      if (entry === undefined)
+        return `Validator ${validator} took bytes of client ${client} for transaction ${hash}, which nobody submitted.`;
+      entry.answers += 1;
+      if (refusal !== undefined) {
+        entry.refusals.set(refusal.code, { canRetry: refusal.canRetry, validator });
+        if (isOfOtherKey(entry, { validator, code: refusal.code })) {
+          entry.metOtherKey = true;
+          return undefined;
+        }
+        if (notePrices(entry, refusal.code) || refusal.code === UNREACHABLE.code) return undefined;
+        const isWrong = entry.truth?.type === "refused" && entry.isSigned && !entry.truth.codes.includes(refusal.code);
+        return isWrong
+          ? `Validator ${validator} refused the flawed envelope ${hash} with ${refusal.code}, which is not what is wrong with it.`
+          : undefined;
+      }
+      if (entry.isSigned && entry.truth?.type === "refused") {
+        return `Validator ${validator} accepted the flawed envelope ${hash}, which it has to refuse with ${entry.truth.codes.join(" or ")}.`;
+      }
+      return entry.isSigned
+        ? undefined
+        : `Validator ${validator} accepted transaction ${hash} of client ${client}, whose signature is not the sender's.`;
+    },
+    noteDropped({ validator, hash, refusal }) {
+      const entry = isHonest(validator) ? submitted.get(hash) : undefined;
+      entry?.refusals.set(refusal.code, { canRetry: refusal.canRetry, validator });
+      if (entry !== undefined) notePrices(entry, refusal.code);
+    },
+    noteKey({ validator, key }) {
+      const before = (keyIds.get(validator) ?? []).filter((keyId) => keyId !== key.keyId);
+      keyIds.set(validator, [...before, key.keyId].slice(options.answersAreLate === true ? -2 : -1));
+    },
+    noteFinal(hash) {
+      const entry = submitted.get(hash);
+      if (entry !== undefined) entry.isFinal = true;
+    },
+    noteUp(validator) {
+      owed.set(validator, new Map());
+      paused.delete(validator);
+    },
+    noteDown(validator) {
+      owed.delete(validator);
+    },
+    notePaused(validator) {
+      paused.add(validator);
+      owed.get(validator)?.clear();
+    },
+    noteHealed() {
+      paused.clear();
+    },
+  };
+}
+
+/** Says why a transaction that is not final at the end of the run counts as lost, or undefined if its client has a valid outcome.
+ *  `verdict` is the model's current result for it: the name of a code, "ok", or undefined without a model. */
+export function lossOf(
+  entry: Submitted,
+  now: { readonly headHeight: number; readonly verdict: string; readonly keyId?: string | undefined },
+): string | undefined {
+  if (entry.isFinal || !entry.isSigned || entry.truth?.type === "refused") return undefined;
+  const reported = [...entry.refusals.entries()];
+  const claimed = reported.find(([code]) => code === "alreadyFinal" || code === "alreadyOrdered");
+  if (claimed !== undefined) return `validator ${claimed[1].validator} answered ${claimed[0]}`;
+  if (entry.expiryHeight !== undefined && entry.expiryHeight <= now.headHeight) return undefined;
+  const reasons = reported.filter(([code]) => !HELD_CODES.has(code));
+  if (reasons.length === 0) return entry.answers > 0 ? "it was accepted" : "nobody answered";
+  if (now.verdict !== "ok") return undefined;
+  if (entry.metOtherKey === true || entry.metHigherPrices === true || reasons.some(([code]) => TEMPORARY_REASONS.has(code)))
+    return undefined;
+  if (reasons.some(([code]) => KEY_REASONS.has(code)) && entry.envelope?.keyId !== now.keyId) return undefined;
+  return `it was refused with ${reasons.map(([code]) => code).join(", ")}, and nothing is wrong with it`;
+}
+
+export function describeLoss(
+  { hash, client, firstAtUs, firstValidator }: Submitted,
+  loss: string,
+  now: { readonly headHeight: number; readonly verdict: string },
+): string {
+  const given = `The client gave it to validator ${firstValidator} ${sinceStart(firstAtUs)}`;
+  const chance = now.verdict === "ok" ? "could still be executed" : `would be refused now: ${now.verdict}`;
+  return `Transaction ${hash} of client ${client} was lost: ${loss}. ${given}; at the end, at height ${now.headHeight}, it is not final and ${chance}.`;
+}
+
+/** Final refusals that were correct when given, although the transaction could be ordered now: a conflicting transaction was never
+ *  ordered, the sender has since got an account or money, or the chain has since activated members. */
+const TEMPORARY_REASONS: ReadonlySet<string> = new Set(["nonceConflict", "insufficientForFee", "unknownSender", "membersNotYet"]);
+
+/** Refusals that are correct once another sealing key is in use. */
+const KEY_REASONS: ReadonlySet<string> = new Set(["wrongSealingKey", "sealingKeyReplaced"]);

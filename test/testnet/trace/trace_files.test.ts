@@ -1,0 +1,65 @@
+/** Files of facts: bounded, read in the order of time, and whole however the validator ends. */
+
+import { appendFileSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import t, { type Test } from "tap";
+import type { TraceEvent } from "../../../simulator/trace/events.ts";
+import { createTraceWriter } from "../../../testnet/trace/trace_files.ts";
+import { createTraceReader } from "../../../testnet/trace/trace_reader.ts";
+import { eventToText } from "../../../testnet/trace/trace_text.ts";
+
+const eventAt = (atUs: number, validator: number): TraceEvent => ({ type: "snapshot", atUs, validator, height: atUs });
+const EVER = Number.POSITIVE_INFINITY;
+
+function directoriesFor(t: Test): readonly string[] {
+  const directory = mkdtempSync(join(tmpdir(), "ss-"));
+  t.teardown(() => rmSync(directory, { recursive: true, force: true }));
+  return ["v0", "v1"].map((name) => join(directory, name));
+}
+
+t.test("createTraceReader: the facts of all validators by time, up to the time that is asked for; what is read is removed", async (t) => {
+  const directories = directoriesFor(t);
+  const writers = directories.map((directory) => createTraceWriter(directory, { fileBytesMax: 200, filesMax: 100 }));
+  const reader = createTraceReader(directories, { removesFiles: true });
+  const notify = (atUs: number): void => writers[atUs % 2]?.write(eventToText(eventAt(atUs, atUs % 2)));
+  for (let atUs = 1; atUs <= 20; atUs++) notify(atUs);
+  t.same(
+    [...reader.read(15)].map(({ atUs }) => atUs),
+    Array.from({ length: 15 }, (_, index) => index + 1),
+  );
+  for (let atUs = 21; atUs <= 40; atUs++) notify(atUs);
+  t.same(
+    [...reader.read(EVER)].map(({ atUs }) => atUs),
+    Array.from({ length: 25 }, (_, index) => index + 16),
+  );
+  t.same(
+    directories.map((directory) => readdirSync(directory).length),
+    [1, 1],
+  );
+  t.equal(reader.isWhole, true);
+});
+
+t.test("createTraceReader: a killed validator has stopped when it starts again, and half a line of it is none", async (t) => {
+  const directories = directoriesFor(t);
+  const [directory = ""] = directories;
+  const limits = { fileBytesMax: 1_000, filesMax: 10 };
+  createTraceWriter(directory, limits).write(eventToText(eventAt(1, 0)));
+  appendFileSync(join(directory, "1.1"), eventToText(eventAt(2, 0)).slice(0, 20));
+  const second = createTraceWriter(directory, limits);
+  t.equal(second.life, 2);
+  second.write(eventToText(eventAt(3, 0)));
+  t.match(
+    [...createTraceReader(directories, { removesFiles: true }).read(EVER)],
+    [eventAt(1, 0), { type: "stopped", atUs: 3, validator: 0 }, eventAt(3, 0)],
+  );
+});
+
+t.test("TN11: createTraceWriter: tells no more when nobody reads, and the reader knows", async (t) => {
+  const directories = directoriesFor(t);
+  const writer = createTraceWriter(directories[0] ?? "", { fileBytesMax: 100, filesMax: 3 });
+  for (let atUs = 1; atUs <= 100; atUs++) writer.write(eventToText(eventAt(atUs, 0)));
+  const reader = createTraceReader(directories, { removesFiles: true });
+  t.equal(reader.isWhole, false);
+  t.ok([...reader.read(EVER)].length < 20);
+});

@@ -1,0 +1,122 @@
+/** Runs the simulator's checkers on a real cluster, over the validators' facts and the testnet's faults. A Byzantine validator's own
+ *  facts prove nothing, so its signatures count as honest validators received them. */
+
+import { createChangingSetCheckers, createConsensusCheckers, createSealingCheckers } from "../../simulator/checks/all.ts";
+import type { Offence } from "../../simulator/checks/attribution.ts";
+import type { CheckedCluster, Checker, Violation } from "../../simulator/checks/checker.ts";
+import { createDispatcher } from "../../simulator/checks/dispatcher.ts";
+import { createSets, holderOf } from "../../simulator/checks/sets.ts";
+import { createStallChecker } from "../../simulator/checks/stall.ts";
+import { createStateSyncChecker } from "../../simulator/checks/state_synced.ts";
+import type { Scenario } from "../../simulator/scenario/manifest.ts";
+import type { TraceEvent, TraceEventType } from "../../simulator/trace/events.ts";
+import { createRecentSet } from "../../types/collections/recent_set.ts";
+import { voteSigningBytes } from "../../types/votes/signing.ts";
+import type { SignedVote } from "../../types/votes/vote.ts";
+
+export interface TraceChecker {
+  /** Facts must arrive in order of their time, which counts from 1970. */
+  observe(event: TraceEvent): void;
+  /** The run is over. */
+  finish(atUs: number): void;
+  /** The first violation of each checker. */
+  readonly violations: readonly Violation[];
+  /** The fact that revealed a violation. */
+  eventOf(violation: Violation): TraceEvent | undefined;
+  /** Equivocations that signatures prove. */
+  readonly offences: readonly Offence[];
+}
+
+/** A validator's clock may be this far ahead of ours. */
+const CLOCK_MS = 50;
+/** The most transactions that real validators put into a block (`node/limits.ts`). */
+const BLOCK_TRANSACTIONS_MAX = 8_192;
+const VOTES_REMEMBERED = 65_536;
+
+export function createTraceChecker(options: {
+  readonly cluster: CheckedCluster;
+  readonly scenario: Scenario;
+  readonly genesisTimeMs: number;
+  /** The checkers for the scenario's clients. */
+  readonly auditor: readonly Checker[];
+}): TraceChecker {
+  const { cluster, genesisTimeMs } = options;
+  const protocol = { ...options.scenario.protocol, blockTransactionsMax: BLOCK_TRANSACTIONS_MAX };
+  const scenario = { ...options.scenario, protocol };
+  const checked = { cluster, scenario, genesisTimeMs: genesisTimeMs + CLOCK_MS };
+  const hasOneSet = scenario.members === undefined;
+  const consensus = hasOneSet ? createConsensusCheckers(checked) : createChangingSetCheckers({ ...checked, more: () => [] });
+  const violations: Violation[] = [];
+  const events = new Map<Violation, TraceEvent>();
+  let current: TraceEvent | undefined;
+  const fired = new Set<Checker>();
+  const sealed = { chain: consensus.chain, isUndisturbed: scenario.faults.length === 0 };
+  const checkers = [
+    ...consensus.checkers,
+    ...(scenario.expect === "stall" ? [createStallChecker(consensus.cluster, scenario)] : []),
+    ...(scenario.sealing === undefined || !hasOneSet ? [] : createSealingCheckers(consensus.cluster, sealed)),
+    ...(scenario.expectStateSync === undefined ? [] : [createStateSyncChecker(scenario.expectStateSync)]),
+    ...options.auditor,
+  ];
+  function report(checker: Checker, violation: Violation): void {
+    if (fired.has(checker)) return;
+    fired.add(checker);
+    violations.push(violation);
+    if (current !== undefined) events.set(violation, current);
+  }
+  const dispatch = createDispatcher(checkers, { validators: cluster.weights.length, report });
+  const sets = createSets(cluster, scenario);
+  const newSignerOf = createVotesOfOthers((epoch) => (hasOneSet ? cluster : sets.epochs[epoch]));
+
+  return {
+    observe(given) {
+      const event = { ...given, atUs: given.atUs - genesisTimeMs * 1_000 };
+      if (!isBelieved(event, cluster)) return;
+      current = event;
+      sets.read(event);
+      if (event.type === "delivered" && event.message.type === "vote") {
+        const { vote } = event.message;
+        const validator = newSignerOf(vote);
+        if (validator !== undefined) dispatch({ type: "signedVote", atUs: event.atUs, validator, vote, isResend: true });
+      }
+      dispatch(event);
+    },
+    finish(atUs) {
+      current = undefined;
+      for (const checker of checkers) {
+        const violation = checker.finish?.(atUs - genesisTimeMs * 1_000);
+        if (violation !== undefined) report(checker, violation);
+      }
+    },
+    violations,
+    eventOf: (violation) => events.get(violation),
+    get offences() {
+      return consensus.offences;
+    },
+  };
+}
+
+/** Facts that come from clients, builders or the testnet. */
+const TOLD_BY_OTHERS: readonly TraceEventType[] = ["started", "stopped", "submitted", "answered", "bidMade"];
+
+function isBelieved(event: TraceEvent, { honest }: CheckedCluster): boolean {
+  if (event.type === "delivered") return honest.has(event.to);
+  return !("validator" in event) || honest.has(event.validator) || TOLD_BY_OTHERS.includes(event.type);
+}
+
+/** Returns the Byzantine node that signed a vote, the first time that an honest validator gets this ballot with a good signature; otherwise undefined.
+ *  `clusterOf`: undefined for an epoch that has not begun. */
+function createVotesOfOthers(clusterOf: (epoch: number) => CheckedCluster | undefined): (vote: SignedVote) => number | undefined {
+  const seen = createRecentSet<string>(VOTES_REMEMBERED);
+  return ({ ballot, validator, signature }) => {
+    const cluster = clusterOf(ballot.epoch);
+    if (cluster === undefined) return undefined;
+    const node = holderOf(cluster, validator);
+    const publicKey = cluster.blsPublicKeys[node];
+    const name = `${node} ${ballot.epoch} ${ballot.kind} ${ballot.view} ${ballot.blockHash}`;
+    if (cluster.honest.has(node) || publicKey === undefined || seen.has(name)) return undefined;
+    if (!cluster.bls.verify(publicKey, voteSigningBytes(cluster.domain, ballot), signature)) return undefined;
+    seen.add(name);
+    return node;
+  };
+}

@@ -1,0 +1,24 @@
+/** Converts a fact to one line of JSON and back without loss. Bytes and bigints have their own encoding. */
+
+import { Buffer } from "node:buffer";
+import type { TraceEvent } from "../../simulator/trace/events.ts";
+import { plainBytes } from "../../types/bytes.ts";
+
+/** Without its line feed. */
+export function eventToText(event: TraceEvent): string {
+  return JSON.stringify(event, function replace(this: Readonly<Record<string, unknown>>, key, shown: unknown) {
+    // Reads the original value, since a Buffer's `toJSON` has already turned it into a list of numbers.
+    const value = this[key];
+    if (value instanceof Uint8Array) return { $bytes: Buffer.from(value.buffer, value.byteOffset, value.byteLength).toString("base64") };
+    return typeof value === "bigint" ? { $number: value.toString() } : shown;
+  });
+}
+
+/** Reads the output of `eventToText`. Throws SyntaxError for invalid JSON. */
+export function eventFromText(text: string): TraceEvent {
+  return JSON.parse(text, (_, value: unknown) => {
+    if (typeof value !== "object" || value === null) return value;
+    if ("$bytes" in value) return plainBytes(Buffer.from(value.$bytes as string, "base64"));
+    return "$number" in value ? BigInt(value.$number as string) : value;
+  }) as TraceEvent;
+}
