@@ -2,12 +2,10 @@
  *  is a generator of steps. Each step is repeated until it succeeds, or until the clients stop. */
 
 import type { Ledger } from "../../ledger/ledger.ts";
-import type { ActiveModule } from "../../ledger/modules/interface.ts";
-import { Height } from "../../types/ids.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
+import { actorsFrom, LATE, newestLedgerOf } from "../modules/clients.ts";
 import { choicesOf, type DeclaredHooks, isCombined, type WorkloadKeys } from "../modules/declared.ts";
-import { createStream } from "../trace/streams.ts";
-import { type Actor, actorOf } from "../workload/genesis.ts";
+import type { Actor } from "../workload/genesis.ts";
 import type { WorkloadContext } from "../workload/module_workload.ts";
 import { compose } from "../workload/sending.ts";
 import type { Order, Outcome } from "../workload/simulated_client.ts";
@@ -34,7 +32,6 @@ type Slots = readonly Operation[];
 /** Above the numbers of all other clients. */
 const CLIENT = 30_000;
 const RETRY_US = 150_000;
-const LATE = Height.of(10_000_000);
 
 /** Sends the operations in one transaction. */
 export const send =
@@ -50,16 +47,6 @@ export function* waitFor<Found>(find: (ledger: Ledger) => Found | undefined | fa
     return found !== undefined && found !== false;
   };
   return found as Found;
-}
-
-/** Undefined on real processes, and while all nodes are down. */
-export const newestLedgerOf = ({ nodes }: WorkloadContext): Ledger | undefined =>
-  nodes?.keys.flatMap((_, node) => (nodes.applicationOf(node) as Ledger | undefined) ?? []).sort((a, b) => b.height - a.height)[0];
-
-/** The rows of a table, each with its key and value in one object. None while the module is not active. */
-export function rowsOf(ledger: Ledger, module: string, table: string): readonly Readonly<Record<string, unknown>>[] {
-  const active: ActiveModule | undefined = ledger.modules.active.find(({ api }) => api.name === module);
-  return (active?.tables[table]?.list({ limit: 1_000 }).entries ?? []).map(({ key, value }) => ({ ...key, ...value }));
 }
 
 /** The accounts of all scripts of the scenario. */
@@ -98,7 +85,5 @@ function scriptedOf({ scenario }: WorkloadKeys, modules: readonly Scripted[]): r
   return isCombined(scenario) ? modules.filter((module) => module.scripts !== undefined && isUsed(module)) : [];
 }
 
-export function scriptActorsOf({ scenario, ed25519 }: WorkloadKeys, module: string): readonly [Actor, Actor] {
-  const stream = createStream(scenario.seed, `script keys/${module}`);
-  return [actorOf(ed25519, stream.bytes(32)), actorOf(ed25519, stream.bytes(32))];
-}
+export const scriptActorsOf = (keys: WorkloadKeys, module: string) =>
+  actorsFrom(keys, `script keys/${module}`, 2) as readonly [Actor, Actor];

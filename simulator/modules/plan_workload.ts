@@ -1,7 +1,7 @@
 /** DM7 An operator submits the scenario's upgrade plans, one after the other. A sound plan carries the signatures of a bare quorum, and is made anew
  *  until the chain accepts it. A plan with a defect is sent once. Predicts nothing: the kernel's model does. */
 
-import { type ChainId, Height } from "../../types/ids.ts";
+import type { ChainId } from "../../types/ids.ts";
 import { type PlannedModule, planOperations, planSigningBytes, type UpgradePlan } from "../../types/modules/upgrade_plan.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
 import type { ModuleChoice, UpgradeStep } from "../scenario/manifest.ts";
@@ -11,6 +11,7 @@ import { type Actor, actorOf, validatorKeysOf } from "../workload/genesis.ts";
 import type { WorkloadContext } from "../workload/module_workload.ts";
 import { compose, transferTo } from "../workload/sending.ts";
 import type { Outcome } from "../workload/simulated_client.ts";
+import { LATE } from "./clients.ts";
 
 export interface PlanWorkload {
   /** What genesis and the plans that have reached their heights name, the newest choice for each module. */
@@ -28,7 +29,6 @@ export interface PlanSender {
 }
 
 /** No run gets there. */
-const LATE = Height.of(10_000_000);
 const OTHER_CHAIN = "7".repeat(64) as ChainId;
 const RETRY_US = 100_000;
 

@@ -5,10 +5,10 @@ import type { ModuleApi } from "../../types/modules/declaration.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
 import type { ModuleChoice, Scenario, UpgradeStep } from "../scenario/manifest.ts";
 import { createStream, type Stream } from "../trace/streams.ts";
-import { type Actor, actorOf, type Ed25519Keys, feeOf, type ModuleGenesis } from "../workload/genesis.ts";
+import type { Actor, Ed25519Keys, ModuleGenesis } from "../workload/genesis.ts";
 import type { ModuleWorkload, WorkloadContext } from "../workload/module_workload.ts";
-import { sealOperations } from "../workload/sealed_workload.ts";
-import { compose, transferTo } from "../workload/sending.ts";
+import { transferTo } from "../workload/sending.ts";
+import { actorsFrom, Clients } from "./clients.ts";
 import { choicesOf, type DeclaredHooks, findChosen, plannedModulesOf, plannedStepOf } from "./declared.ts";
 import { startPlanWorkload } from "./plan_workload.ts";
 import { createOperationDrawer } from "./random_operations.ts";
@@ -16,7 +16,6 @@ import { createOperationDrawer } from "./random_operations.ts";
 type Keys = { readonly scenario: Scenario; readonly ed25519: Ed25519Keys };
 
 const SENDERS = 4;
-/** Above the numbers of all other clients. */
 const FIRST_CLIENT = 2_000;
 /** Transactions without an outcome, beyond which the senders wait. */
 const OPEN_MAX = 256;
@@ -35,12 +34,13 @@ export function declaredGenesis(keys: Keys, modules: readonly DeclaredHooks[]): 
 }
 
 export function startDeclaredWorkload(context: WorkloadContext, modules: readonly DeclaredHooks[]): ModuleWorkload | undefined {
-  const { scenario, workload, sealed, endsAtUs } = context;
+  const { scenario, workload } = context;
   const { modules: plan } = scenario;
   if (plan === undefined) return undefined;
   const { simulatedClient } = workload;
   const [operator, ...senders] = actorsOf(context) as [Actor, ...Actor[]];
-  const stream = createStream(scenario.seed, "declared workload");
+  const clients = new Clients(context, { actors: senders, openMax: OPEN_MAX, firstClient: FIRST_CLIENT, streamName: "declared workload" });
+  const { stream } = clients;
   let timeMs = 0;
   const now = () => ({ height: simulatedClient.finalHeight, timeMs });
   const drawer = createOperationDrawer({ stream, accounts: senders.map(({ account }) => account), now });
@@ -54,29 +54,18 @@ export function startDeclaredWorkload(context: WorkloadContext, modules: readonl
     const active = apisOf(plans.active(), modules);
     const api = stream.pick(active.length === 0 || stream.chance(ANY_VERSION_CHANCE) ? named : active);
     const actor = stream.pick(senders);
-    const client = FIRST_CLIENT + senders.indexOf(actor);
     const slots = drawer.transaction(api, actor.account, () => transferTo(workload, stream.pick(senders)));
     if (gasStream.chance(GAS_SLOT_CHANCE)) slots.push(sampleGasSlot(gasStream));
-    if (sealed?.key === undefined || slots.length > SEALED_SLOTS_MAX || !stream.chance(SEALED_CHANCE))
-      return simulatedClient.send({ client, ...compose(workload, actor, slots) }, atUs);
-    sealOperations(sealed, slots, {
-      client,
-      actor,
-      fee: feeOf(workload.gasOf(slots)),
-      atUs,
-      validator: simulatedClient.pickValidator(atUs),
-    });
+    if (!clients.canSeal || slots.length > SEALED_SLOTS_MAX || !stream.chance(SEALED_CHANCE)) clients.send(actor, slots, atUs);
+    else clients.seal(actor, slots, atUs);
   }
 
-  function schedule(atUs: number): void {
-    if (atUs >= endsAtUs()) return;
-    simulatedClient.later(atUs, () => {
-      schedule(atUs + stream.between(1, 2 * meanUs));
-      if (simulatedClient.openCount < OPEN_MAX) send(atUs);
-    });
+  function act(atUs: number): void {
+    clients.after(atUs, 2 * meanUs, act);
+    if (clients.hasRoom) send(atUs);
   }
 
-  if (plan.perSecond > 0 && named.length > 0) schedule(stream.between(1, meanUs));
+  if (plan.perSecond > 0 && named.length > 0) clients.after(0, meanUs, act);
   return {
     observe(event) {
       if (event.type === "saved") timeMs = Math.max(timeMs, event.durable.blocks.at(-1)?.block.header.timeMs ?? 0);
@@ -103,10 +92,7 @@ function sampleGasSlot(stream: Stream): Operation {
 }
 
 /** The account that submits plans, and then the senders. */
-function actorsOf({ scenario, ed25519 }: Keys): readonly Actor[] {
-  const stream = createStream(scenario.seed, "declared workload keys");
-  return Array.from({ length: 1 + SENDERS }, () => actorOf(ed25519, stream.bytes(32)));
-}
+const actorsOf = (keys: Keys): readonly Actor[] => actorsFrom(keys, "declared workload keys", 1 + SENDERS);
 
 /** Those that have an operation. */
 function apisOf(choices: readonly ModuleChoice[], modules: readonly DeclaredHooks[]): readonly ModuleApi[] {

@@ -1,14 +1,13 @@
 /** A sender of blobs on a simulated chain. Some blobs are badly encoded, some reach only a bare quorum, and some certificates are forged,
  *  late or repeated. On real nodes, `testnet --blobs` and the chaos scenarios of DA11 take its place. */
 
+import { actorsFrom, type Clients, clientsOf } from "../../../simulator/modules/clients.ts";
 import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
-import { namesModule } from "../../../simulator/modules/named.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import type { TraceEvent } from "../../../simulator/trace/events.ts";
-import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
-import { type Actor, actorOf, feeOf } from "../../../simulator/workload/genesis.ts";
+import type { Stream } from "../../../simulator/trace/streams.ts";
+import type { Actor } from "../../../simulator/workload/genesis.ts";
 import type { ModuleWorkload, SimulatedNodes, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
-import { compose } from "../../../simulator/workload/sending.ts";
 import { ValidatorIndex } from "../../../types/ids.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { isQuorum, Signers, totalWeightOf, type ValidatorSet, weightOfSigners } from "../../../types/votes/validator_set.ts";
@@ -28,19 +27,17 @@ import { type PutBlob, readWithoutFaulty } from "./readers.ts";
 export const PARAMETERS = { feePerKib: 2n, certifyMs: 2_000, keepMs: 2_500 };
 
 const NAME = "blobs";
-/** Above the numbers of all other clients. */
-const CLIENT = 9_500;
 const [PAUSE_US_MAX, WRITE_US_MAX, READ_US_MAX] = [500_000, 50_000, 3_000_000];
 const OPEN_MAX = 64;
 
-export const senderOf = ({ scenario, ed25519 }: WorkloadKeys): Actor =>
-  actorOf(ed25519, createStream(scenario.seed, "blob sender's key").bytes(32));
+export const senderOf = (keys: WorkloadKeys): Actor => actorsFrom(keys, "blob sender's key", 1)[0];
 
 type Signatures = ReadonlyMap<ValidatorIndex, Uint8Array>;
 
 export class BlobWorkload implements ModuleWorkload {
   readonly #context: WorkloadContext;
   readonly #nodes: SimulatedNodes;
+  readonly #clients: Clients;
   readonly #stream: Stream;
   readonly #sender: Actor;
   readonly #code = createIdealCode();
@@ -54,7 +51,9 @@ export class BlobWorkload implements ModuleWorkload {
   constructor(context: WorkloadContext, nodes: SimulatedNodes) {
     this.#context = context;
     this.#nodes = nodes;
-    this.#stream = createStream(context.scenario.seed, "blobs");
+    // The gas of certificates takes congestion fees to their highest.
+    this.#clients = clientsOf(context, blobs, { openMax: OPEN_MAX, congestionFactor: 1_024, firstClient: 9_500 });
+    this.#stream = this.#clients.stream;
     this.#sender = senderOf(context);
     const [{ chainId }, setOf] = [context.workload, (epoch: number) => this.#sets.get(epoch)];
     this.#cluster = createHolders({ nodes, chainId, setOf, afterWrite: (act) => this.#later(WRITE_US_MAX, act) });
@@ -71,29 +70,17 @@ export class BlobWorkload implements ModuleWorkload {
   }
 
   #later(usMax: number, act: () => void): void {
-    const atUs = this.#nowUs + this.#stream.between(1, usMax);
-    if (atUs >= this.#context.endsAtUs()) return;
-    this.#context.workload.simulatedClient.later(atUs, () => {
+    this.#clients.after(this.#nowUs, usMax, (atUs) => {
       this.#nowUs = atUs;
       act();
     });
   }
 
-  #send(slots: readonly Operation[], onFinal?: (code: number | undefined) => void): void {
-    const { workload, scenario } = this.#context;
-    // With congestion fees, the gas of certificates takes prices to their highest.
-    const feeMax = BigInt((namesModule(scenario, "fees") ? 1_024 : 1) * feeOf(workload.gasOf(slots)));
-    workload.simulatedClient.send(
-      {
-        client: CLIENT,
-        ...compose(workload, this.#sender, slots, { feeMax }),
-        onDone: (done) => {
-          this.#nowUs = Math.max(this.#nowUs, done.atUs);
-          if (done.type === "final") onFinal?.(done.operationCodes[0]);
-        },
-      },
-      this.#nowUs,
-    );
+  #send(slots: readonly Operation[], onDone?: (code: number | undefined) => void): void {
+    this.#clients.send(this.#sender, slots, this.#nowUs, ({ codes, atUs }) => {
+      this.#nowUs = Math.max(this.#nowUs, atUs);
+      onDone?.(codes[0]);
+    });
   }
 
   /** The ledger that is furthest ahead. */
@@ -105,7 +92,7 @@ export class BlobWorkload implements ModuleWorkload {
     const stream = this.#stream;
     this.#later(PAUSE_US_MAX, () => this.#put());
     const set = this.#newestLedger()?.query("candidates").validators ?? this.#nodes.genesis;
-    if (this.#context.workload.simulatedClient.openCount >= OPEN_MAX || set.validators.length < VALIDATORS_MIN) return;
+    if (!this.#clients.hasRoom || set.validators.length < VALIDATORS_MIN) return;
     this.#sets.set(set.epoch, set);
     const data = stream.bytes(stream.pick([1, 100, 4_000]));
     const [good, isBad] = [encodeBlob(this.#code, data, chunksOf(set.validators)), stream.chance(0.25)];

@@ -1,22 +1,12 @@
 /** The events of the bridges module, decoded. */
 
-import type { Values } from "../../../types/modules/declaration.ts";
+import { type SourcedEventOf, sourcedEventsOf } from "../../../simulator/modules/reading.ts";
 import type { ModuleEvent } from "../../../types/modules/event.ts";
 import { bridges } from "../api.ts";
 
-type Events = typeof bridges.events;
+export type BridgeEvent = SourcedEventOf<typeof bridges>;
 
-export type BridgeEvent = { readonly transaction: string | undefined } & {
-  [Name in keyof Events]: { readonly name: Name } & Values<Events[Name]["fields"]>;
-}[keyof Events];
-
-const LAYOUTS = Object.values(bridges.events);
-
-export const eventsOf = (events: readonly ModuleEvent[] = []): readonly BridgeEvent[] =>
-  events.flatMap(({ module, event, payload, transaction }) => {
-    const layout = module === bridges.id ? LAYOUTS[event] : undefined;
-    return layout === undefined ? [] : [{ name: layout.name, transaction, ...layout.decode(payload, 0) } as BridgeEvent];
-  });
+export const eventsOf = (events?: readonly ModuleEvent[]): readonly BridgeEvent[] => sourcedEventsOf(bridges, events);
 
 /** What the model says of the same event. Undefined for those that it does not predict. */
 export function describeEvent(event: BridgeEvent): string | undefined {

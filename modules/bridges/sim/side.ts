@@ -1,22 +1,18 @@
 /** One end of the simulated bridge as its clients use it: they read its chain, and send it transactions. */
 
 import type { ConnectedClusters } from "../../../simulator/module_sim.ts";
+import { type Clients, clientsOf } from "../../../simulator/modules/clients.ts";
 import type { BridgePlan } from "../../../simulator/scenario/manifest.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import type { Actor } from "../../../simulator/workload/genesis.ts";
 import type { WorkloadContext } from "../../../simulator/workload/module_workload.ts";
-import { compose } from "../../../simulator/workload/sending.ts";
-import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
-import { Height } from "../../../types/ids.ts";
+import { bridges } from "../api.ts";
 import { type Cast, castOf } from "./cast.ts";
 import type { ChainView } from "./chain_view.ts";
 import type { Step } from "./intents.ts";
 
-/** Above the numbers of all other clients. */
-const FIRST_CLIENT = 16_000;
 /** So many of the largest calls fit into one transaction. */
 const STEPS_MAX = 16;
-const LATE = Height.of(10_000_000);
 
 export interface SideParts {
   readonly context: WorkloadContext;
@@ -35,7 +31,7 @@ export class Side {
   readonly #scheduler: SideParts["scheduler"];
   /** An account is here while it has a transaction without an outcome. */
   readonly #waiting = new Map<Actor, Step[]>();
-  readonly #clients = new Map<Actor, number>();
+  readonly #clients: Clients;
 
   constructor({ context, view, scheduler }: SideParts) {
     this.cluster = context.scenario.cluster ?? 0;
@@ -44,6 +40,7 @@ export class Side {
     this.plan = context.scenario.bridge as BridgePlan;
     this.cast = castOf(context);
     this.#scheduler = scheduler;
+    this.#clients = clientsOf(context, bridges, { neverExpires: true, firstClient: 16_000 });
   }
 
   get nowUs(): number {
@@ -82,18 +79,13 @@ export class Side {
     const steps = waiting.splice(0, STEPS_MAX);
     if (steps.length === 0) return void this.#waiting.delete(actor);
     this.#waiting.set(actor, waiting);
-    const { workload } = this.context;
     const slots = steps.flatMap((step) => step.slots);
-    const composed = compose(workload, actor, slots, { expiryHeight: LATE });
-    this.steps.set(composed.hash, steps);
-    const onDone = (outcome: Outcome): void => {
-      const codes = outcome.type === "final" ? codesOf(steps, outcome.operationCodes) : [];
+    const { hash } = this.#clients.send(actor, slots, this.nowUs, (done) => {
+      const codes = codesOf(steps, done.codes);
       for (const [at, step] of steps.entries()) step.onDone?.(codes[at] === 0);
       this.#submit(actor, waiting);
-    };
-    const client = this.#clients.get(actor) ?? FIRST_CLIENT + this.#clients.size;
-    this.#clients.set(actor, client);
-    workload.simulatedClient.send({ client, ...composed, onDone }, this.nowUs);
+    });
+    this.steps.set(hash, steps);
   }
 }
 

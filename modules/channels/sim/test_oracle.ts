@@ -2,6 +2,7 @@
 
 import type { Ledger } from "../../../ledger/ledger.ts";
 import { postedOf } from "../../../simulator/modules/posted.ts";
+import { activeOf } from "../../../simulator/modules/reading.ts";
 import type { TestOracle } from "../../../simulator/workload/module_model.ts";
 import type { ChannelRecord } from "../api.ts";
 import { channels } from "../api.ts";
@@ -12,7 +13,7 @@ export function createTestOracle({ ledger, feeAsset }: { readonly ledger: Ledger
   let [before, disputeMs] = [new Map<number, ChannelRecord>(), 0];
   return {
     follow() {
-      const active = ledger.modules.active.find(({ api }) => api.id === channels.id);
+      const active = activeOf(ledger, channels);
       if (active === undefined) return undefined;
       const nowMs = (active.tables.clock?.get({})?.disputeMs as number | undefined) ?? 0;
       if (nowMs - disputeMs > 2_000) return `CH10: a block has advanced dispute time by ${nowMs - disputeMs} ms`;

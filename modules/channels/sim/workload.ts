@@ -1,14 +1,12 @@
 /** Parties on a simulated chain, also on real processes. They open one channel after another. Each then gets old, new, expired and forged
  *  states from both parties and a tower, in any order, until it is paid out. */
 
+import { actorsFrom, clientsOf } from "../../../simulator/modules/clients.ts";
 import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
-import { namesModule } from "../../../simulator/modules/named.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
-import { type Actor, actorOf, FEE_ASSET, feeOf, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
+import type { Stream } from "../../../simulator/trace/streams.ts";
+import { type Actor, actorOf, FEE_ASSET, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
-import { compose } from "../../../simulator/workload/sending.ts";
-import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
 import { toHex } from "../../../types/bytes.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { channels } from "../api.ts";
@@ -28,28 +26,22 @@ interface Run {
 }
 
 const ROLES = ["client", "provider", "tower"] as const;
-/** Above the numbers of all other clients. */
-const FIRST_CLIENT = 9_400;
 const [PAUSE_US_MAX, LIVE_MAX, DEPOSIT_MAX, VERSIONS] = [40_000, 6, 1_000, 9];
 
-export function partiesOf({ scenario, ed25519 }: WorkloadKeys): Readonly<Record<Role, Actor>> {
-  const stream = createStream(scenario.seed, "keys of channels' parties");
-  const actor = (): Actor => actorOf(ed25519, stream.bytes(32));
-  return { client: actor(), provider: actor(), tower: actor() };
+export function partiesOf(keys: WorkloadKeys): Readonly<Record<Role, Actor>> {
+  const [client, provider, tower] = actorsFrom(keys, "keys of channels' parties", ROLES.length) as readonly [Actor, Actor, Actor];
+  return { client, provider, tower };
 }
 
 export function startChannelWorkload(context: WorkloadContext): ModuleWorkload {
-  const { scenario, workload, ed25519, endsAtUs } = context;
-  const [stream, parties] = [createStream(scenario.seed, "channels"), partiesOf(context)];
-  // With congestion fees, the fixed fee is soon too low, and far too low after the evictions of rent.
-  const offerFactor = namesModule(scenario, "fees") ? 2_000 : 1;
-  const send: Send = (role, slots, afterUs, onCode) => {
-    const atUs = afterUs + stream.between(1, PAUSE_US_MAX);
-    const onDone = (done: Outcome): void => onCode(done.type === "final" ? (done.operationCodes[0] ?? -1) : -1, done.atUs);
-    const order = () => compose(workload, parties[role], slots, { feeMax: BigInt(offerFactor * feeOf(workload.gasOf(slots))) });
-    const client = FIRST_CLIENT + ROLES.indexOf(role);
-    if (atUs < endsAtUs()) workload.simulatedClient.later(atUs, () => workload.simulatedClient.send({ client, ...order(), onDone }, atUs));
-  };
+  const [{ ed25519 }, parties] = [context, partiesOf(context)];
+  // The evictions of rent raise congestion fees steeply.
+  const clients = clientsOf(context, channels, { actors: Object.values(parties), congestionFactor: 2_000, firstClient: 9_400 });
+  const { stream } = clients;
+  const send: Send = (role, slots, afterUs, onCode) =>
+    clients.after(afterUs, PAUSE_US_MAX, (atUs) =>
+      clients.send(parties[role], slots, atUs, (done) => onCode(done.codes[0] ?? -1, done.atUs)),
+    );
   const keys = { client: actorOf(ed25519, stream.bytes(32)), provider: actorOf(ed25519, stream.bytes(32)) };
   const run = { context, stream, keys, send };
   const terms = { provider: parties.provider.account, clientKey: keys.client.account, providerKey: keys.provider.account };

@@ -1,13 +1,13 @@
 /** Spam on a simulated chain with moving prices. For the first third of the run it is ten times the target. Then it falls below the
  *  target, so that prices fall while offers of all heights keep arriving. The scenario's other clients offer the floors. */
 
+import { actorsFrom, clientsOf, LATE } from "../../../simulator/modules/clients.ts";
 import { choicesOf, isCombined, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";
-import { createStream } from "../../../simulator/trace/streams.ts";
-import { type Actor, actorOf, FEE_ASSET, feeOf, WORKLOAD_FEES } from "../../../simulator/workload/genesis.ts";
+import { type Actor, FEE_ASSET, feeOf, WORKLOAD_FEES } from "../../../simulator/workload/genesis.ts";
 import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
 import { sealOperations } from "../../../simulator/workload/sealed_workload.ts";
-import { compose, operation } from "../../../simulator/workload/sending.ts";
+import { operation } from "../../../simulator/workload/sending.ts";
 import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
 import { Height } from "../../../types/ids.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
@@ -21,36 +21,32 @@ export const PARAMETERS = { ...parametersFrom(WORKLOAD_FEES), transactionTarget:
 export const combinedParametersOf = ({ scenario }: WorkloadKeys) =>
   isCombined(scenario) ? { ...PARAMETERS, transactionTarget: 8 * TARGET, gasTarget: 100_000 } : undefined;
 
-/** Above the numbers of all other clients. */
-const FIRST_CLIENT = 13_000;
 const SPAMMERS = 8;
 const FLOOD_FACTOR = 10;
 /** Transactions without an outcome, beyond which the spammers wait. */
 const OPEN_MAX = 128;
 const FLOORS = [1, 2, 8, 64, 64, 64];
-const LATE = 10_000_000;
 const USELESS_CANCEL = encodeMarketOperation({ type: "cancel", subaccount: 0, market: 1, id: 1, openSize: 0 });
 
 export const hasFees = ({ modules }: Scenario): boolean => choicesOf(modules).some(({ name }) => name === fees.name);
 
 /** The first seals, the second sends cancels of no order, and the others only open transfers. */
-export function spammersOf({ scenario, ed25519 }: WorkloadKeys): readonly Actor[] {
-  const stream = createStream(scenario.seed, "keys of the priced spam");
-  return Array.from({ length: SPAMMERS }, () => actorOf(ed25519, stream.bytes(32)));
-}
+export const spammersOf = (keys: WorkloadKeys): readonly Actor[] => actorsFrom(keys, "keys of the priced spam", SPAMMERS);
 
 export function startSpam(context: WorkloadContext): ModuleWorkload {
-  const { scenario, workload, sealed, endsAtUs } = context;
+  const { scenario, workload, sealed } = context;
   const { simulatedClient } = workload;
-  const stream = createStream(scenario.seed, "priced spam");
   const spammers = spammersOf(context);
+  const clients = clientsOf(context, fees, { actors: spammers, openMax: OPEN_MAX, firstClient: 13_000, streamName: "priced spam" });
+  const { stream } = clients;
   const floodEndsAtUs = isCombined(scenario) ? 0 : (1_000 * scenario.phases.faultsMs) / 3;
   /** FE17: by spammer, the nonces of transactions that were refused, which it signs again. */
   const refused = spammers.map((): number[] => []);
 
   function send(atUs: number): void {
     const index = stream.below(SPAMMERS);
-    const [actor, client, nonces] = [spammers[index] as Actor, FIRST_CLIENT + index, refused[index] as number[]];
+    const [actor, nonces] = [spammers[index] as Actor, refused[index] as number[]];
+    const client = clients.numberOf(actor);
     const payment = operation("transfer", { asset: FEE_ASSET, account: stream.pick(spammers).account, amount: 1n });
     const operations = index === 1 ? [USELESS_CANCEL] : Array.from({ length: stream.between(1, 3) }, () => payment);
     const fee = stream.pick(FLOORS) * feeOf(workload.gasOf(operations));
@@ -62,16 +58,14 @@ export function startSpam(context: WorkloadContext): ModuleWorkload {
     const onDone = (outcome: Outcome): void => {
       if (outcome.type === "refused" && outcome.code === "feeTooLow") nonces.push(nonce);
     };
-    simulatedClient.send({ client, ...compose(workload, actor, operations, { nonce, feeMax: BigInt(fee), expiryHeight }), onDone }, atUs);
+    simulatedClient.send({ client, ...clients.compose(actor, operations, { nonce, feeMax: BigInt(fee), expiryHeight }), onDone }, atUs);
   }
 
   function schedule(afterUs: number): void {
     const perSecond = afterUs < floodEndsAtUs ? FLOOD_FACTOR * TARGET : TARGET / 4;
-    const atUs = afterUs + stream.between(1, 2_000_000 / perSecond);
-    if (atUs >= endsAtUs()) return;
-    simulatedClient.later(atUs, () => {
+    clients.after(afterUs, 2_000_000 / perSecond, (atUs) => {
       schedule(atUs);
-      if (simulatedClient.openCount < OPEN_MAX) send(atUs);
+      if (clients.hasRoom) send(atUs);
     });
   }
 

@@ -3,6 +3,7 @@
  *  is conserved. */
 
 import type { Ledger } from "../../../ledger/ledger.ts";
+import { activeOf } from "../../../simulator/modules/reading.ts";
 import type { TestOracle, TestOracleContext } from "../../../simulator/workload/module_model.ts";
 import type { ExecutableBlock, ExecutionResult } from "../../../types/application.ts";
 import { toHex } from "../../../types/bytes.ts";
@@ -112,7 +113,7 @@ function findPausedTrader(ledger: Ledger, { events }: ExecutionResult, paused: r
 }
 
 function outcomeOf(ledger: Ledger, result: ExecutionResult): Readonly<Record<string, readonly unknown[]>> {
-  const { tallies, trips } = ledger.modules.active.find(({ api }) => api.id === guards.id)?.tables ?? {};
+  const { tallies, trips } = activeOf(ledger, guards)?.tables ?? {};
   return {
     receipt: result.receipts.map(({ code, operationCodes }) => [code, ...operationCodes]),
     "event of the guards": guardEventsOf(result),

@@ -1,15 +1,14 @@
 /** The guards' clients on a simulated chain, also on real processes. Bots with low limits trade across the spread of margin's makers, are
  *  paused and resume. Each is the second key and the monitor of another. All wait until the module is active, and predict no result. */
 
+import { actorsFrom, clientsOf } from "../../../simulator/modules/clients.ts";
 import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
 import { namesModule } from "../../../simulator/modules/named.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
-import { type Actor, actorOf, type ModuleGenesis, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
+import type { Stream } from "../../../simulator/trace/streams.ts";
+import { type Actor, type ModuleGenesis, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
-import { compose } from "../../../simulator/workload/sending.ts";
-import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
-import { type AccountId, Height } from "../../../types/ids.ts";
+import type { AccountId } from "../../../types/ids.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { margin } from "../../margin/api.ts";
@@ -21,11 +20,8 @@ const UNIT = 100;
 const asset = SECOND_ASSET;
 const MARKET_NUMBERS = Array.from({ length: 16 }, (_, index) => index + 1);
 const BOTS = 3;
-/** Above the numbers of all other clients. */
-const FIRST_CLIENT = 11_000;
 const PAUSE_US = 300_000;
 const OPEN_MAX = 128;
-const LATE = Height.of(10_000_000);
 
 /** So short that pauses end, and changes take effect, within a run. */
 export const PARAMETERS = { pauseSeconds: 3, lossUnitsMin: 1_000, changeSeconds: 2, washUnits: 2_000, sealedSeconds: 2 };
@@ -33,10 +29,7 @@ export const PARAMETERS = { pauseSeconds: 3, lossUnitsMin: 1_000, changeSeconds:
 export const guardsGenesis = (keys: WorkloadKeys): ModuleGenesis | undefined =>
   namesModule(keys.scenario, guards.name) ? { spenders: botsOf(keys) } : undefined;
 
-function botsOf({ scenario, ed25519 }: WorkloadKeys): readonly Actor[] {
-  const stream = createStream(scenario.seed, "guards keys");
-  return Array.from({ length: BOTS }, () => actorOf(ed25519, stream.bytes(32)));
-}
+const botsOf = (keys: WorkloadKeys): readonly Actor[] => actorsFrom(keys, "guards keys", BOTS);
 
 /** A bot, its second key, and the bot whose second key it is. */
 interface Roles {
@@ -46,32 +39,25 @@ interface Roles {
 }
 
 export function startGuardsWorkload(context: WorkloadContext): ModuleWorkload | undefined {
-  const { scenario, workload, endsAtUs } = context;
-  if (!namesModule(scenario, guards.name)) return undefined;
-  const { simulatedClient } = workload;
-  const stream = createStream(scenario.seed, "guards workload");
+  if (!namesModule(context.scenario, guards.name)) return undefined;
   const bots = botsOf(context);
-  const later = (atUs: number, act: (atUs: number) => void): void => {
-    if (atUs < endsAtUs()) simulatedClient.later(atUs, () => act(atUs));
-  };
+  const options = { actors: bots, openMax: OPEN_MAX, firstClient: 11_000, streamName: "guards workload" };
+  const clients = clientsOf(context, guards, options);
+  const openers = clientsOf(context, guards, { ...options, neverExpires: true });
   for (const [index, bot] of bots.entries()) {
-    const client = FIRST_CLIENT + index;
     const accountAt = (step: number): AccountId => (bots[(index + step) % BOTS] as Actor).account;
     const roles = { own: bot.account, keeper: accountAt(1), kept: accountAt(BOTS - 1) };
     const act = (market: number, atUs: number): void => {
-      later(atUs + stream.between(1, 2 * PAUSE_US), (nextUs) => act(market, nextUs));
-      if (simulatedClient.openCount < OPEN_MAX)
-        simulatedClient.send({ client, ...compose(workload, bot, operationsOf(stream, market, roles)) }, atUs);
+      clients.after(atUs, 2 * PAUSE_US, (nextUs) => act(market, nextUs));
+      if (clients.hasRoom) clients.send(bot, operationsOf(clients.stream, market, roles), atUs);
     };
     const begin = (atUs: number): void => {
-      const onDone = (outcome: Outcome): void => {
-        const codes = outcome.type === "final" ? outcome.operationCodes : [];
+      openers.send(bot, openingOf(roles), atUs, ({ codes, atUs: doneUs }) => {
         const market = MARKET_NUMBERS.find((_, at) => codes[at] === 0);
-        later(outcome.atUs + PAUSE_US, (nowUs) => (market === undefined || codes.at(-1) !== 0 ? begin(nowUs) : act(market, nowUs)));
-      };
-      simulatedClient.send({ client, ...compose(workload, bot, openingOf(roles), { expiryHeight: LATE }), onDone }, atUs);
+        clients.at(doneUs + PAUSE_US, (nowUs) => (market === undefined || codes.at(-1) !== 0 ? begin(nowUs) : act(market, nowUs)));
+      });
     };
-    later(PAUSE_US, begin);
+    clients.at(PAUSE_US, begin);
   }
   return {};
 }

@@ -1,14 +1,12 @@
 /** Owners of hidden accounts on a simulated chain, with tokens, and on real processes, with real proofs. The spot market is lending's, and
  *  a maker keeps a bid and an ask in it. The perpetuals are those of margin's traffic. */
 
-import type { Ledger } from "../../../ledger/ledger.ts";
+import { actorsFrom, type Clients, clientsOf, newestLedgerOf } from "../../../simulator/modules/clients.ts";
 import { isCombined, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
 import { namesModule } from "../../../simulator/modules/named.ts";
 import type { TraceEvent } from "../../../simulator/trace/events.ts";
-import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
-import { type Actor, actorOf, FEE_ASSET, feeOf, type ModuleGenesis, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
+import { type Actor, FEE_ASSET, type ModuleGenesis, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
-import { compose } from "../../../simulator/workload/sending.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import type { Values } from "../../../types/modules/declaration.ts";
 import { queryRouteOf } from "../../../types/rpc/module_routes.ts";
@@ -24,8 +22,6 @@ import { proveToken } from "./tokens.ts";
 import { type Output, query } from "./views.ts";
 
 const [SPOT, PERPETUAL] = [1, 2];
-/** Above the numbers of all other clients. */
-const FIRST_CLIENT = 23_000;
 /** A real proof takes up to half a second of the one process that runs all clients. */
 const PAUSE_US = { simulated: 250_000, real: 1_200_000, maker: 1_000_000 };
 
@@ -57,14 +53,11 @@ export function hiddenGenesis(keys: WorkloadKeys): ModuleGenesis | undefined {
 }
 
 /** The owners, and then the maker. */
-function actorsOf({ scenario, ed25519 }: WorkloadKeys): readonly Actor[] {
-  const stream = createStream(scenario.seed, "hidden keys");
-  return Array.from({ length: OWNERS + 1 }, () => actorOf(ed25519, stream.bytes(32)));
-}
+const actorsOf = (keys: WorkloadKeys): readonly Actor[] => actorsFrom(keys, "hidden keys", OWNERS + 1);
 
 export class HiddenWorkload implements ModuleWorkload {
   readonly #context: WorkloadContext;
-  readonly #stream: Stream;
+  readonly #clients: Clients;
   readonly #actors: readonly Actor[];
   readonly #crowd: Crowd;
   readonly #shares: ShareCheck | undefined;
@@ -74,10 +67,15 @@ export class HiddenWorkload implements ModuleWorkload {
 
   constructor(context: WorkloadContext) {
     const { scenario, workload, nodes } = context;
-    const stream = createStream(scenario.seed, "hidden workload");
     this.#context = context;
-    this.#stream = stream;
     this.#actors = actorsOf(context);
+    this.#clients = clientsOf(context, hidden, {
+      actors: this.#actors,
+      congestionFactor: 10_000,
+      firstClient: 23_000,
+      streamName: "hidden workload",
+    });
+    const { stream } = this.#clients;
     const tools = { chainId: workload.chainId, random: (length: number) => stream.bytes(length), rangeProver: nodes && proveToken };
     this.#crowd = new Crowd(tools, stream, this.#actors);
     this.#shares = nodes && new ShareCheck(scenario, nodes);
@@ -93,7 +91,7 @@ export class HiddenWorkload implements ModuleWorkload {
   }
 
   outstanding(): readonly string[] {
-    const ledger = this.#newestLedger();
+    const ledger = newestLedgerOf(this.#context);
     const waiting = (ledger && query(ledger, "status", {})?.waiting) ?? 0;
     const violation = this.#shares?.violation;
     return [
@@ -103,9 +101,7 @@ export class HiddenWorkload implements ModuleWorkload {
   }
 
   #repeat(meanUs: number, act: () => void): void {
-    const atUs = this.#nowUs + this.#stream.between(1, 2 * meanUs);
-    if (atUs >= this.#context.endsAtUs()) return;
-    this.#context.workload.simulatedClient.later(atUs, () => {
+    this.#clients.after(this.#nowUs, 2 * meanUs, (atUs) => {
       this.#nowUs = Math.max(this.#nowUs, atUs);
       this.#repeat(meanUs, act);
       act();
@@ -127,7 +123,7 @@ export class HiddenWorkload implements ModuleWorkload {
 
   /** Until its first operations have run, the others fail. */
   #quote(): void {
-    const mid = FIRST_MARK + this.#stream.between(-20, 20);
+    const mid = FIRST_MARK + this.#clients.stream.between(-20, 20);
     const sides = { bid: mid - 50, bidSize: 10, ask: mid + 50, askSize: 10 };
     const operations = [
       encodeMarketOperation({ type: "subaccountOpen", subaccount: 0 }),
@@ -138,13 +134,9 @@ export class HiddenWorkload implements ModuleWorkload {
   }
 
   #send(index: number, slots: readonly Operation[], name: string): void {
-    const { workload, scenario, endsAtUs } = this.#context;
-    if (this.#nowUs >= endsAtUs()) return;
-    // With congestion fees, the fixed fee is soon too low.
-    const feeMax = BigInt((namesModule(scenario, "fees") ? 10_000 : 1) * feeOf(workload.gasOf(slots)));
-    const composed = compose(workload, this.#actors[index] as Actor, slots, { feeMax });
+    if (this.#nowUs >= this.#context.endsAtUs()) return;
     this.#busy.add(name);
-    workload.simulatedClient.send({ client: FIRST_CLIENT + index, ...composed, onDone: () => this.#busy.delete(name) }, this.#nowUs);
+    this.#clients.send(this.#actors[index] as Actor, slots, this.#nowUs, () => this.#busy.delete(name));
   }
 
   /** Does not call `use` while the module is not active. */
@@ -152,18 +144,12 @@ export class HiddenWorkload implements ModuleWorkload {
     const { askValidator, workload } = this.#context;
     const useIfAny = (output: unknown): void => (output === undefined ? undefined : use(output as Output<Name>));
     if (askValidator === undefined) {
-      const ledger = this.#newestLedger();
+      const ledger = newestLedgerOf(this.#context);
       return useIfAny(ledger && query(ledger, name, input));
     }
     const declared = hidden.queries[name];
     const path = urlOf(queryRouteOf(hidden, declared), input as never);
     const response = t.object({ output: t.object(declared.output) });
     void askValidator(workload.simulatedClient.pickValidator(this.#nowUs), path).then((json) => useIfAny(response.read(json)?.output));
-  }
-
-  #newestLedger(): Ledger | undefined {
-    const { nodes } = this.#context;
-    const ledgers = (nodes?.keys ?? []).flatMap((_, node) => (nodes?.applicationOf(node) as Ledger | undefined) ?? []);
-    return ledgers.sort((left, right) => right.height - left.height)[0];
   }
 }

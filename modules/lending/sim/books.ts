@@ -1,24 +1,18 @@
 /** The state of lending and of margin in BigInt, read from the tables as any client can. It shares no code with the module. */
 
 import type { Ledger } from "../../../ledger/ledger.ts";
-import type { ActiveModule, ValuesOf } from "../../../ledger/modules/interface.ts";
+import type { ActiveModule } from "../../../ledger/modules/interface.ts";
+import * as reading from "../../../simulator/modules/reading.ts";
 import type { ExecutionResult } from "../../../types/application.ts";
 import type { Market } from "../../../types/markets/markets.ts";
 import { type Holder, Holdings, type SeriesRow } from "../../margin/sim/invariants.ts";
-import { marginOf, readTable } from "../../margin/sim/tables.ts";
+import { marginOf } from "../../margin/sim/tables.ts";
 import { marketsOf } from "../../markets/state/index.ts";
 import { lending } from "../api.ts";
 
-type Tables = typeof lending.tables;
-type Events = typeof lending.events;
-
-export type Row<Name extends keyof Tables> = ValuesOf<Tables[Name]["key"]> & ValuesOf<Tables[Name]["value"]>;
-export type LendingEvent = { [Name in keyof Events]: { readonly name: Name } & ValuesOf<Events[Name]> }[keyof Events];
+export type Row<Name extends keyof typeof lending.tables> = reading.RowOf<typeof lending, Name>;
+export type LendingEvent = reading.EventOf<typeof lending>;
 export type Listing = Row<"listings"> & { readonly spot: Market };
-
-const EVENTS = Object.values(lending.events);
-
-const rowsOf = readTable as (module: ActiveModule, name: string) => unknown[];
 
 export const sum = (values: readonly (bigint | number)[]): bigint => values.reduce<bigint>((total, each) => total + BigInt(each), 0n);
 const ascending = (values: bigint[]): bigint[] => values.sort((left, right) => Number(left - right));
@@ -27,14 +21,8 @@ export const max = (...values: bigint[]): bigint => ascending(values).at(-1) as 
 /** For a dividend from 0 on. */
 export const ceilDiv = (dividend: bigint, divisor: bigint): bigint => (dividend + divisor - 1n) / divisor;
 
-export const moduleNamed = (ledger: Ledger, name: string): ActiveModule | undefined =>
-  ledger.modules.active.find(({ api }) => api.name === name);
-
-export function eventsOf({ moduleEvents = [] }: Pick<ExecutionResult, "moduleEvents">): LendingEvent[] {
-  return moduleEvents
-    .filter(({ module }) => module === lending.id)
-    .map(({ event, payload }) => ({ name: EVENTS[event]?.name, ...EVENTS[event]?.decode(payload, 0) }) as LendingEvent);
-}
+export const eventsOf = ({ moduleEvents }: Pick<ExecutionResult, "moduleEvents">): LendingEvent[] =>
+  reading.eventsOf(lending, moduleEvents);
 
 /** Its `equityOf` counts collateral. A model changes the rows of a `copy`. */
 export class Books extends Holdings {
@@ -48,13 +36,12 @@ export class Books extends Holdings {
 
   /** Undefined until a plan has activated the module. */
   static of(ledger: Ledger): Books | undefined {
-    const module = moduleNamed(ledger, lending.name);
+    const module = reading.activeOf(ledger, lending);
     const markets = marketsOf(ledger);
     if (module === undefined || markets === undefined) return undefined;
-    const read = <Name extends keyof Tables>(name: Name) => rowsOf(module, name) as Row<Name>[];
+    const read = <Name extends keyof typeof lending.tables>(name: Name) => reading.rowsOf(ledger, lending, name);
     const books = new Books().readAll(marginOf(ledger) as ActiveModule);
-    const options = moduleNamed(ledger, "options");
-    books.series = options === undefined ? [] : (rowsOf(options, "series") as SeriesRow[]);
+    books.series = reading.rowsIn(reading.activeOf(ledger, { name: "options" })?.tables.series) as unknown as SeriesRow[];
     books.listings = read("listings").map((row) => ({ ...row, spot: markets.market(row.market) as Market }));
     books.holdings = read("holdings");
     books.reserves = read("reserves");

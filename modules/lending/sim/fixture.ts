@@ -2,7 +2,8 @@
  *  ETH/USD, so a lot begins at a dollar and counts for 80 cents. */
 
 import type { ValuesOf } from "../../../ledger/modules/interface.ts";
-import type { Layout, Values } from "../../../types/modules/declaration.ts";
+import * as reading from "../../../simulator/modules/reading.ts";
+import type { Values } from "../../../types/modules/declaration.ts";
 import type { InferShape } from "../../../types/schema/index.ts";
 import * as fixture from "../../margin/sim/fixture.ts";
 import { lending } from "../api.ts";
@@ -31,10 +32,7 @@ export const supply = (dollars: number) => op("supply", { asset: USD, grains: do
 export const withdraw = (dollars: number, subaccount = 0) => fixture.op("withdraw", { subaccount, grains: dollars * DOLLAR });
 
 export function eventsOf({ result }: Pick<fixture.Outcome, "result">): readonly ({ readonly name: string } & Values)[] {
-  const layouts = Object.values(lending.events) as readonly Layout[];
-  return (result.moduleEvents ?? []).flatMap(({ module, event, payload }) =>
-    module === lending.id ? [{ name: layouts[event]?.name ?? "", ...layouts[event]?.decode(payload, 0) }] : [],
-  );
+  return reading.eventsOf(lending, result.moduleEvents);
 }
 
 export class LendingFixture extends fixture.MarginFixture {

@@ -3,14 +3,15 @@
 
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { ActiveModule } from "../../../ledger/modules/interface.ts";
+import { activeOf } from "../../../simulator/modules/reading.ts";
 import { balanceOf } from "../../margin/sim/invariants.ts";
 import { marketsOf } from "../../markets/state/index.ts";
 import { lending } from "../api.ts";
-import { type Books, moduleNamed, sum } from "./books.ts";
+import { type Books, sum } from "./books.ts";
 import { creditOf, rateOf } from "./model.ts";
 
 export function findViolation(ledger: Ledger, books: Books): string | undefined {
-  const module = moduleNamed(ledger, lending.name) as ActiveModule;
+  const module = activeOf(ledger, lending) as ActiveModule;
   const slots = new Set(books.holdings.filter((holding) => !books.isPool(holding)).map(({ slot }) => slot));
   if (module.tables.holders?.count !== slots.size || [...slots].some((slot) => !module.tables.holders?.has({ slot })))
     return "X38: the table of holders differs from the holdings";

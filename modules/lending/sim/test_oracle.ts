@@ -3,6 +3,7 @@
 
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { ActiveModule } from "../../../ledger/modules/interface.ts";
+import { activeOf } from "../../../simulator/modules/reading.ts";
 import type { ExecutableBlock, ExecutionResult } from "../../../types/application.ts";
 import { decodeMarketEvents } from "../../../types/markets/market_event.ts";
 import { SENT_ORDER_ID_FIRST } from "../../../types/markets/markets.ts";
@@ -13,7 +14,7 @@ import { marketsOf } from "../../markets/state/index.ts";
 import { venue } from "../../venue/api.ts";
 import { lending } from "../api.ts";
 import type { LendingLimits } from "../limits.ts";
-import { Books, eventsOf, type LendingEvent, type Listing, moduleNamed, sum } from "./books.ts";
+import { Books, eventsOf, type LendingEvent, type Listing, sum } from "./books.ts";
 import { findViolation } from "./invariants.ts";
 import * as model from "./model.ts";
 
@@ -74,7 +75,7 @@ export class LendingTestOracle {
 
   #compareSecond({ before, after, timeMs, result, events }: Step): string | undefined {
     const { ledger, limits } = this.#chain;
-    const periodSeconds = moduleNamed(ledger, lending.name)?.parameters.periodSeconds as number;
+    const periodSeconds = activeOf(ledger, lending)?.parameters.periodSeconds as number;
     // X64: an announcement of the venue runs before lending's hook, which then has the new terms already.
     const isEnacted = result.moduleEvents?.some(({ module, event }) => module === venue.id && event === venue.events.enacted.number);
     const changes = changesOf(ledger.modules.revision);
@@ -174,7 +175,7 @@ function findLotsError({ before, after, events }: Step): string | undefined {
 
 /** What a lot is worth at the feed's index, in grains. 0 without a valid one. */
 function indexValueOf(ledger: Ledger, { feed, spot }: Listing): bigint {
-  const { indices, terms } = (moduleNamed(ledger, "oracles") as ActiveModule).tables;
+  const { indices, terms } = (activeOf(ledger, { name: "oracles" }) as ActiveModule).tables;
   const index = indices?.get({ feed });
   if (index?.status !== "valid") return 0n;
   const [base, quote] = [spot.base, spot.quote].map((asset) => ({

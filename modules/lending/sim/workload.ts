@@ -2,13 +2,13 @@
  *  margin's traffic. A lender supplies and redeems, a buyer bids below the index, and debtors open one account after another and borrow
  *  all that they can. All predict no result, and their operations fail until the module is active. */
 
+import { actorsFrom, clientsOf } from "../../../simulator/modules/clients.ts";
 import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
 import { namesModule } from "../../../simulator/modules/named.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
-import { type Actor, actorOf, FEE_ASSET, type ModuleGenesis, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
+import type { Stream } from "../../../simulator/trace/streams.ts";
+import { type Actor, FEE_ASSET, type ModuleGenesis, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
-import { compose } from "../../../simulator/workload/sending.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { margin } from "../../margin/api.ts";
@@ -19,8 +19,6 @@ const UNIT = 100;
 const asset = SECOND_ASSET;
 /** A lot is one coin, which begins at 10,000 ticks and 100 units. */
 const market = 1;
-/** Above the numbers of all other clients. */
-const FIRST_CLIENT = 6_000;
 const PAUSE_US = 600_000;
 const OPEN_MAX = 128;
 const ROLES = [lenderOperations, buyerOperations, debtorOperations, debtorOperations];
@@ -37,29 +35,21 @@ export function lendingGenesis(keys: WorkloadKeys): ModuleGenesis | undefined {
 }
 
 export function startLendingWorkload(context: WorkloadContext): ModuleWorkload | undefined {
-  const { scenario, workload, endsAtUs } = context;
-  if (!namesModule(scenario, lending.name)) return undefined;
-  const { simulatedClient } = workload;
-  const stream = createStream(scenario.seed, "lending workload");
-  for (const [index, actor] of actorsOf(context).entries()) {
+  if (!namesModule(context.scenario, lending.name)) return undefined;
+  const actors = actorsOf(context);
+  const clients = clientsOf(context, lending, { actors, openMax: OPEN_MAX, firstClient: 6_000, streamName: "lending workload" });
+  for (const [index, actor] of actors.entries()) {
     const act = (turn: number, atUs: number): void => {
-      if (atUs >= endsAtUs()) return;
-      simulatedClient.later(atUs, () => {
-        act(turn + 1, atUs + stream.between(1, 2 * PAUSE_US));
-        const operations = (ROLES[index] as (typeof ROLES)[number])(stream, turn);
-        if (simulatedClient.openCount < OPEN_MAX)
-          simulatedClient.send({ client: FIRST_CLIENT + index, ...compose(workload, actor, operations) }, atUs);
-      });
+      clients.after(atUs, 2 * PAUSE_US, (nextUs) => act(turn + 1, nextUs));
+      const operations = (ROLES[index] as (typeof ROLES)[number])(clients.stream, turn);
+      if (clients.hasRoom) clients.send(actor, operations, atUs);
     };
-    act(0, stream.between(1, PAUSE_US));
+    clients.after(0, PAUSE_US, (atUs) => act(0, atUs));
   }
   return {};
 }
 
-function actorsOf({ scenario, ed25519 }: WorkloadKeys): readonly Actor[] {
-  const stream = createStream(scenario.seed, "lending keys");
-  return ROLES.map(() => actorOf(ed25519, stream.bytes(32)));
-}
+const actorsOf = (keys: WorkloadKeys): readonly Actor[] => actorsFrom(keys, "lending keys", ROLES.length);
 
 function lenderOperations(stream: Stream): readonly Operation[] {
   return [

@@ -10,6 +10,7 @@ import { createLedger, type Ledger } from "../../../ledger/ledger.ts";
 import type { ActiveModule, ModuleState, ValuesOf } from "../../../ledger/modules/interface.ts";
 import { strictAudit } from "../../../ledger/modules/ledger_audit.ts";
 import { pairHasher } from "../../../simulator/cluster/pair_hasher.ts";
+import { eventsOf } from "../../../simulator/modules/reading.ts";
 import type { ExecutableBlock, ExecutionResult, ParsedTransaction } from "../../../types/application.ts";
 import { asciiBytes, toHex } from "../../../types/bytes.ts";
 import { FIRST_RULES_PARAMETERS, type Genesis } from "../../../types/genesis.ts";
@@ -194,10 +195,7 @@ export class MarginFixture {
       const slots = (plans[index] as Plan).slice(1).flatMap((each) => encoded(each as Plan[1]));
       return localErrorsOf(slots, [...operationCodes], apis)[at]?.name ?? this.ledger.describeCode(operationCodes[at] ?? code);
     });
-    const layouts = Object.values(margin.events) as readonly Layout[];
-    const events = (result.moduleEvents ?? []).flatMap(({ module, event, payload }) =>
-      module === margin.id ? [{ name: layouts[event]?.name ?? "", ...layouts[event]?.decode(payload, 0) }] : [],
-    );
+    const events = eventsOf(margin, result.moduleEvents);
     return { codes, events, marketEvents: decodeMarketEvents(result.events?.bytes ?? new Uint8Array()) ?? [], result };
   }
 

@@ -1,7 +1,8 @@
 /** CM6: the life of a margin account, and that of a contract on a feed of its own. */
 
 import type { Ledger } from "../../../ledger/ledger.ts";
-import { rowsOf, type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
+import { type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
+import { rowsOf } from "../../../simulator/modules/reading.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { type Actor, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
@@ -26,10 +27,10 @@ export const scripts = (context: ScriptContext): readonly Script[] => [
 ];
 
 const feedOf = (ledger: Ledger): number | undefined =>
-  rowsOf(ledger, oracles.name, "terms").find(({ symbol }) => symbol === SCRIPTED_FEED)?.feed as number | undefined;
+  rowsOf(ledger, oracles, "terms").find(({ symbol }) => symbol === SCRIPTED_FEED)?.feed;
 
 export const contractOf = (ledger: Ledger, feed: unknown): number | undefined =>
-  rowsOf(ledger, margin.name, "listings").find((row) => row.feed === feed)?.market as number | undefined;
+  rowsOf(ledger, margin, "listings").find((row) => row.feed === feed)?.market;
 
 function* useAccounts({ actors: [owner] }: ScriptContext): Script {
   const grains = 1_000 * UNIT;
@@ -76,7 +77,7 @@ function* report({ ledger, actors: [long] }: ScriptContext, reporter: Actor): Sc
   const feed = yield* waitFor(feedOf);
   const reportOf = (mark: number) =>
     slotsOf(oracles, "report", { timeMs: ledger().query("timeMs"), prices: encodePrices([{ feed, price: 100 * mark }]) });
-  const isLong = (): boolean => rowsOf(ledger(), margin.name, "positions").some((row) => row.owner === long.account && row.long !== 0);
+  const isLong = (): boolean => rowsOf(ledger(), margin, "positions").some((row) => row.owner === long.account && row.long !== 0);
   for (let hasJumped = false; ; hasJumped ||= isLong()) {
     const sentMs = ledger().query("timeMs");
     yield send(reporter, reportOf(hasJumped ? FIRST_MARK / 2 : FIRST_MARK));

@@ -1,32 +1,20 @@
 /** Reads the margin module's tables and events from a ledger, as any client can. */
 
 import type { Ledger } from "../../../ledger/ledger.ts";
-import type { ActiveModule, TableReader, ValuesOf } from "../../../ledger/modules/interface.ts";
+import type { ActiveModule, ValuesOf } from "../../../ledger/modules/interface.ts";
+import * as reading from "../../../simulator/modules/reading.ts";
 import type { ExecutionResult } from "../../../types/application.ts";
-import type { Values } from "../../../types/modules/declaration.ts";
 import { margin } from "../api.ts";
 
 type Tables = typeof margin.tables;
-type Events = typeof margin.events;
 
-export type Row<Name extends keyof Tables> = ValuesOf<Tables[Name]["key"]> & ValuesOf<Tables[Name]["value"]>;
-export type MarginEvent = { [Name in keyof Events]: { readonly name: Name } & ValuesOf<Events[Name]> }[keyof Events];
-
-const EVENTS = Object.values(margin.events);
+export type Row<Name extends keyof Tables> = reading.RowOf<typeof margin, Name>;
+export type MarginEvent = reading.EventOf<typeof margin>;
 
 /** Undefined until a plan has activated the module. */
-export const marginOf = (ledger: Ledger): ActiveModule | undefined => ledger.modules.active.find(({ api }) => api.id === margin.id);
+export const marginOf = (ledger: Ledger): ActiveModule | undefined => reading.activeOf(ledger, margin);
 
-export function readTable<Name extends keyof Tables>({ tables }: ActiveModule, name: Name): Row<Name>[] {
-  const rows: Values[] = [];
-  let cursor: string | undefined;
-  do {
-    const page = (tables[name] as TableReader).list({ limit: 1_000, cursor });
-    for (const { key, value } of page.entries) rows.push(Object.assign(value, key));
-    cursor = page.cursor;
-  } while (cursor !== undefined);
-  return rows as Row<Name>[];
-}
+export const readTable = <Name extends keyof Tables>({ tables }: ActiveModule, name: Name) => reading.rowsIn(tables[name]) as Row<Name>[];
 
 export function readRow<Name extends keyof Tables>(
   { tables }: ActiveModule,
@@ -37,11 +25,7 @@ export function readRow<Name extends keyof Tables>(
   return value && (Object.assign(value, key) as Row<Name>);
 }
 
-export function eventsOf({ moduleEvents = [] }: Pick<ExecutionResult, "moduleEvents">): MarginEvent[] {
-  return moduleEvents
-    .filter(({ module }) => module === margin.id)
-    .map(({ event, payload }) => ({ name: EVENTS[event]?.name, ...EVENTS[event]?.decode(payload, 0) }) as MarginEvent);
-}
+export const eventsOf = ({ moduleEvents }: Pick<ExecutionResult, "moduleEvents">): MarginEvent[] => reading.eventsOf(margin, moduleEvents);
 
 /** JSON that can hold BigInts. */
 export const show = (value: unknown): string =>

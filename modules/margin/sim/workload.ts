@@ -2,16 +2,13 @@
  *  account after another at nearly full leverage. Prices slide, jump and return, so that every step of a liquidation happens within
  *  seconds. All wait until the module is active, and predict no result. */
 
+import { actorsFrom, clientsOf } from "../../../simulator/modules/clients.ts";
 import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
 import { namesModule } from "../../../simulator/modules/named.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
-import { type Actor, actorOf, feeOf, type ModuleGenesis, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
+import type { Stream } from "../../../simulator/trace/streams.ts";
+import { type Actor, type ModuleGenesis, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
-import { sealOperations } from "../../../simulator/workload/sealed_workload.ts";
-import { compose } from "../../../simulator/workload/sending.ts";
-import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
-import { Height } from "../../../types/ids.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { startReporters } from "../../oracles/sim/reporters.ts";
@@ -29,11 +26,8 @@ export const FIRST_MARK = 10_000;
 /** The first contract's price in each second of trading, again and again, unless the scenario has `prices`. The second has the inverse. */
 const PATH = [1, 1, 0.965, 0.935, 0.92, 0.92, 0.78, 0.78, 0.78, 0.78, 0.81, 0.84, 0.86, 1, 1, 1];
 const [MAKERS, TRADERS] = [2, 4];
-/** Above the numbers of all other clients. */
-const FIRST_CLIENT = 4_000;
 const PAUSE_US = { maker: 250_000, trader: 500_000, retry: 200_000 };
 const OPEN_MAX = 128;
-const LATE = Height.of(10_000_000);
 
 export const PARAMETERS = {
   contracts: formatContractList(["BTC/USD", "ETH/USD"].map((feed) => ({ feed, asset, lot: "1", tick: "1" }))),
@@ -45,10 +39,7 @@ export function marginGenesis(keys: WorkloadKeys): ModuleGenesis | undefined {
   return { spenders: actorsOf(keys), sections: { listings: { assets: [{ asset, grainDigits: 0, unit: UNIT }], markets: [] } } };
 }
 
-function actorsOf({ scenario, ed25519 }: WorkloadKeys): readonly Actor[] {
-  const stream = createStream(scenario.seed, "margin keys");
-  return Array.from({ length: MAKERS + TRADERS }, () => actorOf(ed25519, stream.bytes(32)));
-}
+const actorsOf = (keys: WorkloadKeys): readonly Actor[] => actorsFrom(keys, "margin keys", MAKERS + TRADERS);
 
 /** What the clients know. */
 interface View {
@@ -61,11 +52,13 @@ interface View {
 }
 
 export function startMarginWorkload(context: WorkloadContext): ModuleWorkload | undefined {
-  const { scenario, workload, sealed, endsAtUs } = context;
+  const { scenario } = context;
   if (!namesModule(scenario, margin.name)) return undefined;
-  const { simulatedClient } = workload;
-  const stream = createStream(scenario.seed, "margin workload");
   const actors = actorsOf(context);
+  const options = { actors, openMax: OPEN_MAX, firstClient: 4_000, streamName: "margin workload" };
+  const clients = clientsOf(context, margin, options);
+  const openers = clientsOf(context, margin, { ...options, neverExpires: true });
+  const { stream } = clients;
   const opened: Id[] = [];
   let beganUs: number | undefined;
   /** The contract of each feed. */
@@ -78,43 +71,30 @@ export function startMarginWorkload(context: WorkloadContext): ModuleWorkload | 
     return Math.round(FIRST_MARK * (feed === 1 ? factor : 1 / factor));
   }
 
-  const later = (atUs: number, act: (atUs: number) => void): void => {
-    if (atUs < endsAtUs()) simulatedClient.later(atUs, () => act(atUs));
-  };
-
   function act(index: number, atUs: number): void {
-    const [actor, client, feed] = [actors[index] as Actor, FIRST_CLIENT + index, stream.pick(FEEDS)];
-    later(atUs + stream.between(1, 2 * (index < MAKERS ? PAUSE_US.maker : PAUSE_US.trader)), (nextUs) => act(index, nextUs));
-    if (simulatedClient.openCount >= OPEN_MAX) return;
+    const [actor, feed] = [actors[index] as Actor, stream.pick(FEEDS)];
+    clients.after(atUs, 2 * (index < MAKERS ? PAUSE_US.maker : PAUSE_US.trader), (nextUs) => act(index, nextUs));
+    if (!clients.hasRoom) return;
     const view = { stream, opened, market: markets[feed - 1] as number, mark: markAt(feed, atUs - 1_000_000) };
     const operations = index < MAKERS ? makerOperations(view) : traderOperations(view, actor);
-    if (sealed?.key === undefined || index < MAKERS || stream.chance(0.5))
-      return simulatedClient.send({ client, ...compose(workload, actor, operations) }, atUs);
-    sealOperations(sealed, operations, {
-      client,
-      actor,
-      fee: feeOf(workload.gasOf(operations)),
-      atUs,
-      validator: simulatedClient.pickValidator(atUs),
-    });
+    if (!clients.canSeal || index < MAKERS || stream.chance(0.5)) clients.send(actor, operations, atUs);
+    else clients.seal(actor, operations, atUs);
   }
 
   /** Sends the maker's first transaction until the module is active. */
   function begin(index: number, atUs: number): void {
-    const onDone = (outcome: Outcome): void => {
-      const codes = outcome.type === "final" ? outcome.operationCodes.slice(-MARKET_NUMBERS.length) : [];
+    openers.send(actors[index] as Actor, makerOpening(), atUs, (outcome) => {
+      const codes = outcome.codes.slice(-MARKET_NUMBERS.length);
       const found = MARKET_NUMBERS.filter((_, at) => codes[at] === 0);
-      if (found.length < FEEDS.length) return later(outcome.atUs + PAUSE_US.retry, (nowUs) => begin(index, nowUs));
+      if (found.length < FEEDS.length) return clients.at(outcome.atUs + PAUSE_US.retry, (nowUs) => begin(index, nowUs));
       markets = found;
       const starting = beganUs === undefined ? [index, ...[...actors.keys()].slice(MAKERS)] : [index];
       beganUs ??= outcome.atUs;
-      for (const each of starting) later(outcome.atUs + 1, (nowUs) => act(each, nowUs));
-    };
-    const composed = compose(workload, actors[index] as Actor, makerOpening(), { expiryHeight: LATE });
-    simulatedClient.send({ client: FIRST_CLIENT + index, ...composed, onDone }, atUs);
+      for (const each of starting) clients.at(outcome.atUs + 1, (nowUs) => act(each, nowUs));
+    });
   }
 
-  for (let index = 0; index < MAKERS; index++) later(PAUSE_US.retry, (atUs) => begin(index, atUs));
+  for (let index = 0; index < MAKERS; index++) clients.at(PAUSE_US.retry, (atUs) => begin(index, atUs));
   return startReporters(context, (atUs) => FEEDS.map((feed) => ({ feed, price: 100 * markAt(feed, atUs) })));
 }
 

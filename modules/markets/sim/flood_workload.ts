@@ -1,19 +1,18 @@
 /** A flood on a simulated chain (FE6). Traders place orders, spammers fill many blocks with transfers, and meanwhile the traders cancel: in
  *  ways that are urgent, and in ways that only look so. simulator/checks/priority.ts checks who gets through. */
 
+import { LATE } from "../../../simulator/modules/clients.ts";
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { type Actor, actorOf, type Ed25519Keys, FEE_ASSET, type ModuleGenesis, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
 import { compose } from "../../../simulator/workload/sending.ts";
-import { Height } from "../../../types/ids.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { OPERATION_KINDS, type Operation } from "../../../types/transactions/transaction.ts";
 import { marketsSectionOf } from "./compared_chain.ts";
 
 /** Above the numbers of other clients. */
 const FIRST_CLIENT = 2_000;
-const LATE = Height.of(10_000_000);
 const BEGINS_AT_US = 2_000;
 /** Long enough for every validator to have executed the orders, and for one transaction to reach all before the next is sent. */
 const STEP_US = 60_000;

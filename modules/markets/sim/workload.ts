@@ -2,6 +2,7 @@
  *  Traders remember only what they sent, and predict no result. */
 
 import { plannedMarketsOf } from "../../../crypto/planned_markets.ts";
+import { LATE } from "../../../simulator/modules/clients.ts";
 import { isCombined } from "../../../simulator/modules/declared.ts";
 import { startPlanWorkload } from "../../../simulator/modules/plan_workload.ts";
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";
@@ -19,7 +20,7 @@ import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workloa
 import { sealOperations } from "../../../simulator/workload/sealed_workload.ts";
 import { compose } from "../../../simulator/workload/sending.ts";
 import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
-import { type AccountId, Height } from "../../../types/ids.ts";
+import type { AccountId, Height } from "../../../types/ids.ts";
 import { decodeMarketOperation, encodeMarketOperation, type MarketOperation } from "../../../types/markets/market_operation.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { marketFiguresOf, marketsSectionOf } from "./compared_chain.ts";
@@ -33,7 +34,6 @@ const BEGINS_AT_US = 2_000;
 /** Traders wait while this many transactions have no outcome. */
 const OPEN_MAX = 256;
 /** An expiry height that no run reaches. */
-const LATE = Height.of(10_000_000);
 const VENUE_CHANCE = 0.015;
 const SEALED_CHANCE = 0.5;
 const GRAINS = 40_000_000;

@@ -2,6 +2,7 @@
  *  due. Owners are accounts, so they act whatever happens to their validators. */
 
 import { hashTransaction } from "../../../crypto/hashes.ts";
+import { LATE } from "../../../simulator/modules/clients.ts";
 import { choicesOf } from "../../../simulator/modules/declared.ts";
 import { lastingHonest } from "../../../simulator/scenario/check.ts";
 import type { MemberChange } from "../../../simulator/scenario/manifest.ts";
@@ -9,13 +10,12 @@ import { type Actor, actorOf, feeOf, validatorKeysOf } from "../../../simulator/
 import type { KeyChangeOf, ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
 import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
 import { PRICE_MULTIPLE_MAX } from "../../../types/fees/prices.ts";
-import { Height, type StoreId } from "../../../types/ids.ts";
+import type { StoreId } from "../../../types/ids.ts";
 import { type MemberOperation, memberRequestSigningBytes, signedMemberRequestCodec } from "../../../types/members/member_request.ts";
 import { ANY_STORE } from "../../../types/members/members.ts";
 import { REQUEST_GAS } from "../api.ts";
 
 /** An expiry height that no run reaches. */
-const LATE = Height.of(10_000_000);
 /** A store id that no node has. */
 const LOST_STORE = "e".repeat(32) as StoreId;
 const AGAIN_US = 500_000;

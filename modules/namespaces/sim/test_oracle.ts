@@ -1,6 +1,7 @@
 /** DM8: checks after each block that the entries which a node would serve are whole bundles (SQ4), and hash to the heads in the state (SQ2). */
 
 import type { Ledger } from "../../../ledger/ledger.ts";
+import { activeOf } from "../../../simulator/modules/reading.ts";
 import type { TestOracle } from "../../../simulator/workload/module_model.ts";
 import { namespaces } from "../api.ts";
 import { entriesOf } from "../node/recorder.ts";
@@ -23,7 +24,7 @@ export function createTestOracle({ ledger }: { readonly ledger: Ledger }): TestO
         if (modelBundleHash(bundle) === entry.bundleHash) bundle = [];
       }
       if (bundle.length > 0) return `SQ4: a bundle with a part for "${bundle[0]?.name}" is not whole`;
-      const table = ledger.modules.active.find(({ api }) => api.id === namespaces.id)?.tables.logs;
+      const table = activeOf(ledger, namespaces)?.tables.logs;
       for (const { key, value } of table?.list({ limit: 1_000 }).entries ?? []) {
         const { count, head } = logOf(key.name as string);
         if (value.count !== count || value.head !== head) return `SQ3: the record of "${key.name}" is not that of its ${count} entries`;

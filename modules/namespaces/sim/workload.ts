@@ -1,14 +1,10 @@
 /** Writers on a simulated chain, also on real processes. They send bundles, open and sealed, of which some have a part that must fail. */
 
+import { actorsFrom, clientsOf, type Done } from "../../../simulator/modules/clients.ts";
 import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
-import { namesModule } from "../../../simulator/modules/named.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { createStream } from "../../../simulator/trace/streams.ts";
-import { type Actor, actorOf, feeOf } from "../../../simulator/workload/genesis.ts";
+import type { Actor } from "../../../simulator/workload/genesis.ts";
 import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
-import { sealOperations } from "../../../simulator/workload/sealed_workload.ts";
-import { compose } from "../../../simulator/workload/sending.ts";
-import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
 import { ANYBODY, namespaces } from "../api.ts";
 import { encodeParts } from "../wire/parts.ts";
 import { BundleTally } from "./bundle_tally.ts";
@@ -17,63 +13,45 @@ export const PARAMETERS = { deposit: 100n };
 
 /** Only the first writer may append to the last of them. */
 const NAMES = ["alpha", "beta", "gamma"];
-/** Above the numbers of all other clients. */
-const FIRST_CLIENT = 9_000;
 const PAUSE_US_MAX = 100_000;
 const OPEN_MAX = 64;
 /** A run in which followers have seen so many entries must also have lied to them. */
 const ENTRIES_WITHOUT_LIE_MAX = 50;
 
-export function writersOf({ scenario, ed25519 }: WorkloadKeys): readonly [Actor, Actor] {
-  const stream = createStream(scenario.seed, "writers' keys");
-  return [actorOf(ed25519, stream.bytes(32)), actorOf(ed25519, stream.bytes(32))];
-}
+export const writersOf = (keys: WorkloadKeys) => actorsFrom(keys, "writers' keys", 2) as readonly [Actor, Actor];
 
 export function startNamespaceWorkload(context: WorkloadContext): ModuleWorkload {
-  const { scenario, workload, sealed, endsAtUs } = context;
-  const { simulatedClient } = workload;
-  const stream = createStream(scenario.seed, "namespaces");
   const writers = writersOf(context);
+  const clients = clientsOf(context, namespaces, { actors: writers, openMax: OPEN_MAX, congestionFactor: 1_024, firstClient: 9_000 });
+  const openers = clientsOf(context, namespaces, { firstClient: 9_000 });
+  const { stream } = clients;
   const tally = new BundleTally();
   const readers = { liesTold: 0 };
-  // With congestion fees, the fixed fee is soon too low.
-  const offerFactor = namesModule(scenario, "fees") ? 1_024 : 1;
   let isRead = false;
-
-  function later(afterUs: number, act: (atUs: number) => void): void {
-    const atUs = afterUs + stream.between(1, PAUSE_US_MAX);
-    if (atUs < endsAtUs()) simulatedClient.later(atUs, () => act(atUs));
-  }
 
   /** It is repeated until a plan has activated the module. */
   function open(name: string, atUs: number): void {
     const slots = slotsOf(namespaces, "open", { name, writer: name === NAMES.at(-1) ? writers[0].account : ANYBODY });
-    const onDone = (done: Outcome): void => {
-      if (done.type !== "final" || ![0, namespaces.errors.nameTaken.code].includes(done.operationCodes[0] ?? -1))
-        later(done.atUs, (again) => open(name, again));
-    };
-    simulatedClient.send({ client: FIRST_CLIENT, ...compose(workload, writers[0], slots), onDone }, atUs);
+    openers.send(writers[0], slots, atUs, ({ codes, atUs: doneUs }) => {
+      if (codes[0] !== 0 && codes[0] !== namespaces.errors.nameTaken.code)
+        clients.after(doneUs, PAUSE_US_MAX, (again) => open(name, again));
+    });
   }
 
   function write(atUs: number): void {
-    later(atUs, write);
-    if (simulatedClient.openCount >= OPEN_MAX) return;
     const actor = stream.pick(writers);
     const names = Array.from({ length: stream.pick([1, 2, 2, 3, 5]) }, () => (stream.chance(0.05) ? "unopened" : stream.pick(NAMES)));
     const { parts, noteResult } = tally.draw({ sender: actor.account, names, bytes: stream.pick([0, 40, 41, 100, 300]) });
     const slots = slotsOf(namespaces, "sequence", { parts: encodeParts(parts) });
-    const client = FIRST_CLIENT + writers.indexOf(actor);
-    const onDone = (done: Outcome): void => {
-      if (done.type === "final") noteResult({ isAppended: done.operationCodes[0] === 0 });
+    const onDone = ({ type, codes }: Done): void => {
+      if (type === "final") noteResult({ isAppended: codes[0] === 0 });
     };
-    const fee = offerFactor * feeOf(workload.gasOf(slots));
-    if (sealed?.key === undefined || stream.chance(0.7))
-      simulatedClient.send({ client, ...compose(workload, actor, slots, { feeMax: BigInt(fee) }), onDone }, atUs);
-    else sealOperations(sealed, slots, { client, actor, fee, atUs, validator: simulatedClient.pickValidator(atUs) }, onDone);
+    if (!clients.canSeal || stream.chance(0.7)) clients.send(actor, slots, atUs, onDone);
+    else clients.seal(actor, slots, atUs, onDone);
   }
 
-  for (const name of NAMES) later(0, (atUs) => open(name, atUs));
-  later(0, write);
+  for (const name of NAMES) clients.after(0, PAUSE_US_MAX, (atUs) => open(name, atUs));
+  clients.repeat(0, PAUSE_US_MAX, write);
   return {
     async readNodes(nodes) {
       isRead = true;

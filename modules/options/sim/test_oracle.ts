@@ -2,6 +2,7 @@
 
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { ActiveModule, TableReader } from "../../../ledger/modules/interface.ts";
+import { activeOf, rowsIn, rowsOf } from "../../../simulator/modules/reading.ts";
 import type { ExecutableBlock } from "../../../types/application.ts";
 import type { Values } from "../../../types/modules/declaration.ts";
 import type { SeriesRow } from "../../margin/sim/invariants.ts";
@@ -18,36 +19,24 @@ type Rows = Readonly<Record<keyof typeof options.tables, readonly Values[]>>;
 
 export class OptionsTestOracle extends OptionsModel implements LaterModel {
   seriesOf(ledger: Ledger): readonly SeriesRow[] {
-    const table = optionsOf(ledger)?.tables.series;
-    return table === undefined ? [] : (readRows(table) as SeriesRow[]);
+    return rowsOf(ledger, options, "series");
   }
 
   findDifference(ledger: Ledger, { height }: ExecutableBlock): string | undefined {
-    const [module, { model }] = [optionsOf(ledger), this];
+    const [module, { model }] = [activeOf(ledger, options), this];
     if (module === undefined || model === undefined) return undefined;
     const rows = Object.fromEntries(Object.entries(module.tables).map(([name, table]) => [name, readRows(table)]));
-    return tableDifference(options, rows, rowsOf(model)) ?? lossDifference(module, model, height);
+    return tableDifference(options, rows, modelRowsOf(model)) ?? lossDifference(module, model, height);
   }
 }
 
-const optionsOf = (ledger: Ledger): ActiveModule | undefined => ledger.modules.active.find(({ api }) => api.id === options.id);
-
 /** Volatilities become text, so that they compare as all other fields do. */
-function readRows(table: TableReader): Values[] {
-  const rows: Values[] = [];
-  let cursor: string | undefined;
-  do {
-    const page = table.list({ limit: 1_000, cursor });
-    for (const { key, value } of page.entries) {
-      const { volatilities } = value;
-      rows.push({ ...key, ...value, ...(volatilities instanceof Uint8Array && { volatilities: decodeWords(volatilities).join() }) });
-    }
-    cursor = page.cursor;
-  } while (cursor !== undefined);
-  return rows;
-}
+const readRows = (table: TableReader): Values[] =>
+  rowsIn(table).map((row) =>
+    row.volatilities instanceof Uint8Array ? { ...row, volatilities: decodeWords(row.volatilities).join() } : row,
+  );
 
-function rowsOf({ margin, own }: Model): Rows {
+function modelRowsOf({ margin, own }: Model): Rows {
   const { expiries, reports, vaults, days } = own;
   return {
     surfaces: expiries.map((each) => narrowed({ ...each, perpetual: each.perpetual.market, volatilities: each.volatilities.join() })),

@@ -2,17 +2,15 @@
  *  a near one. A maker quotes and takes over, traders sell far options with little margin while the volatility jumps, and a vault sells
  *  near puts. All wait until the module is active, and predict no result. */
 
-import { newestLedgerOf, rowsOf } from "../../../simulator/combined/script.ts";
+import { actorsFrom, type Clients, clientsOf, newestLedgerOf } from "../../../simulator/modules/clients.ts";
 import { isCombined, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
 import { namesModule } from "../../../simulator/modules/named.ts";
+import { rowsOf } from "../../../simulator/modules/reading.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import type { TraceEvent } from "../../../simulator/trace/events.ts";
-import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
-import { type Actor, actorOf, type ModuleGenesis } from "../../../simulator/workload/genesis.ts";
+import type { Stream } from "../../../simulator/trace/streams.ts";
+import type { Actor, ModuleGenesis } from "../../../simulator/workload/genesis.ts";
 import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
-import { compose } from "../../../simulator/workload/sending.ts";
-import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
-import { Height } from "../../../types/ids.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { margin } from "../../margin/api.ts";
@@ -32,11 +30,8 @@ const VOLATILITIES = [0.6, 0.6, 0.6, 0.6, 1, 3, 3];
 /** The near put is in the money, so that it has a premium. */
 const NEAR_STRIKE = 11_000;
 const TRADERS = 2;
-/** Above the numbers of all other clients. */
-const FIRST_CLIENT = 5_000;
 const PAUSE_US = 400_000;
 const SECOND_US = 1_000_000;
-const LATE = Height.of(10_000_000);
 const VAULT = 1;
 
 export function optionsGenesis(keys: WorkloadKeys): ModuleGenesis | undefined {
@@ -44,14 +39,11 @@ export function optionsGenesis(keys: WorkloadKeys): ModuleGenesis | undefined {
 }
 
 export function startOptionsWorkload(context: WorkloadContext): ModuleWorkload | undefined {
-  return namesModule(context.scenario, options.name) ? new Clients(context) : undefined;
+  return namesModule(context.scenario, options.name) ? new OptionsWorkload(context) : undefined;
 }
 
 /** The maker, the vault's manager, and the traders. */
-function actorsOf({ scenario, ed25519 }: WorkloadKeys): readonly Actor[] {
-  const stream = createStream(scenario.seed, "options keys");
-  return Array.from({ length: 2 + TRADERS }, () => actorOf(ed25519, stream.bytes(32)));
-}
+const actorsOf = (keys: WorkloadKeys): readonly Actor[] => actorsFrom(keys, "options keys", 2 + TRADERS);
 
 /** Its future, call and put have three markets in a row. */
 interface Listed {
@@ -59,8 +51,9 @@ interface Listed {
   readonly future: number;
 }
 
-class Clients implements ModuleWorkload {
+class OptionsWorkload implements ModuleWorkload {
   readonly #context: WorkloadContext;
+  readonly #clients: Clients;
   readonly #stream: Stream;
   readonly #maker: Actor;
   readonly #manager: Actor;
@@ -69,48 +62,28 @@ class Clients implements ModuleWorkload {
   /** The far expiry first. */
   readonly #listed: Listed[] = [];
   readonly #opened: { readonly owner: Actor["account"]; readonly target: number }[] = [];
-  readonly #clients = new Map<Actor, number>();
   #perpetual = 0;
-  /** The newest block, from which the clients know the time. */
-  #last = { timeMs: 0, atUs: 0 };
 
   constructor(context: WorkloadContext) {
     const [maker, manager, ...traders] = actorsOf(context);
     this.#context = context;
-    this.#stream = createStream(context.scenario.seed, "options workload");
+    this.#clients = clientsOf(context, options, { neverExpires: true, firstClient: 5_000, streamName: "options workload" });
+    this.#stream = this.#clients.stream;
     this.#maker = maker as Actor;
     this.#manager = manager as Actor;
     this.#traders = traders;
     this.#key = peopleOf(context)[0] as Actor;
-    this.#later(PAUSE_US, (atUs) => this.#findPerpetual(atUs));
+    this.#clients.at(PAUSE_US, (atUs) => this.#findPerpetual(atUs));
   }
 
   observe(event: TraceEvent): void {
-    const timeMs = event.type === "saved" ? event.durable.blocks.at(-1)?.block.header.timeMs : undefined;
-    if (timeMs !== undefined && timeMs > this.#last.timeMs) this.#last = { timeMs, atUs: event.atUs };
-  }
-
-  #timeAt(atUs: number): number {
-    return this.#last.timeMs + Math.floor((atUs - this.#last.atUs) / 1_000);
-  }
-
-  #later(atUs: number, act: (atUs: number) => void): void {
-    if (atUs < this.#context.endsAtUs()) this.#context.workload.simulatedClient.later(atUs, () => act(atUs));
-  }
-
-  /** `then` gets the codes of the operations, and none unless the transaction became final. */
-  #send(actor: Actor, operations: readonly Operation[], atUs: number, then?: (codes: readonly number[], atUs: number) => void): void {
-    const { workload } = this.#context;
-    const client = this.#clients.get(actor) ?? FIRST_CLIENT + this.#clients.size;
-    this.#clients.set(actor, client);
-    const onDone = (outcome: Outcome): void => then?.(outcome.type === "final" ? [...outcome.operationCodes] : [], outcome.atUs);
-    workload.simulatedClient.send({ client, ...compose(workload, actor, operations, { expiryHeight: LATE }), onDone }, atUs);
+    this.#clients.observe(event);
   }
 
   /** One transaction after the other, each at least `pauseUs` after the start of the last. */
   #repeat(actor: Actor, { atUs, pauseUs }: Record<"atUs" | "pauseUs", number>, operationsAt: (atUs: number) => readonly Operation[]): void {
-    this.#later(atUs, () =>
-      this.#send(actor, operationsAt(atUs), atUs, (_codes, doneUs) =>
+    this.#clients.at(atUs, () =>
+      this.#clients.send(actor, operationsAt(atUs), atUs, ({ atUs: doneUs }) =>
         this.#repeat(actor, { atUs: Math.max(doneUs + 1, atUs + pauseUs), pauseUs }, operationsAt),
       ),
     );
@@ -119,9 +92,9 @@ class Clients implements ModuleWorkload {
   /** As margin's makers do. Series get the numbers behind the two perpetuals. */
   #findPerpetual(atUs: number): void {
     const gifts = MARKET_NUMBERS.flatMap((market) => slotsOf(margin, "giveToFund", { market, grains: 2_000 * UNIT }));
-    this.#send(this.#maker, [...opening(0, 5_000_000), ...gifts], atUs, (codes, doneUs) => {
+    this.#clients.send(this.#maker, [...opening(0, 5_000_000), ...gifts], atUs, ({ codes, atUs: doneUs }) => {
       this.#perpetual = codes.slice(-MARKET_NUMBERS.length).indexOf(0) + 1;
-      this.#later(doneUs + (this.#perpetual === 0 ? PAUSE_US : 1), (nowUs) =>
+      this.#clients.at(doneUs + (this.#perpetual === 0 ? PAUSE_US : 1), (nowUs) =>
         this.#perpetual === 0 ? this.#findPerpetual(nowUs) : this.#list(nowUs),
       );
     });
@@ -130,20 +103,20 @@ class Clients implements ModuleWorkload {
   #list(atUs: number): void {
     const listed = this.#listed;
     const isFar = listed.length === 0;
-    const expiryMs = 1_000 * Math.floor((this.#timeAt(atUs) + (isFar ? FAR_MS : NEAR_MS)) / 1_000);
+    const expiryMs = 1_000 * Math.floor((this.#clients.timeMsAt(atUs) + (isFar ? FAR_MS : NEAR_MS)) / 1_000);
     const terms = { batchMs: isFar ? 0 : 2_000, strikes: encodeStrikes([isFar ? FIRST_MARK : NEAR_STRIKE]) };
     const slots = slotsOf(options, "list", { perpetual: this.#perpetual, expiryMs, hasFuture: true, kinds: "both", ...terms });
-    this.#send(this.#key, slots, atUs, ([code], doneUs) => {
+    this.#clients.send(this.#key, slots, atUs, ({ codes: [code], atUs: doneUs }) => {
       if (code === 0) listed.push({ expiryMs, future: this.#findFuture(expiryMs) ?? this.#perpetual + 2 + 3 * listed.length });
       if (code === 0 && listed.length === 2) this.#begin(doneUs + 1);
-      this.#later(doneUs + (code !== 0 ? PAUSE_US : isFar ? 1 : 1_000 * NEAR_MS), (nowUs) => this.#list(nowUs));
+      this.#clients.at(doneUs + (code !== 0 ? PAUSE_US : isFar ? 1 : 1_000 * NEAR_MS), (nowUs) => this.#list(nowUs));
     });
   }
 
   /** CM1: other clients open markets too. */
   #findFuture(expiryMs: number): number | undefined {
     const ledger = isCombined(this.#context.scenario) ? newestLedgerOf(this.#context) : undefined;
-    return ledger && (rowsOf(ledger, options.name, "series").find((row) => row.expiryMs === expiryMs)?.market as number | undefined);
+    return ledger && rowsOf(ledger, options, "series").find((row) => row.expiryMs === expiryMs)?.market;
   }
 
   #begin(atUs: number): void {
@@ -159,7 +132,7 @@ class Clients implements ModuleWorkload {
       grains: 5_000 * UNIT,
     });
     const opened = encodeMarketOperation({ type: "subaccountOpen", subaccount: VAULT });
-    this.#send(this.#manager, [...opening(0, 10_000), opened, ...vault], atUs, (_codes, doneUs) =>
+    this.#clients.send(this.#manager, [...opening(0, 10_000), opened, ...vault], atUs, ({ atUs: doneUs }) =>
       this.#repeat(this.#manager, { atUs: doneUs + 1, pauseUs: PAUSE_US }, () => this.#manage()),
     );
   }
@@ -172,7 +145,7 @@ class Clients implements ModuleWorkload {
     const volatilities = SURFACE_POINTS.map((point) => Math.round(1e6 * this.#volatilityAt(atUs) + 10_000 * point * point));
     const expiries = [this.#listed[0], this.#listed.at(-1)] as Listed[];
     const surfaces = encodeSurfaces(expiries.map(({ expiryMs }) => ({ feed: 1, expiryMs, forward: 100 * FIRST_MARK, volatilities })));
-    return slotsOf(options, "report", { timeMs: this.#timeAt(atUs), surfaces });
+    return slotsOf(options, "report", { timeMs: this.#clients.timeMsAt(atUs), surfaces });
   }
 
   #make(atUs: number): readonly Operation[] {

@@ -1,12 +1,11 @@
 /** The reporters of a simulated chain, also on real processes. Four are honest. The fifth reports half or twice the price. */
 
+import { actorsFrom, clientsOf } from "../../../simulator/modules/clients.ts";
 import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { createStream } from "../../../simulator/trace/streams.ts";
-import { type Actor, actorOf } from "../../../simulator/workload/genesis.ts";
+import type { Actor } from "../../../simulator/workload/genesis.ts";
 import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
-import { compose, type WorkloadBase } from "../../../simulator/workload/sending.ts";
-import { Height } from "../../../types/ids.ts";
+import type { WorkloadBase } from "../../../simulator/workload/sending.ts";
 import { oracles } from "../api.ts";
 import { encodePrices, encodeReporters, type FeedPrice } from "../wire/feeds.ts";
 
@@ -14,17 +13,11 @@ import { encodePrices, encodeReporters, type FeedPrice } from "../wire/feeds.ts"
 export const SIMULATED_FEEDS = "BTC/USD:2,ETH/USD:2";
 
 const REPORTERS = 5;
-/** Above the numbers of all other clients. */
-const FIRST_CLIENT = 3_000;
 const SECOND_US = 1_000_000;
 /** A reporter skips its turn while so many of its reports have no outcome. */
 const OPEN_MAX = 4;
-const LATE = Height.of(10_000_000);
 
-export function reportersOf({ scenario, ed25519 }: WorkloadKeys): readonly Actor[] {
-  const stream = createStream(scenario.seed, "reporters' keys");
-  return Array.from({ length: REPORTERS }, () => actorOf(ed25519, stream.bytes(32)));
-}
+export const reportersOf = (keys: WorkloadKeys): readonly Actor[] => actorsFrom(keys, "reporters' keys", REPORTERS);
 
 const senders = new WeakMap<WorkloadBase, readonly Actor[]>();
 
@@ -42,37 +35,20 @@ export const parametersOf = (keys: WorkloadKeys) => ({
 
 /** Each reporter sends `pricesAt` once a second, from the first block on, whether or not the module is active yet. */
 export function startReporters(context: WorkloadContext, pricesAt: (atUs: number) => readonly FeedPrice[]): ModuleWorkload {
-  const { scenario, workload, endsAtUs } = context;
-  const { simulatedClient } = workload;
-  const stream = createStream(scenario.seed, "reporters");
-  /** The newest block, from which the reporters know the time. */
-  let last: { readonly timeMs: number; readonly atUs: number } | undefined;
-
-  for (const [index, reporter] of sendingReportersOf(context).entries()) {
+  const actors = sendingReportersOf(context);
+  const clients = clientsOf(context, oracles, { actors, neverExpires: true, firstClient: 3_000, streamName: "reporters" });
+  for (const [index, reporter] of actors.entries()) {
     let open = 0;
     const report = (atUs: number): void => {
-      const factor = index < REPORTERS - 1 ? 1 : stream.pick([0.5, 2]);
+      clients.at(atUs + SECOND_US, report);
+      const factor = index < REPORTERS - 1 ? 1 : clients.stream.pick([0.5, 2]);
       const prices = pricesAt(atUs).map(({ feed, price }) => ({ feed, price: Math.ceil(price * factor) }));
-      if (last === undefined || open >= OPEN_MAX || prices.length === 0) return;
-      const timeMs = last.timeMs + Math.floor((atUs - last.atUs) / 1_000);
-      const slots = slotsOf(oracles, "report", { timeMs, prices: encodePrices(prices) });
-      const composed = compose(workload, reporter, slots, { expiryHeight: LATE });
+      if (clients.blockTimeMs === 0 || open >= OPEN_MAX || prices.length === 0) return;
+      const slots = slotsOf(oracles, "report", { timeMs: clients.timeMsAt(atUs), prices: encodePrices(prices) });
       open++;
-      simulatedClient.send({ client: FIRST_CLIENT + index, ...composed, onDone: () => open-- }, atUs);
+      clients.send(reporter, slots, atUs, () => open--);
     };
-    const schedule = (atUs: number): void => {
-      if (atUs >= endsAtUs()) return;
-      simulatedClient.later(atUs, () => {
-        schedule(atUs + SECOND_US);
-        report(atUs);
-      });
-    };
-    schedule(stream.between(1, SECOND_US));
+    clients.after(0, SECOND_US, report);
   }
-  return {
-    observe(event) {
-      const timeMs = event.type === "saved" ? event.durable.blocks.at(-1)?.block.header.timeMs : undefined;
-      if (timeMs !== undefined && timeMs > (last?.timeMs ?? 0)) last = { timeMs, atUs: event.atUs };
-    },
-  };
+  return { observe: (event) => clients.observe(event) };
 }

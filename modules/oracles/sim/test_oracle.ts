@@ -1,18 +1,14 @@
 /** Checks a ledger after each block: it equals a ledger that runs the model, and its indices keep the invariants of X49 and X87. */
 
 import type { Ledger } from "../../../ledger/ledger.ts";
+import { type OutputOf, query } from "../../../simulator/modules/reading.ts";
 import type { TestOracle, TestOracleContext } from "../../../simulator/workload/module_model.ts";
-import type { InferShape } from "../../../types/schema/index.ts";
 import { oracles } from "../api.ts";
 import { model } from "./model.ts";
 
-type Feeds = InferShape<typeof oracles.queries.feeds.output>["feeds"];
+type Feeds = OutputOf<typeof oracles, "feeds">["feeds"];
 
-export function feedsOf(ledger: Ledger): Feeds {
-  const result = ledger.modules.active.find(({ api }) => api.id === oracles.id)?.query("feeds", {});
-  if (result?.ok === false) throw new Error(result.message);
-  return (result?.output?.feeds ?? []) as Feeds;
-}
+export const feedsOf = (ledger: Ledger): Feeds => query(ledger, oracles, "feeds", {})?.feeds ?? [];
 
 export function createTestOracle({ ledger, openLedger }: TestOracleContext): TestOracle {
   const twin = openLedger(model);

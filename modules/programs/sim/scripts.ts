@@ -1,7 +1,8 @@
 /** CM6: programs among other modules. One trades perpetuals until the guards stop it, and a keeper tries to evict another. */
 
-import { rowsOf, type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
+import { type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
 import { namesModule } from "../../../simulator/modules/named.ts";
+import { rowsOf } from "../../../simulator/modules/reading.ts";
 import { FEE_ASSET, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import { asciiBytes, concatBytes } from "../../../types/bytes.ts";
 import { encodeMarketOperation, type MarketOperation } from "../../../types/markets/market_operation.ts";
@@ -43,14 +44,14 @@ function* trade(context: ScriptContext): Script {
   const terms = { fuel: 2_000_000, asset: FEE_ASSET, amount: 1_000_000n };
   const run = (...given: readonly Uint8Array[]) => send(caller, callOf(TRADER, { ...terms, input: concatBytes(given) }));
   const market = yield* waitFor((each) => contractOf(each, 2));
-  yield* waitFor((each) => rowsOf(each, programs.name, "codes").some(({ hash }) => hash === codeHashOf(code)));
+  yield* waitFor((each) => rowsOf(each, programs, "codes").some(({ hash }) => hash === codeHashOf(code)));
   yield send(seller, opening(0, 1_000_000));
   yield send(callersOf(context)[0], creationOf(TRADER, code, { asset, amount: BigInt(grains) }));
   yield run(
     operate({ type: "subaccountOpen", subaccount: 0 }),
     steps.operate(256 * margin.id + deposit.number, encodePayload(deposit, { subaccount: 0, asset, grains })),
   );
-  const markOf = (): number => rowsOf(ledger(), margin.name, "marks").find((row) => row.market === market)?.mark as number;
+  const markOf = (): number => rowsOf(ledger(), margin, "marks").find((row) => row.market === market)?.mark as number;
   yield* waitFor(() => markOf() > 0);
   const order = { type: "place", subaccount: 0, market, size: 1_000, price: Math.round(1.04 * markOf()), tillMs: 0, id: 1 } as const;
   yield send(seller, encodeMarketOperation({ ...order, side: "sell", mode: "limit" }));

@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { ActiveModule } from "../../../ledger/modules/interface.ts";
+import { activeOf, rowsIn } from "../../../simulator/modules/reading.ts";
 import type { TestOracle, TestOracleContext } from "../../../simulator/workload/module_model.ts";
 import type { ExecutionResult } from "../../../types/application.ts";
 import type { AccountId } from "../../../types/ids.ts";
@@ -10,17 +11,7 @@ import { FEE_ACCOUNT } from "../../../types/transactions/transaction.ts";
 import { programs } from "../api.ts";
 import { programsModel } from "./model.ts";
 
-const activeOf = (ledger: Ledger): ActiveModule | undefined => ledger.modules.active.find(({ api }) => api.id === programs.id);
-
-function entriesOf({ tables }: ActiveModule, table: keyof typeof programs.tables) {
-  const entries = [];
-  for (let cursor: string | undefined, hasMore = true; hasMore; hasMore = cursor !== undefined) {
-    const page = tables[table]?.list({ limit: 1_000, cursor });
-    entries.push(...(page?.entries ?? []).map(({ key, value }) => ({ ...key, ...value })));
-    cursor = page?.cursor;
-  }
-  return entries;
-}
+const entriesOf = ({ tables }: ActiveModule, table: keyof typeof programs.tables) => rowsIn(tables[table]);
 
 export function createTestOracle({ ledger, openLedger }: Pick<TestOracleContext, "ledger" | "openLedger">): TestOracle {
   const twin = openLedger(programsModel);
@@ -42,7 +33,7 @@ export function createTestOracle({ ledger, openLedger }: Pick<TestOracleContext,
 
 /** Roots are not compared, since the model may give an entry another slot. */
 function factsOf(ledger: Ledger, { receipts, moduleEvents = [] }: ExecutionResult): Readonly<Record<string, unknown>> {
-  const active = activeOf(ledger);
+  const active = activeOf(ledger, programs);
   if (active === undefined) return {};
   const tables = (["codes", "instances", "cells", "timers", "buckets"] as const).map((name) => [name, entriesOf(active, name)] as const);
   const accounts = [FEE_ACCOUNT, active.account, ...entriesOf(active, "instances").map(({ program }) => program as AccountId)];
@@ -57,7 +48,7 @@ function factsOf(ledger: Ledger, { receipts, moduleEvents = [] }: ExecutionResul
 }
 
 function findViolation(ledger: Ledger, { moduleEvents = [] }: ExecutionResult, timeMs: number): string | undefined {
-  const active = activeOf(ledger);
+  const active = activeOf(ledger, programs);
   if (active === undefined) return undefined;
   const deposits = (["uploads", "codes", "instances", "cells"] as const).flatMap((name) => entriesOf(active, name));
   const locked = deposits.reduce((sum, { deposit }) => sum + (deposit as bigint), 0n);

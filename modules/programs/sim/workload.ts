@@ -1,14 +1,12 @@
 /** A deployer and callers on a simulated chain, also on real processes. They use a vault, scripts of random host calls that often fail at
  *  their end, and mutated code. */
 
+import { actorsFrom, clientsOf } from "../../../simulator/modules/clients.ts";
 import { isCombined, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
 import { namesModule } from "../../../simulator/modules/named.ts";
-import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
-import { type Actor, actorOf, FEE_ASSET, feeOf, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
+import type { Stream } from "../../../simulator/trace/streams.ts";
+import { type Actor, FEE_ASSET, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
-import { sealOperations } from "../../../simulator/workload/sealed_workload.ts";
-import { compose } from "../../../simulator/workload/sending.ts";
-import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
 import { concatBytes } from "../../../types/bytes.ts";
 import { OPERATION_FLAG_LINKED, type Operation } from "../../../types/transactions/transaction.ts";
 import { encodeDeployers, programs } from "../api.ts";
@@ -22,18 +20,12 @@ type Slots = readonly Operation[];
 
 const SCRIPTS = ["first", "second", "third"];
 const MUTANTS = ["mutant-1", "mutant-2"];
-/** Above the numbers of all other clients. */
-const FIRST_CLIENT = 19_000;
 const [PAUSE_US_MAX, OPEN_MAX] = [60_000, 64];
 
 const { nameTaken, codeNotFound, trapped, noMethod, bucketEmpty } = programs.errors;
 
 /** The first may deploy. */
-export function callersOf({ scenario, ed25519 }: WorkloadKeys): readonly [Actor, ...Actor[]] {
-  const stream = createStream(scenario.seed, "callers' keys");
-  const next = (): Actor => actorOf(ed25519, stream.bytes(32));
-  return [next(), next(), next(), next()];
-}
+export const callersOf = (keys: WorkloadKeys): readonly [Actor, ...Actor[]] => actorsFrom(keys, "callers' keys", 4);
 
 /** Rollups deploy code of their own, and need the bucket for that. */
 export const hasOwnWorkload = ({ scenario }: WorkloadKeys): boolean =>
@@ -45,50 +37,35 @@ export function parametersOf(keys: WorkloadKeys) {
 }
 
 export function startProgramWorkload(context: WorkloadContext): ModuleWorkload {
-  const { scenario, workload, sealed, endsAtUs } = context;
-  const { simulatedClient } = workload;
-  const stream = createStream(scenario.seed, "programs");
   const callers = callersOf(context);
+  const clients = clientsOf(context, programs, { actors: callers, openMax: OPEN_MAX, congestionFactor: 2_000, firstClient: 19_000 });
+  const { stream } = clients;
   const draw = createCallSampler(stream, callers);
-  // With congestion fees, the fixed fee is soon too low.
-  const offerOf = (slots: Slots): number => (namesModule(scenario, "fees") ? 2_000 : 1) * feeOf(workload.gasOf(slots));
-
-  function later(afterUs: number, act: (atUs: number) => void): void {
-    const atUs = afterUs + stream.between(1, PAUSE_US_MAX);
-    if (atUs < endsAtUs()) simulatedClient.later(atUs, () => act(atUs));
-  }
-
-  function send(actor: Actor, slots: Slots, atUs: number, onDone?: (done: Outcome) => void): void {
-    const composed = compose(workload, actor, slots, { feeMax: BigInt(offerOf(slots)) });
-    simulatedClient.send({ client: FIRST_CLIENT + callers.indexOf(actor), ...composed, ...(onDone && { onDone }) }, atUs);
-  }
 
   /** One after the other. Each is repeated until a plan has activated the module, and the bucket has room. */
   function deploy([slots, ...rest]: readonly Slots[], atUs: number): void {
     if (slots === undefined) return;
-    send(callers[0], slots, atUs, (done) => {
-      const codes = done.type === "final" ? done.operationCodes : [];
+    clients.send(callers[0], slots, atUs, ({ codes, atUs: doneUs }) => {
       const last = [0, ...[nameTaken, codeNotFound, trapped, noMethod].map(({ code }) => code)];
       const isDone = last.includes(codes.at(-1) ?? -1) && !codes.includes(bucketEmpty.code);
-      later(done.atUs, (again) => deploy(isDone ? rest : [slots, ...rest], again));
+      clients.after(doneUs, PAUSE_US_MAX, (again) => deploy(isDone ? rest : [slots, ...rest], again));
     });
   }
 
   function call(atUs: number): void {
-    later(atUs, call);
-    if (simulatedClient.openCount >= OPEN_MAX) return;
     const [actor, slots] = [stream.pick(callers.slice(1)), draw()];
-    if (sealed?.key === undefined || stream.chance(0.7)) return send(actor, slots, atUs);
-    const client = FIRST_CLIENT + callers.indexOf(actor);
-    sealOperations(sealed, slots, { client, actor, fee: offerOf(slots), atUs, validator: simulatedClient.pickValidator(atUs) });
+    if (!clients.canSeal || stream.chance(0.7)) clients.send(actor, slots, atUs);
+    else clients.seal(actor, slots, atUs);
   }
 
   const deploymentOf = (code: Uint8Array, ...names: readonly string[]): Slots =>
     [...uploadsOf(code), installOf(code), ...names.map((name) => creationOf(name, code))].flat();
   const script = scriptCode();
   const mutants = MUTANTS.map((name) => deploymentOf(mutantOf(script, stream.between(0, 1_000_000)), name));
-  later(0, (atUs) => deploy([deploymentOf(script, ...SCRIPTS), deploymentOf(exampleCode("vault"), "vault"), ...mutants], atUs));
-  later(0, call);
+  clients.after(0, PAUSE_US_MAX, (atUs) =>
+    deploy([deploymentOf(script, ...SCRIPTS), deploymentOf(exampleCode("vault"), "vault"), ...mutants], atUs),
+  );
+  clients.repeat(0, PAUSE_US_MAX, call);
   return {};
 }
 

@@ -1,6 +1,7 @@
 /** The operations of rent as slots, and its queries on a ledger. */
 
 import type { Ledger } from "../../../ledger/ledger.ts";
+import { query } from "../../../simulator/modules/reading.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { Layout, Values } from "../../../types/modules/declaration.ts";
 import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
@@ -27,9 +28,9 @@ export function ask<Name extends keyof Queries>(
   name: Name,
   input: Values<Queries[Name]["input"]>,
 ): InferShape<Queries[Name]["output"]> {
-  const result = ledger.modules.active.find(({ api }) => api.id === rent.id)?.query(name, input);
-  if (result?.ok !== true) throw new Error(result?.message ?? "rent is not active");
-  return result.output as InferShape<Queries[Name]["output"]>;
+  const output = query(ledger, rent, name, input);
+  if (output === undefined) throw new Error("rent is not active");
+  return output;
 }
 
 export function leavesOf(ledger: Ledger, account: AccountId): readonly ProvenLeaf[] {

@@ -3,19 +3,17 @@
 
 import { hashPair } from "../../../crypto/hashes.ts";
 import { PAGE_LEAVES } from "../../../ledger/tables/archive.ts";
-import { newestLedgerOf } from "../../../simulator/combined/script.ts";
+import { actorsFrom, clientsOf, type Done, newestLedgerOf } from "../../../simulator/modules/clients.ts";
 import { isCombined, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
-import { namesModule } from "../../../simulator/modules/named.ts";
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
-import { type Actor, actorOf, FEE_ASSET, FUNDS, feeOf, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
+import { type Actor, FEE_ASSET, FUNDS, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
-import { compose } from "../../../simulator/workload/sending.ts";
-import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
 import { concatBytes, toHex } from "../../../types/bytes.ts";
-import { type AccountId, Height } from "../../../types/ids.ts";
+import type { AccountId } from "../../../types/ids.ts";
 import { LEAF, type ProvenLeaf, SEGMENT_DEPTH, SEGMENT_LEAVES_MAX } from "../../../types/rent/leaf.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
+import { rent } from "../api.ts";
 import { evict, leavesOf, revive } from "./slots.ts";
 import { createTurnover } from "./turnover.ts";
 
@@ -25,18 +23,12 @@ const REVIVALS_PER_TRANSACTION = 64;
 const NAMED_MAX = 8;
 const SEGMENTS = 5;
 const SLEEPERS_PER_SEGMENT = 3;
-/** Above the numbers of all other clients. */
-const FIRST_CLIENT = 4_700;
 const PAUSE_US = 400_000;
 /** The sleepers' first segment is revived at once, and the others after this share of the time of faults. */
 const REVIVAL_SHARE = 0.85;
-const LATE = Height.of(10_000_000);
 
 /** The keeper, two strangers, and the sleepers. */
-export function peopleOf({ scenario, ed25519 }: WorkloadKeys): readonly Actor[] {
-  const stream = createStream(scenario.seed, "rent's keys");
-  return Array.from({ length: 3 + SEGMENTS * SLEEPERS_PER_SEGMENT }, () => actorOf(ed25519, stream.bytes(32)));
-}
+export const peopleOf = (keys: WorkloadKeys): readonly Actor[] => actorsFrom(keys, "rent's keys", 3 + SEGMENTS * SLEEPERS_PER_SEGMENT);
 
 /** Ids that never sign. In a scenario that prunes their accounts fill a page of the archive, which nodes then keep only in snapshots. */
 export function crowdOf({ seed, protocol }: Scenario): readonly AccountId[] {
@@ -46,7 +38,6 @@ export function crowdOf({ seed, protocol }: Scenario): readonly AccountId[] {
 
 export function startSleepers(context: WorkloadContext): ModuleWorkload {
   const { scenario, workload, endsAtUs } = context;
-  const { simulatedClient } = workload;
   const people = peopleOf(context);
   const [keeper, first, second, ...sleepers] = people as [Actor, Actor, Actor, ...Actor[]];
   const crowd = batchesOf(crowdOf(scenario), SEGMENT_LEAVES_MAX / ASSETS.length);
@@ -59,16 +50,13 @@ export function startSleepers(context: WorkloadContext): ModuleWorkload {
   ];
   const cold = new Set<ProvenLeaf>();
   const turnover = createTurnover(context);
-  /** An eviction has hundreds of slots, and raises a congestion fee steeply. */
-  const offerFactor = namesModule(scenario, "fees") ? 2_000 : 1;
+  // An eviction has hundreds of slots, and raises a congestion fee steeply.
+  const clients = clientsOf(context, rent, { actors: people, congestionFactor: 2_000, neverExpires: true, firstClient: 4_700 });
   let evicted = 0;
 
-  function send(actor: Actor, slots: readonly Operation[], atUs: number, onDone: (codes: readonly number[], atUs: number) => void): void {
-    const report = (outcome: Outcome): void => onDone(outcome.type === "final" ? outcome.operationCodes : [], outcome.atUs);
-    simulatedClient.later(atUs, () => {
-      const composed = compose(workload, actor, slots, { expiryHeight: LATE, feeMax: BigInt(offerFactor * feeOf(workload.gasOf(slots))) });
-      simulatedClient.send({ client: FIRST_CLIENT + people.indexOf(actor), ...composed, onDone: report }, atUs);
-    });
+  /** Also after the workload's end, since no leaf may stay cold. */
+  function send(actor: Actor, slots: readonly Operation[], atUs: number, onDone: (done: Done) => void): void {
+    workload.simulatedClient.later(atUs, () => clients.send(actor, slots, atUs, onDone));
   }
 
   function reviveTwice(leaves: readonly ProvenLeaf[], atUs: number): void {
@@ -77,7 +65,7 @@ export function startSleepers(context: WorkloadContext): ModuleWorkload {
       const owner = sleepers.find(({ account }) => account === batch[0]?.account && batch[0].asset === FEE_ASSET);
       const slots = batch.flatMap((leaf) => revive(leaf));
       for (const sender of [owner ?? first, second])
-        send(sender, slots, atUs, (codes) => {
+        send(sender, slots, atUs, ({ codes }) => {
           for (const [index, leaf] of batch.entries()) if (codes[(index * slots.length) / batch.length] === 0) cold.delete(leaf);
         });
     }
@@ -88,7 +76,7 @@ export function startSleepers(context: WorkloadContext): ModuleWorkload {
     const owners = segments[evicted];
     if (owners === undefined || atUs >= endsAtUs()) return;
     const listed = segmentOf(owners, position);
-    send(keeper, evict(listed), atUs, ([code], doneUs) => {
+    send(keeper, evict(listed), atUs, ({ codes: [code], atUs: doneUs }) => {
       if (code !== 0) return evictNext(position, doneUs + PAUSE_US);
       const leaves = readLeaves(context, owners) ?? listed;
       const isEarly = evicted++ === crowd.length;

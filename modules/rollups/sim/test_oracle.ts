@@ -4,6 +4,7 @@ import { sha256 } from "../../../crypto/hashes.ts";
 import type { TableReaders } from "../../../ledger/modules/application.ts";
 import type { ActiveModule, ValuesOf } from "../../../ledger/modules/interface.ts";
 import { postedOf } from "../../../simulator/modules/posted.ts";
+import { activeOf } from "../../../simulator/modules/reading.ts";
 import { FEE_ASSET } from "../../../simulator/workload/genesis.ts";
 import type { TestOracle, TestOracleContext } from "../../../simulator/workload/module_model.ts";
 import { concatBytes, fromHex, toHex } from "../../../types/bytes.ts";
@@ -46,7 +47,7 @@ export class RollupTestOracle implements TestOracle {
   follow(...[{ timeMs }, { moduleEvents = [] }]: Parameters<TestOracle["follow"]>): string | undefined {
     this.#nowMs += Math.min(timeMs - (this.#timeMs ?? timeMs), 2_000);
     this.#timeMs = timeMs;
-    const active = this.#context.ledger.modules.active.find(({ api }) => api.id === rollups.id);
+    const active = activeOf(this.#context.ledger, rollups);
     if (active === undefined) return undefined;
     for (const event of moduleEvents) {
       const moment = { nowMs: this.#nowMs, timeMs, attachment: event.attachment };

@@ -4,12 +4,11 @@
 import { sha256 } from "../../../crypto/hashes.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { TableReaders } from "../../../ledger/modules/application.ts";
-import { namesModule } from "../../../simulator/modules/named.ts";
+import { type Clients, clientsOf, newestLedgerOf } from "../../../simulator/modules/clients.ts";
+import { activeOf } from "../../../simulator/modules/reading.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
-import { type Actor, feeOf, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
+import { type Actor, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import type { ModuleWorkload, SimulatedNodes, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
-import { compose } from "../../../simulator/workload/sending.ts";
 import { assert } from "../../../types/assert.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { Height } from "../../../types/ids.ts";
@@ -29,7 +28,7 @@ export const PARAMETERS = { bondMin: 1_000n, periodMsMin: 1_000, recordFee: 3n, 
 
 /** Short enough for claims to become final within a run. */
 const TERMS = { bond: 1_617n, periodMs: 3_500, forceMs: 700, fuelPerSecond: 2 * FUEL_PER_SECOND_MIN };
-/** Above the numbers of all other clients. */
+/** All parties share one connection. */
 const CLIENT = 9_800;
 const PAUSE_US_MAX = 80_000;
 const OPEN_MAX = 96;
@@ -42,7 +41,7 @@ export function startRollupWorkload(context: WorkloadContext, nodes: SimulatedNo
 class RollupWorkload {
   readonly #context: WorkloadContext;
   readonly #nodes: SimulatedNodes;
-  readonly #stream: Stream;
+  readonly #clients: Clients;
   readonly #cast: Cast;
   readonly #code = bankCode(SECOND_ASSET);
   readonly #hash = toHex(sha256(this.#code));
@@ -55,24 +54,21 @@ class RollupWorkload {
   constructor(context: WorkloadContext, nodes: SimulatedNodes) {
     this.#context = context;
     this.#nodes = nodes;
-    this.#stream = createStream(context.scenario.seed, "rollups");
+    // Installing the code takes congestion fees to their highest.
+    this.#clients = clientsOf(context, rollups, { openMax: OPEN_MAX, congestionFactor: 1_024 });
     this.#cast = castOf(context);
   }
 
   schedule(): void {
-    const atUs = this.#nowUs + this.#stream.between(1, PAUSE_US_MAX);
-    if (atUs >= this.#context.endsAtUs()) return;
-    this.#context.workload.simulatedClient.later(atUs, () => {
+    this.#clients.repeat(0, PAUSE_US_MAX, (atUs) => {
       this.#nowUs = atUs;
-      this.schedule();
-      const ledgers = this.#nodes.keys.flatMap((_, node) => this.#nodes.applicationOf(node) ?? []) as Ledger[];
-      const [newest] = ledgers.sort((left, right) => right.height - left.height);
-      if (newest !== undefined && this.#context.workload.simulatedClient.openCount < OPEN_MAX) this.#act(newest);
+      const newest = newestLedgerOf(this.#context);
+      if (newest !== undefined) this.#act(newest);
     });
   }
 
   #act(ledger: Ledger): void {
-    const module = ledger.modules.active.find(({ api }) => api.id === rollups.id);
+    const module = activeOf(ledger, rollups);
     if (module === undefined) return;
     const tables = module.tables as TableReaders<typeof rollups>;
     const own = tables.rollups.list({ limit: 100 }).entries.find(({ value }) => value.sequencer === this.#cast.sequencer.account);
@@ -100,13 +96,13 @@ class RollupWorkload {
     const scope = { chainId: this.#context.workload.chainId, rollup: view.rollup };
     const machine = { ...scope, program: prepared.program, freeLeaves: freeLeavesOf(view), verifyEd25519: this.#nodes.verifyEd25519 };
     const replica = new Replica(machine, { checkpointsMax: 4 });
-    return { replica, parties: new Parties(this.#cast, this.#stream, replica) };
+    return { replica, parties: new Parties(this.#cast, this.#clients.stream, replica) };
   }
 
   #create(ledger: Ledger): void {
     const [{ claimant, verifier, sequencer }, code] = [this.#cast, this.#hash];
     if (this.#running !== undefined) return;
-    if (ledger.modules.active.find(({ api }) => api.id === programs.id)?.tables.codes?.has({ hash: code }) !== true) {
+    if (activeOf(ledger, programs)?.tables.codes?.has({ hash: code }) !== true) {
       const upload = slotsOf(programs, "upload", { offset: 0, bytes: this.#code });
       return this.#send(claimant, "install", [...upload, ...slotsOf(programs, "install", { gasPriceMax: 1_024, hash: code })]);
     }
@@ -122,17 +118,14 @@ class RollupWorkload {
 
   /** Each validator gets a copy, as a move cannot wait for a client's retry. */
   #send(actor: Actor, key: string, slots: readonly Operation[]): void {
-    const { workload, scenario } = this.#context;
-    const { simulatedClient } = workload;
+    const { simulatedClient } = this.#context.workload;
     const name = `${actor.account} ${key}`;
     if (this.#sending.has(name)) return;
     this.#sending.add(name);
-    // With congestion fees, installing the code takes prices to their highest.
-    const feeMax = BigInt((namesModule(scenario, "fees") ? 1_024 : 1) * feeOf(workload.gasOf(slots)));
-    const composed = compose(workload, actor, slots, { feeMax, expiryHeight: Height.of(simulatedClient.finalHeight + 10_000) });
+    const composed = this.#clients.compose(actor, slots, { expiryHeight: Height.of(simulatedClient.finalHeight + 10_000) });
     const running = this.#nodes.keys.flatMap((_, node) => (this.#nodes.applicationOf(node) === undefined ? [] : [node]));
     simulatedClient.send(
-      { client: CLIENT, ...composed, validator: this.#stream.pick(running), onDone: () => this.#sending.delete(name) },
+      { client: CLIENT, ...composed, validator: this.#clients.stream.pick(running), onDone: () => this.#sending.delete(name) },
       this.#nowUs,
     );
     for (const validator of running) simulatedClient.sendOnce({ client: CLIENT, bytes: composed.bytes, validator }, this.#nowUs);

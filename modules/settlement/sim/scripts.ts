@@ -1,6 +1,7 @@
 /** CM6: a maker closes the account to which its leg would return, and collects the debt later (X116). */
 
-import { rowsOf, type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
+import { type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
+import { rowsOf } from "../../../simulator/modules/reading.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { FEE_ASSET, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import { operation } from "../../../simulator/workload/sending.ts";
@@ -12,6 +13,6 @@ export function* collectDebt({ actors: [maker, taker], ledger }: ScriptContext):
   const legs = { giveAsset: asset, giveAmount: 1_000n, wantAsset: FEE_ASSET, wantAmount: 1n };
   const offer = slotsOf(settlement, "offer", { ...legs, taker: taker.account, expiryMs: ledger().query("timeMs") + 4_000 });
   yield send(maker, offer, operation("closeAccount", { asset, account: taker.account }));
-  yield* waitFor((each) => rowsOf(each, settlement.name, "owed").find(({ account }) => account === maker.account));
+  yield* waitFor((each) => rowsOf(each, settlement, "owed").find(({ account }) => account === maker.account));
   yield send(maker, operation("openAccount", { asset, account: maker.account }), slotsOf(settlement, "collect", { asset }));
 }

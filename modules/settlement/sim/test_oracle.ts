@@ -3,6 +3,8 @@
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { ActiveModule, TableReader, ValuesOf } from "../../../ledger/modules/interface.ts";
 import { postedOf } from "../../../simulator/modules/posted.ts";
+import * as reading from "../../../simulator/modules/reading.ts";
+import { activeOf } from "../../../simulator/modules/reading.ts";
 import type { TestOracle } from "../../../simulator/workload/module_model.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { MarketsReader } from "../../../types/markets/markets.ts";
@@ -13,13 +15,7 @@ import { type Register, type SettlementEvent, SettlementModel } from "./model.ts
 
 type Owed = ValuesOf<typeof settlement.tables.owed.key> & ValuesOf<typeof settlement.tables.owed.value>;
 
-const LAYOUTS = Object.values(settlement.events);
-
-export const eventsOf = (events: readonly ModuleEvent[] = []): readonly SettlementEvent[] =>
-  events.flatMap(({ module, event, payload }) => {
-    const layout = module === settlement.id ? LAYOUTS[event] : undefined;
-    return layout === undefined ? [] : [{ name: layout.name, ...layout.decode(payload, 0) } as SettlementEvent];
-  });
+export const eventsOf = (events?: readonly ModuleEvent[]): readonly SettlementEvent[] => reading.eventsOf(settlement, events);
 
 /** It learns of accounts from the events and the subaccounts. `known` are more of them. */
 export function createTestOracle(
@@ -31,7 +27,7 @@ export function createTestOracle(
   let heldByModules: ReadonlySet<string> = new Set();
   return {
     follow({ timeMs }, { moduleEvents, moduleFailures = [] }) {
-      const active = ledger.modules.active.find(({ api }) => api.id === settlement.id);
+      const active = activeOf(ledger, settlement);
       if (active === undefined) return undefined;
       const failure = moduleFailures.find(({ module }) => module === settlement.name);
       if (failure !== undefined) return `settlement.${failure.handler} failed: ${failure.message}`;
@@ -135,10 +131,4 @@ function registerOf(
 /** The ids of the kernel and of modules begin with the text "sealstone ". */
 const isReserved = (account: string): boolean => account.startsWith("7365616c73746f6e6520");
 
-function entriesOf<Entry>(table: TableReader): readonly Entry[] {
-  const entries: Entry[] = [];
-  for (let page = table.list({ limit: 1_000 }); ; page = table.list({ limit: 1_000, cursor: page.cursor })) {
-    entries.push(...page.entries.map(({ key, value }) => ({ ...key, ...value }) as Entry));
-    if (page.cursor === undefined) return entries;
-  }
-}
+const entriesOf = <Entry>(table: TableReader) => reading.rowsIn(table) as readonly Entry[];

@@ -2,6 +2,8 @@
  *  shard: only there do its orders reserve money. SH5 A moved order keeps its size and priority, or ends with its money free. */
 
 import type { Ledger } from "../../../ledger/ledger.ts";
+import * as reading from "../../../simulator/modules/reading.ts";
+import { activeOf } from "../../../simulator/modules/reading.ts";
 import type { TestOracle } from "../../../simulator/workload/module_model.ts";
 import { type ExecutableBlock, type ExecutionResult, type ParsedTransaction, TRANSACTION_KINDS } from "../../../types/application.ts";
 import type { AccountId } from "../../../types/ids.ts";
@@ -25,13 +27,7 @@ import { type Operation, signedTransactionCodec } from "../../../types/transacti
 import { shards } from "../api.ts";
 import { type ModelOrder, potKey, type ShardsEvent, ShardsModel } from "./model.ts";
 
-const LAYOUTS = Object.values(shards.events);
-
-export const eventsOf = (events: readonly ModuleEvent[] = []): readonly ShardsEvent[] =>
-  events.flatMap(({ module, event, payload }) => {
-    const layout = module === shards.id ? LAYOUTS[event] : undefined;
-    return layout === undefined ? [] : [{ name: layout.name, ...layout.decode(payload, 0) } as ShardsEvent];
-  });
+export const eventsOf = (events?: readonly ModuleEvent[]): readonly ShardsEvent[] => reading.eventsOf(shards, events);
 
 /** It must see every block from genesis on. */
 export function createTestOracle({ ledger }: { readonly ledger: Ledger }): TestOracle {
@@ -63,7 +59,7 @@ export function createTestOracle({ ledger }: { readonly ledger: Ledger }): TestO
       const failure = result.moduleFailures?.find(({ module }) => module === shards.name);
       if (failure !== undefined && failure.handler !== "activate") return `shards.${failure.handler} failed: ${failure.message}`;
       for (const { sender, operation } of successesOf(block, result)) note(sender, operation);
-      const status = ledger.modules.active.find(({ api }) => api.id === shards.id)?.query("status", {});
+      const status = activeOf(ledger, shards)?.query("status", {});
       const { noticeMs = 0, gapMs = 0 } = (status?.ok === true ? status.output : {}) as { noticeMs?: number; gapMs?: number };
       const events = {
         markets: decodeMarketEvents(result.events?.bytes ?? new Uint8Array(0)) ?? [],

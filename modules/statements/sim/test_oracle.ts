@@ -1,6 +1,7 @@
 /** DM8, BR14: after each block, the events of a watched account must add up to the kernel's totals and hash to the head in the state. */
 
 import type { Ledger } from "../../../ledger/ledger.ts";
+import { activeOf } from "../../../simulator/modules/reading.ts";
 import type { TestOracle } from "../../../simulator/workload/module_model.ts";
 import type { ExecutableBlock, ExecutionResult } from "../../../types/application.ts";
 import { OPERATION_KINDS, signedTransactionCodec } from "../../../types/transactions/transaction.ts";
@@ -11,7 +12,7 @@ export function createTestOracle({ ledger }: { readonly ledger: Ledger }): TestO
   const model = new StatementsModel();
   return {
     follow(block, result) {
-      const table = ledger.modules.active.find(({ api }) => api.id === statements.id)?.tables.watched;
+      const table = activeOf(ledger, statements)?.tables.watched;
       if (table === undefined) return undefined;
       const failure = result.moduleFailures?.find(({ module }) => module === statements.name);
       if (failure !== undefined) return `statements.${failure.handler} failed: ${failure.message}`;

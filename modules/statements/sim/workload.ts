@@ -3,20 +3,17 @@
 
 import { deposit, openSubaccount, withdraw } from "../../../client/market_operations.ts";
 import { closeAccount, linked, transfer } from "../../../client/operations.ts";
+import { clientsOf } from "../../../simulator/modules/clients.ts";
 import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
-import { namesModule } from "../../../simulator/modules/named.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
-import { type Actor, actorOf, FEE_ASSET, feeOf, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
+import { type Actor, actorOf, FEE_ASSET, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
-import { compose } from "../../../simulator/workload/sending.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { statements } from "../api.ts";
 
 export const PARAMETERS = { watchDeposit: 100n };
 
-/** Above the numbers of all other clients. */
-const FIRST_CLIENT = 9_500;
 const PAUSE_US_MAX = 120_000;
 const OPEN_MAX = 64;
 
@@ -29,12 +26,9 @@ function seedsOf({ scenario }: Pick<WorkloadKeys, "scenario">): readonly [Uint8A
 export const holdersOf = (keys: WorkloadKeys): readonly Actor[] => seedsOf(keys).map((seed) => actorOf(keys.ed25519, seed));
 
 export function startStatementWorkload(context: WorkloadContext): ModuleWorkload {
-  const { scenario, workload, endsAtUs } = context;
-  const { simulatedClient } = workload;
-  const stream = createStream(scenario.seed, "statements");
   const [first, second] = holdersOf(context) as readonly [Actor, Actor];
-  // With congestion fees, the fixed fee is soon too low.
-  const offerFactor = namesModule(scenario, "fees") ? 20 : 1;
+  const clients = clientsOf(context, statements, { actors: [first, second], openMax: OPEN_MAX, congestionFactor: 20, firstClient: 9_500 });
+  const { stream } = clients;
   let outstanding: readonly string[] = [];
 
   function draw(other: Actor): readonly Operation[] {
@@ -52,20 +46,10 @@ export function startStatementWorkload(context: WorkloadContext): ModuleWorkload
     ])();
   }
 
-  function later(afterUs: number): void {
-    const atUs = afterUs + stream.between(1, PAUSE_US_MAX);
-    if (atUs >= endsAtUs()) return;
-    simulatedClient.later(atUs, () => {
-      later(atUs);
-      if (simulatedClient.openCount >= OPEN_MAX) return;
-      const [actor, other] = stream.chance(0.5) ? [first, second] : [second, first];
-      const slots = draw(other);
-      const composed = compose(workload, actor, slots, { feeMax: BigInt(offerFactor * feeOf(workload.gasOf(slots))) });
-      simulatedClient.send({ client: FIRST_CLIENT + Number(actor === second), ...composed, onDone: () => undefined }, atUs);
-    });
-  }
-
-  later(0);
+  clients.repeat(0, PAUSE_US_MAX, (atUs) => {
+    const [actor, other] = stream.chance(0.5) ? [first, second] : [second, first];
+    clients.send(actor, draw(other), atUs);
+  });
   return {
     async readNodes(nodes) {
       const [, , owner, float] = seedsOf(context);

@@ -17,7 +17,7 @@ export const sim: ModuleSim = {
   genesis: (keys) =>
     namesModule(keys.scenario, validity.name) ? { spenders: actorsOf(keys), feePayers: peopleOf(keys).slice(0, 2) } : undefined,
   startWorkload(context) {
-    if (context.nodes !== undefined && namesModule(context.scenario, validity.name)) new PrivateWorkload(context, context.nodes).start();
+    if (context.nodes !== undefined && namesModule(context.scenario, validity.name)) new PrivateWorkload(context).start();
     return undefined;
   },
   createTestOracle,

@@ -3,13 +3,13 @@
  *  nodes, `testnet --private-transfers` and the chaos scenario of ZK13 take its place. */
 
 import type { Ledger } from "../../../ledger/ledger.ts";
+import { actorsFrom, type Clients, clientsOf, newestLedgerOf } from "../../../simulator/modules/clients.ts";
 import { choicesOf, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
-import { namesModule } from "../../../simulator/modules/named.ts";
+import { rowsOf } from "../../../simulator/modules/reading.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
-import { type Actor, actorOf, feeOf, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
-import type { SimulatedNodes, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
-import { compose } from "../../../simulator/workload/sending.ts";
+import type { Stream } from "../../../simulator/trace/streams.ts";
+import { type Actor, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
+import type { WorkloadContext } from "../../../simulator/workload/module_workload.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
 import { venue } from "../../venue/api.ts";
@@ -25,40 +25,38 @@ import { tokenOf } from "./tokens.ts";
 /** Short enough for many batches and some exits within a run. */
 export const PARAMETERS = { accountFee: 5n, proofEveryMs: 100, exitMs: 1_200 };
 
-/** Above the numbers of all other clients. */
-const FIRST_CLIENT = 12_200;
 const OWNERS = 6;
 /** As a share of the run. */
 const RETIRED_AFTER = 0.7;
 const PAUSE_US_MAX = { venue: 300_000, operator: 80_000, owner: 900_000 };
 
 /** The operator, and then the owners. */
-export function actorsOf({ scenario, ed25519 }: WorkloadKeys): readonly Actor[] {
-  const stream = createStream(scenario.seed, "private rollup's keys");
-  return Array.from({ length: 1 + OWNERS }, () => actorOf(ed25519, stream.bytes(32)));
-}
+export const actorsOf = (keys: WorkloadKeys): readonly Actor[] => actorsFrom(keys, "private rollup's keys", 1 + OWNERS);
 
 export class PrivateWorkload {
   readonly #context: WorkloadContext;
-  readonly #nodes: SimulatedNodes;
+  readonly #clients: Clients;
   readonly #stream: Stream;
   readonly #actors: readonly Actor[];
+  /** Two keys of the venue. */
+  readonly #people: readonly Actor[];
   /** View keys by their tags. */
   readonly #keys = new Map<string, bigint>();
   readonly #signed: Means["signed"] = new Map();
-  #clients = 0;
   #batches = 0;
   readonly #announced = new Set<"create" | "retire">();
 
-  constructor(context: WorkloadContext, nodes: SimulatedNodes) {
+  constructor(context: WorkloadContext) {
     this.#context = context;
-    this.#nodes = nodes;
-    this.#stream = createStream(context.scenario.seed, "private rollup");
     this.#actors = actorsOf(context);
+    this.#people = peopleOf(context).slice(0, 2);
+    const actors = [...this.#people, ...this.#actors];
+    this.#clients = clientsOf(context, validity, { actors, congestionFactor: 20, firstClient: 12_200, streamName: "private rollup" });
+    this.#stream = this.#clients.stream;
   }
 
   start(): void {
-    const [[operator, ...owners], [first, second]] = [this.#actors as [Actor, ...Actor[]], peopleOf(this.#context) as [Actor, Actor]];
+    const [[operator, ...owners], [first, second]] = [this.#actors as [Actor, ...Actor[]], this.#people as [Actor, Actor]];
     this.#repeat(first, PAUSE_US_MAX.venue, (ledger, atUs) => this.#announce(ledger, operator, atUs));
     this.#repeat(second, PAUSE_US_MAX.venue, (ledger) => this.#approve(ledger));
     this.#repeat(operator, PAUSE_US_MAX.operator, (ledger) => this.#settle(ledger));
@@ -67,23 +65,13 @@ export class PrivateWorkload {
 
   /** One transaction after the other, each from the state of the node that is furthest ahead. */
   #repeat(actor: Actor, pauseUsMax: number, draw: (ledger: Ledger, atUs: number) => readonly Operation[]): void {
-    const [{ workload, scenario, endsAtUs }, client] = [this.#context, FIRST_CLIENT + this.#clients++];
-    const schedule = (afterUs: number): void => {
-      const atUs = afterUs + this.#stream.between(1, pauseUsMax);
-      if (atUs >= endsAtUs()) return;
-      workload.simulatedClient.later(atUs, () => {
-        const ledgers = this.#nodes.keys.flatMap((_, node) => (this.#nodes.applicationOf(node) as Ledger | undefined) ?? []);
-        const [ledger] = ledgers.sort((left, right) => right.height - left.height);
+    const schedule = (afterUs: number): void =>
+      this.#clients.after(afterUs, pauseUsMax, (atUs) => {
+        const ledger = newestLedgerOf(this.#context);
         const slots = ledger === undefined ? [] : draw(ledger, atUs);
-        if (slots.length === 0) return schedule(atUs);
-        // With congestion fees, the fixed fee is soon too low.
-        const feeMax = BigInt((namesModule(scenario, "fees") ? 20 : 1) * feeOf(workload.gasOf(slots)));
-        workload.simulatedClient.send(
-          { client, ...compose(workload, actor, slots, { feeMax }), onDone: (done) => schedule(done.atUs) },
-          atUs,
-        );
+        if (slots.length === 0) schedule(atUs);
+        else this.#clients.send(actor, slots, atUs, (done) => schedule(done.atUs));
       });
-    };
     schedule(0);
   }
 
@@ -105,10 +93,9 @@ export class PrivateWorkload {
     );
   }
 
-  #approve({ modules }: Ledger): readonly Operation[] {
-    const waiting = modules.active.find(({ api }) => api.id === venue.id)?.tables.announcements?.list({ limit: 100 }).entries ?? [];
-    const found = waiting.find(({ value }) => value.module === validity.id && value.approvals === 1);
-    return found === undefined ? [] : slotsOf(venue, "approve", { announcement: found.key.announcement as number });
+  #approve(ledger: Ledger): readonly Operation[] {
+    const found = rowsOf(ledger, venue, "announcements").find(({ module, approvals }) => module === validity.id && approvals === 1);
+    return found === undefined ? [] : slotsOf(venue, "approve", { announcement: found.announcement });
   }
 
   #act(ledger: Ledger, actor: Actor): readonly Operation[] {

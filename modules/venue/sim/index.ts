@@ -1,14 +1,11 @@
 /** The venue's part of the simulator: keys that announce and approve, a guardian, a model with invariants, and planted bugs. */
 
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
+import { clientsOf } from "../../../simulator/modules/clients.ts";
 import { choicesOf, isCombined } from "../../../simulator/modules/declared.ts";
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";
-import { createStream } from "../../../simulator/trace/streams.ts";
 import type { Actor } from "../../../simulator/workload/genesis.ts";
 import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
-import { compose } from "../../../simulator/workload/sending.ts";
-import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
-import { Height } from "../../../types/ids.ts";
 import { decodeLongOperation } from "../../../types/modules/long_operation.ts";
 import { venue } from "../api.ts";
 import { actsAtOnce, peopleOf } from "./people.ts";
@@ -19,10 +16,7 @@ import { createTestOracle } from "./test_oracle.ts";
 export { peopleOf };
 
 const DELAY_MS = 1_500;
-/** Above the numbers of all other clients. */
-const FIRST_CLIENT = 3_500;
 const PAUSE_US_MAX = 50_000;
-const LATE = Height.of(10_000_000);
 
 export const sim: ModuleSim = {
   directory: import.meta.dirname,
@@ -44,27 +38,21 @@ function isSubject({ modules }: Scenario): boolean {
 
 /** One transaction at a time, so that the successful announcements give the last number. */
 function startPeople(context: WorkloadContext): ModuleWorkload {
-  const { scenario, workload, endsAtUs } = context;
-  const { simulatedClient } = workload;
-  const stream = createStream(scenario.seed, "venue");
   const people = peopleOf(context);
+  const clients = clientsOf(context, venue, { actors: people, neverExpires: true, firstClient: 3_500 });
   const draw = createStepSampler(
-    stream,
+    clients.stream,
     people.map(({ account }) => account),
   );
   let announced = 0;
   function schedule(afterUs: number): void {
-    const atUs = afterUs + stream.between(1, PAUSE_US_MAX);
-    if (atUs >= endsAtUs()) return;
-    simulatedClient.later(atUs, () => {
+    clients.after(afterUs, PAUSE_US_MAX, (atUs) => {
       const { sender, slots } = draw(announced);
-      const composed = compose(workload, people[sender] as Actor, slots, { expiryHeight: LATE });
-      const onDone = (outcome: Outcome): void => {
+      clients.send(people[sender] as Actor, slots, atUs, (done) => {
         const isAnnounce = decodeLongOperation(slots)?.operation === venue.operations.announce.number;
-        if (isAnnounce && outcome.type === "final" && outcome.operationCodes[0] === 0) announced++;
-        schedule(outcome.atUs);
-      };
-      simulatedClient.send({ client: FIRST_CLIENT + sender, ...composed, onDone }, atUs);
+        if (isAnnounce && done.codes[0] === 0) announced++;
+        schedule(done.atUs);
+      });
     });
   }
   schedule(0);

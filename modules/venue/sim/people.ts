@@ -1,14 +1,11 @@
 /** The venue's keys and its guardian on a simulated chain. */
 
+import { actorsFrom } from "../../../simulator/modules/clients.ts";
 import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
-import { createStream } from "../../../simulator/trace/streams.ts";
-import { type Actor, actorOf } from "../../../simulator/workload/genesis.ts";
+import type { Actor } from "../../../simulator/workload/genesis.ts";
 import { GUARDIAN, PEOPLE } from "./random_steps.ts";
 
-export function peopleOf({ scenario, ed25519 }: WorkloadKeys): readonly Actor[] {
-  const stream = createStream(scenario.seed, "venue's keys");
-  return Array.from({ length: PEOPLE }, () => actorOf(ed25519, stream.bytes(32)));
-}
+export const peopleOf = (keys: WorkloadKeys): readonly Actor[] => actorsFrom(keys, "venue's keys", PEOPLE);
 
 export const guardianOf = (keys: WorkloadKeys): Actor => peopleOf(keys)[GUARDIAN] as Actor;
 

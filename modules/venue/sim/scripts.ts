@@ -1,7 +1,8 @@
 /** CM6: the venue's scripts, and the steps by which those of other modules act as the venue. */
 
 import type { Ledger } from "../../../ledger/ledger.ts";
-import { rowsOf, type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
+import { type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
+import { rowsOf } from "../../../simulator/modules/reading.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { type Actor, FEE_ASSET } from "../../../simulator/workload/genesis.ts";
 import { operation } from "../../../simulator/workload/sending.ts";
@@ -33,7 +34,7 @@ export function* asVenue(context: ScriptContext, announced: Announced): Script {
 }
 
 function numberOf(ledger: Ledger, { module, operation, payload }: Announced): number | undefined {
-  return rowsOf(ledger, venue.name, "announcements").find(
+  return rowsOf(ledger, venue, "announcements").find(
     (row) => row.module === module && row.operation === operation && bytesEqual(row.payload as Uint8Array, payload),
   )?.announcement as number | undefined;
 }

@@ -1,6 +1,7 @@
 /** Checks a ledger after each block: its events keep the invariants of X64, and it equals a ledger that runs the model. */
 
 import type { Ledger } from "../../../ledger/ledger.ts";
+import { query } from "../../../simulator/modules/reading.ts";
 import type { TestOracle, TestOracleContext } from "../../../simulator/workload/module_model.ts";
 import type { ModuleEvent } from "../../../types/modules/event.ts";
 import type { VenueState } from "../../../types/venue/venue.ts";
@@ -9,11 +10,7 @@ import { model } from "./model.ts";
 
 type EventFields = Partial<Record<"announcement" | "threshold" | "module", number> & Record<"by", string>>;
 
-export function venueStateOf(ledger: Ledger): VenueState | undefined {
-  const result = ledger.modules.active.find(({ api }) => api.id === venue.id)?.query("status", {});
-  if (result?.ok === false) throw new Error(result.message);
-  return result?.output as VenueState | undefined;
-}
+export const venueStateOf = (ledger: Ledger) => query(ledger, venue, "status", {}) as VenueState | undefined;
 
 export function createTestOracle({ ledger, openLedger }: TestOracleContext): TestOracle {
   const twin = openLedger(model);
