@@ -11,8 +11,8 @@ import { encodeMarketOperation } from "../../../types/markets/market_operation.t
 import { OPERATION_KINDS, type Operation } from "../../../types/transactions/transaction.ts";
 import { marketsSectionOf } from "./compared_chain.ts";
 
-/** Above the numbers of other clients. */
-const FIRST_CLIENT = 2_000;
+/** Above the numbers of the declared modules' senders. */
+const FIRST_CLIENT = 2_500;
 const BEGINS_AT_US = 2_000;
 /** Long enough for every validator to have executed the orders, and for one transaction to reach all before the next is sent. */
 const STEP_US = 60_000;

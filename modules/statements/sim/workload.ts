@@ -27,7 +27,7 @@ export const holdersOf = (keys: WorkloadKeys): readonly Actor[] => seedsOf(keys)
 
 export function startStatementWorkload(context: WorkloadContext): ModuleWorkload {
   const [first, second] = holdersOf(context) as readonly [Actor, Actor];
-  const clients = clientsOf(context, statements, { actors: [first, second], openMax: OPEN_MAX, congestionFactor: 20, firstClient: 9_500 });
+  const clients = clientsOf(context, statements, { actors: [first, second], openMax: OPEN_MAX, congestionFactor: 20 });
   const { stream } = clients;
   let outstanding: readonly string[] = [];
 
