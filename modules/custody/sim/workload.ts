@@ -2,7 +2,7 @@
  *  of the contract. The asset is the module's own, since the workload's fee asset has an issuer. */
 
 import type { Ledger } from "../../../ledger/ledger.ts";
-import { newestLedgerOf } from "../../../simulator/combined/script.ts";
+import { newestLedgerOf } from "../../../simulator/modules/clients.ts";
 import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
