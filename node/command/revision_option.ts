@@ -12,7 +12,7 @@ export const REVISION_OPTION = {
   revision: {
     type: "string",
     value: "N",
-    about: `the revision of the rules that the chain begins with; 0 has those of release 0.3.0 (default: ${LATEST_REVISION}, the latest)`,
+    about: `the revision of the rules that the chain begins with (default: ${LATEST_REVISION}, the latest)`,
   },
 } as const;
 

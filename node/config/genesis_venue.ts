@@ -68,9 +68,7 @@ export const templateBalances = z
 export const templateMarkets = strict({
   ...strict(marketsFields).partial().shape,
   venue: marketsFields.venue,
-  version: integer(1, 2)
-    .optional()
-    .describe("The version of the rules. By default 2, but 1 in a genesis that has no plan otherwise, so that release 0.2.0 can read it."),
+  version: integer(1, 2).optional().describe("The version of the rules. By default 2, but 1 in a genesis that has no plan otherwise."),
   signers: venueKeysSchema.optional().describe("Puts the venue's powers under several keys and a delay. It activates the module `venue`."),
   fees: z
     .array(

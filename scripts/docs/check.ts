@@ -7,15 +7,15 @@ import { MODULES } from "../../modules/index.ts";
 import { loadCommands } from "../../node/cli/commands.ts";
 import { PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { checkTestsOf, manualPages, readPage } from "./blocks.ts";
-import { checkCommandLines, checkEarlierNames } from "./command_lines.ts";
+import { checkCommandLines, checkEarlierNames, checkEarlierReleases } from "./command_lines.ts";
 import { checkHelpTexts, collectHelpTexts } from "./help_texts.ts";
 import { checkMaturity } from "./maturity.ts";
 import { generateReference } from "./reference/index.ts";
 import { findStale } from "./reference/stored.ts";
 import { checkSidebar } from "./site/sidebar.ts";
 
-/** Returns a message for each stale reference page, oversized help, uncovered block, unknown flag, hidden command name, page that the
- *  sidebar lacks, and stale level. */
+/** Returns a message for each stale reference page, oversized help, uncovered block, unknown flag, hidden command name, named release,
+ *  page that the sidebar lacks, and stale level. */
 export async function checkManual(): Promise<string[]> {
   const helpTexts = await collectHelpTexts();
   const paths = manualPages();
@@ -26,6 +26,7 @@ export async function checkManual(): Promise<string[]> {
     ...paths.map(readPage).flatMap((page) => [...page.errors, ...checkTestsOf(page), ...checkCommandLines(page, helpTexts)]),
     ...checkHelpTexts(helpTexts),
     ...[...texts].flatMap(([path, text]) => checkEarlierNames({ path, text }, earlierNames, helpTexts)),
+    ...[...texts].flatMap(([path, text]) => checkEarlierReleases({ path, text })),
     ...checkSidebar(paths),
     ...checkMaturity(
       MODULES.map(({ api }) => api),

@@ -43,6 +43,12 @@ export function checkEarlierNames(
   });
 }
 
+/** Returns `path:line message` for each release that a page names by its number. Only the upgrade guide may do that. */
+export function checkEarlierReleases({ path, text }: { readonly path: string; readonly text: string }): string[] {
+  const named = path === UPGRADE_GUIDE ? [] : [...text.matchAll(/\breleases?\s\d+\.\d+/gi)];
+  return named.map(({ index }) => `${path}:${text.slice(0, index).split("\n").length} names a release: move that to ${UPGRADE_GUIDE}`);
+}
+
 function findError(words: readonly string[], helpTexts: readonly HelpText[]): string | undefined {
   const [first = ""] = words;
   const own = helpTexts.findLast((help) => help.words.every((word, index) => word === words[index]));

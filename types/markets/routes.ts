@@ -171,7 +171,7 @@ export const tickerRoute = defineRoute({
       low: ofDay("the lowest price"),
       change: t.nullable(signed).describe("last - open, in ticks"),
       volume: count.describe("lots traded in the 24 hours"),
-      value: t.optional(t.u128).describe("their sum of ticks · lots; left out for a day after a node is upgraded from release 0.3.0"),
+      value: t.optional(t.u128).describe("their sum of ticks · lots; left out until the node has recorded it for a day"),
       trades: count,
       conditions,
       knownFromMs,

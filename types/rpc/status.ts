@@ -124,7 +124,7 @@ export const statusRoute = defineRoute({
       hasStoppedSigning: t.bool,
       waitingFor: t.string.describe("what finality waits for, for programs"),
       whyNotFinal: t.nullable(t.string).describe("the same for people; null: nothing waits"),
-      revision: t.optional(t.u32).describe("the revision of the rules at `executedHeight`; absent up to release 0.3.0"),
+      revision: t.optional(t.u32).describe("the revision of the rules at `executedHeight`; absent means 0"),
       leaders: t.optional(t.list(leaderTime, LIST_MAX)).describe("what this node has measured of each validator as leader"),
       fastFromHeight: t.optional(height).describe("fast finality is on from this height, 0 for genesis; absent: it is off"),
       finality: durations,

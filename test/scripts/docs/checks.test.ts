@@ -6,7 +6,7 @@ import { dirname, join } from "node:path";
 import t, { type Test } from "tap";
 import { MODULES } from "../../../modules/index.ts";
 import { actionOf, checkTestsOf, manualPages, parsePage } from "../../../scripts/docs/blocks.ts";
-import { checkCommandLines, checkEarlierNames } from "../../../scripts/docs/command_lines.ts";
+import { checkCommandLines, checkEarlierNames, checkEarlierReleases } from "../../../scripts/docs/command_lines.ts";
 import { findMissingLine } from "../../../scripts/docs/expected_output.ts";
 import { checkMaturity } from "../../../scripts/docs/maturity.ts";
 import { checkSidebar } from "../../../scripts/docs/site/sidebar.ts";
@@ -73,6 +73,12 @@ t.test("checkTestsOf: the named test, or a file that it imports, must read the p
   const root = folderWith(t, { "a.test.ts": 'import { x } from "./x.ts";', "x.ts": 'blocksOf("docs/a.md");', "b.test.ts": "// a.md" });
   const check = (test: string) => checkTestsOf(pageOf(block("sh", "ls", `tested-by: ${test}`)), root).length;
   t.same([check("a.test.ts"), check("b.test.ts"), check("missing.test.ts")], [0, 1, 1]);
+});
+
+t.test("checkEarlierReleases: only the upgrade guide may name a release", async (t) => {
+  const text = "A later release adds fields.\nIt is absent in release\n0.3.0.";
+  t.match(checkEarlierReleases({ path: "a.md", text }), { length: 1, 0: /^a.md:2 names a release/ });
+  t.same(checkEarlierReleases({ path: "docs/operate/releases.md", text }), []);
 });
 
 t.test("checkEarlierNames: finds hidden names in blocks and prose, except in the upgrade guide", async (t) => {
