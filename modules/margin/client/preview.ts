@@ -60,6 +60,7 @@ const NO_ACCOUNT = { cash: 0, equity: 0, value: 0, initial: 0, maintenance: 0, p
 export const leverageMaxOf = ({ currentInitialPpm }: Pick<StoredContract, "currentInitialPpm">): number =>
   Math.floor(1_000_000 / currentInitialPpm);
 
+/** The fee, position, margin and liquidation price that an order in a perpetual would give. Throws InputError. */
 export function previewPosition(state: MarginState, terms: PositionTerms): PositionPreview {
   const { market, contract, health = NO_ACCOUNT } = state;
   const { side, price, slippagePpm } = terms;
