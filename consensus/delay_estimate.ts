@@ -15,7 +15,7 @@ export interface DelayBounds {
 export const NO_ESTIMATE: DelayEstimate = { meanMs: undefined, deviationMs: 0 };
 
 /** Before anything is measured Δ is this multiple of its lower bound. */
-export const INITIAL_DELTA_FACTOR = 4;
+const INITIAL_DELTA_FACTOR = 4;
 
 /** Adds one sample. A negative one (the clock went back) is ignored, and others are clamped to the bounds. */
 export function measureDelay(estimate: DelayEstimate, sampleMs: number, bounds: DelayBounds): DelayEstimate {

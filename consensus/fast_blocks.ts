@@ -9,7 +9,7 @@ import type { ParentFacts } from "./block_tree.ts";
 import type { Machine } from "./machine.ts";
 
 /** The most that a fast block's time is after its parent's. It bounds how long R14 can delay a keep (FF6). */
-export const FAST_GAP_MS_MAX = 2_000;
+const FAST_GAP_MS_MAX = 2_000;
 
 export function isFastBlock(machine: Machine, header: BlockHeader, parent: ParentFacts): boolean {
   return mayBeFast(machine, header, parent) && isOnlyFastProposer(machine, header);

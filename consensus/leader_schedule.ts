@@ -15,7 +15,7 @@ export const SCHEDULE_FOLD_BLOCKS = 256;
 /** Final headers to keep below the root: the fold may end as far below a parent as execution may lag. */
 export const SCHEDULE_WINDOW_BLOCKS = SCHEDULE_FOLD_BLOCKS + EXECUTION_LAG_MAX + 1;
 /** Of a longer row of lost views only the latest are counted. */
-export const SKIPPED_VIEWS_COUNTED_MAX = 1_024;
+const SKIPPED_VIEWS_COUNTED_MAX = 1_024;
 const PAUSE_ROUNDS_MAX = 64;
 
 /** What the schedule needs of a block; genesis has no proposer. */

@@ -23,7 +23,7 @@ import type { Slot, VoteCollector } from "./vote_collector.ts";
 
 /** Bounds on blocks requested by hash: how many at a time, and how far above the highest connected block. Catch-up fetches anything
  *  higher. */
-export const WANTED_MAX = 64;
+const WANTED_MAX = 64;
 export const WANTED_HEIGHTS_MAX = 32;
 
 /** Proposals are remembered for this many views back, when finality does not forget them earlier. */

@@ -11,7 +11,7 @@ import { payloadOnGivingUp, voteOf } from "./safety_rules.ts";
 /** Of the commit votes without a CC, the newest are repeated: a CC of any later block covers the older ones. */
 export const RESENT_COMMITS_MAX = 4;
 /** How far back a commit vote is repeated. It lies well within what the signer remembers (node/driver/signer.ts). */
-export const RESENT_VIEWS_MAX = 512;
+const RESENT_VIEWS_MAX = 512;
 
 /** True if a vote or request of ours is still outstanding. An idle chain with everything final stays silent. */
 export function isAnythingPending(machine: Machine): boolean {

@@ -70,9 +70,9 @@ const LOAD_PER_BUNDLE = 10;
 export const OPERATIONS_MAX = 1_024;
 /** Operations that fit a sealed body. */
 export const SEALED_OPERATIONS_MAX = 1_023;
-export const PAYLOAD_BYTES_MAX = 128 * 1_024;
+const PAYLOAD_BYTES_MAX = 128 * 1_024;
 /** A payload names its run and its number, so that no two are equal. */
-export const PAYLOAD_BYTES_MIN = 32;
+const PAYLOAD_BYTES_MIN = 32;
 const RUN_LENGTH = { name: "--duration", plainUnit: "s", minMs: 1_000, maxMs: 7 * 86_400_000 } as const;
 /** Fewer than four validators have no quorum without one of them. */
 const KILL_ONE_VALIDATORS_MIN = 4;

@@ -21,7 +21,7 @@ const STATUS_INTERVAL_MS = 500;
 /** Final blocks are fetched on every second poll. */
 const POLLS_PER_BLOCK_FETCH = 2;
 /** Many times the heartbeat and the longest view timeout of a local cluster. */
-export const NO_PROGRESS_MS = 30_000;
+const NO_PROGRESS_MS = 30_000;
 
 export interface Watch {
   /** Stops polling. */

@@ -15,7 +15,7 @@ export interface Measured {
 }
 
 /** Unmeasured bundles have a quota of one in this many slots and bytes. */
-export const UNMEASURED_SHARE = 4;
+const UNMEASURED_SHARE = 4;
 
 /** The bundles to evict; undefined if the new bundle cannot be made to fit. */
 export function planEviction(

@@ -96,7 +96,7 @@ export interface OpenPool extends Pool {
 /** Selection skips this many transactions that do not fit the remaining bytes before it considers the block full. */
 export const SELECT_MISFITS_MAX = 64;
 /** Unit of M5's weight, in bytes: small transactions weigh alike, large ones by size. */
-export const WEIGHT_UNIT_BYTES = 256;
+const WEIGHT_UNIT_BYTES = 256;
 
 /** Without `fees`, ordering is free, as with the null application. */
 export function createOpenPool(limits: OpenPoolLimits, fees: PoolFees = FREE): OpenPool {

@@ -22,7 +22,7 @@ export const ALERT_EXECUTIONS = 256;
 /** M8: the deferred transactions may fill one part in this many of the pool before any is refused. */
 const DEFERRED_POOL_PARTS = 16;
 /** M8: every sender may have this many. */
-export const SENDER_DEFERRED_MIN = 4;
+const SENDER_DEFERRED_MIN = 4;
 
 /** A deferred transaction. It may have left the pools since. */
 interface Deferred {

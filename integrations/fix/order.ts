@@ -50,7 +50,7 @@ export interface Order {
 
 export const isLive = ({ status }: Order): boolean => status === "pendingNew" || status === "new" || status === "partial";
 
-export const openLotsOf = (order: Order): number => (isLive(order) ? (order.placement?.lots ?? 0) - order.filledLots : 0);
+const openLotsOf = (order: Order): number => (isLive(order) ? (order.placement?.lots ?? 0) - order.filledLots : 0);
 
 /** ExecType (150). */
 export const EXEC_TYPES = {

@@ -8,7 +8,7 @@ import { tableLayoutOf } from "../../types/modules/table_layout.ts";
 import { LEDGER_LIMITS } from "../limits.ts";
 
 /** A record of 128 bytes with its share of tree and index, as measured for pending transfers. */
-export const RECORD_MEMORY_BYTES = 209;
+const RECORD_MEMORY_BYTES = 209;
 
 /** `depositTermsOf` fills in the defaults of `revision`. */
 export interface CostFigures extends DepositTerms, Pick<ChainParameters, "accountDeposit" | "assetDeposit" | "builderBondMin"> {

@@ -9,7 +9,7 @@ import { CommandFailure, EXIT_CODES } from "../command/failure.ts";
 import { describeValue, type JsonChoice, printResult } from "../command/result.ts";
 import { describeFailure } from "./node_option.ts";
 
-export const FOLLOWING = { deadlineMs: 30_000, pauseMsMin: 20, pauseMsMax: 500 };
+const FOLLOWING = { deadlineMs: 30_000, pauseMsMin: 20, pauseMsMax: 500 };
 
 /** `not` says what has not happened. `again` says what to do about a transaction that may still be executed. */
 type Words = { readonly not: string; readonly again: string };
@@ -54,7 +54,7 @@ export async function poll<Value>(
   }
 }
 
-export function describeUnfinished(
+function describeUnfinished(
   result: Exclude<FollowResult, { type: "executed" }>,
   { node, words }: { readonly node: string; readonly words: Words },
 ): string {
@@ -71,7 +71,7 @@ export function describeUnfinished(
 }
 
 /** A message for each way in which an operation failed. */
-export function explainCodes(
+function explainCodes(
   { operationCodeNames }: { readonly operationCodeNames: readonly string[] },
   codes: ReportOptions["codes"],
 ): readonly string[] {

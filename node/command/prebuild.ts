@@ -76,7 +76,7 @@ export function prebuildDirectory(): string | undefined {
 }
 
 /** A prebuild in which `validator_node.ts` and its workers are current. Its other programs may be stale. */
-export function nodePrebuildDirectory(): string | undefined {
+function nodePrebuildDirectory(): string | undefined {
   return isPrebuildWanted() ? (pinnedDirectory() ?? findNodePrebuild(PROJECT_ROOT, PREBUILDS)) : undefined;
 }
 

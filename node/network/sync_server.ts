@@ -266,7 +266,7 @@ export function createSlicedSyncServer(options: SyncServerOptions): (request: Sy
 
 /** Chooses the certificate that ends the response, from those of consecutive final blocks up to `lastHeight`: the highest that certifies
  *  one of these blocks. If all certify later blocks, it is the nearest, and bare headers must lead up to it. */
-export function certificateToEndWith(certificates: readonly Certificate[], lastHeight: Height): Certificate | undefined {
+function certificateToEndWith(certificates: readonly Certificate[], lastHeight: Height): Certificate | undefined {
   let within: Certificate | undefined;
   let beyond: Certificate | undefined;
   for (const certificate of certificates) {

@@ -124,7 +124,7 @@ async function startWithFreeSpace(
 }
 
 /** What a supervisor waits for on stdout. */
-export function readyLine({ rpcUrl, addresses, validator, builder, height, view }: RunningNode): string {
+function readyLine({ rpcUrl, addresses, validator, builder, height, view }: RunningNode): string {
   return JSON.stringify({ type: "ready", rpc: rpcUrl, addresses, validator: validator ?? null, builder, height, view });
 }
 

@@ -7,7 +7,7 @@ import { type ChainId, ValidatorIndex } from "../../types/ids.ts";
 import { VALIDATORS_MAX } from "../../types/limits.ts";
 import { TAGS } from "../../types/votes/signing.ts";
 
-export const RECORD_ADDRESSES_MAX = 4;
+const RECORD_ADDRESSES_MAX = 4;
 const ADDRESS_BYTES_MAX = 256;
 const SIGNATURE_BYTES = 64;
 

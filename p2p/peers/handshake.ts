@@ -115,7 +115,7 @@ function claimedBytes(hello: Hello, parts: Omit<ProofParts, "session">): Uint8Ar
 }
 
 /** Checks that the peer has the same chain, epoch and validator set, and an index within that set. */
-export function validateHello(context: HandshakeContext, remote: Hello): HandshakeRefusal | undefined {
+function validateHello(context: HandshakeContext, remote: Hello): HandshakeRefusal | undefined {
   if (remote.chainId !== context.chainId) return "wrongChain";
   const { set, hash } = context.validators;
   if (remote.epoch !== set.epoch || remote.validatorSetHash !== hash) return "wrongValidatorSet";
@@ -136,7 +136,7 @@ function proofOf(context: HandshakeContext, own: Hello, remote: Hello): Uint8Arr
 }
 
 /** A peer that claims no identity must not send a proof. */
-export function isProofValid(
+function isProofValid(
   context: HandshakeContext,
   sides: { readonly own: Hello; readonly remote: Hello; readonly signature: Uint8Array | undefined },
 ): boolean {

@@ -12,7 +12,7 @@ import type { Host } from "../transport/host.ts";
 import { createDeadline, createMessageReader, endStream, orAborted, writeMessage } from "./stream_io.ts";
 
 /** Requests in flight with one peer in one direction, and from all peers of that kind together. */
-export const EXCHANGE_LIMITS = { validator: { each: 16, all: 64 }, fullNode: { each: 8, all: 16 } } as const;
+const EXCHANGE_LIMITS = { validator: { each: 16, all: 64 }, fullNode: { each: 8, all: 16 } } as const;
 /** What a full node may send and get together. Each request counts REQUEST_BYTES more. */
 const FULL_NODE_BYTES_PER_SECOND = 8 * 2 ** 20;
 const REQUEST_BYTES = 64 * 1_024;

@@ -30,7 +30,7 @@ export interface Filling {
   readonly built?: ExecutableBlock["built"];
 }
 
-export const LANE_SENDER = "erin";
+const LANE_SENDER = "erin";
 export const OPEN_MAX = Math.floor(BLOCK_GAS_MAX / (1 + TRANSACTION_GAS));
 export const range = (length: number): number[] => Array.from({ length }, (_, index) => index);
 

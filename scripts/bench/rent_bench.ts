@@ -43,7 +43,7 @@ export interface RentBenchReport {
 const MIB = 2 ** 20;
 const SAMPLED_MAX = 8_192;
 
-export async function benchRent({ accounts }: { readonly accounts: number }): Promise<RentBenchReport> {
+async function benchRent({ accounts }: { readonly accounts: number }): Promise<RentBenchReport> {
   const chain = new RentChain({ balances: [], rent: { rentPerDay: 1, dayMs: DAY_MS }, hasher: await loadHasher() });
   const keyOf = (index: number) => ({ account: idOf(`account ${index}`), asset: FEE_ASSET });
   const keys = Array.from({ length: accounts }, (_, index) => keyOf(index));

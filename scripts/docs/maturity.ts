@@ -91,7 +91,7 @@ export function checkMaturity(modules: readonly Declared[], pages: ReadonlyMap<s
 }
 
 /** By path: the rows of the README's table, and the line below each page's title. */
-export function maturityLinesOf(modules: readonly Declared[]): ReadonlyMap<string, readonly string[]> {
+function maturityLinesOf(modules: readonly Declared[]): ReadonlyMap<string, readonly string[]> {
   const pathOf = (page: string): string => posix.join("docs", `${page}.md`);
   const parts: readonly Part[] = [
     ...OTHER_PARTS.map(([title, page, level]) => ({ title, path: pathOf(page), level })),

@@ -39,7 +39,7 @@ export function orderOf({ jobs, turn, changed, capacitySeconds }: Rotation): Job
 }
 
 /** The ring, from the job in which this turn starts. The order is that of a hash, so that every run samples all folders. */
-export function ringFrom(jobs: readonly Job[], turn: number): Job[] {
+function ringFrom(jobs: readonly Job[], turn: number): Job[] {
   const keyed = jobs.map((job) => ({ job, key: createHash("sha256").update(`${job.tasks[0]?.name}`).digest("hex") }));
   const ring = keyed.sort((left, right) => (left.key < right.key ? -1 : 1)).map(({ job }) => job);
   let restSeconds = ((turn * GOLDEN_STEP) % 1) * secondsOf(ring);

@@ -10,7 +10,7 @@ export class Livelock extends Error {
 }
 
 /** Events within one second of simulated time; sixteen busy validators make a twentieth of it. */
-export const EVENTS_PER_SECOND_MAX = 300_000;
+const EVENTS_PER_SECOND_MAX = 300_000;
 
 export interface Scheduler {
   readonly nowUs: number;

@@ -32,7 +32,7 @@ export function describeTraceEvent(event: TraceEvent): string {
 }
 
 /** "QC of view 3 for block 00ab… at height 2". */
-export function describeCertificate({ ballot }: Certificate): string {
+function describeCertificate({ ballot }: Certificate): string {
   const { view, height, blockHash } = ballot;
   if (ballot.kind === "timeout") return `TC of view ${view}`;
   return `${CERTIFICATE_NAMES[ballot.kind]} of view ${view} for block ${shortHash(blockHash)} at height ${height}`;

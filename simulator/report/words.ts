@@ -1,7 +1,7 @@
 /** Text helpers shared by the whole report. */
 
 /** Characters of a hash that people are shown. */
-export const HASH_SHOWN = 12;
+const HASH_SHOWN = 12;
 
 export const nameOf = (validator: number): string => `V${validator}`;
 

@@ -11,7 +11,7 @@ export interface Mistake {
 }
 
 /** Faults after which the validator never signs again. */
-export const LOST_FOR_GOOD: readonly FaultType[] = ["wipe", "bitFlip", "truncate", "rollback"];
+const LOST_FOR_GOOD: readonly FaultType[] = ["wipe", "bitFlip", "truncate", "rollback"];
 
 /** A shorter measurement of speed says little. */
 const MEASURED_MS_MIN = 2_000;

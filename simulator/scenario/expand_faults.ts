@@ -9,7 +9,7 @@ import { type Fault, type FaultAction, MESSAGE_KINDS, type Trigger } from "./man
 /** skippedViews: proposals are lost until more views are skipped than a proposal carries TCs for. crashStorm: repeated crashes just
  *  before or after durable writes. longOutage: one validator is down so long that it catches up by range requests. noQuorum: a split into
  *  halves without a quorum, for seconds. */
-export const SCENES = ["skippedViews", "crashStorm", "longOutage", "noQuorum"] as const;
+const SCENES = ["skippedViews", "crashStorm", "longOutage", "noQuorum"] as const;
 export type Scene = (typeof SCENES)[number];
 
 export interface Swarm {

@@ -37,7 +37,7 @@ export const oneOf = <const Name extends string>(names: readonly Name[]) =>
     .meta({ suggested: names })
     .transform((name) => camelCase(name) as Name);
 
-export function unknownName(typed: unknown, names: readonly string[]): string {
+function unknownName(typed: unknown, names: readonly string[]): string {
   const suggestion = suggestionFor(typed, names);
   return `${suggestion === "" ? "" : `unknown ${JSON.stringify(typed)}${suggestion}; `}must be one of ${names.join(", ")}`;
 }

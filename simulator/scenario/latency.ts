@@ -11,7 +11,7 @@ export type TextReader = (path: string) => string | undefined;
 
 export type MatrixResult = { readonly ok: true; readonly matrix: LatencyMatrix } | { readonly ok: false; readonly message: string };
 
-export const REGIONS_MAX = 64;
+const REGIONS_MAX = 64;
 export const ROUND_TRIP_MS_MAX = 10_000;
 
 const fileSchema = z.looseObject({

@@ -3,7 +3,7 @@
 import { integer, listOf, oneOf, oneOrMore, real, strict, VALIDATOR_INDEX_MAX, validatorIndex } from "./fields.ts";
 import { MESSAGE_KINDS, type MessageKind } from "./message_kinds.ts";
 
-export const SCHEDULE_ACTIONS = ["delay", "withhold", "reorder", "flood", "ignore"] as const;
+const SCHEDULE_ACTIONS = ["delay", "withhold", "reorder", "flood", "ignore"] as const;
 
 /** A rule applies to the messages that match all of its conditions. Its span is
  *  max(0, deltas × Δ + deadlines × D + ms), where D is the time that the current leader has for its proposal. */

@@ -21,7 +21,7 @@ export interface SpeedRatios {
   readonly admitted: number;
 }
 
-export const SPEED_LIMITS: SpeedRatios = { blocks: 0.5, transactions: 0.5, median: 3, admitted: 0.9 };
+const SPEED_LIMITS: SpeedRatios = { blocks: 0.5, transactions: 0.5, median: 3, admitted: 0.9 };
 
 /** Keeps the severity of a halted chain finite. */
 const RATIO_MIN = 0.001;

@@ -276,7 +276,7 @@ const FAILING: readonly Recipe[] = [
 ];
 
 /** More than half of what a thin account may own at any time of a run. */
-export const THIN_FEE = 600;
+const THIN_FEE = 600;
 
 /** Sends one validator an envelope that all must refuse. */
 function refuse(sealed: SealedWorkload, sender: Sender, given: { readonly bytes: Uint8Array; readonly codes: readonly string[] }): void {

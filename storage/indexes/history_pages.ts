@@ -78,7 +78,7 @@ export class PageWriter {
 }
 
 /** Reads the groups of consecutive pages. */
-export class GroupReader {
+class GroupReader {
   /** The key of the current group. */
   readonly key = new Int32Array(KEY_WORDS);
   isOver = false;

@@ -121,7 +121,7 @@ function bundleReceiptsOf(height: number): readonly TransactionReceipt[] {
   return [bundledHashOf(height, 0), repeated].map((hash) => ({ hash, code: 0, operationCodes: [0, 0] }));
 }
 
-export function bundledHashOf(height: number, position: number): TransactionHash {
+function bundledHashOf(height: number, position: number): TransactionHash {
   return hashOf<TransactionHash>(`bundled ${height}/${position}`);
 }
 

@@ -39,7 +39,7 @@ export const envelopes: fc.Arbitrary<SealedEnvelope> = envelopeFields.chain((fie
 
 export const contents: fc.Arbitrary<SealedContent> = record({ operations: fc.array(operations, { minLength: 1, maxLength: 9 }) });
 
-export const listEntries: fc.Arbitrary<ListEntry> = record({
+const listEntries: fc.Arbitrary<ListEntry> = record({
   id: hashes<TransactionHash>(),
   expiryHeight: heights,
   feeClass: fc.integer({ min: 0, max: FEE_CLASS_MAX }),

@@ -41,7 +41,7 @@ export interface FakeValidator {
   close(): Promise<void>;
 }
 
-export const FAKE_BOUNDS_MS = [1, 10, 100];
+const FAKE_BOUNDS_MS = [1, 10, 100];
 
 export async function startFakeValidator(): Promise<FakeValidator> {
   const server = createServer((request, response) => {

@@ -14,7 +14,7 @@ import type { LinkFault } from "../faults/port.ts";
 export const LIVE_LOAD_MAX = 5_000;
 
 /** The last three act on the store: they back it up, wipe it and restore the backup. */
-export const PROCESS_ACTS = ["stop", "kill", "pause", "resume", "restart", "backup", "wipe", "rollback"] as const;
+const PROCESS_ACTS = ["stop", "kill", "pause", "resume", "restart", "backup", "wipe", "rollback"] as const;
 export type ProcessAct = (typeof PROCESS_ACTS)[number];
 
 /** Replaces an earlier fault with the same `slot`. Without actions it only ends that fault. */
@@ -59,7 +59,7 @@ export type LiveCommand =
   | { readonly type: "load"; readonly perSecond: number }
   | { readonly type: "down" };
 
-export const CONNECTION_ACTS = ["reset", "halfOpen", "freeze", "thaw"] as const;
+const CONNECTION_ACTS = ["reset", "halfOpen", "freeze", "thaw"] as const;
 
 const LINK_FAULTS = ["partition", "cut", "link", "bandwidth", "stall"] as const satisfies readonly LinkFault["type"][];
 const LIVE_FAULTS: readonly string[] = [...LINK_FAULTS, ...PROCESS_FAULTS];

@@ -9,8 +9,6 @@ import { HUB, SHARDS_MAX } from "./limits.ts";
 
 export { HUB, SHARDS_MAX };
 
-/** SH5: the time from `move` to the move, and between the announcements of two moves. Less is for test chains. */
-export const DEFAULT_SHARD_TIMES = { noticeMs: 10_000, gapMs: 60_000 } as const;
 /** SH5: a market with more orders does not move. */
 export const MOVE_ORDERS_MAX = 65_536;
 const HOLDINGS_MAX = SHARDS_MAX * 1_024;

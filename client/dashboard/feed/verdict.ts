@@ -78,7 +78,7 @@ function describeVoters({ views, weights }: ResultInput): string {
 }
 
 /** The validators that sent neither a vote nor a timeout in recent views. */
-export function silentIn(views: readonly SeenView[], validators: number): readonly number[] {
+function silentIn(views: readonly SeenView[], validators: number): readonly number[] {
   // Skips the newest views, which are still being voted on.
   const checked = views.slice(-VIEWS_CHECKED - 2, -2);
   return Array.from({ length: validators }, (_, index) => index).filter((index) =>

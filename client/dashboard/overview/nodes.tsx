@@ -23,7 +23,7 @@ interface Seen {
 const RESPONSE_AGE_MS = 1_000;
 const BEHIND_MIN = 4;
 
-export function seenNodes({ nodes, testnet, weights, viewpoint }: FeedState): readonly Seen[] {
+function seenNodes({ nodes, testnet, weights, viewpoint }: FeedState): readonly Seen[] {
   const witness = nodes[viewpoint]?.status;
   const peerOf = (validator: number) => witness?.peers.find((peer) => peer.validator === validator && peer.isLinked);
   const asked = nodes.map(({ name, status, cpuShare }, index): Seen => {

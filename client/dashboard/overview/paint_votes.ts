@@ -27,7 +27,7 @@ export const DELAYS_MS = [10, 30, 100, 300, 1_000] as const;
 const COLUMN = 6;
 const COLUMN_MAX = 18;
 const GAP = 1;
-export const BARS_HEIGHT = 64;
+const BARS_HEIGHT = 64;
 const BARS_GAP = 8;
 /** The possible values of a full-height bar, in ms. */
 const SCALES_MS = [50, 100, 250, 500, 1_000, 2_500, 5_000, 15_000, 60_000] as const;
@@ -113,7 +113,7 @@ export function paintVotes(
   }
 }
 
-export function colourOf(delayMs: number, { delays }: Palette): string {
+function colourOf(delayMs: number, { delays }: Palette): string {
   const span = DELAYS_MS.findIndex((boundMs) => delayMs < boundMs);
   return delays[span < 0 ? DELAYS_MS.length : span] ?? "";
 }

@@ -30,7 +30,7 @@ import { parseBody, proposalOf } from "./recovery.ts";
 import { armSync } from "./sync_timer.ts";
 
 /** Final bodies kept in memory for peers that are still fetching them. */
-export const RETAINED_BODIES = 16;
+const RETAINED_BODIES = 16;
 
 /** Final blocks, ascending, with their certificate; `tail` as in `HeaderSync`. */
 interface Proven {

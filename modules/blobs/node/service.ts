@@ -95,7 +95,7 @@ export function startBlobs(context: ServiceContext): BlobService {
 }
 
 /** Numbers of blobs mean nothing on another chain. */
-export const chunkDirectoryOf = (chainId: string): string => `blobs-${chainId.slice(0, 16)}`;
+const chunkDirectoryOf = (chainId: string): string => `blobs-${chainId.slice(0, 16)}`;
 
 /** Serves the runs in the store. A whole run goes out unchecked, since every reader checks it. */
 function createFetcher(chain: BlobChain, store: ChunkStore) {

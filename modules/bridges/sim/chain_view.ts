@@ -154,7 +154,7 @@ export const headerOf = ({ headers }: Finality): BlockHeader => headers[0] as Bl
 export const activeIn = (ledger: Ledger, name: string): ActiveModule | undefined =>
   ledger.modules.active.find(({ api }) => api.name === name);
 
-export function balanceIn(ledger: Ledger, account: AccountId, asset: number): bigint | undefined {
+function balanceIn(ledger: Ledger, account: AccountId, asset: number): bigint | undefined {
   const { record } = ledger.query("account", { account, asset });
   return record && record.creditsPosted - record.debitsPosted;
 }

@@ -32,7 +32,6 @@ export interface Packet extends PacketFields {
 }
 
 const layout = createLayout("packet", 0, packetFields);
-export const PACKET_BYTES_MIN = layout.bytes;
 export const PACKET_BYTES_MAX = layout.bytes + CALL_BYTES_MAX;
 
 export function encodePacket(packet: Packet): Uint8Array {

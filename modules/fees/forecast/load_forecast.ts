@@ -16,7 +16,7 @@ export interface LoadPoint {
   readonly price: number;
 }
 
-export class SeriesForecast {
+class SeriesForecast {
   readonly near = new Forecaster(WINDOW_STEPS.near);
   readonly far = new Forecaster(WINDOW_STEPS.far);
   readonly history: LoadPoint[] = [];

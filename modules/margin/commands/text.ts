@@ -116,7 +116,7 @@ export function describeBackstops(backstops: readonly BackstopView[]): string {
 }
 
 /** A row of a table. Undefined on a chain of revision 0. */
-export function describeProfitTerms({ waitSeconds, frozenUntilMs }: ProfitTermsView): string[] | undefined {
+function describeProfitTerms({ waitSeconds, frozenUntilMs }: ProfitTermsView): string[] | undefined {
   if (waitSeconds === undefined) return undefined;
   const frozen = frozenUntilMs === undefined ? "" : `, and is frozen until ${timeOf(frozenUntilMs)}`;
   return ["profit waits", `${formatDuration(1_000 * waitSeconds)} to ${formatDuration(2_000 * waitSeconds)}${frozen}`];

@@ -22,7 +22,7 @@ export function fundingPpmOf(store: Store, contract: Contract, reading: Reading)
   return rateOfPremium(isContinuous ? premiumPpmOf(store, contract, reading) : 0);
 }
 
-export function rateOfPremium(premiumPpm: number): number {
+function rateOfPremium(premiumPpm: number): number {
   return clamp(premiumPpm + clamp(INTEREST_PPM - premiumPpm, INTEREST_CLAMP_PPM), FUNDING_PPM_MAX);
 }
 

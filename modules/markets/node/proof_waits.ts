@@ -18,7 +18,7 @@ export interface ProofWaits {
 }
 
 /** With the waits for results and for certificates, this leaves a node connections for other requests. */
-export const PROOF_WAITS_MAX = 256;
+const PROOF_WAITS_MAX = 256;
 
 export function createProofWaits({ certified, noteProofAwaited }: Pick<ServiceContext, "certified" | "noteProofAwaited">): ProofWaits {
   const waiting = new Map<() => void, ProofWait>();

@@ -83,7 +83,7 @@ const MAKERS: readonly (readonly [weight: number, make: Maker])[] = [
 ];
 const WEIGHT = MAKERS.reduce((sum, [weight]) => sum + weight, 0);
 
-export function randomOperation(traders: RandomTraders, sender: AccountId): Operation {
+function randomOperation(traders: RandomTraders, sender: AccountId): Operation {
   const { stream } = traders;
   const operation = encodeMarketOperation(chosen(traders, sender));
   return stream.chance(0.01) ? spoilt(operation, stream) : operation;

@@ -32,7 +32,7 @@ export interface ReportCounts {
 }
 
 /** Reports leave so long after a full second, to be final shortly before the next index is computed. */
-export const REPORT_PHASE_MS = 600;
+const REPORT_PHASE_MS = 600;
 const REPEAT_MS = 60_000;
 /** A source that fails in part, or now and then, is not announced as working between its failures. */
 const RECOVERY_MS = 5_000;

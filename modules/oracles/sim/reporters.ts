@@ -10,7 +10,7 @@ import { oracles } from "../api.ts";
 import { encodePrices, encodeReporters, type FeedPrice } from "../wire/feeds.ts";
 
 /** Feeds 1 and 2. */
-export const SIMULATED_FEEDS = "BTC/USD:2,ETH/USD:2";
+const SIMULATED_FEEDS = "BTC/USD:2,ETH/USD:2";
 
 const REPORTERS = 5;
 const SECOND_US = 1_000_000;

@@ -156,8 +156,6 @@ const PROTOCOLS: Readonly<Record<string, Protocol>> = {
   },
 };
 
-export type MockExchange = Awaited<ReturnType<typeof openExchange>>;
-
 /** `prices` has the middle of each listed pair; for Pyth, by the id. Bid and ask lie 1/1024 of it below and above. */
 export async function openExchange(name: string, prices: Record<string, number>) {
   const protocol = PROTOCOLS[name];

@@ -70,7 +70,7 @@ export function startProgramWorkload(context: WorkloadContext): ModuleWorkload {
 }
 
 /** Draws the slots of one transaction. */
-export function createCallSampler(stream: Stream, callers: readonly Pick<Actor, "account">[]): () => Slots {
+function createCallSampler(stream: Stream, callers: readonly Pick<Actor, "account">[]): () => Slots {
   const accounts = [...callers.map(({ account }) => account), ...SCRIPTS.map(programIdOf), "7".repeat(64)];
   const asset = (): number => stream.pick([FEE_ASSET, FEE_ASSET, SECOND_ASSET]);
   const timer = (): Uint8Array => steps.setTimer(stream.between(0, 500) - 100, stream.pick([0, 1, 120_000, 120_000, 10_000_000]));

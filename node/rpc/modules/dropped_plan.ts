@@ -9,7 +9,7 @@ import { t } from "../../../types/schema/index.ts";
 import { messageOf } from "../../command/failure.ts";
 import type { ServiceContext } from "../../modules/service.ts";
 
-export const DROPPED_PLAN_FILE = "dropped_plan.json";
+const DROPPED_PLAN_FILE = "dropped_plan.json";
 
 const recordSchema = t.object({ chainId: t.hash, height: t.u64, reason: t.string });
 

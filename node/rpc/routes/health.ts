@@ -27,7 +27,7 @@ function joined(stalled: string | undefined, unlinked: string | undefined): stri
 
 type Progress = Pick<NodeCore, "replica" | "peers" | "genesis" | "epochs" | "stateSync" | "views">;
 
-export function whyNotReady(core: Progress): string | undefined {
+function whyNotReady(core: Progress): string | undefined {
   const { replica, peers, genesis } = core;
   const { executedHeight, isCatchingUp, hasDiverged } = replica;
   if (hasDiverged) return "this node's state differs from a certified one";

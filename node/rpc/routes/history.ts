@@ -16,7 +16,7 @@ import { type ServedRoute, serve } from "../http/serve.ts";
 import { nameResults } from "../modules/results.ts";
 
 /** Operations shown of one transaction, which may have 1,024. */
-export const HISTORY_OPERATIONS_MAX = 64;
+const HISTORY_OPERATIONS_MAX = 64;
 /** Transactions read before the event loop gets its turn. */
 const SLICE = 8;
 

@@ -24,7 +24,7 @@ import { BLOCK_HASH, EXPIRED, fakeCore } from "../../node/rpc/fake_core.ts";
 import { hostedWith, STATES } from "../../support/modules.ts";
 import { createNativeClient } from "../../support/native_client.ts";
 
-export const NODE_URL = "http://node.invalid";
+const NODE_URL = "http://node.invalid";
 export const FAST = { prove: false } as const;
 export const seedOf = (index: number): string => toHex(testnetSeed(index));
 

@@ -7,7 +7,7 @@ import { box, type TimeScale, words } from "./svg.ts";
 
 /** level: caught up. behind: others have more blocks. still: nothing becomes final anywhere. paused, down: its process is suspended or
  *  not running. byzantine: it misbehaves, whatever its height. */
-export const LANE_STATES = ["level", "behind", "still", "byzantine", "paused", "down"] as const;
+const LANE_STATES = ["level", "behind", "still", "byzantine", "paused", "down"] as const;
 export type LaneState = (typeof LANE_STATES)[number];
 
 export interface LanePart {

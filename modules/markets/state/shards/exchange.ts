@@ -17,7 +17,7 @@ import type { ShardQueues } from "./queues.ts";
 import type { ShardLink, ShardSet } from "./shard_set.ts";
 import type { ShardWork } from "./shard_work.ts";
 
-export const MOVER = "mover";
+const MOVER = "mover";
 
 /** The words of a subaccount whose change the shards that know it must hear of. */
 const TERMS = [

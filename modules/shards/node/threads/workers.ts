@@ -24,7 +24,7 @@ export const WORKER_OPTIONS: WorkerOptions = {
   silentMsMax: 60_000,
 };
 
-export class ShardWorkerError extends Error {
+class ShardWorkerError extends Error {
   override readonly name = "ShardWorkerError";
   readonly code = "shardWorkerDied";
 }

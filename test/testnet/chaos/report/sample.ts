@@ -4,7 +4,7 @@ import type { Look, RunRecord } from "../../../../testnet/chaos/report/record.ts
 
 const heightAt = (atMs: number): number => Math.floor((atMs <= 2_000 ? atMs : atMs <= 5_000 ? 2_000 : atMs - 3_000) / 100);
 
-export const SAMPLE_LOOKS: readonly Look[] = Array.from({ length: 81 }, (_, index): Look => {
+const SAMPLE_LOOKS: readonly Look[] = Array.from({ length: 81 }, (_, index): Look => {
   const atMs = index * 100;
   const finalHeight = heightAt(atMs);
   const isStill = atMs > 2_000 && atMs <= 5_000;
