@@ -257,6 +257,9 @@ export const MODULES: readonly ModuleEntry[] = [
     state: () => import("./custody/state/index.ts"),
     node: () => import("./custody/node/index.ts"),
     sim: () => import("./custody/sim/index.ts"),
+    testnet: () => import("./custody/sim/testnet/index.ts"),
+    chaos: () => import("./custody/sim/testnet/chaos.ts"),
+    commands: () => import("./custody/commands/index.ts"),
   },
   { api: fastFinality, state: () => import("./fast_finality/state/index.ts") },
   {

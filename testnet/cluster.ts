@@ -97,6 +97,7 @@ export interface ClusterOptions extends SignaturesChoice, FinalityChoice, Revisi
   /** Replaces the default chain. */
   readonly chain?: GivenChain | undefined;
   readonly venue?: NetworkPlan["venue"];
+  readonly amendGenesis?: NetworkPlan["amendGenesis"];
   /** Validators that `start` leaves out; `restart` starts them. */
   readonly late?: readonly number[];
   /** The control socket from which validators take injected faults. Without it, no fault can be injected. */
@@ -207,6 +208,7 @@ export function createCluster(options: ClusterOptions): Cluster {
       },
       chain: options.chain,
       venue: options.venue,
+      amendGenesis: options.amendGenesis,
       devName: options.devName,
       plan,
       ...{ route: options.route, isForOlderNodes: options.checkoutOf !== undefined },

@@ -16,6 +16,7 @@ import { toHex } from "../types/bytes.ts";
 import type { AccountId, ChainId } from "../types/ids.ts";
 import { meantHint } from "../types/near.ts";
 import { hostClusters } from "./clusters/hosted.ts";
+import type { CustodyAccess } from "./control/banner.ts";
 import { claimDirectory, removeDirectory, testnetDirectoryOf } from "./control/directories.ts";
 import type { HostedTestnet, StartedTestnet } from "./control/hosted_testnet.ts";
 import type { LiveStatus } from "./control/status.ts";
@@ -47,6 +48,8 @@ export interface EmbeddedOptions {
   readonly application?: string | URL | undefined;
   /** A venue file, whose chain the testnet runs with mock prices and some traders. A path or a file URL. */
   readonly venue?: string | URL | undefined;
+  /** Runs anvil with a test USDC and the custody contract, so that all dollars come by deposit. Needs the optional peers of custody. */
+  readonly custody?: boolean | undefined;
   /** A built-in module that genesis activates. */
   readonly module?: string | undefined;
   /** The parameters of `application`, or else of `module`. */
@@ -83,6 +86,8 @@ export interface TestnetCluster {
   readonly builderUrls: readonly string[];
   /** What a client must know to verify this chain. */
   readonly chainId: ChainId;
+  /** With custody: anvil, the contract, the token and funded wallets. */
+  readonly custody: CustodyAccess | undefined;
   /** The same 64 accounts on every testnet. The first one operates the markets. */
   readonly accounts: readonly TestnetAccount[];
   /** Funds an account, and opens it if needed. Resolves when the transfer is executed. */
@@ -151,6 +156,7 @@ function clusterOf(hosted: HostedTestnet, { access, files }: StartedTestnet, pla
     urls: hosted.testnet.serving.map(({ rpc }) => rpc),
     builderUrls: access.builderUrls,
     chainId: access.chainId,
+    custody: access.custody,
     accounts: (files.devAccounts ?? []).map(({ account, seed }) => ({ id: account, seed, sign: createEd25519Signer(seed) })),
     faucet: hosted.faucet,
     openDashboard: async () => hosted.dashboard,

@@ -18,6 +18,8 @@ export type Faucet = (body: unknown) => Promise<FaucetReceipt>;
 
 export interface FaucetOptions {
   readonly issuer: AccountId;
+  /** TN42: an asset that a module issues, and that the faucet pays from its balance. */
+  readonly held?: number | undefined;
   readonly rpc: Pick<Rpc, "catalog" | "account" | "submit" | "transaction">;
   /** Signs as the issuer. */
   readonly sender: Pick<Sender, "prepare" | "follow">;
@@ -59,11 +61,11 @@ export function createFaucet(options: FaucetOptions): Faucet {
   };
 }
 
-async function fund({ issuer, rpc, sender }: FaucetOptions, body: unknown): Promise<FaucetReceipt> {
+async function fund({ issuer, held, rpc, sender }: FaucetOptions, body: unknown): Promise<FaucetReceipt> {
   const { account, amount, asset } = readRequest(body);
   if (account === issuer) throw new InputError("this account is the faucet itself");
   const catalog = answered(await rpc.catalog());
-  const own = catalog.assets.filter((each) => each.issuer === issuer);
+  const own = catalog.assets.filter((each) => each.issuer === issuer || each.asset === held);
   const wanted = asset === undefined ? own : [findAsset(catalog, asset)];
   const foreign = wanted.find((each) => !own.includes(each));
   if (foreign !== undefined)

@@ -3,11 +3,13 @@
 
 import type { VenueModuleEntry } from "../node/venue_file/venue.ts";
 import { assert } from "../types/assert.ts";
+import type { Genesis } from "../types/genesis.ts";
 import type { AccountId } from "../types/ids.ts";
 import type { Values } from "../types/modules/declaration.ts";
 import type { AcrossHooks } from "./chaos/across.ts";
 import type { ClusterGroup } from "./clusters/group.ts";
 import type { ClustersChoice } from "./clusters/options.ts";
+import type { CustodyAccess } from "./control/banner.ts";
 import type { KeptNetwork } from "./directory.ts";
 import { FLOOD_NAME, planFlood } from "./flood/options.ts";
 import type { WorkloadOptions } from "./modules/workload_keys.ts";
@@ -42,6 +44,10 @@ export interface ModuleTestnet<Settings = unknown> extends AcrossHooks {
   readonly service?: ModuleService;
   /** VF5: its traffic under `testnet up --venue`, loaded when a venue has the module. */
   readonly venue?: () => Promise<{ readonly traffic: VenueWorkload }>;
+  /** Its plan on a testnet whose venue file has the module, unless the options make one. */
+  readonly venueNeeds?: ModuleNeeds;
+  /** TN42: rewrites a new genesis, if its plan has `fundsOthers`. The balances that it removes are `deferred` in the network's files. */
+  amendGenesis?(genesis: Genesis): Promise<Genesis>;
   /** Called in each node's process before it starts, if the plan has a `plantedBug`. */
   plantBug?(bug: number): Promise<void>;
 }
@@ -76,6 +82,8 @@ export interface ModuleNeeds<Settings = unknown> {
   readonly extraAssets: number;
   /** A new genesis activates the module, and those that it needs. */
   readonly activates?: boolean;
+  /** TN42: it starts before all other traffic, and gives that its money. It has no accounts of its own. */
+  readonly fundsOthers?: true;
   /** Further modules that the traffic uses, by name. */
   readonly alsoActivates?: readonly string[];
   /** Replace some of the module's default parameters there. */
@@ -123,6 +131,8 @@ export interface ModuleContext extends RunningChain {
 }
 
 export interface ModuleRun {
+  /** What a user enters in a wallet. */
+  readonly custody?: CustodyAccess;
   /** Open transactions that the module has had accepted. They are not counted as load. Traffic between clusters is asked for each. */
   openTransactions(cluster?: number): number;
   stop(): Promise<void>;
@@ -183,15 +193,22 @@ export function extraAssetsOf(plans: readonly ModuleNeeds[]): { readonly count: 
 }
 
 /** What the plans ask of the cluster: assets in genesis, and the launcher's arguments that plant their bugs. */
-export function clusterNeedsOf(plans: readonly ModulePlan[]) {
+export function clusterNeedsOf(plans: readonly ModulePlan[], modules: readonly TestnetModule[]) {
   const bugs = plans.flatMap(({ name, plantedBug }) => (plantedBug === undefined ? [] : [[name, plantedBug] as const]));
   const launcherArguments = bugs.length === 0 ? [] : ["--planted-bugs", JSON.stringify(Object.fromEntries(bugs))];
   return {
     extraAssets: extraAssetsOf(plans),
+    amendGenesis: funderOf(modules, plans)?.module.amendGenesis,
     launcherArguments,
     forecastStepMs: plans.find((plan) => plan.forecastStepMs)?.forecastStepMs,
     shardWorkers: plans.find((plan) => plan.shardWorkers)?.shardWorkers,
   };
+}
+
+function funderOf(modules: readonly TestnetModule[], plans: readonly ModulePlan[]) {
+  const plan = plans.find(({ fundsOthers }) => fundsOthers === true);
+  const module = modules.findLast(({ name }) => name === plan?.name);
+  return plan && module && { plan, module };
 }
 
 /** Starts the planned traffic in list order. Each run is yielded as it starts, so that the caller can stop it if a later one fails. */
@@ -199,16 +216,21 @@ export async function* startModules(
   modules: readonly TestnetModule[],
   plans: readonly ModulePlan[],
   chain: RunningChain,
+  onFunded?: () => Promise<void> | undefined,
 ): AsyncGenerator<readonly [name: string, run: ModuleRun]> {
   const { accounts } = chain.files;
   let from = accounts.length - extraAssetsOf(plans).owners;
   const earlier = new Map<string, ModuleRun>();
+  const funder = funderOf(modules, plans);
+  if (funder?.module.start !== undefined)
+    yield [funder.plan.name, await funder.module.start(funder.plan.settings, { ...chain, earlier, accounts: [] })];
+  await onFunded?.();
   const flood = plans.find(({ name }) => name === FLOOD_NAME);
   const spammers = accounts.slice(from, from + (flood?.accounts ?? 0));
   from += spammers.length;
   const ahead = new Map<string, Promise<ModuleRun>>();
   const starts = plans.flatMap((plan) => {
-    if (plan === flood) return [];
+    if (plan === flood || plan === funder?.plan) return [];
     const module = modules.findLast(({ name }) => name === plan.name);
     const context = { ...chain, earlier, isLight: plan.isLight, accounts: accounts.slice(from, from + plan.accounts) };
     const start = (): Promise<ModuleRun> => module?.start?.(plan.settings, context) ?? startAcross(module, plan, context);

@@ -57,6 +57,8 @@ export interface NetworkFiles extends SignaturesChoice {
   readonly issuer: FundedAccount;
   /** The public accounts of a development chain, which own every asset. They are not among `accounts`. */
   readonly devAccounts?: readonly FundedAccount[];
+  /** TN42: the balances that a module has taken out of genesis, and pays in later. */
+  readonly deferred?: readonly GenesisBalance[];
   readonly accountsPath: string;
   readonly validators: readonly ValidatorFiles[];
   /** Each builder's files and bidding account. */
@@ -141,6 +143,7 @@ export interface NetworkPlan extends SignaturesChoice, FinalityChoice, RevisionC
   readonly sealing: SealingBackend;
   readonly chain?: GivenChain | undefined;
   readonly venue?: VenueChain | undefined;
+  readonly amendGenesis?: ((genesis: Genesis) => Promise<Genesis>) | undefined;
   /** Makes it the development chain of the testnet with this name. */
   readonly devName?: string | undefined;
 }
@@ -168,7 +171,9 @@ export async function writeNetworkFiles(plan: NetworkPlan): Promise<NetworkFiles
   const extraAssetOwners = accounts.slice(accounts.length - (plan.extraAssets?.owners ?? 0));
   const modules = typeof plan.plan === "function" ? await plan.plan(operatorOf({ devAccounts, issuer }).account) : plan.plan;
   const owners = { keys, accounts: [...accounts, ...builders], issuer, extraAssetOwners, devAccounts };
-  const genesis = await withPlannedRevision(genesisOf({ ...plan, plan: modules }, owners), plan);
+  const funded = genesisOf({ ...plan, plan: modules }, owners);
+  const genesis = await withPlannedRevision((await plan.amendGenesis?.(funded)) ?? funded, plan);
+  const kept = new Set(genesis.balances);
   const validators = keys.map((_, index) => validatorFilesOf(directory, index));
   const owned = [...keys.map((key, index) => [`v${index}`, key] as const), ...builderKeys.map((key, index) => [`b${index}`, key] as const)];
   await Promise.all(owned.map(([name]) => mkdir(join(directory, name, "data"), { recursive: true, mode: 0o700 })));
@@ -187,6 +192,7 @@ export async function writeNetworkFiles(plan: NetworkPlan): Promise<NetworkFiles
     accounts,
     issuer,
     devAccounts,
+    deferred: funded.balances.filter((balance) => !kept.has(balance)),
     accountsPath,
     validators,
     builders,

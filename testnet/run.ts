@@ -180,7 +180,7 @@ async function perform(context: RunContext, parts: Parts): Promise<void> {
     parameters: options.parameters,
     accounts: accountRangesOf(options).count,
     receipts: options.receipts,
-    ...clusterNeedsOf(options.modulePlans),
+    ...clusterNeedsOf(options.modulePlans, context.modules),
     onReady: (name, ready, pid) =>
       context.output.event({ type: "ready", atMs: Math.round(context.nowMs()), ...ready, ...name, pid: pid ?? null }),
     onCrash: (exit) => onFailure(new ProcessEnded(exit)),

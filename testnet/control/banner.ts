@@ -18,6 +18,21 @@ export interface TestnetAccess {
   readonly accountsPath: string;
   /** What genesis gives each account, in whole units. */
   readonly funds: readonly { readonly asset: number; readonly symbol: string; readonly amount: string }[];
+  readonly custody?: CustodyAccess;
+}
+
+/** The EVM side of a testnet with custody. Its keys are public, and anvil also signs for them on request. */
+export interface CustodyAccess {
+  readonly evmUrl: string;
+  readonly evmChainId: number;
+  readonly contract: string;
+  readonly token: string;
+  readonly decimals: number;
+  /** What each wallet has of the token, in whole units. */
+  readonly funds: string;
+  readonly wallets: readonly { readonly address: string; readonly privateKey: string }[];
+  /** Of the contract. */
+  readonly owner: { readonly address: string; readonly privateKey: string };
 }
 
 export const ACCOUNTS_SHOWN = 5;
@@ -31,6 +46,7 @@ export function describeClusters(clusters: readonly ShownCluster[]): string {
     `${clusters.length === 1 ? "" : `Cluster ${index}\n`}${describeStatus(cluster)}`,
     ...(cluster.ended ?? []),
     ...(cluster.url === undefined ? [] : [describeAccess(index === clusters.length - 1 ? cluster : { ...cluster, accounts: [] })]),
+    ...(cluster.url === undefined || cluster.custody === undefined ? [] : [describeCustody(cluster.custody)]),
   ]);
   return parts.join("\n\n");
 }
@@ -47,5 +63,20 @@ function describeAccess({ url, dashboard, chainId, builderUrls, accounts, funds 
     ...accounts.map(({ id }, index) => `  (${index}) ${id}`),
     "Private keys (seeds). WARNING: they are public, so never use them on a real network",
     ...accounts.map(({ seed }, index) => `  (${index}) ${seed}`),
+  ].join("\n");
+}
+
+function describeCustody({ evmUrl, evmChainId, contract, token, decimals, funds, wallets }: CustodyAccess): string {
+  const network = [
+    ["  RPC URL", evmUrl],
+    ["  Chain ID", `${evmChainId}`],
+    ["  Currency", "ETH"],
+    ["  Token", `${token} (USDC, ${decimals} decimals)`],
+  ];
+  return [
+    `Custody contract ${contract}. Add this network and token to your wallet`,
+    formatTable(network),
+    `Import one of these private keys, each with ether and ${funds} USDC. WARNING: they are public too`,
+    ...wallets.map(({ privateKey }) => `  ${privateKey}`),
   ].join("\n");
 }

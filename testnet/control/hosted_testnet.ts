@@ -101,6 +101,8 @@ export async function hostTestnet(plan: HostPlan, { isPublished, ...options }: H
         started.resolve(faucetOf(files, createRpc({ baseUrl: url, deadlineMs: REQUEST_DEADLINE_MS })));
         idleAccounts = files.devAccounts?.slice(ACCOUNTS_SHOWN) ?? [];
         access = await accessOf(files, { url, dashboard, builderUrls: testnet.servingBuilders.map(({ rpc }) => rpc) });
+        const custody = testnet.custody();
+        if (custody !== undefined) access = { ...access, custody };
         return { status: (await testnet.perform({ type: "status" })) as LiveStatus, access, files };
       },
       end: kept.end,
@@ -112,12 +114,13 @@ export async function hostTestnet(plan: HostPlan, { isPublished, ...options }: H
 }
 
 /** Throws CommandFailure, and has then removed the testnet's directory (TN25). */
-async function venueOf({ name, venue, validators: given }: HostPlan, modules: readonly TestnetModule[]) {
+async function venueOf({ name, venue, validators: given, modulePlans: plans }: HostPlan, modules: readonly TestnetModule[]) {
   if (venue === undefined) return {};
   try {
     const testnetVenue = await (await import("../venue/testnet_venue.ts")).readTestnetVenue(venue.file, modules);
     const validators = venue.hasValidators ? given : testnetVenue.validators;
-    if (validators <= TESTNET_VALIDATORS_MAX) return { testnetVenue, validators };
+    const modulePlans = [...plans, ...testnetVenue.plans.filter((own) => plans.every((each) => each.name !== own.name))];
+    if (validators <= TESTNET_VALIDATORS_MAX) return { testnetVenue, validators, modulePlans };
     throw new CommandFailure(
       "usage",
       `a testnet runs at most ${TESTNET_VALIDATORS_MAX} of the ${validators} validators; add --validators 4`,
@@ -128,14 +131,14 @@ async function venueOf({ name, venue, validators: given }: HostPlan, modules: re
   }
 }
 
-function faucetOf({ issuer, genesis }: NetworkFiles, rpc: Rpc): Faucet {
+function faucetOf({ issuer, genesis, deferred = [] }: NetworkFiles, rpc: Rpc): Faucet {
   const account = { id: issuer.account, sign: createEd25519Signer(issuer.seed) };
   const sender = createSender({ rpc, chainId: chainIdOf(genesis), account, deadlineMs: FAUCET_WAIT_MS });
-  return createFaucet({ issuer: issuer.account, rpc, sender });
+  return createFaucet({ issuer: issuer.account, held: deferred[0]?.asset, rpc, sender });
 }
 
 async function accessOf(
-  { genesis, devAccounts = [], directory }: NetworkFiles,
+  { genesis, devAccounts = [], deferred = [], directory }: NetworkFiles,
   addresses: Pick<TestnetAccess, "url" | "dashboard" | "builderUrls">,
 ): Promise<TestnetAccess> {
   const common = { ...addresses, chainId: chainIdOf(genesis), accountsPath: join(directory, "accounts.json") };
@@ -143,7 +146,7 @@ async function accessOf(
   const catalog = await createRpc({ baseUrl: addresses.url, deadlineMs: REQUEST_DEADLINE_MS }).catalog();
   if (!catalog.ok) throw new CommandFailure("environment", `${addresses.url} does not list its assets (${catalog.failure.type})`);
   const amountOf = (asset: number): bigint =>
-    genesis.balances.find((each) => each.asset === asset && each.account === devAccounts[0]?.account)?.amount ?? 0n;
+    [...genesis.balances, ...deferred].find((each) => each.asset === asset && each.account === devAccounts[0]?.account)?.amount ?? 0n;
   return {
     ...common,
     accounts: devAccounts.slice(0, ACCOUNTS_SHOWN).map(({ account, seed }) => ({ id: account, seed: toHex(seed) })),

@@ -23,6 +23,7 @@ export interface LiveModules {
   begin(chain: Pick<RunningChain, "files" | "targets" | "finalHeight">): Promise<void>;
   /** Stops the traffic, and runs its final checks. */
   readonly conclude: () => Promise<Readonly<Record<string, ModuleReport>>>;
+  readonly custody: () => ModuleRun["custody"];
   stop(): Promise<void>;
 }
 
@@ -52,12 +53,11 @@ export function createLiveModules(options: LiveModulesOptions, loadMax: number):
   const shutdown = new AbortController();
   const runs = new Map<string, ModuleRun>();
   return {
-    genesis: { accounts: count, receipts, ...clusterNeedsOf(modulePlans), activated, venue },
+    genesis: { accounts: count, receipts, ...clusterNeedsOf(modulePlans, modules), activated, venue },
     async begin(chain) {
       const pause = (ms: number): Promise<void> => wait(ms, undefined, { signal: shutdown.signal });
       const running = { ...chain, group, pause, nowMs: runningMs, say: onProgress, isMeasured: false };
-      await venue?.start(running, shutdown.signal);
-      for await (const [name, run] of startModules(modules, modulePlans, running)) {
+      for await (const [name, run] of startModules(modules, modulePlans, running, () => venue?.start(running, shutdown.signal))) {
         if (shutdown.signal.aborted) return run.stop();
         runs.set(name, run);
       }
@@ -66,6 +66,7 @@ export function createLiveModules(options: LiveModulesOptions, loadMax: number):
       for (const run of runs.values()) await run.stop();
       return Object.fromEntries(await Promise.all([...runs].map(async ([name, run]) => [name, await run.conclude()] as const)));
     },
+    custody: () => [...runs.values()].find(({ custody }) => custody !== undefined)?.custody,
     async stop() {
       shutdown.abort();
       const running = [...runs.values()];

@@ -116,6 +116,7 @@ export interface LiveTestnet {
   stopModules(): Promise<void>;
   /** Stops the modules' traffic, and returns their reports by name. */
   readonly concludeWorkload: LiveModules["conclude"];
+  readonly custody: LiveModules["custody"];
   /** Shuts down all processes and removes the files. */
   stop(): Promise<void>;
   /** Kills all processes synchronously, for exit handlers. */
@@ -299,6 +300,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
       return concludeTestnet({ cluster, monitor, load, mayLag, untilMs: runningMs() + untilMs - nowMs(), nowMs: runningMs });
     },
     stopModules: modules.stop,
+    custody: modules.custody,
     async stop() {
       shutdown.abort();
       void load?.stop(AbortSignal.abort());

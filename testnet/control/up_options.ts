@@ -43,6 +43,7 @@ const DEFAULT_LOAD = 20;
 
 export const UP_OPTIONS = {
   ...VENUE_OPTION,
+  custody: { type: "boolean", about: "run anvil with a test USDC and the custody contract; all dollars then come by deposit" },
   name: {
     type: "string",
     value: "NAME",

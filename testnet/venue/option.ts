@@ -12,8 +12,21 @@ export interface VenueChoice {
   readonly venue?: { readonly file: string; readonly hasValidators: boolean };
 }
 
-/** They change neither the venue's assets nor its modules. */
-const COMPATIBLE = ["venue", "name", "port", "validators", "load", "runtime", "signatures", "finality", "revision", "json"];
+/** They change neither the venue's assets nor its modules, except that custody backs its fee asset. */
+const COMPATIBLE = [
+  "venue",
+  "name",
+  "port",
+  "validators",
+  "load",
+  "runtime",
+  "signatures",
+  "finality",
+  "revision",
+  "json",
+  "custody",
+  "evm-port",
+];
 
 /** Throws CommandFailure "usage". */
 export function venueChoiceOf(values: { readonly venue?: string | undefined; readonly validators?: string | undefined }): VenueChoice {

@@ -9,11 +9,11 @@ import { CommandFailure } from "../../node/command/failure.ts";
 import { ACCOUNT_NAMES_FILE, accountNamesText } from "../../node/venue_file/account_names.ts";
 import { venueGenesisOf } from "../../node/venue_file/genesis.ts";
 import { readVenue } from "../../node/venue_file/read.ts";
-import type { Venue } from "../../node/venue_file/venue.ts";
+import type { Venue, VenueAsset } from "../../node/venue_file/venue.ts";
 import { toHex } from "../../types/bytes.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { createDevSeeds } from "../dev_chain.ts";
-import type { RunningChain, TestnetModule } from "../module_testnet.ts";
+import type { ModulePlan, RunningChain, TestnetModule } from "../module_testnet.ts";
 import type { VenueChain } from "../network_files.ts";
 import { FEE_ASSET } from "../parameters.ts";
 import { runningMs } from "../running_time.ts";
@@ -22,6 +22,8 @@ import { type VenueContext, type VenueWorkload, walkFrom } from "./workload.ts";
 
 export interface TestnetVenue extends VenueChain {
   readonly validators: number;
+  /** For the modules of the venue that cannot run without a part of the testnet. */
+  readonly plans: readonly ModulePlan[];
   /** Resolves when the modules' traffic runs. It runs until the signal aborts. Throws CommandFailure. */
   start(chain: Pick<RunningChain, "targets" | "say">, signal: AbortSignal): Promise<void>;
   /** Resolves when the traffic has ended, and throws what it has thrown. */
@@ -51,13 +53,19 @@ export async function readTestnetVenue(file: string, modules: readonly TestnetMo
     // No name in the file has a space.
     if (loaded !== undefined) parts.push({ traffic: loaded.traffic, maker: accountOf(`${name} maker`), taker: accountOf(`${name} taker`) });
   }
-  const issuerId = venue.assets.find(({ asset }) => asset === feeAsset)?.issuer;
+  const issuerOf = ({ issuer }: VenueAsset) => venue.accounts.filter(({ id }) => id === issuer);
+  const [feeIssuer] = venue.assets.filter(({ asset }) => asset === feeAsset).flatMap(issuerOf);
+  // TN42: if a module issues the fee asset, the file gives its accounts nothing for their fees.
+  const unfunded = feeIssuer === undefined ? venue.accounts.map(({ name }) => accountOf(name)) : [];
   const running = new Set<Promise<unknown>>();
   const errors: unknown[] = [];
   const own = (work: Promise<unknown>): void => void running.add(work.catch((error: unknown) => errors.push(error)));
   return {
     validators: venue.validators,
-    issuer: accountOf(venue.accounts.find(({ id }) => id === issuerId)?.name ?? ""),
+    plans: modules.flatMap(({ name, venueNeeds }) =>
+      venueNeeds !== undefined && venue.modules.some(({ api }) => api.name === name) ? [{ ...venueNeeds, name }] : [],
+    ),
+    issuer: accountOf((feeIssuer ?? venue.assets.flatMap(issuerOf)[0])?.name ?? ""),
     genesisOf(plain, { devAccounts, accounts }) {
       const chain = venueGenesisOf(
         venue,
@@ -69,7 +77,7 @@ export async function readTestnetVenue(file: string, modules: readonly TestnetMo
           owners.map(({ account }) => ({ account, asset, amount: 10n ** BigInt(Math.min(decimals + digits, digitsMax)) }));
         // The load pays fees, and transfers the first asset.
         const senders = asset === feeAsset || asset === FEE_ASSET ? accounts : [];
-        return [...fund([...devAccounts, ...senders], FUNDS.user), ...fund(traders, FUNDS.trader)];
+        return [...fund([...devAccounts, ...senders, ...(asset === feeAsset ? unfunded : [])], FUNDS.user), ...fund(traders, FUNDS.trader)];
       });
       const { application, timeMs, epoch, validators } = plain;
       const { deltaMsMin, deltaMsMax, keygenWindowMs } = plain.parameters;

@@ -4,6 +4,15 @@ pragma solidity ^0.8.28;
 import {ERC20} from "@openzeppelin/contracts/token/ERC20/ERC20.sol";
 import {Address} from "@openzeppelin/contracts/utils/Address.sol";
 
+interface Depository {
+    function deposit(bytes32 account, uint256 amount) external;
+}
+
+struct Deposit {
+    bytes32 account;
+    uint256 amount;
+}
+
 /// For testnets and tests only: anybody may mint it, and anybody may edit its blacklist.
 contract TestUsdc is ERC20 {
     uint8 private immutable digits;
@@ -19,6 +28,15 @@ contract TestUsdc is ERC20 {
 
     function mint(address to, uint256 amount) external {
         _mint(to, amount);
+    }
+
+    /// Funds the accounts of a testnet in one transaction.
+    function mintAndDeposit(Depository custody, Deposit[] calldata deposits) external {
+        _approve(address(this), address(custody), type(uint256).max);
+        for (uint256 i = 0; i < deposits.length; i++) {
+            _mint(address(this), deposits[i].amount);
+            custody.deposit(deposits[i].account, deposits[i].amount);
+        }
     }
 
     function setBlacklisted(address account, bool isListed) external {

@@ -1,6 +1,8 @@
 /** A watcher. CU11: it pauses the contract if a request has no proven record after half of its delay. It also audits the books. */
 
 import { type PendingRequest, readContract } from "../../client/contract.ts";
+import { EvmError } from "../../client/evm_error.ts";
+import { firstLogHashOf } from "../../crypto/hashes.ts";
 import type { Readings } from "../../node/service_metrics.ts";
 import type { Deployment } from "../../wire/typed_data.ts";
 import { auditCustody } from "./audit.ts";
@@ -72,6 +74,11 @@ export function createWatcher(options: WatcherOptions): Service {
   async function audit(signal: AbortSignal): Promise<void> {
     readings.ether_balance = await etherOf(evm, signer);
     const { chain, contract, ...found } = await auditCustody({ custody, evm, signal });
+    if (options.deployment !== undefined && firstLogHashOf(options.deployment) !== firstLogHashOf(chain))
+      throw new EvmError(
+        "badInput",
+        `This watcher watches another contract than the module's, ${chain.contract} on chain ${chain.evmChainId}.`,
+      );
     readings.books_agree = Number(found.booksAgree);
     readings.settings_agree = Number(found.settingsAgree);
     readings.change_proposed = Number(contract.proposed !== undefined);

@@ -1,6 +1,7 @@
 /** A witness. CU3: it reports the contract's log as its EVM node has finalized it. CU7: it signs the withdrawals that it can prove at its
  *  Sealstone node. */
 
+import { pause } from "../../../../node/command/pause.ts";
 import { decimalsOf } from "../../client/contract.ts";
 import { EvmError } from "../../client/evm_error.ts";
 import type { WithdrawalSignatures } from "../../client/reads.ts";
@@ -11,6 +12,7 @@ import { typedDataOf } from "../../wire/typed_data.ts";
 import { eachOf, locator, type Service, type ServiceOptions } from "./service.ts";
 import { addressOfSigner } from "./signer.ts";
 
+const QUORUM = { everyMs: 100, looks: 20 } as const;
 const SIGNED_AT_ONCE_MAX = 256;
 
 /** A witness, for `runService`. `account` is that of its client. */
@@ -24,12 +26,19 @@ export function createWitness(options: ServiceOptions & { readonly account: stri
     const { terms, reader } = await locate(signal);
     decimals ??= await decimalsOf(evm, (await reader.summary()).token);
     if (decimals !== terms.decimals)
-      throw new EvmError("badInput", `The token has ${decimals} decimals and ${terms.symbol} has ${terms.decimals}, so nothing is reported.`);
-    // A full report that was applied is followed by the next one at once.
-    for (let reportedAfter = -1; ; ) {
+      throw new EvmError(
+        "badInput",
+        `The token has ${decimals} decimals and ${terms.symbol} has ${terms.decimals}, so nothing is reported.`,
+      );
+    // A full report is followed by the next one as soon as a quorum has joined it.
+    for (let [reportedAfter, looks] = [-1, 0]; looks < QUORUM.looks; ) {
       const { count, logHash } = await custody.status({ signal });
       readings.witness_applied_entries = count;
-      if (count <= reportedAfter) return;
+      if (count <= reportedAfter) {
+        looks++;
+        await pause(QUORUM.everyMs, signal);
+        continue;
+      }
       // CU39: there is no fallback to a later block, whatever the node says about this one.
       const page = await reader.entries({ after: count, max: REPORT_ENTRIES_MAX, at: "finalized" });
       readings.witness_finalized_entries = page.count;
@@ -37,7 +46,10 @@ export function createWitness(options: ServiceOptions & { readonly account: stri
       // The other witnesses' nodes are ahead of ours.
       if (page.logHash === undefined) return;
       if (page.logHash !== logHash)
-        throw new EvmError("otherLog", `The contract and the module have different logs at entry ${count}. Run \`sealstone custody status\`.`);
+        throw new EvmError(
+          "otherLog",
+          `The contract and the module have different logs at entry ${count}. Run \`sealstone custody status\`.`,
+        );
       const { entries } = page;
       if (entries.length === 0) return;
       if (logHashesOf(logHash, entries).at(-1) !== entries.at(-1)?.logHash)
@@ -45,7 +57,7 @@ export function createWitness(options: ServiceOptions & { readonly account: stri
       const outcome = await custody.report({ count, logHash, entries }, { signal });
       if (outcome !== "known") log(`reported the entries ${count + 1} to ${count + entries.length}`);
       if (entries.length < REPORT_ENTRIES_MAX) return;
-      reportedAfter = count;
+      [reportedAfter, looks] = [count, 0];
     }
   }
 

@@ -1,0 +1,91 @@
+/** A customer's commands: `custody deposit` and `custody withdraw`. */
+
+import { setTimeout as wait } from "node:timers/promises";
+import { ClientError } from "../../../client/modules/errors.ts";
+import { clientOf, sent } from "../../../node/cli/client.ts";
+import { KEY, required } from "../../../node/cli/command_input.ts";
+import { command } from "../../../node/cli/command_table.ts";
+import type { CommandTable } from "../../../node/cli/commands.ts";
+import { warn } from "../../../node/cli/outcome.ts";
+import { printReceipt } from "../../../node/cli/sending.ts";
+import { readSigner, resolveAccount } from "../../../node/cli/testnet_account.ts";
+import { print } from "../../../node/cli/trading.ts";
+import { CommandFailure, usageFailure } from "../../../node/command/failure.ts";
+import { amountOf } from "../client/context.ts";
+import { EvmError } from "../client/evm_error.ts";
+import { custody } from "../client/index.ts";
+import { custodyWallet } from "../client/wallet.ts";
+import { withEvmSigner } from "./evm/signer.ts";
+import { EVM_KEY, EVM_NODE, failing, providerOf, signerOf, unitsOf } from "./evm_options.ts";
+
+const WAIT = { everyMs: 1_000, msMax: 2 * 3_600_000 } as const;
+
+export const CUSTOMER_COMMANDS: CommandTable = {
+  "custody deposit": command({
+    about: "deposit the token from an EVM wallet into an account, which is opened if it is new",
+    input: {
+      "<amount>": "in whole units, such as 12.50",
+      "--to <account>": { about: "64 hex digits, or on a testnet an index; default: yours", parse: resolveAccount },
+      "--wait": "wait until it is credited, and not only until it is mined",
+      ...EVM_KEY,
+      ...EVM_NODE,
+      ...KEY,
+    },
+    examples: ["custody deposit 100 --seed-file me.seed --evm-key-file wallet.key --evm-url-file provider.url"],
+    run: (input) =>
+      failing(async () => {
+        const [evm, signer, account] = [await providerOf(input), await signerOf(input), input.to ?? (await readSigner(input)).id];
+        const client = clientOf(input).use(custody).custody;
+        const terms = await client.terms();
+        const wallet = custodyWallet(withEvmSigner(evm, signer), terms);
+        const { decimals } = await wallet.terms();
+        if (decimals !== terms.decimals)
+          throw usageFailure(`the token has ${decimals} decimals, and ${terms.symbol} has ${terms.decimals}`);
+        const onStage = (stage: string, hash: string | undefined): void => void (hash && warn(`Sent ${hash} (${stage}).`));
+        const mined = await wallet.deposit({ from: signer.address, account, amount: unitsOf(input.amount, decimals), onStage });
+        let { entry } = mined;
+        if (input.wait === true)
+          await until("the deposit is mined, but not credited yet", async () => {
+            const now = await wallet.depositStage(mined.transaction);
+            if (now.stage !== "finalized") return false;
+            ({ entry } = now);
+            return (await client.status()).count >= entry;
+          });
+        const { text } = amountOf(terms, mined.amount);
+        const next = input.wait === true ? "The chain has applied it." : "It is credited once the EVM chain has finalized it.";
+        print(input, { ...mined, entry }, `Deposited ${text} for ${account}, as entry ${entry}. ${next}`);
+      })(),
+  }),
+  "custody withdraw": command({
+    about: "withdraw to an address on the EVM chain; the fee is paid beside the amount",
+    input: {
+      "<amount>": "in whole units, such as 12.50",
+      "--to <address>": required("the EVM address that is paid"),
+      "--wait": "wait until the payment is final on the EVM chain",
+      ...KEY,
+    },
+    examples: ["custody withdraw 100 --to 0x70997970C51812dc3A010C7d01b50e0d17dc79C8 --seed-file me.seed"],
+    async run(input) {
+      const client = clientOf(input, await readSigner(input)).use(custody).custody;
+      const receipt = await sent(client.withdraw({ to: input.to, amount: input.amount }));
+      const { id, to, amount, fee } = receipt;
+      const fields = { id: id ?? null, to, amount: amount.units, fee: fee.units };
+      printReceipt(receipt, `withdrew ${amount.text} to ${to}, for a fee of ${fee.text}`, input, fields);
+      if (input.wait !== true) return;
+      if (id === undefined) throw new CommandFailure("environment", "the withdrawal is made, but no node gave its id to wait for");
+      await until("the withdrawal is made, but not paid yet", async () => (await client.withdrawal(id)) === undefined);
+    },
+  }),
+};
+
+/** It outlasts the nodes' errors, since the money is under way. */
+async function until(state: string, isDone: () => Promise<boolean>): Promise<void> {
+  for (const untilMs = performance.now() + WAIT.msMax; performance.now() < untilMs; await wait(WAIT.everyMs)) {
+    try {
+      if (await isDone()) return;
+    } catch (error) {
+      if (!(error instanceof EvmError || error instanceof ClientError)) throw error;
+    }
+  }
+  throw new CommandFailure("liveness", `${state}. Do not repeat it; see \`sealstone custody status\``);
+}

@@ -1,0 +1,123 @@
+/** `custody deploy`, and the calldata of the contract's owner (CU12). None of them needs a Sealstone node, which may be gone. */
+
+import { writeFile } from "node:fs/promises";
+import { duration, required } from "../../../node/cli/command_input.ts";
+import { command } from "../../../node/cli/command_table.ts";
+import type { CommandEntry, CommandTable } from "../../../node/cli/commands.ts";
+import { warn } from "../../../node/cli/outcome.ts";
+import { print } from "../../../node/cli/trading.ts";
+import { CommandFailure, messageOf, usageFailure } from "../../../node/command/failure.ts";
+import { formatTable, type JsonChoice } from "../../../node/command/result.ts";
+import { ask, decimalsOf, quantityOf, readContract } from "../client/contract.ts";
+import { checksummed } from "../crypto/address.ts";
+import { ownerCalls } from "./evm/calls.ts";
+import { compilerInputOf } from "./evm/compile.ts";
+import { deployCustody } from "./evm/deploy.ts";
+import { withEvmSigner } from "./evm/signer.ts";
+import { address, addresses, EVM_KEY, EVM_NODE, failing, providerOf, signerOf, unitsOf } from "./evm_options.ts";
+
+const delay = duration({ plainUnit: "s", minMs: 1_000, maxMs: 365 * 86_400_000 });
+const WITNESSES = { about: "the EVM addresses of 1 to 16 witnesses, separated by commas", parse: addresses } as const;
+const DAILY_LIMIT = "what the contract pays in a day, beyond new deposits, in whole units";
+const DEPOSIT_MIN = "the least deposit, in whole units";
+const WATCHER = { "<watcher>": { about: "its EVM address", parse: address } } as const;
+const SOME_ADDRESS = "0x70997970C51812dc3A010C7d01b50e0d17dc79C8";
+
+const printCall = (input: JsonChoice, data: string): void => print(input, { value: "0", data }, data);
+const plainCall = (name: "pause" | "resume" | "enact" | "cancel", about: string): CommandEntry =>
+  command({ about, examples: [`custody owner ${name}`], run: async (input) => printCall(input, ownerCalls[name]()) });
+
+export const OWNER_COMMANDS: CommandTable = {
+  "custody deploy": command({
+    about: "compile the custody contract and deploy it; needs solc, @openzeppelin/contracts and viem",
+    input: {
+      "--token <address>": { ...required("the ERC-20 token"), parse: address },
+      "--owner <address>": { ...required("the multisig that resumes it and changes its settings; it cannot be replaced"), parse: address },
+      "--witnesses <addresses>": { ...WITNESSES, required: true },
+      "--watchers <addresses>": { ...required("the EVM addresses that may pause it, separated by commas"), parse: addresses },
+      "--daily-limit <amount>": required(DAILY_LIMIT),
+      "--deposit-min <amount>": { about: DEPOSIT_MIN, default: "5" },
+      "--pay-delay <time>": { about: "from a request to its payment", parse: delay, default: "20m" },
+      "--change-delay <time>": { about: "from the owner's proposal to its effect", parse: delay, default: "48h" },
+      "--input-out <file>": "write the compiler's standard JSON input there, with which a block explorer verifies the contract",
+      ...EVM_KEY,
+      ...EVM_NODE,
+    },
+    examples: ["custody deploy --token T --owner O --witnesses A,B,C,D --watchers E,F --daily-limit 1000000 --evm-key-file deployer.key"],
+    run: (input) =>
+      failing(async () => {
+        if (input.watchers.length === 0) throw usageFailure("--watchers must name at least one address");
+        const [evm, signer, source] = [await providerOf(input), await signerOf(input), compilerInputOf("Custody.sol")];
+        if (input.inputOut !== undefined) await writeFile(input.inputOut, source).catch(unwritten);
+        const decimals = await decimalsOf(evm, input.token);
+        if ((await ask(evm, "eth_getCode", input.owner, "latest")) === "0x")
+          warn("The owner is no contract on this chain. Unless it is a cold key, stop now: it can never be replaced.");
+        const { evmChainId, contract } = await deployCustody(withEvmSigner(evm, signer), {
+          ...input,
+          from: signer.address,
+          dailyLimit: unitsOf(input.dailyLimit, decimals),
+          depositMin: unitsOf(input.depositMin, decimals),
+          payDelayMs: input.payDelay,
+          changeDelayMs: input.changeDelay,
+          onSent: (hash) => warn(`Sent ${hash}.`),
+        });
+        const result = { evmChainId, contract: checksummed(contract), decimals };
+        print(input, result, formatTable(Object.entries(result).map(([name, value]) => [`${name}:`, `${value}`])));
+      })(),
+  }),
+  "custody address": command({
+    about: "show the EVM address of a key",
+    input: EVM_KEY,
+    examples: ["custody address --evm-key-file witness.key"],
+    run: (input) =>
+      failing(async () => {
+        const signer = await signerOf(input);
+        print(input, { address: signer.address }, signer.address);
+      })(),
+  }),
+  "custody owner": { about: "print the calldata that the owner's multisig sends to the contract; nothing is sent" },
+  "custody owner pause": plainCall("pause", "stop deposits, requests and payments"),
+  "custody owner resume": plainCall("resume", "end a pause, and void all pending requests"),
+  "custody owner renew": command({
+    about: "give a watcher the right to pause, for the first time or again",
+    input: WATCHER,
+    examples: [`custody owner renew ${SOME_ADDRESS}`],
+    run: async (input) => printCall(input, ownerCalls.renewWatcher(input.watcher)),
+  }),
+  "custody owner remove": command({
+    about: "take the right to pause from a watcher",
+    input: WATCHER,
+    examples: [`custody owner remove ${SOME_ADDRESS}`],
+    run: async (input) => printCall(input, ownerCalls.removeWatcher(input.watcher)),
+  }),
+  "custody owner propose": command({
+    about: "announce other witnesses or limits; what is not given stays as the contract has it now",
+    input: {
+      "--contract <address>": { ...required("the custody contract"), parse: address },
+      "--witnesses <addresses>": WITNESSES,
+      "--daily-limit <amount>": DAILY_LIMIT,
+      "--deposit-min <amount>": DEPOSIT_MIN,
+      ...EVM_NODE,
+    },
+    examples: [`custody owner propose --contract ${SOME_ADDRESS} --daily-limit 2000000`],
+    run: (input) =>
+      failing(async () => {
+        if ((input.witnesses ?? input.dailyLimit ?? input.depositMin) === undefined)
+          throw usageFailure("change what? Give --witnesses, --daily-limit or --deposit-min");
+        const evm = await providerOf(input);
+        const reader = readContract(evm, { contract: input.contract, evmChainId: quantityOf(await ask(evm, "eth_chainId")) });
+        const now = await reader.summary();
+        const decimals = await decimalsOf(evm, now.token);
+        const amount = (name: "dailyLimit" | "depositMin"): bigint =>
+          input[name] === undefined ? now[name] : unitsOf(input[name], decimals);
+        const witnesses = input.witnesses ?? (await reader.roles()).witnesses;
+        printCall(input, ownerCalls.propose({ witnesses, dailyLimit: amount("dailyLimit"), depositMin: amount("depositMin") }));
+      })(),
+  }),
+  "custody owner enact": plainCall("enact", "apply the proposal, within seven days after its delay; it voids all pending requests"),
+  "custody owner cancel": plainCall("cancel", "withdraw the proposal"),
+};
+
+function unwritten(cause: unknown): never {
+  throw new CommandFailure("environment", `--input-out cannot be written: ${messageOf(cause)}`, { cause });
+}

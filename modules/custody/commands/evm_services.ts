@@ -1,0 +1,101 @@
+/** The programs that run beside a venue: `custody witness`, `custody relay` and `custody watch`. */
+
+import process from "node:process";
+import type { Signer } from "../../../client/index.ts";
+import { clientOf, printable, type TrustChoice } from "../../../node/cli/client.ts";
+import { duration, integer, type Parse, required, TRUST } from "../../../node/cli/command_input.ts";
+import { command } from "../../../node/cli/command_table.ts";
+import type { CommandTable } from "../../../node/cli/commands.ts";
+import { readSigner } from "../../../node/cli/testnet_account.ts";
+import { usageFailure } from "../../../node/command/failure.ts";
+import { disableDebuggerSignal } from "../../../node/command/signals.ts";
+import { custody } from "../client/index.ts";
+import { createRelayer } from "./evm/relayer.ts";
+import { INTERVAL_MS, runService, type Service, type ServiceOptions } from "./evm/service.ts";
+import { createWatcher } from "./evm/watcher.ts";
+import { createWitness } from "./evm/witness.ts";
+import { address, EVM_KEY, EVM_NODE, type EvmNodeChoice, failing, providerOf, signerOf } from "./evm_options.ts";
+
+interface Listening {
+  readonly host: string;
+  readonly port: number;
+}
+
+interface ServiceInput extends TrustChoice, EvmNodeChoice {
+  readonly evmKeyFile: string;
+  readonly metrics?: Listening;
+  readonly interval?: number;
+}
+
+const listening: Parse<Listening> = (text, { name }) => {
+  const [, host = "127.0.0.1", port] = /^(?:\[?(.+?)\]?:)?(\d{1,5})$/.exec(text) ?? [];
+  if (!(Number(port) < 65_536)) throw usageFailure(`${name} must be a port, or a host and a port such as 0.0.0.0:9470`);
+  return { host, port: Number(port) };
+};
+
+const SERVICE = {
+  ...EVM_KEY,
+  ...EVM_NODE,
+  "--metrics <[host:]port>": { about: "serve Prometheus metrics at /metrics there; the default host is 127.0.0.1", parse: listening },
+  "--interval <time>": {
+    about: `the pause between two looks at the chains (default: ${INTERVAL_MS / 1_000}s)`,
+    parse: duration({ plainUnit: "s", minMs: 100, maxMs: 60_000 }),
+  },
+  ...TRUST,
+} as const;
+/** CU7: without it, a node could prove the records of a chain that it has made up. */
+const PINNED = { "--chain <id>": required("the id of the venue's chain; every record is proven under it") } as const;
+
+export const SERVICE_COMMANDS: CommandTable = {
+  "custody witness": command({
+    about: "report finalized deposits and sign proven withdrawals, until SIGINT or SIGTERM",
+    input: { "--seed-file <file>": "the witness's account; default: SEALSTONE_SEED", ...SERVICE, ...PINNED },
+    examples: ["custody witness --chain ID --seed-file witness.seed --evm-key-file witness.key --evm-url-file provider.url"],
+    async run(input) {
+      const account = await readSigner(input);
+      await serve(input, account, (options) => createWitness({ ...options, account: account.id }));
+    },
+  }),
+  "custody relay": command({
+    about: "request and pay signed withdrawals on the EVM chain, until SIGINT or SIGTERM; its key needs ether",
+    input: SERVICE,
+    examples: ["custody relay --evm-key-file relayer.key --evm-url-file provider.url"],
+    run: (input) => serve(input, undefined, createRelayer),
+  }),
+  "custody watch": command({
+    about: "pause the contract on a request without a record, and audit the books, until SIGINT or SIGTERM; its key needs ether",
+    input: {
+      "--contract <address>": { about: "with --evm-chain-id: lets it pause even if it starts while its node is down", parse: address },
+      "--evm-chain-id <n>": { about: "the id of the contract's chain", parse: integer(1, Number.MAX_SAFE_INTEGER) },
+      ...SERVICE,
+      ...PINNED,
+    },
+    examples: ["custody watch --chain ID --evm-key-file watcher.key --evm-url-file provider.url --metrics 9470"],
+    async run({ contract, evmChainId, ...input }) {
+      const deployment = contract === undefined || evmChainId === undefined ? undefined : { contract, evmChainId };
+      if (deployment === undefined && (contract ?? evmChainId) !== undefined)
+        throw usageFailure("--contract and --evm-chain-id go together");
+      await serve(input, undefined, (options) => createWatcher({ ...options, deployment }));
+    },
+  }),
+};
+
+const log = (line: string): void => void process.stderr.write(`${new Date().toISOString()} ${printable(line)}\n`);
+
+const serve = failing(async (input: ServiceInput, account: Signer | undefined, create: (options: ServiceOptions) => Service) => {
+  disableDebuggerSignal();
+  const stopping = new AbortController();
+  const { signal } = stopping;
+  const [evm, signer] = [await providerOf(input, signal), await signerOf(input)];
+  const service = create({ custody: clientOf(input, account).use(custody).custody, evm, signer, log });
+  const server = input.metrics && (await (await import("../node/service_metrics.ts")).serveMetrics(service, input.metrics));
+  const stop = (): void => stopping.abort();
+  process.once("SIGINT", stop).once("SIGTERM", stop);
+  log(`started with the EVM address ${signer.address}${server === undefined ? "" : `; metrics on port ${server.port}`}`);
+  try {
+    await runService(service, { signal, intervalMs: input.interval });
+  } finally {
+    server?.close();
+    process.off("SIGINT", stop).off("SIGTERM", stop);
+  }
+});

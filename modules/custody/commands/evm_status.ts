@@ -1,0 +1,65 @@
+/** `custody status`: the module beside the contract. */
+
+import { clientOf } from "../../../node/cli/client.ts";
+import { TRUST } from "../../../node/cli/command_input.ts";
+import { command } from "../../../node/cli/command_table.ts";
+import { print } from "../../../node/cli/trading.ts";
+import { formatDuration } from "../../../node/command/duration.ts";
+import { EXIT_CODES } from "../../../node/command/failure.ts";
+import { formatTable } from "../../../node/command/result.ts";
+import { formatUnits } from "../../../types/assets/units.ts";
+import { custody } from "../client/index.ts";
+import { auditCustody, type CustodyAudit } from "./evm/audit.ts";
+import { EVM_NODE, failing, providerOf } from "./evm_options.ts";
+
+export const status = command({
+  about: "compare the logs, the witnesses and the books with the contract; exit code 129 if the books disagree, 128 for other problems",
+  input: { ...EVM_NODE, ...TRUST },
+  examples: ["custody status --evm-url-file provider.url"],
+  run: (input, ending) =>
+    failing(async () => {
+      const audit = await auditCustody({ evm: await providerOf(input), custody: clientOf(input).use(custody).custody });
+      print(input, audit, describeAudit(audit));
+      if (audit.problems.length > 0) ending.exitCode = audit.booksAgree ? EXIT_CODES.liveness : EXIT_CODES.safety;
+    })(),
+});
+
+function describeAudit({ chain, contract, surplus, problems }: CustodyAudit): string {
+  const shown = (units: bigint): string => `${formatUnits(units, chain.decimals)} ${chain.symbol}`;
+  const { proposed, changeAtMs = 0 } = contract;
+  const rows = [
+    ["Contract", `${chain.contract} on chain ${chain.evmChainId}`],
+    ["Token", contract.token],
+    ["Owner", `${contract.owner}, whose changes wait ${formatDuration(contract.changeDelayMs)}`],
+    ["Contract's log", `${contract.count} entries, ${contract.logHash}`],
+    ["Module's log", `${chain.count} entries, ${chain.logHash}`],
+    ["Balance", shown(contract.balance)],
+    ["Supply", chain.supply.text],
+    ["Waiting credits", chain.waiting.text],
+    ["Unpaid", `${chain.unpaid.text} in ${chain.openCount} withdrawals; ${contract.pendingCount} requests are pending`],
+    ["Surplus", shown(surplus)],
+    [
+      "Daily limit",
+      `${shown(contract.available)} left of ${shown(contract.dailyLimit)}; payments wait ${formatDuration(contract.payDelayMs)}`,
+    ],
+    ["Watchers", contract.watchers.join(", ") || "none"],
+    ...(chain.alarms === 0 ? [] : [["Alarms", `${chain.alarms}; see \`sealstone module custody events alarm\``]]),
+    ...(proposed === undefined
+      ? []
+      : [
+          ["Proposed", `from ${new Date(changeAtMs).toISOString()}: a daily limit of ${shown(proposed.dailyLimit)}`],
+          ["", `deposits from ${shown(proposed.depositMin)}, and the witnesses ${proposed.witnesses.join(", ")}`],
+        ]),
+  ];
+  const witnesses = [...new Set([...chain.witnesses.map(({ address }) => address), ...contract.witnesses])].map((address) => {
+    const listed = chain.witnesses.find((each) => each.address === address);
+    return [
+      address,
+      contract.witnesses.includes(address) ? "yes" : "NO",
+      listed?.account ?? "NOT IN THE MODULE",
+      `${listed?.reported ?? "-"}`,
+    ];
+  });
+  const verdict = problems.length === 0 ? "The books agree." : problems.join("\n");
+  return [formatTable(rows), formatTable([["Witness", "In the contract", "Account", "Reported"], ...witnesses]), verdict].join("\n\n");
+}

@@ -1,0 +1,18 @@
+/** The commands of custody. */
+
+import type { ModuleCommands } from "../../../node/cli/commands.ts";
+import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
+import { CUSTOMER_COMMANDS } from "./evm_customer.ts";
+import { OWNER_COMMANDS } from "./evm_owner.ts";
+import { SERVICE_COMMANDS } from "./evm_services.ts";
+import { status } from "./evm_status.ts";
+
+export const commands: ModuleCommands = {
+  table: {
+    custody: { about: "deposits from an EVM chain, withdrawals to it, and the programs that carry them", group: HELP_GROUPS.venue },
+    "custody status": status,
+    ...CUSTOMER_COMMANDS,
+    ...SERVICE_COMMANDS,
+    ...OWNER_COMMANDS,
+  },
+};
