@@ -30,6 +30,7 @@ import { isLoopback } from "../testnet/export/placement.ts";
 import { toHex } from "../types/bytes.ts";
 import type { AccountId } from "../types/ids.ts";
 import { isRecord } from "../types/modules/declaration_check.ts";
+import { isModuleAccountId } from "../types/modules/table_layout.ts";
 import { LATEST_REVISION } from "../types/revisions.ts";
 import { SEALING_SUITES } from "../types/sealing/sealing.ts";
 import { describeNetwork, type NetworkSummary, type NewAccount } from "./network_text.ts";
@@ -79,16 +80,19 @@ export async function initNetwork(directory: string, options: InitOptions): Prom
         defaultRevision: LATEST_REVISION,
       }),
     accountFiles: chain.files,
+    ...founded?.deployed,
   });
   const { genesis } = written;
+  const chainId = chainIdOf(genesis);
   return {
     name,
-    chainId: chainIdOf(genesis),
+    chainId,
     directory: written.directory,
     application: genesis.application,
     sealing: genesis.parameters.sealingSuite !== SEALING_SUITES.none,
     validators: written.validators,
     ...chain.summary,
+    ...(founded && { venue: founded.summaryOf(chainId) }),
     files: written.files,
     optionalPackages: written.peers,
   };
@@ -98,7 +102,7 @@ export async function initNetwork(directory: string, options: InitOptions): Prom
 interface NewChain {
   templateOf(validators: readonly ValidatorJson[]): GenesisTemplate;
   readonly files: FoundedVenue["files"];
-  readonly summary: Pick<NetworkSummary, "account" | "issuer" | "venue">;
+  readonly summary: Pick<NetworkSummary, "account" | "issuer">;
 }
 
 async function fromTemplate(file: string | undefined, modules: readonly PlannableEntry[]): Promise<NewChain> {
@@ -119,12 +123,12 @@ async function fromTemplate(file: string | undefined, modules: readonly Plannabl
   };
 }
 
-function fromVenue({ venue, files, summary }: FoundedVenue): NewChain {
+function fromVenue({ venue, files }: FoundedVenue): NewChain {
   const accountOf = ({ ed25519PublicKey }: ValidatorJson): AccountId => ed25519PublicKey as AccountId;
   return {
     templateOf: (validators) => ({ application: "ledger", ...venueGenesisOf(venue, validators.map(accountOf)) }),
     files,
-    summary: { account: null, issuer: null, venue: summary },
+    summary: { account: null, issuer: null },
   };
 }
 
@@ -186,10 +190,10 @@ function withDefaults(json: unknown, issuer: AccountId): unknown {
   return { markets: { venue: issuer }, ...json, ...markets, assets, parameters: { ...parameters, feeAsset } };
 }
 
-/** A template with balances of its own gets no money that it does not list. */
+/** A template with balances of its own gets no money that it does not list, and neither does one whose fee asset a module issues. */
 function withFunds(template: GenesisTemplate, account: AccountId): GenesisTemplate {
   const feeAsset = template.assets.find(({ asset }) => asset === template.parameters.feeAsset);
-  if (feeAsset === undefined || template.balances.length > 0) return template;
+  if (feeAsset === undefined || template.balances.length > 0 || isModuleAccountId(feeAsset.issuer)) return template;
   const amount = FUNDED_UNITS * 10n ** BigInt(feeAsset.decimals);
   return { ...template, balances: [{ account, asset: feeAsset.asset, amount: amount < FUNDED_AMOUNT_MAX ? amount : FUNDED_AMOUNT_MAX }] };
 }

@@ -3,11 +3,13 @@
 import { join } from "node:path";
 import { manualPath } from "../node/command/paths.ts";
 import { formatTable } from "../node/command/result.ts";
+import { ISSUER } from "../node/venue_file/core_schema.ts";
 import { quoted } from "../simulator/modules/choice_options.ts";
 import { startHint } from "../testnet/export/deployment.ts";
 import type { EngineName } from "../testnet/export/options.ts";
 import { nameOfValidator } from "../testnet/export/parts.ts";
 import { folderOf, isLoopback, type PlacedValidator } from "../testnet/export/placement.ts";
+import { validatorFor } from "../testnet/export/programs.ts";
 import type { AccountId, ChainId } from "../types/ids.ts";
 
 export interface NewAccount {
@@ -38,7 +40,9 @@ export interface VenueSummary {
   /** `seedFile` is null for an account whose id the file gives. */
   readonly accounts: readonly { readonly name: string; readonly id: AccountId; readonly seedFile: string | null }[];
   /** The arguments of `sealstone` in the network's directory, before `--seed-file` and `--node`. */
-  readonly programs: readonly { readonly account: string; readonly arguments: readonly string[] }[];
+  readonly programs: readonly { readonly account: string; readonly arguments: readonly string[]; readonly isKeyless?: true }[];
+  /** What its modules ask of the operators, in sentences. */
+  readonly steps: readonly string[];
 }
 
 /** The command line as the user gave it. */
@@ -67,6 +71,7 @@ export function describeNetwork(network: NetworkSummary, given: Given): string {
     ...installSteps(network, given),
     ...startSteps(network, given),
     ...programSteps(network, given),
+    ...(venue?.steps ?? []),
     ...useSteps(network, given),
   ];
   return [
@@ -115,10 +120,11 @@ function nodeOption(network: NetworkSummary, validator: number): string {
 function programSteps(network: NetworkSummary, { directory, deploy }: Given): readonly string[] {
   const { venue, validators } = network;
   if (venue === undefined || venue.programs.length === 0 || deploy !== undefined) return [];
-  const commands = venue.programs.map(({ account, arguments: words }, index) => {
+  const commands = venue.programs.map(({ account, arguments: words, isKeyless }) => {
     const seedFile = venue.accounts.find(({ name }) => name === account)?.seedFile ?? `${account}/ITS_OWNERS_KEY`;
     const placed = (word: string): string => quoted(isLocal(network) && word.startsWith(`${account}/`) ? join(directory, word) : word);
-    return [...[...words, "--seed-file", seedFile].map(placed), nodeOption(network, index % validators.length)].join(" ");
+    const all = isKeyless ? words : [...words, "--seed-file", seedFile];
+    return [...all.map(placed), nodeOption(network, validatorFor(account, validators.length))].join(" ");
   });
   const where = isLocal(network) ? "each in a terminal of its own" : "each beside another validator, with a copy of its folder";
   return [withCommands(`Start these too, ${where}:`, commands)];
@@ -131,10 +137,11 @@ function useSteps(network: NetworkSummary, { directory }: Given): readonly strin
   const where = isLocal(network) ? "" : ` on ${host}, whose RPC is reachable only from there`;
   const check = withCommands(`Check the chain${where}:`, [`why ${node}`]);
   if (network.application === "null") return [check];
+  const offline = network.venue?.accounts.some(({ name }) => name === ISSUER) ? " Keep the issuer's key offline." : "";
   if (network.venue !== undefined)
     return [
       check,
-      `Give each key in ${join(directory, "accounts")} to its owner. Keep the issuer's key offline.\n   "Launch a venue" in the manual goes on to a first trade:\n   ${manualPath("venue/launch.md")}.`,
+      `Give each key in ${join(directory, "accounts")} to its owner.${offline}\n   "Launch a venue" in the manual goes on to a first trade:\n   ${manualPath("venue/launch.md")}.`,
     ];
   const seedFile = account === null ? "FILE" : isLocal(network) ? quoted(join(directory, account.seedFile)) : account.seedFile;
   const pay = `pay 5 --to ACCOUNT --open${sealing ? " --sealed" : ""} --seed-file ${seedFile} ${node}`;

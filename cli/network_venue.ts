@@ -6,16 +6,20 @@ import { ed25519PublicKeyOf } from "../crypto/ed25519_sodium.ts";
 import { readTextFile } from "../node/config/text_file.ts";
 import { ACCOUNT_NAMES_FILE, accountNamesText } from "../node/venue_file/account_names.ts";
 import { readVenue } from "../node/venue_file/read.ts";
-import type { Venue, VenueModuleEntry } from "../node/venue_file/venue.ts";
+import type { Venue, VenueModuleEntry, VenueProgram } from "../node/venue_file/venue.ts";
+import type { NewNetwork } from "../testnet/export/deployment.ts";
+import type { NetworkProgram } from "../testnet/export/parts.ts";
 import { toHex } from "../types/bytes.ts";
-import type { AccountId } from "../types/ids.ts";
+import type { AccountId, ChainId } from "../types/ids.ts";
 import type { VenueSummary } from "./network_text.ts";
 
 export interface FoundedVenue {
   readonly venue: Venue;
   /** Relative to the network's directory. */
   readonly files: readonly { readonly path: string; readonly text: string }[];
-  readonly summary: VenueSummary;
+  /** Its programs, for the files of `--deploy`. */
+  readonly deployed: Pick<NewNetwork, "programsOf" | "peers">;
+  summaryOf(chainId: ChainId): VenueSummary;
 }
 
 /** Writes nothing. Throws CommandFailure. */
@@ -35,16 +39,40 @@ export async function foundVenue(file: string, modules: readonly VenueModuleEntr
     return { name, id, seedFile: seed === undefined ? null : seedFile };
   });
   const programs = venue.modules.flatMap((module) => module.programs ?? []);
-  for (const { account: folder, files: own } of programs) {
+  for (const { account: folder, files: own, secrets = [] } of programs) {
+    for (const name of secrets) files.push({ path: `${folder}/${name}`, text: "" });
     for (const [name, content] of Object.entries(own)) {
       const text = "text" in content ? content.text : await readTextFile(resolve(dirname(file), content.copyOf), "the file");
       files.push({ path: `${folder}/${name}`, text });
     }
   }
-  const summary = {
-    modules: venue.modules.map(({ api }) => api.name),
-    accounts,
-    programs: programs.map(({ account, argumentsIn }) => ({ account, arguments: argumentsIn(account) })),
+  // A program whose account has an id in the file is run by the owner of that key.
+  const supervised = programs.filter(({ account, isKeyless }) => isKeyless === true || seeds.has(account));
+  return {
+    venue,
+    files,
+    deployed: {
+      programsOf: (chainId) => supervised.map((program) => networkProgramOf(program, chainId)),
+      peers: programs.flatMap(({ peers = [] }) => peers),
+    },
+    summaryOf: (chainId) => ({
+      modules: venue.modules.map(({ api }) => api.name),
+      accounts,
+      programs: programs.map(({ account, isKeyless, argumentsIn }) => ({
+        account,
+        arguments: argumentsIn(account, chainId),
+        ...(isKeyless && { isKeyless }),
+      })),
+      steps: venue.modules.flatMap(({ steps = [] }) => steps),
+    }),
   };
-  return { venue, files, summary };
 }
+
+const networkProgramOf = ({ account: name, isKeyless, argumentsIn }: VenueProgram, chainId: ChainId): NetworkProgram => ({
+  name,
+  argumentsOf: ({ folder, url }) => [
+    ...argumentsIn(folder, chainId),
+    ...(isKeyless === true ? [] : ["--seed-file", `${folder}/account.seed`]),
+    ...["--node", url],
+  ],
+});

@@ -260,6 +260,8 @@ export const MODULES: readonly ModuleEntry[] = [
     testnet: () => import("./custody/sim/testnet/index.ts"),
     chaos: () => import("./custody/sim/testnet/chaos.ts"),
     commands: () => import("./custody/commands/index.ts"),
+    changes: () => import("./custody/commands/venue_changes.ts"),
+    section: () => import("./custody/commands/venue_section.ts"),
   },
   { api: fastFinality, state: () => import("./fast_finality/state/index.ts") },
   {

@@ -10,6 +10,7 @@ import { readGenesis } from "../../node/config/genesis_file.ts";
 import { ACCOUNT_NAMES_FILE, readAccountNames } from "../../node/venue_file/account_names.ts";
 import type { Venue } from "../../node/venue_file/venue.ts";
 import type { AccountId } from "../../types/ids.ts";
+import { isModuleAccountId } from "../../types/modules/table_layout.ts";
 
 export interface NetworkFolder {
   readonly path: string;
@@ -48,7 +49,9 @@ async function isOfChain({ path, names }: NetworkFolder, { genesis, list }: Runn
   const file = join(path, "genesis.json");
   if (existsSync(file)) return chainIdOf(await readGenesis(file, () => undefined)) === list.chainId;
   const ids = new Set(names.values());
-  return [...genesis.assets.map(({ issuer }) => issuer), genesis.markets?.venue].every((id) => id === undefined || ids.has(id));
+  return [...genesis.assets.map(({ issuer }) => issuer), genesis.markets?.venue].every(
+    (id) => id === undefined || ids.has(id) || isModuleAccountId(id),
+  );
 }
 
 function foldersIn(path: string): readonly string[] {

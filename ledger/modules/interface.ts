@@ -32,7 +32,7 @@ export interface ModuleState {
   readonly recordsMovements?: boolean;
   /** MK29 to MK31: it finds `remote` in its context. */
   readonly actsForPeers?: boolean;
-  /** MK29, MK62: it finds `issuing` in its context. */
+  /** MK29, MK63: it finds `issuing` in its context. */
   readonly issuesAsset?: boolean;
   /** MK42: it may have `duties` among its handlers. */
   readonly usesSealingKey?: boolean;

@@ -1,4 +1,4 @@
-/** Implements `issuing` of a module's context: its own asset (MK29), and accounts that are opened from their first payment (MK62). */
+/** Implements `issuing` of a module's context: its own asset (MK29), and accounts that are opened from their first payment (MK63). */
 
 import { assert } from "../../types/assert.ts";
 import { moduleAccountOf } from "../../types/modules/table_layout.ts";

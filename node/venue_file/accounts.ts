@@ -3,6 +3,7 @@
 import type * as z from "zod";
 import { InputError, parseUnits } from "../../types/assets/units.ts";
 import type { AccountId } from "../../types/ids.ts";
+import { isModuleAccountId } from "../../types/modules/table_layout.ts";
 import { meantHint } from "../../types/near.ts";
 import type { CORE_SHAPE } from "./core_schema.ts";
 import { at } from "./mistakes.ts";
@@ -50,6 +51,8 @@ export function createAccounts(declared: Declared, accountOf: AccountOf) {
         at(["accounts", name, "balances", index], () => {
           const { asset: number, decimals, issuer } = asset(symbol);
           if (issuer === id) throw new InputError(`${name} issues ${symbol}, so it needs no balance in it`);
+          if (isModuleAccountId(issuer))
+            throw new InputError(`only deposits create ${symbol}, so nobody starts with any; delete this balance`);
           if (listed.findIndex((other) => other.symbol === symbol) < index) throw new InputError(`${symbol} is listed twice`);
           const amount = parseUnits(decimal, decimals);
           const supply = (supplies.get(number) ?? 0n) + amount;
@@ -57,7 +60,7 @@ export function createAccounts(declared: Declared, accountOf: AccountOf) {
           supplies.set(number, supply);
           return { asset: number, amount };
         }),
-      ) ?? [{ asset: feeAsset.asset, amount: feeAsset.issuer === id ? 0n : funds }];
+      ) ?? [{ asset: feeAsset.asset, amount: feeAsset.issuer === id || isModuleAccountId(feeAsset.issuer) ? 0n : funds }];
       return { name, id, seedFile, balances: balances.filter(({ amount }) => amount > 0n) };
     });
   }

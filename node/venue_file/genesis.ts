@@ -3,6 +3,7 @@
 import { parseUnits } from "../../types/assets/units.ts";
 import type { Genesis, GenesisBalance } from "../../types/genesis.ts";
 import type { AccountId } from "../../types/ids.ts";
+import { isModuleAccountId } from "../../types/modules/table_layout.ts";
 import { withModules } from "../config/template_modules.ts";
 import { FUNDS_DEFAULT } from "./accounts.ts";
 import type { Venue } from "./venue.ts";
@@ -14,8 +15,9 @@ export function venueGenesisOf({ parameters, assets, accounts, modules }: Venue,
   const balances = accounts.flatMap(({ id, balances: own }) => own.map((balance): GenesisBalance => ({ account: id, ...balance })));
   const core: VenueGenesis = { parameters, assets: assets.map(({ asset, decimals, issuer }) => ({ asset, decimals, issuer })), balances };
   const genesis = withModules<VenueGenesis>(Object.assign(core, ...modules.map((module) => module.genesis)), modules);
-  if (genesis.members === undefined) return genesis;
   const { feeAsset: asset } = parameters;
-  const amount = parseUnits(FUNDS_DEFAULT, assets.find((each) => each.asset === asset)?.decimals ?? 0);
+  const { decimals = 0, issuer = "" } = assets.find((each) => each.asset === asset) ?? {};
+  if (genesis.members === undefined || isModuleAccountId(issuer)) return genesis;
+  const amount = parseUnits(FUNDS_DEFAULT, decimals);
   return { ...genesis, balances: [...balances, ...validators.map((account) => ({ account, asset, amount }))] };
 }

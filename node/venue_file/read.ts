@@ -4,8 +4,10 @@ import type * as z from "zod";
 import { declarationHashOf } from "../../crypto/table_proof.ts";
 import { InputError } from "../../types/assets/units.ts";
 import type { ChainParameters } from "../../types/genesis.ts";
+import type { AccountId } from "../../types/ids.ts";
 import type { NamedAsset } from "../../types/markets/listing.ts";
 import { isRecord } from "../../types/modules/declaration_check.ts";
+import { moduleAccountOf } from "../../types/modules/table_layout.ts";
 import { meantHint } from "../../types/near.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
 import { usageFailure } from "../command/failure.ts";
@@ -81,18 +83,19 @@ function resolve(given: Given, known: readonly KnownModule[], options: VenueOpti
   if (validators < hosts.length) refuse(["validators"], `leaves some of the ${hosts.length} hosts without one`);
   const accounts = createAccounts(given.accounts, options.accountOf);
   let lastNumber = Math.max(0, ...(options.assetNumbers?.values() ?? []));
+  const active = activeOf(given, known);
+  const issuers = moduleIssuersOf(given, active);
   const assets = given.assets.map(([symbol, { decimals, issuer }]) => ({
     asset: options.assetNumbers?.get(symbol) ?? ++lastNumber,
     symbol,
     decimals,
-    issuer: at(["assets", symbol, "issuer"], () => accounts.account(issuer, { name: ISSUER })),
+    issuer: issuers.get(symbol) ?? at(["assets", symbol, "issuer"], () => accounts.account(issuer, { name: ISSUER })),
   }));
   at(["assets"], () => symbolListOf(assets));
   const asset = (symbol: string): VenueAsset => assetNamed(symbol, assets);
   const first = assets[0] ?? refuse(["assets"], "needs at least the asset in which fees are paid");
   const feeAsset = at(["chain", "feeAsset"], () => asset(given.chain.feeAsset ?? first.symbol));
   const parameters = at(["chain"], () => chainParametersOf(given.chain, feeAsset));
-  const active = activeOf(given, known);
   const modules: VenueModule[] = [];
   const scope: SectionScope = {
     parameters,
@@ -113,6 +116,20 @@ function resolve(given: Given, known: readonly KnownModule[], options: VenueOpti
     modules.push({ ...result, api, key: section?.key, planned });
   }
   return { name, validators, hosts, parameters, assets, accounts: accounts.list(scope), modules };
+}
+
+/** VF6: by symbol, the accounts of the modules that issue an asset. */
+function moduleIssuersOf(given: Given, active: readonly KnownModule[]): ReadonlyMap<string, AccountId> {
+  const feeAsset = given.chain.feeAsset ?? given.assets[0]?.[0] ?? "";
+  const issuers = new Map<string, AccountId>();
+  for (const { api, section } of active) {
+    const symbol = section?.issuedAssetOf?.(given[section.key] ?? section.schema.parse({}), feeAsset);
+    if (symbol === undefined) continue;
+    if (given.assets.some(([each, { issuer }]) => each === symbol && issuer !== ISSUER))
+      refuse(["assets", symbol, "issuer"], `only the section "${section?.key}" issues ${symbol}; delete this key`);
+    issuers.set(symbol, moduleAccountOf(api.id));
+  }
+  return issuers;
 }
 
 /** VF4: the modules that the file names, and those that they need. */

@@ -50,6 +50,8 @@ export interface VenueSection<Given = unknown, Details = unknown> {
   readonly isAlways?: true;
   /** Its part of the file that `sealstone init --venue` writes, with comments. */
   readonly example: string;
+  /** VF6: the symbol of an asset that only the module issues. `feeAsset` is a symbol too. */
+  issuedAssetOf?(given: Given, feeAsset: string): string;
   /** Throws InputError. `at` and `refuse` of mistakes.ts name the key below the section that is to blame. */
   resolve(given: Given, scope: SectionScope): SectionResult<Details>;
 }
@@ -62,15 +64,23 @@ export interface SectionResult<Details = unknown> {
   /** What the module has in a genesis beside its plan. */
   readonly genesis?: Pick<Genesis, "markets" | "listings">;
   readonly programs?: readonly VenueProgram[];
+  /** What `network init` tells the operators to do. */
+  readonly steps?: readonly string[];
 }
 
 /** A command of `sealstone` that runs beside the chain, from a folder that has the name of its account. */
 export interface VenueProgram {
   readonly account: string;
+  /** It sends no transaction. `account` then only names its folder. */
+  readonly isKeyless?: boolean;
   /** By their names in the folder. `copyOf` is a path relative to the venue file. */
   readonly files: Readonly<Record<string, { readonly text: string } | { readonly copyOf: string }>>;
+  /** Further files in the folder. They are created empty, and its operator fills them. */
+  readonly secrets?: readonly string[];
+  /** The optional peer dependencies that it loads. */
+  readonly peers?: readonly string[];
   /** Those before `--seed-file` and `--node`. */
-  argumentsIn(folder: string): readonly string[];
+  argumentsIn(folder: string, chainId: string): readonly string[];
 }
 
 /** An account that a section brings along, so that it needs no entry under `accounts`. */

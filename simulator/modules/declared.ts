@@ -85,7 +85,7 @@ export function usesSealingKey({ modules: plan }: Scenario, modules: readonly De
   return choicesOf(plan).some((choice) => findChosen(modules, choice)?.state.usesSealingKey === true);
 }
 
-/** MK25, MK27, MK38, MK62: whether the scenario names a module that changes the kernel's own accounts, which the kernel's model does not offer. */
+/** MK25, MK27, MK38, MK63: whether the scenario names a module that changes the kernel's own accounts, which the kernel's model does not offer. */
 export function hasPrivileged({ modules: plan }: Scenario, modules: readonly DeclaredHooks[]): boolean {
   const states = choicesOf(plan).map((choice) => findChosen(modules, choice)?.state);
   return states.some((state) => state?.isPrivileged || state?.recordsMovements || state?.hostsPrograms || state?.issuesAsset);

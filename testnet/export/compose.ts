@@ -10,11 +10,10 @@ import {
   hostsOf,
   type NetworkParts,
   nameOfValidator,
-  type PlacedReporter,
+  type PlacedProgram,
   type PlacedService,
 } from "./parts.ts";
 import { folderOf, type PlacedValidator } from "./placement.ts";
-import { reporterArguments } from "./reporters.ts";
 
 /** The path inside the container. */
 const SETTINGS = "/etc/sealstone";
@@ -32,13 +31,13 @@ export const composeFiles: Engine = (parts) => {
   return [...projects, ...hostFiles(parts, (placed) => configurationOf(placed, parts, paths))];
 };
 
-function composeOf(own: readonly PlacedValidator[], { usesIpv6, services = [], reporters = [], peers }: NetworkParts): unknown {
+function composeOf(own: readonly PlacedValidator[], { usesIpv6, services = [], programs = [], peers }: NetworkParts): unknown {
   const image = imageOf(peers);
-  const reporting = reporters.filter(({ node }) => own.includes(node)).map((reporter) => [reporter.name, reporterOf(reporter, image)]);
+  const beside = programs.filter(({ node }) => own.includes(node)).map((program) => [program.name, programOf(program, image)]);
   const commands = services.filter(({ nodes }) => own.includes(nodes[0])).map((service) => [service.name, commandOf(service, image)]);
   return {
     name: "sealstone",
-    services: Object.fromEntries([...own.map((placed) => [nameOfValidator(placed), serviceOf(placed, image)]), ...commands, ...reporting]),
+    services: Object.fromEntries([...own.map((placed) => [nameOfValidator(placed), serviceOf(placed, image)]), ...commands, ...beside]),
     volumes: Object.fromEntries(own.map((placed) => [nameOfValidator(placed), {}])),
     // Without it a container cannot dial an IPv6 address.
     ...(usesIpv6 ? { networks: { default: { enable_ipv6: true } } } : {}),
@@ -51,8 +50,8 @@ function commandOf({ name, nodes, argumentsOf }: PlacedService, image: string): 
   return containerOf({ name, image, command: argumentsOf({ nodes: nodes.map(urlOf), seedFile: `${SETTINGS}/${name}/seed` }) });
 }
 
-function reporterOf({ name, node }: PlacedReporter, image: string): object {
-  const command = reporterArguments({ folder: `${SETTINGS}/${name}`, url: urlOf(node) });
+function programOf({ name, node, argumentsOf }: PlacedProgram, image: string): object {
+  const command = argumentsOf({ folder: `${SETTINGS}/${name}`, url: urlOf(node) });
   return { ...containerOf({ name, image, command }), env_file: [{ path: `./${name}/environment`, required: false }] };
 }
 

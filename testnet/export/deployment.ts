@@ -4,6 +4,7 @@
 import { randomBytes } from "node:crypto";
 import { chmodSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import { chainIdOf } from "../../crypto/hashes.ts";
 import { KEY_FILE_COST_MIN } from "../../crypto/key_file.ts";
 import { CommandFailure, messageOf, systemCodeOf, usageFailure } from "../../node/command/failure.ts";
 import { peersOf } from "../../node/command/peers.ts";
@@ -13,15 +14,16 @@ import { loadBlsBackend } from "../../node/machine/bls_backend.ts";
 import { publicPartOf } from "../../node/operator/new_genesis.ts";
 import { LOST_AND_FOUND } from "../../storage/copying.ts";
 import type { Genesis } from "../../types/genesis.ts";
+import type { ChainId } from "../../types/ids.ts";
 import type { SignaturesChoice } from "../signatures_option.ts";
 import { composeFiles } from "./compose.ts";
 import { buildCommandOf } from "./image.ts";
 import { kubernetesFiles, serviceName } from "./kubernetes.ts";
 import type { Target } from "./options.ts";
-import { type Engine, type ExportedFile, jsonText, type PlacedService } from "./parts.ts";
+import { type Engine, type ExportedFile, jsonText, type NetworkProgram, type PlacedService } from "./parts.ts";
 import { type PlacedValidator, perHostOf, placeValidators } from "./placement.ts";
 import { plainFiles } from "./plain.ts";
-import { placeReporters } from "./reporters.ts";
+import { placePrograms } from "./programs.ts";
 import { systemdFiles } from "./systemd.ts";
 
 const ENGINES: Readonly<Record<Target["engine"], Engine>> = {
@@ -36,8 +38,12 @@ const PASSPHRASE_BYTES = 24;
 export interface NewNetwork {
   /** Called for each cluster. */
   readonly genesisOf: (validators: readonly ValidatorJson[]) => Promise<Genesis>;
-  /** The secrets of accounts, which belong to no host. Each folder `reporter-N/` among them also becomes a service. */
+  /** The secrets of accounts, which belong to no host. */
   readonly accountFiles: readonly Omit<ExportedFile, "isSecret">[];
+  /** Each becomes a service, with the folder of its name among `accountFiles`. */
+  readonly programsOf?: (chainId: ChainId) => readonly NetworkProgram[];
+  /** The names of the optional peer dependencies that those programs need. */
+  readonly peers?: readonly string[];
   /** Each runs between cluster 0 and the cluster `peer`. */
   readonly services?: readonly (Omit<PlacedService, "nodes"> & { readonly peer: number })[];
 }
@@ -52,7 +58,7 @@ export interface Deployment {
   readonly validators: readonly PlacedValidator[];
   /** The hosts' files, relative to the directory. */
   readonly files: readonly string[];
-  /** The names of the optional peer dependencies that its nodes need. */
+  /** The names of the optional peer dependencies that its nodes and programs need. */
   readonly peers: readonly string[];
 }
 
@@ -71,13 +77,15 @@ export async function writeDeployment(target: Target & SignaturesChoice, network
     ),
   );
   const firstOf = (cluster: number) => validators[cluster * target.validators] as PlacedValidator;
-  const peers = peersOf(geneses.flatMap(({ plan }) => plan?.modules ?? [])).map(({ name }) => name);
+  const ofNodes = peersOf(geneses.flatMap(({ plan }) => plan?.modules ?? [])).map(({ name }) => name);
+  const peers = [...new Set([...ofNodes, ...(network.peers ?? [])])];
+  // Without a supervisor, a program runs from its folder in the network's directory.
+  const programs = target.engine === "plain" ? [] : (network.programsOf?.(chainIdOf(geneses[0] as Genesis)) ?? []);
   const files = ENGINES[target.engine]({
     validators,
     geneses: geneses.map((genesis) => jsonText(genesisToJson(genesis))),
     services: services.map(({ peer, ...service }) => ({ ...service, nodes: [firstOf(0), firstOf(peer)] })),
-    // Without a supervisor, a reporter runs from its folder in the network's directory.
-    reporters: target.engine === "plain" ? [] : placeReporters(accountFiles, validators),
+    programs: placePrograms(programs, { files: accountFiles, validators }),
     peers,
     keys: await Promise.all(secrets.map(({ keys, passphrase }) => keyFileText(keys, passphrase, { cost: KEY_FILE_COST_MIN }))),
     passphrases: secrets.map(({ passphrase }) => passphrase),

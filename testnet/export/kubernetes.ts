@@ -7,12 +7,11 @@ import {
   type Engine,
   type NetworkParts,
   nameOfValidator,
-  type PlacedReporter,
+  type PlacedProgram,
   type PlacedService,
   secretsOf,
 } from "./parts.ts";
 import { type PlacedValidator, prefixOf } from "./placement.ts";
-import { reporterArguments } from "./reporters.ts";
 
 const LABEL = "app.kubernetes.io/name";
 const OWN_LABEL = "app.kubernetes.io/instance";
@@ -46,7 +45,7 @@ export const kubernetesFiles: Engine = (parts) => [
     text: yamlText(objectsOf(placed, parts)),
     isSecret: true as const,
   })),
-  ...[...(parts.services ?? []).map(serviceCommand), ...(parts.reporters ?? []).map(reporterCommand)].map((command) => ({
+  ...[...(parts.services ?? []).map(serviceCommand), ...(parts.programs ?? []).map(programCommand)].map((command) => ({
     path: `${command.name}.yaml`,
     text: yamlText(commandObjects(command, imageOf(parts.peers))),
     isSecret: true as const,
@@ -167,9 +166,9 @@ function serviceCommand({ name, seed, nodes, argumentsOf }: PlacedService): PodC
   return { name, args: argumentsOf({ nodes: nodes.map(urlOf), seedFile: `${SECRETS}/seed` }), secrets: { seed } };
 }
 
-function reporterCommand({ name, files, node }: PlacedReporter): PodCommand {
+function programCommand({ name, files, node, argumentsOf }: PlacedProgram): PodCommand {
   const envFrom = [{ secretRef: { name: `sealstone-${name}-environment`, optional: true } }];
-  return { name, args: reporterArguments({ folder: SECRETS, url: urlOf(node) }), secrets: files, envFrom };
+  return { name, args: argumentsOf({ folder: SECRETS, url: urlOf(node) }), secrets: files, envFrom };
 }
 
 function commandObjects({ name: own, secrets, ...command }: PodCommand, image: string): readonly unknown[] {

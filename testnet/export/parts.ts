@@ -18,14 +18,20 @@ export interface NetworkParts extends SignaturesChoice {
   /** Whether machines reach each other over IPv6, which containers must enable. The peer port listens on IPv6 in any case. */
   readonly usesIpv6: boolean;
   readonly services?: readonly PlacedService[] | undefined;
-  readonly reporters?: readonly PlacedReporter[] | undefined;
-  /** The names of the optional peer dependencies that the validators need. */
+  readonly programs?: readonly PlacedProgram[] | undefined;
+  /** The names of the optional peer dependencies that the validators and programs need. */
   readonly peers?: readonly string[] | undefined;
 }
 
-/** A price reporter. It keeps no data. */
-export interface PlacedReporter {
+/** A command of `sealstone` that runs beside a validator, such as a price reporter or a witness. It keeps no data. */
+export interface NetworkProgram {
+  /** Also that of its folder. */
   readonly name: string;
+  /** `folder` holds its files where it runs, and `url` is its validator's RPC. */
+  argumentsOf(place: { readonly folder: string; readonly url: string }): readonly string[];
+}
+
+export interface PlacedProgram extends NetworkProgram {
   /** Texts by their names. All are secret, since a source's address or header may hold an API key. */
   readonly files: Readonly<Record<string, string>>;
   /** The validator whose RPC it uses, on the same machine. */
@@ -99,10 +105,10 @@ export function hostFiles(parts: NetworkParts, configOf: (placed: PlacedValidato
   const seeds = (parts.services ?? []).map(({ name, seed, nodes: [{ host }] }): ExportedFile => {
     return { path: `${folderOf(host)}/${name}/seed`, text: `${seed}\n`, isSecret: true };
   });
-  const reporters = (parts.reporters ?? []).flatMap(({ name, files, node }) =>
+  const programs = (parts.programs ?? []).flatMap(({ name, files, node }) =>
     Object.entries(files).map(([file, text]): ExportedFile => ({ path: `${folderOf(node.host)}/${name}/${file}`, text, isSecret: true })),
   );
-  return [...shared, ...own, ...seeds, ...reporters];
+  return [...shared, ...own, ...seeds, ...programs];
 }
 
 export function secretsOf(placed: PlacedValidator, { validators, keys, passphrases }: NetworkParts) {

@@ -9,11 +9,10 @@ import {
   hostFiles,
   type NetworkParts,
   nameOfValidator,
-  type PlacedReporter,
+  type PlacedProgram,
   type PlacedService,
 } from "./parts.ts";
 import { folderOf, type PlacedValidator } from "./placement.ts";
-import { reporterArguments } from "./reporters.ts";
 
 /** The path on the machine. */
 const SETTINGS = "/etc/sealstone";
@@ -28,8 +27,8 @@ export const systemdFiles: Engine = (parts) => {
   const services = (parts.services ?? []).map((service) => {
     return { path: `${folderOf(service.nodes[0].host)}/${unitOf(service.name)}`, text: serviceUnit(service, parts.source) };
   });
-  const reporters = (parts.reporters ?? []).map((reporter) => {
-    return { path: `${folderOf(reporter.node.host)}/${unitOf(reporter.name)}`, text: reporterUnit(reporter, parts.source) };
+  const programs = (parts.programs ?? []).map((program) => {
+    return { path: `${folderOf(program.node.host)}/${unitOf(program.name)}`, text: programUnit(program, parts.source) };
   });
   const files = hostFiles(parts, (placed) => {
     const name = nameOfValidator(placed);
@@ -40,7 +39,7 @@ export const systemdFiles: Engine = (parts) => {
       rpcHost: "127.0.0.1",
     });
   });
-  return [...units, ...services, ...reporters, ...files];
+  return [...units, ...services, ...programs, ...files];
 };
 
 const unitOf = (name: string): string => `sealstone-${name}.service`;
@@ -81,8 +80,8 @@ function serviceUnit({ name, nodes, argumentsOf }: PlacedService, source: string
   return commandUnit({ name, source, words, settings: [credentialOf(name, "seed")] });
 }
 
-function reporterUnit({ name, files, node }: PlacedReporter, source: string): string {
-  const words = reporterArguments({ folder: `/run/credentials/${unitOf(name)}`, url: urlOf(node) });
+function programUnit({ name, files, node, argumentsOf }: PlacedProgram, source: string): string {
+  const words = argumentsOf({ folder: `/run/credentials/${unitOf(name)}`, url: urlOf(node) });
   const credentials = Object.keys(files).map((file) => credentialOf(name, file));
   return commandUnit({ name, source, words, settings: [...credentials, `EnvironmentFile=-${SETTINGS}/${name}/environment`] });
 }

@@ -68,3 +68,6 @@ export function compareTableKeys(keyOrder: Uint8Array, left: Uint32Array, at: nu
 export function moduleAccountOf(id: number): AccountId {
   return hashFromBytes<AccountId>(asciiBytes(`sealstone module account ${String(id).padStart(7, "0")}`));
 }
+
+/** MK12: whether the id is in the range of the modules' accounts. */
+export const isModuleAccountId = (id: string): boolean => id.startsWith(moduleAccountOf(0).slice(0, 2 * 28));

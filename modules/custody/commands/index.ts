@@ -6,8 +6,11 @@ import { CUSTOMER_COMMANDS } from "./evm_customer.ts";
 import { OWNER_COMMANDS } from "./evm_owner.ts";
 import { SERVICE_COMMANDS } from "./evm_services.ts";
 import { status } from "./evm_status.ts";
+import { planDefaults, planForm } from "./plan_form.ts";
 
 export const commands: ModuleCommands = {
+  planForm,
+  planDefaults,
   table: {
     custody: { about: "deposits from an EVM chain, withdrawals to it, and the programs that carry them", group: HELP_GROUPS.venue },
     "custody status": status,

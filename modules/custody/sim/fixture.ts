@@ -1,6 +1,7 @@
 /** A chain without money at genesis, the model of its contract, and the witnesses and the relayer between them. `check` is CU14. */
 
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
+import { rowsOf } from "../../../simulator/modules/reading.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { assert } from "../../../types/assert.ts";
 import type { AccountId } from "../../../types/ids.ts";
@@ -10,7 +11,7 @@ import { type CustodySettings, parametersOf } from "../wire/parameters.ts";
 import { addressBytesOf, type EvmAddress, type Witness } from "../wire/terms.ts";
 import { type ChainOptions, CustodyChain, DOLLAR, FEE_ASSET, idOf } from "./chain.ts";
 import { ContractModel, type Refusal, sumOf } from "./contract.ts";
-import { messageOf, openOf, rowsIn, stateOf } from "./reads.ts";
+import { messageOf, openOf, stateOf } from "./reads.ts";
 import { reportOf, signaturesOf } from "./witness.ts";
 
 export const addressNamed = (name: string): EvmAddress => `0x${idOf(name).slice(0, 40)}`;
@@ -130,7 +131,7 @@ export class CustodyFixture {
   /** CU13: takes the log back to where it agrees with the contract's, and covers the deficit that the module then shows. */
   repair(): void {
     const before = this.state;
-    const agreed = rowsIn(this.chain.ledger, "entries").filter(({ entry, logHash }) => this.contract.hashes[entry] === logHash);
+    const agreed = rowsOf(this.chain.ledger, custody, "entries").filter(({ entry, logHash }) => this.contract.hashes[entry] === logHash);
     const count = Math.max(0, ...agreed.map(({ entry }) => entry));
     this.plan({ repair: { number: before.repairs + 1, count, logHash: this.contract.hashes[count] as string } });
     assert(!this.hasDiverged, "CU13: a repair leaves a true log");

@@ -1,6 +1,7 @@
 /** A seeded run of customers, witnesses and failures on both chains. CU14 and the model are checked after every step. In the end the
  *  failures stop, and every deposit must be applied and every withdrawal paid. */
 
+import { eventsOf } from "../../../simulator/modules/reading.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import { operation } from "../../../simulator/workload/sending.ts";
@@ -33,8 +34,7 @@ export function runSeed(seed: number, steps = STEPS_OF_SEED): ReadonlySet<string
     run[stream.pick(drawn)]();
     fixture.check();
     if (fixture.hasDiverged) seen.add("diverged");
-    for (const { module, event } of fixture.chain.last?.moduleEvents ?? [])
-      if (module === custody.id) seen.add(Object.keys(custody.events)[event] as string);
+    for (const { name } of eventsOf(custody, fixture.chain.last?.moduleEvents)) seen.add(name);
   }
   run.settle();
   return seen;

@@ -1,9 +1,11 @@
 /** Checks a ledger after each block: it equals a ledger that runs the model, and its books add up (CU14). */
 
 import type { Ledger } from "../../../ledger/ledger.ts";
+import { rowsOf } from "../../../simulator/modules/reading.ts";
 import type { TestOracle } from "../../../simulator/workload/module_model.ts";
+import { custody } from "../api.ts";
 import { withdrawalIdOf } from "../crypto/hashes.ts";
-import { rowsIn, stateOf } from "./reads.ts";
+import { stateOf } from "./reads.ts";
 
 const total = (amounts: readonly bigint[]): bigint => amounts.reduce((sum, amount) => sum + amount, 0n);
 
@@ -24,7 +26,11 @@ export function testOracleOf(ledger: Ledger, twin: Ledger): TestOracle {
 function findBooksError(ledger: Ledger): string | undefined {
   const state = stateOf(ledger);
   if (state === undefined) return undefined;
-  const [credits, withdrawals, entries] = [rowsIn(ledger, "credits"), rowsIn(ledger, "withdrawals"), rowsIn(ledger, "entries")];
+  const [credits, withdrawals, entries] = [
+    rowsOf(ledger, custody, "credits"),
+    rowsOf(ledger, custody, "withdrawals"),
+    rowsOf(ledger, custody, "entries"),
+  ];
   const lost = total(entries.map(({ effect, amount }) => (effect === "badAccount" ? amount : 0n)));
   const { deposited, paid, issued, supply, waiting, unpaid, owed, unmatched } = state;
   const numbers = new Set(withdrawals.map(({ number }) => number));
@@ -37,8 +43,8 @@ function findBooksError(ledger: Ledger): string | undefined {
       waiting === total(credits.map((row) => row.waiting)) && owed === total(credits.map((row) => row.owed)),
     "the unpaid sum is that of the records (CU6)": unpaid === total(withdrawals.map(({ amount }) => amount)),
     "each record has a number of its own (CU6)": numbers.size === withdrawals.length && withdrawals.every(({ id }) => id !== next),
-    "no signature outlives its record (CU9)": rowsIn(ledger, "signatures").every(({ number }) => numbers.has(number)),
-    "only witnesses have votes (CU12)": rowsIn(ledger, "votes").every(({ witness }) =>
+    "no signature outlives its record (CU9)": rowsOf(ledger, custody, "signatures").every(({ number }) => numbers.has(number)),
+    "only witnesses have votes (CU12)": rowsOf(ledger, custody, "votes").every(({ witness }) =>
       state.witnesses.some((each) => each.account === witness),
     ),
     "no record names a later count than the log's (CU13)": withdrawals.every(({ count }) => count <= state.count),

@@ -1,6 +1,7 @@
 /** What a simulated witness sends next. Like the real one it keeps nothing, and decides from its node's state and its provider's log. */
 
 import type { Ledger } from "../../../ledger/ledger.ts";
+import { rowsOf } from "../../../simulator/modules/reading.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { FREE_NONCE_MIN } from "../../../types/sealing/key_holder.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
@@ -9,7 +10,7 @@ import { encodeEntries, type LogEntry } from "../wire/log.ts";
 import { addressOf, REPORT_ENTRIES_MAX, type Witness } from "../wire/terms.ts";
 import { reportSequenceOf, signatureSequenceOf, voteOn } from "../wire/votes.ts";
 import { hashesOf, signatureOf } from "./contract.ts";
-import { messageOf, openOf, rowsIn, stateOf } from "./reads.ts";
+import { messageOf, openOf, stateOf } from "./reads.ts";
 
 export interface Message {
   readonly slots: readonly Operation[];
@@ -26,7 +27,7 @@ export function reportOf(ledger: Ledger, { account }: Witness, seen: readonly Lo
   const last = Math.min(seen.length, count + REPORT_ENTRIES_MAX);
   if (last <= state.count) return undefined;
   const hashes = hashesOf({ evmChainId: state.evmChainId, contract: addressOf(state.contract) }, seen.slice(0, last));
-  const votes = rowsIn(ledger, "votes").find(({ witness }) => witness === account);
+  const votes = rowsOf(ledger, custody, "votes").find(({ witness }) => witness === account);
   if (voteOn(votes, last) === hashes[last]) return undefined;
   const slots = slotsOf(custody, "report", { count, logHash: hashes[count] as string, entries: encodeEntries(seen.slice(count, last)) });
   return { slots, nonce: last > (votes?.highest ?? 0) ? FREE_NONCE_MIN + reportSequenceOf(last) : undefined };

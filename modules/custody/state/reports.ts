@@ -15,7 +15,7 @@ type Report = ValuesOf<typeof custody.operations.report>;
 type ReportError = "notWitness" | "badEntries" | "reportAhead" | "logMismatch" | "nothingNew";
 
 /** The part of a report beyond the module's count. */
-interface VotePayload {
+interface CheckedReport {
   readonly books: Books;
   readonly entries: readonly LogEntry[];
   readonly hashes: readonly string[];
@@ -26,11 +26,11 @@ interface VotePayload {
 const HASH_WORK = 8;
 
 export function report(context: CustodyContext, input: Report): "ok" | ReportError {
-  const payload = payloadOf(context, input);
-  if (typeof payload === "string") return payload;
+  const checked = check(context, input);
+  if (typeof checked === "string") return checked;
   const { tables, sender, witnesses } = context;
-  const { books, entries, hashes } = payload;
-  const highest = Math.max(payload.highest, books.count + entries.length);
+  const { books, entries, hashes } = checked;
+  const highest = Math.max(checked.highest, books.count + entries.length);
   tables.votes.put({ witness: sender.id }, { count: books.count, highest, hashes: fromHex(hashes.join("")) });
   const votes = witnesses.map(({ account }) => tables.votes.get({ witness: account }));
   for (const [index, entry] of entries.entries()) {
@@ -45,13 +45,13 @@ export function report(context: CustodyContext, input: Report): "ok" | ReportErr
 
 /** CU5: a report is free if it will succeed and holds a first vote. So a witness has at most one free report for each entry. */
 export function freeReport(context: CustodyContext, input: Report): number | undefined {
-  const payload = payloadOf(context, input);
-  if (typeof payload === "string") return undefined;
-  const last = payload.books.count + payload.entries.length;
-  return last > payload.highest ? reportSequenceOf(last) : undefined;
+  const checked = check(context, input);
+  if (typeof checked === "string") return undefined;
+  const last = checked.books.count + checked.entries.length;
+  return last > checked.highest ? reportSequenceOf(last) : undefined;
 }
 
-function payloadOf(context: CustodyContext, { count, logHash, entries: bytes }: Report): VotePayload | ReportError {
+function check(context: CustodyContext, { count, logHash, entries: bytes }: Report): CheckedReport | ReportError {
   const witness = context.sender.id;
   if (positionOf(context, witness) < 0) return "notWitness";
   const all = decodeEntries(bytes);

@@ -3,6 +3,7 @@
 import * as changes from "../../../node/cli/venue_changes.ts";
 import type { VenueAsset } from "../../../node/venue_file/venue.ts";
 import type { AccountId } from "../../../types/ids.ts";
+import { isModuleAccountId } from "../../../types/modules/table_layout.ts";
 
 export const compare: changes.Compare = async (context) => {
   const { venue, module, chain, version, parameters } = context;
@@ -10,14 +11,15 @@ export const compare: changes.Compare = async (context) => {
   const presentOf = ({ asset }: VenueAsset) => chain.catalog.assets.find((each) => each.asset === asset);
   const differences = venue.assets.flatMap((wanted): changes.Difference[] => {
     const [key, present] = [`assets.${wanted.symbol}`, presentOf(wanted)];
-    const issuer = changes.accountText(venue, wanted.issuer);
+    const issuerText = (id: string): string => (isModuleAccountId(id) ? "a module" : changes.accountText(venue, id));
+    const issuer = issuerText(wanted.issuer);
     if (present === undefined) {
       const remedy = registrar === undefined ? changes.later("the plan must activate symbols first") : creating(wanted, registrar);
       return [{ sign: "+", key, text: `${wanted.decimals} decimals, issued by ${issuer}`, remedy }];
     }
     const pairs = {
       decimals: [`${present.decimals}`, `${wanted.decimals}`],
-      issuer: [changes.accountText(venue, present.issuer), issuer],
+      issuer: [issuerText(present.issuer), issuer],
     } as const;
     const remedy: changes.Remedy = registrar === undefined ? changes.BY_PLAN : { type: "commands", commands: [naming(wanted, registrar)] };
     const caution = `Make sure that asset ${present.asset}, which exists without a symbol, is meant to be ${wanted.symbol}.`;
@@ -43,6 +45,7 @@ const naming = ({ asset, symbol }: VenueAsset, signer: AccountId) => ({ words: [
 
 function creating(wanted: VenueAsset, registrar: AccountId): changes.Remedy {
   const { asset, symbol, decimals, issuer } = wanted;
+  if (isModuleAccountId(issuer)) return changes.later("the plan must activate the module that registers it first");
   const terms = ["--decimals", `${decimals}`, "--number", `${asset}`];
   const commands =
     issuer === registrar

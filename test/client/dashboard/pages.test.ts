@@ -46,7 +46,7 @@ const ON_TWO_CHAINS: Readonly<Record<string, Visit>> = {
   shards: ["Shards", "shards", ".uplot"],
 };
 /** Their data needs an optional package, or proofs that would stall this process. Their own `users.test.ts` calls `checkLayout`. */
-const ELSEWHERE = ["blobs", "hidden", "validity"];
+const ELSEWHERE = ["blobs", "custody", "hidden", "validity"];
 
 const skip = OWN_RUNTIME === "deno" ? "the browser is the same for both runtimes" : hasNoBrowser;
 

@@ -83,9 +83,15 @@ t.test("the file's hosts get the reporters, except one that has a key of its own
 
 t.test("VF4: every module starts with its defaults", async (t) => {
   const known = await knownModulesOf(MODULES);
+  // A contract has no default.
+  const given = { custody: `{ asset: USDC, evmChainId: 1, contract: 0x${"1".repeat(40)}, witnesses: [0x${"2".repeat(40)}] }` };
   const keysOf = (wanted) =>
-    known.flatMap(({ api, section }) => (wanted(section) && api.name !== "revision" ? `${section?.key ?? api.name}: {}` : []));
-  const venue = await venueOf(`{ ${keysOf((section) => section)}, modules: { ${keysOf((section) => !section)} } }`);
+    known.flatMap(({ api, section }) =>
+      wanted(section) && api.name !== "revision" ? `${section?.key ?? api.name}: ${given[api.name] ?? "{}"}` : [],
+    );
+  const venue = await venueOf(
+    `{ assets: { USD: {}, USDC: {} }, ${keysOf((section) => section)}, modules: { ${keysOf((section) => !section)} } }`,
+  );
   t.equal(venue.modules.length, known.length - 1);
   const { genesis, ledger } = await ledgerOf(venue);
   t.match(genesis, { members: { epochRules2FromHeight: 1 }, parameters: { builderBondMin: 1_000_000n } });

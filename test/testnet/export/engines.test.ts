@@ -7,7 +7,7 @@ import { composeFiles } from "../../../testnet/export/compose.ts";
 import { kubernetesFiles } from "../../../testnet/export/kubernetes.ts";
 import type { Engine, NetworkParts } from "../../../testnet/export/parts.ts";
 import { placeValidators } from "../../../testnet/export/placement.ts";
-import { placeReporters } from "../../../testnet/export/reporters.ts";
+import { placePrograms } from "../../../testnet/export/programs.ts";
 import { systemdFiles } from "../../../testnet/export/systemd.ts";
 
 const PARTS: NetworkParts = {
@@ -74,11 +74,21 @@ const REPORTER_FILES = [1, 2, 3].flatMap((number) => [
   { path: `reporter-${number}/account.seed`, text: `seed of ${number}` },
 ]);
 const others = ["issuer.seed", "reporter-4/account.seed", "keys/reporter-5/sources.json"].map((path) => ({ path, text: "" }));
-const reporters = placeReporters([...REPORTER_FILES, ...others], PARTS.validators);
+const argumentsOf = ({ folder, url }) => [
+  "feed",
+  "report",
+  `${folder}/sources.json`,
+  "--seed-file",
+  `${folder}/account.seed`,
+  "--node",
+  url,
+];
+const reporters = [1, 2, 3].map((number) => ({ name: `reporter-${number}`, argumentsOf }));
+const programs = placePrograms(reporters, { files: [...REPORTER_FILES, ...others], validators: PARTS.validators });
 
 t.test("TN13: reporters go to the validators in turn, and each one's secrets are in its own secret files alone", async (t) => {
   t.same(
-    reporters.map(({ name, node }) => `${name} ${node.host}`),
+    programs.map(({ name, node }) => `${name} ${node.host}`),
     ["reporter-1 a", "reporter-2 b", "reporter-3 a"],
   );
   const inFolder = ["b/reporter-2/sources.json", "b/reporter-2/account.seed"];
@@ -87,7 +97,7 @@ t.test("TN13: reporters go to the validators in turn, and each one's secrets are
     [composeFiles, inFolder],
     [kubernetesFiles, ["reporter-2.yaml"]],
   ]) {
-    const holding = engine({ ...PARTS, reporters }).filter(({ text }) => /(seed|sources) of 2/.test(text));
+    const holding = engine({ ...PARTS, programs }).filter(({ text }) => /(seed|sources) of 2/.test(text));
     t.same(
       holding.map(({ path, isSecret }) => [path, isSecret]),
       paths.map((path) => [path, true]),
@@ -98,16 +108,16 @@ t.test("TN13: reporters go to the validators in turn, and each one's secrets are
 t.test("all engines: a reporter finds its files where they are mounted, and asks its validator", async (t) => {
   const argumentsIn = (folder: string, url: string) =>
     `feed report ${folder}/sources.json --seed-file ${folder}/account.seed --node ${url}`;
-  const unit = fileOf(systemdFiles, "b/sealstone-reporter-2.service", { reporters });
+  const unit = fileOf(systemdFiles, "b/sealstone-reporter-2.service", { programs });
   t.match(unit, `sealstone.ts ${argumentsIn("/run/credentials/sealstone-reporter-2.service", "http://127.0.0.1:8080")}\n`);
   for (const file of ["sources.json", "account.seed"]) t.match(unit, `\nLoadCredential=${file}:/etc/sealstone/reporter-2/${file}\n`);
 
-  const { services } = parse(fileOf(composeFiles, "b/compose.yaml", { reporters }));
+  const { services } = parse(fileOf(composeFiles, "b/compose.yaml", { programs }));
   t.same(Object.keys(services), ["v1", "reporter-2"]);
   t.equal(services["reporter-2"].command.join(" "), argumentsIn("/etc/sealstone/reporter-2", "http://v1:8080"));
   t.same(services["reporter-2"].volumes, ["./reporter-2:/etc/sealstone/reporter-2:ro"]);
 
-  const [secret, { spec }] = parseAllDocuments(fileOf(kubernetesFiles, "reporter-2.yaml", { reporters })).map((each) => each.toJS());
+  const [secret, { spec }] = parseAllDocuments(fileOf(kubernetesFiles, "reporter-2.yaml", { programs })).map((each) => each.toJS());
   const { containers, volumes } = spec.template.spec;
   t.same(secret.stringData, { "sources.json": "sources of 2", "account.seed": "seed of 2" });
   t.equal(containers[0].args.join(" "), argumentsIn(containers[0].volumeMounts[0].mountPath, "http://b:8080"));
@@ -120,7 +130,7 @@ t.test("all engines: provide the optional peers of the chain, and mention none w
   const unitOf = (change: Partial<NetworkParts>) => fileOf(systemdFiles, "a/sealstone-v0.service", change);
   t.match(unitOf({ peers }), /^ExecStartPre=-\+\S+ \/opt\/sealstone\/scripts\/sealstone.ts install o1js @typeberry\/native$/m);
   t.notMatch(unitOf({ peers, source: "/home/op/sealstone" }), /ExecStartPre/, "root runs no user's code");
-  const compose = fileOf(composeFiles, "a/compose.yaml", { peers, reporters });
+  const compose = fileOf(composeFiles, "a/compose.yaml", { peers, programs });
   t.same(new Set(Object.values(parse(compose).services).map((service) => service.image)), new Set([image]));
   t.equal(kubernetesObjects({ peers }).set.template.spec.containers[0].image, image);
   for (const text of [compose, fileOf(kubernetesFiles, "network.yaml", { peers })])

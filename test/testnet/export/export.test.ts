@@ -83,7 +83,9 @@ async function exportedVenue(engine: string, values: object): Promise<string> {
   const modules = [{ id: validity.id, version: 1, declaration: "ab".repeat(32), parameters: new Uint8Array(0) }];
   const accountFiles = ["sources.json", "account.seed"].map((name) => ({ path: `reporter-1/${name}`, text: "{}\n" }));
   const genesisOf = async () => ({ ...genesis, plan: { name: "venue", sequence: 0, height: 0, modules } });
-  return (await writeDeployment(targetOf(engine, join(directory, `venue-${engine}`), values), { genesisOf, accountFiles })).directory;
+  const programsOf = () => [{ name: "reporter-1", argumentsOf: ({ folder }) => ["feed", "report", `${folder}/sources.json`] }];
+  const target = targetOf(engine, join(directory, `venue-${engine}`), values);
+  return (await writeDeployment(target, { genesisOf, accountFiles, programsOf })).directory;
 }
 
 t.test("TN13: a network with a reporter and an optional peer: systemd and Docker Compose accept its files", async (t) => {

@@ -1,0 +1,109 @@
+/** The section `custody` of a venue file: the contract that backs an asset, and the programs that run beside the validators. CU5: the
+ *  asset has no balance in the genesis. */
+
+import { plannedModuleOf } from "../../../crypto/table_proof.ts";
+import * as field from "../../../node/venue_file/fields.ts";
+import { at, refuse } from "../../../node/venue_file/mistakes.ts";
+import { defineSection, type SectionScope, type VenueProgram } from "../../../node/venue_file/venue.ts";
+import { custody } from "../api.ts";
+import { parseAddress } from "../crypto/address.ts";
+import { type CustodySettings, parametersOf } from "../wire/parameters.ts";
+import { type EvmAddress, WITNESSES_MAX, type Witness } from "../wire/terms.ts";
+
+const VENUE = "venue";
+const [KEY_FILE, URL_FILE] = ["evm.key", "evm.url"];
+const AMOUNT_BITS = 96;
+
+// An editor's YAML takes an address without quotes for a number.
+const address = field.scalar("an EVM address", { type: ["string", "number"] }, (given) => parseAddress(given, "it"));
+
+const schema = field
+  .keys({
+    asset: field.symbol.optional().describe("The asset that the token backs. It must have the token's decimals. By default the fee asset."),
+    evmChainId: field.whole(1, Number.MAX_SAFE_INTEGER).optional().describe("The id of the EVM chain, such as 1 for Ethereum. Required."),
+    contract: address.optional().describe("The address that `sealstone custody deploy` has printed. Required."),
+    witnesses: field
+      .list(address, { min: 1, max: WITNESSES_MAX })
+      .optional()
+      .describe("The contract's witnesses, one for each validator. Their accounts are witness-1, witness-2 and so on. Required."),
+    dailyLimit: field.amount.prefault(1_000_000).describe("The contract's daily limit, which is also the largest withdrawal."),
+    withdrawalFee: field.amount.prefault(1).describe("What each withdrawal pays beside its amount, for the relayer's gas."),
+    feeAccount: field.accountName.prefault(VENUE).describe("The account that gets that fee."),
+    relayers: field.whole(0, WITNESSES_MAX).prefault(1).describe("How many programs have the contract pay signed withdrawals."),
+    watchers: field.whole(0, WITNESSES_MAX).prefault(2).describe("How many programs pause the contract if they see a forged withdrawal."),
+  })
+  .describe("Deposits from an EVM chain, and withdrawals to it.");
+
+export const section = defineSection({
+  key: "custody",
+  schema,
+  example: `# Real dollars: a contract on an EVM chain holds a token such as USDC, and only deposits create USD.
+# Deploy it with "sealstone custody deploy", and delete all balances in USD above.
+# custody:
+#   evmChainId: 1
+#   contract: 0x...
+#   witnesses: [0x..., 0x..., 0x..., 0x...] # one for each validator
+#   dailyLimit: 1000000 USD # the contract's
+#   withdrawalFee: 1 USD
+`,
+  issuedAssetOf: ({ asset }, feeAsset) => asset ?? feeAsset,
+  resolve(given, scope) {
+    const asset = at(["asset"], () => scope.asset(given.asset ?? scope.feeAsset.symbol));
+    const lacking = (key: string): never => refuse([key], 'is required; deploy the contract first, with "sealstone custody deploy"');
+    const { evmChainId = lacking("evmChainId"), contract = lacking("contract"), witnesses = lacking("witnesses") } = given;
+    const withdrawalMax = at(["dailyLimit"], () => field.unitsOf(given.dailyLimit, asset, AMOUNT_BITS));
+    if (withdrawalMax === 0n) refuse(["dailyLimit"], "must be above 0, or nobody could withdraw");
+    const details: CustodySettings = {
+      asset: asset.asset,
+      decimals: asset.decimals,
+      evmChainId,
+      contract,
+      withdrawalFee: at(["withdrawalFee"], () => field.unitsOf(given.withdrawalFee, asset, AMOUNT_BITS)),
+      feeAccount: at(["feeAccount"], () => scope.account(given.feeAccount, { name: VENUE })),
+      withdrawalMax,
+      witnesses: witnessesOf(witnesses, contract, scope),
+    };
+    const programs = programsOf(details, given);
+    const steps = [
+      `Each witness, relayer and watcher has the empty files ${KEY_FILE} and ${URL_FILE}, and cannot start before you fill them: with its EVM key, and with the URL of its own EVM node. Relayers and watchers need ether.`,
+      ...(asset === scope.feeAsset ? [fundingStepOf(asset.symbol)] : []),
+    ];
+    return { details, parameters: plannedModuleOf(custody, parametersOf(details)).parameters, programs, steps };
+  },
+});
+
+const fundingStepOf = (symbol: string): string =>
+  `Nobody has ${symbol} yet. Use "sealstone custody deposit" for each account that pays fees: reporters, signers, the guardian and the venue. A witness pays only to change a vote.`;
+
+function witnessesOf(addresses: readonly EvmAddress[], contract: EvmAddress, scope: SectionScope): readonly Witness[] {
+  return addresses.map((each, index) => {
+    if (addresses.indexOf(each) < index) refuse(["witnesses", index], "is listed twice");
+    if (each === contract) refuse(["witnesses", index], "is the contract's own address");
+    const name = `witness-${index + 1}`;
+    return { account: at(["witnesses", index], () => scope.account(name, { name, seedFile: `${name}/account.seed` })), address: each };
+  });
+}
+
+function programsOf(
+  { witnesses, contract, evmChainId }: CustodySettings,
+  { relayers, watchers }: Readonly<Record<"relayers" | "watchers", number>>,
+): readonly VenueProgram[] {
+  const numbered = (name: string, count: number, words: readonly string[]): VenueProgram[] =>
+    Array.from({ length: count }, (_, index) => ({
+      account: `${name}-${index + 1}`,
+      isKeyless: name !== "witness",
+      files: {},
+      secrets: [KEY_FILE, URL_FILE],
+      peers: ["viem"],
+      argumentsIn: (folder, chainId) => [
+        ...["custody", ...words, "--chain", chainId],
+        ...["--evm-key-file", `${folder}/${KEY_FILE}`, "--evm-url-file", `${folder}/${URL_FILE}`],
+      ],
+    }));
+  return [
+    ...numbered("witness", witnesses.length, ["witness"]),
+    ...numbered("relayer", relayers, ["relay"]),
+    // CU11: it must know the contract even if it starts while its node is down.
+    ...numbered("watcher", watchers, ["watch", "--contract", contract, "--evm-chain-id", `${evmChainId}`]),
+  ];
+}

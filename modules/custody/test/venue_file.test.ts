@@ -1,0 +1,145 @@
+/** The section `custody` of a venue file, a template and a plan that name the module, and what `network init` writes for them. */
+
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import t from "tap";
+import { parse, parseAllDocuments } from "yaml";
+import { initNetwork } from "../../../cli/network_init.ts";
+import { describeNetwork } from "../../../cli/network_text.ts";
+import { readGenesis } from "../../../node/config/genesis_file.ts";
+import { idOf, ledgerOf, venueOf } from "../../../test/node/venue_file/support.ts";
+import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
+import { custody } from "../api.ts";
+import { compare } from "../commands/venue_changes.ts";
+import { stateOf } from "../sim/reads.ts";
+
+t.setTimeout(240_000);
+
+const base = mkdtempSync(join(tmpdir(), "sealstone-custody-"));
+t.teardown(() => rmSync(base, { recursive: true, force: true }));
+let count = 0;
+
+async function init(key, text, options = {}) {
+  const file = join(base, `file${++count}`);
+  writeFileSync(file, text);
+  const network = await initNetwork(join(base, `net${count}`), { [key]: file, ...options });
+  return { network, read: (path) => readFileSync(join(network.directory, path), "utf8") };
+}
+
+// An example of EIP-55.
+const CONTRACT = "0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed";
+const [A, B] = ["1", "2"].map((digit) => `0x${digit.repeat(40)}`);
+const sectionOf = (more = "") => `custody:\n  evmChainId: 1\n  contract: ${CONTRACT}\n  witnesses: [${A}, ${B}]\n  ${more}\n`;
+
+t.test("VF6, CU5: a whole venue starts from a genesis without any balance", async (t) => {
+  const others = "feeds: { prices: { BTC/USD: } }\nperpetuals: { contracts: { BTC/USD: } }\nguards:\nfees:\n";
+  const venue = await venueOf(
+    `${sectionOf("dailyLimit: 50_000 USD")}${others}modules: { members: {}, rent: {}, builders: {}, statements: {} }`,
+  );
+  const { genesis, ledger } = await ledgerOf(venue);
+  t.same([genesis.balances, genesis.assets[0].issuer], [[], moduleAccountOf(custody.id)]);
+  t.notOk(venue.accounts.some(({ name }) => name === "issuer"));
+  t.match(stateOf(ledger), {
+    withdrawalMax: 50_000_000_000n,
+    withdrawalFee: 1_000_000n,
+    feeAccount: idOf("venue"),
+    witnesses: [{ account: idOf("witness-1") }, { account: idOf("witness-2") }],
+  });
+});
+
+t.test("VF6: where another asset is backed, the fee asset keeps its issuer and its funds", async (t) => {
+  const { genesis, ledger } = await ledgerOf(await venueOf(`assets: { USD: {}, WETH: { decimals: 18 } }\n${sectionOf("asset: weth")}`));
+  t.match(stateOf(ledger), { asset: 2, decimals: 18, supply: 0n });
+  t.ok(genesis.balances.some(({ account }) => account === idOf("witness-1")));
+});
+
+t.test("VF2, VF6: a mistake names its key", async (t) => {
+  for (const [text, message] of [
+    ["custody:", /custody\.evmChainId: is required; deploy the contract first/],
+    [sectionOf().replace("0x5aAeb", "0x5AAeb"), /line 3, custody\.contract: .*wrong checksum/],
+    [sectionOf().replace(B, A), /custody\.witnesses\[1\]: is listed twice/],
+    [sectionOf().replace(B, "0x12"), /custody\.witnesses\[1\]: .*40 hex digits/],
+    [sectionOf("asset: USDC"), /custody\.asset: there is no asset "USDC"/],
+    [sectionOf("dailyLimit: 0"), /custody\.dailyLimit: must be above 0/],
+    [sectionOf("withdrawalFee: 1 ETH"), /custody\.withdrawalFee: must be in USD/],
+    [`${sectionOf()}accounts: { maker: { balances: [5 USD] } }`, /accounts\.maker\.balances\[0\]: only deposits create USD/],
+    [`${sectionOf()}assets: { USD: { issuer: me } }`, /assets\.USD\.issuer: only the section "custody" issues USD/],
+  ])
+    await t.rejects(venueOf(text), message);
+});
+
+t.test("TN13: the exports run a witness beside each validator, a relayer and watchers, each with its own files", async (t) => {
+  const text = `hosts: [203.0.113.1, 203.0.113.2]\n${sectionOf()}`;
+  const compose = await init("venue", text, { deploy: "compose" });
+  const servicesOn = (host) => parse(compose.read(`${host}/compose.yaml`)).services;
+  t.same(Object.keys(servicesOn("203.0.113.1")), ["v0", "witness-1", "relayer-1", "watcher-1"]);
+  const { "witness-2": witness, "watcher-2": watcher } = servicesOn("203.0.113.2");
+  const filesIn = (folder) => `--evm-key-file ${folder}/evm.key --evm-url-file ${folder}/evm.url`;
+  const [chain, folder] = [`--chain ${compose.network.chainId}`, "/etc/sealstone/witness-2"];
+  t.equal(
+    witness.command.join(" "),
+    `custody witness ${chain} ${filesIn(folder)} --seed-file ${folder}/account.seed --node http://v1:8080`,
+  );
+  t.equal(
+    watcher.command.join(" "),
+    `custody watch --contract ${CONTRACT.toLowerCase()} --evm-chain-id 1 ${chain} ${filesIn("/etc/sealstone/watcher-2")} --node http://v1:8080`,
+  );
+  t.same([witness.image, compose.read("203.0.113.2/witness-2/evm.key")], ["sealstone:viem", ""]);
+
+  const systemd = await init("venue", text, { deploy: "systemd" });
+  const unit = systemd.read("203.0.113.1/sealstone-relayer-1.service");
+  t.match(unit, /custody relay .*\nLoadCredential=evm.key:\/etc\/sealstone\/relayer-1\/evm.key\nLoadCredential=evm.url:/);
+  t.notMatch(unit, "seed");
+
+  const kubernetes = await init("venue", text, { deploy: "k8s" });
+  const [secret] = parseAllDocuments(kubernetes.read("witness-1.yaml")).map((each) => each.toJS());
+  t.same(Object.keys(secret.stringData).sort(), ["account.seed", "evm.key", "evm.url"]);
+
+  const advice = describeNetwork((await init("venue", `validators: 1\n${sectionOf()}`)).network, { directory: "net" });
+  for (const part of ["install viem", "--evm-key-file net/relayer-1/evm.key", "Nobody has USD yet"]) t.match(advice, part);
+  t.notMatch(advice, /issuer|relayer-1\/ITS_OWNERS_KEY/);
+});
+
+t.test("UP8, UP13: a template names the module in readable values, and gets no money", async (t) => {
+  const terms = { asset: "USD", decimals: 6, evmChainId: 1, contract: CONTRACT, withdrawalFee: "0.5 USD", withdrawalMax: "1000 USD" };
+  const templateOf = (change) =>
+    JSON.stringify({
+      parameters: { feeAsset: 1 },
+      assets: [{ asset: 1, symbol: "USD", decimals: 6, issuer: moduleAccountOf(custody.id) }],
+      registrar: idOf("venue"),
+      modules: [
+        {
+          name: "custody",
+          parameters: { ...terms, feeAccount: idOf("venue"), witnesses: [{ account: idOf("w"), address: A }], ...change },
+        },
+      ],
+    });
+  const { network } = await init("template", templateOf({}), { validators: "1", hosts: "127.0.0.1" });
+  const genesis = await readGenesis(join(network.directory, "127.0.0.1", "genesis.json"));
+  t.same([genesis.balances, network.account], [[], null]);
+  t.match(custody.parameters.decode(genesis.plan.modules.at(-1).parameters, 0), { withdrawalFee: 500_000n, repair: 0 });
+  await t.rejects(init("template", templateOf({ witnesses: [] })), /"witnesses" must name 1 to 16/);
+  await t.rejects(init("template", templateOf({ contract: "0x12" })), /contract: .*40 hex digits/);
+});
+
+t.test(
+  "UP15: a plan changes the fee and the witnesses, nothing changes the contract, and an earlier repair is no difference",
+  async (t) => {
+    const moduleIn = (venue) => venue.modules.find(({ key }) => key === "custody");
+    const present = { ...custody.parameters.decode(moduleIn(await venueOf(sectionOf())).planned.parameters, 0), repair: 1 };
+    const chain = { list: { modules: [{ id: custody.id, parameters: custody.parameters.schema.write(present) }] } };
+    async function changesTo(text) {
+      const venue = await venueOf(text);
+      const { differences, planned } = await compare({ venue, module: moduleIn(venue), chain, parameters: {} });
+      return [planned !== undefined, ...differences.map(({ key, remedy }) => `${key} ${remedy.type}`)];
+    }
+    t.same(await changesTo(sectionOf()), [false]);
+    t.same(await changesTo(sectionOf("withdrawalFee: 2").replace(`, ${B}`, "")), [
+      true,
+      "custody.witnesses plan",
+      "custody.withdrawalFee plan",
+    ]);
+    t.same(await changesTo(sectionOf().replace("evmChainId: 1", "evmChainId: 2")), [false, "custody.evmChainId fixed"]);
+  },
+);
