@@ -13,7 +13,7 @@ import type { GenesisAccounts } from "./modules/legacy.ts";
 import { ACCOUNT, idWords } from "./tables/record_layout.ts";
 
 /** By error, what the author of the genesis should change. Modules add errors of their own. */
-export const GENESIS_HINT = {
+export const GENESIS_HINTS = {
   wrongApplication: 'set "application" to "ledger"',
   duplicateAsset: "list each asset once",
   tooManyDecimals: "give the asset fewer decimals",
@@ -77,7 +77,7 @@ export function findGenesisError(genesis: Genesis, modules: Modules): string | u
 /** The advice for an error that `findGenesisError` returned. */
 export function genesisHintOf(error: string, modules: Modules): string | undefined {
   const tables: readonly (Readonly<Record<string, string>> | undefined)[] = [
-    GENESIS_HINT,
+    GENESIS_HINTS,
     ...modules.map(({ legacy }) => legacy?.genesisHint),
   ];
   return tables.find((table) => table?.[error] !== undefined)?.[error];
@@ -93,7 +93,7 @@ function accountsIn(genesis: Genesis, modules: Modules): readonly GenesisAccount
 }
 
 /** Returns a function that says why nobody can own an account. */
-function reservedErrorIn(genesis: Genesis, modules: Modules): (account: string) => keyof typeof GENESIS_HINT | undefined {
+function reservedErrorIn(genesis: Genesis, modules: Modules): (account: string) => keyof typeof GENESIS_HINTS | undefined {
   const reserved = new Set<string | undefined>(accountsIn(genesis, modules).map((accounts) => accounts.reserved));
   if (takesDeposits(genesis.parameters)) reserved.add(STORAGE_DEPOSIT_ACCOUNT);
   return (account) => {

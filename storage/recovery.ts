@@ -23,7 +23,7 @@ import type { JournalChange, StoredFinality } from "./logs/live_state.ts";
 import { decodeOperation } from "./logs/operation_codec.ts";
 import { OperationLog } from "./logs/operation_log.ts";
 import { type LogName, STORE_ID_BYTES, segmentName, segmentsAmong } from "./logs/segment_header.ts";
-import { type LogDecryption, type LogOptions, type LogPosition, SegmentedLog } from "./logs/segmented_log.ts";
+import { type LogOpening, type LogOptions, type LogPosition, SegmentedLog } from "./logs/segmented_log.ts";
 import { FIRST_SEGMENT } from "./logs/segments.ts";
 
 export interface RecoveryOptions {
@@ -174,12 +174,12 @@ function openExisting(options: RecoveryOptions, { contents, ...identity }: Store
   if (!isNewest) journal.save(STOPPED, positions);
   const reports = [...repairs];
   const { beginning, evidenceStart } = journal.live;
-  const openLog = (log: Exclude<LogName, "journal">, committed: LogPosition, accept: LogDecryption["accept"]) => {
+  const openLog = (log: Exclude<LogName, "journal">, committed: LogPosition, accept: LogOpening["accept"]) => {
     const start = (log === "evidence" ? evidenceStart : beginning?.[log]) ?? FIRST_SEGMENT;
     const { verifiesAll } = options;
     return SegmentedLog.open(logOptions(options, log, storeId), { start, committed, earlier: earlier[log], verifiesAll, accept });
   };
-  const open = (log: Exclude<LogName, "journal">, committed: LogPosition, accept: LogDecryption["accept"]): SegmentedLog => {
+  const open = (log: Exclude<LogName, "journal">, committed: LogPosition, accept: LogOpening["accept"]): SegmentedLog => {
     const opened = openLog(log, committed, accept);
     if (opened.truncatedBytes > 0 && log !== "finality") reports.push(truncationReport(log, opened.truncatedBytes));
     return opened.log;
@@ -272,7 +272,7 @@ function openFinality(
  *  their height's finality is journaled, so a crash between the two leaves entries above the final head. Those are dropped: their blocks
  *  are pending again, our shares are live again, and a second opening may prove a failure with different shares. */
 function followOperations(start: { readonly journal: Journal; readonly finality: FinalityLog; readonly from: LogPositions }): {
-  readonly accept: LogDecryption["accept"];
+  readonly accept: LogOpening["accept"];
   readonly lastHeight: () => Height;
 } {
   const { live } = start.journal;

@@ -16,7 +16,7 @@ import { REPUBLISH_BYTES_MAX, REPUBLISH_TRANSACTIONS_MAX } from "./blocks/republ
 import { orderedPayable, sealedPayable } from "./builders/promises.ts";
 import { armTimer, type Context } from "./context.ts";
 import { refusalBeforeMembers } from "./epochs/before_members.ts";
-import { admitResponse } from "./epochs/readiness_flow.ts";
+import { admitReadinessProof } from "./epochs/readiness_flow.ts";
 import { admitReport } from "./epochs/report_flow.ts";
 import type { ReplicaInput } from "./interface.ts";
 import { claimsOf, priorityCapacityFor } from "./priority_flow.ts";
@@ -73,7 +73,7 @@ export function admit(context: Context, transaction: ParsedTransaction, part: Pr
     if (refusal !== undefined) return refusal;
   }
   if (transaction.evidence !== undefined) return admitReport(context, transaction, transaction.evidence);
-  if (transaction.readinessProof !== undefined) return admitResponse(context, transaction);
+  if (transaction.readinessProof !== undefined) return admitReadinessProof(context, transaction);
   const added = transaction.sealed === undefined ? addOpen(context, transaction, part) : addSealed(context, transaction);
   if (!added.ok) return added.refusal;
   if (claimsToBeFree(transaction)) context.freeWaiting.add(transaction.hash);

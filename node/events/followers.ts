@@ -74,7 +74,7 @@ interface Write {
   readonly next: Height;
 }
 
-export function createTestOracles(options: {
+export function createFollowers(options: {
   readonly source: EventSource;
   readonly heights: () => { readonly executedHeight: Height; readonly oldestHeight: Height };
 }): Followers {

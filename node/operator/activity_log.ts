@@ -40,14 +40,14 @@ export interface ActivityLogOptions {
 /** Each kind of rejected connection is logged once in this interval, because rejected peers retry and must not fill the log. */
 const REFUSED_REPEAT_MS = 60_000;
 
-const REFUSAL_HINT: readonly (readonly [reason: string, advice: string])[] = [
+const REFUSAL_HINTS: readonly (readonly [reason: string, advice: string])[] = [
   ["wrongChain", "its genesis is not ours; compare the chain ids that --check prints"],
   ["wrongValidatorSet", "its genesis is not ours; compare the chain ids that --check prints"],
   ["twoNodesOneKey", "another process runs with the same key"],
 ];
 
 function withAdvice(detail: string): string {
-  const advice = REFUSAL_HINT.find(([reason]) => detail.startsWith(reason))?.[1];
+  const advice = REFUSAL_HINTS.find(([reason]) => detail.startsWith(reason))?.[1];
   return advice === undefined ? detail : `${detail}: ${advice}`;
 }
 

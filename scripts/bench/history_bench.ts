@@ -15,7 +15,7 @@ import { blockSave, EMPTY, finalitySave, hashOf } from "./storage_bench.ts";
 
 const FEW = 10_000;
 const HEIGHTS_PER_SAVE = 200;
-const DECRYPTIONS = 9;
+const OPENINGS = 9;
 /** 2,304 transactions a second, the most that four validators accept on two cores. */
 const LOAD = { heightsPerSecond: 16, transactions: 144 } as const;
 const WINDOW_BYTES = 1e9;
@@ -23,8 +23,8 @@ const WINDOW_BYTES = 1e9;
 export async function benchHistory({ heights, loadSeconds }: { readonly heights: number; readonly loadSeconds: number }) {
   return {
     openMs: await inDirectory(async (directory) => ({
-      fewHeights: await decryptionAt(FEW, directory),
-      manyHeights: await decryptionAt(heights, directory),
+      fewHeights: await openingAt(FEW, directory),
+      manyHeights: await openingAt(heights, directory),
     })),
     pruning: await inDirectory((directory) => pruneUnderLoad(loadSeconds, directory)),
   };
@@ -65,12 +65,12 @@ async function timed<Result>(work: () => Promise<Result>): Promise<{ readonly re
 }
 
 /** The median opening time in the worst case: at the first height from this one at which the journal is nearly full. */
-async function decryptionAt(height: number, directory: string): Promise<number> {
+async function openingAt(height: number, directory: string): Promise<number> {
   const store = await open(directory, HEIGHTS_PER_SAVE);
   while (store.finalHeight < height || !isJournalNearlyFull(directory)) await grow(store, { heights: HEIGHTS_PER_SAVE, transactions: 1 });
   await store.close();
   const timesMs: number[] = [];
-  while (timesMs.length < DECRYPTIONS) {
+  while (timesMs.length < OPENINGS) {
     const { result, ms } = await timed(() => open(directory, HEIGHTS_PER_SAVE));
     timesMs.push(ms);
     await result.close();

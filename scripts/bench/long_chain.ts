@@ -57,18 +57,18 @@ const NO_KEYGEN = new Uint8Array(0);
 const { log } = createLogger({ level: "error", name: "long chain" });
 
 const accountAt = (index: number): AccountId => toHex<AccountId>(sha256(new Uint8Array(Uint32Array.of(index).buffer)));
-const decryptionBlocksOf = ({ accounts }: ChainSize): number => Math.ceil(accounts / TRANSACTION_OPERATIONS_MAX);
+const openingBlocksOf = ({ accounts }: ChainSize): number => Math.ceil(accounts / TRANSACTION_OPERATIONS_MAX);
 
 /** The number of transactions up to `height`. */
 export function transactionCountAt(size: ChainSize, height: number): number {
-  const opening = Math.min(Math.max(0, height - size.heights), decryptionBlocksOf(size));
+  const opening = Math.min(Math.max(0, height - size.heights), openingBlocksOf(size));
   return opening + BLOCK_TRANSFERS * Math.max(0, height - size.heights - opening);
 }
 
 /** Chooses the last height so that a regular snapshot has all accounts and the next is nearly due. A new node then has almost the most
  *  blocks to replay. */
 export function endOf(size: ChainSize): number {
-  return Math.ceil((size.heights + decryptionBlocksOf(size)) / COMMON_HEIGHTS_APART) * COMMON_HEIGHTS_APART + 3_500;
+  return Math.ceil((size.heights + openingBlocksOf(size)) / COMMON_HEIGHTS_APART) * COMMON_HEIGHTS_APART + 3_500;
 }
 
 /** The chain's transaction of this number, also beyond its end. */

@@ -9,7 +9,7 @@ import { Height, type StoreId } from "../../types/ids.ts";
 import { STORE_ID_BYTES } from "../../types/members/members.ts";
 import { outlastsPowerCut } from "../trace/lasting.ts";
 
-export type DiskDecryption = { readonly ok: true; readonly store: Store } | { readonly ok: false; readonly reason: string };
+export type DiskOpening = { readonly ok: true; readonly store: Store } | { readonly ok: false; readonly reason: string };
 
 export interface CrashRemains {
   /** The number of writes in progress that were lost or torn. */
@@ -40,7 +40,7 @@ export interface SimulatedDisk {
   damage(kind: "bitFlip" | "truncate"): void;
   /** Restores an old copy of the files. The store's counter reveals that, unless `hidesCounter` is set. */
   rollBack(options: { readonly saves: number; readonly hidesCounter: boolean }): void;
-  open(): DiskDecryption;
+  open(): DiskOpening;
   readonly saves: number;
 }
 

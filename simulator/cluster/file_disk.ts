@@ -8,7 +8,7 @@ import type { Store, StoreIdentity } from "../../storage/interface.ts";
 import type { StoreLimits } from "../../storage/limits.ts";
 import { assert } from "../../types/assert.ts";
 import type { StoreId } from "../../types/ids.ts";
-import type { DiskDecryption, SimulatedDisk } from "./disk.ts";
+import type { DiskOpening, SimulatedDisk } from "./disk.ts";
 import { type CrashMode, FaultyDisk } from "./faulty_files.ts";
 
 /** Supports only crashes: no state sync, corruption or rollback. */
@@ -115,7 +115,7 @@ export async function createFileDisk(options: {
       if (outcome.status === "rejected" && !hasEnded) throw outcome.reason;
       return hasEnded;
     },
-    open: (): DiskDecryption => (refusal === undefined ? { ok: true, store } : { ok: false, reason: refusal }),
+    open: (): DiskOpening => (refusal === undefined ? { ok: true, store } : { ok: false, reason: refusal }),
   };
   return disk;
 }

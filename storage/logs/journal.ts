@@ -32,7 +32,7 @@ export interface JournaledBlock {
 /** For each log, the end that the journal named before the current one, which is a record boundary. Absent if there is none. */
 export type EarlierEnds = Partial<Record<(typeof POSITION_NAMES)[number], LogPosition>>;
 
-export interface JournalDecryption {
+export interface JournalOpening {
   readonly journal: Journal;
   readonly positions: LogPositions;
   readonly earlier: EarlierEnds;
@@ -86,7 +86,7 @@ export class Journal {
 
   /** Reads the newest journal file. `acknowledged` is the counter: a journal that ends before it was damaged or rolled back. `admit` gets
    *  the number of saves before anything is written, and may throw. */
-  static open(options: JournalOptions, acknowledged: number, admit: (sequence: number) => void): JournalDecryption {
+  static open(options: JournalOptions, acknowledged: number, admit: (sequence: number) => void): JournalOpening {
     const { files, directory } = options;
     const present = segmentsAmong(files.list(directory), "journal");
     const segment = present.at(-1);
@@ -179,7 +179,7 @@ function writeSegment(
   const { files, directory } = options;
   const { live } = start;
   const opening = encodeSegmentHeader({ log: "journal", storeId: options.storeId, ...start });
-  const decryptionHeader = frameHeader({ type: FRAME_TYPES.segment, previous: start.chain, parts: [opening] });
+  const openingHeader = frameHeader({ type: FRAME_TYPES.segment, previous: start.chain, parts: [opening] });
   const finality = live.finalHead === undefined ? [] : [live.finalHead];
   const stop: StopChange | undefined = live.stop === undefined ? undefined : { type: "stopped", stop: live.stop };
   const change = {
@@ -192,12 +192,12 @@ function writeSegment(
     evidenceStart: live.evidenceStart,
   };
   const checkpoint = encodeJournalFrame({ ...start, oldestHeight: live.oldestHeight, change, blockPayloads: [] });
-  const checkpointHeader = frameHeader({ type: FRAME_TYPES.checkpoint, previous: checksumIn(decryptionHeader), parts: [checkpoint] });
+  const checkpointHeader = frameHeader({ type: FRAME_TYPES.checkpoint, previous: checksumIn(openingHeader), parts: [checkpoint] });
   const path = `${directory}/${segmentName("journal", start.segment)}`;
   const temporary = `${path}${TEMPORARY_SUFFIX}`;
   if (files.exists(temporary)) files.remove(temporary);
   const file = files.create(temporary);
-  file.append([decryptionHeader, opening, checkpointHeader, checkpoint]);
+  file.append([openingHeader, opening, checkpointHeader, checkpoint]);
   file.sync();
   files.rename(temporary, path);
   files.syncDirectory(directory);

@@ -15,7 +15,7 @@ import {
   type FrameLocation,
   failureOf,
   findBefore,
-  type LogDecryption,
+  type LogOpening,
   type LogOptions,
   type LogPosition,
   type LogStart,
@@ -24,7 +24,7 @@ import {
   sizeOf,
 } from "./segments.ts";
 
-export type { FrameLocation, LogDecryption, LogOptions, LogPosition, LogStart } from "./segments.ts";
+export type { FrameLocation, LogOpening, LogOptions, LogPosition, LogStart } from "./segments.ts";
 
 export class SegmentedLog {
   readonly #options: LogOptions;
@@ -56,7 +56,7 @@ export class SegmentedLog {
   }
 
   /** E35: removes any segments before the start that a crash has left. */
-  static open(options: LogOptions, opening: LogDecryption): { readonly log: SegmentedLog; readonly truncatedBytes: number } {
+  static open(options: LogOptions, opening: LogOpening): { readonly log: SegmentedLog; readonly truncatedBytes: number } {
     const { files, directory } = options;
     const { start, committed } = opening;
     if (committed.segment < start.segment)

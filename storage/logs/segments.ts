@@ -43,7 +43,7 @@ export interface LogOptions {
   readonly openSegmentsMax: number;
 }
 
-export interface LogDecryption {
+export interface LogOpening {
   readonly start: LogStart;
   readonly committed: LogPosition;
   /** An earlier end of the log, where verification begins. Undefined: it begins at the start of the segment. */
@@ -75,7 +75,7 @@ interface Before {
   readonly previousLength: number | undefined;
 }
 
-export function findBefore(options: LogOptions, opening: LogDecryption): Before {
+export function findBefore(options: LogOptions, opening: LogOpening): Before {
   return opening.verifiesAll ? readFinished(options, opening) : lastFinished(options, opening);
 }
 
@@ -85,14 +85,14 @@ function beforeStart({ segment, previous }: LogStart): Before {
 }
 
 /** The length of the last finished segment, to check the next segment's header. No other history is opened. */
-function lastFinished(options: LogOptions, { start, committed }: LogDecryption): Before {
+function lastFinished(options: LogOptions, { start, committed }: LogOpening): Before {
   if (committed.segment === start.segment) return beforeStart(start);
   const last = segmentName(options.log, committed.segment - 1);
   return { chain: undefined, previousLength: sizeOf(options.files, `${options.directory}/${last}`) };
 }
 
 /** Reads every frame of all finished segments. */
-function readFinished(options: LogOptions, { start, committed }: LogDecryption): Before {
+function readFinished(options: LogOptions, { start, committed }: LogOpening): Before {
   let { chain, previousLength } = beforeStart(start);
   for (let segment = start.segment; segment < committed.segment; segment++) {
     const file = options.files.open(`${options.directory}/${segmentName(options.log, segment)}`);
@@ -153,7 +153,7 @@ interface Tail {
 }
 
 /** Verifies the end of the committed data, then follows the log as far as frames are accepted. */
-export function openTail(options: LogOptions, start: Before & { readonly opening: LogDecryption }): Tail {
+export function openTail(options: LogOptions, start: Before & { readonly opening: LogOpening }): Tail {
   const { committed, earlier, verifiesAll, accept } = start.opening;
   let segment = committed.segment;
   let file = options.files.open(`${options.directory}/${segmentName(options.log, segment)}`);
@@ -197,7 +197,7 @@ function follow(
     readonly segment: number;
     readonly from: number;
     readonly chain: Uint8Array<ArrayBuffer>;
-    readonly accept: LogDecryption["accept"];
+    readonly accept: LogOpening["accept"];
   },
 ): { readonly end: number; readonly chain: Uint8Array<ArrayBuffer>; readonly isComplete: boolean } {
   let { chain, from: end } = start;

@@ -1,7 +1,7 @@
 /** The rules one by one, where the random test against the model does not show what is meant. */
 
 import t from "tap";
-import { findGenesisError, type GENESIS_HINT } from "../../ledger/genesis_state.ts";
+import { findGenesisError, type GENESIS_HINTS } from "../../ledger/genesis_state.ts";
 import { createLedger } from "../../ledger/ledger.ts";
 import { LEDGER_LIMITS } from "../../ledger/limits.ts";
 import type { MarketsError } from "../../modules/markets/state/genesis_markets.ts";
@@ -182,7 +182,7 @@ t.test("L8: resolved pending transfers: remembered until enough later ones are r
 
 const base = testGenesis();
 const MARKETS = { venue: ALICE, subaccountFee: 1n, ...DEFAULT_MARKET_FIGURES };
-const FLAWS: Readonly<Record<Exclude<keyof typeof GENESIS_HINT, "moduleMissing"> | MarketsError, Genesis>> = {
+const FLAWS: Readonly<Record<Exclude<keyof typeof GENESIS_HINTS, "moduleMissing"> | MarketsError, Genesis>> = {
   wrongApplication: testGenesis({ application: "null" }),
   duplicateAsset: testGenesis({ assets: [...base.assets, ...base.assets] }),
   tooManyDecimals: testGenesis({ assets: [{ asset: FEE_ASSET, decimals: 39, issuer: ISSUER }] }),

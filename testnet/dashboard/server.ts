@@ -112,7 +112,7 @@ function createListener(serving: Serving): { readonly server: Server; readonly s
   const server = createServer({ IncomingMessage: RpcRequest }, (request, response) => {
     answer(request, response, serving).catch((error: unknown) => {
       if (response.headersSent) response.destroy();
-      else responseJson(response, 502, failureJson("unreachable", messageOf(error)));
+      else sendJson(response, 502, failureJson("unreachable", messageOf(error)));
     });
   });
   const sockets = new Set<Socket>();
@@ -146,29 +146,29 @@ async function upgrade(
 }
 
 async function answer(request: IncomingMessage, response: ServerResponse, options: Serving): Promise<void> {
-  if (!isOwnName(request)) return responseJson(response, 403, failureJson("foreignName", "ask by 127.0.0.1"));
+  if (!isOwnName(request)) return sendJson(response, 403, failureJson("foreignName", "ask by 127.0.0.1"));
   const rpcPath = rpcPathOf(request);
   if (rpcPath === undefined) return answerForPage(request, response, options);
   if (options.faucet !== undefined && rpcPath.split("?")[0] === faucetRoute.path) return serveFaucet(request, response, options.faucet);
-  if (!(await options.proxy.forward(request, response, rpcPath))) responseJson(response, 503, NO_VALIDATOR);
+  if (!(await options.proxy.forward(request, response, rpcPath))) sendJson(response, 503, NO_VALIDATOR);
 }
 
 async function answerForPage(request: IncomingMessage, response: ServerResponse, options: Serving): Promise<void> {
   const { host = "", "accept-encoding": encoding, "if-none-match": ifNoneMatch } = request.headers;
   const url = URL.parse(request.url ?? "/", `http://${host}`);
-  if (url === null) return responseJson(response, 400, failureJson("badRequest", "the request names no valid address"));
+  if (url === null) return sendJson(response, 400, failureJson("badRequest", "the request names no valid address"));
   const { pathname, search } = url;
   if (pathname === "/control" && request.method === "POST") return command(request, response, options.control);
   if (pathname === "/account" && request.method === "POST") return lendAccount(request, response, options);
-  if (pathname === "/statuses" && request.method === "GET") return responseJsonText(response, 200, await options.allStatuses());
+  if (pathname === "/statuses" && request.method === "GET") return sendJsonText(response, 200, await options.allStatuses());
   const [, validator, path] = /^\/nodes\/(\d{1,4})(\/(?:v1\/.*|metrics))$/.exec(pathname) ?? [];
   const isTransaction = request.method === "POST" && path === "/v1/transactions" && isOwnPage(request);
   if (request.method !== "GET" && !isTransaction)
-    return responseJson(response, 405, failureJson("badRequest", "this address only answers GET"));
+    return sendJson(response, 405, failureJson("badRequest", "this address only answers GET"));
   if (path !== undefined) {
     const body = isTransaction ? await readBody(request, TRANSACTION_BYTES_MAX) : undefined;
     if (isTransaction && body === undefined)
-      return responseJson(response, 413, failureJson("tooLarge", `at most ${TRANSACTION_BYTES_MAX} bytes`));
+      return sendJson(response, 413, failureJson("tooLarge", `at most ${TRANSACTION_BYTES_MAX} bytes`));
     return passOn(response, options, { validator: Number(validator), path: `${path}${search}`, body });
   }
   const given = { acceptEncoding: encoding === undefined ? undefined : String(encoding), ifNoneMatch, site: options.site };
@@ -184,13 +184,13 @@ const isOwnPage = ({ headers }: IncomingMessage): boolean => headers.origin === 
 
 async function serveFaucet(request: IncomingMessage, response: ServerResponse, faucet: Faucet): Promise<void> {
   const refuse = (status: number, code: string, message: string): void =>
-    responseJson(response, status, { error: { code, message, canRetry: code === "busy", advice: "see sealstone account faucet --help" } });
+    sendJson(response, status, { error: { code, message, canRetry: code === "busy", advice: "see sealstone account faucet --help" } });
   // A browser names the page's origin in every POST, and other programs name none.
   if (request.headers.origin !== undefined && !isOwnPage(request))
     return refuse(403, "foreignPage", "the faucet serves no web page but the dashboard");
   if (request.method !== faucetRoute.method) return refuse(405, "badRequest", "the faucet takes POST requests");
   try {
-    responseJson(response, 200, await faucet(await readJson(request)));
+    sendJson(response, 200, await faucet(await readJson(request)));
   } catch (error) {
     if (!(error instanceof FaucetError)) throw error;
     refuse(error.httpStatus, error.code, error.message);
@@ -199,9 +199,8 @@ async function serveFaucet(request: IncomingMessage, response: ServerResponse, f
 
 function lendAccount(request: IncomingMessage, response: ServerResponse, { lend }: DashboardOptions): void {
   const lent = isOwnPage(request) ? lend?.() : undefined;
-  if (lent === undefined)
-    responseJson(response, 200, failureJson("notFound", "this testnet has no account to lend: take a seed of your own"));
-  else responseJson(response, 200, { account: lent.account, seed: toHex(lent.seed) });
+  if (lent === undefined) sendJson(response, 200, failureJson("notFound", "this testnet has no account to lend: take a seed of your own"));
+  else sendJson(response, 200, { account: lent.account, seed: toHex(lent.seed) });
 }
 
 /** `body` is a transaction to submit. Without it the request is a read. */
@@ -211,7 +210,7 @@ async function passOn(
   { validator, path, body }: { readonly validator: number; readonly path: string; readonly body: Uint8Array<ArrayBuffer> | undefined },
 ): Promise<void> {
   const rpc = rpcOf(validator);
-  if (rpc === undefined) return responseJson(response, 503, failureJson("unreachable", "this validator does not run"));
+  if (rpc === undefined) return sendJson(response, 503, failureJson("unreachable", "this validator does not run"));
   const ending = new AbortController();
   const ask = (): Promise<NodeResponse> => askNode(`${rpc}${path}`, body, ending);
   const isShared = path === "/v1/status";
@@ -246,19 +245,19 @@ function sharingStatus(control: DashboardControl): DashboardControl {
 }
 
 async function command(request: IncomingMessage, response: ServerResponse, control: DashboardControl | undefined): Promise<void> {
-  if (control === undefined) return responseJson(response, 404, failureJson("notFound", "this testnet takes no commands from pages"));
+  if (control === undefined) return sendJson(response, 404, failureJson("notFound", "this testnet takes no commands from pages"));
   const { authorization = "", "content-type": type } = request.headers;
   if (!isOwnPage(request) || type !== "application/json" || !isEqual(authorization, `Bearer ${control.token}`)) {
-    return responseJson(response, 403, failureJson("noToken", "open the address that the testnet has printed: it carries the token"));
+    return sendJson(response, 403, failureJson("noToken", "open the address that the testnet has printed: it carries the token"));
   }
   const words = await readCommand(request);
-  if (words === undefined) return responseJson(response, 400, failureJson("usage", 'send {"command":"partition 0,1/2,3"}'));
+  if (words === undefined) return sendJson(response, 400, failureJson("usage", 'send {"command":"partition 0,1/2,3"}'));
   try {
-    responseJson(response, 200, await control.perform(words));
+    sendJson(response, 200, await control.perform(words));
   } catch (error) {
     const { code, message } = failureOf(error);
     // Uses status 200 for a well-formed request, since browsers log other statuses as errors of the page.
-    responseJson(response, 200, failureJson(code, message));
+    sendJson(response, 200, failureJson(code, message));
   }
 }
 
@@ -296,10 +295,10 @@ function isEqual(given: string, expected: string): boolean {
 
 const failureJson = (code: string, message: string) => ({ error: { code, message } });
 
-function responseJson(response: ServerResponse, status: number, value: unknown): void {
-  responseJsonText(response, status, JSON.stringify(value));
+function sendJson(response: ServerResponse, status: number, value: unknown): void {
+  sendJsonText(response, status, JSON.stringify(value));
 }
 
-function responseJsonText(response: ServerResponse, status: number, text: string): void {
+function sendJsonText(response: ServerResponse, status: number, text: string): void {
   response.writeHead(status, { ...GUARDS, "content-type": "application/json", "cache-control": "no-store" }).end(text);
 }

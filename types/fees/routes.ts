@@ -8,7 +8,7 @@ import { fixedPrices, perDimension } from "./prices.ts";
 import { MOVEMENT_WORK, WORK_BASE, WORK_PER_GAS } from "./work.ts";
 
 /** FE10: how far the advice looks ahead. An open transaction pays only what is due, and a sealed one all that it offers. */
-export const HINT_AHEAD_MS = { open: 4_000, sealed: 500 } as const;
+export const ADVICE_AHEAD_MS = { open: 4_000, sealed: 500 } as const;
 /** Released SDKs refuse a longer list. */
 const WEIGHTS_MAX = 256;
 

@@ -56,7 +56,7 @@ export const PLAN_CODES = {
 } as const;
 export type PlanCodeName = keyof typeof PLAN_CODES;
 
-export const PLAN_HINT: Readonly<Record<PlanCodeName, string>> = {
+export const PLAN_HINTS: Readonly<Record<PlanCodeName, string>> = {
   planNotAlone: "Submit the plan as the only operation of its transaction.",
   planSequence: "The sequence must be one more than that of the last accepted plan. Correct it, and collect new signatures.",
   planTooLate: "The plan's height has been reached. Choose a later one, and collect new signatures.",
@@ -68,7 +68,7 @@ export const PLAN_HINT: Readonly<Record<PlanCodeName, string>> = {
 const PLAN_ERRORS: readonly ErrorApi[] = Object.entries(PLAN_CODES).map(([name, code]) => ({
   name,
   code,
-  advice: PLAN_HINT[name as PlanCodeName],
+  advice: PLAN_HINTS[name as PlanCodeName],
 }));
 
 /** The name and advice of a local code. Undefined for a common code, and if `apis` lacks the module or the error. */

@@ -47,7 +47,7 @@ export function parseReadinessProof(bytes: Uint8Array, chainId: ChainId): ParseR
 }
 
 /** Undefined: it is kept until it is ordered. */
-export function admitResponse({ epochs }: Context, transaction: ParsedTransaction): Refusal | undefined {
+export function admitReadinessProof({ epochs }: Context, transaction: ParsedTransaction): Refusal | undefined {
   const { readinessProof } = transaction;
   if (epochs === undefined || readinessProof === undefined || !epochs.machine.isAwaited(readinessProof)) return NOT_AWAITED;
   const isHeld = [...epochs.answers.values()].some((other) => other.readinessProof?.answer.key === readinessProof.answer.key);
@@ -87,7 +87,7 @@ export function advanceReadinessProofs(context: Context): void {
   if (isAnswered || !machine.isAwaited({ answer, signature: NOTHING })) return;
   const bytes = signedReadinessProofCodec.encode({ answer, signature: own.sign(readinessProofSigningBytes(answer)) });
   const parsed = context.parse(bytes);
-  if (!parsed.ok || admitResponse(context, parsed.transaction) !== undefined) return;
+  if (!parsed.ok || admitReadinessProof(context, parsed.transaction) !== undefined) return;
   outbox.effects.push({ type: "gossipTransactions", transactions: [bytes] });
   republisher.note(parsed.transaction.hash, nowMs);
   armTimer(context, "republish", config.republishMs);

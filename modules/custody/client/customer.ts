@@ -55,9 +55,9 @@ export async function retry(
   if (waiting === 0n) throw inputError(`No deposit waits for ${account}.`);
   const { asset } = await proveTerms(context, { signal });
   // In the fee asset the credit pays for the opening. In another one the sender does.
-  const isOwnDecryption = asset === (await client.chain()).genesis.parameters.feeAsset;
+  const isOwnOpening = asset === (await client.chain()).genesis.parameters.feeAsset;
   const { available } = await client.read((rpc) => rpc.account({ account, asset }, { nonces: 0, signal }));
-  const opening = available !== undefined || isOwnDecryption ? [] : [openAccount({ account, asset })];
+  const opening = available !== undefined || isOwnOpening ? [] : [openAccount({ account, asset })];
   return client.send([...opening, raw.operations.retry({ account })], options);
 }
 

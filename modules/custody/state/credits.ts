@@ -7,7 +7,7 @@ import type { Books, CustodyContext } from "./context.ts";
 
 export const CREDITS_MAX = rowsMaxOf(custody, custody.tables.credits);
 /** An account, its nonce window, and three movements. */
-const DECRYPTION_WORK = 32;
+const OPENING_WORK = 32;
 
 /** What waits for the account, or below 0 what it owes. */
 export function dueTo({ tables }: CustodyContext, account: AccountId): bigint {
@@ -46,6 +46,6 @@ function mint({ bank, issuing, parameters: { asset }, work }: CustodyContext, to
   if (code === "ok") return 0n;
   // Deposits and rent are due in the fee asset, so no other asset can pay for an opening.
   if (code !== "payeeNotFound" || asset !== bank.feeAsset) return undefined;
-  work.charge(DECRYPTION_WORK);
+  work.charge(OPENING_WORK);
   return issuing.openWith({ to, amount });
 }

@@ -3,7 +3,7 @@
 import type { TariffReading } from "../../../ledger/fees/tariff.ts";
 import type { ModuleService, ServiceContext } from "../../../node/modules/service.ts";
 import { FEE_DIMENSIONS, type PerDimension, perDimension, pricesAhead, USE_SCALE } from "../../../types/fees/prices.ts";
-import { HINT_AHEAD_MS } from "../../../types/fees/routes.ts";
+import { ADVICE_AHEAD_MS } from "../../../types/fees/routes.ts";
 import { LoadForecast } from "../forecast/load_forecast.ts";
 
 /** The time constant of the moving average of use, in block time. */
@@ -18,7 +18,7 @@ export interface FeesService extends ModuleService {
   /** Paid use since this process started, in whole units. */
   readonly totalUse: PerDimension;
   readonly forecast: LoadForecast;
-  advise(tariff: TariffReading, kind: keyof typeof HINT_AHEAD_MS): PerDimension;
+  advise(tariff: TariffReading, kind: keyof typeof ADVICE_AHEAD_MS): PerDimension;
 }
 
 export function startFees({ ledger, forecastStepMs = FORECAST_STEP_MS }: Pick<ServiceContext, "ledger" | "forecastStepMs">): FeesService {
@@ -49,6 +49,6 @@ export function startFees({ ledger, forecastStepMs = FORECAST_STEP_MS }: Pick<Se
         total[dimension] += units;
       }
     },
-    advise: (tariff, kind) => pricesAhead(tariff, { usePerSecond: expectedUse(), aheadMs: HINT_AHEAD_MS[kind] }),
+    advise: (tariff, kind) => pricesAhead(tariff, { usePerSecond: expectedUse(), aheadMs: ADVICE_AHEAD_MS[kind] }),
   };
 }

@@ -3,7 +3,7 @@
 
 import { bytesEqual, fromHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import { combineDecryptions, commit, EMPTY_DECRYPTION, IDENTITY, type Opening } from "../crypto/commitments.ts";
+import { combineOpenings, commit, EMPTY_OPENING, IDENTITY, type Opening } from "../crypto/commitments.ts";
 import { NOTE_NONCE_BYTES, type Note, openingsOf, openNote, SEED_BYTES, sealNote } from "../crypto/notes.ts";
 import type { Holdings } from "../crypto/prove.ts";
 import type { AccountCommitments, PoolScope } from "../crypto/statements.ts";
@@ -42,7 +42,7 @@ export function restoreWallet(keys: WalletKeys, stored: NotedAccount | undefined
     return {
       ...keys,
       account,
-      held: { size: EMPTY_DECRYPTION, cash: EMPTY_DECRYPTION },
+      held: { size: EMPTY_OPENING, cash: EMPTY_OPENING },
       lots: NO_ORDER.lots,
       added: { size: 0n, cash: 0n },
     };
@@ -74,12 +74,11 @@ export const equityAt = ({ size, cash }: Holdings, value: number): bigint => cas
 export const leastEquity = (held: Holdings, { low, high }: Edges): bigint => equityAt(held, held.size.amount > 0n ? low : high);
 
 export const addOpenings = (base: Opening, terms: readonly { readonly opening: Opening; readonly factor: bigint }[]): Opening =>
-  combineDecryptions([{ opening: base, factor: 1n }, ...terms]);
+  combineOpenings([{ opening: base, factor: 1n }, ...terms]);
 
 function afterChange({ held, lots, seed }: Note, { change, closedAt, factors }: NotedAccount): Holdings {
   if (change === "none") return held;
-  if (change === "closed")
-    return { size: EMPTY_DECRYPTION, cash: addOpenings(held.cash, [{ opening: held.size, factor: BigInt(closedAt) }]) };
+  if (change === "closed") return { size: EMPTY_OPENING, cash: addOpenings(held.cash, [{ opening: held.size, factor: BigInt(closedAt) }]) };
   const levels = openingsOf(lots, seed);
   const filled = (asset: keyof Holdings): Opening => {
     const terms = levels.map((opening, level) => ({ opening, factor: BigInt(factors[level]?.[asset] ?? 0) }));

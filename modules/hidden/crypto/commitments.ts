@@ -14,7 +14,7 @@ export { scalarFromBytes } from "./scalars.ts";
 
 /** The commitment of a new account. */
 export const IDENTITY: Uint8Array = new Uint8Array(POINT_BYTES);
-export const EMPTY_DECRYPTION: Opening = { amount: 0n, blinding: 0n };
+export const EMPTY_OPENING: Opening = { amount: 0n, blinding: 0n };
 
 /** The identity is a point. */
 export const isPoint = (bytes: Uint8Array): boolean => decodePoint(bytes) !== undefined;
@@ -26,7 +26,7 @@ export function combinePoints(terms: readonly { readonly point: Uint8Array; read
 }
 
 /** The opening of what `combinePoints` makes of the commitments. */
-export function combineDecryptions(terms: readonly { readonly opening: Opening; readonly factor: bigint }[], amount = 0n): Opening {
+export function combineOpenings(terms: readonly { readonly opening: Opening; readonly factor: bigint }[], amount = 0n): Opening {
   return {
     amount: terms.reduce((sum, { opening, factor }) => sum + factor * opening.amount, amount),
     blinding: reduce(terms.reduce((sum, { opening, factor }) => sum + factor * opening.blinding, 0n)),

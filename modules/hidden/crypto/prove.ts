@@ -4,7 +4,7 @@
 import { concatBytes } from "../../../types/bytes.ts";
 import { proveCiphertexts } from "./ciphertext_proof.ts";
 import { bandClaim, type Claim, dealSideClaim, dealTranscript, orderClaim, rangeStatementOf, withdrawalClaim } from "./claims.ts";
-import { combineDecryptions, type Opening, validPoint } from "./commitments.ts";
+import { combineOpenings, type Opening, validPoint } from "./commitments.ts";
 import { proveRange } from "./range_proof.ts";
 import type { BandStatement, DealSide, DealTerms, OrderStatement, WithdrawalStatement } from "./statements.ts";
 
@@ -53,7 +53,7 @@ function proveClaim(claim: Claim, { held, randomness, rangeProver = proveRange }
   const known = [held.size, held.cash, ...brought];
   const openings = claim.forms.map(({ factors, constant }) => {
     const terms = known.map((opening, index) => ({ opening, factor: factors[index] ?? 0n }));
-    return combineDecryptions(terms, constant);
+    return combineOpenings(terms, constant);
   });
   return rangeProver(claim.transcript, rangeStatementOf(claim), { openings, randomness });
 }

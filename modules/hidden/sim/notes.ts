@@ -2,7 +2,7 @@
 
 import { sha256 } from "../../../crypto/hashes.ts";
 import { concatBytes } from "../../../types/bytes.ts";
-import { combineDecryptions, EMPTY_DECRYPTION, type Opening } from "../crypto/commitments.ts";
+import { combineOpenings, EMPTY_OPENING, type Opening } from "../crypto/commitments.ts";
 import type { Holdings } from "../crypto/prove.ts";
 import { encodeScalar, fromLittleEndian, reduce } from "../crypto/scalars.ts";
 import { decodeIntegers, encodeIntegers, partsOf } from "../wire/lists.ts";
@@ -21,7 +21,7 @@ export interface Note {
 }
 
 const MARK = 0x6e6f7465n;
-const NOTHING: Holdings = { size: EMPTY_DECRYPTION, cash: EMPTY_DECRYPTION };
+const NOTHING: Holdings = { size: EMPTY_OPENING, cash: EMPTY_OPENING };
 const NO_ORDER = { lots: new Array<number>(AUCTION_LEVELS).fill(0), seed: new Uint8Array(32) };
 
 export function encodeNote({ held: { size, cash }, isFalse, order = NO_ORDER, deal }: Note): Uint8Array {
@@ -55,9 +55,9 @@ export function holdingsOf(member: MemberView | undefined): Holdings {
   if (member === undefined || note === undefined) return NOTHING;
   const own = (asset: "size" | "cash", factor = 1n) => ({ opening: note.held[asset], factor });
   if (member.change === "closed")
-    return { size: EMPTY_DECRYPTION, cash: combineDecryptions([own("cash"), own("size", BigInt(member.closedAt))]) };
+    return { size: EMPTY_OPENING, cash: combineOpenings([own("cash"), own("size", BigInt(member.closedAt))]) };
   const lots = member.change === "filled" ? openingsOfOrder(note.order) : [];
   const after = (asset: "size" | "cash"): Opening =>
-    combineDecryptions([own(asset), ...lots.map((opening, level) => ({ opening, factor: BigInt(member.factors[level]?.[asset] ?? 0) }))]);
+    combineOpenings([own(asset), ...lots.map((opening, level) => ({ opening, factor: BigInt(member.factors[level]?.[asset] ?? 0) }))]);
   return { size: after("size"), cash: after("cash") };
 }

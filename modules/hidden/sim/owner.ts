@@ -3,7 +3,7 @@
 import { concatBytes, fromHex, toHex } from "../../../types/bytes.ts";
 import { type AccountId, type ChainId, ZERO_HASH } from "../../../types/ids.ts";
 import type { HiddenInput } from "../api.ts";
-import { combineDecryptions, commit, encrypt, type Opening, scalarFromBytes } from "../crypto/commitments.ts";
+import { combineOpenings, commit, encrypt, type Opening, scalarFromBytes } from "../crypto/commitments.ts";
 import { type Holdings, proveBand, proveDealSide, proveDealSize, proveOrder, proveWithdrawal, type Secrets } from "../crypto/prove.ts";
 import { encodeScalar } from "../crypto/scalars.ts";
 import type { AccountCommitments, BandEdges, BandStatement, PoolScope } from "../crypto/statements.ts";
@@ -124,7 +124,7 @@ export class Owner {
     edit?.(terms.size);
     const sideOf = (owner: Owner, role: "first" | "second") => {
       const after = (before: Opening, opening: Opening): Opening =>
-        combineDecryptions([
+        combineOpenings([
           { opening: before, factor: 1n },
           { opening, factor: role === "first" ? 1n : -1n },
         ]);

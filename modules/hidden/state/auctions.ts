@@ -22,7 +22,7 @@ import {
   WORK,
 } from "./context.ts";
 import { crossingPriceOf, indexOf } from "./midpoint.ts";
-import { dropRequest, requestDecryption } from "./openings.ts";
+import { dropRequest, requestOpening } from "./openings.ts";
 import { commitmentsOf, scopeOf, verify } from "./proofs.ts";
 
 type Ending = Omit<Parameters<HiddenContext["emit"]["auctionEnded"]>[0], "pool" | "auction" | "orders" | "closedAtMs" | "settledAtMs">;
@@ -80,7 +80,7 @@ function closeAuction(context: HiddenContext, pool: number, auction: AuctionReco
   const mid = entryOf(tables.pools, { pool }).hasIndex ? crossingPriceOf(context, pool, auction) : auction.mid;
   if (mid === "waiting") return;
   if (mid === "void") return voidAuction(context, pool, "notOpened");
-  const request = requestDecryption(context, { pool, owner: NOBODY }, sumsOf(context, pool));
+  const request = requestOpening(context, { pool, owner: NOBODY }, sumsOf(context, pool));
   work.chargeAfter(WORK.summing * auction.orders);
   tables.auctions.put({ pool }, { ...auction, mid, isClosed: true, request });
 }

@@ -5,7 +5,7 @@ import type { BandRecord, PoolRecord } from "../api.ts";
 import { combinePoints } from "../crypto/commitments.ts";
 import { BAND_RATES, type Band, PERCENT, percentOf } from "../wire/terms.ts";
 import { type AccountKey, changeAccount, entryOf, type HiddenContext, NO_POINT, WORK } from "./context.ts";
-import { dropRequest, requestDecryption } from "./openings.ts";
+import { dropRequest, requestOpening } from "./openings.ts";
 
 /** PM5. */
 export const isPaused = ({ kind, isLive, isHeld, hasIndex }: PoolRecord): boolean => kind === "margin" && isLive && (isHeld || !hasIndex);
@@ -37,7 +37,7 @@ export function lapse(
   const account = entryOf(tables.accounts, key);
   tables.accounts.put(key, { ...account, status: "lapsed" });
   context.emit.lapsed({ ...key, value });
-  const request = requestDecryption(context, key, { commitments: fromHex(account.size), points: fromHex(account.sizePoint) });
+  const request = requestOpening(context, key, { commitments: fromHex(account.size), points: fromHex(account.sizePoint) });
   tables.bands.put(key, { ...band, request });
   context.work.chargeAfter(WORK.lapse);
 }

@@ -18,7 +18,7 @@ type Sums = Pick<RequestRecord, "commitments" | "points">;
 const PAGE = 1_000;
 
 /** The caller has checked HO3 for every ciphertext in the sums. Returns the request's number. */
-export function requestDecryption(context: HiddenContext, key: AccountKey, { commitments, points }: Sums): number {
+export function requestOpening(context: HiddenContext, key: AccountKey, { commitments, points }: Sums): number {
   const { tables, block } = context;
   const request = count(context, "requests");
   const times = { height: block.height, sinceMs: disputeTimeOf(tables.clock) };

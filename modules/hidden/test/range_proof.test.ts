@@ -8,7 +8,7 @@ import { readVectors } from "../../../test/support/vectors.ts";
 import { fromHex, toHex } from "../../../types/bytes.ts";
 import { createPortableArithmetic } from "../crypto/arithmetic.ts";
 import { bases } from "../crypto/bases.ts";
-import { addAmount, amountPoint, combineDecryptions, combinePoints, commit, IDENTITY } from "../crypto/commitments.ts";
+import { addAmount, amountPoint, combineOpenings, combinePoints, commit, IDENTITY } from "../crypto/commitments.ts";
 import { findAmount } from "../crypto/discrete_log.ts";
 import { Transcript } from "../crypto/merlin.ts";
 import { decodePoint, encodePoint, pointFromHash, sumOf } from "../crypto/points.ts";
@@ -91,7 +91,7 @@ t.test("commitments: a combination of openings opens the same combination of poi
     opening: { amount: BigInt(index - 9), blinding: scalarFromBytes(hash(`r${index}`)) },
   }));
   const points = terms.map(({ factor, opening }) => ({ factor, point: commit(key, opening) }));
-  t.same(combinePoints(points, -3n), commit(key, combineDecryptions(terms, -3n)));
+  t.same(combinePoints(points, -3n), commit(key, combineOpenings(terms, -3n)));
   t.same(addAmount(amountPoint(4n), -4n), IDENTITY);
 });
 

@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 import t from "tap";
 import { concatBytes } from "../../../types/bytes.ts";
-import { addAmount, commit, EMPTY_DECRYPTION, encrypt, IDENTITY, isPoint, scalarFromBytes } from "../crypto/commitments.ts";
+import { addAmount, commit, EMPTY_OPENING, encrypt, IDENTITY, isPoint, scalarFromBytes } from "../crypto/commitments.ts";
 import { encodePoint, pointFromHash } from "../crypto/points.ts";
 import { proveBand, proveDealSide, proveDealSize, proveOrder, proveWithdrawal } from "../crypto/prove.ts";
 import { encodeScalar, fromLittleEndian, GROUP_ORDER, toLittleEndian } from "../crypto/scalars.ts";
@@ -75,7 +75,7 @@ t.test("HO20: statements that are barely true pass, with proofs of the declared 
     change: { size: 0n, cash: 0n },
   };
   t.ok(
-    verifyStatement(statement, proveBand(statement, { held: { size: EMPTY_DECRYPTION, cash: EMPTY_DECRYPTION }, randomness })),
+    verifyStatement(statement, proveBand(statement, { held: { size: EMPTY_OPENING, cash: EMPTY_OPENING }, randomness })),
     "a new account",
   );
 });

@@ -22,7 +22,7 @@ const UNITS_MIN = 11;
 /** Caps of so many times the open interest leave the initial rate as it is (X37), and still fit X90. */
 const CAP_FACTOR = 4;
 const UNITS_MAX = 1_000_000_000;
-const DECRYPTIONS_OF_BLOCK = 4_000;
+const OPENINGS_OF_BLOCK = 4_000;
 const [DEALER, BUYERS, BACKSTOP] = ["dealer", "buyers", "backstop"].map(personOf) as [AccountId, AccountId, AccountId];
 
 export interface CrashMarket {
@@ -67,8 +67,8 @@ export function crashMarketOf(given: Given, stream: Stream): CrashMarket {
   const funding = markets.flatMap((market) => slotsOf(margin, "giveToFund", { market, grains: (interestOf(market) * UNIT) / 50 }));
   const backing = offer < 1_000 ? [] : slotsOf(margin, "setBackstop", { subaccount: 0, grains: offer * UNIT });
   const openings = traders.map(openingOf);
-  const blocks = Array.from({ length: Math.ceil(openings.length / DECRYPTIONS_OF_BLOCK) }, (_, block) =>
-    openings.slice(block * DECRYPTIONS_OF_BLOCK, (block + 1) * DECRYPTIONS_OF_BLOCK),
+  const blocks = Array.from({ length: Math.ceil(openings.length / OPENINGS_OF_BLOCK) }, (_, block) =>
+    openings.slice(block * OPENINGS_OF_BLOCK, (block + 1) * OPENINGS_OF_BLOCK),
   );
   const dealing = (share: number): Sending => ({
     sender: DEALER,

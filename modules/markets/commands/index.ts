@@ -8,7 +8,7 @@ import { marketsFromJson, marketsSchema } from "../../../node/config/genesis_fil
 import { marketParametersCodec } from "../../../types/genesis.ts";
 import { DEFAULT_MARKET_FIGURES } from "../../../types/markets/markets.ts";
 import { marketsRoute } from "../../../types/markets/routes.ts";
-import { findMarketsError, MARKETS_GENESIS_HINT } from "../state/genesis_markets.ts";
+import { findMarketsError, MARKETS_GENESIS_HINTS } from "../state/genesis_markets.ts";
 import { planForm } from "./plan_form.ts";
 import { READING_COMMANDS } from "./reading.ts";
 import { TRADING_COMMANDS } from "./trading.ts";
@@ -61,5 +61,5 @@ function planParameters(json: unknown): ReturnType<NonNullable<ModuleCommands["p
   const parameters = marketsFromJson(parsed.data);
   const error = findMarketsError(parameters);
   if (error === undefined) return marketParametersCodec.encode(parameters);
-  return [{ path: [], message: MARKETS_GENESIS_HINT[error].replaceAll("markets.", "") }];
+  return [{ path: [], message: MARKETS_GENESIS_HINTS[error].replaceAll("markets.", "") }];
 }

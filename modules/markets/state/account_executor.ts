@@ -121,7 +121,7 @@ export class AccountExecutor {
   /** Returns the new subaccount's slot. */
   #add(): number {
     const slot = this.#party.addOwn();
-    this.#state.noteDecryption(slot, this.#height);
+    this.#state.noteOpening(slot, this.#height);
     return slot;
   }
 

@@ -10,7 +10,7 @@ import { GRAINS_MAX } from "../limits.ts";
 import { PPM } from "./integers.ts";
 
 /** By error, what the author of the parameters should change. */
-export const MARKETS_GENESIS_HINT = {
+export const MARKETS_GENESIS_HINTS = {
   marketsFee: 'set "markets.subaccountFee" to at least 1 and below 2^64',
   marketsOrderMin: 'set "markets.orderUnitsMin" to at least 1',
   marketsBand: 'set "markets.bandPpm" between 1 and 999999',
@@ -23,7 +23,7 @@ export const MARKETS_GENESIS_HINT = {
     'give each of "listings.markets" two different admitted assets, a quote asset with a unit, and a lot and a tick value from 1 to 2^52 - 1',
 } as const;
 
-export type MarketsError = keyof typeof MARKETS_GENESIS_HINT;
+export type MarketsError = keyof typeof MARKETS_GENESIS_HINTS;
 
 /** Bounded like the account deposit, so that the fees of all subaccounts cannot overflow an account's 128 bits. */
 const SUBACCOUNT_FEE_MAX = 2n ** 64n - 1n;

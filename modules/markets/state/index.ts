@@ -18,7 +18,7 @@ import { markets as api } from "../api.ts";
 import { MARKET_LIMITS, type MarketLimits } from "../limits.ts";
 import type { FrozenMarkets } from "./frozen_markets.ts";
 import { fundsOf } from "./funds.ts";
-import { findListingsError, findMarketsError, hashMarketParameters, MARKETS_GENESIS_HINT } from "./genesis_markets.ts";
+import { findListingsError, findMarketsError, hashMarketParameters, MARKETS_GENESIS_HINTS } from "./genesis_markets.ts";
 import { holdingListenerOf } from "./holders.ts";
 import { LISTENER } from "./listener.ts";
 import { MarketBlock } from "./market_block.ts";
@@ -57,7 +57,7 @@ export function marketsWithLimits(limits: MarketLimits): ModuleState {
       return (markets && (findReservedError(markets.venue) ?? findMarketsError(markets))) ?? findListingsError(genesis);
     },
     tablesOf: (figures) => marketTablesOf(limits, figures),
-    genesisHint: MARKETS_GENESIS_HINT,
+    genesisHint: MARKETS_GENESIS_HINTS,
     open: (context) => open(context, limits),
   };
   return { api, legacy };

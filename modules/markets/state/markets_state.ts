@@ -171,11 +171,11 @@ export class MarketsState {
   openVenue(height = 0): void {
     const key = new Uint32Array(SUBACCOUNT.keyWords);
     key.set(idWords(this.parameters.venue));
-    this.noteDecryption(this.subaccounts.add(key), height);
+    this.noteOpening(this.subaccounts.add(key), height);
   }
 
   /** X78: events from this height on mean this subaccount by its slot. No event has the height 0, which stands for "unknown". */
-  noteDecryption(subaccount: number, height: number): void {
+  noteOpening(subaccount: number, height: number): void {
     if (this.version > 1) this.subaccounts.setInteger(subaccount, SUBACCOUNT.fromHeight, Math.max(1, height));
   }
 

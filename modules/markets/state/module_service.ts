@@ -178,7 +178,7 @@ export class ModuleService implements MarketsService {
     const found = this.subaccountOf(moduleAccountOf(this.#id), number);
     if (found !== 0 || subaccounts.count >= limits.subaccountsMax) return found;
     const slot = subaccounts.add(this.#key);
-    this.#state.noteDecryption(slot, this.#parts.declared.block.height);
+    this.#state.noteOpening(slot, this.#parts.declared.block.height);
     subaccounts.set(slot, SUBACCOUNT.claimedBy, this.#id);
     return slot;
   }

@@ -3,7 +3,7 @@
 import t from "tap";
 import { BookCopy, followDepth } from "../../../client/markets/depth.ts";
 import { ClientError } from "../../../client/modules/errors.ts";
-import { createTestOracles } from "../../../node/events/followers.ts";
+import { createFollowers } from "../../../node/events/followers.ts";
 import { fc } from "../../../test/support/seeded.ts";
 import { DepthLog } from "../node/depth_log.ts";
 import { node } from "../node/index.ts";
@@ -63,14 +63,14 @@ t.test("X61: DepthLog: forgets the oldest blocks, and knows none across a block 
   t.same([log.first, log.at(8)], [10, []]);
 });
 
-t.test("X61: createTestOracles: a follower whose next height is forgotten is disconnected, and skips nothing", async (t) => {
-  const testOracles = createTestOracles({
+t.test("X61: createFollowers: a follower whose next height is forgotten is disconnected, and skips nothing", async (t) => {
+  const followers = createFollowers({
     source: { eventsAt: () => t.fail("read") },
     heights: () => ({ executedHeight: 9, oldestHeight: 1 }),
   });
   const filter = { types: ["depth"], filters: [] };
-  await new Promise((end) => testOracles.add({ from: 3, filter, isHeld: (height) => height >= 4, connection: { isReady: true, end } }));
-  t.equal(testOracles.count, 0);
+  await new Promise((end) => followers.add({ from: 3, filter, isHeld: (height) => height >= 4, connection: { isReady: true, end } }));
+  t.equal(followers.count, 0);
 });
 
 t.test("X61: followDepth: reads the book again after a refused stream, and gives up on nodes without one", async (t) => {

@@ -10,7 +10,7 @@ import type { Buckets } from "./buckets.ts";
 import type { Codes } from "./codes.ts";
 import type { Context, ErrorName, Input, Instance } from "./context.ts";
 import { LedgerHost } from "./host.ts";
-import { decryptionSlotOf } from "./slots.ts";
+import { openingSlotOf } from "./slots.ts";
 import { Topics } from "./topics.ts";
 
 /** Filled in as a run goes on, so that it is known after an abort too. */
@@ -137,7 +137,7 @@ export class Runner {
   /** The sender opens the account as anybody could, with its deposit and rent. */
   #open(program: AccountId, asset: number): void {
     const { hosting, sender } = this.#context;
-    const code = hosting.isOpen(program, asset) ? 0 : hosting.runAs(sender.id, decryptionSlotOf(program, asset));
+    const code = hosting.isOpen(program, asset) ? 0 : hosting.runAs(sender.id, openingSlotOf(program, asset));
     if (code !== 0) hosting.abort(code);
   }
 }

@@ -41,7 +41,7 @@ function isReturning(kind: number, input: Uint8Array): boolean {
 export const transferSlotOf = (account: AccountId, asset: number, amount: bigint): Uint8Array =>
   bytesOf([{ kind: OPERATION_KINDS.transfer, flags: 0, index: 0, asset, account, amount, reference: 0 }]);
 
-export const decryptionSlotOf = (account: AccountId, asset: number): Uint8Array =>
+export const openingSlotOf = (account: AccountId, asset: number): Uint8Array =>
   bytesOf([{ kind: OPERATION_KINDS.openAccount, flags: 0, index: 0, asset, account, amount: 0n, reference: 0 }]);
 
 function bytesOf(operations: readonly Operation[]): Uint8Array {

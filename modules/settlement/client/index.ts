@@ -104,7 +104,7 @@ export const settlement: ClientExtension<"settlement", SettlementClient> = {
         checkKeys(given, ["offer", "receive", "pay"], 'accept({ offer: 7, receive: "100 ACME", pay: "2500 USD" })');
         const [give, want] = [await parseAmount(client, given.receive, "receive"), await parseAmount(client, given.pay, "pay")];
         const operation = raw.operations.accept({ offer: numberOf(given.offer), ...legsOf(give, want) });
-        return sendDecryption(client, give.asset, operation, { ...options, debits: [want.asset] });
+        return sendOpening(client, give.asset, operation, { ...options, debits: [want.asset] });
       },
       decline: async (number, options) => client.send([raw.operations.decline({ offer: numberOf(number) })], options),
       async terms(number, options) {
@@ -135,7 +135,7 @@ export const settlement: ClientExtension<"settlement", SettlementClient> = {
       dividends: (options) => dividends(client, raw, options),
       async collect(name, options) {
         const { asset } = await client.asset(name ?? "");
-        return sendDecryption(client, asset, raw.operations.collect({ asset }), options);
+        return sendOpening(client, asset, raw.operations.collect({ asset }), options);
       },
     };
   },
@@ -148,7 +148,7 @@ async function offer(client: Client, raw: Raw, ...[given, options]: Parameters<S
   const taker = idOf(given.to, "to");
   const [give, want] = [await parseAmount(client, given.give, "give"), await parseAmount(client, given.want, "want")];
   const operation = raw.operations.offer({ ...legsOf(give, want), taker, expiryMs: Date.now() + validMs });
-  const receipt = await sendDecryption(client, want.asset, operation, { ...options, debits: [give.asset] });
+  const receipt = await sendOpening(client, want.asset, operation, { ...options, debits: [give.asset] });
   // The offer stands, so a failure to read its number must not look like a failure to make it.
   const page = await raw.events.offered(
     { where: { maker: client.account ?? "" }, count: 100 },
@@ -171,7 +171,7 @@ async function dividends(client: Client, raw: Raw, options?: ReadOptions) {
 }
 
 /** Opens the sender's account in the asset first, unless it is open. */
-async function sendDecryption(client: Client, asset: number, operation: ModuleOperation, options?: TransactionOptions): Promise<Receipt> {
+async function sendOpening(client: Client, asset: number, operation: ModuleOperation, options?: TransactionOptions): Promise<Receipt> {
   return client.send([...(await ownOpening(client, { asset, signal: options?.signal })), operation], options);
 }
 

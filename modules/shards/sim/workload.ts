@@ -21,7 +21,7 @@ export const actorsOf = (keys: WorkloadKeys): readonly [Actor, ...Actor[]] => ac
 
 export const parametersOf = (keys: WorkloadKeys) => ({ count: SHARD_COUNT, planner: actorsOf(keys)[0].account, noticeMs: 300, gapMs: 600 });
 
-const DECRYPTIONS = [0, 1]
+const OPENINGS = [0, 1]
   .flatMap((subaccount) => [
     { type: "subaccountOpen", subaccount } as const,
     ...ASSETS.map((asset) => ({ type: "deposit", subaccount, asset, grains: 10_000_000 }) as const),
@@ -40,7 +40,7 @@ export function startShardsWorkload(context: WorkloadContext): ModuleWorkload {
   function send(actor: Actor, afterUs: number, draw: () => readonly Operation[], then: (isOk: boolean, atUs: number) => void): void {
     clients.after(afterUs, actor === planner ? PAUSE_US_MAX.planner : PAUSE_US_MAX.trader, (atUs) => {
       const operations = draw();
-      if (clients.canSeal && operations !== DECRYPTIONS && stream.chance(0.3)) {
+      if (clients.canSeal && operations !== OPENINGS && stream.chance(0.3)) {
         clients.seal(actor, operations, atUs);
         return then(true, atUs);
       }
@@ -59,7 +59,7 @@ export function startShardsWorkload(context: WorkloadContext): ModuleWorkload {
     send(
       trader,
       afterUs,
-      () => DECRYPTIONS,
+      () => OPENINGS,
       (isOk, atUs) => {
         if (!isOk) return open(trader, atUs);
         for (let inFlight = 0; inFlight < 3; inFlight++) repeat(trader, atUs, sampleTrades);

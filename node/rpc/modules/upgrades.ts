@@ -6,7 +6,7 @@ import { gasRoute } from "../../../types/fees/gas_route.ts";
 import { Height } from "../../../types/ids.ts";
 import type { ModuleApi } from "../../../types/modules/declaration.ts";
 import { declarationToJson } from "../../../types/modules/declaration_json.ts";
-import { PLAN_HINT } from "../../../types/modules/result_codes.ts";
+import { PLAN_HINTS } from "../../../types/modules/result_codes.ts";
 import { revision } from "../../../types/modules/revision.ts";
 import { type PlannedModule, signedPlanCodec, type UpgradePlan } from "../../../types/modules/upgrade_plan.ts";
 import { depositsRoute } from "../../../types/rpc/deposits.ts";
@@ -51,10 +51,10 @@ export function upgradeRoutes(core: ModulesCore): ServedRoute[] {
       return reason === undefined ? { result, trial: await trialOf(signed.value.plan) } : { result: "planWouldBeDropped", advice: reason };
     if (result === "planQuorum") {
       const trial = reason === undefined ? await unsignedTrialOf(signed.value.plan) : { type: "dropped" as const, reason };
-      return { result, advice: PLAN_HINT[result], trial };
+      return { result, advice: PLAN_HINTS[result], trial };
     }
     // The general advice on versions is wrong for a legacy module that an earlier plan activated.
-    return { result, advice: (result === "planVersion" ? reason : undefined) ?? PLAN_HINT[result] };
+    return { result, advice: (result === "planVersion" ? reason : undefined) ?? PLAN_HINTS[result] };
   });
   return [list, check];
 }

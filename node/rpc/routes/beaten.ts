@@ -6,13 +6,13 @@ import type { NodeCore } from "../core.ts";
 import { failureResponse, notFound } from "../http/errors.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";
 
-const HINTS = "only a validator that cast a fast vote for one block and then kept another has one; ask that validator's own node";
+const HINT = "only a validator that cast a fast vote for one block and then kept another has one; ask that validator's own node";
 
 export const serveBeaten = (core: NodeCore): ServedRoute =>
   serve(beatenRoute, ({ epoch, view }) => {
     const proof = core.beatenProof(epoch, view);
     if (proof === undefined)
-      return failureResponse(notFound(`this node has no proof that its block of view ${view} in epoch ${epoch} was beaten`, HINTS));
+      return failureResponse(notFound(`this node has no proof that its block of view ${view} in epoch ${epoch} was beaten`, HINT));
     const { height, blockHash } = proof.ballot;
     return { height, blockHash, against: signersAgainst(proof), proof: noFcProofCodec.encode(proof) };
   });

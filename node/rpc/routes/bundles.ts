@@ -23,7 +23,7 @@ import { transactionFromValue } from "./transaction_json.ts";
 
 /** The largest bundle that can be sealed is smaller than this in hex. */
 const BODY_BYTES_MAX = 1024 * 1024;
-const HINTS =
+const HINT =
   'the shape is {"transactions":["01ab…" or {"payload","signature"}],"fromHeight":1200,"toHeight":1260,"tip":"50"}; hex is lower case without 0x, and tip is a decimal string';
 /** Refusals of an invalid field. They give 400, since the same request is wrong at any time. */
 const FIELD_FAULTS: ReadonlySet<string> = new Set<BundleRefusalCode>(["tipOutOfRange", "rangeEmpty", "tooFar"]);
@@ -68,14 +68,14 @@ async function readBundle(context: Context): Promise<BundleRequest | Response> {
   const body = await bodyOf(context, BODY_BYTES_MAX);
   if (body instanceof Response) return body;
   const json = readJson(new TextDecoder().decode(body));
-  if (!json.ok) return failureResponse(badRequest(`the body is not JSON: ${json.message}`, HINTS));
+  if (!json.ok) return failureResponse(badRequest(`the body is not JSON: ${json.message}`, HINT));
   const parsed = bundleSchema.safeParse(json.value);
-  if (!parsed.success) return failureResponse(badRequest(`the bundle has mistakes:\n${describeIssues(parsed.error).join("\n")}`, HINTS));
+  if (!parsed.success) return failureResponse(badRequest(`the bundle has mistakes:\n${describeIssues(parsed.error).join("\n")}`, HINT));
   const { fromHeight, toHeight, tip } = parsed.data;
   const transactions: Uint8Array[] = [];
   for (const [position, item] of parsed.data.transactions.entries()) {
     const read = typeof item === "string" ? fromHexText(item) : transactionFromValue(item);
-    if (!read.ok) return failureResponse(badRequest(`transactions[${position}]: ${read.message}`, HINTS));
+    if (!read.ok) return failureResponse(badRequest(`transactions[${position}]: ${read.message}`, HINT));
     transactions.push(read.bytes);
   }
   return { transactions, from: Height.of(fromHeight), to: Height.of(toHeight), tip };

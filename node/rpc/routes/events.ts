@@ -6,7 +6,7 @@ import { type AccountId, Height } from "../../../types/ids.ts";
 import { eventsRouteOf } from "../../../types/rpc/events.ts";
 import { parameter } from "../../../types/rpc/route.ts";
 import { eventPositionParameter, type FastChoice, parseEventPosition } from "../../../types/rpc/values.ts";
-import { type Connection, createTestOracles, type Follower, type Following, type Format } from "../../events/followers.ts";
+import { type Connection, createFollowers, type Follower, type Following, type Format } from "../../events/followers.ts";
 import { followSocket, SOCKET_FORMAT } from "../../events/socket.ts";
 import { CHAIN_EVENT_TYPES, createEventSource } from "../../events/source.ts";
 import { openStream, STREAM_FORMAT } from "../../events/stream.ts";
@@ -45,7 +45,7 @@ type Beginning = Pick<Follower, "from" | "filter" | "isHeld">;
 
 export function serveEvents(core: NodeCore, modules: readonly HostedModule[], followersMax: number): ServedRoute {
   const heights = () => ({ executedHeight: core.replica.provenHeight, oldestHeight: core.oldestHeight });
-  const followers = createTestOracles({ source: createEventSource(core, modules), heights });
+  const followers = createFollowers({ source: createEventSource(core, modules), heights });
   // SP14: events are made from stored blocks, and carry their certificates.
   core.proofs.checkEachWhile(() => followers.count > 0);
   const joinWith =

@@ -8,7 +8,7 @@ import { MEMBER_CODE_DESCRIPTIONS, MEMBER_CODES, REPORT_CODE_DESCRIPTIONS, REPOR
 import { BAD_SIGNATURE, BUSY, STOPPING } from "../../../node/ingress/refusals.ts";
 import type { Refusal } from "../../../types/application.ts";
 import { MARKET_CODE_DESCRIPTIONS, MARKET_CODES } from "../../../types/markets/codes.ts";
-import { MODULE_CODE_DESCRIPTIONS, MODULE_CODES, PLAN_CODES, PLAN_HINT } from "../../../types/modules/result_codes.ts";
+import { MODULE_CODE_DESCRIPTIONS, MODULE_CODES, PLAN_CODES, PLAN_HINTS } from "../../../types/modules/result_codes.ts";
 import {
   OPERATION_CODE_DESCRIPTIONS,
   OPERATION_CODES,
@@ -26,7 +26,7 @@ const REJECTIONS = `A node can also reject a transaction before it is ordered, w
   a transaction code, or a reason such as these. Every error carries its own \`advice\`. "Retry" says whether the same bytes may be accepted
   later.`;
 
-const PLAN_DESCRIPTIONS = Object.fromEntries(Object.entries(PLAN_HINT).map(([name, advice]) => [name, { meaning: "", advice }]));
+const PLAN_DESCRIPTIONS = Object.fromEntries(Object.entries(PLAN_HINTS).map(([name, advice]) => [name, { meaning: "", advice }]));
 
 const SECTIONS: readonly (readonly [title: string, codes: Readonly<Record<string, number>>, descriptions: Descriptions])[] = [
   ["Transactions", { ...TRANSACTION_CODES, ...REPORT_CODES }, { ...TRANSACTION_CODE_DESCRIPTIONS, ...REPORT_CODE_DESCRIPTIONS }],

@@ -53,10 +53,10 @@ export async function startNamespaces({ count, entries }: NamespaceSettings, con
   const openings = names.map((name) => owner.namespaces.operations.open({ name, writer: ANYBODY }));
   await senders.require(owner, openings, ["nameTaken"]);
   const run: Run = { names, senders, tally: context.isMeasured ? new BundleTally() : undefined, errors: [], height: 0 };
-  const followers: ReturnType<typeof createTestOracle>[] = [];
+  const followers: ReturnType<typeof createFollower>[] = [];
   for (const [at, name] of context.isMeasured ? names.entries() : []) {
     const { value, height } = await owner.namespaces.logs.get({ name }).then((read) => ({ height: 0, ...read, value: readValue(read) }));
-    const follow = createTestOracle(run, { name, from: value?.count ?? 0, reader: writers[at % writers.length] as Writer, writers });
+    const follow = createFollower(run, { name, from: value?.count ?? 0, reader: writers[at % writers.length] as Writer, writers });
     senders.own(follow({ minHeight: height, signal: senders.signal }));
     followers.push(follow);
   }
@@ -79,7 +79,7 @@ export async function startNamespaces({ count, entries }: NamespaceSettings, con
 }
 
 /** Returns a function that follows on from where its last call has ended. */
-function createTestOracle(
+function createFollower(
   run: Run,
   given: { readonly name: string; readonly from: number; readonly reader: Writer; readonly writers: readonly Writer[] },
 ) {

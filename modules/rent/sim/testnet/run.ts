@@ -40,7 +40,7 @@ interface Dormant {
 }
 
 const AMOUNT = 100_000n;
-const DECRYPTIONS_PER_TRANSACTION = 500;
+const OPENINGS_PER_TRANSACTION = 500;
 const OWNERS_MAX = 1_000;
 const RETURNING_AT_ONCE = 2;
 /** In light traffic, 200 owners last an hour. */
@@ -58,9 +58,9 @@ export async function startDormant({ dormant }: DormantSettings, context: Module
   });
   const ids = Array.from({ length: dormant }, (_, index) => owners[index]?.account ?? toHex<AccountId>(randomBytes(32)));
   const { feeAsset: asset } = (await keeper.chain()).genesis.parameters;
-  for (let at = 0; at < dormant; at += DECRYPTIONS_PER_TRANSACTION) {
+  for (let at = 0; at < dormant; at += OPENINGS_PER_TRANSACTION) {
     const open = (account: AccountId) => [openAccount({ account, asset }), transfer({ to: account, asset, amount: AMOUNT })];
-    await senders.require(keeper, ids.slice(at, at + DECRYPTIONS_PER_TRANSACTION).flatMap(open));
+    await senders.require(keeper, ids.slice(at, at + OPENINGS_PER_TRANSACTION).flatMap(open));
   }
   const run: Dormant = { senders, keeper, sleeping: new Set(ids), owners, returned: [] };
   const lapseMs = LEASE_DAYS * (await statusOf(keeper)).dayMs;

@@ -18,7 +18,7 @@ import { ChainError, type ChainView, type Report, type RollupChain } from "./cha
 import type { Folder } from "./record_file.ts";
 import { type ExportedReplica, ReplicaStore } from "./replica_store.ts";
 
-export interface TestOracleParts {
+export interface FollowerParts {
   readonly machine: Machine;
   readonly chain: RollupChain;
   readonly folder: Folder;
@@ -51,7 +51,7 @@ export class Follower {
   /** OR32: the replay that is under way. */
   #replay: Replica | undefined;
   listener: BatchListener | undefined;
-  readonly #parts: TestOracleParts;
+  readonly #parts: FollowerParts;
   readonly #store: ReplicaStore;
   /** Unverified batches by their numbers. */
   readonly #fetched = new Map<number, BatchData>();
@@ -62,7 +62,7 @@ export class Follower {
   #isOfThisChain = false;
 
   /** Replays the folder's batches. Throws CommandFailure. */
-  constructor(parts: TestOracleParts) {
+  constructor(parts: FollowerParts) {
     const { machine, folder, imported } = parts;
     this.#parts = parts;
     const store = new ReplicaStore(folder, machine);
