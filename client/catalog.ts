@@ -26,10 +26,10 @@ export interface AssetInfo {
   readonly issuer: AccountId;
 }
 
-/** An asset that the venue has admitted. The markets count it in grains of 10^`grainDigits` smallest units (X1). */
+/** An asset that the venue has admitted. The markets count it in scaled base units of 10^`grainDigits` smallest units (X1). */
 export interface TradedAsset extends AssetInfo {
   readonly grainDigits: number;
-  /** The grains in which the minimum order and the fee tiers count; 0 if no prices are in this asset. */
+  /** The scaled base units in which the minimum order and the fee tiers count; 0 if no prices are in this asset. */
   readonly unit: number;
 }
 
@@ -37,9 +37,9 @@ export interface TradedAsset extends AssetInfo {
 export interface MarketTerms {
   readonly base: TradedAsset;
   readonly quote: TradedAsset;
-  /** Grains of `base` in a lot. */
+  /** Scaled base units of `base` in a lot. */
   readonly lot: number;
-  /** Grains of `quote` that a lot is worth at one tick. */
+  /** Scaled base units of `quote` that a lot is worth at one tick. */
   readonly tickValue: number;
 }
 
@@ -58,7 +58,7 @@ export interface MarketInfo extends MarketTerms {
   readonly tickSize: string;
   readonly lotSize: string;
   readonly minimum: string;
-  /** `minimum` in grains. */
+  /** `minimum` in scaled base units. */
   readonly orderValueMin: number;
   readonly feeLevels: readonly FeeLevel[];
   /** The best prices when the catalog was read, in ticks. */
@@ -200,7 +200,7 @@ export function formatPrice(terms: MarketTerms, ticks: number): string {
 /** A size in lots as a decimal in the base asset. */
 export const formatSize = (terms: MarketTerms, lots: number): string => formatSteps(BigInt(lots), lotOf(terms));
 
-/** Grains as a decimal in their asset. */
+/** Scaled base units as a decimal in their asset. */
 export const formatGrains = ({ decimals, grainDigits }: TradedAsset, grains: number | bigint): string =>
   formatUnits(BigInt(grains) * 10n ** BigInt(grainDigits), decimals);
 
@@ -208,7 +208,7 @@ export const formatGrains = ({ decimals, grainDigits }: TradedAsset, grains: num
 export const parsePrice = (terms: MarketTerms, price: Decimal): number => parseCount(price, tickOf(terms), "the price", 2 ** 30);
 /** Converts a decimal size to lots. */
 export const parseSize = (terms: MarketTerms, size: Decimal): number => parseCount(size, lotOf(terms), "the size", 2 ** 32);
-/** Converts a decimal amount to grains, the unit in which the markets count an asset. */
+/** Converts a decimal amount to scaled base units, the unit in which the markets count an asset. */
 export const parseGrains = (asset: TradedAsset, amount: Decimal): number => parseCount(amount, grainOf(asset), "the amount", 2 ** 52);
 
 export function lotOf({ base, lot }: Pick<MarketTerms, "base" | "lot">): Step {

@@ -34,7 +34,7 @@ export interface OfferRequest extends FeeOptions {
   readonly transactionKind?: number | undefined;
   /** X28: a sealed one whose fee must not show its content. */
   readonly isPadded?: boolean | undefined;
-  /** The gas that the sender's own declarations give an urgent call. The default cap allows for it, unless the call is sealed. */
+  /** The gas that the sender's own declarations give a priority call. The default cap allows for it, unless the call is sealed. */
   readonly declaredGas?: number | undefined;
   /** What the sender has of the fee asset, if that is known. */
   readonly available?: bigint | undefined;

@@ -14,7 +14,7 @@ export function assetsOfGenesis({ assets, parameters, plan }: Genesis): { readon
 }
 
 /** CL21: whether a node's catalog agrees with what the genesis fixes for good: the asset of a symbol (SY2), the decimals of a named or
- *  admitted asset (SY4, X1), its grain, and the terms of a listed market (X2, X63). */
+ *  admitted asset (SY4, X1), its scaled base unit, and the terms of a listed market (X2, X63). */
 export function fitsGenesis({ assets, traded, markets }: Catalog, genesis: Genesis): boolean {
   const grains = new Map(genesis.listings?.assets.map(({ asset, grainDigits }) => [asset, grainDigits]));
   const lasting = assetsOfGenesis(genesis).assets.filter(({ asset, isNamed }) => isNamed || grains.has(asset));

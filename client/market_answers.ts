@@ -1,5 +1,5 @@
 /** The SDK's view of the responses about markets (CL4); types/markets/routes.ts describes each field. Only what carries a proof can be verified,
- *  see market_proof.ts. Prices are in ticks, sizes in lots, and money is in grains. */
+ *  see market_proof.ts. Prices are in ticks, sizes in lots, and money is in scaled base units. */
 
 import type { Height } from "../types/ids.ts";
 import {

@@ -1,5 +1,5 @@
-/** Constructors for market operations. Prices are in ticks, sizes in lots, money in grains, and times in ms of block time (0: no end).
- *  Only the ledger decides whether an operation succeeds. `subaccount` defaults to 0. */
+/** Constructors for market operations. Prices are in ticks, sizes in lots, money in scaled base units, and times in ms of block time (0: no
+ *  end). Only the ledger decides whether an operation succeeds. `subaccount` defaults to 0. */
 
 import "./codecs.ts";
 
@@ -126,12 +126,12 @@ export function serve(given: (OfSubaccount & { readonly owner: AccountId }) | un
   return encode({ type: "agentServe", subaccount: given?.subaccount ?? 0, owner: given?.owner ?? NOBODY });
 }
 
-/** For the venue: lets the markets hold an asset, in grains of 10^`grainDigits` smallest units. `unit` is the number of grains in which
- *  the minimum order and the fee tiers count; with 0 no prices can be quoted in the asset. Neither ever changes. */
+/** For the venue: lets the markets hold an asset, in scaled base units of 10^`grainDigits` smallest units. `unit` is the number of scaled
+ *  base units in which the minimum order and the fee tiers count; with 0 no prices can be quoted in the asset. Neither ever changes. */
 export const admitAsset = ({ asset, grainDigits, unit }: Admission): Operation => encode({ type: "assetAdmit", asset, grainDigits, unit });
 
-/** For the venue: opens the market with the next number. A lot is `lot` grains of `base`, and at one tick it is worth `tickValue` grains of
- *  `quote`. */
+/** For the venue: opens the market with the next number. A lot is `lot` scaled base units of `base`, and at one tick it is worth
+ *  `tickValue` scaled base units of `quote`. */
 export const openMarket = (terms: Listing & { readonly market: number }): Operation => encode({ ...terms, type: "marketOpen" });
 
 /** For the venue: opens a market for trading, or restricts it to resting orders or to cancels. From version 2 of the markets on, it trades

@@ -60,7 +60,7 @@ export interface ProvenReceipt {
 
 export interface ProvenHolding {
   readonly asset: number;
-  /** In grains. */
+  /** In scaled base units. */
   readonly free: number;
   readonly reserved: number;
 }

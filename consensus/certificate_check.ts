@@ -1,5 +1,5 @@
-/** Validates a certificate: structure first, then one aggregate signature check. Callers drop certificates for known ballots before they
- *  pay for that check. R3 a quorum by weight; R10 signers within the set; R13 of this epoch, which the signed bytes contain. */
+/** Validates a certificate: structure first, then one aggregate signature check. Callers drop certificates for known vote payloads before
+ *  they pay for that check. R3 a quorum by weight; R10 signers within the set; R13 of this epoch, which the signed bytes contain. */
 
 import { isHeaderSigned } from "../crypto/evidence.ts";
 import type { BlsBackend, VerifyEd25519 } from "../types/backends.ts";
@@ -41,7 +41,7 @@ export function isCertificateWellFormed(certificate: Certificate, { domain, vali
   return isQuorum(weightOfSigners(validators.set, signers), validators.totalWeight);
 }
 
-/** One aggregate verification over the ballot's signing bytes, and for a TC that fails it a second one. */
+/** One aggregate verification over the vote payload's signing bytes, and for a TC that fails it a second one. */
 export function isCertificateSigned(certificate: Certificate, context: CertificateContext): boolean {
   return isAggregateOfPayload(certificate, context) || isMadeOfSkips(certificate, context);
 }

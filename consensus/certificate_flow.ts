@@ -1,6 +1,6 @@
 /** Processes certificates, received or aggregated locally. Known ones are dropped before verification; new ones are forwarded once and
  *  applied. R3 forward once; R6 advance the view; R10 verify before storing, whatever the view; R11 blame the sender of an invalid one. A
- *  certificate with our signature on a ballot that we never recorded stops our signing (failure 10). */
+ *  certificate with our signature on a vote payload that we never recorded stops our signing (failure 10). */
 
 import { View } from "../types/ids.ts";
 import type { Sender } from "../types/sender.ts";
@@ -11,7 +11,7 @@ import { isCertificateSigned, isCertificateValid, isCertificateWellFormed } from
 import { blame, emit, enterView, finalViewOf, type Machine, penalize, wantBlock } from "./machine.ts";
 import { isForeignIn, noteOwnSignature, noteSigners } from "./own_signatures.ts";
 
-/** held: we already have a certificate for this ballot, or it is obsolete. */
+/** held: we already have a certificate for this vote payload, or it is obsolete. */
 export type Absorbed = "held" | "accepted" | "invalid" | "conflicting";
 
 /** Verifies and stores a certificate. `isAsked`: it belongs to a proposal or a response, so old TCs are accepted too. */
@@ -23,7 +23,7 @@ export function absorbCertificate(
   const { ballot } = certificate;
   // A certificate of an old epoch is ignored, and its sender is not blamed (R13).
   if (ballot.epoch !== machine.epoch) return "invalid";
-  // One certificate per ballot is enough, unless a second one shows a signature of ours that we did not record (R17).
+  // One certificate per vote payload is enough, unless a second one shows a signature of ours that we did not record (R17).
   if (isForeignIn(machine, certificate) && !showsOwnSignature(machine, certificate, source.from)) return "invalid";
   const compared = machine.certificates.compare(certificate);
   if (compared !== "new") return compared;
@@ -45,7 +45,7 @@ function showsOwnSignature(machine: Machine, certificate: Certificate, from: Sen
   return isValid;
 }
 
-/** True for a ballot that is already final, or an unrequested TC of a past view. The QC of the last final block is still needed for
+/** True for a vote payload that is already final, or an unrequested TC of a past view. The QC of the last final block is still needed for
  *  proposals. */
 function isUseless(machine: Machine, ballot: VotePayload, isAsked: boolean): boolean {
   const { root } = machine.tree;
@@ -55,7 +55,7 @@ function isUseless(machine: Machine, ballot: VotePayload, isAsked: boolean): boo
   return ballot.kind === "timeout" && ballot.view < machine.view && !isAsked && !isInRange;
 }
 
-/** R3, R11: aggregates the votes for a ballot, and blames wrong signatures. Returns false if the valid ones are no quorum. */
+/** R3, R11: aggregates the votes for a vote payload, and blames wrong signatures. Returns false if the valid ones are no quorum. */
 export function certifyVotes(machine: Machine, ballot: VotePayload): boolean {
   const { certificate: made, bad } = machine.votes.certify(ballot);
   // FF17: a quorum of skips is the TC of its view.

@@ -35,7 +35,7 @@ export type ConsensusInput =
   | { readonly type: "fetchedBlock"; readonly from: Sender; readonly proposal: Proposal }
   /** Answer to `fetchVotedBlock`. It is checked like a proposal. */
   | { readonly type: "votedBlock"; readonly from: Sender; readonly proposal: Proposal }
-  /** The replica's verdict on a body it was asked to check with `checkBody`: held, well-formed, root correct. */
+  /** The replica's validation result for a body it was asked to check with `checkBody`: held, well-formed, root correct. */
   | { readonly type: "bodyChecked"; readonly blockHash: BlockHash; readonly isValid: boolean }
   /** The body gets no vote of ours, but we follow if others certify it (FE13). */
   | { readonly type: "bodyRefused"; readonly blockHash: BlockHash }
@@ -94,7 +94,7 @@ export type ConsensusEffect =
   | { readonly type: "checkBody"; readonly blockHash: BlockHash; readonly proposal: Proposal; readonly from: Sender }
   /** A certificate names a block that we lack. */
   | { readonly type: "fetchBlock"; readonly blockHash: BlockHash; readonly view: View }
-  /** FF7: a fast vote names a block that we lack or have no verdict on; ask `from`. No quorum vouches for its transactions. */
+  /** FF7: a fast vote names a block that we lack or have no validation result for; ask `from`. No quorum vouches for its transactions. */
   | { readonly type: "fetchVotedBlock"; readonly blockHash: BlockHash; readonly from: Sender }
   | { readonly type: "fetchTimeoutCertificates"; readonly fromView: View; readonly toView: View }
   /** R7: these blocks, ascending, are final by `certificate`, each exactly once. When the last is a closing block, the core has ended with its epoch (E6);

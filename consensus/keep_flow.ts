@@ -1,5 +1,5 @@
 /** Ends a view in which fast votes prevent a TC. After giving the view up, we fetch each block that a fast vote names (FF7) and sign a
- *  keep for it (FF6). If our own fast vote is for another block, that one must be beaten first (FF5). */
+ *  keep for it (FF6). If our own fast vote is for another block, that one needs a no-FC proof first (FF5). */
 
 import { hasWeightToBeat, isAgainst, isHeaderSigned } from "../crypto/evidence.ts";
 import type { BlockHash, ValidatorIndex } from "../types/ids.ts";
@@ -26,7 +26,7 @@ export function castKeeps(machine: Machine): number | undefined {
   for (const voted of machine.votes.ballots("fastVote", machine.view)) {
     if (voted.blockHash === own?.blockHash || keeping.kept.has(voted.blockHash) || !hasFastVote(machine, voted)) continue;
     const block = machine.tree.get(voted.blockHash);
-    // Without a verdict, transactions may be missing.
+    // Without a validation result, transactions may be missing.
     const isLacking = block === undefined || block.body === "asked";
     const atMs = isLacking ? fetchFromVoter(machine, keeping, voted) : keepIfValid(machine, keeping, { block, voted });
     if (atMs !== undefined) againMs = Math.min(atMs, againMs ?? atMs);
@@ -34,8 +34,8 @@ export function castKeeps(machine: Machine): number | undefined {
   return againMs;
 }
 
-/** FF7: asks the senders of the view's ballots in turn, starting with those that name the block. Any of them may lie, and we may have no
- *  link with its only voter. Returns when the next one is asked. */
+/** FF7: asks the senders of the view's vote payloads in turn, starting with those that name the block. Any of them may lie, and we may have
+ *  no link with its only voter. Returns when the next one is asked. */
 function fetchFromVoter(machine: Machine, { asked }: Keeping, voted: VotePayload): number {
   const { votes, nowMs, options, pacemaker } = machine;
   const { blockHash, view } = voted;
@@ -78,7 +78,7 @@ export function castKeep(machine: Machine, keeping: Keeping, ballot: VotePayload
   cast(machine, ballot);
 }
 
-/** FF5: one verified ballot of each validator that is against the block of this fast vote. */
+/** FF5: one verified vote payload of each validator that is against the block of this fast vote. */
 export function opponentsOf(machine: Machine, ballot: VotePayload): ReadonlyMap<ValidatorIndex, SignedVote> {
   const against = new Map<ValidatorIndex, SignedVote>();
   for (const slot of machine.votes.slotsIn(ballot.view)) {

@@ -36,7 +36,7 @@ export function postponeCheck(machine: Machine, payload: VotePayload): boolean {
   return true;
 }
 
-/** True while a quorum's commit votes for this ballot wait for their check. A peer's CC would only cost that check sooner. */
+/** True while a quorum's commit votes for this vote payload wait for their check. A peer's CC would only cost that check sooner. */
 export function isCheckPostponed(machine: Machine, payload: VotePayload): boolean {
   return machine.proofDueMs !== undefined && isUnproven(machine, payload) && machine.votes.hasQuorum(payload);
 }
@@ -56,7 +56,8 @@ export function proveHeight(machine: Machine, height: Height): void {
 const isUnproven = ({ unproven }: Machine, { kind, view, blockHash }: VotePayload): boolean =>
   kind === "commit" && unproven.some((payload) => payload.view === view && payload.blockHash === blockHash);
 
-/** The header of the ballot's block, if that is valid, certified, and a child of the last final block. With its QC we can extend it. */
+/** The header of the vote payload's block, if that is valid, certified, and a child of the last final block. With its QC we can extend
+ *  it. */
 function nextFinalHeader({ tree, certificates, unproven }: Machine, { view, height, blockHash }: VotePayload): BlockHeader | undefined {
   const block = tree.get(blockHash);
   if (block?.body !== "valid" || certificates.of("vote", view)?.ballot.blockHash !== blockHash) return undefined;

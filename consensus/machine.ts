@@ -56,7 +56,7 @@ export interface DoubleSignCheck {
 export interface Keeping {
   readonly kept: Map<BlockHash, VotePayload>;
   readonly asked: Map<BlockHash, { readonly count: number; readonly againMs: number }>;
-  /** The proof that the block of our own fast vote is beaten was handed to storage. */
+  /** The proof that the block of our own fast vote cannot be fast-finalized was handed to storage. */
   hasOwnNoFcProof: boolean;
 }
 
@@ -78,7 +78,7 @@ export interface Machine {
   /** QCs whose commit vote is still to be considered (R4). */
   readonly pendingCommits: Set<View>;
   readonly wanted: Map<BlockHash, View>;
-  /** Offenders already accused, with the view of the fault. */
+  /** Offenders already reported, with the view of the fault. */
   readonly accused: Map<ValidatorIndex, View>;
   /** Validators that once sent a wrong signature: theirs are verified one by one from then on. */
   readonly suspects: Set<ValidatorIndex>;
@@ -96,7 +96,7 @@ export interface Machine {
   readonly lastSigned: Map<ValidatorIndex, Certificate>;
   /** The CC or FC that made the root final, or a descendant of it; undefined over genesis. */
   finalCertificate: Certificate | undefined;
-  /** SP14: the commit ballots of the blocks above the root that are final without a checked CC, ascending. */
+  /** SP14: the commit payloads of the blocks above the root that are final without a checked CC, ascending. */
   unproven: VotePayload[];
   /** When their votes are checked; undefined if there are none, or the check has failed. */
   proofDueMs: number | undefined;

@@ -118,7 +118,7 @@ function onSecondProposal(machine: Machine, from: Sender, second: { readonly see
   if (isFromProposer(from, header)) penalize(machine, from, "equivocation");
 }
 
-/** The replica's verdict on a body. R2 a valid one may be voted for; R5 an invalid one of the leader ends the view. */
+/** The replica's validation result for a body. R2 a valid one may be voted for; R5 an invalid one of the leader ends the view. */
 export function onBodyChecked(machine: Machine, result: { readonly blockHash: BlockHash; readonly isValid: boolean }): void {
   const { tree } = machine;
   if (result.blockHash === tree.root.blockHash) {
@@ -165,8 +165,8 @@ export function insertBlock(machine: Machine, arrived: Arrived): void {
   } else wantBlock(machine, { blockHash: header.parentHash, view: header.parentView, height: parentHeightOf(header) });
 }
 
-/** A relayer may swap a justification for another one of the same ballots, and known ballots are not verified again. So the proposal that
- *  we store and serve carries our own verified certificates. */
+/** A relayer may swap a justification for another one of the same vote payloads, and known vote payloads are not verified again. So the
+ *  proposal that we store and serve carries our own verified certificates. */
 function withHeldCertificates(machine: Machine, proposal: Proposal): Proposal {
   const held = (certificate: Certificate): Certificate => {
     const { kind, view, blockHash } = certificate.ballot;

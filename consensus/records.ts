@@ -12,7 +12,7 @@ export interface Records {
   get(view: View): SafetyRecord;
   /** Adds to the record of `view` and returns it whole, to be persisted. Asserts that nothing is taken back. */
   add(view: View, gain: RecordGain): SafetyRecord;
-  /** Did we sign this ballot, as far as the records go? Only meaningful above the last final view. */
+  /** Did we sign this vote payload, as far as the records go? Only meaningful above the last final view. */
   hasSigned(payload: VotePayload): boolean;
   /** All records, ascending by view. */
   all(): readonly SafetyRecord[];

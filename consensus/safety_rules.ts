@@ -1,7 +1,8 @@
 /** Safety rules: may this validator sign? Pure: no clock, network, key or storage; the caller records before it sends (R9).
  *  R1 one proposal per view. R2 one vote per view, in the current view only. R4 no commit vote after a timeout or for another
  *  block. R5 no timeout after a commit vote. R8 is R4 and R5 together: never CommitVote(v) and Timeout(v).
- *  FF4 no timeout after a fast vote. FF6 a keep only after giving up, and for another block only when that of our fast vote is beaten.
+ *  FF4 no timeout after a fast vote. FF6 a keep only after giving up, and for another block only when that of our fast vote cannot be
+ *  fast-finalized.
  *  R9 nothing at or below the last final view, where records may be gone already. */
 
 import { type BlockHash, type View, ZERO_HASH } from "../types/ids.ts";

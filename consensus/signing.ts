@@ -37,7 +37,7 @@ export function castCommitVotes(machine: Machine): void {
   }
 }
 
-/** R5, FF4: the caller has a reason to give the current view up; the rules decide whether we may, and with which ballot. */
+/** R5, FF4: the caller has a reason to give the current view up; the rules decide whether we may, and with which vote payload. */
 export function castTimeout(machine: Machine): void {
   if (!canSign(machine) || !validateTimeout(signingState(machine, machine.view)).ok) return;
   persist(machine, machine.view, { hasTimedOut: true });

@@ -1,4 +1,4 @@
-/** Ballots on their way to a certificate. R10: one slot per (validator, view, kind); FF12: for keeps, one per block.
+/** Vote payloads on their way to a certificate. R10: one slot per (validator, view, kind); FF12: for keeps, one per block.
  *  R11: votes wait unverified under their authenticated sender and are verified
  *  once, as an aggregate, at quorum; when that fails, bisection finds the bad ones, which are dropped and blamed, and the
  *  aggregate is made anew from the rest. R3: a quorum is counted by weight. Never decides which views are kept. */
@@ -43,9 +43,9 @@ export interface VoteCollector {
   /** Empties a slot whose signature proved wrong. */
   drop(slot: Slot): void;
   hasQuorum(ballot: VotePayload): boolean;
-  /** True if no signature for this ballot is still to be checked. */
+  /** True if no signature for this vote payload is still to be checked. */
   isVerified(ballot: VotePayload): boolean;
-  /** R3: makes the certificate of a ballot that has a quorum. */
+  /** R3: makes the certificate of a vote payload that has a quorum. */
   certify(ballot: VotePayload): Certified;
   verify(vote: SignedVote): boolean;
   /** Prunes whole views. The caller decides which votes may fill their slots again. */

@@ -1,6 +1,7 @@
 /** Processes incoming votes. R10 only views from the last final one to FUTURE_VIEWS_MAX above ours are kept. R11 a direct link
  *  authenticates its own validator's votes, so their verification is deferred; a relayed vote is verified before it takes a slot, and
- *  never replaces one. R12 two ballots of one validator become evidence when both signatures verify. R5 we time out when the leader does. */
+ *  never replaces one. R12 two vote payloads of one validator become evidence when both signatures verify. R5 we time out when the leader
+ *  does. */
 
 import { areVotesConflicting } from "../crypto/evidence.ts";
 import { Height, type ValidatorIndex, ZERO_HASH } from "../types/ids.ts";
@@ -62,7 +63,7 @@ function countEarlyKeeps(machine: Machine, fastVote: VotePayload): void {
   }
 }
 
-/** Whether a verified fast vote names the block of this ballot. */
+/** Whether a verified fast vote names the block of this vote payload. */
 export function hasFastVote(machine: Machine, ballot: VotePayload): boolean {
   return machine.votes.slotsFor({ ...ballot, kind: "fastVote" }).some((slot) => confirmSlot(machine, slot));
 }
@@ -100,7 +101,7 @@ function fillSlot(machine: Machine, from: Sender, vote: SignedVote): Slot | unde
   return slot;
 }
 
-/** Verifies both of two conflicting ballots before accusing anybody. Returns `later` only if the earlier one was forged, so that it
+/** Verifies both of two conflicting vote payloads before reporting anybody. Returns `later` only if the earlier one was forged, so that it
  *  counts instead. */
 function resolveConflict(machine: Machine, earlier: Slot, later: Slot): Slot | undefined {
   if (machine.accused.has(later.vote.validator)) return undefined;
@@ -124,7 +125,7 @@ function verifySlot(machine: Machine, slot: Slot): boolean {
   return slot.isVerified;
 }
 
-/** R12, FF11: a ballot of another kind by the same validator that contradicts this one. */
+/** R12, FF11: a vote payload of another kind by the same validator that contradicts this one. */
 function oppositeSlot(machine: Machine, vote: SignedVote): Slot | undefined {
   for (const kind of VOTE_KINDS) {
     const other = machine.votes.slot(kind, vote.ballot.view, vote.validator);
@@ -133,13 +134,13 @@ function oppositeSlot(machine: Machine, vote: SignedVote): Slot | undefined {
   return undefined;
 }
 
-/** FF15: a validator is accused only once, so a pair that the chain does not take yet would shield it from slashing. */
+/** FF15: a validator is reported only once, so a pair that the chain does not take yet would shield it from slashing. */
 function isEvidence({ options }: Machine, first: SignedVote, second: SignedVote): boolean {
   if (!areVotesConflicting(first, second)) return false;
   return options.fastFromHeight?.() !== undefined || ![first, second].some(({ ballot }) => isFastKind(ballot.kind));
 }
 
-/** True if further votes for this ballot can add nothing. */
+/** True if further votes for this vote payload can add nothing. */
 function isCertificateHeld(machine: Machine, ballot: VotePayload): boolean {
   if (ballot.view <= finalViewOf(machine)) return true;
   const { kind, view, blockHash } = ballot;
@@ -164,7 +165,7 @@ function isReservedKeepShaped({ ballot, validator }: SignedVote): boolean {
   return !isSkip(ballot) || ballot.height === skipPayload(ballot).height;
 }
 
-/** Handles a vote with our key from the network: an echo, or another process has our key (failure 10). We never accuse ourselves. Returns
+/** Handles a vote with our key from the network: an echo, or another process has our key (failure 10). We never report ourselves. Returns
  *  false if it is forged. */
 export function onOwnVote(machine: Machine, from: Sender, vote: SignedVote): boolean {
   const { ballot } = vote;

@@ -1,4 +1,4 @@
-/** BLS12-381 by `@chainsafe/blst` (native): the suite that validators run. Byte-identical with bls_noble.ts. The library throws on
+/** BLS12-381 by `@chainsafe/blst` (native): the backend that validators run. Byte-identical with bls_noble.ts. The library throws on
  *  invalid points. Peers control those bytes, so this wrapper returns false or undefined instead. */
 
 import {
@@ -81,7 +81,7 @@ function sumOf(signatures: readonly Uint8Array[], isSubgroupChecked: boolean): S
   return parsed.length === 0 ? undefined : aggregateSignatures(parsed, false);
 }
 
-/** One multi-pairing. The native call draws its own 64-bit weights, so `randomBytes` are only counted here: the verdict is a
+/** One multi-pairing. The native call draws its own 64-bit weights, so `randomBytes` are only counted here: the result is a
  *  function of the sets alone, except that a forged batch passes with probability 2^-64. */
 function verifyBatch(keys: KeyCache<PublicKey>, sets: readonly BlsSignatureSet[], randomBytes: Uint8Array): boolean {
   assert(randomBytes.length === sets.length * BLS_BATCH_RANDOM_BYTES, "16 random bytes for each set");

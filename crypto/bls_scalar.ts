@@ -1,4 +1,4 @@
-/** What both BLS suites share: lengths, the tag of the ciphersuite, secret-key range and the message under a possession proof.
+/** What both BLS backends share: lengths, the tag of the ciphersuite, secret-key range and the message under a possession proof.
  *  Source: draft-irtf-cfrg-bls-signature-05, minimal-pubkey-size, proof of possession. */
 
 import { concatBytes } from "../types/bytes.ts";
@@ -11,7 +11,7 @@ export const BLS_SIGNATURE_BYTES = 96;
 export const BLS_SEED_BYTES_MIN = 32;
 /** Weight of one statement in a batch check; drawn by the caller. */
 export const BLS_BATCH_RANDOM_BYTES = 16;
-/** Parsed public keys that a suite keeps: several epochs of the largest validator set. */
+/** Parsed public keys that a backend keeps: several epochs of the largest validator set. */
 export const BLS_KEY_CACHE_MAX = 1_024;
 
 export const BLS_SIGNATURE_DST = "BLS_SIG_BLS12381G2_XMD:SHA-256_SSWU_RO_POP_";

@@ -1,6 +1,6 @@
 /** The one rule of Ed25519 that all validators share, checked before any library sees a signature: exact lengths, canonical
  *  encodings (y < p, S < L, no negative zero), and no small-order public key or R. Libraries disagree on exactly these inputs,
- *  so a signature that passes here has one verdict under cofactorless verification wherever it is checked.
+ *  so a signature that passes here has one result under cofactorless verification wherever it is checked.
  *  Sources: RFC 8032 §5.1.7; Chalkias, Garillot, Nikolaenko, "Taming the many EdDSAs" (2020). */
 
 export const ED25519_PUBLIC_KEY_BYTES = 32;

@@ -1,5 +1,5 @@
-/** Equivocation evidence (R12, FF11), and proofs that a block is beaten (FF5). Every accusation rests on two individually verified signatures.
- *  An honest validator never signs such a pair, even across crashes (R1, R2, R4, R5 with R9). */
+/** Equivocation evidence (R12, FF11), and proofs that a block cannot be fast-finalized (FF5). Every violation report rests on two
+ *  individually verified signatures. An honest validator never signs such a pair, even across crashes (R1, R2, R4, R5 with R9). */
 
 import type { BlsBackend, VerifyEd25519 } from "../types/backends.ts";
 import { fromHex } from "../types/bytes.ts";

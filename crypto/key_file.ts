@@ -36,7 +36,7 @@ export const KEY_FILE_COST_MAX = 20;
 export const KEY_FILE_SALT_BYTES = 32;
 export const KEY_FILE_NONCE_BYTES = 24;
 
-/** The public keys of `keys`, by whichever suites the caller has loaded. */
+/** The public keys of `keys`, by whichever backends the caller has loaded. */
 export function publicKeysOf(
   keys: ValidatorKeys,
   backends: { readonly bls: Pick<BlsBackend, "publicKeyOf">; readonly ed25519PublicKeyOf: (seed: Uint8Array) => Uint8Array },

@@ -307,7 +307,7 @@ function receiptsOfBlock(transactions: ExecutableTransactions, outcomes: readonl
   return transactions.map(({ hash }, position): TransactionReceipt => ({ hash, ...(outcomes[position] as Outcome) }));
 }
 
-/** X59: the pairs of all transactions that ran, in that order: lane, included groups of the bundle, tail. */
+/** X59: the pairs of all transactions that ran, in that order: lane, included groups of the bundle, unencrypted part. */
 function pairsOf(
   receipts: Receipts,
   { laneLength, bundle = [] }: { readonly laneLength: number; readonly bundle: readonly GroupResult[] | undefined },

@@ -74,7 +74,7 @@ export function findGenesisError(genesis: Genesis, modules: Modules): string | u
   return undefined;
 }
 
-/** The advice for an error that `findGenesisError` returned. */
+/** The hint for an error that `findGenesisError` returned. */
 export function genesisHintOf(error: string, modules: Modules): string | undefined {
   const tables: readonly (Readonly<Record<string, string>> | undefined)[] = [
     GENESIS_HINTS,

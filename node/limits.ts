@@ -166,7 +166,7 @@ export function replicaConfig(
 }
 
 export interface TransactionIngressLimits {
-  /** Client transactions that wait for their verdict. */
+  /** Client transactions that wait for their validation result. */
   readonly admissionsMax: number;
   /** The number of recently verified transaction hashes that are cached to avoid a second check (Y5). */
   readonly verifiedMax: number;

@@ -116,7 +116,7 @@ export interface Network {
   /** Nothing is queued where there is no link, or for a link that does not carry this kind (`link_roles.ts`). */
   send(validator: ValidatorIndex, message: Message): void;
   /** Spreads transactions to all, on direct links or by gossip; in batches under load, at once when idle. Giving their `hashes`
-   *  saves computing them. FE6: urgent ones leave in batches of their own, ahead of all others. */
+   *  saves computing them. FE6: priority transactions leave in batches of their own, ahead of all others. */
   publishTransactions(transactions: readonly Uint8Array[], hashes?: HashColumn, priority?: "urgent"): void;
   /** Sends a request to `peer`. Rejects with a NetworkError whose `code` says why (deadline, gone, refused, invalid, busy).
    *

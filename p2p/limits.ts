@@ -69,7 +69,8 @@ export interface NetworkLimits {
   readonly throttledFrameBytes: number;
   /** VC3: its proposals, votes and certificates have the same rate again, granted at once for this interval. */
   readonly throttledRefillMs: number;
-  /** Bytes read per validator and per kind of opening message: about what one core can verify. Decoded, they take six times the memory. */
+  /** Bytes read per validator and per kind of decryption message: about what one core can verify. Decoded, they take six times the
+   *  memory. */
   readonly openingBytesPerSecond: number;
   readonly openingBytesAtOnce: number;
 

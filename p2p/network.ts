@@ -324,7 +324,7 @@ class LibP2pNetwork implements Network {
       this.penalize(peer.sender, "malformedMessage");
       return this.#drop(peer, message);
     }
-    // A validator may relay another validator's messages to a builder, but opening messages are always its own.
+    // A validator may relay another validator's messages to a builder, but decryption messages are always its own.
     const from: Sender = role !== "toValidator" || isNeverRelayed(message.type) ? peer.sender : { type: "relay", peer: peer.key };
     if (message.type !== "transactions") {
       if (role !== "peerBuilder") this.#gossip.noteDirectFrame(body);

@@ -78,7 +78,7 @@ export class ClusterRun {
   readonly #heights: number[];
   readonly #trace = createTraceHash();
   readonly #coverage: Coverage;
-  /** The fact that the checkers are processing; undefined at the end of the run. */
+  /** The trace event that the checkers are processing; undefined at the end of the run. */
   #event: TraceEvent | undefined;
   #core: readonly number[] = [];
 

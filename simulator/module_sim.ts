@@ -15,7 +15,7 @@ import type { WorkloadHooks } from "./workload/module_workload.ts";
 
 /** Every hook is optional. In a scenario that does not use the module, its hooks must add nothing, so that the trace stays the same. */
 export interface ModuleSim extends GenesisHooks, ModelHooks, WorkloadHooks, ScriptHooks, ScenarioHooks, MutationHooks<SimulatedModule> {
-  /** MK44: replaces the module's verifier in simulated runs, so that its traffic can send tokens in place of proofs. */
+  /** MK44: replaces the module's verifier in simulated runs, so that its workload can send tokens in place of proofs. */
   readonly verifyProof?: ModuleState["verifyProof"];
   /** SIM9: called once before a simulated run, for clients and invariants that span clusters. Returns, by cluster, hooks that replace the
    *  module's own in this run. Real processes do not call it. */

@@ -1,5 +1,5 @@
 /** Runs one scenario to its verdict (SIM5) in three phases: faults; then a core of validators with a quorum heals and must make progress;
- *  then all heal and must agree, with an outcome for every transaction. The same scenario always produces the same facts.
+ *  then all heal and must agree, with an outcome for every transaction. The same scenario always produces the same trace events.
  *  SIM9 Several clusters share one clock and go through the phases together. */
 
 import { sha256 } from "../crypto/hashes.ts";
@@ -28,11 +28,11 @@ export { ScenarioError };
 export interface RunOptions {
   readonly modules: readonly SimulatedModule[];
   readonly signatures?: SignatureTier;
-  /** CM2: if false, each chain runs on one ledger, and observers get no fact. */
+  /** CM2: if false, each chain runs on one ledger, and observers get no trace event. */
   readonly hasConsensus?: boolean;
   /** Counts the results of declared modules' operations. */
   readonly tally?: Tally | undefined;
-  /** Observers that receive every fact of cluster 0 before the checkers do. */
+  /** Observers that receive every trace event of cluster 0 before the checkers do. */
   readonly observers?: readonly Observer[];
   /** The same for any cluster. */
   readonly observersOf?: (cluster: number) => readonly Observer[];
@@ -50,7 +50,7 @@ export interface RunResult extends ClusterResult {
   readonly violation: Violation | undefined;
   /** All violations, including the expected one in a scenario that expects `break`. */
   readonly violations: readonly Violation[];
-  /** The fact that revealed the violation; undefined if it was found at the end of the run. */
+  /** The trace event that revealed the violation; undefined if it was found at the end of the run. */
   readonly violatingEvent: TraceEvent | undefined;
   readonly events: number;
   readonly simulatedMs: number;
@@ -101,7 +101,7 @@ function measure(scenario: Scenario, options: RunOptions): Measured {
   return { result, speed: meter.read() };
 }
 
-/** The result of a run that failed before its cluster produced any fact. */
+/** The result of a run that failed before its cluster produced any trace event. */
 export function failureWithoutRun(violation: Violation): RunResult {
   const nothing = { facts: 0, events: 0, simulatedMs: 0, finalHeight: 0, coverage: new Map(), traceHash: "0".repeat(32) };
   return { verdict: "violation", violation, violations: [violation], violatingEvent: undefined, ...nothing };

@@ -59,7 +59,7 @@ export function writeError(what: string, cause: unknown): StoreError {
   });
 }
 
-/** The advice for an unusable store. Following it needs neither a backup nor new keys. */
+/** The hint for an unusable store. Following it needs neither a backup nor new keys. */
 export const BEGIN_AGAIN =
   "move the data directory away, and restore a backup in its place (`sealstone store restore`) or leave it empty: the node loads the rest from its peers. " +
   "A validator then starts once with --resume-signing, when no other process has its key; on a chain with members it also needs `sealstone validator rotate`. " +

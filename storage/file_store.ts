@@ -1,8 +1,8 @@
 /** A node's durable store: one directory of logs under one journal. R9: `save` resolves when a kill or a power cut can no longer undo
  *  it. R12: evidence survives a restart. FILES.md lists the files and when each is synced.
  *
- *  A save writes in this order: blocks (synced if large) and evidence (synced), operations with openings (synced), the journal frame
- *  (synced, unless it holds only finality: V4), finality and other operations (derivable, synced lazily), the counter. The store is
+ *  A save writes in this order: blocks (synced if large) and evidence (synced), operations with decryption results (synced), the journal
+ *  frame (synced, unless it holds only finality: V4), finality and other operations (derivable, synced lazily), the counter. The store is
  *  fail-stop: after one failed write, nothing is written until a restart has validated what is on disk. */
 
 import type { Durable, FinalityEntry, OperationEntry, ReplicaSnapshot } from "../engine/replica/interface.ts";
@@ -329,9 +329,9 @@ class FileStore implements Store {
     this.#framesSinceSync += 1;
   }
 
-  /** Openings cannot be derived from the blocks. So operations with openings are synced before the journal frame that makes their heights
-   *  final, and that frame references them, so that damage is detected. Without the frame, a restart truncates them. Finality that was
-   *  journaled earlier must therefore be synced too. */
+  /** Decryption results cannot be derived from the blocks. So operations with decryption results are synced before the journal frame that
+   *  makes their heights final, and that frame references them, so that damage is detected. Without the frame, a restart truncates them.
+   *  Finality that was journaled earlier must therefore be synced too. */
   #saveOpened(entries: readonly OperationEntry[]): readonly StoredOperation[] | undefined {
     return entries.every(({ openings }) => openings.length === 0) ? undefined : this.#appendSynced(entries);
   }

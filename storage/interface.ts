@@ -108,8 +108,8 @@ export interface Store {
   /** Replaces the last logged operations with these, and resolves when that is synced. It is for results that nobody has certified, which
    *  `save` refuses to change. */
   replaceOperations(operations: readonly OperationEntry[]): Promise<void>;
-  /** Resolves when everything given is synced. Finality alone, and operations without openings, are only written, since both can be
-   *  recovered. Calls must not overlap. Blocks and shares that are already stored, or at or below the final height, are ignored.
+  /** Resolves when everything given is synced. Finality alone, and operations without decryption results, are only written, since both can
+   *  be recovered. Calls must not overlap. Blocks and shares that are already stored, or at or below the final height, are ignored.
    *  Operations that are already logged, and the shares of a block, must be the same as before, which is checked. */
   save(durable: Durable): Promise<void>;
   /** Writes a snapshot and drops older ones, without delaying votes. The operation of its height must already be saved. E28: the work is
@@ -122,7 +122,7 @@ export interface Store {
   /** E34: removes the oldest part of the history if the history exceeds `bytesMax` on disk and that part is not needed (E33). Resolves to
    *  the new first height, or to undefined if nothing was removed. */
   prune(bytesMax: number): Promise<Height | undefined>;
-  /** E33: removes the evidence and beaten proofs of epochs that ended `keptMs` or more before the last final block. Resolves to the
+  /** E33: removes the evidence and no-FC proofs of epochs that ended `keptMs` or more before the last final block. Resolves to the
    *  number of pieces removed. */
   pruneEvidence(keptMs: number): Promise<number>;
   /** 0 while nothing is final. */

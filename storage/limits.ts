@@ -56,7 +56,7 @@ export interface StoreLimits {
   readonly stateSyncBlocks: number;
   /** Pieces of evidence kept against one validator; more are dropped. */
   readonly evidencePerValidatorMax: number;
-  /** FF6: proofs of beaten blocks that are kept; a further one displaces the oldest. */
+  /** FF6: no-FC proofs that are kept; a further one displaces the oldest. */
   readonly beatenProofsMax: number;
 }
 

@@ -102,7 +102,7 @@ export interface ClusterOptions extends SignaturesChoice, FinalityChoice, Revisi
   readonly late?: readonly number[];
   /** The control socket from which validators take injected faults. Without it, no fault can be injected. */
   readonly control?: { readonly socket: string; readonly token: string };
-  /** Makes each validator record facts in its directory (`factsOf`) and watch for these triggers. Needs `control`. */
+  /** Makes each validator record trace events in its directory (`factsOf`) and watch for these triggers. Needs `control`. */
   readonly watches?: readonly Watch[];
   /** Returns the checkout of another release from which a validator runs. Called at every start. */
   readonly checkoutOf?: ((index: number) => string | undefined) | undefined;
@@ -334,7 +334,7 @@ type Layout = Pick<
 
 const folderOf = ({ directory, validators }: Layout, index: number): string => join(directory.path, nameOf(index, validators));
 
-/** The directories in which the network's validators, and then its builders, record facts. */
+/** The directories in which the network's validators, and then its builders, record trace events. */
 export const factsOf = (directory: string, { validators, builders }: { readonly validators: number; readonly builders: number }) =>
   Array.from({ length: validators + builders }, (_, index) => join(directory, nameOf(index, validators), "facts"));
 

@@ -24,7 +24,7 @@ export const DEV_EXTRA_ASSETS = 2;
 /** By asset, from the fee asset on. There is one for each market that `--markets` can open. */
 const SYMBOLS = "USD ETH BTC SOL AVAX LINK DOT ATOM ADA XRP LTC UNI ARB OP NEAR APT SUI".split(" ");
 
-/** The accounts that users sign with. The testnet's own traffic never uses them, except that account 0 opens the markets.
+/** The accounts that users sign with. The testnet's own workload never uses them, except that account 0 opens the markets.
  *  TN22: commands recognise a development chain by their balances in its genesis. */
 export function createDevAccounts(): readonly FundedAccount[] {
   return Array.from({ length: TESTNET_ACCOUNTS }, (_, index) => {

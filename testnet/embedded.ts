@@ -66,7 +66,7 @@ export interface EmbeddedOptions {
   readonly onProgress?: ((text: string) => void) | undefined;
 }
 
-/** A funded account that the testnet's own traffic does not use. It can be passed to `createClient` as it is. */
+/** A funded account that the testnet's own workload does not use. It can be passed to `createClient` as it is. */
 export interface TestnetAccount extends Account {
   readonly id: AccountId;
   readonly seed: Uint8Array;

@@ -1,8 +1,8 @@
 /** Runs one validator for the testnet, with the command line of scripts/validator.ts. It loads the code at once, while the testnet still
  *  generates keys, and starts when the arguments arrive on standard input as a JSON list. When standard input closes, the testnet has
  *  exited, and the validator exits too.
- *  TN8 `--control SOCKET`, which only this program has, accepts injected faults. TN11 `--facts OPTIONS` records facts for the checkers.
- *  `--planted-bugs BUGS` lets modules break their own code. `--state-sync DISTANCES` shortens those of state sync. */
+ *  TN8 `--control SOCKET`, which only this program has, accepts injected faults. TN11 `--facts OPTIONS` records trace events for the
+ *  checkers. `--planted-bugs BUGS` lets modules break their own code. `--state-sync DISTANCES` shortens those of state sync. */
 
 import { dirname } from "node:path";
 import process from "node:process";

@@ -302,7 +302,7 @@ function parseResults(text: string, count: number): BatchResult[] | undefined {
     const value = JSON.parse(text) as { readonly results?: unknown };
     return Array.isArray(value.results) && value.results.length === count ? (value.results as BatchResult[]) : undefined;
   } catch {
-    // Not JSON: the caller treats it as no answer.
+    // Not JSON: the caller treats it as no response.
     return undefined;
   }
 }

@@ -1,5 +1,5 @@
 /** What a module adds to a testnet: command-line options, traffic on real validators, and a check at the end of a run.
- *  TN19 The testnet imports no module. It receives the list as an argument, and a module's options decide whether its traffic runs. */
+ *  TN19 The testnet imports no module. It receives the list as an argument, and a module's options decide whether its workload runs. */
 
 import type { VenueModuleEntry } from "../node/venue_file/venue.ts";
 import { assert } from "../types/assert.ts";
@@ -17,32 +17,32 @@ import type { NetworkFiles } from "./network_files.ts";
 import type { FundedAccount } from "./transactions.ts";
 import type { VenueWorkload } from "./venue/workload.ts";
 
-/** The export of a module's `sim/testnet/index.ts`. That file loads before the first block, so it imports its traffic lazily. It may
+/** The export of a module's `sim/testnet/index.ts`. That file loads before the first block, so it imports its workload lazily. It may
  *  export any part of this, such as `parameters` alone. */
 export interface ModuleTestnet<Settings = unknown> extends AcrossHooks {
-  /** TN41: the keys of its workload. The first one switches the traffic on. */
+  /** TN41: the keys of its workload. The first one switches the workload on. */
   readonly options: WorkloadOptions;
   /** One sentence for `testnet workloads`. */
   readonly about: string;
-  /** Whether the traffic runs without its first option. `--workload NAME` then does not give that option its default. */
+  /** Whether the workload runs without its first option. `--workload NAME` then does not give that option its default. */
   isStarted?(values: Readonly<Record<string, unknown>>, network: PlannedNetwork): boolean;
   /** Defaults for the parameters that `--parameters` leaves out. Without them, values are drawn from the field types. */
   readonly parameters?: Values;
   /** In place of `parameters`, where they name the account that runs the venue. */
   parametersOf?(network: { readonly operator: AccountId }): Values;
-  /** Returns undefined if the options ask for none of the module's traffic. Throws CommandFailure "usage". */
+  /** Returns undefined if the options ask for none of the module's workload. Throws CommandFailure "usage". */
   plan(values: Readonly<Record<string, unknown>>, network: PlannedNetwork): ModuleNeeds<Settings> | undefined;
   /** TN38: its part of `--workload all`. */
   workload?(values: Readonly<Record<string, unknown>>, network: PlannedNetwork): WorkloadPart;
-  /** Its traffic uses no earlier one and opens no market, so a workload starts it at once. */
+  /** Its workload uses no earlier one and opens no market, so a workload starts it at once. */
   readonly isIndependent?: true;
-  /** Resolves when the traffic runs. Called after the first final block. */
+  /** Resolves when the workload runs. Called after the first final block. */
   start(settings: Settings, context: ModuleContext): Promise<ModuleRun>;
   /** TN35: in place of `start`, for traffic between clusters. Called once, when all have a final block, with each one's context. */
   startAcross?(settings: Settings, contexts: readonly ModuleContext[]): Promise<ModuleRun>;
   /** TN36: a program that an export runs between cluster 0 and each other one. The export then activates the module. */
   readonly service?: ModuleService;
-  /** VF5: its traffic under `testnet up --venue`, loaded when a venue has the module. */
+  /** VF5: its workload under `testnet up --venue`, loaded when a venue has the module. */
   readonly venue?: () => Promise<{ readonly traffic: VenueWorkload }>;
   /** Its plan on a testnet whose venue file has the module, unless the options make one. */
   readonly venueNeeds?: ModuleNeeds;
@@ -52,7 +52,7 @@ export interface ModuleTestnet<Settings = unknown> extends AcrossHooks {
   plantBug?(bug: number): Promise<void>;
 }
 
-/** Either values for the module's options, of which the first switches its traffic on, or the reason why it has none. */
+/** Either values for the module's options, of which the first switches its workload on, or the reason why it has none. */
 export interface WorkloadPart {
   readonly options?: Readonly<Record<string, string | true>>;
   readonly leftOut?: string;
@@ -84,13 +84,13 @@ export interface ModuleNeeds<Settings = unknown> {
   readonly activates?: boolean;
   /** TN42: it starts before all other traffic, and gives that its money. It has no accounts of its own. */
   readonly fundsOthers?: true;
-  /** Further modules that the traffic uses, by name. */
+  /** Further modules that the workload uses, by name. */
   readonly alsoActivates?: readonly string[];
   /** Replace some of the module's default parameters there. */
   readonly parameters?: Readonly<Record<string, number | string | boolean>>;
-  /** The option that switches this traffic off, for advice when a network has too few accounts. */
+  /** The option that switches this workload off, for advice when a network has too few accounts. */
   readonly offOption: string;
-  /** Describes the traffic in `status`, such as "4 makers and 20 takers on 2 markets". */
+  /** Describes the workload in `status`, such as "4 makers and 20 takers on 2 markets". */
   readonly traffic?: string | undefined;
   /** For the configuration of every node. */
   readonly forecastStepMs?: number | undefined;
@@ -104,7 +104,7 @@ export interface ModuleNeeds<Settings = unknown> {
 
 export type ModulePlan = ModuleNeeds & { readonly name: string; readonly isLight?: boolean };
 
-/** The running chain, as a module's traffic sees it. */
+/** The running chain, as a module's workload sees it. */
 export interface RunningChain {
   readonly files: NetworkFiles;
   /** The validators that serve now. */
@@ -124,9 +124,9 @@ export interface RunningChain {
 
 export interface ModuleContext extends RunningChain {
   readonly accounts: readonly FundedAccount[];
-  /** TN38: the traffic shares the machine with that of all other modules, perhaps for hours. */
+  /** TN38: the workload shares the machine with that of all other modules, perhaps for hours. */
   readonly isLight?: boolean | undefined;
-  /** The traffic of earlier modules, by their names. */
+  /** The workload of earlier modules, by their names. */
   readonly earlier: ReadonlyMap<string, ModuleRun>;
 }
 
@@ -170,7 +170,7 @@ export function loadTestnetModules(entries: readonly TestnetModuleEntry[]): Prom
   );
 }
 
-/** The plans of the modules whose traffic the options ask for. Throws CommandFailure "usage". */
+/** The plans of the modules whose workload the options ask for. Throws CommandFailure "usage". */
 export function planModules(
   modules: readonly TestnetModule[],
   values: Readonly<Record<string, unknown>>,
@@ -184,7 +184,7 @@ export function planModules(
   return [...planFlood(values, network.application), ...plans];
 }
 
-/** What genesis needs for the modules' traffic: how many extra assets there are, and how many of the last accounts own them. */
+/** What genesis needs for the modules' workload: how many extra assets there are, and how many of the last accounts own them. */
 export function extraAssetsOf(plans: readonly ModuleNeeds[]): { readonly count: number; readonly owners: number } {
   return {
     count: Math.max(0, ...plans.map(({ extraAssets }) => extraAssets)),
@@ -211,7 +211,7 @@ function funderOf(modules: readonly TestnetModule[], plans: readonly ModulePlan[
   return plan && module && { plan, module };
 }
 
-/** Starts the planned traffic in list order. Each run is yielded as it starts, so that the caller can stop it if a later one fails. */
+/** Starts the planned workload in list order. Each run is yielded as it starts, so that the caller can stop it if a later one fails. */
 export async function* startModules(
   modules: readonly TestnetModule[],
   plans: readonly ModulePlan[],
@@ -254,10 +254,10 @@ export async function* startModules(
   if (flood !== undefined) yield [FLOOD_NAME, (await import("./flood/flood.ts")).startFlood({ ...chain, accounts: spammers })];
 }
 
-/** TN35: cluster 0 starts the traffic. Every cluster waits for its one end and conclusion, so none shuts down while it is still read. */
+/** TN35: cluster 0 starts the workload. Every cluster waits for its one end and conclusion, so none shuts down while it is still read. */
 async function startAcross(module: TestnetModule | undefined, { name, settings }: ModulePlan, context: ModuleContext): Promise<ModuleRun> {
   const { group } = context;
-  assert(module?.startAcross !== undefined, `the module ${name} can start the traffic that it plans`);
+  assert(module?.startAcross !== undefined, `the module ${name} can start the workload that it plans`);
   assert(group !== undefined, "traffic between clusters is planned only for several");
   const contexts = await group.gather(`contexts of ${name}`, context);
   const own = group.index === 0 ? await module.startAcross(settings, contexts) : undefined;

@@ -296,7 +296,7 @@ function parseReadyLine(line: string): ReadyLine | undefined {
     const isReady = typeof value === "object" && value !== null && "type" in value && value.type === "ready" && "rpc" in value;
     return isReady ? (value as unknown as ReadyLine) : undefined;
   } catch {
-    // Other text on standard output is not ours to judge.
+    // Other text on standard output is not ours to check.
     return undefined;
   }
 }

@@ -257,7 +257,7 @@ async function beginModules(context: RunContext, parts: Parts, network: RunningN
   const { open, guests } = accountRangesOf(options, accounts.length);
   parts.idleAccounts = [...(options.load === 0 ? [open] : []), guests].flatMap(({ from, count }) => accounts.slice(from, from + count));
   const { cluster } = network;
-  // A validator that is still catching up would leave the traffic without results.
+  // A validator that is still catching up would leave the workload without results.
   const isBehind = (validator: number): boolean => parts.killOne?.validator === validator && parts.killOne.caughtUpMs === undefined;
   const targets = () => cluster.serving().filter(({ validator }) => !isBehind(validator));
   const chain = { ...sealedContext(context, parts, network), targets, say: output.say, isMeasured: true, group, cluster };

@@ -229,7 +229,7 @@ export interface Simulation {
   readonly rules: ProtocolRules;
   /** Takes the fees, as the fee recipient of a builder does. */
   readonly payee: AccountId;
-  /** A group that is not all or none runs like the tail of a block: each transaction succeeds or fails alone. */
+  /** A group that is not all or none runs like the unencrypted part of a block: each transaction succeeds or fails alone. */
   readonly groups: readonly { readonly transactions: readonly ParsedTransaction[]; readonly isAllOrNone: boolean }[];
 }
 
@@ -278,10 +278,10 @@ export interface TransactionFees {
 }
 
 /** FE3: what an offer must cover. "present": the prices of the next block. "ordered": only what execution asks of a transaction that is
- *  ordered already, which is the floors for a sealed one and for one of urgent kinds. With fixed fees both are the same. */
+ *  ordered already, which is the floors for a sealed one and for one of priority kinds. With fixed fees both are the same. */
 export type OfferRule = "present" | "ordered";
 
-/** L29: what the engine may ask every application. One that lacks a feature gives the answer of `EMPTY_QUERIES`. */
+/** L29: what the engine may ask every application. One that lacks a feature gives the response of `EMPTY_QUERIES`. */
 export interface Queries {
   fees(transaction: ParsedTransaction): TransactionFees;
   /** The most of the fee asset that a transaction takes from its sender beside the fee. It is 0 for a sealed one, whose content is unknown. */

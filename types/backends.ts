@@ -1,4 +1,4 @@
-/** Interfaces of the signature suites, so that a domain verifies without knowing which library does it.
+/** Interfaces of the signature backends, so that a domain verifies without knowing which library does it.
  *  Implementations live in `crypto/`; the simulator brings a fast deterministic one. */
 
 /** One statement of a batch: all `publicKeys` signed `message`, aggregated in `signature`. */
@@ -26,7 +26,7 @@ export interface BlsBackend {
   /** Did all of `publicKeys` (each proven by possession) sign the one `message`? False for an empty list. */
   verifyAggregate(publicKeys: readonly Uint8Array[], message: Uint8Array, signature: Uint8Array): boolean;
   /** Returns the aggregate of `signatures` if it verifies for `publicKeys` and `message`; otherwise undefined (V2). Cheaper than
-   *  `aggregate` plus `verifyAggregate`: a suite may run the subgroup check on the sum alone, so an individual signature may still be
+   *  `aggregate` plus `verifyAggregate`: a backend may run the subgroup check on the sum alone, so an individual signature may still be
    *  invalid. */
   certify(publicKeys: readonly Uint8Array[], message: Uint8Array, signatures: readonly Uint8Array[]): Uint8Array | undefined;
   /** Are all sets valid? `randomBytes` holds 16 fresh bytes per set, drawn by the caller. False for an empty list. */

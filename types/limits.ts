@@ -23,7 +23,8 @@ export const SEALED_LANE_BYTES_MAX = 4 * 1024 * 1024;
 export const SEALED_EXPIRY_HEIGHTS_MAX = 1_024;
 /** The age of a listed transaction counts over at most this many blocks, so that it can be computed again from the last ones. */
 export const LISTED_BLOCKS_MAX = 64;
-/** Ordering goes on over this many blocks that are not executed; beyond it blocks carry no sealed lane until opening has caught up (K). */
+/** Ordering goes on over this many blocks that are not executed; beyond it blocks carry no sealed lane until decryption has caught up
+ *  (K). */
 export const UNOPENED_BLOCKS_MAX = 16;
 /** The distance between common heights, at which every node takes a snapshot (E26). */
 export const COMMON_HEIGHTS_APART = 4_096;
@@ -45,11 +46,11 @@ export const BUILDER_UNBONDING_HEIGHTS = 1_024;
 export const BUILDER_FAILURES_MAX = 3;
 export const BUILDER_FAILURES_HEIGHTS = 256;
 export const BUILDER_BOX_HEIGHTS = 256;
-/** Limits on a builder's tail. They are chosen so that any sealed lane fits into a block with any tail. */
+/** Limits on a builder's unencrypted part. They are chosen so that any sealed lane fits into a block with any unencrypted part. */
 export const TAIL_TRANSACTIONS_MAX = 8_192;
-/** Sum of the tail's encoded transactions, in bytes. */
+/** Sum of the unencrypted part's encoded transactions, in bytes. */
 export const TAIL_BYTES_MAX = 4 * 1024 * 1024;
-/** Operations of a tail together. */
+/** Operations of an unencrypted part together. */
 export const TAIL_OPERATIONS_MAX = 65_536;
 /** Groups of a bundle, each all or none, and transactions in all of them. */
 export const BUNDLE_GROUPS_MAX = 64;

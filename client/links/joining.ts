@@ -18,7 +18,7 @@ export type Joined<Result> = { readonly result: Result; readonly part: Part } | 
 const JOINED_MAX = 64;
 const JOINED_KINDS: readonly number[] = [MARKET_OPERATION_KINDS.place, MARKET_OPERATION_KINDS.quote];
 
-/** Only unlinked orders and quotes are joined. A cancel would no longer be urgent (MK20), and an operation that cannot be encoded would
+/** Only unlinked orders and quotes are joined. A cancel would no longer have priority (MK20), and an operation that cannot be encoded would
  *  fail the others. */
 export const canJoin = (operations: readonly Operation[]): boolean =>
   operations.every((each) => JOINED_KINDS.includes(each?.kind) && each.flags === 0) &&

@@ -68,7 +68,7 @@ interface Connection {
 
 const [UNSENT, IN_DOUBT, LATE] = [{ type: "unsent" }, { type: "inDoubt" }, { type: "late" }] as const;
 const LANES: readonly Lane[] = ["open", "sealed", "urgent"];
-/** Of the node's bound, this part is kept for urgent transactions. */
+/** Of the node's bound, this part is kept for priority transactions. */
 const PRIORITY_PART = 1 / 16;
 const RETRY_AFTER_MS = 50;
 /** The first byte of an open transaction. */
@@ -206,7 +206,7 @@ export class OrderLink {
     const refusal = type === RECORD_TYPES.refused ? refusalIn(view, record) : undefined;
     if (refusal !== undefined) order.isSent = false;
     const untilMs = connection.receivedMs + (refusal?.retryAfterMs ?? RETRY_AFTER_MS);
-    // An urgent transaction that is refused must not hold up the next one, which may be admitted.
+    // A priority transaction that is refused must not hold up the next one, which may be admitted.
     if (refusal?.code === "busy" && order.lane !== "urgent" && untilMs < order.endMs) return window.noteBusy(order, { untilMs });
     window.noteAnswered();
     this.#resolve(order, type === RECORD_TYPES.result ? resultOf(view, record) : undefined);

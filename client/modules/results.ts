@@ -32,7 +32,7 @@ export interface Naming extends Pick<TransactionOptions, "codes"> {
 }
 
 /** CL18: proves what a node has reported. CL31: the preferred node is first asked to hold the request until it has the proof. That takes no
- *  turn among the client's questions, which an urgent call may need. Whatever fails there is left to the search among all nodes. */
+ *  turn among the client's questions, which a priority call may need. Whatever fails there is left to the search among all nodes. */
 export async function proveReported(
   { nodes, options, executedHeights }: Session,
   {

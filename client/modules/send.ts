@@ -32,7 +32,7 @@ export interface Transactions {
 
 /** Well below what nonces.ts reserves ahead. Further transactions wait their turn, since they could get a nonce that is taken. */
 const IN_FLIGHT_MAX = 64;
-/** CL22: urgent ones have turns of their own, since a busy node may keep all others waiting. */
+/** CL22: priority transactions have turns of their own, since a busy node may keep all others waiting. */
 const PRIORITY_IN_FLIGHT_MAX = 32;
 
 type Sent = Naming & WaitOptions & Pick<Offers, "earlier">;

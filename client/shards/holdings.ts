@@ -5,7 +5,7 @@ import { shards as api, HUB } from "../../types/shards/shards.ts";
 import type { SubaccountAnswer } from "../market_answers.ts";
 import type { Input, ModuleOperation } from "../modules/interface.ts";
 
-/** Amounts are grains. */
+/** Amounts are scaled base units. */
 export interface ShardHolding {
   readonly shard: number;
   readonly asset: number;

@@ -1,5 +1,5 @@
 /** Verifies Ed25519 signatures from tables of the base point and of the signers' keys. It does not decide which keys get a table.
- *  ET1 The verdict is libsodium's: the strict input checks, then encode(S·B − k·A) = R with k = SHA-512(R ‖ A ‖ M) mod L. */
+ *  ET1 The result is libsodium's: the strict input checks, then encode(S·B − k·A) = R with k = SHA-512(R ‖ A ‖ M) mod L. */
 
 import type { SignatureCheck } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
@@ -18,7 +18,7 @@ export interface TableCheck {
 export interface KeyTables {
   /** Replaces a table, by its number from 0. Returns false and changes nothing if the key is no point of the curve, or its x is 0. */
   build(table: number, publicKey: Uint8Array): boolean;
-  /** The verdicts of at most SUMS_MAX checks, which share one inversion. */
+  /** The results of at most SUMS_MAX checks, which share one inversion. */
   verify(checks: readonly TableCheck[]): boolean[];
 }
 

@@ -59,8 +59,8 @@ export interface BestRequest {
   readonly parentHash: BlockHash;
   /** The view of the proposal that is due. */
   readonly view: View;
-  /** Is the whole tail held, the builder active, the value covered and the bundle's key live? Called from the best bid down until one
-   *  passes. */
+  /** Is the whole unencrypted part held, the builder active, the value covered and the bundle's key live? Called from the best bid down
+   *  until one passes. */
   readonly isUsable: (offered: OfferedBid) => boolean;
 }
 
@@ -86,7 +86,7 @@ export interface Auction {
 const BID_BYTES_IN_MEMORY = 1_024;
 const HASH_BYTES_IN_MEMORY = 96;
 
-/** The memory that a stored bid takes: its bundle, its tail's column of hashes with its index, and overhead. */
+/** The memory that a stored bid takes: its bundle, its unencrypted part's column of hashes with its index, and overhead. */
 export const bytesInMemory = ({ bid, tailHashes }: OfferedBid): number =>
   BID_BYTES_IN_MEMORY + bid.bundle.length + tailHashes.length * HASH_BYTES_IN_MEMORY;
 

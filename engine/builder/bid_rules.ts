@@ -2,7 +2,7 @@
  *  and whether the key is live and the builder active. Nothing is verified here; the functions return the checks to run.
  *  B1 The bid is for this block and has not expired.
  *  B3 A bundle is present exactly if the header counts one, and is sealed to the header's key.
- *  B4 The tail is the one that the bid names, and has only open transactions.
+ *  B4 The unencrypted part is the one that the bid names, and has only open transactions.
  *  B6 A block that its proposer built names no bid and has no bundle. */
 
 import { bidHashOf, bodyRootOf } from "../../crypto/hashes.ts";
@@ -61,7 +61,7 @@ export function isOfRules({ share }: Pick<Bid, "share">, rules: ProtocolRules): 
   return (share === undefined) === (rules === 1);
 }
 
-/** Finds an error in the tail: the transactions after the sealed lane and the bundle (B4). */
+/** Finds an error in the unencrypted part: the transactions after the sealed lane and the bundle (B4). */
 export function faultOfTail(
   bid: Pick<Bid, "tailRoot" | "tailCount" | "tailBytes" | "gas">,
   transactions: readonly ParsedTransaction[],

@@ -6,7 +6,7 @@ import { BUNDLE_TRANSACTIONS_MAX } from "../../types/limits.ts";
 export interface Dense {
   /** In the smallest unit of the fee asset; may be negative. */
   readonly gain: bigint;
-  /** A positive integer; comparable among tail transactions, and among groups. */
+  /** A positive integer; comparable among unencrypted transactions, and among groups. */
   readonly cost: number;
 }
 
@@ -16,8 +16,8 @@ export function compareDensity(left: Dense, right: Dense): number {
   return difference < 0n ? -1 : difference > 0n ? 1 : 0;
 }
 
-/** A transaction's share of whichever of the tail's three limits it uses most, on a common scale. Below 2^53 for limits up to those of a
- *  bid. */
+/** A transaction's share of whichever of the unencrypted part's three limits it uses most, on a common scale. Below 2^53 for limits up to
+ *  those of a bid. */
 export function tailCostOf(
   { bytes, operationCount }: ParsedTransaction,
   {

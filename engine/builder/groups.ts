@@ -1,6 +1,6 @@
 /** Chooses and orders the searchers' bundles (groups) that make up a block's bundle.
  *  K3 At most BUNDLE_GROUPS_MAX groups and BUNDLE_TRANSACTIONS_MAX transactions, within a message of the largest size class.
- *  K4 No nonce appears in two groups, or in a group and the tail: the one that pays more stays.
+ *  K4 No nonce appears in two groups, or in a group and the unencrypted part: the one that pays more stays.
  *  K5 The highest gain per unit of space comes first, but a sender's nonces must ascend. A group that cannot be ordered so is left out. */
 
 import { bundleMessageBytes } from "../../types/blocks/bid.ts";
@@ -15,7 +15,7 @@ export interface GroupChoice {
   /** In the order in which they run. */
   readonly chosen: readonly CandidateBundle[];
   readonly left: ReadonlyMap<BundleId, NotIncludedReason>;
-  /** Tail transactions that cannot follow the chosen groups (K4, K5). */
+  /** Unencrypted transactions that cannot follow the chosen groups (K4, K5). */
   readonly displaced: ReadonlySet<TransactionHash>;
 }
 
@@ -23,14 +23,14 @@ export interface GroupChoice {
 export const MESSAGE_BYTES_MAX = messageBytesOf(SEALED_SIZE_CLASS_MAX);
 const EMPTY_MESSAGE_BYTES = bundleMessageBytes([]);
 
-/** `tail` is what the tail would contain without any group, with each transaction's gain. */
+/** `tail` is what the unencrypted part would contain without any group, with each transaction's gain. */
 export function chooseGroups(candidates: readonly CandidateBundle[], tail: readonly PricedTransaction[]): GroupChoice {
   const choice = new Choice(tail);
   for (const group of candidates.map(groupOf).sort(compareGroups)) choice.offer(group);
   return choice;
 }
 
-/** Tail transactions that cannot follow these groups. */
+/** Unencrypted transactions that cannot follow these groups. */
 export function displacedBy(bundles: readonly CandidateBundle[], tail: readonly PricedTransaction[]): ReadonlySet<TransactionHash> {
   const choice = new Choice(tail);
   for (const bundle of bundles) choice.displace(groupOf(bundle));
@@ -144,7 +144,7 @@ class Choice implements GroupChoice {
     return position;
   }
 
-  /** Tail transactions that use one of the group's nonces, or a lower nonce of one of its senders. */
+  /** Unencrypted transactions that use one of the group's nonces, or a lower nonce of one of its senders. */
   #displacedBy({ nonces, bundle }: Group): readonly PricedTransaction[] {
     const found = new Set<PricedTransaction>();
     for (const { hash } of bundle.transactions) {

@@ -1,7 +1,7 @@
-/** Packs pending transactions and bundles into a tail and a bundle, and reports their gain. It simulates on the last executed state and
- *  estimates nothing: the result is what the last simulation of exactly this content measured.
+/** Packs pending transactions and bundles into an unencrypted part and a bundle, and reports their gain. It simulates on the last executed
+ *  state and estimates nothing: the result is what the last simulation of exactly this content measured.
  *  K6 A group that fails, or pays less than its tip, is left out with a reason.
- *  K7 A tail transaction that would be refused without paying is left out.
+ *  K7 An unencrypted transaction that would be refused without paying is left out.
  *  K8 At most SIMULATIONS_MAX simulations per block. Rounds over the groups end when all chosen groups succeed. The last round keeps the
  *  groups before the first that pays too little, since their results do not depend on what follows. */
 
@@ -28,12 +28,12 @@ export interface PackRequest {
 
 export interface Packed {
   readonly tail: readonly ParsedTransaction[];
-  /** Sum of the tail's encodings, and of its operations. */
+  /** Sum of the unencrypted part's encodings, and of its operations. */
   readonly tailBytes: number;
   readonly gas: number;
   /** In execution order, each with its gain. */
   readonly groups: readonly PackedGroup[];
-  /** The total gain of groups and tail. */
+  /** The total gain of groups and unencrypted part. */
   readonly gain: bigint;
   /** Why the other bundles are not in it. */
   readonly left: ReadonlyMap<BundleId, NotIncludedReason>;
@@ -46,7 +46,8 @@ export interface PackedGroup {
 
 /** Rounds over groups, one simulation each. */
 export const GROUP_ROUNDS_MAX = 4;
-/** One for the tail alone, the rounds, one for groups and tail together, and one more if the tail was trimmed. */
+/** One for the unencrypted part alone, the rounds, one for groups and unencrypted part together, and one more if the unencrypted part was
+ *  trimmed. */
 export const SIMULATIONS_MAX = 1 + GROUP_ROUNDS_MAX + 2;
 
 export const TAIL_LIMITS: TailLimits = {
@@ -147,8 +148,8 @@ function simulateGroups(simulate: SimulateGroups, bundles: readonly Bundle[]): r
   return results;
 }
 
-/** Simulates the groups, then each tail transaction as a group of its own. The result omits refused transactions, which do not affect the
- *  others (K7). */
+/** Simulates the groups, then each unencrypted transaction as a group of its own. The result omits refused transactions, which do not
+ *  affect the others (K7). */
 function simulateAll(simulate: SimulateGroups, groups: readonly PackedGroup[], tail: readonly ParsedTransaction[]): Outcome {
   if (groups.length + tail.length === 0) return { groups, tail: [] };
   const results = simulate([

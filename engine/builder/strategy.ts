@@ -11,7 +11,7 @@ export interface PreviousBid {
 }
 
 export interface BidSituation {
-  /** Fees of the tail and what the groups of the bundle pay, as simulated; in the smallest unit of the fee asset. */
+  /** Fees of the unencrypted part and what the groups of the bundle pay, as simulated; in the smallest unit of the fee asset. */
   readonly gain: bigint;
   /** What the bond covers for this block. */
   readonly spendable: bigint;

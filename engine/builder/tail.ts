@@ -1,7 +1,7 @@
-/** Chooses and orders the open transactions of a block's tail.
- *  K1 The tail keeps the pool's order, except that each sender's transactions are sorted by nonce within the positions that they occupy.
- *  K2 When space is short, those that pay most for their share of bytes and operations are taken, but never a sender's later transaction
- *  without its earlier ones. DKG messages pay nothing and come first, since there is no sealing key without them. */
+/** Chooses and orders the open transactions of a block's unencrypted part.
+ *  K1 The unencrypted part keeps the pool's order, except that each sender's transactions are sorted by nonce within the positions that
+ *  they occupy. K2 When space is short, those that pay most for their share of bytes and operations are taken, but never a sender's later
+ *  transaction without its earlier ones. DKG messages pay nothing and come first, since there is no sealing key without them. */
 
 import type { ParsedTransaction } from "../../types/application.ts";
 import type { Height } from "../../types/ids.ts";
@@ -25,7 +25,7 @@ export interface PricedTransaction {
   readonly gain: bigint;
 }
 
-/** The transactions eligible for the tail: open, not expired, and each nonce once (K1). */
+/** The transactions eligible for the unencrypted part: open, not expired, and each nonce once (K1). */
 export function candidatesOf(
   transactions: readonly ParsedTransaction[],
   { height, limits }: { readonly height: Height; readonly limits: TailLimits },

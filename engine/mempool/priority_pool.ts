@@ -1,4 +1,4 @@
-/** The urgent transactions among those of the open pool, which holds their bytes. It reads no state: the caller brings the claims.
+/** The priority transactions among those of the open pool, which holds their bytes. It reads no state: the caller brings the claims.
  *  FE6 They are selected first, up to half of a block, with an equal part for each validator, and never ahead of their sender's ordinary ones.
  *  FE7 A key has a few holders, one for each sender. Each part has a bound for each group, within which senders take turns. */
 
@@ -54,7 +54,7 @@ interface Holder {
 }
 
 export class PriorityPool {
-  /** Since the start: transactions that became urgent, and those of them that lost their keys while they waited. */
+  /** Since the start: transactions that gained priority, and those of them that lost their keys while they waited. */
   readonly totals = { admitted: 0, demoted: 0 };
   readonly #options: PriorityPoolOptions;
   /** In order of arrival. */
@@ -84,13 +84,13 @@ export class PriorityPool {
     return transaction === this.#entering || (this.#count > 0 && this.has(transaction.hash));
   }
 
-  /** Undefined if `add` would not make the transaction urgent. Changes nothing. */
+  /** Undefined if `add` would not give the transaction priority. Changes nothing. */
   roomFor({ sender }: ParsedTransaction, claims: readonly PriorityClaim[], part: PriorityPart): PriorityCapacity | undefined {
     const room = this.#roomOf(sender, groupOf(claims), part);
     return room.ofSender > 0 && claims.every((claim) => this.#displacedBy(claim, sender) !== "taken") ? room : undefined;
   }
 
-  /** Adds a transaction to the open pool through `addToPool`, and makes it urgent if there is room. */
+  /** Adds a transaction to the open pool through `addToPool`, and gives it priority if there is room. */
   add(arrived: PriorityEntry, claims: readonly PriorityClaim[], addToPool: () => AddResult): AddResult {
     const known = this.#entries.get(arrived.transaction.hash);
     if (known !== undefined && !this.#options.isPooled(known.transaction)) this.#remove(known);

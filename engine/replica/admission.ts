@@ -102,7 +102,7 @@ function addOpen(context: Context, transaction: ParsedTransaction, part: Priorit
   return added;
 }
 
-/** M8. FE7 bounds the urgent ones, and the application the free ones (MK41). */
+/** M8. FE7 bounds those with priority, and the application the free ones (MK41). */
 function isOverDeferredShare(context: Context, transaction: ParsedTransaction): boolean {
   if (!context.backlog.hasTooManyDeferred(transaction.sender)) return false;
   return !claimsToBeFree(transaction) && priorityCapacityFor(context, transaction) === undefined;

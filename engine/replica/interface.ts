@@ -50,11 +50,11 @@ export type { BuildingMaterial, BundleGroup, Opportunity } from "../../types/blo
 
 /** sync: catch-up. bodies: grace before missing transactions are asked for, and repetition.
  *  republish: our clients' transactions that still wait are published again. lists: a newer inclusion list may be sent.
- *  opening: what the opening of sealed lanes waits for. overdue: certified content that is not final becomes work. relay: M9.
+ *  opening: what the decryption of sealed lanes waits for. overdue: certified content that is not final becomes work. relay: M9.
  *  hedge: an open request is sent to another peer too. */
 export type ReplicaTimer = ConsensusTimer | "sync" | "bodies" | "republish" | "lists" | "opening" | "overdue" | "relay" | "hedge";
 
-/** Where a batch of transactions came from: our own RPC, or a peer (gossip, or an answer to a body request). */
+/** Where a batch of transactions came from: our own RPC, or a peer (gossip, or a response to a body request). */
 export type TransactionSource = { readonly type: "client" } | { readonly type: "peer"; readonly sender: Sender };
 
 /** A client's batch is answered by the effect `batchAdmitted` with the same `requestId`. */
@@ -87,13 +87,13 @@ export type ReplicaInput =
   | { readonly type: "signedVote"; readonly vote: SignedVote }
   | { readonly type: "signedProposal"; readonly proposal: Proposal }
   | ({ readonly type: "response"; readonly requestId: number; readonly from: PeerKey; readonly response: SyncResponse } & Unhelpful)
-  /** No answer within the deadline, or nobody to ask. */
+  /** No response within the deadline, or nobody to ask. */
   | ({ readonly type: "requestFailed"; readonly requestId: number } & Unhelpful)
   | { readonly type: "peerStatus"; readonly peer: PeerKey; readonly status: PeerStatus }
   | { readonly type: "peerGone"; readonly peer: PeerKey }
   /** SP14: somebody waits until the blocks that are executed so far are stored with a checked CC. */
   | { readonly type: "prove" }
-  /** MK45: a verdict that the application has waited for is there. */
+  /** MK45: a validation result that the application has waited for is there. */
   | { readonly type: "proofsVerified" }
   /** E2: the Ed25519 public keys of all validators, present or next, with which a direct link works now. */
   | { readonly type: "validatorLinks"; readonly keys: readonly string[] }
@@ -209,12 +209,12 @@ export type ReplicaEffect =
   | { readonly type: "spreadBoundary"; readonly proof: BoundaryProof }
   /** E10: sends this epoch's boundary proof, from the driver's store, to validator `to`. */
   | { readonly type: "notifyBoundary"; readonly to: ValidatorIndex; readonly epoch: Epoch }
-  /** The order of these blocks is final, and what is open in them. Each once, before `finalized`, which follows at once unless a body, an
-   *  opening or, with `isUnproven`, a checked CC is awaited. */
+  /** The order of these blocks is final, and what is open in them. Each once, before `finalized`, which follows at once unless a body, a
+   *  decryption result or, with `isUnproven`, a checked CC is awaited. */
   | { readonly type: "ordered"; readonly blocks: readonly OrderedBlock[]; readonly isUnproven?: true }
   /** SP14: this final block is executed, and not stored as final yet. `finalized` names it again, with a checked CC. */
   | { readonly type: "executed"; readonly block: ExecutedBlock }
-  /** FF13: our verdict on a block with a transaction or a bid, for logs and checkers. */
+  /** FF13: our validation result for a block with a transaction or a bid, for logs and checkers. */
   | ({ readonly type: "validated" } & ValidatedBlock)
   /** All of the block's sealed lane is open. Once per block that has one; final or not. */
   | { readonly type: "opened"; readonly blockHash: BlockHash }
@@ -227,7 +227,7 @@ export type ReplicaEffect =
       readonly hashes?: HashColumn;
       readonly isPriority?: true;
     }
-  /** Raw transactions from a peer's answer: parse, check signatures on workers, feed back as `transactions`. */
+  /** Raw transactions from a peer's response: parse, check signatures on workers, feed back as `transactions`. */
   | { readonly type: "verifyTransactions"; readonly source: TransactionSource; readonly transactions: readonly Uint8Array[] }
   /** Ask one of `candidates` (best first; empty: any connected validator) and feed back `response` or `requestFailed`. */
   | {
@@ -237,9 +237,9 @@ export type ReplicaEffect =
       readonly request: SyncRequest;
       readonly deadlineMs: number;
     }
-  /** Verdict on each transaction of a `transactions` input from a client. */
+  /** Validation result for each transaction of a `transactions` input from a client. */
   | { readonly type: "admitted"; readonly hash: TransactionHash; readonly refusal: Refusal | undefined }
-  /** Verdict on a client's `batch`: the refusals by position. */
+  /** Validation result for a client's `batch`: the refusals by position. */
   | { readonly type: "batchAdmitted"; readonly requestId: number; readonly refusals: ReadonlyMap<number, Refusal> }
   /** Left the pool without being ordered. */
   | { readonly type: "dropped"; readonly hash: TransactionHash; readonly refusal: Refusal }
@@ -278,7 +278,7 @@ export interface ReplicaStatus {
   readonly leader: ValidatorIndex;
   readonly poolTransactions: number;
   readonly poolBytes: number;
-  /** FE7: the urgent transactions that wait, and since the start those that became urgent and those that were demoted. */
+  /** FE7: the priority transactions that wait, and since the start those that gained priority and those that were demoted. */
   readonly urgent: { readonly waiting: number; readonly admitted: number; readonly demoted: number };
   /** Votes, commit votes and timeouts that consensus keeps (R10). */
   readonly votesHeld: number;
@@ -354,7 +354,7 @@ export interface Replica {
   readonly waiting: OpenWaiting;
   /** Sealed transactions that are held and not executed yet. */
   readonly waitingSealed: { readonly count: number; readonly bytes: number };
-  /** FE7: how many transactions have become urgent since the start. */
+  /** FE7: how many transactions have gained priority since the start. */
   readonly urgentTotal: number;
   /** Serves requests for data that only the replica holds: pooled and proposed transactions, and TCs. */
   answer(request: SyncRequest): SyncResponse | undefined;
@@ -374,7 +374,7 @@ export interface Replica {
   /** Would a sealed transaction or a key generation message be refused whatever its signature and seal are? Cheap; asked before they are
    *  checked. Undefined for open transactions. */
   refusalOf(transaction: ParsedTransaction): Refusal | undefined;
-  /** FE7: undefined unless a client's transaction would be admitted as urgent now. Asked before its signature is checked. */
+  /** FE7: undefined unless a client's transaction would be admitted with priority now. Asked before its signature is checked. */
   priorityCapacityFor(transaction: ParsedTransaction): PriorityCapacity | undefined;
   /** T6: the block that may be built on a proposal that is not stepped yet. `current`: what the builder bids for now. */
   opportunityAfter(proposal: Proposal, current: Opportunity | undefined): Opportunity | undefined;

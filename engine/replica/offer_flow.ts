@@ -23,8 +23,8 @@ export function offerRuleOf(urgent: Pick<PriorityPool, "isProtected">, transacti
   return urgent.isProtected(transaction) ? "ordered" : "present";
 }
 
-/** FE3, FE4: drops what no longer covers the present prices. Call it after execution. It walks the pools only if a price has risen or an
- *  urgent transaction was demoted. What a block under way carries is kept, since it will run, and is looked at again the next time. */
+/** FE3, FE4: drops what no longer covers the present prices. Call it after execution. It walks the pools only if a price has risen or a
+ *  priority transaction was demoted. What a block under way carries is kept, since it will run, and is looked at again the next time. */
 export function dropUnderpriced(context: Context): void {
   const { application, blocks, pool, sealing, urgent } = context;
   const rises = application.query("priceRises");
@@ -69,14 +69,15 @@ export function createGasBudget(
 }
 
 /** GW10: the work that the ledger can reserve for open transactions beside this sealed lane. Voters do not ask for it, since a builder
- *  fills its tail before the lane is known. */
+ *  fills its unencrypted part before the lane is known. */
 export function workBeside(lane: readonly ParsedTransaction[]): number {
   const workOf = ({ bytes }: ParsedTransaction): number =>
     DECRYPTION_WORK + SIGNATURE_WORK + SLOT_WORK * Math.ceil(bytes.length / OPERATION_BYTES);
   return lane.reduce((left, sealed) => left - workOf(sealed), BLOCK_WORK_MAX - (lane.length === 0 ? 0 : LANE_WORK_MIN));
 }
 
-/** GW17: while passes wait or take most of each block, a leader accepts no larger tail from a builder than it would take itself. */
+/** GW17: while passes wait or take most of each block, a leader accepts no larger unencrypted part from a builder than it would take
+ *  itself. */
 export function leavesWorkForPasses({ application }: Pick<Context, "application">, tail: readonly ParsedTransaction[]): boolean {
   const workMax = application.query("leaderWork");
   if (workMax > 2 * TRANSACTIONS_WORK_MIN) return true;

@@ -1,4 +1,4 @@
-/** Urgent transactions in the replica (FE6, FE7): which ones are urgent at our state, and which of them a block or a bid must hold. */
+/** Priority transactions in the replica (FE6, FE7): which ones have priority at our state, and which of them a block or a bid must hold. */
 
 import type { ParsedTransaction } from "../../types/application.ts";
 import { toHex } from "../../types/bytes.ts";
@@ -11,7 +11,7 @@ import type { PriorityEntry } from "../mempool/priority_pool.ts";
 import { POOL_REFUSALS } from "../mempool/refusals.ts";
 import type { Context } from "./context.ts";
 
-/** FE6: builders have had this long to learn of an urgent transaction of our clients, so their bids must hold it. */
+/** FE6: builders have had this long to learn of a priority transaction of our clients, so their bids must hold it. */
 export const PRIORITY_BID_AGE_MS = 200;
 const SENDER_BYTES = 32;
 
@@ -19,7 +19,7 @@ export function claimsOf({ plain }: Pick<Context, "plain">, bytes: Uint8Array): 
   return plain.priorityClaims?.(bytes, 0, bytes.length);
 }
 
-/** Whether a peer's transactions are few and one of them is urgent. Not all need be, since the peer may be at another height. */
+/** Whether a peer's transactions are few and one of them has priority. Not all need it, since the peer may be at another height. */
 export function isPriorityBatch(context: Pick<Context, "plain">, transactions: readonly Uint8Array[]): boolean {
   return transactions.length <= PRIORITY_BATCH_MAX && transactions.some((bytes) => claimsOf(context, bytes) !== undefined);
 }
@@ -50,7 +50,7 @@ export function priorityPositionsOf(
   return positions;
 }
 
-/** FE7: undefined unless a client's transaction would be admitted as urgent now, given a valid signature. */
+/** FE7: undefined unless a client's transaction would be admitted with priority now, given a valid signature. */
 export function priorityCapacityFor(context: Context, transaction: ParsedTransaction): PriorityCapacity | undefined {
   const { urgent, pool, batches } = context;
   const claims = claimsOf(context, transaction.bytes);

@@ -48,7 +48,7 @@ class Machine implements Replica {
   readonly #workRelay: WorkRelay;
   #isWorkReported = false;
   #isStarted = false;
-  /** Admission control asks for each transaction, and only a step changes the answer. */
+  /** Admission control asks for each transaction, and only a step changes the response. */
   #waiting: Replica["waiting"] | undefined;
 
   constructor(options: ReplicaOptions) {

@@ -140,7 +140,7 @@ export class Gateway {
     });
   }
 
-  /** FX10. A stranger gets no answer: any message would use up a sequence number at one of the two ends. */
+  /** FX10. A stranger gets no response: any message would use up a sequence number at one of the two ends. */
   #authenticate(connection: Connection, { type, fields }: Message): void {
     const { codec, compId, clientCompId, password, limits, dayOf, log } = this.#options;
     const digestOf = (text: string, encoding: "utf8" | "latin1") => createHash("sha256").update(text, encoding).digest();

@@ -81,7 +81,7 @@ export class Session {
   tick(): void {
     const nowMs = performance.now();
     const silence = (nowMs - this.#receivedMs) / (SILENCE_SHARE * this.#heartbeatMs);
-    // FX4: the answer to a TestRequest confirms all that came before it.
+    // FX4: the response to a TestRequest confirms all that came before it.
     const wantsResponse = silence > 1 || (this.#store.backlog > 0 && this.#resend === undefined);
     if (silence > 2) this.logout("The client did not answer a TestRequest.");
     else if (wantsResponse && (this.#test === undefined || nowMs - this.#test.askedMs > this.#heartbeatMs)) {
@@ -220,7 +220,7 @@ export class Session {
 
   #requestResend(sequence: number): void {
     const [from, askedMs, gap] = [this.#store.counters.nextIn, performance.now(), this.#gap];
-    // One request covers all later messages. It is repeated only if its answer has stalled.
+    // One request covers all later messages. It is repeated only if its response has stalled.
     if (gap !== undefined && from <= gap.to && askedMs - gap.askedMs < this.#heartbeatMs) return;
     this.#gap = { to: sequence, askedMs };
     this.#send("2", { BeginSeqNo: String(from), EndSeqNo: "0" });

@@ -28,7 +28,7 @@ export interface TraderOptions {
 const REQUEST_AGE_MS_MAX = 30_000;
 /** Below the SDK's own limit, so that no order grows old in its queue. */
 const PLACING_MAX = 32;
-/** An urgent transaction has at most 128 slots (MK20). */
+/** A priority transaction has at most 128 slots (MK20). */
 const CANCELS_MAX = 64;
 const RETRY_MS = 1_000;
 /** Each cancel that fails costs a fee. */

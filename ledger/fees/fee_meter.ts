@@ -1,6 +1,6 @@
 /** Knows the gas of transactions, prices them on a chain with the fees module, and counts what a block uses there.
  *  FE3 an open transaction pays the block's prices or its whole offer, whichever is less. FE4 a sealed one is priced by its gas limit.
- *  FE5 only the floors can go to a builder. FE6 operations of urgent kinds need offer only the floors. */
+ *  FE5 only the floors can go to a builder. FE6 operations of priority kinds need offer only the floors. */
 
 import type { OfferRule, Refusal } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";

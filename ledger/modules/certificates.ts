@@ -1,4 +1,4 @@
-/** MK28: runs the hook `verify` of the operation under way, and remembers what the signature suite has said. */
+/** MK28: runs the hook `verify` of the operation under way, and remembers what the signature backend has said. */
 
 import { sha256 } from "../../crypto/hashes.ts";
 import { assert } from "../../types/assert.ts";

@@ -111,7 +111,8 @@ export interface OperationHandler {
   forget?(): void;
   /** The most of the fee asset that the operation at byte `at` takes from its sender. */
   spendingOf(view: DataView, at: number): bigint;
-  /** MK20: the kinds that can be urgent, and the urgency of such an operation at word `at` of the reader. Read-only; it may allocate. */
+  /** MK20: the kinds that can have priority, and the priority of such an operation at word `at` of the reader. Read-only; it may
+   *  allocate. */
   readonly urgent?: { readonly kinds: readonly number[]; of(kind: number, at: number): Priority | undefined } | undefined;
 }
 

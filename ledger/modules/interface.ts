@@ -36,7 +36,7 @@ export interface ModuleState {
   readonly issuesAsset?: boolean;
   /** MK42: it may have `duties` among its handlers. */
   readonly usesSealingKey?: boolean;
-  /** MK44: the verdict on a job of `isProven`, for a ledger without `proofVerifiers`. */
+  /** MK44: the validation result for a job of `isProven`, for a ledger without `proofVerifiers`. */
   readonly verifyProof?: ((job: Uint8Array) => boolean) | undefined;
   /** MK38: it finds `hosting` in its context, and may have `beforeTransactions` among its hooks. */
   readonly hostsPrograms?: boolean;
@@ -120,8 +120,8 @@ export type Handlers<A extends ModuleApi = ModuleApi> = Hooks & {
   readonly record?: (movements: readonly Movement[]) => void;
   /** MK18: by name, what a module with a legacy placement may call, such as the markets' `clearing`. */
   readonly callbacks?: Readonly<Record<string, object>>;
-  /** MK20: the operations that can be urgent. Each hook gets the handler's arguments and sender, with the last executed block as its block,
-   *  and returns undefined unless the operation would succeed and have an effect now. Read-only. */
+  /** MK20: the operations that can have priority. Each hook gets the handler's arguments and sender, with the last executed block as its
+   *  block, and returns undefined unless the operation would succeed and have an effect now. Read-only. */
   readonly urgent?: { readonly [K in keyof A["operations"]]?: (words: Uint32Array, at: number) => Priority | undefined };
   /** MK37: the operations that declare gas. Each hook gets the first 50 bytes of the payload, unchecked, and returns the gas. Read-only. */
   readonly prepaid?: { readonly [K in keyof A["operations"]]?: (head: Uint8Array) => number };

@@ -102,7 +102,7 @@ export class LongExecutor {
     return this.#admit((words[at] as number) & 0xff, 0, 0, transaction);
   }
 
-  /** MK20: the claim of the run from `first` up to `end`. Undefined unless it passes the checks of MK4 and its module calls it urgent. */
+  /** MK20: the claim of the run from `first` up to `end`. Undefined unless it passes the checks of MK4 and its module gives it priority. */
   claimOf(first: number, end: number): PriorityClaim | undefined {
     const slots = this.#slots;
     const at = 4 * wordOf(first);

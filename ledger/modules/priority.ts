@@ -1,4 +1,4 @@
-/** MK20: asks the modules whether an open transaction is urgent. It changes nothing, and no block depends on its result. */
+/** MK20: asks the modules whether an open transaction has priority. It changes nothing, and no block depends on its result. */
 
 import { LONG_KINDS } from "../../types/modules/long_operation.ts";
 import { createPlainFields } from "../../types/transactions/plain.ts";
@@ -30,7 +30,7 @@ export class PriorityReader {
     return this.#long.runtime.frame.signatureCount;
   }
 
-  /** One claim for each operation. Undefined: the bytes, which may be anything, are not an urgent transaction in the present state. */
+  /** One claim for each operation. Undefined: the bytes, which may be anything, are not a priority transaction in the present state. */
   claimsOf(bytes: Uint8Array, start: number, end: number): readonly PriorityClaim[] | undefined {
     if (!hasPriorityKinds(bytes, start + OPERATIONS_AT, end, this.#parts) || !readOpen(bytes, start, end, this.#fields)) return undefined;
     if (!this.#transactions.checkOpen(bytes, start, end, 0n, "ordered").ok) return undefined;

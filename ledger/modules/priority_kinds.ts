@@ -1,4 +1,4 @@
-/** MK20, FE6: whether slots hold only operations that can be urgent. It reads no state, so execution can depend on it. */
+/** MK20, FE6: whether slots hold only operations that can have priority. It reads no state, so execution can depend on it. */
 
 import { LONG_KINDS, SLOT } from "../../types/modules/long_operation.ts";
 import { PRIORITY_SLOTS_MAX } from "../../types/transactions/priority.ts";

@@ -1,5 +1,5 @@
-/** MK44, MK45: gets the verdict on the proof of the operation under way, and keeps a block's verdicts until it is executed. GW8: from
- *  revision 1 on, a block verifies only the jobs that were listed before it. */
+/** MK44, MK45: gets the validation result for the proof of the operation under way, and keeps a block's validation results until it is
+ *  executed. GW8: from revision 1 on, a block verifies only the jobs that were listed before it. */
 
 import { sha256 } from "../../crypto/hashes.ts";
 import { assert } from "../../types/assert.ts";
@@ -7,9 +7,9 @@ import { bytesEqual, toHex } from "../../types/bytes.ts";
 
 /** Verifies proofs off the ledger's thread. `job` is a statement with its proof, in the module's own encoding. */
 export interface ProofVerifiers {
-  /** The verdict if it is known. Otherwise the job is started, and the replica gets the input `proofsVerified` later. */
+  /** The validation result if it is known. Otherwise the job is started, and the replica gets the input `proofsVerified` later. */
   poll(module: string, job: Uint8Array): boolean | undefined;
-  /** Blocks until the verdict is known. Throws if there cannot be one. */
+  /** Blocks until the validation result is known. Throws if there cannot be one. */
   wait(module: string, job: Uint8Array): boolean;
 }
 
@@ -32,7 +32,7 @@ type ValidationResult = (job: Job) => boolean;
 
 export class Proofs {
   readonly #verifiers: ProofVerifiers | undefined;
-  /** MK45: of the next block. A verifier remembers only its latest verdicts. */
+  /** MK45: of the next block. A verifier remembers only its latest validation results. */
   readonly #verdicts = new Map<string, boolean>();
   /** Set during a dry run. */
   #assume: ValidationResult | undefined;
@@ -84,7 +84,7 @@ export class Proofs {
     return owner.verifyProof(bytes);
   }
 
-  /** The verdict if it is known. Otherwise the job is started. */
+  /** The validation result if it is known. Otherwise the job is started. */
   poll(job: Job): boolean | undefined {
     const key = keyOf(job);
     const outcome = this.#verdicts.get(key) ?? this.#verifiers?.poll(job.owner.name, job.bytes);

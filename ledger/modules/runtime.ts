@@ -70,7 +70,7 @@ export class ModuleRuntime implements DeclaredModules {
   isHeaderRequested = false;
   /** MK28: of the running operation. */
   #certified: { readonly verify: VerifyHook; readonly payload: Uint32Array } | undefined;
-  /** MK44: of the running operation, until it has asked for its verdict. */
+  /** MK44: of the running operation, until it has asked for its validation result. */
   #proving:
     | { readonly owner: ProofOwner; readonly instance: ModuleInstance; readonly operation: Callable<Uint32Array, number> }
     | undefined;
@@ -219,7 +219,7 @@ export class ModuleRuntime implements DeclaredModules {
     try {
       return this.proofs.verdictOf(job);
     } catch (error) {
-      // A verifier that fails has given no verdict.
+      // A verifier that fails has given no validation result.
       return this.frame.halt(error);
     }
   }

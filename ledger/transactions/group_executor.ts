@@ -102,7 +102,7 @@ export class GroupExecutor {
     return this.#executor.execute(transaction);
   }
 
-  /** Each transaction succeeds or fails alone, as in the tail of a block. */
+  /** Each transaction succeeds or fails alone, as in the unencrypted part of a block. */
   #runEach(transactions: readonly ParsedTransaction[]): GroupResult {
     return { isIncluded: true, receipts: transactions.map((transaction) => this.#executor.execute(transaction)) };
   }

@@ -58,7 +58,7 @@ export class TransactionExecutor {
   #gas = 0;
   #fuel: number | undefined = 0;
   #context: BlockContext = { height: 0, timeMs: 0, rules: 1 };
-  /** L19: the key of the account that receives the fees of bundle and tail, and its slot when the block began. */
+  /** L19: the key of the account that receives the fees of bundle and unencrypted part, and its slot when the block began. */
   readonly #recipientKey = new Uint32Array(ACCOUNT.keyWords);
   #recipient = 0;
   /** Whether that account was open before the block. If not, `#feeSlot` receives the fees. */

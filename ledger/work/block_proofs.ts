@@ -31,7 +31,7 @@ export class BlockProofs {
   readonly #terms: CostTerms;
   readonly #runtime: ModuleRuntime;
   readonly #groups: GroupExecutor;
-  /** The last list, since each verdict makes the replica ask again. Its charges belong to these instances of the modules. */
+  /** The last list, since each validation result makes the replica ask again. Its charges belong to these instances of the modules. */
   #last: { readonly key: string; readonly instances: unknown; readonly jobs: readonly ListedJob[] } | undefined;
 
   constructor(terms: CostTerms, runtime: ModuleRuntime, groups: GroupExecutor) {
@@ -40,7 +40,7 @@ export class BlockProofs {
     this.#groups = groups;
   }
 
-  /** Starts the block's jobs. Returns whether any verdict is still missing. */
+  /** Starts the block's jobs. Returns whether any validation result is still missing. */
   isAwaiting(block: NextBlock): boolean {
     const { proofs } = this.#runtime;
     if (!proofs.isOffThread) return false;

@@ -1,4 +1,4 @@
-/** The declaration of the blobs module: data that validators store in pieces (SPEC.md). */
+/** The declaration of the blobs module: data that validators store in chunks (SPEC.md). */
 
 import { defineModule } from "../../types/modules/declaration.ts";
 import { t } from "../../types/schema/index.ts";
@@ -8,7 +8,8 @@ import { BLOB_BYTES_MAX, VALIDATORS_MIN } from "./wire/layout.ts";
 
 const { name, root, size, epoch } = ANNOUNCED;
 
-/** `feePerKib` is in the fee asset. `certifyMs` is the time for the certificate, and `keepMs` how long validators keep the pieces after that. */
+/** `feePerKib` is in the fee asset. `certifyMs` is the time for the certificate, and `keepMs` how long validators keep the chunks after
+ *  that. */
 const parameters = { feePerKib: t.u128, certifyMs: t.u32, keepMs: t.u32 };
 
 /** The module of data availability. */
@@ -35,7 +36,7 @@ export const blobs = defineModule({
   rows: { records: { deposit: true }, counters: "operator" },
   operations: {
     announce: { name, root, size, epoch },
-    /** `certificate` is what a node responds to the pieces. */
+    /** `certificate` is what a node responds to the chunks. */
     certify: { certificate: t.trailingBytes(CERTIFICATE_BYTES_MAX) },
   },
   events: {

@@ -58,7 +58,7 @@ const limit = { size: t.u128, ratePerSecond: t.u128 };
 const pairing = { isHome: t.bool, decimals: t.u8, homeAsset: t.u32, amountMin: t.u128 };
 const route = {
   ...pairing,
-  /** At home the escrow, and on the peer the vouchers in circulation. */
+  /** On the source chain the escrow, and on the peer the vouchers in circulation. */
   held: t.u128,
   /** What was sent and has no proven result yet, and what is set aside for claims. */
   leaving: t.u128,
@@ -170,7 +170,8 @@ export const bridges = defineModule({
   },
   operations: {
     open: { bridge: name, ...checkpoint },
-    /** At home `asset` and `homeAsset` are the same. On the peer `asset` is a free number, under which the voucher is registered. */
+    /** On the source chain `asset` and `homeAsset` are the same. On the peer `asset` is a free number, under which the voucher is
+     *  registered. */
     route: { bridge: name, asset: t.u32, ...pairing, ...limit },
     limit: { bridge: name, asset: t.u32, ...limit },
     pause: { bridge: name },

@@ -1,5 +1,5 @@
 /** The declaration of the guards module (SPEC.md).
- *  Money is in grains, or in the units of a quote asset (X1). An account of 32 zero bytes is nobody. */
+ *  Money is in scaled base units, or in the units of a quote asset (X1). An account of 32 zero bytes is nobody. */
 
 import { markets } from "../../types/markets/declaration.ts";
 import { defineModule } from "../../types/modules/declaration.ts";

@@ -31,7 +31,8 @@ const secondVersion = defineModule({
       ...FIRST_VERSION.tables.live,
       value: { market: t.u32, feed: t.u32, sizeDecimals: t.u8, cashDecimals: t.u8, ...hold },
     },
-    /** HO37: grains that the debtor's account has been charged, and that the creditor gets once the debtor proves that it had them. */
+    /** HO37: scaled base units that the debtor's account has been charged, and that the creditor gets once the debtor proves that it had
+     *  them. */
     claims: { key: { pool: t.u32, debtor: t.account, creditor: t.account }, value: { grains: t.u128 }, depth: 21, ordered: true },
   },
   rows: { ...FIRST_VERSION.rows, claims: { follows: "accounts", max: POOLS_MAX * CLAIMS_MAX } },

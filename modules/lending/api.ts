@@ -1,7 +1,7 @@
 /** The declaration of the lending module (SPEC.md).
  *
  *  An asset that serves as collateral is named by its spot `market`, and counts in that market's lots. A pool is named by its quote
- *  `asset`. Money is grains of that asset, and rates are millionths. */
+ *  `asset`. Money is scaled base units of that asset, and rates are millionths. */
 
 import { markets } from "../../types/markets/declaration.ts";
 import { defineModule } from "../../types/modules/declaration.ts";

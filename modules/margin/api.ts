@@ -1,6 +1,6 @@
 /** The declaration of the margin module: perpetuals (SPEC.md).
- *  Prices are ticks, sizes lots, money grains, and rates millionths. Fields have no sign, so a signed amount is a pair of which at least
- *  one is 0. Queries return signed numbers. */
+ *  Prices are ticks, sizes lots, money scaled base units, and rates millionths. Fields have no sign, so a signed amount is a pair of which
+ *  at least one is 0. Queries return signed numbers. */
 
 import { markets } from "../../types/markets/declaration.ts";
 import { defineModule } from "../../types/modules/declaration.ts";
@@ -64,7 +64,7 @@ const contractView = {
   openInterestMax: t.u32,
   /** For 8 hours. Longs pay if it is positive. */
   fundingPpm: signed,
-  /** What one long lot has paid since the listing, in 2^-32 grains. */
+  /** What one long lot has paid since the listing, in 2^-32 scaled base units. */
   fundingSum: t.signedAmount,
   /** X42, X65: 0 where they do not apply. */
   graceUntilMs: t.u64,
@@ -172,7 +172,7 @@ export const margin = defineModule({
     triggers: { key: { ...id, id: t.u32 }, value: { ...trigger, sequence: t.u64 }, depth: 19, ordered: true },
     /** `fund` is the number of a subaccount of the module's own account. */
     listings: { key: { market: t.u32 }, value: { ...listing, tickValue: t.u64, ...terms, fund: t.u16 }, depth: 9, ordered: true },
-    /** `fundingSum` and `dust` count in 2^-32 grains. `fundingSum` and `fundingPpm` are in two's complement. */
+    /** `fundingSum` and `dust` count in 2^-32 scaled base units. `fundingSum` and `fundingPpm` are in two's complement. */
     marks: {
       key: { market: t.u32 },
       value: {

@@ -66,7 +66,7 @@ export const MARGIN_LIMITS: MarginLimits = {
   riskPageAccounts: 2 ** 17,
 };
 
-/** X90: these keep all sums exact in doubles. The first three hold for each quote asset, in grains. */
+/** X90: these keep all sums exact in doubles. The first three hold for each quote asset, in scaled base units. */
 export const HELD_MAX = 2 ** 51;
 export const CAPS_MAX = 2 ** 50;
 export const EXPOSURE_MAX = 3 * 2 ** 50;

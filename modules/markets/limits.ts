@@ -88,7 +88,8 @@ const [assets, markets, subaccounts, holdings, orders, agents] = FIELD_DEPTHS.ma
  *  has room for all senders. */
 export const MARKET_DEPTHS = { assets, markets, subaccounts, holdings, orders, agents } as const;
 
-/** X1: balances and sums in grains stay below this, so they are exact in a double, also when a rate in millionths is applied (X3). */
+/** X1: balances and sums in scaled base units stay below this, so they are exact in a double, also when a rate in millionths is applied
+ *  (X3). */
 export const GRAINS_MAX = 2 ** 52;
 /** X2: prices are below this number of ticks. */
 export const PRICE_MAX = 2 ** 30;

@@ -1,7 +1,7 @@
 /** The declaration of the options module (SPEC.md).
  *
  *  A series is a dated future, a call or a put. It belongs to a perpetual, whose feed, asset, lot, tick, fees and fund it shares, and which
- *  the field `perpetual` names by its market. Prices and strikes are ticks, sizes lots, money grains, and rates millionths. */
+ *  the field `perpetual` names by its market. Prices and strikes are ticks, sizes lots, money scaled base units, and rates millionths. */
 
 import { markets } from "../../types/markets/declaration.ts";
 import { defineModule } from "../../types/modules/declaration.ts";
@@ -66,7 +66,7 @@ const vaultView = {
   shares: t.u64,
   cash: t.u64,
   equity: t.u64,
-  /** The strikes of its sold puts, in grains. */
+  /** The strikes of its sold puts, in scaled base units. */
   covered: t.u64,
   /** Of its sold puts; 0 if it has none, and shares can then change. */
   expiryMs: t.u64,

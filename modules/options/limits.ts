@@ -31,7 +31,7 @@ export const OPTIONS_LIMITS: OptionsLimits = {
   shareholdingsMax: 2 ** 23,
 };
 
-/** X96: the open interest in the series of one asset, in grains: what fills may reach, and what new forwards may. */
+/** X96: the open interest in the series of one asset, in scaled base units: what fills may reach, and what new forwards may. */
 export const NOTIONAL_MAX = 2 ** 48;
 export const EXPOSURE_MAX = 3 * 2 ** 48;
 /** X95: the seconds for which one index counts at most. */

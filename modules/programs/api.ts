@@ -14,7 +14,7 @@ const data = t.bytes(limits.EVENT_DATA_BYTES_MAX);
 const payment = { asset: t.u32, amount: t.u128 };
 /** MK37 reads these in the operation's first slot. */
 const prepaid = { gasPriceMax: t.u64, fuel: t.u32 };
-/** `depositMax` is the most of the fee asset that the program may take from its caller for new cells and its timer. */
+/** `depositMax` is the most of the fee asset that the program may take from its caller for new storage slots and its timer. */
 const terms = { ...payment, depositMax: t.u128 };
 const tried = { caller: t.account, ...payment, input: t.bytes(limits.VIEW_INPUT_BYTES_MAX) };
 /** `result` is "ok" or the name of the error, and `message` says for people why a program has failed. */
@@ -37,7 +37,7 @@ export const programs = defineModule({
   hookWork: 16_384,
   hasCache: true,
   /** `deployers` is what `encodeDeployers` returns; with `isOpen` anybody may deploy. Deposits are in the fee asset: `deposit` for each
-   *  code and each program and `byteDeposit` for each byte of code, both for good, and `cellDeposit` while a cell exists. */
+   *  code and each program and `byteDeposit` for each byte of code, both for good, and `cellDeposit` while a storage slot exists. */
   parameters: {
     deposit: t.u128,
     byteDeposit: t.u128,

@@ -7,7 +7,7 @@ import { loadBlsBackend } from "../machine/bls_backend.ts";
 import { feeCapOf } from "./fee_offer.ts";
 import { baseUrlOf, CHECKPOINT, checkpointOf, NO_NODE_HINT, type NodeChoice, nodeOption, REQUEST_DEADLINE_MS } from "./node_option.ts";
 
-/** With the portable suite, certificates take more than a third of a command's time. */
+/** With the portable backend, certificates take more than a third of a command's time. */
 const { suite: bls } = await loadBlsBackend();
 
 export interface TrustChoice extends NodeChoice {

@@ -137,7 +137,7 @@ export function resolveVenue(template: VenueTemplate, context: z.RefinementCtx):
   const markets = template.markets && marketsOf(template.markets, named, at);
   const feeIssuer = assets.find(({ asset }) => asset === template.parameters.feeAsset)?.issuer;
   const registrar = (template.registrar ?? template.markets?.venue ?? feeIssuer) as AccountId | undefined;
-  // Without the fee asset there is no default registrar, and the ledger refuses the genesis with advice of its own.
+  // Without the fee asset there is no default registrar, and the ledger refuses the genesis with a hint of its own.
   const hasSymbols = registrar !== undefined && (named.length > 0 || template.registrar !== undefined);
   const plan = hasSymbols ? at(["assets"], () => withSymbols(template.plan, { registrar, assets: named })) : template.plan;
   const resolved = { assets, balances, ...markets, ...(plan === undefined ? {} : { plan }) };
@@ -219,7 +219,7 @@ function marketsOf(
     });
     return pair === undefined ? [] : { ...pair, ...sizes };
   });
-  // The ledger refuses an `orderUnitsMin` of 0 with advice of its own.
+  // The ledger refuses an `orderUnitsMin` of 0 with a hint of its own.
   if (requests.length === 0 || markets.orderUnitsMin === 0) return { markets };
   return { markets, listings: at(["markets", "list"], () => planListings(requests, markets)) };
 }

@@ -82,7 +82,7 @@ export async function writeKeyFile(
   }
 }
 
-/** Reads and decrypts a key file with the first passphrase candidate that fits. Throws CommandFailure "usage" with advice on a wrong
+/** Reads and decrypts a key file with the first passphrase candidate that fits. Throws CommandFailure "usage" with a hint on a wrong
  *  passphrase, a damaged file or loose permissions. Loose permissions that a platform chose only go to `warn`. */
 export async function readKeyFile(path: string, passphrase: string | Passphrase, warn?: Warn): Promise<ValidatorKeys> {
   const json = readJson(await readTextFile(path, "key file"));

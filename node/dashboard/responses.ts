@@ -8,7 +8,7 @@ import { loadPage } from "./files.ts";
 export interface Site {
   /** For each validator, the path before `/v1`, relative to the page. "." is the node that serves the page. */
   readonly nodes: readonly string[];
-  /** live: the testnet accepts fault injection from anyone with its token. run: it ends by itself, with a verdict. */
+  /** live: the testnet accepts fault injection from anyone with its token. run: it ends by itself, with a validation result. */
   readonly testnet: "live" | "run" | null;
   /** The Byzantine strategies of the testnet, by the names that commands use. */
   readonly strategies?: readonly string[];

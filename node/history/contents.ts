@@ -1,7 +1,7 @@
 /** Decodes the transactions of an executed block on demand: their senders, the accounts that they name, and their operations.
  *
- *  The operation log has the opening of a sealed transaction, but not the validators' key that it was sealed to. After a key change,
- *  only the sender of an older sealed transaction can be recovered. */
+ *  The operation log has the decryption result of a sealed transaction, but not the validators' key that it was sealed to. After a key
+ *  change, only the sender of an older sealed transaction can be recovered. */
 
 import { hashTransaction } from "../../crypto/hashes.ts";
 import type { OperationEntry } from "../../engine/replica/interface.ts";

@@ -47,9 +47,9 @@ export interface AdmissionControlOptions {
   readonly limits: AdmissionLimits;
   /** The lane's transactions that are not executed yet, from clients and from peers. */
   readonly waiting: () => OpenWaiting;
-  /** W8: how many transactions have become urgent so far. Left out: the lane always keeps its bound. */
+  /** W8: how many transactions have gained priority so far. Left out: the lane always keeps its bound. */
   readonly urgentTotal?: (() => number) | undefined;
-  /** FE11: the urgent transactions per second to keep capacity for. Left out or undefined: the lane may use all of it. */
+  /** FE11: the priority transactions per second to keep capacity for. Left out or undefined: the lane may use all of it. */
   readonly expectedUrgentPerSecond?: (() => number | undefined) | undefined;
   readonly validatorCount: number;
   /** W10: a proposer's share of the total weight. Left out: all have the same. */
@@ -74,7 +74,7 @@ export interface AdmissionRequest {
 export interface AdmissionControl {
   /** `address` is that of each of its submissions. */
   admissionRequest(address?: string): AdmissionRequest;
-  /** Call when an admitted transaction has its verdict. `hash` is set if the pool accepted it, and `refusal` if a check or the pool
+  /** Call when an admitted transaction has its result. `hash` is set if the pool accepted it, and `refusal` if a check or the pool
    *  refused it (W12). */
   leave(submission: Submission, hash: TransactionHash | undefined, refusal?: Refusal): void;
   /** The pool has accepted these transactions of a batch that entered and left as one. `each` is the submission of one of them. */
@@ -109,9 +109,9 @@ const STANDSTILL_DELTAS = 3;
 const SPREAD_PART = 0.25;
 /** W6: the least throughput of sealed transactions that is assumed until one is refused. */
 const SEALED_BURST_PER_MS = 0.2;
-/** W8: the part of the backlog bound that a flood gets beside urgent work. */
+/** W8: the part of the backlog bound that a flood gets beside priority work. */
 const RESERVING_BOUND_PART = 0.1;
-/** FE11: the least and the most of the capacity that is kept free for expected urgent work. */
+/** FE11: the least and the most of the capacity that is kept free for expected priority work. */
 const PRIORITY_PART = { min: 0.1, max: 0.5 } as const;
 /** About the least work in a request that is refused unread. */
 const UNREAD_WORK = 64;
@@ -142,7 +142,7 @@ interface Answers {
   overloadEndsMs: number;
 }
 
-/** One request, while it is judged. */
+/** One request, while it is checked. */
 interface Requester {
   readonly address: string;
   readonly answers: Answers;

@@ -1,6 +1,6 @@
 /** D6: validates a validator's batch of transactions as a whole. The author has verified what it sends, so one malformed or forged
  *  transaction rejects the whole batch and lowers the author's score. The signatures of pending transactions are not checked again.
- *  SP10: its signatures are one job for the workers, and the batch has one verdict.
+ *  SP10: its signatures are one job for the workers, and the batch has one result.
  *
  *  SP2: plain transactions are read in place. The validity of the others, such as sealed ones, depends on a node's state, so they are
  *  validated one by one, like gossip, and never on attestations. */
@@ -19,7 +19,7 @@ import { type CheckSource, checkSourceOf } from "./source_windows.ts";
 export interface BatchIngressOptions {
   /** SP11: decides when a batch is good. Without it, every batch is checked at once. */
   readonly sharedChecks?: Pick<SharedChecks, "take"> | undefined;
-  /** W7. Without it, an urgent batch is checked like any other. */
+  /** W7. Without it, a priority batch is checked like any other. */
   readonly urgent?: Pick<PriorityChecks, "isBacklogged" | "track" | "passes"> | undefined;
   readonly parse: (bytes: Uint8Array) => ParseResult;
   readonly plain: Pick<PlainReader, "read" | "signatureOf">;
@@ -79,7 +79,7 @@ export function createBatchIngress(options: BatchIngressOptions): FromBatch {
     }
     const { open, checks, others, hashes } = sorted;
     const named = { id: batchIdOf(hashes), author, hashes, signatureCount: checks.length };
-    // SP11: what is merely attested cannot become urgent, so with shared checks every validator checks an urgent batch.
+    // SP11: what is merely attested cannot gain priority, so with shared checks every validator checks a priority batch.
     const wouldWait = checks.length > 0 && others.length === 0 && (sharedChecks !== undefined || urgent?.isBacklogged === true);
     if (wouldWait && author.type !== "self" && urgent?.passes(author.peer, transactions, checks) === true) {
       options.submit({ type: "batch", source: { type: "peer", sender: author }, ...open });

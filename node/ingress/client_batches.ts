@@ -1,5 +1,5 @@
 /** D12, SP2: the way of our own clients' transactions that have neither sender nor signature. Nothing is checked or accounted for each
- *  of them, so a request is cut into batches (D4), and each batch has one verdict of admission control, one input and one effect.
+ *  of them, so a request is cut into batches (D4), and each batch has one result of admission control, one input and one effect.
  *  Known transactions are accepted again regardless of the backlog (W2). A client always gets a response. */
 
 import { hashEach } from "../../crypto/hashes.ts";
@@ -44,7 +44,7 @@ export interface ClientBatchesOptions {
   readonly admissionControl: Pick<AdmissionControl, "leave" | "noteWaiting">;
   readonly submit: (input: ReplicaInput) => void;
   readonly onAccepted: (hashes: HashColumn, arrival: Arrival) => void;
-  /** The most transactions that may wait for the replica's verdict. */
+  /** The most transactions that may wait for the replica's result. */
   readonly admissionsMax: number;
 }
 
@@ -67,7 +67,7 @@ export interface ClientBatches {
   takes(transactions: readonly Uint8Array[]): boolean;
   /** Admits one batch of transactions that it `takes`, and calls `done` once. */
   admit(transactions: readonly Uint8Array[], request: ClientRequest, done: (results: BatchResults) => void): void;
-  /** Receives the replica's verdict. */
+  /** Receives the replica's result. */
   onAdmitted(requestId: number, refusals: ReadonlyMap<number, Refusal>): void;
   /** Responds to all waiting clients, because the node is stopping. */
   stop(): void;

@@ -1,4 +1,4 @@
-/** W8: tells whether a lane is flooded while the chain has urgent work, and which addresses flood it. Time is an argument. */
+/** W8: tells whether a lane is flooded while the chain has priority work, and which addresses flood it. Time is an argument. */
 
 /** Clients that keep to the pauses of W2 are refused less than this many times what is admitted, unless they ask for far too much. */
 const REFUSED_FACTOR_MIN = 3;
@@ -19,7 +19,7 @@ export class FloodWatch {
     this.#refusedMin = REFUSED_WORK_MIN[of];
   }
 
-  /** Records admission control's verdict on so much work. */
+  /** Records admission control's result for so much work. */
   note(result: "admitted" | "refused", work: number): void {
     if (result === "admitted") this.#admitted += work;
     else this.#refused += work;
@@ -36,13 +36,13 @@ export class FloodWatch {
   }
 }
 
-/** Returns whether a transaction has become urgent lately. `urgentTotal` counts those that have so far. */
+/** Returns whether a transaction has gained priority lately. `urgentTotal` counts those that have so far. */
 export function createPriorityWatch(urgentTotal: () => number): (nowMs: number) => boolean {
   let prioritySeen = 0;
   let priorityAtMs = Number.NEGATIVE_INFINITY;
   let lookedAtMs = Number.NEGATIVE_INFINITY;
   return (nowMs) => {
-    // What became urgent since the last look may be as old as that look.
+    // What gained priority since the last look may be as old as that look.
     if (urgentTotal() !== prioritySeen) priorityAtMs = lookedAtMs;
     prioritySeen = urgentTotal();
     lookedAtMs = nowMs;

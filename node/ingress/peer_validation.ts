@@ -20,7 +20,7 @@ export interface PeerContext {
 /** Returns undefined to accept a peer's transaction, "known" to skip it, or a refusal to drop it. */
 export type PeerCheck = (transaction: ParsedTransaction) => Refusal | "known" | undefined;
 
-/** The verdict on a peer's transactions together. `wrong`: one is the peer's fault, was not validated, or must not be forwarded.
+/** The validation result for a peer's transactions together. `wrong`: one is the peer's fault, was not validated, or must not be forwarded.
  *  `useless`: all were rejected for local reasons. */
 export type PeerValidationResult = "wrong" | "useful" | "useless";
 

@@ -1,16 +1,16 @@
-/** W7: lets our clients' urgent transactions past admission control and past the queue of signature checks. The bounds are the replica's
+/** W7: lets our clients' priority transactions past admission control and past the queue of signature checks. The bounds are the replica's
  *  (FE7); this counts what is on its way there. A signature is checked before its transaction takes any room, so a forger takes none. */
 
 import type { ParsedTransaction, SignatureCheck } from "../../types/application.ts";
 import type { PriorityCapacity } from "../../types/transactions/priority.ts";
 import type { PriorityChecks } from "./priority_checks.ts";
 
-/** An urgent transaction with a valid signature. It takes room until `leave`. */
+/** A priority transaction with a valid signature. It takes room until `leave`. */
 export interface PriorityPass {
   leave(): void;
 }
 
-/** The urgent transactions of one RPC request. */
+/** The priority transactions of one RPC request. */
 export interface PriorityRequest {
   /** Undefined: the transaction is ordinary. `isRefused`: admission control has refused it. */
   enter(

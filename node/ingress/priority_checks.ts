@@ -1,4 +1,4 @@
-/** W7: checks the signatures of urgent transactions on the main thread, ahead of what waits for the workers. It knows all checks that are
+/** W7: checks the signatures of priority transactions on the main thread, ahead of what waits for the workers. It knows all checks that are
  *  under way, because a transaction must not overtake an earlier one of its sender (FE6). */
 
 import { type Budget, createBudget } from "../../p2p/rate_limiter.ts";
@@ -11,7 +11,7 @@ import { PRIORITY_BATCH_MAX } from "../../types/transactions/priority.ts";
 
 export interface PriorityChecksOptions {
   readonly verifyEd25519: VerifyEd25519;
-  /** Whether a peer's transactions are a batch of urgent ones. */
+  /** Whether a peer's transactions are a batch of priority ones. */
   readonly isPriorityBatch: (transactions: readonly Uint8Array[]) => boolean;
   /** As in `PlainReader`. */
   readonly hookSignatureCount: () => number;
@@ -42,7 +42,7 @@ export class PriorityChecks {
     return this.#count >= BACKLOG_CHECKS_MIN;
   }
 
-  /** Grows by the signatures that modules check to tell whether a transaction is urgent (MK20). */
+  /** Grows by the signatures that modules check to tell whether a transaction has priority (MK20). */
   get hookSignatureCount(): number {
     return this.#options.hookSignatureCount();
   }
@@ -71,7 +71,7 @@ export class PriorityChecks {
     return this.#options.verifyEd25519(publicKey, message, signature);
   }
 
-  /** True if a peer's transactions are urgent, may overtake, and are validly signed. Otherwise they take the ordinary way, which also
+  /** True if a peer's transactions have priority, may overtake, and are validly signed. Otherwise they take the ordinary way, which also
    *  deals with a forgery. */
   passes(peer: PeerKey | "relays", transactions: readonly Uint8Array[], checks: readonly SignatureCheck[]): boolean {
     const { isPriorityBatch, validatorCount, nowMs } = this.#options;

@@ -1,4 +1,4 @@
-/** Deduplicates running signature and seal checks: a transaction that arrives again during its check waits for the same verdict.
+/** Deduplicates running signature and seal checks: a transaction that arrives again during its check waits for the same result.
  *  Otherwise a slow validator would fall further behind, because peers and clients retry and each retry would be checked. The memory of
  *  waiting callers is bounded. This file checks nothing itself. */
 
@@ -9,7 +9,7 @@ export interface RunningChecks<ValidationResult> {
   isRunning(hash: TransactionHash): boolean;
   /** Marks the check as running. The caller performs it and then calls `end`. */
   begin(hash: TransactionHash): void;
-  /** Calls `done` once with the verdict. Returns false if too much is waiting. `bytes` is the memory that the caller holds meanwhile. */
+  /** Calls `done` once with the result. Returns false if too much is waiting. `bytes` is the memory that the caller holds meanwhile. */
   join(hash: TransactionHash, bytes: number, done: (result: ValidationResult) => void): boolean;
   end(hash: TransactionHash, result: ValidationResult): void;
 }

@@ -20,7 +20,7 @@ export interface Load {
 
 interface Job extends Readonly<Load> {
   readonly cost: number;
-  /** Hands the job to the workers. It calls `end` once, when it has all verdicts. */
+  /** Hands the job to the workers. It calls `end` once, when it has all results. */
   readonly start: (end: () => void) => void;
 }
 

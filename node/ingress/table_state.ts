@@ -17,7 +17,7 @@ export interface TableSetup {
   readonly memory: SharedArrayBuffer;
 }
 
-/** checks: verdicts computed from tables. builds: keys' tables built. differences: batches in which libsodium disagreed. */
+/** checks: results computed from tables. builds: keys' tables built. differences: batches in which libsodium disagreed. */
 export type TableCounter = "checks" | "builds" | "differences";
 
 export const TABLES_BYTES = 24 * 1024 * 1024;

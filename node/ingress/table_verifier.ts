@@ -47,7 +47,7 @@ export class TableVerifier {
     this.#counts = new KeyCounts(options.state.setup.secret, this.#tablesMax);
   }
 
-  /** The verdicts of one slot's signatures. The checks must stay unchanged until `build` has returned. */
+  /** The results of one slot's signatures. The checks must stay unchanged until `build` has returned. */
   verify(checks: readonly SignatureCheck[]): boolean[] {
     this.#candidate = undefined;
     if (this.#options.state.isOff) return checks.map((check) => this.#byLibsodium(check));
@@ -57,7 +57,7 @@ export class TableVerifier {
     return results;
   }
 
-  /** Builds at most one table, if a key of the last batch has earned it. It is called after that batch's verdicts are delivered. */
+  /** Builds at most one table, if a key of the last batch has earned it. It is called after that batch's results are delivered. */
   build(): void {
     const { state, nowMs } = this.#options;
     if (this.#candidate === undefined || state.isOff) return;
@@ -87,7 +87,7 @@ export class TableVerifier {
     state.setTableCount(worker, this.#counts.tableCount);
   }
 
-  /** By the index of the check: its verdict, or undefined if libsodium has to give it. After a difference that is all of them. */
+  /** By the index of the check: its result, or undefined if libsodium has to give it. After a difference that is all of them. */
   #fromTables(checks: readonly SignatureCheck[]): readonly (boolean | undefined)[] {
     if (this.#tables === undefined) return [];
     const chosen: (TableCheck & { readonly index: number })[] = [];

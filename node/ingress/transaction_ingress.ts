@@ -64,7 +64,7 @@ export interface TransactionIngress {
   fromGossip(sender: Sender, transactions: readonly Uint8Array[]): Promise<boolean>;
   /** Handles the response to a body request. Transactions are passed on even if seen before, since a proposal waits for them. */
   fromRequest(source: TransactionSource, transactions: readonly Uint8Array[]): void;
-  /** Receives the replica's verdict on a client's transaction. */
+  /** Receives the replica's result for a client's transaction. */
   onAdmitted(hash: TransactionHash, refusal: Refusal | undefined): void;
   /** Responds to all waiting clients, because the node is stopping. */
   stop(): void;
@@ -79,7 +79,7 @@ const SLICE = 64;
 
 type Settle = (refusal: Refusal | undefined) => void;
 
-/** Clients that wait for one transaction's verdict. */
+/** Clients that wait for one transaction's result. */
 interface Admission {
   readonly arrival: Arrival;
   readonly settles: Settle[];
@@ -285,7 +285,8 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
     return promise;
   }
 
-  /** FE6: whether an earlier transaction of the sender has not reached the replica yet. The urgent one then follows it through the queue. */
+  /** FE6: whether an earlier transaction of the sender has not reached the replica yet. The priority transaction then follows it through
+   *  the queue. */
   function isBehind(urgentOne: Candidate, queued: readonly Entered[]): boolean {
     const isSameSender = ({ candidate }: Entered): boolean => candidate.transaction.sender === urgentOne.transaction.sender;
     return queued.some(isSameSender) || urgent?.checks.isBehind(signaturesOf([urgentOne])) === true;
@@ -302,7 +303,7 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
     if (valid.length > 0) options.submit({ type: "transactions", source: { type: "client" }, transactions: valid });
   }
 
-  /** Returns true if the transaction must be submitted to the replica, and false if it already awaits a verdict there. */
+  /** Returns true if the transaction must be submitted to the replica, and false if it already awaits a result there. */
   function awaitResult({ hash, sealed }: ParsedTransaction, settle: Settle, atMs: number): boolean {
     admissionCount += 1;
     const admission = admissions.get(hash);

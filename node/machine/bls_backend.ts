@@ -1,11 +1,11 @@
-/** Chooses the BLS suite: the native one where it loads, else the portable one, which is correct but about fifteen times slower. */
+/** Chooses the BLS backend: the native one where it loads, else the portable one, which is correct but about fifteen times slower. */
 
 import type { BlsBackend } from "../../types/backends.ts";
 import { messageOf } from "../command/failure.ts";
 
 export interface LoadedBlsBackend {
   readonly suite: BlsBackend;
-  /** Why the native suite is not used; undefined when it is. */
+  /** Why the native backend is not used; undefined when it is. */
   readonly warning: string | undefined;
 }
 
@@ -16,7 +16,7 @@ export async function loadBlsBackend(): Promise<LoadedBlsBackend> {
     return { suite: createBlstBackend(), warning: undefined };
   } catch (cause) {
     const { createNobleBackend } = await import("../../crypto/bls_noble.ts");
-    const warning = `native BLS (blst) does not load: ${messageOf(cause)}; the portable suite is used, expect some 10 ms for each vote`;
+    const warning = `native BLS (blst) does not load: ${messageOf(cause)}; the portable backend is used, expect some 10 ms for each vote`;
     return { suite: createNobleBackend(), warning };
   }
 }

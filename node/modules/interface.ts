@@ -37,7 +37,7 @@ export interface NodeModule<Service extends ModuleService = ModuleService> {
   orderEvents?(service: Service | undefined): OrderEventSource | undefined;
   /** OL4: the prices that order links send. Only the fees have them. */
   feeQuote?(view: ModuleView<Service>): FeeQuote;
-  /** A question to every validator. Its answer appears in that peer's status, under the module's name. */
+  /** A question to every validator. Its response appears in that peer's status, under the module's name. */
   inquiry?(service: Service | undefined): Omit<Inquiry, "name">;
   /** NM7: requests between nodes. `core.exchanges` sends them. */
   readonly exchange?: Omit<Exchange, "respond"> & { respond(service: Service, request: Uint8Array): Promise<Uint8Array> };

@@ -65,7 +65,7 @@ export interface ModuleService extends ExecutionListener {
   onFinal?(): void;
   /** The size of its files. It counts against `history` of the configuration, so the service must forget heights below `store.oldestHeight`. */
   readonly bytes?: number;
-  /** FE11: the urgent transactions per second for which admission control keeps capacity free. Undefined: it keeps none. */
+  /** FE11: the priority transactions per second for which admission control keeps capacity free. Undefined: it keeps none. */
   expectedUrgentPerSecond?(): number | undefined;
   /** NM8: whether others still need this node, also if it is no validator any more. */
   isNeeded?(): boolean;

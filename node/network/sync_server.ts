@@ -1,4 +1,4 @@
-/** Serves peers' sync requests: final headers and blocks from the store, with the openings of their sealed lanes and bundles, and
+/** Serves peers' sync requests: final headers and blocks from the store, with the decryption results of their sealed lanes and bundles, and
  *  non-final ones from the replica's memory.
  *
  *  Nodes of release 35ac78c request ranges (`finalBlocks`). A range ends at the block of its commit certificate. If that block is beyond
@@ -26,7 +26,7 @@ export interface SyncServerOptions {
   readonly commonHeightsApart: number;
   readonly replica: Pick<Replica, "answer" | "heldBlock" | "isJustified">;
   readonly currentStatus: () => PeerStatus;
-  /** The size limit of a response's blocks and openings, in bytes. One block and one opening are always sent. */
+  /** The size limit of a response's blocks and decryption results, in bytes. One block and one decryption result are always sent. */
   readonly answerBytesMax: number;
 }
 
@@ -39,7 +39,7 @@ const LIST_OVERHEAD_BYTES = 96;
 const LISTED_BYTES = LIST_ENTRY_BYTES + 2;
 /** The size of a bid without its bundle. */
 const BID_OVERHEAD_BYTES = BID_BYTES_MAX - BUNDLE_BYTES_MAX;
-/** The fixed size of a block's openings: offsets and the version. */
+/** The fixed size of a block's decryption results: offsets and the version. */
 const DECRYPTIONS_OVERHEAD_BYTES = 32;
 /** The size of the cache of final headers. Peers that catch up below one distant certificate request the same headers for range after
  *  range. */
@@ -90,7 +90,7 @@ export function createSlicedSyncServer(options: SyncServerOptions): (request: Sy
     };
   }
 
-  /** Reads as many blocks as fit, each with its certificate and the openings of its sealed lane and bundle. */
+  /** Reads as many blocks as fit, each with its certificate and the decryption results of its sealed lane and bundle. */
   function* readRange(fromHeight: Height, count: number): Generator<undefined, ReadRange, undefined> {
     const range: ReadRange = { blocks: [], openings: [], certificates: [] };
     let bytes = 0;
@@ -170,8 +170,8 @@ export function createSlicedSyncServer(options: SyncServerOptions): (request: Sy
     return (replica.heldBlock(hash) ?? store.blockByHash(hash))?.header;
   }
 
-  /** Reads as many of the named blocks as fit, each with its openings. The last block's openings may continue in the next response. A
-   *  block comes with at least one opening, because none would mean that it is not decrypted here. */
+  /** Reads as many of the named blocks as fit, each with its decryption results. The last block's decryption results may continue in the
+   *  next response. A block comes with at least one decryption result, because none would mean that it is not decrypted here. */
   function* blocksOf({ fromHeight, hashes, openingsFrom }: Extract<SyncRequest, { type: "blocks" }>): SlicedResponse {
     const blocks: Block[] = [];
     const openings: DecryptionResult[][] = [];

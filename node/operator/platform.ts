@@ -31,7 +31,7 @@ const OWN_PLATFORM: Platform = {
   glibcVersion: () => (process.report.getReport() as { header?: { glibcVersionRuntime?: string } }).header?.glibcVersionRuntime,
 };
 
-/** Throws CommandFailure "environment". The C library is judged by whether the addon loads, so a system that works is never refused. */
+/** Throws CommandFailure "environment". The C library is checked by whether the addon loads, so a system that works is never refused. */
 export async function requireSupportedPlatform(platform: Platform = OWN_PLATFORM): Promise<void> {
   const { runtime, version, system } = platform;
   requireSupportedRuntime(runtime, version);

@@ -12,7 +12,8 @@ export interface ReturnedLanes {
   readonly toHeight: number;
 }
 
-/** Throws CommandFailure "usage" if this node has decrypted one of the lanes, since other nodes can fetch its openings instead. */
+/** Throws CommandFailure "usage" if this node has decrypted one of the lanes, since other nodes can fetch its decryption results
+ *  instead. */
 export function requireUnopened(returned: ReturnedLanes | undefined, operation: (height: Height) => OperationEntry | undefined): void {
   if (returned === undefined) return;
   for (let height = returned.fromHeight; height <= returned.toHeight; height++) {

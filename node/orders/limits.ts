@@ -11,7 +11,7 @@ export interface OrderLinkLimits {
   /** While all links together have `allOpenMax`, each may have only `openMin`. So some links cannot keep out the others. */
   readonly allOpenMax: number;
   readonly openMin: number;
-  /** A link is not read while so much of it waits for a verdict. */
+  /** A link is not read while so much of it waits for a validation result. */
   readonly uncheckedBytesMax: number;
   /** Above this many unsent bytes a link is not read, and gets no events. */
   readonly backlogBytes: number;

@@ -95,7 +95,7 @@ export class Link {
     this.#socket.send(Buffer.from(this.bytes.subarray(0, length)), { binary: true }, () => this.#noteUnsent(-length));
   }
 
-  /** Call with the size of transactions that have got their verdicts. */
+  /** Call with the size of transactions that have got their validation results. */
   noteChecked(bytes: number): void {
     this.#uncheckedBytes -= bytes;
     this.#regulate();

@@ -15,7 +15,7 @@ export interface OpenOrder {
   readonly link: Link;
   readonly number: number;
   readonly hash: TransactionHash;
-  /** When it was accepted, or last looked up. Undefined while it waits for its verdict. */
+  /** When it was accepted, or last looked up. Undefined while it waits for its validation result. */
   seenAtMs: number | undefined;
 }
 

@@ -124,7 +124,7 @@ export class OrderLinks implements OrderLinkHost, OutcomeListener {
         link.noteChecked(sizeOf([bytes]));
         continue;
       }
-      // The result may come before the verdict on the whole request, so the order is open from now on.
+      // The result may come before the validation result for the whole request, so the order is open from now on.
       const order = { link, number, hash: hashTransaction(bytes), seenAtMs: undefined };
       this.open.add(order);
       if (this.#gathered.size === 0) setImmediate(() => this.#submitAll());

@@ -81,7 +81,7 @@ export interface NodeCore {
   submit(transactions: readonly Uint8Array[], connection?: string): Promise<Sequence<SubmitResult>>;
   /** W2: why admission control rejects this client's large requests without reading them; undefined while it accepts them. */
   closedTo(connection: string): Refusal | undefined;
-  /** W7: urgent transactions since the start that were admitted although admission control refused them. */
+  /** W7: priority transactions since the start that were admitted although admission control refused them. */
   urgentPastLimit(): number;
   transaction(hash: TransactionHash): TransactionStatus;
   /** When a client submitted it to this node, on the monotonic clock; undefined if none did, or the node no longer remembers. */

@@ -31,7 +31,7 @@ export function resolveByName(module: KnownModule, given: Readonly<Record<string
   const encoding = { modules: known, names: namesOf(context), defaultsOf: () => defaults };
   const { planned, mistakes } = encodeModules([{ name: module.api.name, parameters }], encoding);
   const [{ path = [], message = "" } = {}] = mistakes;
-  // The advice for a plan without a node does not apply.
+  // The hint for a plan without a node does not apply.
   const own = message.replace(/; write its number, or pass --node$/, "");
   return { details: parameters, parameters: planned[0]?.parameters ?? refuse(path.slice(2), own) };
 }

@@ -1,7 +1,8 @@
 /** What a node passes on from its direct links to full nodes and builders.
  *
  *  FN2: each of them gets a validator's proposals, certificates and transactions from us unless it gets them from that validator itself.
- *  FN3: transactions are passed on only after the node has validated them, and a certificate not if we have sent one for its ballot. */
+ *  FN3: transactions are passed on only after the node has validated them, and a certificate not if we have sent one for its vote
+ *  payload. */
 
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import { encodeMessage, type Message } from "../../types/message.ts";
@@ -22,7 +23,7 @@ export interface FullNodeRelay {
   takeTransactions(source: Peer, from: Sender, transactions: readonly Uint8Array[]): void;
 }
 
-/** Other validators' certificates for a ballot arrive within a few views of ours. */
+/** Other validators' certificates for a vote arrive within a few views of ours. */
 const VOTE_PAYLOADS_MAX = 256;
 
 export function createFullNodeRelay(options: {

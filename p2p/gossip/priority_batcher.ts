@@ -1,4 +1,4 @@
-/** FE6: sends urgent transactions in small batches of their own. The first after a pause leaves at the end of the turn, and later ones at
+/** FE6: sends priority transactions in small batches of their own. The first after a pause leaves at the end of the turn, and later ones at
  *  the shortest interval. They do not wait for congested peers, whose queues put them first. */
 
 import { joinColumns } from "../../types/collections/hash_column.ts";

@@ -61,7 +61,7 @@ export function createTransactionBatcher(options: {
   /** Sends everything, or only the full batches. */
   function send(isAll: boolean): void {
     if (queue.length === 0 || !(isAll || isFull())) return;
-    // FE6: a sender's later transaction must not leave before its urgent one.
+    // FE6: a sender's later transaction must not leave before its priority one.
     urgent.send();
     while (queue.length > 0 && (isAll || isFull()) && !spread.isCongested) sendBatch();
   }

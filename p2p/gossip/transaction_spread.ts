@@ -20,11 +20,11 @@ export interface TransactionSpread {
   publish(transactions: readonly Uint8Array[], hashes: HashColumn, priority?: "urgent"): void;
   /** Are most validators unable to accept data now, or would we exceed the rate that they accept from us? */
   readonly isCongested: boolean;
-  /** Would even urgent transactions exceed that rate? */
+  /** Would even priority transactions exceed that rate? */
   readonly isOverdrawn: boolean;
 }
 
-/** FE6: a full node's urgent transactions may run this far ahead of its rate. Ordinary ones then wait longer. */
+/** FE6: a full node's priority transactions may run this far ahead of its rate. Ordinary ones then wait longer. */
 const PRIORITY_DEBT_MS_MAX = 100;
 
 export function createTransactionSpread(options: {

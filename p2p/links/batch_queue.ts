@@ -11,7 +11,7 @@ export interface BatchQueue {
   readonly isOpen: boolean;
   readonly bytes: number;
   attach(stream: Stream): void;
-  /** `frame` is length-prefixed. Returns how many older frames were dropped. FE6: urgent frames are written first and dropped last. */
+  /** `frame` is length-prefixed. Returns how many older frames were dropped. FE6: priority frames are written first and dropped last. */
   push(frame: Uint8Array, priority?: "urgent"): number;
 }
 
@@ -22,7 +22,7 @@ export function createBatchQueue(options: {
   const { limits, turnEnd } = options;
   let stream: Stream | undefined;
   let waiting: Uint8Array[] = [];
-  /** So many frames at the front of `waiting` are urgent. */
+  /** So many frames at the front of `waiting` have priority. */
   let priorityCount = 0;
   let bytes = 0;
   let isFlushDue = false;

@@ -2,7 +2,7 @@
  *
  *  While a limit is exceeded, the oldest frame of the kind that uses most of that resource is dropped, but never the frame just queued.
  *  Newer frames supersede older ones of their kind: the peer recovers past votes, certificates and proposals by resending or sync, and
- *  lost shares and seeds through the opening's fallback. Of control frames, held signatures, inclusion lists and bids only the latest of
+ *  lost shares and seeds through the decryption's fallback. Of control frames, held signatures, inclusion lists and bids only the latest of
  *  each type is queued, since it replaces its sender's earlier ones. */
 
 import { concatBytes } from "../../types/bytes.ts";

@@ -12,6 +12,6 @@ export interface FrameCost {
 export function takeThrottledFrame(peer: Peer, { bytes, isConsensus }: FrameCost, limits: NetworkLimits, nowMs: number): boolean {
   const frames = Math.ceil(bytes / limits.throttledFrameBytes);
   if (!isConsensus) return peer.frameLimiter.take(frames, nowMs);
-  // Ballots are resent in a fixed order, so a steady refill would admit the same first ones every time.
+  // Votes are resent in a fixed order, so a steady refill would admit the same first ones every time.
   return peer.consensusFrameLimiter.take(frames, nowMs - (nowMs % limits.throttledRefillMs));
 }

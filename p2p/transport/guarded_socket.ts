@@ -25,7 +25,7 @@ export class GuardedSocket extends WebSocket {
     else super.close(code, data);
   }
 
-  /** Only the newest ping waits for an answer (RFC 6455, 5.5.3), so a peer that pings and never reads cannot fill our memory. */
+  /** Only the newest ping waits for a response (RFC 6455, 5.5.3), so a peer that pings and never reads cannot fill our memory. */
   #answerPing(data: Buffer): void {
     this.#unansweredPing = this.#isPongPending ? data : undefined;
     if (this.#isPongPending || this.readyState !== WebSocket.OPEN) return;

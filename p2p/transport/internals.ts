@@ -5,7 +5,7 @@
  *    in two or more pieces, yamux adds its own, and one system call takes them all.
  *  - yamux answers every data frame with a window update. A stream that still has half its window sends none; and a window
  *    update on a closed connection ends the stream, not the process.
- *  - A stream begins with a window of 256 KiB, which takes several round trips to grow. That for a large answer is widened at once.
+ *  - A stream begins with a window of 256 KiB, which takes several round trips to grow. That for a large response is widened at once.
  *  - noise counts its frames with 32 bits. The frames of each connection are counted, so that it is renewed in time.
  *  - noise finds the end of what has arrived by an exception, whose stack trace costs more than decrypting a vote. Its frames are cut here. */
 

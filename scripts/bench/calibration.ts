@@ -47,8 +47,8 @@ function calibrateSignatures(): Pick<Calibration, "blsSignUs" | "blsVerifyUs" | 
   const seed = new Uint8Array(32).fill(2);
   const publicKey = ed25519PublicKeyOf(seed);
   const signature = signEd25519(seed, message);
-  if (!bls.verify(blsPublicKey, message, blsSignature)) throw new Error("the BLS suite refuses its own signature");
-  if (!verifyEd25519(publicKey, message, signature)) throw new Error("the Ed25519 suite refuses its own signature");
+  if (!bls.verify(blsPublicKey, message, blsSignature)) throw new Error("the BLS backend refuses its own signature");
+  if (!verifyEd25519(publicKey, message, signature)) throw new Error("the Ed25519 backend refuses its own signature");
   return {
     blsSignUs: medianUs({ rounds: ROUNDS, calls: 50, work: () => void bls.sign(blsKey, message) }),
     blsVerifyUs: medianUs({ rounds: ROUNDS, calls: 30, work: () => void bls.verify(blsPublicKey, message, blsSignature) }),

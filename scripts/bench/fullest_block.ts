@@ -50,7 +50,7 @@ export function timeBlock(fixture: MarginFixture, plans: readonly Plan[], { suit
   const opened = lane.map(() => ({ ok: true, message }) as const);
   const transactions = [...lane, ...open.transactions.slice(0, plans.length)];
   const block: ExecutableBlock = { ...open, transactions, opened, ...(built && { built }) };
-  // The world's transactions have no signatures, so each is checked with a true one over bytes of its length.
+  // The fixture's transactions have no signatures, so each is checked with a true one over bytes of its length.
   const signatures = new Map<number, Uint8Array>();
   for (const { bytes } of transactions)
     if (!signatures.has(bytes.length)) signatures.set(bytes.length, signEd25519(SEED, new Uint8Array(bytes.length)));

@@ -61,7 +61,7 @@ const withoutDescriptions = {
   },
 };
 
-/** The page has these declarations only because margin's names them. A declaration's hash does not cover the advice of its errors. */
+/** The page has these declarations only because margin's names them. A declaration's hash does not cover the hint of its errors. */
 const withoutHints = {
   name: "without-advice",
   enforce: "pre",

@@ -1,6 +1,6 @@
 /** A bounded record, by view, of what a Byzantine validator has signed and which of it its honest replica knows. A strategy uses it to
- *  detect its own equivocations, and to hide what would stop its replica: a certificate with its signature on a ballot that the replica
- *  never signed (failure 10). */
+ *  detect its own equivocations, and to hide what would stop its replica: a certificate with its signature on a vote payload that the
+ *  replica never signed (failure 10). */
 
 import type { Justification } from "../../types/blocks/block.ts";
 import { Signers } from "../../types/votes/validator_set.ts";
@@ -12,11 +12,11 @@ import type { ByzantineContext } from "./strategy.ts";
 import { voteName } from "./vote_payloads.ts";
 
 export interface ActLedger {
-  /** Records a ballot that the honest replica signs. */
+  /** Records a vote payload that the honest replica signs. */
   noteMachine(ballot: VotePayload): void;
-  /** The `beforeVote` of a strategy that lets the replica sign every ballot: records the ballot and returns it. */
+  /** The `beforeVote` of a strategy that lets the replica sign every vote payload: records the vote payload and returns it. */
   readonly passVote: (ballot: VotePayload) => readonly VotePayload[];
-  /** Records a ballot that the strategy signs. */
+  /** Records a vote payload that the strategy signs. */
   noteOwn(ballot: VotePayload): void;
   /** Records and signs one. */
   sign(ballot: VotePayload, context: ByzantineContext): WireMessage;

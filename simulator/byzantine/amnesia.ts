@@ -1,6 +1,6 @@
 /** Forgets what it signed. Its safety records, and sometimes block bodies, never reach the disk, so the replica signs again after a
- *  restart. It also signs conflicting ballots for past views while running. A Byzantine validator can ignore R9, so R2, R4, R5 and quorum
- *  intersection must hold without it; R12 may detect the pairs. */
+ *  restart. It also signs conflicting vote payloads for past views while running. A Byzantine validator can ignore R9, so R2, R4, R5 and
+ *  quorum intersection must hold without it; R12 may detect the pairs. */
 
 import type { Durable } from "../../engine/replica/interface.ts";
 import type { BlockHash } from "../../types/ids.ts";
@@ -21,7 +21,7 @@ type StoredBlocks = Durable["blocks"];
 
 export function createAmnesia(): Strategy {
   const acts = createActLedger();
-  /** For each view, the Vote ballot of the last block seen. */
+  /** For each view, the Vote payload of the last block seen. */
   const blocks = createFifoMap<number, VotePayload>(VIEWS_MAX);
   const forgotten = createFifoMap<BlockHash, StoredBlocks[number]>(BLOCKS_FORGOTTEN_MAX);
   return {

@@ -21,7 +21,7 @@ function recentOf({ shared }: ByzantineContext): Bid[] {
 export function createBundleCopying(): Strategy {
   const seen = createSample<Bid>({ earlyMax: 4, lateMax: 16 });
 
-  /** Finds an unexpired bid for another block, with no tail to supply. */
+  /** Finds an unexpired bid for another block, with no unencrypted part to supply. */
   const replayableIn = ({ header }: UnsignedProposal, context: ByzantineContext): Bid | undefined =>
     recentOf(context).findLast((bid) => bid.parentHash !== header.parentHash && bid.expiryView >= header.view && bid.tailCount === 0);
 

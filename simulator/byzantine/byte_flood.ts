@@ -1,5 +1,5 @@
-/** On entering a view, floods everybody with more bytes than an input queue holds: well-formed openings of a block that does not exist.
- *  During a disk write they queue beside the others' votes, and must not displace any. */
+/** On entering a view, floods everybody with more bytes than an input queue holds: well-formed decryption results of a block that does not
+ *  exist. During a disk write they queue beside the others' votes, and must not displace any. */
 
 import { type BlockHash, ValidatorIndex } from "../../types/ids.ts";
 import {

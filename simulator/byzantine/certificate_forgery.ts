@@ -103,7 +103,7 @@ function anotherHeight(certificate: Certificate): Certificate {
   return { ...certificate, ballot: { ...ballot, height: Height.next(ballot.height) } };
 }
 
-/** The signature of one ballot under another. */
+/** The signature of one vote payload under another. */
 function foreignAggregate(certificate: Certificate, other: Certificate, context: ByzantineContext): Certificate {
   const isOfAnother = other.signature.some((byte, index) => byte !== certificate.signature[index]);
   return { ...certificate, signature: isOfAnother ? other.signature : inventBlsSignature(context.stream) };

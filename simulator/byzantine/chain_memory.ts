@@ -90,7 +90,7 @@ export function emptyBlockOver(
   return overParent(empty, parent);
 }
 
-/** Sends every ballot that supports a block to all `recipients` at once, without the replica's knowledge. */
+/** Sends every vote payload that supports a block to all `recipients` at once, without the replica's knowledge. */
 export function support(
   { header }: Pick<UnsignedProposal, "header">,
   {

@@ -1,4 +1,4 @@
-/** Turns a simulated builder's draft into a signed bid, using the documented formats and the tier's suites. It shares nothing with
+/** Turns a simulated builder's draft into a signed bid, using the documented formats and the tier's backends. It shares nothing with
  *  `engine/builder/`. Byzantine builders bid through it, so it enforces no rule. */
 
 import { bodyRootOf } from "../../crypto/hashes.ts";

@@ -1,4 +1,4 @@
-/** Delays its own messages by up to seconds, and replays everybody's old messages, some from the start of the run. Known ballots and
+/** Delays its own messages by up to seconds, and replays everybody's old messages, some from the start of the run. Known vote payloads and
  *  certificates are dropped before signature checks (R3), finalized views are ignored, R13 binds messages to their epoch, and timeouts
  *  depend on the view, not on when a message was sent. */
 

@@ -1,5 +1,5 @@
 /** Votes and commit-votes for several blocks of one view, and signs commit votes together with timeouts. It either echoes each
- *  validator's own choice (mirror.ts) or sends two ballots to everybody. R2, R4 and R5 keep honest validators from following, and R12
+ *  validator's own choice (mirror.ts) or sends two vote payloads to everybody. R2, R4 and R5 keep honest validators from following, and R12
  *  turns the pairs into evidence. With W/3 or more of the weight in this strategy, agreement breaks. */
 
 import type { BlockHash } from "../../types/ids.ts";
@@ -13,12 +13,12 @@ import { honestOf, isConspiracy, voteFor, withKind } from "./vote_payloads.ts";
 
 const VIEWS_MAX = 64;
 const BLOCKS_PER_VIEW_MAX = 4;
-/** Share of views in which a lone Byzantine validator shows both ballots to everybody instead of one to each side. */
+/** Share of views in which a lone Byzantine validator shows both vote payloads to everybody instead of one to each side. */
 const OPEN_CHANCE = 0.6;
 
 interface Memory {
   readonly acts: ActLedger;
-  /** Votable blocks of a view, as their Vote ballots. */
+  /** Votable blocks of a view, as their Vote payloads. */
   readonly blocks: FifoMap<number, VotePayload[]>;
   readonly isOpen: FifoMap<number, boolean>;
 }
@@ -52,7 +52,7 @@ function isOpenView({ isOpen }: Memory, view: number, context: ByzantineContext)
   return isOpen.ensure(view, () => context.stream.chance(OPEN_CHANCE));
 }
 
-/** A ballot that an honest validator never signs together with `ballot`. */
+/** A vote payload that an honest validator never signs together with `ballot`. */
 function contradictionOf(payload: VotePayload, { blocks, acts }: Memory, context: ByzantineContext): VotePayload {
   const known = (blocks.get(payload.view) ?? []).find(({ blockHash }) => blockHash !== payload.blockHash);
   switch (payload.kind) {

@@ -1,5 +1,5 @@
-/** Forges other validators' votes, timeouts, certificates and proposals, with signatures that are random, copied from other ballots, or
- *  its own. R11: a relayed vote is verified before it takes a slot. R12: evidence needs two valid signatures. R5: a leader's Timeout
+/** Forges other validators' votes, timeouts, certificates and proposals, with signatures that are random, copied from other vote payloads,
+ *  or its own. R11: a relayed vote is verified before it takes a slot. R12: evidence needs two valid signatures. R5: a leader's Timeout
  *  counts only if the leader signed it. The strategy has only its own key, so no forgery may ever pass. */
 
 import { hashHeader } from "../../crypto/hashes.ts";
@@ -94,7 +94,7 @@ function forgedVoteOf(
       return { ballot, validator: victim, signature: context.signVote(ballot).signature };
     case 2: {
       const reused = seen.votes.pick(stream);
-      // A signature under its own ballot would be a replay, not a forgery.
+      // A signature under its own vote payload would be a replay, not a forgery.
       const isForeign = reused !== undefined && (reused.validator !== victim || !isSameStatement(reused.ballot, ballot));
       return { ballot, validator: victim, signature: isForeign ? reused.signature.slice() : inventBlsSignature(stream) };
     }

@@ -28,7 +28,7 @@ export function createKeepEverything(): Strategy {
       const [victim] = honestOf(context);
       if (victim === undefined || !context.isFast || !context.acts(view)) return;
       const { epoch, finalHeight } = context.status;
-      // Ballots of a view near the end of the window would be held the longest.
+      // Vote payloads of a view near the end of the window would be held the longest.
       const ahead = { kind: "keep", epoch, view: View.of(view + FUTURE_VIEWS_MAX - 1), height: Height.next(finalHeight) } as const;
       for (let count = 0; count < INVENTED_PER_VIEW; count++)
         context.send(victim, { type: "vote", vote: context.signVote({ ...ahead, blockHash: inventHash<BlockHash>(context.stream) }) }, 0);

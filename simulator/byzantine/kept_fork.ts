@@ -1,6 +1,7 @@
-/** Colluding validators fork the chain without signing a pair of ballots that is evidence. Once, their leader proposes A to one half of the
- *  honest validators and B to the other. The first half gets their fast votes for A and nothing more. The second gets their keeps of B, and
- *  from then on a copy of each of its own ballots. From W/3 on that makes FC(A) and KC(B), which the checkers must attribute (FF6). */
+/** Colluding validators fork the chain without signing a pair of vote payloads that is evidence. Once, their leader proposes A to one half
+ *  of the honest validators and B to the other. The first half gets their fast votes for A and nothing more. The second gets their keeps of
+ *  B, and from then on a copy of each of its own vote payloads. From W/3 on that makes FC(A) and KC(B), which the checkers must attribute
+ *  (FF6). */
 
 import type { BlockHash, ValidatorIndex } from "../../types/ids.ts";
 import type { VotePayload } from "../../types/votes/vote.ts";

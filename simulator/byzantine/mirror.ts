@@ -19,7 +19,7 @@ export interface Route {
 }
 
 export interface Mirror {
-  /** Plans which block `validator` shall see in the ballot's view, before it has voted. */
+  /** Plans which block `validator` shall see in the vote payload's view, before it has voted. */
   assign(validator: ValidatorIndex, payload: VotePayload, context: ByzantineContext): void;
   onSend(message: WireMessage, route: Route, context: ByzantineContext): readonly Outgoing[];
   /** Responds to a vote, and returns what the replica may see of the message. */
@@ -30,7 +30,7 @@ const BRANCHES_MAX = 4_096;
 const SENT_MAX = 4_096;
 
 export function createMirror(acts: ActLedger): Mirror {
-  /** The ballots sent to each validator, and those received from each. */
+  /** The vote payloads sent to each validator, and those received from each. */
   const sent = createFifoMap<string, true>(SENT_MAX);
   const observed = createFifoMap<string, true>(SENT_MAX);
 

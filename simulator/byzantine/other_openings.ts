@@ -1,5 +1,5 @@
 /** Serves the requested final blocks with seeds that decrypt nothing, and is otherwise honest, so that peers keep asking it. SL5:
- *  openings that come with a block are validated like those from an opener. */
+ *  decryption results that come with a block are validated like those from an opener. */
 
 import type { Strategy } from "./strategy.ts";
 import { unchanged } from "./vote_payloads.ts";

@@ -1,5 +1,5 @@
 /** Once, as leader: sends its block with a corrupted copy of a widely known certificate to all honest validators but one, helps them
- *  certify it, and falls silent permanently. Holders of the certificate notice nothing, since R3 drops known ballots unverified. The
+ *  certify it, and falls silent permanently. Holders of the certificate notice nothing, since R3 drops known vote payloads unverified. The
  *  excluded validator must still get the block from them in a form that it accepts (R7), or the rest is no quorum. */
 
 import type { ValidatorIndex } from "../../types/ids.ts";
@@ -45,7 +45,7 @@ export function createPoisonedProposal(): Strategy {
   };
 }
 
-/** Keeps the header, and so the hash, and keeps the QC's ballot, so that the QC is recognised as known. */
+/** Keeps the header, and so the hash, and keeps the QC's vote payload, so that the QC is recognised as known. */
 function poison(proposal: UnsignedProposal, parent: Certificate, { stream }: ByzantineContext): UnsignedProposal {
   const isSignature = stream.chance(0.5);
   const bytes = (isSignature ? parent.signature : parent.signers).slice();

@@ -1,4 +1,4 @@
-/** Forges ballots that honest validators are about to sign, and broadcasts them before the real ones arrive: the leader's Timeout on
+/** Forges vote payloads that honest validators are about to sign, and broadcasts them before the real ones arrive: the leader's Timeout on
  *  entering a view, and everybody's votes and commit votes on seeing its block. R11: a relayed vote is verified before it takes a slot,
  *  or it would keep the real one out. R5: the leader's Timeout counts only if the leader signed it. */
 

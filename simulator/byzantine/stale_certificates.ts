@@ -1,6 +1,6 @@
 /** Substitutes old certificates for new ones. Its proposals carry an old QC, missing or old TCs, or an old parent, and it keeps resending
  *  old QCs, TCs and CCs. R1 requires a TC for every view between parent and block, R2 rejects anything below the last final block, R3
- *  drops known ballots before checking a signature, and no certificate moves a view backwards (R6). */
+ *  drops known vote payloads before checking a signature, and no certificate moves a view backwards (R6). */
 
 import { Height, type ValidatorIndex } from "../../types/ids.ts";
 import type { Certificate } from "../../types/votes/vote.ts";

@@ -71,7 +71,7 @@ export type UnsignedProposal = Omit<Proposal, "signature">;
 
 /** Hooks that are left out let everything pass unchanged. */
 export interface Strategy {
-  /** Before signing: the ballots to sign and broadcast instead; the first that equals the honest one is fed back to the machine. */
+  /** Before signing: the vote payloads to sign and broadcast instead; the first that equals the honest one is fed back to the machine. */
   beforeVote?(payload: VotePayload, context: ByzantineContext): readonly VotePayload[];
   /** Before signing: the proposals to sign instead. The first is the one that the machine made, unless withheld. */
   beforeProposal?(proposal: UnsignedProposal, context: ByzantineContext): readonly UnsignedProposal[];

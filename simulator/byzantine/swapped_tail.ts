@@ -1,5 +1,5 @@
-/** As leader, takes a bid's payment but changes its content: it drops a tail transaction, reorders the tail, or omits the bundle. B4: the
- *  tail must be what the builder signed. */
+/** As leader, takes a bid's payment but changes its content: it drops an unencrypted transaction, reorders the unencrypted part, or omits
+ *  the bundle. B4: the unencrypted part must be what the builder signed. */
 
 import { withOrder } from "./bid_replacing.ts";
 import type { ByzantineContext, Strategy, UnsignedProposal } from "./strategy.ts";

@@ -93,7 +93,7 @@ function lieAbout(response: SyncResponse, seen: Sample<SyncResponse>, context: B
   const { stream } = context;
   const choice = stream.below(10);
   if (choice === 0) return undefined;
-  // An older answer, perhaps of another type.
+  // An older response, perhaps of another type.
   if (choice === 1) return seen.pick(stream);
   switch (response.type) {
     case "status":
@@ -123,7 +123,7 @@ function lieAbout(response: SyncResponse, seen: Sample<SyncResponse>, context: B
 type HeadersResponse = Extract<SyncResponse, { readonly type: "headers" }>;
 type BlocksResponse = Extract<SyncResponse, { readonly type: "blocks" }>;
 
-/** Seeds that decrypt nothing, unproven failures, or one opening too few. */
+/** Seeds that decrypt nothing, unproven failures, or one decryption result too few. */
 function wrongDecryptions({ openings }: BlocksResponse, stream: Stream): BlocksResponse["openings"] {
   const lie = stream.below(3);
   return openings.map((ofBlock) => {
@@ -136,7 +136,7 @@ function wrongDecryptions({ openings }: BlocksResponse, stream: Stream): BlocksR
   });
 }
 
-/** Selects blocks with their openings by index. */
+/** Selects blocks with their decryption results by index. */
 function inOrder({ blocks, openings }: BlocksResponse, indices: readonly number[]): Pick<BlocksResponse, "blocks" | "openings"> {
   return { blocks: indices.flatMap((index) => blocks[index] ?? []), openings: indices.map((index) => openings[index] ?? []) };
 }

@@ -1,4 +1,4 @@
-/** Side-effect-free helpers for strategies: lists of other validators, ballots for blocks, and ballot names. */
+/** Side-effect-free helpers for strategies: lists of other validators, vote payloads for blocks, and vote payload names. */
 
 import { hashHeader } from "../../crypto/hashes.ts";
 import { NO_BID } from "../../types/blocks/bid.ts";
@@ -8,7 +8,7 @@ import { timeoutPayload, type VoteKind, type VotePayload } from "../../types/vot
 import type { WireMessage } from "../trace/events.ts";
 import type { ByzantineContext, Outgoing } from "./strategy.ts";
 
-/** The kinds of ballots that name a block. */
+/** The kinds of vote payloads that name a block. */
 export type BlockKind = Exclude<VoteKind, "timeout">;
 
 const BLOCK_KINDS: readonly BlockKind[] = ["vote", "commit", "fastVote", "keep"];
@@ -38,7 +38,7 @@ export function voteFor(header: BlockHeader, { isFast }: ByzantineContext): Vote
   return payloadFor(isFast && hasContent && header.parentView === header.view - 1 ? "fastVote" : "vote", header);
 }
 
-/** A vote for the block, and the ballots that may follow it. */
+/** A vote for the block, and the vote payloads that may follow it. */
 export function payloadsFor(header: BlockHeader, context: ByzantineContext): readonly VotePayload[] {
   const vote = voteFor(header, context);
   return [vote, withKind(vote, "commit"), ...(vote.kind === "fastVote" ? [withKind(vote, "keep")] : [])];

@@ -161,7 +161,7 @@ export interface ConsensusCheckers {
 }
 
 /** Checks what validators sign, store and send, in the same way for simulated validators and real processes. The checkers share their
- *  readers of certificates and of the final chain, so each fact is read once. Times in facts count from `genesisTimeMs`. */
+ *  readers of certificates and of the final chain, so each trace event is read once. Times in trace event count from `genesisTimeMs`. */
 export function createConsensusCheckers({
   cluster: whole,
   scenario,

@@ -1,7 +1,7 @@
 /** Attribution (accountable safety): whenever agreement breaks, the signatures seen so far implicate at least a third of the weight, and
  *  no honest validator. Two quorums overlap in more than a third, so the two conflicting certificates identify the offenders: CC against
  *  CC or QC against CC of one view, or CC(v) against the TC(v) that a later chain needed. An FC counts like a CC, except against a
- *  KC of another block, where no pair of ballots need be evidence. R8, R12, FF11. */
+ *  KC of another block, where no pair of vote payloads need be evidence. R8, R12, FF11. */
 
 import { hashHeader } from "../../crypto/hashes.ts";
 import type { Durable } from "../../engine/replica/interface.ts";
@@ -34,7 +34,7 @@ export interface AttributionChecker extends Checker {
 
 /** What was signed in one view. */
 interface Signatures {
-  /** The distinct ballots of each validator. */
+  /** The distinct vote payloads of each validator. */
   readonly ballots: Map<number, VotePayload[]>;
   /** The proposer of each header, by its hash. */
   readonly proposers: Map<string, number>;
@@ -149,8 +149,8 @@ function describePair(first: VotePayload, second: VotePayload): string {
   return inOrder.map(({ kind, blockHash }) => (kind === "timeout" ? kind : `${kind} for ${brief(blockHash)}`)).join(" and ");
 }
 
-/** FC(A) against KC(B). If A is beaten, more than a third signed both for and against it, by ballots or by two headers. If it is not,
- *  whoever voted for A and kept B broke FF6. */
+/** FC(A) against KC(B). If A cannot be fast-finalized, more than a third signed both for and against it, by vote payloads or by two
+ *  headers. If it is not, whoever voted for A and kept B broke FF6. */
 function* offencesOfKeeps(view: number, { ballots, proposers, fast }: Signatures, quorum: Quorum): Generator<Offence> {
   for (const finalHash of fast) {
     const opponents = new Set([...ballots].flatMap(([signer, own]) => (own.some((each) => isAgainst(each, finalHash)) ? [signer] : [])));

@@ -1,6 +1,6 @@
 /** Bids: a block that an honest validator accepts is either built by its proposer, with no bid and no bundle, or carries a bid for
- *  exactly this block. The named builder must have signed that bid, its tail must be the block's unencrypted part, and its bundle must
- *  pass its check. The auditor checks what a builder can afford (`bonds`, in simulator/workload). B1, B3 to B6 of
+ *  exactly this block. The named builder must have signed that bid, its unencrypted part must be the block's unencrypted part, and its
+ *  bundle must pass its check. The auditor checks what a builder can afford (`bonds`, in simulator/workload). B1, B3 to B6 of
  *  `engine/builder/SPEC.md`. */
 
 import { bidHashOf } from "../../crypto/hashes.ts";

@@ -1,5 +1,5 @@
-/** Creates checkers for each epoch and routes each fact to its epoch, because the next epoch reuses views and renumbers validators.
- *  Process and link facts go to all epochs, from the start of the run. Checks nothing itself. */
+/** Creates checkers for each epoch and routes each trace event to its epoch, because the next epoch reuses views and renumbers validators.
+ *  Process and link trace events go to all epochs, from the start of the run. Checks nothing itself. */
 
 import type { Durable } from "../../engine/replica/interface.ts";
 import type { SafetyRecord } from "../../types/votes/safety_record.ts";
@@ -17,7 +17,7 @@ interface EpochCheckers {
 
 export function createByEpochChecker(sets: Sets, checkersOf: (cluster: CheckedCluster) => readonly Checker[]): Checker {
   const byEpoch: EpochCheckers[] = [];
-  /** Facts to replay to the checkers of a new epoch. */
+  /** Trace events to replay to the checkers of a new epoch. */
   const past: TraceEvent[] = [];
   const lives = new Map<number, TraceEventOf<"started">>();
   /** The current epoch of each node. */
@@ -40,7 +40,7 @@ export function createByEpochChecker(sets: Sets, checkersOf: (cluster: CheckedCl
     for (const event of past) notify(entry, event);
   }
 
-  /** Delivers a fact that concerns all epochs. */
+  /** Delivers a trace event that concerns all epochs. */
   function notify({ cluster, dispatch }: EpochCheckers, event: TraceEvent): void {
     if (event.type === "started") dispatch({ ...event, isSigning: event.isSigning && validatorIndexOf(cluster, event.validator) >= 0 });
     else if (event.type !== "keyLive" || (event.handed?.epoch ?? 0) === cluster.domain.epoch) dispatch(event);

@@ -1,5 +1,5 @@
-/** Certificate signers: every honest validator that a valid certificate names has signed exactly that ballot before. No signature of an
- *  honest validator can be reused for other signing bytes, another set or another aggregate. R3, R13. */
+/** Certificate signers: every honest validator that a valid certificate names has signed exactly that vote payload before. No signature of
+ *  an honest validator can be reused for other signing bytes, another set or another aggregate. R3, R13. */
 
 import { isSkip } from "../../types/votes/skip.ts";
 import { timeoutPayload, type VotePayload } from "../../types/votes/vote.ts";
@@ -20,7 +20,7 @@ export function createCertificateSignersChecker(
   shown: ShownCertificates,
 ): Checker {
   const quorum = createQuorum(weights, membership?.seats);
-  /** Who signed what, by view and then by ballot. */
+  /** Who signed what, by view and then by vote payload. */
   const views = new RecentMap<number, Map<string, Set<number>>>(VIEWS_MAX);
 
   function note(validator: number, ballot: VotePayload): void {

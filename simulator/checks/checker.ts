@@ -1,4 +1,4 @@
-/** The checker interface. A checker observes a run's facts in order and reports violations of one invariant. Checkers test the
+/** The checker interface. A checker observes a run's trace events in order and reports violations of one invariant. Checkers test the
  *  consequences of the rules with their own arithmetic, so that they do not repeat the product's mistakes. */
 
 import type { BlsBackend, VerifyEd25519 } from "../../types/backends.ts";
@@ -88,16 +88,16 @@ export interface EpochMembership {
   readonly root: BlockHeader | undefined;
 }
 
-/** Selects all facts of one type, or the sent or delivered messages of one type. */
+/** Selects all trace events of one type, or the sent or delivered messages of one type. */
 export type Interest = TraceEventType | `${"sent" | "delivered"} ${WireMessage["type"]}`;
 
 export interface Checker {
   readonly invariant: Invariant;
-  /** The facts that `observe` needs; it ignores all others. If absent, all facts. */
+  /** The trace events that `observe` needs; it ignores all others. If absent, all trace events. */
   readonly interests?: readonly Interest[];
-  /** The checker also receives the facts of builders' nodes and links. */
+  /** The checker also receives the trace events of builders' nodes and links. */
   readonly observesBuilders?: true;
-  /** The first violation that this fact shows. */
+  /** The first violation that this trace event shows. */
   observe(event: TraceEvent): Violation | undefined;
   /** Reports a violation that can be seen only at the end of the run. */
   finish?(atUs: number): Violation | undefined;

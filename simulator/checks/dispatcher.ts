@@ -1,9 +1,9 @@
-/** Dispatches facts to checkers. */
+/** Dispatches trace events to checkers. */
 
 import { isOfBuilders, type TraceEvent, type TraceEventType } from "../trace/events.ts";
 import type { Checker, Interest, Violation } from "./checker.ts";
 
-/** Passes each fact to the checkers that are interested in its type, and reports every violation with the checker that found it. */
+/** Passes each trace event to the checkers that are interested in its type, and reports every violation with the checker that found it. */
 export function createDispatcher(
   checkers: readonly Checker[],
   { validators, report }: { readonly validators: number; readonly report: (checker: Checker, violation: Violation) => void },

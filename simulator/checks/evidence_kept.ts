@@ -1,6 +1,6 @@
-/** Evidence is kept: an honest validator that receives two conflicting ballots from their signer stores evidence soon after (R12). This
- *  is required only where the replica had to keep both votes: within the views that it keeps, over a direct link, with valid signatures,
- *  and with no earlier undecodable message from that signer. One piece of evidence per offender is enough. */
+/** Evidence is kept: an honest validator that receives two conflicting vote payloads from their signer stores evidence soon after (R12).
+ *  This is required only where the replica had to keep both votes: within the views that it keeps, over a direct link, with valid
+ *  signatures, and with no earlier undecodable message from that signer. One piece of evidence per offender is enough. */
 
 import { voteSigningBytes } from "../../types/votes/signing.ts";
 import type { SignedVote } from "../../types/votes/vote.ts";

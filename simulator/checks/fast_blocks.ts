@@ -1,6 +1,6 @@
-/** An honest validator signs the kind of ballot that the block calls for. FF1, FF2, FF15: fast votes for fast blocks and votes for all
- *  others. FF6: keeps only for fast blocks with a certified parent that a fast vote names. FF8, FF9: no commit vote on a KC, nor on a fast
- *  QC where every quorum is an FC. */
+/** An honest validator signs the kind of vote payload that the block calls for. FF1, FF2, FF15: fast votes for fast blocks and votes for
+ *  all others. FF6: keeps only for fast blocks with a certified parent that a fast vote names. FF8, FF9: no commit vote on a KC, nor on a
+ *  fast QC where every quorum is an FC. */
 
 import { NO_BID } from "../../types/blocks/bid.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";

@@ -2,7 +2,8 @@
  *  promised. M5: a full mempool admits a high-fee transaction as long as there are fewer of those than it has slots. DKG messages are never
  *  evicted, so they may occupy slots until the validator has executed a block that names a key.
  *
- *  Not checked with builders, because a bundle, which nobody can read, spends before the tail pays. Clients seal from separate accounts. */
+ *  Not checked with builders, because a bundle, which nobody can read, spends before the unencrypted part pays. Clients seal from separate
+ *  accounts. */
 
 import type { BlockHeader } from "../../types/blocks/block.ts";
 import { type BlockHash, ZERO_HASH } from "../../types/ids.ts";

@@ -17,16 +17,16 @@ export interface FinalBlockSeen {
 }
 
 export interface FinalChain {
-  /** Blocks that this fact made final for the first time, ascending without a gap. The same list for the same fact. */
+  /** Blocks that this trace event made final for the first time, ascending without a gap. The same list for the same trace event. */
   read(event: TraceEvent): readonly FinalBlockSeen[];
-  /** Returns a header seen in any fact, by its recomputed hash. Old headers are forgotten. */
+  /** Returns a header seen in any trace event, by its recomputed hash. Old headers are forgotten. */
   header(blockHash: string): BlockHeader | undefined;
   hashAt(height: number): string | undefined;
   /** Hashes a header once, however many validators hold it. */
   hashOf(header: BlockHeader): string;
 }
 
-/** Facts that show headers or finality. */
+/** Trace events that show headers or finality. */
 export const CHAIN_EVENTS: readonly TraceEventType[] = ["signedProposal", "saved", "finalized"];
 
 /** Headers below the final head that are kept, in heights: nobody extends a block further down. */

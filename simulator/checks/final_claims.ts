@@ -19,11 +19,11 @@ export interface FinalConflict {
 }
 
 export interface FinalClaims {
-  /** The first conflict that this fact shows. The same answer for the same fact. */
+  /** The first conflict that this trace event shows. The same answer for the same trace event. */
   read(event: TraceEvent): FinalConflict | undefined;
 }
 
-/** Facts that say what is final. */
+/** Trace events that say what is final. */
 export const CLAIM_EVENTS: readonly Interest[] = [...CERTIFICATE_EVENTS, "finalized", "ordered"];
 
 export function createFinalClaims({ honest }: Pick<CheckedCluster, "honest">, shown: ShownCertificates): FinalClaims {

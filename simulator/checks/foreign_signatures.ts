@@ -1,6 +1,6 @@
 /** Unrecorded own signatures: once a validator sees its own signature on something that its records lack, it signs nothing more until it
  *  restarts (failure 10). Only validators with a rolled-back store are tracked. Their records are rebuilt from their writes, minus those
- *  that the old copy lacks. A certificate counts once they forward it, a ballot or proposal once they must have processed it. */
+ *  that the old copy lacks. A certificate counts once they forward it, a vote payload or proposal once they must have processed it. */
 
 import type { Durable } from "../../engine/replica/interface.ts";
 import type { SafetyRecord } from "../../types/votes/safety_record.ts";
@@ -20,12 +20,12 @@ const EVENTS: readonly TraceEventType[] = [...PROCESSING_EVENTS, "signedVote", "
 
 const reportViolation = reporterOf("signedOnce", "safety");
 
-/** R10: ballots are processed up to this many views ahead. */
+/** R10: vote payloads are processed up to this many views ahead. */
 const VIEWS_AHEAD = 16;
 
 interface Met {
   readonly view: number;
-  /** Ballots of long-past views are ignored, whereas proposals are processed until their view is final. */
+  /** Vote payloads of long-past views are ignored, whereas proposals are processed until their view is final. */
   readonly isVotePayload: boolean;
   readonly what: string;
   /** Came in the first report since the start, so finality cannot have passed it before it was processed. */

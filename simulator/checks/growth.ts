@@ -1,4 +1,4 @@
-/** Growth: a chain that finalizes nothing grows slowly. A block too far above execution must be empty and is not urgent, so an honest
+/** Growth: a chain that finalizes nothing grows slowly. A block too far above execution must be empty and has no priority, so an honest
  *  leader waits for the heartbeat, which doubles with every 64 certified but unfinalized blocks, up to a minute. After a failed view it
  *  does not wait. R5; consensus/SPEC.md, "Timers". */
 

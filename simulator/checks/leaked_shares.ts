@@ -16,7 +16,8 @@ export interface LeakedShares {
 }
 
 export interface Leaks {
-  /** Returns all leaked shares of each transaction for which this fact carries a share. The same fact may be passed several times. */
+  /** Returns all leaked shares of each transaction for which this trace event carries a share. The same trace event may be passed several
+   *  times. */
   read(event: TraceEvent): readonly LeakedShares[];
   of(id: string): LeakedShares | undefined;
 }

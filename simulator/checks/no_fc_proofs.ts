@@ -1,5 +1,5 @@
 /** FF5, FF6: after a fast vote, an honest validator keeps another block of the view only with a valid proof on its disk that its own block
- *  is beaten. */
+ *  cannot be fast-finalized. */
 
 import { hashHeader } from "../../crypto/hashes.ts";
 import type { NoFcProof } from "../../types/votes/no_fc_proof.ts";
@@ -54,7 +54,7 @@ export function createNoFcProofsChecker(cluster: CheckedCluster): Checker {
   };
 }
 
-/** FF5: whether a ballot counts against a block of its view. */
+/** FF5: whether a vote payload counts against a block of its view. */
 export function isAgainst({ kind, blockHash }: VotePayload, votedHash: string): boolean {
   return kind === "timeout" || (kind === "fastVote" && blockHash !== votedHash);
 }

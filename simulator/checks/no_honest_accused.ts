@@ -1,4 +1,4 @@
-/** No honest validator is accused, and all evidence from an honest validator is valid: both signatures verify, and honest validators
+/** No honest validator is reported, and all evidence from an honest validator is valid: both signatures verify, and honest validators
  *  never sign such a pair. An honest validator is also never penalized for invalid signatures, certificates, proposals or blocks, which
  *  it cannot have sent. R11 and R12. */
 
@@ -71,7 +71,7 @@ export function createNoHonestAccusedChecker(cluster: CheckedCluster): Checker {
   };
 }
 
-/** Returns the accused validator, the view, and why the evidence is invalid, if it is. */
+/** Returns the reported validator, the view, and why the evidence is invalid, if it is. */
 function examine(
   cluster: CheckedCluster,
   evidence: Evidence,
@@ -98,8 +98,8 @@ function findVotesError(cluster: CheckedCluster, first: SignedVote, second: Sign
   const [left, right] = [first.ballot, second.ballot];
   if (first.validator !== second.validator) return `the other signature is of validator ${second.validator}`;
   if (left.view !== right.view || left.epoch !== right.epoch || left.epoch !== domain.epoch)
-    return "the ballots are of different views or epochs";
-  if (!areEvidence(left, right)) return "the two ballots do not contradict each other";
+    return "the vote payloads are of different views or epochs";
+  if (!areEvidence(left, right)) return "the two vote payloads do not contradict each other";
   const publicKey = blsPublicKeys[holderOf(cluster, first.validator)];
   const isSigned = ({ ballot, signature }: SignedVote): boolean =>
     publicKey !== undefined && bls.verify(publicKey, voteSigningBytes(domain, ballot), signature);

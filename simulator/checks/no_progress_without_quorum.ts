@@ -16,7 +16,8 @@ const reportViolation = reporterOf("noProgressWhenCut", "safety");
 export function createNoProgressWithoutQuorumChecker(cluster: CheckedCluster): Checker {
   const quorum = createQuorum(cluster.weights, cluster.membership?.seats);
   const reach = createReach(cluster);
-  /** When each validator first signed a ballot, by kind and view, for any block. An earlier time only makes the check more lenient. */
+  /** When each validator first signed a vote payload, by kind and view, for any block. An earlier time only makes the check more
+   *  lenient. */
   const signedAt = new RecentMap<string, (number | undefined)[]>(VIEWS_MAX);
 
   function noteVotePayload({ atUs, validator, vote }: TraceEventOf<"signedVote">): void {

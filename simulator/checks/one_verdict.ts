@@ -1,5 +1,6 @@
-/** FF13: all honest validators reach the same verdict on a block with a transaction or a bid, and none abstains for good. A breach halts
- *  the chain only with fast finality and an unlucky schedule, so the verdicts themselves are compared, on every chain. */
+/** FF13: all honest validators reach the same validation result for a block with a transaction or a bid, and none abstains for good. A
+ *  breach halts the chain only with fast finality and an unlucky schedule, so the validation results themselves are compared, on every
+ *  chain. */
 
 import type { TraceEventOf } from "../trace/events.ts";
 import { RecentMap } from "../trace/recent_map.ts";
@@ -8,12 +9,13 @@ import { brief, reporterOf } from "./violations.ts";
 
 const reportViolation = reporterOf("oneVerdict", "safety");
 const BLOCKS_REMEMBERED = 16_384;
-/** A run may end between two facts of one step. */
+/** A run may end between two trace events of one step. */
 const STEP_US_MAX = 1_000_000;
 
 type Validated = TraceEventOf<"validated">;
 
-/** A verdict that was put off. `dueUs`: when the validator finalized the parent, and so had all that the verdict needs. */
+/** A validation result that was put off. `dueUs`: when the validator finalized the parent, and so had all that the validation result
+ *  needs. */
 interface Deferred {
   readonly event: Validated;
   dueUs: number | undefined;
@@ -22,7 +24,7 @@ interface Deferred {
 export function createOneVerdictChecker({ honest }: Pick<CheckedCluster, "honest">): Checker {
   const first = new RecentMap<string, Validated>(BLOCKS_REMEMBERED);
   const deferred = new Map<number, Map<string, Deferred>>([...honest].map((validator) => [validator, new Map()]));
-  /** The highest executed height that a final header names. A block that names a lower one needs no more ballots. */
+  /** The highest executed height that a final header names. A block that names a lower one needs no more vote payloads. */
   let namedHeight = 0;
 
   function onValidated(event: Validated, own: Map<string, Deferred>): Violation | undefined {
@@ -53,7 +55,7 @@ export function createOneVerdictChecker({ honest }: Pick<CheckedCluster, "honest
       if (event.type === "validated") return onValidated(event, own);
       if (event.type === "ordered") return onOrdered(event, own);
       if (event.type === "finalized") onFinalized(event, own);
-      // A crash may come between two facts of one step.
+      // A crash may come between two trace events of one step.
       if (event.type === "started" || (event.type === "stopped" && event.why !== "end")) own.clear();
       return undefined;
     },
@@ -65,7 +67,7 @@ function onFinalized({ atUs, blocks }: TraceEventOf<"finalized">, own: Map<strin
   for (const entry of own.values()) if (entry.event.header.parentHash === blocks.at(-1)?.blockHash) entry.dueUs ??= atUs;
 }
 
-/** A block needs no verdict once its height is decided. */
+/** A block needs no validation result once its height is decided. */
 function onOrdered({ atUs, blocks }: TraceEventOf<"ordered">, own: Map<string, Deferred>): Violation | undefined {
   const overdue = [...own.values()].find(({ dueUs }) => dueUs !== undefined);
   for (const [blockHash, { event }] of own) if (event.header.height <= (blocks.at(-1)?.height ?? 0)) own.delete(blockHash);

@@ -1,5 +1,5 @@
-/** Request rate: a node that follows a healthy chain gets what it needs without requests, except for an occasional batch of openings if
- *  it receives no shares. Its sustained request rate stays below the rate at which validators serve a full node. */
+/** Request rate: a node that follows a healthy chain gets what it needs without requests, except for an occasional batch of decryption
+ *  results if it receives no shares. Its sustained request rate stays below the rate at which validators serve a full node. */
 
 import type { Fault, FaultAction, Scenario } from "../scenario/manifest.ts";
 import type { Checker } from "./checker.ts";

@@ -1,6 +1,6 @@
 /** Reserved capacity (FE6, FE7), in a scenario with a flood and without faults. A transaction has a right to go first if it only cancels,
  *  all its cancels succeed, and no other transaction of its sender was waiting. Such a transaction is final within a few blocks. No other
- *  one overtakes what its validator was given well before it. Urgency is read from bytes and receipts, not asked of the ledger. */
+ *  one overtakes what its validator was given well before it. Priority is read from bytes and receipts, not asked of the ledger. */
 
 import { MARKET_OPERATION_KINDS } from "../../types/markets/market_operation.ts";
 import { signedTransactionCodec } from "../../types/transactions/transaction.ts";

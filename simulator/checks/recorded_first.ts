@@ -1,4 +1,4 @@
-/** Record before signing (R9): when an honest validator signs, a synced write already holds exactly that ballot or proposal. No later
+/** Record before signing (R9): when an honest validator signs, a synced write already holds exactly that vote payload or proposal. No later
  *  record retracts anything, and every view entered by a certificate is recorded: at once, or after an FC with the first signature (FF10).
  *  An observer with a wiped store signs nothing. */
 

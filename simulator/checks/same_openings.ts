@@ -1,5 +1,5 @@
 /** Consistent decryption: all honest validators open a sealed transaction with the same seed, and none penalizes an honest validator for
- *  an opening or an inclusion list. A decryption failure may be proven by different sets of shares. */
+ *  a decryption result or an inclusion list. A decryption failure may be proven by different sets of shares. */
 
 import { bytesEqual } from "../../types/bytes.ts";
 import type { DecryptionResult } from "../../types/sealing/sealing.ts";

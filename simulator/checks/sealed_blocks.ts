@@ -1,4 +1,5 @@
-/** Indexes by hash the blocks seen in facts, with the data that a sealed lane depends on. Shared by the sealing checkers. Checks nothing. */
+/** Indexes by hash the blocks seen in trace event, with the data that a sealed lane depends on. Shared by the sealing checkers. Checks
+ *  nothing. */
 
 import type { Bid } from "../../types/blocks/bid.ts";
 import type { Block } from "../../types/blocks/block.ts";
@@ -23,7 +24,7 @@ export interface SealedBlock {
 }
 
 export interface SealedBlocks {
-  /** Learns what the fact shows. The same fact may come several times. */
+  /** Learns what the trace event shows. The same trace event may come several times. */
   read(event: TraceEvent): void;
   of(blockHash: string): SealedBlock | undefined;
   /** The bid of this hash that a block carries with a bundle. */

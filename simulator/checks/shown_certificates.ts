@@ -1,6 +1,6 @@
-/** Validates every certificate that appears in a fact: one ballot of this epoch (R13), signers within the set (R10) that form a quorum by
- *  weight (R3), and a valid aggregate signature. Each distinct certificate is verified once. Certificates that only Byzantine validators
- *  exchange are ignored. */
+/** Validates every certificate that appears in a trace event: one vote payload of this epoch (R13), signers within the set (R10) that form
+ *  a quorum by weight (R3), and a valid aggregate signature. Each distinct certificate is verified once. Certificates that only Byzantine
+ *  validators exchange are ignored. */
 
 import { compareBytes } from "../../types/bytes.ts";
 import { ZERO_HASH } from "../../types/ids.ts";
@@ -33,11 +33,12 @@ export interface ShownCertificate {
 }
 
 export interface ShownCertificates {
-  /** Returns the valid certificates that first appear in this fact, and invalid ones every time. The same fact gives the same list. */
+  /** Returns the valid certificates that first appear in this trace event, and invalid ones every time. The same trace event gives the same
+   *  list. */
   read(event: TraceEvent): readonly ShownCertificate[];
 }
 
-/** Facts that show certificates. */
+/** Trace events that show certificates. */
 export const CERTIFICATE_EVENTS: readonly Interest[] = ["certificate", "signedProposal", "saved", "delivered response"];
 
 interface ValidationResult {

@@ -166,7 +166,8 @@ function noteSynced(signer: Signer): void {
   signer.unsynced = [];
 }
 
-/** Returns whether the validator must know that it has signed this ballot before. Keeps are not recorded, so a restart forgets them. */
+/** Returns whether the validator must know that it has signed this vote payload before. Keeps are not recorded, so a restart forgets
+ *  them. */
 function note(signed: SignedInView, { kind, blockHash }: VotePayload, life: number): boolean {
   const { hasTimedOut, voted, committed } = signed;
   if (kind === "timeout") {

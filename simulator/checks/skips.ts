@@ -1,6 +1,6 @@
-/** FF16, FF17: after a fast vote, an honest validator signs a rejection or a skip only if its latest verdict on that block is negative.
- *  Its skip also needs the rejections of all validators, or a stored proof that the block is beaten. R17: finding its own rejection or skip
- *  in a message does not stop its signing. */
+/** FF16, FF17: after a fast vote, an honest validator signs a rejection or a skip only if its latest validation result for that block is
+ *  negative. Its skip also needs the rejections of all validators, or a stored proof that the block cannot be fast-finalized. R17: finding
+ *  its own rejection or skip in a message does not stop its signing. */
 
 import { isRejection, namesBlock } from "../../types/votes/skip.ts";
 import type { TraceEventOf } from "../trace/events.ts";
@@ -12,7 +12,7 @@ import { brief, reporterOf } from "./violations.ts";
 const reportViolation = reporterOf("signedOnce", "safety");
 
 export function createSkipsChecker(cluster: CheckedCluster): Checker {
-  /** By validator and view: the block of its fast vote, and whether it has proven that block beaten. */
+  /** By validator and view: the block of its fast vote, and whether it has a no-FC proof for that block. */
   const votes = new RecentMap<string, { readonly blockHash: string; isBeaten: boolean }>(VIEWS_MAX);
   /** By validator and block. */
   const refused = new RecentMap<string, boolean>(VIEWS_MAX);

@@ -7,7 +7,7 @@ import type { CheckedCluster } from "./checker.ts";
 export interface Suspects {
   /** The cluster as checkers see it: its set of honest validators shrinks while the run goes on. */
   readonly cluster: CheckedCluster;
-  /** Must receive each fact before any checker does. */
+  /** Must receive each trace event before any checker does. */
   observe(event: TraceEvent): void;
 }
 
@@ -22,7 +22,7 @@ export function createSuspects(cluster: CheckedCluster): Suspects {
   };
 }
 
-/** If this fact is an undetectable rollback, returns the validator and the number of writes that it lost. */
+/** If this trace event is an undetectable rollback, returns the validator and the number of writes that it lost. */
 export function rolledBackBy(event: TraceEvent): { readonly validator: number; readonly saves: number } | undefined {
   if (event.type !== "fault" || event.edge !== "begin") return undefined;
   const { action } = event.fault;

@@ -22,7 +22,7 @@ import { wipedBy } from "./wiped.ts";
 const LAG_MAX = 64;
 /** The distance between common heights (E26), copied from the specification. */
 const COMMON_APART = 4_096;
-/** B4: the limit on a bid's tail, copied from the specification. */
+/** B4: the limit on a bid's unencrypted part, copied from the specification. */
 const TAIL_TRANSACTIONS = 8_192;
 /** E2, E21: readiness proofs and reports have their own quota in a block. */
 const RESPONSES_MAX = 8;

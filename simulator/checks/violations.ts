@@ -12,5 +12,5 @@ export const brief = (hash: string): string => hash.slice(0, 8);
 
 export const milliseconds = (us: number): string => `${Math.round(us / 1_000)} ms`;
 
-/** Formats the time of a fact relative to the start of the chain. */
+/** Formats the time of a trace event relative to the start of the chain. */
 export const sinceStart = (us: number): string => `${(us / 1_000_000).toFixed(1)} s after the chain began`;

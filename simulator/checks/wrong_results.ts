@@ -1,4 +1,5 @@
-/** A validator under the fault `wrongResult` has other roots and verdicts on purpose. Once it is corrected, they must agree again. */
+/** A validator under the fault `wrongResult` has other roots and validation results for purpose. Once it is corrected, they must agree
+ *  again. */
 
 import type { Scenario } from "../scenario/manifest.ts";
 import type { TraceEvent, TraceEventType } from "../trace/events.ts";
@@ -8,7 +9,7 @@ const RESULT_EVENTS: readonly TraceEventType[] = ["saved", "ordered", "finalized
 
 type Faulted = Pick<Scenario, "faults">;
 
-/** Hides from `checker` the results and verdicts of a validator during that fault. */
+/** Hides from `checker` the results and validation results of a validator during that fault. */
 export function exceptWrongResults(checker: Checker, scenario: Faulted): Checker {
   return except(
     checker,

@@ -1,4 +1,4 @@
-/** The node's own admission control (W1 to W6, W9, W10, W12) in front of a simulated validator, where the scenario asks for it. Urgent
+/** The node's own admission control (W1 to W6, W9, W10, W12) in front of a simulated validator, where the scenario asks for it. Priority
  *  transactions pass (W7). Signature checks take no time here, so nothing waits for them. All clients have one address, as behind a proxy. */
 
 import type { ExecutedBlock, Replica } from "../../engine/replica/interface.ts";
@@ -17,7 +17,7 @@ export interface SimulatedAdmission {
   readonly control: AdmissionControl;
   /** Returns the refusal of a client's transaction. One that is admitted counts as backlog until `leave`. */
   enter(transaction: ParsedTransaction, request: AdmissionRequest): Refusal | undefined;
-  /** The replica has given its verdict. */
+  /** The replica has given its validation result. */
   leave(hash: TransactionHash, refusal: Refusal | undefined): void;
   /** SP14: a block may be reported when it is executed, and again when it is stored. */
   noteExecuted(blocks: readonly ExecutedBlock[]): void;

@@ -1,5 +1,5 @@
-/** A simulated cluster: validators, their links, and the facts emitted to observers. faults.ts injects the faults and run.ts drives the
- *  phases. */
+/** A simulated cluster: validators, their links, and the trace events emitted to observers. faults.ts injects the faults and run.ts drives
+ *  the phases. */
 
 import type { ReplicaConfig } from "../../engine/replica/config.ts";
 import type { Durable, ReplicaInput } from "../../engine/replica/interface.ts";

@@ -28,7 +28,7 @@ export interface SimulatedDisk {
   commit(): void;
   /** Simulates the death of the process. The write in progress is kept, lost or torn; a torn write is lost too, since the file store
    *  truncates what its journal does not cover. With `lost` and `torn`, unsynced data also disappears: the execution results of recent
-   *  saves, back to the last one with openings, and trailing saves that hold only finality (V4). */
+   *  saves, back to the last one with decryption results, and trailing saves that hold only finality (V4). */
   crash(unsynced: "kept" | "lost" | "torn"): CrashRemains;
   /** Replaces the last execution results, which were never certified. */
   replaceOperations(operations: readonly OperationEntry[]): void;
@@ -61,7 +61,7 @@ export function createSimulatedDisk(identity: StoreIdentity): SimulatedDisk {
   let openedSaves = 0;
   /** Restores the adopted history that the log continues, after a state sync. */
   let begin: ((empty: MemoryStore) => MemoryStore) | undefined;
-  /** Earlier safety records, evidence, boundary proofs and beaten proofs, which survive every state sync. */
+  /** Earlier safety records, evidence, boundary proofs and no-FC proofs, which survive every state sync. */
   let signed: readonly Durable[] = [];
 
   function append(durable: Durable): void {
@@ -93,7 +93,7 @@ export function createSimulatedDisk(identity: StoreIdentity): SimulatedDisk {
     const first = Math.max(0, log.length - UNSYNCED_OPERATIONS_SAVES);
     let floor = taken.at(-1)?.height ?? Height.ZERO;
     for (const { operations } of log.slice(first)) {
-      // If one result of a save has openings, all results of that save are synced.
+      // If one result of a save has decryption results, all results of that save are synced.
       if (operations.some(({ openings }) => openings.length > 0)) floor = highest(floor, operations.at(-1)?.height ?? floor);
     }
     const isLost = log.slice(first).some(({ operations }) => operations.some(({ height }) => height > floor));

@@ -1,8 +1,8 @@
-/** Deterministic test doubles of the signature suites, a thousand times faster than the curves and with the same laws (SIM4). A BLS
+/** Deterministic test doubles of the signature backends, a thousand times faster than the curves and with the same laws (SIM4). A BLS
  *  signature is magic ‖ 23 words mixed from the secret key and the message. Aggregation adds word by word modulo 2^32, so it is
- *  associative and commutative, like adding curve points. Verification needs the secret keys, which the suite remembers from
+ *  associative and commutative, like adding curve points. Verification needs the secret keys, which the backend remembers from
  *  `publicKeyOf`; an unknown key verifies nothing. A forgery without the secret key takes 2^96 tries. Only for simulation and tests: the
- *  holder of the suite could sign for everybody. */
+ *  holder of the backend could sign for everybody. */
 
 import { sha256 } from "../../crypto/hashes.ts";
 import type { BlsBackend, VerifyEd25519 } from "../../types/backends.ts";

@@ -172,7 +172,7 @@ export function createFaultController(cluster: SimulatedCluster, scenario: Scena
       each.seen++;
       if (each.seen < timesOf(when)) continue;
       watched.splice(watched.indexOf(each), 1);
-      // Deferred so that a fault never fires in the middle of a step: observers receive facts while effects are being performed.
+      // Deferred so that a fault never fires in the middle of a step: observers receive trace events while effects are being performed.
       if (when.on === "save") fire(each);
       else scheduler.after(0, () => fire(each));
     }

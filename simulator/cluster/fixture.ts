@@ -1,4 +1,4 @@
-/** What a simulated cluster is made of: keys, genesis, signature suites and applications. Everything follows from the scenario. */
+/** What a simulated cluster is made of: keys, genesis, signature backends and applications. Everything follows from the scenario. */
 
 import { createBlstBackend } from "../../crypto/bls_blst.ts";
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../crypto/ed25519_noble.ts";
@@ -94,7 +94,7 @@ const REAL_SEALING = await loadSealingBackend();
 export interface FixtureOptions {
   readonly modules: readonly FixtureModule[];
   readonly tier: SignatureTier;
-  /** Another cluster's suite. A fast one can verify only the keys that it has seen, and a bridge verifies those of its peer. */
+  /** Another cluster's backend. A fast one can verify only the keys that it has seen, and a bridge verifies those of its peer. */
   readonly bls?: BlsBackend | undefined;
   /** Left out: the configuration activates the members of the scenario. */
   readonly switches?: Switches | undefined;

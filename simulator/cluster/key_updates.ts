@@ -1,4 +1,4 @@
-/** Emits a `keyLive` fact once for each sealing key that becomes live at a validator. */
+/** Emits a `keyLive` trace event once for each sealing key that becomes live at a validator. */
 
 import type { LiveSealingKey } from "../../engine/sealing/keygen/interface.ts";
 import { isShareRevealed } from "./assembly.ts";

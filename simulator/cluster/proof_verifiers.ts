@@ -1,4 +1,5 @@
-/** MK45: verifiers of one run of a node, whose verdicts take a seeded time. So nodes execute a block with a proof at different times. */
+/** MK45: verifiers of one run of a node, whose validation results take a seeded time. So nodes execute a block with a proof at different
+ *  times. */
 
 import { sha256 } from "../../crypto/hashes.ts";
 import type { ReplicaInput } from "../../engine/replica/interface.ts";

@@ -1,4 +1,4 @@
-/** The shipped input queue, wrapped so that it reports dropped inputs as facts. */
+/** The shipped input queue, wrapped so that it reports dropped inputs as trace events. */
 
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import { createInputQueue, type InputQueue } from "../../node/driver/input_queue.ts";

@@ -1,5 +1,6 @@
 /** CM2 One chain without consensus: a single ledger executes whatever the clients send, under the modules' models and invariants. It stands in
- *  for a cluster in run.ts, and gives the clients the facts of a healthy one. The scenario's faults and Byzantine validators are ignored. */
+ *  for a cluster in run.ts, and gives the clients the trace events of a healthy one. The scenario's faults and Byzantine validators are
+ *  ignored. */
 
 import { hashHeader, hashTransaction } from "../../crypto/hashes.ts";
 import type { Refusal } from "../../types/application.ts";

@@ -93,7 +93,7 @@ export class IdealValidators {
     };
   }
 
-  /** Call it before the ledger executes the block. The returned function gives the block's facts afterwards. */
+  /** Call it before the ledger executes the block. The returned function gives the block's trace events afterwards. */
   finalize(header: BlockHeader, atUs: number): (executed: Executed) => readonly TraceEvent[] {
     const { height, view } = header;
     const [blockHash, certificate] = [hashHeader(header), this.#certify(header)];

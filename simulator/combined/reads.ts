@@ -1,4 +1,5 @@
-/** CM3 What a node asks of its ledger between two blocks: admission checks, urgency, queries and dry runs. None of it may change a result. */
+/** CM3 What a node asks of its ledger between two blocks: admission checks, priority, queries and dry runs. None of it may change a
+ *  result. */
 
 import type { Ledger } from "../../ledger/ledger.ts";
 import { type ExecutableBlock, type ParsedTransaction, TRANSACTION_KINDS } from "../../types/application.ts";

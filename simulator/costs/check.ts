@@ -28,7 +28,7 @@ export interface CostOptions extends LoadedChoice {
   readonly revision: number;
   /** They run in this order, until every operation has succeeded. */
   readonly seeds: readonly number[];
-  /** The native suite, if it loads. */
+  /** The native backend, if it loads. */
   readonly bls: BlsBackend | undefined;
 }
 

@@ -39,7 +39,7 @@ const CROWD_GAS_MAX = 100_000;
 const CROWD_SLOTS_MAX = 8_192;
 const DEPOSIT_RECORDS = "depositRecords";
 
-/** Judges what one stranger gets by repeating the operation. Returns a plan for many, unless none can send it or it adds no row. */
+/** Checks what one stranger gets by repeating the operation. Returns a plan for many, unless none can send it or it adds no row. */
 export function planCrowd(bench: Bench, validator: TableValidator, name: string, whole: Recipe): CrowdPlan | undefined {
   const inFunded = <Result>(strangers: readonly AccountId[], body: (tally: Tally) => Result): Result =>
     bench.scope(() => {

@@ -20,7 +20,7 @@ export type Counts = ReadonlyMap<string, number>;
 export interface Growth {
   /** Such as "margin.deposit from 272 senders". */
   readonly cause: string;
-  /** By the operation and the hooks after it, in the tables where that is more than the chain's own traffic could explain. */
+  /** By the operation and the hooks after it, in the tables where that is more than the chain's own workload could explain. */
   readonly rows: Counts;
   /** The tables among these that grew only outside the operation. */
   readonly byHooks?: readonly string[];

@@ -26,7 +26,7 @@ export interface Timing {
 
 export interface Subject {
   readonly name: string;
-  /** Such as "after a crowd of margin.deposit". Empty for a state of the simulated traffic. */
+  /** Such as "after a crowd of margin.deposit". Empty for a state of the simulated workload. */
   readonly state: string;
   readonly transfersPerGasMax: number;
 }

@@ -1,5 +1,5 @@
-/** Invariants that hold across validator set changes. Facts are checked against the whole chain: each height has one block, each epoch
- *  one end, and no node equivocates within a view and epoch. Written from the rules, without the product's code. */
+/** Invariants that hold across validator set changes. Trace events are checked against the whole chain: each height has one block, each
+ *  epoch one end, and no node equivocates within a view and epoch. Written from the rules, without the product's code. */
 
 import { hashHeader } from "../../crypto/hashes.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";

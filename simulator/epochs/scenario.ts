@@ -52,7 +52,7 @@ export interface EpochScenario {
   readonly membersFromHeight?: number;
   /** E45: the chain begins without members and builders. The scenario submits a plan that activates them. */
   readonly isActivatedByPlan?: boolean;
-  /** Nodes that others may accuse or penalize. */
+  /** Nodes that others may report or penalize. */
   readonly liars?: readonly number[];
   /** The interval between transfers. */
   readonly transferMs?: number;

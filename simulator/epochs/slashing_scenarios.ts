@@ -86,7 +86,7 @@ const oneViewTwice: Script = function* (stage, seen) {
     [old, redated(fresh, old)],
     [redated(old, fresh), fresh],
   ] as const;
-  // Each node checks a false accuser's report only once.
+  // Each node checks a false reporter's report only once.
   for (const [to, [first, second]] of pairs.entries()) {
     for (const set of seen.sets) reportViolation(stage, { by: 2 + set.epoch, to, set, evidence: { type: "doubleVote", first, second } });
   }

@@ -1,4 +1,4 @@
-/** FF2, FF3, FF6, FF7: a Byzantine validator offers a block or a ballot that must not count. */
+/** FF2, FF3, FF6, FF7: a Byzantine validator offers a block or a vote payload that must not count. */
 
 import { bodyRootOf, hashHeader } from "../../crypto/hashes.ts";
 import { assert } from "../../types/assert.ts";

@@ -1,4 +1,5 @@
-/** FF1, FF5, FF8: views in which the honest validators sign different ballots, because the leader equivocates or the network is slow. */
+/** FF1, FF5, FF8: views in which the honest validators sign different vote payloads, because the leader equivocates or the network is
+ *  slow. */
 
 import { TimestampMs } from "../../types/ids.ts";
 import { on } from "../scenario/build.ts";

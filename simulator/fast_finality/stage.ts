@@ -65,7 +65,7 @@ export class Stage {
     for (const to of receivers) this.cluster.transmit(from, to, message);
   }
 
-  /** A Byzantine validator signs a ballot in the header's view, and sends it to all honest ones. */
+  /** A Byzantine validator signs a vote payload in the header's view, and sends it to all honest ones. */
   cast(validator: number, kind: VoteKind, header: BlockHeader): void {
     const { epoch, view, height } = header;
     const ballot = kind === "timeout" ? timeoutPayload(epoch, view) : { kind, epoch, view, height, blockHash: hashHeader(header) };
@@ -96,18 +96,18 @@ export class Stage {
     return this.#events.filter((event): event is TraceEventOf<Type> => event.type === type);
   }
 
-  /** Honest ballots for this block; for timeouts, of its view. */
+  /** Honest vote payloads for this block; for timeouts, of its view. */
   ballots(kind: VoteKind, header: BlockHeader): TraceEventOf<"signedVote">[] {
     return this.events("signedVote").filter(({ validator, vote }) => this.honest.includes(validator) && isAbout(vote, kind, header));
   }
 
-  /** Whether exactly these honest validators have signed such a ballot. */
+  /** Whether exactly these honest validators have signed such a vote payload. */
   isSignedBy(validators: readonly number[], kind: VoteKind, header: BlockHeader): boolean {
     const signers = new Set(this.ballots(kind, header).map(({ validator }) => validator));
     return signers.size === validators.length && validators.every((validator) => signers.has(validator));
   }
 
-  /** The certificates of such ballots that a validator has made or accepted, in order. */
+  /** The certificates of such vote payloads that a validator has made or accepted, in order. */
   certificates(validator: number, kind: VoteKind, header: BlockHeader): Certificate[] {
     return this.events("certificate").flatMap((event) =>
       event.validator === validator && isAbout(event.certificate, kind, header) ? [event.certificate] : [],

@@ -1,6 +1,6 @@
 /** DM5 A handler must be a function of its input, its context and what the context's functions return. This file records one call of a handler with
- *  everything that it asked and was answered, and replays the call against those answers. A handler that then acts differently depends on something
- *  else. A deterministic handler never does, whatever the tables hold by then. */
+ *  everything that it asked and was answered, and replays the call against those responses. A handler that then acts differently depends on
+ *  something else. A deterministic handler never does, whatever the tables hold by then. */
 
 import { inspect } from "node:util";
 
@@ -32,7 +32,7 @@ export function recordCall<Context>(handler: BoundHandler<Context>, context: Con
   return { context, steps, outcome: outcomeOf(() => handler(watched)) };
 }
 
-/** Touches no state: the context's functions give the recorded answers. Undefined if the handler acts as it did. */
+/** Touches no state: the context's functions give the recorded responses. Undefined if the handler acts as it did. */
 export function replayCall<Context>(handler: BoundHandler<Context>, call: RecordedCall<Context>): Divergence | undefined {
   let position = 0;
   let divergence: Divergence | undefined;

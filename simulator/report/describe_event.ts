@@ -1,4 +1,4 @@
-/** Describes each fact in plain words: who did what, with heights, views and short hashes. The time is shown separately. */
+/** Describes each trace event in plain words: who did what, with heights, views and short hashes. The time is shown separately. */
 
 import type { Durable } from "../../engine/replica/interface.ts";
 import { unreachable } from "../../types/assert.ts";

@@ -31,7 +31,7 @@ export interface ReportedResult {
   readonly verdict: "pass" | "violation";
   /** In the order in which they were seen. A run that was to break agreement passes with some. */
   readonly violations: readonly Violation[];
-  /** The fact that showed the first of them, where one did. */
+  /** The trace event that showed the first of them, where one did. */
   readonly violatingEvent?: TraceEvent | undefined;
   readonly traceHash: string;
   readonly coverage: ReadonlyMap<CoveragePoint, number>;

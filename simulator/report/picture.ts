@@ -1,4 +1,4 @@
-/** The frame of the picture: buttons, boxes, canvas, list of facts, legend. The script in page/ fills it. */
+/** The frame of the picture: buttons, boxes, canvas, list of trace events, legend. The script in page/ fills it. */
 
 import { MESSAGE_KINDS, type MessageKind, type Scenario } from "../scenario/manifest.ts";
 import { escapeMarkup } from "./escape.ts";

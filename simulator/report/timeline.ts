@@ -1,4 +1,4 @@
-/** One pass over the facts of a run, into what the page draws: lanes, phases, faults, messages, entries with their words, totals.
+/** One pass over the trace events of a run, into what the page draws: lanes, phases, faults, messages, entries with their words, totals.
  *  Bounded whatever the run's length; `samplingNotes` says what was left out and by which rule. */
 
 import { unreachable } from "../../types/assert.ts";
@@ -34,7 +34,7 @@ export type EntryKind = (typeof ENTRY_KINDS)[number];
 
 export interface Entry {
   readonly atUs: number;
-  /** The position among all facts. */
+  /** The position among all trace events. */
   readonly order: number;
   /** Undefined: the whole cluster. */
   readonly validator: number | undefined;

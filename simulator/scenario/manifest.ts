@@ -232,11 +232,12 @@ export interface MarketPlan {
   readonly strategies?: number;
 }
 
-/** plain and aggressive are the shipped strategies. lateBids: bids after the cut-off. unheldTails: tails of transactions that nobody else
- *  has. overbidding: bids beyond the bond, singly or in sum. wrongTails: the root of another tail. brokenBundles: bundles that fail their
- *  check. rubbishBundles: valid encryptions of something that is not a bundle. badGroups: malformed or badly signed transactions.
- *  twoFaced: several bids with one sequence number. foreignBids: bids for another height, parent, chain or account, or without a valid
- *  signature. emptyPromises: a share of revenue that never arrives. splitGroups: single transactions taken out of searchers' groups. */
+/** plain and aggressive are the shipped strategies. lateBids: bids after the cut-off. unheldTails: unencrypted parts of transactions that
+ *  nobody else has. overbidding: bids beyond the bond, singly or in sum. wrongTails: the root of another unencrypted part. brokenBundles:
+ *  bundles that fail their check. rubbishBundles: valid encryptions of something that is not a bundle. badGroups: malformed or badly signed
+ *  transactions. twoFaced: several bids with one sequence number. foreignBids: bids for another height, parent, chain or account, or
+ *  without a valid signature. emptyPromises: a share of revenue that never arrives. splitGroups: single transactions taken out of
+ *  searchers' groups. */
 export const BUILDER_STRATEGIES = [
   "plain",
   "aggressive",

@@ -1,4 +1,4 @@
-/** Matches triggers against facts and writes. Time triggers are scheduled elsewhere. */
+/** Matches triggers against trace events and writes. Time triggers are scheduled elsewhere. */
 
 import type { Durable } from "../../engine/replica/interface.ts";
 import { unreachable } from "../../types/assert.ts";

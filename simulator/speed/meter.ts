@@ -1,4 +1,5 @@
-/** UA2: measures a chain's speed as its honest clients see it, from the facts of simulated or real validators. It compares nothing. */
+/** UA2: measures a chain's speed as its honest clients see it, from the trace events of simulated or real validators. It compares
+ *  nothing. */
 
 import type { TransactionHash } from "../../types/ids.ts";
 import type { Scenario } from "../scenario/manifest.ts";
@@ -18,7 +19,7 @@ export interface Speed {
 }
 
 export interface SpeedMeter {
-  /** Facts come in order of time. */
+  /** Trace events come in order of time. */
   observe(event: TraceEvent): void;
   read(): Speed;
 }
@@ -32,7 +33,8 @@ interface Followed {
   isInvalid?: boolean;
 }
 
-/** Measures from `expectSpeed.fromMs` to the end of the fault phase. `startUs` is the time of the facts at which that phase begins. */
+/** Measures from `expectSpeed.fromMs` to the end of the fault phase. `startUs` is the time of the trace events at which that phase
+ *  begins. */
 export function createSpeedMeter(scenario: Scenario, startUs = 0): SpeedMeter {
   const fromUs = startUs + 1_000 * (scenario.expectSpeed?.fromMs ?? 0);
   const untilUs = startUs + 1_000 * scenario.phases.faultsMs;

@@ -1,5 +1,5 @@
-/** Counts from a run's facts how often it reaches each point of coverage_points.ts. It checks nothing, and keeps only a few numbers per
- *  validator and view. */
+/** Counts from a run's trace events how often it reaches each point of coverage_points.ts. It checks nothing, and keeps only a few numbers
+ *  per validator and view. */
 
 import { unreachable } from "../../types/assert.ts";
 import { INLINE_TIMEOUT_CERTIFICATES_MAX } from "../../types/limits.ts";

@@ -1,4 +1,4 @@
-/** Coverage points of builders, derived from facts. */
+/** Coverage points of builders, derived from trace events. */
 
 import type { Count } from "./coverage_validator.ts";
 import type { TraceEvent, TraceEventOf } from "./events.ts";
@@ -6,7 +6,7 @@ import type { TraceEvent, TraceEventOf } from "./events.ts";
 const BOX_FAILURES = 3;
 const BOX_WINDOW = 256;
 
-/** Observes every fact. A final block counts when the first validator reports it. */
+/** Observes every trace event. A final block counts when the first validator reports it. */
 export function createBuilderCoverage(count: Count, validators: number): (event: TraceEvent) => void {
   /** Accounts that bid, by parent. */
   const bidders = new Map<string, Set<string>>();

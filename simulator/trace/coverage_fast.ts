@@ -1,4 +1,4 @@
-/** Coverage points of fast finality, derived from facts. */
+/** Coverage points of fast finality, derived from trace events. */
 
 import type { VotePayload } from "../../types/votes/vote.ts";
 import type { Count } from "./coverage_validator.ts";
@@ -7,9 +7,9 @@ import { RecentMap } from "./recent_map.ts";
 
 const VIEWS_MAX = 512;
 
-/** Takes every fact. */
+/** Takes every trace event. */
 export function createFastCoverage(count: Count): (event: TraceEvent) => void {
-  /** The ballots of each view's fast QCs and KCs. */
+  /** The vote payloads of each view's fast QCs and KCs. */
   const views = new RecentMap<number, readonly VotePayload[]>(VIEWS_MAX);
   const has = ({ kind, view, blockHash }: Pick<VotePayload, "kind" | "view" | "blockHash">): boolean =>
     views.get(view)?.some((each) => each.kind === kind && each.blockHash === blockHash) === true;

@@ -1,4 +1,4 @@
-/** Coverage points of the encrypted mempool, derived from facts. */
+/** Coverage points of the encrypted mempool, derived from trace events. */
 
 import { TRANSACTION_KINDS } from "../../types/application.ts";
 import { ZERO_HASH } from "../../types/ids.ts";
@@ -6,7 +6,7 @@ import { signedKeygenMessageCodec } from "../../types/sealing/keygen.ts";
 import type { Count } from "./coverage_validator.ts";
 import type { TraceEvent, TraceEventOf } from "./events.ts";
 
-/** Takes every fact. */
+/** Takes every trace event. */
 export function createSealingCoverage(count: Count): (event: TraceEvent) => void {
   /** By validator: the highest height of a block whose shares it has stored. */
   const shares = new Map<number, number>();

@@ -21,7 +21,7 @@ export interface ValidatorCoverage {
   resumed(): void;
 }
 
-/** Views, ballots and proposals remembered, each. */
+/** Views, vote payloads and proposals remembered, each. */
 const REMEMBERED_MAX = 512;
 
 /** What a validator may sign in a view; with the view, a key. */
@@ -233,7 +233,7 @@ class ValidatorState {
   }
 
   voteDelivered({ ballot, validator }: SignedVote): void {
-    // A timeout names no block, so two of one view are the same ballot. Several keeps are allowed.
+    // A timeout names no block, so two of one view are the same vote payload. Several keeps are allowed.
     if (isGivingUp(ballot.kind)) return;
     const key = keyOf(ballot.view, ballot.kind) * 64 + validator;
     const first = this.#payloads.get(key);

@@ -1,5 +1,5 @@
-/** Facts are the events that a run emits to its observers: checkers, coverage, trace hash and report. They come in order, and no observer
- *  may mutate them. Times are whole microseconds of simulated time since the start of the run. */
+/** Trace events are the events that a run emits to its observers: checkers, coverage, trace hash and report. They come in order, and no
+ *  observer may mutate them. Times are whole microseconds of simulated time since the start of the run. */
 
 import type { Durable, FinalizedBlock, OrderedBlock, ReplicaInput } from "../../engine/replica/interface.ts";
 import type { Refusal } from "../../types/application.ts";
@@ -139,7 +139,7 @@ export type TraceEvent =
       readonly blocks: readonly OrderedBlock[];
       readonly isUnproven?: true;
     }
-  /** FF13: the validator's verdict on a block with a transaction or a bid. */
+  /** FF13: the validator's validation result for a block with a transaction or a bid. */
   | ({ readonly type: "validated"; readonly atUs: number; readonly validator: number } & ValidatedBlock)
   /** The validator has decrypted the block's whole sealed lane. */
   | { readonly type: "opened"; readonly atUs: number; readonly validator: number; readonly blockHash: BlockHash }
@@ -206,7 +206,7 @@ export type TraceEvent =
       readonly poolTransactions: number;
       readonly poolBytes: number;
       readonly votesHeld: number;
-      /** Where the chain takes sealed transactions: those that wait, inclusion lists, and blocks held for their opening. */
+      /** Where the chain takes sealed transactions: those that wait, inclusion lists, and blocks held for their decryption. */
       readonly sealed?: { readonly transactions: number; readonly bytes: number; readonly lists: number; readonly blocks: number };
     }
   /** The builder of this node pushes a bid to a leader. */
@@ -249,12 +249,12 @@ export type BundleInside =
 export type TraceEventType = TraceEvent["type"];
 export type TraceEventOf<Type extends TraceEventType> = Extract<TraceEvent, { readonly type: Type }>;
 
-/** Whether a fact concerns a builder's node or link. Observers that deal only with validators skip these. */
+/** Whether a trace event concerns a builder's node or link. Observers that deal only with validators skip these. */
 export function isOfBuilders(event: TraceEvent, validators: number): boolean {
   const { type } = event;
   if (type === "sent" || type === "delivered") return event.from >= validators || event.to >= validators;
   return type !== "phase" && type !== "fault" && event.validator >= validators;
 }
 
-/** Takes every fact in order. */
+/** Takes every trace event in order. */
 export type Observer = (event: TraceEvent) => void;

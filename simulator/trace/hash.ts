@@ -1,14 +1,15 @@
-/** The trace hash folds every fact of a run, in order, into 128 bits, so runs with equal hashes behaved the same. It follows the structure
- *  of the data, so a new fact or field counts without a change here. It is the same on every runtime, and is not a cryptographic hash. */
+/** The trace hash folds every trace event of a run, in order, into 128 bits, so runs with equal hashes behaved the same. It follows the
+ *  structure of the data, so a new trace event or field counts without a change here. It is the same on every runtime, and is not a
+ *  cryptographic hash. */
 
 import type { TraceEvent } from "./events.ts";
 import { Fold } from "./fold.ts";
 
 export interface TraceHash {
   observe(event: TraceEvent): void;
-  /** 32 hex digits over all facts so far. */
+  /** 32 hex digits over all trace events so far. */
   readonly digest: string;
-  /** Facts so far. */
+  /** Trace events so far. */
   readonly count: number;
 }
 

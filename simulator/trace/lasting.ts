@@ -1,5 +1,5 @@
-/** V4: whether a save survives a power cut by itself. A save with only finality and execution results without openings is not synced
- *  until the next save of another kind. Reimplemented from the rule, since the simulated disk and the checkers rely on it. */
+/** V4: whether a save survives a power cut by itself. A save with only finality and execution results without decryption results is not
+ *  synced until the next save of another kind. Reimplemented from the rule, since the simulated disk and the checkers rely on it. */
 
 import type { Durable } from "../../engine/replica/interface.ts";
 

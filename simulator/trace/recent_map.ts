@@ -1,6 +1,6 @@
 /** A bounded map for observers. It keeps at least the last `countMax` entries that were set or read, and at most twice as many. It uses
- *  two generations, because every fact touches dozens of these maps, and exact LRU order (types/collections/bounded_map.ts) would cost a
- *  twentieth of a run. */
+ *  two generations, because every trace event touches dozens of these maps, and exact LRU order (types/collections/bounded_map.ts) would
+ *  cost a twentieth of a run. */
 
 export class RecentMap<Key extends string | number, Value extends {}> {
   readonly #countMax: number;

@@ -1,4 +1,4 @@
-/** The kinds of ballots as checkers, strategies and reports know them, from the specification and not from the product's code. */
+/** The kinds of vote payloads as checkers, strategies and reports know them, from the specification and not from the product's code. */
 
 import type { VoteKind, VotePayload } from "../../types/votes/vote.ts";
 
@@ -28,7 +28,7 @@ export const isGivingUp = (kind: VoteKind): boolean => kind === "timeout" || kin
 /** FF8: its signer has checked the block's justification, so a quorum certifies a parent. */
 export const isCertifying = (kind: VoteKind): boolean => isVote(kind) || kind === "keep";
 
-/** R12, FF11: whether two ballots of one signer and view are evidence. */
+/** R12, FF11: whether two vote payloads of one signer and view are evidence. */
 export function areEvidence(left: VotePayload, right: VotePayload): boolean {
   const has = (kind: VoteKind): boolean => left.kind === kind || right.kind === kind;
   if (has("timeout")) return has("commit") || has("fastVote");

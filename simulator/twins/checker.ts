@@ -1,5 +1,5 @@
 /** The invariants of every Twins scenario, computed independently of the product. An instance is honest if its validator runs only once.
- *  Honest instances must agree at every height, extend their chain, never equivocate, and never be accused or penalized. Across all
+ *  Honest instances must agree at every height, extend their chain, never equivocate, and never be reported or penalized. Across all
  *  instances there is one certificate per kind and view, and no view has both a commit and a timeout certificate. Views and validator
  *  indices are per epoch, and no block of an epoch is final above its closing block (E6). Keeps the first violation of each invariant. */
 

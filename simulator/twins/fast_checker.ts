@@ -1,7 +1,7 @@
 /** The invariants of fast finality in a Twins scenario. Thresholds come from the view model, not from the product.
  *
  *  FF3 a block is final only by a CC or by fast votes of weight F. Either excludes a TC of its view, and any certificate of another block.
- *  FF2, FF4, FF11 an honest instance signs no contradicting ballots.
+ *  FF2, FF4, FF11 an honest instance signs no contradicting vote payloads.
  *  FF5, FF6 it keeps another block than its own only after giving up, and only if the signatures that exist beat its own. */
 
 import type { ConsensusEffect } from "../../consensus/interface.ts";
@@ -36,7 +36,7 @@ interface ViewHistory {
   finalHash?: BlockHash;
 }
 
-/** For each kind, the earlier ballots that forbid it, whatever block they name. The pairs of R12 are in checker.ts. */
+/** For each kind, the earlier vote payloads that forbid it, whatever block they name. The pairs of R12 are in checker.ts. */
 const FORBIDDEN_AFTER: Readonly<Record<VoteKind, readonly VoteKind[]>> = {
   vote: ["fastVote", "keep"],
   fastVote: ["vote", "fastVote", "timeout", "keep"],

@@ -12,7 +12,7 @@ export function createFastSpace({ validators, twins, rounds }: SpaceShape): Numb
     [...firstCopies, ...honest.slice(0, last + 1)],
     [...honest.slice(last + 1), ...secondCopies],
   ]);
-  // Each block of a twinned leader gets one honest vote and the others time out, so both can be beaten.
+  // Each block of a twinned leader gets one honest vote and the others time out, so both can get a no-FC proof.
   const thirds = [[...firstCopies, ...honest.slice(0, 1)], honest.slice(2), [...honest.slice(1, 2), ...secondCopies]];
   const partitions = [[all], ...splits, thirds].map((groups) => groups.filter((group) => group.length > 0));
   // Votes reach everybody, nobody, only a twin, only the first honest validator, or only those that the splits put last.

@@ -72,7 +72,7 @@ export function createTwinsFixture(validators: number): TwinsFixture {
   const at = (epoch: number): FixedEpoch => epochs[epoch] as FixedEpoch;
   const roots = Array.from({ length: 2 * validators + 1 }, (_, instance) => toHex<StateRoot>(sha256(asciiBytes(`instance ${instance}`))));
 
-  /** All instances sign the same few ballots. */
+  /** All instances sign the same few vote payloads. */
   const messages = new Map<string, Uint8Array>();
 
   function messageOf(ballot: VotePayload): Uint8Array {

@@ -23,7 +23,7 @@ export interface TwinsMode {
   readonly finality?: "fast";
   /** RV1: the chain's revision. If omitted, it is the latest. */
   readonly revision?: number;
-  /** The twins stay cut off when the network heals, so the honest validators must recover without their ballots. */
+  /** The twins stay cut off when the network heals, so the honest validators must recover without their vote payloads. */
   readonly silent?: true;
 }
 

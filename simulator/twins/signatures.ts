@@ -7,7 +7,7 @@ import type { BlsBackend, VerifyEd25519 } from "../../types/backends.ts";
 import { bytesEqual } from "../../types/bytes.ts";
 
 export interface RememberedSignatures {
-  /** What the consensus core needs of a BLS suite. */
+  /** What the consensus core needs of a BLS backend. */
   readonly bls: BlsBackend;
   readonly verifyEd25519: VerifyEd25519;
   /** Signs with the key of the validator whose public keys `publicKeysOf` gave. */

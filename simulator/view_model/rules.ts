@@ -103,7 +103,7 @@ export function fastVotedBy(own: Signed, { proposals }: Seen): Block | undefined
   return block === -1 ? undefined : block;
 }
 
-/** R12: whether these ballots hold a pair that convicts their signer. */
+/** R12: whether these vote payloads hold a pair that convicts their signer. */
 export function isEvidence(own: Signed, { proposals }: Seen): boolean {
   const count = (payloads: (block: Block) => Signed): number => proposals.filter((_, block) => hasAny(own, payloads(block))).length;
   if (count((block) => vote(block) | fastVote(block)) > 1 || count(commitVote) > 1) return true;

@@ -26,7 +26,7 @@ export const KEEPS = ofAllBlocks(keep);
 
 export const hasAny = (signed: Signed, payloads: Signed): boolean => (signed & payloads) !== 0;
 
-/** The ballots in `signed`, as in "Vote(A), Timeout". */
+/** The vote payloads in `signed`, as in "Vote(A), Timeout". */
 export function describeVotePayloads(signed: Signed): string {
   const kinds = Object.entries({ Vote: vote, FastVote: fastVote, CommitVote: commitVote, Keep: keep });
   const names = kinds.flatMap(([kind, payload]) =>

@@ -1,5 +1,5 @@
-/** The auditor executes every final block in an independent model and compares the validators' reports with it. It uses only the facts
- *  of a run, and none of the validators' code for parsing, validating or executing transactions. The exception is the DKG, where the
+/** The auditor executes every final block in an independent model and compares the validators' reports with it. It uses only the trace
+ *  events of a run, and none of the validators' code for parsing, validating or executing transactions. The exception is the DKG, where the
  *  state root covers it. Blocks off the first final chain are left to the agreement checker. Five invariants share one audit:
  *  - outcomes: every honest validator's receipts, operation codes and state roots equal the model's. Roots are compared every
  *  ROOT_TRANSACTIONS transactions, at the end of an epoch and at the head. An admission response equals the model's result at the same

@@ -1,4 +1,4 @@
-/** The auditor's options, the types of facts that it observes, and the invariants that it checks. */
+/** The auditor's options, the types of trace events that it observes, and the invariants that it checks. */
 
 import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
 import type { Genesis } from "../../types/genesis.ts";

@@ -62,7 +62,7 @@ export interface GenesisHooks {
   genesis?(context: { readonly scenario: Scenario; readonly ed25519: Ed25519Keys }): ModuleGenesis | undefined;
 }
 
-/** What a module's traffic needs at genesis. */
+/** What a module's workload needs at genesis. */
 export interface ModuleGenesis {
   /** Accounts that get FUNDS of FEE_ASSET and of SECOND_ASSET. */
   readonly spenders?: readonly Pick<Actor, "account">[];

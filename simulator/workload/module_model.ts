@@ -43,7 +43,7 @@ export interface TestOracleContext {
   readonly scenario: Scenario;
   /** The names of the modules that the scenario uses. */
   readonly used: readonly string[];
-  /** The run's signature suite. */
+  /** The run's signature backend. */
   readonly verifyEd25519: CheckedCluster["verifyEd25519"];
 }
 

@@ -53,8 +53,8 @@ export interface Predictor {
   execute(block: AuditedBlock, turns: readonly string[] | undefined): Prediction;
   /** The root after the last block. Its cost grows with the changes since the last call. */
   root(): string;
-  /** The code with which the next block would refuse the whole transaction, or 0. FE6: one that a validator has accepted may have been
-   *  urgent there, and then needed only the floors. */
+  /** The code with which the next block would refuse the whole transaction, or 0. FE6: one that a validator has accepted may have had
+   *  priority there, and then needed only the floors. */
   validate(
     given: TransactionPayload | Pick<ModelSealed, "envelope"> | undefined,
     bytes: Uint8Array,

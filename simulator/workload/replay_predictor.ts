@@ -1,5 +1,5 @@
 /** DM8 Predicts final blocks on a chain whose declared modules need a legacy module, whose service the kernel's model does not have. A real
- *  ledger executes each block once and never restarts. The modules' followers check it with their invariants and models. */
+ *  ledger executes each block once and never restarts. The modules' test oracles check it with their invariants and models. */
 
 import { validatorSetContext } from "../../crypto/hashes.ts";
 import { applyToEpochs, keySharingOf } from "../../engine/replica/blocks/apply_block.ts";

@@ -1,5 +1,5 @@
-/** Checks the invariant everyTransactionAnswered of `auditor.ts` from the facts `submitted`, `answered` and `dropped` and the audited
- *  chain. It parses and verifies every submission itself, so it knows which are malformed or badly signed. */
+/** Checks the invariant everyTransactionAnswered of `auditor.ts` from the trace events `submitted`, `answered` and `dropped` and the
+ *  audited chain. It parses and verifies every submission itself, so it knows which are malformed or badly signed. */
 
 import { hashTransaction } from "../../crypto/hashes.ts";
 import type { VerifyEd25519 } from "../../types/backends.ts";
@@ -62,15 +62,15 @@ export interface Answers {
 
 /** These codes mean that the validator already has the transaction, so they are not refusals. */
 export const HELD_CODES: ReadonlySet<string> = new Set(["duplicate", "alreadyFinal", "alreadyOrdered"]);
-/** What a client of real processes notes in place of an answer. The validator has not said it. */
+/** What a client of real processes notes in place of a response. The validator has not said it. */
 export const UNREACHABLE = { code: "unreachable", canRetry: true, advice: "ask another validator" } as const;
-/** A submission this close to the end of the run may still be waiting for its answer. */
+/** A submission this close to the end of the run may still be waiting for its response. */
 export const RESPONSE_WITHIN_US = 5_000_000;
 
 export function createResponses(options: {
   readonly isLedger: boolean;
   readonly readModuleTransaction: (bytes: Uint8Array) => ModuleTransaction | undefined;
-  /** The sealing key may have changed between an answer and its report. */
+  /** The sealing key may have changed between a response and its report. */
   readonly answersAreLate?: boolean;
   /** On real processes a bridge's clients are the SDK's, which record nothing. Their transactions become known when they are final. */
   readonly hasOutsideClients?: boolean;
@@ -87,7 +87,7 @@ export function createResponses(options: {
   /** By validator: the id of its live sealing key, and also of the previous key if answers are late. */
   const keyIds = new Map<number, readonly string[]>();
 
-  /** During a key change, wrongSealingKey is a correct answer whatever else the envelope holds. */
+  /** During a key change, wrongSealingKey is a correct response whatever else the envelope holds. */
   const isOfOtherKey = ({ envelope }: Submitted, { validator, code }: { readonly validator: number; readonly code: string }): boolean =>
     code === "wrongSealingKey" && (keyIds.get(validator) ?? []).some((keyId) => keyId !== envelope?.keyId);
 

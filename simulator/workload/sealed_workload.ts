@@ -1,5 +1,6 @@
 /** Sealed transactions of simulated clients: ones that succeed, ones that fail with each result code, envelopes that validators must
- *  refuse, and copies. The traffic starts when an honest validator reports the sealing key. The plaintexts are recorded for the auditor. */
+ *  refuse, and copies. The workload starts when an honest validator reports the sealing key. The plaintexts are recorded for the
+ *  auditor. */
 
 import { hashTransaction, sha256 } from "../../crypto/hashes.ts";
 import { concatBytes, toHex } from "../../types/bytes.ts";

@@ -1,4 +1,4 @@
-/** What the traffic of a module may know of the simulated validators. */
+/** What the workload of a module may know of the simulated validators. */
 
 import { toHex } from "../../types/bytes.ts";
 import type { Fixture } from "../cluster/fixture.ts";

@@ -11,7 +11,7 @@ import { operation } from "./sending.ts";
 import { createSimulatedClient, type SimulatedClient } from "./simulated_client.ts";
 import { encodeTransaction } from "./transaction_bytes.ts";
 
-/** Its number in the facts `submitted` and `answered`. */
+/** Its number in the trace events `submitted` and `answered`. */
 export const SQUATTER_CLIENT = 9_998;
 
 /** An account's open nonces span at most this many, so that none falls out of the window of 256 (L3). */

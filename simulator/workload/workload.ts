@@ -1,6 +1,6 @@
-/** The clients of a simulated cluster decide what to send, where and when, from one random stream and the facts that they observe. The
- *  same stream and facts give the same submissions. New transactions stop shortly after the fault phase (CW3), and open ones are tracked
- *  until they are final, refused for good or expired. The workload predicts no outcome and reads no clock. */
+/** The clients of a simulated cluster decide what to send, where and when, from one random stream and the trace events that they observe.
+ *  The same stream and trace events give the same submissions. New transactions stop shortly after the fault phase (CW3), and open ones are
+ *  tracked until they are final, refused for good or expired. The workload predicts no outcome and reads no clock. */
 
 import { hashTransaction } from "../../crypto/hashes.ts";
 import { assert, unreachable } from "../../types/assert.ts";
@@ -32,7 +32,7 @@ export { type Ed25519Keys, WORKLOAD_FEES, workloadGenesis } from "./genesis.ts";
 export type { Submission } from "./simulated_client.ts";
 
 export interface Workload {
-  /** The time of the next planned action. Undefined if nothing is planned until more facts arrive. */
+  /** The time of the next planned action. Undefined if nothing is planned until more trace events arrive. */
   readonly nextDueUs: number | undefined;
   /** Nothing new will come, and every transaction has its outcome. */
   readonly isSettled: boolean;

@@ -1,7 +1,7 @@
 /** R12: evidence survives a restart. Each piece is stored once, in its own frame, and synced before the journal frame that covers it. At
  *  most `evidencePerValidatorMax` pieces are kept per validator: one is enough for slashing, and an offender must not fill the disk. E33:
  *  when some evidence has expired, the rest is appended again, and the log begins there. FF6: the log also holds our
- *  proofs of beaten blocks, which expire like evidence. */
+ *  no-FC proofs, which expire like evidence. */
 
 import type { Durable } from "../../engine/replica/interface.ts";
 import { toHex } from "../../types/bytes.ts";
@@ -15,7 +15,7 @@ import type { StoreLimits } from "../limits.ts";
 import { NoFcProofSet } from "./no_fc_proof_set.ts";
 import type { LogPosition, LogStart, SegmentedLog } from "./segmented_log.ts";
 
-/** Precedes the encoding of a beaten proof. Evidence begins with its version, which is lower. */
+/** Precedes the encoding of a no-FC proof. Evidence begins with its version, which is lower. */
 const NO_FC_TAG = 0xff;
 
 export class EvidenceLog {
@@ -23,7 +23,7 @@ export class EvidenceLog {
   readonly #kept: EvidenceSet;
   readonly #noFcProofs: NoFcProofSet;
   readonly #noFcFramesMax: number;
-  /** The beaten proofs in the log, including those that newer ones have displaced. */
+  /** The no-FC proofs in the log, including those that newer ones have displaced. */
   #noFcFrames = 0;
 
   constructor(log: SegmentedLog, limits: Pick<StoreLimits, "evidencePerValidatorMax" | "beatenProofsMax">) {
@@ -46,7 +46,7 @@ export class EvidenceLog {
     return this.#kept.all;
   }
 
-  /** True if so many beaten proofs were displaced that the log should be rewritten. */
+  /** True if so many no-FC proofs were displaced that the log should be rewritten. */
   get isFull(): boolean {
     return this.#noFcFrames >= this.#noFcFramesMax;
   }

@@ -14,7 +14,7 @@ export const CHECKSUM_BYTES = 16;
 export const FRAME_PAYLOAD_BYTES_MAX = 64 * 1024 * 1024;
 /** The version of the whole store: its set of files and their contents. */
 export const STORE_FORMAT = 5;
-/** E39: the version of a store that holds ballots or certificates of fast finality. */
+/** E39: the version of a store that holds vote payloads or certificates of fast finality. */
 export const FAST_STORE_FORMAT = 6;
 /** The version of the framing, unchanged since store format 3. */
 const FRAME_FORMAT = 3;

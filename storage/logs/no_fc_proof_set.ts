@@ -1,4 +1,4 @@
-/** FF6: decides which proofs of beaten blocks are kept: the first of each view, and of those the newest. A leader that equivocates can
+/** FF6: decides which no-FC proofs are kept: the first of each view, and of those the newest. A leader that equivocates can
  *  cause one in each of its views. If the oldest stayed, it could fill the store first, and honest validators could not clear themselves
  *  after a fork. */
 

@@ -1,8 +1,8 @@
-/** Encoding of one operation-log entry: what executing a final block did, and the openings that executing it again needs.
+/** Encoding of one operation-log entry: what executing a final block did, and the decryption results that executing it again needs.
  *
  *    version 3 | height 8 | block hash 32 | state root 32 | count 4 | per receipt: hash 32, code 2, operations 2, codes 2 each
  *              | count 4 | receipts of the bundle, alike
- *              | count 4 | per opening: 1 and seed 32, or 2, count 2 and per proven share: validator 2, share 32, proof 64
+ *              | count 4 | per decryption result: 1 and seed 32, or 2, count 2 and per proven share: validator 2, share 32, proof 64
  *
  *  Written by hand because a block may carry 16,384 receipts and this is on the path of every final block. */
 

@@ -1,8 +1,8 @@
-/** The operation log: one hash-chained entry per executed height. An entry without openings can be derived again by executing its block,
- *  so it is synced lazily, but always before a snapshot that depends on it. Openings cannot be derived, so an entry with openings is
- *  synced before the journal frame that makes its height final. An entry that is saved again must be the same, since execution is
- *  deterministic. If it differs and nobody had certified the first result, the later entry replaces the earlier one; both hold the
- *  openings. */
+/** The operation log: one hash-chained entry per executed height. An entry without decryption results can be derived again by executing its
+ *  block, so it is synced lazily, but always before a snapshot that depends on it. Decryption results cannot be derived, so an entry with
+ *  decryption results is synced before the journal frame that makes its height final. An entry that is saved again must be the same, since
+ *  execution is deterministic. If it differs and nobody had certified the first result, the later entry replaces the earlier one; both hold
+ *  the decryption results. */
 
 import type { OperationEntry } from "../../engine/replica/interface.ts";
 import { type BoundedCache, createBoundedCache } from "../../types/collections/bounded_map.ts";

@@ -1,4 +1,4 @@
-/** Bundles from the searcher's side: named and refused as the builder does it, and every answer of a builder's node, right or wrong, is a
+/** Bundles from the searcher's side: named and refused as the builder does it, and every response of a builder's node, right or wrong, is a
  *  value. The node's own handlers answer, with the builder's own pool and the ledger behind them. */
 
 import t from "tap";

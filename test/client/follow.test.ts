@@ -24,7 +24,7 @@ const busy: RpcFailure = { type: "refused", httpStatus: 503, code: "busy", messa
 const replayed: RpcFailure = { ...busy, httpStatus: 422, code: "nonceReplayed", canRetry: false };
 const lost: RpcFailure = { type: "unreachable", message: "reset" };
 
-/** A clock that pauses move, and a node that answers from a list, its last answer again and again. */
+/** A clock that pauses move, and a node that answers from a list, its last response again and again. */
 function scriptOf<Status extends { readonly type: string }>(given: {
   readonly statuses: readonly (Status | RpcFailure)[];
   readonly submissions?: readonly (RpcFailure | "accepted")[];

@@ -41,7 +41,7 @@ t.test("createGateway: a balance that was certified long ago is stale", async (t
   t.match(await gatewayOf([{}], { nowMs: () => NOW_MS + 30_000 })(ACCOUNT), refusedFor("stale"));
 });
 
-t.test("createGateway: an answer that contradicts its proof is not passed on", async (t) => {
+t.test("createGateway: a response that contradicts its proof is not passed on", async (t) => {
   for (const [path, change] of [
     [ACCOUNT, { asset: FEE_ASSET + 1 }],
     [TRANSACTION, { index: 1 }],
@@ -85,7 +85,7 @@ t.test("E25: createGateway: what a retired set ordered is proven by today's root
   t.match(await mistyped(ACCOUNT), { http: 502, error: { advice: /gateway's `checkpoint`/, nodes: [{ reason: "otherCheckpoint" }] } });
 });
 
-t.test("createGateway: no node writes `proven`, neither into a refusal nor into the answer to a submission", async (t) => {
+t.test("createGateway: no node writes `proven`, neither into a refusal nor into the response to a submission", async (t) => {
   const proven = { available: "1" };
   t.strictSame(await gatewayOf([{ say: () => refusal(404, "notFound", { proven }) }])(ACCOUNT), { error: { code: "notFound" }, http: 404 });
   const submitted = await gatewayOf([changing("transactions", { proven })])("transactions", { method: "POST", body: "x" });

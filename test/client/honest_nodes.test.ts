@@ -46,7 +46,7 @@ t.test("E6: a closing block under the certificate of a tail block is proven befo
   t.match(await light.verify(certified(tail)), { reason: "wrongEpoch" }, "the tail block itself");
 });
 
-t.test("stale: not for an answer that another one has overtaken, nor for events that lag behind answers", async (t) => {
+t.test("stale: not for a response that another one has overtaken, nor for events that lag behind answers", async (t) => {
   const late = Promise.withResolvers<shown.Json>();
   const answers = [late.promise];
   const light = lightOf({ headers: [FIRST, SECOND], say: (path) => (path === "status" ? answers.pop() : undefined) });

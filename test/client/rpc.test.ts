@@ -1,4 +1,4 @@
-/** CL4, CL5: every answer of a node, right, wrong or missing, is a value. The node is a fake behind `fetch`. */
+/** CL4, CL5: every response of a node, right, wrong or missing, is a value. The node is a fake behind `fetch`. */
 
 import t from "tap";
 import { canRetry, type RpcFailure } from "../../client/http.ts";

@@ -1,4 +1,5 @@
-/** A few final blocks behind the `fetch` that clients use, as a node shows them: real certificates and proofs, no network. Tests change the answers to lie. */
+/** A few final blocks behind the `fetch` that clients use, as a node shows them: real certificates and proofs, no network. Tests change the
+ *  responses to lie. */
 
 import type { Fetch } from "../../client/http.ts";
 import { type Account, accountFromSeed } from "../../client/keys.ts";

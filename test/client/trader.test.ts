@@ -64,7 +64,7 @@ t.test("X15: createTrader: orders that are sent at once have nonces of their own
   }
 });
 
-t.test("X15: createTrader: an order whose answer is lost is handed back, and counts once when it is sent again", async (t) => {
+t.test("X15: createTrader: an order whose response is lost is handed back, and counts once when it is sent again", async (t) => {
   const submit: Rpc["submit"] = async (bytes) => {
     await options.rpc.submit(bytes);
     return { ok: false, failure: { type: "aborted" } };

@@ -28,7 +28,7 @@ const bid: Bid = {
   signature: counting(64, 0x83),
 };
 
-/** Without a bundle, and without a tail. */
+/** Without a bundle, and without an unencrypted part. */
 const bareBid: Bid = {
   ...bid,
   keyId: ZERO_HASH as string as KeyId,

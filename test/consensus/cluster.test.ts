@@ -1,5 +1,5 @@
 /** Clusters of validators under seeded faults, with the simulator's checkers listening: agreement, one QC per view, CC(v) next to TC(v), anything
- *  signed twice or before its record is on disk, an honest validator accused (R12). Each run ends healed and must then make progress. */
+ *  signed twice or before its record is on disk, an honest validator reported (R12). Each run ends healed and must then make progress. */
 
 import t from "tap";
 import { createAgreementChecker } from "../../simulator/checks/agreement.ts";
@@ -136,7 +136,7 @@ function withDoubleSigners(seed: number, shape: number): Scenario {
   return plan.build();
 }
 
-t.test("R12: with Byzantine validators that sign everything twice, the honest agree, go on, and accuse nobody else", async (t) => {
+t.test("R12: with Byzantine validators that sign everything twice, the honest agree, go on, and report nobody else", async (t) => {
   for (let seed = 0; seed < 60; seed++) {
     const { violation } = runScenario(withDoubleSigners(seed, seed % 3));
     if (violation !== undefined) t.fail(`seed ${seed}: ${violation.invariant}: ${violation.detail}`);

@@ -38,7 +38,7 @@ t.test("R16: nothing is signed before a quorum was heard, ourselves included, an
   t.same(signed(driver.timer("view")), [], "and the time of waiting is not held against the leader");
 });
 
-t.test("R16: an answer was lost, and the chain moves on without us, who did not answer is asked again all the same", async (t) => {
+t.test("R16: a response was lost, and the chain moves on without us, who did not answer is asked again all the same", async (t) => {
   const driver = createDriver({ mustObserve: true });
   for (let view = 1; view <= 12; view++) {
     driver.advance(CONFIG.resendMs / 3);
@@ -238,7 +238,7 @@ t.test("R17: asked by an operator, we sign again when the chain is final beyond 
 });
 
 t.test(
-  "R17: the way back takes more answers than signing does: one that was lost, or came from an older release, is asked for again",
+  "R17: the way back takes more responses than signing does: one that was lost, or came from an older release, is asked for again",
   async (t) => {
     const { fixture } = createDriver();
     const peers = [1, 2, 3].map((self) => [self, createDriver({ fixture, self })] as const);

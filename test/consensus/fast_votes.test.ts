@@ -153,7 +153,7 @@ t.test("FF4, FF10: a restart after a fast vote, repeats it, and gives up with a 
   t.same(payloadsIn(fastDriver({ recovered: { records: [...driver.records.values()] } }).effects), ["fastVote A", "keep A"]);
 });
 
-t.test("FF10, R17: a ballot of our key, stops our signing unless the record allows for it", async (t) => {
+t.test("FF10, R17: a vote payload of our key, stops our signing unless the record allows for it", async (t) => {
   function stops(ballot, { hasGivenUp }) {
     const driver = fastDriver();
     driver.offer(A);
@@ -184,7 +184,7 @@ t.test("FF10, R16: the report for a validator, has its fast vote, its keep and a
   );
 });
 
-t.test("FF11: two ballots of one validator in either order, are evidence exactly if they contradict", async (t) => {
+t.test("FF11: two vote payloads of one validator in either order, are evidence exactly if they contradict", async (t) => {
   const cases = [
     [FAST_A, payloadOf("fastVote", B), true],
     [FAST_A, payloadOf("vote", B), true],

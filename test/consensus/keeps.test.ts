@@ -81,7 +81,7 @@ t.test("FF6, R14: a block a day ahead of our clock, is kept once held as long as
   t.same(payloadsIn(driver.timer("propose")), ["keep"]);
 });
 
-t.test("FF5, FF6: another block than ours, is kept only behind a stored proof that ours is beaten", async (t) => {
+t.test("FF5, FF6: another block than ours, is kept only behind a stored proof that ours cannot be fast-finalized", async (t) => {
   const driver = fastDriver();
   const { fixture } = driver;
   driver.offer(A);
@@ -170,19 +170,22 @@ t.test("FF7: a block whose only vote came from a relayer that stays silent, is a
   t.same([...new Set(asked(driver.effects))], [RELAY.peer, "peer 3"]);
 });
 
-t.test("FF7: the first round asks one peer every Δ/2, also for a held block without a verdict, and later rounds are slower", async (t) => {
-  const driver = fastDriver();
-  for (const validator of [1, 2]) driver.vote(validator, FAST_A);
-  const askedAfter = (ms) => {
-    driver.advance(ms);
-    return asked(driver.timer("propose"));
-  };
-  const waitMs = driver.core.deltaMs / 2;
-  t.same(asked(driver.giveUp()), ["peer 1"]);
-  driver.bodies = undefined;
-  driver.serve(A);
-  t.same([waitMs, waitMs, waitMs, CONFIG.resendMs].map(askedAfter), [["peer 2"], ["peer 1"], [], ["peer 2"]]);
-});
+t.test(
+  "FF7: the first round asks one peer every Δ/2, also for a held block without a validation result, and later rounds are slower",
+  async (t) => {
+    const driver = fastDriver();
+    for (const validator of [1, 2]) driver.vote(validator, FAST_A);
+    const askedAfter = (ms) => {
+      driver.advance(ms);
+      return asked(driver.timer("propose"));
+    };
+    const waitMs = driver.core.deltaMs / 2;
+    t.same(asked(driver.giveUp()), ["peer 1"]);
+    driver.bodies = undefined;
+    driver.serve(A);
+    t.same([waitMs, waitMs, waitMs, CONFIG.resendMs].map(askedAfter), [["peer 2"], ["peer 1"], [], ["peer 2"]]);
+  },
+);
 
 t.test("FF12: keeps that overtake their fast vote, count when it comes; one of each validator waits, and no forged one", async (t) => {
   const viewAfter = (send) => {

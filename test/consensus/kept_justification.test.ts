@@ -1,4 +1,4 @@
-/** What is kept of a proposal: a justification stands outside of the leader's signature, and a certificate of a ballot that is known
+/** What is kept of a proposal: a justification stands outside of the leader's signature, and a certificate of a vote payload that is known
  *  is dropped before its signature is looked at (R3). Found by the simulator: such a block was stored and served with the spoilt
  *  certificate, and whoever lacked the QC blamed the honest validator that served it. */
 
@@ -9,7 +9,7 @@ import { createDriver, of, quorumOf } from "../support/core_driver.ts";
 const first = headerOver(undefined, 1, { count: 4 });
 const third = headerOver(first, 3, { count: 4 });
 
-t.test("R1: a proposal with spoilt certificates of known ballots, is kept with those that were verified", async (t) => {
+t.test("R1: a proposal with spoilt certificates of known vote payloads, is kept with those that were verified", async (t) => {
   const driver = createDriver();
   driver.propose(first);
   driver.certify(payloadOf("vote", first));

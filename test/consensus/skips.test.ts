@@ -13,7 +13,7 @@ const SKIP = skipPayload(FAST_A);
 const nameOf = (ballot) => (isRejection(ballot) ? "rejection" : isSkip(ballot) ? "skip" : ballot.kind);
 const signedBy = ({ effects }) => of(effects, "castVote").flatMap(({ ballot, isResend }) => (isResend ? [] : nameOf(ballot)));
 
-/** Validator 0 has voted for A and kept it, and restarts with this verdict on A. */
+/** Validator 0 has voted for A and kept it, and restarts with this validation result for A. */
 function restartedVoter({ verdict = false, ...options } = {}) {
   const before = fastDriver(options);
   before.offer(A);

@@ -202,7 +202,7 @@ t.test("R12: two votes of one validator and view are evidence that stands by its
   t.same(of(fine.vote(3, timeoutOf(1)), "persistEvidence"), [], "a vote and a timeout are no fault");
 });
 
-t.test("R12: nobody is accused on a signature that was not verified, and the genuine vote wins the slot", async (t) => {
+t.test("R12: nobody is reported on a signature that was not verified, and the genuine vote wins the slot", async (t) => {
   const driver = createDriver();
   driver.propose(first);
   driver.step({ type: "vote", from: directly(3), vote: spoil(driver.fixture.vote(3, payloadOf("vote", other))) });

@@ -1,4 +1,4 @@
-/** The native and the pure suite are one suite: same bytes out, same verdict on anything, honest or hostile.
+/** The native and the pure backend are one backend: same bytes out, same result for anything, honest or hostile.
  *  noble takes some 10 ms for each pairing check, so the properties run few times. */
 
 import { bls12_381 } from "@noble/curves/bls12-381.js";
@@ -31,7 +31,7 @@ function negated(point: Uint8Array): Uint8Array {
   return copy;
 }
 
-/** What both suites answer; "differ" when they do not agree. */
+/** What both backends answer; "differ" when they do not agree. */
 function both<T extends string | boolean | undefined>(ask: (suite: BlsBackend) => T): T | "differ" {
   const answer = ask(blst);
   return answer === ask(noble) ? answer : "differ";
@@ -39,7 +39,7 @@ function both<T extends string | boolean | undefined>(ask: (suite: BlsBackend) =
 
 const hexOf = (bytes: Uint8Array | undefined): string | undefined => (bytes === undefined ? undefined : toHex(bytes));
 
-t.test("deriveSecretKey: any seed of 32 bytes or more, both suites derive, sign and prove byte for byte alike", async (t) => {
+t.test("deriveSecretKey: any seed of 32 bytes or more, both backends derive, sign and prove byte for byte alike", async (t) => {
   const inputs = fc.property(fc.uint8Array({ minLength: 32, maxLength: 80 }), fc.uint8Array({ maxLength: 200 }), (seed, message) => {
     const secretKey = blst.deriveSecretKey(seed);
     const outputs = (suite: BlsBackend): string =>
@@ -70,7 +70,7 @@ t.test("isSecretKey: 1 to r − 1 in 32 bytes, nothing else; signing asserts it"
   t.strictSame(allowed.map((key) => both((suite) => toHex(suite.publicKeyOf(key)))).includes("differ"), false);
 });
 
-t.test("verify: honest signature accepted; other key, message, or any flipped bit refused, by both suites", async (t) => {
+t.test("verify: honest signature accepted; other key, message, or any flipped bit refused, by both backends", async (t) => {
   t.equal(
     both((suite) => suite.verify(publicKeyOf(1), MESSAGE, signatureOf(1))),
     true,
@@ -95,7 +95,7 @@ t.test("verify: honest signature accepted; other key, message, or any flipped bi
   holds(t, flips, 25);
 });
 
-t.test("verify: message in shared memory, same verdict", async (t) => {
+t.test("verify: message in shared memory, same result", async (t) => {
   const shared = new Uint8Array(new SharedArrayBuffer(MESSAGE.length + 8), 8);
   shared.set(MESSAGE);
   t.equal(
@@ -235,7 +235,7 @@ t.test("verify, aggregate: hostile signatures, refused everywhere a signature is
   }
 });
 
-t.test("isPublicKey, aggregate: random bytes with plausible flags, both suites agree", async (t) => {
+t.test("isPublicKey, aggregate: random bytes with plausible flags, both backends agree", async (t) => {
   const flag = fc.constantFrom(0x00, 0x20, 0x40, 0x80, 0xa0, 0xc0, 0xe0);
   const random = (length: number) =>
     fc.tuple(bytesOf(length), flag).map(([bytes, bits]) => Uint8Array.from(bytes, (byte, at) => (at === 0 ? (byte & 0x1f) | bits : byte)));

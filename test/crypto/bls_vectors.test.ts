@@ -1,4 +1,4 @@
-/** Both BLS suites against the published vectors. A suite verifies one message per aggregate, so `aggregate_verify` (distinct
+/** Both BLS backends against the published vectors. A backend verifies one message per aggregate, so `aggregate_verify` (distinct
  *  messages) and `eth_aggregate_pubkeys` (sums of keys as bytes) are used only where they state something about one key. */
 
 import { expand_message_xmd } from "@noble/curves/abstract/hash-to-curve.js";
@@ -21,14 +21,14 @@ const suites = [createBlstBackend(), createNobleBackend()];
 const bytes = (text: string): Uint8Array => fromHex(text.replace(/^0x/, ""));
 const hex = (value: Uint8Array | undefined): string | null => (value === undefined ? null : `0x${toHex(value)}`);
 
-/** Runs `check` on every case with both suites; the names of the cases that differ are listed. */
+/** Runs `check` on every case with both backends; the names of the cases that differ are listed. */
 function conforms<Input, Output>(
   file: string,
   check: (suite: (typeof suites)[number], input: Input) => unknown,
   expected: (output: Output, name: string) => unknown = (output) => output,
 ): void {
   const read = readVectors<readonly Case<Input, Output>[]>(`bls12-381/${file}.json`);
-  t.test(`BLS suites: ${file}, every published case has the published outcome`, { skip: read.missing }, async (t) => {
+  t.test(`BLS backends: ${file}, every published case has the published outcome`, { skip: read.missing }, async (t) => {
     t.ok(read.vectors.length > 0);
     for (const { name, input, output } of read.vectors) {
       for (const suite of suites) t.equal(check(suite, input), expected(output, name), `${suite.name}: ${name}`);
@@ -109,7 +109,7 @@ interface CurveVectors {
 
 const curve = readVectors<CurveVectors>("hash-to-curve/BLS12381G2_XMD_SHA-256_SSWU_RO_.json");
 
-t.test("hash to G2: RFC 9380 vectors, the library under the noble suite agrees", { skip: curve.missing }, async (t) => {
+t.test("hash to G2: RFC 9380 vectors, the library under the noble backend agrees", { skip: curve.missing }, async (t) => {
   const { dst, vectors } = curve.vectors;
   const pair = (text: string): bigint[] => text.split(",").map(BigInt);
   for (const { msg, P } of vectors) {
@@ -133,7 +133,7 @@ for (const file of ["expand_message_xmd_SHA256_38.json", "expand_message_xmd_SHA
   });
 }
 
-t.test("hash to G2: signing with the secret key 1 shows the hashed point, same in both suites and under the POP tag", async (t) => {
+t.test("hash to G2: signing with the secret key 1 shows the hashed point, same in both backends and under the POP tag", async (t) => {
   const one = new Uint8Array(32);
   one[31] = 1;
   for (const message of ["", "abc", "a".repeat(512)].map(asciiBytes)) {

@@ -1,4 +1,4 @@
-/** One Ed25519 rule, two implementations: every case here must get the same verdict from libsodium and from noble, on each runtime.
+/** One Ed25519 rule, two implementations: every case here must get the same result from libsodium and from noble, on each runtime.
  *  Torsion cases are built from the group itself: with A = a·B + i·T and R = r·B + j·T (T of order 8), S = r + k·a satisfies the
  *  cofactored equation always and the cofactorless one exactly when j + k·i is divisible by 8. */
 
@@ -23,7 +23,7 @@ const littleEndian = (value: bigint): Uint8Array =>
   Uint8Array.from({ length: 32 }, (_, index) => Number((value >> BigInt(8 * index)) & 255n));
 const toBigint = (bytes: Uint8Array): bigint => BigInt(`0x${toHex(bytes.slice().reverse())}`);
 
-/** The common verdict; "differ" when the implementations disagree. */
+/** The common result; "differ" when the implementations disagree. */
 function resultOf(publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array): boolean | "differ" {
   const bySodium = sodium.verifyEd25519(publicKey, message, signature);
   return bySodium === noble.verifyEd25519(publicKey, message, signature) ? bySodium : "differ";
@@ -158,7 +158,7 @@ t.test("verifyEd25519: published edge cases, only the one with the cofactorless 
   );
 });
 
-t.test("verifyEd25519: all 64 pairs of torsion parts, the verdict is that of the cofactorless equation", async (t) => {
+t.test("verifyEd25519: all 64 pairs of torsion parts, the result is that of the cofactorless equation", async (t) => {
   const [a, r] = [123_456_789n, 987_654_321n];
   const wrong: unknown[] = [];
   let accepted = 0;
@@ -308,14 +308,14 @@ t.test("verifyEd25519: random bytes as key and signature, refused by both", asyn
   );
 });
 
-t.test("verifyEd25519: a Buffer in shared memory, whose slice is no copy, same verdict as a private copy", async (t) => {
+t.test("verifyEd25519: a Buffer in shared memory, whose slice is no copy, same result as a private copy", async (t) => {
   const seed = new Uint8Array(32).fill(6);
   const message = Buffer.from(new SharedArrayBuffer(8));
   const signature = sodium.signEd25519(seed, new Uint8Array(8));
   t.equal(sodium.verifyEd25519(sodium.ed25519PublicKeyOf(seed), message, signature), true);
 });
 
-t.test("verifyEd25519: key, message and signature in shared memory, same verdict as private copies", async (t) => {
+t.test("verifyEd25519: key, message and signature in shared memory, same result as private copies", async (t) => {
   const seed = new Uint8Array(32).fill(6);
   const message = Uint8Array.from({ length: 200 }, (_, index) => index);
   const shared = (bytes: Uint8Array): Uint8Array => {

@@ -28,29 +28,32 @@ import { ALICE, BOB, CAROL, FEE_ASSET, ISSUER, type LedgerFixture, operation, tr
 
 const linked = { flags: 1 };
 
-t.test("L21: a group: runs behind the sealed lane and before the tail, in order, its fees to the builder's recipient", async (t) => {
-  const fixture = bundleFixture();
-  const [fees, carol] = [FEE_ACCOUNT, CAROL].map((id) => available(fixture.ledger, id)) as [bigint, bigint];
-  const lane = [fixture.sealed({ sender: ALICE, content: [transfer(VALIDATOR_ACCOUNT, 100n)], fee: 50 })];
-  // The validator can pay only with what the lane brought, and the tail only spends what the bundle left.
-  const first = [fixture.payload(VALIDATOR_ACCOUNT, [transfer(BOB, 74n)]), fixture.payload(BOB, [transfer(ISSUER, 60n)])];
-  const second = [fixture.payload(BOB, [transfer(VALIDATOR_ACCOUNT, 1n)])];
-  const payloads = [fixture.payload(VALIDATOR_ACCOUNT, [transfer(BOB, 1n)])];
-  const { result, bundle } = fixture.runBundle({ payloads, lane, groups: [first, second], built: builtBy(BOB) });
-  t.strictSame(
-    bundle.map((group) => group.isIncluded && group.receipts.map(({ code }) => code)),
-    [[TX.ok, TX.ok], [TX.ok]],
-  );
-  t.strictSame(
-    result.receipts.map(({ code }) => code),
-    [TX.ok, TX.ok],
-    "of the lane and the tail only",
-  );
-  t.equal(available(fixture.ledger, VALIDATOR_ACCOUNT), 0n);
-  t.equal(available(fixture.ledger, FEE_ACCOUNT) - fees, 50n, "of the lane");
-  t.equal(available(fixture.ledger, CAROL) - carol, 4n * 13n, "of bundle and tail");
-  t.equal(fixture.ledger.root, fixture.model.root());
-});
+t.test(
+  "L21: a group: runs behind the sealed lane and before the unencrypted part, in order, its fees to the builder's recipient",
+  async (t) => {
+    const fixture = bundleFixture();
+    const [fees, carol] = [FEE_ACCOUNT, CAROL].map((id) => available(fixture.ledger, id)) as [bigint, bigint];
+    const lane = [fixture.sealed({ sender: ALICE, content: [transfer(VALIDATOR_ACCOUNT, 100n)], fee: 50 })];
+    // The validator can pay only with what the lane brought, and the unencrypted part only spends what the bundle left.
+    const first = [fixture.payload(VALIDATOR_ACCOUNT, [transfer(BOB, 74n)]), fixture.payload(BOB, [transfer(ISSUER, 60n)])];
+    const second = [fixture.payload(BOB, [transfer(VALIDATOR_ACCOUNT, 1n)])];
+    const payloads = [fixture.payload(VALIDATOR_ACCOUNT, [transfer(BOB, 1n)])];
+    const { result, bundle } = fixture.runBundle({ payloads, lane, groups: [first, second], built: builtBy(BOB) });
+    t.strictSame(
+      bundle.map((group) => group.isIncluded && group.receipts.map(({ code }) => code)),
+      [[TX.ok, TX.ok], [TX.ok]],
+    );
+    t.strictSame(
+      result.receipts.map(({ code }) => code),
+      [TX.ok, TX.ok],
+      "of the lane and the tail only",
+    );
+    t.equal(available(fixture.ledger, VALIDATOR_ACCOUNT), 0n);
+    t.equal(available(fixture.ledger, FEE_ACCOUNT) - fees, 50n, "of the lane");
+    t.equal(available(fixture.ledger, CAROL) - carol, 4n * 13n, "of bundle and tail");
+    t.equal(fixture.ledger.root, fixture.model.root());
+  },
+);
 
 t.test("L21: a group that fails: leaves no fee, nonce, record or receipt, and says which transaction failed first and why", async (t) => {
   const fixture = bundleFixture();

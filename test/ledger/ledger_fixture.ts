@@ -139,7 +139,7 @@ export interface OperationRow {
   /** Transactions that must succeed first, each a block. */
   readonly before?: readonly (readonly [AccountId, readonly Operation[]])[];
   readonly sender?: AccountId;
-  /** The last one is judged; earlier ones of the same transaction may have any code. */
+  /** The last one is checked; earlier ones of the same transaction may have any code. */
   readonly operations: readonly Operation[];
   readonly afterMs?: number;
   readonly limits?: Partial<typeof TEST_LIMITS>;
@@ -251,8 +251,8 @@ export class LedgerFixture {
     return { receipts, stateRoot, expected };
   }
 
-  /** Executes a block with a bundle. The model takes what the ledger included for open transactions in front of the tail: whether the
-   *  ledger chose well is for the test to judge. */
+  /** Executes a block with a bundle. The model takes what the ledger included for open transactions in front of the unencrypted part:
+   *  whether the ledger chose well is for the test to check. */
   runBundle(plan: BlockPlan & { readonly groups: readonly (readonly TransactionPayload[])[]; readonly built: BuiltBlock }): BundleRun {
     const block = this.block(plan);
     const result = this.ledger.execute(block);

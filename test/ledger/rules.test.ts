@@ -201,7 +201,7 @@ const FLAWS: Readonly<Record<Exclude<keyof typeof GENESIS_HINTS, "moduleMissing"
   supplyOverflow: testGenesis({ balances: [...base.balances, { account: CAROL, asset: FEE_ASSET, amount: 2n ** 128n - 1n }] }),
 };
 
-t.test("findGenesisError: every flaw is named, and createLedger refuses to start from it", async (t) => {
+t.test("findGenesisError: every error is named, and createLedger refuses to start from it", async (t) => {
   t.equal(findGenesisError(base, STATES), undefined);
   for (const [error, genesis] of Object.entries(FLAWS)) {
     t.equal(findGenesisError(genesis, STATES), error);

@@ -77,7 +77,7 @@ t.test("L11: parseSealedTransaction: damaged bytes never throw and are taken onl
   holds(t, property, 1_000);
 });
 
-t.test("SP15: parseSealedTransaction: any one byte of the head changed, the same verdict and fields as the codec", async (t) => {
+t.test("SP15: parseSealedTransaction: any one byte of the head changed, the same validation result and fields as the codec", async (t) => {
   const { bytes: original } = new LedgerFixture().sealed({ sender: ALICE, content: [transfer(BOB, 1n)] });
   for (let at = 0; at < ENVELOPE_AT.sealed; at++) {
     for (const byte of [0, 1, 0x1f, 0x20, 0xff]) {

@@ -130,7 +130,7 @@ t.test("transactions: with a linked builder they go directly, both ways, and no 
   await new Promise((resolve) => setTimeout(resolve, 600));
   let gossiped = 0;
   for (const node of [builder, ...nodes]) {
-    // What a builder's link brings is judged, too.
+    // What a builder's link brings is checked, too.
     node.validate = async (transactions) => {
       if (transactions.some(([mark]) => mark === 1)) gossiped++;
       return true;

@@ -1,4 +1,4 @@
-/** Forwarding of the ballot kinds that earlier releases cannot decode, over real networks on loopback. */
+/** Forwarding of the vote kinds that earlier releases cannot decode, over real networks on loopback. */
 
 import t from "tap";
 import { ValidatorIndex, View } from "../../types/ids.ts";

@@ -186,7 +186,7 @@ async function startLiar(answer: () => Uint8Array | undefined): Promise<{ readon
   return { addresses: host.getMultiaddrs().map(String), stop: async () => await host.stop() };
 }
 
-t.test("request: wrong type, malformed, oversize, refused and late answers, a code each and a penalty where due", async (t) => {
+t.test("request: wrong type, malformed, oversize, refused and late responses, a code each and a penalty where due", async (t) => {
   let answer: () => Uint8Array | undefined = () => undefined;
   const liar = await startLiar(() => answer());
   const node = await startNode({
@@ -263,7 +263,7 @@ function varint(value: number): number[] {
   return [...bytes, rest];
 }
 
-t.test("request: a large answer arrives whole; a handler that fails leaves the asker with `refused`", async (t) => {
+t.test("request: a large response arrives whole; a handler that fails leaves the asker with `refused`", async (t) => {
   const nodes = await startCluster(2);
   t.teardown(() => stopAll(nodes));
   const [first, second] = nodes as [TestNode, TestNode];

@@ -48,7 +48,7 @@ t.test("FN1, FN2: with one validator or behind another full node all arrives, an
   for (const node of [narrow, behind, builder]) t.equal(sendersOf(node, 3).length, 1);
 });
 
-t.test("FN3: a batch that the node rejects, and a certificate whose ballot it has sent, are not passed on", async (t) => {
+t.test("FN3: a batch that the node rejects, and a certificate whose vote payload it has sent, are not passed on", async (t) => {
   first.validate = async ([bytes]) => bytes?.[0] !== 5;
   await reach(second, 5, [first]);
   first.network.broadcast(certificateMessage(6));

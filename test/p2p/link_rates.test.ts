@@ -29,7 +29,7 @@ const list: Message = {
 };
 
 t.test(
-  "createNetwork: openings beyond a validator's rate are not read and cost nothing; all else passes, and they do again later",
+  "createNetwork: decryption results beyond a validator's rate are not read and cost nothing; all else passes, and they do again later",
   async (t) => {
     let nowMs = 0;
     const nodes = await startCluster(2, { nowMs: () => nowMs });

@@ -1,4 +1,4 @@
-/** A full node that loads a snapshot: its gossip, and the size and window of its answers. Real networks on loopback. */
+/** A full node that loads a snapshot: its gossip, and the size and window of its responses. Real networks on loopback. */
 
 import t from "tap";
 import { createHost } from "../../p2p/transport/host.ts";

@@ -94,7 +94,7 @@ t.test("VC2: a throttled validator asks beyond its rate, the request waits", asy
   t.same([await ask(poor, server), await ask(poor, server)], ["block", "refused"]);
 });
 
-t.test("VC3: a throttled validator's transactions exceed its rate, a ballot for every validator's block is still read", async (t) => {
+t.test("VC3: a throttled validator's transactions exceed its rate, a vote for every validator's block is still read", async (t) => {
   const [reader, poor] = await linked(t, { nowMs: () => 0 });
   throttle(reader, poor);
   for (let count = 0; count < 200; count++) poor.network.broadcast({ type: "transactions", transactions: [Uint8Array.of(count)] });

@@ -31,14 +31,14 @@ async function connectThroughProxy(t: Test, bytesPerSecond: number, limits = TES
   return { asker, server, proxy };
 }
 
-t.test("request: an answer that takes several seconds and several deadlines, arrives whole", async (t) => {
+t.test("request: a response that takes several seconds and several deadlines, arrives whole", async (t) => {
   const { asker, server } = await connectThroughProxy(t, 1.25 * MIB);
   const response = await asker.network.request(server.network.self, request, { deadlineMs: 1_000, signal: isForever });
   t.ok(response.type === "transactions" && response.transactions.every((bytes, index) => bytes.length === MIB / 8 && bytes[0] === index));
   t.notOk(server.events.some(({ detail }) => detail.includes("not answered")));
 });
 
-t.test("request: an answer that stops half-way, ends with its deadline and tells how much had come", async (t) => {
+t.test("request: a response that stops half-way, ends with its deadline and tells how much had come", async (t) => {
   const { asker, server, proxy } = await connectThroughProxy(t, 4 * MIB);
   const before = proxy.forwardedBytes;
   const pending = asker.network.request(server.network.self, request, { deadlineMs: 2_000, signal: isForever });

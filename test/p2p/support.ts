@@ -63,7 +63,7 @@ export function voteMessage(validator: number, view: number): Message {
 export interface TestNode {
   readonly network: Network;
   readonly messages: { readonly from: Sender; readonly message: Message }[];
-  /** Replace to judge otherwise what came by gossip: may it be passed on? */
+  /** Replace to check otherwise what came by gossip: may it be passed on? */
   validate: (transactions: readonly Uint8Array[]) => Promise<boolean>;
   readonly events: NetworkEvent[];
   readonly links: Map<number, boolean>;

@@ -1,4 +1,4 @@
-/** When young objects are collected for the sake of large answers, and that this frees their buffers on this runtime. */
+/** When young objects are collected for the sake of large responses, and that this frees their buffers on this runtime. */
 
 import { getHeapStatistics } from "node:v8";
 import { runInNewContext } from "node:vm";
@@ -7,7 +7,7 @@ import { createGarbageCount } from "../../p2p/requests/young_garbage.ts";
 
 const MIB = 1024 * 1024;
 
-t.test("createGarbageCount: one collection for each 8 MiB of answers, and one for a larger answer", async (t) => {
+t.test("createGarbageCount: one collection for each 8 MiB of responses, and one for a larger response", async (t) => {
   let collections = 0;
   const noteMoved = createGarbageCount(() => void collections++);
   const counts = [7, 1, 7, 0, 30, 1].map((mebibytes) => {

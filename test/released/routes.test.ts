@@ -1,4 +1,4 @@
-/** The RPCs of the releases: their routes are still described, and a node on a release's data gives that release's answers. */
+/** The RPCs of the releases: their routes are still described, and a node on a release's data gives that release's responses. */
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

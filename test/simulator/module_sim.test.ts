@@ -35,7 +35,7 @@ t.test("SIM8: a module whose hooks add nothing leaves the trace as it is", async
   t.equal(runScenario(SHORT, { modules: idle }).traceHash, runScenario(SHORT, { modules }).traceHash);
 });
 
-t.test("SIM8: a module's accounts are funded, its traffic is executed, and its model sees the operations", async (t) => {
+t.test("SIM8: a module's accounts are funded, its workload is executed, and its model sees the operations", async (t) => {
   const amounts: bigint[] = [];
   const trial = await withTrial({
     genesis: ({ ed25519 }) => ({ feePayers: [actorOf(ed25519, SECRET_KEY)] }),

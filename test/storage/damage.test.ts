@@ -319,7 +319,7 @@ t.test(
   },
 );
 
-t.test("blockAt: damage in the segment that is still written to, the advice asks for no copy of it", async (t) => {
+t.test("blockAt: damage in the segment that is still written to, the hint asks for no copy of it", async (t) => {
   const disk = new FaultyDisk();
   const store = await openFileStore({ directory: "/data", identity: IDENTITY, limits: { cacheEntriesMax: 1 }, files: disk.files() });
   for (const save of SAVES) await store.save(save);

@@ -1,5 +1,5 @@
-/** Openings cannot be derived from the blocks: they are on the device before the journal says that their height is final, damage to
- *  them is noticed, and what a crash leaves of them above the final head is dropped. Operations without openings cost no sync.
+/** Decryption results cannot be derived from the blocks: they are on the device before the journal says that their height is final, damage
+ *  to them is noticed, and what a crash leaves of them above the final head is dropped. Operations without decryption results cost no sync.
  *
  *  The crash points of one save are enumerated here; `kill_points.test.ts` does the same with a whole run. Checked to fire: this file
  *  fails when the operations are not synced before the journal frame, when the frame does not name them, and when a restart keeps
@@ -52,7 +52,7 @@ async function changesOf(save: Durable): Promise<readonly string[]> {
 }
 
 t.test(
-  "R9: save: operations with openings are synced before the journal frame; others are written after it, and neither is synced",
+  "R9: save: operations with decryption results are synced before the journal frame; others are written after it, and neither is synced",
   async (t) => {
     t.same(await changesOf(SAVE), [
       "append operations",
@@ -71,7 +71,7 @@ t.test(
   },
 );
 
-t.test("save: openings that come after the finality of their height, are synced too", async (t) => {
+t.test("save: decryption results that come after the finality of their height, are synced too", async (t) => {
   t.same(await changesOf({ ...EMPTY, operations: [] }), []);
   const disk = new FaultyDisk();
   const store = await open(disk);
@@ -155,7 +155,7 @@ for (const mode of ["kill", "powerLost", { torn: 1 }, { torn: 2 }] as const) {
   }
 }
 
-t.test("openFileStore: openings that the journal names are damaged, is refused and never cut off", async (t) => {
+t.test("openFileStore: decryption results that the journal names are damaged, is refused and never cut off", async (t) => {
   const disk = new FaultyDisk();
   const store = await open(disk);
   for (const save of [...BEFORE, SAVE]) await store.save(save);

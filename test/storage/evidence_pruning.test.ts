@@ -100,7 +100,7 @@ t.test("E35: pruneEvidence: a crash at every write, all evidence is there or jus
   }
 });
 
-t.test("E33, FF6: pruneEvidence: beaten proofs go with the evidence of their epoch; both stores", async (t) => {
+t.test("E33, FF6: pruneEvidence: no-FC proofs go with the evidence of their epoch; both stores", async (t) => {
   const disk = new FaultyDisk();
   const proofs = [0, 1, 2].map((epoch) => noFcProofOf(9, epoch));
   const proofsIn = (store: Store) => proofs.map(({ ballot }) => store.beatenProof(ballot.epoch, View.of(9)));

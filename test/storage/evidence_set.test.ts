@@ -1,4 +1,4 @@
-/** R12, E12: a bounded number of proofs against each seat of an epoch. */
+/** R12, E12: a bounded number of proofs against each validator of an epoch. */
 
 import t from "tap";
 import { EvidenceSet } from "../../storage/logs/evidence_log.ts";

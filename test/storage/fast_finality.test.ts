@@ -1,4 +1,4 @@
-/** FF6, E39: beaten proofs are durable and bounded, and a store takes format 6 before it holds anything of fast finality. */
+/** FF6, E39: no-FC proofs are durable and bounded, and a store takes format 6 before it holds anything of fast finality. */
 
 import t from "tap";
 import type { Durable } from "../../engine/replica/interface.ts";

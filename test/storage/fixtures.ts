@@ -186,7 +186,7 @@ export function snapshotOf(height: number): ReplicaSnapshot {
 }
 
 /** The saves of a validator up to final height `heights`: vote, commit vote with shares, then finality with execution; some views
- *  time out, some heights become final two at a time, some blocks lose, some operations have openings. */
+ *  time out, some heights become final two at a time, some blocks lose, some operations have decryption results. */
 export function scriptedSaves(heights: number): Durable[] {
   const saves: Durable[] = [];
   let executed = 0;

@@ -117,7 +117,7 @@ t.test("decodeOperation: gives back what was encoded; anything else is undefined
   }
 });
 
-t.test("decodeOperation: an opening of an unknown type, or a share of no validator, is undefined", async (t) => {
+t.test("decodeOperation: a decryption result of an unknown type, or a share of no validator, is undefined", async (t) => {
   const openings = fixtures.openingsOf(1, [127]);
   const bytes = encodeOperation({ ...fixtures.operationOf(1), openings });
   const failedAt = bytes.length - (1 + 2 + 2 + 32 + 64);

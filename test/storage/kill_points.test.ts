@@ -2,7 +2,7 @@
  *  kind of loss that the disk is allowed. What was acknowledged is there after the restart; of what was not, either
  *  everything or nothing; and the run can be completed from there to the same end.
  *
- *  Some operations have openings: those are not derived again, and are there whenever their save was acknowledged.
+ *  Some operations have decryption results: those are not derived again, and are there whenever their save was acknowledged.
  *  E35: in between, history is pruned; a restart finds it as it was before or after, and nothing in between.
  *
  *  Checked to fire: this file fails when any one of these is taken out: the sync of the journal, the sync of the blocks, the
@@ -149,7 +149,7 @@ function leastSynced(acknowledged: number): number {
   return 1 + SAVES.slice(0, acknowledged).findLastIndex((save) => !mayGo(save));
 }
 
-/** Judges the restarted store; returns a complaint or the number of saves that it holds. */
+/** Checks the restarted store; returns a complaint or the number of saves that it holds. */
 function validate(
   store: Store,
   { acknowledged, oldestHeight }: Pick<Run, "acknowledged" | "oldestHeight">,

@@ -1,5 +1,5 @@
-/** E28: snapshots in packs against a model that knows names alone: random changes, loaded parts, damage, and crashes. What is on the disk is judged on a
- *  copy of it, so that judging finds no damage for the store. */
+/** E28: snapshots in packs against a model that knows names alone: random changes, loaded parts, damage, and crashes. What is on the disk
+ *  is checked on a copy of it, so that checking finds no damage for the store. */
 
 import t from "tap";
 import { type CrashMode, FaultyDisk, randomOf } from "../../simulator/cluster/faulty_files.ts";

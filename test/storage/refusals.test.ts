@@ -1,4 +1,4 @@
-/** Stores that must not be used, each with the code and the advice that an operator reads. Failures 3 and 10, R9: a lost
+/** Stores that must not be used, each with the code and the hint that an operator reads. Failures 3 and 10, R9: a lost
  *  or rolled-back store never signs again. */
 
 import { type ChildProcess, spawn } from "node:child_process";

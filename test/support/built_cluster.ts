@@ -57,7 +57,7 @@ export interface BuiltCluster extends SealedCluster {
   sign(user: number, terms: Terms): Uint8Array;
   /** The next opportunity as `node` sees it, on its final head. */
   opportunityAt(node: ClusterNode): { readonly opportunity: Opportunity; readonly material: BuildingMaterial };
-  /** A right bid with all that waits in its tail, then as `change` says, signed. */
+  /** A right bid with all that waits in its unencrypted part, then as `change` says, signed. */
   bid(given: BidGiven): OfferedBid;
   /** Hands it to a node as the network does. */
   push(node: ClusterNode, offered: OfferedBid): void;

@@ -41,7 +41,7 @@ export interface CoreDriver {
     options?: { justification?: Partial<Justification>; from?: Sender; transactionHashes?: readonly TransactionHash[] },
   ): readonly ConsensusEffect[];
   timer(timer: ConsensusTimer): readonly ConsensusEffect[];
-  /** Verdict that `checkBody` gets; undefined leaves it unanswered. */
+  /** Validation result that `checkBody` gets; undefined leaves it unanswered. */
   bodies: boolean | undefined;
 }
 

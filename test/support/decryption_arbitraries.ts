@@ -1,4 +1,4 @@
-/** fast-check arbitraries of the messages that open sealed lanes, and of the openings of whole lanes. */
+/** fast-check arbitraries of the messages that open sealed lanes, and of the decryption results of whole lanes. */
 
 import fc from "fast-check";
 import type { BlockHash, ValidatorIndex } from "../../types/ids.ts";

@@ -1,4 +1,4 @@
-/** MK20: what a ledger says about a transaction with these slots, under a nonce that is still free. Undefined: it is not urgent. */
+/** MK20: what a ledger says about a transaction with these slots, under a nonce that is still free. Undefined: it has no priority. */
 
 import { buildTransaction } from "../../types/transactions/transaction.ts";
 

@@ -67,7 +67,7 @@ t.test("startTestnet: payments, questions and a partition, from a program and fr
   t.match(JSON.parse(history.stdout), {
     transactions: [{ sender: payer.id, operations: [{ kind: "transfer", account: payee.id, amount: "5" }] }],
   });
-  await t.test("every answer of a node fits the description", (t) => checkResponses(t, testnet, payee.id));
+  await t.test("every response of a node fits the description", (t) => checkResponses(t, testnet, payee.id));
   await t.test("the metrics tell of the payment, and of the disk", (t) => checkMetrics(t, url));
 
   await t.test("the page of docs/build/client.md: pays and verifies in Chromium", { skip: hasNoBrowser }, (t) =>

@@ -1,4 +1,4 @@
-/** The command as a user runs it: real validator processes over libp2p. Judged by its events, its exit code, and by what is left. */
+/** The command as a user runs it: real validator processes over libp2p. Checked by its events, its exit code, and by what is left. */
 
 import { spawn } from "node:child_process";
 import { existsSync } from "node:fs";

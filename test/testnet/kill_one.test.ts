@@ -1,4 +1,4 @@
-/** The kill drill's verdict, in a time of its own. */
+/** The kill scenario's verdict, in a time of its own. */
 
 import t from "tap";
 import { type KillOneContext, killOne, restartKilled } from "../../testnet/kill_one.ts";

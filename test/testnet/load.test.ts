@@ -104,7 +104,7 @@ t.test("createLoad: refused for now, the same bytes come again; refused for good
   });
 });
 
-t.test("createLoad: an answer that is no verdict, the same bytes come again and a later refusal is not counted", async (t) => {
+t.test("createLoad: a response that is no verdict, the same bytes come again and a later refusal is not counted", async (t) => {
   await withLoad({ validators: 1, rate: 500 }, async ({ fakes, load }) => {
     const [fake] = fakes as [FakeValidator];
     let requests = 0;

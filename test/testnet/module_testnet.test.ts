@@ -47,7 +47,7 @@ function optionsOf(line: string): TestnetOptions {
   return parsed.options;
 }
 
-t.test("TN19: a module's option is in the help, and its traffic replaces the default load", async (t) => {
+t.test("TN19: a module's option is in the help, and its workload replaces the default load", async (t) => {
   t.match(listWorkloads([], modules), /trial: Users try it.\n {2}users=N +trial users/);
   t.match(optionsOf("--json"), { load: 20, modulePlans: { length: 0 } });
   t.match(optionsOf("--workload trial:users=2"), { load: 0, modulePlans: [{ name: "trial", settings: { users: 2 } }] });

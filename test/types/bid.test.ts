@@ -75,7 +75,7 @@ const bid: Bid = {
 };
 const bare: Bid = { ...bid, keyId: NO_KEY, bundle: new Uint8Array(0) };
 
-/** Encoding does not judge, so values that our types forbid can be sent to the decoder. */
+/** Encoding does not check, so values that our types forbid can be sent to the decoder. */
 function expectRefused<T extends object>(
   t: Test,
   {
@@ -90,30 +90,33 @@ function expectRefused<T extends object>(
   }
 }
 
-t.test("Bid: bundles of any length but that of a size class, a key without a bundle, numbers beyond a tail, refused", async (t) => {
-  const lengths = [1, 176, 256, bundleBytesOf(0) - 1, bundleBytesOf(0) + 1, 2 * bundleBytesOf(0), BUNDLE_BYTES_MAX - 1];
-  expectRefused(t, {
-    codec: bidCodec,
-    accepted: bid,
-    refused: [
-      ...lengths.map((length) => [`a bundle of ${length} bytes`, { bundle: new Uint8Array(length) }] as const),
-      ["a key without a bundle", { bundle: new Uint8Array(0) }],
-      ["height of genesis", { height: 0 }],
-      ["more transactions than a tail has", { tailCount: TAIL_TRANSACTIONS_MAX + 1 }],
-      ["more bytes than a tail has", { tailBytes: TAIL_BYTES_MAX + 1 }],
-      ["more operations than a tail has", { gas: TAIL_OPERATIONS_MAX + 1 }],
-    ],
-  });
-  t.equal(bidCodec.decode(bidCodec.encode(bare)).ok, true, "without a bundle");
-  for (let sizeClass = 0; sizeClass <= SEALED_SIZE_CLASS_MAX; sizeClass++) {
-    t.equal(
-      bidCodec.decode(bidCodec.encode({ ...bid, bundle: new Uint8Array(bundleBytesOf(sizeClass)) })).ok,
-      true,
-      `size class ${sizeClass}`,
-    );
-  }
-  t.strictSame([hasBundle(bid), hasBundle(bare), hasBundle(undefined)], [true, false, false]);
-});
+t.test(
+  "Bid: bundles of any length but that of a size class, a key without a bundle, numbers beyond an unencrypted part, refused",
+  async (t) => {
+    const lengths = [1, 176, 256, bundleBytesOf(0) - 1, bundleBytesOf(0) + 1, 2 * bundleBytesOf(0), BUNDLE_BYTES_MAX - 1];
+    expectRefused(t, {
+      codec: bidCodec,
+      accepted: bid,
+      refused: [
+        ...lengths.map((length) => [`a bundle of ${length} bytes`, { bundle: new Uint8Array(length) }] as const),
+        ["a key without a bundle", { bundle: new Uint8Array(0) }],
+        ["height of genesis", { height: 0 }],
+        ["more transactions than a tail has", { tailCount: TAIL_TRANSACTIONS_MAX + 1 }],
+        ["more bytes than a tail has", { tailBytes: TAIL_BYTES_MAX + 1 }],
+        ["more operations than a tail has", { gas: TAIL_OPERATIONS_MAX + 1 }],
+      ],
+    });
+    t.equal(bidCodec.decode(bidCodec.encode(bare)).ok, true, "without a bundle");
+    for (let sizeClass = 0; sizeClass <= SEALED_SIZE_CLASS_MAX; sizeClass++) {
+      t.equal(
+        bidCodec.decode(bidCodec.encode({ ...bid, bundle: new Uint8Array(bundleBytesOf(sizeClass)) })).ok,
+        true,
+        `size class ${sizeClass}`,
+      );
+    }
+    t.strictSame([hasBundle(bid), hasBundle(bare), hasBundle(undefined)], [true, false, false]);
+  },
+);
 
 t.test("BID_BYTES_MAX: the largest bid has exactly so many bytes, and the largest offer fits a frame", async (t) => {
   const tail = { tailCount: TAIL_TRANSACTIONS_MAX, tailBytes: TAIL_BYTES_MAX, gas: TAIL_OPERATIONS_MAX };

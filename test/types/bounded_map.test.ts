@@ -25,7 +25,7 @@ t.test("createBoundedMap: no room at all, assertion", async (t) => {
   t.throws(() => createBoundedMap(0), AssertionError);
 });
 
-t.test("createBoundedMap: onForget hears of what gives way, is replaced or cleared", async (t) => {
+t.test("createBoundedMap: onForget is notified of what gives way, is replaced or cleared", async (t) => {
   const forgotten: string[] = [];
   const map = createBoundedMap<number, string>(2, { onForget: (value) => forgotten.push(value) });
   for (const [key, value] of [

@@ -1,5 +1,5 @@
-/** What the messages of opening refuse beyond the rules of every codec (codec.test.ts): positions out of order, lists that do not match, shares
- *  of one validator twice, lanes with gaps; and that each may be as large as a whole lane needs. */
+/** What the messages of decryption refuse beyond the rules of every codec (codec.test.ts): positions out of order, lists that do not match,
+ *  shares of one validator twice, lanes with gaps; and that each may be as large as a whole lane needs. */
 
 import t from "tap";
 import { type BlockHash, ValidatorIndex } from "../../types/ids.ts";
@@ -125,7 +125,7 @@ t.test("encodeSealingMessage: a whole lane, within a frame", async (t) => {
   }
 });
 
-t.test("decryptionBytesOf: never less than an opening takes, and SEEDS_BYTES_MAX of them fit a message", async (t) => {
+t.test("decryptionBytesOf: never less than a decryption result takes, and SEEDS_BYTES_MAX of them fit a message", async (t) => {
   const failed = failedBy(Array.from({ length: FAILED_SHARES_MAX }, (_, index) => index));
   for (const opening of [seed, failed, failedBy([3])]) {
     const count = Math.min(BLOCK_DECRYPTIONS_MAX, Math.floor(SEEDS_BYTES_MAX / decryptionBytesOf(opening)));

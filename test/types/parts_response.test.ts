@@ -9,7 +9,7 @@ import { fc } from "../support/seeded.ts";
 
 const parts = fc.array(fc.uint8Array({ minLength: 1, maxLength: 6 }), { minLength: 1, maxLength: 5 });
 
-t.test("partsIn: an answer with pages, gives them as views of its bytes", async (t) => {
+t.test("partsIn: a response with pages, gives them as views of its bytes", async (t) => {
   const pages = [new Uint8Array(65_536).fill(1), Uint8Array.of(2)];
   const bytes = syncResponseCodec.encode({ type: "parts", parts: pages });
   const decoded = decodeResponseInPlace(bytes);

@@ -43,10 +43,10 @@ t.test("voteSigningBytes: R13, another chain, epoch, set, view, kind, height or 
   t.equal(new Set([original, ...changed]).size, changed.length + 1);
 });
 
-t.test("voteSigningBytes: any two ballots, the same 136 bytes exactly when they are the same ballot", async (t) => {
+t.test("voteSigningBytes: any two vote payloads, the same 136 bytes exactly when they are the same vote payload", async (t) => {
   const property = fc.property(ballots, ballots, (left, right) => {
     const [first, second] = [voteSigningBytes(domain, left), voteSigningBytes(domain, right)];
-    // The epoch under the signature is the domain's, not the ballot's.
+    // The epoch under the signature is the domain's, not the vote payload's.
     const isSame =
       left.kind === right.kind && left.view === right.view && left.height === right.height && left.blockHash === right.blockHash;
     return first.length === 136 && bytesEqual(first, second) === isSame;
@@ -54,7 +54,7 @@ t.test("voteSigningBytes: any two ballots, the same 136 bytes exactly when they 
   holds(t, property, 200);
 });
 
-t.test("proposalSigningBytes: R13, another view, block or domain, other bytes; never a ballot's", async (t) => {
+t.test("proposalSigningBytes: R13, another view, block or domain, other bytes; never a vote payload's", async (t) => {
   const variants = [
     proposalSigningBytes(domain, votePayload.view, votePayload.blockHash),
     proposalSigningBytes(domain, View.of(8), votePayload.blockHash),

@@ -1,4 +1,4 @@
-/** What decoding requests and their answers refuses beyond form: what was never to be asked, and answers that lack their proof. */
+/** What decoding requests and their responses refuses beyond form: what was never to be asked, and answers that lack their proof. */
 
 import fc from "fast-check";
 import t from "tap";

@@ -11,7 +11,7 @@ import { holds } from "../support/property.ts";
 
 const TOTAL_MAX = WEIGHT_MAX * VALIDATORS_MAX;
 
-t.test("isQuorum: any weights up to the largest total, the answer of exact arithmetic", async (t) => {
+t.test("isQuorum: any weights up to the largest total, the response of exact arithmetic", async (t) => {
   const totals = fc.oneof(
     fc.integer({ min: 1, max: 40 }),
     fc.maxSafeInteger().map((value) => 1 + (Math.abs(value) % TOTAL_MAX)),

@@ -28,19 +28,19 @@ import type { PlannedFault } from "./plan.ts";
 export interface Audit {
   /** Call before a fault begins and before it ends. */
   reportFault(fault: Pick<PlannedFault, "index" | "fault">, edge: "begin" | "end"): void;
-  /** Records a fact of the clients. */
+  /** Records a trace event of the clients. */
   tell(traceEvent: TraceEvent): void;
   /** Call when all faults have ended. */
   reportHeal(): void;
   /** Checks a slice of the backlog once that is large, and continues on the next call. It returns quickly, so that faults stay on
    *  schedule. */
   catchUp(): void;
-  /** Checks all remaining facts up to this time. */
+  /** Checks all remaining trace events up to this time. */
   conclude(untilUs: number): AuditVerdict;
 }
 
 export interface AuditVerdict {
-  /** The number of facts that the validators recorded. */
+  /** The number of trace events that the validators recorded. */
   readonly facts: number;
   /** Final blocks that builders built. */
   readonly builtBlocks: number;
@@ -51,7 +51,7 @@ export interface AuditVerdict {
   readonly guilty: readonly Offence[];
 }
 
-/** A fact is written right after it gets its timestamp. Only a pause between the two delays it longer than this, which is rare. */
+/** A trace event is written right after it gets its timestamp. Only a pause between the two delays it longer than this, which is rare. */
 const WRITTEN_US = 1_000_000;
 
 /** A partly checked run must not count as passed. */
@@ -67,7 +67,7 @@ const SLICE_MS = 60;
 /** A link is cut only once both ends were notified. Until then it may still deliver messages. */
 const ALL_TOLD_US = 1_000_000;
 
-/** `directories` hold the facts of the validators, then of the builders. `truths` has the plaintext of what clients sealed. */
+/** `directories` hold the trace events of the validators, then of the builders. `truths` has the plaintext of what clients sealed. */
 export async function createAudit(options: {
   readonly genesis: Genesis;
   readonly scenario: Scenario;
@@ -126,8 +126,8 @@ export async function createAudit(options: {
       if (isCatchingUp) isCatchingUp = !readUntil(nowUs() - WRITTEN_US, performance.now() + SLICE_MS);
     },
     conclude(untilUs) {
-      // Reading is slow after a long run. Whatever is in flight now gets no response in that time, and a fast chain records more facts
-      // than are read.
+      // Reading is slow after a long run. Whatever is in flight now gets no response in that time, and a fast chain records more trace
+      // events than are read.
       const endUs = Math.min(nowUs(), untilUs);
       readUntil(endUs);
       if (reader.isWhole) checker.finish(endUs);

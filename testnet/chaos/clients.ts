@@ -1,5 +1,5 @@
 /** Runs the simulator's clients (`simulator/workload/`) against real validators. They submit over the RPC and read each transaction's
- *  outcome from the facts that validators record. Their clock starts at the first final block. */
+ *  outcome from the trace events that validators record. Their clock starts at the first final block. */
 
 import { setTimeout as pause } from "node:timers/promises";
 import { chainIdOf, hashTransaction } from "../../crypto/hashes.ts";
@@ -57,7 +57,7 @@ export interface ClientsOptions {
   /** Validators that serve now. */
   readonly serving: () => readonly ServingValidator[];
   readonly servingBuilders: () => readonly ServingBuilder[];
-  /** Reads the facts in `CLIENT_EVENTS`. */
+  /** Reads the trace events in `CLIENT_EVENTS`. */
   readonly reader: TraceReader;
   /** Needed where the validator set changes. */
   readonly members?: MemberNodes | undefined;

@@ -34,7 +34,7 @@ export interface ChaosOptions extends ModuleOptions, FinalityChoice, RevisionCho
 /** What the command line asks for, with the loaded module list. */
 export type ChaosRunOptions = ChaosOptions &
   LoadedChoice & {
-    /** Called only for a scenario with several clusters, or with the traffic of modules. */
+    /** Called only for a scenario with several clusters, or with the workload of modules. */
     readonly loadTestnetModules?: () => Promise<readonly TestnetModule[]>;
   };
 

@@ -9,7 +9,7 @@ import { describeDivergence } from "../observed_agreement.ts";
 
 /** A violation, named like the simulator's invariants. */
 export type Finding = Pick<Violation, "kind" | "validators" | "detail"> & {
-  /** "allJudged" exists only on real processes, which may record more facts than the checkers can read. */
+  /** "allJudged" exists only on real processes, which may record more trace events than the checkers can read. */
   readonly invariant: Violation["invariant"] | "allJudged";
   /** When the violation was seen, in ms since 1970, and the event that revealed it. Absent if it was found at the end. */
   readonly timeMs?: number;

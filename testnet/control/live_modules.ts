@@ -1,4 +1,4 @@
-/** The modules' traffic on a testnet that stays up: what genesis needs for it, and its start and stop. */
+/** The modules' workload on a testnet that stays up: what genesis needs for it, and its start and stop. */
 
 import { setTimeout as wait } from "node:timers/promises";
 import type { ClusterOptions } from "../cluster.ts";
@@ -21,7 +21,7 @@ export interface LiveModules {
   readonly genesis: Pick<ClusterOptions, "accounts" | "receipts" | "extraAssets" | "activated" | "launcherArguments" | "venue">;
   /** Resolves when all planned traffic runs. Throws CommandFailure. */
   begin(chain: Pick<RunningChain, "files" | "targets" | "finalHeight">): Promise<void>;
-  /** Stops the traffic, and runs its final checks. */
+  /** Stops the workload, and runs its final checks. */
   readonly conclude: () => Promise<Readonly<Record<string, ModuleReport>>>;
   readonly custody: () => ModuleRun["custody"];
   stop(): Promise<void>;

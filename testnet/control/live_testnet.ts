@@ -73,7 +73,7 @@ export interface ChaosRun {
   readonly presentWeights?: () => readonly number[] | undefined;
   /** Validators that do not start with the others. */
   readonly late: readonly number[];
-  /** The triggers that the scenario's faults wait for. If this is absent, validators record no facts either. */
+  /** The triggers that the scenario's faults wait for. If this is absent, validators record no trace events either. */
   readonly watches?: readonly Watch[];
   /** For the configuration of every node. */
   readonly forecastStepMs?: number;
@@ -94,7 +94,7 @@ export interface ChaosRun {
 }
 
 export interface LiveTestnet {
-  /** Resolves when the first block is final and the modules' traffic runs. Throws CommandFailure. */
+  /** Resolves when the first block is final and the modules' workload runs. Throws CommandFailure. */
   start(): Promise<LiveStatus>;
   /** Performs any command but `down`, and returns its response. Throws CommandFailure. */
   perform(command: unknown): Promise<unknown>;
@@ -112,9 +112,9 @@ export interface LiveTestnet {
   /** Stops the load. Resolves with the violations once every transaction has its outcome and all validators report the same blocks, or at
    *  the deadline. */
   conclude(untilMs: number): Promise<readonly Finding[]>;
-  /** Ends the modules' traffic, as `stop` does too. */
+  /** Ends the modules' workload, as `stop` does too. */
   stopModules(): Promise<void>;
-  /** Stops the modules' traffic, and returns their reports by name. */
+  /** Stops the modules' workload, and returns their reports by name. */
   readonly concludeWorkload: LiveModules["conclude"];
   readonly custody: LiveModules["custody"];
   /** Shuts down all processes and removes the files. */

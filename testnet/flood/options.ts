@@ -1,4 +1,4 @@
-/** The workload `flood` of `testnet` and `testnet up`. It is planned like the traffic of a module. */
+/** The workload `flood` of `testnet` and `testnet up`. It is planned like the workload of a module. */
 
 import { CommandFailure } from "../../node/command/failure.ts";
 

@@ -12,7 +12,7 @@ const ALL_WORKLOAD = { name: ALL, about: "Every module that can share a chain se
 
 const SYNTAX =
   "Give --workload NAME[:key=value,…] once for each workload. A key without a value is a switch. " +
-  "The first key takes its default only if no other key starts the traffic. " +
+  "The first key takes its default only if no other key starts the workload. " +
   "Beside the workload all, keys change a module's part, and 0 for the first key leaves it out.";
 
 /** What the command prints. Throws CommandFailure "usage". */

@@ -62,7 +62,7 @@ export function activatedOf(
   throw new CommandFailure("usage", `--module ${JSON.stringify(moduleName)} is not a module that a plan activates: ${advice}`);
 }
 
-/** Adds the modules whose traffic needs them in genesis. The module that `--module` names stays last, since `--parameters` are its. */
+/** Adds the modules whose workload needs them in genesis. The module that `--module` names stays last, since `--parameters` are its. */
 export function withPlannedWorkload(
   named: readonly TestnetModule[],
   { modules, modulePlans }: { readonly modules: readonly TestnetModule[]; readonly modulePlans: readonly ModulePlan[] },

@@ -1,4 +1,4 @@
-/** The accounts of a module's traffic on a testnet. They use the SDK as a user's program does, with failover between the validators. */
+/** The accounts of a module's workload on a testnet. They use the SDK as a user's program does, with failover between the validators. */
 
 import { type Client, createClient } from "../../client/modules/client.ts";
 import { ClientError } from "../../client/modules/errors.ts";
@@ -33,7 +33,7 @@ export interface Senders {
 }
 
 const RESULT_MS_MAX = 5_000;
-/** Open and unlinked. The node decides which transactions are urgent. */
+/** Open and unlinked. The node decides which transactions have priority. */
 const OPEN = { urgent: true, prove: false } as const;
 
 /** `bls` speeds up proofs. */
@@ -87,10 +87,10 @@ export function createSenders({ targets, isLight }: Pick<ModuleContext, "targets
         if (result instanceof ClientError)
           throw new CommandFailure(
             result.reason === "moduleInactive" ? "usage" : "liveness",
-            `the traffic cannot begin: ${result.message}`,
+            `the workload cannot begin: ${result.message}`,
           );
         if (result.results.length === 0 || result.results.some((name) => name !== "ok" && !done.includes(name)))
-          throw new CommandFailure("liveness", `the traffic cannot begin: ${result.status.codeName}, ${result.results.join(", ")}`);
+          throw new CommandFailure("liveness", `the workload cannot begin: ${result.status.codeName}, ${result.results.join(", ")}`);
       }),
     repeat: (everyMs, act) => own(repeat(everyMs, act)),
     own,

@@ -1,4 +1,4 @@
-/** Stops and concludes the modules' traffic. One that fails does not cost a long run the reports of the others. */
+/** Stops and concludes the modules' workload. One that fails does not cost a long run the reports of the others. */
 
 import { type CommandFailure, failureOf } from "../../node/command/failure.ts";
 import type { ModuleReport, ModuleRun } from "../module_testnet.ts";

@@ -13,7 +13,7 @@ import { createTraceWriter, TRACE_FILES_LIMITS } from "./trace_files.ts";
 import { eventToText } from "./trace_text.ts";
 
 export interface BidRecorderOptions {
-  /** The directory for this builder's facts. */
+  /** The directory for this builder's trace events. */
   readonly directory: string;
   /** The builder's node index, which follows those of the validators. */
   readonly node: number;

@@ -1,2 +1,2 @@
-/** The clock of facts, in microseconds since 1970. The processes of one machine agree on it to far less than a message's latency. */
+/** The clock of trace events, in microseconds since 1970. The processes of one machine agree on it to far less than a message's latency. */
 export const nowUs = (): number => Math.round((performance.timeOrigin + performance.now()) * 1_000);

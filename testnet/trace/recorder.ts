@@ -1,5 +1,6 @@
-/** Records what a real validator does as the simulator's facts (`simulator/trace/events.ts`), so that the simulator's checkers can check
- *  it. It wraps the machine's parts without changing them, and records inputs, durable writes, and each effect when it is performed. */
+/** Records what a real validator does as the simulator's trace events (`simulator/trace/events.ts`), so that the simulator's checkers can
+ *  check it. It wraps the machine's parts without changing them, and records inputs, durable writes, and each effect when it is
+ *  performed. */
 
 import { dirname } from "node:path";
 import type { Replica, ReplicaInput } from "../../engine/replica/interface.ts";
@@ -22,7 +23,7 @@ import { openUnderWay, readInterrupted, type UnderWay } from "./under_way.ts";
 import { createWatches, type Watch, type Watches } from "./watches.ts";
 
 export interface RecorderOptions {
-  /** The directory for this validator's facts. */
+  /** The directory for this validator's trace events. */
   readonly directory: string;
   readonly validator: number;
   readonly watches: readonly Watch[];
@@ -84,7 +85,7 @@ export function withTrace(
   };
 }
 
-/** Facts name nodes by their index in the scenario. Without a roster that is the link number. */
+/** Trace events name nodes by their index in the scenario. Without a roster that is the link number. */
 interface Nodes {
   ofKey(ed25519PublicKey: string): number;
   /** Returns this node's own index if the link number was just released, so that nobody is blamed. */

@@ -1,5 +1,5 @@
-/** Runs the simulator's checkers on a real cluster, over the validators' facts and the testnet's faults. A Byzantine validator's own
- *  facts prove nothing, so its signatures count as honest validators received them. */
+/** Runs the simulator's checkers on a real cluster, over the validators' trace events and the testnet's faults. A Byzantine validator's own
+ *  trace events prove nothing, so its signatures count as honest validators received them. */
 
 import { createChangingSetCheckers, createConsensusCheckers, createSealingCheckers } from "../../simulator/checks/all.ts";
 import type { Offence } from "../../simulator/checks/attribution.ts";
@@ -15,13 +15,13 @@ import { voteSigningBytes } from "../../types/votes/signing.ts";
 import type { SignedVote } from "../../types/votes/vote.ts";
 
 export interface TraceChecker {
-  /** Facts must arrive in order of their time, which counts from 1970. */
+  /** Trace events must arrive in order of their time, which counts from 1970. */
   observe(event: TraceEvent): void;
   /** The run is over. */
   finish(atUs: number): void;
   /** The first violation of each checker. */
   readonly violations: readonly Violation[];
-  /** The fact that revealed a violation. */
+  /** The trace event that revealed a violation. */
   eventOf(violation: Violation): TraceEvent | undefined;
   /** Equivocations that signatures prove. */
   readonly offences: readonly Offence[];
@@ -96,7 +96,7 @@ export function createTraceChecker(options: {
   };
 }
 
-/** Facts that come from clients, builders or the testnet. */
+/** Trace events that come from clients, builders or the testnet. */
 const TOLD_BY_OTHERS: readonly TraceEventType[] = ["started", "stopped", "submitted", "answered", "bidMade"];
 
 function isBelieved(event: TraceEvent, { honest }: CheckedCluster): boolean {
@@ -104,8 +104,8 @@ function isBelieved(event: TraceEvent, { honest }: CheckedCluster): boolean {
   return !("validator" in event) || honest.has(event.validator) || TOLD_BY_OTHERS.includes(event.type);
 }
 
-/** Returns the Byzantine node that signed a vote, the first time that an honest validator gets this ballot with a good signature; otherwise undefined.
- *  `clusterOf`: undefined for an epoch that has not begun. */
+/** Returns the Byzantine node that signed a vote, the first time that an honest validator gets this vote payload with a good signature;
+ *  otherwise undefined. `clusterOf`: undefined for an epoch that has not begun. */
 function createVotesOfOthers(clusterOf: (epoch: number) => CheckedCluster | undefined): (vote: SignedVote) => number | undefined {
   const seen = createRecentSet<string>(VOTES_REMEMBERED);
   return ({ ballot, validator, signature }) => {

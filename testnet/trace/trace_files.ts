@@ -1,5 +1,5 @@
-/** The files of a validator's facts, named `<life>.<number>` and bounded in size and number. A reader removes what it has read during the
- *  run. If nobody does, the validator stops recording at the limit. */
+/** The files of a validator's trace events, named `<life>.<number>` and bounded in size and number. A reader removes what it has read
+ *  during the run. If nobody does, the validator stops recording at the limit. */
 
 import { closeSync, existsSync, mkdirSync, openSync, readdirSync, writeFileSync, writeSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** Reads the facts of all validators in time order, also while they are still being written. */
+/** Reads the trace events of all validators in time order, also while they are still being written. */
 
 import { closeSync, existsSync, fstatSync, openSync, readSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -7,9 +7,9 @@ import { hasStoppedRecording, listTraceFiles, type TraceFile } from "./trace_fil
 import { eventFromText } from "./trace_text.ts";
 
 export interface TraceReader {
-  /** Adds a fact from another source. */
+  /** Adds a trace event from another source. */
   add(event: TraceEvent): void;
-  /** Yields all unread facts up to this time. */
+  /** Yields all unread trace events up to this time. */
   read(untilUs: number): Generator<TraceEvent>;
   /** True if the backlog is too large to leave until the end of the run. */
   readonly isBehind: boolean;
@@ -63,7 +63,7 @@ export function createTraceReader(directories: readonly string[], options: Trace
 }
 
 interface Source {
-  /** Undefined if all available facts are read. */
+  /** Undefined if all available trace events are read. */
   peek(): TraceEvent | undefined;
   take(): TraceEvent;
 }
@@ -111,7 +111,7 @@ function createSource({ directory, validator, types, removesFiles }: SourceOptio
     const life = file?.life;
     if (nextLine >= lines.length && !load()) return undefined;
     const event = eventFromText(lines[nextLine++] as string);
-    // A killed process cannot record its own stop, so the reader adds that fact.
+    // A killed process cannot record its own stop, so the reader adds that trace event.
     if (life !== undefined && file?.life !== life) waiting.push({ type: "stopped", atUs: event.atUs, validator, why: "crash" });
     waiting.push(event);
     return waiting[0];

@@ -1,4 +1,4 @@
-/** Converts a fact to one line of JSON and back without loss. Bytes and bigints have their own encoding. */
+/** Converts a trace event to one line of JSON and back without loss. Bytes and bigints have their own encoding. */
 
 import { Buffer } from "node:buffer";
 import type { TraceEvent } from "../../simulator/trace/events.ts";

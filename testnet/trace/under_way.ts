@@ -38,7 +38,7 @@ export function readInterrupted(directory: string, store: Store): Durable | unde
   return event?.type === "saved" ? remainsOf(event.durable, store) : undefined;
 }
 
-/** The fact of a finished write has another timestamp. */
+/** The trace event of a finished write has another timestamp. */
 const withoutTime = (line: string): string => line.slice(line.indexOf('"validator"'));
 
 /** Undefined if the process ended before it finished the line, and so before its store wrote anything. */

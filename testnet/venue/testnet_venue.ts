@@ -24,9 +24,9 @@ export interface TestnetVenue extends VenueChain {
   readonly validators: number;
   /** For the modules of the venue that cannot run without a part of the testnet. */
   readonly plans: readonly ModulePlan[];
-  /** Resolves when the modules' traffic runs. It runs until the signal aborts. Throws CommandFailure. */
+  /** Resolves when the modules' workload runs. It runs until the signal aborts. Throws CommandFailure. */
   start(chain: Pick<RunningChain, "targets" | "say">, signal: AbortSignal): Promise<void>;
-  /** Resolves when the traffic has ended, and throws what it has thrown. */
+  /** Resolves when the workload has ended, and throws what it has thrown. */
   ended(): Promise<void>;
 }
 

@@ -19,7 +19,7 @@ type Operations = Parameters<Client["send"]>[0];
 
 /** In least orders. With a minimum of 10 USD, each layer has 10,000 USD, and a market's funds are a million. */
 export const SIZES = { take: 5, quote: 1_000, funds: 100_000 } as const;
-/** The most that a trader deposits of one asset. The markets can hold 2^52 grains. */
+/** The most that a trader deposits of one asset. The markets can hold 2^52 scaled base units. */
 export const GRAINS_MAX = 2 ** 48;
 
 const SPREADS = [0.0005, 0.002] as const;

@@ -6,7 +6,7 @@ import type { Venue } from "../../node/venue_file/venue.ts";
 export interface VenueWorkload {
   /** Where the file lets prices start, by symbols such as "BTC/USD". A later module's replaces an earlier one's. */
   mockPrices?(venue: Venue): readonly (readonly [symbol: string, price: string | undefined])[];
-  /** Called if the venue has the module. Resolves when the traffic runs. Throws CommandFailure. */
+  /** Called if the venue has the module. Resolves when the workload runs. Throws CommandFailure. */
   start(venue: Venue, context: VenueContext): Promise<void>;
 }
 

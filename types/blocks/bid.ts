@@ -1,7 +1,7 @@
 /** Bids: what a builder offers a proposer for one block, with a bundle that stays encrypted until the block is final.
  *
- *  A bid commits to the whole block except the sealed lane: the encrypted bundle and the open tail. The signature covers all of it, and
- *  the bundle's label binds the bundle to this bid, so no proposer can move it into another. Types and encodings only: nothing here
+ *  A bid commits to the whole block except the sealed lane: the encrypted bundle and the unencrypted part. The signature covers all of it,
+ *  and the bundle's label binds the bundle to this bid, so no proposer can move it into another. Types and encodings only: nothing here
  *  hashes, seals or verifies. The rules B1 to B11 are in `engine/builder/SPEC.md`. */
 
 import { assert } from "../assert.ts";
@@ -52,12 +52,12 @@ export interface BidContent {
   readonly keyId: KeyId;
   /** U ‖ Ū ‖ e ‖ z ‖ c ‖ body, as the sealing suite makes it; empty: no bundle. */
   readonly bundle: Uint8Array;
-  /** The root over the hashes of the tail: the open transactions that follow the sealed lane and the bundle. */
+  /** The root over the hashes of the unencrypted part: the open transactions that follow the sealed lane and the bundle. */
   readonly tailRoot: BodyRoot;
   readonly tailCount: number;
-  /** Sum of the tail's encoded transactions, in bytes. */
+  /** Sum of the unencrypted part's encoded transactions, in bytes. */
   readonly tailBytes: number;
-  /** The total number of operations in the tail. */
+  /** The total number of operations in the unencrypted part. */
   readonly gas: number;
 }
 
@@ -180,7 +180,7 @@ export const bidCodec: Codec<Bid> = defineCodec({
   fromSsz: bidFromSsz,
 });
 
-/** The hashes of the tail travel as one byte string: a list of 8,192 vectors takes ten times as long to read. */
+/** The hashes of the unencrypted part travel as one byte string: a list of 8,192 vectors takes ten times as long to read. */
 export const offeredBidCodec: Codec<OfferedBid> = defineCodec({
   name: "OfferedBid",
   version: 1,

@@ -1,6 +1,6 @@
 /** Blocks: the header that is hashed and voted on, the proposal that carries it between validators, and the full block
  *  that is stored and served. R1: parent's QC and a TC for every skipped view justify a header; they are not hashed,
- *  since two nodes may hold different aggregates of one ballot. */
+ *  since two nodes may hold different aggregates of one vote payload. */
 
 import { type Codec, defineCodec, eitherCodec, HASH_BYTES, ssz } from "../codec.ts";
 import { columnOf, HashColumn } from "../collections/hash_column.ts";

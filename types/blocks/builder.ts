@@ -27,8 +27,8 @@ export interface Builder {
   readonly isActiveAt: (height: Height) => boolean;
 }
 
-/** A payment out of a block's revenue: `amount` if bundle and tail credit the builder's fee recipient with `gain`, and correspondingly
- *  less if they credit less. */
+/** A payment out of a block's revenue: `amount` if bundle and unencrypted part credit the builder's fee recipient with `gain`, and
+ *  correspondingly less if they credit less. */
 export interface BuilderShare {
   readonly amount: bigint;
   /** At least `amount`. */
@@ -40,7 +40,7 @@ export interface BuiltBlock {
   readonly builder: AccountId;
   /** Moves from the builder's bond to the proposer, in the smallest unit of the fee asset. */
   readonly value: bigint;
-  /** The additional payment, made after the tail has run. Omitted if there is none, as under rules 1. */
+  /** The additional payment, made after the unencrypted part has run. Omitted if there is none, as under rules 1. */
   readonly share?: BuilderShare | undefined;
   /** Account of the validator that proposed the block: its Ed25519 public key. */
   readonly proposer: AccountId;

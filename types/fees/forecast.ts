@@ -3,7 +3,7 @@
 import { defineRoute, parameter, type ResponseOf } from "../rpc/route.ts";
 import { t } from "../schema/index.ts";
 
-/** The dimensions of FE1, and urgent transactions. */
+/** The dimensions of FE1, and priority transactions. */
 export const FORECAST_SERIES = ["transaction", "gas", "sealed", "blob", "urgent"] as const;
 export type ForecastSeries = (typeof FORECAST_SERIES)[number];
 export const WINDOW_STEPS = { near: 10, far: 60 } as const;

@@ -26,7 +26,7 @@ export interface BlockUse {
   readonly paid: PerDimension;
   /** FE14: the gas of the steps that hooks ran. Nobody pays it. */
   readonly hookGas: number;
-  /** The open transactions whose operations are all of kinds that can be urgent, whatever they paid, and their gas. */
+  /** The open transactions whose operations are all of kinds that can have priority, whatever they paid, and their gas. */
   readonly urgent: { readonly transaction: number; readonly gas: number };
 }
 

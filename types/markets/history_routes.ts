@@ -1,5 +1,5 @@
 /** The RPC routes for the history of an account, for its agents, and for the tickers of all markets. Prices are in ticks, sizes in lots,
- *  and money is in grains. */
+ *  and money is in scaled base units. */
 
 import { defineRoute, parameter } from "../rpc/route.ts";
 import { accountParameter, count, eventPositionParameter, HEIGHT_MAX, height, LIST_MAX, pageSize, wholeMs } from "../rpc/values.ts";

@@ -35,12 +35,13 @@ type Rules = Pick<MarketParameters, "orderUnitsMin" | "feeLevels">;
 
 const GRAINS_MAX = 2 ** 52;
 const GRAIN_DIGITS_MAX = 38;
-/** With fewer grains than this in a dollar, the markets can hold 450 million dollars or more, and fees are exact to a millionth. */
+/** With fewer scaled base units than this in a dollar, the markets can hold 450 million dollars or more, and fees are exact to a
+ *  millionth. */
 const UNIT_GRAINS_END = 10_000_000;
-/** The grain of a base asset has so many decimals more than its lot, so that later markets can have smaller lots. */
+/** The scaled base unit of a base asset has so many decimals more than its lot, so that later markets can have smaller lots. */
 const SPARE_DIGITS = 3;
 
-/** X1: with a larger unit, the highest fee tier could not be counted in grains. */
+/** X1: with a larger unit, the highest fee tier could not be counted in scaled base units. */
 export const unitMaxOf = ({ feeLevels, orderUnitsMin }: Rules): number =>
   Math.floor((GRAINS_MAX - 1) / Math.max(1, orderUnitsMin, ...feeLevels.map(({ fromUnits }) => fromUnits)));
 
@@ -69,7 +70,7 @@ export function planListings(requests: readonly ListingRequest[], rules: Rules, 
   };
 }
 
-/** Admits an asset in which prices are quoted, with the finest grain that its minimum order leaves room for. */
+/** Admits an asset in which prices are quoted, with the finest scaled base unit that its minimum order leaves room for. */
 export function quoteAdmissionOf({ asset, symbol, decimals }: NamedAsset, minimum: Decimal | undefined, rules: Rules): Admission {
   const what = `the minimum in ${symbol}`;
   const wanted = minimum ?? rules.orderUnitsMin;
@@ -114,7 +115,8 @@ function listingOf(
   if (request.minimum !== undefined && parseSteps(request.minimum, quoteGrain, `${pair}: the minimum`) !== BigInt(valueMin))
     throw new InputError(`${pair}: all markets in ${quote.symbol} share one minimum, which is ${inQuote(valueMin)} and cannot change`);
   const lot = parseCount(request.lot, baseGrain, `${pair}: the lot`, GRAINS_MAX);
-  // X2: one lot at one tick is worth whole grains. A decimal tick can cancel only the factors 2 and 5 of the lot, so the others remain.
+  // X2: one lot at one tick is worth whole scaled base units. A decimal tick can cancel only the factors 2 and 5 of the lot, so the others
+  // remain.
   let remaining = lot;
   for (const factor of [2, 5]) while (remaining % factor === 0) remaining /= factor;
   const tickStep = {

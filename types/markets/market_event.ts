@@ -31,7 +31,7 @@ export type GoneReason = keyof typeof GONE_REASONS;
 export interface FillParty {
   readonly subaccount: number;
   readonly id: number;
-  /** In grains of the quote asset. Negative for a rebate. */
+  /** In scaled base units of the quote asset. Negative for a rebate. */
   readonly fee: number;
   /** Lots of the order that are open afterwards. */
   readonly left: number;

@@ -39,7 +39,7 @@ interface OfMarket extends OfSubaccount {
   readonly market: number;
 }
 
-/** Prices are in ticks, sizes in lots, grains as `Holding` has them. `tillMs` is block time; 0: no end. */
+/** Prices are in ticks, sizes in lots, scaled base units as `Holding` has them. `tillMs` is block time; 0: no end. */
 export type MarketOperation =
   | ({ readonly type: "subaccountOpen" | "subaccountClose" } & OfSubaccount)
   | ({ readonly type: "deposit" | "withdraw"; readonly asset: number; readonly grains: number } & OfSubaccount)

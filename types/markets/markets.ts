@@ -1,5 +1,5 @@
 /** Markets as every part of the system sees them: what a chain chooses for them, their terms, and what reads answer. The rules (X1 to X28)
- *  belong to the ledger. Amounts are numbers: markets count in grains, of which there are less than 2^52 of any asset. */
+ *  belong to the ledger. Amounts are numbers: markets count in scaled base units, of which there are less than 2^52 of any asset. */
 
 import { asciiBytes, toHex } from "../bytes.ts";
 import type { AccountId } from "../ids.ts";
@@ -60,11 +60,11 @@ export const DEFAULT_MARKET_FIGURES = {
 /** An asset that the venue has admitted. */
 export interface MarketAsset {
   readonly asset: number;
-  /** A grain is 10^grainDigits of the asset's smallest units. */
+  /** A scaled base unit is 10^grainDigits of the asset's smallest units. */
   readonly grainDigits: number;
-  /** Grains that make about a dollar; 0: no prices are quoted in it. */
+  /** Scaled base units that make about a dollar; 0: no prices are quoted in it. */
   readonly unit: number;
-  /** Grains of it in all subaccounts together. */
+  /** Scaled base units of it in all subaccounts together. */
   readonly held: number;
 }
 
@@ -72,9 +72,9 @@ export interface Market {
   readonly market: number;
   readonly base: number;
   readonly quote: number;
-  /** Grains of `base` per unit of size. */
+  /** Scaled base units of `base` per unit of size. */
   readonly lot: number;
-  /** Grains of `quote` that one lot at a price of 1 is worth. */
+  /** Scaled base units of `quote` that one lot at a price of 1 is worth. */
   readonly tickValue: number;
   readonly state: MarketState;
   /** X84: only in a contract market, whose `base` equals its `quote`. The id of the module that clears it. */
@@ -133,7 +133,7 @@ export interface SubaccountId {
   readonly number: number;
 }
 
-/** In grains. */
+/** In scaled base units. */
 export interface Holding {
   readonly asset: number;
   readonly free: number;

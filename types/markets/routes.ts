@@ -1,4 +1,4 @@
-/** The RPC routes of markets. Prices are in ticks, sizes in lots, and money is in grains. */
+/** The RPC routes of markets. Prices are in ticks, sizes in lots, and money is in scaled base units. */
 
 import { defineRoute, parameter } from "../rpc/route.ts";
 import {

@@ -71,7 +71,7 @@ const PLAN_ERRORS: readonly ErrorApi[] = Object.entries(PLAN_CODES).map(([name, 
   advice: PLAN_HINTS[name as PlanCodeName],
 }));
 
-/** The name and advice of a local code. Undefined for a common code, and if `apis` lacks the module or the error. */
+/** The name and hint of a local code. Undefined for a common code, and if `apis` lacks the module or the error. */
 export function localErrorOf(code: number, module: number, apis: readonly ModuleApi[]): ErrorApi | undefined {
   if (code < ERROR_CODE_FIRST) return undefined;
   const errors = module === KERNEL_ID ? PLAN_ERRORS : apis.flatMap((api) => (api.id === module ? Object.values(api.errors) : []));

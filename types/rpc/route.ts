@@ -23,7 +23,7 @@ export interface Route<T = unknown> {
   readonly summary: string;
   /** Those that `path` does not name are query parameters. They are validated in this order. */
   readonly parameters?: Readonly<Record<string, Parameter<unknown>>>;
-  /** The advice of the 400 response to an invalid parameter. */
+  /** The hint of the 400 response to an invalid parameter. */
   readonly advice?: string;
   /** The JSON Schema of the request body for each content type. The handler reads the body. */
   readonly body?: Readonly<Record<string, JsonSchema>>;

@@ -1,5 +1,5 @@
-/** Messages that open the sealed lane of a block (shares, seeds, disputes), and the form in which a block's openings are stored and
- *  served.
+/** Messages that open the sealed lane of a block (shares, seeds, disputes), and the form in which a block's decryption results are stored
+ *  and served.
  *
  *  A position is the index of a transaction in its block's sealed lane. Position lists are strictly ascending and never empty. No message
  *  names its sender, which is known from the link or the enclosing envelope. */
@@ -37,14 +37,15 @@ export interface SharesMessage {
   readonly shares: readonly PositionedShare[];
 }
 
-/** Openings that the sender found, or was asked for. */
+/** Decryption results that the sender found, or was asked for. */
 export interface SeedsMessage {
   readonly type: "seeds";
   readonly blockHash: BlockHash;
   readonly openings: readonly PositionedDecryption[];
 }
 
-/** Requests the openings of these positions. The receiver responds with `seeds`, and with its shares where it has no opening either. */
+/** Requests the decryption results of these positions. The receiver responds with `seeds`, and with its shares where it has no decryption
+ *  result either. */
 export interface OpeningRequest {
   readonly type: "openingRequest";
   readonly blockHash: BlockHash;
@@ -80,14 +81,14 @@ export type DecodedSealingMessage =
 const MESSAGE_BYTES_MAX = FRAME_BYTES_MAX - 2;
 const SHARE_BYTES = SEALING_SIZES.point;
 
-/** Proven shares of a failed opening: as many as the threshold n − f of the largest validator set. */
+/** Proven shares of a failed decryption: as many as the threshold n − f of the largest validator set. */
 export const FAILED_SHARES_MAX = VALIDATORS_MAX - Math.floor((VALIDATORS_MAX - 1) / 3);
 /** What one proven share takes in an encoding, in bytes. */
 export const PROVEN_SHARE_BYTES = 1 + SHARE_BYTES + SEALING_SIZES.proof;
-/** What an opening takes at most in a `seeds` message, in bytes: position, and the seed or the offsets and shares of a failure. */
+/** What a decryption result takes at most in a `seeds` message, in bytes: position, and the seed or the offsets and shares of a failure. */
 export const decryptionBytesOf = (opening: DecryptionResult): number =>
   opening.type === "seed" ? 2 + SEALING_SIZES.seed : 10 + opening.shares.length * PROVEN_SHARE_BYTES;
-/** Openings of one `seeds` message by `decryptionBytesOf`, summed; the rest of a frame is left to headers. */
+/** Decryption results of one `seeds` message by `decryptionBytesOf`, summed; the rest of a frame is left to headers. */
 export const SEEDS_BYTES_MAX = MESSAGE_BYTES_MAX - 1_024;
 /** The worst case: every position of a block failed, with the largest validator set. */
 export const BLOCK_DECRYPTIONS_BYTES_MAX = 1 + 16 + BLOCK_DECRYPTIONS_MAX * (10 + FAILED_SHARES_MAX * PROVEN_SHARE_BYTES);
@@ -95,7 +96,7 @@ export const BLOCK_DECRYPTIONS_BYTES_MAX = 1 + 16 + BLOCK_DECRYPTIONS_MAX * (10 
 const positionsType = ssz.numbers(ssz.uint16, BLOCK_DECRYPTIONS_MAX);
 const sharesType = ssz.byteList(BLOCK_DECRYPTIONS_MAX * SHARE_BYTES);
 
-/** Strictly ascending, below the most openings of a block, at least one. */
+/** Strictly ascending, below the most decryption results of a block, at least one. */
 function arePositions(positions: readonly number[]): boolean {
   let previous = -1;
   for (const position of positions) {
@@ -207,7 +208,8 @@ export const seedsMessageCodec: Codec<SeedsMessage> = defineCodec({
   },
 });
 
-/** The openings of a whole sealed lane in its order: stored with the block's operations and served with final blocks. May be empty. */
+/** The decryption results of a whole sealed lane in its order: stored with the block's operations and served with final blocks. May be
+ *  empty. */
 export const decryptionsCodec: Codec<readonly DecryptionResult[]> = defineCodec({
   name: "Openings",
   version: 1,

@@ -26,7 +26,7 @@ export interface RevealedShare {
 
 /** deal: one per dealer and round. ack or complaint: one of the two per recipient and round, after the deals are in; an ack says
  *  that every deal gave us our share, a complaint names all deals that did not, by dealer ascending. reveal: one per dealer, after the
- *  answers; a share for each validator that gave none, ascending. */
+ *  responses; a share for each validator that gave none, ascending. */
 export type KeygenBody =
   | { readonly kind: "deal"; readonly deal: KeyDeal }
   | { readonly kind: "ack" }

@@ -1,6 +1,6 @@
-/** Types of the encrypted mempool's threshold encryption (sealing): keys, shares, openings, and the suite interface, which hides the
- *  library that does the group arithmetic. Implementations live in `crypto/sealing/`; the simulator has a fast test double. SEALING_SIZES
- *  fixes the lengths of byte strings. */
+/** Types of the encrypted mempool's threshold encryption (sealing): keys, shares, decryption results, and the suite interface, which hides
+ *  the library that does the group arithmetic. Implementations live in `crypto/sealing/`; the simulator has a fast test double.
+ *  SEALING_SIZES fixes the lengths of byte strings. */
 
 import type { Brand } from "../brand.ts";
 import type { ValidatorIndex } from "../ids.ts";
@@ -25,7 +25,7 @@ export interface SealingKey {
   readonly shareKeys: readonly Uint8Array[];
 }
 
-/** One validator's share of an opening: D_i = x_i·U, 32 bytes. */
+/** One validator's share of a decryption result: D_i = x_i·U, 32 bytes. */
 export interface Share {
   readonly validator: ValidatorIndex;
   readonly share: Uint8Array;
@@ -64,7 +64,7 @@ export interface FoundSeed {
  *  exist to open it, and the operators of the validators decided to go on without (SL6). */
 export type OpenFailure = "badSeed" | "badBody" | "returned";
 
-/** The placeholder for an opening that cannot be computed. Unlike a proven failure, it has no shares. */
+/** The placeholder for a decryption result that cannot be computed. Unlike a proven failure, it has no shares. */
 export const RETURNED: DecryptionResult = { type: "failed", shares: [] };
 
 export type OpenResult = { readonly ok: true; readonly message: Uint8Array } | { readonly ok: false; readonly reason: OpenFailure };

@@ -1,5 +1,5 @@
 /** The declaration of the shards module: order books on several threads (modules/shards/SPEC.md). It stands here because the SDK uses it
- *  too. Amounts are grains (X1). */
+ *  too. Amounts are scaled base units (X1). */
 
 import { markets } from "../markets/declaration.ts";
 import { LISTED_MARKETS_MAX } from "../markets/markets.ts";

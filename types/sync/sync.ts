@@ -2,8 +2,8 @@
  *  against its request (failure 7).
  *
  *  Block sync first requests headers, from a certified block down to the requester's head, page by page, each checked by hash on arrival.
- *  It then requests the blocks from any number of peers; their openings may come in parts. `CHAIN_REQUESTS` use a protocol of their own,
- *  which nodes of release 35ac78c lack. Those nodes are asked with `finalBlocks` and `block`. */
+ *  It then requests the blocks from any number of peers; their decryption results may come in parts. `CHAIN_REQUESTS` use a protocol of
+ *  their own, which nodes of release 35ac78c lack. Those nodes are asked with `finalBlocks` and `block`. */
 
 import { assert, unreachable } from "../assert.ts";
 import {
@@ -50,13 +50,13 @@ export type SyncResponse =
   | { readonly type: "status"; readonly status: PeerStatus }
   /** Ascending, each the parent of the next. The certificate is there when the request named no last block, or when they end with another one. */
   | { readonly type: "headers"; readonly headers: readonly BlockHeader[]; readonly certificate: Certificate | undefined }
-  /** As many of the requested blocks as fit, from the first on, with their openings. The last block's openings may be incomplete, and a
-   *  block that the server has not opened comes without any. */
+  /** As many of the requested blocks as fit, from the first on, with their decryption results. The last block's decryption results may be
+   *  incomplete, and a block that the server has not opened comes without any. */
   | { readonly type: "blocks"; readonly blocks: readonly Block[]; readonly openings: readonly (readonly DecryptionResult[])[] }
   | {
       readonly type: "finalBlocks";
       readonly blocks: readonly Block[];
-      /** The openings of each block's sealed lane, one list per block; empty if it has no lane. */
+      /** The decryption results of each block's sealed lane, one list per block; empty if it has no lane. */
       readonly openings: readonly (readonly DecryptionResult[])[];
       /** The headers from the last block up to the one that the CC certifies, since one CC may finalize more blocks than a range holds. */
       readonly trailingHeaders: readonly BlockHeader[];
@@ -68,7 +68,7 @@ export type SyncResponse =
   /** Proofs of consecutive epochs, at most BOUNDARIES_MAX. */
   | { readonly type: "boundaries"; readonly proofs: readonly BoundaryProof[] }
   /** The headers run from the first that names the snapshot's height and root up to the one that the CC certifies; none means that there
-   *  is no such snapshot. `manifest` comes in pieces, preceded by the name of the DKG state. */
+   *  is no such snapshot. `manifest` comes in chunks, preceded by the name of the DKG state. */
   | {
       readonly type: "snapshot";
       readonly headers: readonly BlockHeader[];
@@ -77,7 +77,7 @@ export type SyncResponse =
     }
   /** The requested parts, from the first on, as far as the server has them. */
   | { readonly type: "parts"; readonly parts: readonly Uint8Array[] }
-  /** The DKG state, in pieces. */
+  /** The DKG state, in chunks. */
   | { readonly type: "keygen"; readonly pieces: readonly Uint8Array[] };
 
 /** Does the response say that the peer has none of what was requested? */
@@ -320,7 +320,7 @@ export const syncResponseCodec: Codec<SyncResponse> = eitherCodec({
   },
 });
 
-/** The codec's bytes as a list of pieces, which include the pages themselves without copying. */
+/** The codec's bytes as a list of chunks, which include the pages themselves without copying. */
 export function encodeResponseInPlace(response: SyncResponse): readonly Uint8Array[] {
   if (response.type !== "parts") return [syncResponseCodec.encode(response)];
   return [headOfParts(response.parts, syncResponseCodec.version), ...response.parts];

@@ -111,8 +111,8 @@ export type SyncRequest =
   /** Headers that end with `last` and go down to `fromHeight` at the lowest. Without `last` they end with the block of a CC that makes
    *  `fromHeight` final, the highest that fits a page or else the nearest. */
   | { readonly type: "headers"; readonly fromHeight: Height; readonly last: BlockHash | undefined }
-  /** Blocks of consecutive heights from `fromHeight` on, with their openings. If `openingsFrom` is above 0, only the openings of the
-   *  single named block, from that position on. */
+  /** Blocks of consecutive heights from `fromHeight` on, with their decryption results. If `openingsFrom` is above 0, only the decryption
+   *  results of the single named block, from that position on. */
   | { readonly type: "blocks"; readonly fromHeight: Height; readonly hashes: readonly BlockHash[]; readonly openingsFrom: number }
   /** Final blocks from `fromHeight` on, ascending, at most `count`, with a CC that proves the last of them. */
   | { readonly type: "finalBlocks"; readonly fromHeight: Height; readonly count: number }

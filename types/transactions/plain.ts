@@ -29,7 +29,7 @@ export const createPlainFields = (): PlainFields => ({ expiryHeight: Height.ZERO
 export interface PlainReader {
   /** True only if `parse` accepts the bytes as a plain transaction; `into` then has its fields. Otherwise ask `parse`. Never throws. */
   read(bytes: Uint8Array, start: number, end: number, into: PlainFields): boolean;
-  /** The check has views of the bytes, which must not change before its verdict. */
+  /** The check has views of the bytes, which must not change before its validation result. */
   signatureOf(bytes: Uint8Array, start: number, end: number): SignatureCheck | undefined;
   /** It does not know the transaction's hash, so it refuses nothing for having been ordered lately. */
   check(bytes: Uint8Array, start: number, end: number, promised?: bigint): CheckResult;
@@ -37,8 +37,8 @@ export interface PlainReader {
   fee(bytes: Uint8Array, start: number, end: number): bigint;
   spending(bytes: Uint8Array, start: number, end: number): bigint;
   hidesSpending(bytes: Uint8Array, start: number, end: number): boolean;
-  /** MK20: one claim for each operation of a transaction that is urgent in the present state and passes `check`; otherwise undefined. Like
-   *  `read`, it takes any bytes. Left out by an application without urgent operations. */
+  /** MK20: one claim for each operation of a transaction that has priority in the present state and passes `check`; otherwise undefined.
+   *  Like `read`, it takes any bytes. Left out by an application without priority operations. */
   readonly priorityClaims?: ((bytes: Uint8Array, start: number, end: number) => readonly PriorityClaim[] | undefined) | undefined;
   /** W7: a counter that grows by the signatures that a call of `priorityClaims` checks. */
   readonly hookSignatureCount?: (() => number) | undefined;

@@ -11,12 +11,12 @@ export interface SignedHeader {
   readonly signature: Uint8Array;
 }
 
-/** doubleVote: two ballots of one view that contradict each other (R12, FF11). */
+/** doubleVote: two vote payloads of one view that contradict each other (R12, FF11). */
 export type Evidence =
   | { readonly type: "doubleVote"; readonly first: SignedVote; readonly second: SignedVote }
   | { readonly type: "doubleProposal"; readonly first: SignedHeader; readonly second: SignedHeader };
 
-/** The validator, epoch and view that the evidence accuses, assuming that it is valid. */
+/** The validator, epoch and view that the evidence reports, assuming that it is valid. */
 export function offenceOf({ type, first }: Evidence): { readonly epoch: Epoch; readonly view: View; readonly validator: ValidatorIndex } {
   const { epoch, view } = type === "doubleVote" ? first.ballot : first.header;
   return { epoch, view, validator: type === "doubleVote" ? first.validator : first.header.proposer };

@@ -113,7 +113,7 @@ export function signingPrefixOf(kind: Uint8Array, domain: SigningDomain, view: V
   return prefixed(kind, domain, { view, more: 0 });
 }
 
-/** Bytes under the BLS signature of a ballot: 96 + 40 bytes. */
+/** Bytes under the BLS signature of a vote payload: 96 + 40 bytes. */
 export function voteSigningBytes(domain: SigningDomain, votePayload: VotePayload): Uint8Array {
   const bytes = prefixed(TAGS[votePayload.kind], domain, { view: votePayload.view, more: 40 });
   putUint64(bytes, PREFIX_BYTES, votePayload.height);

@@ -1,5 +1,5 @@
-/** FF16, FF17: the two ballots that end a view whose fast block has turned out invalid. Both are keeps of a reserved hash, which no header
- *  has. So every release with fast finality decodes them, their signer's record already covers them, and they are no evidence. */
+/** FF16, FF17: the two vote payloads that end a view whose fast block has turned out invalid. Both are keeps of a reserved hash, which no
+ *  header has. So every release with fast finality decodes them, their signer's record already covers them, and they are no evidence. */
 
 import { type BlockHash, Height, type ValidatorIndex } from "../ids.ts";
 import type { VotePayload } from "./vote.ts";

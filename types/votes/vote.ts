@@ -1,4 +1,4 @@
-/** Ballots: what a validator signs with its BLS key, and the certificates made of them.
+/** Vote payloads: what a validator signs with its BLS key, and the certificates made of them.
  *  All kinds share one shape so that one collector aggregates all (R3, R5, R11). R13: the epoch is in each. */
 
 import { type Codec, defineCodec, hashFromBytes, hashToBytes, ssz } from "../codec.ts";
@@ -22,11 +22,11 @@ export interface VotePayload {
 export interface SignedVote {
   readonly ballot: VotePayload;
   readonly validator: ValidatorIndex;
-  /** BLS signature over the ballot's signing bytes, 96 bytes. */
+  /** BLS signature over the vote payload's signing bytes, 96 bytes. */
   readonly signature: Uint8Array;
 }
 
-/** One aggregate over one ballot: a QC (vote or fastVote), CC (commit), TC (timeout), FC (fastVote, FF3) or KC (keep). */
+/** One aggregate over one vote payload: a QC (vote or fastVote), CC (commit), TC (timeout), FC (fastVote, FF3) or KC (keep). */
 export interface Certificate {
   readonly ballot: VotePayload;
   /** Signer bitfield, SIGNERS_BYTES bytes. */
@@ -34,7 +34,7 @@ export interface Certificate {
   readonly signature: Uint8Array;
 }
 
-/** The ballot of Timeout(view). */
+/** The vote payload of Timeout(view). */
 export function timeoutPayload(epoch: Epoch, view: View): VotePayload {
   return { kind: "timeout", epoch, view, height: Height.ZERO, blockHash: ZERO_HASH };
 }

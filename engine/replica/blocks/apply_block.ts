@@ -206,7 +206,7 @@ function reportGroups({ groups }: OpenedBundle, results: readonly GroupResult[])
   }));
 }
 
-/** Puts the application's receipts at their positions, and the verdicts on protocol messages at the others. */
+/** Puts the application's receipts at their positions, and the validation results for protocol messages at the others. */
 function inBlockOrder(
   transactions: BlockTransactions,
   {

@@ -1,6 +1,6 @@
 /** Downloads the blocks that headers name: by hash, in batches, from several peers at once, as far ahead as memory allows. What a block's
- *  hash covers is checked on arrival, and its openings at execution. Openings that exceed one response come in parts from a single peer,
- *  so that a bad one can be attributed (failure 7). */
+ *  hash covers is checked on arrival, and its decryption results at execution. Decryption results that exceed one response come in parts
+ *  from a single peer, so that a bad one can be attributed (failure 7). */
 
 import { bidHashOf, bodyRootOf, hashHeader, hashTransaction, listsRootOf } from "../../../crypto/hashes.ts";
 import { type Block, decryptionCountOf, type Proposal } from "../../../types/blocks/block.ts";
@@ -27,7 +27,7 @@ const HEDGED_BLOCKS_MAX = 8;
 type BlocksRequest = Extract<SyncRequest, { readonly type: "blocks" }>;
 
 /** Requests missing final blocks and the ancestors that consensus lacks. `isLate`: execution has stalled for a while. Only then are
- *  openings requested, since shares usually arrive unasked; they are requested for all blocks at once. */
+ *  decryption results requested, since shares usually arrive unasked; they are requested for all blocks at once. */
 export function seekBlocks(context: Context, { isLate }: { readonly isLate: boolean } = { isLate: false }): void {
   if (context.blocks.hasDiverged) return;
   const asked = new Set<BlockHash>();
@@ -45,8 +45,9 @@ export function seekBlocks(context: Context, { isLate }: { readonly isLate: bool
   }
 }
 
-/** The missing blocks near the front of `run`, in batches of consecutive heights. Openings are requested once a second, in `REQUESTS_MAX`
- *  batches. So a batch for openings also spans the blocks between them, or a node would gain only four sealed blocks a second. */
+/** The missing blocks near the front of `run`, in batches of consecutive heights. Decryption results are requested once a second, in
+ *  `REQUESTS_MAX` batches. So a batch for decryption results also spans the blocks between them, or a node would gain only four sealed
+ *  blocks a second. */
 function* portionsOf(
   context: Context,
   run: readonly HashedHeader[],
@@ -71,7 +72,7 @@ function* portionsOf(
     portion.push(entry);
     portionBytes += bodyBytes;
     if (isWanted) wantedLength = portion.length;
-    // A partly served block fetches the rest of its openings separately.
+    // A partly served block fetches the rest of its decryption results separately.
     if (served.has(entry.blockHash)) {
       yield portion;
       [portion, portionBytes] = [[], 0];
@@ -90,7 +91,8 @@ function isAbsent({ blocks: { catchUp, bodies }, isObserver, nowMs }: Context, {
   return body.state === "incomplete" && !(isObserver && (body.graceEndMs ?? nowMs) > nowMs);
 }
 
-/** True if the openings must be fetched: the shares may be gone or not sent to us, but any peer that executed the block has the openings. */
+/** True if the decryption results must be fetched: the shares may be gone or not sent to us, but any peer that executed the block has the
+ *  decryption results. */
 function isUnopened(context: Context, { blockHash, header }: HashedHeader): boolean {
   if (decryptionCountOf(header) === 0 || context.blocks.catchUp.served.has(blockHash)) return false;
   const isOpen = context.sealing?.openings.resultsOf(blockHash) !== undefined;
@@ -119,7 +121,7 @@ function askFor(context: Context, portion: readonly HashedHeader[], isFinal: boo
   (isNearTip ? sendHedged : sendRequest)(context, { request, candidates, blockHash: undefined });
 }
 
-/** True if only part of the openings came. A peer that has not opened a block serves it with none. */
+/** True if only part of the decryption results came. A peer that has not opened a block serves it with none. */
 const isBegun = ({ block, openings }: Pick<ServedBlock, "block" | "openings">): boolean =>
   openings.length > 0 && openings.length < decryptionCountOf(block.header);
 
@@ -169,7 +171,7 @@ function keep(
   for (const [index, block] of blocks.entries()) {
     const blockHash = hashes[index] as BlockHash;
     const part = openings[index] ?? [];
-    // Only the last block's openings may continue in another response, since each partial block is bound to this peer.
+    // Only the last block's decryption results may continue in another response, since each partial block is bound to this peer.
     const isPartWrong = part.length > decryptionCountOf(block.header) || (index < blocks.length - 1 && isBegun({ block, openings: part }));
     if (hashHeader(block.header) !== blockHash || !isBodyUnderRoot(block) || isPartWrong) {
       penalizePeer(context, from, "wrongResponse");

@@ -1,5 +1,5 @@
 /** Bodies of proposed blocks until finality: collects the transactions that a proposal names and validates the body. It sends no requests
- *  and never votes. R2 and R4 depend on its verdict: a block gets a vote only while its body is held and valid. */
+ *  and never votes. R2 and R4 depend on its validation result: a block gets a vote only while its body is held and valid. */
 
 import { bodyRootOf } from "../../../crypto/hashes.ts";
 import type { ParsedTransaction, ParseResult } from "../../../types/application.ts";
@@ -174,7 +174,7 @@ function gather(
   return body;
 }
 
-/** The verdict depends only on the block, so that honest validators always agree on it. */
+/** The validation result depends only on the block, so that honest validators always agree on it. */
 function validate({ proposal: { header }, transactions }: Body): "valid" | "invalid" {
   if (transactions.expiryHeightMin < header.height || transactions.bytes !== header.bodyBytes) return "invalid";
   for (let position = 0, { length } = transactions; position < length; position++) {

@@ -1,5 +1,5 @@
-/** Turns a proposal's list of hashes into a verdict on its body: collect, fetch what is missing, validate, store. R2/R4: "valid" is
- *  reported in the step that stores the block, so a body that we vote for is durable. Header roots are checked against our own execution
+/** Turns a proposal's list of hashes into a validation result for its body: collect, fetch what is missing, validate, store. R2/R4: "valid"
+ *  is reported in the step that stores the block, so a body that we vote for is durable. Header roots are checked against our own execution
  *  (deferred state root). */
 
 import type { ConsensusEffect } from "../../../consensus/interface.ts";

@@ -23,7 +23,7 @@ export interface HeaderSync {
   readonly chain: HashedHeader[];
 }
 
-/** A downloaded block, with the openings received so far. */
+/** A downloaded block, with the decryption results received so far. */
 export interface ServedBlock {
   readonly block: Block;
   readonly openings: readonly DecryptionResult[];
@@ -53,7 +53,7 @@ export interface CatchUp {
   ancestry: readonly HashedHeader[];
   /** Downloaded blocks that wait for execution; bounded by the look-ahead. */
   readonly served: Map<BlockHash, ServedBlock>;
-  /** Consecutive peers that were dropped because one block's openings took too long. */
+  /** Consecutive peers that were dropped because one block's decryption results took too long. */
   slowOpenings: number;
   /** Our heights when the sync timer was armed. */
   mark: { readonly finalHeight: Height; readonly executedHeight: Height };

@@ -1,7 +1,7 @@
 /** E25, weak subjectivity for nodes that execute every block. Old validator keys may be compromised, so below a checkpoint a block counts
  *  only if it is hash-linked to the checkpoint. The first descent marks each page of headers, and later ones start at the nearest mark.
- *  Above the checkpoint, or without one, only a recent epoch end is trusted. This file gives verdicts; it sends no requests and blames
- *  nobody. */
+ *  Above the checkpoint, or without one, only a recent epoch end is trusted. This file gives validation results; it sends no requests and
+ *  blames nobody. */
 
 import { isClosing } from "../../../types/blocks/block.ts";
 import { BOUNDARY_AGE_MS_MAX } from "../../../types/blocks/boundary.ts";

@@ -133,7 +133,8 @@ function executeFinal(context: Context, next: HashedHeader): ExecutedBlock | und
   return execute(context, { ...next, bid, lists, transactions: body.transactions, ...open });
 }
 
-/** MK45: the query is a dry run, and nearly every input drains the queue. So a block that waits is not tried again before a verdict. */
+/** MK45: the query is a dry run, and nearly every input drains the queue. So a block that waits is not tried again before a validation
+ *  result. */
 function isAwaitingProofs({ application, blocks }: Context, next: HashedHeader, transactions: ExecutableTransactions): boolean {
   if (blocks.awaitingResult === next.blockHash) return true;
   const { height, timeMs, rules } = next.header;
@@ -142,7 +143,7 @@ function isAwaitingProofs({ application, blocks }: Context, next: HashedHeader, 
   return isAwaiting;
 }
 
-/** Executes a downloaded block with the openings that came with it. */
+/** Executes a downloaded block with the decryption results that came with it. */
 function executeServed(context: Context, next: HashedHeader, served: ServedBlock): ExecutedBlock | undefined {
   const { block, openings, from } = served;
   const { blockHash, header } = next;
@@ -169,7 +170,7 @@ function executeServed(context: Context, next: HashedHeader, served: ServedBlock
   if (context.blocks.bodies.get(blockHash)?.state === "incomplete") context.blocks.bodies.delete(blockHash);
   context.blocks.finalHeader = header;
   const executed = execute(context, { ...next, bid, lists, transactions, opened, openings });
-  // Lagging peers may request these openings from us.
+  // Lagging peers may request these decryption results from us.
   if (openings.length > 0) context.sealing?.openings.restoreDecryptions({ blockHash, openings });
   // Consensus may be waiting to learn that the body of its root is held.
   if (blockHash === finalHeadOf(context).blockHash) context.feed({ type: "bodyChecked", blockHash, isValid: true });
@@ -228,7 +229,7 @@ function receiptsOf(bundle: FinalizedBlock["bundle"]): readonly TransactionRecei
   return (bundle ?? []).flatMap(({ result }) => (result !== "unfit" && result.isIncluded ? result.receipts : []));
 }
 
-/** Releases the block's openings and advances our part of the key generation. */
+/** Releases the block's decryption results and advances our part of the key generation. */
 function afterSealedExecution(context: Context, executed: readonly ExecutedBlock[]): void {
   if (context.sealing === undefined) return;
   forgetOpened(

@@ -54,7 +54,7 @@ export interface RecoveredReplica {
   readonly shares: readonly StoredShares[];
   /** Final blocks that lanes depend on, ascending. */
   readonly recentLanes: readonly LaneBlock[];
-  /** Openings of the last executed lanes, ascending, which peers may still request. */
+  /** Decryption results of the last executed lanes, ascending, which peers may still request. */
   readonly recentOpenings: readonly Pick<OperationEntry, "blockHash" | "openings">[];
   /** The last blocks that the replay executed, ascending; none when the snapshot is of the head. */
   readonly recentlyExecuted: readonly ExecutedHistoryBlock[];
@@ -66,7 +66,7 @@ export type RecoveryFailure =
   | { readonly reason: "snapshotRefused"; readonly height: Height }
   | { readonly reason: "blockMissing"; readonly height: Height }
   | { readonly reason: "transactionUnreadable"; readonly height: Height }
-  /** A block with a sealed lane whose openings the operation log lacks, or that do not fit. */
+  /** A block with a sealed lane whose decryption results the operation log lacks, or that do not fit. */
   | { readonly reason: "openingsMissing"; readonly height: Height }
   | { readonly reason: "rootDiffers"; readonly height: Height; readonly ours: StateRoot; readonly recorded: StateRoot };
 
@@ -76,7 +76,7 @@ export type RecoveryResult =
       readonly recovered: RecoveredReplica;
       readonly replayedBlocks: number;
       /** Replayed heights that the operation log lacks, ascending: to be saved before the machine starts. Those with a sealed lane never
-       *  are among them, since without their openings they could not have been executed. */
+       *  are among them, since without their decryption results they could not have been executed. */
       readonly derived: readonly OperationEntry[];
       /** Recorded results that executing again contradicts, as they are now: to be replaced before the machine starts. Ascending, up to the last that
        *  was recorded. None of their state roots was ever certified. */
@@ -214,7 +214,7 @@ function replayNext(options: RecoveryOptions, replayed: Replayed): RecoveryFailu
   return undefined;
 }
 
-/** Decrypts a stored block's sealed items. The openings were validated before they were stored. */
+/** Decrypts a stored block's sealed items. The decryption results were validated before they were stored. */
 function openStored(
   { sealing, chainId }: RecoveryOptions,
   block: OpenableBlock,

@@ -98,7 +98,7 @@ export function failRequest(context: Context, { requestId, unhelpful }: Extract<
   if (request === undefined) return;
   context.hedges.delete(request);
   noteUnhelpful(context, request, unhelpful);
-  // Only that peer may send the rest of the block's openings, so the block is fetched again from another.
+  // Only that peer may send the rest of the block's decryption results, so the block is fetched again from another.
   if (request.type === "blocks" && request.openingsFrom > 0) context.blocks.catchUp.served.delete(request.hashes[0] as BlockHash);
   // A timer retries what is missing, so that an immediate failure does not cause a tight loop.
   if (request.type === "headers") failHeaders(context, request);

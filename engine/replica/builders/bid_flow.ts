@@ -30,8 +30,9 @@ import { rulesAbove } from "./opportunities.ts";
 /** Bids are accepted for this many views ahead of ours. */
 const BID_VIEWS_AHEAD = 2;
 
-/** The budget of tail lookups for one proposal: enough for the largest tail after another that lacks its last transaction. A tail's check
- *  stops at the first unusable transaction, so an unknown hash disqualifies its bid and costs the others one lookup. */
+/** The budget of tail lookups for one proposal: enough for the largest unencrypted part after another that lacks its last transaction. An
+ *  unencrypted part's check stops at the first unusable transaction, so an unknown hash disqualifies its bid and costs the others one
+ *  lookup. */
 const LOOK_UPS_MAX = 2 * TAIL_TRANSACTIONS_MAX;
 
 /** Handles a bid from a builder, cheap checks first. An honest builder that lags slightly is not blamed. */
@@ -56,7 +57,7 @@ export function acceptBid(context: Context, from: Sender, offered: OfferedBid): 
 }
 
 /** B11: a new bid names the newest transactions, which may reach us only after our proposal. So the builder's first bid is kept
- *  when it is replaced, and gives way to a later one whose tail we hold. A bid of 0 cancels them all. */
+ *  when it is replaced, and gives way to a later one whose unencrypted part we hold. A bid of 0 cancels them all. */
 function keepReplaced(context: Context, offered: OfferedBid, isParentHeld: IsParentHeld): void {
   const { auction, replaced } = context.builders;
   const { builder, height, parentHash, value } = offered.bid;
@@ -127,13 +128,13 @@ function validateBundle({ sealing }: Context, { domain }: Builders, bid: Bid, ke
   return sealing.suite.check({ ...check, publicKey: live.key.publicKey }) ? "valid" : "invalid";
 }
 
-/** The bid to build with and its tail, or why the best bid was not used. */
+/** The bid to build with and its unencrypted part, or why the best bid was not used. */
 export type BidChoice =
   | { readonly bid: Bid; readonly tail: readonly ParsedTransaction[]; readonly reason?: undefined }
   | { readonly bid?: undefined; readonly tail?: undefined; readonly reason: SelfBuildReason };
 
-/** B9: chooses the bid to build with, and its tail. It makes every check that voters will make, and also that the tail pays for its block
- *  space, which only the proposer can check. */
+/** B9: chooses the bid to build with, and its unencrypted part. It makes every check that voters will make, and also that the unencrypted
+ *  part pays for its block space, which only the proposer can check. */
 export function chooseBid(
   context: Context,
   block: Pick<BlockHeader, "height" | "view" | "parentHash" | "executedHeight" | "keyId" | "rules"> & {
@@ -166,8 +167,8 @@ export function chooseBid(
   return best === undefined || tail === undefined ? { reason: reason ?? "noBid" } : { bid: best.bid, tail };
 }
 
-/** True if a bid has a bundle that we can order now, which is work that no pool shows; tails are in the pool already. Only the current
- *  leader reports it: bids go to leaders alone, and a validator that waited for work unknown to the leader would time out alone. */
+/** True if a bid has a bundle that we can order now, which is work that no pool shows; unencrypted parts are in the pool already. Only the
+ *  current leader reports it: bids go to leaders alone, and a validator that waited for work unknown to the leader would time out alone. */
 export function isBundleWaiting(context: Context): boolean {
   const {
     builders,
@@ -187,7 +188,7 @@ export function isBundleWaiting(context: Context): boolean {
   return builders.auction.best({ ...block, view, isUsable }) !== undefined;
 }
 
-/** The whole tail, or nothing: voters who lack a part of it would have to fetch it. */
+/** The whole unencrypted part, or nothing: voters who lack a part of it would have to fetch it. */
 function tailOf(
   context: Context,
   { bid, tailHashes }: OfferedBid,

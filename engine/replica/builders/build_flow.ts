@@ -44,7 +44,7 @@ interface SealedLane {
 /** This multiple of a block's capacity is examined, so that transactions that must wait do not keep others out. */
 const CHECKED_SHARE = 4;
 
-/** Transactions that cannot pay may take up this many bytes, or this fraction, of a builder's tail. */
+/** Transactions that cannot pay may take up this many bytes, or this fraction, of a builder's unencrypted part. */
 const UNPAID_TAIL_BYTES_MAX = 16 * 1024;
 const UNPAID_TAIL_SHARE = 8;
 
@@ -128,7 +128,7 @@ function executedPosition(
     const { executedHeight, executedRoot, keyId } = parent;
     return { executedHeight, executedRoot, keyId, end: endAbove(parent.end, parentHash) };
   }
-  // Our execution can be behind the parent's claim only while a CC or an opening is in flight; a quorum has checked that claim.
+  // Our execution can be behind the parent's claim only while a CC or a decryption result is in flight; a quorum has checked that claim.
   if (parent !== undefined && parent.executedHeight > proven.height) {
     const { executedHeight, executedRoot } = parent;
     // A key generated under other rules may lack shares, so it is not named.
@@ -217,7 +217,7 @@ function selectTransactions(
   let checkedCount = 0;
 
   function isWorthy(pooled: Pooled): boolean {
-    // A row without a sender was checked when it came, and no account can change that verdict.
+    // A row without a sender was checked when it came, and no account can change that validation result.
     if (typeof pooled === "number" && rows.senderOf(pooled) === "") return true;
     const transaction = typeof pooled === "number" ? rows.transactionOf(pooled) : pooled;
     const { keygen } = transaction;

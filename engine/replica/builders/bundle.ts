@@ -1,5 +1,5 @@
 /** Turns a decrypted bundle into what the application executes: decodes it, parses its transactions and verifies their signatures, which
- *  was impossible before decryption. The result depends only on the block and its openings, so every node gets the same.
+ *  was impossible before decryption. The result depends only on the block and its decryption results, so every node gets the same.
  *
  *  B10 From rules 2 on a transaction may be signed for the group that it is in. It is then invalid anywhere else. */
 

@@ -91,8 +91,8 @@ export function materialFor(context: Context, account: AccountId, opportunity: O
   };
 }
 
-/** FE6: urgent transactions come first, since a proposer refuses a bid without them. M7: it also refuses one with many
- *  that their senders' earlier transactions may leave unpaid, and those would keep all others out of the tail. */
+/** FE6: priority transactions come first, since a proposer refuses a bid without them. M7: it also refuses one with many
+ *  that their senders' earlier transactions may leave unpaid, and those would keep all others out of the unencrypted part. */
 function tailCandidatesOf(context: Context, block: PriorityBlock): readonly ParsedTransaction[] {
   const urgent = new Set(selectPriority(context, block).map(({ transaction }) => transaction));
   const solvency = createSolvency(context, { parentHash: context.blocks.execution.final.blockHash, lane: [] });

@@ -16,7 +16,7 @@ import { keepDropped } from "../sealing/list_flow.ts";
 const OK: CheckResult = { ok: true };
 /** Key generation messages pay no fee, but there is no sealing key without them, so they are evicted last. */
 const KEYGEN_CLASS = Number.MAX_SAFE_INTEGER;
-/** FE6, MK41: no offer evicts an urgent or a free transaction. */
+/** FE6, MK41: no offer evicts a priority or a free transaction. */
 const PRIORITY_CLASS = KEYGEN_CLASS - 1;
 /** More than any balance, and well below the ledger's 128-bit limit. */
 const PROMISED_MAX = 1n << 127n;

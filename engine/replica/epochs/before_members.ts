@@ -51,7 +51,7 @@ export function refusalBeforeMembers(chain: Chain, transaction: ParsedTransactio
 const needsMembers = ({ changesCandidates, readinessProof, evidence, keygen }: ParsedTransaction): boolean =>
   (changesCandidates ?? readinessProof ?? evidence ?? keygen?.author) !== undefined;
 
-/** Every pair that FF11 adds has a ballot of a new kind. */
+/** Every pair that FF11 adds has a vote payload of a new kind. */
 function needsFastFinality({ evidence: report }: ParsedTransaction): boolean {
   const evidence = report?.content.type === "accusation" ? report.content.evidence : undefined;
   return evidence?.type === "doubleVote" && [evidence.first, evidence.second].some(({ ballot }) => isFastKind(ballot.kind));

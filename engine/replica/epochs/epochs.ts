@@ -106,7 +106,7 @@ export function isNewlyNamed({ self, validators, start }: EpochMembership): bool
 export type CryptoBackends = Pick<EvidenceContext, "bls" | "verifyEd25519">;
 
 export interface Reports extends CryptoBackends {
-  /** Our own evidence, by the accused key, until the next block is executed. */
+  /** Our own evidence, by the reported key, until the next block is executed. */
   readonly found: Map<string | undefined, ViolationReport>;
   /** The epoch in which each key last reported invalid evidence. */
   readonly liars: BoundedMap<string, Epoch>;

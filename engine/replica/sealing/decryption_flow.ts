@@ -1,6 +1,6 @@
 /** Threshold decryption in the replica. A block is held once its body is valid; our shares are stored (SL4), then released under a CC
- *  (SL3); it is executed when fully opened (SL5). This file only performs the effects of the openings. SL6: lanes that can never be
- *  opened, because too few key shares exist, are executed unopened if all operators configure the same unexecuted heights. Their shares
+ *  (SL3); it is executed when fully opened (SL5). This file only performs the effects of the decryption results. SL6: lanes that can never
+ *  be opened, because too few key shares exist, are executed unopened if all operators configure the same unexecuted heights. Their shares
  *  are not released. */
 
 import { assert, unreachable } from "../../../types/assert.ts";
@@ -105,7 +105,7 @@ function returnedLaneOf(header: BlockHeader): { readonly opened: readonly OpenRe
   return { openings, opened: openings.map(() => ({ ok: false, reason: "returned" })) };
 }
 
-/** Openings that came with a final block: undefined when they are not right. */
+/** Decryption results that came with a final block: undefined when they are not right. */
 export function validateServedDecryptions(
   context: Context,
   block: OpenableBlock,
@@ -153,7 +153,7 @@ export function onDecryptionTimer(context: Context): void {
   if (dueMs !== undefined && dueMs <= nowMs) carryOut(context, sealing, undefined, sealing.openings.timer(nowMs));
 }
 
-/** Runs at the end of each step: the openings' timer, and blocks that did not fit earlier. */
+/** Runs at the end of each step: the decryption results' timer, and blocks that did not fit earlier. */
 export function advanceDecryptions(context: Context): void {
   const { sealing } = context;
   if (sealing === undefined) return;
@@ -224,7 +224,7 @@ function blame(context: Context, sealing: Sealing, validator: ValidatorIndex): v
   context.outbox.effects.push({ type: "penalize", sender: { type: "validator", validator, peer }, reason: "invalidOpening" });
 }
 
-/** Arms the openings' timer, or brings it forward. */
+/** Arms the decryption results' timer, or brings it forward. */
 function armDecryptionTimer(context: Context, sealing: Sealing, atMs: number): void {
   if (sealing.decryptionDueMs !== undefined && sealing.decryptionDueMs <= atMs) return;
   sealing.decryptionDueMs = atMs;

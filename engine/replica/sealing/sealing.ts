@@ -1,5 +1,5 @@
-/** The replica's state for the encrypted mempool: the sealed pool, inclusion lists, lanes, openings and the DKG, and the rules that tie
- *  them to headers. A chain without sealing has no `Sealing`, and its blocks have no sealed lane.
+/** The replica's state for the encrypted mempool: the sealed pool, inclusion lists, lanes, decryption results and the DKG, and the rules
+ *  that tie them to headers. A chain without sealing has no `Sealing`, and its blocks have no sealed lane.
  *
  *  SL1 A header names the key that was live at its executed height; from rules 2 on, only a key that is whole (KG7).
  *  SL2 A block carries n − f inclusion lists for its view exactly when it names a key and is at most UNOPENED_BLOCKS_MAX above its
@@ -86,11 +86,11 @@ export interface Sealing extends SealingOptions {
   waitingBuild: Extract<ConsensusEffect, { type: "build" }> | undefined;
   /** The change counter's value when the waiting build was last tried. */
   triedAt: number;
-  /** Valid blocks for which the openings had no capacity. */
+  /** Valid blocks for which the decryption results had no capacity. */
   readonly unheld: Set<BlockHash>;
   /** Our shares of blocks that are not executed, as the store gave them back, until their blocks are held. */
   readonly storedShares: Map<BlockHash, Uint8Array>;
-  /** When the timer of the openings fires, if it is armed. */
+  /** When the timer of the decryption results fires, if it is armed. */
   decryptionDueMs: number | undefined;
   /** A block was opened in this step: final ones may be executable now. */
   isNewDecryption: boolean;

@@ -31,7 +31,7 @@ export interface Loading {
   nextPages(): SyncRequest | undefined;
   /** The same for everything but pages. `withoutBlocks` is for a peer that currently serves no blocks. */
   next(wanted?: { readonly withoutBlocks: boolean }): SyncRequest | undefined;
-  /** An answer to one of them. What is missing of it comes again. */
+  /** A response to one of them. What is missing of it comes again. */
   accept(request: SyncRequest, response: SyncResponse): Accepted;
   /** Nobody answered. */
   putBack(request: SyncRequest): void;

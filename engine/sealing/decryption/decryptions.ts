@@ -198,7 +198,7 @@ class BoundedDecryptions implements Decryptions {
     if (shares.length > 0) this.#shared.effects.push({ type: "send", to: from, message: { type: "shares", blockHash, shares } });
   }
 
-  /** A peer that asks about a block we have already opened gets its openings, even if it asked for proofs. */
+  /** A peer that asks about a block we have already opened gets its decryption results, even if it asked for proofs. */
   #answerRecent(given: Parameters<Decryptions["receive"]>[0]): void {
     const { from, message } = given;
     const recent = this.#recent.get(message.blockHash);
@@ -227,7 +227,7 @@ class BoundedDecryptions implements Decryptions {
     return least;
   }
 
-  /** Seeds did not come in time: everybody sends shares to everybody, asks for openings, and combines. */
+  /** Seeds did not come in time: everybody sends shares to everybody, asks for decryption results, and combines. */
   #fallBack(state: BlockState, nowMs: number): void {
     state.isFallBack = true;
     if (state.backOff >= TAKE_BACK_FROM) takeBackTasks(this.#shared, state);

@@ -43,7 +43,7 @@ export interface DecryptionConfig {
 export const STEP_WORK_MAX = 1_024;
 /** Blocks held at once. At the limit the non-final block with the lowest view is evicted; if all are final, the new block is refused. */
 export const HELD_BLOCKS_MAX = 64;
-/** Blocks whose openings are still served after `forget`. The oldest is dropped first. */
+/** Blocks whose decryption results are still served after `forget`. The oldest is dropped first. */
 export const RECENT_BLOCKS_MAX = 32;
 /** Per-validator limits (count, approximate encoded bytes) on messages for blocks not yet held. The oldest message is evicted. */
 export const EARLY_MESSAGES_MAX = 8;
@@ -57,7 +57,7 @@ export type DecryptionOffence =
   | "invalidShare"
   /** A seed that does not reproduce the ciphertext's point U. */
   | "invalidSeed"
-  /** A failed opening without threshold proven shares, or whose shares do combine to a seed. */
+  /** A failed decryption without threshold proven shares, or whose shares do combine to a seed. */
   | "falseFailure"
   /** A position that the block does not open. */
   | "wrongPosition"
@@ -97,7 +97,7 @@ export interface Decryptions {
   /** Releases our shares; nothing else does. Call it once a commit certificate (CC) of the block or a descendant is held. `secretShare`
    *  is undefined if we hold no share of the key. Does nothing if the block is not held or was already released. */
   release(given: { readonly blockHash: BlockHash; readonly secretShare: Uint8Array | undefined }): readonly DecryptionEffect[];
-  /** Marks the block as final, which starts the timeout for its openings. Does nothing if the block is not held.
+  /** Marks the block as final, which starts the timeout for its decryption results. Does nothing if the block is not held.
    *  O6: an opener that needs longer than `seedsWithinMs` is late. */
   finalize(given: { readonly blockHash: BlockHash; readonly nowMs: number; readonly seedsWithinMs: number }): readonly DecryptionEffect[];
   /** A decoded message over an authenticated link from validator `from`. */
@@ -113,7 +113,7 @@ export interface Decryptions {
   proceed(): readonly DecryptionEffect[];
   /** SP15: the results of a `findSeeds` effect. They are trusted. Those for a block that is no longer held are ignored. */
   takeSeeds(given: { readonly blockHash: BlockHash; readonly found: readonly FoundSeed[] }): readonly DecryptionEffect[];
-  /** Validates openings obtained through block sync, and accepts them if they are correct. */
+  /** Validates decryption results obtained through block sync, and accepts them if they are correct. */
   adopt(given: { readonly blockHash: BlockHash; readonly openings: readonly DecryptionResult[] }): {
     readonly ok: boolean;
     readonly effects: readonly DecryptionEffect[];
@@ -125,13 +125,13 @@ export interface Decryptions {
     readonly bytes: Uint8Array;
     readonly secretShare: Uint8Array | undefined;
   }): readonly DecryptionEffect[];
-  /** Restores the openings of an executed block after a restart, so that they can be served again. */
+  /** Restores the decryption results of an executed block after a restart, so that they can be served again. */
   restoreDecryptions(given: { readonly blockHash: BlockHash; readonly openings: readonly DecryptionResult[] }): void;
-  /** All openings in lane order, also of recently forgotten blocks; undefined while one is missing or the block is unknown. */
+  /** All decryption results in lane order, also of recently forgotten blocks; undefined while one is missing or the block is unknown. */
   openingsOf(blockHash: BlockHash): readonly DecryptionResult[] | undefined;
-  /** The decryption results of a held block, in lane order; undefined while an opening is missing. */
+  /** The decryption results of a held block, in lane order; undefined while a decryption result is missing. */
   resultsOf(blockHash: BlockHash): readonly OpenResult[] | undefined;
-  /** Drops a block that was executed or can never be final. Only the openings of a complete block are kept. */
+  /** Drops a block that was executed or can never be final. Only the decryption results of a complete block are kept. */
   forget(blockHash: BlockHash): void;
   /** Held blocks by height, then hash. */
   status(): readonly DecryptionStatus[];

@@ -36,7 +36,7 @@ export function takeFoundSeeds(shared: Shared, state: BlockState, found: readonl
       if (source.type === "shares") acceptCombination(shared, state, position, { shares: source.shares, seed });
       else settle(shared, state, position, { type: "seed", seed });
     }
-    // At an open position these jobs only compare claims with the opening.
+    // At an open position these jobs only compare claims with the decryption result.
     shared.jobs.push(...jobs);
   }
 }

@@ -1,4 +1,5 @@
-/** Responses and status: splits openings into messages that fit a frame, rate-limits requests per peer, and reports each block's state. */
+/** Responses and status: splits decryption results into messages that fit a frame, rate-limits requests per peer, and reports each block's
+ *  state. */
 
 import { type BlockHash, ValidatorIndex } from "../../../types/ids.ts";
 import {
@@ -34,7 +35,7 @@ export function isAllowed(
   return true;
 }
 
-/** As few messages as hold the openings, each within a frame. */
+/** As few messages as hold the decryption results, each within a frame. */
 export function seedsMessages(blockHash: BlockHash, openings: readonly PositionedDecryption[]): readonly SeedsMessage[] {
   const messages: SeedsMessage[] = [];
   let part: PositionedDecryption[] = [];

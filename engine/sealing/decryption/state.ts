@@ -10,7 +10,7 @@ export interface HeldShare {
   readonly share: Uint8Array;
   /** Its sender proved it, alone or in a batch. */
   isProven: boolean;
-  /** A proof of this share alone, as a failed opening requires. */
+  /** A proof of this share alone, as a failed decryption requires. */
   proof: Uint8Array | undefined;
 }
 
@@ -72,9 +72,9 @@ export interface BlockState {
   isDropped: boolean;
   /** Validators that sent a provably wrong share. Only proven shares are accepted from them. */
   readonly caught: Set<ValidatorIndex>;
-  /** Validators that sent a wrong seed or a false failure. No more openings are accepted from them. */
+  /** Validators that sent a wrong seed or a false failure. No more decryption results are accepted from them. */
   readonly liars: Set<ValidatorIndex>;
-  /** Claimed openings in the job queue, by `claimKeyOf`. */
+  /** Claimed decryption results in the job queue, by `claimKeyOf`. */
   readonly claims: Set<number>;
   /** By `keyOfPositions`. */
   readonly asked: Map<string, AskedProof>;
@@ -114,7 +114,7 @@ export function costOf(job: Job): number {
   }
 }
 
-/** State shared by all parts of the opening machine. */
+/** State shared by all parts of the decryption machine. */
 export interface Shared {
   readonly suite: SealingBackend;
   readonly self: ValidatorIndex | undefined;

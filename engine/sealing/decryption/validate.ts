@@ -1,5 +1,5 @@
-/** Validates openings, whether from peers or from block sync, without trusting the source. A seed is self-verifying; a failure needs a
- *  threshold of proven shares from different validators. */
+/** Validates decryption results, whether from peers or from block sync, without trusting the source. A seed is self-verifying; a failure
+ *  needs a threshold of proven shares from different validators. */
 
 import type { DecryptionResult, OpenResult, ProvenShare, SealingBackend, SealingKey, SeedTask } from "../../../types/sealing/sealing.ts";
 import type { SealedItem } from "./interface.ts";
@@ -47,7 +47,7 @@ export function isDecryptionRight({ suite, key, item, opening }: Subject & { rea
   return validateFailure({ suite, key, item, shares: opening.shares }).type === "failed";
 }
 
-/** Validates all openings of a block, in lane order, against the items that the block executes. */
+/** Validates all decryption results of a block, in lane order, against the items that the block executes. */
 export function validateDecryptions(given: {
   readonly suite: SealingBackend;
   readonly key: SealingKey;
@@ -59,7 +59,7 @@ export function validateDecryptions(given: {
   return items.every((item, position) => isDecryptionRight({ suite, key, item, opening: openings[position] as DecryptionResult }));
 }
 
-/** Decrypts a sealed transaction with an opening that was already validated. */
+/** Decrypts a sealed transaction with a decryption result that was already validated. */
 export function resultOf({ suite, key, item, opening }: Subject & { readonly opening: DecryptionResult }): OpenResult {
   if (opening.type === "failed") return { ok: false, reason: opening.shares.length === 0 ? "returned" : "badSeed" };
   return suite.open({ publicKey: key.publicKey, label: item.label, sealed: item.sealed, seed: opening.seed });

@@ -1,4 +1,4 @@
-/** Opens positions: collects and combines shares, checks claimed openings, and blames validators that are proven wrong.
+/** Opens positions: collects and combines shares, checks claimed decryption results, and blames validators that are proven wrong.
  *  Blame is exact. A wrong seed, an invalid proof, and a share that differs from the proven one are direct evidence against the sender.
  *  One case is deduced. If a combination gave no seed although one exists, it contained a wrong share (the suite's `isSeedOf` accepts
  *  only the seed that correct shares give). So once all but one of its validators have proven their shares, the last one is at fault. */
@@ -74,7 +74,7 @@ function suspect(state: BlockState, position: PositionState, shares: readonly Sh
   state.wrong.push(position.position);
 }
 
-/** The opener broadcasts the opening. If all validators received the shares, that is needed only after a dispute. */
+/** The opener broadcasts the decryption result. If all validators received the shares, that is needed only after a dispute. */
 function announce(shared: Shared, state: BlockState, position: PositionState, opening: DecryptionResult): void {
   if (position.opener === shared.self && (!state.isFew || position.isDisputed)) state.found.push({ position: position.position, opening });
   settle(shared, state, position, opening);
@@ -127,7 +127,7 @@ export function catchSender(shared: Shared, state: BlockState, validator: Valida
   }
 }
 
-/** Handles openings that a peer claims. Known ones are compared at once; the rest are queued for verification. */
+/** Handles decryption results that a peer claims. Known ones are compared at once; the rest are queued for verification. */
 export function takeClaims(shared: Shared, state: BlockState, from: ValidatorIndex, claims: readonly PositionedDecryption[]): void {
   for (const claim of claims) {
     if (state.liars.has(from)) return;
@@ -142,7 +142,7 @@ export function takeClaims(shared: Shared, state: BlockState, from: ValidatorInd
   }
 }
 
-/** Two right openings of one position are the same seed, or both failures (with shares of any validators). */
+/** Two right decryption results of one position are the same seed, or both failures (with shares of any validators). */
 function isAlike(known: DecryptionResult, claimed: DecryptionResult): boolean {
   if (known.type === "failed" || claimed.type === "failed") return known.type === claimed.type;
   return bytesEqual(known.seed, claimed.seed);

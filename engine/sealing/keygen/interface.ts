@@ -119,7 +119,8 @@ export interface KeygenStatus {
 }
 
 export interface Keygen {
-  /** Applies the next final block, even one without messages, since its timestamp advances the phases. Returns a verdict per message. */
+  /** Applies the next final block, even one without messages, since its timestamp advances the phases. Returns a validation result per
+   *  message. */
   apply(block: KeygenBlock): readonly KeygenResult[];
   /** Would the message count in the next block? A cheap check for mempools: it skips the signature and the content of deals and
    *  complaints. */

@@ -216,7 +216,7 @@ class ChainKeygen implements Keygen {
     return "badReveal";
   }
 
-  /** Records an answer and bars the dealers that its complaints prove wrong (KG4). */
+  /** Records a response and bars the dealers that its complaints prove wrong (KG4). */
   #takeResponse(recipient: ValidatorIndex, complaints: readonly KeyComplaint[]): KeygenResult {
     let { barred } = this.#state;
     let result: KeygenResult = "counted";
@@ -303,7 +303,7 @@ class ChainKeygen implements Keygen {
     this.#live = liveKeyOf(this.#session, this.#state);
   }
 
-  /** Reopens the answering phase for an old key (KG8). The round number is new, so earlier answers do not count. */
+  /** Reopens the answering phase for an old key (KG8). The round number is new, so earlier responses do not count. */
   #lookAgain(state: KeygenState, windowFromMs: TimestampMs): void {
     this.#state = { ...state, phase: "answering", round: state.round + 1, windowFromMs, activationHeight: Height.ZERO };
     this.#live = undefined;

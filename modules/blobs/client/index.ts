@@ -1,4 +1,5 @@
-/** `createClient(…).use(blobs(code))`: stores data in pieces at the validators, rebuilds it and samples it. The methods throw ClientError. */
+/** `createClient(…).use(blobs(code))`: stores data in chunks at the validators, rebuilds it and samples it. The methods throw
+ *  ClientError. */
 
 import { type Answer, malformed } from "../../../client/http.ts";
 import type { ClientExtension } from "../../../client/modules/client.ts";
@@ -26,13 +27,13 @@ export type BlobCode = { readonly init: { reedSolomon(): Promise<unknown> }; rea
 /** A blob's record, proven under a certified state root. */
 export interface BlobView extends Announcement {
   readonly isCertified: boolean;
-  /** Validators keep the pieces until this time. */
+  /** Validators keep the chunks until this time. */
   readonly keptUntilMs: number;
   /** The record is that after this block. */
   readonly height: number;
 }
 
-/** What every reader of a blob gets, whichever pieces it had. */
+/** What every reader of a blob gets, whichever chunks it had. */
 export interface BlobContent {
   readonly blob: Announcement;
   /** Empty if the blob is void. */
@@ -45,9 +46,9 @@ export interface BlobContent {
 export interface BlobsClient {
   /** Pays for a blob of up to 1 MiB in a namespace that the sender may write. Resolves once its certificate is final. */
   put(name: string, data: Uint8Array | string, options?: OperationOptions): Promise<StoredBlob>;
-  /** Rebuilds a certified blob from proven pieces. It takes a number, or what `put` or `ofEntry` returned. */
+  /** Rebuilds a certified blob from proven chunks. It takes a number, or what `put` or `ofEntry` returned. */
   get(blob: number | Announcement, options?: ReadOptions): Promise<BlobContent>;
-  /** Verifies pieces that it draws at random, and throws unless a node sends all of them. It needs no erasure code. */
+  /** Verifies chunks that it draws at random, and throws unless a node sends all of them. It needs no erasure code. */
   sample(blob: number | Announcement, options?: ReadOptions & SampleOptions): Promise<Sampling>;
   /** Undefined: it is proven that there is no such blob, or that its time is over. */
   show(number: number, options?: ReadOptions): Promise<BlobView | undefined>;

@@ -13,7 +13,7 @@ import type { Announcement } from "../wire/announcement.ts";
 import { askSamples, drawIndices, type SampleOptions, type Sampling } from "./sampling.ts";
 
 /** blobNotFound: the chain has no such blob, or its time is over. blobNotCertified: no quorum has signed it yet. wrongPiece: the node sent
- *  a piece that does not verify. unavailable: the node cannot get the pieces. unanswered: there is no verdict; see `failure`. Other
+ *  a chunk that does not verify. unavailable: the node cannot get the chunks. unanswered: there is no verdict; see `failure`. Other
  *  reasons say why the blob's record cannot be proven. */
 export type SampleRefusal =
   | { readonly ok: false; readonly reason: "blobNotFound" | "blobNotCertified" | "wrongPiece" | "unavailable" | FailureReason }
@@ -24,7 +24,7 @@ export type ProvenSampling = { readonly ok: true; readonly value: Sampling; read
 
 /** A light client that also samples blobs. */
 export interface SamplingLightClient extends LightClient {
-  /** Proves the blob's record, and verifies pieces that it draws at random. A blob that cannot be rebuilt passes at most once in 2³⁰
+  /** Proves the blob's record, and verifies chunks that it draws at random. A blob that cannot be rebuilt passes at most once in 2³⁰
    *  calls. It needs an `rpc` from `createRpc`. */
   sample(number: number, options?: SampleOptions): Promise<ProvenSampling>;
 }

@@ -1,4 +1,4 @@
-/** DA2, DA3: announces a blob, has a node send its pieces to the validators, and submits their certificate. */
+/** DA2, DA3: announces a blob, has a node send its chunks to the validators, and submits their certificate. */
 
 import { type Answer, malformed } from "../../../client/http.ts";
 import type { Client } from "../../../client/modules/client.ts";

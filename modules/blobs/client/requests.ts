@@ -1,4 +1,4 @@
-/** Requests for pieces, with failover. A node that lies or lacks the pieces is passed over, and one that is busy is asked again. */
+/** Requests for chunks, with failover. A node that lies or lacks the chunks is passed over, and one that is busy is asked again. */
 
 import { pause } from "../../../client/events.ts";
 import { type Answer, canRetry, type RpcFailure, retryAfterMsOf } from "../../../client/http.ts";

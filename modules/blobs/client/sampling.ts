@@ -1,4 +1,4 @@
-/** DA5: checks that a blob is available by drawing a few of its pieces at random. It needs no erasure code, and runs in browsers. */
+/** DA5: checks that a blob is available by drawing a few of its chunks at random. It needs no erasure code, and runs in browsers. */
 
 import { type Answer, malformed } from "../../../client/http.ts";
 import type { CallRoute } from "../../../client/route_caller.ts";
@@ -7,24 +7,24 @@ import type { Announcement } from "../wire/announcement.ts";
 import { chunkBytesOf, sampleCountOf } from "../wire/layout.ts";
 import { sampleRoute } from "../wire/routes.ts";
 
-/** One piece that a node has sent. */
+/** One chunk that a node has sent. */
 export interface BlobSample {
   readonly index: number;
-  /** Whether it is the piece of that index under the blob's root. */
+  /** Whether it is the chunk of that index under the blob's root. */
   readonly isValid: boolean;
 }
 
 export interface SampleOptions {
-  /** Is called, and awaited, as each piece has been checked. */
+  /** Is called, and awaited, as each chunk has been checked. */
   readonly onSample?: ((sample: BlobSample) => unknown) | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
-/** A sampling that passed: all pieces that were drawn verify. */
+/** A sampling that passed: all chunks that were drawn verify. */
 export interface Sampling {
   readonly blob: Announcement;
   readonly indices: readonly number[];
-  /** Of the pieces and their proofs. */
+  /** Of the chunks and their proofs. */
   readonly bytes: number;
 }
 
@@ -42,7 +42,7 @@ export function drawIndices({ pieces }: Pick<Announcement, "pieces">): readonly 
   return indices;
 }
 
-/** Asks one node. `blob` must be proven. A wrong or missing piece is the failure "malformed". */
+/** Asks one node. `blob` must be proven. A wrong or missing chunk is the failure "malformed". */
 export async function askSamples(
   call: CallRoute,
   { blob, indices }: Omit<Sampling, "bytes">,

@@ -1,4 +1,4 @@
-/** DA1, DA6: the Merkle tree over the pieces of a blob, whole or as far as one run of them and its proof show it. The root is SSZ's, of a
+/** DA1, DA6: the Merkle tree over the chunks of a blob, whole or as far as one run of them and its proof show it. The root is SSZ's, of a
  *  `Vector[ByteVector[piece bytes], pieces]`. */
 
 import { hashPair, parentsOf } from "../../../crypto/hashes.ts";
@@ -7,7 +7,7 @@ import { concatBytes, toHex } from "../../../types/bytes.ts";
 import { HASH_BYTES } from "../../../types/codec.ts";
 import { type Commitment, chunkBytesOf, type Range } from "../wire/layout.ts";
 
-/** Consecutive pieces with their proof. From the pieces' roots upwards, the proof has for each level the node to the left of the run if
+/** Consecutive chunks with their proof. From the chunks' roots upwards, the proof has for each level the node to the left of the run if
  *  that starts at an odd position, and then the node to its right if it ends before an odd one. */
 export interface Run extends Range {
   readonly data: Uint8Array;
@@ -27,7 +27,7 @@ export const proofBytesOf = (shape: Shape, range: Range): number => HASH_BYTES *
 export const isWithin = (outer: Range, { start, count }: Range): boolean =>
   count > 0 && start >= outer.start && start + count <= outer.start + outer.count;
 
-/** The tree over all pieces. */
+/** The tree over all chunks. */
 export function wholeTreeOf(shape: Shape, data: Uint8Array): ChunkTree {
   const all = { start: 0, count: shape.pieces };
   const zeroRoots: Uint8Array[] = [new Uint8Array(HASH_BYTES)];
@@ -36,7 +36,7 @@ export function wholeTreeOf(shape: Shape, data: Uint8Array): ChunkTree {
   return treeOf(shape, { ...all, data, proof: concatBytes(siblingsOf(shape, all).map(({ level }) => zeroRoots[level] as Uint8Array)) });
 }
 
-/** Undefined unless the run consists of the blob's pieces at its positions. Never throws. */
+/** Undefined unless the run consists of the blob's chunks at its positions. Never throws. */
 export function provenTreeOf(blob: Commitment, run: Run): ChunkTree | undefined {
   if (!isWithin({ start: 0, count: blob.pieces }, run)) return undefined;
   if (run.data.length !== run.count * chunkBytesOf(blob.size) || run.proof.length !== proofBytesOf(blob, run)) return undefined;

@@ -1,4 +1,4 @@
-/** DA1: extending a blob to all its pieces. DA4: rebuilding it from any DATA_CHUNKS of them. The caller brings the erasure code. */
+/** DA1: extending a blob to all its chunks. DA4: rebuilding it from any DATA_CHUNKS of them. The caller brings the erasure code. */
 
 import { assert } from "../../../types/assert.ts";
 import { concatBytes } from "../../../types/bytes.ts";
@@ -12,21 +12,21 @@ export interface CodeShape {
   readonly parityPieces: number;
 }
 
-/** A systematic code: the data's pieces come first, then the parity. */
+/** A systematic code: the data's chunks come first, then the parity. */
 export interface ErasureCode {
   parityOf(shape: CodeShape, data: Uint8Array): Uint8Array;
-  /** The data, from `dataPieces` pieces with these ascending indices. */
+  /** The data, from `dataPieces` chunks with these ascending indices. */
   restore(shape: CodeShape, pieces: Uint8Array, indices: Uint16Array): Uint8Array;
 }
 
 export type Rebuilt =
-  /** `tree` has all pieces. */
+  /** `tree` has all chunks. */
   | { readonly type: "blob"; readonly data: Uint8Array; readonly tree: ChunkTree }
-  /** The pieces under the root are no encoding of any blob. The runs that were given prove it. */
+  /** The chunks under the root are no encoding of any blob. The runs that were given prove it. */
   | { readonly type: "void" }
   | { readonly type: "tooFewPieces" };
 
-/** The tree's `data` is all pieces, which a node takes, and its `root` is what the sender announces. */
+/** The tree's `data` is all chunks, which a node takes, and its `root` is what the sender announces. */
 export function encodeBlob(code: ErasureCode, data: Uint8Array, pieces: number): ChunkTree {
   return wholeTreeOf({ size: data.length, pieces }, extend(code, data, pieces));
 }

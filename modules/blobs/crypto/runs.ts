@@ -1,4 +1,4 @@
-/** DA6: runs of pieces as bytes, between nodes, on disk and to clients. Each is its start (2), its count (2), the pieces and the proof. */
+/** DA6: runs of chunks as bytes, between nodes, on disk and to clients. Each is its start (2), its count (2), the chunks and the proof. */
 
 import { concatBytes } from "../../../types/bytes.ts";
 import { VALIDATORS_MAX } from "../../../types/limits.ts";
@@ -31,17 +31,17 @@ export function decodeRuns(shape: Shape, bytes: Uint8Array): readonly Run[] | un
   return runs;
 }
 
-/** Undefined unless all runs are well-formed and pieces of this blob. */
+/** Undefined unless all runs are well-formed and chunks of this blob. */
 export function provenRunsOf(blob: Commitment, bytes: Uint8Array): readonly ChunkTree[] | undefined {
   const trees = decodeRuns(blob, bytes)?.map((run) => provenTreeOf(blob, run));
   return trees?.every((tree) => tree !== undefined) ? trees : undefined;
 }
 
-/** DA5: whether `run` is the blob's piece of this index. */
+/** DA5: whether `run` is the blob's chunk of this index. */
 export const isSampleOf = (blob: Commitment, index: number, run: Run | undefined): boolean =>
   run?.start === index && run.count === 1 && provenTreeOf(blob, run) !== undefined;
 
-/** Parts of the runs that do not overlap and have the first DATA_CHUNKS of their pieces, or all if they have fewer. */
+/** Parts of the runs that do not overlap and have the first DATA_CHUNKS of their chunks, or all if they have fewer. */
 export function distinctRunsOf(trees: readonly ChunkTree[]): readonly Run[] {
   const runs: Run[] = [];
   let [end, missing] = [0, DATA_CHUNKS];

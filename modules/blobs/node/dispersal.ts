@@ -14,7 +14,7 @@ import type { Peers } from "./peers.ts";
 export interface Dispersal {
   readonly chainId: ChainId;
   readonly blob: Blob;
-  /** Over all pieces. */
+  /** Over all chunks. */
   readonly tree: ChunkTree;
   readonly set: ValidatorSet;
   readonly bls: BlsBackend;

@@ -1,4 +1,4 @@
-/** Blobs in a node: a validator stores and serves its pieces, and every node disperses and fetches them for clients. */
+/** Blobs in a node: a validator stores and serves its chunks, and every node disperses and fetches them for clients. */
 
 import type { NodeModule } from "../../../node/modules/interface.ts";
 import { decodeRequest, encodeResponse, MESSAGE_BYTES_MAX, PROTOCOL } from "./messages.ts";

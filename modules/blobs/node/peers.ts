@@ -14,7 +14,7 @@ export type Ask = (request: Request) => Promise<Response | "silent">;
 export interface Peers {
   /** By Ed25519 public key. */
   validator(key: string): Ask;
-  /** Whoever may hold pieces of the blob. This node is first. The order of the others is random, so that they share the load. */
+  /** Whoever may hold chunks of the blob. This node is first. The order of the others is random, so that they share the load. */
   holders(blob: Blob): readonly Ask[];
 }
 

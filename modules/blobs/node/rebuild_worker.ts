@@ -1,4 +1,4 @@
-/** The thread that rebuilds blobs (DA4). It responds to each task with all pieces, or with null if the blob is void. */
+/** The thread that rebuilds blobs (DA4). It responds to each task with all chunks, or with null if the blob is void. */
 
 import { parentPort } from "node:worker_threads";
 import { useHashPairs } from "../../../crypto/hashes.ts";

@@ -1,4 +1,4 @@
-/** DA9: rebuilds all pieces of a blob on a worker thread, for samplers whose holder is silent, and keeps the last few results. The thread
+/** DA9: rebuilds all chunks of a blob on a worker thread, for samplers whose holder is silent, and keeps the last few results. The thread
  *  starts with the first task. */
 
 import { Worker } from "node:worker_threads";

@@ -1,4 +1,4 @@
-/** DA9: fetches pieces from their holders. Whatever does not verify against the root counts as silence. */
+/** DA9: fetches chunks from their holders. Whatever does not verify against the root counts as silence. */
 
 import { type ChunkTree, isWithin, type Run } from "../crypto/chunk_tree.ts";
 import { countOf, distinctRunsOf, provenRunsOf } from "../crypto/runs.ts";
@@ -13,7 +13,7 @@ export type Retrieved = readonly Run[] | "unavailable" | "busy" | "void";
 /** A holder that takes longer still counts, but others are asked beside it. */
 const PATIENCE_MS = 500;
 
-/** DATA_CHUNKS different pieces. It asks as many holders at once as should have the missing ones between them. */
+/** DATA_CHUNKS different chunks. It asks as many holders at once as should have the missing ones between them. */
 export async function gather(blob: Blob, holders: readonly Ask[]): Promise<Exclude<Retrieved, "void">> {
   const trees: ChunkTree[] = [];
   const missing = (): number => DATA_CHUNKS - countOf(distinctRunsOf(trees));

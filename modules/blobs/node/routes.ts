@@ -21,7 +21,7 @@ export const REQUESTS_MAX = 8;
 const BYTES_PER_SECOND = 32 * 2 ** 20;
 /** Of all bodies that are still arriving. */
 const UPLOAD_BYTES_MAX = 64 * 2 ** 20;
-/** Fetching and checking the pieces of a sample costs about as much as hashing this. */
+/** Fetching and checking the chunks of a sample costs about as much as hashing this. */
 const SAMPLE_BYTES = 512 * 1_024;
 
 interface Call {
@@ -88,7 +88,7 @@ const wrongPieces = (blob: Blob): Response =>
 const tooLate = ({ number }: Blob): Response =>
   refusal(422, "tooLate", `the time to certify blob ${number} has passed`, "announce it again");
 
-/** The request's body, if it has the length of all pieces. */
+/** The request's body, if it has the length of all chunks. */
 async function chunksIn({ req }: Context, { blob, service }: Omit<Call, "peers">, uploads: Uploads): Promise<Uint8Array | Response> {
   if (hasLapsed(blob, service.chain)) return tooLate(blob);
   const bytes = blob.pieces * chunkBytesOf(blob.size);

@@ -1,4 +1,4 @@
-/** The running part of blobs in a node: the piece store (DA7), and the responses to other nodes (DA8). */
+/** The running part of blobs in a node: the chunk store (DA7), and the responses to other nodes (DA8). */
 
 import { statfsSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
@@ -28,7 +28,7 @@ export interface BlobService extends ModuleService, Pick<ServiceContext, "bls" |
 }
 
 const QUOTA_GB_DEFAULT = 32;
-/** Whoever sends pieces may be a few blocks ahead of this node. */
+/** Whoever sends chunks may be a few blocks ahead of this node. */
 const [WAIT_MS_MAX, WAIT_STEP_MS] = [2_000, 10];
 /** Runs that are read from disk for readers. Hashing them takes about a tenth of the main thread. */
 const READ_BYTES_PER_SECOND = 32 * 2 ** 20;

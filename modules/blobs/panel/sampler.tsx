@@ -1,4 +1,4 @@
-/** DA5: one sampling by this browser. The worker proves the blob's record; the page draws the pieces, and shows each as it verifies. */
+/** DA5: one sampling by this browser. The worker proves the blob's record; the page draws the chunks, and shows each as it verifies. */
 
 import { useEffect, useState } from "preact/hooks";
 import { runTask } from "../../../client/dashboard/proof/prove.ts";
@@ -21,7 +21,7 @@ const [DEADLINE_MS, AGAIN_MS] = [15_000, 500];
 /** The event of a blob comes a few blocks before its proof. */
 const PASSING = ["blobNotFound", "blobNotCertified", "notCertified", "stale", "unanswered"];
 const PROOFS_MAX = 20;
-/** Between two pieces, so that the page is painted. */
+/** Between two chunks, so that the page is painted. */
 const PAINT_MS = 16;
 
 const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));

@@ -1,5 +1,5 @@
 /** A stand-in for Reed-Solomon, which is an optional dependency. It remembers what it has encoded, and restores that from any sufficient
- *  pieces of the encoding. From other pieces it returns other data, as the real code does. */
+ *  chunks of the encoding. From other chunks it returns other data, as the real code does. */
 
 import { sha256 } from "../../../crypto/hashes.ts";
 import { assert } from "../../../types/assert.ts";
@@ -9,7 +9,7 @@ import type { ErasureCode } from "../crypto/coding.ts";
 const HASH_BYTES = 32;
 
 export function createIdealCode(): ErasureCode {
-  /** All pieces, by the hash of the data, with which each piece of the parity begins. */
+  /** All chunks, by the hash of the data, with which each chunk of the parity begins. */
   const encodings = new Map<string, Uint8Array>();
   return {
     parityOf({ pieceBytes, parityPieces }, data) {

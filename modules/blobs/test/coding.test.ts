@@ -21,7 +21,7 @@ const stream = createStream(17, "blobs");
 const equals = (count) => new Array(count).fill({ weight: 1 });
 const commitmentOf = (size, tree) => ({ size, pieces: tree.count, root: tree.root });
 
-t.test("DA1: pieces have a power of two of bytes, and each of four validators holds half of the blob", async (t) => {
+t.test("DA1: chunks have a power of two of bytes, and each of four validators holds half of the blob", async (t) => {
   t.same([1, 65_536, 65_537, 131_072, 524_289, 1_048_576].map(chunkBytesOf), [64, 64, 128, 128, 1_024, 1_024]);
   t.same(
     rangesOf(equals(4)),
@@ -33,7 +33,7 @@ t.test("DA1: pieces have a power of two of bytes, and each of four validators ho
   );
 });
 
-t.test("DA1: whatever the weights, a quorum less a third holds 1,024 pieces", async (t) => {
+t.test("DA1: whatever the weights, a quorum less a third holds 1,024 chunks", async (t) => {
   const weights = fc.array(fc.oneof(fc.integer({ min: 1, max: 3 }), fc.integer({ min: 1, max: 2 ** 32 - 1 })), {
     minLength: 4,
     maxLength: 128,
@@ -47,7 +47,7 @@ t.test("DA1: whatever the weights, a quorum less a third holds 1,024 pieces", as
   t.doesNotThrow(() => fc.assert(fc.property(weights, holds), { seed: 17 }));
 });
 
-t.test("DA1: the root is SSZ's of the vector of all pieces", async (t) => {
+t.test("DA1: the root is SSZ's of the vector of all chunks", async (t) => {
   for (const [size, pieces] of [
     [10, 2_048],
     [70_000, 1_710],
@@ -75,7 +75,7 @@ t.test("DA6: each part of a proven run is proven, and no changed byte is", async
   t.equal(provenTreeOf({ ...blob, pieces: 1_709 }, whole.slice({ start: 1_709, count: 1 })), undefined);
 });
 
-t.test("DA5: 30 samples of a MiB take under 45 kB, and a piece counts at its own index only", async (t) => {
+t.test("DA5: 30 samples of a MiB take under 45 kB, and a chunk counts at its own index only", async (t) => {
   t.same([2_048, 1_536, 3_072].map(sampleCountOf), [30, 52, 19]);
   const whole = wholeTreeOf({ size: 2 ** 20, pieces: 2_048 }, new Uint8Array(2 ** 21).fill(1));
   const [blob, run] = [commitmentOf(2 ** 20, whole), whole.slice({ start: 7, count: 1 })];

@@ -1,4 +1,4 @@
-/** A validator's holder and piece store, on a disk that loses what is not synced, and retrieval from holders that fail. */
+/** A validator's holder and chunk store, on a disk that loses what is not synced, and retrieval from holders that fail. */
 
 import t from "tap";
 import { FaultyDisk } from "../../../simulator/cluster/faulty_files.ts";

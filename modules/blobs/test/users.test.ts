@@ -20,7 +20,7 @@ const isPieces = (url, init) => init.method === "GET" && /blobs\/(sample|pieces)
 const flipped = (bytes) => bytes.map((byte, at) => (at === bytes.length - 1 ? byte ^ 1 : byte));
 const refusing = (code) => failureResponse({ status: 503, code, message: code, advice: "ask again", canRetry: true });
 
-/** `change` gets the bytes of each response with pieces, and its address. */
+/** `change` gets the bytes of each response with chunks, and its address. */
 const changing = (change) => async (url, init) => {
   const response = await fetch(url.replace("/liar", ""), init);
   if (!isPieces(url, init) || !response.ok) return response;
@@ -57,7 +57,7 @@ t.test("blobs on four validators", { skip: findErasureCode() === undefined && "t
     t.has(await connect().blobs.get(number, { minHeight: 0 }), { isVoid: true, data: { length: 0 } });
   });
 
-  await t.test("DA5: a wrong or missing piece fails, the next node gets the same indices, and busy is no verdict", async (t) => {
+  await t.test("DA5: a wrong or missing chunk fails, the next node gets the same indices, and busy is no verdict", async (t) => {
     for (const lie of [flipped, (bytes) => bytes.subarray(0, bytes.length / 2), () => new Uint8Array(0)]) {
       const asked = [];
       const fetch = changing((bytes, url) => {
@@ -92,7 +92,7 @@ t.test("blobs on four validators", { skip: findErasureCode() === undefined && "t
     t.has(await lightOf().sample(99), { reason: "blobNotFound" });
   });
 
-  await t.test("DA5: a browser samples, and shows a wrong piece", { skip: hasNoBrowser }, async (t) => {
+  await t.test("DA5: a browser samples, and shows a wrong chunk", { skip: hasNoBrowser }, async (t) => {
     await using browser = await openBrowser(executable ?? "");
     browser.setDefaultTimeout(WAIT_MS_MAX);
     const errors = watchErrors(browser);

@@ -38,7 +38,7 @@ export function encodeAnnouncement({ number, name, sender, root, size, pieces, e
 export const blobOfEntry = ({ bundleHash, data }: { readonly bundleHash: string; readonly data: Uint8Array }): Announcement | undefined =>
   bundleHash === BLOB_BUNDLE_HASH ? layout.decode(data, 0) : undefined;
 
-/** What a validator signs with BLS once its pieces are on disk. */
+/** What a validator signs with BLS once its chunks are on disk. */
 export const blobSigningBytes = (chainId: ChainId, announcement: Announcement): Uint8Array =>
   concatBytes([TAGS.blob, fromHex(chainId), encodeAnnouncement(announcement)]);
 

@@ -1,13 +1,13 @@
-/** DA1: how a blob is cut into pieces, and which validator holds which. DA5: how many a sampler draws. */
+/** DA1: how a blob is cut into chunks, and which validator holds which. DA5: how many a sampler draws. */
 
 import { VALIDATORS_MAX } from "../../../types/limits.ts";
 
-/** The pieces of the blob itself. Any so many of all pieces rebuild it. */
+/** The chunks of the blob itself. Any so many of all chunks rebuild it. */
 export const DATA_CHUNKS = 1_024;
 export const CHUNK_BYTES_MIN = 64;
 export const CHUNK_BYTES_MAX = 1_024;
 export const BLOB_BYTES_MAX = DATA_CHUNKS * CHUNK_BYTES_MAX;
-/** Three pieces for each of the blob's, and one for each validator by rounding up. */
+/** Three chunks for each of the blob's, and one for each validator by rounding up. */
 export const CHUNKS_MAX = 3 * DATA_CHUNKS + VALIDATORS_MAX;
 export const VALIDATORS_MIN = 4;
 /** A blob that cannot be rebuilt passes a sampling at most once in 2 to this power. */
@@ -15,7 +15,7 @@ export const SAMPLING_BITS = 30;
 /** In one request. */
 export const SAMPLES_MAX = 64;
 
-/** What the pieces of a blob are checked against. */
+/** What the chunks of a blob are checked against. */
 export interface Commitment {
   readonly root: string;
   /** Of the blob, in bytes. */
@@ -24,7 +24,7 @@ export interface Commitment {
   readonly pieces: number;
 }
 
-/** Consecutive pieces. */
+/** Consecutive chunks. */
 export interface Range {
   readonly start: number;
   readonly count: number;
@@ -33,7 +33,7 @@ export interface Range {
 export const chunkBytesOf = (size: number): number =>
   Math.max(CHUNK_BYTES_MIN, 2 ** (32 - Math.clz32(Math.max(0, size - 1))) / DATA_CHUNKS);
 
-/** Each validator's pieces, in the order of the set. */
+/** Each validator's chunks, in the order of the set. */
 export function rangesOf(validators: readonly { readonly weight: number }[]): readonly Range[] {
   const total = validators.reduce((sum, { weight }) => sum + weight, 0);
   const honestWeight = Math.floor((2 * total) / 3) + 1 - Math.floor((total - 1) / 3);

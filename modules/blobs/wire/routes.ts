@@ -1,4 +1,4 @@
-/** The routes by which nodes take and serve the pieces of blobs. Pieces travel as bytes, in the format of modules/blobs/crypto/runs.ts. */
+/** The routes by which nodes take and serve the chunks of blobs. Chunks travel as bytes, in the format of modules/blobs/crypto/runs.ts. */
 
 import { defineRoute, parameter } from "../../../types/rpc/route.ts";
 import { documentedAs } from "../../../types/rpc/values.ts";

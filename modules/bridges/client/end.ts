@@ -39,7 +39,7 @@ export interface ProvenEnd extends Entries {
 
 export type EndQuestion = Omit<ArgumentsOf<typeof proofsRoute>, "bridge"> & { readonly signal?: AbortSignal | undefined };
 
-/** How long a node is asked to hold one request. A node that hides news holds its client back no longer than this. */
+/** How long a node is asked to hold one request. A node that hides updates holds its client back no longer than this. */
 export const WAIT_MS = 2_000;
 export const READ = { what: "The bridge could not be read" } as const;
 

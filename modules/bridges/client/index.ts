@@ -27,9 +27,10 @@ export interface Bridge {
   send(transfer: packets.BridgeTransfer): Promise<PacketReceipt>;
   /** Runs operations on the peer as `remoteAccount()`. */
   call(call: packets.BridgeCall): Promise<PacketReceipt>;
-  /** Locks an asset at its home, and posts its vouchers as your collateral on the other chain. The home's client must sign. */
+  /** Locks an asset at its source chain, and posts its vouchers as your collateral on the other chain. The source chain's client must
+   *  sign. */
   pledge(pledge: packets.BridgePledge): Promise<PacketReceipt>;
-  /** Takes such collateral back to its home, as far as margin allows. The trading chain's client must sign. */
+  /** Takes such collateral back to its source chain, as far as margin allows. The trading chain's client must sign. */
   release(release: packets.BridgePledge): Promise<PacketReceipt>;
   /** The result of the packet that a transaction of this chain has sent, as after `client.resume`. */
   result(receipt: Receipt, options?: ResultOptions): Promise<PacketReceipt>;
@@ -88,7 +89,7 @@ function connect(ends: Ends): Bridge {
   const wayOf = (way: Ends) => ({ pairing: createPairing(way), follow: createResults(way) });
   const [forth, back] = [wayOf(ends), wayOf(reverseOf(ends))];
 
-  /** A pledge starts at the asset's home and a release at the other end, whichever of them this chain is. */
+  /** A pledge starts at the asset's source chain and a release at the other end, whichever of them this chain is. */
   async function move(request: packets.BridgePledge, { isFromHome }: { readonly isFromHome: boolean }): Promise<PacketReceipt> {
     packets.checkPledge(request);
     const amount = await parseAmount(ends.here.client, request.amount, "amount");

@@ -91,7 +91,7 @@ export async function callOver(pairing: Pairing, request: BridgeCall): Promise<R
   return submit(pairing, [operation], { ...request, debits: carried === undefined ? [] : [tokens.asset] });
 }
 
-/** `here` is the asset's home. */
+/** `here` is the asset's source chain. */
 export async function pledgeOver(pairing: Pairing, request: BridgePledge): Promise<Receipt> {
   const { here, peer } = pairing;
   const common = await prepare(pairing, request);
@@ -148,7 +148,7 @@ async function prepare(pairing: Pairing, { validMs = terms.VALID_MS_DEFAULT, wai
   return { bridge: here.bridge, validMs };
 }
 
-/** `voucher` is the peer's number for the asset, whichever end is its home. */
+/** `voucher` is the peer's number for the asset, whichever end is its source chain. */
 async function tokensOf(pairing: Pairing, given: AmountInput) {
   const amount = await parseAmount(pairing.here.client, given, "amount");
   const { here, peer } = await pairing.routeOf(amount);

@@ -22,7 +22,8 @@ export interface BridgeLimit {
 }
 
 export interface NewRoute extends BridgeLimit {
-  /** Left out: this chain is the home of `asset`. Otherwise a client of the home, where `asset` is looked up; this chain gets a voucher. */
+  /** Left out: this chain is the source chain of `asset`. Otherwise a client of the source chain, where `asset` is looked up; this chain
+   *  gets a voucher. */
   readonly home?: Client | undefined;
   /** The voucher's symbol, which only the registrar can give, and its number. Default: no symbol, and the lowest free number. */
   readonly symbol?: string | undefined;
@@ -86,7 +87,7 @@ export async function setLimit(client: Client, request: BridgeLimit, options: Op
   return governOrGuard(client, raw.operations.limit({ bridge, asset, ...bucketOf(request, route.decimals) }), options);
 }
 
-/** The guardian acts at once, and urgently (BR74). One that is also a key announces what a guardian may not do. */
+/** The guardian acts at once, and with priority (BR74). One that is also a key announces what a guardian may not do. */
 export async function governOrGuard(client: Client, operation: ModuleOperation, options: OperationOptions = {}): Promise<Governed> {
   if ((await client.use(venue).venue.status()).guardian === client.account) {
     try {

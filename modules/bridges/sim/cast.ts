@@ -1,5 +1,5 @@
-/** The accounts and constants of a scenario's bridge. Each chain is the home of its second asset, and has vouchers for the other's. So both
- *  routes have the same `homeAsset`, and an end that confuses them is found. */
+/** The accounts and constants of a scenario's bridge. Each chain is the source chain of its second asset, and has vouchers for the other's.
+ *  So both routes have the same `homeAsset`, and an end that confuses them is found. */
 
 import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";

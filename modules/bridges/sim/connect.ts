@@ -77,7 +77,7 @@ function start([home, peer]: readonly [Side, Side], audits: readonly [EndAudit, 
 function openAt({ here }: Pair): readonly string[] {
   const { sent = 0, settled = 0, openClaims = 0, height = 0 } = here.view.record ?? {};
   return [
-    ...(here.isBusy ? ["the end of the bridge's traffic"] : []),
+    ...(here.isBusy ? ["the end of the bridge's workload"] : []),
     ...(height === 0 ? ["the first relay"] : []),
     ...(settled < sent ? [`the results of packets ${settled} to ${sent - 1}`] : []),
     ...(openClaims > 0 ? [`the payment of ${openClaims} claims`] : []),

@@ -1,5 +1,5 @@
-/** Whoever holds the keys of a quorum of the peer signs a second chain. On it the users send all their vouchers home to a thief, while they
- *  keep them on the true one. Its state is that of a real ledger, so every proof holds. */
+/** Whoever holds the keys of a quorum of the peer signs a second chain. On it the users send all their vouchers back to the source chain to
+ *  a thief, while they keep them on the true one. Its state is that of a real ledger, so every proof holds. */
 
 import { hashHeader, validatorSetContext } from "../../../crypto/hashes.ts";
 import type { Fixture } from "../../../simulator/cluster/fixture.ts";

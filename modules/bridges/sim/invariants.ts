@@ -1,6 +1,6 @@
 /** What must hold across both chains after every block of either. It reads events and ledger accounts, and neither the model nor the
  *  module's own counters.
- *  BR55 What home has locked equals the vouchers, pledged ones included, plus claims and transfers on their way.
+ *  BR55 What the source chain has locked equals the vouchers, pledged ones included, plus claims and transfers on their way.
  *  BR56 A packet is delivered or refunded, never both and never twice.
  *  BR57 A fork costs the bucket at most. */
 
@@ -76,8 +76,8 @@ export interface AuditedEnd {
   readonly books: EndBooks;
 }
 
-/** BR55 and BR57 for the asset whose home is `home`. The module's account issues the vouchers, so its debt is all that exist, wherever
- *  they are. */
+/** BR55 and BR57 for the asset whose source chain is `home`. The module's account issues the vouchers, so its debt is all that exist,
+ *  wherever they are. */
 export function findImbalance(home: AuditedEnd, peer: AuditedEnd, bucket: bigint): string | undefined {
   const held = ({ view }: AuditedEnd, asset: number): bigint => (view.module && view.balanceOf(view.module.account, asset)) ?? 0n;
   const [locked, vouchers] = [held(home, OWN_ASSET), -held(peer, VOUCHER)];

@@ -22,7 +22,7 @@ interface Route {
   readonly size: bigint;
   readonly ratePerSecond: bigint;
   level: bigint;
-  /** Only at home. */
+  /** Only on the source chain. */
   escrow: bigint;
 }
 

@@ -1,5 +1,5 @@
 /** Pledges from cluster 0 to margin accounts on cluster 1 (BR11, BR12). The pledger borrows all that it can against those in its even
- *  subaccounts, and releases those in the odd ones. A buyer bids for the collateral, and redeems at home what it gets. */
+ *  subaccounts, and releases those in the odd ones. A buyer bids for the collateral, and redeems on the source chain what it gets. */
 
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import type { Stream } from "../../../simulator/trace/streams.ts";
@@ -44,7 +44,7 @@ export function pledgeOrRelease({ here, there }: Pair, stream: Stream): void {
   here.send(pledger, sendHome(release, tokens));
 }
 
-/** The vouchers that `withdrawal` brings go home, or neither happens. */
+/** The vouchers that `withdrawal` brings go back to the source chain, or neither happens. */
 function sendHome(withdrawal: readonly Operation[], tokens: Omit<Parameters<typeof transferOf>[0], "asset">): Step {
   const { slots, intent } = transferOf({ ...tokens, asset: VOUCHER });
   return { slots: linked([...withdrawal, ...slots]), intent: { ...intent, isFromMarkets: true } };

@@ -38,7 +38,7 @@ export function payClaim(context: BridgesContext, key: Input<"claim">): Outcome 
   return "ok";
 }
 
-/** BR34: drops the held claims in a range of numbers, and returns how many. At home their money returns to the escrow. */
+/** BR34: drops the held claims in a range of numbers, and returns how many. On the source chain their money returns to the escrow. */
 export function voidClaims(end: End, range: { readonly voidFrom: number; readonly voidTo: number }): number {
   const { context, bridge } = end;
   let voided = 0;

@@ -1,4 +1,5 @@
-/** MK50: at home the module holds the escrow, what is leaving, and claims. On the peer it has issued the vouchers in circulation. */
+/** MK50: on the source chain the module holds the escrow, what is leaving, and claims. On the peer it has issued the vouchers in
+ *  circulation. */
 
 import { type Funds, rowsOf } from "../../../ledger/modules/funds.ts";
 import type { BridgesContext } from "./context.ts";

@@ -1,4 +1,4 @@
-/** BR74: the operations that stop a theft before its claims are due are urgent, but only from the guardian or a key of the venue. */
+/** BR74: the operations that stop a theft before its claims are due have priority, but only from the guardian or a key of the venue. */
 
 import { decodedPriority, type Handlers } from "../../../ledger/modules/interface.ts";
 import type { bridges } from "../api.ts";

@@ -235,7 +235,7 @@ t.test("BR11: a pledge becomes collateral of its sender, or is refunded and touc
   t.equal(peer.send("bob", op("pledge", { asset: VOUCHER, amount: LOT, market: 1, subaccount: 0 })), "notHome");
 });
 
-t.test("BR12: a release goes home as far as margin allows, and a liquidation needs no packet", async (t) => {
+t.test("BR12: a release goes back to the source chain as far as margin allows, and a liquidation needs no packet", async (t) => {
   const pair = openPledges();
   const { home, peer, pledge, release, settle } = pair;
   pledge(5_000n * LOT);

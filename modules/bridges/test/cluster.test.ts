@@ -66,18 +66,21 @@ t.test("BR57: a second chain takes more than the bucket from the escrow, and is 
   t.same(lacking(["frozen", "claim bridgeFrozen", "send bridgeFrozen"], home.books.counts, home.refused), []);
 });
 
-t.test("BR11, BR12: pledged vouchers are seized while home is down, and are redeemed and released there afterwards", async (t) => {
-  const { events, cast } = play(t, "home_down");
-  const [{ when, forMs }] = findScenario("home_down").scenario.faults;
-  const [downMs, upMs] = [when.atMs, when.atMs + forMs];
-  const during = events.filter(({ atMs }) => atMs > downMs + 500 && atMs < upMs);
-  t.notOk(during.some(({ cluster }) => cluster === 0));
-  t.ok(during.some(({ name, owner }) => name === "collateralSeized" && owner === cast.pledger.account));
-  const paid = events.filter(
-    ({ name, cluster, result, atMs }) => name === "received" && cluster === 0 && result === "delivered" && atMs > upMs,
-  );
-  for (const payee of [cast.buyer, cast.pledger]) t.ok(paid.some(({ to }) => to === payee.account));
-});
+t.test(
+  "BR11, BR12: pledged vouchers are seized while the source chain is down, and are redeemed and released there afterwards",
+  async (t) => {
+    const { events, cast } = play(t, "home_down");
+    const [{ when, forMs }] = findScenario("home_down").scenario.faults;
+    const [downMs, upMs] = [when.atMs, when.atMs + forMs];
+    const during = events.filter(({ atMs }) => atMs > downMs + 500 && atMs < upMs);
+    t.notOk(during.some(({ cluster }) => cluster === 0));
+    t.ok(during.some(({ name, owner }) => name === "collateralSeized" && owner === cast.pledger.account));
+    const paid = events.filter(
+      ({ name, cluster, result, atMs }) => name === "received" && cluster === 0 && result === "delivered" && atMs > upMs,
+    );
+    for (const payee of [cast.buyer, cast.pledger]) t.ok(paid.some(({ to }) => to === payee.account));
+  },
+);
 
 t.test("UP6, E30: plans activate both ends, and packets flow through restarts, state syncs and a change of validators", async (t) => {
   const { home, peer } = play(t, "bridges_state_sync");

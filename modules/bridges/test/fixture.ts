@@ -1,5 +1,5 @@
-/** Two in-process ledgers with a bridge between them, whose headers are signed with real BLS keys. Each is lending's world, so both have
- *  markets, a venue with one key, margin and lending. After each step of a pair, home's money must cover the vouchers. */
+/** Two in-process ledgers with a bridge between them, whose headers are signed with real BLS keys. Each is lending's fixture, so both have
+ *  markets, a venue with one key, margin and lending. After each step of a pair, the source chain's money must cover the vouchers. */
 
 import { strict as assert } from "node:assert";
 import { openAccount } from "../../../client/operations.ts";
@@ -25,7 +25,7 @@ import { VALID_MS_DEFAULT } from "../wire/terms.ts";
 
 export { COIN, idOf, USD };
 export const BRIDGE = "venue";
-/** The peer's number for the voucher of home's COIN. */
+/** The peer's number for the voucher of the source chain's COIN. */
 export const VOUCHER = 7;
 export const HOLD_MS = 6_000;
 export const PARAMETERS = { packetFee: 3, gasFee: 1, holdMs: HOLD_MS, ...NO_THAW };
@@ -199,7 +199,7 @@ export function relay(from, to, options) {
   return to.submit("relay", from.relayEvidence(to.record.received, options));
 }
 
-/** BR6: what home has locked equals the vouchers, plus claims and transfers on their way. */
+/** BR6: what the source chain has locked equals the vouchers, plus claims and transfers on their way. */
 export function checkBacking({ home, peer }) {
   const [locked, issued] = [home.route(COIN), peer.route(VOUCHER)];
   assert.equal(home.has(home.module.account, COIN), locked.held + locked.leaving + locked.claimed, "home has what it has locked");
@@ -209,7 +209,7 @@ export function checkBacking({ home, peer }) {
   assert.equal(locked.held + locked.leaving + locked.claimed, owed, "what is locked is what is owed");
 }
 
-/** An open bridge with a route for home's COIN, on which each of TRADERS has an account in the voucher. */
+/** An open bridge with a route for the source chain's COIN, on which each of TRADERS has an account in the voucher. */
 export function openPair({ size = BUCKET, ratePerSecond = 0n, home: homeOptions, peer: peerOptions } = {}) {
   const [home, peer] = [new Chain("home", homeOptions), new Chain("peer", peerOptions)];
   const terms = { decimals: 6, homeAsset: COIN, amountMin: 10n, size, ratePerSecond };
@@ -219,7 +219,7 @@ export function openPair({ size = BUCKET, ratePerSecond = 0n, home: homeOptions,
   const pair = {
     home,
     peer,
-    /** Sends home's COIN, or from the peer its voucher. */
+    /** Sends the source chain's COIN, or from the peer its voucher. */
     send: (from, sender, payee, amount, changes) =>
       from.send(sender, op("send", { asset: from === home ? COIN : VOUCHER, amount, to: idOf(payee), ...changes })),
     /** Relays both ways until every packet is settled. */

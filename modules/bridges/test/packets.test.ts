@@ -30,7 +30,7 @@ t.test("BR1: only the venue opens an end, once, and it sends nothing before a re
   t.equal(home.record.state, "unproven");
 });
 
-t.test("BR6, MK29: tokens go there and back, and home's escrow grows only with a proven delivery", async (t) => {
+t.test("BR6, MK29: tokens go there and back, and the source chain's escrow grows only with a proven delivery", async (t) => {
   const { home, peer, send, settle } = openPair();
   t.equal(send(home, "alice", "bob", 1_000n), "ok");
   t.equal(home.has("alice", USD), START - 3n, "BR2: the sender pays the venue");

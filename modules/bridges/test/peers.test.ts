@@ -26,7 +26,7 @@ const OTHER = "ab".repeat(32);
 const NONE = new Uint8Array(0);
 const closingOf = (chain, changes) => chain.header({ end: { nextSetHash: OTHER, closingHash: ZERO_HASH }, ...changes });
 
-/** Vouchers that return to erin at home. */
+/** Vouchers that return to erin on the source chain. */
 const payout = (amount, changes) =>
   encodePacket({
     kind: "transfer",
@@ -269,7 +269,7 @@ t.test("BR71: from revision 1 a fast certificate proves a fork, and still nothin
   }
 });
 
-t.test("BR74: from revision 1 the guardian's pause, lower limit and fork are urgent while they have an effect", async (t) => {
+t.test("BR74: from revision 1 the guardian's pause, lower limit and fork have priority while they have an effect", async (t) => {
   const [{ home, peer }, old] = [openPair({ home: REVISED }), openPair().home];
   const limit = (size) => op("limit", { asset: COIN, size, ratePerSecond: 0n });
   const twins = peer.evidence(peer.finality(), peer.finality([peer.header({ bodyRoot: OTHER })]));

@@ -36,7 +36,7 @@ t.test("BR63, BR64: the scenarios of bridges have plans for real processes, also
   }
 });
 
-t.test("BR60, BR62: two clusters deliver payments, and a pledge is seized while its home is suspended", async (t) => {
+t.test("BR60, BR62: two clusters deliver payments, and a pledge is seized while its source chain is suspended", async (t) => {
   const { exitCode, summary, stderr } = await runTestnet("--clusters 2 --validators 1 --packets 20 --pledges 1 --duration 1".split(" "));
   t.equal(exitCode, 0, stderr);
   t.match(summary, { bridges: { refunded: 0, conserved: true }, pledges: { seized: 1, released: 1, backed: true } });

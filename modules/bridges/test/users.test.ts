@@ -43,7 +43,7 @@ const vouchersOf = async ({ account }) => (await bobThere.read((rpc) => rpc.acco
 const usd = await ann.asset("USD");
 const units = (whole) => BigInt(whole) * 10n ** BigInt(usd.decimals);
 
-t.test("BR10, BR48: with two racing relayers, each payment arrives once, and vouchers go home", async (t) => {
+t.test("BR10, BR48: with two racing relayers, each payment arrives once, and vouchers go back to the source chain", async (t) => {
   relay(9);
   t.match(await bridge.send({ amount: "10 USD", to: bob.account }), { packet: 0, result: "delivered", isDelivered: true });
   const sent = await Promise.all(Array.from({ length: 12 }, () => bridge.send({ amount: "1 USD", to: bob.account })));

@@ -8,8 +8,8 @@ import { CALL_SLOTS_MAX, PAGE_RESULTS } from "./terms.ts";
 
 export const CALL_BYTES_MAX = CALL_SLOTS_MAX * OPERATION_BYTES;
 
-/** Both ends know a route by its asset's number at home. `isFromHome`, `decimals` and `homeAsset` are 0 in a call without tokens. `to` is
- *  for a transfer, `subaccount` and `market` are for a pledge, and `gas` is for a call; otherwise they are 0. */
+/** Both ends know a route by its asset's number on the source chain. `isFromHome`, `decimals` and `homeAsset` are 0 in a call without
+ *  tokens. `to` is for a transfer, `subaccount` and `market` are for a pledge, and `gas` is for a call; otherwise they are 0. */
 export const packetFields = {
   kind: t.enum("transfer", "call", "pledge"),
   isFromHome: t.bool,

@@ -1,4 +1,4 @@
-/** The builders' part of the simulator: a model, receipt rules and planted bugs. Bidding belongs to the engine, so its traffic and its
+/** The builders' part of the simulator: a model, receipt rules and planted bugs. Bidding belongs to the engine, so its workload and its
  *  Byzantine strategies are in `simulator/`. */
 
 import type { ModuleSim } from "../../../simulator/module_sim.ts";

@@ -91,7 +91,7 @@ export class BuilderExecutor implements OperationHandler, FeeHandler {
   }
 
   /** L19, L20: pays the proposer and counts a failed bundle, before any transaction runs. Returns the key of the account that receives
-   *  the fees of bundle and tail if it is open. */
+   *  the fees of bundle and unencrypted part if it is open. */
   beginBuilt(built: BuiltBlock, { rules, epoch }: ExecutableBlock): Uint32Array {
     this.#mayLackPayee = rules > 1 || epoch !== undefined;
     const builders = this.#builders;
@@ -105,7 +105,7 @@ export class BuilderExecutor implements OperationHandler, FeeHandler {
     return recipient;
   }
 
-  /** L26: from here on, the recipient's credits count as the builder's revenue from bundle and tail. */
+  /** L26: from here on, the recipient's credits count as the builder's revenue from bundle and unencrypted part. */
   beginOpen(): void {
     if (this.#owing !== undefined) this.#owing.creditsBefore = this.#creditsOf(this.#owing.recipient);
   }

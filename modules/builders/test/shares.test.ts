@@ -66,7 +66,7 @@ t.test("L26: what rests on one group is not owed because another ran: less comes
   t.strictSame({ paid, ran }, { paid: VALUE + (share.amount * (TIP / 2n + fees)) / TIP, ran: [true, false] });
 });
 
-t.test("L26: tail and lane: what open transactions bring counts like a group's, what the lane brings does not", async (t) => {
+t.test("L26: unencrypted part and lane: what open transactions bring counts like a group's, what the lane brings does not", async (t) => {
   const fixture = newFixture();
   const lane = [fixture.sealed({ sender: ALICE, content: [transfer(CAROL, 40_000n)] })];
   t.equal(run(fixture, { groups: [], lane }).paid, VALUE);

@@ -173,7 +173,7 @@ t.test("CH11: a false state counts its signatures, so a transaction of many pays
   t.ok(work > 10 * 2 * 64 && work < 10 * 4 * channels.costs.gas.channelSubmit, `${work} work is under half of the allowance`);
 });
 
-t.test("CH12: from revision 1 a state is urgent if it would win within the period, and ranks by its version", async (t) => {
+t.test("CH12: from revision 1 a state has priority if it would win within the period, and ranks by its version", async (t) => {
   const revision = { state: revisionState, parameters: { recordDeposit: 0n, recordsMax: 0 } };
   for (const isRevised of [true, false]) {
     const modules = [...(isRevised ? [revision] : []), { state, parameters: { deposit: 1n, periodMsMin: 1 } }];
@@ -233,7 +233,7 @@ t.test("CH14: a provider and a tower keep the fees of 20 moves for each channel,
   t.same([await hasTowerFees(clientWith(2n * each), ports), await hasTowerFees(clientWith(2n * each - 1n), ports)], [true, false]);
 });
 
-t.test("CH13, CH14: an answer goes alone and as urgent, and a tower without fees takes no channel", async (t) => {
+t.test("CH13, CH14: an answer goes alone and with priority, and a tower without fees takes no channel", async (t) => {
   const { chain, client, firm } = setUp();
   const [content, sent, port] = [stateOf(0n, 9n), [], chainAs(chain, "provider")];
   const newest = { ...firm(4, content, { isFinal: true }), ...content };

@@ -1,4 +1,4 @@
-/** When a report may hold the ballots of fast finality. The scenario fast-finality-by-plan runs this with replicas. */
+/** When a report may hold the vote payloads of fast finality. The scenario fast-finality-by-plan runs this with replicas. */
 
 import t from "tap";
 import { verifyEd25519 } from "../../../crypto/ed25519_noble.ts";

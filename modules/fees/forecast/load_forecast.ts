@@ -35,7 +35,7 @@ export class LoadForecast {
     this.stepMs = stepMs;
   }
 
-  /** Call once for each executed block. Urgent transactions are priced at `floors`. */
+  /** Call once for each executed block. Priority transactions are priced at `floors`. */
   record(timeMs: number, { use, prices, floors }: { readonly use: BlockUse } & Record<"prices" | "floors", PerDimension>): void {
     const step = Math.max(this.#step ?? 0, Math.floor(timeMs / this.stepMs));
     const ended = Math.min(GAP_STEPS_MAX, step - (this.#step ?? step));
@@ -58,7 +58,7 @@ export class LoadForecast {
     return isOn ? this.perSecond(upperBound) : undefined;
   }
 
-  /** FE11: the urgent transactions per second to keep capacity for. */
+  /** FE11: the priority transactions per second to keep capacity for. */
   get urgentPerSecond(): number {
     return this.boundOf("urgent") ?? this.perSecond(this.series.urgent.near.latest.lastValue);
   }

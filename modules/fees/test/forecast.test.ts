@@ -106,7 +106,7 @@ t.test("FE10, FE11: an open gate raises the advice, and roots are equal with any
   t.same([...raised].filter((each) => each !== "on 0").sort(), ["off 0", "on 1"]);
 });
 
-t.test("FE11, W1: admission control keeps 10 to 50 % of its bound free for the expected urgent work", async (t) => {
+t.test("FE11, W1: admission control keeps 10 to 50 % of its bound free for the expected priority work", async (t) => {
   const { workPerSecondMin, waitMsMax } = ADMISSION_LIMITS;
   const full = (waitMsMax * workPerSecondMin) / 1_000;
   for (const [priorityPart, freePart] of [

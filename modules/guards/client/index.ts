@@ -57,7 +57,7 @@ export interface GuardsClient {
   /** For the second key: withdraws from a subaccount (default: 0) to the safe account. */
   rescue(request: OfGuarded & OperationOptions & { readonly owner: string; readonly amount: string }): Promise<Receipt>;
 
-  /** The module's own operations, tables, queries and events, in grains. */
+  /** The module's own operations, tables, queries and events, in scaled base units. */
   readonly module: ModuleClient<typeof api>;
 }
 

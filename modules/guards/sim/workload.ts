@@ -15,7 +15,7 @@ import { margin } from "../../margin/api.ts";
 import { guards } from "../api.ts";
 import { encodeDailyLimits } from "../wire/limits.ts";
 
-/** As in margin's traffic, whose lots are worth about 100 units. */
+/** As in margin's workload, whose lots are worth about 100 units. */
 const UNIT = 100;
 const asset = SECOND_ASSET;
 const MARKET_NUMBERS = Array.from({ length: 16 }, (_, index) => index + 1);

@@ -11,7 +11,7 @@ import type { KeyPins } from "./key_pins.ts";
 export type Given = ModuleContext<typeof guards> & { readonly markets: MarketsService; readonly margin: MarginService };
 export type GuardsContext = Given & { readonly keyPins: KeyPins };
 
-/** What the parts that hear of fills share. They reach tables, events and services only through `framed` (X120). */
+/** What the parts that are notified of fills share. They reach tables, events and services only through `framed` (X120). */
 export interface Step {
   readonly context: GuardsContext;
   framed: Framed;

@@ -40,7 +40,7 @@ export function pause(context: GuardsContext, input: Input<"pause">): Outcome {
   return "ok";
 }
 
-/** X123: a renewal is urgent only in the second half of a pause, or one subaccount could fill every block at the floors. */
+/** X123: a renewal has priority only in the second half of a pause, or one subaccount could fill every block at the floors. */
 export function pausePriorityOf(context: GuardsContext, input: Input<"pause">): Priority | undefined {
   const [{ markets, block, parameters }, found] = [context, findPausable(context, input)];
   if (typeof found === "string" || markets.pausedTillMsOf(found.slot) - block.timeMs > 500 * parameters.pauseSeconds) return undefined;

@@ -1,4 +1,4 @@
-/** Margin's world with the guards. */
+/** Margin's fixture with the guards. */
 
 import type { ModuleState, ValuesOf } from "../../../ledger/modules/interface.ts";
 import type { Values } from "../../../types/modules/declaration.ts";

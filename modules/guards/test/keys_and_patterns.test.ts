@@ -184,16 +184,19 @@ t.test("X125: the third front-run of a day demands sealed takers, and a maker in
   t.strictSame([...countsAfter(295), ...countsAfter(6)], [1, 2, 1, 2], "X56: the count begins again at midnight UTC");
 });
 
-t.test("X69, X123: from revision 1 a strike and a pause are urgent from those who may send them, while they have an effect", async (t) => {
-  const fixture = protectedFixture({ later: [{ state: revisionState, parameters: { recordDeposit: 0n, recordsMax: 0 } }] });
-  const old = protectedFixture();
-  for (const each of [fixture, old]) each.must(["alice", protecting(9_000)]);
-  const isPriority = (name, slots, { ledger } = fixture) => priorityClaimsOf(ledger, idOf(name), slots) !== undefined;
-  for (const slots of [about("strikeChange", "alice"), about("pause", "alice")]) {
-    t.same([isPriority("dave", slots), isPriority("bob", slots), isPriority("dave", slots, old)], [true, false, false]);
-    fixture.must(["dave", slots]);
-    t.notOk(isPriority("dave", slots));
-  }
-  fixture.run([], 450_000);
-  t.ok(isPriority("dave", about("pause", "alice")), "a renewal in the second half of the pause");
-});
+t.test(
+  "X69, X123: from revision 1 a strike and a pause have priority from those who may send them, while they have an effect",
+  async (t) => {
+    const fixture = protectedFixture({ later: [{ state: revisionState, parameters: { recordDeposit: 0n, recordsMax: 0 } }] });
+    const old = protectedFixture();
+    for (const each of [fixture, old]) each.must(["alice", protecting(9_000)]);
+    const isPriority = (name, slots, { ledger } = fixture) => priorityClaimsOf(ledger, idOf(name), slots) !== undefined;
+    for (const slots of [about("strikeChange", "alice"), about("pause", "alice")]) {
+      t.same([isPriority("dave", slots), isPriority("bob", slots), isPriority("dave", slots, old)], [true, false, false]);
+      fixture.must(["dave", slots]);
+      t.notOk(isPriority("dave", slots));
+    }
+    fixture.run([], 450_000);
+    t.ok(isPriority("dave", about("pause", "alice")), "a renewal in the second half of the pause");
+  },
+);

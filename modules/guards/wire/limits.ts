@@ -22,7 +22,7 @@ export interface DailyLimit {
   readonly grains: number;
 }
 
-/** An asset (4 bytes) and grains (8) for each, little-endian, in ascending order of asset. */
+/** An asset (4 bytes) and scaled base units (8) for each, little-endian, in ascending order of asset. */
 export function encodeDailyLimits(limits: readonly DailyLimit[]): Uint8Array {
   const view = new DataView(new ArrayBuffer(DAILY_LIMIT_BYTES * limits.length));
   for (const [index, { asset, grains }] of limits.toSorted((left, right) => left.asset - right.asset).entries()) {

@@ -79,7 +79,7 @@ export interface HiddenClient {
   /** For the venue: from then on the pool only pays out. Positions are closed at the pool's value. */
   retire(request: { readonly pool: PoolName } & HiddenOptions): Promise<Governed>;
 
-  /** The module's own operations, tables, queries and events, in lots and grains. */
+  /** The module's own operations, tables, queries and events, in lots and scaled base units. */
   readonly module: ModuleClient<typeof api>;
 }
 

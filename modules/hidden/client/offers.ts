@@ -17,7 +17,8 @@ import { bandEdgesOf, secretsOf } from "./operations.ts";
 import type { StoredMember } from "./views.ts";
 import { addOpenings, ownedFields, randomBytes, type Wallet } from "./wallet.ts";
 
-/** The first party buys `lots`, or sells if they are negative, and pays `value` grains for each. `version` is that of `second`. */
+/** The first party buys `lots`, or sells if they are negative, and pays `value` scaled base units for each. `version` is that of
+ *  `second`. */
 export const offerSchema = t.object({
   chainId: t.hash,
   pool: t.u32,

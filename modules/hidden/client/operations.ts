@@ -1,4 +1,4 @@
-/** Makes an owner's operations, with their notes and proofs, in grains and lots. Nothing here checks that the account covers an
+/** Makes an owner's operations, with their notes and proofs, in scaled base units and lots. Nothing here checks that the account covers an
  *  operation: the chain refuses the proof of one that it does not. */
 
 import { concatBytes, toHex } from "../../../types/bytes.ts";

@@ -22,7 +22,7 @@ export interface TakeoverTerms {
   /** The taker's account, and its band after the takeover. */
   readonly held: Holdings;
   readonly band: Band;
-  /** The most grains that it pays beyond the market's value. */
+  /** The most scaled base units that it pays beyond the market's value. */
   readonly advanceMax: bigint;
 }
 

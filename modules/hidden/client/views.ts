@@ -84,7 +84,7 @@ export const marketOfPool = (catalog: Catalog, { market, lot, tickValue }: Store
   tickValue,
 });
 
-/** The price at which a lot is worth so many grains. */
+/** The price at which a lot is worth so many scaled base units. */
 export const priceOfValue = (market: MarketInfo, value: number): string => formatPrice(market, Math.round(value / market.tickValue));
 
 export function poolViewOf(market: MarketInfo, stored: StoredPool): HiddenPoolView {

@@ -71,7 +71,7 @@ export function proveRange(
   return concatBytes([...parts, proveInnerProduct(transcript, { generators, rightFactors, productBase, left, right })]);
 }
 
-/** A malformed proof is false. The two equations are checked apart, so the verdict needs no randomness. */
+/** A malformed proof is false. The two equations are checked apart, so the result needs no randomness. */
 export function verifyRange(transcript: Transcript, statement: RangeStatement, proof: Uint8Array): boolean {
   const { valueBase, blindingBase, values } = statement;
   const generators = begin(transcript, statement);

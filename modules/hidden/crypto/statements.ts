@@ -1,5 +1,5 @@
 /** What the proofs of hidden accounts state (ZK3, HO20). A statement is public, and is all that a verifier reads besides the proof.
- *  A point is 32 bytes of ristretto255, and the identity is 32 zeros. Amounts are integers of either sign, in grains or lots. */
+ *  A point is 32 bytes of ristretto255, and the identity is 32 zeros. Amounts are integers of either sign, in scaled base units or lots. */
 
 export const HIDDEN_BYTES = {
   point: 32,
@@ -41,7 +41,7 @@ export interface AccountCommitments extends AccountVersion {
   readonly cash: Uint8Array;
 }
 
-/** The values of a lot at the two edges of a band, in grains (PM2). */
+/** The values of a lot at the two edges of a band, in scaled base units (PM2). */
 export interface BandEdges {
   readonly low: bigint;
   readonly high: bigint;
@@ -63,9 +63,9 @@ export interface OrderStatement {
   readonly scope: PoolScope;
   readonly account: AccountCommitments;
   readonly auction: number;
-  /** The most grains of cash that a lot bought at each price costs, with fees. */
+  /** The most scaled base units of cash that a lot bought at each price costs, with fees. */
   readonly buyCosts: readonly bigint[];
-  /** The grains of size in a lot. */
+  /** The scaled base units of size in a lot. */
   readonly lotSize: bigint;
   /** Two ciphertexts for each price, one after another. */
   readonly ciphertexts: Uint8Array;

@@ -1,4 +1,4 @@
-/** NM9: verifies the proofs of hidden accounts in a child process. A node takes no verdict from anywhere else. */
+/** NM9: verifies the proofs of hidden accounts in a child process. A node takes no result from anywhere else. */
 
 import { verifyJob } from "../state/jobs.ts";
 

@@ -1,4 +1,4 @@
-/** What tests and planted bugs share: margin's world with the hidden module, an auction pool, a margin pool, and four holders of a
+/** What tests and planted bugs share: margin's fixture with the hidden module, an auction pool, a margin pool, and four holders of a
  *  sealing key, who answer when a test says so. The model follows every block. */
 
 import { verifyEd25519 as verifyPlanSignature } from "../../../crypto/ed25519_noble.ts";

@@ -50,7 +50,7 @@ export class PlainClaims {
     check(claimed === size * BigInt(backedPrice - price), `HO37: the claims on ${owner} are not its loss beyond ${backedPrice}`);
   }
 
-  /** With its claims, every account that is not beyond its band has the market's price, less a grain for each lot. */
+  /** With its claims, every account that is not beyond its band has the market's price, less a scaled base unit for each lot. */
   checkWindUp(closings: readonly Closing[], market: { value: number; lotValue: number }): void {
     for (const closing of closings) {
       const { owner, size, band, price } = closing;

@@ -45,7 +45,7 @@ const verifyToken: typeof verifyRange = (transcript, { values, valueBase, blindi
   return isIdentity(encodePoint(sumOf([...products, [valueBase, amounts], [blindingBase, blindings]])));
 };
 
-/** Every node of a run asks for the same verdicts. */
+/** Every node of a run asks for the same results. */
 const results = createBoundedMap<string, boolean>(4_096);
 
 /** Real proofs hold too, since the auditor of a run on real processes gets those. */

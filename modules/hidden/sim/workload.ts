@@ -1,5 +1,5 @@
 /** Owners of hidden accounts on a simulated chain, with tokens, and on real processes, with real proofs. The spot market is lending's, and
- *  a maker keeps a bid and an ask in it. The perpetuals are those of margin's traffic. */
+ *  a maker keeps a bid and an ask in it. The perpetuals are those of margin's workload. */
 
 import { actorsFrom, type Clients, clientsOf, newestLedgerOf } from "../../../simulator/modules/clients.ts";
 import { isCombined, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
@@ -25,7 +25,7 @@ const [SPOT, PERPETUAL] = [1, 2];
 /** A real proof takes up to half a second of the one process that runs all clients. */
 const PAUSE_US = { simulated: 250_000, real: 1_200_000, maker: 1_000_000 };
 
-/** At the first feed's index, a lot is worth 20,000 grains. */
+/** At the first feed's index, a lot is worth 20,000 scaled base units. */
 export const MIDPOINT = { market: SPOT, lots: 200, feePpm: 333, collectMs: 2_000, feed: 1 } as const;
 
 /** Short enough for auctions to end and pools to wind up within a run. */

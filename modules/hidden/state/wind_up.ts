@@ -41,7 +41,7 @@ export function openNeededSizes(context: HiddenContext, number: number, { pool, 
   return unopened.length === 0 && positions.every(({ value }) => value.request === 0 || value.lots > 0);
 }
 
-/** Closes the debtors and the creditors that they need. Returns the grains that rounding leaves over, or undefined, with nothing
+/** Closes the debtors and the creditors that they need. Returns the scaled base units that rounding leaves over, or undefined, with nothing
  *  changed, if a size is missing. */
 export function closeBeyondBands(
   context: HiddenContext,

@@ -142,7 +142,7 @@ t.test("HO3, HO5 to HO7: with real proofs, hidden orders get the fills of a plai
   const venueBefore = balance(fixture, "venue", COIN);
   fixture.open();
   t.match(lastResult(fixture), { outcome: "settled", price: 9_998, volume: 30, sums: lotsAt(Object.assign({}, ...Object.values(BOOK))) });
-  // A lot is worth 999,800 grains, and its fee is 332.93.
+  // A lot is worth 999,800 scaled base units, and its fee is 332.93.
   t.same(amountsOf(fixture, "alice"), [110 * LOT, 100 * DOLLAR - 10 * 1_000_133]);
   t.same(amountsOf(fixture, "bob"), [100 * LOT + 30 * 6_666, 100 * DOLLAR - 30 * 666_756]);
   t.same(amountsOf(fixture, "dave"), [82 * LOT, 100 * DOLLAR + 18 * 999_467]);

@@ -64,7 +64,7 @@ t.test("PM1: a deal needs the first party's signature of all its terms, in time 
   t.equal(fixture.send("carol", ["deal", late]), "expired");
 });
 
-t.test("PM2: both edges are proved to the grain, around the present v", async (t) => {
+t.test("PM2: both edges are proved to the scaled base unit, around the present v", async (t) => {
   const { fixture, owner } = dealt();
   const withdraw = (name, grains, rate) => fixture.send(name, ["withdraw", { ...owner(name).withdraw("cash", grains, rate), ...NO_NOTE }]);
   t.equal(withdraw("alice", DOLLAR + 1, 10), "badProof", "long");

@@ -34,7 +34,7 @@ function band(size, cash, change = { size: 0n, cash: 0n }) {
   return [statement, proveBand(statement, { held, randomness })];
 }
 
-/** Buys at level 2, where a lot costs 102, and sells at level 5. A lot has 10 grains. */
+/** Buys at level 2, where a lot costs 102, and sells at level 5. A lot has 10 scaled base units. */
 function order({ size = 10_230n, cash = 104_346n, buy = 1023n, sell = 1023n, damage = (bytes) => bytes, prover = {} }) {
   const { held, account } = accountOf(size, cash);
   const lots = Array.from({ length: 16 }, (_, level) => openingOf(level === 2 ? buy : level === 13 ? sell : 0n, `lots ${level}`));

@@ -36,7 +36,7 @@ const { suite: bls } = await loadBlsBackend();
 const FAST = { prove: false };
 const [SPOT, PERPETUAL] = ["ETH/USD", "GOLD-PERP"];
 const PUBLIC_GRAINS = 76_543_210_987n;
-/** Funding moves amounts by some grains. */
+/** Funding moves amounts by some scaled base units. */
 const wholeOf = (amount) => Math.round(Number.parseFloat(amount));
 
 async function openFixture(t) {

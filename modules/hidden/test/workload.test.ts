@@ -1,4 +1,4 @@
-/** The options of the testnet's hidden traffic, and the check that it makes of each auction. */
+/** The options of the testnet's hidden workload, and the check that it makes of each auction. */
 
 import t from "tap";
 import { testnet } from "../sim/testnet/index.ts";
@@ -14,7 +14,7 @@ t.test("PM13: the options give the fall and the accounts, and contradictions are
   t.throws(() => plan({ "price-drop": "30" }), /needs --private-margin/);
 });
 
-t.test("HO24: equalsPlain allows less than a grain a lot against the trader, and no other difference", async (t) => {
+t.test("HO24: equalsPlain allows less than a scaled base unit a lot against the trader, and no other difference", async (t) => {
   const terms = { prices: [99, 100, 101], mid: 100, lot: 1_000, tickValue: 10, feePpm: 10_000 };
   const order = (isBuy, price, lots, size, cash) => ({ limits: [{ isBuy, price, lots }], added: { size, cash } });
   // Five lots trade at 100: two for the better limit, and half of each order at 100.

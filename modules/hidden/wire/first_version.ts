@@ -1,7 +1,7 @@
 /** Version 1 of the hidden module's declaration, which is released (RV5). hidden.ts adds to it.
  *
- *  Money is grains, as in the markets. Size is grains of the base asset in an auction pool, and lots in a margin pool. A point is 32 bytes
- *  of ristretto255 in a `hash` field, and the identity is zero. */
+ *  Money is scaled base units, as in the markets. Size is scaled base units of the base asset in an auction pool, and lots in a margin
+ *  pool. A point is 32 bytes of ristretto255 in a `hash` field, and the identity is zero. */
 
 import { markets } from "../../../types/markets/declaration.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";

@@ -31,7 +31,7 @@ export function decodeFactors(bytes: Uint8Array): Factors[] {
   return values.slice(0, levels).map((size, level) => ({ size, cash: values[levels + level] as bigint }));
 }
 
-/** PM4: an opened position, negative if short, and the grains for each lot at which it changes hands. */
+/** PM4: an opened position, negative if short, and the scaled base units for each lot at which it changes hands. */
 export interface TakenPosition {
   readonly owner: AccountId;
   readonly lots: number;

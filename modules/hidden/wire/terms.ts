@@ -1,5 +1,5 @@
 /** The limits of hidden pools, and the arithmetic that the chain and a wallet share (modules/hidden/SPEC.md). A pool counts money in
- *  grains and positions in its own lots. A *value* is grains of cash for one such lot. */
+ *  scaled base units and positions in its own lots. A *value* is scaled base units of cash for one such lot. */
 
 export const POOLS_LIVE_MAX = 16;
 /** Retired ones included. The tables have room for all their accounts and results. */
@@ -9,9 +9,9 @@ export const POOL_ACCOUNTS_MAX = 64;
 export const POOL_ACCOUNTS_PRICED = 32;
 /** HO1: a pool holds less than this of each asset. */
 export const POOL_GRAINS_LIMIT = 2 ** 48;
-/** HO7 rounds each lot to a grain, so a lot has at least so many grains, and is worth as many. */
+/** HO7 rounds each lot to a scaled base unit, so a lot has at least so many scaled base units, and is worth as many. */
 export const LOT_GRAINS_MIN = 10_000;
-/** A lot has fewer grains than this, and is worth fewer. */
+/** A lot has fewer scaled base units than this, and is worth fewer. */
 export const LOT_GRAINS_LIMIT = 2 ** 40;
 export const FEE_PPM_MAX = 10_000;
 export const NOTE_BYTES = 200;
@@ -102,7 +102,7 @@ export function ladderAround(mid: number): Ladder {
 
 export const pricesOf = ({ lowest, step }: Ladder): number[] => Array.from({ length: AUCTION_PRICES }, (_, index) => lowest + index * step);
 
-/** `lot` is grains of the base asset, and `tickValue` the grains of cash that a lot is worth at a price of 1. */
+/** `lot` is scaled base units of the base asset, and `tickValue` the scaled base units of cash that a lot is worth at a price of 1. */
 export interface LotTerms {
   readonly lot: number;
   readonly tickValue: number;
@@ -131,7 +131,7 @@ export function orderCostsOf(terms: AuctionTerms, mid: number): bigint[] {
   return [-factorsOf(terms, { price: collarAround(mid).high, isSell: false, filled: 1, total: 1 }).cash];
 }
 
-/** HO7: the grains that each lot of a level adds to its account. One of the two is negative. */
+/** HO7: the scaled base units that each lot of a level adds to its account. One of the two is negative. */
 export interface Factors {
   readonly size: bigint;
   readonly cash: bigint;

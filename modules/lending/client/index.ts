@@ -59,7 +59,7 @@ export interface LendingClient {
   /** For the guardian, at once. What is posted keeps its value. */
   lowerCap(change: { readonly asset: AssetName; readonly cap: string } & OperationOptions): Promise<Receipt>;
 
-  /** The module's own operations, tables, queries and events, in lots and grains. */
+  /** The module's own operations, tables, queries and events, in lots and scaled base units. */
   readonly module: ModuleClient<typeof api>;
 }
 

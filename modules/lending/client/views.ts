@@ -121,7 +121,7 @@ export function lenderViewOf(catalog: Catalog, asset: number, { value, redemptio
   return { asset: quote.symbol, value: formatGrains(quote, value), redemptions: waiting };
 }
 
-/** The shares that are worth at least so many grains, or all that the lender has. */
+/** The shares that are worth at least so many scaled base units, or all that the lender has. */
 export function sharesFor({ shares, value }: Output<"lender">, grains: number): bigint {
   return grains >= value ? shares : (BigInt(grains) * shares + BigInt(value - 1)) / BigInt(value);
 }

@@ -1,4 +1,4 @@
-/** Runs random lenders, debtors, traders and prices on a ledger, with the follower behind every block. Each operation has a block of its
+/** Runs random lenders, debtors, traders and prices on a ledger, with the test oracle behind every block. Each operation has a block of its
  *  own, so that the model can say what it must do. A twin from a snapshot must reach the same roots. */
 
 import { linked } from "../../../client/operations.ts";
@@ -62,7 +62,7 @@ export function compareLending({ seed, steps }: { readonly seed: number; readonl
     periodSeconds: PERIOD_SECONDS,
   };
   const revision = (Math.floor(seed / 10) % 2) * LATEST_REVISION;
-  // With margin's own state named, a failed handler reaches the follower.
+  // With margin's own state named, a failed handler reaches the test oracle.
   const fixture = new FollowedFixture({ parameters, lendingLimits: LIMITS, fees: { takerPpm: 2_000 }, state: marginState, revision });
   const compared = fixture.testOracle?.compared as Map<string, number>;
   const scale = stream.pick([300, 4_000, 30_000]);
@@ -140,7 +140,7 @@ function isCovered({ ledger }: FollowedFixture, books: Books, holder: Holder): b
   return books.equityOf(holder) - held * (BigInt(lotValue) - backing) >= ceilDiv(books.debtOf(holder), 10n);
 }
 
-/** Withdraws all that the module allows, or a grain more. */
+/** Withdraws all that the module allows, or a scaled base unit more. */
 function borrow(fixture: FollowedFixture, stream: Stream): void {
   const { name, subaccount, holder } = pickDebtor(fixture, stream);
   if (holder === undefined) return;

@@ -1,4 +1,4 @@
-/** What tests and benchmarks of lending share: margin's world, in which the coin of the spot market is collateral. It follows the feed
+/** What tests and benchmarks of lending share: margin's fixture, in which the coin of the spot market is collateral. It follows the feed
  *  ETH/USD, so a lot begins at a dollar and counts for 80 cents. */
 
 import type { ValuesOf } from "../../../ledger/modules/interface.ts";

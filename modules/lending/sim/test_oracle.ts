@@ -173,7 +173,7 @@ function findLotsError({ before, after, events }: Step): string | undefined {
   return got === wanted ? undefined : `X38: the holdings are ${got}; the events give ${wanted}`;
 }
 
-/** What a lot is worth at the feed's index, in grains. 0 without a valid one. */
+/** What a lot is worth at the feed's index, in scaled base units. 0 without a valid one. */
 function indexValueOf(ledger: Ledger, { feed, spot }: Listing): bigint {
   const { indices, terms } = (activeOf(ledger, { name: "oracles" }) as ActiveModule).tables;
   const index = indices?.get({ feed });

@@ -1,5 +1,5 @@
 /** Loans on a simulated chain, also on real processes. The fee asset is collateral for margin's asset, and follows the first feed of
- *  margin's traffic. A lender supplies and redeems, a buyer bids below the index, and debtors open one account after another and borrow
+ *  margin's workload. A lender supplies and redeems, a buyer bids below the index, and debtors open one account after another and borrow
  *  all that they can. All predict no result, and their operations fail until the module is active. */
 
 import { actorsFrom, clientsOf } from "../../../simulator/modules/clients.ts";

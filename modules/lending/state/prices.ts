@@ -14,11 +14,11 @@ export const afterHaircut = ({ record }: Listing, indexValue: number): number =>
 
 export const capOf = ({ store }: Parts, { record, spot }: Listing): number => record.capUnits * (store.pools.get(spot.quote) as Pool).unit;
 
-/** The grains that a lot is worth at the index, rounded down. 0 without a valid index. */
+/** The scaled base units that a lot is worth at the index, rounded down. 0 without a valid index. */
 function indexValueOf({ context }: Parts, { record, spot }: Listing): number {
   const { oracles, markets, bank } = context;
   if (!oracles.isValid(record.feed)) return 0;
-  // The digits of one whole coin in grains.
+  // The digits of one whole coin in scaled base units.
   const digitsOf = (asset: number): number => bank.open({ asset }).decimals - (markets.asset(asset)?.grainDigits ?? 0);
   const exponent = digitsOf(spot.quote) - digitsOf(spot.base) - (oracles.feed(record.feed)?.decimals ?? 0);
   const [product, scale] = [BigInt(oracles.price(record.feed)) * BigInt(spot.lot), 10n ** BigInt(Math.abs(exponent))];

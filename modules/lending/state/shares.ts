@@ -92,7 +92,7 @@ export function payRedemptions(parts: Parts, asset: number): void {
   }
 }
 
-/** Pays as many of the shares as leave the pool `kept` grains, and returns how many no longer wait. */
+/** Pays as many of the shares as leave the pool `kept` scaled base units, and returns how many no longer wait. */
 function payShares(parts: Parts, { owner, asset }: Lender, { shares: asked, kept }: { readonly shares: bigint; readonly kept: number }) {
   const { context, store } = parts;
   const pool = poolOf(parts, asset) as LendingPool;

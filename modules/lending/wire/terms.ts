@@ -13,7 +13,7 @@ export const HAIRCUT_PPM_MIN = 100_000;
 export const HAIRCUT_PPM_MAX = 900_000;
 export const HAIRCUT_PPM_DEFAULT = 200_000;
 export const CAP_UNITS_DEFAULT = 1_000_000;
-/** What the collateral of one pool may count for, in grains. It keeps the sums of X90 exact. */
+/** What the collateral of one pool may count for, in scaled base units. It keeps the sums of X90 exact. */
 export const CAPS_MAX = 2 ** 49;
 export const PERIOD_SECONDS_DEFAULT = 60;
 export const PERIOD_SECONDS_MAX = 3_600;

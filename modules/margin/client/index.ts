@@ -76,7 +76,7 @@ export interface MarginClient extends ContractsClient, ProfitsClient, MarginHist
   /** Open interest, funds, and accounts by their distance to liquidation. `asset` is needed if contracts are quoted in several. */
   risk(options?: { readonly asset?: string | number | undefined; readonly count?: number | undefined }): Promise<reads.RiskView>;
 
-  /** The module's own operations, tables, queries and events, in ticks, lots and grains. */
+  /** The module's own operations, tables, queries and events, in ticks, lots and scaled base units. */
   readonly module: ModuleClient<typeof api>;
 }
 

@@ -7,7 +7,7 @@ import { formatSteps, InputError, parseDecimal, parsePercent, type Step, stepOfD
 import { termsFor } from "./terms.ts";
 import type { Output, StoredContract } from "./views.ts";
 
-/** What the node has returned, in ticks, lots and grains. */
+/** What the node has returned, in ticks, lots and scaled base units. */
 export interface MarginState {
   readonly market: MarketInfo;
   readonly contract: Pick<StoredContract, "mark" | "initialPpm" | "currentInitialPpm" | "maintenancePpm" | "takerPpm">;
@@ -153,7 +153,7 @@ interface Filled extends Pick<PositionTerms, "side">, Readonly<Record<"ticks" | 
   readonly isMarket: boolean;
 }
 
-/** At the present marks, in grains. */
+/** At the present marks, in scaled base units. */
 function accountAfter(state: MarginState, { side, ticks, lots, isMarket }: Filled) {
   const { market, contract, health = NO_ACCOUNT } = state;
   const sign = side === "buy" ? 1 : -1;

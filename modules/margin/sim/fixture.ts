@@ -41,7 +41,7 @@ import { formatContractList, type ListedContract } from "../wire/contracts.ts";
 
 export const idOf = (name: string): AccountId => toHex(sha256(asciiBytes(`margin world: ${name}`)));
 
-/** The quote asset has 6 decimals, and a grain is its smallest unit. */
+/** The quote asset has 6 decimals, and a scaled base unit is its smallest unit. */
 export const USD = 1;
 export const DOLLAR = 1_000_000;
 export const COIN = 2;

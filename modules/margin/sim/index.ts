@@ -16,7 +16,7 @@ export const sim: ModuleSim = {
   startWorkload: startMarginWorkload,
   createTestOracle(context) {
     const { ledger, openLedger, used } = context;
-    // The options module cannot run on the model's store. Its own follower has both models.
+    // The options module cannot run on the model's store. Its own test oracle has both models.
     if (used.includes("options")) return undefined;
     if (USERS_OF_STORE.some((name) => used.includes(name))) return createInvariantOracle(context);
     const testOracle = new MarginTestOracle(openLedger, MARGIN_LIMITS);

@@ -142,7 +142,7 @@ export class Holdings {
   }
 }
 
-/** A contract's prices, and sums over its positions. `funding` is what they owe, in 2^-32 grains. */
+/** A contract's prices, and sums over its positions. `funding` is what they owe, in 2^-32 scaled base units. */
 interface Sums {
   readonly lotValue: bigint;
   readonly fundingSum: bigint;
@@ -167,7 +167,7 @@ function tally({ cash, positions }: Holder, sums: ReadonlyMap<number, Sums>): bi
   return equity;
 }
 
-/** What a long lot has paid since the sum was `earlier`, in 2^-32 grains. */
+/** What a long lot has paid since the sum was `earlier`, in 2^-32 scaled base units. */
 export const fundingSince = ({ fundingSum }: Row<"marks">, earlier: bigint): bigint => BigInt.asIntN(128, fundingSum - earlier);
 
 export const balanceOf = (ledger: Ledger, key: { readonly account: AccountId; readonly asset: number }): bigint =>

@@ -31,7 +31,7 @@ export interface LaterModel {
 /** These modules use the store of margin's state, which its model does not have. */
 export const USERS_OF_STORE = ["guards", "lending", "hidden", "programs"];
 
-/** For a chain on which the model cannot run. Lending's follower checks the same with collateral. */
+/** For a chain on which the model cannot run. Lending's test oracle checks the same with collateral. */
 export function createInvariantOracle({ ledger, used }: TestOracleContext, later?: Pick<LaterModel, "seriesOf">): TestOracle | undefined {
   if (used.includes("lending")) return undefined;
   return {

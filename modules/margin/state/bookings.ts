@@ -30,7 +30,7 @@ export function changePosition(store: Store, account: Account, contract: Contrac
   store.removeIfEmpty(position);
 }
 
-/** X32: what rounding takes from the holder adds up in `dust`, and the fund gets it by whole grains. */
+/** X32: what rounding takes from the holder adds up in `dust`, and the fund gets it by whole scaled base units. */
 function settleFunding(store: Store, position: Position): void {
   const { account, contract } = position;
   const { price } = contract;
@@ -92,7 +92,7 @@ export function addPaidIn(account: Account, grains: number): void {
   account.paidIn = Math.max(0, Math.min(COST_MAX, account.paidIn + grains));
 }
 
-/** Grains as an amount of the ledger. */
+/** Scaled base units as an amount of the ledger. */
 export const amountOf = ({ asset, grainDigits }: Pool, grains: number): { readonly asset: number; readonly amount: bigint } => ({
   asset,
   amount: BigInt(grains) * 10n ** BigInt(grainDigits),

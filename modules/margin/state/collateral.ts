@@ -33,7 +33,7 @@ export interface CollateralRules {
   commitMoves(): void;
   watchPresent(): void;
   endSecond(): void;
-  /** X45: the lenders take all of an account's collateral, and pay it these grains. */
+  /** X45: the lenders take all of an account's collateral, and pay it these scaled base units. */
   seize(slot: number, grains: number): void;
 
   /** X108: sets `paidIn` of an account's holdings to their values. Returns by how much that raised it, and has then edited the account. */

@@ -36,7 +36,7 @@ export function priceAfter(
   return { mark, lotValue, whole: Number(sum >> 32n), fraction: Number(BigInt.asUintN(32, sum)) };
 }
 
-/** In 2^-32 grains. */
+/** In 2^-32 scaled base units. */
 export const fundingSumOf = ({ whole, fraction }: Price): bigint => (BigInt(whole) << 32n) + BigInt(fraction);
 
 function premiumPpmOf(store: Store, contract: Contract, { mark, impact }: Reading): number {

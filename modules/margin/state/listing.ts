@@ -129,7 +129,7 @@ function putTerms(store: Store, market: number, listing: Contract["listing"]): O
   return "ok";
 }
 
-/** The grains that one lot is worth at one tick. Undefined unless they are a whole number in range. */
+/** The scaled base units that one lot is worth at one tick. Undefined unless they are a whole number in range. */
 function tickValueOf({ context }: Store, { feed, asset, lot, tick, sizeDecimals }: Opening): number | undefined {
   const quote = context.markets.asset(asset);
   if (quote === undefined || quote.unit === 0 || sizeDecimals > bounds.SIZE_DECIMALS_MAX) return undefined;

@@ -57,7 +57,7 @@ export function smallest(numbers: ArrayLike<number>, count: number): Float64Arra
   return items.subarray(0, end).sort().subarray(0, count);
 }
 
-/** The whole grains of a funding sum, which has 128 bits in two's complement. */
+/** The whole scaled base units of a funding sum, which has 128 bits in two's complement. */
 export const readWhole = (words: Uint32Array, at: number): number => ((words[at + 2] as number) | 0) * WORD + (words[at + 1] as number);
 
 export function writeSum(words: Uint32Array, at: number, { whole, fraction }: Record<"whole" | "fraction", number>): void {

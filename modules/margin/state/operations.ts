@@ -1,4 +1,4 @@
-/** The handlers of the operations: who may send each, and which of them are urgent (FE7). */
+/** The handlers of the operations: who may send each, and which of them have priority (FE7). */
 
 import { decoded, type Handlers, type ValuesOf } from "../../../ledger/modules/interface.ts";
 import { MARKET_CODES } from "../../../types/markets/codes.ts";

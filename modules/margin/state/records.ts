@@ -15,7 +15,7 @@ export const MODE = { cross: 0, isolated: 1, fund: 2 } as const;
 export type Listing = ValuesOf<typeof margin.tables.listings.value>;
 export type Trigger = ValuesOf<typeof margin.tables.triggers.value> & { readonly id: number; readonly slot: number };
 
-/** A mark, and the funding sum that belongs to it: `whole` grains and `fraction` / 2^32 more. */
+/** A mark, and the funding sum that belongs to it: `whole` scaled base units and `fraction` / 2^32 more. */
 export interface Price {
   readonly mark: number;
   readonly lotValue: number;
@@ -101,7 +101,7 @@ export class Contract implements Row {
   rules: SeriesRules | undefined = undefined;
   perpetual: Contract = this;
   isOption = false;
-  /** X152: a series that counts in the open interest of its perpetual, its part of that in grains, and in a perpetual the sum of the parts. */
+  /** X152: a series that counts in the open interest of its perpetual, its part of that in scaled base units; in a perpetual, their sum. */
   isShared = false;
   counted = 0;
   seriesValue = 0;

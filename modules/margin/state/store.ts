@@ -29,7 +29,7 @@ export class Store implements Undoable {
   collateral: CollateralRules | undefined;
   /** The perpetuals, by market. */
   contracts: readonly Contract[] = [];
-  /** MC1: the grains that the flushed edits since the last check have created. */
+  /** MC1: the scaled base units that the flushed edits since the last check have created. */
   imbalance = 0;
   readonly #byMarket = new Map<number, Contract>();
   readonly #undone = new Undone();

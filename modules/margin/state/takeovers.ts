@@ -1,5 +1,5 @@
 /** Positions that pass to a willing taker without the book: a share of an account below h = 2/3 (X44), and lots of a fund (X45).
- *  Each has a plan, which only reads, so that urgent admission and the operation decide alike (FE7). */
+ *  Each has a plan, which only reads, so that priority admission and the operation decide alike (FE7). */
 
 import { DISCOUNT_TURNS, SHARE_UNITS_MIN } from "../limits.ts";
 import { WHOLE_SHARE_PPM } from "../wire/contracts.ts";

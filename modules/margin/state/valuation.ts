@@ -12,7 +12,7 @@ export interface Target {
   readonly isOverdue?: boolean;
 }
 
-/** X32: the funding of so many lots, rounded against their holder, for a sum per lot of `whole` + `fraction` / 2^32 grains. */
+/** X32: the funding of so many lots, rounded against their holder, for a sum per lot of `whole` + `fraction` / 2^32 scaled base units. */
 export const owedFor = (size: number, whole: number, fraction: number): number => size * whole + fractionCeil(size, fraction);
 
 /** The funding that a position has not settled. */
@@ -54,7 +54,7 @@ export function grossValueOf({ positions }: Account): number {
   return value;
 }
 
-/** X37, X152: in grains, the open interest that gives a contract its rate, if its own were `longs`. */
+/** X37, X152: in scaled base units, the open interest that gives a contract its rate, if its own were `longs`. */
 export function openValueOf(contract: Contract, longs: number): number {
   if (!contract.isShared) return longs * contract.price.lotValue + contract.seriesValue;
   const { perpetual } = contract;

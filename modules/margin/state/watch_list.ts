@@ -1,9 +1,9 @@
 /** X41: the accounts for which something is due, without a scan of all. It is not state. After `refresh` its sets are exactly those that a
  *  full scan at the contracts' `watched` prices would find.
  *
- *  An account is valued when it has changed, or when a position's price has left its bound. The bound is the distance, in grains a lot, by
- *  which price and funding together may move before the account can enter or leave a set. Bounds are rounded, but only ever too small, so
- *  rounding costs a valuation and never changes a result.
+ *  An account is valued when it has changed, or when a position's price has left its bound. The bound is the distance, in scaled base units
+ *  a lot, by which price and funding together may move before the account can enter or leave a set. Bounds are rounded, but only ever too
+ *  small, so rounding costs a valuation and never changes a result.
  *
  *  A crash values tens of thousands of accounts in every second. So the list keeps flat copies of the numbers that this needs, which are read
  *  in the order of memory. */

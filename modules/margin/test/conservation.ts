@@ -17,12 +17,12 @@ export function rowsOf(table: TableReader | undefined): Values[] {
   return rows;
 }
 
-/** What is wrong with the world's state; empty if nothing is. */
+/** What is wrong with the fixture's state; empty if nothing is. */
 export function violationsOf({ tables, ledger }: MarginFixture): readonly string[] {
   const big = (row: Values | undefined, field: string): bigint => BigInt(row?.[field] as number);
   const keyOf = ({ owner, subaccount }: Values): string => `${owner}/${subaccount}`;
   const [pool] = rowsOf(tables.pools);
-  // In 2^-32 grains.
+  // In 2^-32 scaled base units.
   const equities = new Map(rowsOf(tables.accounts).map((row) => [keyOf(row), (big(row, "cash") - big(row, "debt")) << 32n]));
   const sizes = new Map<unknown, bigint>();
   for (const position of rowsOf(tables.positions)) {

@@ -79,7 +79,7 @@ t.test("X43: the lowest h goes first, and the others follow in later blocks of t
   );
 });
 
-t.test("X44, FE7: a takeover moves its share with the equity, and only one that would succeed is urgent", async (t) => {
+t.test("X44, FE7: a takeover moves its share with the equity, and only one that would succeed has priority", async (t) => {
   const fixture = leveraged().open("dave", 100);
   const claimOf = (sender: string, sharePpm: number, bytes = fixture.bytesOf([sender, takeOver(sharePpm)])) =>
     fixture.ledger.plain.priorityClaims(bytes, 0, bytes.length)?.[0];

@@ -13,10 +13,10 @@ import { delaysOf } from "../sim/testnet/delays.ts";
 
 t.setTimeout(180_000);
 
-t.test("MC1, MC4, MC5: the testnet's check notices a lost grain, a lost lot and an equity below zero", async (t) => {
+t.test("MC1, MC4, MC5: the testnet's check notices a lost scaled base unit, a lost lot and an equity below zero", async (t) => {
   const ok = (value) => Promise.resolve({ ok: true, value });
   const table = (...entries) => ({ list: () => ok({ entries: entries.map(([key, value]) => ({ key, value })) }) });
-  // The long has settled 1.5 grains of funding for each of its two lots, and the short has not got them yet.
+  // The long has settled 1.5 scaled base units of funding for each of its two lots, and the short has not got them yet.
   const check = ({ cash = 97, short = 2, balance = 110n, equity = 0 }) => {
     const reader = {
       listings: table([{ market: 1 }, { asset: 1 }]),

@@ -173,7 +173,7 @@ t.test("X32: the premium needs depth, longs pay shorts, and rounding goes to the
   t.equal(rateAfter(order("sell", 10_000, 9_000)), -80_000);
   t.equal(rateAfter(order("buy", 10_000, 11_000)), 80_000);
   fixture.must(["carol", cancelAll]);
-  // 7,777 dollars at 100 + 19,500 millionths for one second of 28,800 are 5,292.68 grains.
+  // 7,777 dollars at 100 + 19,500 millionths for one second of 28,800 are 5,292.68 scaled base units.
   t.same([fixture.health("alice").positions[0].fundingOwed, fixture.health("bob").positions[0].fundingOwed], [5_293, -5_292]);
   t.equal(fixture.contract().mark, 10_000);
   fixture.trade("bob", "alice", 7_777);

@@ -13,7 +13,7 @@ const [MAKER, TRADER] = [personOf("maker"), personOf("trader")];
 const FUNDING = vectorPath("markets/funding-hyperliquid.csv");
 const account = readVectors("markets/margin-hyperliquid.json");
 
-/** Grains are millionths of a dollar. Returns a function that runs a block of one second. */
+/** Scaled base units are millionths of a dollar. Returns a function that runs a block of one second. */
 function openChain({ unit, coins }) {
   const chain = new Chain({
     people: [MAKER, TRADER],

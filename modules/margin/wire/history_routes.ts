@@ -1,4 +1,5 @@
-/** The RPC routes for the history of margin accounts and perpetuals. Prices are in ticks, sizes in lots, and money is in grains. */
+/** The RPC routes for the history of margin accounts and perpetuals. Prices are in ticks, sizes in lots, and money is in scaled base
+ *  units. */
 
 import {
   fillRole,

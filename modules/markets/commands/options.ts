@@ -21,7 +21,7 @@ export const SUBACCOUNT = {
   ...SIGNER,
   "--subaccount <number>": { about: "the subaccount to trade with; default: 0", parse: integer(0, 65_535), fallback: 0 },
 } as const;
-/** For the commands whose JSON counts in ticks, lots and grains. */
+/** For the commands whose JSON counts in ticks, lots and scaled base units. */
 export const RAW = {
   "--raw": "show ticks, lots and grains in place of decimals, as a pipe gets without --text or a symbol",
   "--json": "print one JSON object, in ticks, lots and grains",

@@ -1,4 +1,4 @@
-/** The output of the market commands in ticks, lots and grains (`--raw`), and their messages for failures. */
+/** The output of the market commands in ticks, lots and scaled base units (`--raw`), and their messages for failures. */
 
 import type { BookAnswer, Fill, ListedMarket, MarketList, OrderStatus, SubaccountAnswer, TradeResult } from "../../../client/index.ts";
 import { describeFailure } from "../../../node/cli/node_option.ts";

@@ -1,4 +1,5 @@
-/** Sends operations that are given in ticks, lots and grains, and prints their result codes. A failed operation is a result, not an error. */
+/** Sends operations that are given in ticks, lots and scaled base units, and prints their result codes. A failed operation is a result, not
+ *  an error. */
 
 import {
   type AccountId,

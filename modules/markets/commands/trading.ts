@@ -1,5 +1,5 @@
 /** `sealstone spot buy`, `sell`, `cancel`, `deposit`, `withdraw` and `place` trade for your account. Arguments are decimals. The options `--size`,
- *  `--price` of `place`, and `--grains` always count lots, ticks and grains, so that no spelling has two meanings. */
+ *  `--price` of `place`, and `--grains` always count lots, ticks and scaled base units, so that no spelling has two meanings. */
 
 import { cancelAllOrders, cancelOrder, deposit, findMarket, linked, openSubaccount, placeOrder, withdraw } from "../../../client/index.ts";
 import { ORDER_MODES } from "../../../client/markets/orders.ts";

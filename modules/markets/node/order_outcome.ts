@@ -16,7 +16,7 @@ export interface OrderOutcome {
   readonly filledSize: number;
   /** In ticks; null: nothing was filled. */
   readonly averagePrice: number | null;
-  /** In grains of the quote asset. */
+  /** In scaled base units of the quote asset. */
   readonly fees: number;
   /** Lots that are open, or were when it ended. */
   readonly openSize: number;

@@ -1,5 +1,5 @@
 /** A flood on a simulated chain (FE6). Traders place orders, spammers fill many blocks with transfers, and meanwhile the traders cancel: in
- *  ways that are urgent, and in ways that only look so. simulator/checks/priority.ts checks who gets through. */
+ *  ways that have priority, and in ways that only look so. simulator/checks/priority.ts checks who gets through. */
 
 import { LATE } from "../../../simulator/modules/clients.ts";
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";

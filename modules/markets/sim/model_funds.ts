@@ -52,7 +52,7 @@ export class ModelFunds {
     this.#tables.holdings.set(`${subaccount}/${asset}`, { ...held, free, reserved });
   }
 
-  /** The reserve that an order needs, in grains of the asset that it pays with. A buy order also reserves the highest fee. */
+  /** The reserve that an order needs, in scaled base units of the asset that it pays with. A buy order also reserves the highest fee. */
   reserveOf({ side, size, price }: Reserving, { lot, tickValue }: ModelMarket): bigint {
     if (side === "sell") return size * lot;
     const value = size * price * tickValue;

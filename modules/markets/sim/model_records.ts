@@ -33,11 +33,11 @@ export interface ModelMarketLimits {
 export interface ModelMarketAsset {
   readonly asset: number;
   readonly slot: number;
-  /** A grain is 10^digits of the smallest units (X1). */
+  /** A scaled base unit is 10^digits of the smallest units (X1). */
   readonly digits: number;
-  /** The grains that are worth about a dollar, or 0 if the asset is not a quote asset. */
+  /** The scaled base units that are worth about a dollar, or 0 if the asset is not a quote asset. */
   readonly unit: bigint;
-  /** Grains that were deposited and not withdrawn. */
+  /** Scaled base units that were deposited and not withdrawn. */
   readonly held: bigint;
 }
 
@@ -45,7 +45,7 @@ export interface ModelMarket {
   readonly market: number;
   readonly base: number;
   readonly quote: number;
-  /** Grains of base in a lot, and grains of quote that a lot is worth at one tick. */
+  /** Scaled base units of base in a lot, and scaled base units of quote that a lot is worth at one tick. */
   readonly lot: bigint;
   readonly tickValue: bigint;
   readonly state: MarketState;
@@ -104,7 +104,7 @@ export interface ModelQuoteNumber {
   readonly number: number;
 }
 
-/** A subaccount's balance of one asset, in grains. */
+/** A subaccount's balance of one asset, in scaled base units. */
 export interface ModelHolding {
   readonly subaccount: string;
   readonly asset: number;

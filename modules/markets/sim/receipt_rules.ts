@@ -11,7 +11,7 @@ export function createReceiptRules({ markets, parameters }: Genesis, bank: Recei
   if (markets === undefined) return undefined;
   const { subaccountFee } = markets;
   const { feeAsset, accountDeposit } = parameters;
-  /** The size of a grain in an asset's smallest unit, by asset. */
+  /** The size of a scaled base unit in an asset's smallest unit, by asset. */
   const grains = new Map<number, bigint>();
 
   function transferOf(operation: MarketOperation | undefined, sender: string): Transfer | undefined {

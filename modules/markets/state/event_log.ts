@@ -7,7 +7,7 @@ import { EVENT, EVENT_TAKERS, MARKET_EVENT_TYPES } from "../../../types/markets/
 import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
 import { MARKET, ORDER } from "./market_layout.ts";
 
-/** One trade. Orders are given by their slots, and fees in grains. */
+/** One trade. Orders are given by their slots, and fees in scaled base units. */
 export interface Fill {
   readonly market: number;
   readonly price: number;

@@ -15,7 +15,7 @@ export class FeeSchedule {
     this.ppmMax = Math.max(...levels.flatMap(({ takerPpm, makerPpm }) => [takerPpm, makerPpm]));
   }
 
-  /** The tier for a `volume` in grains. `unit` is the number of grains in one unit. */
+  /** The tier for a `volume` in scaled base units. `unit` is the number of scaled base units in one unit. */
   levelOf(volume: number, unit: number): FeeLevel {
     const levels = this.#levels;
     let index = levels.length - 1;
@@ -24,7 +24,7 @@ export class FeeSchedule {
   }
 }
 
-/** The fee on a value in grains. Fees and maker rebates are both rounded down. */
+/** The fee on a value in scaled base units. Fees and maker rebates are both rounded down. */
 export function feeOf(value: number, ppm: number): number {
   return ppm >= 0 ? mulDivFloor(value, ppm, PPM) : -mulDivFloor(value, -ppm, PPM);
 }

@@ -1,4 +1,4 @@
-/** MK50: MARKETS_ACCOUNT holds the free and reserved grains of the hub's holdings, and the total of the other shards (SH10). */
+/** MK50: MARKETS_ACCOUNT holds the free and reserved scaled base units of the hub's holdings, and the total of the other shards (SH10). */
 
 import type { Funds } from "../../../ledger/modules/funds.ts";
 import { HOLDING, MARKET_ASSET, QUOTE_NUMBER_TAG, STATUS } from "./market_layout.ts";

@@ -22,7 +22,7 @@ export function mulDivCeil(a: number, b: number, d: number): number {
   return whole * b + Math.ceil(((a - whole * d) * b) / d);
 }
 
-/** Writes grains as an amount of the ledger: times 10^digits. False when that has more than 128 bits. */
+/** Writes scaled base units as an amount of the ledger: times 10^digits. False when that has more than 128 bits. */
 export function writeGrains(
   target: Uint32Array,
   at: number,

@@ -4,7 +4,7 @@
 
 import { POOLED, RECORD_STATUS } from "../../../ledger/tables/record_layout.ts";
 
-/** Key: number of the asset. `unit` 0: no prices are quoted in it. `held`: grains in all holdings of this shard. `away`: on the
+/** Key: number of the asset. `unit` 0: no prices are quoted in it. `held`: scaled base units in all holdings of this shard. `away`: on the
  *  hub, those of all other shards (SH10). */
 export const MARKET_ASSET = { asset: 0, grainDigits: 1, unit: 2, held: 8, away: 10, ...POOLED, keyWords: 1 } as const;
 

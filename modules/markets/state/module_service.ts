@@ -314,7 +314,7 @@ export class ModuleService implements MarketsService {
     return this.#parts.executeAsVenue(words);
   }
 
-  /** A deposit from the module's account, or for negative grains a withdrawal to it (X4). */
+  /** A deposit from the module's account, or for negative scaled base units a withdrawal to it (X4). */
   #addFree(subaccount: number, asset: number, grains: number): boolean {
     this.#beforeWrite(4);
     if (grains === 0) return true;

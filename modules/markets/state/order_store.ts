@@ -84,7 +84,7 @@ export class OrderStore {
     return slot;
   }
 
-  /** Changes an order's price and size. `more` is the number of grains to reserve in addition, and may be negative. */
+  /** Changes an order's price and size. `more` is the number of scaled base units to reserve in addition, and may be negative. */
   replace(slot: number, { price, size, more }: { readonly price: number; readonly size: number; readonly more: number }): void {
     const words = this.records.prepare(slot);
     const at = recordOffset(slot);
@@ -104,7 +104,8 @@ export class OrderStore {
     this.records.end(slot);
   }
 
-  /** Grains that an order may have to pay: of the base asset for a sale, otherwise of the quote asset, the highest fee included. */
+  /** Scaled base units that an order may have to pay: of the base asset for a sale, otherwise of the quote asset, the highest fee
+   *  included. */
   need(market: number, flags: number, price: number, size: number): number {
     if (size === 0) return 0;
     const { table } = this.#markets;

@@ -33,7 +33,7 @@ export class OrderTerms {
   readonly #state: MarketsState;
   readonly #band = new Band();
   readonly #assetKey = new Uint32Array(MARKET_ASSET.keyWords);
-  /** The least and the greatest value of a new order, in grains. */
+  /** The least and the greatest value of a new order, in scaled base units. */
   #valueMin = 0;
   #valueMax = Number.POSITIVE_INFINITY;
   #bid = 0;

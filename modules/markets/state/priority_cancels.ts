@@ -1,4 +1,4 @@
-/** MK20: a cancel is urgent if its sender may send it and it would end an open order now. Reads only. */
+/** MK20: a cancel has priority if its sender may send it and it would end an open order now. Reads only. */
 
 import { readInteger } from "../../../ledger/bank/amounts.ts";
 import type { TransactionReader } from "../../../ledger/transactions/transaction_reader.ts";

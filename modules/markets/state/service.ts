@@ -1,5 +1,5 @@
 /** What the markets offer to later modules, and what they ask of the module that clears a contract market (SPEC.md, X83 to X85).
- *  A subaccount is named by its slot. Prices are ticks, sizes lots, and money grains. Flags are those of `ORDER_FLAGS`. */
+ *  A subaccount is named by its slot. Prices are ticks, sizes lots, and money scaled base units. Flags are those of `ORDER_FLAGS`. */
 
 import type { AccountId } from "../../../types/ids.ts";
 import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
@@ -28,7 +28,7 @@ export interface Trade {
   readonly sellerOpen: number;
   /** X120: neither side may get a rebate. It is false in `mayFill`. */
   readonly isUnrewarded: boolean;
-  /** Written by `fill` for the event, and by `mayFill` for the listener: grains, negative for a rebate. Both start at 0. */
+  /** Written by `fill` for the event, and by `mayFill` for the listener: scaled base units, negative for a rebate. Both start at 0. */
   buyerFee: number;
   sellerFee: number;
   /** X132: `mayFill` raises it from 1 for a trade that takes as long as so many plain ones. */
@@ -111,7 +111,7 @@ export interface FillSide {
 export interface PendingFill {
   readonly market: number;
   readonly isContract: boolean;
-  /** The quote asset, with its grains in a unit. */
+  /** The quote asset, with its scaled base units in a unit. */
   readonly asset: number;
   readonly unit: number;
   readonly tickValue: number;
@@ -169,7 +169,7 @@ export interface Governor {
   isApproved(sender: Uint32Array, at: number): boolean;
 }
 
-/** One holding, with its free and reserved grains together. */
+/** One holding, with its free and reserved scaled base units together. */
 export interface HeldGrains extends SubaccountId {
   readonly slot: number;
   readonly asset: number;

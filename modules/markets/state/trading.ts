@@ -207,7 +207,7 @@ export class MarketTrading {
     return trades !== undefined || isCutShort ? GONE_REASONS.room : this.#whyUnfilled(order);
   }
 
-  /** X120: the listener hears of all fills of a fillOrKill order beforehand, since it cannot refuse one of them alone. */
+  /** X120: the listener is notified of all fills of a fillOrKill order beforehand, since it cannot refuse one of them alone. */
   #whyRefused(order: number): number | undefined {
     const step = this.#step;
     const { book, market } = step;

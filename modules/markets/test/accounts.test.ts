@@ -40,17 +40,20 @@ const allow = (key: AccountId, rights: "none" | "cancel" | "trade", fields: obje
 const balanceOf = (fixture: MarketFixture, account: AccountId, asset: number): bigint | undefined =>
   fixture.ledger.query("accountProof", { account, asset }).record?.available;
 
-t.test("X1: grains: a deposit moves 10^grainDigits smallest units for each into the vault, a withdrawal as many back", async (t) => {
-  const fixture = new MarketFixture();
-  fixture.mustRun({ open: [[VENUE, { type: "assetAdmit", asset: CASH, grainDigits: 3, unit: 1 }]] });
-  const before = balanceOf(fixture, ALICE, CASH) ?? 0n;
-  fixture.mustRun({ open: [[ALICE, { type: "subaccountOpen", subaccount: 0 }, money("deposit", 7)]] });
-  t.equal(balanceOf(fixture, ALICE, CASH), before - 7_000n);
-  t.equal(balanceOf(fixture, MARKETS_ACCOUNT, CASH), 7_000n);
-  fixture.mustRun({ open: [[ALICE, money("withdraw", 5)]] });
-  t.equal(balanceOf(fixture, ALICE, CASH), before - 2_000n);
-  t.match(fixture.markets.assets(), [{ asset: CASH, held: 2 }]);
-});
+t.test(
+  "X1: scaled base units: a deposit moves 10^grainDigits smallest units for each into the vault, a withdrawal as many back",
+  async (t) => {
+    const fixture = new MarketFixture();
+    fixture.mustRun({ open: [[VENUE, { type: "assetAdmit", asset: CASH, grainDigits: 3, unit: 1 }]] });
+    const before = balanceOf(fixture, ALICE, CASH) ?? 0n;
+    fixture.mustRun({ open: [[ALICE, { type: "subaccountOpen", subaccount: 0 }, money("deposit", 7)]] });
+    t.equal(balanceOf(fixture, ALICE, CASH), before - 7_000n);
+    t.equal(balanceOf(fixture, MARKETS_ACCOUNT, CASH), 7_000n);
+    fixture.mustRun({ open: [[ALICE, money("withdraw", 5)]] });
+    t.equal(balanceOf(fixture, ALICE, CASH), before - 2_000n);
+    t.match(fixture.markets.assets(), [{ asset: CASH, held: 2 }]);
+  },
+);
 
 t.test("X9: subaccounts are separate pots: each order pays from its own", async (t) => {
   const fixture = new MarketFixture().open();
@@ -178,7 +181,7 @@ t.test("X11: a sell order far above the market counts at the best price in the b
   t.same([codes, endsOf(events).length], [[["ok"]], 1], "a quote loses that side, and its other price is new");
 });
 
-t.test("X11: a crowded chain cancels orders to sell where few buy, the dearest and newest first, and no others", async (t) => {
+t.test("X11: a crowded chain cancels orders to sell where few buy, the highest-priced and newest first, and no others", async (t) => {
   const fixture = new MarketFixture({ limits: { ordersCrowded: 8 } }).open();
   const second: MarketOperation = { type: "marketOpen", market: 2, base: COIN, quote: CASH, lot: 1, tickValue: 1 };
   const far = (id: number, price: number): MarketOperation => ({ ...rests(id, "sell", price, 1), market: 2 });

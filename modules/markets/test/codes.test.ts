@@ -31,7 +31,7 @@ interface Row {
   /** Blocks of one transaction that must succeed first. */
   readonly before?: readonly Plan[];
   readonly sender?: AccountId;
-  /** The last one is judged. */
+  /** The last one is checked. */
   readonly operations: readonly (MarketOperation | ReturnType<typeof linked>)[];
   readonly limits?: Partial<MarketLimits>;
 }

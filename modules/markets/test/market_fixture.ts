@@ -35,12 +35,12 @@ import { type MarketsSwitch, marketsOf } from "../state/index.ts";
 
 export const VENUE = account("venue");
 export const DAVE = account("dave");
-/** What is traded, and what prices are in. One lot at one tick is worth 1 grain of CASH, and 10 grains are a unit. */
+/** What is traded, and what prices are in. One lot at one tick is worth 1 scaled base unit of CASH, and 10 scaled base units are a unit. */
 export const COIN = 1;
 export const CASH = 2;
 export const MARKET = 1;
 export const TRADERS = [ALICE, BOB, CAROL, DAVE, VENUE] as const;
-/** Grains of each asset that a trader begins with. */
+/** Scaled base units of each asset that a trader begins with. */
 export const GRAINS = 1_000_000_000;
 
 export const PARAMETERS: MarketParameters = { venue: VENUE, subaccountFee: 50n, ...DEFAULT_MARKET_FIGURES };

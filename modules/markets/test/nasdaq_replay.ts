@@ -35,7 +35,7 @@ const TYPES = [undefined, "new", "reduced", "deleted", "executed"] as const;
 const SUBACCOUNTS = 4;
 const GRAINS = 2 * 10 ** 11;
 const [MAKER, TAKER] = TRADERS as [AccountId, AccountId];
-/** A cent is a tick, and a grain of the quote asset. */
+/** A cent is a tick, and a scaled base unit of the quote asset. */
 const CENTS_OF_UNIT = 100;
 const FILE_PRICE_OF_CENT = 100;
 const OPERATIONS_MAX = 500;

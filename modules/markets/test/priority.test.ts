@@ -1,4 +1,4 @@
-/** Which cancels the ledger calls urgent. Each case is also executed, since urgency promises an effect. */
+/** Which cancels the ledger gives priority to. Each case is also executed, since priority promises an effect. */
 
 import t from "tap";
 import { ALICE, BOB, CAROL, transfer } from "../../../test/ledger/ledger_fixture.ts";
@@ -44,7 +44,7 @@ const CASES = [
   ["linked", false, [ALICE, raw(cancel(1), { flags: OPERATION_FLAG_LINKED }), cancel(2)]],
 ];
 
-t.test("MK20: a transaction is urgent only if each operation would end an open order, and asking changes nothing", async (t) => {
+t.test("MK20: a transaction has priority only if each operation would end an open order, and asking changes nothing", async (t) => {
   for (const [name, isPriority, plan] of CASES) {
     const fixture = opened();
     const twin = fixture.twin();

@@ -43,7 +43,7 @@ const marketsType = new ContainerType({
 });
 const tables = [28, 28, 28, 16, 16].map(list);
 
-/** X59: root of the whole state from the snapshot's records and the entries of all heights. Each table of this world fits one chunk. */
+/** X59: root of the whole state from the snapshot's records and the entries of all heights. Each table of this fixture fits one chunk. */
 function rootBySsz({ manifest, chunks }: StateSnapshot, entries: readonly Uint8Array[]): string {
   const rows = chunks
     .map(bytesOfChunk)

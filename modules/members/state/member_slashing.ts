@@ -33,7 +33,7 @@ interface CheckedBlock {
   readonly seats: ValidatorSetUpdate;
 }
 
-/** An accusation that would count if its signatures hold. */
+/** A violation report that would count if its signatures hold. */
 interface Charge {
   readonly accused: Validator;
   readonly validators: ValidatorSetContext;

@@ -1,4 +1,5 @@
-/** A ledger with five seated members, whose blocks and sets a test makes by hand. Keys are numbers; a signature is the hash of key and message. */
+/** A ledger with five active members, whose blocks and sets a test makes by hand. Keys are numbers; a signature is the hash of key and
+ *  message. */
 
 import { chainIdOf, hashHeader, sha256, validatorSetContext } from "../../../crypto/hashes.ts";
 import { withRevision } from "../../../crypto/planned_revision.ts";

@@ -88,7 +88,7 @@ t.test("E22: neither other keys nor another member for the same keys escape; an 
   t.same(convicted(chain), [2, 6]);
 });
 
-t.test("E22: the way back: after jailMs, with other keys, and without new voices unless it was expelled", async (t) => {
+t.test("E22: the way back: after jailMs, with other keys, and without new admission votes unless it was expelled", async (t) => {
   const chain = new MemberChain();
   chain.report(1, chain.treason(2), { seated: [1, 3, 4, 5] });
   t.equal(chain.askWithKey("register", { owner: 2, key: 12 }), "memberJailed");
@@ -105,7 +105,7 @@ t.test("E22: the way back: after jailMs, with other keys, and without new voices
   t.same(convicted(chain), []);
 });
 
-t.test("E14: leaving and taking it back does not wipe the voices against a member", async (t) => {
+t.test("E14: leaving and taking it back does not wipe the admission votes against a member", async (t) => {
   const chain = new MemberChain();
   chain.ask(1, { type: "approve", member: idOf(2), isExpulsion: true });
   chain.ask(2, { type: "leave" });

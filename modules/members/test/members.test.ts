@@ -107,14 +107,14 @@ for (const { code, when, asked } of MEMBER_ROWS.filter((row) => row.asked.length
   });
 }
 
-t.test("E13: genesis validators are members with seats, owned by the accounts of their keys, for any store", async (t) => {
+t.test("E13: genesis validators are members that are active, owned by the accounts of their keys, for any store", async (t) => {
   const fixture = new MembersFixture();
   t.same(fixture.members.all, []);
   fixture.ask([]);
   t.match(fixture.members.all, [{ id: VALIDATOR_ACCOUNT, owner: VALIDATOR_ACCOUNT, store: "0".repeat(32), isSeated: true }]);
 });
 
-t.test("E14: a voice counts once for each member; a new seat ends the voices, and who left is gone", async (t) => {
+t.test("E14: an admission vote counts once for each member; a new seat ends the admission votes, and who left is gone", async (t) => {
   const fixture = new MembersFixture();
   fixture.ask([]);
   fixture.ask([
@@ -133,7 +133,7 @@ t.test("E14: a voice counts once for each member; a new seat ends the voices, an
   );
 });
 
-t.test("E13: a full table forgets who waits without a voice, oldest first, and nobody else", async (t) => {
+t.test("E13: a full table forgets who waits without an admission vote, oldest first, and nobody else", async (t) => {
   const fixture = new MembersFixture();
   fixture.ask([]);
   const fill = STRANGERS.slice(0, MEMBERS_MAX - 1).map((stranger, index) => [stranger, { ...register(3), ...keysOf(index) }] as const);
@@ -147,13 +147,13 @@ t.test("E13: a full table forgets who waits without a voice, oldest first, and n
   t.same([ids.includes(first), ids.length, ids.includes(CAROL)], [true, MEMBERS_MAX, true]);
 });
 
-t.test("E13: a full table does not forget who is about to get a seat, whatever has become of its voices", async (t) => {
+t.test("E13: a full table does not forget who is about to become active, whatever has become of its admission votes", async (t) => {
   const fixture = new MembersFixture();
   fixture.ask([]);
   fixture.ask([[ALICE, register(3)]]);
   fixture.ask([[VALIDATOR_ACCOUNT, approve(ALICE)]]);
   fixture.next = [VALIDATOR_ACCOUNT, ALICE];
-  // Asking again takes the voices away. A seat without a member could be neither expelled nor convicted.
+  // Asking again takes the admission votes away. A seat without a member could be neither expelled nor slashed.
   fixture.ask([[ALICE, register(3)]]);
   const fill = STRANGERS.map((stranger, index) => [stranger, { ...register(3), ...keysOf(index) }] as const);
   for (let from = 0; from < fill.length; from += 256) fixture.ask(fill.slice(from, from + 256));

@@ -65,11 +65,11 @@ export interface OptionsClient {
   list(series: venue.NewSeries): Promise<venue.Listed>;
   /** For the venue: closes all series of an expiry at their last marks, or announces that. */
   settleExpiry(expiry: venue.OfExpiry & OperationOptions): Promise<Governed>;
-  /** For a reporter: sends the forward and the volatilities of expiries. `timeMs` is when they held; default: now. It is urgent (CL22).
+  /** For a reporter: sends the forward and the volatilities of expiries. `timeMs` is when they held; default: now. It has priority (CL22).
    *  More than 32 expiries take several transactions, and the receipt is that of the last. */
   report(surfaces: readonly venue.SurfaceReport[], options?: OperationOptions & { readonly timeMs?: number | undefined }): Promise<Receipt>;
 
-  /** The module's own operations, tables, queries and events, in ticks, lots and grains. */
+  /** The module's own operations, tables, queries and events, in ticks, lots and scaled base units. */
   readonly module: ModuleClient<typeof api>;
 }
 

@@ -47,7 +47,7 @@ export interface SurfaceReport {
   readonly volatilities: Readonly<Record<string, string>> | readonly string[];
 }
 
-/** More would make a transaction too long to be urgent (FE7). */
+/** More would make a transaction too long to have priority (FE7). */
 const PRIORITY_REPORTS_MAX = 2;
 const KINDS = { both: ["call", "put"], calls: ["call"], puts: ["put"] } as const;
 

@@ -1,4 +1,4 @@
-/** What margin's follower compares beyond margin: every row of the options module's tables, and the losses of the query `portfolio`. */
+/** What margin's test oracle compares beyond margin: every row of the options module's tables, and the losses of the query `portfolio`. */
 
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { ActiveModule, TableReader } from "../../../ledger/modules/interface.ts";

@@ -1,6 +1,6 @@
-/** Series on a simulated chain, also on real processes, beside margin's traffic. A key of the venue lists a far expiry, and again and again
- *  a near one. A maker quotes and takes over, traders sell far options with little margin while the volatility jumps, and a vault sells
- *  near puts. All wait until the module is active, and predict no result. */
+/** Series on a simulated chain, also on real processes, beside margin's workload. A key of the venue lists a far expiry, and again and
+ *  again a near one. A maker quotes and takes over, traders sell far options with little margin while the volatility jumps, and a vault
+ *  sells near puts. All wait until the module is active, and predict no result. */
 
 import { actorsFrom, type Clients, clientsOf, newestLedgerOf } from "../../../simulator/modules/clients.ts";
 import { isCombined, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
@@ -25,7 +25,7 @@ export const PARAMETERS = { windowSeconds: 3, restSeconds: 1 };
 
 const NEAR_MS = 8_000;
 const FAR_MS = 90 * 86_400_000;
-/** The volatility in each second, again and again. The forward stays at FIRST_MARK while margin's traffic moves the index. */
+/** The volatility in each second, again and again. The forward stays at FIRST_MARK while margin's workload moves the index. */
 const VOLATILITIES = [0.6, 0.6, 0.6, 0.6, 1, 3, 3];
 /** The near put is in the money, so that it has a premium. */
 const NEAR_STRIKE = 11_000;

@@ -48,7 +48,7 @@ export function peakLossOf(curve: Float64Array): number {
   return worst;
 }
 
-/** In grains, for one lot that is held long. */
+/** In scaled base units, for one lot that is held long. */
 function lotCurveOf({ kind, strike, listing }: Series, price: SeriesPrice, side: "bought" | "sold"): number[] {
   const { movePpm, logRatios } = price.scenarios as Scenarios;
   const sign = kind === "call" ? 1 : -1;

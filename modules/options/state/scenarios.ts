@@ -17,7 +17,7 @@ const linear = new Float64Array(SCENARIOS);
 /** It is never below the initial rate, or one option would lower the margin of a volatile perpetual. */
 export const movePpmOf = ({ listing }: Contract): number => Math.max(MOVE_PPM_MIN, listing.initialPpm);
 
-/** In grains, for a bought lot. The result of a perpetual or future holds until the next call. */
+/** In scaled base units, for a bought lot. The result of a perpetual or future holds until the next call. */
 export function lotLossesOf(contract: Contract, price: Price): Float64Array {
   const movingPpm = contract.rules === undefined ? PPM : (price as SeriesPrice).movingPpm;
   const movePpm = Math.floor((movePpmOf(contract) * movingPpm) / PPM);

@@ -9,7 +9,7 @@ import { options } from "../api.ts";
 import { encodeStrikes, encodeSurfaces, LISTED_VAULTS_MAX, SURFACE_POINTS } from "../wire/series.ts";
 import { FAR_MS, listOp, OptionsFixture, optionsEventsOf, optionsOp } from "./options_fixture.ts";
 
-t.test("X33, MK20: only a report that would be stored is urgent", async (t) => {
+t.test("X33, MK20: only a report that would be stored has priority", async (t) => {
   const fixture = new OptionsFixture();
   fixture.list();
   const isPriority = (sender, afterMs, expiryMs = FAR_MS) => {
@@ -55,7 +55,7 @@ t.test("X93, X101: a key alone lists 256 series and then 32 a day, which leaves 
   t.equal(optionsEventsOf(fixture.run()).length, 128, "an announced listing needs no allowance");
 });
 
-t.test("X96: the series of an asset end at 2^48 grains, and no forward rises beyond three times that", async (t) => {
+t.test("X96: the series of an asset end at 2^48 scaled base units, and no forward rises beyond three times that", async (t) => {
   const fixture = new OptionsFixture({ terms: { capUnits: 560_000_000 } }).open("alice", 100_000_000).open("bob", 1_500_000_000);
   const [market] = fixture.list({ strikes: [] });
   const size = 300_000_000;

@@ -1,4 +1,4 @@
-/** What tests and benchmarks of options share: margin's world with the options module, and reporters whose surfaces a test sets. */
+/** What tests and benchmarks of options share: margin's fixture with the options module, and reporters whose surfaces a test sets. */
 
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { ValuesOf } from "../../../ledger/modules/interface.ts";

@@ -49,7 +49,8 @@ export interface OraclesClient {
   feed(symbol: string): Promise<FeedInfo>;
   /** The index of a feed. It is proven unless `prove` is false. Check `status` before you rely on `price`. */
   index(symbol: string, options?: ReadOptions & { readonly prove?: boolean | undefined }): Promise<IndexView>;
-  /** For a reporter: sends prices by symbol, as in `{ "BTC/USD": "117061.83" }`. `timeMs` is when they held; default: now. It is urgent (CL22). */
+  /** For a reporter: sends prices by symbol, as in `{ "BTC/USD": "117061.83" }`. `timeMs` is when they held; default: now. It has priority
+   *  (CL22). */
   report(
     prices: Readonly<Record<string, Decimal>>,
     options?: OperationOptions & { readonly timeMs?: number | undefined },

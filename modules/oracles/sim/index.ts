@@ -13,7 +13,7 @@ export const sim: ModuleSim = {
   genesis: (keys) => (namesModule(keys.scenario, "oracles") ? { feePayers: reportersOf(keys) } : undefined),
   startWorkload(context) {
     const { scenario } = context;
-    // Margin's traffic starts the reporters itself, with the prices that it trades at.
+    // Margin's workload starts the reporters itself, with the prices that it trades at.
     const isOwn = namesModule(scenario, "oracles") && !namesModule(scenario, "margin");
     return isOwn ? startReporters(context, (atUs) => pricesAt(scenario.seed, atUs)) : undefined;
   },

@@ -45,7 +45,7 @@ export const model = implement(oracles, (context: Context) => {
       tables.clock.put({}, { second });
       for (const feed of feeds()) advance(context, feed, second);
     },
-    // FE6: execution depends only on which operations can be urgent.
+    // FE6: execution depends only on which operations can have priority.
     urgent: { report: () => undefined },
     operations: {
       report: decoded(context, "report", (input) => report(context, input)),

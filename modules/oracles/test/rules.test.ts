@@ -39,7 +39,7 @@ t.test("X48: a report is stored only from a reporter, in time and newer than its
   t.same(prices, [PRICE_LIMIT - 1, 8]);
 });
 
-t.test("X48, MK20: a report is urgent only if it would store a price, under a key that its sender cannot invent", async (t) => {
+t.test("X48, MK20: a report has priority only if it would store a price, under a key that its sender cannot invent", async (t) => {
   const { chain, report } = openFeedChain({ feeds: "BTC/USD:2,ETH/USD:2" });
   const claims = (index, { feeds = [1], timeMs = chain.timeMs }) => {
     const operations = slotsOf(oracles, "report", { timeMs, prices: encodePrices(feeds.map((feed) => ({ feed, price: 5 }))) });

@@ -55,7 +55,7 @@ export function encodePrices(prices: readonly FeedPrice[]): Uint8Array {
 }
 
 /** X89: deals prices out to the fewest reports. Neighbours go into different ones, because a report fails if its sender reports for none of
- *  its feeds, and the whole transaction is then not urgent. */
+ *  its feeds, and the whole transaction then has no priority. */
 export function splitPrices(prices: readonly FeedPrice[]): readonly (readonly FeedPrice[])[] {
   const count = Math.ceil(prices.length / REPORT_PRICES_MAX);
   return Array.from({ length: count }, (_, report) => prices.filter((_, at) => at % count === report));

@@ -32,7 +32,7 @@ export const program: ClientExtension<"program", ProgramClient> = {
       list: (options) => reader.list(options),
       methods: (...given) => reader.methods(...given),
       async cell(name, key, options) {
-        const proven = await reader.raw.cells.prove({ program: accountOf(name), key: hashOf(key, "The key of a cell") }, options);
+        const proven = await reader.raw.cells.prove({ program: accountOf(name), key: hashOf(key, "The key of a storage slot") }, options);
         return orThrow(proven, WHAT).value?.value;
       },
       code: (...given) => reader.code(...given),

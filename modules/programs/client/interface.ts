@@ -18,8 +18,9 @@ export interface ProgramArguments {
 export interface ProgramTerms extends ProgramArguments {
   /** All of it is paid. Default: a fifth more than the trial has used. */
   readonly fuel?: number | undefined;
-  /** The most that the program may take for new cells and its timer, as a decimal of the fee asset. Default: twice what the trial has
-   *  taken and two cells more, up to 64 cells and the largest timer; without a trial, eight cells and a timer of a million fuel. */
+  /** The most that the program may take for new storage slots and its timer, as a decimal of the fee asset. Default: twice what the trial
+   *  has taken and two storage slots more, up to 64 storage slots and the largest timer; without a trial, eight storage slots and a timer
+   *  of a million fuel. */
   readonly depositMax?: string | undefined;
 }
 
@@ -41,7 +42,7 @@ export interface ProgramOutput {
 
 /** A call that was tried and taken back. */
 export interface ProgramTrial extends ProgramOutput {
-  /** What it would take from its caller for cells and a timer, such as "0.01 USD". */
+  /** What it would take from its caller for storage slots and a timer, such as "0.01 USD". */
   readonly deposit: string;
 }
 

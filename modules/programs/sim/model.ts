@@ -1,5 +1,5 @@
 /** The model of programs. It shares the declaration and the VM with `state/`. It keeps no code in memory between ledgers, reads its
- *  timers and counts its cells by going through whole tables, and answers none of the module's own queries. */
+ *  timers and counts its storage slots by going through whole tables, and answers none of the module's own queries. */
 
 import { Buffer } from "node:buffer";
 import { createHash } from "node:crypto";

@@ -1,11 +1,12 @@
-/** A program that makes the host calls that its input lists, and can also misbehave. Its timer runs two steps that it keeps in cells. */
+/** A program that makes the host calls that its input lists, and can also misbehave. Its timer runs two steps that it keeps in storage
+ *  slots. */
 
 import { concatBytes, fromHex } from "../../../types/bytes.ts";
 import { t } from "../../../types/schema/index.ts";
 import { assemble } from "../vm/assembler.ts";
 
 const [STEP_BYTES, DATA_AT, RESULT_BYTES, RESULTS_AT, KEY_AT] = [128, 16, 80, 8_192, 16_384];
-/** The first byte of the keys of the four cells that hold the timer's steps. */
+/** The first byte of the keys of the four storage slots that hold the timer's steps. */
 const TIMER_KEY = 200;
 
 const [NUMBER, LENGTH] = ["local.get 0; i32.load 4", "local.get 0; i32.load 8"];
@@ -72,7 +73,7 @@ function amountBytes(amount: bigint): Uint8Array {
 const keyOf = (key: number): Uint8Array => new Uint8Array(32).with(0, key);
 const put = (key: number, value: Uint8Array): Uint8Array => step("put", 0, concatBytes([keyOf(key), value]));
 
-/** An input is up to 32 of these, one after the other. A key is its first byte, and a value of 0 deletes the cell. */
+/** An input is up to 32 of these, one after the other. A key is its first byte, and a value of 0 deletes the storage slot. */
 export const steps = {
   put: (key: number, value: number) => put(key, Uint8Array.of(value)),
   get: (key: number) => step("get", 0, keyOf(key)),

@@ -1,4 +1,4 @@
-/** VM6: code, from its upload in pieces to the instrumented form that every node keeps in memory. */
+/** VM6: code, from its upload in chunks to the instrumented form that every node keeps in memory. */
 
 import { assert } from "../../../types/assert.ts";
 import { concatBytes } from "../../../types/bytes.ts";

@@ -1,4 +1,4 @@
-/** MK50: the module holds the deposits of uploads, code, programs and cells. A program's own money is in its own accounts. */
+/** MK50: the module holds the deposits of uploads, code, programs and storage slots. A program's own money is in its own accounts. */
 
 import { type Funds, rowsOf } from "../../../ledger/modules/funds.ts";
 import type { Context } from "./context.ts";

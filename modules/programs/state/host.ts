@@ -11,7 +11,7 @@ import type { Context, Instance } from "./context.ts";
 import { operatedSlotsOf, transferSlotOf } from "./slots.ts";
 import type { Topics } from "./topics.ts";
 
-/** VM8: for adding or removing a cell, which also moves a deposit and changes the order of keys. */
+/** VM8: for adding or removing a storage slot, which also moves a deposit and changes the order of keys. */
 const SLOT_FUEL = 16_000;
 const CELL = programs.tables.cells;
 const KEY_WORDS = new Uint32Array(CELL.key.words);
@@ -28,7 +28,7 @@ export interface HostTerms {
 }
 
 export class LedgerHost implements Host {
-  /** What the run has taken for cells and the timer. */
+  /** What the run has taken for storage slots and the timer. */
   deposit = 0n;
   /** The run has ended because that would have passed the caller's limit. */
   isDepositAbove = false;
@@ -79,7 +79,7 @@ export class LedgerHost implements Host {
     charge(SLOT_FUEL);
     tables.cells.delete(cellKey);
     this.#edit(({ cells }) => ({ cells: cells - 1 }));
-    // As in L24, a depositor that has closed its account cannot keep a cell from being deleted.
+    // As in L24, a depositor that has closed its account cannot keep a storage slot from being deleted.
     if (bank.tryPay({ to: cell.depositor, amount: cell.deposit }) !== "ok") bank.tryPay({ to: FEE_ACCOUNT, amount: cell.deposit });
   }
 

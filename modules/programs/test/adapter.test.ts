@@ -16,7 +16,7 @@ const push = (...values) => values.map((value) => (typeof value === "bigint" ? `
 const method = (body) => `func go export; ${body}; end_func`;
 const open = (original, host) => openProgram(adaptCode(original).code, host);
 const wordsOf = ({ output }) => [...new Int32Array(output.slice().buffer)];
-/** Returns the i32 that each piece of code leaves. */
+/** Returns the i32 that each chunk of code leaves. */
 const returning = (...pieces) =>
   `import output; ${method(`${pieces.map((code, at) => `${push(BASE + 4 * at)}; ${code}; i32.store`).join(";")};
    ${push(BASE, 4 * pieces.length)}; call output`)}`;

@@ -39,7 +39,7 @@ function deploy(name, argumentsAt, pay) {
   return { fixture, send, view };
 }
 
-t.test("vault: a deposit comes back, with the deposit for its cell", async (t) => {
+t.test("vault: a deposit comes back, with the deposit for its storage slot", async (t) => {
   const { fixture, send, view } = deploy("vault", () => ({ asset: "COIN" }));
   const shares = send("bob", "deposit", {}, "12.5 COIN");
   t.same([view("sharesOf", { owner: idOf("bob") }).worth, fixture.entries("cells").length], ["12.5 COIN", 2]);
@@ -47,7 +47,7 @@ t.test("vault: a deposit comes back, with the deposit for its cell", async (t) =
   t.same([send("bob", "withdraw", shares), fixture.entries("cells").length], [{ paid: "12.5 COIN" }, 1]);
 });
 
-t.test("VM7, VM8: a new cell costs 16,000 fuel more, and 1,000 first deposits a second fit the bucket", async (t) => {
+t.test("VM7, VM8: a new storage slot costs 16,000 fuel more, and 1,000 first deposits a second fit the bucket", async (t) => {
   const { fixture } = deploy("vault", () => ({ asset: "COIN" }));
   const deposit = (sender) => eventsOf(fixture.must([sender, callOf("vault", { method: "deposit", asset: COIN, amount: 5n })])).at(-1);
   const [, first, second] = ["alice", "bob", "bob"].map((sender) => deposit(sender).fuelUsed);
@@ -63,7 +63,7 @@ t.test("escrow: the arbiter releases it, or else the timer refunds it", async (t
     if (payee === "bob") send("carol", "release");
     t.equal(view("status").isOpen, String(payee === "alice"));
     fixture.run([], 9_000);
-    // The deposits of the two cells go back to alice.
+    // The deposits of the two storage slots go back to alice.
     t.same(
       [fixture.balanceOf(payee) - before, view("status").isOpen, fixture.entries("timers")],
       [payee === "bob" ? 7_000_000n : 7_000_140n, "false", []],

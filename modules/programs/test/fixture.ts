@@ -1,4 +1,4 @@
-/** Margin's world with programs, in which alice has deployed the script program as "script". Gas costs 2 units. */
+/** Margin's fixture with programs, in which alice has deployed the script program as "script". Gas costs 2 units. */
 
 import { concatBytes } from "../../../types/bytes.ts";
 import type { Layout } from "../../../types/modules/declaration.ts";
@@ -36,7 +36,7 @@ export class ProgramsFixture extends MarginFixture {
     if (!isPlanned) this.deploy("script", SCRIPT);
   }
 
-  /** Margin's world sends its first reports from its constructor. */
+  /** Margin's fixture sends its first reports from its constructor. */
   bytesOf(plan) {
     this.feeMax = 10n ** 6n;
     return super.bytesOf(plan);

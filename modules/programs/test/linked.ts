@@ -24,7 +24,7 @@ export function linked(text: string, { limits = [0, 17], start = -1, stackEnd = 
   return join([writeModule(sections), [SECTION.custom], sized(join([named(".debug_info"), new Uint8Array(70_000)]))]);
 }
 
-/** Adds 1 to a cell, in memory that it gets from `memory.grow`. */
+/** Adds 1 to a storage slot, in memory that it gets from `memory.grow`. */
 export const LINKED_COUNTER = linked(`import get; import put; import output; data ${BASE} "count"
   func init export; end_func
   func add export local i32

@@ -1,4 +1,4 @@
-/** A program with cells and money in maps, for tests of the VM and the examples without a ledger. */
+/** A program with storage slots and money in maps, for tests of the VM and the examples without a ledger. */
 
 import { verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
 import { fromHex, toHex } from "../../../types/bytes.ts";

@@ -44,7 +44,7 @@ const stateOf = (fixture) => ["cells", "instances", "timers"].map((table) => fix
 const timersOf = (outcome) => eventsOf(outcome).filter(({ name }) => name === "timerRan");
 const OPEN_SUBACCOUNT = market({ type: "subaccountOpen", subaccount: 0 });
 
-t.test("VM6: a plan activates programs, and only a listed account deploys, in pieces and against deposits", async (t) => {
+t.test("VM6: a plan activates programs, and only a listed account deploys, in chunks and against deposits", async (t) => {
   const fixture = new ProgramsFixture({ isPlanned: true });
   const code = scriptCode(32_700);
   const [first, second] = uploadsOf(code);
@@ -140,7 +140,7 @@ t.test("VM7: failed calls empty the bucket, which refills with block time and su
   t.same(fixture.run([["alice", installOf(scriptCode(1))]], 499).codes, ["bucketEmpty"]);
 });
 
-t.test("VM8, VM12: cells cost their writer a deposit within its limit, which comes back to it", async (t) => {
+t.test("VM8, VM12: storage slots cost their writer a deposit within its limit, which comes back to it", async (t) => {
   const fixture = new ProgramsFixture();
   const held = () => fixture.balanceOf(fixture.programs.account);
   const before = held();

@@ -52,7 +52,7 @@ t.test("programs on a validator", { skip: "Deno" in globalThis && "real processe
     t.has(await json("list"), { programs: [{ name: "vault" }], isOpen: true });
   });
 
-  await t.test("VM6, VM9: the SDK uploads in pieces, says why code is refused, links calls, and proves a cell", async (t) => {
+  await t.test("VM6, VM9: the SDK uploads in chunks, says why code is refused, links calls, and proves a storage slot", async (t) => {
     const code = scriptCode(32_700);
     await t.rejects(client.program.upload(code.subarray(0, 500), FAST), { reason: "badCode", type: "notSent" });
     const deployed = await client.program.deploy({ name: "script", code, input: steps.put(1, 7) }, FAST);

@@ -193,7 +193,7 @@ t.test("VM5: the program's faults are traps, and the host's pass through", async
   t.equal(openProgram(code).call("go").ok, true);
 });
 
-t.test("VM21: host calls pass the context, cells and money, and zeros delete a cell", async (t) => {
+t.test("VM21: host calls pass the context, storage slots and money, and zeros delete a storage slot", async (t) => {
   const body = `${call("caller", 0)}; ${call("self", 32)}; ${push(80)}; ${call("payment", 64)}; i32.store; ${push(84)}; call now; i64.store
     ${call("balance", 7, 92)}; ${call("put", 0, 0)}; ${call("put", 32, 0)}; ${call("put", 32, 500)}; ${call("get", 0, 108)}
     ${call("transfer", 0, 7, 64)}; drop; ${call("transfer", 0, 7, 500)}; drop; ${call("emit", 0, 2)}; ${call("setTimer", 5n, 9)}; drop`;

@@ -43,7 +43,7 @@ export function instrument(module: ParsedModule): Uint8Array {
   return writeModule(sections);
 }
 
-/** The pieces of code that one function gets. It keeps the fuel in a local, which the engine holds in a register, and stores it in the
+/** The chunks of code that one function gets. It keeps the fuel in a local, which the engine holds in a register, and stores it in the
  *  global around calls and when it returns. */
 function chunksFor(body: FunctionBody, { globalCount }: ParsedModule) {
   const [fuelGlobal, stackGlobal] = [unsigned(globalCount), unsigned(globalCount + 1)];

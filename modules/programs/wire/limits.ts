@@ -5,7 +5,7 @@ export const CODES_MAX = 256;
 export const UPLOADS_MAX = 4_095;
 /** VM15: so many of the places for codes, and for uploads, are for the accounts that the plan lists. */
 export const RESERVED_PLACES = 64;
-/** VM6: code is stored in chunks of this size, and an upload's pieces begin at a multiple of it. */
+/** VM6: code is stored in chunks of this size, and an upload's chunks begin at a multiple of it. */
 export const CHUNK_BYTES = 1_024;
 export const CHUNK_BYTES_MAX = 32 * CHUNK_BYTES;
 export const DEPLOYERS_MAX = 24;

@@ -110,7 +110,7 @@ export class NodeChain implements RollupChain {
   send(operations: readonly RollupOperation[]) {
     return this.#ask(async ({ client }, { signal }) => {
       const sent = operations.map(({ operation: name, input }): ModuleOperation => ({ api: rollups, name, input }));
-      // FE16: also a proof that is too long for the urgent lane needs the fee cap of an urgent call.
+      // FE16: also a proof that is too long for the priority lane needs the fee cap of a priority call.
       const urgent = operations.every(isTimed);
       try {
         return (await client.send(sent, { sealed: false, prove: false, atomic: false, urgent, signal })).results;

@@ -1,4 +1,4 @@
-/** OR5: where cells, nonces, balances and the outbox stand in a rollup's tree. OR9: the proof of an outbox entry. */
+/** OR5: where storage slots, nonces, balances and the outbox stand in a rollup's tree. OR9: the proof of an outbox entry. */
 
 import { sha256 } from "../../../crypto/hashes.ts";
 import { fromHex } from "../../../types/bytes.ts";

@@ -1,17 +1,17 @@
 /** A small program for simulated rollups and tests, whose effects the model can state without a VM. It keeps balances of 64 bits in one
  *  asset.
  *
- *      init()                  notes its caller in the cell 255
+ *      init()                  notes its caller in the storage slot 255
  *      deposit()               credits the payment, and fails for another asset
  *      move(amount, to)        and withdraw(amount) fail without the balance
- *      touch(count)            reads the cells 1 to count, and writes the time into cell 1
+ *      touch(count)            reads the storage slots 1 to count, and writes the time into storage slot 1
  *      timer()                 sets a timer */
 
 import { concatBytes, fromHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { assemble } from "../../programs/vm/assembler.ts";
 
-/** In memory the caller stands at 0, a cell's value at 64, the input at 128, an amount at 256 and a numbered key at 320. */
+/** In memory the caller stands at 0, a storage slot's value at 64, the input at 128, an amount at 256 and a numbered key at 320. */
 export const bankCode = (asset: number): Uint8Array =>
   assemble(`
     import input; import caller; import payment; import now; import get; import put; import transfer; import setTimer

@@ -49,7 +49,7 @@ t.test("OR15: only a rollup of revision 1 has a bound, and its claims, proofs an
 });
 
 t.test("OR16: where deployment is closed, a stranger creates a rollup only before revision 1", async (t) => {
-  // The creator is the first account that the world names.
+  // The creator is the first account that the fixture names.
   const deployment = { isOpen: false, deployers: encodeDeployers([accountAt(0)]) };
   const resultIn = (fixture) => fixture.do("stranger", "create", creationOf(fixture));
   t.same(

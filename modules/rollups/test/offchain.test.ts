@@ -23,7 +23,7 @@ t.setTimeout(360_000);
 const CLAIMING = { claimsMax: 1, forces: false };
 const STAKE = TERMS.bond / 16n;
 
-/** Runs the story without a death, and then with one at each write. It returns its party and what went wrong. */
+/** Runs the scenario without a death, and then with one at each write. It returns its party and what went wrong. */
 async function killEverywhere(t, story, writesMin) {
   const { party, errors } = await story({});
   t.same(errors, []);

@@ -1,4 +1,4 @@
-/** Rollups on the real ledger. The world also checks every block against the models (OR14). */
+/** Rollups on the real ledger. The fixture also checks every block against the models (OR14). */
 
 import t from "tap";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
@@ -249,7 +249,7 @@ t.test("OR8: a wrong entry is refused, and a witness that is incomplete, damaged
   }
 });
 
-t.test("OR12, OR13: a move is accepted once, from its party and at its step, and is urgent only then", async (t) => {
+t.test("OR12, OR13: a move is accepted once, from its party and at its step, and has priority only then", async (t) => {
   const fixture = busyFixture();
   const { chain, replica } = fixture;
   const lie = falseRoots(replica, 2);

@@ -9,12 +9,12 @@ type Events = typeof settlement.events;
 export type SettlementEvent = { [K in keyof Events]: { readonly name: K } & ValuesOf<Events[K]> }[keyof Events];
 type Named<K> = Extract<SettlementEvent, { readonly name: K }>;
 
-/** Who has an asset after a block, in smallest units. `accounts` has those that the follower knows, with their part of the escrow. */
+/** Who has an asset after a block, in smallest units. `accounts` has those that the test oracle knows, with their part of the escrow. */
 export interface Register {
   readonly supply: bigint;
   readonly accounts: ReadonlyMap<AccountId, bigint>;
   readonly holdings: readonly { readonly owner: AccountId; readonly held: bigint }[];
-  /** The smallest units in a grain of the paying asset. */
+  /** The smallest units in a scaled base unit of the paying asset. */
   readonly payGrain: bigint;
 }
 

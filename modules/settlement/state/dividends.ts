@@ -132,7 +132,7 @@ function payClaims(context: Context, asset: number, dividend: Payout): boolean {
   return claims.length < limits.holdingsMax;
 }
 
-/** Pays whole grains into the subaccount, or to its owner if it is closed or has no room. Returns what it has paid. */
+/** Pays whole scaled base units into the subaccount, or to its owner if it is closed or has no room. Returns what it has paid. */
 function payHolding(context: Context, { payAsset, amount, supply }: Dividend, { asset, owner, number, grains }: HeldGrains): bigint {
   const { markets } = context;
   if (grains === 0 || isReserved(owner)) return 0n;
@@ -171,6 +171,6 @@ function finish(context: Context, asset: number, { payAsset, amount, left, omitt
   emit.dividendEnded({ asset, payAsset, paid: amount - left, returned: left, omitted });
 }
 
-/** The smallest units in a grain, and the grains in a unit, of an admitted asset. */
+/** The smallest units in a scaled base unit, and the scaled base units in a unit, of an admitted asset. */
 const grainOf = ({ markets }: Context, asset: number): bigint => 10n ** BigInt((markets.asset(asset) as MarketAsset).grainDigits);
 const unitOf = ({ markets }: Context, asset: number): bigint => BigInt((markets.asset(asset) as MarketAsset).unit);

@@ -22,7 +22,7 @@ export const PARAMETERS = { offerDeposit: DEPOSIT, noticeSeconds: NOTICE_MS / 1_
 export const PEOPLE = ["ann", "bob", "cat", "dan"];
 export const CASH = 10n ** 9n;
 
-/** The issuer has given each of PEOPLE 1,000 ACME and CASH. A grain of USD is 10 units, and a lot of ACME 1. */
+/** The issuer has given each of PEOPLE 1,000 ACME and CASH. A scaled base unit of USD is 10 units, and a lot of ACME 1. */
 export function openFixture({ limits = {}, earlier = [], hasTwin = false, parameters = {} } = {}) {
   const state = settlementWithLimits({ ...SETTLEMENT_LIMITS, ...limits });
   const modules = [{ state: marketsState }, ...earlier, { state, parameters: { ...PARAMETERS, ...parameters } }];

@@ -25,7 +25,7 @@ const orderKey = ({ subaccount, id }: Pick<ModelOrder, "subaccount" | "id">): st
 export const potKey = ({ shard, subaccount, asset }: Pot): string => `asset ${asset} of subaccount ${subaccount} on shard ${shard}`;
 
 export class ShardsModel {
-  /** Free and reserved grains together, by `potKey`. The hub's are left out, because other modules change them. */
+  /** Free and reserved scaled base units together, by `potKey`. The hub's are left out, because other modules change them. */
   readonly grains = new Map<string, bigint>();
   readonly #books = new Map<number, Map<string, ModelOrder>>();
   readonly #homes = new Map<number, number>();

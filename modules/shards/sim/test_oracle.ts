@@ -161,7 +161,7 @@ function findFundsError(model: ShardsModel, { markets, sharding, subaccounts }: 
   return undefined;
 }
 
-/** The slots that have succeeded, in the order of execution: sealed lane, bundle, tail. */
+/** The slots that have succeeded, in the order of execution: sealed lane, bundle, unencrypted part. */
 function successesOf({ transactions, opened, bundle = [] }: ExecutableBlock, result: ExecutionResult) {
   const ordered = transactions.map((transaction, position) => ({
     transaction,

@@ -1,4 +1,4 @@
-/** Traders and a planner on a simulated chain. The planner moves the two markets of the markets' own traffic at random, with the orders of
+/** Traders and a planner on a simulated chain. The planner moves the two markets of the markets' own workload at random, with the orders of
  *  those traders too. */
 
 import { actorsFrom, clientsOf } from "../../../simulator/modules/clients.ts";

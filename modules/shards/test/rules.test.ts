@@ -216,7 +216,7 @@ t.test("SH14: only the busiest shard's gas counts for prices, and the load is by
   });
 });
 
-t.test("SH11, SH12, MK34: a cancel on a shard is urgent, and a damaged snapshot is refused without keeping its threads", async (t) => {
+t.test("SH11, SH12, MK34: a cancel on a shard has priority, and a damaged snapshot is refused without keeping its threads", async (t) => {
   const fixture = openSplit();
   fixture.must(["ann", sell(1, 1)]);
   const isPriority = (operation) => {

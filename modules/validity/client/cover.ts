@@ -11,8 +11,8 @@ export function* sampleAccounts(ids: readonly number[]): Generator<readonly numb
   while (left.length > 0) yield left.splice(Number(numberOfBytes(randomBytes(6))) % left.length, 1);
 }
 
-/** ZK21: the order in which groups fill spare places. It follows from a payer's view key and the groups that its sheet pays, so it looks
- *  random, and repeating a payment repeats it. */
+/** ZK21: the order in which groups fill spare places. It follows from a payer's view key and the groups that its transfer batch pays, so it
+ *  looks random, and repeating a payment repeats it. */
 export function coverOrderOf(groups: readonly number[], sheet: { readonly key: bigint; readonly groups: readonly number[] }): number[] {
   const seed = sha256(concatBytes([sheet.key, ...sheet.groups.map(BigInt)].map(bytesOfElement)));
   const ranked = groups.map((group) => ({ group, rank: toHex(sha256(concatBytes([seed, Uint8Array.of(group >> 8, group)]))) }));

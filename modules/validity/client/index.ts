@@ -88,7 +88,7 @@ export interface PrivateClient {
   operate(request: RollupChoice & { readonly store: OperatorStore }): Promise<Operator>;
   /** Moves money in, publicly. The first deposit opens the account, and may be "0". It shows the operator the account's view key. */
   deposit(request: OperatorChoice & { readonly amount: string | bigint }): Promise<PrivateDeposit>;
-  /** Pays one account, or all of `transfers` or none. An empty list sends a sheet that looks like any other. */
+  /** Pays one account, or all of `transfers` or none. An empty list sends a transfer batch that looks like any other. */
   pay(request: PrivatePaymentOptions & (PrivateTransfer | { readonly transfers: readonly PrivateTransfer[] })): Promise<PrivatePayment>;
   /** Moves money out through the operator, publicly. */
   withdraw(request: PrivatePaymentOptions & { readonly amount: string | bigint }): Promise<PrivatePayment>;
@@ -148,7 +148,7 @@ export const privateTransfers: ClientExtension<"private", PrivateClient> = {
   },
 };
 
-/** One client's payments reach the operator one after the other, since each builds on the sheet before. */
+/** One client's payments reach the operator one after the other, since each builds on the transfer batch before. */
 function createSender(context: Context) {
   let turn: Promise<unknown> = Promise.resolve();
   return async (options: PrivatePaymentOptions, add: (rollup: Rollup) => Addition | Promise<Addition>): Promise<PrivatePayment> => {

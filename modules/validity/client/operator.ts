@@ -1,5 +1,5 @@
-/** ZK12: the operator of a rollup. It serves wallets, and settles their sheets in batches. It trusts the nodes that it reads: a lie can
- *  only spoil a proof. Nothing that it reports shows an amount or a payee. */
+/** ZK12: the operator of a rollup. It serves wallets, and settles their transfer batches in proof batches. It trusts the nodes that it
+ *  reads: a lie can only spoil a proof. Nothing that it reports shows an amount or a payee. */
 
 import { pause } from "../../../client/events.ts";
 import { readBody } from "../../../client/http.ts";
@@ -13,8 +13,8 @@ import { type Context, type Rollup, rawOf, retiredRefusal, statusOf } from "./co
 import { createServing, readAccount, refused, type Service } from "./serving.ts";
 import { type OperatorStore, parseJson, SheetBook } from "./sheet_book.ts";
 
-/** What an operator reports while it runs. `dropped`: the sheets of these accounts have expired, pay somebody who is leaving, or no longer
- *  fit after an upgrade or a retirement. */
+/** What an operator reports while it runs. `dropped`: the transfer batches of these accounts have expired, pay somebody who is leaving, or
+ *  no longer fit after an upgrade or a retirement. */
 export type OperatorEvent =
   | { readonly type: "proving"; readonly batch: number; readonly accounts: number; readonly sheets: number; readonly transfers: number }
   | { readonly type: "settled"; readonly batch: number; readonly transfers: number; readonly proveMs: number; readonly height: number }
@@ -26,7 +26,7 @@ export interface OperatorRun {
   /** `startProver(shape)` of `sealstone/prover`, once its `key` has resolved. */
   readonly prover: { prove(values: CircuitValues): Promise<Uint8Array> };
   readonly signal: AbortSignal;
-  /** How long the first sheet of a batch waits for others. Default: 1,000. */
+  /** How long the first transfer batch of a batch waits for others. Default: 1,000. */
   readonly gatherMs?: number | undefined;
   readonly onEvent?: ((event: OperatorEvent) => void) | undefined;
 }
@@ -95,7 +95,7 @@ async function run(service: Service, options: OperatorRun): Promise<void> {
       const next = await followChain(service, options);
       followAtMs = Date.now() + FOLLOW_MS;
       if (!isDue && book.uncommitted.length === 0) continue;
-      // Sheets that arrive meanwhile still join this batch. A retired rollup's wait can be long, and can shrink.
+      // Transfer batches that arrive meanwhile still join this batch. A retired rollup's wait can be long, and can shrink.
       const waitMs = next.dueAtMs - proveMs - Date.now();
       await pause(Math.max(0, Math.min(waitMs, FOLLOW_MS)), signal);
       if (waitMs <= FOLLOW_MS) proveMs = (await settleNext(service, options, next)) ?? proveMs;

@@ -1,4 +1,4 @@
-/** ZK11: a wallet's request to the operator. It believes no sheet that it has not signed itself. */
+/** ZK11: a wallet's request to the operator. It believes no transfer batch that it has not signed itself. */
 
 import { pause } from "../../../client/events.ts";
 import { request } from "../../../client/http.ts";

@@ -1,5 +1,5 @@
-/** ZK11: adds transfers or a withdrawal to the account's sheets, and finds out what became of them. However the operator responds, one
- *  call never pays twice. */
+/** ZK11: adds transfers or a withdrawal to the account's transfer batches, and finds out what became of them. However the operator
+ *  responds, one call never pays twice. */
 
 import { pause } from "../../../client/events.ts";
 import { describeUnits } from "../../../client/modules/assets.ts";
@@ -16,9 +16,9 @@ import { openPayout, type WithdrawalMark, wasKept } from "./payouts.ts";
 /** Transfers or a withdrawal that the operator has taken. It is plain JSON, and shows no amount. */
 export interface PrivatePayment {
   readonly rollup: number;
-  /** Secret, since the ids of a sheet's payments give its salt. */
+  /** Secret, since the ids of a transfer batch's payments give its salt. */
   readonly id: string;
-  /** The link of its sheet, and that of the sheet before. */
+  /** The link of its transfer batch, and that of the transfer batch before. */
   readonly link: string;
   readonly previous: string;
   /** It cannot be settled from this time on. */
@@ -48,7 +48,7 @@ export async function submit(context: Context, rollup: Rollup, addition: Additio
   const signed: HashedSheet[] = [];
   const marks = new Map<string, WithdrawalMark>();
   const lastExpiry = (): number => Math.max(...signed.map(({ expiresAtMs }) => expiresAtMs));
-  // Whichever attempt the operator shows, it holds all of them. Only a sheet that conflicts with the last one rules them all out.
+  // Whichever attempt the operator shows, it holds all of them. Only a transfer batch that conflicts with the last one rules them all out.
   const paymentOf = (sheet: HashedSheet): PrivatePayment => {
     const { previous } = signed.at(-1) as HashedSheet;
     const mark = addition.withdrawal > 0n ? marks.get(sheet.previous) : undefined;
@@ -62,7 +62,8 @@ export async function submit(context: Context, rollup: Rollup, addition: Additio
       if (taken !== undefined) return paymentOf(taken);
       if (view.result !== "ok") throw refusal(view.result, REFUSALS[view.result]);
       const draft = draftOf(own, view, { ...addition, id, mayExtend: signed.length === 0 });
-      // The chain takes one successor of a sheet. So the new sheet, or one that it builds on, must conflict with every earlier attempt.
+      // The chain takes one successor of a transfer batch. So the new transfer batch, or one that it builds on, must conflict with every
+      // earlier attempt.
       const predecessors = [...view.settled, ...view.pending, draft].map(({ previous }) => previous);
       if (!signed.every(({ previous }) => predecessors.includes(previous))) break;
       if (addition.withdrawal > 0n && signed.length === 0) await openPayout(context, rollup, choice.signal);
@@ -129,7 +130,7 @@ function unfinished(reason: string, why: string, expiresAtMs: number): ClientErr
   return new ClientError(`The payment is not settled yet (${reason}). ${advice}`, { type: "unfinished", reason, advice });
 }
 
-/** The last sheet with the addition, or else its successor. */
+/** The last transfer batch with the addition, or else its successor. */
 function draftOf(
   own: OwnAccount,
   { pending }: OperatorView,

@@ -3,7 +3,7 @@
 import { ownOpening } from "../../../client/modules/own_opening.ts";
 import { type Context, type OwnAccount, type Rollup, rawOf } from "./context.ts";
 
-/** Which of the account's `withdrawn` events will be that of a sheet: the one with this index among those above the height. */
+/** Which of the account's `withdrawn` events will be that of a transfer batch: the one with this index among those above the height. */
 export interface WithdrawalMark {
   readonly afterHeight: number;
   readonly index: number;

@@ -1,4 +1,4 @@
-/** ZK12: what an operator knows of each account, which sheets it takes, and which go into the next batch. It makes no request. */
+/** ZK12: what an operator knows of each account, which transfer batches it takes, and which go into the next batch. It makes no request. */
 
 import { inputError } from "../../../client/modules/errors.ts";
 import { t } from "../../../types/schema/index.ts";
@@ -23,8 +23,8 @@ import { ID_MAX, SALT_BYTES, SHAPES } from "../wire/shapes.ts";
 import { randomBytes } from "./context.ts";
 import { coverOrderOf, sampleAccounts } from "./cover.ts";
 
-/** Where an operator keeps view keys and sheets, as a secret text for each account. `set` must be durable when it returns. A Map is one
- *  that forgets. */
+/** Where an operator keeps view keys and transfer batches, as a secret text for each account. `set` must be durable when it returns. A Map
+ *  is one that forgets. */
 export interface OperatorStore {
   entries(): Iterable<readonly [id: number, text: string]>;
   set(id: number, text: string): unknown;
@@ -38,7 +38,7 @@ interface Entry {
   /** The chain's, when it was last read. */
   lastSheet: string;
   sheets: readonly HashedSheet[];
-  /** The link of the last sheet that may be in a proof, and so cannot be replaced. */
+  /** The link of the last transfer batch that may be in a proof, and so cannot be replaced. */
   frozen: string | undefined;
   /** ZK19: it is known that the account can exit without its key. */
   readonly isCommitted?: boolean | undefined;
@@ -59,7 +59,7 @@ export class SheetBook {
   #scope: RollupScope;
   readonly #store: OperatorStore;
   readonly #entries = new Map<number, Entry>();
-  /** Since when each account with pending sheets waits, the longest first. */
+  /** Since when each account with pending transfer batches waits, the longest first. */
   readonly #waiting = new Map<number, number>();
 
   constructor(scope: RollupScope, store: OperatorStore) {
@@ -76,7 +76,7 @@ export class SheetBook {
     }
   }
 
-  /** Infinity if no sheet waits. */
+  /** Infinity if no transfer batch waits. */
   get waitingSinceMs(): number {
     return this.#waiting.values().next().value ?? Number.POSITIVE_INFINITY;
   }
@@ -94,7 +94,7 @@ export class SheetBook {
   has = (id: number): boolean => this.#entries.has(id);
   sheetsOf = (id: number): readonly TransferBatch[] => this.#entries.get(id)?.sheets ?? [];
 
-  /** Takes what an upgrade or a retirement has changed. Returns the accounts whose waiting sheets this has made impossible. */
+  /** Takes what an upgrade or a retirement has changed. Returns the accounts whose waiting transfer batches this has made impossible. */
   follow({ version, isRetired }: Pick<RollupScope, "version" | "isRetired">): readonly number[] {
     this.#scope = { ...this.#scope, version, isRetired };
     return [...this.#waiting.keys()].filter((id) => {
@@ -115,7 +115,7 @@ export class SheetBook {
     return true;
   }
 
-  /** For a registered account. The sheet follows its last one, or replaces that if it keeps all its payments. */
+  /** For a registered account. The transfer batch follows its last one, or replaces that if it keeps all its payments. */
   accept(id: number, record: AccountRecord, given: TransferBatch, nowMs: number): "ok" | Refusal {
     const [entry, scope] = [this.#entries.get(id) as Entry, this.#scopeOf(id)];
     if (!isWellFormed(scope, given) || !this.#canCarry(id, given)) return "badSheet";
@@ -152,8 +152,8 @@ export class SheetBook {
     return [...chosen];
   }
 
-  /** The members of a batch among these accounts, whose sheets are frozen by this. It forgets accounts that are leaving, and drops sheets
-   *  that can never be settled. */
+  /** The members of a batch among these accounts, whose transfer batches are frozen by this. It forgets accounts that are leaving, and
+   *  drops transfer batches that can never be settled. */
   take(records: Records, nowMs: number): { readonly members: readonly Member[]; readonly dropped: readonly number[] } {
     for (const [id, record] of records) {
       const entry = this.#entries.get(id);
@@ -190,7 +190,7 @@ export class SheetBook {
     }
   }
 
-  /** The known accounts that a batch must name to carry this account's next sheet. */
+  /** The known accounts that a batch must name to carry this account's next transfer batch. */
   #needed(id: number): readonly number[] {
     return [...placesFor(this.#scope, id, this.#pending(id)[0]?.transfers ?? [])].filter(this.has);
   }

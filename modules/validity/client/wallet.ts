@@ -161,7 +161,8 @@ export async function exit(context: Context, request: RollupChoice & { readonly 
   return { stage: "exited", rollup, symbol: asset.symbol, amount: amountOf(asset, own.units), receipt, showsKey };
 }
 
-/** ZK28: an empty sheet has the operator name the account, which it never does once that is leaving. An exit goes on without it. */
+/** ZK28: an empty transfer batch has the operator name the account, which it never does once that is leaving. An exit goes on without
+ *  it. */
 async function askForCommitment(context: Context, rollup: Rollup, signal: AbortSignal | undefined): Promise<void> {
   try {
     const payment = await submit(context, rollup, { transfers: [], withdrawal: 0n }, { signal });

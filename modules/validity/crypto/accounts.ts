@@ -1,4 +1,4 @@
-/** ZK5, ZK6, ZK15: tags, masked balances, commitments and the hashes of sheets, as the circuit computes them. */
+/** ZK5, ZK6, ZK15: tags, masked balances, commitments and the hashes of transfer batches, as the circuit computes them. */
 
 import { sha256 } from "../../../crypto/hashes.ts";
 import { assert } from "../../../types/assert.ts";
@@ -15,7 +15,7 @@ export interface Transfer {
   readonly amount: bigint;
 }
 
-/** What only a sheet's payer and the operator know. */
+/** What only a transfer batch's payer and the operator know. */
 export interface TransferBatchSecrets {
   readonly salt: bigint;
   readonly transfers: readonly Transfer[];
@@ -50,7 +50,7 @@ export const paddedTransfers = (shape: Shape, transfers: readonly Transfer[]): r
 export const transferBatchHashOf = (shape: Shape, { salt, transfers }: TransferBatchSecrets): string =>
   hexOfElement(hashTransferBatch(field, salt, paddedTransfers(shape, transfers)));
 
-/** What the next sheet names as `previous`. It covers the link before, so no link can come twice. */
+/** What the next transfer batch names as `previous`. It covers the link before, so no link can come twice. */
 export const linkOf = (scope: AccountScope, terms: LinkedTerms): string => toHex(sha256(transferBatchSigningBytes(scope, terms)));
 
 export const totalOf = (transfers: readonly Transfer[]): bigint => transfers.reduce((sum, { amount }) => sum + amount, 0n);

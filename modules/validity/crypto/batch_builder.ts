@@ -1,5 +1,5 @@
-/** ZK6: what an operator computes for a batch: the new balances, the places, and the values to prove. It checks nothing, so a sheet that
- *  overdraws or pays an account outside the batch gives values that the circuit refuses. */
+/** ZK6: what an operator computes for a batch: the new balances, the places, and the values to prove. It checks nothing, so a transfer
+ *  batch that overdraws or pays an account outside the batch gives values that the circuit refuses. */
 
 import type { AccountRecord } from "../api.ts";
 import type { SignedTerms } from "../wire/batch.ts";

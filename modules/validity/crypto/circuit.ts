@@ -45,7 +45,7 @@ export const placeInputsOf = ({ version }: Circuit): readonly (keyof PlaceInputs
 /** The inputs of each place, from version 2 on whether the rollup is retired, and last the challenge z. */
 export const inputCountOf = (circuit: Circuit): number =>
   SHAPES[circuit.shape].places * placeInputsOf(circuit).length + (circuit.version === 1 ? 1 : 2);
-/** For each place the view key, the sheet's salt, and each transfer's payee and amount. */
+/** For each place the view key, the transfer batch's salt, and each transfer's payee and amount. */
 export const secretCountOf = (shape: Shape): number => shape.places * (2 + 2 * shape.transfers);
 
 export function constrain<F>(field: Arithmetic<F>, circuit: Circuit, values: CircuitValues<F>): void {

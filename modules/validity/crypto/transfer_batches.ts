@@ -1,4 +1,5 @@
-/** ZK11: a sheet with what follows from its secrets, and an account's chain of sheets. Wallets and operators share this. */
+/** ZK11: a transfer batch with what follows from its secrets, and an account's chain of transfer batches. Wallets and operators share
+ *  this. */
 
 import { verifyEd25519 } from "../../../crypto/ed25519_noble.ts";
 import { sha256 } from "../../../crypto/hashes.ts";
@@ -28,7 +29,7 @@ export function hashedTransferBatchOf(scope: TransferBatchScope, sheet: Transfer
 export const fitsBatch = (circuit: Circuit, payer: number, transfers: readonly Transfer[]): boolean =>
   transfers.length <= SHAPES[circuit.shape].transfers && placesFor(circuit, payer, transfers).size <= SHAPES[circuit.shape].places;
 
-/** A sheet that is not within the widths can have the hash of another, so check this before trusting its transfers. */
+/** A transfer batch that is not within the widths can have the hash of another, so check this before trusting its transfers. */
 export const isWellFormed = ({ shape }: TransferBatchScope, { transfers, withdrawal }: TransferBatch): boolean =>
   transfers.length <= SHAPES[shape].transfers &&
   transfers.every(({ payee, amount }) => payee > 0 && amount < AMOUNT_LIMIT) &&
@@ -37,7 +38,7 @@ export const isWellFormed = ({ shape }: TransferBatchScope, { transfers, withdra
 export const isSignedBy = (owner: string, scope: TransferBatchScope, sheet: HashedSheet): boolean =>
   verifyEd25519(fromHex(owner), transferBatchSigningBytes(scope, sheet), sheet.signature);
 
-/** Those of the sheets that lead to the chain's `lastSheet`, and those that continue it. Both are in order. */
+/** Those of the transfer batches that lead to the chain's `lastSheet`, and those that continue it. Both are in order. */
 export function splitTransferBatches(
   sheets: readonly HashedSheet[],
   lastSheet: string,

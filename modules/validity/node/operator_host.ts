@@ -18,8 +18,8 @@ export interface DirectoryStore {
 
 const CONNECTIONS_MAX = 1_024;
 
-/** Keeps an operator's view keys and sheets in one file for each account. It creates the directory for its user alone. Throws if another
- *  process has it open. */
+/** Keeps an operator's view keys and transfer batches in one file for each account. It creates the directory for its user alone. Throws if
+ *  another process has it open. */
 export function openOperatorStore(directory: string): DirectoryStore {
   const files = createRealFiles();
   try {

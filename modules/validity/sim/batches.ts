@@ -23,7 +23,7 @@ export interface Means {
   readonly nowMs: number;
   /** From two to four. */
   readonly owners: readonly Owner[];
-  /** The last sheet that each account has signed for an honest batch. */
+  /** The last transfer batch that each account has signed for an honest batch. */
   readonly signed: Map<number, Member["sheet"]>;
 }
 
@@ -72,7 +72,7 @@ export function honestBatch(means: Means): BuiltBatch {
 
 type Cheat = (means: Means, rich: Owner, other: Owner) => BuiltBatch;
 
-/** `rich` has this sheet, and `other` none. */
+/** `rich` has this transfer batch, and `other` none. */
 const withTransferBatch = (means: Means, [rich, other]: readonly [Owner, Owner], sheet: Member["sheet"]): BuiltBatch =>
   buildBatch(means.scope, [memberOf(means, rich, sheet), memberOf(means, other)]);
 
@@ -134,7 +134,7 @@ export const CHEATS: Readonly<Record<string, Cheat>> = {
   richerCommitment: (means, rich) => recommitted(means, rich, (opening) => ({ ...opening, balance: opening.balance + 1n })),
   /** The owner could not open it, and so never exit. */
   otherBlinding: (means, rich) => recommitted(means, rich, (opening) => ({ ...opening, blinding: 0n })),
-  /** A payee of the whole field's width, who gets nothing, lets a sheet without transfers be opened as one that pays. */
+  /** A payee of the whole field's width, who gets nothing, lets a transfer batch without transfers be opened as one that pays. */
   widePayee(means, rich, other) {
     const batch = withTransferBatch(means, [rich, other], {
       ...transferBatchOf(means, rich, []),

@@ -73,7 +73,7 @@ function messageOf({ chainId }: Context, rollup: number, { id, sheet }: Row, pre
   return Buffer.concat([...parts, (sheet as Buffer).subarray(0, TERMS_BYTES)]);
 }
 
-/** The new plain balances, if the secrets are those of the accounts and sheets, and explain the new values and commitments. */
+/** The new plain balances, if the secrets are those of the accounts and transfer batches, and explain the new values and commitments. */
 function settledBalances(
   known: Balances,
   rows: readonly (Row & { readonly account: AccountRecord })[],

@@ -10,7 +10,7 @@ import { decodeJob } from "../crypto/statement.ts";
 import { bytesOfElement, numberOfBytes, reduce } from "../wire/elements.ts";
 import { proofBytesOf, SHAPES } from "../wire/shapes.ts";
 
-/** Every node of a cluster asks for the same verdict. */
+/** Every node of a cluster asks for the same validation result. */
 const results = createBoundedMap<string, boolean>(256);
 
 /** Of the small shape, since the secrets of the full one are longer than a proof. */

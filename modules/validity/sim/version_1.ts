@@ -11,7 +11,7 @@ export const sim: ModuleSim = {
   parameters: PARAMETERS,
   verifyProof: verifyToken,
   createTestOracle(context) {
-    // One follower has the models of both versions.
+    // One test oracle has the models of both versions.
     const hasLater = choicesOf(context.scenario.modules).some(({ name, version }) => name === validity.name && version !== 1);
     return hasLater ? undefined : createTestOracle(context);
   },

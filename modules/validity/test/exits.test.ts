@@ -8,7 +8,7 @@ import { hexOfElement, ZERO_HEX } from "../wire/elements.ts";
 import { MODULUS } from "../wire/shapes.ts";
 import { ASSET, FUNDS, openFixture, PARAMETERS } from "./fixture.ts";
 
-/** The first of `named` has this sheet. */
+/** The first of `named` has this transfer batch. */
 function paying(fixture, named, transfers, terms = {}) {
   const means = fixture.means(named);
   const members = means.owners.map((owner, at) =>

@@ -80,7 +80,7 @@ async function play(t, version, { payee, wages, purchases }) {
   return { ...stage, transactions, batches, requestsOf, keyOf, personOf, withdrawal, stolen };
 }
 
-/** The sheets that somebody gets who has a copy of a request, and so the view key. */
+/** The transfer batches that somebody gets who has a copy of a request, and so the view key. */
 async function stealTransferBatches(stage, { account }) {
   const { body } = stage.requests.findLast(({ sender }) => sender === account);
   const { rollup, id, key } = JSON.parse(body);

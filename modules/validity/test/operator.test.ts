@@ -74,7 +74,7 @@ t.test("ZK21: an empty payment repeats its cover like any other, and a public wi
   t.strictNotSame(withdrawal, empty);
 });
 
-t.test("ZK20: a proof carries 7 unrelated payments, and no sheet whose payee is named without its group", async (t) => {
+t.test("ZK20: a proof carries 7 unrelated payments, and no transfer batch whose payee is named without its group", async (t) => {
   const { sign, settle } = openBook(200);
   // The eighth pays a signer of the first batch, and is itself in a group that is paid.
   for (let at = 0; at < 7; at++) sign(1 + 8 * at, [101 + 8 * at]);
@@ -205,7 +205,7 @@ t.test("ZK28: an exit just after the upgrade gets a commitment first, and goes o
   const { post } = stage;
   stage.post = () => Promise.reject(new TypeError("the operator is gone"));
   t.has(await wallets[1].exit(), { stage: "waiting", showsKey: true });
-  // The operator gets to its next batch only when the wallet has sent its sheet, or has left without one.
+  // The operator gets to its next batch only when the wallet has sent its transfer batch, or has left without one.
   const sheet = Promise.withResolvers();
   stage.post = (body) => post(body).finally(() => body.includes('"sheet"') && sheet.resolve());
   const leaving = wallets[0].exit();

@@ -34,7 +34,7 @@ import { ASSET, FUNDS, openFixture, PARAMETERS } from "./fixture.ts";
 
 const SMALL = { shape: "small", version: 2 };
 
-/** The first person has this sheet, and all of `named` are in the batch. */
+/** The first person has this transfer batch, and all of `named` are in the batch. */
 function paying(fixture, transfers, terms, named) {
   const means = fixture.means(named);
   const members = means.owners.map((owner, at) =>
@@ -282,57 +282,60 @@ t.test(
   },
 );
 
-t.test("ZK12: an operator takes only sheets that it can settle, keeps them over a restart, and names nobody who leaves", async (t) => {
-  const directory = mkdtempSync(join(tmpdir(), "sealstone-operator-"));
-  const [fixture, store] = [openFixture({ opened: 5 }), openOperatorStore(join(directory, "data"))];
-  t.teardown(() => {
-    store.close();
-    rmSync(directory, { recursive: true, force: true });
-  });
-  t.throws(() => openOperatorStore(join(directory, "data")), /another operator uses/);
-  const { scope, owners, nowMs } = fixture.means();
-  const [ada, bob] = owners;
-  const records = (ids) => new Map(ids.map((id) => [id, fixture.rollup().accounts.find((each) => each.id === id)?.account]));
-  const sheet = (previous, payments, amount, change = {}) => {
-    const terms = {
-      previous,
-      payments: payments.map(hexOfElement),
-      transfers: [{ payee: 2, amount }],
-      withdrawal: 0n,
-      expiresAtMs: nowMs + 600_000,
+t.test(
+  "ZK12: an operator takes only transfer batches that it can settle, keeps them over a restart, and names nobody who leaves",
+  async (t) => {
+    const directory = mkdtempSync(join(tmpdir(), "sealstone-operator-"));
+    const [fixture, store] = [openFixture({ opened: 5 }), openOperatorStore(join(directory, "data"))];
+    t.teardown(() => {
+      store.close();
+      rmSync(directory, { recursive: true, force: true });
+    });
+    t.throws(() => openOperatorStore(join(directory, "data")), /another operator uses/);
+    const { scope, owners, nowMs } = fixture.means();
+    const [ada, bob] = owners;
+    const records = (ids) => new Map(ids.map((id) => [id, fixture.rollup().accounts.find((each) => each.id === id)?.account]));
+    const sheet = (previous, payments, amount, change = {}) => {
+      const terms = {
+        previous,
+        payments: payments.map(hexOfElement),
+        transfers: [{ payee: 2, amount }],
+        withdrawal: 0n,
+        expiresAtMs: nowMs + 600_000,
+      };
+      const hashed = hashedTransferBatchOf({ ...scope, id: 1 }, { ...terms, ...change });
+      return { ...hashed, signature: (change.by ?? ada).sign(transferBatchSigningBytes({ ...scope, id: 1 }, hashed)) };
     };
-    const hashed = hashedTransferBatchOf({ ...scope, id: 1 }, { ...terms, ...change });
-    return { ...hashed, signature: (change.by ?? ada).sign(transferBatchSigningBytes({ ...scope, id: 1 }, hashed)) };
-  };
-  let book = new SheetBook(scope, store);
-  const accept = (given) => book.accept(1, fixture.ownerOf(fixture.people[0]).account, given, nowMs);
-  t.notOk(book.register(1, ada.account, hexOfElement(bob.key)));
-  for (const { id, account, key } of owners) t.ok(book.register(id, account, hexOfElement(key)));
-  for (const bad of [
-    sheet(ZERO_HEX, [1n], 2n ** 48n),
-    sheet(ZERO_HEX, [1n], 1n, { by: bob }),
-    sheet(ZERO_HEX, [1n], 1n, { expiresAtMs: nowMs }),
-  ])
-    t.equal(accept(bad), "badSheet");
-  const first = sheet(ZERO_HEX, [1n, 2n], 600n);
-  t.same([sheet(ZERO_HEX, [1n], 1n), first, first, sheet(ZERO_HEX, [3n], 1n), sheet(first.link, [3n], 401n)].map(accept), [
-    "ok",
-    "ok",
-    "ok",
-    "conflict",
-    "insufficientFunds",
-  ]);
-  book = new SheetBook(scope, store);
-  t.same([sheet(ZERO_HEX, [1n, 2n, 3n], 700n), sheet(first.link, [3n], 400n)].map(accept), ["conflict", "ok"], "it may be in a proof");
-  const { members } = book.take(records(book.choose()), nowMs);
-  t.same([members.length, fixture.settle(buildBatch(scope, members)), fixture.balanceOf(fixture.people[1])], [4, "ok", 1_600n]);
-  book.noteSettled(members, nowMs);
-  fixture.send(fixture.people[1], "exit");
-  const next = book.take(records(book.choose()), nowMs);
-  t.same(
-    [next.dropped, next.members.filter(({ id, sheet }) => id === 2 || sheet), book.waitingSinceMs],
-    [[1], [], Number.POSITIVE_INFINITY],
-  );
-  t.throws(() => new SheetBook({ ...scope, rollup: 2 }, store), /another rollup/);
-  t.throws(() => new SheetBook(scope, new Map([[1, "{"]])), /account 1 is damaged/);
-});
+    let book = new SheetBook(scope, store);
+    const accept = (given) => book.accept(1, fixture.ownerOf(fixture.people[0]).account, given, nowMs);
+    t.notOk(book.register(1, ada.account, hexOfElement(bob.key)));
+    for (const { id, account, key } of owners) t.ok(book.register(id, account, hexOfElement(key)));
+    for (const bad of [
+      sheet(ZERO_HEX, [1n], 2n ** 48n),
+      sheet(ZERO_HEX, [1n], 1n, { by: bob }),
+      sheet(ZERO_HEX, [1n], 1n, { expiresAtMs: nowMs }),
+    ])
+      t.equal(accept(bad), "badSheet");
+    const first = sheet(ZERO_HEX, [1n, 2n], 600n);
+    t.same([sheet(ZERO_HEX, [1n], 1n), first, first, sheet(ZERO_HEX, [3n], 1n), sheet(first.link, [3n], 401n)].map(accept), [
+      "ok",
+      "ok",
+      "ok",
+      "conflict",
+      "insufficientFunds",
+    ]);
+    book = new SheetBook(scope, store);
+    t.same([sheet(ZERO_HEX, [1n, 2n, 3n], 700n), sheet(first.link, [3n], 400n)].map(accept), ["conflict", "ok"], "it may be in a proof");
+    const { members } = book.take(records(book.choose()), nowMs);
+    t.same([members.length, fixture.settle(buildBatch(scope, members)), fixture.balanceOf(fixture.people[1])], [4, "ok", 1_600n]);
+    book.noteSettled(members, nowMs);
+    fixture.send(fixture.people[1], "exit");
+    const next = book.take(records(book.choose()), nowMs);
+    t.same(
+      [next.dropped, next.members.filter(({ id, sheet }) => id === 2 || sheet), book.waitingSinceMs],
+      [[1], [], Number.POSITIVE_INFINITY],
+    );
+    t.throws(() => new SheetBook({ ...scope, rollup: 2 }, store), /another rollup/);
+    t.throws(() => new SheetBook(scope, new Map([[1, "{"]])), /account 1 is damaged/);
+  },
+);

@@ -86,7 +86,7 @@ export async function openStage(t, { version, people = 10 }) {
     reseed(name) {
       random = createStream(1, name);
     },
-    /** Runs the operator until so many sheets are settled. */
+    /** Runs the operator until so many transfer batches are settled. */
     settle(count = 1) {
       let left = count;
       return runUntil(({ type, sheets }) => {

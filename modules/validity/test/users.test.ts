@@ -107,29 +107,32 @@ t.test("private transfers on a testnet", { skip }, async (t) => {
     t.equal((await ada.balance()).units, DEPOSIT - PAID - WITHDRAWN);
   });
 
-  await t.test("ZK11: an operator that takes a sheet and denies it is not paid twice, and cannot slip in a sheet", async (t) => {
-    const lying = (change) => async (url, init) => {
-      const hasSheet = "sheet" in JSON.parse(Buffer.from(init.body).toString());
-      const response = await (await honest(url, init)).json();
-      if (response.result === "staleChallenge" || response.ids !== undefined) return Response.json(response);
-      return Response.json(await change(response, hasSheet));
-    };
-    const denying = lying((response, hasSheet) => (hasSheet ? { ...response, result: "conflict" } : response));
-    await connect(3, denying).pay({ to: bobs, amount: "1" });
-    let isSettled = false;
-    const hiding = lying(async (response, hasSheet) => {
-      if (!hasSheet) return isSettled ? { ...response, sheets: [] } : response;
-      await eve.pay({ transfers: [] });
-      isSettled = true;
-      return { result: "conflict", sheets: [] };
-    });
-    await t.rejects(connect(3, hiding).pay({ to: bobs, amount: "2" }), { type: "unfinished", reason: "conflict" });
-    t.equal((await eve.balance()).amount, "7");
-    const { link } = await ada.pay({ transfers: [] });
-    const forged = { previous: link, expiresAtMs: 2 ** 50, withdrawal: "0", payments: [], transfers: [{ payee: evesId, amount: "5" }] };
-    const forging = lying(() => ({ result: "ok", sheets: [{ ...forged, signature: "00".repeat(64) }] }));
-    await t.rejects(connect(1, forging).pay({ to: bobs, amount: "1" }), { type: "notSent", message: /a sheet that you have not signed/ });
-  });
+  await t.test(
+    "ZK11: an operator that takes a transfer batch and denies it is not paid twice, and cannot slip in a transfer batch",
+    async (t) => {
+      const lying = (change) => async (url, init) => {
+        const hasSheet = "sheet" in JSON.parse(Buffer.from(init.body).toString());
+        const response = await (await honest(url, init)).json();
+        if (response.result === "staleChallenge" || response.ids !== undefined) return Response.json(response);
+        return Response.json(await change(response, hasSheet));
+      };
+      const denying = lying((response, hasSheet) => (hasSheet ? { ...response, result: "conflict" } : response));
+      await connect(3, denying).pay({ to: bobs, amount: "1" });
+      let isSettled = false;
+      const hiding = lying(async (response, hasSheet) => {
+        if (!hasSheet) return isSettled ? { ...response, sheets: [] } : response;
+        await eve.pay({ transfers: [] });
+        isSettled = true;
+        return { result: "conflict", sheets: [] };
+      });
+      await t.rejects(connect(3, hiding).pay({ to: bobs, amount: "2" }), { type: "unfinished", reason: "conflict" });
+      t.equal((await eve.balance()).amount, "7");
+      const { link } = await ada.pay({ transfers: [] });
+      const forged = { previous: link, expiresAtMs: 2 ** 50, withdrawal: "0", payments: [], transfers: [{ payee: evesId, amount: "5" }] };
+      const forging = lying(() => ({ result: "ok", sheets: [{ ...forged, signature: "00".repeat(64) }] }));
+      await t.rejects(connect(1, forging).pay({ to: bobs, amount: "1" }), { type: "notSent", message: /a sheet that you have not signed/ });
+    },
+  );
 
   await t.test("ZK5: no hidden amount is in a block, a store, a log or a response, and the public ones are", async (t) => {
     const read = async (path) => Buffer.from(await (await fetch(`${net.urls[0]}${path}`)).arrayBuffer());

@@ -1,5 +1,5 @@
-/** ZK6: a batch of the validity rollup as bytes, and what a payer signs for a sheet. A batch carries only what is new: the chain takes
- *  the rest of the statement from its state. */
+/** ZK6: a batch of the validity rollup as bytes, and what a payer signs for a transfer batch. A batch carries only what is new: the chain
+ *  takes the rest of the statement from its state. */
 
 import { concatBytes, fromHex, toHex } from "../../../types/bytes.ts";
 import type { ChainId } from "../../../types/ids.ts";
@@ -18,7 +18,7 @@ export const PLACE = { id: t.u16, value: t.hash, salt: t.u128, absorbed: t.u128 
 
 export type TransferBatchTerms = Values<typeof TRANSFER_BATCH_TERMS>;
 
-/** `previous` is the link of the account's sheet before, and zero for its first. */
+/** `previous` is the link of the account's transfer batch before, and zero for its first. */
 export interface LinkedTerms extends TransferBatchTerms {
   readonly previous: string;
 }
@@ -56,7 +56,7 @@ const viewKeyLayout = createLayout("viewKey", 0, { rollup: t.u32, keyNonce: t.u1
 export const BATCH_BYTES_MAX = SHAPES.full.places * (placeLayout.bytes + termsLayout.bytes + SIGNATURE_BYTES) + proofBytesOf(SHAPES.full);
 export const COMMITMENT_BYTES_MAX = SHAPES.full.places * ELEMENT_BYTES;
 
-/** The places, each followed by its commitment and its sheet if it has them, and then the proof. */
+/** The places, each followed by its commitment and its transfer batch if it has them, and then the proof. */
 export function encodeBatch({ places, proof }: Batch): Uint8Array {
   const parts = places.flatMap(({ sheet, commitment = "", ...place }) => {
     const head = [bytesOf(placeLayout, { ...place, hasSheet: sheet !== undefined }), fromHex(commitment)];
@@ -90,7 +90,7 @@ export function decodeBatch(circuit: Circuit, data: Uint8Array): Batch | undefin
   return at === end && places.length > 0 ? { places, proof: data.slice(end) } : undefined;
 }
 
-/** What the owner of an account signs with Ed25519 for a sheet. Its SHA-256 is the sheet's link. */
+/** What the owner of an account signs with Ed25519 for a transfer batch. Its SHA-256 is the transfer batch's link. */
 export const transferBatchSigningBytes = ({ chainId, rollup, id }: AccountScope, terms: LinkedTerms): Uint8Array =>
   concatBytes([TAGS.sheet, fromHex(chainId), bytesOf(signedLayout, { ...terms, rollup, id })]);
 

@@ -12,7 +12,7 @@ export const idsOfGroup = ({ groupSize }: Shape, group: number): readonly number
 export const groupsOf = (shape: Shape, ids: Iterable<number>): readonly number[] =>
   [...new Set(Array.from(ids, (id) => groupOf(shape, id)))].sort((left, right) => left - right);
 
-/** The ids that a batch needs places for, to carry a sheet of this payer. Some may have no account. */
+/** The ids that a batch needs places for, to carry a transfer batch of this payer. Some may have no account. */
 export function placesFor(circuit: Circuit, payer: number, transfers: readonly { readonly payee: number }[]): ReadonlySet<number> {
   const [shape, payees] = [SHAPES[circuit.shape], transfers.map(({ payee }) => payee)];
   return new Set([payer, ...(circuit.version === 1 ? payees : groupsOf(shape, payees).flatMap((group) => idsOfGroup(shape, group)))]);

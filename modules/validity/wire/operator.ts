@@ -6,14 +6,14 @@ import { SHAPES } from "./shapes.ts";
 
 export const OPERATOR_PATH = "/v1/sheets";
 export const REQUEST_BYTES_MAX = 16 * 1_024;
-/** In one sheet. A withdrawal is one too. */
+/** In one transfer batch. A withdrawal is one too. */
 export const PAYMENTS_MAX = 40;
-/** The sheets of one account that wait, and those that an operator keeps in all. */
+/** The transfer batches of one account that wait, and those that an operator keeps in all. */
 export const [PENDING_MAX, KEPT_MAX] = [8, 24];
-/** An operator starts no proof with a sheet that expires sooner. */
+/** An operator starts no proof with a transfer batch that expires sooner. */
 export const EXPIRY_MARGIN_MS = 60_000;
 
-/** `payments` are random ids, one for each call that has added to the sheet. Their hash is its salt. */
+/** `payments` are random ids, one for each call that has added to the transfer batch. Their hash is its salt. */
 export const transferBatchSchema = t.object({
   previous: t.hash,
   expiresAtMs: t.u64,
@@ -23,7 +23,8 @@ export const transferBatchSchema = t.object({
   signature: t.hex(SIGNATURE_BYTES),
 });
 
-/** Without a sheet it registers the view key `key`, and asks whether `payees` can be paid. In version 1 that key authenticates it. */
+/** Without a transfer batch it registers the view key `key`, and asks whether `payees` can be paid. In version 1 that key authenticates
+ *  it. */
 export const requestSchema = t.object({
   rollup: t.u32,
   id: t.u16,

@@ -21,7 +21,7 @@ export const LATEST_VERSION: Version = 2;
 export interface Shape {
   /** The accounts that one batch can name. */
   readonly places: number;
-  /** In one sheet. */
+  /** In one transfer batch. */
   readonly transfers: number;
   /** The circuit has at most 2^rowsLog2 rows, and its commitments use as many generators (ZK1). */
   readonly rowsLog2: number;

@@ -30,7 +30,7 @@ export const sim: ModuleSim = {
   scripts,
 };
 
-/** The guardian's halts would disturb the traffic of modules that only need this one. */
+/** The guardian's halts would disturb the workload of modules that only need this one. */
 function isSubject({ modules }: Scenario): boolean {
   const names = choicesOf(modules).map(({ name }) => name);
   return names.length > 0 && names.every((name) => name === venue.name);

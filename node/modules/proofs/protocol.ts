@@ -8,8 +8,8 @@ export interface ProofVerifierFile {
 
 export const JOBS_IN_FLIGHT_MAX = 256;
 
-/** Indices into the Int32Array that the node and the thread share. `answered` counts verdicts, and is FAILED once there will be no
- *  more. Verdict number n stands at `verdicts + n % JOBS_IN_FLIGHT_MAX`. From `reason` on stands the text of the failure. */
+/** Indices into the Int32Array that the node and the thread share. `answered` counts validation results, and is FAILED once there will be
+ *  no more. Validation result number n stands at `verdicts + n % JOBS_IN_FLIGHT_MAX`. From `reason` on stands the text of the failure. */
 export const SHARED = { answered: 0, verdicts: 1, reason: 1 + JOBS_IN_FLIGHT_MAX, words: 1 + JOBS_IN_FLIGHT_MAX + 256 } as const;
 export const FAILED = -1;
 

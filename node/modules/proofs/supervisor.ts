@@ -1,4 +1,5 @@
-/** NM9: the thread that runs a verifier's process and restarts it. It is a thread so that the node can also block on a verdict. */
+/** NM9: the thread that runs a verifier's process and restarts it. It is a thread so that the node can also block on a validation
+ *  result. */
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { createInterface } from "node:readline";

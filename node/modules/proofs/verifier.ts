@@ -1,4 +1,4 @@
-/** NM9: one module's verifier as the main thread sees it: sends each job once, and remembers the verdicts. */
+/** NM9: one module's verifier as the main thread sees it: sends each job once, and remembers the validation results. */
 
 import process from "node:process";
 import { fileURLToPath } from "node:url";
@@ -20,7 +20,7 @@ export interface VerifierOptions {
   /** A `ProofVerifierFile`. */
   readonly file: URL;
   readonly onResult: () => void;
-  /** There will be no more verdicts. */
+  /** There will be no more validation results. */
   readonly onFailure: (error: Error) => void;
   readonly deadlineMs?: number;
 }
@@ -33,7 +33,7 @@ export class Verifier {
   readonly #shared = new SharedArrayBuffer(4 * SHARED.words);
   readonly #words = new Int32Array(this.#shared);
   readonly #verdicts = createBoundedMap<string, boolean>(RESULTS_MAX);
-  /** The hashes of the jobs whose verdicts have not been collected, oldest first. */
+  /** The hashes of the jobs whose validation results have not been collected, oldest first. */
   readonly #inFlight = new Set<string>();
   #collected = 0;
 

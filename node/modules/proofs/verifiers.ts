@@ -11,7 +11,7 @@ export interface NodeVerifiers extends ProofVerifiers {
   startDue(modules: ModulesReader): void;
   /** Resolves when a verifier has failed. The node must stop then. */
   readonly failed: Promise<Error>;
-  /** Registers the one consumer of verdicts that arrive in the background. */
+  /** Registers the one consumer of validation results that arrive in the background. */
   onResult(wake: () => void): void;
   stop(): Promise<void>;
 }

@@ -118,7 +118,7 @@ export function whyNotFinal(view: FinalityView): string | null {
 const HALT_RUNBOOK = 'see "After a halt" in the manual';
 const KEEP_HINT = `If this lasts, those are down, cut off, or reject the block: compare their logs and versions; ${HALT_RUNBOOK}`;
 
-/** FF16, FF17: the block's voters have changed their verdict, and the view waits for the others. */
+/** FF16, FF17: the block's voters have changed their validation result, and the view waits for the others. */
 function rejectionMessage({ weights }: FinalityView, rejecters: readonly number[]): string {
   const missing = weights.flatMap((_, index) => (rejecters.includes(index) ? [] : [index]));
   const rest = missing.length === 0 ? "" : `, not yet by ${names(missing)}`;

@@ -1,5 +1,5 @@
 /** X59: the receipts of a stored block as the ledger hashed them. The store keeps them in block order. The ledger ran the sealed lane in
- *  the order of LN8, then the bundle, then the tail, and never saw the protocol's own messages. */
+ *  the order of LN8, then the bundle, then the unencrypted part, and never saw the protocol's own messages. */
 
 import type { OperationEntry } from "../../../engine/replica/interface.ts";
 import { listQuorumOf } from "../../../engine/replica/sealing/sealing.ts";

@@ -5,7 +5,7 @@ import { drawLegend } from "./legend.js";
 import { GUTTER, timeText } from "./look.js";
 import { createScene, entriesBetween, neighbour, pan, setWindow, showAround, timeAt, xOf, zoom } from "./scene.js";
 
-/** Facts listed beside the cursor. */
+/** Trace events listed beside the cursor. */
 const NEAR_MAX = 60;
 
 const byId = (id) => document.getElementById(id);
@@ -239,7 +239,7 @@ function hideTip() {
   byId("tip").hidden = true;
 }
 
-/** The facts before and after the cursor, nearest in the middle. */
+/** The trace events before and after the cursor, nearest in the middle. */
 function listNear(scene) {
   const list = byId("near");
   list.replaceChildren();

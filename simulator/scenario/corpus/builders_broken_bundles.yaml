@@ -1,5 +1,5 @@
 # A builder seals bundles that fail their check: leaders ignore them, and nobody would vote for them. Its other bundles share transactions
-# with the tail, so it matters that a bundle executes whole and before the tail.
+# with the unencrypted part, so it matters that a bundle executes whole and before the unencrypted part.
 # Covers: B3, L21
 # yaml-language-server: $schema=../scenario.schema.json
 version: 1

@@ -1,4 +1,4 @@
-# A proposer reorders full tails against what the builder signed, or ignores bids. A builder gets exactly what it pays for.
+# A proposer reorders full unencrypted parts against what the builder signed, or ignores bids. A builder gets exactly what it pays for.
 # Covers: B4
 # yaml-language-server: $schema=../scenario.schema.json
 version: 1

@@ -1,5 +1,5 @@
-# Bids come too late, name tails that nobody holds or that they do not carry, or are for other blocks. Leaders build their own blocks at
-# once, and the calm-run checker sees that no view fails.
+# Bids come too late, name unencrypted parts that nobody holds or that they do not carry, or are for other blocks. Leaders build their own
+# blocks at once, and the calm-run checker sees that no view fails.
 # Covers: B9
 # yaml-language-server: $schema=../scenario.schema.json
 version: 1

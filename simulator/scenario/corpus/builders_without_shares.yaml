@@ -1,5 +1,5 @@
-# A following node gets no decryption shares, like a full node without a direct link. It requests the openings of many blocks at a time,
-# and keeps up.
+# A following node gets no decryption shares, like a full node without a direct link. It requests the decryption results of many blocks at a
+# time, and keeps up.
 # yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: builders_without_shares

@@ -1,5 +1,5 @@
-# Two of four validators complete the FC of one block and the KC of another. No two of their ballots are evidence. The checkers must name
-# the leader for its two headers, and the other for keeping a block while that of its fast vote was not beaten.
+# Two of four validators complete the FC of one block and the KC of another. No two of their vote payloads are evidence. The checkers must
+# name the leader for its two headers, and the other for keeping a block while that of its fast vote was not beaten.
 # Covers: FF6
 # yaml-language-server: $schema=../scenario.schema.json
 version: 1

@@ -1,5 +1,5 @@
-# One validator is down while many sealed blocks are finalized, and catches up by ranges with their openings. Another starts from its
-# snapshot.
+# One validator is down while many sealed blocks are finalized, and catches up by ranges with their decryption results. Another starts from
+# its snapshot.
 # yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: sealed_catch_up

@@ -1,5 +1,5 @@
-# Validator 6 returns while openings are delayed, and gets headers before their blocks. Validator 5 does not learn what is ordered and keeps
-# listing it. A node that validated a lane without its ancestors would blame an honest leader.
+# Validator 6 returns while decryption results are delayed, and gets headers before their blocks. Validator 5 does not learn what is ordered
+# and keeps listing it. A node that validated a lane without its ancestors would blame an honest leader.
 # Covers: SL2
 # yaml-language-server: $schema=../scenario.schema.json
 version: 1

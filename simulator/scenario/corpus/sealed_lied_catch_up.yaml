@@ -1,5 +1,5 @@
-# A peer serves final blocks with wrong openings to a node that was down. Served openings are validated like those from an opener. The
-# honest responses are lost for a while, so the Byzantine peer is asked in any case.
+# A peer serves final blocks with wrong decryption results to a node that was down. Served decryption results are validated like those from
+# an opener. The honest responses are lost for a while, so the Byzantine peer is asked in any case.
 # Covers: SL5
 # yaml-language-server: $schema=../scenario.schema.json
 version: 1

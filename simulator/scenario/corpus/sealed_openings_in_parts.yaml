@@ -1,5 +1,5 @@
-# One validator is down while blocks with many sealed transactions are finalized. Responses hold a block and only some of its openings, so
-# it must request the rest.
+# One validator is down while blocks with many sealed transactions are finalized. Responses hold a block and only some of its decryption
+# results, so it must request the rest.
 # yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: sealed_openings_in_parts

@@ -1,4 +1,4 @@
-/** What the dashboard makes of the answers of nodes, without a browser. */
+/** What the dashboard makes of the responses of nodes, without a browser. */
 
 import t from "tap";
 import { finalBlocksOf, secondsOf } from "../../../client/dashboard/feed/seconds.ts";
@@ -29,7 +29,7 @@ function answerOf(views: readonly number[], { lost = [] as readonly number[], si
 const viewsOf = (...given: Parameters<typeof answerOf>): readonly SeenView[] => latestViewsOf(answerOf(...given), NOW)?.views ?? [];
 const RANGE = Array.from({ length: 40 }, (_, index) => 60 + index);
 
-t.test("latestViewsOf: times are those of this clock, and what is no answer is none", async (t) => {
+t.test("latestViewsOf: times are those of this clock, and what is no response is none", async (t) => {
   const latest = latestViewsOf(answerOf([98, 99]), NOW);
   t.match(latest, { finalHeight: 90, lastFinalMs: NOW - 30, views: [{ view: 98, startMs: NOW - 200 }, { startMs: NOW - 100 }] });
   for (const value of [undefined, {}, { ...answerOf([1]), views: [{}] }, "<html>"]) t.equal(latestViewsOf(value, NOW), undefined);
@@ -56,7 +56,7 @@ t.test("finalBlocksOf and secondsOf: a lost view counts for the block that follo
   t.same([seconds.medianMs[2], seconds.worstMs[2]], [220, 220]);
 });
 
-t.test("verdictOf: the answer, and why", async (t) => {
+t.test("verdictOf: the response, and why", async (t) => {
   const node = (name: string, finalHeight: number, whyNotFinal?: string) => ({ name, said: { finalHeight, whyNotFinal } });
   const input: ResultInput = {
     ...{ witnesses: [node("v0", 90), node("v1", 90)], lastFinalMs: NOW - 50, nowMs: NOW, reportedWhy: undefined },

@@ -1,4 +1,4 @@
-/** The verdicts of tables against libsodium's, on constructed and on seeded cases. SEALSTONE_CASES sets the number of seeded cases, and
+/** The results of tables against libsodium's, on constructed and on seeded cases. SEALSTONE_CASES sets the number of seeded cases, and
  *  SEALSTONE_SEED their seed. crypto/SPEC.md has the commands for a million. */
 
 import process from "node:process";
@@ -34,7 +34,7 @@ const random = createPrng(SEED);
 const tables = createKeyTables(HONEST_KEYS + TORSIONS.length);
 const pick = <Each>(list: readonly Each[]): Each => list[random.below(list.length)] as Each;
 
-/** Checks in batches of every size. Returns the common verdicts, and throws at the first difference. */
+/** Checks in batches of every size. Returns the common results, and throws at the first difference. */
 function verdictsOf(cases: readonly TableCheck[]): boolean[] {
   const results: boolean[] = [];
   while (results.length < cases.length) {

@@ -90,7 +90,7 @@ t.test("C4: every product of every formula stays within the bound, whatever the 
   };
   const square: FieldModule["square"] = (to, value) => multiply(to, value, value);
   const group = createSplitGroup(sodiumGroup, { memory: real.memory, multiply, square, add: real.add, subtract: real.add });
-  // The formula runs to its end before the verdict.
+  // The formula runs to its end before the result.
   group.parsePoint(littleEndian(2n ** 255n - 20n));
   const coordinates = Int32Array.from([...largest, ...largest, ...largest, ...largest]);
   const point = { ...group.pointFromHash(counting(64, 0)), coordinates } as Parameters<typeof group.encodePoint>[0];
@@ -120,7 +120,7 @@ t.test("SP15: public arithmetic: any points and scalars, the bytes of libsodium"
   holds(t, inputs, 40);
 });
 
-t.test("SP15: parsePoint: edge encodings and any bytes, the verdict of libsodium, and a point encodes as it came", async (t) => {
+t.test("SP15: parsePoint: edge encodings and any bytes, the result of libsodium, and a point encodes as it came", async (t) => {
   function isAlike(bytes: Uint8Array): boolean {
     const point = splitGroup.parsePoint(bytes);
     if (point === undefined) return sodiumGroup.parsePoint(bytes) === undefined;
@@ -137,7 +137,7 @@ t.test("SP15: parsePoint: edge encodings and any bytes, the verdict of libsodium
   holds(t, fc.property(fc.oneof(bytesOf(32), even), isAlike), 600);
 });
 
-t.test("SP15: check and isSeedOf: under keys in turn, and with a field zeroed or changed, the verdict of libsodium", async (t) => {
+t.test("SP15: check and isSeedOf: under keys in turn, and with a field zeroed or changed, the result of libsodium", async (t) => {
   const publicKey = new Uint8Array(32);
   const [label, seed] = [counting(20, 0), counting(32, 0)];
   for (const salt of [1, 2, 1]) {

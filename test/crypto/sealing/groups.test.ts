@@ -144,7 +144,7 @@ t.test("parseScalar: below the order and 32 bytes, nothing else", async (t) => {
 });
 
 t.test(
-  "parsePoint: any bytes, both real groups judge alike; no group takes the identity, a wrong length or a flipped high byte",
+  "parsePoint: any bytes, both real groups check alike; no group takes the identity, a wrong length or a flipped high byte",
   async (t) => {
     const results = fc.property(bytesOf(32), (bytes) => sodium.isPoint(bytes) === noble.isPoint(bytes));
     holds(t, results, 60);

@@ -74,7 +74,7 @@ t.test("B3: faultOfBid: a bundle as long as a size class, counted, and sealed to
   t.equal(fault(bid(), { keyId: OTHER_KEY }), "none", "without a bundle any key will do");
 });
 
-t.test("B4: faultOfBid: as many transactions behind the lane as the bid counts, within the limits of tails", async (t) => {
+t.test("B4: faultOfBid: as many transactions behind the lane as the bid counts, within the limits of unencrypted parts", async (t) => {
   t.equal(fault({ ...bid(), tailCount: 2 }), "none");
   t.equal(fault({ ...bid(), tailCount: 2 }, { sealedCount: 2 }), "wrongTailCount");
   const edge = { tailCount: TAIL_TRANSACTIONS_MAX, tailBytes: TAIL_BYTES_MAX, gas: TAIL_OPERATIONS_MAX };

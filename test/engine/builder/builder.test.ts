@@ -40,44 +40,47 @@ import { named, TOY_CODES } from "./builder_fixture.ts";
 /** As the toy application says of what fails. */
 const failedOperations = [{ index: 0, code: 1 }];
 
-t.test("consider: a bid is well-formed, signed, names its tail, and its bundle opens to the groups under its label", async (t) => {
-  const fixture = createFixture();
-  const open = [fixture.tx({ sender: "a" }), fixture.tx({ sender: "b", nonce: 4, operations: 3 })];
-  const groups = [[fixture.tx({ sender: "s" }, { pays: 40n })], [fixture.tx({ sender: "u" }), fixture.tx({ sender: "v" })]];
-  const [first, second] = groups.map((group) => fixture.submit(group));
-  const offered = must(fixture.consider({ transactions: open, height: 3, view: 7 }));
-  const { bid, tailHashes } = offered;
-  t.equal(promiseOf(bid), 40n, "half of 20 from the tail and 60 from the bundle");
-  t.same([bid.height, bid.parentHash, bid.builder, bid.expiryView], [3, named("genesis"), ACCOUNT, 7 + BUILDER_LIMITS.expiryViews]);
-  t.same(
-    tailHashes.slice(),
-    open.map(({ hash }) => hash),
-  );
-  t.equal(faultOfTail(bid, open), undefined);
-  const header = {
-    ...bid,
-    rules: LATEST_RULES,
-    view: View.of(7),
-    bidHash: bidHashOf(bid),
-    bundleCount: 1,
-    transactionCount: 2,
-    sealedCount: 0,
-  };
-  t.equal(faultOfBid(bid, header), undefined);
-  const check = signatureCheckOf(DOMAIN, bid);
-  t.ok(bytesEqual(sign(check.message), check.signature));
-  t.same(
-    openedOf(offered),
-    groups.map((group) => group.map(({ bytes }) => bytes)),
-  );
-  const carried = sealCheckOf(DOMAIN.chainId, { ...bid, value: 41n });
-  t.notOk(
-    suite.check({ publicKey: key.publicKey, label: carried?.label ?? bid.bundle, sealed: bid.bundle }),
-    "it passes under no other bid",
-  );
-  t.same(fixture.builder.statusOf(first as BundleId), { type: "offered", height: 3, sequence: bid.sequence, value: 40n });
-  t.equal(typeOf(fixture.builder, second as BundleId), "offered");
-});
+t.test(
+  "consider: a bid is well-formed, signed, names its unencrypted part, and its bundle opens to the groups under its label",
+  async (t) => {
+    const fixture = createFixture();
+    const open = [fixture.tx({ sender: "a" }), fixture.tx({ sender: "b", nonce: 4, operations: 3 })];
+    const groups = [[fixture.tx({ sender: "s" }, { pays: 40n })], [fixture.tx({ sender: "u" }), fixture.tx({ sender: "v" })]];
+    const [first, second] = groups.map((group) => fixture.submit(group));
+    const offered = must(fixture.consider({ transactions: open, height: 3, view: 7 }));
+    const { bid, tailHashes } = offered;
+    t.equal(promiseOf(bid), 40n, "half of 20 from the tail and 60 from the bundle");
+    t.same([bid.height, bid.parentHash, bid.builder, bid.expiryView], [3, named("genesis"), ACCOUNT, 7 + BUILDER_LIMITS.expiryViews]);
+    t.same(
+      tailHashes.slice(),
+      open.map(({ hash }) => hash),
+    );
+    t.equal(faultOfTail(bid, open), undefined);
+    const header = {
+      ...bid,
+      rules: LATEST_RULES,
+      view: View.of(7),
+      bidHash: bidHashOf(bid),
+      bundleCount: 1,
+      transactionCount: 2,
+      sealedCount: 0,
+    };
+    t.equal(faultOfBid(bid, header), undefined);
+    const check = signatureCheckOf(DOMAIN, bid);
+    t.ok(bytesEqual(sign(check.message), check.signature));
+    t.same(
+      openedOf(offered),
+      groups.map((group) => group.map(({ bytes }) => bytes)),
+    );
+    const carried = sealCheckOf(DOMAIN.chainId, { ...bid, value: 41n });
+    t.notOk(
+      suite.check({ publicKey: key.publicKey, label: carried?.label ?? bid.bundle, sealed: bid.bundle }),
+      "it passes under no other bid",
+    );
+    t.same(fixture.builder.statusOf(first as BundleId), { type: "offered", height: 3, sequence: bid.sequence, value: 40n });
+    t.equal(typeOf(fixture.builder, second as BundleId), "offered");
+  },
+);
 
 t.test("consider: nothing to gain, nothing to spend, or no such height: no bid", async (t) => {
   const fixture = createFixture();
@@ -101,7 +104,7 @@ t.test("consider: a block that brings too little to bid for, its bundles are tol
   }
 });
 
-t.test("consider: without a key, or on a chain without sealing, there is a tail and no bundle", async (t) => {
+t.test("consider: without a key, or on a chain without sealing, there is an unencrypted part and no bundle", async (t) => {
   for (const fixture of [createFixture({ isSealing: false }), createFixture()]) {
     const id = fixture.submit([fixture.tx({ sender: "s" })]);
     const { bid } = must(fixture.consider({ transactions: [fixture.tx({ sender: "a" })], key: undefined }));

@@ -61,7 +61,7 @@ t.test("TAIL_LIMITS: those of a valid bid", async (t) => {
   t.same([transactionsMax, bytesMax, operationsMax], [TAIL_TRANSACTIONS_MAX, TAIL_BYTES_MAX, TAIL_OPERATIONS_MAX]);
 });
 
-t.test("K1: the tail keeps the pool's order, with nonces ascending within the places of a sender", async (t) => {
+t.test("K1: the unencrypted part keeps the pool's order, with nonces ascending within the places of a sender", async (t) => {
   const fixture = createFixture();
   const waiting = [
     fixture.tx({ sender: "a", nonce: 2 }),
@@ -147,7 +147,7 @@ t.test("K4: of two groups with one nonce the better paid stays, and the other kn
   t.same(without.left.get(wide.id), { type: "conflict", with: { type: "bundle", id: narrow.id } }, "without senders, by transaction");
 });
 
-t.test("K4: of a group and the tail the better paid stays, counted with all that the group keeps out", async (t) => {
+t.test("K4: of a group and the unencrypted part the better paid stays, counted with all that the group keeps out", async (t) => {
   const fixture = createFixture();
   const open = [0, 1, 2].map((nonce) => fixture.tx({ sender: "a", nonce }));
   const around = fixture.tx({ sender: "searcher" }, { pays: 11n });
@@ -215,7 +215,7 @@ t.test("K6: without a key to seal to there is no group, and every bundle knows",
   t.same([packed.groups, packed.left.get(bundle.id)], [[], { type: "cannotSeal" }]);
 });
 
-t.test("K7: a tail transaction that would be refused is left out; one that fails and pays its fee stays", async (t) => {
+t.test("K7: an unencrypted transaction that would be refused is left out; one that fails and pays its fee stays", async (t) => {
   const fixture = createFixture();
   const needed = fixture.tx({ sender: "a" });
   const follower = fixture.tx({ sender: "b" }, { needs: needed.hash });

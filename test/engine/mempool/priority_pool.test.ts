@@ -1,4 +1,4 @@
-/** The urgent pool over a set that stands for the open pool. */
+/** The priority pool over a set that stands for the open pool. */
 
 import t from "tap";
 import { GROUP_TRANSACTIONS_MAX, KEY_HOLDERS_MAX, PriorityPool, SENDER_TRANSACTIONS_MAX } from "../../../engine/mempool/priority_pool.ts";
@@ -91,7 +91,7 @@ t.test("FE6: costly operations come first only with half of a block's gas, and l
   t.equal(sendersOf(select({ gasOf: ({ sender }) => TRANSACTION_GAS + (sender === "c" ? 1 : 16_385) })), "aaxxcccccc");
 });
 
-t.test("FE6: an urgent transaction waits for its sender's earlier ordinary one, and not for a later one", async (t) => {
+t.test("FE6: a priority transaction waits for its sender's earlier ordinary one, and not for a later one", async (t) => {
   const { add, make, ordinary, pooled, select, urgent } = open();
   const earlier = make("a");
   ordinary(earlier);

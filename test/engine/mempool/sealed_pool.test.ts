@@ -135,7 +135,7 @@ t.test("M1, M2, M3 of the pool beneath: bounds, duplicates, nonces and expiry", 
 });
 
 t.test(
-  "M5: add to a full pool: dearer fee classes push out cheaper ones, and among equals the heaviest sender's newest gives way",
+  "M5: add to a full pool: higher fee classes push out cheaper ones, and among equals the heaviest sender's newest gives way",
   async (t) => {
     const pool = createPool({ countMax: 4, bytesMax: 1_000_000, senderCountMax: 4 });
     for (let nonce = 0; nonce < 3; nonce++) codeOf(pool, { who: "heavy", nonce, fee: 100 });

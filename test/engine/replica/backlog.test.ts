@@ -131,23 +131,26 @@ t.test("M7: a payment that spends what a pending one brings is admitted, and suc
   t.equal(cluster.balanceOf(node, 4) - before, FUNDS + FUNDS / 4n);
 });
 
-t.test("M7: deferred transactions keep nothing out of a small block or a builder's tail, and old nonces get no place", async (t) => {
-  const { cluster, node, squat, submitAll, receipts, isFinal } = clusterOf({ blockTransactionsMax: 4 });
-  cluster.registerBuilder();
-  submitAll(times(60, (nonce) => squat(1, nonce)));
-  const [, ...passed] = submitAll(times(4, (nonce) => cluster.transfer(3, { nonce: nonce || 400 })));
-  const [honest] = submitAll([cluster.transfer(2)]);
-  const { height } = node.finalized.at(-1).header;
-  cluster.run({ forMs: 3 });
-  t.ok(cluster.opportunityAt(node).material.transactions.length <= 3);
-  cluster.run({ forMs: 2_000, until: () => isFinal(honest) });
-  t.ok(node.finalized.at(-1).header.height <= height + 3);
-  cluster.run({ forMs: 300 });
-  t.same(
-    receipts().filter(({ hash, code }) => passed.includes(hash) && code !== 0),
-    [],
-  );
-});
+t.test(
+  "M7: deferred transactions keep nothing out of a small block or a builder's unencrypted part, and old nonces get no place",
+  async (t) => {
+    const { cluster, node, squat, submitAll, receipts, isFinal } = clusterOf({ blockTransactionsMax: 4 });
+    cluster.registerBuilder();
+    submitAll(times(60, (nonce) => squat(1, nonce)));
+    const [, ...passed] = submitAll(times(4, (nonce) => cluster.transfer(3, { nonce: nonce || 400 })));
+    const [honest] = submitAll([cluster.transfer(2)]);
+    const { height } = node.finalized.at(-1).header;
+    cluster.run({ forMs: 3 });
+    t.ok(cluster.opportunityAt(node).material.transactions.length <= 3);
+    cluster.run({ forMs: 2_000, until: () => isFinal(honest) });
+    t.ok(node.finalized.at(-1).header.height <= height + 3);
+    cluster.run({ forMs: 300 });
+    t.same(
+      receipts().filter(({ hash, code }) => passed.includes(hash) && code !== 0),
+      [],
+    );
+  },
+);
 
 t.test("M8: beyond a sixteenth of the pool a sender keeps to its share of the deferred, and may send the same bytes later", async (t) => {
   const bench = clusterOf({ pool: { countMax: 16 * 24, bytesMax: 1_000_000, senderCountMax: 256 } });

@@ -1,4 +1,4 @@
-/** Batches in the replica: what goes to the open pool instead, and when a client gets its verdict. */
+/** Batches in the replica: what goes to the open pool instead, and when a client gets its validation result. */
 
 import t from "tap";
 import { hashEach } from "../../../crypto/hashes.ts";

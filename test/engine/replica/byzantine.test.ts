@@ -38,8 +38,8 @@ function repeatParent(cluster: Cluster, node: ClusterNode, effect: Extract<Repli
   return true;
 }
 
-// Fails when the verdict also asks whether an unfinished ancestor carries a transaction: honest nodes then differ about it.
-t.test("R2: a leader that repeats its parent's transactions splits no verdicts and halts nobody", async (t) => {
+// Fails when the validation result also asks whether an unfinished ancestor carries a transaction: honest nodes then differ about it.
+t.test("R2: a leader that repeats its parent's transactions splits no validation results and halts nobody", async (t) => {
   const cluster = createCluster({ count: 4, seed: 11, delayMs: [5, 5] });
   const [first, , , byzantineValidator] = cluster.nodes as Four;
   let isDone = false;

@@ -144,28 +144,31 @@ t.test("deferred root: a validator whose execution differs stops signing and say
   t.equal(odd.effects.filter(({ type }) => type === "signVote" || type === "signProposal").length, signedSoFar, "and signs nothing more");
 });
 
-t.test("MK45: a block that waits for a verdict gets one dry run for each input proofsVerified, however many blocks follow", async (t) => {
-  const cluster = createCluster({ count: 4, seed: 45 });
-  cluster.run({ forMs: 100 });
-  const [node] = cluster.nodes as [ClusterNode];
-  const { query } = node.application;
-  let [dryRuns, isAwaiting] = [0, true];
-  Object.assign(node.application, {
-    query(name, ...input) {
-      if (name !== "isAwaitingProofs") return query(name, ...input);
-      dryRuns++;
-      return isAwaiting;
-    },
-  });
-  const hashes = Array.from({ length: 5 }, (_, index) => {
-    const hash = cluster.submit(1, payloadOf(`payload ${index}`));
-    t.ok(cluster.run({ forMs: 2_000, until: isFinalEverywhere(cluster.nodes.slice(1), [hash]) }));
-    return hash;
-  });
-  t.equal(dryRuns, 1);
-  cluster.inject(node, { type: "proofsVerified" });
-  t.same([cluster.run({ forMs: 100, until: isFinalEverywhere([node], hashes) }), dryRuns], [false, 2]);
-  isAwaiting = false;
-  cluster.inject(node, { type: "proofsVerified" });
-  t.ok(cluster.run({ forMs: 100, until: isFinalEverywhere([node], hashes) }));
-});
+t.test(
+  "MK45: a block that waits for a validation result gets one dry run for each input proofsVerified, however many blocks follow",
+  async (t) => {
+    const cluster = createCluster({ count: 4, seed: 45 });
+    cluster.run({ forMs: 100 });
+    const [node] = cluster.nodes as [ClusterNode];
+    const { query } = node.application;
+    let [dryRuns, isAwaiting] = [0, true];
+    Object.assign(node.application, {
+      query(name, ...input) {
+        if (name !== "isAwaitingProofs") return query(name, ...input);
+        dryRuns++;
+        return isAwaiting;
+      },
+    });
+    const hashes = Array.from({ length: 5 }, (_, index) => {
+      const hash = cluster.submit(1, payloadOf(`payload ${index}`));
+      t.ok(cluster.run({ forMs: 2_000, until: isFinalEverywhere(cluster.nodes.slice(1), [hash]) }));
+      return hash;
+    });
+    t.equal(dryRuns, 1);
+    cluster.inject(node, { type: "proofsVerified" });
+    t.same([cluster.run({ forMs: 100, until: isFinalEverywhere([node], hashes) }), dryRuns], [false, 2]);
+    isAwaiting = false;
+    cluster.inject(node, { type: "proofsVerified" });
+    t.ok(cluster.run({ forMs: 100, until: isFinalEverywhere([node], hashes) }));
+  },
+);

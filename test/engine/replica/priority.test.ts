@@ -1,4 +1,4 @@
-/** Urgent transactions in the replica. The test declares transfers of PRIORITY_AMOUNT urgent, in place of a module. */
+/** Priority transactions in the replica. The test declares transfers of PRIORITY_AMOUNT urgent, in place of a module. */
 
 import t from "tap";
 import { hashEach, hashTransaction } from "../../../crypto/hashes.ts";
@@ -26,7 +26,7 @@ function clusterOf(options) {
 
 const finalBlockOf = ({ finalized }, hash) => finalized.find(({ receipts }) => receipts.some((receipt) => receipt.hash === hash));
 
-t.test("FE6: a builder that always wins keeps an urgent transaction out for 200 ms, and an ordinary one for good", async (t) => {
+t.test("FE6: a builder that always wins keeps a priority transaction out for 200 ms, and an ordinary one for good", async (t) => {
   const cluster = clusterOf({ seed: 31, observers: 1, config: { consensus: { ...TEST_CONFIG.consensus, proposeDelayMs: 20 } } });
   cluster.registerBuilder();
   let isCensoring = true;
@@ -64,7 +64,7 @@ t.test("FE6: a builder that always wins keeps an urgent transaction out for 200 
   t.ok(finalBlockOf(node, included)?.built, "a bid that holds it is taken");
 });
 
-t.test("FE6: an urgent transaction enters a full pool, outlasts its author's flood, and is sent apart", async (t) => {
+t.test("FE6: a priority transaction enters a full pool, outlasts its author's flood, and is sent apart", async (t) => {
   const cluster = clusterOf({ seed: 32, config: { pool: { countMax: 40, bytesMax: 1_000_000, senderCountMax: 40 } } });
   cluster.filter = () => false;
   const node = cluster.nodes[1];
@@ -90,7 +90,7 @@ t.test("FE6: an urgent transaction enters a full pool, outlasts its author's flo
   );
 });
 
-t.test("FE7, M2: an urgent transaction that was final lately is not admitted again", async (t) => {
+t.test("FE7, M2: a priority transaction that was final lately is not admitted again", async (t) => {
   const cluster = clusterOf({ seed: 33 });
   const [node] = cluster.nodes;
   const bytes = cluster.urgent(1);

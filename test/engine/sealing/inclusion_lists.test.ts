@@ -1,4 +1,4 @@
-/** N1 to N4: lists as a leader keeps and chooses them, and as voters judge them. */
+/** N1 to N4: lists as a leader keeps and chooses them, and as voters check them. */
 
 import fc from "fast-check";
 import t from "tap";

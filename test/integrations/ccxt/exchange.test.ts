@@ -51,7 +51,7 @@ t.test("sealstone/ccxt", { skip: skipWithout("ccxt") }, async (t) => {
     "X70: a stop that has closed the position is closed, whatever is traded later": checkCutStop,
   };
   for (const [title, check] of Object.entries(parts)) await t.test(title, (t) => check(t, { ...fixture, fails: failing(t) }));
-  await t.test("all these answers pass CCXT's structure tests", { skip: hasNoStructureTests }, async (t) => {
+  await t.test("all these responses pass CCXT's structure tests", { skip: hasNoStructureTests }, async (t) => {
     const [, , , order] = answers.find(([kind]) => kind === "order");
     // CCXT's tests do not know the status "rejected" of its own manual. The planted order shows that they can fail.
     const failures = failuresOf(fixture.bot, [...answers, ["order", "planted", undefined, { ...order, filled: order.amount + 1 }]]);

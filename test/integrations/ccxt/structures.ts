@@ -1,4 +1,4 @@
-/** Collects the answers of exchanges, and checks them with CCXT's structure tests. */
+/** Collects the responses of exchanges, and checks them with CCXT's structure tests. */
 
 import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
@@ -13,7 +13,7 @@ export const hasNoStructureTests = existsSync(join(PYTHON_FOLDER, "ccxt", "test"
   : `CCXT's structure tests are not installed in ${PYTHON_FOLDER}`;
 
 const one = (answer) => [answer];
-/** For each method, the test of its structure, and the structures in its answer. */
+/** For each method, the test of its structure, and the structures in its response. */
 const KINDS = {
   fetchBalance: ["balance", one],
   fetchOrderBook: ["order_book", one],

@@ -175,7 +175,7 @@ t.test("FX14: yesterday's order is a duplicate also after it was replaced", asyn
   t.hasStrict(await responseTo(next, "D", { ...first, TransactTime: formatTime(Date.now()) }), { ExecType: "0" });
 });
 
-t.test("FX13: NextExpectedMsgSeqNum brings what was missed, and stands for a ResendRequest in the answer", async (t) => {
+t.test("FX13: NextExpectedMsgSeqNum brings what was missed, and stands for a ResendRequest in the response", async (t) => {
   const { served, client, logonAt } = await evening(t);
   await client.hangUp();
   const second = await served.logon({ NextExpectedMsgSeqNum: "2" });

@@ -94,7 +94,7 @@ t.test("a wrong header, a wrong Logon and silence each end the session with a Lo
   t.match(last, { type: "5", Text: /did not answer/ });
 });
 
-t.test("FX10: nobody without the password gets an answer, uses up a number or disturbs the session", async (t) => {
+t.test("FX10: nobody without the password gets a response, uses up a number or disturbs the session", async (t) => {
   const served = await serveGateway(t, { password: PASSWORD, cancelOnDisconnect: true });
   const valid = { MsgSeqNum: 1, Password: PASSWORD };
   for (const fields of [{ Password: undefined }, { Password: `${PASSWORD}!`, ResetSeqNumFlag: "Y" }, { SenderCompID: "OTHER" }])

@@ -191,7 +191,7 @@ t.test("UP8: a module that cannot start is an error of the genesis, with its rea
   t.end();
 });
 
-t.test("MK20: the hook sees arguments, sender and the last block; one that fails, writes or is vetoed makes nothing urgent", (t) => {
+t.test("MK20: the hook sees arguments, sender and the last block; one that fails, writes or is vetoed gives nothing priority", (t) => {
   const hooksOf = ({ tables, sender, block }) => ({
     admit: ({ words, at }) => words[at] !== 6,
     urgent: {

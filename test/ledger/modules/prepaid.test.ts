@@ -76,7 +76,7 @@ t.test("MK37: an operation with prepaid gas runs neither from a hook nor as a fr
   t.same([codes, fixture.ledger.describeCode(receipts[1].code), burnt], [[MODULE_CODES.vetoed], "feeTooLow", [1]]);
 });
 
-t.test("MK39: no group of a bundle runs an operation with prepaid gas, while the tail of its block does", async (t) => {
+t.test("MK39: no group of a bundle runs an operation with prepaid gas, while the unencrypted part of its block does", async (t) => {
   const { fixture, burnt, balances } = setUp();
   fixture.send([register({ account: BOB })], BOB);
   const [before] = balances();

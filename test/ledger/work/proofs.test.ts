@@ -46,7 +46,8 @@ const stateOf = (api, proofWork) =>
   });
 const isEven = (job: Uint8Array) => job[0] % 2 === 0;
 
-/** Like a node's verifier, it has 256 jobs in flight and remembers 1,024 verdicts. A twin without one must reach the same roots. */
+/** Like a node's verifier, it has 256 jobs in flight and remembers 1,024 validation results. A twin without one must reach the same
+ *  roots. */
 function openNode({ isPriced = true, api = even, proofWork = 0 } = {}) {
   const [results, inFlight, done] = [new Map(), new Map(), { jobs: 0, blocked: 0 }];
   function poll(_: string, job: Uint8Array) {

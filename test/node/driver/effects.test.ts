@@ -1,4 +1,4 @@
-/** What the door hears of final blocks. */
+/** What admission control observes of final blocks. */
 
 import t from "tap";
 import type { FinalizedBlock } from "../../../engine/replica/interface.ts";

@@ -4,7 +4,7 @@
  *  A chain of one validator makes progress alone. First every durable write of a store's creation is a kill point, enumerated: each
  *  kill is followed by a start that must succeed. Then one validator lives through a kill before and after each kind of durable write
  *  of its running time, always on the same data directory, while transactions come in. Its process keeps its own
- *  append-only account of what it signed and what it acknowledged as final; that account is judged at the end. */
+ *  append-only account of what it signed and what it acknowledged as final; that account is checked at the end. */
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -158,7 +158,7 @@ async function keepSubmitting(rpc: string, isGone: () => boolean): Promise<numbe
   for (let count = 0; !isGone(); count++) {
     const body = new TextEncoder().encode(`transaction ${count} of ${performance.now()}`);
     const headers = { "content-type": "application/octet-stream" };
-    // The process may be killed in the middle of an answer: that is the point of the test.
+    // The process may be killed in the middle of a response: that is the point of the test.
     const response = await fetch(`${rpc}/v1/transactions`, { method: "POST", body, headers }).catch(() => undefined);
     if (response?.status === 202) accepted += 1;
     await response?.arrayBuffer().catch(() => undefined);

@@ -1,4 +1,4 @@
-/** The signer as a second guard: what it signs never contradicts itself, against the rules stated again on pairs of ballots. */
+/** The signer as a second guard: what it signs never contradicts itself, against the rules stated again on pairs of vote payloads. */
 
 import fc from "fast-check";
 import t from "tap";
@@ -63,7 +63,7 @@ function proposal(view: number, blockHash: BlockHash): ProposalToSign {
   return { header, blockHash, transactionHashes: [], lists: [], parentCertificate: undefined, timeoutCertificates: [] };
 }
 
-t.test("createSigner: ballots and proposals, signatures over the bytes of the domain", async (t) => {
+t.test("createSigner: vote payloads and proposals, signatures over the bytes of the domain", async (t) => {
   const signer = newSigner();
   const vote = signer.signVote(payload("vote", 1, A));
   t.ok(bls.verify(bls.publicKeyOf(blsSecretKey), voteSigningBytes(domain, vote.ballot), vote.signature));

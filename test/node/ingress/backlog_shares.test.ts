@@ -11,7 +11,7 @@ import { hashNamed } from "../../support/named_hash.ts";
 const FULL = (ADMISSION_LIMITS.waitMsMax * ADMISSION_LIMITS.workPerSecondMin) / 1_000;
 const of = (count) => ({ count, bytes: 0 });
 
-/** The verdict on a new client's transaction, after our clients have brought `own` of what waits. */
+/** The result for a new client's transaction, after our clients have brought `own` of what waits. */
 function codeWith(waiting, own = 0) {
   const control = createAdmissionControl({
     ...{ lane: "open", limits: ADMISSION_LIMITS, validatorCount: 4, deltaMs: () => 100, whyNotFinal: () => null },

@@ -85,7 +85,7 @@ t.test("W2, D4: a long request is cut into batches; a refused batch costs no inp
   t.equal((await results).at(1_024).hash, hashTransaction(many[1_024]));
 });
 
-t.test("SP2: too many transactions wait for a verdict, or the node stops: the client is told to retry", async (t) => {
+t.test("SP2: too many transactions wait for a result, or the node stops: the client is told to retry", async (t) => {
   const { submit, batches, work } = bench({ admissionsMax: 2 });
   const waiting = submit(bytesOf(1, 2));
   t.same(await codesOf(submit(bytesOf(3))), ["busy"]);

@@ -8,7 +8,7 @@ const KIB = 1_024;
 const from = (name: string): Sender => ({ type: "relay", peer: name as PeerKey });
 const batch = [new Uint8Array(10 * KIB)];
 
-/** Counts what is let through; nothing is judged before `finish`. */
+/** Counts what is let through; nothing is checked before `finish`. */
 function bench() {
   const taken: string[] = [];
   const waiting: (() => void)[] = [];

@@ -1,5 +1,5 @@
-/** Urgent transactions on their way into a node and out to its peers. A transaction is [number, sender]. Numbers from 100 are urgent, and
- *  those from 200 are forged. For those from 50 to 99 a hook checks two signatures in vain. The workers respond only when the test
+/** Priority transactions on their way into a node and out to its peers. A transaction is [number, sender]. Numbers from 100 have priority,
+ *  and those from 200 are forged. For those from 50 to 99 a hook checks two signatures in vain. The workers respond only when the test
  *  says so. */
 
 import t from "tap";
@@ -63,7 +63,7 @@ function node({ validatorCount = 4, ...change } = {}) {
   };
 }
 
-t.test("W7: admission control is closed, urgent transactions pass within the room of their sender and group", async (t) => {
+t.test("W7: admission control is closed, priority transactions pass within the room of their sender and group", async (t) => {
   const { state, codesOf, urgent } = node();
   state.isClosed = true;
   const codes = await codesOf(bytesOf(1), bytesOf(100, 7), bytesOf(101, 7), bytesOf(102, 7), bytesOf(103), bytesOf(104));
@@ -96,13 +96,13 @@ t.test("W7: copies of a transaction, which pay one fee together, get one check a
   t.equal(state.checkedHere, 2);
 });
 
-t.test("W7: an urgent transaction that is final is accepted again and goes nowhere", async (t) => {
+t.test("W7: a priority transaction that is final is accepted again and goes nowhere", async (t) => {
   const { state, codesOf } = node({ isFinal: () => true });
   state.isClosed = true;
   t.same([await codesOf(bytesOf(100)), state.arrived, state.checkedHere], [["accepted"], [], 0]);
 });
 
-t.test("W7, FE6: an urgent transaction overtakes the checks that wait, but not those of its sender", async (t) => {
+t.test("W7, FE6: a priority transaction overtakes the checks that wait, but not those of its sender", async (t) => {
   const { state, ingress, batch, respond } = node();
   const requests = [FLOOD, [bytesOf(100)], [bytesOf(101, 5)], [bytesOf(30), bytesOf(102, 30)]].map((each) => ingress.fromClient(each));
   batch(bytesOf(103));
@@ -116,7 +116,7 @@ t.test("W7, FE6: an urgent transaction overtakes the checks that wait, but not t
   t.equal(state.penalties, 1, "a forged batch is refused as ever");
 });
 
-t.test("W7: without a backlog the workers check urgent transactions too", async (t) => {
+t.test("W7: without a backlog the workers check priority transactions too", async (t) => {
   const { state, batch, codesOf, respond } = node();
   const codes = codesOf(bytesOf(100));
   batch(bytesOf(101));
@@ -125,7 +125,7 @@ t.test("W7: without a backlog the workers check urgent transactions too", async 
 });
 
 t.test(
-  "W7, SP11: with shared checks an urgent batch is checked at once, within its author's rate, and can still be attested",
+  "W7, SP11: with shared checks a priority batch is checked at once, within its author's rate, and can still be attested",
   async (t) => {
     const held = [];
     const { state, batch } = node({ sharedChecks: { take: (each) => held.push(each) } });
@@ -143,7 +143,7 @@ t.test("W7: in a large set each validator gets fewer checks on the main thread, 
   t.equal(state.checkedHere, 64);
 });
 
-t.test("W8: the backlog bound falls only while a flood and urgent work come together", async (t) => {
+t.test("W8: the backlog bound falls only while a flood and priority work come together", async (t) => {
   const full = (ADMISSION_LIMITS.waitMsMax * ADMISSION_LIMITS.workPerSecondMin) / 1_000;
   function isAdmitted({ refusals, hasPriority, pauseMs = 0, isPricedOut = false }) {
     const state = { count: 0, nowMs: 0, urgent: 0 };
@@ -173,7 +173,7 @@ t.test("W8: the backlog bound falls only while a flood and urgent work come toge
   t.ok(isAdmitted({ refusals: 3_000, hasPriority: true, pauseMs: 4_000 }), "the flood is over");
 });
 
-t.test("FE6: urgent transactions leave in small batches, before ordinary ones, and despite congestion", async (t) => {
+t.test("FE6: priority transactions leave in small batches, before ordinary ones, and despite congestion", async (t) => {
   const sent = [];
   const spread = { isCongested: false, isOverdrawn: false, publish: (all, _, priority) => sent.push([priority, all.length]) };
   const batcher = createTransactionBatcher({ limits: NETWORK_LIMITS, turnEnd: createTurnEnd(), spread });
@@ -202,7 +202,7 @@ t.test("FE6: urgent transactions leave in small batches, before ordinary ones, a
   congested.stop();
 });
 
-t.test("FE6: a peer's queue writes urgent batches first, and drops them last", async (t) => {
+t.test("FE6: a peer's queue writes priority batches first, and drops them last", async (t) => {
   const written = [];
   const turnEnd = createTurnEnd();
   const queue = createBatchQueue({ limits: { batchQueueBytesMax: 8, writeBytesMax: 100, streamBufferBytesMax: 100 }, turnEnd });

@@ -6,7 +6,7 @@ import type { TransactionHash } from "../../../types/ids.ts";
 
 const hash = "a" as TransactionHash;
 
-t.test("createRunningChecks: joined while it runs, each gets the verdict once; beyond the bound nobody waits", async (t) => {
+t.test("createRunningChecks: joined while it runs, each gets the result once; beyond the bound nobody waits", async (t) => {
   const running = createRunningChecks<string>(5_000);
   const observed: string[] = [];
   const join = (name: string) => running.join(hash, 1_000, (result) => observed.push(`${name} ${result}`));

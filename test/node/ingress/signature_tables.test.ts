@@ -69,7 +69,7 @@ t.test("ET4: two threads, each busy key gets one table at its owner, and jobs en
 });
 
 t.test(
-  "ET4: jobs of mixed keys, sizes and forgeries that overflow slots and an owner's ring, each check gets its own verdict",
+  "ET4: jobs of mixed keys, sizes and forgeries that overflow slots and an owner's ring, each check gets its own result",
   async (t) => {
     const { verdictsOf, repeat, tables } = start(t, { count: 2 });
     const random = createPrng(1);
@@ -94,7 +94,7 @@ t.test(
   },
 );
 
-t.test("V11: a caller polls while it gets its verdicts, the next job of its slot still gets its own", async (t) => {
+t.test("V11: a caller polls while it gets its results, the next job of its slot still gets its own", async (t) => {
   const { workers, events, verdictsOf, repeat } = start(t, {});
   const [good] = signedBy(1, 1) as [SignatureCheck];
   const forged = { ...good, signature: new Uint8Array(64) };
@@ -103,7 +103,7 @@ t.test("V11: a caller polls while it gets its verdicts, the next job of its slot
   // The first slot holds two jobs. The third job fills the ring, and its end takes that slot again.
   workers.verify([good], () => {
     workers.poll();
-    // This gives the thread time to overwrite the slot. The verdicts must not depend on whether it does.
+    // This gives the thread time to overwrite the slot. The results must not depend on whether it does.
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300);
   });
   const second = verdictsOf(copies(forged, SLOT_CHECKS_MAX - 1));
@@ -112,7 +112,7 @@ t.test("V11: a caller polls while it gets its verdicts, the next job of its slot
   t.same([acceptedCounts, events.map(({ code }) => code)], [[0, SLOT_CHECKS_MAX], ["started"]]);
 });
 
-t.test("ET5: a thread whose tables compute a wrong k, right verdicts, one report and no more tables", async (t) => {
+t.test("ET5: a thread whose tables compute a wrong k, right results, one report and no more tables", async (t) => {
   const { events, verdictsOf, repeat, tables } = start(t, { workerFile: WRONG_WORKER_FILE });
   const checks = signedBy(1, 32);
   await repeat(checks, () => events.length > 1);

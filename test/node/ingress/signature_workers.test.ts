@@ -118,7 +118,7 @@ for (const count of [0, 1, 2]) {
   });
 }
 
-t.test("createSignatureWorkers: many batches at once, each caller gets its own verdicts", async (t) => {
+t.test("createSignatureWorkers: many batches at once, each caller gets its own results", async (t) => {
   const { workers, events } = start(t);
   await warm(workers, events);
   const batches = Array.from({ length: 40 }, (_, batch) =>
@@ -171,7 +171,7 @@ t.test("V6: few signatures while the threads are idle, no thread is started; one
   while (!events.includes("started")) await new Promise((resolve) => setTimeout(resolve, 10));
 });
 
-t.test("V11: poll starts checks and delivers each verdict once, without a turn of the event loop", async (t) => {
+t.test("V11: poll starts checks and delivers each result once, without a turn of the event loop", async (t) => {
   const { workers, events } = start(t);
   await warm(workers, events);
   const results: boolean[][] = [];
@@ -296,7 +296,7 @@ t.test("createSignatureWorkers: a seal where nothing is sealed, not valid", asyn
   t.same(await verdicts(workers, [sealedPart(1), signed(1)]), [false, true]);
 });
 
-t.test("openRing: verdicts with and without a share, a share is a copy and stays with its verdict", async (t) => {
+t.test("openRing: results with and without a share, a share is a copy and stays with its result", async (t) => {
   const ring = openRing(new SharedArrayBuffer(RING_BYTES));
   const shareOf = (slot: number, index: number) => new Uint8Array(32).fill(slot * SLOT_CHECKS_MAX + index);
   const places = [0, 1, 2, 3].flatMap((slot) => [0, 1, SLOT_CHECKS_MAX - 1].map((index) => ({ slot, index })));
@@ -329,7 +329,7 @@ t.test("createSignatureWorkers: asked for our share, the share that shareOf give
   t.same(await fullResults(workers, [check]), [{ isValid: true, share: suite.shareOf(other, check.sealed) }], "with the key it brings");
 });
 
-t.test("createSignatureWorkers: asked for our share where no thread is, or one that dies, the verdict alone", async (t) => {
+t.test("createSignatureWorkers: asked for our share where no thread is, or one that dies, the result alone", async (t) => {
   const { workers } = start(t, { count: 0, checkSeal: suite.check });
   const checks = [sealedPart(1, { secretShare }), sealedPart(2, { secretShare, label: Uint8Array.of(1) })];
   t.same(await fullResults(workers, checks), [VALID, INVALID]);

@@ -323,7 +323,7 @@ t.test("our share: the key is replaced while a worker has the check, the share k
   const key = { publicKey: Uint8Array.of(7), secretShare: Uint8Array.of(5) };
   const { ingress, inputs } = bench({ sealingKey: () => (isReplaced ? undefined : key) });
   ingress.fromGossip(peer, bytesOf(160));
-  // The signature's verdict comes in a microtask, the seal's in another one.
+  // The signature's result comes in a microtask, the seal's in another one.
   await Promise.resolve();
   isReplaced = true;
   await settle();

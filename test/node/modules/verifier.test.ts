@@ -22,7 +22,7 @@ function start(t, { query = "", deadlineMs = 60_000 } = {}) {
   return { verifier, polled, failed: failed.promise };
 }
 
-t.test("NM9: verdicts by blocking and by polling, also for more jobs than are in flight, and after one death", async (t) => {
+t.test("NM9: validation results by blocking and by polling, also for more jobs than are in flight, and after one death", async (t) => {
   const { verifier, polled } = start(t);
   t.same([verifier.wait(job("true")), verifier.wait(job("false"))], [true, false]);
   const texts = Array.from({ length: 300 }, (_, index) => `${index % 3 === 0} ${index}`);
@@ -35,7 +35,7 @@ t.test("NM9: verdicts by blocking and by polling, also for more jobs than are in
   t.same([await polled(`dieOnce ${join(folder, "first")}`), await polled("false behind it")], [true, false]);
 });
 
-t.test("NM9: a process that ends twice on one proof, a failure and no verdict", async (t) => {
+t.test("NM9: a process that ends twice on one proof, a failure and no validation result", async (t) => {
   const { verifier, failed } = start(t);
   t.throws(() => verifier.wait(job("die")), /the proof verifier of zk has ended twice on one proof \(SIGKILL/);
   t.match((await failed).message, /store stays valid/);

@@ -55,7 +55,7 @@ const block: Block = {
   signature: new Uint8Array(64),
 };
 
-t.test("createSyncServer: a full block of failed sealed transactions with 32 validators, arrives whole in several answers", async (t) => {
+t.test("createSyncServer: a full block of failed sealed transactions with 32 validators, arrives whole in several responses", async (t) => {
   const blockHash = hashHeader(block.header);
   const height = Height.of(1);
   const certificate = createFixture([1, 1, 1, 1]).certificate(payloadOf("commit", block.header), [0, 1, 2]);

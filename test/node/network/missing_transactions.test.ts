@@ -11,7 +11,7 @@ import type { SyncRequest } from "../../../types/sync/sync_request.ts";
 const WANTED = Uint8Array.of(1);
 const REQUEST: SyncRequest = { type: "transactions", hashes: [hashTransaction(WANTED)] };
 
-/** Peer N answers with `answers[N]`. Returns a function that sends a request and resolves to the peer whose answer counted. */
+/** Peer N answers with `answers[N]`. Returns a function that sends a request and resolves to the peer whose response counted. */
 function clientOf(answers: readonly (readonly Uint8Array[])[]) {
   const inputs: ReplicaInput[] = [];
   const client = createSyncClient({

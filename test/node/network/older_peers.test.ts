@@ -1,5 +1,5 @@
-/** A rolling upgrade: whoever was away comes level with the help of nodes of release 35ac78c alone, which know ranges and single blocks. Their answers go
- *  through the codecs as they travel. */
+/** A rolling upgrade: whoever was away comes level with the help of nodes of release 35ac78c alone, which know ranges and single blocks.
+ *  Their responses go through the codecs as they travel. */
 
 import t, { type Test } from "tap";
 import { hashHeader } from "../../../crypto/hashes.ts";
@@ -104,7 +104,7 @@ t.test("askOlder: heights that are certified and not final, one after the other 
   t.ok(asked.includes("block"));
 });
 
-t.test("askOlder: sealed blocks come with their openings", async (t) => {
+t.test("askOlder: sealed blocks come with their decryption results", async (t) => {
   const cluster = createSealedCluster({ count: 4, seed: 54, config: { syncDelayMs: 50 } });
   cluster.generateKey();
   cluster.crash(3);
@@ -128,7 +128,7 @@ const blockOf = (header: BlockHeader): Block => ({
 });
 const seeds: readonly DecryptionResult[] = [1, 2, 3].map((byte) => ({ type: "seed", seed: new Uint8Array(32).fill(byte) }));
 
-/** An older node that holds headers 1 to 3 as final, each with three openings, and two blocks that are not. */
+/** An older node that holds headers 1 to 3 as final, each with three decryption results, and two blocks that are not. */
 async function older(request: SyncRequest): Promise<SyncResponse> {
   if (request.type === "block") {
     const header = [headers[3], duplicate].find((each) => each !== undefined && hashHeader(each) === request.hash);

@@ -8,7 +8,7 @@ import type { SyncRequest } from "../../../types/sync/sync_request.ts";
 const range: SyncRequest = { type: "finalBlocks", fromHeight: Height.of(7), count: 256 };
 const bodies: SyncRequest = { type: "transactions", hashes: ["a", "b", "c"] as string[] as TransactionHash[] };
 
-t.test("createRequestSize: each missed deadline halves what is asked for, down to one; each answer doubles it", async (t) => {
+t.test("createRequestSize: each missed deadline halves what is asked for, down to one; each response doubles it", async (t) => {
   const size = createRequestSize();
   t.same(size.fit(range), range);
   size.onDeadline();

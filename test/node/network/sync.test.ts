@@ -131,7 +131,7 @@ t.test("createSyncServer: large blocks or pruned heights, the range stays within
   t.same((await rangeOf(serverOver({ finalHeight: 50, oldestHeight: 20, isProven: () => true }), 5, 5)).heights, []);
 });
 
-t.test("createSyncServer: sealed lanes, openings beside their blocks, and nothing that is not open here", async (t) => {
+t.test("createSyncServer: sealed lanes, decryption results beside their blocks, and nothing that is not open here", async (t) => {
   const server = serverOver({ finalHeight: 9, sealedCount: 2, executedHeight: 6, isProven: () => true });
   const response = await server({ type: "finalBlocks", fromHeight: Height.of(4), count: 9 });
   if (response.type !== "finalBlocks") throw new Error("another type");
@@ -163,7 +163,7 @@ t.test("createSyncServer: sealed lanes, openings beside their blocks, and nothin
   t.same((await rangeOf(full, 1, 3)).heights, [], "not even the first");
 });
 
-t.test("createSyncServer: openings that fill several answers, come in parts, never a bare block", async (t) => {
+t.test("createSyncServer: decryption results that fill several responses, come in parts, never a bare block", async (t) => {
   const bodyBytes = RANGE_BYTES_MAX - 50_000;
   const full = serverOver({ finalHeight: 3, sealedCount: 2_048, executedHeight: 2, bodyBytes, isProven: () => true });
   const first = await blocksOf(full, { from: 1, to: 3 });
@@ -187,7 +187,7 @@ t.test("createSyncServer: openings that fill several answers, come in parts, nev
   t.same(bare, [], "limits at which a block comes without openings");
 });
 
-t.test("createSyncServer: what it does not have, empty answers of the right type", async (t) => {
+t.test("createSyncServer: what it does not have, empty responses of the right type", async (t) => {
   const server = serverOver({ finalHeight: 3, isProven: () => true });
   t.match(await server({ type: "block", hash: blockHash(1) }), { type: "block", block: { header: { height: 1 } } });
   t.same(await server({ type: "block", hash: blockHash(9) }), { type: "block", block: undefined });
@@ -236,7 +236,7 @@ t.test("createSyncClient: the first candidate fails or has nothing, the next is 
   t.equal(inputs.length, 1);
 });
 
-t.test("createSyncClient: nobody has it, the empty answer counts; nobody answers, requestFailed", async (t) => {
+t.test("createSyncClient: nobody has it, the empty response counts; nobody answers, requestFailed", async (t) => {
   const nothing = client({ a: empty, b: new Error("gone") });
   await nothing.run(["a", "b"]);
   t.match(nothing.inputs, [{ type: "response", from: "a", unhelpful: ["b"] }]);
@@ -257,7 +257,7 @@ t.test("createSyncClient: no candidates, any linked validator, another one first
 });
 
 t.test(
-  "createSyncClient: an answer that trickles on beyond its time, the next is asked beside it, and whoever is first counts",
+  "createSyncClient: a response that trickles on beyond its time, the next is asked beside it, and whoever is first counts",
   async (t) => {
     const asked: { readonly peer: string; readonly signal: AbortSignal; readonly end: (response: SyncResponse) => void }[] = [];
     const inputs: ReplicaInput[] = [];

@@ -28,7 +28,7 @@ function fixture(standing: () => readonly string[] = () => [], slashRecords: rea
   return { activity, shown, clock, links, refuse };
 }
 
-t.test("createActivityLog: a refusal is a warning with advice, once a minute for each reason", async (t) => {
+t.test("createActivityLog: a refusal is a warning with a hint, once a minute for each reason", async (t) => {
   const { activity, shown, clock, refuse } = fixture();
   t.teardown(activity.stop);
   const [wrong, busy] = ["wrongChain, refused by the peer", "full, refused by the peer"];

@@ -1,4 +1,4 @@
-/** A node's order links on a real server, with a fake core whose verdicts and blocks the test chooses. */
+/** A node's order links on a real server, with a fake core whose validation results and blocks the test chooses. */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import t, { type Test } from "tap";

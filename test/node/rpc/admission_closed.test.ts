@@ -1,4 +1,5 @@
-/** What clients hear over real connections while the door is closed: large requests are refused unread, and the connection goes on. */
+/** What clients hear over real connections while admission control is closed: large requests are refused unread, and the connection goes
+ *  on. */
 
 import { Agent, request } from "node:http";
 import t, { type Test } from "tap";

@@ -1,4 +1,4 @@
-/** FF6: a stored proof that a block was beaten, from the route through the SDK to the command. */
+/** FF6: a stored proof that a block could not be fast-finalized, from the route through the SDK to the command. */
 
 import { once } from "node:events";
 import { serve } from "@hono/node-server";

@@ -1,4 +1,4 @@
-/** A node for the RPC's tests: one final block, and parts that a test replaces; and how its answers are asked for and judged. */
+/** A node for the RPC's tests: one final block, and parts that a test replaces; and how its responses are asked for and checked. */
 
 import type { Test } from "tap";
 import { DEFAULT_PARAMETERS } from "../../../node/config/genesis_file.ts";
@@ -181,7 +181,7 @@ type Validate = (
   asked: { readonly method: string; readonly path: string },
   answer: { status: number; body: unknown },
 ) => string | undefined;
-/** What every answer has to satisfy, besides what its test says; gives the flaw. */
+/** What every response has to satisfy, besides what its test says; gives the error. */
 export const judges: Validate[] = [];
 
 export async function call(app: ReturnType<typeof appOf>, path: string, init?: RequestInit) {

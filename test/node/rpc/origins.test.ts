@@ -1,4 +1,4 @@
-/** Programs in browsers: a page's script reads the RPC's answers when the configuration names where the page is from. */
+/** Programs in browsers: a page's script reads the RPC's responses when the configuration names where the page is from. */
 
 import t, { type Test } from "tap";
 import { startRpcServer } from "../../../node/rpc/http/server.ts";
@@ -25,7 +25,7 @@ async function allowedFor(url: string, origin: string): Promise<readonly (string
   return answers.map(({ headers }) => headers.get("access-control-allow-origin"));
 }
 
-t.test("startRpcServer: pages of the configured origins may read every answer, refusals included", async (t) => {
+t.test("startRpcServer: pages of the configured origins may read every response, refusals included", async (t) => {
   const url = await serve(t, [WALLET, "http://localhost:5173"]);
   t.same(await allowedFor(url, WALLET), [WALLET, WALLET, WALLET]);
   t.same(await allowedFor(url, "https://other.example"), [null, null, null]);

@@ -1,4 +1,4 @@
-/** The RPC against a fake node: every answer and every error, by request and response without a socket, and once over HTTP. */
+/** The RPC against a fake node: every response and every error, by request and response without a socket, and once over HTTP. */
 
 import { once } from "node:events";
 import { connect } from "node:net";

@@ -110,7 +110,7 @@ t.test("GET /v1/transactions/:hash: ordered and not opened yet, its place; the c
   t.same(transactionStatusOf(body), { type: "ordered", height: 4 });
 });
 
-t.test("GET /v1/blocks/:height: openings beside receipts", async (t) => {
+t.test("GET /v1/blocks/:height: decryption results beside receipts", async (t) => {
   const stored = fakeCore().blockAt(Height.of(1));
   if (stored?.operation === undefined) throw new Error("the fake has a block");
   const share = { validator: ValidatorIndex.of(2), share: new Uint8Array(32).fill(4), proof: new Uint8Array(64).fill(5) };

@@ -11,7 +11,7 @@ import type { Certificate } from "../../../types/votes/vote.ts";
 const SELF = ValidatorIndex.of(2);
 const context = { self: SELF } as unknown as ByzantineContext;
 
-t.test("concealed: a lost view's certificate with a signature that the machine never made, also in an answer", async (t) => {
+t.test("concealed: a lost view's certificate with a signature that the machine never made, also in a response", async (t) => {
   const ballot = {
     kind: "timeout",
     epoch: Epoch.of(0),

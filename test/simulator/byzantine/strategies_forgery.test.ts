@@ -50,7 +50,7 @@ function ledgerOf(run: ShortRun): Ledger {
 function inspectVote({ ballot, validator, signature }: SignedVote, run: ShortRun, ledger: Ledger): void {
   const { checked, bls, domain } = run.fixture;
   const publicKey = checked.blsPublicKeys[validator];
-  // R13: another epoch's ballot is not looked at; the signed bytes take the epoch from the domain, not from the ballot.
+  // R13: another epoch's vote payload is not looked at; the signed bytes take the epoch from the domain, not from the vote payload.
   if (validator === BYZANTINE || publicKey === undefined || ballot.epoch !== domain.epoch) return;
   ledger.claimed++;
   const isReal = ledger.votes.has(`${validator}/${nameOf(ballot)}`);
@@ -59,7 +59,7 @@ function inspectVote({ ballot, validator, signature }: SignedVote, run: ShortRun
     ledger.passed.push(`vote ${validator} ${nameOf(ballot)}`);
 }
 
-/** A valid certificate must name only honest signers who signed its ballot. */
+/** A valid certificate must name only honest signers who signed its vote payload. */
 function inspectCertificate(certificate: Certificate, run: ShortRun, ledger: Ledger): void {
   const { fixture: setup } = run;
   ledger.claimed++;
@@ -121,7 +121,7 @@ t.test("R11: forgedVotes: nothing passes with real signatures either", async (t)
   t.ok(ledger.forged > 30, `${ledger.forged} forgeries`);
 });
 
-t.test("R12: forgedVotes: forged pairs accuse nobody, and a forged Timeout of the leader ends no view", async (t) => {
+t.test("R12: forgedVotes: forged pairs report nobody, and a forged Timeout of the leader ends no view", async (t) => {
   const run = runShortly({ seed: 23, byzantine: [byzantineValidator(BYZANTINE, "forgedVotes")], forMs: 2_000 });
   t.same(run.of("evidence"), []);
   const isForgedTimeout = ({ from, message }: { readonly from: number; readonly message: WireMessage }): boolean =>

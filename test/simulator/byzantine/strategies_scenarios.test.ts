@@ -1,5 +1,5 @@
-/** The corpus scenarios named after strategies: each lets its Byzantine validator do every act that the drill is for, and without a planted bug nothing
- *  is violated. What a planted bug makes of them is the hunt's business (simulator/mutants). */
+/** The corpus scenarios named after strategies: each lets its Byzantine validator do every act that the chaos scenario is for, and without
+ *  a planted bug nothing is violated. What a planted bug makes of them is the mutation run's business (simulator/mutants). */
 
 import t from "tap";
 import type { TraceEvent } from "../../../simulator/trace/events.ts";

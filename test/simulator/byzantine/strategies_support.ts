@@ -27,7 +27,7 @@ export interface ShortRunOptions {
   readonly faults?: readonly Fault[];
   readonly forMs: number;
   readonly signatures?: SignatureTier;
-  /** Hears every fact when it happens. */
+  /** Hears every trace event when it happens. */
   readonly observer?: Observer;
 }
 

@@ -60,7 +60,7 @@ t.test(
 t.test(
   "R14 validity: a vote for a block more than 2 s ahead of the voter's clock, fires; at 2 s, or by a clock that is ahead itself, silent",
   async (t) => {
-    // Facts come each millisecond, so the third one is 3 ms after genesis.
+    // Trace events come each millisecond, so the third one is 3 ms after genesis.
     const at = (aheadMs: number) =>
       makeBlock(FIXTURE, undefined, { view: 1, change: { timeMs: TimestampMs.of(GENESIS_TIME_MS + 3 + aheadMs) } });
     const voted = (made: MadeBlock, before: readonly Untimed[] = [started(1)]): string | undefined =>

@@ -1,4 +1,5 @@
-/** The checker of bids: each flaw of a built block fires by itself; the block without it is silent. Bids are signed and sealed by the fast suites. */
+/** The checker of bids: each error of a built block fires by itself; the block without it is silent. Bids are signed and sealed by the fast
+ *  backends. */
 
 import t from "tap";
 import { bidHashOf, bodyRootOf, hashTransaction } from "../../../crypto/hashes.ts";

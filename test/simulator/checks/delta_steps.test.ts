@@ -1,4 +1,4 @@
-/** How fast Δ may grow. A turn is judged when the next one begins. */
+/** How fast Δ may grow. A turn is checked when the next one begins. */
 
 import t from "tap";
 import { createDeltaStepsChecker } from "../../../simulator/checks/delta_steps.ts";

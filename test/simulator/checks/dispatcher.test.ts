@@ -1,4 +1,4 @@
-/** Who hears which fact. */
+/** Who hears which trace event. */
 
 import t from "tap";
 import type { Checker, Interest } from "../../../simulator/checks/checker.ts";
@@ -16,24 +16,27 @@ const EVENTS: readonly TraceEvent[] = [
   { type: "phase", atUs: 0, phase: "heal", core: [] },
 ];
 
-t.test("createDispatcher: an interest names all facts of a type, or those with one type of message; each is observed once", async (t) => {
-  const cases: readonly (readonly [readonly Interest[], readonly number[]])[] = [
-    [["delivered"], [2, 3]],
-    [["delivered transactions"], [3]],
-    [
-      ["sent signaturesRequest", "phase"],
-      [0, 4],
-    ],
-    [
-      ["sent", "sent transactions"],
-      [0, 1],
-    ],
-  ];
-  for (const [interests, expected] of cases) {
-    const observed: number[] = [];
-    const checker: Checker = { invariant: "bounds", interests, observe: (event) => void observed.push(EVENTS.indexOf(event)) };
-    const dispatch = createDispatcher([checker], { validators: 2, report: () => t.fail("nothing is violated") });
-    for (const event of [...EVENTS, ...EVENTS]) dispatch(event);
-    t.same(observed, [...expected, ...expected], interests.join(", "));
-  }
-});
+t.test(
+  "createDispatcher: an interest names all trace events of a type, or those with one type of message; each is observed once",
+  async (t) => {
+    const cases: readonly (readonly [readonly Interest[], readonly number[]])[] = [
+      [["delivered"], [2, 3]],
+      [["delivered transactions"], [3]],
+      [
+        ["sent signaturesRequest", "phase"],
+        [0, 4],
+      ],
+      [
+        ["sent", "sent transactions"],
+        [0, 1],
+      ],
+    ];
+    for (const [interests, expected] of cases) {
+      const observed: number[] = [];
+      const checker: Checker = { invariant: "bounds", interests, observe: (event) => void observed.push(EVENTS.indexOf(event)) };
+      const dispatch = createDispatcher([checker], { validators: 2, report: () => t.fail("nothing is violated") });
+      for (const event of [...EVENTS, ...EVENTS]) dispatch(event);
+      t.same(observed, [...expected, ...expected], interests.join(", "));
+    }
+  },
+);

@@ -76,7 +76,7 @@ function table(title: string, create: () => Checker, rows: readonly Row[]): void
   });
 }
 
-t.test("FF3, FF5: the least weights of an FC and against a beaten block", async (t) => {
+t.test("FF3, FF5: the least weights of an FC and against a block with a no-FC proof", async (t) => {
   const equal = (count: number): number[] => new Array<number>(count).fill(1);
   const sets = [equal(1), equal(4), equal(6), equal(7), equal(9), equal(10), equal(21), [0, ...equal(7)], [2, 5, 6, 7]];
   const least = (holds: (weight: number) => boolean) => [...Array(22).keys()].find(holds);
@@ -299,7 +299,7 @@ table("FF12: n keeps for each validator and view", () => createBoundsChecker(clu
   [[holds(193)], /193 votes/],
 ]);
 
-t.test("FF6: after FC(A) and KC(B), a keep is an offence unless A was beaten", async (t) => {
+t.test("FF6: after FC(A) and KC(B), a keep is an offence unless A could not be fast-finalized", async (t) => {
   function attribute(byzantineValidators: readonly number[], events: readonly Untimed[]) {
     const { cluster } = fixtureOf({ byzantineValidators });
     const shown = createShownCertificates(cluster);

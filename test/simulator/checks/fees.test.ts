@@ -103,7 +103,7 @@ t.test("M5 fees: a high-fee transaction refused while there are fewer such than 
 });
 
 t.test(
-  "M5 fees: a dear transaction without a place where the key generation may have taken all, silent until there is a key",
+  "M5 fees: a high-fee transaction without a place where the key generation may have taken all, silent until there is a key",
   async (t) => {
     const highFee = submits("a", HIGH_FEE_MULTIPLE);
     const executes = (keyId: string): Untimed => {

@@ -1,4 +1,4 @@
-/** Hand-made histories for checkers: a cluster with fast keys, facts with a clock that ticks, and a legal run of a small chain, from
+/** Hand-made histories for checkers: a cluster with fast keys, trace events with a clock that ticks, and a legal run of a small chain, from
  *  which tests take away, or to which they add, the one thing that a checker must notice. */
 
 import { bodyRootOf, hashHeader, hashTransaction, sha256 } from "../../../crypto/hashes.ts";
@@ -88,10 +88,10 @@ export const SCENARIO: Scenario = {
   expect: "pass",
 };
 
-/** A fact without its moment. */
+/** A trace event without its moment. */
 export type Untimed = { readonly [Type in TraceEventType]: Omit<TraceEventOf<Type>, "atUs"> & { readonly atUs?: number } }[TraceEventType];
 
-/** One millisecond from fact to fact, unless a fact names its own moment. */
+/** One millisecond from trace event to trace event, unless a trace event names its own moment. */
 export function timed(events: readonly Untimed[]): readonly TraceEvent[] {
   return events.map((event, index) => ({ atUs: 1_000 * (index + 1), ...event }) as TraceEvent);
 }

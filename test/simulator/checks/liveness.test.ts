@@ -350,21 +350,24 @@ t.test("quorum: every split of small weights, as types/votes/validator_set.ts ha
   t.same([isQuorumOf([0, 1, 1], [1, 1, 1, 1]), isQuorumOf([0, 1, 2], [1, 1, 1, 1])], [false, true], "named twice counts once");
 });
 
-t.test("createDispatcher: every checker gets the facts it asks for, and the verdict is the same as with all facts", async (t) => {
-  const events = timed([...legalRun(FIXTURE, CHAIN), ...finalizes(0, FIRST), { type: "halted", validator: 2, error: "x" }]);
-  const byDispatch: string[] = [];
-  const byAll: string[] = [];
-  const dispatch = createDispatcher(createCheckers({ cluster, scenario: SCENARIO }), {
-    validators: cluster.weights.length,
-    report: (_, { detail }) => byDispatch.push(detail),
-  });
-  events.forEach(dispatch);
-  const checkers = createCheckers({ cluster, scenario: SCENARIO });
-  for (const event of events)
-    for (const checker of checkers) byAll.push(...[checker.observe(event)?.detail].filter((detail) => detail !== undefined));
-  t.same(byDispatch, byAll);
-  t.ok(byAll.length >= 2);
-});
+t.test(
+  "createDispatcher: every checker gets the trace events it asks for, and the verdict is the same as with all trace events",
+  async (t) => {
+    const events = timed([...legalRun(FIXTURE, CHAIN), ...finalizes(0, FIRST), { type: "halted", validator: 2, error: "x" }]);
+    const byDispatch: string[] = [];
+    const byAll: string[] = [];
+    const dispatch = createDispatcher(createCheckers({ cluster, scenario: SCENARIO }), {
+      validators: cluster.weights.length,
+      report: (_, { detail }) => byDispatch.push(detail),
+    });
+    events.forEach(dispatch);
+    const checkers = createCheckers({ cluster, scenario: SCENARIO });
+    for (const event of events)
+      for (const checker of checkers) byAll.push(...[checker.observe(event)?.detail].filter((detail) => detail !== undefined));
+    t.same(byDispatch, byAll);
+    t.ok(byAll.length >= 2);
+  },
+);
 
 t.test("E30: createStateSyncChecker: only a start from a snapshot above the validator's own blocks counts", async (t) => {
   const from = (validator: number, height: number) => started(validator, { restoredHeight: height, finalHeight: height });

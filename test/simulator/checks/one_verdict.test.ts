@@ -1,4 +1,4 @@
-/** The checker of FF13, on short lists of facts. Validator 3 is Byzantine. */
+/** The checker of FF13, on short lists of trace events. Validator 3 is Byzantine. */
 
 import t from "tap";
 import { createOneVerdictChecker } from "../../../simulator/checks/one_verdict.ts";

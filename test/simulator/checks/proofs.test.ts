@@ -111,7 +111,7 @@ t.test(
 );
 
 t.test(
-  "R12 attribution: two contradictory ballots handed over and no proof saved, fires; proven in time, or not to be kept, silent",
+  "R12 attribution: two contradictory vote payloads handed over and no proof saved, fires; proven in time, or not to be kept, silent",
   async (t) => {
     const kept = (events: readonly Untimed[]): string | undefined =>
       firstViolation(createEvidenceKeptChecker(cluster), [started(1), entered(1, 1, "start"), ...events])?.detail;

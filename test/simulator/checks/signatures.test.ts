@@ -298,7 +298,7 @@ t.test(
 );
 
 t.test(
-  "R11 noHonestAccused: an honest validator blamed for what it cannot have sent or for its answer, fires; a relay or a Byzantine validator, silent",
+  "R11 noHonestAccused: an honest validator blamed for what it cannot have sent or for its response, fires; a relay or a Byzantine validator, silent",
   async (t) => {
     const blames = (reason: PenaltyReason, sender = directly(1)): Untimed => ({ type: "penalized", validator: 0, sender, reason });
     const checker = (): Checker => createNoHonestAccusedChecker(cluster);

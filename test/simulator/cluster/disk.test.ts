@@ -67,7 +67,7 @@ test("disk: an old copy put back, the counter shows it unless it went back too",
   t.same(viewsAfterRestart(hidden), [1]);
 });
 
-test("disk: a power cut, takes the last operations and the finality that came alone, but nothing up to the last openings", async (t) => {
+test("disk: a power cut, takes the last operations and the finality that came alone, but nothing up to the last decryption results", async (t) => {
   const made = disk();
   const heights = [1, 2, 3, 4];
   const save = (durable: Partial<Durable>): void => {

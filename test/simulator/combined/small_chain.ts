@@ -8,7 +8,7 @@ import { modules } from "../../support/simulator.ts";
 
 interface Setting {
   readonly faultsMs: number;
-  /** The modules whose followers run. */
+  /** The modules whose test oracles run. */
   readonly testOracles: readonly string[];
   readonly observer?: SimulatedModule["createTestOracle"];
 }

@@ -79,7 +79,7 @@ t.test("SC7: parseScenario: changes that cannot be, are named", async (t) => {
 });
 
 t.test(
-  "CW5: createCheckers: the facts of a run in which owners replace a member, each time with one lie about the last epoch",
+  "CW5: createCheckers: the trace events of a run in which owners replace a member, each time with one lie about the last epoch",
   async (t) => {
     const scenario = scenarioOf(FILE);
     const events: TraceEvent[] = [];

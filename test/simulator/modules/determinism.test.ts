@@ -91,7 +91,7 @@ const CORRECT: Source = {
 };
 
 t.test(
-  "DM4, DM5: correct applications are not accused, even with dates, hashes, a cache of a pure function and a counter for logs",
+  "DM4, DM5: correct applications are not reported, even with dates, hashes, a cache of a pure function and a counter for logs",
   async (t) => {
     const examples = ["names", "auction"].map((name) => fileURLToPath(new URL(`../../../examples/${name}.ts`, import.meta.url)));
     for (const file of [writeApplication(t, CORRECT), ...examples]) {

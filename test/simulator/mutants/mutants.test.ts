@@ -1,4 +1,4 @@
-/** The hunt for planted bugs: its command line, its report, and the canary in a process of its own on the runtime of this test. */
+/** The mutation run for planted bugs: its command line, its report, and the canary in a process of its own on the runtime of this test. */
 
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";

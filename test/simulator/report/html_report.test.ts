@@ -63,7 +63,7 @@ t.test("RP1, RP2: renderHtmlReport: hostile names and texts, no markup of theirs
   t.match(page, "default-src 'none'");
 });
 
-t.test("renderHtmlReport: a run without facts, a page all the same", async (t) => {
+t.test("renderHtmlReport: a run without trace events, a page all the same", async (t) => {
   const page = renderHtmlReport({ scenario: scenarioOf(1), facts: [], result: PASSED });
   const browser = createFakeBrowser(page);
   browser.run(pageScript());
@@ -77,7 +77,7 @@ t.test("RP3: renderHtmlReport: a long run of many validators, at most 4 MB", asy
   t.match(page, /Of \d+ messages, \d+ are shown/);
 });
 
-t.test("page script: opens on the first violation, lists the facts there, and follows keys, wheel and boxes", async (t) => {
+t.test("page script: opens on the first violation, lists the trace events there, and follows keys, wheel and boxes", async (t) => {
   const browser = createFakeBrowser(pageOf(FAILED));
   browser.run(pageScript());
   t.match(browser.text("at"), /^Cursor at 0\.200000 s/);

@@ -1,4 +1,5 @@
-/** At least one fact of every type, with every message, request, response and optional field somewhere: for tables over all fields. */
+/** At least one trace event of every type, with every message, request, response and optional field somewhere: for tables over all
+ *  fields. */
 
 import type { MessageKind } from "../../../simulator/scenario/manifest.ts";
 import type { TraceEvent, TraceEventType, WireMessage } from "../../../simulator/trace/events.ts";
@@ -149,7 +150,7 @@ const DURABLE = {
 const refusal = { code: "expired", canRetry: false, advice: "Sign it again." };
 const transaction = hashOf<TransactionHash>(31);
 
-/** Facts by type; `Record` makes the compiler ask for a new type here. */
+/** Trace events by type; `Record` makes the compiler ask for a new type here. */
 export const SAMPLE_EVENTS: { readonly [Type in TraceEventType]: readonly TraceEvent[] } = {
   phase: [{ type: "phase", atUs: 5_000_000, phase: "core", core: [0, 1, 3] }],
   fault: [

@@ -88,7 +88,7 @@ t.test("buildTimeline: faults and phases, bands over the lanes that they touch, 
   );
 });
 
-t.test("buildTimeline: one of every fact, entries in order and no message among them", async (t) => {
+t.test("buildTimeline: one of every trace event, entries in order and no message among them", async (t) => {
   const { entries, arrows, facts: events } = timelineOf(Object.values(SAMPLE_EVENTS).flat());
   t.equal(arrows.length, SAMPLE_EVENTS.sent.length);
   t.equal(events, Object.values(SAMPLE_EVENTS).flat().length);

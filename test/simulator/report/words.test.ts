@@ -1,4 +1,4 @@
-/** Plain words: one sentence for every kind of fact and fault, written out, so that a change of wording is seen in review. */
+/** Plain words: one sentence for every kind of trace event and fault, written out, so that a change of wording is seen in review. */
 
 import t from "tap";
 import { describeMoment, describeTraceEvent } from "../../../simulator/report/describe_event.ts";
@@ -47,7 +47,7 @@ const WORDS: { readonly [Type in TraceEventType]: string } = {
   byzantineAct: "V3 misbehaves (doubleVote) in view 12: voted for two blocks",
 };
 
-t.test("describeTraceEvent: one fact of each type, these words", async (t) => {
+t.test("describeTraceEvent: one trace event of each type, these words", async (t) => {
   for (const [type, words] of Object.entries(WORDS) as [TraceEventType, string][]) {
     const [sample] = SAMPLE_EVENTS[type];
     t.equal(sample && describeTraceEvent(sample), words, type);

@@ -63,7 +63,7 @@ t.test("SC5, SC6: expandSeed: the first 200 seeds, the scenarios that are writte
 const IN_SCENARIOS_ALONE: ReadonlySet<string> = new Set(CHAOS_STRATEGIES);
 /** Sent once per link: they are lost on links whose faults touch all kinds. */
 const ON_START_ALONE: ReadonlySet<string> = new Set(["signaturesRequest", "signatures"]);
-/** Only where validators change, which has stories of its own. */
+/** Only where validators change, which has scenarios of its own. */
 const BETWEEN_EPOCHS = "boundary";
 /** Only where validators share signature checks, which has scenarios of its own. */
 const WITH_SHARED_CHECKS = "attestation";

@@ -1,4 +1,4 @@
-/** Facts made by hand, for the tests of coverage points. */
+/** Trace events made by hand, for the tests of coverage points. */
 
 import type { Durable } from "../../../engine/replica/interface.ts";
 import type { TraceEvent, TraceEventOf, WireMessage } from "../../../simulator/trace/events.ts";

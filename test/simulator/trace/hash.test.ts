@@ -1,5 +1,5 @@
-/** The trace hash: every field of every fact counts. The table is made by walking one sample of each fact (and of each message inside)
- *  and changing one leaf at a time; a field that is left out on purpose is named in NOT_HASHED. */
+/** The trace hash: every field of every trace event counts. The table is made by walking one sample of each trace event (and of each
+ *  message inside) and changing one leaf at a time; a field that is left out on purpose is named in NOT_HASHED. */
 
 import t from "tap";
 import type { TraceEvent } from "../../../simulator/trace/events.ts";
@@ -42,7 +42,7 @@ const isOptional = (key: string): boolean =>
     key,
   );
 
-t.test("createTraceHash: one field of one fact changed, another digest", async (t) => {
+t.test("createTraceHash: one field of one trace event changed, another digest", async (t) => {
   for (const [type, samples] of Object.entries(SAMPLE_EVENTS)) {
     let changed = 0;
     for (const sample of samples) {
@@ -60,7 +60,7 @@ t.test("createTraceHash: one field of one fact changed, another digest", async (
   }
 });
 
-t.test("createTraceHash: two facts in another order, another digest", async (t) => {
+t.test("createTraceHash: two trace events in another order, another digest", async (t) => {
   const [first, second] = [ALL_SAMPLES[0] as TraceEvent, ALL_SAMPLES[1] as TraceEvent];
   t.not(digestOf([first, second]), digestOf([second, first]));
   t.not(digestOf([first]), digestOf([first, first]));

@@ -1,4 +1,4 @@
-/** Twins from one validator set to the next: closing blocks, their rivals and tail blocks, with the twins in both sets. */
+/** Twins from one validator set to the next: closing blocks, conflicting blocks and tail blocks, with the twins in both sets. */
 
 import t from "tap";
 import { createTwinsFixture } from "../../../simulator/twins/fixture.ts";

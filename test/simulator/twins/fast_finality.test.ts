@@ -52,7 +52,8 @@ t.test("parseTwinsOptions, parseTwinsScenario: a wrong mode is named", async (t)
   });
 });
 
-/** In one view of seven validators, of which 0 is twinned. "2 keep A": a ballot of validator 2. "keep A 5": a certificate of 5 signers. */
+/** In one view of seven validators, of which 0 is twinned. "2 keep A": a vote payload of validator 2. "keep A 5": a certificate of 5
+ *  signers. */
 function violationsAfter(events: string): string[] {
   const checker = createTwinsChecker({ type: "twins", validators: 7, twins: [0], finality: "fast", rounds: [] });
   for (const event of events.split(", ")) {

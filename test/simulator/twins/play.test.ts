@@ -11,7 +11,7 @@ import { TimestampMs, View } from "../../../types/ids.ts";
 
 const fixture = createTwinsFixture(4);
 
-t.test("R8: one twin of four, every scenario of two rounds, all agree, nobody honest is accused and all recover", async (t) => {
+t.test("R8: one twin of four, every scenario of two rounds, all agree, nobody honest is reported and all recover", async (t) => {
   const space = createScenarioSpace({ validators: 4, twins: 1, rounds: 2, phases: 1 });
   const result = sweep({ fixture, space, plan: { type: "exhaustive" } });
   t.same(result.failures, []);

@@ -67,7 +67,7 @@ export class Core {
     return this.#driver.core.timeoutCertificates({ fromView: 1, toView: 1, countMax: 1 }).length > 0;
   }
 
-  /** Feeds an input, then the core's own ballots and the blocks that it fetches. */
+  /** Feeds an input, then the core's own vote payloads and the blocks that it fetches. */
   feed(input) {
     const { fixture, proposals, hashes, leader } = this.#view;
     for (const { type, ballot, blockHash, from } of this.#driver.step(input)) {
@@ -116,7 +116,7 @@ export class Core {
     this.feed({ type: "certificate", from: directly(leader), certificate: fixture.certificate(payloadOf(kind, block), signers) });
   }
 
-  /** Stops at the keep, since further ballots could end the view. Those that must not count come last. */
+  /** Stops at the keep, since further vote payloads could end the view. Those that must not count come last. */
   #promptKeep(block, signed) {
     const { byzantine, leader, payloadOf, proposals } = this.#view;
     const voters = [...signersOf(signed, fastVote(block)), ...byzantine.filter((each) => (this.#named.get(each) ?? block) === block)];
@@ -140,7 +140,7 @@ export class Core {
   }
 }
 
-/** What observers make of a state's ballots and the Byzantine ones. There is one for each block, and one for the timeouts. */
+/** What observers make of a state's vote payloads and the Byzantine ones. There is one for each block, and one for the timeouts. */
 export function observedOutcome(view, signed) {
   const observe = (block, kinds) => {
     const observer = new Core(view, undefined);

@@ -56,7 +56,7 @@ function findDifference(view, rules, state) {
   return observed === expected ? undefined : `after ${describe(state)}, cores: ${observed}; model: ${expected}`;
 }
 
-/** The honest cores reach their deadline and exchange their ballots, while the Byzantine validators are silent. */
+/** The honest cores reach their deadline and exchange their vote payloads, while the Byzantine validators are silent. */
 function findStall(view, state) {
   const cores = new Map(view.honest.map((validator) => [validator, coreIn(view, state, validator)]));
   const countVotePayloads = () => [...cores.values()].flatMap(({ ballots }) => ballots).length;

@@ -1,5 +1,5 @@
 /** The auditor fires for each of its invariants on a planted lie, names it, and is silent about the same run without the lie. Lies
- *  are planted in the facts of a run on the real ledger, or by a sequencer that loses or repeats transactions. */
+ *  are planted in the trace events of a run on the real ledger, or by a sequencer that loses or repeats transactions. */
 
 import t from "tap";
 import type { Violation } from "../../../simulator/checks/checker.ts";
@@ -15,7 +15,7 @@ function violationsOf(options: Partial<SequencerOptions>): ReadonlyMap<string, V
   return new Sequencer({ seed: 7, ...options, scenario: { phases: PHASES, ...options.scenario } }).run();
 }
 
-/** The report of the validator that lies; undefined for all other facts. */
+/** The report of the validator that lies; undefined for all other trace events. */
 function reportOf(event: TraceEvent): TraceEventOf<"finalized"> | undefined {
   return event.type === "finalized" && event.validator === LIAR ? event : undefined;
 }
@@ -228,7 +228,7 @@ t.test(
     }
 
     const unsigned = (event: TraceEvent): readonly TraceEvent[] => {
-      // The auditor hears of every transaction with one bit of its signature changed.
+      // The auditor is notified of every transaction with one bit of its signature changed.
       if (event.type !== "submitted" || event.hash === undefined) return [event];
       const bytes = event.bytes.slice();
       bytes[20] = (bytes[20] as number) ^ 1;

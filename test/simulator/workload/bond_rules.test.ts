@@ -65,7 +65,7 @@ t.test("bonds: another builder's promises and blocks of proposers alone count fo
   t.match(rules().noteSaved(stores({ height: 4, executedHeight: 3, value: 1n, builder: 8 })), /which is no builder/);
 });
 
-t.test("bonds: below the least, boxed, unbonding: may not build, to the height", async (t) => {
+t.test("bonds: below the least, suspended, unbonding: may not build, to the height", async (t) => {
   const block = (height: number) => stores({ height, executedHeight: 3, value: 1n });
   t.match(rules({ bond: 9n }).noteSaved(block(4)), /may not build it/);
   t.match(rules({ boxedUntil: 4 }).noteSaved(block(4)), /boxed until 4/);
@@ -74,7 +74,7 @@ t.test("bonds: below the least, boxed, unbonding: may not build, to the height",
   t.match(rules({ unbondingAt: 2 }).noteSaved(block(4)), /unbonding at 2/);
 });
 
-t.test("bonds: a block ahead of the model is judged once the model is there", async (t) => {
+t.test("bonds: a block ahead of the model is checked once the model is there", async (t) => {
   const made = rules();
   t.equal(made.noteSaved(stores({ height: 5, executedHeight: 4, value: 101n })), undefined);
   t.match(made.noteExecuted(modelAt(4)), /bond is 100/);

@@ -1,4 +1,4 @@
-/** The auditor's order of a sealed lane, from the facts that real processes leave. */
+/** The auditor's order of a sealed lane, from the trace events that real processes leave. */
 
 import t from "tap";
 import { hashTransaction } from "../../../crypto/hashes.ts";

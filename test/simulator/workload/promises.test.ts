@@ -1,4 +1,4 @@
-/** What one validator's facts bind it to: each promise is broken once, and each that looks broken and is not stays unsaid. */
+/** What one validator's trace events bind it to: each promise is broken once, and each that looks broken and is not stays unsaid. */
 
 import t from "tap";
 import type { TraceEventOf } from "../../../simulator/trace/events.ts";
@@ -8,7 +8,7 @@ import type { TransactionHash } from "../../../types/ids.ts";
 const FIRST = "a1".repeat(32) as TransactionHash;
 const SECOND = "b2".repeat(32) as TransactionHash;
 
-/** Only what is read of each fact. */
+/** Only what is read of each trace event. */
 function answered(hash: TransactionHash, code?: string): TraceEventOf<"answered"> {
   const refusal = code === undefined ? undefined : { code, canRetry: false, advice: "" };
   return { type: "answered", atUs: 1, validator: 2, client: 0, hash, refusal };

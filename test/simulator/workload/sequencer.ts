@@ -1,6 +1,6 @@
 /** A trivial cluster for tests of workload and auditor: one real ledger (or null application), no consensus. It admits, orders by
- *  arrival, executes a block every 50 ms and tells the facts that a simulated cluster of honest validators would tell. Tests plant
- *  lies in the facts on their way to the auditor. */
+ *  arrival, executes a block every 50 ms and tells the trace events that a simulated cluster of honest validators would tell. Tests plant
+ *  lies in the trace events on their way to the auditor. */
 
 import { bodyRootOf, chainIdOf, genesisBlockHash, hashHeader } from "../../../crypto/hashes.ts";
 import type { OperationEntry } from "../../../engine/replica/interface.ts";
@@ -43,7 +43,7 @@ export interface SequencerOptions {
   readonly scenario?: Partial<Scenario>;
   readonly perSecond?: number;
   readonly mix?: Partial<Scenario["workload"]["mix"]>;
-  /** What the auditor and the workload hear instead of this fact; an empty list: nothing. */
+  /** What the auditor and the workload hear instead of this trace event; an empty list: nothing. */
   readonly tamper?: (event: TraceEvent) => readonly TraceEvent[];
   /** Accepted, and never ordered. */
   readonly forgets?: (transaction: ParsedTransaction) => boolean;

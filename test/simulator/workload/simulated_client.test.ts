@@ -160,7 +160,7 @@ t.test("CW1: createSimulatedClient: past its expiry height, asked no more; after
   t.match(it.outcomes, [{ type: "expired" }]);
 });
 
-t.test("createSimulatedClient: a validator stops, whoever waits for its answer asks elsewhere soon", async (t) => {
+t.test("createSimulatedClient: a validator stops, whoever waits for its response asks elsewhere soon", async (t) => {
   const it = fixture();
   it.next();
   it.simulatedClient.observe({ type: "stopped", atUs: it.nowUs, validator: 0, why: "crash" });

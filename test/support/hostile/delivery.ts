@@ -104,7 +104,8 @@ async function write(socket: Socket, bytes: Uint8Array, isSlow: boolean): Promis
   }
 }
 
-/** Many parts get no answer. The wait for one ends when the listener has closed a later, empty connection: then it has had its turn, however busy it is. */
+/** Many parts get no response. The wait for one ends when the listener has closed a later, empty connection: then it has had its turn,
+ *  however busy it is. */
 async function answerOf(socket: Socket, target: Target): Promise<void> {
   if (socket.destroyed || socket.readableEnded || (await isObservedWithin(socket, RESPONSE_MS))) return;
   const later = await open(target);

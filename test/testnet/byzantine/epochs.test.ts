@@ -1,5 +1,5 @@
-/** The simulator's strategies in a validator that has passed a boundary: "a" has left, "e" has come, and the traitor "c" has moved from seat 2 to seat 1.
- *  Links keep their numbers: 0 to 3 for "a" to "d", and 4 for "e". */
+/** The simulator's strategies in a validator that has passed a boundary: "a" has left, "e" has come, and the Byzantine validator "c" has
+ *  moved from index 2 to index 1. Links keep their numbers: 0 to 3 for "a" to "d", and 4 for "e". */
 
 import t from "tap";
 import { loadBlsBackend } from "../../../node/machine/bls_backend.ts";
@@ -52,9 +52,9 @@ async function startByzantine(strategy: StrategyName) {
   return { signer, replica, votes };
 }
 
-t.test("E8: createMisbehaviour: a second vote is signed for the present epoch and seat, and reaches the newcomer", async (t) => {
+t.test("E8: createMisbehaviour: a second vote is signed for the present epoch and validator index, and reaches the newcomer", async (t) => {
   const { signer, votes } = await startByzantine("doubleVote");
-  // It shows both ballots to all in most views, not in each.
+  // It shows both vote payloads to all in most views, not in each.
   for (let view = 9; view < 17; view++) signer?.signVote({ ...VOTE_PAYLOAD, view: View.of(view) });
   t.same([...new Set(votes().map(({ to }) => to))], [0, 1, 3, 4]);
   t.same([...new Set(votes().map(({ validator }) => validator))], [1]);
@@ -62,7 +62,7 @@ t.test("E8: createMisbehaviour: a second vote is signed for the present epoch an
   t.ok(votes().every(({ ballot, signature }) => bls.verify(publicKey, voteSigningBytes(domainIn(1), ballot), signature)));
 });
 
-t.test("E12: createMisbehaviour: what a strategy sends to the other seats goes over the links of those who hold them", async (t) => {
+t.test("E12: createMisbehaviour: what a strategy sends to the other validators goes over the links of those who hold them", async (t) => {
   const { replica, votes } = await startByzantine("earlyTimeout");
   replica.step({ type: "start" }, {} as never);
   await new Promise((resolve) => setImmediate(resolve));

@@ -45,7 +45,7 @@ function createHooked() {
   return { hookState, events, hooked: withMachineHooks(machine, hookState, { keys, standpoint: { enterEpoch: () => undefined } }) };
 }
 
-t.test("withMachineHooks: two ballots for one, the machine hears of its own alone", async (t) => {
+t.test("withMachineHooks: two vote payloads for one, the machine hears of its own alone", async (t) => {
   const { hookState, events, hooked } = createHooked();
   hookState.strategies = { ...HONEST, ballots: (wanted) => [payload("other"), wanted] };
   const vote = hooked.signer?.signVote(payload("own"));

@@ -1,4 +1,4 @@
-/** What the command line comes to: scenarios, drills of processes, and what is refused before anything starts. */
+/** What the command line comes to: scenarios, process scenarios, and what is refused before anything starts. */
 
 import t from "tap";
 import { MODULES } from "../../../modules/index.ts";
@@ -16,7 +16,7 @@ function casesOf(...args: readonly string[]) {
   return readCases({ ...parsed.options, modules, chosen: [] }, processScenarios);
 }
 
-t.test("readCases: scenarios and drills of processes, each with the command that runs it again", async (t) => {
+t.test("readCases: scenarios and process scenarios, each with the command that runs it again", async (t) => {
   const cases = casesOf("--scenario", "halves", "--scenario", "release_upgrade", "--from", PROJECT_ROOT, "--seed", "3");
   t.match(cases, [
     { type: "scenario", scenario: { seed: 3 } },

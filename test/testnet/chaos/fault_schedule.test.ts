@@ -32,7 +32,7 @@ t.test("createFaultSchedule: a fault begins at its time, and ends at the heal at
 });
 
 t.test(
-  "createFaultSchedule: a triggered fault is under way when the validator gets its answer; before the chaos run it waits",
+  "createFaultSchedule: a triggered fault is under way when the validator gets its response; before the chaos run it waits",
   async (t) => {
     const when = { on: "save", validator: 2, content: "vote", edge: "after", nth: 1 } as const;
     const { schedule, told } = scheduleOf([crashOf(2, { when }), crashOf(3, { when: { ...when, validator: 3 } })], 100);

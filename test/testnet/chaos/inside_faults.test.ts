@@ -1,4 +1,4 @@
-/** What the drills about single validators come to on real processes. */
+/** What the chaos scenarios about single validators come to on real processes. */
 
 import t from "tap";
 import { type ProcessPlan, planProcesses } from "../../../testnet/chaos/plan.ts";

@@ -1,5 +1,5 @@
-/** Chaos scenarios whose validator set changes, without starting a process: their plans, and the set that is read from facts. The gate runs
- *  `members_partition` on real processes. */
+/** Chaos scenarios whose validator set changes, without starting a process: their plans, and the set that is read from trace events. The
+ *  gate runs `members_partition` on real processes. */
 
 import t from "tap";
 import type { FaultAction, Scenario } from "../../../simulator/scenario/manifest.ts";

@@ -1,4 +1,4 @@
-/** The command line of `npm run chaos`, and what a run on real processes is judged by. */
+/** The command line of `npm run chaos`, and what a run on real processes is checked by. */
 
 import t from "tap";
 import { parseChaosOptions } from "../../../testnet/chaos/options.ts";

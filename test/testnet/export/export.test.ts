@@ -1,4 +1,4 @@
-/** What `export` writes: judged by each engine's own checker where this machine has it, and by the validator's own for configurations. */
+/** What `export` writes: checked by each engine's own checker where this machine has it, and by the validator's own for configurations. */
 
 import { mkdir, mkdtemp, readdir, readFile, rm, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -107,7 +107,7 @@ t.test("TN13: a network with a reporter and an optional peer: systemd and Docker
   });
 });
 
-/** It takes its time to start, and judges the same files on both runtimes. */
+/** It takes its time to start, and checks the same files on both runtimes. */
 const onceIfThere = OWN_RUNTIME === "node" ? needs(...KUBERNETES_PROGRAMS) : { skip: "judged on Node" };
 
 t.test("export k8s: objects that Kubernetes accepts", onceIfThere, async (t) => {

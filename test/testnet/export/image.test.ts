@@ -1,4 +1,4 @@
-/** The image of a validator, as far as it can be judged without a container engine. */
+/** The image of a validator, as far as it can be checked without a container engine. */
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** Kubernetes' own API server on loopback, without any machine behind it: it judges objects exactly as a cluster would. */
+/** Kubernetes' own API server on loopback, without any machine behind it: it checks objects exactly as a cluster would. */
 
 import { generateKeyPairSync, randomBytes } from "node:crypto";
 import { writeFileSync } from "node:fs";

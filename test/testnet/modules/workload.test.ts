@@ -1,4 +1,4 @@
-/** What `--workload all` plans, how its traffic starts and ends, and the trend of memory. No process is started. */
+/** What `--workload all` plans, how its workload starts and ends, and the trend of memory. No process is started. */
 
 import t from "tap";
 import { hostPlanOf } from "../../../testnet/control/up_options.ts";

@@ -31,7 +31,7 @@ t.test("TN41: a workload gives exactly the options that its flags give", async (
     t.strictSame(optionsOf(asOptions(workloads)), optionsOf(flags), workloads);
 });
 
-t.test("TN41: a name alone starts its traffic, and the listed defaults are those that apply", async (t) => {
+t.test("TN41: a name alone starts its workload, and the listed defaults are those that apply", async (t) => {
   // These two need optional packages.
   for (const { name, keys } of workloadsOf(modules).filter((each) => each.name !== "validity" && each.name !== "blobs")) {
     const line = `--clusters 2 --workload ${name}`;

@@ -7,7 +7,7 @@ t.setTimeout(400_000);
 
 const above0 = (count: unknown): boolean => typeof count === "number" && count > 0;
 
-/** By module: its field in the summary, figures of which its traffic raises one, and what its checks must say. */
+/** By module: its field in the summary, figures of which its workload raises one, and what its checks must say. */
 const EXPECTED: Readonly<Record<string, readonly [field: string, figure: string, checks: object]>> = {
   markets: ["markets", "fills", { conserved: true, halted: 0, shutOut: 0 }],
   oracles: ["oracles", "validShare", { outliers: 0 }],

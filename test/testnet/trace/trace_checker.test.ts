@@ -1,5 +1,5 @@
-/** Facts on their way from a validator's process to the checkers. The simulator makes them here: what it tells of a run is written as real validators write
- *  it, read back, and judged. */
+/** Trace events on their way from a validator's process to the checkers. The simulator makes them here: what it tells of a run is written
+ *  as real validators write it, read back, and checked. */
 
 import t from "tap";
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";
@@ -30,7 +30,7 @@ function validate(scenario: Scenario, events: readonly TraceEvent[]): TraceCheck
   return made;
 }
 
-t.test("eventToText: what eventFromText reads is the same fact, with its bytes and big numbers", async (t) => {
+t.test("eventToText: what eventFromText reads is the same trace event, with its bytes and big numbers", async (t) => {
   for (const event of ALL_SAMPLES) {
     const text = eventToText(event);
     // JSON has no fields without a value.
@@ -46,7 +46,7 @@ t.test("createTraceChecker: nothing is wrong with a quiet run", async (t) => {
 });
 
 t.test(
-  "TN11: createTraceChecker: where the set changes, every epoch is judged, and the roots of newcomers and former validators too",
+  "TN11: createTraceChecker: where the set changes, every epoch is checked, and the roots of newcomers and former validators too",
   async (t) => {
     const scenario = scenarioOf("members_partition");
     // For speed, only the messages of the startup double-sign check are kept.

@@ -1,4 +1,4 @@
-/** Files of facts: bounded, read in the order of time, and whole however the validator ends. */
+/** Files of trace events: bounded, read in the order of time, and whole however the validator ends. */
 
 import { appendFileSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -18,27 +18,30 @@ function directoriesFor(t: Test): readonly string[] {
   return ["v0", "v1"].map((name) => join(directory, name));
 }
 
-t.test("createTraceReader: the facts of all validators by time, up to the time that is asked for; what is read is removed", async (t) => {
-  const directories = directoriesFor(t);
-  const writers = directories.map((directory) => createTraceWriter(directory, { fileBytesMax: 200, filesMax: 100 }));
-  const reader = createTraceReader(directories, { removesFiles: true });
-  const notify = (atUs: number): void => writers[atUs % 2]?.write(eventToText(eventAt(atUs, atUs % 2)));
-  for (let atUs = 1; atUs <= 20; atUs++) notify(atUs);
-  t.same(
-    [...reader.read(15)].map(({ atUs }) => atUs),
-    Array.from({ length: 15 }, (_, index) => index + 1),
-  );
-  for (let atUs = 21; atUs <= 40; atUs++) notify(atUs);
-  t.same(
-    [...reader.read(EVER)].map(({ atUs }) => atUs),
-    Array.from({ length: 25 }, (_, index) => index + 16),
-  );
-  t.same(
-    directories.map((directory) => readdirSync(directory).length),
-    [1, 1],
-  );
-  t.equal(reader.isWhole, true);
-});
+t.test(
+  "createTraceReader: the trace events of all validators by time, up to the time that is asked for; what is read is removed",
+  async (t) => {
+    const directories = directoriesFor(t);
+    const writers = directories.map((directory) => createTraceWriter(directory, { fileBytesMax: 200, filesMax: 100 }));
+    const reader = createTraceReader(directories, { removesFiles: true });
+    const notify = (atUs: number): void => writers[atUs % 2]?.write(eventToText(eventAt(atUs, atUs % 2)));
+    for (let atUs = 1; atUs <= 20; atUs++) notify(atUs);
+    t.same(
+      [...reader.read(15)].map(({ atUs }) => atUs),
+      Array.from({ length: 15 }, (_, index) => index + 1),
+    );
+    for (let atUs = 21; atUs <= 40; atUs++) notify(atUs);
+    t.same(
+      [...reader.read(EVER)].map(({ atUs }) => atUs),
+      Array.from({ length: 25 }, (_, index) => index + 16),
+    );
+    t.same(
+      directories.map((directory) => readdirSync(directory).length),
+      [1, 1],
+    );
+    t.equal(reader.isWhole, true);
+  },
+);
 
 t.test("createTraceReader: a killed validator has stopped when it starts again, and half a line of it is none", async (t) => {
   const directories = directoriesFor(t);

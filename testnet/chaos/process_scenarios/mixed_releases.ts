@@ -1,5 +1,5 @@
 /** Runs a process scenario in which some nodes run an older release, or which sets the load itself. It checks only what all releases expose: agreement, an outcome for
- *  every transaction, and no unexpected exit. Facts of older releases, if they record any, have another format. */
+ *  every transaction, and no unexpected exit. Trace events of older releases, if they record any, have another format. */
 
 import { CommandFailure } from "../../../node/command/failure.ts";
 import type { FinalityChoice } from "../../../node/command/finality_option.ts";

@@ -1,4 +1,4 @@
-/** DA11 on real processes: validators lose the pieces of blobs, and a sender encodes one badly. Both need the erasure code. */
+/** DA11 on real processes: validators lose the chunks of blobs, and a sender encodes one badly. Both need the erasure code. */
 
 import { readdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";

@@ -21,11 +21,11 @@ export interface BlobSettings {
 
 export interface BlobsSummary {
   readonly certified: number;
-  /** Of those, the ones that a reader has rebuilt from 1,024 proven pieces, and that equal what was put. */
+  /** Of those, the ones that a reader has rebuilt from 1,024 proven chunks, and that equal what was put. */
   readonly rebuilt: number;
   /** Those that it found badly encoded. The senders encode all correctly. */
   readonly void: number;
-  /** The most that one validator stores, proofs included, for each byte of the blobs that it has pieces of. */
+  /** The most that one validator stores, proofs included, for each byte of the blobs that it has chunks of. */
   readonly storedShare: number | null;
   /** Certified, over the time from the first announcement to the last certificate, or to the end of the run if that is later. */
   readonly mibPerSecond: number;

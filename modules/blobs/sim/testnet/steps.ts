@@ -1,5 +1,5 @@
 /** The steps of putting and reading a blob, at a node of the caller's choice and without failover. Unlike the SDK they also send badly
- *  encoded pieces, and say what each single node responds. */
+ *  encoded chunks, and say what each single node responds. */
 
 import { randomInt } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";

@@ -1,4 +1,4 @@
-/** BR10, BR45: carries packets, results and validator sets in one direction. It waits at the source's node for news, and has one relay
+/** BR10, BR45: carries packets, results and validator sets in one direction. It waits at the source's node for updates, and has one relay
  *  under way at a time, so the packets that are sent meanwhile form the next batch. */
 
 import "./codecs.ts";
@@ -39,7 +39,7 @@ export interface Wanted {
 }
 
 const STOPPED_PAUSE_MS = 1_000;
-/** After a response without news, since a node need not hold a request. */
+/** After a response without updates, since a node need not hold a request. */
 const IDLE_PAUSE_MS = 20;
 /** Leaves space for a closing block, whose header is longer. */
 const SPARE_BYTES = 128;

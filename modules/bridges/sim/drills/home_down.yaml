@@ -1,4 +1,4 @@
-# Prices fall while the home of pledged collateral is down: it is seized all the same, and its buyer redeems it afterwards.
+# Prices fall while the source chain of pledged collateral is down: it is seized all the same, and its buyer redeems it afterwards.
 # yaml-language-server: $schema=../../../../simulator/scenario/scenario.schema.json
 version: 1
 name: home_down

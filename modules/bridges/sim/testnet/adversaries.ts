@@ -65,7 +65,7 @@ export function startLiar(link: Link, { clients, isDown }: { readonly clients: B
 interface Theft {
   readonly link: Link;
   readonly route: Route;
-  /** The thief at home, and the files of the peer. */
+  /** The thief on the source chain, and the files of the peer. */
   readonly thief: Client;
   readonly files: NetworkFiles;
   readonly withinMs: number;
@@ -85,7 +85,7 @@ export async function steal({ link, route, thief, files, withinMs, withoutRelaye
     const count = Math.min(FORGED_MAX, Number((await heldOf(link, route))[0] / BigInt(AMOUNT_MAX)));
     const relay = await fetchRelay(link, 0, signal);
     wanted = BigInt(count * AMOUNT_MAX);
-    // At a height that home has accepted, a second header freezes the bridge by itself and pays nothing.
+    // At a height that the source chain has accepted, a second header freezes the bridge by itself and pays nothing.
     if (relay === undefined || relay.finalities[0].headers.some(({ height }) => height <= relay.target.height)) return false;
     const forged = new Array<Packet>(count).fill(payoutOf(route, account));
     return (await submit(link, 0, thief, await forgeRelay(relay, { forged, files }))) === "ok";

@@ -132,7 +132,7 @@ async function runBridge(run: Run, findImbalance: (elsewhere?: bigint) => Promis
   }
 }
 
-/** Each user pays itself, by a transfer or by a call that passes the tokens on. Home sends more, so that the escrow grows. */
+/** Each user pays itself, by a transfer or by a call that passes the tokens on. The source chain sends more, so that the escrow grows. */
 function startUsers({ plan, cast, link, route, clusters, clientsOf }: Run, isBusy: () => boolean): void {
   const stream = createStream(clusters[0].scenario.seed, "bridge users");
   const { transfer: transfers, call: calls, pledge: pledges } = plan.mix;
@@ -153,7 +153,8 @@ function startUsers({ plan, cast, link, route, clusters, clientsOf }: Run, isBus
   }
 }
 
-/** Where the scenario sets prices and kills all of home, a seizure must be seen while none of home's validators serves. */
+/** Where the scenario sets prices and kills all of the source chain, a seizure must be seen while none of the source chain's validators
+ *  serves. */
 async function runPledges({ clusters: [home, peer], link, signal }: Run, pledger: Pledger, leftMs: () => number): Promise<Outcome> {
   const venue = link.ends[1].client.use(oracles);
   const hasFeed = async () => readValue(await venue.oracles.feeds({}))?.feeds.some(({ status }) => status === "valid") === true;

@@ -12,7 +12,7 @@ import type { FundedAccount } from "../../../../testnet/transactions.ts";
 import { type End, endOf, proveEnd, readRecord, validatorsAt } from "../../client/end.ts";
 import { isDelivery } from "../../wire/packet.ts";
 
-/** At home, and on the peer. */
+/** On the source chain, and on the peer. */
 export type Both<Value> = readonly [Value, Value];
 export const SIDES = [0, 1] as const;
 export const otherOf = (side: 0 | 1): 0 | 1 => (side === 0 ? 1 : 0);
@@ -137,7 +137,7 @@ export function findImbalance({ before, after, held: [escrow, issued], elsewhere
   return escrow === vouchers && issued === vouchers ? undefined : `home has locked ${escrow} for ${vouchers} vouchers, of ${issued} issued`;
 }
 
-/** An account of home's genesis gets money for its fees on the peer, from an account that has it there. */
+/** An account of the source chain's genesis gets money for its fees on the peer, from an account that has it there. */
 export async function fundOnPeer({ senders }: Link, { from, account }: { readonly from: FundedAccount; readonly account: string }) {
   const fees = [openAccount({ account, asset: FEE_ASSET }), transfer({ to: account, asset: FEE_ASSET, amount: PREFUNDED_AMOUNT / 1_000n })];
   await senders[1].require(senders[1].clientOf(from), fees, ["accountExists"]);

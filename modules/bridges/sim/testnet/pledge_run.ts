@@ -1,4 +1,5 @@
-/** BR62: `testnet --pledges`. The collateral has a feed of its own, whose price halves while all of home's validators are suspended. */
+/** BR62: `testnet --pledges`. The collateral has a feed of its own, whose price halves while all of the source chain's validators are
+ *  suspended. */
 
 import { admitAsset } from "../../../../client/market_operations.ts";
 import type { ModuleContext, ModuleReport } from "../../../../testnet/module_testnet.ts";
@@ -14,10 +15,10 @@ import { type Both, both, fundOnPeer, isDrained, isSoWithin, type Link, openRout
 import { countPledges, listVoucher, pledgeAndBorrow, pledgedOf } from "./pledges.ts";
 
 export interface PledgesSummary {
-  /** Accounts that lost their collateral while home was down. */
+  /** Accounts that lost their collateral while the source chain was down. */
   readonly seized: number;
   readonly released: number;
-  /** What home has locked equals the vouchers, pledged and seized ones included. */
+  /** What the source chain has locked equals the vouchers, pledged and seized ones included. */
   readonly backed: boolean;
 }
 
@@ -26,8 +27,8 @@ const PRICE = 100;
 const SUPPLY_UNITS = 1_000_000;
 const SEIZURE_MS_MAX = 20_000;
 
-/** `from` is the index of the pledger among the module's accounts, and the reporters follow it. Resolves with the final check once home
- *  is up again. On a testnet that stays up, the price stays and nothing is suspended. */
+/** `from` is the index of the pledger among the module's accounts, and the reporters follow it. Resolves with the final check once the
+ *  source chain is up again. On a testnet that stays up, the price stays and nothing is suspended. */
 export async function startPledgeRun(
   { link, route, count, from }: { readonly link: Link; readonly route: Route; readonly count: number; readonly from: number },
   [home, peer]: Both<ModuleContext>,

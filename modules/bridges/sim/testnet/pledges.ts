@@ -1,5 +1,5 @@
-/** BR62: a pledger backs margin accounts on the peer with money at home. Each account gets two shares, releases one, and borrows all that
- *  it can against the other, so that a fall of the price has it seized. */
+/** BR62: a pledger backs margin accounts on the peer with money on the source chain. Each account gets two shares, releases one, and
+ *  borrows all that it can against the other, so that a fall of the price has it seized. */
 
 import { admitAsset, openMarket, openSubaccount } from "../../../../client/market_operations.ts";
 import { MarketsContext } from "../../../../client/markets/context.ts";

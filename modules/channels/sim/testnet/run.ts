@@ -90,7 +90,7 @@ export async function startChannels({ updates, staleClose }: ChannelSettings, co
   const ending = new AbortController();
   const parties = { cheater: senders.clientOf(cheater), victim, tower, asset: ASSETS[0], directory, signal: ending.signal };
   const stale = staleClose ? closeStale(parties, context).finally(() => ending.abort()) : Promise.resolve({ overruled: 0, errors: [] });
-  // The dispute may outlast the traffic, but not the testnet.
+  // The dispute may outlast the workload, but not the testnet.
   const outlast = async (): Promise<void> => {
     while (staleClose && !ending.signal.aborted) await context.pause(RETRY_MS);
   };

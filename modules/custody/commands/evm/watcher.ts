@@ -20,7 +20,7 @@ export interface WatcherOptions extends ServiceOptions {
 }
 
 const PROOFS_MS_MAX = 30_000;
-/** A pause is urgent, so its fee rises sooner than a relayer's. */
+/** A pause has priority, so its fee rises sooner than a relayer's. */
 const MINED_MS_MAX = 25_000;
 
 /** A watcher, for `runService`. */

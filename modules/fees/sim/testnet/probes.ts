@@ -35,7 +35,7 @@ const PAUSE_MS = 300;
 const RESULT_MS_MAX = 5_000;
 const NEVER = Height.of(Number.MAX_SAFE_INTEGER);
 
-/** Opens the first market unless the markets' traffic has, and gives each account a subaccount. Throws CommandFailure "liveness". */
+/** Opens the first market unless the markets' workload has, and gives each account a subaccount. Throws CommandFailure "liveness". */
 export async function openProbes(context: ModuleContext): Promise<Probes> {
   const { files, accounts, targets, nowMs, pause } = context;
   const { genesis } = files;

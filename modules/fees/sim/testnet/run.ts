@@ -76,7 +76,7 @@ export async function startFees({ target }: FeeSettings, context: ModuleContext)
   };
 }
 
-/** Another module's traffic may have made the first market a kind that the probes cannot use. */
+/** Another module's workload may have made the first market a kind that the probes cannot use. */
 function explain(error: unknown, say: ModuleContext["say"]): undefined {
   if (!(error instanceof CommandFailure)) throw error;
   say(`cancels are not timed: ${error.message}`);

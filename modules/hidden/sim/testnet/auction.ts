@@ -72,7 +72,7 @@ export async function startAuction(
   return { begin: () => traffic.senders.repeat(POLL_MS, () => traffic.attempt(joinAuction(run))), conclude: () => conclude(run) };
 }
 
-/** The first spot market, with a quote of our own unless the markets' traffic makes them. */
+/** The first spot market, with a quote of our own unless the markets' workload makes them. */
 async function quotedMarket({ senders, venue, context }: WalletWorkload, maker: User): Promise<number> {
   if (context.earlier.has(markets.name)) return 1;
   const listed = (await venue.secrets.readCatalog()).markets;
@@ -92,7 +92,7 @@ async function quotedMarket({ senders, venue, context }: WalletWorkload, maker: 
   return market;
 }
 
-/** The feed with the market's symbol. Unless the oracles' traffic reports it, these accounts report the market's first price. */
+/** The feed with the market's symbol. Unless the oracles' workload reports it, these accounts report the market's first price. */
 async function feedOf(traffic: WalletWorkload, number: number, reporters: readonly FundedAccount[]): Promise<number> {
   const { venue, context, until } = traffic;
   const market = await until("the market is listed", async () =>

@@ -7,7 +7,7 @@ export interface PlainLimit {
   readonly lots: number;
 }
 
-/** What a trader got, in grains. */
+/** What a trader got, in scaled base units. */
 export interface PlainOrder {
   readonly limits: readonly PlainLimit[];
   readonly added: { readonly size: bigint; readonly cash: bigint };
@@ -24,7 +24,8 @@ export interface AuctionTerms {
 /** For the comparison's floating point. */
 const TOLERANCE = 1e-3;
 
-/** Whether price, volume and each trader's fill are those of a plain auction. A trader may lose less than a grain on each lot (HO7). */
+/** Whether price, volume and each trader's fill are those of a plain auction. A trader may lose less than a scaled base unit on each lot
+ *  (HO7). */
 export function equalsPlain(
   orders: readonly PlainOrder[],
   terms: AuctionTerms,

@@ -1,4 +1,4 @@
-/** Starts the traffic of hidden pools, and joins its reports. */
+/** Starts the workload of hidden pools, and joins its reports. */
 
 import type { ModuleContext, ModuleRun } from "../../../../testnet/module_testnet.ts";
 import { assert } from "../../../../types/assert.ts";

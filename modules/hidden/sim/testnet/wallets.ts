@@ -1,4 +1,4 @@
-/** The wallets of a testnet's traffic, which use the SDK as a user's program does, and HO24 the audit that knows all their secrets. */
+/** The wallets of a testnet's workload, which use the SDK as a user's program does, and HO24 the audit that knows all their secrets. */
 
 import type { Client, ClientExtension } from "../../../../client/modules/client.ts";
 import { ClientError } from "../../../../client/modules/errors.ts";
@@ -20,14 +20,14 @@ import type { StoredPool } from "../../client/views.ts";
 import { equityAt, leastEquity } from "../../client/wallet.ts";
 import type { ListedPool } from "../../wire/pool_list.ts";
 
-/** `secrets` reads the wallet in grains and lots. */
+/** `secrets` reads the wallet in scaled base units and lots. */
 export type User = Client & { readonly hidden: HiddenClient; readonly secrets: HiddenContext };
 
 export interface WalletWorkload {
   readonly context: ModuleContext;
   readonly senders: Senders;
   readonly venue: User;
-  /** How the traffic sends: it waits for no proof of a result, and ends with the run. */
+  /** How the workload sends: it waits for no proof of a result, and ends with the run. */
   readonly how: { readonly prove: false; readonly signal: AbortSignal; readonly onSigned: () => void };
   userOf(account: FundedAccount): User;
   executed(): number;

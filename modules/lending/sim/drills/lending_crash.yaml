@@ -1,4 +1,4 @@
-# Collateral crashes while a validator is killed: it is sold or seized, every grain is conserved, and only lenders lose.
+# Collateral crashes while a validator is killed: it is sold or seized, every scaled base unit is conserved, and only lenders lose.
 # yaml-language-server: $schema=../../../../simulator/scenario/scenario.schema.json
 version: 1
 name: lending_crash

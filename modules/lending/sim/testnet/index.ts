@@ -14,7 +14,7 @@ export const testnet: ModuleTestnet<LendingSettings> = {
   plan(values) {
     const lenders = lendersOf(values);
     if (lenders === 0) return undefined;
-    // The markets' traffic has its own prices for the assets before this one. The second is BTC, like the first feed.
+    // The markets' workload has its own prices for the assets before this one. The second is BTC, like the first feed.
     const extraAssets = Math.max(2, 1 + (Number(values.markets) || 0));
     const traffic = `${lenders} lender${lenders === 1 ? "" : "s"} and as many debtors`;
     const settings = { lenders, asset: FEE_ASSET + extraAssets };

@@ -1,6 +1,6 @@
 # A plan activates perpetuals on a running chain. Prices slide and jump, and accounts are liquidated, taken over and deleveraged, while a
-# validator restarts, another is replaced, and a third begins anew from a snapshot. After every block the module equals its model, no grain
-# is lost and no equity is below 0.
+# validator restarts, another is replaced, and a third begins anew from a snapshot. After every block the module equals its model, no scaled
+# base unit is lost and no equity is below 0.
 # Covers: MC1, MC4, MC5, DM8
 # yaml-language-server: $schema=../../../../simulator/scenario/scenario.schema.json
 version: 1

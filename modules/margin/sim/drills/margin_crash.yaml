@@ -1,4 +1,4 @@
-# Perpetuals go through a crash while a validator is killed: every grain is conserved, and no equity falls below zero.
+# Perpetuals go through a crash while a validator is killed: every scaled base unit is conserved, and no equity falls below zero.
 # yaml-language-server: $schema=../../../../simulator/scenario/scenario.schema.json
 version: 1
 name: margin_crash

@@ -1,4 +1,4 @@
-/** The ledger of the search: margin's world with options, lending and guards on the manual's default terms. It goes back to a snapshot
+/** The ledger of the search: margin's fixture with options, lending and guards on the manual's default terms. It goes back to a snapshot
  *  before each plan, and neither signs nor hashes while one runs. */
 
 import type { Ledger } from "../../../../ledger/ledger.ts";
@@ -81,7 +81,7 @@ export class SearchChain {
     this.timeMs = timeMs;
     const slots = plans.map(([, ...operations]) => operations.flatMap((each) => ("type" in each ? [encodeMarketOperation(each)] : each)));
     const transactions = plans.map(([name], at): ParsedTransaction => {
-      // The world has used the first nonce of some.
+      // The fixture has used the first nonce of some.
       const [sender, nonce, operations] = [this.idOf(name), this.#nonces.get(name) ?? 1, slots[at] ?? []];
       this.#nonces.set(name, nonce + 1);
       const bytes = encodeTransaction(

@@ -10,7 +10,8 @@ type Reader = Pick<ModuleClient<typeof margin>, "accounts" | "positions" | "mark
 const ATTEMPTS = 40;
 const PAUSE_MS = 250;
 
-/** Says what does not hold for the money in one asset; undefined if all does. `balance` reads the grains in the module's account. */
+/** Says what does not hold for the money in one asset; undefined if all does. `balance` reads the scaled base units in the module's
+ *  account. */
 export async function findImbalance(reader: Reader, asset: number, balance: () => Promise<bigint>): Promise<string | undefined> {
   let last: string | undefined;
   // Forced orders go on after the traders have stopped. Two equal readings in a row are of one state.

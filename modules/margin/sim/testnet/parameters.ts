@@ -1,4 +1,4 @@
-/** The perpetuals of a testnet and who trades them. Amounts are in units of the fee asset, whose grain is its smallest unit. */
+/** The perpetuals of a testnet and who trades them. Amounts are in units of the fee asset, whose scaled base unit is its smallest unit. */
 
 export interface PerpSettings {
   readonly perps: number;

@@ -46,10 +46,10 @@ export interface PlayedRound {
   readonly streamedPrices: ReadonlySet<number>;
 }
 
-/** Grains of the quote asset. */
+/** Scaled base units of the quote asset. */
 export const UNIT = 1_000_000;
 const LOT = 1_000;
-/** What each account deposits of either asset, in grains. */
+/** What each account deposits of either asset, in scaled base units. */
 const DEPOSIT = 80_000 * UNIT;
 /** The id of the order that a strategy aims at. */
 export const VICTIM = 900;

@@ -12,7 +12,7 @@ const ATTEMPTS = 60;
 const PAUSE_MS = 250;
 
 /** `subaccounts` are all that may exist. A node that hides a subaccount can only make the check fail. In
- *  `assets` a grain must be the smallest unit. Also returns false if the proofs cannot be had for one state. */
+ *  `assets` a scaled base unit must be the smallest unit. Also returns false if the proofs cannot be had for one state. */
 export async function isConserved(
   rpc: Pick<Rpc, "subaccount" | "account">,
   {

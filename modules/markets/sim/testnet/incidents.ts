@@ -22,7 +22,7 @@ export function createIncidents({
   hasAuctions,
 }: {
   readonly traders: readonly string[];
-  /** The traffic's markets are those from 1 to this number. Later ones belong to other modules. */
+  /** The workload's markets are those from 1 to this number. Later ones belong to other modules. */
   readonly markets: number;
   readonly hasAuctions: boolean;
 }): Incidents {

@@ -3,7 +3,7 @@
 import { MARKET } from "../../state/market_layout.ts";
 import { MarketStep, type Pair } from "../../state/market_step.ts";
 
-/** Each trade in the market credits the venue with a grain that nobody paid. The step's check of MC1 then fails (X47). */
+/** Each trade in the market credits the venue with a scaled base unit that nobody paid. The step's check of MC1 then fails (X47). */
 export function plantBug(market: number): void {
   const { trade } = MarketStep.prototype;
   MarketStep.prototype.trade = function (this: MarketStep, pair: Pair): boolean {

@@ -19,7 +19,7 @@ import type { ShardWork } from "./shard_work.ts";
 
 const MOVER = "mover";
 
-/** The words of a subaccount whose change the shards that know it must hear of. */
+/** The words of a subaccount whose change the shards that know it must be notified of. */
 const TERMS = [
   SUBACCOUNT.cancelAfter,
   SUBACCOUNT.cancelAfter + 1,

@@ -21,7 +21,8 @@ export interface Side {
   hubSlotOf(slot: number): number;
 }
 
-/** Adds to a subaccount's free money and to the shard's total (MC1). Negative grains subtract. Returns the slot of the holding. */
+/** Adds to a subaccount's free money and to the shard's total (MC1). Negative scaled base units subtract. Returns the slot of the
+ *  holding. */
 export function addFree(
   { assets, holdings }: MarketsState,
   subaccount: number,

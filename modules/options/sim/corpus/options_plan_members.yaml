@@ -1,6 +1,6 @@
 # A plan activates options on a chain with open perpetuals. Series are listed, traded and settled, a jump of the volatility makes sellers
 # bankrupt, and a vault ends a round, while a validator restarts, another is replaced, and a third begins anew from a snapshot. After every
-# block both modules equal their models, no grain is lost and no equity is below 0.
+# block both modules equal their models, no scaled base unit is lost and no equity is below 0.
 # Covers: MC1, MC4, MC5, DM8
 # yaml-language-server: $schema=../../../../simulator/scenario/scenario.schema.json
 version: 1

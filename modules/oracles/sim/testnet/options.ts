@@ -16,7 +16,7 @@ export interface FeedSettings {
   readonly lying: number;
   /** Undefined: a random walk. */
   readonly replay?: (Replay & { readonly file: string }) | undefined;
-  /** The prices stand still until so many later modules have started their traffic. */
+  /** The prices stand still until so many later modules have started their workload. */
   readonly holds: number;
 }
 

@@ -94,7 +94,7 @@ function deploy(deployer: Depositor, deployment: Parameters<ProgramClient["deplo
   return retryAfterStandstill(async () => {
     if (readValue(await deployer.programs.instances.get({ program: programIdOf(deployment.name) })) !== undefined) return;
     await deployer.program.deploy(deployment, { sealed: false, prove: false }).catch((error: unknown) => {
-      throw new CommandFailure("liveness", `the traffic cannot begin: ${messageOf(error)}`);
+      throw new CommandFailure("liveness", `the workload cannot begin: ${messageOf(error)}`);
     });
   });
 }

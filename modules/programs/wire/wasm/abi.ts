@@ -49,7 +49,7 @@ export type Charge = (fuel: number) => void;
 /** The state that a call sees. Every array is a copy that the host may keep. A method fails the call with `trap`; any other exception
  *  passes through `run` unchanged (VM5). */
 export interface Host {
-  /** The 64 bytes of a cell. Undefined reads as zeros. */
+  /** The 64 bytes of a storage slot. Undefined reads as zeros. */
   get(key: Uint8Array): Uint8Array | undefined;
   /** The value is never all zero: that is a `delete`. */
   put(key: Uint8Array, value: Uint8Array, charge: Charge): void;

@@ -94,7 +94,7 @@ export class Follower {
     return this.#isUnproven ? undefined : this.#final;
   }
 
-  /** Applies a page of batches, if the view has any news. Returns true if proven batches are left. Throws ChainError, and CommandFailure
+  /** Applies a page of batches, if the view has any updates. Returns true if proven batches are left. Throws ChainError, and CommandFailure
    *  "safety" if the final root is not the replica's. */
   async advance(view: Pick<ChainView, "batches" | "finalBatches" | "freedBatches">): Promise<boolean> {
     const [{ chain }, { replica }, known] = [this.#parts, this, this.#record];

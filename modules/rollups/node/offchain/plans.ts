@@ -140,7 +140,7 @@ export class Plans {
 
 type Logged = Pick<Plan, "batch" | "firstInbox" | "timeMs" | "inbox" | "calls">;
 
-/** The plan's number and first inbox entry, and its steps from one on as a batch. The first piece has all inbox entries. */
+/** The plan's number and first inbox entry, and its steps from one on as a batch. The first chunk has all inbox entries. */
 function chunkOf(plan: Plan, from: number): Uint8Array {
   const rest = from === 0 ? plan : { ...plan, inbox: [], calls: plan.calls.slice(from - plan.inbox.length) };
   return concatBytes([countBytes(plan.batch), countBytes(plan.firstInbox), encodeBatch(dataOf(rest))]);
@@ -150,7 +150,7 @@ function readPlans(records: readonly Uint8Array[]): readonly Logged[] {
   const plans: Logged[] = [];
   for (const record of records) {
     const [batch, data, last] = [countIn(record), decodeBatch(record.subarray(16)), plans.at(-1)];
-    assert(data !== undefined, "a record with a valid checksum is a piece of a plan");
+    assert(data !== undefined, "a record with a valid checksum is a chunk of a plan");
     const calls = Array.from({ length: data.calls.length / CALL_BYTES }, (_, index) => callAt(data.calls, index));
     if (last?.batch === batch) last.calls.push(...calls);
     else plans.push({ ...data, batch, firstInbox: countIn(record.subarray(8)), calls });

@@ -91,7 +91,7 @@ export class ReplicaStore {
 
 const segmentOf = (batch: number): number => Math.floor(batch / SEGMENT_BATCHES);
 
-/** The header, the number of the checkpoint's pieces, these, and the batches. */
+/** The header, the number of the checkpoint's chunks, these, and the batches. */
 export function encodeExport({ checkpoint, batches }: ExportedReplica, scope: RollupScope): Uint8Array {
   const bytes = encodeCheckpoint(checkpoint);
   const count = Math.ceil(bytes.length / CHUNK_BYTES);

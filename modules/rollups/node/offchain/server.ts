@@ -19,7 +19,7 @@ import type { CallRequest, CallResult, Sequencer } from "./sequencer.ts";
 interface Served {
   readonly sequencer: Sequencer;
   readonly follower: Follower;
-  /** Hears of a request that has failed. If a write has, the sequencer's next round throws too. */
+  /** Is notified of a request that has failed. If a write has, the sequencer's next round throws too. */
   readonly report: Report;
 }
 

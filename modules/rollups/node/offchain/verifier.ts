@@ -28,7 +28,7 @@ export interface Duties {
 export type DueOperation = RollupOperation & { readonly key: string };
 
 const NO_DUTIES: Duties = { claimsMax: 0, forces: false };
-/** A move has up to two slots, and an urgent transaction 128. */
+/** A move has up to two slots, and a priority transaction 128. */
 const MOVES_AT_ONCE = 64;
 const PAUSE_MS = { inDispute: 20, min: 100, max: 1_000 } as const;
 /** A move that has failed, or that a node shows as due again, costs its fee. So it waits twice as long each time. */

@@ -91,7 +91,7 @@ async function stateWhen(stage: Stage, what: string, isSo: (state: State) => boo
   return state as State;
 }
 
-/** The module's traffic has the last accounts, and the first of them is the sequencer. */
+/** The module's workload has the last accounts, and the first of them is the sequencer. */
 async function partiesOf(stage: Stage): Promise<ReadonlySet<string>> {
   const { sequencer } = await stateWhen(stage, "the rollup exists", () => true);
   const accounts = stage.files.accounts.map(({ account }) => account);

@@ -32,7 +32,7 @@ const stayingOrdersOf = (accounts: Accounts) =>
       }),
   );
 
-/** By asset, in grains: what these subaccounts hold on all shards. */
+/** By asset, in scaled base units: what these subaccounts hold on all shards. */
 export function moneyOf(accounts: Accounts): ReadonlyMap<number, bigint> {
   const sums = new Map<number, bigint>();
   for (const { asset, free, reserved } of accounts.flatMap(totalHoldingsOf))

@@ -29,7 +29,7 @@ export const pinnedOf = ({ shape, version }: Circuit): { readonly key: Uint8Arra
 /** Throws if o1js is missing, or does not work on this machine. The verifier throws only for a failure of the backend. */
 export function createVerifier(): Promise<(job: Uint8Array) => boolean> {
   const backend = loadBackend(requireLibrary());
-  // Now, because a verdict that takes longer than execution may lag holds up new blocks.
+  // Now, because a validation result that takes longer than execution may lag holds up new blocks.
   const indicesOf = (shape: ShapeName): Record<Version, VerifierIndex> => {
     const [first, second] = [{ shape, version: 1 } as const, { shape, version: 2 } as const];
     const larger = verifierIndexOf(backend, second, pinnedOf(second).key);
@@ -43,7 +43,7 @@ export function createVerifier(): Promise<(job: Uint8Array) => boolean> {
     return backend.caml_pasta_fp_plonk_proof_verify(indices[shape][version], nativeProofOf(backend, SHAPES[shape], parts, inputs));
   }
 
-  // A backend that gave wrong verdicts would take its node off the chain.
+  // A backend that gave wrong validation results would take its node off the chain.
   for (const version of VERSIONS) {
     const circuit = { shape: "small", version } as const;
     const stored = { ...circuit, inputs: exampleOf(circuit).inputs, proof: pinnedOf(circuit).proof };

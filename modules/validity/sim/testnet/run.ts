@@ -69,7 +69,7 @@ const ASSET = FEE_ASSET + 1;
 const ENTERING_MAX = 4;
 const [DEPOSIT, AMOUNT_MAX] = [10n ** 10n, 10 ** 6];
 const [DEADLINE_MS, TIMES_KEPT] = [120_000, 1_000];
-/** Long enough for all owners of a round to hand in their sheets. */
+/** Long enough for all owners of a round to hand in their transfer batches. */
 const GATHER_MS = { small: 500, full: 8_000 };
 /** A proof takes all cores for seconds. */
 const LIGHT_PAUSE_MS = 300_000;

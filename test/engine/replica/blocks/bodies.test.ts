@@ -1,4 +1,4 @@
-/** Bodies of proposals: gathering by hash, the verdict, and what counts as pending work. Pure data in, verdict out. */
+/** Bodies of proposals: gathering by hash, the validation result, and what counts as pending work. Pure data in, validation result out. */
 
 import t from "tap";
 import { bodyRootOf, hashTransaction } from "../../../../crypto/hashes.ts";

@@ -1,5 +1,5 @@
-/** Catch-up on the side of the machine: an answer is judged against what was asked (failure 7), and nobody is blamed for what he could not know. Long
- *  chains are in long_range.test.ts. */
+/** Catch-up on the side of the machine: a response is checked against what was asked (failure 7), and nobody is blamed for what he could
+ *  not know. Long chains are in long_range.test.ts. */
 
 import t, { type Test } from "tap";
 import { hashHeader } from "../../../../crypto/hashes.ts";

@@ -90,15 +90,18 @@ t.test("observer: a transaction never comes, it is asked for", async (t) => {
   t.ok(following.asked().length <= 2);
 });
 
-t.test("observer without a link: sealed blocks with empty ones between, a few requests a second bring the openings of many", async (t) => {
-  const following = follow(3, ({ kind }) => !DECRYPTION.has(kind));
-  const behindMax = following.work();
-  followed(t, following);
-  const asked = following.asked();
-  t.same([...new Set(asked.filter((type) => type !== "block"))], ["blocks"]);
-  t.ok(asked.length <= 3 * SECONDS, `${asked.length} requests`);
-  t.ok(behindMax < 2, `never two seconds behind: ${behindMax}`);
-});
+t.test(
+  "observer without a link: sealed blocks with empty ones between, a few requests a second bring the decryption results of many",
+  async (t) => {
+    const following = follow(3, ({ kind }) => !DECRYPTION.has(kind));
+    const behindMax = following.work();
+    followed(t, following);
+    const asked = following.asked();
+    t.same([...new Set(asked.filter((type) => type !== "block"))], ["blocks"]);
+    t.ok(asked.length <= 3 * SECONDS, `${asked.length} requests`);
+    t.ok(behindMax < 2, `never two seconds behind: ${behindMax}`);
+  },
+);
 
 t.test("observer without a link: transactions expire too far above its height to be pooled, it does not poll for them", async (t) => {
   const following = follow(3, ({ kind }) => !DECRYPTION.has(kind));

@@ -1,4 +1,5 @@
-/** The verdict on a header's executed root, at a node that began with the snapshot of height 1,000 and has executed two more blocks. */
+/** The validation result for a header's executed root, at a node that began with the snapshot of height 1,000 and has executed two more
+ *  blocks. */
 
 import t from "tap";
 import { validateRoot } from "../../../../engine/replica/blocks/body_flow.ts";

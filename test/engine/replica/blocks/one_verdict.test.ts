@@ -1,5 +1,5 @@
-/** FF13: validators that have executed more, restarted or state-synced reach the same verdict. Most tests let a leader name its parent's
- *  executed height, which is the oldest state that a header may name. */
+/** FF13: validators that have executed more, restarted or state-synced reach the same validation result. Most tests let a leader name its
+ *  parent's executed height, which is the oldest state that a header may name. */
 
 import t from "tap";
 import { bidHashOf, hashHeader } from "../../../../crypto/hashes.ts";

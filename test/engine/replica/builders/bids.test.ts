@@ -1,4 +1,4 @@
-/** Built blocks through whole replicas: bids pushed to leaders, judged by voters, paid when final, with bundles that open and run. */
+/** Built blocks through whole replicas: bids pushed to leaders, checked by voters, paid when final, with bundles that open and run. */
 
 import t from "tap";
 import type { ReplicaEffect } from "../../../../engine/replica/interface.ts";
@@ -61,7 +61,7 @@ t.test("B7: a builder's bid is taken, its block is final, its value is paid once
   t.equal(new Set(cluster.nodes.map((each) => chainOf(each).join())).size, 1);
 });
 
-t.test("B3, L21: a bundle opens with its block and runs before the tail; a group that fails leaves nothing", async (t) => {
+t.test("B3, L21: a bundle opens with its block and runs before the unencrypted part; a group that fails leaves nothing", async (t) => {
   let groups: BidGiven["groups"];
   const cluster = clusterWithBuilder(2, (built) => ({ opportunity, material }) => {
     const given = groups;
@@ -129,7 +129,7 @@ t.test("B8: a bundle that opens to rubbish is paid for, runs nothing, and the th
   t.same(disagreements(cluster.nodes), []);
 });
 
-t.test("B9: a bid whose tail the leader does not hold costs no time: the leader builds itself", async (t) => {
+t.test("B9: a bid whose unencrypted part the leader does not hold costs no time: the leader builds itself", async (t) => {
   const cluster = clusterWithBuilder(5, (built) => ({ opportunity, material }) => {
     const stranger = built.nodes[4]?.replica.parse(built.transfer(6));
     if (stranger?.ok !== true) return undefined;
@@ -149,7 +149,7 @@ t.test("B9: a bid whose tail the leader does not hold costs no time: the leader 
   );
 });
 
-t.test("catch-up: a validator that was down fetches built blocks with their openings and agrees", async (t) => {
+t.test("catch-up: a validator that was down fetches built blocks with their decryption results and agrees", async (t) => {
   const cluster = clusterWithBuilder(6, (built) => ({ opportunity, material }) => {
     return built.bid({ opportunity, material, value: 1n, groups: [[built.transfer(1, { to: 2 })]] });
   });

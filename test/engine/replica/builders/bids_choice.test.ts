@@ -56,7 +56,8 @@ function watchProposals(cluster: BuiltCluster): SignProposal[] {
 
 const nodeAt = (cluster: BuiltCluster, index: number): ClusterNode => cluster.nodes[index] as ClusterNode;
 
-/** Bids for the next block with a tail of this transaction, and hands the leader what makes it propose; says whether the bid was taken. */
+/** Bids for the next block with an unencrypted part of this transaction, and hands the leader what makes it propose; says whether the bid
+ *  was taken. */
 function isTaken(cluster: BuiltCluster, given: { readonly tail: ParsedTransaction; readonly trigger: Uint8Array }): boolean {
   const { opportunity, material } = cluster.opportunityAt(nodeAt(cluster, 0));
   const leader = nodeAt(cluster, opportunity.leader);
@@ -69,7 +70,7 @@ function isTaken(cluster: BuiltCluster, given: { readonly tail: ParsedTransactio
   return proposal.header.bidHash !== NO_BID;
 }
 
-t.test("B9: a tail that waits at the leader is built with; one that is final already is not", async (t) => {
+t.test("B9: an unencrypted part that waits at the leader is built with; one that is final already is not", async (t) => {
   const cluster = idleCluster(80);
   const waiting = cluster.transfer(1);
   const tail = parsed(nodeAt(cluster, 0), waiting);
@@ -94,7 +95,7 @@ function certify(cluster: BuiltCluster, bytes: Uint8Array) {
   return { opportunity: { height: Height.next(header.height), parentHash: hashHeader(header), view, leader }, seen };
 }
 
-t.test("B9: a tail that a certified ancestor carries is not built with, another one is", async (t) => {
+t.test("B9: an unencrypted part that a certified ancestor carries is not built with, another one is", async (t) => {
   for (const isCarried of [true, false]) {
     const cluster = idleCluster(81);
     const [first, second] = [cluster.transfer(1), cluster.transfer(2)];
@@ -110,7 +111,7 @@ t.test("B9: a tail that a certified ancestor carries is not built with, another 
   }
 });
 
-t.test("B9: a tail that expires below the block is not built with, one that expires with it is", async (t) => {
+t.test("B9: an unencrypted part that expires below the block is not built with, one that expires with it is", async (t) => {
   for (const isLate of [true, false]) {
     const cluster = idleCluster(82);
     const { opportunity, seen } = certify(cluster, cluster.transfer(1));
@@ -160,26 +161,33 @@ function registerTwo(cluster: BuiltCluster): void {
   if (!cluster.run({ forMs: 5_000, until: () => cluster.nodes.every(isKnown) })) throw new Error("the two are registered");
 }
 
-t.test("B9: bids of others with tails that nobody holds, or on parents that nobody knows, keep an honest one out of nothing", async (t) => {
-  const cluster = idleCluster(84);
-  registerTwo(cluster);
-  const trigger = cluster.transfer(1);
-  const { opportunity, material } = cluster.opportunityAt(nodeAt(cluster, 0));
-  const leader = nodeAt(cluster, opportunity.leader);
-  for (const user of [6, 7]) {
-    const tailHashes = Array.from({ length: TAIL_TRANSACTIONS_MAX }, (_, index) => nameOf(`${user} ${index}`));
-    const change = { builder: userOf(user), tailRoot: bodyRootOf(tailHashes), tailCount: tailHashes.length, tailBytes: 100, gas: 100 };
-    const { bid } = cluster.bid({ opportunity, material, value: 9n, tail: [], signer: user, change });
-    cluster.push(leader, { bid, tailHashes });
-    for (let ahead = 0; ahead < 16; ahead++) {
-      const elsewhere = { builder: userOf(user), height: Height.plus(opportunity.height, ahead), parentHash: "ab".repeat(32) as BlockHash };
-      cluster.push(leader, cluster.bid({ opportunity, material, value: 99n, tail: [], signer: user, change: elsewhere }));
+t.test(
+  "B9: bids of others with unencrypted parts that nobody holds, or on parents that nobody knows, keep an honest one out of nothing",
+  async (t) => {
+    const cluster = idleCluster(84);
+    registerTwo(cluster);
+    const trigger = cluster.transfer(1);
+    const { opportunity, material } = cluster.opportunityAt(nodeAt(cluster, 0));
+    const leader = nodeAt(cluster, opportunity.leader);
+    for (const user of [6, 7]) {
+      const tailHashes = Array.from({ length: TAIL_TRANSACTIONS_MAX }, (_, index) => nameOf(`${user} ${index}`));
+      const change = { builder: userOf(user), tailRoot: bodyRootOf(tailHashes), tailCount: tailHashes.length, tailBytes: 100, gas: 100 };
+      const { bid } = cluster.bid({ opportunity, material, value: 9n, tail: [], signer: user, change });
+      cluster.push(leader, { bid, tailHashes });
+      for (let ahead = 0; ahead < 16; ahead++) {
+        const elsewhere = {
+          builder: userOf(user),
+          height: Height.plus(opportunity.height, ahead),
+          parentHash: "ab".repeat(32) as BlockHash,
+        };
+        cluster.push(leader, cluster.bid({ opportunity, material, value: 99n, tail: [], signer: user, change: elsewhere }));
+      }
     }
-  }
-  t.ok(isTaken(cluster, { tail: parsed(leader, trigger), trigger }));
-});
+    t.ok(isTaken(cluster, { tail: parsed(leader, trigger), trigger }));
+  },
+);
 
-/** A leader whose pool knows every name but some, with these tails offered, and what it looks up. */
+/** A leader whose pool knows every name but some, with these unencrypted parts offered, and what it looks up. */
 function lookUpsFor(
   tails: readonly { readonly value: number; readonly hashes: readonly TransactionHash[] }[],
   isUnknown: (hash: TransactionHash) => boolean,
@@ -230,35 +238,41 @@ function lookUpsFor(
   return { value: chooseBid(context, block).bid?.value, lookUps };
 }
 
-t.test("B9, bounded: so many transactions of tails are looked for in all; what ends a look early costs the others nothing", async (t) => {
-  const full = (name: string, count = TAIL_TRANSACTIONS_MAX): TransactionHash[] =>
-    Array.from({ length: count }, (_, index) => nameOf(`${name} ${index}`));
-  const unknown = nameOf("unknown");
-  const isUnknown = (hash: TransactionHash): boolean => hash === unknown;
-  const almost = (name: string): TransactionHash[] => [...full(name, TAIL_TRANSACTIONS_MAX - 1), unknown];
-  const honest = { value: 1, hashes: [nameOf("honest")] };
-  const one = lookUpsFor(
-    [
-      { value: 9, hashes: almost("a") },
-      { value: 1, hashes: full("b") },
-    ],
-    isUnknown,
-  );
-  t.same(one, { value: 1n, lookUps: 2 * TAIL_TRANSACTIONS_MAX }, "the largest tail after another that lacks its last");
-  const three = ["a", "b", "c"].map((name, index) => ({ value: 9 - index, hashes: almost(name) }));
-  t.same(
-    lookUpsFor([...three, honest], isUnknown),
-    { value: undefined, lookUps: 2 * TAIL_TRANSACTIONS_MAX },
-    "then the leader builds itself",
-  );
-  const early = Array.from({ length: 60 }, (_, index) => ({ value: 9, hashes: [unknown, ...full(`${index}`, 20)] }));
-  t.same(lookUpsFor([...early, honest], isUnknown), { value: 1n, lookUps: 61 });
-  const repeated = ["a", "b", "c"].map((name) => ({ value: 9, hashes: Array.from({ length: TAIL_TRANSACTIONS_MAX }, () => nameOf(name)) }));
-  t.same(lookUpsFor([...repeated, honest], isUnknown), { value: 1n, lookUps: 4 });
-});
+t.test(
+  "B9, bounded: so many transactions of unencrypted parts are looked for in all; what ends a look early costs the others nothing",
+  async (t) => {
+    const full = (name: string, count = TAIL_TRANSACTIONS_MAX): TransactionHash[] =>
+      Array.from({ length: count }, (_, index) => nameOf(`${name} ${index}`));
+    const unknown = nameOf("unknown");
+    const isUnknown = (hash: TransactionHash): boolean => hash === unknown;
+    const almost = (name: string): TransactionHash[] => [...full(name, TAIL_TRANSACTIONS_MAX - 1), unknown];
+    const honest = { value: 1, hashes: [nameOf("honest")] };
+    const one = lookUpsFor(
+      [
+        { value: 9, hashes: almost("a") },
+        { value: 1, hashes: full("b") },
+      ],
+      isUnknown,
+    );
+    t.same(one, { value: 1n, lookUps: 2 * TAIL_TRANSACTIONS_MAX }, "the largest tail after another that lacks its last");
+    const three = ["a", "b", "c"].map((name, index) => ({ value: 9 - index, hashes: almost(name) }));
+    t.same(
+      lookUpsFor([...three, honest], isUnknown),
+      { value: undefined, lookUps: 2 * TAIL_TRANSACTIONS_MAX },
+      "then the leader builds itself",
+    );
+    const early = Array.from({ length: 60 }, (_, index) => ({ value: 9, hashes: [unknown, ...full(`${index}`, 20)] }));
+    t.same(lookUpsFor([...early, honest], isUnknown), { value: 1n, lookUps: 61 });
+    const repeated = ["a", "b", "c"].map((name) => ({
+      value: 9,
+      hashes: Array.from({ length: TAIL_TRANSACTIONS_MAX }, () => nameOf(name)),
+    }));
+    t.same(lookUpsFor([...repeated, honest], isUnknown), { value: 1n, lookUps: 4 });
+  },
+);
 
 t.test(
-  "E2, E13: no bid is taken that would spoil the block by requests of members, or that leaves out the answer of a newcomer",
+  "E2, E13: no bid is taken that would spoil the block by requests of members, or that leaves out the response of a newcomer",
   async (t) => {
     const tailOf = (count: number) => [{ value: 1, hashes: Array.from({ length: count }, (_, index) => nameOf(`${index}`)) }];
     const requests = { transaction: { changesCandidates: true } as const };

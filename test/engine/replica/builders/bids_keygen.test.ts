@@ -1,4 +1,4 @@
-/** B9 while a sealing key is made: no builder keeps the chain without one by what its tails leave out. */
+/** B9 while a sealing key is made: no builder keeps the chain without one by what its unencrypted parts leave out. */
 
 import t from "tap";
 import { NO_BID } from "../../../../types/blocks/bid.ts";
@@ -23,7 +23,7 @@ function clusterGoingOver(seed: number): BuiltCluster {
   return cluster;
 }
 
-/** Bids for every block; its tails are without messages of the key generation if `isCensoring`. */
+/** Bids for every block; its unencrypted parts are without messages of the key generation if `isCensoring`. */
 function buildAll(cluster: BuiltCluster, isCensoring: boolean): void {
   cluster.intercept = (node, effect) => {
     if (effect.type !== "buildable" || node.index !== 4) return false;

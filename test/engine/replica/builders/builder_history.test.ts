@@ -101,7 +101,7 @@ t.test("B2: what ancestors above a height promise is summed by builder, executed
   holds(t, property, 200);
 });
 
-t.test("B2: an ancestor that is not known, or a height before the base, is no answer", async (t) => {
+t.test("B2: an ancestor that is not known, or a height before the base, is no response", async (t) => {
   const { history } = play([], { base: 10, replayed: 0 });
   const account = ACCOUNTS[0] as AccountId;
   t.equal(history.promised(account, { parentHash: hashOf("elsewhere"), executedHeight: Height.of(10) }), undefined);

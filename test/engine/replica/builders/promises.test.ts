@@ -1,5 +1,5 @@
 /** M6 in the machine: what a sender promised once it pays once, whether it waits in the open pool or the sealed one, in our own block or in a
- *  builder's tail. Users have 1,000,000; a transfer costs 3, and one unit more for each further operation. */
+ *  builder's unencrypted part. Users have 1,000,000; a transfer costs 3, and one unit more for each further operation. */
 
 import t from "tap";
 import type { ReplicaEffect } from "../../../../engine/replica/interface.ts";
@@ -118,7 +118,7 @@ t.test("M6: what a sealed transaction pays away takes one place of its sender wi
   t.equal(cluster.balanceOf(nodeAt(cluster, 0), 1), 0n);
 });
 
-t.test("M6: a builder's tail is built with only if most of it pays, in its order", async (t) => {
+t.test("M6: a builder's unencrypted part is built with only if most of it pays, in its order", async (t) => {
   for (const isPaidAway of [true, false]) {
     const cluster = idleCluster(3);
     const { opportunity, material } = cluster.opportunityAt(nodeAt(cluster, 0));

@@ -1,4 +1,4 @@
-/** E15, E16: who has a seat next, from hand-made tables of members. */
+/** E15, E16: who is active next, from hand-made tables of members. */
 
 import t from "tap";
 import { type Choice, chooseValidators, chooseValidatorsEarly, memberBindingOf } from "../../../../engine/replica/epochs/choose_set.ts";

@@ -65,7 +65,7 @@ const SILENT = range(100, 22).map((number) => memberOf(number));
 const plain = (numbers: readonly number[]): readonly Member[] => numbers.map((number) => memberOf(number));
 
 t.test(
-  "E43: 22 silent candidates delay the removal of a convicted validator by one selection, and under epoch rules 1 for ever",
+  "E43: 22 silent candidates delay the removal of a slashed validator by one selection, and under epoch rules 1 for ever",
   async (t) => {
     const members = [...plain(range(1, 4)), memberOf(5, CONVICTED), ...SILENT];
     t.same(createChain(members).awaitReady(range(1, 4)), [32, [1, 2, 3, 4]]);
@@ -83,7 +83,7 @@ t.test("E43: a newcomer that has proven readiness is selected again without the 
   t.same(createChain([...plain(range(1, 7)), ...SILENT]).awaitReady([...range(1, 7), 101]), [32, [...range(1, 7), 101]]);
 });
 
-t.test("E43: leaves that would cost the quorum do not shield a convicted validator", async (t) => {
+t.test("E43: leaves that would cost the quorum do not shield a slashed validator", async (t) => {
   const members = [memberOf(1, CONVICTED), ...[2, 3, 4].map((number) => memberOf(number, LEAVING)), ...plain(range(5, 9))];
   t.same(createChain(members).awaitReady(range(2, 9)), [32, range(4, 10)], "three of thirteen are down, so ten have to stay");
 });
@@ -95,7 +95,7 @@ t.test("E43: a newcomer is not passed over for a selection that had no quorum wi
   t.same(selected, [...range(1, 5), 7, 100], "two are down, so only one leaves");
 });
 
-t.test("E43: withheld proofs do not shield a convicted validator, unless the others would be no quorum by their turns", async (t) => {
+t.test("E43: withheld proofs do not shield a slashed validator, unless the others would be no quorum by their turns", async (t) => {
   const membersWith = (lostTurns: number): readonly Member[] => [
     ...[memberOf(1, CONVICTED), memberOf(2, LEAVING), ...plain([3, 4, 5])],
     ...[6, 7].map((number) => memberOf(number, { lostTurns })),

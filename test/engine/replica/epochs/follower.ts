@@ -1,4 +1,4 @@
-/** A machine with an empty store beside a cluster whose story is over. Its peers are functions, which answer at once. */
+/** A machine with an empty store beside a cluster whose scenario is over. Its peers are functions, which answer at once. */
 
 import type { ReplicaConfig } from "../../../../engine/replica/config.ts";
 import type { Replica, ReplicaInput, ReplicaTimer } from "../../../../engine/replica/interface.ts";

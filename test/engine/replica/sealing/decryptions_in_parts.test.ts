@@ -1,5 +1,6 @@
-/** A block whose openings do not fit one answer: whoever was away gets them in parts, all from one peer, and executes the block when it has them all
- *  (failure 7, SL5). Answers are made small here; at real size it takes a full block of failed ones and 32 validators. */
+/** A block whose decryption results do not fit one answer: whoever was away gets them in parts, all from one peer, and executes the block
+ *  when it has them all (failure 7, SL5). Answers are made small here; at real size it takes a full block of failed ones and 32
+ *  validators. */
 
 import t, { type Test } from "tap";
 import type { BlockHash } from "../../../../types/ids.ts";
@@ -10,7 +11,7 @@ import { type ClusterNode, disagreements } from "../../../support/cluster.ts";
 import { createSealedCluster, type SealedCluster } from "../../../support/sealed_cluster.ts";
 
 const SEALED = 9;
-/** A block and an opening, then one that failed or some seeds. */
+/** A block and a decryption result, then one that failed or some seeds. */
 const RESPONSE_BYTES = 600;
 const AWAY = 3;
 
@@ -24,7 +25,7 @@ interface Part {
 }
 
 /** Validator 3 was away while a block of nine sealed transactions, some hopeless, became final and was forgotten by those who opened it. `change` sees the
- *  answers that go on with openings: what it returns comes instead; nothing, if that is undefined. */
+ *  responses that go on with decryption results: what it returns comes instead; nothing, if that is undefined. */
 function returning(
   seed: number,
   change: (truth: BlocksResponse, from: ClusterNode) => BlocksResponse | undefined,
@@ -83,7 +84,7 @@ function catchesUp(t: Test, { cluster, away, hashes }: { cluster: SealedCluster;
 const blamed = ({ effects }: ClusterNode) =>
   effects.flatMap((effect) => (effect.type === "penalize" && effect.sender.type !== "self" ? [effect.sender.peer] : []));
 
-t.test("SL5: openings that fill several answers, each part goes on where the last ended, at the same peer", async (t) => {
+t.test("SL5: decryption results that fill several responses, each part goes on where the last ended, at the same peer", async (t) => {
   const returned = returning(81, (truth) => truth);
   catchesUp(t, returned);
   t.same(blamed(returned.away), []);
@@ -123,7 +124,7 @@ const FAULTS: readonly {
 ];
 
 for (const [index, { name, isBlamed, change }] of FAULTS.entries()) {
-  t.test(`SL5, failure 7: openings come in parts and ${name}, the block is begun anew with another peer`, async (t) => {
+  t.test(`SL5, failure 7: decryption results come in parts and ${name}, the block is begun anew with another peer`, async (t) => {
     let faults = 0;
     let culprit: ClusterNode | undefined;
     const returned = returning(90 + index, (truth, from) => {
@@ -147,7 +148,7 @@ const oneOf = ({ openings, ...truth }: BlocksResponse): BlocksResponse => ({
   openings: openings.map((part) => part.slice(0, 1)),
 });
 
-t.test("SL5: a peer that sends openings one by one, each just in time, is given up for another", async (t) => {
+t.test("SL5: a peer that sends decryption results one by one, each just in time, is given up for another", async (t) => {
   let slow: ClusterNode | undefined;
   const change = (truth: BlocksResponse, from: ClusterNode) => {
     slow ??= from;
@@ -169,7 +170,7 @@ t.test("SL5: where all peers are that slow, each gets more time than the one bef
   );
 });
 
-t.test("SL5: openings that break off before the last block of an answer, its sender is blamed", async (t) => {
+t.test("SL5: decryption results that break off before the last block of a response, its sender is blamed", async (t) => {
   const { cluster, away, ...returned } = returning(98, (truth) => truth);
   const { intercept } = cluster;
   let liar: ClusterNode | undefined;

@@ -1,5 +1,5 @@
 /** Lanes rest on what the blocks below them ordered and listed: whoever knows that these are final, and has not got them yet, can say nothing of a
- *  lane. Openings are held up meanwhile, so that headers name a state that has been reached here. */
+ *  lane. Decryption results are held up meanwhile, so that headers name a state that has been reached here. */
 
 import t from "tap";
 import { disagreements } from "../../../support/cluster.ts";

@@ -33,7 +33,7 @@ t.test("SL5: an opener that tells nothing delays every block by openMs, but not 
   t.ok(tookMs < 500, `executed after ${tookMs} ms`);
 });
 
-t.test("who was behind in opening serves and builds on what it executed since", async (t) => {
+t.test("who was behind in decryption serves and builds on what it executed since", async (t) => {
   const cluster = createSealedCluster({ count: 4, seed: 1, delayMs: [1, 10] });
   cluster.generateKey();
   cluster.filter = ({ to, kind }) => to !== 3 || (!DECRYPTION.has(kind) && kind !== "status");
@@ -96,7 +96,7 @@ t.test("K: nothing opens for ten seconds: ordering goes on, then rests; afterwar
   t.ok(cluster.run({ forMs: 3_000, until: () => cluster.nodes.every(isDone) }));
 });
 
-t.test("openings are answered for after a restart, to whoever is still at that block", async (t) => {
+t.test("decryption results are answered for after a restart, to whoever is still at that block", async (t) => {
   const cluster = createSealedCluster({ count: 4, seed: 3 });
   cluster.generateKey();
   cluster.filter = ({ to, kind }) => to !== 3 || (!DECRYPTION.has(kind) && kind !== "status");

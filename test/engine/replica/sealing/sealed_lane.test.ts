@@ -1,4 +1,4 @@
-/** Sealed transactions through whole replicas: key generation, lists, lanes, shares, openings, deferred execution, restart. */
+/** Sealed transactions through whole replicas: key generation, lists, lanes, shares, decryption results, deferred execution, restart. */
 
 import t from "tap";
 import { SEALING_SIZES } from "../../../../types/sealing/sealing.ts";

@@ -48,7 +48,7 @@ for (const size of CLUSTER_SIZES) {
   );
 }
 
-t.test("O2, O3: the noble suite, random runs, all honest open alike and blame nobody honest", async (t) => {
+t.test("O2, O3: the noble backend, random runs, all honest open alike and blame nobody honest", async (t) => {
   const real = keysOf(noble, 4);
   for (const seed of [3, 4, 5]) {
     const { faults, byzantineValidators } = runSeed(noble, { size: 4, seed, keys: real, laneMax: 4 });

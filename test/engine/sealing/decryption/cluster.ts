@@ -1,6 +1,6 @@
-/** A cluster of opening machines over a network that drops, repeats and reorders, with Byzantine validators: all from one seed. Messages pass through
- *  their codecs. After `calmMs` the network drops nothing more, as partial synchrony has it. Byzantine validators run the same machine and change what it
- *  sends, and add what no machine sends. */
+/** A cluster of decryption machines over a network that drops, repeats and reorders, with Byzantine validators: all from one seed. Messages
+ *  pass through their codecs. After `calmMs` the network drops nothing more, as partial synchrony has it. Byzantine validators run the same
+ *  machine and change what it sends, and add what no machine sends. */
 
 import { createDecryptions } from "../../../../engine/sealing/decryption/decryptions.ts";
 import type { DecryptionConfig, DecryptionEffect, Decryptions, HeldBlock } from "../../../../engine/sealing/decryption/interface.ts";

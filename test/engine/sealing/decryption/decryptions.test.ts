@@ -150,7 +150,7 @@ t.test("O5: no faults, per node one share and one seed check for each sealed tra
   t.equal(messages, 4 * 3 * 2, "one message of shares and one of seeds on each link");
 });
 
-t.test("O2: any threshold shares open alike, honest or forged; one fewer never gives an opening", async (t) => {
+t.test("O2: any threshold shares open alike, honest or forged; one fewer never gives a decryption result", async (t) => {
   for (const validatorCount of [4, 7]) {
     const keys = keysOf(fast, validatorCount);
     const { key, secretShares } = keys;
@@ -198,7 +198,7 @@ t.test("seeds: checked once; a wrong one is blamed and its sender no longer list
   t.equal(of.counts.isSeedOf, 3);
 });
 
-t.test("opened: when the last position opens, once; results and openings in lane order", async (t) => {
+t.test("opened: when the last position opens, once; results and decryption results in lane order", async (t) => {
   const of = heldOfFour(["honest", "wrongBody", "honest"]);
   t.same(of.receive(0, seeds(of, [0, 2])), []);
   t.equal(of.openings.openingsOf(of.block.blockHash), undefined);

@@ -1,4 +1,4 @@
-/** What the tests of the opening share: keys, blocks of honest and forged sealed parts, a suite that counts its calls. */
+/** What the tests of the decryption share: keys, blocks of honest and forged sealed parts, a suite that counts its calls. */
 
 import { createDecryptions } from "../../../../engine/sealing/decryption/decryptions.ts";
 import type {
@@ -101,7 +101,7 @@ export interface Bench {
   readonly counts: Record<Counted, number>;
   /** Right shares of a validator. */
   shares(validator: number, positions: readonly number[]): DecryptionMessage;
-  /** A validator's honest answer to a request for proofs. */
+  /** A validator's honest response to a request for proofs. */
   proofs(validator: number, positions: readonly number[], isSeparate?: boolean): DecryptionMessage;
   seedOf(position: number): Uint8Array;
   receive(from: number, message: DecryptionMessage, nowMs?: number): readonly DecryptionEffect[];

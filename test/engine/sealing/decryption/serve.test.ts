@@ -1,4 +1,4 @@
-/** What the opening keeps and gives for others: answers, messages that overtake their block, restarts, openings from sync. */
+/** What the decryption keeps and gives for others: answers, messages that overtake their block, restarts, decryption results from sync. */
 
 import t from "tap";
 import { validateDecryptions } from "../../../../engine/sealing/decryption/validate.ts";
@@ -46,7 +46,7 @@ t.test("early: shares and seeds that overtake their block count when it comes", 
   t.same(of.openings.hold(of.block), { isHeld: true, effects: [] }, "held once");
 });
 
-t.test("restart: stored shares go out again and are not computed again; restored openings are answered for", async (t) => {
+t.test("restart: stored shares go out again and are not computed again; restored decryption results are answered for", async (t) => {
   const before = heldOfFour(lane(6));
   const [store] = before.release();
   const bytes = store?.type === "storeShares" ? store.bytes : new Uint8Array(0);
@@ -68,26 +68,29 @@ t.test("restart: stored shares go out again and are not computed again; restored
   t.same(brief(of.receive(2, { type: "openingRequest", blockHash: blockHashOf(8), positions: [1] })), ["2<seeds 1"]);
 });
 
-t.test("adopt, validateDecryptions: openings from sync are validated whole; what is open already is not checked again", async (t) => {
-  const of = heldOfFour(lane(3));
-  const { blockHash, items, key } = of.block;
-  const right: DecryptionResult[] = [0, 1, 2].map((position) => ({ type: "seed", seed: of.seedOf(position) }));
-  const wrong: DecryptionResult[] = [...right.slice(0, 2), { type: "seed", seed: new Uint8Array(32) }];
-  const validate = (openings: readonly DecryptionResult[]): boolean => validateDecryptions({ suite: fast.suite, key, items, openings });
-  t.ok(validate(right));
-  t.notOk(validate(wrong));
-  t.notOk(validate(right.slice(0, 2)));
-  t.notOk(validate([...right.slice(0, 2), { type: "failed", shares: [] }]));
-  t.same(of.openings.adopt({ blockHash, openings: wrong }), { ok: false, effects: [] });
-  t.same(of.openings.adopt({ blockHash, openings: right.slice(0, 2) }), { ok: false, effects: [] });
-  t.equal(of.openings.status()[0]?.openedCount, 0);
-  of.receive(0, seeds(of, [0]));
-  const checks = of.counts.isSeedOf;
-  const adopted = of.openings.adopt({ blockHash, openings: right });
-  t.same([adopted.ok, brief(adopted.effects)], [true, ["opened"]]);
-  t.equal(of.counts.isSeedOf, checks + 2);
-  t.same(of.openings.adopt({ blockHash: blockHashOf(9), openings: [] }), { ok: false, effects: [] });
-});
+t.test(
+  "adopt, validateDecryptions: decryption results from sync are validated whole; what is open already is not checked again",
+  async (t) => {
+    const of = heldOfFour(lane(3));
+    const { blockHash, items, key } = of.block;
+    const right: DecryptionResult[] = [0, 1, 2].map((position) => ({ type: "seed", seed: of.seedOf(position) }));
+    const wrong: DecryptionResult[] = [...right.slice(0, 2), { type: "seed", seed: new Uint8Array(32) }];
+    const validate = (openings: readonly DecryptionResult[]): boolean => validateDecryptions({ suite: fast.suite, key, items, openings });
+    t.ok(validate(right));
+    t.notOk(validate(wrong));
+    t.notOk(validate(right.slice(0, 2)));
+    t.notOk(validate([...right.slice(0, 2), { type: "failed", shares: [] }]));
+    t.same(of.openings.adopt({ blockHash, openings: wrong }), { ok: false, effects: [] });
+    t.same(of.openings.adopt({ blockHash, openings: right.slice(0, 2) }), { ok: false, effects: [] });
+    t.equal(of.openings.status()[0]?.openedCount, 0);
+    of.receive(0, seeds(of, [0]));
+    const checks = of.counts.isSeedOf;
+    const adopted = of.openings.adopt({ blockHash, openings: right });
+    t.same([adopted.ok, brief(adopted.effects)], [true, ["opened"]]);
+    t.equal(of.counts.isSeedOf, checks + 2);
+    t.same(of.openings.adopt({ blockHash: blockHashOf(9), openings: [] }), { ok: false, effects: [] });
+  },
+);
 
 t.test("status: who is waited for, by height then hash", async (t) => {
   const of = heldOfFour(lane(3));

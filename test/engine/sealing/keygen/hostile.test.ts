@@ -31,7 +31,7 @@ function answeringNetwork(victims: readonly number[]): {
   return { network, cheat };
 }
 
-t.test("KG1: another chain, epoch, previous key, round, phase, author or signature, its verdict and no change", async (t) => {
+t.test("KG1: another chain, epoch, previous key, round, phase, author or signature, its validation result and no change", async (t) => {
   const { network, deal } = dealingNetwork();
   const changes: readonly (readonly [string, Partial<KeygenMessage>])[] = [
     ["wrongSession", { chainId: "33".repeat(32) as ChainId }],

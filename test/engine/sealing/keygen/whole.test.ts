@@ -135,7 +135,7 @@ t.test("KG7: shares for others than the silent, too few, wrong ones; badReveal, 
   }
 });
 
-t.test("KG7: a reveal in another phase, of no dealer, twice; its verdict and no change", async (t) => {
+t.test("KG7: a reveal in another phase, of no dealer, twice; its validation result and no change", async (t) => {
   const network = createNetwork({ suite: fast, count: 4 });
   const present = machines(network, [0, 1, 2]);
   const early = network.messageOf(3, { kind: "reveal", shares: [{ recipient: ValidatorIndex.of(0), share: new Uint8Array(32) }] });
@@ -151,7 +151,7 @@ t.test("KG7: a reveal in another phase, of no dealer, twice; its verdict and no 
 });
 
 t.test(
-  "rules 1: a reveal in any phase, the verdict and state of a complaint that proves nothing, as the first release has it",
+  "rules 1: a reveal in any phase, the validation result and state of a complaint that proves nothing, as the first release has it",
   async (t) => {
     const reveal = { kind: "reveal", shares: [{ recipient: ValidatorIndex.of(1), share: new Uint8Array(32).fill(1) }] } as const;
     const network = createNetwork({ suite: fast, count: 4, rules: 1 });
@@ -173,7 +173,7 @@ t.test("keygenMessageCodec: a reveal comes back as it was, with the form of comp
 });
 
 t.test(
-  "KG8: a key of rules 1 that nothing is missing of, out of use with the first block of rules 2, back after the answers as it was",
+  "KG8: a key of rules 1 that nothing is missing of, out of use with the first block of rules 2, back after the responses as it was",
   async (t) => {
     const network = createNetwork({ suite: fast, count: 4, rules: 1 });
     t.ok(runUntilLive(network, network.keygens));
