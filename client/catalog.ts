@@ -208,7 +208,7 @@ export const formatGrains = ({ decimals, grainDigits }: TradedAsset, grains: num
 export const parsePrice = (terms: MarketTerms, price: Decimal): number => parseCount(price, tickOf(terms), "the price", 2 ** 30);
 /** Converts a decimal size to lots. */
 export const parseSize = (terms: MarketTerms, size: Decimal): number => parseCount(size, lotOf(terms), "the size", 2 ** 32);
-/** Converts a decimal amount to scaled base units, the unit in which the markets count an asset. */
+/** Converts a decimal amount to scaled base units, in which the markets count an asset. */
 export const parseGrains = (asset: TradedAsset, amount: Decimal): number => parseCount(amount, grainOf(asset), "the amount", 2 ** 52);
 
 export function lotOf({ base, lot }: Pick<MarketTerms, "base" | "lot">): Step {
