@@ -108,6 +108,7 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
     return true;
   }
 
+  const ids = new Map(modules.map(({ api }) => [api.name, api.id]));
   return {
     name: "ledger",
     chainId,
@@ -146,7 +147,7 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
     planOf: (manifest, wanted) => planOfManifest(manifest, wanted, stateOptions),
     restore,
     tryPlan: (plan, stateMibMax) => tryPlan(plan, { snapshot: takeSnapshot(state, root), options: stateOptions, stateMibMax }),
-    service: (name) => executor.dispatch.service(name),
+    service: (name) => executor.dispatch.service(name) ?? executor.runtime.instanceOf(ids.get(name) ?? 0)?.reader,
     modules: createModulesReader(() => ({ state, runtime: executor.runtime, upgrades: executor.upgrades, meter: executor.terms.meter })),
   };
 }

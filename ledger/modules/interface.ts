@@ -110,6 +110,8 @@ type Section<Name extends string, T> = keyof T extends never ? { readonly [K in 
 export type Handlers<A extends ModuleApi = ModuleApi> = Hooks & {
   /** What later modules that name this one in `needs` find in their context, under this module's name. */
   readonly service?: unknown;
+  /** What `Ledger.service` returns under this module's name, for its node part. It must not change the state. */
+  readonly reader?: unknown;
   /** MK50: left out, the module holds no money between blocks. */
   readonly funds?: Funds;
   /** MK51: those of an application. Each returns true if it holds. */

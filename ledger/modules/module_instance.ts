@@ -47,6 +47,7 @@ export interface ModuleInstance {
   readonly stored: StoredModule;
   readonly parameters: Values;
   readonly service: unknown;
+  readonly reader: unknown;
   readonly tenancy: Tenancy | undefined;
   readonly funds: Handlers["funds"];
   readonly invariants: Handlers["invariants"];
@@ -126,6 +127,7 @@ export function instantiate(
     stored,
     parameters: context.parameters,
     service: handlers.service,
+    reader: handlers.reader,
     funds: handlers.funds,
     invariants: handlers.invariants,
     tenancy: isPrivileged === true ? handlers.tenancy : undefined,

@@ -14,6 +14,7 @@ export const FILE_KINDS = [
   "history",
   "markets",
   "orders",
+  "trading",
   "snapshots",
   "evidence",
   "journal",

@@ -38,7 +38,7 @@ export const historyParameters = {
   count: pageSize(HISTORY_PAGE_MAX, 50),
 };
 
-export const knownFromMs = wholeMs.describe("this node has everything from this time on, in ms since 1970; 0: from the start");
+const knownFromMs = wholeMs.describe("this node has everything from this time on, in ms since 1970; 0: from the start");
 
 /** What all histories respond with, beside their entries. */
 export const historyFields = {
@@ -71,7 +71,7 @@ export const orderHistoryRoute = defineRoute({
   summary: "The orders of an account that have ended, the latest end first. Quotes are left out",
   parameters: { ...ofAccount, ...historyParameters },
   advice: "for example /v1/accounts/<key>/orders?subaccount=0&count=20",
-  response: t.object({ ...historyFields, orders: t.list(endedOrder, HISTORY_PAGE_MAX) }).named("OrderHistory"),
+  response: t.object({ ...historyFields, orders: t.list(endedOrder, HISTORY_PAGE_MAX + 1) }).named("OrderHistory"),
   errors: NO_HISTORY,
 });
 
@@ -97,7 +97,7 @@ export const tradeHistoryRoute = defineRoute({
   summary: "An account's own side of its fills, by time, the newest first. A fill between its own subaccounts gives two entries",
   parameters: { ...ofAccount, ...historyParameters },
   advice: "for example /v1/accounts/<key>/trades?subaccount=0&fromMs=1798000000000",
-  response: t.object({ ...historyFields, trades: t.list(trade, 2 * HISTORY_PAGE_MAX) }).named("TradeHistory"),
+  response: t.object({ ...historyFields, trades: t.list(trade, HISTORY_PAGE_MAX + 1) }).named("TradeHistory"),
   errors: NO_HISTORY,
 });
 

@@ -186,6 +186,12 @@ export interface OpenOrder {
   readonly place: number;
 }
 
+/** The options that an order keeps when it is amended. Each is left out unless it is set. */
+export interface OrderFlags {
+  readonly isPostOnly?: true;
+  readonly isReduceOnly?: true;
+}
+
 /** SH11: how the markets are spread over shards. */
 export interface Sharding {
   /** The hub included. */
@@ -222,9 +228,11 @@ export interface MarketsReader {
   subaccountAt(slot: number): SubaccountId | undefined;
   holding(query: SubaccountId & { readonly asset: number }): Holding | undefined;
   /** Ordered by id. Covers one market, or all if `market` is omitted. */
-  openOrders(query: SubaccountId & { readonly market?: number | undefined }): readonly OpenOrder[];
+  openOrders(query: SubaccountId & { readonly market?: number | undefined }): readonly (OpenOrder & OrderFlags)[];
   /** Undefined if this account is nobody's agent. */
   agent(key: AccountId): Agent | undefined;
+  /** X231: those that have rights in this owner's subaccounts, by subaccount and key. */
+  agentsOf(owner: AccountId): readonly Agent[];
 }
 
 /** The id of the order that a quote keeps on one side of a layer. */

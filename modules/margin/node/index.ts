@@ -1,7 +1,10 @@
-/** Margin in a node: metrics by which a venue watches its contracts, funds and liquidations. */
+/** Margin in a node: the history of its accounts, and metrics by which a venue watches its contracts, funds and liquidations. */
 
 import type { NodeModule } from "../../../node/modules/interface.ts";
+import { MARGIN_FILE } from "./history_store.ts";
 import { type AssetTotals, type Contract, queryMargin } from "./queries.ts";
+import { marginRoutes, marginTopics } from "./routes.ts";
+import { type MarginNodeService, startMargin } from "./service.ts";
 
 const GAUGES: readonly (readonly [name: string, help: string, read: (contract: Contract) => number])[] = [
   [
@@ -34,7 +37,12 @@ const COUNTERS: readonly (readonly [name: string, help: string, field: keyof Ass
   ["deleveraged", "Positions that deleveraging cut, since the module was activated.", "deleveraged"],
 ];
 
-export const node: NodeModule = {
+export const node: NodeModule<MarginNodeService> = {
+  start: startMargin,
+  fileKinds: ["margin"],
+  databases: [MARGIN_FILE],
+  routes: marginRoutes,
+  topics: marginTopics,
   addMetrics({ gauge, counter }, { core }) {
     for (const [name, help, read] of GAUGES) {
       const samples = () =>

@@ -11,6 +11,7 @@ export function changePosition(store: Store, account: Account, contract: Contrac
   store.editAccount(account);
   store.editContract(contract);
   const position = store.openPosition(account, contract);
+  store.journal.open(position, lots, price);
   settleFunding(store, position);
   const before = position.size;
   const after = before + lots;
@@ -20,6 +21,7 @@ export function changePosition(store: Store, account: Account, contract: Contrac
   else if (before * after > 0) position.cost -= mulDivFloor(position.cost, Math.abs(lots), Math.abs(before));
   else position.cost = Math.abs(after) * lotPrice;
   position.size = after;
+  store.journal.close(position);
   contract.longs += Math.max(0, after) - Math.max(0, before);
   contract.shorts += Math.max(0, -after) - Math.max(0, -before);
   if (contract.isShared) contract.recount();

@@ -39,7 +39,11 @@ export function emitLiquidating(
   context.emitWords.liquidating(words, 0);
 }
 
-export function emitClosed({ context }: Store, account: Account, { why, market, lots, price, grains }: Closing): void {
+/** Call it right after the trade is booked. Except in deleveraging, that includes the side of the taker or the fund. */
+export function emitClosed({ context, journal }: Store, account: Account, { why, market, lots, price, grains }: Closing): void {
+  journal.describe(account, why);
+  if (why === "deleveraged") journal.credit(account, grains);
+  else journal.passOn(account, grains);
   context.tables.accounts.readKey(account.entry, words, 0);
   words[CLOSED.side] = (words[CLOSED.side] as number) | sideBitsOf(lots) | (CLOSE_REASONS.indexOf(why) << 24);
   words[CLOSED.market] = market;

@@ -177,6 +177,7 @@ export class Fills {
     if ((flags & SENT) === 0) addOpen(store.openPosition(account, contract), flags, -size, open === size ? -1 : 0);
     changePosition(store, account, contract, side.isSell ? -size : size, price);
     addCash(store, account, -side.fee);
+    store.journal.describe(account, "trade", side.fee);
     noteEquity(store, account, side.equityAfter(contract, size, price));
     if (!side.isForced || account.mode === MODE.fund) return;
     store.editPool(account.pool);

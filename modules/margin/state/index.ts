@@ -39,6 +39,7 @@ export function marginWithLimits(limits: MarginLimits): ModuleState {
       queries: createQueries(store),
       callbacks: { clearing: createClearing(store) },
       service: { store } satisfies MarginService,
+      reader: store.journal,
       fullness: { accounts: () => ({ used: context.tables.accounts.count, max: limits.accountsMax }) },
       activate() {
         store.rebuild();

@@ -201,6 +201,7 @@ function deleverage(store: Store, { account: fund, contract, size: held }: Posit
   }
   changePosition(store, fund, contract, -sign * closed, mark);
   addCash(store, fund, -paid);
+  store.journal.credit(fund, -paid);
 }
 
 /** `held` is the fund's position. */

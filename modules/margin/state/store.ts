@@ -7,6 +7,7 @@ import { MARKET_STATES, type MarketAsset } from "../../../types/markets/markets.
 import type { MarginLimits } from "../limits.ts";
 import type { CollateralRules } from "./collateral.ts";
 import type { MarginContext } from "./context.ts";
+import { Journal } from "./journal.ts";
 import { type AccountKey, Keys } from "./keys.ts";
 import { Account, Contract, type Listing, MODE, Pool, Position, type Row, type SeriesRules, STATUS, type Trigger } from "./records.ts";
 import { SeriesList } from "./series.ts";
@@ -26,6 +27,7 @@ export class Store implements Undoable {
   readonly offers = new Map<number, number>();
   readonly watch: WatchList = new WatchList(this);
   readonly series = new SeriesList();
+  readonly journal: Journal;
   collateral: CollateralRules | undefined;
   /** The perpetuals, by market. */
   contracts: readonly Contract[] = [];
@@ -42,6 +44,7 @@ export class Store implements Undoable {
     this.context = context;
     this.limits = limits;
     this.#keys = new Keys(context);
+    this.journal = new Journal(context.undo);
   }
 
   contract(market: number): Contract | undefined {

@@ -88,6 +88,7 @@ export function takeOver(store: Store, { taker, account, legs, value, equity }: 
   store.context.markets.countOutflow(account.slot, account.pool.asset, Math.max(0, equity), { isForced: true });
   addCash(store, account, -equity);
   addCash(store, taker, equity);
+  store.journal.passOn(account, equity);
   noteOutflow(store, account);
   store.editPool(account.pool);
   account.pool.takenOver++;
@@ -170,5 +171,6 @@ function whyNotTaken(store: Store, taker: Account, legs: readonly Leg[], gain: n
 
 function emitTaken(store: Store, { taker, contract, lots, price }: Omit<FundSale, "value">): void {
   const side = lots < 0 ? "sell" : "buy";
+  store.journal.describe(taker, "taken");
   store.context.emit.positionTaken({ ...store.keyOf(taker), side, market: contract.market, size: Math.abs(lots), price });
 }

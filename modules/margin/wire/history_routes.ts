@@ -6,7 +6,6 @@ import {
   HISTORY_PAGE_MAX,
   historyFields,
   historyParameters,
-  knownFromMs,
   ownerParameter,
   signedCount,
   subaccountParameter,
@@ -139,9 +138,10 @@ export type ContractHour = Infer<typeof hour>;
 export const contractHoursRoute = defineRoute({
   method: "GET",
   path: "/v1/margin/contracts/:market/hours",
-  summary: "The marks, the funding rate and the open interest of a perpetual by hour, the newest last",
+  summary:
+    "The marks, the funding rate and the open interest of a perpetual by hour, the newest last. An hour that this node has missed has no entry",
   parameters: { market: marketParameter, fromMs: historyParameters.fromMs, toMs: historyParameters.toMs, count: pageSize(HOURS_MAX, 100) },
   advice: "for example /v1/margin/contracts/2/hours?count=24; with fromMs the first hours from then on, otherwise the last",
-  response: t.object({ market: count, knownFromMs, hours: t.list(hour, HOURS_MAX) }).named("ContractHours"),
+  response: t.object({ market: count, hours: t.list(hour, HOURS_MAX) }).named("ContractHours"),
   errors,
 });

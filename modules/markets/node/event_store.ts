@@ -82,14 +82,21 @@ const VALUES = `CREATE TABLE IF NOT EXISTS candle_values (
     market INTEGER NOT NULL, span INTEGER NOT NULL, start INTEGER NOT NULL, value REAL NOT NULL, trades INTEGER NOT NULL,
     PRIMARY KEY (market, span, start)) WITHOUT ROWID`;
 
+/** X230: one row, with the first block after the last gap. `from_ms` is its time, or 0 if the chain had no events before it. */
+const START = "CREATE TABLE IF NOT EXISTS start (id INTEGER PRIMARY KEY, height INTEGER NOT NULL, from_ms INTEGER NOT NULL)";
+
 export class MarketEvents extends ChainDatabase {
   readonly #statements: ReturnType<typeof prepareStatements>;
+  readonly #tradedHeights = new Map<number, number>();
 
   private constructor(database: DatabaseSync) {
     super(database);
     database.exec(PLACES);
     database.exec(VALUES);
+    database.exec(START);
     this.#statements = prepareStatements(database);
+    // An earlier release did not note its gaps, so only the blocks that it has kept are sure.
+    if (this.height > 0 && this.#statements.findStart.get() === undefined) this.noteStart(this.first, this.knownFromMs);
   }
 
   /** Deletes and recreates a file that is damaged, or of another chain or format. Throws if the file cannot be used right now. */
@@ -109,10 +116,37 @@ export class MarketEvents extends ChainDatabase {
     if (places !== undefined) this.#statements.insertPlaces.run(places.last, places.first, height, timeMs);
     for (const { slot, owner, number } of names) insertSlot.run(slot, height, owner, number);
     for (const { market, open, high, low, close, size, value, trades: count } of trades) {
+      this.#tradedHeights.set(market, height);
       for (const span of Object.values(CANDLE_SPANS_MS))
         addTrades.run(market, span, timeMs - (timeMs % span), open, high, low, close, size, count);
       for (const span of [CANDLE_SPANS_MS["1m"], CANDLE_SPANS_MS["1h"]]) addValue.run(market, span, timeMs - (timeMs % span), value, count);
     }
+  }
+
+  /** Call it before the first block after a gap is written. */
+  noteStart(height: Height, fromMs: number): void {
+    this.#statements.setStart.run(height, fromMs);
+  }
+
+  /** The file has all events from this time on. 0: since the chain has any. */
+  get knownFromMs(): number {
+    const start = this.#statements.findStart.get();
+    if (start !== undefined && Number(start.height) >= this.first) return Number(start.from_ms);
+    return this.first <= 1 ? 0 : (this.timeAt(this.first) ?? this.timeAt(this.height) ?? 0);
+  }
+
+  /** The same for the candles of a minute or more, which pruning leaves. */
+  get tradesFromMs(): number {
+    return Number(this.#statements.findStart.get()?.from_ms ?? 0);
+  }
+
+  timeAt(height: number): number | undefined {
+    return this.#statements.findTime.get(height)?.time_ms as number | undefined;
+  }
+
+  /** The height of the last block with a trade in this market that was written since the file was opened, or 0. */
+  tradedHeightOf(market: number): number {
+    return this.#tradedHeights.get(market) ?? 0;
   }
 
   blockAt(height: Height): MarketBlock | undefined {
@@ -206,6 +240,9 @@ function prepareStatements(database: DatabaseSync) {
       "SELECT total(value) AS value, total(trades) AS trades FROM candle_values WHERE market = ? AND span = ? AND start >= ? AND start < ?",
     ),
     findBlock: prepare("SELECT time_ms, events_root, receipts_root, events FROM blocks WHERE height = ?"),
+    findTime: prepare("SELECT time_ms FROM blocks WHERE height = ?"),
+    findStart: prepare("SELECT height, from_ms FROM start"),
+    setStart: prepare("INSERT OR REPLACE INTO start VALUES (0, ?, ?)"),
     findRoots: prepare("SELECT events_root, receipts_root FROM blocks WHERE height = ?"),
     findNode: prepare("SELECT root FROM nodes WHERE level = ? AND position = ?"),
     insertNode: prepare("INSERT OR REPLACE INTO nodes VALUES (?, ?, ?)"),

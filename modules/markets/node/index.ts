@@ -9,6 +9,7 @@ import { marketParameter } from "../../../types/markets/routes.ts";
 import { parameter } from "../../../types/rpc/route.ts";
 import { eventJson, ownersOf } from "./event_json.ts";
 import { MARKETS_FILE } from "./event_store.ts";
+import { historyRoutes } from "./history_routes.ts";
 import { otherPlansOf } from "./other_plans.ts";
 import { proofRoutes } from "./proof_routes.ts";
 import { marketRoutes, NO_HISTORY } from "./routes.ts";
@@ -19,9 +20,9 @@ const othersOf = ({ core, service }: ModuleView<MarketsService>) =>
 
 export const node: NodeModule<MarketsService> = {
   start: startMarkets,
-  fileKinds: ["markets", "orders"],
+  fileKinds: ["markets", "orders", "trading"],
   databases: [MARKETS_FILE],
-  routes: (view) => [...marketRoutes(view), ...proofRoutes(view)],
+  routes: (view) => [...marketRoutes(view), ...historyRoutes(view), ...proofRoutes(view)],
   status: { read: (view) => ({ markets: view.service?.plan ?? null, otherMarkets: othersOf(view) }) },
   addMetrics({ gauge }, view) {
     const fromHeight = () => {

@@ -12,7 +12,7 @@ import { ORDER_ID_MAX } from "../../../types/markets/markets.ts";
 import type { EventPosition } from "../../../types/rpc/values.ts";
 import { fillsFromEnd, ownersOf, type StreamedEvent, streamedEvents, withNames } from "./event_json.ts";
 import { eventsOfType, eventsWithId } from "./event_scan.ts";
-import type { MarketBlock, MarketEvents } from "./event_store.ts";
+import { CANDLE_SPANS_MS, type MarketBlock, type MarketEvents } from "./event_store.ts";
 import { siblingsOfEntry, siblingsOfPair } from "./event_trees.ts";
 import type { OrderIndex, OrderName } from "./order_index.ts";
 import { isEventOf, type OrderOutcome, outcomeOf } from "./order_outcome.ts";
@@ -39,6 +39,8 @@ export interface MarketHistory extends Pick<MarketEvents, "candles"> {
   order(name: OrderName, from?: number): (OrderOutcome & { readonly toHeight: Height }) | undefined;
   /** The 24 hours up to `timeMs`, which is the time of the last executed block. */
   day(query: { readonly market: number; readonly timeMs: number }): DayOfTrades;
+  /** The candles may lack trades before this time. Undefined: they lack none. It takes the last executed block. */
+  tradesFromMs(executed: { readonly height: Height; readonly timeMs: number }): number | undefined;
   /** For each of these time priorities, when its order entered the book. Undefined: this node lacks that block. */
   placedTimes(places: readonly number[]): readonly (number | undefined)[];
   /** Proves an event against a state whose history has `historyCount` entries. Undefined: there is no such event, or this node lacks heights. */
@@ -178,7 +180,12 @@ function unindexedTradesOf(
 }
 
 /** These are shown beside the newest state, so the queued blocks are written first. */
-function currentReadsOf(events: MarketEvents, recorder: MarketRecorder): Pick<MarketHistory, "candles" | "day" | "placedTimes"> {
+function currentReadsOf(
+  events: MarketEvents,
+  recorder: MarketRecorder,
+): Pick<MarketHistory, "candles" | "day" | "tradesFromMs" | "placedTimes"> {
+  /** By market. The figures change only with a trade, and when a minute leaves the 24 hours. */
+  const days = new Map<number, { readonly minute: number; readonly tradedHeight: number; readonly day: DayOfTrades }>();
   return {
     candles(query) {
       recorder.flush();
@@ -186,7 +193,16 @@ function currentReadsOf(events: MarketEvents, recorder: MarketRecorder): Pick<Ma
     },
     day(query) {
       recorder.flush();
-      return dayOfTrades(events, query);
+      const [minute, tradedHeight] = [Math.ceil(query.timeMs / CANDLE_SPANS_MS["1m"]), events.tradedHeightOf(query.market)];
+      const known = days.get(query.market);
+      const day = known?.minute === minute && known.tradedHeight === tradedHeight ? known.day : dayOfTrades(events, query);
+      days.set(query.market, { minute, tradedHeight, day });
+      return day;
+    },
+    tradesFromMs({ height, timeMs }) {
+      recorder.flush();
+      // After a start from a snapshot, the gap is noted only with the next block.
+      return (events.height < height ? timeMs : events.tradesFromMs) || undefined;
     },
     placedTimes(places) {
       if (places.length > 0) recorder.flush();

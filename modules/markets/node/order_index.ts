@@ -11,27 +11,30 @@ import { MARKET_EVENT_BYTES, type MarketEvent } from "../../../types/markets/mar
 import { ORDER_ID_MAX, type SubaccountId } from "../../../types/markets/markets.ts";
 import { withNames } from "./event_json.ts";
 import { eventsButOfQuotes } from "./event_scan.ts";
+import type { MarketBlock } from "./event_store.ts";
 import type { MarketRecorder } from "./recorder.ts";
 
 export interface OrderName extends SubaccountId {
   readonly id: number;
 }
 
-export interface OrderIndex {
+export interface EventIndex {
   /** The last indexed height. */
   readonly height: Height;
-  /** Positions of events, the newest first. */
-  tradesOf(owner: AccountId, wanted: Parameters<HistoryRanges["find"]>[1]): readonly TransactionLocation[];
-  eventsOf(order: OrderName, wanted: Parameters<HistoryRanges["find"]>[1]): readonly TransactionLocation[];
   /** Call it when there are new heights. */
   noteFinal(): void;
+  /** Indexes a few of the heights that wait, now. */
+  catchUp(): void;
   stop(): void;
 }
 
-/** The most events of one block that are indexed. Only cancelling nearly all orders of a full chain makes more; streams and proofs still have those. */
-export const EVENTS_MAX = 2 ** 20;
+export interface OrderIndex extends EventIndex {
+  /** Positions of events, the newest first. */
+  tradesOf(owner: AccountId, wanted: Parameters<HistoryRanges["find"]>[1]): readonly TransactionLocation[];
+  eventsOf(order: OrderName, wanted: Parameters<HistoryRanges["find"]>[1]): readonly TransactionLocation[];
+}
 
-export function startOrderIndex(options: {
+export interface IndexOptions {
   /** Opened with `positionsMax: EVENTS_MAX`. */
   readonly places: HistoryRanges;
   readonly recorder: Pick<MarketRecorder, "first" | "height" | "blockAt" | "nameOf">;
@@ -39,26 +42,47 @@ export function startOrderIndex(options: {
   /** The node's oldest block. The index forgets everything below it. */
   readonly oldestHeight: () => Height;
   readonly log: Pick<Logger, "warn">;
-}): OrderIndex {
-  const { places, recorder, log } = options;
+}
 
-  function readNext(): boolean {
-    const height = Height.of(Math.max(places.height + 1, recorder.first));
-    const block = height > recorder.height ? undefined : recorder.blockAt(height);
-    const blockHash = options.blockHashAt(height);
-    if (block === undefined || blockHash === undefined) return false;
+/** The most events of one block that are indexed. Only cancelling nearly all orders of a full chain makes more; streams and proofs still have those. */
+export const EVENTS_MAX = 2 ** 20;
+/** The heights, and the bytes of their events, after which `catchUp` leaves the rest to the timer. */
+const CATCH_UP = { heightsMax: 64, bytesMax: 2 ** 18 };
+
+export function startOrderIndex(options: IndexOptions): OrderIndex {
+  const { places, recorder } = options;
+  const index = startEventIndex(options, (block) => {
+    const { height } = block;
     const placed = eventsButOfQuotes(block.events.subarray(0, EVENTS_MAX * MARKET_EVENT_BYTES));
     for (const { index, event, names } of withNames(placed, block, (slot) => recorder.nameOf(slot, height))) {
       const keys = keysOf(event, (slot) => names.get(slot));
       if (keys.length > 0) places.note({ height, index }, keys);
     }
+  });
+  return Object.assign<EventIndex, Omit<OrderIndex, keyof EventIndex>>(index, {
+    tradesOf: (owner, wanted) => places.find(owner, wanted),
+    eventsOf: (order, wanted) => places.find(keyOfOrder(order), wanted),
+  });
+}
+
+/** Passes each recorded block to `noteBlock`, which notes its keys in `places`. */
+export function startEventIndex(options: IndexOptions, noteBlock: (block: MarketBlock) => void): EventIndex {
+  const { places, recorder, log } = options;
+
+  /** Undefined: no height waits. */
+  function readNext(): MarketBlock | undefined {
+    const height = Height.of(Math.max(places.height + 1, recorder.first));
+    const block = height > recorder.height ? undefined : recorder.blockAt(height);
+    const blockHash = options.blockHashAt(height);
+    if (block === undefined || blockHash === undefined) return undefined;
+    noteBlock(block);
     places.finish(height, blockHash);
-    return true;
+    return block;
   }
 
   function proceed(): boolean {
     places.removeBelow(options.oldestHeight());
-    if (!places.isWorkDue) return readNext();
+    if (!places.isWorkDue) return readNext() !== undefined;
     places.work();
     return true;
   }
@@ -73,9 +97,15 @@ export function startOrderIndex(options: {
     get height() {
       return places.height;
     },
-    tradesOf: (owner, wanted) => places.find(owner, wanted),
-    eventsOf: (order, wanted) => places.find(keyOf(order), wanted),
     noteFinal: work.noteMore,
+    catchUp() {
+      for (let [heights, bytes] = [0, 0]; heights < CATCH_UP.heightsMax && bytes < CATCH_UP.bytesMax && !places.isBehind; heights++) {
+        const block = readNext();
+        if (block === undefined) return;
+        bytes += block.events.length;
+        work.noteMore();
+      }
+    },
     stop() {
       work.stop();
       places.close();
@@ -84,7 +114,7 @@ export function startOrderIndex(options: {
 }
 
 /** An order is indexed like an account, under the hash of its name. From text to text, that takes a quarter of the time. */
-const keyOf = ({ owner, number, id }: OrderName): AccountId => hash("sha256", `${owner}/${number}/${id}`, "hex") as AccountId;
+export const keyOfOrder = ({ owner, number, id }: OrderName): AccountId => hash("sha256", `${owner}/${number}/${id}`, "hex") as AccountId;
 
 /** The keys of an event: the owners of a trade, and its orders unless they are quotes. */
 function keysOf(event: MarketEvent, nameOf: (slot: number) => SubaccountId | undefined): readonly AccountId[] {
@@ -95,7 +125,7 @@ function keysOf(event: MarketEvent, nameOf: (slot: number) => SubaccountId | und
     const name = nameOf(subaccount);
     if (name === undefined) continue;
     if (event.type === "fill") add(name.owner);
-    if (id < ORDER_ID_MAX) add(keyOf({ owner: name.owner, number: name.number, id }));
+    if (id < ORDER_ID_MAX) add(keyOfOrder({ owner: name.owner, number: name.number, id }));
   }
   return keys;
 }

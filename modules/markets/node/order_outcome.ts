@@ -33,16 +33,36 @@ interface Step extends Pick<OrderOutcome, "why" | "market" | "side" | "height" |
   readonly isEnd: boolean;
   readonly filled: { readonly size: number; readonly price: number; readonly fee: number } | undefined;
   readonly openSize: number;
+  /** In ticks. A fill does not have it. */
+  readonly limit: number | undefined;
+  /** It can only lie in the block in which the order arrived. */
+  readonly isArrival: boolean;
 }
 
 /** `events` are those of the order's name, the newest first. They may include an earlier order with the same name. */
 export function outcomeOf(name: OrderName, events: Iterable<StreamedEvent>): OrderOutcome | undefined {
+  return outcomeOfSteps(stepsOf(name, events));
+}
+
+/** X230: the same with its limit, and whether `events` are sure to reach back to its arrival. */
+export function pastOrderOf(name: OrderName, events: Iterable<StreamedEvent>) {
+  const steps = stepsOf(name, events);
+  const outcome = outcomeOfSteps(steps);
+  const price = steps.find(({ limit }) => limit !== undefined)?.limit ?? null;
+  return outcome && { ...outcome, price, isComplete: steps.some(({ isArrival }) => isArrival) };
+}
+
+function stepsOf(name: OrderName, events: Iterable<StreamedEvent>): readonly Step[] {
   const steps: Step[] = [];
   for (const reported of events) {
     const step = stepOf(name, reported);
     if (step === undefined || (step.isEnd && steps.length > 0)) break;
     steps.push(step);
   }
+  return steps;
+}
+
+function outcomeOfSteps(steps: readonly Step[]): OrderOutcome | undefined {
   const [newest] = steps;
   if (newest === undefined) return undefined;
   const fills = steps.flatMap(({ filled }) => filled ?? []);
@@ -79,11 +99,13 @@ function stepOf({ owner, number, id }: OrderName, { event, names, block, index }
   const common = { market: event.market, height, index, timeMs };
   if (event.type !== "fill") {
     const why = event.type === "gone" ? event.why : null;
-    return { ...common, isEnd: event.type === "gone", why, side: event.side, filled: undefined, openSize: event.size };
+    const terms = { side: event.side, openSize: event.size, limit: event.price };
+    return { ...common, ...terms, isEnd: event.type === "gone", why, filled: undefined, isArrival: why === null || why === "wouldTake" };
   }
   const { price, size, buyer, seller } = event;
   const bought = names.get(buyer.subaccount);
   const side = buyer.id === id && bought?.owner === owner && bought.number === number ? "buy" : "sell";
   const { fee, left } = side === "buy" ? buyer : seller;
-  return { ...common, isEnd: left === 0, why: null, side, filled: { size, price, fee }, openSize: left };
+  const terms = { side, openSize: left, limit: undefined } as const;
+  return { ...common, ...terms, isEnd: left === 0, why: null, filled: { size, price, fee }, isArrival: event.taker === side };
 }

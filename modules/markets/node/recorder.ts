@@ -61,6 +61,8 @@ export function createMarketRecorder(options: {
   function write(count: number): boolean {
     const blocks = [...waiting.values()].slice(0, count);
     for (const { height } of blocks) if (edges.has(height)) noteEdge(events, height, edges.get(height));
+    const resumed = blocks.findLast(({ height }) => edges.has(height));
+    if (resumed !== undefined) events.noteStart(resumed.height, resumed.height > 1 && edges.get(resumed.height) ? resumed.timeMs : 0);
     if (blocks.length > 0) events.write(blocks);
     for (const block of blocks) {
       waiting.delete(block.height);

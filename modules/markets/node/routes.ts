@@ -5,7 +5,7 @@ import { failureResponse, notFound } from "../../../node/rpc/http/errors.ts";
 import { type HandlerResult, type ServedRoute, serve } from "../../../node/rpc/http/serve.ts";
 import { Height } from "../../../types/ids.ts";
 import { subaccountProofCodec } from "../../../types/markets/market_proof.ts";
-import { ALL_MARKETS } from "../../../types/markets/markets.ts";
+import { ALL_MARKETS, SENT_ORDER_ID_FIRST } from "../../../types/markets/markets.ts";
 import {
   agentRoute,
   bookRoute,
@@ -23,6 +23,7 @@ import { HUB } from "../../../types/shards/limits.ts";
 import { candlesOf } from "./candles.ts";
 import { contractTermsOf, seriesTermsOf } from "./contract_terms.ts";
 import { fillJson } from "./event_json.ts";
+import type { MarketHistory } from "./market_history.ts";
 import type { CurrentMarkets, MarketsService } from "./service.ts";
 
 /** The latest trades of a market come from so many heights, and are at most so many. */
@@ -65,18 +66,17 @@ function routesOfMarkets(view: MarketsView): readonly ServedRoute[] {
     }),
     serveMarkets(tickerRoute, ({ market }, { reader, timeMs, history }, height) => {
       if (history === undefined) return failureResponse(NO_HISTORY);
-      const book = reader.book({ market, depth: 1 });
-      if (book === undefined) return failureResponse(NO_MARKET);
-      const best = { bid: book.bids[0]?.price ?? null, ask: book.asks[0]?.price ?? null };
-      return { height, timeMs, market, ...best, ...history.day({ market, timeMs }), conditions: reader.conditions({ market, timeMs }) };
+      if (reader.market(market) === undefined) return failureResponse(NO_MARKET);
+      return { height, timeMs, ...tickerOf({ reader, timeMs, history }, market), knownFromMs: history.tradesFromMs({ height, timeMs }) };
     }),
-    serveMarkets(candlesRoute, ({ market, span, count, before = Number.MAX_SAFE_INTEGER }, { reader, history }) => {
+    serveMarkets(candlesRoute, ({ market, span, count, before = Number.MAX_SAFE_INTEGER }, { reader, timeMs, history }, height) => {
       if (history === undefined) return failureResponse(NO_HISTORY);
       if (reader.market(market) === undefined) return failureResponse(NO_MARKET);
       return {
         market,
         span,
         candles: candlesOf(history, { market, span, beforeMs: before, count }).map(({ market: _, ...candle }) => candle),
+        knownFromMs: history.tradesFromMs({ height, timeMs }),
       };
     }),
     serveMarkets(latestFillsRoute, ({ market, from }, { reader, history }, toHeight) => {
@@ -86,6 +86,16 @@ function routesOfMarkets(view: MarketsView): readonly ServedRoute[] {
       return { toHeight, fills: history.latestFills({ market, fromHeight, toHeight, count: LATEST_FILLS_MAX }).map(fillJson) };
     }),
   ];
+}
+
+/** X62. */
+export function tickerOf(
+  { reader, timeMs, history }: Pick<CurrentMarkets, "reader" | "timeMs"> & { readonly history: MarketHistory },
+  market: number,
+) {
+  const book = reader.book({ market, depth: 1 });
+  const best = { bid: book?.bids[0]?.price ?? null, ask: book?.asks[0]?.price ?? null };
+  return { market, ...best, ...history.day({ market, timeMs }), conditions: reader.conditions({ market, timeMs }) };
 }
 
 /** X11, X25: each market with its limits for new orders and its best prices. */
@@ -139,9 +149,9 @@ function routesOfAccounts(view: MarketsView): readonly ServedRoute[] {
       const shardHoldings = reader.sharding?.holdingsOf({ owner, number }).filter(({ shard }) => shard !== HUB);
       return { height, timeMs, ...subaccount, shardHoldings, orders, ...(proven ?? NOT_PROVEN) };
     }),
-    serveMarkets(orderRoute, ({ id: owner, number, order: id, from }, { history }) => {
+    serveMarkets(orderRoute, ({ id: owner, number, order: id, from }, { history, accounts }) => {
       if (history === undefined) return failureResponse(NO_HISTORY);
-      const outcome = history.order({ owner, number, id }, from);
+      const outcome = id < SENT_ORDER_ID_FIRST ? history.order({ owner, number, id }, from) : accounts?.sentOrder({ owner, number, id });
       if (outcome !== undefined) return { id, ...outcome };
       const message = `this node knows no such order up to height ${history.indexedHeight}`;
       return failureResponse(notFound(message, "a new one is found a moment after its block"));

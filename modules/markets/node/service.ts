@@ -18,6 +18,8 @@ import { markets as api } from "../api.ts";
 import type { FrozenMarkets } from "../state/frozen_markets.ts";
 import { hashMarketParameters } from "../state/genesis_markets.ts";
 import { frozenMarketsOf, marketsOf } from "../state/index.ts";
+import { type AccountHistory, createAccountHistory } from "./account_history.ts";
+import { startAccountIndex } from "./account_index.ts";
 import { DepthLog } from "./depth_log.ts";
 import { MARKETS_FILE, MarketEvents } from "./event_store.ts";
 import { createMarketHistory, type MarketHistory } from "./market_history.ts";
@@ -56,6 +58,8 @@ export interface CurrentMarkets extends ReceiptHistory {
   readonly timeMs: number;
   readonly depth: DepthLog;
   readonly byOwner: OwnerEvents;
+  /** Undefined: this node keeps no history. */
+  readonly accounts: AccountHistory | undefined;
   /** Undefined: no header has named a state with markets since the start. */
   readonly certified: (choice: FastChoice) => (CertifiedState & { readonly markets: FrozenMarkets }) | undefined;
 }
@@ -83,6 +87,7 @@ export function startMarkets(context: ServiceContext): MarketsService {
   const waits = createProofWaits(context);
   let isSettled = !context.keepsHistory;
   let kept: ReturnType<typeof openHistory>;
+  let traders: ReturnType<NonNullable<typeof kept>["openAccounts"]> | null = null;
   const byOwner = new OwnerEvents(() => kept?.recorder);
 
   function openIfDue(): typeof kept {
@@ -90,6 +95,12 @@ export function startMarkets(context: ServiceContext): MarketsService {
     isSettled = activation !== undefined || ledger.query("historyEdge") !== undefined || ledger.modules.upgrades.pending !== undefined;
     if (isSettled) kept = openHistory(context, historyChainId(context.chainId, configured));
     return kept;
+  }
+
+  /** A chain that only has receipts needs no index of accounts. */
+  function accountsIfDue() {
+    if (traders === null && marketsOf(ledger) !== undefined) traders = openIfDue()?.openAccounts();
+    return traders;
   }
 
   openIfDue();
@@ -106,12 +117,15 @@ export function startMarkets(context: ServiceContext): MarketsService {
     beforeSnapshot: () => kept?.recorder.flush(),
     onFinal() {
       kept?.index.noteFinal();
+      accountsIfDue()?.index.noteFinal();
       waits.noteFinal();
     },
     waitForProof: waits.wait,
     stop() {
       isSettled = true;
       waits.stop();
+      traders?.index.stop();
+      traders = undefined;
       kept?.index.stop();
       kept?.recorder.stop();
     },
@@ -120,7 +134,7 @@ export function startMarkets(context: ServiceContext): MarketsService {
       return configuredPlan ?? upgradePlanOf(ledger.modules);
     },
     get bytes() {
-      return kept?.bytes() ?? 0;
+      return (kept?.bytes() ?? 0) + (traders?.places.bytes ?? 0);
     },
     get receipts() {
       return ledger.query("historyEdge") && { history: openIfDue()?.history, certified: context.certified };
@@ -128,7 +142,8 @@ export function startMarkets(context: ServiceContext): MarketsService {
     get current() {
       const reader = marketsOf(ledger);
       const certified = (choice: FastChoice) => withMarkets(context.certified(choice));
-      return reader && { reader, timeMs: ledger.query("timeMs"), depth, byOwner, certified, history: openIfDue()?.history };
+      const histories = { history: openIfDue()?.history, accounts: accountsIfDue()?.history };
+      return reader && { reader, timeMs: ledger.query("timeMs"), depth, byOwner, certified, ...histories };
     },
   };
 }
@@ -158,7 +173,18 @@ function openHistory({ dataDirectory: directory, store, log }: ServiceContext, c
     const places = HistoryRanges.open({ name: "orders", positionsMax: EVENTS_MAX, ...shared });
     const recorder = createMarketRecorder({ events, oldestHeight, log, waitingBytesMax: WAITING_BYTES_MAX });
     const index = startOrderIndex({ places, recorder, blockHashAt, oldestHeight, log });
-    return { recorder, index, history: createMarketHistory({ events, recorder, index }), bytes: () => events.bytes + places.bytes };
+    const openAccounts = () => {
+      try {
+        const own = HistoryRanges.open({ name: "trading", positionsMax: EVENTS_MAX, ...shared });
+        const accounts = startAccountIndex({ places: own, recorder, blockHashAt, oldestHeight, log });
+        return { places: own, index: accounts, history: createAccountHistory({ events, recorder, index, accounts }) };
+      } catch (error) {
+        log.warn({ reason: messageOf(error) }, "the orders of accounts are not listed: their index cannot be made");
+        return undefined;
+      }
+    };
+    const history = createMarketHistory({ events, recorder, index });
+    return { recorder, index, history, openAccounts, bytes: () => events.bytes + places.bytes };
   } catch (error) {
     log.warn({ reason: messageOf(error) }, "no history of the markets is kept: its files cannot be made");
     return undefined;

@@ -246,6 +246,7 @@ export class AccountExecutor {
     agents.set(agent, AGENT.rights, rights);
     agents.set(agent, AGENT.market, market);
     agents.setInteger(agent, AGENT.tillMs, tillMs);
+    if (more > 0) this.#state.agentIndex.note(agent);
     return ok;
   }
 

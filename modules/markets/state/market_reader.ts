@@ -16,6 +16,7 @@ import {
   type MarketState,
   type MarketsReader,
   type OpenOrder,
+  type OrderFlags,
   type Subaccount,
   type SubaccountId,
 } from "../../../types/markets/markets.ts";
@@ -23,6 +24,7 @@ import { AGENT, HOLDING, MARKET, MARKET_ASSET, ORDER, SUBACCOUNT } from "./marke
 import type { MarketsState } from "./markets_state.ts";
 import type { OrderBook } from "./order_book.ts";
 import { Band } from "./reference.ts";
+import { ORDER_FLAGS } from "./service.ts";
 
 export function createMarketsReader(state: MarketsState, book: OrderBook): MarketsReader {
   const { assets, markets, subaccounts, holdings, orders, agents } = state;
@@ -57,8 +59,9 @@ export function createMarketsReader(state: MarketsState, book: OrderBook): Marke
     };
   }
 
-  function describeOrder(slot: number): OpenOrder {
+  function describeOrder(slot: number): OpenOrder & OrderFlags {
     const { records } = orders;
+    const flags = records.get(slot, ORDER.flags);
     return {
       market: records.get(slot, ORDER.market),
       id: records.getInteger(slot, ORDER.id),
@@ -67,6 +70,8 @@ export function createMarketsReader(state: MarketsState, book: OrderBook): Marke
       size: records.get(slot, ORDER.size),
       tillMs: records.getInteger(slot, ORDER.tillMs),
       place: records.getInteger(slot, ORDER.place),
+      ...((flags & (ORDER_FLAGS.postOnly | ORDER_FLAGS.quote)) === ORDER_FLAGS.postOnly ? { isPostOnly: true } : {}),
+      ...((flags & ORDER_FLAGS.reduceOnly) === 0 ? {} : { isReduceOnly: true }),
     };
   }
 
@@ -144,16 +149,24 @@ export function createMarketsReader(state: MarketsState, book: OrderBook): Marke
     },
     agent(key): Agent | undefined {
       const slot = agents.find(idWords(key));
-      if (slot === 0) return undefined;
-      const words = agents.table.words(slot);
-      return {
-        key,
-        serves: { owner: idText(words, recordOffset(slot) + AGENT.owner), number: agents.get(slot, AGENT.number) },
-        rights: nameOf<AgentRights>(AGENT_RIGHTS, agents.get(slot, AGENT.rights)),
-        market: agents.get(slot, AGENT.market),
-        tillMs: agents.getInteger(slot, AGENT.tillMs),
-      };
+      return slot === 0 ? undefined : describeAgent(state, slot);
     },
+    agentsOf: (owner) =>
+      state.agentIndex
+        .slotsOf(idWords(owner))
+        .map((slot) => describeAgent(state, slot))
+        .sort((left, right) => left.serves.number - right.serves.number || (left.key < right.key ? -1 : 1)),
+  };
+}
+
+function describeAgent({ agents }: MarketsState, slot: number): Agent {
+  const words = agents.table.words(slot);
+  return {
+    key: idText(words, recordOffset(slot) + AGENT.key),
+    serves: { owner: idText(words, recordOffset(slot) + AGENT.owner), number: agents.get(slot, AGENT.number) },
+    rights: nameOf<AgentRights>(AGENT_RIGHTS, agents.get(slot, AGENT.rights)),
+    market: agents.get(slot, AGENT.market),
+    tillMs: agents.getInteger(slot, AGENT.tillMs),
   };
 }
 

@@ -13,6 +13,7 @@ import { type BlockShare, UNBOUNDED_BLOCK } from "../../../ledger/work/interface
 import type { MarketHalt, MarketParameters } from "../../../types/markets/markets.ts";
 import { type Changes, changesOf } from "../../../types/revisions.ts";
 import { MARKET_DEPTHS, type MarketLimits } from "../limits.ts";
+import { AgentIndex } from "./agent_index.ts";
 import { Arrivals } from "./arrivals.ts";
 import { CancelMarks } from "./cancel_marks.ts";
 import { Clearings } from "./clearings.ts";
@@ -64,6 +65,7 @@ export class MarketsState {
   readonly holdings: HoldingStore;
   readonly orders: OrderStore;
   readonly agents: RecordStore;
+  readonly agentIndex: AgentIndex;
   readonly arrivals: Arrivals;
   readonly marks: CancelMarks;
   /** X140: the block's work, or a shard's part of it. */
@@ -118,6 +120,7 @@ export class MarketsState {
       feePpmMax: this.fees.ppmMax,
     });
     this.agents = new RecordStore(options, { depth: MARKET_DEPTHS.agents, keyWords: AGENT.keyWords, freeHead: MARKETS_META.freeAgent });
+    this.agentIndex = new AgentIndex(this.agents);
     this.arrivals = new Arrivals(undo);
     this.marks = new CancelMarks(this, undo);
     this.quoteNumbers = new QuoteNumbers({ holdings: this.holdings.records, subaccounts: this.subaccounts });
