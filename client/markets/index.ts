@@ -8,6 +8,7 @@ import type { OrderPreview } from "../market_preview.ts";
 import type { ClientExtension } from "../modules/client.ts";
 import type { OperationOptions, ProvableReceipt, Receipt } from "../modules/interface.ts";
 import { totalHoldingsOf } from "../shards/holdings.ts";
+import { type Amendment, amend } from "./amend.ts";
 import { type MarketName, MarketsContext, type OfSubaccount, orUndefined } from "./context.ts";
 import { type DepthOptions, followDepth } from "./depth.ts";
 import { historyClientOf, type MarketsHistoryClient } from "./history.ts";
@@ -36,6 +37,8 @@ export interface MarketsClient extends MarketsHistoryClient {
   /** Places an order, and returns what became of it in its block. */
   buy(order: orders.OrderRequest): Promise<orders.OrderResult>;
   sell(order: orders.OrderRequest): Promise<orders.OrderResult>;
+  /** Changes the price or the size of an open order, and deposits what it then needs. */
+  amend(change: Amendment): Promise<orders.OrderResult>;
   /** Trades a size in slices, of which one rests at a time. It runs while the caller reads its progress; leaving the loop cancels it. */
   iceberg(order: IcebergRequest): AsyncGenerator<IcebergProgress, void>;
   /** Replaces the bid and the ask of one layer. It deposits nothing: what the subaccount's money does not cover is cut off. */
@@ -86,6 +89,7 @@ export const markets: ClientExtension<"markets", MarketsClient> = {
       preview: (order) => orders.preview(context, order),
       buy: (order) => orders.placeDecimalOrder(context, "buy", order),
       sell: (order) => orders.placeDecimalOrder(context, "sell", order),
+      amend: (change) => amend(context, change),
       iceberg: (request) => runIceberg(context, request, (side, order) => orders.placeDecimalOrder(context, side, order)),
       quote: (request) => quote(context, request),
       cancel: (request) => orders.cancel(context, request),

@@ -4,7 +4,16 @@ import type { OrderMode } from "../../types/markets/market_operation.ts";
 import { ALL_MARKETS, ORDER_ID_MAX, type Side, type SubaccountId } from "../../types/markets/markets.ts";
 import { HUB } from "../../types/shards/limits.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
-import { findTradedAsset, formatAmount, formatGrains, type MarketInfo, parseGrains, type TradedAsset } from "../catalog.ts";
+import {
+  findTradedAsset,
+  formatAmount,
+  formatGrains,
+  formatPrice,
+  formatSize,
+  type MarketInfo,
+  parseGrains,
+  type TradedAsset,
+} from "../catalog.ts";
 import type { BookAnswer, SubaccountAnswer } from "../market_answers.ts";
 import { cancelAllOrders, cancelOrder, deposit, openSubaccount, placeOrder, setOrderLimit, withdraw } from "../market_operations.ts";
 import { type OrderPreview, previewOrder } from "../market_preview.ts";
@@ -85,6 +94,8 @@ const INDEX_POLLING = { countMax: 40, pauseMs: 50 };
 
 type SentOperation = Operation | ModuleOperation;
 
+type Replaced = Readonly<Record<"price" | "size", number>>;
+
 let lastId = 0;
 
 export async function preview(context: MarketsContext, terms: OrderTerms & { readonly side: Side }): Promise<OrderPreview> {
@@ -94,7 +105,13 @@ export async function preview(context: MarketsContext, terms: OrderTerms & { rea
   return previewIn(market, { ...terms, held, book: await bookOf(context, market, { side: terms.side, depth: PREVIEW_DEPTH }) });
 }
 
-export async function placeDecimalOrder(context: MarketsContext, side: Side, request: OrderRequest): Promise<OrderResult> {
+/** X16: `replaced` is the open order with the same id, in ticks and lots. The transaction cancels it first. */
+export async function placeDecimalOrder(
+  context: MarketsContext,
+  side: Side,
+  request: OrderRequest,
+  replaced?: Replaced,
+): Promise<OrderResult> {
   checkKeys(request, ORDER_KEYS, `${side}({ market: "ETH/USD", size: "0.5", price: "99.50" })`);
   const { market: name, size, price, slippage, subaccount, mode: given, id: chosen, tillMs = 0, deposit: mayDeposit, ...how } = request;
   const mode = modeOf(request);
@@ -110,7 +127,8 @@ export async function placeDecimalOrder(context: MarketsContext, side: Side, req
     if (attempt > 1) [book, held] = await Promise.all([bookOf(context, market, { side, depth: 1 }), holding()]);
     const { shard } = book;
     const { ticks, lots, reserve } = previewIn(market, { side, size, price, slippage, held, book });
-    const gathering = gatheringOf(owner, { held, to: shard ?? HUB, asset: reserve.asset.asset, grains: reserve.grains });
+    const grains = Math.max(0, reserve.grains - (replaced === undefined ? 0 : reserveOf(market, { ...replaced, side })));
+    const gathering = gatheringOf(owner, { held, to: shard ?? HUB, asset: reserve.asset.asset, grains });
     const missing = isFunding ? gathering.missing : 0;
     const funding = missing > 0 ? await fundingOf(context, { asset: reserve.asset, grains: missing, held, subaccount: owner.number }) : [];
     // SH24: money reaches another shard after that block's matching, so it needs a transaction before the order's.
@@ -123,7 +141,8 @@ export async function placeDecimalOrder(context: MarketsContext, side: Side, req
     try {
       const options = { ...how, sealed: how.sealed ?? (mode === "postOnly" ? false : undefined) };
       if (earlier.length > 0) await sendAndProveRace(context, earlier, beforehand(options));
-      const operations = [...(isOnHub ? funding : []), placing];
+      const old = replaced && cancelOrder({ subaccount: owner.number, market: market.market, id: order.id, openSize: replaced.size });
+      const operations = [...(isOnHub ? funding : []), ...(old === undefined ? [] : [old]), placing];
       const receipt = await (mayRace ? sendAndProveRace(context, operations, options) : context.send(operations, options));
       const deposited = missing > 0 ? `${formatGrains(reserve.asset, missing)} ${reserve.asset.symbol}` : undefined;
       return { ...(await outcomeOf(context, market, { ...owner, ...order, height: receipt.height })), deposited, receipt };
@@ -132,6 +151,11 @@ export async function placeDecimalOrder(context: MarketsContext, side: Side, req
       if (!isRace(error, "result") || !mayRace || attempt === ATTEMPTS_MAX) throw error;
     }
   }
+}
+
+function reserveOf(market: MarketInfo, { side, price, size }: Replaced & { readonly side: Side }): number {
+  return previewOrder({ ...market, orderValueMin: 0 }, { side, price: formatPrice(market, price), size: formatSize(market, size) }).reserve
+    .grains;
 }
 
 /** The options of the transfers that prepare an order or a withdrawal. They may span shards, so they cannot be linked (SH2). */

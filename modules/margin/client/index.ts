@@ -2,9 +2,10 @@
  *  proven; all else that is read is one node's word (CL6). */
 
 import { findMarket } from "../../../client/catalog.ts";
+import type { Amendment } from "../../../client/markets/amend.ts";
 import type { MarketName } from "../../../client/markets/context.ts";
 import { type IcebergProgress, type IcebergRequest, runIceberg } from "../../../client/markets/iceberg.ts";
-import { type CancelRequest, cancel } from "../../../client/markets/orders.ts";
+import type { CancelRequest } from "../../../client/markets/orders.ts";
 import { type QuoteRequest, type QuoteResult, quote } from "../../../client/markets/quotes.ts";
 import { type OpenOrderView, openOrderViewOf } from "../../../client/markets/views.ts";
 import type { ClientExtension } from "../../../client/modules/client.ts";
@@ -12,9 +13,11 @@ import type { ModuleClient, ProvableReceipt, ReadOptions, Receipt } from "../../
 import type { margin as api } from "../api.ts";
 import type { MarginDeposit, MarginMode, MarginRequest, Moved } from "./accounts.ts";
 import * as accounts from "./accounts.ts";
+import * as brackets from "./brackets.ts";
 import { MarginContext, type OfAnyAccount } from "./context.ts";
 import { type MarginHistoryClient, marginHistoryClientOf } from "./history.ts";
 import * as orders from "./orders.ts";
+import type { PositionPreview } from "./preview.ts";
 import { type ProfitsClient, profitsClientOf } from "./profits.ts";
 import * as reads from "./reads.ts";
 import { type ContractsClient, contractsClientOf } from "./venue.ts";
@@ -39,16 +42,21 @@ export interface MarginClient extends ContractsClient, ProfitsClient, MarginHist
   /** Turns an empty margin account back into a subaccount for spot orders. */
   closeAccount(account?: MarginRequest): Promise<Receipt>;
 
-  /** Places an order, and returns what became of it in its block. */
-  buy(order: orders.MarginOrder): Promise<orders.MarginOrderResult>;
-  sell(order: orders.MarginOrder): Promise<orders.MarginOrderResult>;
+  /** The size, fee, margin, leverage and liquidation price that an order would lead to. It sends nothing. */
+  preview(order: brackets.PreviewRequest): Promise<PositionPreview>;
+  /** Places an order, and returns what became of it in its block. With `takeProfit` or `stopLoss`, the same transaction places reduce-only
+   *  triggers of the order's size. They are cancelled again if the order ends in its block without a fill. */
+  buy(order: brackets.PerpetualOrder): Promise<brackets.PerpetualOrderResult>;
+  sell(order: brackets.PerpetualOrder): Promise<brackets.PerpetualOrderResult>;
+  /** Changes the price or the size of an open order. Its take-profit and stop-loss follow the size. */
+  amend(change: Amendment): Promise<brackets.PerpetualOrderResult>;
   /** A reduce-only order against the position. */
   close(order: orders.Closing): Promise<orders.MarginOrderResult>;
   /** Trades a size in slices, of which one rests at a time. It runs while the caller reads its progress; leaving the loop cancels it. */
   iceberg(order: Omit<IcebergRequest, "deposit">): AsyncGenerator<IcebergProgress, void>;
   /** Replaces the bid and the ask of one layer. A side is cut to what the margin covers. */
   quote(quote: QuoteRequest): Promise<QuoteResult>;
-  /** Cancels one order, those of one contract, or all. Triggers stay. */
+  /** Cancels one order, those of one contract, or all. Triggers stay, except the take-profit and stop-loss of an order without a fill. */
   cancel(orders?: CancelRequest): Promise<ProvableReceipt>;
   /** Places a stop or a take-profit order, which takes from the book once the mark reaches its price. Triggers are public. */
   trigger(trigger: orders.TriggerRequest): Promise<TriggerView & { readonly receipt: Receipt }>;
@@ -97,12 +105,14 @@ export const margin: ClientExtension<"margin", MarginClient> = {
       setMode: (request) => accounts.setMode(context, request),
       setTopUp: (request) => accounts.setTopUp(context, request),
       closeAccount: (request) => accounts.closeAccount(context, request),
-      buy: (order) => orders.place(context, "buy", order),
-      sell: (order) => orders.place(context, "sell", order),
+      preview: (order) => brackets.preview(context, order),
+      buy: (order) => brackets.placePerpetual(context, "buy", order),
+      sell: (order) => brackets.placePerpetual(context, "sell", order),
+      amend: (change) => brackets.amendPerpetual(context, change),
       close: (order) => orders.close(context, order),
       iceberg: (request) => runIceberg(context, request, (side, order) => orders.place(context, side, order)),
       quote: (request) => quote(context, request),
-      cancel: (request) => cancel(context, request),
+      cancel: (request) => brackets.cancelWithBrackets(context, request),
       trigger: (request) => orders.trigger(context, request),
       cancelTrigger: (request) => orders.cancelTrigger(context, request),
       health: (account) => reads.health(context, account),

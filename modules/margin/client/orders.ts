@@ -14,7 +14,7 @@ import { ORDER_ID_MAX, type Side } from "../../../types/markets/markets.ts";
 import { WHOLE_SHARE_PPM } from "../wire/contracts.ts";
 import { keysOf, type MarginRequest } from "./accounts.ts";
 import { flagOf, type MarginContext, type OfMarginAccount, subaccountOf } from "./context.ts";
-import { type TriggerTerms, termsFor, triggerOf } from "./terms.ts";
+import { BRACKET_ID_FIRST, type TriggerTerms, termsFor, triggerOf } from "./terms.ts";
 import { type TriggerView, triggerViewOf } from "./views.ts";
 
 export interface MarginOrder extends Omit<OrderRequest, "deposit" | "subaccount">, OfMarginAccount {
@@ -27,7 +27,7 @@ export type MarginOrderResult = Awaited<ReturnType<typeof outcomeOf>> & Pick<Ord
 /** `size` defaults to the whole position. */
 export type Closing = Omit<MarginOrder, "size" | "reduceOnly"> & { readonly size?: string | undefined };
 
-/** `id` is below 2^32, and by default above those of the account's other triggers. */
+/** `id` is below 2^32, and by default above those of the account's other triggers, brackets aside. */
 export type TriggerRequest = MarginRequest<TriggerTerms & { readonly market: MarketName; readonly id?: number | undefined }>;
 
 export type Takeover = MarginRequest<{
@@ -37,7 +37,11 @@ export type Takeover = MarginRequest<{
   readonly share?: string | undefined;
 }>;
 
-const ORDER_KEYS = keysOf("market", "size", "price", "slippage", "mode", "id", "tillMs");
+export const ORDER_KEYS = keysOf("market", "size", "price", "slippage", "mode", "id", "tillMs");
+
+type Operations = Parameters<MarginContext["send"]>[0];
+/** Returns the operations of the transaction that has this order. */
+type Join = (placing: ReturnType<typeof placeOrder>, order: Readonly<Record<"id" | "ticks" | "lots", number>>) => Operations;
 
 let lastOrderId = 0;
 let lastTriggerId = 0;
@@ -48,6 +52,7 @@ export async function place(
   side: Side,
   request: MarginOrder,
   codes?: TransactionOptions["codes"],
+  join: Join = (placing) => [placing],
 ): Promise<MarginOrderResult> {
   checkKeys(request, [...ORDER_KEYS, "reduceOnly"], `${side}({ market: "BTC-PERP", size: "0.5" })`);
   const { market: name, size, price, slippage, subaccount, mode: _, id: chosen, tillMs = 0, reduceOnly, ...how } = request;
@@ -78,7 +83,7 @@ export async function place(
     }),
   );
   const placing = placeOrder({ ...order, subaccount: account.subaccount, market: market.market, price: ticks, size: lots });
-  const receipt = await context.send([placing], {
+  const receipt = await context.send(join(placing, { id, ticks, lots }), {
     ...how,
     ...(codes && { codes }),
     sealed: how.sealed ?? (mode === "postOnly" ? false : undefined),
@@ -113,7 +118,8 @@ export async function trigger(context: MarginContext, request: TriggerRequest): 
   const position = positions.find((each) => each.market === market.market)?.size ?? 0;
   const fields = asInput(() => triggerOf(market, terms, { position, mark: stored.mark }));
   checkTrigger(fields, position);
-  if (chosen === undefined) lastTriggerId = Math.max(lastTriggerId, ...triggers.map(({ id }) => id)) + 1;
+  if (chosen === undefined)
+    lastTriggerId = Math.max(lastTriggerId, ...triggers.map(({ id }) => id).filter((id) => id < BRACKET_ID_FIRST)) + 1;
   const id = wholeNumberOf(chosen ?? lastTriggerId, "id", 2 ** 32);
   const receipt = await context.send([context.module.operations.placeTrigger({ ...fields, id, subaccount: account.subaccount })], how);
   return { ...triggerViewOf(market, { ...fields, id }), receipt };

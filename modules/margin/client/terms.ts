@@ -46,6 +46,49 @@ export function triggerOf(market: MarketInfo, terms: TriggerTerms, { position, m
   return { market: market.market, side, kind, isReduceOnly, triggerPrice, limit, size };
 }
 
+/** The marks at which the reduce-only triggers of an entry fire. */
+export interface BracketTerms {
+  readonly takeProfit?: string | undefined;
+  readonly stopLoss?: string | undefined;
+}
+
+/** X235: the ids of triggers from here on are left to brackets. */
+export const BRACKET_ID_FIRST = 2 ** 31;
+
+/** X235: they follow from the entry's id, so any client finds the bracket of an order. */
+export function bracketIdsOf(entryId: number): Readonly<Record<TriggerTerms["kind"], number>> {
+  const stop = BRACKET_ID_FIRST + 2 * (entryId % 2 ** 30);
+  return { stop, takeProfit: stop + 1 };
+}
+
+/** The fields of the `placeTrigger`s that go with an entry. `ticks` is its limit, and undefined for a market order. */
+export function bracketOf(
+  market: MarketInfo,
+  { id, side, lots, ticks }: { readonly id: number; readonly side: Side; readonly lots: number; readonly ticks?: number | undefined },
+  { takeProfit, stopLoss: stop }: BracketTerms,
+  mark: number,
+) {
+  const position = side === "buy" ? lots : -lots;
+  return (["takeProfit", "stop"] as const).flatMap((kind) => {
+    const triggerPrice = { takeProfit, stop }[kind];
+    if (triggerPrice === undefined) return [];
+    const fields = triggerOf(market, { kind, triggerPrice }, { position, mark });
+    if (ticks !== undefined) checkStopLoss(market, fields, ticks);
+    return { ...fields, id: bracketIdsOf(id)[kind] };
+  });
+}
+
+/** A stop on the wrong side of its entry's limit would fire before the entry fills. */
+export function checkStopLoss(
+  market: MarketInfo,
+  trigger: Pick<TriggerTerms, "kind" | "side"> & { readonly triggerPrice: number },
+  ticks: number,
+): void {
+  const isBelow = trigger.side === "sell";
+  if (trigger.kind === "stop" && (isBelow ? trigger.triggerPrice >= ticks : trigger.triggerPrice <= ticks))
+    throw new InputError(`the stop-loss must be ${isBelow ? "below" : "above"} the order's price, ${formatPrice(market, ticks)}`);
+}
+
 /** With two prices, the message must say which one is wrong. */
 function priceNamed(market: MarketInfo, price: string, name: string): number {
   try {

@@ -4,6 +4,7 @@ import { integer, NODE } from "../../../node/cli/command_input.ts";
 import type { ModuleCommands } from "../../../node/cli/commands.ts";
 import { DEFAULT_CONTRACT_FEES, LISTED_ACCOUNTS_MAX } from "../wire/contracts.ts";
 import { ACCOUNT_COMMANDS, SETTING_COMMANDS } from "./account.ts";
+import { HISTORY_COMMANDS } from "./history.ts";
 import { LIQUIDATION_COMMANDS } from "./liquidation.ts";
 import { read } from "./options.ts";
 import { planForm } from "./plan_form.ts";
@@ -32,6 +33,7 @@ export const commands: ModuleCommands = {
     ...CONTRACT_COMMANDS,
     ...ACCOUNT_COMMANDS,
     ...ORDER_COMMANDS,
+    ...HISTORY_COMMANDS,
     ...SETTING_COMMANDS,
     "perp risk": read({
       about: "show open interest, insurance funds, and accounts by their distance to liquidation",

@@ -1,6 +1,16 @@
 /** The output of the margin commands. */
 
-import type { AccountAtRisk, ContractView, HealthView, OpenOrderView, PositionView, RiskView, TriggerView } from "../../../client/index.ts";
+import type {
+  AccountAtRisk,
+  ContractView,
+  HealthView,
+  MarketInfo,
+  OpenOrderView,
+  PositionPreview,
+  PositionView,
+  RiskView,
+  TriggerView,
+} from "../../../client/index.ts";
 import { formatDuration } from "../../../node/command/duration.ts";
 import { formatTable } from "../../../node/command/result.ts";
 import type { ProfitTermsView, WithdrawalsView } from "../client/profits.ts";
@@ -46,6 +56,19 @@ export function describeProven({ symbol, side, size, entryPrice, height, timeMs 
 export function describeTrigger({ id, kind, side, size, symbol, triggerPrice, limit, reduceOnly }: TriggerView): string {
   const terms = `when the mark reaches ${triggerPrice}, limit ${limit}${reduceOnly ? ", reduce-only" : ""}`;
   return `${TRIGGER_WORDS[kind]} ${id}: ${side} ${size} ${symbol} ${terms}`;
+}
+
+export function describePreview({ base, quote }: MarketInfo, preview: PositionPreview): string {
+  const { size, price, value, sizeMax, isCovered, fee, position, initialMargin, leverage, liquidationPrice } = preview;
+  return formatTable([
+    ["Value", `${value} ${quote.symbol} for ${size} ${base.symbol} at the limit of ${price}`],
+    ["Largest order", `${sizeMax} ${base.symbol}${isCovered ? "" : ", so this one is too large"}`],
+    ["Fee", `${fee} ${quote.symbol}`],
+    ["Position afterwards", `${position} ${base.symbol}`],
+    ["Initial margin", `${initialMargin} ${quote.symbol}`],
+    ["Leverage", leverage ?? NONE],
+    ["Liquidation price", liquidationPrice ?? NONE],
+  ]);
 }
 
 export function describeHealth(health: HealthView, orders: readonly OpenOrderView[]): string {

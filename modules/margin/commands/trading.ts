@@ -1,18 +1,19 @@
-/** `sealstone perp buy`, `sell`, `close`, `stop`, `take-profit` and `cancel`. */
+/** `sealstone perp buy`, `sell`, `amend`, `twap`, `close`, `stop`, `take-profit` and `cancel`. */
 
-import { findMarket, type MarginOrderResult } from "../../../client/index.ts";
+import { findMarket, type PerpetualOrderResult } from "../../../client/index.ts";
 import { type CommonInput, type InputOf, oneOf } from "../../../node/cli/command_input.ts";
 import { command } from "../../../node/cli/command_table.ts";
 import type { CommandTable } from "../../../node/cli/commands.ts";
 import { printReceipt } from "../../../node/cli/sending.ts";
-import { asUsage, readCatalog } from "../../../node/cli/trading.ts";
+import { asUsage, print, readCatalog } from "../../../node/cli/trading.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import type { Side } from "../../../types/markets/markets.ts";
 import { followIceberg, sliceTermsOf, VISIBLE } from "../../markets/commands/iceberg.ts";
-import { orderId, orderTerms, SLIPPAGE, sizeFirst } from "../../markets/commands/options.ts";
+import { AMENDMENT, orderId, orderTerms, SLIPPAGE, sizeFirst } from "../../markets/commands/options.ts";
 import { describeOutcome } from "../../markets/commands/text.ts";
+import { followTwap, TWAP } from "../../markets/commands/twap.ts";
 import { MARKET, OWN, send, signerOf } from "./options.ts";
-import { describeTrigger } from "./text.ts";
+import { describePreview, describeTrigger } from "./text.ts";
 
 export const ORDER = {
   ...OWN,
@@ -26,18 +27,42 @@ const order = (side: Side, examples: readonly string[]) =>
   command({
     about: `${side} a perpetual`,
     input: {
-      "<size>": { about: "in the underlying, such as 0.5", parse: sizeFirst(`perp ${side} 0.5 BTC-PERP`) },
+      "<size>": {
+        about: "in the underlying, such as 0.5, or a share of the largest order, such as 25%",
+        parse: sizeFirst(`perp ${side} 0.5 BTC-PERP`),
+      },
       ...MARKET,
       ...ORDER,
       ...REDUCE_ONLY,
+      "--value": "the size is in the quote asset, such as 500 for 500 USD",
+      "--leverage <times>": "refuse an order that raises all positions above this multiple of equity",
+      "--take-profit <price>": "also place a take-profit order of this size, which fires at this mark",
+      "--stop-loss <price>": "also place a stop of this size, which fires at this mark",
+      "--dry-run": "show the size, the fee and the liquidation price, and send nothing",
       ...VISIBLE,
     },
     examples,
     async run(input) {
       const { size, market: name, subaccount, reduceOnly, visible, json } = input;
-      const terms = { ...termsOf(input), market: name, size };
-      if (visible === undefined) return reportOrder(input, async () => (await signerOf(input))[side]({ ...terms, reduceOnly }));
+      const { leverage, takeProfit, stopLoss, price, slippage } = input;
+      const sized = { market: name, ...(input.value === true ? { value: size } : { size }), leverage, reduceOnly };
+      if (input.dryRun === true) {
+        const [client, catalog] = await Promise.all([signerOf(input), readCatalog(input)]);
+        const preview = await client.preview({ ...sized, side, price, slippage, subaccount });
+        return print(
+          input,
+          preview,
+          describePreview(
+            asUsage(() => findMarket(catalog, name)),
+            preview,
+          ),
+        );
+      }
+      const terms = { ...termsOf(input), ...sized, takeProfit, stopLoss };
+      if (visible === undefined) return reportOrder(input, async () => (await signerOf(input))[side](terms));
       if (reduceOnly === true) throw usageFailure("--visible takes no --reduce-only");
+      if ((input.value ?? leverage ?? takeProfit ?? stopLoss) !== undefined)
+        throw usageFailure("--visible takes no --value, --leverage, --take-profit or --stop-loss");
       const request = { side, size, market: name, visible, subaccount, ...sliceTermsOf(input), sealed: terms.sealed, prove: false };
       const [client, catalog] = await Promise.all([signerOf(input), readCatalog(input)]);
       await followIceberg((signal) => client.iceberg({ ...request, signal }), {
@@ -66,8 +91,29 @@ const trigger = (kind: "stop" | "takeProfit", help: { readonly about: string; re
   });
 
 export const ORDER_COMMANDS: CommandTable = {
-  "perp buy": order("buy", ["perp buy 0.05 BTC-PERP --from 1", "perp buy 0.05 BTC-PERP --price 95000 --mode postOnly --from 1"]),
+  "perp buy": order("buy", [
+    "perp buy 0.05 BTC-PERP --from 1",
+    "perp buy 500 BTC-PERP --value --stop-loss 90000 --take-profit 120000 --from 1",
+    "perp buy 0.05 BTC-PERP --price 95000 --mode postOnly --from 1",
+  ]),
   "perp sell": order("sell", ["perp sell 0.05 BTC-PERP --price 120000 --reduce-only --from 1"]),
+  "perp amend": command({
+    about: "change the price or the size of an open order; it loses its place in the queue",
+    input: { ...AMENDMENT, ...OWN },
+    examples: ["perp amend 7 --price 95100 --from 1"],
+    run: ({ id, price, size, subaccount, ...input }) =>
+      reportOrder(input, async () => (await signerOf(input)).amend({ id, price, size, subaccount, prove: false })),
+  }),
+  "perp twap": command({
+    about: "trade a size in equal slices over a time; it runs until the last slice or Ctrl-C",
+    input: { ...TWAP, ...REDUCE_ONLY, ...OWN },
+    examples: ["perp twap buy 2 BTC-PERP --duration 30m --from 1"],
+    async run(input) {
+      const { side, subaccount, reduceOnly } = input;
+      const client = await signerOf(input);
+      await followTwap(input, (slice) => client[side]({ ...slice, subaccount, reduceOnly, prove: false }));
+    },
+  }),
   "perp close": command({
     about: "close a position with a reduce-only order",
     input: { ...MARKET, ...ORDER, "--size <size>": "in the underlying; default: all of it" },
@@ -77,7 +123,7 @@ export const ORDER_COMMANDS: CommandTable = {
   "perp cancel": send({
     about: "cancel an order, a trigger, or all orders",
     input: {
-      "[id]": { about: "the order's id; default: all orders, but no trigger", parse: orderId },
+      "[id]": { about: "the order's id; default: all orders. An unfilled order takes its bracket along", parse: orderId },
       ...OWN,
       "--market <market>": "a symbol or a number; default: all contracts",
       "--trigger <id>": { about: "cancel this stop or take-profit order instead", parse: orderId },
@@ -109,10 +155,10 @@ export function describeCancel({ id, market }: { readonly id?: number; readonly 
   return id === undefined ? `cancelled all orders${market === undefined ? "" : ` in ${market}`}` : `cancelled order ${id}`;
 }
 
-export async function reportOrder(input: CommonInput, place: () => Promise<MarginOrderResult>): Promise<void> {
+export async function reportOrder(input: CommonInput, place: () => Promise<PerpetualOrderResult>): Promise<void> {
   // Read before sending, so that a failure here cannot hide a result.
   const catalog = await readCatalog(input);
   const { receipt, ...placed } = await place();
   const market = asUsage(() => findMarket(catalog, placed.market));
-  printReceipt(receipt, describeOutcome(market, placed), input, placed);
+  printReceipt(receipt, [describeOutcome(market, placed), ...(placed.triggers ?? []).map(describeTrigger)].join("\n"), input, placed);
 }

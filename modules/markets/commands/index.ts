@@ -9,6 +9,7 @@ import { marketParametersCodec } from "../../../types/genesis.ts";
 import { DEFAULT_MARKET_FIGURES } from "../../../types/markets/markets.ts";
 import { marketsRoute } from "../../../types/markets/routes.ts";
 import { findMarketsError, MARKETS_GENESIS_HINTS } from "../state/genesis_markets.ts";
+import { HISTORY_COMMANDS } from "./history.ts";
 import { planForm } from "./plan_form.ts";
 import { READING_COMMANDS } from "./reading.ts";
 import { TRADING_COMMANDS } from "./trading.ts";
@@ -43,6 +44,7 @@ export const commands: ModuleCommands = {
     ...MARKET_COMMANDS,
     ...READING_COMMANDS,
     ...TRADING_COMMANDS,
+    ...HISTORY_COMMANDS,
   },
 };
 

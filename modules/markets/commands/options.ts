@@ -30,6 +30,11 @@ export const RAW = {
 export const SLIPPAGE = {
   "--slippage <percent>": "how far beyond the best price an order without a price may trade; default: 1%",
 } as const;
+export const AMENDMENT = {
+  "<id>": { about: "the order's id", parse: orderId },
+  "--price <price>": "the new limit price",
+  "--size <size>": "the size that is open afterwards",
+} as const;
 export const orderTerms = (modes: readonly OrderMode[]) =>
   ({
     "--mode <mode>": oneOf(`with a price: ${modes.join(", ")}; default: limit`, modes),

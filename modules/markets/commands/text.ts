@@ -29,7 +29,7 @@ const WHY_GONE: Readonly<Record<GoneReason, string>> = {
   lossLimit: "its fill would have passed the loss limit; see sealstone guard",
 };
 
-const timeOf = (ms: number | undefined): string => (ms === undefined ? NONE : new Date(ms).toISOString().replace(/\.\d+Z$/, "Z"));
+export const timeOf = (ms: number | undefined): string => (ms === undefined ? NONE : new Date(ms).toISOString().replace(/\.\d+Z$/, "Z"));
 
 export function describeMarkets(markets: readonly views.MarketView[]): string {
   const [first] = markets;

@@ -1,10 +1,21 @@
 /** `sealstone spot buy`, `sell`, `cancel`, `deposit`, `withdraw` and `place` trade for your account. Arguments are decimals. The options `--size`,
  *  `--price` of `place`, and `--grains` always count lots, ticks and scaled base units, so that no spelling has two meanings. */
 
-import { cancelAllOrders, cancelOrder, deposit, findMarket, linked, openSubaccount, placeOrder, withdraw } from "../../../client/index.ts";
+import {
+  type Catalog,
+  cancelAllOrders,
+  cancelOrder,
+  deposit,
+  findMarket,
+  linked,
+  type OrderResult,
+  openSubaccount,
+  placeOrder,
+  withdraw,
+} from "../../../client/index.ts";
 import { ORDER_MODES } from "../../../client/markets/orders.ts";
 import { amountFieldsOf } from "../../../node/cli/amount_fields.ts";
-import { type InputOf, NODE, oneOf, required } from "../../../node/cli/command_input.ts";
+import { type CommonInput, type InputOf, NODE, oneOf, required } from "../../../node/cli/command_input.ts";
 import { command } from "../../../node/cli/command_table.ts";
 import type { CommandTable, Ending } from "../../../node/cli/commands.ts";
 import { asUsage, marketNumberOf, numberOf, print, readCatalog } from "../../../node/cli/trading.ts";
@@ -13,9 +24,10 @@ import { integerOf } from "../../../node/command/options.ts";
 import { ALL_MARKETS, type Side } from "../../../types/markets/markets.ts";
 import { PRICE_MAX } from "../limits.ts";
 import { followIceberg, sliceTermsOf, VISIBLE } from "./iceberg.ts";
-import { MARKET, orderId, orderTerms, RAW, SLIPPAGE, SUBACCOUNT, send, signerOf, sizeFirst, type Trading } from "./options.ts";
+import { AMENDMENT, MARKET, orderId, orderTerms, RAW, SLIPPAGE, SUBACCOUNT, send, signerOf, sizeFirst, type Trading } from "./options.ts";
 import { findSubaccount, sendRaw, servedBy } from "./sending.ts";
 import { describeOutcome, describePreview } from "./text.ts";
+import { followTwap, TWAP } from "./twap.ts";
 
 type Direction = "deposit" | "withdraw";
 
@@ -67,6 +79,24 @@ export const TRADING_COMMANDS: CommandTable = {
     "spot sell 0.5 ETH/USD --price 101 --mode postOnly --from 1",
     "spot sell 50 ETH/USD --price 101 --visible 2 --from 1",
   ]),
+  "spot amend": command({
+    about: "change the price or the size of an open order; it loses its place in the queue",
+    input: { ...AMENDMENT, ...SUBACCOUNT, ...NODE },
+    examples: ["spot amend 7 --price 99.60 --from 1"],
+    async run({ id, price, size, subaccount, ...input }) {
+      const [client, catalog] = await Promise.all([signerOf(input), readCatalog(input)]);
+      printOutcome(input, catalog, await client.markets.amend({ id, price, size, subaccount, prove: false }));
+    },
+  }),
+  "spot twap": command({
+    about: "trade a size in equal slices over a time; it runs until the last slice or Ctrl-C",
+    input: { ...TWAP, ...SUBACCOUNT, ...NODE },
+    examples: ["spot twap buy 50 ETH/USD --duration 30m --from 1"],
+    async run(input) {
+      const { markets } = await signerOf(input);
+      await followTwap(input, (slice) => markets[input.side]({ ...slice, subaccount: input.subaccount, prove: false }));
+    },
+  }),
   "spot cancel": command({
     about: "cancel an order, or all",
     input: {
@@ -122,7 +152,11 @@ async function trade(side: Side, options: InputOf<typeof TRADE> & { readonly siz
     const slices = { side, ...sliceTermsOf(options), visible: options.visible, subaccount };
     return followIceberg((signal) => client.markets.iceberg({ ...words, ...how, ...slices, signal }), { market, side, json: options.json });
   }
-  const { receipt, ...order } = await client.markets[side]({ ...terms, mode, id, ...how });
+  printOutcome(options, catalog, await client.markets[side]({ ...terms, mode, id, ...how }));
+}
+
+function printOutcome(options: CommonInput, catalog: Catalog, { receipt, ...order }: OrderResult): void {
+  const market = asUsage(() => findMarket(catalog, order.market));
   const lines = [
     ...(order.deposited === undefined ? [] : [`Deposited ${order.deposited}.`]),
     `Block ${receipt.height}: ${describeOutcome(market, order)}`,

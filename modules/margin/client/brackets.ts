@@ -1,0 +1,174 @@
+/** X235: orders with a size in the quote asset or a leverage, brackets, and what cancelling and amending do to a bracket. */
+
+import { formatSize, type MarketInfo } from "../../../client/catalog.ts";
+import { cancelOrder } from "../../../client/market_operations.ts";
+import { type Amendment, amendedOf } from "../../../client/markets/amend.ts";
+import { decimalOf, type MarketName, orUndefined } from "../../../client/markets/context.ts";
+import { type CancelRequest, cancel } from "../../../client/markets/orders.ts";
+import { asInput } from "../../../client/modules/assets.ts";
+import { ClientError, checkKeys, inputError } from "../../../client/modules/errors.ts";
+import type { OperationOptions, ProvableReceipt } from "../../../client/modules/interface.ts";
+import { parsePercent } from "../../../client/units.ts";
+import type { Side } from "../../../types/markets/markets.ts";
+import { flagOf, type MarginContext, type OfAnyAccount } from "./context.ts";
+import { type MarginOrder, type MarginOrderResult, ORDER_KEYS, place } from "./orders.ts";
+import { type MarginState, type PositionPreview, type PositionTerms, previewPosition, type Sizing } from "./preview.ts";
+import { BRACKET_ID_FIRST, type BracketTerms, bracketIdsOf, bracketOf, checkStopLoss } from "./terms.ts";
+import { type MarginAccountId, type Output, type TriggerView, triggerViewOf } from "./views.ts";
+
+export interface PerpetualOrder extends Omit<MarginOrder, "size">, Sizing, BracketTerms {}
+
+/** `triggers` is present if the order has a bracket. It is empty if the client has cancelled that, because nothing was filled. */
+export type PerpetualOrderResult = MarginOrderResult & { readonly triggers?: readonly TriggerView[] };
+
+export interface PreviewRequest extends OfAnyAccount, Sizing, Pick<MarginOrder, "price" | "slippage" | "reduceOnly"> {
+  readonly market: MarketName;
+  readonly side: Side;
+}
+
+type Trigger = Output<"health">["triggers"][number];
+type Entry = { readonly id: number; readonly market: number; readonly side: Side };
+
+const PREVIEW_DEPTH = 100;
+
+export async function preview(context: MarginContext, request: PreviewRequest): Promise<PositionPreview> {
+  const keys = ["market", "side", "size", "value", "leverage", "price", "slippage", "reduceOnly", "owner", "subaccount"];
+  checkKeys(request, keys, 'preview({ market: "BTC-PERP", side: "buy", value: "500" })');
+  const isAnonymous = request.owner === undefined && context.client.account === undefined;
+  const state = await stateOf(context, request.market, isAnonymous ? undefined : await context.accountOf(request));
+  return asInput(() => previewPosition(state, termsOf(request)));
+}
+
+export async function placePerpetual(context: MarginContext, side: Side, request: PerpetualOrder): Promise<PerpetualOrderResult> {
+  const keys = [...ORDER_KEYS, "reduceOnly", "value", "leverage", "takeProfit", "stopLoss"];
+  checkKeys(request, keys, `${side}({ market: "BTC-PERP", size: "0.5" })`);
+  const { value, leverage, takeProfit, stopLoss, ...order } = request;
+  const hasBracket = takeProfit !== undefined || stopLoss !== undefined;
+  const isSized = value !== undefined || leverage !== undefined || String(order.size).includes("%");
+  if (!hasBracket && !isSized) return place(context, side, { ...order, size: order.size as string });
+  const account = await context.accountOf(request);
+  // It says what to do if the subaccount holds no margin.
+  const [state] = await Promise.all([stateOf(context, request.market, account), context.funded(account)]);
+  const { market } = state;
+  const { size, sizeMax, isCovered } = asInput(() => previewPosition(state, termsOf({ ...request, side })));
+  if (leverage !== undefined && !isCovered && order.reduceOnly !== true)
+    throw inputError(`At a leverage of ${leverage}, the largest order to ${side} is ${sizeMax} ${market.base.symbol}, not ${size}.`);
+  if (!hasBracket) return place(context, side, { ...order, size });
+  checkEntry(state, { side, reduceOnly: order.reduceOnly });
+  const prices = { takeProfit: optionalDecimalOf(takeProfit, "takeProfit"), stopLoss: optionalDecimalOf(stopLoss, "stopLoss") };
+  let triggers: readonly Trigger[] = [];
+  const result = await place(context, side, { ...order, size }, undefined, (placing, { id, lots, ticks }) => {
+    const entry = { id, side, lots, ticks: order.price === undefined ? undefined : ticks };
+    triggers = asInput(() => bracketOf(market, entry, prices, state.contract.mark));
+    return [placing, ...triggers.map((each) => context.module.operations.placeTrigger({ ...each, subaccount: account.subaccount }))];
+  });
+  const isUnfilled = result.status === "gone" && result.averagePrice === undefined;
+  // The order is placed, so a failure here must not look like an order that failed.
+  const isCancelled = isUnfilled && (await succeeds(cancelTriggers(context, { account, triggers }, request)));
+  return { ...result, triggers: isCancelled ? [] : triggers.map((each) => triggerViewOf(market, each)) };
+}
+
+/** The cancel does not wait for the reads that look for brackets. */
+export async function cancelWithBrackets(context: MarginContext, request: CancelRequest = {}): Promise<ProvableReceipt> {
+  const finding = findEntries(context, request).catch(() => undefined);
+  const receipt = await cancel(context, request);
+  const found = await finding;
+  if (found === undefined) return receipt;
+  const { account, entries } = found;
+  const { triggers: open } = await context.funded(account);
+  const triggers: Trigger[] = [];
+  for (const entry of entries) {
+    const name = { owner: account.owner, number: account.subaccount, id: entry.id };
+    const status = await context.client.read(async (rpc) => orUndefined(await rpc.order(name)));
+    // A bracket has the size of its entry until that trades, also after the entry was amended.
+    const unfilled = status?.status === "filled" ? 0 : (status?.openSize ?? entry.size);
+    triggers.push(...bracketIn(open, entry).filter(({ size }) => size === unfilled));
+  }
+  if (triggers.length > 0) await cancelTriggers(context, { account, triggers }, request);
+  return receipt;
+}
+
+export async function amendPerpetual(context: MarginContext, request: Amendment): Promise<PerpetualOrderResult> {
+  const { market, old, order } = await amendedOf(context, request);
+  const account = await context.accountOf(request);
+  const { subaccount } = account;
+  const { operations } = context.module;
+  const bracket = bracketIn((await context.funded(account)).triggers, old);
+  let triggers = bracket;
+  const result = await place(context, old.side, { ...order, reduceOnly: old.isReduceOnly }, undefined, (placing, { lots, ticks }) => {
+    for (const each of bracket) asInput(() => checkStopLoss(market, each, ticks));
+    triggers = bracket.map((each) => ({ ...each, size: Math.max(lots, each.size - old.size + lots) }));
+    const resized = (lots === old.size ? [] : triggers).flatMap((each) => [
+      operations.cancelTrigger({ subaccount, market: each.market, id: each.id }),
+      operations.placeTrigger({ ...each, subaccount }),
+    ]);
+    return [cancelOrder({ subaccount, market: old.market, id: old.id, openSize: old.size }), placing, ...resized];
+  });
+  if (bracket.length === 0) return result;
+  const unfilled = result.status === "gone" ? result.remaining : undefined;
+  const isUnfilled = triggers.every(({ size }) => formatSize(market, size) === unfilled);
+  const isCancelled = isUnfilled && (await succeeds(cancelTriggers(context, { account, triggers }, request)));
+  return { ...result, triggers: isCancelled ? [] : triggers.map((each) => triggerViewOf(market, each)) };
+}
+
+async function stateOf(context: MarginContext, name: MarketName, account: MarginAccountId | undefined): Promise<MarginState> {
+  const { market, stored: contract } = await context.contract(name);
+  const [book, health] = await Promise.all([
+    context.client.read((rpc) => rpc.book({ market: market.market, depth: PREVIEW_DEPTH })),
+    account && context.health(account),
+  ]);
+  return { market, contract, health, book };
+}
+
+const optionalDecimalOf = (value: string | undefined, name: string): string | undefined =>
+  value === undefined ? undefined : decimalOf(value, name);
+
+const termsOf = ({ side, size, value, leverage, price, slippage, reduceOnly }: PreviewRequest): PositionTerms => ({
+  side,
+  size: optionalDecimalOf(size, "size"),
+  value: optionalDecimalOf(value, "value"),
+  leverage: optionalDecimalOf(leverage, "leverage"),
+  price: optionalDecimalOf(price, "price"),
+  slippagePpm: slippage === undefined ? undefined : parsePercent(slippage, "the slippage"),
+  reduceOnly: flagOf(reduceOnly, "reduceOnly"),
+});
+
+/** X70: a position that passes through 0 ends its reduce-only triggers, so it would lose the new ones too. */
+function checkEntry({ market, health }: MarginState, { side, reduceOnly }: Pick<PositionTerms, "side" | "reduceOnly">): void {
+  if (reduceOnly === true) throw inputError("A reduce-only order opens no position, so it takes no take-profit or stop-loss.");
+  const held = health?.positions.find((each) => each.market === market.market)?.size ?? 0;
+  if (side === "buy" ? held < 0 : held > 0) throw inputError(oppositeMessage(market, held));
+}
+
+const oppositeMessage = ({ symbol }: MarketInfo, held: number): string =>
+  `Close the ${held > 0 ? "long" : "short"} position in ${symbol} first. Closing it would also end the take-profit and the stop-loss.`;
+
+const bracketIn = (triggers: readonly Trigger[], { id, market, side }: Entry): readonly Trigger[] =>
+  triggers.filter((each) => bracketIdsOf(id)[each.kind] === each.id && each.market === market && each.side !== side && each.isReduceOnly);
+
+/** The open orders with a bracket that this request cancels. Undefined if there is none. */
+async function findEntries(context: MarginContext, { id, market: name, subaccount }: CancelRequest) {
+  const account = await context.accountOf({ subaccount });
+  const { triggers = [] } = (await context.health(account)) ?? {};
+  if (!triggers.some((each) => each.id >= BRACKET_ID_FIRST)) return undefined;
+  const market = name === undefined ? undefined : (await context.market(name)).market;
+  const { orders = [] } = (await context.subaccount({ owner: account.owner, number: account.subaccount })) ?? {};
+  const cancelled = orders.filter((each) => each.id === (id ?? each.id) && each.market === (market ?? each.market));
+  const entries = cancelled.filter((each) => bracketIn(triggers, each).length > 0);
+  return entries.length === 0 ? undefined : { account, entries };
+}
+
+function cancelTriggers(
+  context: MarginContext,
+  { account: { subaccount }, triggers }: { readonly account: MarginAccountId; readonly triggers: readonly Trigger[] },
+  { prove, signal, feeCap }: OperationOptions,
+): Promise<ProvableReceipt> {
+  const operations = triggers.map(({ market, id }) => context.module.operations.cancelTrigger({ subaccount, market, id }));
+  return context.send(operations, { prove, signal, feeCap });
+}
+
+const succeeds = (sending: Promise<unknown>): Promise<boolean> =>
+  sending.then(
+    () => true,
+    (error: unknown) => (error instanceof ClientError ? false : Promise.reject(error)),
+  );

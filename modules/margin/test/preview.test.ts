@@ -1,0 +1,106 @@
+/** `previewPosition` against what the real ledger then does. */
+
+import t from "tap";
+import { catalogOf, findMarket, formatGrains, parsePrice, parseSize } from "../../../client/catalog.ts";
+import { marketsOf } from "../../markets/state/index.ts";
+import { leverageMaxOf, previewPosition } from "../client/preview.ts";
+import { bracketIdsOf, bracketOf } from "../client/terms.ts";
+import { BTC, ETH, MarginWorld, order, USD } from "../sim/world.ts";
+
+const FEES = { takerPpm: 450, makerPpm: 100, rebatePpm: 0 };
+const listed = { market: BTC, base: USD, quote: USD, lot: 1, tickValue: 100, state: "open", orderValueMin: 1e7, bid: null, ask: null };
+const market = findMarket(
+  catalogOf(
+    { feeAsset: USD, assets: [{ asset: USD, symbol: "USD", decimals: 6 }] },
+    {
+      markets: [{ ...listed, contract: { feed: "BTC/USD", sizeDecimals: 2, ...FEES } }],
+      assets: [{ asset: USD, grainDigits: 0, unit: 1e6 }],
+      feeLevels: [],
+    },
+  ),
+  "BTC-PERP",
+);
+
+/** Alice has 1,000 dollars, and Bob offers three levels on each side. */
+function openWorld(): MarginWorld {
+  const world = new MarginWorld({ revision: 1, fees: FEES }).open("alice", 1_000).open("bob", 900_000).open("carol", 900_000);
+  const levels = [3, 17, 40].flatMap((away) => [order("buy", away * 401, 10_000 - away), order("sell", away * 401, 10_000 + away)]);
+  world.must(["bob", ...levels]);
+  return world;
+}
+
+const stateOf = (world: MarginWorld) => ({
+  market,
+  contract: world.contract(),
+  health: world.health("alice"),
+  book: marketsOf(world.ledger).book({ market: BTC, depth: 100 }),
+});
+
+const CASES = {
+  "a long by value": { terms: { side: "buy", value: "7000" } },
+  "a short at 5x": { terms: { side: "sell", size: "100%", leverage: "5x" } },
+  "the largest long": { terms: { side: "buy", size: "100%" } },
+  "a long beside another position": {
+    terms: { side: "buy", size: "40" },
+    before: (world) => world.trade("carol", "alice", 3_000, { market: ETH }),
+  },
+  "a long that turns short": { terms: { side: "sell", size: "90.01" }, before: (world) => world.trade("alice", "carol", 2_000) },
+};
+
+for (const [name, { terms, before }] of Object.entries(CASES)) {
+  t.test(`X235: ${name}: the fee is the ledger's, and liquidation begins at the previewed mark and not a tick earlier`, async (t) => {
+    const world = openWorld();
+    before?.(world);
+    const preview = previewPosition(stateOf(world), terms);
+    const { marketEvents } = world.must(["alice", order(terms.side, preview.lots, preview.ticks, { mode: "immediateOrCancel" })]);
+    const fee = marketEvents.reduce((sum, each) => sum + (each[terms.side === "buy" ? "buyer" : "seller"]?.fee ?? 0), 0);
+    const { positions, value, equity } = world.health("alice");
+    const ticks = parsePrice(market, preview.liquidationPrice);
+    t.same([preview.isCovered, preview.fee, ticks], [true, formatGrains(market.quote, fee), positions[0].liquidationPrice]);
+    t.same([Number(preview.position), Number(preview.leverage)], [positions[0].size / 100, Math.floor((100 * value) / equity) / 100]);
+    if (terms.leverage !== undefined) t.ok(value <= 5 * equity && value > 4.99 * equity);
+    world.must(["bob", { type: "cancelAll", subaccount: 0, market: BTC, sides: "both" }]);
+    const isLiquidatedAt = (mark: number): boolean => {
+      const { events } = world.second({ [BTC]: mark });
+      t.equal(world.contract().mark, mark);
+      return events.some((event) => event.name === "liquidating");
+    };
+    const safe = ticks + Math.sign(positions[0].size);
+    t.same([Math.round((10_000 + safe) / 2), safe, ticks].map(isLiquidatedAt), [false, false, true]);
+  });
+}
+
+t.test("X235: one lot beyond `sizeMax` does not fill, and open orders lower it", async (t) => {
+  const world = openWorld();
+  const sizeMaxOf = (side) => parseSize(market, previewPosition(stateOf(world), { side, size: "1" }).sizeMax);
+  const [buy, sell] = [sizeMaxOf("buy"), sizeMaxOf("sell")];
+  world.must(["alice", order("sell", 4_000, 10_500)]);
+  t.same([sizeMaxOf("buy"), sell > 9_000, sizeMaxOf("sell")], [buy, true, 6_000]);
+  t.equal(previewPosition(stateOf(world), { side: "buy", size: `${(buy + 1) / 100}` }).isCovered, false);
+  world.run([["alice", order("buy", buy + 1, 10_100, { mode: "immediateOrCancel" })]]);
+  t.ok(world.sizeOf("alice") <= buy);
+});
+
+t.test("X235: bad terms say what is wrong", async (t) => {
+  const state = stateOf(openWorld());
+  t.equal(leverageMaxOf(state.contract), 10);
+  for (const [terms, message] of [
+    [{}, /either a size or a value/],
+    [{ size: "1", value: "5" }, /either a size or a value/],
+    [{ value: "0.5" }, /0.5 USD is less than one lot/],
+    [{ value: "1,000" }, /no separators/],
+    [{ size: "101%" }, /below 100%/],
+    [{ size: "1", leverage: "10.1" }, /above 0 and at most 10$/],
+    [{ size: "50%", reduceOnly: true }, /less than one lot/],
+  ])
+    t.throws(() => previewPosition(state, { side: "buy", ...terms }), message);
+  t.match(previewPosition({ ...state, health: undefined }, { side: "buy", size: "1" }), { sizeMax: "0.00", isCovered: false });
+  const withCollateral = { ...state, health: { ...state.health, cash: 0 } };
+  t.equal(previewPosition(withCollateral, { side: "buy", size: "50" }).liquidationPrice, undefined);
+  const entry = { id: 2 ** 52 - 1, side: "sell", lots: 5, ticks: 10_200 };
+  t.match(bracketOf(market, entry, { stopLoss: "103" }, 10_000), [
+    { id: bracketIdsOf(entry.id).stop, side: "buy", size: 5, isReduceOnly: true },
+  ]);
+  t.equal(bracketIdsOf(entry.id).takeProfit, 2 ** 32 - 1);
+  t.throws(() => bracketOf(market, entry, { stopLoss: "101" }, 10_000), /stop-loss must be above the order's price, 102/);
+});
