@@ -3,7 +3,7 @@
 import { ACCOUNT, integer } from "../../../node/cli/command_input.ts";
 import type { CommandTable } from "../../../node/cli/commands.ts";
 import { describeHistory, describeOrders, HISTORY, queryOf, TIMES } from "../../markets/commands/history.ts";
-import { FILL_WORDS } from "../client/history_views.ts";
+import { FILL_WORDS, type FundingPaymentView, type MarginFillView, type PastTriggerView } from "../client/history_views.ts";
 import { TRIGGER_WORDS } from "../client/views.ts";
 import { HOURS_MAX } from "../wire/history_routes.ts";
 import { MARKET, OWN, read } from "./options.ts";
@@ -25,7 +25,7 @@ export const HISTORY_COMMANDS: CommandTable = {
     input: INPUT,
     examples: ["perp history fills --market BTC-PERP --from 1"],
     run: (client, input) => client.fillHistory(queryOf(input)),
-    text: describeHistory(
+    text: describeHistory<MarginFillView>(
       {
         time: ({ timeMs }) => timeOf(timeMs),
         contract: ({ symbol }) => symbol,
@@ -46,7 +46,7 @@ export const HISTORY_COMMANDS: CommandTable = {
     input: INPUT,
     examples: ["perp history triggers --from 1"],
     run: (client, input) => client.triggerHistory(queryOf(input)),
-    text: describeHistory(
+    text: describeHistory<PastTriggerView>(
       {
         ended: ({ timeMs }) => timeOf(timeMs),
         contract: ({ symbol }) => symbol,
@@ -65,7 +65,7 @@ export const HISTORY_COMMANDS: CommandTable = {
     input: INPUT,
     examples: ["perp history funding --since 7d --from 1"],
     run: (client, input) => client.fundingHistory(queryOf(input)),
-    text: describeHistory(
+    text: describeHistory<FundingPaymentView>(
       {
         hour: ({ startMs }) => timeOf(startMs),
         contract: ({ symbol }) => symbol,

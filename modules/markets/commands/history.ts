@@ -1,6 +1,6 @@
 /** `sealstone spot history`, and the options and tables that `perp history` shares with it. */
 
-import type { HistoryQuery, PastOrderView, TradingHistory } from "../../../client/index.ts";
+import type { HistoryQuery, PastOrderView, TradeView, TradingHistory } from "../../../client/index.ts";
 import { ACCOUNT, type InputOf, integer, type Parse, SIGNER } from "../../../node/cli/command_input.ts";
 import type { CommandTable } from "../../../node/cli/commands.ts";
 import { durationOf } from "../../../node/command/duration.ts";
@@ -96,7 +96,7 @@ export const HISTORY_COMMANDS: CommandTable = {
     input: INPUT,
     examples: ["spot history fills --market ETH/USD --since 2026-12-01 --from 1"],
     run: (client, input) => client.markets.fillHistory(queryOf(input)),
-    text: describeHistory(
+    text: describeHistory<TradeView>(
       {
         time: ({ timeMs }) => timeOf(timeMs),
         order: ({ id, origin }) => (origin === "order" ? id : origin),
