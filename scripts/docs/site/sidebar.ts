@@ -50,7 +50,10 @@ export const CHAPTERS: readonly Chapter[] = [
       ...inFolder("operate", "builder upgrades releases"),
     ],
   },
-  { title: "Trade", pages: [...inFolder("build", "trading perpetuals trading-history options lending guards ccxt fix order-links bundles")] },
+  {
+    title: "Trade",
+    pages: [...inFolder("build", "trading perpetuals trading-history options lending guards ccxt fix order-links bundles")],
+  },
   {
     title: "Experimental modules",
     pages: [...inFolder("venue", "shards"), ...inFolder("build", "rollups blobs channels private-transfers hidden")],
