@@ -7,9 +7,9 @@ import { orderHistoryRoute } from "../../../types/markets/history_routes.ts";
 import { orderRoute } from "../../../types/markets/routes.ts";
 import { margin } from "../api.ts";
 import { marginTopics } from "../node/routes.ts";
-import { activeOf, BTC, DOLLAR, ETH, idOf, op, order, type Plan, START_MS } from "../sim/world.ts";
+import { activeOf, BTC, DOLLAR, ETH, idOf, op, order, type Plan, START_MS } from "../sim/fixture.ts";
 import { contractHoursRoute, fundingPaymentsRoute, marginFillsRoute, triggerHistoryRoute } from "../wire/history_routes.ts";
-import { HOUR_MS, indexedWorld } from "./indexed_world.ts";
+import { HOUR_MS, indexedFixture } from "./indexed_fixture.ts";
 
 const FEES = { takerPpm: 450, makerPpm: 0, rebatePpm: 70 };
 const of = (name: string, more = {}) => ({ id: idOf(name), subaccount: 0, ...more });
@@ -20,33 +20,33 @@ const stop = (fields) =>
 /** Traders at all leverages, a thin book and a small backstop. The prices slide, jump down and jump up, across two ends of an hour. */
 function crash(t, revision: number) {
   const traders = Array.from({ length: 24 }, (_, index) => `trader ${index}`);
-  const made = indexedWorld(t, { revision, traders, fees: FEES, jump: "5%", limits: { settlingSeconds: 97 } });
-  const { world, endHour } = made;
-  world.addTwin();
+  const made = indexedFixture(t, { revision, traders, fees: FEES, jump: "5%", limits: { settlingSeconds: 97 } });
+  const { fixture, endHour } = made;
+  fixture.addTwin();
   const stream = createStream(7, "history");
   const deposits = new Map([...traders.map((name) => [name, 1_000] as const), ["alice", 900_000], ["bob", 20_000], ["carol", 5_000]]);
-  for (const [name, dollars] of deposits) world.open(name, dollars);
-  world.must(...[BTC, ETH].map((market): Plan => ["venue", op("giveToFund", { market, grains: 300 * DOLLAR })]));
-  world.must(["bob", op("setBackstop", { grains: 9_000 * DOLLAR })]);
+  for (const [name, dollars] of deposits) fixture.open(name, dollars);
+  fixture.must(...[BTC, ETH].map((market): Plan => ["venue", op("giveToFund", { market, grains: 300 * DOLLAR })]));
+  fixture.must(["bob", op("setBackstop", { grains: 9_000 * DOLLAR })]);
   for (const [index, name] of traders.entries()) {
     for (const market of index % 3 === 0 ? [BTC, ETH] : [BTC]) {
       const [size, price] = [Math.floor((1_003 + 331 * index) / (index % 3 === 0 ? 2 : 1)), 9_995 + stream.below(10)];
-      world.trade(...(index % 4 === 3 ? ["alice", name] : [name, "alice"]), size, { market, price });
+      fixture.trade(...(index % 4 === 3 ? ["alice", name] : [name, "alice"]), size, { market, price });
     }
   }
-  world.must([traders[1], stop({ triggerPrice: 9_800 })]);
+  fixture.must([traders[1], stop({ triggerPrice: 9_800 })]);
   const quote = (market: number, size: number): Plan => {
-    const { mark } = world.contract(market);
+    const { mark } = fixture.contract(market);
     const sides = { bid: mark - 9, bidSize: size, ask: mark + 11, askSize: size };
     return ["alice", { type: "quote", subaccount: 0, market, layer: 0, ...sides, tillMs: 0, number: 0 }];
   };
   function move(factor: number, seconds: number, depth: number): void {
     for (let second = 0; second < seconds; second++) {
-      world.second(Object.fromEntries([BTC, ETH].map((market) => [market, Math.round(world.prices[market] * factor)])));
-      const { mark } = world.contract();
+      fixture.second(Object.fromEntries([BTC, ETH].map((market) => [market, Math.round(fixture.prices[market] * factor)])));
+      const { mark } = fixture.contract();
       const side = stream.chance(0.5) ? "buy" : "sell";
       const taking = order(side, 20 + stream.below(280), mark + (side === "buy" ? 50 : -50), { mode: "immediateOrCancel" });
-      const [failing] = world.query("takeovers", { count: 1 }).accounts;
+      const [failing] = fixture.query("takeovers", { count: 1 }).accounts;
       const takeover = failing && op("takeOver", { owner: failing.owner, target: 0, sharePpm: 500_000 });
       // The first takeover is rolled back with its chain.
       const undone = takeover?.map((slot) => ({ ...slot, flags: slot.flags | 1 }));
@@ -56,7 +56,7 @@ function crash(t, revision: number) {
             ["carol", takeover],
           ]
         : [];
-      world.run([quote(BTC, depth), quote(ETH, depth), ["carol", taking], ...takeovers]);
+      fixture.run([quote(BTC, depth), quote(ETH, depth), ["carol", taking], ...takeovers]);
     }
   }
   move(1, 12, 400);
@@ -65,20 +65,20 @@ function crash(t, revision: number) {
   move(0.96, 8, 0);
   endHour();
   move(1.045, 16, 100);
-  world.must(["venue", { type: "marketSet", market: ETH, state: "cancelsOnly" }, op("settleContract", { market: ETH })]);
-  for (let second = 0; second < 3; second++) world.second();
+  fixture.must(["venue", { type: "marketSet", market: ETH, state: "cancelsOnly" }, op("settleContract", { market: ETH })]);
+  for (let second = 0; second < 3; second++) fixture.second();
   return { ...made, deposits };
 }
 
 for (const revision of [0, 1]) {
   t.test(`X233, X234: a crash in revision ${revision}: fills, fees and funding explain each account's equity to the grain`, async (t) => {
-    const { world, node, deposits } = crash(t, revision);
+    const { fixture, node, deposits } = crash(t, revision);
     const all = [];
     let funded = 0;
     for (const [name, dollars] of deposits) {
       const fills = (await node.list(marginFillsRoute, "fills", of(name, { count: 7 }))).reverse();
       const paid = sum(await node.list(fundingPaymentsRoute, "payments", of(name, { count: 2 })), (each) => each.paid);
-      const { equity, positions } = world.health(name);
+      const { equity, positions } = fixture.health(name);
       const realised = sum(fills, ({ profit, fee, payment }) => profit - fee + payment);
       t.equal(dollars * DOLLAR + realised - paid + sum(positions, ({ profit }) => profit), equity, name);
       const held = { [BTC]: 0, [ETH]: 0 };
@@ -87,14 +87,14 @@ for (const revision of [0, 1]) {
         held[market] += side === "buy" ? size : -size;
         return start;
       });
-      t.same([fills.map(({ startPosition }) => startPosition), held[BTC], held[ETH]], [starts, world.sizeOf(name), 0]);
+      t.same([fills.map(({ startPosition }) => startPosition), held[BTC], held[ETH]], [starts, fixture.sizeOf(name), 0]);
       all.push(...fills);
       funded += Number(paid !== 0);
     }
     const kinds = ["bankrupt", "deleveraged", "liquidation", "settled", "taken", "takeover", "trade", "trigger"];
     t.same([...new Set(all.map(({ kind }) => kind))].sort(), kinds, "the scenario has every kind");
     t.equal(funded, deposits.size, "and every account has funding");
-    const id = activeOf(world.ledger, margin).account;
+    const id = activeOf(fixture.ledger, margin).account;
     for (const subaccount of [0, 1, 2]) all.push(...(await node.list(marginFillsRoute, "fills", { id, subaccount })));
     t.same([sum(all, ({ payment }) => payment), sum(all, ({ side, size }) => (side === "buy" ? size : -size))], [0, 0], "with the funds");
 
@@ -116,24 +116,24 @@ for (const revision of [0, 1]) {
 
 /** Alice holds a long through three hours, and changes it in the third. `paidAt` has what the ledger says at the end of each hour. */
 function threeHours(t) {
-  const made = indexedWorld(t, { fees: FEES });
-  const { world, endHour } = made;
-  world.open("alice", 50_000).open("bob", 50_000).trade("alice", "bob", 33_333);
-  world.must(["alice", stop({ triggerPrice: 9_000 })]);
-  const paid = () => world.health("alice").positions[0].fundingPaid;
+  const made = indexedFixture(t, { fees: FEES });
+  const { fixture, endHour } = made;
+  fixture.open("alice", 50_000).open("bob", 50_000).trade("alice", "bob", 33_333);
+  fixture.must(["alice", stop({ triggerPrice: 9_000 })]);
+  const paid = () => fixture.health("alice").positions[0].fundingPaid;
   const [paidAt, snapshots] = [[], []];
   for (const mark of [10_100, 9_900, 10_050]) {
-    for (let second = 0; second < 5; second++) world.second({ [BTC]: mark });
-    snapshots.push(world.ledger.snapshot());
+    for (let second = 0; second < 5; second++) fixture.second({ [BTC]: mark });
+    snapshots.push(fixture.ledger.snapshot());
     if (paidAt.length < 2) endHour();
     else {
       // X42: after the grace period the contract trades in auctions.
-      world.must(["alice", order("sell", 11_111, mark)], ["bob", order("buy", 11_111, mark)]);
-      for (let second = 0; second < 7; second++) world.second();
+      fixture.must(["alice", order("sell", 11_111, mark)], ["bob", order("buy", 11_111, mark)]);
+      for (let second = 0; second < 7; second++) fixture.second();
     }
     paidAt.push(paid());
   }
-  world.must(["alice", op("cancelTrigger", { market: BTC, id: 1 })]);
+  fixture.must(["alice", op("cancelTrigger", { market: BTC, id: 1 })]);
   const payments = paidAt.map((total, hour) => ({ startMs: START_MS + hour * HOUR_MS, paid: total - (paidAt[hour - 1] ?? 0) })).reverse();
   return { ...made, payments, snapshots };
 }

@@ -5,7 +5,7 @@ import { catalogOf, findMarket, formatGrains, parsePrice, parseSize } from "../.
 import { marketsOf } from "../../markets/state/index.ts";
 import { leverageMaxOf, previewPosition } from "../client/preview.ts";
 import { bracketIdsOf, bracketOf } from "../client/terms.ts";
-import { BTC, ETH, MarginWorld, order, USD } from "../sim/world.ts";
+import { BTC, ETH, MarginFixture, order, USD } from "../sim/fixture.ts";
 
 const FEES = { takerPpm: 450, makerPpm: 100, rebatePpm: 0 };
 const listed = { market: BTC, base: USD, quote: USD, lot: 1, tickValue: 100, state: "open", orderValueMin: 1e7, bid: null, ask: null };
@@ -22,18 +22,18 @@ const market = findMarket(
 );
 
 /** Alice has 1,000 dollars, and Bob offers three levels on each side. */
-function openWorld(): MarginWorld {
-  const world = new MarginWorld({ revision: 1, fees: FEES }).open("alice", 1_000).open("bob", 900_000).open("carol", 900_000);
+function openFixture(): MarginFixture {
+  const fixture = new MarginFixture({ revision: 1, fees: FEES }).open("alice", 1_000).open("bob", 900_000).open("carol", 900_000);
   const levels = [3, 17, 40].flatMap((away) => [order("buy", away * 401, 10_000 - away), order("sell", away * 401, 10_000 + away)]);
-  world.must(["bob", ...levels]);
-  return world;
+  fixture.must(["bob", ...levels]);
+  return fixture;
 }
 
-const stateOf = (world: MarginWorld) => ({
+const stateOf = (fixture: MarginFixture) => ({
   market,
-  contract: world.contract(),
-  health: world.health("alice"),
-  book: marketsOf(world.ledger).book({ market: BTC, depth: 100 }),
+  contract: fixture.contract(),
+  health: fixture.health("alice"),
+  book: marketsOf(fixture.ledger).book({ market: BTC, depth: 100 }),
 });
 
 const CASES = {
@@ -42,27 +42,27 @@ const CASES = {
   "the largest long": { terms: { side: "buy", size: "100%" } },
   "a long beside another position": {
     terms: { side: "buy", size: "40" },
-    before: (world) => world.trade("carol", "alice", 3_000, { market: ETH }),
+    before: (fixture) => fixture.trade("carol", "alice", 3_000, { market: ETH }),
   },
-  "a long that turns short": { terms: { side: "sell", size: "90.01" }, before: (world) => world.trade("alice", "carol", 2_000) },
+  "a long that turns short": { terms: { side: "sell", size: "90.01" }, before: (fixture) => fixture.trade("alice", "carol", 2_000) },
 };
 
 for (const [name, { terms, before }] of Object.entries(CASES)) {
   t.test(`X235: ${name}: the fee is the ledger's, and liquidation begins at the previewed mark and not a tick earlier`, async (t) => {
-    const world = openWorld();
-    before?.(world);
-    const preview = previewPosition(stateOf(world), terms);
-    const { marketEvents } = world.must(["alice", order(terms.side, preview.lots, preview.ticks, { mode: "immediateOrCancel" })]);
+    const fixture = openFixture();
+    before?.(fixture);
+    const preview = previewPosition(stateOf(fixture), terms);
+    const { marketEvents } = fixture.must(["alice", order(terms.side, preview.lots, preview.ticks, { mode: "immediateOrCancel" })]);
     const fee = marketEvents.reduce((sum, each) => sum + (each[terms.side === "buy" ? "buyer" : "seller"]?.fee ?? 0), 0);
-    const { positions, value, equity } = world.health("alice");
+    const { positions, value, equity } = fixture.health("alice");
     const ticks = parsePrice(market, preview.liquidationPrice);
     t.same([preview.isCovered, preview.fee, ticks], [true, formatGrains(market.quote, fee), positions[0].liquidationPrice]);
     t.same([Number(preview.position), Number(preview.leverage)], [positions[0].size / 100, Math.floor((100 * value) / equity) / 100]);
     if (terms.leverage !== undefined) t.ok(value <= 5 * equity && value > 4.99 * equity);
-    world.must(["bob", { type: "cancelAll", subaccount: 0, market: BTC, sides: "both" }]);
+    fixture.must(["bob", { type: "cancelAll", subaccount: 0, market: BTC, sides: "both" }]);
     const isLiquidatedAt = (mark: number): boolean => {
-      const { events } = world.second({ [BTC]: mark });
-      t.equal(world.contract().mark, mark);
+      const { events } = fixture.second({ [BTC]: mark });
+      t.equal(fixture.contract().mark, mark);
       return events.some((event) => event.name === "liquidating");
     };
     const safe = ticks + Math.sign(positions[0].size);
@@ -71,18 +71,18 @@ for (const [name, { terms, before }] of Object.entries(CASES)) {
 }
 
 t.test("X235: one lot beyond `sizeMax` does not fill, and open orders lower it", async (t) => {
-  const world = openWorld();
-  const sizeMaxOf = (side) => parseSize(market, previewPosition(stateOf(world), { side, size: "1" }).sizeMax);
+  const fixture = openFixture();
+  const sizeMaxOf = (side) => parseSize(market, previewPosition(stateOf(fixture), { side, size: "1" }).sizeMax);
   const [buy, sell] = [sizeMaxOf("buy"), sizeMaxOf("sell")];
-  world.must(["alice", order("sell", 4_000, 10_500)]);
+  fixture.must(["alice", order("sell", 4_000, 10_500)]);
   t.same([sizeMaxOf("buy"), sell > 9_000, sizeMaxOf("sell")], [buy, true, 6_000]);
-  t.equal(previewPosition(stateOf(world), { side: "buy", size: `${(buy + 1) / 100}` }).isCovered, false);
-  world.run([["alice", order("buy", buy + 1, 10_100, { mode: "immediateOrCancel" })]]);
-  t.ok(world.sizeOf("alice") <= buy);
+  t.equal(previewPosition(stateOf(fixture), { side: "buy", size: `${(buy + 1) / 100}` }).isCovered, false);
+  fixture.run([["alice", order("buy", buy + 1, 10_100, { mode: "immediateOrCancel" })]]);
+  t.ok(fixture.sizeOf("alice") <= buy);
 });
 
 t.test("X235: bad terms say what is wrong", async (t) => {
-  const state = stateOf(openWorld());
+  const state = stateOf(openFixture());
   t.equal(leverageMaxOf(state.contract), 10);
   for (const [terms, message] of [
     [{}, /either a size or a value/],

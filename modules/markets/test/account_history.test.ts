@@ -8,21 +8,21 @@ import { ZERO_HASH } from "../../../types/ids.ts";
 import { agentsRoute, orderHistoryRoute, tickersRoute, tradeHistoryRoute } from "../../../types/markets/history_routes.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { candlesRoute, tickerRoute } from "../../../types/markets/routes.ts";
-import { COIN, idOf, order, SPOT, START_MS, USD } from "../../margin/sim/world.ts";
-import { indexedWorld } from "../../margin/test/indexed_world.ts";
+import { COIN, idOf, order, SPOT, START_MS, USD } from "../../margin/sim/fixture.ts";
+import { indexedFixture } from "../../margin/test/indexed_fixture.ts";
 
 const spot = (side, size: number, price: number, fields = {}) => order(side, size, price, { market: SPOT, ...fields });
 const alice = { id: idOf("alice") };
 
 function openSpot(t) {
-  const made = indexedWorld(t);
+  const made = indexedFixture(t);
   for (const [name, subaccount] of [
     ["alice", 0],
     ["alice", 3],
     ["bob", 0],
   ]) {
     const deposits = [USD, COIN].map((asset) => ({ type: "deposit", subaccount, asset, grains: 1e12 }));
-    made.world.must([name, { type: "subaccountOpen", subaccount }, ...deposits]);
+    made.fixture.must([name, { type: "subaccountOpen", subaccount }, ...deposits]);
   }
   return made;
 }
@@ -30,14 +30,14 @@ function openSpot(t) {
 /** Alice's order 1 is filled in two parts. She uses its id again for one that she cancels, takes with 2, and leaves 4 open. */
 function traded(t) {
   const made = openSpot(t);
-  const { world } = made;
-  world.must(["alice", spot("sell", 100, 10_000, { id: 1 })]);
-  world.must(["bob", spot("buy", 40, 10_000)]);
-  const snapshot = world.ledger.snapshot();
-  world.must(["bob", spot("buy", 90, 10_000)]);
-  world.must(["alice", spot("sell", 50, 10_300, { id: 1 }), spot("sell", 50, 10_400, { id: 4 })]);
-  world.must(["alice", { type: "cancel", subaccount: 0, market: SPOT, id: 1, openSize: 0 }]);
-  world.must(["alice", spot("sell", 30, 9_900, { id: 2, subaccount: 3 })]);
+  const { fixture } = made;
+  fixture.must(["alice", spot("sell", 100, 10_000, { id: 1 })]);
+  fixture.must(["bob", spot("buy", 40, 10_000)]);
+  const snapshot = fixture.ledger.snapshot();
+  fixture.must(["bob", spot("buy", 90, 10_000)]);
+  fixture.must(["alice", spot("sell", 50, 10_300, { id: 1 }), spot("sell", 50, 10_400, { id: 4 })]);
+  fixture.must(["alice", { type: "cancel", subaccount: 0, market: SPOT, id: 1, openSize: 0 }]);
+  fixture.must(["alice", spot("sell", 30, 9_900, { id: 2, subaccount: 3 })]);
   return { ...made, snapshot };
 }
 
@@ -73,14 +73,14 @@ t.test("X230: ended orders and own fills, by account and subaccount, by time and
 t.test(
   "X230: the files of a release, which lack this index, give the same; after state sync an order says that it may lack fills",
   async (t) => {
-    const { world, node, folder, join, snapshot } = traded(t);
+    const { fixture, node, folder, join, snapshot } = traded(t);
     const whole = await node.get(orderHistoryRoute, alice);
     node.stop();
     for (const name of readdirSync(`${folder}/first`)) if (/^(trading|margin)/.test(name)) rmSync(`${folder}/first/${name}`);
     const file = new DatabaseSync(`${folder}/first/markets.sqlite`);
     file.exec("DROP TABLE start");
     file.close();
-    const upgraded = join("first", world.ledger.snapshot());
+    const upgraded = join("first", fixture.ledger.snapshot());
     t.same(await upgraded.get(orderHistoryRoute, alice), whole);
     const synced = join("synced", snapshot);
     t.ok((await synced.get(tickersRoute)).knownFromMs > START_MS, "also before its first block");
@@ -95,17 +95,17 @@ t.test(
 );
 
 t.test("X231: an account's agents follow the state, also after a snapshot", async (t) => {
-  const { world, node, join } = openSpot(t);
+  const { fixture, node, join } = openSpot(t);
   const serve = (name: string, owner: string, subaccount: number) => [name, { type: "agentServe", owner, subaccount }];
   const set = (name: string, subaccount: number, rights: string, tillMs = 0) => {
     return { type: "agentSet", key: idOf(name), subaccount, rights, market: ALL_MARKETS, tillMs };
   };
   const listed = async (from = node, filter = {}) =>
     (await from.get(agentsRoute, { ...alice, ...filter })).agents.map(({ key, subaccount, rights }) => [key, subaccount, rights]);
-  world.must(serve("carol", alice.id, 0), serve("dave", alice.id, 3), serve("erin", alice.id, 0));
-  world.must(["alice", set("carol", 0, "trade", world.timeMs + 2)]);
+  fixture.must(serve("carol", alice.id, 0), serve("dave", alice.id, 3), serve("erin", alice.id, 0));
+  fixture.must(["alice", set("carol", 0, "trade", fixture.timeMs + 2)]);
   t.same(await listed(), [[idOf("carol"), 0, "trade"]], "one without rights is left out");
-  world.must(["alice", set("dave", 3, "cancel")]);
+  fixture.must(["alice", set("dave", 3, "cancel")]);
   t.same(
     await listed(),
     [
@@ -115,27 +115,27 @@ t.test("X231: an account's agents follow the state, also after a snapshot", asyn
     "an expired one stays",
   );
   t.same(await listed(node, { subaccount: 3 }), [[idOf("dave"), 3, "cancel"]]);
-  const restored = join("restored", world.ledger.snapshot());
+  const restored = join("restored", fixture.ledger.snapshot());
   t.same(await listed(restored), await listed());
-  world.must(serve("carol", ZERO_HASH, 0), ["alice", set("dave", 3, "none")]);
-  world.must(serve("guardian", idOf("bob"), 0), ["bob", set("guardian", 0, "trade")]);
+  fixture.must(serve("carol", ZERO_HASH, 0), ["alice", set("dave", 3, "none")]);
+  fixture.must(serve("guardian", idOf("bob"), 0), ["bob", set("guardian", 0, "trade")]);
   t.same(await listed(), [], "nor is another owner's agent in the freed slot listed");
   for (const each of [node, restored]) each.stop();
 });
 
 t.test("X62: candles of 5 and 15 minutes and 4 hours join their parts, and all tickers equal the single ones", async (t) => {
-  const { world, node } = openSpot(t);
+  const { fixture, node } = openSpot(t);
   const trades = [];
   for (let step = 0; step < 60; step++) {
     const price = 10_000 + ((step * 37) % 101);
-    world.run(
+    fixture.run(
       [
         ["bob", spot("sell", 20 + step, price, { mode: "postOnly" })],
         ["alice", spot("buy", 20 + step, price)],
       ],
       (step % 7) * 97_000 + 1,
     );
-    trades.push({ timeMs: world.timeMs, price, size: 20 + step });
+    trades.push({ timeMs: fixture.timeMs, price, size: 20 + step });
     if (step % 20 === 0) t.equal((await node.get(tickersRoute)).tickers[0].trades, step + 1);
   }
   for (const [span, minutes] of [
@@ -163,7 +163,7 @@ t.test("X62: candles of 5 and 15 minutes and 4 hours join their parts, and all t
   const { height, timeMs, tickers } = await node.get(tickersRoute);
   t.equal(tickers.length, 3);
   t.same({ height, timeMs, ...tickers[0] }, await node.get(tickerRoute, { market: SPOT }));
-  world.run([], 25 * 3_600_000);
+  fixture.run([], 25 * 3_600_000);
   t.match((await node.get(tickersRoute)).tickers[0], { last: trades.at(-1).price, trades: 0 }, "a day later");
   node.stop();
 });

@@ -1,4 +1,4 @@
-/** A `MarginWorld` whose blocks reach the node parts of markets and margin, with their files and routes. */
+/** A `MarginFixture` whose blocks reach the node parts of markets and margin, with their files and routes. */
 
 import { mkdirSync } from "node:fs";
 import type { Test } from "tap";
@@ -7,7 +7,7 @@ import type { Ledger } from "../../../ledger/ledger.ts";
 import { appOf, fakeCore } from "../../../test/node/rpc/fake_core.ts";
 import { startMarkets } from "../../markets/node/service.ts";
 import { startMargin } from "../node/service.ts";
-import { MarginWorld, type WorldOptions } from "../sim/world.ts";
+import { type FixtureOptions, MarginFixture } from "../sim/fixture.ts";
 
 export const HOUR_MS = 3_600_000;
 
@@ -57,11 +57,11 @@ export function startNode(t: Test, { ledger, genesis, folder }) {
   };
 }
 
-export function indexedWorld(t: Test, options: WorldOptions = {}) {
+export function indexedFixture(t: Test, options: FixtureOptions = {}) {
   const folder = t.testdir();
   const blocks = [];
   let node: ReturnType<typeof startNode>;
-  const world = new (class extends MarginWorld {
+  const fixture = new (class extends MarginFixture {
     override create(): Ledger {
       const ledger = super.create();
       if (node !== undefined) return ledger;
@@ -71,9 +71,9 @@ export function indexedWorld(t: Test, options: WorldOptions = {}) {
   })({ revision: 1, ...options });
   /** Another node, from a snapshot or else from genesis. */
   function join(name: string, snapshot?: ReturnType<Ledger["snapshot"]>) {
-    const ledger = world.create();
+    const ledger = fixture.create();
     if (snapshot !== undefined && !ledger.restore(snapshot)) throw new Error("the snapshot is refused");
-    const joined = startNode(t, { ledger, genesis: world.genesis, folder: `${folder}/${name}` });
+    const joined = startNode(t, { ledger, genesis: fixture.genesis, folder: `${folder}/${name}` });
     const follow = (toHeight = blocks.length): void => {
       for (const block of blocks.slice(ledger.height, toHeight)) joined.execute(block);
     };
@@ -81,8 +81,8 @@ export function indexedWorld(t: Test, options: WorldOptions = {}) {
   }
   /** Skips to the end of the hour, and lets the grace period pass. The next `second` is the first of the next hour. */
   function endHour(): void {
-    world.run([], HOUR_MS - (world.timeMs % HOUR_MS) - 70_000);
-    while ((world.timeMs + 1_000) % HOUR_MS >= 1_000) world.second();
+    fixture.run([], HOUR_MS - (fixture.timeMs % HOUR_MS) - 70_000);
+    while ((fixture.timeMs + 1_000) % HOUR_MS >= 1_000) fixture.second();
   }
-  return { world, node, folder, join, endHour };
+  return { fixture, node, folder, join, endHour };
 }
