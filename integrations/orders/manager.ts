@@ -1,0 +1,293 @@
+/** Sends the requests of a gateway's orders to the chain, also after a restart. Successes are reported from events, in the chain's order.
+ *  A failure is reported once the events of its block are, so that it comes with the order's true state. */
+
+import { pause } from "../../client/events.ts";
+import { notSent } from "../../client/markets/orders.ts";
+import { ClientError } from "../../client/modules/errors.ts";
+import type { Receipt } from "../../client/modules/interface.ts";
+import { assert } from "../../types/assert.ts";
+import { fromHex, toHex } from "../../types/bytes.ts";
+import { Follower } from "./follower.ts";
+import { chainIdOfSerial } from "./ids.ts";
+import { isLive, type Order, type Refusal, type Request } from "./order.ts";
+import { Orders, type OrdersOptions } from "./orders.ts";
+import { outcomeOf } from "./outcome.ts";
+import {
+  amendOperationsOf,
+  cancelOperationOf,
+  isWaitingTrigger,
+  type Operations,
+  type Placement,
+  placeOperationOf,
+  sealingOf,
+  type Terms,
+} from "./terms.ts";
+import type { Venue } from "./venue.ts";
+
+export interface ManagerOptions<Data> extends Pick<OrdersOptions<Data>, "store" | "liveMax" | "onUpdate"> {
+  readonly venue: Venue;
+  /** The venue that signs for a subaccount, where agents of one owner share the manager. Default: `venue`. */
+  readonly venueOf?: (subaccount: number) => Venue;
+  /** Gives the terms of a request that has none. It refuses one by throwing ClientError "notSent". */
+  readonly prepare?: (order: Order<Data>, request: Request<Data>) => Promise<Terms>;
+  /** Updates have become durable. */
+  readonly onCommitted?: () => void;
+  /** The manager cannot go on, as when the disk is full. Abort `signal`, and close the store. */
+  readonly fail: (error: unknown) => void;
+  readonly log: (line: string) => void;
+  readonly signal: AbortSignal;
+}
+
+/** OM7. */
+const REQUEST_AGE_MS_MAX = 30_000;
+/** The SDK's own limit. Further orders wait here, where they can still be refused. */
+const PLACING_MAX = 64;
+/** An urgent transaction has at most 128 slots (MK20). */
+const CANCELS_MAX = 64;
+const RETRY_MS = 1_000;
+/** Each cancel that fails costs a fee. */
+const CANCEL_RETRY_MS = 5_000;
+
+/** An order, and the version of it that a cancel names. */
+interface Cancel<Data> {
+  readonly order: Order<Data>;
+  readonly placement: Placement;
+}
+
+interface Placing<Data> {
+  readonly order: Order<Data>;
+  readonly request: Request<Data>;
+}
+
+export class OrderManager<Data> {
+  readonly orders: Orders<Data>;
+  readonly #options: ManagerOptions<Data>;
+  readonly #follower: Follower<Data>;
+  /** By the order's id. */
+  readonly #placing = new Set<number>();
+  /** By the id on the chain, so that the cancel of a replacement does not wait for that of the old order. */
+  readonly #cancelling = new Set<number>();
+  /** The chain's height at the start. Undefined until then. */
+  #startHeight: number | undefined;
+  #isAdvancing = false;
+  #committing: Promise<void> | undefined;
+
+  constructor(options: ManagerOptions<Data>) {
+    this.#options = options;
+    this.orders = new Orders({ ...options, owner: options.venue.owner, onDue: () => this.#advanceSoon() });
+    const fail = (error: unknown): void => this.#fail(error);
+    this.#follower = new Follower({ ...options, orders: this.orders, fail, commit: (change) => void this.#commit(change) });
+  }
+
+  /** Follows the chain, and sends what is due from now on. Throws ClientError if no node answers. */
+  async start(): Promise<void> {
+    const { venue, store } = this.#options;
+    const height = await venue.height();
+    // Without orders there is nothing to catch up on, and the node may have pruned the blocks since.
+    if (this.orders.live.size === 0) await this.#commit(() => Object.assign(store.counters, { height }));
+    this.#startHeight = height;
+    this.#follower.follow().catch((error) => this.#fail(error));
+    this.#advanceSoon();
+  }
+
+  /** OM8: the promise is that of the commit, whose failure is reported already. */
+  #commit(change: () => unknown): Promise<void> {
+    const { store, onCommitted, signal } = this.#options;
+    signal.throwIfAborted();
+    store.write(change);
+    const committing = store.committed();
+    if (committing !== this.#committing) committing.then(() => signal.aborted || onCommitted?.()).catch((error) => this.#fail(error));
+    this.#committing = committing;
+    return committing;
+  }
+
+  #fail(error: unknown): void {
+    if (!this.#options.signal.aborted) this.#options.fail(error);
+  }
+
+  /** Never within the change that has made something due, which may be half done. */
+  #advanceSoon(): void {
+    if (this.#isAdvancing || this.#startHeight === undefined) return;
+    this.#isAdvancing = true;
+    queueMicrotask(() => {
+      this.#isAdvancing = false;
+      if (!this.#options.signal.aborted) this.#advance();
+    });
+  }
+
+  #advance(): void {
+    const cancels: Cancel<Data>[] = [];
+    const exitIds = new Set<number>();
+    for (const order of this.orders.due) {
+      const { request, placement } = order;
+      // OM7: a replacement can be stuck for hundreds of blocks, so the cancel does not wait for it.
+      const mustEnd = order.mustCancel || request?.type === "cancel";
+      if (mustEnd && placement !== undefined && !this.#cancelling.has(placement.id)) cancels.push({ order, placement });
+      if (request === undefined || request.type === "cancel" || this.#placing.has(order.id) || exitIds.has(order.id)) continue;
+      const exits = request.type === "place" ? this.#pendingExitsOf(order) : [];
+      for (const exit of exits) exitIds.add(exit.order.id);
+      // What is signed has a nonce already, which a new transaction must not take.
+      if (request.signed === undefined && this.#placing.size >= PLACING_MAX) continue;
+      const all = [{ order, request }, ...exits];
+      const ids = all.map((each) => each.order.id);
+      this.#run(this.#placing, ids, this.#place(all));
+    }
+    // The failure of a transaction names one reason, so the cancel of a trigger goes alone.
+    const keyOf = ({ placement }: Cancel<Data>) => (isWaitingTrigger(placement) ? placement : this.#venueOf(placement));
+    for (const all of Map.groupBy(cancels, keyOf).values())
+      for (let at = 0; at < all.length; at += CANCELS_MAX) {
+        const batch = all.slice(at, at + CANCELS_MAX);
+        const ids = batch.map(({ placement }) => placement.id);
+        this.#run(this.#cancelling, ids, this.#cancel(batch));
+      }
+  }
+
+  #pendingExitsOf({ exitIds = [] }: Order<Data>): Placing<Data>[] {
+    return exitIds.flatMap((id) => {
+      const order = this.orders.live.get(id);
+      return order?.request?.type === "place" ? [{ order, request: order.request }] : [];
+    });
+  }
+
+  #run(busy: Set<number>, ids: readonly number[], task: Promise<void>): void {
+    for (const id of ids) busy.add(id);
+    task.then(
+      () => {
+        for (const id of ids) busy.delete(id);
+        this.#advanceSoon();
+      },
+      (error) => this.#fail(error),
+    );
+  }
+
+  #venueOf({ subaccount }: Pick<Terms, "subaccount">): Venue {
+    return this.#options.venueOf?.(subaccount) ?? this.#options.venue;
+  }
+
+  /** All are placed by one transaction. */
+  async #place(all: readonly Placing<Data>[]): Promise<void> {
+    const { request: first } = all[0] as Placing<Data>;
+    const resume = () => {
+      assert(first.signed !== undefined, "only a signed transaction is undecided");
+      const { placement, bytes } = first.signed;
+      return this.#venueOf(placement).resume(fromHex(bytes), { prove: false, signal: this.#options.signal });
+    };
+    // OM1: what was signed once is never signed again.
+    const refusal = await this.#resultOf(first.signed === undefined ? this.#signAndSend(all) : resume(), resume);
+    const isPlaced = refusal === undefined || (await this.#hasPlacedTrigger(all));
+    const open = all.filter(({ order, request }) => order.request === request);
+    if (open.length === 0) return;
+    void this.#commit(() => {
+      for (const { order } of open) {
+        if (isPlaced) this.orders.accept(order, Date.now());
+        else this.orders.refuse(order, refusal);
+      }
+    });
+  }
+
+  /** OM6: placing a trigger causes no event on the order link, and a node may have forgotten the transaction. */
+  async #hasPlacedTrigger(all: readonly Placing<Data>[]): Promise<boolean> {
+    const { venue, signal } = this.#options;
+    const trigger = all.map(({ request }) => request.signed?.placement).find((each) => each?.trigger !== undefined);
+    while (trigger !== undefined) {
+      try {
+        if ((await venue.waitingTriggers(trigger.subaccount)).includes(trigger.id)) return true;
+        // This accepts one that has ended already.
+        await this.#follower.readTriggers(await venue.height());
+        return false;
+      } catch (error) {
+        if (!(error instanceof ClientError)) throw error;
+      }
+      await pause(RETRY_MS, signal);
+      signal.throwIfAborted();
+    }
+    return false;
+  }
+
+  async #signAndSend(all: readonly Placing<Data>[]): Promise<Receipt> {
+    const { prepare, signal } = this.#options;
+    const terms = await Promise.all(all.map(({ order, request }) => request.terms ?? prepare?.(order, request)));
+    all.forEach(requireWanted);
+    const plans = all.map((each, at) => ({ ...each, ...this.#planOf(each.order, terms[at]) }));
+    const { height } = this.#follower;
+    const onSigned = ({ bytes }: { readonly bytes: Uint8Array }): Promise<void> => {
+      // A slow node may have taken long over the draft.
+      all.forEach(requireWanted);
+      return this.#commit(() => {
+        for (const { order, request, placement } of plans) {
+          request.signed = { bytes: toHex(bytes), placement, height };
+          this.orders.save(order);
+        }
+      });
+    };
+    const placements = plans.map(({ placement }) => placement);
+    const operations = plans.flatMap((plan) => plan.operations);
+    return this.#venueOf(placements[0] as Placement).send(operations, { sealed: sealingOf(placements), prove: false, onSigned, signal });
+  }
+
+  /** The counter of ids is stored with the signed bytes. */
+  #planOf({ placement: old, filledLots }: Order<Data>, terms: Terms | undefined): { placement: Placement; operations: Operations } {
+    assert(terms !== undefined, "a request has terms, or the manager has `prepare`");
+    if (terms.size <= filledLots) throw notSent("other", "The size must exceed what is filled.");
+    const id = chainIdOfSerial(this.#options.store.nextId(), { isTrigger: terms.trigger !== undefined });
+    const placement = { ...terms, id, firedId: undefined };
+    const rest = { ...placement, size: terms.size - filledLots };
+    const operations = old === undefined ? [placeOperationOf(rest)] : amendOperationsOf({ ...old, size: old.size - filledLots }, rest);
+    return { placement, operations };
+  }
+
+  /** A cancel can safely be signed twice, so its bytes are not stored. */
+  async #cancel(cancels: readonly Cancel<Data>[]): Promise<void> {
+    const { log, signal } = this.#options;
+    const asked = new Set(cancels.map(({ order }) => order.request));
+    const { placement: first } = cancels[0] as Cancel<Data>;
+    const operations = cancels.map(({ placement }) => cancelOperationOf(placement));
+    const failure = await this.#sendUrgent(first.subaccount, operations);
+    if (isWaitingTrigger(first)) await this.#follower.readTriggers(this.#follower.height);
+    // A trigger that has fired meanwhile is cancelled again, by the id of its order.
+    const isSame = ({ order, placement: { id, firedId } }: Cancel<Data>) => order.placement?.id === id && order.placement.firedId === firedId;
+    const open = cancels.filter((each) => isLive(each.order) && isSame(each)).map(({ order }) => order);
+    if (open.length === 0) return;
+    const refusal = failure ?? { reason: "other", text: "The order is still open." };
+    void this.#commit(() => {
+      for (const order of open) if (order.request?.type === "cancel" && asked.has(order.request)) this.orders.refuse(order, refusal);
+    });
+    if (!open.some(({ mustCancel }) => mustCancel)) return;
+    log(`${open.length} orders are still open after a cancel, which will be repeated: ${refusal.text}`);
+    await pause(CANCEL_RETRY_MS, signal);
+  }
+
+  #sendUrgent(subaccount: number, operations: Operations): Promise<Refusal | undefined> {
+    const venue = this.#venueOf({ subaccount });
+    const options = { prove: false, signal: this.#options.signal };
+    const resume = ({ transaction }: ClientError) => venue.resume(transaction as NonNullable<typeof transaction>, options);
+    return this.#resultOf(venue.send(operations, { ...options, urgent: true }), resume);
+  }
+
+  /** Waits, however long it takes, until the transaction is executed and its block applied, or can no longer be executed. */
+  async #resultOf(first: Promise<Receipt>, resume: (error: ClientError) => Promise<Receipt>): Promise<Refusal | undefined> {
+    const { signal } = this.#options;
+    for (let sending = first; ; ) {
+      const outcome = await outcomeOf(sending);
+      signal.throwIfAborted();
+      if (outcome.type === "executed") return this.#follower.reach(outcome.height).then(() => undefined);
+      const { receipt, mayHappenUntil, reason, message, type } = outcome.error;
+      // OM1: a node may have forgotten a transaction that ran while the gateway was down, but the events tell.
+      if (type !== "notSent") await this.#follower.reach(receipt?.height ?? this.#startHeight ?? 0);
+      if (outcome.type === "failed") return { reason, text: message };
+      if (this.#follower.height > Number(mayHappenUntil))
+        return { reason: "other", text: "The transaction expired before a block included it." };
+      await pause(RETRY_MS, signal);
+      signal.throwIfAborted();
+      sending = resume(outcome.error);
+    }
+  }
+}
+
+/** OM7. Throws ClientError "notSent". */
+function requireWanted({ order, request }: Placing<unknown>): void {
+  if (order.request !== request) throw notSent("other", "The order has ended.");
+  if (order.mustCancel) throw notSent("other", "The order's session ended before the request was sent.");
+  if (Date.now() - request.sentMs > REQUEST_AGE_MS_MAX)
+    throw notSent("stale", `The request is older than ${REQUEST_AGE_MS_MAX / 1_000} s, and was not sent.`);
+}

@@ -1,0 +1,71 @@
+/** The terms of an order or a trigger, and the operations that place, amend and cancel it. Prices are in ticks and sizes in lots. */
+
+import { cancelOrder, placeOrder } from "../../client/market_operations.ts";
+import type { ModuleOperation } from "../../client/modules/interface.ts";
+import { margin } from "../../modules/margin/api.ts";
+import type { OrderMode } from "../../types/markets/market_operation.ts";
+import type { Side } from "../../types/markets/markets.ts";
+import type { Operation } from "../../types/transactions/transaction.ts";
+
+export type Operations = readonly (ModuleOperation | Operation)[];
+
+export interface Terms {
+  readonly market: number;
+  readonly subaccount: number;
+  readonly side: Side;
+  /** The limit. That of a market order is the worst price that it accepts. */
+  readonly price: number;
+  readonly size: number;
+  /** Of a trigger: that of the order which it sends. */
+  readonly mode: OrderMode;
+  readonly isReduceOnly: boolean;
+  readonly tillMs?: number | undefined;
+  readonly trigger?: { readonly kind: "stop" | "takeProfit"; readonly price: number } | undefined;
+}
+
+/** One version of an order on the chain. */
+export interface Placement extends Terms {
+  /** The id of the order, or of the trigger. */
+  readonly id: number;
+  /** X70: the id of the order that a trigger has sent. */
+  readonly firedId?: number | undefined;
+}
+
+/** What a cancel needs to know of a placement. */
+export type Cancellable = Pick<Placement, "market" | "subaccount" | "id" | "trigger" | "firedId">;
+
+/** Which of the later rules a chain has. */
+export interface Rules {
+  /** What a fired trigger does not fill can rest. */
+  readonly restingTriggers: boolean;
+  /** A subaccount's orders can be set to end at a time. */
+  readonly timer: boolean;
+  /** An order can be made smaller without losing its place in the queue. */
+  readonly shrinking: boolean;
+}
+
+export const isWaitingTrigger = ({ trigger, firedId }: Cancellable): boolean => trigger !== undefined && firedId === undefined;
+
+/** OM4: the option `sealed` of a transaction that places these. Undefined seals it if the chain can. */
+export const sealingOf = (all: readonly Pick<Terms, "mode" | "trigger">[]): false | undefined =>
+  all.some(({ mode, trigger }) => mode !== "postOnly" && trigger === undefined) ? undefined : false;
+
+export function placeOperationOf(placement: Placement): Operations[number] {
+  const { market, subaccount, id, side, price, size, mode, isReduceOnly, tillMs, trigger } = placement;
+  const common = { market, subaccount, id, side, size };
+  if (trigger === undefined) return placeOrder({ ...common, price, mode, tillMs, ...(isReduceOnly && { isReduceOnly }) });
+  const input = { ...common, kind: trigger.kind, isReduceOnly, triggerPrice: trigger.price, limit: price };
+  return { api: margin, name: "placeTrigger", input };
+}
+
+/** With `openSize`, the cancel of an order fails if another size is open (X16). */
+export function cancelOperationOf(placement: Cancellable, openSize?: number): Operations[number] {
+  const { market, subaccount, id, firedId = id } = placement;
+  if (isWaitingTrigger(placement)) return { api: margin, name: "cancelTrigger", input: { market, subaccount, id } };
+  return cancelOrder({ market, subaccount, id: firedId, openSize });
+}
+
+/** OM5: both sizes are what is open. The operations must be sent atomically. */
+export function amendOperationsOf(old: Cancellable & Pick<Terms, "size">, next: Placement): Operations {
+  return [cancelOperationOf(old, old.size), placeOperationOf(next)];
+}

@@ -1,0 +1,78 @@
+/** What the order manager needs of a chain, and how the SDK provides it. */
+
+import type { MarketInfo } from "../../client/catalog.ts";
+import { envelopeOf } from "../../client/follow.ts";
+import type { BookAnswer } from "../../client/market_answers.ts";
+import { MarketsContext, orUndefined } from "../../client/markets/context.ts";
+import type { Client } from "../../client/modules/client.ts";
+import { noteSigned } from "../../client/nonces.ts";
+import { MarginContext } from "../../modules/margin/client/context.ts";
+import { type EndedTrigger, triggerHistoryRoute } from "../../modules/margin/wire/history_routes.ts";
+import { assert } from "../../types/assert.ts";
+import { MARKET_CODE_DESCRIPTIONS, MARKET_CODES, type MarketCodeName } from "../../types/markets/codes.ts";
+import { HISTORY_PAGE_MAX } from "../../types/markets/history_routes.ts";
+import type { SubaccountId } from "../../types/markets/markets.ts";
+import type { Rules } from "./terms.ts";
+
+/** The methods throw ClientError. */
+export interface Venue extends Pick<Client, "send" | "resume" | "watch"> {
+  readonly chainId: string;
+  /** The account that signs, and the one whose orders these are. They differ for an agent. */
+  readonly signer: string;
+  readonly owner: string;
+  /** The last executed block. */
+  height(): Promise<number>;
+  rules(): Promise<Rules>;
+  market(name: string | number): Promise<MarketInfo>;
+  bestPrices(market: number): Promise<Pick<BookAnswer, "bids" | "asks">>;
+  /** X10: undefined unless the signer is an agent now. */
+  served(): Promise<SubaccountId | undefined>;
+  /** The ids of a subaccount's triggers that wait. */
+  waitingTriggers(subaccount: number): Promise<readonly number[]>;
+  /** Its triggers that have fired or ended above a height, the newest first. The list is complete up to `toHeight`. */
+  endedTriggers(subaccount: number, aboveHeight: number): Promise<{ readonly ends: readonly EndedTrigger[]; readonly toHeight: number }>;
+}
+
+const codes = Object.fromEntries(
+  Object.entries(MARKET_CODES).map(([name, code]) => [name, { code, ...MARKET_CODE_DESCRIPTIONS[name as MarketCodeName] }]),
+);
+
+export async function connectVenue(client: Client): Promise<Venue> {
+  const [context, margin] = [new MarketsContext(client), new MarginContext(client)];
+  const { account } = context;
+  const served = async () => (await client.read(async (rpc) => orUndefined(await rpc.agent(account))))?.serves;
+  const [{ chainId }, serving] = await Promise.all([client.chain(), served(), context.readCatalog()]);
+  const owner = serving?.owner ?? account;
+  return {
+    chainId,
+    signer: account,
+    owner,
+    served,
+    height: async () => (await client.read((rpc) => rpc.status())).executedHeight,
+    rules: async () => ({ restingTriggers: false, timer: false, shrinking: false }),
+    market: (name) => context.market(name),
+    bestPrices: (market) => client.read((rpc) => rpc.book({ market, depth: 1 })),
+    waitingTriggers: async (subaccount) => (await margin.health({ owner, subaccount }))?.triggers.map(({ id }) => id) ?? [],
+    async endedTriggers(subaccount, aboveHeight) {
+      const ends: EndedTrigger[] = [];
+      const read = (before?: string) =>
+        client.read((rpc) => rpc.call(triggerHistoryRoute, { id: owner, subaccount, before, count: before ? HISTORY_PAGE_MAX : 16 }));
+      const first = await read();
+      for (let page = first; ; page = await read(page.next)) {
+        ends.push(...page.triggers.filter(({ height }) => height > aboveHeight));
+        if (page.next === null || page.triggers.some(({ height }) => height <= aboveHeight)) return { ends, toHeight: first.toHeight };
+      }
+    },
+    watch: client.watch,
+    send: (operations, options = {}) => context.send(operations, options),
+    resume(transaction, options) {
+      const envelope = envelopeOf(transaction instanceof Uint8Array ? transaction : transaction.bytes);
+      assert(envelope !== undefined, "the gateway signed these bytes");
+      // After a restart, a new transaction must not take the nonce of this one.
+      noteSigned(account, envelope.nonce);
+      // The client names the codes of the markets from `codes`, which it has only for what it sent itself.
+      const named = { ...options, codes };
+      return client.resume(transaction, named);
+    },
+  };
+}
