@@ -5,15 +5,18 @@ import { once, setMaxListeners } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
 import { CommandFailure, messageOf } from "../../node/command/failure.ts";
+import { OrderManager } from "../orders/manager.ts";
+import type { Orders } from "../orders/orders.ts";
+import type { Venue } from "../orders/venue.ts";
 import type { Codec } from "./codec.ts";
 import { Connection } from "./connection.ts";
 import type { Message } from "./message.ts";
-import { Orders } from "./orders.ts";
+import type { Data } from "./order.ts";
+import { OrderMessages } from "./orders.ts";
 import { Session } from "./session.ts";
 import { Store } from "./store.ts";
-import { Trader } from "./trader.ts";
+import { prepare } from "./terms.ts";
 import type { DayOf } from "./trading_day.ts";
-import type { Venue } from "./venue.ts";
 
 export interface GatewayOptions {
   readonly venue: Venue;
@@ -44,13 +47,14 @@ export class Gateway {
   readonly failed: Promise<never>;
   readonly #options: GatewayOptions;
   readonly #store: Store;
-  readonly #orders: Orders;
+  readonly #manager: OrderManager<Data>;
+  readonly #orders: Orders<Data>;
+  readonly #messages: OrderMessages;
   readonly #server = createServer((socket) => this.#accept(socket));
   readonly #ending = new AbortController();
   readonly #failure = Promise.withResolvers<never>();
   /** When each was accepted, the oldest first. */
   readonly #strangers = new Map<Connection, number>();
-  #trader: Trader | undefined;
   #active: { readonly connection: Connection; readonly session: Session } | undefined;
   #timer: ReturnType<typeof setInterval> | undefined;
   /** FX12: while the client is away for its daily reset, the time at which its orders are cancelled. */
@@ -59,23 +63,34 @@ export class Gateway {
 
   /** Throws CommandFailure. */
   constructor(options: GatewayOptions) {
-    const { venue, directory, compId, clientCompId, limits } = options;
+    const { venue, directory, compId, clientCompId, limits, log } = options;
     const identity = { chain: venue.chainId, key: venue.signer, owner: venue.owner, CompID: compId, "client's CompID": clientCompId };
     this.#options = options;
     this.#store = new Store({ directory, identity, keptMax: limits.keptMax });
-    this.#orders = new Orders({ store: this.#store, owner: venue.owner, liveMax: limits.liveMax });
+    this.#manager = new OrderManager<Data>({
+      store: this.#store,
+      venue,
+      liveMax: limits.liveMax,
+      prepare: (order, request) => prepare(venue, order, request),
+      onUpdate: (update) => this.#messages.report(update),
+      onCommitted: () => this.#flush(),
+      fail: (error) => this.#fail(error),
+      log,
+      signal: this.#ending.signal,
+    });
+    this.#orders = this.#manager.orders;
+    this.#messages = new OrderMessages(this.#store, this.#orders);
     this.failed = this.#failure.promise;
     setMaxListeners(0, this.#ending.signal);
   }
 
   /** Returns the port. If it throws, the gateway is closed. */
   async start(): Promise<number> {
-    const { venue, host, port, cancelOnDisconnect, log } = this.#options;
-    const [store, orders] = [this.#store, this.#orders];
+    const { host, port, cancelOnDisconnect } = this.#options;
     try {
-      const height = await venue.height();
-      // Without orders there is nothing to catch up on, and the node may have pruned the blocks since.
-      if (orders.live.size === 0) store.atomically(() => Object.assign(store.counters, { height }));
+      // FX6: a crash has ended the last session too.
+      if (cancelOnDisconnect) this.#store.atomically(() => this.#cancelOrders());
+      await this.#manager.start();
       await once(this.#server.listen({ host, port }), "listening").catch((cause: unknown) => {
         throw new CommandFailure("environment", `cannot listen on ${host} port ${port}: ${messageOf(cause)}; see --host and --port`);
       });
@@ -83,13 +98,8 @@ export class Gateway {
       this.close();
       throw error;
     }
-    const fail = (error: unknown): void => this.#fail(error);
     this.#server.on("error", (error) => this.#logRefusal(`a connection failed: ${error.message}`));
-    this.#trader = new Trader({ venue, store, orders, log, fail, signal: this.#ending.signal, commit: (change) => this.#commit(change) });
-    this.#trader.follow().catch(fail);
     this.#timer = setInterval(() => this.#guarded(() => this.#tick()), TICK_MS);
-    // FX6: a crash has ended the last session too.
-    this.#guarded(() => this.#commit(() => cancelOnDisconnect && orders.cancelAll()));
     return (this.#server.address() as AddressInfo).port;
   }
 
@@ -151,7 +161,7 @@ export class Gateway {
       connection.close("its Password (554) is wrong");
     else if (this.#active !== undefined) connection.close("the session is logged on already");
     else {
-      const onMessage = (message: Message, sentMs: number): void => this.#orders.receive(message, sentMs);
+      const onMessage = (message: Message, sentMs: number): void => this.#messages.receive(message, sentMs);
       const given = { store: this.#store, codec, compId, clientCompId, backlogMax: limits.backlogMax, dayOf, onMessage };
       const session = new Session({ ...given, onLogon: (logon) => this.#noteLogon(logon), log: (line) => this.#logRefusal(line) });
       this.#strangers.delete(connection);
@@ -169,7 +179,7 @@ export class Gateway {
 
   #cancelOrders(): void {
     this.#cancelAtMs = undefined;
-    this.#orders.cancelAll();
+    this.#orders.abandon(this.#orders.live.values());
   }
 
   #noteClosed(connection: Connection, reason: string): void {
@@ -199,7 +209,6 @@ export class Gateway {
     this.#ending.signal.throwIfAborted();
     this.#store.atomically(change);
     this.#flush();
-    this.#trader?.advance();
   }
 
   /** Writes what the session has output, and then reports for as long as the socket takes them. */

@@ -9,10 +9,10 @@ import { type JsonChoice, printResult } from "../../node/command/result.ts";
 import { disableDebuggerSignal } from "../../node/command/signals.ts";
 import { readTextFile } from "../../node/config/text_file.ts";
 import { isLoopback } from "../../testnet/export/placement.ts";
+import { connectVenue } from "../orders/venue.ts";
 import { loadCodec } from "./codec.ts";
 import { Gateway, type GatewayOptions, LIMITS } from "./gateway.ts";
 import { readResetTime } from "./trading_day.ts";
-import { connectVenue } from "./venue.ts";
 
 export interface FixChoice extends TrustChoice, SignerChoice, JsonChoice, ListeningChoice {
   readonly data: string;

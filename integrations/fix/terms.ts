@@ -1,23 +1,16 @@
-/** Turns the fields of a new or replacing order into operations. It rounds nothing, and ignores no instruction (FX9). */
+/** Turns the fields of a new or replacing order into terms. It rounds nothing, and ignores no instruction (FX9). */
 
 import { formatSize, type MarketInfo, parseSize } from "../../client/catalog.ts";
 import { ClientError } from "../../client/index.ts";
-import { placeOrder, replaceOrder } from "../../client/market_operations.ts";
 import { previewOrder } from "../../client/market_preview.ts";
 import { notPerpetual, notSent } from "../../client/markets/orders.ts";
 import { asInput } from "../../client/modules/assets.ts";
 import { MARGIN_SUBACCOUNT, termsFor } from "../../modules/margin/client/terms.ts";
 import type { OrderMode } from "../../types/markets/market_operation.ts";
-import type { Operation } from "../../types/transactions/transaction.ts";
+import type { Placement, Terms } from "../orders/terms.ts";
+import type { Venue } from "../orders/venue.ts";
 import { type Fields, parseTime } from "./message.ts";
-import type { Order, Placement, Request } from "./order.ts";
-import type { Venue } from "./venue.ts";
-
-export interface Prepared {
-  readonly operations: readonly Operation[];
-  readonly placement: Omit<Placement, "id">;
-  readonly canTake: boolean;
-}
+import type { Order, Request } from "./order.ts";
 
 /** Each would change what is traded, when, or at what price. */
 const UNSUPPORTED = (
@@ -31,11 +24,10 @@ const MODES: Readonly<Record<string, OrderMode>> = { 0: "limit", 1: "limit", 3: 
 const [POST_ONLY, REDUCE_ONLY] = ["6", "E"];
 const DAY_MS = 86_400_000;
 
-/** `id` is the new order's on the chain. Throws ClientError "notSent" for an order that cannot be placed. */
-export async function prepare(venue: Venue, { order, request, id }: { order: Order; request: Request; id: number }): Promise<Prepared> {
-  const { fields } = request;
-  // Fills may arrive while the node is asked, so all sizes come from this moment.
-  const { placement: old, filledLots } = order;
+/** Also sets the request's `units`. Throws ClientError "notSent" for an order that cannot be placed. */
+export async function prepare(venue: Venue, order: Order, request: Request): Promise<Terms> {
+  const { fields } = request.data;
+  const { placement: old } = order;
   const { price, size, ...terms } = readTerms(request);
   const market = await marketOf(venue, old?.market ?? fields.Symbol ?? "");
   if (market.series !== undefined) throw notSent("unknownSymbol", `${notPerpetual(market)}.`);
@@ -49,22 +41,16 @@ export async function prepare(venue: Venue, { order, request, id }: { order: Ord
   ]);
   if (book?.[terms.side === "buy" ? "asks" : "bids"].length === 0) throw notSent("other", "The book is empty on the other side.");
   const lots = asInput(() => parseSize(market, size));
+  const { filledLots } = order;
   if (lots <= filledLots) throw notSent("other", `OrderQty must exceed what is filled, ${formatSize(market, filledLots)}.`);
   const rest = { side: terms.side, size: formatSize(market, lots - filledLots), price, book };
   const { ticks } = asInput(() => previewOrder(termsFor(market, { reduceOnly: terms.isReduceOnly }), rest));
-  const where = { market: market.market, subaccount };
-  const placing = { ...terms, ...where, id, price: ticks, size: lots - filledLots };
   const { base, quote, lot, tickValue } = market;
-  return {
-    // FX5: with the open size, a fill on the way fails the replacement.
-    operations:
-      old === undefined ? [placeOrder(placing)] : replaceOrder({ ...where, id: old.id, openSize: old.lots - filledLots }, placing),
-    placement: { ...where, units: { base, quote, lot, tickValue }, lots, ticks: price === undefined ? undefined : ticks },
-    canTake: terms.mode !== "postOnly",
-  };
+  request.data.units = { base, quote, lot, tickValue };
+  return { ...terms, market: market.market, subaccount, price: ticks, size: lots };
 }
 
-function readTerms({ fields, sentMs }: Request) {
+function readTerms({ data: { fields }, sentMs }: Request) {
   const { Side, OrdType, OrderQty, Price, TimeInForce = "0", ExpireTime } = fields;
   const other = UNSUPPORTED.find((name) => name in fields);
   if (other !== undefined) throw unsupported(`${other} is not supported.`);

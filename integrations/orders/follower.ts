@@ -71,7 +71,10 @@ export class Follower<Data> {
     const { orders, log, signal } = this.#options;
     for (let pauseMs = INDEX_PAUSE_MS; ; pauseMs = Math.min(2 * pauseMs, TRIGGER_POLL_MS)) {
       try {
-        const bySubaccount = Map.groupBy(orders.triggers, (order) => (order.placement ?? order.request?.signed?.placement)?.subaccount ?? 0);
+        const bySubaccount = Map.groupBy(
+          orders.triggers,
+          (order) => (order.placement ?? order.request?.signed?.placement)?.subaccount ?? 0,
+        );
         const heights = await Promise.all([...bySubaccount].map(([subaccount, own]) => this.#readEnds(subaccount, own)));
         this.#isFailureLogged = false;
         if (heights.every((toHeight) => toHeight >= height)) return;

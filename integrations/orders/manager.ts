@@ -245,7 +245,8 @@ export class OrderManager<Data> {
     const failure = await this.#sendUrgent(first.subaccount, operations);
     if (isWaitingTrigger(first)) await this.#follower.readTriggers(this.#follower.height);
     // A trigger that has fired meanwhile is cancelled again, by the id of its order.
-    const isSame = ({ order, placement: { id, firedId } }: Cancel<Data>) => order.placement?.id === id && order.placement.firedId === firedId;
+    const isSame = ({ order, placement: { id, firedId } }: Cancel<Data>) =>
+      order.placement?.id === id && order.placement.firedId === firedId;
     const open = cancels.filter((each) => isLive(each.order) && isSame(each)).map(({ order }) => order);
     if (open.length === 0) return;
     const refusal = failure ?? { reason: "other", text: "The order is still open." };

@@ -4,6 +4,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { catalogOf, findMarket } from "../../../client/catalog.ts";
 import { ClientError } from "../../../client/index.ts";
 import { asInput } from "../../../client/modules/assets.ts";
+import { encodeOperations } from "../../../client/modules/transactions.ts";
 import { streamedEvents, typedEventJson } from "../../../modules/markets/node/event_json.ts";
 import { CASH, COIN, MarketFixture, TRADERS } from "../../../modules/markets/test/market_fixture.ts";
 import { ALICE } from "../../ledger/ledger_fixture.ts";
@@ -59,6 +60,7 @@ export class LedgerVenue {
   }
 
   height = async () => this.fixture.ledger.height;
+  rules = async () => ({ restingTriggers: false, timer: false, shrinking: false });
   served = async () => this.fixture.markets.agent(this.signer)?.serves;
   bestPrices = async (market) => this.fixture.markets.book({ market, depth: 1 });
 
@@ -72,7 +74,7 @@ export class LedgerVenue {
 
   async send(operations, options) {
     const bytes = Uint8Array.of(this.signed.length >> 8, this.signed.length);
-    this.signed.push({ operations, options });
+    this.signed.push({ operations: encodeOperations(operations, { isAtomic: !options.urgent }).slots, options });
     await options.onSigned?.({ bytes });
     return this.resume(bytes, options);
   }

@@ -1,0 +1,140 @@
+/** The order manager with its SQLite file, on the real ledger. The marks begin at 10,000 ticks. */
+
+import t from "tap";
+import { isLive } from "../../../integrations/orders/order.ts";
+import { BTC, order } from "../../../modules/margin/test/margin_fixture.ts";
+import { until } from "../fix/ledger_venue.ts";
+import { BUY, MarginVenue, startManager } from "./margin_venue.ts";
+
+const EXIT = { ...BUY, side: "sell", mode: "immediateOrCancel", isReduceOnly: true };
+const STOP = { ...EXIT, price: 9_500, trigger: { kind: "stop", price: 9_900 } };
+const PROFIT = { ...EXIT, price: 10_100, trigger: { kind: "takeProfit", price: 10_200 } };
+
+const bracketOf = (orders, terms) =>
+  orders.placeBracket({ terms, data: "entry" }, [
+    { terms: STOP, data: "stop" },
+    { terms: PROFIT, data: "profit" },
+  ]);
+const resultsOf = (submitted) => Promise.all(submitted.map(({ result }) => result));
+
+t.test(
+  "OM2, OM3, OM4, OM5: a result follows the block's matching, and an order keeps its id and its sums when it is replaced",
+  async (t) => {
+    const venue = new MarginVenue(t);
+    const { orders, updates, crash } = await startManager(t, venue);
+    venue.fixture.must(["bob", order("sell", 30, 10_000)]);
+    const { order: own, result } = orders.place({ terms: { ...BUY, price: 10_000 }, clientId: "a", data: "first" });
+    t.equal(await result, undefined);
+    t.hasStrict(own, { state: "open", filledLots: 30, filledValue: 300_000 });
+    const { id: firstId } = own.placement;
+    t.match(await orders.place({ terms: BUY, clientId: "a", data: "again" }).result, { reason: "duplicate" });
+    t.match(await orders.replace(own, { terms: { ...BUY, size: 30 }, data: "small" }).result, { text: /must exceed/ });
+    const replaced = orders.replace(own, { terms: { ...BUY, mode: "postOnly" }, clientId: "b", data: "second" });
+    t.match(await orders.cancel(own, { data: "" }).result, { reason: "pending" });
+    await replaced.result;
+    t.match(venue.openOrders, [{ price: 9_900, size: 70 }]);
+    t.equal(await orders.cancel(own, { data: "" }).result, undefined);
+    for (const found of [orders.named("a"), orders.named("b"), orders.ofChainId(firstId), orders.get(own.id)])
+      t.hasStrict(found, { id: own.id, state: "canceled", filledLots: 30 });
+    t.strictSame(updates, ["first accepted", "first fill", "first refused", "second accepted", "second ended cancelled"]);
+    t.strictSame([venue.signed[0].options.sealed, venue.signed[1].options.sealed], [undefined, false], "only a taker is sealed");
+    crash();
+  },
+);
+
+t.test("OM6: a stop that fires while the gateway is down is filled, and the other exit ends with the position", async (t) => {
+  const venue = new MarginVenue(t);
+  const first = await startManager(t, venue);
+  venue.fixture.must(["bob", order("sell", 100, 10_000), order("buy", 100, 9_800)]);
+  const all = bracketOf(first.orders, { ...BUY, price: 10_000 });
+  t.strictSame([await resultsOf(all), venue.signed.length], [[undefined, undefined, undefined], 1]);
+  await first.store.committed();
+  first.crash();
+  venue.fixture.second({ [BTC]: 9_850 });
+  const { orders, updates, crash } = await startManager(t, venue);
+  await until(() => orders.live.size === 0);
+  t.strictSame(updates.toSorted(), ["profit ended positionClosed", "stop fill", "stop triggered"]);
+  t.hasStrict(orders.get(all[1].order.id), { state: "filled", filledValue: 980_000 });
+  crash();
+});
+
+t.test("OM6: a trigger is replaced and cancelled, and exits end with an unfilled entry or are refused with it", async (t) => {
+  const venue = new MarginVenue(t);
+  const { orders, updates, crash } = await startManager(t, venue);
+  const all = bracketOf(orders, BUY);
+  await resultsOf(all);
+  const [entry, stop, profit] = all.map((each) => each.order);
+  t.equal(await orders.replace(stop, { terms: { ...STOP, trigger: { kind: "stop", price: 9_700 } }, data: "moved" }).result, undefined);
+  t.equal(await orders.cancel(profit, { data: "" }).result, undefined);
+  t.match([stop.state, venue.fixture.health("alice").triggers], ["open", [{ triggerPrice: 9_700 }]]);
+  orders.cancel(entry, { data: "" });
+  await until(() => orders.live.size === 0);
+  t.strictSame(updates.slice(3), ["moved accepted", "profit ended cancelled", "entry ended cancelled", "moved ended cancelled"]);
+  const refused = bracketOf(orders, { ...BUY, size: 100_000_000 });
+  t.equal((await resultsOf(refused)).filter(Boolean).length, 3);
+  t.strictSame([orders.live.size, venue.fixture.health("alice").triggers], [0, []]);
+  crash();
+});
+
+t.test("OM1: a crash before or after any commit neither loses nor doubles an order that was signed", async (t) => {
+  const venue = new MarginVenue(t);
+  for (let step = 0, hasCrashed = true; hasCrashed; step++) {
+    let left = step;
+    function change(store): void {
+      const commit = store.commit.bind(store);
+      store.commit = () => {
+        if (left-- === 0) throw new Error("crash");
+        commit();
+        if (left-- === 0) throw new Error("crash");
+      };
+    }
+    const first = await startManager(t, venue, { name: `${step}`, change });
+    async function trade(): Promise<void> {
+      const { order: own, result } = first.orders.place({ terms: BUY, clientId: "a", data: "" });
+      await result;
+      await first.orders.replace(own, { terms: { ...BUY, price: 9_901 }, data: "" }).result;
+      await first.orders.place({ terms: STOP, clientId: "b", data: "" }).result;
+      await first.store.committed();
+    }
+    await Promise.race([trade().catch(() => first.failed), first.failed]);
+    first.crash();
+    hasCrashed = left < 0;
+    const { orders, crash } = await startManager(t, venue, { name: `${step}` });
+    await until(() => orders.due.size === 0);
+    const onChain = [...venue.openOrders, ...venue.fixture.health("alice").triggers].map(({ id }) => id);
+    const known = [...orders.live.values()].map(({ placement }) => placement.id);
+    t.strictSame(known, onChain, `step ${step}`);
+    if (step > 0) t.ok(isLive(orders.named("a")));
+    orders.abandon(orders.live.values());
+    await until(() => orders.live.size === 0);
+    crash();
+  }
+});
+
+t.test("OM1: an order and a trigger whose transactions the node has forgotten are not rejected", async (t) => {
+  const venue = Object.assign(new MarginVenue(t), { isPaused: true });
+  const first = await startManager(t, venue);
+  const ids = [BUY, STOP].map((terms) => first.orders.place({ terms, data: "" }).order.id);
+  await until(() => venue.signed.filter(({ isSubmitted }) => isSubmitted).length === 2);
+  first.crash();
+  venue.block();
+  venue.isForgetful = true;
+  const { orders, crash } = await startManager(t, venue);
+  await until(() => orders.due.size === 0);
+  t.strictSame([orders.get(ids[0]).state, orders.get(ids[1]).state], ["open", "open"]);
+  crash();
+});
+
+t.test("OM7, OM8: the orders of one turn share a commit, a stale one is not sent, and ended ones are forgotten", async (t) => {
+  const venue = Object.assign(new MarginVenue(t), { isPaused: true });
+  const { orders, store, crash } = await startManager(t, venue, { keptMax: 10 });
+  const commits = t.capture(store, "commit", store.commit);
+  const all = Array.from({ length: 50 }, () => orders.place({ terms: { ...BUY, mode: "immediateOrCancel" }, data: "" }));
+  await until(() => venue.signed.filter(({ isSubmitted }) => isSubmitted).length === 50);
+  t.equal(commits().length, 1);
+  venue.block();
+  await resultsOf(all);
+  t.match(await orders.place({ terms: BUY, data: "", sentMs: Date.now() - 31_000 }).result, { reason: "stale" });
+  t.strictSame([venue.signed.length, store.latestOrders(100).length], [50, 10]);
+  crash();
+});

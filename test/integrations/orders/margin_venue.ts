@@ -1,0 +1,114 @@
+/** A venue with perpetuals, on the real ledger and the node's real indexes. Alice trades. A transaction's bytes are its number. */
+
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { ClientError } from "../../../client/modules/errors.ts";
+import { encodeOperations } from "../../../client/modules/transactions.ts";
+import { OrderManager } from "../../../integrations/orders/manager.ts";
+import { SqliteStore } from "../../../integrations/orders/sqlite_store.ts";
+import { indexedFixture } from "../../../modules/margin/test/indexed_fixture.ts";
+import { BTC, idOf, TRADERS } from "../../../modules/margin/test/margin_fixture.ts";
+import { triggerHistoryRoute } from "../../../modules/margin/wire/history_routes.ts";
+import { streamedEvents, typedEventJson } from "../../../modules/markets/node/event_json.ts";
+import { marketsOf } from "../../../modules/markets/state/index.ts";
+
+export const BUY = { market: BTC, subaccount: 0, side: "buy", price: 9_900, size: 100, mode: "limit", isReduceOnly: false } as const;
+
+export class MarginVenue {
+  owner = idOf("alice");
+  signed = [];
+  /** Transactions wait until `block` is called. */
+  isPaused = false;
+  /** A node that has forgotten what it executed. */
+  isForgetful = false;
+  #events = [];
+  #changed = Promise.withResolvers<void>();
+
+  constructor(t) {
+    Object.assign(this, indexedFixture(t));
+    t.teardown(() => this.node.stop());
+    const { ledger } = this.fixture;
+    const { execute } = ledger;
+    const names = TRADERS.map((name) => ({ owner: idOf(name), number: 0 }));
+    const nameOf = (slot) => names.find((name) => marketsOf(ledger).subaccount(name)?.slot === slot);
+    ledger.execute = (block) => {
+      const result = execute(block);
+      const events = streamedEvents({ ...block, events: result.events?.bytes ?? new Uint8Array() }, nameOf);
+      this.#events.push(...events.map(typedEventJson), { type: "block", height: block.height });
+      this.#changed.resolve();
+      this.#changed = Promise.withResolvers();
+      return result;
+    };
+    this.fixture.open("alice", 100_000).open("bob", 100_000);
+  }
+
+  get openOrders() {
+    return marketsOf(this.fixture.ledger).openOrders({ owner: this.owner, number: 0 });
+  }
+
+  block(): void {
+    const pending = this.signed.filter(({ isSubmitted, code }) => isSubmitted && code === undefined);
+    if (pending.length === 0) return;
+    const { codes } = this.fixture.run(pending.map(({ slots }) => ["alice", slots]));
+    for (const [at, each] of pending.entries()) Object.assign(each, { code: codes[at], height: this.fixture.ledger.height });
+  }
+
+  height = async () => this.fixture.ledger.height;
+  rules = async () => ({ restingTriggers: true, timer: true, shrinking: true });
+  waitingTriggers = async () => this.fixture.health("alice").triggers.map(({ id }) => id);
+
+  async endedTriggers(subaccount, aboveHeight) {
+    const { triggers, toHeight } = await this.node.get(triggerHistoryRoute, { id: this.owner, subaccount });
+    return { ends: triggers.filter(({ height }) => height > aboveHeight), toHeight };
+  }
+
+  async send(operations, options) {
+    const bytes = Uint8Array.of(this.signed.length >> 8, this.signed.length);
+    this.signed.push({ slots: encodeOperations(operations, { isAtomic: !options.urgent }).slots, options });
+    await options.onSigned?.({ bytes });
+    return this.resume(bytes);
+  }
+
+  async resume(bytes) {
+    const transaction = this.signed[256 * bytes[0] + bytes[1]];
+    if (this.isForgetful) throw new ClientError("It has expired.", { type: "unfinished", reason: "expired" });
+    transaction.isSubmitted = true;
+    await nextTurn();
+    if (!this.isPaused) this.block();
+    while (transaction.code === undefined) await this.#changed.promise;
+    const { code: reason, height } = transaction;
+    if (reason !== "ok") throw new ClientError(reason, { type: "executed", reason, receipt: { height } });
+    return { height };
+  }
+
+  async *watch({ from, onHeight, signal }) {
+    for (let at = 0; !signal.aborted; at++) {
+      while (at === this.#events.length) await this.#changed.promise;
+      const event = this.#events[at];
+      if (event.height < from) continue;
+      if (event.type === "block") onHeight(event.height);
+      else yield event;
+    }
+  }
+}
+
+/** `crash` writes nothing more. `failed` resolves if the manager stops by itself. */
+export async function startManager(t, venue: MarginVenue, { name = "orders", keptMax = 1_000, change = (_store) => {} } = {}) {
+  const store = new SqliteStore({ directory: `${venue.folder}/${name}`, file: "orders.sqlite", identity: { chain: "test" }, keptMax });
+  const [ending, failure] = [new AbortController(), Promise.withResolvers()];
+  const updates: string[] = [];
+  const crash = (): void => {
+    if (ending.signal.aborted) return;
+    ending.abort();
+    store.close();
+  };
+  const fail = (error): void => {
+    crash();
+    if (error.message !== "crash") t.error(error);
+    failure.resolve(error);
+  };
+  const onUpdate = ({ type, order, why }) => updates.push([order.data, type, why].join(" ").trim());
+  const manager = new OrderManager({ store, venue, liveMax: 1_000, onUpdate, fail, log: t.fail, signal: ending.signal });
+  await manager.start();
+  change(store);
+  return { manager, orders: manager.orders, store, updates, crash, failed: failure.promise };
+}
