@@ -4,9 +4,10 @@
 
 import { fromHex } from "../../types/bytes.ts";
 import type { ValidatorIndex } from "../../types/ids.ts";
+import { addressSigningBytes } from "../../types/signer/link_proofs.ts";
 import type { PeerAddresses } from "../interface.ts";
 import type { NetworkOptions } from "../options.ts";
-import { type AddressRecord, addressSigningBytes, publishableOf, scopeOf } from "./address_record.ts";
+import { type AddressRecord, publishableOf, scopeOf } from "./address_record.ts";
 
 export interface AddressBook {
   readonly records: ReadonlyMap<ValidatorIndex, AddressRecord>;

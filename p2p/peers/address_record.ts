@@ -1,14 +1,12 @@
 /** PX1: a validator's signed statement of where it can be reached, and which of those addresses another node may dial (PX4). */
 
 import { BlockList, isIPv4, isIPv6 } from "node:net";
-import { asciiBytes, concatBytes, fromHex } from "../../types/bytes.ts";
+import { asciiBytes } from "../../types/bytes.ts";
 import { type Codec, defineCodec, ssz } from "../../types/codec.ts";
-import { type ChainId, ValidatorIndex } from "../../types/ids.ts";
+import { ValidatorIndex } from "../../types/ids.ts";
 import { VALIDATORS_MAX } from "../../types/limits.ts";
-import { TAGS } from "../../types/votes/signing.ts";
+import { ADDRESS_BYTES_MAX, addressClaimFields, RECORD_ADDRESSES_MAX } from "../../types/signer/link_proofs.ts";
 
-const RECORD_ADDRESSES_MAX = 4;
-const ADDRESS_BYTES_MAX = 256;
 const SIGNATURE_BYTES = 64;
 
 export interface AddressRecord {
@@ -22,22 +20,8 @@ export interface AddressRecord {
   readonly signature: Uint8Array;
 }
 
-const claimFields = {
-  validator: ssz.uint16,
-  sequence: ssz.uint64,
-  addresses: ssz.list(ssz.byteList(ADDRESS_BYTES_MAX), RECORD_ADDRESSES_MAX),
-};
-const claimType = ssz.container(claimFields, "AddressClaim");
-const recordType = ssz.container({ ...claimFields, signature: ssz.bytes(SIGNATURE_BYTES) }, "AddressRecord");
+const recordType = ssz.container({ ...addressClaimFields, signature: ssz.bytes(SIGNATURE_BYTES) }, "AddressRecord");
 const recordsType = ssz.list(recordType, VALIDATORS_MAX);
-
-export function addressSigningBytes(chainId: ChainId, { validator, sequence, addresses }: Omit<AddressRecord, "signature">): Uint8Array {
-  return concatBytes([
-    TAGS.addresses,
-    fromHex(chainId),
-    claimType.serialize({ validator, sequence, addresses: addresses.map(asciiBytes) }),
-  ]);
-}
 
 /** At most one record for each validator. Addresses are printable ASCII, because they appear in logs. */
 export const addressRecordsCodec: Codec<readonly AddressRecord[]> = defineCodec({

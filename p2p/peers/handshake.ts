@@ -17,9 +17,9 @@
 
 import type { Stream } from "@libp2p/interface";
 import type { VerifyEd25519 } from "../../types/backends.ts";
-import { bytesEqual, concatBytes, fromHex, toHex } from "../../types/bytes.ts";
-import type { AccountId, ChainId, Epoch, ValidatorIndex, ValidatorSetHash } from "../../types/ids.ts";
-import { TAGS } from "../../types/votes/signing.ts";
+import { bytesEqual, fromHex, toHex } from "../../types/bytes.ts";
+import type { AccountId, ChainId, ValidatorIndex } from "../../types/ids.ts";
+import { builderHandshakeSigningBytes, handshakeSigningBytes, type ProofParts } from "../../types/signer/link_proofs.ts";
 import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
 import { NetworkError } from "../errors.ts";
 import { nameByNumber, type ValidatorNumbers } from "../options.ts";
@@ -67,44 +67,6 @@ export interface HandshakeContext {
   readonly randomBytes: (length: number) => Uint8Array;
   /** May the proven peer have this connection? Called after its proof is verified, and checked again at registration. */
   readonly check: (identity: ProvenIdentity) => HandshakeRefusal | undefined;
-}
-
-interface ProofParts {
-  readonly chainId: ChainId;
-  readonly epoch: Epoch;
-  readonly validatorSetHash: ValidatorSetHash;
-  readonly signer: Uint8Array;
-  readonly verifier: Uint8Array;
-  readonly challenge: Uint8Array;
-  readonly session: Uint8Array;
-}
-
-/** What a validator's proof signs. `signer` and `verifier` are node keys. */
-export function handshakeSigningBytes(parts: ProofParts & { readonly validator: ValidatorIndex }): Uint8Array {
-  const index = new Uint8Array(2);
-  new DataView(index.buffer).setUint16(0, parts.validator, true);
-  return proofBytes(TAGS.handshake, parts, index);
-}
-
-/** What a builder's proof signs. */
-export function builderHandshakeSigningBytes(parts: ProofParts & { readonly builder: AccountId }): Uint8Array {
-  return proofBytes(TAGS.builderHandshake, parts, fromHex(parts.builder));
-}
-
-function proofBytes(tag: Uint8Array, parts: ProofParts, claim: Uint8Array): Uint8Array {
-  const epoch = new Uint8Array(8);
-  new DataView(epoch.buffer).setBigUint64(0, BigInt(parts.epoch), true);
-  return concatBytes([
-    tag,
-    fromHex(parts.chainId),
-    epoch,
-    fromHex(parts.validatorSetHash),
-    parts.signer,
-    parts.verifier,
-    parts.challenge,
-    claim,
-    parts.session,
-  ]);
 }
 
 /** The bytes for what `hello` claims; undefined when it claims nothing. */

@@ -17,6 +17,7 @@ const PURE_FOLDERS = [
   "engine/builder",
   "ledger",
   "engine/replica",
+  "engine/signer",
 ] as const;
 
 const DOMAINS = ["consensus", "engine/mempool", "engine/sealing", "engine/builder", "ledger"];
@@ -30,6 +31,7 @@ const MAY_IMPORT: Readonly<Record<string, { readonly values: readonly string[]; 
   crypto: { values: ["types"], typesOnly: [] },
   ...Object.fromEntries(DOMAINS.map((domain) => [domain, { values: ["types", "crypto"], typesOnly: [] }])),
   "engine/replica": { values: ["types", "crypto", ...DOMAINS.filter((domain) => domain !== "ledger")], typesOnly: [] },
+  "engine/signer": { values: ["types", "crypto", "consensus"], typesOnly: [] },
   ...Object.fromEntries(ADAPTERS.map((adapter) => [adapter, { values: ["types", "crypto"], typesOnly: ["engine/replica"] }])),
   "node/command": { values: ["types"], typesOnly: [] },
   node: { values: UP_TO_NODE, typesOnly: [] },

@@ -40,6 +40,7 @@ const NESTED_FOLDERS = [
   "engine/sealing",
   "engine/builder",
   "engine/replica",
+  "engine/signer",
   "node/command",
   "node/cli",
   "client/dashboard",

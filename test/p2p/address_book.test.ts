@@ -4,9 +4,10 @@ import t from "tap";
 import { signEd25519, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { NETWORK_LIMITS } from "../../p2p/limits.ts";
 import { type AddressBookOptions, createAddressBook } from "../../p2p/peers/address_book.ts";
-import { type AddressRecord, addressRecordsCodec, addressSigningBytes, publishableOf, scopeOf } from "../../p2p/peers/address_record.ts";
+import { type AddressRecord, addressRecordsCodec, publishableOf, scopeOf } from "../../p2p/peers/address_record.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import { VALIDATORS_MAX } from "../../types/limits.ts";
+import { addressSigningBytes } from "../../types/signer/link_proofs.ts";
 import { CHAIN, OTHER_CHAIN, validatorSeed, validatorsOf } from "./support.ts";
 
 const at = (port: number): string => `/dns/validator.example/tcp/${port}`;

@@ -4,7 +4,6 @@ import t from "tap";
 import { createTransactionBatcher } from "../../p2p/gossip/transaction_batcher.ts";
 import { createLasting, hasOwnGap, type LinkView, peersWithGap } from "../../p2p/links/relay.ts";
 import { createTurnEnd } from "../../p2p/links/turn_end.ts";
-import { builderHandshakeSigningBytes, handshakeSigningBytes } from "../../p2p/peers/handshake.ts";
 import { createScoreTable, PENALTY_WEIGHTS } from "../../p2p/peers/scores.ts";
 import { createRateLimiter } from "../../p2p/rate_limiter.ts";
 import { isResponseTo } from "../../p2p/requests/requests.ts";
@@ -12,6 +11,7 @@ import { type HandshakeMessage, handshakeCodec, type LinkStatus, linkStatusCodec
 import { toHex } from "../../types/bytes.ts";
 import { type AccountId, Epoch, Height, ValidatorIndex, type ValidatorSetHash, View } from "../../types/ids.ts";
 import type { PeerKey } from "../../types/sender.ts";
+import { builderHandshakeSigningBytes, handshakeSigningBytes } from "../../types/signer/link_proofs.ts";
 import { Signers } from "../../types/votes/validator_set.ts";
 import { timeoutPayload } from "../../types/votes/vote.ts";
 import { fc } from "../support/seeded.ts";

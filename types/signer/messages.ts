@@ -1,0 +1,125 @@
+/** The messages between a node and its remote signer (engine/signer/SPEC.md).
+ *
+ *  One connection's `show`, `stop`, `release`, votes and proposals are handled in order, and votes and proposals are answered in order.
+ *  Other requests may overtake them or fall behind, but a list never overtakes a `show`. */
+
+import type { BlockHeader } from "../blocks/block_header.ts";
+import type { BoundaryProof } from "../blocks/boundary.ts";
+import type { Epoch, Height, StoreId, ValidatorSetHash, View } from "../ids.ts";
+import type { Report } from "../members/member_report.ts";
+import type { ReadinessProof } from "../members/member_request.ts";
+import type { UnsignedInclusionList } from "../sealing/inclusion_list.ts";
+import type { KeygenMessage } from "../sealing/keygen.ts";
+import type { SafetyRecord } from "../votes/safety_record.ts";
+import type { SigningStop } from "../votes/signing_stop.ts";
+import type { Certificate, VotePayload } from "../votes/vote.ts";
+
+/** RS4: the signer signs up to so many views above the highest certificate that it has verified. */
+export const SIGNER_VIEWS_AHEAD = 64;
+/** RS4: its floor is so many views below the highest CC or FC. */
+export const SIGNER_VIEWS_KEPT = 256;
+/** RS4: the holder shows its newest certificates at this interval. */
+export const SIGNER_SHOW_VIEWS = 16;
+/** RS12: a node reports at this interval. */
+export const SIGNER_REPORT_MS = 250;
+/** RS12: the default of `leaseMs`. */
+export const SIGNER_LEASE_MS = 1_500;
+/** RS12: the lease of a signer that has only one node. */
+export const SIGNER_SOLE_LEASE_MS = 10_000;
+
+/** Recorded. `admittedBy`: the certificate by which the node entered that view, if it has one. */
+export type BallotRequest =
+  | { readonly kind: "vote"; readonly ballot: VotePayload; readonly admittedBy: Certificate | undefined }
+  | { readonly kind: "proposal"; readonly header: BlockHeader; readonly admittedBy: Certificate | undefined };
+
+export type MessageRequest =
+  | { readonly kind: "list"; readonly list: UnsignedInclusionList }
+  /** `session`: `validatorSetHash` of the DKG's own domain; its epoch is the message's. */
+  | { readonly kind: "keygen"; readonly session: ValidatorSetHash; readonly message: KeygenMessage }
+  | { readonly kind: "readiness"; readonly proof: ReadinessProof }
+  | { readonly kind: "report"; readonly report: Omit<Report, "signature"> };
+
+/** The signer fills in the genesis epoch and set, and its own genesis index or account. */
+export type LinkRequest =
+  | {
+      readonly kind: "handshake";
+      readonly form: "validator" | "account";
+      readonly signer: Uint8Array;
+      readonly verifier: Uint8Array;
+      readonly challenge: Uint8Array;
+      readonly session: Uint8Array;
+    }
+  | { readonly kind: "addresses"; readonly sequence: number; readonly addresses: readonly string[] };
+
+export type SignRequest =
+  | BallotRequest
+  | MessageRequest
+  | LinkRequest
+  /** `encodeAnnouncement`'s bytes. */
+  | { readonly kind: "blob"; readonly announcement: Uint8Array };
+
+export type SignRefusal =
+  | "noLease"
+  | "stopped"
+  | "conflict"
+  | "wrongEpoch"
+  | "notInSet"
+  | "belowFloor"
+  | "beyondWindow"
+  | "malformed"
+  | "busy";
+export type SignResult = { readonly ok: true; readonly signature: Uint8Array } | { readonly ok: false; readonly refusal: SignRefusal };
+
+export type ChainProof =
+  | { readonly type: "certificate"; readonly certificate: Certificate }
+  | { readonly type: "boundary"; readonly proof: BoundaryProof };
+
+export interface Grant {
+  readonly lease: number;
+  readonly store: StoreId;
+  readonly epoch: Epoch;
+  readonly floor: View;
+  /** RS6: nothing is signed in earlier epochs, or up to this view in any. It includes the margin. */
+  readonly resumedAbove: { readonly epoch: Epoch; readonly view: View } | undefined;
+  readonly stop: SigningStop | undefined;
+  /** Ascending. Only the last has `admittedBy`, which is not verified. */
+  readonly records: readonly SafetyRecord[];
+  /** The last boundary proof, the highest CC or FC, and the anchor's certificate, where they exist. */
+  readonly proofs: readonly ChainProof[];
+}
+
+export interface NodeReport {
+  readonly epoch: Epoch;
+  readonly finalHeight: Height;
+  readonly hasQuorum: boolean;
+  readonly canWork: boolean;
+}
+
+export interface SignerStatus {
+  readonly store: StoreId;
+  readonly epoch: Epoch;
+  readonly stop: SigningStop | undefined;
+  /** Names from the signer's configuration. */
+  readonly you: string;
+  readonly holder: string | undefined;
+  readonly nodeCount: number;
+  /** RS11: the node gives up after four fifths of this. */
+  readonly leaseMs?: number;
+}
+
+export type ToSigner =
+  | { readonly type: "report"; readonly id: number; readonly report: NodeReport }
+  | { readonly type: "sign"; readonly id: number; readonly lease: number; readonly request: SignRequest }
+  | { readonly type: "show"; readonly proof: ChainProof }
+  | { readonly type: "stop"; readonly lease: number; readonly stop: SigningStop }
+  | { readonly type: "release"; readonly lease: number }
+  /** As a connection's first message: a command's connection, which replaces none. */
+  | { readonly type: "handover" };
+
+export type FromSigner =
+  | { readonly type: "status"; readonly id: number; readonly status: SignerStatus }
+  | { readonly type: "signed"; readonly id: number; readonly result: SignResult }
+  | { readonly type: "granted"; readonly grant: Grant }
+  | { readonly type: "revoked"; readonly lease: number }
+  | { readonly type: "releaseAsked"; readonly lease: number }
+  | { readonly type: "handedOver"; readonly outcome: "done" | "notHolder" | "noStandby" | "standbyBehind" | "timedOut" };
