@@ -37,7 +37,7 @@ export interface WitnessOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** sent: it was free, and the chain has it or no longer needs it. changed: it has replaced an earlier one, for a fee. known: nothing was
+/** sent: it was free, and the chain has it or no longer needs it. changed: the same, for a fee, in place of an earlier one. known: nothing was
  *  sent, since the chain has it or does not need it. differs: it would replace an earlier one, and `mayPay` is false. */
 export type WitnessOutcome = "sent" | "changed" | "known" | "differs";
 
@@ -89,7 +89,10 @@ async function send(
   if (need.type === "known") return "known";
   if (need.type !== "free") {
     if (!mayPay) return "differs";
-    await context.client.send([operation], { sealed: false, prove: false, signal });
+    await context.client.send([operation], { sealed: false, prove: false, signal }).catch((error: unknown) => {
+      // The others have completed the quorum first, or the withdrawal was paid meanwhile.
+      if (!(error instanceof ClientError && ["nothingNew", "withdrawalNotFound"].includes(error.reason))) throw error;
+    });
     return "changed";
   }
   const transaction = await signFree(context, operation, need);
