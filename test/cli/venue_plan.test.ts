@@ -205,3 +205,13 @@ t.test("UP15: a plan changes the delay, and then the venue changes collateral an
   ]);
   t.match((await apply()).slice(2), [/^venue announce state 5 cancel-only /, /^lend collateral set 1 /, /^perp contract settle 5 /]);
 });
+
+t.test("UP15, VF6: a plan adds custody, which registers its asset, and the registrar then names that", async (t) => {
+  const custody = `custody: { asset: USDC, evmChainId: 1, contract: 0x${"1".repeat(40)}, witnesses: [0x${"2".repeat(40)}] }`;
+  edit(
+    ["OLD: { decimals: 6 }", "OLD: { decimals: 6 }, USDC: { decimals: 6 }"],
+    ["accounts:\n", `${custody}\naccounts:\n  witness-1: { id: ${newId(26)}, balances: [] }\n`],
+  );
+  t.strictSame(linesOf((await compare()).json), ["later + assets.USDC", "plan + custody"]);
+  t.match((await apply()).at(-1), /^asset name \d+ USDC /);
+});

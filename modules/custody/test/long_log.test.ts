@@ -1,8 +1,8 @@
 /** A log that is longer than the entries which the module keeps. One witness is the quorum, and no model runs. */
 
 import t from "tap";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { activeOf } from "../../../simulator/modules/reading.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { custody } from "../api.ts";
 import { logHashesOf } from "../crypto/hashes.ts";
 import { encodeEntries } from "../wire/log.ts";

@@ -1,24 +1,20 @@
 /** Witnesses and a customer use the SDK against one real validator, whose network comes from a venue file and has no money. The EVM side
  *  is the model of the contract. */
 
-import { spawn } from "node:child_process";
-import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import process from "node:process";
-import { setTimeout } from "node:timers/promises";
 import t from "tap";
 import { initNetwork } from "../../../cli/network_init.ts";
 import { custody } from "../../../client/index.ts";
-import { PROJECT_ROOT } from "../../../node/command/paths.ts";
 import { openBrowser } from "../../../scripts/bench/chromium.ts";
 import { openPage } from "../../../scripts/docs/open_page.ts";
+import { createFolder } from "../../../test/applications/folder.ts";
 import { checkLayout } from "../../../test/client/dashboard/layout.ts";
+import { addToJson, jsonOf, startLocal, until } from "../../../test/released/local_nodes.ts";
 import { createNativeClient } from "../../../test/support/native_client.ts";
 import { DESK, WAIT_MS_MAX, watchErrors } from "../../../test/testnet/dashboard_journeys.ts";
 import { executable, hasNoBrowser } from "../../../test/testnet/example_page.ts";
-import { chooseFreePorts } from "../../../testnet/ports.ts";
+import { MODULES } from "../../index.ts";
 import { ContractModel, signatureOf } from "../sim/contract.ts";
 
 t.setTimeout(240_000);
@@ -27,31 +23,18 @@ const DEPLOYMENT = { evmChainId: 1, contract: `0x${"c".repeat(40)}` };
 const ADDRESSES = ["1", "2", "3", "4"].map((digit) => `0x${digit.repeat(40)}`);
 const WALLET = "0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed";
 
-const base = mkdtempSync(join(tmpdir(), "sealstone-custody-"));
-const venue = join(base, "venue.yaml");
-writeFileSync(
-  venue,
+const venue = createFolder(t).write(
+  "venue.yaml",
   `validators: 1\nchain: { heartbeat: 200ms }\ncustody: { evmChainId: 1, contract: ${DEPLOYMENT.contract}, witnesses: [${ADDRESSES}], dailyLimit: 500 }
 fees:\nmodules: { rent: {} }`,
 );
-const [port, rpcPort] = (await chooseFreePorts(2)).map(String);
-const { directory, chainId } = await initNetwork(join(base, "net"), { venue, port, rpcPort });
+const { directory, chainId } = await initNetwork(join(venue, "..", "net"), { venue });
 const own = (file) => join(directory, "127.0.0.1", "v0", file);
-const config = JSON.parse(readFileSync(own("config.json"), "utf8"));
-writeFileSync(own("config.json"), JSON.stringify({ ...config, rpc: { ...config.rpc, dashboard: true } }));
-const script = [...("Deno" in globalThis ? ["run", "-A"] : []), join(PROJECT_ROOT, "scripts", "validator.ts")];
-const validator = spawn(process.execPath, [...script, "--config", own("config.json"), "--passphrase-file", own("passphrase")], {
-  stdio: "ignore",
-});
-const exited = once(validator, "exit");
-t.teardown(async () => {
-  validator.kill("SIGKILL");
-  await exited;
-  rmSync(base, { recursive: true, force: true });
-});
+addToJson(own("config.json"), { listen: ["/ip4/127.0.0.1/tcp/0"], announce: [], rpc: { port: 0, dashboard: true } });
+const node = await startLocal(t, own("config.json"), { modules: MODULES, passphrase: readFileSync(own("passphrase"), "utf8").trim() });
+await until("a block is final", async () => (await jsonOf(node, "status")).executedHeight > 0);
 
-const url = `http://127.0.0.1:${rpcPort}`;
-while (validator.exitCode === null && !(await fetch(`${url}/ready`).catch(() => undefined))?.ok) await setTimeout(200);
+const url = node.rpcUrl;
 const clientOf = (account) => createNativeClient({ url, chainId, account, deadlineMs: 120_000 }).use(custody);
 const witnesses = [1, 2, 3, 4].map((number) => clientOf(readFileSync(join(directory, `witness-${number}`, "account.seed"), "utf8").trim()));
 const [ann, bob] = [1, 2].map((byte) => clientOf(new Uint8Array(32).fill(byte)));

@@ -97,6 +97,16 @@ t.test("UP12, NM10: the draft for all modules needs only accounts and targets; a
     fees: { transactionTarget: 1_000, gasTarget: 10_000 },
     shards: { planner: account },
     programs: { deployers: account },
+    custody: {
+      asset: 26,
+      decimals: 6,
+      evmChainId: 1,
+      contract: `0x${"1".repeat(40)}`,
+      withdrawalFee: 1,
+      feeAccount: account,
+      withdrawalMax: 1_000,
+      witnesses: [{ account, address: `0x${"2".repeat(40)}` }],
+    },
   };
   t.strictSame(
     toFillIn,

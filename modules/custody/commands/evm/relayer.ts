@@ -76,7 +76,11 @@ export function createRelayer(options: ServiceOptions & RelayerTimes): Service {
     const ready = records.filter(({ id }) => !retries.has(id));
     const steps = summary.isPaused || ready.length === 0 ? [] : await stepsOf(terms, reader, summary, ready);
     if (steps.length === 0) return;
-    const refusals = await sender.send(terms, steps.map(({ data }) => data), signal);
+    const refusals = await sender.send(
+      terms,
+      steps.map(({ data }) => data),
+      signal,
+    );
     for (const [index, { id, name }] of steps.entries()) {
       const refusal = refusals[index];
       if (refusal !== undefined) postpone(id);
