@@ -20,6 +20,8 @@ export const SIGNER_VIEWS_AHEAD = 64;
 export const SIGNER_VIEWS_KEPT = 256;
 /** RS4: the holder shows its newest certificates at this interval. */
 export const SIGNER_SHOW_VIEWS = 16;
+/** Views with a record. Only a chain that certifies so many views without finalizing any gets there. */
+export const SIGNER_RECORDS_MAX = 2 ** 18;
 /** RS12: a node reports at this interval. */
 export const SIGNER_REPORT_MS = 250;
 /** RS12: the default of `leaseMs`. */
@@ -58,16 +60,20 @@ export type SignRequest =
   /** `encodeAnnouncement`'s bytes. */
   | { readonly kind: "blob"; readonly announcement: Uint8Array };
 
-export type SignRefusal =
-  | "noLease"
-  | "stopped"
-  | "conflict"
-  | "wrongEpoch"
-  | "notInSet"
-  | "belowFloor"
-  | "beyondWindow"
-  | "malformed"
-  | "busy";
+export const isBallotRequest = (request: SignRequest): request is BallotRequest => request.kind === "vote" || request.kind === "proposal";
+
+export const SIGN_REFUSALS = [
+  "noLease",
+  "stopped",
+  "conflict",
+  "wrongEpoch",
+  "notInSet",
+  "belowFloor",
+  "beyondWindow",
+  "malformed",
+  "busy",
+] as const;
+export type SignRefusal = (typeof SIGN_REFUSALS)[number];
 export type SignResult = { readonly ok: true; readonly signature: Uint8Array } | { readonly ok: false; readonly refusal: SignRefusal };
 
 export type ChainProof =
@@ -104,8 +110,11 @@ export interface SignerStatus {
   readonly holder: string | undefined;
   readonly nodeCount: number;
   /** RS11: the node gives up after four fifths of this. */
-  readonly leaseMs?: number;
+  readonly leaseMs: number;
 }
+
+export const HANDOVER_OUTCOMES = ["done", "notHolder", "noStandby", "standbyBehind", "timedOut"] as const;
+export type HandoverOutcome = (typeof HANDOVER_OUTCOMES)[number];
 
 export type ToSigner =
   | { readonly type: "report"; readonly id: number; readonly report: NodeReport }
@@ -122,4 +131,4 @@ export type FromSigner =
   | { readonly type: "granted"; readonly grant: Grant }
   | { readonly type: "revoked"; readonly lease: number }
   | { readonly type: "releaseAsked"; readonly lease: number }
-  | { readonly type: "handedOver"; readonly outcome: "done" | "notHolder" | "noStandby" | "standbyBehind" | "timedOut" };
+  | { readonly type: "handedOver"; readonly outcome: HandoverOutcome };

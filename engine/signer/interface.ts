@@ -1,0 +1,78 @@
+/** The remote signer as a pure machine: its durable state, inputs and effects. `node/signer/` and the simulator drive it. */
+
+import type { BlsBackend } from "../../types/backends.ts";
+import type { BoundaryProof } from "../../types/blocks/boundary.ts";
+import type { ChainId, StoreId, View } from "../../types/ids.ts";
+import type { FromSigner, Grant, ToSigner } from "../../types/signer/messages.ts";
+import type { SafetyRecord } from "../../types/votes/safety_record.ts";
+import type { SigningStop } from "../../types/votes/signing_stop.ts";
+import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
+import type { Certificate } from "../../types/votes/vote.ts";
+
+/** What the signer knows of the chain (RS4), and whether it may sign there (RS6). */
+export interface SignerPosition {
+  /** RS5: the record's id. */
+  readonly store: StoreId;
+  /** The set of the present epoch. */
+  readonly validators: ValidatorSetContext;
+  /** The proof that began it. Undefined in the first epoch. */
+  readonly boundary: BoundaryProof | undefined;
+  readonly floor: View;
+  readonly anchor: View;
+  readonly anchorCertificate: Certificate | undefined;
+  /** The highest CC or FC of this epoch. */
+  readonly finalCertificate: Certificate | undefined;
+  readonly stop: SigningStop | undefined;
+  readonly resumedAbove: Grant["resumedAbove"];
+}
+
+export interface SignerState {
+  readonly position: SignerPosition;
+  /** Those of the present epoch above the floor, ascending by view. Only the last has `admittedBy`. */
+  readonly records: readonly SafetyRecord[];
+}
+
+export type SignerChange =
+  | { readonly type: "position"; readonly position: SignerPosition }
+  | { readonly type: "record"; readonly record: SafetyRecord };
+
+export type SignerInput =
+  /** `node` is its position in `nodes`. A later connection has a higher number. */
+  | { readonly type: "message"; readonly connection: number; readonly node: number; readonly message: ToSigner }
+  | { readonly type: "closed"; readonly connection: number }
+  /** Every 50 ms. */
+  | { readonly type: "tick" };
+
+export type SignerEffect =
+  | { readonly type: "send"; readonly connection: number; readonly message: FromSigner; readonly awaitsSync: boolean }
+  | { readonly type: "close"; readonly connection: number };
+
+export interface SignerStep {
+  readonly change: SignerChange | undefined;
+  /** RS3: one with `awaitsSync` waits for this step's change and for all earlier ones. Those keep their order. */
+  readonly effects: readonly SignerEffect[];
+}
+
+export interface SignerMachine {
+  step(input: SignerInput, nowMs: number): SignerStep;
+}
+
+export interface OwnPublicKeys {
+  readonly ed25519PublicKey: string;
+  readonly blsPublicKey: Uint8Array;
+}
+
+export interface SignerOptions {
+  readonly chainId: ChainId;
+  readonly genesis: ValidatorSetContext;
+  readonly own: OwnPublicKeys;
+  readonly signEd25519: (message: Uint8Array) => Uint8Array;
+  readonly signBls: (message: Uint8Array) => Uint8Array;
+  readonly bls: BlsBackend;
+  /** Parses a blob's announcement, and returns what its receipt signs. It is an argument, since the engine imports no module. */
+  readonly blobBytesOf?: ((announcement: Uint8Array) => Uint8Array | undefined) | undefined;
+  /** The names of the nodes. */
+  readonly nodes: readonly string[];
+  readonly leaseMs: number;
+  readonly state: SignerState;
+}
