@@ -25,7 +25,7 @@ const OWNER = ["owner?", "subaccount?", "id", "layer?"] as const;
 const PARTY = [...OWNER, "fee", "left"] as const;
 const FILL = [...POSITION, "price", "size", "taker", { buyer: PARTY, seller: PARTY }] as const;
 const ORDER = ["status", "why?", "market", "side", "filledSize", "averagePrice?", "fees", "openSize", "height", "index"] as const;
-const OPEN_ORDER = ["market", "id", "side", "price", "size", "tillMs", "place", "placedMs?"] as const;
+const OPEN_ORDER = ["market", "id", "side", "price", "size", "tillMs", "place", "placedMs?", "isPostOnly?", "isReduceOnly?"] as const;
 
 const marketList = select(marketsRoute.response, ["height", { markets: MARKET }, "assets"]);
 const candles = select(candlesRoute.response, ["candles"]);

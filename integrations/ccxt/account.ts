@@ -20,7 +20,7 @@ export async function fetchBalance(connection: Connection, params: Params = {}):
   const type = params.type ?? exchange.options.defaultType;
   if (type !== "spot" && !SWAP_TYPES.includes(type)) throw new Refusal("BadRequest", `has the types "spot" and "swap", not ${show(type)}.`);
   const account = await connection.account(type === "spot" ? "spot" : "swap", params);
-  const [held, health] = await Promise.all([markets.subaccount(account), connection.health(account)]);
+  const [held, health] = await Promise.all([markets.subaccount(account), connection.lookup.health(account)]);
   return markets.lookUp((catalog) => {
     // Bots read `balance.ETH.free` before they have any.
     const entries = new Map<string, Structure>(catalog.traded.map(({ symbol }) => [symbol, { free: "0", used: "0" }]));
@@ -35,7 +35,7 @@ export async function fetchBalance(connection: Connection, params: Params = {}):
 export async function fetchPositions(connection: Connection, symbols?: readonly string[], params: Params = {}): Promise<Structure[]> {
   const wanted = symbols?.length ? await Promise.all(symbols.map((symbol) => connection.market(symbol))) : undefined;
   const account = await connection.account("swap", params);
-  const health = await connection.health(account);
+  const health = await connection.lookup.health(account);
   if (health === undefined) return [];
   const id = { owner: account.owner, subaccount: account.number };
   const { positions, mode, equity } = await connection.markets.lookUp((catalog) => healthViewOf(catalog, id, health));
@@ -104,7 +104,7 @@ export async function setMarginMode(connection: Connection, marginMode: string, 
   if (mode !== "cross" && mode !== "isolated")
     throw new Refusal("BadRequest", `has the modes "cross" and "isolated", not ${show(marginMode)}.`);
   const account = await connection.account("swap", params);
-  if ((await connection.health(account))?.mode === mode) return { mode };
+  if ((await connection.lookup.health(account))?.mode === mode) return { mode };
   if (account.owner !== connection.client.account) throw new Refusal("PermissionDenied", "lets only the owner change the margin mode.");
   await setMode(connection.margin, { mode, subaccount: account.number, prove: connection.prove });
   return { mode };

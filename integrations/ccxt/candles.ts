@@ -1,8 +1,9 @@
 /** CCXT's OHLCV rows from the node's candles. Longer timeframes are merged from shorter ones. */
 
 import { formatPrice, formatSize } from "../../client/catalog.ts";
-import type { Candle, CandleSpan } from "../../client/market_answers.ts";
-import { show } from "../../client/modules/errors.ts";
+import type { RpcFailure } from "../../client/http.ts";
+import type { Candle, CandleInterval, CandleSpan } from "../../client/market_answers.ts";
+import { ClientError, show } from "../../client/modules/errors.ts";
 import { CANDLES_MAX } from "../../types/markets/routes.ts";
 import { type Connection, countOf } from "./connection.ts";
 import { Refusal } from "./errors.ts";
@@ -12,9 +13,11 @@ export const TIMEFRAMES = ["1s", "1m", "3m", "5m", "15m", "30m", "1h", "2h", "4h
 
 export type Row = Omit<Candle, "startMs" | "trades"> & { readonly startMs: number };
 /** The latest candles that begin before `beforeMs`, the oldest first. */
-type ReadCandles = (span: CandleSpan, beforeMs: number, count: number) => Promise<readonly Row[]>;
+type ReadCandles = (span: CandleInterval, beforeMs: number, count: number) => Promise<readonly Row[]>;
 
 const SPANS_MS: Readonly<Record<CandleSpan, number>> = { "1d": 86_400_000, "1h": 3_600_000, "1m": 60_000, "1s": 1_000 };
+/** The node joins these itself, which saves requests. The longest comes first. */
+const JOINED: readonly CandleInterval[] = ["4h", "15m", "5m"];
 const ROWS = 500;
 
 export async function fetchOHLCV(
@@ -31,15 +34,19 @@ export async function fetchOHLCV(
   if (params.price !== undefined) throw new Refusal("NotSupported", "has candles of trades only.");
   const market = await connection.market(symbol);
   const { timeMs } = await client.read((rpc) => rpc.book({ market: market.market, depth: 1 }));
-  const rows = await readRows(
-    (span, beforeMs, count) => client.read((rpc) => rpc.candles({ market: market.market, span, beforeMs, count })),
-    {
-      timeframe,
-      sinceMs: countOf(since, "since"),
-      untilMs: Math.min(timeMs ?? Date.now(), countOf(params.until, "until") ?? Number.POSITIVE_INFINITY),
-      count: Math.min(countOf(limit, "limit") ?? ROWS, CANDLES_MAX),
-    },
-  );
+  const read: ReadCandles = (span, beforeMs, count) => client.read((rpc) => rpc.candles({ market: market.market, span, beforeMs, count }));
+  const wanted = {
+    timeframe,
+    sinceMs: countOf(since, "since"),
+    untilMs: Math.min(timeMs ?? Date.now(), countOf(params.until, "until") ?? Number.POSITIVE_INFINITY),
+    count: Math.min(countOf(limit, "limit") ?? ROWS, CANDLES_MAX),
+  };
+  const rows = await readRows(read, wanted, JOINED).catch((error: unknown) => {
+    // A node of an earlier release refuses the joined intervals.
+    const failure = error instanceof ClientError ? (error.cause as RpcFailure | undefined) : undefined;
+    if (failure?.type === "refused" && failure.httpStatus === 400) return readRows(read, wanted, []);
+    throw error;
+  });
   return rows.map(({ startMs, open, high, low, close, size }) => [
     startMs,
     ...[open, high, low, close].map((ticks) => exchange.parseNumber(formatPrice(market, ticks))),
@@ -52,17 +59,20 @@ export async function fetchOHLCV(
 export async function readRows(
   read: ReadCandles,
   wanted: { readonly timeframe: string; readonly sinceMs: number | undefined; readonly untilMs: number; readonly count: number },
+  joined: readonly CandleInterval[],
 ): Promise<Row[]> {
   const { timeframe, sinceMs, untilMs, count } = wanted;
-  const span = `1${timeframe.at(-1)}` as CandleSpan;
-  const spansPerRow = Number.parseInt(timeframe, 10);
-  const stepMs = spansPerRow * SPANS_MS[span];
+  const unit = `1${timeframe.at(-1)}` as CandleSpan;
+  const units = Number.parseInt(timeframe, 10);
+  const span = joined.find((each) => each.at(-1) === unit.at(-1) && units % Number.parseInt(each, 10) === 0) ?? unit;
+  const spansPerRow = units / Number.parseInt(span, 10);
+  const stepMs = units * SPANS_MS[unit];
   const floor = (ms: number): number => ms - (ms % stepMs);
   const lastEndMs = floor(untilMs) + stepMs;
   const fromMs =
     sinceMs === undefined
       ? lastEndMs - count * stepMs
-      : Math.max(floor(sinceMs + stepMs - 1), floor(await firstMsOf(read, span, lastEndMs)));
+      : Math.max(floor(sinceMs + stepMs - 1), floor(await firstMsOf(read, unit, lastEndMs)));
   const endMs = Math.min(lastEndMs, fromMs + count * stepMs);
   const candles: Row[] = [];
   // One candle before the first row gives the close that an empty row repeats.

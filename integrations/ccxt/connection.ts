@@ -4,20 +4,23 @@ import { type Catalog, findMarket, isSettled, type MarketInfo } from "../../clie
 import { parseId } from "../../client/keys.ts";
 import { MarketsContext } from "../../client/markets/context.ts";
 import { type Client, createClient } from "../../client/modules/client.ts";
-import { ClientError, show } from "../../client/modules/errors.ts";
+import { show } from "../../client/modules/errors.ts";
 import type { ClientOptions } from "../../client/modules/session.ts";
 import { flagOf, MarginContext } from "../../modules/margin/client/context.ts";
 import { MARGIN_SUBACCOUNT } from "../../modules/margin/client/terms.ts";
-import type { Output } from "../../modules/margin/client/views.ts";
 import type { SubaccountId } from "../../types/markets/markets.ts";
+import { Lookup } from "../orders/lookup.ts";
+import { SentOrders } from "../orders/sent_orders.ts";
+import { BookStreams } from "./book_streams.ts";
 import { Refusal } from "./errors.ts";
 import type { Exchange, Params } from "./library.ts";
-import { OrderMemory } from "./order_memory.ts";
 
 export type MarketType = "spot" | "swap";
 
 const PROXY_SETTINGS = ["proxy", "proxyUrl", "httpProxy", "httpsProxy", "socksProxy"];
 const REQUEST_DEADLINE_MS = 5_000;
+/** How long a read follows the pending orders that it concerns. */
+const SETTLE_MS = 2_000;
 
 const connections = new WeakMap<Exchange, { readonly settings: string; readonly connection: Connection }>();
 
@@ -40,26 +43,31 @@ export function connectionOf(exchange: Exchange): Connection {
     requestDeadlineMs: Math.min(timeout, REQUEST_DEADLINE_MS),
     ...(options.client as ClientOptions | undefined),
   });
-  const connection = new Connection(exchange, client, known?.connection.memory ?? new OrderMemory());
+  closeStreams(exchange);
+  const connection = new Connection(exchange, client, known?.connection.lookup.sent ?? new SentOrders());
   connections.set(exchange, { settings, connection });
   return connection;
 }
 
+export const closeStreams = (exchange: Exchange): void => connections.get(exchange)?.connection.books.close();
+
 export class Connection {
   readonly exchange: Exchange;
   readonly client: Client;
-  readonly memory: OrderMemory;
+  readonly lookup: Lookup;
+  readonly books: BookStreams;
   readonly markets: MarketsContext;
   readonly margin: MarginContext;
   /** CL23: the SDK forgets its catalog when a transaction fails, but an order must be reported also while no node answers. */
   #listed: readonly MarketInfo[] = [];
 
-  constructor(exchange: Exchange, client: Client, memory: OrderMemory) {
+  constructor(exchange: Exchange, client: Client, sent: SentOrders) {
     this.exchange = exchange;
     this.client = client;
-    this.memory = memory;
+    this.lookup = new Lookup({ client, sent, settleMs: Math.ceil(Math.min(exchange.timeout, SETTLE_MS)) });
     this.markets = new MarketsContext(client);
     this.margin = new MarginContext(client);
+    this.books = new BookStreams(this.markets);
   }
 
   get prove(): boolean | undefined {
@@ -111,16 +119,6 @@ export class Connection {
     if (market !== undefined) return [await this.account(typeOf(market), params)];
     const [spot, swap] = await Promise.all([this.account("spot", params), this.account("swap", params)]);
     return spot.number === swap.number ? [spot] : [spot, swap];
-  }
-
-  /** Undefined if the subaccount is no margin account, or the chain has no perpetuals. */
-  async health({ owner, number }: SubaccountId): Promise<Output<"health"> | undefined> {
-    try {
-      return await this.margin.health({ owner, subaccount: number });
-    } catch (error) {
-      if (error instanceof ClientError && error.reason === "moduleInactive") return undefined;
-      throw error;
-    }
   }
 }
 

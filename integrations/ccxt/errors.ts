@@ -3,6 +3,7 @@
 import type { RpcFailure } from "../../client/http.ts";
 import { ClientError } from "../../client/modules/errors.ts";
 import { InputError } from "../../client/units.ts";
+import { isUndecided } from "../orders/outcome.ts";
 import type { ErrorName, Library } from "./library.ts";
 
 /** An error that becomes the CCXT class `kind` when it leaves the exchange class. */
@@ -25,7 +26,7 @@ export const REASONS: Readonly<Partial<Record<ErrorName, readonly string[]>>> = 
   InsufficientFunds: ["freeTooLow", "fundsTooLow", "marginTooLow", "subaccountNotFound", "noMarginAccount", "insufficientForFee"],
   MarketClosed: ["marketClosed", "takersRefused", "contractNotActive"],
   OrderNotFound: ["orderNotFound", "triggerNotFound"],
-  DuplicateOrderId: ["orderExists", "triggerExists"],
+  DuplicateOrderId: ["orderExists", "triggerExists", "orderOnItsWay"],
   OrderImmediatelyFillable: ["triggerReached"],
   InvalidOrder: [
     "optionUnknown",
@@ -55,18 +56,21 @@ export const REASONS: Readonly<Partial<Record<ErrorName, readonly string[]>>> = 
     "returned",
     "feeAboveCap",
     "feeTooLow",
+    "tooManyPending",
+    "notIndexed",
   ],
 };
 
-/** CL17: whether the transaction may have been executed, or still be. */
-export const isUndecided = (error: ClientError): boolean => error.type === "unfinished" && error.mayHappenUntil !== "never";
+/** What a bot can do about the order layer's refusals. */
+const ADVICE: Readonly<Record<string, string>> = { orderOnItsWay: " Use `fetchOrder`.", tooManyPending: " Use `fetchOpenOrders`." };
 
 /** Any other error is CCXT's own or a bug, and is returned as it is. */
 export function libraryErrorOf(library: Library, error: unknown): unknown {
   if (!(error instanceof Refusal || error instanceof ClientError || error instanceof InputError)) return error;
   const kind = error instanceof Refusal ? error.kind : error instanceof ClientError ? kindOf(error) : "BadRequest";
   const message = error instanceof ClientError && isUndecided(error) ? undecidedMessageOf(error) : error.message;
-  return Object.assign(new library[kind](`sealstone ${message}`), error instanceof ClientError ? { cause: error } : {});
+  const advice = (error instanceof ClientError && ADVICE[error.reason]) || "";
+  return Object.assign(new library[kind](`sealstone ${message}${advice}`), error instanceof ClientError ? { cause: error } : {});
 }
 
 /** Orders never get here (CL23), and the other transactions do no harm if they are repeated. */

@@ -3,8 +3,9 @@
 import { DEFAULT_URL } from "../../client/testnet.ts";
 import { fetchBalance, fetchPosition, fetchPositions, setLeverage, setMarginMode } from "./account.ts";
 import { fetchOHLCV, TIMEFRAMES } from "./candles.ts";
-import { type Connection, connectionOf } from "./connection.ts";
+import { type Connection, closeStreams, connectionOf } from "./connection.ts";
 import { libraryErrorOf } from "./errors.ts";
+import { fetchFundingHistory, fetchFundingRateHistory } from "./funding.ts";
 import type { Exchange, Library, Structure } from "./library.ts";
 import {
   fetchCurrencies,
@@ -14,9 +15,11 @@ import {
   fetchOrderBook,
   fetchTicker,
   fetchTickers,
+  unWatchOrderBook,
+  watchOrderBook,
 } from "./market_data.ts";
-import { cancelAllOrders, cancelOrder, createOrder, editOrder } from "./order_changes.ts";
-import { fetchOpenOrders, fetchOrder } from "./order_status.ts";
+import { cancelAllOrders, cancelOrder, createOrder, createOrders, editOrder } from "./order_changes.ts";
+import { fetchClosedOrders, fetchOpenOrders, fetchOrder, fetchOrders } from "./order_status.ts";
 import { fetchMyTrades, fetchTrades } from "./trades.ts";
 
 /** Each takes the arguments of CCXT's method with that name, in its order. */
@@ -24,8 +27,11 @@ type Method = (connection: Connection, ...given: never[]) => Promise<unknown>;
 
 /** `loadMarkets` calls these. */
 const LOADERS: Readonly<Record<string, Method>> = { fetchCurrencies, fetchMarkets };
+/** These make no request of their own, so the rate limit does not delay them. */
+const STREAMS: Readonly<Record<string, Method>> = { watchOrderBook, unWatchOrderBook };
 const METHODS: Readonly<Record<string, Method>> = {
   ...LOADERS,
+  ...STREAMS,
   fetchOrderBook,
   fetchTicker,
   fetchTickers,
@@ -33,17 +39,22 @@ const METHODS: Readonly<Record<string, Method>> = {
   fetchTrades,
   fetchFundingRate,
   fetchFundingRates,
+  fetchFundingRateHistory,
+  fetchFundingHistory,
   fetchBalance,
   fetchPositions,
   fetchPosition,
   setLeverage,
   setMarginMode,
   createOrder,
+  createOrders,
   editOrder,
   cancelOrder,
   cancelAllOrders,
   fetchOrder,
   fetchOpenOrders,
+  fetchOrders,
+  fetchClosedOrders,
   fetchMyTrades,
 };
 /** CCXT builds these on `createOrder`. */
@@ -53,6 +64,11 @@ export function exchangeClassOf(library: Library): Library["Exchange"] {
   class sealstone extends library.Exchange {
     override describe(): Structure {
       return this.deepExtend(super.describe(), descriptionOf(library));
+    }
+
+    override close(...given: readonly unknown[]): Promise<unknown> {
+      closeStreams(this);
+      return super.close(...given);
     }
 
     checkRequiredCredentials(throws = true): boolean {
@@ -66,7 +82,7 @@ export function exchangeClassOf(library: Library): Library["Exchange"] {
       try {
         // CCXT keeps a first attempt that failed, unless it is told to load again.
         if (!(name in LOADERS)) await this.loadMarkets(this.markets === undefined);
-        if (this.enableRateLimit) await this.throttle(1);
+        if (this.enableRateLimit && !(name in STREAMS)) await this.throttle(1);
         return await method(connectionOf(this), ...(given.map((each) => each ?? undefined) as never[]));
       } catch (error) {
         throw libraryErrorOf(library, error);
@@ -78,11 +94,12 @@ export function exchangeClassOf(library: Library): Library["Exchange"] {
 }
 
 function descriptionOf({ TICK_SIZE }: Library): Structure {
-  const supported = ["spot", "swap", "sandbox", ...Object.keys(METHODS), ...ORDER_KINDS.map((kind) => `create${kind}Order`)];
+  const supported = ["spot", "swap", "sandbox", "ws", ...Object.keys(METHODS), ...ORDER_KINDS.map((kind) => `create${kind}Order`)];
   return {
     id: "sealstone",
     name: "Sealstone",
     dex: true,
+    pro: true,
     rateLimit: 20,
     timeout: 30_000,
     precisionMode: TICK_SIZE,

@@ -20,6 +20,7 @@ export interface Exchange {
   readonly markets: Readonly<Record<string, UnifiedMarket>> | undefined;
   describe(): Structure;
   deepExtend(...structures: readonly Structure[]): Structure;
+  close(...given: readonly unknown[]): Promise<unknown>;
   throttle(cost: number): Promise<unknown>;
   loadMarkets(reload: boolean): Promise<unknown>;
   market(symbol: string | undefined): UnifiedMarket;
@@ -58,7 +59,8 @@ export type ErrorName =
   | "InvalidNonce"
   | "RequestTimeout"
   | "BadResponse"
-  | "CancelPending";
+  | "CancelPending"
+  | "ExchangeClosedByUser";
 
 export interface Library extends Readonly<Record<ErrorName, new (message: string) => Error>> {
   readonly Exchange: new (config?: Params) => Exchange;

@@ -1,7 +1,7 @@
 /** Markets, currencies, books, tickers and funding rates as CCXT's structures. All of it is one node's word (CL6). */
 
 import { formatGrains, formatPrice, formatSize, type MarketInfo, type TradedAsset } from "../../client/catalog.ts";
-import { bookViewOf, type LevelView, marketViewOf, tickerViewOf } from "../../client/markets/views.ts";
+import { type BookView, bookViewOf, type LevelView, marketViewOf, tickerViewOf } from "../../client/markets/views.ts";
 import { contractViewOf, type StoredContract } from "../../modules/margin/client/views.ts";
 import { BOOK_DEPTH_MAX } from "../../types/markets/routes.ts";
 import { type Connection, countOf, isOffered, typeOf } from "./connection.ts";
@@ -85,10 +85,26 @@ export async function fetchCurrencies({ exchange, markets }: Connection): Promis
 }
 
 export async function fetchOrderBook(connection: Connection, symbol: string, limit?: number): Promise<Structure> {
-  const { exchange, client } = connection;
   const market = await connection.market(symbol);
-  const depth = Math.min(countOf(limit, "limit") ?? BOOK_DEPTH, BOOK_DEPTH_MAX);
-  const { bids, asks, height, timeMs } = bookViewOf(market, await client.read((rpc) => rpc.book({ market: market.market, depth })));
+  const depth = depthOf(limit);
+  const book = await connection.client.read((rpc) => rpc.book({ market: market.market, depth }));
+  return bookOf(connection, symbol, bookViewOf(market, book));
+}
+
+/** The first call returns the present book, and each later one waits until those levels have changed. */
+export async function watchOrderBook(connection: Connection, symbol: string, limit?: number): Promise<Structure> {
+  const market = connection.exchange.market(symbol).numericId;
+  return bookOf(connection, symbol, await connection.books.next({ market, depth: depthOf(limit) }));
+}
+
+export async function unWatchOrderBook({ exchange, books }: Connection, symbol: string): Promise<boolean> {
+  books.close(exchange.market(symbol).numericId);
+  return true;
+}
+
+const depthOf = (limit: number | undefined): number => Math.min(countOf(limit, "limit") ?? BOOK_DEPTH, BOOK_DEPTH_MAX);
+
+function bookOf({ exchange }: Connection, symbol: string, { bids, asks, height, timeMs }: BookView): Structure {
   const levelOf = ({ price, size }: LevelView) => [exchange.parseNumber(price), exchange.parseNumber(size)];
   const sides = { bids: bids.map(levelOf), asks: asks.map(levelOf) };
   return { symbol: exchange.market(symbol).symbol, ...sides, ...timeOf(exchange, timeMs), nonce: height };

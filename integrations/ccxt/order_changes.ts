@@ -1,36 +1,40 @@
 /** Creates, edits and cancels orders and triggers. Nothing is deposited: a bot trades with what its subaccount holds. */
 
 import { formatPrice, formatSize, type MarketInfo, parsePrice } from "../../client/catalog.ts";
-import { cancelAllOrders as cancelAllOperation, cancelOrder as cancelOperation, placeOrder } from "../../client/market_operations.ts";
+import { cancelAllOrders as cancelAllOperation } from "../../client/market_operations.ts";
 import { previewOrder, priceBeyond } from "../../client/market_preview.ts";
 import { ClientError, show } from "../../client/modules/errors.ts";
 import type { Receipt } from "../../client/modules/interface.ts";
 import { InputError } from "../../client/units.ts";
 import { termsFor, triggerOf } from "../../modules/margin/client/terms.ts";
-import { ALL_MARKETS, ORDER_ID_MAX, SENT_ORDER_ID_FIRST, type SubaccountId } from "../../types/markets/markets.ts";
+import { originOfOrderId } from "../../types/markets/history_routes.ts";
+import { ALL_MARKETS, ORDER_ID_MAX, type SubaccountId } from "../../types/markets/markets.ts";
+import { chainIdOf } from "../orders/ids.ts";
+import type { Found } from "../orders/lookup.ts";
+import type { KnownOrder, Sending } from "../orders/sent_orders.ts";
+import { amendOperationsOf, cancelOperationOf, type Operations, placeOperationOf, type Terms } from "../orders/terms.ts";
 import { type Connection, typeOf } from "./connection.ts";
-import { isUndecided, Refusal } from "./errors.ts";
+import { Refusal } from "./errors.ts";
 import type { ErrorName, Params, Structure } from "./library.ts";
-import type { Terms } from "./order_memory.ts";
 import {
-  chainIdOf,
   type Decimal,
   idTextOf,
   isGiven,
+  type OrderArguments,
   type OrderRequest,
   readOrder,
   TIME_IN_FORCE,
   TRIGGER_PRICES,
 } from "./order_request.ts";
-import { awaitIndex, FIRED_ID_FIRST, type Found, find, findNamed, listOpen, orderOf } from "./order_status.ts";
+import { findNamed, listOpen, orderOf, STATUSES } from "./order_status.ts";
 
 const CANCEL_ALL_PARAMS = ["trigger", "stop", "subaccount"];
+/** As many as the SDK sends at once. */
+const ORDERS_MAX = 64;
 const HINTS: Readonly<Record<string, string>> = {
   paused: " The guards have paused the subaccount. Its owner can end that with `sealstone guard resume`.",
   lossLimit: " Its fill would have passed the subaccount's loss limit. See `sealstone guard`.",
 };
-
-type Operations = Parameters<Connection["markets"]["send"]>[0];
 
 interface Placing {
   readonly market: MarketInfo;
@@ -38,9 +42,12 @@ interface Placing {
   readonly request: OrderRequest;
 }
 
-interface Prepared {
-  readonly terms: Terms;
-  readonly operations: Operations;
+/** An order of which all terms are known. */
+type Prepared = KnownOrder & Omit<Terms, "subaccount">;
+
+interface ListedOrder extends Omit<OrderArguments, "params"> {
+  readonly symbol: string;
+  readonly params?: Params | undefined;
 }
 
 export async function createOrder(
@@ -52,15 +59,39 @@ export async function createOrder(
   price?: Decimal,
   params: Params = {},
 ): Promise<Structure> {
-  const request = readOrder({ type, side, amount, price, params });
-  const market = await connection.market(symbol);
-  const account = await connection.account(typeOf(market), params);
-  const found = await send(connection, await prepare(connection, { market, account, request }));
+  const found = await send(connection, placingOf(await prepareListed(connection, { symbol, type, side, amount, price, params })));
   const refusal = refusalOf(found);
   const advice = HINTS[found.why ?? ""] ?? "";
   if (refusal !== undefined) throw new Refusal(refusal, `order ${idTextOf(found.terms)} ended without a trade (${found.why}).${advice}`);
   return orderOf(connection, found);
 }
+
+/** Sends none unless all are valid. Each is a transaction of its own, so one that the chain refuses is returned as rejected (CL23). */
+export async function createOrders(connection: Connection, orders: readonly ListedOrder[], params: Params = {}): Promise<Structure[]> {
+  if (!Array.isArray(orders as unknown) || orders.length > ORDERS_MAX || orders.some((each) => typeof each !== "object" || each === null))
+    throw new Refusal("BadRequest", `needs a list of at most ${ORDERS_MAX} orders, such as [{ symbol, type, side, amount, price }].`);
+  const all = await Promise.all(orders.map((each) => prepareListed(connection, { ...each, params: { ...params, ...each.params } })));
+  async function place(terms: Prepared): Promise<Found> {
+    try {
+      return await send(connection, placingOf(terms));
+    } catch (error) {
+      if (error instanceof ClientError) return { terms, state: "rejected", why: error.message };
+      throw error;
+    }
+  }
+  return Promise.all(all.map(async (terms) => orderOf(connection, await place(terms))));
+}
+
+async function prepareListed(connection: Connection, { symbol, params = {}, ...given }: ListedOrder): Promise<Prepared> {
+  const request = readOrder({ ...given, params });
+  const market = await connection.market(symbol);
+  return prepare(connection, { market, account: await connection.account(typeOf(market), params), request });
+}
+
+/** The order layer names a subaccount by its number. */
+const withSubaccount = <Order extends KnownOrder>(order: Order) => ({ ...order, subaccount: order.account.number });
+
+const placingOf = (order: Prepared) => ({ order, operations: [placeOperationOf(withSubaccount(order))], isSameId: false });
 
 /** Cancels and places in one transaction, which fails as a whole if the order has traded since it was read. */
 export async function editOrder(
@@ -88,18 +119,20 @@ export async function editOrder(
       ...Object.fromEntries(Object.entries(params).filter(([, each]) => isGiven(each))),
     },
   });
-  const { terms, operations } = await prepare(connection, { market, account: old.account, request });
-  const prepared = { terms, operations: [cancelOf(connection, old, openSize), ...operations] };
-  return orderOf(connection, await send(connection, prepared, { isSameId: idTextOf(terms) === idTextOf(old) }));
+  const order = await prepare(connection, { market, account: old.account, request });
+  const operations = amendOperationsOf({ ...withSubaccount(old), size: openSize ?? 0 }, withSubaccount(order));
+  return orderOf(connection, await send(connection, { order, operations, isSameId: idTextOf(order) === idTextOf(old) }));
 }
 
-/** X70: the chain does not report the flag, but a position's `buys` and `sells` count only the orders without it. A guess could open a
- *  position. The orders are read twice, since they may change between the reads. */
-async function inferReduceOnly(connection: Connection, old: Terms): Promise<boolean> {
+/** X70: a node of an earlier release does not report the flag, but a position's `buys` and `sells` count only the orders without it. A
+ *  guess could open a position. The orders are read twice, since they may change between the reads. */
+async function inferReduceOnly(connection: Connection, old: KnownOrder): Promise<boolean> {
   const { account, market, side, id } = old;
   const readOrders = async () =>
-    (await connection.markets.subaccount(account))?.orders.filter((each) => each.market === market && each.side === side) ?? [];
-  const [before, health, after] = [await readOrders(), await connection.health(account), await readOrders()];
+    (await connection.markets.subaccount(account))?.orders.filter(
+      (each) => each.market === market && each.side === side && !each.isReduceOnly,
+    ) ?? [];
+  const [before, health, after] = [await readOrders(), await connection.lookup.health(account), await readOrders()];
   const plainSize = health?.positions.find((each) => each.market === market)?.[side === "buy" ? "buys" : "sells"] ?? 0;
   if (plainSize < (after.find((each) => each.id === id)?.size ?? 0)) return true;
   if ([before, after].every((orders) => orders.reduce((sum, { size }) => sum + size, 0) === plainSize)) return false;
@@ -107,7 +140,7 @@ async function inferReduceOnly(connection: Connection, old: Terms): Promise<bool
 }
 
 /** What an edit leaves as it was, unless `params` says otherwise. */
-function keptParamsOf(market: MarketInfo, old: Terms, { type, params }: { readonly type: string; readonly params: Params }): Params {
+function keptParamsOf(market: MarketInfo, old: KnownOrder, { type, params }: { readonly type: string; readonly params: Params }): Params {
   const { trigger, side, mode, slippagePpm, isReduceOnly: reduceOnly } = old;
   const hasMode = isGiven(params.timeInForce) || isGiven(params.postOnly) || String(type).toLowerCase() !== "limit";
   if (trigger === undefined) return { reduceOnly, timeInForce: hasMode || mode === undefined ? undefined : TIME_IN_FORCE[mode] };
@@ -118,7 +151,7 @@ function keptParamsOf(market: MarketInfo, old: Terms, { type, params }: { readon
 
 export async function cancelOrder(connection: Connection, id: string, symbol?: string, params: Params = {}): Promise<Structure> {
   const found = requireOpen(await findNamed(connection, { id, symbol, params }));
-  const { height } = await sendCancel(connection, found.terms, [cancelOf(connection, found.terms)]);
+  const { height } = await sendCancel(connection, found.terms, [cancelOperationOf(withSubaccount(found.terms))]);
   return orderOf(connection, await afterCancel(connection, found, height));
 }
 
@@ -138,16 +171,16 @@ export async function cancelAllOrders(connection: Connection, symbol?: string, p
 
 async function cancelAllOf(connection: Connection, account: SubaccountId, wanted: Parameters<typeof listOpen>[2]): Promise<Found[]> {
   // X65: the order of a liquidation cannot be cancelled.
-  const isForced = ({ id }: Terms): boolean => id >= SENT_ORDER_ID_FIRST && id < FIRED_ID_FIRST;
+  const isForced = ({ id }: KnownOrder): boolean => originOfOrderId(id) === "liquidation";
   const listed = (await listOpen(connection, account, wanted)).filter(({ terms }) => !isForced(terms));
   const first = listed.find(({ terms, state }) => !terms.isTrigger && state === "open");
   const all = cancelAllOperation({ subaccount: account.number, market: wanted.market?.market ?? ALL_MARKETS });
   // An order may have been filled since it was listed, which the node says once it has indexed the block.
-  if (first !== undefined) await awaitIndex(connection, account, (await sendCancel(connection, first.terms, [all])).height);
+  if (first !== undefined) await connection.lookup.awaitIndex(account, (await sendCancel(connection, first.terms, [all])).height);
   const ended = listed.map(async (found): Promise<Found[]> => {
     if (found.state === "pending") return [found];
     try {
-      if (found.terms.isTrigger) await sendCancel(connection, found.terms, [cancelOf(connection, found.terms)]);
+      if (found.terms.isTrigger) await sendCancel(connection, found.terms, [cancelOperationOf(withSubaccount(found.terms))]);
     } catch (error) {
       if (error instanceof ClientError && error.reason === "triggerNotFound") return [];
       throw error;
@@ -159,7 +192,7 @@ async function cancelAllOf(connection: Connection, account: SubaccountId, wanted
 
 /** The cancel is final, so a read that fails or lags changes only how much is known of the order's trades. */
 async function afterCancel(connection: Connection, found: Found, height: number): Promise<Found> {
-  const after = await find(connection, found.terms, height).catch(() => undefined);
+  const after = await connection.lookup.find(found.terms, height).catch(() => undefined);
   return after !== undefined && after.state !== "open" ? after : { ...found, state: "canceled", why: "cancelled" };
 }
 
@@ -167,25 +200,20 @@ function requireOpen(found: Found): Found {
   const id = idTextOf(found.terms);
   // CL23: OrderNotFound would say that the order is gone.
   if (found.state === "pending") throw new Refusal("CancelPending", `order ${id} has no result yet, and may still arrive. Try again.`);
-  if (found.state !== "open") throw new Refusal("OrderNotFound", `order ${id} is not open: it is ${found.state}.`);
+  if (found.state !== "open") throw new Refusal("OrderNotFound", `order ${id} is not open: it is ${STATUSES[found.state]}.`);
   // Quotes and the orders that the chain sends have ids that no operation can name.
   if (found.why === "fired" || found.terms.id >= ORDER_ID_MAX)
     throw new Refusal("OperationRejected", `cannot change order ${id} by its id, and it may still trade. Use \`cancelAllOrders\`.`);
   return found;
 }
 
-function cancelOf({ margin }: Connection, { account, market, id, isTrigger }: Terms, openSize?: number): Operations[number] {
-  const name = { subaccount: account.number, market, id };
-  return isTrigger ? margin.module.operations.cancelTrigger(name) : cancelOperation({ ...name, openSize });
-}
-
-async function sendCancel(connection: Connection, terms: Terms, operations: Operations): Promise<Receipt> {
+async function sendCancel(connection: Connection, terms: KnownOrder, operations: Operations): Promise<Receipt> {
   const context = await contextOf(connection, terms);
   return context.send(operations, { urgent: true, prove: connection.prove });
 }
 
 /** Each explains the result codes in its own terms. */
-async function contextOf(connection: Connection, { market }: Terms) {
+async function contextOf(connection: Connection, { market }: KnownOrder) {
   return (await connection.marketAt(market)).isContract ? connection.margin : connection.markets;
 }
 
@@ -214,32 +242,30 @@ function commonTermsOf({ market, account, request }: Placing) {
   const { side, type, mode, isReduceOnly, slippagePpm, clientOrderId, trigger } = request;
   const isTrigger = trigger !== undefined;
   const name = { account, isTrigger, id: chainIdOf(clientOrderId, { isTrigger }) };
-  return { ...name, market: market.market, side, type, mode, isReduceOnly, slippagePpm, clientOrderId, sentMs: Date.now() };
+  return { ...name, market: market.market, side, type, mode, isReduceOnly, slippagePpm, clientId: clientOrderId, sentMs: Date.now() };
 }
 
 async function prepareOrder(connection: Connection, placing: Placing): Promise<Prepared> {
-  const { market, account, request } = placing;
-  const { side, mode, isReduceOnly, slippagePpm } = request;
+  const { market, request } = placing;
+  const { side, isReduceOnly, slippagePpm } = request;
   const { size, price } = roundedOf(connection, placing);
   const [book] = await Promise.all([
     connection.client.read((rpc) => rpc.book({ market: market.market, depth: 1 })),
     isReduceOnly ? requirePosition(connection, placing) : undefined,
   ]);
   const { ticks, lots } = previewOrder(termsFor(market, { reduceOnly: isReduceOnly }), { side, size, price, slippagePpm, book });
-  const terms = { ...commonTermsOf(placing), price: ticks, size: lots };
-  const order = { subaccount: account.number, market: market.market, id: terms.id, side, mode, price: ticks, size: lots };
-  return { terms, operations: [placeOrder(isReduceOnly ? { ...order, isReduceOnly } : order)] };
+  return { ...commonTermsOf(placing), price: ticks, size: lots };
 }
 
 /** The chain would answer "freeTooLow". */
 async function requirePosition(connection: Connection, { market, account, request: { side } }: Placing): Promise<void> {
-  const { size = 0 } = (await connection.health(account))?.positions.find((each) => each.market === market.market) ?? {};
+  const { size = 0 } = (await connection.lookup.health(account))?.positions.find((each) => each.market === market.market) ?? {};
   if (side === "buy" ? size >= 0 : size <= 0)
     throw new Refusal("InvalidOrder", `needs a ${side === "buy" ? "short" : "long"} position for a reduce-only order to ${side}.`);
 }
 
 async function prepareTrigger(connection: Connection, placing: Placing, { kind }: NonNullable<OrderRequest["trigger"]>): Promise<Prepared> {
-  const { market, account, request } = placing;
+  const { market, request } = placing;
   const { side, slippagePpm, isReduceOnly: reduceOnly } = request;
   const { size, price, triggerPrice } = roundedOf(connection, placing);
   const { stored } = await connection.margin.contract(market.market);
@@ -249,26 +275,15 @@ async function prepareTrigger(connection: Connection, placing: Placing, { kind }
     throw new Refusal("OrderImmediatelyFillable", `the mark, ${formatPrice(market, stored.mark)}, has already reached ${triggerPrice}.`);
   const limit = price ?? (slippagePpm === undefined ? undefined : formatPrice(market, priceBeyond(side, ticks, slippagePpm)));
   const fields = triggerOf(market, { kind, side, size, triggerPrice, limit, reduceOnly }, { position: 0, mark: stored.mark });
-  const terms = { ...commonTermsOf(placing), price: fields.limit, size: fields.size, trigger: { kind, price: ticks } };
-  return { terms, operations: [connection.margin.module.operations.placeTrigger({ ...fields, id: terms.id, subaccount: account.number })] };
+  return { ...commonTermsOf(placing), price: fields.limit, size: fields.size, trigger: { kind, price: ticks } };
 }
 
 /** CL23: throws only if the order can never take effect. */
-async function send(connection: Connection, { terms, operations }: Prepared, { isSameId } = { isSameId: false }): Promise<Found> {
-  const { memory, prove } = connection;
-  const context = await contextOf(connection, terms);
-  const release = memory.reserve(terms);
-  try {
-    const sealed = terms.mode === "postOnly" || terms.isTrigger ? false : undefined;
-    memory.remember({ ...terms, height: (await context.send(operations, { sealed, prove })).height });
-  } catch (error) {
-    if (!(error instanceof ClientError) || !isUndecided(error)) throw error;
-    memory.addPending({ terms, retry: (options) => error.retry(options), isSameId });
-    return { terms, state: "pending" };
-  } finally {
-    release();
-  }
-  return (await find(connection, terms).catch(() => undefined)) ?? { terms, state: "open" };
+async function send(connection: Connection, sending: Omit<Sending, "prove">): Promise<Found> {
+  const { lookup, prove } = connection;
+  const { order: terms } = sending;
+  const state = await lookup.sent.send(await contextOf(connection, terms), { ...sending, prove });
+  return (state === "open" && (await lookup.find(terms).catch(() => undefined))) || { terms, state };
 }
 
 /** Other exchanges refuse these orders, and so bots expect an error. */

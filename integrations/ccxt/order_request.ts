@@ -2,14 +2,15 @@
  *  another order than the bot means. */
 
 import { show } from "../../client/modules/errors.ts";
-import { sha256 } from "../../crypto/hashes.ts";
 import { flagOf } from "../../modules/margin/client/context.ts";
 import type { OrderMode } from "../../types/markets/market_operation.ts";
-import { ORDER_ID_MAX, type Side } from "../../types/markets/markets.ts";
+import type { Side } from "../../types/markets/markets.ts";
 import { meantHint } from "../../types/near.ts";
+import { chainIdOf, TRIGGER_ID_MAX } from "../orders/ids.ts";
+import type { OrderName } from "../orders/sent_orders.ts";
+import type { Terms } from "../orders/terms.ts";
 import { Refusal } from "./errors.ts";
 import type { Params } from "./library.ts";
-import type { OrderName, Terms } from "./order_memory.ts";
 
 export type Decimal = number | string;
 
@@ -21,7 +22,8 @@ export interface OrderArguments {
   readonly params: Params;
 }
 
-export interface OrderRequest extends Pick<Terms, "side" | "isReduceOnly" | "clientOrderId"> {
+export interface OrderRequest extends Pick<Terms, "side" | "isReduceOnly"> {
+  readonly clientOrderId: string | undefined;
   readonly type: "limit" | "market";
   readonly mode: OrderMode;
   readonly amount: Decimal;
@@ -41,9 +43,6 @@ export const TRIGGER_PRICES = ["triggerPrice", "stopPrice", "stopLossPrice", "ta
 
 const PARAMS = [...TRIGGER_PRICES, "triggerDirection", "timeInForce", "postOnly", "reduceOnly", "clientOrderId", "slippage", "subaccount"];
 const TRIGGER_PREFIX = "trigger-";
-const TRIGGER_ID_MAX = 2 ** 32;
-
-let lastId = 0;
 
 export const isGiven = (value: unknown): boolean => value !== undefined && value !== null;
 
@@ -110,16 +109,6 @@ const invalid = (message: string): Refusal => new Refusal("InvalidOrder", messag
 
 export const clientOrderIdIn = ({ clientOrderId }: Params): string | undefined =>
   isGiven(clientOrderId) && clientOrderId !== "" ? String(clientOrderId) : undefined;
-
-/** The chain's ids are numbers. A `clientOrderId` is hashed to one, so that its order is found after a restart too. */
-export function chainIdOf(clientOrderId: string | undefined, { isTrigger }: Pick<OrderName, "isTrigger">): number {
-  const bytes = clientOrderId === undefined ? crypto.getRandomValues(new Uint8Array(8)) : sha256(new TextEncoder().encode(clientOrderId));
-  const number = Number(new DataView(bytes.buffer, bytes.byteOffset).getBigUint64(0) % BigInt(isTrigger ? TRIGGER_ID_MAX : ORDER_ID_MAX));
-  if (isTrigger || clientOrderId !== undefined) return number;
-  // The random part keeps two programs on one subaccount apart.
-  lastId = Math.max(lastId + 1, Date.now() * 1_000 + (number % 1_000));
-  return lastId;
-}
 
 export const idTextOf = ({ isTrigger, id }: Omit<OrderName, "account">): string => `${isTrigger ? TRIGGER_PREFIX : ""}${id}`;
 

@@ -2,12 +2,13 @@
 
 import { formatGrains, formatPrice, formatSize } from "../../client/catalog.ts";
 import type { Fill } from "../../client/market_answers.ts";
+import { originOfOrderId } from "../../types/markets/history_routes.ts";
 import type { Side, SubaccountId } from "../../types/markets/markets.ts";
+import { TRADES_PAGE_MAX } from "../../types/markets/routes.ts";
 import { type Connection, countOf } from "./connection.ts";
 import { Refusal } from "./errors.ts";
 import { type Params, type Structure, timeOf } from "./library.ts";
 import { idTextOf } from "./order_request.ts";
-import { FIRED_ID_FIRST, findEvent, readFills } from "./order_status.ts";
 import { pageOf, pageOfStructures } from "./pages.ts";
 
 interface OwnFill {
@@ -17,6 +18,7 @@ interface OwnFill {
 }
 
 const OWN_TRADES = 100;
+const FILL_PAGES_MAX = 100;
 
 /** A trade between two takers, or in an auction, has no taking side. CCXT requires one, so it is shown as a purchase. */
 export async function fetchTrades(connection: Connection, symbol: string, since?: number, limit?: number): Promise<Structure[]> {
@@ -49,6 +51,20 @@ export async function fetchMyTrades(connection: Connection, symbol?: string, sin
   return Promise.all(chosen.map((each) => ownTradeOf(connection, each)));
 }
 
+/** The owner's trades, the newest first, until `isEnough` accepts a page. It is incomplete if that takes over 10,000. Unlike the history
+ *  of an account's trades, these have both parties, which bots read from `info`. */
+async function readFills({ client }: Connection, { owner }: SubaccountId, isEnough: (page: readonly Fill[]) => Promise<boolean>) {
+  const fills: Fill[] = [];
+  let before: string | undefined;
+  for (let count = 0; count < FILL_PAGES_MAX; count++) {
+    const page = await client.read((rpc) => rpc.fills({ account: owner, before, count: TRADES_PAGE_MAX }));
+    fills.push(...page.fills);
+    if ((await isEnough(page.fills)) || page.next === undefined) return { fills, isComplete: true };
+    before = page.next;
+  }
+  return { fills, isComplete: false };
+}
+
 function sidesOf(fill: Fill, accounts: readonly SubaccountId[]): OwnFill[] {
   return (["buy", "sell"] as const).flatMap((side) => {
     const { owner, subaccount } = side === "buy" ? fill.buyer : fill.seller;
@@ -59,13 +75,11 @@ function sidesOf(fill: Fill, accounts: readonly SubaccountId[]): OwnFill[] {
 async function ownTradeOf(connection: Connection, { fill, side, account }: OwnFill): Promise<Structure> {
   const market = await connection.marketAt(fill.market);
   const { id, fee } = side === "buy" ? fill.buyer : fill.seller;
-  const { triggerEnded } = connection.margin.module.events;
-  const fired =
-    id < FIRED_ID_FIRST ? undefined : await findEvent(triggerEnded, account, ({ sequence }) => sequence === id - FIRED_ID_FIRST);
+  const fired = originOfOrderId(id) === "trigger" ? await connection.lookup.triggerOf(account, id, fill.timeMs) : undefined;
   const fields = {
     // In an auction both sides of a trade may be the bot's.
     id: `${fill.height}.${fill.index}-${side}`,
-    order: idTextOf({ isTrigger: fired !== undefined, id: fired?.fields.id ?? id }),
+    order: idTextOf({ isTrigger: fired !== undefined, id: fired?.id ?? id }),
     side,
     takerOrMaker: fill.taker === side || fill.taker === "both" ? "taker" : "maker",
     fee: { currency: market.quote.symbol, cost: formatGrains(market.quote, fee) },

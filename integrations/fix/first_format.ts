@@ -48,7 +48,7 @@ function requestOf({ type, fields, sentMs, signed }: OldRequest): Request {
   return signed ? { ...request, signed: { bytes: signed.bytes, placement: placementOf(signed.placement, fields), height: 0 } } : request;
 }
 
-/** Its mode and expiry are not stored. They only decide whether a smaller size keeps its place (OM5), and with this `tillMs` it does not. */
+/** Its mode and expiry are not stored. They only decide whether a smaller size keeps its place (OM5), which this `tillMs` prevents. */
 function placementOf({ id, market, subaccount, lots, ticks = 0 }: OldPlacement, { Side }: Fields): Placement {
   const side = Side === "1" ? "buy" : "sell";
   return { id, market, subaccount, side, price: ticks, size: lots, mode: "limit", isReduceOnly: false, tillMs: -1 };

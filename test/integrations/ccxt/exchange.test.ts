@@ -7,6 +7,7 @@ import { BTC, REPORTERS } from "../../../modules/margin/test/margin_fixture.ts";
 import { FAR_MS, listOp, optionsOp } from "../../../modules/options/test/options_fixture.ts";
 import { encodeSurfaces, SURFACE_POINTS } from "../../../modules/options/wire/series.ts";
 import { skipWithout } from "../../support/peers.ts";
+import { checkFunding, checkOrderLists } from "./histories.ts";
 import { FAST, openVenue } from "./local_venue.ts";
 import { checkCutStop, checkPages } from "./pages_and_stops.ts";
 import { failuresOf, hasNoStructureTests, recordResponses } from "./structures.ts";
@@ -49,15 +50,19 @@ t.test("sealstone/ccxt", { skip: skipWithout("ccxt") }, async (t) => {
     "X105: options and dated futures are left out, with their orders and trades": checkSeries,
     "CL40: paging by time finds every trade and order": checkPages,
     "X70: a stop that has closed the position is closed, whatever is traded later": checkCutStop,
+    "OM9: createOrders, and the lists of past orders": checkOrderLists,
+    "funding rates and payments by hour": checkFunding,
   };
   for (const [title, check] of Object.entries(parts)) await t.test(title, (t) => check(t, { ...fixture, fails: failing(t) }));
   await t.test("all these responses pass CCXT's structure tests", { skip: hasNoStructureTests }, async (t) => {
     const [, , , order] = answers.find(([kind]) => kind === "order");
+    await fixture.bot.createOrders([{ symbol: SPOT, type: "limit", side: "buy", amount: 1, price: 90 }]);
+    await Promise.all([fixture.bot.fetchOrders(), fixture.bot.fetchClosedOrders()]);
     // CCXT's tests do not know the status "rejected" of its own manual. The planted order shows that they can fail.
     const failures = failuresOf(fixture.bot, [...answers, ["order", "planted", undefined, { ...order, filled: order.amount + 1 }]]);
     t.match(failures, [/^fetchOrder: .*rejected/, /^planted: /]);
     t.equal(failures.length, 2, failures.join("\n"));
-    t.equal(new Set(answers.map(([, method]) => method)).size, 14, "every method has answered");
+    t.equal(new Set(answers.map(([, method]) => method)).size, 17, "every method has answered");
   });
 });
 
@@ -286,14 +291,16 @@ async function checkNetwork(t: Test, { open, faults, fails }): Promise<void> {
   t.equal((await bot.fetchTicker(SPOT)).last, 100.5, "the markets are loaded at the next call");
 }
 
-async function checkKeptTerms(t: Test, { bot, open, fails }): Promise<void> {
+async function checkKeptTerms(t: Test, { bot, open, faults, fails }): Promise<void> {
   const move = ({ id, side, price }, params?: object) => open(BOT).editOrder(id, PERP, "limit", side, undefined, price + 0.01, params);
   const exit = await move(await bot.createReduceOnlyOrder(PERP, "limit", "sell", 2, 103));
   t.hasStrict(exit, { amount: 2, reduceOnly: true });
   t.hasStrict(await move(await bot.createLimitBuyOrder(PERP, 2, 96)), { amount: 2, reduceOnly: false });
-  await bot.createLimitSellOrder(PERP, 2, 104);
+  t.hasStrict(await move(await bot.createLimitSellOrder(PERP, 2, 104)), { reduceOnly: false });
+  faults.rewrite = (text) => text.replaceAll(',"isReduceOnly":true', "");
   await fails(move(exit), "ArgumentsRequired", /`reduceOnly`/);
-  t.hasStrict(await move(exit, { reduceOnly: true }), { price: 103.02, reduceOnly: true });
+  t.hasStrict(await move(exit, { reduceOnly: true }), { price: 103.02, reduceOnly: true }, "with a node that does not report the flag");
+  faults.rewrite = undefined;
   const flat = await open(MAKER).createLimitBuyOrder("ETH/USD:USD", 1, 96);
   t.hasStrict(await open(MAKER).editOrder(flat.id, flat.symbol, "limit", "buy", 1, 97), { reduceOnly: false }, "without a position");
 

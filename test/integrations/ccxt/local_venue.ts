@@ -10,8 +10,9 @@ import { testnetSeed } from "../../../client/testnet.ts";
 import { chainIdOf } from "../../../crypto/hashes.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { createLedger } from "../../../ledger/ledger.ts";
+import { startMargin } from "../../../modules/margin/node/service.ts";
 import { COIN, idOf, MarginFixture, USD } from "../../../modules/margin/test/margin_fixture.ts";
-import { TradedNode } from "../../../modules/markets/test/traded_node.ts";
+import { startMarkets } from "../../../modules/markets/node/service.ts";
 import { state as optionsState } from "../../../modules/options/state/index.ts";
 import { PARAMETERS } from "../../../modules/options/test/options_fixture.ts";
 import { symbols } from "../../../modules/symbols/api.ts";
@@ -47,23 +48,30 @@ class NamedFixture extends MarginFixture {
   }
 }
 
-export function openVenue(t: Test) {
-  const fixture = new NamedFixture({ fees: { takerPpm: 500, makerPpm: 100 }, later: [{ state: optionsState, parameters: PARAMETERS }] });
+export function openVenue(t: Test, { revision = 0 } = {}) {
+  const fixture = new NamedFixture({
+    revision,
+    fees: { takerPpm: 500, makerPpm: 100 },
+    later: [{ state: optionsState, parameters: PARAMETERS }],
+  });
   const { ledger, genesis } = fixture;
   const { chainId } = ledger;
   const folder = mkdtempSync(join(tmpdir(), "sealstone-ccxt-"));
-  const history = new TradedNode(t, { folder, fixture });
-  const context = { chainId, ledger, certified: () => undefined, dataDirectory: folder, keepsHistory: true, store: { oldestHeight: 1 } };
-  const kernel = kernelNode.start({ ...context, log: { warn: (...reported) => t.fail(JSON.stringify(reported)) } });
-  t.teardown(() => [history.stop(), kernel.stop(), rmSync(folder, { recursive: true })]);
+  const store = { oldestHeight: 1, finality: (height) => ({ blockHash: height.toString(16).padStart(64, "0") }) };
+  const log = { info() {}, warn: (...reported) => t.fail(JSON.stringify(reported)) };
+  const context = { chainId, ledger, genesis, certified: () => undefined, dataDirectory: folder, keepsHistory: true, store, log };
+  const services = { kernel: kernelNode.start(context), markets: startMarkets(context), margin: startMargin(context) };
+  t.teardown(() => [...Object.values(services).map((service) => service.stop()), rmSync(folder, { recursive: true })]);
 
-  /** `held`: while it is a list, submitted transactions wait in it. `answer` may respond in the node's place. */
-  const faults = { held: undefined, answer: undefined };
+  /** `held`: while it is a list, submitted transactions wait in it. `answer` may respond in the node's place, and `rewrite` changes
+   *  the text of a subaccount. */
+  const faults = { held: undefined, answer: undefined, rewrite: undefined };
   const statuses = new Map();
   const executePlainly = ledger.execute.bind(ledger);
   ledger.execute = (block) => {
-    const result = history.record(block, executePlainly);
-    kernel.onExecuted(block, result);
+    for (const service of Object.values(services)) service.beforeBlock?.(block.height);
+    const result = executePlainly(block);
+    for (const service of Object.values(services)) service.onExecuted(block, result);
     for (const [index, { hash, code, operationCodes }] of result.receipts.entries())
       statuses.set(hash, {
         status: "final",
@@ -105,14 +113,12 @@ export function openVenue(t: Test) {
       return { ...plain.replica, finalHeight: ledger.height, executedHeight: ledger.height, provenHeight: ledger.height };
     },
   };
-  const service = {
-    get current() {
-      return { ...history.reads(), certified: () => undefined };
-    },
-  };
-  const modules = hostedWith({ markets: service, kernel });
+  const modules = hostedWith(services);
   const app = createRpcApp({ core, modules, requestsMax: 100, onError: (error) => t.error(error) });
-  const fetch = async (url: string, init: RequestInit) => (await faults.answer?.(url, init)) ?? app.request(url, init);
+  async function fetch(url: string, init: RequestInit): Promise<Response> {
+    const response = (await faults.answer?.(url, init)) ?? (await app.request(url, init));
+    return faults.rewrite && /subaccounts\/\d+(\?|$)/.test(url) ? new Response(faults.rewrite(await response.text()), response) : response;
+  }
 
   return {
     fixture,

@@ -14,8 +14,8 @@ import { PEERS_PRELOAD, skipWithout } from "../../support/peers.ts";
 
 t.setTimeout(240_000);
 
-t.test("the manual's bot opens a position, and places and cancels a stop", { skip: skipWithout("ccxt") }, async (t) => {
-  const [, commands, bot] = blocksOf("docs/build/ccxt.md");
+t.test("the manual's bot opens a position, places and cancels a stop, and watches the book", { skip: skipWithout("ccxt") }, async (t) => {
+  const [, commands, bot, watching] = blocksOf("docs/build/ccxt.md");
   await using net = await startTestnet({ validators: 1, perps: 1 });
   const options = { cwd: t.testdir(), env: { ...process.env, SEALSTONE_NODE: net.url } };
   const run = async (...args: string[]) => (await promisify(execFile)(process.execPath, args, options)).stdout;
@@ -25,7 +25,10 @@ t.test("the manual's bot opens a position, and places and cancels a stop", { ski
   await until(async () => (await client.read((rpc) => rpc.catalog())).markets.at(-1)?.ask);
 
   const entry = pathToFileURL(`${PROJECT_ROOT}/scripts/entries/ccxt.ts`).href;
-  const program = bot.text.replace("sealstone/ccxt", entry).replace(/http:[^"]+/, net.url);
+  const program = `${bot.text}\n${watching.text}`.replace("sealstone/ccxt", entry).replace(/http:[^"]+/, net.url);
   t.ok(program.includes(net.url));
-  t.equal(await run("--no-warnings", "--import", PEERS_PRELOAD, "--input-type=module", "-e", program), "closed long 0.01 open\ncanceled\n");
+  const output = await run("--no-warnings", "--import", PEERS_PRELOAD, "--input-type=module", "-e", program);
+  t.match(output, /^closed long 0.01 open\ncanceled\n(\d+ [\d.]+ [\d.]+\n){3}$/);
+  const heights = output.split("\n").slice(2, 5).map(Number.parseFloat);
+  t.ok(heights[0] < heights[1] && heights[1] < heights[2], "each book is newer, and the program ends after `close`");
 });

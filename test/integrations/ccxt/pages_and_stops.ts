@@ -7,16 +7,16 @@ import { FAST, openVenue } from "./local_venue.ts";
 
 const PERP = "BTC/USD:USD";
 
-async function openTraders(t: Test) {
+export async function openTraders(t: Test, options = {}) {
   const { sealstone } = await import("../../../scripts/entries/ccxt.ts");
-  const venue = openVenue(t);
+  const venue = openVenue(t, options);
   for (const index of [1, 2]) await venue.clientOf(index).margin.deposit({ amount: "100000", ...FAST });
   const [maker, bot] = [1, 2].map((index) => new sealstone(venue.configOf(index)));
   return { ...venue, maker, bot };
 }
 
 /** The lengths of the pages of CCXT's usual loop. `next` gives the time from which it goes on. */
-async function pagesOf(read, firstMs: number, next = (page) => page.at(-1).timestamp + 1): Promise<number[]> {
+export async function pagesOf(read, firstMs: number, next = (page) => page.at(-1).timestamp + 1): Promise<number[]> {
   const lengths = [];
   for (let page = await read(firstMs); page.length > 0; page = await read(next(page))) lengths.push(page.length);
   return lengths;

@@ -28,6 +28,9 @@ const KINDS = {
   cancelOrder: ["order", one],
   fetchOrder: ["order", one],
   fetchOpenOrders: ["order", Object.values],
+  createOrders: ["order", Object.values],
+  fetchOrders: ["order", Object.values],
+  fetchClosedOrders: ["order", Object.values],
   cancelAllOrders: ["order", Object.values],
 };
 

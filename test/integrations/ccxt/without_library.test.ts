@@ -2,10 +2,11 @@
 
 import process from "node:process";
 import t from "tap";
+import { ClientError } from "../../../client/modules/errors.ts";
 import { type Row, readRows } from "../../../integrations/ccxt/candles.ts";
-import { REASONS } from "../../../integrations/ccxt/errors.ts";
-import { KNOWN_MAX, OrderMemory, PENDING_MAX } from "../../../integrations/ccxt/order_memory.ts";
+import { libraryErrorOf, REASONS } from "../../../integrations/ccxt/errors.ts";
 import { readOrder } from "../../../integrations/ccxt/order_request.ts";
+import { KNOWN_MAX, PENDING_MAX, SentOrders } from "../../../integrations/orders/sent_orders.ts";
 import { MARKET_CODES } from "../../../types/markets/codes.ts";
 import { fc } from "../../support/seeded.ts";
 
@@ -66,17 +67,20 @@ t.test("REASONS: every result code that an order or a cancel can get has a class
   t.strictSame(new Set(names).difference(new Set(Object.values(REASONS).flat())), new Set());
 });
 
-t.test("CL23: the memory of orders has limits, and never forgets a pending one", async (t) => {
-  const memory = new OrderMemory();
+t.test("CL23, OM9: the memory of orders has limits, and never forgets a pending one", async (t) => {
+  const memory = new SentOrders();
   const termsOf = (id: number) => ({ account: { owner: "a", number: 0 }, isTrigger: false, id });
-  for (let id = 0; id < PENDING_MAX; id++) memory.addPending({ terms: termsOf(-1 - id) });
+  const silent = { send: () => Promise.reject(new ClientError("", { type: "unfinished", mayHappenUntil: 300 })) };
+  const send = (id: number) => memory.send(silent, { order: termsOf(id) });
+  for (let id = 0; id < PENDING_MAX; id++) await send(-1 - id);
   for (let id = 0; id <= KNOWN_MAX; id++) memory.remember(termsOf(id));
   t.strictSame([memory.known(termsOf(0)), memory.known(termsOf(1))], [undefined, termsOf(1)]);
-  t.throws(() => memory.reserve(termsOf(-1)), { kind: "DuplicateOrderId" });
-  t.throws(() => memory.reserve(termsOf(0)), { kind: "ExchangeNotAvailable" });
+  const library = { DuplicateOrderId: RangeError, ExchangeNotAvailable: TypeError };
+  t.type(libraryErrorOf(library, await send(-1).catch((error) => error)), library.DuplicateOrderId);
+  t.type(libraryErrorOf(library, await send(0).catch((error) => error)), library.ExchangeNotAvailable);
 });
 
-const SPANS_MS = { "1m": 60_000, "1h": 3_600_000, "1d": 86_400_000 };
+const SPANS_MS = { "1m": 60_000, "5m": 300_000, "15m": 900_000, "1h": 3_600_000, "4h": 14_400_000, "1d": 86_400_000 };
 
 function candlesOf(trades: readonly { timeMs: number; price: number }[], stepMs: number): Row[] {
   return [...Map.groupBy(trades, ({ timeMs }) => timeMs - (timeMs % stepMs))].map(([startMs, own]) => {
@@ -93,8 +97,9 @@ t.test("readRows: equals the rows made directly from the trades, over several pa
     timeframe: fc.constantFrom("1m", "5m", "30m", "4h"),
     sinceMs: fc.option(minutes(6_000), { nil: undefined }),
     count: fc.constantFrom(1, 7, 1_000),
+    joined: fc.constantFrom([], ["4h", "15m", "5m"]),
   });
-  const property = fc.asyncProperty(given, async ({ gaps, length, timeframe, sinceMs, count }) => {
+  const property = fc.asyncProperty(given, async ({ gaps, length, timeframe, sinceMs, count, joined }) => {
     let timeMs = 2 * SPANS_MS["1d"];
     const trades = Array.from({ length }, (_, at) => {
       timeMs += gaps[at] ?? 60_000;
@@ -112,7 +117,7 @@ t.test("readRows: equals the rows made directly from the trades, over several pa
         .filter(({ startMs }) => startMs < beforeMs)
         .slice(-most);
     const expected = sinceMs === undefined ? all.slice(-count) : all.filter(({ startMs }) => startMs >= sinceMs).slice(0, count);
-    return JSON.stringify(await readRows(read, { timeframe, sinceMs, untilMs, count })) === JSON.stringify(expected);
+    return JSON.stringify(await readRows(read, { timeframe, sinceMs, untilMs, count }, joined)) === JSON.stringify(expected);
   });
   await t.resolves(fc.assert(property, { numRuns: 150 }));
 });

@@ -26,7 +26,15 @@ export async function serveGateway(t, { venue = new LedgerVenue(), limits = {}, 
   // Half a day away, so that no test meets it by chance.
   const dayOf = readResetTime(new Date(Date.now() + 43_200_000).toISOString().slice(11, 16));
   const session = { dayOf, compId: "SEALSTONE", clientCompId: "CLIENT", codec: NAMED_CODEC, cancelOnDisconnect: false };
-  const all = { ...session, venue, directory: t.testdir(), host: "127.0.0.1", port: 0, limits: { ...LIMITS, ...limits }, ...options };
+  const all = {
+    ...session,
+    venue,
+    directory: options.directory ?? t.testdir(),
+    host: "127.0.0.1",
+    port: 0,
+    limits: { ...LIMITS, ...limits },
+    ...options,
+  };
   const served = {
     venue,
     lines,

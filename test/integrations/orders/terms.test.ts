@@ -9,7 +9,8 @@ t.test("OM3: a client id always gives the same id, and other ids rise and fit th
   // The first eight bytes of SHA-256("abc"). Open orders of earlier releases are found by this id.
   t.equal(chainIdOf("abc", { isTrigger: false }), Number(0xba7816bf8f01cfean % 2n ** 52n));
   t.equal(chainIdOf("abc", { isTrigger: true }), 0x8f01cfea);
-  t.ok(chainIdOf(undefined, { isTrigger: false }) < chainIdOf(undefined, { isTrigger: false }));
+  const [first, second] = [1, 2].map(() => chainIdOf(undefined, { isTrigger: false }));
+  t.ok(first < second);
   const serial = firstOfSeries();
   t.ok(serial > 2 ** 51 && serial < ORDER_ID_MAX && chainIdOfSerial(serial, { isTrigger: true }) < TRIGGER_ID_MAX);
 });

@@ -1,0 +1,236 @@
+/** OM9: finds what became of orders and triggers in the node's state and indexes, whichever program has placed them. */
+
+import { pause } from "../../client/events.ts";
+import type { OrderStatus, SubaccountAnswer } from "../../client/market_answers.ts";
+import { orUndefined } from "../../client/markets/context.ts";
+import type { Client } from "../../client/modules/client.ts";
+import { ClientError } from "../../client/modules/errors.ts";
+import { MarginContext } from "../../modules/margin/client/context.ts";
+import type { Output } from "../../modules/margin/client/views.ts";
+import { type EndedTrigger, marginFillsRoute, triggerHistoryRoute } from "../../modules/margin/wire/history_routes.ts";
+import { HISTORY_PAGE_MAX } from "../../types/markets/history_routes.ts";
+import type { SubaccountId } from "../../types/markets/markets.ts";
+import type { State } from "./order.ts";
+import type { KnownOrder, OrderName, SentOrders } from "./sent_orders.ts";
+
+export interface Found {
+  readonly terms: KnownOrder;
+  readonly state: State;
+  readonly why?: string | undefined;
+  /** Undefined if the node has no events of it. */
+  readonly outcome?: Pick<OrderStatus, "filledSize" | "openSize" | "averagePrice" | "fees" | "placedMs" | "timeMs"> | undefined;
+}
+
+export interface LookupOptions {
+  readonly client: Client;
+  readonly sent: SentOrders;
+  /** How long a read follows the pending orders that it concerns. */
+  readonly settleMs: number;
+}
+
+type Resting = SubaccountAnswer["orders"][number];
+type TriggerTerms = Omit<Output<"health">["triggers"][number], "market" | "id">;
+
+const INDEX_POLLING = { countMax: 40, pauseMs: 50 };
+const TRIGGER_PAGES_MAX = 10;
+
+/** The methods throw ClientError. */
+export class Lookup {
+  readonly client: Client;
+  readonly sent: SentOrders;
+  readonly #margin: MarginContext;
+  readonly #settleMs: number;
+
+  constructor({ client, sent, settleMs }: LookupOptions) {
+    this.client = client;
+    this.sent = sent;
+    this.#margin = new MarginContext(client);
+    this.#settleMs = settleMs;
+  }
+
+  /** Undefined if neither this program nor the node knows it. `minHeight` is a block that has changed it. */
+  async find(name: OrderName, minHeight = 0): Promise<Found | undefined> {
+    const isNamed = ({ id, isTrigger }: OrderName): boolean => id === name.id && isTrigger === name.isTrigger;
+    const [pending] = await this.sent.settle(name.account, isNamed, this.#settleMs);
+    if (pending !== undefined) return { terms: pending, state: "pending" };
+    const known = this.sent.known(name);
+    if (known?.rejection !== undefined) return { terms: known, state: "rejected", why: known.rejection };
+    return name.isTrigger ? this.#findTrigger(name, minHeight) : this.#findOrder(name, Math.max(minHeight, known?.height ?? 0));
+  }
+
+  /** Orders, triggers, and what is pending. */
+  async listOpen(
+    account: SubaccountId,
+    wanted: { readonly hasTriggers: boolean; readonly isWanted: (order: Pick<KnownOrder, "market" | "isTrigger">) => boolean },
+  ): Promise<readonly Found[]> {
+    const { hasTriggers, isWanted } = wanted;
+    const pending = await this.sent.settle(account, isWanted, this.#settleMs);
+    const [held, health] = await Promise.all([this.#margin.subaccount(account), hasTriggers ? this.health(account) : undefined]);
+    const resting = (held?.orders ?? []).filter(({ market }) => isWanted({ market, isTrigger: false }));
+    const triggers = (health?.triggers ?? []).filter(({ market }) => isWanted({ market, isTrigger: true }));
+    const open = [
+      ...(await Promise.all(resting.map((order) => this.#foundOfResting(account, order)))),
+      ...triggers.map((trigger): Found => ({ terms: this.#termsOfTrigger(account, trigger), state: "open" })),
+    ];
+    const isListed = ({ id, isTrigger }: OrderName): boolean => open.some(({ terms }) => terms.id === id && terms.isTrigger === isTrigger);
+    return [...open, ...pending.flatMap((terms): Found[] => (isListed(terms) ? [] : [{ terms, state: "pending" }]))];
+  }
+
+  /** Undefined if the subaccount is no margin account, or the chain has no perpetuals. */
+  async health({ owner, number }: SubaccountId): Promise<Output<"health"> | undefined> {
+    try {
+      return await this.#margin.health({ owner, subaccount: number });
+    } catch (error) {
+      if (error instanceof ClientError && error.reason === "moduleInactive") return undefined;
+      throw error;
+    }
+  }
+
+  /** False if the node has not indexed this block in time, or does not say. */
+  async awaitIndex({ owner }: SubaccountId, height: number): Promise<boolean> {
+    const read = () => this.client.read((rpc) => rpc.fills({ account: owner, count: 1 }));
+    return (await poll(async () => (await read()).toHeight >= height || undefined).catch(() => false)) === true;
+  }
+
+  /** The trigger that has sent this order, at `toMs` or earlier. */
+  triggerOf(account: SubaccountId, firedId: number, toMs?: number): Promise<EndedTrigger | undefined> {
+    return this.#endedTrigger(account, ({ orderId }) => orderId === firedId, toMs);
+  }
+
+  /** The newest that fits among the subaccount's last 2,000 triggers that have ended up to `toMs`. */
+  async #endedTrigger({ owner, number }: SubaccountId, fits: (end: EndedTrigger) => boolean, toMs?: number) {
+    let before: string | undefined;
+    for (let count = 0; count < TRIGGER_PAGES_MAX; count++) {
+      const query = { id: owner, subaccount: number, toMs, before, count: HISTORY_PAGE_MAX };
+      const { triggers, next } = await this.client.read((rpc) => rpc.call(triggerHistoryRoute, query));
+      const found = triggers.find(fits);
+      if (found !== undefined || next === null) return found;
+      before = next;
+    }
+    return undefined;
+  }
+
+  /** With the result of its order, if it has fired. Undefined if nobody knows its terms. */
+  async foundOfEnd(account: SubaccountId, end: EndedTrigger, minHeight = 0): Promise<Found | undefined> {
+    const { id, market, why, orderId } = end;
+    const stored = end.terms && { ...this.#termsOfTrigger(account, { ...end.terms, id, market }), sentMs: end.terms.placedMs };
+    const known = stored ?? this.sent.known({ account, isTrigger: true, id });
+    if (known === undefined || orderId === null) return known && { terms: known, state: "canceled", why };
+    const terms = { ...known, firedId: orderId };
+    const outcome = await this.#statusOf({ account, id: orderId }, Math.max(minHeight, end.height));
+    if (outcome === undefined) throw notIndexed(terms);
+    if (outcome.status === "open") return { terms, state: "open", why: "fired", outcome };
+    // X70: the chain cuts a reduce-only order when it accepts it, but the order of a trigger only as it trades.
+    const isCut = outcome.status === "gone" && outcome.filledSize > 0 && terms.isReduceOnly && (await this.#hasClosed(terms, outcome));
+    return isCut ? { terms, state: "filled", outcome: { ...outcome, openSize: 0 } } : foundOf(terms, outcome);
+  }
+
+  async #findOrder(name: OrderName, minHeight: number): Promise<Found | undefined> {
+    const outcome = await this.#statusOf(name, minHeight);
+    const known = this.sent.known(name);
+    if (outcome !== undefined && (outcome.status !== "open" || known !== undefined))
+      return foundOf(known?.market === outcome.market ? known : { ...name, market: outcome.market, side: outcome.side }, outcome);
+    const resting = (await this.#margin.subaccount(name.account))?.orders.find(({ id }) => id === name.id);
+    if (resting !== undefined) return { terms: this.#termsOfResting(name.account, resting), state: "open", outcome };
+    if (outcome !== undefined) return foundOf({ ...name, market: outcome.market, side: outcome.side }, outcome);
+    if (known === undefined) return undefined;
+    throw notIndexed(name);
+  }
+
+  async #findTrigger(name: OrderName, minHeight: number): Promise<Found | undefined> {
+    const { account, id } = name;
+    const health = await this.health(account);
+    const waiting = health?.triggers.find((each) => each.id === id);
+    if (waiting !== undefined) return { terms: this.#termsOfTrigger(account, waiting), state: "open" };
+    const known = this.sent.known(name);
+    if (health === undefined && known === undefined) return undefined;
+    const read = () => this.#endedTrigger(account, (end) => end.id === id && end.height >= (known?.height ?? 0));
+    const end = await (known === undefined ? read() : poll(read));
+    if (end === undefined && known === undefined) return undefined;
+    const found = end && (await this.foundOfEnd(account, end, minHeight));
+    if (found === undefined) throw notIndexed(name);
+    return found;
+  }
+
+  /** Whether the last fill of a trigger's order has left no position. */
+  async #hasClosed({ account, market, firedId }: KnownOrder, { timeMs: toMs, placedMs: fromMs }: OrderStatus): Promise<boolean> {
+    for (let before: string | undefined; ; ) {
+      const query = { id: account.owner, subaccount: account.number, market, fromMs, toMs, before, count: HISTORY_PAGE_MAX };
+      const { fills, next } = await this.client.read((rpc) => rpc.call(marginFillsRoute, query));
+      const last = fills.find(({ id }) => id === firedId);
+      if (last !== undefined || next === null) return last !== undefined && Math.abs(last.startPosition) === last.size;
+      before = next;
+    }
+  }
+
+  /** Undefined if the node has no event of the order from `minHeight` on. */
+  #statusOf({ account, id }: Omit<OrderName, "isTrigger">, minHeight: number): Promise<OrderStatus | undefined> {
+    const read = () => this.client.read(async (rpc) => orUndefined(await rpc.order({ ...account, id })));
+    return minHeight === 0 ? read() : poll(() => read().then((outcome) => ((outcome?.height ?? 0) >= minHeight ? outcome : undefined)));
+  }
+
+  async #foundOfResting(account: SubaccountId, order: Resting): Promise<Found> {
+    const terms = this.#termsOfResting(account, order);
+    const isUntouched = terms.height !== undefined && terms.size === order.size;
+    const outcome = isUntouched ? undefined : await this.#statusOf(terms, 0);
+    if (outcome?.status === "open" && outcome.openSize === order.size) return { terms, state: "open", outcome };
+    // The index is a moment behind or ahead of the book.
+    const size = outcome?.status === "open" ? outcome.filledSize + outcome.openSize : (terms.size ?? order.size);
+    const sizes = { filledSize: Math.max(0, size - order.size), openSize: order.size };
+    const times = { placedMs: order.placedMs, timeMs: undefined };
+    return { terms, state: "open", outcome: { ...sizes, ...times, averagePrice: outcome?.averagePrice, fees: outcome?.fees ?? 0 } };
+  }
+
+  /** It is remembered, so that its terms are still known when it has ended. */
+  #termsOfResting(account: SubaccountId, order: Resting): KnownOrder {
+    const { id, market, side, price, tillMs, isPostOnly, isReduceOnly } = order;
+    const name = { account, isTrigger: false, id };
+    const known = this.sent.known(name);
+    const isSame = known?.market === market && known.side === side && known.rejection === undefined;
+    // The node reports a flag only if it is set, and earlier releases never do.
+    const mode = isPostOnly ? "postOnly" : undefined;
+    const reported = { type: "limit", mode, isReduceOnly, sentMs: order.placedMs } as const;
+    const terms: KnownOrder = { ...reported, ...(isSame ? known : {}), ...name, market, side, price, tillMs };
+    this.sent.remember(terms);
+    return terms;
+  }
+
+  #termsOfTrigger(account: SubaccountId, stored: TriggerTerms & Pick<KnownOrder, "id" | "market">): KnownOrder {
+    const { id, market, side, kind, triggerPrice, limit: price, size, isReduceOnly } = stored;
+    const name = { account, isTrigger: true, id };
+    const trigger = { kind, price: triggerPrice };
+    return {
+      type: "limit",
+      ...this.sent.known(name),
+      ...name,
+      market,
+      side,
+      price,
+      size,
+      isReduceOnly,
+      mode: "immediateOrCancel",
+      trigger,
+    };
+  }
+}
+
+export function foundOf(terms: KnownOrder, outcome: NonNullable<Found["outcome"]> & Pick<OrderStatus, "status" | "why">): Found {
+  const { status, why } = outcome;
+  return { terms, state: status !== "gone" ? status : why === "time" ? "expired" : "canceled", why, outcome };
+}
+
+/** The node indexes events a moment after their block. Undefined if `read` finds nothing within two seconds. */
+async function poll<Value>(read: () => Promise<Value | undefined>): Promise<Value | undefined> {
+  for (let count = 1; ; count++) {
+    const value = await read();
+    if (value !== undefined || count === INDEX_POLLING.countMax) return value;
+    await pause(INDEX_POLLING.pauseMs, undefined);
+  }
+}
+
+/** Returning nothing would say that the order never was. */
+function notIndexed({ isTrigger, id }: OrderName): ClientError {
+  const advice = "Try again.";
+  const message = `${isTrigger ? "trigger" : "order"} ${id} has ended, but the node does not say how. ${advice}`;
+  return new ClientError(message, { type: "read", reason: "notIndexed", advice });
+}
