@@ -27,6 +27,7 @@ const MODULE_PARTS: Readonly<Record<string, ModulePart>> = {
   settlement: ["settlement", "venue/settlement"],
   statements: ["reconciliation", "build/reconcile"],
   bridges: ["bridges", "venue/bridges"],
+  custody: ["custody", "venue/custody"],
   namespaces: ["namespaces", "build/namespaces"],
   programs: ["programs", "build/programs"],
   rollups: ["optimistic rollups", "build/rollups"],

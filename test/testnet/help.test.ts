@@ -56,7 +56,8 @@ t.test("TN40: no line of help is wider than 100 columns, or shows a module's fla
   t.strictSame(text.match(/^.{101,}$/gm), null);
   const hidden = moduleOptionsOf(modules);
   t.strictSame(
-    flagsIn(text).filter((flag) => flag in hidden),
+    // These two are also options of `up`.
+    flagsIn(text).filter((flag) => flag in hidden && flag !== "custody" && flag !== "evm-port"),
     [],
   );
 });

@@ -128,7 +128,7 @@ const PAYLOAD_BYTES = 512;
 const nowMs = (): number => performance.now();
 
 export function createLiveTestnet(options: LiveOptions): LiveTestnet {
-  const { chaos, validators: count, control, applicationFile, onProcess } = options;
+  const { chaos, validators: count, control, onProcess } = options;
   const client = createRpcClient();
   const directory = prepareDirectory(options.directory);
   const builders = chaos?.chain?.builders.length ?? options.builders ?? 0;
@@ -153,8 +153,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
       ends.set(exit.index, exit);
     },
   });
-  const launch = { runtime: runtimeOf(options.runtime, 0), applicationFile, launcherArguments: modules.genesis.launcherArguments };
-  const guests = createGuests({ directory: directory.path, validators: count, control, client, onProcess, ...launch });
+  const guests = createGuests({ directory: directory.path, validators: count, control, client, onProcess, ...launchOf(options, modules) });
   const monitor: Monitor = createMonitor({ client, validators: count, targets: () => cluster.serving(), nowMs });
   const observed = { cluster, monitor, states, faults, connections, weights: () => weightsOf(chaos), loadPerSecond: () => loadPerSecond };
   const { look, watch, finalHeight, isHealthy } = createObserver(options, observed);
@@ -317,6 +316,12 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
     },
   };
 }
+
+const launchOf = ({ runtime, applicationFile }: LiveOptions, { genesis }: LiveModules) => ({
+  runtime: runtimeOf(runtime, 0),
+  applicationFile,
+  launcherArguments: genesis.launcherArguments,
+});
 
 const weightsOf = (chaos: ChaosRun | undefined): readonly number[] | undefined => chaos?.presentWeights?.() ?? chaos?.chain?.weights;
 

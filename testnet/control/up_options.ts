@@ -44,6 +44,7 @@ const DEFAULT_LOAD = 20;
 export const UP_OPTIONS = {
   ...VENUE_OPTION,
   custody: { type: "boolean", about: "run anvil with a test USDC and the custody contract; all dollars then come by deposit" },
+  "evm-port": { type: "string", value: "N", about: "with --custody: the port of anvil (default: any free one)" },
   name: {
     type: "string",
     value: "NAME",

@@ -65,6 +65,8 @@ export interface EvmReceipt {
 /** CU31: a padded address, or the prefix "sealstone " of a module's account. */
 const KEYLESS = /^0{24}|0{24}$|^7365616c73746f6e6520/;
 const POLL_MS = { first: 50, max: 2_000 } as const;
+/** Three storage slots that were 0 meanwhile. */
+const GAS_MARGIN = 60_000n;
 const MINED_MS_MAX = 30 * 60_000;
 /** How long a provider's other nodes may take to see a block that one of them has reported. */
 const SPREAD_MS_MAX = 60_000;
@@ -95,9 +97,10 @@ export function custodyWallet(provider: EvmProvider, location: ContractLocation)
     if (balance < amount) throw new EvmError("fundsTooLow", `${from} has only ${formatUnits(balance, decimals)} of the token.`);
     async function send(stage: "approve" | "deposit", to: string, data: string) {
       await checkChain();
+      const gas = `0x${(await gasFor(provider, { from, to, data })).toString(16)}`;
       signal?.throwIfAborted();
       onStage?.(stage, undefined);
-      const transaction = String(await ask(provider, "eth_sendTransaction", { from, to, data, chainId }));
+      const transaction = String(await ask(provider, "eth_sendTransaction", { from, to, data, gas, chainId }));
       onStage?.(stage, transaction);
       return { transaction, receipt: await untilMined(provider, transaction, signal) };
     }
@@ -137,6 +140,13 @@ export function custodyWallet(provider: EvmProvider, location: ContractLocation)
     },
     withdrawalStage: (id) => checkChain().then(() => reader.withdrawalStage(id)),
   };
+}
+
+/** A gas limit for the call, or the contract's refusal. An exact estimate is too little if another transaction changes the bucket first.
+ *  It is made at the latest block, since an unmined transaction that this one replaces would make it look like a repeat. */
+export async function gasFor(provider: EvmProvider, call: object): Promise<bigint> {
+  const gas = quantityOf(await ask(provider, "eth_estimateGas", call, "latest"));
+  return gas + gas / 10n + GAS_MARGIN;
 }
 
 /** Throws EvmError if the transaction fails, or is not mined in half an hour. */

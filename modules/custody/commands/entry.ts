@@ -3,7 +3,7 @@
 
 export { auditCustody, type CustodyAudit } from "./evm/audit.ts";
 export { ownerCalls } from "./evm/calls.ts";
-export { deployCustody, type NewContract } from "./evm/deploy.ts";
+export { deployCustody, type NewCustodyContract } from "./evm/deploy.ts";
 export { type EvmProviderOptions, evmProvider } from "./evm/provider.ts";
 export { createRelayer } from "./evm/relayer.ts";
 export { runService, type Service, type ServiceOptions } from "./evm/service.ts";

@@ -47,7 +47,9 @@ export async function signerOf({ evmKeyFile }: { readonly evmKeyFile: string }):
 /** CU37: a message about a missing file would repeat a secret that was given in place of its path. */
 async function readSecret(path: string, flag: string): Promise<string> {
   if (/^\s*(?:\w+:\/\/|(?:0x)?[0-9a-f]{64}\s*$)/i.test(path)) throw usageFailure(`${flag} takes the name of a file, not its content`);
-  return readTextFile(path, `the ${flag}`);
+  const text = await readTextFile(path, `the ${flag}`);
+  if (text.trim() === "") throw usageFailure(`the ${flag} ${path} is empty; fill it on this host`);
+  return text;
 }
 
 const ENVIRONMENT_CODES: readonly EvmErrorCode[] = ["unanswered", "rateLimited", "pruned", "behind", "underpriced"];

@@ -51,7 +51,7 @@ export const OWNER_COMMANDS: CommandTable = {
         if (input.inputOut !== undefined) await writeFile(input.inputOut, source).catch(unwritten);
         const decimals = await decimalsOf(evm, input.token);
         if ((await ask(evm, "eth_getCode", input.owner, "latest")) === "0x")
-          warn("The owner is no contract on this chain. Unless it is a cold key, stop now: it can never be replaced.");
+          warn("Warning: the owner is no contract on this chain. It can never be replaced, so it should be a multisig.");
         const { evmChainId, contract } = await deployCustody(withEvmSigner(evm, signer), {
           ...input,
           from: signer.address,

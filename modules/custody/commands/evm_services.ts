@@ -8,7 +8,6 @@ import { command } from "../../../node/cli/command_table.ts";
 import type { CommandTable } from "../../../node/cli/commands.ts";
 import { readSigner } from "../../../node/cli/testnet_account.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
-import { disableDebuggerSignal } from "../../../node/command/signals.ts";
 import { custody } from "../client/index.ts";
 import { createRelayer } from "./evm/relayer.ts";
 import { INTERVAL_MS, runService, type Service, type ServiceOptions } from "./evm/service.ts";
@@ -83,7 +82,6 @@ export const SERVICE_COMMANDS: CommandTable = {
 const log = (line: string): void => void process.stderr.write(`${new Date().toISOString()} ${printable(line)}\n`);
 
 const serve = failing(async (input: ServiceInput, account: Signer | undefined, create: (options: ServiceOptions) => Service) => {
-  disableDebuggerSignal();
   const stopping = new AbortController();
   const { signal } = stopping;
   const [evm, signer] = [await providerOf(input, signal), await signerOf(input)];

@@ -227,3 +227,14 @@ t.test("CU30: custodyWallet approves the exact amount, follows the deposit, and 
   await t.rejects(through("eth_chainId", () => "0x1", 1).deposit(terms), { code: "wrongChain" }, "the call shows its own chain");
   t.equal(await wallet.balanceOf(from), FUNDS - 7n * USD);
 });
+
+t.test("custodyWallet: a deposit has enough gas though it is mined later than it was estimated", { skip }, async (t) => {
+  const { evm, deployment, customer: from } = await funded();
+  const request = async (asked) => {
+    if (asked.method !== "eth_sendTransaction") return evm.request(asked);
+    const exact = await ask(evm, "eth_estimateGas", { ...asked.params[0], gas: undefined });
+    await ask(evm, "evm_setNextBlockTimestamp", Math.floor(Date.now() / 1_000) + 10 ** 8);
+    return ask(evm, asked.method, { gas: exact, ...asked.params[0] });
+  };
+  t.match(await custodyWallet({ request }, deployment).deposit({ from, account: ACCOUNT, amount: 7n * USD }), { entry: 2 });
+});

@@ -186,34 +186,41 @@ const WEIGHTS = {
   enact: 3,
 };
 
-t.test(`CU8: the balance covers supply and unpaid withdrawals after each of ${STEPS} random calls (seed ${SEED})`, { skip }, async (t) => {
-  const fixture = await deploy(await openAnvil(t), { token: "FeeUsdc" });
-  const model = createModel(fixture, (await fixture.reader.summary()).timeMs);
-  const stream = createStream(SEED, "custody contract");
-  const below = (end: number): number => stream.below(end);
-  const random = { below, chance: (odds: number) => stream.chance(odds), pick: (items) => items[below(Math.max(1, items.length))] };
-  const steps = { ...fundsSteps(fixture, model, random), ...controlSteps(fixture, model, random) };
-  const names = Object.entries(WEIGHTS).flatMap(([name, weight]) => Array(weight).fill(name));
-  const seen = new Set();
-  for (let step = 0; step < STEPS; step++) {
-    const name = random.pick(names);
-    const [expected, outcome, apply] = await steps[name]();
-    if (expected === "ok") apply();
-    seen.add(expected === "ok" ? name : expected);
-    const summary = await fixture.reader.summary();
-    const wanted = {
-      outcome: expected,
-      balance: model.supply + model.unpaid,
-      logHash: model.hashes.at(-1),
-      available: model.available(),
-      isPaused: model.isPaused,
-      pendingCount: model.pending.size,
-      changeAtMs: model.changeAtMs(),
-    };
-    const found = { ...summary, outcome };
-    if (Object.entries(wanted).some(([key, value]) => found[key] !== value))
-      return void t.hasStrict(found, wanted, `step ${step}: ${name}`);
-  }
-  const unseen = [...Object.keys(WEIGHTS), ...Object.keys(REFUSALS), "reverted"].filter((each) => !seen.has(each));
-  t.same(unseen, ["BadAccount", "BadRecipient", "BadSettings"], "each call has succeeded, and each refusal by state has occurred");
-});
+t.test(
+  `CU1, CU2, CU8, CU10, CU11, CU12, CU33: the balance covers supply and unpaid withdrawals after each of ${STEPS} random calls (seed ${SEED})`,
+  { skip },
+  async (t) => {
+    const fixture = await deploy(await openAnvil(t), { token: "FeeUsdc" });
+    const model = createModel(fixture, (await fixture.reader.summary()).timeMs);
+    const stream = createStream(SEED, "custody contract");
+    const below = (end: number): number => stream.below(end);
+    const random = { below, chance: (odds: number) => stream.chance(odds), pick: (items) => items[below(Math.max(1, items.length))] };
+    const steps = { ...fundsSteps(fixture, model, random), ...controlSteps(fixture, model, random) };
+    const names = Object.entries(WEIGHTS).flatMap(([name, weight]) => Array(weight).fill(name));
+    const seen = new Set();
+    let watchers = "";
+    for (let step = 0; step < STEPS; step++) {
+      const name = random.pick(names);
+      const [expected, outcome, apply] = await steps[name]();
+      if (expected === "ok") apply();
+      seen.add(expected === "ok" ? name : expected);
+      const summary = await fixture.reader.summary();
+      const wanted = {
+        outcome: expected,
+        watchers: [...model.watchers].sort().join(),
+        balance: model.supply + model.unpaid,
+        logHash: model.hashes.at(-1),
+        available: model.available(),
+        isPaused: model.isPaused,
+        pendingCount: model.pending.size,
+        changeAtMs: model.changeAtMs(),
+      };
+      if (name === "pause" || name === "setWatcher" || step === 0) watchers = (await fixture.reader.roles()).watchers.toSorted().join();
+      const found = { ...summary, outcome, watchers };
+      if (Object.entries(wanted).some(([key, value]) => found[key] !== value))
+        return void t.hasStrict(found, wanted, `step ${step}: ${name}`);
+    }
+    const unseen = [...Object.keys(WEIGHTS), ...Object.keys(REFUSALS), "reverted"].filter((each) => !seen.has(each));
+    t.same(unseen, ["BadAccount", "BadRecipient", "BadSettings"], "each call has succeeded, and each refusal by state has occurred");
+  },
+);

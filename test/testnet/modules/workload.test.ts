@@ -23,7 +23,7 @@ t.test("TN38: each module with traffic runs in the workload, or has a reason", a
   const withWorkload = modules.filter(({ plan }) => plan !== undefined).map(({ name }) => name);
   t.strictSame([...(workload?.running ?? []), ...Object.keys(workload?.leftOut ?? {})].sort(), withWorkload.sort());
   const withoutPeers = Object.keys(workload?.leftOut ?? {}).filter((name) => name !== "blobs" && name !== "validity");
-  t.strictSame(withoutPeers, ["bridges", "shards"]);
+  t.strictSame(withoutPeers, ["bridges", "shards", "custody"]);
   t.strictSame(hostPlanOf({ workload: ["all"] }, modules).workload, workload);
   t.ok(optionsOf("--workload all --clusters 2").workload?.running.includes("bridges"));
   t.equal(optionsOf("--workload all --validators 1").workload?.leftOut.blobs, "needs 4 validators");

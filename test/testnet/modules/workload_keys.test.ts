@@ -32,8 +32,8 @@ t.test("TN41: a workload gives exactly the options that its flags give", async (
 });
 
 t.test("TN41: a name alone starts its workload, and the listed defaults are those that apply", async (t) => {
-  // These two need optional packages.
-  for (const { name, keys } of workloadsOf(modules).filter((each) => each.name !== "validity" && each.name !== "blobs")) {
+  // These need optional packages.
+  for (const { name, keys } of workloadsOf(modules).filter((each) => !["validity", "blobs", "custody"].includes(each.name))) {
     const line = `--clusters 2 --workload ${name}`;
     const { modulePlans } = optionsOf(line);
     t.ok(

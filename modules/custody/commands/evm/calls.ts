@@ -17,16 +17,19 @@ export const requestCall = ({ id, to, amount, count, logHash }: SignedWithdrawal
   encodeCall("request((bytes32,address,uint256,uint64,bytes32),bytes[])", [`0x${id}`, to, amount, count, `0x${logHash}`], signatures);
 
 export const payCall = (id: string): string => calldataOf("pay(bytes32)", id);
+/** CU32: `id` is the request that a watcher objects to. */
 export const pauseCall = (id: string): string => calldataOf("pause(bytes32)", id);
 
 /** The calldata that the contract's owner sends to it. The functions throw EvmError "badInput". */
 export const ownerCalls = {
   pause: (): string => pauseCall("0"),
+  /** CU33: it voids all pending requests. */
   resume: (): string => calldataOf("resume()"),
   renewWatcher: (watcher: string): string => calldataOf("setWatcher(address,bool)", addressOf(watcher, "A watcher"), true),
   removeWatcher: (watcher: string): string => calldataOf("setWatcher(address,bool)", addressOf(watcher, "A watcher"), false),
   propose: (settings: ContractSettings): string => encodeCall("propose((uint128,uint128,address[]))", settingsTupleOf(settings)),
   cancel: (): string => calldataOf("cancel()"),
+  /** CU34: it works for seven days after the proposal's delay. */
   enact: (): string => calldataOf("enact()"),
 };
 

@@ -9,7 +9,7 @@ import { type Artifact, compile, compilerInputOf } from "./compile.ts";
 import { loadLibrary } from "./libraries.ts";
 
 /** Amounts are in the token's smallest units. */
-export interface NewContract extends ContractSettings {
+export interface NewCustodyContract extends ContractSettings {
   /** The address that pays for the deployment. It keeps no right. */
   readonly from: string;
   readonly token: string;
@@ -27,10 +27,10 @@ export const PAY_DELAY_MS = 20 * 60_000;
 export const CHANGE_DELAY_MS = 48 * 3_600_000;
 
 /** Compiles the contract's source and deploys it through a wallet, such as that of `withEvmSigner`. Throws EvmError. */
-export const deployCustody = (wallet: EvmProvider, terms: NewContract): Promise<Deployment> =>
+export const deployCustody = (wallet: EvmProvider, terms: NewCustodyContract): Promise<Deployment> =>
   deployCompiled(wallet, terms, () => compile(compilerInputOf("Custody.sol")).Custody as Artifact);
 
-export async function deployCompiled(wallet: EvmProvider, terms: NewContract, artifactOf: () => Artifact): Promise<Deployment> {
+export async function deployCompiled(wallet: EvmProvider, terms: NewCustodyContract, artifactOf: () => Artifact): Promise<Deployment> {
   const { payDelayMs = PAY_DELAY_MS, changeDelayMs = CHANGE_DELAY_MS } = terms;
   const delays = [payDelayMs / 1_000, changeDelayMs / 1_000];
   if (!delays.every((seconds) => Number.isInteger(seconds) && seconds > 0 && seconds < 2 ** 32))
@@ -45,7 +45,7 @@ export async function deployCompiled(wallet: EvmProvider, terms: NewContract, ar
 export async function deployArtifact(
   wallet: EvmProvider,
   artifact: Artifact,
-  { from, onSent, args }: Pick<NewContract, "from" | "onSent"> & { readonly args: readonly unknown[] },
+  { from, onSent, args }: Pick<NewCustodyContract, "from" | "onSent"> & { readonly args: readonly unknown[] },
 ): Promise<Deployment> {
   const chainId = quantityOf(await ask(wallet, "eth_chainId"));
   const data = loadLibrary("viem/utils").encodeDeployData({ ...artifact, args });

@@ -1,16 +1,17 @@
 /** A relayer. CU8: it requests each withdrawal that a quorum has signed. CU9: it pays each one after the delay. It needs no trust, and
  *  several may run. */
 
-import type { ContractReader, ContractSummary, PendingRequest } from "../../client/contract.ts";
+import { ask, type ContractReader, type ContractSummary, type EvmProvider, type PendingRequest } from "../../client/contract.ts";
+import type { EvmError } from "../../client/evm_error.ts";
 import type { WithdrawalSignatures } from "../../client/reads.ts";
 import type { Readings } from "../../node/service_metrics.ts";
 import { quorumOf } from "../../wire/terms.ts";
 import { type Deployment, type SignedWithdrawal, typedDataOf } from "../../wire/typed_data.ts";
 import { payCall, requestCall } from "./calls.ts";
 import { loadLibrary } from "./libraries.ts";
-import { BATCH_MAX, createBatchSender } from "./sender.ts";
+import { BATCH_MAX, createBatchSender, isRefusal } from "./sender.ts";
 import { locator, type Service, type ServiceOptions } from "./service.ts";
-import { CURVE_ORDER, etherOf } from "./signer.ts";
+import { CURVE_ORDER, type EvmCall, etherOf } from "./signer.ts";
 
 export interface RelayerTimes {
   /** How long a withdrawal is left alone after the contract has refused it, or paid it. Default: one minute. */
@@ -36,6 +37,10 @@ export function createRelayer(options: ServiceOptions & RelayerTimes): Service {
   /** When to look at a withdrawal again, by its id. */
   const retries = new Map<string, number>();
   const postpone = (id: string): unknown => retries.set(id, performance.now() + retryMs);
+  function postponeRefused({ id, name }: Omit<Step, "data">, { message }: EvmError): void {
+    postpone(id);
+    log(`the withdrawal ${id} cannot be ${name} now: ${message}`);
+  }
 
   async function stepsOf(terms: Deployment, reader: ContractReader, summary: ContractSummary, records: readonly WithdrawalSignatures[]) {
     const pending = new Map<string, PendingRequest>();
@@ -49,6 +54,12 @@ export function createRelayer(options: ServiceOptions & RelayerTimes): Service {
       const request = pending.get(id);
       if (request !== undefined) {
         if (!isSameWithdrawal(request, record) || request.payableAtMs > summary.timeMs || amount > available) continue;
+        // A payment that the token refuses must not hold a part of the daily limit against the others.
+        const refusal = await refusalOf(evm, { to: terms.contract, data: payCall(id) });
+        if (refusal !== undefined) {
+          postponeRefused({ id, name: "paid" }, refusal);
+          continue;
+        }
         available -= amount;
         steps.push({ id, name: "paid", data: payCall(id) });
         continue;
@@ -83,13 +94,19 @@ export function createRelayer(options: ServiceOptions & RelayerTimes): Service {
     );
     for (const [index, { id, name }] of steps.entries()) {
       const refusal = refusals[index];
-      if (refusal !== undefined) postpone(id);
-      log(refusal === undefined ? `${name} the withdrawal ${id}` : `the withdrawal ${id} cannot be ${name} now: ${refusal.message}`);
+      if (refusal === undefined) log(`${name} the withdrawal ${id}`);
+      else postponeRefused({ id, name }, refusal);
     }
   }
 
   return { tasks: { relay }, readings, failing: new Map(), log };
 }
+
+const refusalOf = (evm: EvmProvider, call: EvmCall): Promise<EvmError | undefined> =>
+  ask(evm, "eth_call", call, "latest").then(
+    () => undefined,
+    (error: unknown) => (isRefusal(error) ? error : Promise.reject(error)),
+  );
 
 export const isSameWithdrawal = (left: SignedWithdrawal, right: SignedWithdrawal): boolean =>
   (["id", "to", "amount", "count", "logHash"] as const).every((field) => left[field] === right[field]);

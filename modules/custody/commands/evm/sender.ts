@@ -25,6 +25,9 @@ const MINED_MS_MAX = 60_000;
 /** In percent of the node's suggestion. Nodes replace a transaction for 10% more. */
 const OFFER = { plain: 100n, step: 150n, max: 2_000n } as const;
 
+/** Whether the contract or the token has refused a call. Any other error is the node's. */
+export const isRefusal = (error: unknown): error is EvmError => error instanceof EvmError && ["reverted", "paused"].includes(error.code);
+
 export function createBatchSender({ evm, signer, minedMsMax = MINED_MS_MAX }: BatchSenderOptions): BatchSender {
   let percent: bigint = OFFER.plain;
   function offerMore(): void {
@@ -44,7 +47,7 @@ export function createBatchSender({ evm, signer, minedMsMax = MINED_MS_MAX }: Ba
           refusals.push(undefined);
         } catch (error) {
           if (error instanceof EvmError && error.code === "underpriced") offerMore();
-          if (!(error instanceof EvmError) || !["reverted", "paused"].includes(error.code)) throw error;
+          if (!isRefusal(error)) throw error;
           refusals.push(error);
         }
       }

@@ -2,6 +2,7 @@
 
 import { ask, type EvmProvider, quantityOf } from "../../client/contract.ts";
 import { EvmError } from "../../client/evm_error.ts";
+import { gasFor } from "../../client/wallet.ts";
 import type { EvmAddress } from "../../wire/terms.ts";
 import { loadLibrary, type ViemAccount } from "./libraries.ts";
 
@@ -19,8 +20,6 @@ export interface Fees {
   readonly maxPriorityFeePerGas: bigint;
 }
 
-/** The state may change between the estimate and the block. */
-const GAS_MARGIN = 60_000n;
 /** The order of secp256k1. */
 export const CURVE_ORDER = 0xfffffffffffffffffffffffffffffffebaaedce6af48a03bbfd25e8cd0364141n;
 
@@ -71,8 +70,8 @@ export async function signCall(
   call: EvmCall,
   { nonce, chainId, fees }: { readonly nonce: number; readonly chainId: number; readonly fees: Fees },
 ): Promise<string> {
-  const gas = quantityOf(await ask(provider, "eth_estimateGas", { from: signer.address, ...call }));
-  return signer.signTransaction({ type: "eip1559", chainId, nonce, gas: gas + gas / 10n + GAS_MARGIN, ...fees, ...call });
+  const gas = await gasFor(provider, { from: signer.address, ...call });
+  return signer.signTransaction({ type: "eip1559", chainId, nonce, gas, ...fees, ...call });
 }
 
 /** Returns the transaction's hash. An error after which it may still be mined names that hash. */

@@ -32,7 +32,7 @@ export const testnet: ModuleTestnet<CustodySettings> = {
     },
     "evm-port": { type: "string", value: "N", default: "any free one", about: "the port of anvil" },
   },
-  about: "All dollars are deposited on anvil. Each validator has a witness, which is down whenever it is.",
+  about: "Customers deposit on anvil and withdraw, and each witness dies with its validator.",
   plan(values, { application, kept, clusters = 1, staysUp }) {
     const [count, port] = [values.customers, values["evm-port"]] as (string | undefined)[];
     if (values.custody !== true && (count ?? port) !== undefined) throw usageFailure("--customers and --evm-port need --custody");
@@ -50,6 +50,7 @@ export const testnet: ModuleTestnet<CustodySettings> = {
       port: integerOf(port, { name: "--evm-port", min: 0, max: 65_535, fallback: 0 }),
     });
   },
+  workload: () => ({ leftOut: "needs a chain that begins without money; add --custody" }),
   venueNeeds: needsOf({ customers: 0, port: 0 }),
   amendGenesis: async (genesis) => (await import("./genesis.ts")).withCustody(genesis),
   start: async (settings, context) => (await import("./run.ts")).startCustody(settings, context),

@@ -82,7 +82,8 @@ export async function startCustody(settings: CustodySettings, context: ModuleCon
     custody: access,
     // No load runs beside it, from whose count these would have to be told apart.
     openTransactions: () => 0,
-    stop: async () => void (await stop()),
+    // Only the first call reports a failure, so that the testnet's shutdown goes on.
+    stop: async () => void (await (stopped === undefined ? stop() : Promise.allSettled([stopped]))),
     conclude: async () => (await stop())?.() ?? { summary: undefined, text: "" },
   };
 }

@@ -1,0 +1,148 @@
+/** The commands of custody on a real testnet, whose venue file has a section for it. The manual's page runs `deposit` and `withdraw`. */
+
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import process from "node:process";
+import t from "tap";
+import { accountFromSeed, createClient, generateSeed, markets } from "../../../client/index.ts";
+import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
+import { startTestnet } from "../../../scripts/entries/testnet.ts";
+import { runSealstone } from "../../../test/support/run_sealstone.ts";
+import { until } from "../../../testnet/chaos/process_scenarios/until.ts";
+import { ask, readContract } from "../client/contract.ts";
+import { custody } from "../client/index.ts";
+import { custodyWallet, untilMined } from "../client/wallet.ts";
+import { ownerCalls } from "../commands/evm/calls.ts";
+import { evmProvider } from "../commands/evm/provider.ts";
+import { skip, USD } from "./evm_fixture.ts";
+
+const [A, B] = ["a1", "b2"].map((byte) => `0x${byte.repeat(20)}`);
+const VENUE = `name: exchange
+assets: { USD: { decimals: 6 }, ETH: { decimals: 18 } }
+spot: { markets: { ETH/USD: { tick: 0.01, lot: 0.001, mockPrice: 3000 } } }
+custody: { evmChainId: 1, contract: "${A}", witnesses: ["${B}"], dailyLimit: 5000 USD, withdrawalFee: 2 USD }
+`;
+
+t.test("TN42: a venue with custody runs on anvil", { skip }, async (t) => {
+  const folder = t.testdir({ "venue.yaml": VENUE });
+  function write(name: string, content: string | Uint8Array): string {
+    writeFileSync(join(folder, name), content);
+    return join(folder, name);
+  }
+  const testnet = await startTestnet({ venue: join(folder, "venue.yaml"), validators: 1 });
+  t.teardown(testnet.stop);
+  const { evmUrl, contract, token, wallets, owner } = testnet.custody;
+  const evm = evmProvider(evmUrl);
+  const [key, node] = [write("wallet.key", wallets[0].privateKey), ["--node", testnet.url]];
+  const run = (...words: string[]) => runSealstone("custody", ...words, "--json");
+  const status = () => run("status", "--evm-url", evmUrl, ...node);
+  const asOwner = async (to: string, data: string) =>
+    untilMined(evm, await ask(evm, "eth_sendTransaction", { from: owner.address, to, data }));
+
+  await t.test("CU5: genesis has no dollars, the file's terms hold, and a stranger deposits, trades and withdraws", async (t) => {
+    const client = createClient({ url: testnet.url, account: accountFromSeed(generateSeed()) })
+      .use(custody)
+      .use(markets);
+    t.same(
+      (await client.chain()).genesis.balances.filter(({ asset }) => asset === 1),
+      [],
+    );
+    const terms = await client.custody.terms();
+    t.same([terms.withdrawalFee.text, terms.withdrawalMax.text], ["2 USD", "5000 USD"]);
+    const wallet = custodyWallet(evm, terms);
+    const { entry } = await wallet.deposit({ from: wallets[1].address, account: client.account, amount: 500n * USD });
+    await until("the credit", async () => (await client.custody.status()).count >= entry);
+    await client.markets.deposit({ amount: "100", asset: "USD" });
+    t.match(await client.markets.buy({ market: "ETH/USD", size: "0.01", price: "3060" }), { filled: "0.01" });
+    await client.custody.withdraw({ to: B, amount: "300" });
+    await until("the payment", async () => (await wallet.balanceOf(B)) === 300n * USD);
+    t.match(await status(), { code: 0, json: { booksAgree: true, settingsAgree: true } });
+  });
+
+  await t.test("CU37: a key's file may be in any encoding, and no error repeats a secret", async (t) => {
+    const { address, privateKey } = wallets[0];
+    const forms = [
+      `${privateKey.slice(2).toUpperCase()}\r\n`,
+      `\ufeff${privateKey}\n\n`,
+      Buffer.from(`\ufeff${privateKey}\r\n`, "utf16le"),
+    ];
+    for (const form of forms) t.same((await run("address", "--evm-key-file", write("form.key", form))).json, { address });
+    const mistakes = [
+      [/takes the name of a file/, "address", "--evm-key-file", privateKey],
+      [/form.key is empty/, "address", "--evm-key-file", write("form.key", "\n")],
+      [/64 hex digits/, "address", "--evm-key-file", write("short.key", privateKey.slice(0, -1))],
+      [/takes the name of a file/, "status", "--evm-url-file", `${evmUrl}/${privateKey}`, ...node],
+      [/must be an EVM address/, "owner", "renew", privateKey],
+    ];
+    for (const [message, ...words] of mistakes) {
+      const { code, stderr } = await run(...words);
+      t.match({ code, stderr, isLeaked: stderr.includes(privateKey.slice(2, 30)) }, { code: 1, stderr: message, isLeaked: false });
+    }
+  });
+
+  await t.test("CU12, CU40: deploy compiles the source, and the owner's calldata changes that contract", async (t) => {
+    const roles = ["--token", token, "--owner", owner.address, "--witnesses", `${B}, ${A}`, "--watchers", A, "--daily-limit", "1000.5"];
+    const input = join(folder, "input.json");
+    const { json } = await run("deploy", ...roles, "--input-out", input, "--evm-key-file", key, "--evm-url", evmUrl);
+    const reader = readContract(evm, json);
+    t.hasStrict(await reader.summary(), {
+      dailyLimit: 1_000_500_000n,
+      depositMin: 5n * USD,
+      payDelayMs: 1_200_000,
+      changeDelayMs: 172_800_000,
+    });
+    t.equal(JSON.parse(readFileSync(input, "utf8")).language, "Solidity");
+    await asOwner(
+      json.contract,
+      (await run("owner", "propose", "--contract", json.contract, "--deposit-min", "7", "--evm-url", evmUrl)).json.data,
+    );
+    const proposed = { dailyLimit: 1_000_500_000n, depositMin: 7n * USD, witnesses: [A, B] };
+    t.same(await reader.roles(), { witnesses: [A, B], watchers: [A], proposed });
+    for (const name of ["pause", "resume", "enact", "cancel"]) t.equal((await run("owner", name)).json.data, ownerCalls[name]());
+  });
+
+  await t.test("CU11: status and the programs' metrics show a pause, and SIGTERM ends them", async (t) => {
+    await asOwner(contract, ownerCalls.pause());
+    t.match(await status(), { code: 128, json: { problems: ["The contract is paused."] } });
+    const seed = write("witness.seed", Buffer.from(testnet.accounts[3].seed).toString("hex"));
+    const common = ["--chain", testnet.chainId, "--evm-key-file", key, "--evm-url-file", write("evm.url", `${evmUrl}/?key=s3cretKey\r\n`)];
+    const programs = [
+      [
+        ["watch", "--contract", contract, "--evm-chain-id", "31337"],
+        ["paused 1", "books_agree 1", "may_pause 0"],
+      ],
+      [
+        ["witness", "--seed-file", seed],
+        ['task_failing{task="sign"} 1', 'task_failing{task="report"} 0'],
+      ],
+    ];
+    for (const [words, expected] of programs) {
+      const line = commandLineOf(OWN_RUNTIME, "scripts/sealstone.ts", ["custody", ...words, ...common, ...node, "--metrics", "0"]);
+      const child = spawn(line.command, line.args, {
+        cwd: PROJECT_ROOT,
+        env: { ...process.env, ...line.env },
+        stdio: ["ignore", "ignore", "pipe"],
+      });
+      t.teardown(() => void child.kill("SIGKILL"));
+      let [log, text] = ["", ""];
+      child.stderr.on("data", (chunk) => (log += chunk));
+      await until(`the metrics of ${words[0]}`, async () => {
+        if (child.exitCode !== null) throw new Error(log);
+        const [, port] = /metrics on port (\d+)/.exec(log) ?? [];
+        if (port !== undefined) text = await (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
+        return expected.every((each) => text.includes(`sealstone_custody_${each}`));
+      });
+      // After `child.kill`, Deno reports the signal and no exit code.
+      process.kill(child.pid, "SIGTERM");
+      t.same([(await once(child, "close"))[0], `${log}${text}`.includes("s3cret")], [0, false], log);
+    }
+  });
+
+  await t.test("CU13: the draft of a repair has the chain's present parameters", async (t) => {
+    const plan = join(folder, "plan.json");
+    t.match(await runSealstone("upgrade", "plan", "custody", "--height", "+1000", "--out", plan, "--json", ...node), { code: 0 });
+    t.match(JSON.stringify(JSON.parse(readFileSync(plan, "utf8"))).toLowerCase(), contract.slice(2).toLowerCase());
+  });
+});
