@@ -27,6 +27,7 @@ const status = select(statusRoute.response, [
   "executedHeight",
   "isCatchingUp?",
   "hasDynamicFees?",
+  "revision?",
   { "peers?": PEER },
 ]);
 const certificate = select(certificateRoute.response, ["encodedHeader", { certificate: ["hex"] }]);

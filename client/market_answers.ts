@@ -36,6 +36,7 @@ const subaccount = select(subaccountRoute.response, [
   "timeMs?",
   { orders: OPEN_ORDER },
   "cancelAfter",
+  "cancelAfterMs?",
   "quoteNumber",
   "orderUnitsMax?",
 ]);
@@ -43,7 +44,7 @@ const orderStatus = select(orderRoute.response, [...ORDER, "timeMs?", "placedMs?
 const book = select(bookRoute.response, ["height", "timeMs?", "market", "bids", "asks", "shard?"]);
 const fillsPage = select(fillsRoute.response, ["toHeight", { fills: FILL }, "next?"]);
 const latestFills = select(latestFillsRoute.response, [{ fills: FILL }]);
-const marketChange = select(marketEvent, ["type", ...FILL, ...OWNER, "side", "why?", "state"]);
+const marketChange = select(marketEvent, ["type", ...FILL, ...OWNER, "side", "why?", "state", "isReduced?"]);
 
 export type MarketList = Infer<typeof marketList>;
 /** The least value of a new order, price · size · tickValue, is `orderValueMin`. `bid` and `ask` are the best prices. */
@@ -69,10 +70,12 @@ export type MarketChange = Infer<typeof marketChange>;
 export type DepthChange = Infer<typeof depthEvent>;
 export type OrderChange = Omit<Extract<MarketChange, { type: "rested" }>, "type">;
 
-export interface SubaccountAnswer extends Omit<Infer<typeof subaccount>, "cancelAfter" | "shardHoldings"> {
+export interface SubaccountAnswer extends Omit<Infer<typeof subaccount>, "cancelAfter" | "cancelAfterMs" | "shardHoldings"> {
   /** On a chain with shards: what it holds beside the hub. */
   readonly shardHoldings?: Infer<typeof subaccount>["shardHoldings"];
   readonly cancelAfter: Height | undefined;
+  /** The block time of a dead man's switch that was set by time. */
+  readonly cancelAfterMs?: number | undefined;
   /** For `verifyHoldings`, and some blocks older than the rest. Undefined: the node has none yet. */
   readonly certified: CertifiedAccount | undefined;
 }

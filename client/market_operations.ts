@@ -5,7 +5,15 @@ import "./codecs.ts";
 
 import type { AccountId, Height } from "../types/ids.ts";
 import { encodeMarketOperation, isEncodable, type MarketOperation, type OrderMode } from "../types/markets/market_operation.ts";
-import { type Admission, type AgentRights, ALL_MARKETS, type Listing, ORDER_ID_MAX, type Side } from "../types/markets/markets.ts";
+import {
+  type Admission,
+  type AgentRights,
+  ALL_MARKETS,
+  isCancellableId,
+  type Listing,
+  ORDER_ID_MAX,
+  type Side,
+} from "../types/markets/markets.ts";
 import type { Operation } from "../types/transactions/transaction.ts";
 import { linked } from "./operations.ts";
 
@@ -46,6 +54,10 @@ export interface Quote extends OfMarket {
   readonly tillMs?: number | undefined;
 }
 
+type Deadline =
+  | { readonly height: Height | undefined; readonly timeMs?: undefined }
+  | { readonly height?: undefined; readonly timeMs: number | undefined };
+
 interface Offer {
   readonly price: number;
   readonly size: number;
@@ -71,8 +83,8 @@ export function placeOrder({ subaccount = 0, mode = "limit", tillMs = 0, ...orde
   return encode({ type: "place", subaccount, mode, tillMs, ...order });
 }
 
-/** The operation that cancels an order. */
-export function cancelOrder({ subaccount = 0, openSize = 0, ...order }: OrderName): Operation {
+/** The operation that cancels an order. With `keptSize`, so many lots stay open and keep their place in the queue (from revision 1 on). */
+export function cancelOrder({ subaccount = 0, openSize = 0, ...order }: OrderName & { readonly keptSize?: number | undefined }): Operation {
   return encode({ type: "cancel", subaccount, openSize, ...order });
 }
 
@@ -92,10 +104,12 @@ export function cancelAllOrders({
   return encode({ type: "cancelAll", subaccount, market, sides, ...(number === undefined ? {} : { number }) });
 }
 
-/** A dead man's switch: all orders of the subaccount are cancelled above this height, unless it is extended first. Undefined turns it
- *  off. */
-export function cancelAfter({ subaccount = 0, height }: OfSubaccount & { readonly height: Height | undefined }): Operation {
-  return encode({ type: "cancelAfter", subaccount, height: height ?? 0 });
+/** A dead man's switch: all orders of the subaccount are cancelled above this height, or from this block time on (from revision 1 on),
+ *  unless it is extended first. Undefined turns it off. */
+export function cancelAfter({ subaccount = 0, height, timeMs }: OfSubaccount & Deadline): Operation {
+  if (timeMs === undefined) return encode({ type: "cancelAfter", subaccount, height: height ?? 0 });
+  // With both, the operation is out of range.
+  return encode({ type: "cancelAfterTime", subaccount, timeMs: height === undefined ? timeMs : Number.NaN });
 }
 
 /** Replaces both sides of a layer; a side that is left out is empty afterwards. */
@@ -143,7 +157,8 @@ const NOBODY = "0".repeat(64) as AccountId;
 
 /** Values that cannot be encoded are rejected at signing with "operationOutOfRange", as for all operations. */
 function encode(operation: MarketOperation): Operation {
-  const isInRange = isEncodable(operation) && !("id" in operation && operation.id >= ORDER_ID_MAX);
+  const hasId = operation.type === "cancel" ? isCancellableId(operation.id) : !("id" in operation && operation.id >= ORDER_ID_MAX);
+  const isInRange = isEncodable(operation) && hasId;
   return isInRange
     ? encodeMarketOperation(operation)
     : { ...encodeMarketOperation({ type: "subaccountOpen", subaccount: 0 }), reference: Number.NaN };

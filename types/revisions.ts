@@ -162,6 +162,22 @@ export const CHANGES = {
     revision: 1,
     without: "On an idle chain, the proof of a sealed transaction's result waits for the next heartbeat.",
   },
+  restingTriggers: {
+    revision: 1,
+    without: "A stop-limit order ends unfilled if the price jumps past its limit, which leaves its position open.",
+  },
+  cancelAfterTime: {
+    revision: 1,
+    without: "A dead man's switch counts only blocks, so a maker's old orders can trade after the chain has stalled.",
+  },
+  reductionsKeepPriority: {
+    revision: 1,
+    without: "An order loses its place in the queue when its owner reduces its size.",
+  },
+  derivativeFeeTiers: {
+    revision: 1,
+    without: "Perpetuals, futures and options have no fee tiers by volume.",
+  },
 } as const satisfies Readonly<Record<string, Change>>;
 
 export type ChangeName = keyof typeof CHANGES;

@@ -1,14 +1,19 @@
-/** X16: amending cancels an order and places it again under its id, in one transaction. That fails if the order has traded meanwhile. */
+/** X16: amending cancels an order and places it again under its id, in one transaction. X238: a smaller size alone only reduces it.
+ *  Both fail if the order has traded meanwhile. */
 
 import { ORDER_ID_MAX } from "../../types/markets/markets.ts";
 import { subaccountRoute } from "../../types/markets/routes.ts";
-import { formatPrice, formatSize } from "../catalog.ts";
+import { formatPrice, formatSize, parsePrice, parseSize } from "../catalog.ts";
+import { cancelOrder } from "../market_operations.ts";
+import { asInput } from "../modules/assets.ts";
 import { checkKeys, inputError } from "../modules/errors.ts";
 import type { OperationOptions } from "../modules/interface.ts";
-import { type MarketsContext, type OfSubaccount, orUndefined, SEND_KEYS, wholeNumberOf } from "./context.ts";
-import { notSent, type OrderResult, placeDecimalOrder } from "./orders.ts";
+import { decimalOf, type MarketsContext, type OfSubaccount, orUndefined, SEND_KEYS } from "./context.ts";
+import { featuresOf } from "./features.ts";
+import { notSent, type OrderResult, orderIdOf, outcomeOf, placeDecimalOrder } from "./orders.ts";
 
-/** Give `price`, `size` or both. The order keeps its side, its expiry, post-only and reduce-only. It loses its place in the queue. */
+/** Give `price`, `size` or both. The order keeps its side, its expiry, post-only and reduce-only. From revision 1 on, a smaller size at
+ *  the same price keeps its place in the queue. Any other change loses it. */
 export interface Amendment extends OfSubaccount, OperationOptions {
   readonly id: number;
   readonly price?: string | undefined;
@@ -17,15 +22,28 @@ export interface Amendment extends OfSubaccount, OperationOptions {
 }
 
 export async function amend(context: MarketsContext, request: Amendment): Promise<OrderResult> {
-  const { old, order } = await amendedOf(context, request);
+  const amended = await amendedOf(context, request);
+  const { old, order, keptSize } = amended;
+  if (keptSize !== undefined) return { ...(await reduce(context, amended, [])), deposited: undefined };
   return placeDecimalOrder(context, old.side, order, old);
 }
 
-/** The open order, and the request that replaces it. */
+/** X238: sends the reduction, and `more` in the same transaction. */
+export async function reduce(
+  context: MarketsContext,
+  { market, owner, old, keptSize, how }: Awaited<ReturnType<typeof amendedOf>>,
+  more: Parameters<MarketsContext["send"]>[0],
+) {
+  const reduction = cancelOrder({ subaccount: owner.number, market: old.market, id: old.id, openSize: old.size, keptSize });
+  const receipt = await context.send([reduction, ...more], how);
+  return { ...(await outcomeOf(context, market, { ...owner, id: old.id, side: old.side, height: receipt.height })), receipt };
+}
+
+/** The open order, and the request that replaces it. `keptSize` is defined if the chain can reduce the order instead. */
 export async function amendedOf(context: MarketsContext, request: Amendment) {
   checkKeys(request, ["id", "price", "size", "subaccount", ...SEND_KEYS], 'amend({ id, price: "99.50" })');
-  const { id, price, size, ...how } = request;
-  wholeNumberOf(id, "id", ORDER_ID_MAX);
+  const { id, price, size, subaccount, ...how } = request;
+  orderIdOf(id);
   if (price === undefined && size === undefined) throw inputError("Give a new price, a new size, or both.");
   const { owner, number } = await context.tradedFor(request);
   const held = await context.client.read(async (rpc) => orUndefined(await rpc.call(subaccountRoute, { id: owner, number })));
@@ -33,9 +51,16 @@ export async function amendedOf(context: MarketsContext, request: Amendment) {
   if (old === undefined) throw notSent("orderNotFound", `The subaccount has no open order ${id}. It may have been filled or cancelled.`);
   const market = await context.market(old.market);
   const terms = { price: price ?? formatPrice(market, old.price), size: size ?? formatSize(market, old.size), tillMs: old.tillMs };
+  const ticks = asInput(() => parsePrice(market, decimalOf(terms.price, "price")));
+  const lots = asInput(() => parseSize(market, decimalOf(terms.size, "size")));
+  const isReduction = ticks === old.price && lots < old.size && (await featuresOf(context)).shrinking;
+  if (!isReduction && id >= ORDER_ID_MAX) throw inputError("The order of a trigger can only be reduced. Cancel it, and place a new order.");
   return {
     market,
+    owner: { owner, number },
     old,
-    order: { ...how, ...terms, id, market: old.market, mode: old.isPostOnly === true ? "postOnly" : "limit" } as const,
+    keptSize: isReduction ? lots : undefined,
+    how,
+    order: { ...how, ...terms, subaccount, id, market: old.market, mode: old.isPostOnly === true ? "postOnly" : "limit" } as const,
   };
 }

@@ -9,8 +9,10 @@ import type { ClientExtension } from "../modules/client.ts";
 import type { OperationOptions, ProvableReceipt, Receipt } from "../modules/interface.ts";
 import { totalHoldingsOf } from "../shards/holdings.ts";
 import { type Amendment, amend } from "./amend.ts";
+import { type CancelAfterRequest, type CancelAfterResult, cancelAfter } from "./cancel_after.ts";
 import { type MarketName, MarketsContext, type OfSubaccount, orUndefined } from "./context.ts";
 import { type DepthOptions, followDepth } from "./depth.ts";
+import { featuresOf, type TradingFeatures } from "./features.ts";
 import { historyClientOf, type MarketsHistoryClient } from "./history.ts";
 import { type IcebergProgress, type IcebergRequest, runIceberg } from "./iceberg.ts";
 import * as orders from "./orders.ts";
@@ -21,6 +23,8 @@ import * as views from "./views.ts";
 export interface MarketsClient extends MarketsHistoryClient {
   /** All markets with their terms and best prices. */
   list(): Promise<readonly views.MarketView[]>;
+  /** Which of the trading features of revision 1 the chain has. */
+  features(): Promise<TradingFeatures>;
   /** `depth` is the number of prices on each side; default: 20. */
   book(market: MarketName, options?: { readonly depth?: number | undefined }): Promise<views.BookView>;
   /** Yields the book now, and after each block that changes its best `depth` prices, until the loop is left or `signal` aborts. */
@@ -37,7 +41,7 @@ export interface MarketsClient extends MarketsHistoryClient {
   /** Places an order, and returns what became of it in its block. */
   buy(order: orders.OrderRequest): Promise<orders.OrderResult>;
   sell(order: orders.OrderRequest): Promise<orders.OrderResult>;
-  /** Changes the price or the size of an open order, and deposits what it then needs. */
+  /** Changes the price or the size of an open order, and deposits what it then needs. A smaller size alone keeps its place. */
   amend(change: Amendment): Promise<orders.OrderResult>;
   /** Trades a size in slices, of which one rests at a time. It runs while the caller reads its progress; leaving the loop cancels it. */
   iceberg(order: IcebergRequest): AsyncGenerator<IcebergProgress, void>;
@@ -45,6 +49,8 @@ export interface MarketsClient extends MarketsHistoryClient {
   quote(quote: QuoteRequest): Promise<QuoteResult>;
   /** Cancels one order, those of one market, or all. */
   cancel(orders?: orders.CancelRequest): Promise<ProvableReceipt>;
+  /** A dead man's switch: the chain cancels all orders of the subaccount at this time, unless the call is repeated before. */
+  cancelAfter(deadline?: CancelAfterRequest): Promise<CancelAfterResult>;
   /** Moves money from the account into its subaccount, and opens that if it is new. */
   deposit(movement: orders.Movement): Promise<Receipt>;
   /** Moves money back, and opens the account in that asset if it is new. */
@@ -93,6 +99,8 @@ export const markets: ClientExtension<"markets", MarketsClient> = {
       iceberg: (request) => runIceberg(context, request, (side, order) => orders.placeDecimalOrder(context, side, order)),
       quote: (request) => quote(context, request),
       cancel: (request) => orders.cancel(context, request),
+      cancelAfter: (deadline) => cancelAfter(context, deadline),
+      features: () => featuresOf(context),
       deposit: (movement) => orders.move(context, "deposit", movement),
       withdraw: (movement) => orders.move(context, "withdraw", movement),
       limitOrders: (limit) => orders.limitOrders(context, limit),

@@ -1,7 +1,7 @@
 /** Orders in decimals, and the deposits and withdrawals that go with them. */
 
 import type { OrderMode } from "../../types/markets/market_operation.ts";
-import { ALL_MARKETS, ORDER_ID_MAX, type Side, type SubaccountId } from "../../types/markets/markets.ts";
+import { ALL_MARKETS, isCancellableId, ORDER_ID_MAX, type Side, type SubaccountId } from "../../types/markets/markets.ts";
 import { HUB } from "../../types/shards/limits.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
 import {
@@ -188,7 +188,7 @@ export async function cancel(context: MarketsContext, request: CancelRequest = {
   const how = { ...options, urgent: true };
   const number = context.cancelNumber();
   // An `id` that is undefined by mistake must not cancel everything.
-  if ("id" in request) wholeNumberOf(id as number, "id", ORDER_ID_MAX);
+  if ("id" in request) orderIdOf(id as number);
   const owner = await context.tradedFor({ subaccount: given });
   const named = name === undefined ? undefined : (await context.market(name)).market;
   if (id === undefined) return cancelAll(context, { subaccount: owner.number, market: named ?? ALL_MARKETS, number }, how);
@@ -196,6 +196,10 @@ export async function cancel(context: MarketsContext, request: CancelRequest = {
   if (market === undefined) throw notSent("orderNotFound", `The subaccount has no open order ${id}. It may have been filled or cancelled.`);
   return context.send([cancelOrder({ subaccount: owner.number, market, id })], how);
 }
+
+/** X236: the id of an open order may also be that of a trigger that has fired. */
+export const orderIdOf = (id: number): number =>
+  Number.isSafeInteger(id) && id > 0 && isCancellableId(id) ? id : wholeNumberOf(id, "id", ORDER_ID_MAX);
 
 /** A clock that is ahead of the chain's must not keep orders open. */
 async function cancelAll(

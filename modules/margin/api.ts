@@ -8,6 +8,7 @@ import { t } from "../../types/schema/index.ts";
 import { venue } from "../../types/venue/venue.ts";
 import { oracles } from "../oracles/api.ts";
 import * as bounds from "./wire/contracts.ts";
+import { FEE_TIERS_MAX } from "./wire/fee_tiers.ts";
 
 /** X50, X42, X29: `stale` has no valid index, `grace` follows a gap, and `settling` closes its positions. */
 export const CONTRACT_STATUSES = ["stale", "live", "grace", "settling"] as const;
@@ -27,7 +28,8 @@ const fees = { takerPpm: t.u32, makerPpm: t.u32, rebatePpm: t.u32 };
 const terms = { initialPpm: t.u32, capUnits: t.u32, ...fees };
 /** A lot is `lot` · 10^-`sizeDecimals` of the underlying. A tick is `tick` of the feed's smallest steps. */
 const listing = { feed: t.u32, asset: t.u32, lot: t.u64, sizeDecimals: t.u8, tick: t.u64 };
-/** A stop sells at or below `triggerPrice`, or buys at or above it. A take-profit order does the reverse. */
+/** A stop sells at or below `triggerPrice`, or buys at or above it. A take-profit order does the reverse. X236: `limit` may
+ *  carry RESTS_TAG. */
 const trigger = {
   market: t.u32,
   side,
@@ -170,7 +172,7 @@ export const margin = defineModule({
       ordered: true,
     },
     triggers: { key: { ...id, id: t.u32 }, value: { ...trigger, sequence: t.u64 }, depth: 19, ordered: true },
-    /** `fund` is the number of a subaccount of the module's own account. */
+    /** `fund` is the number of a subaccount of the module's own account. X239: the keys from FEE_TIERS on hold fee tiers. */
     listings: { key: { market: t.u32 }, value: { ...listing, tickValue: t.u64, ...terms, fund: t.u16 }, depth: 9, ordered: true },
     /** `fundingSum` and `dust` count in 2^-32 scaled base units. `fundingSum` and `fundingPpm` are in two's complement. */
     marks: {
@@ -291,7 +293,7 @@ export const margin = defineModule({
         /** What its standing offer still takes. */
         backstop: t.u64,
         positions: t.list(t.object(positionView), bounds.POSITIONS_MAX),
-        triggers: t.list(t.object({ id: t.u32, ...trigger }), bounds.TRIGGERS_MAX),
+        triggers: t.list(t.object({ id: t.u32, ...trigger, rests: t.optional(t.bool) }), bounds.TRIGGERS_MAX),
       },
     },
     /** X160: what can leave an account now, and when its profit follows unless it is lost or frozen before. */
@@ -300,6 +302,11 @@ export const margin = defineModule({
       output: { asset: t.u32, withdrawable: t.u64, releases: t.list(t.object({ grains: t.u64, atMs: t.u64 }), 2), ...profitTerms },
     },
     profitTerms: { input: {}, output: profitTerms },
+    /** X239: the tiers by ascending volume, and the volume of this account, which is 0 if it is no margin account. */
+    feeTiers: {
+      input: id,
+      output: { tiers: t.list(t.object({ fromUnits: t.u32, takerPpm: t.u32, makerPpm: signed }), FEE_TIERS_MAX), volume: t.u64 },
+    },
     /** The accounts with positions in an asset, the lowest h first. Start with `from` 0; if `next` is not 0, ask again from there. */
     atRisk: {
       input: { asset: t.u32, count: t.u16, from: t.u32 },
@@ -359,7 +366,7 @@ export const margin = defineModule({
     badTerms:
       "Use an initial rate from 1% to 50% and at least the feed's jump limit, fees up to 1% and a quarter of that rate, and a " +
       "maker fee or a rebate up to the taker fee. The caps of one asset may add up to 2^50 grains, and `lowerCap` only lowers. " +
-      "Profit waits from an hour to 7 days, in whole minutes, and a freeze lasts at most 7 days.",
+      "Profit waits from an hour to 7 days, in whole minutes, and a freeze lasts at most 7 days. A fee tier needs a volume above 0.",
     notHalted: "Halt the market before it is settled.",
   },
 });

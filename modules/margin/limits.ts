@@ -4,6 +4,7 @@
 import { assert } from "../../types/assert.ts";
 import { margin } from "./api.ts";
 import { BACKSTOPS_MAX, CONTRACTS_MAX, POSITIONS_MAX, TRIGGERS_MAX } from "./wire/contracts.ts";
+import { FEE_TIERS_MAX } from "./wire/fee_tiers.ts";
 
 export interface MarginLimits {
   readonly contractsMax: number;
@@ -130,4 +131,4 @@ assert(MARGIN_LIMITS.accountsMax + FUNDS_MAX < 2 ** tables.accounts.depth, "acco
 assert(MARGIN_LIMITS.positionsMax + CONTRACTS_MAX < 2 ** tables.positions.depth, "positions fit their table, those of funds included");
 assert(MARGIN_LIMITS.triggersMax < 2 ** tables.triggers.depth, "triggers fit their table");
 assert(MARGIN_LIMITS.offersMax < 2 ** tables.offers.depth, "offers fit their table");
-assert(CONTRACTS_MAX < 2 ** tables.listings.depth, "contracts fit their table");
+assert(CONTRACTS_MAX + FEE_TIERS_MAX < 2 ** tables.listings.depth, "contracts and fee tiers fit their table");

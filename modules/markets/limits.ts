@@ -100,6 +100,8 @@ export const SPOT_TRADE_WORK = 12;
 export const CONTRACT_TRADE_WORK = 32;
 export const WEIGHT_WORK = 10;
 export const LOOK_WORK = 1 / 32;
+/** X239: of adding a trade in a contract to the volumes of both sides. */
+export const VOLUME_WORK = 4;
 /** X141: of one order in the search for an auction's price. */
 export const AUCTION_ORDER_WORK = { spot: 0.5, contract: 0.75 } as const;
 /** X144: the largest weight of an account, whose 64 positions include series. */

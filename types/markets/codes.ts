@@ -84,7 +84,10 @@ export const MARKET_CODE_DESCRIPTIONS: Readonly<Record<MarketCodeName, CodeDescr
     "It was filled, cancelled or timed out: see the events.",
   ),
   orderExists: describe("An open order of the subaccount has this id.", "Choose another id, or cancel the order first."),
-  openSizeDiffers: describe("Another size is open than the one that was named.", "See what was traded, and decide again."),
+  openSizeDiffers: describe(
+    "Another size is open than the one that was named, or no more than is to be kept.",
+    "See what was traded, and decide again.",
+  ),
   quoteTooOld: describe("The subaccount has quoted with a higher number.", "Nothing to do; use ascending numbers."),
   orderTooSmall: describe("The order is worth less than the market's minimum.", "Order more; the list of markets shows the minimum."),
   orderTooLarge: describe("The order would pay or deliver 2^52 grains or more.", "Divide it."),

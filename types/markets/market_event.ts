@@ -7,7 +7,7 @@ export const MARKET_EVENT_BYTES = 64;
 
 export const MARKET_EVENT_TYPES = { fill: 1, rested: 2, gone: 3, market: 4 } as const;
 
-/** Why an order was removed without being filled. time: it expired. silence: the height of `cancelAfter` had passed. unfilled: it took
+/** Why an order was removed without being filled. time: it expired. silence: the dead man's switch was due. unfilled: it took
  *  what it could, and does not rest. wouldTake: it was post-only. band: the next price was outside the band. room: the block had no
  *  capacity left. money: insufficient funds or margin, or what was left is worth less than the least order. paused: the guards have
  *  paused its subaccount. lossLimit: its fill would have passed the subaccount's loss limit, which starts no pause (X68). */
@@ -64,6 +64,8 @@ export interface RestedEvent extends OrderEvent {
   readonly place: number;
   /** 0: no end. */
   readonly tillMs: number;
+  /** X238: the order was in the book already, and keeps its `place` with this smaller size. */
+  readonly isReduced?: true;
 }
 
 export interface GoneEvent extends OrderEvent {
@@ -89,7 +91,7 @@ export interface MarketStateEvent {
 export type MarketEvent = FillEvent | RestedEvent | GoneEvent | MarketStateEvent;
 
 /** 32-bit little-endian words of an event. `head`: type in the first byte; in the second the side (1: sell) or, of a fill, who took (1: buyer, 2: seller, 3: both);
- *  in the third the reason or the market's state. */
+ *  in the third the reason, the market's state, or 1 for `isReduced`. */
 export const EVENT = {
   head: 0,
   market: 1,
@@ -167,6 +169,7 @@ export function encodeMarketEvent(event: MarketEvent): Uint8Array {
   putLong(EVENT.id, event.id);
   if (event.type === "gone") view.setUint8(2, GONE_REASONS[event.why]);
   else {
+    view.setUint8(2, event.isReduced === true ? 1 : 0);
     putLong(EVENT.place, event.place);
     putLong(EVENT.tillMs, event.tillMs);
   }
@@ -199,7 +202,10 @@ function decodeEvent(view: DataView): MarketEvent | undefined {
     return taker && { type: "fill", ...traded, taker, buyer, seller };
   }
   const order = { ...traded, side: second === 1 ? "sell" : "buy", subaccount: get(EVENT.subaccount), id: getLong(EVENT.id) } as const;
-  if (type === MARKET_EVENT_TYPES.rested) return { type: "rested", ...order, place: getLong(EVENT.place), tillMs: getLong(EVENT.tillMs) };
+  if (type === MARKET_EVENT_TYPES.rested) {
+    const rested = { type: "rested", ...order, place: getLong(EVENT.place), tillMs: getLong(EVENT.tillMs) } as const;
+    return third === 0 ? rested : { ...rested, isReduced: true };
+  }
   const why = nameOf(GONE_REASONS, third);
   return type === MARKET_EVENT_TYPES.gone && why !== undefined ? { type: "gone", ...order, why } : undefined;
 }

@@ -26,6 +26,12 @@ export type MarketOperationKind = keyof typeof MARKET_OPERATION_KINDS;
 
 /** `orderLimitSet` is the kind of `cancelAfter` with this option, which version 1 of the markets refuses as a reserved field. */
 export const ORDER_LIMIT_OPTION = 1;
+/** X237: `cancelAfterTime` is that kind with this option. */
+export const CANCEL_TIME_OPTION = 2;
+const CANCEL_AFTER_OPTIONS: Partial<Record<MarketOperation["type"], number>> = {
+  orderLimitSet: ORDER_LIMIT_OPTION,
+  cancelAfterTime: CANCEL_TIME_OPTION,
+};
 
 /** limit: takes what it can, and the rest waits in the book. The next two never rest; postOnly never takes. */
 export type OrderMode = "limit" | "immediateOrCancel" | "fillOrKill" | "postOnly";
@@ -58,14 +64,16 @@ export type MarketOperation =
       readonly tillMs: number;
       readonly id: number;
     } & OfMarket)
-  /** Cancels only if exactly `openSize` is still open; 0 cancels unconditionally. */
-  | ({ readonly type: "cancel"; readonly id: number; readonly openSize: number } & OfMarket)
+  /** Cancels only if exactly `openSize` is still open; 0 cancels unconditionally. With `keptSize`, so many lots stay open (X238). */
+  | ({ readonly type: "cancel"; readonly id: number; readonly openSize: number; readonly keptSize?: number | undefined } & OfMarket)
   /** `market`: one, or ALL_MARKETS. From version 2 on, quotes with a number below `number` are refused there afterwards (X75). */
   | ({ readonly type: "cancelAll"; readonly sides: Side | "both"; readonly number?: number } & OfMarket)
   /** From version 2 on: the owner limits the value of one order, in units of its quote asset; 0: no limit (X54). */
   | ({ readonly type: "orderLimitSet"; readonly units: number } & OfSubaccount)
   /** Above this height all orders of the subaccount are cancelled; 0: never. */
   | ({ readonly type: "cancelAfter"; readonly height: number } & OfSubaccount)
+  /** The same from this block time on (X237). */
+  | ({ readonly type: "cancelAfterTime"; readonly timeMs: number } & OfSubaccount)
   /** Replaces both sides of one layer; a size of 0 leaves a side empty. */
   | ({
       readonly type: "quote";
@@ -120,8 +128,9 @@ export function isEncodable(operation: MarketOperation): boolean {
 export function encodeMarketOperation(operation: MarketOperation): Operation {
   const { view, bytes } = scratch;
   bytes.fill(0);
-  if (operation.type === "orderLimitSet") view.setUint8(8, ORDER_LIMIT_OPTION);
-  view.setUint8(0, MARKET_OPERATION_KINDS[operation.type === "orderLimitSet" ? "cancelAfter" : operation.type]);
+  const option = CANCEL_AFTER_OPTIONS[operation.type];
+  view.setUint8(8, option ?? 0);
+  view.setUint8(0, MARKET_OPERATION_KINDS[option === undefined ? (operation.type as MarketOperationKind) : "cancelAfter"]);
   const values: Readonly<Record<string, unknown>> = { ...operation };
   const fields = FIELDS[operation.type];
   for (const name of Object.keys(fields)) (fields[name] as Field).write(view, values[name]);
@@ -142,7 +151,8 @@ export function decodeMarketOperation(operation: Operation): MarketOperation | u
   if (kind === undefined) return undefined;
   const bytes = bytesOf(operation);
   const view = new DataView(bytes.buffer);
-  const type = kind === "cancelAfter" && bytes[8] === ORDER_LIMIT_OPTION ? "orderLimitSet" : kind;
+  const option = kind === "cancelAfter" ? bytes[8] : 0;
+  const type = option === ORDER_LIMIT_OPTION ? "orderLimitSet" : option === CANCEL_TIME_OPTION ? "cancelAfterTime" : kind;
   const present = Object.entries(FIELDS[type]).filter(([, field]) => field.isOptional !== true || field.read(view) !== 0);
   const fields = present.map(([name, field]) => [name, field.read(view)] as const);
   if (fields.some(([, value]) => value === undefined)) return undefined;
@@ -243,10 +253,11 @@ const FIELDS: Readonly<Record<MarketOperation["type"], Readonly<Record<string, F
     tillMs: uint53(24),
     id: uint53(56),
   },
-  cancel: { ...ofMarket, openSize: uint32(16), id: uint53(56) },
+  cancel: { ...ofMarket, keptSize: optional(uint32(12)), openSize: uint32(16), id: uint53(56) },
   cancelAll: { ...ofMarket, sides: choice(8, 0xff, CANCEL_SIDES), number: optional(uint53(56)) },
   orderLimitSet: { ...ofSubaccount, units: uint53(56) },
   cancelAfter: { ...ofSubaccount, height: uint53(56) },
+  cancelAfterTime: { ...ofSubaccount, timeMs: uint53(56) },
   quote: {
     ...ofMarket,
     layer: uint8(8),

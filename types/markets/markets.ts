@@ -14,6 +14,8 @@ export const ALL_MARKETS = 2 ** 32 - 1;
 export const ORDER_ID_MAX = 2 ** 52;
 /** The ids of forced and triggered orders, which a module sends, begin here. */
 export const SENT_ORDER_ID_FIRST = ORDER_ID_MAX + 2 ** 51;
+/** X236: whether `cancel` may name this id. That of a quote or a liquidation is refused. */
+export const isCancellableId = (id: number): boolean => id < ORDER_ID_MAX || id >= SENT_ORDER_ID_FIRST + 2 ** 32;
 export const QUOTE_LAYERS = 16;
 
 /** noTakers: orders rest and nothing trades, while a first book builds up. */
@@ -151,6 +153,8 @@ export interface Subaccount extends SubaccountId {
   readonly openOrders: number;
   /** Above this height all its orders are cancelled; 0: never. */
   readonly cancelAfter: number;
+  /** X237: from this block time on all its orders are cancelled. Left out: never. */
+  readonly cancelAfterMs?: number;
   /** A quote with this number or a higher one is too old in no market. */
   readonly quoteNumber: number;
   /** X54: the greatest value of one order, in units. Left out: no limit. */

@@ -217,10 +217,12 @@ const orderChange = { ...position, market, side, price: ticks, size: lots, ...or
 export const fill = t.object({ ...position, market, price: ticks, size: lots, taker, buyer: party, seller: party });
 
 /** A market event as it appears in proofs and the event stream. */
+const isReduced = t.optional(t.bool).describe("the order was in the book already, and keeps its place with this smaller size");
+
 export const marketEvent = t.union(
   "type",
   t.object({ type: t.literal("fill"), ...fill.shape }),
-  t.object({ type: t.literal("rested"), ...orderChange, place, tillMs }),
+  t.object({ type: t.literal("rested"), ...orderChange, place, tillMs, isReduced }),
   t.object({ type: t.literal("gone"), ...orderChange, why }),
   t.object({ type: t.literal("market"), ...position, ...terms, auction, isHalted: t.optional(t.bool) }),
 );
@@ -302,6 +304,7 @@ export const subaccountRoute = defineRoute({
         .describe("on a chain with shards: what it holds on the others than the hub, in grains. `holdings` and the proof are the hub's"),
       openOrders: count,
       cancelAfter: count.describe("above this height all its orders are cancelled; 0: never"),
+      cancelAfterMs: t.optional(count).describe("from this block time on all its orders are cancelled"),
       quoteNumber: count.describe("a quote needs this number or a higher one"),
       orderUnitsMax: t.optional(count).describe("the owner's limit on the value of one order, in units of its quote asset"),
       fromHeight: t.optional(count).describe("from version 2 of the markets on: the height of its opening, or of the upgrade"),

@@ -43,13 +43,19 @@ export function marketWordingOf({ kind, fields, account }: Operation, units: Uni
       return worded("Order to", "Placed an order to", `${text("side")} ${offer("size", "price")} (${terms})${ofSubaccount}`);
     }
     case "cancel":
+      if (number("keptSize") > 0) {
+        const size = market.sizeText(number("keptSize"));
+        return worded("Reduction of", "Reduced", `order ${number("id")} in ${market.symbol} to ${size}${ofSubaccount}`);
+      }
       return worded("Cancellation of", "Cancelled", `order ${number("id")} in ${market.symbol}${ofSubaccount}`);
     case "cancelAll": {
       const side = text("sides") === "both" ? "" : `${text("sides")} `;
       return worded("Cancellation of", "Cancelled", `all ${side}orders in ${markets}${ofSubaccount}`);
     }
-    case "cancelAfter": {
-      const when = number("height") === 0 ? "off" : `block ${numberText(number("height"))}`;
+    case "cancelAfter":
+    case "cancelAfterTime": {
+      const time = number("timeMs") === 0 ? "off" : dateText(number("timeMs"));
+      const when = number("height") === 0 ? time : `block ${numberText(number("height"))}`;
       return worded("Setting of", "Set", `the dead man's switch to ${when}${ofSubaccount}`);
     }
     case "quote": {

@@ -69,5 +69,7 @@ export function messageOf(event: WatchedEvent): FlowMessage | undefined {
   }
   const account = nameOf(event);
   if (!account || (event.type === "gone" && event.why !== "cancelled")) return undefined;
+  // X238: a reduction is no new order, and its event does not say how much was withdrawn.
+  if (event.type === "rested" && event.isReduced === true) return undefined;
   return { ...common, type: event.type === "rested" ? "order" : "cancel", account, side: event.side };
 }

@@ -2,15 +2,17 @@
 
 import { formatSize, type MarketInfo } from "../../../client/catalog.ts";
 import { cancelOrder } from "../../../client/market_operations.ts";
-import { type Amendment, amendedOf } from "../../../client/markets/amend.ts";
+import { type Amendment, amendedOf, reduce } from "../../../client/markets/amend.ts";
 import { decimalOf, type MarketName, orUndefined } from "../../../client/markets/context.ts";
 import { type CancelRequest, cancel } from "../../../client/markets/orders.ts";
 import { asInput } from "../../../client/modules/assets.ts";
 import { ClientError, checkKeys, inputError } from "../../../client/modules/errors.ts";
 import type { OperationOptions, ProvableReceipt } from "../../../client/modules/interface.ts";
 import { parsePercent } from "../../../client/units.ts";
-import type { Side } from "../../../types/markets/markets.ts";
+import { ORDER_ID_MAX, type Side } from "../../../types/markets/markets.ts";
+import { limitFieldOf } from "../wire/contracts.ts";
 import { flagOf, type MarginContext, type OfAnyAccount } from "./context.ts";
+import { feeTiersOf } from "./fees.ts";
 import { type MarginOrder, type MarginOrderResult, ORDER_KEYS, place } from "./orders.ts";
 import { type MarginState, type PositionPreview, type PositionTerms, previewPosition, type Sizing } from "./preview.ts";
 import { BRACKET_ID_FIRST, type BracketTerms, bracketIdsOf, bracketOf, checkStopLoss } from "./terms.ts";
@@ -89,21 +91,26 @@ export async function cancelWithBrackets(context: MarginContext, request: Cancel
 }
 
 export async function amendPerpetual(context: MarginContext, request: Amendment): Promise<PerpetualOrderResult> {
-  const { market, old, order } = await amendedOf(context, request);
+  const amended = await amendedOf(context, request);
+  const { market, old, order, keptSize } = amended;
   const account = await context.accountOf(request);
   const { subaccount } = account;
   const { operations } = context.module;
   const bracket = bracketIn((await context.funded(account)).triggers, old);
   let triggers = bracket;
-  const result = await place(context, old.side, { ...order, reduceOnly: old.isReduceOnly }, undefined, (placing, { lots, ticks }) => {
-    for (const each of bracket) asInput(() => checkStopLoss(market, each, ticks));
+  function resize(lots: number) {
     triggers = bracket.map((each) => ({ ...each, size: Math.max(lots, each.size - old.size + lots) }));
-    const resized = (lots === old.size ? [] : triggers).flatMap((each) => [
+    return (lots === old.size ? [] : triggers).flatMap(({ rests, limit, ...each }) => [
       operations.cancelTrigger({ subaccount, market: each.market, id: each.id }),
-      operations.placeTrigger({ ...each, subaccount }),
+      operations.placeTrigger({ ...each, limit: limitFieldOf({ limit, rests }), subaccount }),
     ]);
-    return [cancelOrder({ subaccount, market: old.market, id: old.id, openSize: old.size }), placing, ...resized];
-  });
+  }
+  const replace = () =>
+    place(context, old.side, { ...order, reduceOnly: old.isReduceOnly }, undefined, (placing, { lots, ticks }) => {
+      for (const each of bracket) asInput(() => checkStopLoss(market, each, ticks));
+      return [cancelOrder({ subaccount, market: old.market, id: old.id, openSize: old.size }), placing, ...resize(lots)];
+    });
+  const result = await (keptSize === undefined ? replace() : reduce(context, amended, resize(keptSize)));
   if (bracket.length === 0) return result;
   const unfilled = result.status === "gone" ? result.remaining : undefined;
   const isUnfilled = triggers.every(({ size }) => formatSize(market, size) === unfilled);
@@ -113,11 +120,12 @@ export async function amendPerpetual(context: MarginContext, request: Amendment)
 
 async function stateOf(context: MarginContext, name: MarketName, account: MarginAccountId | undefined): Promise<MarginState> {
   const { market, stored: contract } = await context.contract(name);
-  const [book, health] = await Promise.all([
+  const [book, health, fees] = await Promise.all([
     context.client.read((rpc) => rpc.book({ market: market.market, depth: PREVIEW_DEPTH })),
     account && context.health(account),
+    account && feeTiersOf(context, account),
   ]);
-  return { market, contract, health, book };
+  return { market, contract, health, book, fees };
 }
 
 const optionalDecimalOf = (value: string | undefined, name: string): string | undefined =>
@@ -144,7 +152,10 @@ const oppositeMessage = ({ symbol }: MarketInfo, held: number): string =>
   `Close the ${held > 0 ? "long" : "short"} position in ${symbol} first. Closing it would also end the take-profit and the stop-loss.`;
 
 const bracketIn = (triggers: readonly Trigger[], { id, market, side }: Entry): readonly Trigger[] =>
-  triggers.filter((each) => bracketIdsOf(id)[each.kind] === each.id && each.market === market && each.side !== side && each.isReduceOnly);
+  triggers.filter(
+    (each) =>
+      id < ORDER_ID_MAX && bracketIdsOf(id)[each.kind] === each.id && each.market === market && each.side !== side && each.isReduceOnly,
+  );
 
 /** The open orders with a bracket that this request cancels. Undefined if there is none. */
 async function findEntries(context: MarginContext, { id, market: name, subaccount }: CancelRequest) {

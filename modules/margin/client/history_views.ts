@@ -111,6 +111,7 @@ export function pastTriggerViewOf(market: MarketInfo, { id, why, timeMs, orderId
     triggerPrice: formatPrice(market, terms.triggerPrice),
     limit: formatPrice(market, terms.limit),
     reduceOnly: terms.isReduceOnly,
+    ...(terms.rests === true && { rests: true as const }),
   };
   return { market: market.market, symbol: market.symbol, id, why, timeMs, orderId: orderId ?? undefined, terms: shown ?? undefined };
 }

@@ -3,6 +3,7 @@
 
 import { findMarket } from "../../../client/catalog.ts";
 import type { Amendment } from "../../../client/markets/amend.ts";
+import { type CancelAfterRequest, type CancelAfterResult, cancelAfter } from "../../../client/markets/cancel_after.ts";
 import type { MarketName } from "../../../client/markets/context.ts";
 import { type IcebergProgress, type IcebergRequest, runIceberg } from "../../../client/markets/iceberg.ts";
 import type { CancelRequest } from "../../../client/markets/orders.ts";
@@ -15,6 +16,7 @@ import type { MarginDeposit, MarginMode, MarginRequest, Moved } from "./accounts
 import * as accounts from "./accounts.ts";
 import * as brackets from "./brackets.ts";
 import { MarginContext, type OfAnyAccount } from "./context.ts";
+import { type FeesClient, feesClientOf } from "./fees.ts";
 import { type MarginHistoryClient, marginHistoryClientOf } from "./history.ts";
 import * as orders from "./orders.ts";
 import type { PositionPreview } from "./preview.ts";
@@ -24,7 +26,7 @@ import { type ContractsClient, contractsClientOf } from "./venue.ts";
 import { type AccountAtRisk, type ContractView, contractViewOf, type HealthView, type PositionView, type TriggerView } from "./views.ts";
 
 /** A contract is named by its symbol, such as "BTC-PERP", or by its market's number. `subaccount` defaults to 1 everywhere. */
-export interface MarginClient extends ContractsClient, ProfitsClient, MarginHistoryClient {
+export interface MarginClient extends ContractsClient, ProfitsClient, FeesClient, MarginHistoryClient {
   /** All perpetuals with their marks, rates, open interest and funds. `client.markets` has their books, tickers and candles. */
   contracts(): Promise<readonly ContractView[]>;
   contract(market: MarketName): Promise<ContractView>;
@@ -48,7 +50,7 @@ export interface MarginClient extends ContractsClient, ProfitsClient, MarginHist
    *  triggers of the order's size. They are cancelled again if the order ends in its block without a fill. */
   buy(order: brackets.PerpetualOrder): Promise<brackets.PerpetualOrderResult>;
   sell(order: brackets.PerpetualOrder): Promise<brackets.PerpetualOrderResult>;
-  /** Changes the price or the size of an open order. Its take-profit and stop-loss follow the size. */
+  /** Changes the price or the size of an open order. Its take-profit and stop-loss follow the size. A smaller size alone keeps its place. */
   amend(change: Amendment): Promise<brackets.PerpetualOrderResult>;
   /** A reduce-only order against the position. */
   close(order: orders.Closing): Promise<orders.MarginOrderResult>;
@@ -58,6 +60,8 @@ export interface MarginClient extends ContractsClient, ProfitsClient, MarginHist
   quote(quote: QuoteRequest): Promise<QuoteResult>;
   /** Cancels one order, those of one contract, or all. Triggers stay, except the take-profit and stop-loss of an order without a fill. */
   cancel(orders?: CancelRequest): Promise<ProvableReceipt>;
+  /** A dead man's switch: the chain cancels all orders at this time, unless the call is repeated before. Triggers stay. */
+  cancelAfter(deadline?: CancelAfterRequest): Promise<CancelAfterResult>;
   /** Places a stop or a take-profit order, which takes from the book once the mark reaches its price. Triggers are public. */
   trigger(trigger: orders.TriggerRequest): Promise<TriggerView & { readonly receipt: Receipt }>;
   cancelTrigger(trigger: MarginRequest<{ readonly id: number }>): Promise<Receipt>;
@@ -96,6 +100,7 @@ export const margin: ClientExtension<"margin", MarginClient> = {
     return {
       ...contractsClientOf(context),
       ...profitsClientOf(context),
+      ...feesClientOf(context),
       ...marginHistoryClientOf(context),
       contracts: () => reads.contracts(context),
       contract: (name) => context.contract(name).then(({ market, stored }) => contractViewOf(market, stored)),
@@ -113,6 +118,7 @@ export const margin: ClientExtension<"margin", MarginClient> = {
       iceberg: (request) => runIceberg(context, request, (side, order) => orders.place(context, side, order)),
       quote: (request) => quote(context, request),
       cancel: (request) => brackets.cancelWithBrackets(context, request),
+      cancelAfter: (deadline) => cancelAfter(context, deadline),
       trigger: (request) => orders.trigger(context, request),
       cancelTrigger: (request) => orders.cancelTrigger(context, request),
       health: (account) => reads.health(context, account),

@@ -4,6 +4,7 @@ import { findMarket, formatSize, parseSize } from "../../../client/catalog.ts";
 import { placeOrder } from "../../../client/market_operations.ts";
 import { previewOrder } from "../../../client/market_preview.ts";
 import { decimalOf, type MarketName, wholeNumberOf } from "../../../client/markets/context.ts";
+import { requireFeature } from "../../../client/markets/features.ts";
 import { modeOf, notSent, type OrderRequest, type OrderResult, outcomeOf } from "../../../client/markets/orders.ts";
 import { asInput } from "../../../client/modules/assets.ts";
 import { checkKeys, inputError } from "../../../client/modules/errors.ts";
@@ -11,7 +12,7 @@ import type { Receipt, TransactionOptions } from "../../../client/modules/interf
 import { idOf } from "../../../client/modules/session.ts";
 import { parsePercent } from "../../../client/units.ts";
 import { ORDER_ID_MAX, type Side } from "../../../types/markets/markets.ts";
-import { WHOLE_SHARE_PPM } from "../wire/contracts.ts";
+import { splitLimit, type TriggerLimit, WHOLE_SHARE_PPM } from "../wire/contracts.ts";
 import { keysOf, type MarginRequest } from "./accounts.ts";
 import { flagOf, type MarginContext, type OfMarginAccount, subaccountOf } from "./context.ts";
 import { BRACKET_ID_FIRST, type TriggerTerms, termsFor, triggerOf } from "./terms.ts";
@@ -102,9 +103,9 @@ export async function close(context: MarginContext, request: Closing): Promise<M
 }
 
 export async function trigger(context: MarginContext, request: TriggerRequest): Promise<TriggerView & { readonly receipt: Receipt }> {
-  const keys = keysOf("market", "kind", "triggerPrice", "side", "size", "limit", "reduceOnly", "id");
+  const keys = keysOf("market", "kind", "triggerPrice", "side", "size", "limit", "reduceOnly", "rests", "id");
   checkKeys(request, keys, 'trigger({ market: "BTC-PERP", kind: "stop", triggerPrice: "95000" })');
-  const { market: name, kind, triggerPrice, side, size, limit, reduceOnly, id: chosen, subaccount, ...how } = request;
+  const { market: name, kind, triggerPrice, side, size, limit, reduceOnly, rests, id: chosen, subaccount, ...how } = request;
   const terms = {
     kind,
     side,
@@ -112,25 +113,31 @@ export async function trigger(context: MarginContext, request: TriggerRequest): 
     size: size === undefined ? undefined : decimalOf(size, "size"),
     limit: limit === undefined ? undefined : decimalOf(limit, "limit"),
     reduceOnly: flagOf(reduceOnly, "reduceOnly"),
+    rests: flagOf(rests, "rests"),
   };
+  if (rests === true) await requireFeature(context, "restingTriggers", "A trigger whose remainder rests");
   const [{ market, stored }, account] = await Promise.all([context.contract(name), context.accountOf({ subaccount })]);
   const { positions, triggers } = await context.funded(account);
   const position = positions.find((each) => each.market === market.market)?.size ?? 0;
   const fields = asInput(() => triggerOf(market, terms, { position, mark: stored.mark }));
-  checkTrigger(fields, position);
+  const plain = { ...fields, ...splitLimit(fields.limit) };
+  checkTrigger(plain, position);
   if (chosen === undefined)
     lastTriggerId = Math.max(lastTriggerId, ...triggers.map(({ id }) => id).filter((id) => id < BRACKET_ID_FIRST)) + 1;
   const id = wholeNumberOf(chosen ?? lastTriggerId, "id", 2 ** 32);
   const receipt = await context.send([context.module.operations.placeTrigger({ ...fields, id, subaccount: account.subaccount })], how);
-  return { ...triggerViewOf(market, { ...fields, id }), receipt };
+  return { ...triggerViewOf(market, { ...plain, id }), receipt };
 }
 
 /** The chain would accept these, and the trader would rely on a trigger that does not trade. */
-function checkTrigger({ side, kind, isReduceOnly, triggerPrice, limit }: ReturnType<typeof triggerOf>, position: number): void {
+function checkTrigger(
+  { side, kind, isReduceOnly, triggerPrice, limit, rests }: ReturnType<typeof triggerOf> & TriggerLimit,
+  position: number,
+): void {
   const sign = side === "buy" ? 1 : -1;
   if (isReduceOnly && sign * position > 0)
     throw inputError(`A reduce-only trigger that ${side}s cannot reduce a ${side === "buy" ? "long" : "short"} position.`);
-  if (kind === "stop" && sign * limit < sign * triggerPrice)
+  if (kind === "stop" && rests !== true && sign * limit < sign * triggerPrice)
     throw inputError(`The limit of a stop that ${side}s must not be ${side === "buy" ? "below" : "above"} its trigger price.`);
 }
 

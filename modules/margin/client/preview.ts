@@ -4,6 +4,7 @@
 import { formatGrains, formatPrice, formatSize, type MarketInfo, parsePrice, parseSize } from "../../../client/catalog.ts";
 import { type OrderPreview, type PreviewedOrder, previewOrder, priceBeyond, SLIPPAGE_PPM } from "../../../client/market_preview.ts";
 import { formatSteps, InputError, parseDecimal, parsePercent, type Step, stepOfDecimals } from "../../../client/units.ts";
+import { type Rates, ratesAt } from "../wire/fee_tiers.ts";
 import { termsFor } from "./terms.ts";
 import type { Output, StoredContract } from "./views.ts";
 
@@ -14,6 +15,8 @@ export interface MarginState {
   /** Undefined: the subaccount holds no margin yet. */
   readonly health: Pick<Output<"health">, "cash" | "equity" | "value" | "initial" | "maintenance" | "positions"> | undefined;
   readonly book?: PreviewedOrder["book"];
+  /** X239: the tiers, and the account's volume. Left out: the contract's own rates. */
+  readonly fees?: Output<"feeTiers"> | undefined;
 }
 
 /** Give either `size` or `value`. */
@@ -65,7 +68,11 @@ export function previewPosition(state: MarginState, terms: PositionTerms): Posit
   const { market, contract, health = NO_ACCOUNT } = state;
   const { side, price, slippagePpm } = terms;
   const size = formatSize(market, lotsOf(state, terms));
-  const { reserve: _, ...order } = previewOrder(termsFor(market, terms), { side, size, price, slippagePpm, book: state.book });
+  const feeLevels = [{ fromUnits: 0, ...ratesOf(state) }];
+  const { reserve: _, ...order } = previewOrder(
+    { ...termsFor(market, terms), feeLevels },
+    { side, size, price, slippagePpm, book: state.book },
+  );
   const lotsMax = lotsMaxOf(state, terms);
   // X70: a reduce-only order is cut to the position.
   const lots = terms.reduceOnly === true ? Math.min(order.lots, lotsMax) : order.lots;
@@ -138,6 +145,11 @@ function lotsWorth(state: MarginState, { side, price }: PositionTerms, value: st
   return Number((numerator * 10n ** BigInt(market.quote.decimals)) / (denominator * lotUnits));
 }
 
+function ratesOf({ market, contract, fees }: MarginState): Rates {
+  const own = { takerPpm: contract.takerPpm, makerPpm: market.feeLevels[0]?.makerPpm ?? 0, rebatePpm: 0 };
+  return ratesAt(own, fees?.tiers ?? [], (fees?.volume ?? 0) / market.quote.unit);
+}
+
 const levelsOf = ({ book }: MarginState, side: PositionTerms["side"]) => (side === "buy" ? book?.asks : book?.bids) ?? [];
 
 const bestOf = (state: MarginState, side: PositionTerms["side"]): number =>
@@ -158,6 +170,7 @@ function accountAfter(state: MarginState, { side, ticks, lots, isMarket }: Fille
   const { market, contract, health = NO_ACCOUNT } = state;
   const sign = side === "buy" ? 1 : -1;
   const worthOf = (size: number, price: number): bigint => BigInt(size) * BigInt(price) * BigInt(market.tickValue);
+  const { takerPpm, makerPpm } = ratesOf(state);
   let [left, cost, fee] = [lots, 0n, 0n];
   function fill(size: number, price: number, ppm: number): void {
     left -= size;
@@ -166,9 +179,9 @@ function accountAfter(state: MarginState, { side, ticks, lots, isMarket }: Fille
   }
   for (const level of levelsOf(state, side)) {
     if (left === 0 || sign * level.price > sign * ticks) break;
-    fill(Math.min(left, level.size), level.price, contract.takerPpm);
+    fill(Math.min(left, level.size), level.price, takerPpm);
   }
-  fill(left, ticks, isMarket ? contract.takerPpm : (market.feeLevels[0]?.makerPpm ?? 0));
+  fill(left, ticks, isMarket ? takerPpm : makerPpm);
   const held = heldOf(state).size;
   const size = held + sign * lots;
   const equity = BigInt(health.equity) + BigInt(sign) * (worthOf(lots, contract.mark) - cost) - fee;

@@ -18,6 +18,7 @@ import {
   INITIAL_PPM_MIN,
   SIZE_DECIMALS_MAX,
 } from "../wire/contracts.ts";
+import { parseMakerFee } from "../wire/fee_tiers.ts";
 import { grainsOf, grainsOrZeroOf, type MarginContext } from "./context.ts";
 import { proveListing, READ } from "./reads.ts";
 import type { StoredContract } from "./views.ts";
@@ -184,9 +185,8 @@ export function termsOf({ initialRate, cap, takerFee, makerFee }: ContractTerms,
       `the initial rate must be from ${formatPercent(least)} to ${formatPercent(INITIAL_PPM_MAX)}, since the feed's jump limit is ${feed.jumpLimit}`,
     );
   const takerPpm = takerFee === undefined ? before.takerPpm : parsePercent(takerFee, "the taker fee");
-  const [, sign, digits = ""] = /^\s*(-?)(.*)$/s.exec(makerFee ?? formatPercent(before.makerPpm - before.rebatePpm)) ?? [];
-  const ppm = parsePercent(digits, "the maker fee");
-  const [makerPpm, rebatePpm] = sign === "-" ? [0, ppm] : [ppm, 0];
+  const ppm = makerFee === undefined ? before.makerPpm - before.rebatePpm : parseMakerFee(makerFee);
+  const [makerPpm, rebatePpm] = [Math.max(0, ppm), Math.max(0, -ppm)];
   const feeMax = Math.min(FEE_PPM_MAX, Math.floor(initialPpm / 4));
   if (Math.max(takerPpm, makerPpm) > feeMax)
     throw new InputError(`the ${takerPpm > feeMax ? "taker" : "maker"} fee must be at most ${formatPercent(feeMax)} at this initial rate`);

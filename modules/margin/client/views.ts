@@ -74,6 +74,8 @@ export interface TriggerView extends OfContract, Readonly<Record<"size" | "trigg
   readonly kind: "stop" | "takeProfit";
   readonly side: Side;
   readonly reduceOnly: boolean;
+  /** Present if what does not trade at once rests in the book. */
+  readonly rests?: true;
 }
 
 export interface HealthView extends MarginAccountId {
@@ -172,7 +174,16 @@ function positionViewOf(market: MarketInfo, position: StoredHealth["positions"][
 export function triggerViewOf(market: MarketInfo, trigger: StoredHealth["triggers"][number]): TriggerView {
   const { id, kind, side, isReduceOnly: reduceOnly } = trigger;
   const prices = { triggerPrice: formatPrice(market, trigger.triggerPrice), limit: formatPrice(market, trigger.limit) };
-  return { ...nameOf(market), id, kind, side, size: formatSize(market, trigger.size), ...prices, reduceOnly };
+  return {
+    ...nameOf(market),
+    id,
+    kind,
+    side,
+    size: formatSize(market, trigger.size),
+    ...prices,
+    reduceOnly,
+    ...(trigger.rests === true && { rests: true }),
+  };
 }
 
 /** Throws InputError if the catalog lacks the asset or a contract. */

@@ -4,6 +4,7 @@ import { integer, NODE } from "../../../node/cli/command_input.ts";
 import type { ModuleCommands } from "../../../node/cli/commands.ts";
 import { DEFAULT_CONTRACT_FEES, LISTED_ACCOUNTS_MAX } from "../wire/contracts.ts";
 import { ACCOUNT_COMMANDS, SETTING_COMMANDS } from "./account.ts";
+import { FEE_COMMANDS } from "./fees.ts";
 import { HISTORY_COMMANDS } from "./history.ts";
 import { LIQUIDATION_COMMANDS } from "./liquidation.ts";
 import { read } from "./options.ts";
@@ -35,6 +36,7 @@ export const commands: ModuleCommands = {
     ...ORDER_COMMANDS,
     ...HISTORY_COMMANDS,
     ...SETTING_COMMANDS,
+    ...FEE_COMMANDS,
     "perp risk": read({
       about: "show open interest, insurance funds, and accounts by their distance to liquidation",
       input: {

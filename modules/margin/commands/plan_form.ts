@@ -6,6 +6,7 @@ import { formatPercent, InputError, parseDecimal, parseSteps, stepOfDecimals } f
 import type { Values } from "../../../types/modules/declaration.ts";
 import type { margin } from "../api.ts";
 import * as bounds from "../wire/contracts.ts";
+import { FEE_TIERS_MAX, isTierValid, parseTiers } from "../wire/fee_tiers.ts";
 
 const EXAMPLE = [{ feed: "ETH/USD", quote: "USD", lot: "0.01", tick: "0.1", initialMargin: "10%", capUnits: 2_000_000 }];
 
@@ -30,6 +31,11 @@ export const planForm: PlanForm<Values<typeof margin.parameters.fields>> = {
     if (symbol !== undefined)
       throw new InputError(
         `as one text, "contracts" takes the number of an asset, not ${symbol}; or write a list such as ${JSON.stringify(EXAMPLE)}`,
+      );
+    const tiers = parseTiers(contracts);
+    if (tiers.length > FEE_TIERS_MAX || !tiers.every(isTierValid))
+      throw new InputError(
+        `give at most ${FEE_TIERS_MAX} fee tiers, each with a volume above 0, fees up to 1% and a rebate up to the taker fee`,
       );
     for (const { feed, asset, lot, tick, initialPpm, capUnits } of bounds.parseContractList(contracts)) {
       if (Math.max(asset, capUnits) >= 2 ** 32) throw new InputError(`the asset and the cap of ${feed} must be below 2^32`);

@@ -53,8 +53,8 @@ export function describeProven({ symbol, side, size, entryPrice, height, timeMs 
   return `${symbol}: ${position}, proven at height ${height}, ${timeOf(timeMs)}`;
 }
 
-export function describeTrigger({ id, kind, side, size, symbol, triggerPrice, limit, reduceOnly }: TriggerView): string {
-  const terms = `when the mark reaches ${triggerPrice}, limit ${limit}${reduceOnly ? ", reduce-only" : ""}`;
+export function describeTrigger({ id, kind, side, size, symbol, triggerPrice, limit, reduceOnly, rests }: TriggerView): string {
+  const terms = `when the mark reaches ${triggerPrice}, limit ${limit}${rests === true ? ", rests" : ""}${reduceOnly ? ", reduce-only" : ""}`;
   return `${TRIGGER_WORDS[kind]} ${id}: ${side} ${size} ${symbol} ${terms}`;
 }
 

@@ -1,4 +1,4 @@
-/** `sealstone perp buy`, `sell`, `amend`, `twap`, `close`, `stop`, `take-profit` and `cancel`. */
+/** `sealstone perp buy`, `sell`, `amend`, `twap`, `close`, `stop`, `take-profit`, `cancel` and `cancel-after`. */
 
 import { findMarket, type PerpetualOrderResult } from "../../../client/index.ts";
 import { type CommonInput, type InputOf, oneOf } from "../../../node/cli/command_input.ts";
@@ -9,7 +9,16 @@ import { asUsage, print, readCatalog } from "../../../node/cli/trading.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import type { Side } from "../../../types/markets/markets.ts";
 import { followIceberg, sliceTermsOf, VISIBLE } from "../../markets/commands/iceberg.ts";
-import { AMENDMENT, orderId, orderTerms, SLIPPAGE, sizeFirst } from "../../markets/commands/options.ts";
+import {
+  AMENDMENT,
+  CANCEL_AFTER,
+  describeCancelAfter,
+  openOrderId,
+  orderId,
+  orderTerms,
+  SLIPPAGE,
+  sizeFirst,
+} from "../../markets/commands/options.ts";
 import { describeOutcome } from "../../markets/commands/text.ts";
 import { followTwap, TWAP } from "../../markets/commands/twap.ts";
 import { MARKET, OWN, send, signerOf } from "./options.ts";
@@ -83,10 +92,11 @@ const trigger = (kind: "stop" | "takeProfit", help: { readonly about: string; re
       "--size <size>": "in the underlying; default: the present position",
       "--side <side>": oneOf("buy or sell; default: the side that closes the position", ["buy", "sell"]),
       "--limit <price>": "the worst price at which it trades; default: 5% beyond the trigger price",
+      "--rest": "a stop-limit order: what does not trade at once rests in the book at the limit",
       "--no-reduce-only": "let it open or reverse a position",
     },
-    run: (client, { subaccount, market, price, side, size, limit, reduceOnly }) =>
-      client.trigger({ subaccount, market, kind, triggerPrice: price, side, size, limit, reduceOnly, prove: false }),
+    run: (client, { subaccount, market, price, side, size, limit, reduceOnly, rest }) =>
+      client.trigger({ subaccount, market, kind, triggerPrice: price, side, size, limit, reduceOnly, rests: rest, prove: false }),
     text: (placed) => describeTrigger(placed),
   });
 
@@ -98,7 +108,7 @@ export const ORDER_COMMANDS: CommandTable = {
   ]),
   "perp sell": order("sell", ["perp sell 0.05 BTC-PERP --price 120000 --reduce-only --from 1"]),
   "perp amend": command({
-    about: "change the price or the size of an open order; it loses its place in the queue",
+    about: "change the price or the size of an open order; only a smaller size keeps its place",
     input: { ...AMENDMENT, ...OWN },
     examples: ["perp amend 7 --price 95100 --from 1"],
     run: ({ id, price, size, subaccount, ...input }) =>
@@ -123,7 +133,7 @@ export const ORDER_COMMANDS: CommandTable = {
   "perp cancel": send({
     about: "cancel an order, a trigger, or all orders",
     input: {
-      "[id]": { about: "the order's id; default: all orders. An unfilled order takes its bracket along", parse: orderId },
+      "[id]": { about: "the order's id; default: all orders. An unfilled order takes its bracket along", parse: openOrderId },
       ...OWN,
       "--market <market>": "a symbol or a number; default: all contracts",
       "--trigger <id>": { about: "cancel this stop or take-profit order instead", parse: orderId },
@@ -137,9 +147,16 @@ export const ORDER_COMMANDS: CommandTable = {
     },
     text: (_, input) => (input.trigger === undefined ? describeCancel(input) : `cancelled trigger ${input.trigger}`),
   }),
+  "perp cancel-after": send({
+    about: "let the chain cancel all orders after a time, unless you repeat this before",
+    input: { ...CANCEL_AFTER, ...OWN },
+    examples: ["perp cancel-after 60s --from 1"],
+    run: (client, { time, subaccount }) => client.cancelAfter({ afterMs: time, subaccount, prove: false }),
+    text: (result) => describeCancelAfter(result),
+  }),
   "perp stop": trigger("stop", {
     about: "close a position when the mark moves against it to a price",
-    examples: ["perp stop BTC-PERP 95000 --from 1"],
+    examples: ["perp stop BTC-PERP 95000 --from 1", "perp stop BTC-PERP 95000 --limit 94500 --rest --from 1"],
   }),
   "perp take-profit": trigger("takeProfit", {
     about: "close a position when the mark moves in its favour to a price",

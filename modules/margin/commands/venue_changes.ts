@@ -8,6 +8,7 @@ import { reopeningOf, settingState } from "../../markets/commands/venue_changes.
 import { oracles } from "../../oracles/api.ts";
 import { contractsOf, feedsOf } from "../../oracles/commands/venue_changes.ts";
 import { margin } from "../api.ts";
+import { compareTiers } from "./tier_changes.ts";
 import type { PerpetualsDetails } from "./venue_section.ts";
 
 type Wanted = PerpetualsDetails["contracts"][number] & PerpetualsDetails["fees"];
@@ -18,7 +19,7 @@ type Terms = Pick<Wanted, "initialPpm" | "capUnits" | "takerPpm" | "makerPpm" | 
 const JUMP_FIRST = changes.later("the jump limit of its feed must fall first");
 
 export const compare: changes.Compare = async ({ module, chain, version }) => {
-  const { contracts, fees } = module.details as PerpetualsDetails;
+  const { contracts, fees, tiers } = module.details as PerpetualsDetails;
   const [present, feeds] = await Promise.all([contractsOf(chain), feedsOf(chain)]);
   const isOf = (wanted: Pick<Wanted, "feed" | "asset">, each: Present): boolean =>
     each.symbol === wanted.feed && each.asset === wanted.asset;
@@ -46,7 +47,10 @@ export const compare: changes.Compare = async ({ module, chain, version }) => {
     .filter((each) => !contracts.some((wanted) => isOf(wanted, each)))
     .map((each) => removalOf(each, marketOf(chain, each)));
   const [taker, maker, rebate] = [fees.takerPpm, fees.makerPpm, fees.rebatePpm].map(formatPercent);
-  return { differences: [...listed, ...removed], planned: version === 0 ? { contracts: planned, taker, maker, rebate } : undefined };
+  return {
+    differences: [...listed, ...removed, ...(await compareTiers(chain, tiers))],
+    planned: version === 0 ? { contracts: planned, taker, maker, rebate } : undefined,
+  };
 };
 
 const marketOf = ({ catalog }: changes.RunningChain, { market }: Present): MarketInfo | undefined =>

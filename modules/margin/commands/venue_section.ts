@@ -5,18 +5,22 @@ import * as field from "../../../node/venue_file/fields.ts";
 import { at, refuse } from "../../../node/venue_file/mistakes.ts";
 import { defineSection, type SectionScope } from "../../../node/venue_file/venue.ts";
 import { formatPercent, formatSteps, formatUnits, parseCount, parseDecimal, stepOfDecimals } from "../../../types/assets/units.ts";
+import type { FeeLevel } from "../../../types/markets/markets.ts";
 import { meantHint } from "../../../types/near.ts";
 import { quoteNamed, section as spot, unitsIn } from "../../markets/commands/venue_section.ts";
 import { section as feedsSection } from "../../oracles/commands/venue_section.ts";
 import { margin } from "../api.ts";
 import { CAPS_MAX, LOT_VALUE_MAX } from "../limits.ts";
 import * as bounds from "../wire/contracts.ts";
+import { FEE_TIERS_MAX, formatTiers } from "../wire/fee_tiers.ts";
 
 export interface PerpetualsDetails {
   /** In a genesis their markets' numbers follow those of the spot markets, in this order. */
   readonly contracts: readonly Required<bounds.ListedContract>[];
   /** Of all contracts. */
   readonly fees: Readonly<Record<"takerPpm" | "makerPpm" | "rebatePpm", number>>;
+  /** X239: by ascending volume. */
+  readonly tiers: readonly FeeLevel[];
 }
 
 const STEPS_END = 2 ** 48;
@@ -38,6 +42,12 @@ const contract = field.keys({
   asset: field.symbol.optional().describe("The asset of margin and profit. By default the one after the slash."),
 });
 
+const feeTier = field.keys({
+  from: field.amount.describe("The 30-day volume from which the tier applies, in the fee asset."),
+  taker: field.percent(0, bounds.FEE_PPM_MAX).describe("The taker fee."),
+  maker: field.percent(-bounds.FEE_PPM_MAX, bounds.FEE_PPM_MAX).describe("The maker fee. A negative one is a rebate."),
+});
+
 const schema = field
   .keys({
     contracts: field
@@ -52,6 +62,10 @@ const schema = field
       .percent(-bounds.FEE_PPM_MAX, bounds.FEE_PPM_MAX)
       .prefault(formatPercent(bounds.DEFAULT_CONTRACT_FEES.makerPpm))
       .describe("The maker fee of all contracts. A negative one is a rebate."),
+    feeTiers: field
+      .list(feeTier, { min: 0, max: FEE_TIERS_MAX })
+      .prefault([])
+      .describe("Lower fees for traders with volume, by ascending volume. They hold for perpetuals, futures and options."),
   })
   .describe("Perpetual futures on the feeds.");
 
@@ -62,6 +76,9 @@ export const section = defineSection({
 perpetuals:
   takerFee: 0.045%
   makerFee: 0.01%
+  # Lower fees by a trader's volume in 30 days:
+  # feeTiers:
+  #   - { from: 5000000 USD, taker: 0.04%, maker: 0.005% }
   contracts:
     BTC/USD:
       tick: 0.5
@@ -88,19 +105,35 @@ perpetuals:
         return listed;
       }),
     );
-    const list = bounds.formatContractList(contracts);
+    const tiers = tiersOf(given, scope);
+    const list = [...formatTiers(tiers), bounds.formatContractList(contracts)].filter((items) => items !== "").join(",");
     if (list.length > bounds.CONTRACT_LIST_BYTES_MAX) {
-      const count = list.slice(0, bounds.CONTRACT_LIST_BYTES_MAX + 1).split(",").length - 1;
+      const count = list.slice(0, bounds.CONTRACT_LIST_BYTES_MAX + 1).split(",").length - 1 - tiers.length;
       refuse(
         ["contracts"],
         `a genesis has space for the first ${count} of these contracts; open the others later with "sealstone perp contract open"`,
       );
     }
     at(["contracts"], () => bounds.parseContractList(list));
-    const details: PerpetualsDetails = { contracts, fees };
+    const details: PerpetualsDetails = { contracts, fees, tiers };
     return { details, parameters: plannedModuleOf(margin, { contracts: list, ...fees }).parameters };
   },
 });
+
+function tiersOf({ takerFee, makerFee, feeTiers }: ReturnType<typeof schema.parse>, scope: SectionScope): readonly FeeLevel[] {
+  let before = { fromUnits: 0, takerPpm: takerFee, makerPpm: makerFee };
+  return feeTiers.map(({ from, taker, maker }, index) =>
+    at(["feeTiers", index], () => {
+      const fromUnits = at(["from"], () => unitsIn(from, quoteNamed(scope.feeAsset, scope.detailsOf(spot).quotes), 32));
+      if (fromUnits <= before.fromUnits) refuse(["from"], "must be above 0, and above that of the tier before");
+      if (taker > before.takerPpm) refuse(["taker"], `must be at most ${formatPercent(before.takerPpm)}, since a tier only lowers fees`);
+      if (maker > before.makerPpm) refuse(["maker"], `must be at most ${formatPercent(before.makerPpm)}, since a tier only lowers fees`);
+      if (-maker > taker) refuse(["maker"], "the taker fee must cover the rebate");
+      before = { fromUnits, takerPpm: taker, makerPpm: maker };
+      return before;
+    }),
+  );
+}
 
 function contractOf(symbol: string, given: ReturnType<typeof contract.parse>, scope: SectionScope) {
   const { feeds } = scope.detailsOf(feedsSection);

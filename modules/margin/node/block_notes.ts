@@ -13,7 +13,7 @@ import type { ModuleEvent } from "../../../types/modules/event.ts";
 import { roleOf } from "../../markets/node/account_history.ts";
 import { eventsOfType } from "../../markets/node/event_scan.ts";
 import { margin } from "../api.ts";
-import { CONTRACTS_MAX } from "../wire/contracts.ts";
+import { CONTRACTS_MAX, splitLimit } from "../wire/contracts.ts";
 import { HOUR_MS, type MarginFill } from "../wire/history_routes.ts";
 import type { Booking, BookingJournal } from "../wire/journal.ts";
 
@@ -147,7 +147,7 @@ export function* triggerEventsOf({ triggerEvents, timeMs }: MarginBlock) {
     const placed = event === triggerPlaced.number ? triggerPlaced.decode(payload, 0) : undefined;
     if (placed !== undefined) {
       const { sequence, kind, side, isReduceOnly, triggerPrice, limit, size } = placed;
-      yield { sequence, terms: { placedMs: timeMs, kind, side, isReduceOnly, triggerPrice, limit, size } };
+      yield { sequence, terms: { placedMs: timeMs, kind, side, isReduceOnly, triggerPrice, ...splitLimit(limit), size } };
     }
     const ended = event === triggerEnded.number ? triggerEnded.decode(payload, 0) : undefined;
     if (ended !== undefined) yield { ...ended, orderId: ended.why === "fired" ? TRIGGERED_ORDER_ID_FIRST + ended.sequence : null };

@@ -53,7 +53,11 @@ export class Holdings {
   read(module: ActiveModule, ids: Iterable<Id>): this {
     const marks = readTable(module, "marks");
     this.#account = module.account;
-    this.contracts = new Map(readTable(module, "listings").map((row, at) => [row.market, Object.assign(row, marks[at])]));
+    this.contracts = new Map(
+      readTable(module, "listings")
+        .slice(0, marks.length)
+        .map((row, at) => [row.market, Object.assign(row, marks[at])]),
+    );
     this.pools = readTable(module, "pools");
     for (const { owner, subaccount } of ids) {
       this.#addAccount(readRow(module, "accounts", { owner, subaccount }) as Row<"accounts">);

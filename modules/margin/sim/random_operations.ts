@@ -5,10 +5,11 @@ import { slotsOf } from "../../../simulator/modules/slots.ts";
 import type { Stream } from "../../../simulator/trace/streams.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { encodeMarketOperation, type MarketOperation } from "../../../types/markets/market_operation.ts";
-import { ALL_MARKETS } from "../../../types/markets/markets.ts";
+import { ALL_MARKETS, SENT_ORDER_ID_FIRST } from "../../../types/markets/markets.ts";
 import { OPERATION_FLAG_LINKED, type Operation } from "../../../types/transactions/transaction.ts";
 import { margin } from "../api.ts";
-import { PROFIT_TERMS } from "../wire/contracts.ts";
+import { limitFieldOf, PROFIT_TERMS } from "../wire/contracts.ts";
+import { FEE_TIERS } from "../wire/fee_tiers.ts";
 import { GUARDIAN, personOf, type Sending, VENUE } from "./chain.ts";
 import * as amounts from "./model/amounts.ts";
 import { narrowed, withdrawableOf } from "./model/rows.ts";
@@ -118,7 +119,21 @@ function placeTrigger(draw: Sampler): readonly Operation[] {
   const away = ((kind === "stop") === (side === "buy") ? 1 : -1) * stream.pick([0, 0.003, 0.003, 0.01, 0.04]);
   const prices = { triggerPrice: priceOff(draw, away), limit: rarely(draw, priceOff(draw, away + (side === "buy" ? 0.03 : -0.03)), 0) };
   const size = rarely(draw, lotsOf(draw, unitsOf(draw, 5_000)), stream.below(2));
+  if (sometimesInRevision1(draw, 0.4))
+    prices.limit = limitFieldOf({ limit: stream.pick([prices.limit, prices.triggerPrice]), rests: true });
   return call("placeTrigger", { subaccount, id: stream.below(6), market, side, kind, isReduceOnly, ...prices, size });
+}
+
+/** It draws nothing in revision 0, so the runs of that revision stay as they are. */
+const sometimesInRevision1 = ({ store, stream }: Sampler, chance: number): boolean => !store.hasAllowance && stream.chance(chance);
+
+/** X236, X237, X238: it may also name a stop-limit that has fired, reduce an order, or set the dead man's switch. */
+function cancel(draw: Sampler): readonly Operation[] {
+  const { stream, store, subaccount, market, timeMs } = draw;
+  if (sometimesInRevision1(draw, 0.1)) return onBook({ type: "cancelAfterTime", subaccount, timeMs: timeMs + stream.between(0, 20_000) });
+  const id = sometimesInRevision1(draw, 0.3) ? SENT_ORDER_ID_FIRST + 2 ** 32 + stream.below(store.sequence + 1) : stream.below(24);
+  const keptSize = sometimesInRevision1(draw, 0.6) ? lotsOf(draw, unitsOf(draw, 100)) : 0;
+  return onBook({ type: "cancel", subaccount, market, id, openSize: 0, keptSize });
 }
 
 function cancelTrigger({ stream, account, subaccount, market }: Sampler): readonly Operation[] {
@@ -180,7 +195,13 @@ function marketSet({ stream, market }: Sampler): readonly Operation[] {
 const settle = ({ market, store }: Sampler) =>
   call("settleContract", { market: store.contracts.filter(({ status }) => status !== "settling").length > 3 ? market : 0 });
 /** X161: from revision 1 on, some of these two mean the terms of profit. */
-const meansProfit = ({ store, stream }: Sampler): boolean => !store.hasAllowance && stream.chance(0.3);
+const meansProfit = (draw: Sampler): boolean => sometimesInRevision1(draw, 0.3);
+const feeTier = ({ stream }: Sampler) => ({
+  market: FEE_TIERS,
+  initialPpm: stream.pick([0, 0, 0, 0, 1, 2]),
+  capUnits: stream.pick([0, 100, 1_000, 1_000, 20_000]),
+  takerPpm: stream.pick([200, 300, 3_000]),
+});
 const profitTerms = ({ stream }: Sampler, seconds: readonly number[]) => ({ market: PROFIT_TERMS, capUnits: stream.pick(seconds) });
 const lowerCap = (draw: Sampler) =>
   meansProfit(draw)
@@ -191,6 +212,7 @@ const setTerms = (draw: Sampler) =>
     market: draw.market,
     ...termsOf(draw),
     ...(meansProfit(draw) && profitTerms(draw, [3_540, 3_600, 3_600, 3_601, 3_660])),
+    ...(sometimesInRevision1(draw, 0.4) && feeTier(draw)),
   });
 
 function weighted(table: readonly (readonly [weight: number, Drawer])[]): readonly Drawer[] {
@@ -225,7 +247,7 @@ const OF_TRADERS = weighted([
   [1, (draw) => call("giveToFund", { market: draw.market, grains: rarely(draw, unitsOf(draw, 60), 0n) })],
   [1, ({ stream, subaccount }) => onBook({ type: "orderLimitSet", subaccount, units: stream.pick([0, 0, 0, 0, 1_000]) })],
   [1, ({ stream }) => call("collectFees", { asset: stream.between(1, 3) })],
-  [3, ({ stream, subaccount, market }) => onBook({ type: "cancel", subaccount, market, id: stream.below(24), openSize: 0 })],
+  [3, cancel],
   [2, ({ subaccount }) => onBook({ type: "cancelAll", subaccount, market: ALL_MARKETS, sides: "both" })],
   [1, (draw) => onBook({ type: "deposit", subaccount: SPOT, asset: draw.contract.pool.asset, grains: Number(unitsOf(draw, 500)) })],
   [1, (draw) => draw.stream.pick([openContract, setTerms, lowerCap, settle, appointAgent])(draw)],

@@ -2,6 +2,7 @@
 
 import { type Clearing, ORDER_FLAGS } from "../../markets/state/service.ts";
 import { NEW_POSITION_WORK, OPEN_LOTS_WORK, TAKER_WORK } from "../limits.ts";
+import { feeTiersOf } from "./fee_tiers.ts";
 import { Fills } from "./fills.ts";
 import { chooseForced, type ForcedQueues, sendForced } from "./liquidation.ts";
 import { acceptedLots, addOpen, refusalOf } from "./orders.ts";
@@ -60,7 +61,8 @@ export function createClearing(store: Store): Clearing {
     bandPpm: (market) => (listed(market) === undefined ? 0 : bandPpmOf(contractOf(market))),
     isTrading: (market) => listed(market)?.status !== STATUS.grace,
     check: (market) => listed(market) === undefined || isSound(store, [contractOf(market)]),
-    ...createSenders(store),
+    countsVolume: () => fills.tiers.length > 0,
+    ...createSenders(store, fills),
   };
 }
 
@@ -88,11 +90,12 @@ function isSound(store: Store, contracts: readonly Contract[]): boolean {
 }
 
 /** The part of the clearing that sends orders. */
-function createSenders(store: Store): Pick<Clearing, "beforeTrading" | "forcedOrders" | "triggeredOrders"> {
+function createSenders(store: Store, fills: Fills): Pick<Clearing, "beforeTrading" | "forcedOrders" | "triggeredOrders"> {
   let forced: ForcedQueues = new Map();
   let fired: ReadonlyMap<number, readonly Trigger[]> = new Map();
   return {
     beforeTrading() {
+      fills.tiers = feeTiersOf(store.context);
       forced = new Map();
       fired = new Map();
       store.sync();

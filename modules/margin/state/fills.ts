@@ -1,8 +1,10 @@
-/** Whether a trade in a contract market stands, and its booking with fees (X35, X37, X43, X50, X70, X91). */
+/** Whether a trade in a contract market stands, and its booking with fees (X35, X37, X43, X50, X70, X91, X239). */
 
 import { EVENT_TAKERS } from "../../../types/markets/market_event.ts";
+import type { FeeLevel } from "../../../types/markets/markets.ts";
 import type { Changes } from "../../../types/revisions.ts";
-import { CANCEL, ORDER_FLAGS, type Trade } from "../../markets/state/service.ts";
+import { CANCEL, isUnreserved, ORDER_FLAGS, type Trade } from "../../markets/state/service.ts";
+import { ratesAt } from "../wire/fee_tiers.ts";
 import { addCash, changePosition } from "./bookings.ts";
 import { type Collateral, collateralValueOf, debtNeedOf, staleValueOf } from "./collateral.ts";
 import { isProductBelow, mulDivFloor, PPM } from "./numbers.ts";
@@ -13,7 +15,6 @@ import { NO_LEGS } from "./series.ts";
 import type { Store } from "./store.ts";
 import { capLotsOf, discountOf, equityOf, keepOf, lotsMaxOf, maintenanceOf, needOf, reducibleOf, valuationWorkOf } from "./valuation.ts";
 
-const SENT = ORDER_FLAGS.forced | ORDER_FLAGS.triggered;
 const ONLY_REDUCES = ORDER_FLAGS.forced | ORDER_FLAGS.reduceOnly;
 /** A value of `Trade.taker` that is none of EVENT_TAKERS. */
 const AUCTION = 0;
@@ -29,6 +30,9 @@ class Side {
   held = 0;
   equity = 0;
   fee = 0;
+  takerPpm = 0;
+  /** Negative for a rebate. */
+  makerPpm = 0;
   isAuction = false;
 
   constructor(isSell: boolean, changes: Changes) {
@@ -55,6 +59,15 @@ class Side {
     this.hasPosition = position !== undefined;
     this.held = position?.size ?? 0;
     this.equity = equityOf(account);
+    this.takerPpm = contract.listing.takerPpm;
+    this.makerPpm = contract.listing.makerPpm - contract.listing.rebatePpm;
+  }
+
+  /** X239. `volume` is in scaled base units. */
+  applyTiers({ listing, pool }: Contract, tiers: readonly FeeLevel[], volume: number): void {
+    const rates = ratesAt(listing, tiers, volume / pool.unit);
+    this.takerPpm = rates.takerPpm;
+    this.makerPpm = rates.makerPpm;
   }
 
   /** Without the fee. */
@@ -64,6 +77,8 @@ class Side {
 }
 
 export class Fills {
+  /** X239: set in each block, after its transactions. */
+  tiers: readonly FeeLevel[] = [];
   readonly #store: Store;
   /** X132. */
   readonly #isWeighted: boolean;
@@ -146,6 +161,10 @@ export class Fills {
     this.#seller.isAuction = this.#buyer.isAuction;
     this.#buyer.load(accounts[trade.buyer] as Account, contract, trade.buyerFlags);
     this.#seller.load(accounts[trade.seller] as Account, contract, trade.sellerFlags);
+    if (this.tiers.length > 0) {
+      this.#buyer.applyTiers(contract, this.tiers, trade.buyerVolume);
+      this.#seller.applyTiers(contract, this.tiers, trade.sellerVolume);
+    }
     return contract;
   }
 
@@ -174,7 +193,7 @@ export class Fills {
   #book(side: Side, contract: Contract, { size, price }: Trade, open: number): void {
     const store = this.#store;
     const { account, flags } = side;
-    if ((flags & SENT) === 0) addOpen(store.openPosition(account, contract), flags, -size, open === size ? -1 : 0);
+    if (!isUnreserved(flags)) addOpen(store.openPosition(account, contract), flags, -size, open === size ? -1 : 0);
     changePosition(store, account, contract, side.isSell ? -size : size, price);
     addCash(store, account, -side.fee);
     store.journal.describe(account, "trade", side.fee);
@@ -193,15 +212,15 @@ function feeOf(side: Side, contract: Contract, size: number, price: number, take
 
 function feeAt(side: Side, contract: Contract, size: number, price: number, taker: number): number {
   if (side.account.mode === MODE.fund) return 0;
-  const { takerPpm, makerPpm, rebatePpm, tickValue } = contract.listing;
-  const value = size * price * tickValue;
+  const { takerPpm, makerPpm } = side;
+  const value = size * price * contract.listing.tickValue;
   if (side.isForced) {
     return Math.min(mulDivFloor(value, contract.maintenancePpm, 5 * PPM), Math.max(0, side.equityAfter(contract, size, price)));
   }
   if (taker === EVENT_TAKERS.both || taker === (side.isSell ? EVENT_TAKERS.sell : EVENT_TAKERS.buy))
     return mulDivFloor(value, takerPpm, PPM);
-  if (taker !== EVENT_TAKERS.buy && taker !== EVENT_TAKERS.sell) return mulDivFloor(value, takerPpm + makerPpm - rebatePpm, 2 * PPM);
-  return mulDivFloor(value, makerPpm, PPM) - mulDivFloor(value, rebatePpm, PPM);
+  if (taker !== EVENT_TAKERS.buy && taker !== EVENT_TAKERS.sell) return mulDivFloor(value, Math.max(0, takerPpm + makerPpm), 2 * PPM);
+  return makerPpm < 0 ? 0 - mulDivFloor(value, -makerPpm, PPM) : mulDivFloor(value, makerPpm, PPM);
 }
 
 /** X35: does the fill stand for this side? `longs` is the open interest after it. */

@@ -6,6 +6,7 @@ import { MARGIN_LIMITS, type MarginLimits } from "../limits.ts";
 import { beginBlock } from "./begin_block.ts";
 import { createClearing } from "./clearing.ts";
 import type { MarginContext } from "./context.ts";
+import { setListedTiers } from "./fee_tiers.ts";
 import { fundsOf } from "./funds.ts";
 import { openListed } from "./listing.ts";
 import { createOperations, createPriorityReader } from "./operations.ts";
@@ -44,6 +45,7 @@ export function marginWithLimits(limits: MarginLimits): ModuleState {
       activate() {
         store.rebuild();
         openListed(store);
+        setListedTiers(context);
         store.flush();
       },
       rebuild: () => store.rebuild(),

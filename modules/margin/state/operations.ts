@@ -9,6 +9,7 @@ import { WHOLE_SHARE_PPM } from "../wire/contracts.ts";
 import { closeAccount, deposit, move, ownSlotOf, setBackstop, setMode, setTopUp, withdraw } from "./accounts.ts";
 import { endTrigger } from "./bookings.ts";
 import type { MarginError, Outcome } from "./context.ts";
+import { namesFeeTier, setFeeTier } from "./fee_tiers.ts";
 import { collectFees, giveToFund, lowerCap, openContract, setTerms, settleContract } from "./listing.ts";
 import { freezeProfits, namesProfitTerms, setProfitWait } from "./profits.ts";
 import { type Account, type Contract, MODE, type Trigger } from "./records.ts";
@@ -61,11 +62,11 @@ export function createOperations(store: Store): MarginHandlers["operations"] {
     ),
     giveToFund: handle("giveToFund", ({ market, grains }) => onto(contractOf(market), (contract) => giveToFund(store, contract, grains))),
     openContract: handle("openContract", (input) => (venue.isApproved() ? openContract(store, input) : "notApproved")),
-    setTerms: handle("setTerms", ({ market, ...terms }) =>
-      namesProfitTerms(store, market)
-        ? setProfitWait(store, terms.capUnits)
-        : onto(approved(market), (contract) => setTerms(store, contract, terms)),
-    ),
+    setTerms: handle("setTerms", ({ market, ...terms }) => {
+      if (namesProfitTerms(store, market)) return setProfitWait(store, terms.capUnits);
+      if (namesFeeTier(context, market)) return venue.isApproved() ? setFeeTier(context, terms) : "notApproved";
+      return onto(approved(market), (contract) => setTerms(store, contract, terms));
+    }),
     lowerCap: handle("lowerCap", ({ market, capUnits }) =>
       namesProfitTerms(store, market)
         ? freezeProfits(store, capUnits)

@@ -5,11 +5,12 @@ import { MARKET_STATES } from "../../../types/markets/markets.ts";
 import type { margin } from "../api.ts";
 import { ACCOUNT_MODES, CONTRACT_STATUSES } from "../api.ts";
 import { MARK_MAX } from "../limits.ts";
-import { DISTANCE_BANDS_PPM, LISTED_ACCOUNTS_MAX } from "../wire/contracts.ts";
+import { DISTANCE_BANDS_PPM, LISTED_ACCOUNTS_MAX, splitLimit } from "../wire/contracts.ts";
 import { withdrawableOf } from "./accounts.ts";
 import { offersOf, strengthUnitsOf } from "./backstops.ts";
 import { allowanceOf } from "./bookings.ts";
 import { collateralValueOf, debtKeepOf } from "./collateral.ts";
+import { feeTiersOf } from "./fee_tiers.ts";
 import { fundingSumOf } from "./funding.ts";
 import { lowestOf } from "./liquidation.ts";
 import { PPM } from "./numbers.ts";
@@ -40,6 +41,11 @@ export function createQueries(store: Store): Queries {
       return { asset: account.pool.asset, ...amounts, ...profitTermsView(store) };
     }),
     profitTerms: synced(() => profitTermsView(store)),
+    feeTiers: synced(({ owner, subaccount }) => {
+      const { markets } = store.context;
+      const account = store.accounts[markets.subaccountOf(owner, subaccount)];
+      return { tiers: feeTiersOf(store.context), volume: account === undefined ? 0 : markets.volumeOf(account.slot, account.pool.asset) };
+    }),
     atRisk: synced((input) => atRisk(store, input)),
     takeovers: synced(({ count }) => {
       const { watch } = store;
@@ -119,7 +125,7 @@ function healthOf(store: Store, { owner, subaccount }: AccountKey): Output<"heal
     topUpLimit: account.isFund ? 0 : topUpLimit,
     backstop: store.offers.get(account.slot) ?? 0,
     positions: account.positions.filter(({ contract }) => contract.rules === undefined).map(positionView),
-    triggers: account.triggers.map(({ slot: _, sequence: __, ...trigger }) => trigger),
+    triggers: account.triggers.map(({ slot: _, sequence: __, ...trigger }) => ({ ...trigger, ...splitLimit(trigger.limit) })),
   };
 }
 

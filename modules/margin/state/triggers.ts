@@ -1,19 +1,23 @@
 /** X70: stop and take-profit orders, which wait in the module until the mark reaches their price. */
 
 import type { ValuesOf } from "../../../ledger/modules/interface.ts";
-import { ORDER_FLAGS, type SendOrder } from "../../markets/state/service.ts";
+import { ORDER_FLAGS, SEND_TO_REST, type SendOrder } from "../../markets/state/service.ts";
 import type { margin } from "../api.ts";
 import { POSITION_UNITS_MIN, PRICE_MAX } from "../limits.ts";
+import { splitLimit } from "../wire/contracts.ts";
 import { endTrigger } from "./bookings.ts";
 import type { Outcome } from "./context.ts";
+import { acceptedLots } from "./orders.ts";
 import { type Account, type Contract, STATUS, type Trigger } from "./records.ts";
 import type { Store } from "./store.ts";
-import { equityOf, firesOnFall, reducibleOf } from "./valuation.ts";
+import { equityOf, firesOnFall, reducibleOf, valuationWorkOf } from "./valuation.ts";
 
 /** The ids below are those of forced orders, which take their market's number. */
 const TRIGGER_ID_FIRST = 2 ** 32;
 /** GW4: the search for an account with uncovered triggers, through one bit for each subaccount. */
 const UNCOVERED_WORK = 256;
+/** X236: of the margin check of a stop-limit that fires, for each unit of its account's valuation. */
+const RESTING_WORK = 10;
 
 type Placement = ValuesOf<typeof margin.operations.placeTrigger>;
 
@@ -21,7 +25,8 @@ export function placeTrigger(store: Store, account: Account, contract: Contract,
   const { context, limits } = store;
   const { price, pool } = contract;
   if (price.mark === 0 || contract.status === STATUS.settling) return "contractNotActive";
-  if (!isPrice(placed.triggerPrice) || !isPrice(placed.limit) || placed.size === 0) return "badTrigger";
+  const { limit } = context.changes.restingTriggers ? splitLimit(placed.limit) : placed;
+  if (!isPrice(placed.triggerPrice) || !isPrice(limit) || placed.size === 0) return "badTrigger";
   if (!placed.isReduceOnly && placed.size * price.lotValue < context.markets.parameters.orderUnitsMin * pool.unit) return "badTrigger";
   // X54. A stop for a whole position may be larger than the orders that built it.
   const valueMax = context.markets.orderUnitsMaxOf(account.slot) * pool.unit || Number.POSITIVE_INFINITY;
@@ -66,7 +71,17 @@ export function fireTrigger(store: Store, { slot, sequence }: Trigger, send: Sen
   if (trigger === undefined) return;
   endTrigger(store, trigger, "fired");
   const flags = (trigger.side === "sell" ? ORDER_FLAGS.sell : 0) | (trigger.isReduceOnly ? ORDER_FLAGS.reduceOnly : 0);
-  send(slot, flags, trigger.limit, trigger.size, TRIGGER_ID_FIRST + sequence);
+  const { limit, rests } = splitLimit(trigger.limit);
+  const lots = rests === true ? restingLotsOf(store, trigger, flags) : 0;
+  send(slot, lots > 0 ? flags | SEND_TO_REST : flags, limit, lots > 0 ? lots : trigger.size, TRIGGER_ID_FIRST + sequence);
+}
+
+/** X236: the lots with which X35 would accept the trigger as a new order, or 0. */
+function restingLotsOf(store: Store, { slot, market, size, isReduceOnly }: Trigger, flags: number): number {
+  const account = store.accounts[slot] as Account;
+  store.context.work.block.count(RESTING_WORK * valuationWorkOf(account));
+  const lots = Math.max(0, acceptedLots(store, account, store.contract(market) as Contract, flags, size, 0));
+  return isReduceOnly || lots === size ? lots : 0;
 }
 
 export const oldestOf = (triggers: Trigger[], count: number): Trigger[] =>

@@ -106,6 +106,7 @@ const endedTrigger = t.object({
         isReduceOnly: t.bool,
         triggerPrice: ticks,
         limit: ticks,
+        rests: t.optional(t.bool).describe("what does not trade at once stays in the book"),
         size: count,
       }),
     )

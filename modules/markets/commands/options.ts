@@ -1,7 +1,7 @@
 /** What the commands of markets share: their client, and the options of subaccounts and orders. */
 
 import { markets } from "../../../client/index.ts";
-import { type InputOf, integer, NODE, oneOf, SIGNER } from "../../../node/cli/command_input.ts";
+import { duration, type InputOf, integer, NODE, oneOf, SIGNER } from "../../../node/cli/command_input.ts";
 import { commandsOf } from "../../../node/cli/command_table.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import type { OrderMode } from "../../../types/markets/market_operation.ts";
@@ -9,6 +9,8 @@ import type { OrderMode } from "../../../types/markets/market_operation.ts";
 export const { read, send, readerOf, signerOf } = commandsOf((client) => client.use(markets));
 
 export const orderId = integer(0, 999_999_999_999_999);
+/** X236: the order of a trigger has an id beyond those that a trader can choose. */
+export const openOrderId = integer(0, Number.MAX_SAFE_INTEGER);
 
 /** Refuses a symbol in the place of an order's size. */
 export const sizeFirst = (example: string) => (text: string) => {
@@ -31,10 +33,18 @@ export const SLIPPAGE = {
   "--slippage <percent>": "how far beyond the best price an order without a price may trade; default: 1%",
 } as const;
 export const AMENDMENT = {
-  "<id>": { about: "the order's id", parse: orderId },
+  "<id>": { about: "the order's id", parse: openOrderId },
   "--price <price>": "the new limit price",
   "--size <size>": "the size that is open afterwards",
 } as const;
+export const CANCEL_AFTER = {
+  "<time>": {
+    about: "from now, such as 30s; 0 turns the switch off",
+    parse: duration({ plainUnit: "s", minMs: 0, maxMs: 365 * 86_400_000 }),
+  },
+} as const;
+export const describeCancelAfter = ({ timeMs }: { readonly timeMs: number | undefined }): string =>
+  timeMs === undefined ? "turned the dead man's switch off" : `all orders end at ${new Date(timeMs).toISOString()} unless you repeat this`;
 export const orderTerms = (modes: readonly OrderMode[]) =>
   ({
     "--mode <mode>": oneOf(`with a price: ${modes.join(", ")}; default: limit`, modes),

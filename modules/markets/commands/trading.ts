@@ -24,7 +24,21 @@ import { integerOf } from "../../../node/command/options.ts";
 import { ALL_MARKETS, type Side } from "../../../types/markets/markets.ts";
 import { PRICE_MAX } from "../limits.ts";
 import { followIceberg, sliceTermsOf, VISIBLE } from "./iceberg.ts";
-import { AMENDMENT, MARKET, orderId, orderTerms, RAW, SLIPPAGE, SUBACCOUNT, send, signerOf, sizeFirst, type Trading } from "./options.ts";
+import {
+  AMENDMENT,
+  CANCEL_AFTER,
+  describeCancelAfter,
+  MARKET,
+  orderId,
+  orderTerms,
+  RAW,
+  SLIPPAGE,
+  SUBACCOUNT,
+  send,
+  signerOf,
+  sizeFirst,
+  type Trading,
+} from "./options.ts";
 import { findSubaccount, sendRaw, servedBy } from "./sending.ts";
 import { describeOutcome, describePreview } from "./text.ts";
 import { followTwap, TWAP } from "./twap.ts";
@@ -80,7 +94,7 @@ export const TRADING_COMMANDS: CommandTable = {
     "spot sell 50 ETH/USD --price 101 --visible 2 --from 1",
   ]),
   "spot amend": command({
-    about: "change the price or the size of an open order; it loses its place in the queue",
+    about: "change the price or the size of an open order; only a smaller size keeps its place",
     input: { ...AMENDMENT, ...SUBACCOUNT, ...NODE },
     examples: ["spot amend 7 --price 99.60 --from 1"],
     async run({ id, price, size, subaccount, ...input }) {
@@ -107,6 +121,13 @@ export const TRADING_COMMANDS: CommandTable = {
     },
     examples: ["spot cancel --from 1", "spot cancel 7 --seed-file alice.seed"],
     run: cancel,
+  }),
+  "spot cancel-after": send({
+    about: "let the chain cancel all orders after a time, unless you repeat this before",
+    input: { ...CANCEL_AFTER, ...SUBACCOUNT, ...NODE },
+    examples: ["spot cancel-after 60s --from 1"],
+    run: (client, { time, subaccount }) => client.markets.cancelAfter({ afterMs: time, subaccount, prove: false }),
+    text: (result) => describeCancelAfter(result),
   }),
   "spot deposit": command({
     about: "move money from your account into the markets",

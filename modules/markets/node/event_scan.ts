@@ -27,7 +27,8 @@ export function placesIn(events: Uint8Array): { readonly first: number; readonly
   const placeAt = (at: number): number => wordAt(view, at, EVENT.place) + 2 ** 32 * wordAt(view, at, EVENT.place + 1);
   let [first, last] = [-1, -1];
   for (let at = 0; at < events.length; at += MARKET_EVENT_BYTES) {
-    if (events[at] !== MARKET_EVENT_TYPES.rested) continue;
+    // X238: a reduced order has its place from an earlier block.
+    if (events[at] !== MARKET_EVENT_TYPES.rested || events[at + 2] !== 0) continue;
     if (first < 0) first = placeAt(at);
     last = Math.max(last, placeAt(at));
   }

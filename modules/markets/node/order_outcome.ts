@@ -100,7 +100,8 @@ function stepOf({ owner, number, id }: OrderName, { event, names, block, index }
   if (event.type !== "fill") {
     const why = event.type === "gone" ? event.why : null;
     const terms = { side: event.side, openSize: event.size, limit: event.price };
-    return { ...common, ...terms, isEnd: event.type === "gone", why, filled: undefined, isArrival: why === null || why === "wouldTake" };
+    const isArrival = event.type === "rested" ? event.isReduced !== true : why === "wouldTake";
+    return { ...common, ...terms, isEnd: event.type === "gone", why, filled: undefined, isArrival };
   }
   const { price, size, buyer, seller } = event;
   const bought = names.get(buyer.subaccount);

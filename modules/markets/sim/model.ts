@@ -34,12 +34,14 @@ export class MarketsModel extends ModelState {
     for (const order of ending) this.end(order, "time");
     room -= ending.length;
     const silent = this.subaccounts.all().filter((subaccount) => this.isSilent(subaccount));
-    silent.sort((left, right) => left.cancelAfter - right.cancelAfter || left.slot - right.slot);
+    silent.sort(
+      (left, right) => left.cancelAfterMs - right.cancelAfterMs || left.cancelAfter - right.cancelAfter || left.slot - right.slot,
+    );
     for (const subaccount of silent) {
       if (room <= 0) return;
       room -= this.turnCostOf(subaccount.name);
       for (const order of this.ordersOf(subaccount.name)) this.end(order, "silence");
-      this.subaccounts.set(subaccount.name, { ...subaccount, cancelAfter: 0 });
+      this.subaccounts.set(subaccount.name, { ...subaccount, cancelAfter: 0, cancelAfterMs: 0 });
     }
     this.marks.settleBySlot(room);
   }
@@ -52,6 +54,7 @@ export class MarketsModel extends ModelState {
     for (const market of [...markets.slice(first), ...markets.slice(0, first)]) {
       if (this.#hasChanged(market)) this.reportMarket(market);
       this.#reportEnded(market);
+      this.#keepReduced(market);
       const step = new ModelStep(this, market, room);
       this.#match(step);
       step.payVenue();
@@ -99,6 +102,18 @@ export class MarketsModel extends ModelState {
     for (const { order, why } of ended.sort((left, right) => left.order.slot - right.order.slot)) {
       this.ended.set(String(order.slot), undefined);
       this.events.push({ type: "gone", ...reportedOrder(order), why });
+    }
+  }
+
+  /** X238 */
+  #keepReduced(market: ModelMarket): void {
+    if (this.version === 1 || !this.changes.reductionsKeepPriority || (isInAuction(market) && market.state !== "cancelsOnly")) return;
+    const own = this.orders.all().filter((order) => order.market === market.market);
+    for (const order of own.sort((left, right) => left.slot - right.slot)) {
+      const { resting, price, size } = order;
+      if (resting?.price !== price || size >= resting.size) continue;
+      this.orders.set(order.name, { ...order, resting: { ...resting, size } });
+      this.events.push({ type: "rested", ...reportedOrder(order), place: resting.place, tillMs: order.till, isReduced: true });
     }
   }
 

@@ -45,8 +45,11 @@ const ADDED_IN_VERSION_2 = {
   marketSet: { batch: [12, 4], auctionAt: [24, 8] },
 } as const satisfies Partial<Record<ModelOperationName, Readonly<Record<string, ModelField>>>>;
 
+/** X238 */
+const ADDED_WITH_REDUCTIONS = { ...ADDED_IN_VERSION_2, cancel: { kept: [12, 4] } } as const;
+
 type KeysOf<Fields> = Fields extends unknown ? keyof Fields : never;
-export type ModelFieldName = KeysOf<(typeof KINDS)[number][1] | (typeof ADDED_IN_VERSION_2)[keyof typeof ADDED_IN_VERSION_2]>;
+export type ModelFieldName = KeysOf<(typeof KINDS)[number][1] | (typeof ADDED_WITH_REDUCTIONS)[keyof typeof ADDED_WITH_REDUCTIONS]>;
 type Layout = Readonly<Partial<Record<ModelFieldName, ModelField>>>;
 
 export interface ModelFields {
@@ -61,11 +64,12 @@ export interface ModelFields {
 const FIRST_KIND = 32;
 
 /** Returns undefined if the operation is not a market operation. */
-export function readFields(operation: Operation, version: number): ModelFields | undefined {
+export function readFields(operation: Operation, version: number, hasReductions = false): ModelFields | undefined {
   const known = KINDS[operation.kind - FIRST_KIND];
   if (known === undefined) return undefined;
   const [name, first] = known as readonly [ModelOperationName, Layout];
-  const added: Partial<Record<ModelOperationName, Layout>> = version === 1 ? {} : ADDED_IN_VERSION_2;
+  const added: Partial<Record<ModelOperationName, Layout>> =
+    version === 1 ? {} : hasReductions ? ADDED_WITH_REDUCTIONS : ADDED_IN_VERSION_2;
   const fields = { ...first, ...added[name] };
   const bytes = slotBytes(operation);
   const slice = (field: ModelFieldName): Uint8Array => {

@@ -29,7 +29,7 @@ export class ModelMarketOperations extends ModelOrderOperations {
 
   /** Returns undefined if the operation is not a market operation. */
   run(operation: Operation, acting: Acting): readonly number[] | undefined {
-    const fields = readFields(operation, this.model.version);
+    const fields = readFields(operation, this.model.version, this.model.changes.reductionsKeepPriority);
     if (fields === undefined) return undefined;
     this.acting = acting;
     this.failing = [];
@@ -50,6 +50,7 @@ export class ModelMarketOperations extends ModelOrderOperations {
     if (name === "place") return this.place(fields);
     if (name === "cancel") return this.cancel(fields);
     if (name === "cancelAll") return this.cancelAll(fields);
+    if (name === "cancelAfter" && fields.value("options") === 2n && this.model.changes.cancelAfterTime) return this.cancelAfterTime(fields);
     if (name === "cancelAfter") return fields.value("options") === 0n ? this.cancelAfter(fields) : this.#setOrderLimit(fields);
     if (name === "quote") return this.quote(fields);
     if (name === "assetAdmit") return this.#admitAsset(fields);

@@ -116,14 +116,26 @@ export class ModelOrderOperations extends ModelValidation {
 
   protected cancel(fields: ModelFields): void {
     const [id, openSize] = [fields.value("id"), fields.value("size")];
-    this.failIf(id >= ORDER_ID_MAX, CODES.integerTooLarge);
+    const isOfTrigger = this.model.version > 1 && this.model.changes.restingTriggers && id >= 3n * 2n ** 51n + 2n ** 32n;
+    this.failIf(id >= ORDER_ID_MAX && !isOfTrigger, CODES.integerTooLarge);
     const market = this.marketIn(fields);
     const subaccount = this.#served(fields, "cancel", Number(fields.value("market")));
     if (subaccount === undefined || market === undefined) return;
     const order = this.model.orders.get(`${subaccount.name}/${id}`);
     this.failIf(order?.market !== market.market, CODES.orderNotFound);
     this.failIf(openSize !== 0n && order?.size !== openSize, CODES.openSizeDiffers);
-    if (this.isFine && order !== undefined) this.model.end(order, "cancelled");
+    if (!this.isFine || order === undefined) return;
+    if (fields.value("kept") === 0n) this.model.end(order, "cancelled");
+    else this.#reduce(order, { ...order, size: fields.value("kept") }, market);
+  }
+
+  /** X238 */
+  #reduce(before: ModelOrder, after: ModelOrder, market: ModelMarket): void {
+    this.failIf(after.size >= before.size, CODES.openSizeDiffers);
+    this.failIf(this.#countsTooLittle({ ...after, mode: "postOnly" }, market), CODES.orderTooSmall);
+    if (!this.isFine) return;
+    this.model.money.reserve(before.subaccount, market, { before, after });
+    this.model.orders.set(before.name, after);
   }
 
   protected cancelAll(fields: ModelFields): void {
@@ -182,13 +194,25 @@ export class ModelOrderOperations extends ModelValidation {
   protected cancelAfter(fields: ModelFields): void {
     const height = Number(fields.value("height"));
     this.failIf(height !== 0 && height < this.model.height, CODES.endPassed);
+    this.#setSwitch(fields, { cancelAfter: height, cancelAfterMs: 0 });
+  }
+
+  /** X237 */
+  protected cancelAfterTime(fields: ModelFields): void {
+    const time = fields.value("height");
+    this.failIf(time >= 2n ** 52n, CODES.integerTooLarge);
+    this.#validateTill(time);
+    this.#setSwitch(fields, { cancelAfter: 0, cancelAfterMs: Number(time) });
+  }
+
+  #setSwitch(fields: ModelFields, deadline: Pick<ModelSubaccount, "cancelAfter" | "cancelAfterMs">): void {
     const subaccount = this.#served(fields, "trade", ALL_MARKETS);
     if (!this.isFine || subaccount === undefined) return;
     const { model } = this;
-    const { name, cancelAfter } = subaccount;
-    if (model.changes.boundedTrading && cancelAfter !== 0 && cancelAfter < model.height)
+    const { name } = subaccount;
+    if (model.changes.boundedTrading && model.isSilent(subaccount))
       model.marks.cancelAll(name, { market: ALL_MARKETS, sides: 3 }, { isUndoable: this.acting.isUndoable === true });
-    model.subaccounts.set(name, { ...model.subaccountOf(name), cancelAfter: height });
+    model.changeSubaccount(name, deadline);
   }
 
   protected quote(fields: ModelFields): void {

@@ -83,6 +83,8 @@ export interface ModelSubaccount {
   readonly quoted: number;
   /** All its orders are cancelled above this height. Zero means never. */
   readonly cancelAfter: number;
+  /** X237: or from this block time on. One of the two is zero. */
+  readonly cancelAfterMs: number;
   /** X78. This field and the next ones are zero in version 1. */
   readonly fromHeight: number;
   /** X54: the greatest worth of an order, or 0. */

@@ -109,7 +109,7 @@ function subaccountFields(subaccount: ModelSubaccount, agents: number): readonly
     [32, 4, subaccount.number],
     [36, 4, subaccount.holding],
     [40, 4, agents],
-    [48, 8, subaccount.cancelAfter],
+    [48, 8, subaccount.cancelAfterMs === 0 ? subaccount.cancelAfter : 2n ** 53n + 2n * BigInt(subaccount.cancelAfterMs)],
     [56, 8, subaccount.quoted],
     [64, 8, subaccount.fromHeight],
     [72, 8, subaccount.orderUnitsMax],

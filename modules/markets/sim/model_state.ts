@@ -130,7 +130,7 @@ export class ModelState {
     const slot = this.slots.subaccounts.take();
     const fromHeight = this.version === 1 ? 0 : this.height;
     const unset = { holding: 0, quoted: 0, cancelAfter: 0, orderUnitsMax: 0n, mark: undefined, penaltyTillMs: 0, quoteNumber: 0 };
-    this.subaccounts.set(name, { name, owner, number, slot, fromHeight, ...unset });
+    this.subaccounts.set(name, { name, owner, number, slot, fromHeight, cancelAfterMs: 0, ...unset });
   }
 
   subaccountOf(name: string): ModelSubaccount {
@@ -195,8 +195,8 @@ export class ModelState {
     return till !== 0 && till <= this.timeMs;
   }
 
-  isSilent({ cancelAfter }: ModelSubaccount): boolean {
-    return cancelAfter !== 0 && cancelAfter < this.height;
+  isSilent({ cancelAfter, cancelAfterMs }: ModelSubaccount): boolean {
+    return (cancelAfter !== 0 && cancelAfter < this.height) || (cancelAfterMs !== 0 && cancelAfterMs <= this.timeMs);
   }
 
   /** Adds the event `market`. */

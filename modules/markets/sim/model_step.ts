@@ -98,9 +98,11 @@ export class ModelStep {
   /** The orders of this block that have not met the book: makers in their order of entry, and takers in the order of the block. */
   arrivals(): { readonly makers: readonly ModelOrder[]; readonly takers: readonly ModelOrder[] } {
     const fresh = this.orders().filter((order) => !isResting(order));
+    // X238: an order that was reduced in an auction enters again.
+    const enters = (order: ModelOrder): boolean => isMaker(order) || order.resting !== undefined;
     return {
-      makers: this.inOrderOfEntry(fresh.filter(isMaker)),
-      takers: fresh.filter((order) => !isMaker(order)).sort((one, other) => one.turn - other.turn),
+      makers: this.inOrderOfEntry(fresh.filter(enters)),
+      takers: fresh.filter((order) => !enters(order)).sort((one, other) => one.turn - other.turn),
     };
   }
 

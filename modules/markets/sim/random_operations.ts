@@ -12,11 +12,14 @@ import {
   QUOTE_LAYERS,
   type Side,
 } from "../../../types/markets/markets.ts";
+import type { Changes } from "../../../types/revisions.ts";
 import { OPERATION_FLAG_LINKED, type Operation } from "../../../types/transactions/transaction.ts";
 
 /** What traders see before they act: the model's state, or their memory of what they sent. */
 export interface MarketsView {
   readonly version: number;
+  /** Left out: the traders use nothing of revision 1. */
+  readonly changes?: Pick<Changes, "cancelAfterTime" | "reductionsKeepPriority">;
   readonly height: number;
   readonly timeMs: number;
   readonly parameters: { readonly venue: AccountId };
@@ -248,7 +251,9 @@ function cancel(traders: RandomTraders, sender: AccountId): MarketOperation {
     return { type: "cancel", ...inMarket(traders, sender), id: stream.below(IDS), openSize: 0 };
   const subaccount = Number(order.subaccount.split("/")[1]);
   const openSize = stream.chance(0.3) ? Number(order.size) + (stream.chance(0.2) ? 1 : 0) : 0;
-  return { type: "cancel", subaccount, market: order.market, id: order.id, openSize };
+  const reduces = model.changes?.reductionsKeepPriority === true && stream.chance(0.5);
+  const keptSize = reduces ? stream.between(1, Math.min(Number(order.size), 2 * SIZE)) : 0;
+  return { type: "cancel", subaccount, market: order.market, id: order.id, openSize, keptSize };
 }
 
 function cancelAll(traders: RandomTraders, sender: AccountId): MarketOperation {
@@ -260,6 +265,10 @@ function cancelAll(traders: RandomTraders, sender: AccountId): MarketOperation {
 
 function cancelAfter(traders: RandomTraders, sender: AccountId): MarketOperation {
   const { stream, model } = traders;
+  if (model.changes?.cancelAfterTime === true && stream.chance(0.5)) {
+    const timeMs = stream.chance(0.3) ? stream.pick([0, 0, 2 ** 52 - 1, 2 ** 52]) : Math.max(0, model.timeMs + stream.between(-5, 300));
+    return { type: "cancelAfterTime", subaccount: someSubaccount(traders, sender), timeMs };
+  }
   const height = stream.chance(0.4) ? 0 : Math.max(0, model.height + stream.between(0, 20));
   return { type: "cancelAfter", subaccount: someSubaccount(traders, sender), height };
 }

@@ -9,6 +9,7 @@ import { auctionWorkOf } from "./auction_work.ts";
 import { inOrderOfEntry } from "./entry_order.ts";
 import { MARKET, ORDER } from "./market_layout.ts";
 import type { MarketStep } from "./market_step.ts";
+import { addSent } from "./sent_orders.ts";
 import { ORDER_FLAGS, type SendOrder } from "./service.ts";
 import type { MarketWork } from "./trading.ts";
 
@@ -87,7 +88,7 @@ export class MarketAuction {
 
   #sender(origin: number): SendOrder {
     return (subaccount, flags, limit, size, id) => {
-      this.#rest(this.#step.addSent({ subaccount, flags: flags | origin, limit, size, id }));
+      this.#rest(addSent(this.#step, { subaccount, flags: flags | origin, limit, size, id }));
       return 0;
     };
   }

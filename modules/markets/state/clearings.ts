@@ -67,6 +67,7 @@ function framed(callee: Callee<Clearing>): Clearing {
     fill: (trade) => callee.run(() => own.fill(trade)),
     covered: (subaccount, market, flags, price, size) => callee.run(() => own.covered(subaccount, market, flags, price, size)),
     weightOf: (subaccount) => callee.run(() => own.weightOf?.(subaccount) ?? 1),
+    countsVolume: () => callee.run(() => own.countsVolume?.() ?? false),
     reference: (market) => callee.run(() => own.reference(market)),
     bandPpm: (market) => callee.run(() => own.bandPpm(market)),
     isTrading: (market) => callee.run(() => own.isTrading(market)),

@@ -67,8 +67,17 @@ export class EventLog {
   }
 
   rested(order: number): void {
+    this.#inBook(order, MARKET_EVENT_TYPES.rested);
+  }
+
+  /** X238. */
+  reduced(order: number): void {
+    this.#inBook(order, MARKET_EVENT_TYPES.rested | (1 << 16));
+  }
+
+  #inBook(order: number, head: number): void {
     const words = this.#orders.words(order);
-    const at = this.#order(MARKET_EVENT_TYPES.rested, words, recordOffset(order));
+    const at = this.#order(head, words, recordOffset(order));
     copyWords(this.#words, at + EVENT.place, words, recordOffset(order) + ORDER.place, 2);
     copyWords(this.#words, at + EVENT.tillMs, words, recordOffset(order) + ORDER.tillMs, 2);
   }

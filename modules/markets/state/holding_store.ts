@@ -76,6 +76,12 @@ export class HoldingStore {
     return age === 1 ? volume : 0;
   }
 
+  /** X239: the same for a subaccount that may have no holding. */
+  volumeOf(subaccount: number, asset: number, period: number): number {
+    const slot = this.find(subaccount, asset);
+    return slot === 0 ? 0 : this.volumeIn(slot, period);
+  }
+
   addVolume(slot: number, period: number, value: number): void {
     const words = this.records.prepare(slot);
     const at = recordOffset(slot);

@@ -8,15 +8,18 @@ import { NodeList } from "../../../ledger/tables/hash_batch.ts";
 import { POOLED, RECORD_WORDS } from "../../../ledger/tables/record_layout.ts";
 import { BEFORE_WORDS, recordOffset } from "../../../ledger/tables/record_table.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
+import { MARKET_STATES } from "../../../types/markets/markets.ts";
 import { ORDER_END_WORK } from "../limits.ts";
 import { auctionWorkOf, isOverdue } from "./auction_work.ts";
 import { WHOLE } from "./cancel_marks.ts";
+import { deadlineOf, heightIn, timeIn } from "./dead_mans_switch.ts";
 import { inOrderOfEntry } from "./entry_order.ts";
 import { EventLog } from "./event_log.ts";
 import { emptyMarkets, endsOf, evictAcrossMarkets } from "./evictions.ts";
 import { hasNewSale } from "./forced_sale.ts";
 import { checkMarkets } from "./market_checks.ts";
 import { MARKET, MIRRORED_WORDS, ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";
+import { isInAuction } from "./market_mode.ts";
 import { MarketRunner } from "./market_runner.ts";
 import type { MarketsState } from "./markets_state.ts";
 import { middleOf } from "./middle.ts";
@@ -31,6 +34,8 @@ export type MarketBlockContext = Pick<BlockContext, "height" | "timeMs">;
 
 interface Work extends MarketWork {
   readonly ended: NodeList;
+  /** X238: the orders that keep their place with a smaller size. */
+  readonly reduced: NodeList;
   /** Whether this block opened the market, or changed its state or its auctions. */
   isChanged: boolean;
   /** The height of the block that `middleBefore` belongs to. */
@@ -43,10 +48,13 @@ export class MarketBlock {
   readonly #state: MarketsState;
   readonly #log: EventLog;
   readonly #runner: MarketRunner;
-  /** Orders by expiry time, and subaccounts by their `cancelAfter` height. An entry may be earlier than its record, and then the record
-   *  counts. */
+  /** Orders by expiry time, and subaccounts by the height and by the time of their dead man's switch. An entry may be earlier than its
+   *  record, and then the record counts. */
   readonly #expiries = new ExpiryQueue();
-  readonly #cancelAfters = new ExpiryQueue();
+  readonly #switches = [
+    { queue: new ExpiryQueue(), endIn: heightIn, lastDue: (context: MarketBlockContext) => context.height - 1 },
+    { queue: new ExpiryQueue(), endIn: timeIn, lastDue: (context: MarketBlockContext) => context.timeMs },
+  ];
   /** By market. */
   readonly #work: Work[] = [];
   #context: MarketBlockContext = { height: 0, timeMs: 0 };
@@ -79,13 +87,13 @@ export class MarketBlock {
       this.#state.budget.count(ORDER_END_WORK);
       left--;
     }
-    const isCancelDue = (slot: number): boolean =>
-      this.#isDue(this.#cancelAfters, slot, subaccounts.getInteger(slot, SUBACCOUNT.cancelAfter));
-    for (let slot = this.#cancelAfters.due(context.height - 1); slot !== 0 && left > 0; slot = this.#cancelAfters.due(context.height - 1)) {
-      if (!isCancelDue(slot)) continue;
-      left -= marks.turnCostOf(slot);
-      marks.endOrders(slot, WHOLE, GONE_REASONS.silence);
-      subaccounts.setInteger(slot, SUBACCOUNT.cancelAfter, 0);
+    for (const { queue, endIn, lastDue } of this.#switches) {
+      for (let slot = queue.due(lastDue(context)); slot !== 0 && left > 0; slot = queue.due(lastDue(context))) {
+        if (!this.#isDue(queue, slot, endIn(deadlineOf(subaccounts, slot)))) continue;
+        left -= marks.turnCostOf(slot);
+        marks.endOrders(slot, WHOLE, GONE_REASONS.silence);
+        subaccounts.setInteger(slot, SUBACCOUNT.cancelAfter, 0);
+      }
     }
     marks.settleWaiting(left);
   }
@@ -179,12 +187,13 @@ export class MarketBlock {
     const work = this.#workOf(market);
     if (work.isChanged) this.#log.market(market, this.#state.markets.table);
     work.isChanged = false;
-    const { ended, entering, sealed, open } = work;
+    const { ended, reduced, entering, sealed, open } = work;
     const { records } = this.#state.orders;
     for (const slot of ended.items.subarray(0, ended.count).sort()) this.#log.gone(slot, records.get(slot, ORDER.reason));
+    if (reduced.count > 0) for (const slot of reduced.items.subarray(0, reduced.count).sort()) this.#log.reduced(slot);
     inOrderOfEntry(entering, { records, height: this.#context.height });
     if (isDue || entering.count + sealed.count + open.count > 0) this.#runner.run(market, work);
-    for (const list of [ended, entering, sealed, open, work.replaced]) list.count = 0;
+    for (const list of [ended, reduced, entering, sealed, open, work.replaced]) list.count = 0;
   }
 
   #collectMarkets(): void {
@@ -219,6 +228,13 @@ export class MarketBlock {
           records.set(order, ORDER.status, STATUS.open);
           continue;
         }
+        const isSmaller = before[then + ORDER.price] === words[at + ORDER.price] && (words[at + ORDER.size] as number) < size;
+        if (isSmaller && status === STATUS.entering && this.#keepsPlaces(words[at + ORDER.market] as number)) {
+          records.set(order, ORDER.status, STATUS.open);
+          this.book.reduce(order, size - records.get(order, ORDER.size));
+          work.reduced.push(order);
+          continue;
+        }
         this.book.remove(order, size);
         if (this.#state.changes.restedFunding && this.#state.isContract(words[at + ORDER.market] as number)) {
           const price = before[then + ORDER.price] as number;
@@ -227,6 +243,12 @@ export class MarketBlock {
       }
       (status === STATUS.ended ? work.ended : work.entering).push(order);
     }
+  }
+
+  /** X238: not in auction, where a large size would win its place without risk. In `cancelsOnly` an order could not enter again. */
+  #keepsPlaces(market: number): boolean {
+    const state = this.#state;
+    return state.hasReductions && (!isInAuction(state, market) || state.markets.get(market, MARKET.state) === MARKET_STATES.cancelsOnly);
   }
 
   /** X22: queues the takers for their markets, except those that were cancelled in the same block. */
@@ -243,22 +265,26 @@ export class MarketBlock {
     arrivals.clear();
   }
 
-  /** Queues the expiry times, `cancelAfter` heights and marks that this block set. */
+  /** Queues the expiry times, dead man's switches and marks that this block set. */
   #queueDeadlines(): void {
     const { orders, subaccounts } = this.#state;
     this.#queueAll(this.#expiries, { records: orders.records, word: ORDER.tillMs });
-    this.#queueAll(this.#cancelAfters, { records: subaccounts, word: SUBACCOUNT.cancelAfter });
+    for (const { queue, endIn } of this.#switches) this.#queueAll(queue, { records: subaccounts, word: SUBACCOUNT.cancelAfter }, endIn);
     const { dirty, count } = subaccounts.table;
     for (const slot of dirty.items.subarray(0, dirty.count)) if (slot < count) this.#state.marks.queue(slot);
     this.#state.marks.endBlock();
   }
 
-  #queueAll(queue: ExpiryQueue, { records, word }: { readonly records: MarketsState["subaccounts"]; readonly word: number }): void {
+  #queueAll(
+    queue: ExpiryQueue,
+    { records, word }: { readonly records: MarketsState["subaccounts"]; readonly word: number },
+    endIn = (field: number) => field,
+  ): void {
     const { dirty, count } = records.table;
     for (let index = 0; index < dirty.count; index++) {
       const slot = dirty.items[index] as number;
       if (slot >= count || records.get(slot, POOLED.status) !== STATUS.open) continue;
-      const end = records.getInteger(slot, word);
+      const end = endIn(records.getInteger(slot, word));
       if (end !== 0) queue.bringForward(slot, end);
     }
   }
@@ -288,7 +314,7 @@ export class MarketBlock {
   #workOf(market: number): Work {
     while (this.#work.length <= market) {
       const lists = { ended: new NodeList(), entering: new NodeList(), sealed: new NodeList(), open: new NodeList() };
-      this.#work.push({ ...lists, replaced: new NodeList(), isChanged: false, height: -1, middleBefore: 0 });
+      this.#work.push({ ...lists, reduced: new NodeList(), replaced: new NodeList(), isChanged: false, height: -1, middleBefore: 0 });
     }
     const work = this.#work[market] as Work;
     if (work.height !== this.#context.height) {
@@ -308,8 +334,8 @@ export class MarketBlock {
     this.#runner.loadBook(0);
     const { subaccounts } = this.#state;
     for (let slot = 1; slot < subaccounts.table.count; slot++) {
-      const cancelAfter = subaccounts.getInteger(slot, SUBACCOUNT.cancelAfter);
-      if (cancelAfter !== 0) this.#cancelAfters.insert(slot, cancelAfter);
+      const deadline = deadlineOf(subaccounts, slot);
+      for (const { queue, endIn } of this.#switches) if (endIn(deadline) !== 0) queue.insert(slot, endIn(deadline));
       this.#state.marks.queue(slot);
     }
   }

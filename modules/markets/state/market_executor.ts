@@ -5,7 +5,7 @@ import type { KernelState } from "../../../ledger/modules/kernel_state.ts";
 import type { TransactionReader } from "../../../ledger/transactions/transaction_reader.ts";
 import type { ChainParameters } from "../../../types/genesis.ts";
 import { MARKET_CODES } from "../../../types/markets/codes.ts";
-import { MARKET_OPERATION_KINDS as KINDS, ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
+import { CANCEL_TIME_OPTION, MARKET_OPERATION_KINDS as KINDS, ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { HUB } from "../../../types/shards/limits.ts";
 import { OPERATION_CODES } from "../../../types/transactions/result_codes.ts";
@@ -61,6 +61,12 @@ const USAGES_2: typeof USAGES = {
   marketSet: { hasSubaccount: false, words: [subject, options, FIELD.batchMs, ...long(FIELD.auctionAtMs)], byte: options },
 };
 
+/** X238. */
+const USAGES_REDUCING: typeof USAGES = {
+  ...USAGES_2,
+  cancel: { hasSubaccount: true, words: [subject, FIELD.keptSize, size, ...long(last)] },
+};
+
 /** By kind and word: bits that must be zero. */
 function reservedBits(usages: typeof USAGES): Uint32Array {
   const reserved = new Uint32Array((KINDS.marketOpen + 1) * WORDS).fill(0xffff_ffff);
@@ -72,10 +78,10 @@ function reservedBits(usages: typeof USAGES): Uint32Array {
   return reserved;
 }
 
-const [RESERVED, RESERVED_2] = [reservedBits(USAGES), reservedBits(USAGES_2)];
+const [RESERVED, RESERVED_2, RESERVED_REDUCING] = [reservedBits(USAGES), reservedBits(USAGES_2), reservedBits(USAGES_REDUCING)];
 
-function hasReservedBits(words: Uint32Array, at: number, kind: number, version: number): boolean {
-  const reserved = version === 1 ? RESERVED : RESERVED_2;
+function hasReservedBits(words: Uint32Array, at: number, kind: number, state: MarketsState): boolean {
+  const reserved = state.version === 1 ? RESERVED : kind === KINDS.cancel && state.hasReductions ? RESERVED_REDUCING : RESERVED_2;
   let bits = 0;
   for (let word = 0; word < WORDS; word++) bits |= (words[at + word] as number) & (reserved[kind * WORDS + word] as number);
   return bits !== 0;
@@ -111,7 +117,7 @@ export class MarketExecutor implements OperationHandler {
     const cancels = new PriorityCancels(state, reader);
     this.urgent = {
       kinds: PRIORITY_KINDS,
-      of: (kind, at) => (hasReservedBits(reader.words, at, kind, state.version) ? undefined : cancels.of(kind, at, ledger.meta.timeMs)),
+      of: (kind, at) => (hasReservedBits(reader.words, at, kind, state) ? undefined : cancels.of(kind, at, ledger.meta.timeMs)),
     };
     this.#party = new MarketParty(state, reader.words);
     this.#accounts = new AccountExecutor({ ledger, state, reader, party: this.#party, parameters });
@@ -145,7 +151,7 @@ export class MarketExecutor implements OperationHandler {
 
   /** Executes the operation at word `at` of the reader. The kernel has checked its kind and its flags. */
   execute(kind: number, at: number): number {
-    if (hasReservedBits(this.#words, at, kind, this.#state.version)) return OPERATION_CODES.reservedField;
+    if (hasReservedBits(this.#words, at, kind, this.#state)) return OPERATION_CODES.reservedField;
     return this.#state.hasHoldingFees && ADDING_KINDS.includes(kind) ? this.#executeWithFee(kind, at) : this.#dispatch(kind, at);
   }
 
@@ -212,6 +218,8 @@ export class MarketExecutor implements OperationHandler {
     if (kind === KINDS.cancel) return this.#orders.cancel(at);
     if (kind === KINDS.cancelAll) return this.#orders.cancelAll(at);
     if (kind === KINDS.cancelAfter && this.#words[at + options] === 0) return this.#orders.cancelAfter(at);
+    if (kind === KINDS.cancelAfter && this.#words[at + options] === CANCEL_TIME_OPTION && this.#state.changes.cancelAfterTime)
+      return this.#orders.cancelAfterTime(at);
     this.forget();
     if (kind === KINDS.cancelAfter) return this.#accounts.limitOrders(at);
     if (kind === KINDS.deposit) return this.#accounts.deposit(at);

@@ -56,6 +56,7 @@ export const SUBACCOUNT = {
   agents: 10,
   /** X85: the id of the module that has claimed it. */
   claimedBy: 11,
+  /** A height or a time, as dead_mans_switch.ts reads it. */
   cancelAfter: 12,
   /** In version 2, the least number of a quote in any market (X75). The words behind it are zero in version 1. */
   quoteNumber: 14,
@@ -167,6 +168,7 @@ export const FIELD = {
   base: 2,
   quote: 3,
   price: 3,
+  keptSize: 3,
   batchMs: 3,
   size: 4,
   lot: 4,

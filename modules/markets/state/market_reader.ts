@@ -20,6 +20,7 @@ import {
   type Subaccount,
   type SubaccountId,
 } from "../../../types/markets/markets.ts";
+import { deadlineOf, heightIn, timeIn } from "./dead_mans_switch.ts";
 import { AGENT, HOLDING, MARKET, MARKET_ASSET, ORDER, SUBACCOUNT } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";
 import type { OrderBook } from "./order_book.ts";
@@ -92,6 +93,7 @@ export function createMarketsReader(state: MarketsState, book: OrderBook): Marke
   function describeSubaccount(slot: number): Subaccount {
     const orderUnitsMax = subaccounts.getInteger(slot, SUBACCOUNT.orderUnitsMax);
     const fromHeight = subaccounts.getInteger(slot, SUBACCOUNT.fromHeight);
+    const deadline = deadlineOf(subaccounts, slot);
     const held: Holding[] = [];
     for (let holding = holdings.firstOf(slot); holding !== 0; holding = holdings.next(holding)) held.push(describeHolding(holding));
     return {
@@ -99,7 +101,8 @@ export function createMarketsReader(state: MarketsState, book: OrderBook): Marke
       slot,
       holdings: held.sort((left, right) => left.asset - right.asset),
       openOrders: orders.lists.countOf(slot),
-      cancelAfter: subaccounts.getInteger(slot, SUBACCOUNT.cancelAfter),
+      cancelAfter: heightIn(deadline),
+      ...(timeIn(deadline) === 0 ? {} : { cancelAfterMs: timeIn(deadline) }),
       quoteNumber: state.quoteNumbers.highest(slot),
       ...(orderUnitsMax === 0 ? {} : { orderUnitsMax }),
       ...(fromHeight === 0 ? {} : { fromHeight }),

@@ -7,8 +7,8 @@ import { recordOffset } from "../../../ledger/tables/record_table.ts";
 import { assert } from "../../../types/assert.ts";
 import { EVENT_TAKERS, GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
-import { SENT_ORDER_ID_FIRST } from "../../../types/markets/markets.ts";
 import type { Writable } from "../../../types/writable.ts";
+import { VOLUME_WORK } from "../limits.ts";
 import type { EventLog } from "./event_log.ts";
 import { FEE_PERIOD_MS, feeOf } from "./fee_schedule.ts";
 import { mulDivFloor, PPM } from "./integers.ts";
@@ -19,11 +19,11 @@ import type { OrderBook } from "./order_book.ts";
 import { Band, TradedPrices } from "./reference.ts";
 import { whyDead } from "./resting_orders.ts";
 import { Room } from "./room.ts";
-import { CANCEL, type Clearing, ORDER_FLAGS, type Trade, VERDICT } from "./service.ts";
+import { CANCEL, type Clearing, isUnreserved, ORDER_FLAGS, type Trade, VERDICT } from "./service.ts";
 
 const TAKERS = { ...EVENT_TAKERS, auction: 4 } as const;
 /** X73: these orders close positions of any size. */
-const HAS_NO_LEAST = ORDER_FLAGS.reduceOnly | ORDER_FLAGS.forced | ORDER_FLAGS.triggered;
+const hasNoLeast = (flags: number): boolean => (flags & ORDER_FLAGS.reduceOnly) !== 0 || isUnreserved(flags);
 
 /** Two orders that meet, by their slots. */
 export interface Pair {
@@ -49,13 +49,16 @@ export class MarketStep {
   readonly #assetKey = new Uint32Array(MARKET_ASSET.keyWords);
   readonly #trade: Writable<Trade> = {
     ...{ market: 0, price: 0, size: 0, taker: 0, buyerFee: 0, sellerFee: 0, isUnrewarded: false, weight: 1 },
-    ...{ buyer: 0, buyerFlags: 0, buyerOpen: 0, seller: 0, sellerFlags: 0, sellerOpen: 0 },
+    ...{ buyer: 0, buyerFlags: 0, buyerOpen: 0, seller: 0, sellerFlags: 0, sellerOpen: 0, buyerVolume: 0, sellerVolume: 0 },
   };
   /** X27: the current 30-day period. */
   #period = 0;
   #lot = 0;
   #tickValue = 0;
   #unit = 0;
+  #quote = 0;
+  /** X239: whether the clearing has fee tiers. */
+  #countsVolume = false;
   /** The venue's net fees from this market's trades. */
   #earned = 0;
 
@@ -83,6 +86,8 @@ export class MarketStep {
     this.#tickValue = markets.getInteger(market, MARKET.tickValue);
     this.#assetKey[MARKET_ASSET.asset] = markets.get(market, MARKET.quote);
     this.#unit = assets.getInteger(assets.find(this.#assetKey), MARKET_ASSET.unit);
+    this.#quote = markets.get(market, MARKET.quote);
+    this.#countsVolume = this.clearing?.countsVolume?.() === true;
     this.#earned = 0;
     this.#prices.clear();
     const [asset, isContract] = [markets.get(market, MARKET.quote), this.clearing !== undefined];
@@ -125,44 +130,6 @@ export class MarketStep {
     this.drop(order, reason);
   }
 
-  /** Adds the record of an order that the clearing sends. It has not been matched yet. */
-  addSent(sent: {
-    readonly subaccount: number;
-    readonly flags: number;
-    readonly limit: number;
-    readonly size: number;
-    readonly id: number;
-  }): number {
-    const { orders } = this.state;
-    const { subaccount } = sent;
-    const flags = sent.flags | ORDER_OPTIONS.immediateOrCancel;
-    const id = SENT_ORDER_ID_FIRST + sent.id;
-    const price = this.band.cut((flags & ORDER_OPTIONS.sell) !== 0, sent.limit);
-    let { size } = sent;
-    // X65: what waits for the same auction adds up.
-    const earlier = orders.find(subaccount, id);
-    if (earlier !== 0) {
-      assert(orders.records.get(earlier, ORDER.market) === this.market, "X84: the id of a sent order is used in one market at a time");
-      if (orders.records.get(earlier, ORDER.flags) === flags) size = Math.min(size + this.sizeOf(earlier), 2 ** 32 - 1);
-      this.cancel(earlier, GONE_REASONS.cancelled);
-    }
-    const order = orders.add({
-      subaccount,
-      market: this.market,
-      base: 0,
-      quote: 0,
-      id,
-      flags,
-      price,
-      size,
-      tillMs: 0,
-      status: STATUS.taking,
-    });
-    if (this.listener.isOn && (flags & ORDER_FLAGS.forced) === 0)
-      for (const word of [ORDER.reference, ORDER.bookReference]) orders.records.set(order, word, this.band.reference);
-    return order;
-  }
-
   /** Why a resting order is cancelled instead of trading (X18, X26, X76); undefined: it may trade. */
   whyDead(resting: number): number | undefined {
     return whyDead(this.state, resting, this);
@@ -170,9 +137,12 @@ export class MarketStep {
 
   /** X73: whether an order is worth less than the least order at this price. Never in version 1. */
   isDust(order: number, price: number): boolean {
-    const { version, parameters } = this.state;
-    if (version === 1 || (this.flagsOf(order) & HAS_NO_LEAST) !== 0) return false;
-    return price * this.sizeOf(order) * this.#tickValue < parameters.orderUnitsMin * this.#unit;
+    if (this.state.version === 1 || hasNoLeast(this.flagsOf(order))) return false;
+    return this.isBelowLeast(price, this.sizeOf(order));
+  }
+
+  isBelowLeast(price: number, size: number): boolean {
+    return price * size * this.#tickValue < this.state.parameters.orderUnitsMin * this.#unit;
   }
 
   endIfDust(order: number): void {
@@ -298,6 +268,8 @@ export class MarketStep {
     trade.sellerFlags = this.flagsOf(seller);
     trade.sellerOpen = this.sizeOf(seller);
     trade.sellerFee = 0;
+    trade.buyerVolume = this.#countsVolume ? this.state.holdings.volumeOf(trade.buyer, this.#quote, this.#period) : 0;
+    trade.sellerVolume = this.#countsVolume ? this.state.holdings.volumeOf(trade.seller, this.#quote, this.#period) : 0;
     const allowed = clearing.mayFill(trade);
     assert(Number.isInteger(allowed) && allowed !== 0 && allowed >= CANCEL.both && allowed <= trade.size, "X84: mayFill answers in range");
     if (allowed < 0) {
@@ -314,6 +286,22 @@ export class MarketStep {
     clearing.fill(this.#trade);
     this.#reduce(buyer, size);
     this.#reduce(seller, size);
+    if (this.#countsVolume && !this.haveOneOwner(buyer, seller)) this.#countVolume();
+  }
+
+  /** X239: a trade that has earned the venue nothing would be volume for free. */
+  #countVolume(): void {
+    const { holdings, limits } = this.state;
+    const { buyer, seller, buyerFlags, sellerFlags, buyerFee, sellerFee, isUnrewarded, price, size } = this.#trade;
+    if (isUnrewarded || buyerFee + sellerFee <= 0) return;
+    const add = (subaccount: number, flags: number): void => {
+      const hasRoom = holdings.records.count < limits.holdingsMax || holdings.find(subaccount, this.#quote) !== 0;
+      if (hasRoom && (flags & ORDER_FLAGS.forced) === 0)
+        holdings.addVolume(holdings.open(subaccount, this.#quote), this.#period, price * size * this.#tickValue);
+    };
+    add(buyer, buyerFlags);
+    add(seller, sellerFlags);
+    this.room.work -= VOLUME_WORK;
   }
 
   #feeOf(holding: number, value: number, isTaker: boolean): number {

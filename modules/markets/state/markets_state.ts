@@ -10,13 +10,14 @@ import { type RecordTable, recordOffset } from "../../../ledger/tables/record_ta
 import type { TableSize } from "../../../ledger/tables/table_sizes.ts";
 import type { UndoLog } from "../../../ledger/tables/undo_log.ts";
 import { type BlockShare, UNBOUNDED_BLOCK } from "../../../ledger/work/interface.ts";
-import type { MarketHalt, MarketParameters } from "../../../types/markets/markets.ts";
+import { isCancellableId, type MarketHalt, type MarketParameters, ORDER_ID_MAX } from "../../../types/markets/markets.ts";
 import { type Changes, changesOf } from "../../../types/revisions.ts";
 import { MARKET_DEPTHS, type MarketLimits } from "../limits.ts";
 import { AgentIndex } from "./agent_index.ts";
 import { Arrivals } from "./arrivals.ts";
 import { CancelMarks } from "./cancel_marks.ts";
 import { Clearings } from "./clearings.ts";
+import { deadlineOf, heightIn } from "./dead_mans_switch.ts";
 import { FeeSchedule } from "./fee_schedule.ts";
 import { hashMarketParameters } from "./genesis_markets.ts";
 import { HoldingStore } from "./holding_store.ts";
@@ -145,6 +146,16 @@ export class MarketsState {
     return this.version > 1 || this.changes.boundedTrading;
   }
 
+  /** X238. */
+  get hasReductions(): boolean {
+    return this.version > 1 && this.changes.reductionsKeepPriority;
+  }
+
+  /** X236: whether `cancel` may name this id. */
+  mayCancelId(id: number): boolean {
+    return id < ORDER_ID_MAX || (this.version > 1 && this.changes.restingTriggers && isCancellableId(id));
+  }
+
   /** X134. */
   get hasHoldingFees(): boolean {
     return this.holdings.records.count >= this.limits.freeHoldingsMax && this.changes.holdingFees;
@@ -220,7 +231,7 @@ export class MarketsState {
   rebaseHeights(lastHeight: number): void {
     const { subaccounts } = this;
     for (let slot = 1; slot < subaccounts.table.count; slot++) {
-      const height = subaccounts.getInteger(slot, SUBACCOUNT.cancelAfter);
+      const height = heightIn(deadlineOf(subaccounts, slot));
       if (height !== 0) subaccounts.setInteger(slot, SUBACCOUNT.cancelAfter, Math.max(1, height - lastHeight));
       if (subaccounts.getInteger(slot, SUBACCOUNT.fromHeight) !== 0) subaccounts.setInteger(slot, SUBACCOUNT.fromHeight, 1);
     }

@@ -24,6 +24,7 @@ import {
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { OPERATION_CODES } from "../../../types/transactions/result_codes.ts";
 import { GRAINS_MAX } from "../limits.ts";
+import { FEE_PERIOD_MS } from "./fee_schedule.ts";
 import { endSale, openSaleSize, sendSale } from "./forced_sale.ts";
 import { createGuarding } from "./guarded.ts";
 import { holdingsOf } from "./holders.ts";
@@ -36,6 +37,7 @@ import type { MarketsState } from "./markets_state.ts";
 import { MarketParty } from "./party.ts";
 import { restingOrdersOf } from "./resting_orders.ts";
 import type { FillListener, Guarding, MarketsService, RestingOrder, ShardsService } from "./service.ts";
+import { grainsOf, reasonOf } from "./service_arguments.ts";
 import { addMarket, hasMarketRoom } from "./venue_executor.ts";
 
 export interface ServiceParts {
@@ -275,6 +277,11 @@ export class ModuleService implements MarketsService {
     endMarketOrders(this.#state, { market, reason: reasonOf(reason) }, (count) => this.#beforeChange(1 + count));
   }
 
+  volumeOf(subaccount: number, asset: number): number {
+    this.#frame.spend(1);
+    return this.#state.holdings.volumeOf(subaccount, asset, Math.floor(this.#parts.declared.block.timeMs / FEE_PERIOD_MS));
+  }
+
   free(subaccount: number, asset: number): number {
     this.#frame.spend(1);
     const { holdings } = this.#state;
@@ -384,16 +391,4 @@ export class ModuleService implements MarketsService {
       throw new TypeError(`the module does not clear market ${market}`);
     return market;
   }
-}
-
-const REASONS: readonly number[] = Object.values(GONE_REASONS);
-
-function reasonOf(reason: number): number {
-  if (!REASONS.includes(reason)) throw new TypeError(`${reason} is not one of GONE_REASONS`);
-  return reason;
-}
-
-function grainsOf(grains: number): number {
-  if (!Number.isSafeInteger(grains) || grains < 0) throw new TypeError(`grains: expected a whole number from 0, not ${grains}`);
-  return grains;
 }

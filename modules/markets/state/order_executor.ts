@@ -12,6 +12,7 @@ import { ALL_MARKETS, MARKET_STATES, ORDER_ID_MAX, QUOTE_LAYERS, quoteOrderId } 
 import { OPERATION_CODES } from "../../../types/transactions/result_codes.ts";
 import { PRICE_MAX } from "../limits.ts";
 import { isWhole, WHOLE } from "./cancel_marks.ts";
+import { CANCEL_TIME_END, deadlineAt, deadlineOf, isSwitchDue } from "./dead_mans_switch.ts";
 import { mulDivFloor, PPM } from "./integers.ts";
 import type { MarketBlockContext } from "./market_block.ts";
 import { FIELD, MARKET, ORDER, ORDER_FLAG_CUT, ORDER_FLAG_QUOTE, STATUS, SUBACCOUNT } from "./market_layout.ts";
@@ -145,7 +146,7 @@ export class OrderExecutor {
   cancel(at: number): number {
     const words = this.#words;
     const id = readInteger(words, at + FIELD.last);
-    if (id >= ORDER_ID_MAX) return CODES.integerTooLarge;
+    if (!this.#state.mayCancelId(id)) return CODES.integerTooLarge;
     const denied = this.#validateMarket(at, AGENT_RIGHTS.cancel);
     if (denied !== ok) return denied;
     const { orders } = this.#state;
@@ -153,7 +154,22 @@ export class OrderExecutor {
     if (slot === 0 || orders.records.get(slot, ORDER.market) !== words[at + FIELD.subject]) return CODES.orderNotFound;
     const openSize = words[at + FIELD.size] as number;
     if (openSize !== 0 && openSize !== orders.records.get(slot, ORDER.size)) return CODES.openSizeDiffers;
+    const keptSize = words[at + FIELD.keptSize] as number;
+    if (keptSize !== 0) return this.#reduce(slot, keptSize);
     orders.end(slot, GONE_REASONS.cancelled);
+    return ok;
+  }
+
+  /** X238: like a changed quote, a resting order is `entering` until matching decides about its place. */
+  #reduce(slot: number, size: number): number {
+    const { orders } = this.#state;
+    const { records } = orders;
+    if (size >= records.get(slot, ORDER.size)) return CODES.openSizeDiffers;
+    const [market, flags, price] = [records.get(slot, ORDER.market), records.get(slot, ORDER.flags), records.get(slot, ORDER.price)];
+    this.#terms.load(market, this.#party.subaccount, this.#context.timeMs);
+    if (this.#terms.isTooSmall(flags | ORDER_OPTIONS.postOnly, price, size)) return CODES.orderTooSmall;
+    orders.replace(slot, { price, size, more: orders.need(market, flags, price, size) - orders.needOf(slot) });
+    if (records.get(slot, ORDER.status) === STATUS.open) records.set(slot, ORDER.status, STATUS.entering);
     return ok;
   }
 
@@ -208,14 +224,24 @@ export class OrderExecutor {
   cancelAfter(at: number): number {
     const height = readInteger(this.#words, at + FIELD.last);
     if (height !== 0 && height < this.#context.height) return CODES.endPassed;
+    return this.#setSwitch(at, height);
+  }
+
+  /** X237: the same by block time. */
+  cancelAfterTime(at: number): number {
+    const timeMs = readInteger(this.#words, at + FIELD.last);
+    if (timeMs >= CANCEL_TIME_END) return CODES.integerTooLarge;
+    return isSwitchDue(deadlineAt(timeMs), this.#context) ? CODES.endPassed : this.#setSwitch(at, deadlineAt(timeMs));
+  }
+
+  #setSwitch(at: number, deadline: number): number {
     const denied = this.#validateParty(at, AGENT_RIGHTS.trade, ALL_MARKETS);
     if (denied !== ok) return denied;
     const { subaccounts, marks, changes } = this.#state;
     const { subaccount } = this.#party;
-    const before = subaccounts.getInteger(subaccount, SUBACCOUNT.cancelAfter);
     // X132: orders that wait for their turn to end must not trade again.
-    if (before !== 0 && before < this.#context.height && changes.boundedTrading) marks.cancelAll(subaccount, WHOLE);
-    subaccounts.setInteger(subaccount, SUBACCOUNT.cancelAfter, height);
+    if (isSwitchDue(deadlineOf(subaccounts, subaccount), this.#context) && changes.boundedTrading) marks.cancelAll(subaccount, WHOLE);
+    subaccounts.setInteger(subaccount, SUBACCOUNT.cancelAfter, deadline);
     return ok;
   }
 

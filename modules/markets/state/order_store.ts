@@ -11,7 +11,7 @@ import type { HoldingStore } from "./holding_store.ts";
 import { mulDivCeil, PPM } from "./integers.ts";
 import { MARKET, MARKETS_META, ORDER, STATUS } from "./market_layout.ts";
 import { OrderLists } from "./order_lists.ts";
-import { ORDER_FLAGS } from "./service.ts";
+import { isUnreserved } from "./service.ts";
 
 /** An order as it is accepted. */
 export interface NewOrder {
@@ -142,7 +142,7 @@ export class OrderStore {
   /** X84: reports a change of an order's open size, other than by a trade, to its clearing. */
   #resize(slot: number, from: number, to: number): void {
     const flags = this.records.get(slot, ORDER.flags);
-    if (from === to || (flags & (ORDER_FLAGS.forced | ORDER_FLAGS.triggered)) !== 0) return;
+    if (from === to || isUnreserved(flags)) return;
     const [subaccount, market] = [this.records.get(slot, ORDER.subaccount), this.records.get(slot, ORDER.market)];
     const clearing = this.#clearings.of(market);
     if (to > from) clearing?.reserve(subaccount, market, flags, to - from, from === 0);

@@ -3,7 +3,6 @@
 import { readInteger } from "../../../ledger/bank/amounts.ts";
 import type { TransactionReader } from "../../../ledger/transactions/transaction_reader.ts";
 import { AGENT_RIGHTS, CANCEL_SIDES, MARKET_OPERATION_KINDS as KINDS } from "../../../types/markets/market_operation.ts";
-import { ORDER_ID_MAX } from "../../../types/markets/markets.ts";
 import type { Priority } from "../../../types/transactions/priority.ts";
 import { OPERATION_CODES } from "../../../types/transactions/result_codes.ts";
 import { FIELD, ORDER } from "./market_layout.ts";
@@ -50,7 +49,7 @@ export class PriorityCancels {
 
 /** Whether the `cancel` or `cancelAll` at word `at` would end an order of this state. The latter looks at `looksMax` orders at most. */
 export function endsOrder(
-  { orders, marks }: MarketsState,
+  state: MarketsState,
   {
     words,
     at,
@@ -58,10 +57,12 @@ export function endsOrder(
     looksMax,
   }: { readonly words: Uint32Array; readonly at: number; readonly subaccount: number; readonly looksMax: number },
 ): boolean {
+  const { orders, marks } = state;
   const market = words[at + FIELD.subject] as number;
   if (((words[at] as number) & 0xff) === KINDS.cancel) {
     const id = readInteger(words, at + FIELD.last);
-    const slot = id < ORDER_ID_MAX ? orders.find(subaccount, id) : 0;
+    // X238: one order can be reduced again and again, so that has no priority.
+    const slot = state.mayCancelId(id) && words[at + FIELD.keptSize] === 0 ? orders.find(subaccount, id) : 0;
     if (slot === 0 || orders.records.get(slot, ORDER.market) !== market) return false;
     const openSize = words[at + FIELD.size] as number;
     return openSize === 0 || openSize === orders.records.get(slot, ORDER.size);

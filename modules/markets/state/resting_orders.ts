@@ -2,6 +2,7 @@
 
 import type { DeclaredModules } from "../../../ledger/modules/callbacks.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
+import { deadlineOf, isSwitchDue } from "./dead_mans_switch.ts";
 import { SURVIVES_PAUSE } from "./guarded.ts";
 import { LISTENER, StepListener } from "./listener.ts";
 import { MARKET, MARKET_ASSET, ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";
@@ -24,8 +25,7 @@ export function whyDead({ orders, subaccounts, marks }: MarketsState, resting: n
   const subaccount = orders.records.get(resting, ORDER.subaccount);
   const isPaused = step.listener.isOn && subaccounts.getInteger(subaccount, SUBACCOUNT.pausedTillMs) > step.timeMs;
   if (isPaused && (orders.records.get(resting, ORDER.flags) & SURVIVES_PAUSE) === 0) return GONE_REASONS.paused;
-  const silentAfter = subaccounts.getInteger(subaccount, SUBACCOUNT.cancelAfter);
-  const isSilent = silentAfter !== 0 && silentAfter < step.height;
+  const isSilent = isSwitchDue(deadlineOf(subaccounts, subaccount), step);
   return isSilent && (orders.records.get(resting, ORDER.flags) & ORDER_FLAGS.forced) === 0 ? GONE_REASONS.silence : undefined;
 }
 

@@ -9,6 +9,13 @@ import { ORDER_FLAG_QUOTE } from "./market_layout.ts";
 /** The options as signed, and how the order came about. */
 export const ORDER_FLAGS = { ...ORDER_OPTIONS, reduceOnly: 16, quote: ORDER_FLAG_QUOTE, forced: 2 ** 16, triggered: 2 ** 17 } as const;
 
+/** X236: a flag of `SendOrder` that no order keeps. */
+export const SEND_TO_REST = 2 ** 18;
+
+/** Whether a clearing has sent the order as `immediateOrCancel`, so that it passes neither `reserve` nor `release`. */
+export const isUnreserved = (flags: number): boolean =>
+  (flags & (ORDER_FLAGS.forced | ORDER_FLAGS.triggered)) !== 0 && (flags & ORDER_FLAGS.immediateOrCancel) !== 0;
+
 /** What `mayFill` returns to cancel an order. */
 export const CANCEL = { buyer: -1, seller: -2, both: -3 } as const;
 
@@ -26,6 +33,9 @@ export interface Trade {
   readonly seller: number;
   readonly sellerFlags: number;
   readonly sellerOpen: number;
+  /** X239: each side's volume under X27 before this trade, in scaled base units. Both are 0 unless the clearing `countsVolume`. */
+  readonly buyerVolume: number;
+  readonly sellerVolume: number;
   /** X120: neither side may get a rebate. It is false in `mayFill`. */
   readonly isUnrewarded: boolean;
   /** Written by `fill` for the event, and by `mayFill` for the listener: scaled base units, negative for a rebate. Both start at 0. */
@@ -54,7 +64,10 @@ export interface RestingOrder extends Offered {
 
 /** Sends an `immediateOrCancel` order and returns the lots that it traded. In an auction it joins the others, and the result is 0. `flags`
  *  may have `sell` and `reduceOnly`. `id` is below 2^51, and events show SENT_ORDER_ID_FIRST + `id`. The order needs no least value and no
- *  room, and passes neither `accept` nor `reserve` nor `release`. */
+ *  room, and passes neither `accept` nor `reserve` nor `release`.
+ *
+ *  X236: with SEND_TO_REST, a triggered order is a `limit` order if the markets can keep one. The clearing has then made the checks of
+ *  `accept` itself, and the order passes `reserve` and `release`. Its `id` is at least 2^32, so that its owner can cancel it. */
 export type SendOrder = (subaccount: number, flags: number, limit: number, size: number, id: number) => number;
 
 /** X84: a module offers this as `callbacks: { clearing }`. Each call may use the module's tables, bank and events (MK18). For every order
@@ -77,6 +90,8 @@ export interface Clearing {
   covered(subaccount: number, market: number, flags: number, price: number, size: number): number;
   /** X144: how many times as long `covered` takes for this subaccount as for an ordinary one, up to 17. Without it, 1. */
   weightOf?(subaccount: number): number;
+  /** X239: whether trades add to the subaccounts' volumes. Asked at the start of each market's step. Without it, false. */
+  countsVolume?(): boolean;
   /** X54: the mark, and the band around it in millionths. A reference of 0 means that there is no band. */
   reference(market: number): number;
   bandPpm(market: number): number;
@@ -298,6 +313,8 @@ export interface MarketsService {
   /** Ends all orders of one of the caller's markets, within the same budget. */
   endMarketOrders(market: number, reason: number): void;
 
+  /** X27: the volume that selects the subaccount's fee tier now. */
+  volumeOf(subaccount: number, asset: number): number;
   free(subaccount: number, asset: number): number;
   /** Moves free money from the markets' vault to the caller's account. Returns false, and moves nothing, if there is too little. */
   takeFree(subaccount: number, asset: number, grains: number): boolean;

@@ -11,6 +11,7 @@ import { MARKET, ORDER, ORDER_FLAG_CUT, ORDER_FLAG_QUOTE } from "./market_layout
 import { isWithin, type MarketStep } from "./market_step.ts";
 import { findMiddle, middleOf } from "./middle.ts";
 import { passOnRest } from "./replacements.ts";
+import { addSent } from "./sent_orders.ts";
 import { ORDER_FLAGS, type SendOrder, VERDICT } from "./service.ts";
 
 export const NEVER_RESTS = ORDER_OPTIONS.immediateOrCancel | ORDER_OPTIONS.fillOrKill;
@@ -127,7 +128,7 @@ export class MarketTrading {
   #sender(origin: number): SendOrder {
     const step = this.#step;
     return (subaccount, flags, limit, size, id) => {
-      const order = step.addSent({ subaccount, flags: flags | origin, limit, size, id });
+      const order = addSent(step, { subaccount, flags: flags | origin, limit, size, id });
       this.#take(order);
       return size - step.sizeOf(order);
     };

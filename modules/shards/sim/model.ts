@@ -114,7 +114,12 @@ export class ShardsModel {
     if (event.type !== "rested") return undefined;
     const { market, subaccount, id, side, price, size, place, tillMs } = event;
     const book = this.#bookOf(market);
-    for (const other of book.values()) if (other.place >= place) return `SH9: an order enters market ${market} ahead of an earlier one`;
+    if (event.isReduced === true) {
+      const before = book.get(orderKey(event));
+      if (before?.place !== place || before.price !== price || before.size <= size) return `X238: market ${market} reduces no such order`;
+    } else {
+      for (const other of book.values()) if (other.place >= place) return `SH9: an order enters market ${market} ahead of an earlier one`;
+    }
     book.set(orderKey(event), { market, subaccount, id, side, price, size, place, tillMs });
     return undefined;
   }

@@ -63,7 +63,7 @@ export function sampleOrder({ stream, height, timeMs }: Pick<Setting, "stream" |
       id,
     };
   }
-  if (chance < 0.8) return { type: "cancel", ...named, id, openSize: 0 };
+  if (chance < 0.8) return { type: "cancel", ...named, id, openSize: 0, keptSize: chance < 0.77 ? 0 : size };
   const number = timeMs * 1_000 - stream.below(3);
   if (chance < 0.95)
     return { type: "quote", ...named, layer: 0, bid: stream.between(98, 100), bidSize: size, ask: 101, askSize: size, tillMs, number };
@@ -74,5 +74,8 @@ export function sampleOrder({ stream, height, timeMs }: Pick<Setting, "stream" |
       market: stream.chance(0.3) ? ALL_MARKETS : market,
       sides: stream.pick(["buy", "sell", "both"] as const),
     };
-  return { type: "cancelAfter", subaccount: named.subaccount, height: height + stream.between(2, 12) };
+  const blocks = stream.between(2, 12);
+  return chance < 0.995
+    ? { type: "cancelAfter", subaccount: named.subaccount, height: height + blocks }
+    : { type: "cancelAfterTime", subaccount: named.subaccount, timeMs: timeMs + 100 * blocks };
 }

@@ -37,7 +37,8 @@ export function placeTrigger(model: Model, input: Input<"placeTrigger">): Result
   return inContract(model, { ...input, contract: store.contractOf(input.market) }, (account, contract) => {
     const { triggers, pool } = account;
     if (contract.mark === 0n || contract.status === "settling") return "contractNotActive";
-    const hasPrices = [terms.triggerPrice, terms.limit].every((price) => price >= 1 && price < 2 ** 30);
+    const limit = context.changes.restingTriggers ? terms.limit % 2 ** 31 : terms.limit;
+    const hasPrices = [terms.triggerPrice, limit].every((price) => price >= 1 && price < 2 ** 30);
     const least = terms.isReduceOnly ? 0n : BigInt(context.markets.parameters.orderUnitsMin) * pool.unit;
     if (!hasPrices || terms.size === 0 || BigInt(terms.size) * lotValueOf(contract) < least) return "badTrigger";
     const most = terms.isReduceOnly ? 0n : BigInt(context.markets.orderUnitsMaxOf(account.slot)) * pool.unit;

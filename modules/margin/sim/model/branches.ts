@@ -99,6 +99,9 @@ export const BRANCHES_OF_TURNS = [
   "X162 order has not rested",
   "X162 work runs out",
   "X163 lower returns stay",
+  "X236 stop-limit cannot rest",
+  "X236 stop-limit trades",
+  "X239 fill in a tier",
 ] as const;
 
 export type Branch = (typeof BRANCHES | typeof SERIES_BRANCHES | typeof BRANCHES_OF_TURNS)[number];

@@ -68,6 +68,7 @@ export function createMarginModel(limits: MarginLimits, reach: (name: string) =>
         return contract === undefined ? 0 : Number(bandPpmOf(contract));
       },
       isTrading: (market) => store.clearedOf(market)?.status !== "grace",
+      countsVolume: () => store.tiers.length > 0,
       check: () => true,
     };
     const unanswered = (): undefined => undefined;
@@ -78,6 +79,7 @@ export function createMarginModel(limits: MarginLimits, reach: (name: string) =>
         health: unanswered,
         withdrawals: unanswered,
         profitTerms: unanswered,
+        feeTiers: unanswered,
         atRisk: unanswered,
         takeovers: unanswered,
         backstops: unanswered,

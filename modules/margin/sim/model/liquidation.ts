@@ -1,6 +1,6 @@
 /** The model's work after the transactions of a block: backstops (X44), forced orders (X43, X45) and triggers (X70). */
 
-import { type Clearing, ORDER_FLAGS, type SendOrder } from "../../../markets/state/service.ts";
+import { type Clearing, ORDER_FLAGS, SEND_TO_REST, type SendOrder } from "../../../markets/state/service.ts";
 import * as amounts from "./amounts.ts";
 import {
   abs,
@@ -18,6 +18,7 @@ import {
 } from "./amounts.ts";
 import { endTrigger, sideOf } from "./changes.ts";
 import { topUp } from "./losses.ts";
+import { orderRules } from "./orders.ts";
 import type { Account, Contract, Model, Pool, Position, Trigger } from "./store.ts";
 import { fundDiscountOf, isOpenToTakeover, type Parties, saleableOf, type Taken, takeFromFund, takeOver } from "./takeovers.ts";
 
@@ -56,7 +57,11 @@ export function liquidationRules(model: Model): Pick<Clearing, "beforeTrading" |
         if (trigger.market !== market || !account.triggers.includes(trigger)) continue;
         endTrigger(model, account, trigger, "fired");
         const flags = (trigger.side === "sell" ? ORDER_FLAGS.sell : 0) | (trigger.isReduceOnly ? ORDER_FLAGS.reduceOnly : 0);
-        send(account.slot, flags, trigger.limit, trigger.size, 2 ** 32 + trigger.sequence);
+        const [limit, isStopLimit] = [trigger.limit % 2 ** 31, trigger.limit >= 2 ** 31];
+        const lots = isStopLimit ? orderRules(model).accept(account.slot, market, flags, limit, trigger.size, 0) : 0;
+        const rests = lots === trigger.size || (trigger.isReduceOnly && lots > 0);
+        if (isStopLimit && !rests) model.reach("X236 stop-limit cannot rest");
+        send(account.slot, flags | (rests ? SEND_TO_REST : 0), limit, rests ? lots : trigger.size, 2 ** 32 + trigger.sequence);
       }
     },
   };

@@ -17,6 +17,8 @@ interface Party {
   /** 1 buys, and −1 sells. */
   readonly direction: bigint;
   readonly flags: number;
+  /** X239: those that its volume reaches. */
+  readonly tiers: readonly Contract["terms"][];
 }
 
 interface Fill {
@@ -38,9 +40,9 @@ const rulesOf = ({ account, contract }: Party): SeriesRules | undefined => contr
 const onlyReduces = (party: Party): boolean => has(party, "reduceOnly") || has(party, "forced") || party.contract.status !== "live";
 
 export function orderRules(model: Model): Pick<Clearing, "accept" | "reserve" | "release" | "mayFill" | "fill" | "covered"> {
-  const partiesOf = ({ market, buyer, buyerFlags, seller, sellerFlags }: Trade): readonly [Party, Party] => [
-    partyOf(model, buyer, market, buyerFlags),
-    partyOf(model, seller, market, sellerFlags),
+  const partiesOf = ({ market, buyer, buyerFlags, buyerVolume, seller, sellerFlags, sellerVolume }: Trade): readonly [Party, Party] => [
+    partyOf(model, buyer, market, buyerFlags, buyerVolume),
+    partyOf(model, seller, market, sellerFlags, sellerVolume),
   ];
   return {
     accept(slot, market, flags, price, size, replaced) {
@@ -59,9 +61,11 @@ export function orderRules(model: Model): Pick<Clearing, "accept" | "reserve" | 
   };
 }
 
-function partyOf({ store }: Model, slot: number, market: number, flags: number): Party {
+function partyOf({ store }: Model, slot: number, market: number, flags: number, volume = 0): Party {
   const [account, contract] = [store.accountAt(slot) as Account, store.clearedOf(market) as Contract];
-  return { account, contract, position: positionOf(account, contract), direction: (flags & ORDER_FLAGS.sell) === 0 ? 1n : -1n, flags };
+  const tiers = store.tiers.filter(({ capUnits }) => BigInt(volume) >= BigInt(capUnits) * contract.pool.unit);
+  const direction = (flags & ORDER_FLAGS.sell) === 0 ? 1n : -1n;
+  return { account, contract, position: positionOf(account, contract), direction, flags, tiers };
 }
 
 function accept(model: Model, party: Party, { size, replaced }: { readonly size: number; readonly replaced: number }): number {
@@ -114,7 +118,7 @@ export function largestUpTo(most: bigint, isMet: (lots: bigint) => boolean): big
 }
 
 function addOpen(model: Model, party: Party, lots: bigint, orders: number): void {
-  if (has(party, "forced") || has(party, "triggered")) return;
+  if (has(party, "forced") || (has(party, "triggered") && has(party, "immediateOrCancel"))) return;
   const position = positionOf(party.account, party.contract);
   const side = party.direction > 0n ? "buys" : "sells";
   const changes = has(party, "reduceOnly") ? { reducers: position.reducers + orders } : { [side]: position[side] + lots };
@@ -169,12 +173,14 @@ function feeOf(party: Party, fill: Fill, role: Role): bigint {
 
 function feeAt(party: Party, fill: Fill, role: Role): bigint {
   const { contract } = party;
-  const { takerPpm, makerPpm, rebatePpm } = contract.terms;
+  const offers = [contract.terms, ...party.tiers];
+  const takerPpm = Math.min(...offers.map((each) => each.takerPpm));
+  const makerPpm = Math.min(...offers.map((each) => each.makerPpm - each.rebatePpm));
   const value = fill.size * fill.price * contract.tickValue;
   if (party.account.mode === "fund") return 0n;
   if (has(party, "forced")) return min((value * amounts.maintenanceRateOf(contract)) / (5n * MILLION), max(0n, equityAfter(party, fill)));
-  if (role === "auction") return (value * BigInt(takerPpm + makerPpm - rebatePpm)) / (2n * MILLION);
-  return (value * BigInt(role === "taker" ? takerPpm : makerPpm - rebatePpm)) / MILLION;
+  if (role === "auction") return (value * max(0n, BigInt(takerPpm + makerPpm))) / (2n * MILLION);
+  return (value * BigInt(role === "taker" ? takerPpm : makerPpm)) / MILLION;
 }
 
 /** Of the buyer and of the seller. */
@@ -229,6 +235,8 @@ function fill(model: Model, trade: Trade, parties: readonly [Party, Party]): voi
     noteLoss(model, party.account, equities[party === buyer ? 0 : 1]);
     if (fee < 0n) model.reach("X91 rebate");
     if (has(party, "triggered")) model.reach("X70 trigger trades");
+    if (has(party, "triggered") && !has(party, "immediateOrCancel")) model.reach("X236 stop-limit trades");
+    if (party.tiers.length > 0) model.reach("X239 fill in a tier");
     if (has(party, "forced")) model.reach(party.account.mode === "fund" ? "X45 fund trades on the book" : "X43 forced fill");
   }
   if (trade.taker >= EVENT_TAKERS.both)

@@ -7,6 +7,8 @@ import { equityOf, grossValueOf, initialOf, maintenanceOf, max, min, owedOf, pos
 import { allowanceOf } from "./changes.ts";
 import type { Account, Contract, Position, Store } from "./store.ts";
 
+const NO_CONTRACT = { feed: 0, asset: 0, lot: 0, sizeDecimals: 0, tick: 0, tickValue: 0, fund: 0 };
+
 /** Each row has the fields of its key and of its value. The order of rows is not that of the tables. */
 export function rowsOf(store: Store): Readonly<Record<keyof typeof margin.tables, readonly Values[]>> {
   const { accounts, contracts, second, sequence, isWaiting } = store;
@@ -17,13 +19,16 @@ export function rowsOf(store: Store): Readonly<Record<keyof typeof margin.tables
     }),
     positions: accounts.flatMap(({ id, positions }) => positions.map((position) => ({ ...id, ...positionRowOf(position) }))),
     triggers: accounts.flatMap(({ id, triggers }) => triggers.map((each) => ({ ...id, ...each }))),
-    listings: contracts.map(({ market, listing, tickValue, terms, fund }) => ({
-      market,
-      ...listing,
-      tickValue,
-      ...terms,
-      fund: fund.id.subaccount,
-    })),
+    listings: [
+      ...contracts.map(({ market, listing, tickValue, terms, fund }) => ({
+        market,
+        ...listing,
+        tickValue,
+        ...terms,
+        fund: fund.id.subaccount,
+      })),
+      ...store.tiers.map((terms, index) => ({ market: 2 ** 31 + 1 + index, ...NO_CONTRACT, ...terms })),
+    ],
     marks: contracts.map((contract) => markRowOf(contract, accounts)),
     funds: store.funds.map(({ feed, account }) => ({ feed, asset: account.pool.asset, subaccount: account.id.subaccount })),
     pools: store.pools.map((pool) => ({ ...pool })),

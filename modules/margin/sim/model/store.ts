@@ -166,6 +166,8 @@ export class Store {
   readonly accounts: readonly Account[] = [];
   /** In the order of their numbers. */
   readonly funds: readonly { readonly feed: number; readonly account: Account }[] = [];
+  /** X239: by ascending volume. */
+  readonly tiers: readonly Terms[] = [];
   readonly second: number = 0;
   readonly sequence: number = 0;
   readonly isWaiting: boolean = false;

@@ -3,6 +3,7 @@
 import { GONE_REASONS } from "../../../../types/markets/market_event.ts";
 import { MARKET_STATES } from "../../../../types/markets/markets.ts";
 import { PROFIT_TERMS, parseContractList } from "../../wire/contracts.ts";
+import { FEE_TIERS, parseTiers, tierSettingOf } from "../../wire/fee_tiers.ts";
 import { addAccount } from "./account_operations.ts";
 import { positionOf, sum } from "./amounts.ts";
 import { addHeld, credit, HELD_END, putPosition } from "./changes.ts";
@@ -20,6 +21,10 @@ export function activate(model: Model): void {
     const listing = { feed, asset, lot: Number(size.digits), sizeDecimals: size.decimals, tick: Number(scale(step.digits, shift)) };
     const result = list(model, { ...listing, initialPpm, capUnits, ...fees });
     if (result !== "ok") throw new Error(`${symbol}: ${result}`);
+  }
+  for (const tier of parseTiers(contracts)) {
+    const { market: _, ...terms } = tierSettingOf(tier);
+    if (!model.context.changes.derivativeFeeTiers || setTier(model, terms) !== "ok") throw new Error("a fee tier is refused");
   }
 }
 
@@ -110,9 +115,21 @@ function putTerms({ store, context }: Model, contract: Contract, terms: Terms): 
 export function setTerms(model: Model, { market, ...terms }: Input<"setTerms">): Result {
   if (!model.context.venue.isApproved()) return "notApproved";
   if (market === PROFIT_TERMS && model.context.changes.profitWaits) return setWait(model, terms.capUnits);
+  if (market === FEE_TIERS && model.context.changes.derivativeFeeTiers) return setTier(model, terms);
   const contract = model.store.contractOf(market);
   if (contract === undefined) return "contractNotFound";
   return areTermsValid(model, contract, terms) ? putTerms(model, contract, terms) : "badTerms";
+}
+
+/** X239 */
+function setTier({ store }: Model, terms: Terms): Result {
+  const { initialPpm, capUnits, takerPpm, makerPpm, rebatePpm } = terms;
+  const areFeesValid = Math.max(takerPpm, makerPpm) <= 10_000 && rebatePpm <= takerPpm && (makerPpm === 0 || rebatePpm === 0);
+  const tiers = store.tiers.filter((each) => each.capUnits !== capUnits);
+  if (initialPpm > 1 || capUnits === 0 || !areFeesValid || (initialPpm === 1 && tiers.length === store.tiers.length)) return "badTerms";
+  if (initialPpm === 0 && tiers.push(terms) > 8) return "noRoom";
+  store.set(store, { tiers: tiers.sort((left, right) => left.capUnits - right.capUnits) });
+  return "ok";
 }
 
 export function lowerCap(model: Model, { market, capUnits }: Input<"lowerCap">): Result {

@@ -28,7 +28,9 @@ export async function findImbalance(reader: Reader, asset: number, balance: () =
 type Books = Awaited<ReturnType<typeof readBooks>>;
 
 async function readBooks(reader: Reader, asset: number) {
-  const markets = (await entriesOf(reader.listings)).filter(({ value }) => value.asset === asset).map(({ key }) => key.market);
+  const markets = (await entriesOf(reader.listings))
+    .filter(({ value }) => value.asset === asset && value.lot > 0)
+    .map(({ key }) => key.market);
   const { held = 0, fees = 0 } = readValue(await reader.pools.get({ asset })) ?? {};
   return {
     markets,

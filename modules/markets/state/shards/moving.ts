@@ -6,6 +6,7 @@ import { RECORD_WORDS } from "../../../../ledger/tables/record_layout.ts";
 import { recordOffset } from "../../../../ledger/tables/record_table.ts";
 import { GONE_REASONS } from "../../../../types/markets/market_event.ts";
 import { ORDER_OPTIONS } from "../../../../types/markets/market_operation.ts";
+import { deadlineOf, isSwitchDue } from "../dead_mans_switch.ts";
 import { EventLog } from "../event_log.ts";
 import { FEE_PERIOD_MS } from "../fee_schedule.ts";
 import type { MarketBlock } from "../market_block.ts";
@@ -161,8 +162,8 @@ function restingOrdersOf({ book, orders }: MarketsState, market: number): readon
 /** X18, X76: an order that only waits for its turn to end. The target would not know that. */
 function whyDue({ state, block }: Side, order: number): number | undefined {
   if (state.marks.isMarked(order)) return GONE_REASONS.cancelled;
-  const silentAfter = state.subaccounts.getInteger(state.orders.records.get(order, ORDER.subaccount), SUBACCOUNT.cancelAfter);
-  return silentAfter !== 0 && silentAfter < block.context.height ? GONE_REASONS.silence : undefined;
+  const deadline = deadlineOf(state.subaccounts, state.orders.records.get(order, ORDER.subaccount));
+  return isSwitchDue(deadline, block.context) ? GONE_REASONS.silence : undefined;
 }
 
 /** X76: a mark on the target means the orders that were there, and not those that arrive. */

@@ -10,6 +10,7 @@ import { MARKET_OPERATION_KINDS as KINDS } from "../../../../types/markets/marke
 import { OPERATION_CODES } from "../../../../types/transactions/result_codes.ts";
 import { ENTRY_WORK } from "../../limits.ts";
 import { WHOLE } from "../cancel_marks.ts";
+import { isSwitchDue } from "../dead_mans_switch.ts";
 import { MarketBlock } from "../market_block.ts";
 import { FIELD, MARKET, MARKETS_META, MIRRORED_WORDS, STATUS, SUBACCOUNT } from "../market_layout.ts";
 import type { MarketsState } from "../markets_state.ts";
@@ -210,7 +211,7 @@ export class ShardBooks implements Side, Pick<ShardCalls, "run" | "match" | "rel
       const slot = this.slotOf(onHub) || this.#join(onHub, rows.slice(at + MEMBER.key, at + MEMBER.key + SUBACCOUNT.keyWords));
       const [before, cancelAfter] = [subaccounts.getInteger(slot, SUBACCOUNT.cancelAfter), readInteger(rows, at + MEMBER.cancelAfter)];
       // X26: the hub may have had room to fire the switch when this shard had none.
-      if (before !== 0 && before < this.block.context.height && cancelAfter !== before) marks.endOrMark(slot, WHOLE, GONE_REASONS.silence);
+      if (isSwitchDue(before, this.block.context) && cancelAfter !== before) marks.endOrMark(slot, WHOLE, GONE_REASONS.silence);
       subaccounts.setInteger(slot, SUBACCOUNT.cancelAfter, cancelAfter);
       subaccounts.setInteger(slot, SUBACCOUNT.orderUnitsMax, readInteger(rows, at + MEMBER.orderUnitsMax));
       this.#orders.forget();

@@ -1,0 +1,57 @@
+/** X239: the fee tiers of derivatives, for the chain and its clients. It is pure, and loads no declaration. */
+
+import { formatPercent, parsePercent } from "../../../types/assets/units.ts";
+import type { FeeLevel } from "../../../types/markets/markets.ts";
+import { FEE_PPM_MAX, isTierItem } from "./contracts.ts";
+
+/** No market has this number. With it `setTerms` means a tier, and from it on the keys of `listings` hold the tiers in ascending order. */
+export const FEE_TIERS = 2 ** 31 + 1;
+export const FEE_TIERS_MAX = 8;
+
+/** A negative `makerPpm` is a rebate. */
+export type Rates = Omit<FeeLevel, "fromUnits">;
+type StoredRates = Readonly<Record<"takerPpm" | "makerPpm" | "rebatePpm", number>>;
+
+/** The lowest rates of the contract and of the tiers that a volume of so many units reaches. */
+export function ratesAt(contract: StoredRates, tiers: readonly FeeLevel[], units: number): Rates {
+  let [takerPpm, makerPpm] = [contract.takerPpm, contract.makerPpm - contract.rebatePpm];
+  for (const tier of tiers) {
+    if (units < tier.fromUnits) continue;
+    takerPpm = Math.min(takerPpm, tier.takerPpm);
+    makerPpm = Math.min(makerPpm, tier.makerPpm);
+  }
+  return { takerPpm, makerPpm };
+}
+
+export function isTierValid({ fromUnits, takerPpm, makerPpm }: FeeLevel): boolean {
+  return fromUnits >= 1 && fromUnits < 2 ** 32 && takerPpm >= 0 && Math.max(takerPpm, makerPpm) <= FEE_PPM_MAX && -makerPpm <= takerPpm;
+}
+
+/** The fields of the `setTerms` that adds a tier, or replaces the one with its volume. */
+export function tierSettingOf({ fromUnits, takerPpm, makerPpm }: FeeLevel) {
+  const rates = { takerPpm, makerPpm: Math.max(0, makerPpm), rebatePpm: Math.max(0, -makerPpm) };
+  return { market: FEE_TIERS, initialPpm: 0, capUnits: fromUnits, ...rates };
+}
+
+/** The fields of the `setTerms` that removes the tier with this volume. */
+export const tierRemovalOf = (fromUnits: number) => ({ ...tierSettingOf({ fromUnits, takerPpm: 0, makerPpm: 0 }), initialPpm: 1 });
+
+/** Items of the parameter `contracts`, as in "tier:5000000:0.04%:-0.001%": the volume in units, the taker fee and the maker fee. */
+export const formatTiers = (tiers: readonly FeeLevel[]): readonly string[] =>
+  tiers.map(({ fromUnits, takerPpm, makerPpm }) => `tier:${fromUnits}:${formatPercent(takerPpm)}:${formatPercent(makerPpm)}`);
+
+/** The tiers in the parameter `contracts`. Throws InputError for a wrong percentage. Ranges are not validated. */
+export function parseTiers(contracts: string): readonly FeeLevel[] {
+  const items = contracts.split(",").filter(isTierItem);
+  return items.map((item) => {
+    const [, units, taker = "", maker = ""] = item.trim().split(":");
+    return { fromUnits: Number(units), takerPpm: parsePercent(taker, "a tier's taker fee"), makerPpm: parseMakerFee(maker) };
+  });
+}
+
+/** A percentage that may be negative. Throws InputError. */
+export function parseMakerFee(text: string): number {
+  const [, sign, digits = ""] = /^\s*(-?)(.*)$/s.exec(text) ?? [];
+  const ppm = parsePercent(digits, "the maker fee");
+  return sign === "-" ? 0 - ppm : ppm;
+}
