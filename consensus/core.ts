@@ -9,6 +9,7 @@ import { askForSignatures, endDoubleSignCheck, heldSignaturesOf, onHeldSignature
 import { finalizeCertified, onSynced } from "./finality.ts";
 import type { Consensus, ConsensusEffect, ConsensusInput, ConsensusOptions, ConsensusStatus, ConsensusTimer } from "./interface.ts";
 import { castKeeps } from "./keep_flow.ts";
+import { knownChainOf } from "./known_chain.ts";
 import { isCheckPostponed, proveAll, proveHeight } from "./link_finality.ts";
 import { armTimer, bestParentOf, canSign, emit, leaderUnder, type Machine, restartViewTimers, unfinalHeightsOf } from "./machine.ts";
 import { resumeSigning } from "./own_signatures.ts";
@@ -60,6 +61,19 @@ class Core implements Consensus {
     return this.#machine.pacemaker.turn.usualMs;
   }
 
+  get hasEnded(): boolean {
+    return this.#machine.hasEnded;
+  }
+
+  get finalCertificate(): Consensus["finalCertificate"] {
+    return this.#machine.finalCertificate;
+  }
+
+  readonly admittedTo: Consensus["admittedTo"] = (view) => {
+    const machine = this.#machine;
+    return view === machine.view ? machine.admittedBy : machine.records.get(view).admittedBy;
+  };
+  readonly knownChain: Consensus["knownChain"] = () => knownChainOf(this.#machine);
   readonly leaderOf: Consensus["leaderOf"] = (view) => leaderUnder(this.#machine, bestParentOf(this.#machine).facts, view);
   readonly timeoutCertificates: Consensus["timeoutCertificates"] = (range) => this.#machine.certificates.timeouts(range);
 }

@@ -150,6 +150,15 @@ export interface RecoveredConsensus {
   readonly stop?: SigningStop | undefined;
 }
 
+/** What a core has verified, for a core that replaces it within the epoch. It holds nothing that was signed. */
+export interface KnownChain extends Pick<RecoveredConsensus, "finalHead" | "finalCertificate" | "recentFinalHeaders"> {
+  /** The TCs above the final head, and the certificate by which the current view was entered. */
+  readonly entries: readonly Certificate[];
+  /** QCs, KCs, CCs and FCs. */
+  readonly certificates: readonly Certificate[];
+  readonly blocks: readonly { readonly blockHash: BlockHash; readonly proposal: Proposal; readonly isValid: boolean }[];
+}
+
 /** The root of the block tree: genesis or the last final block. */
 export interface FinalHead {
   readonly blockHash: BlockHash;
@@ -260,6 +269,13 @@ export interface Consensus {
   readonly deltaMs: number;
   /** LT3: U, about one round trip. Unlike Δ it contains no deviations, so the fetches of LT5 are timed by it. */
   readonly usualDelayMs: number;
+  /** E6: the closing block is final, and the core takes no more input. */
+  readonly hasEnded: boolean;
+  /** The CC or FC of the last proven block; undefined at the start of an epoch. */
+  readonly finalCertificate: Certificate | undefined;
+  /** The certificate by which we entered this view, if we did and it is not final. */
+  admittedTo(view: View): Certificate | undefined;
+  knownChain(): KnownChain;
   /** Who would lead `view` if it came next, as we see it now. */
   leaderOf(view: View): ValidatorIndex;
   /** TCs held for views in [fromView, toView], ascending, at most `countMax` (serves sync requests). */

@@ -1,7 +1,7 @@
 /** The state that the replica's flows share: its components, the current step, and the inputs queued for consensus. Flows never call the
  *  consensus core; they `feed` it, and the replica drains the queue in order. */
 
-import type { Consensus, ConsensusInput, ConsensusTimer } from "../../consensus/interface.ts";
+import type { Consensus, ConsensusInput, ConsensusTimer, RecoveredConsensus } from "../../consensus/interface.ts";
 import type { Application } from "../../types/application.ts";
 import type { Block } from "../../types/blocks/block.ts";
 import type { BlockHash, Height, MonotonicMs, TimestampMs, TransactionHash, View } from "../../types/ids.ts";
@@ -21,9 +21,10 @@ import type { FinalPosition } from "./blocks/execution.ts";
 import type { Republisher } from "./blocks/republish.ts";
 import type { Builders } from "./builders/builders.ts";
 import type { ReplicaConfig } from "./config.ts";
-import type { EpochContext } from "./epoch_context.ts";
+import type { EpochContext, EpochMembership } from "./epoch_context.ts";
 import type { Epochs } from "./epochs/epochs.ts";
 import type { ReplicaTimer } from "./interface.ts";
+import type { Lease } from "./lease/lease.ts";
 import type { Outbox } from "./outbox.ts";
 import type { Sealing } from "./sealing/sealing.ts";
 
@@ -51,6 +52,10 @@ export interface Context {
   readonly epochContext: EpochContext;
   /** Undefined if the validator set can never change. */
   readonly epochs: Epochs | undefined;
+  /** Undefined with local keys. */
+  readonly lease: Lease | undefined;
+  /** RS10, RS11: makes the context of another role in the current epoch. */
+  readonly epochContextOf: (membership: EpochMembership, recovered: RecoveredConsensus) => EpochContext;
   readonly config: ReplicaConfig;
   /** It follows the chain and never signs. */
   readonly isObserver: boolean;
@@ -85,7 +90,7 @@ export interface Context {
   readonly feed: (input: ConsensusInput) => void;
 }
 
-/** E8: the next epoch begins. */
+/** The next epoch begins (E8), or our role changes (RS10, RS11). */
 export function moveTo(context: Writable<Context>, epochContext: EpochContext): void {
   context.epochContext = epochContext;
   context.config = epochContext.config;

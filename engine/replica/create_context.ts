@@ -33,6 +33,7 @@ import type { Context } from "./context.ts";
 import { createEpochContext, type EpochContext, type EpochMembership } from "./epoch_context.ts";
 import { createEpochs, type EpochOptions, type Epochs, isNewlyNamed, membershipOf } from "./epochs/epochs.ts";
 import { createReports } from "./epochs/report_flow.ts";
+import { createLease } from "./lease/lease.ts";
 import { createOutbox } from "./outbox.ts";
 import { createSealing, type Sealing, type SealingOptions } from "./sealing/sealing.ts";
 
@@ -53,9 +54,25 @@ export interface ReplicaOptions {
   readonly recovered: RecoveredReplica;
   /** R17: the operator confirms that no other process uses our key, and asks to resume signing. */
   readonly resumesSigning?: boolean;
+  /** RS8: the keys are in a signer, and all `sign` functions are left out. `self` and `epochs.own` apply while we hold its lease. */
+  readonly hasRemoteSigner?: boolean;
 }
 
 export function createContext(options: ReplicaOptions, feed: (input: ConsensusInput) => void): Context {
+  if (options.hasRemoteSigner !== true) return assemble(options, { feed, lease: undefined });
+  // RS9: we begin as a full node. RS8: safety records and the signing stop are the signer's.
+  const { self, epochs, recovered } = options;
+  const fullNode: ReplicaOptions = {
+    ...options,
+    self: undefined,
+    epochs: epochs && { ...epochs, own: undefined },
+    recovered: { ...recovered, consensus: { ...recovered.consensus, records: [], stop: undefined } },
+    resumesSigning: false,
+  };
+  return assemble(fullNode, { feed, lease: createLease({ self, own: epochs?.own }) });
+}
+
+function assemble(options: ReplicaOptions, given: Pick<Context, "feed" | "lease">): Context {
   const { application, recovered } = options;
   /** R17: the operator's confirmation covers one start. A later stop lasts until the chain names this store (E24). */
   const nextEpochContext: Epochs["contextOf"] = (membership, before) =>
@@ -90,6 +107,7 @@ export function createContext(options: ReplicaOptions, feed: (input: ConsensusIn
     isObserver: epochContext.self === undefined,
     consensus: epochContext.consensus,
     epochs,
+    epochContextOf: (role, known) => createEpochContext(options, role, known),
     isFinalityProven: (certificate) => context.epochContext.isFinalityProven(certificate),
     isJustified: (block) => context.epochContext.isJustified(block),
     application,
@@ -115,7 +133,7 @@ export function createContext(options: ReplicaOptions, feed: (input: ConsensusIn
     outbox: createOutbox(),
     nowMs: MonotonicMs.of(0),
     wallMs: TimestampMs.of(0),
-    feed,
+    ...given,
   };
   return context;
 }

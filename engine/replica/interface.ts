@@ -45,14 +45,15 @@ import type { CheckingContext } from "../mempool/shared_checks.ts";
 import type { OpenWaiting } from "../mempool/waiting.ts";
 import type { DecryptionStatus } from "../sealing/decryption/interface.ts";
 import type { KeygenStatus, LiveSealingKey } from "../sealing/keygen/interface.ts";
+import type { LeaseEffect, LeaseInput, LeaseStatus, RemoteBallot } from "./lease/interface.ts";
 
 export type { BuildingMaterial, BundleGroup, Opportunity } from "../../types/blocks/building.ts";
 
 /** sync: catch-up. bodies: grace before missing transactions are asked for, and repetition.
  *  republish: our clients' transactions that still wait are published again. lists: a newer inclusion list may be sent.
  *  opening: what the decryption of sealed lanes waits for. overdue: certified content that is not final becomes work. relay: M9.
- *  hedge: an open request is sent to another peer too. */
-export type ReplicaTimer = ConsensusTimer | "sync" | "bodies" | "republish" | "lists" | "opening" | "overdue" | "relay" | "hedge";
+ *  hedge: an open request is sent to another peer too. lease: RS14. */
+export type ReplicaTimer = ConsensusTimer | "sync" | "bodies" | "republish" | "lists" | "opening" | "overdue" | "relay" | "hedge" | "lease";
 
 /** Where a batch of transactions came from: our own RPC, or a peer (gossip, or a response to a body request). */
 export type TransactionSource = { readonly type: "client" } | { readonly type: "peer"; readonly sender: Sender };
@@ -97,7 +98,8 @@ export type ReplicaInput =
   | { readonly type: "proofsVerified" }
   /** E2: the Ed25519 public keys of all validators, present or next, with which a direct link works now. */
   | { readonly type: "validatorLinks"; readonly keys: readonly string[] }
-  | { readonly type: "timer"; readonly timer: ReplicaTimer };
+  | { readonly type: "timer"; readonly timer: ReplicaTimer }
+  | LeaseInput;
 
 /** Peers that already failed this request. */
 export interface Unhelpful {
@@ -181,14 +183,16 @@ export interface OrderedBlock {
 
 export type ReplicaEffect =
   /** Sign with BLS, broadcast to all validators, then feed back as `signedVote`. */
-  | { readonly type: "signVote"; readonly ballot: VotePayload; readonly isResend: boolean }
+  | ({ readonly type: "signVote"; readonly ballot: VotePayload; readonly isResend: boolean } & RemoteBallot)
   /** Sign with Ed25519, broadcast to all validators, then feed back as `signedProposal`. */
   | ({
       readonly type: "signProposal";
       readonly header: BlockHeader;
       readonly blockHash: BlockHash;
       readonly justification: Justification;
-    } & ProposalContents)
+    } & ProposalContents &
+      RemoteBallot)
+  | LeaseEffect
   | { readonly type: "broadcastCertificate"; readonly certificate: Certificate }
   /** Over the direct link to validator `to`, or to all validators when undefined; nobody else needs it, and nothing is lost if it is. */
   | { readonly type: "sendDirect"; readonly to: ValidatorIndex | undefined; readonly message: SealingMessage }
@@ -291,6 +295,8 @@ export interface ReplicaStatus {
   readonly checkpointPages: number;
   /** E25: how the checkpoint blocks progress, if it does. */
   readonly obstacle?: CheckpointObstacle;
+  /** Left out with local keys. */
+  readonly lease?: LeaseStatus;
   readonly hasDiverged: boolean;
   /** Our key signed something that our records do not know (failure 10): nothing more is signed. */
   readonly hasStoppedSigning: boolean;

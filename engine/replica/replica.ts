@@ -5,33 +5,32 @@
 import type { ConsensusEffect, ConsensusInput } from "../../consensus/interface.ts";
 import { assert, unreachable } from "../../types/assert.ts";
 import { Height, type Moment, type TransactionHash, View } from "../../types/ids.ts";
-import { acceptTransactions, refusalOf, republish } from "./admission.ts";
-import { acceptBatch } from "./batch_admission.ts";
-import { abandonBodies, checkBody, fetchMissing } from "./blocks/body_flow.ts";
-import { considerCatchUp, onBehind, onSyncTimer } from "./blocks/catch_up.ts";
+import { refusalOf } from "./admission.ts";
+import { abandonBodies, checkBody } from "./blocks/body_flow.ts";
+import { onBehind } from "./blocks/catch_up.ts";
 import { diverge, drainFinalQueue, executeCommitted, queueFinal } from "./blocks/final_flow.ts";
-import { fetchCertified, noteLeader, noteProposer, sendDueCopies, sendHedged, sendPriorityCopies } from "./blocks/hedges.ts";
-import { acceptResponse, failRequest } from "./blocks/responses.ts";
+import { fetchCertified, noteLeader, sendHedged, sendPriorityCopies } from "./blocks/hedges.ts";
 import { fetchVotedBlock } from "./blocks/voted_blocks.ts";
 import { WorkRelay } from "./blocks/work_relay.ts";
-import { acceptBid, isBundleWaiting } from "./builders/bid_flow.ts";
+import { isBundleWaiting } from "./builders/bid_flow.ts";
 import { buildBlock, resumeBuild } from "./builders/build_flow.ts";
 import { materialFor, notifyBuildable, opportunityAfter } from "./builders/opportunities.ts";
 import type { Context } from "./context.ts";
-import { armTimer, isBelowCheckpoint, isRequested, recountWork } from "./context.ts";
+import { armTimer, isRequested, recountWork } from "./context.ts";
 import { createContext, type ReplicaOptions } from "./create_context.ts";
 import { checkingContextOf } from "./epochs/attested.ts";
-import { acceptBoundary, askForBoundary, beginNextEpoch, isOfOtherEpoch, notifyEpoch } from "./epochs/epoch_flow.ts";
-import { inputFromLink, mapEffectsToLinks } from "./epochs/index_mapping.ts";
-import { advanceReadinessProofs } from "./epochs/readiness_flow.ts";
+import { beginNextEpoch } from "./epochs/epoch_flow.ts";
+import { mapEffectsToLinks } from "./epochs/index_mapping.ts";
 import { noteEvidence } from "./epochs/report_flow.ts";
+import { takeIn } from "./inputs.ts";
 import type { Replica, ReplicaInput, Step } from "./interface.ts";
+import { isHolder } from "./lease/lease.ts";
+import { advanceRequests, requestProposal, requestVote } from "./lease/requests.ts";
+import { advanceRole } from "./lease/role_flow.ts";
 import { createOutbox, toStep } from "./outbox.ts";
 import { priorityCapacityFor } from "./priority_flow.ts";
-import { acceptDecryptionMessage, advanceDecryptions, onDecryptionTimer, onSeedsFound } from "./sealing/decryption_flow.ts";
-import { advanceDuties } from "./sealing/duty_flow.ts";
-import { submitDueMessage } from "./sealing/keygen_flow.ts";
-import { acceptList, askAgainForMissing, refreshList, sendListAfter, sendListAgain, sendListOnEntry } from "./sealing/list_flow.ts";
+import { advanceDecryptions } from "./sealing/decryption_flow.ts";
+import { refreshList, sendListAfter, sendListOnEntry } from "./sealing/list_flow.ts";
 import { isLanePaused } from "./sealing/sealing.ts";
 import { answer, heldBlock, statusOf } from "./status.ts";
 
@@ -64,9 +63,11 @@ class Machine implements Replica {
     context.wallMs = wallMs;
     this.#isStarted ||= input.type === "start";
     takeIn(context, input);
-    this.#drain();
-    this.#advanceSealing();
+    this.#settle();
+    const { lease } = context;
+    if (lease !== undefined && this.#isStarted) advanceRole(context, lease, () => this.#settle());
     this.#notifyWork();
+    if (lease !== undefined && isHolder(lease)) advanceRequests(context, lease);
     this.#workRelay.advance(context, { hasWork: this.#isWorkReported });
     sendPriorityCopies(context);
     context.blocks.transactionCache.endStep();
@@ -131,17 +132,23 @@ class Machine implements Replica {
   readonly opportunityAfter: Replica["opportunityAfter"] = (proposal, current) => opportunityAfter(this.#context, proposal, current);
   readonly materialFor: Replica["materialFor"] = (builder, opportunity) => materialFor(this.#context, builder, opportunity);
 
+  #settle(): void {
+    this.#drain();
+    this.#advanceSealing();
+  }
+
   #drain(): void {
     const context = this.#context;
     const inputs = this.#inputs;
     for (let input = inputs.shift(); input !== undefined; input = inputs.shift()) {
+      // A new core knows of no work.
+      if (input.type === "start") this.#isWorkReported = false;
       for (const effect of context.consensus.step(input, context)) perform(context, effect);
     }
     const ended = context.epochs?.ended;
     if (context.epochs === undefined || ended === undefined) return;
     // E8: the queued inputs were for the core that has ended.
     inputs.length = 0;
-    this.#isWorkReported = false;
     beginNextEpoch(context, context.epochs, ended);
     this.#drain();
   }
@@ -194,110 +201,17 @@ function isFinalityOverdue(context: Context): boolean {
   return overdueMs <= context.nowMs;
 }
 
-/** Maps link ids to validator indices, on chains where they differ. */
-function takeIn(context: Context, input: ReplicaInput): void {
-  if (context.epochs === undefined) return accept(context, input);
-  if (isOfOtherEpoch(context, input)) return;
-  const mapped = inputFromLink(context, input);
-  if (mapped !== undefined) accept(context, mapped);
-}
-
 function goOut(context: Context): Step {
   if (context.epochs !== undefined) mapEffectsToLinks(context);
   return toStep(context.outbox);
-}
-
-function accept(context: Context, input: ReplicaInput): void {
-  switch (input.type) {
-    case "start":
-      if (context.epochs !== undefined && context.application.query("candidates").activation !== undefined) notifyEpoch(context);
-      submitDueMessage(context);
-      advanceDuties(context);
-      return context.feed(input);
-    case "sealing":
-      return acceptSealing(context, input);
-    case "seedsFound":
-      return onSeedsFound(context, input);
-    case "proposal":
-    case "vote":
-    case "certificate":
-    case "signatures":
-      if (input.type === "proposal") noteProposer(context, input);
-      if (!isBelowCheckpoint(context)) return context.feed(input);
-      // E25: below the checkpoint, blocks come only by catch-up and nothing is signed.
-      if (input.type === "signatures" && input.held === undefined && input.from.type === "validator")
-        context.blocks.catchUp.olderValidators.set(input.from.validator, input.from);
-      return;
-    case "signaturesAsked":
-      sendListAgain(context, input.by);
-      return context.feed(input);
-    case "prove":
-      return context.feed(input);
-    case "proofsVerified":
-      context.blocks.awaitingResult = undefined;
-      return drainFinalQueue(context);
-    case "signedVote":
-      return context.feed({ type: "vote", from: { type: "self" }, vote: input.vote });
-    case "signedProposal":
-      return context.feed({ type: "proposal", from: { type: "self" }, proposal: input.proposal });
-    case "bid":
-      return acceptBid(context, input.from, input.offered);
-    case "transactions":
-      return acceptTransactions(context, input);
-    case "batch":
-      return acceptBatch(context, input);
-    case "response":
-      return acceptResponse(context, input);
-    case "requestFailed":
-      return failRequest(context, input);
-    case "boundary":
-      return input.from.type === "self" ? undefined : acceptBoundary(context, input.proof, input.from.peer);
-    case "peerStatus":
-      context.blocks.syncPeers.noteStatus(input.peer, input.status);
-      if (input.status.epoch > context.epochContext.domain.epoch) askForBoundary(context, input.peer);
-      return considerCatchUp(context);
-    case "peerGone":
-      return context.blocks.syncPeers.forget(input.peer);
-    case "validatorLinks":
-      if (context.epochs === undefined) return;
-      context.epochs.linked = new Set(input.keys);
-      return context.epochs.machine.next === undefined ? undefined : advanceReadinessProofs(context);
-    case "timer":
-      return acceptTimer(context, input);
-    default:
-      return unreachable(input);
-  }
-}
-
-function acceptSealing(context: Context, { from, message }: Extract<ReplicaInput, { type: "sealing" }>): void {
-  if (message.type === "list") acceptList(context, from, message.list);
-  else acceptDecryptionMessage(context, from, message);
-}
-
-function acceptTimer(context: Context, input: Extract<ReplicaInput, { type: "timer" }>): void {
-  const { timer } = input;
-  context.armed.delete(timer);
-  if (timer === "sync") onSyncTimer(context);
-  else if (timer === "bodies") onBodiesTimer(context);
-  else if (timer === "republish") republish(context);
-  else if (timer === "hedge") sendDueCopies(context);
-  else if (timer === "opening") onDecryptionTimer(context);
-  // These only trigger a step; lists are sent and work is reported at the end of every step.
-  else if (timer === "lists" || timer === "overdue" || timer === "relay") return;
-  else context.feed({ type: "timer", timer });
-}
-
-function onBodiesTimer(context: Context): void {
-  fetchMissing(context);
-  askAgainForMissing(context);
-  drainFinalQueue(context);
 }
 
 function perform(context: Context, effect: ConsensusEffect): void {
   const { effects, durable } = context.outbox;
   switch (effect.type) {
     case "persistRecord":
-      durable.records.push(effect.record);
+      // RS8: a remote signer keeps the records and the stop.
+      if (context.lease === undefined) durable.records.push(effect.record);
       return;
     case "persistEvidence":
       durable.evidence.push(effect.evidence);
@@ -306,13 +220,15 @@ function perform(context: Context, effect: ConsensusEffect): void {
       durable.beaten = [...(durable.beaten ?? []), effect.proof];
       return;
     case "persistStop":
-      durable.stop = effect.change;
+      if (context.lease === undefined) durable.stop = effect.change;
       effects.push({ type: "signingStop", change: effect.change });
       return;
     case "castVote":
       return castVote(context, effect);
     case "castProposal":
-      if (!context.blocks.hasDiverged) effects.push({ ...effect, type: "signProposal" });
+      if (context.blocks.hasDiverged) return;
+      if (context.lease === undefined) effects.push({ ...effect, type: "signProposal" });
+      else requestProposal(context, context.lease, effect);
       return;
     case "forwardCertificate":
       effects.push({ type: "broadcastCertificate", certificate: effect.certificate });
@@ -360,9 +276,11 @@ function perform(context: Context, effect: ConsensusEffect): void {
 }
 
 /** Every vote and timeout takes our list for the next view along. SL3: no share leaves with a commit vote. */
-function castVote(context: Context, { ballot, isResend }: Extract<ConsensusEffect, { type: "castVote" }>): void {
+function castVote(context: Context, cast: Extract<ConsensusEffect, { type: "castVote" }>): void {
+  const { ballot, isResend } = cast;
   if (context.blocks.hasDiverged) return;
-  context.outbox.effects.push({ type: "signVote", ballot, isResend });
+  if (context.lease === undefined) context.outbox.effects.push({ type: "signVote", ballot, isResend });
+  else requestVote(context, context.lease, cast);
   if (context.sealing !== undefined && ballot.kind !== "commit") sendListAfter(context, ballot.view);
 }
 

@@ -13,6 +13,7 @@ import { LEAD_AT_ONCE } from "./blocks/catch_up.ts";
 import { findListed } from "./blocks/held.ts";
 import { type Context, isPassedByClaims, isRequested } from "./context.ts";
 import type { ReplicaStatus, SealingStatus } from "./interface.ts";
+import { leaseStatusOf } from "./lease/lease.ts";
 import { keyIdAt } from "./sealing/sealing.ts";
 
 export function statusOf(context: Context): ReplicaStatus {
@@ -56,6 +57,7 @@ export function statusOf(context: Context): ReplicaStatus {
     awaitedVotes: status.awaitedVotes,
     awaitedTimeMs: status.awaitedTimeMs,
     waitingFor: waitingForOf(context, status, isCatchingUp),
+    ...(context.lease === undefined ? {} : { lease: leaseStatusOf(context.lease) }),
     ...(obstacle === undefined ? {} : { obstacle }),
   };
 }

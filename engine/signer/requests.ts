@@ -1,5 +1,5 @@
 /** RS1: answers a request. The signer builds the signed bytes itself, with its own chain id and the tag of the request's kind, so no
- *  answer is the signature of a transaction, a bid, a plan or a member's request. */
+ *  answer is the signature of a transfer, a bid, a plan or a member's request. */
 
 import { hashHeader } from "../../crypto/hashes.ts";
 import { unreachable } from "../../types/assert.ts";
@@ -7,9 +7,11 @@ import type { AccountId } from "../../types/ids.ts";
 import { reportSigningBytes } from "../../types/members/member_report.ts";
 import { readinessProofSigningBytes } from "../../types/members/member_request.ts";
 import { listSigningBytes } from "../../types/sealing/inclusion_list.ts";
+import { FREE_NONCE_MIN } from "../../types/sealing/key_holder.ts";
 import { keygenSigningBytes } from "../../types/sealing/keygen.ts";
 import { addressSigningBytes, builderHandshakeSigningBytes, handshakeSigningBytes } from "../../types/signer/link_proofs.ts";
 import type { BallotRequest, LinkRequest, MessageRequest, SignRefusal, SignRequest, SignResult } from "../../types/signer/messages.ts";
+import { signingMessageOf, transactionPayloadCodec } from "../../types/transactions/transaction.ts";
 import { domainOf, proposalSigningBytes, voteSigningBytes } from "../../types/votes/signing.ts";
 import { entryOf, ownIndexOf } from "./chain.ts";
 import type { SignerChange, SignerOptions, SignerState } from "./interface.ts";
@@ -69,6 +71,13 @@ function messageBytesOf(request: MessageRequest, state: SignerState, { chainId, 
     case "keygen":
       if (request.message.chainId !== chainId) return "malformed";
       return keygenSigningBytes({ chainId, epoch: request.message.epoch, validatorSetHash: request.session }, request.message);
+    case "free": {
+      // MK41: with such a nonce, a transaction runs only as the duty that a module asks of this validator.
+      const decoded = transactionPayloadCodec.decode(request.payload);
+      const payload = decoded.ok ? decoded.value : undefined;
+      const isOwn = payload?.chainId === chainId && payload.sender === own.ed25519PublicKey;
+      return isOwn && payload.nonce >= FREE_NONCE_MIN && payload.feeMax === 0n ? signingMessageOf(payload) : "malformed";
+    }
     case "readiness":
       if (request.proof.chainId !== chainId || request.proof.key !== own.ed25519PublicKey) return "malformed";
       return readinessProofSigningBytes(request.proof);

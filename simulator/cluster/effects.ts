@@ -250,6 +250,10 @@ export function createEffects(parts: EffectsParts): Effects {
           }
           return;
         case "signingStop":
+        case "signMessage":
+        case "showSigner":
+        case "roleChanged":
+        case "releaseLease":
           return;
         case "executed":
           return admission?.noteExecuted([effect.block]);

@@ -38,6 +38,8 @@ export type MessageRequest =
   | { readonly kind: "list"; readonly list: UnsignedInclusionList }
   /** `session`: `validatorSetHash` of the DKG's own domain; its epoch is the message's. */
   | { readonly kind: "keygen"; readonly session: ValidatorSetHash; readonly message: KeygenMessage }
+  /** MK42: the encoded payload of a free transaction that the validator owes. */
+  | { readonly kind: "free"; readonly payload: Uint8Array }
   | { readonly kind: "readiness"; readonly proof: ReadinessProof }
   | { readonly kind: "report"; readonly report: Omit<Report, "signature"> };
 

@@ -34,7 +34,9 @@ export function acceptResponse(context: Context, input: Extract<ReplicaInput, { 
     return proceed(context);
   }
   if (request.type === "block" && response.type === "block") {
-    if (pending.voter !== undefined) return acceptVotedBlock(context, response, request.hash, peer);
+    if (pending.voter !== undefined) return acceptVotedBlock(context, response, { wanted: request.hash, peer, type: "votedBlock" });
+    if (request === context.lease?.blockRequest)
+      return acceptVotedBlock(context, response, { wanted: request.hash, peer, type: "proposal" });
     return acceptBlock(context, response, request, peer);
   }
   if (request.type === "transactions" && response.type === "transactions") {

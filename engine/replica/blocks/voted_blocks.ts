@@ -23,13 +23,13 @@ export function fetchVotedBlock(context: Context, { blockHash, from }: Extract<C
   sendRequest(context, { request, candidates: [from.peer], blockHash, voter: from.peer });
 }
 
+/** proposal: RS10 has asked for the block of a vote that our other node cast. */
 export function acceptVotedBlock(
   context: Context,
   { block }: Extract<SyncResponse, { type: "block" }>,
-  wanted: BlockHash,
-  peer: PeerKey,
+  { wanted, peer, type }: { readonly wanted: BlockHash; readonly peer: PeerKey; readonly type: "votedBlock" | "proposal" },
 ): void {
   if (block === undefined) return;
   if (hashHeader(block.header) !== wanted) return penalizePeer(context, peer, "wrongResponse");
-  context.feed({ type: "votedBlock", from: { type: "relay", peer }, proposal: proposalOf(block) });
+  context.feed({ type, from: { type: "relay", peer }, proposal: proposalOf(block) });
 }

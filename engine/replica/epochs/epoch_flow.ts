@@ -12,6 +12,7 @@ import { createCatchUp } from "../blocks/catch_up_state.ts";
 import { adoptHeaderSync } from "../blocks/header_flow.ts";
 import { type Context, finalHeadOf, isBelowCheckpoint, moveTo, penalizePeer, sendRequest } from "../context.ts";
 import type { ReplicaInput } from "../interface.ts";
+import { showBoundary } from "../lease/requests.ts";
 import { setSealingEpoch } from "../sealing/sealing.ts";
 import { forgetAttested } from "./attested.ts";
 import type { Epochs } from "./epochs.ts";
@@ -25,10 +26,11 @@ export function beginNextEpoch(context: Context, epochs: Epochs, proof: Boundary
   forgetAttested(context);
   const hadStopped = context.consensus.status.hasStoppedSigning;
   mapEffectsToLinks(context);
+  showBoundary(context, proof);
   moveTo(context, epochs.contextOf(membershipOf(epochs, context.epochContext.domain.chainId), context.epochContext));
   if (hadStopped && !context.consensus.status.hasStoppedSigning) {
-    outbox.durable.stop = { type: "resumed" };
-    outbox.effects.push({ type: "signingStop", change: outbox.durable.stop });
+    if (context.lease === undefined) outbox.durable.stop = { type: "resumed" };
+    outbox.effects.push({ type: "signingStop", change: { type: "resumed" } });
   }
   const { validators, self } = context.epochContext;
   if (context.sealing !== undefined) setSealingEpoch(context.sealing, context.epochContext);
@@ -100,8 +102,9 @@ function notifyBoundary(context: Context, reported: { readonly to: ValidatorInde
   outbox.effects.push({ type: "notifyBoundary", to, epoch });
 }
 
-/** E6, E11: finalizes what a boundary proof covers, however far behind we are; catch-up fetches the missing blocks. */
-export function acceptBoundary(context: Context, proof: BoundaryProof, peer: PeerKey): void {
+/** E6, E11: finalizes what a boundary proof covers, however far behind we are; catch-up fetches the missing blocks. Without `peer` the
+ *  proof is from our remote signer. */
+export function acceptBoundary(context: Context, proof: BoundaryProof, peer: PeerKey | undefined): void {
   const { epochs, epochContext, blocks } = context;
   const { closing, certificate, tail } = proof;
   if (epochs === undefined || closing.epoch !== epochContext.domain.epoch || closing.height <= finalHeadOf(context).height) return;
@@ -109,8 +112,10 @@ export function acceptBoundary(context: Context, proof: BoundaryProof, peer: Pee
   const syncedFrom = blocks.catchUp.final?.chain[0]?.header.height;
   if (syncedFrom !== undefined && syncedFrom <= closing.height) return;
   // E25: a holder of old keys must not keep displacing other peers' chains.
-  if (isBelowCheckpoint(context) && (blocks.catchUp.final !== undefined || !blocks.syncPeers.isBelieved(peer, context.nowMs))) return;
-  if (nextSetOf(proof) === undefined || !context.isFinalityProven(certificate)) return penalizePeer(context, peer, "invalidCertificate");
+  const isBelieved = peer !== undefined && blocks.syncPeers.isBelieved(peer, context.nowMs);
+  if (isBelowCheckpoint(context) && (blocks.catchUp.final !== undefined || !isBelieved)) return;
+  if (nextSetOf(proof) === undefined || !context.isFinalityProven(certificate))
+    return peer === undefined ? undefined : penalizePeer(context, peer, "invalidCertificate");
   assert(certificate.ballot.blockHash === hashHeader(provenHeaderOf(proof)), "the parts of the proof belong together");
   const chain: HashedHeader[] = [{ blockHash: hashHeader(closing), header: closing }];
   // What consensus holds needs not be fetched again.

@@ -29,8 +29,8 @@ export interface OwnKeys {
   readonly blsPublicKey: Uint8Array;
   /** E24: of the store that this node writes to. */
   readonly store: StoreId;
-  /** Ed25519, 64 bytes. */
-  readonly sign: (message: Uint8Array) => Uint8Array;
+  /** Ed25519, 64 bytes. Left out with a remote signer. */
+  readonly sign?: ((message: Uint8Array) => Uint8Array) | undefined;
 }
 
 export interface EpochOptions {
@@ -44,6 +44,8 @@ export interface EpochOptions {
 }
 
 export interface Epochs extends EpochOptions {
+  /** RS9: with a remote signer, undefined while we do not hold its lease. */
+  own: OwnKeys | undefined;
   /** Creates an epoch's context; the current one was made with it. */
   readonly contextOf: (membership: EpochMembership, before: EpochContext) => EpochContext;
   readonly reports: Reports;

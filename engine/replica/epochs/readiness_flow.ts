@@ -5,11 +5,12 @@ import { hashTransaction } from "../../../crypto/hashes.ts";
 import type { ParsedTransaction, ParseResult, Refusal } from "../../../types/application.ts";
 import { fromHex } from "../../../types/bytes.ts";
 import { type ChainId, Height } from "../../../types/ids.ts";
-import { readinessProofSigningBytes, signedReadinessProofCodec } from "../../../types/members/member_request.ts";
+import { readinessProofSigningBytes, type SignedReadinessProof, signedReadinessProofCodec } from "../../../types/members/member_request.ts";
 import { MEMBER_BLOCK_TRANSACTIONS_MAX } from "../../../types/members/members.ts";
 import type { ValidatorSet } from "../../../types/votes/validator_set.ts";
 import type { Carried } from "../blocks/pending_work.ts";
 import { armTimer, type Context, isPassedByClaims } from "../context.ts";
+import { requestSignature } from "../lease/requests.ts";
 import { newcomersOf } from "./choose_set.ts";
 import { type Epochs, isOwnValidator } from "./epochs.ts";
 import { hasLinkedQuorum } from "./linked_quorum.ts";
@@ -66,7 +67,7 @@ export function responsesFor(context: Context, carried: Carried): readonly Parse
 
 /** After each executed block. */
 export function advanceReadinessProofs(context: Context): void {
-  const { epochs, outbox, republisher, nowMs, config } = context;
+  const { epochs } = context;
   if (epochs === undefined) return;
   const { machine, own, answers } = epochs;
   for (const [hash, { readinessProof }] of answers)
@@ -85,7 +86,17 @@ export function advanceReadinessProofs(context: Context): void {
   const answer = { chainId: context.application.chainId, epoch: set.epoch, nextSetHash, cutMs, key: own.ed25519PublicKey };
   const isAnswered = [...answers.values()].some(({ readinessProof }) => readinessProof?.answer.key === own.ed25519PublicKey);
   if (isAnswered || !machine.isAwaited({ answer, signature: NOTHING })) return;
-  const bytes = signedReadinessProofCodec.encode({ answer, signature: own.sign(readinessProofSigningBytes(answer)) });
+  if (own.sign !== undefined) return submit(context, { answer, signature: own.sign(readinessProofSigningBytes(answer)) });
+  requestSignature(context, {
+    subject: "readiness",
+    request: { kind: "readiness", proof: answer },
+    onAnswer: (signature) => signature && submit(context, { answer, signature }),
+  });
+}
+
+function submit(context: Context, proof: SignedReadinessProof): void {
+  const { outbox, republisher, nowMs, config } = context;
+  const bytes = signedReadinessProofCodec.encode(proof);
   const parsed = context.parse(bytes);
   if (!parsed.ok || admitReadinessProof(context, parsed.transaction) !== undefined) return;
   outbox.effects.push({ type: "gossipTransactions", transactions: [bytes] });

@@ -22,6 +22,7 @@ import { domainOf } from "../../../types/votes/signing.ts";
 import type { ValidatorSet } from "../../../types/votes/validator_set.ts";
 import type { Carried } from "../blocks/pending_work.ts";
 import { armTimer, type Context } from "../context.ts";
+import { requestSignature } from "../lease/requests.ts";
 import { isBeforeMembers, refusalBeforeMembers } from "./before_members.ts";
 import type { CryptoBackends, Reports } from "./epochs.ts";
 
@@ -89,6 +90,8 @@ export function advanceReports(context: Context, { isInStep }: { readonly isInSt
   if (epochs === undefined || isBeforeMembers(application, application.height)) return;
   const { answers, reports, own } = epochs;
   for (const [hash, waiting] of answers) if (waiting.evidence !== undefined && !application.check(waiting).ok) answers.delete(hash);
+  // RS9: evidence waits until we hold the lease.
+  if (context.lease !== undefined && own === undefined) return;
   for (const violationReport of reports.found.values()) send(context, violationReport);
   reports.found.clear();
   const member = application
@@ -99,11 +102,24 @@ export function advanceReports(context: Context, { isInStep }: { readonly isInSt
 }
 
 function send(context: Context, content: ReportContent): void {
-  const { epochs, application, outbox, republisher, nowMs, config } = context;
+  const { epochs, application } = context;
   if (epochs?.own === undefined) return;
   const unsigned = { chainId: application.chainId, key: epochs.own.ed25519PublicKey, content };
   if (isHeld(context, unsigned)) return;
-  const report = { ...unsigned, signature: epochs.own.sign(reportSigningBytes(unsigned)) };
+  const { sign } = epochs.own;
+  if (sign !== undefined) return submit(context, { ...unsigned, signature: sign(reportSigningBytes(unsigned)) });
+  requestSignature(context, {
+    subject: subjectOf(unsigned),
+    request: { kind: "report", report: unsigned },
+    onAnswer(signature) {
+      if (signature !== undefined) submit(context, { ...unsigned, signature });
+      else if (content.type === "accusation") epochs.reports.found.set(accusedBy(content), content);
+    },
+  });
+}
+
+function submit(context: Context, report: Report): void {
+  const { application, outbox, republisher, nowMs, config } = context;
   const parsed = context.parse(reportCodec.encode(report));
   if (!parsed.ok || refusalBeforeMembers(application, parsed.transaction) !== undefined) return;
   if (admitReport(context, parsed.transaction, report) !== undefined) return;
@@ -113,9 +129,11 @@ function send(context: Context, content: ReportContent): void {
 }
 
 function isHeld({ epochs }: Context, wanted: Omit<Report, "signature">): boolean {
-  const subjectOf = ({ key, content }: typeof wanted): string => `${content.type} ${content.type === "back" ? key : accusedBy(content)}`;
   return [...(epochs?.answers.values() ?? [])].some(({ evidence }) => evidence !== undefined && subjectOf(evidence) === subjectOf(wanted));
 }
+
+const subjectOf = ({ key, content }: Omit<Report, "signature">): string =>
+  `${content.type} ${content.type === "back" ? key : accusedBy(content)}`;
 
 const accusedBy = ({ evidence, set }: ViolationReport): string | undefined =>
   set.validators[offenceOf(evidence).validator]?.ed25519PublicKey;

@@ -16,7 +16,7 @@ import { resultOf, validateDecryptions } from "../../sealing/decryption/validate
 import type { Body } from "../blocks/bodies.ts";
 import type { BlockTransactions } from "../blocks/contents.ts";
 import type { Context } from "../context.ts";
-import type { Sealing } from "./sealing.ts";
+import { type Sealing, setSealingEpoch } from "./sealing.ts";
 
 /** Prepares to open a block whose body is valid. */
 export function holdBlock(context: Context, body: Body): void {
@@ -37,6 +37,25 @@ export function holdBlock(context: Context, body: Body): void {
   sealing.storedShares.delete(blockHash);
   const { secretShare } = sealing.keygen;
   carryOut(context, sealing, { blockHash, height }, sealing.openings.restoreShares({ blockHash, bytes: stored, secretShare }));
+}
+
+/** RS10, RS11: our role has changed. Blocks are held again under the new one, so a validator sends its shares of those that are final. */
+export function reopenAs(context: Context): void {
+  const { sealing, blocks } = context;
+  if (sealing === undefined) return;
+  const { openings: before, proposedView } = sealing;
+  setSealingEpoch(sealing, context.epochContext);
+  sealing.proposedView = proposedView;
+  for (const blockHash of blocks.retained) {
+    const openings = before.openingsOf(blockHash);
+    if (openings !== undefined) sealing.openings.restoreDecryptions({ blockHash, openings });
+  }
+  for (const { blockHash, isFinal } of before.status()) {
+    const body = blocks.bodies.get(blockHash);
+    if (body === undefined || body.proposal.header.keyId !== sealing.keygen.live?.key.keyId) continue;
+    if (isFinal) openFinalBlock(context, body);
+    else holdBlock(context, body);
+  }
 }
 
 /** What a block has to open. */

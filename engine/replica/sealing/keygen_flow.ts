@@ -8,6 +8,8 @@ import type { SignedKeygenMessage } from "../../../types/sealing/keygen.ts";
 import { SEALED_REFUSALS } from "../../mempool/refusals.ts";
 import type { KeygenResult } from "../../sealing/keygen/interface.ts";
 import { armTimer, type Context } from "../context.ts";
+import { isHolder } from "../lease/lease.ts";
+import { requestSignature } from "../lease/requests.ts";
 import { keepDropped } from "./list_flow.ts";
 
 /** Messages of one validator that may wait in the pool: of this phase and of the next, before we have reached it ourselves. */
@@ -15,8 +17,19 @@ const WAITING_PER_VALIDATOR_MAX = 4;
 
 /** At the start and after every executed block. */
 export function submitDueMessage(context: Context): void {
+  if (context.lease !== undefined && !isHolder(context.lease)) return;
   const due = context.sealing?.keygen.due();
   if (due === undefined) return;
+  const { unsigned } = due;
+  if (unsigned !== undefined) {
+    const request = { kind: "keygen", session: unsigned.session, message: due.message.message } as const;
+    const onAnswer = (signature: Uint8Array | undefined): void => {
+      if (signature === undefined) return;
+      unsigned.complete(signature);
+      submitDueMessage(context);
+    };
+    return requestSignature(context, { subject: "keygen", request, onAnswer });
+  }
   const hash = hashTransaction(due.bytes);
   if (context.pool.has(hash)) return;
   const parsed = context.parse(due.bytes);

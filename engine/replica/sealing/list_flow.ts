@@ -12,6 +12,7 @@ import type { SealedAdmission } from "../../mempool/sealed_pool.ts";
 import { leaderWaitMs } from "../blocks/hedges.ts";
 import { findListed } from "../blocks/held.ts";
 import { armBodyGrace, armTimer, type Context, penalizePeer, sendRequest } from "../context.ts";
+import { requestSignature } from "../lease/requests.ts";
 import { type AskedEntries, keyIdAt, NO_KEY, type Sealing } from "./sealing.ts";
 
 /** Sends our inclusion list to the next leader, in the step that sends our vote or timeout of `view`. */
@@ -51,6 +52,8 @@ export function refreshList(context: Context): void {
     return;
   }
   if (changesOf(sealing) === sent.changes || sealing.proposedView >= sent.view) return;
+  // RS8: a leader would otherwise ask its signer once for each transaction.
+  if (context.lease?.pending.has(subjectOfLast(sealing)) === true) return;
   const waitMs = sent.atMs + sealing.config.listIntervalMs - nowMs;
   // Our own list costs nothing, and work that we can propose ourselves need not wait.
   if (waitMs > 0 && waitMs <= sealing.config.listIntervalMs && sent.leader !== sealing.self) return armTimer(context, "lists", waitMs);
@@ -132,7 +135,7 @@ export function keepDropped({ sealing, blocks: { execution } }: Context, transac
 
 function sendList(context: Context, view: View): void {
   const { sealing, nowMs } = context;
-  if (sealing?.self === undefined || sealing.sign === undefined || context.blocks.hasDiverged) return;
+  if (sealing?.self === undefined || context.blocks.hasDiverged) return;
   if (keyIdAt(sealing, context.blocks.execution.final.height) === NO_KEY) return;
   const leader: ValidatorIndex = context.consensus.leaderOf(view);
   const { domain, self, pool, sign } = sealing;
@@ -144,8 +147,29 @@ function sendList(context: Context, view: View): void {
     isExcluded: (id) => carried.has(id),
   });
   sealing.listSequence++;
-  const list = signList({ domain, list: { epoch: domain.epoch, view, sequence: sealing.listSequence, validator: self, entries }, sign });
-  sealing.sentList = { view, leader, changes: changesOf(sealing), atMs: nowMs };
-  if (leader === self) sealing.inclusion.add(list);
+  const list = { epoch: domain.epoch, view, sequence: sealing.listSequence, validator: self, entries };
+  const sent = { view, leader, changes: changesOf(sealing), atMs: nowMs };
+  sealing.sentList = sent;
+  if (sign !== undefined) return deliverList(context, sealing, { leader, list: signList({ domain, list, sign }) });
+  requestSignature(context, {
+    subject: subjectOfLast(sealing),
+    request: { kind: "list", list },
+    onAnswer(signature) {
+      if (sealing.domain.epoch !== list.epoch) return;
+      if (signature !== undefined) deliverList(context, sealing, { leader, list: { ...list, signature } });
+      // The leader may need it, so it is asked for again after the interval.
+      else if (sealing.sentList === sent && leader !== self) sealing.sentList = { ...sent, changes: -1 };
+    },
+  });
+}
+
+const subjectOfLast = ({ listSequence }: Sealing): string => `list ${listSequence}`;
+
+function deliverList(
+  context: Context,
+  sealing: Sealing,
+  { leader, list }: { readonly leader: ValidatorIndex; readonly list: InclusionList },
+): void {
+  if (leader === sealing.self) sealing.inclusion.add(list);
   else context.outbox.effects.push({ type: "sendDirect", to: leader, message: { type: "list", list } });
 }

@@ -44,8 +44,8 @@ export interface SealingOptions {
   readonly suite: SealingBackend;
   /** Its state is at the final head, as `recoverReplica` leaves it. */
   readonly keygen: Keygen;
-  /** Ed25519 by our validator key, 64 bytes, for inclusion lists; undefined for an observer. */
-  readonly sign: ((message: Uint8Array) => Uint8Array) | undefined;
+  /** Ed25519 by our validator key, 64 bytes, for inclusion lists; undefined for an observer, and with a remote signer. */
+  readonly sign?: ((message: Uint8Array) => Uint8Array) | undefined;
   readonly config: SealingConfig;
 }
 

@@ -3,7 +3,7 @@
 
 import type { SignatureCheck } from "../../../types/application.ts";
 import type { VerifyEd25519 } from "../../../types/backends.ts";
-import type { Epoch, Height, TimestampMs, ValidatorIndex } from "../../../types/ids.ts";
+import type { Epoch, Height, TimestampMs, ValidatorIndex, ValidatorSetHash } from "../../../types/ids.ts";
 import type { ProtocolRules } from "../../../types/protocol_rules.ts";
 import type { SignedKeygenMessage } from "../../../types/sealing/keygen.ts";
 import type { KeyId, SealingBackend, SealingKey } from "../../../types/sealing/sealing.ts";
@@ -32,8 +32,8 @@ export interface KeygenSelf {
   readonly index: ValidatorIndex | undefined;
   /** The secret key of our sealing public key. The seeds of our deals are derived from it. */
   readonly sealingSecretKey: Uint8Array;
-  /** Signs with our Ed25519 validator key, 64 bytes. Must be deterministic. */
-  readonly sign: (message: Uint8Array) => Uint8Array;
+  /** Signs with our Ed25519 validator key, 64 bytes. Must be deterministic. Left out with a remote signer. */
+  readonly sign?: ((message: Uint8Array) => Uint8Array) | undefined;
   /** Resharing only: our index among the holders and our share of the previous key. */
   readonly holder: { readonly index: ValidatorIndex; readonly secretShare: Uint8Array } | undefined;
 }
@@ -118,6 +118,13 @@ export interface KeygenStatus {
   readonly handover?: KeygenStatus;
 }
 
+export interface DueMessage {
+  readonly message: SignedKeygenMessage;
+  readonly bytes: Uint8Array;
+  /** Set while the signature of a remote signer is missing. After `complete`, `due` returns the signed message. */
+  readonly unsigned?: { readonly session: ValidatorSetHash; readonly complete: (signature: Uint8Array) => void };
+}
+
 export interface Keygen {
   /** Applies the next final block, even one without messages, since its timestamp advances the phases. Returns a validation result per
    *  message. */
@@ -128,7 +135,7 @@ export interface Keygen {
   /** The signature to verify before a message is accepted or relayed; undefined for an unknown validator or session. */
   signatureCheckOf(message: SignedKeygenMessage): SignatureCheck | undefined;
   /** Our message that is not final yet, with its encoding: the same bytes each time until it is final or the phase is over. */
-  due(): { readonly message: SignedKeygenMessage; readonly bytes: Uint8Array } | undefined;
+  due(): DueMessage | undefined;
   readonly live: LiveSealingKey | undefined;
   /** Our secret share x_i, once the key is live. Undefined if we take no part or our share is `lost`. */
   readonly secretShare: Uint8Array | undefined;

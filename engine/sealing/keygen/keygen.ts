@@ -31,6 +31,7 @@ import {
 } from "../../../types/sealing/keygen.ts";
 import type { KeyDeal } from "../../../types/sealing/sealing.ts";
 import {
+  type DueMessage,
   KEYGEN_BLOCK_MESSAGES_MAX,
   type Keygen,
   type KeygenBlock,
@@ -39,7 +40,7 @@ import {
   type KeygenStatus,
   type LiveSealingKey,
 } from "./interface.ts";
-import { createOwnPart, type DueMessage, type OwnPart } from "./own.ts";
+import { createOwnPart, type OwnPart } from "./own.ts";
 import { createKeygenSession, indicesOf, type KeygenSession } from "./session.ts";
 import { decodeState, encodeState, INITIAL_STATE, type KeygenState, uncaughtDeals, unrevealedDeals, withIndex } from "./state.ts";
 

@@ -13,14 +13,9 @@ import {
   signedKeygenMessageCodec,
 } from "../../../types/sealing/keygen.ts";
 import type { KeyDeal, SealingBackend } from "../../../types/sealing/sealing.ts";
-import type { KeygenSelf } from "./interface.ts";
+import type { DueMessage, KeygenSelf } from "./interface.ts";
 import type { KeygenSession } from "./session.ts";
 import { type DealEntry, type KeygenState, unrevealedDeals } from "./state.ts";
-
-export interface DueMessage {
-  readonly message: SignedKeygenMessage;
-  readonly bytes: Uint8Array;
-}
 
 export interface OwnPart {
   due(state: KeygenState): DueMessage | undefined;
@@ -77,11 +72,11 @@ export function createOwnPart(session: KeygenSession, self: KeygenSelf): OwnPart
   function signed(round: number, validator: ValidatorIndex, body: KeygenBody): DueMessage {
     const { chainId, epoch } = domain;
     const message: KeygenMessage = { chainId, epoch, previousKeyId: session.previousKeyId, round, validator, body };
-    const signedMessage = { message, signature: self.sign(keygenSigningBytes(domain, message)) };
-    if (session.options.handover === undefined) return { message: signedMessage, bytes: signedKeygenMessageCodec.encode(signedMessage) };
-    const keys = body.kind === "deal" || body.kind === "reveal" ? session.dealerKeys : session.validatorKeys;
-    const named = { ...signedMessage, author: { key: toHex(keys[validator] as Uint8Array), session: domain.validatorSetHash } };
-    return { message: named, bytes: handoverMessageCodec.encode(named) };
+    if (self.sign !== undefined) return encoded(session, { message, signature: self.sign(keygenSigningBytes(domain, message)) });
+    const complete = (signature: Uint8Array): void => {
+      if (made?.due.message.message === message) made = { ...made, due: encoded(session, { message, signature }) };
+    };
+    return { ...encoded(session, { message, signature: new Uint8Array(64) }), unsigned: { session: domain.validatorSetHash, complete } };
   }
 
   /** Our author index in the message that this phase expects. */
@@ -130,6 +125,14 @@ export function createOwnPart(session: KeygenSession, self: KeygenSelf): OwnPart
       return suite.combineReceived({ shares, dealers, isResharing: session.previousKey !== undefined });
     },
   };
+}
+
+function encoded({ options, dealerKeys, validatorKeys }: KeygenSession, signed: SignedKeygenMessage): DueMessage {
+  if (options.handover === undefined) return { message: signed, bytes: signedKeygenMessageCodec.encode(signed) };
+  const { body, validator } = signed.message;
+  const keys = body.kind === "deal" || body.kind === "reveal" ? dealerKeys : validatorKeys;
+  const named = { ...signed, author: { key: toHex(keys[validator] as Uint8Array), session: options.domain.validatorSetHash } };
+  return { message: named, bytes: handoverMessageCodec.encode(named) };
 }
 
 /** Refuses to start with a wrong secret key, which would make every deal look invalid and our complaints groundless. */
