@@ -1,4 +1,4 @@
-/** One entry of the dashboard's navigation. A module adds one by exporting `panel` from its `panel/index.tsx`. */
+/** One entry of the dashboard's navigation. A module adds one, or a list of them, by exporting `panel` from its `panel/index.tsx`. */
 
 import type { JsonObject } from "../json.ts";
 import type { Feed } from "./feed/feed.ts";

@@ -8,88 +8,32 @@ import { t } from "../../types/schema/index.ts";
 import { venue } from "../../types/venue/venue.ts";
 import { oracles } from "../oracles/api.ts";
 import * as bounds from "./wire/contracts.ts";
-import { FEE_TIERS_MAX } from "./wire/fee_tiers.ts";
+import {
+  contractsOutput,
+  fees,
+  feeTiersOutput,
+  healthOutput,
+  listing,
+  mode,
+  profitTerms,
+  side,
+  signed,
+  status,
+  terms,
+  trigger,
+  withdrawalsOutput,
+} from "./wire/query_outputs.ts";
 
-/** X50, X42, X29: `stale` has no valid index, `grace` follows a gap, and `settling` closes its positions. */
-export const CONTRACT_STATUSES = ["stale", "live", "grace", "settling"] as const;
-export const ACCOUNT_MODES = ["cross", "isolated", "fund"] as const;
+export { ACCOUNT_MODES, CONTRACT_STATUSES } from "./wire/query_outputs.ts";
+
 export const CLOSE_REASONS = ["takeover", "bankrupt", "deleveraged", "settled"] as const;
 
-const signed = t.integer(-Number.MAX_SAFE_INTEGER);
-const side = t.enum("buy", "sell");
-const status = t.enum(...CONTRACT_STATUSES);
-const mode = t.enum(...ACCOUNT_MODES);
 const id = { owner: t.account, subaccount: t.u16 };
 const subject = { owner: t.indexed(t.account), subaccount: t.u16 };
 const market = t.indexed(t.u32);
 
-/** A maker pays `makerPpm` or gets `rebatePpm`. */
-const fees = { takerPpm: t.u32, makerPpm: t.u32, rebatePpm: t.u32 };
-const terms = { initialPpm: t.u32, capUnits: t.u32, ...fees };
-/** A lot is `lot` · 10^-`sizeDecimals` of the underlying. A tick is `tick` of the feed's smallest steps. */
-const listing = { feed: t.u32, asset: t.u32, lot: t.u64, sizeDecimals: t.u8, tick: t.u64 };
-/** A stop sells at or below `triggerPrice`, or buys at or above it. A take-profit order does the reverse. X236: `limit` may
- *  carry RESTS_TAG. */
-const trigger = {
-  market: t.u32,
-  side,
-  kind: t.enum("stop", "takeProfit"),
-  isReduceOnly: t.bool,
-  triggerPrice: t.u32,
-  limit: t.u32,
-  size: t.u32,
-};
 /** Forced fills of accounts, takeovers, accounts that passed to the funds and what they lacked, and positions that X46 cut. */
 const totals = { liquidated: t.u64, takenOver: t.u64, bankrupt: t.u64, fundPaid: t.u64, deleveraged: t.u64 };
-
-/** X161: `waitSeconds` is 0 before revision 1, and `frozenUntilMs` while nothing is frozen. */
-const profitTerms = { waitSeconds: t.u32, frozenUntilMs: t.u64 };
-
-const contractView = {
-  market: t.u32,
-  /** Of the feed, such as "BTC/USD". */
-  symbol: t.string,
-  feedDecimals: t.u8,
-  ...listing,
-  tickValue: t.u64,
-  ...terms,
-  /** X37: the initial rate at the present open interest. */
-  currentInitialPpm: t.u32,
-  maintenancePpm: t.u32,
-  status,
-  /** X47: the market is not `open`, so nothing is liquidated in it. */
-  isHalted: t.bool,
-  /** 0 before the first valid index. */
-  mark: t.u32,
-  openInterest: t.u32,
-  /** The cap in lots at the mark. */
-  openInterestMax: t.u32,
-  /** For 8 hours. Longs pay if it is positive. */
-  fundingPpm: signed,
-  /** What one long lot has paid since the listing, in 2^-32 scaled base units. */
-  fundingSum: t.signedAmount,
-  /** X42, X65: 0 where they do not apply. */
-  graceUntilMs: t.u64,
-  breakerUntilMs: t.u64,
-  fund: t.object({ subaccount: t.u16, cash: signed, size: signed, equity: signed, floor: t.u64 }),
-};
-
-const positionView = {
-  market: t.u32,
-  size: signed,
-  /** What the open lots cost. Divided by their number and by `tickValue`, it is the entry price. */
-  cost: t.u64,
-  mark: t.u32,
-  /** At the mark, without fees and funding. */
-  profit: signed,
-  /** Funding that equity already counts and cash does not yet, and all funding of this position. Positive if the holder pays. */
-  fundingOwed: signed,
-  fundingPaid: signed,
-  /** The nearest mark at which the account is below maintenance margin if its other marks stay; 0 if there is none. */
-  liquidationPrice: t.u32,
-  buys: t.u64,
-  sells: t.u64,
-};
 
 const riskView = t.object({
   ...id,
@@ -272,41 +216,13 @@ export const margin = defineModule({
     feesCollected: { asset: t.u32, grains: t.u64 },
   },
   queries: {
-    contracts: { input: {}, output: { timeMs: t.u64, contracts: t.list(t.object(contractView), bounds.CONTRACTS_MAX) } },
-    health: {
-      input: id,
-      output: {
-        asset: t.u32,
-        mode,
-        cash: signed,
-        equity: signed,
-        value: t.u64,
-        /** With open orders. */
-        initial: t.u64,
-        maintenance: t.u64,
-        /** Within X35, X50, and X160 or X55. */
-        withdrawable: t.u64,
-        paidIn: t.u64,
-        isCalled: t.bool,
-        topUpSource: t.u16,
-        topUpLimit: t.u64,
-        /** What its standing offer still takes. */
-        backstop: t.u64,
-        positions: t.list(t.object(positionView), bounds.POSITIONS_MAX),
-        triggers: t.list(t.object({ id: t.u32, ...trigger, rests: t.optional(t.bool) }), bounds.TRIGGERS_MAX),
-      },
-    },
+    contracts: { input: {}, output: contractsOutput },
+    health: { input: id, output: healthOutput },
     /** X160: what can leave an account now, and when its profit follows unless it is lost or frozen before. */
-    withdrawals: {
-      input: id,
-      output: { asset: t.u32, withdrawable: t.u64, releases: t.list(t.object({ grains: t.u64, atMs: t.u64 }), 2), ...profitTerms },
-    },
+    withdrawals: { input: id, output: withdrawalsOutput },
     profitTerms: { input: {}, output: profitTerms },
     /** X239: the tiers by ascending volume, and the volume of this account, which is 0 if it is no margin account. */
-    feeTiers: {
-      input: id,
-      output: { tiers: t.list(t.object({ fromUnits: t.u32, takerPpm: t.u32, makerPpm: signed }), FEE_TIERS_MAX), volume: t.u64 },
-    },
+    feeTiers: { input: id, output: feeTiersOutput },
     /** The accounts with positions in an asset, the lowest h first. Start with `from` 0; if `next` is not 0, ask again from there. */
     atRisk: {
       input: { asset: t.u32, count: t.u16, from: t.u32 },

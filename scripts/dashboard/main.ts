@@ -7,6 +7,6 @@ import { startDashboard } from "../../client/dashboard/start.tsx";
 import.meta.glob("../../modules/*/panel/*.css", { eager: true });
 
 await startDashboard({
-  panels: Object.values(import.meta.glob<Panel>("../../modules/*/panel/index.tsx", { eager: true, import: "panel" })),
+  panels: Object.values(import.meta.glob<Panel | Panel[]>("../../modules/*/panel/index.tsx", { eager: true, import: "panel" })).flat(),
   createWorker: () => new Worker(new URL("./worker.ts", import.meta.url), { type: "module" }),
 });

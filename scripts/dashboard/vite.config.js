@@ -35,6 +35,13 @@ const withoutPlotHelpers = {
   transform: (code, id) => (id.endsWith("/uPlot.esm.js") ? code.replace(/^uPlot\.assign = [\s\S]*(?=^export )/m, "") : undefined),
 };
 
+/** The candle chart shows the library's attribution as text, so the code that draws its logo never runs. */
+const withoutChartLogo = {
+  name: "without-chart-logo",
+  transform: (code, id) =>
+    id.includes("/lightweight-charts/") ? code.replace(/"a#tv-attr-logo\{[^"]*"|'<svg xmlns[^']*'/g, '""') : undefined,
+};
+
 const WORKER_URL = 'new URL("./worker.ts", import.meta.url)';
 
 /** Vite would build the worker by itself. As a chunk of the page's build it shares the schemas and the route declarations with the page. */
@@ -61,13 +68,16 @@ const withoutDescriptions = {
   },
 };
 
-/** The page has these declarations only because margin's names them. A declaration's hash does not cover the hint of its errors. */
+/** The page takes the hints of margin's errors from the node, and has the other two declarations only because margin's names them. A
+ *  declaration's hash does not cover the hints. */
 const withoutHints = {
   name: "without-advice",
   enforce: "pre",
   transform(code, id) {
-    if (!/\/(types\/venue\/venue|modules\/oracles\/api)\.ts$/.test(id)) return undefined;
-    return code.replace(/^ {2}errors: \{\n( {4}.*\n)+/m, (errors) => errors.replace(/^( {4}\w+): ["`].*["`],$/gm, '$1: "Not shown.",'));
+    if (!/\/(types\/venue\/venue|modules\/(oracles|margin)\/api)\.ts$/.test(id)) return undefined;
+    return code.replace(/^ {2}errors: \{\n( {4}.*\n)+/m, (errors) =>
+      errors.replace(/^( {4}\w+):\s+["`](.*\+\n)*.*["`],$/gm, '$1: "Not shown.",'),
+    );
   },
 };
 
@@ -109,12 +119,19 @@ function firstLoadChunkOf(id, context) {
   return isOfPage ? (isOfWorker ? "common" : "views") : isOfWorker ? "proofs" : null;
 }
 
+/** Small files that the trading pages and the worker's signing code both load. They compress better together. */
+const TRADING_TERMS = {
+  name: "trading-terms",
+  test: /\/(client\/market_preview|margin\/client\/(terms|views)|margin\/wire\/(contracts|fee_tiers|query_outputs))\.ts$/,
+};
+
 export default {
   oxc: { jsx: { runtime: "automatic", importSource: "preact" } },
   plugins: [
     workerAsChunk,
     withoutTrees,
     withoutPlotHelpers,
+    withoutChartLogo,
     withoutDescriptions,
     withoutHints,
     withoutConstantChecks,
@@ -128,7 +145,7 @@ export default {
       output: {
         // The prefix marks the files that are loaded on demand.
         chunkFileNames: (chunk) => `assets/${isLazy(chunk) ? "lazy-" : ""}[name]-[hash].js`,
-        codeSplitting: { includeDependenciesRecursively: false, groups: [{ name: firstLoadChunkOf, tags: ["$initial"] }] },
+        codeSplitting: { includeDependenciesRecursively: false, groups: [{ name: firstLoadChunkOf, tags: ["$initial"] }, TRADING_TERMS] },
       },
       treeshake: { propertyReadSideEffects: false, manualPureFunctions: ["defineCodec", "eitherCodec", "ssz", "defineRoute"] },
     },

@@ -13,11 +13,13 @@ import type { AccountId } from "../../types/ids.ts";
 import { openBrowser } from "../bench/chromium.ts";
 import { startTestnet, type Testnet } from "../entries/testnet.ts";
 import { openPage } from "./open_page.ts";
+import { startShowcase } from "./showcase.ts";
 
 export interface ScreenshotOptions {
   readonly chromium: string;
+  /** For the chaos console. The trading screen goes beside it. */
   readonly svgFile: string;
-  /** Undefined: only the SVG is made. */
+  /** Undefined: only the SVGs are made. */
   readonly pngDirectory: string | undefined;
   readonly print: (line: string) => void;
 }
@@ -25,6 +27,7 @@ export interface ScreenshotOptions {
 type Shoot = (name: string) => Promise<void>;
 
 const DESK = { width: 1_280, height: 800 };
+const WIDE = { width: 1_440, height: 900 };
 const PHONE = { width: 390, height: 844 };
 const WAIT_MS_MAX = 90_000;
 /** How long the chain runs undisturbed, so that the charts have something to show. */
@@ -33,24 +36,29 @@ const ONE_CUT_OFF_MS = 6_000;
 /** Charts are drawn again a frame or two after a change of size or colours. */
 const REDRAW_MS = 400;
 const SVG_BYTES_MAX = 200_000;
-const SVG_TITLE = "The chaos console: a partition splits four validators into two groups, neither has a quorum, and the page says why";
+const TRADING_SVG = "trading-screen.svg";
+const TRADING_TITLE = "The trading screen: candles, the order book, the order ticket, and a position that the browser has verified";
+/** Candles of one second fill the chart in this time. */
+const CANDLES_MS = 70_000;
+const CHAOS_TITLE = "The chaos console: a partition splits four validators into two groups, neither has a quorum, and the page says why";
 
-export async function takeScreenshots({ chromium, svgFile, pngDirectory, print }: ScreenshotOptions): Promise<void> {
-  print("starting a testnet");
-  await using testnet = await startTestnet({ name: "local", validators: 4, markets: 2, makers: 2, takers: 3, port: 0 });
-  await using browser = await openBrowser(chromium);
+export async function takeScreenshots(options: ScreenshotOptions): Promise<void> {
+  await using browser = await openBrowser(options.chromium);
   browser.setDefaultTimeout(WAIT_MS_MAX);
   await addSvgExport(browser);
-  const page = await browser.newPage();
+  await drawTrading(browser, options);
+  await drawChaos(browser, options);
+}
+
+async function drawChaos(browser: BrowserContext, options: ScreenshotOptions): Promise<void> {
+  options.print("starting a testnet of four validators");
+  await using testnet = await startTestnet({ name: "local", validators: 4, markets: 2, makers: 2, takers: 3, port: 0 });
+  await using page = await browser.newPage();
   await page.setViewportSize(DESK);
   await page.goto(await testnet.openDashboard());
   const warmUp = pause(WARM_UP_MS, undefined, { ref: false });
-  const shoot: Shoot = async (name) => {
-    if (pngDirectory === undefined) return;
-    await savePngs(page, join(pngDirectory, name));
-    print(`wrote ${join(pngDirectory, name)}-*.png`);
-  };
-  if (pngDirectory !== undefined) {
+  const shoot = shooterOf(page, options);
+  if (options.pngDirectory !== undefined) {
     await visitExplorer(page, testnet, shoot);
     await visitMarket(page, shoot);
     await page.getByRole("link", { name: "Overview" }).click();
@@ -59,12 +67,45 @@ export async function takeScreenshots({ chromium, svgFile, pngDirectory, print }
   }
   await warmUp;
   await partition(page);
-  const svg = await page.evaluate<string>(`(scrollTo(0, 0), pageToSvg(${JSON.stringify(SVG_TITLE)}))`);
-  assert(svg.length <= SVG_BYTES_MAX, `the SVG has ${svg.length} bytes, and may have ${SVG_BYTES_MAX}`);
-  mkdirSync(dirname(svgFile), { recursive: true });
-  writeFileSync(svgFile, svg);
-  print(`wrote ${svgFile}`);
+  await saveSvg(page, { file: options.svgFile, title: CHAOS_TITLE }, options);
   await shoot("chaos");
+}
+
+async function drawTrading(browser: BrowserContext, options: ScreenshotOptions): Promise<void> {
+  options.print("starting a testnet with a perpetual");
+  await using venue = await startShowcase();
+  await pause(CANDLES_MS);
+  await using page = await browser.newPage();
+  await page.setViewportSize(WIDE);
+  await page.emulateMedia({ colorScheme: "dark" });
+  await page.goto(await venue.testnet.openDashboard());
+  await openPosition(page);
+  await saveSvg(page, { file: join(dirname(options.svgFile), TRADING_SVG), title: TRADING_TITLE }, options);
+  const shoot = shooterOf(page, options);
+  await shoot("perpetual");
+  await openPage(page, "Portfolio");
+  await page.locator(".curve").waitFor();
+  await shoot("portfolio");
+}
+
+const shooterOf =
+  (page: Page, { pngDirectory, print }: ScreenshotOptions): Shoot =>
+  async (name) => {
+    if (pngDirectory === undefined) return;
+    await savePngs(page, join(pngDirectory, name));
+    print(`wrote ${join(pngDirectory, name)}-*.png`);
+  };
+
+async function saveSvg(
+  page: Page,
+  { file, title }: Readonly<Record<"file" | "title", string>>,
+  { print }: ScreenshotOptions,
+): Promise<void> {
+  const svg = await page.evaluate<string>(`(scrollTo(0, 0), pageToSvg(${JSON.stringify(title)}))`);
+  assert(svg.length <= SVG_BYTES_MAX, `the SVG has ${svg.length} bytes, and may have ${SVG_BYTES_MAX}`);
+  mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(file, svg);
+  print(`wrote ${file}`);
 }
 
 /** Gives every page the function `pageToSvg(title)`. */
@@ -119,19 +160,40 @@ async function visitExplorer(page: Page, testnet: Testnet, shoot: Shoot): Promis
   await shoot("explorer");
 }
 
+const fieldOf = (page: Page, name: string) => page.getByRole("textbox", { name, exact: true });
+
 async function visitMarket(page: Page, shoot: Shoot): Promise<void> {
   await openPage(page, "Markets");
   await page.getByRole("button", { name: "Use a test account" }).click();
-  const buy = page.getByRole("button", { name: /^Buy \w/ });
-  await page.getByLabel(/^Size/).fill("2");
-  await buy.click();
-  await page.locator(".fills .seal.proven").first().waitFor();
-  await page.locator(".bids button").last().click();
-  await page.getByLabel(/^Price/).fill((0.9 * Number(await page.getByLabel(/^Price/).inputValue())).toFixed(0));
-  await buy.click();
-  await page.locator(".orders li").waitFor();
-  await page.getByLabel("Order type").selectOption("market");
+  await page.getByRole("row", { name: /^USD Spot/ }).waitFor();
+  await fieldOf(page, "Size").fill("2");
+  await page.getByRole("button", { name: /^Buy \w/ }).click();
+  await page.getByRole("tab", { name: "Fills" }).click();
+  await page.locator("td .seal.proven").first().waitFor();
   await shoot("market");
+}
+
+/** Buys with a take-profit and a stop-loss, and leaves the next order typed. */
+async function openPosition(page: Page): Promise<void> {
+  await openPage(page, "Perpetuals");
+  await page.getByRole("button", { name: "Use a test account" }).click();
+  await page.getByText("Perpetuals equity").waitFor();
+  const bid = Number((await page.locator(".bids button").first().textContent())?.replaceAll(",", ""));
+  await fieldOf(page, "Size").fill("0.5");
+  await page.getByLabel("Take profit / Stop loss").check();
+  await fieldOf(page, "Take profit").fill((1.03 * bid).toFixed(0));
+  await fieldOf(page, "Stop loss").fill((0.98 * bid).toFixed(0));
+  await page.getByRole("button", { name: /^Buy \w/ }).click();
+  await page.getByText(/^Filled /).waitFor();
+  await page.getByLabel("Take profit / Stop loss").uncheck();
+  await page.getByRole("button", { name: "Limit", exact: true }).click();
+  await fieldOf(page, "Limit price").fill((0.998 * bid).toFixed(0));
+  await fieldOf(page, "Size").fill("0.25");
+  await page.getByRole("button", { name: /^Buy \w/ }).click();
+  await page.getByRole("tab", { name: "Open orders (3)" }).waitFor();
+  await page.getByText("The order is open in the book.").waitFor();
+  await fieldOf(page, "Size").fill("0.2");
+  await page.locator(".summary.proven").waitFor();
 }
 
 /** Cuts off one validator, which the chain tolerates, and then a second. */

@@ -19,6 +19,8 @@ const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
   // Announcements are shown in the words of the module that they change.
   "venue/client/views.ts": ["oracles", "margin", "options"],
   "venue/wire/description.ts": ["margin"],
+  // Spot markets and perpetuals have one trading screen.
+  "markets/panel/index.tsx": ["margin"],
   // The list of markets names series, and a plan counts assets that the venue has announced.
   "markets/node/contract_terms.ts": ["options"],
   "markets/commands/venue_changes.ts": ["venue"],

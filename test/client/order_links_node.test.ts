@@ -7,7 +7,7 @@ import { accountFromSeed } from "../../client/keys.ts";
 import { linkOffers } from "../../client/links/offer.ts";
 import { LINK_TIMES } from "../../client/links/order_link.ts";
 import { createSender } from "../../client/sender.ts";
-import { perform } from "../../modules/markets/panel/trading.ts";
+import { perform } from "../../modules/margin/panel/signing.ts";
 import { FEE_ASSET } from "../../testnet/parameters.ts";
 import { toHex } from "../../types/bytes.ts";
 import { signedTransactionCodec } from "../../types/transactions/transaction.ts";
@@ -31,9 +31,11 @@ async function counted(outcome: string): Promise<number> {
 }
 
 t.test("OL9: an action of the dashboard takes the link", async (t) => {
-  const act = { type: "cancel", seed: toHex(seeds[1]), market: 1, id: 1 } as const;
+  const act = { type: "trade", groups: [[{ type: "cancel", order: { market: 1, id: 1 } }]] };
+  const task = { key: { type: "seed", seed: toHex(seeds[1]) }, subaccount: 0, act };
   // On a busy machine the link may open too late for the first one.
-  for (let attempt = 0; attempt < 5 && (await counted("executed")) === 0; attempt++) await perform(act, { rpc: { ...rpc }, chainId });
+  for (let attempt = 0; attempt < 5 && (await counted("executed")) === 0; attempt++)
+    await perform(task, { rpc: { ...rpc }, chainId, checkpoint: "genesis" });
   t.ok((await counted("executed")) > 0);
 });
 

@@ -7,6 +7,7 @@ const PATHS = {
   unknown: "M16 2 28 9v14l-12 7L4 23V9zM12.500 12.500c0-5 7.500-5 7.500-.500 0 3-4 3-4 6.500M16 22v.500",
   proven: "M4 9l4 4 8-9",
   false: "M4 4l12 12M16 4 4 16",
+  lock: "M4 9h12v8H4zM7 9V6c0-4 6-4 6 0v3",
   open: "M10 3v8l4 3",
 } as const;
 

@@ -49,17 +49,29 @@ export function asShown<Value>(
   return checked?.ok !== true || isShown(checked) ? checked : { ok: false, reason: "otherEvent" };
 }
 
-export function Seal({ checked, what }: { readonly checked: Verdict<unknown> | undefined; readonly what: string }) {
+interface SealProps {
+  readonly checked: Verdict<unknown> | undefined;
+  readonly what: string;
+  /** For a table's cell: the details are left to the tooltip. */
+  readonly isShort?: boolean;
+}
+
+export function Seal({ checked, what, isShort }: SealProps) {
   if (checked === undefined) return <span class="seal open">checking…</span>;
   if (checked.ok) {
     return (
       <span class="seal proven" title={`${what}: more than two thirds of the validators have signed it; this browser has verified that`}>
-        <Icon name="proven" /> verified in your browser
+        <Icon name="proven" /> {isShort ? "verified" : "verified in your browser"}
       </span>
     );
   }
   const later = (NOT_YET as Partial<Record<Reason, string>>)[checked.reason];
-  if (later !== undefined) return <span class="seal open">{later}</span>;
+  if (later !== undefined)
+    return (
+      <span class="seal open" title={later}>
+        {isShort ? later.split(":")[0] : later}
+      </span>
+    );
   return (
     <strong class="seal false" role="alert">
       <Icon name="false" /> Invalid data from this node: {FALSE[checked.reason as keyof typeof FALSE]}

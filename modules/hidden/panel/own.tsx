@@ -3,11 +3,12 @@
 import { useEffect, useState } from "preact/hooks";
 import type { MarketInfo } from "../../../client/catalog.ts";
 import { runTask } from "../../../client/dashboard/proof/prove.ts";
+import type { Done } from "../../../client/dashboard/session.ts";
 import { useStore } from "../../../client/dashboard/store.ts";
 import { grouped } from "../../../client/dashboard/words.ts";
 import { Figures, fundsIn } from "../../margin/panel/shown.tsx";
-import type { Done } from "../../markets/panel/tasks.ts";
-import { AccountTitle, fieldsOf, SeedForm, Status, useActivity } from "../../markets/panel/trade.tsx";
+import { fieldsOf, Status, useActivity } from "../../markets/panel/activity.tsx";
+import { AccountTitle, SeedForm } from "../../markets/panel/login.tsx";
 import { borrowTrader, restoreTrader, trader } from "../../markets/panel/trader.ts";
 import type { HiddenAccountView } from "../client/accounts.ts";
 import type { Output } from "../client/views.ts";

@@ -1,8 +1,8 @@
 /** Decrypts the user's account, and proves and sends its operations, in the dashboard's worker. The seed comes with each task. */
 
+import type { Done } from "../../../client/dashboard/session.ts";
 import { createClient } from "../../../client/modules/client.ts";
 import { ClientError } from "../../../client/modules/errors.ts";
-import type { Done } from "../../markets/panel/tasks.ts";
 import type { HiddenAccountView, HiddenMove } from "../client/accounts.ts";
 import { type HiddenClient, hidden } from "../client/index.ts";
 import type { HiddenLimit } from "../client/orders.ts";

@@ -3,6 +3,7 @@
 import { useEffect } from "preact/hooks";
 import { type Catalog, formatGrains, type MarketInfo, parseGrains, parseSize, type TradedAsset } from "../../../client/catalog.ts";
 import { runTask } from "../../../client/dashboard/proof/prove.ts";
+import type { Done } from "../../../client/dashboard/session.ts";
 import { useStore } from "../../../client/dashboard/store.ts";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
 import { capitalized, grouped } from "../../../client/dashboard/words.ts";
@@ -10,8 +11,8 @@ import { InputError } from "../../../client/units.ts";
 import { t } from "../../../types/schema/index.ts";
 import { MARGIN_SUBACCOUNT as subaccount } from "../../margin/client/terms.ts";
 import { Figures, fundsIn } from "../../margin/panel/shown.tsx";
-import type { Done } from "../../markets/panel/tasks.ts";
-import { AccountTitle, fieldsOf, SeedForm, Status, useActivity } from "../../markets/panel/trade.tsx";
+import { fieldsOf, Status, useActivity } from "../../markets/panel/activity.tsx";
+import { AccountTitle, SeedForm } from "../../markets/panel/login.tsx";
 import { borrowTrader, restoreTrader, trader } from "../../markets/panel/trader.ts";
 import { lending } from "../api.ts";
 import { loanViewOf, type Output, sharesFor } from "../client/views.ts";

@@ -1,6 +1,7 @@
 /** Signs and sends the user's actions in the dashboard's worker. The seed comes with each action and is not kept. */
 
 import type { Node } from "../../../client/dashboard/proof/worker.ts";
+import type { Done } from "../../../client/dashboard/session.ts";
 import { accountFromSeed } from "../../../client/keys.ts";
 import { openSubaccount } from "../../../client/market_operations.ts";
 import { linked } from "../../../client/operations.ts";
@@ -9,7 +10,6 @@ import { fromHex } from "../../../types/bytes.ts";
 import type { Layout, Values } from "../../../types/modules/declaration.ts";
 import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
 import { margin } from "../../margin/api.ts";
-import type { Done } from "../../markets/panel/tasks.ts";
 import { describe } from "../../markets/panel/trading.ts";
 import { lending } from "../api.ts";
 

@@ -1,14 +1,26 @@
 /** The venue's view of the contracts in one asset: open interest, funds, and accounts by their distance to liquidation. One node's word. */
 
 import { useEffect, useState } from "preact/hooks";
-import { type Catalog, formatGrains, type TradedAsset } from "../../../client/catalog.ts";
+import { type Catalog, formatGrains, type MarketInfo, type TradedAsset } from "../../../client/catalog.ts";
 import { ask } from "../../../client/dashboard/ask.ts";
 import { after, whileSeen } from "../../../client/dashboard/attention.ts";
+import { Nothing } from "../../../client/dashboard/explorer/facts.tsx";
+import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
+import { useStore } from "../../../client/dashboard/store.ts";
+import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
 import { dateText, grouped, numberText, shortHash, spanText } from "../../../client/dashboard/words.ts";
 import { objectOf } from "../../../client/json.ts";
-import { bandNameOf, readRisk } from "../client/views.ts";
-import { Figures, fundsIn, type Listed, orDash, readAtRisk, readProfitTerms, readTotals, Table } from "./shown.tsx";
+import { t } from "../../../types/schema/index.ts";
+import { margin } from "../api.ts";
+import { bandNameOf, type ContractView, contractViewOf, readRisk, type StoredContract } from "../client/views.ts";
+import { Figures, fundsIn, orDash, Table } from "./shown.tsx";
+
+interface Listed {
+  readonly market: MarketInfo;
+  readonly stored: StoredContract;
+  readonly view: ContractView;
+}
 
 interface RiskProps {
   readonly node: string;
@@ -20,6 +32,38 @@ interface RiskProps {
 /** The query values every account, so it is asked less often than the others. */
 const EVERY_MS = 3_000;
 const ACCOUNTS_SHOWN = 15;
+
+const readContracts = t.object(margin.queries.contracts.output).read;
+const readProfitTerms = t.object(margin.queries.profitTerms.output).read;
+const readAtRisk = t.object(margin.queries.atRisk.output).read;
+const readTotals = t.object(margin.queries.totals.output).read;
+
+export function Page({ feed, node }: PageProps) {
+  const { verdict } = useStore(feed.state);
+  const catalog = useCatalog(node);
+  const response = useQuery(node, "margin/queries/contracts", readContracts);
+  const listed = (response?.contracts ?? []).flatMap((stored): Listed[] => {
+    const market = catalog?.markets.find((each) => each.market === stored.market);
+    return market === undefined ? [] : [{ market, stored, view: contractViewOf(market, stored) }];
+  });
+  return (
+    <>
+      <header class="market-head">
+        <h1>Risk</h1>
+      </header>
+      <p role="status" class="stalled">
+        {verdict.state !== "final" && `${verdict.word}. ${verdict.sentence}`}
+      </p>
+      {catalog === undefined || listed.length === 0 ? (
+        <Nothing answer={catalog && response !== undefined ? null : undefined} what="perpetuals" />
+      ) : (
+        [...Map.groupBy(listed, ({ stored }) => stored.asset)].map(([asset, contracts]) => (
+          <Risk key={asset} node={node} catalog={catalog} quote={(contracts[0] as Listed).market.quote} contracts={contracts} />
+        ))
+      )}
+    </>
+  );
+}
 
 function useRisk({ node, catalog, quote: { asset } }: RiskProps) {
   const [risk, setRisk] = useState<Awaited<ReturnType<typeof readRisk>> | null>(undefined);
@@ -39,7 +83,7 @@ function useRisk({ node, catalog, quote: { asset } }: RiskProps) {
   return risk;
 }
 
-export function Risk(props: RiskProps) {
+function Risk(props: RiskProps) {
   const { node, quote, contracts } = props;
   const risk = useRisk(props);
   const totals = useQuery(node, "margin/queries/totals", readTotals)?.assets.find(({ asset }) => asset === quote.asset);

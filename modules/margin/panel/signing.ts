@@ -1,49 +1,113 @@
-/** Proves positions, and signs and sends the user's actions, in the dashboard's worker. The seed comes with each action and is not kept. */
+/** Signs and sends a trader's actions, in the worker. The key comes with each action, and is not kept beyond it. */
 
-import type { Verdict } from "../../../client/dashboard/proof/questions.ts";
+import { signerOf } from "../../../client/dashboard/proof/signer_of.ts";
 import type { Node } from "../../../client/dashboard/proof/worker.ts";
-import { accountFromSeed } from "../../../client/keys.ts";
-import { cancelOrder, openSubaccount, placeOrder } from "../../../client/market_operations.ts";
-import { verifyTableProof } from "../../../client/modules/table_proof.ts";
-import { linked } from "../../../client/operations.ts";
-import { createTrader } from "../../../client/trader.ts";
-import { fromHex } from "../../../types/bytes.ts";
+import { isNotFound } from "../../../client/http.ts";
+import { cancelAllOrders, cancelOrder, deposit, openSubaccount, placeOrder, withdraw } from "../../../client/market_operations.ts";
+import { linked, openAccount } from "../../../client/operations.ts";
+import type { Rpc } from "../../../client/rpc.ts";
+import { createTrader, type Trader } from "../../../client/trader.ts";
+import type { AccountId } from "../../../types/ids.ts";
 import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
-import { tableRoutesOf } from "../../../types/rpc/module_routes.ts";
-import type { Done } from "../../markets/panel/tasks.ts";
-import { describe } from "../../markets/panel/trading.ts";
+import type { Operation } from "../../../types/transactions/transaction.ts";
+import { type Advice, describe } from "../../markets/panel/trading.ts";
 import { margin } from "../api.ts";
-import type { MarginTask, PositionQuestion } from "./tasks.ts";
+import { limitFieldOf } from "../wire/contracts.ts";
+import type { Act, Sent, SignedTask, Step } from "./tasks.ts";
 
-const HINTS = {
-  freeTooLow: "Equity does not cover the initial margin. Deposit more, or trade less.",
-  subaccountNotFound: "Deposit margin first.",
-};
-
-export async function provePosition({ type: _, ...key }: PositionQuestion, { call, light }: Node): Promise<Verdict<number>> {
-  const table = margin.tables.positions;
-  const shown = await call(tableRoutesOf(margin, table).prove, { ...key, fast: 1 });
-  if (!shown.ok) return { ok: false, reason: shown.failure.type === "refused" ? "notCertified" : "unanswered" };
-  const certified = await light.verifyStateRoot(shown.value);
-  if (!certified.ok) return certified;
-  const verdict = verifyTableProof({ api: margin, table, key, root: certified.value, proof: shown.value.proof ?? new Uint8Array(0) });
-  if (verdict.ok) return { ...certified, value: Number(verdict.value?.long ?? 0) - Number(verdict.value?.short ?? 0) };
-  return { ok: false, reason: verdict.reason === "malformed" || verdict.reason === "wrongDeclaration" ? "malformedProof" : verdict.reason };
+interface Sender {
+  readonly rpc: Rpc;
+  readonly trader: Trader;
+  readonly owner: AccountId;
+  readonly subaccount: number;
 }
 
-export async function perform({ seed, subaccount, act }: MarginTask, { rpc, chainId }: Pick<Node, "rpc" | "chainId">): Promise<Done> {
-  const account = accountFromSeed(fromHex(seed));
+const MARGIN_HINTS: Advice = {
+  freeTooLow: "Equity does not cover the initial margin. Deposit more, or trade less.",
+  subaccountNotFound: "Deposit margin first.",
+  noMarginAccount: "Deposit margin first.",
+  tooManyTriggers: "An account has at most 16 stop and take-profit orders. Cancel one.",
+  triggerReached: "The mark price has already passed the trigger price.",
+  badTrigger: 'It may be below the minimum order or above your limit, or this chain may lack "Remainder rests".',
+  triggerNotFound: "It has fired or ended meanwhile.",
+};
+
+/** Actions that overlap share one trader, or they could choose the same nonce. */
+const busy = new Map<AccountId, { readonly trader: Trader; users: number }>();
+
+export const identify = (seed: string): AccountId | undefined => signerOf({ type: "seed", seed })?.id;
+
+export async function perform({ key, subaccount, act }: SignedTask, node: Pick<Node, "rpc" | "chainId" | "checkpoint">): Promise<Sent> {
+  const { rpc, chainId, checkpoint } = node;
+  const account = signerOf(key);
   if (account === undefined) return { isDone: false, text: "A seed has 64 hex digits." };
-  const { send } = createTrader({ rpc, chainId, account, checkpoint: "genesis" });
-  if (act.type === "cancel") return describe(await send([cancelOrder({ subaccount, market: act.market, id: act.id })]), HINTS);
-  if (act.type === "place") {
-    const done = describe(await send([placeOrder({ ...act.order, subaccount })]), HINTS);
-    return done.isDone ? { ...done, orderId: act.order.id } : done;
+  const shared = busy.get(account.id) ?? { trader: createTrader({ rpc, chainId, account, checkpoint }), users: 0 };
+  busy.set(account.id, shared);
+  shared.users++;
+  try {
+    const sender = { rpc, trader: shared.trader, owner: key.type === "agent" ? key.owner : account.id, subaccount };
+    return await (act.type === "trade" ? trade(sender, act.groups) : move(sender, act));
+  } finally {
+    if (--shared.users === 0) busy.delete(account.id);
   }
-  const isNew = act.type === "deposit" && !(await rpc.subaccount({ owner: account.id, number: subaccount })).ok;
-  const layout = margin.operations[act.type];
+}
+
+async function trade(sender: Sender, groups: readonly (readonly Step[])[]): Promise<Sent> {
+  const { rpc, trader, owner, subaccount } = sender;
+  const result = await trader.send(groups.flatMap((steps) => linked(steps.flatMap((step) => operationsOf(step, subaccount)))));
+  const done = describe(result, subaccount === 0 ? {} : MARGIN_HINTS);
+  const steps = groups.flat();
+  if (done.isDone && steps.every(({ type }) => type.startsWith("cancel"))) return { ...done, text: "Cancelled." };
+  const order = steps.find((step) => step.type === "place")?.order;
+  if (!done.isDone || order === undefined || result.type !== "executed") return done;
+  const sent = { ...done, order: { market: order.market, subaccount, id: order.id } };
+  const bracket = steps.flatMap((step) => (step.type === "placeTrigger" ? [[{ ...step, type: "cancelTrigger" } as const]] : []));
+  if (bracket.length === 0) return sent;
+  // An entry that ends without a fill would leave its take-profit and stop-loss behind, to close some later position.
+  const entry = await rpc.order({ owner, number: subaccount, id: order.id, from: result.status.height });
+  if (!entry.ok || entry.value.status !== "gone" || entry.value.filledSize > 0) return sent;
+  if ((await trade(sender, bracket)).isDone) return sent;
+  return { isDone: false, text: "The order was not filled, but its take-profit and stop-loss remain. Cancel them under Open orders." };
+}
+
+function operationsOf(step: Step, subaccount: number): readonly Operation[] {
+  switch (step.type) {
+    case "place":
+      return [placeOrder({ ...step.order, subaccount })];
+    case "cancel":
+      return [cancelOrder({ ...step.order, subaccount })];
+    case "cancelAll":
+      return [cancelAllOrders({ subaccount })];
+    case "placeTrigger":
+      return marginOperation(step.type, { ...step.trigger, limit: limitFieldOf(step.trigger), subaccount });
+    case "cancelTrigger":
+      return marginOperation(step.type, { ...step.trigger, subaccount });
+    default:
+      return step satisfies never;
+  }
+}
+
+/** Money between the subaccounts passes through the main account. All is linked, so nothing is opened or paid for a move that fails. */
+async function move({ rpc, trader, owner, subaccount }: Sender, { from, to, asset, grains }: Act & { type: "move" }): Promise<Sent> {
+  const operations: Operation[] = [];
+  if (from !== "main") {
+    const [own, genesis] = await Promise.all([rpc.account({ account: owner, asset }, { nonces: 0 }), rpc.genesis()]);
+    // CS14: a cold fee account is revived before the transaction runs, so opening it would fail.
+    const isClosed = own.ok && own.value.available === undefined && genesis.ok && asset !== genesis.value.genesis.parameters.feeAsset;
+    if (isClosed) operations.push(openAccount({ account: owner, asset }));
+    operations.push(...(from === "spot" ? [withdraw({ asset, grains })] : marginOperation("withdraw", { subaccount, grains })));
+  }
+  if (to !== "main") {
+    const number = to === "spot" ? 0 : subaccount;
+    if (isNotFound(await rpc.subaccount({ owner, number }))) operations.push(openSubaccount({ subaccount: number }));
+    operations.push(...(to === "spot" ? [deposit({ asset, grains })] : marginOperation("deposit", { subaccount, asset, grains })));
+  }
+  return describe(await trader.send(linked(operations)), { freeTooLow: "Open orders reserve a part. Move less, or cancel them." });
+}
+
+function marginOperation(name: "deposit" | "withdraw" | "placeTrigger" | "cancelTrigger", fields: object): readonly Operation[] {
+  const layout = margin.operations[name];
   const payload = new Uint8Array(layout.bytes);
-  layout.encode({ ...act.fields, subaccount } as never, payload, 0);
-  const slots = encodeLongOperation({ module: margin.id, operation: layout.number, payload });
-  return describe(await send(isNew ? linked([openSubaccount({ subaccount }), ...slots]) : slots), HINTS);
+  layout.encode(fields as never, payload, 0);
+  return encodeLongOperation({ module: margin.id, operation: layout.number, payload });
 }

@@ -1,7 +1,10 @@
-/** The tasks that the panel sends to the dashboard's worker. */
+/** The tasks that the trading screen sends to the worker. Prices are in ticks, sizes in lots, and money is in scaled base units. */
 
-import type { NewOrder } from "../../../client/market_operations.ts";
+import type { SigningKey } from "../../../client/dashboard/proof/signing_key.ts";
+import type { Done } from "../../../client/dashboard/session.ts";
+import type { NewOrder, OrderName } from "../../../client/market_operations.ts";
 import type { AccountId } from "../../../types/ids.ts";
+import type { Output } from "../client/views.ts";
 
 /** Proves the signed lots of a position. */
 export interface PositionQuestion {
@@ -11,15 +14,32 @@ export interface PositionQuestion {
   readonly market: number;
 }
 
-export type MarginAct =
-  | { readonly type: "place"; readonly order: NewOrder }
-  | { readonly type: "cancel"; readonly market: number; readonly id: number }
-  /** An operation of the module, with all its fields but the subaccount. */
-  | { readonly type: "deposit" | "withdraw" | "placeTrigger" | "cancelTrigger"; readonly fields: object };
+export type Trigger = Output<"health">["triggers"][number];
 
-export interface MarginTask {
-  readonly type: "margin";
-  readonly seed: string;
+export type Step =
+  | { readonly type: "place"; readonly order: NewOrder }
+  | { readonly type: "cancel"; readonly order: OrderName }
+  | { readonly type: "cancelAll" }
+  | { readonly type: "placeTrigger"; readonly trigger: Trigger }
+  | { readonly type: "cancelTrigger"; readonly trigger: Pick<Trigger, "id" | "market"> };
+
+/** Where money can be: in the owner's main account, in the spot subaccount 0, or in a margin account. */
+export type Pocket = "main" | "spot" | "margin";
+
+export type Act =
+  /** One transaction of a subaccount. The steps of a group succeed or fail together. */
+  | { readonly type: "trade"; readonly groups: readonly (readonly Step[])[] }
+  /** `subaccount` of the task is the margin account. */
+  | { readonly type: "move"; readonly from: Pocket; readonly to: Pocket; readonly asset: number; readonly grains: number };
+
+export interface SignedTask {
+  readonly type: "signed";
+  readonly key: SigningKey;
   readonly subaccount: number;
-  readonly act: MarginAct;
+  readonly act: Act;
+}
+
+export interface Sent extends Done {
+  /** The order that the chain accepted. */
+  readonly order?: { readonly market: number; readonly subaccount: number; readonly id: number };
 }

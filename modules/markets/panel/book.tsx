@@ -1,10 +1,11 @@
-/** The order book: a depth chart, then asks above bids, with bars for the cumulative size. Each price is a button that fills the order form. */
+/** The order book: asks above bids, with bars for the cumulative size, and a depth chart. Each price is a button that fills the order form. */
 
+import { useState } from "preact/hooks";
 import type { MarketInfo } from "../../../client/catalog.ts";
 import { priceText, sizeText } from "../../../client/dashboard/units.ts";
 import type { Level, ShownBook } from "./responses.ts";
 
-interface Depth extends Level {
+interface Depth extends Pick<Level, "price" | "size"> {
   /** The size at this price and all better ones. */
   readonly total: number;
 }
@@ -14,25 +15,29 @@ interface BookProps {
   readonly choosePrice: (ticks: number) => void;
 }
 
-const LEVELS_SHOWN = 8;
+const LEVELS_SHOWN = 11;
+/** In ticks. */
+const GROUPINGS = [1, 10, 100, 1_000] as const;
 
-function depthOf(levels: readonly Level[]): readonly Depth[] {
+/** `round` moves a price away from the middle of the book, so that a group never looks better than its orders. */
+function depthOf(levels: readonly Level[], round: (price: number) => number): readonly Depth[] {
   let total = 0;
-  return levels.slice(0, LEVELS_SHOWN).map((level) => {
-    total += level.size;
-    return { ...level, total };
+  return [...Map.groupBy(levels, ({ price }) => round(price))].slice(0, LEVELS_SHOWN).map(([price, group]) => {
+    const size = group.reduce((sum, level) => sum + level.size, 0);
+    total += size;
+    return { price, size, total };
   });
 }
 
 export function Book({ market, book, choosePrice }: BookProps & { readonly book: ShownBook | undefined }) {
-  const [asks, bids] = [depthOf(book?.asks ?? []), depthOf(book?.bids ?? [])];
+  const [step, setStep] = useState(1);
+  const asks = depthOf(book?.asks ?? [], (price) => step * Math.ceil(price / step));
+  const bids = depthOf(book?.bids ?? [], (price) => step * Math.floor(price / step));
   const most = Math.max(1, asks.at(-1)?.total ?? 0, bids.at(-1)?.total ?? 0);
-  const [ask, bid] = [asks[0], bids[0]];
+  const [ask, bid] = [book?.asks[0], book?.bids[0]];
   return (
-    <section class="panel book" aria-labelledby="book-title">
-      <h2 id="book-title">Order book</h2>
-      <DepthChart asks={asks} bids={bids} most={most} />
-      <table>
+    <div class="book">
+      <table aria-label="Order book">
         <thead>
           <tr>
             <th scope="col">Price ({market.quote.symbol})</th>
@@ -42,17 +47,27 @@ export function Book({ market, book, choosePrice }: BookProps & { readonly book:
         </thead>
         <Side name="asks" levels={asks} most={most} market={market} choosePrice={choosePrice} />
         <tbody>
-          <tr>
-            <td colSpan={3} class="soft">
+          <tr class="spread">
+            <td>
+              <select aria-label="Price grouping" value={step} onChange={(event) => setStep(Number(event.currentTarget.value))}>
+                {GROUPINGS.map((each) => (
+                  <option key={each} value={each}>
+                    {priceText(market, each)}
+                  </option>
+                ))}
+              </select>
+            </td>
+            <td colSpan={2}>
               {ask === undefined || bid === undefined
                 ? `No ${ask === undefined ? (bid === undefined ? "orders" : "asks") : "bids"}`
-                : `Spread ${priceText(market, ask.price - bid.price)}`}
+                : `Spread ${priceText(market, ask.price - bid.price)} · ${(100 * (1 - bid.price / ask.price)).toFixed(3)}%`}
             </td>
           </tr>
         </tbody>
         <Side name="bids" levels={bids} most={most} market={market} choosePrice={choosePrice} />
       </table>
-    </section>
+      <DepthChart asks={asks} bids={bids} most={most} />
+    </div>
   );
 }
 
@@ -62,7 +77,7 @@ function DepthChart({ asks, bids, most }: { readonly asks: readonly Depth[]; rea
   if (ask === undefined || bid === undefined) return null;
   const middle = (ask.price + bid.price) / 2;
   // The chart ends where the shorter side does, or one distant order would squeeze all others.
-  const reach = 1 + Math.min((asks.at(-1) ?? ask).price - middle, middle - (bids.at(-1) ?? bid).price);
+  const reach = Math.max(ask.price - bid.price, 1 + Math.min((asks.at(-1) ?? ask).price - middle, middle - (bids.at(-1) ?? bid).price));
   const [low, high] = [middle - reach, middle + reach];
   const across = (price: number): number => Math.max(0, Math.min(100, (50 * (price - low)) / reach));
   const stairs = (levels: readonly Depth[], end: number): string =>
@@ -92,8 +107,9 @@ function Side({ name, levels, most, market, choosePrice }: SideProps) {
         </tr>
       );
     return (
-      <tr key={rank} style={{ "--share": `${(100 * level.total) / most}%` }}>
+      <tr key={rank}>
         <th scope="row">
+          <i style={{ width: `${(100 * level.total) / most}%` }} />
           <button type="button" title="Use this price" onClick={() => choosePrice(level.price)}>
             {priceText(market, level.price)}
           </button>

@@ -7,7 +7,9 @@ import {
   createChart,
   HistogramSeries,
   type IChartApi,
+  type IPriceLine,
   type ISeriesPrimitive,
+  LineStyle,
   type Logical,
   type UTCTimestamp,
 } from "lightweight-charts";
@@ -24,7 +26,18 @@ export interface CandleChartOptions {
   readonly onHover: (startMs: number | undefined) => void;
 }
 
+/** A horizontal line at one of the trader's own prices, in ticks. */
+export interface PriceLine {
+  readonly price: number;
+  readonly title: string;
+  /** The name of a colour of the style sheet. */
+  readonly tone: "good" | "bad" | "wait" | "soft";
+  readonly isDashed: boolean;
+}
+
 export interface CandleChart {
+  /** Replaces all lines. */
+  mark(lines: readonly PriceLine[]): void;
   /** Keeps the user's zoom and scroll position. */
   show(candles: readonly Candle[]): void;
   /** A factor above 1 zooms in. */
@@ -32,15 +45,14 @@ export interface CandleChart {
   remove(): void;
 }
 
-const CANDLE_PIXELS = 10;
+const CANDLE_PIXELS = 9;
 /** The part of the chart's height that volume takes. */
 const VOLUME_SHARE = 0.18;
 
 export function createCandleChart(frame: HTMLElement, { priceText, timeText, bands, onHover }: CandleChartOptions): CandleChart {
   const chart = createFrame(frame, timeText);
-  const [up, down] = [colour("accent"), colour("bad")];
+  const [up, down] = [colour("good"), colour("bad")];
   const volume = chart.addSeries(HistogramSeries, {
-    color: colour("line"),
     priceScaleId: "",
     lastValueVisible: false,
     priceLineVisible: false,
@@ -56,13 +68,34 @@ export function createCandleChart(frame: HTMLElement, { priceText, timeText, ban
   volume.priceScale().applyOptions({ scaleMargins: { top: 1 - VOLUME_SHARE, bottom: 0 } });
   prices.priceScale().applyOptions({ scaleMargins: { top: 0.08, bottom: VOLUME_SHARE + 0.05 } });
   let shown: readonly Candle[] = [];
+  let marked: readonly IPriceLine[] = [];
+  // The style sheet has them as #rrggbb.
+  const [upArea, downArea] = [`${up}50`, `${down}50`];
   prices.attachPrimitive(faultBands(chart, { bands, candles: () => shown }));
   chart.subscribeCrosshairMove(({ time }) => onHover(typeof time === "number" ? 1_000 * time : undefined));
   return {
     show(candles) {
       shown = candles;
       prices.setData(candles.map(({ startMs, open, high, low, close }) => ({ time: secondsOf(startMs), open, high, low, close })));
-      volume.setData(candles.map(({ startMs, size }) => ({ time: secondsOf(startMs), value: size })));
+      volume.setData(
+        candles.map(({ startMs, size, open, close }) => ({
+          time: secondsOf(startMs),
+          value: size,
+          color: close < open ? downArea : upArea,
+        })),
+      );
+    },
+    mark(lines) {
+      for (const line of marked) prices.removePriceLine(line);
+      marked = lines.map(({ price, title, tone, isDashed }) =>
+        prices.createPriceLine({
+          price,
+          title,
+          color: colour(tone),
+          lineWidth: 1,
+          lineStyle: isDashed ? LineStyle.Dashed : LineStyle.Solid,
+        }),
+      );
     },
     zoom(factor) {
       const range = chart.timeScale().getVisibleLogicalRange();
@@ -83,16 +116,17 @@ function createFrame(frame: HTMLElement, timeText: (timeMs: number) => string): 
       background: { type: ColorType.Solid, color: colour("panel") },
       textColor: colour("soft"),
       fontFamily: getComputedStyle(frame).fontFamily,
+      fontSize: 11,
       // The logo needs an inline style sheet, which the content security policy forbids. candles.tsx shows the attribution instead.
       attributionLogo: false,
     },
-    grid: { vertLines: { visible: false }, horzLines: { color: colour("line") } },
+    grid: { vertLines: { color: colour("grid") }, horzLines: { color: colour("grid") } },
     crosshair: { mode: CrosshairMode.Normal, vertLine: crosshair, horzLine: crosshair },
     rightPriceScale: { borderVisible: false, entireTextOnly: true },
     timeScale: {
       borderVisible: false,
       barSpacing: CANDLE_PIXELS,
-      rightOffset: 3,
+      rightOffset: 6,
       allowBoldLabels: false,
       tickMarkMaxCharacterLength: timeText(0).length + 2,
       tickMarkFormatter: formatTime,

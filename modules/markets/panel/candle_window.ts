@@ -2,7 +2,15 @@
 
 import type { Candle } from "./responses.ts";
 
-export const SPANS_MS = { "1s": 1_000, "1m": 60_000, "1h": 3_600_000, "1d": 86_400_000 } as const;
+export const SPANS_MS = {
+  "1s": 1_000,
+  "1m": 60_000,
+  "5m": 300_000,
+  "15m": 900_000,
+  "1h": 3_600_000,
+  "4h": 14_400_000,
+  "1d": 86_400_000,
+} as const;
 export type Span = keyof typeof SPANS_MS;
 
 const COUNT_FIRST = 600;

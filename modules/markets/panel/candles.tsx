@@ -7,7 +7,7 @@ import { after, whileSeen } from "../../../client/dashboard/attention.ts";
 import type { Band } from "../../../client/dashboard/feed/testnet.ts";
 import { useScheme } from "../../../client/dashboard/look/scheme.ts";
 import { priceText, sizeText } from "../../../client/dashboard/units.ts";
-import { type CandleChart, createCandleChart } from "./candle_chart.ts";
+import { type CandleChart, createCandleChart, type PriceLine } from "./candle_chart.ts";
 import { countToAsk, mergeCandles, type Span } from "./candle_window.ts";
 import { type Candle, candlesOf } from "./responses.ts";
 
@@ -15,16 +15,30 @@ const EVERY_MS = 1_000;
 const ZOOM = 1.5;
 const NONE: readonly Candle[] = [];
 
+const DAY_AND_TIME = { day: "numeric", month: "short", hour: "2-digit", minute: "2-digit" } as const;
+
 /** Times are local. A daily candle starts at midnight UTC, so its date is in UTC. */
 const TIME_FORMATS: Readonly<Record<Span, Intl.DateTimeFormatOptions>> = {
   "1s": { timeStyle: "medium" },
   "1m": { timeStyle: "short" },
-  "1h": { day: "numeric", month: "short", hour: "2-digit", minute: "2-digit" },
+  "5m": DAY_AND_TIME,
+  "15m": DAY_AND_TIME,
+  "1h": DAY_AND_TIME,
+  "4h": DAY_AND_TIME,
   "1d": { dateStyle: "medium", timeZone: "UTC" },
 };
 
-export function Candles({ node, market, bands }: { readonly node: string; readonly market: MarketInfo; readonly bands: readonly Band[] }) {
-  const [span, setSpan] = useState<Span>("1s");
+interface CandlesProps {
+  readonly node: string;
+  readonly market: MarketInfo;
+  readonly span: Span;
+  readonly setSpan: (span: Span) => void;
+  readonly lines: readonly PriceLine[];
+  /** The faults of a testnet. */
+  readonly bands: readonly Band[];
+}
+
+export function Candles({ node, market, span, setSpan, lines, bands }: CandlesProps) {
   const [hoveredMs, setHoveredMs] = useState<number | undefined>(undefined);
   const candles = useCandles(node, market.market, span);
   const frame = useRef<HTMLDivElement>(null);
@@ -46,8 +60,10 @@ export function Candles({ node, market, bands }: { readonly node: string; readon
     return () => made.remove();
   }, [span, scheme]);
   useEffect(() => chart.current?.show(candles), [candles, bands, span, scheme]);
+  useEffect(() => chart.current?.mark(lines), [JSON.stringify(lines), span, scheme]);
 
   const shown = candles.find(({ startMs }) => startMs === hoveredMs) ?? candles.at(-1);
+  const described = lines.map(({ title, price }) => `${title} at ${priceText(market, price)}`);
   return (
     <section class="panel candles" aria-label="Candles">
       <div class="spans">
@@ -64,7 +80,7 @@ export function Candles({ node, market, bands }: { readonly node: string; readon
         </button>
       </div>
       <p class="ohlc soft">{shown === undefined ? "No trades yet." : <Values market={market} candle={shown} />}</p>
-      <div class="plot" ref={frame} role="img" aria-label={`Candles of ${span} in ${market.symbol}`} />
+      <div class="plot" ref={frame} role="img" aria-label={[`Candles of ${span} in ${market.symbol}`, ...described].join("; ")} />
       {/* The library's licence requires this notice and this link. */}
       <small class="credit">
         TradingView Lightweight Charts™ Copyright (c) 2025{" "}

@@ -7,6 +7,7 @@ import { type OrderPreview, type PreviewedOrder, previewOrder } from "../../../c
 import { InputError } from "../../../client/units.ts";
 import type { OrderMode } from "../../../types/markets/market_operation.ts";
 import type { Side } from "../../../types/markets/markets.ts";
+import { smallFundsIn, uncut } from "./numbers.ts";
 import type { Outcome } from "./responses.ts";
 
 /** What the user has entered in the form. A market order ignores `price`. */
@@ -29,6 +30,8 @@ export interface Estimate {
 export function estimateOf(market: MarketInfo, draft: Draft, known: Pick<PreviewedOrder, "book" | "holding">): Estimate {
   const { side, mode, size, price } = draft;
   if (size.trim() === "" || (mode !== "market" && price.trim() === "")) return { order: undefined, rows: [], warning: undefined };
+  if (mode === "market" && (side === "buy" ? known.book?.asks : known.book?.bids)?.[0] === undefined)
+    return { order: undefined, rows: [], warning: `Nobody is ${side === "buy" ? "selling" : "buying"} now. Place a limit order instead.` };
   try {
     const preview = previewOrder(market, { side, size, price: mode === "market" ? undefined : price, ...known });
     const order = { side, mode: mode === "market" ? "immediateOrCancel" : mode, price: preview.ticks, size: preview.lots } as const;
@@ -41,20 +44,21 @@ export function estimateOf(market: MarketInfo, draft: Draft, known: Pick<Preview
 
 function rowsOf({ base, quote, isContract }: MarketInfo, { side, mode }: Draft, preview: OrderPreview): Estimate["rows"] {
   const { immediate, reserve, makerFee } = preview;
-  const money = (amount: string): string => `${grouped(amount)} ${quote.symbol}`;
+  const money = (amount: string, asset = quote): string => `${smallFundsIn(asset, amount)} ${asset.symbol}`;
+  const price = (decimal: string): string => `${grouped(decimal)} ${quote.symbol}`;
   const isWhole = immediate?.size === preview.size;
   const trades = immediate !== undefined && mode !== "postOnly" && (isWhole || mode !== "fillOrKill");
   const rests = mode === "postOnly" ? immediate === undefined : mode === "limit" && !isWhole;
-  const rows: [string, string][] = mode === "market" ? [["Worst price", money(preview.price)]] : [];
+  const rows: [string, string][] = mode === "market" ? [["Worst price", price(preview.price)]] : [];
   if (trades) {
     if (!isWhole) rows.push(["Fills now", `${grouped(immediate.size)} ${base.symbol}`]);
-    rows.push(["Average price", money(immediate.averagePrice)], ["Value", money(immediate.value)], ["Taker fee", money(immediate.fee)]);
+    rows.push(["Average price", price(immediate.averagePrice)], ["Value", money(immediate.value)], ["Taker fee", money(immediate.fee)]);
     if (!isContract) rows.push([side === "buy" ? "You pay" : "You receive", money(immediate.total)]);
   } else if (rests) {
     const isRebate = makerFee.startsWith("-");
     rows.push(["Value", money(preview.value)], [isRebate ? "Maker rebate" : "Maker fee", money(makerFee.replace("-", ""))]);
   }
-  if (rests && !isContract) rows.push(["Reserved", `${grouped(reserve.amount)} ${reserve.asset.symbol}`]);
+  if (rests && !isContract) rows.push(["Reserved", money(reserve.amount, side === "buy" ? quote : uncut(base))]);
   return rows;
 }
 
@@ -73,6 +77,11 @@ const ENDS: Readonly<Record<string, string>> = {
   lossLimit: "ended at the loss limit",
   wouldTake: "would have traded at once, so it was cancelled",
   cancelled: "was cancelled",
+  time: "has expired",
+  band: "was cancelled, because its price is too far from the market's",
+  sameOwner: "was cancelled, because it would have traded with your own order",
+  money: "was cancelled for lack of funds or margin",
+  marketClosed: "was cancelled, because the market does not trade now",
 };
 
 export function outcomeText(market: MarketInfo, { filledSize, openSize, averagePrice, why }: Outcome): string {

@@ -9,7 +9,7 @@ import { clockText } from "../../../client/dashboard/words.ts";
 import { type Fill, fillsOf } from "./responses.ts";
 
 const EVERY_MS = 700;
-const SHOWN = 10;
+const SHOWN = 26;
 
 export function Tape({ node, market }: { readonly node: string; readonly market: MarketInfo }) {
   const [fills, setFills] = useState<readonly Fill[]>([]);
@@ -31,30 +31,28 @@ export function Tape({ node, market }: { readonly node: string; readonly market:
     };
   }, [node, market.market]);
   return (
-    <section class="panel tape" aria-labelledby="tape-title">
-      <h2 id="tape-title">Trades</h2>
-      {fills.length === 0 && <p class="soft">No recent trades.</p>}
-      <table>
+    <div class="tape">
+      <table aria-label="Trades">
         <thead>
           <tr>
-            <th scope="col">Time</th>
             <th scope="col">Price ({market.quote.symbol})</th>
             <th scope="col">Size ({market.base.symbol})</th>
+            <th scope="col">Time</th>
           </tr>
         </thead>
         <tbody>
           {fills.map(({ height, index, timeMs, price, size, taker }) => (
             <tr key={`${height}.${index}`}>
-              <td class="soft">{clockText(timeMs).slice(0, 8)}</td>
               <th scope="row" class={taker}>
-                {taker === "buy" ? "▲ " : taker === "sell" ? "▼ " : "◆ "}
-                {priceText(market, price)}
+                {priceText(market, price)} <small>{taker === "buy" ? "▲" : taker === "sell" ? "▼" : "◆"}</small>
               </th>
               <td>{sizeText(market, size)}</td>
+              <td class="dim">{clockText(timeMs).slice(0, 8)}</td>
             </tr>
           ))}
         </tbody>
       </table>
-    </section>
+      {fills.length === 0 && <p class="empty">No recent trades.</p>}
+    </div>
   );
 }

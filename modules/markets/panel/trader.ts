@@ -1,6 +1,7 @@
 /** The account that trades in this tab. A seed that the user has entered is kept only in memory. An account that a testnet has lent holds
  *  test funds, so it is also kept in the tab's session storage and survives a reload. */
 
+import type { Done, Session, Signed } from "../../../client/dashboard/session.ts";
 import { createStore } from "../../../client/dashboard/store.ts";
 import { objectOf, textOf } from "../../../client/json.ts";
 import type { AccountId } from "../../../types/ids.ts";
@@ -13,6 +14,21 @@ export interface Trader {
 const BORROWED = "sealstone-borrowed-account";
 
 export const trader = createStore<Trader | undefined>(undefined);
+
+const owner = createStore<AccountId | undefined>(undefined);
+trader.follow(() => owner.set(trader.value?.account));
+
+async function signWithSeed<Result extends Done>(_: string, send: Signed<Result>): Promise<Result | Done> {
+  return trader.value === undefined ? { isDone: false, text: "Enter a seed first." } : send({ type: "seed", seed: trader.value.seed });
+}
+
+/** The dashboard's session: the seed signs everything, without a prompt. */
+export const seedSession: Session = {
+  account: owner,
+  logIn: () => document.querySelector<HTMLElement>("input[name=seed]")?.focus(),
+  trade: signWithSeed,
+  asOwner: signWithSeed,
+};
 
 /** Restores the account that this tab has borrowed from this testnet. */
 export function restoreTrader(testnetId: string): void {

@@ -1,50 +1,22 @@
-/** Signs and sends the user's orders, in the dashboard's worker. The seed comes with each action and is not kept. */
+/** Describes the result of a signed action in a trader's words. */
 
 import { isCause, resultText, spelledOut } from "../../../client/dashboard/explorer/reasons.ts";
+import type { Done } from "../../../client/dashboard/session.ts";
 import type { RpcFailure } from "../../../client/http.ts";
-import { accountFromSeed } from "../../../client/keys.ts";
-import { cancelOrder, deposit, openSubaccount, placeOrder, withdraw } from "../../../client/market_operations.ts";
-import { linked } from "../../../client/operations.ts";
-import type { Rpc } from "../../../client/rpc.ts";
-import { createTrader, type TradeResult } from "../../../client/trader.ts";
-import { tryFromHex } from "../../../types/bytes.ts";
-import type { ChainId } from "../../../types/ids.ts";
-import type { Act, Done } from "./tasks.ts";
+import type { TradeResult } from "../../../client/trader.ts";
 
 /** By the name of a result code. */
 export type Advice = Readonly<Record<string, string>>;
 
 const HINTS: Advice = {
   freeTooLow: "Deposit more, or cancel an order.",
+  fundsTooLow: "The main account has less than that, once the transaction fee is paid.",
   subaccountExists: "The node was behind; send it again.",
   subaccountNotFound: "Deposit first.",
+  orderNotFound: "It has been filled or cancelled meanwhile.",
+  openSizeDiffers: "A part of the order was filled meanwhile, so nothing was changed.",
+  noRight: "Log in again to renew this browser's permission to trade.",
 };
-
-export async function perform(act: Act, { rpc, chainId }: { readonly rpc: Rpc; readonly chainId: ChainId }): Promise<Done> {
-  const account = accountFromSeed(tryFromHex(act.seed) ?? new Uint8Array(0));
-  if (account === undefined) return { isDone: false, text: "A seed has 64 hex digits." };
-  const trader = createTrader({ rpc, chainId, account, checkpoint: "genesis" });
-  switch (act.type) {
-    case "identify":
-      return { isDone: true, text: account.id };
-    case "withdraw":
-      return describe(await trader.send([withdraw({ asset: act.asset, grains: act.grains })]));
-    case "deposit": {
-      const moved = deposit({ asset: act.asset, grains: act.grains });
-      const known = await rpc.subaccount({ owner: account.id, number: 0 });
-      // A subaccount costs money, so none is opened for a deposit that fails.
-      return describe(await trader.send(known.ok ? [moved] : linked([openSubaccount(), moved])));
-    }
-    case "place": {
-      const done = describe(await trader.send([placeOrder(act.order)]));
-      return done.isDone ? { ...done, orderId: act.order.id } : done;
-    }
-    case "cancel":
-      return describe(await trader.send([cancelOrder({ market: act.market, id: act.id })]));
-    default:
-      return act satisfies never;
-  }
-}
 
 const describeFailure = (failure: RpcFailure): string =>
   failure.type === "refused" ? `${failure.message}; ${failure.advice}` : "the node does not respond.";

@@ -1,4 +1,4 @@
-/** What the panel runs in the dashboard's worker: proofs of holdings and trades, and signing orders. */
+/** What the panel runs in the dashboard's worker: proofs of holdings and trades. */
 
 import type { CertifiedAccount } from "../../../client/answers.ts";
 import type { ChainTrust } from "../../../client/certified_header.ts";
@@ -8,7 +8,7 @@ import type { Answer } from "../../../client/http.ts";
 import { type ProvenEvent, type ProvenMarket, verifyHoldings, verifyMarketEvent, verifySlot } from "../../../client/market_proof.ts";
 import type { Rpc } from "../../../client/rpc.ts";
 import type { SubaccountId } from "../../../types/markets/markets.ts";
-import type { FillQuestion, HoldingsQuestion, TradeTask } from "./tasks.ts";
+import type { FillQuestion, HoldingsQuestion } from "./tasks.ts";
 
 export const tasks: Tasks = {
   async holdings({ owner }: HoldingsQuestion, node) {
@@ -16,8 +16,6 @@ export const tasks: Tasks = {
     return verified(node, await subaccountProof(node.rpc, id), (certified, trust) => verifyHoldings({ ...id, certified }, trust));
   },
   fill: checkFill,
-  // Signing and sealing are loaded with the first order.
-  trade: async ({ act }: TradeTask, node) => (await import("./trading.ts")).perform(act, node),
 };
 
 async function checkFill(question: FillQuestion, node: Node): Promise<Verdict<ProvenEvent>> {

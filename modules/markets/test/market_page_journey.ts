@@ -22,11 +22,9 @@ export async function checkTrading(t: Test, { address, seed }: { readonly addres
   const page = await browser.newPage();
   await page.setViewportSize(DESK);
   await page.goto(`${address}#/markets`);
-  await page.getByRole("heading", { name: /^ETH\/USD [\d,]+\.\d+$/ }).waitFor();
-  t.match(
-    await page.locator(".market-head dl").textContent(),
-    /^24h change[+−][\d.]+ \(.* %\)24h high[\d.]+24h low[\d.]+24h volume[\d,.]+ ETH/,
-  );
+  await page.getByRole("heading", { name: "ETH/USD" }).waitFor();
+  const figures = /^Last price[\d.]+24h change[+-]?[\d.]+ \/ [+-]?[\d.]+%24h volume[\d,.]+ USD24h high[\d.]+24h low[\d.]+/;
+  await page.locator(".market-bar dl", { hasText: figures }).waitFor();
   await checkOrders(t, page);
   await checkLayout(t, page);
   t.notMatch(await page.locator("main").ariaSnapshot(), /\b(tick|lot|grain)s?\b|asset \d|market \d/i);
@@ -37,21 +35,24 @@ export async function checkTrading(t: Test, { address, seed }: { readonly addres
 }
 
 async function checkOrders(t: Test, page: Page): Promise<void> {
-  const [size, price, buy] = [page.getByLabel("Size (ETH)"), page.getByLabel("Price (USD)"), page.getByRole("button", { name: "Buy ETH" })];
+  const field = (name: string) => page.getByRole("textbox", { name, exact: true });
+  const [size, price, buy] = [field("Size"), field("Limit price"), page.getByRole("button", { name: "Buy ETH" })];
   await page.getByRole("button", { name: "Use a test account" }).click();
   await buy.waitFor();
-  t.equal(await page.locator(".trade .failed").count(), 0, "an account without ETH deposits only USD");
+  t.equal(await page.locator(".ticket .failed").count(), 0, "an account without ETH deposits only USD");
   await size.fill("0.001");
   await page.getByText(/the minimum in ETH\/USD is 10 USD: at [\d.]+ that takes at least [\d.]+ ETH/).waitFor();
   t.equal(await buy.getAttribute("aria-disabled"), "true");
   await size.fill("2");
-  await page.locator(".estimate", { hasText: /Value[\d.]+ USDTaker fee[\d.]+ USDYou pay[\d.]+ USD/ }).waitFor();
+  await page.locator(".costs", { hasText: /Value[\d.]+ USDTaker fee[\d.]+ USDYou pay[\d.]+ USD/ }).waitFor();
   await buy.click();
   await page.getByText(/Filled 2\.0+ ETH at [\d.]+ USD\./).waitFor();
-  await page.locator(".fills .seal.proven").first().waitFor();
-  t.match(await page.locator(".fills").textContent(), /Bought [\d.]+ ETH at [\d.]+ USD\s+verified in your browser/);
-  await page.locator(".holdings li", { hasText: /^2 ETH/ }).waitFor();
-  await page.locator(".holdings .seal.proven").waitFor();
+  await page.getByRole("row", { name: "ETH Spot 2 2 0 verified" }).waitFor();
+  await page.getByRole("tab", { name: "Fills" }).click();
+  await page
+    .getByRole("row", { name: /ETH\/USD Buy \w+ [\d.]+ [\d.]+ [\d.]+ [\d.]+ verified$/ })
+    .first()
+    .waitFor();
 
   // The book moves, so the price is read at the moment of the click.
   await page.evaluate(`addEventListener("click", ({ target }) => (globalThis.clicked = target.textContent), true)`);
@@ -61,13 +62,16 @@ async function checkOrders(t: Test, page: Page): Promise<void> {
   t.equal(await price.inputValue(), await page.evaluate("clicked"), "so does the keyboard");
 
   await price.fill("7");
+  await size.fill("2");
   await buy.click();
-  const order = page.locator(".orders li", { hasText: /^Buy 2\.0+ ETH at 7\.0+ USD/ });
-  await order.waitFor();
+  await page.getByRole("tab", { name: "Open orders (1)" }).waitFor();
   await page.reload();
-  await order.getByRole("button", { name: "Cancel" }).click();
-  await order.waitFor({ state: "detached" });
+  await page.getByRole("tab", { name: "Open orders (1)" }).click();
+  await page.getByRole("button", { name: /^Cancel limit buy of 2\.0+ ETH\/USD at 7\.0+$/ }).click();
+  await page.getByText("No open orders.").waitFor();
   t.pass("after a reload the borrowed account can still cancel its order");
+  await page.getByRole("tab", { name: "Trades" }).click();
+  await page.getByRole("table", { name: "Trades" }).getByRole("rowheader").first().waitFor();
 }
 
 /** The node's candles are replaced by ones whose close is their number. */
@@ -87,7 +91,7 @@ async function checkCandles(t: Test, page: Page): Promise<void> {
     const times = Array.from({ length: to - from }, (_, index) => clock.format(startMs + 60_000 * (from + index)));
     return page.waitForFunction((wanted) => globalThis.labels.splice(0).some((label) => wanted.includes(label)), times);
   };
-  await page.getByRole("button", { name: "1m" }).click();
+  await page.getByRole("button", { name: "1m", exact: true }).click();
   await untilAxisShows(70, 100);
   total = 160;
   await untilAxisShows(130, 160);
@@ -107,7 +111,7 @@ async function checkCandles(t: Test, page: Page): Promise<void> {
 
 /** Goes to the trader's last order. Then the node reports another result for it, and another time for its block. */
 async function checkReceipt(t: Test, page: Page): Promise<void> {
-  await page.locator(".account header a").click();
+  await page.locator(".identity header a").click();
   await page.getByRole("link", { name: /^Placed an order to buy 2\.0+ ETH at 7\.0+ USD \(ETH\/USD, limit/ }).click();
   await page.locator(".result .seal.proven").waitFor();
   t.match(await page.locator(".journey").textContent(), /submitted.*order final.*decrypted.*executed/);
@@ -126,17 +130,20 @@ async function checkReceipt(t: Test, page: Page): Promise<void> {
 async function checkOwnSeed(t: Test, page: Page, seed: string): Promise<void> {
   await openPage(page, "Markets");
   await page.getByRole("button", { name: "Forget the key" }).click();
-  await lieAbout(page, /\/fills\?count/, ['"price":', '"price":1']);
+  await lieAbout(page, /\/trades\?/, ['"price":', '"price":1']);
   await page.getByLabel("Seed of your account").fill("abc");
   await page.keyboard.press("Enter");
   await page.getByText("A seed has 64 hex digits.").waitFor();
   await page.getByLabel("Seed of your account").fill(seed);
   await page.keyboard.press("Enter");
-  t.match(await page.locator(".fills [role=alert]").first().textContent(), /Invalid data from this node/);
-  t.equal(await page.evaluate("sessionStorage.length + localStorage.length"), 0, "an entered seed is not stored, nor a forgotten one");
-  await page.getByText("Deposit or withdraw").click();
+  await page.getByRole("tab", { name: "Fills" }).click();
+  t.match(await page.locator(".holdings td [role=alert]").first().textContent(), /Invalid data from this node/);
+  const stored = await page.evaluate("Object.keys({ ...sessionStorage, ...localStorage })");
+  t.same(stored, ["sealstone-candles"], "an entered seed is not stored, nor a forgotten one");
+  await page.getByRole("button", { name: "Transfer" }).click();
+  await page.getByRole("combobox", { name: "From" }).selectOption("spot");
   await page.getByLabel("Amount").fill("0.05");
-  await page.getByRole("button", { name: "Withdraw" }).click();
-  await page.locator(".account [role=status]", { hasText: /^Accepted in block/ }).waitFor();
+  await page.getByRole("button", { name: "Move" }).click();
+  await page.getByText("Moved 0.05 USD from Spot to Main account.").waitFor();
   await page.unrouteAll({ behavior: "wait" });
 }

@@ -15,14 +15,14 @@ t.test("estimateOf: the cost and the fee of an order, before it is sent", async 
   t.strictSame(rowsOf({}), [
     "Worst price 101.00 USD",
     "Average price 100.25 USD",
-    "Value 200.5 USD",
-    "Taker fee 0.10025 USD",
-    "You pay 200.60025 USD",
+    "Value 200.50 USD",
+    "Taker fee 0.10 USD",
+    "You pay 200.60 USD",
   ]);
   t.strictSame(estimate({}).order, { side: "buy", mode: "immediateOrCancel", price: 10_100, size: 2_000 }, "signed as it is shown");
-  t.equal(rowsOf({ side: "sell", size: "1" }).at(-1), "You receive 98.9505 USD");
-  t.strictSame(rowsOf({ mode: "limit", price: "50" }), ["Value 100 USD", "Maker rebate 0.01 USD", "Reserved 100.05 USD"]);
-  t.match(rowsOf({ mode: "limit", price: "100" }), { 0: "Fills now 1.000 ETH", 5: "Reserved 200.1 USD" });
+  t.equal(rowsOf({ side: "sell", size: "1" }).at(-1), "You receive 98.95 USD");
+  t.strictSame(rowsOf({ mode: "limit", price: "50" }), ["Value 100.00 USD", "Maker rebate 0.01 USD", "Reserved 100.05 USD"]);
+  t.match(rowsOf({ mode: "limit", price: "100" }), { 0: "Fills now 1.000 ETH", 5: "Reserved 200.10 USD" });
   t.strictSame(estimate({ size: " " }), { order: undefined, rows: [], warning: undefined }, "an empty form is no mistake");
 });
 

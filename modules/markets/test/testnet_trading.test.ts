@@ -14,7 +14,7 @@ import { accountFromSeed, cancelAllOrders, createRpc, createTrader, serve, setAg
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../../node/command/runtimes.ts";
 import { hasNoBrowser } from "../../../test/testnet/example_page.ts";
 import { fromHex } from "../../../types/bytes.ts";
-import { perform } from "../panel/trading.ts";
+import { perform } from "../../margin/panel/signing.ts";
 import { checkTrading } from "./market_page_journey.ts";
 import { checkVenue } from "./venue_journey.ts";
 
@@ -105,9 +105,11 @@ async function checkFirstDeposit(t: Test, baseUrl: string, seed: string): Promis
   const rpc = createRpc({ baseUrl, deadlineMs: 10_000 });
   const [genesis, account] = [await rpc.genesis(), accountFromSeed(fromHex(seed))];
   if (!genesis.ok || account === undefined) throw new Error("the node answers, and the seed is one");
-  const deposit = (grains: number) => perform({ type: "deposit", seed, asset: 1, grains }, { rpc, chainId: genesis.value.chainId });
+  const node = { rpc, chainId: genesis.value.chainId, checkpoint: "genesis" };
+  const deposit = (grains: number) =>
+    perform({ key: { type: "seed", seed }, subaccount: 1, act: { type: "move", from: "main", to: "spot", asset: 1, grains } }, node);
   const subaccount = () => rpc.subaccount({ owner: account.id, number: 0 });
-  t.match(await deposit(2 * 10 ** 15), { isDone: false, text: "Failed: insufficient funds." });
+  t.match(await deposit(2 * 10 ** 15), { isDone: false, text: /^Failed: insufficient funds\. The main account has less/ });
   t.match(await subaccount(), { ok: false, failure: { code: "notFound" } }, "no subaccount is paid for");
   t.match(await deposit(5), { isDone: true });
   t.match(await subaccount(), { ok: true }, "the next deposit opens it");

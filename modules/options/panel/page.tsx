@@ -1,4 +1,4 @@
-/** The page of options: the chain of one expiry, the book and order form of one series, and a portfolio with its Greeks. */
+/** The page of options: the chain of one expiry, the book and order ticket of one series, and a portfolio with its Greeks. */
 
 import type { MarketInfo } from "../../../client/catalog.ts";
 import { Nothing } from "../../../client/dashboard/explorer/facts.tsx";
@@ -9,6 +9,7 @@ import { useQuery } from "../../../client/dashboard/use_query.ts";
 import { grouped } from "../../../client/dashboard/words.ts";
 import { expiryNameOf, type SeriesTerms } from "../../../types/markets/series_symbols.ts";
 import { t } from "../../../types/schema/index.ts";
+import { Host } from "../../margin/panel/host.tsx";
 import { Figures, orDash, Table } from "../../margin/panel/shown.tsx";
 import { options } from "../api.ts";
 import { type ChainView, chainViewOf, type SeriesView } from "../client/views.ts";
@@ -30,7 +31,7 @@ const linkTo = (market: number): string => `#/options/${market}`;
 
 /** The route names a series by its market. By default it is the oldest one. */
 export function Page({ feed, node, route: { name } }: PageProps) {
-  const { verdict, nodes } = useStore(feed.state);
+  const { verdict } = useStore(feed.state);
   const catalog = useCatalog(node);
   const listed = (catalog?.markets ?? []).filter((each): each is Listed => each.series !== undefined);
   const chosen = listed.find(({ market }) => `${market}` === name) ?? listed[0];
@@ -43,8 +44,6 @@ export function Page({ feed, node, route: { name } }: PageProps) {
   const [chain] = stored ? chainViewOf(catalog, stored) : [];
   const expiries = [...Map.groupBy(listed, expiryKeyOf).values()].map(([first]) => first as Listed);
   expiries.sort((a, b) => a.series.perpetual - b.series.perpetual || a.series.expiryMs - b.series.expiryMs);
-  const chainId = nodes.find(({ status }) => status !== undefined)?.status?.chainId;
-  const testnetId = feed.site.testnet && chainId && `${chainId}-${feed.site.startedMs}`;
   const isGone = name !== "" && name !== `${chosen.market}`;
   const warning = isGone ? "That series is no longer listed." : chain && WARNINGS[chain.status];
   return (
@@ -57,7 +56,9 @@ export function Page({ feed, node, route: { name } }: PageProps) {
         <section class="panel candles" aria-label="Option chain">
           {chain && <Chain chain={chain} chosen={chosen.market} />}
         </section>
-        <Trade node={node} catalog={catalog} market={chosen} testnetId={testnetId} />
+        <Host feed={feed} node={node}>
+          {(screen) => <Trade screen={screen} market={chosen} />}
+        </Host>
       </div>
     </>
   );

@@ -10,7 +10,6 @@ import type { AccountId } from "../../../types/ids.ts";
 import { t } from "../../../types/schema/index.ts";
 import type { MarginAccountId } from "../../margin/client/views.ts";
 import { Figures, fundsIn, Table } from "../../margin/panel/shown.tsx";
-import type { MarginAct } from "../../margin/panel/tasks.ts";
 import { heldOf } from "../../markets/panel/responses.ts";
 import { options } from "../api.ts";
 import { GREEK_NAMES, greekText, type Output, portfolioViewOf } from "../client/views.ts";
@@ -21,15 +20,14 @@ interface PortfolioProps {
   readonly catalog: Catalog;
   readonly own: AccountId | undefined;
   readonly subaccount: number;
-  readonly choose: (subaccount: number) => void;
-  readonly send: (act: MarginAct) => void;
+  readonly cancel: (order: Readonly<Record<"market" | "id", number>>) => void;
 }
 
 const EVERY_MS = 1_000;
 const readPortfolio = t.object(options.queries.portfolio.output).read;
 const greekCells = (greeks: Greeks): string[] => GREEK_NAMES.map((name) => greekText(greeks[name]));
 
-export function Portfolio({ node, catalog, own, subaccount, choose, send }: PortfolioProps) {
+export function Portfolio({ node, catalog, own, subaccount, cancel }: PortfolioProps) {
   const [typed, setTyped] = useState("");
   const owner = own ?? (/^[\da-f]{64}$/.test(typed) ? (typed as AccountId) : undefined);
   const stored = useQuery(node, owner && `options/queries/portfolio?owner=${owner}&subaccount=${subaccount}`, readPortfolio);
@@ -38,12 +36,12 @@ export function Portfolio({ node, catalog, own, subaccount, choose, send }: Port
     const market = catalog.markets.find((each) => each.market === number);
     if (market === undefined) return [];
     const text = `${capitalized(side)} ${sizeText(market, size)} ${market.symbol}`;
-    const cancel = (
-      <button type="button" aria-label={`Cancel ${text}`} onClick={() => send({ type: "cancel", market: number, id })}>
+    const button = (
+      <button type="button" aria-label={`Cancel ${text}`} onClick={() => cancel({ market: number, id })}>
         Cancel
       </button>
     );
-    return [[text, priceText(market, price), cancel]];
+    return [[text, priceText(market, price), button]];
   });
   return (
     <>
@@ -58,17 +56,6 @@ export function Portfolio({ node, catalog, own, subaccount, choose, send }: Port
             />
           </label>
         )}
-        <label>
-          Subaccount
-          <input
-            type="number"
-            min={0}
-            max={65_535}
-            required
-            defaultValue={subaccount}
-            onChange={({ currentTarget: input }) => input.validity.valid && choose(input.valueAsNumber)}
-          />
-        </label>
       </div>
       {owner && stored && <Holdings catalog={catalog} id={{ owner, subaccount }} stored={stored} />}
       {stored === null && <p class="soft">Subaccount {subaccount} holds no margin.</p>}

@@ -24,9 +24,9 @@ export async function checkPage(t: Test, address: string, { call, account }: Rea
     .click();
   await page.getByRole("heading", { name: call }).waitFor();
   await page.getByRole("button", { name: "Use a test account" }).click();
-  await page.getByText("10,000.00 USD").waitFor();
-  await page.getByLabel("Size (BTC)").fill("2");
-  await page.locator(".estimate", { hasText: /Value3,800 USDTaker fee0\.045% of the forward/ }).waitFor();
+  await page.getByText("10,000.00 USD").first().waitFor();
+  await page.getByRole("textbox", { name: "Size" }).fill("2");
+  await page.locator(".estimate", { hasText: /Value3,800\.00 USDTaker fee0\.045% of the forward/ }).waitFor();
   await page.getByRole("button", { name: `Buy ${call}` }).click();
   await table("Positions").getByText(`Long 2.000 ${call}`).waitFor();
   t.match(await table("Greeks").textContent(), /BTC-PERP1\.0\d\d0\.000\d+/);
@@ -35,6 +35,6 @@ export async function checkPage(t: Test, address: string, { call, account }: Rea
   await page.setViewportSize(DESK);
   await openPage(page, "Perpetuals");
   await page.getByRole("heading", { name: /^BTC-PERP/ }).waitFor();
-  await page.getByText("Maintenance margin").nth(1).waitFor();
+  await page.getByText("Maintenance margin").waitFor();
   t.same(errors, []);
 }

@@ -1,4 +1,4 @@
-/** Records what the page draws on its canvases as SVG. It covers the calls that the vote chart and uPlot make. */
+/** Records what the page draws on its canvases as SVG. It covers the calls that the vote chart, uPlot and the candle chart make. */
 
 import { type Attributes, escaped, rounded, tag } from "./markup.ts";
 
@@ -21,6 +21,8 @@ const rectangle = (x = 0, y = 0, width = 0, height = 0): string =>
 const SEGMENTS: Readonly<Record<string, (...values: number[]) => string>> = {
   moveTo: (x, y) => `M${point(x, y)}`,
   lineTo: (x, y) => `L${point(x, y)}`,
+  // Only the corners of labels are arcs, and those end at their second point.
+  arcTo: (cornerX, cornerY, x, y) => `Q${point(cornerX, cornerY)} ${point(x, y)}`,
   rect: rectangle,
   closePath: () => "z",
 };
@@ -58,7 +60,12 @@ export function recordCanvases(): void {
   );
   onCall("stroke", (context, recording, path?: Path2D) => {
     const line = { stroke: context.strokeStyle as string, "stroke-width": context.lineWidth, "stroke-linejoin": context.lineJoin };
-    add(context, "path", { d: outlineOf(recording, path), fill: "none", ...line });
+    add(context, "path", {
+      d: outlineOf(recording, path),
+      fill: "none",
+      ...line,
+      "stroke-dasharray": context.getLineDash().join(" ") || undefined,
+    });
   });
   onCall("fillText", (context, _, text: string, x: number, y: number) => {
     // The measured box accounts for the context's alignment and baseline.

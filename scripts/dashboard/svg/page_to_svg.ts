@@ -1,4 +1,4 @@
-/** Renders the page as SVG shapes and text, from the browser's own layout. It covers the CSS that the chaos console uses. */
+/** Renders the page as SVG shapes and text, from the browser's own layout. It covers the CSS that the chaos console and the trading screen use. */
 
 import { markupOfCanvas } from "./canvas_recorder.ts";
 import { escaped, paintOf, SANS_FONTS, tag } from "./markup.ts";
@@ -28,7 +28,9 @@ export function pageToSvg(title: string): string {
 function markupOf(element: Element, clipId: ClipId): string {
   const [style, box] = [getComputedStyle(element), element.getBoundingClientRect()];
   if (!element.checkVisibility({ visibilityProperty: true }) || box.right < 0) return "";
-  const markup = boxOf(box, style) + contentOf(element, clipId);
+  const [content, outline] = [contentOf(element, clipId), `M${box.x} ${box.y}h${box.width}v${box.height}h${-box.width}z`];
+  const isCut = style.overflowY !== "visible" && element.scrollHeight > element.clientHeight + 1;
+  const markup = boxOf(box, style) + (isCut ? tag("g", { "clip-path": `url(#${clipId(outline)})` }, content) : content);
   return style.opacity === "1" ? markup : tag("g", { opacity: style.opacity }, markup);
 }
 
@@ -37,11 +39,18 @@ function contentOf(element: Element, clipId: ClipId): string {
   const place = { x: box.x, y: box.y, width: box.width, height: box.height };
   if (element instanceof HTMLCanvasElement)
     return tag("svg", { ...place, viewBox: `0 0 ${element.width} ${element.height}` }, markupOfCanvas(element, clipId));
+  if (element instanceof SVGSVGElement && element.hasAttribute("preserveAspectRatio")) {
+    const paths = [...element.children].map((path) => {
+      const { fill, stroke } = getComputedStyle(path);
+      return tag("path", { d: path.getAttribute("d") ?? "", fill: paintOf(fill), stroke, "vector-effect": "non-scaling-stroke" });
+    });
+    return tag("svg", { ...place, viewBox: element.getAttribute("viewBox") ?? "", preserveAspectRatio: "none" }, paths.join(""));
+  }
   if (element instanceof SVGSVGElement) {
     const line = { stroke: style.stroke, "stroke-width": style.strokeWidth, "stroke-linecap": "round", "stroke-linejoin": "round" };
     return tag("svg", { ...place, viewBox: element.getAttribute("viewBox") ?? "", fill: "none", ...line }, element.innerHTML);
   }
-  if (element instanceof HTMLInputElement) return fieldText(element.placeholder, box, getComputedStyle(element, "::placeholder"), style);
+  if (element instanceof HTMLInputElement) return inputOf(element, box, style);
   if (element instanceof HTMLSelectElement) {
     const arrow = {
       d: `M${Math.round(box.right - 15)} ${Math.round(box.y + box.height / 2 - 2)}l4 4 4-4`,
@@ -54,6 +63,22 @@ function contentOf(element: Element, clipId: ClipId): string {
     child instanceof Element ? markupOf(child, clipId) : child instanceof Text ? linesOf(child, style) : "",
   );
   return children.join("");
+}
+
+function inputOf(input: HTMLInputElement, box: DOMRect, style: CSSStyleDeclaration): string {
+  const { x, y, width, height } = box;
+  const [accent, line] = [style.getPropertyValue("--accent"), style.getPropertyValue("--line")];
+  if (input.type === "checkbox")
+    return tag("rect", { x, y, width, height, rx: 2, fill: input.checked ? accent : "none", stroke: style.getPropertyValue("--soft") });
+  if (input.type === "range") {
+    const at = 7 + ((width - 14) * (input.valueAsNumber - Number(input.min))) / (Number(input.max) - Number(input.min));
+    const track = (length: number, fill: string): string => tag("rect", { x, y: y + height / 2 - 1.5, width: length, height: 3, fill });
+    const thumb = { cx: x + at, cy: y + height / 2, r: 5.5, fill: style.getPropertyValue("--panel"), stroke: accent, "stroke-width": 3 };
+    return track(width, line) + track(at, accent) + tag("circle", thumb);
+  }
+  const [text, look] = input.value === "" ? [input.placeholder, getComputedStyle(input, "::placeholder")] : [input.value, style];
+  const indent = style.textAlign === "right" ? width - measure(text, look).width : 0;
+  return fieldText(text, new DOMRect(x + indent, y, width, height), look, style);
 }
 
 /** The background, a border that is the same on all sides, and an inset shadow that serves as an outline or a bar. */

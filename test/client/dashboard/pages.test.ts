@@ -41,6 +41,11 @@ const ON_ONE_CHAIN: Readonly<Record<string, Visit>> = {
   rollups: ["Rollups", "rollups", "main h2"],
   namespaces: ["Namespaces", "namespaces", "td code"],
 };
+/** The second pages of modules. */
+const SECOND: readonly Visit[] = [
+  ["Portfolio", "portfolio", ROW],
+  ["Risk", "risk", "table[aria-label='Least healthy accounts']"],
+];
 const ON_TWO_CHAINS: Readonly<Record<string, Visit>> = {
   bridges: ["Bridges", "bridges", "td[data-head=Result]"],
   shards: ["Shards", "shards", ".uplot"],
@@ -68,7 +73,7 @@ t.test("the pages of all modules that share a chain", { skip }, async (t) => {
   });
   await browse(t, await testnet.openDashboard(), async (page) => {
     await checkFirstSteps(t, page);
-    const visits = [...OWN, ...Object.values(ON_ONE_CHAIN)];
+    const visits = [...OWN, ...Object.values(ON_ONE_CHAIN), ...SECOND];
     await checkNavigation(t, page, visits);
     await visitAll(t, page, visits);
     await visitDetails(t, page);
@@ -103,10 +108,12 @@ async function checkFirstSteps(t: Test, page: Page): Promise<void> {
   t.match(await page.locator(".account .failed").textContent(), "Failed: subaccount not found. Post collateral first.");
   await openPage(page, "Markets");
   await button("Deposit USD").click();
-  await page.locator(".holdings li", { hasText: "10,000 USD" }).waitFor();
-  t.notMatch(await page.getByRole("navigation", { name: "Markets" }).textContent(), /PERP/, "Markets links only to spot markets");
+  await page.getByRole("row", { name: /^USD Spot 10,000\.00/ }).waitFor();
+  await page.getByRole("heading", { level: 1 }).getByRole("button").click();
+  t.match(await page.getByRole("table", { name: "Markets" }).textContent(), /\/USD.*-PERP|-PERP.*\/USD/, "one list has both kinds");
+  await page.keyboard.press("Escape");
   await openPage(page, "Options");
-  await page.getByText("Orders need margin in subaccount 1.").waitFor();
+  await page.getByText("Your first order needs margin.").waitFor();
 }
 
 async function checkNavigation(t: Test, page: Page, visits: readonly Visit[]): Promise<void> {
@@ -138,12 +145,9 @@ async function visitAll(t: Test, page: Page, visits: readonly Visit[]): Promise<
 
 /** The pages that the navigation does not list. */
 async function visitDetails(t: Test, page: Page): Promise<void> {
-  await page.goto(new URL("#/risk", page.url()).href);
-  await page.getByRole("table", { name: "Least healthy accounts" }).waitFor();
-  await checkLayout(t, page);
   await openPage(page, "Perpetuals");
   for (const [link, ready] of [
-    [".account header a", ".history li"],
+    [".identity header a", ".history li"],
     [".history a", ".operations"],
     ["main a[href^='#/block/']", ROW],
   ]) {

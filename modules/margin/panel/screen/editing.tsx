@@ -1,0 +1,72 @@
+/** The dialog with two fields that amends an order, or sets the take-profit and the stop-loss of a position. */
+
+import { useState } from "preact/hooks";
+import type { MarketInfo } from "../../../../client/catalog.ts";
+import { Status, useActivity } from "../../../markets/panel/activity.tsx";
+import type { Sent, Step } from "../tasks.ts";
+import { Amount, Dialog } from "./controls.tsx";
+import type { Own } from "./own.ts";
+import type { ScreenProps } from "./props.ts";
+import { useSender } from "./send.tsx";
+
+type Field = Readonly<Record<"label" | "unit" | "value", string>>;
+
+export interface Edit {
+  readonly title: string;
+  readonly market: MarketInfo;
+  readonly fields: readonly [Field, Field];
+  readonly note: string;
+  /** Undefined if the order or the position has ended meanwhile. May throw InputError. */
+  stepsOf(values: readonly [string, string], latest: Own): readonly Step[] | undefined;
+}
+
+/** What a table with actions gets. */
+export interface TableProps {
+  readonly screen: ScreenProps;
+  readonly own: Own;
+  /** `doing` is shown meanwhile. */
+  send(doing: string, market: Pick<MarketInfo, "isContract">, groups: readonly (readonly Step[])[]): void;
+  edit(edit: Edit): void;
+}
+
+interface EditingProps extends Pick<TableProps, "screen" | "own"> {
+  readonly edit: Edit;
+  /** Gets the result, if something was sent. */
+  readonly close: (sent?: Sent) => void;
+}
+
+export function Editing({ screen, own, edit: { title, market, fields, note, stepsOf }, close }: EditingProps) {
+  const [sender, activity] = [useSender(screen), useActivity()];
+  const [values, setValues] = useState([fields[0].value, fields[1].value] as readonly [string, string]);
+  const submit = (event: SubmitEvent): void => {
+    event.preventDefault();
+    activity.run("Sending…", async () => {
+      const steps = stepsOf(values, own);
+      if (steps === undefined) return { isDone: false, text: "It has ended meanwhile." };
+      const sent = steps.length === 0 ? { isDone: true, text: "Nothing was changed." } : await sender.trade(market, steps);
+      if (sent.isDone) close(sent);
+      return sent;
+    });
+  };
+  return (
+    <Dialog title={title} close={() => close()}>
+      <form onSubmit={submit}>
+        {fields.map(({ label, unit }, at) => (
+          <Amount
+            key={label}
+            label={label}
+            value={values[at] ?? ""}
+            edit={(value) => setValues(at === 0 ? [value, values[1]] : [values[0], value])}
+          >
+            {unit}
+          </Amount>
+        ))}
+        <p class="dim">{note}</p>
+        <button type="submit" class="main" aria-disabled={activity.isBusy}>
+          Confirm
+        </button>
+        <Status done={activity.done} />
+      </form>
+    </Dialog>
+  );
+}

@@ -1,0 +1,134 @@
+/** The trading screen of spot markets and perpetuals, which the dashboard and the customers' site share. */
+
+import { useState } from "preact/hooks";
+import type { MarketInfo } from "../../../../client/catalog.ts";
+import type { Band } from "../../../../client/dashboard/feed/testnet.ts";
+import { sizeText } from "../../../../client/dashboard/units.ts";
+import { useCatalog } from "../../../../client/dashboard/use_catalog.ts";
+import { capitalized } from "../../../../client/dashboard/words.ts";
+import { Book } from "../../../markets/panel/book.tsx";
+import type { PriceLine } from "../../../markets/panel/candle_chart.ts";
+import { SPANS_MS, type Span } from "../../../markets/panel/candle_window.ts";
+import { Candles } from "../../../markets/panel/candles.tsx";
+import { Tape } from "../../../markets/panel/tape.tsx";
+import type { StoredContract } from "../../client/views.ts";
+import { Account } from "./account.tsx";
+import { Tabs, useRemembered } from "./controls.tsx";
+import { Head } from "./head.tsx";
+import { Holdings } from "./holdings.tsx";
+import { Loading, Notice, staleTextOf } from "./notice.tsx";
+import { type Own, positionOf } from "./own.ts";
+import type { Mounted, ScreenProps } from "./props.ts";
+import { Ticket, useDraft } from "./ticket.tsx";
+import { type Trading, useOwn } from "./use_own.ts";
+import { useBook, useVenue, type Venue } from "./use_venue.ts";
+
+export interface TradingScreenProps extends ScreenProps {
+  /** A number or a symbol, such as "BTC-PERP" or "ETH-USD". Empty: the first perpetual, or else the first spot market. */
+  readonly market: string;
+  /** The faults of a testnet, which the chart shows. */
+  readonly bands?: readonly Band[];
+  /** The candles' interval until the trader chooses one. Default: 15 minutes. */
+  readonly span?: Span;
+}
+
+const NO_BANDS: readonly Band[] = [];
+const LINES_MAX = 40;
+
+const WARNINGS: Readonly<Record<StoredContract["status"], string | undefined>> = {
+  live: undefined,
+  stale: "The index is not valid. The mark stays, and orders may only reduce a position.",
+  grace: "Grace period: nothing trades or is liquidated. You can deposit, cancel and place reducing orders.",
+  settling: "The contract is being settled at its last mark.",
+};
+
+export function TradingScreen(props: Mounted<TradingScreenProps>) {
+  const catalog = useCatalog(props.catalog ? undefined : props.node) ?? props.catalog;
+  return catalog === undefined ? <Loading /> : <Screen catalog={catalog} {...props} />;
+}
+
+function Screen(screen: TradingScreenProps) {
+  const venue = useVenue(screen);
+  const { markets } = screen.catalog;
+  const name = screen.market.toUpperCase().replace("/", "-");
+  const isPerpetual = ({ market }: MarketInfo): boolean => venue.contracts?.some((each) => each.market === market) === true;
+  const market =
+    name === ""
+      ? (markets.find(isPerpetual) ?? markets.find(({ isContract }) => !isContract))
+      : markets.find((each) => `${each.market}` === name || each.symbol.replace("/", "-") === name);
+  const trading = useOwn(screen, market === undefined ? [] : [market.quote, market.base]);
+  if (market !== undefined && venue.contracts !== undefined) return <Market key={market.market} {...{ screen, venue, market, trading }} />;
+  const [first] = markets;
+  const missing = name === "" ? "No market is open yet." : "This venue has no such market.";
+  return (
+    <p role="status" class="panel">
+      {venue.contracts === undefined ? (staleTextOf(screen, [venue]) ?? "Loading…") : missing}{" "}
+      {venue.contracts && first && name !== "" && <a href={screen.linkOf(first)}>Open {first.symbol}</a>}
+    </p>
+  );
+}
+
+interface MarketProps {
+  readonly screen: TradingScreenProps;
+  readonly venue: Venue;
+  readonly market: MarketInfo;
+  readonly trading: Trading;
+}
+
+function Market({ screen, venue, market, trading }: MarketProps) {
+  const { node } = screen;
+  const { own, isLoggedIn } = trading;
+  const contract = venue.contracts?.find((each) => each.market === market.market);
+  const live = useBook(node, market);
+  const draft = useDraft(market);
+  const [depthTab, setDepthTab] = useState<"Order book" | "Trades">("Order book");
+  const [chosenSpan = "", setSpan] = useRemembered("candles");
+  const span = Object.hasOwn(SPANS_MS, chosenSpan) ? (chosenSpan as Span) : (screen.span ?? "15m");
+  const stale = staleTextOf(screen, [live, venue, trading]);
+  const ticket = { screen, draft, isLoggedIn, market, contract, own, book: live.book, isStale: stale !== undefined };
+  return (
+    <div class={stale === undefined ? "screen" : "screen stale"}>
+      <Notice text={stale ?? (contract && warningOf(contract))} />
+      <Head screen={screen} venue={venue} market={market} contract={contract} />
+      <Candles node={node} market={market} span={span} setSpan={setSpan} lines={linesOf(market, own)} bands={screen.bands ?? NO_BANDS} />
+      <section class="panel depths" aria-label="Order book and trades">
+        <Tabs label="Market data" names={["Order book", "Trades"] as const} chosen={depthTab} choose={setDepthTab} />
+        <div role="tabpanel" aria-label={depthTab}>
+          {depthTab === "Trades" ? (
+            <Tape key={node} node={node} market={market} />
+          ) : (
+            <Book market={market} book={live.book} choosePrice={draft.choosePrice} />
+          )}
+        </div>
+      </section>
+      <div class="side">
+        <Ticket {...ticket} />
+        <Account screen={screen} own={own} quote={market.quote} pocket={market.isContract ? "margin" : "spot"} />
+      </div>
+      <Holdings screen={screen} own={own} isLoggedIn={isLoggedIn} contracts={venue.contracts} isSpot={!market.isContract} />
+    </div>
+  );
+}
+
+function warningOf({ status, isHalted, breakerUntilMs }: StoredContract): string | undefined {
+  if (isHalted && status !== "settling") return "The market is halted.";
+  if (status === "live" && breakerUntilMs > 0) return "Many positions were liquidated, so the contract trades in an auction every 5 s.";
+  return WARNINGS[status];
+}
+
+function linesOf(market: MarketInfo, own: Own | undefined): readonly PriceLine[] {
+  const lines: PriceLine[] = [];
+  const { size = 0, cost = 0, liquidationPrice = 0 } = positionOf(own, market.market) ?? {};
+  if (size !== 0) {
+    const title = `${size > 0 ? "Long" : "Short"} ${sizeText(market, Math.abs(size))}`;
+    lines.push({ price: Math.round(cost / market.tickValue / Math.abs(size)), title, tone: size > 0 ? "good" : "bad", isDashed: false });
+  }
+  if (liquidationPrice !== 0) lines.push({ price: liquidationPrice, title: "Liquidation", tone: "wait", isDashed: false });
+  for (const { kind, triggerPrice, isReduceOnly } of own?.health?.triggers.filter((each) => each.market === market.market) ?? []) {
+    const title = kind === "takeProfit" ? "Take profit" : isReduceOnly ? "Stop loss" : "Stop";
+    lines.push({ price: triggerPrice, title, tone: kind === "stop" ? "bad" : "good", isDashed: true });
+  }
+  for (const order of own?.orders.filter((each) => each.market === market.market) ?? [])
+    lines.push({ price: order.price, title: `${capitalized(order.side)} ${sizeText(market, order.size)}`, tone: "soft", isDashed: true });
+  return lines.slice(0, LINES_MAX);
+}

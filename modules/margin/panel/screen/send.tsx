@@ -1,0 +1,65 @@
+/** Signs actions through the session, and reports what became of them. */
+
+import type { MarketInfo, TradedAsset } from "../../../../client/catalog.ts";
+import { runTask } from "../../../../client/dashboard/proof/prove.ts";
+import type { Done, Session, Signed } from "../../../../client/dashboard/session.ts";
+import { useSession } from "../../../../client/dashboard/session.ts";
+import { useStore } from "../../../../client/dashboard/store.ts";
+import { fundsText } from "../../../../client/dashboard/units.ts";
+import { loadJson, usePolled } from "../../../../client/dashboard/use_polled.ts";
+import { Status } from "../../../markets/panel/activity.tsx";
+import { outcomeText } from "../../../markets/panel/order_words.ts";
+import { outcomeOf } from "../../../markets/panel/responses.ts";
+import { MARGIN_SUBACCOUNT } from "../../client/terms.ts";
+import type { Act, Pocket, Sent, SignedTask, Step } from "../tasks.ts";
+import { POCKET_NAMES } from "./own.ts";
+import type { ScreenProps } from "./props.ts";
+
+export interface Move {
+  readonly from: Pocket;
+  readonly to: Pocket;
+  readonly asset: TradedAsset;
+  readonly grains: number;
+}
+
+export interface Sender {
+  /** `market` chooses the subaccount. */
+  trade(market: Pick<MarketInfo, "isContract">, ...groups: readonly (readonly Step[])[]): Promise<Sent>;
+  move(move: Move): Promise<Done>;
+}
+
+const EVERY_MS = 1_000;
+
+export function senderOf(session: Pick<Session, "trade" | "asOwner">, props: Pick<ScreenProps, "node" | "subaccount">): Sender {
+  const { node, subaccount: margined = MARGIN_SUBACCOUNT } = props;
+  const signed =
+    (subaccount: number, act: Act): Signed<Sent> =>
+    async (key) => {
+      const task: SignedTask = { type: "signed", key, subaccount, act };
+      const result = await runTask<Sent>(node, task);
+      return "isDone" in result ? result : { isDone: false, text: `Failed: ${result.text}.` };
+    };
+  return {
+    trade: ({ isContract }, ...groups) =>
+      session.trade(isContract ? "margin" : "spot", signed(isContract ? margined : 0, { type: "trade", groups })),
+    async move({ from, to, asset, grains }) {
+      const what = `${fundsText(asset, grains)} from ${POCKET_NAMES[from]} to ${POCKET_NAMES[to]}`;
+      const done = await session.asOwner(`Move ${what}`, signed(margined, { type: "move", from, to, asset: asset.asset, grains }));
+      return done.isDone ? { isDone: true, text: `Moved ${what}.` } : done;
+    },
+  };
+}
+
+export const useSender = (props: Pick<ScreenProps, "node" | "subaccount">): Sender => senderOf(useSession(), props);
+
+/** The result of an action. For an order it follows the fills. */
+export function Result({ node, catalog, done }: Pick<ScreenProps, "node" | "catalog"> & { readonly done: Sent | undefined }) {
+  const owner = useStore(useSession().account);
+  const order = done?.order;
+  const path = owner && order && `/v1/accounts/${owner}/subaccounts/${order.subaccount}/orders/${order.id}`;
+  const { value: outcome } = usePolled(path, loadJson(node + path, outcomeOf), EVERY_MS);
+  const market = catalog.markets.find((each) => each.market === order?.market);
+  if (!outcome || market === undefined) return <Status done={done} />;
+  const isRefused = outcome.filledSize === 0 && outcome.why !== undefined && outcome.why !== "cancelled";
+  return <Status done={{ isDone: !isRefused, text: outcomeText(market, outcome) }} />;
+}

@@ -1,0 +1,166 @@
+/** The logic of the trading screen: what the ticket signs and says, what a change of an order sends, the CSV files, and the portfolio. */
+
+import t from "tap";
+import { CATALOG } from "../../../test/client/dashboard/catalog.ts";
+import { bracketIdsOf } from "../client/terms.ts";
+import { amendingOf, amendingTriggerOf, cancellingOf, protectingOf } from "../panel/screen/changes.ts";
+import { csvOf, HISTORIES } from "../panel/screen/history_rows.ts";
+import { movableOf } from "../panel/screen/own.ts";
+import { EMPTY_ENTRY, planOf } from "../panel/screen/plan.ts";
+import { profitOf, worthOf } from "../panel/screen/profit.ts";
+
+const USD = 1_000_000;
+const [spot] = CATALOG.markets;
+const perpetual = { ...spot, market: 2, symbol: "ETH-PERP", isContract: true };
+const contract = {
+  market: 2,
+  mark: 10_000,
+  initialPpm: 100_000,
+  currentInitialPpm: 100_000,
+  maintenancePpm: 50_000,
+  takerPpm: 500,
+  makerPpm: 0,
+  rebatePpm: 0,
+};
+const book = { bids: [{ price: 9_990, size: 1e6 }], asks: [{ price: 10_000, size: 1e6 }] };
+const healthOf = (equity: number) => ({
+  asset: 1,
+  cash: equity,
+  equity,
+  value: 0,
+  initial: 0,
+  maintenance: 0,
+  positions: [],
+  triggers: [],
+});
+const NOTHING = { health: undefined, positions: [], orders: [], holdings: [], main: new Map() };
+const FUNDED = { ...NOTHING, health: healthOf(1_000 * USD), holdings: [{ asset: 1, free: 1_000 * USD, reserved: 0 }] };
+
+const plan = (entry: object, setting: object = {}) =>
+  planOf({ ...EMPTY_ENTRY, ...entry }, { market: perpetual, contract, book, own: FUNDED, leverage: 10, ...setting }, 7);
+const ON_SPOT = { market: spot, contract: undefined };
+
+t.test("planOf: a size in coins, dollars or percent", async (t) => {
+  const cases = [
+    [{ size: "2" }, {}, 2_000],
+    [{ size: "250.09", unit: "quote" }, {}, 2_500],
+    [{ size: "250", unit: "quote", type: "Limit", price: "50" }, ON_SPOT, 5_000],
+    // 2 · (1,000 − fee) / 100
+    [{ size: "100", unit: "percent" }, { leverage: 2 }, 19_980],
+    [{ size: "50%" }, { leverage: 2 }, 9_990],
+    // The reserve of a market order is at its worst price, with the fee: 1,000 / (101 · 1.0005)
+    [{ size: "100", unit: "percent" }, ON_SPOT, 9_896],
+  ] as const;
+  for (const [entry, setting, size] of cases) t.match(plan(entry, setting), { steps: [{ order: { size, id: 7 } }], warning: undefined });
+});
+
+t.test("planOf: fees, margin, the liquidation price and the bracket, before sending", async (t) => {
+  const { rows, steps } = plan({ size: "50", hasBracket: true, takeProfit: "110", stopLoss: "95" });
+  t.hasStrict(Object.fromEntries(rows), {
+    Value: "5,000.00 USD",
+    "Taker fee": "2.50 USD",
+    "Initial margin": "500.00 USD",
+    // 997.5 + 50 · (p − 100) < 0.05 · 50 · p
+    "Liquidation price": "84.26 USD",
+    "At the take profit": "+500.00 USD",
+    "At the stop loss": "-250.00 USD",
+  });
+  const closing = { side: "sell", size: 50_000, isReduceOnly: true };
+  t.match(steps, [{ type: "place" }, { trigger: { ...closing, triggerPrice: 11_000 } }, { trigger: { ...closing, triggerPrice: 9_500 } }]);
+  const fees = { tiers: [{ fromUnits: 10, takerPpm: 100, makerPpm: 0 }], volume: 10 * USD };
+  t.match(Object.fromEntries(plan({ size: "50" }, { own: { ...FUNDED, fees } }).rows), { "Taker fee": "0.50 USD" }, "X239: in its tier");
+  t.match(plan({ type: "Stop", size: "1", trigger: "105", stopLimit: "106" }).steps, [{ trigger: { limit: 10_600, rests: true } }]);
+  const option = { market: { ...perpetual, series: { kind: "call" } }, contract: undefined };
+  t.match(plan({ size: "1", isReduceOnly: true }, option).steps, [{ order: { isReduceOnly: true } }], "the chain checks an option");
+  t.equal(plan({ size: "50", takeProfit: "110" }).steps.length, 1, "a hidden field is not sent");
+  t.match(plan({ type: "Stop", size: "1", trigger: "105" }).steps, [
+    { trigger: { kind: "stop", limit: 11_025, rests: false, isReduceOnly: false } },
+  ]);
+});
+
+t.test("planOf: says why an order cannot be sent", async (t) => {
+  const cases = [
+    [{ size: "1,5" }, {}, /^The size must be a decimal number/],
+    [{ size: "101", unit: "percent" }, {}, /at most 100%/],
+    [{ size: "50", unit: "percent" }, { own: NOTHING }, /Nothing is available/],
+    [{ size: "1" }, { book: { bids: [], asks: [] } }, /^Nobody is selling now/],
+    [{ size: "1", isReduceOnly: true }, {}, /would not reduce/],
+    [{ size: "30" }, { leverage: 2 }, /more margin than is available at 2×/],
+    [{ size: "1", hasBracket: true, stopLoss: "101" }, {}, /must be below the mark/],
+    [
+      { size: "3", hasBracket: true, stopLoss: "95" },
+      { own: { ...FUNDED, positions: [{ market: 2, size: -1 }] } },
+      /against your position/,
+    ],
+    [{ size: "1", type: "Stop", trigger: "99" }, {}, /must be above the mark/],
+    [{ size: "1", type: "Stop", trigger: "105", stopLimit: "104" }, {}, /must not be below its trigger price/],
+    [{ size: "1", side: "sell" }, ON_SPOT, /more ETH than is available/],
+  ] as const;
+  for (const [entry, setting, warning] of cases) t.match(plan(entry, setting), { steps: undefined, warning });
+});
+
+t.test("planOf: the deposit that an order asks for is enough for it", async (t) => {
+  for (const leverage of [1, 3, 10])
+    for (const entry of [{ size: "0.1" }, { size: "77", side: "sell" }, { size: "40", type: "Limit", price: "100.5" }]) {
+      const { shortfall, steps } = plan(entry, { own: NOTHING, leverage });
+      t.equal(steps, undefined);
+      t.match(plan(entry, { own: { ...NOTHING, health: healthOf(shortfall.grains) }, leverage }), { steps: Array, shortfall: undefined });
+    }
+});
+
+t.test("X16: a bracket follows its entry, and outlives one that has fills", async (t) => {
+  const order = { market: 2, id: 7, side: "buy", price: 9_000, size: 1_000, tillMs: 5, isPostOnly: true };
+  const stop = { id: bracketIdsOf(7).stop, market: 2, side: "sell", kind: "stop", isReduceOnly: true, triggerPrice: 8_000, limit: 7_600 };
+  const withStop = (size: number) => ({ ...healthOf(0), triggers: [{ ...stop, size }] });
+  t.match(cancellingOf(order, withStop(1_000)), [{ order: { openSize: 1_000 } }, { type: "cancelTrigger" }]);
+  t.strictSame(cancellingOf(order, withStop(1_500)), [{ type: "cancel", order: { market: 2, id: 7, openSize: 0 } }]);
+  t.match(amendingOf(perpetual, order, { price: "91", size: "2" }, withStop(1_500)), [
+    { type: "cancel", order: { openSize: 1_000 } },
+    { order: { id: 7, price: 9_100, size: 2_000, tillMs: 5, mode: "postOnly" } },
+    { type: "cancelTrigger" },
+    { trigger: { id: stop.id, size: 2_500 } },
+  ]);
+  t.strictSame(amendingOf(perpetual, order, { price: "90", size: "1" }, undefined), [], "an unchanged order keeps its place");
+  t.throws(() => amendingOf(perpetual, order, { price: "79", size: "1" }, withStop(1_000)), /stop-loss must be below/);
+  const moved = amendingTriggerOf(perpetual, { ...stop, size: 1 }, { price: "85", size: "1" }, 10_000);
+  t.match(moved[1].trigger, { triggerPrice: 8_500, limit: 8_100 });
+
+  const held = { health: withStop(1_000), position: { market: 2, size: 1_000, mark: 10_000 } };
+  t.match(protectingOf(perpetual, held, { takeProfit: "120", stop: "80" }), { length: 1, 0: { trigger: { kind: "takeProfit" } } });
+  t.match(protectingOf(perpetual, held, { takeProfit: "", stop: " " }), { length: 1, 0: { type: "cancelTrigger" } });
+});
+
+t.test("csvOf: numbers are exact, text stays text, and no entry is left out", async (t) => {
+  const trade = { height: 1, index: 0, timeMs: 0, subaccount: 0, id: 1, origin: "order", side: "buy", role: "maker", left: 0 };
+  const trades = [1, 9].map((market) => ({ ...trade, market, price: 123_456, size: 1_001, fee: -7 }));
+  const linesFor = (symbol: string): string[] => {
+    const page = HISTORIES.Fills.Spot.read({ toHeight: 1, knownFromMs: 0, next: null, trades }, { markets: [{ ...spot, symbol }] });
+    return csvOf(HISTORIES.Fills.Spot, page.entries).split("\r\n");
+  };
+  t.strictSame(linesFor("ETH/USD"), [
+    '\uFEFF"Time","Market","Side","Type","Price","Size","Value","Fee"',
+    '"1970-01-01T00:00:00.000Z","ETH/USD","buy","maker",1234.56,1.001,1235.79456,-0.000007',
+    '"1970-01-01T00:00:00.000Z","market 9",,,,,,',
+    "",
+  ]);
+  const cases = { "=1+1": `"'=1+1"`, "\t@A": `"' @A"`, 'a",-1': '"a"",-1"', "a;+1": `"a;'+1"`, "a\r\n=1": '"a  =1"' };
+  for (const [symbol, field] of Object.entries(cases)) t.match(linesFor(symbol)[1], `Z",${field},"buy"`);
+});
+
+t.test("the portfolio: its value at last prices, and its profit over time", async (t) => {
+  const own = { ...FUNDED, main: new Map([[1, 5_000_000n]]).set(2, 2_000_000n) };
+  const worthAt = (last: number | null) => worthOf(own, spot.quote, { catalog: CATALOG, tickers: new Map([[1, { last }]]) });
+  t.strictSame(worthAt(10_000), { main: 205 * USD, spot: 1_000 * USD, margin: 1_000 * USD, unpriced: [] });
+  t.match(worthAt(null), { main: 5 * USD, unpriced: ["ETH"] });
+  t.equal(movableOf(own, "main", spot.quote, CATALOG), 3 * USD, "the main account keeps some money for fees");
+
+  const fill = { market: 1, price: 10, size: 1, payment: 0, fee: 1 };
+  const fills = [{ ...fill, timeMs: 9, profit: 50, payment: -5 }].concat({ ...fill, timeMs: 2, profit: 0 });
+  const { curve, ...sums } = profitOf({ fills, payments: [{ startMs: 0, paid: 3 }] }, CATALOG, 20);
+  t.strictSame(sums, { realized: 45, fees: 2, funding: -3, volume: 200, net: 40 });
+  t.strictSame(curve.map(Object.values), [
+    [2, -1],
+    [9, 43],
+    [20, 40],
+  ]);
+});

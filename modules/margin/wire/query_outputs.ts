@@ -1,0 +1,116 @@
+/** The outputs of the queries that a trading page polls, and the fields that they share with the rest of api.ts. A page can read them
+ *  without loading the declaration. */
+
+import { t } from "../../../types/schema/index.ts";
+import * as bounds from "./contracts.ts";
+import { FEE_TIERS_MAX } from "./fee_tiers.ts";
+
+/** X50, X42, X29: `stale` has no valid index, `grace` follows a gap, and `settling` closes its positions. */
+export const CONTRACT_STATUSES = ["stale", "live", "grace", "settling"] as const;
+export const ACCOUNT_MODES = ["cross", "isolated", "fund"] as const;
+
+export const signed = t.integer(-Number.MAX_SAFE_INTEGER);
+export const side = t.enum("buy", "sell");
+export const status = t.enum(...CONTRACT_STATUSES);
+export const mode = t.enum(...ACCOUNT_MODES);
+
+/** A maker pays `makerPpm` or gets `rebatePpm`. */
+export const fees = { takerPpm: t.u32, makerPpm: t.u32, rebatePpm: t.u32 };
+export const terms = { initialPpm: t.u32, capUnits: t.u32, ...fees };
+/** A lot is `lot` · 10^-`sizeDecimals` of the underlying. A tick is `tick` of the feed's smallest steps. */
+export const listing = { feed: t.u32, asset: t.u32, lot: t.u64, sizeDecimals: t.u8, tick: t.u64 };
+/** A stop sells at or below `triggerPrice`, or buys at or above it. A take-profit order does the reverse. X236: `limit` may
+ *  carry RESTS_TAG. */
+export const trigger = {
+  market: t.u32,
+  side,
+  kind: t.enum("stop", "takeProfit"),
+  isReduceOnly: t.bool,
+  triggerPrice: t.u32,
+  limit: t.u32,
+  size: t.u32,
+};
+
+/** X161: `waitSeconds` is 0 before revision 1, and `frozenUntilMs` while nothing is frozen. */
+export const profitTerms = { waitSeconds: t.u32, frozenUntilMs: t.u64 };
+
+const contractView = {
+  market: t.u32,
+  /** Of the feed, such as "BTC/USD". */
+  symbol: t.string,
+  feedDecimals: t.u8,
+  ...listing,
+  tickValue: t.u64,
+  ...terms,
+  /** X37: the initial rate at the present open interest. */
+  currentInitialPpm: t.u32,
+  maintenancePpm: t.u32,
+  status,
+  /** X47: the market is not `open`, so nothing is liquidated in it. */
+  isHalted: t.bool,
+  /** 0 before the first valid index. */
+  mark: t.u32,
+  openInterest: t.u32,
+  /** The cap in lots at the mark. */
+  openInterestMax: t.u32,
+  /** For 8 hours. Longs pay if it is positive. */
+  fundingPpm: signed,
+  /** What one long lot has paid since the listing, in 2^-32 scaled base units. */
+  fundingSum: t.signedAmount,
+  /** X42, X65: 0 where they do not apply. */
+  graceUntilMs: t.u64,
+  breakerUntilMs: t.u64,
+  fund: t.object({ subaccount: t.u16, cash: signed, size: signed, equity: signed, floor: t.u64 }),
+};
+
+const positionView = {
+  market: t.u32,
+  size: signed,
+  /** What the open lots cost. Divided by their number and by `tickValue`, it is the entry price. */
+  cost: t.u64,
+  mark: t.u32,
+  /** At the mark, without fees and funding. */
+  profit: signed,
+  /** Funding that equity already counts and cash does not yet, and all funding of this position. Positive if the holder pays. */
+  fundingOwed: signed,
+  fundingPaid: signed,
+  /** The nearest mark at which the account is below maintenance margin if its other marks stay; 0 if there is none. */
+  liquidationPrice: t.u32,
+  buys: t.u64,
+  sells: t.u64,
+};
+
+export const contractsOutput = { timeMs: t.u64, contracts: t.list(t.object(contractView), bounds.CONTRACTS_MAX) };
+
+export const healthOutput = {
+  asset: t.u32,
+  mode,
+  cash: signed,
+  equity: signed,
+  value: t.u64,
+  /** With open orders. */
+  initial: t.u64,
+  maintenance: t.u64,
+  /** Within X35, X50, and X160 or X55. */
+  withdrawable: t.u64,
+  paidIn: t.u64,
+  isCalled: t.bool,
+  topUpSource: t.u16,
+  topUpLimit: t.u64,
+  /** What its standing offer still takes. */
+  backstop: t.u64,
+  positions: t.list(t.object(positionView), bounds.POSITIONS_MAX),
+  triggers: t.list(t.object({ id: t.u32, ...trigger, rests: t.optional(t.bool) }), bounds.TRIGGERS_MAX),
+};
+
+export const withdrawalsOutput = {
+  asset: t.u32,
+  withdrawable: t.u64,
+  releases: t.list(t.object({ grains: t.u64, atMs: t.u64 }), 2),
+  ...profitTerms,
+};
+
+export const feeTiersOutput = {
+  tiers: t.list(t.object({ fromUnits: t.u32, takerPpm: t.u32, makerPpm: signed }), FEE_TIERS_MAX),
+  volume: t.u64,
+};
