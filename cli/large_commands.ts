@@ -74,6 +74,15 @@ export const LARGE_COMMANDS: readonly LargeCommand[] = [
     run: () => import("../scripts/validator.ts"),
   },
   {
+    name: "signer",
+    purpose: "run a validator's remote signer, or move its keys",
+    group: HELP_GROUPS.venue,
+    listing: "name",
+    before: [],
+    options: async () => (await import("../node/signer/options.ts")).ALL_OPTIONS,
+    run: () => import("../scripts/signer.ts"),
+  },
+  {
     name: "builder",
     purpose: "run or register a block builder",
     group: HELP_GROUPS.venue,

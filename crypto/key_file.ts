@@ -18,9 +18,12 @@ export interface ValidatorKeys {
   readonly nodeSeed: Uint8Array;
 }
 
-export type OpenedKeyFile =
-  | { readonly ok: true; readonly keys: ValidatorKeys }
-  | { readonly ok: false; readonly reason: "wrongPassphrase" | "malformed" | "unknownVersion" };
+export interface KeyFileFailure {
+  readonly ok: false;
+  readonly reason: "wrongPassphrase" | "malformed" | "unknownVersion";
+}
+
+export type OpenedKeyFile = { readonly ok: true; readonly keys: ValidatorKeys } | KeyFileFailure;
 
 export interface KeyFilePublicKeys {
   readonly bls: string;
@@ -48,34 +51,39 @@ export function publicKeysOf(
   };
 }
 
-/** The text of a key file. `publicKeys` are those of `keys` (`publicKeysOf`). `salt` and `nonce` are fresh random bytes; the passphrase is taken in Unicode form NFKC. */
-export function sealKeyFile(input: {
-  readonly keys: ValidatorKeys;
+/** `salt` and `nonce` are fresh random bytes; the passphrase is taken in Unicode form NFKC. */
+export interface KeyFileSealing {
   readonly publicKeys: KeyFilePublicKeys;
   readonly passphrase: string;
   readonly salt: Uint8Array;
   readonly nonce: Uint8Array;
   readonly cost: number;
-}): string {
-  const { keys, publicKeys, passphrase, salt, nonce, cost } = input;
-  assert(isCost(cost), "the scrypt cost is within its floor and ceiling");
-  assert(salt.length === KEY_FILE_SALT_BYTES, "a salt is 32 bytes");
-  assert(nonce.length === KEY_FILE_NONCE_BYTES, "a nonce is 24 bytes");
+}
+
+/** The text of a key file. `publicKeys` are those of `keys` (`publicKeysOf`). */
+export function sealKeyFile({ keys, ...sealing }: KeyFileSealing & { readonly keys: ValidatorKeys }): string {
   assert(isBlsSecretKey(keys.blsSecretKey), "a BLS secret key is a scalar below the group order, not zero");
   assert(keys.ed25519Seed.length === ED25519_SEED_BYTES, "an Ed25519 seed is 32 bytes");
   assert(keys.nodeSeed.length === ED25519_SEED_BYTES, "a node seed is 32 bytes");
-  const secret = concatBytes([keys.blsSecretKey, keys.ed25519Seed, keys.nodeSeed]);
-  const header: Header = { publicKeys, cost, salt, nonce };
+  return sealSecrets(concatBytes([keys.blsSecretKey, keys.ed25519Seed, keys.nodeSeed]), { ...sealing, format: KEY_FILE_FORMAT });
+}
+
+/** Seals three secrets of 32 bytes. The name of the format is authenticated, so a file of one kind never opens as another. */
+export function sealSecrets(secret: Uint8Array, sealing: KeyFileSealing & { readonly format: string }): string {
+  const { format, publicKeys, passphrase, salt, nonce, cost } = sealing;
+  assert(isCost(cost), "the scrypt cost is within its floor and ceiling");
+  assert(salt.length === KEY_FILE_SALT_BYTES, "a salt is 32 bytes");
+  assert(nonce.length === KEY_FILE_NONCE_BYTES, "a nonce is 24 bytes");
+  const header: Header = { format, publicKeys, cost, salt, nonce };
   const sealed = cipherOf(header, passphrase).encrypt(secret);
   return `${JSON.stringify(toJson(header, sealed), undefined, 2)}\n`;
 }
 
 /** Opens a key file. Never throws on any text. An altered file and a wrong passphrase cannot be told apart. */
 export function openKeyFile(text: string, passphrase: string): OpenedKeyFile {
-  const parsed = parseKeyFile(text);
-  if (!parsed.ok) return parsed;
-  const secret = tryOpen(parsed.header, parsed.sealed, passphrase);
-  if (secret === undefined) return { ok: false, reason: "wrongPassphrase" };
+  const opened = openSecrets(text, { passphrase, format: KEY_FILE_FORMAT });
+  if (!opened.ok) return opened;
+  const { secret } = opened;
   const keys = {
     blsSecretKey: secret.slice(0, 32),
     ed25519Seed: secret.slice(32, 64),
@@ -84,13 +92,24 @@ export function openKeyFile(text: string, passphrase: string): OpenedKeyFile {
   return isBlsSecretKey(keys.blsSecretKey) ? { ok: true, keys } : { ok: false, reason: "malformed" };
 }
 
+export function openSecrets(
+  text: string,
+  { passphrase, format }: { readonly passphrase: string; readonly format: string },
+): { readonly ok: true; readonly secret: Uint8Array; readonly publicKeys: KeyFilePublicKeys } | KeyFileFailure {
+  const parsed = parseKeyFile(text, format);
+  if (!parsed.ok) return parsed;
+  const secret = tryOpen(parsed.header, parsed.sealed, passphrase);
+  return secret === undefined ? { ok: false, reason: "wrongPassphrase" } : { ok: true, secret, publicKeys: parsed.header.publicKeys };
+}
+
 /** Reads a key file's plaintext public keys, for display. Only `openKeyFile` authenticates them. Undefined if the text is not a key file. */
 export function publicKeysInKeyFile(text: string): KeyFilePublicKeys | undefined {
-  const parsed = parseKeyFile(text);
+  const parsed = parseKeyFile(text, KEY_FILE_FORMAT);
   return parsed.ok ? parsed.header.publicKeys : undefined;
 }
 
 interface Header {
+  readonly format: string;
   readonly publicKeys: KeyFilePublicKeys;
   readonly cost: number;
   readonly salt: Uint8Array;
@@ -110,7 +129,7 @@ const SEALED_BYTES = SECRET_BYTES + 16;
 
 function toJson(header: Header, sealed: Uint8Array) {
   return {
-    format: KEY_FILE_FORMAT,
+    format: header.format,
     version: KEY_FILE_VERSION,
     publicKeys: header.publicKeys,
     scrypt: { cost: header.cost, salt: toHex(header.salt) },
@@ -119,9 +138,9 @@ function toJson(header: Header, sealed: Uint8Array) {
 }
 
 /** The associated data does not depend on how the JSON is laid out. */
-function cipherOf({ publicKeys, cost, salt, nonce }: Header, passphrase: string) {
+function cipherOf({ format, publicKeys, cost, salt, nonce }: Header, passphrase: string) {
   const key = scrypt(passphrase.normalize("NFKC"), salt, { N: 2 ** cost, r: 8, p: 1, dkLen: 32 });
-  const shown = [KEY_FILE_FORMAT, String(KEY_FILE_VERSION), publicKeys.bls, publicKeys.ed25519, publicKeys.node, String(cost), toHex(salt)];
+  const shown = [format, String(KEY_FILE_VERSION), publicKeys.bls, publicKeys.ed25519, publicKeys.node, String(cost), toHex(salt)];
   return xchacha20poly1305(key, nonce, asciiBytes(shown.join("\n")));
 }
 
@@ -135,10 +154,10 @@ function tryOpen(header: Header, sealed: Uint8Array, passphrase: string): Uint8A
   }
 }
 
-function parseKeyFile(text: string): ParsedKeyFile {
+function parseKeyFile(text: string, format: string): ParsedKeyFile {
   const malformed: ParsedKeyFile = { ok: false, reason: "malformed" };
   const file = parseJson(text);
-  if (fieldOf(file, "format") !== KEY_FILE_FORMAT) return malformed;
+  if (fieldOf(file, "format") !== format) return malformed;
   const version = fieldOf(file, "version");
   if (version !== KEY_FILE_VERSION) return typeof version === "number" ? { ok: false, reason: "unknownVersion" } : malformed;
   const shown = fieldOf(file, "publicKeys");
@@ -151,7 +170,11 @@ function parseKeyFile(text: string): ParsedKeyFile {
   const sealed = hexOf(fieldOf(fieldOf(file, "xchacha20poly1305"), "sealed"), SEALED_BYTES);
   if (bls === undefined || ed25519 === undefined || node === undefined || !isCost(cost)) return malformed;
   if (salt === undefined || nonce === undefined || sealed === undefined) return malformed;
-  return { ok: true, header: { publicKeys: { bls: toHex(bls), ed25519: toHex(ed25519), node: toHex(node) }, cost, salt, nonce }, sealed };
+  return {
+    ok: true,
+    header: { format, publicKeys: { bls: toHex(bls), ed25519: toHex(ed25519), node: toHex(node) }, cost, salt, nonce },
+    sealed,
+  };
 }
 
 function parseJson(text: string): unknown {

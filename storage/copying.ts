@@ -66,7 +66,7 @@ export async function restoreStore(
   await copyStore(copy, directory, { acceptsDamage, databases });
   const identity = readIdentity(createRealFiles(), directory);
   if (identity === undefined) throw noStoreError(directory);
-  const store = await openFileStore({ directory, identity, acceptOldCopy: true });
+  const store = await openFileStore({ directory, identity, acceptOldCopy: true, hasRemoteSigner: identity.signerMark !== undefined });
   await store.close();
 }
 

@@ -25,18 +25,18 @@ import type { StoredOperation } from "./logs/operation_log.ts";
 import type { FrameLocation, LogStart } from "./logs/segmented_log.ts";
 import { historyBytes, nextBeginning, removePruned } from "./pruning.ts";
 import { recoveredFrom } from "./recovered.ts";
-import { lockStore, openParts, type StoreParts } from "./recovery.ts";
+import { lockStore, type StoreParts } from "./recovery.ts";
 import { beginAnew } from "./snapshots/adoption.ts";
 import { Snapshots } from "./snapshots/snapshots.ts";
 
 /** Opens or creates a store. Rejects with StoreError when it must not be used; `code` says why, the message what to do. */
 export async function openFileStore(options: FileStoreOptions): Promise<Store> {
-  const { recovery, closeAll } = recoveryOf(options);
+  const { recovery, openParts, closeAll } = recoveryOf(options);
   const { files, directory, limits } = recovery;
   const locks = lockStore(recovery);
   let index: StoreIndex | undefined;
   try {
-    const parts = openParts(recovery);
+    const parts = openParts();
     index = openIndex({ files, directory, limits, parts });
     const snapshots = new Snapshots(files, { directory, limits, beginning: parts.journal.live.beginning });
     return new FileStore({ parts, index, snapshots, limits, locks });

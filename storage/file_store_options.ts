@@ -4,9 +4,10 @@ import { type DurableWriteHook, type Files, hookFiles, trackFiles } from "./file
 import { createRealFiles } from "./files/real_files.ts";
 import type { StoreIdentity } from "./interface.ts";
 import { STORE_LIMITS, type StoreLimits } from "./limits.ts";
-import type { RecoveryOptions } from "./recovery.ts";
+import type { RecoveryOptions, StoreParts } from "./recovery.ts";
+import { openPartsFor, type SignerChoice } from "./signer_mark.ts";
 
-export interface FileStoreOptions {
+export interface FileStoreOptions extends SignerChoice {
   /** Created when it does not exist. One node per directory. */
   readonly directory: string;
   readonly identity: StoreIdentity;
@@ -27,7 +28,11 @@ export interface FileStoreOptions {
 }
 
 /** Fills in the defaults. `closeAll` cleans up if opening fails halfway. */
-export function recoveryOf(options: FileStoreOptions): { readonly recovery: RecoveryOptions; readonly closeAll: () => void } {
+export function recoveryOf(options: FileStoreOptions): {
+  readonly recovery: RecoveryOptions;
+  readonly openParts: () => StoreParts;
+  readonly closeAll: () => void;
+} {
   const base = options.files ?? createRealFiles();
   const { files, closeAll } = trackFiles(options.onDurableWrite === undefined ? base : hookFiles(base, options.onDurableWrite));
   const { directory, identity, counterFile } = options;
@@ -38,5 +43,5 @@ export function recoveryOf(options: FileStoreOptions): { readonly recovery: Reco
     verifiesAll: options.verify === "all",
     limits: { ...STORE_LIMITS, ...options.limits },
   };
-  return { recovery, closeAll };
+  return { recovery, openParts: () => openPartsFor(recovery, options), closeAll };
 }

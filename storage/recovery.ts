@@ -169,7 +169,7 @@ function openExisting(options: RecoveryOptions, { contents, ...identity }: Store
   const isProven = isMissing === undefined || journal.sequence === 0 || options.acceptMissingCounter;
   const isNewest = isCounted && isProven && journal.sequence >= acknowledged.highest;
   const isCopy = !isNewest || (options.acceptOldCopy && isMissing !== undefined && !options.acceptMissingCounter);
-  const { signingId } = isCopy ? renewIdentity(files, directory, identity) : identity;
+  const { signingId, signerMark } = isCopy ? renewIdentity(files, directory, identity) : identity;
   // The stop is saved before the counters are rewritten, since they are the only evidence of the rollback.
   if (!isNewest) journal.save(STOPPED, positions);
   const reports = [...repairs];
@@ -199,7 +199,7 @@ function openExisting(options: RecoveryOptions, { contents, ...identity }: Store
   // E39: the format is upgraded last, and atomically; until then this is an intact store of the older format. A backup's file list is
   // outdated from here on.
   const format = Math.max(identity.format ?? 0, STORE_FORMAT);
-  if (identity.format !== format || contents !== undefined) writeIdentity(files, directory, { ...identity, signingId }, format);
+  if (identity.format !== format || contents !== undefined) writeIdentity(files, directory, { ...identity, signingId, signerMark }, format);
   const boundaries = new BoundaryLog(files, directory);
   const raiseFormatFor = createFormatRaiser(files, directory);
   return { storeId, signingId, journal, blocks, finality, operations, evidence, boundaries, counters, raiseFormatFor, repairs: reports };

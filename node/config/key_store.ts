@@ -6,15 +6,18 @@ import { access, chmod, constants, stat, writeFile } from "node:fs/promises";
 import process from "node:process";
 import { ed25519PublicKeyOf } from "../../crypto/ed25519_sodium.ts";
 import {
+  KEY_FILE_FORMAT,
   KEY_FILE_NONCE_BYTES,
   KEY_FILE_SALT_BYTES,
   KEY_FILE_VERSION,
-  type OpenedKeyFile,
+  type KeyFileFailure,
+  type KeyFileSealing,
   openKeyFile,
   publicKeysOf,
   sealKeyFile,
   type ValidatorKeys,
 } from "../../crypto/key_file.ts";
+import { NODE_KEY_FILE_FORMAT } from "../../crypto/node_key_file.ts";
 import type { BlsBackend } from "../../types/backends.ts";
 import { CommandFailure, messageOf, systemCodeOf } from "../command/failure.ts";
 import { loadBlsBackend } from "../machine/bls_backend.ts";
@@ -37,6 +40,13 @@ export function newKeys(bls: Pick<BlsBackend, "deriveSecretKey">): ValidatorKeys
 
 /** The content of a new key file. `cost` is scrypt's log2(N). Throws CommandFailure "usage" for an unsuitable passphrase. */
 export async function keyFileText(keys: ValidatorKeys, given: string | Passphrase, options: { readonly cost: number }): Promise<string> {
+  const sealing = freshSealing(given, options);
+  const { suite: bls } = await loadBlsBackend();
+  return sealKeyFile({ keys, publicKeys: publicKeysOf(keys, { bls, ed25519PublicKeyOf }), ...sealing });
+}
+
+/** Draws salt and nonce for a new key file. Throws CommandFailure "usage" for an unsuitable passphrase. */
+export function freshSealing(given: string | Passphrase, { cost }: { readonly cost: number }): Omit<KeyFileSealing, "publicKeys"> {
   const [passphrase] = passphrasesOf(given);
   if (passphrase.length < PASSPHRASE_CHARACTERS_MIN) {
     throw new CommandFailure("usage", `the passphrase has fewer than ${PASSPHRASE_CHARACTERS_MIN} characters; choose a longer one`);
@@ -47,15 +57,7 @@ export async function keyFileText(keys: ValidatorKeys, given: string | Passphras
       "the passphrase holds bytes that are not UTF-8, which another machine may read otherwise; save its file as UTF-8",
     );
   }
-  const { suite: bls } = await loadBlsBackend();
-  return sealKeyFile({
-    keys,
-    publicKeys: publicKeysOf(keys, { bls, ed25519PublicKeyOf }),
-    passphrase,
-    salt: randomBytes(KEY_FILE_SALT_BYTES),
-    nonce: randomBytes(KEY_FILE_NONCE_BYTES),
-    cost: options.cost,
-  });
+  return { passphrase, salt: randomBytes(KEY_FILE_SALT_BYTES), nonce: randomBytes(KEY_FILE_NONCE_BYTES), cost };
 }
 
 /** Writes a new key file. Throws CommandFailure "usage" when the file exists: keys are never replaced, since a validator that signs again
@@ -84,12 +86,38 @@ export async function writeKeyFile(
 
 /** Reads and decrypts a key file with the first passphrase candidate that fits. Throws CommandFailure "usage" with a hint on a wrong
  *  passphrase, a damaged file or loose permissions. Loose permissions that a platform chose only go to `warn`. */
-export async function readKeyFile(path: string, passphrase: string | Passphrase, warn?: Warn): Promise<ValidatorKeys> {
+export function readKeyFile(path: string, passphrase: string | Passphrase, warn?: Warn): Promise<ValidatorKeys> {
+  return readSealedFile(path, { passphrase, warn, format: KEY_FILE_FORMAT, open: openKeyFile });
+}
+
+type Opened<Keys> = { readonly ok: true; readonly keys: Keys } | KeyFileFailure;
+type Open<Keys> = (text: string, passphrase: string) => Opened<Keys>;
+
+/** What to say of a key file of this format where the other one is needed. */
+const MISPLACED: ReadonlyMap<unknown, string> = new Map([
+  [
+    KEY_FILE_FORMAT,
+    "holds a validator's keys, which a node with a signer must not have; name the file that `sealstone signer import` or `add-node` wrote",
+  ],
+  [
+    NODE_KEY_FILE_FORMAT,
+    "is that of a node with a remote signer, and has no signing keys; the validator's key file is in the signer's folder",
+  ],
+]);
+
+/** `readKeyFile` for either format. */
+export async function readSealedFile<Keys>(
+  path: string,
+  how: { readonly passphrase: string | Passphrase; readonly warn: Warn | undefined; readonly format: string; readonly open: Open<Keys> },
+): Promise<Keys> {
+  const { passphrase, warn } = how;
   const json = readJson(await readTextFile(path, "key file"));
   await requirePrivate(path, warn);
   if (!json.ok)
     throw new CommandFailure("usage", `key file ${path} is damaged or no key file; restore it from your backup (${json.message})`);
-  const opened = openWithAny(JSON.stringify(json.value, withoutBigint), passphrasesOf(passphrase));
+  const format = (json.value as { readonly format?: unknown } | null)?.format;
+  if (format !== how.format && MISPLACED.has(format)) throw new CommandFailure("usage", `key file ${path} ${MISPLACED.get(format)}`);
+  const opened = openWithAny(how.open, JSON.stringify(json.value, withoutBigint), passphrasesOf(passphrase));
   if (opened.ok) return opened.keys;
   switch (opened.reason) {
     case "wrongPassphrase":
@@ -106,11 +134,11 @@ export async function readKeyFile(path: string, passphrase: string | Passphrase,
   }
 }
 
-function openWithAny(text: string, [first, ...others]: Passphrase): OpenedKeyFile {
-  let opened = openKeyFile(text, first);
+function openWithAny<Keys>(open: Open<Keys>, text: string, [first, ...others]: Passphrase): Opened<Keys> {
+  let opened = open(text, first);
   for (const passphrase of others) {
     if (opened.ok || opened.reason !== "wrongPassphrase") break;
-    opened = openKeyFile(text, passphrase);
+    opened = open(text, passphrase);
   }
   return opened;
 }
@@ -121,7 +149,7 @@ const withoutBigint = (_: string, value: unknown): unknown => (typeof value === 
 const passphrasesOf = (given: string | Passphrase): Passphrase => (typeof given === "string" ? [given] : given);
 
 /** Container platforms mount secrets as group-readable, or as world-readable and read-only. The operator cannot change the mode there. */
-async function requirePrivate(path: string, warn: Warn | undefined): Promise<void> {
+export async function requirePrivate(path: string, warn: Warn | undefined): Promise<void> {
   if (process.platform === "win32") return;
   const mode = (await stat(path)).mode & 0o777;
   if ((mode & 0o077) === 0) return;

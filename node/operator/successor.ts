@@ -60,7 +60,12 @@ async function openStopped({ dataDirectory: directory, counterFile }: NodeConfig
   try {
     const found = readIdentity(createRealFiles({ isReadOnly: true }), directory);
     if (found !== undefined)
-      return await openFileStore({ directory, counterFile, identity: { chainId, validatorKey: found.validatorKey } });
+      return await openFileStore({
+        directory,
+        counterFile,
+        identity: { chainId, validatorKey: found.validatorKey },
+        hasRemoteSigner: found.signerMark !== undefined,
+      });
   } catch (cause) {
     throw openFailure(cause, directory);
   }

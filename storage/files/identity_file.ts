@@ -14,6 +14,8 @@ export interface StoredIdentity extends StoreIdentity {
   readonly storeId: Uint8Array;
   /** E32: the id by which the chain knows this store, if that is no longer the `storeId` that all its files carry. */
   readonly signingId?: Uint8Array | undefined;
+  /** RS15: set while a remote signer has the record of what this key signs. 32 hex digits. */
+  readonly signerMark?: string | undefined;
   /** The store format of the release that last wrote the file. */
   readonly format?: number;
   /** E32: the other files of a backup. Absent once the store has been opened. */
@@ -32,7 +34,8 @@ export const IDENTITY_FILE = "identity";
 
 export function writeIdentity(files: Files, directory: string, identity: StoredIdentity, format = STORE_FORMAT): void {
   const text = [
-    `sealstone store format ${format}`,
+    // Earlier releases find no format in a marked line, and refuse the store.
+    `sealstone store format ${format}${identity.signerMark === undefined ? "" : ` with remote signer ${identity.signerMark}`}`,
     `chain ${identity.chainId}`,
     `validator ${identity.validatorKey}`,
     `store ${toHex(identity.storeId)}`,
@@ -43,9 +46,16 @@ export function writeIdentity(files: Files, directory: string, identity: StoredI
   replaceNow(files, { directory, name: IDENTITY_FILE, bytes });
 }
 
-/** E32: gives a new id to a store that may have forgotten what it signed. No validator set names that id. */
+export const newSignerMark = (): string => toHex(randomBytes(STORE_ID_BYTES));
+
+/** E32: gives a new id to a store that may have forgotten what it signed. No validator set names that id. Its mark is new too, so
+ *  that an export that was meant for the original cannot be repeated into the copy. */
 export function renewIdentity(files: Files, directory: string, identity: StoredIdentity): StoredIdentity {
-  const renewed = { ...identity, signingId: new Uint8Array(randomBytes(STORE_ID_BYTES)) };
+  const renewed = {
+    ...identity,
+    signingId: new Uint8Array(randomBytes(STORE_ID_BYTES)),
+    signerMark: identity.signerMark && newSignerMark(),
+  };
   writeIdentity(files, directory, renewed, identity.format);
   return renewed;
 }
@@ -58,7 +68,8 @@ export function readIdentity(files: Files, directory: string): StoredIdentity | 
   const body = text.slice(0, text.lastIndexOf("\nchecksum "));
   const match = IDENTITY_TEXT.exec(text);
   if (`${body}\nchecksum ${checksumOf(body)}\n` !== text) throw corruptError(`The file "${IDENTITY_FILE}" is damaged.`);
-  const format = Number(/^sealstone store format (\d+)\n/.exec(body)?.[1] ?? Number.NaN);
+  const [, formatText, signerMark] = /^sealstone store format (\d+)(?: with remote signer ([0-9a-f]{32}))?\n/.exec(body) ?? [];
+  const format = Number(formatText ?? Number.NaN);
   if (!Number.isInteger(format)) throw versionError("The store");
   if (!READ_FORMATS.includes(format)) throw storeFormatError({ found: format, read: READ_FORMATS });
   const chainId = parseHash<ChainId>(match?.[1] ?? "");
@@ -73,7 +84,15 @@ export function readIdentity(files: Files, directory: string): StoredIdentity | 
     size: Number(size),
     endCrc: Number(endCrc),
   }));
-  return { chainId, validatorKey, storeId, format, ...signing, ...(contents.length === 0 ? {} : { contents }) };
+  return {
+    chainId,
+    validatorKey,
+    storeId,
+    format,
+    ...signing,
+    ...(signerMark === undefined ? {} : { signerMark }),
+    ...(contents.length === 0 ? {} : { contents }),
+  };
 }
 
 /** Throws StoreError "foreign" unless both name the same chain and key. */
@@ -99,7 +118,7 @@ export function identityDigest(identity: StoreIdentity): Uint8Array {
 /** The formats that can be opened. An older store is upgraded by opening it, since its logs and journal are read unchanged. */
 const READ_FORMATS: readonly number[] = [3, 4, STORE_FORMAT, FAST_STORE_FORMAT];
 const IDENTITY_TEXT =
-  /^sealstone store format \d+\nchain ([0-9a-f]{64})\nvalidator ([^\n]*)\nstore ([0-9a-f]{32})\n(?:signs as ([0-9a-f]{32})\n)?/;
+  /^sealstone store format [^\n]+\nchain ([0-9a-f]{64})\nvalidator ([^\n]*)\nstore ([0-9a-f]{32})\n(?:signs as ([0-9a-f]{32})\n)?/;
 
 /** Earlier releases skip these lines, so they restore our backups too. */
 const LISTED_FILE = /^file (\S+) (\d+) (\d+)$/gm;

@@ -34,6 +34,9 @@ export function encodeAnnouncement({ number, name, sender, root, size, pieces, e
   return bytes;
 }
 
+export const decodeAnnouncement = (bytes: Uint8Array): Announcement | undefined =>
+  bytes.length === layout.bytes ? layout.decode(bytes, 0) : undefined;
+
 /** The certified blob that an entry of a namespace stands for. Undefined for any other entry, whatever its data looks like. */
 export const blobOfEntry = ({ bundleHash, data }: { readonly bundleHash: string; readonly data: Uint8Array }): Announcement | undefined =>
   bundleHash === BLOB_BUNDLE_HASH ? layout.decode(data, 0) : undefined;

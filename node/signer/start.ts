@@ -1,0 +1,128 @@
+/** Starts a signer from its folder. This file and what it imports are all that runs beside the keys: no libp2p, no RPC, no ledger. */
+
+import { createEd25519Signer, ed25519PublicKeyOf } from "../../crypto/ed25519_sodium.ts";
+import { createSignerMachine } from "../../engine/signer/signer.ts";
+import type { Files } from "../../storage/files/files.ts";
+import { assert } from "../../types/assert.ts";
+import { fromHex, toHex } from "../../types/bytes.ts";
+import type { ChainId } from "../../types/ids.ts";
+import { CommandFailure, messageOf, usageFailure } from "../command/failure.ts";
+import { readKeyFile } from "../config/key_store.ts";
+import type { Passphrase } from "../config/passphrase.ts";
+import { loadBlsBackend } from "../machine/bls_backend.ts";
+import { parseHostPort } from "./channel.ts";
+import { readLinkKeys, type SignerConfig } from "./config.ts";
+import { lockFolder, RecordFile, readRecord } from "./record.ts";
+import type { SignerRecord } from "./record_format.ts";
+import { type SignerLog, type SignerServer, serveSigner } from "./server.ts";
+
+export interface StartOptions {
+  readonly files: Files;
+  readonly folder: string;
+  readonly config: SignerConfig;
+  readonly passphrase: string | Passphrase;
+  readonly acceptMissingCounter: boolean;
+  /** Parses a blob's announcement, and returns what its receipt signs. */
+  readonly blobBytesOf?: ((chainId: ChainId, announcement: Uint8Array) => Uint8Array | undefined) | undefined;
+  readonly log: SignerLog;
+}
+
+/** Rejects with CommandFailure if the folder must not sign (RS5, RS15). `close` also releases the folder. */
+export async function startSigner(options: StartOptions): Promise<SignerServer> {
+  const { files, folder, config } = options;
+  const place = { files, folder, counterFile: config.counterFile };
+  const unlock = lockFolder(place);
+  let file: RecordFile | undefined;
+  const release = (): void => {
+    file?.close();
+    unlock();
+  };
+  try {
+    requireActive(readRecord(place).record, folder);
+    if (config.nodes.length === 0)
+      throw usageFailure(`the signer in ${folder} has no node yet; add one with \`sealstone signer add-node\``);
+    const server = await serve(options, () => {
+      file = RecordFile.open(place, options);
+      return file;
+    });
+    return {
+      ...server,
+      close() {
+        server.close();
+        release();
+      },
+    };
+  } catch (error) {
+    release();
+    throw error;
+  }
+}
+
+export function requireActive({ phase }: SignerRecord, folder: string): void {
+  if (phase === "pending")
+    throw new CommandFailure(
+      "safety",
+      `the import into ${folder} is not finished; run \`sealstone signer import\` again on the node's host`,
+    );
+  if (phase === "retired")
+    throw new CommandFailure(
+      "safety",
+      `the record in ${folder} was exported, and never signs again; \`sealstone signer import\` makes a new folder`,
+    );
+}
+
+/** The record is opened last, so that a wrong passphrase changes nothing. */
+async function serve({ folder, config, passphrase, blobBytesOf, log }: StartOptions, openRecord: () => RecordFile): Promise<SignerServer> {
+  const warn = (message: string): void => log("warn", message);
+  const linkKeys = await readLinkKeys(folder, warn);
+  const keys = await readKeyFile(config.keyFile, passphrase, warn);
+  const { suite: bls, warning } = await loadBlsBackend();
+  if (warning !== undefined) warn(warning);
+  const own = { ed25519PublicKey: toHex(ed25519PublicKeyOf(keys.ed25519Seed)), blsPublicKey: bls.publicKeyOf(keys.blsSecretKey) };
+  const file = openRecord();
+  const { chainId, genesis, state, validatorKey } = file.record;
+  if (validatorKey !== own.ed25519PublicKey)
+    throw new CommandFailure(
+      "safety",
+      `the record in ${folder} is that of key ${validatorKey}, and ${config.keyFile} holds another; put the right key file there`,
+    );
+  if (config.counterFile === undefined) warn('signer.json names no "counterFile", so an old copy of this folder would go unnoticed');
+  if (state.position.stop !== undefined) warn(STOPPED);
+  const machine = createSignerMachine({
+    chainId,
+    genesis,
+    own,
+    bls,
+    signEd25519: createEd25519Signer(keys.ed25519Seed),
+    signBls: (message) => bls.sign(keys.blsSecretKey, message),
+    blobBytesOf: (announcement) => blobBytesOf?.(chainId, announcement),
+    nodes: config.nodes.map(({ name }) => name),
+    leaseMs: config.leaseMs,
+    state,
+  });
+  const address = parseHostPort(config.listen);
+  assert(address !== undefined, "the configuration has checked the address");
+  const nodes = config.nodes.map(({ name, key }) => ({ name, key: fromHex(key) }));
+  return serveSigner({
+    ...address,
+    chainId,
+    own: linkKeys,
+    nodes,
+    machine,
+    log,
+    save(changes) {
+      const before = file.record.state.position.stop;
+      try {
+        file.save(changes);
+      } catch (cause) {
+        const advice = "nothing more is signed; check the disk, then start the signer again";
+        throw new CommandFailure("environment", `the record in ${folder} cannot be written (${messageOf(cause)}); ${advice}`, { cause });
+      }
+      const { stop } = file.record.state.position;
+      if (before === undefined && stop !== undefined) log("warn", STOPPED, { stop });
+      if (before !== undefined && stop === undefined) log("info", "signs again: this epoch newly names its store id");
+    },
+  });
+}
+
+const STOPPED = "signs no votes or proposals until `sealstone signer resume`, or until `sealstone validator rotate` names its store id";
