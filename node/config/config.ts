@@ -25,6 +25,8 @@ export interface NodeConfig {
   readonly genesis: string;
   readonly keyFile: string;
   readonly passphraseEnv: string;
+  /** RS7: the remote signer that has the validator's keys. `keyFile` is then a node's key file. Left out: the keys are local. */
+  readonly signer?: { readonly address: string; readonly key: string } | undefined;
   readonly dataDirectory: string;
   /** A second copy of the store's counter, outside the data directory. It reveals a rollback of the whole directory. */
   readonly counterFile: string | undefined;

@@ -11,16 +11,14 @@ import { asksForHelp, integerOf, type OptionValues, readOptionsAndWords, require
 import { chooseFormat, printResult } from "../command/result.ts";
 import { parseHostPort } from "./channel.ts";
 import { HOST_PORT_RULE } from "./config.ts";
-import { ALL_OPTIONS, isSignerCommand, SIGNER_COMMANDS, type SignerCommand, signerHelp } from "./options.ts";
+import { isSignerCommand, SIGNER_COMMANDS, type SignerCommand, signerHelp } from "./options.ts";
 import { runSigner } from "./process.ts";
 import type { StartOptions } from "./start.ts";
 import type { Outcome } from "./upkeep.ts";
 
-type AllOptions = (typeof SIGNER_COMMANDS)["import"]["options"] &
-  (typeof SIGNER_COMMANDS)["init"]["options"] &
-  (typeof SIGNER_COMMANDS)["add-node"]["options"] &
-  (typeof SIGNER_COMMANDS)["resume"]["options"];
-type Values = OptionValues<AllOptions>;
+type ValuesOf<Name extends SignerCommand> = OptionValues<(typeof SIGNER_COMMANDS)[Name]["options"]>;
+/** These four have all options between them. */
+type Values = ValuesOf<"import"> & ValuesOf<"init"> & ValuesOf<"add-node"> & ValuesOf<"resume">;
 
 /** Resolves to the exit code. Rejects with CommandFailure. */
 export async function runSignerCommandLine(args: readonly string[], blobBytesOf: StartOptions["blobBytesOf"]): Promise<number> {
@@ -30,7 +28,6 @@ export async function runSignerCommandLine(args: readonly string[], blobBytesOf:
     return EXIT_CODES.ok;
   }
   if (!isSignerCommand(name)) {
-    if (name.startsWith("-")) readOptionsAndWords(args, ALL_OPTIONS);
     throw usageFailure(`${JSON.stringify(name)} is no command of the signer${meantHint(name, Object.keys(SIGNER_COMMANDS))}; see --help`);
   }
   const { values, words }: { values: Values; words: readonly string[] } = readOptionsAndWords(rest, SIGNER_COMMANDS[name].options);

@@ -43,6 +43,6 @@ export async function runSigner(
     if (error !== undefined) throw error;
     return EXIT_CODES.ok;
   } finally {
-    await stream.flush();
+    await stream.flush(1_000);
   }
 }

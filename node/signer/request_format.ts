@@ -18,7 +18,7 @@ export const requestFormat = defineFormat<SignRequest>({
   read: readRequest,
 });
 
-const KINDS = ["vote", "proposal", "list", "keygen", "readiness", "report", "handshake", "addresses", "blob"] as const;
+const KINDS = ["vote", "proposal", "list", "keygen", "readiness", "report", "handshake", "addresses", "blob", "free"] as const;
 const FORMS = ["validator", "account"] as const;
 const signature = new Uint8Array(64);
 
@@ -44,6 +44,8 @@ function fieldsOf(request: SignRequest): readonly Field[] {
       return [request.sequence, ...request.addresses.map(textField)];
     case "blob":
       return [request.announcement];
+    case "free":
+      return [request.payload];
     default:
       return unreachable(request);
   }
@@ -83,6 +85,8 @@ function readRequest(reader: FieldReader): SignRequest {
     }
     case "blob":
       return { kind, announcement: reader.bytes() };
+    case "free":
+      return { kind, payload: reader.bytes() };
     default:
       return unreachable(kind);
   }
