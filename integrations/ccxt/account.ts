@@ -6,6 +6,7 @@ import { orThrow, show } from "../../client/modules/errors.ts";
 import { totalHoldingsOf } from "../../client/shards/holdings.ts";
 import { setMode } from "../../modules/margin/client/accounts.ts";
 import { healthViewOf, type PositionView } from "../../modules/margin/client/views.ts";
+import type { SubaccountId } from "../../types/markets/markets.ts";
 import type { Connection } from "./connection.ts";
 import { Refusal } from "./errors.ts";
 import { type Params, rateOf, type Structure, timeOf } from "./library.ts";
@@ -17,9 +18,7 @@ const SWAP_TYPES: readonly unknown[] = ["swap", "future"];
 /** What the subaccount holds, or the equity of a margin account. An agent gets the subaccount that it serves, whatever `type` says. */
 export async function fetchBalance(connection: Connection, params: Params = {}): Promise<Structure> {
   const { exchange, markets } = connection;
-  const type = params.type ?? exchange.options.defaultType;
-  if (type !== "spot" && !SWAP_TYPES.includes(type)) throw new Refusal("BadRequest", `has the types "spot" and "swap", not ${show(type)}.`);
-  const account = await connection.account(type === "spot" ? "spot" : "swap", params);
+  const account = await accountOfType(connection, params.type ?? exchange.options.defaultType, params);
   const [held, health] = await Promise.all([markets.subaccount(account), connection.lookup.health(account)]);
   return markets.lookUp((catalog) => {
     // Bots read `balance.ETH.free` before they have any.
@@ -30,6 +29,11 @@ export async function fetchBalance(connection: Connection, params: Params = {}):
     else for (const { symbol, free, reserved } of holdings) entries.set(symbol, { free, used: reserved });
     return exchange.safeBalance({ ...Object.fromEntries(entries), ...timeOf(exchange, held?.timeMs), info: margin ?? { holdings } });
   });
+}
+
+export function accountOfType(connection: Connection, type: unknown, params: Params): Promise<SubaccountId> {
+  if (type !== "spot" && !SWAP_TYPES.includes(type)) throw new Refusal("BadRequest", `has the types "spot" and "swap", not ${show(type)}.`);
+  return connection.account(type === "spot" ? "spot" : "swap", params);
 }
 
 export async function fetchPositions(connection: Connection, symbols?: readonly string[], params: Params = {}): Promise<Structure[]> {

@@ -11,6 +11,8 @@ import { MARGIN_SUBACCOUNT } from "../../modules/margin/client/terms.ts";
 import type { SubaccountId } from "../../types/markets/markets.ts";
 import { Lookup } from "../orders/lookup.ts";
 import { SentOrders } from "../orders/sent_orders.ts";
+import type { Rules } from "../orders/terms.ts";
+import { rulesOf } from "../orders/venue.ts";
 import { BookStreams } from "./book_streams.ts";
 import { Refusal } from "./errors.ts";
 import type { Exchange, Params } from "./library.ts";
@@ -55,6 +57,7 @@ export class Connection {
   readonly exchange: Exchange;
   readonly client: Client;
   readonly lookup: Lookup;
+  readonly rules: () => Promise<Rules>;
   readonly books: BookStreams;
   readonly markets: MarketsContext;
   readonly margin: MarginContext;
@@ -67,6 +70,7 @@ export class Connection {
     this.lookup = new Lookup({ client, sent, settleMs: Math.ceil(Math.min(exchange.timeout, SETTLE_MS)) });
     this.markets = new MarketsContext(client);
     this.margin = new MarginContext(client);
+    this.rules = rulesOf(this.markets);
     this.books = new BookStreams(this.markets);
   }
 
@@ -98,6 +102,11 @@ export class Connection {
     const catalog = await this.markets.readCatalog();
     this.#listed = catalog.markets;
     return catalog;
+  }
+
+  /** Each explains the result codes in its own terms. */
+  async contextOf(market: number): Promise<MarketsContext> {
+    return (await this.marketAt(market)).isContract ? this.margin : this.markets;
   }
 
   symbolOf(market: MarketInfo): string {

@@ -2,6 +2,7 @@
 
 import { DEFAULT_URL } from "../../client/testnet.ts";
 import { fetchBalance, fetchPosition, fetchPositions, setLeverage, setMarginMode } from "./account.ts";
+import { cancelAllOrders, cancelAllOrdersAfter, cancelOrder } from "./cancels.ts";
 import { fetchOHLCV, TIMEFRAMES } from "./candles.ts";
 import { type Connection, closeStreams, connectionOf } from "./connection.ts";
 import { libraryErrorOf } from "./errors.ts";
@@ -18,7 +19,7 @@ import {
   unWatchOrderBook,
   watchOrderBook,
 } from "./market_data.ts";
-import { cancelAllOrders, cancelOrder, createOrder, createOrders, editOrder } from "./order_changes.ts";
+import { createOrder, createOrders, editOrder } from "./order_changes.ts";
 import { fetchClosedOrders, fetchOpenOrders, fetchOrder, fetchOrders } from "./order_status.ts";
 import { fetchMyTrades, fetchTrades } from "./trades.ts";
 
@@ -51,6 +52,7 @@ const METHODS: Readonly<Record<string, Method>> = {
   editOrder,
   cancelOrder,
   cancelAllOrders,
+  cancelAllOrdersAfter,
   fetchOrder,
   fetchOpenOrders,
   fetchOrders,

@@ -1,18 +1,16 @@
-/** Creates, edits and cancels orders and triggers. Nothing is deposited: a bot trades with what its subaccount holds. */
+/** Creates and edits orders and triggers. Nothing is deposited: a bot trades with what its subaccount holds. */
 
 import { formatPrice, formatSize, type MarketInfo, parsePrice } from "../../client/catalog.ts";
-import { cancelAllOrders as cancelAllOperation } from "../../client/market_operations.ts";
 import { previewOrder, priceBeyond } from "../../client/market_preview.ts";
-import { ClientError, show } from "../../client/modules/errors.ts";
-import type { Receipt } from "../../client/modules/interface.ts";
+import { ClientError } from "../../client/modules/errors.ts";
 import { InputError } from "../../client/units.ts";
 import { termsFor, triggerOf } from "../../modules/margin/client/terms.ts";
-import { originOfOrderId } from "../../types/markets/history_routes.ts";
-import { ALL_MARKETS, ORDER_ID_MAX, type SubaccountId } from "../../types/markets/markets.ts";
+import type { SubaccountId } from "../../types/markets/markets.ts";
 import { chainIdOf } from "../orders/ids.ts";
 import type { Found } from "../orders/lookup.ts";
-import type { KnownOrder, Sending } from "../orders/sent_orders.ts";
-import { amendOperationsOf, cancelOperationOf, type Operations, placeOperationOf, type Terms } from "../orders/terms.ts";
+import { type KnownOrder, type Sending, withSubaccount } from "../orders/sent_orders.ts";
+import { isShrinking, placeOperationOf, replaceOperationsOf, sealingOf, shrinkOperationOf, type Terms } from "../orders/terms.ts";
+import { requireOpen } from "./cancels.ts";
 import { type Connection, typeOf } from "./connection.ts";
 import { Refusal } from "./errors.ts";
 import type { ErrorName, Params, Structure } from "./library.ts";
@@ -26,9 +24,8 @@ import {
   TIME_IN_FORCE,
   TRIGGER_PRICES,
 } from "./order_request.ts";
-import { findNamed, listOpen, orderOf, STATUSES } from "./order_status.ts";
+import { findNamed, orderOf } from "./order_status.ts";
 
-const CANCEL_ALL_PARAMS = ["trigger", "stop", "subaccount"];
 /** As many as the SDK sends at once. */
 const ORDERS_MAX = 64;
 const HINTS: Readonly<Record<string, string>> = {
@@ -88,12 +85,14 @@ async function prepareListed(connection: Connection, { symbol, params = {}, ...g
   return prepare(connection, { market, account: await connection.account(typeOf(market), params), request });
 }
 
-/** The order layer names a subaccount by its number. */
-const withSubaccount = <Order extends KnownOrder>(order: Order) => ({ ...order, subaccount: order.account.number });
+const placingOf = (order: Prepared) => ({
+  order,
+  operations: [placeOperationOf(withSubaccount(order))],
+  sealed: sealingOf([order]),
+  isSameId: false,
+});
 
-const placingOf = (order: Prepared) => ({ order, operations: [placeOperationOf(withSubaccount(order))], isSameId: false });
-
-/** Cancels and places in one transaction, which fails as a whole if the order has traded since it was read. */
+/** OM5: one transaction, which fails as a whole if the order has traded since it was read. */
 export async function editOrder(
   connection: Connection,
   id: string,
@@ -105,7 +104,9 @@ export async function editOrder(
   params: Params = {},
 ): Promise<Structure> {
   const market = await connection.market(symbol);
-  const { terms: old, outcome } = requireOpen(await findNamed(connection, { id, symbol, params }));
+  const { terms: named, outcome } = await requireOpen(connection, await findNamed(connection, { id, symbol, params }));
+  // Once a stop-limit has fired, it is an order like any other.
+  const old = named.firedId === undefined ? named : { ...named, id: named.firedId, isTrigger: false, trigger: undefined };
   const openSize = outcome?.openSize ?? old.size;
   const isUnknown = market.isContract && old.isReduceOnly === undefined && !isGiven(params.reduceOnly);
   const isReduceOnly = isUnknown ? await inferReduceOnly(connection, old) : old.isReduceOnly;
@@ -120,8 +121,20 @@ export async function editOrder(
     },
   });
   const order = await prepare(connection, { market, account: old.account, request });
-  const operations = amendOperationsOf({ ...withSubaccount(old), size: openSize ?? 0 }, withSubaccount(order));
-  return orderOf(connection, await send(connection, { order, operations, isSameId: idTextOf(order) === idTextOf(old) }));
+  const open = { ...withSubaccount(old), size: openSize ?? 0 };
+  const keepsId = order.clientId === undefined || chainIdOf(order.clientId, named) === named.id;
+  if (keepsId && isShrinking(open, withSubaccount(order)) && (await connection.rules()).shrinking) {
+    const shrunk = { ...old, size: (outcome?.filledSize ?? 0) + order.size };
+    const found = await send(connection, {
+      order: shrunk,
+      operations: [shrinkOperationOf(open, order.size)],
+      sealed: false,
+      isSameId: true,
+    });
+    return orderOf(connection, named.isTrigger ? { ...found, terms: named } : found);
+  }
+  const operations = replaceOperationsOf(open, withSubaccount(order));
+  return orderOf(connection, await send(connection, { ...placingOf(order), operations, isSameId: idTextOf(order) === idTextOf(old) }));
 }
 
 /** X70: a node of an earlier release does not report the flag, but a position's `buys` and `sells` count only the orders without it. A
@@ -143,78 +156,13 @@ async function inferReduceOnly(connection: Connection, old: KnownOrder): Promise
 function keptParamsOf(market: MarketInfo, old: KnownOrder, { type, params }: { readonly type: string; readonly params: Params }): Params {
   const { trigger, side, mode, slippagePpm, isReduceOnly: reduceOnly } = old;
   const hasMode = isGiven(params.timeInForce) || isGiven(params.postOnly) || String(type).toLowerCase() !== "limit";
-  if (trigger === undefined) return { reduceOnly, timeInForce: hasMode || mode === undefined ? undefined : TIME_IN_FORCE[mode] };
+  // That of a stop-market order is no choice of the bot's.
+  const isKept = !hasMode && mode !== undefined && (trigger === undefined || old.type === "limit");
+  const timeInForce = isKept ? TIME_IN_FORCE[mode] : undefined;
+  if (trigger === undefined) return { reduceOnly, timeInForce };
   const triggerDirection = (trigger.kind === "stop") === (side === "buy") ? "ascending" : "descending";
   const triggerPrice = TRIGGER_PRICES.some((key) => isGiven(params[key])) ? undefined : formatPrice(market, trigger.price);
-  return { reduceOnly, triggerDirection, triggerPrice, slippage: slippagePpm ? slippagePpm / 1_000_000 : undefined };
-}
-
-export async function cancelOrder(connection: Connection, id: string, symbol?: string, params: Params = {}): Promise<Structure> {
-  const found = requireOpen(await findNamed(connection, { id, symbol, params }));
-  const { height } = await sendCancel(connection, found.terms, [cancelOperationOf(withSubaccount(found.terms))]);
-  return orderOf(connection, await afterCancel(connection, found, height));
-}
-
-/** Cancels what `fetchOpenOrders` lists for the same arguments. A filter that was ignored would cancel more than the bot means. */
-export async function cancelAllOrders(connection: Connection, symbol?: string, params: Params = {}): Promise<Structure[]> {
-  const unknown = Object.keys(params).find((key) => isGiven(params[key]) && !CANCEL_ALL_PARAMS.includes(key));
-  if (unknown !== undefined)
-    throw new Refusal("NotSupported", `has no parameter ${show(unknown)} for cancelAllOrders. It has ${CANCEL_ALL_PARAMS.join(", ")}.`);
-  const market = await connection.filter(symbol);
-  const accounts = await connection.accounts(market, params);
-  const all = (await Promise.all(accounts.map((account) => cancelAllOf(connection, account, { market, params })))).flat();
-  const pending = all.filter(({ state }) => state === "pending").map(({ terms }) => idTextOf(terms));
-  if (pending.length > 0)
-    throw new Refusal("CancelPending", `has cancelled the open orders, but ${pending.join(", ")} may still arrive. Cancel again.`);
-  return Promise.all(all.map((found) => orderOf(connection, found)));
-}
-
-async function cancelAllOf(connection: Connection, account: SubaccountId, wanted: Parameters<typeof listOpen>[2]): Promise<Found[]> {
-  // X65: the order of a liquidation cannot be cancelled.
-  const isForced = ({ id }: KnownOrder): boolean => originOfOrderId(id) === "liquidation";
-  const listed = (await listOpen(connection, account, wanted)).filter(({ terms }) => !isForced(terms));
-  const first = listed.find(({ terms, state }) => !terms.isTrigger && state === "open");
-  const all = cancelAllOperation({ subaccount: account.number, market: wanted.market?.market ?? ALL_MARKETS });
-  // An order may have been filled since it was listed, which the node says once it has indexed the block.
-  if (first !== undefined) await connection.lookup.awaitIndex(account, (await sendCancel(connection, first.terms, [all])).height);
-  const ended = listed.map(async (found): Promise<Found[]> => {
-    if (found.state === "pending") return [found];
-    try {
-      if (found.terms.isTrigger) await sendCancel(connection, found.terms, [cancelOperationOf(withSubaccount(found.terms))]);
-    } catch (error) {
-      if (error instanceof ClientError && error.reason === "triggerNotFound") return [];
-      throw error;
-    }
-    return [await afterCancel(connection, found, 0)];
-  });
-  return (await Promise.all(ended)).flat();
-}
-
-/** The cancel is final, so a read that fails or lags changes only how much is known of the order's trades. */
-async function afterCancel(connection: Connection, found: Found, height: number): Promise<Found> {
-  const after = await connection.lookup.find(found.terms, height).catch(() => undefined);
-  return after !== undefined && after.state !== "open" ? after : { ...found, state: "canceled", why: "cancelled" };
-}
-
-function requireOpen(found: Found): Found {
-  const id = idTextOf(found.terms);
-  // CL23: OrderNotFound would say that the order is gone.
-  if (found.state === "pending") throw new Refusal("CancelPending", `order ${id} has no result yet, and may still arrive. Try again.`);
-  if (found.state !== "open") throw new Refusal("OrderNotFound", `order ${id} is not open: it is ${STATUSES[found.state]}.`);
-  // Quotes and the orders that the chain sends have ids that no operation can name.
-  if (found.why === "fired" || found.terms.id >= ORDER_ID_MAX)
-    throw new Refusal("OperationRejected", `cannot change order ${id} by its id, and it may still trade. Use \`cancelAllOrders\`.`);
-  return found;
-}
-
-async function sendCancel(connection: Connection, terms: KnownOrder, operations: Operations): Promise<Receipt> {
-  const context = await contextOf(connection, terms);
-  return context.send(operations, { urgent: true, prove: connection.prove });
-}
-
-/** Each explains the result codes in its own terms. */
-async function contextOf(connection: Connection, { market }: KnownOrder) {
-  return (await connection.marketAt(market)).isContract ? connection.margin : connection.markets;
+  return { reduceOnly, timeInForce, triggerDirection, triggerPrice, slippage: slippagePpm ? slippagePpm / 1_000_000 : undefined };
 }
 
 async function prepare(connection: Connection, placing: Placing): Promise<Prepared> {
@@ -275,14 +223,15 @@ async function prepareTrigger(connection: Connection, placing: Placing, { kind }
     throw new Refusal("OrderImmediatelyFillable", `the mark, ${formatPrice(market, stored.mark)}, has already reached ${triggerPrice}.`);
   const limit = price ?? (slippagePpm === undefined ? undefined : formatPrice(market, priceBeyond(side, ticks, slippagePpm)));
   const fields = triggerOf(market, { kind, side, size, triggerPrice, limit, reduceOnly }, { position: 0, mark: stored.mark });
-  return { ...commonTermsOf(placing), price: fields.limit, size: fields.size, trigger: { kind, price: ticks } };
+  const mode = request.mode === "limit" && (await connection.rules()).restingTriggers ? "limit" : "immediateOrCancel";
+  return { ...commonTermsOf(placing), mode, price: fields.limit, size: fields.size, trigger: { kind, price: ticks } };
 }
 
 /** CL23: throws only if the order can never take effect. */
 async function send(connection: Connection, sending: Omit<Sending, "prove">): Promise<Found> {
   const { lookup, prove } = connection;
   const { order: terms } = sending;
-  const state = await lookup.sent.send(await contextOf(connection, terms), { ...sending, prove });
+  const state = await lookup.sent.send(await connection.contextOf(terms.market), { ...sending, prove });
   return (state === "open" && (await lookup.find(terms).catch(() => undefined))) || { terms, state };
 }
 

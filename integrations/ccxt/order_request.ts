@@ -62,7 +62,7 @@ export function readOrder({ type: givenType, side: givenSide, amount, price, par
   return {
     type,
     side,
-    mode: modeIn(params, { canRest: type === "limit" && trigger === undefined, isTrigger: trigger !== undefined }),
+    mode: modeIn(params, { canRest: type === "limit", isTrigger: trigger !== undefined }),
     amount: positiveOf(amount, "amount"),
     price: type === "limit" ? positiveOf(price, "price") : undefined,
     slippagePpm: slippage === undefined ? undefined : Math.round(slippage * 1_000_000),
@@ -79,7 +79,7 @@ function modeIn(params: Params, { canRest, isTrigger }: Readonly<Record<"canRest
   if (named === undefined) throw invalid(`needs GTC, IOC, FOK or PO as \`timeInForce\`, not ${show(params.timeInForce)}.`);
   if (isPostOnly && named !== "limit" && named !== "postOnly") throw invalid(`cannot combine \`postOnly\` with ${name}.`);
   const mode = isPostOnly ? "postOnly" : named;
-  if (mode === "postOnly" && !canRest) throw invalid("needs a limit order without a trigger price for `postOnly`.");
+  if (mode === "postOnly" && (!canRest || isTrigger)) throw invalid("needs a limit order without a trigger price for `postOnly`.");
   if (mode === "fillOrKill" && isTrigger) throw invalid("cannot combine a trigger price with FOK.");
   return mode === "limit" && !canRest ? "immediateOrCancel" : mode;
 }

@@ -60,11 +60,12 @@ function ordersWith(state: "filled" | undefined) {
 
     async function listOf(account: SubaccountId): Promise<Found[]> {
       // An order that ends between the two reads is in both lists, and the later one counts.
-      const open = state === undefined ? await listOpen(connection, account, { market, params }) : [];
+      const open = state === undefined ? await listOpen(connection, account, { market, params: {} }) : [];
       const ended = await listEnded(connection.lookup, account, { ...kinds, market: market?.market, sinceMs, count, isWanted });
       const keyOf = (found: Found): string => `${idTextOf(found.terms)} ${found.outcome?.placedMs}`;
       const keys = new Set(ended.filter(({ outcome }) => outcome !== undefined).map(keyOf));
-      return [...ended, ...open.filter((found) => isInTime(found) && !keys.has(keyOf(found)))];
+      const isOfKind = ({ terms }: Found): boolean => terms.isTrigger === (wantsTriggers ?? terms.isTrigger);
+      return [...ended, ...open.filter((found) => isOfKind(found) && isInTime(found) && !keys.has(keyOf(found)))];
     }
     const all = (await Promise.all((await connection.accounts(market, params)).map(listOf))).flat();
     const sorted = all.toSorted((left, right) => timeMsOf(left) - timeMsOf(right));

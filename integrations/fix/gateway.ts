@@ -7,11 +7,13 @@ import { setTimeout as pause } from "node:timers/promises";
 import { CommandFailure, messageOf } from "../../node/command/failure.ts";
 import { OrderManager } from "../orders/manager.ts";
 import type { Orders } from "../orders/orders.ts";
+import type { Terms } from "../orders/terms.ts";
 import type { Venue } from "../orders/venue.ts";
 import type { Codec } from "./codec.ts";
 import { Connection } from "./connection.ts";
+import { DeadMansSwitch } from "./dead_mans_switch.ts";
 import type { Message } from "./message.ts";
-import type { Data } from "./order.ts";
+import type { Data, Order, Request } from "./order.ts";
 import { OrderMessages } from "./orders.ts";
 import { Session } from "./session.ts";
 import { Store } from "./store.ts";
@@ -33,8 +35,9 @@ export interface GatewayOptions {
   readonly log: (line: string) => void;
 }
 
-/** FX8. `strangersMax` counts the connections that have not logged on, and `logonMs` is the time that they have. */
-export const LIMITS = { liveMax: 4_096, backlogMax: 100_000, keptMax: 100_000, strangersMax: 16, logonMs: 10_000 };
+/** FX8. `strangersMax` counts the connections that have not logged on, and `logonMs` is the time that they have. `timerMs` is
+ *  that of FX15. */
+export const LIMITS = { liveMax: 4_096, backlogMax: 100_000, keptMax: 100_000, strangersMax: 16, logonMs: 10_000, timerMs: 15_000 };
 
 const TICK_MS = 100;
 /** How long a gateway that stops waits for its cancels. */
@@ -50,6 +53,7 @@ export class Gateway {
   readonly #manager: OrderManager<Data>;
   readonly #orders: Orders<Data>;
   readonly #messages: OrderMessages;
+  readonly #switch: DeadMansSwitch;
   readonly #server = createServer((socket) => this.#accept(socket));
   readonly #ending = new AbortController();
   readonly #failure = Promise.withResolvers<never>();
@@ -71,7 +75,7 @@ export class Gateway {
       store: this.#store,
       venue,
       liveMax: limits.liveMax,
-      prepare: (order, request) => prepare(venue, order, request),
+      prepare: (order, request) => this.#prepare(order, request),
       onUpdate: (update) => this.#messages.report(update),
       onCommitted: () => this.#flush(),
       fail: (error) => this.#fail(error),
@@ -80,6 +84,8 @@ export class Gateway {
     });
     this.#orders = this.#manager.orders;
     this.#messages = new OrderMessages(this.#store, this.#orders);
+    const watched = { manager: this.#manager, store: this.#store, venue, timerMs: limits.timerMs, log, signal: this.#ending.signal };
+    this.#switch = new DeadMansSwitch({ ...watched, isEnabled: options.cancelOnDisconnect });
     this.failed = this.#failure.promise;
     setMaxListeners(0, this.#ending.signal);
   }
@@ -99,6 +105,7 @@ export class Gateway {
       throw error;
     }
     this.#server.on("error", (error) => this.#logRefusal(`a connection failed: ${error.message}`));
+    this.#switch.run().catch((error) => this.#fail(error));
     this.#timer = setInterval(() => this.#guarded(() => this.#tick()), TICK_MS);
     return (this.#server.address() as AddressInfo).port;
   }
@@ -111,6 +118,7 @@ export class Gateway {
     if (this.#cancelAtMs !== undefined) this.#guarded(() => this.#commit(() => this.#cancelOrders()));
     const endMs = performance.now() + (this.#options.cancelOnDisconnect ? STOPPING_MS : 0);
     while (this.#orders.live.size > 0 && performance.now() < endMs && !signal.aborted) await pause(20);
+    if (this.#orders.live.size === 0) await this.#clearTimers(endMs);
     this.close();
     return this.#orders.live.size;
   }
@@ -123,6 +131,18 @@ export class Gateway {
     this.#stopListening();
     this.#active?.connection.close("the gateway stops");
     this.#store.close();
+  }
+
+  /** FX15: they would end the orders of other programs. */
+  async #clearTimers(endMs: number): Promise<void> {
+    const late = pause(Math.max(0, endMs - performance.now()), undefined, { signal: this.#ending.signal });
+    await Promise.race([this.#switch.renew(), late]).catch((error) => this.#fail(error));
+  }
+
+  async #prepare(order: Order, request: Request): Promise<Terms> {
+    const terms = await prepare(this.#options.venue, order, request);
+    if (terms.mode === "limit" || terms.mode === "postOnly") await this.#switch.cover(terms.subaccount);
+    return terms;
   }
 
   #stopListening(): void {

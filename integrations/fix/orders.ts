@@ -46,7 +46,7 @@ export class OrderMessages {
     this.#orders = orders;
   }
 
-  /** Takes a valid application message. */
+  /** Takes a valid application message. Its age counts from `sentMs` (FX7). */
   receive({ type, fields }: Message, sentMs: number): void {
     if (type === "D" || type === "F" || type === "G")
       this.#receiveRequest({ type: REQUEST_TYPES[type], clientId: fields.ClOrdID ?? "", data: { fields }, sentMs });
@@ -123,6 +123,7 @@ export class OrderMessages {
     this.#queueReport("rejected", { ...described, ClOrdID: fields.ClOrdID, OrdRejReason: ORDER_REJECT_REASONS.duplicate, Text });
   }
 
+  /** FX5. */
   #amend(request: Request, known: Order | undefined): void {
     const { fields } = request.data;
     const order = this.#orders.named(fields.OrigClOrdID ?? "");

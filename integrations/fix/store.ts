@@ -17,6 +17,8 @@ export interface Counters extends OrderCounters {
   usedMs: number;
   /** FX14: the ClOrdIDs below this position are those of earlier trading days. */
   firstNameOfDay: number;
+  /** FX15: the subaccounts whose timer the gateway may have set. */
+  timed: readonly number[];
 }
 
 export interface SentReport extends Message {
@@ -46,9 +48,9 @@ export class Store extends SqliteStore<Data, Counters> {
   constructor(options: StoreOptions) {
     super({ ...options, file: "fix.sqlite", schema: SCHEMA, upgrade: upgradeOrder });
     this.#keptMax = options.keptMax;
-    // A file of release 0.3.0 lacks the last two. Its last report is the latest time that it knows.
+    // A file of release 0.3.0 lacks the last three. Its last report is the latest time that it knows.
     const [last] = this.all<{ sentMs: number }>("SELECT sentMs FROM reports WHERE sequence IS NOT NULL ORDER BY sequence DESC LIMIT 1");
-    const first = { nextIn: 1, nextOut: 1, confirmedBelow: 1, usedMs: last?.sentMs ?? 0, firstNameOfDay: 1 };
+    const first = { nextIn: 1, nextOut: 1, confirmedBelow: 1, usedMs: last?.sentMs ?? 0, firstNameOfDay: 1, timed: [] };
     Object.assign(this.counters, { ...first, ...this.counters });
     this.#countBacklog();
   }

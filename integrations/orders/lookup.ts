@@ -8,7 +8,7 @@ import { ClientError } from "../../client/modules/errors.ts";
 import { MarginContext } from "../../modules/margin/client/context.ts";
 import type { Output } from "../../modules/margin/client/views.ts";
 import { type EndedTrigger, marginFillsRoute, triggerHistoryRoute } from "../../modules/margin/wire/history_routes.ts";
-import { HISTORY_PAGE_MAX } from "../../types/markets/history_routes.ts";
+import { HISTORY_PAGE_MAX, originOfOrderId } from "../../types/markets/history_routes.ts";
 import type { SubaccountId } from "../../types/markets/markets.ts";
 import type { State } from "./order.ts";
 import type { KnownOrder, OrderName, SentOrders } from "./sent_orders.ts";
@@ -170,6 +170,10 @@ export class Lookup {
   }
 
   async #foundOfResting(account: SubaccountId, order: Resting): Promise<Found> {
+    const end = originOfOrderId(order.id) === "trigger" ? await this.triggerOf(account, order.id) : undefined;
+    // A stop-limit that rests keeps the id of its trigger.
+    const fired = end?.terms?.rests ? await this.foundOfEnd(account, end) : undefined;
+    if (fired?.state === "open") return fired;
     const terms = this.#termsOfResting(account, order);
     const isUntouched = terms.height !== undefined && terms.size === order.size;
     const outcome = isUntouched ? undefined : await this.#statusOf(terms, 0);
@@ -196,9 +200,10 @@ export class Lookup {
   }
 
   #termsOfTrigger(account: SubaccountId, stored: TriggerTerms & Pick<KnownOrder, "id" | "market">): KnownOrder {
-    const { id, market, side, kind, triggerPrice, limit: price, size, isReduceOnly } = stored;
+    const { id, market, side, kind, triggerPrice, limit: price, size, isReduceOnly, rests } = stored;
     const name = { account, isTrigger: true, id };
     const trigger = { kind, price: triggerPrice };
+    const mode = rests ? "limit" : "immediateOrCancel";
     return {
       type: "limit",
       ...this.sent.known(name),
@@ -208,7 +213,7 @@ export class Lookup {
       price,
       size,
       isReduceOnly,
-      mode: "immediateOrCancel",
+      mode,
       trigger,
     };
   }

@@ -2,6 +2,7 @@
  *  A failure is reported once the events of its block are, so that it comes with the order's true state. */
 
 import { pause } from "../../client/events.ts";
+import { cancelAfter } from "../../client/market_operations.ts";
 import { notSent } from "../../client/markets/orders.ts";
 import { ClientError } from "../../client/modules/errors.ts";
 import type { Receipt } from "../../client/modules/interface.ts";
@@ -13,13 +14,15 @@ import { isLive, type Order, type Refusal, type Request } from "./order.ts";
 import { Orders, type OrdersOptions } from "./orders.ts";
 import { outcomeOf } from "./outcome.ts";
 import {
-  amendOperationsOf,
   cancelOperationOf,
+  isShrinking,
   isWaitingTrigger,
   type Operations,
   type Placement,
   placeOperationOf,
+  replaceOperationsOf,
   sealingOf,
+  shrinkOperationOf,
   type Terms,
 } from "./terms.ts";
 import type { Venue } from "./venue.ts";
@@ -59,6 +62,12 @@ interface Placing<Data> {
   readonly request: Request<Data>;
 }
 
+interface Plan {
+  readonly placement: Placement;
+  readonly operations: Operations;
+  readonly isInPlace: boolean;
+}
+
 export class OrderManager<Data> {
   readonly orders: Orders<Data>;
   readonly #options: ManagerOptions<Data>;
@@ -82,12 +91,18 @@ export class OrderManager<Data> {
   /** Follows the chain, and sends what is due from now on. Throws ClientError if no node answers. */
   async start(): Promise<void> {
     const { venue, store } = this.#options;
-    const height = await venue.height();
+    // OM8: the rules are remembered, so that no order waits for them.
+    const [height] = await Promise.all([venue.height(), venue.rules()]);
     // Without orders there is nothing to catch up on, and the node may have pruned the blocks since.
     if (this.orders.live.size === 0) await this.#commit(() => Object.assign(store.counters, { height }));
     this.#startHeight = height;
     this.#follower.follow().catch((error) => this.#fail(error));
     this.#advanceSoon();
+  }
+
+  /** X18: ends all orders of the subaccount at this time of the chain, but not its waiting triggers. Undefined clears the timer. */
+  cancelAfter(subaccount: number, timeMs: number | undefined): Promise<Refusal | undefined> {
+    return this.#sendUrgent(subaccount, [cancelAfter({ subaccount, timeMs: timeMs ?? 0 })]);
   }
 
   /** OM8: the promise is that of the commit, whose failure is reported already. */
@@ -188,7 +203,7 @@ export class OrderManager<Data> {
   /** OM6: placing a trigger causes no event on the order link, and a node may have forgotten the transaction. */
   async #hasPlacedTrigger(all: readonly Placing<Data>[]): Promise<boolean> {
     const { venue, signal } = this.#options;
-    const trigger = all.map(({ request }) => request.signed?.placement).find((each) => each?.trigger !== undefined);
+    const trigger = all.map(({ request }) => request.signed?.placement).find((each) => each !== undefined && isWaitingTrigger(each));
     while (trigger !== undefined) {
       try {
         if ((await venue.waitingTriggers(trigger.subaccount)).includes(trigger.id)) return true;
@@ -205,10 +220,11 @@ export class OrderManager<Data> {
   }
 
   async #signAndSend(all: readonly Placing<Data>[]): Promise<Receipt> {
-    const { prepare, signal } = this.#options;
+    const { venue, prepare, signal } = this.#options;
     const terms = await Promise.all(all.map(({ order, request }) => request.terms ?? prepare?.(order, request)));
+    const canShrink = all.some(({ request }) => request.type === "replace") && (await venue.rules()).shrinking;
     all.forEach(requireWanted);
-    const plans = all.map((each, at) => ({ ...each, ...this.#planOf(each.order, terms[at]) }));
+    const plans = all.map((each, at) => ({ ...each, ...this.#planOf(each.order, terms[at], { canShrink }) }));
     const { height } = this.#follower;
     const onSigned = ({ bytes }: { readonly bytes: Uint8Array }): Promise<void> => {
       // A slow node may have taken long over the draft.
@@ -220,20 +236,27 @@ export class OrderManager<Data> {
         }
       });
     };
-    const placements = plans.map(({ placement }) => placement);
     const operations = plans.flatMap((plan) => plan.operations);
-    return this.#venueOf(placements[0] as Placement).send(operations, { sealed: sealingOf(placements), prove: false, onSigned, signal });
+    const sealed = sealingOf(plans.flatMap(({ placement, isInPlace }) => (isInPlace ? [] : placement)));
+    return this.#venueOf((plans[0] as Plan).placement).send(operations, { sealed, prove: false, onSigned, signal });
   }
 
   /** The counter of ids is stored with the signed bytes. */
-  #planOf({ placement: old, filledLots }: Order<Data>, terms: Terms | undefined): { placement: Placement; operations: Operations } {
+  #planOf(
+    { placement: accepted, filledLots }: Order<Data>,
+    terms: Terms | undefined,
+    { canShrink }: { readonly canShrink: boolean },
+  ): Plan {
     assert(terms !== undefined, "a request has terms, or the manager has `prepare`");
-    if (terms.size <= filledLots) throw notSent("other", "The size must exceed what is filled.");
+    const size = terms.size - filledLots;
+    if (size <= 0) throw notSent("other", "The size must exceed what is filled.");
+    const old = accepted && { ...accepted, size: accepted.size - filledLots };
+    if (old !== undefined && canShrink && isShrinking(old, { ...terms, size }))
+      return { placement: { ...old, size: terms.size }, operations: [shrinkOperationOf(old, size)], isInPlace: true };
     const id = chainIdOfSerial(this.#options.store.nextId(), { isTrigger: terms.trigger !== undefined });
     const placement = { ...terms, id, firedId: undefined };
-    const rest = { ...placement, size: terms.size - filledLots };
-    const operations = old === undefined ? [placeOperationOf(rest)] : amendOperationsOf({ ...old, size: old.size - filledLots }, rest);
-    return { placement, operations };
+    const rest = { ...placement, size };
+    return { placement, operations: old === undefined ? [placeOperationOf(rest)] : replaceOperationsOf(old, rest), isInPlace: false };
   }
 
   /** A cancel can safely be signed twice, so its bytes are not stored. */

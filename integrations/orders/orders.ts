@@ -126,7 +126,8 @@ export class Orders<Data> {
     // OM5: an accepted order has an event in its block. The end of the order that it replaces comes earlier, and is not reported.
     for (const { id, event } of steps) {
       const order = this.#byChainId.get(id);
-      if (order?.request?.signed?.placement.id === id) this.accept(order, event.timeMs);
+      const signed = order?.request?.signed?.placement;
+      if (order !== undefined && signed?.id === id && signed.id !== order.placement?.id) this.accept(order, event.timeMs);
     }
     for (const step of steps) {
       const order = this.#byChainId.get(step.id);
@@ -213,6 +214,9 @@ export class Orders<Data> {
     // X70, X77: the chain cuts a reduce-only order to the position, and a limit to the band.
     const size = order.filledLots + event.size + (party?.left ?? 0);
     const price = event.type === "rested" ? event.price : before.price;
+    const signed = order.request?.signed?.placement;
+    // OM5: an order that has shrunk rests again under its id.
+    if (event.type === "rested" && signed?.id === before.id && signed.size === size) return this.accept(order, timeMs);
     if (size !== before.size || price !== before.price) {
       order.placement = { ...before, size, price };
       this.#report(order, { type: "restated", before }, timeMs);

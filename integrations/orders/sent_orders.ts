@@ -6,7 +6,7 @@ import type { Client } from "../../client/modules/client.ts";
 import type { ClientError } from "../../client/modules/errors.ts";
 import type { SubaccountId } from "../../types/markets/markets.ts";
 import { outcomeOf } from "./outcome.ts";
-import { type Operations, sealingOf, type Terms } from "./terms.ts";
+import type { Operations, Terms } from "./terms.ts";
 
 export interface OrderName {
   readonly account: SubaccountId;
@@ -31,10 +31,11 @@ export interface KnownOrder extends OrderName, Pick<Terms, "market" | "side">, O
 }
 
 export interface Sending {
-  readonly order: KnownOrder & Pick<Terms, "mode">;
+  readonly order: KnownOrder;
   readonly operations: Operations;
   /** It amends an order with the same id, which stays if the transaction fails. */
   readonly isSameId: boolean;
+  readonly sealed: false | undefined;
   readonly prove: boolean | undefined;
 }
 
@@ -45,6 +46,9 @@ interface Pending extends Pick<Sending, "order" | "isSameId"> {
 
 export const KNOWN_MAX = 10_000;
 export const PENDING_MAX = 256;
+
+/** Operations name a subaccount by its number. */
+export const withSubaccount = <Order extends KnownOrder>(order: Order) => ({ ...order, subaccount: order.account.number });
 
 const keyOf = ({ account, isTrigger, id }: OrderName): string => `${account.owner} ${account.number} ${isTrigger} ${id}`;
 
@@ -65,14 +69,14 @@ export class SentOrders {
   }
 
   /** OM1: throws ClientError only if the order can never take effect. */
-  async send(sender: Pick<Client, "send">, { order, operations, isSameId, prove }: Sending): Promise<"pending" | "open"> {
+  async send(sender: Pick<Client, "send">, { order, operations, isSameId, sealed, prove }: Sending): Promise<"pending" | "open"> {
     const key = keyOf(order);
     if (this.#pending.has(key) || this.#sending.has(key)) throw notSent("orderOnItsWay", "has an order with this id on its way.");
     if (this.#pending.size >= PENDING_MAX)
       throw notSent("tooManyPending", `has ${PENDING_MAX} orders without a result, and sends no more.`);
     this.#sending.add(key);
     try {
-      const outcome = await outcomeOf(sender.send(operations, { sealed: sealingOf([order]), prove }));
+      const outcome = await outcomeOf(sender.send(operations, { sealed, prove }));
       if (outcome.type === "failed") throw outcome.error;
       if (outcome.type === "executed") this.remember({ ...order, height: outcome.height });
       else this.#pending.set(key, { order, isSameId, error: outcome.error });

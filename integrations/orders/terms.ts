@@ -3,6 +3,7 @@
 import { cancelOrder, placeOrder } from "../../client/market_operations.ts";
 import type { ModuleOperation } from "../../client/modules/interface.ts";
 import { margin } from "../../modules/margin/api.ts";
+import { limitFieldOf } from "../../modules/margin/wire/contracts.ts";
 import type { OrderMode } from "../../types/markets/market_operation.ts";
 import type { Side } from "../../types/markets/markets.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
@@ -16,7 +17,7 @@ export interface Terms {
   /** The limit. That of a market order is the worst price that it accepts. */
   readonly price: number;
   readonly size: number;
-  /** Of a trigger: that of the order which it sends. */
+  /** Of a trigger: that of the order which it sends. "limit" needs the rule `restingTriggers`. */
   readonly mode: OrderMode;
   readonly isReduceOnly: boolean;
   readonly tillMs?: number | undefined;
@@ -54,7 +55,8 @@ export function placeOperationOf(placement: Placement): Operations[number] {
   const { market, subaccount, id, side, price, size, mode, isReduceOnly, tillMs, trigger } = placement;
   const common = { market, subaccount, id, side, size };
   if (trigger === undefined) return placeOrder({ ...common, price, mode, tillMs, ...(isReduceOnly && { isReduceOnly }) });
-  const input = { ...common, kind: trigger.kind, isReduceOnly, triggerPrice: trigger.price, limit: price };
+  const limit = limitFieldOf({ limit: price, rests: mode === "limit" });
+  const input = { ...common, kind: trigger.kind, isReduceOnly, triggerPrice: trigger.price, limit };
   return { api: margin, name: "placeTrigger", input };
 }
 
@@ -65,7 +67,22 @@ export function cancelOperationOf(placement: Cancellable, openSize?: number): Op
   return cancelOrder({ market, subaccount, id: firedId, openSize });
 }
 
-/** OM5: both sizes are what is open. The operations must be sent atomically. */
-export function amendOperationsOf(old: Cancellable & Pick<Terms, "size">, next: Placement): Operations {
-  return [cancelOperationOf(old, old.size), placeOperationOf(next)];
+/** What an amendment needs to know of the old version. `size` is what is open. */
+type Amended = Cancellable &
+  Pick<Terms, "side" | "size"> & { readonly [Key in "price" | "mode" | "isReduceOnly" | "tillMs"]?: Terms[Key] | undefined };
+
+/** OM5: whether only the open size falls. With the rule `shrinking`, the order then keeps its id and its place. */
+export function isShrinking(old: Amended, next: Terms): boolean {
+  const keyOf = ({ market, subaccount, side, price, mode = "limit", isReduceOnly = false, tillMs = 0 }: Amended | Terms): string =>
+    [market, subaccount, side, price, mode, isReduceOnly, tillMs].join();
+  return !isWaitingTrigger(old) && next.trigger === undefined && next.size < old.size && keyOf(old) === keyOf(next);
 }
+
+export const shrinkOperationOf = ({ market, subaccount, id, firedId = id, size }: Amended, keptSize: number): Operation =>
+  cancelOrder({ market, subaccount, id: firedId, openSize: size, keptSize });
+
+/** OM5: they must be sent atomically. */
+export const replaceOperationsOf = (old: Amended, next: Placement): Operations => [
+  cancelOperationOf(old, old.size),
+  placeOperationOf(next),
+];

@@ -4,13 +4,14 @@ import type { MarketInfo } from "../../client/catalog.ts";
 import { envelopeOf } from "../../client/follow.ts";
 import type { BookAnswer } from "../../client/market_answers.ts";
 import { MarketsContext, orUndefined } from "../../client/markets/context.ts";
+import { featuresOf } from "../../client/markets/features.ts";
 import type { Client } from "../../client/modules/client.ts";
 import { noteSigned } from "../../client/nonces.ts";
 import { MarginContext } from "../../modules/margin/client/context.ts";
 import { type EndedTrigger, triggerHistoryRoute } from "../../modules/margin/wire/history_routes.ts";
 import { assert } from "../../types/assert.ts";
 import { MARKET_CODE_DESCRIPTIONS, MARKET_CODES, type MarketCodeName } from "../../types/markets/codes.ts";
-import { HISTORY_PAGE_MAX } from "../../types/markets/history_routes.ts";
+import { agentsRoute, HISTORY_PAGE_MAX } from "../../types/markets/history_routes.ts";
 import type { SubaccountId } from "../../types/markets/markets.ts";
 import type { Rules } from "./terms.ts";
 
@@ -22,6 +23,8 @@ export interface Venue extends Pick<Client, "send" | "resume" | "watch"> {
   readonly owner: string;
   /** The last executed block. */
   height(): Promise<number>;
+  /** The time of that block. */
+  timeMs(): Promise<number>;
   rules(): Promise<Rules>;
   market(name: string | number): Promise<MarketInfo>;
   bestPrices(market: number): Promise<Pick<BookAnswer, "bids" | "asks">>;
@@ -37,6 +40,21 @@ const codes = Object.fromEntries(
   Object.entries(MARKET_CODES).map(([name, code]) => [name, { code, ...MARKET_CODE_DESCRIPTIONS[name as MarketCodeName] }]),
 );
 
+/** A chain never loses a rule, but an upgrade can add one. */
+const MISSING_RULES_MS = 60_000;
+
+/** A function that remembers the chain's rules. */
+export function rulesOf(context: MarketsContext): () => Promise<Rules> {
+  let known: { readonly rules: Rules; readonly untilMs: number } | undefined;
+  return async () => {
+    if (known !== undefined && performance.now() < known.untilMs) return known.rules;
+    const { restingTriggers, timer, shrinking } = await featuresOf(context);
+    const keptMs = restingTriggers && timer && shrinking ? Number.POSITIVE_INFINITY : MISSING_RULES_MS;
+    known = { rules: { restingTriggers, timer, shrinking }, untilMs: performance.now() + keptMs };
+    return known.rules;
+  };
+}
+
 export async function connectVenue(client: Client): Promise<Venue> {
   const [context, margin] = [new MarketsContext(client), new MarginContext(client)];
   const { account } = context;
@@ -49,7 +67,9 @@ export async function connectVenue(client: Client): Promise<Venue> {
     owner,
     served,
     height: async () => (await client.read((rpc) => rpc.status())).executedHeight,
-    rules: async () => ({ restingTriggers: false, timer: false, shrinking: false }),
+    // This is the shortest response with the time.
+    timeMs: async () => (await client.read((rpc) => rpc.call(agentsRoute, { id: account }))).timeMs,
+    rules: rulesOf(context),
     market: (name) => context.market(name),
     bestPrices: (market) => client.read((rpc) => rpc.book({ market, depth: 1 })),
     waitingTriggers: async (subaccount) => (await margin.health({ owner, subaccount }))?.triggers.map(({ id }) => id) ?? [],

@@ -8,6 +8,7 @@ import { FAR_MS, listOp, optionsOp } from "../../../modules/options/test/options
 import { encodeSurfaces, SURFACE_POINTS } from "../../../modules/options/wire/series.ts";
 import { skipWithout } from "../../support/peers.ts";
 import { checkFunding, checkOrderLists } from "./histories.ts";
+import { checkShrinking, checkStopLimit, checkTimer } from "./later_rules.ts";
 import { FAST, openVenue } from "./local_venue.ts";
 import { checkCutStop, checkPages } from "./pages_and_stops.ts";
 import { failuresOf, hasNoStructureTests, recordResponses } from "./structures.ts";
@@ -52,6 +53,9 @@ t.test("sealstone/ccxt", { skip: skipWithout("ccxt") }, async (t) => {
     "X70: a stop that has closed the position is closed, whatever is traded later": checkCutStop,
     "OM9: createOrders, and the lists of past orders": checkOrderLists,
     "funding rates and payments by hour": checkFunding,
+    "OM5: an edit that only lowers the amount keeps the place": checkShrinking,
+    "OM6: a stop-limit rests after a gap, under its id": checkStopLimit,
+    "X237: cancelAllOrdersAfter ends orders by the chain's time": checkTimer,
   };
   for (const [title, check] of Object.entries(parts)) await t.test(title, (t) => check(t, { ...fixture, fails: failing(t) }));
   await t.test("all these responses pass CCXT's structure tests", { skip: hasNoStructureTests }, async (t) => {

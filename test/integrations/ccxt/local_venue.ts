@@ -103,6 +103,7 @@ export function openVenue(t: Test, { revision = 0 } = {}) {
     chainId,
     genesis,
     declared: ledger.modules,
+    revision: () => revision,
     submit: async (transactions) => transactions.map(submit),
     transaction: (hash) => statuses.get(hash) ?? plain.transaction(hash),
     blockAt: () => undefined,

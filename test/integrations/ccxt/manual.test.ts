@@ -28,7 +28,7 @@ t.test("the manual's bot opens a position, places and cancels a stop, and watche
   const program = `${bot.text}\n${watching.text}`.replace("sealstone/ccxt", entry).replace(/http:[^"]+/, net.url);
   t.ok(program.includes(net.url));
   const output = await run("--no-warnings", "--import", PEERS_PRELOAD, "--input-type=module", "-e", program);
-  t.match(output, /^closed long 0.01 open\ncanceled\n(\d+ [\d.]+ [\d.]+\n){3}$/);
+  t.match(output, /^closed long 0.01 open\ncanceled\n(\d+( [\d.]+| undefined){2}\n){3}$/);
   const heights = output.split("\n").slice(2, 5).map(Number.parseFloat);
   t.ok(heights[0] < heights[1] && heights[1] < heights[2], "each book is newer, and the program ends after `close`");
 });

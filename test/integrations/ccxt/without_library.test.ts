@@ -3,6 +3,7 @@
 import process from "node:process";
 import t from "tap";
 import { ClientError } from "../../../client/modules/errors.ts";
+import { BookStreams } from "../../../integrations/ccxt/book_streams.ts";
 import { type Row, readRows } from "../../../integrations/ccxt/candles.ts";
 import { libraryErrorOf, REASONS } from "../../../integrations/ccxt/errors.ts";
 import { readOrder } from "../../../integrations/ccxt/order_request.ts";
@@ -27,7 +28,7 @@ t.test("readOrder: CCXT's parameters become a mode and a trigger", async (t) => 
     [{ timeInForce: "GTC", postOnly: true }, { mode: "postOnly" }],
     [
       { stopPrice: 3, triggerPrice: 3 },
-      { mode: "immediateOrCancel", isReduceOnly: false, trigger: { kind: "stop", price: 3 } },
+      { mode: "limit", isReduceOnly: false, trigger: { kind: "stop", price: 3 } },
     ],
     [{ triggerPrice: 3, triggerDirection: "ascending" }, { trigger: { kind: "takeProfit" } }],
     [{ takeProfitPrice: "3" }, { isReduceOnly: true, trigger: { kind: "takeProfit" } }],
@@ -78,6 +79,30 @@ t.test("CL23, OM9: the memory of orders has limits, and never forgets a pending 
   const library = { DuplicateOrderId: RangeError, ExchangeNotAvailable: TypeError };
   t.type(libraryErrorOf(library, await send(-1).catch((error) => error)), library.DuplicateOrderId);
   t.type(libraryErrorOf(library, await send(0).catch((error) => error)), library.ExchangeNotAvailable);
+});
+
+t.test("BookStreams: a slow caller gets the latest book, a close ends the wait, and a failed stream starts again", async (t) => {
+  const asset = { decimals: 0, grainDigits: 0 };
+  const [drained, refusal] = [Promise.withResolvers<void>(), new Error("down")];
+  const client = {
+    read: async () => ({ height: 1, bids: [], asks: [] }),
+    async *watch({ signal }) {
+      for (const height of [2, 3]) yield { type: "depth", height, bids: [{ price: 5, size: height }], asks: [] };
+      drained.resolve();
+      await new Promise((resolve) => signal.addEventListener("abort", resolve));
+    },
+  };
+  const context = { client, market: () => Promise.reject(refusal) };
+  const books = new BookStreams(context);
+  const next = () => books.next({ market: 1, depth: 5 });
+  await t.rejects(next(), refusal);
+  context.market = async () => ({ market: 1, base: asset, quote: asset, lot: 1, tickValue: 1 });
+  t.equal((await next()).height, 1);
+  await drained.promise;
+  t.equal((await next()).height, 3);
+  const waiting = next();
+  books.close(1);
+  await t.rejects(waiting, { kind: "ExchangeClosedByUser" });
 });
 
 const SPANS_MS = { "1m": 60_000, "5m": 300_000, "15m": 900_000, "1h": 3_600_000, "4h": 14_400_000, "1d": 86_400_000 };

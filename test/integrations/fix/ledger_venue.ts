@@ -5,8 +5,10 @@ import { catalogOf, findMarket } from "../../../client/catalog.ts";
 import { ClientError } from "../../../client/index.ts";
 import { asInput } from "../../../client/modules/assets.ts";
 import { encodeOperations } from "../../../client/modules/transactions.ts";
+import { withLatestMarkets } from "../../../crypto/planned_markets.ts";
+import { withRevision } from "../../../crypto/planned_revision.ts";
 import { streamedEvents, typedEventJson } from "../../../modules/markets/node/event_json.ts";
-import { CASH, COIN, MarketFixture, TRADERS } from "../../../modules/markets/test/market_fixture.ts";
+import { CASH, COIN, MarketFixture, marketGenesis, TRADERS } from "../../../modules/markets/test/market_fixture.ts";
 import { ALICE } from "../../ledger/ledger_fixture.ts";
 
 export async function until(read) {
@@ -21,7 +23,6 @@ export class LedgerVenue {
   chainId = "test";
   signer = ALICE;
   owner = ALICE;
-  fixture = new MarketFixture().open();
   /** No block is made unless the test calls `block`. */
   isPaused = false;
   /** Submissions reach no node. */
@@ -29,6 +30,11 @@ export class LedgerVenue {
   signed = [];
   #events = [];
   #timer = setInterval(() => !this.isPaused && this.pending.length > 0 && this.block(), 2);
+
+  constructor({ revision = 0 } = {}) {
+    this.fixture = new MarketFixture(revision === 0 ? {} : { genesis: withRevision(withLatestMarkets(marketGenesis()), revision) }).open();
+    this.rules = async () => ({ restingTriggers: revision > 0, timer: revision > 0, shrinking: revision > 0 });
+  }
 
   get pending() {
     return this.signed.filter(({ isSubmitted, receipt }) => isSubmitted && receipt === undefined);
@@ -60,7 +66,7 @@ export class LedgerVenue {
   }
 
   height = async () => this.fixture.ledger.height;
-  rules = async () => ({ restingTriggers: false, timer: false, shrinking: false });
+  timeMs = async () => this.fixture.timeMs;
   served = async () => this.fixture.markets.agent(this.signer)?.serves;
   bestPrices = async (market) => this.fixture.markets.book({ market, depth: 1 });
 

@@ -77,7 +77,9 @@ t.test("sealstone fix: QuickFIX trades with an agent's key", { skip: noQuickFix 
   const [owner, other] = await openMarkets(venue);
   const [command, settings] = blocksOf("docs/build/fix.md").map(({ text }) => text);
   const args = command.split("npx sealstone ").at(-1).trim().split(" ");
-  let gateway = await startGateway(t, { folder, venue, args: [...args, "--port", "0"] });
+  // Without this flag of the manual, the orders stay.
+  const staying = args.filter((each) => each !== "--cancel-on-disconnect");
+  let gateway = await startGateway(t, { folder, venue, args: [...staying, "--port", "0"] });
   const { port } = gateway;
   t.match(gateway, { host: "127.0.0.1", owner: owner.account });
   const program = await building;
@@ -97,9 +99,7 @@ t.test("sealstone fix: QuickFIX trades with an agent's key", { skip: noQuickFix 
   await gateway.end("SIGKILL");
   await sell("1");
   client.send(`35=D|11=k|${BUY}|38=1|44=97`);
-  // Without the flag of the manual, the orders stay.
-  const staying = [...args.filter((each) => each !== "--cancel-on-disconnect"), "--port", String(port)];
-  gateway = await startGateway(t, { folder, venue, args: staying });
+  gateway = await startGateway(t, { folder, venue, args: [...staying, "--port", String(port)] });
   t.hasStrict(await client.take({ 11: "b" }), { 150: "F", 32: "1.000", 14: "1.500" });
   for (const name of "ghijk") await client.take({ 11: name, 150: "0" });
   t.strictSame((await owner.markets.orders()).map(({ price }) => Number(price)).sort(), [100.5, 97, 98, 98, 98, 98]);
@@ -120,9 +120,13 @@ t.test("sealstone fix: QuickFIX trades with an agent's key", { skip: noQuickFix 
   client.send(`35=D|11=l|${BUY}|38=1|44=97`);
   await client.take({ 11: "l", 150: "0" });
 
+  t.comment("FX15: the chain cancels the order of a gateway that was killed");
+  await gateway.end("SIGKILL");
+  await until(async () => (await owner.markets.orders()).length === 0);
+  gateway = await startGateway(t, { folder, venue, args: [...args, "--port", String(port)] });
+  t.match(await client.take({ 11: "l", 150: "4" }), { 58: /^silence/ });
+
   t.comment("X70: a perpetual, once the agent serves the margin account");
-  client.send("35=F|11=m|41=l|55=ETH/USD|54=1");
-  await client.take({ 11: "m", 150: "4" });
   await authorize(venue, 1);
   await tradePerpetual(t, { client, owner, other });
   await client.kill();

@@ -138,3 +138,35 @@ t.test("OM7, OM8: the orders of one turn share a commit, a stale one is not sent
   t.strictSame([venue.signed.length, store.latestOrders(100).length], [50, 10]);
   crash();
 });
+
+t.test("OM5: a smaller size keeps its place, and a fill on the way fails it", async (t) => {
+  const venue = new MarginVenue(t);
+  const { orders, updates, crash } = await startManager(t, venue);
+  const { order: own, result } = orders.place({ terms: BUY, data: "first" });
+  await result;
+  venue.fixture.must(["carol", order("buy", 100, BUY.price)]);
+  t.equal(await orders.replace(own, { terms: { ...BUY, size: 80 }, data: "second" }).result, undefined);
+  venue.isPaused = true;
+  const overtaken = orders.replace(own, { terms: { ...BUY, size: 50 }, data: "third" });
+  await until(() => venue.signed[2]?.isSubmitted);
+  venue.fixture.must(["bob", order("sell", 50, BUY.price)]);
+  venue.block();
+  t.match(await overtaken.result, { reason: "openSizeDiffers" });
+  t.hasStrict(own, { filledLots: 50, placement: { size: 80 } });
+  t.strictSame([updates, venue.signed[1].options.sealed], [["first accepted", "second accepted", "second fill", "second refused"], false]);
+  crash();
+});
+
+t.test("OM6: a stop-limit rests after a gap, is filled later, and is cancelled by its order's id", async (t) => {
+  const venue = new MarginVenue(t);
+  const { orders, updates, crash } = await startManager(t, venue);
+  venue.fixture.trade("alice", "bob", 100);
+  const { order: stop, result } = orders.place({ terms: { ...STOP, price: 9_890, mode: "limit" }, data: "stop" });
+  await result;
+  venue.fixture.second({ [BTC]: 9_800 });
+  venue.fixture.must(["bob", order("buy", 40, 9_890)]);
+  await until(() => stop.filledLots === 40);
+  t.equal(await orders.cancel(stop, { data: "" }).result, undefined);
+  t.strictSame([updates, venue.openOrders], [["stop accepted", "stop triggered", "stop fill", "stop ended cancelled"], []]);
+  crash();
+});

@@ -38,7 +38,7 @@ export class MarginVenue {
       this.#changed = Promise.withResolvers();
       return result;
     };
-    this.fixture.open("alice", 100_000).open("bob", 100_000);
+    this.fixture.open("alice", 100_000).open("bob", 100_000).open("carol", 100_000);
   }
 
   get openOrders() {

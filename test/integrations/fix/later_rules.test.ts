@@ -1,0 +1,62 @@
+/** The gateway on a ledger with revision 1. quickfix.test.ts kills a real process. */
+
+import t from "tap";
+import { rests, takes } from "../../../modules/markets/test/market_fixture.ts";
+import { ALICE, BOB, CAROL } from "../../ledger/ledger_fixture.ts";
+import { LedgerVenue, until } from "./ledger_venue.ts";
+import { LIMIT, serveGateway } from "./served_gateway.ts";
+
+const timerOf = (venue) => venue.fixture.markets.subaccount({ owner: ALICE, number: 0 }).cancelAfterMs ?? 0;
+
+async function withOrder(t, { venue = new LedgerVenue({ revision: 1 }), ...options } = {}) {
+  const served = await serveGateway(t, { venue, cancelOnDisconnect: true, ...options });
+  const client = await served.logon();
+  return { served, client, venue, placed: await client.ask("D", { ...LIMIT, ClOrdID: "a" }) };
+}
+
+t.test("FX15: the chain ends the orders of a gateway that has crashed, and a restart reports it", async (t) => {
+  const { served, venue } = await withOrder(t);
+  await served.restart(() => {
+    venue.run({ afterMs: 15_000 });
+    t.strictSame(venue.openOrders, []);
+  });
+  t.match(await (await served.logon()).read(), { ClOrdID: "a", ExecType: "4", Text: /^silence/ });
+});
+
+t.test("FX15: the timer is renewed while there are orders, and cleared after the last one", async (t) => {
+  const { client, venue } = await withOrder(t, { limits: { timerMs: 900 } });
+  const first = timerOf(venue);
+  await until(() => timerOf(venue) > first);
+  await client.ask("F", { OrigClOrdID: "a", ClOrdID: "b", Symbol: "ETH/USD", Side: "1" });
+  await until(() => timerOf(venue) === 0);
+  t.hasStrict(await client.ask("D", { ...LIMIT, ClOrdID: "c" }), { ExecType: "0" });
+  t.ok(timerOf(venue) > first, "it is set again before the next order");
+});
+
+t.test("FX15: a stop clears the timer, and so does a restart without cancel on disconnect", async (t) => {
+  const { served, venue } = await withOrder(t);
+  await served.restart(() => Object.assign(served.options, { cancelOnDisconnect: false }));
+  await until(() => timerOf(venue) === 0);
+  t.equal(venue.openOrders.length, 1);
+  await served.restart(() => Object.assign(served.options, { cancelOnDisconnect: true }));
+  const client = await served.logon();
+  await client.read();
+  await client.ask("D", { ...LIMIT, ClOrdID: "b" });
+  t.ok(timerOf(venue) > 0);
+  t.strictSame([await served.gateway.stop(), timerOf(venue)], [0, 0]);
+});
+
+t.test("FX15: on a chain without the timer, orders go on and the log says so", async (t) => {
+  const { served, placed } = await withOrder(t, { venue: new LedgerVenue() });
+  t.equal(placed.ExecType, "0");
+  t.match(served.lines.at(-1), /timer for subaccount 0 cannot be set/);
+});
+
+t.test("FX5: a replacement that only lowers OrderQty keeps its place", async (t) => {
+  const { client, venue, placed } = await withOrder(t, { cancelOnDisconnect: false });
+  venue.run({ open: [[CAROL, rests(1, "buy", 100, 100)]] });
+  const replaced = await client.ask("G", { ...LIMIT, OrigClOrdID: "a", ClOrdID: "b", OrderQty: "0.6" });
+  t.hasStrict(replaced, { ExecType: "5", LeavesQty: "0.60", SecondaryOrderID: placed.SecondaryOrderID });
+  venue.run({ open: [[BOB, takes(1, "sell", 100, 60)]] });
+  t.hasStrict(await client.read(), { ClOrdID: "b", ExecType: "F", OrdStatus: "2" });
+});
