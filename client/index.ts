@@ -79,6 +79,7 @@ export {
 export type { CollateralView, LenderView, LoanView, PoolView, PostedView } from "../modules/lending/client/views.ts";
 export type { MarginDeposit } from "../modules/margin/client/accounts.ts";
 export type { PerpetualOrder, PerpetualOrderResult } from "../modules/margin/client/brackets.ts";
+export type { FeesView } from "../modules/margin/client/fees.ts";
 export type { ContractHourView, FundingPaymentView, MarginFillView, PastTriggerView } from "../modules/margin/client/history_views.ts";
 export { type MarginClient, margin } from "../modules/margin/client/index.ts";
 export type { MarginOrder, MarginOrderResult, TriggerRequest } from "../modules/margin/client/orders.ts";
@@ -267,6 +268,8 @@ export {
   verifySlot,
 } from "./market_proof.ts";
 export type { Amendment } from "./markets/amend.ts";
+export type { CancelAfterRequest, CancelAfterResult } from "./markets/cancel_after.ts";
+export type { TradingFeatures } from "./markets/features.ts";
 export type { HistoryQuery } from "./markets/history.ts";
 export type { AgentView, PastOrderView, TradeView, TradingHistory } from "./markets/history_views.ts";
 export type { IcebergProgress, IcebergRequest } from "./markets/iceberg.ts";

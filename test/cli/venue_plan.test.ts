@@ -157,7 +157,7 @@ t.test("UP15: the printed commands make the chain equal to an edited file, and n
     ["signers: [one, two], threshold: 2", "signers: [one, maker], threshold: 1"],
     ["BTC/USD: { jumpLimit: 5% }", "BTC/USD: { jumpLimit: 15% }, ETH/USD: {}"],
     ["initialMargin: 10% }", "initialMargin: 20% }, ETH/USD: { tick: 0.1, lot: 0.01 }"],
-    ["perpetuals:", "perpetuals:\n  makerFee: -0.005%"],
+    ["perpetuals:", "perpetuals:\n  makerFee: -0.005%\n  feeTiers: [{ from: 5000 USD, taker: 0.03%, maker: -0.01% }]"],
     ["pause: 15m }", "pause: 30m }\nfees: { transactionsPerSecond: 300 }"],
     ["deposit: 1 USD }", "deposit: 2 USD }, lending: { collateral: [{ feed: BTC/USD, market: ETH/USD, haircut: 30% }] }"],
   );
@@ -170,6 +170,7 @@ t.test("UP15: the printed commands make the chain equal to an edited file, and n
     "commands - spot.markets.OLD/USD",
     "commands + feeds.prices.ETH/USD",
     "commands ~ perpetuals.contracts.BTC/USD.initialMargin",
+    "commands + perpetuals.feeTiers.5000",
     "later ~ feeds.prices.BTC/USD.jumpLimit",
     "later + perpetuals.contracts.ETH/USD",
     "later ~ keys.signers",

@@ -42,6 +42,7 @@ const operations = fc.oneof(
   record({ type: fc.constant("cancel"), subaccount, market, id: uint(53), openSize: uint(32) }),
   record({ type: fc.constant("cancelAll"), subaccount, market, sides: fc.constantFrom("buy", "sell", "both") }),
   record({ type: fc.constant("cancelAfter"), subaccount, height: uint(53) }),
+  record({ type: fc.constant("cancelAfterTime"), subaccount, timeMs: uint(53) }),
   record({
     type: fc.constant("quote"),
     ...{ subaccount, market, layer: uint(8), bid: uint(32), bidSize: uint(32), ask: uint(32), askSize: uint(32) },

@@ -13,7 +13,7 @@ import { encodeMarketOperation } from "../../../types/markets/market_operation.t
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { startReporters } from "../../oracles/sim/reporters.ts";
 import { margin } from "../api.ts";
-import { DEFAULT_CONTRACT_FEES, formatContractList } from "../wire/contracts.ts";
+import { DEFAULT_CONTRACT_FEES, formatContractList, limitFieldOf } from "../wire/contracts.ts";
 import type { Id } from "./invariants.ts";
 
 export const UNIT = 100;
@@ -141,7 +141,8 @@ function traderOperations({ stream, opened, market, mark }: View, { account: own
     kind: "stop",
     isReduceOnly: true,
     triggerPrice: away(0.02),
-    limit: away(0.09),
+    // X236: every other stop is a stop-limit.
+    limit: subaccount % 2 === 0 ? away(0.09) : limitFieldOf({ limit: away(0.02), rests: true }),
     size: 50,
   } as const;
   return stream.pick([

@@ -110,6 +110,18 @@ t.test("X236, X71: a stop-limit outlasts an auction", async (t) => {
   t.equal(fixture.sizeOf("alice"), 0);
 });
 
+t.test("X236, X143: 1,024 stop-limits fire in a block, which is charged for them, and the others in the next", async (t) => {
+  const fixture = new MarginFixture({ revision: 1 });
+  const stops = Array.from({ length: 16 }, (_, id) => ({ id, isReduceOnly: false, size: 20 }));
+  for (let subaccount = 0; subaccount < 65; subaccount++)
+    fixture.open("alice", 1_000, subaccount).must(["alice", ...stops.map((each) => stop({ ...each, subaccount }))]);
+  const restedIn = ({ marketEvents }): number => marketEvents.filter(({ type }) => type === "rested").length;
+  t.equal(restedIn(fixture.second({ [BTC]: 9_500 })), 1_024);
+  const { total } = fixture.ledger.query("work");
+  t.ok(total >= 15 * 1_024 && total < 64 * 1_024, `${total} work`);
+  t.equal(restedIn(fixture.run()), 16);
+});
+
 t.test("X237: the dead man's switch ends a remainder and frees its margin, and leaves waiting triggers", async (t) => {
   const fixture = longFixture();
   fixture.must(["alice", stop({ isReduceOnly: false, size: 4_000 }), stop({ id: 2, triggerPrice: 9_000 })]);

@@ -22,6 +22,7 @@ import { compose } from "../../../simulator/workload/sending.ts";
 import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
 import type { AccountId, Height } from "../../../types/ids.ts";
 import { decodeMarketOperation, encodeMarketOperation, type MarketOperation } from "../../../types/markets/market_operation.ts";
+import { changesOf, LATEST_REVISION } from "../../../types/revisions.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { marketFiguresOf, marketsSectionOf } from "./compared_chain.ts";
 import { type MarketsView, randomOperations, type ViewedAgent, type ViewedOrder } from "./random_operations.ts";
@@ -118,6 +119,7 @@ export function startMarketWorkload(context: WorkloadContext): ModuleWorkload | 
   const versionOf = (): number => (plan.version === 1 && upgrade?.outstanding().length !== 0 ? 1 : 2);
   const stream = createStream(seed, "market workload");
   const memory = new Memory(venue.account, { finalHeight: () => simulatedClient.finalHeight, versionOf }, tradedMarketsOf(scenario));
+  memory.changes = changesOf(scenario.revision ?? LATEST_REVISION);
   const known = { model: memory, stream, people: traders.map(({ account }) => account), assets: ASSETS };
   const firstClient = workload.clients + builders.length;
   const meanUs = Math.floor(1_000_000 / Math.max(1, plan.perSecond));
@@ -176,6 +178,7 @@ class Memory implements MarketsView {
   readonly #agents = new Map<string, ViewedAgent>();
   #orders: readonly ViewedOrder[] = [];
   timeMs = 0;
+  changes = changesOf(0);
   readonly markets = { all: () => this.#markets };
   readonly agents = { get: (key: string) => this.#agents.get(key), all: () => [...this.#agents.values()] };
   readonly orders = { all: () => this.#orders };

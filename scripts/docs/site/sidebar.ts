@@ -27,7 +27,7 @@ export const CHAPTERS: readonly Chapter[] = [
     pages: [
       ...inFolder("build", "applications modules"),
       ...inFolder("concepts", "ledger deposits encrypted-mempool trust"),
-      ...inFolder("build", "client transfers events verify http gateway programs writing-programs namespaces"),
+      ...inFolder("build", "client transfers events verify http other-languages gateway programs writing-programs namespaces"),
     ],
   },
   {

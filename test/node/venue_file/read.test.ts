@@ -17,7 +17,7 @@ import { venueJsonSchema } from "../../../node/venue_file/json_schema.ts";
 import { readVenue } from "../../../node/venue_file/read.ts";
 import { detailsOf } from "../../../node/venue_file/venue.ts";
 import { createFolder } from "../../applications/folder.ts";
-import { idOf, OPTIONS, venueOf } from "./support.ts";
+import { idOf, ledgerOf, OPTIONS, venueOf } from "./support.ts";
 
 const EXAMPLE = await exampleVenue("my-venue", MODULES);
 const namesOf = (venue) => venue.modules.map(({ api }) => api.name);
@@ -121,6 +121,17 @@ perpetuals: { contracts: { ETH/BTC: { openInterestCap: 50 BTC } } }`;
   t.same(detailsOf(venue, perpetuals).contracts, [
     { feed: "ETH/BTC", asset: 8, lot: "1", tick: "0.00001", initialPpm: 100_000, capUnits: 5_000_000 },
   ]);
+});
+
+t.test("X239: the fee tiers of perpetuals hold from genesis on, and must lower the fees", async (t) => {
+  const withTiers = (tiers) => venueOf(`feeds: { prices: { BTC/USD: } }\nperpetuals: { contracts: { BTC/USD: }, feeTiers: [${tiers}] }`);
+  const { ledger } = await ledgerOf(await withTiers("{ from: 5000 USD, taker: 0.04%, maker: -0.001% }"));
+  const margin = ledger.modules.active.find(({ api }) => api.name === "margin");
+  const { output } = margin.query("feeTiers", { owner: idOf("nobody"), subaccount: 0 });
+  t.same([output.tiers, margin.tables.marks.count], [[{ fromUnits: 5_000, takerPpm: 400, makerPpm: -10 }], 1]);
+  await t.rejects(withTiers("{ from: 0, taker: 0.04%, maker: 0% }"), /feeTiers.*from: must be above 0/);
+  await t.rejects(withTiers("{ from: 9, taker: 0.05%, maker: 0% }"), /must be at most 0.045%/);
+  await t.rejects(withTiers("{ from: 9, taker: 0.01%, maker: -0.02% }"), /must cover the rebate/);
 });
 
 t.test("the reporter takes the file of a venue's own WebSocket, whose messages stay as they are written", async (t) => {

@@ -1,0 +1,55 @@
+/** The manual's page for other languages: its vectors against the codecs, and its Python example against a testnet. */
+
+import { execFile } from "node:child_process";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import process from "node:process";
+import { promisify } from "node:util";
+import t from "tap";
+import { cancelOrder, createClient, markets, placeOrder, testnetAccount, transfer } from "../../client/index.ts";
+import { testnetSeed } from "../../client/testnet.ts";
+import { createEd25519Signer } from "../../crypto/ed25519_sodium.ts";
+import { hashTransaction } from "../../crypto/hashes.ts";
+import { blocksOf } from "../../scripts/docs/blocks.ts";
+import { startTestnet } from "../../scripts/entries/testnet.ts";
+import { toHex } from "../../types/bytes.ts";
+import { buildTransaction, signingMessageOf } from "../../types/transactions/transaction.ts";
+import { PEERS_FOLDER } from "../support/peers.ts";
+
+t.setTimeout(180_000);
+
+const [example, output, , ...vectors] = blocksOf("docs/build/other-languages.md").map(({ text }) => text);
+const PYTHON_FOLDER = join(PEERS_FOLDER, "python");
+const skip = existsSync(join(PYTHON_FOLDER, "nacl")) ? false : `PyNaCl is not installed in ${PYTHON_FOLDER}`;
+
+t.test("the page's vectors are what the codecs give", async (t) => {
+  const operations = [
+    transfer({ to: "22".repeat(32), asset: 1, amount: 1_500_000n }),
+    placeOrder({ subaccount: 3, market: 1, side: "sell", mode: "postOnly", price: 9_000, size: 2_000, tillMs: 1.8e12, id: 42 }),
+  ];
+  const sign = createEd25519Signer(testnetSeed(5));
+  const expected = operations.map((operation) => {
+    const envelope = { chainId: "11".repeat(32), sender: testnetAccount(5).id, nonce: 7, expiryHeight: 1_000, feeMax: 100n };
+    const payload = { ...envelope, operations: [operation] };
+    const message = signingMessageOf(payload);
+    return `message${toHex(message)}signature${toHex(sign(message))}hash${hashTransaction(buildTransaction({ payload, sign }))}`;
+  });
+  t.same(
+    vectors.map((text) => text.replaceAll(/\s/g, "")),
+    expected,
+  );
+  const cancel = { kind: 39, flags: 0, index: 3, asset: 1, account: "00".repeat(32), amount: 0n, reference: 42 };
+  t.same(cancelOrder({ subaccount: 3, market: 1, id: 42 }), cancel);
+});
+
+t.test("the page's Python example pays and places an order", { skip }, async (t) => {
+  await using net = await startTestnet({ validators: 1, markets: 1, makers: 1, takers: 0 });
+  const client = createClient({ url: net.url, account: testnetAccount(5) }).use(markets);
+  const payeeHas = async () => (await client.read((rpc) => rpc.account({ account: testnetAccount(6).id, asset: 1 }))).available;
+  const before = await payeeHas();
+  const env = { ...process.env, PYTHONPATH: PYTHON_FOLDER, SEALSTONE_NODE: net.url, no_proxy: "*" };
+  t.equal((await promisify(execFile)("python3", ["-c", example], { env })).stdout, output);
+  t.equal((await payeeHas()) - before, 1_500_000n);
+  t.match(await client.markets.orders(), [{ id: 1, symbol: "ETH/USD", side: "buy", price: /^9(\.0*)?$/, size: /^2(\.0*)?$/ }]);
+  t.ok(example.trimEnd().split("\n").length <= 20);
+});
