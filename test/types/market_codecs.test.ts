@@ -56,10 +56,11 @@ const operations = fc.oneof(
 t.test("encodeMarketOperation: every operation is read back as it was, whatever its flags", async (t) => {
   const seen = new Set<string>();
   const property = fc.property(operations, fc.boolean(), (operation, isLinked) => {
-    seen.add(operation.type);
+    const kind = operation.type === "cancelAfterTime" ? "cancelAfter" : operation.type;
+    seen.add(kind);
     const encoded = encodeMarketOperation(operation);
     const decoded = decodeMarketOperation({ ...encoded, flags: isLinked ? 1 : 0 });
-    return encoded.kind === MARKET_OPERATION_KINDS[operation.type] && isDeepStrictEqual(decoded, operation);
+    return encoded.kind === MARKET_OPERATION_KINDS[kind] && isDeepStrictEqual(decoded, operation);
   });
   holds(t, property, 500);
   t.equal(seen.size, Object.keys(MARKET_OPERATION_KINDS).length, "all kinds were drawn");

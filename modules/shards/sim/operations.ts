@@ -16,6 +16,8 @@ export interface Setting {
   /** Of the last block that the trader knows. */
   readonly height: number;
   readonly timeMs: number;
+  /** From 1 on, traders also reduce orders and set their switch by time. Left out: 0. */
+  readonly revision?: number;
 }
 
 const IDS = 24;
@@ -45,7 +47,7 @@ function sampleTransfer({ stream, assets, shardCount }: Setting): Operation {
 }
 
 /** Around a price of 100, with few prices, so that orders queue. */
-export function sampleOrder({ stream, height, timeMs }: Pick<Setting, "stream" | "height" | "timeMs">, market: number): MarketOperation {
+export function sampleOrder({ stream, height, timeMs, revision = 0 }: Pick<Setting, "stream" | "height" | "timeMs" | "revision">, market: number): MarketOperation {
   const named = { subaccount: stream.below(2), market };
   const [id, size] = [stream.below(IDS), stream.between(20, 60)];
   const tillMs = stream.chance(0.15) ? timeMs + stream.between(1, 3_000) : 0;
@@ -63,7 +65,7 @@ export function sampleOrder({ stream, height, timeMs }: Pick<Setting, "stream" |
       id,
     };
   }
-  if (chance < 0.8) return { type: "cancel", ...named, id, openSize: 0, keptSize: chance < 0.77 ? 0 : size };
+  if (chance < 0.8) return { type: "cancel", ...named, id, openSize: 0, keptSize: chance < 0.77 || revision === 0 ? 0 : size };
   const number = timeMs * 1_000 - stream.below(3);
   if (chance < 0.95)
     return { type: "quote", ...named, layer: 0, bid: stream.between(98, 100), bidSize: size, ask: 101, askSize: size, tillMs, number };
@@ -75,7 +77,7 @@ export function sampleOrder({ stream, height, timeMs }: Pick<Setting, "stream" |
       sides: stream.pick(["buy", "sell", "both"] as const),
     };
   const blocks = stream.between(2, 12);
-  return chance < 0.995
+  return chance < 0.995 || revision === 0
     ? { type: "cancelAfter", subaccount: named.subaccount, height: height + blocks }
     : { type: "cancelAfterTime", subaccount: named.subaccount, timeMs: timeMs + 100 * blocks };
 }

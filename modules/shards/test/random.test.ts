@@ -4,6 +4,7 @@ import t from "tap";
 import { setMarketState } from "../../../client/market_operations.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
+import { state as revisionState } from "../../revision/state/index.ts";
 import { sampleOrder, sampleTransaction } from "../sim/operations.ts";
 import { ASSETS, GRAINS, move, openFixture, PEOPLE, send } from "./fixture.ts";
 
@@ -39,7 +40,8 @@ t.test("SH2: with enough money everywhere and distinct ids, codes and events are
   const stream = createStream(3, "shards");
   // SH1: fee levels count for each shard, so there is only one.
   const markets = { feeLevels: [{ fromUnits: 0, takerPpm: 450, makerPpm: -10 }] };
-  const [sharded, plain] = [{ noticeMs: 100, gapMs: 400 }, { count: 1 }].map((parameters) => openFixture({ parameters, markets }));
+  const others = [{ state: revisionState, parameters: { recordDeposit: 0n, recordsMax: 2 ** 25 } }];
+  const [sharded, plain] = [{ noticeMs: 100, gapMs: 400 }, { count: 1 }].map((parameters) => openFixture({ parameters, markets, others }));
   const spread = [0, 1].flatMap((subaccount) =>
     [1, 2].flatMap((to) => ASSETS.map((asset) => send(0, to, asset, GRAINS / 4, { subaccount }))),
   );
@@ -49,7 +51,7 @@ t.test("SH2: with enough money everywhere and distinct ids, codes and events are
   let [fills, size] = [0, 20];
   for (let left = 60; left > 0; left--) {
     const draw = (market) => {
-      const order = sampleOrder({ stream, height: plain.ledger.height, timeMs: plain.timeMs + 100 }, market);
+      const order = sampleOrder({ stream, height: plain.ledger.height, timeMs: plain.timeMs + 100, revision: 1 }, market);
       size += 2;
       const sizes = order.type === "quote" ? { bidSize: size, askSize: size + 1 } : { size };
       return encodeMarketOperation({ ...order, ...sizes, id: 2 * (order.id ?? 0) + market });
