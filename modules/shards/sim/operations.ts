@@ -47,7 +47,10 @@ function sampleTransfer({ stream, assets, shardCount }: Setting): Operation {
 }
 
 /** Around a price of 100, with few prices, so that orders queue. */
-export function sampleOrder({ stream, height, timeMs, revision = 0 }: Pick<Setting, "stream" | "height" | "timeMs" | "revision">, market: number): MarketOperation {
+export function sampleOrder(
+  { stream, height, timeMs, revision = 0 }: Pick<Setting, "stream" | "height" | "timeMs" | "revision">,
+  market: number,
+): MarketOperation {
   const named = { subaccount: stream.below(2), market };
   const [id, size] = [stream.below(IDS), stream.between(20, 60)];
   const tillMs = stream.chance(0.15) ? timeMs + stream.between(1, 3_000) : 0;

@@ -7,6 +7,7 @@ import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { type Actor, FEE_ASSET, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
+import { LATEST_REVISION } from "../../../types/revisions.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { tradedMarketsOf } from "../../markets/sim/workload.ts";
 import { shards } from "../api.ts";
@@ -52,7 +53,15 @@ export function startShardsWorkload(context: WorkloadContext): ModuleWorkload {
     send(actor, afterUs, draw, (_, atUs) => repeat(actor, atUs, draw));
   }
 
-  const sampleTrades = () => sampleTransaction({ stream, markets, assets: ASSETS, shardCount: SHARD_COUNT, ...last });
+  const sampleTrades = () =>
+    sampleTransaction({
+      stream,
+      markets,
+      assets: ASSETS,
+      shardCount: SHARD_COUNT,
+      revision: context.scenario.revision ?? LATEST_REVISION,
+      ...last,
+    });
 
   /** Deposits fail until the venue has admitted the assets. */
   function open(trader: Actor, afterUs: number): void {
