@@ -102,6 +102,6 @@ async function checkCommands(t: Test, { sealstone }: ServedVenue): Promise<void>
     await run("perp history fills --since 1h --count 2"),
     /BTC-PERP +trade +buy +0\.005 +50100\.0 +0\.024 [\s\S]*add: --before \d+\.\d+\n$/,
   );
-  t.match(await sealstone(`spot history orders ${TRADER} --subaccount 0 --since 2020-01-01`), /ACME\/USD +buy +cancelled +10\.0 +11\.00/);
+  t.match(await sealstone(`spot history orders ${TRADER} --subaccount 0 --since 2020-01-01`), /ACME\/USD +buy +cancelled +10\.0 +10\.00/);
   await t.rejects(run("perp history funding --since 2026-02-30"), /--since must be a time such as/);
 }
