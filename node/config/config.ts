@@ -2,7 +2,6 @@
  *  secrets: the key file's passphrase comes from the environment variable named by `passphraseEnv`, or from a file named on the command
  *  line. */
 
-import { isIPv4, isIPv6 } from "node:net";
 import * as z from "zod";
 import { STRATEGIES, type StrategyName } from "../../engine/builder/strategies.ts";
 import type { Checkpoint } from "../../engine/replica/state_sync/interface.ts";
@@ -13,10 +12,13 @@ import { type BlockHash, Epoch, Height } from "../../types/ids.ts";
 import { VALIDATORS_MAX } from "../../types/limits.ts";
 import type { MarketParameters } from "../../types/markets/markets.ts";
 import type { MembersParameters } from "../../types/members/members.ts";
+import { usageFailure } from "../command/failure.ts";
 import { RETURNED_HEIGHTS_MAX, type ReturnedLanes } from "../operator/returned_lanes.ts";
+import { addresses, addressMistakeOf, hostPort, ownAddress, TLS_ADDRESS, TLS_HINT } from "./address_schemas.ts";
 import { resolveConfigPath } from "./config_path.ts";
 import { marketsFromJson, marketsSchema, membersSchema } from "./genesis_file.ts";
 import { readJsonFile, type Warn } from "./json_file.ts";
+import { integer, strict } from "./schema_parts.ts";
 
 export const PASSPHRASE_ENV = "SEALSTONE_PASSPHRASE";
 
@@ -101,59 +103,13 @@ export interface PeerConfig {
 const LOG_LEVELS = ["fatal", "error", "warn", "info", "debug", "trace", "silent"] as const;
 export type LogLevel = (typeof LOG_LEVELS)[number];
 
-const MULTIADDR = /^\/(ip4|ip6|dns|dns4|dns6)\/[^/\s]+\/tcp\/\d{1,5}(\/(ws|wss|tls\/ws))?(\/p2p\/[1-9A-HJ-NP-Za-km-z]+)?$/;
-
 const path = (what: string) => z.string({ error: `must be a path to ${what}` }).min(1, { error: `must be a path to ${what}` });
-
-const multiaddr = z.string({ error: 'must be a multiaddr such as "/ip4/127.0.0.1/tcp/0"' }).regex(MULTIADDR, {
-  error: 'must be a multiaddr such as "/ip4/127.0.0.1/tcp/0", "/dns4/host.example/tcp/4001" or one of these with "/ws"',
-});
-
-/** Describes what is invalid in an address that has the form of a multiaddr. */
-function addressMistakeOf(address: string): string | undefined {
-  if (!MULTIADDR.test(address)) return undefined;
-  const [, kind, host = "", , port] = address.split("/");
-  if (Number(port) > 65_535) return `has port ${port}, and ports end at 65535`;
-  if (kind === "ip4" && !isIPv4(host)) return `has no IPv4 address: ${JSON.stringify(host)}; a host name follows "/dns4/"`;
-  if (kind === "ip6" && (!isIPv6(host) || host.includes("%")))
-    return `has no IPv6 address: ${JSON.stringify(host)}; write it without brackets or zone`;
-  return undefined;
-}
-
-const ownAddress = multiaddr.refine((address) => addressMistakeOf(address) === undefined, {
-  error: ({ input }) => addressMistakeOf(String(input)),
-});
-
-/** The node serves no TLS: no certificate can be configured, and its connections are encrypted anyway. */
-const TLS_ADDRESS = /\/(wss|tls\/ws)(\/|$)/;
-const TLS_HINT =
-  'cannot be listened on: this node serves no TLS itself. Listen on an address with "/ws", put a TLS proxy in front of it, and give peers the proxy\'s "/wss" address';
 
 /** Accepts an origin as browsers send it: "https://wallet.example", "http://localhost:5173", "capacitor://localhost". */
 function isOrigin(text: string): boolean {
   if (text === "*") return true;
   return /^[a-z][a-z0-9+.-]*:\/\/[^/?#\s]+$/.test(text) && URL.canParse(text) && ["null", text].includes(new URL(text).origin);
 }
-
-const integer = (min: number, max: number) => {
-  const error = `must be a whole number from ${min} to ${max}`;
-  return z.int({ error }).min(min, { error }).max(max, { error });
-};
-
-const strict = <Shape extends z.core.$ZodLooseShape>(shape: Shape) =>
-  z.strictObject(shape, {
-    error: (issue) => {
-      if (issue.code === "unrecognized_keys")
-        return `unknown ${issue.keys.map((key) => JSON.stringify(key)).join(", ")}; allowed here: ${Object.keys(shape).join(", ")}`;
-      return `must be an object with: ${Object.keys(shape).join(", ")}`;
-    },
-  });
-
-const addresses = (min: number, address = multiaddr) =>
-  z
-    .array(address, { error: "must be a list of multiaddrs" })
-    .min(min, { error: `must list at least ${min} address` })
-    .max(16, { error: "must list at most 16 addresses" });
 
 const STRATEGY_NAMES = Object.keys(STRATEGIES) as [StrategyName, ...StrategyName[]];
 const IPV4 = /^((25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(\.(?!$)|$)){4}$/;
@@ -204,6 +160,16 @@ const checkpoint = strict({
   })
   .transform((named): Checkpoint => ({ ...named, height: Height.of(named.height) }));
 
+const signerKeyError = { error: "must be the signer's public key, 64 hex digits, as `sealstone signer status` prints it" };
+const signer = strict({
+  address: hostPort.describe("The signer's host and port."),
+  key: z
+    .string(signerKeyError)
+    .regex(/^[0-9a-f]{64}$/i, signerKeyError)
+    .toLowerCase()
+    .describe("The public key of the signer's connections, in hex."),
+});
+
 export const configSchema = strict({
   genesis: path("the genesis file").describe("The path of the genesis file."),
   keyFile: path("the key file").describe("The path of the encrypted key file. Never run two processes with the same key."),
@@ -212,6 +178,9 @@ export const configSchema = strict({
     .regex(/^[A-Za-z_][A-Za-z0-9_]*$/, { error: "must be the name of an environment variable (letters, digits, _)" })
     .default(PASSPHRASE_ENV)
     .describe("The environment variable that holds the key file's passphrase. `--passphrase-file` takes precedence."),
+  signer: signer
+    .optional()
+    .describe("The remote signer that holds the validator's keys. `keyFile` then names the file that the signer's commands wrote."),
   dataDirectory: path("a directory of this validator's own").describe(
     "The directory for blocks, snapshots and the record of what this node has signed.",
   ),
@@ -362,6 +331,10 @@ export type ConfigFile = z.input<typeof configSchema>;
  *  `warn`. */
 export async function readConfig(file: string, warn?: Warn): Promise<NodeConfig> {
   const parsed = await readJsonFile(file, "configuration", configSchema, warn);
+  if (parsed.signer !== undefined && (parsed.observer || parsed.builder !== undefined))
+    throw usageFailure(
+      `configuration ${file}: "signer" is for a validator; leave it out, or leave out "${parsed.observer ? "observer" : "builder"}"`,
+    );
   const pathOf = (key: string, path: string): string => resolveConfigPath(path, { file, key, warn });
   // This is only a warning: the node can run without that peer, and a configuration that worked must keep working.
   for (const [peer, { addresses }] of parsed.peers.entries()) {
