@@ -2,8 +2,8 @@
 
 import { formatTable } from "../node/command/result.ts";
 import { LATEST_REVISION } from "../types/revisions.ts";
-import { statusRoute } from "../types/rpc/status.ts";
-import { select } from "../types/schema/index.ts";
+import { type signerStatus, statusRoute } from "../types/rpc/status.ts";
+import { type Infer, select } from "../types/schema/index.ts";
 
 const statusSchema = select(statusRoute.response, [
   "chainId",
@@ -19,8 +19,15 @@ const statusSchema = select(statusRoute.response, [
   "hasDiverged",
   "whyNotFinal",
   "whyNotLinked",
+  "signer?",
   { peers: ["validator?"], unreachable: ["validator", "reason"], pool: ["transactions"], sealing: ["phase", "detail"] },
 ]);
+
+/** A sentence without its full stop. */
+export function describeSigner({ role, node, holder, why }: Infer<typeof signerStatus>): string {
+  if (why !== null) return why;
+  return role === "standby" ? `node ${node} is the standby, and ${holder ?? "no node"} is active` : `node ${node} is active`;
+}
 
 /** Undefined if the response has another shape, as that of an older release. */
 export function describeStatus(json: unknown): string | undefined {
@@ -47,6 +54,7 @@ export function describeStatus(json: unknown): string | undefined {
       "Revision",
       revision === undefined ? null : `${revision}${revision < LATEST_REVISION ? `, the latest is ${LATEST_REVISION}` : ""}`,
     ),
+    ...rowIf("Signer", status.signer === undefined ? null : describeSigner(status.signer)),
     ...rowIf("Waiting", status.whyNotFinal),
     ...rowIf("Links", status.whyNotLinked),
     ...status.unreachable.map((peer) => ["Unreachable", `validator ${peer.validator ?? "of the next set"}: ${peer.reason}`]),

@@ -10,8 +10,9 @@ import { type JsonChoice, printResult } from "../node/command/result.ts";
 import { statusRoute } from "../types/rpc/status.ts";
 import { viewsRoute } from "../types/rpc/views.ts";
 import { type Infer, select } from "../types/schema/index.ts";
+import { describeSigner } from "./status_text.ts";
 
-const statusSchema = select(statusRoute.response, ["height", "whyNotFinal", "leaders?"]);
+const statusSchema = select(statusRoute.response, ["height", "whyNotFinal", "leaders?", "signer?"]);
 const viewsSchema = select(viewsRoute.response, ["height", "tookMs", "why"]);
 
 interface Verdict {
@@ -20,6 +21,8 @@ interface Verdict {
   readonly why: string | null;
   /** Nodes of release 0.3.0 and before do not report them. */
   readonly leaders: Infer<typeof statusSchema>["leaders"];
+  /** Only of a node with a remote signer. */
+  readonly signer: Infer<typeof statusSchema>["signer"];
 }
 
 /** An idle chain makes a block each second, and a failed leader costs a few views. */
@@ -41,11 +44,13 @@ export function addWhy(program: Command, ending: Ending): void {
         return printResult(views, { json, text: describeHeight(views) });
       }
       const verdict = await observe(options);
-      const { isFinal, height, why, leaders = [] } = verdict;
+      const { isFinal, height, why, leaders = [], signer } = verdict;
       const state = isFinal
         ? `Blocks are becoming final. The chain is at height ${height}.`
         : `The chain is stuck at height ${height}: ${why}`;
-      printResult(verdict, { json, text: [state, ...describeLeaders(leaders)].join("\n") });
+      // The reason for a stall includes that of the signer.
+      const ofSigner = signer === undefined || (!isFinal && signer.why !== null) ? [] : [`Signer: ${describeSigner(signer)}.`];
+      printResult(verdict, { json, text: [state, ...ofSigner, ...describeLeaders(leaders)].join("\n") });
       if (!isFinal) ending.exitCode = EXIT_CODES.liveness;
     });
 }
@@ -74,9 +79,9 @@ async function observe(options: NodeChoice): Promise<Verdict> {
   const first = await look();
   const untilMs = performance.now() + PATIENCE_MS;
   for (let last = first; ; last = await look()) {
-    const { height, whyNotFinal: why, leaders } = last;
-    if (why === null || height > first.height) return { isFinal: true, height, why: null, leaders };
-    if (performance.now() > untilMs) return { isFinal: false, height, why, leaders };
+    const { height, whyNotFinal: why, leaders, signer } = last;
+    if (why === null || height > first.height) return { isFinal: true, height, why: null, leaders, signer };
+    if (performance.now() > untilMs) return { isFinal: false, height, why, leaders, signer };
     await pause(LOOK_INTERVAL_MS);
   }
 }

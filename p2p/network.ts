@@ -35,7 +35,7 @@ import { type FrameCost, takeThrottledFrame } from "./peers/throttle.ts";
 import { createExchanges, type Exchanges } from "./requests/exchanges.ts";
 import { createInquiries, type Inquiries } from "./requests/inquiries.ts";
 import { createRequests, type Requests } from "./requests/requests.ts";
-import { createHost, type Host } from "./transport/host.ts";
+import { createHost, type Host, stopHost } from "./transport/host.ts";
 import { corkSocketPerTurn, frameCountOf } from "./transport/internals.ts";
 import { HANDSHAKE_PROTOCOL, LINK_PROTOCOLS, lengthPrefixed, REQUEST_PROTOCOLS, SESSION_BYTES, SOURCES_PROTOCOL } from "./wire.ts";
 
@@ -45,8 +45,8 @@ const TICK_MS = 250;
  *  Rejects with a NetworkError of code `start`, for example when an address is taken. */
 export async function createNetwork(options: NetworkOptions): Promise<Network> {
   assertLimits(options.limits);
-  const hasClaim = options.self !== undefined || options.builder !== undefined;
-  assert(hasClaim === (options.signHandshake !== undefined), "validators and builders sign handshakes, other full nodes do not");
+  const [hasClaim, sign] = [options.self !== undefined || options.builder !== undefined, options.signHandshake ?? options.signRemotely];
+  assert(hasClaim === (sign !== undefined), "validators and builders sign handshakes, other full nodes do not");
   const isBoth = options.self !== undefined && options.builder !== undefined;
   assert(!isBoth || options.numbers !== undefined, "a node is a validator or a builder, not both");
   const scores = createScoreTable(options.limits);
@@ -260,7 +260,7 @@ class LibP2pNetwork implements Network {
       peer.link?.flush();
       peer.link?.close();
     }
-    await this.#host.stop();
+    await stopHost(this.#host, this.#options);
   }
 
   #createDialer(): Dialer {

@@ -4,6 +4,7 @@ import type { VerifyEd25519 } from "../types/backends.ts";
 import type { AccountId, ChainId, ValidatorIndex } from "../types/ids.ts";
 import type { Message } from "../types/message.ts";
 import type { PeerKey } from "../types/sender.ts";
+import type { LinkRequest } from "../types/signer/messages.ts";
 import type { ValidatorSetContext } from "../types/votes/validator_set.ts";
 import type { Exchange, Inquiry, NetworkHandlers, PeerAddresses } from "./interface.ts";
 import type { NetworkLimits } from "./limits.ts";
@@ -34,6 +35,12 @@ export interface NetworkOptions {
   readonly nodeSeed: Uint8Array;
   /** Signs with the validator's or the builder's Ed25519 key, 64 bytes; undefined for a node that proves neither. */
   readonly signHandshake: ((message: Uint8Array) => Uint8Array) | undefined;
+  /** RS8: in place of `signHandshake`. Resolves with undefined after a refusal, which ends that connection without a penalty. */
+  readonly signRemotely?: ((request: LinkRequest) => Promise<Uint8Array | undefined>) | undefined;
+  /** RS10: for so long after the start, every validator is dialed at once, and a failed dial is repeated without back-off. */
+  readonly hurriesForMs?: number | undefined;
+  /** `stop` aborts the connections that have not closed after this time. Default: it waits for libp2p's deadline. */
+  readonly stopMsMax?: number | undefined;
   readonly verifyEd25519: VerifyEd25519;
   readonly listen: readonly string[];
   /** Addresses to announce to peers. If empty, the listen addresses are announced. */

@@ -4,8 +4,10 @@
 import { ed25519PublicKeyOf } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import type { ValidatorKeys } from "../../crypto/key_file.ts";
+import type { NodeKeys } from "../../crypto/node_key_file.ts";
+import { assert } from "../../types/assert.ts";
 import type { BlsBackend } from "../../types/backends.ts";
-import { bytesEqual, toHex } from "../../types/bytes.ts";
+import { bytesEqual, fromHex, toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { type AccountId, type ChainId, ValidatorIndex } from "../../types/ids.ts";
 import type { Validator } from "../../types/votes/validator_set.ts";
@@ -14,17 +16,27 @@ import { loadBlsBackend } from "../machine/bls_backend.ts";
 import { loadSealingBackend } from "../machine/sealing_backend.ts";
 import { type NodeSealing, requireSealable, sealingSecretKeyOf, takesSealed } from "../machine/sealing_setup.ts";
 import type { Logger } from "../operator/logger.ts";
+import type { SignerAccess } from "../signer/client.ts";
 import type { NodeConfig } from "./config.ts";
 import { readGenesis } from "./genesis_file.ts";
+import type { Warn } from "./json_file.ts";
 import { readKeyFile } from "./key_store.ts";
 import type { Passphrase } from "./passphrase.ts";
 import { withMembers } from "./switches.ts";
+
+export type PublicKeys = Pick<Validator, "ed25519PublicKey" | "blsPublicKey">;
 
 export interface NodeIdentity {
   readonly genesis: Genesis;
   readonly chainId: ChainId;
   readonly bls: BlsBackend;
-  readonly keys: ValidatorKeys;
+  /** Undefined with a remote signer. */
+  readonly keys: ValidatorKeys | undefined;
+  /** Undefined with local keys. */
+  readonly signerAccess: SignerAccess | undefined;
+  readonly publicKeys: PublicKeys;
+  /** The seed of the libp2p identity under which it proves a key. */
+  readonly nodeSeed: Uint8Array;
   /** The validator index at genesis. Undefined for an observer, and for a validator that becomes active later. */
   readonly self: ValidatorIndex | undefined;
   /** True if the node signs in every epoch in which it is active. */
@@ -40,9 +52,9 @@ export interface NodeIdentity {
 /** Throws CommandFailure "usage" that names the file and what is wrong with it. */
 export async function readIdentity(config: NodeConfig, passphrase: string | Passphrase, log: Logger): Promise<NodeIdentity> {
   const warn = (message: string): void => log.warn(message);
-  const [genesis, keys, loaded] = await Promise.all([
+  const [genesis, own, loaded] = await Promise.all([
     readGenesis(config.genesis, warn),
-    readKeyFile(config.keyFile, passphrase, warn),
+    readOwnKeys(config, passphrase, warn),
     loadBlsBackend(),
   ]);
   if (loaded.warning !== undefined) log.warn(loaded.warning);
@@ -51,17 +63,43 @@ export async function readIdentity(config: NodeConfig, passphrase: string | Pass
   const chain = withMembers(genesis, config.members);
   const self = config.observer
     ? undefined
-    : findValidatorIndex({ keys, genesis: chain, bls, keyFile: config.keyFile, upgradedChain: config.upgradedChain });
-  const sealing = await sealingOf(chain, { self, keys, keyFile: config.keyFile });
-  const builder = config.builder === undefined ? undefined : builderAccountOf(genesis, keys, config);
+    : findValidatorIndex({ keys: own, genesis: chain, bls, keyFile: config.keyFile, upgradedChain: config.upgradedChain });
+  const sealing = await sealingOf(chain, { self, keys: own, keyFile: config.keyFile });
+  const chainId = chainIdOf(genesis);
+  const keys = hasSecrets(own) ? own : undefined;
+  const signerAccess = hasSecrets(own) ? undefined : signerAccessOf(config, { chainId, keys: own });
+  const builder = config.builder && keys && builderAccountOf(genesis, keys, config);
   const isValidator = !config.observer;
-  const storeKey = toHex(ed25519PublicKeyOf(isValidator ? keys.ed25519Seed : keys.nodeSeed));
-  return { genesis, chainId: chainIdOf(genesis), bls, keys, self, isValidator, builder, sealing, storeKey };
+  const publicKeys = publicKeysIn(own, bls);
+  const { nodeSeed } = own;
+  const storeKey = isValidator ? publicKeys.ed25519PublicKey : toHex(ed25519PublicKeyOf(nodeSeed));
+  return { genesis, chainId, bls, keys, signerAccess, publicKeys, nodeSeed, self, isValidator, builder, sealing, storeKey };
+}
+
+/** A validator's keys, or those of a node with a remote signer. */
+type OwnKeys = ValidatorKeys | NodeKeys;
+
+export const hasSecrets = (keys: OwnKeys): keys is ValidatorKeys => "ed25519Seed" in keys;
+
+/** Reads the kind of key file that the configuration needs. */
+export async function readOwnKeys({ keyFile, signer }: NodeConfig, passphrase: string | Passphrase, warn: Warn): Promise<OwnKeys> {
+  if (signer === undefined) return readKeyFile(keyFile, passphrase, warn);
+  return (await import("../signer/node_keys.ts")).readNodeKeyFile(keyFile, passphrase, warn);
+}
+
+export function signerAccessOf({ signer }: NodeConfig, own: { readonly chainId: ChainId; readonly keys: NodeKeys }): SignerAccess {
+  assert(signer !== undefined, "a node's key file is read only for a configuration with a signer");
+  return { chainId: own.chainId, address: signer.address, signerKey: fromHex(signer.key), linkSecret: own.keys.linkSecret };
+}
+
+function publicKeysIn(keys: OwnKeys, bls: BlsBackend): PublicKeys {
+  if (!hasSecrets(keys)) return { ed25519PublicKey: keys.ed25519PublicKey, blsPublicKey: keys.blsPublicKey };
+  return { ed25519PublicKey: toHex(ed25519PublicKeyOf(keys.ed25519Seed)), blsPublicKey: bls.publicKeyOf(keys.blsSecretKey) };
 }
 
 /** Undefined if the keys are not in the genesis set, and may become active later (E13). */
 export function findValidatorIndex(options: {
-  readonly keys: ValidatorKeys;
+  readonly keys: OwnKeys;
   readonly genesis: Genesis;
   readonly bls: BlsBackend;
   readonly keyFile: string;
@@ -69,7 +107,7 @@ export function findValidatorIndex(options: {
 }): ValidatorIndex | undefined {
   const { genesis, keys, bls } = options;
   const { validators, members } = genesis;
-  const own = { blsPublicKey: bls.publicKeyOf(keys.blsSecretKey), ed25519PublicKey: toHex(ed25519PublicKeyOf(keys.ed25519Seed)) };
+  const own = publicKeysIn(keys, bls);
   const isKnown = validators.some(
     (validator) => validator.ed25519PublicKey === own.ed25519PublicKey || bytesEqual(validator.blsPublicKey, own.blsPublicKey),
   );
@@ -96,14 +134,14 @@ export function builderAccountOf(
  *  does not give, since we could never decrypt our DKG shares. */
 export async function sealingOf(
   genesis: Genesis,
-  own: { readonly self: ValidatorIndex | undefined; readonly keys: ValidatorKeys; readonly keyFile: string },
+  own: { readonly self: ValidatorIndex | undefined; readonly keys: OwnKeys; readonly keyFile: string },
 ): Promise<NodeSealing | undefined> {
   if (!takesSealed(genesis)) return undefined;
   const suite = await loadSealingBackend();
   requireSealable(genesis, suite);
   const { self, keys, keyFile } = own;
-  if (self === undefined) return { suite, secretKey: undefined };
-  const secretKey = sealingSecretKeyOf(suite, keys.ed25519Seed);
+  if (self === undefined) return { suite, secretKey: hasSecrets(keys) ? undefined : keys.sealingSecretKey };
+  const secretKey = hasSecrets(keys) ? sealingSecretKeyOf(suite, keys.ed25519Seed) : keys.sealingSecretKey;
   const listed = genesis.validators[self]?.sealingPublicKey;
   if (listed === undefined || !bytesEqual(listed, suite.publicKeyOf(secretKey))) {
     const advice = "use the public part that keygen printed for this key file, and make genesis again";
@@ -117,14 +155,13 @@ export async function sealingOf(
 
 /** The index of the validator that holds `keys`. */
 export function findValidator(options: {
-  readonly keys: ValidatorKeys;
+  readonly keys: OwnKeys;
   readonly validators: readonly Validator[];
   readonly bls: BlsBackend;
   readonly keyFile: string;
 }): ValidatorIndex {
   const { keys, validators, bls, keyFile } = options;
-  const blsPublicKey = bls.publicKeyOf(keys.blsSecretKey);
-  const ed25519PublicKey = toHex(ed25519PublicKeyOf(keys.ed25519Seed));
+  const { blsPublicKey, ed25519PublicKey } = publicKeysIn(keys, bls);
   const byBls = validators.findIndex((validator) => bytesEqual(validator.blsPublicKey, blsPublicKey));
   const byEd25519 = validators.findIndex((validator) => validator.ed25519PublicKey === ed25519PublicKey);
   if (byBls !== byEd25519) {

@@ -68,7 +68,7 @@ interface Share {
 
 /** `onDropped` is called for each input that is dropped because the queue is full. */
 export function createInputQueue(
-  limits: InputQueueLimits & { readonly isFollower?: boolean },
+  limits: InputQueueLimits & { readonly isFollower?: () => boolean },
   onDropped?: (input: ReplicaInput) => void,
 ): InputQueue {
   let first: QueuedInput[] = [];
@@ -150,7 +150,7 @@ export function createInputQueue(
       first = [...inputs.map((input) => ({ input, ticket: undefined })), ...first];
     },
     takeAll() {
-      const taken = [...first, ...(limits.isFollower === true ? inFollowersOrder(waiting) : withBidsFirst(waiting))];
+      const taken = [...first, ...(limits.isFollower?.() === true ? inFollowersOrder(waiting) : withBidsFirst(waiting))];
       first = [];
       for (const collection of [waiting, shares, newest]) collection.clear();
       peerInputs = 0;

@@ -8,6 +8,7 @@ export const LATEST_MESSAGES_MAX = 6;
 
 export interface LatestMessages {
   note(message: Message): void;
+  clear(): void;
   /** Oldest first. */
   all(): readonly Message[];
 }
@@ -19,6 +20,7 @@ export function createLatestMessages(): LatestMessages {
       messages.push(message);
       if (messages.length > LATEST_MESSAGES_MAX) messages.shift();
     },
+    clear: () => void messages.splice(0),
     all: () => [...messages],
   };
 }

@@ -1,6 +1,6 @@
 /** The extra state of a node for changes of the validator set: the epoch state machine, the link numbers, and its own keys. */
 
-import { ed25519PublicKeyOf, signEd25519 } from "../../crypto/ed25519_sodium.ts";
+import { signEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { createEpochMachine, type EpochMachine, epochParametersOf } from "../../engine/replica/epochs/epoch_machine.ts";
 import type { EpochOptions, OwnKeys } from "../../engine/replica/epochs/epochs.ts";
 import { storedViolationReports } from "../../engine/replica/epochs/report_flow.ts";
@@ -8,13 +8,13 @@ import type { Custody } from "../../engine/sealing/keygen/interface.ts";
 import type { Store } from "../../storage/interface.ts";
 import type { Application } from "../../types/application.ts";
 import type { BoundaryProof } from "../../types/blocks/boundary.ts";
-import { toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { Epoch } from "../../types/ids.ts";
 import type { SlashRecord } from "../../types/members/member_table.ts";
-import type { Member } from "../../types/members/members.ts";
+import { ANY_STORE, type Member } from "../../types/members/members.ts";
 import type { ValidatorSet } from "../../types/votes/validator_set.ts";
 import type { NodeIdentity } from "../config/identity.ts";
+import type { RemoteSigner } from "../lease/interface.ts";
 import { createNumberBook, type NumberBook } from "../network/validator_numbers.ts";
 
 export interface NodeEpochs extends EpochOptions {
@@ -41,16 +41,20 @@ export function createNodeEpochs(
     readonly application: Application;
     readonly genesis: ValidatorSet;
     readonly store: Pick<Store, "boundary" | "id" | "evidence">;
+    readonly remoteSigner: Pick<RemoteSigner, "store"> | undefined;
   },
 ): NodeEpochs | undefined {
   if (machine === undefined) return undefined;
-  const { identity, application, genesis, store } = parts;
-  const { ed25519Seed, blsSecretKey } = identity.keys;
+  const { identity, application, genesis, store, remoteSigner } = parts;
+  const { keys } = identity;
+  const localId = store.id();
   const own = {
-    ed25519PublicKey: toHex(ed25519PublicKeyOf(ed25519Seed)),
-    blsPublicKey: identity.bls.publicKeyOf(blsSecretKey),
-    store: store.id(),
-    sign: (message: Uint8Array) => signEd25519(ed25519Seed, message),
+    ...identity.publicKeys,
+    /** RS5: a remote signer owns the id, which is `ANY_STORE` until the node has reached it. */
+    get store() {
+      return remoteSigner === undefined ? localId : (remoteSigner.store ?? ANY_STORE);
+    },
+    sign: keys && ((message: Uint8Array) => signEd25519(keys.ed25519Seed, message)),
   };
   const links = createNumberBook({ genesis, machine, boundaryOf: (epoch) => store.boundary(epoch) });
   return {

@@ -1,6 +1,6 @@
 /** Builds everything below the driver: keys, store, the application at the final head, and the replica state machine. */
 
-import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
+import { signEd25519, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { validatorSetContext } from "../../crypto/hashes.ts";
 import type { EpochMachine } from "../../engine/replica/epochs/epoch_machine.ts";
 import type { Replica } from "../../engine/replica/interface.ts";
@@ -11,10 +11,10 @@ import type { createNetwork } from "../../p2p/network.ts";
 import { StoreError } from "../../storage/errors.ts";
 import { createRealFiles } from "../../storage/files/real_files.ts";
 import type { Store } from "../../storage/interface.ts";
-import { toHex } from "../../types/bytes.ts";
 import { Height } from "../../types/ids.ts";
 import { domainOf, type SigningDomain } from "../../types/votes/signing.ts";
 import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
+import { usageFailure } from "../command/failure.ts";
 import { requireCheckpoint } from "../config/checkpoint.ts";
 import type { NodeConfig } from "../config/config.ts";
 import { type NodeIdentity, readIdentity } from "../config/identity.ts";
@@ -24,6 +24,7 @@ import { createSigner, type Signer } from "../driver/signer.ts";
 import { openFailure } from "../driver/store_errors.ts";
 import { createUnprovenBlocks, type UnprovenBlocks } from "../driver/unproven_blocks.ts";
 import { createViewPacing, type ViewPacing } from "../driver/view_pacing.ts";
+import type { RemoteSigner } from "../lease/interface.ts";
 import { HEIGHT_DISTANCES, type HeightDistances, PROOF_LIMITS, replicaConfig } from "../limits.ts";
 import type { NodeModuleEntry } from "../modules/entry.ts";
 import { createModuleHost, loadNodeParts, type ModuleHost, type NodePart } from "../modules/host.ts";
@@ -72,8 +73,10 @@ export interface Machine {
   readonly replica: Replica;
   /** The replica's DKG state, for reading only. Undefined on a chain without sealed transactions. */
   readonly keygen: Pick<Keygen, "live" | "secretShare" | "status" | "custody"> | undefined;
-  /** Undefined for an observer. */
+  /** Undefined for an observer, and with a remote signer. */
   readonly signer: Signer | undefined;
+  /** Undefined with local keys. */
+  readonly remoteSigner: RemoteSigner | undefined;
   /** Undefined if the validator set can never change. */
   readonly epochs: NodeEpochs | undefined;
   readonly modules: ModuleHost;
@@ -90,6 +93,8 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
   const { log, distances = HEIGHT_DISTANCES } = options;
   const identity = await readIdentity(config, options.passphrase, log);
   const { genesis, chainId, bls, keys, self, storeKey } = identity;
+  const remoteSigner = await remoteSignerOf(identity, options);
+  const hasRemoteSigner = remoteSigner !== undefined;
   const { parts, chain, application, ...threads } = await startApplication({ config, identity, options }, cleanups);
   const meters = createMeters(() => performance.now());
   const store = await openStoreAt(options.openStore, {
@@ -98,20 +103,19 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
     counterFile: config.counterFile,
     acceptMissingCounter: options.acceptMissingCounter,
     acceptOldCopy: options.resumeSigning,
+    hasRemoteSigner,
     files: meters.around(createRealFiles()),
   });
   cleanups.push({ name: "store", run: () => store.close() });
   requireCheckpoint(config.checkpoint, (height) => store.finality(height)?.blockHash);
-  const modules = startModules(parts, { chain, config, identity, application, store, log });
+  const modules = startModules(parts, { chain, config, identity, application, store, remoteSigner, log });
   cleanups.push({ name: "modules", run: async () => modules.stop() });
   const validators = validatorSetContext({ epoch: genesis.epoch, validators: genesis.validators });
   const domain = domainOf(chainId, validators);
-  const { blsSecretKey, ed25519Seed } = keys;
-  const sealing =
-    identity.sealing === undefined ? undefined : createSealingOptions({ ...identity, sealing: identity.sealing, domain, ed25519Seed });
+  const sealing = identity.sealing && createSealingOptions({ ...identity, sealing: identity.sealing, domain, ed25519Seed: keys?.ed25519Seed });
   const epochMachine = startEpochMachine(application.application, genesis, sealing?.keygen.custody);
   const recovered = await recover({ config, log, distances, identity, application, store, validators, sealing, epochMachine });
-  const epochs = createNodeEpochs(epochMachine, { identity, application: application.application, genesis: validators.set, store });
+  const epochs = createNodeEpochs(epochMachine, { identity, application: application.application, genesis: validators.set, store, remoteSigner });
   const pacing = pacingOf({ config, identity, application, sealing }, () => replica.deltaMs);
   const unproven = createUnprovenBlocks(PROOF_LIMITS, application.isCertifiedStale);
   const replica: Replica = createReplica({
@@ -126,15 +130,12 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
     config: replicaConfig(genesis.parameters, config, { pacing, unproven, distances }),
     recovered,
     resumesSigning: options.resumeSigning,
+    hasRemoteSigner,
   });
   store.releaseRecovered();
   modules.startDue();
-  // Metering starts only now, because replayed blocks would look like a burst.
-  application.listen(meters.execution);
-  application.listen(createFailureLog(log));
-  const refusal = epochs && inactiveMessage({ ...epochs, members: application.application.query("candidates").all }, replica.status);
-  if (refusal !== undefined || replica.status.hasStoppedSigning) log.error(refusal ?? stopMessage(replica.status));
-  const signer = !identity.isValidator ? undefined : createSigner({ domain, self, blsSecretKey, ed25519Seed, bls, signEd25519 });
+  startReporting({ application, meters, epochs, replica }, log);
+  const signer = identity.isValidator ? keys && createSigner({ ...keys, domain, self, bls, signEd25519 }) : undefined;
   return options.wrapMachine({
     identity,
     domain,
@@ -143,6 +144,7 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
     store,
     replica,
     signer,
+    remoteSigner,
     epochs,
     modules,
     pacing,
@@ -151,6 +153,22 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
     ...threads,
     keygen: sealing?.keygen,
   });
+}
+
+/** Its code is loaded only for a node that has one. */
+async function remoteSignerOf({ signerAccess }: NodeIdentity, { log, resumeSigning }: MachineOptions): Promise<RemoteSigner | undefined> {
+  if (signerAccess === undefined) return undefined;
+  if (resumeSigning)
+    throw usageFailure("--resume-signing is for local keys; this node's signer has the record, so use `sealstone signer resume` there");
+  return (await import("../lease/remote_signer.ts")).createRemoteSigner(signerAccess, log);
+}
+
+/** Metering starts only after recovery, because replayed blocks would look like a burst. */
+function startReporting({ application, meters, epochs, replica }: Pick<Machine, "application" | "meters" | "epochs" | "replica">, log: Logger): void {
+  application.listen(meters.execution);
+  application.listen(createFailureLog(log));
+  const refusal = epochs && inactiveMessage({ ...epochs, members: application.application.query("candidates").all }, replica.status);
+  if (refusal !== undefined || replica.status.hasStoppedSigning) log.error(refusal ?? stopMessage(replica.status));
 }
 
 function pacingOf(
@@ -195,7 +213,7 @@ async function startShardWorkers(parts: readonly NodePart[], count: number, clea
 /** The modules listen from the first replayed block on. */
 function startModules(
   parts: readonly NodePart[],
-  given: Pick<Machine, "identity" | "application" | "store"> & {
+  given: Pick<Machine, "identity" | "application" | "store" | "remoteSigner"> & {
     readonly chain: ApplicationChain;
     readonly config: NodeConfig;
     readonly log: Logger;
@@ -205,9 +223,9 @@ function startModules(
   const { ledger, certified, noteProofAwaited, loadModules } = application;
   const { genesis, chainId, switches } = chain;
   const { dataDirectory, forecastStepMs, blobsGb, shardWorkers } = config;
-  const { bls, keys } = identity;
-  const signBls = (message: Uint8Array): Uint8Array => bls.sign(keys.blsSecretKey, message);
-  const own = identity.isValidator ? { ed25519PublicKey: toHex(ed25519PublicKeyOf(keys.ed25519Seed)), signBls } : undefined;
+  const { bls, keys, publicKeys } = identity;
+  const signBls = keys && ((message: Uint8Array): Uint8Array => bls.sign(keys.blsSecretKey, message));
+  const own = identity.isValidator ? { ed25519PublicKey: publicKeys.ed25519PublicKey, signBls, remoteSigner: given.remoteSigner } : undefined;
   const shared = { genesis, chainId, certified, store, log, dataDirectory, forecastStepMs, shardWorkers, keepsHistory: config.rpc.history };
   const contextOf =
     ledger && ((name: string) => ({ ...shared, noteProofAwaited, blobsGb, bls, own, ledger, loadModules, configured: switches[name] }));

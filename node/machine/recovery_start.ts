@@ -28,6 +28,8 @@ export interface OpenStoreOptions {
   readonly acceptMissingCounter: boolean;
   /** R17: also opens an outdated copy of the store, with signing stopped. */
   readonly acceptOldCopy: boolean;
+  /** RS15: the store is marked, or is to be marked, as that of a node with a remote signer. */
+  readonly hasRemoteSigner?: boolean | undefined;
   /** Default: the real file system, unmetered. */
   readonly files?: Files | undefined;
 }

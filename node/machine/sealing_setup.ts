@@ -6,9 +6,10 @@
 
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import type { SealingOptions } from "../../engine/replica/sealing/sealing.ts";
-import { createCustody } from "../../engine/sealing/keygen/custody.ts";
+import { type CustodyOptions, createCustody } from "../../engine/sealing/keygen/custody.ts";
 import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
 import { createKeygen } from "../../engine/sealing/keygen/keygen.ts";
+import { assert } from "../../types/assert.ts";
 import { asciiBytes, concatBytes, toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { Epoch, ValidatorIndex } from "../../types/ids.ts";
@@ -20,7 +21,7 @@ import { SEALING_CONFIG } from "../limits.ts";
 /** The sealing setup that is fixed for a node's lifetime. The DKG state is created at each recovery. */
 export interface NodeSealing {
   readonly suite: SealingBackend;
-  /** Undefined if the node is not a validator at genesis. */
+  /** Undefined if the node has local keys and is not a validator at genesis. */
   readonly secretKey: Uint8Array | undefined;
 }
 
@@ -105,18 +106,24 @@ export function createSealingOptions(given: {
   readonly self: ValidatorIndex | undefined;
   /** Whether the node is a validator at genesis or may become one. The default follows from `self`. */
   readonly isValidator?: boolean;
-  readonly ed25519Seed: Uint8Array;
+  /** Undefined with a remote signer, and `publicKeys` are then needed. */
+  readonly ed25519Seed: Uint8Array | undefined;
+  readonly publicKeys?: { readonly ed25519PublicKey: string };
 }): SealingOptions {
   const { sealing, genesis, domain, self, ed25519Seed, isValidator = self !== undefined } = given;
   const { suite } = sealing;
-  const sign = (message: Uint8Array): Uint8Array => signEd25519(ed25519Seed, message);
-  const own = isValidator
-    ? {
-        ed25519PublicKey: toHex(ed25519PublicKeyOf(ed25519Seed)),
-        sealingSecretKey: sealing.secretKey ?? sealingSecretKeyOf(suite, ed25519Seed),
-        sign,
-      }
-    : undefined;
+  const ownKeys = (): NonNullable<CustodyOptions["own"]> => {
+    if (ed25519Seed === undefined) {
+      assert(given.publicKeys !== undefined && sealing.secretKey !== undefined, "a node's key file has the sealing secret");
+      return { ed25519PublicKey: given.publicKeys.ed25519PublicKey, sealingSecretKey: sealing.secretKey };
+    }
+    return {
+      ed25519PublicKey: toHex(ed25519PublicKeyOf(ed25519Seed)),
+      sealingSecretKey: sealing.secretKey ?? sealingSecretKeyOf(suite, ed25519Seed),
+      sign: (message) => signEd25519(ed25519Seed, message),
+    };
+  };
+  const own = isValidator ? ownKeys() : undefined;
   const { validators, parameters } = genesis;
   return {
     suite,

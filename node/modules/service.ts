@@ -9,6 +9,7 @@ import type { BlsBackend } from "../../types/backends.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { ChainId, Height } from "../../types/ids.ts";
 import type { FastChoice } from "../../types/rpc/values.ts";
+import type { RemoteSigner } from "../lease/interface.ts";
 import type { Logger } from "../operator/logger.ts";
 
 /** The ledger after the last executed block, without the methods that change it. */
@@ -20,6 +21,15 @@ export interface CertifiedState {
   /** The encoded header and its certificate. */
   readonly header: Uint8Array;
   readonly certificate: Uint8Array;
+}
+
+/** It has either `signBls` or `remoteSigner`. */
+export interface OwnValidator {
+  readonly ed25519PublicKey: string;
+  /** A message must begin with a tag of the module's own, so that it is no vote. */
+  readonly signBls: ((message: Uint8Array) => Uint8Array) | undefined;
+  /** RS1: it signs only the kinds of messages that it can parse. */
+  readonly remoteSigner?: Pick<RemoteSigner, "isActive" | "sign"> | undefined;
 }
 
 export interface ServiceContext {
@@ -45,8 +55,8 @@ export interface ServiceContext {
   /** `shardWorkers` of the configuration. */
   readonly shardWorkers?: number | undefined;
   readonly bls: BlsBackend;
-  /** Undefined on a full node. A message must begin with a tag of the module's own, so that it is no vote. */
-  readonly own: { readonly ed25519PublicKey: string; signBls(message: Uint8Array): Uint8Array } | undefined;
+  /** Undefined on a full node. */
+  readonly own: OwnValidator | undefined;
   readonly store: Pick<Store, "boundary" | "finality" | "oldestHeight" | "snapshots">;
   readonly log: Pick<Logger, "info" | "warn">;
 }

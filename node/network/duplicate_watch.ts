@@ -13,6 +13,9 @@ export function watchForDuplicateNodes(
   network: Network,
 ): DuplicateNodes {
   const { replica } = machine;
+  // RS11: two nodes with one key are expected while the lease moves, and the signer's record keeps them from conflicting.
+  if (machine.remoteSigner !== undefined)
+    return { onDuplicate: (duplicate) => log.debug(duplicate, "another node has this validator's links"), onLinkUp: () => undefined };
   return createDuplicateNodes({
     weights: () => weightsOfLinks(machine),
     linked: () => network.peers.flatMap(({ validator, isLinked }) => (validator === undefined || !isLinked ? [] : [validator])),

@@ -17,6 +17,7 @@ import { exchangesOf } from "../modules/interface.ts";
 import { socketBudget } from "../operator/open_files.ts";
 import type { ArrivalHandlers } from "./arrivals.ts";
 import { crowdedLimits } from "./crowding.ts";
+import { withKeptPorts } from "./kept_ports.ts";
 import { ownStatusOf } from "./own_status.ts";
 import { openRenewable, type RenewableNetwork } from "./renewable_network.ts";
 import { nameOfLink } from "./validator_links.ts";
@@ -29,7 +30,11 @@ interface NetworkParts {
 }
 
 /** Listens and dials when the promise resolves. Throws CommandFailure "environment" when an address cannot be listened on. */
-export const startNetwork = (parts: NetworkParts): Promise<RenewableNetwork> => openRenewable(() => openNetwork(parts));
+export const startNetwork = (parts: NetworkParts): Promise<RenewableNetwork> => openRenewable((before) => openNetwork(parts, before));
+
+/** RS10: the time in which a new holder of the lease has to vote, and the part of it that closing its old connections may take. */
+const TAKEOVER_MS = 5_000;
+const ROLE_CHANGE_STOP_MS = 100;
 
 /** Our link number, on a chain whose validator set can change. */
 const ownNumberOf = ({ links, own }: NodeEpochs): ValidatorIndex | undefined => own && links.numberOf(own.ed25519PublicKey);
@@ -84,8 +89,11 @@ function peersOf(config: NodeConfig, machine: Machine): readonly PeerAddresses[]
     const number = epochs.links.numberOf(validator.ed25519PublicKey);
     const { member } = memberBindingOf(validator);
     const genesisIndex = identity.genesis.validators.findIndex(({ ed25519PublicKey }) => ed25519PublicKey === (member as string));
-    const addresses = [reported.get(member) ?? "", ...(configured.get(genesisIndex) ?? [])].filter((address) => address !== "");
-    if (number !== undefined && (addresses.length > 0 || ownNumberOf(epochs) !== undefined)) found.set(number, [...new Set(addresses)]);
+    // A standby dials its own validator only where the configuration says, since the address on the chain may be its own.
+    const own = ownNumberOf(epochs);
+    const published = number === own ? undefined : reported.get(member);
+    const addresses = [published ?? "", ...(configured.get(genesisIndex) ?? [])].filter((address) => address !== "");
+    if (number !== undefined && (addresses.length > 0 || (own !== undefined && number !== own))) found.set(number, [...new Set(addresses)]);
   }
   return [...found].map(([validator, addresses]) => ({ validator, addresses }));
 }
@@ -95,12 +103,15 @@ const namedPeer = (peer: PeerConfig): PeerAddresses => ({
   addresses: peer.addresses,
 });
 
-async function openNetwork(parts: NetworkParts): Promise<Network> {
+/** `before`: the addresses of the network that this one replaces. */
+async function openNetwork(parts: NetworkParts, before: readonly string[]): Promise<Network> {
   const { config, machine, arrivals, open = createNetwork } = parts;
-  const { identity, validators, application } = machine;
+  const { identity, validators, application, remoteSigner } = machine;
   const epochs = followedEpochsOf(config, machine);
   const { keys, chainId, genesis } = identity;
-  const self = epochs === undefined ? identity.self : ownNumberOf(epochs);
+  const number = epochs === undefined ? identity.self : ownNumberOf(epochs);
+  // RS9: without the lease we are a full node.
+  const self = remoteSigner?.isActive === false ? undefined : number;
   // A validator that joined after genesis proves its key as an account, like a builder.
   const builder = self !== undefined && self >= genesis.validators.length ? epochs?.own?.ed25519PublicKey : identity.builder;
   const hasClaim = self !== undefined || builder !== undefined;
@@ -116,10 +127,12 @@ async function openNetwork(parts: NetworkParts): Promise<Network> {
       builder: builder as AccountId | undefined,
       // A full node gets a new node key in each process: nobody dials it, and two processes with one key file must not displace each
       // other.
-      nodeSeed: self === undefined ? new Uint8Array(randomBytes(32)) : keys.nodeSeed,
-      signHandshake: hasClaim ? (message) => signEd25519(keys.ed25519Seed, message) : undefined,
+      nodeSeed: self === undefined ? new Uint8Array(randomBytes(32)) : identity.nodeSeed,
+      signHandshake: hasClaim && keys !== undefined ? (message) => signEd25519(keys.ed25519Seed, message) : undefined,
+      ...(remoteSigner && { stopMsMax: ROLE_CHANGE_STOP_MS }),
+      ...(remoteSigner && hasClaim && { signRemotely: remoteSigner.sign, hurriesForMs: TAKEOVER_MS }),
       verifyEd25519,
-      listen: config.listen,
+      listen: config.announce.length === 0 ? withKeptPorts(config.listen, before) : config.listen,
       announce: config.announce,
       peers: peers.filter(({ validator }) => validator !== self),
       // The current validators may differ from those that the configuration was written for.

@@ -1,22 +1,38 @@
-/** A network that can be reopened while its users keep running. A node reopens it when its own link number changes, because it must then
- *  prove a different key, or none. */
+/** A network that can be reopened while its users keep running. A node reopens it when its own link number or its role changes,
+ *  because it must then prove a different key, or none. */
 
+import { setTimeout as pause } from "node:timers/promises";
 import type { Network } from "../../p2p/interface.ts";
 
 export interface RenewableNetwork extends Network {
-  /** Resolves when the network listens and dials again. */
-  renew(): Promise<void>;
+  /** Resolves when the network listens and dials again. `onClosed` is called earlier, when the old connections are gone. */
+  renew(onClosed?: () => void): Promise<void>;
 }
 
-export async function openRenewable(open: () => Promise<Network>): Promise<RenewableNetwork> {
-  let current = await open();
+/** Another socket may hold the port for a moment, such as an outgoing connection that drew it. */
+const OPEN_ATTEMPTS = 10;
+const OPEN_PAUSE_MS = 200;
+
+/** `open` gets the addresses of the network that it replaces. */
+export async function openRenewable(open: (before: readonly string[]) => Promise<Network>): Promise<RenewableNetwork> {
+  let current = await open([]);
   let renewal: Promise<void> = Promise.resolve();
   let isStopped = false;
 
-  async function replace(): Promise<void> {
+  async function replace(onClosed: (() => void) | undefined): Promise<void> {
     if (isStopped) return;
+    const { addresses } = current;
     await current.stop();
-    current = await open();
+    onClosed?.();
+    for (let attempt = 1; !isStopped; attempt++) {
+      try {
+        current = await open(addresses);
+        return;
+      } catch (error) {
+        if (attempt === OPEN_ATTEMPTS) throw error;
+        await pause(OPEN_PAUSE_MS);
+      }
+    }
   }
 
   return {
@@ -39,8 +55,8 @@ export async function openRenewable(open: () => Promise<Network>): Promise<Renew
     exchange: (...request) => current.exchange(...request),
     penalize: (sender, reason) => current.penalize(sender, reason),
     renumber: (peers) => current.renumber(peers),
-    renew() {
-      renewal = renewal.then(replace);
+    renew(onClosed) {
+      renewal = renewal.then(() => replace(onClosed));
       return renewal;
     },
     async stop() {

@@ -29,6 +29,21 @@ export function currentValidators({ identity, epochs }: ValidatorSetSource, peer
   return { validators, self: self < 0 ? undefined : self, peers: indexed };
 }
 
+/** The highest height that validators with more than a third of the weight claim, so that an honest one has it. Any one peer could claim more. */
+export function vouchedHeightOf(validators: readonly Validator[], peers: readonly PeerInfo[]): number {
+  const total = validators.reduce((sum, { weight }) => sum + weight, 0);
+  const claims = validators.map(({ weight }, index) => ({
+    weight,
+    height: peers.find(({ validator }) => validator === index)?.status?.finalHeight ?? 0,
+  }));
+  let vouching = 0;
+  for (const { weight, height } of claims.sort((left, right) => right.height - left.height)) {
+    vouching += weight;
+    if (3 * vouching > total) return height;
+  }
+  return 0;
+}
+
 /** The connected peer that has proven this Ed25519 public key. */
 export function peerOfValidator({ identity, epochs }: ValidatorSetSource, peers: readonly PeerInfo[], key: string): PeerKey | undefined {
   const link = epochs?.links.numberOf(key) ?? identity.genesis.validators.findIndex(({ ed25519PublicKey }) => ed25519PublicKey === key);

@@ -8,6 +8,7 @@ import type { Machine } from "../machine/machine.ts";
 import { linkedKeysOf } from "../network/linked_validators.ts";
 import { currentValidators } from "../network/validator_links.ts";
 import { inactiveMessage, strangeKeyMessage } from "../rpc/diagnostics/inactive_message.ts";
+import { lacksLease } from "../rpc/diagnostics/signer_message.ts";
 import { whyNotFinalAt } from "../rpc/diagnostics/why_not_final.ts";
 import { whyNotLinked } from "../rpc/diagnostics/why_not_linked.ts";
 import { describeKeygen } from "../rpc/readers/sealing_response.ts";
@@ -31,11 +32,12 @@ export function activityState(parts: {
     peers: peers.length,
     isCatchingUp: status.isCatchingUp,
     hasStoppedSigning: status.hasStoppedSigning || refusal !== undefined,
-    whyNotFinal: refusal ?? whyNotFinalAt({ replica: status, ...currentValidators(parts.machine, peers) }),
+    whyNotFinal: refusal ?? whyNotFinalAt({ replica: status, ...currentValidators(parts.machine, peers), ...(lacksLease(status) && { self: undefined }) }),
     whyNotLinked: whyNotLinked({
       linkedKeys: linkedKeysOf(parts.machine, peers),
       genesis: identity.genesis,
       identity: { validator: identity.self },
+      replica: status,
       epochs: members,
     }),
     p50Ms,

@@ -4,8 +4,7 @@ import { chainIdOf } from "../../crypto/hashes.ts";
 import { formatTable, type JsonChoice, printResult } from "../command/result.ts";
 import { readConfig } from "../config/config.ts";
 import { readGenesis } from "../config/genesis_file.ts";
-import { findValidatorIndex, requirePossession, sealingOf } from "../config/identity.ts";
-import { readKeyFile } from "../config/key_store.ts";
+import { findValidatorIndex, readOwnKeys, requirePossession, sealingOf } from "../config/identity.ts";
 import { readPassphrase } from "../config/passphrase.ts";
 import { peerWarningsOf } from "../config/peer_warnings.ts";
 import { withMembers } from "../config/switches.ts";
@@ -27,25 +26,28 @@ export async function checkValidator(configFile: string, { passphraseFile, modul
   const { suite: bls } = await loadBlsBackend();
   requirePossession(genesis.validators, bls);
   await createApplication(chainOf(genesis, config, modules), { warn: () => undefined });
-  const keys = await readKeyFile(config.keyFile, await readPassphrase(config.passphraseEnv, passphraseFile), warn);
-  const { observer, upgradedChain, keyFile, dataDirectory, listen, rpc, peers } = config;
+  const keys = await readOwnKeys(config, await readPassphrase(config.passphraseEnv, passphraseFile), warn);
+  const { observer, upgradedChain, keyFile, dataDirectory, listen, rpc, peers, signer } = config;
   const chain = withMembers(genesis, config.members);
   const self = observer ? undefined : findValidatorIndex({ keys, genesis: chain, bls, keyFile, upgradedChain });
   const sealing = (await sealingOf(genesis, { self, keys, keyFile }))?.suite.name ?? null;
   const { name, validators } = genesis;
   warnings.push(...peerWarningsOf({ peers, validators, self, hasMembers: chain.members !== undefined || upgradedChain }));
+  if (signer !== undefined && peers.length === 0 && validators.length > 1)
+    warnings.push('"peers" is empty, and a node without the lease learns no addresses from others; list the other validators');
   const chainId = chainIdOf(genesis);
   const role = self === undefined ? `full node, following ${validators.length} validators` : `validator ${self} of ${validators.length}`;
   const rows = [
     ["Chain", `${name} (${chainId})`],
     ["Role", role],
+    ...(signer === undefined ? [] : [["Signer", `${signer.address}, key ${signer.key}`]]),
     ["Sealing", sealing === null ? "off" : "on"],
     ["Data", dataDirectory],
     ["Listen", listen.join(", ")],
     ["RPC", `${rpc.host}, port ${rpc.port}`],
   ];
   printResult(
-    { ok: true, chainId, name, validator: self ?? null, validators: validators.length, sealing, dataDirectory, listen, rpc, warnings },
+    { ok: true, chainId, name, validator: self ?? null, validators: validators.length, sealing, dataDirectory, listen, rpc, signer, warnings },
     { json, text: describeCheck(rows, warnings) },
   );
 }

@@ -79,6 +79,13 @@ export const KEYGEN_OPTIONS = {
   text: TEXT_OPTION,
 } as const;
 
+export const HANDOVER_OPTIONS = {
+  config: { type: "string", value: "FILE", about: "the configuration of the active node" },
+  "passphrase-file": RUN_OPTIONS["passphrase-file"],
+  json: JSON_OPTION,
+  text: TEXT_OPTION,
+} as const;
+
 export const GENESIS_OPTIONS = {
   out: { type: "string", value: "FILE", about: "the genesis file to write" },
   name: { type: "string", value: "NAME", about: "the name of the chain" },
@@ -111,7 +118,7 @@ const TEMPLATE_NEEDED =
   '{ "assets": [{ "asset": 0, "decimals": 6, "issuer": "ACCOUNT" }] }, where ACCOUNT is an Ed25519 public key in hex; ' +
   '{ "application": "null" } makes a chain that only orders bytes';
 
-export const COMMANDS = ["keygen", "genesis"];
+export const COMMANDS = ["keygen", "genesis", "handover"];
 
 export const EXIT_CODES_HELP = `Exit codes:
   0    stopped by a signal
@@ -121,10 +128,11 @@ export const EXIT_CODES_HELP = `Exit codes:
   129  stopped to avoid double-signing or a wrong state; never restart automatically`;
 
 const RUN_NOTES = `Commands, each with its own --help:
-  sealstone validator keygen  create a validator's keys
-  sealstone genesis           create a genesis
-  sealstone validator status  list the validator set of a chain with members. These commands change
-                              it: register, approve, rotate, leave, address, owner, bond, unbond
+  sealstone validator keygen    create a validator's keys
+  sealstone genesis             create a genesis
+  sealstone validator handover  make the standby of a remote signer the active node
+  sealstone validator status    list the validator set of a chain with members. These change it:
+                                register, approve, rotate, leave, address, owner, bond, unbond
 
 ${EXIT_CODES_HELP}`;
 
@@ -135,6 +143,13 @@ function helpText(command: string | undefined): string {
       about:
         "Create a validator's keys in an encrypted file, and print the public keys for whoever creates the genesis. For an account that pays and trades, use `sealstone account create`.",
       examples: ["sealstone validator keygen --out keys.json > v0.json"],
+    });
+  if (command === "handover")
+    return helpOf(HANDOVER_OPTIONS, {
+      usage: "sealstone validator handover --config FILE [options]",
+      about:
+        "Move the signer's lease from the active node to its standby, for example before an upgrade. Run it on the active node's host. It refuses unless the standby has caught up.",
+      examples: ["sealstone validator handover --config config.json"],
     });
   if (command === "genesis")
     return helpOf(GENESIS_OPTIONS, {
@@ -166,6 +181,7 @@ export async function runCommandLine(arguments_: readonly string[], options: Com
   try {
     if (command === "keygen") return await keygen(rest);
     if (command === "genesis") return await makeGenesis(rest, options.modules);
+    if (command === "handover") return await handover(rest);
     return await run(arguments_, options);
   } catch (error) {
     return reportFailure(error);
@@ -194,6 +210,14 @@ async function run(arguments_: readonly string[], { modules: builtIn, ...parts }
     resumeSigning,
     parts: { ...PRODUCTION_PARTS, ...parts },
   });
+}
+
+async function handover(arguments_: readonly string[]): Promise<number> {
+  const values = readOptions(arguments_, HANDOVER_OPTIONS);
+  chooseFormat(values);
+  const { handOver } = await import("./handover.ts");
+  await handOver(required(values.config, "--config FILE"), { passphraseFile: values["passphrase-file"], json: values.json });
+  return EXIT_CODES.ok;
 }
 
 /** Reads `--cost`. */

@@ -24,6 +24,7 @@ import type { ReadContents } from "../history/contents.ts";
 import type { HistoryIndexer } from "../history/indexer.ts";
 import type { SubmitResult } from "../ingress/refusals.ts";
 import type { SignatureWorkers } from "../ingress/signature_workers.ts";
+import type { RemoteSigner } from "../lease/interface.ts";
 import type { EpochsCore } from "../machine/epochs.ts";
 import type { MeterReadings } from "../machine/meters.ts";
 import type { UnreachableValidator } from "../network/validator_links.ts";
@@ -131,6 +132,8 @@ export interface NodeCore {
   /** ET5: undefined if this node is configured without tables for busy keys. */
   readonly signatureTables?: SignatureWorkers["tables"];
   readonly replica: ReplicaStatus;
+  /** Undefined with local keys. */
+  readonly remoteSigner?: Pick<RemoteSigner, "connection"> | undefined;
   readonly oldestHeight: Height;
   /** E36: URLs of archive nodes, for clients that ask for a pruned height. */
   readonly archives?: readonly string[] | undefined;

@@ -7,6 +7,7 @@ import { receiptAt } from "../../storage/indexes/receipt_positions.ts";
 import type { Store } from "../../storage/interface.ts";
 import { NO_BID } from "../../types/blocks/bid.ts";
 import type { Height, TransactionHash } from "../../types/ids.ts";
+import { ANY_STORE } from "../../types/members/members.ts";
 import type { BuiltBlocks } from "../builder/built_blocks.ts";
 import type { BuilderCore } from "../builder/interface.ts";
 import type { NodeIdentity } from "../config/identity.ts";
@@ -55,6 +56,7 @@ interface NodeParts {
   readonly fileKinds: readonly string[];
   readonly isNeededByModule: () => boolean;
   readonly epochs: NodeEpochs | undefined;
+  readonly remoteSigner: NodeCore["remoteSigner"];
   readonly summaries: RecentSummaries;
   readonly meters: MeterReadings;
   readonly dataDirectory: string;
@@ -115,6 +117,7 @@ function coreWithoutLinks(parts: NodeParts): Omit<NodeCore, "orderLinks"> {
     get replica() {
       return replica.status;
     },
+    remoteSigner: parts.remoteSigner,
     archives: parts.archives,
     get oldestHeight() {
       return store.oldestHeight;
@@ -201,7 +204,8 @@ const epochsCoreOf = (
   { application, store }: { readonly application: NodeApplication; readonly store: Store },
 ): EpochsCore => ({
   machine,
-  own,
+  // `validator rotate` takes the id from here, so a node that has not reached its signer shows none.
+  own: own?.store === ANY_STORE ? undefined : own,
   members: application.application.query("candidates").all,
   convictions: application.application.query("candidates").convictions,
   boundary: (epoch) => store.boundary(epoch),

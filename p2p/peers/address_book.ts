@@ -22,21 +22,29 @@ export interface AddressBook {
 }
 
 export interface AddressBookOptions
-  extends Pick<NetworkOptions, "chainId" | "validators" | "numbers" | "self" | "signHandshake" | "verifyEd25519" | "limits"> {
+  extends Pick<NetworkOptions, "chainId" | "validators" | "numbers" | "self" | "signHandshake" | "signRemotely" | "verifyEd25519" | "limits"> {
   /** Whether other validators may be on this machine. */
   readonly takesLoopback: boolean;
 }
 
 export function createAddressBook(options: AddressBookOptions): AddressBook {
-  const { chainId, self, signHandshake, limits } = options;
+  const { chainId, self, signHandshake, signRemotely, limits } = options;
   const { validators } = options.validators.set;
   const records = new Map<ValidatorIndex, AddressRecord>();
   const dialed = new Map<ValidatorIndex, { readonly addresses: readonly string[]; readonly sinceMs: number }>();
+  /** Our record that a remote signer has refused. `refresh` asks again. */
+  let refused: Omit<AddressRecord, "signature"> | undefined;
 
   function sign(addresses: readonly string[], sequence: number): void {
-    if (self === undefined || self >= validators.length || signHandshake === undefined) return;
+    if (self === undefined || self >= validators.length) return;
     const claim = { validator: self, sequence: Math.min(sequence, Number.MAX_SAFE_INTEGER), addresses };
-    records.set(self, { ...claim, signature: signHandshake(addressSigningBytes(chainId, claim)) });
+    if (signHandshake !== undefined) records.set(self, { ...claim, signature: signHandshake(addressSigningBytes(chainId, claim)) });
+    refused = undefined;
+    void signRemotely?.({ kind: "addresses", sequence: claim.sequence, addresses }).then((signature) => {
+      if (claim.sequence < (records.get(self)?.sequence ?? 0)) return;
+      if (signature === undefined) refused = claim;
+      else records.set(self, { ...claim, signature });
+    });
   }
 
   function addOne(record: AddressRecord): boolean {
@@ -58,6 +66,7 @@ export function createAddressBook(options: AddressBookOptions): AddressBook {
     publish: (addresses, timeMs) => sign(publishableOf(addresses), Math.max(0, Math.floor(timeMs))),
     add: (given) => given.every(addOne),
     refresh(nowMs) {
+      if (refused !== undefined) sign(refused.addresses, refused.sequence);
       let hasChanged = false;
       for (const record of records.values()) {
         const before = dialed.get(record.validator);

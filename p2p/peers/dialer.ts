@@ -38,11 +38,14 @@ interface Target {
 
 /** Failed dials of one peer are reported when they start and then this often. */
 const REPORT_MS = 10_000;
+/** RS10: peers replace the link of a frozen node at our first dial after `takeoverMs`, and a back-off would miss that moment by seconds. */
+const HURRIED_RETRY_MS = 100;
 
 export function createDialer(options: {
   readonly limits: NetworkLimits;
   readonly self: ValidatorIndex | undefined;
   readonly peers: readonly PeerAddresses[];
+  readonly hurriesForMs?: NetworkOptions["hurriesForMs"];
   readonly nameOf?: NetworkOptions["nameOf"];
   readonly randomBytes: (length: number) => Uint8Array;
   readonly nowMs: () => number;
@@ -55,6 +58,8 @@ export function createDialer(options: {
   const { limits, self, nameOf = nameByNumber } = options;
   const targets = new Map<ValidatorIndex, Target>();
   let isStopped = true;
+  const hurriesUntilMs = options.nowMs() + (options.hurriesForMs ?? Number.NEGATIVE_INFINITY);
+  const isHurried = (): boolean => options.nowMs() < hurriesUntilMs;
   setPeers(options.peers);
 
   function setPeers(peers: readonly PeerAddresses[]): void {
@@ -79,7 +84,7 @@ export function createDialer(options: {
   }
 
   function yieldMs(target: Target): number {
-    return self !== undefined && target.peer.validator < self ? limits.dialYieldMs : 0;
+    return self !== undefined && target.peer.validator < self && !isHurried() ? limits.dialYieldMs : 0;
   }
 
   function schedule(target: Target, afterMs: number): void {
@@ -129,6 +134,7 @@ export function createDialer(options: {
       return;
     }
     report(target, failed.reason);
+    if (isHurried() && !failed.isHopeless) return schedule(target, HURRIED_RETRY_MS);
     const backoffMs = failed.isHopeless ? limits.dialRetryMsMax : limits.dialRetryMsMin * 2 ** target.attempts;
     target.attempts = Math.min(target.attempts + 1, 30);
     schedule(target, jittered(Math.min(limits.dialRetryMsMax, backoffMs)));

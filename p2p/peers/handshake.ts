@@ -22,7 +22,7 @@ import type { AccountId, ChainId, ValidatorIndex } from "../../types/ids.ts";
 import { builderHandshakeSigningBytes, handshakeSigningBytes, type ProofParts } from "../../types/signer/link_proofs.ts";
 import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
 import { NetworkError } from "../errors.ts";
-import { nameByNumber, type ValidatorNumbers } from "../options.ts";
+import { nameByNumber, type NetworkOptions, type ValidatorNumbers } from "../options.ts";
 import { createMessageReader, type MessageReader, writeMessage } from "../requests/stream_io.ts";
 import {
   addressBytes,
@@ -63,6 +63,7 @@ export interface HandshakeContext {
   readonly ownNodeKey: Uint8Array;
   readonly remoteNodeKey: Uint8Array;
   readonly signHandshake: ((message: Uint8Array) => Uint8Array) | undefined;
+  readonly signRemotely?: NetworkOptions["signRemotely"];
   readonly verifyEd25519: VerifyEd25519;
   readonly randomBytes: (length: number) => Uint8Array;
   /** May the proven peer have this connection? Called after its proof is verified, and checked again at registration. */
@@ -85,16 +86,16 @@ function validateHello(context: HandshakeContext, remote: Hello): HandshakeRefus
   return remote.validator >= set.validators.length ? "wrongProof" : undefined;
 }
 
-function proofOf(context: HandshakeContext, own: Hello, remote: Hello): Uint8Array | undefined {
-  const message = claimedBytes(own, {
-    chainId: own.chainId,
-    epoch: own.epoch,
-    validatorSetHash: own.validatorSetHash,
-    signer: context.ownNodeKey,
-    verifier: context.remoteNodeKey,
-    challenge: remote.challenge,
-  });
-  return message === undefined ? undefined : context.signHandshake?.(message);
+/** Rejects if a remote signer refuses, since a claim without its proof would be penalized. */
+async function proofOf(context: HandshakeContext, own: Hello, remote: Hello): Promise<Uint8Array | undefined> {
+  const link = { signer: context.ownNodeKey, verifier: context.remoteNodeKey, challenge: remote.challenge };
+  const message = claimedBytes(own, { chainId: own.chainId, epoch: own.epoch, validatorSetHash: own.validatorSetHash, ...link });
+  if (message === undefined) return undefined;
+  if (context.signRemotely === undefined) return context.signHandshake?.(message);
+  const form = own.validator === undefined ? "account" : "validator";
+  const signature = await context.signRemotely({ kind: "handshake", form, ...link, session: own.session });
+  if (signature === undefined) throw new NetworkError({ code: "gone", detail: "the signer gave no proof", cause: undefined });
+  return signature;
 }
 
 /** A peer that claims no identity must not send a proof. */
@@ -181,7 +182,7 @@ export async function shakeHandsAsDialer(stream: Stream, context: HandshakeConte
     await send(stream, { verdict: validated, hello: undefined, signature: undefined }, signal);
     return ours(validated);
   }
-  await send(stream, { verdict: "accepted", hello: undefined, signature: proofOf(context, own, reply.hello) }, signal);
+  await send(stream, { verdict: "accepted", hello: undefined, signature: await proofOf(context, own, reply.hello) }, signal);
   const verdict = await receive(reader, signal);
   if (verdict === undefined) return ours("malformed");
   if (verdict.verdict === "accepted") return { ok: true, identity: validated };
@@ -197,7 +198,7 @@ export async function shakeHandsAsListener(stream: Stream, context: HandshakeCon
   const early = validateHello(context, first.hello);
   if (early !== undefined) return ours(early);
   const own = helloOf(context);
-  await send(stream, { verdict: "accepted", hello: own, signature: proofOf(context, own, first.hello) }, signal);
+  await send(stream, { verdict: "accepted", hello: own, signature: await proofOf(context, own, first.hello) }, signal);
   const proof = await receive(reader, signal);
   if (proof === undefined || proof.hello !== undefined) return ours("malformed");
   if (proof.verdict !== "accepted") return theirs(proof.verdict);

@@ -43,6 +43,8 @@ interface Pending {
 }
 
 const END_MS = 1_000;
+/** RS8: a listener signs before the dialer has proved anything, so strangers get only this part of a remote signer's queue. */
+const INBOUND_PROOFS_MAX = 32;
 
 /** Refusals after which redialing soon is pointless. `unexpectedValidator` is not one: a new validator identifies as a full node until it
  *  has executed the validator set selection too. */
@@ -74,6 +76,7 @@ export function createSessions(options: {
   /** For refused connections: the address of the process that is already connected with that key. */
   const holders = new WeakMap<Connection, string>();
   const ownNodeKey = ed25519KeyOf(host.peerId);
+  const signForStrangers = network.signRemotely && withBudget(network.signRemotely);
 
   function onOpen(connection: Connection): void {
     const { promise, resolve } = Promise.withResolvers<Peer | undefined>();
@@ -98,6 +101,7 @@ export function createSessions(options: {
     if (remoteNodeKey === undefined || ownNodeKey === undefined) return undefined;
     return {
       ...network,
+      ...(connection.direction === "inbound" && { signRemotely: signForStrangers }),
       session: options.session,
       ownNodeKey,
       remoteNodeKey,
@@ -193,7 +197,9 @@ export function createSessions(options: {
       network.handlers.onDuplicateNode({ type: "refused", by: expected, address: outcome.holder });
     }
     await closeRefused(connection);
-    return { ok: false, detail: `handshake: ${outcome.refusal}`, isHopeless: HOPELESS.has(outcome.refusal) };
+    // RS11: with a remote signer, the other node with our key is about to drop its links.
+    const isPassing = outcome.refusal === "twoNodesOneKey" && network.signRemotely !== undefined;
+    return { ok: false, detail: `handshake: ${outcome.refusal}`, isHopeless: HOPELESS.has(outcome.refusal) && !isPassing };
   }
 
   return {
@@ -211,6 +217,15 @@ export function createSessions(options: {
       }
       pending.clear();
     },
+  };
+}
+
+function withBudget(sign: NonNullable<NetworkOptions["signRemotely"]>): typeof sign {
+  let waiting = 0;
+  return async (request) => {
+    if (waiting >= INBOUND_PROOFS_MAX) return undefined;
+    waiting++;
+    return sign(request).finally(() => waiting--);
   };
 }
 

@@ -63,6 +63,20 @@ export async function createHost(options: NetworkOptions, isBanned: (peer: PeerK
   return await createLibp2p(settings);
 }
 
+/** A frozen peer never confirms the end of its connection, so without `stopMsMax` it costs the whole deadline. */
+export async function stopHost(host: Host, { stopMsMax }: Pick<NetworkOptions, "stopMsMax">): Promise<void> {
+  const connections = host.getConnections();
+  const abortAll = (): void => {
+    for (const connection of connections) connection.abort(new Error("the network stops"));
+  };
+  const timer = stopMsMax === undefined ? undefined : setTimeout(abortAll, stopMsMax);
+  try {
+    await host.stop();
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
 /** One handshake, one or two consensus streams, gossip and identify in both directions, requests. */
 const STREAMS_PER_CONNECTION_MAX = 64;
 const CLOSE_MS = 500;

@@ -47,10 +47,10 @@ export function createMisbehaviour({ feed, conspire, tell }: MisbehaviourOptions
   });
   return {
     wrapMachine(machine) {
-      const { self } = machine.identity;
-      if (self === undefined) return machine;
+      const { self, keys: secrets, bls } = machine.identity;
+      if (self === undefined || secrets === undefined) return machine;
       const standpoint = createStandpoint(machine, self);
-      const keys = ownKeysOf(machine.identity, standpoint);
+      const keys = ownKeysOf({ keys: secrets, bls }, standpoint);
       view = () => machine.replica.status.view;
       // After a full disk, a node restarts within the same process.
       strategies = createStrategies({ machine, self, standpoint, keys, hookState, conspire, tell });
@@ -145,7 +145,7 @@ function createStrategies({ machine, self, standpoint, keys, hookState, conspire
 
 function sealingOf({ identity, keygen }: Machine, standpoint: Standpoint): ByzantineSealing | undefined {
   const { sealing, keys } = identity;
-  if (sealing === undefined) return undefined;
+  if (sealing === undefined || keys === undefined) return undefined;
   assert(keygen !== undefined, "a chain that seals makes a key");
   return {
     ...{ suite: sealing.suite, account: ed25519PublicKeyOf(keys.ed25519Seed) },

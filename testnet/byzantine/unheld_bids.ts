@@ -2,6 +2,7 @@
  *  the builder is unchanged. */
 
 import { randomBytes } from "node:crypto";
+import { assert } from "../../types/assert.ts";
 import { signEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { bodyRootOf } from "../../crypto/hashes.ts";
 import type { Machine, ReplaceableParts } from "../../node/machine/machine.ts";
@@ -43,6 +44,7 @@ function withUnheld({ bid, tailHashes }: OfferedBid, { domain, identity }: Machi
     ...content,
     ...{ tailRoot: bodyRootOf(hashes), tailCount: tailCount + 1, tailBytes: tailBytes + UNHELD_BYTES, gas: gas + 1 },
   };
+  assert(identity.keys !== undefined, "a builder has its keys");
   const signature = signEd25519(identity.keys.ed25519Seed, bidSigningBytes(domain, changed));
   return { bid: { ...changed, signature }, tailHashes: hashes };
 }

@@ -91,6 +91,15 @@ const sharedChecks = t.object({
   attestationCount: count.describe("attestations that it received"),
 });
 
+export const signerStatus = t.object({
+  role: t
+    .literal("active", "standby", "waiting", "unreachable")
+    .describe("waiting: it holds the lease and catches up; unreachable: it has no connection to its signer"),
+  node: t.nullable(t.string).describe("this node's name at the signer; null: not connected"),
+  holder: t.nullable(t.string).describe("the name of the node with the lease; null: none is known"),
+  why: t.nullable(t.string).describe("why this node can neither sign nor take over; null: it can"),
+});
+
 export const statusRoute = defineRoute({
   method: "GET",
   path: "/v1/status",
@@ -122,6 +131,7 @@ export const statusRoute = defineRoute({
       isCatchingUp: t.bool,
       hasDiverged: t.bool.describe("whether its state differs from a certified one"),
       hasStoppedSigning: t.bool,
+      signer: t.optional(signerStatus).describe("only on a node with a remote signer"),
       waitingFor: t.string.describe("what finality waits for, for programs"),
       whyNotFinal: t.nullable(t.string).describe("the same for people; null: nothing waits"),
       revision: t.optional(t.u32).describe("the revision of the rules at `executedHeight`; absent means 0"),
@@ -161,7 +171,7 @@ export const readyRoute = defineRoute({
   path: "/ready",
   summary: "Whether the node has the newest blocks",
   response: t.object({ status: t.literal("ready"), height }),
-  otherResponses: { 503: { description: "the node is behind or has no peers, or no block becomes final", schema: notReady } },
+  otherResponses: { 503: { description: "the node is behind, has no peers or lacks its signer, or no block becomes final", schema: notReady } },
 });
 
 export const metricsRoute = defineRoute({

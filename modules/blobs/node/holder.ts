@@ -2,7 +2,7 @@
  *  it. No clock, network or promise, so the simulator runs it too. */
 
 import { encodeRuns, provenRunsOf } from "../crypto/runs.ts";
-import { blobSigningBytes } from "../wire/announcement.ts";
+import type { Announcement } from "../wire/announcement.ts";
 import { rangesOf } from "../wire/layout.ts";
 import { type BlobChain, hasLapsed } from "./chain.ts";
 
@@ -27,11 +27,19 @@ export interface Holder {
   readonly isNeeded: boolean;
 }
 
+export interface ReceiptSigner {
+  readonly ed25519PublicKey: string;
+  /** RS9: false while a node with a remote signer does not hold the lease. */
+  readonly isActive: boolean;
+  /** Calls `done` once, with the signature over `blobSigningBytes`. */
+  sign(blob: Announcement, done: (response: Uint8Array | Refusal) => void): void;
+}
+
 export interface HolderOptions {
   readonly chain: BlobChain;
   readonly disk: ChunkDisk;
   /** Undefined on a full node. */
-  readonly own: { readonly ed25519PublicKey: string; signBls(message: Uint8Array): Uint8Array } | undefined;
+  readonly own: ReceiptSigner | undefined;
 }
 
 export function createHolder({ chain, disk, own }: HolderOptions): Holder {
@@ -56,13 +64,13 @@ export function createHolder({ chain, disk, own }: HolderOptions): Holder {
       if (hasLapsed(blob, chain)) return respond("tooLate");
       const validators = chain.setOf(blob.epoch)?.validators ?? [];
       const range = rangesOf(validators)[validators.findIndex(({ ed25519PublicKey }) => ed25519PublicKey === own?.ed25519PublicKey)];
-      if (own === undefined || range === undefined) return respond("notHolder");
+      if (own?.isActive !== true || range === undefined) return respond("notHolder");
       const [run] = provenRunsOf(blob, bytes) ?? [];
       if (run?.start !== range.start || run.count !== range.count) return respond("wrongPieces");
-      const sign = (): Uint8Array => own.signBls(blobSigningBytes(chain.chainId, blob));
       disk.write(number, encodeRuns([run]), (refusal) => {
         if (refusal === undefined && !certified.has(number)) undecided.add(number);
-        respond(refusal ?? sign());
+        if (refusal === undefined) own.sign(blob, respond);
+        else respond(refusal);
       });
     },
     sweep: () => sweepFirst(undecided) || sweepFirst(certified),

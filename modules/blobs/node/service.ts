@@ -14,6 +14,7 @@ import { encodeRuns, provenRunsOf } from "../crypto/runs.ts";
 import { type BlobChain, blobReaderOf } from "./chain.ts";
 import { type ChunkStore, openChunkStore } from "./chunk_store.ts";
 import { createHolder } from "./holder.ts";
+import { receiptSignerOf } from "./receipts.ts";
 import type { Request, Response } from "./messages.ts";
 import { createRebuilder, type Rebuilder } from "./rebuilder.ts";
 
@@ -56,7 +57,7 @@ export function startBlobs(context: ServiceContext): BlobService {
     freeBytes: () => freeBytesOf(dataDirectory),
     onFailure: (error) => warn("pieces of blobs cannot be stored or read", messageOf(error)),
   });
-  const holder = createHolder({ chain, disk: store, own });
+  const holder = createHolder({ chain, disk: store, own: own && receiptSignerOf(own, chainId) });
   const sweeping = createBackgroundWork({
     proceed: holder.sweep,
     onFailure: (reason) => warn("pieces of blobs cannot be deleted", reason),

@@ -8,6 +8,7 @@ import type { ChainId } from "../../../types/ids.ts";
 import type { ValidatorSet } from "../../../types/votes/validator_set.ts";
 import { blobReaderOf } from "../node/chain.ts";
 import { type ChunkDisk, createHolder, type Holder } from "../node/holder.ts";
+import { receiptSignerOf } from "../node/receipts.ts";
 
 export interface SimulatedHolder {
   /** The Ed25519 public key. */
@@ -43,7 +44,7 @@ export function createHolders({ nodes, chainId, setOf, afterWrite }: HoldersOpti
     };
     const chain = { ...blobReaderOf(ledger), chainId, setOf, timeMs: (): number => running.timeMs };
     const signBls = (message: Uint8Array): Uint8Array => nodes.bls.sign(keys.blsSecretKey, message);
-    const running = { holder: createHolder({ chain, disk, own: { ...keys, signBls } }), ledger, timeMs: 0 };
+    const running = { holder: createHolder({ chain, disk, own: receiptSignerOf({ ...keys, signBls }, chainId) }), ledger, timeMs: 0 };
     return running;
   }
 

@@ -34,7 +34,7 @@ function openHolder(disk, { bytesMax = 1e9, free = 1e12 } = {}) {
     setOf: () => ({ validators }),
   };
   const store = openChunkStore({ files: disk.files(), parent: "/data", name: "blobs", bytesMax, freeBytes: () => free, onFailure() {} });
-  const holder = createHolder({ chain, disk: store, own: { ed25519PublicKey: "b", signBls: () => "signed" } });
+  const holder = createHolder({ chain, disk: store, own: { ed25519PublicKey: "b", isActive: true, sign: (_, done) => done("signed") } });
   const accept = (number, run = runs[1]) => new Promise((resolve) => holder.accept(number, run, resolve));
   function sweep(change) {
     Object.assign(state, change);

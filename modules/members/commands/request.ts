@@ -23,7 +23,7 @@ import {
   TEXT_OPTION,
 } from "../../../node/command/options.ts";
 import { chooseFormat, type JsonChoice, printResult } from "../../../node/command/result.ts";
-import { PASSPHRASE_ENV, readConfig } from "../../../node/config/config.ts";
+import { type NodeConfig, PASSPHRASE_ENV, readConfig } from "../../../node/config/config.ts";
 import { readKeyFile } from "../../../node/config/key_store.ts";
 import { readPassphrase } from "../../../node/config/passphrase.ts";
 import { readTextFile } from "../../../node/config/text_file.ts";
@@ -68,6 +68,11 @@ const OPTIONS = {
     type: "string",
     value: "FILE",
     about: "a file with the key file's passphrase (default: the environment variable SEALSTONE_PASSPHRASE, or the configured one)",
+  },
+  "key-file": {
+    type: "string",
+    value: "FILE",
+    about: "the validator's key file (default: the configured one); with a remote signer, validator.key in the signer's folder",
   },
   owner: {
     type: "string",
@@ -132,11 +137,17 @@ export async function runMemberCommand([name, ...rest]: readonly string[]): Prom
   const keysIn: KeysIn = async (file) =>
     readKeyFile(file, await readPassphrase(config?.passphraseEnv ?? PASSPHRASE_ENV, values["passphrase-file"]), warn);
   let keys: ValidatorKeys | undefined;
-  const ownKeys = async (): Promise<ValidatorKeys> => (keys ??= await keysIn((config ?? (await configOf())).keyFile));
+  const ownKeys = async (): Promise<ValidatorKeys> => (keys ??= await keysIn(values["key-file"] ?? keyFileIn(config ?? (await configOf()))));
   const owner = values.owner === undefined ? accountOfKeys(await ownKeys()) : await ownerIn(values.owner, keysIn);
   const { chainId, genesis } = answered(await rpcOf({ node }).genesis(), { node });
   const operation = await operationOf(command, { words, members, ownKeys, keysIn, owner, chainId, isExpulsion: values.expel === true });
   return send(operation, { node, owner, members, chainId, genesis, json: values.json });
+}
+
+/** RS1: a signer signs no request of a member, so the operator does that with the key file, on the signer's host. */
+function keyFileIn({ keyFile, signer }: NodeConfig): string {
+  if (signer === undefined) return keyFile;
+  throw usageFailure("this node has a remote signer, and no keys to sign with; run this on the signer's host, with --key-file FOLDER/validator.key and --node URL");
 }
 
 function refuseIf(reason: string | undefined): void {
@@ -222,8 +233,10 @@ function memberNamed(name: string, { members }: Members): AccountId {
 async function changeOf({ ownKeys, members, owner, chainId }: Request): Promise<KeyChange> {
   const keys = await ownKeys();
   const ed25519PublicKey = toHex(ed25519PublicKeyOf(keys.ed25519Seed));
-  if (members.own?.key !== ed25519PublicKey)
-    throw usageFailure("that node runs with other keys: its store has to be named, so ask the node that runs with this configuration");
+  if (members.own?.key !== ed25519PublicKey) {
+    const what = members.own === null ? "runs with other keys, or has not reached its signer" : "runs with other keys";
+    throw usageFailure(`that node ${what}: its store has to be named, so ask the node that runs with this configuration`);
+  }
   const store = members.own.store as StoreId;
   const { suite: bls } = await loadBlsBackend();
   const message = keyProofBytes({ chainId, owner: owner.id, store });

@@ -16,6 +16,8 @@ export function inactiveMessage(
 ): string | undefined {
   // A node that is catching up has an outdated validator set, and nobody can rotate keys before there are members.
   if (own === undefined || isCatchingUp || members.length === 0) return undefined;
+  // The node has not reached its signer yet, which has the id.
+  if (own.store === ANY_STORE) return undefined;
   const { validators } = machine.state.set;
   const member = members.find(({ keys }) => keys.ed25519PublicKey === own.ed25519PublicKey);
   const index = validators.findIndex(({ ed25519PublicKey }) => ed25519PublicKey === own.ed25519PublicKey);

@@ -12,7 +12,11 @@ const SIGNED: Readonly<Record<Exclude<SigningStop["kind"], "store">, string>> = 
   proposal: "a proposal",
 };
 
-export function stopMessage({ stop, resumesAbove, isResuming }: Pick<ReplicaStatus, "stop" | "resumesAbove" | "isResuming">): string {
+/** `lease` is undefined with local keys. */
+type StopView = Pick<ReplicaStatus, "stop" | "resumesAbove" | "isResuming"> & { readonly lease?: ReplicaStatus["lease"] };
+
+export function stopMessage({ stop, resumesAbove, isResuming, lease }: StopView): string {
+  if (lease !== undefined) return signerStopMessage(stop);
   const reason = reasonOf(stop);
   if (resumesAbove !== undefined) return `${reason}; it follows, and signs again when the chain is final beyond view ${resumesAbove}`;
   if (isResuming)
@@ -21,6 +25,15 @@ export function stopMessage({ stop, resumesAbove, isResuming }: Pick<ReplicaStat
     `${reason}; it follows and signs nothing. It is the operator's move: make sure that no other process has this key. ` +
     "On a chain with members, let this one catch up and run `sealstone validator rotate`, with the owner's key. " +
     "On others, stop this one, and either put the newest data directory back, or start it once with --resume-signing"
+  );
+}
+
+/** RS6: the stop is the signer's, and holds for both of its nodes. */
+function signerStopMessage(stop: SigningStop | undefined): string {
+  const lack = stop === undefined || stop.kind === "store" ? "what this key has signed" : `${SIGNED[stop.kind]} of view ${stop.view}`;
+  return (
+    `the signer has stopped signing, because its record lacks ${lack}. It is the operator's move: make sure that nothing else has this key. ` +
+    "Then run `sealstone validator rotate` on a chain with members, or else `sealstone signer resume`"
   );
 }
 

@@ -9,6 +9,7 @@ import { OTHER_CHAIN } from "../../config/checkpoint.ts";
 import type { NodeCore } from "../core.ts";
 import { type ClockView, clockMessage, describeSpan } from "./clock_message.ts";
 import { inactiveMessage } from "./inactive_message.ts";
+import { lacksLease, signerMessage } from "./signer_message.ts";
 import { stopMessage } from "./stop_message.ts";
 
 export interface FinalityView extends ClockView {
@@ -20,10 +21,11 @@ export interface FinalityView extends ClockView {
   readonly wallMs: number;
 }
 
-type Asked = Pick<NodeCore, "replica" | "identity" | "genesis" | "peers" | "epochs">;
+type Asked = Pick<NodeCore, "replica" | "identity" | "genesis" | "peers" | "epochs" | "remoteSigner">;
 
 /** Our validator index in the current epoch. */
-export function indexIn({ identity, epochs }: Pick<NodeCore, "identity" | "epochs">): number | undefined {
+export function indexIn({ identity, epochs, replica }: Pick<NodeCore, "identity" | "epochs" | "replica">): number | undefined {
+  if (lacksLease(replica)) return undefined;
   if (epochs === undefined) return identity.validator;
   const validatorIndex = epochs.machine.state.set.validators.findIndex((validator) => isOwnValidator(epochs.own, validator));
   return validatorIndex < 0 ? undefined : validatorIndex;
@@ -33,7 +35,9 @@ export const whyNotFinalOf = (core: Asked) => {
   const { replica, genesis, peers, epochs } = core;
   const refusal = epochs === undefined || replica.hasDiverged ? undefined : inactiveMessage(epochs, replica);
   if (refusal !== undefined) return refusal;
-  return whyNotFinalAt({ replica, self: indexIn(core), validators: epochs?.machine.state.set.validators ?? genesis.validators, peers });
+  const why = whyNotFinalAt({ replica, self: indexIn(core), validators: epochs?.machine.state.set.validators ?? genesis.validators, peers });
+  const ofSigner = why === null || replica.hasStoppedSigning ? undefined : signerMessage(core);
+  return ofSigner === undefined ? why : `${why}; ${ofSigner}`;
 };
 
 /** Like `whyNotFinalOf`, for callers that have no `NodeCore`. */

@@ -2,22 +2,26 @@
 
 import { isOwnValidator } from "../../../engine/replica/epochs/epochs.ts";
 import { hasLinkedQuorum } from "../../../engine/replica/epochs/linked_quorum.ts";
+import type { ReplicaStatus } from "../../../engine/replica/interface.ts";
 import type { Member } from "../../../types/members/members.ts";
 import type { Validator } from "../../../types/votes/validator_set.ts";
 import type { EpochsCore } from "../../machine/epochs.ts";
+import { lacksLease } from "./signer_message.ts";
 
 export interface LinkView {
   /** Ed25519 public keys of the validators with a working link. */
   readonly linkedKeys: readonly string[];
   readonly genesis: { readonly validators: readonly Validator[] };
   readonly identity: { readonly validator: number | undefined };
+  readonly replica?: Pick<ReplicaStatus, "lease">;
   readonly epochs?: Pick<EpochsCore, "machine" | "members" | "own"> | undefined;
 }
 
 const LISTED = '"unreachable" in GET /v1/status lists the validators that it cannot dial.';
 
 /** Undefined: the node is no validator of the present set, or has links with a quorum of it. */
-export function whyValidatorNotLinked({ linkedKeys, genesis, identity, epochs }: LinkView): string | undefined {
+export function whyValidatorNotLinked({ linkedKeys, genesis, identity, epochs, replica }: LinkView): string | undefined {
+  if (lacksLease(replica)) return undefined;
   const validators = epochs?.machine.state.set.validators ?? genesis.validators;
   const own = epochs === undefined ? validators[identity.validator ?? -1] : validators.find((each) => isOwnValidator(epochs.own, each));
   const lack = own && describeLack(validators, { ownKey: own.ed25519PublicKey, linked: new Set(linkedKeys) });
@@ -29,7 +33,7 @@ export function whyValidatorNotLinked({ linkedKeys, genesis, identity, epochs }:
 /** Like `whyValidatorNotLinked`, but also covers a node that the next set names, or that was skipped and will be asked again. */
 export function whyNotLinked(view: LinkView): string | undefined {
   const present = whyValidatorNotLinked(view);
-  if (present !== undefined || view.epochs?.own === undefined) return present;
+  if (present !== undefined || view.epochs?.own === undefined || lacksLease(view.replica)) return present;
   const { machine, members, own } = view.epochs;
   const member = members.find(({ keys }) => keys.ed25519PublicKey === own.ed25519PublicKey);
   const isIn = (validators: readonly Validator[]): boolean => validators.some((each) => isOwnValidator(own, each));

@@ -32,11 +32,20 @@ export function createRegistry(core: NodeCore, modules: readonly HostedModule[])
   addBidMetrics(kinds, core);
   addSharedCheckMetrics(kinds, core);
   addSignatureTableMetrics(kinds, core);
+  addSignerMetrics(kinds, core);
   addOrderLinkMetrics(kinds, core);
   addStorageMetrics(kinds, core);
   addLedgerMetrics(kinds, core);
   collectDefaultMetrics({ register });
   return register;
+}
+
+function addSignerMetrics({ gauge }: MetricKinds, core: NodeCore): void {
+  const { remoteSigner } = core;
+  if (remoteSigner === undefined) return;
+  const isConnected = (): boolean => remoteSigner.connection.type !== "unreachable";
+  gauge("signer_connected", "With a remote signer: 1 while this node reaches it.", () => Number(isConnected()));
+  gauge("signer_active", "With a remote signer: 1 while this node holds the lease and works.", () => Number(core.replica.lease === "active"));
 }
 
 function addOrderLinkMetrics({ gauge, counter }: MetricKinds, { orderLinks: links }: NodeCore): void {

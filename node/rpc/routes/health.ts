@@ -3,7 +3,9 @@
 
 import { healthRoute, notReady, readyRoute } from "../../../types/rpc/status.ts";
 import { OVERDUE_MS_MAX } from "../../limits.ts";
+import { vouchedHeightOf } from "../../network/validator_links.ts";
 import type { NodeCore } from "../core.ts";
+import { signerMessage } from "../diagnostics/signer_message.ts";
 import { whyNotFinalOf } from "../diagnostics/why_not_final.ts";
 import { whyValidatorNotLinked } from "../diagnostics/why_not_linked.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";
@@ -14,7 +16,7 @@ const BEHIND_MAX = 32;
 export const healthRoutes = (core: NodeCore): ServedRoute[] => [
   serve(healthRoute, () => ({ status: "alive" }) as const),
   serve(readyRoute, (_, context) => {
-    const reason = whyNotReady(core) ?? joined(whyStalled(core, performance.now()), whyValidatorNotLinked(core));
+    const reason = signerMessage(core) ?? whyNotReady(core) ?? joined(whyStalled(core, performance.now()), whyValidatorNotLinked(core));
     if (reason === undefined) return { status: "ready", height: core.replica.executedHeight } as const;
     return context.json(notReady.write({ status: "notReady", reason }) as object, 503, { "retry-after": "1" });
   }),
@@ -36,25 +38,9 @@ function whyNotReady(core: Progress): string | undefined {
   const claimed = core.views.executedAtMs === undefined ? peers.map(({ status }) => status?.finalHeight ?? 0) : [];
   const { progress } = core.stateSync;
   const loaded = progress.phase === "loading" ? progress.height : 0;
-  const behind = Math.max(vouchedHeight(core), loaded, ...claimed) - executedHeight;
+  const behind = Math.max(vouchedHeightOf(core.epochs?.machine.state.set.validators ?? genesis.validators, peers), loaded, ...claimed) - executedHeight;
   if (isCatchingUp || behind > BEHIND_MAX) return `catching up: at height ${executedHeight}, ${Math.max(0, behind)} behind`;
   return undefined;
-}
-
-/** The highest height that validators with more than a third of the weight claim, so that an honest one has it. Any one peer could claim more. */
-function vouchedHeight({ peers, genesis, epochs }: Progress): number {
-  const validators = epochs?.machine.state.set.validators ?? genesis.validators;
-  const total = validators.reduce((sum, { weight }) => sum + weight, 0);
-  const claims = validators.map(({ weight }, index) => ({
-    weight,
-    height: peers.find(({ validator }) => validator === index)?.status?.finalHeight ?? 0,
-  }));
-  let vouching = 0;
-  for (const { weight, height } of claims.sort((left, right) => right.height - left.height)) {
-    vouching += weight;
-    if (3 * vouching > total) return height;
-  }
-  return 0;
 }
 
 /** Z6: `whyNotFinal` alone is not enough, since it has a message during every view of a healthy chain too. An idle chain makes a block

@@ -7,6 +7,7 @@ import type { Infer } from "../../../types/schema/index.ts";
 import { withFields } from "../../modules/added_fields.ts";
 import { type HostedModule, viewOf } from "../../modules/interface.ts";
 import type { NodeCore } from "../core.ts";
+import { signerStatusOf } from "../diagnostics/signer_message.ts";
 import { indexIn, whyNotFinalOf } from "../diagnostics/why_not_final.ts";
 import { whyNotLinked } from "../diagnostics/why_not_linked.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";
@@ -71,6 +72,7 @@ function statusOf(core: NodeCore, ofModules: Pick<Status, "markets" | "otherMark
     isCatchingUp: replica.isCatchingUp,
     hasDiverged: replica.hasDiverged,
     hasStoppedSigning: replica.hasStoppedSigning,
+    signer: signerStatusOf(core),
     waitingFor: replica.waitingFor,
     whyNotFinal: whyNotFinalOf(core),
     revision: core.revision(),
