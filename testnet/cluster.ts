@@ -46,6 +46,8 @@ export interface Cluster {
   /** More than two thirds of the weight is up. */
   hasQuorum(): boolean;
   runtimeOf(validator: number): RuntimeName;
+  /** Undefined unless that process is up. */
+  rpcOf(index: number): string | undefined;
   kill(validator: number): Promise<void>;
   /** `options` are added to the validator's command line for this start only. */
   restart(validator: number, options?: readonly string[]): Promise<ReadyLine>;
@@ -64,6 +66,15 @@ export interface Cluster {
   stop(): Promise<void>;
   /** Ends all processes at once; for exit handlers. */
   killAllNow(): void;
+}
+
+/** Processes that are numbered after the builders, and reported like them. `restart` starts them. */
+export interface MoreProcesses {
+  plansOf(nodePlanOf: (validator: number, folder: string) => ProcessPlan): readonly ProcessPlan[];
+  /** Called when the configurations have been written, or written again. */
+  beforeStart(files: NetworkFiles): Promise<void>;
+  /** The process that serves as this validator now. */
+  frontOf(validator: number): number;
 }
 
 export type ChainTiming = Pick<ChainParameters, "deltaMsMin" | "deltaMsMax" | "heartbeatMs">;
@@ -110,6 +121,7 @@ export interface ClusterOptions extends SignaturesChoice, FinalityChoice, Revisi
   readonly route?: Route | undefined;
   /** Validators whose store is on a small disk of its own, which disappears when their process exits. */
   readonly smallDisks?: readonly number[];
+  readonly more?: MoreProcesses | undefined;
   /** Called for each validator that is ready, and for one that ends without being asked to. */
   readonly onReady: (
     name: { readonly validator: number } | { readonly builder: number },
@@ -131,9 +143,9 @@ export function createCluster(options: ClusterOptions): Cluster {
   const builderIndices = Array.from({ length: options.builders }, (_, index) => options.validators + index);
   const ready = new Map<number, ReadyLine>();
   const paused = new Map<number, ReadyLine>();
-  const planFor = (index: number): ProcessPlan => planOf(options, index);
+  const plans = [...indices, ...builderIndices].map((index) => planOf(options, index, folderOf(options, index)));
   const supervisor = createSupervisor({
-    plans: [...indices, ...builderIndices].map(planFor),
+    plans: [...plans, ...(options.more?.plansOf((validator, folder) => planOf(options, validator, folder)) ?? [])],
     cwd: PROJECT_ROOT,
     env: { ...inheritedEnvironment(), SEALSTONE_PASSPHRASE: TESTNET_PASSPHRASE, ...tokenOf(options) },
     onCrash: (exit) => {
@@ -152,7 +164,8 @@ export function createCluster(options: ClusterOptions): Cluster {
 
   async function startOne(index: number, more: readonly string[] = []): Promise<ReadyLine> {
     if (isStopped) throw new CommandFailure("usage", "the testnet has ended");
-    const line = await supervisor.start(index, READY_DEADLINE_MS, inputOf(options, index, more));
+    const input = index < plans.length ? inputOf(options, folderOf(options, index), more) : undefined;
+    const line = await supervisor.start(index, READY_DEADLINE_MS, input);
     ready.set(index, line);
     if (!hasStarted && options.directory.kept !== undefined) heightBefore = Math.max(heightBefore, line.height);
     const name = index < options.validators ? { validator: index } : { builder: index - options.validators };
@@ -162,7 +175,7 @@ export function createCluster(options: ClusterOptions): Cluster {
 
   const servingIn = (among: readonly number[]): readonly { readonly index: number; readonly rpc: string }[] =>
     among.flatMap((index) => {
-      const line = ready.get(index);
+      const line = ready.get(options.more?.frontOf(index) ?? index);
       return line === undefined ? [] : [{ index, rpc: line.rpc }];
     });
 
@@ -221,6 +234,7 @@ export function createCluster(options: ClusterOptions): Cluster {
   async function startOn(files: NetworkFiles): Promise<NetworkFiles> {
     for (let attempt = 1; ; attempt++) {
       try {
+        await options.more?.beforeStart(files);
         await Promise.all(early.map((index) => startOne(index)));
         hasStarted = true;
         if (options.applicationFile !== undefined) writeApplicationFile(options.directory.path, options.applicationFile);
@@ -250,6 +264,7 @@ export function createCluster(options: ClusterOptions): Cluster {
         options.chain?.weights ?? indices.map(() => 1),
       ),
     runtimeOf: (validator) => runtimeOf(options.runtime, validator),
+    rpcOf: (index) => ready.get(index)?.rpc,
     async kill(validator) {
       ready.delete(validator);
       paused.delete(validator);
@@ -341,13 +356,12 @@ export const factsOf = (directory: string, { validators, builders }: { readonly 
 const nameOf = (index: number, validators: number): string => (index < validators ? `v${index}` : `b${index - validators}`);
 
 /** The arguments, as the launcher takes them. */
-const inputOf = (layout: Layout, index: number, more: readonly string[]): string =>
-  JSON.stringify(["--config", join(folderOf(layout, index), "config.json"), ...applicationArguments(layout.applicationFile), ...more]);
+const inputOf = (layout: Layout, folder: string, more: readonly string[]): string =>
+  JSON.stringify(["--config", join(folder, "config.json"), ...applicationArguments(layout.applicationFile), ...more]);
 
-function planOf(layout: Layout, index: number): ProcessPlan {
-  const own = folderOf(layout, index);
+function planOf(layout: Layout, index: number, own: string): ProcessPlan {
   const runtime = runtimeOf(layout.runtime, index);
-  const input = inputOf(layout, index, []);
+  const input = inputOf(layout, own, []);
   const { watches } = layout;
   const events = join(own, "facts");
   const args = [

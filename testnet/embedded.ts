@@ -58,6 +58,10 @@ export interface EmbeddedOptions {
   readonly receipts?: boolean | undefined;
   /** "shared": just over a third of the validators check each signature. Defaults to "all". */
   readonly signatures?: "all" | "shared" | undefined;
+  /** Keeps each validator's keys in a remote signer. `command` can then name it, as in "kill signer0". */
+  readonly signers?: boolean | undefined;
+  /** With `signers`: gives each validator a second node. `command` names them as in "kill active0" and "restart standby0". */
+  readonly standby?: boolean | undefined;
   /** "fast": most blocks are final after two message delays instead of three. Defaults to "standard". */
   readonly finality?: "standard" | "fast" | undefined;
   /** The revision of the rules. Defaults to the latest, or to 0 with `receipts: false`. */

@@ -13,7 +13,7 @@ import type { CommandLine, RuntimeName } from "../node/command/runtimes.ts";
 import { readableLine } from "./control/log_lines.ts";
 import { afterRunning } from "./running_time.ts";
 
-/** What a validator says on standard output once it serves. */
+/** What a validator says on standard output once it serves. A signer's line has none of these fields. */
 export interface ReadyLine {
   readonly rpc: string;
   readonly addresses: readonly string[];
@@ -293,7 +293,7 @@ function parseReadyLine(line: string): ReadyLine | undefined {
   if (!line.startsWith("{") || line.length > STDOUT_LINE_BYTES_MAX) return undefined;
   try {
     const value: unknown = JSON.parse(line);
-    const isReady = typeof value === "object" && value !== null && "type" in value && value.type === "ready" && "rpc" in value;
+    const isReady = typeof value === "object" && value !== null && "type" in value && value.type === "ready";
     return isReady ? (value as unknown as ReadyLine) : undefined;
   } catch {
     // Other text on standard output is not ours to check.

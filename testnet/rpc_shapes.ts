@@ -32,6 +32,7 @@ const STATUS = [
   "memoryBytes",
   "cpuMs",
   "fastFinality?",
+  "signer?",
 ] as const;
 const SEALING = [
   "isKeyProven",

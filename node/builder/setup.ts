@@ -45,7 +45,7 @@ export function createBuilderParts(options: {
   const { identity, domain, replica } = machine;
   const { application } = machine.application;
   const { builder: account, keys, sealing } = identity;
-  if (account === undefined || config === undefined) return undefined;
+  if (account === undefined || keys === undefined || config === undefined) return undefined;
   const elapsedMs = (): number => performance.now();
   const builder = createBuilder({
     account,

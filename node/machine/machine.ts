@@ -112,10 +112,17 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
   cleanups.push({ name: "modules", run: async () => modules.stop() });
   const validators = validatorSetContext({ epoch: genesis.epoch, validators: genesis.validators });
   const domain = domainOf(chainId, validators);
-  const sealing = identity.sealing && createSealingOptions({ ...identity, sealing: identity.sealing, domain, ed25519Seed: keys?.ed25519Seed });
+  const sealing =
+    identity.sealing && createSealingOptions({ ...identity, sealing: identity.sealing, domain, ed25519Seed: keys?.ed25519Seed });
   const epochMachine = startEpochMachine(application.application, genesis, sealing?.keygen.custody);
   const recovered = await recover({ config, log, distances, identity, application, store, validators, sealing, epochMachine });
-  const epochs = createNodeEpochs(epochMachine, { identity, application: application.application, genesis: validators.set, store, remoteSigner });
+  const epochs = createNodeEpochs(epochMachine, {
+    identity,
+    application: application.application,
+    genesis: validators.set,
+    store,
+    remoteSigner,
+  });
   const pacing = pacingOf({ config, identity, application, sealing }, () => replica.deltaMs);
   const unproven = createUnprovenBlocks(PROOF_LIMITS, application.isCertifiedStale);
   const replica: Replica = createReplica({
@@ -164,7 +171,10 @@ async function remoteSignerOf({ signerAccess }: NodeIdentity, { log, resumeSigni
 }
 
 /** Metering starts only after recovery, because replayed blocks would look like a burst. */
-function startReporting({ application, meters, epochs, replica }: Pick<Machine, "application" | "meters" | "epochs" | "replica">, log: Logger): void {
+function startReporting(
+  { application, meters, epochs, replica }: Pick<Machine, "application" | "meters" | "epochs" | "replica">,
+  log: Logger,
+): void {
   application.listen(meters.execution);
   application.listen(createFailureLog(log));
   const refusal = epochs && inactiveMessage({ ...epochs, members: application.application.query("candidates").all }, replica.status);
@@ -225,7 +235,9 @@ function startModules(
   const { dataDirectory, forecastStepMs, blobsGb, shardWorkers } = config;
   const { bls, keys, publicKeys } = identity;
   const signBls = keys && ((message: Uint8Array): Uint8Array => bls.sign(keys.blsSecretKey, message));
-  const own = identity.isValidator ? { ed25519PublicKey: publicKeys.ed25519PublicKey, signBls, remoteSigner: given.remoteSigner } : undefined;
+  const own = identity.isValidator
+    ? { ed25519PublicKey: publicKeys.ed25519PublicKey, signBls, remoteSigner: given.remoteSigner }
+    : undefined;
   const shared = { genesis, chainId, certified, store, log, dataDirectory, forecastStepMs, shardWorkers, keepsHistory: config.rpc.history };
   const contextOf =
     ledger && ((name: string) => ({ ...shared, noteProofAwaited, blobsGb, bls, own, ledger, loadModules, configured: switches[name] }));

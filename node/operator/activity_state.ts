@@ -32,7 +32,9 @@ export function activityState(parts: {
     peers: peers.length,
     isCatchingUp: status.isCatchingUp,
     hasStoppedSigning: status.hasStoppedSigning || refusal !== undefined,
-    whyNotFinal: refusal ?? whyNotFinalAt({ replica: status, ...currentValidators(parts.machine, peers), ...(lacksLease(status) && { self: undefined }) }),
+    whyNotFinal:
+      refusal ??
+      whyNotFinalAt({ replica: status, ...currentValidators(parts.machine, peers), ...(lacksLease(status) && { self: undefined }) }),
     whyNotLinked: whyNotLinked({
       linkedKeys: linkedKeysOf(parts.machine, peers),
       genesis: identity.genesis,

@@ -47,7 +47,19 @@ export async function checkValidator(configFile: string, { passphraseFile, modul
     ["RPC", `${rpc.host}, port ${rpc.port}`],
   ];
   printResult(
-    { ok: true, chainId, name, validator: self ?? null, validators: validators.length, sealing, dataDirectory, listen, rpc, signer, warnings },
+    {
+      ok: true,
+      chainId,
+      name,
+      validator: self ?? null,
+      validators: validators.length,
+      sealing,
+      dataDirectory,
+      listen,
+      rpc,
+      signer,
+      warnings,
+    },
     { json, text: describeCheck(rows, warnings) },
   );
 }

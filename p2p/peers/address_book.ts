@@ -22,7 +22,10 @@ export interface AddressBook {
 }
 
 export interface AddressBookOptions
-  extends Pick<NetworkOptions, "chainId" | "validators" | "numbers" | "self" | "signHandshake" | "signRemotely" | "verifyEd25519" | "limits"> {
+  extends Pick<
+    NetworkOptions,
+    "chainId" | "validators" | "numbers" | "self" | "signHandshake" | "signRemotely" | "verifyEd25519" | "limits"
+  > {
   /** Whether other validators may be on this machine. */
   readonly takesLoopback: boolean;
 }

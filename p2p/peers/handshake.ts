@@ -22,7 +22,7 @@ import type { AccountId, ChainId, ValidatorIndex } from "../../types/ids.ts";
 import { builderHandshakeSigningBytes, handshakeSigningBytes, type ProofParts } from "../../types/signer/link_proofs.ts";
 import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
 import { NetworkError } from "../errors.ts";
-import { nameByNumber, type NetworkOptions, type ValidatorNumbers } from "../options.ts";
+import { type NetworkOptions, nameByNumber, type ValidatorNumbers } from "../options.ts";
 import { createMessageReader, type MessageReader, writeMessage } from "../requests/stream_io.ts";
 import {
   addressBytes,

@@ -23,6 +23,7 @@ import { measureProcessorTime, PROCESSOR_PLANS, WARM_UP_MS } from "./processor_t
 import { RECOVERY_BENCHES } from "./recovery.ts";
 import { describeReport, type Figure, machineLineOf, type Report, reportJson, type Section, writeReport } from "./report.ts";
 import { SEALED_CLUSTER_BENCH } from "./sealed_cluster.ts";
+import { SIGNERS_BENCH } from "./signers_bench.ts";
 
 const COMPONENT_BENCHES = await listComponentBenches();
 const CLUSTERS = [
@@ -33,6 +34,7 @@ const CLUSTERS = [
   FLOODED_PERPS_BENCH,
   ...RECOVERY_BENCHES,
   ...FAST_FINALITY_BENCHES,
+  SIGNERS_BENCH,
 ];
 const NAMES = ["calibration", ...[...COMPONENT_BENCHES, ...CLUSTERS, ORDERS_BENCH, ...PROCESSOR_PLANS].map(({ name }) => name)];
 const ROW_NAMES = [...ROWS, ORDERS_BENCH].map(({ name }) => name);

@@ -14,6 +14,8 @@ import { parametersFor, TESTNET_PASSPHRASE } from "../../testnet/parameters.ts";
 import { createSupervisor, ProcessEnded, type ProcessPlan } from "../../testnet/processes.ts";
 import { waitForSealingKey } from "../../testnet/sealed_workload.ts";
 import type { SignaturesChoice } from "../../testnet/signatures_option.ts";
+import { moveToSigners } from "../../testnet/signers/files.ts";
+import { layoutOf, signerPlanOf } from "../../testnet/signers/layout.ts";
 import { assert } from "../../types/assert.ts";
 import type { SealingKey } from "../../types/sealing/sealing.ts";
 import { inDirectory, untilInterrupted } from "./harness.ts";
@@ -24,6 +26,8 @@ export interface MeasuredClusterPlan extends SignaturesChoice, FinalityChoice {
   readonly down?: number | undefined;
   /** Whether the state root covers results (X59). */
   readonly receipts?: boolean | undefined;
+  /** Whether each validator signs through a remote signer on loopback. */
+  readonly hasSigners?: boolean | undefined;
   readonly application: ApplicationName;
   readonly accounts: number;
 }
@@ -58,10 +62,13 @@ export function withMeasuredCluster<Result>(
       const [{ suite: bls }, sealing] = await Promise.all([loadBlsBackend(), loadSealingBackend()]);
       const parameters = { ...parametersFor(plan.application, 0), deltaMsMin: DELTA_MS_MIN };
       const files = await writeNetworkFiles({ ...plan, directory, builders: 0, takesBids: false, parameters, bls, sealing });
+      const signed =
+        plan.hasSigners === true ? layoutOf({ hasStandby: false }, { directory, validators: plan.validators, builders: 0 }) : [];
+      if (signed.length > 0) await moveToSigners(files, signed);
       const ending = new AbortController();
       const signal = AbortSignal.any([interrupted, ending.signal]);
       const supervisor = createSupervisor({
-        plans: files.validators.map(processOf),
+        plans: [...files.validators.map(processOf), ...signed.map((each) => signerPlanOf(each, OWN_RUNTIME))],
         cwd: PROJECT_ROOT,
         env: { ...process.env, SEALSTONE_PASSPHRASE: TESTNET_PASSPHRASE },
         onCrash: (exit) => ending.abort(new ProcessEnded(exit)),
@@ -74,6 +81,7 @@ export function withMeasuredCluster<Result>(
         return { validator: index, rpc, pid, collections };
       }
       try {
+        await Promise.all(signed.map(({ signer }) => supervisor.start(signer.index, READY_DEADLINE_MS)));
         const validators = await Promise.all(files.validators.map(start));
         const pause = (ms: number): Promise<void> => setTimeout(ms, undefined, { signal });
         const waiting = { files, targets: () => validators, nowMs: () => performance.now(), pause };

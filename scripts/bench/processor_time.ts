@@ -32,7 +32,7 @@ export interface ProcessorPlan extends SignaturesChoice {
   readonly rate?: number;
 }
 
-export interface ProcessorRun extends Pick<MeasuredClusterPlan, "validators" | "down" | "finality" | "receipts"> {
+export interface ProcessorRun extends Pick<MeasuredClusterPlan, "validators" | "down" | "finality" | "receipts" | "hasSigners"> {
   readonly warmUpMs: number;
   readonly measuredMs: number;
 }
@@ -74,8 +74,9 @@ const BLOCKS_DEADLINE_MS = 10_000;
 export function measureProcessorTime(plan: ProcessorPlan, run: ProcessorRun): Promise<Figure[]> {
   const application = plan.kind === "payloads" ? "null" : "ledger";
   const { signatures } = plan;
-  const { validators, down, finality, receipts } = run;
-  return withMeasuredCluster({ validators, down, finality, receipts, application, signatures, accounts: SENDERS }, async (cluster) => {
+  const { validators, down, finality, receipts, hasSigners } = run;
+  const chain = { validators, down, finality, receipts, hasSigners, application, signatures, accounts: SENDERS } as const;
+  return withMeasuredCluster(chain, async (cluster) => {
     const lanes = cluster.validators.length;
     let loop: ClosedLoop | undefined;
     let heightBefore = 0;

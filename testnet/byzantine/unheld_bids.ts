@@ -2,11 +2,11 @@
  *  the builder is unchanged. */
 
 import { randomBytes } from "node:crypto";
-import { assert } from "../../types/assert.ts";
 import { signEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { bodyRootOf } from "../../crypto/hashes.ts";
 import type { Machine, ReplaceableParts } from "../../node/machine/machine.ts";
 import { createNetwork } from "../../p2p/network.ts";
+import { assert } from "../../types/assert.ts";
 import { bidSigningBytes, type OfferedBid } from "../../types/blocks/bid.ts";
 import { toHex } from "../../types/bytes.ts";
 import type { TransactionHash } from "../../types/ids.ts";

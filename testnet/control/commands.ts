@@ -39,6 +39,8 @@ export type LiveCommand =
   | { readonly type: "add" }
   /** A second process with this validator's key joins. */
   | { readonly type: "twin"; readonly validator: number }
+  /** The words of a command that names a signer, or a node by its role (TN43). */
+  | { readonly type: "named"; readonly words: readonly string[] }
   | ConnectionCommand
   | FaultCommand
   /** Ends all of these faults. */
@@ -86,6 +88,7 @@ const commandSchema = z.discriminatedUnion("type", [
   }),
   z.strictObject({ type: z.literal("status") }),
   z.strictObject({ type: z.literal("add") }),
+  z.strictObject({ type: z.literal("named"), words: z.array(z.string().max(500)).max(8) }),
   z.strictObject({ type: z.literal("twin"), validator: z.int().min(0) }),
   z.strictObject({
     type: z.literal("fault"),

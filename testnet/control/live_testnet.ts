@@ -30,10 +30,13 @@ import { createConnections } from "../proxy/connections.ts";
 import { createRpcClient } from "../rpc_client.ts";
 import { runningMs } from "../running_time.ts";
 import type { SignaturesChoice } from "../signatures_option.ts";
+import { resolveCommand } from "../signers/commands.ts";
+import type { SignersChoice } from "../signers/options.ts";
+import { createSigners } from "../signers/signers.ts";
 import type { StateSyncDistances } from "../state_sync_distances.ts";
 import type { Watch } from "../trace/watches.ts";
 import { requireState } from "./allowed_acts.ts";
-import { checkCommand, type FaultCommand, LIVE_LOAD_MAX, type LiveCommand } from "./commands.ts";
+import { checkCommand, type FaultCommand, LIVE_LOAD_MAX } from "./commands.ts";
 import { concludeTestnet, type Finding } from "./conclusion.ts";
 import { createLiveFaults, outcomeOf } from "./live_faults.ts";
 import { createLiveModules, type LiveModules, type LiveModulesOptions } from "./live_modules.ts";
@@ -42,7 +45,7 @@ import { performProcessAct } from "./process_acts.ts";
 import type { LiveStatus, ValidatorState } from "./status.ts";
 import { storeOf } from "./store_faults.ts";
 
-export interface LiveOptions extends LiveModulesOptions, SignaturesChoice, FinalityChoice, RevisionChoice {
+export interface LiveOptions extends LiveModulesOptions, SignaturesChoice, SignersChoice, FinalityChoice, RevisionChoice {
   readonly name: string;
   readonly directory: string;
   readonly application: ApplicationName;
@@ -64,7 +67,7 @@ export interface LiveOptions extends LiveModulesOptions, SignaturesChoice, Final
   readonly onLook?: ((status: LiveStatus) => void) | undefined;
 }
 
-export interface ChaosRun {
+export interface ChaosRun extends SignersChoice {
   /** The timing of the chain that the testnet creates. */
   readonly timing: ChainTiming;
   /** Replaces the testnet's own chain, and has accounts for a scenario's clients. The testnet then sends no load itself. */
@@ -132,7 +135,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   const client = createRpcClient();
   const directory = prepareDirectory(options.directory);
   const builders = chaos?.chain?.builders.length ?? options.builders ?? 0;
-  /** The states of the validators, followed by those of the builders. */
+  /** The states of the validators, followed by those of the builders, and of signers and second nodes. */
   const states = firstStates(count + builders, chaos);
   const ends = new Map<number, ProcessExit>();
   const faults = createLiveFaults({ count, seed: chaos?.seed ?? 0, begin: chaos?.begin ?? [], nowMs });
@@ -142,11 +145,15 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   const shutdown = new AbortController();
   const modules = createLiveModules(options, LIVE_LOAD_MAX);
   const connections = chaos === undefined || chaos.breaksConnections === true ? createConnections(nowMs) : undefined;
+  const signersPlan = options.signers ?? chaos?.signers;
+  const signers =
+    signersPlan && createSigners(signersPlan, { ...options, directory: directory.path, builders, client, states, onTakeover });
   const cluster: Cluster = createCluster({
     ...{ directory, route: connections?.route, validators: count, builders, takesBids: builders > 0 },
     ...processOptionsOf(options),
     ...modules.genesis,
     ...(chaos === undefined ? {} : clusterPartsOf(chaos, directory.path)),
+    more: signers,
     onReady,
     onCrash(exit) {
       states[exit.index] = "ended";
@@ -156,7 +163,12 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   const guests = createGuests({ directory: directory.path, validators: count, control, client, onProcess, ...launchOf(options, modules) });
   const monitor: Monitor = createMonitor({ client, validators: count, targets: () => cluster.serving(), nowMs });
   const observed = { cluster, monitor, states, faults, connections, weights: () => weightsOf(chaos), loadPerSecond: () => loadPerSecond };
-  const { look, watch, finalHeight, isHealthy } = createObserver(options, observed);
+  const { look, watch, finalHeight, isHealthy } = createObserver(options, { ...observed, signers });
+
+  function onTakeover(validator: number): void {
+    monitor.restarted(validator);
+    load?.resubmit(validator);
+  }
 
   function onReady(...[name, , pid]: Parameters<ClusterOptions["onReady"]>): void {
     states["validator" in name ? name.validator : count + name.builder] = "up";
@@ -193,6 +205,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
     options.onProgress(`starting ${count} validators`);
     const files = await cluster.start();
     networkFiles = files;
+    await signers?.start(cluster);
     if (chaos?.chain === undefined) await startLoad(files);
     if (builders > 0 && chaos !== undefined) await cluster.startBuilders();
     const untilMs = runningMs() + FIRST_FINAL_DEADLINE_MS;
@@ -215,7 +228,10 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   }
 
   async function perform(value: unknown): Promise<unknown> {
-    const command: LiveCommand = checkCommand(value, count + builders);
+    const checked = checkCommand(value, count + builders);
+    // A command means the node that is active now, not at the last poll.
+    if (checked.type === "named" || checked.type === "process") await signers?.look(cluster);
+    const command = resolveCommand(checked, { signers, validators: count, states });
     switch (command.type) {
       case "status": {
         const status = await look();

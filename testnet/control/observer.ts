@@ -7,6 +7,7 @@ import type { Monitor } from "../monitor.ts";
 import { describeDivergence } from "../observed_agreement.ts";
 import type { createConnections } from "../proxy/connections.ts";
 import { createRecentLatency } from "../recent_latency.ts";
+import type { Signers } from "../signers/signers.ts";
 import { createHealth } from "./health.ts";
 import type { createLiveFaults } from "./live_faults.ts";
 import { type LiveStatus, statusOf, type ValidatorState } from "./status.ts";
@@ -30,7 +31,9 @@ interface ObserverOptions {
 interface ObservedParts {
   readonly cluster: Cluster;
   readonly monitor: Monitor;
+  /** By process. */
   readonly states: readonly ValidatorState[];
+  readonly signers: Signers | undefined;
   readonly faults: ReturnType<typeof createLiveFaults>;
   readonly connections: ReturnType<typeof createConnections> | undefined;
   /** Undefined if all validators weigh the same. */
@@ -43,19 +46,25 @@ export const LOOK_INTERVAL_MS = 250;
 const RECENT_MS = 1_000;
 
 export function createObserver(options: ObserverOptions, parts: ObservedParts): Observer {
-  const { cluster, monitor, states, faults, connections } = parts;
+  const { cluster, monitor, states, faults, connections, signers } = parts;
   const count = options.validators;
   const nowMs = (): number => performance.now();
   const health = createHealth();
   const recentFinality = createRecentLatency(RECENT_MS);
   let lastFinal = { height: 0, atMs: nowMs() };
-  const isOpen = (from: number, to: number): boolean => faults.isOpen(from, to) && connections?.isOpen(from, to) !== false;
+  const frontOf = (validator: number): number => signers?.frontOf(validator) ?? validator;
+  const stateOf = (validator: number): ValidatorState => states[frontOf(validator)] ?? "absent";
+  const isOpen = (from: number, to: number): boolean =>
+    faults.isOpen(from, to) && connections?.isOpen(frontOf(from), frontOf(to)) !== false;
 
   async function look(): Promise<LiveStatus> {
+    const ofSigners = signers && { signers: await signers.look(cluster) };
     const sample = await monitor.sample();
     if (sample.finalHeight > lastFinal.height) lastFinal = { height: sample.finalHeight, atMs: nowMs() };
-    const shown = states.slice(0, count).map((state, validator) => (state === "up" && faults.isByzantine(validator) ? "byzantine" : state));
-    const status = statusOf({
+    const shown = Array.from({ length: count }, (_, validator) =>
+      stateOf(validator) === "up" && faults.isByzantine(validator) ? "byzantine" : stateOf(validator),
+    );
+    const ofValidators = statusOf({
       name: options.name,
       sample: { ...sample, finalHeight: lastFinal.height },
       states: shown,
@@ -76,6 +85,7 @@ export function createObserver(options: ObserverOptions, parts: ObservedParts): 
         ),
       ],
     });
+    const status = { ...ofValidators, ...ofSigners };
     health.note(status, nowMs());
     options.onLook?.(status);
     return status;
@@ -93,6 +103,6 @@ export function createObserver(options: ObserverOptions, parts: ObservedParts): 
     look,
     watch,
     finalHeight: () => lastFinal.height,
-    isHealthy: (validator) => states[validator] === "up" && !faults.isByzantine(validator) && health.isHealthy(validator, isOpen),
+    isHealthy: (validator) => stateOf(validator) === "up" && !faults.isByzantine(validator) && health.isHealthy(validator, isOpen),
   };
 }

@@ -6,12 +6,12 @@ import { damageStore } from "../disk/damage.ts";
 import type { Load } from "../load.ts";
 import type { Monitor } from "../monitor.ts";
 import { ProcessEnded } from "../processes.ts";
+import type { ResolvedCommand } from "../signers/commands.ts";
 import { requireState } from "./allowed_acts.ts";
-import type { LiveCommand } from "./commands.ts";
 import type { ValidatorState } from "./status.ts";
 import { storeFaultsOf, storeOf } from "./store_faults.ts";
 
-type ProcessCommand = Extract<LiveCommand, { readonly type: "process" }>;
+type ProcessCommand = Extract<ResolvedCommand, { readonly type: "process" }>;
 
 export interface ProcessContext {
   readonly cluster: Cluster;
@@ -29,7 +29,10 @@ export async function performProcessAct(command: ProcessCommand, context: Proces
   const { act: what, validator } = command;
   const { cluster, states, count, directory, load } = context;
   const state = states[validator] as ValidatorState;
-  const name = validator < count ? `validator ${validator}` : `builder ${validator - count}`;
+  const { name, word } = command.shown ?? {
+    name: validator < count ? `validator ${validator}` : `builder ${validator - count}`,
+    word: validator,
+  };
   requireState(what, { name, state });
   const store = storeFaultsOf(directory, validator);
   switch (what) {
@@ -37,18 +40,18 @@ export async function performProcessAct(command: ProcessCommand, context: Proces
       states[validator] = "stopped";
       await cluster.end(validator);
       load?.resubmit(validator);
-      return `${name} has ended in order; "restart ${validator}" starts it again`;
+      return `${name} has ended in order; "restart ${word}" starts it again`;
     case "kill":
       states[validator] = "killed";
       await cluster.kill(validator);
       if (command.isTorn === true) damageStore(storeOf(directory, validator), { type: "torn" });
       load?.resubmit(validator);
-      return `${name} is killed; "restart ${validator}" starts it again`;
+      return `${name} is killed; "restart ${word}" starts it again`;
     case "pause":
       states[validator] = "paused";
       cluster.pause(validator);
       load?.resubmit(validator);
-      return `${name} is paused; "resume ${validator}" lets it go on`;
+      return `${name} is paused; "resume ${word}" lets it go on`;
     case "resume":
       states[validator] = "up";
       cluster.resume(validator);
@@ -86,7 +89,7 @@ async function restart(
   try {
     const { height } = await cluster.restart(validator, resumesSigning === true ? ["--resume-signing"] : []);
     if (validator < count) monitor.restarted(validator);
-    if (mustRefuse !== true) return `${name} runs again, from height ${height}`;
+    if (mustRefuse !== true) return height === undefined ? `${name} runs again` : `${name} runs again, from height ${height}`;
   } catch (error) {
     const hasRefused = error instanceof ProcessEnded && error.exit.exitCode === EXIT_CODES.safety;
     states[validator] = hasRefused ? "refused" : "ended";

@@ -4,6 +4,7 @@
 import { isQuorumOf } from "../../simulator/checks/quorum.ts";
 import type { GuestRow } from "../guests/guests.ts";
 import type { ClusterSample } from "../monitor.ts";
+import { describeSignerRow, type SignerRow } from "../signers/rows.ts";
 
 /** absent: not started yet. ended: exited by itself. refused: does not start, because its store is damaged or an old copy. byzantine: up,
  *  with an active strategy. */
@@ -41,6 +42,8 @@ export interface LiveStatus {
   /** The median time from acceptance to finality of recent transactions. Null if there were none. */
   readonly finalityMs: number | null;
   readonly validators: readonly ValidatorRow[];
+  /** The validators with a remote signer. Absent if there are none. */
+  readonly signers?: readonly SignerRow[];
   /** Processes that were added later. Absent if there are none. */
   readonly guests?: readonly GuestRow[];
 }
@@ -170,6 +173,7 @@ export function describeStatus(status: LiveStatus): string {
     finalityMs,
     validators,
     traffic = [],
+    signers = [],
     guests = [],
   } = status;
   const verdict = isFinal
@@ -190,6 +194,7 @@ export function describeStatus(status: LiveStatus): string {
     `  load    ${load}, ${transactionsFinal} final so far${finalityMs === null ? "" : `, lately after ${finalityMs} ms`}`,
     "",
     ...tableOf([["validator", "state", "height", "view", "waits for"], ...rows]),
+    ...signers.map((row) => `  ${describeSignerRow(row)}`),
     ...guests.map(({ guest, state, finalHeight: height, rpc }) => `  ${guest} ${state}, height ${height ?? "–"}, ${rpc ?? "no RPC"}`),
   ].join("\n");
 }

@@ -14,6 +14,7 @@ import { moduleOptionsOf } from "../modules/workload_keys.ts";
 import { BUILDERS_MAX, TESTNET_VALIDATORS_MAX } from "../options.ts";
 import { RECEIPTS_OPTIONS, receiptsOf } from "../receipts_option.ts";
 import { SIGNATURES_OPTION, type SignaturesChoice, signaturesOf } from "../signatures_option.ts";
+import { SIGNERS_OPTIONS, type SignersChoice, signersOf } from "../signers/options.ts";
 import { VENUE_OPTION, type VenueChoice, venueChoiceOf } from "../venue/option.ts";
 import { LIVE_LOAD_MAX } from "./commands.ts";
 
@@ -21,6 +22,7 @@ import { LIVE_LOAD_MAX } from "./commands.ts";
 export interface HostPlan
   extends ApplicationChoice,
     SignaturesChoice,
+    SignersChoice,
     FinalityChoice,
     RevisionChoice,
     ClustersChoice,
@@ -81,6 +83,7 @@ export const UP_OPTIONS = {
   ...WORKLOAD_OPTION,
   ...RECEIPTS_OPTIONS,
   ...SIGNATURES_OPTION,
+  ...SIGNERS_OPTIONS,
   ...FINALITY_OPTION,
   ...REVISION_OPTION,
 } as const;
@@ -113,6 +116,7 @@ export function hostPlanOf(values: OptionValues<typeof UP_OPTIONS>, modules: rea
     runtime: choiceOf(values.runtime, { name: "--runtime", allowed: ["node", "deno", "mixed"], fallback: OWN_RUNTIME }),
     receipts: receiptsOf(values, network),
     ...signaturesOf(values),
+    ...signersOf(values),
     ...finalityChoiceOf(values),
     ...revisionChoiceOf(values),
     ...workload,

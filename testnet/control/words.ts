@@ -3,6 +3,7 @@
 import { CommandFailure } from "../../node/command/failure.ts";
 import type { OptionValues } from "../../node/command/options.ts";
 import { suggestionFor } from "../../simulator/scenario/spelling.ts";
+import { namesRole } from "../signers/options.ts";
 import { LIVE_LOAD_MAX, type LiveCommand } from "./commands.ts";
 import { FAULT_COMMANDS, faultNameOf } from "./fault_commands.ts";
 import { faultCommandOf, validatorOf, wordCountError } from "./fault_words.ts";
@@ -32,6 +33,10 @@ export function commandOf(words: readonly string[], { validators, kinds, resumes
   if (resumesSigning && name !== "restart") throw usage("--resume-signing goes with restart: restart 2 --resume-signing");
   const usesKinds = fault === "delay" || fault === "drop" || fault === "duplicate" || fault === "reorder";
   if (kinds.length > 0 && !usesKinds) throw usage("--kind goes with delay, drop, duplicate and reorder: the others take all messages");
+  if (namesRole(rest)) {
+    if (resumesSigning) throw usage("--resume-signing is for a validator with local keys");
+    return { type: "named", words };
+  }
   if (fault !== undefined) return { ...faultCommandOf(fault, words, { validators, kinds }), ...(resumesSigning && { resumesSigning }) };
   const [first = ""] = rest;
   switch (name) {

@@ -75,7 +75,8 @@ const ARGUMENTS: Readonly<Record<string, Row>> = {
 
 const UNTIL_HEAL = "It lasts until heal.";
 const UNTIL_ZERO = "It lasts until heal, or until the same command with 0ms or 0%.";
-const UNTIL_RESTART = "The validator stays down until restart.";
+const ROLES = "With --signers, active0, standby0 and signer0 name the processes of validator 0.";
+const UNTIL_RESTART = `The validator stays down until restart. ${ROLES}`;
 const ON_STORE = "Use kill or stop before it, and restart after it.";
 
 const FAULT_DETAILS: Readonly<Record<FaultName, string>> = {
@@ -89,11 +90,11 @@ const FAULT_DETAILS: Readonly<Record<FaultName, string>> = {
   stall: UNTIL_HEAL,
   reset: "This happens once, and the validators reconnect.",
   halfOpen: "With 0:3, it is validator 3 that does not notice.",
-  freeze: UNTIL_HEAL,
+  freeze: `${UNTIL_HEAL} ${ROLES}`,
   kill: UNTIL_RESTART,
   stop: UNTIL_RESTART,
   restart: "A validator that is running shuts down cleanly first.",
-  pause: "Its connections stay open.",
+  pause: `Its connections stay open. ${ROLES}`,
   byzantine: "The command heal ends it too.",
   clockSkew: `Timers are unaffected. ${UNTIL_ZERO}`,
   slowDisk: UNTIL_ZERO,

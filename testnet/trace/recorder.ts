@@ -145,6 +145,9 @@ function watchInputs(machine: Machine, { record, validator, nodes }: Recording):
         const from = "from" in input ? senderOf(input.from, validator, nodes) : validator;
         record({ type: "delivered", atUs: nowUs(), from, to: validator, kind: kindOf(message), view: viewOf(message), nth: 0, message });
       }
+      // RS8: a remote signer's signatures are not the result of an effect.
+      if (machine.remoteSigner !== undefined && input.type === "signedVote")
+        record({ type: "signedVote", atUs: nowUs(), validator, vote: input.vote, isResend: false });
       const step = replica.step(input, moment);
       reportKey();
       return step;

@@ -171,7 +171,9 @@ export const readyRoute = defineRoute({
   path: "/ready",
   summary: "Whether the node has the newest blocks",
   response: t.object({ status: t.literal("ready"), height }),
-  otherResponses: { 503: { description: "the node is behind, has no peers or lacks its signer, or no block becomes final", schema: notReady } },
+  otherResponses: {
+    503: { description: "the node is behind, has no peers or lacks its signer, or no block becomes final", schema: notReady },
+  },
 });
 
 export const metricsRoute = defineRoute({

@@ -15,6 +15,7 @@ const status = select(statusRoute.response, [
   "hasStoppedSigning?",
   "hasDiverged?",
   "leaders?",
+  "signer?",
   "pool",
   "fastFromHeight?",
   "finality",

@@ -12,6 +12,8 @@ export interface TestnetStatus {
   readonly transactionsFinal: number;
   /** up, byzantine, paused, killed and so on, by validator. */
   readonly states: readonly string[];
+  /** The other node of each validator that has two, such as "standby b" or "node a killed". */
+  readonly standbys?: Readonly<Record<number, string>>;
 }
 
 export interface CommandResult {
@@ -73,9 +75,18 @@ export function testnetStatusOf(value: unknown): TestnetStatus | undefined {
   };
   return {
     ...{ name, states, isFinal: json.isFinal === true, why: textOf(json.why) },
+    ...(json.signers !== undefined && { standbys: Object.fromEntries(listOf(json.signers, standbyOf, VALIDATORS_MAX) ?? []) }),
     faults: listOf(json.faults, faultOf, FAULTS_MAX) ?? [],
     ...{ loadPerSecond: integerOf(json.loadPerSecond) ?? 0, transactionsFinal: integerOf(json.transactionsFinal) ?? 0 },
   };
+}
+
+function standbyOf(item: unknown): readonly [number, string] {
+  const row = objectOf(item);
+  const other = listOf(row?.nodes, objectOf, 2)?.[1];
+  const [name, role] = [textOf(other?.name), textOf(other?.role)];
+  const text = role === "standby" ? `standby ${name}` : `node ${name} ${role === undefined ? textOf(other?.state) : "not ready"}`;
+  return [integerOf(row?.validator) ?? -1, other === undefined ? "" : text];
 }
 
 /** The period during which a fault was active or a validator was not up. */

@@ -11,6 +11,8 @@ interface Seen {
   readonly name: string;
   readonly state: string;
   readonly isUp: boolean;
+  /** With a remote signer: which node is active. */
+  readonly roles?: string;
   readonly finalHeight: number | undefined;
   readonly roundTripMs: number | undefined;
   readonly leader: NonNullable<NodeStatus["leaders"]>[number] | undefined;
@@ -23,6 +25,14 @@ interface Seen {
 const RESPONSE_AGE_MS = 1_000;
 const BEHIND_MIN = 4;
 
+function signerText(signer: NodeStatus["signer"]): string | undefined {
+  if (signer === undefined) return undefined;
+  if (signer.role === "unreachable") return "no signer";
+  const active =
+    signer.holder === null ? "no active node" : `node ${signer.holder} ${signer.role === "waiting" ? "catching up" : "active"}`;
+  return signer.role === "standby" ? `standby ${signer.node}, ${active}` : active;
+}
+
 function seenNodes({ nodes, testnet, weights, viewpoint }: FeedState): readonly Seen[] {
   const witness = nodes[viewpoint]?.status;
   const peerOf = (validator: number) => witness?.peers.find((peer) => peer.validator === validator && peer.isLinked);
@@ -31,6 +41,7 @@ function seenNodes({ nodes, testnet, weights, viewpoint }: FeedState): readonly 
     const reported = testnet?.states[index];
     return {
       ...{ name, isUp: status !== undefined, finalHeight: status?.finalHeight, roundTripMs: peerOf(validator)?.roundTripMs },
+      roles: [signerText(status?.signer), testnet?.standbys?.[index]].filter(Boolean).join(", "),
       leader: status !== undefined && status.validator === undefined ? undefined : witness?.leaders?.[validator],
       state:
         reported !== undefined && reported !== "up"
@@ -74,12 +85,13 @@ export function Nodes({ feed }: { readonly feed: Feed }) {
   );
 }
 
-function cellsOf({ name, state, isUp, finalHeight, roundTripMs, leader, own }: Seen, level: number) {
+function cellsOf({ name, state, isUp, roles, finalHeight, roundTripMs, leader, own }: Seen, level: number) {
   const behind = finalHeight === undefined ? 0 : level - finalHeight;
   return [
     name,
     <>
       <i class={isUp ? "dot good" : "dot bad"} /> {state}
+      {roles && <small> {roles}</small>}
     </>,
     <>
       {finalHeight === undefined ? "–" : numberText(finalHeight)}

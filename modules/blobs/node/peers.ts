@@ -30,7 +30,10 @@ export function peersOf(core: Pick<NodeCore, "peers" | "exchanges" | "replica">,
       }
     };
   return {
-    validator: (key) => (key === service.own?.ed25519PublicKey && service.own.remoteSigner?.isActive !== false ? service.respond : askOf(core.exchanges.peerOf(key))),
+    validator: (key) =>
+      key === service.own?.ed25519PublicKey && service.own.remoteSigner?.isActive !== false
+        ? service.respond
+        : askOf(core.exchanges.peerOf(key)),
     holders({ epoch }) {
       const { peers } = core;
       const validators = shuffled(peers.filter(({ validator }) => validator !== undefined));

@@ -14,9 +14,9 @@ import { encodeRuns, provenRunsOf } from "../crypto/runs.ts";
 import { type BlobChain, blobReaderOf } from "./chain.ts";
 import { type ChunkStore, openChunkStore } from "./chunk_store.ts";
 import { createHolder } from "./holder.ts";
-import { receiptSignerOf } from "./receipts.ts";
 import type { Request, Response } from "./messages.ts";
 import { createRebuilder, type Rebuilder } from "./rebuilder.ts";
+import { receiptSignerOf } from "./receipts.ts";
 
 export interface BlobService extends ModuleService, Pick<ServiceContext, "bls" | "own"> {
   readonly chain: BlobChain;

@@ -137,7 +137,8 @@ export async function runMemberCommand([name, ...rest]: readonly string[]): Prom
   const keysIn: KeysIn = async (file) =>
     readKeyFile(file, await readPassphrase(config?.passphraseEnv ?? PASSPHRASE_ENV, values["passphrase-file"]), warn);
   let keys: ValidatorKeys | undefined;
-  const ownKeys = async (): Promise<ValidatorKeys> => (keys ??= await keysIn(values["key-file"] ?? keyFileIn(config ?? (await configOf()))));
+  const ownKeys = async (): Promise<ValidatorKeys> =>
+    (keys ??= await keysIn(values["key-file"] ?? keyFileIn(config ?? (await configOf()))));
   const owner = values.owner === undefined ? accountOfKeys(await ownKeys()) : await ownerIn(values.owner, keysIn);
   const { chainId, genesis } = answered(await rpcOf({ node }).genesis(), { node });
   const operation = await operationOf(command, { words, members, ownKeys, keysIn, owner, chainId, isExpulsion: values.expel === true });
@@ -147,7 +148,9 @@ export async function runMemberCommand([name, ...rest]: readonly string[]): Prom
 /** RS1: a signer signs no request of a member, so the operator does that with the key file, on the signer's host. */
 function keyFileIn({ keyFile, signer }: NodeConfig): string {
   if (signer === undefined) return keyFile;
-  throw usageFailure("this node has a remote signer, and no keys to sign with; run this on the signer's host, with --key-file FOLDER/validator.key and --node URL");
+  throw usageFailure(
+    "this node has a remote signer, and no keys to sign with; run this on the signer's host, with --key-file FOLDER/validator.key and --node URL",
+  );
 }
 
 function refuseIf(reason: string | undefined): void {

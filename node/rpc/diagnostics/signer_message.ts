@@ -29,7 +29,9 @@ export function signerMessage({ replica, remoteSigner }: SignerView): string | u
   }
   const { stop } = connection.status;
   if (stop !== undefined) return stopMessage({ stop, resumesAbove: undefined, isResuming: false, lease: "none" });
-  return replica.lease === "waiting" ? "this node holds its signer's lease, and signs once it has caught up with the signer's record" : undefined;
+  return replica.lease === "waiting"
+    ? "this node holds its signer's lease, and signs once it has caught up with the signer's record"
+    : undefined;
 }
 
 /** RS9: a node without the lease is no validator. */

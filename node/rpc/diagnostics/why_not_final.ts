@@ -35,7 +35,12 @@ export const whyNotFinalOf = (core: Asked) => {
   const { replica, genesis, peers, epochs } = core;
   const refusal = epochs === undefined || replica.hasDiverged ? undefined : inactiveMessage(epochs, replica);
   if (refusal !== undefined) return refusal;
-  const why = whyNotFinalAt({ replica, self: indexIn(core), validators: epochs?.machine.state.set.validators ?? genesis.validators, peers });
+  const why = whyNotFinalAt({
+    replica,
+    self: indexIn(core),
+    validators: epochs?.machine.state.set.validators ?? genesis.validators,
+    peers,
+  });
   const ofSigner = why === null || replica.hasStoppedSigning ? undefined : signerMessage(core);
   return ofSigner === undefined ? why : `${why}; ${ofSigner}`;
 };

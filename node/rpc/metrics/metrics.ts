@@ -45,7 +45,9 @@ function addSignerMetrics({ gauge }: MetricKinds, core: NodeCore): void {
   if (remoteSigner === undefined) return;
   const isConnected = (): boolean => remoteSigner.connection.type !== "unreachable";
   gauge("signer_connected", "With a remote signer: 1 while this node reaches it.", () => Number(isConnected()));
-  gauge("signer_active", "With a remote signer: 1 while this node holds the lease and works.", () => Number(core.replica.lease === "active"));
+  gauge("signer_active", "With a remote signer: 1 while this node holds the lease and works.", () =>
+    Number(core.replica.lease === "active"),
+  );
 }
 
 function addOrderLinkMetrics({ gauge, counter }: MetricKinds, { orderLinks: links }: NodeCore): void {

@@ -38,7 +38,8 @@ function whyNotReady(core: Progress): string | undefined {
   const claimed = core.views.executedAtMs === undefined ? peers.map(({ status }) => status?.finalHeight ?? 0) : [];
   const { progress } = core.stateSync;
   const loaded = progress.phase === "loading" ? progress.height : 0;
-  const behind = Math.max(vouchedHeightOf(core.epochs?.machine.state.set.validators ?? genesis.validators, peers), loaded, ...claimed) - executedHeight;
+  const behind =
+    Math.max(vouchedHeightOf(core.epochs?.machine.state.set.validators ?? genesis.validators, peers), loaded, ...claimed) - executedHeight;
   if (isCatchingUp || behind > BEHIND_MAX) return `catching up: at height ${executedHeight}, ${Math.max(0, behind)} behind`;
   return undefined;
 }

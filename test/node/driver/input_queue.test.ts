@@ -89,7 +89,7 @@ const status = (height: number, from = "p"): ReplicaInput => ({
   status: { epoch: Epoch.ZERO, view: View.ZERO, finalHeight: Height.of(height), finalHash: "" as BlockHash, oldestHeight: Height.ZERO },
 });
 
-function filled(limits: { peerInputsMax: number; peerBytesMax: number; isFollower?: boolean }, inputs: readonly ReplicaInput[]) {
+function filled(limits: { peerInputsMax: number; peerBytesMax: number; isFollower?: () => boolean }, inputs: readonly ReplicaInput[]) {
   const queue = createInputQueue(limits);
   for (const input of inputs) queue.push({ input, ticket: undefined });
   return { dropped: queue.droppedCount, left: queue.takeAll().map(({ input }) => input) };
@@ -107,7 +107,7 @@ t.test("V12: createInputQueue: a follower steps transactions, then each view's p
   const inputs = [timer, certificate(1), proposal(1, 1), certificate(2), proposal(2), status(3), batch, proposal(1), boundary];
   const limits = { peerInputsMax: 100, peerBytesMax: 100 };
   const ordered = [batch, boundary, proposal(1), certificate(1), proposal(2), certificate(2), proposal(1, 1), timer, status(3)];
-  t.strictSame(filled({ ...limits, isFollower: true }, inputs).left, ordered);
+  t.strictSame(filled({ ...limits, isFollower: () => true }, inputs).left, ordered);
   t.strictSame(filled(limits, inputs).left, inputs, "a validator keeps the order of arrival");
 });
 

@@ -4,6 +4,7 @@ import { fullNodeJoins } from "./full_node_joins.ts";
 import { oneKeyTwice } from "./one_key_twice.ts";
 import { releaseUpgrade } from "./release_upgrade.ts";
 import type { ProcessScenario } from "./scenario.ts";
+import { STANDBY_SCENARIOS } from "./standby/scenarios.ts";
 
 /** The part of an entry of the module list that chaos runs need. */
 export interface ChaosEntry {
@@ -11,7 +12,7 @@ export interface ChaosEntry {
 }
 
 /** Those that need no module. */
-export const PROCESS_SCENARIOS: readonly ProcessScenario[] = [fullNodeJoins, oneKeyTwice, releaseUpgrade];
+export const PROCESS_SCENARIOS: readonly ProcessScenario[] = [fullNodeJoins, oneKeyTwice, releaseUpgrade, ...STANDBY_SCENARIOS];
 
 export async function loadProcessScenarios(entries: readonly ChaosEntry[]): Promise<readonly ProcessScenario[]> {
   const parts = await Promise.all(entries.map(({ chaos }) => chaos?.()));
