@@ -195,7 +195,7 @@ function executeNext(maker: Maker, height: Height, parentHash: BlockHash): Execu
   };
   const blockHash = hashHeader(header);
   const [isSigned, ballot] = [height > maker.signedFrom, payloadOf("vote", height - 1, parentHash)];
-  const { ed25519Seed } = (signers[header.proposer] as NodeIdentity).keys;
+  const { ed25519Seed } = keysOf(signers[header.proposer]);
   const block: Block = {
     header,
     parentCertificate: height === 1 ? undefined : isSigned ? certify(maker, ballot) : { ballot, ...UNSIGNED },
@@ -217,10 +217,15 @@ function payloadOf(kind: VotePayload["kind"], height: number, blockHash: BlockHa
 }
 
 /** Makes a certificate signed by all but the last validator. */
+function keysOf(signer: NodeIdentity | undefined): NonNullable<NodeIdentity["keys"]> {
+  assert(signer?.keys !== undefined, "the chain's validators have local keys");
+  return signer.keys;
+}
+
 function certify({ machine, signers }: Maker, ballot: VotePayload): Certificate {
   const { bls } = machine.identity;
   const message = voteSigningBytes(machine.domain, ballot);
-  const signature = bls.aggregate(signers.slice(0, -1).map(({ keys }) => bls.sign(keys.blsSecretKey, message)));
+  const signature = bls.aggregate(signers.slice(0, -1).map((signer) => bls.sign(keysOf(signer).blsSecretKey, message)));
   assert(signature !== undefined, "own signatures add up");
   return { ballot, signers: new Uint8Array(SIGNERS_BYTES).fill(2 ** (signers.length - 1) - 1, 0, 1), signature };
 }

@@ -8,7 +8,7 @@ import type { ValidatorOptions } from "./simulated_validator.ts";
 
 export function createWatchedQueue({ index: validator, host, onBuildable }: ValidatorOptions): InputQueue {
   const { scheduler, emit, validatorOf } = host;
-  return createInputQueue({ ...INPUT_QUEUE_LIMITS, isFollower: onBuildable !== undefined }, (input) => {
+  return createInputQueue({ ...INPUT_QUEUE_LIMITS, isFollower: () => onBuildable !== undefined }, (input) => {
     const peer = peerOf(input);
     const from = peer === undefined ? undefined : validatorOf(peer);
     if (from !== undefined)
