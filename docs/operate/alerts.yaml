@@ -32,6 +32,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has stopped signing for safety."
           action: Read its log and "Signing again" in docs/operate/restore.md before you restart it.
+      - alert: SignerUnreachable
+        expr: sealstone_signer_connected == 0
+        for: 30s
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.instance }} does not reach its signer, so it can neither vote nor take over."
+          action: Read its log and "Without the signer" in docs/operate/standby.md. It goes on by itself when the signer is back.
       - alert: StateDiverged
         expr: sealstone_diverged == 1
         labels: { severity: page }

@@ -4,7 +4,8 @@ import { code, pageOf, prose, requireDescriptions, sentence, table } from "./mar
 import { declaredMetrics } from "./node_surface.ts";
 
 const INTRODUCTION = `Every node serves these at \`GET /metrics\`, on its RPC port. A name ends with its unit. Counters and histograms
-  restart at 0 with the node. The metrics of sealed transactions, builders and the ledger exist only on chains that have them.
+  restart at 0 with the node. The metrics of sealed transactions, builders and the ledger exist only on chains that have them, and
+  those of a signer only on nodes that have one.
   [Monitoring](../operate/monitoring.md) has alert rules and a Grafana dashboard.`;
 const PROCESS = `The \`process_\` and \`nodejs_\` metrics are the defaults of [prom-client](https://github.com/siimon/prom-client). The
   event loop delay is measured from the first scrape on.`;

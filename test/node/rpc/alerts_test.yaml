@@ -216,3 +216,15 @@ tests:
           - { labels: '{alertname="Deleveraging",asset="2"}', value: 1 }
           - { labels: '{alertname="ProfitsFrozen"}', value: 1 }
           - { labels: '{alertname="LendingPoolBelowZero",asset="2"}', value: 1 }
+  - name: a node without its signer pages, but neither a standby nor a short outage does
+    interval: 15s
+    input_series:
+      - { series: 'sealstone_final_height{instance="a"}', values: 0+15x40 }
+      - { series: 'sealstone_signer_connected{instance="a"}', values: 1x20 0x20 }
+      - { series: 'sealstone_signer_connected{instance="b"}', values: 1x38 0 1 }
+      - { series: 'sealstone_signer_active{instance="b"}', values: 0x40 }
+    promql_expr_test:
+      - expr: count by (alertname, instance) (count_over_time(ALERTS{alertstate="firing"}[10m]))
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{alertname="SignerUnreachable",instance="a"}', value: 1 }

@@ -101,6 +101,8 @@ t.test("alerts and board: query only metrics that a node exports", async (t) => 
   const reported = new Set((await scrape({ usage: USAGE })).match(/^[a-z_\d]+|(?<=^# TYPE )sealstone_(margin|lending)_\w+/gm));
   // On chains with sealed transactions.
   reported.add("sealstone_unopened_blocks");
+  // With a remote signer.
+  reported.add("sealstone_signer_connected");
   for (const file of ["alerts.yaml", "board.json"]) {
     const asked = new Set(readFileSync(join(OPERATE, file), "utf8").match(/\b(sealstone|process|nodejs)_[a-z_\d]+/g));
     t.ok(asked.size > 3);
@@ -126,7 +128,7 @@ t.test("alerts and board: each rule is tested, cited headings exist, and rates f
 t.test("promtool: finds nothing wrong", { skip: hasPromtool ? false : "promtool is not installed" }, async (t) => {
   const text = (await scrape({ usage: USAGE })).replace(/^(# (HELP|TYPE) )?(nodejs|process)_.*\n/gm, "");
   t.equal(execFileSync("promtool", ["check", "metrics"], { input: text, encoding: "utf8" }), "");
-  t.match(execFileSync("promtool", ["check", "rules", join(OPERATE, "alerts.yaml")], { encoding: "utf8" }), /SUCCESS: 23 rules found/);
+  t.match(execFileSync("promtool", ["check", "rules", join(OPERATE, "alerts.yaml")], { encoding: "utf8" }), /SUCCESS: 24 rules found/);
   const tested = spawnSync("promtool", ["test", "rules", join(import.meta.dirname, "alerts_test.yaml")], { encoding: "utf8" });
   t.equal(tested.status, 0, `the alerts fire when they should ${tested.stderr}`);
 });
