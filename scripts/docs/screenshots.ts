@@ -39,7 +39,7 @@ const SVG_BYTES_MAX = 200_000;
 const TRADING_SVG = "trading-screen.svg";
 const TRADING_TITLE = "The trading screen: candles, the order book, the order ticket, and a position that the browser has verified";
 /** Candles of one second fill the chart in this time. */
-const CANDLES_MS = 70_000;
+const CANDLES_MS = 60_000;
 const CHAOS_TITLE = "The chaos console: a partition splits four validators into two groups, neither has a quorum, and the page says why";
 
 export async function takeScreenshots(options: ScreenshotOptions): Promise<void> {
@@ -181,13 +181,13 @@ async function openPosition(page: Page): Promise<void> {
   const bid = Number((await page.locator(".bids button").first().textContent())?.replaceAll(",", ""));
   await fieldOf(page, "Size").fill("0.5");
   await page.getByLabel("Take profit / Stop loss").check();
-  await fieldOf(page, "Take profit").fill((1.03 * bid).toFixed(0));
+  await fieldOf(page, "Take profit").fill((1.02 * bid).toFixed(0));
   await fieldOf(page, "Stop loss").fill((0.98 * bid).toFixed(0));
   await page.getByRole("button", { name: /^Buy \w/ }).click();
   await page.getByText(/^Filled /).waitFor();
   await page.getByLabel("Take profit / Stop loss").uncheck();
   await page.getByRole("button", { name: "Limit", exact: true }).click();
-  await fieldOf(page, "Limit price").fill((0.998 * bid).toFixed(0));
+  await fieldOf(page, "Limit price").fill((0.996 * bid).toFixed(0));
   await fieldOf(page, "Size").fill("0.25");
   await page.getByRole("button", { name: /^Buy \w/ }).click();
   await page.getByRole("tab", { name: "Open orders (3)" }).waitFor();

@@ -1,6 +1,9 @@
 /** A testnet for pictures of the trading screen: two perpetuals with calm prices, deep books and steady trades. The testnet's own workload
- *  is made for liquidations, and its prices jump every few seconds. */
+ *  is made for liquidations, and its prices jump. */
 
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { ClientError, createClient, margin, markets, testnetAccount } from "../../client/index.ts";
 import { placeOrder, quoteLayer } from "../../client/market_operations.ts";
@@ -13,11 +16,17 @@ const CONTRACTS = [
 ] as const;
 const LAYERS = 16;
 const SUBACCOUNT = 1;
+const PRICE_SECONDS = 900;
 const STEP_MS = 200;
 
 export async function startShowcase(): Promise<{ readonly testnet: Testnet } & AsyncDisposable> {
   await using stack = new AsyncDisposableStack();
-  const testnet = stack.use(await startTestnet({ name: "local", validators: 1, module: "margin", feeds: CONTRACTS.length, port: 0 }));
+  const folder = stack.adopt(mkdtempSync(join(tmpdir(), "sealstone-prices-")), (path) => rmSync(path, { recursive: true }));
+  const prices = join(folder, "prices.csv");
+  writeFileSync(prices, calmPrices());
+  const testnet = stack.use(
+    await startTestnet({ name: "local", validators: 1, module: "margin", feeds: CONTRACTS.length, prices, port: 0 }),
+  );
   const clientOf = (index: number) =>
     createClient({ url: testnet.url, account: testnetAccount(index) })
       .use(margin)
@@ -53,6 +62,15 @@ export async function startShowcase(): Promise<{ readonly testnet: Testnet } & A
   });
   const kept = stack.move();
   return { testnet, [Symbol.asyncDispose]: () => kept.disposeAsync() };
+}
+
+/** A price for each second: slow waves with some noise, which stay within 1 % of where they began. */
+function calmPrices(): string {
+  const rows = Array.from({ length: PRICE_SECONDS }, (_, second) => {
+    const factor = 1 + 0.003 * Math.sin(second / 23) + 0.0012 * Math.sin(second / 4.7) + 0.0008 * Math.random();
+    return [new Date(Date.UTC(2026, 0, 1, 0, 0, second)).toISOString(), (60_000 * factor).toFixed(2), (3_000 * factor).toFixed(2)].join();
+  });
+  return ["time,btc,eth", ...rows].join("\n");
 }
 
 /** Small sizes are the most common. */

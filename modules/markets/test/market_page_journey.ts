@@ -70,6 +70,14 @@ async function checkOrders(t: Test, page: Page): Promise<void> {
   await page.getByRole("button", { name: /^Cancel limit buy of 2\.0+ ETH\/USD at 7\.0+$/ }).click();
   await page.getByText("No open orders.").waitFor();
   t.pass("after a reload the borrowed account can still cancel its order");
+  await page.getByRole("button", { name: "Transfer" }).click();
+  await page.getByRole("combobox", { name: "Asset" }).selectOption("ETH");
+  await page.getByRole("combobox", { name: "From" }).selectOption("spot");
+  await page.getByLabel("Amount").fill("0.001");
+  await page.getByRole("button", { name: "Move" }).click();
+  await page.getByText("Moved 0.001 ETH from Spot to Main account.").waitFor();
+  t.pass("a transfer opens the main account in an asset that it never had");
+  await page.keyboard.press("Escape");
   await page.getByRole("tab", { name: "Trades" }).click();
   await page.getByRole("table", { name: "Trades" }).getByRole("rowheader").first().waitFor();
 }

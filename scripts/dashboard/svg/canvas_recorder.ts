@@ -21,8 +21,7 @@ const rectangle = (x = 0, y = 0, width = 0, height = 0): string =>
 const SEGMENTS: Readonly<Record<string, (...values: number[]) => string>> = {
   moveTo: (x, y) => `M${point(x, y)}`,
   lineTo: (x, y) => `L${point(x, y)}`,
-  // Only the corners of labels are arcs, and those end at their second point.
-  arcTo: (cornerX, cornerY, x, y) => `Q${point(cornerX, cornerY)} ${point(x, y)}`,
+  roundRect: rectangle,
   rect: rectangle,
   closePath: () => "z",
 };

@@ -108,7 +108,7 @@ async function checkFirstSteps(t: Test, page: Page): Promise<void> {
   t.match(await page.locator(".account .failed").textContent(), "Failed: subaccount not found. Post collateral first.");
   await openPage(page, "Markets");
   await button("Deposit USD").click();
-  await page.getByRole("row", { name: /^USD Spot 10,000\.00/ }).waitFor();
+  await page.locator(".holdings tr", { hasText: /^USDSpot10,000\.00/ }).waitFor();
   await page.getByRole("heading", { level: 1 }).getByRole("button").click();
   t.match(await page.getByRole("table", { name: "Markets" }).textContent(), /\/USD.*-PERP|-PERP.*\/USD/, "one list has both kinds");
   await page.keyboard.press("Escape");
