@@ -24,6 +24,7 @@ export const ON_DENO: readonly string[] = [
   "test/node/operator/validator_process.test.ts",
   "test/node/orders/",
   "test/node/rpc/events.test.ts",
+  "test/node/signer/",
   "test/p2p/mixed.test.ts",
   "test/p2p/network.test.ts",
   "test/p2p/two_nodes.test.ts",

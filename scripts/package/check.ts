@@ -53,6 +53,8 @@ export async function checkPackage(nodeVersion: string): Promise<void> {
     requireManual(join(folder, "node_modules", "sealstone"));
     const installed = join(folder, "node_modules", "sealstone", "dist", "scripts", "sealstone.js");
     run(runtime, [installed, "testnet", "--duration", "3", "--load", "20"]);
+    // This loads all that a running signer imports.
+    run(runtime, [installed, "signer", "--help"]);
     writeFileSync(join(folder, "program.mjs"), PROGRAM);
     run(runtime, [join(folder, "program.mjs")]);
     requirePeersFolder(

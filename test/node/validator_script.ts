@@ -1,4 +1,4 @@
-/** Runs scripts/validator.ts or scripts/builder.ts as its own process, on the runtime of the test. */
+/** Runs scripts/validator.ts, builder.ts or signer.ts as its own process, on the runtime of the test. */
 
 import { spawn } from "node:child_process";
 import process from "node:process";
@@ -20,6 +20,7 @@ export const runValidatorScript = (arguments_: readonly string[], onLine?: OnLin
   runScript("validator", arguments_, onLine);
 export const runBuilderScript = (arguments_: readonly string[], onLine?: OnLine): Promise<Ended> =>
   runScript("builder", arguments_, onLine);
+export const runSignerScript = (arguments_: readonly string[], onLine?: OnLine): Promise<Ended> => runScript("signer", arguments_, onLine);
 
 function runScript(name: string, arguments_: readonly string[], onLine: OnLine = async () => undefined): Promise<Ended> {
   const runtime = process.versions.deno === undefined ? [] : ["run", "-A"];
