@@ -55,7 +55,7 @@ async function nodeCheckpoint(options: NodeChoice, { finalHeight: height, finalH
 }
 
 /** The time is that of the node's newest block, since the node may be behind. The set is asked for afterwards, so it is no older than that. */
-async function clientCheckpoint(options: NodeChoice, height: number): Promise<Checkpoint> {
+export async function clientCheckpoint(options: NodeChoice, height: number): Promise<Checkpoint> {
   const { timeMs } = await fetchAs(options, `blocks/${height}`, blockSchema);
   return { ...(await fetchAs(options, "members", membersSchema)), timeMs };
 }

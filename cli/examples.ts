@@ -37,6 +37,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     "account balance --seed-file alice.seed --json",
   ],
   query: ["query status", "query block 12", "query account ACCOUNT --asset 1", "query history ACCOUNT --count 10"],
+  site: ["site preview --serve", "site public --venue venue.yaml", "site public --url https://trade.example --nodes https://rpc.example"],
   store: ["store info data"],
   "store info": ["store info data"],
   "store check": ["store check data"],

@@ -81,6 +81,7 @@ export async function initNetwork(directory: string, options: InitOptions): Prom
       }),
     accountFiles: chain.files,
     ...founded?.deployed,
+    origins: founded?.venue.site.url === undefined ? undefined : [founded.venue.site.url],
   });
   const { genesis } = written;
   const chainId = chainIdOf(genesis);

@@ -33,6 +33,7 @@ import { addModule } from "./module.ts";
 import { addNetwork } from "./network.ts";
 import { addPay } from "./pay.ts";
 import { addQuery } from "./query.ts";
+import { addSite } from "./site.ts";
 import { addStore } from "./store.ts";
 import { addUpgrade } from "./upgrade.ts";
 import { addWatch } from "./watch.ts";
@@ -78,7 +79,7 @@ export function createProgram(ending: Ending, options: readonly OptionTable[], m
   const about = "create an account, show its balances, or get test funds";
   const account = program.command("account").summary(about).description(about);
   for (const add of [addKeys, addBalance, addFaucet]) add(account);
-  for (const add of [addInit, addPay, addModule, addQuery, addWatch, addUpgrade, addWhy, addCheckpoint, addStore, addInstall])
+  for (const add of [addInit, addPay, addModule, addQuery, addWatch, addUpgrade, addWhy, addCheckpoint, addSite, addStore, addInstall])
     add(program, ending);
   for (const { table = {}, add } of modules) {
     addTable(program, table, ending);

@@ -1,4 +1,4 @@
-/** The dashboard's built files, read once. In a checkout they are built on the first request, and rebuilt if a source file is newer. */
+/** The built files of the dashboard, read once, and of the customers' site. In a checkout they are built on the first request, and rebuilt if a source file is newer. */
 
 import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
@@ -24,6 +24,8 @@ export type PageFiles = ReadonlyMap<string, PageFile>;
 
 const SOURCE = join(PROJECT_ROOT, "scripts", "dashboard");
 export const BUILT = join(PROJECT_ROOT, "client", "dashboard", "built");
+const SITE_SOURCE = join(SOURCE, "site");
+const BUILT_SITE = `${BUILT}_site`;
 /** The folders with the dashboard's sources. */
 const PARTS = ["client", "crypto", "modules", "scripts/dashboard", "types", "package-lock.json"];
 const BUILD_MS_MAX = 120_000;
@@ -46,7 +48,7 @@ export function loadPage(): Promise<PageFiles> {
 }
 
 async function load(): Promise<PageFiles> {
-  if (isStale()) await buildPage(BUILT);
+  if (isStale(BUILT)) await buildPage(BUILT);
   const files = readdirSync(BUILT, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
   return new Map(
     files.map((entry) => {
@@ -66,10 +68,16 @@ function fileOf(name: string, bytes: Uint8Array<ArrayBuffer>): PageFile {
   };
 }
 
+/** The folder with the files of the customers' site. Rejects with CommandFailure if they are missing and cannot be built. */
+export async function builtSite(): Promise<string> {
+  if (isStale(BUILT_SITE)) await buildSite(BUILT_SITE);
+  return BUILT_SITE;
+}
+
 /** The npm package has no sources and ships the built files. */
-function isStale(): boolean {
+function isStale(built: string): boolean {
   if (!existsSync(join(SOURCE, "index.html"))) return false;
-  const builtMs = statSync(join(BUILT, "index.html"), { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  const builtMs = statSync(join(built, "index.html"), { throwIfNoEntry: false })?.mtimeMs ?? 0;
   return PARTS.some((part) => newestMs(join(PROJECT_ROOT, part)) > builtMs);
 }
 
@@ -81,13 +89,16 @@ function newestMs(path: string): number {
   return Math.max(path === dirname(BUILT) ? 0 : stats.mtimeMs, ...names.map((name) => newestMs(join(path, name))));
 }
 
+export const buildPage = (target: string): Promise<void> => build({ source: SOURCE, target, what: "the dashboard" });
+export const buildSite = (target: string): Promise<void> => build({ source: SITE_SOURCE, target, what: "the site" });
+
 /** Several processes may build at once, so each builds in a temporary directory and then moves it to the target. */
-export async function buildPage(target: string): Promise<void> {
+async function build({ source, target, what }: Readonly<Record<"source" | "target" | "what", string>>): Promise<void> {
   const beside = `${target}-${process.pid}`;
   const vite = join(PROJECT_ROOT, "node_modules", "vite", "bin", "vite.js");
   const options = ["--base", "./", "--outDir", beside, "--emptyOutDir", "--target", "es2024", "--logLevel", "warn"];
   try {
-    await promisify(execFile)(process.execPath, scriptArgs(OWN_RUNTIME, vite, ["build", SOURCE, ...options]), {
+    await promisify(execFile)(process.execPath, scriptArgs(OWN_RUNTIME, vite, ["build", source, ...options]), {
       cwd: PROJECT_ROOT,
       timeout: BUILD_MS_MAX,
     });
@@ -95,7 +106,7 @@ export async function buildPage(target: string): Promise<void> {
     renameSync(beside, target);
   } catch (cause) {
     const advice = "it needs the development packages: npm ci";
-    throw new CommandFailure("environment", `the dashboard cannot be built (${messageOf(cause).slice(0, 2_000)}); ${advice}`, { cause });
+    throw new CommandFailure("environment", `${what} cannot be built (${messageOf(cause).slice(0, 2_000)}); ${advice}`, { cause });
   } finally {
     rmSync(beside, { recursive: true, force: true, maxRetries: 5 });
   }

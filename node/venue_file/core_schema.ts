@@ -3,6 +3,7 @@
 import { GENESIS_ASSETS_MAX, VALIDATORS_MAX } from "../../types/limits.ts";
 import { chainName, DEFAULT_PARAMETERS } from "../config/genesis_file.ts";
 import * as field from "./fields.ts";
+import { siteSchema } from "./site_schema.ts";
 
 export const ISSUER = "issuer";
 export const VALIDATORS_DEFAULT = 4;
@@ -55,4 +56,5 @@ export const CORE_SHAPE = {
   assets: field.named(field.SYMBOL, asset, GENESIS_ASSETS_MAX).prefault({ USD: {} }).describe("The assets, by their symbols."),
   accounts: field.named(field.NAME, account, ACCOUNTS_MAX).prefault({}).describe("The accounts, by names of your choice."),
   chain: chain.prefault({}).describe("Transaction fees, deposits and the encrypted mempool."),
+  site: siteSchema.prefault({}).describe("The site for customers that `sealstone site` writes. It is no part of the chain."),
 };

@@ -43,6 +43,14 @@ accounts:
   signer-3: {}
 `,
     ...sections,
+    `# The site on which customers trade, for "npx sealstone site public --venue venue.yaml".
+# Their accounts are derived from its address, so choose one that you will keep.
+# site:
+#   url: https://trade.example
+#   nodes: [https://rpc-1.example, https://rpc-2.example]
+#   name: Example Exchange
+#   colour: "#0b7a75"
+`,
     `# Further modules, each with those parameters that are not to have the default. Among them are
 ${names}modules:
   # options: {}

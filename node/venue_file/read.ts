@@ -115,7 +115,7 @@ function resolve(given: Given, known: readonly KnownModule[], options: VenueOpti
     const planned = { id: api.id, version: api.version, declaration: declarationHashOf(api), parameters: bytes };
     modules.push({ ...result, api, key: section?.key, planned });
   }
-  return { name, validators, hosts, parameters, assets, accounts: accounts.list(scope), modules };
+  return { name, validators, hosts, parameters, assets, accounts: accounts.list(scope), modules, site: given.site };
 }
 
 /** VF6: by symbol, the accounts of the modules that issue an asset. */

@@ -7,6 +7,7 @@ import type { NamedAsset } from "../../types/markets/listing.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
 import type { PlannableEntry } from "../config/named_modules.ts";
+import type { SiteSettings } from "./site_schema.ts";
 
 export interface Venue {
   readonly name: string;
@@ -18,6 +19,7 @@ export interface Venue {
   readonly accounts: readonly VenueAccount[];
   /** Those that the file names or that these need, in their latest versions and in the order of the module list. */
   readonly modules: readonly VenueModule[];
+  readonly site: SiteSettings;
 }
 
 export interface VenueAsset extends NamedAsset {

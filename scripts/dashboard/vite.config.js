@@ -45,15 +45,15 @@ const withoutChartLogo = {
 const WORKER_URL = 'new URL("./worker.ts", import.meta.url)';
 
 /** Vite would build the worker by itself. As a chunk of the page's build it shares the schemas and the route declarations with the page. */
-const workerAsChunk = {
+const workerAsChunk = (folder) => ({
   name: "worker-as-chunk",
   enforce: "pre",
   transform(code) {
     if (!code.includes(WORKER_URL)) return undefined;
-    const chunk = this.emitFile({ type: "chunk", id: fileOf("./worker.ts"), name: "worker" });
+    const chunk = this.emitFile({ type: "chunk", id: fileOf(`${folder}/worker.ts`), name: "worker" });
     return code.replace(WORKER_URL, `import.meta.ROLLUP_FILE_URL_${chunk}`);
   },
-};
+});
 
 /** Only a node uses the descriptions and error texts of route declarations. */
 const withoutDescriptions = {
@@ -106,16 +106,16 @@ const isLazy = ({ isDynamicEntry, moduleIds }) => isDynamicEntry || moduleIds.so
 
 /** Left alone, the bundler makes a chunk for each combination of pages that shares code, and many small files compress badly. What every
  *  visitor loads is therefore put into three: what the page imports, what the worker imports, and what both do. */
-function firstLoadChunkOf(id, context) {
+function firstLoadChunkOf(id, context, folder) {
   const isImportedBy = (entry, importersOf) => {
     const reached = new Set([id]);
     // The loop also visits what it adds.
     for (const each of reached) for (const importer of importersOf(context.getModuleInfo(each))) reached.add(importer);
     return id !== fileOf(entry) && reached.has(fileOf(entry));
   };
-  const isOfPage = isImportedBy("./main.ts", ({ importers }) => importers);
+  const isOfPage = isImportedBy(`${folder}/main.ts`, ({ importers }) => importers);
   // What the worker loads later counts too, because the page's chunk needs a document.
-  const isOfWorker = isImportedBy("./worker.ts", ({ importers, dynamicImporters }) => [...importers, ...dynamicImporters]);
+  const isOfWorker = isImportedBy(`${folder}/worker.ts`, ({ importers, dynamicImporters }) => [...importers, ...dynamicImporters]);
   return isOfPage ? (isOfWorker ? "common" : "views") : isOfWorker ? "proofs" : null;
 }
 
@@ -125,17 +125,18 @@ const TRADING_TERMS = {
   test: /\/(client\/market_preview|margin\/client\/(terms|views)|margin\/wire\/(contracts|fee_tiers|query_outputs))\.ts$/,
 };
 
-export default {
+/** `folder` has the page's `main.ts` and `worker.ts`, and is relative to this file. */
+export const settingsOf = ({ folder, plugins }) => ({
   oxc: { jsx: { runtime: "automatic", importSource: "preact" } },
   plugins: [
-    workerAsChunk,
+    workerAsChunk(folder),
     withoutTrees,
     withoutPlotHelpers,
     withoutChartLogo,
     withoutDescriptions,
     withoutHints,
     withoutConstantChecks,
-    withoutUnusedMethods,
+    ...plugins,
   ],
   build: {
     modulePreload: { polyfill: false, resolveDependencies: (_file, files, { hostType }) => (hostType === "html" ? files : []) },
@@ -145,7 +146,10 @@ export default {
       output: {
         // The prefix marks the files that are loaded on demand.
         chunkFileNames: (chunk) => `assets/${isLazy(chunk) ? "lazy-" : ""}[name]-[hash].js`,
-        codeSplitting: { includeDependenciesRecursively: false, groups: [{ name: firstLoadChunkOf, tags: ["$initial"] }, TRADING_TERMS] },
+        codeSplitting: {
+          includeDependenciesRecursively: false,
+          groups: [{ name: (id, context) => firstLoadChunkOf(id, context, folder), tags: ["$initial"] }, TRADING_TERMS],
+        },
       },
       treeshake: { propertyReadSideEffects: false, manualPureFunctions: ["defineCodec", "eitherCodec", "ssz", "defineRoute"] },
     },
@@ -157,4 +161,6 @@ export default {
       { find: /^\.\/runtime_(bls|sealer|packages)\.ts$/, replacement: fileOf("./portable_crypto.ts") },
     ],
   },
-};
+});
+
+export default settingsOf({ folder: ".", plugins: [withoutUnusedMethods] });

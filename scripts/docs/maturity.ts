@@ -51,6 +51,7 @@ const OTHER_PARTS: readonly OtherPart[] = [
   ["the SDK", "build/client", "beta"],
   ["applications", "build/applications", "beta"],
   ["the dashboard", "build/dashboard", "beta"],
+  ["the customers' site", "venue/site", "beta"],
   ["the gateway", "build/gateway", "beta"],
   ["CCXT", "build/ccxt", "beta"],
   ["FIX", "build/fix", "beta"],

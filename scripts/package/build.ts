@@ -5,7 +5,7 @@ import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:f
 import { join, resolve, sep } from "node:path";
 import process from "node:process";
 import { PROJECT_ROOT } from "../../node/command/runtimes.ts";
-import { buildPage } from "../../node/dashboard/files.ts";
+import { buildPage, buildSite } from "../../node/dashboard/files.ts";
 
 export const TARGET = join(PROJECT_ROOT, "dist");
 const ASSETS = [".as", ".rs", ".sol", ".toml", ".yaml", ".css", ".js", ".html", ".schema.json"];
@@ -30,6 +30,7 @@ export async function buildPackage(): Promise<void> {
     if (file.endsWith(".js")) adapt(join(TARGET, file));
   }
   await buildPage(join(TARGET, "client", "dashboard", "built"));
+  await buildSite(join(TARGET, "client", "dashboard", "built_site"));
   const { name, version } = JSON.parse(readFileSync(join(PROJECT_ROOT, "package.json"), "utf8")) as Record<"name" | "version", string>;
   writeFileSync(join(TARGET, "package.json"), `${JSON.stringify({ name, version, type: "module" }, undefined, 2)}\n`);
 }

@@ -55,6 +55,7 @@ export async function checkPackage(nodeVersion: string): Promise<void> {
     run(runtime, [installed, "testnet", "--duration", "3", "--load", "20"]);
     // This loads all that a running signer imports.
     run(runtime, [installed, "signer", "--help"]);
+    assert(existsSync(join(installed, "..", "..", "client", "dashboard", "built_site", "index.html")), "the package has the built site");
     writeFileSync(join(folder, "program.mjs"), PROGRAM);
     run(runtime, [join(folder, "program.mjs")]);
     requirePeersFolder(

@@ -39,7 +39,7 @@ const MAY_IMPORT: Readonly<Record<string, { readonly values: readonly string[]; 
   "node/cli": { values: [...UP_TO_NODE, "client"], typesOnly: [] },
   simulator: { values: [...UP_TO_NODE, "client"], typesOnly: [] },
   testnet: { values: [...UP_TO_NODE, "client", "simulator"], typesOnly: [] },
-  "client/dashboard": { values: ["types", "client"], typesOnly: [] },
+  "client/dashboard": { values: ["types", "crypto", "client"], typesOnly: [] },
   modules: { values: [...UP_TO_NODE, "node/cli", "simulator", "testnet"], typesOnly: [] },
   integrations: { values: ["types", "crypto", "client", "node/command", "node", "node/cli", "testnet"], typesOnly: [] },
   // The large commands are scripts, which the command line lists. The examples use the package's entries.

@@ -44,6 +44,8 @@ export interface NewNetwork {
   readonly programsOf?: (chainId: ChainId) => readonly NetworkProgram[];
   /** The names of the optional peer dependencies that those programs need. */
   readonly peers?: readonly string[];
+  /** The web pages that may use the nodes. */
+  readonly origins?: readonly string[] | undefined;
   /** Each runs between cluster 0 and the cluster `peer`. */
   readonly services?: readonly (Omit<PlacedService, "nodes"> & { readonly peer: number })[];
 }
@@ -92,6 +94,7 @@ export async function writeDeployment(target: Target & SignaturesChoice, network
     source: target.source,
     usesIpv6: target.usesIpv6,
     signatures: target.signatures,
+    origins: network.origins,
   });
   try {
     mkdirSync(directory, { recursive: true, mode: 0o700 });

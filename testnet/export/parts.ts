@@ -21,6 +21,8 @@ export interface NetworkParts extends SignaturesChoice {
   readonly programs?: readonly PlacedProgram[] | undefined;
   /** The names of the optional peer dependencies that the validators and programs need. */
   readonly peers?: readonly string[] | undefined;
+  /** The web pages that may use the nodes. */
+  readonly origins?: readonly string[] | undefined;
 }
 
 /** A command of `sealstone` that runs beside a validator, such as a price reporter or a witness. It keeps no data. */
@@ -71,7 +73,11 @@ export interface NodeSettings {
   readonly historyGb?: number;
 }
 
-export function configurationOf(own: PlacedValidator, { validators: all, signatures }: NetworkParts, settings: NodeSettings): string {
+export function configurationOf(
+  own: PlacedValidator,
+  { validators: all, signatures, origins }: NetworkParts,
+  settings: NodeSettings,
+): string {
   const { rpcHost, listen, historyGb = HISTORY_GB_DEFAULT, ...paths } = settings;
   const config: ConfigFile = {
     ...paths,
@@ -81,7 +87,7 @@ export function configurationOf(own: PlacedValidator, { validators: all, signatu
     peers: all
       .filter((other) => other !== own && other.cluster === own.cluster)
       .map((other) => ({ validator: other.validator, addresses: [addressOf(other)] })),
-    rpc: { host: rpcHost, port: own.rpcPort },
+    rpc: { host: rpcHost, port: own.rpcPort, origins: origins && [...origins] },
     history: historyGb,
     signatures,
   };

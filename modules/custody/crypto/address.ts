@@ -1,15 +1,10 @@
 /** EVM addresses as people write them, with the checksum of EIP-55. */
 
-import { keccak_256 } from "@noble/hashes/sha3.js";
+import { checksummed } from "../../../crypto/evm_address.ts";
 import { InputError } from "../../../types/assets/units.ts";
-import { asciiBytes, toHex } from "../../../types/bytes.ts";
 import type { EvmAddress } from "../wire/terms.ts";
 
-export function checksummed(address: EvmAddress): EvmAddress {
-  const digits = address.slice(2).toLowerCase();
-  const hash = toHex(keccak_256(asciiBytes(digits)));
-  return `0x${digits.replace(/[a-f]/g, (digit, at: number) => (hash.charAt(at) >= "8" ? digit.toUpperCase() : digit))}`;
-}
+export { checksummed };
 
 /** Returns the address in lower case. Throws InputError, also for the zero address and for mixed case with a wrong checksum. */
 export function parseAddress(given: unknown, name: string): EvmAddress {

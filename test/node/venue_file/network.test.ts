@@ -64,6 +64,12 @@ t.test("the file of init --venue gives a network with all its modules, keys and 
   );
 });
 
+t.test("the nodes admit the origin of the file's site", async (t) => {
+  const { network, path } = await init({ venue: fileOf("validators: 1\nsite: { url: trade.example }") });
+  const { rpc } = JSON.parse(readFileSync(path(network.files.find((file) => file.endsWith("config.json"))), "utf8"));
+  t.same(rpc.origins, ["https://trade.example"]);
+});
+
 t.test("the file's hosts get the reporters, except one that has a key of its own", async (t) => {
   const venue = fileOf(
     `hosts: [203.0.113.1, 203.0.113.2]\naccounts: { reporter-2: { id: ${idOf("other")} } }\nfeeds: { prices: { BTC/USD: } }`,

@@ -1,0 +1,22 @@
+/** What the site's tasks in the worker share: a client that fails over among the venue's nodes, and failures as results. */
+
+import { type Client, createClient } from "../../modules/client.ts";
+import { ClientError } from "../../modules/errors.ts";
+import { signerOf } from "../proof/signer_of.ts";
+import type { SigningKey } from "../proof/signing_key.ts";
+import type { Node } from "../proof/worker.ts";
+import type { Done } from "../session.ts";
+
+export const clientOf = ({ urls, chainId, checkpoint }: Node, key: SigningKey | undefined): Client =>
+  createClient({ url: urls, chainId, checkpoint, account: key && signerOf(key), orderLinks: false });
+
+export async function doneOf<Result extends Done>(work: Promise<Result>): Promise<Result | Done> {
+  try {
+    return await work;
+  } catch (error) {
+    if (!(error instanceof ClientError)) throw error;
+    if (error.mayHappenUntil !== "never")
+      return { isDone: false, text: "No node has confirmed it yet, and it may still happen. Check your balance before you try again." };
+    return { isDone: false, text: error.reason === "unanswered" ? "No node responds. Try again in a moment." : error.message };
+  }
+}

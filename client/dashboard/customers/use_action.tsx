@@ -1,0 +1,24 @@
+/** The state of a button's action: it runs once at a time, and its outcome is announced. */
+
+import { useRef, useState } from "preact/hooks";
+import type { Done } from "../session.ts";
+import { messageOf } from "./login_error.ts";
+
+export function useAction() {
+  const [state, setState] = useState<Done | "running" | undefined>(undefined);
+  const isRunning = useRef(false);
+  async function start(action: () => Promise<Done>): Promise<void> {
+    if (isRunning.current) return;
+    isRunning.current = true;
+    setState("running");
+    setState(await action().catch((error: unknown) => ({ isDone: false, text: messageOf(error) })));
+    isRunning.current = false;
+  }
+  const done = typeof state === "object" ? state : undefined;
+  const outcome = (
+    <p role="status" class={done?.isDone === false ? "outcome failed" : "outcome"}>
+      {done?.text}
+    </p>
+  );
+  return { isBusy: state === "running", outcome, run: (action: () => Promise<Done>): void => void start(action) };
+}

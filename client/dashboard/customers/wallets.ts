@@ -1,0 +1,76 @@
+/** LG1: finds the browser's wallets by EIP-6963, and derives the seed from a wallet's signature (LG2). */
+
+import { checksummed } from "../../../crypto/evm_address.ts";
+import { loginText, seedOfSignature } from "../../../crypto/login_seed.ts";
+import { asciiBytes, toHex } from "../../../types/bytes.ts";
+import { createStore, type Store } from "../store.ts";
+import { LoginError, messageOf } from "./login_error.ts";
+
+/** EIP-1193 */
+export interface Provider {
+  request(request: { readonly method: string; readonly params?: readonly unknown[] }): Promise<unknown>;
+}
+
+export interface Wallet {
+  /** Such as "io.metamask". It finds the wallet again after a reload. */
+  readonly rdns: string;
+  readonly name: string;
+  /** A data URI. */
+  readonly icon: string | undefined;
+  readonly provider: Provider;
+}
+
+const WALLETS_MAX = 32;
+const NAME_LENGTH_MAX = 40;
+/** EIP-1193 */
+const DECLINED = 4_001;
+const ALREADY_ASKED = -32_002;
+/** The browsers inside some mobile wallets announce nothing, and only set `window.ethereum`. */
+const UNANNOUNCED = "window.ethereum";
+
+export const wallets: Store<readonly Wallet[]> = createStore([]);
+
+export function findWallets(): void {
+  const { ethereum } = globalThis as { readonly ethereum?: Provider };
+  if (typeof ethereum?.request === "function")
+    wallets.set([{ rdns: UNANNOUNCED, name: "Browser wallet", icon: undefined, provider: ethereum }]);
+  addEventListener("eip6963:announceProvider", (event) => {
+    const { info, provider } = Object((event as CustomEvent<unknown>).detail) as { info?: Partial<Wallet>; provider?: Provider };
+    const { rdns, name, icon } = info ?? {};
+    if (typeof rdns !== "string" || typeof name !== "string" || typeof provider?.request !== "function") return;
+    const wallet = { rdns, name: name.slice(0, NAME_LENGTH_MAX), icon: `${icon}`.startsWith("data:image/") ? icon : undefined, provider };
+    const others = wallets.value.filter((each) => each.rdns !== rdns && each.rdns !== UNANNOUNCED);
+    wallets.set([...others, wallet].slice(0, WALLETS_MAX));
+  });
+  dispatchEvent(new Event("eip6963:requestProvider"));
+}
+
+const isAddress = (text: string): boolean => /^0x[\da-f]{40}$/i.test(text);
+
+/** Connects the wallet, and returns its addresses in EIP-55 form, the selected one first. Throws LoginError. */
+export async function addressesOf(wallet: Wallet): Promise<readonly [string, ...string[]]> {
+  const listed = await ask(wallet, { method: "eth_requestAccounts" });
+  const [first, ...others] = (Array.isArray(listed) ? listed : []).map(String).filter(isAddress).map(checksummed);
+  if (first === undefined) throw new LoginError(`${wallet.name} shares no address. Unlock it, and try again.`);
+  return [first, ...others];
+}
+
+/** One prompt. Returns the seed as hex. Throws LoginError. */
+export async function seedOfWallet(wallet: Wallet, login: { readonly origin: string; readonly address: string }): Promise<string> {
+  const text = loginText(login);
+  const signature = await ask(wallet, { method: "personal_sign", params: [`0x${toHex(asciiBytes(text))}`, login.address] });
+  const seed = seedOfSignature({ text, address: login.address, signature: `${signature}` });
+  if (seed !== undefined) return toHex(seed);
+  throw new LoginError(`${wallet.name} did not sign with the key of its address, as is usual for a smart wallet. Use a passkey instead.`);
+}
+
+async function ask({ name, provider }: Wallet, request: Parameters<Provider["request"]>[0]): Promise<unknown> {
+  try {
+    return await provider.request(request);
+  } catch (cause) {
+    const { code } = Object(cause) as { readonly code?: unknown };
+    if (code === DECLINED) throw new LoginError(`You declined the request in ${name}.`);
+    if (code === ALREADY_ASKED) throw new LoginError(`${name} still shows an earlier request. Answer that one first.`);
+    throw new LoginError(`${name} refused: ${messageOf(cause)}`);
+  }
+}

@@ -1,0 +1,106 @@
+/** The deposit form. A wallet pays: the login's own, or any that a passkey's user connects for it. */
+
+import { useState } from "preact/hooks";
+import { WalletChoice } from "../../../../client/dashboard/customers/login_dialog.tsx";
+import { SaveSeed } from "../../../../client/dashboard/customers/save_seed.tsx";
+import { connectedWallet } from "../../../../client/dashboard/customers/secrets.ts";
+import { useAction } from "../../../../client/dashboard/customers/use_action.tsx";
+import { addressesOf, type Wallet } from "../../../../client/dashboard/customers/wallets.ts";
+import type { Done } from "../../../../client/dashboard/session.ts";
+import { custodyWallet, type WalletDeposit } from "../../client/wallet.ts";
+import { checksummed } from "../../crypto/address.ts";
+import { AmountField } from "./amount_field.tsx";
+import { moneyOf, shortAddress, type TransfersContext, unitsOf } from "./context.ts";
+import { chainNameOf, type Payer } from "./evm_side.ts";
+import { depositStages, Stages } from "./stages.tsx";
+
+export function Deposit({ context, onPayer }: { readonly context: TransfersContext; readonly onPayer: (payer: Payer) => void }) {
+  const { session, login, terms, asset, payer, times } = context;
+  const { run, outcome } = useAction();
+  const connect = async (wallet: Wallet): Promise<Done> => {
+    onPayer({ wallet, address: (await addressesOf(wallet))[0] });
+    return { isDone: true, text: "" };
+  };
+  // LG3
+  if (login.mustSaveSeed)
+    return (
+      <div class="transfer-form">
+        <p>Save your account's seed before the first deposit. If your passkey is ever deleted, only the seed can reach your money.</p>
+        <SaveSeed session={session} />
+      </div>
+    );
+  return (
+    <div class="transfer-form">
+      {payer === undefined ? (
+        <>
+          <p>
+            Choose a wallet that holds {asset.symbol} on {chainNameOf(terms)}. It only pays, and gets no access to your account.
+          </p>
+          <WalletChoice onChoice={(wallet) => run(() => connect(wallet))} />
+          {outcome}
+        </>
+      ) : (
+        <DepositForm context={context} payer={payer} />
+      )}
+      <Stages stages={depositStages(terms, times)} />
+      <details>
+        <summary>Deposit from another device</summary>
+        <p>
+          On {chainNameOf(terms)}, approve the contract <code>{checksummed(terms.contract)}</code> for the amount, and call its function{" "}
+          <code>deposit</code> with the account <code>0x{login.account}</code>.
+        </p>
+        <p class="warn">Tokens that are simply sent to the contract, as from an exchange, are lost.</p>
+      </details>
+    </div>
+  );
+}
+
+function DepositForm({ context, payer }: { readonly context: TransfersContext; readonly payer: Payer }) {
+  const { login, terms, asset, evm, sent } = context;
+  const [text, setText] = useState("");
+  const [step, setStep] = useState("");
+  const { run, isBusy, outcome } = useAction();
+  const { wallet, address } = payer;
+
+  async function deposit(): Promise<Done> {
+    const amount = unitsOf(asset, text);
+    setStep(`Confirm in ${wallet.name}…`);
+    await connectedWallet({ type: "wallet", rdns: wallet.rdns, name: wallet.name, address });
+    const contract = custodyWallet(wallet.provider, terms);
+    await contract.switchChain();
+    const onStage: WalletDeposit["onStage"] = (stage, transaction) => {
+      const asked = stage === "approve" ? `Approve ${asset.symbol} in ${wallet.name}…` : `Confirm the deposit in ${wallet.name}…`;
+      setStep(transaction === undefined ? asked : "Waiting for a block…");
+      if (stage !== "deposit" || transaction === undefined) return;
+      setText("");
+      sent.put({ transaction, amount, rdns: wallet.rdns, timeMs: Date.now() });
+    };
+    await contract.deposit({ from: address, account: login.account, amount, onStage });
+    return { isDone: true, text: `${moneyOf(asset, amount)} is on its way. You may close this page.` };
+  }
+
+  const submit = (event: SubmitEvent): void => {
+    event.preventDefault();
+    run(deposit);
+  };
+  return (
+    <form aria-label="Deposit" onSubmit={submit}>
+      <AmountField asset={asset} text={text} max={evm?.balance} onText={setText} />
+      <dl>
+        <dt>From</dt>
+        <dd>
+          {shortAddress(address)} on {chainNameOf(terms)}
+        </dd>
+        <dt>In your wallet</dt>
+        <dd>{evm === undefined ? `shown once it is on ${chainNameOf(terms)}` : moneyOf({ ...asset, symbol: evm.token }, evm.balance)}</dd>
+        <dt>Minimum</dt>
+        <dd>{evm === undefined ? "–" : moneyOf(asset, evm.depositMin)}</dd>
+      </dl>
+      {evm?.isPaused === true && <p class="warn">The contract is paused, and takes no deposits now.</p>}
+      <button type="submit" class="main" aria-disabled={isBusy}>
+        {isBusy ? step : `Deposit ${asset.symbol}`}
+      </button>
+      {outcome}
+    </form>
+  );
+}

@@ -1,0 +1,133 @@
+/** The transfers page of the customers' site: deposits from the EVM chain, withdrawals to it, and the account's verified balance. */
+
+import type { ComponentChildren } from "preact";
+import { useState } from "preact/hooks";
+import { type AssetInfo, findAsset } from "../../../../client/catalog.ts";
+import type { SitePageProps } from "../../../../client/dashboard/customers/shell.tsx";
+import type { Login } from "../../../../client/dashboard/customers/stored_login.ts";
+import { wallets } from "../../../../client/dashboard/customers/wallets.ts";
+import { runTask, useProof } from "../../../../client/dashboard/proof/prove.ts";
+import { Seal } from "../../../../client/dashboard/proof/seal.tsx";
+import { useStore } from "../../../../client/dashboard/store.ts";
+import type { CustodyTerms } from "../../../../client/venue_site.ts";
+import { moneyOf, type Source, type TransfersContext } from "./context.ts";
+import { Deposit } from "./deposit.tsx";
+import { chainNameOf, type Payer, readEvmSide, USUAL_TIMES, useLatest } from "./evm_side.ts";
+import { History, UnderWay } from "./progress.tsx";
+import { sentDepositsOf } from "./sent_deposits.ts";
+import type { Transfers, TransfersTask } from "./tasks.ts";
+import { Withdraw } from "./withdraw.tsx";
+
+/** `children` move funds between the account, spot and perpetuals. */
+type PageProps = SitePageProps & { readonly sources: readonly Source[]; readonly children: ComponentChildren };
+type OwnProps = PageProps & { readonly login: Login; readonly asset: AssetInfo };
+
+const CHAIN_EVERY_MS = 2_000;
+/** A wallet's provider limits its requests. */
+const WALLET_EVERY_MS = 8_000;
+
+export function TransfersPage(props: PageProps) {
+  const { venue, login, loginButton, trouble } = props;
+  const { catalog } = venue;
+  const asset = findAsset(catalog, venue.custody?.asset ?? catalog.feeAsset);
+  return (
+    <div class="transfers">
+      <h1>Transfers</h1>
+      <p role="status" class="trouble">
+        {trouble}
+      </p>
+      {login === undefined ? (
+        <section class="panel transfer-form">
+          <p>
+            Log in to deposit or withdraw {asset.symbol}
+            {venue.custody && ` on ${chainNameOf(venue.custody)}`}.
+          </p>
+          {loginButton}
+        </section>
+      ) : (
+        <OwnTransfers {...props} login={login} asset={asset} />
+      )}
+    </div>
+  );
+}
+
+function OwnTransfers(props: OwnProps) {
+  const { venue, node, login, asset, sources, children } = props;
+  const proven = useProof(node, { type: "balance", account: login.account, asset: asset.asset }, login.account, CHAIN_EVERY_MS);
+  const balance = proven?.ok === true ? (proven.value ?? 0n) : undefined;
+  const account = (
+    <section class="panel own-balance" aria-label="Main account">
+      <h2>Main account</h2>
+      <strong>{balance === undefined ? "–" : moneyOf(asset, balance)}</strong>
+      <Seal checked={proven} what="The balance" />
+      <p class="soft">Deposits arrive here. Your first order offers to move them to its market.</p>
+      <dl>
+        {sources.map(({ name, available }) => [
+          <dt key={name}>Available in {name}</dt>,
+          <dd key={`${name} amount`}>{moneyOf(asset, available)}</dd>,
+        ])}
+      </dl>
+      <div>{children}</div>
+    </section>
+  );
+  if (venue.custody !== undefined) return <WithCustody {...props} terms={venue.custody} balance={balance} account={account} />;
+  return (
+    <>
+      <section class="panel transfer-form">
+        <p>This venue has no deposit contract. Funds arrive by a payment to your account:</p>
+        <code>{login.account}</code>
+      </section>
+      {account}
+    </>
+  );
+}
+
+function WithCustody(
+  props: OwnProps & { readonly terms: CustodyTerms; readonly balance: bigint | undefined; readonly account: ComponentChildren },
+) {
+  const { venue, node, session, login, asset, terms, balance, account, name, sources } = props;
+  const { method } = login;
+  const [chosen, choose] = useState<Payer | undefined>(undefined);
+  const own = useStore(wallets).find(({ rdns }) => method.type === "wallet" && method.rdns === rdns);
+  const payer = own !== undefined && method.type === "wallet" ? { wallet: own, address: method.address } : chosen;
+  const evm = useLatest(payer?.address, async () => payer && readEvmSide(payer, terms), WALLET_EVERY_MS);
+  const task: TransfersTask = { type: "transfers", account: login.account };
+  const read = () => runTask<Transfers>(node, task).then((result) => (result.ok ? result : undefined));
+  const transfers = useLatest(login.account, read, CHAIN_EVERY_MS);
+  const sent = sentDepositsOf(`${venue.chainId}:${login.account}`);
+  const context: TransfersContext = {
+    sources,
+    node,
+    session,
+    login,
+    terms,
+    asset,
+    sent,
+    balance,
+    transfers,
+    payer,
+    evm,
+    times: evm ?? USUAL_TIMES,
+  };
+  const isWithdrawal = name === "withdraw";
+  return (
+    <>
+      <section class="panel">
+        <nav class="directions" aria-label="Direction">
+          <a href="#/transfers" aria-current={isWithdrawal ? undefined : "page"}>
+            Deposit
+          </a>
+          <a href="#/transfers/withdraw" aria-current={isWithdrawal ? "page" : undefined}>
+            Withdraw
+          </a>
+        </nav>
+        {isWithdrawal ? <Withdraw context={context} /> : <Deposit context={context} onPayer={choose} />}
+      </section>
+      <div>
+        {account}
+        <UnderWay context={context} />
+      </div>
+      <History context={context} />
+    </>
+  );
+}

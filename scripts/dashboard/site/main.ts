@@ -1,0 +1,9 @@
+/** Entry of the customers' site. */
+
+import "../glob.ts";
+import { startSite } from "../../../client/dashboard/customers/start.tsx";
+import { PAGES } from "./pages.tsx";
+
+import.meta.glob("../../../modules/{markets,margin}/panel/*.css", { eager: true });
+
+await startSite({ pages: PAGES, createWorker: () => new Worker(new URL("./worker.ts", import.meta.url), { type: "module" }) });

@@ -1,0 +1,11 @@
+/** Entry of the worker of the customers' site. */
+
+import "../../../client/codecs.ts";
+
+import { tasks as agents } from "../../../client/dashboard/customers/agent_tasks.ts";
+import { serveTasks } from "../../../client/dashboard/proof/worker.ts";
+import { tasks as transfers } from "../../../modules/custody/panel/transfers/tasks.ts";
+import { tasks as margin } from "../../../modules/margin/panel/worker.ts";
+import { tasks as markets } from "../../../modules/markets/panel/worker.ts";
+
+serveTasks([markets, margin, agents, transfers]);

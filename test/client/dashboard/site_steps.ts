@@ -1,0 +1,95 @@
+/** What a customer does on the site, by the names that a screen reader gives its controls. */
+
+import type { Page } from "playwright-core";
+import { WALLET } from "./site_browser.ts";
+
+export const button = (page: Page, name: string | RegExp) => page.getByRole("button", { name, exact: true });
+export const visit = (page: Page, name: string) =>
+  page.getByRole("navigation", { name: "Sections" }).getByRole("link", { name, exact: true }).click();
+export const mainAccount = (page: Page) => page.getByRole("region", { name: "Main account" });
+export const underWay = (page: Page) => page.getByRole("region", { name: "Under way" });
+export const positions = (page: Page) => page.getByRole("table", { name: "Positions" });
+
+/** Resolves with the text of a result. Throws with that of a failure. */
+async function outcomeOf(page: Page, within: string, expected: RegExp): Promise<string> {
+  const outcome = page.locator(`${within} [role=status]`, { hasText: expected }).or(page.locator(`${within} .failed`));
+  const text = (await outcome.first().textContent()) ?? "";
+  if (!expected.test(text)) throw new Error(text);
+  return text;
+}
+
+export async function chooseLogin(page: Page, choice = WALLET): Promise<void> {
+  if (!(await page.getByRole("dialog").isVisible())) await page.getByRole("banner").getByRole("button", { name: "Log in" }).press("Enter");
+  await button(page, choice).press("Enter");
+}
+
+/** Resolves with the account's id. */
+export async function logIn(page: Page, choice = WALLET): Promise<string> {
+  await chooseLogin(page, choice);
+  await button(page, /^Account /).press("Enter");
+  const account = await page.locator(".account-id").textContent();
+  await page.keyboard.press("Escape");
+  return account;
+}
+
+export async function logOut(page: Page): Promise<void> {
+  await button(page, /^Account /).click();
+  await button(page, "Log out").click();
+  await page.getByRole("banner").getByRole("button", { name: "Log in" }).waitFor();
+}
+
+/** Resolves when the deposit is mined. */
+export async function deposit(page: Page, amount: string): Promise<void> {
+  await page.getByLabel("Amount (USD)").fill(amount);
+  await page.keyboard.press("Enter");
+  await outcomeOf(page, ".transfer-form", /is on its way/);
+}
+
+/** Moves all but the money for fees into the margin account. */
+export async function fundMargin(page: Page): Promise<void> {
+  await visit(page, "Trade");
+  await button(page, "Deposit USD").click();
+  await outcomeOf(page, ".ticket", /^Moved /);
+}
+
+export async function buyWithStop(page: Page): Promise<void> {
+  const ticket = page.getByRole("region", { name: "Order ticket" });
+  await ticket.getByRole("button", { name: "Market", exact: true }).click();
+  await ticket.getByRole("textbox", { name: "Size", exact: true }).fill("0.01");
+  await ticket.getByRole("checkbox", { name: "Take profit / Stop loss" }).check();
+  await ticket.getByRole("textbox", { name: "Stop loss", exact: true }).fill("40000");
+  await button(page, "Buy BTC-PERP").click();
+  await outcomeOf(page, ".ticket", /^Filled 0\.010 BTC/);
+}
+
+/** The ticket offers the funds of the margin account. */
+export async function buySpot(page: Page): Promise<void> {
+  await page.goto(new URL("#/trade/ETH-USD", page.url()).href);
+  await page.getByRole("textbox", { name: "First deposit (USD)" }).fill("30");
+  await button(page, "Deposit USD").click();
+  await page.locator(".first-deposit").waitFor({ state: "detached" });
+  await page.getByRole("textbox", { name: "Size", exact: true }).fill("0.005");
+  await button(page, "Buy ETH").click();
+  await outcomeOf(page, ".ticket", /^Filled 0\.005 ETH/);
+}
+
+export async function closePosition(page: Page): Promise<void> {
+  await button(page, "Close BTC-PERP").click();
+  await positions(page).waitFor({ state: "detached" });
+}
+
+/** From the margin account, which has most. `to` is typed if it is given. */
+export async function withdraw(page: Page, { amount, to }: { readonly amount: string; readonly to?: string }): Promise<void> {
+  await visit(page, "Transfers");
+  await page.getByRole("link", { name: "Withdraw" }).click();
+  await page
+    .getByRole("form", { name: "Withdraw" })
+    .getByText(/^\d{3}\.\d+ USD$/)
+    .waitFor();
+  if (to !== undefined) await page.getByLabel(/^Recipient/).fill(to);
+  await page.getByLabel("Amount (USD)").fill(amount);
+  await page.keyboard.press("Enter");
+  await outcomeOf(page, ".transfer-form", /is on its way/);
+}
+
+export const untilPaid = (page: Page) => page.getByRole("table", { name: "Latest transfers" }).getByText("Paid").waitFor();
