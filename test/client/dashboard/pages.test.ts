@@ -26,7 +26,7 @@ const OWN: readonly Visit[] = [
 ];
 const ON_ONE_CHAIN: Readonly<Record<string, Visit>> = {
   markets: ["Markets", "markets", ".asks button"],
-  margin: ["Perpetuals", "perpetuals", ".first-deposit"],
+  margin: ["Perpetuals", "perpetuals", ".asks button"],
   options: ["Options", "options", "table[aria-label='Option chain']"],
   lending: ["Lending", "lending", ROW],
   settlement: ["Settlement", "settlement", "main h2"],
@@ -43,7 +43,7 @@ const ON_ONE_CHAIN: Readonly<Record<string, Visit>> = {
 };
 /** The second pages of modules. */
 const SECOND: readonly Visit[] = [
-  ["Portfolio", "portfolio", ROW],
+  ["Portfolio", "portfolio", ".portfolio .identity header a"],
   ["Risk", "risk", "table[aria-label='Least healthy accounts']"],
 ];
 const ON_TWO_CHAINS: Readonly<Record<string, Visit>> = {
