@@ -25,6 +25,7 @@ import { addCheckpoint } from "./checkpoint.ts";
 import { EXAMPLES } from "./examples.ts";
 import { addFaucet } from "./faucet.ts";
 import { addFix } from "./fix.ts";
+import { HYPERLIQUID_COMMANDS } from "./hyperliquid.ts";
 import { addInit } from "./init.ts";
 import { addInstall } from "./install.ts";
 import { addKeys } from "./keys.ts";
@@ -86,8 +87,9 @@ export function createProgram(ending: Ending, options: readonly OptionTable[], m
     add?.(program, ending);
   }
   addFix(program, ending);
+  addTable(program, HYPERLIQUID_COMMANDS, ending);
   program.commandsGroup(HELP_GROUPS.application).helpCommand("help [command]", "show the help of a command");
-  addWhatAllHave(program, Object.assign({}, EXAMPLES, ...modules.map(examplesOf)));
+  addWhatAllHave(program, Object.assign({}, EXAMPLES, ...[...modules, { table: HYPERLIQUID_COMMANDS }].map(examplesOf)));
   program.addHelpText("after", `\nThe manual: ${manualPath("index.md")}.`);
   // In a shell's start file: source <(sealstone complete bash).
   tab(program);

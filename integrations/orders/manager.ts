@@ -88,6 +88,16 @@ export class OrderManager<Data> {
     this.#follower = new Follower({ ...options, orders: this.orders, fail, commit: (change) => void this.#commit(change) });
   }
 
+  /** The last block whose events are applied. */
+  get height(): number {
+    return this.#follower.height;
+  }
+
+  /** Resolves once this block's events are applied. */
+  reach(height: number): Promise<void> {
+    return this.#follower.reach(height);
+  }
+
   /** Follows the chain, and sends what is due from now on. Throws ClientError if no node answers. */
   async start(): Promise<void> {
     const { venue, store } = this.#options;

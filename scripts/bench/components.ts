@@ -104,6 +104,12 @@ const OWN_BENCHES: readonly ComponentBench[] = [
     run: async () => (await import("./rpc_bench.ts")).benchRpc(),
   },
   {
+    name: "hyperliquid",
+    about: "what the gateway for Hyperliquid's API adds to an order, and whether it keeps up with 200 a second",
+    relativeTo: "finalityPathUs",
+    run: async () => (await import("./hyperliquid_bench.ts")).benchHyperliquid({ pairs: 400, seconds: 10 }),
+  },
+  {
     name: "browser",
     about: "a commit certificate of four validators, verified in Chromium; what a page loads",
     relativeTo: "blsVerifyUs",

@@ -55,6 +55,7 @@ const OTHER_PARTS: readonly OtherPart[] = [
   ["the gateway", "build/gateway", "beta"],
   ["CCXT", "build/ccxt", "beta"],
   ["FIX", "build/fix", "beta"],
+  ["Hyperliquid's API", "build/hyperliquid", "beta"],
   ["the detector", "build/surveillance", "beta"],
 ];
 

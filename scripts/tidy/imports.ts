@@ -52,7 +52,7 @@ const MAY_IMPORT: Readonly<Record<string, { readonly values: readonly string[]; 
 /** Where packages may be imported; `scripts` and `test` may import any. A package that matches no row has no owner yet. */
 const PACKAGE_OWNERS: readonly { readonly pattern: RegExp; readonly folders: readonly string[] }[] = [
   { pattern: /^(libp2p|@libp2p\/.+|@chainsafe\/libp2p-.+|@multiformats\/.+|it-.+|uint8arraylist)$/, folders: ["p2p"] },
-  { pattern: /^ws$/, folders: ["p2p", "node"] },
+  { pattern: /^ws$/, folders: ["p2p", "node", "integrations"] },
   { pattern: /^(hono|@hono\/.+|pino|prom-client)$/, folders: ["node"] },
   { pattern: /^libsodium-wrappers-sumo$/, folders: ["node"] },
   { pattern: /^commander$/, folders: ["node/command", "node/cli", "cli"] },
@@ -61,7 +61,7 @@ const PACKAGE_OWNERS: readonly { readonly pattern: RegExp; readonly folders: rea
   { pattern: /^(preact|uplot|lightweight-charts)$/, folders: ["client/dashboard"] },
   { pattern: /^@noble\/hashes$/, folders: ["crypto", "client/dashboard"] },
   { pattern: /^lru-cache$/, folders: ["types"] },
-  { pattern: /^zod$/, folders: ["node/command", "node", "node/cli", "simulator", "testnet", "cli"] },
+  { pattern: /^zod$/, folders: ["node/command", "node", "node/cli", "simulator", "testnet", "integrations", "cli"] },
   { pattern: /^yaml$/, folders: ["node", "simulator", "testnet"] },
   { pattern: /^(sodium-native|@chainsafe\/blst|@noble\/.+)$/, folders: ["crypto"] },
   { pattern: /^@chainsafe\/ssz$/, folders: ["types", "simulator", "testnet"] },

@@ -1,0 +1,111 @@
+/** The responses about the account's money: margin, spot balances, fees and funding. */
+
+import { totalHoldingsOf } from "../../client/shards/holdings.ts";
+import { leverageMaxOf } from "../../modules/margin/client/preview.ts";
+import { ratesAt } from "../../modules/margin/wire/fee_tiers.ts";
+import { fundingPaymentsRoute, HOUR_MS } from "../../modules/margin/wire/history_routes.ts";
+import type { Health } from "./chain.ts";
+import { AGES_MS, type Context } from "./context.ts";
+import { NO_HASH, readHistory } from "./history.ts";
+import type { MarginState } from "./leverage.ts";
+import type { Period } from "./market_info.ts";
+import { averageOf, moneyOf, priceOf, ratioOf, sizeOf } from "./numbers.ts";
+
+const FUNDING_ROWS_MAX = 500;
+const NO_MARGIN = { equity: 0, value: 0, maintenance: 0, withdrawable: 0, positions: [] } as const;
+
+export async function clearinghouseState(context: Context) {
+  const { chain, listing } = context;
+  await chain.catalog.within(AGES_MS.terms);
+  const [health = NO_MARGIN, contracts] = await Promise.all([chain.health.within(0), chain.contracts.within(AGES_MS.prices)]);
+  const positions = health.positions.flatMap((position) => positionOf(context, position, contracts) ?? []);
+  const money = (grains: number): string => moneyOf(listing.quote, grains);
+  const sumOf = (name: "margin" | "signedValue"): number => positions.reduce((sum, each) => sum + each[name], 0);
+  const marginSummary = {
+    accountValue: money(health.equity),
+    totalNtlPos: money(health.value),
+    totalRawUsd: money(health.equity - sumOf("signedValue")),
+    totalMarginUsed: money(sumOf("margin")),
+  };
+  return {
+    marginSummary,
+    crossMarginSummary: marginSummary,
+    crossMaintenanceMarginUsed: money(health.maintenance),
+    withdrawable: money(health.withdrawable),
+    assetPositions: positions.map(({ position }) => ({ type: "oneWay", position })),
+    time: Date.now(),
+  };
+}
+
+function positionOf({ listing, leverages }: Context, held: Health["positions"][number], contracts: MarginState["contracts"]) {
+  const [market, contract] = [listing.ofMarket(held.market), contracts.get(held.market)];
+  if (market === undefined || contract === undefined || held.size === 0) return undefined;
+  const { size, mark, cost, profit, liquidationPrice } = held;
+  const lots = Math.abs(size);
+  const [margin, leverage] = [leverages.marginOf({ ...contract, mark }, lots), leverages.of(contract)];
+  const money = (grains: number): string => moneyOf(listing.quote, grains);
+  const funding = money(held.fundingPaid);
+  const position = {
+    coin: market.coin,
+    szi: sizeOf(market, size),
+    leverage: { type: "cross", value: leverage },
+    entryPx: averageOf(market, { ticks: cost, count: lots * market.tickValue }),
+    positionValue: money(lots * mark * market.tickValue),
+    unrealizedPnl: money(profit),
+    returnOnEquity: ratioOf(profit * leverage, cost),
+    liquidationPx: liquidationPrice === 0 ? null : priceOf(market, liquidationPrice),
+    marginUsed: money(margin),
+    maxLeverage: leverageMaxOf(contract),
+    cumFunding: { allTime: funding, sinceOpen: funding, sinceChange: funding },
+  };
+  return { position, margin, signedValue: size * mark * market.tickValue };
+}
+
+export async function spotClearinghouseState({ chain, listing, subaccounts }: Context) {
+  const [held] = await Promise.all([chain.subaccount(subaccounts.spot), chain.catalog.within(AGES_MS.terms)]);
+  const holdings = totalHoldingsOf(held);
+  const balances = listing.tokens.flatMap((asset, token) => {
+    const { free = 0, reserved = 0 } = holdings.find((each) => each.asset === asset.asset) ?? {};
+    const balance = { coin: asset.symbol, token, total: moneyOf(asset, free + reserved), hold: moneyOf(asset, reserved), entryNtl: "0.0" };
+    return token === 0 || free + reserved > 0 ? [balance] : [];
+  });
+  return { balances };
+}
+
+/** Contracts may have different rates, and the response has room for one pair, so it has the highest. */
+export async function userFees({ chain, listing, subaccounts }: Context) {
+  const [held, { rules }] = await Promise.all([chain.subaccount(subaccounts.spot), chain.catalog.within(AGES_MS.terms)]);
+  const { volume = 0, volumeBefore = 0 } = held?.holdings.find(({ asset }) => asset === listing.quote.asset) ?? {};
+  const spot = rules?.feeLevels.findLast(({ fromUnits }) => Math.max(volume, volumeBefore) >= fromUnits * listing.quote.unit);
+  const [contracts, tiered] = await Promise.all([chain.contracts.within(AGES_MS.terms), chain.feeTiers()]);
+  const listed = [...contracts.values()].filter(({ market }) => listing.ofMarket(market) !== undefined);
+  const perps = listed.map((contract) => ratesAt(contract, tiered?.tiers ?? [], Number(tiered?.volume ?? 0) / listing.quote.unit));
+  const rateOf = (ppm = 0): string => ratioOf(ppm, 1_000_000);
+  const highest = (name: "takerPpm" | "makerPpm"): string => rateOf(perps.map((each) => each[name]).sort((left, right) => right - left)[0]);
+  return {
+    dailyUserVlm: [],
+    userCrossRate: highest("takerPpm"),
+    userAddRate: highest("makerPpm"),
+    userSpotCrossRate: rateOf(spot?.takerPpm),
+    userSpotAddRate: rateOf(spot?.makerPpm),
+    activeReferralDiscount: "0.0",
+  };
+}
+
+/** HG14: the payments of hours that have ended, the oldest first. */
+export async function userFunding(context: Context, { startTime, endTime }: Period) {
+  const { client, listing, owner, subaccounts } = context;
+  if (listing.perps.length === 0) return [];
+  const query = { id: owner, subaccount: subaccounts.perp, fromMs: Math.max(0, (startTime ?? 0) - HOUR_MS), toMs: endTime ?? undefined };
+  const payments = await readHistory(context, async (page) => {
+    const read = await client.read((rpc) => rpc.call(fundingPaymentsRoute, { ...query, ...page }));
+    return { ...read, rows: read.payments.filter(({ startMs }) => startMs + HOUR_MS <= Math.min(read.timeMs, endTime ?? read.timeMs)) };
+  });
+  const rows = payments.toReversed().flatMap(({ market: number, startMs, paid, size, ratePpb }) => {
+    const [market, time] = [listing.ofMarket(number), startMs + HOUR_MS];
+    if (market === undefined || time < (startTime ?? 0)) return [];
+    const amounts = { usdc: moneyOf(listing.quote, -paid), szi: sizeOf(market, size), fundingRate: ratioOf(ratePpb, 1e9) };
+    return [{ time, hash: NO_HASH, delta: { type: "funding", coin: market.coin, ...amounts, nSamples: null } }];
+  });
+  return rows.slice(0, FUNDING_ROWS_MAX);
+}

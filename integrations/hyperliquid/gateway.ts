@@ -1,0 +1,176 @@
+/** Puts the gateway together: the store, the order manager with an agent for each subaccount, and the listener. */
+
+import { EventEmitter, setMaxListeners } from "node:events";
+import { findTradedAsset } from "../../client/catalog.ts";
+import { MarketsContext } from "../../client/markets/context.ts";
+import type { Client } from "../../client/modules/client.ts";
+import { ClientError } from "../../client/modules/errors.ts";
+import { addressOf } from "../../crypto/secp256k1.ts";
+import { systemCodeOf, usageFailure } from "../../node/command/failure.ts";
+import { Lookup } from "../orders/lookup.ts";
+import { OrderManager } from "../orders/manager.ts";
+import type { Update } from "../orders/order.ts";
+import { SentOrders } from "../orders/sent_orders.ts";
+import { connectVenue } from "../orders/venue.ts";
+import { type Account, chainOf } from "./chain.ts";
+import { type Context, orLate } from "./context.ts";
+import { createExchange } from "./exchange.ts";
+import { respondToInfo } from "./info.ts";
+import { Leverages } from "./leverage.ts";
+import { listen } from "./listener.ts";
+import { Listing } from "./listing.ts";
+import { MarketFeed } from "./market_feed.ts";
+import { type StatusView, shownOf, statusViewsOf } from "./order_views.ts";
+import { LIMITS, Refused } from "./requests.ts";
+import type { Api } from "./socket.ts";
+import { type Data, openStore, type Store } from "./store.ts";
+import { streamOf } from "./streams.ts";
+
+export interface GatewayOptions extends Account {
+  readonly directory: string;
+  readonly port: number;
+  /** The agents' clients. */
+  readonly clients: Readonly<Record<"spot" | "perp", Client>>;
+  /** The number of the asset that is shown as USDC. */
+  readonly quote: number;
+  /** Of the bot's key. */
+  readonly publicKey: Uint8Array;
+  readonly waitMs: number;
+  readonly log: (line: string) => void;
+}
+
+export interface Gateway {
+  readonly port: number;
+  readonly listing: Listing;
+  /** Rejects if the gateway cannot go on, as when its disk is full. */
+  readonly failed: Promise<never>;
+  /** Returns the number of orders that are open or pending. They stay on the chain. */
+  stop(): number;
+}
+
+interface Lifetime {
+  readonly signal: AbortSignal;
+  readonly fail: (error: unknown) => void;
+}
+
+/** HG8: CCXT gives up after 10 s. */
+export const WAIT_MS = 8_000;
+
+/** Throws CommandFailure, ClientError, or the system's error if the port is taken. */
+export async function startGateway(options: GatewayOptions): Promise<Gateway> {
+  const { directory, owner, subaccounts, quote, publicKey, clients } = options;
+  const { chainId } = await clients.perp.chain();
+  const identity = { chain: chainId, owner, subaccounts: `${subaccounts.spot} ${subaccounts.perp}`, quote: String(quote) };
+  const store = openStore(directory, identity);
+  const stopping = new AbortController();
+  setMaxListeners(0, stopping.signal);
+  const { promise: failed, reject: fail } = Promise.withResolvers<never>();
+  const close = (): void => {
+    stopping.abort();
+    store.close();
+  };
+  try {
+    const lifetime = { signal: stopping.signal, fail };
+    const context = await Promise.race([openContext(options, store, lifetime), failed]);
+    const listener = await listen(apiOf(context, { ...lifetime, publicKey, log: options.log }), options.port);
+    const stop = (): number => {
+      listener.close();
+      close();
+      return context.manager.orders.live.size;
+    };
+    return { port: listener.port, listing: context.listing, failed, stop };
+  } catch (error) {
+    close();
+    throw error;
+  }
+}
+
+async function openContext(options: GatewayOptions, store: Store, { signal, fail }: Lifetime): Promise<Context> {
+  const { clients, owner, subaccounts, waitMs, log } = options;
+  const [spot, perp] = await Promise.all([connectAgent(options, "spot"), connectAgent(options, "perp")]);
+  const client = clients.perp;
+  const listing = new Listing(store, await new MarketsContext(client).lookUp((catalog) => findTradedAsset(catalog, options.quote)));
+  const chain = chainOf(client, { owner, subaccounts, listing, store });
+  for (const market of (await chain.catalog.within(0)).markets) {
+    const why = market.series === undefined ? listing.whyLeftOut(market) : undefined;
+    if (why !== undefined) log(`${market.symbol} is left out: ${why}`);
+  }
+  const events: Context["events"] = new EventEmitter();
+  events.setMaxListeners(0);
+  let updates: StatusView[] = [];
+  const onUpdate = ({ type, order }: Update<Data>): void => {
+    if (type === "fill") {
+      chain.health.forget();
+      events.emit("fill");
+    }
+    // As on Hyperliquid, a partial fill changes no status.
+    const isSame = type === "restated" || (type === "fill" && order.state === "open") || (type === "refused" && order.state !== "rejected");
+    if (!isSame) updates.push(...statusViewsOf(listing, shownOf(order)));
+  };
+  const onCommitted = (): void => {
+    // The chain accepts a post-only order before it finds that it would take.
+    const rejected = new Set(updates.filter(({ status }) => status.endsWith("Rejected")).map(({ order }) => order.oid));
+    const shown = updates.filter(({ order, status }) => status !== "open" || !rejected.has(order.oid));
+    updates = [];
+    events.emit("orders", shown);
+  };
+  const venueOf = (subaccount: number) => (subaccount === subaccounts.spot ? spot : perp);
+  const manager = new OrderManager<Data>({
+    store,
+    venue: perp,
+    venueOf,
+    liveMax: LIMITS.liveOrders,
+    onUpdate,
+    onCommitted,
+    fail,
+    log,
+    signal,
+  });
+  await manager.start();
+  // Clients must not see orders as open that have ended while the gateway was down.
+  const caughtUp = manager.reach(await perp.height()).then(() => true);
+  if (!(await orLate(caughtUp, waitMs, false))) log("still reading the blocks since the last run");
+  await caughtUp;
+  const leverages = new Leverages(store);
+  const lookup = new Lookup({ client, sent: new SentOrders(), settleMs: 0 });
+  const address = addressOf(options.publicKey);
+  return { owner, subaccounts, address, client, chain, store, listing, leverages, manager, lookup, venueOf, events, waitMs, signal };
+}
+
+/** HG17: a key that is no agent would trade for itself. */
+async function connectAgent({ clients, owner, subaccounts }: GatewayOptions, kind: "spot" | "perp") {
+  const venue = await connectVenue(clients[kind]);
+  const served = await venue.served();
+  if (served?.owner === owner && served.number === subaccounts[kind]) return venue;
+  throw usageFailure(
+    `the gateway's key is no agent for subaccount ${subaccounts[kind]} of ${owner}; run "sealstone hyperliquid setup" again`,
+  );
+}
+
+function apiOf(context: Context, { fail, signal, publicKey, log }: Lifetime & Pick<GatewayOptions, "publicKey" | "log">): Api {
+  const handlers = { action: createExchange(context, publicKey), info: (json: unknown) => respondToInfo(context, json) };
+  const free: Record<keyof typeof handlers, number> = { action: LIMITS.actions, info: LIMITS.reads };
+  const feed = new MarketFeed(context.client);
+  return {
+    log,
+    streamOf(subscription) {
+      const stream = streamOf(context, subscription);
+      return (send, signal) => stream({ feed, send, signal });
+    },
+    async respond(kind, json) {
+      if (free[kind] <= 0) return { status: 429, body: "Too many requests are under way. This one was not carried out." };
+      free[kind]--;
+      try {
+        return { status: 200, body: await handlers[kind](json) };
+      } catch (error) {
+        if (error instanceof Refused) return { status: 422, body: error.message };
+        if (error instanceof ClientError) return { status: 503, body: `The Sealstone node has failed: ${error.message}` };
+        if (systemCodeOf(error) === "ERR_SQLITE_ERROR") fail(error);
+        else if (!signal.aborted) log(`a request has failed: ${error instanceof Error ? error.stack : error}`);
+        return { status: 500, body: "The gateway has failed; see its log. Ask for the status of your orders before you send them again." };
+      } finally {
+        free[kind]++;
+      }
+    },
+  };
+}

@@ -1,0 +1,94 @@
+/** HG16: the HTTP listener. It is on loopback only, and no web page can use it. */
+
+import { Buffer } from "node:buffer";
+import { once } from "node:events";
+import { createServer, type IncomingMessage, type ServerResponse, STATUS_CODES } from "node:http";
+import type { AddressInfo } from "node:net";
+import { WebSocketServer } from "ws";
+import { LIMITS, parseJson, Refused } from "./requests.ts";
+import { type Api, Session } from "./socket.ts";
+
+export const HOST = "127.0.0.1";
+
+export interface Listener {
+  readonly port: number;
+  close(): void;
+}
+
+type Rejection = readonly [status: number, text: string];
+
+const KINDS: Readonly<Record<string, "info" | "action">> = { "/info": "info", "/exchange": "action" };
+const NOT_FOUND: Rejection = [404, "This gateway serves POST /info, POST /exchange and the WebSocket /ws."];
+/** Longer than the clients keep an idle connection, so that no order is sent into one that is being closed. */
+const KEEP_ALIVE_MS = 600_000;
+const REQUEST_MS_MAX = 10_000;
+
+export async function listen(api: Api, port: number): Promise<Listener> {
+  const sockets = new WebSocketServer({ noServer: true, maxPayload: LIMITS.requestBytes });
+  const server = createServer({ keepAliveTimeout: KEEP_ALIVE_MS, requestTimeout: REQUEST_MS_MAX, headersTimeout: REQUEST_MS_MAX });
+  server.maxConnections = LIMITS.connections;
+  server.on("request", (request, response) => serve(api, request, response).catch(() => response.destroy()));
+  server.on("upgrade", (request, socket, head) => {
+    const isFull = sockets.clients.size >= LIMITS.sockets;
+    const full = isFull ? ([429, `This gateway serves at most ${LIMITS.sockets} sockets.`] as const) : undefined;
+    const rejection = whyForeign(request) ?? (request.url === "/ws" ? full : NOT_FOUND);
+    if (rejection === undefined) return sockets.handleUpgrade(request, socket, head, (opened) => new Session(opened, api));
+    const [status, text] = rejection;
+    socket.on("error", () => socket.destroy());
+    socket.end(`HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\nConnection: close\r\nContent-Length: ${text.length}\r\n\r\n${text}`, () =>
+      socket.destroy(),
+    );
+  });
+  await once(server.listen(port, HOST), "listening");
+  return {
+    port: (server.address() as AddressInfo).port,
+    close() {
+      for (const socket of sockets.clients) socket.terminate();
+      server.close();
+      server.closeAllConnections();
+    },
+  };
+}
+
+/** A foreign `Host` is a name that an attacker has pointed at loopback. The Python SDK's socket sends the gateway's own origin. */
+function whyForeign({ headers: { host = "", origin } }: IncomingMessage): Rejection | undefined {
+  if (!/^(127\.0\.0\.1|localhost)(:\d{1,5})?$/i.test(host)) return [403, `Address this gateway as ${HOST} or localhost.`];
+  return origin === undefined || origin === `http://${host}` ? undefined : [403, "This gateway does not serve web pages."];
+}
+
+function whyRejected(request: IncomingMessage): Rejection | undefined {
+  const { method, url = "", headers } = request;
+  if (!Object.hasOwn(KINDS, url) || method !== "POST") return NOT_FOUND;
+  // A page can send this type only after a preflight, which is refused.
+  if (!/^application\/json\s*(;|$)/i.test(headers["content-type"] ?? "")) return [415, "The Content-Type must be application/json."];
+  return undefined;
+}
+
+async function serve(api: Api, request: IncomingMessage, response: ServerResponse): Promise<void> {
+  const reply = (status: number, body: unknown): void => {
+    const [type, text] = status === 200 ? ["application/json", JSON.stringify(body)] : ["text/plain; charset=utf-8", String(body)];
+    response
+      .writeHead(status, { "content-type": type, "content-length": Buffer.byteLength(text), "x-content-type-options": "nosniff" })
+      .end(text);
+  };
+  const rejection = whyForeign(request) ?? whyRejected(request);
+  if (rejection !== undefined) return reply(...rejection);
+  const chunks: Buffer[] = [];
+  let length = 0;
+  // The rest of a large body is read and dropped, or the client would see a reset in place of the response.
+  for await (const chunk of request as AsyncIterable<Buffer>) {
+    length += chunk.length;
+    if (length <= LIMITS.requestBytes) chunks.push(chunk);
+  }
+  if (length > LIMITS.requestBytes) return reply(413, `A request has at most ${LIMITS.requestBytes} bytes.`);
+  try {
+    const { status, body } = await api.respond(
+      KINDS[request.url as string] as "info" | "action",
+      parseJson(Buffer.concat(chunks).toString()),
+    );
+    reply(status, body);
+  } catch (error) {
+    if (!(error instanceof Refused)) throw error;
+    reply(422, error.message);
+  }
+}

@@ -1,0 +1,90 @@
+/** An order as Hyperliquid shows it, with its status. */
+
+import { isLive, type Order, termsOf } from "../orders/order.ts";
+import type { Placement, Terms } from "../orders/terms.ts";
+import type { Listed, Listing } from "./listing.ts";
+import { priceOf, sizeOf } from "./numbers.ts";
+
+/** An order of the gateway, of another program, or of the chain. */
+export interface ShownOrder extends Pick<Order<unknown>, "id" | "clientId" | "state" | "why" | "filledLots" | "createdMs" | "updatedMs"> {
+  readonly terms: Terms & Pick<Placement, "firedId">;
+}
+
+/** A reduce-only trigger of this size closes whatever the position is when it fires. Clients give and see 0. */
+export const WHOLE_POSITION = 2 ** 32 - 1;
+
+const TIMES_IN_FORCE = { limit: "Gtc", postOnly: "Alo", immediateOrCancel: "Ioc", fillOrKill: "Ioc" } as const;
+const CANCELS: Readonly<Record<string, string>> = {
+  silence: "scheduledCancel",
+  sameOwner: "selfTradeCanceled",
+  money: "marginCanceled",
+  marketClosed: "delistedCanceled",
+  settled: "delistedCanceled",
+  positionClosed: "reduceOnlyCanceled",
+  wouldTake: "badAloPxRejected",
+};
+const REJECTIONS: Readonly<Record<string, string>> = {
+  orderTooSmall: "minTradeNtlRejected",
+  badTrigger: "badTriggerPxRejected",
+  triggerReached: "badTriggerPxRejected",
+};
+
+export function shownOf(order: Order<unknown>): readonly ShownOrder[] {
+  const terms = termsOf(order);
+  if (terms === undefined) return [];
+  if (!terms.isReduceOnly || order.why !== "money") return [{ ...order, terms }];
+  // X70: the chain cuts a trigger's order only as it trades, and ends the rest for this reason when the position is closed.
+  if (order.filledLots === 0) return [{ ...order, terms, why: "positionClosed" }];
+  return [{ ...order, terms: { ...terms, size: order.filledLots }, state: "filled" }];
+}
+
+/** The form of `orderStatus`, `historicalOrders` and `orderUpdates`. It leaves out orders in markets that are not listed. */
+export function statusViewsOf(listing: Listing, orders: readonly ShownOrder[]) {
+  return orders.flatMap((shown) => {
+    const market = listing.ofMarket(shown.terms.market);
+    return market === undefined
+      ? []
+      : [{ order: orderViewOf(market, shown), status: statusOf(market, shown), statusTimestamp: shown.updatedMs }];
+  });
+}
+
+export type StatusView = ReturnType<typeof statusViewsOf>[number];
+
+function orderViewOf(market: Listed, { id, clientId, terms, filledLots, createdMs }: ShownOrder) {
+  const { side, price, mode, trigger } = terms;
+  const isPositionTpsl = trigger !== undefined && terms.size === WHOLE_POSITION;
+  const size = isPositionTpsl ? filledLots : terms.size;
+  const triggerPx = priceOf(market, trigger?.price ?? 0);
+  const isBelow = (trigger?.kind === "stop") === (side === "sell");
+  const kind = trigger?.kind === "stop" ? "Stop" : "Take Profit";
+  return {
+    coin: market.coin,
+    side: side === "buy" ? "B" : "A",
+    limitPx: priceOf(market, price),
+    sz: sizeOf(market, size - filledLots),
+    oid: id,
+    timestamp: createdMs,
+    triggerCondition: trigger === undefined ? "N/A" : `Price ${isBelow ? "below" : "above"} ${triggerPx}`,
+    isTrigger: trigger !== undefined,
+    triggerPx,
+    children: [],
+    isPositionTpsl,
+    reduceOnly: terms.isReduceOnly,
+    orderType: trigger === undefined ? "Limit" : `${kind} ${mode === "limit" ? "Limit" : "Market"}`,
+    origSz: sizeOf(market, size),
+    tif: trigger === undefined ? TIMES_IN_FORCE[mode] : null,
+    cloid: clientId ?? null,
+  };
+}
+
+/** HG8: an undecided order is open. */
+function statusOf({ isContract }: Listed, order: ShownOrder): string {
+  const { state, why = "", terms, filledLots } = order;
+  if (isLive(order)) return terms.firedId === undefined ? "open" : "triggered";
+  if (state === "filled") return "filled";
+  if (state !== "rejected")
+    return why === "unfilled" && filledLots === 0 && !terms.trigger ? "iocCancelRejected" : (CANCELS[why] ?? "canceled");
+  if (why !== "freeTooLow") return REJECTIONS[why] ?? "rejected";
+  if (!isContract) return "insufficientSpotBalanceRejected";
+  return terms.isReduceOnly ? "reduceOnlyRejected" : "perpMarginRejected";
+}

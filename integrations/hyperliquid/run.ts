@@ -1,0 +1,67 @@
+/** Runs the commands of `sealstone hyperliquid`. They throw CommandFailure or ClientError. */
+
+import process from "node:process";
+import { secp256k1PublicKeyOf } from "../../crypto/secp256k1.ts";
+import { clientOf, printable, type TrustChoice } from "../../node/cli/client.ts";
+import { readSigner, type SignerChoice } from "../../node/cli/testnet_account.ts";
+import { CommandFailure, messageOf, systemCodeOf, usageFailure } from "../../node/command/failure.ts";
+import { type JsonChoice, printResult } from "../../node/command/result.ts";
+import { disableDebuggerSignal } from "../../node/command/signals.ts";
+import { fromHex } from "../../types/bytes.ts";
+import { configurationsOf, describeConfigurations } from "./configurations.ts";
+import { type Gateway, startGateway, WAIT_MS } from "./gateway.ts";
+import { HOST } from "./listener.ts";
+import { QUOTE_NAME } from "./listing.ts";
+import { agentOf, readSettings, type Settings } from "./settings.ts";
+import { type SetupChoice, setUp } from "./setup.ts";
+
+type ServeChoice = TrustChoice & JsonChoice & { readonly data: string };
+
+export async function runSetup(choice: SetupChoice & SignerChoice & JsonChoice & { readonly serve?: true }): Promise<void> {
+  if (choice.serve && choice.from === undefined)
+    throw usageFailure(
+      '--serve is for a testnet\'s --from, so that no real key stays in a gateway; run "sealstone hyperliquid" after the setup',
+    );
+  const configurations = configurationsOf(await setUp(clientOf(choice, await readSigner(choice)), choice));
+  printResult(configurations, { json: choice.json, text: describeConfigurations(configurations, choice.data), pipe: "text" });
+  if (choice.serve) await runGateway(choice);
+}
+
+/** Serves until SIGINT or SIGTERM. */
+export async function runGateway(choice: ServeChoice): Promise<void> {
+  disableDebuggerSignal();
+  const settings = await readSettings(choice.data);
+  if (choice.chain !== undefined && choice.chain !== settings.chain)
+    throw usageFailure(`${choice.data} belongs to the chain ${settings.chain}`);
+  const gateway = await start(settings, choice);
+  const { promise: stopped, resolve: stop } = Promise.withResolvers<unknown>();
+  process.once("SIGINT", stop).once("SIGTERM", stop);
+  const { owner } = settings;
+  const { perps, spots, quote } = gateway.listing;
+  const [url, coins] = [`http://${HOST}:${gateway.port}`, [...perps, ...spots].map(({ coin }) => coin)];
+  const text = `Hyperliquid's API on ${url}, trading for ${owner}\n${quote.symbol} is shown as ${QUOTE_NAME}. Markets: ${coins.join(", ") || "none yet"}`;
+  printResult({ url, owner, coins }, { json: choice.json, text, pipe: "text" });
+  try {
+    await Promise.race([stopped, gateway.failed]);
+  } catch (cause) {
+    if (systemCodeOf(cause) !== "ERR_SQLITE_ERROR") throw cause;
+    throw new CommandFailure("environment", `${choice.data} cannot be written: ${messageOf(cause)}`, { cause });
+  } finally {
+    process.off("SIGINT", stop).off("SIGTERM", stop);
+    log(`stopped with ${gateway.stop()} orders open or pending; they stay on the chain`);
+  }
+}
+
+async function start(settings: Settings, choice: ServeChoice): Promise<Gateway> {
+  const { chain, owner, subaccounts, quote, port, botKey } = settings;
+  const agent = (kind: "spot" | "perp") => clientOf({ ...choice, chain }, agentOf(settings, kind));
+  const [clients, publicKey] = [{ spot: agent("spot"), perp: agent("perp") }, secp256k1PublicKeyOf(fromHex(botKey))];
+  try {
+    return await startGateway({ directory: choice.data, owner, subaccounts, quote, port, clients, publicKey, waitMs: WAIT_MS, log });
+  } catch (cause) {
+    if (!["EADDRINUSE", "EACCES"].includes(systemCodeOf(cause) ?? "")) throw cause;
+    throw new CommandFailure("environment", `port ${port} cannot be used; "sealstone hyperliquid setup --port" chooses another`, { cause });
+  }
+}
+
+const log = (line: string): void => void process.stderr.write(`${new Date().toISOString()} ${printable(line)}\n`);

@@ -1,0 +1,114 @@
+/** HG17: makes the gateway's keys, and gives or ends its agents' rights. Only this file signs with the owner's key. */
+
+import { randomBytes } from "node:crypto";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { findTradedAsset } from "../../client/catalog.ts";
+import { openSubaccount, serve, setAgent } from "../../client/market_operations.ts";
+import { orUndefined } from "../../client/markets/context.ts";
+import { asInput } from "../../client/modules/assets.ts";
+import type { Client } from "../../client/modules/client.ts";
+import { parseUnits } from "../../client/units.ts";
+import { MarginContext } from "../../modules/margin/client/context.ts";
+import { margin } from "../../modules/margin/client/index.ts";
+import { MARGIN_SUBACCOUNT } from "../../modules/margin/client/terms.ts";
+import { clientOf, type TrustChoice } from "../../node/cli/client.ts";
+import { usageFailure } from "../../node/command/failure.ts";
+import { toHex } from "../../types/bytes.ts";
+import { configurationsOf } from "./configurations.ts";
+import { agentOf, hasSettings, KINDS, readSettings, SETTINGS_FILE, type Settings, writeSecretFile } from "./settings.ts";
+import { STORE_FILE } from "./store.ts";
+
+export interface SetupChoice extends TrustChoice {
+  readonly data: string;
+  readonly port?: number | undefined;
+  readonly quote?: string | undefined;
+  readonly spotSubaccount?: number | undefined;
+  readonly perpSubaccount?: number | undefined;
+  readonly feeFunds?: string | undefined;
+  readonly deposit?: string | undefined;
+}
+
+const PORT = 3001;
+/** By default each agent gets the fees of so many orders. */
+const FUNDED_ORDERS = 100_000n;
+
+/** It can be repeated: it keeps the keys, and refills the agents' money for fees. Throws CommandFailure or ClientError. */
+export async function setUp(owner: Client, choice: SetupChoice): Promise<Settings> {
+  const context = new MarginContext(owner);
+  const [{ genesis }, feeAsset] = await Promise.all([owner.chain(), owner.asset()]);
+  const { feePerTransaction, feePerOperation } = genesis.parameters;
+  const { feeFunds, deposit, data } = choice;
+  const funds =
+    feeFunds === undefined
+      ? FUNDED_ORDERS * BigInt(feePerTransaction + feePerOperation)
+      : asInput(() => parseUnits(feeFunds, feeAsset.decimals ?? 0));
+  const settings = await settingsOf(context, choice);
+  // The keys are on disk before any money goes to them.
+  writeSecretFile(data, SETTINGS_FILE, settings);
+  for (const [name, json] of Object.entries(configurationsOf(settings))) writeSecretFile(data, `${name}.json`, json);
+  for (const kind of KINDS) {
+    const [signer, subaccount] = [agentOf(settings, kind), settings.subaccounts[kind]];
+    const { units, isOpen: isFunded } = await owner.balance({ account: signer.id });
+    if (units < funds || !isFunded) await owner.pay({ to: signer.id, amount: units < funds ? funds - units : 1n });
+    const isOpen = (await context.subaccount({ owner: settings.owner, number: subaccount })) !== undefined;
+    if (!isOpen) await context.send([openSubaccount({ subaccount })], {});
+    const agent = new MarginContext(clientOf({ ...choice, chain: settings.chain }, signer));
+    if ((await agent.tradedFor({ subaccount })).owner !== settings.owner)
+      await agent.send([serve({ owner: settings.owner, subaccount })], {});
+    await context.send([setAgent({ subaccount, key: signer.id, rights: "trade" })], {});
+  }
+  if (deposit !== undefined)
+    await owner.use(margin).margin.deposit({ amount: deposit, asset: settings.quote, subaccount: settings.subaccounts.perp });
+  return settings;
+}
+
+/** Open orders stay, and the owner can cancel them. */
+export async function revoke(owner: Client, directory: string) {
+  const context = new MarginContext(owner);
+  const settings = await readOwnSettings(context, directory);
+  return context.send(
+    KINDS.map((kind) => setAgent({ subaccount: settings.subaccounts[kind], key: agentOf(settings, kind).id, rights: "none" })),
+    {},
+  );
+}
+
+async function settingsOf(context: MarginContext, choice: SetupChoice): Promise<Settings> {
+  const stored = hasSettings(choice.data) ? await readOwnSettings(context, choice.data) : undefined;
+  const { feeAsset, markets } = await context.readCatalog();
+  const likely = stored?.quote ?? (markets.find(({ isContract }) => isContract) ?? markets[0])?.quote.asset ?? feeAsset;
+  const { asset: quote } = await context.lookUp((catalog) => findTradedAsset(catalog, choice.quote ?? likely));
+  const { spotSubaccount: spot = stored?.subaccounts.spot ?? 0, perpSubaccount: perp = stored?.subaccounts.perp ?? MARGIN_SUBACCOUNT } =
+    choice;
+  if (spot === perp) throw usageFailure("--spot-subaccount and --perp-subaccount must differ, since a margin account has no spot orders");
+  const port = choice.port ?? stored?.port ?? PORT;
+  if (stored === undefined) {
+    const newKey = (): string => toHex(randomBytes(32));
+    const { chainId: chain } = await context.client.chain();
+    return {
+      chain,
+      owner: context.account,
+      quote,
+      port,
+      subaccounts: { spot, perp },
+      agentSeeds: { spot: newKey(), perp: newKey() },
+      botKey: newKey(),
+    };
+  }
+  if (quote !== stored.quote || spot !== stored.subaccounts.spot || perp !== stored.subaccounts.perp)
+    throw usageFailure(`${choice.data} was set up with another quote asset or other subaccounts; choose another --data`);
+  // A testnet that is started again has the same chain id, and none of the stored orders.
+  const isKnown = await context.client.read(async (rpc) => orUndefined(await rpc.agent(agentOf(stored, "perp").id)));
+  if (isKnown === undefined && existsSync(join(choice.data, STORE_FILE)))
+    throw usageFailure(`the chain does not know the agents of ${choice.data}; after a new start of a testnet, remove that folder`);
+  return { ...stored, port };
+}
+
+async function readOwnSettings({ client, account }: MarginContext, directory: string): Promise<Settings> {
+  const settings = await readSettings(directory);
+  if (settings.chain !== (await client.chain()).chainId)
+    throw usageFailure(`${directory} belongs to the chain ${settings.chain}; choose another --data`);
+  if (settings.owner !== account)
+    throw usageFailure(`${directory} belongs to the account ${settings.owner}; sign with its key, or choose another --data`);
+  return settings;
+}

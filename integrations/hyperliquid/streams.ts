@@ -1,0 +1,216 @@
+/** The subscriptions of `/ws`, by their type. Each but `trades` and `userEvents` begins with a snapshot (HG11). */
+
+import { pause } from "../../client/events.ts";
+import type { BookAnswer } from "../../client/market_answers.ts";
+import { BookCopy } from "../../client/markets/depth.ts";
+import { ClientError } from "../../client/modules/errors.ts";
+import { BOOK_DEPTH_MAX } from "../../types/markets/routes.ts";
+import { clearinghouseState, spotClearinghouseState } from "./account_info.ts";
+import { interval, readCandles } from "./candles.ts";
+import type { Context } from "./context.ts";
+import { FILL_SOURCES, type Fill, fillViewsOf, readFillsOf, tradeIdOf } from "./fills.ts";
+import { NO_HASH } from "./history.ts";
+import { book, coin, handlerOf, user } from "./info.ts";
+import type { Listed } from "./listing.ts";
+import type { MarketFeed } from "./market_feed.ts";
+import { allMids, assetContexts, BOOK_DEPTH, bookOf, levelOf } from "./market_info.ts";
+import { priceOf, sizeOf } from "./numbers.ts";
+import { shownOf, statusViewsOf } from "./order_views.ts";
+import { dex, entryOf } from "./requests.ts";
+
+export interface Subscriber {
+  readonly feed: MarketFeed;
+  readonly send: (channel: string, data: unknown) => void;
+  readonly signal: AbortSignal;
+}
+
+/** Sends messages until `signal` aborts. It throws if it would leave a gap. */
+export type Stream = (subscriber: Subscriber) => Promise<void>;
+
+const POLL_MS = 1_000;
+/** However fast the account trades. */
+const POLL_MS_MIN = 25;
+const SNAPSHOT_FILLS = 2_000;
+const NOBODY = `0x${"0".repeat(40)}`;
+
+const STREAMS: Readonly<Record<string, (context: Context, json: unknown) => Stream>> = {
+  l2Book: handlerOf(book, (context, request) => {
+    const market = context.listing.ofCoin(request.coin);
+    return books(context, market, { channel: "l2Book", depth: BOOK_DEPTH, viewOf: (top) => bookOf(market, top) });
+  }),
+  bbo: handlerOf({ coin }, (context, request) => {
+    const market = context.listing.ofCoin(request.coin);
+    const bboOf = ({ bids, asks }: BookAnswer) => [bids, asks].map(([best]) => (best === undefined ? null : levelOf(market, best)));
+    return books(context, market, {
+      channel: "bbo",
+      depth: 1,
+      viewOf: (top) => ({ coin: market.coin, time: top.timeMs, bbo: bboOf(top) }),
+    });
+  }),
+  trades: handlerOf({ coin }, (context, request) => trades(context, context.listing.ofCoin(request.coin))),
+  candle: handlerOf({ coin, interval }, (context, request) => candles(context, context.listing.ofCoin(request.coin), request)),
+  allMids: handlerOf({ dex }, (context) => polled(context, "allMids", async () => ({ mids: await allMids(context) }))),
+  activeAssetCtx: handlerOf({ coin }, (context, request) => {
+    const market = context.listing.ofCoin(request.coin);
+    const channel = market.isContract ? "activeAssetCtx" : "activeSpotAssetCtx";
+    return polled(context, channel, async () => ({ coin: market.coin, ctx: (await assetContexts(context, [market]))[0] }));
+  }),
+  clearinghouseState: handlerOf(user, (context) =>
+    polled(context, "clearinghouseState", async () => ({
+      dex: "",
+      user: context.address,
+      clearinghouseState: await clearinghouseState(context),
+    })),
+  ),
+  spotState: handlerOf(user, (context) =>
+    polled(context, "spotState", async () => ({ user: context.address, spotState: await spotClearinghouseState(context) })),
+  ),
+  orderUpdates: handlerOf(user, orderUpdates),
+  userFills: handlerOf(user, userFills),
+  userEvents: handlerOf(user, userEvents),
+};
+
+/** Throws Refused. */
+export const streamOf = (context: Context, subscription: unknown): Stream =>
+  entryOf(STREAMS, subscription, "subscription")(context, subscription);
+
+function books(
+  { client }: Context,
+  { market }: Listed,
+  form: { channel: string; depth: number; viewOf: (top: BookAnswer) => object },
+): Stream {
+  const read = async () => new BookCopy(await client.read((rpc) => rpc.book({ market, depth: BOOK_DEPTH_MAX })), BOOK_DEPTH_MAX);
+  return ({ feed, send, signal }) =>
+    feed.follow(market, signal, async (blocks) => {
+      let [copy, shown] = [await read(), ""];
+      const show = (): void => {
+        const top = copy.top(form.depth) as BookAnswer;
+        const levels = JSON.stringify([top.bids, top.asks]);
+        if (levels !== shown) send(form.channel, form.viewOf(top));
+        shown = levels;
+      };
+      show();
+      for await (const [{ depth }] of blocks) {
+        if (depth === undefined || depth.height <= copy.height) continue;
+        copy.apply(depth);
+        if (copy.top(form.depth) === undefined) copy = await read();
+        show();
+      }
+    });
+}
+
+function trades({ owner, address }: Context, market: Listed): Stream {
+  return ({ feed, send, signal }) =>
+    feed.follow(market.market, signal, async (blocks) => {
+      for await (const [{ fills }] of blocks) {
+        const rows = fills.map((fill) => ({
+          coin: market.coin,
+          side: fill.taker === "sell" ? "A" : "B",
+          px: priceOf(market, fill.price),
+          sz: sizeOf(market, fill.size),
+          time: fill.timeMs,
+          hash: NO_HASH,
+          tid: tradeIdOf({ ...fill, event: fill.index }),
+          users: [fill.buyer, fill.seller].map((party) => (party.owner === owner ? address : NOBODY)),
+        }));
+        if (rows.length > 0) send("trades", rows);
+      }
+    });
+}
+
+/** The candle before the present one is read too, so that its last trades are sent. */
+function candles(context: Context, market: Listed, request: Pick<Parameters<typeof readCandles>[2], "interval">): Stream {
+  return ({ send, signal }) => {
+    let last: { readonly t: number; readonly json: string } | undefined;
+    return repeat(context, signal, async () => {
+      const rows = await readCandles(context, market, { interval: request.interval, count: last === undefined ? 1 : 2 });
+      for (const row of rows) {
+        const json = JSON.stringify(row);
+        if (row.t < (last?.t ?? 0) || json === last?.json) continue;
+        send("candle", row);
+        last = { t: row.t, json };
+      }
+    });
+  };
+}
+
+/** Sends what `read` gives whenever it has changed. */
+function polled(context: Context, channel: string, read: () => Promise<object>): Stream {
+  return ({ send, signal }) => {
+    let shown = "";
+    return repeat(context, signal, async () => {
+      const data = await read();
+      const json = JSON.stringify(data);
+      if (json !== shown) send(channel, data);
+      shown = json;
+    });
+  };
+}
+
+/** The snapshot has the gateway's open orders. */
+function orderUpdates({ events, listing, manager }: Context): Stream {
+  return async ({ send, signal }) => {
+    const onOrders = (updates: readonly object[]): unknown => updates.length > 0 && send("orderUpdates", updates);
+    send(
+      "orderUpdates",
+      statusViewsOf(listing, [...manager.orders.live.values()].filter(({ state }) => state === "open").flatMap(shownOf)),
+    );
+    events.on("orders", onOrders);
+    signal.addEventListener("abort", () => events.off("orders", onOrders));
+  };
+}
+
+function userFills(context: Context): Stream {
+  return ({ send, signal }) => {
+    /** For each source, the newest fill that was sent. The node indexes whole blocks. */
+    let newest: readonly (Fill | undefined)[] | undefined;
+    return repeat(context, signal, async () => {
+      const isSnapshot = newest === undefined;
+      const lists = await Promise.all(
+        FILL_SOURCES.map(async (source, at) => {
+          const { timeMs: startTime, height = 0 } = newest?.[at] ?? {};
+          const fills = await readFillsOf(context, source, { startTime, countMax: isSnapshot ? SNAPSHOT_FILLS : undefined });
+          return fills.filter((fill) => fill.height > height);
+        }),
+      );
+      newest = lists.map((fills, at) => fills[0] ?? newest?.[at]);
+      const all = lists
+        .flat()
+        .reverse()
+        .sort((left, right) => left.height - right.height);
+      const fills = fillViewsOf(context, isSnapshot ? all.slice(-SNAPSHOT_FILLS) : all);
+      if (isSnapshot || fills.length > 0) send("userFills", { ...(isSnapshot && { isSnapshot }), user: context.address, fills });
+    });
+  };
+}
+
+/** Only new fills. A client would count those of a snapshot again, since this channel cannot mark one. */
+function userEvents(context: Context): Stream {
+  return (subscriber) => {
+    const send = (_: string, data: unknown): void => {
+      const { isSnapshot, fills } = data as { readonly isSnapshot?: true; readonly fills: readonly { readonly time: number }[] };
+      const fresh = isSnapshot ? fills.filter(({ time }) => time >= startMs) : fills;
+      if (fresh.length > 0) subscriber.send("user", { fills: fresh });
+    };
+    const startMs = Date.now();
+    return userFills(context)({ ...subscriber, send });
+  };
+}
+
+/** Runs `step` each second, and soon after each fill of the gateway's orders. It waits out a node that does not answer. */
+async function repeat({ events }: Context, signal: AbortSignal, step: () => Promise<void>): Promise<void> {
+  let waking = new AbortController();
+  const wake = (): void => waking.abort();
+  events.on("fill", wake);
+  signal.addEventListener("abort", wake);
+  try {
+    while (!signal.aborted) {
+      waking = new AbortController();
+      await step().catch((error) => error instanceof ClientError || Promise.reject(error));
+      await pause(POLL_MS_MIN, signal);
+      await pause(POLL_MS - POLL_MS_MIN, waking.signal);
+    }
+  } finally {
+    events.off("fill", wake);
+  }
+}
