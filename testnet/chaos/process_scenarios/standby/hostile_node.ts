@@ -1,4 +1,4 @@
-/** Plays a node that an attacker has taken over. With that node's key it takes the lease by false reports, and asks for signatures that
+/** Plays a node that an attacker has taken over. With that node's key it keeps the lease by false reports, and asks for signatures that
  *  would be evidence against its validator. Unlike the real client, it goes on after a refusal. */
 
 import { chainIdOf } from "../../../../crypto/hashes.ts";

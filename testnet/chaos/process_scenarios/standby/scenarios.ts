@@ -51,7 +51,7 @@ export const STANDBY_SCENARIOS: readonly ProcessScenario[] = [
       script: "killSigner",
     },
   ),
-  scenarioOf("signer_refuses_conflicts", "A hostile node takes the lease and asks for conflicting signatures. The signer gives none.", {
+  scenarioOf("signer_refuses_conflicts", "A hostile node holds the lease and asks for conflicting signatures. The signer gives none.", {
     script: "askForConflicts",
   }),
 ];

@@ -98,10 +98,13 @@ export const askForConflicts = (stage: Stage): Promise<void> =>
     const round = { ...given, ...(await rolesOf(given)) };
     const { witness, active } = round;
     await until("validator 0 has proposed", async () => witness.latestProposal() !== undefined);
+    // Otherwise the standby would get the lease first, and keep it.
+    await command(stage, "pause standby0");
     await command(stage, "kill active0");
     const hostile = await connectHostileNode(active.config, stage.files.genesis);
     try {
       const answers = await hostile.ask(witness.latestProposal() as BlockHeader);
+      await revive(stage, "resume");
       const signed = answers.flatMap(([request, { ok }]) => (ok ? [request] : []));
       for (const request of signed) request.kind === "vote" ? witness.noteVote(request.ballot) : witness.noteProposal(request.header);
       const conflicts = answers.filter(([, result]) => !result.ok && result.refusal === "conflict").length;
@@ -111,6 +114,7 @@ export const askForConflicts = (stage: Stage): Promise<void> =>
       // With validator 3 down too, the views that it has spoiled would have two faulty validators.
       const spoiled = Math.max(...signed.map((request) => (request.kind === "vote" ? request.ballot : request.header).view));
       await until("the chain leaves those views", async () => ((await stage.status()).validators[1]?.view ?? 0) > spoiled + 2);
+      await until("the standby is ready", async () => (await fetch(`${round.standby.rpc}/ready`)).ok);
       await actOnThird(stage, "kill");
     } finally {
       hostile.close();
