@@ -6,7 +6,7 @@ import { EXIT_CODES, usageFailure } from "../node/command/failure.ts";
 import { asksForHelp, helpOf, readOptions } from "../node/command/options.ts";
 import { runCommand } from "../node/command/run.ts";
 import { NODE_VERSION_MIN } from "../node/command/versions.ts";
-import { loadPage } from "../node/dashboard/files.ts";
+import { builtSite, loadPage } from "../node/dashboard/files.ts";
 import { buildPackage, isOwnCheckout } from "./package/build.ts";
 import { checkPackage } from "./package/check.ts";
 import { providePrebuild } from "./package/prebuild.ts";
@@ -37,6 +37,8 @@ async function main(args: readonly string[]): Promise<number> {
   if (options["for-install"] === true && isOwnCheckout()) {
     // The dashboard cannot be built without the development packages. Users who open it then get a message.
     await loadPage().catch(() => undefined);
+    // Vite refuses two builds at once, so tests that run side by side must find the site built.
+    await builtSite().catch(() => undefined);
     await providePrebuild();
     return EXIT_CODES.ok;
   }

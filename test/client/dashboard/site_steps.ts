@@ -58,8 +58,13 @@ export async function buyWithStop(page: Page): Promise<void> {
   await ticket.getByRole("textbox", { name: "Size", exact: true }).fill("0.01");
   await ticket.getByRole("checkbox", { name: "Take profit / Stop loss" }).check();
   await ticket.getByRole("textbox", { name: "Stop loss", exact: true }).fill("40000");
-  await button(page, "Buy BTC-PERP").click();
-  await outcomeOf(page, ".ticket", /^Filled 0\.010 BTC/);
+  // On a busy machine the reporters are late at times, and the contract then takes no new position.
+  for (let tries = 0; tries < 60; tries++) {
+    await button(page, "Buy BTC-PERP").click();
+    if ((await outcomeOf(page, ".ticket", /^Filled 0\.010 BTC|market accepts only cancels/)).startsWith("Filled")) return;
+    await page.waitForTimeout(1_000);
+  }
+  throw new Error("the contract's price stays stale");
 }
 
 /** The ticket offers the funds of the margin account. */
