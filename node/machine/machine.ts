@@ -92,20 +92,11 @@ export interface Machine {
 export async function buildMachine(config: NodeConfig, options: MachineOptions, cleanups: Cleanup[]): Promise<Machine> {
   const { log, distances = HEIGHT_DISTANCES } = options;
   const identity = await readIdentity(config, options.passphrase, log);
-  const { genesis, chainId, bls, keys, self, storeKey } = identity;
+  const { genesis, chainId, bls, keys, self } = identity;
   const remoteSigner = await remoteSignerOf(identity, options);
-  const hasRemoteSigner = remoteSigner !== undefined;
   const { parts, chain, application, ...threads } = await startApplication({ config, identity, options }, cleanups);
   const meters = createMeters(() => performance.now());
-  const store = await openStoreAt(options.openStore, {
-    directory: config.dataDirectory,
-    identity: { chainId, validatorKey: storeKey },
-    counterFile: config.counterFile,
-    acceptMissingCounter: options.acceptMissingCounter,
-    acceptOldCopy: options.resumeSigning,
-    hasRemoteSigner,
-    files: meters.around(createRealFiles()),
-  });
+  const store = await openOwnStore(config, { identity, options, meters });
   cleanups.push({ name: "store", run: () => store.close() });
   requireCheckpoint(config.checkpoint, (height) => store.finality(height)?.blockHash);
   const modules = startModules(parts, { chain, config, identity, application, store, remoteSigner, log });
@@ -137,7 +128,7 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
     config: replicaConfig(genesis.parameters, config, { pacing, unproven, distances }),
     recovered,
     resumesSigning: options.resumeSigning,
-    hasRemoteSigner,
+    hasRemoteSigner: remoteSigner !== undefined,
   });
   store.releaseRecovered();
   modules.startDue();
@@ -159,6 +150,21 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
     meters,
     ...threads,
     keygen: sealing?.keygen,
+  });
+}
+
+function openOwnStore(
+  config: NodeConfig,
+  { identity, options, meters }: Pick<Machine, "identity" | "meters"> & { readonly options: MachineOptions },
+): Promise<Store> {
+  return openStoreAt(options.openStore, {
+    directory: config.dataDirectory,
+    identity: { chainId: identity.chainId, validatorKey: identity.storeKey },
+    counterFile: config.counterFile,
+    acceptMissingCounter: options.acceptMissingCounter,
+    acceptOldCopy: options.resumeSigning,
+    hasRemoteSigner: identity.signerAccess !== undefined,
+    files: meters.around(createRealFiles()),
   });
 }
 

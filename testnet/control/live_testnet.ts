@@ -135,7 +135,6 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   const client = createRpcClient();
   const directory = prepareDirectory(options.directory);
   const builders = chaos?.chain?.builders.length ?? options.builders ?? 0;
-  /** The states of the validators, followed by those of the builders, and of signers and second nodes. */
   const states = firstStates(count + builders, chaos);
   const ends = new Map<number, ProcessExit>();
   const faults = createLiveFaults({ count, seed: chaos?.seed ?? 0, begin: chaos?.begin ?? [], nowMs });
@@ -145,15 +144,15 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   const shutdown = new AbortController();
   const modules = createLiveModules(options, LIVE_LOAD_MAX);
   const connections = chaos === undefined || chaos.breaksConnections === true ? createConnections(nowMs) : undefined;
-  const signersPlan = options.signers ?? chaos?.signers;
-  const signers =
-    signersPlan && createSigners(signersPlan, { ...options, directory: directory.path, builders, client, states, onTakeover });
+  const onTakeover = (validator: number): void => {
+    monitor.restarted(validator);
+    load?.resubmit(validator);
+  };
+  const signers = createSigners(options.signers ?? chaos?.signers, { ...options, builders, client, states, onTakeover });
   const cluster: Cluster = createCluster({
-    ...{ directory, route: connections?.route, validators: count, builders, takesBids: builders > 0 },
-    ...processOptionsOf(options),
+    ...{ directory, route: connections?.route, validators: count, builders, takesBids: builders > 0, more: signers },
     ...modules.genesis,
-    ...(chaos === undefined ? {} : clusterPartsOf(chaos, directory.path)),
-    more: signers,
+    ...processOptionsOf(options, directory.path),
     onReady,
     onCrash(exit) {
       states[exit.index] = "ended";
@@ -164,11 +163,6 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   const monitor: Monitor = createMonitor({ client, validators: count, targets: () => cluster.serving(), nowMs });
   const observed = { cluster, monitor, states, faults, connections, weights: () => weightsOf(chaos), loadPerSecond: () => loadPerSecond };
   const { look, watch, finalHeight, isHealthy } = createObserver(options, { ...observed, signers });
-
-  function onTakeover(validator: number): void {
-    monitor.restarted(validator);
-    load?.resubmit(validator);
-  }
 
   function onReady(...[name, , pid]: Parameters<ClusterOptions["onReady"]>): void {
     states["validator" in name ? name.validator : count + name.builder] = "up";
@@ -341,6 +335,7 @@ const launchOf = ({ runtime, applicationFile }: LiveOptions, { genesis }: LiveMo
 
 const weightsOf = (chaos: ChaosRun | undefined): readonly number[] | undefined => chaos?.presentWeights?.() ?? chaos?.chain?.weights;
 
+/** The states of the validators, followed by those of the builders. Signers and second nodes add theirs. */
 const firstStates = (nodes: number, chaos: ChaosRun | undefined): ValidatorState[] =>
   Array.from({ length: nodes }, (_, index) => (chaos?.late.includes(index) === true ? "absent" : "starting"));
 
@@ -354,7 +349,7 @@ function clusterPartsOf(
   return { timing, chain, late, checkoutOf, ...forecast, smallDisks: small, ...launch, ...(watches === undefined ? {} : { watches }) };
 }
 
-function processOptionsOf(options: LiveOptions) {
+function processOptionsOf(options: LiveOptions, directory: string) {
   const { runtime, application, applicationFile, parameters, control, signatures, finality, revision, isDevChain, name } = options;
   return {
     runtime,
@@ -366,5 +361,6 @@ function processOptionsOf(options: LiveOptions) {
     finality,
     revision,
     devName: isDevChain === true ? name : undefined,
+    ...(options.chaos && clusterPartsOf(options.chaos, directory)),
   };
 }

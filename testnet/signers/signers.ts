@@ -35,7 +35,9 @@ interface SignersOptions {
 
 const STATUS_MS_MAX = 2_000;
 
-export function createSigners(plan: SignersPlan, options: SignersOptions): Signers {
+/** Undefined without a plan. */
+export function createSigners(plan: SignersPlan | undefined, options: SignersOptions): Signers | undefined {
+  if (plan === undefined) return undefined;
   const { states, client } = options;
   const layout = layoutOf(plan, options);
   const fronts = new Map<number, number>();

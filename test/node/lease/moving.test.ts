@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import { promisify } from "node:util";
-import t from "tap";
+import t, { type Test } from "tap";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
 import { until } from "../../../testnet/chaos/process_scenarios/until.ts";
 import { canBind, chooseFreePorts } from "../../../testnet/ports.ts";
@@ -28,50 +28,45 @@ async function freeRange(): Promise<number> {
   return areFree.every(Boolean) ? first : freeRange();
 }
 
+async function setUp(t: Test) {
+  const directory = t.testdir({ "template.json": JSON.stringify({ members: { epochMsMin: 1_000 } }) });
+  const [net, signer, port] = [join(directory, "net"), join(directory, "signer"), await freeRange()];
+  await sealstone("network", "init", net, "--template", join(directory, "template.json"), "--port", `${port}`, "--rpc-port", `${port + 4}`);
+  const fileOf = (validator: number, name: string): string => join(net, "127.0.0.1", `v${validator}`, name);
+  const passphraseOf = (validator: number) => ["--passphrase-file", fileOf(validator, "passphrase")];
+  const config = ["--config", fileOf(0, "config.json")];
+  const urlOf = (validator: number): string => `http://127.0.0.1:${port + 4 + validator}`;
+  const ask = async (validator: number, path: string) => (await fetch(`${urlOf(validator)}/v1/${path}`)).json();
+  const lines = [
+    ...[0, 1, 2, 3].map((index) => ["scripts/validator.ts", "--config", fileOf(index, "config.json"), ...passphraseOf(index)]),
+    ["scripts/signer.ts", "run", signer, "--json", ...passphraseOf(0)],
+  ];
+  const plans = lines.map(([script = "", ...args], index) => {
+    const commandLine = commandLineOf(OWN_RUNTIME, script, args);
+    return { index, name: `process ${index}`, runtime: OWN_RUNTIME, commandLine, input: "", logPath: join(directory, `log${index}`) };
+  });
+  const supervisor = createSupervisor({
+    plans,
+    cwd: PROJECT_ROOT,
+    env: process.env,
+    onCrash: (exit) => t.fail("a process ended", { exit }),
+  });
+  const start = (...indices: readonly number[]) => Promise.all(indices.map((index) => supervisor.start(index, READY_MS)));
+  const stop = (...indices: readonly number[]) => Promise.all(indices.map((index) => supervisor.stop(index, STOP_MS)));
+  async function goesOn(when: string): Promise<void> {
+    const { finalHeight } = await ask(1, "status");
+    await until(`blocks are final ${when}`, async () => (await ask(0, "status")).finalHeight > finalHeight + 3);
+    t.match(await ask(0, "status"), { hasStoppedSigning: false, hasDiverged: false }, when);
+  }
+
+  return { net, signer, port, fileOf, passphraseOf, config, urlOf, ask, supervisor, start, stop, goesOn };
+}
+
 t.test(
   "RS15, RS4: a validator signs after an import, after a rotation to its signer's id, and after the export",
   { timeout: 600_000 },
   async (t) => {
-    const directory = t.testdir({ "template.json": JSON.stringify({ members: { epochMsMin: 1_000 } }) });
-    const [net, signer, port] = [join(directory, "net"), join(directory, "signer"), await freeRange()];
-    await sealstone(
-      "network",
-      "init",
-      net,
-      "--template",
-      join(directory, "template.json"),
-      "--port",
-      `${port}`,
-      "--rpc-port",
-      `${port + 4}`,
-    );
-    const fileOf = (validator: number, name: string): string => join(net, "127.0.0.1", `v${validator}`, name);
-    const passphraseOf = (validator: number) => ["--passphrase-file", fileOf(validator, "passphrase")];
-    const config = ["--config", fileOf(0, "config.json")];
-    const urlOf = (validator: number): string => `http://127.0.0.1:${port + 4 + validator}`;
-    const ask = async (validator: number, path: string) => (await fetch(`${urlOf(validator)}/v1/${path}`)).json();
-    const lines = [
-      ...[0, 1, 2, 3].map((index) => ["scripts/validator.ts", "--config", fileOf(index, "config.json"), ...passphraseOf(index)]),
-      ["scripts/signer.ts", "run", signer, "--json", ...passphraseOf(0)],
-    ];
-    const plans = lines.map(([script = "", ...args], index) => {
-      const commandLine = commandLineOf(OWN_RUNTIME, script, args);
-      return { index, name: `process ${index}`, runtime: OWN_RUNTIME, commandLine, input: "", logPath: join(directory, `log${index}`) };
-    });
-    const supervisor = createSupervisor({
-      plans,
-      cwd: PROJECT_ROOT,
-      env: process.env,
-      onCrash: (exit) => t.fail("a process ended", { exit }),
-    });
-    const start = (...indices: readonly number[]) => Promise.all(indices.map((index) => supervisor.start(index, READY_MS)));
-    const stop = (...indices: readonly number[]) => Promise.all(indices.map((index) => supervisor.stop(index, STOP_MS)));
-    async function goesOn(when: string): Promise<void> {
-      const { finalHeight } = await ask(1, "status");
-      await until(`blocks are final ${when}`, async () => (await ask(0, "status")).finalHeight > finalHeight + 3);
-      t.match(await ask(0, "status"), { hasStoppedSigning: false, hasDiverged: false }, when);
-    }
-
+    const { net, signer, port, fileOf, passphraseOf, config, urlOf, ask, supervisor, start, stop, goesOn } = await setUp(t);
     try {
       await start(0, 1, 2, 3);
       await until("there is a sealing key", async () => (await ask(0, "sealing")).keyId !== undefined);
