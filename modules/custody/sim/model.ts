@@ -34,6 +34,8 @@ export const model: ModuleState = {
         retry: decoded(context, "retry", ({ account }) => rules.retry(account)),
       },
       free: { report: (input) => rules.freeReport(input), sign: (input) => rules.freeSignature(input) },
+      // Execution asks only which operations have this hook, for their fee.
+      urgent: { report: () => undefined, sign: () => undefined },
       queries: { status: () => undefined, withdrawal: () => undefined, open: () => undefined },
       callbacks: { pins: { isOwnerPinned: (words: Uint32Array, at: number) => pinned.includes(idText(words, at)) } },
     };

@@ -1,6 +1,6 @@
 /** The handlers of custody. CU5: rent evicts neither a witness nor the account that gets the fees. */
 
-import { decoded, type Handlers, implement, type ModuleState } from "../../../ledger/modules/interface.ts";
+import { decoded, decodedPriority, type Handlers, implement, type ModuleState } from "../../../ledger/modules/interface.ts";
 import type { Pins } from "../../../ledger/modules/kernel_access.ts";
 import { idText, idWords } from "../../../ledger/tables/record_layout.ts";
 import type { AccountId } from "../../../types/ids.ts";
@@ -33,11 +33,23 @@ function create(kernel: KernelContext): Handlers<typeof custody> {
       retry: decoded(context, "retry", ({ account }) => retry(context, account)),
     },
     free: { report: (input) => freeReport(context, input), sign: (input) => freeSignature(context, input) },
+    urgent: priorityOf(context),
     queries: queriesOf(context),
     callbacks: { pins: pinsOf([parameters.feeAccount, ...context.witnesses.map(({ account }) => account)]) },
     funds: { liabilities: () => [{ asset: parameters.asset, amount: -booksOf(context).issued }] },
   };
 }
+
+/** CU15: what would be free has priority. A witness's longer report displaces its shorter one. */
+const priorityOf = (context: CustodyContext): NonNullable<Handlers<typeof custody>["urgent"]> => ({
+  report: decodedPriority(context, "report", (input) => {
+    const rank = freeReport(context, input);
+    return rank === undefined ? undefined : { key: `report/${context.sender.id}`, rank };
+  }),
+  sign: decodedPriority(context, "sign", (input) =>
+    freeSignature(context, input) === undefined ? undefined : { key: `sign/${context.sender.id}/${input.id}` },
+  ),
+});
 
 function retry(context: CustodyContext, account: AccountId): "ok" | "nothingWaiting" | "stillWaiting" {
   if (dueTo(context, account) <= 0n) return "nothingWaiting";

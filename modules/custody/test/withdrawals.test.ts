@@ -9,7 +9,7 @@ import { signatureOf } from "../sim/contract.ts";
 import { addressNamed, CustodyFixture, SETTINGS, VENUE, witnessNamed } from "../sim/fixture.ts";
 import { messageOf, openOf } from "../sim/reads.ts";
 import { NOBODY, OPEN_LISTED_MAX } from "../wire/terms.ts";
-import { ANN, BOB, depositOf, free, fundedFixture, lastEventsOf, mislead, OPENING, W1, W2, W3, W4 } from "./support.ts";
+import { ANN, BOB, depositOf, free, fundedFixture, lastEventsOf, mislead, OPENING, reportAfter, W1, W2, W3, W4 } from "./support.ts";
 
 t.test("CU6, CU8, CU9: a withdrawal burns, pays the venue, which need not have an account, and ends with its payment", async (t) => {
   const fixture = new CustodyFixture();
@@ -53,6 +53,24 @@ t.test("CU5, CU7: a first signature is free, and a second one is not", async (t)
   t.equal(send(W1.account, { signature }, free(3)), "feeTooLow");
   t.equal(send(W1.account, { signature }), "ok");
   t.same(query(fixture.chain.ledger, custody, "withdrawal", { id }).signatures[0].signature, signature);
+});
+
+t.test("CU15: a witness's free report and signature have priority, each under a key of its own, and a change has none", async (t) => {
+  const fixture = fundedFixture();
+  const { chain } = fixture;
+  fixture.deposit(W1.account, 5n * DOLLAR);
+  fixture.withdraw(ANN, DOLLAR);
+  function claimOf({ account }, slots, nonce) {
+    const { bytes } = chain.sign(account, slots, nonce);
+    return chain.ledger.plain.priorityClaims(bytes, 0, bytes.length)?.[0];
+  }
+  const reportOf = (amount) => reportAfter(fixture, Array(32).fill(depositOf(BOB, amount)));
+  const signOf = (byte) => slotsOf(custody, "sign", { id: fixture.open[0].id, round: 1, signature: new Uint8Array(65).fill(byte) });
+  const claims = [W1, W2].flatMap((witness) => [claimOf(witness, reportOf(1n), free(70)), claimOf(witness, signOf(1), free(3))]);
+  t.equal(new Set(claims.flatMap((claim) => claim?.key ?? [])).size, 4);
+  t.same([claimOf({ account: ANN }, reportOf(1n)), claimOf({ account: ANN }, signOf(1))], [undefined, undefined]);
+  t.same([chain.send(W1.account, reportOf(1n), free(70)), chain.send(W1.account, signOf(1), free(3))], ["ok", "ok"]);
+  t.same([claimOf(W1, reportOf(2n)), claimOf(W1, signOf(2))], [undefined, undefined]);
 });
 
 t.test("CU9: a blacklisted address blocks only its own withdrawal", async (t) => {
