@@ -58,9 +58,9 @@ export async function foundVenue(file: string, modules: readonly VenueModuleEntr
     summaryOf: (chainId) => ({
       modules: venue.modules.map(({ api }) => api.name),
       accounts,
-      programs: programs.map(({ account, isKeyless, argumentsIn }) => ({
+      programs: programs.map(({ account, isKeyless, metricsPort, argumentsIn }) => ({
         account,
-        arguments: argumentsIn(account, chainId),
+        arguments: [...argumentsIn(account, chainId), ...(metricsPort === undefined ? [] : ["--metrics", `${metricsPort}`])],
         ...(isKeyless && { isKeyless }),
       })),
       steps: venue.modules.flatMap(({ steps = [] }) => steps),
@@ -68,10 +68,12 @@ export async function foundVenue(file: string, modules: readonly VenueModuleEntr
   };
 }
 
-const networkProgramOf = ({ account: name, isKeyless, argumentsIn }: VenueProgram, chainId: ChainId): NetworkProgram => ({
+const networkProgramOf = ({ account: name, isKeyless, metricsPort, argumentsIn }: VenueProgram, chainId: ChainId): NetworkProgram => ({
   name,
-  argumentsOf: ({ folder, url }) => [
+  metricsPort,
+  argumentsOf: ({ folder, url, listenHost }) => [
     ...argumentsIn(folder, chainId),
+    ...(metricsPort === undefined ? [] : ["--metrics", `${listenHost}:${metricsPort}`]),
     ...(isKeyless === true ? [] : ["--seed-file", `${folder}/account.seed`]),
     ...["--node", url],
   ],

@@ -81,7 +81,9 @@ export interface VenueProgram {
   readonly secrets?: readonly string[];
   /** The optional peer dependencies that it loads. */
   readonly peers?: readonly string[];
-  /** Those before `--seed-file` and `--node`. */
+  /** Its option `--metrics` gets this port, which no other program of the venue has. */
+  readonly metricsPort?: number;
+  /** Those before `--metrics`, `--seed-file` and `--node`. */
   argumentsIn(folder: string, chainId: string): readonly string[];
 }
 

@@ -50,9 +50,13 @@ function commandOf({ name, nodes, argumentsOf }: PlacedService, image: string): 
   return containerOf({ name, image, command: argumentsOf({ nodes: nodes.map(urlOf), seedFile: `${SETTINGS}/${name}/seed` }) });
 }
 
-function programOf({ name, node, argumentsOf }: PlacedProgram, image: string): object {
-  const command = argumentsOf({ folder: `${SETTINGS}/${name}`, url: urlOf(node) });
-  return { ...containerOf({ name, image, command }), env_file: [{ path: `./${name}/environment`, required: false }] };
+function programOf({ name, node, metricsPort, argumentsOf }: PlacedProgram, image: string): object {
+  const command = argumentsOf({ folder: `${SETTINGS}/${name}`, url: urlOf(node), listenHost: "0.0.0.0" });
+  return {
+    ...containerOf({ name, image, command }),
+    ...(metricsPort !== undefined && { ports: [`127.0.0.1:${metricsPort}:${metricsPort}`] }),
+    env_file: [{ path: `./${name}/environment`, required: false }],
+  };
 }
 
 /** Runs a command of `sealstone`, which sees the folder `name` alone. */

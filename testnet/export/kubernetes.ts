@@ -158,6 +158,7 @@ interface PodCommand {
   /** The files in SECRETS. */
   readonly secrets: Readonly<Record<string, string>>;
   readonly envFrom?: readonly unknown[];
+  readonly ports?: readonly unknown[];
 }
 
 const urlOf = ({ host, rpcPort }: PlacedValidator): string => `http://${host}:${rpcPort}`;
@@ -166,9 +167,16 @@ function serviceCommand({ name, seed, nodes, argumentsOf }: PlacedService): PodC
   return { name, args: argumentsOf({ nodes: nodes.map(urlOf), seedFile: `${SECRETS}/seed` }), secrets: { seed } };
 }
 
-function programCommand({ name, files, node, argumentsOf }: PlacedProgram): PodCommand {
+function programCommand({ name, files, node, metricsPort, argumentsOf }: PlacedProgram): PodCommand {
   const envFrom = [{ secretRef: { name: `sealstone-${name}-environment`, optional: true } }];
-  return { name, args: argumentsOf({ folder: SECRETS, url: urlOf(node) }), secrets: files, envFrom };
+  const args = argumentsOf({ folder: SECRETS, url: urlOf(node), listenHost: "0.0.0.0" });
+  return {
+    name,
+    args,
+    secrets: files,
+    envFrom,
+    ...(metricsPort !== undefined && { ports: [{ name: "metrics", containerPort: metricsPort }] }),
+  };
 }
 
 function commandObjects({ name: own, secrets, ...command }: PodCommand, image: string): readonly unknown[] {

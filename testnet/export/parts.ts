@@ -29,8 +29,10 @@ export interface NetworkParts extends SignaturesChoice {
 export interface NetworkProgram {
   /** Also that of its folder. */
   readonly name: string;
-  /** `folder` holds its files where it runs, and `url` is its validator's RPC. */
-  argumentsOf(place: { readonly folder: string; readonly url: string }): readonly string[];
+  /** Where it serves Prometheus metrics, if it does. */
+  readonly metricsPort?: number | undefined;
+  /** `folder` holds its files where it runs, `url` is its validator's RPC, and `listenHost` is the address for its metrics. */
+  argumentsOf(place: { readonly folder: string; readonly url: string; readonly listenHost: string }): readonly string[];
 }
 
 export interface PlacedProgram extends NetworkProgram {

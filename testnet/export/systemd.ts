@@ -81,7 +81,7 @@ function serviceUnit({ name, nodes, argumentsOf }: PlacedService, source: string
 }
 
 function programUnit({ name, files, node, argumentsOf }: PlacedProgram, source: string): string {
-  const words = argumentsOf({ folder: `/run/credentials/${unitOf(name)}`, url: urlOf(node) });
+  const words = argumentsOf({ folder: `/run/credentials/${unitOf(name)}`, url: urlOf(node), listenHost: "127.0.0.1" });
   const credentials = Object.keys(files).map((file) => credentialOf(name, file));
   return commandUnit({ name, source, words, settings: [...credentials, `EnvironmentFile=-${SETTINGS}/${name}/environment`] });
 }

@@ -13,6 +13,8 @@ import { type EvmAddress, WITNESSES_MAX, type Witness } from "../wire/terms.ts";
 const VENUE = "venue";
 const [KEY_FILE, URL_FILE] = ["evm.key", "evm.url"];
 const AMOUNT_BITS = 96;
+/** A program's number is added, since several may share a host. */
+const METRICS_PORTS = { witness: 9_400, relayer: 9_420, watcher: 9_440 } as const;
 
 // An editor's YAML takes an address without quotes for a number.
 const address = field.scalar("an EVM address", { type: ["string", "number"] }, (given) => parseAddress(given, "it"));
@@ -88,13 +90,14 @@ function programsOf(
   { witnesses, contract, evmChainId }: CustodySettings,
   { relayers, watchers }: Readonly<Record<"relayers" | "watchers", number>>,
 ): readonly VenueProgram[] {
-  const numbered = (name: string, count: number, words: readonly string[]): VenueProgram[] =>
+  const numbered = (name: keyof typeof METRICS_PORTS, count: number, words: readonly string[]): VenueProgram[] =>
     Array.from({ length: count }, (_, index) => ({
       account: `${name}-${index + 1}`,
       isKeyless: name !== "witness",
       files: {},
       secrets: [KEY_FILE, URL_FILE],
       peers: ["viem"],
+      metricsPort: METRICS_PORTS[name] + index + 1,
       argumentsIn: (folder, chainId) => [
         ...["custody", ...words, "--chain", chainId],
         ...["--evm-key-file", `${folder}/${KEY_FILE}`, "--evm-url-file", `${folder}/${URL_FILE}`],

@@ -79,25 +79,29 @@ t.test("TN13: the exports run a witness beside each validator, a relayer and wat
   const [chain, folder] = [`--chain ${compose.network.chainId}`, "/etc/sealstone/witness-2"];
   t.equal(
     witness.command.join(" "),
-    `custody witness ${chain} ${filesIn(folder)} --seed-file ${folder}/account.seed --node http://v1:8080`,
+    `custody witness ${chain} ${filesIn(folder)} --metrics 0.0.0.0:9402 --seed-file ${folder}/account.seed --node http://v1:8080`,
   );
   t.equal(
     watcher.command.join(" "),
-    `custody watch --contract ${CONTRACT.toLowerCase()} --evm-chain-id 1 ${chain} ${filesIn("/etc/sealstone/watcher-2")} --node http://v1:8080`,
+    `custody watch --contract ${CONTRACT.toLowerCase()} --evm-chain-id 1 ${chain} ${filesIn("/etc/sealstone/watcher-2")} --metrics 0.0.0.0:9442 --node http://v1:8080`,
   );
   t.same([witness.image, compose.read("203.0.113.2/witness-2/evm.key")], ["sealstone:viem", ""]);
+  t.same(witness.ports, ["127.0.0.1:9402:9402"]);
 
   const systemd = await init("venue", text, { deploy: "systemd" });
   const unit = systemd.read("203.0.113.1/sealstone-relayer-1.service");
   t.match(unit, /custody relay .*\nLoadCredential=evm.key:\/etc\/sealstone\/relayer-1\/evm.key\nLoadCredential=evm.url:/);
   t.notMatch(unit, "seed");
+  t.match(unit, "--metrics 127.0.0.1:9421 ");
 
   const kubernetes = await init("venue", text, { deploy: "k8s" });
-  const [secret] = parseAllDocuments(kubernetes.read("witness-1.yaml")).map((each) => each.toJS());
+  const [secret, { spec }] = parseAllDocuments(kubernetes.read("witness-1.yaml")).map((each) => each.toJS());
   t.same(Object.keys(secret.stringData).sort(), ["account.seed", "evm.key", "evm.url"]);
+  t.match(spec.template.spec.containers, [{ ports: [{ name: "metrics", containerPort: 9401 }] }]);
 
   const advice = describeNetwork((await init("venue", `validators: 1\n${sectionOf()}`)).network, { directory: "net" });
-  for (const part of ["install viem", "--evm-key-file net/relayer-1/evm.key", "Nobody has USD yet"]) t.match(advice, part);
+  for (const part of ["install viem", "--evm-key-file net/relayer-1/evm.key", "--metrics 9441", "Nobody has USD yet"])
+    t.match(advice, part);
   t.notMatch(advice, /issuer|relayer-1\/ITS_OWNERS_KEY/);
 });
 
