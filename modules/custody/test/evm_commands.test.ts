@@ -6,17 +6,21 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import t from "tap";
+import { initNetwork } from "../../../cli/network_init.ts";
 import { accountFromSeed, createClient, generateSeed, markets } from "../../../client/index.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
 import { startTestnet } from "../../../scripts/entries/testnet.ts";
+import { addToJson, startLocal } from "../../../test/released/local_nodes.ts";
+import { createNativeClient } from "../../../test/support/native_client.ts";
 import { runSealstone } from "../../../test/support/run_sealstone.ts";
 import { until } from "../../../testnet/chaos/process_scenarios/until.ts";
+import { MODULES } from "../../index.ts";
 import { ask, readContract } from "../client/contract.ts";
 import { custody } from "../client/index.ts";
 import { custodyWallet, untilMined } from "../client/wallet.ts";
 import { ownerCalls } from "../commands/evm/calls.ts";
 import { evmProvider } from "../commands/evm/provider.ts";
-import { skip, USD } from "./evm_fixture.ts";
+import { deploy, keyOf, openAnvil, skip, TERMS, USD } from "./evm_fixture.ts";
 
 const [A, B] = ["a1", "b2"].map((byte) => `0x${byte.repeat(20)}`);
 const VENUE = `name: exchange
@@ -24,6 +28,61 @@ assets: { USD: { decimals: 6 }, ETH: { decimals: 18 } }
 spot: { markets: { ETH/USD: { tick: 0.01, lot: 0.001, mockPrice: 3000 } } }
 custody: { evmChainId: 1, contract: "${A}", witnesses: ["${B}"], dailyLimit: 5000 USD, withdrawalFee: 2 USD }
 `;
+
+/** `logOf` throws once the program has ended. */
+function startProgram(t, words: readonly string[]) {
+  const line = commandLineOf(OWN_RUNTIME, "scripts/sealstone.ts", words);
+  const child = spawn(line.command, line.args, {
+    cwd: PROJECT_ROOT,
+    env: { ...process.env, ...line.env },
+    stdio: ["ignore", "ignore", "pipe"],
+  });
+  t.teardown(() => void child.kill("SIGKILL"));
+  let log = "";
+  child.stderr.on("data", (chunk) => (log += chunk));
+  function logOf(): string {
+    if (child.exitCode !== null) throw new Error(log);
+    return log;
+  }
+  return { child, logOf };
+}
+
+t.test(
+  "CU3, CU7, CU9: the witness and the relayer of `network init`, as processes, carry a deposit and a withdrawal",
+  { skip },
+  async (t) => {
+    const anvil = await openAnvil(t);
+    const side = await deploy(anvil, { witnessCount: 1 });
+    const section = `{ evmChainId: ${side.deployment.evmChainId}, contract: "${side.contract}", witnesses: ["${side.witnesses[0].address}"], dailyLimit: 1000 }`;
+    const folder = t.testdir({ "venue.yaml": `validators: 1\nchain: { heartbeat: 200ms }\ncustody: ${section}\n` });
+    const { directory, chainId, venue } = await initNetwork(join(folder, "net"), { venue: join(folder, "venue.yaml") });
+    const own = (file: string) => join(directory, "127.0.0.1", "v0", file);
+    addToJson(own("config.json"), { listen: ["/ip4/127.0.0.1/tcp/0"], announce: [], rpc: { port: 0 } });
+    const passphrase = readFileSync(own("passphrase"), "utf8").trim();
+    const { rpcUrl: url } = await startLocal(t, own("config.json"), { modules: MODULES, passphrase });
+    const programs = Object.entries({ "witness-1": keyOf(1), "relayer-1": anvil.wallets[4].privateKey }).map(([name, key]) => {
+      writeFileSync(join(directory, name, "evm.key"), key);
+      writeFileSync(join(directory, name, "evm.url"), anvil.url);
+      const { arguments: given, isKeyless } = venue.programs.find(({ account }) => account === name);
+      const words = [...given, ...(isKeyless ? [] : ["--seed-file", `${name}/account.seed`])];
+      const placed = words
+        .with(words.indexOf("--metrics") + 1, "0")
+        .map((word) => (word.startsWith(`${name}/`) ? join(directory, word) : word));
+      return startProgram(t, [...placed, "--node", url, "--interval", "300ms"]);
+    });
+    const logged = (text: string) => until(text, async () => programs.some(({ logOf }) => logOf().includes(text)));
+    const client = createNativeClient({ url, chainId, account: generateSeed(), deadlineMs: 120_000 }).use(custody);
+    await side.deposit(client.account, 100n * USD).then(side.finalize);
+    await logged("reported the entries 1 to 1");
+    await client.custody.withdraw({ to: B, amount: "40" });
+    await logged("requested the withdrawal");
+    await side.advance(TERMS.payDelayMs);
+    await logged("paid the withdrawal").then(side.finalize);
+    await logged("reported the entries 2 to 2");
+    t.equal(await side.wallet.balanceOf(B), 40n * USD);
+    t.match(await client.custody.status(), { count: 2, openCount: 0, supply: { text: "60 USD" } });
+  },
+);
 
 t.test("TN42: a venue with custody runs on anvil", { skip }, async (t) => {
   const folder = t.testdir({ "venue.yaml": VENUE });
@@ -119,21 +178,14 @@ t.test("TN42: a venue with custody runs on anvil", { skip }, async (t) => {
       ],
     ];
     for (const [words, expected] of programs) {
-      const line = commandLineOf(OWN_RUNTIME, "scripts/sealstone.ts", ["custody", ...words, ...common, ...node, "--metrics", "0"]);
-      const child = spawn(line.command, line.args, {
-        cwd: PROJECT_ROOT,
-        env: { ...process.env, ...line.env },
-        stdio: ["ignore", "ignore", "pipe"],
-      });
-      t.teardown(() => void child.kill("SIGKILL"));
-      let [log, text] = ["", ""];
-      child.stderr.on("data", (chunk) => (log += chunk));
+      const { child, logOf } = startProgram(t, ["custody", ...words, ...common, ...node, "--metrics", "0"]);
+      let text = "";
       await until(`the metrics of ${words[0]}`, async () => {
-        if (child.exitCode !== null) throw new Error(log);
-        const [, port] = /metrics on port (\d+)/.exec(log) ?? [];
+        const [, port] = /metrics on port (\d+)/.exec(logOf()) ?? [];
         if (port !== undefined) text = await (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
         return expected.every((each) => text.includes(`sealstone_custody_${each}`));
       });
+      const log = logOf();
       // After `child.kill`, Deno reports the signal and no exit code.
       process.kill(child.pid, "SIGTERM");
       t.same([(await once(child, "close"))[0], `${log}${text}`.includes("s3cret")], [0, false], log);

@@ -30,11 +30,11 @@ export async function openAnvil(t): Promise<Anvil> {
   return anvil;
 }
 
+export const keyOf = (number: number): string => `${number}`.padStart(64, "7");
+
 /** In ascending order of their addresses. */
 export const signersOf = (numbers: readonly number[]): EvmSigner[] =>
-  numbers
-    .map((number) => evmSigner(`${number}`.padStart(64, "7")))
-    .sort((left, right) => (addressOfSigner(left) < addressOfSigner(right) ? -1 : 1));
+  numbers.map((number) => evmSigner(keyOf(number))).sort((left, right) => (addressOfSigner(left) < addressOfSigner(right) ? -1 : 1));
 
 export async function deploy({ evm, wallets }: Anvil, { token: name = "TestUsdc", decimals = 6, witnessCount = 4 } = {}) {
   const [customer, owner, watcher, otherWatcher, relayer] = wallets.map(({ address }) => address.toLowerCase());
