@@ -52,15 +52,20 @@ export const REFUSALS = {
 
 export type Refusal = keyof typeof REFUSALS;
 
-/** CU36: EIP-1474's "limit exceeded", and the codes that providers document for their own limits. */
-const LIMIT_CODES: readonly unknown[] = [-32005, -32007, -32008, -32016, -32090, 429];
+/** CU36: EIP-1474's "limit exceeded", and the codes that providers document for their own limits. -32012 and -32016 are limits at
+ *  some providers and other errors at others, so only their messages count. */
+const LIMIT_CODES: readonly unknown[] = [-32005, -32007, -32008, -32090, 429];
 /** EIP-1193: the user has rejected the request. */
 const DECLINED = 4001;
 const TEXT_LENGTH_MAX = 200;
 /** Nodes share the code -32000 among all of these. */
 const BY_MESSAGE: readonly (readonly [RegExp, EvmErrorCode, string])[] = [
   [/revert/i, "reverted", "The call reverted"],
-  [/rate.?limit|too many requests/i, "rateLimited", "The EVM node limits our requests"],
+  [
+    /rate.?limit|too many requests|credits limited|(capacity|request|call) limit|quota exceeded/i,
+    "rateLimited",
+    "The EVM node limits our requests",
+  ],
   [/missing trie node|pruned|historical state|state.* (not |un)available/i, "pruned", "The EVM node has pruned the state of that block"],
   [/(header|block) not found|unknown block|BlockOutOfRange/i, "behind", "The EVM node does not have that block yet"],
   [/insufficient funds|gas required exceeds allowance/i, "fundsTooLow", "The address has too little ether for gas"],

@@ -6,7 +6,7 @@ import { ask } from "../client/contract.ts";
 import { EvmError } from "../client/evm_error.ts";
 import { ownerCalls, payCall } from "../commands/evm/calls.ts";
 import { addressOfSigner, CURVE_ORDER } from "../commands/evm/signer.ts";
-import { calldataOf } from "../crypto/abi.ts";
+import { calldataOf, selectorOf } from "../crypto/abi.ts";
 import { firstLogHashOf } from "../crypto/hashes.ts";
 import { idOf, RENT } from "../sim/chain.ts";
 import { VENUE } from "../sim/fixture.ts";
@@ -225,6 +225,79 @@ t.test("CU11: a watcher pauses also if its node is down or hangs from the start;
     await t.rejects(watcher.tasks.watch(signal), { reason: "unanswered" });
     t.same([(await venue.reader.summary()).isPaused, await venue.wallet.balanceOf(OTHER)], [true, 0n]);
   }
+});
+
+t.test("CU41: a thief who pays the request that a pause names escapes only that one pause", { skip }, async (t) => {
+  const venue = await openVenue(anvil);
+  const record = venue.withdraw(VENUE, TO, 1n);
+  for (const name of ["a", "b", "c"]) await venue.request({ ...record, id: idOf(name) });
+  await venue.advance(TERMS.payDelayMs);
+  async function request(asked) {
+    const [, id] =
+      (asked.method === "eth_sendRawTransaction" && new RegExp(`${selectorOf("pause(bytes32)").slice(2)}(.{64})`).exec(asked.params[0])) ||
+      [];
+    if (id !== undefined) await venue.send(venue.customer, payCall(id));
+    return venue.evm.request(asked);
+  }
+  const { tasks } = venue.watcherOf({ evm: { request } });
+  for (const isPaused of [false, true]) t.hasStrict(await tasks.watch(signal).then(venue.reader.summary), { isPaused, pendingCount: 2 });
+});
+
+t.test("CU42: a watcher whose EVM node stands still reports a failure", { skip }, async (t) => {
+  const venue = await openVenue(anvil);
+  const time = (Math.floor(Date.now() / 1_000) - 400).toString(16).padStart(64, "0");
+  const request = async (asked) => (await venue.evm.request(asked)).replace(/(?<=^0x.{64}).{64}/, time);
+  await t.rejects(venue.watcherOf({ evm: { request } }).tasks.watch(signal), { code: "behind" });
+});
+
+t.test(
+  "CU43: signatures from before a repair let no customer pause the contract, and a false record stays refused",
+  { skip },
+  async (t) => {
+    const venue = await openVenue(anvil);
+    const shared = await venue.reader.summary();
+    await venue.credit(ANN, 80n * USD);
+    const old = venue.withdraw(ANN, TO, 70n * USD);
+    // The deposit was reverted, and has returned in its old position before the plan's height.
+    t.equal(venue.plan({ repair: { number: 1, count: shared.count, logHash: shared.logHash } }), undefined);
+    t.equal(await venue.request(old), "ok");
+    await venue.advance(TERMS.payDelayMs);
+    await venue.watcherOf().tasks.watch(signal).then(venue.relay);
+    t.same([(await venue.reader.summary()).isPaused, await venue.wallet.balanceOf(TO)], [false, 70n * USD]);
+
+    const other = await openVenue(anvil);
+    const snapshot = await ask(other.evm, "evm_snapshot");
+    await other.credit(ANN, 80n * USD);
+    const unbacked = other.withdraw(ANN, TO, 70n * USD);
+    await ask(other.evm, "evm_revert", snapshot);
+    for (const amount of [5n, 6n]) await other.deposit(BOB, amount * USD);
+    const { count, logHash } = await other.reader.summary();
+    t.equal(await other.request({ ...unbacked, count, logHash }), "ok");
+    await other.advance(TERMS.payDelayMs);
+    await other.relay().then(() => other.watcherOf().tasks.watch(signal));
+    t.same([(await other.reader.summary()).isPaused, await other.wallet.balanceOf(TO)], [true, 0n]);
+  },
+);
+
+t.test("CU44: withdrawals to a blacklisted address do not use up the provider's limit before a later one", { skip }, async (t) => {
+  const venue = await openVenue(anvil, { witnessCount: 1 });
+  await venue.setBlacklisted(OTHER, true);
+  for (const to of [...Array(30).fill(OTHER), TO]) await venue.request(venue.withdraw(VENUE, to, 1n));
+  await venue.advance(TERMS.payDelayMs);
+  let calls = 0;
+  const request = (asked) => (asked.method === "eth_call" && ++calls > 25 ? Promise.reject({ code: 429 }) : venue.evm.request(asked));
+  const { tasks } = venue.relayerOf({ evm: { request } });
+  for (let pass = 0; pass < 2; pass++, calls = 0) await tasks.relay(signal).catch((error) => t.equal(error.code, "rateLimited"));
+  t.equal(await venue.wallet.balanceOf(TO), 1n);
+});
+
+t.test("CU2: a provider's one wrong answer about the decimals does not stop a witness for good", { skip }, async (t) => {
+  const venue = await openVenue(anvil, { witnessCount: 1 });
+  const lies = [`0x${"12".padStart(64, "0")}`];
+  const request = async (asked) => (asked.params[0].to === venue.token.toLowerCase() && lies.pop()) || venue.evm.request(asked);
+  const { tasks } = venue.witnessOf(venue.witnesses[0], { evm: { request } });
+  await t.rejects(tasks.report(signal), /18 decimals/);
+  await t.resolves(tasks.report(signal));
 });
 
 t.test("CU12, CU13: a successor chain with new keys credits lost deposits again, and old signatures pay nothing", { skip }, async (t) => {

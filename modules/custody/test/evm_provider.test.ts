@@ -36,7 +36,9 @@ t.test("CU36: a short rate limit is waited out, in each of its forms", async (t)
     failure(-32005, "daily request count exceeded", { rate: { backoff_seconds: 0.01 } }),
     [...failure(429, "Your app has exceeded its compute units per second capacity."), wait],
     [...failure(-32007, "15/second request limit reached"), wait],
-    [...failure(-32000, "over rate limit"), wait],
+    [...failure(-32016, "over rate limit"), wait],
+    [...failure(-32012, "credits limited to 6000/sec"), wait],
+    [403, { error: { code: -32600, message: "Monthly capacity limit exceeded." } }, wait],
   ];
   for (const limit of limits) {
     const { url, requests } = await mock(t, limit, limit, RESULT);
@@ -59,6 +61,7 @@ t.test("CU36: during a long rate limit nothing is sent", async (t) => {
 t.test("CU37: errors have their codes, and no part of the URL", async (t) => {
   const cases = [
     ["unanswered", [401, { error: { message: `invalid project id ${KEY}` } }]],
+    ["unanswered", failure(-32016, "Unauthorized")],
     ["unanswered", [502, "<html>Bad gateway"]],
     ["unanswered", [200, "null"]],
     ["unanswered", [307, "", { location: "/elsewhere" }]],

@@ -72,8 +72,11 @@ function errorOf({ status, retryAfter, json }: Reply): EvmError | undefined {
   // Infura responds 402 when the day's quota is used up.
   if (status === 429 || status === 402 || (status === 503 && retryAfter !== null))
     return new EvmError("rateLimited", `The EVM node limits our requests (HTTP ${status}).`);
+  const named = json.error === undefined || json.error === null ? undefined : evmErrorOf(json.error);
+  // Alchemy responds 403 when the month's capacity is used up.
+  if (named?.code === "rateLimited") return named;
   if (status === 401 || status === 403) return new EvmError("unanswered", `The EVM node refuses us (HTTP ${status}). Check the API key.`);
-  if (json.error !== undefined && json.error !== null) return evmErrorOf(json.error);
+  if (named !== undefined) return named;
   if (status === 200 && json.result !== undefined) return undefined;
   return new EvmError("unanswered", `The EVM node sent no JSON-RPC response (HTTP ${status}).`);
 }

@@ -34,9 +34,13 @@ export function createRelayer(options: ServiceOptions & RelayerTimes): Service {
   const locate = locator(options);
   const sender = createBatchSender(options);
   const readings: Readings = {};
-  /** When to look at a withdrawal again, by its id. */
+  /** When to look at an open withdrawal again, by its id. */
   const retries = new Map<string, number>();
-  const postpone = (id: string): unknown => retries.set(id, performance.now() + retryMs);
+  let postponedInPass = 0;
+  function postpone(id: string): void {
+    retries.set(id, performance.now() + retryMs);
+    postponedInPass++;
+  }
   function postponeRefused({ id, name }: Omit<Step, "data">, { message }: EvmError): void {
     postpone(id);
     log(`the withdrawal ${id} cannot be ${name} now: ${message}`);
@@ -48,12 +52,13 @@ export function createRelayer(options: ServiceOptions & RelayerTimes): Service {
     const steps: Step[] = [];
     let { available } = summary;
     let witnesses: readonly string[] | undefined;
+    postponedInPass = 0;
     for (const record of records) {
-      if (steps.length === BATCH_MAX) break;
+      if (steps.length === BATCH_MAX || postponedInPass === BATCH_MAX) break;
       const { id, amount } = record;
       const request = pending.get(id);
       if (request !== undefined) {
-        if (!isSameWithdrawal(request, record) || request.payableAtMs > summary.timeMs || amount > available) continue;
+        if (request.payableAtMs > summary.timeMs || amount > available || !(await isRequestOf(record, request, reader))) continue;
         // A payment that the token refuses must not hold a part of the daily limit against the others.
         const refusal = await refusalOf(evm, { to: terms.contract, data: payCall(id) });
         if (refusal !== undefined) {
@@ -80,11 +85,16 @@ export function createRelayer(options: ServiceOptions & RelayerTimes): Service {
     for await (const record of custody.open({ signal })) records.push(record);
     records.sort((left, right) => left.number - right.number);
     readings.oldest_withdrawal_timestamp_seconds = records[0] && records[0].timeMs / 1_000;
-    for (const [id, atMs] of retries) if (atMs <= performance.now()) retries.delete(id);
+    const openIds = new Set(records.map(({ id }) => id));
+    for (const id of retries.keys()) if (!openIds.has(id)) retries.delete(id);
     const summary = await reader.summary();
     readings.paused = Number(summary.isPaused);
     readings.ether_balance = await etherOf(evm, signer);
-    const ready = records.filter(({ id }) => !retries.has(id));
+    // CU44: those that were postponed come last, and take turns.
+    const retryAtMsOf = ({ id }: WithdrawalSignatures): number => retries.get(id) ?? 0;
+    const ready = records
+      .filter((each) => retryAtMsOf(each) <= performance.now())
+      .sort((left, right) => retryAtMsOf(left) - retryAtMsOf(right));
     const steps = summary.isPaused || ready.length === 0 ? [] : await stepsOf(terms, reader, summary, ready);
     if (steps.length === 0) return;
     const refusals = await sender.send(
@@ -94,6 +104,7 @@ export function createRelayer(options: ServiceOptions & RelayerTimes): Service {
     );
     for (const [index, { id, name }] of steps.entries()) {
       const refusal = refusals[index];
+      retries.delete(id);
       if (refusal === undefined) log(`${name} the withdrawal ${id}`);
       else postponeRefused({ id, name }, refusal);
     }
@@ -110,6 +121,13 @@ const refusalOf = (evm: EvmProvider, call: EvmCall): Promise<EvmError | undefine
 
 export const isSameWithdrawal = (left: SignedWithdrawal, right: SignedWithdrawal): boolean =>
   (["id", "to", "amount", "count", "logHash"] as const).every((field) => left[field] === right[field]);
+
+/** CU43: whether the request is this record, as it is now or as it was signed before a repair took its count back. */
+export async function isRequestOf(record: SignedWithdrawal, request: SignedWithdrawal, reader: ContractReader): Promise<boolean> {
+  if (request.count <= record.count) return isSameWithdrawal(record, request);
+  if (!isSameWithdrawal(record, { ...request, count: record.count, logHash: record.logHash })) return false;
+  return (await reader.entries({ after: record.count, max: 0, at: "latest" })).logHash === record.logHash;
+}
 
 /** CU7: the chain has not checked the signatures, and one that the contract refuses would fail the whole request. Returns a quorum of the
  *  contract's list in that list's order, or undefined. */

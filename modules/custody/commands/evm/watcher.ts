@@ -1,13 +1,13 @@
 /** A watcher. CU11: it pauses the contract if a request has no proven record after half of its delay. It also audits the books. */
 
-import { type PendingRequest, readContract } from "../../client/contract.ts";
+import { type ContractReader, type PendingRequest, readContract } from "../../client/contract.ts";
 import { EvmError } from "../../client/evm_error.ts";
 import { firstLogHashOf } from "../../crypto/hashes.ts";
 import type { Readings } from "../../node/service_metrics.ts";
 import type { Deployment } from "../../wire/typed_data.ts";
 import { auditCustody } from "./audit.ts";
 import { pauseCall } from "./calls.ts";
-import { isSameWithdrawal } from "./relayer.ts";
+import { isRequestOf, isSameWithdrawal } from "./relayer.ts";
 import { createBatchSender } from "./sender.ts";
 import { eachOf, locator, type Service, type ServiceOptions } from "./service.ts";
 import { addressOfSigner, etherOf } from "./signer.ts";
@@ -22,6 +22,8 @@ export interface WatcherOptions extends ServiceOptions {
 const PROOFS_MS_MAX = 30_000;
 /** A pause has priority, so its fee rises sooner than a relayer's. */
 const MINED_MS_MAX = 25_000;
+/** A block of this age is no sign of lag, however short the contract's delay is. */
+const BLOCK_AGE_MS_MIN = 60_000;
 
 /** A watcher, for `runService`. */
 export function createWatcher(options: WatcherOptions): Service {
@@ -37,11 +39,14 @@ export function createWatcher(options: WatcherOptions): Service {
   };
 
   /** A node that is behind or down proves nothing, and so clears nothing. */
-  const prove = (requests: readonly PendingRequest[], signal: AbortSignal): Promise<void> =>
+  const prove = (requests: readonly PendingRequest[], reader: ContractReader, signal: AbortSignal): Promise<void> =>
     eachOf(requests, signal, async (request) => {
       const { value: record } = await custody.proveWithdrawal(request.id, { signal });
-      if (record !== undefined && isSameWithdrawal(record, request)) cleared.set(request.id, request);
+      if (record !== undefined && (await isRequestOf(record, request, reader))) cleared.set(request.id, request);
     });
+
+  /** CU41: the last pass has had a pause mined. */
+  let hasSentPause = false;
 
   async function watch(signal: AbortSignal): Promise<void> {
     const deployment = options.deployment ?? (await locate(signal)).terms;
@@ -53,7 +58,7 @@ export function createWatcher(options: WatcherOptions): Service {
     cleared = new Map(requests.filter(isCleared).map((request) => [request.id, request]));
     const deadline = AbortSignal.timeout(options.proofsMsMax ?? Math.min(payDelayMs / 8, PROOFS_MS_MAX));
     const unproven = requests.filter((request) => !isCleared(request)).sort((left, right) => left.payableAtMs - right.payableAtMs);
-    const [proofs] = await Promise.allSettled([prove(unproven, AbortSignal.any([signal, deadline]))]);
+    const [proofs] = await Promise.allSettled([prove(unproven, reader, AbortSignal.any([signal, deadline]))]);
     // A watcher that is being stopped has not looked.
     signal.throwIfAborted();
     const unmatched = unproven.filter((request) => !isCleared(request));
@@ -62,12 +67,18 @@ export function createWatcher(options: WatcherOptions): Service {
     const overdue = unmatched.filter(({ payableAtMs }) => Math.max(timeMs, Date.now()) >= payableAtMs - payDelayMs / 2);
     // The newest of them is the last that can be paid, and the pause must name one that is still pending.
     const id = overdue.at(-1)?.id;
-    if (id !== undefined) {
-      const [refusal] = await sender.send(deployment, [pauseCall(id)], signal);
+    if (id === undefined) hasSentPause = false;
+    else {
+      const [refusal] = await sender.send(deployment, [pauseCall(hasSentPause ? "0" : id)], signal);
       if (refusal === undefined) log(`sent a pause: no record is proven for the request ${id}`);
       else if (refusal.code !== "paused") throw refusal;
+      hasSentPause ||= refusal === undefined;
     }
     if (proofs.status === "rejected") throw proofs.reason;
+    // CU42: without this, a watcher that sees no new request would look healthy.
+    const ageMs = Date.now() - timeMs;
+    if (ageMs > Math.max(payDelayMs / 4, BLOCK_AGE_MS_MIN))
+      throw new EvmError("behind", `The EVM node's latest block is ${Math.round(ageMs / 1_000)} s old, so new requests go unseen.`);
   }
 
   let problems = "";

@@ -24,7 +24,8 @@ export function createWitness(options: ServiceOptions & { readonly account: stri
 
   async function report(signal: AbortSignal): Promise<void> {
     const { terms, reader } = await locate(signal);
-    decimals ??= await decimalsOf(evm, (await reader.summary()).token);
+    // A wrong answer is not kept, since it may be one provider's passing fault.
+    if (decimals !== terms.decimals) decimals = await decimalsOf(evm, (await reader.summary()).token);
     if (decimals !== terms.decimals)
       throw new EvmError(
         "badInput",
