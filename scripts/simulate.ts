@@ -22,6 +22,7 @@ import { runScenario, ScenarioError } from "../simulator/run.ts";
 import { clustersOf } from "../simulator/scenario/clusters.ts";
 import { describeScenario } from "../simulator/scenario/describe.ts";
 import { expandEpochSeed, expandSeed } from "../simulator/scenario/expand.ts";
+import { seedWithSigners } from "../simulator/scenario/expand_signers.ts";
 import { seedWithFastFinality, withFastFinality } from "../simulator/scenario/finality.ts";
 import { findScenario } from "../simulator/scenario/library.ts";
 import { seedWithRevision } from "../simulator/scenario/revision.ts";
@@ -115,6 +116,7 @@ function* casesOf(options: SimulateOptions, startedMs: number): Generator<SweepC
     const scenario = withChosen(readScenarioOrFail(options.scenario, options.modules), options);
     return yield { name: options.scenario, seed: scenario.seed, scenario: isFast ? withFastFinality(scenario) : scenario };
   }
+  const signed = (scenario: SweepCase["scenario"]): SweepCase["scenario"] => (options.signers ? seedWithSigners(scenario) : scenario);
   const endMs = options.lastsMs === undefined ? undefined : startedMs + options.lastsMs;
   for (let seed = options.first; endMs === undefined ? seed <= options.last : performance.now() < endMs; seed++) {
     if (options.attacks) {
@@ -124,11 +126,15 @@ function* casesOf(options: SimulateOptions, startedMs: number): Generator<SweepC
     }
     if (options.combined) {
       const scenario = withChosen(expandCombinedSeed(seed, options), options);
-      yield { name: scenario.name, seed, scenario: isFast ? withFastFinality(scenario) : scenario };
+      yield { name: scenario.name, seed, scenario: signed(isFast ? withFastFinality(scenario) : scenario) };
       continue;
     }
     const scenario = seedWithChosen(options.epochs ? expandEpochSeed(seed) : expandSeed(seed), options);
-    yield { name: scenario.name, seed, scenario: seedWithRevision(isFast ? seedWithFastFinality(scenario) : scenario, options.modules) };
+    yield {
+      name: scenario.name,
+      seed,
+      scenario: signed(seedWithRevision(isFast ? seedWithFastFinality(scenario) : scenario, options.modules)),
+    };
   }
 }
 
@@ -169,7 +175,10 @@ function reportFailure(options: SimulateOptions, failure: SweepFailure, say: Say
 function replayCommand(options: SimulateOptions, { seed }: SweepCase): string {
   const combined = options.hasConsensus ? "--combined " : "--combined --no-consensus ";
   const family = options.epochs ? "--epochs " : options.attacks ? "--attacks " : options.combined ? combined : "";
-  const what = options.scenario === undefined ? `${family}--seed ${seed}` : `--scenario ${quoted(options.scenario)}`;
+  const what =
+    options.scenario === undefined
+      ? `${family}${options.signers ? "--signers " : ""}--seed ${seed}`
+      : `--scenario ${quoted(options.scenario)}`;
   const finality = options.finality === "fast" ? ["--finality fast"] : [];
   const commit = commitOf();
   return `npm run simulate -- ${[...moduleArguments(options), ...finality, what].join(" ")}${options.signatures === "bls" ? " --bls" : ""}${commit === undefined ? "" : `   # at commit ${commit}`}`;

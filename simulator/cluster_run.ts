@@ -15,6 +15,8 @@ import type { SimulatedModule } from "./module_sim.ts";
 import type { Tally } from "./modules/tally.ts";
 import { lastingHonest, nodeCountOf, sparedByEverySet } from "./scenario/check.ts";
 import type { Scenario } from "./scenario/manifest.ts";
+import { nodesOfValidator } from "./scenario/signer_plan.ts";
+import { beginSignerFaults } from "./signers/faults.ts";
 import { type Coverage, type CoveragePoint, createCoverage } from "./trace/coverage.ts";
 import { isOfBuilders, type Observer, type Phase, type TraceEvent } from "./trace/events.ts";
 import { createTraceHash } from "./trace/hash.ts";
@@ -81,6 +83,7 @@ export class ClusterRun {
   /** The trace event that the checkers are processing; undefined at the end of the run. */
   #event: TraceEvent | undefined;
   #core: readonly number[] = [];
+  #endSignerFaults = (): void => undefined;
 
   constructor(fixture: Fixture, options: ClusterRunOptions) {
     const { scenario } = fixture;
@@ -158,6 +161,7 @@ export class ClusterRun {
     if (this.#scenario.expect === "pass") this.#core = this.#chooseCore();
     this.#enter("faults", this.#core);
     this.#faults.begin();
+    this.#endSignerFaults = beginSignerFaults(this.#cluster);
     this.#submitDue();
     this.#searchDue();
   }
@@ -168,7 +172,8 @@ export class ClusterRun {
     const core = this.#core;
     const target = Math.max(...this.#heights) + this.#scenario.phases.coreHeights;
     this.#enter("core", core);
-    this.#faults.healCore(core);
+    this.#endSignerFaults();
+    this.#faults.healCore(core.flatMap((validator) => nodesOfValidator(this.#scenario, validator)));
     return {
       forMs: this.#coreMsMax(),
       isReached: () => core.every((validator) => (this.#heights[validator] as number) >= target),

@@ -18,6 +18,8 @@ export interface SimulateOptions extends ModuleOptions {
   readonly story: string | undefined;
   /** Seeds of the family whose validator sets change. */
   readonly epochs: boolean;
+  /** Some validators of each seed have a remote signer and a standby. */
+  readonly signers: boolean;
   /** Seeds of the family that checks speed under attack. */
   readonly attacks: boolean;
   /** Seeds of the family that combines modules. */
@@ -58,6 +60,7 @@ export const SIMULATE_OPTIONS = {
     about: "run a scripted scenario of validator set changes or fast finality instead of seeds, or all of them",
   },
   epochs: { type: "boolean", about: "use seeds in which validators join, leave and rotate keys during the faults" },
+  signers: { type: "boolean", about: "give some validators of each seed a remote signer and a standby node, with faults of their own" },
   attacks: { type: "boolean", about: "use seeds in which a random attack on a healthy chain must leave half of its speed" },
   combined: { type: "boolean", about: "use seeds with random sets of modules, often all, beside ledgers that are restored from snapshots" },
   "no-consensus": { type: "boolean", about: "with --combined: run each chain on one ledger, without validators and faults" },
@@ -114,6 +117,7 @@ export function parseSimulateOptions(args: readonly string[]): ParsedSimulateOpt
   if (values.story !== undefined && (values.application ?? values.module) !== undefined)
     throw usage("--application and --module go with seeds or --scenario, not with --story");
   checkCombined(values);
+  checkSigners(values);
   const { finality = "standard" } = values;
   if (finality !== "standard" && finality !== "fast") throw usage(`--finality takes standard or fast, not "${finality}"`);
   if (values.story !== undefined && finality === "fast") throw usage("--finality goes with seeds or --scenario, not with --story");
@@ -127,6 +131,7 @@ export function parseSimulateOptions(args: readonly string[]): ParsedSimulateOpt
       scenario: values.scenario,
       story: values.story,
       epochs: values.epochs === true,
+      signers: values.signers === true,
       attacks: values.attacks === true,
       combined: values.combined === true,
       hasConsensus: values["no-consensus"] !== true,
@@ -165,6 +170,14 @@ function checkCombined(values: Readonly<Record<string, unknown>>): void {
   const ofCluster = firstOf("report", "shrink", "finality");
   if (values["no-consensus"] === true && ofCluster !== undefined)
     throw usage(`--${ofCluster} needs validators, so it does not go with --no-consensus`);
+}
+
+function checkSigners(values: Readonly<Record<string, unknown>>): void {
+  const other = ["scenario", "story", "attacks", "no-consensus", "search", "strategies", "profit"].find(
+    (name) => values[name] !== undefined,
+  );
+  if (values.signers === true && other !== undefined)
+    throw usage(`--signers changes the clusters of seeds, so it does not go with --${other}`);
 }
 
 function seedsOf(seed: string | undefined, seeds: string | undefined): readonly [number, number] {

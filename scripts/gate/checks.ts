@@ -98,6 +98,8 @@ const long = (check: Check): Check => ({ ...check, gate: "long" });
 
 type MakeCheck = (name: string, group: CheckGroup, script: string, ...args: readonly string[]) => Check;
 
+const ALL_WITH_SIGNERS = ["--signers", "--finality", "fast", "--epochs", "--seeds", "13..15"];
+
 /** Bounded parts of the long sweeps, which are commands of their own: seeds, the exhaustive small Twins, chaos scenarios, and one planted bug that must be
  *  caught. */
 function simulations(tool: MakeCheck): Check[] {
@@ -113,6 +115,8 @@ function simulations(tool: MakeCheck): Check[] {
   const others = [
     tool("simulate seeds 21 to 100", "simulate", "scripts/simulate.ts", "--seeds", "21..100"),
     tool("simulate 10 seeds whose validator sets change", "simulate", "scripts/simulate.ts", "--epochs", "--seeds", "10"),
+    tool("simulate 10 seeds with remote signers", "simulate", "scripts/simulate.ts", "--signers", "--seeds", "10"),
+    tool("simulate 3 seeds with signers, fast finality and changing sets", "simulate", "scripts/simulate.ts", ...ALL_WITH_SIGNERS),
     tool("simulate seeds 11 to 35 with fast finality", "simulate", "scripts/simulate.ts", "--finality", "fast", "--seeds", "11..35"),
     tool(
       "simulate 5 seeds with fast finality whose sets change",

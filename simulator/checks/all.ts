@@ -55,11 +55,13 @@ import { createSets, holdersOf } from "./sets.ts";
 import { createShareDisciplineChecker } from "./share_discipline.ts";
 import { createShownCertificates } from "./shown_certificates.ts";
 import { createSignedOnceChecker } from "./signed_once.ts";
+import { createSignersChecker, withLocalKeys, withSecondNodes } from "./signers.ts";
 import { createSkipsChecker } from "./skips.ts";
 import { createStallChecker } from "./stall.ts";
 import { createStateRootsChecker } from "./state_roots.ts";
 import { createStateSyncChecker } from "./state_synced.ts";
 import { createSuspects } from "./suspects.ts";
+import { createTakeoverChecker } from "./takeover.ts";
 import { createValidityChecker } from "./validity.ts";
 import { createVoteSubjectsChecker } from "./vote_subjects.ts";
 import { exceptDisputedBlocks, exceptWrongResults } from "./wrong_results.ts";
@@ -81,33 +83,34 @@ export function createCheckers({
           genesisTimeMs: GENESIS_TIME_MS,
           more: (inEpoch) => [createGrowthChecker(inEpoch, scenario)],
         });
-  const isUndisturbed = scenario.faults.length === 0;
+  const isUndisturbed = hasNoFaults(scenario);
+  const local = withLocalKeys(cluster, scenario);
+  const lacking = scenario.modules?.lacking.map(({ validator }) => validator);
   const canForge = scenario.protocol.sharedChecks !== undefined || hasFastFinality(scenario);
   const ofOneSet = (): readonly Checker[] => [
     ...(scenario.sealing === undefined ? [] : createSealingCheckers(cluster, { chain, isUndisturbed })),
     createGrowthChecker(cluster, scenario),
   ];
   return [
-    createNoCrashChecker(
-      cluster,
-      scenario.modules?.lacking.map(({ validator }) => validator),
-    ),
+    withSecondNodes(createNoCrashChecker(cluster, lacking), scenario),
+    ...(scenario.signers === undefined ? [] : [createSignersChecker(scenario)]),
+    ...(scenario.signers?.expectTakeover === true ? [createTakeoverChecker(scenario)] : []),
     ...checkers,
     ...(scenario.expect === "stall" ? [createStallChecker(cluster, scenario)] : []),
     ...(scenario.expect === "break" ? [] : [createProgressChecker(cluster, scenario)]),
     ...(scenario.expectStateSync === undefined ? [] : [createStateSyncChecker(scenario.expectStateSync)]),
-    ...(isCalm(scenario) ? [createCalmChecker(cluster, scenario), createPatienceChecker(scenario)] : []),
+    ...(isCalm(scenario) && scenario.signers === undefined ? [createCalmChecker(cluster, scenario), createPatienceChecker(scenario)] : []),
     ...(isUndisturbed && scenario.expect === "pass" && hasFastFinality(scenario) && hasOrdinaryRuns(cluster, scenario) === true
       ? [createCommitDistanceChecker(cluster)]
       : []),
-    ...(hasTimeForBids(scenario) ? [createBuiltShareChecker()] : []),
+    ...(hasTimeForBids(scenario) && scenario.signers === undefined ? [createBuiltShareChecker()] : []),
     ...(scenario.members === undefined ? ofOneSet() : []),
-    createDeltaStepsChecker(cluster),
+    createDeltaStepsChecker(local),
     createPoolChecker(cluster, scenario),
-    createFeesChecker(cluster, scenario),
-    createOrderedAgainChecker(cluster),
+    createFeesChecker(local, scenario),
+    createOrderedAgainChecker(local),
     ...(scenario.markets?.flood === true && isUndisturbed && scenario.byzantine.length === 0 ? [createPriorityChecker()] : []),
-    ...(!canForge || scenario.application === "null" ? [] : [createNoForgeryChecker(cluster)]),
+    ...(!canForge || scenario.application === "null" ? [] : [createNoForgeryChecker(local)]),
   ];
 }
 
@@ -124,7 +127,7 @@ export function createChangingSetCheckers(given: {
   const chain = createFinalChain(cluster);
   const activation = createFastActivation(cluster, scenario);
   // Shared between epochs, because a sealed lane omits what its ancestors ordered in any epoch.
-  const sealed = { blocks: createSealedBlocks(), isUndisturbed: scenario.faults.length === 0 };
+  const sealed = { blocks: createSealedBlocks(), isUndisturbed: hasNoFaults(scenario) };
   const ofEpoch = (inEpoch: CheckedCluster): readonly Checker[] => {
     const consensus = createConsensusCheckers({ cluster: inEpoch, scenario, genesisTimeMs, activation });
     epochs.push(consensus);
@@ -133,7 +136,7 @@ export function createChangingSetCheckers(given: {
   };
   const checkers = [
     activation,
-    createBoundariesChecker(cluster, scenario),
+    createBoundariesChecker(withLocalKeys(cluster, scenario), scenario),
     createSetChangesChecker(cluster, scenario),
     createByEpochChecker(createSets(cluster, scenario), ofEpoch),
     createAgreementChecker(cluster, createFinalClaims(cluster, { read: () => [] })),
@@ -176,6 +179,7 @@ export function createConsensusCheckers({
 }): ConsensusCheckers {
   const suspects = createSuspects(whole);
   const { cluster } = suspects;
+  const local = withLocalKeys(cluster, scenario);
   const { application, protocol } = scenario;
   const shown = createShownCertificates(cluster);
   const chain = createFinalChain(cluster);
@@ -186,16 +190,16 @@ export function createConsensusCheckers({
     // Comes first, so that the other checkers know which validators are suspects.
     createForeignSignaturesChecker(suspects, victimsOf(scenario)),
     ...(isWholeChain ? [activation] : []),
-    createDoubleSignCheckChecker({ ...whole, honest: loyalOf(scenario) }),
-    createRecordedFirstChecker(cluster),
-    createSignedOnceChecker(cluster),
-    createNoFcProofsChecker(cluster),
-    exceptDisputedBlocks(createNoHonestAccusedChecker(cluster), scenario),
-    createVoteSubjectsChecker(cluster, { chain, genesisTimeMs }),
+    withSecondNodes(createDoubleSignCheckChecker(withLocalKeys({ ...whole, honest: loyalOf(scenario) }, scenario)), scenario),
+    createRecordedFirstChecker(local),
+    createSignedOnceChecker(local),
+    createNoFcProofsChecker(local),
+    withSecondNodes(exceptDisputedBlocks(createNoHonestAccusedChecker(cluster), scenario), scenario),
+    createVoteSubjectsChecker(local, { chain, genesisTimeMs }),
     createOneCertificateChecker(shown),
     createCertificateSignersChecker(cluster, shown),
-    createJustificationChecker(cluster),
-    createFastBlocksChecker(cluster, {
+    createJustificationChecker(local),
+    createFastBlocksChecker(local, {
       shown,
       chain,
       fastFromHeight: activation.fastFromHeight,
@@ -206,13 +210,14 @@ export function createConsensusCheckers({
     isWholeChain ? createAgreementChecker(cluster, claims) : createConflictChecker(claims),
     createFinalityProofsChecker(cluster),
     attribution,
-    createEvidenceKeptChecker(cluster),
+    createEvidenceKeptChecker(local),
     createTurnsChecker(cluster, chain),
     createValidityChecker(cluster, { chain, application, protocol }),
     exceptWrongResults(createStateRootsChecker(cluster, chain), scenario),
     ...(isWholeChain ? [exceptWrongResults(createOneVerdictChecker(cluster), scenario)] : []),
-    createSkipsChecker(cluster),
-    createNoProgressWithoutQuorumChecker(cluster),
+    createSkipsChecker(local),
+    // It does not know which of a validator's nodes a partition has cut off.
+    ...(scenario.signers === undefined ? [createNoProgressWithoutQuorumChecker(cluster)] : []),
     ...(isWholeChain ? [createBidsChecker(cluster, { takesBuilders: scenario.builders !== undefined })] : []),
     createBoundsChecker(cluster, scenario),
   ];
@@ -249,6 +254,9 @@ export function createSealingCheckers(
     createSameOpeningsChecker(cluster),
   ];
 }
+
+/** Even a signer without faults changes the roles of its nodes at the start. */
+const hasNoFaults = ({ faults, signers }: Scenario): boolean => faults.length === 0 && signers === undefined;
 
 /** All validators that are not Byzantine, including those whose store is rolled back undetectably. */
 function loyalOf({ weights, byzantine }: Scenario): ReadonlySet<number> {

@@ -9,9 +9,11 @@ import { chooseSnapshot, replayStore } from "../../node/machine/recovery_start.t
 import type { Application } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import { bytesEqual } from "../../types/bytes.ts";
-import { TimestampMs, type ValidatorIndex } from "../../types/ids.ts";
+import { type StoreId, TimestampMs, type ValidatorIndex } from "../../types/ids.ts";
+import { STORE_ID_BYTES } from "../../types/members/members.ts";
 import type { KeygenCheat } from "../byzantine/strategy.ts";
 import { blocksKeptOf } from "../scenario/pruning.ts";
+import { hasSigner } from "../scenario/signer_plan.ts";
 import { createSimulatedDisk, type SimulatedDisk } from "./disk.ts";
 import { type Fixture, GENESIS_TIME_MS } from "./fixture.ts";
 import type { VerifyLater } from "./proof_verifiers.ts";
@@ -29,6 +31,9 @@ export type Assembly =
     }
   /** The node refuses to start, for this reason. */
   | { readonly ok: false; readonly reason: string };
+
+/** E24: with a remote signer only the id of its record counts, so the stores of its nodes have another. */
+const OTHER_STORE = "ff".repeat(STORE_ID_BYTES) as StoreId;
 
 /** The disk of a node that has never run. */
 export function emptyDisk({ chainId, storeKeys }: Pick<Fixture, "chainId" | "storeKeys">, index: number): SimulatedDisk {
@@ -53,13 +58,14 @@ export function assemble(parts: {
   const opened = disk.open();
   if (!opened.ok) return opened;
   const { store } = opened;
+  const hasRemoteSigner = hasSigner(fixture.scenario, self);
   const application = fixture.createApplication(self, parts.verifyLater);
   const keygen = fixture.sealing === undefined ? undefined : fixture.createKeygen(self, cheat);
   const sealing =
     keygen === undefined || fixture.sealing === undefined
       ? undefined
       : { suite: fixture.suite, keygen, sign: listSignerOf(fixture, self), config: fixture.sealing };
-  const epochs = fixture.createEpochs(self, { store: disk.storeId, application, custody: keygen?.custody });
+  const epochs = fixture.createEpochs(self, { store: hasRemoteSigner ? OTHER_STORE : disk.storeId, application, custody: keygen?.custody });
   const genesisTimeMs = TimestampMs.of(GENESIS_TIME_MS);
   chooseSnapshot(store);
   const { result, derived } = replayStore({
@@ -100,6 +106,7 @@ export function assemble(parts: {
     epochs: epochs && { ...epochs, violationReports: storedViolationReports(store, fixture.validators.set) },
     config,
     recovered: result.recovered,
+    hasRemoteSigner,
     ...(parts.resumesSigning === undefined ? {} : { resumesSigning: parts.resumesSigning }),
   });
   return { ok: true, replica, application, keygen, restoredHeight: store.recovered.snapshot?.height, rewritten };
@@ -114,6 +121,6 @@ export function isShareRevealed({ suite }: Fixture, keygen: Keygen | undefined):
 }
 
 function listSignerOf(fixture: Fixture, self: ValidatorIndex | undefined): ((message: Uint8Array) => Uint8Array) | undefined {
-  if (self === undefined) return undefined;
+  if (self === undefined || hasSigner(fixture.scenario, self)) return undefined;
   return (message) => fixture.ed25519.sign(fixture.ed25519SecretKeys[self] as Uint8Array, message);
 }

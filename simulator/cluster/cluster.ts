@@ -5,11 +5,13 @@ import type { ReplicaConfig } from "../../engine/replica/config.ts";
 import type { Durable, ReplicaInput } from "../../engine/replica/interface.ts";
 import type { ParseResult } from "../../types/application.ts";
 import type { Opportunity } from "../../types/blocks/building.ts";
-import { Height, ValidatorIndex } from "../../types/ids.ts";
+import { Height } from "../../types/ids.ts";
 import { BLOCK_TRANSACTIONS_MAX, COMMON_HEIGHTS_APART } from "../../types/limits.ts";
 import type { PeerKey } from "../../types/sender.ts";
 import { nodeCountOf } from "../scenario/check.ts";
 import { MESSAGE_KINDS, type MessageKind, type Scenario } from "../scenario/manifest.ts";
+import { validatorOfNode } from "../scenario/signer_plan.ts";
+import { Pairs } from "../signers/pairs.ts";
 import type { Observer, TraceEvent, WireMessage } from "../trace/events.ts";
 import { createStream } from "../trace/streams.ts";
 import { type ByzantineAct, createByzantineNodes } from "./byzantine_nodes.ts";
@@ -19,6 +21,7 @@ import type { Hooks } from "./hooks.ts";
 import type { Host } from "./host.ts";
 import { reportLinks } from "./link_reports.ts";
 import { createSimulatedNetwork, type SimulatedNetwork } from "./network.ts";
+import { createPeers } from "./peers.ts";
 import { createScheduler, type Scheduler } from "./scheduler.ts";
 import type { SimulatedValidator } from "./simulated_validator.ts";
 import { startAllStateSync } from "./state_sync.ts";
@@ -31,8 +34,10 @@ export interface SimulatedCluster {
   readonly fixture: Fixture;
   readonly scheduler: Scheduler;
   readonly network: SimulatedNetwork;
-  /** Validators, then builders. */
+  /** Validators, then builders, then the second nodes of validators with a signer. */
   readonly nodes: readonly SimulatedValidator[];
+  /** Undefined unless validators have remote signers. */
+  readonly pairs: Pairs | undefined;
   /** For tests. */
   readonly hooks: Hooks;
   /** Injects an input into a node's replica without a message. For tests. */
@@ -71,25 +76,29 @@ const LINK_UP_US = 2_000;
 export function createSimulatedCluster(options: ClusterOptions): SimulatedCluster {
   const { fixture, observers } = options;
   const { scenario } = fixture;
-  const count = scenario.weights.length;
-  /** Validators, then builders. */
   const nodeCount = nodeCountOf(scenario);
   const scheduler = options.scheduler ?? createScheduler(options.isShuffled ? createStream(scenario.seed, "ties") : undefined);
   const network = createSimulatedNetwork({ seed: scenario.seed, count: nodeCount, topology: scenario.topology });
   const transactions = createTransactionChecker(fixture);
-  const peers = Array.from({ length: nodeCount }, (_, index) => (index < count ? `v${index}` : `b${index}`) as PeerKey);
-  const indexOfPeer = new Map(peers.map((peer, index) => [peer, index]));
   const nextSequence = createSequences(nodeCount * nodeCount);
   /** Grows whenever what is in flight on a link is lost. */
   const epochs = new Uint32Array(nodeCount * nodeCount);
   const isUp = new Uint8Array(nodeCount * nodeCount);
+  const isLinked = (from: number, to: number): boolean => isUp[from * nodeCount + to] === 1;
+  const peers = createPeers(scenario, { isSigning: (node) => nodes[node]?.isSigning === true, isUp: isLinked, pairs: () => pairs });
 
   const emit = (event: TraceEvent): void => {
     if (event.type === "epochBegan") byzantineNodes.noteEpoch(event);
+    pairs?.observe(event);
     for (const observer of observers) observer(event);
   };
 
-  function transmit(from: number, to: number, original: WireMessage, extraDelayUs: number): void {
+  function transmit(from: number, to: number, message: WireMessage, extraDelayUs: number): void {
+    if (pairs === undefined) return transmitToNode(from, to, message, extraDelayUs);
+    for (const node of pairs.receiversOf(message, { from, to })) transmitToNode(from, node, message, extraDelayUs);
+  }
+
+  function transmitToNode(from: number, to: number, original: WireMessage, extraDelayUs: number): void {
     const kind = kindOf(original);
     if (host.hooks.filter?.({ from, to, kind, message: original }) === false) return;
     const view = viewOf(original);
@@ -122,16 +131,10 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
     emit,
     transmit,
     onSave: (validator, durable, edge) => cluster.onSave(validator, durable, edge),
-    peerOf: (validator) => peers[validator] as PeerKey,
-    validatorOf: (peer) => indexOfPeer.get(peer),
-    senderOf: (from, receiver) => {
-      const peer = peers[from] as PeerKey;
-      const isDirect = nodes[from]?.isSigning === true && (receiver >= count || nodes[receiver]?.isSigning === true);
-      return isDirect ? { type: "validator", validator: ValidatorIndex.of(from), peer } : { type: "relay", peer };
-    },
-    linked: (node) =>
-      peers.flatMap((_, other) => (other < count && isUp[node * nodeCount + other] === 1 ? [ValidatorIndex.of(other)] : [])),
+    ...peers,
   };
+  const reconnect = (node: number): void => cluster.resetLinks([node], [...nodes.keys()]);
+  const pairs: Pairs | undefined = scenario.signers && new Pairs({ host, nodeAt: (node) => nodes[node] as SimulatedValidator, reconnect });
 
   const byzantineNodes = createByzantineNodes({ host, isUp: (node) => nodes[node]?.state === "up", onActs: options.onActs });
   const { nodes, configs } = createNodes(host, byzantineNodes, options);
@@ -168,13 +171,14 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
   }
 
   network.onRelease((act) => scheduler.after(0, act));
-  startStatusExchange({ scheduler, nodes, emit, isLinked: (from, to) => isUp[from * nodeCount + to] === 1 });
+  startStatusExchange({ scheduler, nodes, emit, isLinked });
   const stateSyncs = startAllStateSync({ host, nodes, configs, restart: (index, change) => restartWith(cluster, index, change) });
   const cluster: SimulatedCluster = {
     fixture,
     scheduler,
     network,
     nodes,
+    pairs,
     hooks: host.hooks,
     inject: (node, input) => nodes[node]?.input(input),
     peerOf: host.peerOf,
@@ -226,7 +230,7 @@ function createNodes(host: Host, byzantineNodes: ReturnType<typeof createByzanti
       host,
       config: () => configure(index),
       byzantineValidator: (machine) => byzantineNodes.machineOf(index, machine),
-      ...(index < scenario.weights.length ? {} : { onBuildable }),
+      ...(validatorOfNode(scenario, index) === undefined ? { onBuildable } : {}),
     });
   });
   return { nodes, configs };

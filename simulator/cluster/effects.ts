@@ -22,9 +22,10 @@ import type { PenaltyReason, Sender } from "../../types/sender.ts";
 import type { VotePayload } from "../../types/votes/vote.ts";
 import type { ByzantineMachine } from "../byzantine/byzantine_validator.ts";
 import { nodeCountOf } from "../scenario/check.ts";
+import { validatorOfNode } from "../scenario/signer_plan.ts";
 import type { WireMessage } from "../trace/events.ts";
 import { createSimulatedAdmission, type SimulatedAdmission } from "./admission.ts";
-import type { Host } from "./host.ts";
+import type { BallotEffect, Host, RemoteSigning } from "./host.ts";
 import { createSimulatedRuns } from "./proposal_runs.ts";
 import type { Requests } from "./requests.ts";
 import { createSharedChecks } from "./shared_checks.ts";
@@ -37,6 +38,8 @@ export interface Effects {
   perform(effect: PerformedEffect, feed: (input: ReplicaInput) => void): void;
   /** Undefined if the validator checks every signature. */
   readonly sharedChecks: SharedChecks | undefined;
+  /** Undefined with local keys. */
+  readonly remote: RemoteSigning | undefined;
   /** One request of a client. */
   fromClient(transactions: readonly Uint8Array[], client: number): void;
   fromGossip(sender: Sender, transactions: readonly Uint8Array[]): void;
@@ -84,6 +87,8 @@ export function createEffects(parts: EffectsParts): Effects {
   /** Undefined while the identity is that of the first epoch. */
   let identity: SigningIdentity | undefined;
   const runs = createSimulatedRuns({ ...parts, penalize });
+  const owner = validatorOfNode(host.fixture.scenario, validator);
+  const remote = host.connectSigner({ ...parts, node: validator, boundary: (epoch) => parts.store.boundary(epoch), cast: castSigned });
 
   function broadcast(message: Message): void {
     parts.latest.note(message);
@@ -112,6 +117,22 @@ export function createEffects(parts: EffectsParts): Effects {
       broadcast({ type: "proposal", proposal });
       if (each.header === header) feed({ type: "signedProposal", proposal });
     }
+  }
+
+  /** Checkers know signatures by their validator, whichever of its nodes sends them. */
+  function castSigned(effect: BallotEffect, signature: Uint8Array): void {
+    const by = { atUs: host.scheduler.nowUs, validator: owner as number };
+    if (effect.type === "signVote") {
+      const vote = { ballot: effect.ballot, validator: (identity as SigningIdentity).self, signature };
+      host.emit({ type: "signedVote", ...by, vote, isResend: effect.isResend });
+      broadcast({ type: "vote", vote });
+      return parts.input({ type: "signedVote", vote });
+    }
+    const { header, justification, transactionHashes, lists, bid } = effect;
+    const proposal = { header, ...justification, transactionHashes, lists, bid, signature };
+    host.emit({ type: "signedProposal", ...by, proposal });
+    broadcast({ type: "proposal", proposal });
+    parts.input({ type: "signedProposal", proposal });
   }
 
   function onEpoch({ domain, validators, self }: Extract<ReplicaEffect, { type: "epochBegan" }>): void {
@@ -235,16 +256,17 @@ export function createEffects(parts: EffectsParts): Effects {
 
   return {
     perform(effect, feed) {
+      remote?.afterWrite(effect);
       switch (effect.type) {
         case "signVote":
-          return castVote(effect.ballot, effect.isResend, feed);
+          return remote ? undefined : castVote(effect.ballot, effect.isResend, feed);
         case "signProposal":
-          return castProposal(effect, feed);
+          return remote ? undefined : castProposal(effect, feed);
         case "broadcastCertificate":
           host.emit({ type: "certificate", atUs: host.scheduler.nowUs, validator, certificate: effect.certificate });
           return broadcast({ type: "certificate", certificate: effect.certificate });
         case "sendDirect":
-          if (validator >= validatorCount) return;
+          if (owner === undefined) return;
           for (let to = 0; to < (isForBuilders(effect.message) ? nodeCount : validatorCount); to++) {
             if (to !== validator && (effect.to === undefined || effect.to === to)) parts.send(to, effect.message);
           }
@@ -317,6 +339,7 @@ export function createEffects(parts: EffectsParts): Effects {
       }
     },
     sharedChecks,
+    remote,
     fromClient,
     fromGossip(sender, transactions) {
       if (sender.type !== "validator") return offer({ type: "peer", sender }, transactions, isKnown);

@@ -31,6 +31,7 @@ import type { CheckedCluster } from "../checks/checker.ts";
 import { type DeclaredHooks, statesOf, usesSealingKey } from "../modules/declared.ts";
 import type { Scenario, SealingPlan } from "../scenario/manifest.ts";
 import { firstRevisionOf } from "../scenario/revision.ts";
+import { hasSigner } from "../scenario/signer_plan.ts";
 import { builderKeysOf, chainParametersOf, type GenesisHooks, keySeedsOf, switchesOf, validatorKeysOf } from "../workload/genesis.ts";
 import { createLyingSealer, type LyingSealer } from "../workload/lying_sealer.ts";
 import { workloadGenesis } from "../workload/workload.ts";
@@ -63,7 +64,7 @@ export interface Fixture {
   readonly ed25519SecretKeys: readonly Uint8Array[];
   /** Ed25519 secret keys of builders, whose accounts are the public ones; none where the scenario has no builders. */
   readonly builderSecretKeys: readonly Uint8Array[];
-  /** The Ed25519 public key that owns each node's store: validators first, then builders. */
+  /** The Ed25519 public key that owns each node's store: validators, builders, then second nodes. */
   readonly storeKeys: readonly string[];
   readonly genesis: Genesis;
   readonly chainId: ChainId;
@@ -138,6 +139,8 @@ export function createFixture(scenario: Scenario, options: FixtureOptions): Fixt
       return isHonestOtherwise ? [action.validator] : [];
     }),
   );
+  const signOf = (node: number) =>
+    hasSigner(scenario, node) ? undefined : (message: Uint8Array) => ed25519.sign(ed25519SecretKeys[node] as Uint8Array, message);
   return {
     scenario,
     modules,
@@ -150,6 +153,7 @@ export function createFixture(scenario: Scenario, options: FixtureOptions): Fixt
     storeKeys: [
       ...nodes.map(({ ed25519PublicKey }) => ed25519PublicKey),
       ...builderSecretKeys.map((key) => toHex(ed25519.publicKeyOf(key))),
+      ...(scenario.signers?.validators ?? []).map((validator) => (nodes[validator] as Validator).ed25519PublicKey),
     ],
     genesis,
     chainId,
@@ -187,7 +191,7 @@ export function createFixture(scenario: Scenario, options: FixtureOptions): Fixt
             : {
                 ed25519PublicKey: (nodes[self] as Validator).ed25519PublicKey,
                 sealingSecretKey: sealingSecretKeys[self] as Uint8Array,
-                sign: (message) => ed25519.sign(ed25519SecretKeys[self] as Uint8Array, message),
+                sign: signOf(self),
               },
         createKeygen: (options) => (cheat === undefined ? createKeygen(options) : withSilence(createKeygen(options), cheat)),
       }),
@@ -222,7 +226,7 @@ export function createFixture(scenario: Scenario, options: FixtureOptions): Fixt
                 ed25519PublicKey: keys[node] as string,
                 blsPublicKey: (nodes[node] as Validator).blsPublicKey,
                 store,
-                sign: (message) => ed25519.sign(ed25519SecretKeys[node] as Uint8Array, message),
+                sign: signOf(node),
               },
       };
     },

@@ -1,7 +1,8 @@
 /** What a simulated validator needs of the cluster around it. */
 
-import type { Durable } from "../../engine/replica/interface.ts";
-import type { ValidatorIndex } from "../../types/ids.ts";
+import type { Durable, Replica, ReplicaEffect, ReplicaInput } from "../../engine/replica/interface.ts";
+import type { BoundaryProof } from "../../types/blocks/boundary.ts";
+import type { Epoch, ValidatorIndex } from "../../types/ids.ts";
 import type { PeerKey, Sender } from "../../types/sender.ts";
 import type { TraceEvent, WireMessage } from "../trace/events.ts";
 import type { Fixture } from "./fixture.ts";
@@ -23,6 +24,30 @@ export interface Host {
   validatorOf(peer: PeerKey): number | undefined;
   /** The sender of a message, as `receiver` identifies it. */
   senderOf(from: number, receiver: number): Exclude<Sender, { readonly type: "self" }>;
-  /** Validators that run and that this one has a link with, in order. */
+  /** The nodes of validators that run and that this one has a link with, in order. */
   linked(validator: number): readonly ValidatorIndex[];
+  /** The validator whose links this node has. Undefined for a builder and a standby. */
+  linkOf(node: number): number | undefined;
+  /** Undefined for a node without a remote signer. */
+  connectSigner(parts: RemoteParts): RemoteSigning | undefined;
+}
+
+export type BallotEffect = Extract<ReplicaEffect, { readonly type: "signVote" | "signProposal" }>;
+
+/** What a node's process gives to the client of its signer. */
+export interface RemoteParts {
+  readonly node: number;
+  readonly replica: Replica;
+  readonly boundary: (epoch: Epoch) => BoundaryProof | undefined;
+  readonly input: (input: ReplicaInput) => void;
+  /** A timer of this process. */
+  readonly after: (ms: number, act: () => void) => void;
+  /** Broadcasts a vote or proposal, and feeds it back. */
+  readonly cast: (effect: BallotEffect, signature: Uint8Array) => void;
+}
+
+export interface RemoteSigning {
+  afterStep(input: ReplicaInput, effects: readonly ReplicaEffect[]): void;
+  /** Sees each effect once the write of its step is synced. */
+  afterWrite(effect: ReplicaEffect): void;
 }

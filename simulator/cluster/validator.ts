@@ -13,6 +13,7 @@ import { assert } from "../../types/assert.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import type { PeerStatus } from "../../types/sync/sync.ts";
 import type { ByzantineMachine } from "../byzantine/byzantine_validator.ts";
+import { validatorOfNode } from "../scenario/signer_plan.ts";
 import type { WireMessage } from "../trace/events.ts";
 import { createStream } from "../trace/streams.ts";
 import { acceptMessage } from "./accept_message.ts";
@@ -109,7 +110,7 @@ class Validator implements SimulatedValidator {
   #start(): void {
     const { isSigning, index: validator } = this;
     const { nowUs: atUs } = this.#host.scheduler;
-    const self = isSigning ? validator : undefined;
+    const self = isSigning ? (validatorOfNode(this.#host.fixture.scenario, validator) as ValidatorIndex) : undefined;
     const cheat = this.#byzantine?.keygenCheat();
     const verifyLater = verifyLaterOf(this, this.#host.scheduler);
     const assembly = assemble({ fixture: this.#host.fixture, disk: this.disk, self, config: this.#options.config(), cheat, verifyLater });
@@ -182,9 +183,9 @@ class Validator implements SimulatedValidator {
 
   greet(peer: number): void {
     this.#whenRunning(() => {
-      const isValidator = peer < this.#host.fixture.scenario.weights.length;
-      if (isValidator) this.input({ type: "signaturesAsked", by: ValidatorIndex.of(peer) });
-      for (const message of this.#latest.all()) if (isValidator || isForBuilders(message)) this.#send(peer, message);
+      const link = this.#host.linkOf(peer);
+      if (link !== undefined) this.input({ type: "signaturesAsked", by: ValidatorIndex.of(link) });
+      for (const message of this.#latest.all()) if (link !== undefined || isForBuilders(message)) this.#send(peer, message);
       this.reportStatus(peer);
     });
   }
@@ -302,6 +303,7 @@ class Validator implements SimulatedValidator {
     const step = this.#running().step(this.#host.hooks.receive?.(this.index, input) ?? input, this.clock.now());
     this.#status = undefined;
     this.#reportKey(this, this.#host);
+    this.#effects?.remote?.afterStep(input, step.effects);
     for (const effect of step.effects) {
       if (effect.type === "setTimer" || effect.type === "cancelTimer") this.#timers.invalidate(effect.timer);
     }

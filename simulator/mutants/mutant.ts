@@ -23,6 +23,7 @@ export const MUTANT_CLASSES = [
   "builders",
   "epochs",
   "fastBlocks",
+  "signers",
 ] as const;
 
 /** The ten failures at the end of consensus/SPEC.md. */

@@ -26,6 +26,8 @@ export function describeTraceEvent(event: TraceEvent): string {
       return describeSent(event);
     case "delivered":
       return `${nameOf(event.to)} receives ${describeMessage(event.message)} from ${nameOf(event.from)}`;
+    case "signer":
+      return describeSignerEvent(event);
     default:
       return `${nameOf(event.validator)} ${describeAct(event)}`;
   }
@@ -38,7 +40,27 @@ function describeCertificate({ ballot }: Certificate): string {
   return `${CERTIFICATE_NAMES[ballot.kind]} of view ${view} for block ${shortHash(blockHash)} at height ${height}`;
 }
 
-type Act = Exclude<TraceEvent, TraceEventOf<"phase" | "fault" | "sent" | "delivered">>;
+type Act = Exclude<TraceEvent, TraceEventOf<"phase" | "fault" | "sent" | "delivered" | "signer">>;
+
+function describeSignerEvent({ validator, node, what }: TraceEventOf<"signer">): string {
+  const signer = `the signer of ${nameOf(validator)}`;
+  switch (what.type) {
+    case "released":
+      return `${signer} signs a ${what.payload.kind} of view ${what.payload.view} for node ${node}`;
+    case "refused":
+      return `${signer} refuses node ${node} a ${what.payload.kind} of view ${what.payload.view}: ${what.refusal}`;
+    case "stopped":
+      return `${signer} stops signing`;
+    case "died":
+      return `${signer} dies`;
+    case "role":
+      return `node ${node} of ${nameOf(validator)} becomes ${what.isActive ? "active" : "a standby"}`;
+    case "fault":
+      return `fault ${what.fault} begins while node ${node} of ${nameOf(validator)} is active`;
+    default:
+      return unreachable(what);
+  }
+}
 
 /** What follows the validator's name. */
 function describeAct(event: Act): string {

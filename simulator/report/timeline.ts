@@ -227,6 +227,8 @@ function entryOf(event: Exclude<TraceEvent, TraceEventOf<"sent" | "delivered">>,
     case "stopped":
     case "epochBegan":
       return entry("life", 0);
+    case "signer":
+      return event.what.type === "released" ? undefined : entry(event.what.type === "fault" ? "fault" : "life", 0);
     case "penalized":
       return entry("blame", 0);
     case "fault":

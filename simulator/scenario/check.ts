@@ -28,6 +28,7 @@ export function scenarioMistakes(scenario: Scenario): readonly Mistake[] {
     ...marketMistakes(scenario),
     ...memberMistakes(scenario),
     ...moduleMistakes(scenario),
+    ...signerMistakes(scenario),
     ...scenario.faults.flatMap((fault, index) => faultMistakes(fault, `faults[${index}]`, scenario)),
     ...byzantineMistakes(scenario),
     ...expectationMistakes(scenario),
@@ -47,9 +48,9 @@ export function lastingHonest({
   return weights.map((_, index) => index).filter((index) => !gone.has(index));
 }
 
-/** The number of nodes: validators plus builders. */
-export const nodeCountOf = ({ weights, builders }: Pick<Scenario, "weights" | "builders">): number =>
-  weights.length + (builders?.length ?? 0);
+/** The number of nodes: validators, builders, and the second nodes of validators with a signer. */
+export const nodeCountOf = ({ weights, builders, signers }: Pick<Scenario, "weights" | "builders" | "signers">): number =>
+  weights.length + (builders?.length ?? 0) + (signers?.validators.length ?? 0);
 
 function topologyMistakes(topology: Topology, count: number): Mistake[] {
   if (topology.type === "uniform") return [];
@@ -135,6 +136,22 @@ function moduleMistakes({ modules, application, weights }: Scenario): Mistake[] 
     ...repeating.map(([path]) => ({ path: `modules.${path}`, message: "must name each module once" })),
     ...modules.lacking.flatMap(({ validator }, at) => indexMistakes([validator], `modules.lacking[${at}].validator`, weights.length)),
   ];
+}
+
+function signerMistakes({ signers, weights, byzantine, phases, expect }: Scenario): Mistake[] {
+  if (signers === undefined) return [];
+  const { validators, faults } = signers;
+  const mistakes = listMistakes(validators, "signers.validators", weights.length);
+  if (expect !== "pass") mistakes.push({ path: "signers", message: "asks for expect: pass: must be left out" });
+  if (byzantine.some(({ validator }) => validators.includes(validator)))
+    mistakes.push({ path: "signers.validators", message: "must name no Byzantine validator, whose strategies need local keys" });
+  for (const [index, { validator, atMs }] of faults.entries()) {
+    const path = `signers.faults[${index}]`;
+    if (!validators.includes(validator)) mistakes.push({ path: `${path}.validator`, message: "must be one of signers.validators" });
+    if (atMs >= phases.faultsMs)
+      mistakes.push({ path: `${path}.at`, message: `must lie within the fault phase: below ${phases.faultsMs}` });
+  }
+  return mistakes;
 }
 
 function memberMistakes({ members, application, weights, phases, expect }: Scenario): Mistake[] {

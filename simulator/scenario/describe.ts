@@ -16,6 +16,7 @@ import type {
   Topology,
   Trigger,
 } from "./manifest.ts";
+import type { SignersPlan } from "./signer_plan.ts";
 
 /** No spaces inside a value, except in the name, which is quoted. */
 export function describeScenario(scenario: Scenario): string {
@@ -56,6 +57,7 @@ export function describeScenario(scenario: Scenario): string {
     ...(scenario.markets === undefined ? [] : [["markets", marketsText(scenario.markets)] as const]),
     ...(scenario.members === undefined ? [] : [["members", membersText(scenario.members)] as const]),
     ...(scenario.modules === undefined ? [] : [["modules", modulesText(scenario.modules)] as const]),
+    ...(scenario.signers === undefined ? [] : [["signers", signersText(scenario.signers)] as const]),
     ["clients", workload.clients],
     ["perSecond", workload.perSecond],
     ...(burst === undefined ? [] : [["burst", `${burst.perSecond}@${burst.atMs}ms+${burst.forMs}ms`] as const]),
@@ -192,4 +194,11 @@ function byzantineText({ validator, strategy, chance, views, schedule }: Byzanti
 function marketsText({ perSecond, ...more }: NonNullable<Scenario["markets"]>): string {
   const given = (["version", "upgradeAtMs", "strategies"] as const).filter((key) => more[key] !== undefined);
   return [`${perSecond}/s`, ...given.map((key) => `${key}:${more[key]}`)].join(",");
+}
+
+function signersText({ validators, faults }: SignersPlan): string {
+  const struck = faults.map(
+    ({ type, validator, atMs, forMs }) => `;${type}(${validator})@${atMs}${forMs === undefined ? "" : `+${forMs}`}`,
+  );
+  return `[${validators.join(",")}${struck.join("")}]`;
 }

@@ -4,6 +4,7 @@
 import type { MembersParameters } from "../../types/members/members.ts";
 import type { MessageKind } from "./message_kinds.ts";
 import type { ScheduleRule } from "./schedule.ts";
+import type { SignersPlan } from "./signer_plan.ts";
 import type { StrategyName } from "./strategies.ts";
 
 export * from "./message_kinds.ts";
@@ -35,6 +36,7 @@ export interface Scenario {
   readonly markets?: MarketPlan;
   /** Declared modules, their clients and upgrade plans. Optional. Requires the ledger. */
   readonly modules?: ModulesPlan;
+  readonly signers?: SignersPlan;
   readonly workload: Workload;
   readonly faults: readonly Fault[];
   readonly byzantine: readonly ByzantineRole[];

@@ -42,6 +42,7 @@ import {
   type WorkloadKind,
 } from "./manifest.ts";
 import { duration, durationRange, probability, wholeDuration } from "./quantities.ts";
+import { signersSchema } from "./signer_schema.ts";
 
 export const VALIDATORS_MAX = 64;
 export const WEIGHT_MAX = 1_000_000;
@@ -323,6 +324,7 @@ function clusterShape(readText: TextReader) {
     markets: marketsSchema.exactOptional().describe("Opens two order books with four traders."),
     members: membersSchema.exactOptional().describe("Lets the validator set change."),
     modules: modulesSchema.exactOptional().describe("Declared modules and their upgrade plans."),
+    signers: signersSchema.exactOptional().describe("Simulator: validators with a remote signer and a standby node, and their faults."),
     workload: workloadSchema.prefault({}).describe("The transactions that clients send."),
     faults: listOf(timedFaultSchema, { what: "faults", max: FAULTS_MAX }).default([]).describe("What goes wrong, and when."),
     byzantine: listOf(byzantineSchema, { what: "Byzantine validators", max: VALIDATORS_MAX * STRATEGIES.length })

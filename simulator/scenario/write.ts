@@ -63,6 +63,7 @@ function clusterOf(scenario: ClusterPlan): Plain {
     markets: scenario.markets && without({ ...scenario.markets }, { ...DEFAULT_MARKETS }),
     members: scenario.members && membersOf(scenario.members),
     modules: scenario.modules && without({ ...scenario.modules }, { genesis: [], upgrades: [], lacking: [] }),
+    signers: scenario.signers,
     workload: unlessEmpty(workloadOf(workload)),
     faults: unlessEmpty(scenario.faults.map((fault) => writeFault(fault, weights.length))),
     byzantine: unlessEmpty(scenario.byzantine.map(byzantineOf)),

@@ -80,6 +80,7 @@ function observe(state: ValidatorState, event: Parameters<ValidatorCoverage["obs
     case "diverged":
     case "inputDropped":
     case "epochBegan":
+    case "signer":
     case "pruned":
     case "sizes":
     case "byzantineAct":

@@ -16,6 +16,7 @@ import type { Evidence } from "../../types/votes/evidence.ts";
 import type { SigningDomain } from "../../types/votes/signing.ts";
 import type { Certificate, SignedVote } from "../../types/votes/vote.ts";
 import type { Fault, MessageKind } from "../scenario/manifest.ts";
+import type { SignerEvent } from "./signer_events.ts";
 
 /** What travels between validators. `bytes`: a raw frame, which the receiver has to decode. */
 export type WireMessage =
@@ -229,6 +230,8 @@ export type TraceEvent =
       /** The tip that the searcher claims the builder will earn. */
       readonly tip: bigint;
     }
+  /** `node` is one of the two nodes of a validator with a remote signer. */
+  | { readonly type: "signer"; readonly atUs: number; readonly validator: number; readonly node: number; readonly what: SignerEvent }
   /** A Byzantine validator's strategy did something that an honest validator would not have. */
   | {
       readonly type: "byzantineAct";
@@ -249,7 +252,7 @@ export type BundleInside =
 export type TraceEventType = TraceEvent["type"];
 export type TraceEventOf<Type extends TraceEventType> = Extract<TraceEvent, { readonly type: Type }>;
 
-/** Whether a trace event concerns a builder's node or link. Observers that deal only with validators skip these. */
+/** Whether a trace event concerns a builder's node, a validator's second node, or their links. Observers that deal only with validators skip these. */
 export function isOfBuilders(event: TraceEvent, validators: number): boolean {
   const { type } = event;
   if (type === "sent" || type === "delivered") return event.from >= validators || event.to >= validators;

@@ -187,6 +187,7 @@ export const SAMPLE_EVENTS: { readonly [Type in TraceEventType]: readonly TraceE
       seats: [1, 2, 4],
     },
   ],
+  signer: [{ type: "signer", atUs: 9, validator: 1, node: 4, what: { type: "role", isActive: true } }],
   inputDropped: [{ type: "inputDropped", atUs: 9, validator: 1, from: 2, input: "vote" }],
   refusedStart: [{ type: "refusedStart", atUs: 9, validator: 1, reason: "damaged: segment 3" }],
   halted: [{ type: "halted", atUs: 9, validator: 1, error: "assertion: x" }],

@@ -17,6 +17,7 @@ const WORDS: { readonly [Type in TraceEventType]: string } = {
   refusedStart: "V1 refuses to start: damaged: segment 3",
   halted: "V1 halts: assertion: x",
   epochBegan: "V1 is in epoch 1, whose validators are V1, V2 and V4",
+  signer: "node 4 of V1 becomes active",
   inputDropped: "V1 has a full input queue, and drops an input of V2 (vote)",
   sent: "V3 sends the proposal of V2 at height 7 in view 12 to V1; it takes 20 ms and 31 ms (copies)",
   delivered: "V1 receives the proposal of V2 at height 7 in view 12 from V3",

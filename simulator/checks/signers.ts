@@ -1,0 +1,100 @@
+/** Validators with a remote signer. RS2 No two signatures that a signer has released are evidence, whoever asked and whether or not they
+ *  were sent. RS3 Each was on its disk first. RS4, RS6, RS10 An honest node is refused only for want of the lease, and never stops its
+ *  signer. RS8, RS10 A node sends a vote or keep only for a block that it has stored, and a fast vote is not even signed before. */
+
+import { namesBlock } from "../../types/votes/skip.ts";
+import type { Scenario } from "../scenario/manifest.ts";
+import { hasSigner, validatorOfNode } from "../scenario/signer_plan.ts";
+import type { TraceEvent, TraceEventOf } from "../trace/events.ts";
+import type { SignedPayload } from "../trace/signer_events.ts";
+import { areEvidence } from "../trace/vote_kinds.ts";
+import type { CheckedCluster, Checker, Violation } from "./checker.ts";
+import { brief, reporterOf } from "./violations.ts";
+
+const reportConflict = reporterOf("signedOnce", "safety");
+const reportUnrecorded = reporterOf("recordBeforeSignature", "safety");
+const reportInvalid = reporterOf("validity", "safety");
+const reportStall = reporterOf("progress", "liveness");
+
+/** For the checkers that take a validator for one node with its own safety records. */
+export function withLocalKeys<Cluster extends Pick<CheckedCluster, "honest">>(cluster: Cluster, scenario: Scenario): Cluster {
+  if (scenario.signers === undefined) return cluster;
+  return { ...cluster, honest: new Set([...cluster.honest].filter((validator) => !hasSigner(scenario, validator))) };
+}
+
+/** The checker sees what a second node does as the doing of its validator. */
+export function withSecondNodes(checker: Checker, scenario: Scenario): Checker {
+  if (scenario.signers === undefined) return checker;
+  return {
+    ...checker,
+    observesBuilders: true,
+    observe(event) {
+      if ("from" in event && "to" in event) {
+        const [from, to] = [validatorOfNode(scenario, event.from), validatorOfNode(scenario, event.to)];
+        return from === undefined || to === undefined ? undefined : checker.observe({ ...event, from, to });
+      }
+      if (!("validator" in event)) return checker.observe(event);
+      const validator = validatorOfNode(scenario, event.validator);
+      return validator === undefined ? undefined : checker.observe({ ...event, validator });
+    },
+  };
+}
+
+export function createSignersChecker(scenario: Scenario): Checker {
+  /** By validator, epoch and view. */
+  const released = new Map<string, SignedPayload[]>();
+  /** By node and block. */
+  const stored = new Set<string>();
+
+  function onReleased(
+    { atUs, validator, node }: TraceEventOf<"signer">,
+    payload: SignedPayload,
+    isRecorded: boolean,
+  ): Violation | undefined {
+    const key = `${validator} ${payload.epoch} ${payload.view}`;
+    const earlier = released.get(key) ?? [];
+    const what = `The signer of validator ${validator} released ${nameOf(payload)}`;
+    const other = earlier.find((each) => areConflicting(each, payload));
+    if (other !== undefined) return reportConflict(atUs, [validator], `${what} after ${nameOf(other)}.`);
+    if (!isRecorded) return reportUnrecorded(atUs, [validator], `${what} that is not on its disk.`);
+    if (earlier.some((each) => each.kind === payload.kind && each.blockHash === payload.blockHash)) return undefined;
+    released.set(key, [...earlier, payload]);
+    const isUnstored = payload.kind === "fastVote" && !stored.has(`${node} ${payload.blockHash}`);
+    return isUnstored ? reportInvalid(atUs, [validator], `${what} before node ${node} had stored that block.`) : undefined;
+  }
+
+  function onSigner(event: TraceEventOf<"signer">): Violation | undefined {
+    const { atUs, validator, node, what } = event;
+    if (what.type === "released") return onReleased(event, what.payload, what.isRecorded);
+    if (what.type === "stopped") return reportStall(atUs, [validator], `The signer of validator ${validator} has stopped signing.`);
+    if (what.type !== "refused" || what.refusal === "noLease") return undefined;
+    return reportStall(atUs, [validator], `Node ${node} asked its signer for ${nameOf(what.payload)}, and was refused: ${what.refusal}.`);
+  }
+
+  function onSent({ atUs, from, message }: TraceEventOf<"sent">): Violation | undefined {
+    const validator = validatorOfNode(scenario, from);
+    if (message.type !== "vote" || validator === undefined || !hasSigner(scenario, validator)) return undefined;
+    const { ballot } = message.vote;
+    if (ballot.kind === "commit" || !namesBlock(ballot) || stored.has(`${from} ${ballot.blockHash}`)) return undefined;
+    return reportInvalid(atUs, [validator], `Node ${from} sent ${nameOf(ballot)}, and has not stored that block.`);
+  }
+
+  return {
+    invariant: "signedOnce",
+    interests: ["signer", "saved", "sent vote"],
+    observesBuilders: true,
+    observe(event: TraceEvent) {
+      if (event.type === "saved") for (const { blockHash } of event.durable.blocks) stored.add(`${event.validator} ${blockHash}`);
+      if (event.type === "sent") return onSent(event);
+      return event.type === "signer" ? onSigner(event) : undefined;
+    },
+  };
+}
+
+function areConflicting(left: SignedPayload, right: SignedPayload): boolean {
+  if (left.kind === "proposal" || right.kind === "proposal") return left.kind === right.kind && left.blockHash !== right.blockHash;
+  return areEvidence({ ...left, kind: left.kind }, { ...right, kind: right.kind });
+}
+
+const nameOf = ({ kind, epoch, view, height, blockHash }: SignedPayload): string =>
+  `a ${kind} of epoch ${epoch} and view ${view}${kind === "timeout" ? "" : ` for block ${brief(blockHash)} at height ${height}`}`;

@@ -1,0 +1,54 @@
+/** SIM10: validators with a remote signer and two nodes. The second nodes are numbered after the builders. */
+
+/** kill, freeze: the active node. isolate: it reaches nobody. partition: it reaches only its signer. splitBrain: its reports are lost, and
+ *  it goes on as the validator whatever the signer says. killSigner: between the next write and its answers. signerPowerCut: during the
+ *  next write, which is lost. conflicts: the active node also asks for signatures that would be evidence. handover: RS14. */
+export const SIGNER_FAULTS = [
+  "kill",
+  "freeze",
+  "isolate",
+  "partition",
+  "splitBrain",
+  "killSigner",
+  "signerPowerCut",
+  "conflicts",
+  "handover",
+] as const;
+export type SignerFaultType = (typeof SIGNER_FAULTS)[number];
+
+export interface SignerFault {
+  readonly type: SignerFaultType;
+  readonly validator: number;
+  readonly atMs: number;
+  /** It ends with the fault phase at the latest. */
+  readonly forMs?: number;
+}
+
+export interface SignersPlan {
+  readonly validators: readonly number[];
+  readonly faults: readonly SignerFault[];
+  /** The run fails unless the other node works within 5 s of each fault of the active one, and a handover loses at most one view. */
+  readonly expectTakeover?: boolean;
+}
+
+interface Nodes {
+  readonly weights: readonly number[];
+  readonly builders?: readonly unknown[];
+  readonly signers?: SignersPlan;
+}
+
+const firstStandbyOf = ({ weights, builders }: Nodes): number => weights.length + (builders?.length ?? 0);
+
+export const hasSigner = ({ signers }: Pick<Nodes, "signers">, validator: number | undefined): boolean =>
+  validator !== undefined && signers?.validators.includes(validator) === true;
+
+/** The validator whose node this is; undefined for a builder's. */
+export function validatorOfNode(nodes: Nodes, node: number): number | undefined {
+  return node < nodes.weights.length ? node : nodes.signers?.validators[node - firstStandbyOf(nodes)];
+}
+
+/** One node, or two with a signer. */
+export function nodesOfValidator(nodes: Nodes, validator: number): readonly number[] {
+  const position = nodes.signers?.validators.indexOf(validator) ?? -1;
+  return position < 0 ? [validator] : [validator, firstStandbyOf(nodes) + position];
+}

@@ -1,0 +1,89 @@
+/** Injects the faults of a scenario's `signers`. Each strikes the node that is active at its time, and ends with the fault phase at the
+ *  latest. */
+
+import { assert, unreachable } from "../../types/assert.ts";
+import type { SimulatedCluster } from "../cluster/cluster.ts";
+import type { SignerFault } from "../scenario/signer_plan.ts";
+import type { Pair, PairNode } from "./pairs.ts";
+
+/** Returns the function that ends all faults, and prevents those still to come. */
+export function beginSignerFaults(cluster: SimulatedCluster): () => void {
+  const { scheduler, fixture } = cluster;
+  const endings = new Set<() => void>();
+  let isOver = false;
+
+  function strike(fault: SignerFault, index: number): void {
+    const pair = cluster.pairs?.pairOf(fault.validator);
+    assert(pair !== undefined, "the scenario's faults name validators with a signer");
+    const active = pair.nodes.find(({ isActive }) => isActive) ?? (pair.nodes[0] as PairNode);
+    const what = { type: "fault", fault: fault.type } as const;
+    cluster.emit({ type: "signer", atUs: scheduler.nowUs, validator: fault.validator, node: active.node, what });
+    const end = apply(cluster, fault, { pair, active, id: fixture.scenario.faults.length + index });
+    endings.add(end);
+    if (fault.forMs !== undefined) scheduler.after(fault.forMs * 1_000, () => endings.delete(end) && end());
+  }
+
+  for (const [index, fault] of (fixture.scenario.signers?.faults ?? []).entries())
+    scheduler.after(fault.atMs * 1_000, () => isOver || strike(fault, index));
+  return () => {
+    isOver = true;
+    for (const end of endings) end();
+    endings.clear();
+  };
+}
+
+/** Returns what ends the fault. */
+function apply(
+  cluster: SimulatedCluster,
+  { type, atMs }: SignerFault,
+  { pair: { signer }, active, id }: { readonly pair: Pair; readonly active: PairNode; readonly id: number },
+): () => void {
+  const { node } = active;
+  const process = cluster.nodes[node];
+  switch (type) {
+    case "kill": {
+      // A node that another fault keeps down is left to that fault.
+      const wasRunning = process?.state === "up";
+      if (wasRunning) cluster.stopValidator(node, { why: "crash", unsynced: "lost" });
+      return () => wasRunning && cluster.startValidator(node);
+    }
+    case "freeze": {
+      // The auditor expects no responses from a node that a fault has paused.
+      const fault = { when: { on: "time", atMs }, action: { type: "pause", validator: node } } as const;
+      const emit = (edge: "begin" | "end"): void => cluster.emit({ type: "fault", atUs: cluster.scheduler.nowUs, index: id, fault, edge });
+      emit("begin");
+      process?.pause();
+      return () => {
+        process?.resume();
+        emit("end");
+      };
+    }
+    case "isolate":
+    case "partition":
+      if (type === "isolate") signer.cutOff.add(node);
+      cluster.network.begin(id, { type: "partition", groups: [[...cluster.nodes.keys()].filter((other) => other !== node)] });
+      cluster.refreshLinks();
+      return () => {
+        signer.cutOff.delete(node);
+        cluster.network.end(id);
+        cluster.refreshLinks();
+      };
+    case "splitBrain":
+      active.isDeaf = true;
+      return () => Object.assign(active, { isDeaf: false });
+    case "killSigner":
+    case "signerPowerCut":
+      signer.diesAt = type === "killSigner" ? "after" : "before";
+      return () => signer.start();
+    case "conflicts":
+      signer.isHolderHostile = true;
+      return () => Object.assign(signer, { isHolderHostile: false });
+    case "handover": {
+      const command = signer.connect(node, () => undefined);
+      command?.send({ type: "handover" });
+      return () => command?.close();
+    }
+    default:
+      return unreachable(type);
+  }
+}

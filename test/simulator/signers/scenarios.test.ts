@@ -1,0 +1,32 @@
+/** The corpus scenarios with remote signers. Their checkers are those of simulator/checks/signers.ts and takeover.ts. */
+
+import t from "tap";
+import { listCorpus, readCorpusScenario, runScenario } from "../../support/simulator.ts";
+
+for (const name of listCorpus().filter((each) => each.startsWith("signer_"))) {
+  t.test(`SIM10, RS2, RS3, RS8, RS10, RS11, RS13, RS14: ${name}: all invariants hold, and its faults strike`, async (t) => {
+    const { scenario } = readCorpusScenario(name);
+    const seen: string[] = [];
+    const { violation } = runScenario(scenario, { observers: [(event) => event.type === "signer" && seen.push(event.what.type)] });
+    const faults = scenario.signers.faults.map(({ type }) => type);
+    t.equal(violation, undefined);
+    t.equal(seen.filter((type) => type === "fault").length, faults.length);
+    t.equal(seen.filter((type) => type === "died").length, faults.filter((type) => /signer/i.test(type)).length);
+  });
+}
+
+t.test("RS1, MK42: when all validators have signers, their free transactions are signed and pooled", async (t) => {
+  const scenario = { ...readCorpusScenario("hidden_plain_blocks").scenario, signers: { validators: [0, 1, 2, 3], faults: [] } };
+  let asked = 0;
+  const { violation } = runScenario(scenario, {
+    script(cluster) {
+      cluster.hooks.intercept = (_, effect) => {
+        if (effect.type === "signMessage" && effect.request.kind === "free") asked++;
+        return false;
+      };
+      return () => undefined;
+    },
+  });
+  t.equal(violation, undefined, "the module's workload settles only once the hidden sums are decrypted");
+  t.ok(asked > 0);
+});
