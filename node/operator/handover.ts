@@ -16,7 +16,7 @@ const REFUSALS: Readonly<Record<Exclude<HandoverOutcome, "done">, readonly [Fail
   notHolder: ["usage", "this node does not hold the lease, so nothing was changed; run the command with the active node's configuration"],
   noStandby: ["environment", "no standby is connected to the signer, so nothing was changed; start it, and wait until its /ready says so"],
   standbyBehind: ["environment", "the standby has not caught up, so nothing was changed; wait until its /ready says so"],
-  timedOut: ["liveness", "the standby did not get the lease in time; `sealstone status` on either node shows which is active"],
+  timedOut: ["liveness", "the standby did not get the lease in time; `sealstone query status` on either node shows which is active"],
 };
 
 export async function handOver(configFile: string, options: JsonChoice & { readonly passphraseFile: string | undefined }): Promise<void> {

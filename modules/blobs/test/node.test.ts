@@ -6,8 +6,10 @@ import { encodeBlob } from "../crypto/coding.ts";
 import { countOf, encodeRuns } from "../crypto/runs.ts";
 import { FREE_BYTES_MIN, openChunkStore } from "../node/chunk_store.ts";
 import { createHolder } from "../node/holder.ts";
+import { receiptSignerOf } from "../node/receipts.ts";
 import { gather, sample } from "../node/retrieval.ts";
 import { createIdealCode } from "../sim/ideal_code.ts";
+import { encodeAnnouncement } from "../wire/announcement.ts";
 import { rangesOf } from "../wire/layout.ts";
 
 t.setTimeout(60_000);
@@ -89,4 +91,23 @@ t.test("DA9: holders that lie, repeat another's run or never respond are left ou
   t.same(encodeRuns(await sampleWith("busy", runs[0], runs[3])), expected);
   t.same(encodeRuns(await sampleWith(tree, runs[0], runs[1], "silent")), expected);
   t.same([await sampleWith("busy", runs[0], runs[1]), await sampleWith(tree, runs[0], "silent")], ["busy", "unavailable"]);
+});
+
+t.test("RS1, RS9: a receipt is requested from a remote signer by its announcement, and a refusal is `busy`", async (t) => {
+  const blob = {
+    number: 1,
+    name: "a",
+    sender: "11".repeat(32),
+    root: "22".repeat(32),
+    size: 9,
+    pieces: 4,
+    epoch: 0,
+    validators: "44".repeat(32),
+  };
+  const asked = [];
+  const remoteSigner = { isActive: false, sign: async (request) => (asked.push(request) === 1 ? "signed" : undefined) };
+  const own = receiptSignerOf({ ed25519PublicKey: "b", signBls: undefined, remoteSigner }, "33".repeat(32));
+  const sign = () => new Promise((resolve) => own.sign(blob, resolve));
+  t.same([own.isActive, await sign(), await sign()], [false, "signed", "busy"]);
+  t.same(asked[0], { kind: "blob", announcement: encodeAnnouncement(blob) });
 });
