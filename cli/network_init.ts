@@ -36,7 +36,8 @@ import { SEALING_SUITES } from "../types/sealing/sealing.ts";
 import { describeNetwork, type NetworkSummary, type NewAccount } from "./network_text.ts";
 import { type FoundedVenue, foundVenue } from "./network_venue.ts";
 
-export interface InitOptions extends JsonChoice, Omit<OptionValues<typeof TARGET_OPTIONS>, "rpc-port"> {
+export interface InitOptions extends JsonChoice, Omit<OptionValues<typeof TARGET_OPTIONS>, "rpc-port" | "full-hosts"> {
+  readonly fullHosts?: string;
   readonly rpcPort?: string;
   readonly name?: string;
   readonly template?: string;
@@ -92,6 +93,7 @@ export async function initNetwork(directory: string, options: InitOptions): Prom
     application: genesis.application,
     sealing: genesis.parameters.sealingSuite !== SEALING_SUITES.none,
     validators: written.validators,
+    ...(target.isClosed && { fullNodes: written.fullNodes }),
     ...chain.summary,
     ...(founded && { venue: founded.summaryOf(chainId) }),
     files: written.files,
@@ -145,22 +147,29 @@ function venueTarget(directory: string, venue: Venue, options: InitOptions): Tar
 }
 
 function readTarget(directory: string, options: InitOptions): Target {
-  const { deploy, hosts, rpcPort } = options;
+  const { deploy, hosts, fullHosts, rpcPort } = options;
+  // A node cannot listen on a name.
+  const numeric = (text: string): string => text.replace(/(?<=^|,)\s*localhost\s*(?=,|$)/gi, "127.0.0.1");
   const local = deploy === undefined && hosts === undefined ? { hosts: "127.0.0.1", validators: `${VALIDATORS_DEFAULT}` } : {};
   const target = targetOf(deploy ?? "plain", directory, {
     ...local,
     ...options,
-    // A validator cannot listen on a name.
-    ...(hosts === undefined ? {} : { hosts: hosts.replace(/(?<=^|,)\s*localhost\s*(?=,|$)/gi, "127.0.0.1") }),
+    ...(hosts === undefined ? {} : { hosts: numeric(hosts) }),
+    ...(fullHosts === undefined ? {} : { "full-hosts": numeric(fullHosts) }),
     ...(rpcPort === undefined ? {} : { "rpc-port": rpcPort }),
   });
   if (target.validators < target.hosts.length)
     throw usageFailure(`--validators ${target.validators} leaves some of the ${target.hosts.length} hosts without one`);
-  const wildcard = target.hosts.find((host) => /^[0.:]+$/.test(host));
-  if (wildcard !== undefined) throw usageFailure(`--hosts: nobody can dial ${wildcard}; name the address at which the host is reached`);
-  const loopback = target.hosts.find(isLoopback);
-  if (loopback !== undefined && (deploy === "compose" || !target.hosts.every(isLoopback)))
-    throw usageFailure(`--hosts: other hosts and containers cannot reach ${loopback}; name the address at which they reach this machine`);
+  const all = [...target.hosts, ...(target.fullHosts ?? [])];
+  const optionOf = (host: string): string => (target.hosts.includes(host) ? "--hosts" : "--full-hosts");
+  const wildcard = all.find((host) => /^[0.:]+$/.test(host));
+  if (wildcard !== undefined)
+    throw usageFailure(`${optionOf(wildcard)}: nobody can dial ${wildcard}; name the address at which the host is reached`);
+  const loopback = all.find(isLoopback);
+  if (loopback !== undefined && (deploy === "compose" || !all.every(isLoopback)))
+    throw usageFailure(
+      `${optionOf(loopback)}: other hosts and containers cannot reach ${loopback}; name the address at which they reach this machine`,
+    );
   return target;
 }
 

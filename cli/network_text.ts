@@ -25,6 +25,8 @@ export interface NetworkSummary {
   readonly application: string;
   readonly sealing: boolean;
   readonly validators: readonly PlacedValidator[];
+  /** Only with `--closed`. */
+  readonly fullNodes?: readonly PlacedValidator[];
   /** Null if the template has its own. */
   readonly account: NewAccount | null;
   readonly issuer: NewAccount | null;
@@ -66,7 +68,11 @@ export function describeNetwork(network: NetworkSummary, given: Given): string {
     owner,
     seedFile === null ? `held by the owner of ${id}` : join(given.directory, seedFile),
   ]);
-  const rows = validators.map(({ validator, host, port, rpcPort }) => [`${validator}`, host, `${port}`, `${rpcPort}`]);
+  const tableOf = (title: string, nodes: readonly PlacedValidator[]): string =>
+    formatTable([
+      [title, "Host", "Peer port", "RPC port"],
+      ...nodes.map(({ validator, host, port, rpcPort }) => [`${validator}`, host, `${port}`, `${rpcPort}`]),
+    ]);
   const steps = [
     ...installSteps(network, given),
     ...startSteps(network, given),
@@ -77,7 +83,8 @@ export function describeNetwork(network: NetworkSummary, given: Given): string {
   return [
     `Wrote the chain ${JSON.stringify(name)} to ${given.directory}.`,
     facts,
-    formatTable([["Validator", "Host", "Peer port", "RPC port"], ...rows]),
+    tableOf("Validator", validators),
+    ...(network.fullNodes === undefined ? [] : [tableOf("Full node", network.fullNodes)]),
     ...(venue === undefined ? [] : [formatTable([["Account", "Key"], ...keyRows])]),
     "Next:",
     ...steps.map((step, index) => `${index + 1}. ${step}`),
@@ -95,18 +102,19 @@ function installSteps({ optionalPackages }: NetworkSummary, { deploy }: Given): 
 
 function startSteps(network: NetworkSummary, { directory, deploy, application }: Given): readonly string[] {
   if (deploy !== undefined) return [startHint(deploy, quoted(directory), network.optionalPackages)];
-  const { validators } = network;
-  const commands = validators.map(({ validator, host }) => {
+  const { validators, fullNodes = [] } = network;
+  const each = fullNodes.length === 0 ? "each validator" : "each validator and full node";
+  const commands = [...validators, ...fullNodes].map((placed) => {
     const path = (file: string): string =>
-      quoted(join(isLocal(network) ? directory : "", folderOf(host), nameOfValidator({ validator }), file));
+      quoted(join(isLocal(network) ? directory : "", folderOf(placed.host), nameOfValidator(placed), file));
     const more = application === undefined ? "" : ` --application ${quoted(application)}`;
     return `validator --config ${path("config.json")} --passphrase-file ${path("passphrase")}${more}`;
   });
   const needed = `Blocks become final once ${Math.floor((2 * validators.length) / 3) + 1} of ${validators.length} run.`;
-  if (isLocal(network)) return [withCommands(`Start each validator in a terminal of its own. ${needed}`, commands)];
+  if (isLocal(network)) return [withCommands(`Start ${each} in a terminal of its own. ${needed}`, commands)];
   return [
     `Copy each host's folder from ${directory} to that host only, since it holds secret keys. Open the peer ports between the hosts.`,
-    withCommands(`Start each validator on its host. ${needed}`, commands),
+    withCommands(`Start ${each} on its host. ${needed}`, commands),
   ];
 }
 

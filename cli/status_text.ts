@@ -20,6 +20,8 @@ const statusSchema = select(statusRoute.response, [
   "whyNotFinal",
   "whyNotLinked",
   "signer?",
+  "whyNoOwnNodes?",
+  { "closed?": [{ ownNodes: ["isConnected"] }] },
   { peers: ["validator?"], unreachable: ["validator", "reason"], pool: ["transactions"], sealing: ["phase", "detail"] },
 ]);
 
@@ -35,6 +37,7 @@ export function describeStatus(json: unknown): string | undefined {
   if (status === undefined) return undefined;
   const { validator, validators, peers, sealing, revision, fastFromHeight } = status;
   const connected = peers.filter((peer) => peer.validator !== undefined).length;
+  const own = status.closed?.ownNodes;
   const rowIf = (name: string, text: string | null): string[][] => (text === null ? [] : [[name, text]]);
   return formatTable([
     ["Chain", `${status.name} (${status.chainId})`],
@@ -44,6 +47,10 @@ export function describeStatus(json: unknown): string | undefined {
       "Peers",
       `${connected} of ${validator === null ? validators : `the other ${validators - 1}`} validators, ${peers.length - connected} full nodes`,
     ],
+    ...rowIf(
+      "Closed",
+      own === undefined ? null : `${own.filter(({ isConnected }) => isConnected).length} of ${own.length} own nodes connected`,
+    ),
     ["Mempool", `${status.pool.transactions} transactions`],
     ["Sealing", sealing === null ? "off" : sealing.phase === "live" ? "on" : sealing.detail],
     ...rowIf(
@@ -57,6 +64,7 @@ export function describeStatus(json: unknown): string | undefined {
     ...rowIf("Signer", status.signer === undefined ? null : describeSigner(status.signer)),
     ...rowIf("Waiting", status.whyNotFinal),
     ...rowIf("Links", status.whyNotLinked),
+    ...rowIf("Warning", status.whyNoOwnNodes ?? null),
     ...status.unreachable.map((peer) => ["Unreachable", `validator ${peer.validator ?? "of the next set"}: ${peer.reason}`]),
     ...rowIf("Warning", status.hasStoppedSigning ? "this validator has stopped signing" : null),
     ...rowIf("Warning", status.hasDiverged ? "this node's state differs from the certified one" : null),

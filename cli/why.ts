@@ -12,7 +12,7 @@ import { viewsRoute } from "../types/rpc/views.ts";
 import { type Infer, select } from "../types/schema/index.ts";
 import { describeSigner } from "./status_text.ts";
 
-const statusSchema = select(statusRoute.response, ["height", "whyNotFinal", "leaders?", "signer?"]);
+const statusSchema = select(statusRoute.response, ["height", "whyNotFinal", "leaders?", "signer?", "whyNoOwnNodes?"]);
 const viewsSchema = select(viewsRoute.response, ["height", "tookMs", "why"]);
 
 interface Verdict {
@@ -23,6 +23,7 @@ interface Verdict {
   readonly leaders: Infer<typeof statusSchema>["leaders"];
   /** Only of a node with a remote signer. */
   readonly signer: Infer<typeof statusSchema>["signer"];
+  readonly whyNoOwnNodes: string | undefined;
 }
 
 /** An idle chain makes a block each second, and a failed leader costs a few views. */
@@ -44,13 +45,13 @@ export function addWhy(program: Command, ending: Ending): void {
         return printResult(views, { json, text: describeHeight(views) });
       }
       const verdict = await observe(options);
-      const { isFinal, height, why, leaders = [], signer } = verdict;
+      const { isFinal, height, why, leaders = [], signer, whyNoOwnNodes = [] } = verdict;
       const state = isFinal
         ? `Blocks are becoming final. The chain is at height ${height}.`
         : `The chain is stuck at height ${height}: ${why}`;
       // The reason for a stall includes that of the signer.
       const ofSigner = signer === undefined || (!isFinal && signer.why !== null) ? [] : [`Signer: ${describeSigner(signer)}.`];
-      printResult(verdict, { json, text: [state, ...ofSigner, ...describeLeaders(leaders)].join("\n") });
+      printResult(verdict, { json, text: [state, ofSigner, whyNoOwnNodes, describeLeaders(leaders)].flat().join("\n") });
       if (!isFinal) ending.exitCode = EXIT_CODES.liveness;
     });
 }
@@ -79,9 +80,9 @@ async function observe(options: NodeChoice): Promise<Verdict> {
   const first = await look();
   const untilMs = performance.now() + PATIENCE_MS;
   for (let last = first; ; last = await look()) {
-    const { height, whyNotFinal: why, leaders, signer } = last;
-    if (why === null || height > first.height) return { isFinal: true, height, why: null, leaders, signer };
-    if (performance.now() > untilMs) return { isFinal: false, height, why, leaders, signer };
+    const { height, whyNotFinal: why, leaders, signer, whyNoOwnNodes } = last;
+    if (why === null || height > first.height) return { isFinal: true, height, why: null, leaders, signer, whyNoOwnNodes };
+    if (performance.now() > untilMs) return { isFinal: false, height, why, leaders, signer, whyNoOwnNodes };
     await pause(LOOK_INTERVAL_MS);
   }
 }

@@ -36,6 +36,7 @@ export interface PeerInfo {
   readonly builder: AccountId | undefined;
   /** Whether the peer has a working direct link with us. */
   readonly isLinked: boolean;
+  /** Empty for a closed node (CN3). */
   readonly addresses: readonly string[];
   /** 0 is neutral. Below `scoreMin` the peer is disconnected and temporarily banned. */
   readonly score: number;
@@ -53,6 +54,13 @@ export interface UnreachablePeer {
   readonly forMs: number;
   /** The errors of the last attempt, per address. */
   readonly reason: string;
+}
+
+export interface ClosedStatus {
+  /** `reason`: why the last dial failed. */
+  readonly ownNodes: readonly { readonly address: string; readonly isConnected: boolean; readonly reason: string | undefined }[];
+  /** Handshakes that were refused under CN1. */
+  readonly refusedCount: number;
 }
 
 /** Another process is using our key. `rival`: it tried to link with validator `by`, which refused it. `refused`: `by` refused us because
@@ -111,6 +119,8 @@ export interface Network {
   readonly addresses: readonly string[];
   readonly peers: readonly PeerInfo[];
   readonly unreachable: readonly UnreachablePeer[];
+  /** Undefined for a node that admits everybody. */
+  readonly closed?: ClosedStatus | undefined;
   /** Queues `message` for every direct link that carries its kind; a proposal leaves at once (V9), other frames at the turn's end. */
   broadcast(message: Message): void;
   /** Nothing is queued where there is no link, or for a link that does not carry this kind (`link_roles.ts`). */

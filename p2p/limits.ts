@@ -28,6 +28,8 @@ export interface NetworkLimits {
   readonly dialRetryMsMax: number;
   /** Of two validators, the one with the lower index dials at once, and the other waits this long. */
   readonly dialYieldMs: number;
+  /** CN2: the pause between two dials of an own node. */
+  readonly ownNodeRetryMs: number;
   /** Peer exchange: a validator sends a peer one list of addresses in the first interval, and dials changed addresses of one validator
    *  once in the second. */
   readonly addressIntervalMs: number;
@@ -102,6 +104,8 @@ export interface NetworkLimits {
   /** Transaction bytes per second that a full node sends: less than peers accept from a stranger by gossip, or over a builder's link
    *  beside its bids. */
   readonly fullNodeTransactionBytesPerSecond: number;
+  /** CN4: transaction bytes per second of all other full nodes together that a full node passes on to its validators. */
+  readonly carriedBytesPerSecond: number;
   /** Gossip of transactions: the pause between two messages adapts between these bounds. */
   readonly transactionFlushMsMin: number;
   readonly transactionFlushMsMax: number;
@@ -165,6 +169,7 @@ export const NETWORK_LIMITS: NetworkLimits = {
   dialRetryMsMin: 50,
   dialRetryMsMax: 5_000,
   dialYieldMs: 400,
+  ownNodeRetryMs: 500,
   addressIntervalMs: 1_000,
   addressChangeMs: 60_000,
   unreachableMs: 10_000,
@@ -207,6 +212,7 @@ export const NETWORK_LIMITS: NetworkLimits = {
   gapLingerMs: 5_000,
 
   fullNodeTransactionBytesPerSecond: MIB,
+  carriedBytesPerSecond: 32 * KIB,
   transactionFlushMsMin: 4,
   transactionFlushMsMax: 20,
   transactionBatchBytes: BATCH_BODY_BYTES_MAX,
@@ -254,7 +260,8 @@ export function assertLimits(limits: NetworkLimits): void {
   assert(limits.scoreMin < 0, "a neutral peer is above the bound");
   assert(limits.builderBytesPerSecond > FRAME_BYTES_MAX, "a builder may send a frame of every size");
   assert(limits.openingBytesAtOnce > FRAME_BYTES_MAX, "openings of every size can be read");
-  assert(limits.fullNodeTransactionBytesPerSecond < limits.gossipBytesPerSecondStranger, "an honest full node is no flood");
+  const sentBytesPerSecond = limits.fullNodeTransactionBytesPerSecond + limits.carriedBytesPerSecond;
+  assert(sentBytesPerSecond < limits.gossipBytesPerSecondStranger, "an honest full node is no flood");
   assert(limits.builderAttemptsPerSecond * limits.builderRetryMs > 1_000, "an honest builder's attempts stay within their rate");
   assert(limits.strangerOpeningsPerSecond > limits.builderRequestsPerSecond, "an honest builder opens its streams within their rate");
   assert(limits.connectionFramesMax < 2 ** 32, "a connection is renewed before its nonces end");

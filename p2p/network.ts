@@ -21,10 +21,12 @@ import { createTurnEnd, type TurnEnd } from "./links/turn_end.ts";
 import type { NetworkOptions } from "./options.ts";
 import { type AddressExchange, createAddressExchange } from "./peers/address_exchange.ts";
 import { createAdmission } from "./peers/admission.ts";
+import { type Closed, createClosed } from "./peers/closed.ts";
 import { type Contacts, createContacts } from "./peers/contacts.ts";
 import { createDialer, type Dialer } from "./peers/dialer.ts";
 import { describeIdentity, hasMoved, type ProvenIdentity } from "./peers/handshake.ts";
 import { createIsolationWatch } from "./peers/isolation.ts";
+import { peerInfoOf } from "./peers/peer_info.ts";
 import { createPeer, createPeerTable, type Peer, type PeerTable } from "./peers/peer_table.ts";
 import { createScoreTable, type ScoreTable } from "./peers/scores.ts";
 import { createSessions, type Sessions } from "./peers/sessions.ts";
@@ -62,6 +64,7 @@ export async function createNetwork(options: NetworkOptions): Promise<Network> {
 
 class LibP2pNetwork implements Network {
   readonly self: PeerKey;
+  readonly closed: Closed | undefined;
   readonly #options: NetworkOptions;
   readonly #host: Host;
   readonly #scores: ScoreTable;
@@ -128,7 +131,9 @@ class LibP2pNetwork implements Network {
     this.#builderRelay = createBuilderRelay({ ...shared, gossip: this.#gossip, handlers: options.handlers });
     this.#fullNodeRelay = createFullNodeRelay({ ...shared, gossip: this.#gossip, handlers: options.handlers });
     this.#sources = createSourceReports({ ...shared, peerOf: (connection) => this.#sessions.peerOf(connection) });
-    const admission = createAdmission({ ...shared, scores, isBuilder });
+    const drop = (peer: Peer, detail: string): void => this.#drop(peer, detail);
+    this.closed = createClosed(options, { peers: this.#peers, dial: (...dialed) => this.#sessions.dial(...dialed), drop });
+    const admission = createAdmission({ ...shared, scores, isBuilder, closed: this.closed });
     this.#sessions = createSessions({
       network: options,
       host,
@@ -150,7 +155,7 @@ class LibP2pNetwork implements Network {
       onUp: (peer) => this.#statuses.onLinkUp(peer),
       penalize: (sender, reason) => this.penalize(sender, reason),
       report: (code, detail, peer) => this.#report(code, detail, peer),
-      drop: (peer, detail) => this.#drop(peer, detail),
+      drop,
     });
     this.#dialer = this.#createDialer();
     this.#contacts = createContacts({ addresses: options.contacts ?? [], peers: this.#peers, sessions: this.#sessions });
@@ -158,23 +163,13 @@ class LibP2pNetwork implements Network {
   }
 
   get addresses(): readonly string[] {
-    return this.#host.getMultiaddrs().map((address) => address.toString());
+    return this.#host.ownAddresses();
   }
 
   get peers(): readonly PeerInfo[] {
     const nowMs = this.#options.nowMs();
-    return [...this.#peers.all].map((peer) => ({
-      peer: peer.key,
-      validator: peer.identity.validator,
-      builder: peer.identity.builder,
-      isLinked: peer.link?.isUp === true,
-      addresses: [peer.connection.remoteAddr.toString()],
-      score: this.#scores.scoreOf(peer.key, nowMs),
-      roundTripMs: peer.link?.roundTripMs,
-      ...this.#inquiries.answersOf(peer),
-      queuedBytes: peer.link === undefined ? 0 : peer.link.queue.bytes + peer.link.batches.bytes,
-      status: peer.status,
-    }));
+    const measured = (peer: Peer) => ({ score: this.#scores.scoreOf(peer.key, nowMs), ...this.#inquiries.answersOf(peer) });
+    return [...this.#peers.all].map((peer) => peerInfoOf(peer, measured(peer)));
   }
 
   get unreachable(): readonly UnreachablePeer[] {
@@ -236,6 +231,7 @@ class LibP2pNetwork implements Network {
       this.#report("peerBanned", `validator throttled until its score heals; last reason: ${reason}`, sender.peer);
       return;
     }
+    if (this.closed?.isOwn(sender.peer) === true) return; // CN2.
     this.#scores.ban(sender.peer, nowMs);
     this.#report("peerBanned", `banned for ${this.#options.limits.banMs} ms; last reason: ${reason}`, sender.peer);
     const peer = this.#peers.get(sender.peer);
@@ -385,6 +381,7 @@ class LibP2pNetwork implements Network {
     this.#sources.tick(nowMs);
     this.#inquiries.tick(nowMs);
     this.#contacts.tick(nowMs);
+    this.closed?.tick(nowMs);
     this.#addresses.tick(nowMs);
     const isIsolated = this.#peers.count === 0 && this.#options.peers.length > 0;
     if (this.#isNoPeersDue({ isIsolated, nowMs, limits })) this.#report("noPeers", "connected with nobody; dialing goes on", undefined);

@@ -18,6 +18,14 @@ export interface ValidatorNumbers {
   readonly end: number;
 }
 
+/** CN1, CN2. */
+export interface ClosedOptions {
+  /** Multiaddrs. */
+  readonly ownNodes: readonly string[];
+  /** Whether to admit the validator with this Ed25519 public key (hex), which has a number. Called on every tick. Default: yes. */
+  readonly isValidatorKey?: ((key: string) => boolean) | undefined;
+}
+
 export const nameByNumber = (validator: ValidatorIndex): string => `validator ${validator}`;
 
 export interface NetworkOptions {
@@ -50,6 +58,8 @@ export interface NetworkOptions {
   readonly contacts?: readonly string[] | undefined;
   /** Whether a validator publishes its addresses and dials those that others publish (PX1). Default: no. */
   readonly exchangesAddresses?: boolean | undefined;
+  /** Default: everybody is admitted. */
+  readonly closed?: ClosedOptions | undefined;
   /** Inquiries to send and serve besides the clock inquiry. Default: none. */
   readonly inquiries?: readonly Inquiry[] | undefined;
   /** Default: none. */

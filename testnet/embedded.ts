@@ -36,6 +36,8 @@ export interface EmbeddedOptions {
   readonly validators?: number | undefined;
   /** The number of chains, 1 to 8, each with its own validators and all other options. Defaults to 1. */
   readonly clusters?: number | undefined;
+  /** Closes the validators, and gives each a full node. `status().guests` has their RPC URLs. */
+  readonly closed?: boolean | undefined;
   /** The number of registered builders. Defaults to 0. */
   readonly builders?: number | undefined;
   /** Transactions per second that the testnet itself submits. Defaults to 0. */

@@ -13,6 +13,8 @@ export interface StateSyncDistances {
   readonly commonHeightsApart?: number | undefined;
   readonly joiningLead?: number | undefined;
   readonly prunes?: boolean | undefined;
+  /** In place of FAR_BLOCKS_MS, for a test that must see a snapshot loaded. */
+  readonly farBlocksMs?: number | undefined;
 }
 
 /** Pruning removes whole segments, so each holds only a few blocks. */
@@ -29,7 +31,7 @@ export function withDistances(parts: Partial<ReplaceableParts>, given: StateSync
   // A snapshot is taken at a common height only if that is a multiple of this.
   const snapshotBlocks = commonHeightsApart % HEIGHT_DISTANCES.snapshotBlocks === 0 ? HEIGHT_DISTANCES.snapshotBlocks : commonHeightsApart;
   return {
-    ...withSlowBlocks(parts, joiningLead),
+    ...withSlowBlocks(parts, { joiningLead, farBlocksMs: given.farBlocksMs ?? FAR_BLOCKS_MS }),
     async openStore(options) {
       const store = await openStore({ ...options, ...storeLimits });
       return kept === undefined ? store : withInstead(store, { prune: () => pruneAll(store) });
@@ -47,7 +49,10 @@ async function pruneAll(store: Store): Promise<Height | undefined> {
 /** A real lead takes long to fetch and execute. A scenario's few blocks come in one response and overtake the snapshot, which the node
  *  then rightly gives up (E30). So they are held back for a while, as in the simulator, but not once the node has started again from a
  *  snapshot: a fast chain gains another lead meanwhile. */
-function withSlowBlocks(parts: Partial<ReplaceableParts>, joiningLead: number): Partial<ReplaceableParts> {
+function withSlowBlocks(
+  parts: Partial<ReplaceableParts>,
+  { joiningLead, farBlocksMs }: Readonly<Record<"joiningLead" | "farBlocksMs", number>>,
+): Partial<ReplaceableParts> {
   let starts = 0;
   let highest = 0;
   let farSinceMs: number | undefined;
@@ -69,7 +74,7 @@ function withSlowBlocks(parts: Partial<ReplaceableParts>, joiningLead: number): 
     wrapPerform(given) {
       const perform = parts.wrapPerform?.(given) ?? given;
       return (effect) => {
-        const isHeld = starts === 1 && farSinceMs !== undefined && performance.now() - farSinceMs < FAR_BLOCKS_MS;
+        const isHeld = starts === 1 && farSinceMs !== undefined && performance.now() - farSinceMs < farBlocksMs;
         const isCatchUp = effect.type === "request" && (effect.request.type === "headers" || effect.request.type === "blocks");
         return isHeld && isCatchUp ? { type: "requestFailed", requestId: effect.requestId } : perform(effect);
       };

@@ -35,6 +35,8 @@ export interface NodeConfig {
   readonly listen: readonly string[];
   readonly announce: readonly string[];
   readonly peers: readonly PeerConfig[];
+  /** CN1: admits only validators, registered builders and these nodes. Left out: everybody is admitted. */
+  readonly closed?: { readonly ownNodes: readonly string[] } | undefined;
   readonly rpc: {
     readonly host: string;
     readonly port: number;
@@ -209,6 +211,11 @@ export const configSchema = strict({
     .max(VALIDATORS_MAX, { error: `must list at most ${VALIDATORS_MAX} peers` })
     .default([])
     .describe("The nodes that this one dials and stays connected to."),
+  closed: strict({
+    ownNodes: addresses(0, ownAddress).default([]).describe("The multiaddrs of this node's own full nodes, one each. It dials them."),
+  })
+    .optional()
+    .describe("Admits only the present and next validators, registered builders and own nodes, and publishes no address."),
   rpc: strict({
     host: z
       .string({ error: "must be an address to listen on" })

@@ -4,7 +4,7 @@
 import type { Genesis } from "../../types/genesis.ts";
 import { isQuorum } from "../../types/votes/validator_set.ts";
 import { usageFailure } from "../command/failure.ts";
-import type { PeerConfig } from "./config.ts";
+import type { NodeConfig, PeerConfig } from "./config.ts";
 
 /** The validator index of a peer on a chain whose set is fixed. Throws CommandFailure "usage" if the configuration names none. */
 export function requireValidatorIndex({ validator, addresses }: PeerConfig): number {
@@ -22,12 +22,13 @@ export interface PeerSetting {
   readonly self: number | undefined;
   /** Whether the validator set can change. */
   readonly hasMembers: boolean;
+  readonly closed?: NodeConfig["closed"];
 }
 
 /** Throws CommandFailure "usage" for peers with which the node would not start. */
 export function peerWarningsOf(setting: PeerSetting): readonly string[] {
   const { peers, validators, self, hasMembers } = setting;
-  const indices = peers.flatMap((peer) => (hasMembers ? (peer.validator ?? []) : requireValidatorIndex(peer)));
+  const indices = peers.flatMap((peer) => (hasMembers || self === undefined ? (peer.validator ?? []) : requireValidatorIndex(peer)));
   const listed = [...new Set(indices)].sort((left, right) => left - right);
   const unknown = listed.filter((index) => index >= validators.length);
   const others = listed.filter((index) => index < validators.length && index !== self);
@@ -35,7 +36,8 @@ export function peerWarningsOf(setting: PeerSetting): readonly string[] {
   if (unknown.length > 0)
     warnings.push(`"peers" names ${nameAll(unknown)}, but the genesis has only validators 0 to ${validators.length - 1}`);
   if (self !== undefined) return [...warnings, ...quorumWarnings(setting, others)];
-  return peers.length === 0 ? ['"peers" is empty, so this node connects to nobody; list at least one validator'] : warnings;
+  if (peers.length > 0 || (setting.closed?.ownNodes.length ?? 0) > 0) return warnings;
+  return ['"peers" is empty, so this node connects to nobody; list at least one validator, unless closed ones list this node'];
 }
 
 function quorumWarnings({ validators, self, hasMembers }: PeerSetting, others: readonly number[]): readonly string[] {

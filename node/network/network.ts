@@ -16,6 +16,7 @@ import type { Machine } from "../machine/machine.ts";
 import { exchangesOf } from "../modules/interface.ts";
 import { socketBudget } from "../operator/open_files.ts";
 import type { ArrivalHandlers } from "./arrivals.ts";
+import { closedOptionsOf } from "./closed.ts";
 import { crowdedLimits } from "./crowding.ts";
 import { withKeptPorts } from "./kept_ports.ts";
 import { ownStatusOf } from "./own_status.ts";
@@ -78,7 +79,8 @@ function peersOf(config: NodeConfig, machine: Machine): readonly PeerAddresses[]
   const { identity, application } = machine;
   const epochs = followedEpochsOf(config, machine);
   const configured = new Map(config.peers.map(({ validator, addresses }) => [validator, addresses]));
-  if (epochs === undefined) return config.peers.map(namedPeer);
+  // CN4: a full node may also list other full nodes, which are its contacts.
+  if (epochs === undefined) return config.peers.filter(({ validator }) => validator !== undefined || !config.observer).map(namedPeer);
   // A member publishes its address while it is a full node, whose peer id is temporary, so the id is removed. The handshake
   // authenticates the peer.
   const reported = new Map(
@@ -136,7 +138,8 @@ async function openNetwork(parts: NetworkParts, before: readonly string[]): Prom
       announce: config.announce,
       peers: peers.filter(({ validator }) => validator !== self),
       // The current validators may differ from those that the configuration was written for.
-      ...(epochs === undefined ? {} : { contacts: config.peers.flatMap(({ addresses }) => addresses) }),
+      contacts: config.peers.flatMap(({ validator, addresses }) => (epochs === undefined && validator !== undefined ? [] : addresses)),
+      closed: closedOptionsOf(config, machine),
       exchangesAddresses: true,
       hasFastFinality: () => application.application.query("fastFromHeight") !== undefined,
       inquiries: machine.modules.hosted.flatMap(({ name, node, service }) => (node.inquiry ? { name, ...node.inquiry(service) } : [])),

@@ -48,6 +48,9 @@ export async function openRenewable(open: (before: readonly string[]) => Promise
     get unreachable() {
       return current.unreachable;
     },
+    get closed() {
+      return current.closed;
+    },
     broadcast: (message) => current.broadcast(message),
     send: (validator, message) => current.send(validator, message),
     publishTransactions: (...published) => current.publishTransactions(...published),

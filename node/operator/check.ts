@@ -27,12 +27,12 @@ export async function checkValidator(configFile: string, { passphraseFile, modul
   requirePossession(genesis.validators, bls);
   await createApplication(chainOf(genesis, config, modules), { warn: () => undefined });
   const keys = await readOwnKeys(config, await readPassphrase(config.passphraseEnv, passphraseFile), warn);
-  const { observer, upgradedChain, keyFile, dataDirectory, listen, rpc, peers, signer } = config;
+  const { observer, upgradedChain, keyFile, dataDirectory, listen, rpc, peers, signer, closed } = config;
   const chain = withMembers(genesis, config.members);
   const self = observer ? undefined : findValidatorIndex({ keys, genesis: chain, bls, keyFile, upgradedChain });
   const sealing = (await sealingOf(genesis, { self, keys, keyFile }))?.suite.name ?? null;
   const { name, validators } = genesis;
-  warnings.push(...peerWarningsOf({ peers, validators, self, hasMembers: chain.members !== undefined || upgradedChain }));
+  warnings.push(...peerWarningsOf({ peers, closed, validators, self, hasMembers: chain.members !== undefined || upgradedChain }));
   if (signer !== undefined && peers.length === 0 && validators.length > 1)
     warnings.push('"peers" is empty, and a node without the lease learns no addresses from others; list the other validators');
   const chainId = chainIdOf(genesis);
@@ -44,6 +44,7 @@ export async function checkValidator(configFile: string, { passphraseFile, modul
     ["Sealing", sealing === null ? "off" : "on"],
     ["Data", dataDirectory],
     ["Listen", listen.join(", ")],
+    ...(closed === undefined ? [] : [["Closed", `own nodes: ${closed.ownNodes.join(", ") || "none"}`]]),
     ["RPC", `${rpc.host}, port ${rpc.port}`],
   ];
   printResult(

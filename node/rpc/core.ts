@@ -145,6 +145,7 @@ export interface NodeCore {
   /** NM8. */
   readonly isNeededByModule: () => boolean;
   readonly unreachable: readonly UnreachableValidator[];
+  readonly network?: Pick<Network, "closed">;
   /** Ed25519 public keys of the validators, present or next, with a working direct link. */
   readonly linkedKeys: readonly string[];
   /** The time from arrival at this node to finality, for open and for sealed transactions. */

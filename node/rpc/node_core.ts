@@ -73,7 +73,7 @@ export function createNodeCore(parts: NodeParts): NodeCore {
   const core = coreWithoutLinks(parts);
   const orderLinks = parts.application.ledger && new OrderLinks(core, ORDER_LINK_LIMITS);
   parts.tracker.listener = orderLinks;
-  return Object.assign(core, { orderLinks });
+  return Object.assign(core, { orderLinks, network: parts.network });
 }
 
 function coreWithoutLinks(parts: NodeParts): Omit<NodeCore, "orderLinks"> {

@@ -13,10 +13,12 @@ import type { PeerKey, PenaltyReason } from "../../types/sender.ts";
 import { Signers } from "../../types/votes/validator_set.ts";
 import { describeError } from "../errors.ts";
 import type { NetworkLimits } from "../limits.ts";
-import { isChosen } from "../peers/contacts.ts";
+import { dependedOn } from "../peers/contacts.ts";
 import type { Peer, PeerTable } from "../peers/peer_table.ts";
 import { isUnlinked, lacksSource } from "../peers/sources.ts";
+import { createBudget } from "../rate_limiter.ts";
 import { gossipMessageId, type Host } from "../transport/host.ts";
+import { isPeerClosed } from "../transport/private_addresses.ts";
 import { consensusTopic, hasFastPayload, topicOf, transactionsTopic } from "../wire.ts";
 import { createGossipStreams, type GossipStreams } from "./gossip_streams.ts";
 
@@ -67,6 +69,7 @@ export function createGossip(options: GossipOptions): Gossip {
   const topics = { transactions: transactionsTopic(options.chainId), consensus: consensusTopic(options.chainId) };
   /** Hashes of frames that came directly while we listen to the consensus topic, oldest first. */
   const recent = createBoundedMap<string, true>(limits.recentFramesMax);
+  const carried = createBudget({ perSecond: limits.carriedBytesPerSecond, nowMs: nowMs() });
   let isSubscribed = false;
   let subscribed: Readonly<Record<Topic, ReadonlySet<string>>> = { transactions: new Set(), consensus: new Set() };
   let dropped = 0;
@@ -100,11 +103,23 @@ export function createGossip(options: GossipOptions): Gossip {
     if (ready.length > 0) streams.send(new Set(ready.map(({ key }) => key)), { topic: topics[topic], data: body });
   }
 
-  /** Only a validator forwards to validators. */
+  /** Apart from `carry`, only a validator forwards to validators. */
   function forward(source: Peer, topic: Topic, body: Uint8Array): void {
     if (options.isCutOff?.(source.key) === true) return;
     const lacking = subscribers(topic).filter((peer) => (self !== undefined || isStrange(peer)) && lacksSource(peer, source));
     send(lacking, topic, body);
+    if (self === undefined && topic === "transactions" && isStrange(source)) carry(body);
+  }
+
+  /** CN4: we are an own node of each closed validator that is connected, and other full nodes have no other way to it. */
+  function carry(body: Uint8Array): void {
+    const owners = subscribers("transactions").filter((peer) => !isStrange(peer) && isPeerClosed(peer.connection));
+    if (owners.length === 0) return;
+    if (carried.waitMs(nowMs()) > 0) dropped += owners.length;
+    else {
+      carried.spend(body.length, nowMs());
+      send(owners, "transactions", body);
+    }
   }
 
   function accept(peerId: PeerId, received: GossipMessage): TopicValidatorResult {
@@ -161,7 +176,7 @@ export function createGossip(options: GossipOptions): Gossip {
       gossip.publish(topics.consensus, body).catch((error: unknown) => options.onDropped(describeError(error)));
     },
     get isCongested() {
-      const chosen = [...peers.all].filter(isChosen);
+      const chosen = dependedOn(peers.all, self);
       return chosen.filter((peer) => bufferedFor(peer) > limits.gossipBufferBytesMax / 4).length * 2 > chosen.length;
     },
     noteDirectFrame(body) {

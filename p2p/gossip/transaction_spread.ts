@@ -9,7 +9,7 @@ import type { ValidatorIndex } from "../../types/ids.ts";
 import { encodeMessage } from "../../types/message.ts";
 import type { NetworkLimits } from "../limits.ts";
 import type { Links } from "../links/links.ts";
-import { isChosen } from "../peers/contacts.ts";
+import { dependedOn } from "../peers/contacts.ts";
 import type { Peer, PeerTable } from "../peers/peer_table.ts";
 import type { StatusExchange } from "../peers/status_exchange.ts";
 import { createBudget } from "../rate_limiter.ts";
@@ -42,7 +42,7 @@ export function createTransactionSpread(options: {
   const budget = self === undefined ? createBudget({ perSecond, nowMs: nowMs() }) : undefined;
 
   function isMostlyFull(): boolean {
-    const chosen = [...peers.all].filter(isChosen);
+    const chosen = dependedOn(peers.all, self);
     const full = chosen.filter(({ link }) => link !== undefined && link.queue.bytes + link.batches.bytes > limits.queueBytesMax / 8);
     return full.length * 2 > chosen.length;
   }

@@ -3,6 +3,7 @@
  *  are (E25). */
 
 import { multiaddr } from "@multiformats/multiaddr";
+import type { ValidatorIndex } from "../../types/ids.ts";
 import type { Peer, PeerTable } from "./peer_table.ts";
 import type { Sessions } from "./sessions.ts";
 
@@ -13,6 +14,10 @@ export interface Contacts {
 /** A validator, or a peer that we dialed. Other peers may be useless. */
 export const isChosen = ({ identity, connection }: Pick<Peer, "identity" | "connection">): boolean =>
   identity.validator !== undefined || connection.direction === "outbound";
+
+/** The peers whose congestion holds back our transactions. A validator's own nodes are listeners like any other (FN4). */
+export const dependedOn = (peers: Iterable<Peer>, self: ValidatorIndex | undefined): readonly Peer[] =>
+  [...peers].filter((peer) => (self === undefined ? isChosen(peer) : peer.identity.validator !== undefined));
 
 /** The dialer has this long to reach a validator, and each address before the next one is tried. */
 const PAUSE_MS = 1_000;

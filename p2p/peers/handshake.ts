@@ -66,6 +66,8 @@ export interface HandshakeContext {
   readonly signRemotely?: NetworkOptions["signRemotely"];
   readonly verifyEd25519: VerifyEd25519;
   readonly randomBytes: (length: number) => Uint8Array;
+  /** CN1: may a dialer that claims this identity go on? Asked before we sign. Default: yes. */
+  readonly screen?: (claimed: ProvenIdentity) => HandshakeRefusal | undefined;
   /** May the proven peer have this connection? Called after its proof is verified, and checked again at registration. */
   readonly check: (identity: ProvenIdentity) => HandshakeRefusal | undefined;
 }
@@ -195,7 +197,7 @@ export async function shakeHandsAsListener(stream: Stream, context: HandshakeCon
   const reader = createMessageReader(stream, handshakeCodec.bytesMax);
   const first = await receive(reader, signal);
   if (first?.hello === undefined || first.verdict !== "accepted" || first.signature !== undefined) return ours("malformed");
-  const early = validateHello(context, first.hello);
+  const early = validateHello(context, first.hello) ?? context.screen?.(identityOf(context, first.hello));
   if (early !== undefined) return ours(early);
   const own = helloOf(context);
   await send(stream, { verdict: "accepted", hello: own, signature: await proofOf(context, own, first.hello) }, signal);

@@ -29,14 +29,16 @@ export interface Sessions {
   onClose(connection: Connection): void;
   /** libp2p's handler of inbound handshake streams. Never rejects. */
   serve(stream: Stream, connection: Connection): Promise<void>;
-  /** Dials and runs the handshake. `expected` is the validator that must respond; undefined accepts any peer. */
-  dial(address: Multiaddr, expected: ValidatorIndex | undefined): Promise<DialResult>;
+  /** Dials and runs the handshake. `expected` is the validator that must respond; undefined accepts any peer. `onAnswer` learns
+   *  who is at that address, before the handshake. */
+  dial(address: Multiaddr, expected: ValidatorIndex | undefined, onAnswer?: (peer: PeerKey) => void): Promise<DialResult>;
   /** The peer behind a connection, once its handshake is over; undefined when it has none. */
   peerOf(connection: Connection): Promise<Peer | undefined>;
   stop(): void;
 }
 
 interface Pending {
+  readonly connection: Connection;
   readonly settled: Promise<Peer | undefined>;
   settle(peer: Peer | undefined): void;
   readonly timer: ReturnType<typeof setTimeout>;
@@ -60,6 +62,8 @@ export function createSessions(options: {
   readonly network: NetworkOptions;
   readonly host: Host;
   readonly session: Uint8Array;
+  /** Checks a claimed identity. */
+  readonly screen: (candidate: Candidate) => HandshakeRefusal | undefined;
   /** Checks for duplicates, bans and capacity. */
   readonly check: (candidate: Candidate) => HandshakeRefusal | undefined;
   /** The same check at registration time. It counts an admitted peer. */
@@ -84,7 +88,16 @@ export function createSessions(options: {
       settle(connection, undefined);
       connection.abort(new Error("no handshake in time"));
     }, network.limits.handshakeDeadlineMs);
-    pending.set(connection.id, { settled: promise, settle: resolve, timer });
+    if (host.getConnections().length >= network.limits.connectionsMax) evictUnproven();
+    pending.set(connection.id, { connection, settled: promise, settle: resolve, timer });
+  }
+
+  /** CN1: at its limit libp2p would refuse everybody, so the oldest dialer that has proved nothing makes room. */
+  function evictUnproven(): void {
+    const oldest = [...pending.values()].find(({ connection }) => connection.direction === "inbound")?.connection;
+    if (oldest === undefined) return;
+    settle(oldest, undefined);
+    oldest.abort(new Error("too many connections without a handshake"));
   }
 
   function settle(connection: Connection, peer: Peer | undefined): void {
@@ -105,6 +118,7 @@ export function createSessions(options: {
       session: options.session,
       ownNodeKey,
       remoteNodeKey,
+      screen: (claimed) => options.screen(candidateOf(connection, claimed)),
       check(identity) {
         if (expected !== undefined && identity.validator !== expected) return "unexpectedValidator";
         const refusal = options.check(candidateOf(connection, identity));
@@ -166,11 +180,12 @@ export function createSessions(options: {
     await connection.close();
   }
 
-  async function dial(address: Multiaddr, expected: ValidatorIndex | undefined): Promise<DialResult> {
+  async function dial(address: Multiaddr, expected: ValidatorIndex | undefined, onAnswer?: (peer: PeerKey) => void): Promise<DialResult> {
     const deadline = createDeadline(network.limits.dialDeadlineMs, "dial");
     let connection: Connection | undefined;
     try {
       connection = await host.dial(address, { signal: deadline.signal });
+      onAnswer?.(connection.remotePeer.toString() as PeerKey);
       if (registered.has(connection)) return { ok: true };
       return await shakeHandsOn(connection, expected, deadline.signal);
     } catch (error) {

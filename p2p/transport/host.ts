@@ -18,24 +18,30 @@ import { consensusTopic, transactionsTopic } from "../wire.ts";
 import { closeLockChannelOnDeno } from "./deno_fixes.ts";
 import { leanMuxer } from "./internals.ts";
 import { boundedMuxer } from "./muxer_bounds.ts";
+import { AGENTS, createAddressFilter, watchAgents } from "./private_addresses.ts";
 
 export interface HostServices extends Record<string, unknown> {
   readonly identify: unknown;
   readonly gossip: GossipSub;
 }
 
-export type Host = Libp2p<HostServices>;
+export interface Host extends Libp2p<HostServices> {
+  /** Like `getMultiaddrs`, which is empty for a closed node (CN3). */
+  ownAddresses(): readonly string[];
+}
 
 /** Makes the node without starting it, so that handlers are in place before the first connection. */
 export async function createHost(options: NetworkOptions, isBanned: (peer: PeerKey) => boolean): Promise<Host> {
   const { limits } = options;
+  const isClosed = options.closed !== undefined;
+  const filter = createAddressFilter({ isClosed });
   closeLockChannelOnDeno();
   const settings: Libp2pOptions<HostServices> = {
     start: false,
     // Passes the public key too: the library would take as long as a hundred signatures to derive it.
     privateKey: privateKeyFromRaw(concatBytes([options.nodeSeed, ed25519PublicKeyOf(options.nodeSeed)])),
     ...(isLibraryLogWanted() ? {} : { logger: SILENT }),
-    addresses: { listen: [...options.listen], announce: [...options.announce] },
+    addresses: { listen: [...options.listen], announce: [...options.announce], announceFilter: filter.announce },
     transports: [
       tcp({ outboundSocketInactivityTimeout: 0, inboundSocketInactivityTimeout: 0, maxConnections: limits.inboundSocketsMax }),
       ...(await webSocketTransports(options)),
@@ -57,10 +63,12 @@ export async function createHost(options: NetworkOptions, isBanned: (peer: PeerK
       denyInboundEncryptedConnection: (peer) => isBanned(peer.toString() as PeerKey),
       denyDialMultiaddr: () => false,
     },
-    nodeInfo: { userAgent: "sealstone" },
+    nodeInfo: { userAgent: isClosed ? AGENTS.closed : AGENTS.open },
     services: { identify: identify(), gossip: gossipService(options) },
   };
-  return await createLibp2p(settings);
+  const host = await createLibp2p(settings);
+  watchAgents(host);
+  return Object.assign(host, { ownAddresses: () => filter.ownOf(host) });
 }
 
 /** A frozen peer never confirms the end of its connection, so without `stopMsMax` it costs the whole deadline. */
@@ -105,7 +113,8 @@ const SILENT: ComponentLogger = { forComponent: () => silentLogger };
 
 /** Loaded only where an address asks for it. */
 async function webSocketTransports(options: NetworkOptions): Promise<NonNullable<Libp2pOptions["transports"]>> {
-  const addresses = [...options.listen, ...options.peers.flatMap((peer) => peer.addresses)];
+  const { listen, peers, contacts = [], closed } = options;
+  const addresses = [...listen, ...peers.flatMap((peer) => peer.addresses), ...contacts, ...(closed?.ownNodes ?? [])];
   if (!addresses.some((address) => /\/wss?(\/|$)/.test(address))) return [];
   const { guardedWebSockets } = await import("./web_sockets.ts");
   return [guardedWebSockets(options.limits)];

@@ -10,6 +10,7 @@ import { OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { compareWith } from "./against.ts";
 import { BUILT_CLUSTER_BENCH } from "./built_cluster.ts";
 import { calibrate } from "./calibration.ts";
+import { CLOSED_BENCH } from "./closed_bench.ts";
 import { CLUSTER_BENCHES } from "./cluster.ts";
 import { describeComparison, ROWS } from "./comparison.ts";
 import { figuresOf, listComponentBenches } from "./components.ts";
@@ -31,6 +32,7 @@ const CLUSTERS = [
   SEALED_CLUSTER_BENCH,
   BUILT_CLUSTER_BENCH,
   FLOOD_BENCH,
+  CLOSED_BENCH,
   FLOODED_PERPS_BENCH,
   ...RECOVERY_BENCHES,
   ...FAST_FINALITY_BENCHES,

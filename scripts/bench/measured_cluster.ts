@@ -30,6 +30,8 @@ export interface MeasuredClusterPlan extends SignaturesChoice, FinalityChoice {
   readonly hasSigners?: boolean | undefined;
   readonly application: ApplicationName;
   readonly accounts: number;
+  /** May change the configurations. */
+  readonly beforeStart?: (files: NetworkFiles) => Promise<void>;
 }
 
 export interface MeasuredValidator extends LoadTarget {
@@ -66,6 +68,7 @@ export function withMeasuredCluster<Result>(
         plan.hasSigners === true ? layoutOf({ hasStandby: false }, { directory, validators: plan.validators, builders: 0 }) : [];
       if (signed.length > 0) await moveToSigners(files, signed);
       const ending = new AbortController();
+      await plan.beforeStart?.(files);
       const signal = AbortSignal.any([interrupted, ending.signal]);
       const supervisor = createSupervisor({
         plans: [...files.validators.map(processOf), ...signed.map((each) => signerPlanOf(each, OWN_RUNTIME))],

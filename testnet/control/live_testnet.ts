@@ -55,6 +55,8 @@ export interface LiveOptions extends LiveModulesOptions, SignaturesChoice, Signe
   readonly builders?: number;
   /** Runs the development chain (TN20). */
   readonly isDevChain?: boolean;
+  /** TN45. */
+  readonly isClosed?: boolean | undefined;
   readonly runtime: RuntimeChoice;
   readonly load: number;
   readonly control: { readonly socket: string; readonly token: string };
@@ -183,7 +185,8 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
       operationsPerTransaction: 1,
     };
     const finalized = (): number => monitor.agreement.transactions;
-    ({ load } = await createWorkload({ options: plan, files, client, targets: honest, finalized, ...memory }));
+    const targets = () => honest().map(({ validator, rpc }) => ({ validator, rpc: guests.frontOf(validator) ?? rpc }));
+    ({ load } = await createWorkload({ options: plan, files, client, targets, finalized, ...memory }));
     load.pace(loadPerSecond);
     load.start();
   }
@@ -197,7 +200,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
 
   async function start(): Promise<LiveStatus> {
     options.onProgress(`starting ${count} validators`);
-    const files = await cluster.start();
+    const files = await (options.isClosed === true ? guests.startClosed(builders, cluster.start) : cluster.start());
     networkFiles = files;
     await signers?.start(cluster);
     if (chaos?.chain === undefined) await startLoad(files);

@@ -6,6 +6,7 @@ import { choiceOf, integerOf, type OptionTable, type OptionValues } from "../../
 import { REVISION_OPTION, type RevisionChoice, revisionChoiceOf } from "../../node/command/revision_option.ts";
 import { OWN_RUNTIME, type RuntimeChoice } from "../../node/command/runtimes.ts";
 import { type ApplicationChoice, applicationChoiceOf } from "../../node/modules/application_option.ts";
+import { CLOSED_OPTION, type ClosedChoice, closedOf } from "../closed_option.ts";
 import { CLUSTERS_OPTION, type ClustersChoice, clustersOf } from "../clusters/options.ts";
 import type { TestnetModule } from "../module_testnet.ts";
 import { activatedOf, type GivenParameters, givenParametersOf, MODULE_OPTION } from "../modules/activation.ts";
@@ -26,6 +27,7 @@ export interface HostPlan
     FinalityChoice,
     RevisionChoice,
     ClustersChoice,
+    ClosedChoice,
     PlannedWorkload,
     VenueChoice {
   readonly name: string;
@@ -59,6 +61,7 @@ export const UP_OPTIONS = {
   },
   validators: { type: "string", value: "N", about: `the number of validators, 1 to ${TESTNET_VALIDATORS_MAX} (default: 4)` },
   ...CLUSTERS_OPTION,
+  ...CLOSED_OPTION,
   builders: {
     type: "string",
     value: "N",
@@ -108,6 +111,7 @@ export function hostPlanOf(values: OptionValues<typeof UP_OPTIONS>, modules: rea
     ...choice,
     ...clusters,
     ...venue,
+    ...closedOf(values),
     name: values.name ?? DEFAULT_NAME,
     port: values.port === undefined ? undefined : integerOf(values.port, { name: "--port", min: 0, max: portMax, fallback: 0 }),
     validators: integerOf(values.validators, { name: "--validators", min: 1, max: TESTNET_VALIDATORS_MAX, fallback: 4 }),

@@ -37,7 +37,11 @@ export async function runExport(args: readonly string[], modules: readonly Testn
   const output = createOutput({ json: options.json, stdout: process.stdout, stderr: process.stderr, nowMs: () => performance.now() });
   const { directory, files, geneses, services, peers } = await exportTestnet(options, modules);
   const several = options.clusters && { chainIds: geneses.map(chainIdOf), services };
-  const what = [`${several ? `${options.clusters} clusters of ` : ""}${options.validators} validators`, ...services].join(", ");
+  const what = [
+    `${several ? `${options.clusters} clusters of ` : ""}${options.validators} validators`,
+    ...(options.isClosed ? ["their full nodes"] : []),
+    ...services,
+  ].join(", ");
   output.say(`${what} in ${options.directory}. Next: ${startHint(options.engine, options.directory, peers)}`);
   output.event({ type: "exported", engine: options.engine, directory, files, ...several });
   return EXIT_CODES.ok;

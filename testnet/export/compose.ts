@@ -1,5 +1,6 @@
 /** Docker Compose: a folder for each machine, with a service for each of its validators. */
 
+import { isIPv4 } from "node:net";
 import { stringify } from "yaml";
 import { imageCommentOf, imageOf } from "./image.ts";
 import {
@@ -8,12 +9,14 @@ import {
   genesisFileOf,
   hostFiles,
   hostsOf,
+  isClosed,
   type NetworkParts,
   nameOfValidator,
+  nodesOf,
   type PlacedProgram,
   type PlacedService,
 } from "./parts.ts";
-import { folderOf, type PlacedValidator } from "./placement.ts";
+import { addressOf, folderOf, type PlacedValidator } from "./placement.ts";
 
 /** The path inside the container. */
 const SETTINGS = "/etc/sealstone";
@@ -21,23 +24,38 @@ const STORE = "/var/lib/sealstone";
 
 export const composeFiles: Engine = (parts) => {
   const projects = hostsOf(parts).map((host) => {
-    const own = parts.validators.filter((placed) => placed.host === host);
+    const own = nodesOf(parts).filter((placed) => placed.host === host);
     return {
       path: `${folderOf(host)}/compose.yaml`,
       text: imageCommentOf(parts.peers) + stringify(composeOf(own, parts), { lineWidth: 0 }),
     };
   });
   const paths = { genesis: "../genesis.json", keyFile: "keys.json", dataDirectory: STORE, rpcHost: "0.0.0.0" };
-  return [...projects, ...hostFiles(parts, (placed) => configurationOf(placed, parts, paths))];
+  // A closed validator's port may be unpublished, so the containers of one host use the names of their services.
+  const reachOf = (own: PlacedValidator) => (other: PlacedValidator) =>
+    addressOf(isClosed(parts) && other.host === own.host ? { ...other, host: nameOfValidator(other) } : other);
+  return [...projects, ...hostFiles(parts, (placed) => configurationOf(placed, parts, { ...paths, reach: reachOf(placed) }))];
 };
 
-function composeOf(own: readonly PlacedValidator[], { usesIpv6, services = [], programs = [], peers }: NetworkParts): unknown {
+/** RFC 1918. */
+const PRIVATE_IPV4 = /^(10|192\.168|172\.(1[6-9]|2\d|3[01]))\./;
+
+/** TN45: a closed validator's peer port is published only for validators on other hosts, and only on its host's private address if it
+ *  has one. A public address may belong to a NAT, and could not be bound. */
+function peerPortsOf({ host, port, isFullNode }: PlacedValidator, parts: NetworkParts): readonly string[] {
+  if (isFullNode || !isClosed(parts)) return [`${port}:${port}`];
+  if (parts.validators.every((other) => other.host === host)) return [];
+  return [`${isIPv4(host) && PRIVATE_IPV4.test(host) ? `${host}:` : ""}${port}:${port}`];
+}
+
+function composeOf(own: readonly PlacedValidator[], parts: NetworkParts): unknown {
+  const { usesIpv6, services = [], programs = [], peers } = parts;
   const image = imageOf(peers);
   const beside = programs.filter(({ node }) => own.includes(node)).map((program) => [program.name, programOf(program, image)]);
   const commands = services.filter(({ nodes }) => own.includes(nodes[0])).map((service) => [service.name, commandOf(service, image)]);
   return {
     name: "sealstone",
-    services: Object.fromEntries([...own.map((placed) => [nameOfValidator(placed), serviceOf(placed, image)]), ...commands, ...beside]),
+    services: Object.fromEntries([...own.map((placed) => [nameOfValidator(placed), serviceOf(placed, parts)]), ...commands, ...beside]),
     volumes: Object.fromEntries(own.map((placed) => [nameOfValidator(placed), {}])),
     // Without it a container cannot dial an IPv6 address.
     ...(usesIpv6 ? { networks: { default: { enable_ipv6: true } } } : {}),
@@ -70,15 +88,15 @@ function containerOf({ name, image, command }: { readonly name: string; readonly
   };
 }
 
-function serviceOf(placed: PlacedValidator, image: string): unknown {
-  const { port, rpcPort } = placed;
+function serviceOf(placed: PlacedValidator, parts: NetworkParts): unknown {
+  const { rpcPort } = placed;
   const name = nameOfValidator(placed);
   const settings = `${SETTINGS}/${name}`;
   const look = `fetch("http://127.0.0.1:${rpcPort}/v1/status").then(({ ok }) => process.exit(ok ? 0 : 1), () => process.exit(1))`;
   return {
-    image,
+    image: imageOf(parts.peers),
     command: ["--config", `${settings}/config.json`, "--passphrase-file", `${settings}/passphrase`],
-    ports: [`${port}:${port}`, `127.0.0.1:${rpcPort}:${rpcPort}`],
+    ports: [...peerPortsOf(placed, parts), `127.0.0.1:${rpcPort}:${rpcPort}`],
     volumes: [`./${genesisFileOf(placed)}:${SETTINGS}/genesis.json:ro`, `./${name}:${settings}:ro`, `${name}:${STORE}`],
     restart: "unless-stopped",
     stop_grace_period: "30s",

@@ -58,6 +58,8 @@ export interface Deployment {
   /** By cluster. */
   readonly geneses: readonly Genesis[];
   readonly validators: readonly PlacedValidator[];
+  /** Empty unless the validators are closed. */
+  readonly fullNodes: readonly PlacedValidator[];
   /** The hosts' files, relative to the directory. */
   readonly files: readonly string[];
   /** The names of the optional peer dependencies that its nodes and programs need. */
@@ -70,9 +72,13 @@ export async function writeDeployment(target: Target & SignaturesChoice, network
   const directory = resolve(target.directory);
   requireEmpty(directory);
   const validators = placementOf(target);
+  const fullNodes = target.isClosed === true ? fullNodePlacementOf(target) : [];
   const { suite: bls } = await loadBlsBackend();
-  const secrets = validators.map(() => ({ keys: newKeys(bls), passphrase: randomBytes(PASSPHRASE_BYTES).toString("hex") }));
-  const publicParts = await Promise.all(secrets.map(({ keys }) => publicPartOf(keys, 1)));
+  const secrets = [...validators, ...fullNodes].map(() => ({
+    keys: newKeys(bls),
+    passphrase: randomBytes(PASSPHRASE_BYTES).toString("hex"),
+  }));
+  const publicParts = await Promise.all(secrets.slice(0, validators.length).map(({ keys }) => publicPartOf(keys, 1)));
   const geneses = await Promise.all(
     Array.from({ length: target.clusters ?? 1 }, (_, cluster) =>
       genesisOf(publicParts.filter((_, at) => (validators[at]?.cluster ?? 0) === cluster)),
@@ -85,6 +91,7 @@ export async function writeDeployment(target: Target & SignaturesChoice, network
   const programs = target.engine === "plain" ? [] : (network.programsOf?.(chainIdOf(geneses[0] as Genesis)) ?? []);
   const files = ENGINES[target.engine]({
     validators,
+    fullNodes,
     geneses: geneses.map((genesis) => jsonText(genesisToJson(genesis))),
     services: services.map(({ peer, ...service }) => ({ ...service, nodes: [firstOf(0), firstOf(peer)] })),
     programs: placePrograms(programs, { files: accountFiles, validators }),
@@ -103,7 +110,7 @@ export async function writeDeployment(target: Target & SignaturesChoice, network
   } catch (cause) {
     throw new CommandFailure("environment", `${directory} cannot be written: ${messageOf(cause)}`, { cause });
   }
-  return { directory, genesis: geneses[0] as Genesis, geneses, validators, files: files.map(({ path }) => path), peers };
+  return { directory, genesis: geneses[0] as Genesis, geneses, validators, fullNodes, files: files.map(({ path }) => path), peers };
 }
 
 /** In Kubernetes a validator is reached by the name of its service. Elsewhere every cluster uses all hosts, with the next ports. */
@@ -115,6 +122,18 @@ function placementOf({ engine, hosts, validators, firstPorts, clusters }: Target
     const first = { port: firstPorts.port + step, rpcPort: firstPorts.rpcPort + step };
     return placeValidators(names, validators, first).map((placed) => ({ ...placed, ...own }));
   });
+}
+
+/** TN45: placed like the validators, with the ports after theirs. */
+function fullNodePlacementOf(target: Target): readonly PlacedValidator[] {
+  const { engine, hosts, fullHosts = hosts, validators, firstPorts, clusters = 1 } = target;
+  const step = engine === "k8s" ? 0 : clusters * perHostOf(hosts, validators);
+  const placed = placementOf({
+    ...target,
+    hosts: fullHosts,
+    firstPorts: { port: firstPorts.port + step, rpcPort: firstPorts.rpcPort + step },
+  });
+  return placed.map((own) => ({ ...own, isFullNode: true, ...(engine === "k8s" && { host: serviceName({ ...own, isFullNode: true }) }) }));
 }
 
 function requireEmpty(directory: string): void {

@@ -2,18 +2,20 @@
 
 import { stringify } from "yaml";
 import { imageCommentOf, imageOf } from "./image.ts";
+import { closedObjects, LABEL, RPC_LABELS } from "./network_policy.ts";
 import {
   configurationOf,
   type Engine,
+  isClosed,
   type NetworkParts,
   nameOfValidator,
+  nodesOf,
   type PlacedProgram,
   type PlacedService,
   secretsOf,
 } from "./parts.ts";
 import { type PlacedValidator, prefixOf } from "./placement.ts";
 
-const LABEL = "app.kubernetes.io/name";
 const OWN_LABEL = "app.kubernetes.io/instance";
 const SETTINGS = "/etc/sealstone";
 const SECRETS = "/run/sealstone";
@@ -27,10 +29,12 @@ const HISTORY_GB = Math.floor((HISTORY_SHARE * VOLUME_GIB * 2 ** 30) / 1e9);
 
 const POD_SECURITY = { runAsNonRoot: true, runAsUser: USER, runAsGroup: USER, fsGroup: USER };
 
-export const serviceName = (placed: Pick<PlacedValidator, "validator" | "cluster">): string => `sealstone-${nameOfValidator(placed)}`;
+export const serviceName = (placed: Pick<PlacedValidator, "validator" | "cluster" | "isFullNode">): string =>
+  `sealstone-${nameOfValidator(placed)}`;
 
 /** The label of one cluster's validators. */
 const clusterName = (cluster: number | undefined): string => (cluster === undefined ? "sealstone" : `sealstone-c${cluster}`);
+const groupName = ({ cluster, isFullNode }: PlacedValidator): string => `${clusterName(cluster)}${isFullNode ? "-full" : ""}`;
 const genesisName = (cluster: number | undefined): string => `sealstone-${prefixOf(cluster)}genesis`;
 
 export const kubernetesFiles: Engine = (parts) => [
@@ -38,21 +42,28 @@ export const kubernetesFiles: Engine = (parts) => [
     path: "network.yaml",
     text:
       imageCommentOf(parts.peers) +
-      yamlText(parts.validators.flatMap(({ validator, cluster }) => (validator === 0 ? sharedObjects(cluster, parts) : []))),
+      yamlText(parts.validators.flatMap(({ validator, cluster }) => (validator === 0 ? sharedObjects(cluster, parts) : []))) +
+      closedText(parts),
   },
-  ...parts.validators.map((placed) => ({
+  ...nodesOf(parts).map((placed) => ({
     path: `${nameOfValidator(placed)}.yaml`,
     text: yamlText(objectsOf(placed, parts)),
     isSecret: true as const,
   })),
   ...[...(parts.services ?? []).map(serviceCommand), ...(parts.programs ?? []).map(programCommand)].map((command) => ({
     path: `${command.name}.yaml`,
-    text: yamlText(commandObjects(command, imageOf(parts.peers))),
+    text: yamlText(commandObjects(command, parts)),
     isSecret: true as const,
   })),
 ];
 
 const yamlText = (objects: readonly unknown[]): string => objects.map((object) => stringify(object, { lineWidth: 0 })).join("---\n");
+
+function closedText({ fullNodes = [] }: NetworkParts): string {
+  const firsts = fullNodes.filter(({ validator }) => validator === 0);
+  const objects = firsts.flatMap((first) => closedObjects({ validators: clusterName(first.cluster), fullNodes: groupName(first) }, first));
+  return objects.length === 0 ? "" : `---\n${yamlText(objects)}`;
+}
 
 /** The disruption budget allows as many validators to be down as the network tolerates. */
 function sharedObjects(cluster: number | undefined, { geneses, validators }: NetworkParts): readonly unknown[] {
@@ -67,10 +78,10 @@ function sharedObjects(cluster: number | undefined, { geneses, validators }: Net
 }
 
 function objectsOf(placed: PlacedValidator, parts: NetworkParts): readonly unknown[] {
-  const { cluster, port, rpcPort } = placed;
+  const { port, rpcPort } = placed;
   const { keys, passphrase } = secretsOf(placed, parts);
   const name = serviceName(placed);
-  const labels = { [LABEL]: clusterName(cluster), [OWN_LABEL]: name };
+  const labels = { [LABEL]: groupName(placed), [OWN_LABEL]: name };
   const metadata = { name, labels };
   const settings = {
     genesis: `${SETTINGS}/genesis.json`,
@@ -114,7 +125,8 @@ function objectsOf(placed: PlacedValidator, parts: NetworkParts): readonly unkno
   ];
 }
 
-function podOf({ cluster, port, rpcPort }: PlacedValidator, { name, image }: { readonly name: string; readonly image: string }): unknown {
+function podOf(placed: PlacedValidator, { name, image }: { readonly name: string; readonly image: string }): unknown {
+  const { cluster, port, rpcPort } = placed;
   const sources = [{ configMap: { name: genesisName(cluster) } }, { configMap: { name } }];
   return {
     terminationGracePeriodSeconds: 30,
@@ -123,7 +135,7 @@ function podOf({ cluster, port, rpcPort }: PlacedValidator, { name, image }: { r
     topologySpreadConstraints: [
       {
         ...{ maxSkew: 1, topologyKey: "kubernetes.io/hostname", whenUnsatisfiable: "ScheduleAnyway" },
-        labelSelector: { matchLabels: { [LABEL]: clusterName(cluster) } },
+        labelSelector: { matchLabels: { [LABEL]: groupName(placed) } },
       },
     ],
     containers: [
@@ -179,12 +191,12 @@ function programCommand({ name, files, node, metricsPort, argumentsOf }: PlacedP
   };
 }
 
-function commandObjects({ name: own, secrets, ...command }: PodCommand, image: string): readonly unknown[] {
+function commandObjects({ name: own, secrets, ...command }: PodCommand, parts: NetworkParts): readonly unknown[] {
   const name = `sealstone-${own}`;
-  const labels = { [OWN_LABEL]: name };
+  const labels = { [OWN_LABEL]: name, ...(isClosed(parts) && RPC_LABELS) };
   const container = {
     name: own,
-    image,
+    image: imageOf(parts.peers),
     imagePullPolicy: "IfNotPresent",
     command: ["node", "scripts/sealstone.ts"],
     ...command,

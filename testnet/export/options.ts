@@ -8,6 +8,7 @@ import { choiceOf, integerOf, JSON_OPTION, type OptionValues, readOptionsAndWord
 import { REVISION_OPTION, type RevisionChoice, revisionChoiceOf } from "../../node/command/revision_option.ts";
 import { applicationChoiceOf } from "../../node/modules/application_option.ts";
 import { VALIDATORS_MAX } from "../../types/limits.ts";
+import { CLOSED_OPTION, type ClosedChoice, closedOf } from "../closed_option.ts";
 import { CLUSTERS_OPTION, type ClustersChoice, clustersOf } from "../clusters/options.ts";
 import { examplesSection, optionsSection, paragraph } from "../help/layout.ts";
 import type { ApplicationName } from "../network_files.ts";
@@ -18,11 +19,13 @@ export const ENGINE_NAMES = ["compose", "k8s", "systemd"] as const;
 export type EngineName = (typeof ENGINE_NAMES)[number];
 
 /** Where and how a network runs. */
-export interface Target<Name = EngineName | "plain"> extends ClustersChoice {
+export interface Target<Name = EngineName | "plain"> extends ClustersChoice, ClosedChoice {
   readonly engine: Name;
   readonly directory: string;
   /** Names or addresses; empty for Kubernetes, which chooses machines itself. */
   readonly hosts: readonly string[];
+  /** Where the full nodes of closed validators run. Left out: on `hosts`. */
+  readonly fullHosts?: readonly string[];
   readonly validators: number;
   readonly firstPorts: Ports;
   readonly source: string;
@@ -52,6 +55,8 @@ export const TARGET_OPTIONS = {
   "rpc-port": { type: "string", value: "N", about: `the RPC port of a host's first validator (default: ${FIRST_PORTS.rpcPort})` },
   source: { type: "string", value: "DIR", about: `for systemd: the checkout of Sealstone on the hosts (default: ${SOURCE_DEFAULT})` },
   ipv6: { type: "boolean", about: "containers reach each other over IPv6; an IPv6 address in --hosts implies it" },
+  ...CLOSED_OPTION,
+  "full-hosts": { type: "string", value: "A,B", about: "with --closed: the hosts of the full nodes (default: beside their validators)" },
 } as const;
 
 const OPTIONS = {
@@ -117,31 +122,47 @@ export function targetOf<Name extends Target["engine"]>(
   const fallback = engine === "k8s" ? VALIDATORS_DEFAULT : hosts.length;
   const validators = integerOf(values.validators, { name: "--validators", min: 1, max: VALIDATORS_MAX, fallback });
   const choice = clustersOf(values);
-  const perHost = engine === "k8s" ? 1 : (choice.clusters ?? 1) * perHostOf(hosts, validators);
+  const fullHosts = fullHostsOf(values, { engine, validators });
+  const fullPerHost = values.closed === true ? perHostOf(fullHosts ?? hosts, validators) : 0;
+  const perHost = engine === "k8s" ? 1 : (choice.clusters ?? 1) * (perHostOf(hosts, validators) + fullPerHost);
   const range = { min: 1, max: PORT_MAX + 1 - perHost };
   const port = integerOf(values.port, { ...range, name: "--port", fallback: FIRST_PORTS.port });
   const rpcPort = integerOf(values["rpc-port"], { ...range, name: "--rpc-port", fallback: FIRST_PORTS.rpcPort });
   if (Math.abs(port - rpcPort) < perHost)
-    throw usageFailure(`--port and --rpc-port must be at least ${perHost} apart, one for each validator of a host`);
-  const usesIpv6 = values.ipv6 === true || hosts.some((host) => isIPv6(host));
-  return { engine, directory, hosts, validators, firstPorts: { port, rpcPort }, source, usesIpv6, ...choice };
+    throw usageFailure(
+      `--port and --rpc-port must be at least ${perHost} apart, one for each ${fullPerHost > 0 ? "node" : "validator"} of a host`,
+    );
+  const usesIpv6 = values.ipv6 === true || [...hosts, ...(fullHosts ?? [])].some((host) => isIPv6(host));
+  const layout = { ...choice, ...closedOf(values), ...(fullHosts && { fullHosts }) };
+  return { engine, directory, hosts, validators, firstPorts: { port, rpcPort }, source, usesIpv6, ...layout };
 }
 
-function hostsOf(text: string | undefined, engine: Target["engine"]): readonly string[] {
+function fullHostsOf(
+  { closed, "full-hosts": text }: OptionValues<typeof TARGET_OPTIONS>,
+  { engine, validators }: Pick<Target, "engine" | "validators">,
+): readonly string[] | undefined {
+  if (text === undefined) return undefined;
+  if (closed !== true) throw usageFailure("--full-hosts needs --closed, which adds the full nodes");
+  const hosts = hostsOf(text, engine, "--full-hosts");
+  if (hosts.length > validators) throw usageFailure(`--full-hosts names ${hosts.length} hosts for ${validators} full nodes`);
+  return hosts;
+}
+
+function hostsOf(text: string | undefined, engine: Target["engine"], option = "--hosts"): readonly string[] {
   if (engine === "k8s") {
-    if (text !== undefined) throw usageFailure("--hosts does not go with k8s, which places validators itself");
+    if (text !== undefined) throw usageFailure(`${option} does not go with k8s, which places validators itself`);
     return [];
   }
   if (text === undefined) throw usageFailure(`--hosts is needed for ${engine}, as in --hosts 203.0.113.1,203.0.113.2`);
   const hosts = text.split(",").map((host) => host.trim());
   if (hosts.length > VALIDATORS_MAX)
-    throw usageFailure(`--hosts names ${hosts.length} hosts, and a chain has at most ${VALIDATORS_MAX} validators`);
+    throw usageFailure(`${option} names ${hosts.length} hosts, and a chain has at most ${VALIDATORS_MAX} validators`);
   // A name of digits and dots is a mistyped IPv4 address, and a node refuses an IPv6 address with a zone.
   const isValid = (host: string): boolean =>
     isIPv4(host) || (isIPv6(host) ? !host.includes("%") : HOST_NAME.test(host) && /[^\d.]/.test(host));
   const wrong = hosts.find((host) => !isValid(host));
-  if (wrong !== undefined) throw usageFailure(`--hosts: ${JSON.stringify(wrong)} is neither a name nor an address; ports go into --port`);
+  if (wrong !== undefined) throw usageFailure(`${option}: ${JSON.stringify(wrong)} is neither a name nor an address; ports go into --port`);
   const twice = hosts.find((host, index) => hosts.findIndex((other) => other.toLowerCase() === host.toLowerCase()) !== index);
-  if (twice !== undefined) throw usageFailure(`--hosts names ${twice} twice; --validators gives a host several validators`);
+  if (twice !== undefined) throw usageFailure(`${option} names ${twice} twice; --validators gives a host several validators`);
   return hosts;
 }

@@ -2,15 +2,18 @@
  *  machine contain no key of another. */
 
 import { type ConfigFile, HISTORY_GB_DEFAULT } from "../../node/config/config.ts";
+import { listedBy } from "../closed_option.ts";
 import type { ModuleService } from "../module_testnet.ts";
 import type { SignaturesChoice } from "../signatures_option.ts";
 import { addressOf, folderOf, type PlacedValidator, prefixOf } from "./placement.ts";
 
 export interface NetworkParts extends SignaturesChoice {
   readonly validators: readonly PlacedValidator[];
+  /** TN45: if there are any, the validators are closed. */
+  readonly fullNodes?: readonly PlacedValidator[] | undefined;
   /** The files' texts, by cluster. */
   readonly geneses: readonly string[];
-  /** Key files' texts and their passphrases, in the order of `validators`. */
+  /** Key files' texts and their passphrases, in the order of `nodesOf`. */
   readonly keys: readonly string[];
   readonly passphrases: readonly string[];
   /** The path of this project on the machines. */
@@ -73,35 +76,43 @@ export interface NodeSettings {
   readonly rpcHost: string;
   /** Left out: the size of the disk is unknown, and the default applies. */
   readonly historyGb?: number;
+  /** Where this node reaches another. Default: at its host. */
+  readonly reach?: (other: PlacedValidator) => string;
 }
 
-export function configurationOf(
-  own: PlacedValidator,
-  { validators: all, signatures, origins }: NetworkParts,
-  settings: NodeSettings,
-): string {
-  const { rpcHost, listen, historyGb = HISTORY_GB_DEFAULT, ...paths } = settings;
+export function configurationOf(own: PlacedValidator, parts: NetworkParts, settings: NodeSettings): string {
+  const { rpcHost, listen, historyGb = HISTORY_GB_DEFAULT, reach = addressOf, ...paths } = settings;
   const config: ConfigFile = {
     ...paths,
     // A host name may have only an IPv6 address. On a machine without IPv6, libp2p continues with the first address.
     listen: [...(listen ?? [`/ip4/0.0.0.0/tcp/${own.port}`, `/ip6/::/tcp/${own.port}`])],
-    announce: [addressOf(own)],
-    peers: all
-      .filter((other) => other !== own && other.cluster === own.cluster)
-      .map((other) => ({ validator: other.validator, addresses: [addressOf(other)] })),
-    rpc: { host: rpcHost, port: own.rpcPort, origins: origins && [...origins] },
+    ...connectionsOf(own, parts, reach),
+    rpc: { host: rpcHost, port: own.rpcPort, origins: parts.origins && [...parts.origins] },
     history: historyGb,
-    signatures,
+    signatures: own.isFullNode ? undefined : parts.signatures,
   };
   return jsonText(config);
 }
 
+/** TN45: a full node knows no validator's address. */
+function connectionsOf(own: PlacedValidator, parts: NetworkParts, reach: (other: PlacedValidator) => string): Partial<ConfigFile> {
+  const others = (nodes: readonly PlacedValidator[] = []) => nodes.filter((other) => other !== own && other.cluster === own.cluster);
+  const announce = [addressOf(own)];
+  const fullNodes = listedBy(own.validator, others(parts.fullNodes)).map(reach);
+  if (own.isFullNode) return { observer: true, announce, peers: fullNodes.map((address) => ({ addresses: [address] })) };
+  const peers = others(parts.validators).map((other) => ({ validator: other.validator, addresses: [reach(other)] }));
+  return isClosed(parts) ? { peers, closed: { ownNodes: fullNodes } } : { announce, peers };
+}
+
+export const isClosed = ({ fullNodes = [] }: NetworkParts): boolean => fullNodes.length > 0;
+
+export const nodesOf = ({ validators, fullNodes = [] }: NetworkParts): readonly PlacedValidator[] => [...validators, ...fullNodes];
+
 /** A folder for each host, with the genesis and a subfolder for each of its validators. `configOf` gives the text of a configuration. */
 export function hostFiles(parts: NetworkParts, configOf: (placed: PlacedValidator) => string): readonly ExportedFile[] {
-  const shared = parts.validators
-    .filter(({ validator }) => validator < hostsOf(parts).length)
-    .map((placed) => ({ path: `${folderOf(placed.host)}/${genesisFileOf(placed)}`, text: parts.geneses[placed.cluster ?? 0] ?? "" }));
-  const own = parts.validators.flatMap((placed): readonly ExportedFile[] => {
+  const clusters = new Map(nodesOf(parts).map((placed) => [`${folderOf(placed.host)}/${genesisFileOf(placed)}`, placed.cluster ?? 0]));
+  const shared = [...clusters].map(([path, cluster]) => ({ path, text: parts.geneses[cluster] ?? "" }));
+  const own = nodesOf(parts).flatMap((placed): readonly ExportedFile[] => {
     const folder = `${folderOf(placed.host)}/${nameOfValidator(placed)}`;
     const { keys, passphrase } = secretsOf(placed, parts);
     return [
@@ -119,16 +130,20 @@ export function hostFiles(parts: NetworkParts, configOf: (placed: PlacedValidato
   return [...shared, ...own, ...seeds, ...programs];
 }
 
-export function secretsOf(placed: PlacedValidator, { validators, keys, passphrases }: NetworkParts) {
-  const index = validators.indexOf(placed);
+export function secretsOf(placed: PlacedValidator, parts: NetworkParts) {
+  const { keys, passphrases } = parts;
+  const index = nodesOf(parts).indexOf(placed);
   return { keys: keys[index] ?? "", passphrase: passphrases[index] ?? "" };
 }
 
-export const hostsOf = ({ validators }: NetworkParts): readonly string[] => [...new Set(validators.map(({ host }) => host))];
+export const hostsOf = (parts: NetworkParts): readonly string[] => [...new Set(nodesOf(parts).map(({ host }) => host))];
 
 export const jsonText = (value: unknown): string => `${JSON.stringify(value, undefined, 2)}\n`;
 
-export const nameOfValidator = ({ validator, cluster }: Pick<PlacedValidator, "validator" | "cluster">): string =>
-  `${prefixOf(cluster)}v${validator}`;
+export const nameOfValidator = ({
+  validator,
+  cluster,
+  isFullNode,
+}: Pick<PlacedValidator, "validator" | "cluster" | "isFullNode">): string => `${prefixOf(cluster)}${isFullNode ? "f" : "v"}${validator}`;
 
 export const genesisFileOf = ({ cluster }: PlacedValidator): string => `${prefixOf(cluster)}genesis.json`;

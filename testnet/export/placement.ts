@@ -13,6 +13,8 @@ export interface PlacedValidator extends Ports {
   readonly host: string;
   /** Set if the network has several clusters. `validator` counts within its cluster. */
   readonly cluster?: number;
+  /** TN45: this is the full node of that validator. */
+  readonly isFullNode?: true;
 }
 
 export const FIRST_PORTS: Ports = { port: 4_001, rpcPort: 8_080 };

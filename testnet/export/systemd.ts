@@ -1,14 +1,18 @@
 /** systemd: a folder for each machine, with a unit for each of its validators. Keys reach the service as credentials: root alone can read the files,
  *  and the service runs as a user that exists only while it does. */
 
+import { isIP } from "node:net";
 import { normalize } from "node:path/posix";
 import {
   configurationOf,
   type Engine,
   genesisFileOf,
   hostFiles,
+  hostsOf,
+  isClosed,
   type NetworkParts,
   nameOfValidator,
+  nodesOf,
   type PlacedProgram,
   type PlacedService,
 } from "./parts.ts";
@@ -20,9 +24,9 @@ const SETTINGS = "/etc/sealstone";
 const HIDDEN_DIRECTORY = /^\/(home|root|run\/user|tmp|var\/tmp)(\/|$)/;
 
 export const systemdFiles: Engine = (parts) => {
-  const units = parts.validators.map((placed) => {
+  const units = nodesOf(parts).map((placed) => {
     const name = nameOfValidator(placed);
-    return { path: `${folderOf(placed.host)}/${unitOf(name)}`, text: validatorUnit(name, parts) };
+    return { path: `${folderOf(placed.host)}/${unitOf(name)}`, text: validatorUnit(placed, parts) };
   });
   const services = (parts.services ?? []).map((service) => {
     return { path: `${folderOf(service.nodes[0].host)}/${unitOf(service.name)}`, text: serviceUnit(service, parts.source) };
@@ -56,8 +60,18 @@ function installationOf({ source, peers = [] }: NetworkParts): string {
   return `ExecStartPre=-+${source}/node_modules/.bin/node ${source}/scripts/sealstone.ts install ${peers.join(" ")}\nTimeoutStartSec=15min\n`;
 }
 
+/** TN45: a closed validator exchanges packets with the network's hosts alone. systemd takes no host names here. */
+function firewallOf({ isFullNode }: PlacedValidator, parts: NetworkParts): string {
+  if (isFullNode || !isClosed(parts)) return "";
+  const hosts = hostsOf(parts);
+  if (hosts.some((host) => isIP(host) === 0))
+    return "\n# To filter packets, set IPAddressDeny=any, and IPAddressAllow to localhost and the hosts' addresses.";
+  return `\n# Add the addresses of builders and of new validators.\nIPAddressDeny=any\nIPAddressAllow=localhost ${hosts.join(" ")}`;
+}
+
 /** Exit code 1 needs the operator, 129 must never restart automatically, and 2 restarts without limit. */
-function validatorUnit(name: string, parts: NetworkParts): string {
+function validatorUnit(placed: PlacedValidator, parts: NetworkParts): string {
+  const name = nameOfValidator(placed);
   const { source } = parts;
   const lines = `${installationOf(parts)}ExecStart=${source}/node_modules/.bin/node --max-semi-space-size=8 scripts/validator.ts --config ${SETTINGS}/${name}/config.json --passphrase-file \${CREDENTIALS_DIRECTORY}/passphrase
 LoadCredential=keys.json:${SETTINGS}/${name}/keys.json
@@ -69,8 +83,8 @@ TimeoutStopSec=30
 DynamicUser=yes
 StateDirectory=sealstone/${name}
 StateDirectoryMode=0700
-LimitNOFILE=65536`;
-  return unitText({ description: `validator ${name}`, lines, source });
+LimitNOFILE=65536${firewallOf(placed, parts)}`;
+  return unitText({ description: `${placed.isFullNode ? "full node" : "validator"} ${name}`, lines, source });
 }
 
 const urlOf = ({ rpcPort }: PlacedValidator): string => `http://127.0.0.1:${rpcPort}`;

@@ -119,6 +119,9 @@ function faultyRequests(
     get unreachable() {
       return network.unreachable;
     },
+    get closed() {
+      return network.closed;
+    },
     broadcast: (message) => network.broadcast(message),
     send: (validator, message) => network.send(validator, message),
     publishTransactions: (...published) => network.publishTransactions(...published),

@@ -20,10 +20,14 @@ export interface GuestPlan {
   readonly name: string;
   /** The validator whose key it uses. Undefined for a full node. */
   readonly twinOf: number | undefined;
+  /** Default: a free port. */
+  readonly listen?: string | undefined;
+  /** The addresses of full nodes, which it lists in place of closed validators. */
+  readonly fullNodes?: readonly string[] | undefined;
 }
 
 /** Returns the path of its configuration. */
-export async function writeGuestFiles({ directory, validators, name, twinOf }: GuestPlan): Promise<string> {
+export async function writeGuestFiles({ directory, validators, name, twinOf, listen, fullNodes }: GuestPlan): Promise<string> {
   const own = join(directory, name);
   await mkdir(join(own, "data"), { recursive: true, mode: 0o700 });
   const keyFile = join(own, "keys.json");
@@ -32,9 +36,9 @@ export async function writeGuestFiles({ directory, validators, name, twinOf }: G
   const [port, rpcPort] = await chooseFreePorts(2);
   const config: ConfigFile = {
     ...{ genesis: "../genesis.json", keyFile: "keys.json", dataDirectory: "data", observer: twinOf === undefined },
-    listen: [`/ip4/127.0.0.1/tcp/${port}`],
-    peers: await peersOf(directory, validators, twinOf),
-    rpc: { host: "127.0.0.1", port: rpcPort ?? 0 },
+    listen: [listen ?? `/ip4/127.0.0.1/tcp/${port}`],
+    peers: fullNodes?.map((address) => ({ addresses: [address] })) ?? (await peersOf(directory, validators, twinOf)),
+    rpc: { host: "127.0.0.1", port: listen === undefined ? (rpcPort ?? 0) : 0 },
     history: HISTORY_GB_DEFAULT,
   };
   const path = join(own, "config.json");

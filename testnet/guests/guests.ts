@@ -2,14 +2,17 @@
 
 import { join } from "node:path";
 import process from "node:process";
+import { CommandFailure } from "../../node/command/failure.ts";
 import { commandLineOf, PROJECT_ROOT, type RuntimeName } from "../../node/command/runtimes.ts";
 import { applicationArguments } from "../../node/modules/application_option.ts";
+import { listedBy } from "../closed_option.ts";
 import { TOKEN_VARIABLE } from "../control/token.ts";
 import { launcherOf } from "../launcher_program.ts";
 import { TESTNET_PASSPHRASE } from "../parameters.ts";
 import { createSupervisor, describeExit, ProcessEnded, type Supervisor } from "../processes.ts";
 import type { RpcClient } from "../rpc_client.ts";
 import { fetchStatus } from "../rpc_shapes.ts";
+import { closeNodes } from "./closed_layout.ts";
 import { writeGuestFiles } from "./guest_files.ts";
 
 export interface GuestRow {
@@ -24,6 +27,10 @@ export interface GuestRow {
 export interface Guests {
   /** Resolves when the node serves. Throws CommandFailure if it fails to start. */
   addFullNode(): Promise<GuestRow>;
+  /** TN45: closes the validators and builders, lets `start` start them, and then starts a full node for each validator. */
+  startClosed<Result>(builders: number, start: () => Promise<Result>): Promise<Result>;
+  /** The RPC of a validator's full node, while that is up. Undefined unless the validators are closed. */
+  frontOf(validator: number): string | undefined;
   /** Starts a second process with this validator's key. Resolves with how it exited, or undefined if it still runs after a while. */
   addTwin(validator: number): Promise<TwinEnd | undefined>;
   look(): Promise<readonly GuestRow[]>;
@@ -63,11 +70,19 @@ export function createGuests(options: {
 }): Guests {
   const { directory, validators, control } = options;
   const guests: Guest[] = [];
+  let isStopped = false;
+  const counts = { f: 0, t: 0 };
+  /** Of the closed validators' full nodes, which are the first guests. */
+  let ownAddresses: readonly string[] | undefined;
 
   async function start(kind: "f" | "t", twinOf: number | undefined): Promise<Guest> {
-    const name = `${kind}${guests.filter((guest) => guest.name.startsWith(kind)).length}`;
+    const position = counts[kind]++;
+    const name = `${kind}${position}`;
+    const own = kind === "f" ? ownAddresses : undefined;
+    const listen = own?.[position];
+    const fullNodes = own && listedBy(position, own).filter((address) => address !== listen);
     const end = Promise.withResolvers<TwinEnd>();
-    const config = writeGuestFiles({ directory, validators, name, twinOf });
+    const config = writeGuestFiles({ directory, validators, name, twinOf, listen, fullNodes });
     const commandLine = commandLineOf(options.runtime, launcherOf(), ["--control", control.socket, ...(options.launcherArguments ?? [])]);
     const plan = { index: ONLY, name, runtime: options.runtime, commandLine, input: "", logPath: join(directory, name, "log") };
     const input = JSON.stringify(["--config", await config, ...applicationArguments(options.applicationFile)]);
@@ -81,6 +96,7 @@ export function createGuests(options: {
       },
     });
     const guest: Guest = { name, supervisor, rpc: undefined, ended: end.promise, isUp: false };
+    if (isStopped) throw new CommandFailure("usage", "the testnet has ended");
     guests.push(guest);
     try {
       const { rpc } = await supervisor.start(ONLY, READY_MS_MAX, input);
@@ -105,6 +121,15 @@ export function createGuests(options: {
 
   return {
     addFullNode: async () => look(await start("f", undefined)),
+    async startClosed(builders, startNodes) {
+      const { addresses, release } = await closeNodes({ directory, validators, builders });
+      const result = await startNodes().finally(release);
+      ownAddresses = addresses;
+      await Promise.all(addresses.map(() => start("f", undefined)));
+      guests.sort((left, right) => Number(left.name.slice(1)) - Number(right.name.slice(1)));
+      return result;
+    },
+    frontOf: (validator) => (ownAddresses !== undefined && guests[validator]?.isUp === true ? guests[validator].rpc : undefined),
     async addTwin(validator) {
       const guest = await start("t", validator);
       const late = new Promise<undefined>((resolve) => setTimeout(() => resolve(undefined), TWIN_MS_MAX).unref());
@@ -112,6 +137,7 @@ export function createGuests(options: {
     },
     look: () => Promise.all(guests.map(look)),
     async stop() {
+      isStopped = true;
       await Promise.all(guests.map(({ supervisor }) => supervisor.stopAll(STOP_MS_MAX)));
     },
     killAllNow() {

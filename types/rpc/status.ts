@@ -29,7 +29,7 @@ const peer = t.object({
   validator: t.optional(validator),
   builder: t.optional(t.account),
   isLinked: t.bool.describe("whether a direct link to it works"),
-  addresses: t.list(t.string, LIST_MAX),
+  addresses: t.list(t.string, LIST_MAX).describe("empty for a closed node"),
   score: t.number.describe("0 is neutral; far below that the peer is banned for a time"),
   roundTripMs: t.optional(t.number),
   clockAheadMs: t.optional(t.number),
@@ -49,6 +49,12 @@ const unreachable = t.object({
   key: t.optional(t.hash).describe("its Ed25519 public key, on a chain with members"),
   forMs: t.number,
   reason: t.string.describe("what the last attempt met at each address"),
+});
+
+const ownNode = t.object({ address: t.string, isConnected: t.bool, reason: t.optional(t.string).describe("why the last dial failed") });
+const closed = t.object({
+  ownNodes: t.list(ownNode, LIST_MAX),
+  refusedCount: count.describe("handshakes of nodes that it does not admit"),
 });
 
 export const sealingStatus = t.object({
@@ -127,6 +133,8 @@ export const statusRoute = defineRoute({
       peers: t.list(peer, LIST_MAX),
       unreachable: t.list(unreachable, LIST_MAX),
       whyNotLinked: t.nullable(t.string).describe("why a validator or candidate lacks links to a quorum; null: it has them"),
+      closed: t.optional(closed).describe("only on a closed node"),
+      whyNoOwnNodes: t.optional(t.string).describe("only on a closed node that reaches none of its own nodes"),
       pool,
       isCatchingUp: t.bool,
       hasDiverged: t.bool.describe("whether its state differs from a certified one"),

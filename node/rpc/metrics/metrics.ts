@@ -29,6 +29,7 @@ export function createRegistry(core: NodeCore, modules: readonly HostedModule[])
   histogram("finality", "Time from arrival to finality of open transactions.", () => core.finality);
   histogram("sealed_finality", "Time from arrival to finality of sealed transactions.", () => core.sealedFinality);
   histogram("opening", "Time from finality to decryption of sealed transactions.", () => core.opening);
+  addClosedMetrics(kinds, core);
   addBidMetrics(kinds, core);
   addSharedCheckMetrics(kinds, core);
   addSignatureTableMetrics(kinds, core);
@@ -47,6 +48,18 @@ function addSignerMetrics({ gauge }: MetricKinds, core: NodeCore): void {
   gauge("signer_connected", "With a remote signer: 1 while this node reaches it.", () => Number(isConnected()));
   gauge("signer_active", "With a remote signer: 1 while this node holds the lease and works.", () =>
     Number(core.replica.lease === "active"),
+  );
+}
+
+function addClosedMetrics({ gauge, counter }: MetricKinds, core: NodeCore): void {
+  if (core.network?.closed === undefined) return;
+  const ownNodes = () => core.network?.closed?.ownNodes ?? [];
+  gauge("own_nodes", "On a closed node: the own nodes that it lists.", () => ownNodes().length);
+  gauge("own_nodes_connected", "On a closed node: connected own nodes.", () => ownNodes().filter(({ isConnected }) => isConnected).length);
+  counter(
+    "closed_refusals",
+    "On a closed node: handshakes of nodes that it does not admit.",
+    () => core.network?.closed?.refusedCount ?? 0,
   );
 }
 

@@ -8,6 +8,7 @@ import { withFields } from "../../modules/added_fields.ts";
 import { type HostedModule, viewOf } from "../../modules/interface.ts";
 import type { NodeCore } from "../core.ts";
 import { signerStatusOf } from "../diagnostics/signer_message.ts";
+import { whyNoOwnNodes } from "../diagnostics/why_no_own_nodes.ts";
 import { indexIn, whyNotFinalOf } from "../diagnostics/why_not_final.ts";
 import { whyNotLinked } from "../diagnostics/why_not_linked.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";
@@ -47,6 +48,7 @@ function sharedChecksOf({ sharedChecks }: NodeCore): Status["sharedChecks"] {
 
 function statusOf(core: NodeCore, ofModules: Pick<Status, "markets" | "otherMarkets">): Status {
   const { replica, peers, identity, genesis, epochs } = core;
+  const closed = core.network?.closed;
   const cpu = process.cpuUsage();
   return {
     chainId: core.chainId,
@@ -68,6 +70,8 @@ function statusOf(core: NodeCore, ofModules: Pick<Status, "markets" | "otherMark
     peers,
     unreachable: core.unreachable,
     whyNotLinked: whyNotLinked(core) ?? null,
+    closed: closed && { ownNodes: closed.ownNodes, refusedCount: closed.refusedCount },
+    whyNoOwnNodes: whyNoOwnNodes(closed),
     pool: { transactions: replica.poolTransactions, bytes: replica.poolBytes },
     isCatchingUp: replica.isCatchingUp,
     hasDiverged: replica.hasDiverged,

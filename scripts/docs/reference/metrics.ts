@@ -17,7 +17,7 @@ const SECTIONS: readonly (readonly [title: string, pattern: RegExp])[] = [
   ["Storage", /store_|disk_|snapshot|oldest_|history_/],
   ["Builders", /paid|blocks_by_|bids?_/],
   ["Encrypted mempool", /sealed_|unopened_|opening_/],
-  ["Network", /peer|queue|round_trip/],
+  ["Network", /peer|queue|round_trip|own_nodes|closed_/],
   ["Consensus and transactions", /./],
 ];
 

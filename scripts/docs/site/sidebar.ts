@@ -44,7 +44,7 @@ export const CHAPTERS: readonly Chapter[] = [
     pages: [
       ...inFolder(
         "operate",
-        "network install deploy node monitoring validators slashing signer standby state-sync pruning restore new-chain fast-finality shared-checks",
+        "network closed-network install deploy node monitoring validators slashing signer standby state-sync pruning restore new-chain fast-finality shared-checks",
       ),
       ...inFolder("concepts", "builders"),
       ...inFolder("operate", "builder upgrades releases"),

@@ -1,0 +1,45 @@
+/** TN45: closes the validators and builders of a new testnet, before their configurations are written. */
+
+import { once } from "node:events";
+import { writeFile } from "node:fs/promises";
+import { createServer } from "node:net";
+import { join } from "node:path";
+import { HISTORY_GB_DEFAULT } from "../../node/config/config.ts";
+import { listedBy } from "../closed_option.ts";
+import { chooseFreePorts } from "../ports.ts";
+
+export interface ClosedLayout {
+  /** Where the full nodes are to listen, one for each validator. */
+  readonly addresses: readonly string[];
+  /** Frees their ports, which are held so that no validator is given one of them. */
+  release(): Promise<void>;
+}
+
+/** The nodes' folders exist. `writeConfigurations` keeps what this writes into them. */
+export async function closeNodes(network: {
+  readonly directory: string;
+  readonly validators: number;
+  readonly builders: number;
+}): Promise<ClosedLayout> {
+  const ports = await chooseFreePorts(network.validators);
+  const holders = ports.map((port) =>
+    createServer((socket) => socket.destroy())
+      .listen(port, "127.0.0.1")
+      .unref(),
+  );
+  await Promise.all(holders.map((holder) => once(holder, "listening")));
+  const addresses = ports.map((port) => `/ip4/127.0.0.1/tcp/${port}`);
+  const close = (prefix: string, count: number): readonly Promise<void>[] =>
+    Array.from({ length: count }, (_, index) => {
+      const config = { closed: { ownNodes: listedBy(index, addresses) }, history: HISTORY_GB_DEFAULT };
+      return writeFile(join(network.directory, `${prefix}${index}`, "config.json"), JSON.stringify(config));
+    });
+  // A builder is admitted only once it is registered, and follows the chain through the full nodes until then.
+  await Promise.all([...close("v", network.validators), ...close("b", network.builders)]);
+  return {
+    addresses,
+    async release() {
+      await Promise.all(holders.map((holder) => new Promise((resolve) => holder.close(resolve))));
+    },
+  };
+}
