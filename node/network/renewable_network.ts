@@ -5,7 +5,8 @@ import { setTimeout as pause } from "node:timers/promises";
 import type { Network } from "../../p2p/interface.ts";
 
 export interface RenewableNetwork extends Network {
-  /** Resolves when the network listens and dials again. `onClosed` is called earlier, when the old connections are gone. */
+  /** Resolves when the network listens and dials again. `onClosed` is called earlier, when the old connections are gone.
+   *  Calls share a renewal that has not begun yet, since a lease may come and go faster than a network opens. */
   renew(onClosed?: () => void): Promise<void>;
 }
 
@@ -17,13 +18,16 @@ const OPEN_PAUSE_MS = 200;
 export async function openRenewable(open: (before: readonly string[]) => Promise<Network>): Promise<RenewableNetwork> {
   let current = await open([]);
   let renewal: Promise<void> = Promise.resolve();
+  /** The `onClosed` of each call whose renewal has not begun. */
+  const waiting: ((() => void) | undefined)[] = [];
   let isStopped = false;
 
-  async function replace(onClosed: (() => void) | undefined): Promise<void> {
+  async function replace(): Promise<void> {
+    const callers = waiting.splice(0);
     if (isStopped) return;
     const { addresses } = current;
     await current.stop();
-    onClosed?.();
+    for (const onClosed of callers) onClosed?.();
     for (let attempt = 1; !isStopped; attempt++) {
       try {
         current = await open(addresses);
@@ -59,7 +63,8 @@ export async function openRenewable(open: (before: readonly string[]) => Promise
     penalize: (sender, reason) => current.penalize(sender, reason),
     renumber: (peers) => current.renumber(peers),
     renew(onClosed) {
-      renewal = renewal.then(() => replace(onClosed));
+      waiting.push(onClosed);
+      if (waiting.length === 1) renewal = renewal.then(replace);
       return renewal;
     },
     async stop() {

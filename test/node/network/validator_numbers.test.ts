@@ -43,6 +43,24 @@ t.test("E12: numbers stay while a key is active and one epoch longer, and are th
   t.equal(book.end, 7);
 });
 
+t.test("RS11: renewals that pile up during a slow one open the network once more, and all their callers hear of it", async (t) => {
+  const [slowOpen, isOpening] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  let [opened, closed] = [0, 0];
+  const network = await openRenewable(async () => {
+    if (++opened === 2) {
+      isOpening.resolve();
+      await slowOpen.promise;
+    }
+    return { addresses: [], stop: async () => undefined } as unknown as Network;
+  });
+  const first = network.renew();
+  await isOpening.promise;
+  const later = Array.from({ length: 20 }, () => network.renew(() => void closed++));
+  slowOpen.resolve();
+  await Promise.all([first, ...later]);
+  t.same({ opened, closed }, { opened: 3, closed: 20 });
+});
+
 t.test("openRenewable: the old network is stopped first, and calls reach the new one", async (t) => {
   const calls: string[] = [];
   let opened = 0;
