@@ -6,12 +6,13 @@ import { unreachable } from "../../types/assert.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { reportSigningBytes } from "../../types/members/member_report.ts";
 import { readinessProofSigningBytes } from "../../types/members/member_request.ts";
+import { decodeLongOperation } from "../../types/modules/long_operation.ts";
 import { listSigningBytes } from "../../types/sealing/inclusion_list.ts";
-import { FREE_NONCE_MIN } from "../../types/sealing/key_holder.ts";
+import { DUTY_OPERATIONS, FREE_NONCE_MIN } from "../../types/sealing/key_holder.ts";
 import { keygenSigningBytes } from "../../types/sealing/keygen.ts";
 import { addressSigningBytes, builderHandshakeSigningBytes, handshakeSigningBytes } from "../../types/signer/link_proofs.ts";
 import type { BallotRequest, LinkRequest, MessageRequest, SignRefusal, SignRequest, SignResult } from "../../types/signer/messages.ts";
-import { signingMessageOf, transactionPayloadCodec } from "../../types/transactions/transaction.ts";
+import { signingMessageOf, type TransactionPayload, transactionPayloadCodec } from "../../types/transactions/transaction.ts";
 import { domainOf, proposalSigningBytes, voteSigningBytes } from "../../types/votes/signing.ts";
 import { entryOf, ownIndexOf } from "./chain.ts";
 import type { SignerChange, SignerOptions, SignerState } from "./interface.ts";
@@ -72,11 +73,10 @@ function messageBytesOf(request: MessageRequest, state: SignerState, { chainId, 
       if (request.message.chainId !== chainId) return "malformed";
       return keygenSigningBytes({ chainId, epoch: request.message.epoch, validatorSetHash: request.session }, request.message);
     case "free": {
-      // MK41: with such a nonce, a transaction runs only as the duty that a module asks of this validator.
       const decoded = transactionPayloadCodec.decode(request.payload);
       const payload = decoded.ok ? decoded.value : undefined;
       const isOwn = payload?.chainId === chainId && payload.sender === own.ed25519PublicKey;
-      return isOwn && payload.nonce >= FREE_NONCE_MIN && payload.feeMax === 0n ? signingMessageOf(payload) : "malformed";
+      return isOwn && isDuty(payload) ? signingMessageOf(payload) : "malformed";
     }
     case "readiness":
       if (request.proof.chainId !== chainId || request.proof.key !== own.ed25519PublicKey) return "malformed";
@@ -87,6 +87,13 @@ function messageBytesOf(request: MessageRequest, state: SignerState, { chainId, 
     default:
       return unreachable(request);
   }
+}
+
+/** MK41: with such a nonce, a transaction is free or does not run. Not every free operation is a duty (MK42): a witness's report mints
+ *  money. */
+function isDuty({ nonce, feeMax, operations }: TransactionPayload): boolean {
+  const long = nonce >= FREE_NONCE_MIN && feeMax === 0n ? decodeLongOperation(operations) : undefined;
+  return long?.module === DUTY_OPERATIONS.module && DUTY_OPERATIONS.operations.includes(long.operation);
 }
 
 function linkBytesOf(request: LinkRequest, { chainId, genesis, own }: SignerOptions): Uint8Array | SignRefusal {

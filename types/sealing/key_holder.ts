@@ -34,6 +34,9 @@ export interface DueTransaction {
 /** MK41: free transactions have nonces from here on, which no account reaches (L3). */
 export const FREE_NONCE_MIN = 2 ** 52;
 
+/** MK42: `share` and `reveal` of the hidden module. A remote signer loads no module, and signs no other free operation (RS1). */
+export const DUTY_OPERATIONS: { readonly module: number; readonly operations: readonly number[] } = { module: 23, operations: [9, 10] };
+
 /** Such a transaction passes the application's check only while it is free. */
 export const claimsToBeFree = ({
   sender,

@@ -1,6 +1,7 @@
 /** One request of each kind that the signer of fixture.ts signs. */
 
-import { FREE_NONCE_MIN } from "../../../types/sealing/key_holder.ts";
+import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
+import { DUTY_OPERATIONS, FREE_NONCE_MIN } from "../../../types/sealing/key_holder.ts";
 import { transactionPayloadCodec } from "../../../types/transactions/transaction.ts";
 import { keygenMessages } from "../../conformance/keygen_samples.ts";
 import { payload } from "../../conformance/samples.ts";
@@ -10,7 +11,8 @@ const own = { chainId: CHAIN_ID, key: OWN.ed25519PublicKey };
 const filled = (length: number, byte: number) => new Uint8Array(length).fill(byte);
 const handshake = { kind: "handshake", signer: filled(32, 1), verifier: filled(32, 2), challenge: filled(32, 3), session: filled(16, 4) };
 
-export const FREE_PAYLOAD = { ...payload, chainId: CHAIN_ID, sender: own.key, nonce: FREE_NONCE_MIN, feeMax: 0n };
+const duty = encodeLongOperation({ module: DUTY_OPERATIONS.module, operation: DUTY_OPERATIONS.operations[0], payload: filled(60, 5) });
+export const FREE_PAYLOAD = { ...payload, chainId: CHAIN_ID, sender: own.key, nonce: FREE_NONCE_MIN, feeMax: 0n, operations: duty };
 
 export const REQUESTS = {
   vote: { ...vote("vote", 7), admittedBy: certify(ballotOf("timeout", 6)) },
