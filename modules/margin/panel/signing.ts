@@ -9,6 +9,7 @@ import type { Rpc } from "../../../client/rpc.ts";
 import { createTrader, type Trader } from "../../../client/trader.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
+import { changesOf, LATEST_REVISION } from "../../../types/revisions.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { type Advice, describe } from "../../markets/panel/trading.ts";
 import { margin } from "../api.ts";
@@ -46,13 +47,29 @@ export async function perform({ key, subaccount, act }: SignedTask, node: Pick<N
   shared.users++;
   try {
     const sender = { rpc, trader: shared.trader, owner: key.type === "agent" ? key.owner : account.id, subaccount };
-    return await (act.type === "trade" ? trade(sender, act.groups) : move(sender, act));
+    return await (act.type === "trade" ? trade(sender, await supportedBy(rpc, act.groups)) : move(sender, act));
   } finally {
     if (--shared.users === 0) busy.delete(account.id);
   }
 }
 
-async function trade(sender: Sender, groups: readonly (readonly Step[])[]): Promise<Sent> {
+/** X238: on a chain that cannot reduce an order, it is replaced. */
+export async function supportedBy(rpc: Rpc, groups: readonly (readonly Step[])[]): Promise<readonly (readonly Step[])[]> {
+  if (!groups.flat().some(({ type }) => type === "reduce")) return groups;
+  const [status, catalog] = await Promise.all([rpc.status(), rpc.catalog()]);
+  const revision = status.ok && catalog.ok && (catalog.value.version ?? 1) > 1 ? (status.value.revision ?? 0) : 0;
+  if (changesOf(Math.min(revision, LATEST_REVISION)).reductionsKeepPriority) return groups;
+  const replacing = (step: Step): readonly Step[] =>
+    step.type === "reduce"
+      ? [
+          { type: "cancel", order: step.old },
+          { type: "place", order: step.order },
+        ]
+      : [step];
+  return groups.map((steps) => steps.flatMap(replacing));
+}
+
+export async function trade(sender: Sender, groups: readonly (readonly Step[])[]): Promise<Sent> {
   const { rpc, trader, owner, subaccount } = sender;
   const result = await trader.send(groups.flatMap((steps) => linked(steps.flatMap((step) => operationsOf(step, subaccount)))));
   const done = describe(result, subaccount === 0 ? {} : MARGIN_HINTS);
@@ -61,7 +78,10 @@ async function trade(sender: Sender, groups: readonly (readonly Step[])[]): Prom
   const order = steps.find((step) => step.type === "place")?.order;
   if (!done.isDone || order === undefined || result.type !== "executed") return done;
   const sent = { ...done, order: { market: order.market, subaccount, id: order.id } };
-  const bracket = steps.flatMap((step) => (step.type === "placeTrigger" ? [[{ ...step, type: "cancelTrigger" } as const]] : []));
+  // A larger trigger also protects what the order had filled before it was amended.
+  const bracket = steps.flatMap((step) =>
+    step.type === "placeTrigger" && step.trigger.size === order.size ? [[{ ...step, type: "cancelTrigger" } as const]] : [],
+  );
   if (bracket.length === 0) return sent;
   // An entry that ends without a fill would leave its take-profit and stop-loss behind, to close some later position.
   const entry = await rpc.order({ owner, number: subaccount, id: order.id, from: result.status.height });
@@ -76,6 +96,8 @@ function operationsOf(step: Step, subaccount: number): readonly Operation[] {
       return [placeOrder({ ...step.order, subaccount })];
     case "cancel":
       return [cancelOrder({ ...step.order, subaccount })];
+    case "reduce":
+      return [cancelOrder({ ...step.old, subaccount, keptSize: step.order.size })];
     case "cancelAll":
       return [cancelAllOrders({ subaccount })];
     case "placeTrigger":

@@ -19,6 +19,8 @@ export type Trigger = Output<"health">["triggers"][number];
 export type Step =
   | { readonly type: "place"; readonly order: NewOrder }
   | { readonly type: "cancel"; readonly order: OrderName }
+  /** X238: `order` is `old` with a smaller size. It keeps its place in the queue, or replaces `old` on a chain without that rule. */
+  | { readonly type: "reduce"; readonly old: OrderName; readonly order: NewOrder }
   | { readonly type: "cancelAll" }
   | { readonly type: "placeTrigger"; readonly trigger: Trigger }
   | { readonly type: "cancelTrigger"; readonly trigger: Pick<Trigger, "id" | "market"> };

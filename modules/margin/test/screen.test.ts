@@ -2,12 +2,14 @@
 
 import t from "tap";
 import { CATALOG } from "../../../test/client/dashboard/catalog.ts";
+import { decodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { bracketIdsOf } from "../client/terms.ts";
 import { amendingOf, amendingTriggerOf, cancellingOf, protectingOf } from "../panel/screen/changes.ts";
 import { csvOf, HISTORIES } from "../panel/screen/history_rows.ts";
 import { movableOf } from "../panel/screen/own.ts";
 import { EMPTY_ENTRY, planOf } from "../panel/screen/plan.ts";
 import { profitOf, worthOf } from "../panel/screen/profit.ts";
+import { supportedBy, trade } from "../panel/signing.ts";
 
 const USD = 1_000_000;
 const [spot] = CATALOG.markets;
@@ -128,6 +130,41 @@ t.test("X16: a bracket follows its entry, and outlives one that has fills", asyn
   const held = { health: withStop(1_000), position: { market: 2, size: 1_000, mark: 10_000 } };
   t.match(protectingOf(perpetual, held, { takeProfit: "120", stop: "80" }), { length: 1, 0: { trigger: { kind: "takeProfit" } } });
   t.match(protectingOf(perpetual, held, { takeProfit: "", stop: " " }), { length: 1, 0: { type: "cancelTrigger" } });
+});
+
+const ENTRY = { market: 2, id: 7, side: "buy", price: 9_000, size: 1_000, tillMs: 0, isPostOnly: true };
+const answering = (value: object) => async () => ({ ok: true, value });
+
+/** Returns the operations of each transaction. Every order ends without a fill. */
+async function sentFor(steps, { revision = 1, version = 2 } = {}) {
+  const rpc = { status: answering({ revision }), catalog: answering({ version }), order: answering({ status: "gone", filledSize: 0 }) };
+  const sent = [];
+  async function send(operations) {
+    sent.push(operations.map((each) => decodeMarketOperation(each)));
+    return { type: "executed", status: { height: 1, code: 0 } };
+  }
+  await trade({ rpc, trader: { send }, subaccount: 1 }, await supportedBy(rpc, [steps]));
+  return sent;
+}
+
+t.test("X238: a smaller size keeps its place, and is a replacement on a chain without that rule", async (t) => {
+  const steps = amendingOf(perpetual, ENTRY, { price: "90", size: "0.4" }, undefined);
+  t.match(await sentFor(steps), { length: 1, 0: { length: 1, 0: { type: "cancel", id: 7, openSize: 1_000, keptSize: 400 } } });
+  for (const chain of [{ revision: 0 }, { version: 1 }])
+    t.match(await sentFor(steps, chain), [
+      [
+        { type: "cancel", openSize: 1_000 },
+        { type: "place", id: 7, size: 400 },
+      ],
+    ]);
+  t.match(amendingOf(perpetual, ENTRY, { price: "91", size: "0.4" }, undefined), [{ type: "cancel" }, { type: "place" }]);
+});
+
+t.test("X16: an amended order that ends unfilled leaves the stop of what it had filled before", async (t) => {
+  const stop = { id: bracketIdsOf(7).stop, market: 2, side: "sell", kind: "stop", isReduceOnly: true, triggerPrice: 8_000, limit: 7_600 };
+  const amend = (size: number) => amendingOf(perpetual, ENTRY, { price: "101", size: "2" }, { triggers: [{ ...stop, size }] });
+  t.equal((await sentFor(amend(1_500))).length, 1);
+  t.equal((await sentFor(amend(1_000))).length, 2, "without a fill the stop is cancelled");
 });
 
 t.test("csvOf: numbers are exact, text stays text, and no entry is left out", async (t) => {

@@ -83,7 +83,8 @@ export function cancellingOf(order: OpenOrder, health: Health | undefined): read
   return [cancel, ...unneeded.map((trigger): Step => ({ type: "cancelTrigger", trigger }))];
 }
 
-/** X16: the new order keeps the id and the flags, and loses its place in the queue. Its bracket changes by the same size. */
+/** X16: the new order keeps the id and the flags. X238: it keeps its place in the queue only if nothing but its size falls. Its bracket
+ *  changes by the same size. */
 export function amendingOf(market: MarketInfo, order: OpenOrder, change: Amendment, health: Health | undefined): readonly Step[] {
   const { id, side, tillMs, isPostOnly, isReduceOnly } = order;
   const { ticks: price, lots: size } = previewOrder(termsFor(market, { reduceOnly: isReduceOnly }), { side, ...change });
@@ -95,14 +96,11 @@ export function amendingOf(market: MarketInfo, order: OpenOrder, change: Amendme
     { type: "cancelTrigger", trigger },
     { type: "placeTrigger", trigger: { ...trigger, size: Math.max(size, trigger.size + size - order.size) } },
   ]);
-  return [
-    { type: "cancel", order: { market: market.market, id, openSize: order.size } },
-    {
-      type: "place",
-      order: { market: market.market, id: newId, side, price, size, tillMs, isReduceOnly, mode: isPostOnly ? "postOnly" : "limit" },
-    },
-    ...resized,
-  ];
+  const old = { market: market.market, id, openSize: order.size };
+  const mode = isPostOnly ? "postOnly" : "limit";
+  const next = { market: market.market, id: newId, side, price, size, tillMs, isReduceOnly, mode } as const;
+  if (price === order.price && size < order.size) return [{ type: "reduce", old, order: next }, ...resized];
+  return [{ type: "cancel", order: old }, { type: "place", order: next }, ...resized];
 }
 
 /** The limit keeps its distance from the trigger price. */

@@ -102,7 +102,9 @@ function rowOf({ screen, send, edit }: OrdersProps, waiting: Waiting) {
       { label: isTrigger ? "New trigger price" : "New price", unit: market.quote.symbol, value: formatPrice(market, price) },
       { label: "New size", unit: market.base.symbol, value: formatSize(market, size) },
     ],
-    note: isTrigger ? "The limit price keeps its distance from the trigger price." : "The order loses its place in the queue.",
+    note: isTrigger
+      ? "The limit price keeps its distance from the trigger price."
+      : "A new price or a larger size loses the place in the queue.",
     stepsOf,
   };
   return [
