@@ -19,7 +19,7 @@ import {
 } from "./order.ts";
 import type { Store } from "./store.ts";
 
-const GONE_TEXTS: Readonly<Record<GoneReason, string>> = {
+const GONE_TEXTS: Readonly<Record<GoneReason | "positionClosed", string>> = {
   cancelled: "It was cancelled on the chain.",
   time: "Its time has passed.",
   silence: "The subaccount's cancelAfter has passed.",
@@ -29,6 +29,7 @@ const GONE_TEXTS: Readonly<Record<GoneReason, string>> = {
   room: "The chain had no capacity left.",
   sameOwner: "It met another order of its owner.",
   money: "Funds or margin do not cover it, or its rest is below the minimum.",
+  positionClosed: "It was reduce-only, and the position is closed.",
   marketClosed: "The market is closed.",
   paused: "The guards have paused the subaccount. Its owner can end that with `sealstone guard resume`.",
   lossLimit: "Its fill would have passed the subaccount's loss limit. See `sealstone guard`.",
@@ -80,7 +81,8 @@ export class OrderMessages {
         return report("trade", fillFieldsOf(order.data.units as MarketTerms, update.fill));
       case "ended": {
         const { why, request } = update;
-        const text = why === "cancelled" && order.mustCancel ? "It was cancelled on disconnect." : GONE_TEXTS[why as GoneReason];
+        const text =
+          why === "cancelled" && order.mustCancel ? "It was cancelled on disconnect." : GONE_TEXTS[why as keyof typeof GONE_TEXTS];
         if (request === undefined) return report(order.state === "expired" ? "expired" : "canceled", { Text: `${why}: ${text}` });
         const { fields } = order.data;
         order.data = { ...order.data, fields: { ...fields, ClOrdID: request.clientId } };

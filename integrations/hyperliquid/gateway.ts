@@ -104,7 +104,7 @@ async function openContext(options: GatewayOptions, store: Store, { signal, fail
       events.emit("fill");
     }
     // As on Hyperliquid, a partial fill changes no status.
-    const isSame = type === "restated" || (type === "fill" && order.state === "open") || (type === "refused" && order.state !== "rejected");
+    const isSame = type === "refused" ? order.state !== "rejected" : (type === "restated" || type === "fill") && order.state === "open";
     if (!isSame) updates.push(...statusViewsOf(listing, shownOf(order)));
   };
   const onCommitted = (): void => {

@@ -24,7 +24,8 @@ export function errorTextOf(
   const minimum = Number(market.minimum);
   const texts: Readonly<Record<string, string>> = {
     freeTooLow: lacksMoney,
-    money: lacksMoney,
+    money: market.isContract ? ERRORS.margin : lacksMoney,
+    positionClosed: ERRORS.reduceOnly,
     orderTooSmall: `Order must have minimum value of ${market.isContract ? `$${minimum}` : `${minimum} ${QUOTE_NAME}`}.`,
     wouldTake: `Post only order would have immediately matched, bbo was ${known.bbo ?? "unknown"}.`,
     unfilled: "Order could not immediately match against any resting orders.",

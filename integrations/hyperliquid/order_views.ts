@@ -31,11 +31,7 @@ const REJECTIONS: Readonly<Record<string, string>> = {
 
 export function shownOf(order: Order<unknown>): readonly ShownOrder[] {
   const terms = termsOf(order);
-  if (terms === undefined) return [];
-  if (!terms.isReduceOnly || order.why !== "money") return [{ ...order, terms }];
-  // X70: the chain cuts a trigger's order only as it trades, and ends the rest for this reason when the position is closed.
-  if (order.filledLots === 0) return [{ ...order, terms, why: "positionClosed" }];
-  return [{ ...order, terms: { ...terms, size: order.filledLots }, state: "filled" }];
+  return terms === undefined ? [] : [{ ...order, terms }];
 }
 
 /** The form of `orderStatus`, `historicalOrders` and `orderUpdates`. It leaves out orders in markets that are not listed. */

@@ -7,6 +7,7 @@ import type { EndedTrigger } from "../../modules/margin/wire/history_routes.ts";
 import { originOfOrderId } from "../../types/markets/history_routes.ts";
 import type { Order } from "./order.ts";
 import type { Orders } from "./orders.ts";
+import { type Gone, type ReductionEnd, reductionEndOf } from "./reductions.ts";
 import type { OrderStore } from "./store.ts";
 import { isWaitingTrigger } from "./terms.ts";
 import type { Venue } from "./venue.ts";
@@ -28,6 +29,8 @@ const UNSAVED_BLOCKS_MAX = 256;
 const TRIGGER_POLL_MS = 1_000;
 /** The index is a moment behind its block. */
 const INDEX_PAUSE_MS = 10;
+/** With pauses that double, so many reads take about 2.5 s. */
+const FILL_READS_MAX = 8;
 
 export class Follower<Data> {
   readonly #options: FollowerOptions<Data>;
@@ -93,14 +96,33 @@ export class Follower<Data> {
     if (signal.aborted) return;
     const isUnknown = ({ id }: { readonly id: number }): boolean => originOfOrderId(id) === "trigger" && orders.ofChainId(id) === undefined;
     if (orders.triggers.size > 0 && events.some((event) => orders.stepsOf(event).some(isUnknown))) await this.readTriggers(height);
+    const reductionEnds = new Map<MarketChange, ReductionEnd | undefined>();
+    for (const event of events)
+      if (event.type === "gone" && event.why === "money") reductionEnds.set(event, await this.#reductionEndOf(event));
     if ((events.length > 0 && orders.live.size > 0) || height >= store.counters.height + UNSAVED_BLOCKS_MAX)
       commit(() => {
-        orders.applyBlock(events);
+        orders.applyBlock(events, reductionEnds);
         store.counters.height = height;
       });
     this.height = height;
     this.#nextBlock.resolve();
     this.#nextBlock = Promise.withResolvers();
+  }
+
+  /** OM10. Undefined for any other order, and if the node's history does not tell in time. */
+  async #reductionEndOf(gone: Gone): Promise<ReductionEnd | undefined> {
+    const { venue, orders, signal } = this.#options;
+    const order = signal.aborted || gone.owner !== venue.owner ? undefined : orders.ofChainId(gone.id);
+    const signed = order?.request?.signed?.placement;
+    const placement = signed?.id === gone.id ? signed : order?.placement;
+    if (placement?.isReduceOnly !== true) return undefined;
+    const query = { subaccount: placement.subaccount, market: placement.market, toMs: gone.timeMs };
+    for (let reads = 0; reads < FILL_READS_MAX && !signal.aborted; reads++) {
+      const page = await venue.marginFills(query).catch((error) => (error instanceof ClientError ? undefined : Promise.reject(error)));
+      if (page !== undefined && page.toHeight >= gone.height) return reductionEndOf(gone, page.fills);
+      await pause(INDEX_PAUSE_MS * 2 ** reads, signal);
+    }
+    return undefined;
   }
 
   async #pollTriggers(): Promise<void> {

@@ -15,6 +15,7 @@ import {
   type Update,
   whyNotAmendable,
 } from "./order.ts";
+import type { ReductionEnd } from "./reductions.ts";
 import type { OrderStore } from "./store.ts";
 import { isWaitingTrigger, type Placement } from "./terms.ts";
 
@@ -121,7 +122,7 @@ export class Orders<Data> {
   }
 
   /** OM2: takes all of the owner's events in one block. This and the methods below are for the manager, within the store's `write`. */
-  applyBlock(events: readonly MarketChange[]): void {
+  applyBlock(events: readonly MarketChange[], reductionEnds: ReadonlyMap<MarketChange, ReductionEnd | undefined>): void {
     const steps = events.flatMap((event) => this.stepsOf(event));
     // OM5: an accepted order has an event in its block. The end of the order that it replaces comes earlier, and is not reported.
     for (const { id, event } of steps) {
@@ -131,7 +132,11 @@ export class Orders<Data> {
     }
     for (const step of steps) {
       const order = this.#byChainId.get(step.id);
-      if (order?.placement !== undefined && chainIdOf(order.placement) === step.id) this.#apply(order, order.placement, step);
+      if (order?.placement === undefined || chainIdOf(order.placement) !== step.id) continue;
+      const end = reductionEnds.get(step.event);
+      if (end === undefined) this.#apply(order, order.placement, step);
+      else if (end === "filled") this.#cutToFills(order, order.placement, step.event.timeMs);
+      else this.#end(order, end, step.event.timeMs);
     }
   }
 
@@ -229,6 +234,12 @@ export class Orders<Data> {
     const isTaker = event.taker === side || event.taker === "both";
     const fill = { height: event.height, index: event.index, price: event.price, size: event.size, fee: party.fee, isTaker };
     this.#report(order, { type: "fill", fill }, timeMs);
+  }
+
+  /** OM10. */
+  #cutToFills(order: Order<Data>, before: Placement, timeMs: number): void {
+    Object.assign(order, { state: "filled", placement: { ...before, size: order.filledLots } });
+    this.#report(order, { type: "restated", before }, timeMs);
   }
 
   #end(order: Order<Data>, why: EndReason, timeMs: number): void {

@@ -8,7 +8,7 @@ import { featuresOf } from "../../client/markets/features.ts";
 import type { Client } from "../../client/modules/client.ts";
 import { noteSigned } from "../../client/nonces.ts";
 import { MarginContext } from "../../modules/margin/client/context.ts";
-import { type EndedTrigger, triggerHistoryRoute } from "../../modules/margin/wire/history_routes.ts";
+import { type EndedTrigger, type MarginFill, marginFillsRoute, triggerHistoryRoute } from "../../modules/margin/wire/history_routes.ts";
 import { assert } from "../../types/assert.ts";
 import { MARKET_CODE_DESCRIPTIONS, MARKET_CODES, type MarketCodeName } from "../../types/markets/codes.ts";
 import { agentsRoute, HISTORY_PAGE_MAX } from "../../types/markets/history_routes.ts";
@@ -34,6 +34,10 @@ export interface Venue extends Pick<Client, "send" | "resume" | "watch"> {
   waitingTriggers(subaccount: number): Promise<readonly number[]>;
   /** Its triggers that have fired or ended above a height, the newest first. The list is complete up to `toHeight`. */
   endedTriggers(subaccount: number, aboveHeight: number): Promise<{ readonly ends: readonly EndedTrigger[]; readonly toHeight: number }>;
+  /** The last changes of a position up to a time, the newest first. The index has reached `toHeight`. */
+  marginFills(
+    query: Readonly<Record<"subaccount" | "market" | "toMs", number>>,
+  ): Promise<{ readonly fills: readonly MarginFill[]; readonly toHeight: number }>;
 }
 
 const codes = Object.fromEntries(
@@ -83,6 +87,7 @@ export async function connectVenue(client: Client): Promise<Venue> {
         if (page.next === null || page.triggers.some(({ height }) => height <= aboveHeight)) return { ends, toHeight: first.toHeight };
       }
     },
+    marginFills: (query) => client.read((rpc) => rpc.call(marginFillsRoute, { ...query, id: owner, count: HISTORY_PAGE_MAX })),
     watch: client.watch,
     send: (operations, options = {}) => context.send(operations, options),
     resume(transaction, options) {

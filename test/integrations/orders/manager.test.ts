@@ -2,6 +2,7 @@
 
 import t from "tap";
 import { isLive } from "../../../integrations/orders/order.ts";
+import { reductionEndOf } from "../../../integrations/orders/reductions.ts";
 import { BTC, order } from "../../../modules/margin/test/margin_fixture.ts";
 import { until } from "../fix/ledger_venue.ts";
 import { BUY, MarginVenue, startManager } from "./margin_venue.ts";
@@ -169,4 +170,36 @@ t.test("OM6: a stop-limit rests after a gap, is filled later, and is cancelled b
   t.equal(await orders.cancel(stop, { data: "" }).result, undefined);
   t.strictSame([updates, venue.openOrders], [["stop accepted", "stop triggered", "stop fill", "stop ended cancelled"], []]);
   crash();
+});
+
+t.test("OM10: a reduce-only order that has closed a smaller position is filled, and one that finds none ends with it", async (t) => {
+  const venue = new MarginVenue(t);
+  const { orders, updates, crash } = await startManager(t, venue);
+  venue.fixture.trade("alice", "bob", 100);
+  const resting = orders.place({ terms: { ...EXIT, price: 10_100, mode: "limit" }, data: "limit" });
+  const stop = orders.place({ terms: { ...STOP, size: 300 }, data: "stop" });
+  await resultsOf([resting, stop]);
+  venue.fixture.must(["bob", order("buy", 30, 10_100), order("buy", 300, 9_800)]);
+  venue.fixture.second({ [BTC]: 9_850 });
+  await until(() => !isLive(stop.order));
+  t.hasStrict(stop.order, { state: "filled", why: undefined, filledLots: 70, placement: { size: 70 } });
+  venue.fixture.must(["carol", order("buy", 100, 10_100)]);
+  await until(() => !isLive(resting.order));
+  t.hasStrict(resting.order, { state: "canceled", why: "positionClosed", filledLots: 30, placement: { size: 100 } });
+  t.strictSame(updates.slice(-3), ["stop fill", "stop restated", "limit ended positionClosed"]);
+  crash();
+});
+
+t.test("OM10: a reduce-only order that leaves a position behind is not filled", async (t) => {
+  const fill = { height: 5, event: 2, id: 7, side: "sell", size: 40, startPosition: 100 };
+  const gone = { height: 5, index: 3, id: 7, side: "sell" };
+  const cases = [
+    [[fill], undefined],
+    [[{ ...fill, event: 4, id: 8, startPosition: 60, size: 60 }, fill], undefined],
+    [[], undefined],
+    [[{ ...fill, startPosition: 40 }], "filled"],
+    [[{ ...fill, id: 8, size: 150 }], "positionClosed"],
+    [[{ ...fill, id: null, event: null, size: 100 }], "positionClosed"],
+  ];
+  for (const [fills, end] of cases) t.equal(reductionEndOf(gone, fills), end);
 });

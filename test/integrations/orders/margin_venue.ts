@@ -7,7 +7,7 @@ import { OrderManager } from "../../../integrations/orders/manager.ts";
 import { SqliteStore } from "../../../integrations/orders/sqlite_store.ts";
 import { indexedFixture } from "../../../modules/margin/test/indexed_fixture.ts";
 import { BTC, idOf, TRADERS } from "../../../modules/margin/test/margin_fixture.ts";
-import { triggerHistoryRoute } from "../../../modules/margin/wire/history_routes.ts";
+import { marginFillsRoute, triggerHistoryRoute } from "../../../modules/margin/wire/history_routes.ts";
 import { streamedEvents, typedEventJson } from "../../../modules/markets/node/event_json.ts";
 import { marketsOf } from "../../../modules/markets/state/index.ts";
 
@@ -61,6 +61,8 @@ export class MarginVenue {
     return { ends: triggers.filter(({ height }) => height > aboveHeight), toHeight };
   }
 
+  marginFills = (query) => this.node.get(marginFillsRoute, { id: this.owner, ...query });
+
   async send(operations, options) {
     const bytes = Uint8Array.of(this.signed.length >> 8, this.signed.length);
     this.signed.push({ slots: encodeOperations(operations, { isAtomic: !options.urgent }).slots, options });
@@ -92,7 +94,7 @@ export class MarginVenue {
 }
 
 /** `crash` writes nothing more. `failed` resolves if the manager stops by itself. */
-export async function startManager(t, venue: MarginVenue, { name = "orders", keptMax = 1_000, change = (_store) => {} } = {}) {
+export async function startManager(t, venue: MarginVenue, { name = "orders", keptMax = 1_000, change = (_store) => {}, ...more } = {}) {
   const store = new SqliteStore({ directory: `${venue.folder}/${name}`, file: "orders.sqlite", identity: { chain: "test" }, keptMax });
   const [ending, failure] = [new AbortController(), Promise.withResolvers()];
   const updates: string[] = [];
@@ -107,7 +109,7 @@ export async function startManager(t, venue: MarginVenue, { name = "orders", kep
     failure.resolve(error);
   };
   const onUpdate = ({ type, order, why }) => updates.push([order.data, type, why].join(" ").trim());
-  const manager = new OrderManager({ store, venue, liveMax: 1_000, onUpdate, fail, log: t.fail, signal: ending.signal });
+  const manager = new OrderManager({ store, venue, liveMax: 1_000, onUpdate, fail, log: t.fail, signal: ending.signal, ...more });
   await manager.start();
   change(store);
   return { manager, orders: manager.orders, store, updates, crash, failed: failure.promise };

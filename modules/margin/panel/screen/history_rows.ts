@@ -88,7 +88,12 @@ function pageOf<Entry extends { readonly market: number; readonly timeMs: number
 export const marginPathOf = ({ owner, subaccount }: Pick<Own, "owner" | "subaccount">, name: string): string =>
   `/v1/margin/accounts/${owner}/${subaccount}/${name}?`;
 
-const ENDS: Readonly<Record<string, string>> = { time: "expired", unfilled: "no match", wouldTake: "would have taken", money: "no funds" };
+const ENDS: Readonly<Record<string, string>> = {
+  time: "expired",
+  unfilled: "no match",
+  wouldTake: "would have taken",
+  money: "no funds or position",
+};
 
 const ordersIn = (subaccountOf: (own: Pick<Own, "subaccount">) => number): History => ({
   heads: ["Side", "Type", "Size", "Filled", "Limit price", "Average price", "Fee", "Status", "Order id"],
