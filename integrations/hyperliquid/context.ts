@@ -22,8 +22,8 @@ export interface Context extends Account {
   /** For the orders of other programs. */
   readonly lookup: Lookup;
   readonly venueOf: (subaccount: number) => Venue;
-  /** "orders" carries changes of the gateway's orders once they are durable, in the form of the stream `orderUpdates`. "fill" says that
-   *  one of them has traded. */
+  /** "orders" carries changes of the gateway's orders once no restart can undo them, in the form of the stream `orderUpdates`.
+   *  "fill" says that one of them has traded. */
   readonly events: EventEmitter<{ orders: [readonly object[]]; fill: [] }>;
   /** HG8: how long a response waits for the chain. */
   readonly waitMs: number;

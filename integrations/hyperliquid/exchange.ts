@@ -22,7 +22,7 @@ export function createExchange(context: Context, publicKey: Uint8Array): (json: 
   const isAuthentic = createAuthenticator(publicKey);
   const nonces = new Nonces(context.store);
   return async (json) => {
-    let hasPlaced = false;
+    let isNonceStored = false;
     try {
       const request = parseAction(json);
       if (!isAuthentic(request))
@@ -30,15 +30,16 @@ export function createExchange(context: Context, publicKey: Uint8Array): (json: 
       const sentMs = Date.now();
       nonces.use(request.nonce, sentMs);
       if ((request.expiresAfter ?? sentMs) < sentMs) throw new Refused("Action already expired.");
-      const response = await carryOut({ ...context, sentMs }, request.action);
-      hasPlaced = response.type === "order" && response.data?.statuses.every(isError) === false;
+      const isCancel = request.action.type === "cancel" || request.action.type === "cancelByCloid";
+      // HG1: an order's nonce is stored with its bytes. A cancel's is synced while the chain works on it.
+      const [response] = await Promise.all([carryOut({ ...context, sentMs }, request.action), isCancel && context.store.committed()]);
+      isNonceStored = isCancel || (response.type === "order" && response.data?.statuses.every(isError) === false);
       return { status: "ok", response };
     } catch (error) {
       if (error instanceof Refused) return { status: "err", response: error.message };
       throw error;
     } finally {
-      // HG1: the nonce of an order was stored with it, and waiting for another sync would only delay the response.
-      if (!hasPlaced) await context.store.committed();
+      if (!isNonceStored) await context.store.committed();
     }
   };
 }

@@ -2,6 +2,7 @@
 
 import { EventEmitter, setMaxListeners } from "node:events";
 import { findTradedAsset } from "../../client/catalog.ts";
+import { pause } from "../../client/events.ts";
 import { MarketsContext } from "../../client/markets/context.ts";
 import type { Client } from "../../client/modules/client.ts";
 import { ClientError } from "../../client/modules/errors.ts";
@@ -13,7 +14,7 @@ import type { Update } from "../orders/order.ts";
 import { SentOrders } from "../orders/sent_orders.ts";
 import { connectVenue } from "../orders/venue.ts";
 import { type Account, chainOf } from "./chain.ts";
-import { type Context, orLate } from "./context.ts";
+import { AGES_MS, type Context, orLate } from "./context.ts";
 import { createExchange } from "./exchange.ts";
 import { respondToInfo } from "./info.ts";
 import { Leverages } from "./leverage.ts";
@@ -55,6 +56,8 @@ interface Lifetime {
 
 /** HG8: CCXT gives up after 10 s. */
 export const WAIT_MS = 8_000;
+/** OM8. */
+const EVENTS_WAIT_MS = 250;
 
 /** Throws CommandFailure, ClientError, or the system's error if the port is taken. */
 export async function startGateway(options: GatewayOptions): Promise<Gateway> {
@@ -72,6 +75,7 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
   try {
     const lifetime = { signal: stopping.signal, fail };
     const context = await Promise.race([openContext(options, store, lifetime), failed]);
+    refreshMargin(context).catch((error) => stopping.signal.aborted || fail(error));
     const listener = await listen(apiOf(context, { ...lifetime, publicKey, log: options.log }), options.port);
     const stop = (): number => {
       listener.close();
@@ -122,6 +126,7 @@ async function openContext(options: GatewayOptions, store: Store, { signal, fail
     liveMax: LIMITS.liveOrders,
     onUpdate,
     onCommitted,
+    eventsWaitMs: EVENTS_WAIT_MS,
     fail,
     log,
     signal,
@@ -135,6 +140,16 @@ async function openContext(options: GatewayOptions, store: Store, { signal, fail
   const lookup = new Lookup({ client, sent: new SentOrders(), settleMs: 0 });
   const address = addressOf(options.publicKey);
   return { owner, subaccounts, address, client, chain, store, listing, leverages, manager, lookup, venueOf, events, waitMs, signal };
+}
+
+/** HG6: keeps equity and marks recent, so that an order after a pause need not wait for a read. */
+async function refreshMargin({ chain, leverages, signal }: Context): Promise<void> {
+  const everyMs = AGES_MS.terms / 2;
+  while (!signal.aborted) {
+    // An order that finds no result reads again, and reports the failure.
+    if (leverages.isChosen) await Promise.allSettled([chain.health.within(everyMs / 2), chain.contracts.within(everyMs / 2)]);
+    await pause(everyMs, signal);
+  }
 }
 
 /** HG17: a key that is no agent would trade for itself. */

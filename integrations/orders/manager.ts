@@ -33,8 +33,10 @@ export interface ManagerOptions<Data> extends Pick<OrdersOptions<Data>, "store" 
   readonly venueOf?: (subaccount: number) => Venue;
   /** Gives the terms of a request that has none. It refuses one by throwing ClientError "notSent". */
   readonly prepare?: (order: Order<Data>, request: Request<Data>) => Promise<Terms>;
-  /** Updates have become durable. */
+  /** Updates have become durable, or a restart would find them again (`eventsWaitMs`). */
   readonly onCommitted?: () => void;
+  /** OM8: how long the chain's events may wait for the sync of the next order. Give it only if `onUpdate` stores nothing. */
+  readonly eventsWaitMs?: number;
   /** The manager cannot go on, as when the disk is full. Abort `signal`, and close the store. */
   readonly fail: (error: unknown) => void;
   readonly log: (line: string) => void;
@@ -79,13 +81,16 @@ export class OrderManager<Data> {
   /** The chain's height at the start. Undefined until then. */
   #startHeight: number | undefined;
   #isAdvancing = false;
+  /** Undefined unless a commit is under way. */
   #committing: Promise<void> | undefined;
+  #eventsTimer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(options: ManagerOptions<Data>) {
     this.#options = options;
     this.orders = new Orders({ ...options, owner: options.venue.owner, onDue: () => this.#advanceSoon() });
     const fail = (error: unknown): void => this.#fail(error);
-    this.#follower = new Follower({ ...options, orders: this.orders, fail, commit: (change) => void this.#commit(change) });
+    this.#follower = new Follower({ ...options, orders: this.orders, fail, commit: (change) => this.#commitEvents(change) });
+    options.signal.addEventListener("abort", () => clearTimeout(this.#eventsTimer));
   }
 
   /** The last block whose events are applied. */
@@ -120,10 +125,28 @@ export class OrderManager<Data> {
     const { store, onCommitted, signal } = this.#options;
     signal.throwIfAborted();
     store.write(change);
+    clearTimeout(this.#eventsTimer);
+    this.#eventsTimer = undefined;
     const committing = store.committed();
-    if (committing !== this.#committing) committing.then(() => signal.aborted || onCommitted?.()).catch((error) => this.#fail(error));
+    const onDone = (): void => {
+      if (this.#committing === committing) this.#committing = undefined;
+      if (!signal.aborted) onCommitted?.();
+    };
+    if (committing !== this.#committing) committing.then(onDone).catch((error) => this.#fail(error));
     this.#committing = committing;
     return committing;
+  }
+
+  /** OM8: a sync blocks the event loop, so one for a block's events would delay the order that answers them. */
+  #commitEvents(change: () => void): void {
+    const { store, onCommitted, eventsWaitMs, signal } = this.#options;
+    // A commit that is under way may hold a refusal, which must not be reported before it.
+    if (eventsWaitMs === undefined || this.#committing !== undefined) return void this.#commit(change);
+    signal.throwIfAborted();
+    store.write(change);
+    const commit = async (): Promise<void> => this.#commit(() => undefined);
+    this.#eventsTimer ??= setTimeout(() => commit().catch((error) => this.#fail(error)), eventsWaitMs);
+    onCommitted?.();
   }
 
   #fail(error: unknown): void {

@@ -1,5 +1,6 @@
 /** The order manager with its SQLite file, on the real ledger. The marks begin at 10,000 ticks. */
 
+import { setImmediate as nextTurn } from "node:timers/promises";
 import t from "tap";
 import { isLive } from "../../../integrations/orders/order.ts";
 import { reductionEndOf } from "../../../integrations/orders/reductions.ts";
@@ -202,4 +203,21 @@ t.test("OM10: a reduce-only order that leaves a position behind is not filled", 
     [[{ ...fill, id: null, event: null, size: 100 }], "positionClosed"],
   ];
   for (const [fills, end] of cases) t.equal(reductionEndOf(gone, fills), end);
+});
+
+t.test("OM8: with `eventsWaitMs`, orders that follow each other take one sync each, and a restart finds the last result", async (t) => {
+  const venue = new MarginVenue(t);
+  const onCommitted = t.captureFn(() => {});
+  const first = await startManager(t, venue, { eventsWaitMs: 600_000, onCommitted });
+  const commits = t.capture(first.store, "commit", first.store.commit);
+  for (let count = 0; count < 3; count++) {
+    await first.orders.place({ terms: BUY, data: "" }).result;
+    await nextTurn();
+  }
+  t.strictSame([commits().length, onCommitted.calls.length > 3], [3, true]);
+  first.crash();
+  const { orders, crash } = await startManager(t, venue);
+  await until(() => orders.due.size === 0);
+  t.strictSame([orders.live.size, venue.openOrders.length], [3, 3]);
+  crash();
 });
