@@ -86,7 +86,7 @@ t.test("createRpc: account, status and genesis are read, unknown fields ignored"
     ok: true,
     value: { available: 10_000n, nonces: { base: 0, used: { length: 0 } } },
   });
-  const unsaid = { isCatchingUp: undefined, hasDynamicFees: undefined, isValidator: undefined, peers: undefined };
+  const unsaid = { isCatchingUp: undefined, hasDynamicFees: undefined, revision: undefined, isValidator: undefined, peers: undefined };
   const heights = { chainId, finalHeight: 0, executedHeight: 0 };
   t.strictSame(await rpc.status(), { ok: true, value: { ...heights, ...unsaid } });
   const peers = [

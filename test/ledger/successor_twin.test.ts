@@ -63,11 +63,11 @@ function blockOf(ledger, sendings) {
   return { ...clock, rules: 2, transactions, opened: [] };
 }
 
-/** A drawn call of each operation of each module. */
+/** A drawn call of each operation of each module. The first sender makes only the chosen calls, which a drawn one could preempt. */
 const sampleAll = () =>
   declared.flatMap(({ state: { api } }) =>
     Object.keys(api.operations).map(() => {
-      const sender = stream.pick(senders);
+      const sender = stream.pick(senders.slice(1));
       return [sender, drawer.operation(api, sender)];
     }),
   );

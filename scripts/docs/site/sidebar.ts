@@ -52,7 +52,12 @@ export const CHAPTERS: readonly Chapter[] = [
   },
   {
     title: "Trade",
-    pages: [...inFolder("build", "trading perpetuals trading-history options lending guards ccxt fix order-links bundles")],
+    pages: [
+      ...inFolder(
+        "build",
+        "trading perpetuals trading-screen trading-history options lending guards hyperliquid ccxt fix order-links bundles",
+      ),
+    ],
   },
   {
     title: "Experimental modules",

@@ -192,7 +192,7 @@ t.test("MK5, MK8: an error and a throw leave the state of an operation that did 
     module: "notes",
     handler: "write",
     transaction: hash,
-    message: /the page is cursed\n.*module_world\.ts/,
+    message: /the page is cursed\n.*module_fixture\.ts/,
   });
   thrown.send(Array.from({ length: 20 }, () => write(1, "", "throw")).flat());
   t.equal(thrown.result.moduleFailures.length, BLOCK_FAILURES_MAX);

@@ -87,8 +87,8 @@ t.test("E13: followValidators: a new address is dialed at once, though the set s
   t.same(dialed, [], "nothing has changed");
   members.all = [{ id: keyOf("e"), address: "/dns/new" }];
   follow?.();
-  const unknown = [1, 2, 3].map((validator) => ({ validator, addresses: [] }));
-  t.same(dialed, [[{ validator: 4, addresses: ["/dns/new"] }, ...unknown]], "a validator also lists those without an address");
+  const unknown = [1, 3].map((validator) => ({ validator, addresses: [] }));
+  t.same(dialed, [[{ validator: 4, addresses: ["/dns/new"] }, ...unknown]], "a validator also lists the others without an address");
 });
 
 t.test("E2: followValidators: a candidate is dialed before the boundary, and a full node lists only known addresses", async (t) => {
