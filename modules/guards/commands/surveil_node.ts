@@ -69,7 +69,7 @@ export function messageOf(event: WatchedEvent): FlowMessage | undefined {
   }
   const account = nameOf(event);
   if (!account || (event.type === "gone" && event.why !== "cancelled")) return undefined;
-  // X238: a reduction is no new order, and its event does not say how much was withdrawn.
-  if (event.type === "rested" && event.isReduced === true) return undefined;
-  return { ...common, type: event.type === "rested" ? "order" : "cancel", account, side: event.side };
+  // X238: a reduction is a partial cancel. Its event has the size that stays, which is harmless since no feature reads a cancel's size.
+  const isOrder = event.type === "rested" && event.isReduced !== true;
+  return { ...common, type: isOrder ? "order" : "cancel", account, side: event.side };
 }

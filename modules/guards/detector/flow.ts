@@ -10,7 +10,7 @@ interface Message {
   readonly size: number;
 }
 
-/** An order has come to rest in the book, or its owner has cancelled it. */
+/** An order has come to rest in the book, or its owner has cancelled all or part of it. */
 export interface OrderMessage extends Message {
   readonly type: "order" | "cancel";
   readonly account: string;

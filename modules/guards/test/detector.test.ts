@@ -71,6 +71,7 @@ t.test("X128: the stream's events become messages, without those that nobody sen
   const order = { timeMs: 5, height: 2, market: 1, price: 9, size: 3, side: "buy", owner: "aa", subaccount: 1 };
   t.match(messageOf({ ...order, type: "rested" }), { type: "order", account: "aa/1", side: "buy", price: 9 });
   t.match(messageOf({ ...order, type: "gone", why: "cancelled" }), { type: "cancel" });
+  t.match(messageOf({ ...order, type: "rested", isReduced: true }), { type: "cancel", account: "aa/1" }, "X238: a reduction");
   t.match(messageOf({ ...order, type: "fill", buyer: order, seller: { owner: "bb", subaccount: 0 } }), { buyer: "aa/1", seller: "bb/0" });
   t.same(
     [
