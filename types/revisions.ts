@@ -178,6 +178,10 @@ export const CHANGES = {
     revision: 1,
     without: "Perpetuals, futures and options have no fee tiers by volume.",
   },
+  checksWithoutRebates: {
+    revision: 1,
+    without: "With the guards and a maker rebate, two accounts that wash trade can halt a contract market for a few dozen dollars.",
+  },
 } as const satisfies Readonly<Record<string, Change>>;
 
 export type ChangeName = keyof typeof CHANGES;

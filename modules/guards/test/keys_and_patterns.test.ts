@@ -139,6 +139,25 @@ t.test("X56, X124: a pair that trades back and forth earns no rebate, and keeps 
   t.strictSame([later.length, fixture.status("bob").counts[0].washTillMs], [1, 0]);
 });
 
+t.test("X124, X91: a fill that only a withheld rebate would cover halts the market in revision 0, and is refused in 1", async (t) => {
+  for (const [revision, expected] of [
+    { type: "market", isHalted: true },
+    { type: "gone", side: "sell", why: "money" },
+  ].entries()) {
+    const fixture = new GuardsFixture({ revision, parameters: { washUnits: 10_000 }, fees: { takerPpm: 500, rebatePpm: 100 } });
+    fixture.open("alice", 310).open("bob", 100_000);
+    const hit = (side, price) =>
+      fixture.must(["alice", makes(side, 3_000, price)], ["bob", order(side === "buy" ? "sell" : "buy", 3_000, price)]);
+    for (const side of ["buy", "sell", "buy", "sell", "buy"]) hit(side, 10_000);
+    fixture.second({ [BTC]: 9_900 });
+    // The sale loses 0.20 dollars more than alice has, and its rebate would be 0.27.
+    t.match(
+      hit("sell", 8_962).marketEvents.find(({ type }) => type !== "rested"),
+      expected,
+    );
+  }
+});
+
 t.test("X124: a pair's spot fills add nothing to a fee level", async (t) => {
   const feeAfter = (washUnits) => {
     const fixture = new GuardsFixture({ parameters: { washUnits } }).openSpot("alice", 2_000_000).openSpot("bob", 2_000_000);

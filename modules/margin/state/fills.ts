@@ -110,6 +110,8 @@ export class Fills {
     this.#setFees(contract, size, price, taker);
     trade.buyerFee = buyer.fee;
     trade.sellerFee = seller.fee;
+    // X91: the guards can still withhold a rebate after these checks.
+    if (buyer.changes.checksWithoutRebates) this.#dropRebates();
     const longs = contract.longs + Math.max(0, size - buyer.reducible) - Math.min(size, seller.reducible);
     // X97: X35 looks at each side alone, and a portfolio's margin need not cover the other fee.
     const { account } = buyer;
@@ -127,7 +129,7 @@ export class Fills {
     const buyer = this.#buyer;
     const seller = this.#seller;
     this.#setFees(contract, size, price, trade.taker);
-    if (trade.isUnrewarded) for (const side of [buyer, seller]) side.fee = Math.max(0, side.fee);
+    if (trade.isUnrewarded) this.#dropRebates();
     this.#book(buyer, contract, trade, trade.buyerOpen);
     this.#book(seller, contract, trade, trade.sellerOpen);
     trade.buyerFee = buyer.fee;
@@ -188,6 +190,11 @@ export class Fills {
     // A rebate comes out of the other side's fee.
     buyer.fee = buyerFee < 0 ? 0 - Math.min(-buyerFee, sellerFee) : buyerFee;
     seller.fee = sellerFee < 0 ? 0 - Math.min(-sellerFee, buyerFee) : sellerFee;
+  }
+
+  #dropRebates(): void {
+    this.#buyer.fee = Math.max(0, this.#buyer.fee);
+    this.#seller.fee = Math.max(0, this.#seller.fee);
   }
 
   #book(side: Side, contract: Contract, { size, price }: Trade, open: number): void {

@@ -142,7 +142,7 @@ const equityAfter = ({ account, contract, direction }: Party, { size, price }: F
 /** Step 3 of `mayFill`. */
 function stands(model: Model, party: Party, fill: Fill, { fee, longs, isAuction }: Terms): boolean {
   const { account, contract, direction } = party;
-  const equity = equityAfter(party, fill) - fee;
+  const equity = equityAfter(party, fill) - (model.context.changes.checksWithoutRebates ? max(0n, fee) : fee);
   if (account.mode === "fund") return equity >= contract.floor;
   const rules = rulesOf(party);
   if (account.isVault) return isAuction && rules?.vaultStands(account, contract, fill) === true;
