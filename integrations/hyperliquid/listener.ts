@@ -27,7 +27,7 @@ export async function listen(api: Api, port: number): Promise<Listener> {
   const sockets = new WebSocketServer({ noServer: true, maxPayload: LIMITS.requestBytes });
   const server = createServer({ keepAliveTimeout: KEEP_ALIVE_MS, requestTimeout: REQUEST_MS_MAX, headersTimeout: REQUEST_MS_MAX });
   server.maxConnections = LIMITS.connections;
-  server.on("request", (request, response) => serve(api, request, response).catch(() => response.destroy()));
+  server.on("request", (request, response) => void serve(api, request, response).catch(() => response.destroy()));
   server.on("upgrade", (request, socket, head) => {
     const isFull = sockets.clients.size >= LIMITS.sockets;
     const full = isFull ? ([429, `This gateway serves at most ${LIMITS.sockets} sockets.`] as const) : undefined;

@@ -145,7 +145,7 @@ export class OrderManager<Data> {
     signal.throwIfAborted();
     store.write(change);
     const commit = async (): Promise<void> => this.#commit(() => undefined);
-    this.#eventsTimer ??= setTimeout(() => commit().catch((error) => this.#fail(error)), eventsWaitMs);
+    this.#eventsTimer ??= setTimeout(() => void commit().catch((error) => this.#fail(error)), eventsWaitMs);
     onCommitted?.();
   }
 

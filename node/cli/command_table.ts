@@ -19,14 +19,14 @@ interface Call<Own, Given, Result> extends Declared<Given> {
   readonly text: (result: Result, input: InputOf<Given>) => string;
 }
 
-interface Read<Own, Given, Result> extends Call<Own, Given, Result> {
+export interface Read<Own, Given, Result> extends Call<Own, Given, Result> {
   /** Default: the result. */
   readonly json?: (result: Result, input: InputOf<Given>) => unknown;
 }
 
 type Sent = Receipt | { readonly receipt: Receipt };
 
-interface Send<Own, Given, Result> extends Call<Own, Given, Result> {
+export interface Send<Own, Given, Result> extends Call<Own, Given, Result> {
   /** What stands in the JSON before `hash` and `height`. Names are looked up in the result, and then in the input. Default: the fields
    *  beside a result's `receipt`. */
   readonly json?: readonly NoInfer<keyof Result | keyof InputOf<Given>>[] | ((result: Result, input: InputOf<Given>) => object);

@@ -63,7 +63,7 @@ export function createLeaseRequests(
       if (result.ok) ballot.signature = result.signature;
       advance();
     };
-    enqueue(send, effect.type === "signVote" && effect.awaitsWrite === true ? ballot : undefined);
+    enqueue(() => void send(), effect.type === "signVote" && effect.awaitsWrite === true ? ballot : undefined);
   }
 
   async function requestMessage({ id, request }: Extract<ReplicaEffect, { readonly type: "signMessage" }>): Promise<void> {
