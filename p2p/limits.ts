@@ -6,7 +6,7 @@ import { FRAME_BYTES_MAX, RESPONSE_BYTES_MAX, VALIDATORS_MAX } from "../types/li
 import { BATCH_BODY_BYTES_MAX, batchCodec } from "../types/transactions/batch.ts";
 
 export interface NetworkLimits {
-  /** Limits on all connections, and on those that have not finished the handshake or do not belong to a validator. */
+  /** Limits on all connections, and on those that have not finished the encryption (Z9) or do not belong to a validator. */
   readonly connectionsMax: number;
   readonly pendingHandshakesMax: number;
   readonly strangersMax: number;

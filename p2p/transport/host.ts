@@ -19,6 +19,7 @@ import { closeLockChannelOnDeno } from "./deno_fixes.ts";
 import { leanMuxer } from "./internals.ts";
 import { boundedMuxer } from "./muxer_bounds.ts";
 import { AGENTS, createAddressFilter, watchAgents } from "./private_addresses.ts";
+import { gateUnfinished } from "./unfinished_sockets.ts";
 
 export interface HostServices extends Record<string, unknown> {
   readonly identify: unknown;
@@ -50,7 +51,8 @@ export async function createHost(options: NetworkOptions, isBanned: (peer: PeerK
     streamMuxers: [boundedMuxer(leanMuxer(yamuxOf(limits)), limits)],
     connectionManager: {
       maxConnections: limits.connectionsMax,
-      maxIncomingPendingConnections: limits.pendingHandshakesMax,
+      // Z9: the gater bounds these.
+      maxIncomingPendingConnections: Number.MAX_SAFE_INTEGER,
       inboundConnectionThreshold: options.isLocalCluster ? Number.MAX_SAFE_INTEGER : limits.inboundConnectionsPerSecond,
       inboundUpgradeTimeout: limits.handshakeDeadlineMs,
       dialTimeout: limits.dialDeadlineMs,
@@ -60,6 +62,7 @@ export async function createHost(options: NetworkOptions, isBanned: (peer: PeerK
     },
     connectionMonitor: { enabled: false },
     connectionGater: {
+      ...gateUnfinished(limits.pendingHandshakesMax),
       denyInboundEncryptedConnection: (peer) => isBanned(peer.toString() as PeerKey),
       denyDialMultiaddr: () => false,
     },

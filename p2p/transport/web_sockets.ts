@@ -11,8 +11,9 @@ import { WebSocketServer } from "ws";
 import { assert } from "../../types/assert.ts";
 import type { NetworkLimits } from "../limits.ts";
 import { GUARDED_OPTIONS, GuardedSocket } from "./guarded_socket.ts";
+import { createUnfinishedSockets } from "./unfinished_sockets.ts";
 
-type Limits = Pick<NetworkLimits, "inboundSocketsMax" | "handshakeDeadlineMs">;
+type Limits = Pick<NetworkLimits, "inboundSocketsMax" | "pendingHandshakesMax" | "handshakeDeadlineMs">;
 
 /** A message carries at most one noise frame of 64 KiB. The default of `ws` is 100 MiB, which anybody could send before the handshake. */
 const SOCKET_OPTIONS = { ...GUARDED_OPTIONS, maxPayload: 256 * 1_024 } as const;
@@ -53,11 +54,18 @@ function guardListener(listener: Listener, limits: Limits): Listener {
   server.on("error", () => undefined);
   // libp2p's deadline begins only after the upgrade, and its HTTP server has no timeouts of its own.
   const deadlines = new WeakMap<Socket, ReturnType<typeof setTimeout>>();
+  // Z9: nor does its gater see a socket before the upgrade.
+  const unfinished = createUnfinishedSockets<Socket>(limits.pendingHandshakesMax, (socket) => socket.destroy());
+  const finish = (socket: Socket): void => {
+    clearTimeout(deadlines.get(socket));
+    unfinished.leave(socket);
+  };
   server.prependListener("connection", (socket) => {
     const deadline = setTimeout(() => socket.destroy(), limits.handshakeDeadlineMs).unref();
     deadlines.set(socket, deadline);
-    socket.on("error", () => socket.destroy()).once("close", () => clearTimeout(deadline));
+    socket.on("error", () => socket.destroy()).once("close", () => finish(socket));
+    if (!unfinished.enter(socket, socket.remoteAddress ?? "")) socket.destroy();
   });
-  wsServer.on("headers", (_, { socket }) => clearTimeout(deadlines.get(socket)));
+  wsServer.on("headers", (_, { socket }) => finish(socket));
   return listener;
 }
