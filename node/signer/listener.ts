@@ -103,8 +103,10 @@ class Handshakes {
     const entry: Unfinished = { from: socket.remoteAddress ?? "", channel, opening: undefined, node: undefined };
     this.#unfinished.add(entry);
     if (this.#unfinished.size <= UNFINISHED_MAX) return;
-    // The busiest address loses its oldest, and a silent one before one that has sent its opening.
-    const busiest = this.#bySource().at(-1) ?? [];
+    // The busiest addresses lose their oldest, and a silent one before one that has sent its opening. If a tie went against the newest,
+    // one idle socket from each of enough addresses would keep every node out.
+    const groups = this.#bySource();
+    const busiest = groups.filter(({ length }) => length === groups.at(-1)?.length).flat();
     const silent = busiest.find((each) => each !== entry && each.opening === undefined && each.node === undefined);
     (silent ?? busiest[0])?.channel.close("too many handshakes");
   }

@@ -18,6 +18,7 @@ import { voteSigningBytes } from "../../../types/votes/signing.ts";
 import { Signers } from "../../../types/votes/validator_set.ts";
 import { B, ballotOf, proposal, REPORT, STORE, vote } from "../../engine/signer/fixture.ts";
 import { REQUESTS } from "../../engine/signer/samples.ts";
+import { NO_SOURCES, openIdleSockets } from "../../support/idle_sockets.ts";
 import { createPrng } from "../../support/prng.ts";
 import { bls, CHAIN_ID, connect, DOMAIN, folderOf, KEYS, start, until, VALIDATOR } from "./support.ts";
 
@@ -133,6 +134,14 @@ t.test("RS7: bad bytes, silent connections, strangers and replays neither end th
   t.ok((await first.client.sign(vote("vote", 7))).ok);
   await until(() => silent.every(({ destroyed }) => destroyed));
   t.same([first.seen.grants.length, first.seen.losses], [1, []]);
+});
+
+t.test("RS7: idle sockets, each from another address, fill the places, and a node's first dial still gets in", async (t) => {
+  const { folder, accessOf } = await folderOf(t);
+  const { address } = await start(t, folder);
+  const sources = Array.from({ length: UNFINISHED_MAX }, (_, index) => index + 2);
+  if ((await openIdleSockets(t, parseHostPort(address).port, sources)) === undefined) return void t.pass("sources", NO_SOURCES);
+  t.equal(await askHandover(accessOf(address)), "notHolder");
 });
 
 t.test("RS11: a holder whose reports are not confirmed gives the lease up by itself", async (t) => {
