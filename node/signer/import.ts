@@ -112,7 +112,7 @@ async function writeAndMark(given: ImportOptions, config: NodeConfig, earlier: S
   if (given.hasNeverSigned || storeIdentityOf(files, config) !== undefined) {
     // This creates a missing store as a first start does, and so refuses where a counter file shows that the key has signed.
     return withStore(config, { files, identity }, (store) => {
-      writePending(stateOfStore(store, record));
+      writePending(stateOfStore(store, record, given));
       changeSignerMark(files, config.dataDirectory, { signerMark: record.token });
     });
   }
@@ -129,9 +129,12 @@ async function writeAndMark(given: ImportOptions, config: NodeConfig, earlier: S
 }
 
 /** The floor is the store's final view, because the store has forgotten what it signed up to there. */
-function stateOfStore(store: Store, { genesis, state }: SignerRecord): SignerState {
+function stateOfStore(store: Store, { genesis, state }: SignerRecord, { hasNeverSigned }: ImportOptions): SignerState {
   const { epoch, boundary, finalView } = positionOfStore(store, genesis.set.epoch);
-  const { records, stop } = store.recovered;
+  const { records, finalHead } = store.recovered;
+  // An empty store may replace a lost one. The node's startup check (R16) would find that out, and a signer cannot.
+  const isUnknown = finalHead === undefined && records.length === 0 && !hasNeverSigned;
+  const stop = isUnknown ? state.position.stop : store.recovered.stop;
   if (records.some((record) => record.epoch > epoch))
     throw new CommandFailure(
       "safety",

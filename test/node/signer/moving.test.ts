@@ -149,6 +149,15 @@ t.test("RS5, RS15: without a store the record is stopped, unless the key is new 
   await t.rejects(lost.import({ hasNeverSigned: true }), { code: "safety", message: /saves were acknowledged/ });
 });
 
+t.test("RS5, RS15: an empty store may replace a lost one, so its record is stopped unless the key is new", async (t) => {
+  for (const hasNeverSigned of [false, true]) {
+    const node = await validatorOf(t, { hasStore: false });
+    await node.withStore(() => undefined);
+    await node.import({ hasNeverSigned });
+    t.equal(node.state().position.stop?.kind, hasNeverSigned ? undefined : "store");
+  }
+});
+
 t.test("RS15: an import refuses a running node, a folder in use and an address that nobody can dial; comments are kept", async (t) => {
   const node = await validatorOf(t);
   await node.withStore(() => t.rejects(node.import(), { code: "environment", message: /Another process/ }));
