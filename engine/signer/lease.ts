@@ -7,7 +7,7 @@ import type { HandoverOutcome, NodeReport } from "../../types/signer/messages.ts
 /** RS13: the time for a new holder's links to come up. */
 const LEASE_GRACE_MS = 5_000;
 const NO_QUORUM_MS = 10_000;
-/** RS14: a standby within so many blocks is in step. The two reports are up to 250 ms apart. */
+/** RS13, RS14: a standby within so many blocks is in step. The two reports are up to 250 ms apart. */
 const IN_STEP_BLOCKS = 64;
 const HANDOVER_MS = 5_000;
 
@@ -52,7 +52,7 @@ export function endLease(lease: Lease): void {
   lease.holder = undefined;
 }
 
-/** RS12, RS13: true if the holder is silent, or is cut off while a standby can work. */
+/** RS12, RS13: true if the holder is silent, or is cut off or cannot work while a standby can. */
 export function isLeaseOver(lease: Lease, holder: Holder, nowMs: number): boolean {
   const own = reportOf(lease, holder.node, nowMs);
   if (own === undefined) return true;
@@ -60,6 +60,7 @@ export function isLeaseOver(lease: Lease, holder: Holder, nowMs: number): boolea
   const isBehind = standby !== undefined && standby.report.finalHeight > own.finalHeight;
   holder.behindSinceMs = isBehind ? (holder.behindSinceMs ?? nowMs) : undefined;
   if (standby === undefined || nowMs - holder.sinceMs < LEASE_GRACE_MS) return false;
+  if (!own.canWork && isInStep(standby.report, own.finalHeight)) return true;
   return nowMs - (holder.behindSinceMs ?? nowMs) >= lease.leaseMs || nowMs - (holder.noQuorumSinceMs ?? nowMs) >= NO_QUORUM_MS;
 }
 
@@ -82,10 +83,12 @@ export function beginHandover(
   if (!lease.nodes.some((other) => other !== holder.node && reportOf(lease, other, nowMs) !== undefined)) return "noStandby";
   const standby = bestNode(lease, { nowMs, except: holder.node });
   const ownHeight = holder.node.latest?.report.finalHeight ?? 0;
-  if (standby === undefined || standby.report.finalHeight + IN_STEP_BLOCKS < ownHeight) return "standbyBehind";
+  if (standby === undefined || !isInStep(standby.report, ownHeight)) return "standbyBehind";
   lease.handover = { connection, to: standby.node.index, untilMs: nowMs + HANDOVER_MS };
   return holder;
 }
+
+const isInStep = (standby: NodeReport, holderHeight: number): boolean => standby.finalHeight + IN_STEP_BLOCKS >= holderHeight;
 
 interface Candidate {
   readonly node: LinkedNode;

@@ -22,6 +22,9 @@ t.test("RS12, RS13: when the standby takes over", async (t) => {
     ["it stands below the standby from the start", () => [{}, { finalHeight: 11 }], 5_000],
     ["it stands below the standby later", (nowMs) => [{}, { finalHeight: nowMs < 8_000 ? 10 : 11 }], 9_500],
     ["it is below the standby, but moves", (nowMs) => [{ finalHeight: nowMs }, { finalHeight: nowMs + 5 }], undefined],
+    ["it catches up from far behind", (nowMs) => [{ finalHeight: nowMs, canWork: false }, { finalHeight: 90_000 }], 5_000],
+    ["it diverges, and the chain waits for it", (nowMs) => [{ canWork: nowMs < 8_000 }, {}], 8_000],
+    ["it cannot work, and the standby is further behind", () => [{ finalHeight: 500, canWork: false }, {}], undefined],
     ["it has no quorum", () => [{ hasQuorum: false }, {}], 10_250],
     ["it has a quorum now and then", (nowMs) => [{ hasQuorum: nowMs % 5_000 === 0 }, {}], undefined],
   ];
