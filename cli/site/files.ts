@@ -20,6 +20,8 @@ function policyOf({ nodes }: VenueJson): string {
 /** What a host should send with every file. A policy in the page can neither forbid frames nor bind the worker. */
 export const headersOf = (venue: VenueJson): Readonly<Record<string, string>> => ({
   "Content-Security-Policy": `${policyOf(venue)}; frame-ancestors 'none'`,
+  // A page that has opened the site could otherwise replace it by a copy, after the customer has checked the address.
+  "Cross-Origin-Opener-Policy": "same-origin-allow-popups",
   "Referrer-Policy": "no-referrer",
   "X-Content-Type-Options": "nosniff",
   "Cache-Control": "no-cache",

@@ -41,6 +41,7 @@ t.test("LG6: the page's policy names only the venue's nodes, and the venue's nam
   t.match(texts["index.html"], "<title>&#60;b&#62;&#34;$&#38;&#34; &#38; Co</title>");
   t.match(texts["icon.svg"], ">&#60;</text>");
   t.match(texts._headers, "frame-ancestors 'none'");
+  t.match(texts._headers, "Cross-Origin-Opener-Policy: same-origin-allow-popups");
 });
 
 t.test("the site's settings: other spellings give the same values, and mistakes say why", async (t) => {
