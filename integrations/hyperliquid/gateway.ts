@@ -7,7 +7,7 @@ import { MarketsContext } from "../../client/markets/context.ts";
 import type { Client } from "../../client/modules/client.ts";
 import { ClientError } from "../../client/modules/errors.ts";
 import { addressOf } from "../../crypto/secp256k1.ts";
-import { systemCodeOf, usageFailure } from "../../node/command/failure.ts";
+import { messageOf, systemCodeOf, usageFailure } from "../../node/command/failure.ts";
 import { Lookup } from "../orders/lookup.ts";
 import { OrderManager } from "../orders/manager.ts";
 import type { Update } from "../orders/order.ts";
@@ -79,6 +79,7 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
     const listener = await listen(apiOf(context, { ...lifetime, publicKey, log: options.log }), options.port);
     const stop = (): number => {
       listener.close();
+      commitLast(store, options.log);
       close();
       return context.manager.orders.live.size;
     };
@@ -86,6 +87,15 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
   } catch (error) {
     close();
     throw error;
+  }
+}
+
+/** OM8: without this commit, the next start would need the blocks since, which the node may have pruned by then. */
+function commitLast(store: Store, log: GatewayOptions["log"]): void {
+  try {
+    store.commit();
+  } catch (error) {
+    log(`the last events are not stored, and the next start reads them again: ${messageOf(error)}`);
   }
 }
 

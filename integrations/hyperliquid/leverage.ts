@@ -58,11 +58,11 @@ export class Leverages {
     };
     for (const order of live) {
       const terms = termsOf(order);
-      if (terms !== undefined && reserves(order)) exposureOf(terms.market)[terms.side] += openLotsOf(order);
+      if (terms !== undefined && reserves(order)) exposureOf(terms.market)[terms.side] += reservedLotsOf(order);
     }
     const own = exposureOf(added.market);
     const before = worstOf(own);
-    own[added.side] += added.size - (replaced !== undefined && reserves(replaced) ? openLotsOf(replaced) : 0);
+    own[added.side] += added.size - (replaced !== undefined && reserves(replaced) ? reservedLotsOf(replaced) : 0);
     if (worstOf(own) <= before) return true;
     const needs = [...exposures].map(([market, exposure]) => {
       const contract = contracts.get(market);
@@ -74,6 +74,9 @@ export class Leverages {
 
 /** X35: open orders count as if all buys or all sells had filled. */
 const worstOf = ({ size, buy, sell }: Exposure): number => Math.max(size + buy, sell - size);
+
+/** While a change is under way, either size may be the one that trades. */
+const reservedLotsOf = (order: Order<Data>): number => Math.max(openLotsOf(order), (order.request?.terms?.size ?? 0) - order.filledLots);
 
 /** X70: reduce-only orders and waiting triggers need no margin. */
 function reserves(order: Order<Data>): boolean {

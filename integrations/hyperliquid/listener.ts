@@ -71,7 +71,10 @@ async function serve(api: Api, request: IncomingMessage, response: ServerRespons
       .writeHead(status, { "content-type": type, "content-length": Buffer.byteLength(text), "x-content-type-options": "nosniff" })
       .end(text);
   };
-  const rejection = whyForeign(request) ?? whyRejected(request);
+  const foreign = whyForeign(request);
+  // Under many host names, a page could otherwise hold all connections.
+  if (foreign !== undefined) response.setHeader("connection", "close");
+  const rejection = foreign ?? whyRejected(request);
   if (rejection !== undefined) return reply(...rejection);
   const chunks: Buffer[] = [];
   let length = 0;

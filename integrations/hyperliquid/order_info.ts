@@ -122,7 +122,8 @@ function shownOfFound(found: Found): ShownOrder {
     id: firedId ?? oidOf(known),
     terms,
     state,
-    why,
+    // HG12: it may have been reduce-only.
+    why: why === "money" && known.isReduceOnly === undefined ? undefined : why,
     filledLots: outcome?.filledSize ?? 0,
     createdMs,
     updatedMs: outcome?.timeMs ?? createdMs,

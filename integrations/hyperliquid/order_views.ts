@@ -17,7 +17,6 @@ const TIMES_IN_FORCE = { limit: "Gtc", postOnly: "Alo", immediateOrCancel: "Ioc"
 const CANCELS: Readonly<Record<string, string>> = {
   silence: "scheduledCancel",
   sameOwner: "selfTradeCanceled",
-  money: "marginCanceled",
   marketClosed: "delistedCanceled",
   settled: "delistedCanceled",
   positionClosed: "reduceOnlyCanceled",
@@ -78,6 +77,8 @@ function statusOf({ isContract }: Listed, order: ShownOrder): string {
   const { state, why = "", terms, filledLots } = order;
   if (isLive(order)) return terms.firedId === undefined ? "open" : "triggered";
   if (state === "filled") return "filled";
+  // HG12: this reason also ends a spot order whose rest is too small, and a reduce-only order with nothing to reduce.
+  if (why === "money") return isContract && !terms.isReduceOnly ? "marginCanceled" : "canceled";
   if (state !== "rejected")
     return why === "unfilled" && filledLots === 0 && !terms.trigger ? "iocCancelRejected" : (CANCELS[why] ?? "canceled");
   if (why !== "freeTooLow") return REJECTIONS[why] ?? "rejected";

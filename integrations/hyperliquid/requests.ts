@@ -17,6 +17,7 @@ export const LIMITS = {
   sockets: 16,
   /** Of one socket. */
   subscriptions: 256,
+  subscriptionFields: 16,
   unsentBytes: 4 * 2 ** 20,
   liveOrders: 4_096,
   keptOrders: 100_000,

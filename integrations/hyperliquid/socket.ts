@@ -13,7 +13,9 @@ export interface Api {
   log(line: string): void;
 }
 
-const subscription = z.record(z.string().max(32), z.union([z.string().max(128), z.number(), z.boolean(), z.null()]));
+const subscription = z
+  .record(z.string().max(32), z.union([z.string().max(128), z.number(), z.boolean(), z.null()]))
+  .refine((fields) => Object.keys(fields).length <= LIMITS.subscriptionFields, `expected at most ${LIMITS.subscriptionFields} fields`);
 const message = z.discriminatedUnion("method", [
   z.object({ method: z.literal("ping") }),
   z.object({ method: z.literal(["subscribe", "unsubscribe"]), subscription }),

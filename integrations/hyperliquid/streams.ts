@@ -9,7 +9,7 @@ import { clearinghouseState, spotClearinghouseState } from "./account_info.ts";
 import { interval, readCandles } from "./candles.ts";
 import type { Context } from "./context.ts";
 import { FILL_SOURCES, type Fill, fillViewsOf, readFillsOf, tradeIdOf } from "./fills.ts";
-import { NO_HASH } from "./history.ts";
+import { HISTORY_ROWS_MAX, NO_HASH } from "./history.ts";
 import { book, coin, handlerOf, user } from "./info.ts";
 import type { Listed } from "./listing.ts";
 import type { MarketFeed } from "./market_feed.ts";
@@ -170,7 +170,9 @@ function userFills(context: Context): Stream {
         FILL_SOURCES.map(async (source, at) => {
           const { timeMs: startTime, height = 0 } = newest?.[at] ?? {};
           const fills = await readFillsOf(context, source, { startTime, countMax: isSnapshot ? SNAPSHOT_FILLS : undefined });
-          return fills.filter((fill) => fill.height > height);
+          const fresh = fills.filter((fill) => fill.height > height);
+          if (fresh.length >= HISTORY_ROWS_MAX) throw new Error(`there are ${HISTORY_ROWS_MAX} or more new fills`);
+          return fresh;
         }),
       );
       newest = lists.map((fills, at) => fills[0] ?? newest?.[at]);

@@ -119,7 +119,7 @@ export class Follower<Data> {
     const query = { subaccount: placement.subaccount, market: placement.market, toMs: gone.timeMs };
     for (let reads = 0; reads < FILL_READS_MAX && !signal.aborted; reads++) {
       const page = await venue.marginFills(query).catch((error) => (error instanceof ClientError ? undefined : Promise.reject(error)));
-      if (page !== undefined && page.toHeight >= gone.height) return reductionEndOf(gone, page.fills);
+      if (page !== undefined && page.toHeight >= gone.height) return reductionEndOf(gone, page);
       await pause(INDEX_PAUSE_MS * 2 ** reads, signal);
     }
     return undefined;

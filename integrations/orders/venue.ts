@@ -8,11 +8,12 @@ import { featuresOf } from "../../client/markets/features.ts";
 import type { Client } from "../../client/modules/client.ts";
 import { noteSigned } from "../../client/nonces.ts";
 import { MarginContext } from "../../modules/margin/client/context.ts";
-import { type EndedTrigger, type MarginFill, marginFillsRoute, triggerHistoryRoute } from "../../modules/margin/wire/history_routes.ts";
+import { type EndedTrigger, marginFillsRoute, triggerHistoryRoute } from "../../modules/margin/wire/history_routes.ts";
 import { assert } from "../../types/assert.ts";
 import { MARKET_CODE_DESCRIPTIONS, MARKET_CODES, type MarketCodeName } from "../../types/markets/codes.ts";
 import { agentsRoute, HISTORY_PAGE_MAX } from "../../types/markets/history_routes.ts";
 import type { SubaccountId } from "../../types/markets/markets.ts";
+import type { Infer } from "../../types/schema/index.ts";
 import type { Rules } from "./terms.ts";
 
 /** The methods throw ClientError. */
@@ -34,11 +35,11 @@ export interface Venue extends Pick<Client, "send" | "resume" | "watch"> {
   waitingTriggers(subaccount: number): Promise<readonly number[]>;
   /** Its triggers that have fired or ended above a height, the newest first. The list is complete up to `toHeight`. */
   endedTriggers(subaccount: number, aboveHeight: number): Promise<{ readonly ends: readonly EndedTrigger[]; readonly toHeight: number }>;
-  /** The last changes of a position up to a time, the newest first. The index has reached `toHeight`. */
-  marginFills(
-    query: Readonly<Record<"subaccount" | "market" | "toMs", number>>,
-  ): Promise<{ readonly fills: readonly MarginFill[]; readonly toHeight: number }>;
+  /** The last changes of a position up to a time, the newest first. */
+  marginFills(query: Readonly<Record<"subaccount" | "market" | "toMs", number>>): Promise<FillsPage>;
 }
+
+export type FillsPage = Infer<typeof marginFillsRoute.response>;
 
 const codes = Object.fromEntries(
   Object.entries(MARKET_CODES).map(([name, code]) => [name, { code, ...MARKET_CODE_DESCRIPTIONS[name as MarketCodeName] }]),

@@ -5,6 +5,7 @@ import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import t, { type Test } from "tap";
 import { testnetSeed } from "../../../client/testnet.ts";
+import { openStore } from "../../../integrations/hyperliquid/store.ts";
 import { FAST, until } from "../../../modules/margin/test/served_venue.ts";
 import { OWN_RUNTIME } from "../../../node/command/runtimes.ts";
 import { toHex } from "../../../types/bytes.ts";
@@ -32,12 +33,20 @@ t.test("the gateway on a real chain", { timeout: 400_000 }, async (t) => {
     }
   });
   {
-    await using _gateway = await start();
+    await using gateway = await start();
     await t.test("HG1, HG10: what is refused", (t) => checkRefusals(t, bot));
     await t.test("HG4, HG6, HG7, HG9: orders", (t) => checkOrders(t, bot));
     await t.test("HG12: brackets and triggers", (t) => checkTriggers(t, bot, venue));
     await t.test("HG13: orders of another program", (t) => checkForeign(t, bot, venue));
     await t.test("HG11: a new socket gets snapshots", (t) => checkSnapshots(t, bot));
+    await t.test("OM8: a gateway that is stopped has stored the end of its last order", async (t) => {
+      await bot.order(limit(0.001, 49_000, "Ioc"));
+      gateway.child.kill("SIGTERM");
+      await gateway.exited;
+      const store = openStore(data, {});
+      t.same(store.liveOrders(), []);
+      store.close();
+    });
   }
   const kills = { skip: OWN_RUNTIME === "deno" && "it preloads a file into Node", timeout: 300_000 };
   await t.test("HG7: a kill at each write neither loses nor doubles an order", kills, (t) => checkKills(t, { bot, start, venue }));

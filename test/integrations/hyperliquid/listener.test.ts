@@ -21,6 +21,7 @@ async function open(t: Test, stream = async (_send, _signal): Promise<void> => {
   async function post(headers: object, body = "{}", method = "POST"): Promise<string> {
     const [response] = await once(request({ host: "127.0.0.1", port, path: "/info", method, headers }).end(body), "response");
     t.notOk(response.headers["access-control-allow-origin"]);
+    if (response.statusCode === 403) t.equal(response.headers.connection, "close", "a page cannot hold the connections");
     return `${response.statusCode} ${await text(response)}`;
   }
   return { seen, port, post, url: `ws://127.0.0.1:${port}/ws` };
@@ -57,6 +58,8 @@ t.test("HG11: bodies, sockets and subscriptions have limits", async (t) => {
   t.match(await client.next("error"), /more than 256/);
   client.send({ method: "subscribe", subscription: { type: "bbo", coin: 0 } });
   t.match(await client.next("error"), /^Already subscribed: \{/);
+  client.send({ method: "subscribe", subscription: { ...Array(LIMITS.subscriptionFields).fill(0), type: "bbo" } });
+  t.match(await client.next("error"), /at most \d+ fields/);
   client.send({ method: "post", id: 1, request: { type: "action", payload: { fails: true } } });
   t.same(await client.next("post"), { id: 1, response: { type: "action", payload: { status: "err", response: "down" } } });
 });

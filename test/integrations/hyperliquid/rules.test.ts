@@ -1,5 +1,6 @@
 /** The gateway's rules that need no chain. */
 
+import { EventEmitter } from "node:events";
 import { secp256k1 } from "@noble/curves/secp256k1.js";
 import fc from "fast-check";
 import t, { type Test } from "tap";
@@ -8,13 +9,16 @@ import { addressOf, createSecp256k1Verifier, secp256k1PublicKeyOf } from "../../
 import { parseAction } from "../../../integrations/hyperliquid/actions.ts";
 import { readCandles } from "../../../integrations/hyperliquid/candles.ts";
 import { fillViewsOf } from "../../../integrations/hyperliquid/fills.ts";
+import { Leverages } from "../../../integrations/hyperliquid/leverage.ts";
 import { Listing } from "../../../integrations/hyperliquid/listing.ts";
 import { fundingHistory } from "../../../integrations/hyperliquid/market_info.ts";
 import { Nonces } from "../../../integrations/hyperliquid/nonces.ts";
 import { termsOfWire } from "../../../integrations/hyperliquid/order_terms.ts";
+import { statusViewsOf } from "../../../integrations/hyperliquid/order_views.ts";
 import { LIMITS } from "../../../integrations/hyperliquid/requests.ts";
 import { createAuthenticator } from "../../../integrations/hyperliquid/signatures.ts";
 import { openStore } from "../../../integrations/hyperliquid/store.ts";
+import { streamOf } from "../../../integrations/hyperliquid/streams.ts";
 import { cancel, place } from "../../../integrations/hyperliquid/trading.ts";
 import { Orders } from "../../../integrations/orders/orders.ts";
 import { limit, orderAction } from "./bot.ts";
@@ -161,6 +165,44 @@ t.test("HG5: a market keeps its number when others come and go, also after a res
   listing.update(catalogWith(perp(1, "BTC", { contract: undefined }), spot(5), perp(6, "ETH"), perp(7, "BTC"), spot(8)));
   t.same(namesOf(listing), ["0 BTC#1 3", "1 ETH 3", "2 BTC 3", "10000 @0 2", "10001 ETH/USDC 2"]);
   t.ok(listing.ofAsset(0).isDelisted);
+});
+
+t.test("HG6: an order counts with its new size while its change is under way", async (t) => {
+  const leverages = new Leverages(openListing(t).store);
+  leverages.of = () => 1;
+  const state = { health: { equity: 100, positions: [] }, contracts: new Map([[1, { mark: 1, tickValue: 1n }]]) };
+  const buy = (size: number) => ({ market: 1, side: "buy", size });
+  const growing = { state: "open", filledLots: 5, placement: buy(10), request: { type: "replace", terms: buy(95) } };
+  t.same(
+    [10, 11].map((size) => leverages.covers(state, buy(size), { live: [growing], replaced: undefined })),
+    [true, false],
+  );
+});
+
+t.test("HG12: only an order that needs margin is shown as cancelled for lack of it", async (t) => {
+  const { listing } = openListing(t, perp(1, "BTC"), spot(2));
+  const ended = (market: number, isReduceOnly: boolean) => {
+    return { state: "canceled", why: "money", filledLots: 0, terms: { market, isReduceOnly, price: 1, size: 1 } };
+  };
+  t.same(
+    statusViewsOf(listing, [ended(1, false), ended(1, true), ended(2, false)]).map(({ status }) => status),
+    ["marginCanceled", "canceled", "canceled"],
+  );
+});
+
+t.test("HG11: `userFills` ends if it cannot read back to the last fill that it has sent", async (t) => {
+  const { listing } = openListing(t, perp(1, "BTC"));
+  const [events, address, stopping] = [new EventEmitter(), addressOf(PUBLIC_KEY), new AbortController()];
+  // The snapshot is empty, and from then on the history has no end. Its market is not listed.
+  let page = { toHeight: 9, next: null, fills: [] };
+  const send = (): void => {
+    if (page.next !== null) stopping.abort();
+    page = { toHeight: 9, next: "more", fills: Array(200).fill({ market: 2, height: 9 }) };
+    events.emit("fill");
+  };
+  const reads = { client: { read: async () => page }, chain: { catalog: { within() {} } }, manager: { height: 9, reach() {} } };
+  const stream = streamOf({ ...reads, listing, events, address, subaccounts: {} }, { type: "userFills", user: address });
+  await t.rejects(stream({ send, signal: AbortSignal.any([stopping.signal, AbortSignal.timeout(20_000)]) }), /new fills/);
 });
 
 t.test("HG8: an undecided order is reported as resting, and its cancel as an error", async (t) => {

@@ -191,6 +191,19 @@ t.test("OM10: a reduce-only order that has closed a smaller position is filled, 
   crash();
 });
 
+t.test("OM10: a take-profit that fires before its entry has traded does not end for lack of money", async (t) => {
+  const venue = new MarginVenue(t);
+  const { orders, crash } = await startManager(t, venue);
+  const terms = { ...EXIT, price: 10_000, trigger: { kind: "takeProfit", price: 10_100 } };
+  const [entry, exit] = orders.placeBracket({ terms: BUY, data: "entry" }, [{ terms, data: "exit" }]);
+  await resultsOf([entry, exit]);
+  venue.fixture.must(["bob", order("buy", 300, 10_050)]);
+  venue.fixture.second({ [BTC]: 10_150 });
+  await until(() => !isLive(exit.order));
+  t.hasStrict(exit.order, { state: "canceled", why: "positionClosed", filledLots: 0 });
+  crash();
+});
+
 t.test("OM10: a reduce-only order that leaves a position behind is not filled", async (t) => {
   const fill = { height: 5, event: 2, id: 7, side: "sell", size: 40, startPosition: 100 };
   const gone = { height: 5, index: 3, id: 7, side: "sell" };
@@ -202,7 +215,8 @@ t.test("OM10: a reduce-only order that leaves a position behind is not filled", 
     [[{ ...fill, id: 8, size: 150 }], "positionClosed"],
     [[{ ...fill, id: null, event: null, size: 100 }], "positionClosed"],
   ];
-  for (const [fills, end] of cases) t.equal(reductionEndOf(gone, fills), end);
+  for (const [fills, end] of cases) t.equal(reductionEndOf(gone, { fills, next: null, knownFromMs: 1 }), end);
+  t.equal(reductionEndOf(gone, { fills: [], next: "more", knownFromMs: 0 }), undefined);
 });
 
 t.test("OM8: with `eventsWaitMs`, orders that follow each other take one sync each, and a restart finds the last result", async (t) => {
