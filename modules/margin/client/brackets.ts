@@ -3,8 +3,8 @@
 import { formatSize, type MarketInfo } from "../../../client/catalog.ts";
 import { cancelOrder } from "../../../client/market_operations.ts";
 import { type Amendment, amendedOf, reduce } from "../../../client/markets/amend.ts";
-import { decimalOf, type MarketName, orUndefined } from "../../../client/markets/context.ts";
-import { type CancelRequest, cancel } from "../../../client/markets/orders.ts";
+import { decimalOf, type MarketName } from "../../../client/markets/context.ts";
+import { type CancelRequest, cancel, outcomeOf } from "../../../client/markets/orders.ts";
 import { asInput } from "../../../client/modules/assets.ts";
 import { ClientError, checkKeys, inputError } from "../../../client/modules/errors.ts";
 import type { OperationOptions, ProvableReceipt } from "../../../client/modules/interface.ts";
@@ -78,14 +78,20 @@ export async function cancelWithBrackets(context: MarginContext, request: Cancel
   if (found === undefined) return receipt;
   const { account, entries } = found;
   const { triggers: open } = await context.funded(account);
-  const triggers: Trigger[] = [];
-  for (const entry of entries) {
-    const name = { owner: account.owner, number: account.subaccount, id: entry.id };
-    const status = await context.client.read(async (rpc) => orUndefined(await rpc.order(name)));
+  async function unusedOf(entry: Entry): Promise<readonly Trigger[]> {
+    const market = await context.market(entry.market);
+    // Only the end of the entry counts. An index that lags would hide a fill, and the position would lose its stop.
+    const end = await outcomeOf(context, market, {
+      id: entry.id,
+      side: entry.side,
+      owner: account.owner,
+      number: account.subaccount,
+      height: receipt.height,
+    });
     // A bracket has the size of its entry until that trades, also after the entry was amended.
-    const unfilled = status?.status === "filled" ? 0 : (status?.openSize ?? entry.size);
-    triggers.push(...bracketIn(open, entry).filter(({ size }) => size === unfilled));
+    return bracketIn(open, entry).filter(({ size }) => end.status === "gone" && formatSize(market, size) === end.remaining);
   }
+  const triggers = (await Promise.all(entries.map(unusedOf))).flat();
   if (triggers.length > 0) await cancelTriggers(context, { account, triggers }, request);
   return receipt;
 }

@@ -19,6 +19,7 @@ t.test("use(margin), use(markets): brackets, amending and the histories", async 
   await maker.buy({ market, size: "5", price: "49000", mode: "postOnly", ...FAST });
   await maker.sell({ market, size: "5", price: "50100", mode: "postOnly", ...FAST });
   await t.test("X235: a bracket follows its resting entry", (t) => checkResting(t, venue));
+  await t.test("X235: a cancel keeps the bracket of an entry that has traded, although the index lags", (t) => checkLagging(t, venue));
   await t.test("X235: a bracket's stop closes the position, and ends the take-profit", (t) => checkStopped(t, venue));
   await t.test("X16: a spot order is amended", (t) => checkSpot(t, venue));
   await t.test("X232: the commands", { skip: OWN_RUNTIME === "deno" }, (t) => checkCommands(t, venue));
@@ -45,6 +46,24 @@ async function checkResting(t: Test, { clientOf }: ServedVenue): Promise<void> {
   const crossing = await perps.buy({ ...entry, mode: "postOnly" });
   t.match(await perps.amend({ id: crossing.id, price: "50100", ...FAST }), { why: "wouldTake", triggers: { length: 0 } });
   await perps.cancelTrigger({ id: own.id, ...FAST });
+}
+
+async function checkLagging(t: Test, { clientOf }: ServedVenue): Promise<void> {
+  const lag: { last?: Response; next?: Response | undefined } = {};
+  async function fetchLagging(url: string, init: RequestInit): Promise<Response> {
+    if (!/\/orders\/\d+/.test(url)) return fetch(url, init);
+    const response = lag.next ?? (await fetch(url, init));
+    Object.assign(lag, { last: response.clone(), next: undefined });
+    return response;
+  }
+  const perps = clientOf(TRADER, { fetch: fetchLagging }).margin;
+  const own = { subaccount: 7, ...FAST };
+  await perps.deposit({ amount: "1000", ...own });
+  const { id } = await perps.buy({ market, size: "0.1", price: "49500", stopLoss: "40000", mode: "postOnly", ...own });
+  await clientOf(MAKER).margin.sell({ market, size: "0.04", price: "49500", ...FAST });
+  lag.next = lag.last;
+  await perps.cancel({ id, ...own });
+  t.match(await perps.health({ subaccount: 7 }), { positions: [{ size: "0.040" }], triggers: [{ kind: "stop" }] });
 }
 
 async function checkStopped(t: Test, { clientOf, setMark }: ServedVenue): Promise<void> {
@@ -74,7 +93,7 @@ async function checkStopped(t: Test, { clientOf, setMark }: ServedVenue): Promis
   const orders = await until(async () => (await perps.orderHistory({ market })).entries.find(({ origin }) => origin === "trigger"));
   t.match(orders, { status: "filled", size: "0.399", averagePrice: "49000.0" });
   t.match((await perps.hours(market)).at(-1), { close: "49400.0", isComplete: false });
-  t.match(await client.markets.tickers(), [{ symbol: market, last: "49000.0", value: "39540.9" }]);
+  t.match(await client.markets.tickers(), [{ symbol: market, last: "49000.0", value: "41520.9" }]);
   t.same(await client.markets.agents(), []);
   await t.rejects(perps.fillHistory({ count: 0 }), /from 1 to 200/);
 }

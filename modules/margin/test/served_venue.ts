@@ -20,8 +20,8 @@ export type ServedVenue = Awaited<ReturnType<typeof serveVenue>>;
 
 export async function serveVenue(module = "margin") {
   const net = await startTestnet({ validators: 1, module });
-  const clientOf = (index: number) =>
-    createNativeClient({ url: net.url, account: testnetAccount(index) })
+  const clientOf = (index: number, options = {}) =>
+    createNativeClient({ url: net.url, account: testnetAccount(index), ...options })
       .use(margin)
       .use(markets);
   /** Reporters send for as long as a test runs, so they sign natively and bypass the testnet's proxy, which runs in this process. */
