@@ -1,15 +1,17 @@
-/** FX15: keeps the chain's timer set for each subaccount in which the gateway has orders, so that they end if the gateway does. */
+/** FX15: keeps the chain's timer set for each subaccount in which the gateway has orders, so that they end if the gateway does. A
+ *  subaccount has one timer for all its orders, so the gateway sets none where it sees another program's order or timer. */
 
 import { setTimeout as pause } from "node:timers/promises";
 import { ClientError } from "../../client/modules/errors.ts";
+import { originOfOrderId } from "../../types/markets/history_routes.ts";
 import type { OrderManager } from "../orders/manager.ts";
-import type { Venue } from "../orders/venue.ts";
 import type { Data } from "./order.ts";
 import type { Store } from "./store.ts";
+import type { FixVenue } from "./venue.ts";
 
 export interface SwitchOptions {
   readonly manager: OrderManager<Data>;
-  readonly venue: Venue;
+  readonly venue: FixVenue;
   readonly store: Store;
   /** False only clears the timers of an earlier run. */
   readonly isEnabled: boolean;
@@ -25,7 +27,11 @@ interface Timer {
   /** The last change. Each waits for the one before, since transactions are executed in any order. */
   changing: Promise<void>;
   isFailing: boolean;
+  /** The last times that the gateway has set. A node that lags still shows an earlier one. */
+  ownMs: readonly number[];
 }
+
+const OWN_TIMES_MAX = 8;
 
 export class DeadMansSwitch {
   readonly #options: SwitchOptions;
@@ -57,7 +63,7 @@ export class DeadMansSwitch {
   }
 
   #timerOf(subaccount: number): Timer {
-    const timer = this.#timers.get(subaccount) ?? { freshUntilMs: 0, changing: Promise.resolve(), isFailing: false };
+    const timer = this.#timers.get(subaccount) ?? { freshUntilMs: 0, changing: Promise.resolve(), isFailing: false, ownMs: [] };
     this.#timers.set(subaccount, timer);
     return timer;
   }
@@ -75,7 +81,7 @@ export class DeadMansSwitch {
     if (!isNeeded) timer.freshUntilMs = 0;
     if (!isNeeded && !store.counters.timed.includes(subaccount)) return;
     const startMs = performance.now();
-    const failure = await this.#send(subaccount, { isNeeded }).catch((error: unknown) => {
+    const failure = await this.#send(subaccount, timer, { isNeeded }).catch((error: unknown) => {
       if (error instanceof ClientError) return error.message;
       throw error;
     });
@@ -84,19 +90,40 @@ export class DeadMansSwitch {
     const effect = isNeeded ? "set, so a crash of the gateway may leave its orders open" : "cleared, and may end its orders once";
     if (failure !== undefined && !timer.isFailing) log(`the chain's timer for subaccount ${subaccount} cannot be ${effect}: ${failure}`);
     timer.isFailing = failure !== undefined;
-    if (!isNeeded) this.#note(store.counters.timed.filter((each) => each !== subaccount));
+    if (!isNeeded) this.#forget(subaccount);
   }
 
   /** Returns why it has failed, or throws ClientError. */
-  async #send(subaccount: number, { isNeeded }: { readonly isNeeded: boolean }): Promise<string | undefined> {
+  async #send(subaccount: number, timer: Timer, { isNeeded }: { readonly isNeeded: boolean }): Promise<string | undefined> {
     const { manager, venue, store, timerMs } = this.#options;
     if (!(await venue.rules()).timer) return "The chain has none before revision 1.";
-    const [served, nowMs] = await Promise.all([venue.served(), venue.timeMs()]);
+    const [served, nowMs, held] = await Promise.all([venue.served(), venue.timeMs(), venue.subaccount(subaccount)]);
     // X10: an agent's operations go to the subaccount that it serves, whatever they name.
     if ((served?.owner ?? venue.signer) !== venue.owner || (served?.number ?? subaccount) !== subaccount)
       return "The key no longer serves it.";
-    if (!store.counters.timed.includes(subaccount)) this.#note([...store.counters.timed, subaccount]);
-    return (await manager.cancelAfter(subaccount, isNeeded ? nowMs + timerMs : undefined))?.text;
+    const { orders = [], cancelAfter = 0, cancelAfterMs } = held ?? {};
+    const isTimed = store.counters.timed.includes(subaccount);
+    // An earlier run has stored the subaccount, but not the time.
+    if (isTimed && timer.ownMs.length === 0 && cancelAfterMs !== undefined) timer.ownMs = [cancelAfterMs];
+    if (cancelAfter !== 0 || (cancelAfterMs !== undefined && !timer.ownMs.includes(cancelAfterMs))) {
+      this.#forget(subaccount);
+      return isNeeded ? "Another program has set it. Give the gateway a subaccount of its own." : undefined;
+    }
+    // X76: the timer spares the order of a liquidation.
+    const isShared = orders.some(({ id }) => originOfOrderId(id) !== "liquidation" && manager.orders.ofChainId(id) === undefined);
+    if (isNeeded && !isShared) {
+      if (!isTimed) this.#note([...store.counters.timed, subaccount]);
+      timer.ownMs = [...timer.ownMs, nowMs + timerMs].slice(-OWN_TIMES_MAX);
+      return (await manager.cancelAfter(subaccount, nowMs + timerMs))?.text;
+    }
+    const refusal = isTimed ? await manager.cancelAfter(subaccount, undefined) : undefined;
+    if (refusal === undefined) this.#forget(subaccount);
+    return isNeeded ? "It would end the orders of another program. Give the gateway a subaccount of its own." : refusal?.text;
+  }
+
+  #forget(subaccount: number): void {
+    const { timed } = this.#options.store.counters;
+    if (timed.includes(subaccount)) this.#note(timed.filter((each) => each !== subaccount));
   }
 
   #note(timed: readonly number[]): void {

@@ -8,7 +8,6 @@ import { CommandFailure, messageOf } from "../../node/command/failure.ts";
 import { OrderManager } from "../orders/manager.ts";
 import type { Orders } from "../orders/orders.ts";
 import type { Terms } from "../orders/terms.ts";
-import type { Venue } from "../orders/venue.ts";
 import type { Codec } from "./codec.ts";
 import { Connection } from "./connection.ts";
 import { DeadMansSwitch } from "./dead_mans_switch.ts";
@@ -19,9 +18,10 @@ import { Session } from "./session.ts";
 import { Store } from "./store.ts";
 import { prepare } from "./terms.ts";
 import type { DayOf } from "./trading_day.ts";
+import type { FixVenue } from "./venue.ts";
 
 export interface GatewayOptions {
-  readonly venue: Venue;
+  readonly venue: FixVenue;
   readonly codec: Codec;
   readonly directory: string;
   readonly host: string;

@@ -9,10 +9,10 @@ import { type JsonChoice, printResult } from "../../node/command/result.ts";
 import { disableDebuggerSignal } from "../../node/command/signals.ts";
 import { readTextFile } from "../../node/config/text_file.ts";
 import { isLoopback } from "../../testnet/export/placement.ts";
-import { connectVenue } from "../orders/venue.ts";
 import { loadCodec } from "./codec.ts";
 import { Gateway, type GatewayOptions, LIMITS } from "./gateway.ts";
 import { readResetTime } from "./trading_day.ts";
+import { connectFixVenue } from "./venue.ts";
 
 export interface FixChoice extends TrustChoice, SignerChoice, JsonChoice, ListeningChoice {
   readonly data: string;
@@ -32,7 +32,7 @@ export async function runFix(choice: FixChoice): Promise<boolean> {
   const listening = await readListening(choice, process.env);
   const dayOf = readResetTime(choice.resetTime);
   const codec = await loadCodec();
-  const venue = await orFail(connectVenue(clientOf(choice, await readSigner(choice))));
+  const venue = await orFail(connectFixVenue(clientOf(choice, await readSigner(choice))));
   const cancelOnDisconnect = choice.cancelOnDisconnect === true;
   const gateway = new Gateway({ ...listening, venue, codec, directory: choice.data, cancelOnDisconnect, dayOf, limits: LIMITS, log });
   const { promise: stopped, resolve: stop } = Promise.withResolvers<unknown>();

@@ -46,6 +46,30 @@ t.test("FX15: a stop clears the timer, and so does a restart without cancel on d
   t.strictSame([await served.gateway.stop(), timerOf(venue)], [0, 0]);
 });
 
+t.test("FX15: while another program has an order in the subaccount there is no timer, so a crash leaves that order", async (t) => {
+  const { served, venue } = await withOrder(t, { limits: { timerMs: 900 } });
+  const other = (operation) => venue.run({ open: [[ALICE, operation]] });
+  other(rests(7, "buy", 90, 100));
+  await until(() => served.lines.some((line) => /orders of another program/.test(line)));
+  t.equal(timerOf(venue), 0);
+  other({ type: "cancel", subaccount: 0, market: venue.openOrders[0].market, id: 7, openSize: 0 });
+  await until(() => timerOf(venue) > 0);
+  other(rests(8, "buy", 90, 100));
+  await until(() => timerOf(venue) === 0);
+  await served.restart(() => venue.run({ afterMs: 15_000 }));
+  await until(() => venue.openOrders.length < 2);
+  t.match(venue.openOrders, [{ id: 8 }]);
+});
+
+t.test("FX15: another program's timer is neither replaced nor cleared", async (t) => {
+  const venue = new LedgerVenue({ revision: 1 });
+  const timeMs = venue.fixture.timeMs + 3_600_000;
+  venue.run({ open: [[ALICE, { type: "cancelAfterTime", subaccount: 0, timeMs }]] });
+  const { served, placed } = await withOrder(t, { venue });
+  t.match([placed.ExecType, served.lines.at(-1)], ["0", /Another program has set it/]);
+  t.strictSame([await served.gateway.stop(), timerOf(venue)], [0, timeMs]);
+});
+
 t.test("FX15: on a chain without the timer, orders go on and the log says so", async (t) => {
   const { served, placed } = await withOrder(t, { venue: new LedgerVenue() });
   t.equal(placed.ExecType, "0");

@@ -68,6 +68,11 @@ export class LedgerVenue {
   height = async () => this.fixture.ledger.height;
   timeMs = async () => this.fixture.timeMs;
   served = async () => this.fixture.markets.agent(this.signer)?.serves;
+  subaccount = async (number) => {
+    const { markets } = this.fixture;
+    const name = { owner: this.owner, number };
+    return markets.subaccount(name) && { ...markets.subaccount(name), orders: markets.openOrders(name) };
+  };
   bestPrices = async (market) => this.fixture.markets.book({ market, depth: 1 });
 
   async market(name) {
