@@ -4,7 +4,7 @@ import { formatGrains, formatPrice, formatSize } from "../../client/catalog.ts";
 import type { Fill } from "../../client/market_answers.ts";
 import { originOfOrderId } from "../../types/markets/history_routes.ts";
 import type { Side, SubaccountId } from "../../types/markets/markets.ts";
-import { TRADES_PAGE_MAX } from "../../types/markets/routes.ts";
+import { readFills } from "../orders/trigger_events.ts";
 import { type Connection, countOf } from "./connection.ts";
 import { Refusal } from "./errors.ts";
 import { type Params, type Structure, timeOf } from "./library.ts";
@@ -18,7 +18,6 @@ interface OwnFill {
 }
 
 const OWN_TRADES = 100;
-const FILL_PAGES_MAX = 100;
 
 /** A trade between two takers, or in an auction, has no taking side. CCXT requires one, so it is shown as a purchase. */
 export async function fetchTrades(connection: Connection, symbol: string, since?: number, limit?: number): Promise<Structure[]> {
@@ -38,7 +37,7 @@ export async function fetchMyTrades(connection: Connection, symbol?: string, sin
   const isWanted = ({ market: number, timeMs }: Fill): boolean =>
     number === (market?.market ?? number) && timeMs >= (sinceMs ?? 0) && timeMs <= (untilMs ?? timeMs);
   const own: OwnFill[] = [];
-  const { fills, isComplete } = await readFills(connection, accounts[0] as SubaccountId, async (page) => {
+  const { fills, isComplete } = await readFills(connection.client, accounts[0] as SubaccountId, async (page) => {
     // Trades in options must not count, or a page of them would come back empty and end the bot's loop.
     for (const fill of page.filter(isWanted)) if (await connection.isOffered(fill.market)) own.push(...sidesOf(fill, accounts));
     if (sinceMs === undefined && untilMs === undefined) return own.length >= count;
@@ -49,20 +48,6 @@ export async function fetchMyTrades(connection: Connection, symbol?: string, sin
   if (!isComplete && (sinceMs !== undefined || (untilMs !== undefined && chosen.length === 0)))
     throw new Refusal("BadRequest", `reads back ${fills.length} trades. Give a later \`${sinceMs === undefined ? "until" : "since"}\`.`);
   return Promise.all(chosen.map((each) => ownTradeOf(connection, each)));
-}
-
-/** The owner's trades, the newest first, until `isEnough` accepts a page. It is incomplete if that takes over 10,000. Unlike the history
- *  of an account's trades, these have both parties, which bots read from `info`. */
-async function readFills({ client }: Connection, { owner }: SubaccountId, isEnough: (page: readonly Fill[]) => Promise<boolean>) {
-  const fills: Fill[] = [];
-  let before: string | undefined;
-  for (let count = 0; count < FILL_PAGES_MAX; count++) {
-    const page = await client.read((rpc) => rpc.fills({ account: owner, before, count: TRADES_PAGE_MAX }));
-    fills.push(...page.fills);
-    if ((await isEnough(page.fills)) || page.next === undefined) return { fills, isComplete: true };
-    before = page.next;
-  }
-  return { fills, isComplete: false };
 }
 
 function sidesOf(fill: Fill, accounts: readonly SubaccountId[]): OwnFill[] {

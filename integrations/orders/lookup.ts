@@ -7,11 +7,12 @@ import type { Client } from "../../client/modules/client.ts";
 import { ClientError } from "../../client/modules/errors.ts";
 import { MarginContext } from "../../modules/margin/client/context.ts";
 import type { Output } from "../../modules/margin/client/views.ts";
-import { type EndedTrigger, marginFillsRoute, triggerHistoryRoute } from "../../modules/margin/wire/history_routes.ts";
+import { marginFillsRoute, triggerHistoryRoute } from "../../modules/margin/wire/history_routes.ts";
 import { HISTORY_PAGE_MAX, originOfOrderId } from "../../types/markets/history_routes.ts";
 import type { SubaccountId } from "../../types/markets/markets.ts";
 import type { State } from "./order.ts";
 import type { KnownOrder, OrderName, SentOrders } from "./sent_orders.ts";
+import { findEndEvent, findPlacedTerms, sumFiredFills, type TriggerEnd } from "./trigger_events.ts";
 
 export interface Found {
   readonly terms: KnownOrder;
@@ -93,36 +94,51 @@ export class Lookup {
   }
 
   /** The trigger that has sent this order, at `toMs` or earlier. */
-  triggerOf(account: SubaccountId, firedId: number, toMs?: number): Promise<EndedTrigger | undefined> {
+  triggerOf(account: SubaccountId, firedId: number, toMs?: number): Promise<TriggerEnd | undefined> {
     return this.#endedTrigger(account, ({ orderId }) => orderId === firedId, toMs);
   }
 
-  /** The newest that fits among the subaccount's last 2,000 triggers that have ended up to `toMs`. */
-  async #endedTrigger({ owner, number }: SubaccountId, fits: (end: EndedTrigger) => boolean, toMs?: number) {
+  /** The newest that fits among the subaccount's last 2,000 triggers that have ended up to `toMs`. The events stand in for a
+   *  history that the node lacks, or that begins late. */
+  async #endedTrigger({ owner, number }: SubaccountId, fits: (end: TriggerEnd) => boolean, toMs?: number) {
+    const findEvent = () => findEndEvent(this.#margin, { owner, number }, fits);
     let before: string | undefined;
     for (let count = 0; count < TRIGGER_PAGES_MAX; count++) {
       const query = { id: owner, subaccount: number, toMs, before, count: HISTORY_PAGE_MAX };
-      const { triggers, next } = await this.client.read((rpc) => rpc.call(triggerHistoryRoute, query));
-      const found = triggers.find(fits);
-      if (found !== undefined || next === null) return found;
-      before = next;
+      const page = await this.client.read(async (rpc) => orUndefined(await rpc.call(triggerHistoryRoute, query)));
+      if (page === undefined) return findEvent();
+      const found = page.triggers.find(fits);
+      if (found !== undefined) return found;
+      if (page.next === null) return page.knownFromMs === 0 ? undefined : findEvent();
+      before = page.next;
     }
     return undefined;
   }
 
   /** With the result of its order, if it has fired. Undefined if nobody knows its terms. */
-  async foundOfEnd(account: SubaccountId, end: EndedTrigger, minHeight = 0): Promise<Found | undefined> {
+  async foundOfEnd(account: SubaccountId, end: TriggerEnd, minHeight = 0): Promise<Found | undefined> {
     const { id, market, why, orderId } = end;
-    const stored = end.terms && { ...this.#termsOfTrigger(account, { ...end.terms, id, market }), sentMs: end.terms.placedMs };
+    const placed = end.terms ?? (await findPlacedTerms(this.#margin, account, end));
+    const stored = placed && { ...this.#termsOfTrigger(account, { ...placed, id, market }), sentMs: placed.placedMs };
     const known = stored ?? this.sent.known({ account, isTrigger: true, id });
     if (known === undefined || orderId === null) return known && { terms: known, state: "canceled", why };
     const terms = { ...known, firedId: orderId };
+    if (end.sequence !== undefined) return this.#foundOfFills(terms, end.height);
     const outcome = await this.#statusOf({ account, id: orderId }, Math.max(minHeight, end.height));
     if (outcome === undefined) throw notIndexed(terms);
     if (outcome.status === "open") return { terms, state: "open", why: "fired", outcome };
     // X70: the chain cuts a reduce-only order when it accepts it, but the order of a trigger only as it trades.
     const isCut = outcome.status === "gone" && outcome.filledSize > 0 && terms.isReduceOnly && (await this.#hasClosed(terms, outcome));
     return isCut ? { terms, state: "filled", outcome: { ...outcome, openSize: 0 } } : foundOf(terms, outcome);
+  }
+
+  /** For a trigger that fired at `height`, whose order the node has not indexed. */
+  async #foundOfFills(terms: KnownOrder, height: number): Promise<Found> {
+    const held = await this.#margin.subaccount(terms.account);
+    if (!(await this.awaitIndex(terms.account, Math.max(height, held?.height ?? 0)))) throw notIndexed(terms);
+    const restingSize = held?.orders.find(({ id }) => id === terms.firedId)?.size;
+    const outcome = await sumFiredFills(this.client, terms, { height, restingSize });
+    return outcome.status === "open" ? { terms, state: "open", why: "fired", outcome } : foundOf(terms, outcome);
   }
 
   async #findOrder(name: OrderName, minHeight: number): Promise<Found | undefined> {

@@ -10,6 +10,7 @@ import { skipWithout } from "../../support/peers.ts";
 import { checkFunding, checkOrderLists } from "./histories.ts";
 import { checkShrinking, checkStopLimit, checkTimer } from "./later_rules.ts";
 import { FAST, openVenue } from "./local_venue.ts";
+import { checkOlderNodes } from "./older_nodes.ts";
 import { checkCutStop, checkPages } from "./pages_and_stops.ts";
 import { failuresOf, hasNoStructureTests, recordResponses } from "./structures.ts";
 
@@ -51,6 +52,7 @@ t.test("sealstone/ccxt", { skip: skipWithout("ccxt") }, async (t) => {
     "X105: options and dated futures are left out, with their orders and trades": checkSeries,
     "CL40: paging by time finds every trade and order": checkPages,
     "X70: a stop that has closed the position is closed, whatever is traded later": checkCutStop,
+    "OM9: triggers are found although the node's history lacks them": checkOlderNodes,
     "OM9: createOrders, and the lists of past orders": checkOrderLists,
     "funding rates and payments by hour": checkFunding,
     "OM5: an edit that only lowers the amount keeps the place": checkShrinking,

@@ -72,6 +72,7 @@ export function openVenue(t: Test, { revision = 0 } = {}) {
     for (const service of Object.values(services)) service.beforeBlock?.(block.height);
     const result = executePlainly(block);
     for (const service of Object.values(services)) service.onExecuted(block, result);
+    services.markets.onFinal();
     for (const [index, { hash, code, operationCodes }] of result.receipts.entries())
       statuses.set(hash, {
         status: "final",
