@@ -19,7 +19,7 @@ t.test("MC1, MC4, MC5: the testnet's check notices a lost scaled base unit, a lo
   // The long has settled 1.5 scaled base units of funding for each of its two lots, and the short has not got them yet.
   const check = ({ cash = 97, short = 2, balance = 110n, equity = 0 }) => {
     const reader = {
-      listings: table([{ market: 1 }, { asset: 1 }]),
+      listings: table([{ market: 1 }, { asset: 1, lot: 1 }]),
       marks: table([{ market: 1 }, { dust: 0 }]),
       pools: { get: () => ok({ held: 110, fees: 10 }) },
       accounts: table([

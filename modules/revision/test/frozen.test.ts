@@ -14,13 +14,92 @@ import { CHANGES, changesOf, LATEST_REVISION, openAt } from "../../../types/revi
 import { t as field } from "../../../types/schema/index.ts";
 
 /** By revision, the changes in force. */
-const RELEASED_REVISIONS = [[]];
+const RELEASED_REVISIONS = [
+  [],
+  [
+    "skipsWithoutAll",
+    "ordinaryRuns",
+    "pricedWork",
+    "rowDeposits",
+    "listedProofs",
+    "privatePlaces",
+    "dividendsAskModules",
+    "emergencyKeysPinned",
+    "boundedRollupState",
+    "admittedDeployers",
+    "pricedBridgeQueues",
+    "recentBridgeHeaders",
+    "urgentDeadlines",
+    "pricedBlobSpace",
+    "keylessFundsReturn",
+    "boundedTrading",
+    "evictsAcrossMarkets",
+    "weightedMidpoint",
+    "salesWithoutContracts",
+    "displacedBuilders",
+    "holdingFees",
+    "marginForEveryMove",
+    "fillsKeepInitial",
+    "oneOpenInterest",
+    "overdueTakeovers",
+    "staleSeriesLiquidate",
+    "partialBackstops",
+    "growingDiscount",
+    "liquidationTurns",
+    "profitWaits",
+    "restedFunding",
+    "rankedDeleveraging",
+    "collateralBeyondCap",
+    "visiblePoolLosses",
+    "slowTakeovers",
+    "hiddenNeedsKey",
+    "headersAfterSealed",
+    "restingTriggers",
+    "cancelAfterTime",
+    "reductionsKeepPriority",
+    "derivativeFeeTiers",
+    "checksWithoutRebates",
+  ],
+];
 
 /** By revision, then by module and version: `costsHashOf`. No costs count at revision 0. */
-const RELEASED_COSTS = [{}];
+const RELEASED_COSTS = [
+  {},
+  {
+    "markets 1": "0f38c43536e92a2d",
+    "markets 2": "0f38c43536e92a2d",
+    "members 1": "f94f16685642823d",
+    "builders 1": "6457bb012f05b596",
+    "symbols 1": "22d65f59768b0539",
+    "venue 1": "bf604dfe5e5f6d23",
+    "oracles 1": "bb14b41003bfff6e",
+    "margin 1": "e6f5aebdbc5220b2",
+    "options 1": "7894834f812c773a",
+    "lending 1": "2212bcd41f023817",
+    "guards 1": "75465dcb9373c48f",
+    "rent 1": "aec8b9feaa37ed26",
+    "fees 1": "8e504dd5ef226cb1",
+    "settlement 1": "7a8b65aa2c1fdabe",
+    "namespaces 1": "45dada6bd0a7ffe0",
+    "statements 1": "fac41d6fc82a400f",
+    "bridges 1": "b310514e05fee375",
+    "blobs 1": "ade662d614998d13",
+    "shards 1": "0f1ea113d801fec7",
+    "programs 1": "b99b60c30d7f8579",
+    "channels 1": "0a431fa69d82bc50",
+    "rollups 1": "688f7b921167e751",
+    "validity 1": "2463667d9f6f57f0",
+    "validity 2": "502a23de789a127a",
+    "hidden 1": "c3dccc29fecb2f8c",
+    "hidden 2": "52b1de9305d59c1f",
+    "custody 1": "63d068b7d32fc86b",
+    "fastFinality 1": "25c6f62f35b91cb4",
+    "revision 1": "18f70fcd85296a0e",
+  },
+];
 
 /** No release has it, so its changes, costs and declaration may still change. A release moves it into the other three lists. */
-const OPEN_REVISION = 1;
+const OPEN_REVISION = 2;
 
 /** By module and version. */
 const RELEASED_DECLARATIONS = {
@@ -49,6 +128,10 @@ const RELEASED_DECLARATIONS = {
   "validity 1": "1996f4b1a612e286f28c66cb9cf56fd163e4090796cd45203b69fa6308998248",
   "hidden 1": "83088de805d5db0ad749a0bb1bb35d4eccaf0f6a2343e0750e1ce7ebba8e0678",
   "fastFinality 1": "fe6cfe46c02ea17e8783b317813e4056c5abcba6454862a632bc7c73fa196e91",
+  "validity 2": "7115df6620cd5f26c325fd354f77412d63fed650d7ebab2012b82104d0f3370d",
+  "hidden 2": "4b0163bf1ff31ddb4755774b417e7ca3b37cc017e6112843cf8903337a3cd55c",
+  "custody 1": "5bf372e4a34907e23be9f66769bf647d2c39e9071f708c8b4891b98fadf6b49f",
+  "revision 1": "75d81abc02233aa7939d8eeecaff96c4c03e79a3ad16adeb879f0f36030a2841",
 };
 
 t.test("RV6: a released revision has the changes that it was released with", async (t) => {
