@@ -113,12 +113,20 @@ export class DeadMansSwitch {
     const isShared = orders.some(({ id }) => originOfOrderId(id) !== "liquidation" && manager.orders.ofChainId(id) === undefined);
     if (isNeeded && !isShared) {
       if (!isTimed) this.#note([...store.counters.timed, subaccount]);
-      timer.ownMs = [...timer.ownMs, nowMs + timerMs].slice(-OWN_TIMES_MAX);
-      return (await manager.cancelAfter(subaccount, nowMs + timerMs))?.text;
+      const failure = await this.#set(subaccount, timer, nowMs);
+      // On an idle chain the last block may be a heartbeat old. The block of that transaction has the present time.
+      const laterMs = await venue.timeMs();
+      return laterMs - nowMs > timerMs / 3 ? this.#set(subaccount, timer, laterMs) : failure;
     }
     const refusal = isTimed ? await manager.cancelAfter(subaccount, undefined) : undefined;
     if (refusal === undefined) this.#forget(subaccount);
     return isNeeded ? "It would end the orders of another program. Give the gateway a subaccount of its own." : refusal?.text;
+  }
+
+  async #set(subaccount: number, timer: Timer, fromMs: number): Promise<string | undefined> {
+    const { manager, timerMs } = this.#options;
+    timer.ownMs = [...timer.ownMs, fromMs + timerMs].slice(-OWN_TIMES_MAX);
+    return (await manager.cancelAfter(subaccount, fromMs + timerMs))?.text;
   }
 
   #forget(subaccount: number): void {

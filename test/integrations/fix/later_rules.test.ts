@@ -33,6 +33,16 @@ t.test("FX15: the timer is renewed while there are orders, and cleared after the
   t.ok(timerOf(venue) > first, "it is set again before the next order");
 });
 
+t.test("FX15: after a long pause between blocks, the first order still has the whole timer", async (t) => {
+  for (const idleMs of [14_000, 60_000]) {
+    const venue = new LedgerVenue({ revision: 1 });
+    const [run, startMs] = [venue.run.bind(venue), venue.fixture.timeMs];
+    venue.run = (plan) => run(venue.fixture.timeMs === startMs ? { ...plan, afterMs: idleMs } : plan);
+    await withOrder(t, { venue });
+    t.equal(timerOf(venue), startMs + idleMs + 15_000, `after ${idleMs} ms`);
+  }
+});
+
 t.test("FX15: a stop clears the timer, and so does a restart without cancel on disconnect", async (t) => {
   const { served, venue } = await withOrder(t);
   await served.restart(() => Object.assign(served.options, { cancelOnDisconnect: false }));
