@@ -22,6 +22,6 @@ export function addSite(program: Command): void {
     .option("--name <text>", "the name that customers see (default: the chain's)")
     .option("--colour <hex>", "the colour of links and buttons, such as 0b7a75")
     .option("--dark-colour <hex>", "the same in the dark scheme (default: --colour)")
-    .option("--serve", "then serve it on this machine until Ctrl-C (default of --url: http://localhost:8000)");
+    .option("--serve", "then serve it on this machine until Ctrl-C; --url then defaults to port 8000 of localhost");
   withTrustOptions(command).action(runSite);
 }

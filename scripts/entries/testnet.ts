@@ -95,6 +95,10 @@ export interface TestnetOptions extends EmbeddedOptions {
   readonly runaway?: number | undefined;
   /** Pairs of accounts that wash trade on a perpetual. */
   readonly wash?: number | undefined;
+  /** Customers who deposit on anvil and withdraw. Needs `custody`. */
+  readonly customers?: number | undefined;
+  /** The port of anvil. Defaults to any free one. Needs `custody`. */
+  readonly evmPort?: number | undefined;
   /** Accounts that lapse and are evicted, of which some come back. */
   readonly dormant?: number | undefined;
   /** The length of a day of rent for them. Defaults to 100. */

@@ -44,10 +44,14 @@ const ALWAYS_IMPORTED =
   /\bimport\(("[./]+\/(?:(?:\w+\/)?node|\w+\/node\/index|(?:markets|members|builders)\/state\/index|validator_process)\.ts")\)/g;
 /** The bundler makes a chunk for each set of lazy imports that share code. If all of them import the node, that is one chunk. */
 const NODE_BASE = ["node/operator/command_line.ts", "modules/index.ts"];
-const LAZY_PART = /[\\/](modules[\\/](?!markets|members|builders)\w+[\\/]state[\\/]index|operator[\\/]successor|metrics[\\/]metrics)\.ts$/;
+const LAZY_PARTS = [
+  /[\\/](modules[\\/](?!markets|members|builders)\w+[\\/]state[\\/]index|operator[\\/]successor|metrics[\\/]metrics)\.ts$/,
+  /[\\/]node[\\/](signer[\\/]node_keys|lease[\\/](remote_signer|setup)|operator[\\/]handover)\.ts$/,
+];
 
 function forNodeProgram(source: string, path: string): string {
-  const imports = LAZY_PART.test(path) ? NODE_BASE.map((file) => `import ${JSON.stringify(join(PROJECT_ROOT, file))};`) : [];
+  const isLazy = LAZY_PARTS.some((part) => part.test(path));
+  const imports = isLazy ? NODE_BASE.map((file) => `import ${JSON.stringify(join(PROJECT_ROOT, file))};`) : [];
   const eager = source.replace(ALWAYS_IMPORTED, (_, specifier: string) => {
     const name = `imported${imports.length}`;
     imports.push(`import * as ${name} from ${specifier};`);

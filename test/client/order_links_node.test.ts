@@ -40,12 +40,15 @@ t.test("OL9: an action of the dashboard takes the link", async (t) => {
 });
 
 t.test("OL10: a burst that admission control refuses in part is executed over the link, each transaction once", async (t) => {
+  // The node shares this thread, so on a busy machine the link would open too late, and the burst would take HTTP.
+  for (const name of ["firstWaitMs", "openingMsMax", "holdingIdleMs"]) t.intercept(LINK_TIMES, name, { value: LINK_TIMES.idleMs });
   const [before, executed, sends] = [await paid(), await counted("executed"), []];
+  const own = createRpc({ baseUrl: node.rpcUrl, deadlineMs: 120_000 });
   for (const account of payers) {
-    const sender = createSender({ rpc, account, ...PATIENT });
+    const sender = createSender({ rpc: own, account, ...PATIENT });
     for (let count = 0; count < 100; count++) {
       const transaction = await sender.prepare([PAY], { isSealed: true, expiresAfter: 1_000 });
-      sends.push(() => sender.follow(transaction, { via: rpc }));
+      sends.push(() => sender.follow(transaction, { via: own }));
     }
   }
   // An idle node admits one request whole, so the rest comes in the following turns.

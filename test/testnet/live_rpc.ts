@@ -9,11 +9,11 @@ import { description, findError } from "../node/rpc/described.ts";
 const OTHERS = ["/v1/events", "/v1/orders", "/metrics", "/v1/openapi.json"];
 /** Of builders' nodes, of open markets, of chains whose validators change, of a venue with keys, and of beaten blocks. */
 const NOT_THERE =
-  /builder|bundles|markets|subaccounts|agent|fills|proof|members|boundaries|venue|forecast|rent|bridges|namespaces|blobs|rollups|shards|beaten/;
+  /builder|bundles|markets|margin|subaccounts|agent|fills|proof|members|boundaries|venue|forecast|rent|bridges|namespaces|blobs|rollups|shards|beaten/;
 /** A testnet has markets enabled, so it serves these before any market is open. */
-const THERE = ["/v1/markets", "/v1/accounts/{id}/fills", "/v1/transactions/{hash}/proof"];
+const THERE = ["/v1/markets", "/v1/accounts/{id}/fills", "/v1/accounts/{id}/agents", "/v1/transactions/{hash}/proof"];
 
-const OF_MARKETS = { market: "1", place: "1.0", number: "0", order: "1", bridge: "venue" };
+const OF_MARKETS = { market: "1", place: "1.0", number: "0", order: "1", subaccount: "0", bridge: "venue" };
 
 /** `paid`: an account that was paid. */
 export async function checkResponses(t: Test, { urls }: Testnet, paid: string): Promise<void> {

@@ -8,11 +8,13 @@ import type { Workload } from "../../../simulator/scenario/manifest.ts";
 import { OPERATION_CODES, TRANSACTION_CODES } from "../../support/codes.ts";
 import { Sequencer } from "./sequencer.ts";
 
-/** Codes that only tables of millions of records bring about, or a chain that takes builders, or whose validators change. */
+/** Codes that only tables of millions of records bring about, a block without work left, or a chain that takes builders, or whose
+ *  validators change. */
 const UNREACHABLE_CODES: readonly string[] = [
   "assetTableFull",
   "accountTableFull",
   "pendingTableFull",
+  "blockFull",
   "endpointIncomplete",
   "bondTooLow",
   "builderNotFound",
