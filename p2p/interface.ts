@@ -78,6 +78,8 @@ export interface NetworkHandlers {
   /** Transactions that the network may have to forward: from a gossip topic, from a builder's link, or from a validator's link if a full
    *  node depends on us for them. Resolves to whether it may. Never rejects. */
   onGossipedTransactions(from: Sender, transactions: readonly Uint8Array[]): Promise<boolean>;
+  /** CN4: a text that is the same for transactions with one sender and nonce, and undefined for one that has no sender. */
+  nonceKeyOf?(transaction: Uint8Array): string | undefined;
   onRequest(from: Sender, request: SyncRequest): Promise<SyncResponse>;
   onPeerStatus(peer: PeerKey, status: PeerStatus): void;
   onPeerGone(peer: PeerKey): void;

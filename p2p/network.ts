@@ -103,11 +103,11 @@ class LibP2pNetwork implements Network {
     const shared = { self, limits, nowMs, isCutOff, hasFastFinality, peers: this.#peers, isPoor };
     const penalize = (peer: Peer, reason: PenaltyReason) => this.penalize(peer.sender, reason);
     this.#gossip = createGossip({
-      ...shared,
-      host,
+      ...{ ...shared, host },
       chainId: options.chainId,
       onMessage: (peer, message) => options.handlers.onMessage({ type: "relay", peer: peer.key }, message),
       onTransactions: (peer, transactions) => options.handlers.onGossipedTransactions({ type: "relay", peer: peer.key }, transactions),
+      nonceKeyOf: (transaction) => options.handlers.nonceKeyOf?.(transaction),
       penalize: (peer, reason) => this.penalize({ type: "relay", peer: peer.key }, reason),
       onDropped: (detail) => this.#report("frameDropped", `gossip: ${detail}`, undefined),
     });

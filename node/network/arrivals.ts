@@ -39,6 +39,7 @@ export function createArrivals(): Arrivals {
         notify((to) => to.onMessage(from, message));
       },
       onGossipedTransactions: (from, transactions) => ask((to) => to.onGossipedTransactions(from, transactions)),
+      nonceKeyOf: (transaction) => receiver?.nonceKeyOf?.(transaction),
       onRequest: (from, request) => ask((to) => to.onRequest(from, request)),
       onPeerStatus: (peer, status) => notify((to) => to.onPeerStatus(peer, status)),
       onPeerGone: (peer) => notify((to) => to.onPeerGone(peer)),

@@ -4,6 +4,7 @@
 import type { SharedChecks } from "../../engine/mempool/shared_checks.ts";
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import type { DuplicateNode } from "../../p2p/interface.ts";
+import type { ParseResult } from "../../types/application.ts";
 import { unreachable } from "../../types/assert.ts";
 import type { Bid } from "../../types/blocks/bid.ts";
 import type { Proposal } from "../../types/blocks/block.ts";
@@ -25,6 +26,7 @@ export function createNetworkHandlers(parts: {
   readonly fromBatch: TransactionIngress["fromGossip"];
   /** Undefined if this node checks every signature, and so ignores attestations. */
   readonly sharedChecks: Pick<SharedChecks, "onAttestation"> | undefined;
+  readonly parse: (bytes: Uint8Array) => ParseResult;
   readonly answer: SyncServer;
   readonly budgets: PeerBudgets;
   readonly activity: Pick<ActivityLog, "onNetworkEvent" | "onUnreadable">;
@@ -99,6 +101,10 @@ export function createNetworkHandlers(parts: {
   return {
     onMessage,
     onGossipedTransactions: fromPeer,
+    nonceKeyOf(bytes) {
+      const parsed = parts.parse(bytes);
+      return parsed.ok && parsed.transaction.sender !== "" ? `${parsed.transaction.sender} ${parsed.transaction.nonce}` : undefined;
+    },
     onRequest: (from, request) => budgets.paceRequest(from, request, answer),
     onPeerStatus: (peer, status) => submit({ type: "peerStatus", peer, status }),
     onPeerGone: (peer) => submit({ type: "peerGone", peer }),

@@ -16,10 +16,10 @@ import type { NetworkLimits } from "../limits.ts";
 import { dependedOn } from "../peers/contacts.ts";
 import type { Peer, PeerTable } from "../peers/peer_table.ts";
 import { isUnlinked, lacksSource } from "../peers/sources.ts";
-import { createBudget } from "../rate_limiter.ts";
 import { gossipMessageId, type Host } from "../transport/host.ts";
 import { isPeerClosed } from "../transport/private_addresses.ts";
 import { consensusTopic, hasFastPayload, topicOf, transactionsTopic } from "../wire.ts";
+import { createCarrier } from "./carried.ts";
 import { createGossipStreams, type GossipStreams } from "./gossip_streams.ts";
 
 export type Topic = "transactions" | "consensus";
@@ -58,6 +58,7 @@ export interface GossipOptions {
   readonly onMessage: (peer: Peer, message: Message) => void;
   /** Resolves to whether the transactions may be forwarded. */
   readonly onTransactions: (peer: Peer, transactions: readonly Uint8Array[]) => Promise<boolean>;
+  readonly nonceKeyOf: (transaction: Uint8Array) => string | undefined;
   readonly penalize: (peer: Peer, reason: PenaltyReason) => void;
   readonly onDropped: (detail: string) => void;
 }
@@ -69,7 +70,7 @@ export function createGossip(options: GossipOptions): Gossip {
   const topics = { transactions: transactionsTopic(options.chainId), consensus: consensusTopic(options.chainId) };
   /** Hashes of frames that came directly while we listen to the consensus topic, oldest first. */
   const recent = createBoundedMap<string, true>(limits.recentFramesMax);
-  const carried = createBudget({ perSecond: limits.carriedBytesPerSecond, nowMs: nowMs() });
+  const toCarry = createCarrier({ bytesPerSecond: limits.carriedBytesPerSecond, nowMs, nonceKeyOf: options.nonceKeyOf });
   let isSubscribed = false;
   let subscribed: Readonly<Record<Topic, ReadonlySet<string>>> = { transactions: new Set(), consensus: new Set() };
   let dropped = 0;
@@ -108,18 +109,16 @@ export function createGossip(options: GossipOptions): Gossip {
     if (options.isCutOff?.(source.key) === true) return;
     const lacking = subscribers(topic).filter((peer) => (self !== undefined || isStrange(peer)) && lacksSource(peer, source));
     send(lacking, topic, body);
-    if (self === undefined && topic === "transactions" && isStrange(source)) carry(body);
   }
 
   /** CN4: we are an own node of each closed validator that is connected, and other full nodes have no other way to it. */
-  function carry(body: Uint8Array): void {
+  function carry(source: Peer, transactions: readonly Uint8Array[]): void {
+    if (self !== undefined || !isStrange(source) || options.isCutOff?.(source.key) === true) return;
     const owners = subscribers("transactions").filter((peer) => !isStrange(peer) && isPeerClosed(peer.connection));
     if (owners.length === 0) return;
-    if (carried.waitMs(nowMs()) > 0) dropped += owners.length;
-    else {
-      carried.spend(body.length, nowMs());
-      send(owners, "transactions", body);
-    }
+    const body = toCarry(transactions);
+    if (body === "over budget") dropped += owners.length;
+    else if (body !== "nothing new") send(owners, "transactions", body);
   }
 
   function accept(peerId: PeerId, received: GossipMessage): TopicValidatorResult {
@@ -137,9 +136,12 @@ export function createGossip(options: GossipOptions): Gossip {
       return TopicValidatorResult.Reject;
     }
     if (decoded.message.type === "transactions") {
+      const { transactions } = decoded.message;
       // FN3: the receiver would blame us for invalid ones.
-      void options.onTransactions(peer, decoded.message.transactions).then((isValid) => {
-        if (isValid) forward(peer, topic, received.data);
+      void options.onTransactions(peer, transactions).then((isValid) => {
+        if (!isValid) return;
+        forward(peer, topic, received.data);
+        carry(peer, transactions);
       });
     } else {
       // A direct frame cancels only one copy: consensus may have dropped it, as it does an early keep (FF12), and needs the repetition.
