@@ -26,10 +26,11 @@ import { type Figure, figure } from "./report.ts";
 import { readThreadTimes } from "./thread_times.ts";
 
 const VALIDATORS = 4;
-/** 20 transfers a second. */
-const PROBES = { clients: 4, intervalMs: 800, accounts: 64 } as const;
+/** At 20 a second, four validators nearly fill one core, and their finality measures only the wait for it. */
+const PROBES_PER_SECOND = 8;
+const PROBES = { clients: 4, intervalMs: (1_000 * 4 * VALIDATORS) / PROBES_PER_SECOND, accounts: 64 } as const;
 const ACCOUNTS_PER_FLOOD = 160;
-/** A flood runs this long before it is measured, and has as long to drain. */
+/** A flood runs this long before it is measured. */
 const SETTLE_MS = 1_500;
 const DEADLINE_MS = 120_000;
 const STOP_DEADLINE_MS = 5_000;
@@ -37,7 +38,7 @@ const ONLY = 0;
 
 export const CLOSED_BENCH: ClusterBench = {
   name: "closed",
-  about: `${VALIDATORS} closed validators at 20 transfers per second, calm and while their full node is flooded in ${FLOODS.length} ways`,
+  about: `${VALIDATORS} closed validators at ${PROBES_PER_SECOND} transfers per second, calm and while their full node is flooded in ${FLOODS.length} ways`,
   async run(seconds) {
     let address = "";
     const beforeStart = async (files: NetworkFiles): Promise<void> => {
@@ -87,7 +88,8 @@ async function benchClosed(
 
 async function superviseFullNode({ directory }: NetworkFiles, listen: string): Promise<Supervisor> {
   const config = await writeGuestFiles({ directory, validators: VALIDATORS, name: "f0", twinOf: undefined, listen, fullNodes: [] });
-  const commandLine = commandLineOf(OWN_RUNTIME, "scripts/bench/measured_validator.ts", [join(dirname(config), "collections")]);
+  // An ordinary node: a measured one has no admission control, and would pass the whole flood on.
+  const commandLine = commandLineOf(OWN_RUNTIME, "scripts/programs/launcher.ts", []);
   const input = JSON.stringify(["--config", config]);
   return createSupervisor({
     plans: [{ index: ONLY, name: "the full node", runtime: OWN_RUNTIME, commandLine, input, logPath: join(dirname(config), "log") }],
@@ -109,19 +111,31 @@ async function compareFloods(
     await loop.pause(ms);
     return phaseOf(from, await sample(client, validators));
   }
+  /** A flood leaves a backlog, which would count as calm and as part of the next flood. Returns how long that has lasted. */
+  async function drain(calmMs: number): Promise<number> {
+    const startMs = performance.now();
+    for (;;) {
+      const from = await sample(client, validators);
+      await loop.pause(SETTLE_MS);
+      const isCalm = phaseOf(from, await sample(client, validators)).finalityMs < 3 * calmMs;
+      if (isCalm || from.atMs - startMs > DEADLINE_MS) return from.atMs - startMs;
+    }
+  }
   try {
     let before = await measure();
-    const figures = [figure("calm: mean finality", before.finalityMs, "ms"), ...costFigures("calm", before)];
+    const figures = costFigures("calm", before);
     for (const [index, { name, isPaid, run }] of FLOODS.entries()) {
       const accounts = files.accounts.slice(PROBES.accounts + index * ACCOUNTS_PER_FLOOD).slice(0, ACCOUNTS_PER_FLOOD);
       const ending = new AbortController();
       const [sent, flooded] = await Promise.all([run({ ...target, accounts }, ending.signal), measure().finally(() => ending.abort())]);
+      const drainedMs = await drain(before.finalityMs);
       const after = await measure();
       const ratio = (2 * flooded.finalityMs) / (before.finalityMs + after.finalityMs);
       figures.push(
         figure(`${name}: finality over calm`, ratio, "×", isPaid ? undefined : "≤ 1.1"),
         figure(`${name}: sent`, (1_000 * sent) / (SETTLE_MS + ms), "per s"),
         ...costFigures(name, flooded),
+        figure(`${name}: calm again after`, drainedMs, "ms"),
       );
       before = after;
     }
@@ -165,7 +179,8 @@ function phaseOf(from: Sample, to: Sample): Phase {
   };
 }
 
-const costFigures = (name: string, { executedPerSecond, cpuPercent, readKibPerSecond }: Phase): Figure[] => [
+const costFigures = (name: string, { finalityMs, executedPerSecond, cpuPercent, readKibPerSecond }: Phase): Figure[] => [
+  figure(`${name}: mean finality`, finalityMs, "ms"),
   figure(`${name}: executed`, executedPerSecond, "tx/s"),
   figure(`${name}: a validator reads`, Number.isNaN(readKibPerSecond) ? null : readKibPerSecond, "KiB/s"),
   figure(`${name}: a validator's processor time`, Number.isNaN(cpuPercent) ? null : cpuPercent, "% of a core"),

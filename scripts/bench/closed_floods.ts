@@ -45,19 +45,11 @@ const DEADLINE_MS = 30_000;
 const SIGNATURE_OFFSET = 5;
 /** About as often as a stranger may gossip a batch. */
 const GOSSIP_PAUSE_MS = 25;
+/** One transfer of each nonce is executed and pays, and more of those would be the flood of valid transfers. */
+const NONCE_PAUSE_MS = 1_000;
 
 export const FLOODS: readonly Flood[] = [
   { name: "requests", isPaid: false, run: floodRequests },
-  { name: "conflicting transfers by gossip", isPaid: false, run: floodGossip },
-  { name: "sealed transfers", isPaid: true, run: floodSealed },
-  {
-    name: "valid transfers",
-    isPaid: true,
-    run(target, signal) {
-      const source = transfersOf(target);
-      return keepPosting(target, { count: BATCH, next: () => source.batch(0, BATCH), signal });
-    },
-  },
   {
     name: "forged transfers",
     isPaid: false,
@@ -66,6 +58,16 @@ export const FLOODS: readonly Flood[] = [
       for (const bytes of transactions) bytes.set(randomBytes(16), SIGNATURE_OFFSET + 32);
       const batch = transactionBatchCodec.encode(transactions);
       return keepPosting(target, { count: BATCH, next: () => batch, signal });
+    },
+  },
+  { name: "conflicting transfers by gossip", isPaid: false, run: floodGossip },
+  { name: "sealed transfers", isPaid: true, run: floodSealed },
+  {
+    name: "valid transfers",
+    isPaid: true,
+    run(target, signal) {
+      const source = transfersOf(target);
+      return keepPosting(target, { count: BATCH, next: () => source.batch(0, BATCH), signal });
     },
   },
 ];
@@ -135,9 +137,15 @@ async function floodGossip(target: FloodTarget, signal: AbortSignal): Promise<nu
   const sources = accounts.slice(1, 1 + BATCH).map(({ account: sink }) => transfersOf(target, { accounts: accounts.slice(0, 1), sink }));
   const network = await connectAsStranger(target);
   let sent = 0;
+  let batch = { untilMs: 0, transactions: [] as readonly Uint8Array[] };
   for (; !signal.aborted; await sleep(GOSSIP_PAUSE_MS)) {
     if (network.peers.length === 0) continue;
-    network.publishTransactions(sources.flatMap((source) => decoded(source.batch(0, 1))));
+    const atMs = performance.now();
+    if (atMs >= batch.untilMs)
+      batch = { untilMs: atMs + NONCE_PAUSE_MS, transactions: sources.flatMap((source) => decoded(source.batch(0, 1))) };
+    // In another order they are another message, which gossip does not drop as a duplicate.
+    const first = (sent / sources.length) % sources.length;
+    network.publishTransactions([...batch.transactions.slice(first), ...batch.transactions.slice(0, first)]);
     sent += sources.length;
   }
   await network.stop();

@@ -107,7 +107,7 @@ const OWN_BENCHES: readonly ComponentBench[] = [
     name: "hyperliquid",
     about: "what the gateway for Hyperliquid's API adds to an order, and whether it keeps up with 200 a second",
     relativeTo: "finalityPathUs",
-    run: async () => (await import("./hyperliquid_bench.ts")).benchHyperliquid({ pairs: 400, seconds: 10 }),
+    run: async () => (await import("./hyperliquid_bench.ts")).benchHyperliquid({ pairs: 2_000, seconds: 10 }),
   },
   {
     name: "browser",
