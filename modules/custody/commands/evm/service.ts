@@ -41,7 +41,10 @@ export async function runService(
   const signal = AbortSignal.any([stop, crashed.signal]);
   async function repeat(name: string, task: Service["tasks"][string]): Promise<void> {
     for (let loggedMs = -Infinity; !signal.aborted; await pause(intervalMs, signal)) {
-      const attempt = AbortSignal.any([signal, AbortSignal.timeout(ATTEMPT_MS_MAX)]);
+      // On Deno the timer of AbortSignal.timeout would keep a stopped service alive.
+      const late = new AbortController();
+      const timer = setTimeout(() => late.abort(new DOMException("The attempt took too long.", "TimeoutError")), ATTEMPT_MS_MAX);
+      const attempt = AbortSignal.any([signal, late.signal]);
       try {
         await task(attempt);
         if (failing.get(name) === true) log(`${name}: works again`);
@@ -54,6 +57,8 @@ export async function runService(
           loggedMs = performance.now();
         }
         failing.set(name, true);
+      } finally {
+        clearTimeout(timer);
       }
     }
   }
