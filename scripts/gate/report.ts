@@ -6,7 +6,8 @@ import type { Outcome } from "./run_job.ts";
 import { isRotated } from "./schedule.ts";
 
 const INDENT = "         ";
-const REPEATED_LINES_MAX = 12;
+/** Repeated from each end of a long failure: a test names its cause first, and a check that reports its progress names it last. */
+const REPEATED_LINES = 10;
 
 export function describeOutcome({ name, durationMs, passed, failed, skipped, failure }: Outcome): string {
   const [, kind = "", subject] = /^(\S+) (.*)/.exec(name) ?? [];
@@ -22,7 +23,9 @@ export function repeatFailures(outcomes: readonly Outcome[]): string[] {
   return outcomes.flatMap(({ name, failure }) => {
     if (failure === undefined) return [];
     const lines = failure.text.split("\n").filter((line) => !/^\s*(ok\b|$)/.test(line));
-    return [[`failed ${name}`, ...lines.slice(0, REPEATED_LINES_MAX), `alone: ${failure.command}`].join(`\n${INDENT}`)];
+    const omitted = lines.length - 2 * REPEATED_LINES;
+    const shown = omitted > 1 ? lines.toSpliced(REPEATED_LINES, omitted, `… ${omitted} more lines …`) : lines;
+    return [[`failed ${name}`, ...shown, `alone: ${failure.command}`].join(`\n${INDENT}`)];
   });
 }
 

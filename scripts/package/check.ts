@@ -40,7 +40,12 @@ export async function checkPackage(nodeVersion: string): Promise<void> {
   const run = (command: string, args: readonly string[], cwd = folder): void => {
     const isScript = command.endsWith(".js") || command.endsWith(".mjs");
     const [program, all] = isScript ? [node.executable, [command, ...args]] : [command, args];
-    execFileSync(program, all, { cwd, stdio: ["ignore", 2, 2], timeout: DEADLINE_MS, env: environment(folder) });
+    try {
+      execFileSync(program, all, { cwd, stdio: ["ignore", 2, 2], timeout: DEADLINE_MS, env: environment(folder) });
+    } catch (error) {
+      if (Object(error).code !== "ETIMEDOUT") throw error;
+      throw new Error(`${[command, ...args].join(" ")} was not done after ${DEADLINE_MS / 1_000} s`, { cause: error });
+    }
   };
   try {
     requireSmallPage(join(TARGET, "client", "dashboard", "built"));

@@ -8,7 +8,7 @@ import t from "tap";
 import { changedPaths, turnOf } from "../../../scripts/gate/checkout.ts";
 import { formatDurations, mergeDurations, parseDurations } from "../../../scripts/gate/durations.ts";
 import { openProgress } from "../../../scripts/gate/progress.ts";
-import { summaryOf } from "../../../scripts/gate/report.ts";
+import { repeatFailures, summaryOf } from "../../../scripts/gate/report.ts";
 import { describeSkips } from "../../../scripts/gate/skips.ts";
 
 const outcomeOf = (name, more = {}) => ({ name, durationMs: 1, passed: 1, failed: 0, skipped: 0, skips: [], ...more });
@@ -100,4 +100,16 @@ t.test("summaryOf: the last line counts the cases of both runtimes and the check
     "5 passed, 2 failed, 1 skipped",
   ]);
   t.equal(summaryOf(outcomes.slice(0, 1), { seconds: 2, idleCores: 0 }).at(-1), "1 passed, 0 failed");
+});
+
+t.test("repeatFailures: a short failure is repeated whole, and a long one keeps its beginning and its verdict", async (t) => {
+  const repeated = (count) => {
+    const text = Array.from({ length: count }, (_, index) => `line ${index + 1}`).join("\n");
+    const failures = repeatFailures([outcomeOf("check a"), outcomeOf("check b", { failed: 1, failure: { text, command: "b" } })]);
+    return failures.flatMap((failure) => failure.split(/\n */));
+  };
+  t.strictSame(repeated(2), ["failed check b", "line 1", "line 2", "alone: b"]);
+  const long = repeated(100);
+  t.strictSame(long.slice(10, 13), ["line 10", "… 80 more lines …", "line 91"]);
+  t.strictSame([long[1], ...long.slice(-2)], ["line 1", "line 100", "alone: b"]);
 });
