@@ -10,6 +10,8 @@ sealing: { perSecond: 10, mix: { valid: 1 } }
 workload: { clients: 4, perSecond: 40, mix: { transfer: 1 }, squatter: { accounts: 2, perSecond: 500 } }
 byzantine:
   - { validator: 3, strategy: justInTime }
-phases: { faultsMs: 15s, settleMsMax: 5m } # The squatter's last transfers need 240 more blocks.
+phases:
+  faultsMs: 1m # Several periods of the leaders' time budgets (LT3), also at five blocks a second.
+  settleMsMax: 5m # The squatter's last transfers need 240 more blocks.
 expect: pass
 expectSpeed: {}

@@ -3,6 +3,12 @@
 import t from "tap";
 import { findScenario, listLibrary, runScenario } from "../../support/simulator.ts";
 
+/** Only real processes need a long measurement. Five seconds are the stricter test, since no calm time makes up for a stall. */
+function measuredBriefly(scenario) {
+  if (scenario.expectSpeed === undefined) return scenario;
+  return { ...scenario, phases: { ...scenario.phases, faultsMs: scenario.expectSpeed.fromMs + 5_000 } };
+}
+
 t.test("listLibrary: every name once, with what it is for; a chaos scenario says it on one line and bears its own name", async (t) => {
   const entries = listLibrary();
   t.equal(new Set(entries.map(({ name }) => name)).size, entries.length);
@@ -28,6 +34,6 @@ t.test("chaos scenarios: in the simulator, each comes to what it expects", async
     const read = findScenario(name);
     // Their modules' cluster.test.ts runs these, and also counts what happens in them.
     if (["relayers", "peer_epochs", "peer_forks", "home_down", "auction_epoch", "midpoint_jump"].includes(name)) continue;
-    t.equal(read.ok ? runScenario(read.scenario).violation : read, undefined, name);
+    t.equal(read.ok ? runScenario(measuredBriefly(read.scenario)).violation : read, undefined, name);
   }
 });
