@@ -87,7 +87,7 @@ export const SHARE_UNITS_MIN = 1_000;
 /** X153: how often a backstop's share is halved before it gives up. */
 export const HALVINGS_MAX = 3;
 /** X154: the turns, one a second, in which a fund's discount becomes whole. */
-export const DISCOUNT_TURNS = 5;
+export const DISCOUNT_SECONDS = 5;
 
 /** X32. */
 export const IMPACT_UNITS = 10_000;
@@ -101,12 +101,12 @@ export const OVERDUE_SECONDS = 30;
 export const OVERDUE_EXTRA_PPM = 20_000;
 
 /** X162: the work of asking whether an order could trade, beside its account's valuation. */
-export const IMPACT_ASK_WORK = 8;
+export const IMPACT_CHECK_WORK = 8;
 
 /** X160: how often an account's losses are noted in one waiting time. */
-export const LOOKS_PER_WAIT = 4;
+export const LOSS_CHECKS_PER_WAIT = 4;
 /** X160: so many consecutive slots have their turns together, because neighbouring rows share most hashes of the state root. */
-export const TURN_SLOTS = 256;
+export const CHECKPOINT_SLOTS = 256;
 /** X160, X161: added to a value that stands in a field of revision 0, whose own values are smaller. */
 export const WAITING_TAG = 2 ** 52;
 
@@ -118,7 +118,7 @@ export const ALLOWANCE_REFILL_MS = 8 * 3_600_000;
 /** GW4: with events and the state root, the work of closing a position outside the book, of a top-up, a forced order and a call. */
 export const POSITION_WORK = 24;
 export const TOP_UP_WORK = 16;
-export const FORCED_WORK = 32;
+export const LIQUIDATION_WORK = 32;
 export const CALL_WORK = 8;
 /** X143: what the block is charged beyond the slot: for an order that begins or ends, for a new position, and for a taker's first
  *  trade beyond that of a spot market (X140). */

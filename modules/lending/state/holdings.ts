@@ -116,7 +116,8 @@ export function release(parts: Parts, { subaccount, market, lots }: Input<"relea
   const { pool } = account;
   const paidIn = removeLots(parts, account, listing, lots);
   const { collateral } = account;
-  if (margin.liveEquityOf(account) < margin.keptOf(account) + margin.debtNeedOf(margin.debtOf(account))) return "marginTooLow";
+  if (margin.eligibleEquityOf(account) < margin.withdrawalReserveOf(account) + margin.debtInitialMargin(margin.debtOf(account)))
+    return "marginTooLow";
   // Otherwise two holdings below the least value would keep each other locked.
   const least = Math.min(COLLATERAL_UNITS_MIN * pool.unit, lotsOf(account, listing) === 0 ? lots * listing.lotValue : Infinity);
   if (collateral !== undefined && margin.collateralValueOf(collateral, "lotValue") < least) return "collateralTooSmall";
@@ -126,7 +127,7 @@ export function release(parts: Parts, { subaccount, market, lots }: Input<"relea
   margin.changeHeld(store, pool, 0);
   pool.allowance -= paidIn - own;
   account.paidIn -= own;
-  margin.noteOutflow(store, account);
+  margin.checkLoss(store, account);
   context.bank.pay({ to: context.sender.id, ...amountOf(parts, listing, lots) });
   changeListing(parts, listing, { lots: listing.record.lots - lots });
   context.emit.released({ ...store.keyOf(account), market, lots });

@@ -154,9 +154,9 @@ function unsafeDebtorsOf({ store }: Parts): margin.Account[] {
   const { watch } = store;
   watch.refresh();
   return store
-    .accountsAt(watch.unsafe.slots())
+    .accountsAt(watch.belowMaintenance.slots())
     .filter((account) => margin.debtOf(account) > 0)
-    .map((account) => ({ account, rank: margin.rankOf(watch.equityAt(account.slot), watch.maintenanceAt(account.slot)) }))
+    .map((account) => ({ account, rank: margin.healthRankOf(watch.equityAt(account.slot), watch.maintenanceAt(account.slot)) }))
     .sort((left, right) => left.rank - right.rank || left.account.slot - right.account.slot)
     .map(({ account }) => account);
 }

@@ -77,7 +77,7 @@ export function previewPosition(state: MarginState, terms: PositionTerms): Posit
   // X70: a reduce-only order is cut to the position.
   const lots = terms.reduceOnly === true ? Math.min(order.lots, lotsMax) : order.lots;
   const after = accountAfter(state, { side, ticks: order.ticks, lots, isMarket: price === undefined });
-  const others = BigInt(health.maintenance) - keepOf(state, heldOf(state).size, contract.mark);
+  const others = BigInt(health.maintenance) - maintenanceMarginOf(state, heldOf(state).size, contract.mark);
   const liquidation = isPlain(health) ? liquidationMarkOf(state, { ...after, others }) : 0;
   return {
     ...order,
@@ -85,7 +85,7 @@ export function previewPosition(state: MarginState, terms: PositionTerms): Posit
     isCovered: terms.reduceOnly === true ? lotsMax > 0 : lots <= lotsMax,
     fee: formatGrains(market.quote, after.fee),
     position: formatSize(market, after.size),
-    initialMargin: formatGrains(market.quote, needOf(state, after.size)),
+    initialMargin: formatGrains(market.quote, initialMarginOf(state, after.size)),
     leverage: after.equity <= 0n ? undefined : formatSteps((100n * after.value) / after.equity, stepOfDecimals(2)),
     liquidationPrice: liquidation === 0 ? undefined : formatPrice(market, liquidation),
   };
@@ -116,12 +116,12 @@ export function lotsMaxOf(state: MarginState, terms: Omit<PositionTerms, "size" 
   // X35: open orders count as if all buys or all sells had filled.
   const worst = Math.max(size + buys, sells - size);
   const reach = side === "buy" ? size + buys : sells - size;
-  const others = BigInt(health.initial) - needOf(state, worst);
+  const others = BigInt(health.initial) - initialMarginOf(state, worst);
   const fits = (lots: number): boolean => {
-    if (reach + lots > worst && others + needOf(state, reach + lots) > BigInt(health.equity)) return false;
+    if (reach + lots > worst && others + initialMarginOf(state, reach + lots) > BigInt(health.equity)) return false;
     if (lots <= reducible) return true;
     const after = accountAfter(state, { side, ticks, lots, isMarket: price === undefined });
-    if (others + needOf(state, after.size) > after.equity) return false;
+    if (others + initialMarginOf(state, after.size) > after.equity) return false;
     return leverage === undefined || after.value * leverage.denominator <= after.equity * leverage.numerator;
   };
   return lastWhere(fits, { yes: 0, no: LOTS_MAX + 1 });
@@ -199,19 +199,20 @@ function marginOf({ market }: MarginState, given: Readonly<Record<"lots" | "mark
   return margin > least ? margin : least;
 }
 
-const needOf = (state: MarginState, lots: number): bigint =>
+const initialMarginOf = (state: MarginState, lots: number): bigint =>
   marginOf(state, { lots, mark: state.contract.mark, ppm: state.contract.currentInitialPpm }, POSITION_UNITS_MIN);
 
-const keepOf = (state: MarginState, lots: number, mark: number): bigint =>
+const maintenanceMarginOf = (state: MarginState, lots: number, mark: number): bigint =>
   marginOf(state, { lots, mark, ppm: state.contract.maintenancePpm }, POSITION_UNITS_MIN / 2n);
 
 /** The highest mark at which a long is below maintenance margin, or the lowest at which a short is. 0: there is none. */
 function liquidationMarkOf(state: MarginState, after: { readonly size: number; readonly equity: bigint; readonly others: bigint }): number {
   const { size, equity, others } = after;
-  const isUnsafeAt = (mark: number): boolean =>
-    equity + BigInt(size) * BigInt(mark - state.contract.mark) * BigInt(state.market.tickValue) < others + keepOf(state, size, mark);
+  const isLiquidatableAt = (mark: number): boolean =>
+    equity + BigInt(size) * BigInt(mark - state.contract.mark) * BigInt(state.market.tickValue) <
+    others + maintenanceMarginOf(state, size, mark);
   const ends = size > 0 ? { yes: 1, no: MARK_MAX } : { yes: MARK_MAX - 1, no: 0 };
-  return size === 0 || !isUnsafeAt(ends.yes) ? 0 : lastWhere(isUnsafeAt, ends);
+  return size === 0 || !isLiquidatableAt(ends.yes) ? 0 : lastWhere(isLiquidatableAt, ends);
 }
 
 /** Bisection: the number nearest to `no` for which the condition still holds. */

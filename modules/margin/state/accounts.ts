@@ -4,11 +4,11 @@ import type { AccountId } from "../../../types/ids.ts";
 import { POSITION_UNITS_MIN, SHARE_UNITS_MIN } from "../limits.ts";
 import { offersOf, offersWorkOf, strengthOf, strengthUnitsOf } from "./backstops.ts";
 import { addCash, addPaidIn, allowanceOf, amountOf, changeHeld, payIn } from "./bookings.ts";
-import { collateralValueOf, staleValueOf } from "./collateral.ts";
+import { collateralValueOf, ineligibleValueOf } from "./collateral.ts";
 import type { MarginError, Outcome } from "./context.ts";
 import { isDepositValid } from "./listing.ts";
 import { mulDivFloor } from "./numbers.ts";
-import { noteOutflow } from "./profits.ts";
+import { checkLoss } from "./profits.ts";
 import { type Account, MODE, type Pool, STATUS } from "./records.ts";
 import type { Store } from "./store.ts";
 import { debtOf, equityOf, grossValueOf, positionsInitialOf } from "./valuation.ts";
@@ -32,7 +32,7 @@ export function deposit(store: Store, input: { readonly subaccount: number; read
 export function withdraw(store: Store, account: Account, grains: number, safeAccount?: AccountId): Outcome {
   const { bank, emit, sender, markets } = store.context;
   const { pool } = account;
-  const refusal = whyNotReleased(account, grains);
+  const refusal = findWithdrawalError(account, grains);
   if (refusal !== undefined) return refusal;
   const own = Math.min(grains, account.paidIn);
   if (grains - own > allowanceOf(store, pool) || grains > pool.held) return "allowanceUsedUp";
@@ -42,7 +42,7 @@ export function withdraw(store: Store, account: Account, grains: number, safeAcc
   account.paidIn -= own;
   takeOut(store, account, grains);
   pool.allowance -= grains - own;
-  noteOutflow(store, account);
+  checkLoss(store, account);
   emit.withdrawn({ ...store.keyOf(account), asset: pool.asset, grains });
   return "ok";
 }
@@ -51,7 +51,7 @@ export function move(store: Store, account: Account, { to, grains }: { readonly 
   const slot = ownSlotOf(store, to);
   if (slot === account.slot) return "sameSubaccount";
   if (slot === 0) return "subaccountNotFound";
-  const target = whyNotReleased(account, grains) ?? openAccount(store, to, account.pool);
+  const target = findWithdrawalError(account, grains) ?? openAccount(store, to, account.pool);
   if (typeof target === "string") return target;
   store.context.markets.countOutflow(account.slot, account.pool.asset, grains);
   const own = Math.min(grains, account.paidIn);
@@ -59,7 +59,7 @@ export function move(store: Store, account: Account, { to, grains }: { readonly 
   account.paidIn -= own;
   takeOut(store, account, grains);
   addPaidIn(target, own);
-  noteOutflow(store, account);
+  checkLoss(store, account);
   store.context.emit.moved({ ...store.keyOf(account), to, grains });
   return "ok";
 }
@@ -122,7 +122,7 @@ export function withdrawableOf(store: Store, account: Account): number {
 export const ownSlotOf = ({ context }: Store, subaccount: number): number =>
   context.markets.findSubaccount(context.sender.words, 0, subaccount);
 
-export function whyNotReleased(account: Account, grains: number): MarginError | undefined {
+export function findWithdrawalError(account: Account, grains: number): MarginError | undefined {
   if (grains === 0) return "badAmount";
   if (hasUnknownMark(account)) return "indexNotValid";
   return grains > releasableOf(account) ? "marginTooLow" : undefined;
@@ -142,16 +142,16 @@ export function takeOut(store: Store, account: Account, grains: number): void {
 function releasableOf(account: Account): number {
   const { collateral, pool } = account;
   const equity = equityOf(account);
-  if (collateral === undefined) return Math.max(0, equity - keptOf(account));
+  if (collateral === undefined) return Math.max(0, equity - withdrawalReserveOf(account));
   const value = collateralValueOf(collateral, "lotValue");
-  const spare = value - staleValueOf(collateral) - keptOf(account);
+  const spare = value - ineligibleValueOf(collateral) - withdrawalReserveOf(account);
   // X109: a debt and its initial margin are eleven tenths of it.
   const debtMax = spare <= 0 ? spare : Math.min(mulDivFloor(spare, 10, 11), debtOf(account) + collateral.rules.creditOf(pool.asset));
   return Math.max(0, equity - value + debtMax);
 }
 
 /** X35: the equity that a withdrawal must leave for positions, orders and triggers. */
-export function keptOf(account: Account): number {
+export function withdrawalReserveOf(account: Account): number {
   const forTriggers = account.triggers.length * POSITION_UNITS_MIN * account.pool.unit;
   const forSeries = account.rules?.reserveOf(account) ?? 0;
   return Math.max(positionsInitialOf(account), Math.ceil(grossValueOf(account) / 10), forTriggers, forSeries);

@@ -9,12 +9,12 @@ import { isPaused, lotsForSale, notionalOf, type Parties, planFundSale, planTake
 import {
   equityOf,
   freeMarginOf,
+  initialMargin,
   initialPpmAt,
   isLarge,
   isOpenToTakeover,
-  maintenanceAfterForced,
+  maintenanceAfterLiquidation,
   maintenanceOf,
-  needOf,
   positionsMaintenanceOf,
   type Target,
   valuationWorkOf,
@@ -72,7 +72,7 @@ export class Backstops {
   }
 
   /** X45. */
-  relieveFund(contract: Contract): void {
+  buyFromFund(contract: Contract): void {
     const store = this.#store;
     const isDue = (): boolean => lotsForSale(store, contract) > 0;
     this.#ask(contract.pool, isDue, (taker, grains) => {
@@ -88,7 +88,7 @@ export class Backstops {
     });
   }
 
-  relieveAccount(target: Target): void {
+  takeOverAccount(target: Target): void {
     const { account } = target;
     const store = this.#store;
     const { work } = store.context;
@@ -117,7 +117,7 @@ export class Backstops {
     const { taker, account } = parties;
     work.charge(2 * valuationWorkOf(taker));
     let need = 0;
-    for (const { contract, size } of positions) need += needOf(contract, Math.abs(size));
+    for (const { contract, size } of positions) need += initialMargin(contract, Math.abs(size));
     if (account.rules !== undefined && taker.rules !== undefined) need = account.rules.initialOf(account, NO_LEGS, "withoutOrders");
     const value = notionalOf(positions);
     const neededPpm = parties.isOverdue ? restoringPpmOf(store, account, value) : PPM;
@@ -162,7 +162,7 @@ function relievingPerpetualsOf({ context }: Store, account: Account): Contract[]
   const perpetuals = account.positions.filter(({ contract, size }) => size !== 0 && contract.isActive && contract.rules === undefined);
   context.work.charge((perpetuals.length + 1) * valuationWorkOf(account));
   const maintenance = positionsMaintenanceOf(account);
-  return perpetuals.filter((position) => maintenanceAfterForced(position) < maintenance).map(({ contract }) => contract);
+  return perpetuals.filter((position) => maintenanceAfterLiquidation(position) < maintenance).map(({ contract }) => contract);
 }
 
 /** X153: those of these positions for which the taker has room, which goes to the largest. Small ones never get the second half of its

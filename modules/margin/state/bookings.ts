@@ -4,7 +4,7 @@ import { ALLOWANCE_REFILL_MS, COST_MAX } from "../limits.ts";
 import { mulDivFloor, WORD } from "./numbers.ts";
 import type { Account, Contract, Pool, Position, Trigger } from "./records.ts";
 import type { Store } from "./store.ts";
-import { owedOf } from "./valuation.ts";
+import { fundingOwedOf } from "./valuation.ts";
 
 /** Books one side of a trade: the account buys `lots` at `price`, or sells if they are negative. */
 export function changePosition(store: Store, account: Account, contract: Contract, lots: number, price: number): void {
@@ -36,7 +36,7 @@ export function changePosition(store: Store, account: Account, contract: Contrac
 function settleFunding(store: Store, position: Position): void {
   const { account, contract } = position;
   const { price } = contract;
-  const owed = owedOf(position, price);
+  const owed = fundingOwedOf(position, price);
   account.cash -= owed;
   store.imbalance += owed;
   position.fundingPaid = Math.max(-COST_MAX, Math.min(COST_MAX, position.fundingPaid + owed));

@@ -4,11 +4,11 @@ import { type Clearing, ORDER_FLAGS } from "../../markets/state/service.ts";
 import { NEW_POSITION_WORK, OPEN_LOTS_WORK, TAKER_WORK } from "../limits.ts";
 import { feeTiersOf } from "./fee_tiers.ts";
 import { Fills } from "./fills.ts";
-import { chooseForced, type ForcedQueues, sendForced } from "./liquidation.ts";
+import { type LiquidationQueues, selectForLiquidation, sendLiquidationOrder } from "./liquidation.ts";
 import { acceptedLots, addOpen, refusalOf } from "./orders.ts";
 import { type Account, type Contract, STATUS, type Trigger } from "./records.ts";
 import type { Store } from "./store.ts";
-import { chooseTriggers, fireTrigger } from "./triggers.ts";
+import { fireTrigger, selectTriggers } from "./triggers.ts";
 import { bandPpmOf, equityOf, valuationWorkOf } from "./valuation.ts";
 
 export function createClearing(store: Store): Clearing {
@@ -91,7 +91,7 @@ function isSound(store: Store, contracts: readonly Contract[]): boolean {
 
 /** The part of the clearing that sends orders. */
 function createSenders(store: Store, fills: Fills): Pick<Clearing, "beforeTrading" | "forcedOrders" | "triggeredOrders"> {
-  let forced: ForcedQueues = new Map();
+  let forced: LiquidationQueues = new Map();
   let fired: ReadonlyMap<number, readonly Trigger[]> = new Map();
   return {
     beforeTrading() {
@@ -99,16 +99,16 @@ function createSenders(store: Store, fills: Fills): Pick<Clearing, "beforeTradin
       forced = new Map();
       fired = new Map();
       store.sync();
-      store.noteActivity();
-      const chosen = chooseForced(store);
+      store.updateActivity();
+      const chosen = selectForLiquidation(store);
       checkStep(store, "the takeovers of backstops");
       forced = chosen;
-      fired = chooseTriggers(store);
+      fired = selectTriggers(store);
     },
     forcedOrders(market, send) {
       for (const slot of forced.get(market) ?? []) {
         store.sync();
-        sendForced(store, store.cleared(market) as Contract, slot, send);
+        sendLiquidationOrder(store, store.cleared(market) as Contract, slot, send);
       }
     },
     triggeredOrders(market, send) {

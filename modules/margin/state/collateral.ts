@@ -54,7 +54,7 @@ export function collateralValueOf({ holdings }: Collateral, prices: "lotValue" |
 }
 
 /** X110, BR13, X164: the part of its value that backs no new risk, because it is unknown or lies beyond the cap. */
-export function staleValueOf(collateral: Collateral): number {
+export function ineligibleValueOf(collateral: Collateral): number {
   let value = unknownValueOf(collateral);
   for (const { price, lots } of collateral.holdings)
     if (price.isLive && !price.isSuspended()) value += lots * (price.lotValue - price.withinCap());
@@ -76,8 +76,8 @@ export function suspendedValueOf({ holdings }: Collateral): number {
 }
 
 /** X109: the initial and the maintenance margin of a debt. */
-export const debtNeedOf = (debt: number): number => Math.ceil(debt / 10);
-export const debtKeepOf = (debt: number): number => Math.ceil(debt / 20);
+export const debtInitialMargin = (debt: number): number => Math.ceil(debt / 10);
+export const debtMaintenanceMargin = (debt: number): number => Math.ceil(debt / 20);
 
 /** The sum of the debts in each asset. The watch list keeps it, so it holds after `refresh`. */
 export class Debts {

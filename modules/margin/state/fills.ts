@@ -6,14 +6,24 @@ import type { Changes } from "../../../types/revisions.ts";
 import { CANCEL, isUnreserved, ORDER_FLAGS, type Trade } from "../../markets/state/service.ts";
 import { ratesAt } from "../wire/fee_tiers.ts";
 import { addCash, changePosition } from "./bookings.ts";
-import { type Collateral, collateralValueOf, debtNeedOf, staleValueOf } from "./collateral.ts";
+import { type Collateral, collateralValueOf, debtInitialMargin, ineligibleValueOf } from "./collateral.ts";
 import { isProductBelow, mulDivFloor, PPM } from "./numbers.ts";
 import { addOpen } from "./orders.ts";
-import { noteEquity } from "./profits.ts";
+import { checkLossAt } from "./profits.ts";
 import { type Account, type Contract, MODE, STATUS } from "./records.ts";
 import { NO_LEGS } from "./series.ts";
 import type { Store } from "./store.ts";
-import { capLotsOf, discountOf, equityOf, keepOf, lotsMaxOf, maintenanceOf, needOf, reducibleOf, valuationWorkOf } from "./valuation.ts";
+import {
+  capLotsOf,
+  discountOf,
+  equityOf,
+  initialMargin,
+  lotsMaxOf,
+  maintenanceMargin,
+  maintenanceOf,
+  reducibleOf,
+  valuationWorkOf,
+} from "./valuation.ts";
 
 const ONLY_REDUCES = ORDER_FLAGS.forced | ORDER_FLAGS.reduceOnly;
 /** A value of `Trade.taker` that is none of EVENT_TAKERS. */
@@ -118,8 +128,8 @@ export class Fills {
     const rules = account === seller.account ? (contract.rules ?? account.rules) : undefined;
     if (rules !== undefined && buyer.equity - buyer.fee - seller.fee < rules.initialOf(account, NO_LEGS, "withoutOrders"))
       return CANCEL.both;
-    if (!stands(first, contract, size, price, longs)) return first.cancel;
-    return stands(second, contract, size, price, longs) ? size : second.cancel;
+    if (!passesMarginTest(first, contract, size, price, longs)) return first.cancel;
+    return passesMarginTest(second, contract, size, price, longs) ? size : second.cancel;
   }
 
   fill(trade: Trade): void {
@@ -152,7 +162,7 @@ export class Fills {
     if (size > lotsMaxOf(contract) + side.reducible) return 0;
     side.fee = feeOf(side, contract, size, price, AUCTION);
     side.isAuction = true;
-    return stands(side, contract, size, price, contract.longs) ? size : 0;
+    return passesMarginTest(side, contract, size, price, contract.longs) ? size : 0;
   }
 
   #load(trade: Trade): Contract {
@@ -178,7 +188,7 @@ export class Fills {
     if (side.hasPosition) return size;
     // Only a triggered order comes without a position. Its counterparty may need one too.
     const { limits, context } = this.#store;
-    return this.#store.whyNoPositions(account, 1) === undefined && context.tables.positions.count + 2 <= limits.positionsMax ? size : 0;
+    return this.#store.findRoomError(account, 1) === undefined && context.tables.positions.count + 2 <= limits.positionsMax ? size : 0;
   }
 
   /** X91. */
@@ -204,7 +214,7 @@ export class Fills {
     changePosition(store, account, contract, side.isSell ? -size : size, price);
     addCash(store, account, -side.fee);
     store.journal.describe(account, "trade", side.fee);
-    noteEquity(store, account, side.equityAfter(contract, size, price));
+    checkLossAt(store, account, side.equityAfter(contract, size, price));
     if (!side.isForced || account.mode === MODE.fund) return;
     store.editPool(account.pool);
     account.pool.liquidated++;
@@ -231,7 +241,7 @@ function feeAt(side: Side, contract: Contract, size: number, price: number, take
 }
 
 /** X35: does the fill stand for this side? `longs` is the open interest after it. */
-function stands(side: Side, contract: Contract, size: number, price: number, longs: number): boolean {
+function passesMarginTest(side: Side, contract: Contract, size: number, price: number, longs: number): boolean {
   const { account, held } = side;
   let equity = side.equityAfter(contract, size, price) - side.fee;
   if (
@@ -246,21 +256,22 @@ function stands(side: Side, contract: Contract, size: number, price: number, lon
   if (rules !== undefined && !account.isFund) {
     const { isForced, isAuction } = side;
     const lots = side.isSell ? -size : size;
-    return rules.stands({ account, contract, lots, longs, price, equity: side.equity, equityAfter: equity, isForced, isAuction });
+    return rules.passesMarginTest({ account, contract, lots, longs, price, equity: side.equity, equityAfter: equity, isForced, isAuction });
   }
   if (side.isForced) return equity >= (account.mode === MODE.fund ? contract.perpetual.floor : 0);
   const after = held + (side.isSell ? -size : size);
-  let initial = needOf(contract, Math.abs(after), longs);
+  let initial = initialMargin(contract, Math.abs(after), longs);
   for (const position of account.positions) {
-    if (position.contract !== contract) initial += needOf(position.contract, Math.abs(position.size));
+    if (position.contract !== contract) initial += initialMargin(position.contract, Math.abs(position.size));
   }
   if (equity >= initial) return true;
   if (size > side.reducible || equity < 0) return false;
   // X151
-  const initialBefore = initial - needOf(contract, Math.abs(after), longs) + needOf(contract, Math.abs(held));
+  const initialBefore = initial - initialMargin(contract, Math.abs(after), longs) + initialMargin(contract, Math.abs(held));
   if (side.changes.fillsKeepInitial && isProductBelow(equity, initialBefore, side.equity, initial)) return false;
   const maintenance = maintenanceOf(account);
-  return !isProductBelow(equity, maintenance, side.equity, maintenance - keepOf(contract, held) + keepOf(contract, after));
+  const maintenanceAfter = maintenance - maintenanceMargin(contract, held) + maintenanceMargin(contract, after);
+  return !isProductBelow(equity, maintenance, side.equity, maintenanceAfter);
 }
 
 const closesNearMark = (side: Side, contract: Contract, size: number, price: number): boolean =>
@@ -280,5 +291,5 @@ function equityBesideDebt(side: Side, collateral: Collateral, equity: number): n
   const debt = Math.max(0, value - equity);
   const borrowed = Math.max(0, debt - Math.max(0, value - side.equity));
   if (debt > 0 && borrowed >= collateral.rules.creditOf(side.account.pool.asset)) return -1;
-  return equity - debtNeedOf(debt) - staleValueOf(collateral);
+  return equity - debtInitialMargin(debt) - ineligibleValueOf(collateral);
 }

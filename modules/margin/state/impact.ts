@@ -3,7 +3,7 @@
 import { ExpiryQueue } from "../../../ledger/bank/expiry_queue.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import type { RestingOrder } from "../../markets/state/service.ts";
-import { IMPACT_ASK_WORK } from "../limits.ts";
+import { IMPACT_CHECK_WORK } from "../limits.ts";
 import { Fills } from "./fills.ts";
 import type { Account, Contract } from "./records.ts";
 import type { Store } from "./store.ts";
@@ -69,7 +69,7 @@ export class ImpactReading {
     const least = this.#store.context.markets.parameters.orderUnitsMin * contract.pool.unit;
     if (order.size * price * contract.listing.tickValue < least || refused.has(subaccount)) return void idle.add(subaccount);
     const account = this.#store.accounts[subaccount] as Account;
-    walk.work -= IMPACT_ASK_WORK + valuationWorkOf(account);
+    walk.work -= IMPACT_CHECK_WORK + valuationWorkOf(account);
     const before = counted.get(subaccount) ?? 0;
     const wanted = before + Math.min(walk.missing, rested.size);
     this.#fills ??= new Fills(this.#store);
@@ -82,7 +82,7 @@ export class ImpactReading {
   }
 
   /** Once a side has run out of work. So the same orders, in whichever contract, cannot use up that of the next second. */
-  endIdleOrders(): void {
+  endFailedOrders(): void {
     if (!this.#hasRunOut) return;
     this.#store.flush();
     for (const { market, slots } of this.#idle)

@@ -4,7 +4,7 @@ import type { Undoable, UndoLog } from "../../../ledger/tables/undo_log.ts";
 import type { FillKind } from "../wire/history_routes.ts";
 import type { Booking, BookingJournal } from "../wire/journal.ts";
 import type { Account, Position } from "./records.ts";
-import { owedOf } from "./valuation.ts";
+import { fundingOwedOf } from "./valuation.ts";
 
 export class Journal implements BookingJournal, Undoable {
   readonly #undo: Pick<UndoLog, "saveAction">;
@@ -43,7 +43,7 @@ export class Journal implements BookingJournal, Undoable {
       profit: -lots * price * contract.listing.tickValue - Math.sign(size) * cost,
       fee: 0,
       payment: 0,
-      funding: owedOf(position, contract.price),
+      funding: fundingOwedOf(position, contract.price),
       sumWhole: position.whole,
       sumFraction: position.fraction,
     });

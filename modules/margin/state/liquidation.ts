@@ -2,7 +2,7 @@
  *  the forced orders when their markets trade. */
 
 import { ORDER_FLAGS, type SendOrder } from "../../markets/state/service.ts";
-import { FORCED_WORK, OVERDUE_SECONDS } from "../limits.ts";
+import { LIQUIDATION_WORK, OVERDUE_SECONDS } from "../limits.ts";
 import { Backstops } from "./backstops.ts";
 import { emitLiquidating } from "./events.ts";
 import { topUpLate } from "./losses.ts";
@@ -14,22 +14,22 @@ import { ageFund, fundDiscountOf } from "./takeovers.ts";
 import {
   discountOf,
   equityOf,
-  forcedSizeOf,
   hasActiveLots,
+  healthRankOf,
   isLarge,
-  keepOf,
-  maintenanceAfterForced,
+  liquidationSizeOf,
+  maintenanceAfterLiquidation,
+  maintenanceMargin,
   maintenanceOf,
   positionsMaintenanceOf,
-  rankOf,
   valuationWorkOf,
 } from "./valuation.ts";
 
 /** By market: the slots of the accounts that get a forced order in this block. */
-export type ForcedQueues = ReadonlyMap<number, readonly number[]>;
+export type LiquidationQueues = ReadonlyMap<number, readonly number[]>;
 
-/** Call `Store.noteActivity` first. */
-export function chooseForced(store: Store): ForcedQueues {
+/** Call `Store.updateActivity` first. */
+export function selectForLiquidation(store: Store): LiquidationQueues {
   const { work, changes } = store.context;
   const second = Math.floor(store.context.block.timeMs / 1_000);
   const queues = new Map<number, number[]>();
@@ -46,23 +46,23 @@ export function chooseForced(store: Store): ForcedQueues {
   };
   for (const contract of store.contracts) {
     const fund = store.fundOf(contract);
-    const hasTurn = fund.forcedSecond !== second && hasActiveLots(fund);
-    ageFund(store, fund, { hasTurn });
-    if (!hasTurn) continue;
+    const isSelected = fund.forcedSecond !== second && hasActiveLots(fund);
+    ageFund(store, fund, { isSelected });
+    if (!isSelected) continue;
     for (const { contract: held } of fund.positions.filter(({ size, contract: { isActive } }) => size !== 0 && isActive)) {
-      choose(fund).relieveFund(held);
+      choose(fund).buyFromFund(held);
       enqueue(held, fund);
     }
   }
-  for (const account of inTurn(store, second)) {
+  for (const account of selectionOrder(store, second)) {
     // X131: the others keep their turn in this second.
     if (!work.canStep) break;
-    work.charge(FORCED_WORK + (account.rules === undefined ? 0 : account.positions.length * valuationWorkOf(account)));
+    work.charge(LIQUIDATION_WORK + (account.rules === undefined ? 0 : account.positions.length * valuationWorkOf(account)));
     const isOverdue = changes.overdueTakeovers && account.rules !== undefined && second - account.chosenSecond <= OVERDUE_SECONDS;
     const line = choose(account);
     topUpLate(store, account);
-    line.relieveAccount({ account, isOverdue });
-    const contract = isUnsafe(account) ? (account.rules === undefined ? largestOf : mostRelievingOf)(account) : undefined;
+    line.takeOverAccount({ account, isOverdue });
+    const contract = isBelowMaintenance(account) ? (account.rules === undefined ? largestOf : mostRelievingOf)(account) : undefined;
     if (contract !== undefined) enqueue(contract, account);
   }
   return queues;
@@ -70,20 +70,20 @@ export function chooseForced(store: Store): ForcedQueues {
 
 /** The accounts that get a turn in this block, as far as its work goes. X155: large ones have half of the work first, the one that has waited
  *  longest ahead, and then what the others leave. */
-function* inTurn(store: Store, second: number): Generator<Account> {
+function* selectionOrder(store: Store, second: number): Generator<Account> {
   const { watch, limits, accounts } = store;
   const { work, changes } = store.context;
   const isWaiting = (slot: number): boolean => watch.forcedSecondAt(slot) !== second;
-  if (!changes.liquidationTurns) return yield* lowestOf(store, limits.forcedMax, isWaiting).accounts;
+  if (!changes.liquidationTurns) return yield* leastHealthyOf(store, limits.forcedMax, isWaiting).accounts;
   const large: Account[] = [];
-  const { accounts: small } = lowestOf(store, limits.forcedMax, (slot) => {
+  const { accounts: small } = leastHealthyOf(store, limits.forcedMax, (slot) => {
     if (!isWaiting(slot)) return false;
     const account = accounts[slot] as Account;
     if (!isLarge(account)) return true;
     if (watch.hasActiveLots(slot)) large.push(account);
     return false;
   });
-  const rankAt = ({ slot }: Account): number => rankOf(watch.equityAt(slot), watch.maintenanceAt(slot));
+  const rankAt = ({ slot }: Account): number => healthRankOf(watch.equityAt(slot), watch.maintenanceAt(slot));
   large.sort((left, right) => left.chosenSecond - right.chosenSecond || rankAt(left) - rankAt(right) || left.slot - right.slot);
   large.splice(limits.forcedMax);
   const half = Math.floor(work.left / 2);
@@ -95,27 +95,28 @@ function* inTurn(store: Store, second: number): Generator<Account> {
 
 /** Of the accounts below maintenance margin that have lots in an active contract and that `isMeant` accepts: how many there are, and the
  *  first by rank and slot. */
-export function lowestOf(store: Store, count: number, isMeant: (slot: number) => boolean): { total: number; accounts: Account[] } {
+export function leastHealthyOf(store: Store, count: number, isMeant: (slot: number) => boolean): { total: number; accounts: Account[] } {
   const { watch } = store;
   watch.refresh();
-  const slots = watch.unsafe.slots();
+  const slots = watch.belowMaintenance.slots();
   const keys = new Float64Array(slots.length);
   let total = 0;
   for (let index = 0; index < slots.length; index++) {
     const slot = slots[index] as number;
-    if (isMeant(slot) && watch.hasActiveLots(slot)) keys[total++] = rankOf(watch.equityAt(slot), watch.maintenanceAt(slot)) * SLOTS + slot;
+    if (isMeant(slot) && watch.hasActiveLots(slot))
+      keys[total++] = healthRankOf(watch.equityAt(slot), watch.maintenanceAt(slot)) * SLOTS + slot;
   }
   return { total, accounts: store.accountsAt(smallest(keys.subarray(0, total), count).map((key) => key % SLOTS)) };
 }
 
-export function sendForced(store: Store, contract: Contract, slot: number, send: SendOrder): void {
+export function sendLiquidationOrder(store: Store, contract: Contract, slot: number, send: SendOrder): void {
   const account = store.accounts[slot] as Account;
   const held = account.positionIn(contract)?.size ?? 0;
   const isFund = account.mode === MODE.fund;
-  if (held === 0 || !(isFund || isUnsafe(account))) return;
+  if (held === 0 || !(isFund || isBelowMaintenance(account))) return;
   const { market, price, listing } = contract;
   const lots = Math.abs(held);
-  const size = forcedSizeOf(contract, lots);
+  const size = liquidationSizeOf(contract, lots);
   const spare = Math.max(0, equityOf(account) - (isFund ? contract.perpetual.floor : 0));
   const discount = isFund ? fundDiscountOf(store, contract) : discountOf(contract);
   const limit = price.mark - Math.sign(held) * Math.min(discount, Math.floor(spare / (lots * listing.tickValue)));
@@ -130,7 +131,7 @@ function mostRelievingOf(account: Account): Contract | undefined {
   for (const position of account.positions) {
     const { contract, size } = position;
     if (size === 0 || !contract.isActive || contract.isOption) continue;
-    const maintenance = maintenanceAfterForced(position);
+    const maintenance = maintenanceAfterLiquidation(position);
     if (maintenance >= least) continue;
     least = maintenance;
     chosen = contract;
@@ -138,14 +139,14 @@ function mostRelievingOf(account: Account): Contract | undefined {
   return chosen;
 }
 
-const isUnsafe = (account: Account): boolean => equityOf(account) < maintenanceOf(account);
+const isBelowMaintenance = (account: Account): boolean => equityOf(account) < maintenanceOf(account);
 
 /** The active contract in which the account needs the most maintenance margin. */
 function largestOf({ positions }: Account): Contract | undefined {
   let largest: Contract | undefined;
   let most = 0;
   for (const { contract, size } of positions) {
-    const maintenance = contract.isActive ? keepOf(contract, size) : 0;
+    const maintenance = contract.isActive ? maintenanceMargin(contract, size) : 0;
     if (maintenance <= most) continue;
     most = maintenance;
     largest = contract;

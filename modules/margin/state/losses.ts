@@ -9,12 +9,12 @@ import { collateralValueOf } from "./collateral.ts";
 import { emitClosed } from "./events.ts";
 import { mulDivFloor, smallest } from "./numbers.ts";
 import { takeDeleveraging } from "./passes.ts";
-import { noteEquity } from "./profits.ts";
+import { checkLossAt } from "./profits.ts";
 import { type Account, type Contract, type Position, STATUS } from "./records.ts";
 import { SLOTS, type SlotSet } from "./slot_set.ts";
 import type { Store } from "./store.ts";
 import { ageFund } from "./takeovers.ts";
-import { equityOf, rankOf, watchedEquityOf, worthOf } from "./valuation.ts";
+import { equityOf, healthRankOf, positionValueOf, watchedEquityOf } from "./valuation.ts";
 
 /** Ranks beyond h = ±1,024 are equal, which keeps a key exact. */
 const RANK_MAX = 2 ** 20;
@@ -53,7 +53,7 @@ export function absorbLosses(store: Store, contracts: readonly Contract[]): bool
         continue;
       }
       const position = fund.positionIn(contract) as Position;
-      if (position.size === 0 || fund.cash + worthOf(position, contract.watched) >= contract.floor) continue;
+      if (position.size === 0 || fund.cash + positionValueOf(position, contract.watched) >= contract.floor) continue;
       deleverage(store, position, Math.max(0, equityOf(fund) - contract.floor), cuts);
       isStable = false;
     }
@@ -76,7 +76,7 @@ function dueOf(store: Store, set: SlotSet, count: number): Account[] {
   if (!context.changes.boundedTrading) return store.accountsAt(set.slots());
   const keys = Float64Array.from(set.slots(), (slot) => {
     const equity = watch.equityAt(slot);
-    const rank = Math.sign(equity) * Math.min(RANK_MAX, rankOf(Math.abs(equity), Math.max(1, watch.maintenanceAt(slot))));
+    const rank = Math.sign(equity) * Math.min(RANK_MAX, healthRankOf(Math.abs(equity), Math.max(1, watch.maintenanceAt(slot))));
     return (RANK_MAX + rank) * SLOTS + slot;
   });
   return store.accountsAt(smallest(keys, count).map((key) => key % SLOTS));
@@ -115,10 +115,10 @@ function passToFunds(store: Store, account: Account): void {
   const losses = positions.map(lossOf);
   const loss = sumOf(losses);
   passToLenders(account, loss);
-  noteEquity(store, account, 0);
+  checkLossAt(store, account, 0);
   if (positions.length === 0) return;
   // X154: the fund may have sold since its aged notional was last lowered.
-  for (const { contract } of positions) ageFund(store, store.fundOf(contract), { hasTurn: false });
+  for (const { contract } of positions) ageFund(store, store.fundOf(contract), { isSelected: false });
   const equity = equityOf(account);
   const parts = losses.map((each) => (loss === 0 ? 0 : mulDivFloor(equity, each, loss)));
   const largest = losses.indexOf(Math.max(...losses));
@@ -157,7 +157,7 @@ export function endOrders(store: Store, { slot }: Account): void {
 }
 
 const lossOf = (position: Position): number =>
-  Math.max(0, worthOf(position, position.contract.price) - worthOf(position, position.contract.watched));
+  Math.max(0, positionValueOf(position, position.contract.price) - positionValueOf(position, position.contract.watched));
 
 /** X99: X46 for a fund that holds series. Returns whether it had anything to close. */
 function deleveragePortfolio(store: Store, fund: Account, floor: number, cuts: Cuts): boolean {
@@ -213,7 +213,7 @@ type Cut = { readonly holders: readonly Account[]; readonly shares: ArrayLike<nu
 function cutByRank(store: Store, contract: Contract, { held, countMax }: Cutting): Cut {
   const keys: number[] = [];
   for (const position of contract.holders)
-    if (position.size * held < 0) keys.push((RETURN_MAX - returnOf(position)) * SLOTS + position.account.slot);
+    if (position.size * held < 0) keys.push((RETURN_MAX - deleveragingScoreOf(position)) * SLOTS + position.account.slot);
   const [holders, shares]: [Account[], number[]] = [[], []];
   let missing = Math.abs(held);
   for (const key of smallest(keys, countMax)) {
@@ -229,7 +229,7 @@ function cutByRank(store: Store, contract: Contract, { held, countMax }: Cutting
 
 /** Profit at the new mark over the account's equity, which is the rate of profit times the leverage. A trade with a friend can raise the
  *  cost, so the gain of this move is the least that counts. */
-function returnOf({ account, contract: { price, watched }, size, cost }: Position): number {
+function deleveragingScoreOf({ account, contract: { price, watched }, size, cost }: Position): number {
   const profit = Math.max(0, size * watched.lotValue - Math.sign(size) * cost, size * (watched.lotValue - price.lotValue));
   return Math.min(RETURN_MAX, mulDivFloor(profit, RETURN_SCALE, Math.max(1, equityOf(account))));
 }

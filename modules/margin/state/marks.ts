@@ -11,7 +11,7 @@ import { ImpactReading } from "./impact.ts";
 import { absorbLosses, endOrders } from "./losses.ts";
 import { mulDivFloor } from "./numbers.ts";
 import { valuingWorkOf } from "./passes.ts";
-import { takeTurns } from "./profits.ts";
+import { runCheckpoints } from "./profits.ts";
 import { type Account, type Contract, type Pool, type Price, STATUS } from "./records.ts";
 import type { Store } from "./store.ts";
 import { equityOf } from "./valuation.ts";
@@ -33,7 +33,7 @@ export function advanceSecond(store: Store): void {
   const second = Math.floor(block.timeMs / 1_000);
   const clock = store.clock();
   if (second <= clock.second && !clock.isWaiting) return;
-  takeTurns(store, { last: clock.second, second });
+  runCheckpoints(store, { last: clock.second, second });
   const lastMs = 1_000 * clock.second;
   const contracts = store.contracts.filter(({ status }) => status !== STATUS.settling);
   for (const contract of contracts) {
@@ -57,11 +57,11 @@ export function advanceSecond(store: Store): void {
     store.series.rules?.endSecond();
     store.collateral?.endSecond();
   }
-  for (let due = Math.max(clock.second, second - GAP_MS / 1_000) + 1; due <= second; due++) settleIdle(store, due);
+  for (let due = Math.max(clock.second, second - GAP_MS / 1_000) + 1; due <= second; due++) settleDailyFunding(store, due);
   const isWaiting = [...results.values()].some((result) => result === "waiting" || result === "deferred");
   tables.clock.put({}, { ...clock, second, isWaiting });
-  cancelOrdersOfUnsafe(store);
-  impact.endIdleOrders();
+  cancelOrdersOfLiquidatable(store);
+  impact.endFailedOrders();
 }
 
 /** X45: three quarters. */
@@ -153,7 +153,7 @@ function watchPresentPrices({ contracts, series, collateral, watch }: Store): vo
 }
 
 /** X90: settles the funding of the accounts whose turn this second is. */
-function settleIdle(store: Store, second: number): void {
+function settleDailyFunding(store: Store, second: number): void {
   const { accounts, limits } = store;
   for (let slot = second % limits.settlingSeconds; slot < accounts.length; slot += limits.settlingSeconds) {
     for (const { account, contract, size } of accounts[slot]?.positions ?? []) {
@@ -163,11 +163,11 @@ function settleIdle(store: Store, second: number): void {
 }
 
 /** X43. */
-function cancelOrdersOfUnsafe(store: Store): void {
+function cancelOrdersOfLiquidatable(store: Store): void {
   const { watch, context } = store;
-  store.noteActivity();
+  store.updateActivity();
   watch.refresh();
-  for (const slot of watch.unsafe.slots()) {
+  for (const slot of watch.belowMaintenance.slots()) {
     if (context.markets.openOrderCount(slot) === 0 || !watch.hasActiveLots(slot)) continue;
     const account = store.accounts[slot] as Account;
     if (account.positions.some(({ hasOrders }) => hasOrders)) endOrders(store, account);

@@ -145,7 +145,7 @@ function triggerOf(store: Store, { subaccount, market, id }: Input<"cancelTrigge
 function fundSaleOf(store: Store, input: Input<"takeFromFund">): FundSale | MarginError {
   const found = withContract(settled(store, authorized(store, input, AGENT_RIGHTS.trade)), store.cleared(input.market));
   if (typeof found === "string") return found;
-  store.noteActivity();
+  store.updateActivity();
   if (!found.contract.isActive) return "contractNotActive";
   return input.size === 0 ? "badAmount" : planFundSale(store, found.account, found.contract, input.size);
 }
@@ -158,6 +158,6 @@ function takeoverOf(store: Store, taker: Account | MarginError, { owner, target,
   if (sharePpm < 1 || sharePpm > WHOLE_SHARE_PPM) return "badShare";
   const account = store.accounts[store.context.markets.subaccountOf(owner, target)];
   if (account === undefined || account.mode === MODE.fund) return "notOpenToTakeover";
-  store.noteActivity();
+  store.updateActivity();
   return planTakeover(store, { taker, account }, sharePpm);
 }

@@ -3,11 +3,11 @@
 import { MARKET_CODES } from "../../../types/markets/codes.ts";
 import { ORDER_FLAGS } from "../../markets/state/service.ts";
 import { POSITION_UNITS_MIN } from "../limits.ts";
-import { debtNeedOf } from "./collateral.ts";
+import { debtInitialMargin } from "./collateral.ts";
 import { mulDivFloor, PPM } from "./numbers.ts";
 import { type Account, type Contract, type Position, STATUS } from "./records.ts";
 import type { Store } from "./store.ts";
-import { debtOf, initialOf, initialPpmAt, lotsMaxOf, needOf, orderEquityOf, reducibleOf, worstOf } from "./valuation.ts";
+import { debtOf, initialMargin, initialOf, initialPpmAt, lotsMaxOf, orderEquityOf, reducibleOf, worstCaseLots } from "./valuation.ts";
 
 /** X67, X93: 0, or the code of the markets that refuses an order whatever its size. */
 export function refusalOf(account: Account, contract: Contract, flags: number, price: number): number {
@@ -26,7 +26,7 @@ export function acceptedLots(store: Store, account: Account, contract: Contract,
     if ((position?.reducers ?? 0) >= store.limits.reducersMax) return -MARKET_CODES.tooManyOrders;
     return Math.min(size, reducibleOf(held, isSell));
   }
-  if (position === undefined && store.whyNoPositions(account, 1) !== undefined) {
+  if (position === undefined && store.findRoomError(account, 1) !== undefined) {
     const isFull = store.context.tables.positions.count >= store.limits.positionsMax;
     return isQuote ? 0 : -(isFull ? MARKET_CODES.noRoom : MARKET_CODES.tooManyOrders);
   }
@@ -46,23 +46,23 @@ export function acceptedLots(store: Store, account: Account, contract: Contract,
 
 /** The largest position in this contract, up to `wanted` lots, whose margin the account has beside that of its other positions. */
 function coveredLots(account: Account, contract: Contract, wanted: number): number {
-  const spare = spareBeside(account, contract);
+  const spare = marginAvailableFor(account, contract);
   const lots = Math.min(wanted, lotsMaxOf(contract));
-  if (needOf(contract, lots) <= spare) return lots;
+  if (initialMargin(contract, lots) <= spare) return lots;
   if (spare < POSITION_UNITS_MIN * contract.pool.unit) return 0;
   return Math.floor(mulDivFloor(spare, PPM, initialPpmAt(contract, contract.longs)) / contract.price.lotValue);
 }
 
-function spareBeside(account: Account, contract: Contract): number {
+function marginAvailableFor(account: Account, contract: Contract): number {
   let spare = orderEquityOf(account);
   if (account.rules !== undefined) {
     const own = account.positionIn(contract);
-    return spare - initialOf(account) + (own === undefined ? 0 : needOf(contract, worstOf(own)));
+    return spare - initialOf(account) + (own === undefined ? 0 : initialMargin(contract, worstCaseLots(own)));
   }
   for (const position of account.positions) {
-    if (position.contract !== contract) spare -= needOf(position.contract, worstOf(position));
+    if (position.contract !== contract) spare -= initialMargin(position.contract, worstCaseLots(position));
   }
-  return spare - debtNeedOf(debtOf(account));
+  return spare - debtInitialMargin(debtOf(account));
 }
 
 /** Adds open lots and whole orders to a position that is being edited. Both are negative where they end. */

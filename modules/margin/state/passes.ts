@@ -45,5 +45,5 @@ export function takeDeleveraging(
 /** Of what every block ranks: the accounts below maintenance margin (X43), and the triggers (X70). */
 export function rankingWorkOf({ context: { tables }, watch }: Store): number {
   watch.refresh();
-  return RANKED_WORK * watch.unsafe.size + TRIGGER_WORK * tables.triggers.count;
+  return RANKED_WORK * watch.belowMaintenance.size + TRIGGER_WORK * tables.triggers.count;
 }

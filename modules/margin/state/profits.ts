@@ -2,7 +2,7 @@
  *
  *  An account has two amounts. `paidIn` can leave, and `waiting` is added to it at the account's next turn. Neither outlives a loss. */
 
-import { LOOKS_PER_WAIT, TURN_SLOTS, WAITING_TAG } from "../limits.ts";
+import { CHECKPOINT_SLOTS, LOSS_CHECKS_PER_WAIT, WAITING_TAG } from "../limits.ts";
 import { PROFIT_TERMS, PROFIT_WAIT_SECONDS } from "../wire/contracts.ts";
 import { addPaidIn } from "./bookings.ts";
 import type { Outcome } from "./context.ts";
@@ -61,7 +61,7 @@ export function freezeProfits(store: Store, seconds: number): Outcome {
 }
 
 /** Lowers both amounts to what the account still has, `waiting` first. */
-export function noteEquity(store: Store, account: Account, equity: number): void {
+export function checkLossAt(store: Store, account: Account, equity: number): void {
   const own = ownEquityOf(account, equity);
   const { paidIn, waiting } = account;
   if (own >= paidIn + waiting || !store.context.changes.profitWaits) return;
@@ -71,20 +71,20 @@ export function noteEquity(store: Store, account: Account, equity: number): void
 }
 
 /** Call when money has left an account in another way than by a fill. */
-export const noteOutflow = (store: Store, account: Account): void => noteEquity(store, account, equityOf(account));
+export const checkLoss = (store: Store, account: Account): void => checkLossAt(store, account, equityOf(account));
 
 /** The looks and turns of the seconds after `last`, up to `second`. Call it before the marks move: those of a gap see its prices. */
-export function takeTurns(store: Store, { last, second }: { readonly last: number; readonly second: number }): void {
+export function runCheckpoints(store: Store, { last, second }: { readonly last: number; readonly second: number }): void {
   if (!store.context.changes.profitWaits) return;
   const { accounts } = store;
   const { waitSeconds, frozenUntilMs } = profitTermsOf(store);
-  const lookSeconds = waitSeconds / LOOKS_PER_WAIT;
+  const lookSeconds = waitSeconds / LOSS_CHECKS_PER_WAIT;
   for (let due = Math.max(last, second - 2 * waitSeconds) + 1; due <= second; due++) {
-    for (let group = due % lookSeconds; group * TURN_SLOTS < accounts.length; group += lookSeconds) {
-      for (const account of accounts.slice(group * TURN_SLOTS, (group + 1) * TURN_SLOTS)) {
+    for (let group = due % lookSeconds; group * CHECKPOINT_SLOTS < accounts.length; group += lookSeconds) {
+      for (const account of accounts.slice(group * CHECKPOINT_SLOTS, (group + 1) * CHECKPOINT_SLOTS)) {
         if (account === undefined || account.isFund || account.isVault) continue;
-        if ((due - group) % waitSeconds === 0) takeTurn(store, account, 1_000 * due < frozenUntilMs);
-        else noteOutflow(store, account);
+        if ((due - group) % waitSeconds === 0) checkpoint(store, account, 1_000 * due < frozenUntilMs);
+        else checkLoss(store, account);
       }
     }
   }
@@ -94,7 +94,7 @@ export function takeTurns(store: Store, { last, second }: { readonly last: numbe
 export function releasesOf(store: Store, account: Account): { grains: number; atMs: number }[] {
   if (!store.context.changes.profitWaits || account.isFund || account.isVault) return [];
   const { waitSeconds, frozenUntilMs } = profitTermsOf(store);
-  const group = Math.floor(account.slot / TURN_SLOTS);
+  const group = Math.floor(account.slot / CHECKPOINT_SLOTS);
   const turnFrom = (second: number): number => 1_000 * (second + ((group + waitSeconds - (second % waitSeconds)) % waitSeconds));
   const nextMs = turnFrom(store.clock().second + 1);
   const profit = Math.max(0, ownEquityOf(account, equityOf(account)) - account.paidIn);
@@ -106,7 +106,7 @@ export function releasesOf(store: Store, account: Account): { grains: number; at
   ].filter(({ grains }) => grains > 0);
 }
 
-function takeTurn(store: Store, account: Account, isFrozen: boolean): void {
+function checkpoint(store: Store, account: Account, isFrozen: boolean): void {
   // X161: a wrong index of collateral must not raise what a loan can take out.
   const risen = isFrozen ? 0 : (account.collateral?.rules.revalue(account.slot) ?? 0);
   if (risen !== 0) addPaidIn(account, risen);

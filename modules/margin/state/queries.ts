@@ -9,10 +9,10 @@ import { DISTANCE_BANDS_PPM, LISTED_ACCOUNTS_MAX, splitLimit } from "../wire/con
 import { withdrawableOf } from "./accounts.ts";
 import { offersOf, strengthUnitsOf } from "./backstops.ts";
 import { allowanceOf } from "./bookings.ts";
-import { collateralValueOf, debtKeepOf } from "./collateral.ts";
+import { collateralValueOf, debtMaintenanceMargin } from "./collateral.ts";
 import { feeTiersOf } from "./fee_tiers.ts";
 import { fundingSumOf } from "./funding.ts";
-import { lowestOf } from "./liquidation.ts";
+import { leastHealthyOf } from "./liquidation.ts";
 import { PPM } from "./numbers.ts";
 import { profitTermsOf, releasesOf } from "./profits.ts";
 import { type Account, type Contract, MODE, type Position } from "./records.ts";
@@ -28,7 +28,7 @@ export function createQueries(store: Store): Queries {
     <I, O>(query: (input: I) => O) =>
     (input: I): O => {
       store.sync();
-      store.noteActivity();
+      store.updateActivity();
       return query(input);
     };
   return {
@@ -50,7 +50,7 @@ export function createQueries(store: Store): Queries {
     takeovers: synced(({ count }) => {
       const { watch } = store;
       const isOpen = (slot: number): boolean => 3 * watch.equityAt(slot) < 2 * watch.maintenanceAt(slot);
-      const { total, accounts } = lowestOf(store, Math.min(count, LISTED_ACCOUNTS_MAX), isOpen);
+      const { total, accounts } = leastHealthyOf(store, Math.min(count, LISTED_ACCOUNTS_MAX), isOpen);
       return { total, accounts: accounts.map((account) => riskView(store, account)) };
     }),
     backstops: synced(() => ({
@@ -133,7 +133,7 @@ function positionView(position: Position): Output<"health">["positions"][number]
   const { contract, size, cost, buys, sells } = position;
   const { market, price } = contract;
   // Adding 0 turns -0 into 0.
-  const fundingOwed = valuation.owedOf(position, price) + 0;
+  const fundingOwed = valuation.fundingOwedOf(position, price) + 0;
   const profit = size * price.lotValue - Math.sign(size) * cost + 0;
   const fundingPaid = position.fundingPaid + fundingOwed;
   return {
@@ -153,21 +153,21 @@ function positionView(position: Position): Output<"health">["positions"][number]
 /** The highest mark at which a long is below maintenance margin, or the lowest at which a short is. */
 function liquidationPriceOf({ account, contract, size }: Position): number {
   if (size === 0 || account.mode === MODE.fund || account.rules !== undefined) return 0;
-  const others = valuation.positionsMaintenanceOf(account) - valuation.keepOf(contract, size);
+  const others = valuation.positionsMaintenanceOf(account) - valuation.maintenanceMargin(contract, size);
   const rest = valuation.equityOf(account) - size * contract.price.lotValue;
   const posted = account.collateral && collateralValueOf(account.collateral, "lotValue");
-  const isUnsafeAt = (mark: number): boolean => {
+  const isLiquidatableAt = (mark: number): boolean => {
     const lotValue = mark * contract.listing.tickValue;
     const equity = rest + size * lotValue;
     // X109: the loss becomes a debt, which needs margin too.
     const debt = posted === undefined ? 0 : Math.max(0, posted - equity);
-    return equity < others + valuation.keepOf(contract, size, lotValue) + debtKeepOf(debt);
+    return equity < others + valuation.maintenanceMargin(contract, size, lotValue) + debtMaintenanceMargin(debt);
   };
   let [unsafe, safe] = size > 0 ? [1, MARK_MAX] : [MARK_MAX - 1, 0];
-  if (!isUnsafeAt(unsafe)) return 0;
+  if (!isLiquidatableAt(unsafe)) return 0;
   while (Math.abs(safe - unsafe) > 1) {
     const middle = Math.floor((safe + unsafe) / 2);
-    if (isUnsafeAt(middle)) unsafe = middle;
+    if (isLiquidatableAt(middle)) unsafe = middle;
     else safe = middle;
   }
   return unsafe;

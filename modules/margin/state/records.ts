@@ -114,7 +114,7 @@ export class Contract implements Row {
   watched = NO_PRICE;
   /** X158: whether a series is stale although the index, which is valid, is all that its mark needs. */
   isMarkedByIndex?(timeMs: number): boolean;
-  /** Set by `Store.noteActivity`: it is live, or stale as in X158, and its market is open. */
+  /** Set by `Store.updateActivity`: it is live, or stale as in X158, and its market is open. */
   isActive = false;
   /** X70: no trigger fires at a mark strictly between these. */
   quietAbove = 0;
@@ -388,12 +388,12 @@ export interface SeriesRules {
   /** The equity that a withdrawal must leave, beside the margin. */
   reserveOf(account: Account): number;
   /** Why an account without series cannot begin to hold one. */
-  whyNotHeld(account: Account): "noRoom" | "marginTooLow" | undefined;
+  findPortfolioError(account: Account): "noRoom" | "marginTooLow" | undefined;
 
   /** 0, or the code of the markets that refuses an order in a series whatever its size. */
   refusalOf(account: Account, series: Contract, flags: number, price: number): number;
   /** The lots of an order that margin covers. Undefined: X35 decides, as for a perpetual. */
   coveredLots(account: Account, contract: Contract, order: Order): number | undefined;
-  stands(fill: Fill): boolean;
+  passesMarginTest(fill: Fill): boolean;
   capLotsOf(series: Contract): number;
 }

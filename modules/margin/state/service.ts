@@ -20,7 +20,7 @@ export {
   PRICE_MAX,
   SHARE_UNITS_MIN,
 } from "../limits.ts";
-export { hasUnknownMark, keptOf, openAccount, ownSlotOf, takeOut, whyNotReleased, withdraw } from "./accounts.ts";
+export { findWithdrawalError, hasUnknownMark, openAccount, ownSlotOf, takeOut, withdraw, withdrawalReserveOf } from "./accounts.ts";
 export { closableOf } from "./begin_block.ts";
 export { addCash, addPaidIn, allowanceOf, amountOf, changeHeld, changePosition, endTrigger } from "./bookings.ts";
 export { checkStep } from "./clearing.ts";
@@ -29,7 +29,7 @@ export { emitClosed } from "./events.ts";
 export { isDepositValid, openFund } from "./listing.ts";
 export { endOrders, holdersOf } from "./losses.ts";
 export { isProductBelow, mulDivFloor, PPM, rateCeil } from "./numbers.ts";
-export { noteOutflow } from "./profits.ts";
+export { checkLoss } from "./profits.ts";
 export type { Fill, Leg, NewPrice, Order, SeriesRules } from "./records.ts";
 export { Account, Contract, NO_PRICE, type Pool, type Position, type Price, STATUS, wordsOf } from "./records.ts";
 export { NO_LEGS } from "./series.ts";

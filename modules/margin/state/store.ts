@@ -90,7 +90,7 @@ export class Store implements Undoable {
   }
 
   /** Sets `isActive` of all contracts. The state of a market can change with any operation. */
-  noteActivity(): void {
+  updateActivity(): void {
     const { markets, block } = this.context;
     const note = (contract: Contract): void => {
       const hasMark = contract.status === STATUS.live || contract.isMarkedByIndex?.(block.timeMs) === true;
@@ -237,7 +237,7 @@ export class Store implements Undoable {
   }
 
   /** X30: why the account cannot have so many more positions. */
-  whyNoPositions(account: Account, more: number): "tooManyPositions" | "noRoom" | undefined {
+  findRoomError(account: Account, more: number): "tooManyPositions" | "noRoom" | undefined {
     if (more === 0) return undefined;
     if (more > this.freePositionsOf(account)) return "tooManyPositions";
     return this.context.tables.positions.count + more > this.limits.positionsMax ? "noRoom" : undefined;

@@ -1,29 +1,29 @@
 /** Positions that pass to a willing taker without the book: a share of an account below h = 2/3 (X44), and lots of a fund (X45).
  *  Each has a plan, which only reads, so that priority admission and the operation decide alike (FE7). */
 
-import { DISCOUNT_TURNS, SHARE_UNITS_MIN } from "../limits.ts";
+import { DISCOUNT_SECONDS, SHARE_UNITS_MIN } from "../limits.ts";
 import { WHOLE_SHARE_PPM } from "../wire/contracts.ts";
 import { addCash, changePosition } from "./bookings.ts";
-import { debtNeedOf } from "./collateral.ts";
+import { debtInitialMargin } from "./collateral.ts";
 import type { MarginError } from "./context.ts";
 import { emitClosed } from "./events.ts";
 import { mulDivFloor, PPM } from "./numbers.ts";
-import { noteOutflow } from "./profits.ts";
+import { checkLoss } from "./profits.ts";
 import type { Account, Contract, Leg, Position } from "./records.ts";
 import type { Store } from "./store.ts";
 import {
   debtOf,
   discountOf,
+  eligibleEquityOf,
   equityOf,
+  initialMargin,
   initialOf,
   isOpenToTakeover,
-  keepOf,
-  liveEquityOf,
+  maintenanceMargin,
   maintenanceOf,
-  needOf,
   positionsMaintenanceOf,
   type Target,
-  worstOf,
+  worstCaseLots,
 } from "./valuation.ts";
 
 export interface Takeover {
@@ -44,7 +44,7 @@ export interface FundSale extends Leg {
   readonly value: number;
 }
 
-/** Call `Store.noteActivity` first. X153: a backstop may take a share of only some `positions`. */
+/** Call `Store.updateActivity` first. X153: a backstop may take a share of only some `positions`. */
 export function planTakeover(
   store: Store,
   parties: Parties,
@@ -63,7 +63,7 @@ export function planTakeover(
     if (lots === 0) continue;
     legs.push({ contract, lots });
     value += Math.abs(lots) * contract.notional;
-    relief += keepOf(contract, size) - keepOf(contract, size - lots);
+    relief += maintenanceMargin(contract, size) - maintenanceMargin(contract, size - lots);
   }
   if (sharePpm !== WHOLE_SHARE_PPM && value < SHARE_UNITS_MIN * account.pool.unit) return "badShare";
   if (account.rules !== undefined) {
@@ -74,7 +74,7 @@ export function planTakeover(
   }
   // X157: from h = 2/3 on, the owner keeps the rest.
   const equity = Math.min(mulDivFloor(equityOf(account), relief, maintenanceOf(account)), mulDivFloor(relief, 2, 3));
-  return whyNotTaken(store, taker, legs, equity) ?? { taker, account, legs, value, equity };
+  return findTakerError(store, taker, legs, equity) ?? { taker, account, legs, value, equity };
 }
 
 export function takeOver(store: Store, { taker, account, legs, value, equity }: Takeover): void {
@@ -89,7 +89,7 @@ export function takeOver(store: Store, { taker, account, legs, value, equity }: 
   addCash(store, account, -equity);
   addCash(store, taker, equity);
   store.journal.passOn(account, equity);
-  noteOutflow(store, account);
+  checkLoss(store, account);
   store.editPool(account.pool);
   account.pool.takenOver++;
   const { owner, subaccount } = store.keyOf(taker);
@@ -104,10 +104,10 @@ export function notionalOf(positions: readonly Position[]): number {
 }
 
 /** X154: a fund has no top-ups, so its `topUpLimit` holds how much of its notional has been on offer for long enough. */
-export function ageFund(store: Store, fund: Account, { hasTurn }: { readonly hasTurn: boolean }): void {
-  if (!store.context.changes.growingDiscount || (!hasTurn && fund.topUpLimit === 0)) return;
+export function ageFund(store: Store, fund: Account, { isSelected }: { readonly isSelected: boolean }): void {
+  if (!store.context.changes.growingDiscount || (!isSelected && fund.topUpLimit === 0)) return;
   const value = notionalOf(fund.positions);
-  const aged = Math.min(value, fund.topUpLimit + (hasTurn ? Math.ceil(value / DISCOUNT_TURNS) : 0));
+  const aged = Math.min(value, fund.topUpLimit + (isSelected ? Math.ceil(value / DISCOUNT_SECONDS) : 0));
   if (aged === fund.topUpLimit) return;
   store.editAccount(fund);
   fund.topUpLimit = aged;
@@ -136,7 +136,7 @@ export function planFundSale(store: Store, taker: Account, contract: Contract, s
   const discount = fundDiscountOf(store, contract);
   const { mark } = contract.price;
   const sale = { taker, contract, lots: sign * size, price: mark - sign * discount, value: size * contract.notional };
-  return whyNotTaken(store, taker, [sale], size * discount * contract.listing.tickValue) ?? sale;
+  return findTakerError(store, taker, [sale], size * discount * contract.listing.tickValue) ?? sale;
 }
 
 export function sellFromFund(store: Store, sale: FundSale): void {
@@ -150,23 +150,23 @@ export function sellFromFund(store: Store, sale: FundSale): void {
 export const isPaused = ({ context }: Store, { slot }: Account): boolean => context.markets.pausedTillMsOf(slot) > context.block.timeMs;
 
 /** `gain` is the equity that comes with the legs. */
-function whyNotTaken(store: Store, taker: Account, legs: readonly Leg[], gain: number): MarginError | undefined {
+function findTakerError(store: Store, taker: Account, legs: readonly Leg[], gain: number): MarginError | undefined {
   if (isPaused(store, taker)) return "noRight";
   const rules = taker.rules ?? legs.find(({ contract }) => contract.rules !== undefined)?.contract.rules;
   if (rules !== undefined) {
     const opened = legs.filter(({ contract }) => taker.positionIn(contract) === undefined).length;
-    const isCovered = liveEquityOf(taker) + gain >= rules.initialOf(taker, legs, "withOrders") + debtNeedOf(debtOf(taker));
-    return store.whyNoPositions(taker, opened) ?? rules.whyNotHeld(taker) ?? (isCovered ? undefined : "marginTooLow");
+    const isCovered = eligibleEquityOf(taker) + gain >= rules.initialOf(taker, legs, "withOrders") + debtInitialMargin(debtOf(taker));
+    return store.findRoomError(taker, opened) ?? rules.findPortfolioError(taker) ?? (isCovered ? undefined : "marginTooLow");
   }
   let initial = initialOf(taker);
   let opened = 0;
   for (const { contract, lots } of legs) {
     const position = taker.positionIn(contract);
     if (position === undefined) opened++;
-    else initial -= needOf(contract, worstOf(position));
-    initial += needOf(contract, position === undefined ? Math.abs(lots) : worstOf(position, lots));
+    else initial -= initialMargin(contract, worstCaseLots(position));
+    initial += initialMargin(contract, position === undefined ? Math.abs(lots) : worstCaseLots(position, lots));
   }
-  return store.whyNoPositions(taker, opened) ?? (liveEquityOf(taker) + gain < initial ? "marginTooLow" : undefined);
+  return store.findRoomError(taker, opened) ?? (eligibleEquityOf(taker) + gain < initial ? "marginTooLow" : undefined);
 }
 
 function emitTaken(store: Store, { taker, contract, lots, price }: Omit<FundSale, "value">): void {

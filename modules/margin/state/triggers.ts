@@ -59,8 +59,8 @@ function firstUncovered(store: Store): Trigger | undefined {
   return newest.find((trigger) => !protects(trigger)) ?? newest[0];
 }
 
-/** By market, the triggers that fire in this block. Call `Store.noteActivity` first. */
-export function chooseTriggers(store: Store): ReadonlyMap<number, readonly Trigger[]> {
+/** By market, the triggers that fire in this block. Call `Store.updateActivity` first. */
+export function selectTriggers(store: Store): ReadonlyMap<number, readonly Trigger[]> {
   const reached = store.contracts.flatMap((contract) => (contract.isActive ? reachedIn(contract) : []));
   return Map.groupBy(oldestOf(reached, store.limits.firedMax), ({ market }) => market);
 }

@@ -1,7 +1,7 @@
 /** What positions are worth and what margin they need (X30, X35 to X37). Nothing here changes anything. */
 
 import { CAPS_MAX, LOTS_MAX, POSITION_UNITS_MIN, SHARE_UNITS_MIN } from "../limits.ts";
-import { collateralValueOf, debtKeepOf, debtNeedOf, staleValueOf, suspendedValueOf } from "./collateral.ts";
+import { collateralValueOf, debtInitialMargin, debtMaintenanceMargin, ineligibleValueOf, suspendedValueOf } from "./collateral.ts";
 import { fractionCeil, mulDivFloor, PPM, rateCeil } from "./numbers.ts";
 import type { Account, Contract, Position, Price, Trigger } from "./records.ts";
 import { NO_LEGS } from "./series.ts";
@@ -13,25 +13,26 @@ export interface Target {
 }
 
 /** X32: the funding of so many lots, rounded against their holder, for a sum per lot of `whole` + `fraction` / 2^32 scaled base units. */
-export const owedFor = (size: number, whole: number, fraction: number): number => size * whole + fractionCeil(size, fraction);
+export const fundingOwedFor = (size: number, whole: number, fraction: number): number => size * whole + fractionCeil(size, fraction);
 
 /** The funding that a position has not settled. */
-export const owedOf = (position: Position, price: Price): number =>
-  owedFor(position.size, price.whole - position.whole, price.fraction - position.fraction);
+export const fundingOwedOf = (position: Position, price: Price): number =>
+  fundingOwedFor(position.size, price.whole - position.whole, price.fraction - position.fraction);
 
-export const worthOf = (position: Position, price: Price): number => position.size * price.lotValue - owedOf(position, price);
+export const positionValueOf = (position: Position, price: Price): number =>
+  position.size * price.lotValue - fundingOwedOf(position, price);
 
 /** X30. */
 export function equityOf({ cash, positions, collateral }: Account): number {
   let equity = collateral === undefined ? cash : cash + collateralValueOf(collateral, "lotValue");
-  for (const position of positions) equity += worthOf(position, position.contract.price);
+  for (const position of positions) equity += positionValueOf(position, position.contract.price);
   return equity;
 }
 
 /** At the `watched` prices. */
 export function watchedEquityOf({ cash, positions, collateral }: Account): number {
   let equity = collateral === undefined ? cash : cash + collateralValueOf(collateral, "watched");
-  for (const position of positions) equity += worthOf(position, position.contract.watched);
+  for (const position of positions) equity += positionValueOf(position, position.contract.watched);
   return equity;
 }
 
@@ -43,7 +44,7 @@ export const debtOf = (account: Account): number =>
 export function watchedMaintenanceOf(account: Account): number {
   if (account.rules !== undefined) return account.rules.maintenanceOf(account, NO_LEGS, "watched");
   let maintenance = 0;
-  for (const { contract, size } of account.positions) maintenance += keepOf(contract, size, contract.watched.lotValue);
+  for (const { contract, size } of account.positions) maintenance += maintenanceMargin(contract, size, contract.watched.lotValue);
   return maintenance;
 }
 
@@ -55,7 +56,7 @@ export function grossValueOf({ positions }: Account): number {
 }
 
 /** X37, X152: in scaled base units, the open interest that gives a contract its rate, if its own were `longs`. */
-export function openValueOf(contract: Contract, longs: number): number {
+export function openInterestValueOf(contract: Contract, longs: number): number {
   if (!contract.isShared) return longs * contract.price.lotValue + contract.seriesValue;
   const { perpetual } = contract;
   return perpetual.longs * perpetual.price.lotValue + perpetual.seriesValue + (longs - contract.longs) * contract.weight;
@@ -64,7 +65,7 @@ export function openValueOf(contract: Contract, longs: number): number {
 /** X37: the initial rate at an open interest of `longs`. */
 export function initialPpmAt(contract: Contract, longs: number): number {
   const { initialPpm, capUnits } = contract.listing;
-  const units = Math.ceil(openValueOf(contract, longs) / contract.pool.unit);
+  const units = Math.ceil(openInterestValueOf(contract, longs) / contract.pool.unit);
   if (2 * units <= capUnits) return initialPpm;
   return units >= capUnits ? PPM : initialPpm + Math.ceil(((PPM - initialPpm) * (2 * units - capUnits)) / capUnits);
 }
@@ -81,32 +82,32 @@ export function capLotsOf(contract: Contract): number {
 export const lotsMaxOf = ({ notional }: Contract): number => Math.min(LOTS_MAX, Math.floor(CAPS_MAX / notional));
 
 /** X36: the initial margin of so many lots. */
-export const needOf = (contract: Contract, lots: number, longs = contract.longs): number =>
-  needAt(contract, lots, initialPpmAt(contract, longs));
+export const initialMargin = (contract: Contract, lots: number, longs = contract.longs): number =>
+  initialMarginAt(contract, lots, initialPpmAt(contract, longs));
 
-export function needAt(contract: Contract, lots: number, ratePpm: number): number {
+export function initialMarginAt(contract: Contract, lots: number, ratePpm: number): number {
   if (lots === 0) return 0;
   return Math.max(POSITION_UNITS_MIN * contract.pool.unit, rateCeil(lots * contract.price.lotValue, ratePpm));
 }
 
 /** X36: the maintenance margin of a position of this size. */
-export function keepOf(contract: Contract, size: number, lotValue = contract.price.lotValue): number {
+export function maintenanceMargin(contract: Contract, size: number, lotValue = contract.price.lotValue): number {
   if (size === 0) return 0;
   return Math.max((POSITION_UNITS_MIN / 2) * contract.pool.unit, rateCeil(Math.abs(size) * lotValue, contract.maintenancePpm));
 }
 
 /** X35: the lots that it has if all its buys or all its sells fill, after a change of `lots`. */
-export const worstOf = ({ size, buys, sells }: Position, lots = 0): number => Math.max(size + lots + buys, sells - size - lots);
+export const worstCaseLots = ({ size, buys, sells }: Position, lots = 0): number => Math.max(size + lots + buys, sells - size - lots);
 
 /** X35: with open orders. */
-export const initialOf = (account: Account): number => positionsInitialOf(account) + debtNeedOf(debtOf(account));
-export const maintenanceOf = (account: Account): number => positionsMaintenanceOf(account) + debtKeepOf(debtOf(account));
+export const initialOf = (account: Account): number => positionsInitialOf(account) + debtInitialMargin(debtOf(account));
+export const maintenanceOf = (account: Account): number => positionsMaintenanceOf(account) + debtMaintenanceMargin(debtOf(account));
 
 export function positionsInitialOf(account: Account): number {
   const { positions, rules } = account;
   if (rules !== undefined) return rules.initialOf(account, NO_LEGS, "withOrders");
   let initial = 0;
-  for (const position of positions) initial += needOf(position.contract, worstOf(position));
+  for (const position of positions) initial += initialMargin(position.contract, worstCaseLots(position));
   return initial;
 }
 
@@ -114,19 +115,19 @@ export function positionsMaintenanceOf(account: Account): number {
   const { positions, rules } = account;
   if (rules !== undefined) return rules.maintenanceOf(account, NO_LEGS, "price");
   let maintenance = 0;
-  for (const { contract, size } of positions) maintenance += keepOf(contract, size);
+  for (const { contract, size } of positions) maintenance += maintenanceMargin(contract, size);
   return maintenance;
 }
 
 /** X110: without collateral that lacks a valid index. */
-export const liveEquityOf = (account: Account): number =>
-  equityOf(account) - (account.collateral === undefined ? 0 : staleValueOf(account.collateral));
+export const eligibleEquityOf = (account: Account): number =>
+  equityOf(account) - (account.collateral === undefined ? 0 : ineligibleValueOf(account.collateral));
 
 /** BR13: what may back an order. */
 export const orderEquityOf = (account: Account): number =>
   equityOf(account) - (account.collateral === undefined ? 0 : suspendedValueOf(account.collateral));
 
-export const freeMarginOf = (account: Account): number => Math.max(0, liveEquityOf(account) - initialOf(account));
+export const freeMarginOf = (account: Account): number => Math.max(0, eligibleEquityOf(account) - initialOf(account));
 
 /** How many lots of a position of this size an order can close. */
 export const reducibleOf = (size: number, isSell: boolean): number => Math.max(0, isSell ? size : -size);
@@ -137,12 +138,12 @@ export function discountOf({ price, maintenancePpm, isOption, forward }: Contrac
 }
 
 /** X43: the lots of a forced order for a position of so many. */
-export const forcedSizeOf = ({ pool, notional }: Contract, lots: number): number =>
+export const liquidationSizeOf = ({ pool, notional }: Contract, lots: number): number =>
   Math.min(lots, Math.max(Math.ceil(lots / 5), Math.ceil((SHARE_UNITS_MIN * pool.unit) / notional)));
 
 /** X98: the maintenance margin of an account with series after a forced order has filled in this position. */
-export function maintenanceAfterForced({ account, contract, size }: Position): number {
-  const lots = -Math.sign(size) * forcedSizeOf(contract, Math.abs(size));
+export function maintenanceAfterLiquidation({ account, contract, size }: Position): number {
+  const lots = -Math.sign(size) * liquidationSizeOf(contract, Math.abs(size));
   return account.rules?.maintenanceOf(account, [{ contract, lots }], "price") ?? 0;
 }
 
@@ -155,12 +156,12 @@ export function bandPpmOf({ price, listing, isOption, forward }: Contract): numb
 }
 
 /** X43: h in steps of 1/1,024. */
-export const rankOf = (equity: number, maintenance: number): number => mulDivFloor(equity, 1_024, maintenance);
+export const healthRankOf = (equity: number, maintenance: number): number => mulDivFloor(equity, 1_024, maintenance);
 
-/** Call `Store.noteActivity` first. */
+/** Call `Store.updateActivity` first. */
 export const hasActiveLots = ({ positions }: Account): boolean => positions.some(({ size, contract }) => size !== 0 && contract.isActive);
 
-/** X44, X157. Call `Store.noteActivity` first. */
+/** X44, X157. Call `Store.updateActivity` first. */
 export const isOpenToTakeover = ({ account, isOverdue }: Target): boolean =>
   3 * equityOf(account) < (isOverdue ? 3 : 2) * maintenanceOf(account) && hasActiveLots(account);
 

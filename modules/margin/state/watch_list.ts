@@ -10,12 +10,12 @@
 
 import type { Undoable } from "../../../ledger/tables/undo_log.ts";
 import { POSITION_UNITS_MIN } from "../limits.ts";
-import { collateralValueOf, Debts, debtKeepOf } from "./collateral.ts";
+import { collateralValueOf, Debts, debtMaintenanceMargin } from "./collateral.ts";
 import type { MarginContext } from "./context.ts";
 import { PPM, WORD } from "./numbers.ts";
 import { type Account, type Contract, MODE, type Price, STATUS } from "./records.ts";
 import { grown, SlotSet } from "./slot_set.ts";
-import { hasActiveLots, keepOf, owedFor, watchedEquityOf, watchedMaintenanceOf } from "./valuation.ts";
+import { fundingOwedFor, hasActiveLots, maintenanceMargin, watchedEquityOf, watchedMaintenanceOf } from "./valuation.ts";
 
 /** `first` is the entry of its first position with lots. Equity and maintenance margin are those of its last valuation.
  *  `reserve` is what its triggers need (X70). */
@@ -24,7 +24,7 @@ const LOTS = { size: 0, whole: 1, fraction: 2, next: 3, length: 4 } as const;
 /** The lot's value and the funding sum when the bound was set, the distance, the contract's entry, and the subaccount's slot. */
 const BOUND = { value: 0, funding: 1, distance: 2, contract: 3, slot: 4, length: 5 } as const;
 /** The sets that an account is in. */
-const ZONE = { negative: 1, unsafe: 2, call: 4, topUp: 8, uncovered: 16, all: 31 } as const;
+const ZONE = { negative: 1, belowMaintenance: 2, call: 4, topUp: 8, uncovered: 16, all: 31 } as const;
 /** `isDue`: it waits for a valuation. `isChanged`: its copy is out of date. */
 const FLAG = { isDue: 32, isChanged: 64, isCalled: 128, hasTopUp: 256, isScanned: 512 } as const;
 const CONTRACT_ENTRIES = 512;
@@ -41,7 +41,7 @@ interface Watched {
 export class WatchList implements Undoable {
   /** The accounts with equity below 0, and below maintenance margin. Funds are in no set. */
   readonly negative = new SlotSet();
-  readonly unsafe = new SlotSet();
+  readonly belowMaintenance = new SlotSet();
   /** X52: those whose call begins or ends, and those below h = 1.25 with a limit for top-ups. */
   readonly calls = new SlotSet();
   readonly topUps = new SlotSet();
@@ -73,7 +73,7 @@ export class WatchList implements Undoable {
     this.#store = store;
   }
 
-  /** This and the next three hold after `refresh`, for an account in `negative`, `unsafe` or `topUps`. */
+  /** This and the next three hold after `refresh`, for an account in `negative`, `belowMaintenance` or `topUps`. */
   equityAt(slot: number): number {
     return this.#accounts[ACCOUNT.length * slot + ACCOUNT.equity] as number;
   }
@@ -86,7 +86,7 @@ export class WatchList implements Undoable {
     return this.#accounts[ACCOUNT.length * slot + ACCOUNT.forcedSecond] as number;
   }
 
-  /** Call `Store.noteActivity` first. */
+  /** Call `Store.updateActivity` first. */
   hasActiveLots(slot: number): boolean {
     if (((this.#flags[slot] as number) & FLAG.isScanned) !== 0) return hasActiveLots(this.#store.accounts[slot] as Account);
     let entry = this.#accounts[ACCOUNT.length * slot + ACCOUNT.first] as number;
@@ -213,8 +213,8 @@ export class WatchList implements Undoable {
     this.debts.set(slot, account.pool.asset, debt);
     const reserve = this.#accounts[at + ACCOUNT.reserve] as number;
     // From h = 1.5 on, an account that covers its triggers is in the same sets whatever its margin.
-    const bound = (account.rules?.maintenanceBoundOf(account) ?? Number.POSITIVE_INFINITY) + debtKeepOf(debt);
-    const maintenance = equity >= reserve && 2 * equity >= 3 * bound ? bound : watchedMaintenanceOf(account) + debtKeepOf(debt);
+    const bound = (account.rules?.maintenanceBoundOf(account) ?? Number.POSITIVE_INFINITY) + debtMaintenanceMargin(debt);
+    const maintenance = equity >= reserve && 2 * equity >= 3 * bound ? bound : watchedMaintenanceOf(account) + debtMaintenanceMargin(debt);
     this.#accounts[at + ACCOUNT.equity] = equity;
     this.#accounts[at + ACCOUNT.maintenance] = maintenance;
     this.#setZones(slot, equity, maintenance, reserve === 0 ? 0 : Math.max(equity, 2 * maintenance) - reserve);
@@ -236,8 +236,9 @@ export class WatchList implements Undoable {
       const own = LOTS.length * entry;
       const size = lots[own + LOTS.size] as number;
       equity +=
-        size * lotValue - owedFor(size, whole - (lots[own + LOTS.whole] as number), fraction - (lots[own + LOTS.fraction] as number));
-      maintenance += keepOf(contract, size, lotValue);
+        size * lotValue -
+        fundingOwedFor(size, whole - (lots[own + LOTS.whole] as number), fraction - (lots[own + LOTS.fraction] as number));
+      maintenance += maintenanceMargin(contract, size, lotValue);
       exposure += Math.abs(size) * lotValue * (1 + contract.maintenancePpm * (1.5 / PPM));
       rounding += ROUNDING_GRAINS;
     }
@@ -247,7 +248,7 @@ export class WatchList implements Undoable {
     const cover = reserve === 0 ? Number.POSITIVE_INFINITY : Math.max(equity, 2 * maintenance) - reserve;
     const flags = this.#setZones(slot, equity, maintenance, cover);
     // An account whose figures others read is valued at every change of a price.
-    const spare = (flags & (ZONE.unsafe | ZONE.topUp)) !== 0 ? 0 : spareOf(flags, equity, maintenance);
+    const spare = (flags & (ZONE.belowMaintenance | ZONE.topUp)) !== 0 ? 0 : spareOf(flags, equity, maintenance);
     const share = (0.999 * (Math.min(spare, Math.abs(cover)) - rounding)) / exposure;
     for (let entry = first; entry !== 0; entry = (lots[LOTS.length * entry + LOTS.next] as number) | 0) this.#setBound(entry, share);
   }
@@ -269,14 +270,14 @@ export class WatchList implements Undoable {
     const isLow = 4 * equity < 5 * maintenance;
     let flags = before & (FLAG.isCalled | FLAG.hasTopUp | FLAG.isScanned);
     if (equity < 0) flags |= ZONE.negative;
-    if (equity < maintenance) flags |= ZONE.unsafe;
+    if (equity < maintenance) flags |= ZONE.belowMaintenance;
     if ((flags & FLAG.isCalled) !== 0 ? 2 * equity >= 3 * maintenance : isLow) flags |= ZONE.call;
     if (isLow && (flags & FLAG.hasTopUp) !== 0) flags |= ZONE.topUp;
     if (cover < 0) flags |= ZONE.uncovered;
     this.#flags[slot] = flags;
     const changed = before ^ flags;
     if ((changed & ZONE.negative) !== 0) this.negative.toggle(slot);
-    if ((changed & ZONE.unsafe) !== 0) this.unsafe.toggle(slot);
+    if ((changed & ZONE.belowMaintenance) !== 0) this.belowMaintenance.toggle(slot);
     if ((changed & ZONE.call) !== 0) this.calls.toggle(slot);
     if ((changed & ZONE.topUp) !== 0) this.topUps.toggle(slot);
     if ((changed & ZONE.uncovered) !== 0) this.uncovered.toggle(slot);

@@ -20,7 +20,7 @@ export function displacePoor(parts: Parts): void {
   const { holders } = store.series;
   const isCrowded = (): boolean => 8 * holders.size > 7 * limits.portfoliosMax;
   if (!isCrowded()) return;
-  store.noteActivity();
+  store.updateActivity();
   const poor = store.accountsAt(holders).filter(isDisplaceable);
   poor.sort((left, right) => unitsOf(left) - unitsOf(right) || left.slot - right.slot);
   // It runs in a hook of margin.

@@ -29,7 +29,7 @@ export function maintenanceOf(account: Account, legs: readonly Leg[], prices: Pr
   let maintenance = 0;
   for (const perpetual of underlyings) maintenance += portfolioMarginOf(positions, perpetual, prices);
   for (const { contract, size } of positions) {
-    if (isAlone(contract, underlyings)) maintenance += margin.keepOf(contract, size, contract[prices].lotValue);
+    if (isAlone(contract, underlyings)) maintenance += margin.maintenanceMargin(contract, size, contract[prices].lotValue);
   }
   return maintenance;
 }
@@ -46,7 +46,7 @@ export function maintenanceBoundOf({ positions, pool }: Account): number {
     const loss = isBought ? price.lotValue + (price.forward * tickValue) / 8 : worstLossOf(lotLossesOf(contract, price), Math.sign(size));
     bound +=
       Math.abs(size) * (loss + 2 * tickValue) +
-      (contract.isOption ? additionOf(contract, size, price) : margin.keepOf(contract, size, price.lotValue));
+      (contract.isOption ? additionOf(contract, size, price) : margin.maintenanceMargin(contract, size, price.lotValue));
   }
   return bound;
 }
@@ -62,7 +62,7 @@ export function initialOf(account: Account, legs: readonly Leg[], orders: "withO
     if (isFixed(contract)) continue;
     const ratePpm = ratePpmAfter(contract, traded);
     const { buys, sells } = orders === "withOrders" ? position : { buys: 0, sells: 0 };
-    if (isAlone(contract, underlyings)) initial += margin.needAt(contract, Math.max(size + buys, sells - size), ratePpm);
+    if (isAlone(contract, underlyings)) initial += margin.initialMarginAt(contract, Math.max(size + buys, sells - size), ratePpm);
     else initial += surchargeOf(contract, size, ratePpm) + orderMarginOf({ contract, size, buys, sells });
   }
   return initial;

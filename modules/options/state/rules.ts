@@ -3,7 +3,15 @@
 
 import type { WordTable } from "../../../ledger/modules/interface.ts";
 import { MARKET_CODES } from "../../../types/markets/codes.ts";
-import { type Account, type Contract, equityOf, LOTS_MAX, openValueOf, type SeriesRules, STATUS } from "../../margin/state/service.ts";
+import {
+  type Account,
+  type Contract,
+  equityOf,
+  LOTS_MAX,
+  openInterestValueOf,
+  type SeriesRules,
+  STATUS,
+} from "../../margin/state/service.ts";
 import { NOTIONAL_MAX } from "../limits.ts";
 import { PORTFOLIO_UNITS_MIN } from "../wire/series.ts";
 import type { Parts } from "./context.ts";
@@ -31,11 +39,11 @@ export function createRules(parts: Parts): SeriesRules {
     maintenanceBoundOf: portfolio.maintenanceBoundOf,
     initialOf: (account, legs, orders) => (account.isVault ? 0 : portfolio.initialOf(account, legs, orders)),
     reserveOf,
-    whyNotHeld: (account) => whyNotHeld(parts, account),
+    findPortfolioError: (account) => findPortfolioError(parts, account),
     refusalOf: (account, series, flags, price) => refusalOf(parts, account, series as Series, { flags, price }),
     coveredLots: (account, contract, order) =>
       account.isVault ? vaultLots(account, contract as Series, order) : portfolio.coveredLots(account, contract, order),
-    stands: (fill) => (fill.account.isVault ? vaultStands(fill) : portfolio.stands(fill, parts.context.changes)),
+    passesMarginTest: (fill) => (fill.account.isVault ? vaultStands(fill) : portfolio.stands(fill, parts.context.changes)),
     capLotsOf: (series) => capLotsOf(parts, series),
   };
   return rules;
@@ -44,12 +52,12 @@ export function createRules(parts: Parts): SeriesRules {
 function refusalOf(parts: Parts, account: Account, series: Series, order: { readonly flags: number; readonly price: number }): number {
   if (series.price.mark === 0 || series.status === STATUS.settling) return MARKET_CODES.marketClosed;
   if (account.pool !== series.pool) return MARKET_CODES.freeTooLow;
-  const reason = whyNotHeld(parts, account);
+  const reason = findPortfolioError(parts, account);
   if (reason !== undefined) return reason === "noRoom" ? MARKET_CODES.noRoom : MARKET_CODES.freeTooLow;
   return account.isVault ? vaultRefusalOf(parts, account, series, order) : 0;
 }
 
-function whyNotHeld({ store, limits }: Parts, account: Account): "noRoom" | "marginTooLow" | undefined {
+function findPortfolioError({ store, limits }: Parts, account: Account): "noRoom" | "marginTooLow" | undefined {
   if (account.rules !== undefined) return undefined;
   if (store.series.holders.size >= limits.portfoliosMax) return "noRoom";
   return equityOf(account) < PORTFOLIO_UNITS_MIN * account.pool.unit ? "marginTooLow" : undefined;
@@ -73,7 +81,9 @@ function capLotsOf({ store }: Parts, series: Contract): number {
     if (other.perpetual === perpetual) ownRoom -= used;
   }
   // X152
-  const ownLots = series.isShared ? (listing.capUnits * pool.unit - openValueOf(series, longs)) / series.weight : ownRoom / notional;
+  const ownLots = series.isShared
+    ? (listing.capUnits * pool.unit - openInterestValueOf(series, longs)) / series.weight
+    : ownRoom / notional;
   return Math.min(LOTS_MAX, longs + Math.max(0, Math.floor(Math.min(ownLots, assetRoom / notional))));
 }
 

@@ -3,7 +3,16 @@
 import type { ValuesOf } from "../../../ledger/modules/interface.ts";
 import { MARKET_CODES } from "../../../types/markets/codes.ts";
 import type { Account, Fill, Order, Pool } from "../../margin/state/service.ts";
-import { addCash, mulDivFloor, noteOutflow, openAccount, ownSlotOf, STATUS, takeOut, whyNotReleased } from "../../margin/state/service.ts";
+import {
+  addCash,
+  checkLoss,
+  findWithdrawalError,
+  mulDivFloor,
+  openAccount,
+  ownSlotOf,
+  STATUS,
+  takeOut,
+} from "../../margin/state/service.ts";
 import { ORDER_FLAGS } from "../../markets/state/service.ts";
 import type { options } from "../api.ts";
 import { DAY_MS, SHARES_MAX } from "../limits.ts";
@@ -146,7 +155,7 @@ function ownAccount({ store }: Parts, subaccount: number, pool: Pool): Account |
 /** X35, X50, X76: as for a move between one owner's accounts. */
 function canSpare({ store }: Parts, account: Account, grains: number): boolean {
   store.context.markets.settleCancels(account.slot);
-  return whyNotReleased(account, grains) === undefined;
+  return findWithdrawalError(account, grains) === undefined;
 }
 
 /** A vault whose shares may change, with the sender's margin account. */
@@ -174,7 +183,7 @@ function changeShares(
   context.markets.countOutflow(own.slot, own.pool.asset, Math.abs(grains));
   takeOut(store, own, grains);
   addCash(store, account, grains);
-  noteOutflow(store, own);
+  checkLoss(store, own);
   tables.vaultTerms.put({ vault }, { ...terms, shares: terms.shares + shares });
   if (held === 0) tables.shares.delete(key);
   else tables.shares.put(key, { shares: held });

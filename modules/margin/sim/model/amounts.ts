@@ -51,20 +51,20 @@ export const weightOf = (contract: Contract): bigint =>
   isOption(contract)
     ? max(divideUp(lotNotionalOf(contract), 8n), min(contract.mark, forwardOf(contract)) * contract.tickValue)
     : lotValueOf(contract);
-const openValueOf = (contract: Contract, longsOf = OPEN): bigint =>
+const openInterestValueOf = (contract: Contract, longsOf = OPEN): bigint =>
   sum(sharersOf(contract) ?? [contract], (each) => longsOf(each) * weightOf(each));
 /** What the open interest leaves of the cap. */
-export const roomOf = (contract: Contract): bigint => BigInt(contract.terms.capUnits) * contract.pool.unit - openValueOf(contract);
+export const roomOf = (contract: Contract): bigint => BigInt(contract.terms.capUnits) * contract.pool.unit - openInterestValueOf(contract);
 
 /** X37. */
 export function initialRateOf(contract: Contract, longsOf = OPEN): bigint {
   const [base, cap] = [BigInt(contract.terms.initialPpm), BigInt(contract.terms.capUnits)];
-  const open = divideUp(openValueOf(contract, longsOf), contract.pool.unit);
+  const open = divideUp(openInterestValueOf(contract, longsOf), contract.pool.unit);
   if (2n * open <= cap) return base;
   return open >= cap ? MILLION : base + divideUp((MILLION - base) * (2n * open - cap), cap);
 }
 
-export function needOf(contract: Contract, lots: bigint, longsOf = OPEN): bigint {
+export function initialMargin(contract: Contract, lots: bigint, longsOf = OPEN): bigint {
   if (lots === 0n) return 0n;
   return max(10n * contract.pool.unit, divideUp(abs(lots) * lotValueOf(contract) * initialRateOf(contract, longsOf), MILLION));
 }
@@ -77,12 +77,12 @@ export function maintenanceOfLots(contract: Contract, lots: bigint, mark = contr
 export const owedOf = ({ size, fundingSum }: Position, prices: Prices): bigint =>
   divideUp(size * (prices.fundingSum - fundingSum), SUM_SCALE);
 
-export function worthOf(position: Position, prices: Prices = position.contract): bigint {
+export function positionValueOf(position: Position, prices: Prices = position.contract): bigint {
   return position.size * prices.mark * position.contract.tickValue - owedOf(position, prices);
 }
 
 export function equityOf({ cash, positions }: Account, pricesOf = PRESENT): bigint {
-  return cash + sum(positions, (position) => worthOf(position, pricesOf(position.contract)));
+  return cash + sum(positions, (position) => positionValueOf(position, pricesOf(position.contract)));
 }
 
 export function maintenanceOf(account: Account, pricesOf = PRESENT): bigint {
@@ -90,11 +90,11 @@ export function maintenanceOf(account: Account, pricesOf = PRESENT): bigint {
   return ofPortfolio ?? sum(account.positions, ({ contract, size }) => maintenanceOfLots(contract, size, pricesOf(contract).mark));
 }
 
-export const worstOf = ({ size, buys, sells }: Position): bigint => max(size + buys, sells - size);
+export const worstCaseLots = ({ size, buys, sells }: Position): bigint => max(size + buys, sells - size);
 
 export function initialOf(account: Account, longsOf = OPEN): bigint {
   const ofPortfolio = rulesOf(account)?.initialOf(account, longsOf);
-  return ofPortfolio ?? sum(account.positions, (position) => needOf(position.contract, worstOf(position), longsOf));
+  return ofPortfolio ?? sum(account.positions, (position) => initialMargin(position.contract, worstCaseLots(position), longsOf));
 }
 
 export const withoutOrders = (account: Account): Account => ({
@@ -112,7 +112,7 @@ export const aboveFloorOf = (contract: Contract): bigint => max(0n, equityOf(con
 /** X35: what may leave the account by its margin alone. It is negative if the account is short of that. */
 export function spareOf(account: Account): bigint {
   const kept = max(divideUp(grossValueOf(account), 10n), 10n * account.pool.unit * BigInt(account.triggers.length));
-  const ofOptions = sum(account.positions, (position) => (isOption(position.contract) ? worthOf(position) : 0n));
+  const ofOptions = sum(account.positions, (position) => (isOption(position.contract) ? positionValueOf(position) : 0n));
   const reserve = rulesOf(account) === undefined ? 0n : max(ofOptions, 1_000n * account.pool.unit);
   return equityOf(account) - max(initialOf(account), max(kept, reserve));
 }

@@ -39,7 +39,7 @@ export function liquidationRules(model: Model): Pick<Clearing, "beforeTrading" |
   let fired: readonly (Queued & { readonly trigger: Trigger })[] = [];
   return {
     beforeTrading() {
-      forced = chooseForced(model);
+      forced = selectForLiquidation(model);
       const reached = model.store.accounts.flatMap((account) =>
         account.triggers.flatMap((trigger) => {
           const contract = model.store.contractOf(trigger.market) as Contract;
@@ -50,7 +50,7 @@ export function liquidationRules(model: Model): Pick<Clearing, "beforeTrading" |
       fired = reached.sort((left, right) => left.trigger.sequence - right.trigger.sequence).slice(0, model.limits.firedMax);
     },
     forcedOrders(market, send) {
-      for (const queued of forced) if (queued.contract.market === market) sendForced(model, queued, send);
+      for (const queued of forced) if (queued.contract.market === market) sendLiquidationOrder(model, queued, send);
     },
     triggeredOrders(market, send) {
       for (const { account, trigger } of fired) {
@@ -68,7 +68,7 @@ export function liquidationRules(model: Model): Pick<Clearing, "beforeTrading" |
 }
 
 /** Returns the funds, and then the accounts, that the backstops have left for the book. */
-function chooseForced(model: Model): readonly Queued[] {
+function selectForLiquidation(model: Model): readonly Queued[] {
   const { store, limits } = model;
   const { changes } = model.context;
   const second = Math.floor(model.context.block.timeMs / 1_000);
@@ -76,10 +76,10 @@ function chooseForced(model: Model): readonly Queued[] {
   const queue: Queued[] = [];
   for (const contract of store.contracts) {
     const { fund, pool } = contract;
-    const hasTurn = fund.forcedSecond !== second && activePositionsOf(model, fund).length > 0;
+    const isSelected = fund.forcedSecond !== second && activePositionsOf(model, fund).length > 0;
     const value = amounts.notionalOf(fund.positions);
-    if (changes.growingDiscount) store.set(fund, { topUpLimit: min(value, fund.topUpLimit + (hasTurn ? divideUp(value, 5n) : 0n)) });
-    if (!hasTurn) continue;
+    if (changes.growingDiscount) store.set(fund, { topUpLimit: min(value, fund.topUpLimit + (isSelected ? divideUp(value, 5n) : 0n)) });
+    if (!isSelected) continue;
     store.set(fund, { forcedSecond: second });
     for (const { contract: held } of activePositionsOf(model, fund)) {
       askInTurn(model, lines.get(pool) ?? [], {
@@ -226,7 +226,7 @@ function takeShare(model: Model, parties: Parties, positions: readonly Position[
   return taken;
 }
 
-function sendForced(model: Model, { account, contract }: Queued, send: SendOrder): void {
+function sendLiquidationOrder(model: Model, { account, contract }: Queued, send: SendOrder): void {
   const { size } = positionOf(account, contract);
   const isFund = account.mode === "fund";
   if (size === 0n || !(isFund || isBelowMaintenance(account))) return;

@@ -1,6 +1,18 @@
 /** How the model moves the marks: top-ups (X52), bankrupt accounts (X45) and deleveraging (X46). This is step 4 of EXACTLY.md. */
 
-import { aboveFloorOf, abs, descending, equityOf, maintenanceOf, max, min, notionalOf, positionOf, sum, worthOf } from "./amounts.ts";
+import {
+  aboveFloorOf,
+  abs,
+  descending,
+  equityOf,
+  maintenanceOf,
+  max,
+  min,
+  notionalOf,
+  positionOf,
+  positionValueOf,
+  sum,
+} from "./amounts.ts";
 import { change, endOrders, HELD_END, moveCash, passToFund, payIn, reportClosed } from "./changes.ts";
 import { noteLoss } from "./profits.ts";
 import type { Account, Contract, Model, Position, Prices, PricesOf } from "./store.ts";
@@ -94,7 +106,8 @@ function passToFunds(model: Model, account: Account, next: PricesOf): void {
   }
 }
 
-const lossOf = (position: Position, next: PricesOf): bigint => max(0n, worthOf(position) - worthOf(position, next(position.contract)));
+const lossOf = (position: Position, next: PricesOf): bigint =>
+  max(0n, positionValueOf(position) - positionValueOf(position, next(position.contract)));
 const atRiskOf = ({ positions }: Account): readonly Position[] =>
   positions.filter(({ size, contract }) => size !== 0n && contract.status !== "settling");
 
@@ -147,14 +160,16 @@ function cutByRank(
   given: { contract: Contract; next: Prices; lots: bigint; count: number },
 ): Holder[] {
   const { contract, next } = given;
-  const returnOf = ({ account }: Holder): bigint => {
+  const deleveragingScoreOf = ({ account }: Holder): bigint => {
     const { size, cost } = positionOf(account, contract);
     const value = size * next.mark * contract.tickValue;
     const profit = max(0n, value - min(size > 0n ? cost : -cost, size * contract.mark * contract.tickValue));
     return min(2n ** 27n - 1n, (65_536n * profit) / max(1n, equityOf(account)));
   };
   const cut: Holder[] = [];
-  for (const { account, lots } of all.toSorted((left, right) => descending(returnOf(left), returnOf(right))).slice(0, given.count)) {
+  for (const { account, lots } of all
+    .toSorted((left, right) => descending(deleveragingScoreOf(left), deleveragingScoreOf(right)))
+    .slice(0, given.count)) {
     const missing = given.lots - sum(cut, (each) => each.lots);
     if (missing > 0n) cut.push({ account, lots: min(lots, missing) });
   }

@@ -19,7 +19,7 @@ import {
 import { change, endOrders, endTrigger, passToFund } from "./changes.ts";
 import { premiumTicksOf, type Reading } from "./impact.ts";
 import { type Move, moveMarks } from "./losses.ts";
-import { takeTurns } from "./profits.ts";
+import { runCheckpoints } from "./profits.ts";
 import type { Contract, Model, Position } from "./store.ts";
 
 const MINUTE_MS = 60_000;
@@ -38,7 +38,7 @@ export function beginBlock(model: Model): void {
 function beginSecond(model: Model, second: number): void {
   const { store, context } = model;
   const contracts = store.contracts.filter(({ status }) => status !== "settling");
-  takeTurns(model, second);
+  runCheckpoints(model, second);
   const reading: Reading = { shared: model.limits.impactSharedWork, hasRunOut: false, ending: [] };
   for (const contract of contracts) turnClock(model, contract, second);
   const marks = validMarksOf(model, contracts);
@@ -55,7 +55,7 @@ function beginSecond(model: Model, second: number): void {
     moves.set(contract, moveOf(model, contract, { mark, reading }, contract.status === "live" ? Math.min(30, second - store.second) : 1));
   }
   const hasMoved = moveMarks(model, moves);
-  settleIdle(model, second);
+  settleDailyFunding(model, second);
   store.set(store, { second, isWaiting: !hasMoved });
   for (const contract of contracts) {
     const status = context.block.timeMs < contract.graceUntilMs ? "grace" : hasMoved && moves.has(contract) ? "live" : "stale";
@@ -74,7 +74,7 @@ function beginSecond(model: Model, second: number): void {
 }
 
 /** X90. */
-function settleIdle(model: Model, second: number): void {
+function settleDailyFunding(model: Model, second: number): void {
   const { store, limits } = model;
   for (let due = Math.max(store.second, second - 30) + 1; due <= second; due++) {
     for (const account of store.accounts.filter(({ slot }) => (due - slot) % limits.settlingSeconds === 0)) {

@@ -4,7 +4,7 @@ import { MARKET_CODES } from "../../../../types/markets/codes.ts";
 import { EVENT_TAKERS } from "../../../../types/markets/market_event.ts";
 import { CANCEL, type Clearing, ORDER_FLAGS, type Trade } from "../../../markets/state/service.ts";
 import * as amounts from "./amounts.ts";
-import { equityOf, MILLION, maintenanceOf, max, min, needOf, positionOf, reducibleOf, sum, worstOf } from "./amounts.ts";
+import { equityOf, initialMargin, MILLION, maintenanceOf, max, min, positionOf, reducibleOf, sum, worstCaseLots } from "./amounts.ts";
 import { change, credit, putPosition } from "./changes.ts";
 import { noteLoss } from "./profits.ts";
 import type { Account, Contract, Model, Position, SeriesRules } from "./store.ts";
@@ -97,10 +97,10 @@ function accept(model: Model, party: Party, { size, replaced }: { readonly size:
   const budget = equityOf(account) - amounts.initialOf({ ...account, positions: others });
   const accepted = largestUpTo(BigInt(size), (lots) => {
     const exposure = direction * position.size + position[side] + lots;
-    return exposure <= worstOf(position) || (exposure <= amounts.lotsMaxOf(contract) && needOf(contract, exposure) <= budget);
+    return exposure <= worstCaseLots(position) || (exposure <= amounts.lotsMaxOf(contract) && initialMargin(contract, exposure) <= budget);
   });
   if (accepted < size) model.reach(has(party, "quote") ? "X35 quote cut" : "X35 order refused");
-  else if (needOf(contract, worstOf(position)) > budget) model.reach("X35 order raises no need");
+  else if (initialMargin(contract, worstCaseLots(position)) > budget) model.reach("X35 order raises no need");
   if (amounts.initialRateOf(contract) > contract.terms.initialPpm) model.reach("X37 initial rate has risen");
   return Number(accepted);
 }

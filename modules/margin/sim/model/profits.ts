@@ -25,7 +25,7 @@ export function noteLoss(model: Model, account: Account, equity = equityOf(accou
   else setAmounts(model, account, { paidIn, waiting: min(waitingOf(account), max(0n, equity) - paidIn) });
 }
 
-export function takeTurns(model: Model, second: number): void {
+export function runCheckpoints(model: Model, second: number): void {
   const { store, context } = model;
   if (!context.changes.profitWaits) return;
   const wait = waitOf(store);
@@ -35,13 +35,13 @@ export function takeTurns(model: Model, second: number): void {
     for (let due = second - ((second - group) % (wait / 4)) - 2 * wait; due <= second; due += wait / 4) {
       if (due <= after) continue;
       const isTurn = (due - group) % wait === 0;
-      if (isTurn) takeTurn(model, account, BigInt(1_000 * due) < (store.pools[0]?.allowanceMs ?? 0n));
+      if (isTurn) checkpoint(model, account, BigInt(1_000 * due) < (store.pools[0]?.allowanceMs ?? 0n));
       else noteLoss(model, account);
     }
   }
 }
 
-function takeTurn(model: Model, account: Account, isFrozen: boolean): void {
+function checkpoint(model: Model, account: Account, isFrozen: boolean): void {
   const equity = equityOf(account);
   const paidIn = min(equity, account.paidIn + (isFrozen ? 0n : waitingOf(account)));
   if (waitingOf(account) > 0n) model.reach(isFrozen ? "X161 frozen turn" : "X160 profit released");

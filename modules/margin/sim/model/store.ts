@@ -80,7 +80,7 @@ export interface SeriesRules {
   initialOf(account: Account, longsOf: (contract: Contract) => bigint): bigint;
   /** X40: whether a position keeps the margin of X36. */
   isAlone(account: Account, contract: Contract): boolean;
-  whyNotHeld(account: Account): "noRoom" | "marginTooLow" | undefined;
+  findPortfolioError(account: Account): "noRoom" | "marginTooLow" | undefined;
   /** 0, or a code of the markets. */
   refusalOf(account: Account, series: Contract, order: { readonly direction: bigint; readonly price: bigint }): number;
   /** Whether margin, or a vault's cash, covers so many more open lots. `position` lacks the lots that they replace. */

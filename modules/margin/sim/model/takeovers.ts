@@ -97,7 +97,9 @@ function findRefusal(model: Model, taker: Account, parts: readonly Part[], gain:
   const added = after.positions.length - taker.positions.length;
   if (added > 0 && !amounts.mayHold(model, taker, added)) return "tooManyPositions";
   if (added > 0 && model.store.positionCount + added > model.limits.positionsMax) return "noRoom";
-  return amounts.rulesOf(after)?.whyNotHeld(taker) ?? (equityOf(taker) + gain < amounts.initialOf(after) ? "marginTooLow" : undefined);
+  return (
+    amounts.rulesOf(after)?.findPortfolioError(taker) ?? (equityOf(taker) + gain < amounts.initialOf(after) ? "marginTooLow" : undefined)
+  );
 }
 
 function reportTaken({ context }: Model, { id }: Account, { contract, lots }: Part, price: bigint): void {

@@ -73,10 +73,10 @@ function rulesFor(model: Model): SeriesRules {
     maintenanceOf: (account, pricesOf) => (account.isVault ? 0n : portfolio.maintenanceOf(model, account, pricesOf)),
     initialOf: (account, longsOf) => (account.isVault ? 0n : portfolio.initialOf(model, account, longsOf)),
     isAlone: portfolio.isAlone,
-    whyNotHeld: (account) => whyNotHeld(model, account),
+    findPortfolioError: (account) => findPortfolioError(model, account),
     refusalOf(account, series, order) {
       if (series.mark === 0n || series.status === "settling") return MARKET_CODES.marketClosed;
-      const reason = series.pool === account.pool ? whyNotHeld(model, account) : "wrongAsset";
+      const reason = series.pool === account.pool ? findPortfolioError(model, account) : "wrongAsset";
       if (reason !== undefined) return MARKET_CODES[reason === "noRoom" ? "noRoom" : "freeTooLow"];
       return account.isVault ? vaultRefusalOf(model, account, series, order) : 0;
     },
@@ -92,7 +92,7 @@ function rulesFor(model: Model): SeriesRules {
   };
 }
 
-function whyNotHeld(model: Model, account: Account): "noRoom" | "marginTooLow" | undefined {
+function findPortfolioError(model: Model, account: Account): "noRoom" | "marginTooLow" | undefined {
   if (rulesOf(account) !== undefined) return undefined;
   const isFull = model.margin.store.traders.filter(rulesOf).length >= model.limits.portfoliosMax;
   if (!isFull && equityOf(account) >= 1_000n * account.pool.unit) return undefined;

@@ -35,7 +35,7 @@ export function maintenanceOf(model: Model, account: Account, pricesOf: PricesOf
 export function initialOf(model: Model, account: Account, longsOf: (contract: Contract) => bigint): bigint {
   const ofPosition = (position: Position): bigint => {
     const { contract, size } = position;
-    if (isAlone(account, contract)) return amounts.needOf(contract, amounts.worstOf(position), longsOf);
+    if (isAlone(account, contract)) return amounts.initialMargin(contract, amounts.worstCaseLots(position), longsOf);
     return riseOf(contract, size, longsOf) + max(orderMarginOf(position, 1n), orderMarginOf(position, -1n));
   };
   const ofPortfolios = sum(portfoliosOf(account), (positions) => divideUp(5n * portfolioMarginOf(model, positions, (each) => each), 4n));
