@@ -5,7 +5,7 @@
 import { InputError } from "../../../types/assets/units.ts";
 import { calldataOf, withoutPrefix } from "../crypto/abi.ts";
 import { parseAddress } from "../crypto/address.ts";
-import { ENTRY_KINDS, type LogEntry } from "../wire/log.ts";
+import { type ContractVersion, entryOf, type LogEntry } from "../wire/log.ts";
 import type { EvmAddress } from "../wire/terms.ts";
 import type { SignedWithdrawal } from "../wire/typed_data.ts";
 import { EvmError, evmErrorOf } from "./evm_error.ts";
@@ -20,6 +20,11 @@ export interface ContractLocation {
   readonly evmChainId: number | bigint;
   readonly contract: string;
 }
+
+const PHASES = ["unopened", "open", "moving", "moved", "windingDown", "woundDown"] as const;
+/** By the contract's number for them. */
+const OUTCOMES = ["unrequested", "paid", "voided"] as const;
+const FIRST_SUMMARY_WORDS = 15;
 
 /** The contract's state. Amounts are in the token's smallest units. */
 export interface ContractSummary {
@@ -40,7 +45,23 @@ export interface ContractSummary {
   readonly pendingCount: number;
   /** When the owner may enact its proposal, if there is one. */
   readonly changeAtMs: number | undefined;
+  /** The first contract is always open, and has none of the optional fields. */
+  readonly version: ContractVersion;
+  readonly phase: (typeof PHASES)[number];
+  /** What plain transfers have brought. */
+  readonly surplus?: bigint | undefined;
+  /** After an emergency rotation, nothing is paid before this time. Undefined once it has passed. */
+  readonly heldUntilMs?: number | undefined;
+  readonly exitDelayMs?: number | undefined;
+  /** When the delay of the proposed move or wind-down ends. */
+  readonly exitAtMs?: number | undefined;
+  readonly predecessor?: EvmAddress | undefined;
+  readonly successor?: EvmAddress | undefined;
+  readonly windDown?: { readonly root: string; readonly total: bigint; readonly claimed: bigint } | undefined;
 }
+
+/** Whether the contract's phase allows deposits and payments. It may still be paused. */
+export const isOperating = ({ phase }: Pick<ContractSummary, "phase">): boolean => phase === "open" || phase === "moving";
 
 export interface ContractSettings {
   readonly dailyLimit: bigint;
@@ -72,7 +93,7 @@ export type PendingRequest = SignedWithdrawal & { readonly payableAtMs: number }
 
 /** unrequested: it waits for signatures or for a relayer. delayed: for the delay. limited: for the daily limit. due: for a relayer. */
 export type ContractStage =
-  | { readonly stage: "unrequested" | "paid" }
+  | { readonly stage: "unrequested" | "paid" | "voided" }
   | { readonly stage: "delayed" | "due" | "paused" | "limited"; readonly payableAtMs: number };
 
 export type BlockTag = "latest" | "finalized";
@@ -97,8 +118,18 @@ export function readContract(provider: EvmProvider, location: ContractLocation):
     requireChain(words.big(0), location);
     return { ...words, timeMs: 1_000 * words.number(1) };
   }
+  const summary = async (): Promise<ContractSummary> => summaryOf(await view(calldataOf("summary()")));
+  /** A contract's predecessor never changes, so it is read once. */
+  let earlier: { readonly reader: ContractReader | undefined } | undefined;
+  async function stageBeforeMove(id: string): Promise<ContractStage> {
+    earlier ??= await summary().then(({ predecessor }) => ({
+      reader: predecessor && readContract(provider, { evmChainId: location.evmChainId, contract: predecessor }),
+    }));
+    const stage = (await earlier?.reader?.withdrawalStage(id))?.stage;
+    return { stage: stage === "paid" || stage === "voided" ? stage : "unrequested" };
+  }
   return {
-    summary: async () => summaryOf(await view(calldataOf("summary()"))),
+    summary,
     async roles() {
       const { list, address, big, offset } = await view(calldataOf("roles()"));
       const next = offset(4);
@@ -108,7 +139,7 @@ export function readContract(provider: EvmProvider, location: ContractLocation):
     async entries({ after, max, at: tag }) {
       const words = await view(calldataOf("entries(uint256,uint256)", after, max), tag);
       const { timeMs, list, number, hex, offset } = words;
-      const entries = list(offset(4), 4, (at) => entryOf(words, at));
+      const entries = list(offset(4), 4, (at) => entryAt(words, at));
       return { timeMs, count: number(2), logHash: number(2) < after ? undefined : hex(3), entries };
     },
     async *pending() {
@@ -122,7 +153,7 @@ export function readContract(provider: EvmProvider, location: ContractLocation):
     async withdrawalStage(id) {
       const { timeMs, number } = await view(calldataOf("progress(bytes32)", bytes32Of(id, "A withdrawal's id")));
       const payableAtMs = 1_000 * number(3);
-      if (payableAtMs === 0) return { stage: number(2) === 1 ? "paid" : "unrequested" };
+      if (payableAtMs === 0) return number(2) === 0 ? stageBeforeMove(id) : { stage: known(OUTCOMES[number(2)]) };
       if (number(4) === 1) return { stage: "paused", payableAtMs };
       if (timeMs < payableAtMs) return { stage: "delayed", payableAtMs };
       return { stage: number(5) === 1 ? "limited" : "due", payableAtMs };
@@ -130,7 +161,24 @@ export function readContract(provider: EvmProvider, location: ContractLocation):
   };
 }
 
-const summaryOf = ({ timeMs, address, big, number, hex }: Words & { readonly timeMs: number }): ContractSummary => ({
+function summaryOf(words: Words & { readonly timeMs: number }): ContractSummary {
+  const { timeMs, length, address, big, number, hex } = words;
+  if (length === FIRST_SUMMARY_WORDS) return { ...sharedSummaryOf(words), version: 1, phase: "open" };
+  return {
+    ...sharedSummaryOf(words),
+    version: 2,
+    phase: known(PHASES[number(15)]),
+    surplus: big(16),
+    heldUntilMs: 1_000 * number(17) > timeMs ? 1_000 * number(17) : undefined,
+    exitDelayMs: 1_000 * number(18),
+    predecessor: big(19) === 0n ? undefined : address(19),
+    exitAtMs: number(20) === 0 ? undefined : 1_000 * number(20),
+    successor: big(21) === 0n ? undefined : address(21),
+    windDown: big(23) === 0n ? undefined : { root: hex(22), total: big(23), claimed: big(24) },
+  };
+}
+
+const sharedSummaryOf = ({ timeMs, address, big, number, hex }: Words & { readonly timeMs: number }) => ({
   timeMs,
   token: address(2),
   owner: address(3),
@@ -147,14 +195,14 @@ const summaryOf = ({ timeMs, address, big, number, hex }: Words & { readonly tim
   changeAtMs: number(14) === 0 ? undefined : 1_000 * number(14),
 });
 
-function entryOf({ number, big, hex }: Words, at: number): ContractEntry {
-  if (number(at) !== ENTRY_KINDS.deposit && number(at) !== ENTRY_KINDS.payment) throw malformed();
-  return {
-    kind: number(at) === ENTRY_KINDS.deposit ? "deposit" : "payment",
-    amount: big(at + 1),
-    subject: hex(at + 2),
-    logHash: hex(at + 3),
-  };
+const entryAt = ({ number, hex }: Words, at: number): ContractEntry => ({
+  ...known(entryOf(number(at), { value: hex(at + 1), subject: hex(at + 2) })),
+  logHash: hex(at + 3),
+});
+
+function known<Value>(value: Value | undefined): Value {
+  if (value === undefined) throw malformed();
+  return value;
 }
 
 const requestOf = ({ hex, address, big, number }: Words, at: number): PendingRequest => ({
@@ -168,6 +216,7 @@ const requestOf = ({ hex, address, big, number }: Words, at: number): PendingReq
 
 /** An ABI-encoded result, read by the index of a word. */
 export interface Words {
+  readonly length: number;
   readonly hex: (at: number) => string;
   readonly big: (at: number) => bigint;
   readonly number: (at: number) => number;
@@ -191,6 +240,7 @@ export function wordsOf(result: unknown): Words {
     return Number(big(at));
   }
   return {
+    length: digits.length / 64,
     hex,
     big,
     number,

@@ -22,5 +22,6 @@ export function logHashesOf(logHash: string, entries: readonly LogEntry[]): read
   return hashes;
 }
 
-export const withdrawalIdOf = (chainId: string, number: number): string =>
-  toHex(sha256(concatBytes([ID_PREFIX, fromHex(chainId), uint256Of(BigInt(number))])));
+/** With the log's hash in it, stolen keys cannot use up an id ahead of its record (CU61). The module's version 1 gives none. */
+export const withdrawalIdOf = (chainId: string, number: number, logHash = ""): string =>
+  toHex(sha256(concatBytes([ID_PREFIX, fromHex(chainId), uint256Of(BigInt(number)), fromHex(logHash)])));

@@ -27,10 +27,23 @@ export interface SignedWithdrawal extends LogHead {
   readonly amount: bigint;
 }
 
-export const typedDataOf = ({ evmChainId, contract }: Deployment, { id, to, amount, count, logHash }: SignedWithdrawal) =>
+/** Both contracts have the version "1" here, since their addresses tell them apart. */
+const domainOf = ({ evmChainId, contract }: Deployment) =>
+  ({ name: "Sealstone custody", version: "1", chainId: evmChainId, verifyingContract: contract }) as const;
+
+export const typedDataOf = (deployment: Deployment, { id, to, amount, count, logHash }: SignedWithdrawal) =>
   ({
-    domain: { name: "Sealstone custody", version: "1", chainId: evmChainId, verifyingContract: contract },
+    domain: domainOf(deployment),
     types: WITHDRAWAL_TYPES,
     primaryType: "Withdrawal",
     message: { id: `0x${id}`, to, amount, count: BigInt(count), logHash: `0x${logHash}` },
+  }) as const;
+
+/** CU61: the message by which a witness agrees that this withdrawal is never paid. */
+export const voidTypedDataOf = (deployment: Deployment, id: string) =>
+  ({
+    domain: domainOf(deployment),
+    types: { Void: [{ name: "id", type: "bytes32" }] },
+    primaryType: "Void",
+    message: { id: `0x${id}` },
   }) as const;
