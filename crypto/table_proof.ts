@@ -14,21 +14,23 @@ import {
   tableProofCodec,
 } from "../types/modules/table_proof.ts";
 import type { PlannedModule } from "../types/modules/upgrade_plan.ts";
+import { addedParametersOf, onlyAppends, usableVersionsOf } from "../types/modules/versions.ts";
 import { hashPair, sha256 } from "./hashes.ts";
 
 export type TableVerdict<V = Values> =
   /** `value` is undefined if the table has no entry with this key. */
   | { readonly ok: true; readonly value: V | undefined }
-  /** `wrongDeclaration`: the proof is sound, but the chain runs another declaration of the module than `api`. */
+  /** `wrongDeclaration`: the proof is sound, but the chain runs a declaration of the module in which `api` cannot read this table. */
   | { readonly ok: false; readonly reason: "malformed" | "wrongRoot" | "wrongDeclaration" | "wrongKey" | "notAdjacent" };
 
 /** The hash that identifies a declaration in upgrade plans and in the state. */
 export const declarationHashOf = (api: Pick<ModuleApi, "bytes">): string => toHex(sha256(api.bytes));
 
-/** A module's entry in an upgrade plan. Asserts that the parameters pass `api.parameters.check`. Left out, they are all zero. */
+/** A module's entry in an upgrade plan. Asserts that the parameters pass `api.parameters.check`. Left out, they are all zero,
+ *  and so is each that a later version has added. */
 export function plannedModuleOf(api: ModuleApi, values?: Values): PlannedModule {
   const parameters = new Uint8Array(api.parameters.bytes);
-  if (values !== undefined) api.parameters.encode(values, parameters, 0);
+  if (values !== undefined) api.parameters.encode({ ...addedParametersOf(api), ...values }, parameters, 0);
   return { id: api.id, version: api.version, declaration: declarationHashOf(api), parameters };
 }
 
@@ -39,14 +41,20 @@ export function verifyTableProof(options: {
   readonly table: TableApi;
   readonly key: Values;
   readonly proof: Uint8Array;
+  /** CL14: a later version that the chain may run. It needs no trust, and counts only if it only appends to `api`. */
+  readonly later?: ModuleApi | undefined;
 }): TableVerdict {
-  const { api, table } = options;
+  const { api, later } = options;
   const decoded = tableProofCodec.decode(options.proof);
   if (!decoded.ok) return { ok: false, reason: "malformed" };
   const proof = decoded.value;
   if (!bytesEqual(stateRootOf(proof, api.id), fromHex(options.root))) return { ok: false, reason: "wrongRoot" };
-  const settingsLeaf = hashPair(sha256(api.bytes), proof.settings);
-  if (!bytesEqual(settingsLeaf, proof.moduleLeaves[MODULE_LEAVES.settings] as Uint8Array)) return { ok: false, reason: "wrongDeclaration" };
+  const isActive = ({ bytes }: ModuleApi): boolean =>
+    bytesEqual(hashPair(sha256(bytes), proof.settings), proof.moduleLeaves[MODULE_LEAVES.settings] as Uint8Array);
+  const isAppendedTo = later !== undefined && isActive(later) && onlyAppends({ api, later });
+  const declaration = isAppendedTo ? api : usableVersionsOf(api).find(isActive);
+  const table = declaration === api ? options.table : declaration?.tables[options.table.name];
+  if (table === undefined) return { ok: false, reason: "wrongDeclaration" };
   const { treeDepth } = tableLayoutOf(table);
   if (proof.records.some(({ slot, siblings }) => siblings.length !== treeDepth || slot >= proof.count))
     return { ok: false, reason: "malformed" };

@@ -4,7 +4,7 @@
 
 import { assert } from "../types/assert.ts";
 import type { Genesis } from "../types/genesis.ts";
-import type { ModuleApi } from "../types/modules/declaration.ts";
+import { declaredVersionsOf, type ModuleApi } from "../types/modules/declaration.ts";
 import { FIELD_DEPTHS } from "../types/modules/legacy.ts";
 import type { Changes } from "../types/revisions.ts";
 import type { ShardThreads } from "../types/shards/port.ts";
@@ -99,7 +99,8 @@ export class LedgerState implements KernelState {
     this.nonces = new NonceStore({ batch, undo, seed });
     this.pendings = new PendingStore({ batch, undo, seed, limits, meta: this.meta });
     this.assets = new AssetStore({ batch, undo });
-    const hasArchive = (api: ModuleApi): boolean => options.modules.some((module) => module.api === api && module.isPrivileged === true);
+    const hasArchive = (api: ModuleApi): boolean =>
+      options.modules.some((module) => declaredVersionsOf(module.api).includes(api) && module.isPrivileged === true);
     this.tree = new ModuleTree({ batch, undo, seed, hashPair: this.hashPair, hasher: options.hasher, hasArchive });
     const { accounts, nonces, tree } = this;
     this.deposits = new RowDeposits({ accounts, nonces, tree, accountsMax: limits.accountsMax, parameters: options.genesis.parameters });

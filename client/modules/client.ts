@@ -25,16 +25,7 @@ import type {
 } from "./interface.ts";
 import { withJoinedOrders } from "./joined.ts";
 import { type Balance, type BalanceOptions, balance, type FaucetOptions, faucet, type Payment, pay } from "./payments.ts";
-import {
-  chainOf,
-  createEventMethod,
-  createQueryMethod,
-  createRead,
-  createTableClient,
-  type NodeRequest,
-  type Read,
-  readRpc,
-} from "./reads.ts";
+import { chainOf, createEventMethod, createQueryMethod, createRead, createTableClient, type NodeRequest, readRpc } from "./reads.ts";
 import { createTransactions, type Transactions } from "./send.ts";
 import { type ClientOptions, createSession, type Session } from "./session.ts";
 import { type WatchedEvent, type WatchOptions, watch } from "./watch.ts";
@@ -109,7 +100,7 @@ export function createClient(options: ClientOptions = {}): Client {
   function membersOf(added: ModuleApi | ClientExtension): unknown {
     if (typeof added?.name !== "string") throw inputError("`use` takes the declaration of a module, or an extension { name, extend }.");
     if ("extend" in added) return added.extend(withModules({}), session);
-    return createModuleClient(added, { send: transactions.send, read: createRead(session, added) });
+    return createModuleClient(added, { send: transactions.send, session });
   }
 
   // A module with the name of a method, such as "faucet", hides that method.
@@ -125,7 +116,7 @@ export function createClient(options: ClientOptions = {}): Client {
   return withModules({});
 }
 
-function createModuleClient(api: ModuleApi, { send, read }: { readonly send: Transactions["send"]; readonly read: Read }): object {
+function createModuleClient(api: ModuleApi, { send, session }: { readonly send: Transactions["send"]; readonly session: Session }): object {
   const operations = mapValues(
     api.operations,
     ({ name }) =>
@@ -138,9 +129,11 @@ function createModuleClient(api: ModuleApi, { send, read }: { readonly send: Tra
         (input, options) =>
           send([operation(input)], options),
     ),
-    ...mapValues(api.tables, (table) => createTableClient(api, table, read)),
-    ...mapValues(api.queries, (query) => createQueryMethod(api, query, read)),
-    events: mapValues(api.events, (event) => createEventMethod(api, event, read)),
+    ...mapValues(api.tables, (table) => createTableClient(api, table, createRead(session, api, { section: "tables", name: table.name }))),
+    ...mapValues(api.queries, (query) => createQueryMethod(api, query, createRead(session, api))),
+    events: mapValues(api.events, (event) =>
+      createEventMethod(api, event, createRead(session, api, { section: "events", name: event.name })),
+    ),
     operations,
   };
 }

@@ -3,12 +3,13 @@
 import type { Height } from "../../types/ids.ts";
 import type { Layout, ModuleApi, QueryApi, TableApi, Values } from "../../types/modules/declaration.ts";
 import { createLayout } from "../../types/modules/layout.ts";
-import { eventsRouteOf, FILTER_PREFIX, indexedFieldsOf, queryRouteOf, tableRoutesOf } from "../../types/rpc/module_routes.ts";
+import { eventsRouteOf, FILTER_PREFIX, indexedFieldsOf, modulesRoute, queryRouteOf, tableRoutesOf } from "../../types/rpc/module_routes.ts";
 import type { GenesisAnswer } from "../genesis.ts";
 import type { Answer } from "../http.ts";
 import type { NodeLightClient } from "../light_client.ts";
 import type { CallRoute } from "../route_caller.ts";
 import type { Rpc } from "../rpc.ts";
+import type { Member } from "./activation.ts";
 import { orThrow } from "./errors.ts";
 import { type Failure, fail, unanswered } from "./failures.ts";
 import type { EventMethod, EventPage, ProofResult, QueryMethod, ReadOptions, ReadResult, TableClient } from "./interface.ts";
@@ -23,10 +24,11 @@ export type Read = <Success extends { readonly ok: true; readonly height: Height
   question: (node: Node, signal: AbortSignal | undefined) => Promise<Success | Failure>,
 ) => Promise<Success | Failure>;
 
-export function createRead(session: Session, api: ModuleApi): Read {
+export function createRead(session: Session, api: ModuleApi, member?: Member): Read {
   return ({ minHeight = session.writtenHeight, signal } = {}, question) =>
     session.nodes.ask(async (node) => {
-      const result = (await session.checkModules(node, [api], signal)) ?? (await question(node, signal));
+      const result =
+        (await session.checkModules(node, [member === undefined ? api : { api, ...member }], signal)) ?? (await question(node, signal));
       return "height" in result && result.height < minHeight ? fail("behind") : result;
     }, signal);
 }
@@ -77,7 +79,9 @@ export function createTableClient(api: ModuleApi, table: TableApi, read: Read): 
       checkInput(table.key, key) ??
       read<Exclude<ProofResult<Values | undefined>, Failure>>(options, async ({ call, light }, signal) => {
         const answer = await call(routes.prove, { fast: 1, ...key }, { signal });
-        return answer.ok ? verifyEntry({ api, table, key }, answer.value, light) : unanswered(answer.failure);
+        return answer.ok
+          ? verifyEntry({ api, table, key }, answer.value, light, () => call(modulesRoute, {}, { signal }))
+          : unanswered(answer.failure);
       }),
   };
 }

@@ -188,7 +188,8 @@ async function draftAt(
     signal,
   } = options;
   if (isSealed && !canSeal) return fail("noSealing");
-  const mismatch = await session.checkModules(node, [...new Set(encoded.parts.flatMap(({ api }) => api ?? []))], signal);
+  const uses = encoded.parts.flatMap(({ api, name = "" }) => (api === undefined ? [] : [{ api, section: "operations" as const, name }]));
+  const mismatch = await session.checkModules(node, uses, signal);
   if (mismatch !== undefined) return mismatch;
   const sender = senders.get(node) ?? createSender({ ...session.options, chainId, account, rpc: node.rpc }, node.light);
   senders.set(node, sender);

@@ -12,8 +12,13 @@ import type { ModuleOperation } from "./interface.ts";
 export interface EncodedOperations {
   readonly ok: true;
   readonly slots: readonly Operation[];
-  /** For each operation that was given: its first slot, and its module and declared gas unless it is the kernel's. */
-  readonly parts: readonly { readonly first: number; readonly api: ModuleApi | undefined; readonly gas?: number | undefined }[];
+  /** For each operation that was given: its first slot, and its module, name and declared gas unless it is the kernel's. */
+  readonly parts: readonly {
+    readonly first: number;
+    readonly api: ModuleApi | undefined;
+    readonly name?: string;
+    readonly gas?: number | undefined;
+  }[];
 }
 
 /** `isAtomic` links each operation to the next, so that all succeed or none does. */
@@ -30,7 +35,9 @@ export function encodeOperations(
     if (!Array.isArray(own)) return own;
     const first = slots.length;
     parts.push(
-      "api" in operation ? { first, api: operation.api, gas: operation.api.costs?.gas[operation.name] } : { first, api: undefined },
+      "api" in operation
+        ? { first, api: operation.api, name: operation.name, gas: operation.api.costs?.gas[operation.name] }
+        : { first, api: undefined },
     );
     const next = operations[index + 1];
     // GW3: an operation that must be alone cannot be linked to its gas slot.

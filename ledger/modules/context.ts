@@ -153,6 +153,7 @@ export interface EncodedOperation {
 }
 
 export interface ModuleContext<A extends ModuleApi = ModuleApi> {
+  /** MK71: the declaration that the handlers were written for, with the `version` that the chain runs. */
   readonly api: A;
   readonly tables: { readonly [K in keyof A["tables"]]: ObjectTableOf<A["tables"][K]> & WordTable };
   readonly bank: ObjectBank & WordBank & HolderBank;

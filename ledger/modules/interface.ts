@@ -10,6 +10,7 @@ import type { Movement } from "../bank/movement_journal.ts";
 import type { VerifyHook } from "./certificates.ts";
 import type { BankCodeName, BlockInfo, ModuleContext, ResultCode, TableReader, ValuesOf } from "./context.ts";
 import { discardPromise } from "./discard_promise.ts";
+import { widenContext } from "./earlier_version.ts";
 import type { Funds } from "./funds.ts";
 import type { LegacyState } from "./legacy.ts";
 import type { Tenancy } from "./tenancy.ts";
@@ -19,7 +20,7 @@ export type * from "./context.ts";
 export type * from "./reader.ts";
 export type { Priority };
 
-/** One version of one module. A list holds every version that its chain has run or will run. */
+/** One module, in the versions that its declaration describes (MK70). A list holds every version that its chain has run or will run. */
 export interface ModuleState {
   readonly api: ModuleApi;
   /** Builds the handlers. Runs at every activation of a plan and after a restore, and must not touch the tables: `rebuild` may. */
@@ -51,6 +52,8 @@ export type WorkBounds = Readonly<
 export interface Migration {
   /** 0: the module was not active. Equal to the own version: the plan changes only the parameters. */
   readonly fromVersion: number;
+  /** The plan repeats the parameters of that version, and leaves those that were appended at zero. */
+  readonly keepsParameters?: boolean;
   /** The tables of that version. A table with the same name and declaration in both versions is kept, and all others start empty. */
   readonly previous: Readonly<Record<string, TableReader>>;
 }
@@ -80,6 +83,8 @@ export interface Duty {
 export interface Hooks {
   /** Runs before `beginBlock` at the height of a plan that names the module. If it fails, the whole plan is dropped (UP6). */
   activate?(migration: Migration): void;
+  /** MK72: runs before `activate` when a plan raises the version by a step of `added`, and in its place if the plan keeps the parameters. */
+  migrate?(migration: Migration): void;
   /** Builds what the module keeps in memory from its tables. Read-only. Runs after every `create`. */
   rebuild?(): void;
   /** MK36: a module with periods advances its dispute time here. */
@@ -153,7 +158,20 @@ export function implement<A extends ModuleApi, Context extends ModuleContext<A> 
   api: A,
   create: (context: Context) => NoInfer<Handlers<A>>,
 ): ModuleState {
-  return { api, create: create as unknown as ModuleState["create"] };
+  const untyped = create as unknown as NonNullable<ModuleState["create"]>;
+  return { api, create: api.earlier === undefined ? untyped : (context) => withMigration(untyped(widenContext(context, api)), context) };
+}
+
+/** MK72. Parameters such as a venue's first keys may long be out of date, so a plan that only raises the version must not apply them again. */
+function withMigration(handlers: Handlers, { api }: ModuleContext): Handlers {
+  return {
+    ...handlers,
+    activate(migration) {
+      const isRaise = api.earlier?.at(-1)?.version === migration.fromVersion;
+      if (isRaise) handlers.migrate?.(migration);
+      if (!isRaise || migration.keepsParameters !== true) handlers.activate?.(migration);
+    },
+  };
 }
 
 /** MK20: the object form of a hook `urgent`. */

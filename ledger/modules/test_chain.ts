@@ -16,6 +16,7 @@ import { createLayout, encodePayload } from "../../types/modules/layout.ts";
 import { encodeLongOperation } from "../../types/modules/long_operation.ts";
 import { localErrorsOf } from "../../types/modules/result_codes.ts";
 import { type PlannedModule, planOperations, planSigningBytes } from "../../types/modules/upgrade_plan.ts";
+import { atVersion } from "../../types/modules/versions.ts";
 import { LATEST_RULES } from "../../types/protocol_rules.ts";
 import type { InferShape } from "../../types/schema/index.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
@@ -50,6 +51,8 @@ export interface TestChain<A extends ModuleApi = ModuleApi> {
 export interface ModuleChain extends TestChain {
   /** Runs the slots of any operations in a new block, and returns "ok" or the name of the first slot's error. */
   send(name: string, operations: readonly Operation[]): string;
+  /** Activates the next version of a declared module by an upgrade plan, which keeps the parameters that are left out. Throws if it fails. */
+  raise(module: string, parameters?: Values): void;
   readonly ledger: Ledger;
   readonly genesis: Genesis;
 }
@@ -74,19 +77,19 @@ export function openTestChain<A extends DefinedApplication>(first: A): TestChain
 /** A test chain for the last of these modules. Those before it are the modules that it needs. All are active from genesis. The markets
  *  begin in their latest version, with the first account that the test names as their venue, unless `parameters` say otherwise. */
 export function openModuleChain(
-  modules: readonly { readonly state: ModuleState; readonly parameters?: Values }[],
+  modules: readonly { readonly state: ModuleState; readonly parameters?: Values; readonly version?: number }[],
   routines?: ChainRoutines,
 ): ModuleChain {
-  const planned = modules.map(({ state: { api }, parameters }) =>
+  const planned = modules.map(({ state: { api }, parameters, version = api.version }) =>
     api.legacy?.field === "markets"
       ? plannedMarketsOf({ venue: accountAt(0), subaccountFee: 1n, ...DEFAULT_MARKET_FIGURES, ...parameters })
-      : plannedModuleOf(api, parameters),
+      : plannedModuleOf(atVersion(api, version), parameters),
   );
   const states = modules.map(({ state }) => state);
   const run = new Run(states, planned, routines);
   const chain = chainOf(run);
   const send: ModuleChain["send"] = (name, operations) => run.send(chain.account(name), operations);
-  return Object.assign(chain, { send, ledger: run.ledger, genesis: run.genesis });
+  return Object.assign(chain, { send, raise: run.raise.bind(run), ledger: run.ledger, genesis: run.genesis });
 }
 
 const statesOf = (application: DefinedApplication): readonly ModuleState[] =>
@@ -196,8 +199,25 @@ class Run {
     }
     this.ledger = this.#open(statesOf(next));
     for (const block of this.#blocks) this.ledger.execute(block);
+    this.#activate(next);
+  }
+
+  raise(name: string, parameters?: Values): void {
+    const { active, known } = this.ledger.modules;
+    const present = active.find(({ api }) => api.name === name);
+    const next = known.find((api) => api.name === name && api.version - 1 === present?.api.version);
+    if (next === undefined) throw new RangeError(`"${name}" is not active, or has no next version`);
+    this.#activate(next, { ...present?.parameters, ...parameters });
+  }
+
+  #activate(next: ModuleApi, parameters?: Values): void {
     const { chainId, height, modules } = this.ledger;
-    const plan = { name: next.name, sequence: modules.upgrades.nextSequence, height: height + 2, modules: [plannedModuleOf(next)] };
+    const plan = {
+      name: next.name,
+      sequence: modules.upgrades.nextSequence,
+      height: height + 2,
+      modules: [plannedModuleOf(next, parameters)],
+    };
     const signature = signEd25519(VALIDATOR_SEED, planSigningBytes(chainId, plan));
     const signatures = [{ publicKey: toHex(ed25519PublicKeyOf(VALIDATOR_SEED)), signature }];
     assert(this.send(accountAt(0), planOperations({ plan, signatures })) === "ok", "the only validator has signed the plan");

@@ -110,7 +110,7 @@ export function openHidesSpending(bytes: Uint8Array, start: number, end: number,
   return tree.modules.some(({ api }) => {
     const isCalled = callsModule(own, api.id);
     // RW5: only the handler knows how many rows it adds.
-    if (isCalled && state.deposits.isOn && mayLockDeposits(api)) return true;
+    if (isCalled && state.deposits.isOn && mayLockDeposits(api, (id) => tree.moduleOf(id)?.api.version)) return true;
     const slot = isCalled ? accounts.find(accountKey(moduleAccountOf(api.id), parameters.feeAsset)) : 0;
     return slot !== 0 && !isAmountZero(accounts.table.words(slot), recordOffset(slot) + ACCOUNT.debitsPosted);
   });

@@ -135,7 +135,7 @@ function instancesOf(modules: readonly StoredModule[], parts: ActivationParts): 
     if (frame.code !== 0 || instance === undefined) return undefined;
     const previous = state.tree.moduleOf(stored.api.id);
     if (previous !== undefined && previous !== stored) releaseReplaced(state.deposits, { previous, next: stored });
-    if (previous !== stored && !runtime.runHook(instance.activate, migrationFrom(previous, runtime))) return undefined;
+    if (previous !== stored && !runtime.runHook(instance.activate, migrationFrom(previous, stored.planned, runtime))) return undefined;
     if (!runtime.runHook(instance.rebuild, undefined)) return undefined;
     instances.push(instance);
   }
@@ -166,7 +166,8 @@ function servicesOf(
 const remoteOf = ({ api, actsForPeers }: ModuleState, { state, runtime, dispatch }: ActivationParts) =>
   actsForPeers === true ? { remote: remoteAccessOf(api.id, { state, runtime, reader: dispatch.reader }) } : {};
 
-function migrationFrom(previous: StoredModule | undefined, { frame }: ModuleRuntime): Migration {
+function migrationFrom(previous: StoredModule | undefined, { parameters }: PlannedModule, { frame }: ModuleRuntime): Migration {
   const tables = previous?.stores.map((store) => [store.api.name, tableReaderOf(store, frame)] as const) ?? [];
-  return { fromVersion: previous?.api.version ?? 0, previous: Object.fromEntries(tables) };
+  const keepsParameters = previous !== undefined && parameters.every((byte, at) => byte === (previous.planned.parameters[at] ?? 0));
+  return { fromVersion: previous?.api.version ?? 0, keepsParameters, previous: Object.fromEntries(tables) };
 }

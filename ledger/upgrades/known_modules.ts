@@ -5,7 +5,7 @@ import { declaredVersionsOf, type ModuleApi } from "../../types/modules/declarat
 import type { MissingModules } from "../../types/modules/missing_modules.ts";
 import type { PlannedModule, UpgradePlan } from "../../types/modules/upgrade_plan.ts";
 
-/** UP11: the list with one entry for each version of a module with a legacy placement. */
+/** MK70, UP11: the list with one entry for each version of each module. */
 export function withAllVersions<M extends { readonly api: ModuleApi }>(known: readonly M[]): readonly M[] {
   return known.flatMap((module) => declaredVersionsOf(module.api).map((api) => (api === module.api ? module : { ...module, api })));
 }

@@ -4,6 +4,7 @@ export type ModulePart = "list" | "api" | "state" | "client" | "browser" | "node
 
 const PARTS_BY_NAME: Readonly<Record<string, ModulePart>> = {
   state: "state",
+  earlier: "state",
   client: "client",
   panel: "browser",
   node: "node",
@@ -16,9 +17,11 @@ const PARTS_BY_NAME: Readonly<Record<string, ModulePart>> = {
 /** The part that a file belongs to, by the file or folder name below its module. Any other name, such as `wire/` or `crypto/`, is
  *  pure like `api.ts`. Undefined outside `modules/`. */
 export function partOf(path: string): ModulePart | undefined {
-  const [top, , name] = path.split("/");
+  const [top, , name, below] = path.split("/");
   if (top !== "modules") return undefined;
   if (name === undefined) return "list";
+  // Clients send the encodings of earlier versions to the chains that run those.
+  if (name === "earlier" && below?.startsWith("wire") === true) return "api";
   const stem = name.replace(/\..*/, "");
   return Object.hasOwn(PARTS_BY_NAME, stem) ? PARTS_BY_NAME[stem] : "api";
 }

@@ -3,7 +3,7 @@
 import { plannedModuleOf } from "../../crypto/table_proof.ts";
 import type { ApplicationHandlers } from "../../ledger/modules/application.ts";
 import type { ModuleState } from "../../ledger/modules/interface.ts";
-import type { ModuleApi, Values } from "../../types/modules/declaration.ts";
+import { declaredVersionsOf, type ModuleApi, type Values } from "../../types/modules/declaration.ts";
 import { fastFinality } from "../../types/modules/fast_finality.ts";
 import { REVISION_MODULES } from "../../types/modules/revision.ts";
 import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
@@ -55,6 +55,15 @@ export function declaredOf(modules: readonly DeclaredHooks[]): readonly Declared
   return modules.filter((each): each is DeclaredModule => each.state?.create !== undefined && each.state.api.legacy === undefined);
 }
 
+/** MK70: the declared modules, with an entry for each earlier version that the same handlers and model run. */
+export function versionsOf(modules: readonly DeclaredHooks[]): readonly DeclaredModule[] {
+  return declaredOf(modules).flatMap((module) => {
+    const { state, model } = module;
+    const earlier = (state.api.earlier ?? []).map((api) => ({ ...module, state: { ...state, api }, model: model && { ...model, api } }));
+    return [...earlier, module];
+  });
+}
+
 /** Every module that the scenario names, in genesis or in a plan. */
 export const choicesOf = (plan: ModulesPlan | undefined): readonly ModuleChoice[] =>
   plan === undefined ? [] : [...plan.genesis, ...plan.upgrades.flatMap(({ modules }) => modules)];
@@ -63,7 +72,7 @@ export const isCombined = ({ modules }: Scenario): boolean => modules?.isCombine
 
 /** Without a version, a choice means the newest one. */
 export function findChosen(modules: readonly DeclaredHooks[], { name, version }: ModuleChoice): DeclaredModule | undefined {
-  return declaredOf(modules).findLast(({ state: { api } }) => api.name === name && api.version === (version ?? api.version));
+  return versionsOf(modules).findLast(({ state: { api } }) => api.name === name && api.version === (version ?? api.version));
 }
 
 /** DM8: whether the scenario names a module that needs one with a legacy placement, such as the markets. */
@@ -137,9 +146,14 @@ export function plannedModulesOf(
 
 /** The states that a node's ledger gets: the built-in modules with a legacy placement, fast finality, the revisions, and those that the scenario names. */
 export function statesOf(scenario: Scenario, modules: readonly DeclaredHooks[], node: number | undefined): ModuleState[] {
-  const named = choicesOf(scenario.modules).map((choice) => findChosen(modules, choice)?.state);
-  const lacking = (scenario.modules?.lacking ?? []).flatMap((each) => (each.validator === node ? [findChosen(modules, each)?.state] : []));
-  const isWanted = (state: ModuleState): boolean => [fastFinality, ...REVISION_MODULES].includes(state.api) || named.includes(state);
-  const isUsed = (state: ModuleState): boolean => state.api.legacy !== undefined || (isWanted(state) && !lacking.includes(state));
-  return modules.flatMap(({ state }) => (state !== undefined && isUsed(state) ? [state] : []));
+  const apiOf = (choice: ModuleChoice): ModuleApi | undefined => findChosen(modules, choice)?.state.api;
+  const wanted = [fastFinality, ...REVISION_MODULES, ...choicesOf(scenario.modules).map(apiOf)];
+  const lacking = (scenario.modules?.lacking ?? []).filter(({ validator }) => validator === node).map(apiOf);
+  return modules.flatMap(({ state }) => {
+    if (state === undefined || state.api.legacy !== undefined) return state ?? [];
+    // A declaration brings its earlier versions with it.
+    const api = declaredVersionsOf(state.api).findLast((each) => wanted.includes(each) && !lacking.includes(each));
+    if (api === undefined) return [];
+    return api === state.api ? state : { ...state, api };
+  });
 }

@@ -18,7 +18,7 @@ import type { Operation } from "../../types/transactions/transaction.ts";
 import type { Validator } from "../../types/votes/validator_set.ts";
 import { leaf } from "../workload/ledger_model_root.ts";
 import type { ModelBlock, ModelContext } from "../workload/module_model.ts";
-import { type DeclaredHooks, type DeclaredModule, declaredOf } from "./declared.ts";
+import { type DeclaredHooks, type DeclaredModule, versionsOf } from "./declared.ts";
 import { DeterminismCheck } from "./determinism.ts";
 import { ModelAudit } from "./model_audit.ts";
 import { type Attempt, type Call, ModelCalls } from "./model_calls.ts";
@@ -74,7 +74,7 @@ export class KernelModel {
   constructor(options: KernelModelOptions) {
     const { ledger } = options;
     this.#options = options;
-    this.#known = declaredOf(options.modules);
+    this.#known = versionsOf(options.modules);
     this.#block = { height: 0, timeMs: ledger.genesis.timeMs };
     this.transfers = new PredictedTransfers(ledger.onUndo);
     this.#calls = new ModelCalls(options.attempt, {
@@ -317,7 +317,8 @@ export class KernelModel {
       module.create(Object.fromEntries(needed.map(({ api, handlers }) => [api.name, handlers.service])), changes);
       assert(module.handlers.price === undefined, `the auditor does not model the price hook, which ${module.api.name} has`);
       const previous = before.find(({ api }) => api.id === module.api.id);
-      const migration = { fromVersion: previous?.api.version ?? 0, previous: previous?.access() ?? {} };
+      const keepsParameters = previous !== undefined && significantOf(previous.planned) === significantOf(module.planned);
+      const migration = { fromVersion: previous?.api.version ?? 0, keepsParameters, previous: previous?.access() ?? {} };
       if (previous !== module) previous?.releaseReplacedBy(module);
       const isActive = previous === module || this.#hook(module, "activate", () => module.handlers.activate?.(migration));
       return isActive && this.#hook(module, "rebuild", () => module.handlers.rebuild?.());
@@ -341,3 +342,6 @@ export class KernelModel {
 
 const INVALID = "(invalid operation)";
 const PLAN = "(plan submitted)";
+
+/** MK72: the parameters without the zero bytes at their end. */
+const significantOf = ({ parameters }: PlannedModule): string => parameters.slice(0, parameters.findLastIndex(Boolean) + 1).join();

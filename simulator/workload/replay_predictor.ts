@@ -14,6 +14,7 @@ import type { Codec } from "../../types/codec.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import { signedReadinessProofCodec } from "../../types/members/member_request.ts";
+import { declaredVersionsOf, type ModuleApi } from "../../types/modules/declaration.ts";
 import { encodeContent } from "../../types/sealing/envelope.ts";
 import { handoverMessageCodec, signedKeygenMessageCodec } from "../../types/sealing/keygen.ts";
 import type { OpenResult } from "../../types/sealing/sealing.ts";
@@ -51,13 +52,14 @@ export class ReplayPredictor implements Predictor {
       switches: genesis.members === undefined ? switchesOf(scenario) : undefined,
       backends: { bls: cluster.bls, verifyEd25519: cluster.verifyEd25519 },
     };
-    const used = modules.filter(({ state }) => state === undefined || states.includes(state));
+    const used = modules.filter(({ state }) => state === undefined || states.some(({ api }) => runs(state, api)));
     const openLedger = (...models: readonly ModuleState[]): Ledger => {
       const replacements =
         models.length === 0
           ? []
           : [...models, ...used.flatMap((each) => (each.state && each.besideModel?.(each.state, this.#ledger)) ?? [])];
-      return createLedger({ ...options, modules: states.map((state) => replacements.find(({ api }) => api === state.api) ?? state) });
+      const replaced = states.map((state) => ({ ...(replacements.find((each) => runs(each, state.api)) ?? state), api: state.api }));
+      return createLedger({ ...options, modules: replaced });
     };
     this.#modules = modules;
     this.#run = run;
@@ -165,3 +167,5 @@ function openingOf({ content }: ModelSealed): OpenResult {
   if (content === "contentMalformed") return { ok: true, message: new Uint8Array(0) };
   return typeof content === "string" ? { ok: false, reason: content } : { ok: true, message: encodeContent({ operations: content }) };
 }
+
+const runs = (state: ModuleState, api: ModuleApi): boolean => declaredVersionsOf(state.api).includes(api);

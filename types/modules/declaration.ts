@@ -4,6 +4,7 @@
 import { isTrailing } from "../schema/fields.ts";
 import type { Shape } from "../schema/index.ts";
 import { encodeUtf8 } from "../schema/utf8.ts";
+import { type Addition, findAdditionMistakes, previousDeclarationOf } from "./additions.ts";
 import { type CostDeclaration, type Costs, costsOf } from "./costs.ts";
 import { DeclarationError, findMistakes } from "./declaration_check.ts";
 import { createLayout, type Fields, type Layout } from "./layout.ts";
@@ -39,6 +40,8 @@ export interface ModuleDeclaration extends CostDeclaration {
   readonly name: string;
   /** From 1. An upgrade plan names the version that it activates. */
   readonly version: number;
+  /** MK70: by version, what it has appended to the one before. The same handlers run all these versions. */
+  readonly added?: Readonly<Record<number, Addition>>;
   /** MK60: shown to users, and no part of the hash. Every module of this project has one. */
   readonly maturity?: Maturity | undefined;
   /** Earlier modules whose services this one uses. */
@@ -103,7 +106,9 @@ export interface ModuleApi {
   readonly queries: Named<QueryApi>;
   readonly legacy: LegacyPlacement | undefined;
   readonly costs: Costs;
-  /** CL14: earlier versions to which this one only appends, so that a client with this declaration can use them too. */
+  /** MK70: the versions that are derived from `added`, ascending. */
+  readonly earlier?: readonly ModuleApi[];
+  /** CL14: earlier versions with declarations and handlers of their own, which a client with this declaration can use too. */
   readonly includes?: readonly ModuleApi[];
   /** What validators must agree on, for the declaration's hash. Queries, maturity and the wording of errors are not part of it. */
   readonly bytes: Uint8Array;
@@ -124,14 +129,17 @@ export interface ApiOf<D extends ModuleDeclaration> {
   readonly queries: QueryApis<SectionOf<D, "queries">>;
   readonly legacy: D extends { readonly legacy: infer L extends LegacyPlacement } ? L : undefined;
   readonly costs: Costs;
+  readonly earlier?: readonly ModuleApi[];
   readonly bytes: Uint8Array;
 }
 
 /** Checks a declaration and computes its numbers and layouts. Throws a `DeclarationError` that names every mistake. */
 export function defineModule<const D extends ModuleDeclaration>(declaration: D): ApiOf<D> {
   const mistakes = findMistakes(declaration);
+  if (mistakes.length === 0) mistakes.push(...findAdditionMistakes(declaration));
   if (mistakes.length > 0) throw new DeclarationError(declaration, mistakes);
   const { id, name, version, maturity, needs = [], legacy } = declaration;
+  const previous = previousDeclarationOf<ModuleDeclaration>(declaration);
   const api = {
     id,
     name,
@@ -146,17 +154,18 @@ export function defineModule<const D extends ModuleDeclaration>(declaration: D):
     queries: numbered(declaration.queries, (name, number, { path, input, output }) => ({ name, number, path, input, output })),
     legacy,
     costs: costsOf(declaration),
+    ...(previous && { earlier: declaredVersionsOf(defineModule(previous)) }),
   };
   return { ...api, bytes: canonicalBytes(api) } satisfies ModuleApi as unknown as ApiOf<D>;
 }
 
-/** UP11: the declaration, and for a module with a legacy placement one for each later version that the same code runs. */
+/** All versions that the same code runs, ascending: those before the declared one (MK70), or with a legacy placement those after it (UP11). */
 export function declaredVersionsOf(api: ModuleApi): readonly ModuleApi[] {
   const later = Array.from({ length: (api.legacy?.versionLatest ?? api.version) - api.version }, (_, index) => {
     const next = { ...api, version: api.version + index + 1 };
     return { ...next, bytes: canonicalBytes(next) };
   });
-  return [api, ...later];
+  return [...(api.earlier ?? []), api, ...later];
 }
 
 function numbered<T, R>(section: Named<T> | undefined, make: (name: string, number: number, entry: T) => R): Named<R> {

@@ -56,7 +56,7 @@ const isField = (value: unknown): boolean => isSchema(value) && "encode" in valu
 const isSchema = (value: unknown): value is Unchecked => isRecord(value) && typeof value.match === "function";
 
 /** `keys`: the keys that the declaration may have. */
-export function findMistakes(declaration: unknown, keys: readonly string[] = [...DECLARATION_KEYS, "needs", "legacy"]): string[] {
+export function findMistakes(declaration: unknown, keys: readonly string[] = [...DECLARATION_KEYS, "needs", "legacy", "added"]): string[] {
   if (!isRecord(declaration)) return ["expected an object such as { name, tables, operations }"];
   const mistakes: string[] = [];
   const report: Report = (place, message) => void mistakes.push(`${place}: ${message}`);

@@ -43,9 +43,12 @@ export function depositRowsMaxOf(api: Declared, table: TableApi): number | undef
   return typeof rule === "object" && "deposit" in rule ? rowsMaxOf(api, table) : undefined;
 }
 
-/** RW5: whether the module's operations can add a row with a deposit, to its own tables or through a service. */
-export function mayLockDeposits(api: Declared): boolean {
-  return Object.values(api.tables).some((table) => depositRowsMaxOf(api, table) !== undefined) || api.needs.some(mayLockDeposits);
+/** RW5: whether the module's operations can add a row with a deposit, to its own tables or through a service. `versionOf` gives
+ *  the active version of a module that it needs. */
+export function mayLockDeposits(api: Declared, versionOf?: (id: number) => number | undefined): boolean {
+  const mayLock = (need: ModuleApi): boolean =>
+    mayLockDeposits(need.earlier?.find(({ version }) => version === versionOf?.(need.id)) ?? need, versionOf);
+  return Object.values(api.tables).some((table) => depositRowsMaxOf(api, table) !== undefined) || api.needs.some(mayLock);
 }
 
 /** RW2: how often a record's price has doubled. It is 0 below half of the bound, and 16 in its last 32nd. */
