@@ -26,7 +26,7 @@ import { options } from "./options/api.ts";
 import { oracles } from "./oracles/api.ts";
 import { programs } from "./programs/api.ts";
 import { rent } from "./rent/api.ts";
-import { revision } from "./revision/api.ts";
+import { REVISION_MODULES, revision } from "./revision/api.ts";
 import { rollups } from "./rollups/api.ts";
 import { settlement } from "./settlement/api.ts";
 import { shards } from "./shards/api.ts";
@@ -264,6 +264,10 @@ export const MODULES: readonly ModuleEntry[] = [
     section: () => import("./custody/commands/venue_section.ts"),
   },
   { api: fastFinality, state: () => import("./fast_finality/state/index.ts") },
+  ...REVISION_MODULES.slice(0, -1).map((api) => ({
+    api,
+    state: async () => ({ state: (await import("./revision/state/index.ts")).revisionStateOf(api.version) }),
+  })),
   {
     api: revision,
     state: () => import("./revision/state/index.ts"),

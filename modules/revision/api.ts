@@ -2,4 +2,4 @@
  *  Its parameters set the price of a row (RW2, RW3). The kernel decides who pays (RW1, RW6) and counts that as spending (RW5). A set that is
  *  too small for a price to protect needs a rule of its own module (RW7). */
 
-export { revision } from "../../types/modules/revision.ts";
+export { REVISION_MODULES, revision, revisionModuleOf } from "../../types/modules/revision.ts";

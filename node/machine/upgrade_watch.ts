@@ -6,7 +6,7 @@ import { REVISION_MODULES } from "../../types/modules/revision.ts";
 import { CommandFailure } from "../command/failure.ts";
 import type { ExecutionListener } from "../modules/service.ts";
 import type { Logger } from "../operator/logger.ts";
-import { describeOlderRevision } from "../operator/revision_text.ts";
+import { describeOlderRevision, runningModulesOf } from "../operator/revision_text.ts";
 import type { NodeApplication } from "./application.ts";
 
 /** Any sender can make a faulty handler fail, so each handler gets one line in this much block time. */
@@ -36,7 +36,8 @@ export function warnOfOlderRevision(
   { application, ledger, revision }: Pick<NodeApplication, "application" | "ledger" | "revision">,
   log: Pick<Logger, "warn">,
 ): void {
-  const older = describeOlderRevision(revision());
+  const withoutLedger = application.query("fastFromHeight") === undefined ? [] : ["fastFinality"];
+  const older = describeOlderRevision(revision(), ledger === undefined ? withoutLedger : runningModulesOf(ledger.modules));
   if (older === undefined) return;
   // RV1: the null application executes no plans, and a user's application may have replaced the module.
   const canRaise = ledger?.modules.known.some((api) => REVISION_MODULES.includes(api)) === true;

@@ -37,7 +37,7 @@ import { APPLICATION_OPTION } from "../modules/application_option.ts";
 import type { NodeModuleEntry } from "../modules/entry.ts";
 import { checkValidator } from "./check.ts";
 import { createGenesis, publicPartOf } from "./new_genesis.ts";
-import { describeOlderRevision } from "./revision_text.ts";
+import { describeOlderRevision, genesisModulesOf } from "./revision_text.ts";
 import type { Successor } from "./successor.ts";
 
 export const RUN_OPTIONS = {
@@ -256,7 +256,8 @@ async function makeGenesis(arguments_: readonly string[], builtIn: Modules): Pro
   for (const file of words) validators.push(await readValidator(file, warn));
   const successor = configFile === undefined ? undefined : await readSuccessor({ configFile, templateFile, path, modules });
   const genesis = await createGenesis({ name, template, validators, modules, applicationFile, successor, ...chosen, defaultRevision: 0 });
-  const older = chosen.revision === undefined && describeOlderRevision(Math.max(revisionOf(genesis), successor?.revision ?? 0));
+  const running = [...genesisModulesOf(genesis, modules), ...(successor?.modules ?? [])];
+  const older = chosen.revision === undefined && describeOlderRevision(Math.max(revisionOf(genesis), successor?.revision ?? 0), running);
   if (typeof older === "string") warn(`The chain ${older} Add --revision ${LATEST_REVISION}, unless the chain id must stay.`);
   if (successor === undefined && genesis.markets !== undefined && (template.plan ?? applicationFile) === undefined) warn(MARKETS_VERSION_1);
   if (successor !== undefined) await writeStateFile(stateFileOf(path), successor.state);

@@ -1,9 +1,34 @@
 /** The warning about a chain below the latest revision (RV2). */
 
+import type { ModulesReader } from "../../ledger/modules/reader.ts";
+import type { Genesis } from "../../types/genesis.ts";
+import type { ModuleApi } from "../../types/modules/declaration.ts";
 import { LATEST_REVISION, openAt } from "../../types/revisions.ts";
 
-/** Follows "the chain" or the like. Undefined for the latest revision. */
-export function describeOlderRevision(revision: number): string | undefined {
+const SENTENCES_MAX = 5;
+
+/** Follows "the chain" or the like. `modules` are the names of those that it runs. Undefined for the latest revision. */
+export function describeOlderRevision(revision: number, modules: readonly string[]): string | undefined {
   if (revision >= LATEST_REVISION) return undefined;
-  return [`has revision ${revision} of the rules, and the latest is ${LATEST_REVISION}.`, ...openAt(revision)].join(" ");
+  const open = openAt(revision, modules);
+  const summary = `Its modules have ${open.length} known problems: see "Chains at revision ${revision}" in docs/operate/releases.md.`;
+  const problems = open.length > SENTENCES_MAX ? [summary] : open;
+  return [`has revision ${revision} of the rules, and the latest is ${LATEST_REVISION}.`, ...problems].join(" ");
+}
+
+/** The names of the modules that a ledger runs, for `describeOlderRevision`. */
+export function runningModulesOf({ active, configured }: Pick<ModulesReader, "active" | "configured">): readonly string[] {
+  return ["kernel", ...[...active, ...configured].map(({ api }) => api.name)];
+}
+
+/** The same for a chain that has not started. */
+export function genesisModulesOf(genesis: Genesis, known: readonly { readonly api: ModuleApi }[]): readonly string[] {
+  const unplanned = {
+    kernel: genesis.application === "ledger",
+    markets: genesis.markets !== undefined,
+    members: genesis.members !== undefined,
+    builders: genesis.parameters.builderBondMin > 0n,
+  };
+  const planned = known.filter(({ api }) => genesis.plan?.modules.some(({ id }) => id === api.id));
+  return [...Object.entries(unplanned).flatMap(([name, isActive]) => (isActive ? [name] : [])), ...planned.map(({ api }) => api.name)];
 }

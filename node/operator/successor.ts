@@ -27,12 +27,15 @@ import type { NodeModuleEntry } from "../modules/entry.ts";
 import { loadNodeParts } from "../modules/host.ts";
 import { createVerifiers } from "../modules/proofs/verifiers.ts";
 import { createLogger } from "./logger.ts";
+import { runningModulesOf } from "./revision_text.ts";
 
 export interface Successor {
   readonly genesis: Omit<Genesis, "name" | "validators">;
   readonly state: Inheritance;
   readonly hasFastFinality: boolean;
   readonly revision: number;
+  /** The names of the modules that the old chain runs. */
+  readonly modules: readonly string[];
 }
 
 /** `config` belongs to a stopped node of the old chain. Throws CommandFailure. */
@@ -45,11 +48,17 @@ export async function successorOf(config: NodeConfig, modules: readonly NodeModu
   try {
     const last = store.blockAt(store.finalHeight)?.header;
     if (last === undefined) throw new CommandFailure("usage", `nothing is final in ${config.dataDirectory}; name another node`);
-    const { application, revision } = await execute(store, config, { ...chainOf(old, config, modules), proofVerifiers });
+    const { application, ledger, revision } = await execute(store, config, { ...chainOf(old, config, modules), proofVerifiers });
     const { markets } = config;
     const switched = markets !== undefined && markets.fromHeight <= application.height ? markets.parameters : undefined;
     const { genesis, state } = successorOfLedger(application, { genesis: { ...old, markets: old.markets ?? switched }, last });
-    return { genesis, state, hasFastFinality: application.query("fastFromHeight") !== undefined, revision: revision() };
+    return {
+      genesis,
+      state,
+      hasFastFinality: application.query("fastFromHeight") !== undefined,
+      revision: revision(),
+      modules: ledger === undefined ? [] : runningModulesOf(ledger.modules),
+    };
   } finally {
     await proofVerifiers.stop();
     await store.close();

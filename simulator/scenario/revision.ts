@@ -16,20 +16,20 @@ export function firstRevisionOf(scenario: Pick<Scenario, "revision">, modules: r
   return hasRevisions(modules) ? (scenario.revision ?? LATEST_REVISION) : 0;
 }
 
-/** Most seeds keep the latest revision. The others begin with the one before, and many of those raise it during their faults. */
+/** Most seeds keep the latest revision. The others begin with any earlier one, and many of those raise it by one during their faults. */
 export function seedWithRevision(scenario: Scenario, modules: readonly DeclaredHooks[]): Scenario {
   const { seed, application, markets, workload, phases } = scenario;
   const stream = createStream(seed, "expand/revision");
   const isNamed = choicesOf(scenario.modules).some(({ name }) => name === revision.name);
   if (!stream.chance(OLDER_CHANCE) || !hasRevisions(modules) || isNamed) return scenario;
-  const older = { ...scenario, revision: LATEST_REVISION - 1 };
+  const older = { ...scenario, revision: createStream(seed, "expand/revision/first").below(LATEST_REVISION) };
   // Plans are numbered, so only one operator may submit them.
   const canPlan = application === "ledger" && markets?.upgradeAtMs === undefined && workload.clients > 0;
   if (!stream.chance(RAISE_CHANCE) || !canPlan) return older;
   const step = {
     atMs: stream.below(Math.ceil(phases.faultsMs / 2)),
     heightsAhead: stream.between(4, 12),
-    modules: [{ name: revision.name }],
+    modules: [{ name: revision.name, version: older.revision + 1 }],
     isAwaited: true,
   };
   const plan = scenario.modules ?? { perSecond: 0, genesis: [], upgrades: [], lacking: [] };

@@ -9,8 +9,8 @@ import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { activeOf, idOf, MarginFixture } from "../../margin/sim/fixture.ts";
 import { ANYBODY, namespaces } from "../../namespaces/api.ts";
 import { state as namespacesState } from "../../namespaces/state/index.ts";
-import { revision } from "../../revision/api.ts";
-import { state as revisionState } from "../../revision/state/index.ts";
+import { revisionModuleOf } from "../../revision/api.ts";
+import { revisionStateOf } from "../../revision/state/index.ts";
 import { blobs } from "../api.ts";
 import { blobRoutes, REQUESTS_MAX } from "../node/routes.ts";
 import { createUploads } from "../node/uploads.ts";
@@ -31,14 +31,16 @@ function openFixture(implementation) {
     afterBlock: () => void edits.splice(0).map((edit) => edit(context.tables)),
   });
   const own = { state: { ...implementation, create }, parameters: { feePerKib: 0n, certifyMs: 500, keepMs: 500 } };
-  const fixture = new MarginFixture({ later: [{ state: namespacesState, parameters: { deposit: 0n } }, own, { state: revisionState }] });
+  const fixture = new MarginFixture({
+    later: [{ state: namespacesState, parameters: { deposit: 0n } }, own, { state: revisionStateOf(1) }],
+  });
   fixture.must(["alice", slotsOf(namespaces, "open", { name: "a", writer: ANYBODY })]);
   return {
     fixture,
     edits,
-    raise: () => fixture.upgrade(plannedModuleOf(revision, { recordDeposit: 1n, recordsMax: 0 })),
+    raise: () => fixture.upgrade(plannedModuleOf(revisionModuleOf(1), { recordDeposit: 1n, recordsMax: 0 })),
     kept: () => activeOf(fixture.ledger, blobs).tables.counters.get({ id: 1 })?.announced,
-    locked: () => activeOf(fixture.ledger, revision).tables.depositors.get({ account: idOf("alice") })?.amount ?? 0n,
+    locked: () => activeOf(fixture.ledger, revisionModuleOf(1)).tables.depositors.get({ account: idOf("alice") })?.amount ?? 0n,
   };
 }
 

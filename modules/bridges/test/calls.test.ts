@@ -12,7 +12,7 @@ import { defineModule } from "../../../types/modules/declaration.ts";
 import { state as feesState } from "../../fees/state/index.ts";
 import { eventsOf, op as lendingOp, supply, withdraw } from "../../lending/sim/fixture.ts";
 import { DOLLAR, ETH, order } from "../../margin/sim/fixture.ts";
-import { state as revisionState } from "../../revision/state/index.ts";
+import { revisionStateOf } from "../../revision/state/index.ts";
 import { state as shardsState } from "../../shards/state/index.ts";
 import { state as statementsState } from "../../statements/state/index.ts";
 import { remoteAccountOf } from "../crypto/packets.ts";
@@ -102,7 +102,7 @@ t.test("MK30, L11: a slot that no transaction could carry fails, and hides no mo
 
 t.test("MK30, MK35: a call that names a market of another shard fails; SH15: from revision 1 it can fetch money from there", async (t) => {
   const parameters = { count: 2, planner: idOf("dave"), noticeMs: 10_000, gapMs: 60_000 };
-  const { home, peer, call, outcome } = openCalls({ peer: { later: [{ state: shardsState, parameters }, { state: revisionState }] } });
+  const { home, peer, call, outcome } = openCalls({ peer: { later: [{ state: shardsState, parameters }, { state: revisionStateOf(1) }] } });
   const spot = openMarket({ market: MARKET, base: COIN, quote: VOUCHER, lot: 1, tickValue: 1 });
   peer.must(["venue", [admitAsset({ asset: VOUCHER, grainDigits: 0, unit: 1 }), spot]]);
   peer.must(["bob", [transfer({ to: REMOTE, asset: USD, amount: 1_000n })]]);
@@ -135,7 +135,7 @@ t.test("MK30, MK35: a call that names a market of another shard fails; SH15: fro
       .service("markets")
       .sharding.holdingsOf({ owner: REMOTE, number: 0 })
       .find(({ shard, asset }) => shard === 1 && asset === VOUCHER).free;
-  peer.upgrade(plannedModuleOf(revisionState.api));
+  peer.upgrade(plannedModuleOf(revisionStateOf(1).api));
   t.equal(away(), 500);
   call(transferOf(1, 0), { gas: 128 });
   t.same([outcome(), away()], ["delivered", 0]);
@@ -183,8 +183,8 @@ t.test("GW15: a call that the block has no work for waits for the next relay", a
     operations: { idle: () => "ok" },
     beginBlock: () => (work.block.left > left ? work.block.count(work.block.left - left) : undefined),
   }));
-  const { home, peer, call } = openCalls({ peer: { later: [{ state: greedy, parameters: {} }, { state: revisionState }] } });
-  peer.upgrade(plannedModuleOf(revisionState.api));
+  const { home, peer, call } = openCalls({ peer: { later: [{ state: greedy, parameters: {} }, { state: revisionStateOf(1) }] } });
+  peer.upgrade(plannedModuleOf(revisionStateOf(1).api));
   peer.feeMax = 1_000_000n;
   for (const gas of [1, 16_000]) call([pay("bob", 1n), gasSlot(gas)], { amount: 10n, gas: gas + 1 });
   left = 20_000;

@@ -9,8 +9,8 @@ import { priorityClaimsOf } from "../../../test/support/priority_claims.ts";
 import { concatBytes, toHex } from "../../../types/bytes.ts";
 import { ZERO_HASH } from "../../../types/ids.ts";
 import { encodeContent } from "../../../types/sealing/envelope.ts";
-import { revision } from "../../revision/api.ts";
-import { state as revisionState } from "../../revision/state/index.ts";
+import { revisionModuleOf } from "../../revision/api.ts";
+import { revisionStateOf } from "../../revision/state/index.ts";
 import { bridges } from "../api.ts";
 import { remoteAccountOf } from "../crypto/packets.ts";
 import { evidenceCodec } from "../wire/evidence.ts";
@@ -209,11 +209,11 @@ t.test("BR8: a replaced set counts in forks for the hold, and a relay that confl
 });
 
 t.test("BR70: a header below the floor brings nothing, also on a bridge that was opened before the raise", async (t) => {
-  const { home, peer, send, settle } = openPair({ home: { later: [{ state: revisionState }] } });
+  const { home, peer, send, settle } = openPair({ home: { later: [{ state: revisionStateOf(1) }] } });
   send(home, "alice", "bob", 5_000n);
   const early = peer.relayEvidence(0);
   settle();
-  home.upgrade(plannedModuleOf(revision, REVISED.later[0].parameters));
+  home.upgrade(plannedModuleOf(revisionModuleOf(1), REVISED.later[0].parameters));
   // A true packet waits, so the forgery shows no more packets than the highest header.
   send(peer, "bob", "carol", 70n);
   t.equal(relay(peer, home, { countMax: 0 }), "ok");

@@ -4,8 +4,8 @@ import t from "tap";
 import { closeAccount, openAccount, transfer } from "../../../client/operations.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { activeOf } from "../../margin/sim/fixture.ts";
-import { revision } from "../../revision/api.ts";
-import { state } from "../../revision/state/index.ts";
+import { revisionModuleOf } from "../../revision/api.ts";
+import { revisionStateOf } from "../../revision/state/index.ts";
 import { encodeCallOperations } from "../wire/packet.ts";
 import { leastProgressOf } from "../wire/relay_plan.ts";
 import { CALL_GAS_MAX, HELD_CLAIMS_MAX, OPEN_CLAIMS_MAX, RELAY_PACKETS_MAX } from "../wire/terms.ts";
@@ -13,8 +13,9 @@ import { BRIDGE, COIN, idOf, op, openPair, relay, USD, VOUCHER } from "./fixture
 
 const DOLLAR = 1_000_000n;
 const parameters = { recordDeposit: 1_000n, recordsMax: 0 };
-const [REVISED, UNREVISED] = [{ later: [{ state, parameters }] }, { later: [{ state }] }];
-const lockedBy = ({ ledger }, name) => activeOf(ledger, revision).tables.depositors.get({ account: idOf(name) })?.amount ?? 0n;
+const REVISED = { later: [{ state: revisionStateOf(1), parameters }] };
+const UNREVISED = { later: [{ state: revisionStateOf(1) }] };
+const lockedBy = ({ ledger }, name) => activeOf(ledger, revisionModuleOf(1)).tables.depositors.get({ account: idOf(name) })?.amount ?? 0n;
 const operations = encodeCallOperations([transfer({ to: idOf("dave"), asset: USD, amount: 1n })]);
 const heavyCall = (validMs) => op("call", { asset: COIN, amount: 0n, validMs, gas: CALL_GAS_MAX, operations });
 const payment = op("send", { asset: COIN, amount: 10n, to: idOf("bob") });
@@ -50,7 +51,7 @@ t.test("BR36, BR50: a peer at revision 0 still counts declared gas, and the rela
   home.run([], 1_000);
   const expected = leastProgressOf(peer.record, home.record, home.relayEvidence(0).proofs);
   t.same([relay(home, peer), peer.record.received, expected.received], ["ok", 2, 2]);
-  home.upgrade(plannedModuleOf(revision, parameters));
+  home.upgrade(plannedModuleOf(revisionModuleOf(1), parameters));
   t.same([relay(peer, home), home.record.records], ["ok", 4], "calls from before the raise give back no record of a waiting packet");
   settle();
   t.equal(home.record.records, 0);

@@ -9,13 +9,13 @@ import { ZERO_HASH } from "../../../types/ids.ts";
 import { statusRoute } from "../../../types/rpc/status.ts";
 import { signedTransactionCodec } from "../../../types/transactions/transaction.ts";
 import { certificateCodec } from "../../../types/votes/vote.ts";
-import { state } from "../../revision/state/index.ts";
+import { revisionStateOf } from "../../revision/state/index.ts";
 import { createWatcher } from "../client/relayer/watcher.ts";
 import { evidenceCodec } from "../wire/evidence.ts";
 import { encodePacket } from "../wire/packet.ts";
 import { BRIDGE, bls, COIN, idOf, op, openPair, signersOf } from "./fixture.ts";
 
-export const REVISED = { later: [{ state, parameters: { recordDeposit: 1_000n, recordsMax: 0 } }] };
+export const REVISED = { later: [{ state: revisionStateOf(1), parameters: { recordDeposit: 1_000n, recordsMax: 0 } }] };
 /** Epoch 1 begins at 5. The end has a header of the height `relayed`. With fast finality only `commits` have a CC. */
 export const HEIGHTS = { checkpoint: 8, relayed: 16, head: 36, commits: [4, 12, 34, 36] };
 const SETS = [0, 1, 2].map((epoch) => signersOf("peer", epoch));

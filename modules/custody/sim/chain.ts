@@ -25,7 +25,7 @@ import { LATEST_REVISION } from "../../../types/revisions.ts";
 import { buildTransaction, type Operation } from "../../../types/transactions/transaction.ts";
 import { rent } from "../../rent/api.ts";
 import { state as rentState } from "../../rent/state/index.ts";
-import { state as revisionState } from "../../revision/state/index.ts";
+import { REVISION_STATES } from "../../revision/state/index.ts";
 import { custody } from "../api.ts";
 import { state } from "../state/index.ts";
 import { model } from "./model.ts";
@@ -146,7 +146,7 @@ export class CustodyChain {
 
   #open(own: ModuleState): Ledger {
     const { genesis, state: inherited } = this.#origin;
-    const options = { genesis, chainId: chainIdOf(genesis), modules: [rentState, own, revisionState], hasher: pairHasher };
+    const options = { genesis, chainId: chainIdOf(genesis), modules: [rentState, own, ...REVISION_STATES], hasher: pairHasher };
     const more = { audit: own === state ? strictAudit : undefined, readInheritance: inherited && (() => inherited) };
     return createLedgerWithLimits({ ...options, ...more }, { ...LEDGER_LIMITS, ...this.#options.limits });
   }

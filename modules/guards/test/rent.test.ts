@@ -6,8 +6,8 @@ import { activeOf, COIN, idOf, USD } from "../../margin/test/margin_fixture.ts";
 import { rent } from "../../rent/api.ts";
 import { evict } from "../../rent/sim/slots.ts";
 import { state as rentState } from "../../rent/state/index.ts";
-import { revision } from "../../revision/api.ts";
-import { state as revisionState } from "../../revision/state/index.ts";
+import { revisionModuleOf } from "../../revision/api.ts";
+import { revisionStateOf } from "../../revision/state/index.ts";
 import { model } from "../sim/model.ts";
 import { state } from "../state/index.ts";
 import { about, GuardsFixture, protecting } from "./guards_fixture.ts";
@@ -17,7 +17,7 @@ const PINNED_AT_FIRST = ["guardian 1", "guardian 2", "dave 1", "erin 1", "erin 2
 
 /** Alice's second key is dave's, and her safe account erin's. Every account has lapsed. */
 function openFixture(guards) {
-  const later = [{ state: rentState, parameters: { rentPerDay: 0, dayMs: 10 } }, { state: revisionState }];
+  const later = [{ state: rentState, parameters: { rentPerDay: 0, dayMs: 10 } }, { state: revisionStateOf(1) }];
   const fixture = new GuardsFixture({ guards, later, parameters: { changeSeconds: 5 } });
   fixture.must(["alice", protecting(1)]);
   fixture.run([], 10_000);
@@ -35,14 +35,14 @@ t.test("CS2: revision 0 evicts the guardian, a second key and a safe account, an
     ["guardian", "dave", "erin"].map((name) => fixture.send("bob", evict([{ account: idOf(name), asset: USD }])));
   t.same(evicting(openFixture(state)), ["ok", "ok", "ok"]);
   const fixture = openFixture(state);
-  fixture.upgrade(plannedModuleOf(revision));
+  fixture.upgrade(plannedModuleOf(revisionModuleOf(1)));
   t.same(evicting(fixture), ["nothingToEvict", "nothingToEvict", "nothingToEvict"]);
 });
 
 for (const [name, guards] of Object.entries({ state, model })) {
   t.test(`CS2, X126: the pins follow a change of keys, a rollback and a restart (${name})`, async (t) => {
     const fixture = openFixture(guards);
-    fixture.upgrade(plannedModuleOf(revision));
+    fixture.upgrade(plannedModuleOf(revisionModuleOf(1)));
     t.same(pinnedIn(fixture.ledger), PINNED_AT_FIRST);
     const toCarol = protecting(1, { secondKey: idOf("carol") });
     fixture.send(

@@ -1,8 +1,10 @@
 /** HO13: a seeded run of one ledger against the model. Prices drift and jump, holders are late or send false shares, the key is reshared
- *  and replaced, and a second ledger joins from a snapshot. Even seeds have revision 1. Of three seeds, the second has a midpoint pool too, and the third
- *  gets one with an upgrade from version 1. The first leaves more of the bucket to the other pools. */
+ *  and replaced, and a second ledger joins from a snapshot. Odd seeds have revision 0, and even ones the others in turn. Of three seeds,
+ *  the second has a midpoint pool too, and the third gets one with an upgrade from version 1. The first leaves more of the bucket to the
+ *  other pools. */
 
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
+import { revisionOfTurn } from "../../../simulator/scenario/revision_turns.ts";
 import { BTC, ETH, type Plan, START_PRICE } from "../../margin/sim/fixture.ts";
 import { hidden } from "../api.ts";
 import { encodeScalar } from "../crypto/scalars.ts";
@@ -20,7 +22,7 @@ export function compareHidden({ seed, seconds }: { readonly seed: number; readon
   const start = isUpgraded
     ? ({ version: 1, parameters: PARAMETERS } as const)
     : { parameters: seed % 3 === 1 ? PARAMETERS : WITH_MIDPOINT };
-  const fixture = new HiddenFixture({ seed, revision: seed % 2 === 0 ? 1 : 0, ...start });
+  const fixture = new HiddenFixture({ seed, revision: revisionOfTurn(Math.abs(seed - 1)), ...start });
   const crowd = new Crowd(fixture.tools, fixture.stream, NAMES.map(personOf));
   try {
     for (let second = 0; second < seconds; second++) {

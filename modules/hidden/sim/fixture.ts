@@ -29,7 +29,7 @@ import {
   signedPlanOf,
   USD,
 } from "../../margin/sim/fixture.ts";
-import { state as revisionState } from "../../revision/state/index.ts";
+import { revisionStateOf } from "../../revision/state/index.ts";
 import { hidden, hiddenV1 } from "../api.ts";
 import { encodeScalar, innerProduct, powersOf, scalarFromBytes } from "../crypto/scalars.ts";
 import { publicGroup } from "../crypto/shares.ts";
@@ -70,7 +70,7 @@ export interface HiddenOptions {
   readonly parameters?: Values | null;
   readonly traders?: readonly string[];
   /** 0 unless given. */
-  readonly revision?: 0 | 1;
+  readonly revision?: number;
   /** The module's version in genesis; 2 unless given. */
   readonly version?: 1 | 2;
   /** False for wallets that encrypt their notes, which the model cannot read. */
@@ -106,7 +106,8 @@ export class HiddenFixture {
     const later = [first, ...(version === 1 ? [{ state: latest }] : []), ...others];
     this.#isFollowed = isFollowed;
     this.chain = new MarginFixture({
-      later: revision === 0 ? later : [...later, { state: revisionState, parameters: { recordDeposit: 1_000n, recordsMax: 0 } }],
+      later:
+        revision === 0 ? later : [...later, { state: revisionStateOf(revision), parameters: { recordDeposit: 1_000n, recordsMax: 0 } }],
       jump: "50%",
       terms: { initialPpm: 500_000 },
       traders: ["frank", "maker", ...traders],

@@ -1,7 +1,7 @@
 /** What strangers can make a block do, and what a pool's places cost, at revision 1. The model checks every block too. */
 
 import t from "tap";
-import { revision as revisionApi } from "../../../types/modules/revision.ts";
+import { revisionModuleOf } from "../../../types/modules/revision.ts";
 import { activeOf, BTC, DOLLAR, idOf, SPOT } from "../../margin/sim/fixture.ts";
 import { slotsOfAction } from "../sim/actions.ts";
 import { AUCTION_POOL, COLLECT_MS, HiddenFixture, MARGIN_POOL, PARAMETERS, personOf } from "../sim/fixture.ts";
@@ -13,7 +13,8 @@ const NO_BYTES = new Uint8Array(0);
 const namesOf = (count) => Array.from({ length: count }, (_, index) => `trader ${index}`);
 const planOf = (name, action) => [name, slotsOfAction(action)];
 const depositOf = (fixture, name, pool, grains) => planOf(name, ["deposit", fixture.owner(name, pool).deposit("cash", grains)]);
-const lockedBy = (fixture, name) => activeOf(fixture.ledger, revisionApi).tables.depositors.get({ account: idOf(name) })?.amount ?? 0n;
+const lockedBy = (fixture, name) =>
+  activeOf(fixture.ledger, revisionModuleOf(1)).tables.depositors.get({ account: idOf(name) })?.amount ?? 0n;
 
 /** Every proof holds, so that a test can send many. The model would object. */
 function unproven(options) {

@@ -2,8 +2,9 @@
  *  own, so that the model can say what it must do. A twin from a snapshot must reach the same roots. */
 
 import { linked } from "../../../client/operations.ts";
+import { revisionOfTurn } from "../../../simulator/scenario/revision_turns.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
-import { changesOf, LATEST_REVISION } from "../../../types/revisions.ts";
+import { changesOf } from "../../../types/revisions.ts";
 import * as margin from "../../margin/sim/fixture.ts";
 import { type Holder, nameOf } from "../../margin/sim/invariants.ts";
 import { show } from "../../margin/sim/tables.ts";
@@ -61,7 +62,7 @@ export function compareLending({ seed, steps }: { readonly seed: number; readonl
     collateral: `ETH/USD:${SPOT}:${stream.pick(["10%", "20%"])}:${stream.pick([60_000, 1_000_000])}`,
     periodSeconds: PERIOD_SECONDS,
   };
-  const revision = (Math.floor(seed / 10) % 2) * LATEST_REVISION;
+  const revision = revisionOfTurn(Math.floor(seed / 10));
   // With margin's own state named, a failed handler reaches the test oracle.
   const fixture = new FollowedFixture({ parameters, lendingLimits: LIMITS, fees: { takerPpm: 2_000 }, state: marginState, revision });
   const compared = fixture.testOracle?.compared as Map<string, number>;

@@ -2,6 +2,7 @@
 
 import t from "tap";
 import { runScenario } from "../../../simulator/run.ts";
+import { MIDDLE_TURNS, revisionOfTurn } from "../../../simulator/scenario/revision_turns.ts";
 import "../../../test/support/native_routines.ts";
 import { modules, readCorpusScenario } from "../../../test/support/simulator.ts";
 import { eventsOf } from "../sim/books.ts";
@@ -42,4 +43,9 @@ t.test("UP6, DM8, MC1, MC5: lending_plan_members: loans go through a crash under
     EVENTS.filter((name) => !seen.has(name)),
     [],
   );
+});
+
+t.test("SC11: module and model are equal at each revision between 0 and the latest", async (t) => {
+  for (const turn of MIDDLE_TURNS)
+    t.equal(compareLending({ seed: 10 * turn + 1, steps: 200 }).difference, undefined, `revision ${revisionOfTurn(turn)}`);
 });

@@ -28,7 +28,7 @@ import { marketsWithLimits } from "../../markets/state/index.ts";
 import { oracles } from "../../oracles/api.ts";
 import { state as oraclesState } from "../../oracles/state/index.ts";
 import { encodePrices, encodeReporters, type FeedPrice } from "../../oracles/wire/feeds.ts";
-import { state as revisionState } from "../../revision/state/index.ts";
+import { REVISION_STATES } from "../../revision/state/index.ts";
 import { venue } from "../../venue/api.ts";
 import { state as venueState } from "../../venue/state/index.ts";
 import { margin } from "../api.ts";
@@ -110,7 +110,7 @@ export class Chain {
       genesis,
       chainId: chainIdOf(genesis),
       hasher,
-      modules: [revisionState, this.#markets, buildersState, venueState, oraclesState, ...states],
+      modules: [...REVISION_STATES, this.#markets, buildersState, venueState, oraclesState, ...states],
     });
   }
 

@@ -3,6 +3,7 @@
 
 import type { ModuleState } from "../../../ledger/modules/interface.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
+import { revisionOfTurn } from "../../../simulator/scenario/revision_turns.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import { operation } from "../../../simulator/workload/sending.ts";
 import type { ExecutableBlock } from "../../../types/application.ts";
@@ -10,7 +11,6 @@ import type { AccountId } from "../../../types/ids.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import type { Values } from "../../../types/modules/declaration.ts";
-import { LATEST_REVISION } from "../../../types/revisions.ts";
 import { MARKET_LIMITS } from "../../markets/limits.ts";
 import type { FeedPrice } from "../../oracles/wire/feeds.ts";
 import { margin } from "../api.ts";
@@ -107,7 +107,7 @@ function settingOf(seed: number): Required<Omit<ChainSetting, "later">> {
     limits: seed % 3 === 0 ? NARROW_LIMITS : MARGIN_LIMITS,
     // X76: `cancelAll` then often only marks.
     marketLimits: seed % 3 === 0 ? { ...MARKET_LIMITS, undoableCancelsMax: 1, endsMax: 2 } : MARKET_LIMITS,
-    revision: (Math.floor(seed / 10) % 2) * LATEST_REVISION,
+    revision: revisionOfTurn(Math.floor(seed / 10)),
   };
 }
 

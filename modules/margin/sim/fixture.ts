@@ -32,7 +32,7 @@ import { marketsWithLimits } from "../../markets/state/index.ts";
 import { oracles } from "../../oracles/api.ts";
 import { state as oraclesState } from "../../oracles/state/index.ts";
 import { encodePrices, encodeReporters } from "../../oracles/wire/feeds.ts";
-import { state as revisionState } from "../../revision/state/index.ts";
+import { REVISION_STATES } from "../../revision/state/index.ts";
 import { state as venueState } from "../../venue/state/index.ts";
 import { margin } from "../api.ts";
 import { MARGIN_LIMITS, type MarginLimits } from "../limits.ts";
@@ -148,7 +148,7 @@ export class MarginFixture {
   create(): Ledger {
     const { limits, state = marginWithLimits({ ...MARGIN_LIMITS, ...limits }), hasher = pairHasher, backends, later = [] } = this.#options;
     const markets = marketsWithLimits({ ...MARKET_LIMITS, ...this.#options.marketLimits });
-    const modules = [revisionState, markets, venueState, oraclesState, state, ...later.map((each) => each.state)];
+    const modules = [...REVISION_STATES, markets, venueState, oraclesState, state, ...later.map((each) => each.state)];
     const audit = this.#options.isAudited === false ? undefined : strictAudit;
     return createLedger({ genesis: this.genesis, chainId: chainIdOf(this.genesis), modules, backends, hasher, audit });
   }

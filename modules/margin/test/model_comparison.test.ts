@@ -1,6 +1,7 @@
 /** The module against its model, which was written from the rules alone. `npm run margin` runs as long as one likes. */
 
 import t from "tap";
+import { MIDDLE_TURNS, revisionOfTurn } from "../../../simulator/scenario/revision_turns.ts";
 import { margin } from "../api.ts";
 import { compareMargin } from "../sim/comparison.ts";
 import { BRANCHES, BRANCHES_OF_TURNS } from "../sim/model/branches.ts";
@@ -41,3 +42,8 @@ t.test(
     t.same([...missed], [], "every kind of work waits for a later block");
   },
 );
+
+t.test("SC11: module and model are equal at each revision between 0 and the latest", async (t) => {
+  for (const turn of MIDDLE_TURNS)
+    t.equal(compareMargin({ seed: 10 * turn + 2, operations: 3_000 }).difference, undefined, `revision ${revisionOfTurn(turn)}`);
+});

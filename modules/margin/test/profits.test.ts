@@ -4,7 +4,7 @@ import t from "tap";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { LendingFixture, release, supply } from "../../lending/sim/fixture.ts";
 import { OptionsFixture, optionsOp } from "../../options/test/options_fixture.ts";
-import { revision } from "../../revision/api.ts";
+import { revisionModuleOf } from "../../revision/api.ts";
 import { PROFIT_TERMS } from "../wire/contracts.ts";
 import { BTC, DOLLAR, ETH, idOf, MarginFixture, op, USD } from "./margin_fixture.ts";
 
@@ -189,7 +189,7 @@ t.test("X160, X161: an upgrade ends the allowance and what was saved up under it
   fixture.run([], 8 * HOUR_MS);
   fixture.must(["bob", deposit(1)]);
   t.same([freeOf(fixture, "alice"), fixture.health("bob").paidIn / DOLLAR, releasesOf(fixture, "alice")], [12_000, 100_001, []]);
-  fixture.upgrade(plannedModuleOf(revision));
+  fixture.upgrade(plannedModuleOf(revisionModuleOf(1)));
   t.same([freeOf(fixture, "alice"), fixture.query("profitTerms", {})], [10_000, { waitSeconds: 14_400, frozenUntilMs: 0 }]);
   fixture.run([], 8 * HOUR_MS);
   t.same([freeOf(fixture, "alice"), fixture.health("bob").paidIn / DOLLAR], [12_000, 98_001]);

@@ -3,9 +3,9 @@
 
 import { withRevision } from "../../../crypto/planned_revision.ts";
 import type { SimulatedModule } from "../../../simulator/module_sim.ts";
+import { revisionOfTurn } from "../../../simulator/scenario/revision_turns.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
-import { LATEST_REVISION } from "../../../types/revisions.ts";
 import {
   ASSETS,
   beginningOfTrade,
@@ -98,7 +98,7 @@ class ComparedRun {
   readonly ends = new Set<string>();
   difference: string | undefined;
 
-  constructor({ seed, operations, versions, modules, revision = (Math.floor(seed / 10) % 2) * LATEST_REVISION }: ComparisonOptions) {
+  constructor({ seed, operations, versions, modules, revision = revisionOfTurn(Math.floor(seed / 10)) }: ComparisonOptions) {
     this.#upgradeAfter = versions === "upgrade" ? operations / 4 : Number.POSITIVE_INFINITY;
     const genesis = withRevision(comparedGenesis({ hasDeposits: seed % 2 === 1, version: versions === 2 ? 2 : 1 }), revision);
     this.#both = new ModelledChain({ genesis, limits: limitsOf(seed, versions), modules });

@@ -1,6 +1,7 @@
 /** The ledger's markets against their model, which was written from the rules alone. `npm run markets` runs as long as one likes. */
 
 import t from "tap";
+import { MIDDLE_TURNS, revisionOfTurn } from "../../../simulator/scenario/revision_turns.ts";
 import { modules } from "../../../test/support/simulator.ts";
 import { compareMarkets } from "../sim/comparison.ts";
 
@@ -43,4 +44,13 @@ t.test("X132, X133: compareMarkets at the latest revision, where one order ends 
     t.equal(difference, undefined, `seed ${seed}`);
     t.ok(ends.has("room"), "orders end for want of room");
   }
+});
+
+t.test("SC11: module and model are equal at each revision between 0 and the latest", async (t) => {
+  for (const turn of MIDDLE_TURNS)
+    t.equal(
+      compareMarkets({ modules, seed: 10 * turn, versions: 2, operations: 3_000 }).difference,
+      undefined,
+      `revision ${revisionOfTurn(turn)}`,
+    );
 });

@@ -1,6 +1,7 @@
 /** The module and margin against their models. `npm run margin -- --options` runs as long as one likes. */
 
 import t from "tap";
+import { MIDDLE_TURNS, revisionOfTurn } from "../../../simulator/scenario/revision_turns.ts";
 import { options } from "../api.ts";
 import { compareOptions } from "../sim/comparison.ts";
 import { BRANCHES } from "../sim/model/store.ts";
@@ -30,4 +31,9 @@ t.test("X33, X40, X67, X93 to X103, MC1, MC4, MC5: compareOptions: modules and m
 
 t.test("X131, X132: compareOptions at the latest revision, with narrow limits of options, margin and the markets", async (t) => {
   t.equal(compareOptions({ seed: 12, operations: 4_000 }).difference, undefined);
+});
+
+t.test("SC11: module and model are equal at each revision between 0 and the latest", async (t) => {
+  for (const turn of MIDDLE_TURNS)
+    t.equal(compareOptions({ seed: 10 * turn, operations: 3_000 }).difference, undefined, `revision ${revisionOfTurn(turn)}`);
 });

@@ -8,8 +8,8 @@ import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { encodePayload } from "../../../types/modules/layout.ts";
 import { operationToSsz, operationType } from "../../../types/transactions/transaction.ts";
 import { COIN, DOLLAR, idOf, order, SPOT, USD } from "../../margin/test/margin_fixture.ts";
-import { revision } from "../../revision/api.ts";
-import { state as revisionState } from "../../revision/state/index.ts";
+import { revisionModuleOf } from "../../revision/api.ts";
+import { revisionStateOf } from "../../revision/state/index.ts";
 import { settlement } from "../../settlement/api.ts";
 import { state as settlementState } from "../../settlement/state/index.ts";
 import { shards } from "../../shards/api.ts";
@@ -31,7 +31,7 @@ function openFixture() {
   const beside = [
     { state: settlementState, parameters: { offerDeposit: 0n, noticeSeconds: 1, allowsShortNotice: true } },
     { state: shardsState, parameters: { count: 2, planner: idOf("venue"), noticeMs: 1, gapMs: 0 } },
-    { state: revisionState },
+    { state: revisionStateOf(1) },
   ];
   const fixture = new ProgramsFixture({ beside });
   const { ledger } = fixture;
@@ -52,7 +52,7 @@ function openFixture() {
   fixture.must(["bob", ...opening]);
   const markets = () => ledger.service("markets");
   return Object.assign(fixture, {
-    revise: () => fixture.upgrade(plannedModuleOf(revision)),
+    revise: () => fixture.upgrade(plannedModuleOf(revisionModuleOf(1))),
     move(to) {
       fixture.must(["venue", slotsOf(shards, "move", { market: SPOT, to })]);
       return fixture.run();

@@ -6,7 +6,7 @@ import type { Page, TableReader } from "../../../ledger/modules/interface.ts";
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import { DEPOSITS_PER_PAGE } from "../../../types/modules/revision.ts";
 import { tableLayoutOf } from "../../../types/modules/table_layout.ts";
-import { revision } from "../api.ts";
+import { REVISION_MODULES } from "../api.ts";
 
 export const sim: ModuleSim = { createTestOracle: ({ ledger }) => ({ follow: () => findDepositError(ledger) }) };
 
@@ -15,7 +15,7 @@ const FIXED_TABLES = ["pendings", "subaccounts"];
 
 export function findDepositError(ledger: Ledger): string | undefined {
   const { active } = ledger.modules;
-  const { deposits, depositors, totals } = active.find(({ api }) => api === revision)?.tables ?? {};
+  const { deposits, depositors, totals } = active.find(({ api }) => REVISION_MODULES.includes(api))?.tables ?? {};
   if (deposits === undefined || depositors === undefined) return undefined;
   const rowsByTable = new Map<string, number>();
   const sum = { amount: 0n, rows: 0, records: 0 };

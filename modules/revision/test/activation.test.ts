@@ -9,16 +9,18 @@ import { implement } from "../../../ledger/modules/interface.ts";
 import { findStepError, revisionAt } from "../../../ledger/upgrades/revision_step.ts";
 import { createApplication } from "../../../node/machine/application.ts";
 import { warnOfOlderRevision } from "../../../node/machine/upgrade_watch.ts";
+import { describeOlderRevision, genesisModulesOf } from "../../../node/operator/revision_text.ts";
+import { MIDDLE_TURNS, revisionOfTurn } from "../../../simulator/scenario/revision_turns.ts";
 import { testGenesis } from "../../../test/ledger/ledger_fixture.ts";
 import { genesisPlanOf, ModuleFixture, PLANNED_NOTES } from "../../../test/ledger/modules/module_fixture.ts";
 import { MODULES, STATES } from "../../../test/support/modules.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
 import { REVISION_MODULES, revision } from "../../../types/modules/revision.ts";
 import { planOperations } from "../../../types/modules/upgrade_plan.ts";
-import { CHANGES, changesOf, LATEST_REVISION } from "../../../types/revisions.ts";
+import { CHANGES, changesOf, LATEST_REVISION, REVISIONS } from "../../../types/revisions.ts";
 
 const ENTRY = plannedModuleOf(REVISION_MODULES[0]);
-const numberOf = (changes) => Array.from({ length: LATEST_REVISION + 1 }, (_, each) => changesOf(each)).indexOf(changes);
+const numberOf = (changes) => REVISIONS.map(changesOf).indexOf(changes);
 const revisionsAt = (application, heights) => heights.map((height) => numberOf(application.query("changesAt", height)));
 
 /** A module that notes the revision under which each of its hooks runs. */
@@ -146,7 +148,7 @@ function open(application, change) {
 
 t.test("RV1: the null application has the revision of its genesis, with either finality", async (t) => {
   for (const finality of ["standard", "fast"]) {
-    for (const number of [0, 1]) {
+    for (const number of REVISIONS) {
       const node = await open("null", (genesis) => withRevision(withFinality(genesis, finality), number));
       t.strictSame([node.revision(), ...revisionsAt(node.application, [0, 9])], [number, number, number]);
       t.equal(node.application.query("fastFromHeight"), finality === "fast" ? 0 : undefined);
@@ -165,14 +167,37 @@ t.test("RV2: a node below the latest revision says what stays open, and how to r
   const [line] = await linesOf("ledger", 0);
   t.match(line, /^at height 0 this chain has revision 0 of the rules, and the latest is \d\. .*sealstone upgrade plan revision$/);
   t.strictSame(
-    Object.values(CHANGES).filter(({ without }) => !line.includes(without)),
-    [],
+    Object.values(CHANGES).filter(({ without }) => line.includes(without)),
+    Object.values(CHANGES).filter(({ modules }) => modules.includes("kernel")),
   );
-  t.match(await linesOf("null", 0), [/Only a new chain can raise it/]);
+  t.match(await linesOf("null", 0), [/the latest is \d\. Only a new chain can raise it/]);
   t.strictSame(await linesOf("ledger", LATEST_REVISION), []);
   const own = implement(defineModule({ id: revision.id, name: "own", version: 1 }), () => ({}));
-  const { ledger } = new ModuleFixture({ ledger: { modules: [...STATES.filter(({ api }) => api !== revision), own] } });
+  const { ledger } = new ModuleFixture({ ledger: { modules: [...STATES.filter(({ api }) => api.id !== revision.id), own] } });
   const lines = [];
   warnOfOlderRevision({ application: ledger, ledger, revision: () => 0 }, { warn: (_, each) => lines.push(each) });
   t.match(lines, [/Only a new chain can raise it/], "an application has replaced the module");
+});
+
+t.test("RV2: the warning names the problems of the chain's own modules, and only their number beyond five", async (t) => {
+  const base = testGenesis();
+  const genesis = withFinality({ ...base, application: "null", parameters: { ...base.parameters, builderBondMin: 0n } }, "fast");
+  t.strictSame(genesisModulesOf(genesis, MODULES), ["fastFinality"]);
+  t.ok(describeOlderRevision(0, ["fastFinality"]).endsWith(`. ${CHANGES.skipsWithoutAll.without} ${CHANGES.ordinaryRuns.without}`));
+  t.match(
+    describeOlderRevision(0, ["kernel", "margin"]),
+    /is \d\. Its modules have \d\d known problems: see "Chains at revision 0" in \S+$/,
+  );
+});
+
+t.test("RV4: a chain of each revision can be raised to the next one", async (t) => {
+  for (const api of REVISION_MODULES) {
+    const fixture = new ModuleFixture({ genesis: withRevision({}, api.version - 1) });
+    t.equal(fixture.upgrade(plannedModuleOf(api)), true);
+    for (const ledger of [fixture.ledger, fixture.twin()]) t.strictSame(revisionsAt(ledger, [2, 3]), [api.version - 1, api.version]);
+  }
+});
+
+t.test("SC11: the turns of the models' comparisons reach every revision", async (t) => {
+  t.strictSame([0, ...MIDDLE_TURNS, 1].map(revisionOfTurn), REVISIONS);
 });

@@ -129,6 +129,8 @@ t.test("SC11: most seeds have the latest revision, some stay below it, and some 
     kinds[firstRevisionOf(scenario, modules) === LATEST ? "latest" : scenario.modules === undefined ? "older" : "raised"]++;
   }
   t.ok(kinds.latest > 50 && kinds.older >= 5 && kinds.raised >= 5, JSON.stringify(kinds));
+  const firsts = Array.from({ length: 100 }, (_, seed) => firstRevisionOf(seedWithRevision(expandSeed(seed + 1), modules), modules));
+  t.equal(new Set(firsts).size, LATEST + 1, "every revision is drawn");
   const replaced = modules.filter(({ name }) => name !== "revision");
   t.equal(firstRevisionOf({}, replaced), 0, "an application has replaced the module");
 });

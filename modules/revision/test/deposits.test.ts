@@ -11,7 +11,7 @@ import { MODULES } from "../../../test/support/modules.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { DEFAULT_MARKET_FIGURES } from "../../../types/markets/markets.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
-import { revision } from "../../../types/modules/revision.ts";
+import { revision, revisionModuleOf } from "../../../types/modules/revision.ts";
 import { doublingsOf } from "../../../types/modules/rows.ts";
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { rent } from "../../../types/rent/rent.ts";
@@ -20,7 +20,7 @@ import { FREE_NONCE_MIN } from "../../../types/sealing/key_holder.ts";
 import { FEE_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT } from "../../../types/transactions/transaction.ts";
 
 const HOLDER = moduleAccountOf(revision.id);
-const ENTRY = plannedModuleOf(revision);
+const ENTRY = plannedModuleOf(revisionModuleOf(1));
 const FEE_MAX_AT = PAYLOAD_AT + 4 * PAYLOAD.feeMax;
 const KEY = { number: s.u32 };
 const TABLES = {
@@ -109,7 +109,7 @@ t.test("RW2: the price doubles with each 32nd beyond half, by the table and by a
 });
 
 t.test("RW3: all records with deposits raise the price, and have a limit", async (t) => {
-  const fixture = open({ planned: [plannedModuleOf(revision, { recordDeposit: 1n, recordsMax: 8 })] });
+  const fixture = open({ planned: [plannedModuleOf(revisionModuleOf(1), { recordDeposit: 1n, recordsMax: 8 })] });
   t.strictSame(
     [put("wide", 0), put("staked", 0), put("wide", 1), pend(1n), put("wide", 2), put("small", 0)].map((each) => {
       const before = lockedOf(fixture);
@@ -118,8 +118,8 @@ t.test("RW3: all records with deposits raise the price, and have a limit", async
     [2n, 0n, 2n, 2n, 64n, 8_192n],
   );
   t.strictSame([fixture.resultOf(put("small", 1), BOB), fixture.resultOf(pend(1n), ALICE)], ["tableFull", "pendingTableFull"]);
-  t.equal(fixture.upgrade(plannedModuleOf(revision, { recordDeposit: 1n, recordsMax: 2 ** 27 + 1 })), false);
-  t.equal(fixture.upgrade(plannedModuleOf(revision, { recordDeposit: 7n, recordsMax: 0 })), true);
+  t.equal(fixture.upgrade(plannedModuleOf(revisionModuleOf(1), { recordDeposit: 1n, recordsMax: 2 ** 27 + 1 })), false);
+  t.equal(fixture.upgrade(plannedModuleOf(revisionModuleOf(1), { recordDeposit: 7n, recordsMax: 0 })), true);
   t.strictSame([costOf(fixture, put("small", 1)), costOf(fixture, drop("small", 0))], [7n, -8_192n]);
 });
 
@@ -192,7 +192,7 @@ t.test("RW4: a subaccount locks a row's deposit in place of an account's, and an
   const fixture = open({ planned: [markets] });
   const send = (type, subaccount) => [encodeMarketOperation({ type, subaccount })];
   fixture.send(send("subaccountOpen", 0));
-  fixture.upgrade(plannedModuleOf(revision, { recordDeposit: 25n, recordsMax: 0 }));
+  fixture.upgrade(plannedModuleOf(revisionModuleOf(1), { recordDeposit: 25n, recordsMax: 0 }));
   t.equal(fixture.ledger.query("spending", fixture.transaction(send("subaccountOpen", 1))), 50n, "RW5");
   t.strictSame([costOf(fixture, send("subaccountOpen", 1)), costOf(fixture, send("subaccountClose", 1))], [25n, -25n]);
   t.equal(balanceOf(fixture, STORAGE_DEPOSIT_ACCOUNT), 10n);

@@ -143,7 +143,15 @@ t.test("RV6: a released revision has the changes that it was released with", asy
   t.equal(RELEASED_REVISIONS.length, OPEN_REVISION, "every revision below the open one is pinned");
   t.ok(LATEST_REVISION <= OPEN_REVISION, "only one revision is open");
   t.strictSame(inForce(LATEST_REVISION), Object.keys(CHANGES));
-  t.strictSame([openAt(0).length, openAt(LATEST_REVISION).length], [Object.keys(CHANGES).length, 0]);
+});
+
+t.test("RV2: every change names modules that exist, and is open for them until its revision", async (t) => {
+  const names = ["kernel", ...MODULES.map(({ api }) => api.name)];
+  t.strictSame(
+    Object.values(CHANGES).flatMap(({ modules }) => modules.filter((name) => !names.includes(name))),
+    [],
+  );
+  t.strictSame([openAt(0, names).length, openAt(LATEST_REVISION, names).length], [Object.keys(CHANGES).length, 0]);
 });
 
 t.test("RV5: every released declaration is still there, with its hash", async (t) => {

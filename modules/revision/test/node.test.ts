@@ -19,7 +19,7 @@ t.setTimeout(240_000);
 /** The plan must be executed below its height. A block takes at least 50 ms. */
 const LEAD_HEIGHTS = 100;
 
-t.test("RV1, RV2: upgrade plan revision raises a running chain, whose node warns only until then", async (t) => {
+t.test("RV1, RV2: upgrade plan revision raises a running chain, whose node warns of the revision that it has", async (t) => {
   const directory = join(createFolder(t).write("passphrase", TESTNET_PASSPHRASE), "..");
   const file = (name) => join(directory, name);
   const [{ suite: bls }, sealing] = await Promise.all([loadBlsBackend(), loadSealingBackend()]);
@@ -47,5 +47,8 @@ t.test("RV1, RV2: upgrade plan revision raises a running chain, whose node warns
   await node.stop();
   node = await start();
   t.equal((await status()).revision, 1);
-  t.equal(warnings.length, 1);
+  t.strictSame(
+    warnings.map((line) => /has revision (\d)/.exec(line)[1]),
+    ["0", "1"],
+  );
 });

@@ -5,11 +5,11 @@ import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { changesOf } from "../../../types/revisions.ts";
 import { ShardBooks } from "../../markets/state/shards/shard_books.ts";
 import { openFixture, sell } from "../../shards/test/fixture.ts";
-import { revision } from "../api.ts";
-import { state } from "../state/index.ts";
+import { revisionModuleOf } from "../api.ts";
+import { revisionStateOf } from "../state/index.ts";
 
 t.test("RV2: a shard runs and matches each block under the hub's revision, also after a snapshot", async (t) => {
-  const fixture = openFixture({ later: [{ state }], hasTwin: true });
+  const fixture = openFixture({ later: [{ state: revisionStateOf(1) }], hasTwin: true });
   fixture.moveNow(1, 1);
   fixture.fund(1);
   const raisedAt = fixture.ledger.height + 2;
@@ -17,11 +17,11 @@ t.test("RV2: a shard runs and matches each block under the hub's revision, also 
   for (const step of ["run", "match"]) {
     const original = ShardBooks.prototype[step];
     t.capture(ShardBooks.prototype, step, function (request) {
-      seen.add(`${step} ${request.height - raisedAt}: ${this.state.changes === changesOf(revision.version)}`);
+      seen.add(`${step} ${request.height - raisedAt}: ${this.state.changes === changesOf(1)}`);
       return original.call(this, request);
     });
   }
-  t.ok(fixture.upgrade(plannedModuleOf(revision)));
+  t.ok(fixture.upgrade(plannedModuleOf(revisionModuleOf(1))));
   fixture.must(["ann", sell(1, 1)]);
   const sorted = [...seen].sort();
   t.strictSame(sorted.slice(0, 3), ["match -1: false", "match 0: true", "match 1: true"]);

@@ -35,7 +35,7 @@ export function signer(name) {
 }
 
 export class Fixture {
-  /** `revision` has the parameters of revision 1. Left out: the chain has revision 0. */
+  /** `revision` has the parameters of the latest revision. Left out: the chain has revision 0. */
   constructor({ revision, deployment, terms } = {}) {
     const open = { deposit: 0n, byteDeposit: 0n, cellDeposit: 0n, isOpen: true, deployers: NOTHING, ...deployment };
     this.chain = openModuleChain(

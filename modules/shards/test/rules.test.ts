@@ -25,7 +25,7 @@ import { state as marginState } from "../../margin/state/index.ts";
 import { frozenMarketsOf, marketsOf } from "../../markets/state/index.ts";
 import { state as oraclesState } from "../../oracles/state/index.ts";
 import { encodeReporters } from "../../oracles/wire/feeds.ts";
-import { state as revisionState } from "../../revision/state/index.ts";
+import { revisionStateOf } from "../../revision/state/index.ts";
 import { state as settlementState } from "../../settlement/state/index.ts";
 import { state as venueState } from "../../venue/state/index.ts";
 import { shards } from "../api.ts";
@@ -327,7 +327,7 @@ t.test("SH12: a client verifies orders and holdings on any shard, and takes no s
 
 t.test("X134: once a shard has many holdings, new ones open their like on the hub, where they have a fee", async (t) => {
   for (const revision of [0, 1]) {
-    const others = revision === 0 ? [] : [{ state: revisionState, parameters: { recordDeposit: 50n, recordsMax: 0 } }];
+    const others = revision === 0 ? [] : [{ state: revisionStateOf(revision), parameters: { recordDeposit: 50n, recordsMax: 0 } }];
     const fixture = openFixture({ limits: { freeHoldingsMax: 9 }, others, hasTwin: true });
     const onHub = () => fixture.ledger.query("tableSizes").find(({ table }) => table === "holdings").count;
     /** What the operation adds on the hub, and what it costs more than the same operation a second time. */

@@ -15,7 +15,7 @@ import { planOperations, planSigningBytes } from "../../../types/modules/upgrade
 import { buildTransaction } from "../../../types/transactions/transaction.ts";
 import { encodeKeys } from "../../../types/venue/announcement.ts";
 import { state as markets } from "../../markets/state/index.ts";
-import { state as revisionState } from "../../revision/state/index.ts";
+import { REVISION_STATES } from "../../revision/state/index.ts";
 import { state as venue } from "../../venue/state/index.ts";
 import { validity } from "../api.ts";
 import { blindingOf, tagOf, unmaskBalance } from "../crypto/accounts.ts";
@@ -60,7 +60,13 @@ export function openFixture({
   };
   const [chainId, nonces] = [chainIdOf(genesis), new Map()];
   const openLedger = (own, audit = undefined) =>
-    createLedger({ audit, genesis, chainId, modules: [markets, venue, ...own, ...others, revisionState], backends: { verifyEd25519 } });
+    createLedger({
+      audit,
+      genesis,
+      chainId,
+      modules: [markets, venue, ...own, ...others, ...REVISION_STATES],
+      backends: { verifyEd25519 },
+    });
   const ledger = openLedger(versions, strictAudit);
   const testOracle = isModelled ? createTestOracle({ ledger, openLedger: (...models) => openLedger(models) }) : undefined;
   const events = [];
