@@ -92,7 +92,8 @@ function slicesOf(market: MarketInfo, { side, mode, ...given }: IcebergRequest) 
   if (mode !== undefined && mode !== "limit" && mode !== "postOnly")
     throw inputError(`The slices of an iceberg must rest, so \`mode\` is limit or postOnly, not ${show(mode)}.`);
   const lotsOf = (name: "size" | "visible"): number => asInput(() => parseSize(market, decimalOf(given[name], name)));
-  const [lots, visible] = [lotsOf("size"), lotsOf("visible")];
+  const lots = lotsOf("size");
+  const visible = lotsOf("visible");
   const lotValue = asInput(() => parsePrice(market, decimalOf(given.price, "price"))) * market.tickValue;
   return { lots, sliceOf: (left: number): number => ((left - visible) * lotValue < market.orderValueMin ? left : visible) };
 }

@@ -109,7 +109,8 @@ function listingOf(
   const pair = `${base.symbol}/${quote.symbol}`;
   if (base.asset === quote.asset) throw new InputError(`${pair}: a market needs two different assets`);
   if (quote.unit === 0) throw new InputError(`${pair}: ${quote.symbol} was admitted without a unit, so no prices can be quoted in it`);
-  const [baseGrain, quoteGrain] = [grainOf(base), grainOf(quote)];
+  const baseGrain = grainOf(base);
+  const quoteGrain = grainOf(quote);
   const inQuote = (grains: number): string => `${formatUnits(BigInt(grains) * quoteGrain.numerator, quote.decimals)} ${quote.symbol}`;
   const valueMin = quote.unit * rules.orderUnitsMin;
   if (request.minimum !== undefined && parseSteps(request.minimum, quoteGrain, `${pair}: the minimum`) !== BigInt(valueMin))

@@ -179,7 +179,9 @@ export function encodeMarketEvent(event: MarketEvent): Uint8Array {
 function decodeEvent(view: DataView): MarketEvent | undefined {
   const get = (word: number): number => view.getUint32(4 * word, true);
   const getLong = (word: number): number => Number(view.getBigInt64(4 * word, true));
-  const [type, second, third] = [view.getUint8(0), view.getUint8(1), view.getUint8(2)];
+  const type = view.getUint8(0);
+  const second = view.getUint8(1);
+  const third = view.getUint8(2);
   const market = get(EVENT.market);
   if (type === MARKET_EVENT_TYPES.market) {
     const state = nameOf(MARKET_STATES, third);

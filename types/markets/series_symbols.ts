@@ -22,7 +22,8 @@ const twoDigits = (value: number): string => `${value}`.padStart(2, "0");
 
 /** "25DEC26", or "25DEC26T160000" if it is not at 08:00 UTC. */
 export function expiryNameOf(expiryMs: number): string {
-  const [days, ms] = [Math.floor(expiryMs / DAY_MS), expiryMs % DAY_MS];
+  const days = Math.floor(expiryMs / DAY_MS);
+  const ms = expiryMs % DAY_MS;
   let month = Math.floor(days / 31);
   while (firstDayOf(month + 1) <= days) month++;
   const time = [ms / 3_600_000, (ms / 60_000) % 60, (ms / 1_000) % 60].map((part) => twoDigits(Math.floor(part))).join("");

@@ -127,11 +127,13 @@ spot:
       const grain = grainOf({ ...asset, ...admission });
       return { admission, quote: { ...asset, minimum, grain, unit: { ...grain, numerator: grain.numerator * BigInt(admission.unit) } } };
     });
-    const [admissions, quotes] = [admitted.map(({ admission }) => admission), admitted.map(({ quote }) => quote)];
+    const admissions = admitted.map(({ admission }) => admission);
+    const quotes = admitted.map(({ quote }) => quote);
     const markets = given.markets.map(([symbol, { tick, lot, mockPrice }]) =>
       at(["markets", symbol], () => {
         const [baseSymbol = "", quoteSymbol = ""] = symbol.split("/");
-        const [base, quote] = [scope.asset(baseSymbol), quoteNamed(scope.asset(quoteSymbol), quotes)];
+        const base = scope.asset(baseSymbol);
+        const quote = quoteNamed(scope.asset(quoteSymbol), quotes);
         const request = { symbol, base, quote, mockPrice, tick, lot: lot ?? formatUnits(1, Math.min(base.decimals, LOT_DECIMALS_DEFAULT)) };
         if (Number(mockPrice) < Number(tick)) refuse(["mockPrice"], "must be at least one tick");
         // By itself first, so that a mistake has its line.

@@ -25,7 +25,8 @@ export function slotsIn(events: Uint8Array): ReadonlySet<number> {
 export function placesIn(events: Uint8Array): { readonly first: number; readonly last: number } | undefined {
   const view = viewOf(events);
   const placeAt = (at: number): number => wordAt(view, at, EVENT.place) + 2 ** 32 * wordAt(view, at, EVENT.place + 1);
-  let [first, last] = [-1, -1];
+  let first = -1;
+  let last = -1;
   for (let at = 0; at < events.length; at += MARKET_EVENT_BYTES) {
     // X238: a reduced order has its place from an earlier block.
     if (events[at] !== MARKET_EVENT_TYPES.rested || events[at + 2] !== 0) continue;
@@ -55,7 +56,8 @@ export function eventsButOfQuotes(events: Uint8Array): readonly PlacedEvent[] {
 /** The events that name an order with this id, of any subaccount. */
 export function eventsWithId(events: Uint8Array, id: number): readonly PlacedEvent[] {
   const view = viewOf(events);
-  const [low, high] = [id % 2 ** 32, Math.floor(id / 2 ** 32)];
+  const low = id % 2 ** 32;
+  const high = Math.floor(id / 2 ** 32);
   const hasId = (at: number, word: number): boolean => wordAt(view, at, word) === low && wordAt(view, at, word + 1) === high;
   return decodedWhere(events, (at) =>
     events[at] === MARKET_EVENT_TYPES.fill

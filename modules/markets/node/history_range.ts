@@ -36,7 +36,8 @@ export const cursorOf = ({ height, index }: { readonly height: number; readonly 
 
 /** The first known height with this time or a later one, or else the height after the last. */
 function firstHeightAt(timeMs: number, known: KnownHeights): Height {
-  let [low, high] = [known.first as number, known.height + 1];
+  let low = known.first as number;
+  let high = known.height + 1;
   while (low < high) {
     const middle = Math.floor((low + high) / 2);
     if ((known.timeAt(middle) ?? 0) < timeMs) low = middle + 1;

@@ -193,7 +193,8 @@ function currentReadsOf(
     },
     day(query) {
       recorder.flush();
-      const [minute, tradedHeight] = [Math.ceil(query.timeMs / CANDLE_SPANS_MS["1m"]), events.tradedHeightOf(query.market)];
+      const minute = Math.ceil(query.timeMs / CANDLE_SPANS_MS["1m"]);
+      const tradedHeight = events.tradedHeightOf(query.market);
       const known = days.get(query.market);
       const day = known?.minute === minute && known.tradedHeight === tradedHeight ? known.day : dayOfTrades(events, query);
       days.set(query.market, { minute, tradedHeight, day });

@@ -34,7 +34,8 @@ export function Book({ market, book, choosePrice }: BookProps & { readonly book:
   const asks = depthOf(book?.asks ?? [], (price) => step * Math.ceil(price / step));
   const bids = depthOf(book?.bids ?? [], (price) => step * Math.floor(price / step));
   const most = Math.max(1, asks.at(-1)?.total ?? 0, bids.at(-1)?.total ?? 0);
-  const [ask, bid] = [book?.asks[0], book?.bids[0]];
+  const ask = book?.asks[0];
+  const bid = book?.bids[0];
   return (
     <div class="book">
       <table aria-label="Order book">
@@ -73,12 +74,14 @@ export function Book({ market, book, choosePrice }: BookProps & { readonly book:
 
 /** Prices run from left to right, and the height is the cumulative size. */
 function DepthChart({ asks, bids, most }: { readonly asks: readonly Depth[]; readonly bids: readonly Depth[]; readonly most: number }) {
-  const [ask, bid] = [asks[0], bids[0]];
+  const ask = asks[0];
+  const bid = bids[0];
   if (ask === undefined || bid === undefined) return null;
   const middle = (ask.price + bid.price) / 2;
   // The chart ends where the shorter side does, or one distant order would squeeze all others.
   const reach = Math.max(ask.price - bid.price, 1 + Math.min((asks.at(-1) ?? ask).price - middle, middle - (bids.at(-1) ?? bid).price));
-  const [low, high] = [middle - reach, middle + reach];
+  const low = middle - reach;
+  const high = middle + reach;
   const across = (price: number): number => Math.max(0, Math.min(100, (50 * (price - low)) / reach));
   const stairs = (levels: readonly Depth[], end: number): string =>
     `M${across(levels[0]?.price ?? end)} 100${levels.map(({ price, total }) => `H${across(price)}V${100 - (95 * total) / most}`).join("")}H${across(end)}V100`;

@@ -51,7 +51,8 @@ const VOLUME_SHARE = 0.18;
 
 export function createCandleChart(frame: HTMLElement, { priceText, timeText, bands, onHover }: CandleChartOptions): CandleChart {
   const chart = createFrame(frame, timeText);
-  const [up, down] = [colour("good"), colour("bad")];
+  const up = colour("good");
+  const down = colour("bad");
   const volume = chart.addSeries(HistogramSeries, {
     priceScaleId: "",
     lastValueVisible: false,
@@ -70,7 +71,8 @@ export function createCandleChart(frame: HTMLElement, { priceText, timeText, ban
   let shown: readonly Candle[] = [];
   let marked: readonly IPriceLine[] = [];
   // The style sheet has them as #rrggbb.
-  const [upArea, downArea] = [`${up}50`, `${down}50`];
+  const upArea = `${up}50`;
+  const downArea = `${down}50`;
   prices.attachPrimitive(faultBands(chart, { bands, candles: () => shown }));
   chart.subscribeCrosshairMove(({ time }) => onHover(typeof time === "number" ? 1_000 * time : undefined));
   return {
@@ -144,7 +146,8 @@ function faultBands(
 ): ISeriesPrimitive {
   const pixelOf = (index: number): number => chart.timeScale().logicalToCoordinate(index as Logical) ?? 0;
   const paint = (ctx: CanvasRenderingContext2D, size: { readonly width: number; readonly height: number }): void => {
-    const [candles, toMs] = [source.candles(), Date.now()];
+    const candles = source.candles();
+    const toMs = Date.now();
     const xOf = (timeMs: number): number => {
       const index = candles.findLastIndex(({ startMs }) => startMs <= timeMs);
       return timeMs === toMs ? size.width : (devicePixelRatio * (pixelOf(index) + pixelOf(index + 1))) / 2;

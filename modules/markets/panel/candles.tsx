@@ -113,7 +113,8 @@ function useCandles(node: string, market: number, span: Span): readonly Candle[]
   useEffect(() => {
     const ending = new AbortController();
     let callOff: (() => void) | undefined;
-    let [candles, answeredMs] = [NONE, undefined as number | undefined];
+    let candles = NONE;
+    let answeredMs = undefined as number | undefined;
     const poll = async (): Promise<void> => {
       const count = countToAsk(span, answeredMs === undefined ? undefined : Date.now() - answeredMs);
       const newest = candlesOf(await ask(`${node}/v1/markets/${market}/candles?span=${span}&count=${count}`, ending.signal));

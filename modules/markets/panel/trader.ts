@@ -45,7 +45,8 @@ export function forgetTrader(): void {
 export async function borrowTrader(testnetId: string): Promise<Trader | string> {
   const response = await fetch("account", { method: "POST" }).catch(() => undefined);
   const json = objectOf(await response?.json().catch(() => undefined));
-  const [account, seed] = [textOf(json?.account), textOf(json?.seed)];
+  const account = textOf(json?.account);
+  const seed = textOf(json?.seed);
   if (account === undefined || seed === undefined) return textOf(objectOf(json?.error)?.message) ?? "the testnet does not respond";
   sessionStorage.setItem(BORROWED, `${testnetId} ${account} ${seed}`);
   return { account: account as AccountId, seed };

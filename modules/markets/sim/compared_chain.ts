@@ -33,7 +33,10 @@ const DEPOSIT_GRAINS = 40_000_000;
 /** Fee levels have low thresholds, so that runs reach all of them. */
 export function marketFiguresOf(venue: AccountId): MarketParameters {
   return {
-    ...{ venue, subaccountFee: 7n, orderUnitsMin: 10, bandPpm: 100_000 },
+    venue,
+    subaccountFee: 7n,
+    orderUnitsMin: 10,
+    bandPpm: 100_000,
     feeLevels: [
       { fromUnits: 0, takerPpm: 4_500, makerPpm: 1_000 },
       { fromUnits: 1_000, takerPpm: 4_000, makerPpm: 0 },
@@ -92,10 +95,21 @@ export function comparedGenesis({ hasDeposits, version }: { readonly hasDeposits
     : FIRST_RULES_PARAMETERS;
   const keys = { blsPublicKey: new Uint8Array(48), blsPossession: new Uint8Array(96), sealingPublicKey: new Uint8Array(32) };
   return {
-    ...{ name: "markets", application: "ledger", timeMs: TimestampMs.of(1_000_000), epoch: Epoch.ZERO },
+    name: "markets",
+    application: "ledger",
+    timeMs: TimestampMs.of(1_000_000),
+    epoch: Epoch.ZERO,
     parameters: {
-      ...{ deltaMsMin: 1, deltaMsMax: 2, heartbeatMs: 1, feeAsset: 1, feePerTransaction: 2, feePerOperation: 1 },
-      ...{ sealingSuite: 1, keygenWindowMs: 1_000, builderBondMin: 10n, ...storage },
+      deltaMsMin: 1,
+      deltaMsMax: 2,
+      heartbeatMs: 1,
+      feeAsset: 1,
+      feePerTransaction: 2,
+      feePerOperation: 1,
+      sealingSuite: 1,
+      keygenWindowMs: 1_000,
+      builderBondMin: 10n,
+      ...storage,
     },
     validators: [{ ...keys, ed25519PublicKey: PROPOSER, weight: 1 }],
     assets: [...ASSETS, LATE_ASSET].map((asset) => ({ asset, decimals: 6, issuer: ISSUER })),

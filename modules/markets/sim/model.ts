@@ -84,7 +84,8 @@ export class MarketsModel extends ModelState {
   }
 
   #bestPricesIn({ market }: ModelMarket): BestPrices {
-    let [bid, ask] = [0n, 0n];
+    let bid = 0n;
+    let ask = 0n;
     for (const { side, price } of this.orders.all().filter((order) => order.market === market)) {
       if (side === "buy") bid = greatest(bid, price);
       else ask = ask === 0n ? price : least(ask, price);

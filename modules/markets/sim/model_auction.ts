@@ -54,7 +54,8 @@ function cancelDead(step: ModelStep): boolean {
     }
     return undefined;
   };
-  let [buy, sale] = [arrive("buy"), arrive("sell")];
+  let buy = arrive("buy");
+  let sale = arrive("sell");
   while (buy !== undefined && sale !== undefined && buy.price >= sale.price) {
     const size = least(buy.size, sale.size);
     buy.size -= size;
@@ -68,14 +69,17 @@ function cancelDead(step: ModelStep): boolean {
 /** Demand and supply change only at a limit, so the best price is at or beside a limit, or at the reference. */
 function findPrice(step: ModelStep): bigint | undefined {
   const { reference } = step.prices;
-  const [buys, sales] = [step.queue("buy"), step.queue("sell")];
-  const [highest, lowest] = [buys[0]?.price ?? 0n, sales[0]?.price ?? PRICE_HIGHEST + 1n];
+  const buys = step.queue("buy");
+  const sales = step.queue("sell");
+  const highest = buys[0]?.price ?? 0n;
+  const lowest = sales[0]?.price ?? PRICE_HIGHEST + 1n;
   const limits = [...buys, ...sales].flatMap(({ price }) => [price - 1n, price, price + 1n]);
   const prices = [...new Set([reference, ...limits])].filter((price) => price >= lowest && price <= highest);
   const distance = (one: bigint, other: bigint): bigint => greatest(one, other) - least(one, other);
   const rated = prices.map((price) => {
     const lotsOf = (orders: readonly ModelOrder[]): bigint => sizeOf(orders.filter((order) => allows(order, price)));
-    const [demand, supply] = [lotsOf(buys), lotsOf(sales)];
+    const demand = lotsOf(buys);
+    const supply = lotsOf(sales);
     return { price, volume: least(demand, supply), surplus: distance(demand, supply), distance: distance(price, reference) };
   });
   rated.sort((one, other) =>
@@ -86,11 +90,13 @@ function findPrice(step: ModelStep): bigint | undefined {
 
 /** Returns false if a trade found no room. */
 function tradeAt(price: bigint, entered: number, step: ModelStep): boolean {
-  let [free, left] = [entered, step.model.limits.auctionTradesMax];
+  let free = entered;
+  let left = step.model.limits.auctionTradesMax;
   let last: readonly ModelOrder[] = [];
   let hasRoom = true;
   for (;;) {
-    const [buyer, seller] = [step.first("buy"), step.first("sell")];
+    const buyer = step.first("buy");
+    const seller = step.first("sell");
     if (buyer === undefined || seller === undefined || !allows(buyer, price) || !allows(seller, price)) break;
     hasRoom = free > 0 || (left > 0 && step.blockRoom.trades > 0);
     if (!hasRoom) break;

@@ -33,7 +33,8 @@ function meetInTheMiddle(takers: readonly ModelOrder[], step: ModelStep): void {
   const wantedBy = (side: Side): bigint => sizeOf(candidates.filter((order) => order.side === side));
   const size = least(wantedBy("buy"), wantedBy("sell"));
   if (size === 0n) return;
-  const [bid, ask] = [priceWithDepth("buy", size, step), priceWithDepth("sell", size, step)];
+  const bid = priceWithDepth("buy", size, step);
+  const ask = priceWithDepth("sell", size, step);
   if (bid === undefined || ask === undefined || ask - bid < 2n) return;
   const price = (bid + ask) / 2n;
   const betterFor = ({ side }: ModelOrder): bigint =>

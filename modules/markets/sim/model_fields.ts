@@ -27,8 +27,15 @@ const KINDS = [
   [
     "quote",
     {
-      ...{ subaccount: SUBACCOUNT, market: FOUR, layer: [8, 1], bid: [12, 4], bidSize: [16, 4], till: [24, 8] },
-      ...{ ask: [32, 4], askSize: [36, 4], number: LAST },
+      subaccount: SUBACCOUNT,
+      market: FOUR,
+      layer: [8, 1],
+      bid: [12, 4],
+      bidSize: [16, 4],
+      till: [24, 8],
+      ask: [32, 4],
+      askSize: [36, 4],
+      number: LAST,
     },
   ],
   ["assetAdmit", { asset: FOUR, digits: [8, 1], unit: LAST }],

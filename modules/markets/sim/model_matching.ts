@@ -15,7 +15,8 @@ export function matchInVersion1(step: ModelStep): void {
     for (const order of takers) step.end(order, "marketClosed");
     return;
   }
-  const [ask, bid] = [step.first("sell"), step.first("buy")];
+  const ask = step.first("sell");
+  const bid = step.first("buy");
   if (ask !== undefined && bid !== undefined && ask.price - bid.price >= 2n) {
     const price = (ask.price + bid.price) / 2n;
     const willing = takers.filter((order) => mayMeet(order) && allows(order, price));
@@ -43,7 +44,8 @@ export function pairInTheMiddle(
 ): void {
   const next = (side: Side): ModelOrder | undefined => willing.map((order) => step.current(order)).find((order) => order?.side === side);
   for (;;) {
-    const [buyer, seller] = [next("buy"), next("sell")];
+    const buyer = next("buy");
+    const seller = next("sell");
     if (buyer === undefined || seller === undefined) return;
     if (buyer.owner === seller.owner) {
       step.end(buyer.turn < seller.turn ? buyer : seller, "sameOwner");

@@ -152,7 +152,8 @@ export class ModelMarketOperations extends ModelOrderOperations {
 
   #setAgent(fields: ModelFields): void {
     const { agents } = this.model;
-    const [market, till] = [Number(fields.value("market")), Number(fields.value("till"))];
+    const market = Number(fields.value("market"));
+    const till = Number(fields.value("till"));
     const rights = RIGHTS[Number(fields.value("rights"))];
     this.failIf(rights === undefined, CODES.optionUnknown);
     this.failIf(rights !== "none" && till !== 0 && till <= this.model.timeMs, CODES.endPassed);
@@ -190,7 +191,9 @@ export class ModelMarketOperations extends ModelOrderOperations {
   }
 
   #admitAsset(fields: ModelFields): void {
-    const [number, digits, unit] = [fields.value("asset"), fields.value("digits"), fields.value("unit")];
+    const number = fields.value("asset");
+    const digits = fields.value("digits");
+    const unit = fields.value("unit");
     const { assets, parameters } = this.model;
     const highest = BigInt(parameters.feeLevels.at(-1)?.fromUnits ?? 0);
     this.failIf(digits > 38n || unit * (highest > 1n ? highest : 1n) >= FUNDS_END, CODES.termsOutOfRange);
@@ -210,14 +213,16 @@ export class ModelMarketOperations extends ModelOrderOperations {
     this.#validateVenue();
     const market = this.marketIn(fields);
     if (!this.isFine || market === undefined || state === undefined) return;
-    const [batchMs, atMs] = [Number(fields.value("batch")), Number(fields.value("auctionAt"))];
+    const batchMs = Number(fields.value("batch"));
+    const atMs = Number(fields.value("auctionAt"));
     const hasAuction = batchMs !== 0 || atMs !== 0 || isInAuction(market);
     this.model.changeMarket(market, { state, ...(hasAuction && { batchMs, auctionAtMs: atMs || this.model.timeMs + batchMs }) });
   }
 
   #openMarket(fields: ModelFields): void {
     const { assets, markets } = this.model;
-    const [lot, tickValue] = [fields.value("lot"), fields.value("tickValue")];
+    const lot = fields.value("lot");
+    const tickValue = fields.value("tickValue");
     const [number, base, quote] = [fields.value("market"), fields.value("base"), fields.value("quote")].map(Number) as [
       number,
       number,

@@ -77,7 +77,10 @@ export class ModelOrderOperations extends ModelValidation {
 
   protected place(fields: ModelFields): void {
     const options = Number(fields.value("options"));
-    const [price, size, till, id] = [fields.value("price"), fields.value("size"), fields.value("till"), fields.value("id")];
+    const price = fields.value("price");
+    const size = fields.value("size");
+    const till = fields.value("till");
+    const id = fields.value("id");
     const mode = MODES[options >> 1];
     this.failIf(mode === undefined, CODES.optionUnknown);
     this.failIf(id >= ORDER_ID_MAX, CODES.integerTooLarge);
@@ -115,7 +118,8 @@ export class ModelOrderOperations extends ModelValidation {
   }
 
   protected cancel(fields: ModelFields): void {
-    const [id, openSize] = [fields.value("id"), fields.value("size")];
+    const id = fields.value("id");
+    const openSize = fields.value("size");
     const isOfTrigger = this.model.version > 1 && this.model.changes.restingTriggers && id >= 3n * 2n ** 51n + 2n ** 32n;
     this.failIf(id >= ORDER_ID_MAX && !isOfTrigger, CODES.integerTooLarge);
     const market = this.marketIn(fields);
@@ -139,7 +143,8 @@ export class ModelOrderOperations extends ModelValidation {
   }
 
   protected cancelAll(fields: ModelFields): void {
-    const [sides, market] = [Number(fields.value("sides")), Number(fields.value("market"))];
+    const sides = Number(fields.value("sides"));
+    const market = Number(fields.value("market"));
     this.failIf(sides === 0 || sides > 3, CODES.optionUnknown);
     if (market !== ALL_MARKETS) this.marketIn(fields);
     const subaccount = this.#served(fields, "cancel", market);
@@ -221,7 +226,9 @@ export class ModelOrderOperations extends ModelValidation {
       { side: "sell", price: fields.value("ask"), size: fields.value("askSize") },
     ] as const;
     const [bid, ask] = sides;
-    const [layer, till, number] = [fields.value("layer"), fields.value("till"), Number(fields.value("number"))];
+    const layer = fields.value("layer");
+    const till = fields.value("till");
+    const number = Number(fields.value("number"));
     this.failIf(layer >= LAYERS, CODES.optionUnknown);
     for (const { price, size } of sides) {
       this.failIf(size !== 0n && (price === 0n || price >= PRICES_END), CODES.priceOutOfRange);
@@ -289,7 +296,8 @@ export class ModelOrderOperations extends ModelValidation {
 /** The largest size up to `size` that satisfies a monotonic condition, or 0. */
 function largestBelow(size: bigint, isFine: (size: bigint) => boolean): bigint {
   if (isFine(size)) return size;
-  let [fine, above] = [0n, size + 1n];
+  let fine = 0n;
+  let above = size + 1n;
   while (above - fine > 1n) {
     const middle = (fine + above) / 2n;
     if (isFine(middle)) fine = middle;

@@ -70,6 +70,7 @@ export function withTrade(
 ): ModelMinutes {
   const minute = Math.floor(timeMs / MINUTE_MS);
   const own = before.minute === minute ? before : { ...NO_MINUTES, minute, minuteBefore: before.minute, meanBefore: before.mean };
-  const [weights, weighted] = [own.weights + price * size, own.weighted + price * price * size];
+  const weights = own.weights + price * size;
+  const weighted = own.weighted + price * price * size;
   return { ...own, weights, weighted, mean: weighted / weights };
 }

@@ -59,9 +59,11 @@ export class ModelSlots {
   }
 
   take(): number {
-    const [free, count] = [this.#free, this.#count];
+    const free = this.#free;
+    const count = this.#count;
     this.#onUndo(() => {
-      [this.#free, this.#count] = [free, count];
+      this.#free = free;
+      this.#count = count;
     });
     const slot = free.at(-1);
     if (slot === undefined) this.#count += 1;

@@ -81,7 +81,8 @@ export function marketsModelOf(ledger: LedgerModel): MarketsModel {
 function ledgerFor({ genesis: { parameters }, storage, move, deposits, attempt }: ModelContext): MarketsLedger {
   const { feeAsset, accountDeposit } = parameters;
   const partiesOf = ({ payer, payee, asset }: Way): Parties | undefined => {
-    const [from, to] = [storage.account(payer, asset), storage.account(payee, asset)];
+    const from = storage.account(payer, asset);
+    const to = storage.account(payee, asset);
     return from && to && { payer: from, payee: to };
   };
   return {

@@ -200,7 +200,11 @@ function place(traders: RandomTraders, sender: AccountId): MarketOperation {
   const { stream } = traders;
   const kind = { side: stream.pick(["buy", "sell"] as const), mode: stream.pick(MODES) };
   return {
-    ...{ type: "place", ...inMarket(traders, sender), ...kind, ...termsOf(stream, kind), tillMs: someEnd(traders) },
+    type: "place",
+    ...inMarket(traders, sender),
+    ...kind,
+    ...termsOf(stream, kind),
+    tillMs: someEnd(traders),
     id: stream.chance(0.005) ? ORDER_ID_MAX : stream.below(IDS),
   };
 }
@@ -209,16 +213,18 @@ function quote(traders: RandomTraders, sender: AccountId): MarketOperation {
   const { stream } = traders;
   const middle = stream.chance(0.1) ? somePrice(stream) : PRICE + stream.between(-1, 1);
   const sizeOfSide = (): number => (stream.chance(0.2) ? stream.below(2) : someSize(stream));
-  const [bidSize, askSize] = [sizeOfSide(), sizeOfSide()];
+  const bidSize = sizeOfSide();
+  const askSize = sizeOfSide();
   const width = stream.between(stream.chance(0.05) ? 0 : 2, 8);
   return {
-    ...{
-      type: "quote",
-      ...inMarket(traders, sender),
-      layer: stream.chance(0.01) ? QUOTE_LAYERS : stream.below(3),
-      tillMs: someEnd(traders),
-    },
-    ...{ bid: bidSize === 0 ? 0 : Math.max(0, middle - width), bidSize, ask: askSize === 0 ? 0 : middle + width, askSize },
+    type: "quote",
+    ...inMarket(traders, sender),
+    layer: stream.chance(0.01) ? QUOTE_LAYERS : stream.below(3),
+    tillMs: someEnd(traders),
+    bid: bidSize === 0 ? 0 : Math.max(0, middle - width),
+    bidSize,
+    ask: askSize === 0 ? 0 : middle + width,
+    askSize,
     number: someNumber(traders),
   };
 }

@@ -16,7 +16,8 @@ export const scripts = (context: ScriptContext): readonly Script[] =>
 
 function* useSubaccount({ actors: [owner, agent] }: ScriptContext): Script {
   const own = (...asked: readonly operations.MarketOperation[]) => send(owner, asked.map(operations.encodeMarketOperation));
-  const [subaccount, money] = [0, { subaccount: 0, asset: FEE_ASSET, grains: 1_000_000 }];
+  const subaccount = 0;
+  const money = { subaccount: 0, asset: FEE_ASSET, grains: 1_000_000 };
   const named = { subaccount, market: 2, id: 1 };
   const rights = { type: "agentSet", subaccount, key: agent.account, market: ALL_MARKETS, tillMs: 0 } as const;
   yield own({ type: "subaccountOpen", subaccount }, { type: "deposit", ...money }, { type: "orderLimitSet", subaccount, units: 1_000 });

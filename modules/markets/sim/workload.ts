@@ -92,7 +92,8 @@ export function tradersGenesis({ scenario, ed25519 }: Pick<WorkloadContext, "sce
 function participantsOf({ seed, markets }: Scenario, ed25519: Ed25519Keys) {
   const stream = createStream(seed, "traders' keys");
   const actor = (): Actor => actorOf(ed25519, stream.bytes(32));
-  const [venue, traders] = [actor(), Array.from({ length: TRADERS }, actor)];
+  const venue = actor();
+  const traders = Array.from({ length: TRADERS }, actor);
   const operators = markets?.upgradeAtMs === undefined ? [] : [actor()];
   const venueSetting = { venue, parameters: marketFiguresOf(venue.account), base: FEE_ASSET, quote: SECOND_ASSET, firstMarket: 3 };
   return { venue, traders, operators, casts: castStrategies({ ...venueSetting, count: markets?.strategies ?? 0, stream, actor }) };

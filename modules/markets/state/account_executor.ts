@@ -112,7 +112,8 @@ export class AccountExecutor {
   }
 
   #payCost(): number {
-    const [payer, payee] = [this.#accountOf(this.#feeAsset), this.#costAccount()];
+    const payer = this.#accountOf(this.#feeAsset);
+    const payee = this.#costAccount();
     const code = this.#validateMove({ payer, payee, amount: this.#cost }) || this.#validateRoom();
     if (code === ok) this.#move(payer, payee, this.#cost);
     return code;
@@ -143,7 +144,8 @@ export class AccountExecutor {
     if (refused !== ok) return refused;
     subaccounts.end(slot);
     if (this.#ledger.deposits.release(SUBACCOUNTS_TABLE, slot - 1) || !this.#isDeposit) return ok;
-    const [payer, payee] = [this.#costAccount(), this.#accountOf(this.#feeAsset)];
+    const payer = this.#costAccount();
+    const payee = this.#accountOf(this.#feeAsset);
     if (this.#validateMove({ payer, payee, amount: this.#cost }) === ok) this.#move(payer, payee, this.#cost);
     return ok;
   }
@@ -159,7 +161,8 @@ export class AccountExecutor {
     const subaccount = this.#party.findOwn(this.#numberOf(at));
     if (subaccount === 0) return CODES.subaccountNotFound;
     const isInRange = writeGrains(this.#amount, 0, { grains, digits: assets.get(asset, MARKET_ASSET.grainDigits) });
-    const [payer, payee] = [this.#accountOf(number), this.#vaultOf(number)];
+    const payer = this.#accountOf(number);
+    const payee = this.#vaultOf(number);
     if (payer !== 0 && !isInRange) return this.#ledger.accounts.isIssuer(payer) ? CODES.balanceOverflow : CODES.fundsTooLow;
     const code = this.#validateMove({ payer, payee, amount: this.#amount });
     if (code !== ok) return code;

@@ -98,15 +98,19 @@ export class MarketAuction {
     const step = this.#step;
     const { book, market } = step;
     step.room.marketTrades = step.state.limits.auctionTradesMax;
-    let [lastBuyer, lastSeller, hasRoom] = [0, 0, true];
+    let lastBuyer = 0;
+    let lastSeller = 0;
+    let hasRoom = true;
     step.listener.isAuctionFirm = true;
     for (;;) {
-      const [bid, ask] = [book.best(market, false), book.best(market, true)];
+      const bid = book.best(market, false);
+      const ask = book.best(market, true);
       if (bid < price || ask === 0 || ask > price) break;
       if (!step.hasFreeTrades || step.room.work <= 0) this.#entered = 0;
       hasRoom = this.#entered > 0 || step.room.tradesLeft > 0;
       if (!hasRoom) break;
-      const [buyer, seller] = [book.first(market, false, bid), book.first(market, true, ask)];
+      const buyer = book.first(market, false, bid);
+      const seller = book.first(market, true, ask);
       // Once a clearing has cancelled an order, trading goes beyond the orders that the search for the price has seen.
       const hasDead = step.clearing !== undefined && (this.#endIfDead(buyer) || this.#endIfDead(seller));
       if (hasDead || !step.trade({ buyer, seller, price, taker: "auction" })) {
@@ -149,7 +153,8 @@ export class MarketAuction {
     }
     this.#waiting.delete(market);
     while (step.isCrossed()) {
-      const [bid, ask] = [book.best(market, false), book.best(market, true)];
+      const bid = book.best(market, false);
+      const ask = book.best(market, true);
       if (ask <= band.high && bid >= band.low) break;
       if (!step.room.useCancels(1)) return false;
       step.cancel(ask > band.high ? book.first(market, false, bid) : book.first(market, true, ask), GONE_REASONS.band);

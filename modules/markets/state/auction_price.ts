@@ -22,7 +22,9 @@ export function findAuctionPrice(step: MarketStep): number | undefined {
   const { low, high, reference } = step.band;
   const buys = new Walk(step, false);
   const sales = new Walk(step, true);
-  let [volume, from, to] = [0, 0, 0];
+  let volume = 0;
+  let from = 0;
+  let to = 0;
   while (buys.limit !== 0 && sales.limit !== 0 && Math.min(buys.limit, high) >= Math.max(sales.limit, low)) {
     const size = Math.min(buys.left, sales.left);
     volume += size;
@@ -137,7 +139,9 @@ class Walk {
     if (step.clearing === undefined && !step.listener.isOn) return undefined;
     const { orders } = step.state;
     const subaccount = orders.records.get(order, ORDER.subaccount);
-    const [flags, price, size] = [step.flagsOf(order), step.priceOf(order), step.sizeOf(order)];
+    const flags = step.flagsOf(order);
+    const price = step.priceOf(order);
+    const size = step.sizeOf(order);
     const limit = step.band.cut(this.#isSell, price);
     if (this.#isTooHeavy(subaccount)) return this.#isCrossing(price) ? GONE_REASONS.room : undefined;
     const covered = step.clearing === undefined ? size : this.#coveredAt(order, limit);
@@ -175,7 +179,8 @@ class Walk {
     const limit = step.band.cut(this.#isSell, step.priceOf(order));
     if (reference === 0) return false;
     if (!isWithin(this.#isSell, reference, limit) || !this.#mayTradeAt(order, reference)) return false;
-    let [price, failing] = [reference, limit];
+    let price = reference;
+    let failing = limit;
     while (Math.abs(price - failing) > 1) {
       const middle = Math.floor((price + failing) / 2);
       if (this.#mayTradeAt(order, middle)) price = middle;
@@ -203,7 +208,8 @@ class Walk {
   #coveredAt(order: number, price: number): number {
     const step = this.#step;
     const subaccount = step.state.orders.records.get(order, ORDER.subaccount);
-    const [size, earlier] = [step.sizeOf(order), this.#lots.get(subaccount) ?? 0];
+    const size = step.sizeOf(order);
+    const earlier = this.#lots.get(subaccount) ?? 0;
     this.weight += this.#extraWeightOf(subaccount);
     return Math.min(size, (step.clearing?.covered(subaccount, step.market, step.flagsOf(order), price, earlier + size) ?? 0) - earlier);
   }

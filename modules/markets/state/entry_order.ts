@@ -22,7 +22,8 @@ export function inOrderOfEntry(list: NodeList, { records, height }: { readonly r
  *  overwrite `given`. */
 function sortedBy(given: Uint32Array, keyOf: (slot: number) => number): Uint32Array {
   const { length } = given;
-  let [slots, keys] = [given, new Int32Array(length)];
+  let slots = given;
+  let keys = new Int32Array(length);
   let [nextSlots, nextKeys]: [typeof slots, typeof keys] = [new Uint32Array(length), new Int32Array(length)];
   let differing = 0;
   for (let index = 0; index < length; index++) {

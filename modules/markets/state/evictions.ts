@@ -42,7 +42,8 @@ function surplusesOf(state: MarketsState): (Side & { readonly surplus: number })
   const open = Array.from({ length: markets.count }, (_, at) => at + 1).filter((market) => markets.get(market, MARKET.isClosed) === 0);
   const share = Math.floor(limits.ordersCrowded / (4 * open.length));
   const sides = open.flatMap((market) => {
-    const [sales, buys] = [book.countOf(market, true), book.countOf(market, false)];
+    const sales = book.countOf(market, true);
+    const buys = book.countOf(market, false);
     if (!state.isContract(market)) return [{ market, isSell: true, surplus: sales - buys }];
     return [true, false].map((isSell) => ({ market, isSell, surplus: (isSell ? sales : buys) - share }));
   });

@@ -8,7 +8,8 @@ export const fundsOf = ({ assets, holdings }: MarketsState): Funds => ({
   *liabilities() {
     const grainByAsset = new Map<number, bigint>();
     for (let slot = 1; slot <= assets.count; slot++) {
-      const [asset, grain] = [assets.get(slot, MARKET_ASSET.asset), 10n ** BigInt(assets.get(slot, MARKET_ASSET.grainDigits))];
+      const asset = assets.get(slot, MARKET_ASSET.asset);
+      const grain = 10n ** BigInt(assets.get(slot, MARKET_ASSET.grainDigits));
       grainByAsset.set(asset, grain);
       yield { asset, amount: BigInt(assets.getInteger(slot, MARKET_ASSET.away)) * grain };
     }

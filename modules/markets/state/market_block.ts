@@ -107,12 +107,19 @@ export class MarketBlock {
     if (this.#state.changes.evictsAcrossMarkets) return evictAcrossMarkets(this.#state, tooMany);
     // X81: the shares of all sides of all markets together leave half of the table to others.
     const share = Math.floor(limits.ordersCrowded / (4 * markets.count));
-    let [crowded, most, isSell] = [0, 0, true];
+    let crowded = 0;
+    let most = 0;
+    let isSell = true;
     for (let market = 1; market <= markets.count; market++) {
-      const [sales, buys] = [this.book.countOf(market, true), this.book.countOf(market, false)];
+      const sales = this.book.countOf(market, true);
+      const buys = this.book.countOf(market, false);
       const isContract = this.#state.isContract(market);
       const beyond = isContract ? Math.max(sales, buys) - share : sales - buys;
-      if (beyond > most) [crowded, most, isSell] = [market, beyond, !isContract || sales >= buys];
+      if (beyond > most) {
+        crowded = market;
+        most = beyond;
+        isSell = !isContract || sales >= buys;
+      }
     }
     const count = Math.min(tooMany, most, limits.expiriesMax);
     let order = this.book.last(crowded, isSell);

@@ -69,7 +69,8 @@ function check(state: MarketsState, eachChanged: EachChanged): void {
 function neededMore({ orders }: MarketsState, eachChanged: EachChanged): Map<number, number> {
   const needs = new Map<number, number>();
   // The orders of one trader are usually adjacent, so the sums of the last two holdings are cached before they go into the map.
-  const [holdings, sums] = [new Uint32Array(2), new Float64Array(2)];
+  const holdings = new Uint32Array(2);
+  const sums = new Float64Array(2);
   const settle = (side: number): void => {
     const holding = holdings[side] as number;
     needs.set(holding, (needs.get(holding) ?? 0) + (sums[side] as number));

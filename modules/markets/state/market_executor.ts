@@ -78,7 +78,9 @@ function reservedBits(usages: typeof USAGES): Uint32Array {
   return reserved;
 }
 
-const [RESERVED, RESERVED_2, RESERVED_REDUCING] = [reservedBits(USAGES), reservedBits(USAGES_2), reservedBits(USAGES_REDUCING)];
+const RESERVED = reservedBits(USAGES);
+const RESERVED_2 = reservedBits(USAGES_2);
+const RESERVED_REDUCING = reservedBits(USAGES_REDUCING);
 
 function hasReservedBits(words: Uint32Array, at: number, kind: number, state: MarketsState): boolean {
   const reserved = state.version === 1 ? RESERVED : kind === KINDS.cancel && state.hasReductions ? RESERVED_REDUCING : RESERVED_2;

@@ -102,7 +102,8 @@ export class MarketRunner {
   }
 
   #match(market: number, work: MarketWork): void {
-    const [state, step] = [this.#state, this.#step];
+    const state = this.#state;
+    const step = this.#step;
     step.begin(market);
     const { clearing } = step;
     const lists = [work.entering, work.sealed, work.open];

@@ -48,8 +48,22 @@ export class MarketStep {
   readonly #prices = new TradedPrices();
   readonly #assetKey = new Uint32Array(MARKET_ASSET.keyWords);
   readonly #trade: Writable<Trade> = {
-    ...{ market: 0, price: 0, size: 0, taker: 0, buyerFee: 0, sellerFee: 0, isUnrewarded: false, weight: 1 },
-    ...{ buyer: 0, buyerFlags: 0, buyerOpen: 0, seller: 0, sellerFlags: 0, sellerOpen: 0, buyerVolume: 0, sellerVolume: 0 },
+    market: 0,
+    price: 0,
+    size: 0,
+    taker: 0,
+    buyerFee: 0,
+    sellerFee: 0,
+    isUnrewarded: false,
+    weight: 1,
+    buyer: 0,
+    buyerFlags: 0,
+    buyerOpen: 0,
+    seller: 0,
+    sellerFlags: 0,
+    sellerOpen: 0,
+    buyerVolume: 0,
+    sellerVolume: 0,
   };
   /** X27: the current 30-day period. */
   #period = 0;
@@ -90,7 +104,8 @@ export class MarketStep {
     this.#countsVolume = this.clearing?.countsVolume?.() === true;
     this.#earned = 0;
     this.#prices.clear();
-    const [asset, isContract] = [markets.get(market, MARKET.quote), this.clearing !== undefined];
+    const asset = markets.get(market, MARKET.quote);
+    const isContract = this.clearing !== undefined;
     this.listener.begin(this.state.listener, { market, isContract, asset, unit: this.#unit, tickValue: this.#tickValue });
   }
 

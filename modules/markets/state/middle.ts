@@ -17,9 +17,11 @@ export function findMiddle(step: MarketStep, sealed: NodeList): Middle | undefin
   if (sealed.count < 2) return undefined;
   const { book, market } = step;
   const isByDepth = step.state.version > 1;
-  const [bid, ask] = [book.best(market, false), book.best(market, true)];
+  const bid = book.best(market, false);
+  const ask = book.best(market, true);
   const [buyers, sellers]: [number[], number[]] = [[], []];
-  let [buying, selling] = [0, 0];
+  let buying = 0;
+  let selling = 0;
   for (let index = 0; index < sealed.count; index++) {
     const order = sealed.items[index] as number;
     if ((step.flagsOf(order) & ORDER_OPTIONS.fillOrKill) !== 0) continue;
@@ -47,7 +49,8 @@ export function findMiddle(step: MarketStep, sealed: NodeList): Middle | undefin
 
 /** X79: halfway between the best prices, or the only one; 0 for an empty book. */
 export function middleOf(book: OrderBook, market: number): number {
-  const [bid, ask] = [book.best(market, false), book.best(market, true)];
+  const bid = book.best(market, false);
+  const ask = book.best(market, true);
   return bid === 0 || ask === 0 ? bid + ask : Math.floor((bid + ask) / 2);
 }
 

@@ -86,7 +86,8 @@ export class ModuleService implements MarketsService {
     const { assets } = this.#state;
     const slot = assets.find(Uint32Array.of(asset));
     if (slot === 0) return undefined;
-    const [unit, held] = [assets.getInteger(slot, MARKET_ASSET.unit), assets.getInteger(slot, MARKET_ASSET.held)];
+    const unit = assets.getInteger(slot, MARKET_ASSET.unit);
+    const held = assets.getInteger(slot, MARKET_ASSET.held);
     return { asset, grainDigits: assets.get(slot, MARKET_ASSET.grainDigits), unit, held };
   }
 

@@ -165,7 +165,9 @@ export class OrderExecutor {
     const { orders } = this.#state;
     const { records } = orders;
     if (size >= records.get(slot, ORDER.size)) return CODES.openSizeDiffers;
-    const [market, flags, price] = [records.get(slot, ORDER.market), records.get(slot, ORDER.flags), records.get(slot, ORDER.price)];
+    const market = records.get(slot, ORDER.market);
+    const flags = records.get(slot, ORDER.flags);
+    const price = records.get(slot, ORDER.price);
     this.#terms.load(market, this.#party.subaccount, this.#context.timeMs);
     if (this.#terms.isTooSmall(flags | ORDER_OPTIONS.postOnly, price, size)) return CODES.orderTooSmall;
     orders.replace(slot, { price, size, more: orders.need(market, flags, price, size) - orders.needOf(slot) });
@@ -277,7 +279,8 @@ export class OrderExecutor {
     const record = version === 1 ? 0 : quoteNumbers.find(subaccount, market);
     const least = quoteNumbers.least(subaccount, record);
     if (number < least) return CODES.quoteTooOld;
-    const [bid, ask] = [this.#validateSide(buy), this.#validateSide(sell)];
+    const bid = this.#validateSide(buy);
+    const ask = this.#validateSide(sell);
     if (bid !== ok || ask !== ok) return bid === ok || ask === ok ? bid + ask : Math.min(bid, ask);
     const bidId = quoteOrderId({ market, layer, side: "buy" });
     const bidSlot = orders.find(subaccount, bidId);

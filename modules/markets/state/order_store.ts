@@ -143,7 +143,8 @@ export class OrderStore {
   #resize(slot: number, from: number, to: number): void {
     const flags = this.records.get(slot, ORDER.flags);
     if (from === to || isUnreserved(flags)) return;
-    const [subaccount, market] = [this.records.get(slot, ORDER.subaccount), this.records.get(slot, ORDER.market)];
+    const subaccount = this.records.get(slot, ORDER.subaccount);
+    const market = this.records.get(slot, ORDER.market);
     const clearing = this.#clearings.of(market);
     if (to > from) clearing?.reserve(subaccount, market, flags, to - from, from === 0);
     else clearing?.release(subaccount, market, flags, from - to, to === 0);

@@ -120,7 +120,8 @@ export class PriceTrees {
       return node;
     }
     if (this.#count === this.#bits.length) {
-      const [bits, children] = [this.#bits, this.#children];
+      const bits = this.#bits;
+      const children = this.#children;
       this.#bits = new Uint32Array(2 * bits.length);
       this.#bits.set(bits);
       this.#children = new Uint32Array(2 * children.length);

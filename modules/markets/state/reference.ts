@@ -34,7 +34,8 @@ export class Band {
     const reference = markets.get(market, isLast ? MARKET.mean : MARKET.meanBefore);
     const idle = now - markets.get(market, isLast ? MARKET.minute : MARKET.minuteBefore) - 1;
     this.#around(reference, widthOf(reference, bandPpm) * (1 << Math.min(Math.max(idle, 0), DOUBLINGS_MAX)));
-    const [bid, ask] = [book.best(market, false), book.best(market, true)];
+    const bid = book.best(market, false);
+    const ask = book.best(market, true);
     if (reference !== 0) return this.#widen(bid, ask);
     if (isInAuction(state, market)) return;
     if (bid !== 0) this.low = Math.max(1, bid - widthOf(bid, bandPpm));

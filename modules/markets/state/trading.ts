@@ -166,7 +166,8 @@ export class MarketTrading {
         continue;
       }
       if (!isFree && (isForced ? step.room.forcedTrades : step.room.tradesLeft) <= 0) return step.drop(order, GONE_REASONS.room);
-      const [buyer, seller] = [isSell ? resting : order, isSell ? order : resting];
+      const buyer = isSell ? resting : order;
+      const seller = isSell ? order : resting;
       if (!step.trade({ buyer, seller, price: best, taker: isSell ? "sell" : "buy" })) {
         if (step.isTaking(order) && !step.room.useTakersCancels(step.weight, isForced)) return step.drop(order, GONE_REASONS.room);
         continue;

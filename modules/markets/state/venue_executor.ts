@@ -51,8 +51,10 @@ export class VenueExecutor {
   openMarket(at: number): number {
     const words = this.#words;
     const { assets, markets } = this.#state;
-    const [base, quote] = [words[at + FIELD.base] as number, words[at + FIELD.quote] as number];
-    const [lot, tickValue] = [readInteger(words, at + FIELD.lot), readInteger(words, at + FIELD.tickValue)];
+    const base = words[at + FIELD.base] as number;
+    const quote = words[at + FIELD.quote] as number;
+    const lot = readInteger(words, at + FIELD.lot);
+    const tickValue = readInteger(words, at + FIELD.tickValue);
     if (lot === 0 || lot >= GRAINS_MAX || tickValue === 0 || tickValue >= GRAINS_MAX) return CODES.termsOutOfRange;
     if (base === quote) return CODES.sameAsset;
     if (!this.#isVenue()) return CODES.notVenue;

@@ -145,7 +145,8 @@ t.test("X62: candles of 5 and 15 minutes and 4 hours join their parts, and all t
   ]) {
     const groups = Map.groupBy(trades, ({ timeMs }) => timeMs - (timeMs % (60_000 * minutes)));
     const expected = [...groups].map(([startMs, own]) => {
-      const [prices, size] = [own.map(({ price }) => price), own.reduce((sum, each) => sum + each.size, 0)];
+      const prices = own.map(({ price }) => price);
+      const size = own.reduce((sum, each) => sum + each.size, 0);
       return {
         startMs,
         open: prices[0],

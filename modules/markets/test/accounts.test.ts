@@ -28,12 +28,18 @@ import {
 
 const money = (type: "deposit" | "withdraw", grains: number, asset = CASH, subaccount = 0): MarketOperation => ({
   type,
-  ...{ subaccount, asset, grains },
+  subaccount,
+  asset,
+  grains,
 });
 const serve = (owner: AccountId, subaccount = 0): MarketOperation => ({ type: "agentServe", owner, subaccount });
 const allow = (key: AccountId, rights: "none" | "cancel" | "trade", fields: object = {}): MarketOperation => ({
   type: "agentSet",
-  ...{ subaccount: 0, market: ALL_MARKETS, key, rights, tillMs: 0 },
+  subaccount: 0,
+  market: ALL_MARKETS,
+  key,
+  rights,
+  tillMs: 0,
   ...fields,
 });
 

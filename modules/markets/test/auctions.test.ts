@@ -73,7 +73,9 @@ t.test("X71: repeated auctions keep their pace, and end with a last one", async 
 });
 
 t.test("X71: the price has the greatest volume, the least surplus, and is nearest to the reference and lower", async (t) => {
-  const [reference, low, high] = [100, 90, 110];
+  const reference = 100;
+  const low = 90;
+  const high = 110;
   const limits = fc.array(fc.record({ price: fc.integer({ min: 86, max: 114 }), size: fc.integer({ min: 2, max: 5 }) }), { maxLength: 6 });
   const fixture = fixtureOf();
   fixture.mustRun({

@@ -174,7 +174,8 @@ t.test("X134: beyond the free holdings a new one costs its sender a fee, and can
     const balance = (): bigint => balanceOf(fixture.ledger, { account: idOf("alice"), asset: USD });
     const holdings = () => fixture.ledger.query("tableSizes").find(({ table }) => table === "holdings")?.count ?? 0;
     const effectOf = (operation: Plan[1]): [bigint, number] => {
-      const [money, rows] = [balance(), holdings()];
+      const money = balance();
+      const rows = holdings();
       fixture.must(["alice", operation]);
       return [money - balance(), holdings() - rows];
     };

@@ -43,17 +43,27 @@ const withdraw = (grains: number, asset = CASH): MarketOperation => ({ type: "wi
 const serve = (owner: AccountId): MarketOperation => ({ type: "agentServe", subaccount: 0, owner });
 const allow = (key: AccountId, fields: Partial<Extract<MarketOperation, { type: "agentSet" }>> = {}): MarketOperation => ({
   type: "agentSet",
-  ...{ subaccount: 0, market: ALL_MARKETS, key, rights: "trade", tillMs: 0 },
+  subaccount: 0,
+  market: ALL_MARKETS,
+  key,
+  rights: "trade",
+  tillMs: 0,
   ...fields,
 });
 const admit = (asset: number, fields: Partial<Extract<MarketOperation, { type: "assetAdmit" }>> = {}): MarketOperation => ({
   type: "assetAdmit",
-  ...{ asset, grainDigits: 0, unit: 1 },
+  asset,
+  grainDigits: 0,
+  unit: 1,
   ...fields,
 });
 const market = (fields: Partial<Extract<MarketOperation, { type: "marketOpen" }>> = {}): MarketOperation => ({
   type: "marketOpen",
-  ...{ market: 2, base: COIN, quote: CASH, lot: 1, tickValue: 1 },
+  market: 2,
+  base: COIN,
+  quote: CASH,
+  lot: 1,
+  tickValue: 1,
   ...fields,
 });
 const state = (name: "open" | "noTakers" | "cancelsOnly"): MarketOperation => ({ type: "marketSet", market: MARKET, state: name });

@@ -70,7 +70,11 @@ function open(limits = {}) {
   }
   const reader = marketsOf(chain.ledger);
   return {
-    ...{ chain, send, answers, fills, reader },
+    chain,
+    send,
+    answers,
+    fills,
+    reader,
     ordersOf: (name) => reader.openOrders({ owner: chain.account(name), number: 0 }).map(({ size, price }) => `${size} at ${price}`),
     auctionIn: (ms) => send("venue", { type: "marketSet", market: 1, state: "open", auctionAtMs: chain.timeMs + ms }),
     /** Bob is sold out once in the next block of market 1. */

@@ -22,7 +22,9 @@ function loggedFixture(limits = { heightsMax: 8, levelsMax: 1_000 }) {
 }
 
 t.test("X61: BookCopy: under random trading it equals the book, or says that it knows too few prices", async (t) => {
-  const [id, price, size] = [fc.integer({ min: 1, max: 30 }), fc.integer({ min: 94, max: 106 }), fc.integer({ min: 2, max: 9 })];
+  const id = fc.integer({ min: 1, max: 30 });
+  const price = fc.integer({ min: 94, max: 106 });
+  const size = fc.integer({ min: 2, max: 9 });
   const operation = fc.oneof(
     { weight: 5, arbitrary: fc.tuple(id, fc.constantFrom("buy", "sell"), price, size).map((fields) => order(...fields)) },
     { weight: 2, arbitrary: fc.tuple(price, size).map(([bid, lots]) => quote(bid - 3, lots, bid + 3, lots)) },
@@ -34,7 +36,9 @@ t.test("X61: BookCopy: under random trading it equals the book, or says that it 
   run([TRADERS[0], ...[1, 2, 3].map((id) => rests(id, "buy", 100 - id, 10))]);
   const whole = new BookCopy(bookOf(100), 100);
   const levelsOf = (book) => JSON.stringify([book.bids, book.asks]);
-  let [cut, readAgain, wrong] = [new BookCopy(bookOf(3), 3), 0, 0];
+  let cut = new BookCopy(bookOf(3), 3);
+  let readAgain = 0;
+  let wrong = 0;
   for (const [at, block] of blocks.entries()) {
     for (const event of run(...block)) for (const copy of [whole, cut]) copy.apply(event);
     if (cut.top(2) === undefined) readAgain++;

@@ -152,10 +152,8 @@ t.test("X2: a market that is planned reads back with exactly its tick and lot, a
     decimals,
     fc.integer({ min: 1, max: 2 ** 30 - 1 }),
     (tick, lot, ofBase, ofQuote, count) => {
-      const [base, quote] = [
-        { ...ETH, decimals: ofBase, issuer: ISSUER },
-        { ...USD, decimals: ofQuote, issuer: ISSUER },
-      ];
+      const base = { ...ETH, decimals: ofBase, issuer: ISSUER };
+      const quote = { ...USD, decimals: ofQuote, issuer: ISSUER };
       let listings: ReturnType<typeof planListings>;
       try {
         listings = planListings([{ base, quote, tick, lot }], DEFAULT_MARKET_FIGURES);

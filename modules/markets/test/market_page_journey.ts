@@ -36,7 +36,9 @@ export async function checkTrading(t: Test, { address, seed }: { readonly addres
 
 async function checkOrders(t: Test, page: Page): Promise<void> {
   const field = (name: string) => page.getByRole("textbox", { name, exact: true });
-  const [size, price, buy] = [field("Size"), field("Limit price"), page.getByRole("button", { name: "Buy ETH" })];
+  const size = field("Size");
+  const price = field("Limit price");
+  const buy = page.getByRole("button", { name: "Buy ETH" });
   await page.getByRole("button", { name: "Use a test account" }).click();
   await buy.waitFor();
   t.equal(await page.locator(".ticket .failed").count(), 0, "an account without ETH deposits only USD");
@@ -88,7 +90,8 @@ async function checkCandles(t: Test, page: Page): Promise<void> {
   let total = 100;
   await page.route(/\/candles\?/, (route) => {
     const all = Array.from({ length: total }, (_, index) => {
-      const [open, close] = [1_000 + index, 1_001 + index];
+      const open = 1_000 + index;
+      const close = 1_001 + index;
       return { startMs: startMs + 60_000 * index, open, high: close, low: open, close, size: 1, trades: 1 };
     });
     const count = Number(new URL(route.request().url()).searchParams.get("count"));

@@ -31,7 +31,12 @@ function tradedLedger(): { readonly ledger: LedgerModel; readonly markets: Marke
   ];
   for (const [index, block] of [...beginningOfTrade(), orders].entries()) {
     const payloads = block.map(({ sender, operations }) => ({
-      ...{ chainId: CHAIN_ID, sender, operations, nonce: index, expiryHeight: Height.of(100), feeMax: 1_000n },
+      chainId: CHAIN_ID,
+      sender,
+      operations,
+      nonce: index,
+      expiryHeight: Height.of(100),
+      feeMax: 1_000n,
     }));
     ledger.execute({ height: index + 1, timeMs: 2_000_000 + index, payloads });
   }

@@ -17,7 +17,8 @@ for (const version of [1, 2]) {
   t.test(`X23, version ${version}: the best level and the makers are Nasdaq's`, { skip: messages.missing || top.missing }, async (t) => {
     const chain = new LocalChain({ genesis: comparedGenesis({ hasDeposits: false, version }), limits: FULL_LIMITS, modules });
     const { tops, executions, namedMakers } = replayMessages(chain, messages.vectors);
-    const [ours, theirs] = [changesOf(tops), changesOf(top.vectors.trim().split(/\r?\n/))];
+    const ours = changesOf(tops);
+    const theirs = changesOf(top.vectors.trim().split(/\r?\n/));
     // The file shows 50 levels, and so never deletes one order that later becomes our best.
     const changes = { theirs: theirs.length, common: countCommon(ours, theirs), ours: ours.length };
     t.strictSame(changes, { theirs: 23_440, common: 23_422, ours: 23_439 });

@@ -166,7 +166,8 @@ class Replay implements Replayed {
   }
 
   #reduce(message: Message): void {
-    const [{ id, size }, level] = [message, this.#levelOf(message)];
+    const { id, size } = message;
+    const level = this.#levelOf(message);
     const before = level.get(id) as Message;
     if (before.size > size) level.set(id, { ...before, size: before.size - size });
     else level.delete(id);

@@ -66,7 +66,9 @@ t.test("GET /v1/markets, book, candles: terms, prices and trades", async (t) => 
   t.match(terms, { orderValueMin: 100, bandPpm: 100_000 });
   t.match(terms && leastOrderIn(terms), /^In market 1, price · size · 1 must reach 100 grains of asset 2;/);
   t.match((await call(app, `/v1/markets/${MARKET}/book?depth=5`)).body, {
-    ...{ height: 5, bids: [{ price: 90, size: 7, orders: 1 }], asks: [{ price: 120, size: 8, orders: 1 }] },
+    height: 5,
+    bids: [{ price: 90, size: 7, orders: 1 }],
+    asks: [{ price: 120, size: 8, orders: 1 }],
   });
   const { candles } = (await call(app, `/v1/markets/${MARKET}/candles?span=1d`)).body as { candles: unknown };
   t.match(candles, [{ open: 100, high: 104, low: 100, close: 104, size: 12, trades: 2 }]);
@@ -82,7 +84,9 @@ t.test("GET /v1/markets, book, candles: terms, prices and trades", async (t) => 
   });
   isFailure(t, await call(appOf(), "/v1/markets"), { status: 404, code: "notFound", message: /no markets/ });
   isFailure(t, await call(appOf({ services: node.services({ history: undefined }) }), `/v1/accounts/${ALICE}/fills`), {
-    ...{ status: 404, code: "notFound", message: /keeps no history/ },
+    status: 404,
+    code: "notFound",
+    message: /keeps no history/,
   });
   node.stop();
 });

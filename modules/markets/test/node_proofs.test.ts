@@ -79,7 +79,8 @@ t.test("X78: verifySlot: the next owner of a slot cannot claim an earlier height
     node.run({ open: [[owner, { type: "subaccountClose", subaccount: 1 }]] });
     return { fromHeight, at: (height?: number) => verifySlot({ owner, number: 1, certified, height }, node.trust) };
   };
-  const [first, second] = [await open(BOB), await open(CAROL)];
+  const first = await open(BOB);
+  const second = await open(CAROL);
   t.strictSame(must(second.at(second.fromHeight)), { slot: must(first.at()).slot, fromHeight: second.fromHeight });
   t.match(second.at(second.fromHeight - 1), { ok: false, reason: "wrongSubaccount" });
   t.match(first.at(second.fromHeight), { ok: false, reason: "wrongSubaccount" });

@@ -55,7 +55,8 @@ t.test("X6: PriceTrees finds best, next and removed prices like a sorted list", 
   const prices = fc.oneof(integersFrom(1, 40), integersFrom(1, 2 ** 30 - 1), integersFrom(2 ** 30 - 40, 2 ** 30 - 1));
   const property = fc.property(fc.array(prices, { minLength: 1, maxLength: 60 }), (steps) => {
     const trees = new PriceTrees();
-    const [root, other] = [trees.create(), trees.create()];
+    const root = trees.create();
+    const other = trees.create();
     trees.set(other, 5, 99);
     const expected = new Set<number>();
     for (const [index, price] of steps.entries()) {

@@ -54,7 +54,8 @@ t.test("mergeCandles: the newest candle is always there, in ascending order, and
   const candle = (second: number, close = 0) => ({ startMs: 1_000 * second, close });
   t.strictSame(mergeCandles([candle(1), candle(2)], [candle(2, 7), candle(3), candle(3), candle(1)]), [candle(1), candle(2, 7), candle(3)]);
   t.strictSame(mergeCandles([candle(1)], []), [candle(1)]);
-  let [known, countMax] = [[], 0];
+  let known = [];
+  let countMax = 0;
   for (let second = 0; second < 3_000; second++) {
     known = mergeCandles(known, [candle(second)]);
     countMax = Math.max(countMax, known.length);

@@ -25,7 +25,8 @@ import {
 function everyBlock(plans: readonly Plan[]): readonly { readonly sealed: readonly Plan[]; readonly open: readonly Plan[] }[] {
   return Array.from({ length: 2 ** plans.length }, (_, lanes) => lanes).flatMap((lanes) => {
     const isSealed = (plan: Plan): boolean => ((lanes >> plans.indexOf(plan)) & 1) === 1;
-    const [sealed, open] = [plans.filter(isSealed), plans.filter((plan) => !isSealed(plan))];
+    const sealed = plans.filter(isSealed);
+    const open = plans.filter((plan) => !isSealed(plan));
     return everyOrder(sealed).flatMap((lane) => everyOrder(open).map((tail) => ({ sealed: lane, open: tail })));
   });
 }

@@ -39,7 +39,8 @@ const futures = defineModule({
 });
 
 /** Sizes with which the clearing fails. */
-const [FAILS_IN_RESERVE, FAILS_IN_FILL] = [66, 77];
+const FAILS_IN_RESERVE = 66;
+const FAILS_IN_FILL = 77;
 
 const futuresState = implement(futures, (context) => {
   const { tables, emit, markets: service, sender, attempt } = context;

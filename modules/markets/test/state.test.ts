@@ -38,8 +38,13 @@ const bytes32 = new ByteVectorType(32);
 const list = (depth: number) => new ListCompositeType(record, 2 ** depth);
 const { assets, markets, subaccounts, holdings, orders, agents } = MARKET_DEPTHS;
 const marketsType = new ContainerType({
-  ...{ assets: list(assets), markets: list(markets), subaccounts: list(subaccounts) },
-  ...{ holdings: list(holdings), orders: list(orders), agents: list(agents), meta: record },
+  assets: list(assets),
+  markets: list(markets),
+  subaccounts: list(subaccounts),
+  holdings: list(holdings),
+  orders: list(orders),
+  agents: list(agents),
+  meta: record,
 });
 const tables = [28, 28, 28, 16, 16].map(list);
 
@@ -129,7 +134,8 @@ t.test("X6 X7: restored at any block, with other seeds and simulations in betwee
     const groups = [{ transactions: next.transactions.slice(next.opened.length), isAllOrNone: prng.below(2) === 0 }];
     const simulation = { height: next.height, timeMs: next.timeMs, rules: next.rules, payee: ALICE, groups };
     if (prng.below(2) === 0) twin.query("dryRun", simulation);
-    const [result, again] = [fixture.ledger.execute(next), twin.execute(next)];
+    const result = fixture.ledger.execute(next);
+    const again = twin.execute(next);
     if (toHex(result.events?.bytes ?? new Uint8Array()) !== toHex(again.events?.bytes ?? new Uint8Array())) {
       t.fail(`events differ at block ${block} of seed ${seed}`);
       return;
@@ -153,7 +159,8 @@ t.test(
     const fixture = new MarketFixture({ genesis, marketsSwitch: { fromHeight, parameters: PARAMETERS } });
     const open = [[ALICE, transfer(BOB, 5n), order(1, "buy", 100, 10)]] as const;
     for (let height = 1; height < fromHeight; height++) {
-      const [expected, outcome] = [plain.run({ open }), fixture.run({ open })];
+      const expected = plain.run({ open });
+      const outcome = fixture.run({ open });
       t.strictSame(outcome.codes, [["ok", "unknownKind"]]);
       t.strictSame(outcome.result, expected.result, "the same root, and no events");
     }

@@ -103,7 +103,8 @@ t.test("testnet: --markets, traders trade, a bot as well, and no money is missin
 /** By the code that the page runs, for an account that has never traded. */
 async function checkFirstDeposit(t: Test, baseUrl: string, seed: string): Promise<void> {
   const rpc = createRpc({ baseUrl, deadlineMs: 10_000 });
-  const [genesis, account] = [await rpc.genesis(), accountFromSeed(fromHex(seed))];
+  const genesis = await rpc.genesis();
+  const account = accountFromSeed(fromHex(seed));
   if (!genesis.ok || account === undefined) throw new Error("the node answers, and the seed is one");
   const node = { rpc, chainId: genesis.value.chainId, checkpoint: "genesis" };
   const deposit = (grains: number) =>

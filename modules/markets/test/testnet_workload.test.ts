@@ -25,7 +25,11 @@ t.test("L3: a maker waits while no validator serves, and asks for its nonce when
   let looks = 0;
   const workload = createMarketWorkload({
     ...({ files: { genesis: fakeCore().genesis } } as MarketWorkloadOptions),
-    ...{ markets: 1, quotes: 0, makers, takers: [], finalHeight: () => 1 },
+    markets: 1,
+    quotes: 0,
+    makers,
+    takers: [],
+    finalHeight: () => 1,
     targets: () => (++looks <= 2 ? [] : [validator]),
   });
   workload.start();

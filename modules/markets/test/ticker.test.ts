@@ -15,7 +15,9 @@ import { place, TradedNode } from "./traded_node.ts";
 judges.push(findError);
 t.teardown(() => judges.pop());
 
-const [MINUTE_MS, HOUR_MS, DAY_MS] = [60_000, 3_600_000, 86_400_000];
+const MINUTE_MS = 60_000;
+const HOUR_MS = 3_600_000;
+const DAY_MS = 86_400_000;
 const ask = async (node: TradedNode, path: string) => (await call(appOf({ services: node.services() }), `/v1${path}`)).body;
 
 t.test("X62: the ticker has the trades of 24 hours at once, and the same after a restart", async (t) => {
@@ -67,7 +69,8 @@ t.test("X62: the figures from candles equal those of the single trades, wherever
   const folder = t.testdir();
   const events = MarketEvents.open({ file: `${folder}/markets.sqlite`, chainId: "1".repeat(64) });
   const roots = { events: new Uint8Array(), eventsRoot: new Uint8Array(32), receiptsRoot: new Uint8Array(32), names: [] };
-  let [market, height] = [0, 0];
+  let market = 0;
+  let height = 0;
   const property = fc.property(steps, fc.nat(), fc.integer({ min: -2 * MINUTE_MS, max: 2 * MINUTE_MS }), (given, edge, offsetMs) => {
     market++;
     let atMs = DAY_MS;
@@ -112,7 +115,8 @@ t.test("X61: a book has the time of its block, and an order that of its entry, a
     return to.fixture.timeMs;
   };
   const timesAt = async (at: TradedNode) => (await ask(at, `/accounts/${BOB}/subaccounts/0`)).orders.map(({ placedMs }) => placedMs);
-  const [first, second] = [rest(node, 1, 2, 3), rest(node, 4)];
+  const first = rest(node, 1, 2, 3);
+  const second = rest(node, 4);
   node.run({ afterMs: 1_000, open: [[ALICE, place("buy", { price: 101, size: 5 })]] });
   t.same(await timesAt(node), [first, first, first, second], "a partial fill keeps the time");
   t.has(await ask(node, `/markets/${MARKET}/book`), { timeMs: second + 1_000 });

@@ -24,7 +24,16 @@ const plain = marketGenesis();
 export const genesis = { ...plain, validators, epoch, parameters: { ...plain.parameters, builderBondMin: 100n } };
 
 export const place = (side: "buy" | "sell", fields: Partial<Extract<MarketOperation, { type: "place" }>>): MarketOperation => ({
-  ...{ type: "place", subaccount: 0, market: MARKET, side, mode: "limit", price: 100, size: 10, tillMs: 0, id: 1, ...fields },
+  type: "place",
+  subaccount: 0,
+  market: MARKET,
+  side,
+  mode: "limit",
+  price: 100,
+  size: 10,
+  tillMs: 0,
+  id: 1,
+  ...fields,
 });
 
 export class TradedNode {

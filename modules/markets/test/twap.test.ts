@@ -9,7 +9,8 @@ const market = { base: asset, quote: asset, lot: 1, tickValue: 1 };
 /** `depths` has the lots that each slice can get; undefined: the book is empty. Returns the sizes sent, and what remains. */
 async function run(lots: number, depths: readonly (number | "accepted" | undefined)[], { lotsMin = 1, stopAt = -1 } = {}) {
   const sent: number[] = [];
-  let [depth, remaining] = [depths[0], ""];
+  let depth = depths[0];
+  let remaining = "";
   const steps = runTwap({
     market,
     lots,

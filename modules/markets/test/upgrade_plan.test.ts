@@ -40,7 +40,8 @@ t.test("NM1, X60: upgrade plans bring a node part, receipt proofs and the market
   const { configPath } = files.validators[0];
   const config = await readConfig(configPath);
   const validator = accountFromSeed((await readKeyFile(config.keyFile, RELEASED_PASSPHRASE)).ed25519Seed);
-  const [account, chainId] = [accountFromSeed(files.accounts[0].seed), chainIdOf(files.genesis)];
+  const account = accountFromSeed(files.accounts[0].seed);
+  const chainId = chainIdOf(files.genesis);
   const seen: number[] = [];
   const part = { start: () => ({ onExecuted: ({ height }) => void seen.push(height) }) };
   const modules = [...MODULES, { api: notes, state: async () => ({ state: notesState }), node: async () => ({ node: part }) }];

@@ -124,7 +124,8 @@ async function checkMaking(t: Test, { maker, taker, refuses }: Fixture): Promise
   t.same(await nextAsks(), []);
   const hidden = { market, side: "sell", size: "0.23", visible: "0.1", price: "100", ...FAST } as const;
   await refuses(maker.markets.iceberg({ ...hidden, mode: "fillOrKill" }).next(), "badInput", /must rest/);
-  const [shown, progress] = [[], []];
+  const shown = [];
+  const progress = [];
   for await (const step of maker.markets.iceberg(hidden)) {
     progress.push(`${step.slices} ${step.status} ${step.filled}`);
     if (step.slices === shown.length) continue;

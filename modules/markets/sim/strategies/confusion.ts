@@ -8,7 +8,8 @@ export const quoteNumberIsShared: Strategy = {
   name: "one quote number serves all markets",
   rule: "X75",
   rounds({ maker, attacker, buyer, market, otherMarket, version }) {
-    const [here, other] = [ordersIn(market), ordersIn(otherMarket)];
+    const here = ordersIn(market);
+    const other = ordersIn(otherMarket);
     const sides = { bid: [9_990, 5_000], ask: [10_010, 5_000] } as const;
     const rights = (given: "trade" | "none") =>
       send(maker, { type: "agentSet", subaccount: 0, market: otherMarket, tillMs: 0, key: attacker, rights: given });
@@ -60,7 +61,9 @@ export const slotNamesAnother: Strategy = {
   rule: "X78",
   rounds({ maker, attacker, buyer, market, base, quote, parameters }) {
     const { rests, takes } = ordersIn(market);
-    const [subaccount, lots, deposited] = [1, 5_000, 100 * UNIT];
+    const subaccount = 1;
+    const lots = 5_000;
+    const deposited = 100 * UNIT;
     const value = 10_000 * lots;
     const fee = Math.floor((value * (parameters.feeLevels[0]?.takerPpm ?? 0)) / 1_000_000);
     return [

@@ -23,7 +23,8 @@ export const dustFillsTheChain: Strategy = {
   name: "dust fills the chain",
   rule: "X73",
   rounds({ maker, attacker, buyer, seller, quote: asset, market, otherMarket }) {
-    const [here, other] = [ordersIn(market), ordersIn(otherMarket)];
+    const here = ordersIn(market);
+    const other = ordersIn(otherMarket);
     const dustOf = (subaccount: number) =>
       send(
         attacker,

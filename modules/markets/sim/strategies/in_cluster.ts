@@ -36,7 +36,10 @@ export function castStrategies({ count, firstMarket, venue, stream, actor, ...sh
     .shuffled(STRATEGIES)
     .slice(0, count)
     .map((strategy, at) => {
-      const [maker, attacker, buyer, seller] = [actor(), actor(), actor(), actor()];
+      const maker = actor();
+      const attacker = actor();
+      const buyer = actor();
+      const seller = actor();
       const accounts = { maker: maker.account, attacker: attacker.account, buyer: buyer.account, seller: seller.account };
       const setting = { ...shared, ...accounts, market: firstMarket + 2 * at, otherMarket: firstMarket + 2 * at + 1 };
       return { strategy, setting, actors: [maker, attacker, buyer, seller], venue, listing: listingOf(setting) };

@@ -8,7 +8,8 @@ export const phantomOrder: Strategy = {
   name: "a phantom order pushes quotes away",
   rule: "X79",
   rounds({ maker, attacker, buyer, seller, market, otherMarket }) {
-    const [here, other] = [ordersIn(market), ordersIn(otherMarket)];
+    const here = ordersIn(market);
+    const other = ordersIn(otherMarket);
     const quotes = (bid: number) =>
       send(maker, ...[here, other].map(({ quote }) => quote({ bid: [bid, 100_000], ask: [bid + 4, 100_000] })));
     const buys = ({ takes }: typeof here) => send(buyer, takes(VICTIM, "buy", [10_103, 50_000]));
@@ -41,7 +42,8 @@ export const bandHasNoAnchor: Strategy = {
   name: "the band stops no fat finger",
   rule: "X77",
   rounds({ maker, attacker, buyer, seller, market, otherMarket }) {
-    const [here, other] = [ordersIn(market), ordersIn(otherMarket)];
+    const here = ordersIn(market);
+    const other = ordersIn(otherMarket);
     return [
       {
         open: [
@@ -66,8 +68,10 @@ export const referenceIsAbsurd: Strategy = {
   name: "ten units set an absurd reference",
   rule: "X82",
   rounds({ maker, attacker, buyer, seller, market, otherMarket }) {
-    const [here, other] = [ordersIn(market), ordersIn(otherMarket)];
-    const [high, low] = [[10 * UNIT, 1] as const, [5_000, 2_000] as const];
+    const here = ordersIn(market);
+    const other = ordersIn(otherMarket);
+    const high = [10 * UNIT, 1] as const;
+    const low = [5_000, 2_000] as const;
     const washTrades = [
       send(attacker, here.rests(1, "buy", high), other.rests(2, "sell", low)),
       send(seller, here.takes(1, "sell", high), other.takes(2, "buy", low)),

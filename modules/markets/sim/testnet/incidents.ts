@@ -30,7 +30,8 @@ export function createIncidents({
   const underWay = createBoundedMap<TransactionHash, true>(UNDER_WAY_MAX);
   const lastTradeHeights = new Map<number, number>();
   const halted = new Set<number>();
-  let [shutOut, auctions] = [0, 0];
+  let shutOut = 0;
+  let auctions = 0;
   return {
     noteSent: (hash) => underWay.set(hash, true),
     noteEvent(event) {

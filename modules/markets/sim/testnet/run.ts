@@ -20,7 +20,8 @@ export async function startMarkets(settings: MarketSettings, context: ModuleCont
   const { files, accounts, say, targets, finalHeight } = context;
   say("waiting for the validators to make their sealing key, with which takers seal their orders");
   const [key, suite] = await Promise.all([waitForSealingKey(context), loadSealingBackend()]);
-  const [makers, takers] = [accounts.slice(0, settings.makers), accounts.slice(settings.makers, settings.makers + settings.takers)];
+  const makers = accounts.slice(0, settings.makers);
+  const takers = accounts.slice(settings.makers, settings.makers + settings.takers);
   const duster = settings.hasDust === true ? accounts.at(-1) : undefined;
   const options = { files, markets, quotes, auctionMs, makers, takers, duster, targets, finalHeight, key, suite };
   await openMarkets(options);

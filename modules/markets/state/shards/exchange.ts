@@ -66,7 +66,9 @@ export class Exchange {
     // Then a shard can hash its tables without waiting for the others.
     if (isQuiet) for (const link of links) this.#close(link, { credits: [], isChecked: false });
     block.match();
-    [this.events, this.failures, this.movedTo] = [[], [], undefined];
+    this.events = [];
+    this.failures = [];
+    this.movedTo = undefined;
     const matched = links.map((link) => this.#merge(link, link.take<"match">()));
     if (move !== undefined) {
       const outcome = this.#move(move, matched);
@@ -125,11 +127,9 @@ export class Exchange {
     const words = wordsOf(matched.failures);
     for (let at = 0; at < words.length; at += FAILURE.words) {
       const run = words[at + FAILURE.run] as number;
-      const [position, failedAt, code] = [
-        words[at + FAILURE.position] as number,
-        words[at + FAILURE.failedAt] as number,
-        words[at + FAILURE.code] as number,
-      ];
+      const position = words[at + FAILURE.position] as number;
+      const failedAt = words[at + FAILURE.failedAt] as number;
+      const code = words[at + FAILURE.code] as number;
       this.failures.push({ position, first: run & 0xffff, end: run >>> 16, failedAt, code });
     }
     for (const [market = 0, ...shown] of matched.markets)
@@ -182,7 +182,8 @@ export class Exchange {
     if (!changes.keylessFundsReturn || pins.length === 0) return undefined;
     const known = new Map<number, boolean>();
     return (slot) => {
-      const [words, at] = [subaccounts.table.words(slot), recordOffset(slot) + SUBACCOUNT.owner];
+      const words = subaccounts.table.words(slot);
+      const at = recordOffset(slot) + SUBACCOUNT.owner;
       const isPinned = known.get(slot) ?? pins.some((callee) => callee.ask((callbacks) => callbacks.isOwnerPinned?.(words, at) === true));
       known.set(slot, isPinned);
       return isPinned;

@@ -178,7 +178,8 @@ export class Hub implements Router, OtherShards {
 
   #post(link: ShardLink): void {
     const { height, timeMs } = this.#block.context;
-    const [members, entries] = [this.queues.members[link.shard] as Rows, this.queues.entries[link.shard] as Rows];
+    const members = this.queues.members[link.shard] as Rows;
+    const entries = this.queues.entries[link.shard] as Rows;
     link.post("run", {
       height,
       timeMs,

@@ -67,12 +67,15 @@ export function releaseMarket(
   const { state } = side;
   const { orders, markets, book, holdings } = state;
   const { records } = orders;
-  const [base, quote] = [markets.get(market, MARKET.base), markets.get(market, MARKET.quote)];
+  const base = markets.get(market, MARKET.base);
+  const quote = markets.get(market, MARKET.quote);
   const log = new EventLog(records.table);
   const resting = restingOrdersOf(state, market);
   const words = new Uint32Array(resting.length * RECORD_WORDS);
   const owners = new Map<number, Volumes>();
-  let [count, baseGrains, quoteGrains] = [0, 0, 0];
+  let count = 0;
+  let baseGrains = 0;
+  let quoteGrains = 0;
   for (const order of resting) {
     book.remove(order, records.get(order, ORDER.size));
     const reason =
@@ -82,7 +85,8 @@ export function releaseMarket(
       orders.end(order, reason);
       continue;
     }
-    const [subaccount, grains] = [records.get(order, ORDER.subaccount), orders.needOf(order)];
+    const subaccount = records.get(order, ORDER.subaccount);
+    const grains = orders.needOf(order);
     const isSell = (records.get(order, ORDER.flags) & ORDER_OPTIONS.sell) !== 0;
     const at = count++ * RECORD_WORDS;
     copyWords(words, at, records.table.words(order), recordOffset(order), RECORD_WORDS);
@@ -122,7 +126,8 @@ export function adoptMarket(side: Side, handover: Handover): { readonly events: 
   learnAssets(state, handover.assets);
   while (markets.count < market) markets.set(markets.add(new Uint32Array(0)), MARKET.away, 1);
   markets.prepare(market).set([...handover.record, 0], recordOffset(market));
-  const [baseAsset, quoteAsset] = [markets.get(market, MARKET.base), markets.get(market, MARKET.quote)];
+  const baseAsset = markets.get(market, MARKET.base);
+  const quoteAsset = markets.get(market, MARKET.quote);
   holdings.open(state.venueSubaccount, quoteAsset);
   for (const volumes of handover.owners) {
     const subaccount = side.slotOf(volumes.subaccount);
@@ -133,8 +138,11 @@ export function adoptMarket(side: Side, handover: Handover): { readonly events: 
   let ended = 0;
   for (let at = 0; at < words.length; at += RECORD_WORDS) {
     const subaccount = side.slotOf(words[at + ORDER.subaccount] as number);
-    const [flags, price, size] = [words[at + ORDER.flags] as number, words[at + ORDER.price] as number, words[at + ORDER.size] as number];
-    const [id, tillMs] = [readInteger(words, at + ORDER.id), readInteger(words, at + ORDER.tillMs)];
+    const flags = words[at + ORDER.flags] as number;
+    const price = words[at + ORDER.price] as number;
+    const size = words[at + ORDER.size] as number;
+    const id = readInteger(words, at + ORDER.id);
+    const tillMs = readInteger(words, at + ORDER.tillMs);
     const asset = (flags & ORDER_OPTIONS.sell) !== 0 ? baseAsset : quoteAsset;
     addFree(state, subaccount, { asset, grains: orders.need(market, flags, price, size) });
     if (orders.find(subaccount, id) !== 0 || orders.lists.countOf(subaccount) >= limits.subaccountOrdersMax) {
@@ -143,7 +151,8 @@ export function adoptMarket(side: Side, handover: Handover): { readonly events: 
       ended++;
       continue;
     }
-    const [base, quote] = [holdings.open(subaccount, baseAsset), holdings.find(subaccount, quoteAsset)];
+    const base = holdings.open(subaccount, baseAsset);
+    const quote = holdings.find(subaccount, quoteAsset);
     const order = orders.add({ subaccount, id, market, base, quote, flags, price, size, tillMs, status: STATUS.open });
     orders.records.setInteger(order, ORDER.place, readInteger(words, at + ORDER.place));
     block.addToBook(order);

@@ -9,7 +9,9 @@ import { FIELD, SUBACCOUNT } from "../market_layout.ts";
 import type { MarketsState } from "../markets_state.ts";
 import { type Credit, ENTRY, MEMBER, Rows } from "./messages.ts";
 
-const [ACTION_ENTRY, ACTION_MEMBER, ACTION_TRANSFER] = [1, 2, 3];
+const ACTION_ENTRY = 1;
+const ACTION_MEMBER = 2;
+const ACTION_TRANSFER = 3;
 /** In a subaccount's word `shards`, bit n says that shard n knows it, and this many bits higher that it has money there. */
 const FUNDED_SHIFT = 16;
 

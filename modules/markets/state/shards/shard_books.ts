@@ -191,7 +191,9 @@ export class ShardBooks implements Side, Pick<ShardCalls, "run" | "match" | "rel
   #debit(words: Uint32Array): number {
     const { holdings, marks } = this.state;
     const source = this.#party.subaccount;
-    const [asset, asked, isUpTo] = [words[TRANSFER.asset] as number, readInteger(words, TRANSFER.grains), words[TRANSFER.isUpTo] === 1];
+    const asset = words[TRANSFER.asset] as number;
+    const asked = readInteger(words, TRANSFER.grains);
+    const isUpTo = words[TRANSFER.isUpTo] === 1;
     if (!marks.settle(source) && !isUpTo) return CODES.cancelTooCostly;
     const holding = holdings.find(source, asset);
     const grains = holding === 0 ? 0 : Math.min(asked, holdings.free(holding));
@@ -209,7 +211,8 @@ export class ShardBooks implements Side, Pick<ShardCalls, "run" | "match" | "rel
     for (let at = 0; at < rows.length; at += MEMBER.words) {
       const onHub = rows[at + MEMBER.subaccount] as number;
       const slot = this.slotOf(onHub) || this.#join(onHub, rows.slice(at + MEMBER.key, at + MEMBER.key + SUBACCOUNT.keyWords));
-      const [before, cancelAfter] = [subaccounts.getInteger(slot, SUBACCOUNT.cancelAfter), readInteger(rows, at + MEMBER.cancelAfter)];
+      const before = subaccounts.getInteger(slot, SUBACCOUNT.cancelAfter);
+      const cancelAfter = readInteger(rows, at + MEMBER.cancelAfter);
       // X26: the hub may have had room to fire the switch when this shard had none.
       if (isSwitchDue(before, this.block.context) && cancelAfter !== before) marks.endOrMark(slot, WHOLE, GONE_REASONS.silence);
       subaccounts.setInteger(slot, SUBACCOUNT.cancelAfter, cancelAfter);

@@ -56,7 +56,8 @@ export function createShardsService(parts: Parts): ShardsService {
       [MARKET.base, MARKET.quote].some((word) => isAssetPinned(markets.get(market, word))),
     isVenue(sender) {
       const governor = declared.calleeOf<Governor>("governor");
-      const [venue, at] = [subaccounts.table.words(state.venueSubaccount), recordOffset(state.venueSubaccount)];
+      const venue = subaccounts.table.words(state.venueSubaccount);
+      const at = recordOffset(state.venueSubaccount);
       return governor?.callbacks.isApproved(sender, 0) ?? sender.every((word, index) => venue[at + index] === word);
     },
     setCount(count) {
