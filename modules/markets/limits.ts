@@ -19,14 +19,14 @@ export interface MarketLimits {
   readonly ordersCrowded: number;
   /** X10: agents with rights in one subaccount. */
   readonly subaccountAgentsMax: number;
-  /** X11: the orders that `cancelAll` may scan in a block where it could be rolled back, and in one subaccount where it leaves some open. */
-  readonly undoableCancelsMax: number;
-  readonly looksMax: number;
+  /** X76: the orders that mass cancels may scan in a block, and that the flushes of one subaccount may scan. */
+  readonly blockScansMax: number;
+  readonly subaccountScansMax: number;
   /** X14: resting orders among which a fillOrKill must find its size. */
   readonly fillOrKillOrdersMax: number;
   /** X26: the resting orders that failing fillOrKill orders may scan in a block, and the scan depth of later ones once that budget is
    *  spent. */
-  readonly vainLooksMax: number;
+  readonly failedScansMax: number;
   readonly fillOrKillOrdersMin: number;
   /** X26: trades of a block, in all markets and in one. */
   readonly tradesMax: number;
@@ -37,8 +37,8 @@ export interface MarketLimits {
   readonly auctionTradesMax: number;
   /** X74: the trades that forced orders have to themselves in a block. */
   readonly forcedTradesMax: number;
-  /** X80: the levels of each side that the middle looks at. */
-  readonly middleLevelsMax: number;
+  /** X80: the levels of each side that the midpoint looks at. */
+  readonly midpointLevelsMax: number;
   /** X132: the orders that end in a block for each of four causes. */
   readonly endsMax: number;
   /** X132: the work of a block for which clearings charge their orders nothing. */
@@ -59,17 +59,17 @@ export const MARKET_LIMITS: MarketLimits = {
   subaccountOrdersMax: 2_048,
   ordersCrowded: 2 ** 20 - 2 ** 16,
   subaccountAgentsMax: 16,
-  undoableCancelsMax: 65_536,
-  looksMax: 65_536,
+  blockScansMax: 65_536,
+  subaccountScansMax: 65_536,
   fillOrKillOrdersMax: 64,
-  vainLooksMax: 32_768,
+  failedScansMax: 32_768,
   fillOrKillOrdersMin: 4,
   tradesMax: 32_768,
   marketTradesMax: 8_192,
   expiriesMax: 65_536,
   auctionTradesMax: 16_384,
   forcedTradesMax: 8_192,
-  middleLevelsMax: 64,
+  midpointLevelsMax: 64,
   endsMax: 8_192,
   freeOrderWorkMax: 2 ** 18,
   auctionWeightMax: 2 ** 18,
@@ -85,7 +85,7 @@ export function shardLimitsOf(hub: MarketLimits): MarketLimits {
 const [assets, markets, subaccounts, holdings, orders, agents] = FIELD_DEPTHS.markets;
 
 /** The depths of the tables' trees, in the order of the container. Every agent is an account that has sent a transaction, so the table
- *  has room for all senders. */
+ *  has capacity for all senders. */
 export const MARKET_DEPTHS = { assets, markets, subaccounts, holdings, orders, agents } as const;
 
 /** X1: balances and sums in scaled base units stay below this, so they are exact in a double, also when a rate in millionths is applied
@@ -95,11 +95,11 @@ export const GRAINS_MAX = 2 ** 52;
 export const PRICE_MAX = 2 ** 30;
 /** GW4: the work of ending an old order, with its event and its part of the state root. */
 export const ORDER_END_WORK = 8;
-/** X140: the work of a trade, of one unit of its weight beyond 1 (X132), and of looking at one of a subaccount's orders. */
+/** X140: the work of a trade, of one unit of its weight beyond 1 (X132), and of scanning one of a subaccount's orders. */
 export const SPOT_TRADE_WORK = 12;
 export const CONTRACT_TRADE_WORK = 32;
 export const WEIGHT_WORK = 10;
-export const LOOK_WORK = 1 / 32;
+export const SCAN_WORK = 1 / 32;
 /** X239: of adding a trade in a contract to the volumes of both sides. */
 export const VOLUME_WORK = 4;
 /** X141: of one order in the search for an auction's price. */

@@ -213,7 +213,7 @@ export interface Sharding {
 export interface MarketsReader {
   /** Undefined on a chain with one shard. */
   readonly sharding?: Sharding | undefined;
-  /** X72. */
+  /** The version of the markets that the chain runs (X72). */
   readonly version: number;
   readonly parameters: MarketParameters;
   assets(): readonly MarketAsset[];

@@ -106,7 +106,7 @@ function settingOf(seed: number): Required<Omit<ChainSetting, "later">> {
     fees: seed % 4 < 2 ? { takerPpm: 450, makerPpm: 100, rebatePpm: 0 } : { takerPpm: 700, makerPpm: 0, rebatePpm: 300 },
     limits: seed % 3 === 0 ? NARROW_LIMITS : MARGIN_LIMITS,
     // X76: `cancelAll` then often only marks.
-    marketLimits: seed % 3 === 0 ? { ...MARKET_LIMITS, undoableCancelsMax: 1, endsMax: 2 } : MARKET_LIMITS,
+    marketLimits: seed % 3 === 0 ? { ...MARKET_LIMITS, blockScansMax: 1, endsMax: 2 } : MARKET_LIMITS,
     revision: revisionOfTurn(Math.floor(seed / 10)),
   };
 }

@@ -110,7 +110,7 @@ for (const [why, place] of Object.entries(PHANTOMS)) {
 }
 
 t.test("X162, X132: a cancelled bid that waits to end sets nothing", async (t) => {
-  const fixture = openBook({ revision: 1, marketLimits: { undoableCancelsMax: 0, endsMax: 1 } });
+  const fixture = openBook({ revision: 1, marketLimits: { blockScansMax: 0, endsMax: 1 } });
   fixture.must(["bob", bid(100, 9_000)], ["carol", bid(10_000, 10_050)]);
   t.equal(rateOf(fixture), rateAt(50));
   fixture.report();

@@ -84,7 +84,7 @@ t.test("X236: a stop-limit that could not be placed as an order still takes, and
 });
 
 t.test("X236, X76: a stop-limit does not rest under a deferred cancel", async (t) => {
-  const fixture = longFixture({ marketLimits: { undoableCancelsMax: 0 } });
+  const fixture = longFixture({ marketLimits: { blockScansMax: 0 } });
   fixture.must(["alice", stop(), order("sell", 100, 10_900)]);
   const all = { type: "cancelAll", subaccount: 0, market: ALL_MARKETS, sides: "both" } as const;
   t.same(endsOf(fixture.second({ [BTC]: 9_500 }, [["alice", all]])), ["unfilled"]);

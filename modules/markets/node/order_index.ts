@@ -99,7 +99,7 @@ export function startEventIndex(options: IndexOptions, noteBlock: (block: Market
     },
     noteFinal: work.noteMore,
     catchUp() {
-      for (let [heights, bytes] = [0, 0]; heights < CATCH_UP.heightsMax && bytes < CATCH_UP.bytesMax && !places.isBehind; heights++) {
+      for (let heights = 0, bytes = 0; heights < CATCH_UP.heightsMax && bytes < CATCH_UP.bytesMax && !places.isBehind; heights++) {
         const block = readNext();
         if (block === undefined) return;
         bytes += block.events.length;

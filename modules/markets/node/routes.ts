@@ -88,7 +88,7 @@ function routesOfMarkets(view: MarketsView): readonly ServedRoute[] {
   ];
 }
 
-/** X62. */
+/** A market's figures for the last 24 hours (X62). */
 export function tickerOf(
   { reader, timeMs, history }: Pick<CurrentMarkets, "reader" | "timeMs"> & { readonly history: MarketHistory },
   market: number,
@@ -128,7 +128,7 @@ function listMarkets({ reader, timeMs }: CurrentMarkets, height: Height, core: M
 function routesOfAccounts(view: MarketsView): readonly ServedRoute[] {
   const serveMarkets = servingMarkets(view);
   return [
-    // X10.
+    // Anybody may ask which subaccount an agent serves, and with which rights (X10).
     serveMarkets(agentRoute, ({ id }, { reader }, height) => {
       const agent = reader.agent(id);
       if (agent === undefined) return failureResponse(NO_AGENT);

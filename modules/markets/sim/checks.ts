@@ -44,7 +44,7 @@ function findReservesError(model: MarketsModel): string | undefined {
   return undefined;
 }
 
-/** MC3 */
+/** No book may be crossed unless its market is in auction (MC3). */
 function findBooksError({ markets, orders }: MarketsModel): string | undefined {
   for (const { market } of markets.all().filter((each) => !isInAuction(each))) {
     const own = orders.all().filter((order) => order.market === market);

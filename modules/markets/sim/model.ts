@@ -4,7 +4,7 @@
 
 import { matchInAuction } from "./model_auction.ts";
 import { matchContinuously } from "./model_continuous.ts";
-import { ModelMarks } from "./model_marks.ts";
+import { ModelMassCancels } from "./model_mass_cancels.ts";
 import { matchInVersion1 } from "./model_matching.ts";
 import { type BestPrices, greatest, isInAuction, least } from "./model_prices.ts";
 import type { ModelMarket, ModelOrder } from "./model_records.ts";
@@ -12,75 +12,75 @@ import { ModelState } from "./model_state.ts";
 import { ModelStep, reportedOrder } from "./model_step.ts";
 
 export class MarketsModel extends ModelState {
-  marks: ModelMarks = new ModelMarks(this);
+  massCancels: ModelMassCancels = new ModelMassCancels(this);
   /** X11, version 1: the orders that this block has scanned for cancellation: in operations that may be rolled back, and by subaccount
    *  where some remain. */
-  looks = { undoable: 0, bySubaccount: new Map<string, number>() };
+  scans = { undoable: 0, bySubaccount: new Map<string, number>() };
 
   /** Before the transactions: X11, X18, X21, X76. */
   begin({ height, timeMs }: { readonly height: number; readonly timeMs: number }): void {
     this.height = height;
     this.timeMs = timeMs;
     this.events = [];
-    this.looks = { undoable: 0, bySubaccount: new Map() };
-    this.marks = new ModelMarks(this);
+    this.scans = { undoable: 0, bySubaccount: new Map() };
+    this.massCancels = new ModelMassCancels(this);
     for (const market of this.markets.all()) this.before.set(market.market, { market, best: this.#bestPricesIn(market) });
-    const unconfirmed = this.#unconfirmedSales();
+    const unconfirmed = this.#ordersToEvict();
     for (const order of unconfirmed) this.end(order, "room");
-    let room = Math.min(this.endsMax, this.limits.expiriesMax - unconfirmed.length);
+    let capacity = Math.min(this.endsMax, this.limits.expiriesMax - unconfirmed.length);
     const due = this.orders.all().filter((order) => this.isOver(order));
     due.sort((left, right) => left.till - right.till || left.slot - right.slot);
-    const ending = due.slice(0, room);
+    const ending = due.slice(0, capacity);
     for (const order of ending) this.end(order, "time");
-    room -= ending.length;
-    const silent = this.subaccounts.all().filter((subaccount) => this.isSilent(subaccount));
+    capacity -= ending.length;
+    const silent = this.subaccounts.all().filter((subaccount) => this.isSwitchDue(subaccount));
     silent.sort(
       (left, right) => left.cancelAfterMs - right.cancelAfterMs || left.cancelAfter - right.cancelAfter || left.slot - right.slot,
     );
     for (const subaccount of silent) {
-      if (room <= 0) return;
-      room -= this.turnCostOf(subaccount.name);
+      if (capacity <= 0) return;
+      capacity -= this.expiryCostOf(subaccount.name);
       for (const order of this.ordersOf(subaccount.name)) this.end(order, "silence");
       this.subaccounts.set(subaccount.name, { ...subaccount, cancelAfter: 0, cancelAfterMs: 0 });
     }
-    this.marks.settleBySlot(room);
+    this.massCancels.flushBySlot(capacity);
   }
 
   /** After the transactions: X20 to X26. */
   finish(): void {
     const markets = this.markets.all().sort((left, right) => left.market - right.market);
     const first = markets.length === 0 ? 0 : this.height % markets.length;
-    const room = { trades: this.limits.tradesMax, vainLooks: this.limits.vainLooksMax, cancels: this.endsMax };
+    const capacity = { trades: this.limits.tradesMax, failedScansLeft: this.limits.failedScansMax, cancels: this.endsMax };
     for (const market of [...markets.slice(first), ...markets.slice(0, first)]) {
       if (this.#hasChanged(market)) this.reportMarket(market);
       this.#reportEnded(market);
       this.#keepReduced(market);
-      const step = new ModelStep(this, market, room);
+      const step = new ModelStep(this, market, capacity);
       this.#match(step);
       step.payVenue();
     }
-    this.marks.setPenalties();
+    this.massCancels.setPenalties();
     for (const slots of Object.values(this.slots)) slots.endBlock();
   }
 
   /** X11: the orders evicted from a crowded chain: sell orders without as many buy orders beside them, highest price and newest first. */
-  #unconfirmedSales(): readonly ModelOrder[] {
+  #ordersToEvict(): readonly ModelOrder[] {
     const tooMany = this.orders.all().length - this.limits.ordersCrowded;
     if (tooMany <= 0) return [];
     const sides = this.markets.all().map(({ market }) => {
       const own = this.orders.all().filter((order) => order.market === market);
-      const sales = own.filter(({ side }) => side === "sell");
-      return { market, sales, beyond: sales.length - (own.length - sales.length) };
+      const sells = own.filter(({ side }) => side === "sell");
+      return { market, sells, beyond: sells.length - (own.length - sells.length) };
     });
     sides.sort((left, right) => right.beyond - left.beyond || left.market - right.market);
     const placeOf = ({ resting }: ModelOrder): number => resting?.place ?? 0;
-    const surpluses = sides.map(({ sales, beyond }) =>
-      sales.sort((left, right) => Number(right.price - left.price) || placeOf(right) - placeOf(left)).slice(0, Math.max(0, beyond)),
+    const excesses = sides.map(({ sells, beyond }) =>
+      sells.sort((left, right) => Number(right.price - left.price) || placeOf(right) - placeOf(left)).slice(0, Math.max(0, beyond)),
     );
     const { ordersMax, ordersCrowded, expiriesMax } = this.limits;
-    if (!this.changes.evictsAcrossMarkets) return (surpluses[0] ?? []).slice(0, Math.min(tooMany, expiriesMax));
-    // X133
-    return surpluses.flat().slice(0, Math.min(tooMany + ((ordersMax - ordersCrowded) >> 3), expiriesMax));
+    if (!this.changes.evictsAcrossMarkets) return (excesses[0] ?? []).slice(0, Math.min(tooMany, expiriesMax));
+    // Evictions go on below the threshold, by an eighth of the distance between it and a full table (X133).
+    return excesses.flat().slice(0, Math.min(tooMany + ((ordersMax - ordersCrowded) >> 3), expiriesMax));
   }
 
   #bestPricesIn({ market }: ModelMarket): BestPrices {
@@ -106,7 +106,7 @@ export class MarketsModel extends ModelState {
     }
   }
 
-  /** X238 */
+  /** Lets the orders that were only reduced keep their sequence numbers (X238). */
   #keepReduced(market: ModelMarket): void {
     if (this.version === 1 || !this.changes.reductionsKeepPriority || (isInAuction(market) && market.state !== "cancelsOnly")) return;
     const own = this.orders.all().filter((order) => order.market === market.market);
@@ -121,7 +121,7 @@ export class MarketsModel extends ModelState {
   #match(step: ModelStep): void {
     const { makers, takers } = step.arrivals();
     step.ownCancels = makers.length + takers.length;
-    for (const order of [...makers, ...takers]) if (step.isMarked(order)) step.end(order, "cancelled");
+    for (const order of [...makers, ...takers]) if (step.isCancelDeferred(order)) step.end(order, "cancelled");
     if (this.version === 1) matchInVersion1(step);
     else if (isInAuction(step.market)) matchInAuction(step);
     else matchContinuously(step);

@@ -10,7 +10,7 @@ export function matchInAuction(step: ModelStep): void {
   const { model, market } = step;
   const entered = enter(step);
   if (market.state !== "open" || market.auctionAtMs > model.timeMs) return;
-  if (!cancelDead(step)) return;
+  if (!cancelIneligible(step)) return;
   const price = findPrice(step);
   if (price !== undefined && !tradeAt(price, entered, step)) return;
   const unfilled = step.orders().filter(({ mode }) => mode === "immediateOrCancel");
@@ -40,13 +40,13 @@ function enter(step: ModelStep): number {
   return entering.length;
 }
 
-/** Walks both sides as far as they could trade. Returns false if a cancel found no room (X132). */
-function cancelDead(step: ModelStep): boolean {
+/** Walks both sides as far as they could trade. Returns false if a cancel found no capacity (X132). */
+function cancelIneligible(step: ModelStep): boolean {
   const stuck: Side[] = [];
   const queues = { buy: step.queue("buy"), sell: step.queue("sell") };
   const arrive = (side: Side): { readonly price: bigint; size: bigint } | undefined => {
     for (let order = queues[side].shift(); order !== undefined; order = queues[side].shift()) {
-      const why = step.whyDead(order);
+      const why = step.whyIneligible(order);
       if (why === undefined) return { price: order.price, size: order.size };
       if (step.cancel(order, why)) continue;
       stuck.push(side);
@@ -70,16 +70,16 @@ function cancelDead(step: ModelStep): boolean {
 function findPrice(step: ModelStep): bigint | undefined {
   const { reference } = step.prices;
   const buys = step.queue("buy");
-  const sales = step.queue("sell");
+  const sells = step.queue("sell");
   const highest = buys[0]?.price ?? 0n;
-  const lowest = sales[0]?.price ?? PRICE_HIGHEST + 1n;
-  const limits = [...buys, ...sales].flatMap(({ price }) => [price - 1n, price, price + 1n]);
+  const lowest = sells[0]?.price ?? PRICE_HIGHEST + 1n;
+  const limits = [...buys, ...sells].flatMap(({ price }) => [price - 1n, price, price + 1n]);
   const prices = [...new Set([reference, ...limits])].filter((price) => price >= lowest && price <= highest);
   const distance = (one: bigint, other: bigint): bigint => greatest(one, other) - least(one, other);
   const rated = prices.map((price) => {
     const lotsOf = (orders: readonly ModelOrder[]): bigint => sizeOf(orders.filter((order) => allows(order, price)));
     const demand = lotsOf(buys);
-    const supply = lotsOf(sales);
+    const supply = lotsOf(sells);
     return { price, volume: least(demand, supply), surplus: distance(demand, supply), distance: distance(price, reference) };
   });
   rated.sort((one, other) =>
@@ -88,22 +88,22 @@ function findPrice(step: ModelStep): bigint | undefined {
   return rated[0]?.price;
 }
 
-/** Returns false if a trade found no room. */
+/** Returns false if a trade found no capacity. */
 function tradeAt(price: bigint, entered: number, step: ModelStep): boolean {
   let free = entered;
   let left = step.model.limits.auctionTradesMax;
   let last: readonly ModelOrder[] = [];
-  let hasRoom = true;
+  let hasCapacity = true;
   for (;;) {
     const buyer = step.first("buy");
     const seller = step.first("sell");
     if (buyer === undefined || seller === undefined || !allows(buyer, price) || !allows(seller, price)) break;
-    hasRoom = free > 0 || (left > 0 && step.blockRoom.trades > 0);
-    if (!hasRoom) break;
+    hasCapacity = free > 0 || (left > 0 && step.blockCapacity.trades > 0);
+    if (!hasCapacity) break;
     if (free > 0) free -= 1;
     else {
       left -= 1;
-      step.blockRoom.trades -= 1;
+      step.blockCapacity.trades -= 1;
     }
     step.trade({ buyer, seller, price, taker: "auction" });
     last = [buyer, seller];
@@ -111,5 +111,5 @@ function tradeAt(price: bigint, entered: number, step: ModelStep): boolean {
   for (const order of last.flatMap((each) => step.current(each) ?? [])) {
     if (order.mode !== "immediateOrCancel" && step.isTooSmall(order)) step.end(order, "money");
   }
-  return hasRoom;
+  return hasCapacity;
 }

@@ -1,7 +1,7 @@
 /** Continuous trading of version 2 in the model (X73, X74, X77, X79, X80). Shares no code with `state/`. */
 
 import type { Side } from "../../../types/markets/markets.ts";
-import { mayMeet, pairInTheMiddle, slidPrice, tradeWithBook, whyCancelled, whyNotAll } from "./model_matching.ts";
+import { mayMeet, pairAtMidpoint, slidPrice, tradeWithBook, whyCancelled, whyNotAll } from "./model_matching.ts";
 import { least } from "./model_prices.ts";
 import type { ModelOrder } from "./model_records.ts";
 import { allows, type ModelStep, otherSide, placeOf, sizeOf } from "./model_step.ts";
@@ -14,7 +14,7 @@ export function matchContinuously(step: ModelStep): void {
     else step.rest(order);
   }
   if (state === "open") {
-    meetInTheMiddle(takers, step);
+    meetAtMidpoint(takers, step);
     for (const given of takers) {
       const taker = step.current(given);
       if (taker !== undefined) take(taker, step);
@@ -23,8 +23,8 @@ export function matchContinuously(step: ModelStep): void {
   slide(makers, step);
 }
 
-/** X80 */
-function meetInTheMiddle(takers: readonly ModelOrder[], step: ModelStep): void {
+/** Sealed takers trade with each other at the midpoint by depth (X80). */
+function meetAtMidpoint(takers: readonly ModelOrder[], step: ModelStep): void {
   const isBetterThanBook = (order: ModelOrder): boolean => {
     const best = step.first(order.side);
     return best === undefined || !allows(best, order.price);
@@ -40,12 +40,12 @@ function meetInTheMiddle(takers: readonly ModelOrder[], step: ModelStep): void {
   const betterFor = ({ side }: ModelOrder): bigint =>
     sizeOf(step.queue(otherSide(side)).filter((order) => order.price !== price && allows(order, price)));
   const willing = candidates.filter((order) => allows(order, price) && order.size > betterFor(order));
-  pairInTheMiddle(willing, step, { price, needsRoom: false });
+  pairAtMidpoint(willing, step, { price, needsCapacity: false });
 }
 
 /** The price at which a side of the book adds up to `size`. */
 function priceWithDepth(side: Side, size: bigint, step: ModelStep): bigint | undefined {
-  const levels = [...Map.groupBy(step.queue(side), ({ price }) => price)].slice(0, step.model.limits.middleLevelsMax);
+  const levels = [...Map.groupBy(step.queue(side), ({ price }) => price)].slice(0, step.model.limits.midpointLevelsMax);
   let sum = 0n;
   for (const [price, orders] of levels) {
     sum += sizeOf(orders);
@@ -55,7 +55,7 @@ function priceWithDepth(side: Side, size: bigint, step: ModelStep): bigint | und
 }
 
 function take(given: ModelOrder, step: ModelStep): void {
-  const whyNot = given.mode === "fillOrKill" ? whyNotAll(given, step, { bound: given.price, tradesMax: step.room + 1 }) : undefined;
+  const whyNot = given.mode === "fillOrKill" ? whyNotAll(given, step, { bound: given.price, tradesMax: step.capacity + 1 }) : undefined;
   if (whyNot !== undefined) return whyNot === "room" ? step.end(given, whyNot) : leave(given, step);
   let hasTraded = false;
   for (let taker = step.current(given); taker !== undefined; taker = step.current(given)) {
@@ -66,8 +66,8 @@ function take(given: ModelOrder, step: ModelStep): void {
       if (step.cancel(met, why)) continue;
       return step.end(taker, "room");
     }
-    if (hasTraded && step.room === 0) return step.end(taker, "room");
-    if (hasTraded) step.useRoom();
+    if (hasTraded && step.capacity === 0) return step.end(taker, "room");
+    if (hasTraded) step.useCapacity();
     hasTraded = true;
     tradeWithBook(taker, met, step);
     const left = step.current(met);
@@ -77,17 +77,17 @@ function take(given: ModelOrder, step: ModelStep): void {
 
 /** What becomes of a taker that finds nothing more. */
 function leave(taker: ModelOrder, step: ModelStep): void {
-  if (taker.mode !== "limit") step.end(taker, taker.isCut && step.first(otherSide(taker.side)) !== undefined ? "band" : "unfilled");
+  if (taker.mode !== "limit") step.end(taker, taker.isClamped && step.first(otherSide(taker.side)) !== undefined ? "band" : "unfilled");
   else if (step.isTooSmall(taker)) step.end(taker, "money");
   else step.rest(taker);
 }
 
-/** X79 */
+/** The makers that still cross after the takers return, slide or end (X79). */
 function slide(makers: readonly ModelOrder[], step: ModelStep): void {
   const present = { bid: step.first("buy")?.price ?? 0n, ask: step.first("sell")?.price ?? 0n };
   const { bid, ask } = step.prices.bid + step.prices.ask === 0n ? present : step.prices;
-  const middle = bid !== 0n && ask !== 0n ? (bid + ask) / 2n : bid + ask;
-  const beyond = ({ side, price }: ModelOrder): number => Number(side === "buy" ? price - middle : middle - price);
+  const midpoint = bid !== 0n && ask !== 0n ? (bid + ask) / 2n : bid + ask;
+  const beyond = ({ side, price }: ModelOrder): number => Number(side === "buy" ? price - midpoint : midpoint - price);
   const crossing = makers.flatMap((order) => step.current(order) ?? []).filter((order) => step.metBy(order) !== undefined);
   for (const { name } of crossing) step.absent.add(name);
   for (const order of crossing.sort((one, other) => beyond(one) - beyond(other) || placeOf(one) - placeOf(other))) {

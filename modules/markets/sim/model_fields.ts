@@ -52,7 +52,7 @@ const ADDED_IN_VERSION_2 = {
   marketSet: { batch: [12, 4], auctionAt: [24, 8] },
 } as const satisfies Partial<Record<ModelOperationName, Readonly<Record<string, ModelField>>>>;
 
-/** X238 */
+/** With reductions, `cancel` also has the size that it keeps (X238). */
 const ADDED_WITH_REDUCTIONS = { ...ADDED_IN_VERSION_2, cancel: { kept: [12, 4] } } as const;
 
 type KeysOf<Fields> = Fields extends unknown ? keyof Fields : never;

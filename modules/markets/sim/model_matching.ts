@@ -20,7 +20,7 @@ export function matchInVersion1(step: ModelStep): void {
   if (ask !== undefined && bid !== undefined && ask.price - bid.price >= 2n) {
     const price = (ask.price + bid.price) / 2n;
     const willing = takers.filter((order) => mayMeet(order) && allows(order, price));
-    pairInTheMiddle(willing, step, { price, needsRoom: true });
+    pairAtMidpoint(willing, step, { price, needsCapacity: true });
   }
   for (const given of takers) {
     const taker = step.current(given);
@@ -28,7 +28,7 @@ export function matchInVersion1(step: ModelStep): void {
   }
 }
 
-/** X24 */
+/** Whether an order may trade at the midpoint (X24). */
 export const mayMeet = ({ isSealed, mode }: ModelOrder): boolean => isSealed && mode !== "fillOrKill";
 
 /** X17: where an order that would trade with `met` rests instead. Undefined if it ends. */
@@ -37,10 +37,10 @@ export function slidPrice({ side, mode }: ModelOrder, met: ModelOrder): bigint |
   return mode === "quote" && beside > 0n && beside <= PRICE_HIGHEST ? beside : undefined;
 }
 
-export function pairInTheMiddle(
+export function pairAtMidpoint(
   willing: readonly ModelOrder[],
   step: ModelStep,
-  { price, needsRoom }: { readonly price: bigint; readonly needsRoom: boolean },
+  { price, needsCapacity }: { readonly price: bigint; readonly needsCapacity: boolean },
 ): void {
   const next = (side: Side): ModelOrder | undefined => willing.map((order) => step.current(order)).find((order) => order?.side === side);
   for (;;) {
@@ -51,15 +51,15 @@ export function pairInTheMiddle(
       step.end(buyer.turn < seller.turn ? buyer : seller, "sameOwner");
       continue;
     }
-    if (needsRoom && step.room === 0) return;
-    if (needsRoom) step.useRoom();
+    if (needsCapacity && step.capacity === 0) return;
+    if (needsCapacity) step.useCapacity();
     step.trade({ buyer, seller, price, taker: "middle" });
   }
 }
 
 /** X23: why a resting order is cancelled when this taker meets it. Undefined if they trade. */
 export const whyCancelled = (met: ModelOrder, taker: ModelOrder, step: ModelStep): GoneReason | undefined =>
-  step.whyDead(met) ?? (met.owner === taker.owner ? "sameOwner" : undefined);
+  step.whyIneligible(met) ?? (met.owner === taker.owner ? "sameOwner" : undefined);
 
 export function tradeWithBook(taker: ModelOrder, met: ModelOrder, step: ModelStep): void {
   const [buyer, seller] = taker.side === "buy" ? [taker, met] : [met, taker];
@@ -73,22 +73,22 @@ export function whyNotAll(
   { bound, tradesMax }: { readonly bound: bigint; readonly tradesMax: number },
 ): "unfilled" | "room" | undefined {
   const { fillOrKillOrdersMax, fillOrKillOrdersMin } = step.model.limits;
-  const isHurried = step.blockRoom.vainLooks <= 0;
+  const isHurried = step.blockCapacity.failedScansLeft <= 0;
   const count = isHurried ? fillOrKillOrdersMin : fillOrKillOrdersMax;
   const isMet = ({ price }: ModelOrder): boolean => allows(taker, price) && allows({ side: taker.side, price: bound }, price);
   const met = step.queue(otherSide(taker.side)).filter(isMet).slice(0, count);
   let missing = taker.size;
   let trades = 0;
-  let looks = 0;
-  while (missing > 0n && looks < met.length) {
-    const order = met[looks++] as ModelOrder;
+  let scans = 0;
+  while (missing > 0n && scans < met.length) {
+    const order = met[scans++] as ModelOrder;
     if (whyCancelled(order, taker, step) !== undefined) continue;
     missing -= order.size;
     trades += 1;
   }
-  if (missing <= 0n && trades <= tradesMax && looks - trades <= step.ownCancels + step.blockRoom.cancels) return undefined;
-  step.blockRoom.vainLooks -= looks;
-  return missing <= 0n || (isHurried && looks === count) ? "room" : "unfilled";
+  if (missing <= 0n && trades <= tradesMax && scans - trades <= step.ownCancels + step.blockCapacity.cancels) return undefined;
+  step.blockCapacity.failedScansLeft -= scans;
+  return missing <= 0n || (isHurried && scans === count) ? "room" : "unfilled";
 }
 
 function enter(order: ModelOrder, step: ModelStep): void {
@@ -99,11 +99,11 @@ function enter(order: ModelOrder, step: ModelStep): void {
   else step.rest(order, price);
 }
 
-/** X22, X23, X25, X26 */
+/** Matches a taker against the book, within its band and the trade budget (X22, X23, X25, X26). */
 function take(given: ModelOrder, step: ModelStep): void {
   const { side, mode } = given;
   const bound = boundFrom(side, step.first(otherSide(side))?.price ?? 0n, BigInt(step.model.parameters.bandPpm));
-  const whyNot = mode === "fillOrKill" ? whyNotAll(given, step, { bound, tradesMax: step.room }) : undefined;
+  const whyNot = mode === "fillOrKill" ? whyNotAll(given, step, { bound, tradesMax: step.capacity }) : undefined;
   if (whyNot !== undefined) return step.end(given, whyNot);
   for (let taker = step.current(given); taker !== undefined; taker = step.current(given)) {
     const met = step.metBy(taker);
@@ -112,9 +112,9 @@ function take(given: ModelOrder, step: ModelStep): void {
     const why = whyCancelled(met, taker, step);
     if (why !== undefined) {
       if (!step.cancel(met, why)) return step.end(taker, "room");
-    } else if (step.room === 0) return step.end(taker, "room");
+    } else if (step.capacity === 0) return step.end(taker, "room");
     else {
-      step.useRoom();
+      step.useCapacity();
       tradeWithBook(taker, met, step);
     }
   }

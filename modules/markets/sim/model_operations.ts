@@ -58,7 +58,7 @@ export class ModelMarketOperations extends ModelOrderOperations {
     return this.#openMarket(fields);
   }
 
-  /** X54 */
+  /** The owner limits the notional of each order (X54). */
   #setOrderLimit(fields: ModelFields): void {
     this.failIf(fields.value("options") > 1n, CODES.optionUnknown);
     const subaccount = this.own(fields);
@@ -94,7 +94,7 @@ export class ModelMarketOperations extends ModelOrderOperations {
   #closeSubaccount(fields: ModelFields): void {
     const subaccount = this.own(fields);
     if (subaccount === undefined) return;
-    this.settle(subaccount);
+    this.flush(subaccount);
     const { name, owner, number, slot } = subaccount;
     const model = this.model;
     const holdings = model.holdings.all().filter((each) => each.subaccount === name);
@@ -129,7 +129,7 @@ export class ModelMarketOperations extends ModelOrderOperations {
     this.failIf(asset === undefined, CODES.assetNotAdmitted);
     const amount = grains * 10n ** BigInt(asset?.digits ?? 0);
     const canPay = this.#ledger.canPay(sender, number, amount);
-    if (fields.name === "withdraw") this.settle(subaccount);
+    if (fields.name === "withdraw") this.flush(subaccount);
     this.failIf(canPay === undefined, CODES.accountNotOpen);
     if (asset === undefined || canPay === undefined || subaccount === undefined) return;
     const isDeposit = fields.name === "deposit";

@@ -1,12 +1,12 @@
-/** Placing, cancelling and quoting in the model, and cancellation on silence (X14 to X18, X73, X75). The sender acts for its own subaccounts or as
+/** Placing, cancelling and quoting in the model, and the dead man's switch (X14 to X18, X73, X75). The sender acts for its own subaccounts or as
  *  an agent (X10). */
 
 import { MARKET_CODES as CODES } from "../../../types/markets/codes.ts";
 import { ALL_MARKETS, ORDER_ID_MAX, quoteOrderId, type Side } from "../../../types/markets/markets.ts";
 import type { ModelFields } from "./model_fields.ts";
 import { assetPaid } from "./model_funds.ts";
-import { isWhole } from "./model_marks.ts";
-import { countedPrice, cut, greatest, isInAuction, least } from "./model_prices.ts";
+import { isAllOrders } from "./model_mass_cancels.ts";
+import { clamp, greatest, isInAuction, least, valuationPrice } from "./model_prices.ts";
 import type { ModelMarket, ModelOrder, ModelSubaccount } from "./model_records.ts";
 import { ModelValidation } from "./model_validation.ts";
 
@@ -41,27 +41,27 @@ export class ModelOrderOperations extends ModelValidation {
     this.failIf(till !== 0n && till <= this.model.timeMs, CODES.endPassed);
   }
 
-  /** X77 */
-  #cut(side: Side, limit: bigint, market: ModelMarket): bigint {
-    return this.model.version === 1 ? limit : cut(side, limit, this.model.pricesIn(market));
+  /** Clamps a limit to the band (X77). */
+  #clamp(side: Side, limit: bigint, market: ModelMarket): bigint {
+    return this.model.version === 1 ? limit : clamp(side, limit, this.model.pricesIn(market));
   }
 
   /** X11, X73: whether the order is too small as it is valued against the book. */
   #countsTooLittle(order: Terms, market: ModelMarket): boolean {
     const prices = this.model.pricesIn(market);
     const inVersion1 = order.side === "sell" && prices.ask !== 0n ? least(order.price, prices.ask) : order.price;
-    const price = this.model.version === 1 ? inVersion1 : countedPrice(order, market, prices);
+    const price = this.model.version === 1 ? inVersion1 : valuationPrice(order, market, prices);
     return this.model.isTooSmall({ price, size: order.size }, market);
   }
 
-  /** X2, X54 */
+  /** Refuses orders that are too large for exact arithmetic, or above the owner's limit (X2, X54). */
   #validateUpperBounds(orders: readonly Terms[], market: ModelMarket, { orderUnitsMax }: ModelSubaccount): void {
     const { model } = this;
     for (const order of orders) this.failIf(model.money.reserveOf(order, market) >= FUNDS_END, CODES.orderTooLarge);
     if (orderUnitsMax === 0n) return;
     for (const { side, price, size } of orders) {
-      const worth = (side === "buy" ? price : greatest(price, model.pricesIn(market).bid)) * size * market.tickValue;
-      this.failHereIf(worth > orderUnitsMax * model.unitOf(market), CODES.orderAboveLimit);
+      const notional = (side === "buy" ? price : greatest(price, model.pricesIn(market).bid)) * size * market.tickValue;
+      this.failHereIf(notional > orderUnitsMax * model.unitOf(market), CODES.orderAboveLimit);
     }
   }
 
@@ -93,10 +93,10 @@ export class ModelOrderOperations extends ModelValidation {
     this.failIf(market?.state === "noTakers" && mode !== "postOnly", CODES.takersRefused);
     if (subaccount === undefined || market === undefined || mode === undefined) return;
     this.failIf(isInAuction(market) && mode === "fillOrKill", CODES.takersRefused);
-    this.settle(subaccount);
+    this.flush(subaccount);
     const side: Side = options % 2 === 1 ? "sell" : "buy";
     const isImmediate = mode === "immediateOrCancel" || mode === "fillOrKill";
-    const limit = this.#cut(side, price, market);
+    const limit = this.#clamp(side, price, market);
     const order = {
       id: Number(id),
       market: market.market,
@@ -106,7 +106,7 @@ export class ModelOrderOperations extends ModelValidation {
       till: Number(till),
       mode,
       isSealed: this.acting.isSealed === true,
-      isCut: isImmediate && limit !== price,
+      isClamped: isImmediate && limit !== price,
     };
     this.failIf(this.model.orders.get(`${subaccount.name}/${id}`) !== undefined, CODES.orderExists);
     this.failIf(this.#countsTooLittle(order, market), CODES.orderTooSmall);
@@ -133,7 +133,7 @@ export class ModelOrderOperations extends ModelValidation {
     else this.#reduce(order, { ...order, size: fields.value("kept") }, market);
   }
 
-  /** X238 */
+  /** Reduces an order, unless that would leave dust (X238). */
   #reduce(before: ModelOrder, after: ModelOrder, market: ModelMarket): void {
     this.failIf(after.size >= before.size, CODES.openSizeDiffers);
     this.failIf(this.#countsTooLittle({ ...after, mode: "postOnly" }, market), CODES.orderTooSmall);
@@ -149,22 +149,22 @@ export class ModelOrderOperations extends ModelValidation {
     if (market !== ALL_MARKETS) this.marketIn(fields);
     const subaccount = this.#served(fields, "cancel", market);
     if (!this.isFine || subaccount === undefined) return;
-    const meant = { market, sides };
+    const scope = { market, sides };
     if (this.model.version > 1)
       this.#raiseNumber(subaccount, { market, number: Math.min(Number(fields.value("number")), this.#numberMax) });
     if (this.model.version > 1 || this.model.changes.boundedTrading) {
-      return this.model.marks.cancelAll(subaccount.name, meant, { isUndoable: this.acting.isUndoable === true });
+      return this.model.massCancels.cancelAll(subaccount.name, scope, { isUndoable: this.acting.isUndoable === true });
     }
-    this.failIf(!this.#mayLookThrough(subaccount.name, isWhole(meant)), CODES.cancelTooCostly);
-    if (this.isFine) this.model.endMeant(subaccount.name, meant);
+    this.failIf(!this.#mayScan(subaccount.name, isAllOrders(scope)), CODES.cancelTooCostly);
+    if (this.isFine) this.model.endInScope(subaccount.name, scope);
   }
 
-  /** X75 */
+  /** The highest quote number that this block accepts (X75). */
   get #numberMax(): number {
     return (this.model.timeMs + NUMBER_AHEAD_MS) * 1_000;
   }
 
-  #leastNumber({ name, quoted }: ModelSubaccount, market: number): number {
+  #minimumNumber({ name, quoted }: ModelSubaccount, market: number): number {
     return Math.max(quoted, this.model.quoteNumbers.get(`${name}/${market}`)?.number ?? 0);
   }
 
@@ -172,7 +172,7 @@ export class ModelOrderOperations extends ModelValidation {
   #raiseNumber(subaccount: ModelSubaccount, { market, number }: { readonly market: number; readonly number: number }): void {
     const { model } = this;
     const { name, quoteNumber: next } = subaccount;
-    if (number <= this.#leastNumber(subaccount, market)) return;
+    if (number <= this.#minimumNumber(subaccount, market)) return;
     const known = model.quoteNumbers.get(`${name}/${market}`);
     if (known !== undefined) return model.quoteNumbers.set(`${name}/${market}`, { ...known, number });
     const hasRecord = model.version > 1 && market !== ALL_MARKETS && model.slots.holdings.taken < model.limits.holdingsMax;
@@ -183,17 +183,17 @@ export class ModelOrderOperations extends ModelValidation {
   }
 
   /** X11: records a scan of the subaccount's orders, and returns whether it is allowed. */
-  #mayLookThrough(subaccount: string, leavesNone: boolean): boolean {
-    const { looks, limits } = this.model;
+  #mayScan(subaccount: string, leavesNone: boolean): boolean {
+    const { scans, limits } = this.model;
     const count = this.model.ordersOf(subaccount).length;
     if (this.acting.isUndoable === true) {
-      if (looks.undoable + count > limits.undoableCancelsMax) return false;
-      looks.undoable += count;
+      if (scans.undoable + count > limits.blockScansMax) return false;
+      scans.undoable += count;
     }
     if (leavesNone) return true;
-    const sum = (looks.bySubaccount.get(subaccount) ?? 0) + count;
-    if (sum <= limits.looksMax) looks.bySubaccount.set(subaccount, sum);
-    return sum <= limits.looksMax;
+    const sum = (scans.bySubaccount.get(subaccount) ?? 0) + count;
+    if (sum <= limits.subaccountScansMax) scans.bySubaccount.set(subaccount, sum);
+    return sum <= limits.subaccountScansMax;
   }
 
   protected cancelAfter(fields: ModelFields): void {
@@ -202,7 +202,7 @@ export class ModelOrderOperations extends ModelValidation {
     this.#setSwitch(fields, { cancelAfter: height, cancelAfterMs: 0 });
   }
 
-  /** X237 */
+  /** Sets the dead man's switch to a block time, or clears it (X237). */
   protected cancelAfterTime(fields: ModelFields): void {
     const time = fields.value("height");
     this.failIf(time >= 2n ** 52n, CODES.integerTooLarge);
@@ -215,8 +215,8 @@ export class ModelOrderOperations extends ModelValidation {
     if (!this.isFine || subaccount === undefined) return;
     const { model } = this;
     const { name } = subaccount;
-    if (model.changes.boundedTrading && model.isSilent(subaccount))
-      model.marks.cancelAll(name, { market: ALL_MARKETS, sides: 3 }, { isUndoable: this.acting.isUndoable === true });
+    if (model.changes.boundedTrading && model.isSwitchDue(subaccount))
+      model.massCancels.cancelAll(name, { market: ALL_MARKETS, sides: 3 }, { isUndoable: this.acting.isUndoable === true });
     model.changeSubaccount(name, deadline);
   }
 
@@ -239,10 +239,10 @@ export class ModelOrderOperations extends ModelValidation {
     const subaccount = this.#served(fields, "trade", Number(fields.value("market")));
     this.failIf(market?.state === "cancelsOnly" && sides.some(({ size }) => size > 0n), CODES.marketClosed);
     if (subaccount === undefined || market === undefined) return;
-    this.settle(subaccount);
+    this.flush(subaccount);
     const layered = sides.map(({ side, price, size }) => {
       const id = quoteOrderId({ market: market.market, layer: Number(layer), side });
-      return { side, price: this.#cut(side, price, market), size, mode: "quote", id, till: Number(till) } as const;
+      return { side, price: this.#clamp(side, price, market), size, mode: "quote", id, till: Number(till) } as const;
     });
     const asked = layered.filter(({ size }) => size > 0n);
     this.#validateNumber(subaccount, { market: market.market, number });
@@ -250,7 +250,7 @@ export class ModelOrderOperations extends ModelValidation {
     this.#validateUpperBounds(asked, market, subaccount);
     const fresh = asked.filter(({ id }) => this.model.orders.get(`${subaccount.name}/${id}`) === undefined);
     this.#validateCapacity(subaccount, { count: fresh.length, mayRest: true });
-    this.#validateRoomForNumber(subaccount, { market: market.market, number });
+    this.#validateCapacityForNumber(subaccount, { market: market.market, number });
     if (!this.isFine) return;
     this.#raiseNumber(subaccount, { market: market.market, number });
     for (const each of layered) this.#quoteSide(subaccount, market, each);
@@ -258,17 +258,17 @@ export class ModelOrderOperations extends ModelValidation {
 
   #validateNumber(subaccount: ModelSubaccount, { market, number }: { readonly market: number; readonly number: number }): void {
     this.failHereIf(this.model.version > 1 && number > this.#numberMax, CODES.quoteNumberAhead);
-    this.failIf(number < this.#leastNumber(subaccount, market), CODES.quoteTooOld);
+    this.failIf(number < this.#minimumNumber(subaccount, market), CODES.quoteTooOld);
   }
 
-  /** A new record must leave room for the two holdings of the quote's orders. */
-  #validateRoomForNumber(subaccount: ModelSubaccount, { market, number }: { readonly market: number; readonly number: number }): void {
+  /** A new record must leave capacity for the two holdings of the quote's orders. */
+  #validateCapacityForNumber(subaccount: ModelSubaccount, { market, number }: { readonly market: number; readonly number: number }): void {
     const { version, quoteNumbers, slots, limits } = this.model;
     const isNew = version > 1 && number > subaccount.quoted && quoteNumbers.get(`${subaccount.name}/${market}`) === undefined;
     this.failIf(isNew && slots.holdings.taken + 3 > limits.holdingsMax, CODES.noRoom);
   }
 
-  /** X17: the size is cut to what the balance covers. */
+  /** X17: the size is reduced to what the balance covers. */
   #quoteSide(subaccount: ModelSubaccount, market: ModelMarket, asked: Terms & Pick<ModelOrder, "id" | "till">): void {
     const { orders, money } = this.model;
     const before = orders.get(`${subaccount.name}/${asked.id}`);
@@ -279,7 +279,7 @@ export class ModelOrderOperations extends ModelValidation {
     const held =
       money.holding(subaccount.name, assetPaid(asked.side, market)).free + (before === undefined ? 0n : money.reserveOf(before, market));
     const size = largestBelow(asked.size, (each) => money.reserveOf({ ...asked, size: each }, market) <= held);
-    const quoted = { ...asked, size, market: market.market, isSealed: this.acting.isSealed === true, isCut: false };
+    const quoted = { ...asked, size, market: market.market, isSealed: this.acting.isSealed === true, isClamped: false };
     const isGone = size === 0n || this.#countsTooLittle(quoted, market);
     if (before === undefined) {
       const accepted = this.model.accept(subaccount, isGone ? { ...quoted, size: 0n } : quoted);

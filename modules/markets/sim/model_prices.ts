@@ -46,11 +46,11 @@ export function pricesOf(
   return { ...best, reference, ...within(bid - widthOf(bid), ask === 0n ? PRICE_HIGHEST : ask + widthOf(ask)) };
 }
 
-export const cut = (side: Side, limit: bigint, { low, high }: Prices): bigint =>
+export const clamp = (side: Side, limit: bigint, { low, high }: Prices): bigint =>
   side === "buy" ? least(limit, high) : greatest(limit, low);
 
-/** X73: the price at which an order with a cut limit has to be worth the least order. */
-export function countedPrice(
+/** X73: the price at which an order with a clamped limit has to reach the minimum notional. */
+export function valuationPrice(
   { side, mode, price }: Pick<ModelOrder, "side" | "mode" | "price">,
   market: ModelMarket,
   prices: Prices,

@@ -8,25 +8,25 @@ export interface ModelMarketLimits {
   readonly marketsMax: number;
   readonly subaccountsMax: number;
   readonly holdingsMax: number;
-  /** X11 */
+  /** The limits on open orders and on scans of them (X11). */
   readonly ordersMax: number;
   readonly subaccountOrdersMax: number;
   readonly ordersCrowded: number;
-  readonly undoableCancelsMax: number;
-  readonly looksMax: number;
-  /** X10 */
+  readonly blockScansMax: number;
+  readonly subaccountScansMax: number;
+  /** The most agents with rights in one subaccount (X10). */
   readonly subaccountAgentsMax: number;
-  /** X14, X26 */
+  /** The budgets of fillOrKill scans, trades and expiries (X14, X26). */
   readonly fillOrKillOrdersMax: number;
   readonly fillOrKillOrdersMin: number;
-  readonly vainLooksMax: number;
+  readonly failedScansMax: number;
   readonly tradesMax: number;
   readonly marketTradesMax: number;
   readonly expiriesMax: number;
-  /** X71, X80 */
+  /** The trades of one auction, and the price levels that count for the midpoint (X71, X80). */
   readonly auctionTradesMax: number;
-  readonly middleLevelsMax: number;
-  /** X132 */
+  readonly midpointLevelsMax: number;
+  /** The orders that may end in a block for one cause (X132). */
   readonly endsMax: number;
 }
 
@@ -65,8 +65,8 @@ export interface ModelMinutes {
   readonly meanBefore: bigint;
 }
 
-/** The orders that a `cancelAll` means. `sides` has bit 0 for buys and bit 1 for sales. */
-export interface ModelMark {
+/** The orders that a `cancelAll` covers. `sides` has bit 0 for buys and bit 1 for sales. */
+export interface ModelCancelScope {
   readonly market: number;
   readonly sides: number;
 }
@@ -79,7 +79,7 @@ export interface ModelSubaccount {
   readonly slot: number;
   /** The slot of its newest holding, or 0. */
   readonly holding: number;
-  /** The least number of a quote in any market. */
+  /** The minimum number of a quote in any market. */
   readonly quoted: number;
   /** All its orders are cancelled above this height. Zero means never. */
   readonly cancelAfter: number;
@@ -87,16 +87,16 @@ export interface ModelSubaccount {
   readonly cancelAfterMs: number;
   /** X78. This field and the next ones are zero in version 1. */
   readonly fromHeight: number;
-  /** X54: the greatest worth of an order, or 0. */
+  /** X54: the greatest notional of an order, or 0. */
   readonly orderUnitsMax: bigint;
-  /** X76 */
-  readonly mark: ModelMark | undefined;
+  /** A `cancelAll` whose orders have not ended yet (X76). */
+  readonly deferredCancel: ModelCancelScope | undefined;
   readonly penaltyTillMs: number;
   /** The slot of its newest quote number, or 0. */
   readonly quoteNumber: number;
 }
 
-/** X75: the least number of a subaccount's quotes in one market. It has a slot among the holdings. */
+/** X75: the minimum number of a subaccount's quotes in one market. It has a slot among the holdings. */
 export interface ModelQuoteNumber {
   readonly subaccount: string;
   readonly market: number;
@@ -150,8 +150,8 @@ export interface ModelOrder {
   readonly till: number;
   readonly mode: "limit" | "immediateOrCancel" | "fillOrKill" | "postOnly" | "quote";
   readonly isSealed: boolean;
-  /** X77: the band has cut the limit of an order that never rests. */
-  readonly isCut: boolean;
+  /** X77: the band has clamped the limit of an order that never rests. */
+  readonly isClamped: boolean;
   /** The order's sequence number among all accepted orders. */
   readonly turn: number;
   /** Its entry in the book, or undefined if it does not rest. */

@@ -24,7 +24,7 @@ const stateType = new ContainerType({
 const NEXT_FREE_AT = 120;
 const OPEN: Field = [124, 4, 1];
 const QUOTE_NUMBER_TAG = 2 ** 31;
-const CUT = 512;
+const CLAMPED = 512;
 const RIGHTS = { none: 0, cancel: 1, trade: 2 } as const;
 const MODES = { limit: 0, immediateOrCancel: 2, fillOrKill: 4, postOnly: 8, quote: 256 } as const;
 
@@ -113,8 +113,8 @@ function subaccountFields(subaccount: ModelSubaccount, agents: number): readonly
     [56, 8, subaccount.quoted],
     [64, 8, subaccount.fromHeight],
     [72, 8, subaccount.orderUnitsMax],
-    [80, 4, subaccount.mark?.market ?? 0],
-    [84, 4, subaccount.mark?.sides ?? 0],
+    [80, 4, subaccount.deferredCancel?.market ?? 0],
+    [84, 4, subaccount.deferredCancel?.sides ?? 0],
     [88, 8, subaccount.penaltyTillMs],
     [96, 4, subaccount.quoteNumber],
   ];
@@ -143,7 +143,7 @@ function quoteNumberFields({ market, next, number }: ModelQuoteNumber, subaccoun
 }
 
 function orderFields(model: MarketsModel, order: ModelOrder): readonly Field[] {
-  const { subaccount, subaccountSlot, id, market, side, mode, price, size, till, resting, isCut } = order;
+  const { subaccount, subaccountSlot, id, market, side, mode, price, size, till, resting, isClamped } = order;
   const { base, quote } = model.marketOf(order);
   const holdingOf = (asset: number): number => model.holdings.get(`${subaccount}/${asset}`)?.slot ?? 0;
   return [
@@ -155,7 +155,7 @@ function orderFields(model: MarketsModel, order: ModelOrder): readonly Field[] {
       [20, 4, holdingOf(quote)],
     ] as const),
     ...([
-      [32, 4, MODES[mode] + (side === "sell" ? 1 : 0) + (isCut ? CUT : 0)],
+      [32, 4, MODES[mode] + (side === "sell" ? 1 : 0) + (isClamped ? CLAMPED : 0)],
       [36, 4, price],
       [40, 4, size],
       [48, 8, till],

@@ -8,8 +8,8 @@ import { ModelFunds } from "./model_funds.ts";
 import { type BestPrices, type Prices, pricesOf } from "./model_prices.ts";
 import type {
   ModelAgent,
+  ModelCancelScope,
   ModelHolding,
-  ModelMark,
   ModelMarket,
   ModelMarketAsset,
   ModelMarketLimits,
@@ -19,7 +19,7 @@ import type {
 } from "./model_records.ts";
 import { ModelRows, ModelSlots } from "./model_rows.ts";
 
-export const isMeant = (order: ModelOrder, { market, sides }: ModelMark): boolean =>
+export const isInScope = (order: ModelOrder, { market, sides }: ModelCancelScope): boolean =>
   (sides & (order.side === "buy" ? 1 : 2)) !== 0 && (market === ALL_MARKETS || order.market === market);
 
 export class ModelState {
@@ -116,11 +116,11 @@ export class ModelState {
   }
 
   /** What a subaccount's turn takes of the expiries of a block. */
-  turnCostOf(subaccount: string): number {
+  expiryCostOf(subaccount: string): number {
     return this.ordersOf(subaccount).length || Number(this.changes.boundedTrading);
   }
 
-  /** X11 */
+  /** Whether an order is below the minimum notional (X11). */
   isTooSmall({ price, size }: Pick<ModelOrder, "price" | "size">, market: ModelMarket): boolean {
     return price * size * market.tickValue < BigInt(this.parameters.orderUnitsMin) * this.unitOf(market);
   }
@@ -129,7 +129,7 @@ export class ModelState {
     const name = `${owner}/${number}`;
     const slot = this.slots.subaccounts.take();
     const fromHeight = this.version === 1 ? 0 : this.height;
-    const unset = { holding: 0, quoted: 0, cancelAfter: 0, orderUnitsMax: 0n, mark: undefined, penaltyTillMs: 0, quoteNumber: 0 };
+    const unset = { holding: 0, quoted: 0, cancelAfter: 0, orderUnitsMax: 0n, deferredCancel: undefined, penaltyTillMs: 0, quoteNumber: 0 };
     this.subaccounts.set(name, { name, owner, number, slot, fromHeight, cancelAfterMs: 0, ...unset });
   }
 
@@ -157,10 +157,10 @@ export class ModelState {
     return this.orders.all().filter((order) => order.subaccount === subaccount);
   }
 
-  /** Accepts an order and reserves its money. */
+  /** Accepts an order and reserves its funds. */
   accept(
     { name: subaccount, owner, slot: subaccountSlot }: ModelSubaccount,
-    order: Pick<ModelOrder, "id" | "market" | "side" | "price" | "size" | "till" | "mode" | "isSealed" | "isCut">,
+    order: Pick<ModelOrder, "id" | "market" | "side" | "price" | "size" | "till" | "mode" | "isSealed" | "isClamped">,
   ): ModelOrder {
     const own = { name: `${subaccount}/${order.id}`, subaccount, subaccountSlot, owner };
     const accepted = { ...order, ...own, slot: this.slots.orders.take(), turn: ++this.#turn, resting: undefined };
@@ -178,8 +178,8 @@ export class ModelState {
   }
 
   /** Returns how many it has ended. */
-  endMeant(subaccount: string, meant: ModelMark): number {
-    const ending = this.ordersOf(subaccount).filter((order) => isMeant(order, meant));
+  endInScope(subaccount: string, scope: ModelCancelScope): number {
+    const ending = this.ordersOf(subaccount).filter((order) => isInScope(order, scope));
     for (const order of ending) this.end(order, "cancelled");
     return ending.length;
   }
@@ -195,7 +195,7 @@ export class ModelState {
     return till !== 0 && till <= this.timeMs;
   }
 
-  isSilent({ cancelAfter, cancelAfterMs }: ModelSubaccount): boolean {
+  isSwitchDue({ cancelAfter, cancelAfterMs }: ModelSubaccount): boolean {
     return (cancelAfter !== 0 && cancelAfter < this.height) || (cancelAfterMs !== 0 && cancelAfterMs <= this.timeMs);
   }
 

@@ -6,13 +6,13 @@ import type { Side } from "../../../types/markets/markets.ts";
 import { feeOf } from "./model_funds.ts";
 import { least, type Prices, withTrade } from "./model_prices.ts";
 import type { ModelMarket, ModelOrder } from "./model_records.ts";
-import { isMeant, type ModelState } from "./model_state.ts";
+import { isInScope, type ModelState } from "./model_state.ts";
 
 /** X26: what the markets of a block have left. */
-export interface BlockRoom {
+export interface BlockCapacity {
   trades: number;
-  vainLooks: number;
-  /** X132 */
+  failedScansLeft: number;
+  /** The resting orders that takers and auctions may still cancel (X132). */
   cancels: number;
 }
 
@@ -47,7 +47,7 @@ export class ModelStep {
   /** As the transactions left it. */
   readonly market: ModelMarket;
   readonly prices: Prices;
-  readonly blockRoom: BlockRoom;
+  readonly blockCapacity: BlockCapacity;
   /** X79: the names of resting orders that have left the book for now. */
   readonly absent = new Set<string>();
   /** The market's open orders by name. */
@@ -57,30 +57,30 @@ export class ModelStep {
   #tradesLeft: number;
   #venueFees = 0n;
 
-  constructor(model: ModelState, market: ModelMarket, blockRoom: BlockRoom) {
+  constructor(model: ModelState, market: ModelMarket, blockCapacity: BlockCapacity) {
     this.model = model;
     this.market = market;
     this.prices = model.pricesIn(market);
-    this.blockRoom = blockRoom;
+    this.blockCapacity = blockCapacity;
     this.#tradesLeft = model.limits.marketTradesMax;
     const own = model.orders.all().filter((order) => order.market === market.market);
     this.#orders = new Map(own.map((order) => [order.name, order]));
   }
 
   /** X26: the trades that takers may still make. */
-  get room(): number {
-    return Math.min(this.#tradesLeft, this.blockRoom.trades);
+  get capacity(): number {
+    return Math.min(this.#tradesLeft, this.blockCapacity.trades);
   }
 
-  useRoom(): void {
+  useCapacity(): void {
     this.#tradesLeft -= 1;
-    this.blockRoom.trades -= 1;
+    this.blockCapacity.trades -= 1;
   }
 
-  /** X132: ends a resting order that cannot trade. Returns false, and leaves it, if the block has no room for that. */
+  /** X132: ends a resting order that cannot trade. Returns false, and leaves it, if the block has no capacity for that. */
   cancel(order: ModelOrder, why: GoneReason): boolean {
     if (this.ownCancels > 0) this.ownCancels -= 1;
-    else if (this.blockRoom.cancels > 0) this.blockRoom.cancels -= 1;
+    else if (this.blockCapacity.cancels > 0) this.blockCapacity.cancels -= 1;
     else return false;
     this.end(order, why);
     return true;
@@ -134,16 +134,16 @@ export class ModelStep {
     return first !== undefined && allows(order, first.price) ? first : undefined;
   }
 
-  isMarked(order: ModelOrder): boolean {
-    const { mark } = this.model.subaccountOf(order.subaccount);
-    return mark !== undefined && isMeant(order, mark);
+  isCancelDeferred(order: ModelOrder): boolean {
+    const { deferredCancel } = this.model.subaccountOf(order.subaccount);
+    return deferredCancel !== undefined && isInScope(order, deferredCancel);
   }
 
   /** Why a resting order should have ended before, or undefined if it may trade. */
-  whyDead(order: ModelOrder): GoneReason | undefined {
-    if (this.isMarked(order)) return "cancelled";
+  whyIneligible(order: ModelOrder): GoneReason | undefined {
+    if (this.isCancelDeferred(order)) return "cancelled";
     if (this.model.isOver(order)) return "time";
-    return this.model.isSilent(this.model.subaccountOf(order.subaccount)) ? "silence" : undefined;
+    return this.model.isSwitchDue(this.model.subaccountOf(order.subaccount)) ? "silence" : undefined;
   }
 
   isTooSmall(order: Pick<ModelOrder, "price" | "size">): boolean {

@@ -55,10 +55,10 @@ export class ModelValidation {
     this.isDecided = true;
   }
 
-  /** X76: if nothing has failed so far, ends the subaccount's marked orders. */
-  protected settle(subaccount: ModelSubaccount | undefined): void {
+  /** X76: if nothing has failed so far, flushes the subaccount's deferred cancel. */
+  protected flush(subaccount: ModelSubaccount | undefined): void {
     if (subaccount === undefined || !this.isFine) return;
-    this.failHereIf(!this.model.marks.settle(subaccount.name, { isUndoable: this.acting.isUndoable === true }), CODES.cancelTooCostly);
+    this.failHereIf(!this.model.massCancels.flush(subaccount.name, { isUndoable: this.acting.isUndoable === true }), CODES.cancelTooCostly);
   }
 
   protected get isFine(): boolean {

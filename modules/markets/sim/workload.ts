@@ -103,7 +103,7 @@ function participantsOf({ seed, markets }: Scenario, ed25519: Ed25519Keys) {
 export const upgradeOf = ({ scenario, ed25519 }: Pick<WorkloadContext, "scenario" | "ed25519">) =>
   scenario.markets?.version === 1 ? plannedMarketsOf(marketFiguresOf(participantsOf(scenario, ed25519).venue.account)) : undefined;
 
-/** UP11 */
+/** Upgrades the markets to version 2 by a plan, while the traders go on (UP11). */
 function startUpgrade(context: WorkloadContext, { venue, operator }: { readonly venue: Actor; readonly operator: Actor }) {
   const step = { atMs: context.scenario.markets?.upgradeAtMs ?? 0, heightsAhead: PLAN_HEIGHTS_AHEAD, modules: [], isAwaited: true };
   const plannedOf = () => [plannedMarketsOf(marketFiguresOf(venue.account))];

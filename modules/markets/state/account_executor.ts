@@ -92,7 +92,7 @@ export class AccountExecutor {
   #openWithRowDeposit(price: bigint): number {
     const { undo, deposits } = this.#ledger;
     undo.open();
-    let code = this.#isDeposit ? this.#validateRoom() : this.#payCost();
+    let code = this.#isDeposit ? this.#validateCapacity() : this.#payCost();
     if (code === ok) {
       const unpaid = deposits.lock(SUBACCOUNTS_TABLE, this.#add() - 1, { words: this.#words, at: PAYLOAD.sender, price });
       code = unpaid === ok ? ok : (DEPOSIT_CODES.get(unpaid) ?? CODES.noRoom);
@@ -105,7 +105,7 @@ export class AccountExecutor {
     return code;
   }
 
-  #validateRoom(): number {
+  #validateCapacity(): number {
     const { subaccounts, limits } = this.#state;
     if (subaccounts.count >= limits.subaccountsMax) return CODES.noRoom;
     return ok;
@@ -114,7 +114,7 @@ export class AccountExecutor {
   #payCost(): number {
     const payer = this.#accountOf(this.#feeAsset);
     const payee = this.#costAccount();
-    const code = this.#validateMove({ payer, payee, amount: this.#cost }) || this.#validateRoom();
+    const code = this.#validateMove({ payer, payee, amount: this.#cost }) || this.#validateCapacity();
     if (code === ok) this.#move(payer, payee, this.#cost);
     return code;
   }
@@ -130,7 +130,7 @@ export class AccountExecutor {
     const { subaccounts, holdings, orders, venueSubaccount } = this.#state;
     const slot = this.#party.findOwn(this.#numberOf(at));
     if (slot === 0) return CODES.subaccountNotFound;
-    if (!this.#state.marks.settle(slot)) return CODES.cancelTooCostly;
+    if (!this.#state.massCancels.flush(slot)) return CODES.cancelTooCostly;
     const isUsed = slot === venueSubaccount || orders.lists.countOf(slot) !== 0 || subaccounts.get(slot, SUBACCOUNT.agents) !== 0;
     if (isUsed || subaccounts.get(slot, SUBACCOUNT.claimedBy) !== 0) return CODES.subaccountNotEmpty;
     if (this.#state.others?.hasFundsOf(slot) === true) return CODES.subaccountNotEmpty;
@@ -184,7 +184,7 @@ export class AccountExecutor {
     if (asset === 0) return CODES.assetNotAdmitted;
     const subaccount = this.#party.findOwn(this.#numberOf(at));
     if (subaccount === 0) return CODES.subaccountNotFound;
-    if (!this.#state.marks.settle(subaccount)) return CODES.cancelTooCostly;
+    if (!this.#state.massCancels.flush(subaccount)) return CODES.cancelTooCostly;
     const payee = this.#accountOf(number);
     if (payee === 0) return CODES.accountNotOpen;
     const holding = holdings.find(subaccount, number);
@@ -217,7 +217,7 @@ export class AccountExecutor {
     return code;
   }
 
-  /** X54: the owner limits the value of one order. */
+  /** X54: the owner limits the notional of one order. */
   limitOrders(at: number): number {
     if (this.#words[at + FIELD.options] !== ORDER_LIMIT_OPTION) return CODES.optionUnknown;
     const subaccount = this.#party.findOwn(this.#numberOf(at));

@@ -6,19 +6,19 @@ import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
 import { MARKET_STATES } from "../../../types/markets/markets.ts";
 import { findAuctionPrice } from "./auction_price.ts";
 import { auctionWorkOf } from "./auction_work.ts";
-import { inOrderOfEntry } from "./entry_order.ts";
+import { sortInOrderOfEntry } from "./entry_order.ts";
 import { MARKET, ORDER } from "./market_layout.ts";
 import type { MarketStep } from "./market_step.ts";
 import { addSent } from "./sent_orders.ts";
 import { ORDER_FLAGS, type SendOrder } from "./service.ts";
-import type { MarketWork } from "./trading.ts";
+import type { NewOrders } from "./trading.ts";
 
 export class MarketAuction {
   readonly #step: MarketStep;
   /** By market, the slots of the `immediateOrCancel` orders that wait. A slot may hold another order by now, so the record counts. */
   readonly #waiting = new Map<number, Set<number>>();
-  /** The orders that have rested in this step, less the trades that they have paid for. */
-  #entered = 0;
+  /** The trades that need no capacity: one for each order that has entered in this step. */
+  #freeTradesLeft = 0;
 
   constructor(step: MarketStep) {
     this.#step = step;
@@ -31,26 +31,26 @@ export class MarketAuction {
   }
 
   /** `isTrading` false: no auction runs, even if it is due. `reserved`: what the block has been charged for finding its price. */
-  run(work: MarketWork, { isTrading, reserved }: { readonly isTrading: boolean; readonly reserved: number }): void {
+  run(newOrders: NewOrders, { isTrading, reserved }: { readonly isTrading: boolean; readonly reserved: number }): void {
     const step = this.#step;
     const { market, clearing, timeMs } = step;
     const { markets } = step.state;
     const state = markets.get(market, MARKET.state);
-    this.#entered = 0;
+    this.#freeTradesLeft = 0;
     if (state === MARKET_STATES.open && isTrading) {
       clearing?.forcedOrders(market, this.#sender(ORDER_FLAGS.forced));
       clearing?.triggeredOrders(market, this.#sender(ORDER_FLAGS.triggered));
     }
-    this.#collect(work, state);
+    this.#collect(newOrders, state);
     if (state !== MARKET_STATES.open || !isTrading || markets.getInteger(market, MARKET.auctionAtMs) > timeMs) return;
     // X82: all orders of a spot market lie within its band, so only the reference matters here.
     if (clearing === undefined) step.band.load(step.state, market, timeMs);
     // X141: it is still due in the next block, which reserves its work.
-    if (reserved === 0 && auctionWorkOf(step.state, market) > Math.max(0, step.room.work)) return;
-    const workBefore = step.room.work;
+    if (reserved === 0 && auctionWorkOf(step.state, market) > Math.max(0, step.capacity.work)) return;
+    const workBefore = step.capacity.work;
     const price = findAuctionPrice(step);
-    step.room.work = Math.min(workBefore, step.room.work + reserved);
-    // X132: an auction that runs out of room is still due in the next block.
+    step.capacity.work = Math.min(workBefore, step.capacity.work + reserved);
+    // X132: an auction that runs out of capacity is still due in the next block.
     if (price === undefined) return;
     if (price !== 0 && !this.#tradeAt(price)) return;
     if (!this.#endLeftovers()) return;
@@ -61,19 +61,19 @@ export class MarketAuction {
     step.log.market(market, markets.table);
   }
 
-  /** X22: takers enter among the makers, so the order of the block gives no place. */
-  #collect({ entering, sealed, open }: MarketWork, state: number): void {
+  /** X22: takers enter among the makers, so the order of the block gives no priority. */
+  #collect({ makers, sealed, unencrypted }: NewOrders, state: number): void {
     const step = this.#step;
-    const takers = [...sealed.items.subarray(0, sealed.count), ...open.items.subarray(0, open.count)];
+    const takers = [...sealed.items.subarray(0, sealed.count), ...unencrypted.items.subarray(0, unencrypted.count)];
     if (state === MARKET_STATES.open && takers.length > 0) {
       for (const order of takers) {
         if ((step.flagsOf(order) & ORDER_OPTIONS.fillOrKill) !== 0) step.drop(order, GONE_REASONS.unfilled);
-        else entering.push(order);
+        else makers.push(order);
       }
-      inOrderOfEntry(entering, { records: step.state.orders.records, height: step.height });
+      sortInOrderOfEntry(makers, { records: step.state.orders.records, height: step.height });
     }
-    for (let index = 0; index < entering.count; index++) {
-      const order = entering.items[index] as number;
+    for (let index = 0; index < makers.count; index++) {
+      const order = makers.items[index] as number;
       if (state === MARKET_STATES.cancelsOnly) step.drop(order, GONE_REASONS.marketClosed);
       else this.#rest(order);
     }
@@ -83,7 +83,7 @@ export class MarketAuction {
   #rest(order: number): void {
     this.#step.rest(order);
     this.note(order, this.#step.market);
-    this.#entered++;
+    this.#freeTradesLeft++;
   }
 
   #sender(origin: number): SendOrder {
@@ -93,48 +93,48 @@ export class MarketAuction {
     };
   }
 
-  /** Returns false if a trade found no room. */
+  /** Returns false if a trade found no capacity. */
   #tradeAt(price: number): boolean {
     const step = this.#step;
     const { book, market } = step;
-    step.room.marketTrades = step.state.limits.auctionTradesMax;
+    step.capacity.marketTrades = step.state.limits.auctionTradesMax;
     let lastBuyer = 0;
     let lastSeller = 0;
-    let hasRoom = true;
+    let hasCapacity = true;
     step.listener.isAuctionFirm = true;
     for (;;) {
       const bid = book.best(market, false);
       const ask = book.best(market, true);
       if (bid < price || ask === 0 || ask > price) break;
-      if (!step.hasFreeTrades || step.room.work <= 0) this.#entered = 0;
-      hasRoom = this.#entered > 0 || step.room.tradesLeft > 0;
-      if (!hasRoom) break;
+      if (!step.hasFreeTrades || step.capacity.work <= 0) this.#freeTradesLeft = 0;
+      hasCapacity = this.#freeTradesLeft > 0 || step.capacity.tradesLeft > 0;
+      if (!hasCapacity) break;
       const buyer = book.first(market, false, bid);
       const seller = book.first(market, true, ask);
       // Once a clearing has cancelled an order, trading goes beyond the orders that the search for the price has seen.
-      const hasDead = step.clearing !== undefined && (this.#endIfDead(buyer) || this.#endIfDead(seller));
-      if (hasDead || !step.trade({ buyer, seller, price, taker: "auction" })) {
+      const hasIneligible = step.clearing !== undefined && (this.#endIfIneligible(buyer) || this.#endIfIneligible(seller));
+      if (hasIneligible || !step.trade({ buyer, seller, price, taker: "auction" })) {
         step.listener.isAuctionFirm = false;
-        hasRoom = step.room.useCancels(hasDead ? 1 : step.weight);
-        if (hasRoom) continue;
+        hasCapacity = step.capacity.useCancels(hasIneligible ? 1 : step.weight);
+        if (hasCapacity) continue;
         break;
       }
       lastBuyer = buyer;
       lastSeller = seller;
-      if (this.#entered > 0) {
-        this.#entered--;
-        step.room.useWorkOfTrades(1);
-        step.room.freeWeight -= step.weight - 1;
-      } else step.room.useTrades(step.weight);
+      if (this.#freeTradesLeft > 0) {
+        this.#freeTradesLeft--;
+        step.capacity.useWorkOfTrades(1);
+        step.capacity.freeWeight -= step.weight - 1;
+      } else step.capacity.useTrades(step.weight);
     }
     for (const order of [lastBuyer, lastSeller]) {
       if (order !== 0 && (step.flagsOf(order) & ORDER_OPTIONS.immediateOrCancel) === 0) step.endIfDust(order);
     }
-    return hasRoom;
+    return hasCapacity;
   }
 
-  #endIfDead(order: number): boolean {
-    const reason = this.#step.whyDead(order);
+  #endIfIneligible(order: number): boolean {
+    const reason = this.#step.whyIneligible(order);
     if (reason !== undefined) this.#step.cancel(order, reason);
     return reason !== undefined;
   }
@@ -148,7 +148,7 @@ export class MarketAuction {
     for (const order of Uint32Array.from(this.#waiting.get(market) ?? []).sort()) {
       const isOurs = order < records.table.count && step.isResting(order) && records.get(order, ORDER.market) === market;
       if (!isOurs || (step.flagsOf(order) & ORDER_OPTIONS.immediateOrCancel) === 0) continue;
-      if (!step.room.useCancels(1)) return false;
+      if (!step.capacity.useCancels(1)) return false;
       step.cancel(order, GONE_REASONS.unfilled);
     }
     this.#waiting.delete(market);
@@ -156,7 +156,7 @@ export class MarketAuction {
       const bid = book.best(market, false);
       const ask = book.best(market, true);
       if (ask <= band.high && bid >= band.low) break;
-      if (!step.room.useCancels(1)) return false;
+      if (!step.capacity.useCancels(1)) return false;
       step.cancel(ask > band.high ? book.first(market, false, bid) : book.first(market, true, ask), GONE_REASONS.band);
     }
     return true;

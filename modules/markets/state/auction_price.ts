@@ -17,34 +17,34 @@ interface Range {
 /** X132: the search for a tighter limit takes as long as so many cancels. */
 const TIGHTENING_CANCELS = 16;
 
-/** Returns 0 if nothing can trade within the band, and undefined if the block has no room to cancel all that cannot trade (X132). */
+/** Returns 0 if nothing can trade within the band, and undefined if the block has no capacity to cancel all that cannot trade (X132). */
 export function findAuctionPrice(step: MarketStep): number | undefined {
   const { low, high, reference } = step.band;
   const buys = new Walk(step, false);
-  const sales = new Walk(step, true);
+  const sells = new Walk(step, true);
   let volume = 0;
   let from = 0;
   let to = 0;
-  while (buys.limit !== 0 && sales.limit !== 0 && Math.min(buys.limit, high) >= Math.max(sales.limit, low)) {
-    const size = Math.min(buys.left, sales.left);
+  while (buys.limit !== 0 && sells.limit !== 0 && Math.min(buys.limit, high) >= Math.max(sells.limit, low)) {
+    const size = Math.min(buys.left, sells.left);
     volume += size;
-    from = Math.max(sales.limit, low);
+    from = Math.max(sells.limit, low);
     to = Math.min(buys.limit, high);
     buys.use(size);
-    sales.use(size);
+    sells.use(size);
   }
-  step.room.work -= Math.ceil(orderWorkOf(step.state, step.market) * (buys.orders + sales.orders)) + buys.weight + sales.weight;
-  if (buys.isCutShort || sales.isCutShort) return undefined;
+  step.capacity.work -= Math.ceil(orderWorkOf(step.state, step.market) * (buys.orders + sells.orders)) + buys.weight + sells.weight;
+  if (buys.isCutShort || sells.isCutShort) return undefined;
   if (volume === 0) return 0;
   // Every price in `from` to `to` has that volume. The surplus is 0 between the best orders that are left, and grows towards each side.
-  const ranges = [{ from: Math.max(from, buys.limit + 1), to: sales.limit === 0 ? to : Math.min(to, sales.limit - 1), surplus: 0 }];
+  const ranges = [{ from: Math.max(from, buys.limit + 1), to: sells.limit === 0 ? to : Math.min(to, sells.limit - 1), surplus: 0 }];
   if (buys.limit >= from) {
     const edge = Math.min(buys.limit, to);
     const { lots, next } = depthTo(step, false, edge);
     ranges.push({ from: Math.max(from, next + 1), to: edge, surplus: lots - volume });
   }
-  if (sales.limit !== 0 && sales.limit <= to) {
-    const edge = Math.max(sales.limit, from);
+  if (sells.limit !== 0 && sells.limit <= to) {
+    const edge = Math.max(sells.limit, from);
     const { lots, next } = depthTo(step, true, edge);
     ranges.push({ from: edge, to: next === 0 ? to : Math.min(to, next - 1), surplus: lots - volume });
   }
@@ -71,16 +71,16 @@ function depthTo({ book, market }: MarketStep, isSell: boolean, edge: number): {
   return { lots, next };
 }
 
-/** Goes through one side of the book by price and place, and stands only on orders that may trade. */
+/** X71, step 1: walks one side of the book by priority, and stops only at orders that pass the screening. */
 class Walk {
   /** Of the present order: its limit, 0 at the end of the side, and the lots that are not paired yet. */
   limit = 0;
   left = 0;
-  /** It stands at the end because it had no room for a cancel. */
+  /** Whether the walk has stopped early, because the cancel budget was used up. */
   isCutShort = false;
-  /** X141: those that it has passed. */
+  /** X141: the number of orders that the walk has used up. */
   orders = 0;
-  /** X144: of its questions to the clearing, beyond 1 each. */
+  /** X144: the sum of (weight − 1) over the walk's calls to the clearing. */
   weight = 0;
   readonly #step: MarketStep;
   readonly #isSell: boolean;
@@ -107,12 +107,12 @@ class Walk {
     const step = this.#step;
     let order = first;
     while (order !== 0) {
-      const reason = step.whyDead(order) ?? this.#cover(order);
+      const reason = step.whyIneligible(order) ?? this.#screen(order);
       if (reason === undefined) break;
       const failing = order;
       const isAboutPrice = reason === GONE_REASONS.money || reason === GONE_REASONS.lossLimit;
       const mayTighten = isAboutPrice && (step.flagsOf(order) & ORDER_FLAGS.reduceOnly) !== 0;
-      this.isCutShort = !step.room.useCancels(mayTighten ? TIGHTENING_CANCELS : 1);
+      this.isCutShort = !step.capacity.useCancels(mayTighten ? TIGHTENING_CANCELS : 1);
       order = this.isCutShort ? 0 : this.#after(failing);
       if (this.isCutShort) break;
       if (!mayTighten || !this.#tighten(failing)) step.cancel(failing, reason);
@@ -132,9 +132,9 @@ class Walk {
     return worse === 0 ? 0 : book.first(market, this.#isSell, worse);
   }
 
-  /** X35, X120: if this order trades, the subaccount's earlier ones trade too, and all at its limit or better. A reduce-only order is cut to
+  /** X35, X120: if this order trades, the subaccount's earlier ones trade too, and all at its limit or better. A reduce-only order is reduced to
    *  what is covered. Returns why the order cannot trade at its limit, if it cannot. */
-  #cover(order: number): number | undefined {
+  #screen(order: number): number | undefined {
     const step = this.#step;
     if (step.clearing === undefined && !step.listener.isOn) return undefined;
     const { orders } = step.state;
@@ -142,13 +142,13 @@ class Walk {
     const flags = step.flagsOf(order);
     const price = step.priceOf(order);
     const size = step.sizeOf(order);
-    const limit = step.band.cut(this.#isSell, price);
+    const limit = step.band.clamp(this.#isSell, price);
     if (this.#isTooHeavy(subaccount)) return this.#isCrossing(price) ? GONE_REASONS.room : undefined;
     const covered = step.clearing === undefined ? size : this.#coveredAt(order, limit);
     if (covered < size && (covered <= 0 || (flags & (ORDER_FLAGS.reduceOnly | ORDER_FLAGS.forced)) === 0)) return GONE_REASONS.money;
     if (!this.#isAllowedAt(order, limit, covered)) return GONE_REASONS.lossLimit;
     if (covered < size) {
-      orders.replace(order, { price, size: covered, more: 0 });
+      orders.replace(order, { price, size: covered, reserveChange: 0 });
       step.book.reduce(order, size - covered);
     }
     this.#lots.set(subaccount, (this.#lots.get(subaccount) ?? 0) + covered);
@@ -176,7 +176,7 @@ class Walk {
   #tighten(order: number): boolean {
     const step = this.#step;
     const { reference } = step.band;
-    const limit = step.band.cut(this.#isSell, step.priceOf(order));
+    const limit = step.band.clamp(this.#isSell, step.priceOf(order));
     if (reference === 0) return false;
     if (!isWithin(this.#isSell, reference, limit) || !this.#mayTradeAt(order, reference)) return false;
     let price = reference;
@@ -188,7 +188,7 @@ class Walk {
     }
     const size = step.sizeOf(order);
     step.book.remove(order, size);
-    step.state.orders.replace(order, { price, size, more: 0 });
+    step.state.orders.replace(order, { price, size, reserveChange: 0 });
     step.rest(order);
     return true;
   }

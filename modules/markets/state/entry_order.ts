@@ -10,12 +10,12 @@ const DIGITS = 2 ** DIGIT_BITS;
 const SIZE_MAX = 2 ** 32 - 1;
 
 /** Sorts the list in place. */
-export function inOrderOfEntry(list: NodeList, { records, height }: { readonly records: RecordStore; readonly height: number }): void {
+export function sortInOrderOfEntry(list: NodeList, { records, height }: { readonly records: RecordStore; readonly height: number }): void {
   const { count } = list;
   if (count < 2) return;
   const slots = list.items.subarray(0, count).sort();
-  const byTurn = sortedBy(slots, (slot) => turnOf(records.get(slot, ORDER.subaccount), height));
-  slots.set(sortedBy(byTurn, (slot) => SIZE_MAX - records.get(slot, ORDER.size)));
+  const byTieBreak = sortedBy(slots, (slot) => tieBreakOf(records.get(slot, ORDER.subaccount), height));
+  slots.set(sortedBy(byTieBreak, (slot) => SIZE_MAX - records.get(slot, ORDER.size)));
 }
 
 /** A stable radix sort that skips digits which all keys share. A comparison sort would cost more than all the rest of order entry. It may
@@ -24,7 +24,8 @@ function sortedBy(given: Uint32Array, keyOf: (slot: number) => number): Uint32Ar
   const { length } = given;
   let slots = given;
   let keys = new Int32Array(length);
-  let [nextSlots, nextKeys]: [typeof slots, typeof keys] = [new Uint32Array(length), new Int32Array(length)];
+  let nextSlots: Uint32Array = new Uint32Array(length);
+  let nextKeys = new Int32Array(length);
   let differing = 0;
   for (let index = 0; index < length; index++) {
     keys[index] = keyOf(slots[index] as number);
@@ -54,7 +55,7 @@ function sortedBy(given: Uint32Array, keyOf: (slot: number) => number): Uint32Ar
 const starts = new Uint32Array(DIGITS + 1);
 
 /** A permutation of 32-bit numbers that differs for each height (the finalizer of MurmurHash3). */
-export function turnOf(subaccount: number, height: number): number {
+export function tieBreakOf(subaccount: number, height: number): number {
   let mixed = subaccount ^ Math.imul(height, 0x9e3779b1);
   mixed = Math.imul(mixed ^ (mixed >>> 16), 0x85ebca6b);
   mixed = Math.imul(mixed ^ (mixed >>> 13), 0xc2b2ae35);

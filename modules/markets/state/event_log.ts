@@ -70,7 +70,7 @@ export class EventLog {
     this.#inBook(order, MARKET_EVENT_TYPES.rested);
   }
 
-  /** X238. */
+  /** Logs that an order keeps its sequence number with a smaller size (X238). */
   reduced(order: number): void {
     this.#inBook(order, MARKET_EVENT_TYPES.rested | (1 << 16));
   }
@@ -78,7 +78,7 @@ export class EventLog {
   #inBook(order: number, head: number): void {
     const words = this.#orders.words(order);
     const at = this.#order(head, words, recordOffset(order));
-    copyWords(this.#words, at + EVENT.place, words, recordOffset(order) + ORDER.place, 2);
+    copyWords(this.#words, at + EVENT.place, words, recordOffset(order) + ORDER.sequenceNumber, 2);
     copyWords(this.#words, at + EVENT.tillMs, words, recordOffset(order) + ORDER.tillMs, 2);
   }
 

@@ -1,4 +1,4 @@
-/** Orders that the chain ends before a block, worst price first: those of a crowded table (X133), and of a market that is emptied (X132). */
+/** Orders that the chain ends before a block, worst price first: those of a crowded table (X133), and of a market that drains (X132). */
 
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { ORDER_END_WORK } from "../limits.ts";
@@ -10,18 +10,18 @@ interface Side {
   readonly isSell: boolean;
 }
 
-/** X133: evicts from one side after the other, the largest surplus first. Returns the number of evicted orders. */
+/** X133: evicts from one side after the other, the largest excess first. Returns the number of evicted orders. */
 export function evictAcrossMarkets(state: MarketsState, tooMany: number): number {
   const { ordersMax, ordersCrowded, expiriesMax } = state.limits;
-  const wanted = Math.min(tooMany + Math.floor((ordersMax - ordersCrowded) / 8), expiriesMax, endsOf(state));
+  const wanted = Math.min(tooMany + Math.floor((ordersMax - ordersCrowded) / 8), expiriesMax, affordableEnds(state));
   let ended = 0;
-  for (const side of surplusesOf(state).sort((left, right) => right.surplus - left.surplus))
-    ended += endWorst(state, side, { count: Math.min(side.surplus, wanted - ended), reason: GONE_REASONS.room });
+  for (const side of excessesOf(state).sort((left, right) => right.excess - left.excess))
+    ended += endWorst(state, side, { count: Math.min(side.excess, wanted - ended), reason: GONE_REASONS.room });
   return ended;
 }
 
 /** X132: goes on with the markets whose orders a module has ended. Returns how much of the budget it has used. */
-export function emptyMarkets(state: MarketsState, budget: number): number {
+export function drainMarkets(state: MarketsState, budget: number): number {
   const { markets } = state;
   let ended = 0;
   for (let market = 1; market <= markets.count && ended < budget; market++) {
@@ -34,20 +34,20 @@ export function emptyMarkets(state: MarketsState, budget: number): number {
 }
 
 /** X140: the orders that may end for one cause before the transactions, with half of the work that is left. */
-export const endsOf = ({ budget }: MarketsState): number => Math.ceil(budget.left / 2 / ORDER_END_WORK);
+export const affordableEnds = ({ budget }: MarketsState): number => Math.ceil(budget.left / 2 / ORDER_END_WORK);
 
 /** By market, sellers first. */
-function surplusesOf(state: MarketsState): (Side & { readonly surplus: number })[] {
+function excessesOf(state: MarketsState): (Side & { readonly excess: number })[] {
   const { markets, book, limits } = state;
   const open = Array.from({ length: markets.count }, (_, at) => at + 1).filter((market) => markets.get(market, MARKET.isClosed) === 0);
   const share = Math.floor(limits.ordersCrowded / (4 * open.length));
   const sides = open.flatMap((market) => {
-    const sales = book.countOf(market, true);
+    const sells = book.countOf(market, true);
     const buys = book.countOf(market, false);
-    if (!state.isContract(market)) return [{ market, isSell: true, surplus: sales - buys }];
-    return [true, false].map((isSell) => ({ market, isSell, surplus: (isSell ? sales : buys) - share }));
+    if (!state.isContract(market)) return [{ market, isSell: true, excess: sells - buys }];
+    return [true, false].map((isSell) => ({ market, isSell, excess: (isSell ? sells : buys) - share }));
   });
-  return sides.filter(({ surplus }) => surplus > 0);
+  return sides.filter(({ excess }) => excess > 0);
 }
 
 /** Returns how many it has ended. The book still has the orders that have ended in this block. */

@@ -16,7 +16,7 @@ export class FeeSchedule {
   }
 
   /** The tier for a `volume` in scaled base units. `unit` is the number of scaled base units in one unit. */
-  levelOf(volume: number, unit: number): FeeLevel {
+  tierOf(volume: number, unit: number): FeeLevel {
     const levels = this.#levels;
     let index = levels.length - 1;
     while (index > 0 && volume < (levels[index] as FeeLevel).fromUnits * unit) index--;
@@ -24,7 +24,7 @@ export class FeeSchedule {
   }
 }
 
-/** The fee on a value in scaled base units. Fees and maker rebates are both rounded down. */
-export function feeOf(value: number, ppm: number): number {
-  return ppm >= 0 ? mulDivFloor(value, ppm, PPM) : -mulDivFloor(value, -ppm, PPM);
+/** The fee on a notional in scaled base units. Fees and maker rebates are both rounded down. */
+export function feeOf(notional: number, ppm: number): number {
+  return ppm >= 0 ? mulDivFloor(notional, ppm, PPM) : -mulDivFloor(notional, -ppm, PPM);
 }

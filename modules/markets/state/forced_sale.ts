@@ -36,13 +36,25 @@ export function sendSale(state: MarketsState, sale: Parameters<MarketsService["s
   const { subaccount, market, limit, size } = sale;
   const base = holdings.find(subaccount, markets.get(market, MARKET.base));
   const isInRange = Number.isInteger(limit) && limit >= 1 && limit < PRICE_MAX && size >>> 0 === size && size > 0;
-  if (!isInRange || base === 0 || holdings.free(base) < orders.need(market, FLAGS, limit, size) || saleOf(state, subaccount, market) !== 0)
+  if (
+    !isInRange ||
+    base === 0 ||
+    holdings.free(base) < orders.reserveFor(market, FLAGS, limit, size) ||
+    saleOf(state, subaccount, market) !== 0
+  )
     throw new TypeError("a sale needs a limit and a size in range and free money, and an earlier one must have ended");
   const quoteAsset = markets.get(market, MARKET.quote);
   if (holdings.find(subaccount, quoteAsset) === 0 && holdings.records.count >= limits.holdingsMax) return false;
   const band = new Band();
   band.load(state, market, timeMs);
-  const terms = { id: SENT_ORDER_ID_FIRST + market, flags: FLAGS, price: band.cut(true, limit), size, tillMs: 0, status: STATUS.taking };
+  const terms = {
+    id: SENT_ORDER_ID_FIRST + market,
+    flags: FLAGS,
+    price: band.clamp(true, limit),
+    size,
+    tillMs: 0,
+    status: STATUS.newTaker,
+  };
   arrivals.add(orders.add({ ...terms, subaccount, market, base, quote: holdings.open(subaccount, quoteAsset) }), true);
   return true;
 }

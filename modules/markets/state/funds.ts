@@ -1,8 +1,9 @@
 /** MK50: MARKETS_ACCOUNT holds the free and reserved scaled base units of the hub's holdings, and the total of the other shards (SH10). */
 
 import type { Funds } from "../../../ledger/modules/funds.ts";
-import { HOLDING, MARKET_ASSET, QUOTE_NUMBER_TAG, STATUS } from "./market_layout.ts";
+import { HOLDING, MARKET_ASSET } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";
+import { isHolding } from "./quote_numbers.ts";
 
 export const fundsOf = ({ assets, holdings }: MarketsState): Funds => ({
   *liabilities() {
@@ -15,8 +16,7 @@ export const fundsOf = ({ assets, holdings }: MarketsState): Funds => ({
     }
     const { records } = holdings;
     for (let slot = 1; slot < records.table.count; slot++) {
-      // X75: quote numbers share the table.
-      if (records.get(slot, HOLDING.status) !== STATUS.open || records.get(slot, HOLDING.subaccount) >= QUOTE_NUMBER_TAG) continue;
+      if (!isHolding(records, slot)) continue;
       const asset = records.get(slot, HOLDING.asset);
       yield { asset, amount: BigInt(holdings.free(slot) + holdings.reserved(slot)) * (grainByAsset.get(asset) ?? 0n) };
     }

@@ -11,8 +11,8 @@ import { PPM } from "./integers.ts";
 
 /** By error, what the author of the parameters should change. */
 export const MARKETS_GENESIS_HINTS = {
-  marketsFee: 'set "markets.subaccountFee" to at least 1 and below 2^64',
-  marketsOrderMin: 'set "markets.orderUnitsMin" to at least 1',
+  marketsFee: 'set "markets.subaccountFee" to at minimum 1 and below 2^64',
+  marketsOrderMin: 'set "markets.orderUnitsMin" to at minimum 1',
   marketsBand: 'set "markets.bandPpm" between 1 and 999999',
   marketsFeeLevels:
     'let "markets.feeLevels" begin at 0 units and ascend, with rates between 0 and 100 % for takers, none of them below what a maker gets',

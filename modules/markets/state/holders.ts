@@ -4,11 +4,12 @@ import type { DeclaredModules } from "../../../ledger/modules/callbacks.ts";
 import { idText } from "../../../ledger/tables/record_layout.ts";
 import { recordOffset } from "../../../ledger/tables/record_table.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import { HOLDING, QUOTE_NUMBER_TAG, STATUS, SUBACCOUNT } from "./market_layout.ts";
+import { HOLDING, SUBACCOUNT } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";
+import { isHolding } from "./quote_numbers.ts";
 import type { HeldGrains, HoldingListener, MarketsService } from "./service.ts";
 
-/** The listener for the block with this time. Undefined: no asset is marked. */
+/** The listener for the block with this time. Undefined: no asset is watched. */
 export function holdingListenerOf(state: MarketsState, declared: DeclaredModules, timeMs: number): ((slot: number) => void) | undefined {
   const listeners = declared
     .calleesOf<HoldingListener>("holdings")
@@ -30,9 +31,7 @@ export function holdingsOf(
   let next = Math.max(1, from);
   for (; next < until && found.length < limit; next++) {
     if (next >= records.table.count || records.get(next, HOLDING.asset) !== asset) continue;
-    // X75: quote numbers share the table.
-    const isHolding = records.get(next, HOLDING.subaccount) < QUOTE_NUMBER_TAG;
-    if (isHolding && records.get(next, HOLDING.status) === STATUS.open) found.push(heldAt(state, next));
+    if (isHolding(records, next)) found.push(heldAt(state, next));
   }
   return { found, next };
 }

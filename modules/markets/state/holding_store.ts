@@ -10,7 +10,7 @@ import { HOLDING, MARKETS_META, SUBACCOUNT } from "./market_layout.ts";
 
 export class HoldingStore {
   readonly records: RecordStore;
-  /** X115: set for a block in which a module has marked assets. It hears before the sum of free and reserved changes. */
+  /** X115: set for a block in which a module watches assets. It is called before the sum of free and reserved changes. */
   listener: ((slot: number) => void) | undefined;
   readonly #subaccounts: RecordStore;
   readonly #key = new Uint32Array(HOLDING.keyWords);
@@ -82,7 +82,7 @@ export class HoldingStore {
     return slot === 0 ? 0 : this.volumeIn(slot, period);
   }
 
-  addVolume(slot: number, period: number, value: number): void {
+  addVolume(slot: number, period: number, notional: number): void {
     const words = this.records.prepare(slot);
     const at = recordOffset(slot);
     let volume = readInteger(words, at + HOLDING.volume);
@@ -92,6 +92,6 @@ export class HoldingStore {
       words[at + HOLDING.period] = period;
       volume = 0;
     }
-    writeInteger(words, at + HOLDING.volume, Math.min(volume + value, Number.MAX_SAFE_INTEGER));
+    writeInteger(words, at + HOLDING.volume, Math.min(volume + notional, Number.MAX_SAFE_INTEGER));
   }
 }

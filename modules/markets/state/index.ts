@@ -15,6 +15,7 @@ import { type Genesis, marketParametersCodec } from "../../../types/genesis.ts";
 import { MARKET_OPERATION_KINDS as KINDS } from "../../../types/markets/market_operation.ts";
 import { MARKETS_ACCOUNT, type MarketParameters, type MarketsReader } from "../../../types/markets/markets.ts";
 import { markets as api } from "../api.ts";
+import { upgradeToVersion2 } from "../earlier/upgrade.ts";
 import { MARKET_LIMITS, type MarketLimits } from "../limits.ts";
 import type { FrozenMarkets } from "./frozen_markets.ts";
 import { fundsOf } from "./funds.ts";
@@ -92,7 +93,7 @@ function open(context: LegacyContext<MarketParameters>, limits: MarketLimits): M
       markets.tableSizes().map((size) => withDeposit(size, size.table === "subaccounts" ? subaccountDepositOf(ledger, markets) : 0n)),
     activate() {
       markets.openVenue(activation.fromHeight);
-      // X63
+      // The genesis admits its assets and opens its markets in the order of its lists, without events (X63).
       for (const admission of genesis.listings?.assets ?? []) addAsset(ledger, markets, admission);
       for (const listing of genesis.listings?.markets ?? []) addMarket(markets, listing);
     },
@@ -109,7 +110,7 @@ function open(context: LegacyContext<MarketParameters>, limits: MarketLimits): M
     start(reader, declared) {
       const planned = context.planned()?.version ?? limits.versionFirst;
       // UP11: if the plan is dropped, the undo log restores the records, and this is called again.
-      if (planned > markets.version) markets.upgrade(declared.block);
+      if (planned > markets.version) upgradeToVersion2(markets, declared.block);
       markets.version = planned;
       hooks ??= start(context, markets, { reader, declared, set });
       return hooks;
@@ -124,7 +125,7 @@ function start(
 ): ModuleHooks {
   markets.clearings.declared = declared;
   const work = declared.workOf(api);
-  markets.marks.work = work;
+  markets.massCancels.work = work;
   markets.budget = work.block;
   const executor = new MarketExecutor({ ledger, state: markets, reader, parameters: genesis.parameters });
   const block = new MarketBlock(markets);
@@ -135,7 +136,7 @@ function start(
   const shards = createShardsService({ state: markets, hub, sharding, declared, payForHoldings: executor.payForHoldings.bind(executor) });
   const executeAsVenue = createGovernorExecutor({ ledger, genesis, markets, declared });
   const hasShards = (): boolean => markets.shardCount > 1;
-  // X141: in every other block, so that neither auctions nor marks can keep the other waiting.
+  // X141: in every other block, so that neither auctions nor margin's valuation passes can keep the other waiting.
   const isAheadOfHooks = (): boolean => block.context.height % 2 === 0;
   const reserveAuctions = (): void => {
     if (markets.changes.pricedWork) hub.work.reserveAuctions(ledger.meta.timeMs);
@@ -161,7 +162,7 @@ function start(
     },
     setContext(context) {
       markets.listener = declared.calleeOf<FillListener>(LISTENER);
-      markets.marks.beginBlock(context.timeMs);
+      markets.massCancels.beginBlock(context.timeMs);
       markets.freeOrderWork = markets.limits.freeOrderWorkMax;
       executor.setContext(context);
     },

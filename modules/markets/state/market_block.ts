@@ -9,38 +9,39 @@ import { POOLED, RECORD_WORDS } from "../../../ledger/tables/record_layout.ts";
 import { BEFORE_WORDS, recordOffset } from "../../../ledger/tables/record_table.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { MARKET_STATES } from "../../../types/markets/markets.ts";
+import { evictFromOneMarket } from "../earlier/evictions.ts";
 import { ORDER_END_WORK } from "../limits.ts";
 import { auctionWorkOf, isOverdue } from "./auction_work.ts";
-import { WHOLE } from "./cancel_marks.ts";
 import { deadlineOf, heightIn, timeIn } from "./dead_mans_switch.ts";
-import { inOrderOfEntry } from "./entry_order.ts";
+import { sortInOrderOfEntry } from "./entry_order.ts";
 import { EventLog } from "./event_log.ts";
-import { emptyMarkets, endsOf, evictAcrossMarkets } from "./evictions.ts";
+import { affordableEnds, drainMarkets, evictAcrossMarkets } from "./evictions.ts";
 import { hasNewSale } from "./forced_sale.ts";
 import { checkMarkets } from "./market_checks.ts";
 import { MARKET, MIRRORED_WORDS, ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";
 import { isInAuction } from "./market_mode.ts";
 import { MarketRunner } from "./market_runner.ts";
 import type { MarketsState } from "./markets_state.ts";
-import { middleOf } from "./middle.ts";
+import { ALL_ORDERS } from "./mass_cancels.ts";
+import { midpointOf } from "./midpoint.ts";
 import type { OrderBook } from "./order_book.ts";
 import { noteReplaced } from "./replacements.ts";
-import type { MarketWork } from "./trading.ts";
+import type { NewOrders } from "./trading.ts";
 
 /** The first word of a record that a table keeps in its `before` copy. */
 const BEFORE_FROM = RECORD_WORDS - BEFORE_WORDS;
 
 export type MarketBlockContext = Pick<BlockContext, "height" | "timeMs">;
 
-interface Work extends MarketWork {
+interface MarketChanges extends NewOrders {
   readonly ended: NodeList;
-  /** X238: the orders that keep their place with a smaller size. */
+  /** X238: the orders that keep their sequence number with a smaller size. */
   readonly reduced: NodeList;
   /** Whether this block opened the market, or changed its state or its auctions. */
   isChanged: boolean;
-  /** The height of the block that `middleBefore` belongs to. */
+  /** The height of the block that `previousMidpoint` belongs to. */
   height: number;
-  middleBefore: number;
+  previousMidpoint: number;
 }
 
 export class MarketBlock {
@@ -56,7 +57,7 @@ export class MarketBlock {
     { queue: new ExpiryQueue(), endIn: timeIn, lastDue: (context: MarketBlockContext) => context.timeMs },
   ];
   /** By market. */
-  readonly #work: Work[] = [];
+  readonly #changes: MarketChanges[] = [];
   #context: MarketBlockContext = { height: 0, timeMs: 0 };
 
   constructor(state: MarketsState) {
@@ -71,12 +72,12 @@ export class MarketBlock {
   begin(context: MarketBlockContext): void {
     this.#context = context;
     this.book.forgetChanges();
-    const { orders, subaccounts, limits, marks } = this.#state;
-    marks.beginBlock(context.timeMs);
-    let left = limits.expiriesMax - this.#makeRoom();
+    const { orders, subaccounts, limits, massCancels } = this.#state;
+    massCancels.beginBlock(context.timeMs);
+    let left = limits.expiriesMax - this.#evict();
     if (this.#state.changes.boundedTrading) {
-      left = Math.min(left, limits.endsMax, endsOf(this.#state));
-      left -= emptyMarkets(this.#state, left);
+      left = Math.min(left, limits.endsMax, affordableEnds(this.#state));
+      left -= drainMarkets(this.#state, left);
     }
     const isExpired = (slot: number): boolean =>
       this.#isDue(this.#expiries, slot, orders.records.getInteger(slot, ORDER.tillMs)) &&
@@ -90,44 +91,20 @@ export class MarketBlock {
     for (const { queue, endIn, lastDue } of this.#switches) {
       for (let slot = queue.due(lastDue(context)); slot !== 0 && left > 0; slot = queue.due(lastDue(context))) {
         if (!this.#isDue(queue, slot, endIn(deadlineOf(subaccounts, slot)))) continue;
-        left -= marks.turnCostOf(slot);
-        marks.endOrders(slot, WHOLE, GONE_REASONS.silence);
+        left -= massCancels.expiryCostOf(slot);
+        massCancels.endOrders(slot, ALL_ORDERS, GONE_REASONS.silence);
         subaccounts.setInteger(slot, SUBACCOUNT.cancelAfter, 0);
       }
     }
-    marks.settleWaiting(left);
+    massCancels.flushWaiting(left);
   }
 
-  /** X11: while the order table is crowded, evicts sell orders from the market with the largest surplus of sell over buy orders, worst
-   *  price first. Spot buy orders are spared because they reserve funds of known value. Returns the number of evicted orders. */
-  #makeRoom(): number {
-    const { orders, markets, limits } = this.#state;
+  /** X11: evicts orders if their table is crowded, and returns how many. */
+  #evict(): number {
+    const { orders, limits } = this.#state;
     const tooMany = orders.records.count - limits.ordersCrowded;
     if (tooMany <= 0) return 0;
-    if (this.#state.changes.evictsAcrossMarkets) return evictAcrossMarkets(this.#state, tooMany);
-    // X81: the shares of all sides of all markets together leave half of the table to others.
-    const share = Math.floor(limits.ordersCrowded / (4 * markets.count));
-    let crowded = 0;
-    let most = 0;
-    let isSell = true;
-    for (let market = 1; market <= markets.count; market++) {
-      const sales = this.book.countOf(market, true);
-      const buys = this.book.countOf(market, false);
-      const isContract = this.#state.isContract(market);
-      const beyond = isContract ? Math.max(sales, buys) - share : sales - buys;
-      if (beyond > most) {
-        crowded = market;
-        most = beyond;
-        isSell = !isContract || sales >= buys;
-      }
-    }
-    const count = Math.min(tooMany, most, limits.expiriesMax);
-    let order = this.book.last(crowded, isSell);
-    for (let ended = 0; ended < count; ended++) {
-      orders.end(order, GONE_REASONS.room);
-      order = this.book.ahead(order);
-    }
-    return count;
+    return this.#state.changes.evictsAcrossMarkets ? evictAcrossMarkets(this.#state, tooMany) : evictFromOneMarket(this.#state, tooMany);
   }
 
   /** X141: call it before `match`. `take` gets the work of each auction that was due at `lastMs` already, the oldest first, and says
@@ -163,8 +140,8 @@ export class MarketBlock {
 
   /** The first half of `finish`. On a chain with shards, the exchange step follows it. */
   match(): void {
-    const { markets, marks } = this.#state;
-    marks.penalize();
+    const { markets, massCancels } = this.#state;
+    massCancels.penalize();
     this.#state.beforeTrading();
     this.#state.isMatching = true;
     this.#collectMarkets();
@@ -190,17 +167,17 @@ export class MarketBlock {
   #runMarket(market: number): void {
     if (this.#state.markets.get(market, MARKET.away) !== 0) return;
     const isDue = this.#runner.isDue(market);
-    if (!isDue && this.#work[market]?.height !== this.#context.height) return;
-    const work = this.#workOf(market);
-    if (work.isChanged) this.#log.market(market, this.#state.markets.table);
-    work.isChanged = false;
-    const { ended, reduced, entering, sealed, open } = work;
+    if (!isDue && this.#changes[market]?.height !== this.#context.height) return;
+    const changes = this.#changesOf(market);
+    if (changes.isChanged) this.#log.market(market, this.#state.markets.table);
+    changes.isChanged = false;
+    const { ended, reduced, makers, sealed, unencrypted } = changes;
     const { records } = this.#state.orders;
     for (const slot of ended.items.subarray(0, ended.count).sort()) this.#log.gone(slot, records.get(slot, ORDER.reason));
     if (reduced.count > 0) for (const slot of reduced.items.subarray(0, reduced.count).sort()) this.#log.reduced(slot);
-    inOrderOfEntry(entering, { records, height: this.#context.height });
-    if (isDue || entering.count + sealed.count + open.count > 0) this.#runner.run(market, work);
-    for (const list of [ended, reduced, entering, sealed, open, work.replaced]) list.count = 0;
+    sortInOrderOfEntry(makers, { records, height: this.#context.height });
+    if (isDue || makers.count + sealed.count + unencrypted.count > 0) this.#runner.run(market, changes);
+    for (const list of [ended, reduced, makers, sealed, unencrypted, changes.replaced]) list.count = 0;
   }
 
   #collectMarkets(): void {
@@ -211,7 +188,7 @@ export class MarketBlock {
       const then = index * BEFORE_WORDS - BEFORE_FROM;
       const isNew = before[then + MARKET.status] === STATUS.free;
       const isSet = MIRRORED_WORDS.some((word) => before[then + word] !== this.#state.markets.get(market, word));
-      if (isNew || isSet) this.#workOf(market).isChanged = true;
+      if (isNew || isSet) this.#changesOf(market).isChanged = true;
     }
   }
 
@@ -225,35 +202,35 @@ export class MarketBlock {
       const words = records.table.words(order);
       const at = recordOffset(order);
       const status = words[at + ORDER.status] as number;
-      if (status !== STATUS.ended && status !== STATUS.entering) continue;
+      if (status !== STATUS.ended && status !== STATUS.newMaker) continue;
       const then = index * BEFORE_WORDS - BEFORE_FROM;
-      const work = this.#workOf(words[at + ORDER.market] as number);
+      const changes = this.#changesOf(words[at + ORDER.market] as number);
       if (before[then + ORDER.status] === STATUS.open) {
         const size = before[then + ORDER.size] as number;
         const isSame = before[then + ORDER.price] === words[at + ORDER.price] && size === words[at + ORDER.size];
-        if (isSame && status === STATUS.entering) {
+        if (isSame && status === STATUS.newMaker) {
           records.set(order, ORDER.status, STATUS.open);
           continue;
         }
         const isSmaller = before[then + ORDER.price] === words[at + ORDER.price] && (words[at + ORDER.size] as number) < size;
-        if (isSmaller && status === STATUS.entering && this.#keepsPlaces(words[at + ORDER.market] as number)) {
+        if (isSmaller && status === STATUS.newMaker && this.#reductionKeepsPriority(words[at + ORDER.market] as number)) {
           records.set(order, ORDER.status, STATUS.open);
           this.book.reduce(order, size - records.get(order, ORDER.size));
-          work.reduced.push(order);
+          changes.reduced.push(order);
           continue;
         }
         this.book.remove(order, size);
         if (this.#state.changes.restedFunding && this.#state.isContract(words[at + ORDER.market] as number)) {
           const price = before[then + ORDER.price] as number;
-          noteReplaced(records, order, { before: { price, size }, timeMs: this.#context.timeMs, replaced: work.replaced });
+          noteReplaced(records, order, { before: { price, size }, timeMs: this.#context.timeMs, replaced: changes.replaced });
         }
       }
-      (status === STATUS.ended ? work.ended : work.entering).push(order);
+      (status === STATUS.ended ? changes.ended : changes.makers).push(order);
     }
   }
 
-  /** X238: not in auction, where a large size would win its place without risk. In `cancelsOnly` an order could not enter again. */
-  #keepsPlaces(market: number): boolean {
+  /** X238: not in auction, where a large size would win its priority without risk. In `cancelsOnly` an order could not enter again. */
+  #reductionKeepsPriority(market: number): boolean {
     const state = this.#state;
     return state.hasReductions && (!isInAuction(state, market) || state.markets.get(market, MARKET.state) === MARKET_STATES.cancelsOnly);
   }
@@ -261,25 +238,25 @@ export class MarketBlock {
   /** X22: queues the takers for their markets, except those that were cancelled in the same block. */
   #collectTakers(): void {
     const { arrivals, orders } = this.#state;
-    for (const lane of ["sealed", "open"] as const) {
+    for (const lane of ["sealed", "unencrypted"] as const) {
       const { items, count } = arrivals[lane];
       for (let index = 0; index < count; index++) {
         const order = items[index] as number;
-        if (orders.records.get(order, ORDER.status) !== STATUS.taking) continue;
-        this.#workOf(orders.records.get(order, ORDER.market))[lane].push(order);
+        if (orders.records.get(order, ORDER.status) !== STATUS.newTaker) continue;
+        this.#changesOf(orders.records.get(order, ORDER.market))[lane].push(order);
       }
     }
     arrivals.clear();
   }
 
-  /** Queues the expiry times, dead man's switches and marks that this block set. */
+  /** Queues the expiry times, dead man's switches and deferred cancels that this block set. */
   #queueDeadlines(): void {
     const { orders, subaccounts } = this.#state;
     this.#queueAll(this.#expiries, { records: orders.records, word: ORDER.tillMs });
     for (const { queue, endIn } of this.#switches) this.#queueAll(queue, { records: subaccounts, word: SUBACCOUNT.cancelAfter }, endIn);
     const { dirty, count } = subaccounts.table;
-    for (const slot of dirty.items.subarray(0, dirty.count)) if (slot < count) this.#state.marks.queue(slot);
-    this.#state.marks.endBlock();
+    for (const slot of dirty.items.subarray(0, dirty.count)) if (slot < count) this.#state.massCancels.queue(slot);
+    this.#state.massCancels.endBlock();
   }
 
   #queueAll(
@@ -318,17 +295,24 @@ export class MarketBlock {
   }
 
   /** The first call of a block must come before the market's book changes. */
-  #workOf(market: number): Work {
-    while (this.#work.length <= market) {
-      const lists = { ended: new NodeList(), entering: new NodeList(), sealed: new NodeList(), open: new NodeList() };
-      this.#work.push({ ...lists, reduced: new NodeList(), replaced: new NodeList(), isChanged: false, height: -1, middleBefore: 0 });
+  #changesOf(market: number): MarketChanges {
+    while (this.#changes.length <= market) {
+      const lists = { ended: new NodeList(), makers: new NodeList(), sealed: new NodeList(), unencrypted: new NodeList() };
+      this.#changes.push({
+        ...lists,
+        reduced: new NodeList(),
+        replaced: new NodeList(),
+        isChanged: false,
+        height: -1,
+        previousMidpoint: 0,
+      });
     }
-    const work = this.#work[market] as Work;
-    if (work.height !== this.#context.height) {
-      work.height = this.#context.height;
-      work.middleBefore = middleOf(this.book, market);
+    const changes = this.#changes[market] as MarketChanges;
+    if (changes.height !== this.#context.height) {
+      changes.height = this.#context.height;
+      changes.previousMidpoint = midpointOf(this.book, market);
     }
-    return work;
+    return changes;
   }
 
   /** Rebuilds the book and the queues from the records. */
@@ -343,7 +327,7 @@ export class MarketBlock {
     for (let slot = 1; slot < subaccounts.table.count; slot++) {
       const deadline = deadlineOf(subaccounts, slot);
       for (const { queue, endIn } of this.#switches) if (endIn(deadline) !== 0) queue.insert(slot, endIn(deadline));
-      this.#state.marks.queue(slot);
+      this.#state.massCancels.queue(slot);
     }
   }
 }

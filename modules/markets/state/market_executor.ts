@@ -17,77 +17,11 @@ import type { MarketsState, OtherShards } from "./markets_state.ts";
 import { OrderExecutor } from "./order_executor.ts";
 import { MarketParty } from "./party.ts";
 import { PRIORITY_KINDS, PriorityCancels } from "./priority_cancels.ts";
+import { hasReservedBits } from "./reserved_fields.ts";
 import { admitRouted, type RoutingParts } from "./routed_orders.ts";
 import { VenueExecutor } from "./venue_executor.ts";
 
-/** The words that a kind uses. Of the word `byte`, it uses only the first byte. */
-interface Usage {
-  readonly hasSubaccount: boolean;
-  readonly words: readonly number[];
-  readonly byte?: number;
-}
-
-const { subject, options, price, size, tillMs, ask, askSize, rights, last, account, words: WORDS } = FIELD;
-const ownerWords = Array.from({ length: 8 }, (_, word) => account + word);
-const long = (word: number): readonly number[] => [word, word + 1];
-const MONEY: Usage = { hasSubaccount: true, words: [subject, ...long(last)] };
-
-const USAGES: Readonly<Record<keyof typeof KINDS, Usage>> = {
-  subaccountOpen: { hasSubaccount: true, words: [] },
-  subaccountClose: { hasSubaccount: true, words: [] },
-  deposit: MONEY,
-  withdraw: MONEY,
-  agentSet: { hasSubaccount: true, words: [subject, ...ownerWords, rights, ...long(last)], byte: rights },
-  agentServe: { hasSubaccount: true, words: ownerWords },
-  place: { hasSubaccount: true, words: [subject, options, price, size, ...long(tillMs), ...long(last)], byte: options },
-  cancel: { hasSubaccount: true, words: [subject, size, ...long(last)] },
-  cancelAll: { hasSubaccount: true, words: [subject, options], byte: options },
-  cancelAfter: { hasSubaccount: true, words: long(last) },
-  quote: {
-    hasSubaccount: true,
-    words: [subject, options, price, size, ...long(tillMs), ask, askSize, ...long(last)],
-    byte: options,
-  },
-  assetAdmit: { hasSubaccount: false, words: [subject, options, ...long(last)], byte: options },
-  marketSet: { hasSubaccount: false, words: [subject, options], byte: options },
-  marketOpen: { hasSubaccount: false, words: [subject, FIELD.base, FIELD.quote, ...long(FIELD.lot), ...long(FIELD.tickValue)] },
-};
-
-/** X72: version 2 gives a meaning to more fields. */
-const USAGES_2: typeof USAGES = {
-  ...USAGES,
-  cancelAll: { hasSubaccount: true, words: [subject, options, ...long(last)], byte: options },
-  cancelAfter: { hasSubaccount: true, words: [options, ...long(last)], byte: options },
-  marketSet: { hasSubaccount: false, words: [subject, options, FIELD.batchMs, ...long(FIELD.auctionAtMs)], byte: options },
-};
-
-/** X238. */
-const USAGES_REDUCING: typeof USAGES = {
-  ...USAGES_2,
-  cancel: { hasSubaccount: true, words: [subject, FIELD.keptSize, size, ...long(last)] },
-};
-
-/** By kind and word: bits that must be zero. */
-function reservedBits(usages: typeof USAGES): Uint32Array {
-  const reserved = new Uint32Array((KINDS.marketOpen + 1) * WORDS).fill(0xffff_ffff);
-  for (const [name, { hasSubaccount, words, byte }] of Object.entries(usages)) {
-    const from = KINDS[name as keyof typeof KINDS] * WORDS;
-    for (const word of words) reserved[from + word] = word === byte ? 0xffff_ff00 : 0;
-    reserved[from] = hasSubaccount ? 0 : 0xffff_0000;
-  }
-  return reserved;
-}
-
-const RESERVED = reservedBits(USAGES);
-const RESERVED_2 = reservedBits(USAGES_2);
-const RESERVED_REDUCING = reservedBits(USAGES_REDUCING);
-
-function hasReservedBits(words: Uint32Array, at: number, kind: number, state: MarketsState): boolean {
-  const reserved = state.version === 1 ? RESERVED : kind === KINDS.cancel && state.hasReductions ? RESERVED_REDUCING : RESERVED_2;
-  let bits = 0;
-  for (let word = 0; word < WORDS; word++) bits |= (words[at + word] as number) & (reserved[kind * WORDS + word] as number);
-  return bits !== 0;
-}
+const { subject, options, last } = FIELD;
 
 /** The operations with which anybody can add holdings. */
 const ADDING_KINDS: readonly number[] = [KINDS.place, KINDS.quote, KINDS.deposit];
@@ -157,7 +91,7 @@ export class MarketExecutor implements OperationHandler {
     return this.#state.hasHoldingFees && ADDING_KINDS.includes(kind) ? this.#executeWithFee(kind, at) : this.#dispatch(kind, at);
   }
 
-  /** X134. */
+  /** Charges the sender of `envelope` for each holding beyond the `used` ones (X134). */
   payForHoldings(used: number, envelope: Uint32Array): number {
     return this.#accounts.payForHoldings(used, envelope);
   }
@@ -167,7 +101,7 @@ export class MarketExecutor implements OperationHandler {
     const used = holdings.records.count;
     undo.open();
     const code = this.#dispatch(kind, at) || this.payForHoldings(used, this.#words);
-    // X76: a refusal keeps what it has settled, or the subaccount would get the penalty for a rollback.
+    // X76: a refusal keeps what it has flushed, or the subaccount would get the penalty for a rollback.
     if (code === OPERATION_CODES.ok || holdings.records.count === used) undo.close();
     else {
       undo.rollBack();
@@ -178,14 +112,14 @@ export class MarketExecutor implements OperationHandler {
 
   #dispatch(kind: number, at: number): number {
     const { others } = this.#state;
-    // X140: a taker's first trade needs no room.
+    // X140: a taker's first trade needs no capacity.
     if (kind === KINDS.place && ((this.#words[at + FIELD.options] as number) & ORDER_OPTIONS.postOnly) === 0)
       this.#state.budget.count(SPOT_TRADE_WORK);
     // The governor runs the venue's operations from a reader of its own.
     return others === undefined || kind >= KINDS.assetAdmit ? this.#executeHere(kind, at) : this.#route(others, kind, at);
   }
 
-  /** SH2. */
+  /** Executes the operation on the hub, or checks the sender's rights and forwards it to its market's shard (SH2). */
   #route(others: OtherShards, kind: number, at: number): number {
     const shard = others.shardOf(at);
     const code = shard === HUB ? this.#executeHere(kind, at) : admitRouted(this.#routing, at, this.#nowMs);
@@ -198,7 +132,7 @@ export class MarketExecutor implements OperationHandler {
     return code;
   }
 
-  /** X134: opens the holdings that an order may open on its shard. False if the hub has no room for them. */
+  /** X134: opens the holdings that an order may open on its shard. False if the hub has no capacity for them. */
   #openOnHub(market: number): boolean {
     const { holdings, markets, limits } = this.#state;
     const { subaccount } = this.#party;

@@ -14,7 +14,7 @@ export const MARKET = {
   quote: 1,
   lot: 2,
   tickValue: 4,
-  /** X132: one of GONE_REASONS while all its orders wait to end. */
+  /** X132: one of GONE_REASONS while the market drains. */
   endingReason: 6,
   state: 8,
   /** X84: the id of the module that clears a contract market, and 1 once it has closed the market for good. */
@@ -58,22 +58,22 @@ export const SUBACCOUNT = {
   claimedBy: 11,
   /** A height or a time, as dead_mans_switch.ts reads it. */
   cancelAfter: 12,
-  /** In version 2, the least number of a quote in any market (X75). The words behind it are zero in version 1. */
+  /** In version 2, the minimum number of a quote in any market (X75). The words behind it are zero in version 1. */
   quoteNumber: 14,
   /** X78: the first height whose events mean this subaccount by its slot. */
   fromHeight: 16,
-  /** X54: the greatest value of one order, in units; 0: no limit. */
+  /** X54: the greatest notional of one order, in units; 0: no limit. */
   orderUnitsMax: 18,
   /** X76: the market and the sides of a `cancelAll` whose orders have not ended yet, and the end of a penalty. */
-  markedMarket: 20,
-  markedSides: 21,
+  deferredMarket: 20,
+  deferredSides: 21,
   penaltyTillMs: 22,
   /** The slot of its first QUOTE_NUMBER record. */
   quoteNumbers: 24,
   /** X120: the second until which its takers must be sealed, and the end of its pause. Only a listener sets them. */
   sealedTillSecond: 25,
   pausedTillMs: 26,
-  /** SH8: on the hub, the shards that know it and those on which it has money, by bit. On another shard, its slot on the hub, and the
+  /** SH8: on the hub, the shards that know it and those on which it has funds, by bit. On another shard, its slot on the hub, and the
    *  number of that shard. */
   shards: 28,
   hubSlot: 28,
@@ -82,10 +82,9 @@ export const SUBACCOUNT = {
   keyWords: 9,
 } as const;
 
-/** X75: a record in the table of holdings. Key: QUOTE_NUMBER_TAG + slot of the subaccount, and market. `next` is the subaccount's next
+/** X75: a record in the table of holdings. Key: 2^31 + slot of the subaccount, and market. `next` is the subaccount's next
  *  such record. The words of a holding's balances stay zero. */
 export const QUOTE_NUMBER = { subaccount: 0, market: 1, next: 2, number: 4 } as const;
-export const QUOTE_NUMBER_TAG = 2 ** 31;
 
 /** Key: slot of the subaccount, and asset. `next` is the subaccount's next holding. `period` is the 30-day period that `volume` was
  *  traded in. */
@@ -118,8 +117,8 @@ export const ORDER = {
   size: 10,
   reason: 11,
   tillMs: 12,
-  place: 14,
-  /** X162: in a contract market, the time at which it got its `place`. */
+  sequenceNumber: 14,
+  /** X162: in a contract market, the time at which it got its sequence number. */
   restedMs: 16,
   /** X156: what the orders that it has replaced offered, from the start of the second of `restedMs` on. */
   inheritedPrice: 18,
@@ -134,22 +133,22 @@ export const AGENT = { key: 0, owner: 8, number: 16, rights: 17, market: 18, til
 export const STATUS = {
   /** An `open` order rests in the book. */
   ...RECORD_STATUS,
-  /** Orders that this block accepted and that have not been matched yet. An `entering` order can only rest; a `taking` one may also
+  /** Orders that this block accepted and that have not been matched yet. A new maker can only rest; a new taker may also
    *  trade. Neither status remains after a block. */
-  entering: 3,
-  taking: 4,
+  newMaker: 3,
+  newTaker: 4,
 } as const;
 
 /** An order's flags hold the options as signed (X14), and this bit if the order belongs to a quote. */
 export const ORDER_FLAG_QUOTE = 256;
-/** X77: the band has cut the limit of an order that never rests. */
-export const ORDER_FLAG_CUT = 512;
+/** X77: the band has clamped the limit of an order that never rests. */
+export const ORDER_FLAG_CLAMPED = 512;
 
-/** The meta record. `parameters` is the hash of the parameters, and `place` is the next time priority. The other words are the heads of
+/** The meta record. `parameters` is the hash of the parameters, and `sequenceNumber` is the next one to be given out. The other words are the heads of
  *  the free lists. Assets and markets are never freed. */
 export const MARKETS_META = {
   parameters: 0,
-  place: 16,
+  sequenceNumber: 16,
   freeAsset: 18,
   freeMarket: 19,
   freeSubaccount: 20,

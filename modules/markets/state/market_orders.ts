@@ -11,9 +11,9 @@ interface Ending {
 
 /** `charge` gets the number of resting orders that end now, before any does. */
 export function endMarketOrders(state: MarketsState, { market, reason }: Ending, charge: (count: number) => void): void {
-  const { markets, book, marks, orders } = state;
+  const { markets, book, massCancels, orders } = state;
   const count = book.countOf(market, false) + book.countOf(market, true);
-  const isNow = markets.get(market, MARKET.endingReason) === 0 && marks.takeEnds(count);
+  const isNow = markets.get(market, MARKET.endingReason) === 0 && massCancels.takeEnds(count);
   charge(isNow ? count : 0);
   if (isNow) for (const slot of ordersOf(state, market)) orders.end(slot, reason);
   else markets.set(market, MARKET.endingReason, reason);

@@ -70,7 +70,7 @@ export function createMarketsReader(state: MarketsState, book: OrderBook): Marke
       price: records.get(slot, ORDER.price),
       size: records.get(slot, ORDER.size),
       tillMs: records.getInteger(slot, ORDER.tillMs),
-      place: records.getInteger(slot, ORDER.place),
+      place: records.getInteger(slot, ORDER.sequenceNumber),
       ...((flags & (ORDER_FLAGS.postOnly | ORDER_FLAGS.quote)) === ORDER_FLAGS.postOnly ? { isPostOnly: true } : {}),
       ...((flags & ORDER_FLAGS.reduceOnly) === 0 ? {} : { isReduceOnly: true }),
     };

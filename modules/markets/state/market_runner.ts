@@ -13,7 +13,7 @@ import { MARKET, MARKETS_META, ORDER, STATUS } from "./market_layout.ts";
 import { isInAuction } from "./market_mode.ts";
 import { MarketStep } from "./market_step.ts";
 import type { MarketsState } from "./markets_state.ts";
-import { MarketTrading, type MarketWork } from "./trading.ts";
+import { MarketTrading, type NewOrders } from "./trading.ts";
 
 export class MarketRunner {
   /** X141: by market, the work that this block has reserved for its auction. */
@@ -45,25 +45,29 @@ export class MarketRunner {
     return (atMs !== 0 && atMs <= this.#step.timeMs) || this.#state.isContract(market);
   }
 
-  run(market: number, work: MarketWork): void {
+  run(market: number, newOrders: NewOrders): void {
     const { limits, budget } = this.#state;
-    const { room } = this.#step;
-    room.beginMarket(limits, { work: budget.left, isContract: this.#state.isContract(market) });
-    const before = room.allWork;
-    this.#runChecked(market, work);
+    const { capacity } = this.#step;
+    capacity.beginMarket(limits, { work: budget.left, isContract: this.#state.isContract(market) });
+    const before = capacity.allWork;
+    this.#runChecked(market, newOrders);
     // X140: a step that is taken back has taken its time too.
-    budget.count(before - room.allWork);
+    budget.count(before - capacity.allWork);
   }
 
-  #runChecked(market: number, work: MarketWork): void {
+  #runChecked(market: number, newOrders: NewOrders): void {
     const { version, undo, meta } = this.#state;
-    if (version === 1) return this.#match(market, work);
-    const arrived = [work.entering, work.sealed, work.open].map(({ items, count }) => items.slice(0, count));
-    const before = { room: this.#step.room.copy(), place: readInteger(meta.words, MARKETS_META.place), events: this.#log.count };
+    if (version === 1) return this.#match(market, newOrders);
+    const arrived = [newOrders.makers, newOrders.sealed, newOrders.unencrypted].map(({ items, count }) => items.slice(0, count));
+    const before = {
+      capacity: this.#step.capacity.copy(),
+      sequenceNumber: readInteger(meta.words, MARKETS_META.sequenceNumber),
+      events: this.#log.count,
+    };
     undo.open();
     const { depth } = undo;
     try {
-      this.#match(market, work);
+      this.#match(market, newOrders);
       checkStep(this.#state);
       undo.close();
     } catch (error) {
@@ -71,29 +75,29 @@ export class MarketRunner {
       // Another validator might not run out of stack or memory.
       if (isKernels || !(error instanceof Error) || error instanceof RangeError) throw error;
       undo.rollBack();
-      this.#step.room = before.room;
-      writeInteger(meta.words, MARKETS_META.place, before.place);
+      this.#step.capacity = before.capacity;
+      writeInteger(meta.words, MARKETS_META.sequenceNumber, before.sequenceNumber);
       this.#log.truncate(before.events);
       this.#halt(market, Uint32Array.from(arrived.flatMap((orders) => [...orders])).sort());
       this.#state.halts.push({ market, reason: error.message });
     }
   }
 
-  /** Adds the resting orders to the book by their places. `market` 0 stands for all. */
+  /** Adds the resting orders to the book by their sequence numbers. `market` 0 stands for all. */
   loadBook(market: number): void {
     const { records } = this.#state.orders;
     const resting = new NodeList();
-    const places = new Float64Array(records.table.count);
+    const sequenceNumbers = new Float64Array(records.table.count);
     for (let slot = 1; slot < records.table.count; slot++) {
       if (records.get(slot, ORDER.status) !== STATUS.open || (market !== 0 && records.get(slot, ORDER.market) !== market)) continue;
       resting.push(slot);
-      places[slot] = records.getInteger(slot, ORDER.place);
+      sequenceNumbers[slot] = records.getInteger(slot, ORDER.sequenceNumber);
     }
-    const byPlace = (left: number, right: number): number => (places[left] as number) - (places[right] as number);
-    for (const slot of resting.items.subarray(0, resting.count).sort(byPlace)) this.addToBook(slot);
+    const byPriority = (left: number, right: number): number => (sequenceNumbers[left] as number) - (sequenceNumbers[right] as number);
+    for (const slot of resting.items.subarray(0, resting.count).sort(byPriority)) this.addToBook(slot);
   }
 
-  /** Adds an order that has its place already, behind all others at its price. */
+  /** Adds an order that has its sequence number already, behind all others at its price. */
   addToBook(slot: number): void {
     const { records } = this.#state.orders;
     const market = records.get(slot, ORDER.market);
@@ -101,12 +105,12 @@ export class MarketRunner {
     this.#auction.note(slot, market);
   }
 
-  #match(market: number, work: MarketWork): void {
+  #match(market: number, newOrders: NewOrders): void {
     const state = this.#state;
     const step = this.#step;
     step.begin(market);
     const { clearing } = step;
-    const lists = [work.entering, work.sealed, work.open];
+    const lists = [newOrders.makers, newOrders.sealed, newOrders.unencrypted];
     const endingReason = state.markets.get(market, MARKET.endingReason);
     if (endingReason !== 0) {
       // X132: nothing trades until all its orders have ended.
@@ -114,27 +118,27 @@ export class MarketRunner {
       assert(clearing?.check(market) ?? true, "X47: the clearing's check holds after new orders have ended");
       return;
     }
-    step.room.marketCancels = work.entering.count + work.sealed.count + work.open.count;
-    if (state.hasMarks) for (const list of lists) this.#dropMarked(list);
+    step.capacity.marketCancels = newOrders.makers.count + newOrders.sealed.count + newOrders.unencrypted.count;
+    if (state.hasDeferredCancels) for (const list of lists) this.#dropCancelled(list);
     if (clearing !== undefined) step.band.load(state, market, step.timeMs);
     const isTrading = clearing?.isTrading(market) ?? true;
     if (!isTrading && !isInAuction(state, market)) {
       state.markets.setInteger(market, MARKET.auctionAtMs, step.timeMs);
       this.#log.market(market, state.markets.table);
     }
-    if (isInAuction(state, market)) this.#auction.run(work, { isTrading, reserved: this.reserved.get(market) ?? 0 });
-    else this.#trading.run(work);
+    if (isInAuction(state, market)) this.#auction.run(newOrders, { isTrading, reserved: this.reserved.get(market) ?? 0 });
+    else this.#trading.run(newOrders);
     step.finish();
     assert(isInAuction(state, market) || !step.isCrossed(), "MC3: no book is crossed");
     assert(clearing?.check(market) ?? true, "X47: the clearing's check holds");
   }
 
-  /** X76: ends the new orders that a `cancelAll` of this block has marked, and takes them out of the list. */
-  #dropMarked(list: NodeList): void {
+  /** X76: ends the new orders that a deferred cancel covers, and takes them out of the list. */
+  #dropCancelled(list: NodeList): void {
     let kept = 0;
     for (let index = 0; index < list.count; index++) {
       const order = list.items[index] as number;
-      if (this.#state.marks.isMarked(order)) this.#step.drop(order, GONE_REASONS.cancelled);
+      if (this.#state.massCancels.isCancelDeferred(order)) this.#step.drop(order, GONE_REASONS.cancelled);
       else list.items[kept++] = order;
     }
     list.count = kept;

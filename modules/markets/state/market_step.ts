@@ -1,4 +1,4 @@
-/** What continuous trading and auctions share while one market is matched: resting, ending and trading orders, and the room for trades
+/** What continuous trading and auctions share while one market is matched: resting, ending and trading orders, and the capacity for trades
  *  (X23, X26, X27). Each of these updates the order records and the book, and logs its events. */
 
 import { readInteger, writeInteger } from "../../../ledger/bank/amounts.ts";
@@ -9,6 +9,7 @@ import { EVENT_TAKERS, GONE_REASONS } from "../../../types/markets/market_event.
 import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
 import type { Writable } from "../../../types/writable.ts";
 import { VOLUME_WORK } from "../limits.ts";
+import { Capacity } from "./capacity.ts";
 import type { EventLog } from "./event_log.ts";
 import { FEE_PERIOD_MS, feeOf } from "./fee_schedule.ts";
 import { mulDivFloor, PPM } from "./integers.ts";
@@ -17,13 +18,12 @@ import { MARKET, MARKET_ASSET, MARKETS_META, ORDER, STATUS } from "./market_layo
 import type { MarketsState } from "./markets_state.ts";
 import type { OrderBook } from "./order_book.ts";
 import { Band, TradedPrices } from "./reference.ts";
-import { whyDead } from "./resting_orders.ts";
-import { Room } from "./room.ts";
+import { whyIneligible } from "./resting_orders.ts";
 import { CANCEL, type Clearing, isUnreserved, ORDER_FLAGS, type Trade, VERDICT } from "./service.ts";
 
 const TAKERS = { ...EVENT_TAKERS, auction: 4 } as const;
 /** X73: these orders close positions of any size. */
-const hasNoLeast = (flags: number): boolean => (flags & ORDER_FLAGS.reduceOnly) !== 0 || isUnreserved(flags);
+const hasNoMinimumNotional = (flags: number): boolean => (flags & ORDER_FLAGS.reduceOnly) !== 0 || isUnreserved(flags);
 
 /** Two orders that meet, by their slots. */
 export interface Pair {
@@ -39,7 +39,7 @@ export class MarketStep {
   readonly log: EventLog;
   /** Loaded only where an auction or a clearing needs it. */
   readonly band = new Band();
-  room = new Room();
+  capacity = new Capacity();
   height = 0;
   timeMs = 0;
   market = 0;
@@ -89,7 +89,7 @@ export class MarketStep {
     const { state } = this;
     let hasContracts = false;
     for (let market = 1; market <= state.markets.count && !hasContracts; market++) hasContracts = state.isContract(market);
-    this.room.beginBlock(state.limits, state.changes, { work: state.budget.left, hasContracts, hasSale });
+    this.capacity.beginBlock(state.limits, state.changes, { work: state.budget.left, hasContracts, hasSale });
   }
 
   begin(market: number): void {
@@ -124,9 +124,9 @@ export class MarketStep {
     const { meta, orders } = this.state;
     const words = orders.records.prepare(order);
     const at = recordOffset(order);
-    const place = readInteger(meta.words, MARKETS_META.place);
-    writeInteger(meta.words, MARKETS_META.place, place + 1);
-    writeInteger(words, at + ORDER.place, place);
+    const sequenceNumber = readInteger(meta.words, MARKETS_META.sequenceNumber);
+    writeInteger(meta.words, MARKETS_META.sequenceNumber, sequenceNumber + 1);
+    writeInteger(words, at + ORDER.sequenceNumber, sequenceNumber);
     if (this.clearing !== undefined && this.state.changes.restedFunding) writeInteger(words, at + ORDER.restedMs, this.timeMs);
     words[at + ORDER.status] = STATUS.open;
     this.book.add(order, this.market, this.isSell(order), words[at + ORDER.price] as number, words[at + ORDER.size] as number);
@@ -146,17 +146,17 @@ export class MarketStep {
   }
 
   /** Why a resting order is cancelled instead of trading (X18, X26, X76); undefined: it may trade. */
-  whyDead(resting: number): number | undefined {
-    return whyDead(this.state, resting, this);
+  whyIneligible(resting: number): number | undefined {
+    return whyIneligible(this.state, resting, this);
   }
 
-  /** X73: whether an order is worth less than the least order at this price. Never in version 1. */
+  /** X73: whether an order is below the minimum notional at this price. Version 1 has no dust. */
   isDust(order: number, price: number): boolean {
-    if (this.state.version === 1 || hasNoLeast(this.flagsOf(order))) return false;
-    return this.isBelowLeast(price, this.sizeOf(order));
+    if (this.state.version === 1 || hasNoMinimumNotional(this.flagsOf(order))) return false;
+    return this.isBelowMinimumNotional(price, this.sizeOf(order));
   }
 
-  isBelowLeast(price: number, size: number): boolean {
+  isBelowMinimumNotional(price: number, size: number): boolean {
     return price * size * this.#tickValue < this.state.parameters.orderUnitsMin * this.#unit;
   }
 
@@ -177,12 +177,12 @@ export class MarketStep {
     return true;
   }
 
-  /** X132: false in a contract market once large accounts have used up the block's trades without room. */
+  /** X132: false in a contract market once large accounts have used up the block's allowance for free trades. */
   get hasFreeTrades(): boolean {
-    return this.clearing === undefined || this.room.freeWeight > 0;
+    return this.clearing === undefined || this.capacity.freeWeight > 0;
   }
 
-  /** X132: of the last trade. */
+  /** X132: the weight of the last trade. */
   get weight(): number {
     return this.#trade.weight;
   }
@@ -234,12 +234,12 @@ export class MarketStep {
   #setSpotFees({ buyer, seller, price, taker }: Pair): void {
     const { records } = this.state.orders;
     const trade = this.#trade;
-    const value = price * trade.size * this.#tickValue;
+    const notional = price * trade.size * this.#tickValue;
     const buyerQuote = records.get(buyer, ORDER.quote);
     const sellerQuote = records.get(seller, ORDER.quote);
     const isAuction = taker === "auction";
-    trade.buyerFee = isAuction ? this.#meanFeeOf(buyerQuote, value) : this.#feeOf(buyerQuote, value, taker !== "sell");
-    trade.sellerFee = isAuction ? this.#meanFeeOf(sellerQuote, value) : this.#feeOf(sellerQuote, value, taker !== "buy");
+    trade.buyerFee = isAuction ? this.#meanFeeOf(buyerQuote, notional) : this.#feeOf(buyerQuote, notional, taker !== "sell");
+    trade.sellerFee = isAuction ? this.#meanFeeOf(sellerQuote, notional) : this.#feeOf(sellerQuote, notional, taker !== "buy");
   }
 
   #settleSpot({ buyer, seller, price, taker }: Pair): void {
@@ -251,22 +251,22 @@ export class MarketStep {
       trade.sellerFee = Math.max(0, trade.sellerFee);
     }
     const { size, buyerFee, sellerFee } = trade;
-    const value = price * size * this.#tickValue;
+    const notional = price * size * this.#tickValue;
     const buyerQuote = records.get(buyer, ORDER.quote);
     const sellerQuote = records.get(seller, ORDER.quote);
     this.#earned += buyerFee + sellerFee;
-    const needed = orders.needOf(buyer);
+    const reservedBefore = orders.reserveOf(buyer);
     this.#reduce(buyer, size);
     this.#reduce(seller, size);
-    const released = needed - orders.needOf(buyer);
-    holdings.change(buyerQuote, released - value - buyerFee, -released);
+    const released = reservedBefore - orders.reserveOf(buyer);
+    holdings.change(buyerQuote, released - notional - buyerFee, -released);
     holdings.change(records.get(buyer, ORDER.base), size * this.#lot, 0);
     holdings.change(records.get(seller, ORDER.base), 0, -size * this.#lot);
-    holdings.change(sellerQuote, value - sellerFee, 0);
+    holdings.change(sellerQuote, notional - sellerFee, 0);
     if (version > 1) this.#prices.add(price, size);
     if (trade.isUnrewarded || (taker === "auction" && this.haveOneOwner(buyer, seller))) return;
-    holdings.addVolume(buyerQuote, this.#period, value);
-    holdings.addVolume(sellerQuote, this.#period, value);
+    holdings.addVolume(buyerQuote, this.#period, notional);
+    holdings.addVolume(sellerQuote, this.#period, notional);
   }
 
   #mayClear(clearing: Clearing, { buyer, seller, price, taker }: Pair): boolean {
@@ -310,26 +310,26 @@ export class MarketStep {
     const { buyer, seller, buyerFlags, sellerFlags, buyerFee, sellerFee, isUnrewarded, price, size } = this.#trade;
     if (isUnrewarded || buyerFee + sellerFee <= 0) return;
     const add = (subaccount: number, flags: number): void => {
-      const hasRoom = holdings.records.count < limits.holdingsMax || holdings.find(subaccount, this.#quote) !== 0;
-      if (hasRoom && (flags & ORDER_FLAGS.forced) === 0)
+      const hasCapacity = holdings.records.count < limits.holdingsMax || holdings.find(subaccount, this.#quote) !== 0;
+      if (hasCapacity && (flags & ORDER_FLAGS.forced) === 0)
         holdings.addVolume(holdings.open(subaccount, this.#quote), this.#period, price * size * this.#tickValue);
     };
     add(buyer, buyerFlags);
     add(seller, sellerFlags);
-    this.room.work -= VOLUME_WORK;
+    this.capacity.work -= VOLUME_WORK;
   }
 
-  #feeOf(holding: number, value: number, isTaker: boolean): number {
+  #feeOf(holding: number, notional: number, isTaker: boolean): number {
     const { fees, holdings } = this.state;
-    const level = fees.levelOf(holdings.volumeIn(holding, this.#period), this.#unit);
-    return feeOf(value, isTaker ? level.takerPpm : level.makerPpm);
+    const tier = fees.tierOf(holdings.volumeIn(holding, this.#period), this.#unit);
+    return feeOf(notional, isTaker ? tier.takerPpm : tier.makerPpm);
   }
 
   /** X71. The sum is never negative, because every taker's rate covers every rebate. */
-  #meanFeeOf(holding: number, value: number): number {
+  #meanFeeOf(holding: number, notional: number): number {
     const { fees, holdings } = this.state;
-    const { takerPpm, makerPpm } = fees.levelOf(holdings.volumeIn(holding, this.#period), this.#unit);
-    return mulDivFloor(value, takerPpm + makerPpm, 2 * PPM);
+    const { takerPpm, makerPpm } = fees.tierOf(holdings.volumeIn(holding, this.#period), this.#unit);
+    return mulDivFloor(notional, takerPpm + makerPpm, 2 * PPM);
   }
 
   #reduce(order: number, size: number): void {
@@ -364,8 +364,8 @@ export class MarketStep {
     return (this.flagsOf(order) & ORDER_OPTIONS.sell) !== 0;
   }
 
-  isTaking(order: number): boolean {
-    return this.state.orders.records.get(order, ORDER.status) === STATUS.taking;
+  isNewTaker(order: number): boolean {
+    return this.state.orders.records.get(order, ORDER.status) === STATUS.newTaker;
   }
 
   isResting(order: number): boolean {

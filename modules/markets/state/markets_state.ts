@@ -15,13 +15,13 @@ import { type Changes, changesOf } from "../../../types/revisions.ts";
 import { MARKET_DEPTHS, type MarketLimits } from "../limits.ts";
 import { AgentIndex } from "./agent_index.ts";
 import { Arrivals } from "./arrivals.ts";
-import { CancelMarks } from "./cancel_marks.ts";
 import { Clearings } from "./clearings.ts";
 import { deadlineOf, heightIn } from "./dead_mans_switch.ts";
 import { FeeSchedule } from "./fee_schedule.ts";
 import { hashMarketParameters } from "./genesis_markets.ts";
 import { HoldingStore } from "./holding_store.ts";
-import { AGENT, MARKET, MARKET_ASSET, MARKETS_META, STATUS, SUBACCOUNT } from "./market_layout.ts";
+import { AGENT, MARKET, MARKET_ASSET, MARKETS_META, SUBACCOUNT } from "./market_layout.ts";
+import { MassCancels } from "./mass_cancels.ts";
 import { OrderBook } from "./order_book.ts";
 import { OrderStore } from "./order_store.ts";
 import { QuoteNumbers } from "./quote_numbers.ts";
@@ -48,10 +48,10 @@ export interface OtherShards {
   cancelEverywhere(subaccount: number, at: number): void;
   /** Passes on the state and the auctions of a market on another shard. */
   noteMarket(market: number): void;
-  /** Whether a subaccount has money on another shard, or on its way to any. */
+  /** Whether a subaccount has funds on another shard, or on its way to any. */
   hasFundsOf(subaccount: number): boolean;
   /** MK20: whether a cancel would end an order on another shard. Only between blocks. */
-  wouldCancel(subaccount: number, at: number, looksMax: number): boolean;
+  wouldCancel(subaccount: number, at: number, scansMax: number): boolean;
 }
 
 export class MarketsState {
@@ -68,7 +68,7 @@ export class MarketsState {
   readonly agents: RecordStore;
   readonly agentIndex: AgentIndex;
   readonly arrivals: Arrivals;
-  readonly marks: CancelMarks;
+  readonly massCancels: MassCancels;
   /** X140: the block's work, or a shard's part of it. */
   budget: BlockShare = UNBOUNDED_BLOCK;
   readonly quoteNumbers: QuoteNumbers;
@@ -123,7 +123,7 @@ export class MarketsState {
     this.agents = new RecordStore(options, { depth: MARKET_DEPTHS.agents, keyWords: AGENT.keyWords, freeHead: MARKETS_META.freeAgent });
     this.agentIndex = new AgentIndex(this.agents);
     this.arrivals = new Arrivals(undo);
-    this.marks = new CancelMarks(this, undo);
+    this.massCancels = new MassCancels(this, undo);
     this.quoteNumbers = new QuoteNumbers({ holdings: this.holdings.records, subaccounts: this.subaccounts });
   }
 
@@ -141,12 +141,12 @@ export class MarketsState {
     return changesOf(this.#chain.revision);
   }
 
-  /** X76, X132: whether `cancelAll` may leave a mark. */
-  get hasMarks(): boolean {
+  /** X76, X132: whether `cancelAll` may be deferred. */
+  get hasDeferredCancels(): boolean {
     return this.version > 1 || this.changes.boundedTrading;
   }
 
-  /** X238. */
+  /** Whether an order can be reduced and keep its sequence number (X238). */
   get hasReductions(): boolean {
     return this.version > 1 && this.changes.reductionsKeepPriority;
   }
@@ -156,7 +156,7 @@ export class MarketsState {
     return id < ORDER_ID_MAX || (this.version > 1 && this.changes.restingTriggers && isCancellableId(id));
   }
 
-  /** X134. */
+  /** Whether the table of holdings is so full that a new one costs a fee (X134). */
   get hasHoldingFees(): boolean {
     return this.holdings.records.count >= this.limits.freeHoldingsMax && this.changes.holdingFees;
   }
@@ -191,16 +191,6 @@ export class MarketsState {
   /** X78: events from this height on mean this subaccount by its slot. No event has the height 0, which stands for "unknown". */
   noteOpening(subaccount: number, height: number): void {
     if (this.version > 1) this.subaccounts.setInteger(subaccount, SUBACCOUNT.fromHeight, Math.max(1, height));
-  }
-
-  /** X72: changes the records of version 1 into those of version 2, before the block of this height and time. The undo log covers it. */
-  upgrade({ height, timeMs }: { readonly height: number; readonly timeMs: number }): void {
-    const { subaccounts } = this;
-    for (let slot = 1; slot < subaccounts.table.count; slot++) {
-      if (subaccounts.get(slot, SUBACCOUNT.status) !== STATUS.open) continue;
-      subaccounts.setInteger(slot, SUBACCOUNT.fromHeight, Math.max(1, height));
-      subaccounts.setInteger(slot, SUBACCOUNT.quoteNumber, Math.min(subaccounts.getInteger(slot, SUBACCOUNT.quoteNumber), timeMs * 1_000));
-    }
   }
 
   isContract(market: number): boolean {

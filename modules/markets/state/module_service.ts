@@ -1,20 +1,17 @@
 /** X83: the service that one declared module gets from the markets. A bad argument is a TypeError, which fails the caller (MK8). All writes
  *  are under the undo log, and none touches the book, so the caller's rollback covers them. */
 
-import { AMOUNT_WORDS, copyWords } from "../../../ledger/bank/amounts.ts";
-import { accountKey } from "../../../ledger/genesis_state.ts";
+import { copyWords } from "../../../ledger/bank/amounts.ts";
 import type { DeclaredModules } from "../../../ledger/modules/callbacks.ts";
 import type { KernelState } from "../../../ledger/modules/kernel_state.ts";
 import { ID_WORDS, idWords } from "../../../ledger/tables/record_layout.ts";
 import { PAYLOAD } from "../../../ledger/transactions/transaction_bytes.ts";
-import { assert } from "../../../types/assert.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { MARKET_CODES as CODES } from "../../../types/markets/codes.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { CANCEL_SIDES } from "../../../types/markets/market_operation.ts";
 import {
   MARKET_STATES,
-  MARKETS_ACCOUNT,
   type Market,
   type MarketAsset,
   type MarketParameters,
@@ -28,17 +25,17 @@ import { FEE_PERIOD_MS } from "./fee_schedule.ts";
 import { endSale, openSaleSize, sendSale } from "./forced_sale.ts";
 import { createGuarding } from "./guarded.ts";
 import { holdingsOf } from "./holders.ts";
-import { writeGrains } from "./integers.ts";
 import { LISTENER } from "./listener.ts";
 import { MARKET, MARKET_ASSET, STATUS, SUBACCOUNT } from "./market_layout.ts";
 import { isInAuction, setAuction, setMarketState } from "./market_mode.ts";
 import { endMarketOrders } from "./market_orders.ts";
 import type { MarketsState } from "./markets_state.ts";
+import { moveModuleFunds } from "./module_funds.ts";
 import { MarketParty } from "./party.ts";
 import { restingOrdersOf } from "./resting_orders.ts";
 import type { FillListener, Guarding, MarketsService, RestingOrder, ShardsService } from "./service.ts";
 import { grainsOf, reasonOf } from "./service_arguments.ts";
-import { addMarket, hasMarketRoom } from "./venue_executor.ts";
+import { addMarket, hasMarketCapacity } from "./venue_executor.ts";
 
 export interface ServiceParts {
   readonly ledger: KernelState;
@@ -102,7 +99,7 @@ export class ModuleService implements MarketsService {
     const unit = this.asset(quote)?.unit;
     if (unit === undefined) return -CODES.assetNotAdmitted;
     if (unit === 0) return -CODES.assetWithoutUnit;
-    if (!hasMarketRoom(this.#state)) return -CODES.noRoom;
+    if (!hasMarketCapacity(this.#state)) return -CODES.noRoom;
     const market = addMarket(this.#state, { base: quote, quote, lot, tickValue });
     this.#state.markets.set(market, MARKET.clearing, this.#id);
     return market;
@@ -213,9 +210,9 @@ export class ModuleService implements MarketsService {
   }
 
   settleCancels(subaccount: number): boolean {
-    if (!this.#isOpen(subaccount) || this.#state.subaccounts.get(subaccount, SUBACCOUNT.markedSides) === 0) return true;
+    if (!this.#isOpen(subaccount) || this.#state.subaccounts.get(subaccount, SUBACCOUNT.deferredSides) === 0) return true;
     this.#beforeChange(1);
-    return this.#state.marks.settle(subaccount);
+    return this.#state.massCancels.flush(subaccount);
   }
 
   takeFreeWork(work: number): boolean {
@@ -228,7 +225,7 @@ export class ModuleService implements MarketsService {
     this.#beforeChange(1 + orders.lists.countOf(subaccount));
     if (!this.#isOpen(subaccount) || subaccounts.get(subaccount, SUBACCOUNT.claimedBy) !== this.#id)
       throw new TypeError(`the module has not claimed a subaccount in slot ${subaccount}`);
-    this.#state.marks.endOrMark(subaccount, { market, sides: CANCEL_SIDES.both }, reasonOf(reason));
+    this.#state.massCancels.endOrDefer(subaccount, { market, sides: CANCEL_SIDES.both }, reasonOf(reason));
   }
 
   endMarketOrders(market: number, reason: number): void {
@@ -296,8 +293,8 @@ export class ModuleService implements MarketsService {
 
   giveFree(subaccount: number, asset: number, grains: number): boolean {
     const { holdings, limits } = this.#state;
-    const hasRoom = holdings.records.count < limits.holdingsMax || holdings.find(subaccount, asset) !== 0;
-    return hasRoom && this.#isOpen(subaccount) && this.#addFree(subaccount, asset, grainsOf(grains));
+    const hasCapacity = holdings.records.count < limits.holdingsMax || holdings.find(subaccount, asset) !== 0;
+    return hasCapacity && this.#isOpen(subaccount) && this.#addFree(subaccount, asset, grainsOf(grains));
   }
 
   countOutflow(subaccount: number, asset: number, grains: number, { isForced } = { isForced: false }): void {
@@ -326,28 +323,7 @@ export class ModuleService implements MarketsService {
   #addFree(subaccount: number, asset: number, grains: number): boolean {
     this.#beforeWrite(4);
     if (grains === 0) return true;
-    const { ledger } = this.#parts;
-    const { accounts } = ledger;
-    const { assets, holdings } = this.#state;
-    const slot = assets.find(Uint32Array.of(asset));
-    const held = assets.getInteger(slot, MARKET_ASSET.held) + grains;
-    const amount = new Uint32Array(AMOUNT_WORDS);
-    const digits = assets.get(slot, MARKET_ASSET.grainDigits);
-    const isTooMuch = this.#state.heldEverywhere(slot) + grains >= GRAINS_MAX;
-    if (slot === 0 || isTooMuch || !writeGrains(amount, 0, { grains: Math.abs(grains), digits })) return false;
-    const ownKey = accountKey(moduleAccountOf(this.#id), asset);
-    const mayOpen = grains < 0 && !ledger.isAccountTableFull;
-    const own = accounts.find(ownKey) || (mayOpen ? ledger.openAccount(ownKey, { isIssuer: false }) : 0);
-    const vault = accounts.find(accountKey(MARKETS_ACCOUNT, asset));
-    const [payer, payee] = grains > 0 ? [own, vault] : [vault, own];
-    if (own === 0 || !accounts.hasFunds(payer, amount, 0)) return false;
-    if (!accounts.canDebit(payer, amount, 0) || !accounts.canCredit(payee, amount, 0)) return false;
-    const isExact = accounts.move(payer, payee, amount, 0);
-    assert(isExact, "L7: what was found in range does not carry");
-    accounts.intake?.add(payee, amount, 0);
-    assets.setInteger(slot, MARKET_ASSET.held, held);
-    holdings.change(holdings.open(subaccount, asset), grains, 0);
-    return true;
+    return moveModuleFunds(this.#parts.ledger, this.#state, { module: this.#id, subaccount, asset, grains });
   }
 
   #changeClaim(subaccount: number, { from, to }: { readonly from: number; readonly to: number }): boolean {

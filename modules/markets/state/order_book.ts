@@ -76,7 +76,7 @@ export class OrderBook {
     if (this.#first[level] !== order) return this.#previous[order] as number;
     const side = this.#sides[level] as number;
     const root = this.#roots[side] as number;
-    const better = this.#trees.next(root, this.#prices[level] as number, !isSale(side));
+    const better = this.#trees.next(root, this.#prices[level] as number, !isSellSide(side));
     return better === 0 ? 0 : this.#lastAt(root, better);
   }
 
@@ -85,7 +85,7 @@ export class OrderBook {
     const changed = this.#changed;
     for (let at = 0; at < changed.length; at += 3) {
       const side = changed[at + 1] as number;
-      visit(side >>> 1, isSale(side), changed[at + 2] as number);
+      visit(side >>> 1, isSellSide(side), changed[at + 2] as number);
     }
   }
 
@@ -164,7 +164,7 @@ export class OrderBook {
 
   #findBest(side: number): void {
     const root = this.#roots[side] as number;
-    this.#best[side] = isSale(side) ? this.#trees.lowest(root) : this.#trees.highest(root);
+    this.#best[side] = isSellSide(side) ? this.#trees.lowest(root) : this.#trees.highest(root);
   }
 
   #levelAt(market: number, isSell: boolean, price: number): Level {
@@ -215,4 +215,4 @@ export class OrderBook {
 }
 
 const sideOf = (market: number, isSell: boolean): number => 2 * market + (isSell ? 1 : 0);
-const isSale = (side: number): boolean => side % 2 === 1;
+const isSellSide = (side: number): boolean => side % 2 === 1;

@@ -25,7 +25,7 @@ export interface NewOrder {
   readonly price: number;
   readonly size: number;
   readonly tillMs: number;
-  /** STATUS.entering or STATUS.taking. */
+  /** STATUS.newMaker or STATUS.newTaker. */
   readonly status: number;
 }
 
@@ -63,7 +63,7 @@ export class OrderStore {
     return this.records.find(this.#key);
   }
 
-  /** Accepts an order and reserves what it needs. */
+  /** Accepts an order and reserves its funds. */
   add(order: NewOrder): number {
     const { subaccount, id, market, flags, price, size } = order;
     this.#key[ORDER.subaccount] = subaccount;
@@ -80,25 +80,28 @@ export class OrderStore {
     writeInteger(words, at + ORDER.tillMs, order.tillMs);
     this.lists.link(slot);
     if (order.base === 0) this.#resize(slot, 0, size);
-    else this.#reserve(slot, this.need(market, flags, price, size));
+    else this.#reserve(slot, this.reserveFor(market, flags, price, size));
     return slot;
   }
 
-  /** Changes an order's price and size. `more` is the number of scaled base units to reserve in addition, and may be negative. */
-  replace(slot: number, { price, size, more }: { readonly price: number; readonly size: number; readonly more: number }): void {
+  /** Changes an order's price and size. `reserveChange` is in scaled base units, and may be negative. */
+  replace(
+    slot: number,
+    { price, size, reserveChange }: { readonly price: number; readonly size: number; readonly reserveChange: number },
+  ): void {
     const words = this.records.prepare(slot);
     const at = recordOffset(slot);
     const sizeBefore = words[at + ORDER.size] as number;
     words[at + ORDER.price] = price;
     words[at + ORDER.size] = size;
     if (words[at + ORDER.base] === 0) this.#resize(slot, sizeBefore, size);
-    else this.#reserve(slot, more);
+    else this.#reserve(slot, reserveChange);
   }
 
   /** Ends an order and releases its reserved funds. */
   end(slot: number, reason: number): void {
     if (this.records.get(slot, ORDER.base) === 0) this.#resize(slot, this.records.get(slot, ORDER.size), 0);
-    else this.#reserve(slot, -this.needOf(slot));
+    else this.#reserve(slot, -this.reserveOf(slot));
     this.lists.unlink(slot);
     this.records.set(slot, ORDER.reason, reason);
     this.records.end(slot);
@@ -106,20 +109,25 @@ export class OrderStore {
 
   /** Scaled base units that an order may have to pay: of the base asset for a sale, otherwise of the quote asset, the highest fee
    *  included. */
-  need(market: number, flags: number, price: number, size: number): number {
+  reserveFor(market: number, flags: number, price: number, size: number): number {
     if (size === 0) return 0;
     const { table } = this.#markets;
     if (table.word(market, MARKET.clearing) !== 0) return 0;
     if ((flags & ORDER_OPTIONS.sell) !== 0) return size * table.integer(market, MARKET.lot);
-    const value = price * size * table.integer(market, MARKET.tickValue);
-    return value + mulDivCeil(value, this.#feePpmMax, PPM);
+    const notional = price * size * table.integer(market, MARKET.tickValue);
+    return notional + mulDivCeil(notional, this.#feePpmMax, PPM);
   }
 
-  needOf(slot: number): number {
+  reserveOf(slot: number): number {
     const words = this.records.table.words(slot);
     const at = recordOffset(slot);
     const { market, flags, price, size } = ORDER;
-    return this.need(words[at + market] as number, words[at + flags] as number, words[at + price] as number, words[at + size] as number);
+    return this.reserveFor(
+      words[at + market] as number,
+      words[at + flags] as number,
+      words[at + price] as number,
+      words[at + size] as number,
+    );
   }
 
   /** Slot of the holding that the order pays from. */

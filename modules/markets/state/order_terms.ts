@@ -9,6 +9,7 @@ import { GRAINS_MAX } from "../limits.ts";
 import { MARKET, MARKET_ASSET, ORDER, ORDER_FLAG_QUOTE, SUBACCOUNT } from "./market_layout.ts";
 import { isInAuction } from "./market_mode.ts";
 import type { MarketsState } from "./markets_state.ts";
+import type { NewOrder } from "./order_store.ts";
 import { Band } from "./reference.ts";
 import { type Clearing, ORDER_FLAGS } from "./service.ts";
 
@@ -27,17 +28,17 @@ export class OrderTerms {
   quote = 0;
   clearing: Clearing | undefined;
   isInAuction = false;
-  /** X120 */
+  /** Whether the fill listener has paused the subaccount, and whether it demands sealed takers (X120). */
   isPaused = false;
   isSealedOnly = false;
   readonly #state: MarketsState;
   readonly #band = new Band();
   readonly #assetKey = new Uint32Array(MARKET_ASSET.keyWords);
-  /** The least and the greatest value of a new order, in scaled base units. */
-  #valueMin = 0;
-  #valueMax = Number.POSITIVE_INFINITY;
-  #bid = 0;
-  #ask = 0;
+  /** The minimum and the maximum notional of a new order, in scaled base units. */
+  #notionalMin = 0;
+  #notionalMax = Number.POSITIVE_INFINITY;
+  #previousBid = 0;
+  #previousAsk = 0;
 
   constructor(state: MarketsState) {
     this.#state = state;
@@ -57,16 +58,39 @@ export class OrderTerms {
     this.clearing = this.#state.clearingOf(market);
     this.base = this.clearing === undefined ? holdings.find(subaccount, markets.get(market, MARKET.base)) : 0;
     this.quote = this.clearing === undefined ? holdings.find(subaccount, quote) : 0;
-    this.#valueMin = parameters.orderUnitsMin * unit;
-    this.#ask = book.best(market, true);
+    this.#notionalMin = parameters.orderUnitsMin * unit;
+    this.#previousAsk = book.best(market, true);
     if (version === 1) return;
-    this.#bid = book.best(market, false);
-    this.#valueMax = subaccounts.getInteger(subaccount, SUBACCOUNT.orderUnitsMax) * unit || Number.POSITIVE_INFINITY;
+    this.#previousBid = book.best(market, false);
+    this.#notionalMax = subaccounts.getInteger(subaccount, SUBACCOUNT.orderUnitsMax) * unit || Number.POSITIVE_INFINITY;
     this.isInAuction = isInAuction(this.#state, market);
     this.#band.load(this.#state, market, timeMs);
     if (this.#state.listener === undefined) return;
     this.isPaused = subaccounts.getInteger(subaccount, SUBACCOUNT.pausedTillMs) > timeMs;
     this.isSealedOnly = 1_000 * subaccounts.get(subaccount, SUBACCOUNT.sealedTillSecond) > timeMs;
+  }
+
+  /** X11, X73: checks that there is capacity for `more` orders and the holdings that they may need. */
+  validateCapacity(more: number, needsCapacity: boolean): number {
+    const { orders, holdings, limits } = this.#state;
+    if (more === 0) return ok;
+    if (orders.lists.countOf(this.subaccount) + more > limits.subaccountOrdersMax) return CODES.tooManyOrders;
+    const hasCapacity =
+      (!needsCapacity || orders.records.count + more <= limits.ordersMax) && holdings.records.count + 2 <= limits.holdingsMax;
+    return hasCapacity ? ok : CODES.noRoom;
+  }
+
+  /** Stores an accepted order, opens the holdings that it needs, and returns its slot. */
+  addOrder(order: Omit<NewOrder, "subaccount" | "market" | "base" | "quote">): number {
+    const { holdings, orders, markets } = this.#state;
+    const isSpot = this.clearing === undefined;
+    if (isSpot && this.base === 0) this.base = holdings.open(this.subaccount, markets.get(this.market, MARKET.base));
+    if (isSpot && this.quote === 0) this.quote = holdings.open(this.subaccount, markets.get(this.market, MARKET.quote));
+    const { subaccount, market, base, quote } = this;
+    const { id, flags, price, size, tillMs, status } = order;
+    const slot = orders.add({ subaccount, market, base, quote, id, flags, price, size, tillMs, status });
+    this.noteReferences(slot, flags);
+    return slot;
   }
 
   /** X120: writes the references into the record of an order that is being accepted. */
@@ -75,42 +99,44 @@ export class OrderTerms {
     const { reference } = this.#band;
     const words = this.#state.orders.records.prepare(order);
     const at = recordOffset(order);
-    const nearer = (flags & ORDER_OPTIONS.sell) !== 0 ? Math.min(reference, this.#ask || reference) : Math.max(reference, this.#bid);
+    const nearer =
+      (flags & ORDER_OPTIONS.sell) !== 0 ? Math.min(reference, this.#previousAsk || reference) : Math.max(reference, this.#previousBid);
     words[at + ORDER.reference] = reference;
     words[at + ORDER.bookReference] = reference === 0 || this.clearing !== undefined || this.isInAuction ? reference : nearer;
   }
 
   /** X77: the limit with which an order is accepted. */
-  cut(flags: number, price: number): number {
-    return this.#state.version === 1 ? price : this.#band.cut((flags & ORDER_OPTIONS.sell) !== 0, price);
+  clamp(flags: number, price: number): number {
+    return this.#state.version === 1 ? price : this.#band.clamp((flags & ORDER_OPTIONS.sell) !== 0, price);
   }
 
   /** X11, X73: an order far above the market is not valued at its own price, at which it would not trade. */
   isTooSmall(flags: number, price: number, size: number): boolean {
-    return (flags & ORDER_FLAGS.reduceOnly) === 0 && this.isBelowLeast(this.#counted(flags, price), size);
+    return (flags & ORDER_FLAGS.reduceOnly) === 0 && this.isBelowMinimumNotional(this.#valuationPrice(flags, price), size);
   }
 
-  isBelowLeast(price: number, size: number): boolean {
-    return price * size * this.tickValue < this.#valueMin;
+  isBelowMinimumNotional(price: number, size: number): boolean {
+    return price * size * this.tickValue < this.#notionalMin;
   }
 
   /** X2, X54: checks the upper bounds. A product that is inexact in a double is far beyond them. */
   validateBounds(flags: number, price: number, size: number): number {
-    const grains = this.clearing === undefined ? this.#state.orders.need(this.market, flags, price, size) : price * size * this.tickValue;
+    const grains =
+      this.clearing === undefined ? this.#state.orders.reserveFor(this.market, flags, price, size) : price * size * this.tickValue;
     if (grains >= GRAINS_MAX) return CODES.orderTooLarge;
-    const likely = (flags & ORDER_OPTIONS.sell) !== 0 ? Math.max(price, this.#bid) : price;
-    return likely * size * this.tickValue > this.#valueMax ? CODES.orderAboveLimit : ok;
+    const likely = (flags & ORDER_OPTIONS.sell) !== 0 ? Math.max(price, this.#previousBid) : price;
+    return likely * size * this.tickValue > this.#notionalMax ? CODES.orderAboveLimit : ok;
   }
 
-  /** The best bid never lowers the price, because a cheap low bid would then block sellers. Nor does the ask of an auction, which may
-   *  lie far below every bid. */
-  #counted(flags: number, price: number): number {
+  /** X73: the price at which an order is valued against the minimum notional. The best bid never lowers it, because a cheap low bid
+   *  would then block sellers. Nor does the ask of an auction, which may lie far below every bid. */
+  #valuationPrice(flags: number, price: number): number {
     const isSell = (flags & ORDER_OPTIONS.sell) !== 0;
-    const ask = this.#ask;
+    const ask = this.#previousAsk;
     if (this.#state.version === 1) return isSell && ask !== 0 ? Math.min(price, ask) : price;
-    let counted = price;
-    if (!this.isInAuction && isSell && (flags & MAKES) === 0) counted = Math.max(counted, this.#bid);
-    if (!this.isInAuction && ask !== 0) counted = Math.min(counted, ask);
-    return this.#band.reference === 0 ? counted : Math.min(counted, this.#band.high);
+    let valued = price;
+    if (!this.isInAuction && isSell && (flags & MAKES) === 0) valued = Math.max(valued, this.#previousBid);
+    if (!this.isInAuction && ask !== 0) valued = Math.min(valued, ask);
+    return this.#band.reference === 0 ? valued : Math.min(valued, this.#band.high);
   }
 }

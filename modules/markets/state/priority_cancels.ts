@@ -38,26 +38,26 @@ export class PriorityCancels {
     const { subaccount } = party;
     const { operationCount } = this.#reader;
     // Anybody can ask without a signature, so a whole transaction costs at most one pass over a subaccount's orders.
-    const looksMax = this.#state.limits.subaccountOrdersMax / operationCount;
+    const scansMax = this.#state.limits.subaccountOrdersMax / operationCount;
     const others = operationCount <= ROUTED_OPERATIONS_MAX ? this.#state.others : undefined;
-    if (!endsOrder(this.#state, { words: this.#words, at, subaccount, looksMax }) && others?.wouldCancel(subaccount, at, looksMax) !== true)
+    if (!endsOrder(this.#state, { words: this.#words, at, subaccount, scansMax }) && others?.wouldCancel(subaccount, at, scansMax) !== true)
       return undefined;
     const named = kind === KINDS.cancel ? readInteger(this.#words, at + FIELD.last) : `${market}/${this.#words[at + FIELD.options]}`;
     return { key: `${subaccount}/${named}` };
   }
 }
 
-/** Whether the `cancel` or `cancelAll` at word `at` would end an order of this state. The latter looks at `looksMax` orders at most. */
+/** Whether the `cancel` or `cancelAll` at word `at` would end an order of this state. The latter scans `scansMax` orders at most. */
 export function endsOrder(
   state: MarketsState,
   {
     words,
     at,
     subaccount,
-    looksMax,
-  }: { readonly words: Uint32Array; readonly at: number; readonly subaccount: number; readonly looksMax: number },
+    scansMax,
+  }: { readonly words: Uint32Array; readonly at: number; readonly subaccount: number; readonly scansMax: number },
 ): boolean {
-  const { orders, marks } = state;
+  const { orders, massCancels } = state;
   const market = words[at + FIELD.subject] as number;
   if (((words[at] as number) & 0xff) === KINDS.cancel) {
     const id = readInteger(words, at + FIELD.last);
@@ -69,9 +69,9 @@ export function endsOrder(
   }
   const sides = words[at + FIELD.options] as number;
   if (sides > CANCEL_SIDES.both) return false;
-  let looksLeft = looksMax;
-  for (let slot = orders.lists.firstOf(subaccount); slot !== 0 && looksLeft-- > 0; slot = orders.lists.next(slot)) {
-    if (marks.isMeant(slot, { market, sides })) return true;
+  let scansLeft = scansMax;
+  for (let slot = orders.lists.firstOf(subaccount); slot !== 0 && scansLeft-- > 0; slot = orders.lists.next(slot)) {
+    if (massCancels.isInScope(slot, { market, sides })) return true;
   }
   return false;
 }

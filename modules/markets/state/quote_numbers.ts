@@ -2,9 +2,14 @@
  *  holdings, under keys that no holding has. */
 
 import type { RecordStore } from "../../../ledger/tables/record_store.ts";
-import { HOLDING, QUOTE_NUMBER, QUOTE_NUMBER_TAG, SUBACCOUNT } from "./market_layout.ts";
+import { HOLDING, QUOTE_NUMBER, STATUS, SUBACCOUNT } from "./market_layout.ts";
 
 const AHEAD_MS = 10_000;
+const QUOTE_NUMBER_TAG = 2 ** 31;
+
+/** Whether this slot of the table of holdings has a holding, and is neither free nor a quote number. */
+export const isHolding = (records: RecordStore, slot: number): boolean =>
+  records.get(slot, HOLDING.status) === STATUS.open && records.get(slot, HOLDING.subaccount) < QUOTE_NUMBER_TAG;
 
 /** The highest number that a block of this time accepts. */
 export const quoteNumberMax = (timeMs: number): number => (timeMs + AHEAD_MS) * 1_000;
@@ -26,18 +31,18 @@ export class QuoteNumbers {
     return this.#records.find(this.#key);
   }
 
-  /** The least number that a quote needs. `slot` is what `find` returned. */
-  least(subaccount: number, slot: number): number {
+  /** The minimum number that a quote needs. `slot` is what `find` returned. */
+  minimum(subaccount: number, slot: number): number {
     const own = slot === 0 ? 0 : this.#records.getInteger(slot, QUOTE_NUMBER.number);
     return Math.max(own, this.#subaccounts.getInteger(subaccount, SUBACCOUNT.quoteNumber));
   }
 
   /** The highest number of a subaccount in any market. */
   highest(subaccount: number): number {
-    let highest = this.least(subaccount, 0);
+    let highest = this.minimum(subaccount, 0);
     const first = this.#subaccounts.get(subaccount, SUBACCOUNT.quoteNumbers);
     for (let slot = first; slot !== 0; slot = this.#records.get(slot, QUOTE_NUMBER.next))
-      highest = Math.max(highest, this.least(subaccount, slot));
+      highest = Math.max(highest, this.minimum(subaccount, slot));
     return highest;
   }
 

@@ -20,7 +20,7 @@ export class Band {
   low = 1;
   high = PRICE_MAX - 1;
 
-  /** For a spot market it reads the best prices. The band that cuts limits needs them as they were before the block. */
+  /** For a spot market it reads the best prices. The band that clamps limits needs them as they were before the block. */
   load(state: MarketsState, market: number, timeMs: number): void {
     const { markets, book } = state;
     const clearing = state.clearingOf(market);
@@ -42,7 +42,7 @@ export class Band {
     if (ask !== 0) this.high = Math.min(PRICE_MAX - 1, ask + widthOf(ask, bandPpm));
   }
 
-  cut(isSell: boolean, limit: number): number {
+  clamp(isSell: boolean, limit: number): number {
     return isSell ? Math.max(limit, this.low) : Math.min(limit, this.high);
   }
 

@@ -31,7 +31,7 @@ export function noteReplaced(
   order: number,
   { before, timeMs, replaced }: { readonly before: Offered; readonly timeMs: number; readonly replaced: NodeList },
 ): void {
-  const isQuote = records.get(order, ORDER.status) === STATUS.entering;
+  const isQuote = records.get(order, ORDER.status) === STATUS.newMaker;
   if (!isQuote && records.get(order, ORDER.reason) !== GONE_REASONS.cancelled) return;
   const { price, size } = records.getInteger(order, ORDER.restedMs) < startOfSecond(timeMs) ? before : inheritedOf(records, order, before);
   // A quote keeps its record.
@@ -44,26 +44,27 @@ export function noteReplaced(
 
 /** Pairs the orders beyond the reference price, for each subaccount and side: the best new one with the best old one, and so on. Call it
  *  before the takers of the block, so that none of them finds a gap between the two. */
-export function passOnRest(
+export function inheritOffers(
   records: RecordStore,
-  { replaced, entering, reference }: { readonly replaced: NodeList; readonly entering: NodeList; readonly reference: number },
+  { replaced, makers, reference }: { readonly replaced: NodeList; readonly makers: NodeList; readonly reference: number },
 ): void {
   const add = (list: Ranked[], order: number, price: number, size: number): void => {
-    const isSell = isSale(records, order);
+    const isSell = isSellOrder(records, order);
     if (isSell ? price < reference : price > reference)
       list.push({ order, price, size, side: 2 * records.get(order, ORDER.subaccount) + Number(isSell) });
   };
-  const [olds, update]: [Ranked[], Ranked[]] = [[], []];
+  const oldOffers: Ranked[] = [];
+  const newOffers: Ranked[] = [];
   const { items, count } = replaced;
-  for (let at = 0; at < count; at += 3) add(olds, items[at] as number, items[at + 1] as number, items[at + 2] as number);
-  if (olds.length === 0) return;
-  for (const order of entering.items.subarray(0, entering.count))
-    add(update, order, records.get(order, ORDER.price), records.get(order, ORDER.size));
-  olds.sort(bestFirst);
+  for (let at = 0; at < count; at += 3) add(oldOffers, items[at] as number, items[at + 1] as number, items[at + 2] as number);
+  if (oldOffers.length === 0) return;
+  for (const order of makers.items.subarray(0, makers.count))
+    add(newOffers, order, records.get(order, ORDER.price), records.get(order, ORDER.size));
+  oldOffers.sort(bestFirst);
   let next = 0;
-  for (const { order, side } of update.sort(bestFirst)) {
-    while ((olds[next]?.side ?? side) < side) next++;
-    if (olds[next]?.side === side) inherit(records, order, olds[next++] as Ranked);
+  for (const { order, side } of newOffers.sort(bestFirst)) {
+    while ((oldOffers[next]?.side ?? side) < side) next++;
+    if (oldOffers[next]?.side === side) inherit(records, order, oldOffers[next++] as Ranked);
   }
 }
 
@@ -73,7 +74,7 @@ const bestFirst = (left: Ranked, right: Ranked): number =>
 /** The worse price and the smaller size of `own` and of what the order has inherited. */
 function inheritedOf(records: RecordStore, order: number, own: Offered): Offered {
   const size = Math.min(own.size, records.get(order, ORDER.inheritedSize));
-  const worse = isSale(records, order) ? Math.max : Math.min;
+  const worse = isSellOrder(records, order) ? Math.max : Math.min;
   return size === 0 ? NOTHING : { price: worse(own.price, records.get(order, ORDER.inheritedPrice)), size };
 }
 
@@ -82,6 +83,6 @@ function inherit(records: RecordStore, order: number, { price, size }: Offered):
   records.set(order, ORDER.inheritedSize, size);
 }
 
-const isSale = (records: RecordStore, order: number): boolean => (records.get(order, ORDER.flags) & ORDER_FLAGS.sell) !== 0;
+const isSellOrder = (records: RecordStore, order: number): boolean => (records.get(order, ORDER.flags) & ORDER_FLAGS.sell) !== 0;
 
 const startOfSecond = (timeMs: number): number => timeMs - (timeMs % SECOND_MS);

@@ -18,18 +18,18 @@ interface Step {
 }
 
 /** Why a resting order is cancelled instead of trading (X18, X26, X76); undefined: it may trade. */
-export function whyDead({ orders, subaccounts, marks }: MarketsState, resting: number, step: Step): number | undefined {
-  if (marks.isMarked(resting)) return GONE_REASONS.cancelled;
+export function whyIneligible({ orders, subaccounts, massCancels }: MarketsState, resting: number, step: Step): number | undefined {
+  if (massCancels.isCancelDeferred(resting)) return GONE_REASONS.cancelled;
   const tillMs = orders.records.getInteger(resting, ORDER.tillMs);
   if (tillMs !== 0 && tillMs <= step.timeMs) return GONE_REASONS.time;
   const subaccount = orders.records.get(resting, ORDER.subaccount);
   const isPaused = step.listener.isOn && subaccounts.getInteger(subaccount, SUBACCOUNT.pausedTillMs) > step.timeMs;
   if (isPaused && (orders.records.get(resting, ORDER.flags) & SURVIVES_PAUSE) === 0) return GONE_REASONS.paused;
-  const isSilent = isSwitchDue(deadlineOf(subaccounts, subaccount), step);
-  return isSilent && (orders.records.get(resting, ORDER.flags) & ORDER_FLAGS.forced) === 0 ? GONE_REASONS.silence : undefined;
+  const isSwitchFired = isSwitchDue(deadlineOf(subaccounts, subaccount), step);
+  return isSwitchFired && (orders.records.get(resting, ORDER.flags) & ORDER_FLAGS.forced) === 0 ? GONE_REASONS.silence : undefined;
 }
 
-/** A side of a contract market in the order in which it trades. The listener only hears questions, so its step needs no end. */
+/** A side of a contract market in the order in which it trades. The listener is only asked, so its step needs no end. */
 export function* restingOrdersOf(
   state: MarketsState,
   declared: DeclaredModules,
@@ -51,7 +51,7 @@ export function* restingOrdersOf(
     size: records.get(order, ORDER.size),
     rested: restedOf(records, order, step.timeMs),
     // The book keeps an order that has ended in this block until the markets trade.
-    isDead: records.get(order, ORDER.status) !== STATUS.open || whyDead(state, order, step) !== undefined,
+    isDead: records.get(order, ORDER.status) !== STATUS.open || whyIneligible(state, order, step) !== undefined,
     isAllowed: (size) => listener.allowsOrder(records.table, order, { price, size }),
   });
   for (let price = book.best(market, isSell); price !== 0; price = book.worse(market, isSell, price)) {

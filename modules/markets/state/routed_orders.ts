@@ -42,8 +42,8 @@ export function admitRouted({ state, party, orders, words }: RoutingParts, at: n
   const { quoteNumbers, holdings, limits } = state;
   if (number > quoteNumberMax(nowMs)) return CODES.quoteNumberAhead;
   const record = quoteNumbers.find(subaccount, market);
-  const least = quoteNumbers.least(subaccount, record);
-  if (number <= least) return number === least ? ok : CODES.quoteTooOld;
+  const minimum = quoteNumbers.minimum(subaccount, record);
+  if (number <= minimum) return number === minimum ? ok : CODES.quoteTooOld;
   if (record === 0 && holdings.records.count >= limits.holdingsMax) return CODES.noRoom;
   quoteNumbers.set(record === 0 ? quoteNumbers.add(subaccount) : record, number);
   return ok;

@@ -23,7 +23,7 @@ export function marketTablesOf(limits: MarketLimits, figures: CostFigures): read
     { name: "subaccounts", rowsMax: limits.subaccountsMax, rule: { deposit: true } },
     // X134: the first 64th is free, and the second half costs far more.
     { name: "holdings", rowsMax: limits.holdingsMax, rule: stakeOf(figures.recordDeposit, figures) },
-    // X11: the least value of an order is at least a dollar.
+    // X11: the minimum notional is at least a dollar.
     { name: "orders", rowsMax: limits.ordersMax, rule: { stake: 1 } },
     { name: "agents", rowsMax: LEDGER_LIMITS.sendersMax, rule: { follows: "ledger.senders" } },
   ];

@@ -17,7 +17,7 @@ export function addSent(step: MarketStep, sent: Sent): number {
   const { market, band } = step;
   const { orders } = step.state;
   const { subaccount } = sent;
-  const price = band.cut((sent.flags & ORDER_OPTIONS.sell) !== 0, sent.limit);
+  const price = band.clamp((sent.flags & ORDER_OPTIONS.sell) !== 0, sent.limit);
   const rests = (sent.flags & SEND_TO_REST) !== 0 && mayRest(step, sent, price);
   const flags = (sent.flags & ~SEND_TO_REST) | (rests ? 0 : ORDER_OPTIONS.immediateOrCancel);
   const id = SENT_ORDER_ID_FIRST + sent.id;
@@ -29,7 +29,7 @@ export function addSent(step: MarketStep, sent: Sent): number {
     if (orders.records.get(earlier, ORDER.flags) === flags) size = Math.min(size + step.sizeOf(earlier), 2 ** 32 - 1);
     step.cancel(earlier, GONE_REASONS.cancelled);
   }
-  const order = orders.add({ subaccount, market, base: 0, quote: 0, id, flags, price, size, tillMs: 0, status: STATUS.taking });
+  const order = orders.add({ subaccount, market, base: 0, quote: 0, id, flags, price, size, tillMs: 0, status: STATUS.newTaker });
   if (step.listener.isOn && (flags & ORDER_FLAGS.forced) === 0)
     for (const word of [ORDER.reference, ORDER.bookReference]) orders.records.set(order, word, band.reference);
   return order;
@@ -39,9 +39,9 @@ export function addSent(step: MarketStep, sent: Sent): number {
 function mayRest(step: MarketStep, { subaccount, flags, size }: Sent, price: number): boolean {
   const { orders, subaccounts, markets, limits } = step.state;
   if (orders.lists.countOf(subaccount) >= limits.subaccountOrdersMax || orders.records.count >= limits.ordersMax) return false;
-  // X76: a deferred cancel would mean this order too.
-  if (subaccounts.get(subaccount, SUBACCOUNT.markedSides) !== 0 || isSwitchDue(deadlineOf(subaccounts, subaccount), step)) return false;
+  // X76: a deferred cancel would cover this order too.
+  if (subaccounts.get(subaccount, SUBACCOUNT.deferredSides) !== 0 || isSwitchDue(deadlineOf(subaccounts, subaccount), step)) return false;
   if (price * size * markets.getInteger(step.market, MARKET.tickValue) >= GRAINS_MAX) return false;
   if ((flags & ORDER_FLAGS.reduceOnly) !== 0) return true;
-  return subaccounts.getInteger(subaccount, SUBACCOUNT.pausedTillMs) <= step.timeMs && !step.isBelowLeast(price, size);
+  return subaccounts.getInteger(subaccount, SUBACCOUNT.pausedTillMs) <= step.timeMs && !step.isBelowMinimumNotional(price, size);
 }

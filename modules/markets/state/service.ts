@@ -24,7 +24,7 @@ export interface Trade {
   readonly market: number;
   readonly price: number;
   readonly size: number;
-  /** One of EVENT_TAKERS: 1 the buyer takes, 2 the seller, 3 both (the middle). Any other value is an auction. */
+  /** One of EVENT_TAKERS: 1 the buyer takes, 2 the seller, 3 both (the midpoint). Any other value is an auction. */
   readonly taker: number;
   readonly buyer: number;
   readonly buyerFlags: number;
@@ -63,8 +63,8 @@ export interface RestingOrder extends Offered {
 }
 
 /** Sends an `immediateOrCancel` order and returns the lots that it traded. In an auction it joins the others, and the result is 0. `flags`
- *  may have `sell` and `reduceOnly`. `id` is below 2^51, and events show SENT_ORDER_ID_FIRST + `id`. The order needs no least value and no
- *  room, and passes neither `accept` nor `reserve` nor `release`.
+ *  may have `sell` and `reduceOnly`. `id` is below 2^51, and events show SENT_ORDER_ID_FIRST + `id`. The order needs no minimum notional and no
+ *  capacity, and passes neither `accept` nor `reserve` nor `release`.
  *
  *  X236: with SEND_TO_REST, a triggered order is a `limit` order if the markets can keep one. The clearing has then made the checks of
  *  `accept` itself, and the order passes `reserve` and `release`. Its `id` is at least 2^32, so that its owner can cancel it. */
@@ -74,7 +74,7 @@ export type SendOrder = (subaccount: number, flags: number, limit: number, size:
  *  that was accepted, the lots of `reserve` equal those of `fill` and `release` together once it has ended. */
 export interface Clearing {
   /** How many of these lots may be accepted, or minus a code of MARKET_CODES that refuses the operation. It must not write. `replaced` is
-   *  the open size of the quote's side that this one replaces, which is still reserved. A quote and a reduce-only order are cut to the
+   *  the open size of the quote's side that this one replaces, which is still reserved. A quote and a reduce-only order are reduced to the
    *  result. Any other order is refused with `freeTooLow` unless all of it is accepted. */
   accept(subaccount: number, market: number, flags: number, price: number, size: number, replaced: number): number;
   /** An order was accepted, or has grown. `isNew`: it had no open lots before. It must not fail. */
@@ -86,7 +86,7 @@ export interface Clearing {
   /** Books the trade and its fees. The markets move no money in a contract market. */
   fill(trade: Trade): void;
   /** Before an auction finds its price: how many of these lots could trade at `price`. `size` includes the subaccount's better orders on
-   *  that side. An order is cancelled unless all are covered; a reduce-only one is cut, or gets a tighter limit. It must not write. */
+   *  that side. An order is cancelled unless all are covered; a reduce-only one is reduced, or gets a tighter limit. It must not write. */
   covered(subaccount: number, market: number, flags: number, price: number, size: number): number;
   /** X144: how many times as long `covered` takes for this subaccount as for an ordinary one, up to 17. Without it, 1. */
   weightOf?(subaccount: number): number;
@@ -99,7 +99,7 @@ export interface Clearing {
   isTrading(market: number): boolean;
   /** Runs once in a block, after the transactions and before any market trades. It may still end orders and set states. */
   beforeTrading(): void;
-  /** Run in every block in which the market trades: after the new makers, and between the sealed and the open takers. */
+  /** Run in every block in which the market trades: after the new makers, and between the sealed and the unencrypted takers. */
   forcedOrders(market: number, send: SendOrder): void;
   triggeredOrders(market: number, send: SendOrder): void;
   /** Runs at the end of the market's step. False, like a throw in any call of the step, takes the step back and halts the market (X47). */
@@ -288,7 +288,7 @@ export interface MarketsService {
   findSubaccount(owner: Uint32Array, at: number, number: number): number;
   subaccountOf(owner: AccountId, number: number): number;
   subaccountAt(subaccount: number): SubaccountId | undefined;
-  /** Opens a subaccount of the caller's own account unless it is open, without a fee, and claims it. Returns its slot; 0: there is no room. */
+  /** Opens a subaccount of the caller's own account unless it is open, without a fee, and claims it. Returns its slot; 0: there is no capacity. */
   openOwnSubaccount(number: number): number;
   /** X10: the subaccount on which this sender may act with `right` (one of AGENT_RIGHTS), as its owner or as an agent; or minus
    *  `subaccountNotFound` or `noRight` of MARKET_CODES. `market` may be ALL_MARKETS. */
@@ -300,9 +300,9 @@ export interface MarketsService {
   unclaim(subaccount: number): boolean;
 
   openOrderCount(subaccount: number): number;
-  /** X54: the owner's limit on the value of one order, in units; 0: none. The markets do not apply it to orders that a clearing sends. */
+  /** X54: the owner's limit on the notional of one order, in units; 0: none. The markets do not apply it to orders that a clearing sends. */
   orderUnitsMaxOf(subaccount: number): number;
-  /** X76: ends the orders that a `cancelAll` has only marked. Call it first in an operation that open orders can make fail, or a stranger
+  /** X76: ends the orders that a deferred cancel covers. Call it first in an operation that open orders can make fail, or a stranger
    *  could defeat a cancel that is linked to it. Returns false if they stay. */
   settleCancels(subaccount: number): boolean;
   /** X132: for `accept`. Returns whether the block still covers this work. If not, the clearing charges it to the transaction. */
@@ -316,14 +316,14 @@ export interface MarketsService {
   /** X27: the volume that selects the subaccount's fee tier now. */
   volumeOf(subaccount: number, asset: number): number;
   free(subaccount: number, asset: number): number;
-  /** Moves free money from the markets' vault to the caller's account. Returns false, and moves nothing, if there is too little. */
+  /** Moves free funds from the markets' vault to the caller's account. Returns false, and moves nothing, if there is too little. */
   takeFree(subaccount: number, asset: number, grains: number): boolean;
-  /** The reverse. Returns false, and moves nothing, if the caller's account has too little or the markets have no room for it. */
+  /** The reverse. Returns false, and moves nothing, if the caller's account has too little or the markets have no capacity for it. */
   giveFree(subaccount: number, asset: number, grains: number): boolean;
 
-  /** X111: sends a forced sale in a spot market from the free money of one of the caller's own subaccounts, before the markets trade. It
+  /** X111: sends a forced sale in a spot market from the free funds of one of the caller's own subaccounts, before the markets trade. It
    *  is `immediateOrCancel`, takes among the sealed takers, and has the id SENT_ORDER_ID_FIRST + `market`. Returns false, and changes
-   *  nothing, if the markets have no room for it. */
+   *  nothing, if the markets have no capacity for it. */
   sendSale(sale: Readonly<Record<"subaccount" | "market" | "limit" | "size", number>>): boolean;
   /** The lots of that sale that are still open, because it waits for an auction. */
   openSaleSize(subaccount: number, market: number): number;

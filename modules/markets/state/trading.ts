@@ -1,30 +1,30 @@
 /** Continuous trading in one market after the last transaction of a block (X21, X23 to X26, X74, X79): new orders enter the book, sealed
- *  takers cross at the middle, and the remaining takers trade against the book. */
+ *  takers cross at the midpoint, and the remaining takers trade against the book. */
 
 import type { NodeList } from "../../../ledger/tables/hash_batch.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
 import { MARKET_STATES } from "../../../types/markets/markets.ts";
+import { bandEdgeInVersion1 } from "../earlier/band.ts";
 import { PRICE_MAX } from "../limits.ts";
-import { mulDivCeil, mulDivFloor, PPM } from "./integers.ts";
-import { MARKET, ORDER, ORDER_FLAG_CUT, ORDER_FLAG_QUOTE } from "./market_layout.ts";
+import { MARKET, ORDER, ORDER_FLAG_CLAMPED, ORDER_FLAG_QUOTE } from "./market_layout.ts";
 import { isWithin, type MarketStep } from "./market_step.ts";
-import { findMiddle, middleOf } from "./middle.ts";
-import { passOnRest } from "./replacements.ts";
+import { findMidpoint, midpointOf } from "./midpoint.ts";
+import { inheritOffers } from "./replacements.ts";
 import { addSent } from "./sent_orders.ts";
 import { ORDER_FLAGS, type SendOrder, VERDICT } from "./service.ts";
 
 export const NEVER_RESTS = ORDER_OPTIONS.immediateOrCancel | ORDER_OPTIONS.fillOrKill;
 
 /** The new orders of one market, each list in the order in which it is processed. */
-export interface MarketWork {
-  readonly entering: NodeList;
+export interface NewOrders {
+  readonly makers: NodeList;
   /** X156: what `noteReplaced` has collected. */
   readonly replaced: NodeList;
   readonly sealed: NodeList;
-  readonly open: NodeList;
-  /** X79: the middle of the book before the block; 0 if it was empty. */
-  readonly middleBefore: number;
+  readonly unencrypted: NodeList;
+  /** X79: the midpoint of the book before the block; 0 if it was empty. */
+  readonly previousMidpoint: number;
 }
 
 export class MarketTrading {
@@ -35,32 +35,32 @@ export class MarketTrading {
     this.#step = step;
   }
 
-  run({ entering, replaced, sealed, open, middleBefore }: MarketWork): void {
+  run({ makers, replaced, sealed, unencrypted, previousMidpoint }: NewOrders): void {
     const step = this.#step;
     const { clearing, market } = step;
     const state = step.state.markets.get(market, MARKET.state);
     const slidesLast = step.state.version > 1;
     if (clearing !== undefined && replaced.count > 0)
-      passOnRest(step.state.orders.records, { replaced, entering, reference: clearing.reference(market) });
-    for (let index = 0; index < entering.count; index++) {
-      const order = entering.items[index] as number;
+      inheritOffers(step.state.orders.records, { replaced, makers, reference: clearing.reference(market) });
+    for (let index = 0; index < makers.count; index++) {
+      const order = makers.items[index] as number;
       if (state === MARKET_STATES.cancelsOnly) step.drop(order, GONE_REASONS.marketClosed);
       else if (slidesLast || !this.#crosses(order)) step.rest(order);
       else this.#slide(order);
     }
     if (state === MARKET_STATES.open) {
       clearing?.forcedOrders(market, this.#sender(ORDER_FLAGS.forced));
-      this.#crossAtMid(sealed);
+      this.#crossAtMidpoint(sealed);
       this.#takeAll(sealed);
       clearing?.triggeredOrders(market, this.#sender(ORDER_FLAGS.triggered));
       step.listener.fill.isOpenTaker = true;
-      this.#takeAll(open);
+      this.#takeAll(unencrypted);
     } else {
-      for (const takers of [sealed, open]) {
+      for (const takers of [sealed, unencrypted]) {
         for (let index = 0; index < takers.count; index++) step.drop(takers.items[index] as number, GONE_REASONS.marketClosed);
       }
     }
-    if (slidesLast && step.isCrossed()) this.#uncross(entering, middleBefore);
+    if (slidesLast && step.isCrossed()) this.#uncross(makers, previousMidpoint);
   }
 
   #crosses(order: number): boolean {
@@ -81,18 +81,22 @@ export class MarketTrading {
     if ((flags & ORDER_FLAG_QUOTE) === 0 || beside === 0 || beside === PRICE_MAX) return step.drop(order, GONE_REASONS.wouldTake);
     if (step.isDust(order, beside)) return step.drop(order, GONE_REASONS.money);
     const size = step.sizeOf(order);
-    orders.replace(order, { price: beside, size, more: orders.need(step.market, flags, beside, size) - orders.needOf(order) });
+    orders.replace(order, {
+      price: beside,
+      size,
+      reserveChange: orders.reserveFor(step.market, flags, beside, size) - orders.reserveOf(order),
+    });
     step.rest(order);
   }
 
-  /** X79. An order that keeps its price returns before any order that slides to that price, so each queue stays in the order of places. */
-  #uncross(entering: NodeList, middleBefore: number): void {
+  /** X79. An order that keeps its price returns before any order that slides to that price, so each queue stays sorted by sequence number. */
+  #uncross(makers: NodeList, previousMidpoint: number): void {
     const step = this.#step;
     const { book, market } = step;
-    const crossing = [...entering.items.subarray(0, entering.count)].filter((order) => step.isResting(order) && this.#crosses(order));
-    const middle = middleBefore === 0 ? middleOf(book, market) : middleBefore;
+    const crossing = [...makers.items.subarray(0, makers.count)].filter((order) => step.isResting(order) && this.#crosses(order));
+    const midpoint = previousMidpoint === 0 ? midpointOf(book, market) : previousMidpoint;
     for (const order of crossing) book.remove(order, step.sizeOf(order));
-    const beyond = (order: number): number => (step.isSell(order) ? middle - step.priceOf(order) : step.priceOf(order) - middle);
+    const beyond = (order: number): number => (step.isSell(order) ? midpoint - step.priceOf(order) : step.priceOf(order) - midpoint);
     crossing.sort((left, right) => beyond(left) - beyond(right));
     for (const order of crossing) {
       if (this.#crosses(order)) this.#slide(order);
@@ -101,11 +105,11 @@ export class MarketTrading {
   }
 
   /** X24: crosses the sealed takers with each other. */
-  #crossAtMid(sealed: NodeList): void {
+  #crossAtMidpoint(sealed: NodeList): void {
     const step = this.#step;
-    const middle = findMiddle(step, sealed);
-    if (middle === undefined) return;
-    const { buyers, sellers } = middle;
+    const midpoint = findMidpoint(step, sealed);
+    if (midpoint === undefined) return;
+    const { buyers, sellers } = midpoint;
     // X132: one order of a large account can meet any number of small ones, which have not paid for its weight.
     const isWeighted = step.clearing !== undefined && step.state.changes.weightedMidpoint;
     for (let buying = 0, selling = 0; buying < buyers.length && selling < sellers.length; ) {
@@ -113,15 +117,15 @@ export class MarketTrading {
       const sellerAt = sellers[selling] as number;
       const buyer = sealed.items[buyerAt] as number;
       const seller = sealed.items[sellerAt] as number;
-      const needsRoom = step.state.version === 1 || (isWeighted && !step.hasFreeTrades);
+      const needsCapacity = step.state.version === 1 || (isWeighted && !step.hasFreeTrades);
       if (step.haveOneOwner(buyer, seller)) step.drop(buyerAt < sellerAt ? buyer : seller, GONE_REASONS.sameOwner);
-      else if (needsRoom && step.room.tradesLeft === 0) return;
-      else if (step.trade({ buyer, seller, price: middle.price, taker: "both" }) || isWeighted) {
-        if (needsRoom) step.room.useTrades(step.weight);
-        else if (isWeighted) step.room.freeWeight -= step.weight - 1;
+      else if (needsCapacity && step.capacity.tradesLeft === 0) return;
+      else if (step.trade({ buyer, seller, price: midpoint.price, taker: "both" }) || isWeighted) {
+        if (needsCapacity) step.capacity.useTrades(step.weight);
+        else if (isWeighted) step.capacity.freeWeight -= step.weight - 1;
       }
-      if (!step.isTaking(buyer)) buying++;
-      if (!step.isTaking(seller)) selling++;
+      if (!step.isNewTaker(buyer)) buying++;
+      if (!step.isNewTaker(seller)) selling++;
     }
   }
 
@@ -140,7 +144,7 @@ export class MarketTrading {
 
   #take(order: number): void {
     const step = this.#step;
-    if (!step.isTaking(order)) return;
+    if (!step.isNewTaker(order)) return;
     const { book, market } = step;
     const flags = step.flagsOf(order);
     const limit = step.priceOf(order);
@@ -153,28 +157,28 @@ export class MarketTrading {
     let isFree = step.state.version > 1 && !isForced;
     isFree &&= step.hasFreeTrades;
     let band = 0;
-    while (step.isTaking(order)) {
+    while (step.isNewTaker(order)) {
       const best = book.best(market, !isSell);
       if (best === 0 || !isWithin(isSell, best, limit)) return this.#restOrEnd(order);
-      if (band === 0) band = this.#bandFrom(best, isSell, limit);
+      if (band === 0) band = step.state.version > 1 ? limit : bandEdgeInVersion1(step.state, best, isSell);
       if (!isWithin(isSell, best, band)) return step.drop(order, GONE_REASONS.band);
       const resting = book.first(market, !isSell, best);
       const reason = this.#whyNoTrade(order, resting);
       if (reason !== undefined) {
-        if (!step.room.useTakersCancels(1, isForced)) return step.drop(order, GONE_REASONS.room);
+        if (!step.capacity.useTakersCancels(1, isForced)) return step.drop(order, GONE_REASONS.room);
         step.cancel(resting, reason);
         continue;
       }
-      if (!isFree && (isForced ? step.room.forcedTrades : step.room.tradesLeft) <= 0) return step.drop(order, GONE_REASONS.room);
+      if (!isFree && (isForced ? step.capacity.forcedTrades : step.capacity.tradesLeft) <= 0) return step.drop(order, GONE_REASONS.room);
       const buyer = isSell ? resting : order;
       const seller = isSell ? order : resting;
       if (!step.trade({ buyer, seller, price: best, taker: isSell ? "sell" : "buy" })) {
-        if (step.isTaking(order) && !step.room.useTakersCancels(step.weight, isForced)) return step.drop(order, GONE_REASONS.room);
+        if (step.isNewTaker(order) && !step.capacity.useTakersCancels(step.weight, isForced)) return step.drop(order, GONE_REASONS.room);
         continue;
       }
-      if (isForced) step.room.forcedTrades -= step.weight;
-      else if (isFree) step.room.freeWeight -= step.weight - 1;
-      else step.room.useTrades(step.weight);
+      if (isForced) step.capacity.forcedTrades -= step.weight;
+      else if (isFree) step.capacity.freeWeight -= step.weight - 1;
+      else step.capacity.useTrades(step.weight);
       isFree = false;
       step.endIfDust(resting);
     }
@@ -189,23 +193,23 @@ export class MarketTrading {
 
   #whyUnfilled(order: number): number {
     const step = this.#step;
-    const isStopped = (step.flagsOf(order) & ORDER_FLAG_CUT) !== 0 && step.book.best(step.market, !step.isSell(order)) !== 0;
+    const isStopped = (step.flagsOf(order) & ORDER_FLAG_CLAMPED) !== 0 && step.book.best(step.market, !step.isSell(order)) !== 0;
     return isStopped ? GONE_REASONS.band : GONE_REASONS.unfilled;
   }
 
   /** X14, X26: returns why a fillOrKill order cannot be filled completely, or undefined if it can. */
   #whyNotFilled(order: number): number | undefined {
-    const { state, room } = this.#step;
+    const { state, capacity } = this.#step;
     const { fillOrKillOrdersMax, fillOrKillOrdersMin } = state.limits;
-    const looksMax = room.vainLooks > 0 ? fillOrKillOrdersMax : fillOrKillOrdersMin;
-    const { trades, looks } = this.#tradesToFill(order, looksMax);
-    if (trades !== undefined && trades <= room.tradesLeft + (state.version > 1 ? 1 : 0) && looks - trades <= room.cancelsLeft) {
+    const scansMax = capacity.failedScansLeft > 0 ? fillOrKillOrdersMax : fillOrKillOrdersMin;
+    const { trades, scans } = this.#tradesToFill(order, scansMax);
+    if (trades !== undefined && trades <= capacity.tradesLeft + (state.version > 1 ? 1 : 0) && scans - trades <= capacity.cancelsLeft) {
       const reason = this.#step.listener.isOn ? this.#whyRefused(order) : undefined;
-      if (reason !== undefined) room.vainLooks -= looks;
+      if (reason !== undefined) capacity.failedScansLeft -= scans;
       return reason;
     }
-    room.vainLooks -= looks;
-    const isCutShort = looks === looksMax && looksMax < fillOrKillOrdersMax;
+    capacity.failedScansLeft -= scans;
+    const isCutShort = scans === scansMax && scansMax < fillOrKillOrdersMax;
     return trades !== undefined || isCutShort ? GONE_REASONS.room : this.#whyUnfilled(order);
   }
 
@@ -235,44 +239,37 @@ export class MarketTrading {
   }
 
   /** Returns how many trades would fill the order, and how many resting orders were scanned. `trades` is undefined if the first
-   *  `looksMax` orders are not enough. */
-  #tradesToFill(order: number, looksMax: number): { readonly trades: number | undefined; readonly looks: number } {
+   *  `scansMax` orders are not enough. */
+  #tradesToFill(order: number, scansMax: number): { readonly trades: number | undefined; readonly scans: number } {
     const step = this.#step;
     const { book, market } = step;
     const isSell = step.isSell(order);
     const limit = step.priceOf(order);
     let price = book.best(market, !isSell);
-    const band = this.#bandFrom(price, isSell, limit);
+    const band = step.state.version > 1 ? limit : bandEdgeInVersion1(step.state, price, isSell);
     let missing = step.sizeOf(order);
-    let looks = 0;
+    let scans = 0;
     let trades = 0;
     for (; price !== 0 && isWithin(isSell, price, limit) && isWithin(isSell, price, band); price = book.worse(market, !isSell, price)) {
       const first = book.first(market, !isSell, price);
       let resting = first;
       do {
-        if (looks === looksMax) return { trades: undefined, looks };
-        looks++;
+        if (scans === scansMax) return { trades: undefined, scans };
+        scans++;
         if (this.#whyNoTrade(order, resting) === undefined) {
           missing -= step.state.orders.records.get(resting, ORDER.size);
           trades++;
         }
-        if (missing <= 0) return { trades, looks };
+        if (missing <= 0) return { trades, scans };
         resting = book.behind(resting);
       } while (resting !== first);
     }
-    return { trades: undefined, looks };
-  }
-
-  /** X25: the worst price at which a taker may trade if `first` is the first price that it meets. X77 has cut the limit instead. */
-  #bandFrom(first: number, isSell: boolean, limit: number): number {
-    const { version, parameters } = this.#step.state;
-    if (version > 1) return limit;
-    return isSell ? mulDivCeil(first, PPM - parameters.bandPpm, PPM) : mulDivFloor(first, PPM + parameters.bandPpm, PPM);
+    return { trades: undefined, scans };
   }
 
   /** Why a resting order is cancelled instead of trading with this taker (X23); undefined: they trade. */
   #whyNoTrade(taker: number, resting: number): number | undefined {
     const step = this.#step;
-    return step.whyDead(resting) ?? (step.haveOneOwner(taker, resting) ? GONE_REASONS.sameOwner : undefined);
+    return step.whyIneligible(resting) ?? (step.haveOneOwner(taker, resting) ? GONE_REASONS.sameOwner : undefined);
   }
 }

@@ -62,7 +62,7 @@ export class VenueExecutor {
     if (quoteAsset === 0 || assets.find(Uint32Array.of(base)) === 0) return CODES.assetNotAdmitted;
     if (assets.getInteger(quoteAsset, MARKET_ASSET.unit) === 0) return CODES.assetWithoutUnit;
     if (words[at + FIELD.subject] !== markets.count + 1) return CODES.marketNumberWrong;
-    if (!hasMarketRoom(this.#state)) return CODES.noRoom;
+    if (!hasMarketCapacity(this.#state)) return CODES.noRoom;
     const market = addMarket(this.#state, { base, quote, lot, tickValue });
     assert(market === words[at + FIELD.subject], "X2: a market's number is its slot");
     return ok;
@@ -99,7 +99,7 @@ export function addAsset(ledger: KernelState, { assets }: MarketsState, { asset,
 }
 
 /** X86: a closed contract market keeps its number, and no longer counts against the limit. */
-export function hasMarketRoom({ markets, limits }: MarketsState): boolean {
+export function hasMarketCapacity({ markets, limits }: MarketsState): boolean {
   let count = markets.count;
   for (let market = 1; market <= markets.count && count >= limits.marketsMax; market++) count -= markets.get(market, MARKET.isClosed);
   return count < limits.marketsMax && markets.table.count < 2 ** MARKET_DEPTHS.markets;

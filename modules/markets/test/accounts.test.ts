@@ -105,7 +105,7 @@ t.test("X10: an agent whose rights end does not turn to its own money; it leaves
 t.test(
   "X11: limits: the least order counts for quotes too; cancelAll of everything is refused only where it may be taken back",
   async (t) => {
-    const fixture = new MarketFixture({ limits: { undoableCancelsMax: 1, subaccountOrdersMax: 3 } }).open();
+    const fixture = new MarketFixture({ limits: { blockScansMax: 1, subaccountOrdersMax: 3 } }).open();
     t.strictSame(fixture.run({ open: [[ALICE, quote(10, 9, 20, 5)]] }).codes, [["orderTooSmall"]]);
     fixture.mustRun({ open: [[ALICE, quote(90, 10, 110, 10), rests(1, "buy", 80, 10)]] });
     t.strictSame(fixture.run({ open: [[ALICE, quote(90, 10, 110, 10, { layer: 1 })]] }).codes, [["tooManyOrders"]]);

@@ -133,7 +133,7 @@ t.test("X71: one-lot orders and an owner's trades with itself crowd nobody out",
 });
 
 t.test("X71: marked orders neither set the price nor use the room", async (t) => {
-  const fixture = fixtureOf({ auctionTradesMax: 1, undoableCancelsMax: 0 });
+  const fixture = fixtureOf({ auctionTradesMax: 1, blockScansMax: 0 });
   fixture.mustRun({ open: [set({ auctionAtMs: fixture.timeMs + 25 })] });
   fixture.mustRun({
     open: [

@@ -195,7 +195,7 @@ t.test("X134: beyond the free holdings a new one costs its sender a fee, and can
 });
 
 t.test("X134, X76: where holdings have a fee, a refused order does not take back what it has settled", async (t) => {
-  const fixture = openSpot(1, { freeHoldingsMax: 9, undoableCancelsMax: 0 });
+  const fixture = openSpot(1, { freeHoldingsMax: 9, blockScansMax: 0 });
   fixture.must(["alice", sale()]);
   const { codes } = fixture.run([
     ["alice", CANCEL_ALL],

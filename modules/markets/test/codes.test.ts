@@ -168,13 +168,13 @@ const ROWS: readonly Row[] = [
   {
     code: "cancelTooCostly",
     when: "it leaves orders again and again",
-    limits: { looksMax: 2 },
+    limits: { subaccountScansMax: 2 },
     operations: [bid, ...Array<MarketOperation>(3).fill(cancelAll({ sides: "sell" }))],
   },
   {
     code: "cancelTooCostly",
     when: "too much would be taken back",
-    limits: { undoableCancelsMax: 0 },
+    limits: { blockScansMax: 0 },
     operations: [bid, linked(cancelAll()), withdraw(1)],
   },
   {

@@ -168,7 +168,7 @@ t.test("X47: a clearing's failed check or bad answer takes its own tables back t
 });
 
 t.test("X76: a cancel that only marks does not fail with a linked operation of the clearing's module", async (t) => {
-  const { send, chain, ordersOf } = open({ undoableCancelsMax: 0 });
+  const { send, chain, ordersOf } = open({ blockScansMax: 0 });
   send("alice", rests(1, "buy", 100, 5));
   const leave = encodeLongOperation(announcementOf(api, "leave", { slot: SLOTS.alice }));
   t.strictSame([chain.send("alice", leave), chain.send("alice", [linked(cancelAll()), ...leave])], ["hasOrders", "ok"]);

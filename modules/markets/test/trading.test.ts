@@ -191,7 +191,7 @@ t.test("X26: takers trade with so many orders and no more; what ends by time is 
 });
 
 t.test("X26: after too many looks in vain, a fillOrKill must find its size among fewer orders", async (t) => {
-  const fixture = new MarketFixture({ limits: { vainLooksMax: 3, fillOrKillOrdersMin: 2 } }).open();
+  const fixture = new MarketFixture({ limits: { failedScansMax: 3, fillOrKillOrdersMin: 2 } }).open();
   fixture.mustRun({ open: [[ALICE, ...[1, 2, 3, 4].map((id) => rests(id, "sell", 100, 10))]] });
   const all = (id: number, size: number): MarketOperation => order(id, "buy", 100, size, { mode: "fillOrKill" });
   const { events } = fixture.mustRun({ open: [[BOB, all(1, 41), all(2, 30), all(3, 20)]] });

@@ -299,7 +299,7 @@ t.test("X75: a closed subaccount leaves neither a number nor a record behind", a
 const withdrawAll: MarketOperation = { type: "withdraw", subaccount: 0, asset: COIN, grains: GRAINS };
 /** Alice has three asks, and Bob's transaction, which fails, uses up the block's budget for cancels. */
 function underAttack(versionFirst = 2, limits: Partial<MarketLimits> = {}) {
-  const fixture = fixtureOf({ undoableCancelsMax: 3, ...limits }, versionFirst);
+  const fixture = fixtureOf({ blockScansMax: 3, ...limits }, versionFirst);
   fixture.mustRun({
     open: [
       SECOND_MARKET,

@@ -12,7 +12,7 @@ const sampleState = (stream, market) =>
   setMarketState({ market, state: stream.pick(["open", "open", "open", "noTakers"]), ...(stream.chance(0.3) ? { batchMs: 200 } : {}) });
 
 t.test("SH3, SH5, SH10: random trades, transfers and moves keep the invariants, and a restored twin has the same roots", async (t) => {
-  const tight = { undoableCancelsMax: 4, expiriesMax: 2, subaccountOrdersMax: 10 };
+  const tight = { blockScansMax: 4, expiriesMax: 2, subaccountOrdersMax: 10 };
   for (const [seed, limits] of [
     [1, {}],
     [2, tight],

@@ -112,7 +112,7 @@ export const cancelIsDefeated: Strategy = {
   rounds({ maker, attacker, market }) {
     const { rests, takes } = ordersIn(market);
     const cancelAll = { type: "cancelAll", subaccount: 0, market: ALL_MARKETS } as const;
-    const parked = times(STRATEGY_LIMITS.undoableCancelsMax / 2, (id) => rests(10 + id, "buy", [1, 10 * UNIT]));
+    const parked = times(STRATEGY_LIMITS.blockScansMax / 2, (id) => rests(10 + id, "buy", [1, 10 * UNIT]));
     const looks = times(2, () => linked({ ...cancelAll, sides: "sell" }));
     return [
       { open: [send(maker, rests(VICTIM, "sell", [10_000, 100_000])), send(attacker, ...parked)] },

@@ -59,7 +59,7 @@ export const STRATEGY_LIMITS = {
   ordersMax: 64,
   ordersCrowded: 48,
   marketTradesMax: 8,
-  undoableCancelsMax: 16,
+  blockScansMax: 16,
   auctionTradesMax: 8,
 } as const satisfies Partial<MarketLimits>;
 

@@ -58,7 +58,7 @@ export interface MarketWorkloadOptions {
   /** The trader of `--dust`. */
   readonly duster?: FundedAccount | undefined;
   readonly auctionMs?: number | undefined;
-  /** TN38 */
+  /** Senders wait five times as long, and act on a common beat (TN38). */
   readonly isLight?: boolean | undefined;
   readonly targets: () => readonly LoadTarget[];
   readonly finalHeight: () => number;
@@ -262,7 +262,7 @@ export function createMarketWorkload(options: MarketWorkloadOptions): MarketWork
   };
 }
 
-/** X28 */
+/** All sealed orders have the same gas limit, so that it reveals nothing about them (X28). */
 const GAS_LIMIT = 3;
 
 interface Trader {

@@ -95,9 +95,9 @@ export class Exchange {
     }
     const { height, timeMs } = this.#side.block.context;
     const { revision } = this.#state;
-    // SH9: every shard goes on from the chain's highest place, so a higher place is never from an earlier block.
-    const place = readInteger(meta.words, MARKETS_META.place);
-    const common = { height, timeMs, revision, place, work: this.#work.ending, lastMs: this.#work.lastMs };
+    // SH9: every shard goes on from the chain's highest sequence number, so a higher one is never from an earlier block.
+    const sequenceNumber = readInteger(meta.words, MARKETS_META.sequenceNumber);
+    const common = { height, timeMs, revision, sequenceNumber, work: this.#work.ending, lastMs: this.#work.lastMs };
     const matching = this.#work.reserveMatching();
     for (const link of links) {
       const own = { matchingWork: matching[link.shard] as number, closed: closed[link.shard - 1] as number[] };
@@ -137,11 +137,15 @@ export class Exchange {
         if (markets.get(market, word) !== shown[index]) markets.set(market, word, shown[index] as number);
     for (const subaccount of matched.emptied) this.#queues.setFunded(shard, subaccount, { isFunded: false });
     halts.push(...matched.halts);
-    writeInteger(meta.words, MARKETS_META.place, Math.max(matched.place, readInteger(meta.words, MARKETS_META.place)));
+    writeInteger(
+      meta.words,
+      MARKETS_META.sequenceNumber,
+      Math.max(matched.sequenceNumber, readInteger(meta.words, MARKETS_META.sequenceNumber)),
+    );
     return matched;
   }
 
-  /** SH5. */
+  /** Moves a market with its orders and their reserves to another shard, or returns why it stays (SH5). */
   #move({ market, to, ordersMax }: Move, matched: readonly Matched[]): MoveOutcome {
     const { markets, book, orders, holdings } = this.#state;
     const from = markets.get(market, MARKET.away);

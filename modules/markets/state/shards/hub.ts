@@ -120,16 +120,16 @@ export class Hub implements Router, OtherShards {
     return this.queues.fundedOf(subaccount) !== 0 || this.queues.isAwaited(subaccount);
   }
 
-  wouldCancel(subaccount: number, at: number, looksMax: number): boolean {
+  wouldCancel(subaccount: number, at: number, scansMax: number): boolean {
     const slot = bytesOf(this.#reader.words.subarray(at, at + FIELD.words));
     const named = this.#reader.words[at + FIELD.subject] === ALL_MARKETS ? 0xffff : 1 << this.shardOf(at);
     const asked = named & this.queues.fundedOf(subaccount);
     return this.set.links.some(
-      (link) => ((asked >>> link.shard) & 1) === 1 && link.call("wouldCancel", { subaccount, slot, looksMax }).isSo,
+      (link) => ((asked >>> link.shard) & 1) === 1 && link.call("wouldCancel", { subaccount, slot, scansMax }).isSo,
     );
   }
 
-  /** SH4: for a transfer that the hub has checked, the free money of a source on the hub included. */
+  /** SH4: for a transfer that the hub has checked, the free funds of a source on the hub included. */
   transfer(source: number, credit: Credit & { readonly from: number }): void {
     const { from, to, subaccount, asset, grains } = credit;
     this.queues.addTransfer(credit);

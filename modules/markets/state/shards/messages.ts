@@ -35,7 +35,7 @@ export interface AssetTerms {
 export interface Queue {
   readonly height: number;
   readonly timeMs: number;
-  /** RV2. */
+  /** The chain's revision in this block (RV2). */
   readonly revision: number;
   /** X142: for ending orders. It is equal in all requests of a block, and is given once. */
   readonly work: number;
@@ -60,14 +60,14 @@ export interface Matched extends Counts {
   readonly markets: readonly (readonly number[])[];
   readonly halts: readonly MarketHalt[];
   /** The next time priority. */
-  readonly place: number;
+  readonly sequenceNumber: number;
   /** X142: below 0 if it has used more than it was given. */
   readonly workLeft: number;
 }
 
 export interface LastQueue extends Omit<Queue, "entries"> {
   readonly closed: readonly number[];
-  readonly place: number;
+  readonly sequenceNumber: number;
   /** X141, X142: the time of the block before, and more work. */
   readonly lastMs: number;
   readonly matchingWork: number;
@@ -113,7 +113,7 @@ export type ReadName = "book" | "conditions" | "openOrders" | "subaccount";
 /** What a shard does, by request. A block is any number of `run`, one `match`, perhaps `release` or `adopt`, and one `close`. */
 export interface ShardCalls {
   run(queue: Queue): undefined;
-  /** `members` are the subaccounts whose terms the block has changed, and `place` is the chain's next time priority. */
+  /** `members` are the subaccounts whose terms the block has changed, and `sequenceNumber` is the chain's next one. */
   match(last: LastQueue): Matched;
   release(request: { readonly market: number }): Handover & { readonly events: Uint8Array; readonly emptied: readonly number[] };
   adopt(request: Handover & { readonly members: Uint8Array }): { readonly events: Uint8Array; readonly ended: number };
@@ -130,14 +130,14 @@ export interface ShardCalls {
   countOrders(request: object): { readonly orders: readonly number[] };
   /** Rows of market, side (1: sell), price, size and orders. */
   changedLevels(request: object): { readonly rows: readonly number[] };
-  wouldCancel(request: { readonly subaccount: number; readonly slot: Uint8Array; readonly looksMax: number }): { readonly isSo: boolean };
+  wouldCancel(request: { readonly subaccount: number; readonly slot: Uint8Array; readonly scansMax: number }): { readonly isSo: boolean };
   /** `above` are the siblings from the shard's root up to the state root. */
   freeze(request: { readonly view: number; readonly above: Uint8Array }): undefined;
   prove(request: SubaccountId & { readonly view: number; readonly id?: number }): { readonly proof?: Uint8Array };
   snapshot(request: object): Image & { readonly pageRoots: Uint8Array };
   /** Only for a new shard. It is unusable afterwards unless the image has this root and is consistent. */
   load(request: Image & { readonly root: Uint8Array }): { readonly isSound: boolean };
-  /** E16. */
+  /** Converts stored heights to those of a successor chain (E16). */
   rebaseHeights(request: { readonly lastHeight: number }): undefined;
 }
 

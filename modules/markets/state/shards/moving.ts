@@ -22,7 +22,7 @@ export interface Side {
   hubSlotOf(slot: number): number;
 }
 
-/** Adds to a subaccount's free money and to the shard's total (MC1). Negative scaled base units subtract. Returns the slot of the
+/** Adds to a subaccount's free funds and to the shard's total (MC1). Negative scaled base units subtract. Returns the slot of the
  *  holding. */
 export function addFree(
   { assets, holdings }: MarketsState,
@@ -57,7 +57,7 @@ export function hasFunds({ holdings }: MarketsState, subaccount: number): boolea
   return false;
 }
 
-/** Takes a market's orders and their money out of the source. The caller marks the market as being elsewhere. `events` are of the orders
+/** Takes a market's orders and their funds out of the source. The caller marks the market as being elsewhere. `events` are of the orders
  *  that end here: because they were due to, or because `mustStay` holds for their subaccount (SH15). */
 export function releaseMarket(
   side: Side,
@@ -86,7 +86,7 @@ export function releaseMarket(
       continue;
     }
     const subaccount = records.get(order, ORDER.subaccount);
-    const grains = orders.needOf(order);
+    const grains = orders.reserveOf(order);
     const isSell = (records.get(order, ORDER.flags) & ORDER_OPTIONS.sell) !== 0;
     const at = count++ * RECORD_WORDS;
     copyWords(words, at, records.table.words(order), recordOffset(order), RECORD_WORDS);
@@ -131,7 +131,7 @@ export function adoptMarket(side: Side, handover: Handover): { readonly events: 
   holdings.open(state.venueSubaccount, quoteAsset);
   for (const volumes of handover.owners) {
     const subaccount = side.slotOf(volumes.subaccount);
-    endMarked(state, subaccount, log);
+    flushDeferred(state, subaccount, log);
     keepBetterVolumes(side, holdings.open(subaccount, quoteAsset), volumes);
   }
   const words = wordsOf(handover.orders);
@@ -144,7 +144,7 @@ export function adoptMarket(side: Side, handover: Handover): { readonly events: 
     const id = readInteger(words, at + ORDER.id);
     const tillMs = readInteger(words, at + ORDER.tillMs);
     const asset = (flags & ORDER_OPTIONS.sell) !== 0 ? baseAsset : quoteAsset;
-    addFree(state, subaccount, { asset, grains: orders.need(market, flags, price, size) });
+    addFree(state, subaccount, { asset, grains: orders.reserveFor(market, flags, price, size) });
     if (orders.find(subaccount, id) !== 0 || orders.lists.countOf(subaccount) >= limits.subaccountOrdersMax) {
       words[at + ORDER.subaccount] = subaccount;
       log.goneRecord(words, at, GONE_REASONS.room);
@@ -154,7 +154,7 @@ export function adoptMarket(side: Side, handover: Handover): { readonly events: 
     const base = holdings.open(subaccount, baseAsset);
     const quote = holdings.find(subaccount, quoteAsset);
     const order = orders.add({ subaccount, id, market, base, quote, flags, price, size, tillMs, status: STATUS.open });
-    orders.records.setInteger(order, ORDER.place, readInteger(words, at + ORDER.place));
+    orders.records.setInteger(order, ORDER.sequenceNumber, readInteger(words, at + ORDER.sequenceNumber));
     block.addToBook(order);
   }
   return { events: log.take(), ended };
@@ -164,28 +164,29 @@ export function adoptMarket(side: Side, handover: Handover): { readonly events: 
 function restingOrdersOf({ book, orders }: MarketsState, market: number): readonly number[] {
   const slots: number[] = [];
   for (const isSell of [false, true]) for (let slot = book.last(market, isSell); slot !== 0; slot = book.ahead(slot)) slots.push(slot);
-  const placeOf = (slot: number): number => orders.records.getInteger(slot, ORDER.place);
-  return slots.sort((left, right) => placeOf(left) - placeOf(right));
+  const sequenceNumberOf = (slot: number): number => orders.records.getInteger(slot, ORDER.sequenceNumber);
+  return slots.sort((left, right) => sequenceNumberOf(left) - sequenceNumberOf(right));
 }
 
 /** X18, X76: an order that only waits for its turn to end. The target would not know that. */
 function whyDue({ state, block }: Side, order: number): number | undefined {
-  if (state.marks.isMarked(order)) return GONE_REASONS.cancelled;
+  if (state.massCancels.isCancelDeferred(order)) return GONE_REASONS.cancelled;
   const deadline = deadlineOf(state.subaccounts, state.orders.records.get(order, ORDER.subaccount));
   return isSwitchDue(deadline, block.context) ? GONE_REASONS.silence : undefined;
 }
 
 /** X76: a mark on the target means the orders that were there, and not those that arrive. */
-function endMarked({ subaccounts, orders, marks, book }: MarketsState, subaccount: number, log: EventLog): void {
-  if (subaccounts.get(subaccount, SUBACCOUNT.markedSides) === 0) return;
-  const marked: number[] = [];
-  for (let slot = orders.lists.firstOf(subaccount); slot !== 0; slot = orders.lists.next(slot)) if (marks.isMarked(slot)) marked.push(slot);
-  for (const order of Uint32Array.from(marked).sort()) {
+function flushDeferred({ subaccounts, orders, massCancels, book }: MarketsState, subaccount: number, log: EventLog): void {
+  if (subaccounts.get(subaccount, SUBACCOUNT.deferredSides) === 0) return;
+  const cancelled: number[] = [];
+  for (let slot = orders.lists.firstOf(subaccount); slot !== 0; slot = orders.lists.next(slot))
+    if (massCancels.isCancelDeferred(slot)) cancelled.push(slot);
+  for (const order of Uint32Array.from(cancelled).sort()) {
     book.remove(order, orders.records.get(order, ORDER.size));
     log.gone(order, GONE_REASONS.cancelled);
     orders.end(order, GONE_REASONS.cancelled);
   }
-  for (const word of [SUBACCOUNT.markedMarket, SUBACCOUNT.markedSides]) subaccounts.set(subaccount, word, 0);
+  for (const word of [SUBACCOUNT.deferredMarket, SUBACCOUNT.deferredSides]) subaccounts.set(subaccount, word, 0);
 }
 
 /** X27: in each of the two periods that count, the holding keeps the larger volume. A sum would count a volume again with each move. */

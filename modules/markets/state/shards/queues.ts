@@ -12,7 +12,7 @@ import { type Credit, ENTRY, MEMBER, Rows } from "./messages.ts";
 const ACTION_ENTRY = 1;
 const ACTION_MEMBER = 2;
 const ACTION_TRANSFER = 3;
-/** In a subaccount's word `shards`, bit n says that shard n knows it, and this many bits higher that it has money there. */
+/** In a subaccount's word `shards`, bit n says that shard n knows it, and this many bits higher that it has funds there. */
 const FUNDED_SHIFT = 16;
 
 export class ShardQueues implements Undoable {
@@ -73,7 +73,7 @@ export class ShardQueues implements Undoable {
     return this.#state.subaccounts.get(subaccount, SUBACCOUNT.shards) & 0xffff;
   }
 
-  /** By bit, the shards on which it has money, and so may have orders. The venue earns fees on all. */
+  /** By bit, the shards on which it has funds, and so may have orders. The venue earns fees on all. */
   fundedOf(subaccount: number): number {
     const { subaccounts, venueSubaccount, shardCount } = this.#state;
     return subaccount === venueSubaccount ? 2 ** shardCount - 2 : subaccounts.get(subaccount, SUBACCOUNT.shards) >>> FUNDED_SHIFT;

@@ -120,9 +120,9 @@ class Shard implements ShardCalls {
     return { rows };
   }
 
-  wouldCancel({ subaccount: onHub, slot, looksMax }: Request<"wouldCancel">): Reply<"wouldCancel"> {
+  wouldCancel({ subaccount: onHub, slot, scansMax }: Request<"wouldCancel">): Reply<"wouldCancel"> {
     const subaccount = this.#books.slotOf(onHub);
-    return { isSo: subaccount !== 0 && endsOrder(this.#books.state, { words: wordsOf(slot), at: 0, subaccount, looksMax }) };
+    return { isSo: subaccount !== 0 && endsOrder(this.#books.state, { words: wordsOf(slot), at: 0, subaccount, scansMax }) };
   }
 
   freeze({ view, above }: Request<"freeze">): undefined {

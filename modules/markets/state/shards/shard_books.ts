@@ -9,11 +9,11 @@ import { EVENT, GONE_REASONS, MARKET_EVENT_TYPES } from "../../../../types/marke
 import { MARKET_OPERATION_KINDS as KINDS } from "../../../../types/markets/market_operation.ts";
 import { OPERATION_CODES } from "../../../../types/transactions/result_codes.ts";
 import { ENTRY_WORK } from "../../limits.ts";
-import { WHOLE } from "../cancel_marks.ts";
 import { isSwitchDue } from "../dead_mans_switch.ts";
 import { MarketBlock } from "../market_block.ts";
 import { FIELD, MARKET, MARKETS_META, MIRRORED_WORDS, STATUS, SUBACCOUNT } from "../market_layout.ts";
 import type { MarketsState } from "../markets_state.ts";
+import { ALL_ORDERS } from "../mass_cancels.ts";
 import { OrderExecutor } from "../order_executor.ts";
 import {
   bytesOf,
@@ -83,7 +83,14 @@ export class ShardBooks implements Side, Pick<ShardCalls, "run" | "match" | "rel
     }
   }
 
-  match({ members, closed, place, lastMs, matchingWork, ...context }: Parameters<ShardCalls["match"]>[0]): ReturnType<ShardCalls["match"]> {
+  match({
+    members,
+    closed,
+    sequenceNumber,
+    lastMs,
+    matchingWork,
+    ...context
+  }: Parameters<ShardCalls["match"]>[0]): ReturnType<ShardCalls["match"]> {
     const { state, block } = this;
     const { subaccounts, meta, markets } = state;
     this.#begin(context);
@@ -93,7 +100,7 @@ export class ShardBooks implements Side, Pick<ShardCalls, "run" | "match" | "rel
       if (subaccounts.get(slot, SUBACCOUNT.status) === STATUS.open) subaccounts.end(slot);
       this.#slots.delete(onHub);
     }
-    writeInteger(meta.words, MARKETS_META.place, place);
+    writeInteger(meta.words, MARKETS_META.sequenceNumber, sequenceNumber);
     // What its entries have brought and not used is a part of their slots, which the block keeps.
     this.#budget.balance = Math.min(this.#budget.balance, context.work) + matchingWork;
     block.reserveAuctions(lastMs, (work) => this.#budget.take(work));
@@ -109,7 +116,7 @@ export class ShardBooks implements Side, Pick<ShardCalls, "run" | "match" | "rel
       markets: changed.map((market) => [market, ...MIRRORED_WORDS.map((word) => markets.get(market, word))]),
       halts: state.halts,
       workLeft: Math.floor(this.#budget.balance),
-      place: readInteger(meta.words, MARKETS_META.place),
+      sequenceNumber: readInteger(meta.words, MARKETS_META.sequenceNumber),
       orders: state.orders.records.count,
       holdings: state.holdings.records.count,
     };
@@ -187,14 +194,14 @@ export class ShardBooks implements Side, Pick<ShardCalls, "run" | "match" | "rel
     return ok;
   }
 
-  /** SH4. */
+  /** Takes the funds of a transfer out of the source's holding on this shard (SH4). */
   #debit(words: Uint32Array): number {
-    const { holdings, marks } = this.state;
+    const { holdings, massCancels } = this.state;
     const source = this.#party.subaccount;
     const asset = words[TRANSFER.asset] as number;
     const asked = readInteger(words, TRANSFER.grains);
     const isUpTo = words[TRANSFER.isUpTo] === 1;
-    if (!marks.settle(source) && !isUpTo) return CODES.cancelTooCostly;
+    if (!massCancels.flush(source) && !isUpTo) return CODES.cancelTooCostly;
     const holding = holdings.find(source, asset);
     const grains = holding === 0 ? 0 : Math.min(asked, holdings.free(holding));
     if (grains < asked && !isUpTo) return CODES.freeTooLow;
@@ -206,15 +213,15 @@ export class ShardBooks implements Side, Pick<ShardCalls, "run" | "match" | "rel
 
   /** SH8: adds the subaccounts that are new here, and updates the terms of the others. */
   #learnMembers(members: Uint8Array): void {
-    const { subaccounts, marks } = this.state;
+    const { subaccounts, massCancels } = this.state;
     const rows = wordsOf(members);
     for (let at = 0; at < rows.length; at += MEMBER.words) {
       const onHub = rows[at + MEMBER.subaccount] as number;
       const slot = this.slotOf(onHub) || this.#join(onHub, rows.slice(at + MEMBER.key, at + MEMBER.key + SUBACCOUNT.keyWords));
       const before = subaccounts.getInteger(slot, SUBACCOUNT.cancelAfter);
       const cancelAfter = readInteger(rows, at + MEMBER.cancelAfter);
-      // X26: the hub may have had room to fire the switch when this shard had none.
-      if (isSwitchDue(before, this.block.context) && cancelAfter !== before) marks.endOrMark(slot, WHOLE, GONE_REASONS.silence);
+      // X26: the hub may have had capacity to fire the switch when this shard had none.
+      if (isSwitchDue(before, this.block.context) && cancelAfter !== before) massCancels.endOrDefer(slot, ALL_ORDERS, GONE_REASONS.silence);
       subaccounts.setInteger(slot, SUBACCOUNT.cancelAfter, cancelAfter);
       subaccounts.setInteger(slot, SUBACCOUNT.orderUnitsMax, readInteger(rows, at + MEMBER.orderUnitsMax));
       this.#orders.forget();

@@ -97,13 +97,13 @@ function transfer({ state, hub, declared, payForHoldings }: Parts, sender: Uint3
   if (target === 0) return CODES.subaccountNotFound;
   if ([source, target].some((slot) => subaccounts.get(slot, SUBACCOUNT.claimedBy) !== 0)) return CODES.noRight;
   if (from === HUB) {
-    if (!state.marks.settle(source)) return CODES.cancelTooCostly;
+    if (!state.massCancels.flush(source)) return CODES.cancelTooCostly;
     const holding = holdings.find(source, asset);
     if (holding === 0 || holdings.free(holding) < grains) return CODES.freeTooLow;
   }
   const used = to === HUB ? holdings.records.count : hub.set.linkOf(to).closed.holdings;
-  const needsRoom = to !== HUB || holdings.find(target, asset) === 0;
-  if (needsRoom && used + (hub.queues.arriving[to] as number) >= state.limits.holdingsMax) return CODES.noRoom;
+  const needsCapacity = to !== HUB || holdings.find(target, asset) === 0;
+  if (needsCapacity && used + (hub.queues.arriving[to] as number) >= state.limits.holdingsMax) return CODES.noRoom;
   const { hasHoldingFees } = state;
   if ((to === HUB ? hasHoldingFees : hub.needsHubHoldings(to)) && holdings.find(target, asset) === 0) {
     const { count } = holdings.records;

@@ -6,14 +6,14 @@ import { CONTRACT_TRADE_WORK, type MarketLimits, ORDER_END_WORK, SPOT_TRADE_WORK
 /** X140: an order in a contract takes twice as long to end. */
 const CANCEL_WORK = 2 * ORDER_END_WORK;
 
-export class Room {
+export class Capacity {
   trades = 0;
   forcedTrades = 0;
   /** The resting orders that failing fillOrKill orders may scan. */
-  vainLooks = 0;
+  failedScansLeft = 0;
   /** The resting orders that takers and auctions may cancel. */
   cancels = 0;
-  /** What trades that need no room (X71, X74) may weigh beyond 1 each. */
+  /** What trades that need no capacity (X71, X74) may weigh beyond 1 each. */
   freeWeight = 0;
   marketTrades = 0;
   /** One for each order that has arrived in the market. They are used before the block's. */
@@ -33,7 +33,7 @@ export class Room {
     this.trades = limits.tradesMax;
     this.freeWeight = hasContracts ? share(limits.tradesMax, 1 / 4, WEIGHT_WORK) : 0;
     this.forcedTrades = mayForce ? share(limits.forcedTradesMax, 1 / 4, CONTRACT_TRADE_WORK) : 0;
-    this.vainLooks = share(limits.vainLooksMax, 1, 1);
+    this.failedScansLeft = share(limits.failedScansMax, 1, 1);
     this.cancels = boundedTrading ? share(limits.endsMax, 1 / 8, CANCEL_WORK) : Number.POSITIVE_INFINITY;
   }
 
@@ -44,7 +44,7 @@ export class Room {
     this.work = Math.min(work, 2 ** 48) - this.#kept;
   }
 
-  /** X140: the block's work that this room stands for. A step has used the difference between its beginning and its end. */
+  /** X140: the block's work that this capacity stands for. A step has used the difference between its beginning and its end. */
   get allWork(): number {
     return this.work + this.#kept;
   }
@@ -81,7 +81,7 @@ export class Room {
     return true;
   }
 
-  /** For a taker. A forced order falls back on the room of forced trades, so that others cannot stop liquidations by using up the cancels. */
+  /** For a taker. A forced order falls back on the capacity of forced trades, so that others cannot stop liquidations by using up the cancels. */
   useTakersCancels(count: number, isForced: boolean): boolean {
     if (this.useCancels(count)) return true;
     if (!isForced || this.forcedTrades <= 0) return false;
@@ -89,7 +89,7 @@ export class Room {
     return true;
   }
 
-  copy(): Room {
-    return Object.assign(new Room(), this);
+  copy(): Capacity {
+    return Object.assign(new Capacity(), this);
   }
 }

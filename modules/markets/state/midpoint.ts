@@ -6,27 +6,28 @@ import { isWithin, type MarketStep } from "./market_step.ts";
 import type { OrderBook } from "./order_book.ts";
 
 /** `buyers` and `sellers` are positions in the list of sealed takers, ascending. */
-export interface Middle {
+export interface Midpoint {
   readonly price: number;
   readonly buyers: readonly number[];
   readonly sellers: readonly number[];
 }
 
-/** Undefined: there is no middle. */
-export function findMiddle(step: MarketStep, sealed: NodeList): Middle | undefined {
+/** Undefined: there is no midpoint. */
+export function findMidpoint(step: MarketStep, sealed: NodeList): Midpoint | undefined {
   if (sealed.count < 2) return undefined;
   const { book, market } = step;
   const isByDepth = step.state.version > 1;
   const bid = book.best(market, false);
   const ask = book.best(market, true);
-  const [buyers, sellers]: [number[], number[]] = [[], []];
+  const buyers: number[] = [];
+  const sellers: number[] = [];
   let buying = 0;
   let selling = 0;
   for (let index = 0; index < sealed.count; index++) {
     const order = sealed.items[index] as number;
     if ((step.flagsOf(order) & ORDER_OPTIONS.fillOrKill) !== 0) continue;
     const isSell = step.isSell(order);
-    // An order that only joins its side of the book must not raise the size, and so the depth that the middle needs.
+    // An order that only joins its side of the book must not raise the size, and so the depth that the midpoint needs.
     if (isSell ? step.priceOf(order) >= ask : step.priceOf(order) <= bid) continue;
     (isSell ? sellers : buyers).push(index);
     if (isSell) selling += step.sizeOf(order);
@@ -48,7 +49,7 @@ export function findMiddle(step: MarketStep, sealed: NodeList): Middle | undefin
 }
 
 /** X79: halfway between the best prices, or the only one; 0 for an empty book. */
-export function middleOf(book: OrderBook, market: number): number {
+export function midpointOf(book: OrderBook, market: number): number {
   const bid = book.best(market, false);
   const ask = book.best(market, true);
   return bid === 0 || ask === 0 ? bid + ask : Math.floor((bid + ask) / 2);
@@ -58,7 +59,7 @@ export function middleOf(book: OrderBook, market: number): number {
 function priceReaching({ book, market, state }: MarketStep, isSell: boolean, size: number): number {
   let lots = 0;
   let price = book.best(market, isSell);
-  for (let level = 0; price !== 0 && level < state.limits.middleLevelsMax; level++) {
+  for (let level = 0; price !== 0 && level < state.limits.midpointLevelsMax; level++) {
     lots += book.totalAt(market, isSell, price).size;
     if (lots >= size) return price;
     price = book.worse(market, isSell, price);
@@ -66,10 +67,10 @@ function priceReaching({ book, market, state }: MarketStep, isSell: boolean, siz
   return 0;
 }
 
-/** The lots of a side at prices that a taker prefers to the middle. They lie within the levels that gave the middle. */
-function lotsBetterThan({ book, market }: MarketStep, isSell: boolean, middle: number): number {
+/** The lots of a side at prices that a taker prefers to the midpoint. They lie within the levels that gave the midpoint. */
+function lotsBetterThan({ book, market }: MarketStep, isSell: boolean, midpoint: number): number {
   let lots = 0;
-  for (let price = book.best(market, isSell); isSell ? price < middle : price > middle; price = book.worse(market, isSell, price)) {
+  for (let price = book.best(market, isSell); isSell ? price < midpoint : price > midpoint; price = book.worse(market, isSell, price)) {
     lots += book.totalAt(market, isSell, price).size;
   }
   return lots;
