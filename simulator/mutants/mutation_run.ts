@@ -69,7 +69,7 @@ export function createMutationRun(modules: readonly SimulatedModule[]): Mutation
   }
 
   async function search(mutant: Mutant, seconds: number): Promise<MutationResult> {
-    if (mutant.test !== undefined) return runMutantByTest(mutant, mutant.test, running);
+    if (mutant.test !== undefined) return runMutantByTest(mutant, mutant.test, { running, controls });
     const unsound: string[] = [];
     let spent = 0;
     let cases = 0;

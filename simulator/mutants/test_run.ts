@@ -11,14 +11,22 @@ import type { Mutant } from "./mutant.ts";
 export const PRELOAD = "./simulator/mutants/preload.ts";
 const RUN_MS_MAX = 600_000;
 
-/** Reports wall-clock seconds. `running` holds the child process while it lives. */
-export async function runMutantByTest(mutant: Mutant, test: string, running: Set<ChildProcess>) {
+interface Runs {
+  /** Holds each child process while it lives. */
+  readonly running: Set<ChildProcess>;
+  /** By case: whether it passes without a bug. */
+  readonly controls: Map<string, Promise<boolean>>;
+}
+
+/** Reports wall-clock seconds. */
+export async function runMutantByTest(mutant: Mutant, test: string, { running, controls }: Runs) {
   const startMs = performance.now();
   const { failed } = await runTest(test, mutant, running);
   const ended = { mutant, seconds: (performance.now() - startMs) / 1_000, cases: 1, stuckIn: undefined, unsound: [] };
   if (failed === undefined) return { ...ended, outcome: "survived", found: undefined } as const;
-  const { code } = await runTest(test, undefined, running);
-  if (code !== 0) return { ...ended, outcome: "survived", found: undefined, unsound: [test] } as const;
+  const isSound = controls.get(test) ?? runTest(test, undefined, running).then(({ code }) => code === 0);
+  controls.set(test, isSound);
+  if (!(await isSound)) return { ...ended, outcome: "survived", found: undefined, unsound: [test] } as const;
   const finding = { invariant: "test", kind: "difference", detail: failed };
   return { ...ended, outcome: "killed", found: { case: { index: 0, name: test, replay: [test] }, finding } } as const;
 }
