@@ -189,6 +189,21 @@ t.test("gateway: passes the routes of modules, and verifies the table proofs of 
   t.equal((await far.offers.prove({ item: "j" })).value.seller, bob.id);
 });
 
+t.test("CL15: a node that still serves the state before the client's operation is passed over", async (t) => {
+  const firstResponses = new Map<string, string>();
+  const lagging = behind(async (path, ask) => {
+    if (!path.includes("/offers")) return ask();
+    if (!firstResponses.has(path)) firstResponses.set(path, await (await ask()).text());
+    return new Response(firstResponses.get(path), { headers: { "content-type": "application/json" } });
+  });
+  const prices = async () =>
+    [await lagging.offers.get({ item: "n" }), await lagging.offers.prove({ item: "n" })].map(({ value }) => value?.price);
+  t.strictSame(await prices(), [undefined, undefined]);
+  t.equal(firstResponses.size, 2);
+  await lagging.offer(offerOf("n"));
+  t.strictSame(await prices(), [7n, 7n]);
+});
+
 t.test("events: by indexed field, by height and by pages, also after a restart", async (t) => {
   const sent = await client.send(["k", "l", "m"].map((item) => shop.operations.offer(offerOf(item))));
   await node.stop();

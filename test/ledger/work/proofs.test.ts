@@ -9,7 +9,7 @@ import { t as field } from "../../../types/schema/index.ts";
 import { buildTransaction } from "../../../types/transactions/transaction.ts";
 import { ALICE, BOB, FEE_ASSET } from "../ledger_fixture.ts";
 import { call, genesisPlanOf, ModuleFixture } from "../modules/module_fixture.ts";
-import { REVISION } from "./work_fixture.ts";
+import { openedOf, REVISION, sealedOf } from "./work_fixture.ts";
 
 const DECLARATION = {
   id: 200,
@@ -64,7 +64,7 @@ function openNode({ isPriced = true, api = even, proofWork = 0 } = {}) {
     return fixture.ledger.parse(buildTransaction({ payload, sign: () => new Uint8Array(64) })).transaction;
   }
   function run(transactions) {
-    const block = fixture.block(transactions);
+    const block = fixture.block(transactions, { opened: openedOf(transactions) });
     for (let round = 0; fixture.ledger.query("isAwaitingProofs", block); round++) {
       if (round === 10) throw new Error("the block waits for ever");
       for (const [key, job] of inFlight) results.set(key, isEven(job));
@@ -78,7 +78,7 @@ function openNode({ isPriced = true, api = even, proofWork = 0 } = {}) {
     return [...receipts].map(({ code, operationCodes: [first = code] }) => own[first] ?? fixture.ledger.describeCode(first));
   }
   const counts = () => ({ ...done, charged: fixture.module("even").tables.counts.get({ name: "charged" })?.count ?? 0 });
-  return { sign, run, counts };
+  return { sign, seal: (operations) => sealedOf(fixture, 10 ** 7, operations), run, counts };
 }
 
 const times = (count: number, make) => Array.from({ length: count }, (_, at) => make(at));
@@ -127,6 +127,13 @@ t.test("GW8, GW10: the block is charged for its listed jobs first, and once", as
   t.same(tally(unlisted), { odd: 128, blockFull: 2 }, "the list leaves the sealed lane its part");
   const proofs = times(100, (at) => sign(prove(0, 2 * at + 1)));
   t.same(run([heavy(), heavy(), ...proofs]).slice(0, 2), ["ok", "blockFull"]);
+});
+
+t.test("GW10: listed jobs are not reserved a second time, so the sealed lane gets all that they leave", async (t) => {
+  const { sign, seal, run } = openNode();
+  const lane = times(2, () => seal([...bump("version"), gasSlot(40_000)]));
+  const codes = run([...lane, ...times(70, (at) => sign(prove(ANY_VERSION, 2 * at + 1)))]);
+  t.same(codes, ["ok", "blockFull", ...times(70, () => "odd")]);
 });
 
 t.test("GW16: a proof that takes longer than its gas buys is charged in full, and one without room is not verified", async (t) => {

@@ -35,6 +35,16 @@ export const busy = defineModule(DECLARATION);
 export const run = (name: string, input = {}) => call(busy, name, input);
 export const burn = (work: number) => run("burn", { work });
 
+/** A sealed transaction of Alice's. The ledger never reads the ciphertext. */
+export function sealedOf(fixture: ModuleFixture, fee: number, operations) {
+  const envelope = { sender: ALICE, nonce: fixture.nextNonce(ALICE), expiryHeight: 100_000 };
+  const sealed = { ...envelope, chainId: fixture.chainId, gasLimit: operations.length, fee };
+  const hash = `${envelope.nonce}`.padStart(64, "e");
+  return { ...envelope, hash, bytes: new Uint8Array(0), operationCount: operations.length, sealed, message: encodeContent({ operations }) };
+}
+
+export const openedOf = (transactions) => transactions.flatMap(({ message }) => (message === undefined ? [] : [{ ok: true, message }]));
+
 export interface Setting {
   readonly isPriced?: boolean;
   /** Further keys of the declaration, and further handlers. */
@@ -96,17 +106,12 @@ export class WorkFixture extends ModuleFixture {
     return this.transaction(operations, ALICE, this.nextNonce(ALICE), offer);
   }
 
-  /** The ledger never reads the ciphertext. */
   sealed(fee: number, operations) {
-    const [sender, nonce, expiryHeight, gasLimit] = [ALICE, this.nextNonce(ALICE), 100_000, operations.length];
-    const sealed = { chainId: this.chainId, sender, nonce, gasLimit, fee, expiryHeight };
-    const [hash, message] = [`${nonce}`.padStart(64, "e"), encodeContent({ operations })];
-    return { hash, bytes: new Uint8Array(0), sender, nonce, expiryHeight, operationCount: gasLimit, sealed, message };
+    return sealedOf(this, fee, operations);
   }
 
   block(transactions = [], more = {}) {
-    const opened = transactions.flatMap(({ message }) => (message === undefined ? [] : [{ ok: true, message }]));
-    return super.block(transactions, { opened, ...more });
+    return super.block(transactions, { opened: openedOf(transactions), ...more });
   }
 
   /** Executes one block. For each transaction, the result of its first slot, or else its own code. */
