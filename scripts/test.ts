@@ -7,9 +7,13 @@ import { EXIT_CODES } from "../node/command/failure.ts";
 import { pinPrebuild } from "../node/command/prebuild.ts";
 import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../node/command/run.ts";
 import { findRuntime, OWN_RUNTIME, PROJECT_ROOT, type Runtime } from "../node/command/runtimes.ts";
-import { changedPaths, turnOf } from "./gate/checkout.ts";
+import { readMutants } from "../simulator/mutants/table.ts";
+import { type Ranking, rankingOf } from "./gate/affected.ts";
+import { MUTANT_CASES } from "./gate/affected_mutants.ts";
+import { baseOf, changedPaths, turnOf } from "./gate/checkout.ts";
 import { listChecks } from "./gate/checks.ts";
 import { GATE_FOLDER, noteTiming, readDurations, recordDurations } from "./gate/durations.ts";
+import { readImporters } from "./gate/importers.ts";
 import { isExclusive, type Job } from "./gate/jobs.ts";
 import { type Options, readTestOptions, USAGE } from "./gate/options.ts";
 import { endAllProcesses } from "./gate/processes.ts";
@@ -17,7 +21,7 @@ import { openProgress, type Progress } from "./gate/progress.ts";
 import { describeOutcome, describeRotation, repeatFailures, summaryOf } from "./gate/report.ts";
 import { type Outcome, runJob } from "./gate/run_job.ts";
 import { type Budget, createSchedule } from "./gate/schedule.ts";
-import { type Catalogue, describeRest, namesOf, selectJobs } from "./gate/select.ts";
+import { type Catalogue, describeRest, namesOf, selectAffected, selectAffectedMutants, selectJobs } from "./gate/select.ts";
 import { describeSkips, INSTALL_ERRORS_VARIABLE, lacksProgram } from "./gate/skips.ts";
 import { findTestFiles } from "./gate/test_files.ts";
 import { isCoreIdle, runSchedule, watchIdleCores } from "./gate/workers.ts";
@@ -27,6 +31,11 @@ import { providePrebuild } from "./package/prebuild.ts";
 const OVERRUN_SECONDS_MAX = 40 * 60;
 const ROTATION_SECONDS_MIN = 5 * 60;
 
+interface Plan {
+  readonly jobs: readonly Job[];
+  readonly budget: Budget | undefined;
+}
+
 async function main(args: readonly string[]): Promise<number> {
   const options = readTestOptions(args);
   if (options === undefined) {
@@ -35,7 +44,7 @@ async function main(args: readonly string[]): Promise<number> {
   }
   const deno = findRuntime("deno");
   const runtimes = [findRuntime("node"), deno].filter((runtime) => runtime !== undefined);
-  const catalogue = { checks: listChecks(deno), files: findTestFiles(), runtimes, durations: readDurations() };
+  const catalogue = { checks: listChecks(deno), files: findTestFiles(), runtimes, durations: readDurations(), mutants: readMutants() };
   const turn = options.budgetSeconds === undefined ? undefined : (options.turn ?? turnOf(PROJECT_ROOT));
   if (!options.isRecording) return runGate(catalogue, { ...options, turn });
   const names = catalogue.files.flatMap((file) => [`node ${file}`, `deno ${file}`]);
@@ -50,15 +59,19 @@ async function runGate(catalogue: Catalogue, options: Options): Promise<number> 
   const asked = new Set(namesOf(selectJobs(catalogue, options)));
   const earlier = (progress?.passed ?? []).filter(({ name }) => asked.has(name));
   if (earlier.length > 0) print(`${earlier.length} of ${asked.size} tasks have passed on these sources in an earlier run, and are counted`);
-  const jobs = selectJobs(catalogue, options, new Set(earlier.map(({ name }) => name)));
+  const { jobs, budget } = planRun(catalogue, options, new Set(earlier.map(({ name }) => name)));
+  if (options.isListing) {
+    for (const { name, seconds } of jobs.flatMap(({ tasks }) => tasks)) print(`${seconds.toFixed(1).padStart(6)} s  ${name}`);
+    return EXIT_CODES.ok;
+  }
   if (jobs.some(({ work }) => work.type === "files")) {
     await providePrebuild();
     pinPrebuild();
   }
-  const ran = await runJobs(jobs, options, progress);
+  const ran = await runJobs({ jobs, budget }, options, progress);
   outcomes.push(...earlier, ...ran.outcomes);
 
-  const isWhole = options.only.length === 0 && options.filters.length === 0;
+  const isWhole = options.changed === undefined && options.only.length === 0 && options.filters.length === 0;
   const unrecorded = ran.outcomes.filter(({ name }) => name.startsWith("node ") && !catalogue.durations.has(name));
   const errorsFile = process.env[INSTALL_ERRORS_VARIABLE];
   const lines = [
@@ -68,7 +81,7 @@ async function runGate(catalogue: Catalogue, options: Options): Promise<number> 
     ...describeSkips(outcomes, errorsFile === undefined ? "" : readFileSync(errorsFile, "utf8")),
     ...repeatFailures(outcomes),
   ];
-  const isEmpty = outcomes.every(({ passed, failed }) => passed + failed === 0);
+  const isEmpty = options.changed === undefined && outcomes.every(({ passed, failed }) => passed + failed === 0);
   if (isEmpty) lines.push("Nothing ran: no test file matched.");
   for (const line of [...lines, ...summaryOf(outcomes, { seconds: performance.now() / 1_000, idleCores: idleCores() })]) print(line);
   if (isEmpty || outcomes.some(({ failed }) => failed > 0)) return 1;
@@ -77,8 +90,7 @@ async function runGate(catalogue: Catalogue, options: Options): Promise<number> 
 }
 
 /** `notes` say what a budget has left out. */
-async function runJobs(jobs: readonly Job[], options: Options, progress?: Progress): Promise<{ outcomes: Outcome[]; notes: string[] }> {
-  const budget = budgetOf(options);
+async function runJobs({ jobs, budget }: Plan, options: Options, progress?: Progress): Promise<{ outcomes: Outcome[]; notes: string[] }> {
   const schedule = createSchedule(
     jobs.filter((job) => !isExclusive(job)),
     budget,
@@ -106,10 +118,24 @@ async function runJobs(jobs: readonly Job[], options: Options, progress?: Progre
   return { outcomes, notes: budget === undefined ? [] : describeRotation(jobs, budget.turn, schedule.started) };
 }
 
-function budgetOf({ budgetSeconds: seconds, turn, workers }: Options): Budget | undefined {
-  if (seconds === undefined || turn === undefined) return undefined;
-  const rotationSecondsMin = Math.min(seconds, ROTATION_SECONDS_MIN);
-  return { seconds, rotationSecondsMin, cores: workers.count, turn, changed: changedPaths(PROJECT_ROOT) };
+/** Tasks named in `done` are left out. */
+function planRun(catalogue: Catalogue, options: Options, done: ReadonlySet<string>): Plan {
+  const { changed, budgetSeconds: seconds, turn, workers } = options;
+  const rank = (paths: readonly string[]): Ranking => rankingOf(paths, readImporters(PROJECT_ROOT, [...catalogue.files, MUTANT_CASES]));
+  if (changed !== undefined) {
+    const base = baseOf(PROJECT_ROOT, changed.since);
+    const paths = changedPaths(PROJECT_ROOT, base);
+    const jobs = selectAffected(catalogue, options, rank(paths));
+    print(`${paths.length} files have changed since ${base}, and can affect ${namesOf(jobs).length} tasks`);
+    return { jobs, budget: undefined };
+  }
+  const jobs = selectJobs(catalogue, options, done);
+  if (seconds === undefined || turn === undefined) return { jobs, budget: undefined };
+  const ranking = rank(changedPaths(PROJECT_ROOT));
+  return {
+    jobs: [...jobs, ...selectAffectedMutants(catalogue, options, ranking)],
+    budget: { seconds, rotationSecondsMin: Math.min(seconds, ROTATION_SECONDS_MIN), cores: workers.count, turn, ranking },
+  };
 }
 
 function openProgressOf(runtimes: readonly Runtime[]): Progress {

@@ -38,6 +38,12 @@ const MODULE_PARTS: Readonly<Record<string, ModulePart>> = {
   hidden: ["hidden pools", "build/hidden"],
 };
 
+/** The modules that a page is about, by its name in any section: `perpetuals` gives margin, and `custody-recovery` gives custody. */
+export function modulesOfPage(name: string): string[] {
+  const parts = Object.entries(MODULE_PARTS);
+  return parts.filter(([module, [, page]]) => name.startsWith(module) || name === posix.basename(page)).map(([module]) => module);
+}
+
 const OTHER_PARTS: readonly OtherPart[] = [
   ["consensus with standard finality", "concepts/finality", "stable"],
   ["the ledger", "concepts/ledger", "stable"],

@@ -4,6 +4,7 @@ import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { usageFailure } from "../../node/command/failure.ts";
 
 /** CI knows nothing of its previous run. Changes count by recency, so a window that is too wide does no harm. */
 const RECENT_COMMITS = 50;
@@ -19,14 +20,23 @@ export function turnOf(root: string): number {
   return Number(git(root, "rev-list", "--count", "HEAD") ?? Math.floor(Date.now() / DAY_MS));
 }
 
-/** Uncommitted changes, then those of the last commits, the most recent first. */
-export function changedPaths(root: string): string[] {
+/** Uncommitted changes, then those of the commits that `since` lacks, or of the last commits, the most recent first. */
+export function changedPaths(root: string, since?: string): string[] {
   const lists = [
-    git(root, "diff", "-z", "--name-only", "HEAD"),
+    git(root, "diff", "-z", "--name-only", "--no-renames", "HEAD"),
     git(root, "ls-files", "-z", "--others", "--exclude-standard"),
-    git(root, "log", "-z", `-${RECENT_COMMITS}`, "--name-only", "--format="),
+    git(root, "log", "-z", since === undefined ? `-${RECENT_COMMITS}` : `${since}..HEAD`, "--name-only", "--no-renames", "--format="),
   ];
   return [...new Set(lists.flatMap(pathsIn))];
+}
+
+/** The commit that changes are counted from: `since`, or else the branch that they will land on. Throws CommandFailure "usage". */
+export function baseOf(root: string, since: string | undefined): string {
+  const names = since === undefined ? ["origin/main", "main", "HEAD"] : [since];
+  const base = names.find((name) => git(root, "rev-parse", "--verify", "--end-of-options", `${name}^{commit}`) !== undefined);
+  if (base === undefined)
+    throw usageFailure(`git knows no commit ${names.at(-1)} here; --since takes a branch or a commit of this checkout`);
+  return base;
 }
 
 /** A hash of every file that git does not ignore, and of the installed packages. `by: "times"` reads no contents: it is cheap, and also

@@ -18,8 +18,8 @@ export interface Check {
   readonly gate: Gate;
   readonly command: string;
   readonly args: readonly string[];
-  /** Set if a run with a budget may leave it out: the path whose change makes it run early. */
-  readonly rotatesAs?: string;
+  /** Set if a run with a budget may leave it out: the paths whose change makes it run early. */
+  readonly rotatesAs?: readonly string[];
   /** It measures speed, so nothing runs beside it. */
   readonly isExclusive?: true;
 }
@@ -161,7 +161,7 @@ function packageChecks(tool: MakeCheck): Check[] {
   const pages = manualPages().filter((path) => hasBlocksToRun(readPage(path)) && !readPage(path).installsPackage);
   return [
     tool("the package, installed and run", "package", "scripts/package.ts", "--check"),
-    ...pages.map((path) => ({ ...tool(`the code blocks of ${path}`, "package", "scripts/docs.ts", "run", path), rotatesAs: path })),
+    ...pages.map((path) => ({ ...tool(`the code blocks of ${path}`, "package", "scripts/docs.ts", "run", path), rotatesAs: [path] })),
     tool("the manual's site, built and searched", "package", "scripts/docs.ts", "build"),
   ];
 }

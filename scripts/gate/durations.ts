@@ -20,7 +20,7 @@ export type Durations = ReadonlyMap<string, Duration>;
 /** What runs leave behind for later ones. Not in node_modules, which `npm ci` removes. */
 export const GATE_FOLDER = join(PROJECT_ROOT, ".sealstone", "gate");
 /** A file that takes longer than this when it is first recorded goes to the long gate. */
-const QUICK_SECONDS_MAX = 4;
+const QUICK_SECONDS_MAX = 2;
 
 const TABLE = join(PROJECT_ROOT, "scripts", "gate", "durations.tsv");
 const TIMINGS = join(GATE_FOLDER, "timings.tsv");

@@ -33,7 +33,7 @@ const NEVER_ROTATED = "test/released/";
 export function jobOfCheck(check: Check, durations: Durations): Job {
   const name = `check ${check.name}`;
   const seconds = durations.get(name)?.seconds ?? UNKNOWN_SECONDS.check;
-  const rotatesAs = check.rotatesAs === undefined ? [] : [check.rotatesAs];
+  const rotatesAs = check.rotatesAs ?? [];
   return { tasks: [{ name, seconds }], seconds, hasPeers: check.gate === "long", rotatesAs, work: { type: "check", check } };
 }
 
@@ -59,6 +59,10 @@ export function jobsOfFiles(runtime: Runtime, files: readonly string[], duration
 }
 
 export const isExclusive = ({ work }: Job): boolean => work.type === "check" && work.check.isExclusive === true;
+
+/** Planted bugs rotate in slices of their own, so those that a change has selected are not on the ring. */
+export const isOnRing = ({ rotatesAs, work }: Job): boolean =>
+  rotatesAs.length > 0 && (work.type !== "check" || work.check.group !== "mutants");
 
 export const secondsOf = (parts: readonly { readonly seconds: number }[]): number => parts.reduce((sum, { seconds }) => sum + seconds, 0);
 

@@ -14,6 +14,9 @@ const OPTIONS = {
   long: { type: "boolean", about: "the long gate: slow checks and tests, and the manual's pages" },
   budget: { type: "string", value: "SECONDS", about: "with --long: its checks, test/released/, and of the rest what fits this time" },
   turn: { type: "string", value: "N", about: "with --budget: the turn of the rotation (the number of commits)" },
+  changed: { type: "boolean", about: "the long tests, pages and planted bugs that the changes can affect" },
+  since: { type: "string", value: "COMMIT", about: "with --changed: the changes that this commit lacks (origin/main, or main)" },
+  list: { type: "boolean", about: "runs nothing: prints the tasks and their recorded seconds" },
   all: { type: "boolean", about: "everything on both runtimes; after an interruption, what has not passed yet" },
   only: { type: "string", multiple: true, value: "PART", about: `one part: ${PARTS.join(", ")}; may be repeated` },
   jobs: { type: "string", value: "N", about: "processes at a time (one for each core, and half as many more while cores are idle)" },
@@ -36,6 +39,9 @@ export interface Options {
   readonly workers: { readonly count: number; readonly spare: number };
   readonly budgetSeconds: number | undefined;
   readonly turn: number | undefined;
+  /** Set if only what changes can affect is run. */
+  readonly changed: { readonly since: string | undefined } | undefined;
+  readonly isListing: boolean;
   readonly keepsProgress: boolean;
   readonly isRecording: boolean;
 }
@@ -46,6 +52,9 @@ export function readTestOptions(args: readonly string[]): Options | undefined {
   if (values.help === true) return undefined;
   const [isLong, isAll, isRecording] = [values.long === true, values.all === true, values.record === true];
   if (isLong && isAll) throw usageFailure("--all includes --long; give one of them");
+  const isChanged = values.changed === true;
+  if (isChanged && (isLong || isAll)) throw usageFailure("--changed chooses its own tasks; give it without --long and --all");
+  if (values.since !== undefined && !isChanged) throw usageFailure("--since needs --changed");
   if (values.budget !== undefined && !isLong) throw usageFailure("--budget needs --long");
   if (values.turn !== undefined && values.budget === undefined) throw usageFailure("--turn needs --budget");
   if (isRecording && args.length > 1) throw usageFailure("--record takes nothing else; run the tests first");
@@ -55,12 +64,14 @@ export function readTestOptions(args: readonly string[]): Options | undefined {
   const optional = (name: "budget" | "turn", max: number): number | undefined =>
     values[name] === undefined ? undefined : integerOf(values[name], { name: `--${name}`, min: 0, max, fallback: 0 });
   return {
-    gate: isLong ? "long" : isQuick ? "quick" : undefined,
+    gate: isLong || isChanged ? "long" : isQuick ? "quick" : undefined,
     only,
     filters: words,
     workers: { count, spare: values.jobs === undefined ? Math.floor(count / 2) : 0 },
     budgetSeconds: optional("budget", BUDGET_SECONDS_MAX),
     turn: optional("turn", 2 ** 32),
+    changed: isChanged ? { since: values.since } : undefined,
+    isListing: values.list === true,
     keepsProgress: isAll,
     isRecording,
   };

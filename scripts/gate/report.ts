@@ -1,9 +1,8 @@
 /** The text of a run: a line for each task, and the end, whose last line is `N passed, N failed` (and `, N skipped`). */
 
-import { type Job, secondsOf } from "./jobs.ts";
+import { isOnRing, type Job, secondsOf } from "./jobs.ts";
 import { runsToCover } from "./rotation.ts";
 import type { Outcome } from "./run_job.ts";
-import { isRotated } from "./schedule.ts";
 
 const INDENT = "         ";
 /** Repeated from each end of a long failure: a test names its cause first, and a check that reports its progress names it last. */
@@ -31,7 +30,7 @@ export function repeatFailures(outcomes: readonly Outcome[]): string[] {
 
 /** What a run with a budget has left out, and how soon other runs make up for it. */
 export function describeRotation(jobs: readonly Job[], turn: number, started: ReadonlySet<Job>): string[] {
-  const rotated = jobs.filter(isRotated);
+  const rotated = jobs.filter(isOnRing);
   const all = rotated.flatMap(({ tasks }) => tasks);
   const left = rotated.filter((job) => !started.has(job)).flatMap(({ tasks }) => tasks);
   const runs = runsToCover(rotated, turn, started);

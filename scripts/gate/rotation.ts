@@ -4,32 +4,32 @@
  *  time. The golden ratio spreads consecutive turns evenly, however far each one gets, so the same rule serves slow and fast machines. */
 
 import { createHash } from "node:crypto";
-import { basename, dirname } from "node:path";
-import { type Job, secondsOf } from "./jobs.ts";
+import type { Ranking } from "./affected.ts";
+import { isOnRing, type Job, secondsOf } from "./jobs.ts";
 
 export interface Rotation {
   readonly jobs: readonly Job[];
   readonly turn: number;
-  /** Changed paths, the most recent first. */
-  readonly changed: readonly string[];
+  readonly ranking: Ranking;
   /** The recorded seconds that this run is expected to get through. */
   readonly capacitySeconds: number;
 }
 
-/** The jobs of changed folders get at most this part of the time, so that a large change does not stop the rotation. */
-export const CHANGED_SHARE = 1 / 3;
+/** Affected jobs get at most this part of the time. Imports do not show what a child process runs, so the rotation must go on too. */
+export const CHANGED_SHARE = 2 / 3;
 const GOLDEN_STEP = (Math.sqrt(5) - 1) / 2;
 const RUNS_MAX = 1_000;
 
-/** Every job once: first those of changed folders, then the ring. */
-export function orderOf({ jobs, turn, changed, capacitySeconds }: Rotation): Job[] {
-  const ring = ringFrom(jobs, turn);
-  const ranks = new Map(ring.map((job) => [job, rankOf(job, changed)]));
+/** First the jobs that a change can affect, the nearest first, then the rest of the ring. */
+export function orderOf({ jobs, turn, ranking, capacitySeconds }: Rotation): Job[] {
+  const ring = ringFrom(jobs.filter(isOnRing), turn);
+  const ranks = new Map(jobs.map((job) => [job, ranking(job.rotatesAs)]));
   const rank = (job: Job): number => ranks.get(job) ?? Number.POSITIVE_INFINITY;
   // Among equals, those go first that the ring would reach last.
-  const candidates = ring.filter((job) => Number.isFinite(rank(job))).reverse();
+  const candidates = [...new Set([...ring.toReversed(), ...jobs])].filter((job) => Number.isFinite(rank(job)));
   const first = new Set<Job>();
-  let restSeconds = capacitySeconds * CHANGED_SHARE;
+  // The first job of the ring must still fit, or a long one would never run.
+  let restSeconds = (capacitySeconds - (ring[0]?.seconds ?? 0)) * CHANGED_SHARE;
   for (const job of candidates.sort((left, right) => rank(left) - rank(right))) {
     if (job.seconds > restSeconds) continue;
     restSeconds -= job.seconds;
@@ -63,19 +63,4 @@ export function runsToCover(jobs: readonly Job[], turn: number, started: Readonl
     if (starts.every((start, index) => start - (starts[index - 1] ?? 0) <= share)) return runs;
   }
   return undefined;
-}
-
-/** Lower runs earlier: a job whose own file has changed, then one whose folder has, each by recency. Infinite if neither has. */
-function rankOf({ rotatesAs }: Job, changed: readonly string[]): number {
-  const own = changed.findIndex((path) => rotatesAs.includes(path));
-  if (own !== -1) return own;
-  const subjects = new Set(rotatesAs.map(subjectOf));
-  const near = changed.findIndex((path) => !path.endsWith(".md") && subjects.has(subjectOf(path)));
-  return near === -1 ? Number.POSITIVE_INFINITY : changed.length + near;
-}
-
-/** The source folder that a path is about. Tests mirror the source tree, a module is one folder, and a page may bear a module's name. */
-function subjectOf(path: string): string {
-  if (path.startsWith("docs/")) return `modules/${basename(path, ".md").replaceAll("-", "_")}`;
-  return /^modules\/[^/]+(?=\/)/.exec(path)?.[0] ?? dirname(path.replace(/^test\//, ""));
 }

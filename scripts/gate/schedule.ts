@@ -1,5 +1,6 @@
 /** Hands out jobs: all of them, or as many as fit a budget. Pure: the time comes in as an argument. */
 
+import type { Ranking } from "./affected.ts";
 import { type Job, longestFirst, secondsOf } from "./jobs.ts";
 import { orderOf } from "./rotation.ts";
 
@@ -10,7 +11,7 @@ export interface Budget {
   readonly rotationSecondsMin: number;
   readonly cores: number;
   readonly turn: number;
-  readonly changed: readonly string[];
+  readonly ranking: Ranking;
 }
 
 export interface Schedule {
@@ -34,11 +35,11 @@ export function createSchedule(jobs: readonly Job[], budget: Budget | undefined)
   let rotation: { readonly queue: Job[]; readonly endSeconds: number } | undefined;
   const slowdown = (): number => (PRIOR_SECONDS + takenSeconds) / (PRIOR_SECONDS + secondsOf(finished));
 
-  function nextRotated(nowSeconds: number, { seconds, rotationSecondsMin, cores, turn, changed }: Budget): Job | undefined {
+  function nextRotated(nowSeconds: number, { seconds, rotationSecondsMin, cores, turn, ranking }: Budget): Job | undefined {
     if (rotation === undefined) {
       const endSeconds = Math.max(seconds, nowSeconds + rotationSecondsMin);
       const capacitySeconds = ((endSeconds - nowSeconds) * cores) / slowdown();
-      rotation = { queue: orderOf({ jobs: jobs.filter(isRotated), turn, changed, capacitySeconds }), endSeconds };
+      rotation = { queue: orderOf({ jobs: jobs.filter(isRotated), turn, ranking, capacitySeconds }), endSeconds };
     }
     // A job starts if half of it fits. No smaller job overtakes it, or the long ones would run less often.
     const [job] = rotation.queue;

@@ -1,6 +1,9 @@
 /** Chooses the jobs that a command line asks for. */
 
 import type { Runtime } from "../../node/command/runtimes.ts";
+import type { Mutant } from "../../simulator/mutants/mutant.ts";
+import type { Ranking } from "./affected.ts";
+import { affectedMutantChecks } from "./affected_mutants.ts";
 import type { Check, CheckGroup } from "./checks.ts";
 import type { Durations } from "./durations.ts";
 import { type Job, jobOfCheck, jobsOfFiles } from "./jobs.ts";
@@ -13,6 +16,7 @@ export interface Catalogue {
   readonly files: readonly string[];
   readonly runtimes: readonly Runtime[];
   readonly durations: Durations;
+  readonly mutants: readonly Mutant[];
 }
 
 const CHECK_GROUPS: Readonly<Record<Part, readonly CheckGroup[]>> = {
@@ -52,6 +56,19 @@ export function selectJobs(
       return jobsOfFiles(runtime, open, durations, gate);
     });
   return [...chosenChecks.map((check) => jobOfCheck(check, durations)), ...ofFiles];
+}
+
+/** The files and pages of the long gate that a change can affect, and the planted bugs. */
+export function selectAffected(catalogue: Catalogue, options: Options, ranking: Ranking): Job[] {
+  const jobs = selectJobs(catalogue, options).filter(({ work, rotatesAs }) =>
+    Number.isFinite(ranking(work.type === "files" ? work.files : rotatesAs)),
+  );
+  return [...jobs, ...selectAffectedMutants(catalogue, options, ranking)];
+}
+
+export function selectAffectedMutants({ mutants, durations }: Catalogue, { only, filters }: Options, ranking: Ranking): Job[] {
+  const isAsked = only.includes("mutants") || (only.length === 0 && filters.length === 0);
+  return isAsked ? affectedMutantChecks(mutants, ranking).map((check) => jobOfCheck(check, durations)) : [];
 }
 
 export const namesOf = (jobs: readonly Job[]): string[] => jobs.flatMap(({ tasks }) => tasks.map(({ name }) => name));

@@ -5,7 +5,7 @@ import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t from "tap";
-import { changedPaths, turnOf } from "../../../scripts/gate/checkout.ts";
+import { baseOf, changedPaths, turnOf } from "../../../scripts/gate/checkout.ts";
 import { formatDurations, mergeDurations, parseDurations } from "../../../scripts/gate/durations.ts";
 import { openProgress } from "../../../scripts/gate/progress.ts";
 import { repeatFailures, summaryOf } from "../../../scripts/gate/report.ts";
@@ -30,11 +30,11 @@ function repositoryWith(t, files) {
 
 t.test("mergeDurations: the last timing counts, a file keeps its gate, a new slow one is long, and a removed one goes", async (t) => {
   const table = parseDurations("node quick\t1\nnode long\t9\tlong\nnode unrun\t2\nnode gone\t1\n", "table");
-  const timings = parseDurations("node quick\t3\nnode quick\t8\nnode long\t1\nnode new\t4.1\nnode small\t4\ncheck tsc\t30\n", "timings");
+  const timings = parseDurations("node quick\t3\nnode quick\t8\nnode long\t1\nnode new\t2.1\nnode small\t2\ncheck tsc\t30\n", "timings");
   const names = ["node quick", "node long", "node unrun", "node new", "node small", "node never", "check tsc"];
   const merged = mergeDurations({ table, timings, names });
   const text = formatDurations(merged);
-  const rows = ["check tsc\t30.0", "node long\t1.0\tlong", "node new\t4.1\tlong", "node quick\t8.0", "node small\t4.0", "node unrun\t2.0"];
+  const rows = ["check tsc\t30.0", "node long\t1.0\tlong", "node new\t2.1\tlong", "node quick\t8.0", "node small\t2.0", "node unrun\t2.0"];
   t.strictSame(text.trimEnd().split("\n").slice(1), rows);
   t.strictSame(parseDurations(text, "text"), merged);
   t.throws(() => parseDurations("node a\t1\n<<<<<<< HEAD\n", "table"), /table:2 is not a task/);
@@ -46,6 +46,8 @@ t.test("turnOf, changedPaths: the number of commits, and changes by recency; a s
   writeFileSync(join(root, "new"), "");
   t.equal(turnOf(root), 4);
   t.strictSame(changedPaths(root), ["a", "new", "d", "b c", ".gitignore"]);
+  t.strictSame(changedPaths(root, baseOf(root, "HEAD~1")), ["a", "new", "d"]);
+  t.throws(() => baseOf(root, "mian"), /git knows no commit mian/);
   git("clone", "--depth", "1", `file://${root}`, "clone");
   t.equal(turnOf(join(root, "clone")), Number.parseInt(git("rev-parse", "HEAD").toString().slice(0, 6), 16));
 });

@@ -1,13 +1,19 @@
 /** The budget and the rotation, on made-up jobs and a simulated clock. */
 
 import t from "tap";
+import { rankingOf } from "../../../scripts/gate/affected.ts";
 import { secondsOf } from "../../../scripts/gate/jobs.ts";
 import { describeRotation } from "../../../scripts/gate/report.ts";
 import { CHANGED_SHARE, orderOf, runsToCover } from "../../../scripts/gate/rotation.ts";
 import { createSchedule } from "../../../scripts/gate/schedule.ts";
 import { runSchedule } from "../../../scripts/gate/workers.ts";
 
-const jobOf = (path, seconds, rotatesAs = [path]) => ({ tasks: [{ name: `node ${path}`, seconds }], seconds, rotatesAs });
+const jobOf = (path, seconds, rotatesAs = [path]) => ({
+  tasks: [{ name: `node ${path}`, seconds }],
+  seconds,
+  rotatesAs,
+  work: { type: "files" },
+});
 const REQUIRED = [100, 300, 200].map((seconds) => jobOf(`test/released/${seconds}.test.ts`, seconds, []));
 /** 20 folders with 15 files each, of 1 to 29 s, and one of 200 s. */
 const ROTATED = Array.from({ length: 300 }, (_, index) =>
@@ -18,7 +24,7 @@ const ALL_CHANGED = Array.from({ length: 20 }, (_, index) => `f${index}/source.t
 
 /** Two cores, on which every job takes `slowdown` times its recorded duration. */
 function simulate({ turn = 0, slowdown = 1, changed = [], seconds = 1_200 }) {
-  const schedule = createSchedule(JOBS, { seconds, rotationSecondsMin: 300, cores: 2, turn, changed });
+  const schedule = createSchedule(JOBS, { seconds, rotationSecondsMin: 300, cores: 2, turn, ranking: rankingOf(changed, new Map()) });
   const cores = [{ freeAt: 0 }, { freeAt: 0 }];
   for (;;) {
     const [core] = cores.sort((left, right) => left.freeAt - right.freeAt);
@@ -55,8 +61,8 @@ t.test("createSchedule: the required jobs exceed the budget, they all run and th
 
 for (const [title, given, runsMax] of [
   ["nothing has changed", {}, 5],
-  ["every folder has changed", { changed: ALL_CHANGED }, 8],
-  ["the machine is slow", { slowdown: 2, changed: ALL_CHANGED }, 34],
+  ["every folder has changed", { changed: ALL_CHANGED }, 13],
+  ["the machine is slow", { slowdown: 2, changed: ALL_CHANGED }, 89],
 ]) {
   t.test(`runsToCover: ${title}, that many consecutive turns start every job`, async (t) => {
     for (const first of [0, 7, 1_962]) {
@@ -72,7 +78,7 @@ t.test("orderOf: a changed file goes first, then changed folders by recency", as
   const paths = ["modules/fast_finality/test/a.test.ts", "docs/operate/fast-finality.md", "test/p2p/a.test.ts", "test/node/rpc/a.test.ts"];
   const jobs = [...ROTATED, ...paths.map((path) => jobOf(path, 5))];
   const first = (changed, count) =>
-    orderOf({ jobs, turn: 3, changed, capacitySeconds: 900 })
+    orderOf({ jobs, turn: 3, ranking: rankingOf(changed, new Map()), capacitySeconds: 900 })
       .slice(0, count)
       .map(({ rotatesAs }) => rotatesAs[0]);
   t.strictSame(first(["node/rpc/server.ts", "p2p/network.ts", paths[1]], 3), [paths[1], paths[3], paths[2]]);
@@ -80,7 +86,7 @@ t.test("orderOf: a changed file goes first, then changed folders by recency", as
 });
 
 t.test("orderOf: everything has changed, the ring still gets its share", async (t) => {
-  const order = (changed) => orderOf({ jobs: ROTATED, turn: 3, changed, capacitySeconds: 900 });
+  const order = (changed) => orderOf({ jobs: ROTATED, turn: 3, ranking: rankingOf(changed, new Map()), capacitySeconds: 900 });
   const [ring, changedFirst] = [order([]), order(ALL_CHANGED)];
   t.equal(new Set(changedFirst).size, ROTATED.length);
   const before = changedFirst.slice(0, changedFirst.indexOf(ring[0]));

@@ -46,6 +46,11 @@ t.test("durations.tsv: each long file exists", async (t) => {
   );
 });
 
+t.test("durations.tsv: the quick files take at most 150 s together; mark the slowest `long` to make room", async (t) => {
+  const seconds = filesOn("node")[0].reduce((sum, file) => sum + (durations.get(`node ${file}`)?.seconds ?? 1), 0);
+  t.ok(seconds <= 150, `${seconds.toFixed(0)} s`);
+});
+
 t.test("split.ts: each prefix selects a file", async (t) => {
   const unused = (prefixes, files) => prefixes.filter((prefix) => !files.some((file) => file.startsWith(prefix)));
   t.strictSame(unused(ON_DENO, all), []);
@@ -139,6 +144,8 @@ t.test("readTestOptions: flags that contradict each other are refused", async (t
   t.throws(() => readTestOptions(["--budget", "5"]), /needs --long/);
   t.throws(() => readTestOptions(["--long", "--turn", "5"]), /needs --budget/);
   t.throws(() => readTestOptions(["--long", "--all"]), /give one of them/);
+  t.throws(() => readTestOptions(["--since", "main"]), /needs --changed/);
+  t.throws(() => readTestOptions(["--changed", "--all"]), /chooses its own/);
   t.throws(() => readTestOptions(["--record", "ledger"]), /takes nothing else/);
   t.strictSame(readTestOptions(["--jobs", "4"]).workers, { count: 4, spare: 0 }, "--jobs is a limit");
 });

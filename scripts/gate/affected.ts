@@ -1,0 +1,48 @@
+/** Which test files, pages and planted bugs a change can affect, by folder and by static imports. Pure. */
+
+import { basename, dirname } from "node:path";
+import { modulesOfPage } from "../docs/maturity.ts";
+import { type Importers, withImporters } from "./importers.ts";
+
+/** How near a change is to the nearest of these paths. Lower is nearer, and infinity means that it cannot affect them. */
+export type Ranking = (paths: readonly string[]) => number;
+
+/** A page imports nothing: it runs commands. These are the folders that each section of the manual is about. */
+const SECTION_FOLDERS: Readonly<Record<string, readonly string[]>> = {
+  ".": ["cli", "testnet"],
+  docs: ["cli", "testnet"],
+  "docs/build": ["client", "integrations", "examples"],
+  "docs/chaos": ["simulator", "testnet"],
+  "docs/operate": ["cli", "node", "p2p", "storage"],
+  "docs/venue": ["cli", "node/venue_file"],
+};
+
+/** The tests of these folders run all modules, which they import lazily. */
+const ALL_MODULES_FOLDERS = ["simulator/combined/", "released/"];
+
+/** Ranks a changed file first, then one about a changed folder, each in the order of `changed`, then one that imports a changed file. */
+export function rankingOf(changed: readonly string[], importers: Importers): Ranking {
+  const sources = changed.filter((path) => !path.endsWith(".md"));
+  const keys = [
+    ...changed,
+    ...sources.map((path) => `${subjectOf(path)}/`),
+    ...(sources.some((path) => path.startsWith("modules/")) ? ALL_MODULES_FOLDERS : []),
+    ...withImporters(changed, importers),
+    ...Object.entries(SECTION_FOLDERS)
+      .filter(([, folders]) => folders.some((folder) => sources.some((path) => path.startsWith(`${folder}/`))))
+      .map(([section]) => `${section}/*.md`),
+  ];
+  const ranks = new Map([...new Set(keys)].map((key, rank) => [key, rank]));
+  return (paths) => Math.min(...paths.flatMap(keysOf).map((key) => ranks.get(key) ?? Number.POSITIVE_INFINITY));
+}
+
+function keysOf(path: string): string[] {
+  if (!path.endsWith(".md")) return [path, `${subjectOf(path)}/`];
+  const modules = modulesOfPage(basename(path, ".md")).map((name) => name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`));
+  return [path, ...modules.map((name) => `modules/${name}/`), `${dirname(path)}/*.md`];
+}
+
+/** The source folder that a path is about. Tests mirror the source tree, and a module is one folder. */
+function subjectOf(path: string): string {
+  return /^modules\/[^/]+(?=\/)/.exec(path)?.[0] ?? dirname(path.replace(/^test\//, ""));
+}
