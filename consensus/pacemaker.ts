@@ -60,10 +60,10 @@ export interface Pacemaker {
 }
 
 export function createPacemaker(config: ConsensusConfig, weights: readonly number[]): Pacemaker {
-  return new Clockwork(config, weights);
+  return new ViewPacemaker(config, weights);
 }
 
-class Clockwork implements Pacemaker {
+class ViewPacemaker implements Pacemaker {
   enteredAtMs = 0;
   turn: Turn;
   consecutiveTimeouts = 0;

@@ -189,7 +189,7 @@ export class BlockExecutor {
     for (const module of hooks) module.reserveWork?.();
   }
 
-  /** GW17. */
+  /** Derives from this block how much work a leader should put into its open lane (GW17). */
   #adviseLeaders(
     outcomes: readonly Outcome[],
     { laneLength, ...sums }: Readonly<Record<"laneLength" | "offered" | "unused", number>>,
@@ -274,7 +274,7 @@ export class BlockExecutor {
     return outcomes;
   }
 
-  /** GW8. */
+  /** Executes a transaction whose proof is on the block's proof list (GW8). */
   #executeListed(transactions: ExecutableTransactions, { job, position, work }: ListedJob): Outcome {
     const { proofs, frame } = this.runtime;
     const run = (): Outcome => this.transactions.outcomeOf(transactions.at(position) as ParsedTransaction);

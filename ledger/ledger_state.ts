@@ -143,7 +143,7 @@ export class LedgerState implements KernelState {
     return this.#modules.find(({ api }) => api.legacy?.field === field)?.store;
   }
 
-  /** MK34. */
+  /** The markets' tables on the shards beside the hub (MK34). */
   get partitions(): Partitions | undefined {
     return this.storeIn("markets")?.partitions;
   }

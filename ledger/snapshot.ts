@@ -89,7 +89,7 @@ const marketsManifestCodec: Codec<SnapshotManifest> = defineCodec({
   fromSsz: (value) => (areListings(value.tables, ALL_DEPTHS) ? value : undefined),
 });
 
-/** MK16. */
+/** After the first plan, the manifest also has the upgrade record and the modules' tables (MK16). */
 const modulesManifestCodec: Codec<SnapshotManifest> = defineCodec({
   name: "ModulesManifest",
   version: 4,
@@ -112,7 +112,7 @@ const modulesManifestCodec: Codec<SnapshotManifest> = defineCodec({
 
 const partitionType = ssz.container(stateFields, "PartitionListing");
 
-/** MK34. */
+/** On a chain with shards, the manifest also has their tables (MK34). */
 const shardsManifestCodec: Codec<SnapshotManifest> = defineCodec({
   name: "ShardsManifest",
   version: 5,

@@ -202,7 +202,7 @@ class LibP2pNetwork implements Network {
     this.#links.broadcast(message, body);
     if (this.#statuses.isGossipNeeded(message)) this.#gossip.publishConsensus(body);
     else this.#fullNodeRelay.publish(message, body);
-    if (message.type === "proposal") this.#turnEnd.now(); // V9.
+    if (message.type === "proposal") this.#turnEnd.now(); // Followers validate it while the leader stores it (V9).
   }
 
   send(validator: ValidatorIndex, message: Message): void {
@@ -210,7 +210,7 @@ class LibP2pNetwork implements Network {
     if (peer?.linkRole === undefined || !isCarried(peer.linkRole, message.type)) return;
     if (peer.link === undefined || !isKnownOn(peer.link, message.type)) return;
     peer.link.queueFrame(message.type, lengthPrefixed(this.#encode(message)));
-    if (message.type === "bid") this.#turnEnd.now(); // V9.
+    if (message.type === "bid") this.#turnEnd.now(); // A bid races the votes, so it leaves at once (V9).
   }
 
   readonly publishTransactions: Network["publishTransactions"] = (...published) => this.#batcher.push(...published);
@@ -231,7 +231,7 @@ class LibP2pNetwork implements Network {
       this.#report("peerBanned", `validator throttled until its score heals; last reason: ${reason}`, sender.peer);
       return;
     }
-    if (this.closed?.isOwn(sender.peer) === true) return; // CN2.
+    if (this.closed?.isOwn(sender.peer) === true) return; // Own nodes are never banned (CN2).
     this.#scores.ban(sender.peer, nowMs);
     this.#report("peerBanned", `banned for ${this.#options.limits.banMs} ms; last reason: ${reason}`, sender.peer);
     const peer = this.#peers.get(sender.peer);

@@ -18,7 +18,7 @@ export interface ValidatorNumbers {
   readonly end: number;
 }
 
-/** CN1, CN2. */
+/** A closed node connects only with validators, builders and its own nodes (CN1, CN2). */
 export interface ClosedOptions {
   /** Multiaddrs. */
   readonly ownNodes: readonly string[];

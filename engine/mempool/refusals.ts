@@ -72,7 +72,7 @@ export const POOL_REFUSALS: Readonly<Record<PoolRefusalCode, Refusal>> = {
   },
 };
 
-/** M8. */
+/** The refusal for a sender that has used up its share of the deferred transactions (M8). */
 export const TOO_MANY_DEFERRED: Refusal = {
   ...POOL_REFUSALS.senderLimit,
   advice:

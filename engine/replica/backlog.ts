@@ -88,7 +88,7 @@ export class Backlog implements BacklogTracker {
     else if (survey.deferred.count > 0) this.#update(survey);
   }
 
-  /** M8. */
+  /** Whether the sender has used up its share of the deferred transactions (M8). */
   hasTooManyDeferred(sender: string): boolean {
     if (this.#survey === undefined) return false;
     const { deferred, deferredBySender } = this.#survey;

@@ -23,7 +23,7 @@ import { submitDueMessage } from "./sealing/keygen_flow.ts";
 import { acceptList, askAgainForMissing, sendListAgain } from "./sealing/list_flow.ts";
 
 /** Maps link ids to validator indices, on chains where they differ. */
-export function takeIn(context: Context, input: ReplicaInput): void {
+export function dispatchInput(context: Context, input: ReplicaInput): void {
   if (context.epochs === undefined) return accept(context, input);
   if (isOfOtherEpoch(context, input)) return;
   const mapped = inputFromLink(context, input);

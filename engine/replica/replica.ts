@@ -22,7 +22,7 @@ import { checkingContextOf } from "./epochs/attested.ts";
 import { beginNextEpoch } from "./epochs/epoch_flow.ts";
 import { mapEffectsToLinks } from "./epochs/index_mapping.ts";
 import { noteEvidence } from "./epochs/report_flow.ts";
-import { takeIn } from "./inputs.ts";
+import { dispatchInput } from "./inputs.ts";
 import type { Replica, ReplicaInput, Step } from "./interface.ts";
 import { isHolder } from "./lease/lease.ts";
 import { advanceRequests, requestProposal, requestVote } from "./lease/requests.ts";
@@ -62,7 +62,7 @@ class Machine implements Replica {
     context.nowMs = nowMs;
     context.wallMs = wallMs;
     this.#isStarted ||= input.type === "start";
-    takeIn(context, input);
+    dispatchInput(context, input);
     this.#settle();
     const { lease } = context;
     if (lease !== undefined && this.#isStarted) advanceRole(context, lease, () => this.#settle());
@@ -71,7 +71,7 @@ class Machine implements Replica {
     this.#workRelay.advance(context, { hasWork: this.#isWorkReported });
     sendPriorityCopies(context);
     context.blocks.transactionCache.endStep();
-    return goOut(context);
+    return finishStep(context);
   }
 
   get status(): Replica["status"] {
@@ -201,7 +201,7 @@ function isFinalityOverdue(context: Context): boolean {
   return overdueMs <= context.nowMs;
 }
 
-function goOut(context: Context): Step {
+function finishStep(context: Context): Step {
   if (context.epochs !== undefined) mapEffectsToLinks(context);
   return toStep(context.outbox);
 }

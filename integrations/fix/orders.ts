@@ -109,7 +109,7 @@ export class OrderMessages {
     else this.#rejectDuplicate(fields, known);
   }
 
-  /** FX14. */
+  /** Whether a ClOrdID of an earlier day is free for a new request (FX14). */
   #canReuse({ ClOrdID = "", TransactTime }: Fields, holder: Order): boolean {
     const isInUse = isLive(holder) && [holder, holder.request, holder.cancelRequest].some((each) => each?.clientId === ClOrdID);
     // A replacement has overwritten the times of the order's earlier requests.
@@ -125,7 +125,7 @@ export class OrderMessages {
     this.#queueReport("rejected", { ...described, ClOrdID: fields.ClOrdID, OrdRejReason: ORDER_REJECT_REASONS.duplicate, Text });
   }
 
-  /** FX5. */
+  /** Replaces an order, which keeps its OrderID and never fills more than its OrderQty (FX5). */
   #amend(request: Request, known: Order | undefined): void {
     const { fields } = request.data;
     const order = this.#orders.named(fields.OrigClOrdID ?? "");

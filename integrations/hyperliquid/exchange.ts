@@ -85,7 +85,7 @@ async function carryOut(run: Run, action: Action): Promise<Result> {
   }
 }
 
-/** HG6. */
+/** Sets the leverage that limits the size of orders. Only cross margin is accepted (HG6). */
 async function updateLeverage(
   { chain, listing, leverages }: Run,
   { asset, isCross, leverage }: ActionOf<"updateLeverage">,

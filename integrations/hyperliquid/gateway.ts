@@ -56,7 +56,7 @@ interface Lifetime {
 
 /** HG8: CCXT gives up after 10 s. */
 export const WAIT_MS = 8_000;
-/** OM8. */
+/** How long the chain's events may wait for the next order's sync (OM8). */
 const EVENTS_WAIT_MS = 250;
 
 /** Throws CommandFailure, ClientError, or the system's error if the port is taken. */

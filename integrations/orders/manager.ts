@@ -43,7 +43,7 @@ export interface ManagerOptions<Data> extends Pick<OrdersOptions<Data>, "store" 
   readonly signal: AbortSignal;
 }
 
-/** OM7. */
+/** A request that is older than this is no longer signed (OM7). */
 const REQUEST_AGE_MS_MAX = 30_000;
 /** The SDK's own limit. Further orders wait here, where they can still be refused. */
 const PLACING_MAX = 64;

@@ -236,7 +236,7 @@ export class Orders<Data> {
     this.#report(order, { type: "fill", fill }, timeMs);
   }
 
-  /** OM10. */
+  /** A reduce-only order that has closed its position counts as filled, with the size that it has traded (OM10). */
   #cutToFills(order: Order<Data>, before: Placement, timeMs: number): void {
     Object.assign(order, { state: "filled", placement: { ...before, size: order.filledLots } });
     this.#report(order, { type: "restated", before }, timeMs);

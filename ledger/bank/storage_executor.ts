@@ -146,7 +146,7 @@ export class StorageExecutor {
     const slot = accounts.find(this.#keyOf(PAYLOAD.sender, asset));
     if (slot === 0 || !accounts.isIssuer(slot)) return CODES.notIssuer;
     if (accounts.countIn(asset) > 1) return CODES.assetHeld;
-    if (accounts.isWatched(slot)) return MODULE_CODES.vetoed; // MK27
+    if (accounts.isWatched(slot)) return MODULE_CODES.vetoed; // A watched account cannot be closed (MK27).
     const depositor = accounts.depositorOf(slot);
     accounts.close(slot);
     assets.close(asset);

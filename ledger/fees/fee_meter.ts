@@ -238,7 +238,7 @@ export class FeeMeter {
     return gas;
   }
 
-  /** FE14. */
+  /** Adds one step of a module's hook to the block's use of gas (FE14). */
   countStep(module: number): void {
     this.#counts.hookGas += USE_SCALE * (this.#stepWeights.get(module) ?? 0);
   }
@@ -258,7 +258,7 @@ export class FeeMeter {
     return this.floorCost + costAt(lowest, this.gas, kind) - costAt(floors, this.gas, kind);
   }
 
-  /** FE15. */
+  /** Whether an offer covers the floors from before a recent plan, which stay valid for 128 blocks (FE15). */
   #coversEarlierFloors(offer: number): boolean {
     const { earlierFloors } = this.#tariff as Tariff;
     const { operationCount, isSealed } = this.#reader;

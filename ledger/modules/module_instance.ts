@@ -32,7 +32,7 @@ export interface Environment extends BankOptions {
   /** MK19. `id` is that of the module whose account is the sender. */
   readonly isWellFormed: (operation: EncodedOperation) => boolean;
   readonly executeFor: (id: number, operation: EncodedOperation) => number;
-  /** FE14. */
+  /** Adds one step of this module's hook to the block's use of gas (FE14). */
   readonly countStep: (id: number) => void;
   readonly isInCall: () => boolean;
   /** MK41: whether the running operation is free. */

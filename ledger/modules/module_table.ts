@@ -58,7 +58,7 @@ export class ModuleTable implements ObjectTable, WordTable {
     return slot !== 0;
   }
 
-  /** MK11. */
+  /** Returns a page of entries, with a cursor unless it is the last one (MK11). */
   list(request: PageRequest): Page {
     const store = this.#store;
     const { limit } = request;

@@ -63,7 +63,7 @@ export class ModuleTree implements Undoable {
     return this.#step;
   }
 
-  /** RV2. */
+  /** The named changes that the chain's revision has (RV2). */
   get changes(): Changes {
     return changesOf(this.#step.revision);
   }

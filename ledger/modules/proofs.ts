@@ -16,7 +16,7 @@ export interface ProofVerifiers {
 export interface ProofOwner {
   readonly name: string;
   readonly verifyProof: ((job: Uint8Array) => boolean) | undefined;
-  /** GW16. */
+  /** The work of verifying proofs, for which the block is charged (GW16). */
   readonly proofWork?: number | undefined;
 }
 

@@ -16,7 +16,7 @@ export interface ModulesReader {
   /** The legacy modules that genesis or the configuration has activated, in list order. */
   readonly configured: readonly Pick<ActiveModule, "api" | "fromHeight">[];
   readonly upgrades: UpgradeStatus;
-  /** RV1. */
+  /** The chain's revision, or 0 without the module of that name (RV1). */
   readonly revision: number;
   /** GW1: undefined before revision 1. */
   readonly gasSchedule: GasSchedule | undefined;

@@ -66,7 +66,7 @@ export class ModuleRuntime implements DeclaredModules {
   period = 0;
   /** MK40: set while the hooks `beginBlock` run. */
   keySharing: KeySharing | undefined;
-  /** MK31. */
+  /** Whether a module has asked for a header that certifies this block's result (MK31). */
   isHeaderRequested = false;
   /** MK28: of the running operation. */
   #certified: { readonly verify: VerifyHook; readonly payload: Uint32Array } | undefined;

@@ -75,7 +75,7 @@ export function tableCostsOf(modules: readonly CostedModule[], figures: CostFigu
 /** A flat deposit for each row. */
 export const stakeOf = (units: bigint, { unitsPerDollar }: CostFigures): RowRule => ({ stake: Number(units) / unitsPerDollar });
 
-/** L23. */
+/** The kernel's own tables, with their limits and with what a row costs (L23). */
 function kernelTablesOf(figures: CostFigures): readonly FixedTable[] {
   const { accountsMax, sendersMax, assetsMax, pendingsMax } = LEDGER_LIMITS;
   return [
@@ -91,7 +91,7 @@ function describe(module: string, { name, rule, rowsMax, recordsPerRow }: Omit<D
   return { table: `${module}.${name}`, rule: isLocal ? { ...rule, follows: `${module}.${rule.follows}` } : rule, rowsMax, recordsPerRow };
 }
 
-/** RW3. */
+/** The most rows that both the table and the chain's limit on records allow (RW3). */
 const rowsWithin = ({ rowsMax, recordsPerRow }: Described, { recordsMax }: DepositTerms): number =>
   Math.min(rowsMax, Math.floor(recordsMax / recordsPerRow));
 

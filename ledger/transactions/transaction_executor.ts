@@ -210,7 +210,7 @@ export class TransactionExecutor {
     return code;
   }
 
-  /** MK41. */
+  /** Whether the transaction is a free operation in the present state (MK41). */
   #isFree(height: number): boolean {
     const reader = this.#reader;
     return this.#isOwnChain() && reader.expiryHeight >= height && reader.feeMax === 0 && this.#long.isFree();

@@ -81,7 +81,7 @@ export function meteringOf<Bounds extends Readonly<Record<"operation" | "beginBl
   return { work: { ...bounds, ...hooks, operation: Number.POSITIVE_INFINITY }, metering, own: { ...metering, counts: "own" } };
 }
 
-/** GW4. */
+/** Wraps the verification of a signature, so that it counts as work (GW4). */
 export const verifierOf =
   (verify: VerifyEd25519, work: Work, frame: Frame): VerifyEd25519 =>
   (publicKey, message, signature) => {
@@ -90,7 +90,7 @@ export const verifierOf =
     return verify(publicKey, message, signature);
   };
 
-/** MK19, GW9. */
+/** Builds a module's `attempt`, which runs a step in an undo scope of its own (MK19, GW9). */
 export function attemptOf(
   api: ModuleApi,
   work: Work,

@@ -99,7 +99,7 @@ export interface NodeCore {
   readonly beatenProof: Store["beatenProof"];
   /** FF15: 0 means from genesis. Undefined while fast finality is off. */
   readonly fastFromHeight: Height | undefined;
-  /** RV1. */
+  /** The chain's revision (RV1). */
   readonly revision: () => number;
   /** Y4: the cached summary of a recent block; undefined: read it with `blockAt`. */
   recentSummary(height: Height): BlockSummary | undefined;
@@ -142,7 +142,7 @@ export interface NodeCore {
   readonly peers: readonly PeerInfo[];
   /** NM7. `peerOf` takes the Ed25519 public key of a validator of the last, present or next set, and is undefined unless it is connected. */
   readonly exchanges: { readonly ask: Network["exchange"]; peerOf(key: string): PeerKey | undefined };
-  /** NM8. */
+  /** Whether a module needs further blocks (NM8). */
   readonly isNeededByModule: () => boolean;
   readonly unreachable: readonly UnreachableValidator[];
   readonly network?: Pick<Network, "closed">;

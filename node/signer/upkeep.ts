@@ -134,7 +134,7 @@ export async function resetSigner({ files, folder, passphraseFile, warn }: Folde
   return { result: { store }, text: `The signer has a new, stopped record. Its store id is ${store}.\n${HOW_TO_RESUME}` };
 }
 
-/** RS6. */
+/** Ends the signing stop. The operator gives the chain's present epoch and view (RS6). */
 export async function resumeSigner(
   given: FolderCommand & { readonly epoch: Epoch; readonly view: View; readonly acceptMissingCounter: boolean },
 ): Promise<Outcome> {

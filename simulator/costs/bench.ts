@@ -37,7 +37,7 @@ const FEE_MAX = 2n ** 40n;
 const NEVER = Height.of(2 ** 40);
 const SIGNATURE = new Uint8Array(64);
 const NONCES_TRIED_MAX = 4_096;
-/** MK37. */
+/** The hook `prepaid` computes gas from this many bytes of an operation (MK37). */
 const PREPAID_HEAD_BYTES = 50;
 
 export class Bench {

@@ -10,7 +10,7 @@ export interface Call {
   readonly isReadOnly?: boolean;
   /** GW2, GW9: whether it counts for a transaction or a block's hooks. */
   readonly countsFor?: "transaction" | "hooks" | undefined;
-  /** GW5. */
+  /** Whether the module's reads depend on a cache, so that only its charges count as work (GW5). */
   readonly hasCache?: boolean;
   /** Only in an operation. */
   readonly sender?: string;

@@ -66,7 +66,7 @@ export class ModelModule {
     this.#host = host;
     this.#activation = { ...activation, previous: undefined };
     this.#history = previous === undefined ? [] : previous.#history;
-    // UP6.
+    // A plan keeps each table whose declaration is unchanged (UP6).
     this.tables = Object.values(state.api.tables).map(
       (api) => previous?.tables.find((table) => describeTable(table.api) === describeTable(api)) ?? new ModelTable(api, host.ledger.onUndo),
     );
@@ -97,7 +97,7 @@ export class ModelModule {
     return { module: this.api.id, table: this.tables.indexOf(table), position, records: table.recordsPerEntry };
   }
 
-  /** RW4, RW6. */
+  /** Takes a row's deposit from the sender when it is added, and returns it when the row is removed (RW4, RW6). */
   #depositsOf(table: ModelTable): RowHooks {
     const { calls, deposits } = this.#host;
     const max = depositRowsMaxOf(this.api, table.api);

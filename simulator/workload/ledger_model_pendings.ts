@@ -50,7 +50,7 @@ export class ModelPendings {
     const due = [...this.#expiring]
       .filter((at) => this.#isDue(pendings[at] as ModelPending))
       .sort((left, right) => (pendings[left]?.expiresAt ?? 0) - (pendings[right]?.expiresAt ?? 0) || left - right);
-    // GW9.
+    // Where work is priced, at most 1,024 pending transfers expire in a block (GW9).
     const countMax = Math.min(this.#ledger.limits.expiriesPerBlockMax, isPriced ? 1_024 : due.length);
     for (const at of due.slice(0, countMax)) this.#resolve(at, EXPIRED, 0n);
   }

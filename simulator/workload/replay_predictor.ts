@@ -38,7 +38,7 @@ export class ReplayPredictor implements Predictor {
   readonly #epochs: EpochMachine | undefined;
   readonly #firstSet: ValidatorSet;
   readonly #testOracles: readonly TestOracle[];
-  /** MK51. */
+  /** What the audit of the modules' funds has found, if anything (MK51). */
   #violation: string | undefined;
 
   constructor(genesis: Genesis, modules: readonly ModelHooks[], run: AuditedRun) {

@@ -55,7 +55,7 @@ export interface LiveOptions extends LiveModulesOptions, SignaturesChoice, Signe
   readonly builders?: number;
   /** Runs the development chain (TN20). */
   readonly isDevChain?: boolean;
-  /** TN45. */
+  /** Whether each validator is closed, and has a full node for its clients (TN45). */
   readonly isClosed?: boolean | undefined;
   readonly runtime: RuntimeChoice;
   readonly load: number;

@@ -35,7 +35,7 @@ export const symbols = defineModule({
   },
 });
 
-/** SY1 */
+/** A symbol has 1 to 12 capital letters or digits, of which at least one is a letter (SY1). */
 export const isSymbol = (text: string): boolean => text.length <= SYMBOL_LENGTH_MAX && /^[A-Z0-9]+$/.test(text) && /[A-Z]/.test(text);
 
 const LOOK_ALIKES: Readonly<Record<string, string>> = { 0: "O", 1: "I", 2: "Z", 5: "S", 8: "B" };

@@ -21,7 +21,7 @@ export const PROOF_GAS_MIN = 1_024;
 export const BLOCK_EXPIRIES_MAX = 1_024;
 /** GW13: what the block is charged for one. */
 export const EXPIRY_WORK = 10;
-/** GW7. */
+/** The most gas in a block's bundle, and the most transactions in its sealed lane (GW7). */
 export const BUNDLE_GAS_MAX = 16_384;
 export const LANE_SEALED_MAX = 512;
 /** GW7: what an open transaction takes of a block's gas beside its own, for its signature and WORK_BASE. */

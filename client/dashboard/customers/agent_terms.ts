@@ -6,7 +6,7 @@ import type { AccountId } from "../../../types/ids.ts";
 export const AGENT_LIFE_MS = 7 * 86_400_000;
 export const SUBACCOUNTS = { spot: 0, margin: 1 } as const;
 
-/** X11 */
+/** The most agents that can have rights in one subaccount (X11). */
 const AGENTS_MAX = 16;
 const TRANSACTIONS = 500n;
 const GAS = 64n;

@@ -55,7 +55,7 @@ interface LaneNode {
 
 const NOTHING_LISTED: FirstListed = new Map();
 const CAPACITY = { count: BLOCK_SEALED_MAX, bytes: SEALED_LANE_BYTES_MAX } as const;
-/** GW7. */
+/** Where work is priced, the sealed lane holds fewer transactions (GW7). */
 const PRICED_CAPACITY = { ...CAPACITY, count: LANE_SEALED_MAX } as const;
 
 /** `threshold` is f + 1. `executed`: the last LANE_MEMORY_BLOCKS executed blocks, ascending. `head`: the last of them, or genesis. */

@@ -28,7 +28,7 @@ export function payClaim(context: BridgesContext, key: Input<"claim">): Outcome 
   if (claim === undefined) return "claimNotFound";
   if (claim.dueMs > clockOf(context).disputeMs) return "claimNotDue";
   context.bank.pay(claim);
-  // BR37.
+  // A refund has kept its packet's row, and so its deposit, until now (BR37).
   if (claim.isRefund && context.changes.pricedBridgeQueues) context.tables.outbox.delete({ bridge: key.bridge, packet: claim.packet });
   const route = removeClaim(end, key.claim, claim);
   if (!route.isHome) route.held += claim.amount;

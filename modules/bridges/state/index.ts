@@ -34,7 +34,7 @@ export const state: ModuleState = {
     const noteSuspended = (): void => {
       suspended = suspendedVouchersOf(context);
     };
-    /** BR36. */
+    /** A packet's deposit rises with the use of its own bridge's outbox (BR36). */
     const outboxOf = ({ bridge }: { readonly bridge: string }) => ({
       used: context.tables.bridges.get({ bridge })?.records ?? 0,
       max: OUTBOX_RECORDS,

@@ -110,7 +110,7 @@ export function proveFork(context: BridgesContext, input: Input<"fork">): Outcom
 export function findFork(context: BridgesContext, { bridge, evidence }: Input<"fork">) {
   const end = endOf(context, bridge);
   if (end === undefined) return "bridgeNotFound";
-  // BR71.
+  // Fast certificates count as evidence of a fork, and nowhere else (BR71).
   const { finalities, proofs } = evidenceOf(end, evidence, context.changes.recentBridgeHeaders ? forkEvidenceCodec : evidenceCodec) ?? {};
   if (finalities === undefined || proofs !== undefined) return "badEvidence";
   if (!finalities.every((finality) => countsInForks(end, finality))) return "wrongSet";

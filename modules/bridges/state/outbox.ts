@@ -51,7 +51,7 @@ export function send(context: BridgesContext, { bridge, asset, amount, validMs }
   const key = { bridge, packet: record.sent };
   tables.outbox.put(key, { ...packet, previous: record.sentHead });
   if (packet.kind === "call") tables.calls.put(key, packet);
-  // BR35.
+  // The ticket lets a sender prove which packet its transaction has sent (BR35).
   tables.tickets.put({ bridge, slot: key.packet % terms.TICKETS }, { packet: key.packet, transaction: context.remote.transaction() });
   record.sentHead = nextHeadOf(record.sentHead, encodePacket(packet));
   record.sent++;

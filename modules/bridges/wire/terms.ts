@@ -31,19 +31,19 @@ export const EVIDENCE_BYTES_MAX = 53_000;
 export const VALID_MS_DEFAULT = 600_000;
 export const VALID_MS_MAX = 24 * HOUR_MS;
 
-/** BR7. */
+/** How long a transfer above the rate limit is held as a claim (BR7). */
 export const HOLD_MS_DEFAULT = HOUR_MS;
 export const HELD_CLAIMS_MAX = 65_536;
 /** BR33: before revision 1, a bridge with so many claims of either kind sends no more. */
 export const OPEN_CLAIMS_MAX = 2 * HELD_CLAIMS_MAX;
 export const RAISE_MS = 48 * HOUR_MS;
 
-/** BR8. */
+/** How long a pause of the bridge lasts, and how often one may begin (BR8). */
 export const PAUSE_MS = 24 * HOUR_MS;
 export const PAUSE_EVERY_MS = 7 * PAUSE_MS;
 export const REPLACED_SETS_MAX = 1_024;
 
-/** BR9. */
+/** The most operations that one packet may carry, and their slots (BR9). */
 export const CALL_OPERATIONS_MAX = 32;
 export const CALL_SLOTS_MAX = 62;
 export const CALL_GAS_MAX = 16_384;

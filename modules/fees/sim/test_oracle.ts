@@ -29,7 +29,7 @@ interface Charge {
   readonly paid: number;
 }
 
-/** L4. */
+/** The codes of an invalid envelope, for which no fee is charged (L4). */
 const UNCHARGED: ReadonlySet<number> = new Set([
   CODES.wrongChain,
   CODES.expired,

@@ -15,7 +15,7 @@ const GAIN_UNITS_MIN = 10;
 const REVERSALS_MAX = 3;
 
 class Account {
-  /** X121. */
+  /** The losses of fills against the references from when their orders were accepted (X121). */
   netLoss = 0;
   grossLoss = 0;
   lossAtMs = 0;

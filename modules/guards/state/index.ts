@@ -31,7 +31,7 @@ const handlersOf = (context: GuardsContext): Handlers<typeof guards> => ({
   callbacks: { fillListener: new GuardsListener(context), pins: { accountPin: () => context.keyPins.isPinned } satisfies Pins },
   rebuild: () => context.keyPins.rebuild(),
   activate() {
-    // SH13
+    // Guards cannot be combined with markets on other shards (SH13).
     if (context.markets.shards.hasMarketsAway()) throw new Error("guards: they see only the hub's fills, so move all markets there first");
     // X57: no measure lasts without end.
     const { pauseSeconds, sealedSeconds, changeSeconds, lossUnitsMin } = context.parameters;

@@ -33,7 +33,7 @@ export interface Surroundings {
   /** The arguments of the event's operation, if that was open and alone. */
   readonly input: Values;
   readonly midOf: (auction: number) => number;
-  /** HO28. */
+  /** Whether renewals and takeovers get the wider tolerance for slow proofs (HO28). */
   readonly hasSlowTakeovers: boolean;
 }
 

@@ -7,7 +7,7 @@ import { BAND_RATES, type Band, PERCENT, percentOf } from "../wire/terms.ts";
 import { type AccountKey, changeAccount, entryOf, type HiddenContext, NO_POINT, WORK } from "./context.ts";
 import { dropRequest, requestOpening } from "./openings.ts";
 
-/** PM5. */
+/** Nobody deals or withdraws while the lot value is held at a band's edge, or the index is not valid (PM5). */
 export const isPaused = ({ kind, isLive, isHeld, hasIndex }: PoolRecord): boolean => kind === "margin" && isLive && (isHeld || !hasIndex);
 
 /** `percent` is how far the band's centre and lot value may be from the pool's. */

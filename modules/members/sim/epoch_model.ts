@@ -39,7 +39,7 @@ interface VoidSelection {
   readonly down: Validators;
 }
 
-/** E3. */
+/** The heights from the settlement of the key shares to the ready height, in which the last sealed transactions open (E3). */
 const SEALED_HEIGHTS = 16;
 
 export class EpochModel {
@@ -164,7 +164,7 @@ export class EpochModel {
     return asked.filter(({ ed25519PublicKey }) => isOpen && !this.#cut?.answered.has(ed25519PublicKey));
   }
 
-  /** E2, E42. */
+  /** Whether enough validators of the next set have proved their readiness (E2, E42). */
   #isProven(): boolean {
     const silent = this.#silent();
     return !this.#newcomers().some((seat) => silent.includes(seat)) && canDoWithout(this.waiting, silent);

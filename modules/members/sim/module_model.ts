@@ -70,7 +70,7 @@ export function createMembersModel({ genesis, run }: ModelContext): ModuleModel 
     validators: () => epochs.present.set.validators,
     rootParts() {
       if (!hasBegun) return {};
-      // E38.
+      // A chain that gets members later commits to their parameters and to the height of the switch (E38).
       const switched = sha256(asciiBytes(`${chainIdOf({ ...genesis, members: parameters })}/${fromHeight}`));
       const meta: readonly Field[] = [
         [60, 4, fromHeight === undefined ? 0 : Number.parseInt(toHex(switched).slice(0, 8), 16) || 1],

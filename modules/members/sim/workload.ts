@@ -19,7 +19,7 @@ import { REQUEST_GAS } from "../api.ts";
 /** A store id that no node has. */
 const LOST_STORE = "e".repeat(32) as StoreId;
 const AGAIN_US = 500_000;
-/** E16. */
+/** No validator set shrinks below this size (E16). */
 const ACTIVE_VALIDATORS_MIN = 4;
 
 type Keys = Pick<WorkloadContext, "scenario" | "ed25519">;

@@ -73,7 +73,7 @@ const chunksOf = (bytes: Uint8Array, size: number): readonly Uint8Array[] =>
 
 const littleEndian = (bytes: Uint8Array): number => Number(bytes.reduceRight((sum, byte) => sum * 256n + BigInt(byte), 0n));
 
-/** X88 */
+/** Opens a feed, or changes its terms (X88). */
 function setFeed(context: Context, change: Change, { isApproved }: { readonly isApproved: boolean }) {
   const { tables, emit } = context;
   const { symbol, decimals, jumpPpm } = change;
@@ -101,7 +101,7 @@ function setFeed(context: Context, change: Change, { isApproved }: { readonly is
   return "ok";
 }
 
-/** X48 */
+/** Validates a report, and stores its prices (X48). */
 function report(context: Context, { timeMs, prices }: ValuesOf<typeof oracles.operations.report>) {
   const { tables, block, sender } = context;
   const entries = chunksOf(prices, 8).map((piece) => ({
@@ -119,7 +119,7 @@ function report(context: Context, { timeMs, prices }: ValuesOf<typeof oracles.op
   return own.length === 0 ? "notReporter" : own.some(({ isNewer }) => isNewer) ? "ok" : "notNewer";
 }
 
-/** X49, X87 */
+/** Computes a feed's index for this second from the median, unless a jump waits for confirmation (X49, X87). */
 function advance(context: Context, { feed, jumpPpm }: { readonly feed: number; readonly jumpPpm: number }, second: number): void {
   const { tables, emit, block } = context;
   const last = tables.indices.get({ feed });

@@ -108,7 +108,7 @@ export class LedgerHost implements Host {
     return hosting.runAs(this.#terms.program, slots);
   }
 
-  /** VM9. */
+  /** Prepays the program's one pending call of `onTimer`, and replaces an earlier one (VM9). */
   setTimer(atMs: number, fuel: number): number {
     const { tables, bank, block, hosting } = this.#context;
     const { program, code } = this.#terms;

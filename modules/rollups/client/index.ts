@@ -101,7 +101,7 @@ async function create(
   const operation = raw.operations.create({ code, sequencer, bond, periodMs, forceMs, fuelPerSecond, fuel, input });
   const receipt = await client.send([operation], options).catch((error: unknown) => {
     if (!(error instanceof ClientError) || error.reason !== "vetoed" || error.receipt === undefined) throw error;
-    // OR16.
+    // A veto means that the sender is no admitted deployer (OR16).
     const advice = "Only accounts that may deploy programs can create a rollup. `sealstone program list` shows who they are.";
     throw new ClientError(`The rollup was not created (vetoed). ${advice}`, {
       type: "executed",

@@ -60,7 +60,7 @@ export class ModelRollup {
     const [before, { freeLeaves = 0 }] = [this.#states.at(-1) as Cells, this.#terms];
     const paid = entry instanceof Uint8Array ? 0 : Math.floor((entry.fuel + 500_000) / 500_000);
     const bought = Number(numberIn(before.get(LEAVES)?.subarray(8))) + paid;
-    /** OR15. */
+    /** The state may grow only to the free leaves and those that inbox entries have bought (OR15). */
     const fits = (state: Cells): boolean => freeLeaves === 0 || leavesOf(state) <= Math.max(leavesOf(before), freeLeaves + bought);
     const cells = new Map(before);
     const call = entry instanceof Uint8Array ? this.#accept(cells, Buffer.from(entry)) : entry;

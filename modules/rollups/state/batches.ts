@@ -55,7 +55,7 @@ export const isOverdue = (context: Context, rollup: number, entry: number): bool
 
 export function create(context: Context, { fuel, input, ...terms }: Input<"create">) {
   const { tables, parameters, block, emit, changes } = context;
-  // OR16.
+  // The numbers of rollups are never reused, so only admitted deployers may take one (OR16).
   if (changes.admittedDeployers) context.programs.requireDeployer(context.sender.id);
   if (!context.programs.hasCode(terms.code)) return "codeNotFound";
   if (terms.bond < parameters.bondMin || stakeOf(terms.bond) < 2n) return "badTerms";

@@ -10,7 +10,7 @@ type Context = ModuleContext<typeof shards> & { readonly markets: MarketsService
 type Input<Name extends keyof typeof shards.operations> = ValuesOf<(typeof shards.operations)[Name]>;
 
 const NO_MOVE = { market: 0, from: 0, to: 0, atMs: 0 } as const;
-/** X145. */
+/** The work of moving one order to another shard (X145). */
 const MOVED_ORDER_WORK = 8;
 
 export const state = shardsWithLimits({ moveOrdersMax: MOVE_ORDERS_MAX });

@@ -207,7 +207,7 @@ export class SheetBook {
     return [...groupsOf(shape, this.uncommitted), ...coverOrderOf(groupsOf(shape, ids), sheet)].map((group) => idsOfGroup(shape, group));
   }
 
-  /** ZK17, ZK20. */
+  /** Whether the next batch names the groups of all payees. A retired rollup carries no transfers (ZK17, ZK20). */
   #canCarry(id: number, { transfers }: TransferBatch): boolean {
     return fitsBatch(this.#scope, id, transfers) && !(this.#scope.isRetired && transfers.length > 0);
   }

@@ -16,7 +16,7 @@ export function quorumMs(record: ViewRecord, kind: VoteKind, validators: Validat
 export const certifiedMs = (record: ViewRecord, validators: Validators): number | undefined =>
   earliest(quorumMs(record, "vote", validators), quorumMs(record, "fastVote", validators));
 
-/** FF3. */
+/** The time at which the view's block became final by a fast certificate, if it did (FF3). */
 export function fastFinalMs(record: ViewRecord, validators: Validators): number | undefined {
   if (record.fast === undefined) return undefined;
   const needed = thresholdsFor(validators).fast;

@@ -20,7 +20,7 @@ import { type BlockSummary, summaryOf } from "../readers/block_summaries.ts";
 
 /** Blocks decoded before the event loop gets its turn. */
 const LIST_SLICE = 16;
-/** FF14. */
+/** The response for a client that has not asked for fast certificates, while there is no other (FF14). */
 const NO_COMMIT_YET = {
   ...busy("the block is final by a fast certificate, and this node has no commit certificate above it yet"),
   advice: "ask again in a moment, or add fast=1 (to a command, --fast) if you can verify fast certificates",

@@ -99,7 +99,7 @@ async function fillBook(
     await Promise.all(makers.map((maker) => senders.require(maker, placings.slice(at, at + BATCH))));
 }
 
-/** SH6. */
+/** Sends a maker's free funds after its markets when they move (SH6). */
 async function follow(client: Client, signal: AbortSignal): Promise<void> {
   for await (const _ of client.use(shards).shards.follow({ markets: MARKETS, signal, prove: false }));
 }
