@@ -118,7 +118,9 @@ export function verifyHoldings(
     }
     if (next !== 0) return "incomplete";
     const shown = holdings.map(({ record: holding }) => ({
-      ...{ asset: uint32At(holding, AT.asset), free: integerAt(holding, AT.free), reserved: integerAt(holding, AT.reserved) },
+      asset: uint32At(holding, AT.asset),
+      free: integerAt(holding, AT.free),
+      reserved: integerAt(holding, AT.reserved),
     }));
     return shown.sort((left, right) => left.asset - right.asset);
   });

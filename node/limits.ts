@@ -140,7 +140,11 @@ export function replicaConfig(
   const { deltaMsMin, deltaMsMax, heartbeatMs } = parameters;
   return {
     consensus: {
-      ...{ deltaMsMin, deltaMsMax, heartbeatMs, newRulesFromHeight, resendMs: Math.max(500, 4 * deltaMsMin) },
+      deltaMsMin,
+      deltaMsMax,
+      heartbeatMs,
+      newRulesFromHeight,
+      resendMs: Math.max(500, 4 * deltaMsMin),
       get proposeDelayMs() {
         return pacing.delayMs;
       },

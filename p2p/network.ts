@@ -3,7 +3,6 @@
 
 import type { Connection } from "@libp2p/interface";
 import { multiaddr } from "@multiformats/multiaddr";
-import { assert } from "../types/assert.ts";
 import type { AccountId, ValidatorIndex } from "../types/ids.ts";
 import { encodeMessage, isConsensusFrame, type Message } from "../types/message.ts";
 import type { PeerKey, PenaltyReason, Sender } from "../types/sender.ts";
@@ -13,7 +12,6 @@ import { createGossip, type Gossip } from "./gossip/gossip.ts";
 import { createTransactionBatcher, type TransactionBatcher } from "./gossip/transaction_batcher.ts";
 import { createTransactionSpread } from "./gossip/transaction_spread.ts";
 import type { Network, NetworkEvent, PeerAddresses, PeerInfo, UnreachablePeer } from "./interface.ts";
-import { assertLimits } from "./limits.ts";
 import { type BuilderRelay, createBuilderRelay } from "./links/builder_relay.ts";
 import { isCarried, isKnownOn, isNeverRelayed, linkRoleOf, readFrame } from "./links/link_roles.ts";
 import { createLinks, type Links } from "./links/links.ts";
@@ -37,6 +35,7 @@ import { type FrameCost, takeThrottledFrame } from "./peers/throttle.ts";
 import { createExchanges, type Exchanges } from "./requests/exchanges.ts";
 import { createInquiries, type Inquiries } from "./requests/inquiries.ts";
 import { createRequests, type Requests } from "./requests/requests.ts";
+import { assertOptions, gossipHandlersOf } from "./setup.ts";
 import { createHost, type Host, stopHost } from "./transport/host.ts";
 import { corkSocketPerTurn, frameCountOf } from "./transport/internals.ts";
 import { HANDSHAKE_PROTOCOL, LINK_PROTOCOLS, lengthPrefixed, REQUEST_PROTOCOLS, SESSION_BYTES, SOURCES_PROTOCOL } from "./wire.ts";
@@ -46,11 +45,7 @@ const TICK_MS = 250;
 /** Starts the network: when the promise resolves it listens, and dials its peers for as long as it runs.
  *  Rejects with a NetworkError of code `start`, for example when an address is taken. */
 export async function createNetwork(options: NetworkOptions): Promise<Network> {
-  assertLimits(options.limits);
-  const [hasClaim, sign] = [options.self !== undefined || options.builder !== undefined, options.signHandshake ?? options.signRemotely];
-  assert(hasClaim === (sign !== undefined), "validators and builders sign handshakes, other full nodes do not");
-  const isBoth = options.self !== undefined && options.builder !== undefined;
-  assert(!isBoth || options.numbers !== undefined, "a node is a validator or a builder, not both");
+  assertOptions(options);
   const scores = createScoreTable(options.limits);
   try {
     const host = await createHost(options, (peer) => scores.isBanned(peer, options.nowMs()));
@@ -102,17 +97,11 @@ class LibP2pNetwork implements Network {
     const isPoor = (peer: PeerKey): boolean => scores.isPoor(peer, nowMs());
     const shared = { self, limits, nowMs, isCutOff, hasFastFinality, peers: this.#peers, isPoor };
     const penalize = (peer: Peer, reason: PenaltyReason) => this.penalize(peer.sender, reason);
-    this.#gossip = createGossip({
-      ...{ ...shared, host },
-      chainId: options.chainId,
-      onMessage: (peer, message) => options.handlers.onMessage({ type: "relay", peer: peer.key }, message),
-      onTransactions: (peer, transactions) => options.handlers.onGossipedTransactions({ type: "relay", peer: peer.key }, transactions),
-      nonceKeyOf: (transaction) => options.handlers.nonceKeyOf?.(transaction),
-      penalize: (peer, reason) => this.penalize({ type: "relay", peer: peer.key }, reason),
-      onDropped: (detail) => this.#report("frameDropped", `gossip: ${detail}`, undefined),
-    });
+    const onDropped = (detail: string): void => this.#report("frameDropped", `gossip: ${detail}`, undefined);
+    this.#gossip = createGossip({ ...shared, ...gossipHandlersOf(options, this), host, chainId: options.chainId, onDropped });
     this.#requests = createRequests({
-      ...{ ...shared, penalize },
+      ...shared,
+      penalize,
       busyShare: () => options.handlers.busyShare(),
       onRequest: (peer, request) => options.handlers.onRequest(peer.sender, request),
       onUnanswered: (peer, detail) => this.#report("frameDropped", `request of peer not answered: ${detail}`, peer.key),
@@ -120,7 +109,8 @@ class LibP2pNetwork implements Network {
     const spread = createTransactionSpread({ ...shared, gossip: this.#gossip, statuses: () => this.#statuses, links: () => this.#links });
     this.#batcher = createTransactionBatcher({ limits, turnEnd: this.#turnEnd, spread });
     this.#statuses = createStatusExchange({
-      ...{ ...shared, canSetChange: options.numbers !== undefined },
+      ...shared,
+      canSetChange: options.numbers !== undefined,
       validatorCount: () => options.numbers?.end ?? options.validators.set.validators.length,
       handlers: options.handlers,
       gossip: this.#gossip,
@@ -146,7 +136,9 @@ class LibP2pNetwork implements Network {
     });
     this.#links = createLinks({
       ...shared,
-      ...{ turnEnd: this.#turnEnd, handlers: options.handlers, pace: admission.linkPace },
+      turnEnd: this.#turnEnd,
+      handlers: options.handlers,
+      pace: admission.linkPace,
       peerOf: (connection) => this.#sessions.peerOf(connection),
       onFrame: (peer, body) => this.#onFrame(peer, body),
       isRead: (peer, cost) => this.#isRead(peer, cost),

@@ -37,7 +37,10 @@ export function recoveryOf(options: FileStoreOptions): {
   const { files, closeAll } = trackFiles(options.onDurableWrite === undefined ? base : hookFiles(base, options.onDurableWrite));
   const { directory, identity, counterFile } = options;
   const recovery = {
-    ...{ files, directory, identity, counterFile },
+    files,
+    directory,
+    identity,
+    counterFile,
     acceptMissingCounter: options.acceptMissingCounter === true,
     acceptOldCopy: options.acceptOldCopy === true,
     verifiesAll: options.verify === "all",

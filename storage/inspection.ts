@@ -66,8 +66,14 @@ function inspect(given: Files, directory: string, checksAll: boolean): StoreSumm
     const bytes = Object.fromEntries(Object.keys(LOG_KINDS).map((log) => [log, bytesOf(log as LogName)])) as Record<LogName, number>;
     const open = (verifiesAll: boolean): StoreParts =>
       openParts({
-        ...{ files: createMemoryChanges(files), directory, identity, counterFile: undefined },
-        ...{ acceptMissingCounter: true, acceptOldCopy: false, verifiesAll, limits: STORE_LIMITS },
+        files: createMemoryChanges(files),
+        directory,
+        identity,
+        counterFile: undefined,
+        acceptMissingCounter: true,
+        acceptOldCopy: false,
+        verifiesAll,
+        limits: STORE_LIMITS,
       });
     const parts = open(false);
     // Snapshots are checked first, because reading the logs takes longer than a running node keeps a snapshot.

@@ -7,20 +7,19 @@ import process from "node:process";
 import { CommandFailure } from "../node/command/failure.ts";
 import type { FinalityChoice } from "../node/command/finality_option.ts";
 import type { RevisionChoice } from "../node/command/revision_option.ts";
-import { commandLineOf, PROJECT_ROOT, type RuntimeChoice, type RuntimeName, runtimeOf } from "../node/command/runtimes.ts";
-import { applicationArguments } from "../node/modules/application_option.ts";
+import { PROJECT_ROOT, type RuntimeChoice, type RuntimeName, runtimeOf } from "../node/command/runtimes.ts";
 import { isQuorumOf } from "../simulator/checks/quorum.ts";
 import type { ChainParameters } from "../types/genesis.ts";
 import type { AccountId } from "../types/ids.ts";
 import type { UpgradePlan } from "../types/modules/upgrade_plan.ts";
 import { TOKEN_VARIABLE } from "./control/token.ts";
 import { type RunDirectory, writeApplicationFile } from "./directory.ts";
-import { onSmallDisk } from "./disk/small_disk.ts";
-import { hasModules, launcherOf } from "./launcher_program.ts";
+import { hasModules } from "./launcher_program.ts";
 import type { TestnetModule } from "./module_testnet.ts";
 import { activationPlanOf, type GivenParameters, withPlanned } from "./modules/activation.ts";
 import type { ApplicationName, GivenChain, NetworkFiles, NetworkPlan, Route } from "./network_files.ts";
 import { parametersFor, TESTNET_PASSPHRASE } from "./parameters.ts";
+import { inputOf, type Layout, planOf } from "./process_plans.ts";
 import { createSupervisor, ProcessEnded, type ProcessExit, type ProcessPlan, type ReadyLine } from "./processes.ts";
 import type { SignaturesChoice } from "./signatures_option.ts";
 import type { Watch } from "./trace/watches.ts";
@@ -215,7 +214,8 @@ export function createCluster(options: ClusterOptions): Cluster {
       forecastStepMs: options.forecastStepMs,
       shardWorkers: options.shardWorkers,
       parameters: {
-        ...{ ...parametersFor(application, builderCount), ...options.timing },
+        ...parametersFor(application, builderCount),
+        ...options.timing,
         // The checkout may be of release 0.1.0, which knows only these rules.
         ...(checkout === undefined || hasModules(checkout) ? {} : (await import("../types/genesis.ts")).FIRST_RULES_PARAMETERS),
       },
@@ -224,7 +224,8 @@ export function createCluster(options: ClusterOptions): Cluster {
       amendGenesis: options.amendGenesis,
       devName: options.devName,
       plan,
-      ...{ route: options.route, isForOlderNodes: options.checkoutOf !== undefined },
+      route: options.route,
+      isForOlderNodes: options.checkoutOf !== undefined,
       bls,
       sealing,
     });
@@ -333,20 +334,6 @@ function inheritedEnvironment(): Readonly<Record<string, string | undefined>> {
 const tokenOf = ({ control }: ClusterOptions): Readonly<Record<string, string>> =>
   control === undefined ? {} : { [TOKEN_VARIABLE]: control.token };
 
-type Layout = Pick<
-  ClusterOptions,
-  | "directory"
-  | "validators"
-  | "applicationFile"
-  | "runtime"
-  | "control"
-  | "watches"
-  | "checkoutOf"
-  | "smallDisks"
-  | "chain"
-  | "launcherArguments"
->;
-
 const folderOf = ({ directory, validators }: Layout, index: number): string => join(directory.path, nameOf(index, validators));
 
 /** The directories in which the network's validators, and then its builders, record trace events. */
@@ -354,40 +341,6 @@ export const factsOf = (directory: string, { validators, builders }: { readonly 
   Array.from({ length: validators + builders }, (_, index) => join(directory, nameOf(index, validators), "facts"));
 
 const nameOf = (index: number, validators: number): string => (index < validators ? `v${index}` : `b${index - validators}`);
-
-/** The arguments, as the launcher takes them. */
-const inputOf = (layout: Layout, folder: string, more: readonly string[]): string =>
-  JSON.stringify(["--config", join(folder, "config.json"), ...applicationArguments(layout.applicationFile), ...more]);
-
-function planOf(layout: Layout, index: number, own: string): ProcessPlan {
-  const runtime = runtimeOf(layout.runtime, index);
-  const input = inputOf(layout, own, []);
-  const { watches } = layout;
-  const events = join(own, "facts");
-  const args = [
-    ...(layout.launcherArguments ?? []),
-    ...(layout.control === undefined ? [] : ["--control", layout.control.socket]),
-    ...(watches === undefined ? [] : traceArguments({ directory: events, index, watches }, layout)),
-    ...(layout.chain?.builders[index - layout.validators]?.bidsUnheld === true ? ["--unheld-bids"] : []),
-  ];
-  const name = index < layout.validators ? `validator ${index}` : `builder ${index - layout.validators}`;
-  return {
-    ...{ index, name, runtime, input, logPath: join(own, "log") },
-    get commandLine() {
-      const checkout = layout.checkoutOf?.(index);
-      const line = commandLineOf(runtime, launcherOf(checkout), args, checkout);
-      return layout.smallDisks?.includes(index) === true ? onSmallDisk(line, join(own, "data")) : line;
-    },
-  };
-}
-
-function traceArguments(
-  { directory, index, watches }: { readonly directory: string; readonly index: number; readonly watches: readonly Watch[] },
-  { validators }: Layout,
-): readonly string[] {
-  if (index >= validators) return ["--bid-facts", JSON.stringify({ directory, node: index })];
-  return ["--facts", JSON.stringify({ directory, validator: index, watches })];
-}
 
 function lostItsPort(exit: ProcessExit): boolean {
   return exit.logTail.some((line) => line.includes("EADDRINUSE"));

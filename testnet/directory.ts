@@ -56,7 +56,9 @@ export function keptNetworkIn(path: string): KeptNetwork | undefined {
   // The validators report any other error in the file.
   const { application, assets, balances, markets } = ((json.ok ? json.value : undefined) ?? {}) as Readonly<Record<string, unknown>>;
   return {
-    ...{ validators, builders: count("b"), application: application === "null" ? "null" : "ledger" },
+    validators,
+    builders: count("b"),
+    application: application === "null" ? "null" : "ledger",
     ...(has(APPLICATION_FILE) ? { applicationFile: readFileSync(join(path, APPLICATION_FILE), "utf8").trim() } : {}),
     hasReceipts: markets !== undefined,
     extraAssets: Array.isArray(assets) ? Math.max(0, assets.length - 1) : 0,

@@ -266,7 +266,10 @@ async function beginModules(context: RunContext, parts: Parts, network: RunningN
 
 function sealedContext(context: RunContext, { client }: Parts, { cluster, monitor, files }: RunningNetwork): SealedWorkloadContext {
   return {
-    ...{ options: context.options, nowMs: context.nowMs, files, client },
+    options: context.options,
+    nowMs: context.nowMs,
+    files,
+    client,
     targets: () => cluster.serving(),
     finalized: () => monitor.sealed.executed,
     finalHeight: () => monitor.agreement.height,

@@ -16,7 +16,7 @@ export interface ProofVerifiers {
 export interface ProofOwner {
   readonly name: string;
   readonly verifyProof: ((job: Uint8Array) => boolean) | undefined;
-  /** The work of verifying proofs, for which the block is charged (GW16). */
+  /** The work of verifying one proof, if that is more than its gas buys (GW16). */
   readonly proofWork?: number | undefined;
 }
 

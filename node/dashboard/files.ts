@@ -62,7 +62,8 @@ async function load(): Promise<PageFiles> {
 function fileOf(name: string, bytes: Uint8Array<ArrayBuffer>): PageFile {
   return {
     type: TYPES[extname(name)] ?? "application/octet-stream",
-    ...{ bytes, gzip: new Uint8Array(gzipSync(bytes, { level: 9 })) },
+    bytes,
+    gzip: new Uint8Array(gzipSync(bytes, { level: 9 })),
     isLasting: name.startsWith("assets/"),
     tag: `"${createHash("sha256").update(bytes).digest("hex").slice(0, 32)}"`,
   };

@@ -60,7 +60,10 @@ export async function answerPage(
     const { type, tag, isLasting, bytes, gzip } = file;
     const headers = {
       ...GUARDS,
-      ...{ "content-type": type, etag: tag, "cache-control": isLasting ? LASTING : "no-cache", vary: "accept-encoding" },
+      "content-type": type,
+      etag: tag,
+      "cache-control": isLasting ? LASTING : "no-cache",
+      vary: "accept-encoding",
     };
     if (asked.ifNoneMatch === tag) return { status: 304, headers, body: "" };
     if (!/\bgzip\b/.test(asked.acceptEncoding ?? "")) return { status: 200, headers, body: bytes };

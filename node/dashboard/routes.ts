@@ -8,7 +8,8 @@ const OWN_NODE: Site = { nodes: ["."], testnet: null };
 export function addDashboard(app: Hono): void {
   const answer = async ({ req }: Context): Promise<Response> => {
     const { status, headers, body } = await answerPage(req.path, {
-      ...{ acceptEncoding: req.header("accept-encoding"), ifNoneMatch: req.header("if-none-match") },
+      acceptEncoding: req.header("accept-encoding"),
+      ifNoneMatch: req.header("if-none-match"),
       site: OWN_NODE,
     });
     return new Response(status === 304 ? null : body, { status, headers });

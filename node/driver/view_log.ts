@@ -69,7 +69,10 @@ export function createViewLog(): ViewLog {
     if (known !== undefined) return known;
     if (led > 0 && view > led + AHEAD_MAX) return undefined;
     const made: ViewRecord = {
-      ...{ view, startMs: nowMs, startWallMs: wallMs, proposal: undefined },
+      view,
+      startMs: nowMs,
+      startWallMs: wallMs,
+      proposal: undefined,
       arrivals: { vote: new Map(), commit: new Map(), timeout: new Map(), fastVote: new Map(), keep: new Map() },
       certificates: {},
       executed: undefined,

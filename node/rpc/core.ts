@@ -142,7 +142,7 @@ export interface NodeCore {
   readonly peers: readonly PeerInfo[];
   /** NM7. `peerOf` takes the Ed25519 public key of a validator of the last, present or next set, and is undefined unless it is connected. */
   readonly exchanges: { readonly ask: Network["exchange"]; peerOf(key: string): PeerKey | undefined };
-  /** Whether a module needs further blocks (NM8). */
+  /** Whether a module says that others still need this node, so that it may not stop (NM8). */
   readonly isNeededByModule: () => boolean;
   readonly unreachable: readonly UnreachableValidator[];
   readonly network?: Pick<Network, "closed">;

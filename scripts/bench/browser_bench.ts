@@ -49,8 +49,11 @@ import { fromHex } from "./types/bytes.ts";
 import { certificateCodec } from "./types/votes/vote.ts";
 globalThis.measure = async ({ chainId, publicKeys, header, certificate }) => {
   const members = publicKeys.map((key) => ({
-    ...{ blsPublicKey: fromHex(key), blsPossession: new Uint8Array(96), weight: 1 },
-    ...{ sealingPublicKey: new Uint8Array(32), ed25519PublicKey: "00".repeat(32) },
+    blsPublicKey: fromHex(key),
+    blsPossession: new Uint8Array(96),
+    weight: 1,
+    sealingPublicKey: new Uint8Array(32),
+    ed25519PublicKey: "00".repeat(32),
   }));
   const validators = validatorSetContext({ epoch: 0, validators: members });
   const [named, proof] = [blockHeaderCodec.decode(fromHex(header)).value, certificateCodec.decode(fromHex(certificate)).value];
@@ -104,16 +107,29 @@ function makeTask(): Task {
   const suite = createBlstBackend();
   const secrets = Array.from({ length: VALIDATORS }, (_, index) => suite.deriveSecretKey(new Uint8Array(32).fill(index + 1)));
   const members = secrets.map((secret) => ({
-    ...{ blsPublicKey: suite.publicKeyOf(secret), blsPossession: new Uint8Array(96), weight: 1 },
-    ...{ sealingPublicKey: new Uint8Array(32), ed25519PublicKey: "00".repeat(32) },
+    blsPublicKey: suite.publicKeyOf(secret),
+    blsPossession: new Uint8Array(96),
+    weight: 1,
+    sealingPublicKey: new Uint8Array(32),
+    ed25519PublicKey: "00".repeat(32),
   }));
   const chainId = "11".repeat(32) as ChainId;
   const { hash: validatorSetHash } = validatorSetContext({ epoch: Epoch.ZERO, validators: members });
   const [height, view, epoch] = [Height.of(7), View.of(9), Epoch.ZERO];
   const header: BlockHeader = {
-    ...{ epoch, height, view, proposer: ValidatorIndex.of(0), parentHash: ZERO_HASH, parentView: View.of(8), timeMs: TimestampMs.of(1) },
-    ...{ bodyRoot: ZERO_HASH as string as BodyRoot, transactionCount: 0, bodyBytes: 0 },
-    ...{ executedHeight: Height.of(6), executedRoot: ZERO_HASH as string as StateRoot, ...PLAIN_BLOCK },
+    epoch,
+    height,
+    view,
+    proposer: ValidatorIndex.of(0),
+    parentHash: ZERO_HASH,
+    parentView: View.of(8),
+    timeMs: TimestampMs.of(1),
+    bodyRoot: ZERO_HASH as string as BodyRoot,
+    transactionCount: 0,
+    bodyBytes: 0,
+    executedHeight: Height.of(6),
+    executedRoot: ZERO_HASH as string as StateRoot,
+    ...PLAIN_BLOCK,
   };
   const ballot: VotePayload = { kind: "commit", epoch, view, height, blockHash: hashHeader(header) };
   const message = voteSigningBytes({ chainId, epoch, validatorSetHash }, ballot);

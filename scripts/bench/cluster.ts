@@ -209,7 +209,9 @@ export async function runTestnetOf(root: string, { args, duration, say, signal }
   const { exitCode, output, errors } = await runChild({
     command: process.execPath,
     args: scriptArgs(OWN_RUNTIME, TESTNET_SCRIPT, ["--json", "--duration", String(duration), ...args]),
-    ...{ cwd: root, signal, deadlineMs: duration * 1_000 + GRACE_MS },
+    cwd: root,
+    signal,
+    deadlineMs: duration * 1_000 + GRACE_MS,
   });
   const last = output.findLast((line) => line.startsWith("{"));
   const event: unknown = last === undefined ? undefined : JSON.parse(last);

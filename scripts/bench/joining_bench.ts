@@ -115,14 +115,17 @@ async function benchNewcomer({ urls, newConfigFile }: LoadedCluster) {
     const [catchingUpMs, loadingMs] = [performance.now() - againMs, loaded.ms - loading.ms];
     const { executedHeight: height, oldestHeight } = await statusOf(again.rpcUrl);
     return {
-      ...{ height, blocksExecuted: height - oldestHeight + 1, stateMB, loadedMBPerSecond: (stateMB * 1_000) / loadingMs },
-      ...{
-        startMs: started.ms,
-        seekingMs: loading.ms - started.ms,
-        loadingMs,
-        loadingProcessorMs: loaded.processorMs - loading.processorMs,
-      },
-      ...{ restartMs: again.ms - loaded.ms, catchingUpMs, inStepMs: again.ms + catchingUpMs },
+      height,
+      blocksExecuted: height - oldestHeight + 1,
+      stateMB,
+      loadedMBPerSecond: (stateMB * 1_000) / loadingMs,
+      startMs: started.ms,
+      seekingMs: loading.ms - started.ms,
+      loadingMs,
+      loadingProcessorMs: loaded.processorMs - loading.processorMs,
+      restartMs: again.ms - loaded.ms,
+      catchingUpMs,
+      inStepMs: again.ms + catchingUpMs,
     };
   } finally {
     await node.stop();

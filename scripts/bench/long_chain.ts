@@ -85,8 +85,11 @@ export function transactionAt(
     (_, index): Operation => ({ ...payment, kind: OPERATION_KINDS.openAccount, account: accountAt(first + index), amount: 0n }),
   );
   const made = signOpen({
-    ...{ account: { id, sign: (message: Uint8Array) => signEd25519(seed, message) }, chainId, feeMax: 10n ** 7n },
-    ...{ nonce: firstNonce + Math.floor(number / SENDERS.length), expiryHeight: Height.of(height + 500) },
+    account: { id, sign: (message: Uint8Array) => signEd25519(seed, message) },
+    chainId,
+    feeMax: 10n ** 7n,
+    nonce: firstNonce + Math.floor(number / SENDERS.length),
+    expiryHeight: Height.of(height + 500),
     operations: opened.length > 0 ? opened : [payment],
   });
   assert(made.ok, "the transaction can be signed");

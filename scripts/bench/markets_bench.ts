@@ -150,8 +150,12 @@ export class MarketsFixture {
   runEncoded(account: number, operations: readonly MarketOperation[]): void {
     const { ledger } = this;
     const payload = {
-      ...{ chainId: ledger.chainId, sender: this.#accounts[account] as AccountId, nonce: this.#nonces[account] as number },
-      ...{ expiryHeight: Height.of(2 ** 40), feeMax: 10n ** 9n, operations: operations.map(encodeMarketOperation) },
+      chainId: ledger.chainId,
+      sender: this.#accounts[account] as AccountId,
+      nonce: this.#nonces[account] as number,
+      expiryHeight: Height.of(2 ** 40),
+      feeMax: 10n ** 9n,
+      operations: operations.map(encodeMarketOperation),
     };
     this.#nonces[account] = payload.nonce + 1;
     this.run([this.#parse(buildTransaction({ payload, sign: () => new Uint8Array(64) }))]);
@@ -173,8 +177,16 @@ export function genesisOf(accounts: readonly AccountId[]): Genesis {
     timeMs: TimestampMs.of(1_000_000),
     epoch: Epoch.ZERO,
     parameters: {
-      ...{ deltaMsMin: 1, deltaMsMax: 2, heartbeatMs: 1, feeAsset: FEE_ASSET, feePerTransaction: 0, feePerOperation: 0 },
-      ...{ sealingSuite: 0, keygenWindowMs: 2_000, builderBondMin: 0n, ...FIRST_RULES_PARAMETERS },
+      deltaMsMin: 1,
+      deltaMsMax: 2,
+      heartbeatMs: 1,
+      feeAsset: FEE_ASSET,
+      feePerTransaction: 0,
+      feePerOperation: 0,
+      sealingSuite: 0,
+      keygenWindowMs: 2_000,
+      builderBondMin: 0n,
+      ...FIRST_RULES_PARAMETERS,
     },
     validators: [{ ...nobody, ed25519PublicKey: "11".repeat(32) as Genesis["validators"][number]["ed25519PublicKey"], weight: 1 }],
     assets: [FEE_ASSET, COIN, CASH].map((asset) => ({ asset, decimals: 2, issuer })),
@@ -234,8 +246,11 @@ export function measure(fixture: MarketsFixture): MarketsFigures {
   const take = (maker: number, index: number): Fields => {
     const isSell = maker % 2 === 1;
     return {
-      ...{ kind: KINDS.place, options: ORDER_OPTIONS.immediateOrCancel | (isSell ? 1 : 0), last: 20_000 + index },
-      ...{ price: isSell ? MIDDLE - 5_000 : MIDDLE + 5_000, size: SIZE },
+      kind: KINDS.place,
+      options: ORDER_OPTIONS.immediateOrCancel | (isSell ? 1 : 0),
+      last: 20_000 + index,
+      price: isSell ? MIDDLE - 5_000 : MIDDLE + 5_000,
+      size: SIZE,
     };
   };
   const times: Record<"place" | "cancel" | "quote" | "fill" | "mixed", number[]> = {

@@ -111,7 +111,10 @@ const collectionsPathOf = (configPath: string): string => join(dirname(configPat
 
 function processOf({ index, configPath }: ValidatorFiles): ProcessPlan {
   return {
-    ...{ index, name: `validator ${index}`, runtime: OWN_RUNTIME, input: JSON.stringify(["--config", configPath]) },
+    index,
+    name: `validator ${index}`,
+    runtime: OWN_RUNTIME,
+    input: JSON.stringify(["--config", configPath]),
     commandLine: commandLineOf(OWN_RUNTIME, "scripts/bench/measured_validator.ts", [collectionsPathOf(configPath)]),
     logPath: join(dirname(configPath), "log"),
   };

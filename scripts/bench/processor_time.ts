@@ -153,7 +153,9 @@ async function measureWindow(
     atMs: performance.now(),
     threads: [process.pid, ...validators.map(({ pid }) => pid)].map((pid) => readThreadTimes(pid)),
     collections: validators.reduce((sum, { collections }) => sum + (collections() ?? Number.NaN), 0),
-    ...{ batches: loop.latenciesMs.length, retried: loop.retried, signed: signed() },
+    batches: loop.latenciesMs.length,
+    retried: loop.retried,
+    signed: signed(),
   });
   const first = await sample();
   await loop.pause(ms);

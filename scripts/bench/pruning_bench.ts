@@ -60,7 +60,8 @@ async function main(args: readonly string[]): Promise<number> {
     commonHeightsApart: numberOf("snapshots-apart", { min: 16, max: COMMON_HEIGHTS_APART, fallback: isCompared ? 16 : 64 }),
     load: numberOf("load", { min: 1, max: 100_000, fallback: 3_000 }),
     operationsPerTransaction: numberOf("operations-per-transaction", { min: 1, max: OPERATIONS_MAX, fallback: 64 }),
-    ...{ isCompared, output },
+    isCompared,
+    output,
   };
   const measure: (cluster: PruningCluster, schedule: Schedule) => Promise<unknown> = isCompared ? compare : sampleAll;
   printResult(await withPruningCluster(plan, (cluster) => measure(cluster, schedule)), { json: true });
@@ -114,7 +115,10 @@ async function* stretches(
     const { height, transactions } = monitor.agreement;
     const finality = subtractHistograms(monitor.finality, before.finality);
     const sample: PruningSample = {
-      ...{ seconds: due, height, finalityMs: quantilesOf(finality), directories: dataDirectories.map(sampleDirectory) },
+      seconds: due,
+      height,
+      finalityMs: quantilesOf(finality),
+      directories: dataDirectories.map(sampleDirectory),
       transactionsPerSecond: Math.round((1_000 * (transactions - before.transactions)) / (atMs - before.atMs)),
       memoryBytes: Array.from({ length: VALIDATORS }, (_, validator) => statuses.get(validator)?.memoryBytes ?? Number.NaN),
     };

@@ -118,7 +118,9 @@ async function runIn<Result>(
     stops.push(() => load.stop(AbortSignal.abort()));
     load.start();
     return await work({
-      ...{ monitor, watchUntil, dataDirectories: files.validators.map(({ configPath }) => join(dirname(configPath), "data")) },
+      monitor,
+      watchUntil,
+      dataDirectories: files.validators.map(({ configPath }) => join(dirname(configPath), "data")),
       rest: (isResting) => (isResting ? writeFileSync(restFile, "") : rmSync(restFile, { force: true })),
     });
   } finally {
@@ -136,7 +138,13 @@ function testnetOptionsOf({ load, operationsPerTransaction }: PruningPlan): Test
 async function writeFiles(directory: string, options: TestnetOptions, { historyGb }: PruningPlan): Promise<NetworkFiles> {
   const [{ suite: bls }, sealing] = await Promise.all([loadBlsBackend(), loadSealingBackend()]);
   const files = await writeNetworkFiles({
-    ...{ directory, validators: VALIDATORS, builders: 0, takesBids: false, application: "ledger", bls, sealing },
+    directory,
+    validators: VALIDATORS,
+    builders: 0,
+    takesBids: false,
+    application: "ledger",
+    bls,
+    sealing,
     accounts: accountRangesOf(options).count,
     receipts: options.receipts,
     extraAssets: extraAssetsOf(options.modulePlans),
@@ -149,7 +157,10 @@ async function writeFiles(directory: string, options: TestnetOptions, { historyG
 
 function processOf(index: number, plan: PruningValidatorPlan): ProcessPlan {
   return {
-    ...{ index, name: `validator ${index}`, runtime: OWN_RUNTIME, input: JSON.stringify(plan) },
+    index,
+    name: `validator ${index}`,
+    runtime: OWN_RUNTIME,
+    input: JSON.stringify(plan),
     commandLine: commandLineOf(OWN_RUNTIME, "scripts/bench/pruning_validator.ts", []),
     logPath: join(dirname(plan.configPath), "log"),
   };

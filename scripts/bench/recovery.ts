@@ -43,7 +43,11 @@ async function benchRecovery(validators: number, say: (line: string) => void): P
   const name = `bench-${process.pid}-${validators}`;
   claimDirectory(testnetDirectoryOf(name));
   const kept: KeptTestnet = await keepTestnet({
-    ...{ name, validators, application: "ledger", load: LOAD, runtime: OWN_RUNTIME },
+    name,
+    validators,
+    application: "ledger",
+    load: LOAD,
+    runtime: OWN_RUNTIME,
     chaos: { timing: TIMING, late: [], begin: [], seed: 0 },
     onProgress: () => undefined,
     onDown: () => undefined,
@@ -81,7 +85,9 @@ function stageOf(testnet: LiveTestnet, validators: number): Stage {
   const look = async (): Promise<LiveStatus> => (await tell({ type: "status" })) as LiveStatus;
   return {
     all: Array.from({ length: validators }, (_, index) => index),
-    ...{ testnet, tell, look },
+    testnet,
+    tell,
+    look,
     act: (act, validator) => tell({ type: "process", act, validator }),
     async untilFinalMs(end) {
       const { finalHeight } = await look();

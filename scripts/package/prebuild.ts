@@ -100,9 +100,19 @@ export async function makePrebuild(place: string, isCurrent: () => boolean): Pro
     const bundle = (programs: readonly PrebuiltProgram[], plugins: Plugin[]) =>
       build({
         entryPoints: programs.map((program) => ({ in: join(PROJECT_ROOT, program), out: entryNameOf(program) })),
-        ...{ absWorkingDir: PROJECT_ROOT, outdir: beside, outExtension: { ".js": ".mjs" }, metafile: true, logLevel: "silent" },
-        ...{ bundle: true, splitting: true, format: "esm", platform: "node", target: "esnext" },
-        ...{ external: NATIVE_PACKAGES, banner: { js: REQUIRE }, plugins },
+        absWorkingDir: PROJECT_ROOT,
+        outdir: beside,
+        outExtension: { ".js": ".mjs" },
+        metafile: true,
+        logLevel: "silent",
+        bundle: true,
+        splitting: true,
+        format: "esm",
+        platform: "node",
+        target: "esnext",
+        external: NATIVE_PACKAGES,
+        banner: { js: REQUIRE },
+        plugins,
         // A node keeps its source in memory, at two bytes a character if one comment is not ASCII. Names stay, for stack traces.
         ...(programs.includes(NODE_PROGRAM) && { minifyWhitespace: true, lineLimit: 200, legalComments: "none" as const }),
       });

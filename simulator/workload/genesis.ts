@@ -111,7 +111,9 @@ export const BUILDER_BOND_MIN = 1_000n;
 export function chainParametersOf({ protocol, sealing, builders }: Pick<Scenario, "protocol" | "sealing" | "builders">): ChainParameters {
   const { deltaMsMin, deltaMsMax, heartbeatMs, newRulesFromHeight } = protocol;
   return {
-    ...{ deltaMsMin, deltaMsMax, heartbeatMs },
+    deltaMsMin,
+    deltaMsMax,
+    heartbeatMs,
     ...WORKLOAD_FEES,
     sealingSuite: sealing === undefined ? SEALING_SUITES.none : SEALING_SUITES.tdh2Ristretto255,
     keygenWindowMs: sealing?.keygenWindowMs ?? 2_000,

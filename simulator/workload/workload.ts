@@ -88,7 +88,11 @@ function startWorkload(options: WorkloadOptions): Workload {
   const isLedger = scenario.application === "ledger";
   const cast = createCast(isLedger ? options : { ...options, scenario: { ...scenario, workload: { ...scenario.workload, clients: 0 } } });
   const load: WorkloadBase = {
-    ...{ cast, chainId, stream, simulatedClient, recent: [] },
+    cast,
+    chainId,
+    stream,
+    simulatedClient,
+    recent: [],
     gasOf: createGasOf(options.modules),
     offerFactor: isCombined(scenario) ? PRICE_MULTIPLE_MAX : 1,
     get stopsAtUs() {

@@ -262,7 +262,10 @@ export class Snapshots implements StoredSnapshots {
       for (const name of [...manifest.names, manifest.keygenName]) (manifest.version === OLD_VERSION ? bare : named).add(name);
     }
     const sweep: Sweep = {
-      ...{ packs: this.#packs, loose: this.#loose, packBytes: this.#limits.packBytes, named },
+      packs: this.#packs,
+      loose: this.#loose,
+      packBytes: this.#limits.packBytes,
+      named,
       isNamedFile: (file) => (file.endsWith(".part") ? named : bare).has(nameOfLoose(file)),
       isHeld: (name) => this.#held.has(name),
       syncDirectory: () => this.#files.syncDirectory(this.#parts),

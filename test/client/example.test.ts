@@ -90,8 +90,14 @@ t.test("CL7: payBoth: pays both and the builder, or nobody; stops at a node that
   const balances = () => [alice, bob, carol.id].map((id) => node.ledger.query("feeBalance", id));
   const [, , bonded = 0n] = balances();
   const given = {
-    ...{ builderUrl: "http://builder.test", chainId: chainIdOf(node.genesis), seed, fetch: node.fetch },
-    ...{ first: bob, second: bob, amount: 250n, tip: 40n },
+    builderUrl: "http://builder.test",
+    chainId: chainIdOf(node.genesis),
+    seed,
+    fetch: node.fetch,
+    first: bob,
+    second: bob,
+    amount: 250n,
+    tip: 40n,
   };
   t.match(await payBoth(given), { type: "included", status: { group: 0 } });
   const fees = 7n + 9n;

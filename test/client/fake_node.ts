@@ -182,7 +182,10 @@ export function createFakeNode(options: {
     options.builder === undefined
       ? undefined
       : createFakeBuilder({
-          ...{ ledger, chainId, account: options.builder, proposer },
+          ledger,
+          chainId,
+          account: options.builder,
+          proposer,
           onExecuted: ({ transaction, ...placed }) => held.set(transaction.hash, { transaction, opened: undefined, asked: 9, placed }),
         });
 

@@ -17,7 +17,11 @@ const TRANSACTION = `transactions/${PAYMENT.hash}`;
 function gatewayOf(chains: readonly shown.ShownChain[], options: Partial<GatewayOptions> = {}) {
   const nodes = new Map(chains.map((chain, index) => [`http://n${index}.invalid`, showChain(chain)]));
   const gateway = createGateway({
-    ...{ nodes: [...nodes.keys()], chainId, nowMs: () => NOW_MS, deadlineMs: 60_000, ...options },
+    nodes: [...nodes.keys()],
+    chainId,
+    nowMs: () => NOW_MS,
+    deadlineMs: 60_000,
+    ...options,
     fetch: (url, init) => nodes.get(new URL(url).origin)?.(url, init) ?? Promise.reject(new Error("no such node")),
   });
   return async (path: string, init?: RequestInit) => {

@@ -20,8 +20,13 @@ const SIGNERS = [0, 1, 2];
 
 const blockAt = (height: number, change: Partial<BlockHeader> = {}): BlockHeader =>
   header({
-    ...{ height: Height.of(height), timeMs: TimestampMs.of(NOW_MS - 1_000), executedHeight: Height.of(height - 1) },
-    ...{ executedRoot: ledger.root, bodyRoot: bodyRootOf(transactions), transactionCount: transactions.length, ...change },
+    height: Height.of(height),
+    timeMs: TimestampMs.of(NOW_MS - 1_000),
+    executedHeight: Height.of(height - 1),
+    executedRoot: ledger.root,
+    bodyRoot: bodyRootOf(transactions),
+    transactionCount: transactions.length,
+    ...change,
   });
 
 interface Lies {

@@ -58,8 +58,15 @@ export function receiptProof(code: number, set?: ValidatorSetContext): Json {
   const receipts = listOf(climb(pair(fromHex(PAYMENT.hash), sha256(Uint8Array.of(code, 0, code))), 0, RECEIPTS_DEPTH), 1);
   const history = listOf(climb(pair(new Uint8Array(32), receipts), FIRST.height, HISTORY_DEPTH), FIRST.height + 1);
   const proof = receiptProofCodec.encode({
-    ...{ height: FIRST.height, index: 0, code, operationCodes: Uint8Array.of(code), receiptCount: 1, historyCount: FIRST.height + 1 },
-    ...{ receiptSiblings: zeros(RECEIPTS_DEPTH), historySiblings: zeros(HISTORY_DEPTH), stateSiblings: zeros(CONTAINER_DEPTH) },
+    height: FIRST.height,
+    index: 0,
+    code,
+    operationCodes: Uint8Array.of(code),
+    receiptCount: 1,
+    historyCount: FIRST.height + 1,
+    receiptSiblings: zeros(RECEIPTS_DEPTH),
+    historySiblings: zeros(HISTORY_DEPTH),
+    stateSiblings: zeros(CONTAINER_DEPTH),
     eventsRoot: new Uint8Array(32),
   });
   const executedRoot = toHex<StateRoot>(climb(history, STATE_FIELDS.history, CONTAINER_DEPTH));

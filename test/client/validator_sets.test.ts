@@ -30,7 +30,8 @@ const next = validatorSetContext(nextSet);
 
 function proof(signers: readonly number[], ageMs = 1_000): Uint8Array {
   const closing = header({
-    ...{ height: Height.of(12), timeMs: TimestampMs.of(NOW_MS - ageMs) },
+    height: Height.of(12),
+    timeMs: TimestampMs.of(NOW_MS - ageMs),
     end: { nextSetHash: next.hash, closingHash: ZERO_HASH },
   });
   return boundaryCodec.encode({ closing, nextSet, certificate: certify(genesis, closing, { signers }), tail: undefined });

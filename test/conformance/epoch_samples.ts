@@ -94,10 +94,26 @@ export const readinessProof: SignedReadinessProof = {
 
 const votes = [{ member, timeMs: TimestampMs.of(1_700_000_000_000) }];
 const active: Member = {
-  ...{ sinceMs: 3, isAdmitted: true, bond: 4n, weight: 5, unbonding: 6n, payableMs: 7 },
-  ...{ convictedMs: 8, lostTurns: 2, lostHeight: 10, absentMs: 11 },
-  ...{ id: member, owner: hex<AccountId>(14), keys, store, address: "", isSeated: true },
-  ...{ requestedMs: TimestampMs.of(1), leavingMs: TimestampMs.of(0), admitting: [], expelling: votes },
+  sinceMs: 3,
+  isAdmitted: true,
+  bond: 4n,
+  weight: 5,
+  unbonding: 6n,
+  payableMs: 7,
+  convictedMs: 8,
+  lostTurns: 2,
+  lostHeight: 10,
+  absentMs: 11,
+  id: member,
+  owner: hex<AccountId>(14),
+  keys,
+  store,
+  address: "",
+  isSeated: true,
+  requestedMs: TimestampMs.of(1),
+  leavingMs: TimestampMs.of(0),
+  admitting: [],
+  expelling: votes,
 };
 export const members: readonly Member[] = [
   active,

@@ -207,28 +207,46 @@ const siblings = (count: number, first: number): readonly Uint8Array[] =>
   Array.from({ length: count }, (_, index) => counting(32, first + index));
 
 export const marketEventProof: MarketEventProof = {
-  ...{ height: Height.of(70_000), index: 2, event: counting(64, 1), eventCount: 3, eventSiblings: siblings(EVENTS_DEPTH, 10) },
-  ...{ receiptsRoot: counting(32, 40), historyCount: 70_001, historySiblings: siblings(HISTORY_DEPTH, 50) },
+  height: Height.of(70_000),
+  index: 2,
+  event: counting(64, 1),
+  eventCount: 3,
+  eventSiblings: siblings(EVENTS_DEPTH, 10),
+  receiptsRoot: counting(32, 40),
+  historyCount: 70_001,
+  historySiblings: siblings(HISTORY_DEPTH, 50),
   stateSiblings: siblings(CONTAINER_DEPTH, 100),
 };
 
 export const subaccountProof: SubaccountProof = {
   subaccount: { slot: 5, record: counting(128, 3), siblings: siblings(SUBACCOUNTS_DEPTH, 20) },
   holdings: [{ slot: 9, record: counting(128, 7), siblings: siblings(HOLDINGS_DEPTH, 60) }],
-  ...{ subaccountCount: 6, holdingCount: 10 },
-  ...{ subaccountsSiblings: siblings(2 * CONTAINER_DEPTH, 110), holdingsSiblings: siblings(2 * CONTAINER_DEPTH, 120) },
+  subaccountCount: 6,
+  holdingCount: 10,
+  subaccountsSiblings: siblings(2 * CONTAINER_DEPTH, 110),
+  holdingsSiblings: siblings(2 * CONTAINER_DEPTH, 120),
 };
 
 export const receiptProof: ReceiptProof = {
-  ...{ height: Height.of(70_000), index: 2, code: 300, operationCodes: counting(3, 50), receiptCount: 3, eventsRoot: counting(32, 40) },
-  ...{ receiptSiblings: siblings(RECEIPTS_DEPTH, 10), historyCount: 70_001, historySiblings: siblings(HISTORY_DEPTH, 50) },
+  height: Height.of(70_000),
+  index: 2,
+  code: 300,
+  operationCodes: counting(3, 50),
+  receiptCount: 3,
+  eventsRoot: counting(32, 40),
+  receiptSiblings: siblings(RECEIPTS_DEPTH, 10),
+  historyCount: 70_001,
+  historySiblings: siblings(HISTORY_DEPTH, 50),
   stateSiblings: siblings(CONTAINER_DEPTH, 100),
 };
 
 export const orderProof: OrderProof = {
-  ...{ subaccount: subaccountProof.subaccount, subaccountCount: 6, subaccountsSiblings: subaccountProof.subaccountsSiblings },
+  subaccount: subaccountProof.subaccount,
+  subaccountCount: 6,
+  subaccountsSiblings: subaccountProof.subaccountsSiblings,
   order: { slot: 9, record: counting(128, 7), siblings: siblings(ORDERS_DEPTH, 60) },
-  ...{ orderCount: 10, ordersSiblings: siblings(2 * CONTAINER_DEPTH, 120) },
+  orderCount: 10,
+  ordersSiblings: siblings(2 * CONTAINER_DEPTH, 120),
 };
 
 export const safetyRecords: readonly SafetyRecord[] = [

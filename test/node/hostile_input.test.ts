@@ -59,7 +59,12 @@ t.teardown(async () => {
 });
 
 const { validators } = await writeNetworkFiles({
-  ...{ directory, validators: 2, builders: 0, takesBids: false, application: "ledger", accounts: 1 },
+  directory,
+  validators: 2,
+  builders: 0,
+  takesBids: false,
+  application: "ledger",
+  accounts: 1,
   parameters: { ...TESTNET_PARAMETERS, heartbeatMs: 300 },
   bls: (await loadBlsBackend()).suite,
   sealing: await loadSealingBackend(),
@@ -104,9 +109,18 @@ t.test(
     await untilMoreIsFinal();
     t.notOk(fronts.seen.hasEnded, fronts.seen.log.slice(-2_000));
     const reached = {
-      ...{ rpc: "HTTP 404", "event socket": "HTTP 101", tcp: "answered", ws: "HTTP 101", gateway: "HTTP 404", dashboard: "HTTP 404" },
-      ...{ "order link": "HTTP 101", "order link of the gateway": "HTTP 101", "order link of the dashboard": "HTTP 101" },
-      ...{ control: "close", "encrypted tcp": "full node", "encrypted ws": "full node" },
+      rpc: "HTTP 404",
+      "event socket": "HTTP 101",
+      tcp: "answered",
+      ws: "HTTP 101",
+      gateway: "HTTP 404",
+      dashboard: "HTTP 404",
+      "order link": "HTTP 101",
+      "order link of the gateway": "HTTP 101",
+      "order link of the dashboard": "HTTP 101",
+      control: "close",
+      "encrypted tcp": "full node",
+      "encrypted ws": "full node",
     };
     for (const [name, what] of Object.entries(reached)) {
       t.ok(counts[name]?.[what], `${name}: some got as far as ${what}`);

@@ -16,7 +16,13 @@ t.setTimeout(240_000);
 
 const directory = prepareDirectory(undefined);
 const cluster: Cluster = createCluster({
-  ...{ directory, validators: 4, builders: 0, takesBids: false, runtime: OWN_RUNTIME, application: "null", accounts: 0 },
+  directory,
+  validators: 4,
+  builders: 0,
+  takesBids: false,
+  runtime: OWN_RUNTIME,
+  application: "null",
+  accounts: 0,
   onReady: () => undefined,
   onCrash: ({ name, logTail }) => t.fail(`${name} ended: ${logTail.join("\n")}`),
 });

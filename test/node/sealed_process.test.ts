@@ -122,8 +122,13 @@ async function checkPayments(t: Test, { rpc, chainId }: Chain): Promise<void> {
     const { base, used } = own.value.nonces;
     const { finalHeight } = status.value;
     const signed = signOpen({
-      ...{ account: bob, chainId, nonce: (used.at(-1) ?? base - 1) + 1, feeMax: 10n, finalHeight },
-      ...{ expiryHeight: Height.plus(finalHeight, 500), operations: [transfer({ to: alice.id, asset: 1, amount })] },
+      account: bob,
+      chainId,
+      nonce: (used.at(-1) ?? base - 1) + 1,
+      feeMax: 10n,
+      finalHeight,
+      expiryHeight: Height.plus(finalHeight, 500),
+      operations: [transfer({ to: alice.id, asset: 1, amount })],
     });
     assert(signed.ok, "what the test signs can be signed");
     return submitAndFollow(rpc, signed.transaction, FOLLOW);

@@ -17,7 +17,12 @@ async function heardOf(names: readonly (keyof typeof PEERS)[], canSetChange = tr
   const observed: string[] = [];
   const all = names.map((key) => ({ ...PEERS[key], key, requestsOut: 0, connection: { direction: "inbound" } }));
   const exchange = createStatusExchange({
-    ...{ limits: NETWORK_LIMITS, self: 0, validatorCount: () => 4, canSetChange, peers: { all }, nowMs: () => 0 },
+    limits: NETWORK_LIMITS,
+    self: 0,
+    validatorCount: () => 4,
+    canSetChange,
+    peers: { all },
+    nowMs: () => 0,
     gossip: { update: () => undefined },
     handlers: { wantsGossip: () => true, currentStatus: () => ({}), onPeerStatus: (peer: string) => void observed.push(peer) },
     request: async () => ({ type: "status", status: {} }),

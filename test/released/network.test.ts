@@ -76,7 +76,10 @@ async function checkMarkets(
   assert(own.ok && account !== undefined, "the trader has an account");
   const { base, used } = own.value.nonces ?? { base: 0, used: [] };
   const signed = signOpen({
-    ...{ account, chainId: recorded.chainId, nonce: (used.at(-1) ?? base - 1) + 1, feeMax: 100n },
+    account,
+    chainId: recorded.chainId,
+    nonce: (used.at(-1) ?? base - 1) + 1,
+    feeMax: 100n,
     expiryHeight: Height.of(fromHeight + 500),
     operations: [encodeMarketOperation({ type: "subaccountOpen", subaccount: 0 })],
   });

@@ -114,8 +114,15 @@ t.test("SP17: usageBetween: threads by kind, only the time between two readings 
 });
 
 const WINDOW: MeasuredWindow = {
-  ...{ ms: 2_000, transactions: 10_000, views: 20, latenciesMs: [1, 5, 9], retried: 0, signedLate: 0, isPaced: false },
-  ...{ collections: 4, validatorCount: 2 },
+  ms: 2_000,
+  transactions: 10_000,
+  views: 20,
+  latenciesMs: [1, 5, 9],
+  retried: 0,
+  signedLate: 0,
+  isPaced: false,
+  collections: 4,
+  validatorCount: 2,
   threads: {
     validators: [
       { main: 300_000, workers: 100_000, v8: 20_000, busiest: 300_000 },

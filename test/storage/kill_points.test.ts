@@ -206,7 +206,8 @@ for (const mode of MODES) {
       const found = disk.crash(seeded);
       await abandon(store);
       const complaint = await validateRestart(found, {
-        ...{ acknowledged, oldestHeight },
+        acknowledged,
+        oldestHeight,
         mode: seeded,
         recoveryCrashAt: Math.floor(randomOf(crashAt)() * 30),
       });

@@ -18,8 +18,13 @@ const LIMITS = { framesPerLazySync: 16 };
 const real = createRealFiles();
 /** Thousands of saves, and no power cut. */
 const unsynced = (file: OpenFile): OpenFile => ({
-  ...{ path: file.path, sync: () => undefined, close: () => file.close(), truncate: (length) => file.truncate(length) },
-  ...{ append: (parts) => file.append(parts), writeAt: (bytes, at) => file.writeAt(bytes, at), read: (at, count) => file.read(at, count) },
+  path: file.path,
+  sync: () => undefined,
+  close: () => file.close(),
+  truncate: (length) => file.truncate(length),
+  append: (parts) => file.append(parts),
+  writeAt: (bytes, at) => file.writeAt(bytes, at),
+  read: (at, count) => file.read(at, count),
   get size() {
     return file.size;
   },

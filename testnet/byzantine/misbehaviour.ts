@@ -92,7 +92,9 @@ function createStrategies({ machine, self, standpoint, keys, hookState, conspire
   let ids = "";
 
   const partsOf = (drawn: Pick<ByzantineParts, "seed" | "roles">): ByzantineParts => ({
-    ...{ shared, ...drawn, ...keys },
+    shared,
+    ...drawn,
+    ...keys,
     get self() {
       return standpoint.self;
     },
@@ -148,7 +150,8 @@ function sealingOf({ identity, keygen }: Machine, standpoint: Standpoint): Byzan
   if (sealing === undefined || keys === undefined) return undefined;
   assert(keygen !== undefined, "a chain that seals makes a key");
   return {
-    ...{ suite: sealing.suite, account: ed25519PublicKeyOf(keys.ed25519Seed) },
+    suite: sealing.suite,
+    account: ed25519PublicKeyOf(keys.ed25519Seed),
     get domain() {
       return standpoint.domain;
     },

@@ -42,7 +42,10 @@ function withUnheld({ bid, tailHashes }: OfferedBid, { domain, identity }: Machi
   const { tailCount, tailBytes, gas } = content;
   const changed = {
     ...content,
-    ...{ tailRoot: bodyRootOf(hashes), tailCount: tailCount + 1, tailBytes: tailBytes + UNHELD_BYTES, gas: gas + 1 },
+    tailRoot: bodyRootOf(hashes),
+    tailCount: tailCount + 1,
+    tailBytes: tailBytes + UNHELD_BYTES,
+    gas: gas + 1,
   };
   assert(identity.keys !== undefined, "a builder has its keys");
   const signature = signEd25519(identity.keys.ed25519Seed, bidSigningBytes(domain, changed));

@@ -56,7 +56,9 @@ const WRITTEN_US = 1_000_000;
 
 /** A partly checked run must not count as passed. */
 const NOT_ALL_CHECKED: Finding = {
-  ...{ invariant: "allJudged", kind: "liveness", validators: [] },
+  invariant: "allJudged",
+  kind: "liveness",
+  validators: [],
   detail:
     "Validators recorded more than could be read in time, so the verdict covers only the time before. Use a smaller load or a shorter run.",
 };
@@ -139,7 +141,10 @@ export async function createAudit(options: {
         const { invariant, kind, validators, detail, atUs } = violation;
         const event = checker.eventOf(violation);
         return {
-          ...{ invariant, kind, validators, detail: [detail, ...(guilty.length === 0 ? [] : [describeGuilty(guilty)])].join(" ") },
+          invariant,
+          kind,
+          validators,
+          detail: [detail, ...(guilty.length === 0 ? [] : [describeGuilty(guilty)])].join(" "),
           ...(event === undefined ? {} : { timeMs: genesis.timeMs + Math.round(atUs / 1_000), event: describeTraceEvent(event) }),
         };
       });

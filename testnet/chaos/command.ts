@@ -24,7 +24,10 @@ export async function runChaos(
 ): Promise<number> {
   const { driver, junitFile, reportFile } = options;
   const output = createOutput({
-    ...{ json: options.json, stdout: process.stdout, stderr: process.stderr, nowMs: () => performance.now() },
+    json: options.json,
+    stdout: process.stdout,
+    stderr: process.stderr,
+    nowMs: () => performance.now(),
     ...(options.soak === undefined ? {} : { liveLineEveryMs: SOAK_LINE_EVERY_MS }),
   });
   const cases = readCases(options, options.processScenarios);

@@ -86,7 +86,14 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
   const group = across?.group;
   await claimCluster(name, group?.index ?? 0);
   const kept = await keepTestnet({
-    ...{ name, validators, application, applicationFile, load: 0, runtime, chaos, group },
+    name,
+    validators,
+    application,
+    applicationFile,
+    load: 0,
+    runtime,
+    chaos,
+    group,
     onProgress: (text) => output.live(text),
     onLook: options.onLook,
     onDown: () => down.abort(new CommandFailure("usage", `${name} was stopped before the verdict`)),
@@ -176,7 +183,11 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
   const broken = new AbortController();
   const healNow = AbortSignal.any([broken.signal, ...(context.healNow === undefined ? [] : [context.healNow])]);
   const schedule = createFaultSchedule({
-    ...{ faults: plan.faults, healMs: plan.healMs, signal, healNow, onEdge },
+    faults: plan.faults,
+    healMs: plan.healMs,
+    signal,
+    healNow,
+    onEdge,
     perform: (command) => testnet.perform(command),
     prolong: prolongForStateSync(plan, { finalHeight: () => finalHeightOf(testnet), signal, healNow }),
     onFailure: (error) => void failures.push(messageOf(error)),

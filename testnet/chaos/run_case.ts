@@ -111,7 +111,8 @@ async function runCluster(each: Case, options: ChaosRunOptions, context: Cluster
       : { name: titleOf(each), purpose, replayCommand, validators: each.scenario.weights.length, expect: each.scenario.expect };
   const wholeMs = each.type === "scenario" && each.plan.ok ? each.plan.plan.healMs : undefined;
   const recorder = createProcessRecorder({
-    ...{ validators: about.validators, faults: each.type === "scenario" ? each.scenario.faults : [] },
+    validators: about.validators,
+    faults: each.type === "scenario" ? each.scenario.faults : [],
     nowMs: () => performance.now(),
     timeMs: () => Date.now(),
   });

@@ -151,16 +151,9 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
     load?.resubmit(validator);
   };
   const signers = createSigners(options.signers ?? chaos?.signers, { ...options, builders, client, states, onTakeover });
-  const cluster: Cluster = createCluster({
-    ...{ directory, route: connections?.route, validators: count, builders, takesBids: builders > 0, more: signers },
-    ...modules.genesis,
-    ...processOptionsOf(options, directory.path),
-    onReady,
-    onCrash(exit) {
-      states[exit.index] = "ended";
-      ends.set(exit.index, exit);
-    },
-  });
+  const topology = { validators: count, builders, takesBids: builders > 0, more: signers, route: connections?.route };
+  const processOptions = processOptionsOf(options, directory.path);
+  const cluster: Cluster = createCluster({ directory, ...topology, ...modules.genesis, ...processOptions, onReady, onCrash });
   const guests = createGuests({ directory: directory.path, validators: count, control, client, onProcess, ...launchOf(options, modules) });
   const monitor: Monitor = createMonitor({ client, validators: count, targets: () => cluster.serving(), nowMs });
   const observed = { cluster, monitor, states, faults, connections, weights: () => weightsOf(chaos), loadPerSecond: () => loadPerSecond };
@@ -171,6 +164,11 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
     if (pid !== undefined) onProcess(pid);
   }
 
+  function onCrash(exit: ProcessExit): void {
+    states[exit.index] = "ended";
+    ends.set(exit.index, exit);
+  }
+
   /** Clients use only honest validators, since a Byzantine one may drop transactions. */
   const honest = (): readonly ServingValidator[] => cluster.serving().filter(({ validator }) => !faults.isByzantine(validator));
 
@@ -179,7 +177,12 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
     const { application, applicationFile, validators } = options;
     const memory = chaos === undefined ? {} : { rememberMs: Number.POSITIVE_INFINITY };
     const plan = {
-      ...{ application, applicationFile, validators, load: LIVE_LOAD_MAX, sealed: 0, bundles: 0 },
+      application,
+      applicationFile,
+      validators,
+      load: LIVE_LOAD_MAX,
+      sealed: 0,
+      bundles: 0,
       activated: modules.genesis.activated,
       payloadBytes: PAYLOAD_BYTES,
       operationsPerTransaction: 1,

@@ -71,7 +71,9 @@ function sharedObjects(cluster: number | undefined, { geneses, validators }: Net
   return [
     { apiVersion: "v1", kind: "ConfigMap", metadata: { name: genesisName(cluster) }, data: { "genesis.json": geneses[cluster ?? 0] } },
     {
-      ...{ apiVersion: "policy/v1", kind: "PodDisruptionBudget", metadata: { name: clusterName(cluster) } },
+      apiVersion: "policy/v1",
+      kind: "PodDisruptionBudget",
+      metadata: { name: clusterName(cluster) },
       spec: { maxUnavailable: spare, selector: { matchLabels: { [LABEL]: clusterName(cluster) } } },
     },
   ];
@@ -93,14 +95,20 @@ function objectsOf(placed: PlacedValidator, parts: NetworkParts): readonly unkno
   return [
     { apiVersion: "v1", kind: "ConfigMap", metadata, data: { "config.json": configurationOf(placed, parts, settings) } },
     {
-      ...{ apiVersion: "v1", kind: "Secret", metadata },
+      apiVersion: "v1",
+      kind: "Secret",
+      metadata,
       stringData: { "keys.json": keys, passphrase },
     },
     // The name resolves to the pod also while that is not ready: no validator becomes ready before it has reached its peers.
     {
-      ...{ apiVersion: "v1", kind: "Service", metadata },
+      apiVersion: "v1",
+      kind: "Service",
+      metadata,
       spec: {
-        ...{ clusterIP: "None", publishNotReadyAddresses: true, selector: { [OWN_LABEL]: name } },
+        clusterIP: "None",
+        publishNotReadyAddresses: true,
+        selector: { [OWN_LABEL]: name },
         ports: [
           { name: "p2p", port },
           { name: "rpc", port: rpcPort },
@@ -108,9 +116,13 @@ function objectsOf(placed: PlacedValidator, parts: NetworkParts): readonly unkno
       },
     },
     {
-      ...{ apiVersion: "apps/v1", kind: "StatefulSet", metadata },
+      apiVersion: "apps/v1",
+      kind: "StatefulSet",
+      metadata,
       spec: {
-        ...{ replicas: 1, serviceName: name, selector: { matchLabels: { [OWN_LABEL]: name } } },
+        replicas: 1,
+        serviceName: name,
+        selector: { matchLabels: { [OWN_LABEL]: name } },
         // Under the default, OrderedReady, a changed template replaces no pod that is not ready.
         podManagementPolicy: "Parallel",
         template: { metadata: { labels }, spec: podOf(placed, { name, image: imageOf(parts.peers) }) },
@@ -134,13 +146,17 @@ function podOf(placed: PlacedValidator, { name, image }: { readonly name: string
     // Two validators on one machine fail together.
     topologySpreadConstraints: [
       {
-        ...{ maxSkew: 1, topologyKey: "kubernetes.io/hostname", whenUnsatisfiable: "ScheduleAnyway" },
+        maxSkew: 1,
+        topologyKey: "kubernetes.io/hostname",
+        whenUnsatisfiable: "ScheduleAnyway",
         labelSelector: { matchLabels: { [LABEL]: groupName(placed) } },
       },
     ],
     containers: [
       {
-        ...{ name: "validator", image, imagePullPolicy: "IfNotPresent" },
+        name: "validator",
+        image,
+        imagePullPolicy: "IfNotPresent",
         args: ["--config", `${SETTINGS}/config.json`, "--passphrase-file", `${SECRETS}/passphrase`],
         ports: [
           { name: "p2p", containerPort: port },

@@ -35,7 +35,10 @@ export async function writeGuestFiles({ directory, validators, name, twinOf, lis
   else await copyFile(join(directory, `v${twinOf}`, "keys.json"), keyFile);
   const [port, rpcPort] = await chooseFreePorts(2);
   const config: ConfigFile = {
-    ...{ genesis: "../genesis.json", keyFile: "keys.json", dataDirectory: "data", observer: twinOf === undefined },
+    genesis: "../genesis.json",
+    keyFile: "keys.json",
+    dataDirectory: "data",
+    observer: twinOf === undefined,
     listen: [listen ?? `/ip4/127.0.0.1/tcp/${port}`],
     peers: fullNodes?.map((address) => ({ addresses: [address] })) ?? (await peersOf(directory, validators, twinOf)),
     rpc: { host: "127.0.0.1", port: listen === undefined ? (rpcPort ?? 0) : 0 },

@@ -37,14 +37,20 @@ export const reportCodec: Codec<Report> = defineCodec({
   version: 7,
   type: ssz.container(
     {
-      ...{ chainId: ssz.bytes(32), key: ssz.bytes(32), signature: ssz.bytes(64), absentMs: ssz.uint64 },
-      ...{ evidence: ssz.byteList(evidenceCodec.bytesMax), set: ssz.byteList(validatorSetCodec.bytesMax) },
+      chainId: ssz.bytes(32),
+      key: ssz.bytes(32),
+      signature: ssz.bytes(64),
+      absentMs: ssz.uint64,
+      evidence: ssz.byteList(evidenceCodec.bytesMax),
+      set: ssz.byteList(validatorSetCodec.bytesMax),
     },
     "Report",
   ),
   bytesMax: 256 + evidenceCodec.bytesMax + validatorSetCodec.bytesMax,
   toSsz: ({ chainId, key, content, signature }: Report) => ({
-    ...{ chainId: hashToBytes(chainId), key: hashToBytes(key), signature },
+    chainId: hashToBytes(chainId),
+    key: hashToBytes(key),
+    signature,
     ...(content.type === "back"
       ? { absentMs: content.absentMs, evidence: NOTHING, set: NOTHING }
       : { absentMs: 0, evidence: evidenceCodec.encode(content.evidence), set: validatorSetCodec.encode(content.set) }),

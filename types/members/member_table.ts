@@ -37,8 +37,13 @@ export interface MemberTable {
 
 const slashRecordType = ssz.container(
   {
-    ...{ member: ssz.bytes(32), blsPublicKey: ssz.bytes(48), ed25519PublicKey: ssz.bytes(32) },
-    ...{ epoch: ssz.uint64, view: ssz.uint64, height: ssz.uint64, fine: ssz.uint128 },
+    member: ssz.bytes(32),
+    blsPublicKey: ssz.bytes(48),
+    ed25519PublicKey: ssz.bytes(32),
+    epoch: ssz.uint64,
+    view: ssz.uint64,
+    height: ssz.uint64,
+    fine: ssz.uint128,
   },
   "Conviction",
 );

@@ -111,8 +111,16 @@ export interface Standing {
 }
 
 export const FIRST_STANDING: Standing = {
-  ...{ sinceMs: 0, isAdmitted: false, bond: 0n, weight: 1, unbonding: 0n, payableMs: 0 },
-  ...{ convictedMs: 0, lostTurns: 0, lostHeight: 0, absentMs: 0 },
+  sinceMs: 0,
+  isAdmitted: false,
+  bond: 0n,
+  weight: 1,
+  unbonding: 0n,
+  payableMs: 0,
+  convictedMs: 0,
+  lostTurns: 0,
+  lostHeight: 0,
+  absentMs: 0,
 };
 
 /** The member was slashed, and its owner has not applied again since (E22). */

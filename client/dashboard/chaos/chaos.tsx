@@ -26,7 +26,7 @@ export function Chaos({ feed }: { readonly feed: Feed }) {
               <p role="status">Loading…</p>
             ) : (
               <>
-                <Islands status={testnet} {...{ chosen, choose, run }} />
+                <Islands status={testnet} chosen={chosen} choose={choose} run={run} />
                 <ValidatorActs validator={chosen} status={testnet} strategies={site.strategies} run={run} />
                 <CommonActs status={testnet} run={run} />
               </>

@@ -46,7 +46,7 @@ export function TransactionPage({ feed, node, hash, units }: TransactionProps & 
           <Journey times={{ ...details.times, ...firstSteps }} isSealed={details.lane === "sealed"} />
           <Facts
             facts={[
-              ["Result", <Result key="result" {...{ feed, node, hash, details }} />],
+              ["Result", <Result key="result" feed={feed} node={node} hash={hash} details={details} />],
               [
                 "Position",
                 <span key="place" class="place">
@@ -58,7 +58,7 @@ export function TransactionPage({ feed, node, hash, units }: TransactionProps & 
                   />
                 </span>,
               ],
-              ["Sender", <Content key="content" {...{ feed, node, hash, details }} />],
+              ["Sender", <Content key="content" feed={feed} node={node} hash={hash} details={details} />],
             ]}
           />
           <Operations details={details} units={units} />

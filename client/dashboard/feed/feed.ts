@@ -86,10 +86,23 @@ export function startFeed(site: Site): Feed {
     const isAsked = looks.some((each) => each.length > 0) || answers.includes(false);
     state.set({
       verdict: verdictOf({
-        ...{ witnesses: isAsked ? witnesses : [], lastFinalMs: highest.atMs, nowMs, views, weights },
+        witnesses: isAsked ? witnesses : [],
+        lastFinalMs: highest.atMs,
+        nowMs,
+        views,
+        weights,
         reportedWhy: testnet?.why,
       }),
-      ...{ nowMs, finalHeight: highest.height, lastFinalMs: highest.atMs, views, weights, viewpoint, nodes, testnet, bands, hasMarkets },
+      nowMs,
+      finalHeight: highest.height,
+      lastFinalMs: highest.atMs,
+      views,
+      weights,
+      viewpoint,
+      nodes,
+      testnet,
+      bands,
+      hasMarkets,
       finality: { medianMs: quantileMs(spans, 0.5), slowMs: quantileMs(spans, 0.99) },
     });
   }
@@ -163,25 +176,26 @@ export function startFeed(site: Site): Feed {
   }
 
   const state = createStore<FeedState>({
-    ...{
-      nowMs: Date.now(),
-      finalHeight: 0,
-      lastFinalMs: undefined,
-      views: [],
-      weights: [],
-      viewpoint,
-      nodes: [],
-      testnet,
-      bands,
-      hasMarkets,
-    },
-    ...{ verdict: { state: "unknown", word: "Connecting", sentence: "" }, finality: { medianMs: undefined, slowMs: undefined } },
+    nowMs: Date.now(),
+    finalHeight: 0,
+    lastFinalMs: undefined,
+    views: [],
+    weights: [],
+    viewpoint,
+    nodes: [],
+    testnet,
+    bands,
+    hasMarkets,
+    verdict: { state: "unknown", word: "Connecting", sentence: "" },
+    finality: { medianMs: undefined, slowMs: undefined },
   });
   repeat(askStatuses, STATUS_PACE);
   repeat(askViews, VIEWS_PACE);
   if (control !== undefined) repeat(askTestnet, STATUS_PACE);
   return {
-    ...{ site, state, control },
+    site,
+    state,
+    control,
     watch(node) {
       chosen = node;
       turnTo(node);
@@ -201,7 +215,8 @@ function rowOf(given: {
   const spanMs = isKnown ? last.uptimeMs - first.uptimeMs : 0;
   const validator = last?.validator;
   return {
-    ...{ path, name: validator === undefined ? (path === "." ? "this node" : `v${index}`) : `v${validator}` },
+    path,
+    name: validator === undefined ? (path === "." ? "this node" : `v${index}`) : `v${validator}`,
     status: isKnown ? last : undefined,
     cpuShare: isKnown && spanMs > 0 ? (last.cpuMs - first.cpuMs) / spanMs : undefined,
   };

@@ -74,10 +74,14 @@ export function testnetStatusOf(value: unknown): TestnetStatus | undefined {
     return fault === undefined || forMs === undefined ? undefined : { fault, forMs };
   };
   return {
-    ...{ name, states, isFinal: json.isFinal === true, why: textOf(json.why) },
+    name,
+    states,
+    isFinal: json.isFinal === true,
+    why: textOf(json.why),
     ...(json.signers !== undefined && { standbys: Object.fromEntries(listOf(json.signers, standbyOf, VALIDATORS_MAX) ?? []) }),
     faults: listOf(json.faults, faultOf, FAULTS_MAX) ?? [],
-    ...{ loadPerSecond: integerOf(json.loadPerSecond) ?? 0, transactionsFinal: integerOf(json.transactionsFinal) ?? 0 },
+    loadPerSecond: integerOf(json.loadPerSecond) ?? 0,
+    transactionsFinal: integerOf(json.transactionsFinal) ?? 0,
   };
 }
 

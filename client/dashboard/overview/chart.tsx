@@ -84,7 +84,10 @@ interface Making {
 function optionsOf({ width, lines, format, bands, choose }: Making): uPlot.Options {
   const axis = { stroke: colour("soft"), font: FONT, grid: { stroke: colour("line"), width: 1 }, ticks: { show: false } };
   return {
-    ...{ width, height: HEIGHT, legend: { show: false }, padding: [12, 14, 0, 0] },
+    width,
+    height: HEIGHT,
+    legend: { show: false },
+    padding: [12, 14, 0, 0],
     cursor: { y: false, drag: { x: false, y: false }, points: { size: 6 } },
     scales: { y: { range: (_, __, max) => [0, topOf(max)] } },
     axes: [
@@ -94,7 +97,10 @@ function optionsOf({ width, lines, format, bands, choose }: Making): uPlot.Optio
     series: [
       {},
       ...lines.map((line) => ({
-        ...{ label: line.name, stroke: colour(line.colour), width: 2, points: { show: false } },
+        label: line.name,
+        stroke: colour(line.colour),
+        width: 2,
+        points: { show: false },
         ...(line.isArea === true ? { fill: colour(`${line.colour}-area`) } : {}),
       })),
     ],

@@ -26,7 +26,8 @@ export function Charts({ feed }: { readonly feed: Feed }) {
           { name: "median", colour: "accent", values: medianMs },
         ]}
         format={msText}
-        {...{ time, bands }}
+        time={time}
+        bands={bands}
       />
       <Chart
         title="Transactions per second"
@@ -35,7 +36,8 @@ export function Charts({ feed }: { readonly feed: Feed }) {
           ...(sealed.some((count) => count !== null && count > 0) ? [{ name: "sealed", colour: "second", values: sealed }] : []),
         ]}
         format={numberText}
-        {...{ time, bands }}
+        time={time}
+        bands={bands}
       />
     </div>
   );

@@ -40,7 +40,10 @@ function seenNodes({ nodes, testnet, weights, viewpoint }: FeedState): readonly 
     const validator = status?.validator ?? index;
     const reported = testnet?.states[index];
     return {
-      ...{ name, isUp: status !== undefined, finalHeight: status?.finalHeight, roundTripMs: peerOf(validator)?.roundTripMs },
+      name,
+      isUp: status !== undefined,
+      finalHeight: status?.finalHeight,
+      roundTripMs: peerOf(validator)?.roundTripMs,
       roles: [signerText(status?.signer), testnet?.standbys?.[index]].filter(Boolean).join(", "),
       leader: status !== undefined && status.validator === undefined ? undefined : witness?.leaders?.[validator],
       state:

@@ -206,7 +206,11 @@ function readPalette(): Palette {
     ground: colour("panel"),
     faultArea: colour("fault-area"),
     delays: DELAY_COLOURS.map(colour),
-    ...{ bar: colour("accent"), lost: colour("bad"), lostArea: colour("bad-area"), none: colour("line"), ink: colour("ink") },
+    bar: colour("accent"),
+    lost: colour("bad"),
+    lostArea: colour("bad-area"),
+    none: colour("line"),
+    ink: colour("ink"),
   };
 }
 

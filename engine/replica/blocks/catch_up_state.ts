@@ -63,7 +63,13 @@ export interface CatchUp {
 
 export function createCatchUp(height: Height): CatchUp {
   return {
-    ...{ commit: undefined, quorum: undefined, final: undefined, certified: undefined, proofsAsked: 0, ancestry: [], served: new Map() },
+    commit: undefined,
+    quorum: undefined,
+    final: undefined,
+    certified: undefined,
+    proofsAsked: 0,
+    ancestry: [],
+    served: new Map(),
     mark: { finalHeight: height, executedHeight: height },
     walking: undefined,
     slowOpenings: 0,

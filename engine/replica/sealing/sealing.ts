@@ -118,7 +118,11 @@ export function createSealing(
   const { suite, keygen, sign, config, domain, verifyEd25519 } = options;
   const active = activePartOf(options, options);
   return {
-    ...{ suite, keygen, sign, config, verifyEd25519 },
+    suite,
+    keygen,
+    sign,
+    config,
+    verifyEd25519,
     ...active,
     pool: createSealedPool({ limits: config.pool, chainId: domain.chainId, suite: suite.suite }),
     lanes: createLanes({ ...options, threshold: laneThresholdOf(active) }),

@@ -260,7 +260,9 @@ function laterGeneration(options: CustodyOptions, terms: HandoverTerms, secretSh
   const index = resharing?.holders.findIndex(({ ed25519PublicKey }) => ed25519PublicKey === own?.ed25519PublicKey) ?? -1;
   const holder = index < 0 || secretShare === undefined ? undefined : { index: ValidatorIndex.of(index), secretShare };
   return options.createKeygen({
-    ...{ ...options, validators, resharing },
+    ...options,
+    validators,
+    resharing,
     domain: { chainId: domain.chainId, epoch, validatorSetHash: session },
     threshold: thresholdOf(validators),
     handover: { newcomers },

@@ -109,7 +109,10 @@ t.test("register: what only the chain can tell costs a fee and is named, with wh
   const { output, exitCode } = await fixture.run(register(BOND_MIN - 1n));
   t.equal(exitCode, EXIT_CODES.usage);
   t.match(output, {
-    ...{ code: 110, codeName: "operationsFailed", operationCodes: [31], operationCodeNames: ["bondTooLow"] },
+    code: 110,
+    codeName: "operationsFailed",
+    operationCodes: [31],
+    operationCodeNames: ["bondTooLow"],
     failure: { name: "bondTooLow", meaning: /below this chain's least bond/, advice: /Add at least/ },
   });
 });

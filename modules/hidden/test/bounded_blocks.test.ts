@@ -114,10 +114,22 @@ function versionOf(fixture, name, pool) {
 function emptyDealOf(fixture, pool, first, second) {
   const { value: centre, lotValue } = fixture.tables.pools.get({ pool });
   const terms = {
-    ...{ pool, note: NO_BYTES, version: versionOf(fixture, second, pool), centre, lotValue, rate: 10, proof: NO_BYTES },
-    ...{ first: idOf(first), firstNote: NO_BYTES, firstVersion: versionOf(fixture, first, pool) },
-    ...{ firstCentre: centre, firstLotValue: lotValue, firstRate: 10 },
-    ...{ size: new Uint8Array(96), cash: "0".repeat(64), expiresAtMs: fixture.chain.timeMs + 1_000 },
+    pool,
+    note: NO_BYTES,
+    version: versionOf(fixture, second, pool),
+    centre,
+    lotValue,
+    rate: 10,
+    proof: NO_BYTES,
+    first: idOf(first),
+    firstNote: NO_BYTES,
+    firstVersion: versionOf(fixture, first, pool),
+    firstCentre: centre,
+    firstLotValue: lotValue,
+    firstRate: 10,
+    size: new Uint8Array(96),
+    cash: "0".repeat(64),
+    expiresAtMs: fixture.chain.timeMs + 1_000,
   };
   const signature = personOf(first).sign(offerSigningBytes(fixture.ledger.chainId, { ...terms, second: idOf(second) }));
   return planOf(second, ["deal", { ...terms, signature }]);

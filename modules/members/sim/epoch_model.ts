@@ -77,7 +77,9 @@ export class EpochModel {
     const down = this.present.set.validators.flatMap((seat) => (hasKey(cut?.down ?? [], seat) ? [seat.ed25519PublicKey] : [])).sort();
     const absent = [...this.#passedOver].map(([member, untilMs]) => ({ member, untilMs }));
     return {
-      ...{ ...this.#start, set: this.present.set, retryMs: this.#retryMs },
+      ...this.#start,
+      set: this.present.set,
+      retryMs: this.#retryMs,
       selection: cut && {
         timeMs: cut.timeMs,
         nextSet: cut.next.set,

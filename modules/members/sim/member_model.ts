@@ -202,9 +202,18 @@ export class MemberModel {
 
   #newRow(id: AccountId, { blsPublicKey, blsPossession, ed25519PublicKey, sealingPublicKey }: MemberKeys): Row {
     return {
-      ...{ ...FIRST_STANDING, id, owner: id, keys: { blsPublicKey, blsPossession, ed25519PublicKey, sealingPublicKey } },
-      ...{ store: ANY_STORE, address: "", sinceMs: this.#nowMs, requestedMs: this.#nowMs, leavingMs: NEVER },
-      ...{ isSeated: false, admitting: [], expelling: [] },
+      ...FIRST_STANDING,
+      id,
+      owner: id,
+      keys: { blsPublicKey, blsPossession, ed25519PublicKey, sealingPublicKey },
+      store: ANY_STORE,
+      address: "",
+      sinceMs: this.#nowMs,
+      requestedMs: this.#nowMs,
+      leavingMs: NEVER,
+      isSeated: false,
+      admitting: [],
+      expelling: [],
     };
   }
 }

@@ -7,8 +7,14 @@ import { whoGoes, whyNeeded, whyNoAddress, whyNoSender, whyNoUnbond, whyRotation
 /** One letter for each seat: up, down or leaving. The first one asks. */
 function membersOf(standings: string, store = "named"): Parameters<typeof whyNeeded>[1] {
   const members = [...standings].map((standing, place) => ({
-    ...{ member: `m${place}`, owner: `o${place}`, key: `k${place}`, store: "named", weight: 1, bond: 50n },
-    ...{ lostTurns: standing === "d" ? 1 : 0, leavingMs: standing === "l" ? 1 : null },
+    member: `m${place}`,
+    owner: `o${place}`,
+    key: `k${place}`,
+    store: "named",
+    weight: 1,
+    bond: 50n,
+    lostTurns: standing === "d" ? 1 : 0,
+    leavingMs: standing === "l" ? 1 : null,
   }));
   return { members, seats: members, own: { key: "k0", store } } as unknown as Parameters<typeof whyNeeded>[1];
 }

@@ -105,8 +105,12 @@ export class MemberChain {
       proposer: ValidatorIndex.of(proposer),
     };
     const { receipts } = this.ledger.execute({
-      ...{ rules: this.genesis.parameters.rules, height: Height.next(this.ledger.height), timeMs: TimestampMs.of(this.#timeMs) },
-      ...{ transactions, opened: [], epoch: { digest: new Uint8Array(32).fill(9), seats, seated: seated?.map(idOf) } },
+      rules: this.genesis.parameters.rules,
+      height: Height.next(this.ledger.height),
+      timeMs: TimestampMs.of(this.#timeMs),
+      transactions,
+      opened: [],
+      epoch: { digest: new Uint8Array(32).fill(9), seats, seated: seated?.map(idOf) },
     });
     return receipts.map(({ code, operationCodes }) => this.ledger.describeCode(operationCodes[0] ?? code));
   }

@@ -16,7 +16,9 @@ export function changeOf(number: number, signature = RIGHT): KeyChange {
   const filled = (length: number): Uint8Array => new Uint8Array(length).fill(number);
   return {
     keys: {
-      ...{ blsPublicKey: filled(48), blsPossession: filled(96), sealingPublicKey: filled(32) },
+      blsPublicKey: filled(48),
+      blsPossession: filled(96),
+      sealingPublicKey: filled(32),
       ed25519PublicKey: number.toString(16).padStart(2, "0").repeat(32),
     },
     store: "ab".repeat(16) as StoreId,
@@ -25,7 +27,8 @@ export function changeOf(number: number, signature = RIGHT): KeyChange {
 }
 
 export const register = (number: number, signature = RIGHT): MemberOperation => ({
-  ...{ type: "register", address: "/ip4/10.0.0.5/tcp/4001" },
+  type: "register",
+  address: "/ip4/10.0.0.5/tcp/4001",
   ...changeOf(number, signature),
 });
 export const approve = (member: AccountId, isExpulsion = false): MemberOperation => ({ type: "approve", member, isExpulsion });

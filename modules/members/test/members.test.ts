@@ -77,8 +77,13 @@ class MembersFixture {
     });
     this.#timeMs += update.afterMs ?? 10;
     return this.ledger.execute({
-      ...{ rules: this.genesis.parameters.rules, height: Height.next(this.ledger.height), timeMs: TimestampMs.of(this.#timeMs) },
-      ...{ transactions, opened: [], built: undefined, bundle: undefined },
+      rules: this.genesis.parameters.rules,
+      height: Height.next(this.ledger.height),
+      timeMs: TimestampMs.of(this.#timeMs),
+      transactions,
+      opened: [],
+      built: undefined,
+      bundle: undefined,
       epoch: {
         digest: new Uint8Array(32).fill(9),
         seats: { ...setUpdateOf(this.genesis, update.seated), next: this.next && setUpdateOf(this.genesis, this.next).after },

@@ -45,7 +45,16 @@ function Order({ screen, market }: TradeProps) {
       <section class="panel depths" aria-label="Order book">
         <Book market={market} book={book} choosePrice={draft.choosePrice} />
       </section>
-      <Ticket {...{ screen, draft, market, book, own, isLoggedIn }} contract={undefined} isStale={staleSinceMs !== undefined} />
+      <Ticket
+        screen={screen}
+        draft={draft}
+        market={market}
+        book={book}
+        own={own}
+        isLoggedIn={isLoggedIn}
+        contract={undefined}
+        isStale={staleSinceMs !== undefined}
+      />
     </>
   );
 }

@@ -72,9 +72,26 @@ t.test("VM18: loads, stores, copies and fills around the end of the stack leave 
 
 t.test("VM18: every host call, also through the table, does at shifted addresses what it does at plain ones", async (t) => {
   const argumentsAt = (a, b = a + 64, c = a + 128, d = a + 192) => ({
-    ...{ input: [a, 3], output: [a, 5], abort: [a, 5], caller: [a], self: [a], payment: [a], now: [], emit: [a, 5] },
-    ...{ get: [a, b], put: [a, b], delete: [a], balance: [3, a], transfer: [a, 3, b], query: [2, a, 5, b, 2], operate: [2, a, 5] },
-    ...{ setTimer: [5n, 7], sha256: [a, 5, b], ed25519Verify: [a, b, 5, c], mulDiv: [a, b, c, d], blackScholes: [1, 90n, 99n, 9, 5n] },
+    input: [a, 3],
+    output: [a, 5],
+    abort: [a, 5],
+    caller: [a],
+    self: [a],
+    payment: [a],
+    now: [],
+    emit: [a, 5],
+    get: [a, b],
+    put: [a, b],
+    delete: [a],
+    balance: [3, a],
+    transfer: [a, 3, b],
+    query: [2, a, 5, b, 2],
+    operate: [2, a, 5],
+    setTimer: [5n, 7],
+    sha256: [a, 5, b],
+    ed25519Verify: [a, b, 5, c],
+    mulDiv: [a, b, c, d],
+    blackScholes: [1, 90n, 99n, 9, 5n],
   });
   const data = Array.from({ length: 256 }, (_, at) => (at % 64 < 5 ? 1 + (at % 61) : 0)).join(" ");
   const observe = (name, base, isIndirect, build) => {

@@ -17,7 +17,10 @@ export function metricKindsOf(register: Registry): MetricKinds {
   return {
     gauge(name, help, read, labelNames = []) {
       new Gauge({
-        ...{ name: `sealstone_${name}`, help, labelNames, registers: [register] },
+        name: `sealstone_${name}`,
+        help,
+        labelNames,
+        registers: [register],
         async collect() {
           const samples = samplesOf(await read());
           this.reset();
@@ -29,7 +32,10 @@ export function metricKindsOf(register: Registry): MetricKinds {
     },
     counter(name, help, read, labelNames = []) {
       new Counter({
-        ...{ name: `sealstone_${name}_total`, help, labelNames, registers: [register] },
+        name: `sealstone_${name}_total`,
+        help,
+        labelNames,
+        registers: [register],
         collect() {
           this.reset();
           for (const [labels, value] of samplesOf(read())) this.inc(labels, value);

@@ -12,14 +12,24 @@ const NOW = 1_000_000;
 function answerOf(views: readonly number[], { lost = [] as readonly number[], silent = [] as readonly number[] } = {}) {
   const times = (atMs: number) => Object.fromEntries([0, 1, 2, 3].filter((each) => !silent.includes(each)).map((each) => [each, atMs]));
   return {
-    ...{ timeMs: NOW + 5_000, finalHeight: 90, quietMs: 30, whyNotFinal: null, weights: [1, 1, 1, 1] },
+    timeMs: NOW + 5_000,
+    finalHeight: 90,
+    quietMs: 30,
+    whyNotFinal: null,
+    weights: [1, 1, 1, 1],
     views: views.map((view) => ({
-      ...{ view, startTimeMs: NOW + 5_000 - 100 * (100 - view), why: `view ${view}` },
+      view,
+      startTimeMs: NOW + 5_000 - 100 * (100 - view),
+      why: `view ${view}`,
       ...(lost.includes(view)
         ? { proposal: null, votesMs: {}, commitVotesMs: {}, timeoutsMs: times(60), certifiedMs: null, finalMs: null, executed: null }
         : {
             proposal: { leader: view % 4, height: view - 10, atMs: 5 },
-            ...{ votesMs: times(9), commitVotesMs: times(19), timeoutsMs: {}, certifiedMs: 10, finalMs: 20 },
+            votesMs: times(9),
+            commitVotesMs: times(19),
+            timeoutsMs: {},
+            certifiedMs: 10,
+            finalMs: 20,
             executed: { atMs: 21, transactionCount: 3, sealedCount: 1, isBuilt: false },
           }),
     })),
@@ -59,8 +69,12 @@ t.test("finalBlocksOf and secondsOf: a lost view counts for the block that follo
 t.test("verdictOf: the response, and why", async (t) => {
   const node = (name: string, finalHeight: number, whyNotFinal?: string) => ({ name, said: { finalHeight, whyNotFinal } });
   const input: ResultInput = {
-    ...{ witnesses: [node("v0", 90), node("v1", 90)], lastFinalMs: NOW - 50, nowMs: NOW, reportedWhy: undefined },
-    ...{ views: viewsOf(RANGE), weights: [1, 1, 1, 1] },
+    witnesses: [node("v0", 90), node("v1", 90)],
+    lastFinalMs: NOW - 50,
+    nowMs: NOW,
+    reportedWhy: undefined,
+    views: viewsOf(RANGE),
+    weights: [1, 1, 1, 1],
   };
   t.match(verdictOf(input), { state: "final", sentence: "All 4 validators vote." });
   t.match(verdictOf({ ...input, views: viewsOf(RANGE, { silent: [3] }) }), {

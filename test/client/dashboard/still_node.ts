@@ -47,7 +47,9 @@ function latestViews(): NodeCore["views"] {
     noteView(log, View.of(view), LOST_VIEWS.includes(view) ? undefined : Height.of(++height));
   const wallMsOf = (view: number): number => 1_000 * Math.floor(Date.now() / 1_000) - 300 - 20 * (LAST_VIEW - view);
   return {
-    ...{ transactionCount: log.transactionCount, sealedCount: log.sealedCount, executedAtMs: MADE_MS - 41 * 60_000 },
+    transactionCount: log.transactionCount,
+    sealedCount: log.sealedCount,
+    executedAtMs: MADE_MS - 41 * 60_000,
     latestFrom: (_, count) => log.latestFrom(0, count).map((record) => ({ ...record, startWallMs: wallMsOf(record.view) })),
   };
 }

@@ -275,7 +275,8 @@ t.test("P4: finishIncluded: of what was pushed out while a bid held it too", asy
 t.test("failureOf: the first operation with each code that is none of success, a few of them", async (t) => {
   const failed = { hash: transaction().hash, code: 110, operationCodes: [0, 1, 16, 1, 13, 16, 9, 8, 7] };
   t.same(failureOf({ isIncluded: false, position: 2, failed }), {
-    ...{ position: 2, code: 110 },
+    position: 2,
+    code: 110,
     operations: [
       { index: 1, code: 1 },
       { index: 2, code: 16 },

@@ -98,7 +98,8 @@ t.test("builder: registers, builds blocks, includes a bundle, shows who was paid
       t.match(JSON.parse(registered.output), { command: "register", builder: account, code: 0 });
       await until("the link", async () => (await jsonAt(`${ready.rpc}/v1/builder`)).links === 1);
       t.match(await jsonAt(`${ready.rpc}/v1/builder`), {
-        ...{ registered: { bond: "50000", isActive: true, endpoint, feeRecipient: account }, reason: { type: "active" } },
+        registered: { bond: "50000", isActive: true, endpoint, feeRecipient: account },
+        reason: { type: "active" },
       });
       await until("the sealing key", async () => (await rpc.sealing()).ok && (await jsonAt(`${url}/v1/sealing`)).status === "live");
       const isBuilt = async ({ hash }: PreparedTransaction) => (await jsonAt(`${url}/v1/transactions/${hash}`)).builder === account;

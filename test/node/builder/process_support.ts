@@ -97,8 +97,13 @@ export async function prepare(t: typeof import("tap").default | import("tap").Te
   t.equal(made.code, 0, made.errors);
   const { account } = JSON.parse(made.output) as { account: string };
   const parameters = {
-    ...{ heartbeatMs: 200, feeAsset: 1, feePerTransaction: 10, feePerOperation: 1 },
-    ...{ sealingSuite: 1, keygenWindowMs: 500, builderBondMin: "1000" },
+    heartbeatMs: 200,
+    feeAsset: 1,
+    feePerTransaction: 10,
+    feePerOperation: 1,
+    sealingSuite: 1,
+    keygenWindowMs: 500,
+    builderBondMin: "1000",
   };
   const balances = [alice.id, bob.id, account as AccountId].map((id) => ({ account: id, asset: 1, amount: "100000" }));
   writeJson("template.json", { parameters, assets: [{ asset: 1, decimals: 2, issuer: ISSUER }], balances });

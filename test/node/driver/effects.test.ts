@@ -10,8 +10,14 @@ import { hashNamed } from "../../support/named_hash.ts";
 
 t.test("W1: what a builder's bundle has executed of our clients' transactions is no longer ahead of anybody", async (t) => {
   const admissionControl = createAdmissionControl({
-    ...{ lane: "open", limits: ADMISSION_LIMITS, validatorCount: 4, waiting: () => ({ count: 0, bytes: 0 }) },
-    ...{ deltaMs: () => 100, whyNotFinal: () => null, nowMs: () => 0, random: () => 0.5 },
+    lane: "open",
+    limits: ADMISSION_LIMITS,
+    validatorCount: 4,
+    waiting: () => ({ count: 0, bytes: 0 }),
+    deltaMs: () => 100,
+    whyNotFinal: () => null,
+    nowMs: () => 0,
+    random: () => 0.5,
   });
   const deaf = { noteFinal: () => undefined };
   const perform = createEffects({

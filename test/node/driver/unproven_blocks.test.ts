@@ -30,7 +30,10 @@ t.test("SP14: each block's results are reported once, at its execution", async (
   const reported = [];
   const deaf = { noteFinal: () => undefined };
   const perform = createEffects({
-    ...{ admissionControl: deaf, tracker: deaf, sealed: deaf, unproven: createUnprovenBlocks(LIMITS) },
+    admissionControl: deaf,
+    tracker: deaf,
+    sealed: deaf,
+    unproven: createUnprovenBlocks(LIMITS),
     views: { noteExecuted: (blocks) => reported.push(`executed ${blocks.map(({ header }) => header.height)}`) },
     onFinalized: (blocks) => reported.push(`stored ${blocks.map(({ header }) => header.height)}`),
   });
@@ -42,8 +45,13 @@ t.test("SP14: each block's results are reported once, at its execution", async (
 t.test("SP14: a transaction of an unproven block has its result", async (t) => {
   const { unproven } = connected();
   const core = createNodeCore({
-    ...{ unproven, store: { locate: () => undefined }, sealed: { locate: () => undefined }, replica: { isPending: () => false } },
-    ...{ identity: { genesis: fakeCore().genesis }, application: { application: {} }, summaries: {} },
+    unproven,
+    store: { locate: () => undefined },
+    sealed: { locate: () => undefined },
+    replica: { isPending: () => false },
+    identity: { genesis: fakeCore().genesis },
+    application: { application: {} },
+    summaries: {},
     tracker: { droppedBecause: () => undefined },
   });
   unproven.noteExecuted(blockAt(7));

@@ -24,7 +24,9 @@ t.test("I4: startHistory: each block fills a run, the next one is read when that
   const indexer = startHistory({
     directory,
     store: {
-      ...{ oldestHeight: Height.of(1), finality: (height) => finalityOf(height), blockAt: (height) => blockOf(height) },
+      oldestHeight: Height.of(1),
+      finality: (height) => finalityOf(height),
+      blockAt: (height) => blockOf(height),
       finalHeight: Height.of(HEIGHTS),
       operation: (height) => (height > HEIGHTS ? undefined : operationOf(height, 512)),
     },

@@ -112,8 +112,14 @@ t.test(
     t.equal(rateAfter([180, 20]), rateAfter([100, 100]));
     let nowMs = 0;
     const control = createAdmissionControl({
-      ...{ lane: "open", limits: ADMISSION_LIMITS, validatorCount: 4, deltaMs: () => 1_000, whyNotFinal: () => null },
-      ...{ waiting: () => ({ count: FULL / 2 + 5, bytes: 0 }), nowMs: () => nowMs, random: () => 0.5 },
+      lane: "open",
+      limits: ADMISSION_LIMITS,
+      validatorCount: 4,
+      deltaMs: () => 1_000,
+      whyNotFinal: () => null,
+      waiting: () => ({ count: FULL / 2 + 5, bytes: 0 }),
+      nowMs: () => nowMs,
+      random: () => 0.5,
     });
     t.equal(control.refusalFor()?.retryAfterMs, 10);
     nowMs = 200;

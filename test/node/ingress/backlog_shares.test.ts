@@ -14,8 +14,14 @@ const of = (count) => ({ count, bytes: 0 });
 /** The result for a new client's transaction, after our clients have brought `own` of what waits. */
 function codeWith(waiting, own = 0) {
   const control = createAdmissionControl({
-    ...{ lane: "open", limits: ADMISSION_LIMITS, validatorCount: 4, deltaMs: () => 100, whyNotFinal: () => null },
-    ...{ waiting: () => waiting, nowMs: () => 0, random: () => 0.5 },
+    lane: "open",
+    limits: ADMISSION_LIMITS,
+    validatorCount: 4,
+    deltaMs: () => 100,
+    whyNotFinal: () => null,
+    waiting: () => waiting,
+    nowMs: () => 0,
+    random: () => 0.5,
   });
   if (own > 0) control.leave({ client: "earlier", work: own, offer: 1 }, hashNamed("earlier"));
   control.admissionRequest();
@@ -40,8 +46,14 @@ t.test("W9: deferred transactions are no backlog, and one peer counts for a shar
 t.test("W3: one huge offer does not stop others from outbidding, and twice the common offer is still needed", async (t) => {
   function codeFor(offer, pending) {
     const control = createAdmissionControl({
-      ...{ lane: "open", limits: ADMISSION_LIMITS, validatorCount: 1, deltaMs: () => 100, whyNotFinal: () => null },
-      ...{ waiting: () => of(FULL), nowMs: () => 0, random: () => 0.5 },
+      lane: "open",
+      limits: ADMISSION_LIMITS,
+      validatorCount: 1,
+      deltaMs: () => 100,
+      whyNotFinal: () => null,
+      waiting: () => of(FULL),
+      nowMs: () => 0,
+      random: () => 0.5,
     });
     for (const [index, each] of pending.entries()) control.leave({ client: `${index}`, work: 1, offer: each }, hashNamed(`${index}`));
     return control.admissionRequest().enter({ client: "new", work: 1, offer })?.code;
@@ -80,8 +92,14 @@ t.test(
   async (t) => {
     let checkedCount = 0;
     const workers = createSignatureWorkers({
-      ...{ count: 0, checksMax: 7_700, bytesMax: 1 << 24, batchDeadlineMs: 1_000, workerFile: SIGNATURE_WORKER_FILE },
-      ...{ verifyEd25519: () => ++checkedCount > 0, checkSeal: undefined, onEvent: () => undefined },
+      count: 0,
+      checksMax: 7_700,
+      bytesMax: 1 << 24,
+      batchDeadlineMs: 1_000,
+      workerFile: SIGNATURE_WORKER_FILE,
+      verifyEd25519: () => ++checkedCount > 0,
+      checkSeal: undefined,
+      onEvent: () => undefined,
     });
     t.teardown(() => workers.stop());
     const check = { publicKey: new Uint8Array(32), message: new Uint8Array(8), signature: new Uint8Array(64) };

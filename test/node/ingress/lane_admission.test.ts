@@ -19,8 +19,14 @@ function bench() {
   const state = { open: 0, sealed: 0, nowMs: 0 };
   const admissionControlOf = (lane: AdmissionControlOptions["lane"], limits: AdmissionControlOptions["limits"]) =>
     createAdmissionControl({
-      ...{ lane, limits, validatorCount: VALIDATORS, waiting: () => ({ count: state[lane], bytes: 0 }) },
-      ...{ deltaMs: () => 1_000, whyNotFinal: () => null, nowMs: () => state.nowMs, random: () => 0.5 },
+      lane,
+      limits,
+      validatorCount: VALIDATORS,
+      waiting: () => ({ count: state[lane], bytes: 0 }),
+      deltaMs: () => 1_000,
+      whyNotFinal: () => null,
+      nowMs: () => state.nowMs,
+      random: () => 0.5,
     });
   const admissionControl = joinAdmissionControls({
     open: admissionControlOf("open", ADMISSION_LIMITS),

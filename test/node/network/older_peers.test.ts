@@ -123,7 +123,11 @@ const headers: BlockHeader[] = [];
 for (let view = 1; view <= 4; view++) headers.push(headerOver(headers.at(-1), view, { count: 4 }));
 const duplicate = headerOver(headers[1], 9, { count: 4 });
 const blockOf = (header: BlockHeader): Block => ({
-  ...{ header, parentCertificate: undefined, timeoutCertificates: [], transactions: [], lists: [] },
+  header,
+  parentCertificate: undefined,
+  timeoutCertificates: [],
+  transactions: [],
+  lists: [],
   signature: new Uint8Array(64),
 });
 const seeds: readonly DecryptionResult[] = [1, 2, 3].map((byte) => ({ type: "seed", seed: new Uint8Array(32).fill(byte) }));

@@ -40,8 +40,11 @@ function serverOver(chain: {
         return within(height)
           ? ({
               header: {
-                ...{ height, bodyBytes: chain.bodyBytes ?? 10, transactionCount: 1 },
-                ...{ sealedCount: chain.sealedCount ?? 0, bundleCount: chain.bundleCount ?? 0 },
+                height,
+                bodyBytes: chain.bodyBytes ?? 10,
+                transactionCount: 1,
+                sealedCount: chain.sealedCount ?? 0,
+                bundleCount: chain.bundleCount ?? 0,
               },
               lists: [],
             } as unknown as Block)

@@ -20,8 +20,11 @@ const keyOf = (name: string): string => name.charCodeAt(0).toString(16).repeat(3
 const setOf = (epoch: number, names: string): ValidatorSet => ({
   epoch: Epoch.of(epoch),
   validators: [...names].map((name, place) => ({
-    ...{ blsPublicKey: new Uint8Array(48), blsPossession: new Uint8Array(96), sealingPublicKey: new Uint8Array(32) },
-    ...{ ed25519PublicKey: keyOf(name), weight: place + 1 },
+    blsPublicKey: new Uint8Array(48),
+    blsPossession: new Uint8Array(96),
+    sealingPublicKey: new Uint8Array(32),
+    ed25519PublicKey: keyOf(name),
+    weight: place + 1,
   })),
 });
 const [genesis, set] = [setOf(0, "abcd"), setOf(1, "ebcd")];

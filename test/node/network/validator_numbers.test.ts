@@ -12,8 +12,11 @@ const keyOf = (name: string): string => name.charCodeAt(0).toString(16).repeat(3
 const setOf = (epoch: number, names: string): ValidatorSet => ({
   epoch: Epoch.of(epoch),
   validators: [...names].map((name) => ({
-    ...{ blsPublicKey: new Uint8Array(48), blsPossession: new Uint8Array(96), sealingPublicKey: new Uint8Array(32) },
-    ...{ ed25519PublicKey: keyOf(name), weight: 1 },
+    blsPublicKey: new Uint8Array(48),
+    blsPossession: new Uint8Array(96),
+    sealingPublicKey: new Uint8Array(32),
+    ed25519PublicKey: keyOf(name),
+    weight: 1,
   })),
 });
 const contextOf = (set: ValidatorSet): ValidatorSetContext => ({ set }) as ValidatorSetContext;
@@ -68,7 +71,10 @@ t.test("openRenewable: the old network is stopped first, and calls reach the new
     const name = `network ${opened++}`;
     calls.push(`open ${name}`);
     return {
-      ...{ self: name, peers: [], addresses: [], unreachable: [] },
+      self: name,
+      peers: [],
+      addresses: [],
+      unreachable: [],
       broadcast: () => calls.push(`broadcast on ${name}`),
       stop: async () => void calls.push(`stop ${name}`),
     } as unknown as Network;

@@ -8,7 +8,12 @@ const usageOf = (freeBytes: number): DiskUsage => ({ bytes: new Map(), freeBytes
 
 t.test("readDiskUsage: adds up files by kind, with the parts of snapshots", async (t) => {
   const directory = t.testdir({
-    ...{ "blocks-1.log": "123", "blocks-2.log": "45", "index.sqlite": "1", "index-90.sqlite-wal": "234", identity: "12", "7.txt": "3" },
+    "blocks-1.log": "123",
+    "blocks-2.log": "45",
+    "index.sqlite": "1",
+    "index-90.sqlite-wal": "234",
+    identity: "12",
+    "7.txt": "3",
     "orders-7.sqlite": "123456",
     snapshots: { "1.manifest": "12", chunks: { "ab.part": "34567" } },
   });

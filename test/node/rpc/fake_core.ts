@@ -139,7 +139,9 @@ export function fakeCore(change: Partial<NodeCore> = {}): NodeCore {
     sealing: () => ({ type: "off" }),
     replica: {
       ...HEAD,
-      ...{ stateRoot: ROOT, rules: LATEST_RULES, epoch: Epoch.ZERO },
+      stateRoot: ROOT,
+      rules: LATEST_RULES,
+      epoch: Epoch.ZERO,
       view: View.of(4),
       leader: ValidatorIndex.of(3),
       poolTransactions: 0,

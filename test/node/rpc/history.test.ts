@@ -69,7 +69,9 @@ t.test("GET /v1/transactions/:hash/details: all that a transaction says, and whe
   const app = appOf({ transaction: () => final, blockAt: () => block(), acceptedAtMs: () => performance.now() - 1_000 });
   const { body } = await call(app, `/v1/transactions/${HASH}/details`);
   t.match(body, {
-    ...{ height: 1, sender: sender?.id, operations: [{ account: other, amount: "3" }, { account: payee }] },
+    height: 1,
+    sender: sender?.id,
+    operations: [{ account: other, amount: "3" }, { account: payee }],
     times: { accepted: Number, proposed: null, final: null },
   });
   t.ok(Math.abs((body as { times: { accepted: number } }).times.accepted + 1_000 - Date.now()) < 500);

@@ -38,7 +38,11 @@ async function startByzantine(strategy: StrategyName) {
     tell: () => undefined,
   });
   const { signer, replica } = wrapMachine({
-    ...{ identity: { self: 2, keys, bls }, domain: domainIn(0), validators: sets.validators, epochs: { links }, store: {} },
+    identity: { self: 2, keys, bls },
+    domain: domainIn(0),
+    validators: sets.validators,
+    epochs: { links },
+    store: {},
     signer: { signVote: (ballot: VotePayload) => ({ ballot }), enterEpoch: () => undefined },
     replica: { status: { epoch: 1, view: 9, leader: 0 }, step: () => ({ effects: [{ type: "enteredView", view: 9 }] }) },
   } as unknown as Machine);

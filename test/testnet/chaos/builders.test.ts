@@ -9,7 +9,8 @@ import { modules } from "../../support/simulator.ts";
 
 const withBuilder = (change: Partial<BuilderPlan>, faults: readonly Fault[] = []): Scenario => ({
   ...scenario("builders", { validators: 4 }).build(),
-  ...{ builders: [{ ...DEFAULT_BUILDER, ...change }], faults },
+  builders: [{ ...DEFAULT_BUILDER, ...change }],
+  faults,
 });
 const at = (action: Fault["action"]): Fault => ({ when: { on: "time", atMs: 1 }, action });
 

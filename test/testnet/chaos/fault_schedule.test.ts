@@ -17,7 +17,9 @@ function crashOf(validator: number, change: Partial<PlannedFault>): PlannedFault
 function scheduleOf(faults: readonly PlannedFault[], healMs: number) {
   const told: string[] = [];
   const schedule = createFaultSchedule({
-    ...{ faults, healMs, signal: new AbortController().signal },
+    faults,
+    healMs,
+    signal: new AbortController().signal,
     perform: async (command) => void told.push(command.type === "process" ? `${command.act} ${command.validator}` : command.type),
     onEdge: ({ label }, edge) => void (edge === "missed" && told.push(`${label} missed`)),
     onFailure: (error) => t.fail(String(error)),

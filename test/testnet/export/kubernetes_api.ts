@@ -46,7 +46,9 @@ export async function startKubernetesApi(directory: string): Promise<KubernetesA
     runProcess({
       command: findProgram("kubectl") ?? "kubectl",
       args: [`--server=https://127.0.0.1:${port}`, "--insecure-skip-tls-verify", `--token=${token}`, "--cache-dir=cache", ...args],
-      ...{ cwd: directory, env: {}, deadlineMs: 60_000 },
+      cwd: directory,
+      env: {},
+      deadlineMs: 60_000,
     });
   const untilMs = performance.now() + READY_MS_MAX;
   while ((await kubectl("get", "namespace", "default")).exitCode !== 0 && performance.now() < untilMs) {

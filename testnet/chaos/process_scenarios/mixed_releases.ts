@@ -39,7 +39,12 @@ export async function runMixedReleases(options: MixedReleasesOptions): Promise<r
   const down = new AbortController();
   claimDirectory(testnetDirectoryOf(name));
   const kept = await keepTestnet({
-    ...{ name, validators, application: "ledger", load: LOAD, runtime, onLook: options.onLook },
+    name,
+    validators,
+    application: "ledger",
+    load: LOAD,
+    runtime,
+    onLook: options.onLook,
     ...(options.active && { modules: options.active, moduleName: options.active.at(-1)?.name }),
     ...options.traffic,
     finality: options.finality,

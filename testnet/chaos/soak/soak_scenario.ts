@@ -22,7 +22,8 @@ const SETTLE_MS_MAX = 60_000;
 export function soakScenario({ lastsMs, seed, validators, scenarios }: SoakOptions): Scenario {
   const [first] = scenarios;
   const plain = scenario("soak", {
-    ...{ validators, seed },
+    validators,
+    seed,
     protocol: { deltaMsMin: 100, deltaMsMax: 2_000 },
     workload: { perSecond: 20, mix: { transfer: 1 } },
   }).build();

@@ -16,7 +16,13 @@ t.test("SP11: a forgery that the old set attested is gone with the epoch, from b
   const held: boolean[] = [];
   let isProposed = false;
   const { violation } = playEpochScenario({
-    ...{ name: "attested-forgery", about: "", seats: 4, nodes: 5, epochs: 1, withinMs: 6_000, liars: [VICTIM] },
+    name: "attested-forgery",
+    about: "",
+    seats: 4,
+    nodes: 5,
+    epochs: 1,
+    withinMs: 6_000,
+    liars: [VICTIM],
     play(stage) {
       const { cluster, hooks } = stage;
       let transactions: Uint8Array[] = [];

@@ -22,8 +22,16 @@ function memberOf(number: number, more: Partial<Member> = {}): Member {
   const id = idOf(number);
   return {
     ...FIRST_STANDING,
-    ...{ id, owner: id, keys: keysOf(number), store: ANY_STORE, address: "", isSeated: false },
-    ...{ requestedMs: TimestampMs.of(number), leavingMs: TimestampMs.of(0), admitting: [], expelling: [] },
+    id,
+    owner: id,
+    keys: keysOf(number),
+    store: ANY_STORE,
+    address: "",
+    isSeated: false,
+    requestedMs: TimestampMs.of(number),
+    leavingMs: TimestampMs.of(0),
+    admitting: [],
+    expelling: [],
     ...more,
   };
 }

@@ -34,8 +34,15 @@ function keysOf(number: number): Member["keys"] {
 const NUMBERS = [1, 2, 3, 4];
 const ADMITTED: Member = {
   ...FIRST_STANDING,
-  ...{ id: idOf(9), owner: idOf(9), keys: keysOf(9), store: ANY_STORE, address: "", isSeated: false },
-  ...{ requestedMs: TimestampMs.of(START_MS), leavingMs: TimestampMs.of(0), expelling: [] },
+  id: idOf(9),
+  owner: idOf(9),
+  keys: keysOf(9),
+  store: ANY_STORE,
+  address: "",
+  isSeated: false,
+  requestedMs: TimestampMs.of(START_MS),
+  leavingMs: TimestampMs.of(0),
+  expelling: [],
   admitting: NUMBERS.map((number) => ({ member: idOf(number), timeMs: TimestampMs.of(START_MS) })),
 };
 
@@ -58,7 +65,9 @@ function apply(
   return machine.apply({
     header: {
       ...header,
-      ...{ height: Height.of(height), view: View.of(height), timeMs: TimestampMs.of(START_MS + atMs) },
+      height: Height.of(height),
+      view: View.of(height),
+      timeMs: TimestampMs.of(START_MS + atMs),
       ...(more.isClosing === true && nextSetHash !== undefined ? { end: { nextSetHash, closingHash: ZERO_HASH } } : {}),
     },
     answers: more.answers ?? [],

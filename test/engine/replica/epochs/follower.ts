@@ -97,7 +97,9 @@ export function createTestOracle(
 
   take({ type: "start" });
   return {
-    ...{ replica, blamed, take },
+    replica,
+    blamed,
+    take,
     listen(seconds) {
       for (const endMs = nowMs + seconds * 1_000; nowMs < endMs; nowMs += 1_000) {
         for (const [peer, { status }] of Object.entries(peers)) take({ type: "peerStatus", peer: peer as PeerKey, status });

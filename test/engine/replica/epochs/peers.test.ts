@@ -13,7 +13,8 @@ const ONE_REPLACED = { about: "", seats: 4, nodes: 5, epochs: 1, withinMs: 6_000
 
 t.test("E2: strangers who claim to be far ahead do not keep a newcomer from answering", async (t) => {
   const { violation } = playEpochScenario({
-    ...{ ...ONE_REPLACED, name: "strangers-ahead" },
+    ...ONE_REPLACED,
+    name: "strangers-ahead",
     play(stage) {
       replaceFirst(stage);
       stage.after(100, () => {
@@ -27,7 +28,13 @@ t.test("E2: strangers who claim to be far ahead do not keep a newcomer from answ
 
 t.test("E11: a peer that began with a snapshot proves blocks of an earlier epoch by a later one, and is not blamed", async (t) => {
   const cluster = clusterAfter({
-    ...{ ...ONE_REPLACED, name: "late-server", nodes: 6, snapshotBlocks: 16, joiningLead: 32, joiners: [5], withinMs: 12_000 },
+    ...ONE_REPLACED,
+    name: "late-server",
+    nodes: 6,
+    snapshotBlocks: 16,
+    joiningLead: 32,
+    joiners: [5],
+    withinMs: 12_000,
     play(stage) {
       replaceFirst(stage);
       stage.after(1, () => stage.crash(5));

@@ -186,9 +186,17 @@ t.test(
     const names = Array.from({ length: 200 }, (_, page) => toHex<ChunkName>(sha256(Uint8Array.of(page))));
     const peers = ["a", "b", "c"] as PeerKey[];
     const joiner = createStateSync({
-      ...{ chainId: CHAIN_ID, bls, planOf: () => ({ names, isChunk: () => true }) },
-      ...{ vouchersWanted: 2, validatorOf: (peer) => ValidatorIndex.of(peers.indexOf(peer)), leadMin: 8, commonHeightsApart: APART },
-      ...{ requestDeadlineMs: 1_000, own: AT_GENESIS, checkpoint: undefined, firstRequestId: 0 },
+      chainId: CHAIN_ID,
+      bls,
+      planOf: () => ({ names, isChunk: () => true }),
+      vouchersWanted: 2,
+      validatorOf: (peer) => ValidatorIndex.of(peers.indexOf(peer)),
+      leadMin: 8,
+      commonHeightsApart: APART,
+      requestDeadlineMs: 1_000,
+      own: AT_GENESIS,
+      checkpoint: undefined,
+      firstRequestId: 0,
     });
     const place = { epoch: Epoch.ZERO, view: View.of(90), finalHeight: Height.of(90) };
     const status = { ...place, finalHash: ZERO_HASH as BlockHash, oldestHeight: Height.of(60) };

@@ -93,9 +93,17 @@ export function meet(
   answers: Readonly<Record<string, (request: SyncRequest) => SyncResponse | undefined>>,
 ) {
   const joiner = createStateSync({
-    ...{ chainId: CHAIN_ID, bls, planOf: () => plan, commonHeightsApart: APART },
-    ...{ vouchersWanted: 2, validatorOf: () => undefined, leadMin: 8, requestDeadlineMs: 1_000, own: AT_GENESIS },
-    ...{ checkpoint: undefined, firstRequestId: 1 },
+    chainId: CHAIN_ID,
+    bls,
+    planOf: () => plan,
+    commonHeightsApart: APART,
+    vouchersWanted: 2,
+    validatorOf: () => undefined,
+    leadMin: 8,
+    requestDeadlineMs: 1_000,
+    own: AT_GENESIS,
+    checkpoint: undefined,
+    firstRequestId: 1,
     ...options,
   });
   const blamed: PeerKey[] = [];
