@@ -10,6 +10,7 @@ import type { FeeMeter } from "./fees/fee_meter.ts";
 import type { TariffReading } from "./fees/tariff.ts";
 import { accountKey } from "./genesis_state.ts";
 import type { LedgerState } from "./ledger_state.ts";
+import { type AssetOwners, listOwners } from "./modules/owners.ts";
 import { decodeAccountRecord } from "./proofs/account_proof.ts";
 import { type AccountQueryResult, queryAccount, readAccount } from "./proofs/account_query.ts";
 import { type FrozenAccounts, freezeAccounts } from "./proofs/frozen_accounts.ts";
@@ -23,6 +24,8 @@ export interface LedgerQueries {
   accountProof(key: { readonly account: AccountId; readonly asset: number }): AccountQueryResult;
   /** Up to `count` registered assets by ascending number, from the number `from` on. */
   assets(page: { readonly from: number; readonly count: number }): readonly GenesisAsset[];
+  /** Everybody who has the asset. It reads the whole state, so no route may call it. */
+  owners(asset: number): AssetOwners;
   /** The time of the last executed block. */
   timeMs(): number;
   /** The state as it is now, for proofs against its root at any later time. It is cheap; see `RecordTable.freeze`. */
@@ -55,6 +58,7 @@ export function createLedgerQueries(
     account: (key) => readAccount(current().state, key, feeAsset),
     accountProof: (key) => queryAccount(current().state, key, feeAsset),
     assets: (page) => current().state.assets.list(page),
+    owners: (asset) => listOwners(current().state, current().executor, asset),
     timeMs: () => current().state.meta.timeMs,
     frozenState() {
       const { state, root } = current();

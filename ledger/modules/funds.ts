@@ -1,5 +1,6 @@
 /** MK50: what a module tells the kernel about the money in its account. Loads in browsers, and without the ledger. */
 
+import type { AccountId } from "../../types/ids.ts";
 import type { Holder, TableReader } from "./context.ts";
 
 const PAGE_ROWS = 256;
@@ -8,12 +9,14 @@ const PAGE_ROWS = 256;
 export interface Liability {
   readonly amount: bigint;
   readonly asset?: number;
+  /** Who gets it if the chain is wound down. */
+  readonly owner?: AccountId;
 }
 
 /** A module without it holds no money between blocks. Nothing here may write. */
 export interface Funds {
-  /** All that the module's account must hold, from its tables and never from a balance. Only audits call it (MK51), so it may read every
-   *  row. Undefined: it does not say, like a model or an application without `liabilities`. */
+  /** All that the module's account must hold, from its tables and never from a balance. Only audits (MK51) and offline tools call it, so
+   *  it may read every row. Undefined: it does not say, like a model or an application without `liabilities`. */
   liabilities(): Iterable<Liability> | undefined;
   /** The account also keeps fees, in the fee asset, that no table records. */
   readonly keepsFees?: boolean;

@@ -63,7 +63,7 @@ const postedAt = (words: Uint32Array, at: number): bigint =>
   readAmount(words, at + ACCOUNT.creditsPosted) - readAmount(words, at + ACCOUNT.debitsPosted);
 
 /** It follows the chain of keys (L10), because slots move between blocks (CS9). */
-function pageOfHolders(
+export function pageOfHolders(
   accounts: AccountStore,
   ...[asset, { from, limit, accountsMax }]: Parameters<HolderBank["holdersOf"]>
 ): ReturnType<HolderBank["holdersOf"]> {

@@ -3,6 +3,7 @@
 import type { Command } from "commander";
 import type { PlanDefaults } from "../config/plan_defaults.ts";
 import type { PlanForm } from "../config/plan_values.ts";
+import type { NodeModuleEntry } from "../modules/entry.ts";
 import type { NodeChoice } from "./node_option.ts";
 
 /** A command's action sets its exit code here. */
@@ -42,6 +43,8 @@ export type CommandTable = Readonly<Record<string, CommandEntry>>;
 export interface ModuleCommands {
   /** The module's noun, and all its commands. */
   readonly table?: CommandTable;
+  /** More entries of `table`, for commands that execute stored blocks and so need the list of all modules. */
+  readonly tableWith?: (modules: readonly NodeModuleEntry[]) => CommandTable;
   /** Adds commands by hand, after those of the table. */
   readonly add?: (program: Command, ending: Ending) => void;
   /** The examples at the end of `--help`, by the full name of each command that `add` adds, such as "spot buy". */
@@ -64,13 +67,15 @@ export interface ModuleCommands {
 }
 
 /** What the command line needs of one entry of the module list. */
-export interface CommandsEntry {
+export interface CommandsEntry extends NodeModuleEntry {
   readonly commands?: () => Promise<{ readonly commands: ModuleCommands }>;
 }
 
 export async function loadCommands(modules: readonly CommandsEntry[]): Promise<readonly ModuleCommands[]> {
   const loaded = await Promise.all(modules.flatMap(({ commands }) => commands?.() ?? []));
-  return loaded.map(({ commands }) => commands);
+  return loaded.map(({ commands }) =>
+    commands.tableWith === undefined ? commands : { ...commands, table: { ...commands.table, ...commands.tableWith(modules) } },
+  );
 }
 
 export function addTable(program: Command, table: CommandTable, ending: Ending): void {

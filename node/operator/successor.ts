@@ -48,7 +48,7 @@ export async function successorOf(config: NodeConfig, modules: readonly NodeModu
   try {
     const last = store.blockAt(store.finalHeight)?.header;
     if (last === undefined) throw new CommandFailure("usage", `nothing is final in ${config.dataDirectory}; name another node`);
-    const { application, ledger, revision } = await execute(store, config, { ...chainOf(old, config, modules), proofVerifiers });
+    const { application, ledger, revision } = await replay(store, config, { ...chainOf(old, config, modules), proofVerifiers });
     const { markets } = config;
     const switched = markets !== undefined && markets.fromHeight <= application.height ? markets.parameters : undefined;
     const { genesis, state } = successorOfLedger(application, { genesis: { ...old, markets: old.markets ?? switched }, last });
@@ -65,7 +65,7 @@ export async function successorOf(config: NodeConfig, modules: readonly NodeModu
   }
 }
 
-async function openStopped({ dataDirectory: directory, counterFile }: NodeConfig, chainId: ChainId): Promise<Store> {
+export async function openStopped({ dataDirectory: directory, counterFile }: NodeConfig, chainId: ChainId): Promise<Store> {
   try {
     const found = readIdentity(createRealFiles({ isReadOnly: true }), directory);
     if (found !== undefined)
@@ -81,11 +81,17 @@ async function openStopped({ dataDirectory: directory, counterFile }: NodeConfig
   throw new CommandFailure("usage", `there is no store in ${directory}; name the configuration of a node that has run`);
 }
 
-/** Replays the store as a full node does at startup. */
-async function execute(store: Store, config: NodeConfig, chain: ApplicationChain): Promise<NodeApplication> {
+/** Replays the store as a full node does at startup. `observe` is called before the first block. */
+export async function replay(
+  store: Store,
+  config: NodeConfig,
+  chain: ApplicationChain,
+  observe?: (created: NodeApplication) => void,
+): Promise<NodeApplication> {
   const { genesis } = chain;
   const { log } = createLogger({ level: "warn", name: config.dataDirectory });
   const created = await createApplication(chain, log);
+  observe?.(created);
   const { application } = created;
   const { chainId } = application;
   const validators = validatorSetContext({ epoch: genesis.epoch, validators: genesis.validators });

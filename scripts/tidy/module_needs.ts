@@ -26,6 +26,8 @@ const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
   "markets/commands/venue_changes.ts": ["venue"],
   // A venue file lists its assets and spot markets together.
   "symbols/commands/venue_section.ts": ["markets"],
+  // A wind-down closes positions, loans and vaults.
+  "custody/commands/wind_down/holdings.ts": ["margin", "lending", "options"],
   // Margin accounts get dividends.
   "settlement/state/holders.ts": ["margin"],
   // Both ends of a bridge are books to compare.

@@ -6,9 +6,11 @@ import type { Context } from "./context.ts";
 export const fundsOf = ({ tables }: Context): Funds => ({
   *liabilities() {
     for (const record of rowsOf(tables.records)) {
-      yield { asset: record.asset0, amount: record.client0 + record.provider0 };
-      yield { asset: record.asset1, amount: record.client1 + record.provider1 };
-      yield { amount: record.deposit };
+      yield { asset: record.asset0, amount: record.client0, owner: record.client };
+      yield { asset: record.asset0, amount: record.provider0, owner: record.provider };
+      yield { asset: record.asset1, amount: record.client1, owner: record.client };
+      yield { asset: record.asset1, amount: record.provider1, owner: record.provider };
+      yield { amount: record.deposit, owner: record.client };
     }
   },
 });

@@ -14,6 +14,7 @@ export type Word = string | number | bigint | boolean;
 
 export const calldataOf = (signature: string, ...words: readonly Word[]): string => selectorOf(signature) + words.map(encodeWord).join("");
 
-const encodeWord = (word: Word): string => (typeof word === "string" ? withoutPrefix(word) : BigInt(word).toString(16)).padStart(64, "0");
+export const encodeWord = (word: Word): string =>
+  (typeof word === "string" ? withoutPrefix(word) : BigInt(word).toString(16)).padStart(64, "0");
 
 export const withoutPrefix = (hex: string): string => hex.replace(/^0x/i, "").toLowerCase();

@@ -4,5 +4,5 @@ import type { Funds } from "../../../ledger/modules/funds.ts";
 import type { MemberStore } from "./member_store.ts";
 
 export const fundsOf = (store: MemberStore): Funds => ({
-  liabilities: () => store.all.map(({ bond, unbonding }) => ({ amount: bond + unbonding })),
+  liabilities: () => store.all.map(({ bond, unbonding, owner }) => ({ amount: bond + unbonding, owner })),
 });

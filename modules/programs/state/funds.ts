@@ -5,7 +5,8 @@ import type { Context } from "./context.ts";
 
 export const fundsOf = ({ tables }: Context): Funds => ({
   *liabilities() {
-    for (const rows of [rowsOf(tables.uploads), rowsOf(tables.codes), rowsOf(tables.instances), rowsOf(tables.cells)])
-      for (const { deposit } of rows) yield { amount: deposit };
+    for (const { deposit, owner } of [...rowsOf(tables.uploads), ...rowsOf(tables.codes)]) yield { amount: deposit, owner };
+    for (const { deposit, deployer } of rowsOf(tables.instances)) yield { amount: deposit, owner: deployer };
+    for (const { deposit, depositor } of rowsOf(tables.cells)) yield { amount: deposit, owner: depositor };
   },
 });

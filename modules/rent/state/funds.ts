@@ -10,7 +10,7 @@ export const fundsOf = ({ tables, kernel }: RentContext): Funds => ({
       const leaves = kernel.archive.read(segment, count);
       for (let index = 0; index < count; index++) {
         const leaf = isSpent(spent, index) ? undefined : LEAF.decode(leaves, index * LEAF.bytes);
-        if (leaf !== undefined) yield leaf;
+        if (leaf !== undefined) yield { asset: leaf.asset, amount: leaf.amount, owner: leaf.account };
       }
     }
   },

@@ -12,7 +12,7 @@ export const REVISION_STATES: readonly ModuleState[] = REVISION_MODULES.map(({ v
     if (parameters.recordDeposit > RECORD_DEPOSIT_MAX) throw new TypeError('the parameter "recordDeposit" must be below 2^64');
     if (parameters.recordsMax > RECORDS_MAX) throw new TypeError(`the parameter "recordsMax" must be at most ${RECORDS_MAX}`);
     // The module owes each depositor its deposits (MK50).
-    return { funds: { liabilities: () => rowsOf(tables.depositors).map(({ amount }) => ({ amount })) } };
+    return { funds: { liabilities: () => rowsOf(tables.depositors).map(({ amount, account }) => ({ amount, owner: account })) } };
   }),
 );
 

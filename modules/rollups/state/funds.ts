@@ -10,9 +10,9 @@ export function fundsOf(context: Context): Funds {
   return {
     *liabilities() {
       for (const { asset, held } of rowsOf(tables.escrows)) yield { asset, amount: held };
-      for (const { rollup } of rowsOf(tables.claims)) yield { amount: bondOf(rollup) };
-      for (const { rollup } of rowsOf(tables.disputes)) yield { amount: stakeOf(bondOf(rollup)) };
-      for (const { amount } of rowsOf(tables.owed)) yield { amount };
+      for (const { rollup, claimant } of rowsOf(tables.claims)) yield { amount: bondOf(rollup), owner: claimant };
+      for (const { rollup, challenger } of rowsOf(tables.disputes)) yield { amount: stakeOf(bondOf(rollup)), owner: challenger };
+      for (const { amount, account } of rowsOf(tables.owed)) yield { amount, owner: account };
       yield { amount: totalsOf(context).burnt };
     },
   };

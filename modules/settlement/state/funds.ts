@@ -5,9 +5,16 @@ import type { Context } from "./context.ts";
 
 export const fundsOf = ({ tables }: Context): Funds => ({
   *liabilities() {
-    for (const { giveAsset, giveAmount, deposit } of rowsOf(tables.offers))
-      yield* [{ asset: giveAsset, amount: giveAmount }, { amount: deposit }];
-    for (const { asset, amount, deposit } of rowsOf(tables.owed)) yield* [{ asset, amount }, { amount: deposit }];
+    for (const { giveAsset, giveAmount, deposit, maker: owner } of rowsOf(tables.offers))
+      yield* [
+        { asset: giveAsset, amount: giveAmount, owner },
+        { amount: deposit, owner },
+      ];
+    for (const { asset, amount, deposit, account: owner } of rowsOf(tables.owed))
+      yield* [
+        { asset, amount, owner },
+        { amount: deposit, owner },
+      ];
     for (const { payAsset, left } of rowsOf(tables.dividends)) yield { asset: payAsset, amount: left };
   },
 });

@@ -5,5 +5,5 @@ import type { ModuleContext } from "../../../ledger/modules/interface.ts";
 import type { statements } from "../api.ts";
 
 export const fundsOf = ({ tables }: ModuleContext<typeof statements>): Funds => ({
-  liabilities: () => rowsOf(tables.watched).map(({ deposit }) => ({ amount: deposit })),
+  liabilities: () => rowsOf(tables.watched).map(({ deposit, account }) => ({ amount: deposit, owner: account })),
 });

@@ -1,0 +1,42 @@
+/** Lists who has an asset, in accounts and in modules (MK50). It reads the whole state, so only offline tools call it. */
+
+import { assert } from "../../types/assert.ts";
+import type { AccountId } from "../../types/ids.ts";
+import { moduleAccountOf } from "../../types/modules/table_layout.ts";
+import type { BlockExecutor } from "../block_executor.ts";
+import type { LedgerState } from "../ledger_state.ts";
+import type { Holder } from "./context.ts";
+import type { Funds } from "./funds.ts";
+import { pageOfHolders } from "./holder_bank.ts";
+
+export interface AssetOwners {
+  /** Posted balances above 0, those of modules included. */
+  readonly balances: readonly Holder[];
+  /** By a module's account, the owners that it names. */
+  readonly inModules: ReadonlyMap<AccountId, readonly Holder[]>;
+}
+
+const READING = { module: "kernel", name: "owners", access: "read", workMax: Number.MAX_SAFE_INTEGER } as const;
+const ALL = { from: "0".repeat(64) as AccountId, limit: Number.MAX_SAFE_INTEGER, accountsMax: Number.MAX_SAFE_INTEGER };
+
+export function listOwners(state: LedgerState, { runtime, dispatch }: BlockExecutor, asset: number): AssetOwners {
+  const { feeAsset } = state.options.genesis.parameters;
+  const inModules = new Map<AccountId, readonly Holder[]>();
+  const ownersIn = (funds: Funds | undefined): readonly Holder[] =>
+    funds?.ownersOf?.(asset) ??
+    [...(funds?.liabilities() ?? [])].flatMap(({ owner, amount, asset: held = feeAsset }) =>
+      held === asset && isAccount(owner) && amount > 0n ? [{ account: owner, amount }] : [],
+    );
+  function run(): void {
+    for (const { reservedAccount, funds } of dispatch.hooks)
+      if (reservedAccount !== undefined) inModules.set(reservedAccount, ownersIn(funds));
+    for (const { stored, funds } of runtime.instances) inModules.set(moduleAccountOf(stored.api.id), ownersIn(funds));
+  }
+  runtime.setBlock(state.meta);
+  runtime.frame.call({ ...READING, run }, undefined, undefined);
+  assert(runtime.frame.code === 0, `each module lists its liabilities: ${runtime.frame.stack}`);
+  return { balances: pageOfHolders(state.accounts, asset, ALL).holders, inModules };
+}
+
+/** An application may yield whole rows, in which `owner` is something else. */
+const isAccount = (owner: unknown): owner is AccountId => typeof owner === "string" && /^[0-9a-f]{64}$/.test(owner);
