@@ -29,7 +29,9 @@ import {
 import { isLoopback } from "../testnet/export/placement.ts";
 import { toHex } from "../types/bytes.ts";
 import type { AccountId } from "../types/ids.ts";
+import { markets as marketsApi } from "../types/markets/declaration.ts";
 import { isRecord } from "../types/modules/declaration_check.ts";
+import { REVISION_MODULES } from "../types/modules/revision.ts";
 import { isModuleAccountId } from "../types/modules/table_layout.ts";
 import { LATEST_REVISION } from "../types/revisions.ts";
 import { SEALING_SUITES } from "../types/sealing/sealing.ts";
@@ -61,11 +63,13 @@ export async function runNetworkInit(directory: string, options: InitOptions): P
 export async function initNetwork(directory: string, options: InitOptions): Promise<NetworkSummary> {
   const { application: applicationFile } = options;
   if (options.deploy !== undefined && applicationFile !== undefined) throw usageFailure(APPLICATION_NOT_COPIED);
-  const modules = await withApplication(MODULES, applicationFile);
+  const chosen = { ...finalityChoiceOf(options), ...revisionChoiceOf(options) };
+  // A file that gives parameters to the module `revision` gives them to the chosen one.
+  const later: readonly unknown[] = REVISION_MODULES.slice(chosen.revision || LATEST_REVISION);
+  const modules = (await withApplication(MODULES, applicationFile)).filter(({ api }) => !later.includes(api));
   const founded = options.venue === undefined ? undefined : await foundVenue(options.venue, modules);
   const target = founded === undefined ? readTarget(directory, options) : venueTarget(directory, founded.venue, options);
   const { name = founded?.venue.name ?? "sealstone" } = options;
-  const chosen = { ...finalityChoiceOf(options), ...revisionChoiceOf(options) };
   const [nameError] = chainName.safeParse(name).error?.issues ?? [];
   if (nameError !== undefined) throw usageFailure(`--name ${nameError.message}`);
   const chain = founded === undefined ? await fromTemplate(options.template, modules) : fromVenue(founded);
@@ -184,20 +188,22 @@ function templateOf(
   modules: readonly PlannableEntry[],
 ): Promise<GenesisTemplate> | GenesisTemplate {
   const complete = (json: unknown): unknown => withDefaults(json, issuer);
-  return file === undefined ? genesisTemplateSchema.parse(complete({})) : readTemplate(file, warn, { modules, complete });
+  return file === undefined ? genesisTemplateSchema.parse(complete({})) : readTemplate(file, warn, { modules, complete, isLatest: true });
 }
 
-/** Turns sealing on, and gives a template without assets a fee asset and markets. Markets begin in version 2. What is malformed is left for the schema to report. */
+/** Turns sealing on, and gives a template without assets a fee asset and markets. Markets begin in their latest version.
+ *  What is malformed is left for the schema to report. */
 function withDefaults(json: unknown, issuer: AccountId): unknown {
   if (!isRecord(json) || json.application === "null") return json;
   const { parameters: given = {} } = json;
   if (!isRecord(given)) return json;
   const parameters = { sealingSuite: SEALING_SUITES.tdh2Ristretto255, ...given };
-  const markets = isRecord(json.markets) ? { markets: { version: 2, ...json.markets } } : {};
+  const version = marketsApi.legacy.versionLatest;
+  const markets = isRecord(json.markets) ? { markets: { version, ...json.markets } } : {};
   if (json.assets !== undefined) return { ...json, ...markets, parameters };
   const { feeAsset = 1 } = given;
   const assets = [{ asset: feeAsset, symbol: "USD", decimals: 6, issuer }];
-  return { markets: { venue: issuer }, ...json, ...markets, assets, parameters: { ...parameters, feeAsset } };
+  return { markets: { venue: issuer, version }, ...json, ...markets, assets, parameters: { ...parameters, feeAsset } };
 }
 
 /** A template with balances of its own gets no money that it does not list, and neither does one whose fee asset a module issues. */

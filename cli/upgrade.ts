@@ -20,6 +20,7 @@ import { fetchModules } from "./module.ts";
 import { checkPlan, fetchPlanNames } from "./upgrade_check.ts";
 import { adviceOf, draftPlan, heightOf } from "./upgrade_draft.ts";
 import { describeFile, isSamePlan, type PlanFile, planFileText, readPlanFile, requireTrueNames, writeNewFile } from "./upgrade_files.ts";
+import { planLatest } from "./upgrade_latest.ts";
 import { type SignOptions, signPlan } from "./upgrade_sign.ts";
 import { hintText, planText, trialText, upgradesText } from "./upgrade_text.ts";
 import type { VenuePlanOptions } from "./venue_plan/index.ts";
@@ -45,11 +46,12 @@ export function addUpgrade(program: Command, ending: Ending): void {
     .command("plan")
     .description("write the plan that activates or upgrades modules; with --venue, show what would make the chain equal to a venue file")
     .argument("[modules...]", "such as markets, or revision for the next revision of the rules; those that they need are added")
+    .option("--latest", "raise the revision and every active module, or only those named, to the next version; say what changes")
     .option(
       "--height <height>",
-      "the first block that runs the new versions, or +N for so many blocks from now (with --venue, default: +100000)",
+      "the first block that runs the new versions, or +N for so many blocks from now (with --venue or --latest, default: +100000)",
     )
-    .option("--out <file>", "the new plan file; with --venue it may be left out")
+    .option("--out <file>", "the new plan file; with --venue or --latest it may be left out")
     .option("--venue <file>", "in place of modules: compare this venue file with the chain; nothing is sent")
     .option("--network <directory>", "with --venue: where `network init` has put the accounts (default: search beside the file)")
     .option("--write-files", "with --venue: update the reporters' files in that directory")
@@ -92,14 +94,20 @@ export function addUpgrade(program: Command, ending: Ending): void {
     .action(show);
 }
 
-async function runPlan(names: readonly string[], options: NodeChoice & Partial<VenuePlanOptions>): Promise<void> {
+async function runPlan(
+  names: readonly string[],
+  options: NodeChoice & Partial<VenuePlanOptions> & { readonly latest?: boolean },
+): Promise<void> {
   const { venue, height, out } = options;
   if (venue !== undefined) {
+    if (options.latest === true) throw usageFailure("give --latest or --venue, not both");
     if (names.length > 0) throw usageFailure("name modules or give --venue, not both");
     return orFail((await import("./venue_plan/index.ts")).planVenue({ ...options, venue }));
   }
   if (options.network !== undefined || options.writeFiles === true) throw usageFailure("--network and --write-files go with --venue");
-  if (names.length === 0) throw usageFailure("name the modules of the plan, or a venue file with --venue");
+  if (options.latest === true)
+    return planLatest(names, { list: await fetchModules(options), modules: await plannableModules(options) }, options);
+  if (names.length === 0) throw usageFailure("name the modules of the plan, or a venue file with --venue, or give --latest");
   if (height === undefined || out === undefined) throw usageFailure("a plan needs --height, such as +100000, and --out, its new file");
   return writePlan(names, { ...options, height, out });
 }

@@ -1,4 +1,4 @@
-/** `sealstone upgrade plan`: drafts the plan that takes modules to their latest versions, from what a node says about its chain. */
+/** `sealstone upgrade plan`: drafts the plan that activates modules or changes their parameters, from what a node says about its chain. */
 
 import type { ModuleCommands } from "../node/cli/commands.ts";
 import { answered, type NodeChoice, rpcOf } from "../node/cli/node_option.ts";
@@ -7,6 +7,7 @@ import { integerOf } from "../node/command/options.ts";
 import type { PlannableModule } from "../node/config/named_modules.ts";
 import { defaultParametersOf, type PlanTerms, planTermsOf } from "../node/config/plan_defaults.ts";
 import { readableFieldsOf } from "../node/config/plan_values.ts";
+import { baseVersionOf } from "../types/modules/base_version.ts";
 import { declaredVersionsOf, type ModuleApi } from "../types/modules/declaration.ts";
 import { REVISION_MODULES, revision } from "../types/modules/revision.ts";
 import { PLAN_NAME_LENGTH_MAX } from "../types/modules/upgrade_plan.ts";
@@ -29,11 +30,9 @@ export async function draftPlan({ names, height, modules, list, choice }: DraftR
   const versionOf = (name: string): number => running.find((each) => each.name === name)?.version ?? 0;
   const chosen = new Map<string, PlannableModule<ModuleCommands>>();
   function choose(name: string): void {
-    const module = modules.findLast(({ api }) => api.name === name);
-    const known = [...new Set(modules.map(({ api }) => api.name))];
-    if (module === undefined)
-      throw usageFailure(`there is no module ${JSON.stringify(name)}${meantHint(name, known)}; this release has ${known.join(", ")}`);
-    for (const needed of module.api.needs) if (versionOf(needed.name) < (needed.legacy?.serviceVersion ?? 1)) choose(needed.name);
+    const module = findModule(name, modules);
+    const { needs } = module.api.earlier?.find(({ version }) => version === versionOf(name)) ?? module.api;
+    for (const needed of needs) if (versionOf(needed.name) < (needed.legacy?.serviceVersion ?? 1)) choose(needed.name);
     chosen.set(name, module);
   }
   for (const name of names) choose(name);
@@ -45,19 +44,47 @@ export async function draftPlan({ names, height, modules, list, choice }: DraftR
     if (isRevision && active === latest) throw usageFailure(`the chain has revision ${latest} already, the latest of this release`);
     if (api.legacy?.versionLatest !== undefined && active === latest)
       throw usageFailure(`the chain runs version ${latest} of ${api.name} already`);
-    const present = active === latest && api.legacy === undefined ? list.modules.find(({ name }) => name === api.name) : undefined;
+    // Naming the revision or the markets can only mean their next version.
+    const next = active === 0 && !isRevision ? latest : Math.min(active + 1, latest);
+    const version = isRevision || api.legacy !== undefined ? next : plannedVersionOf(api, active);
+    const present = active === version && api.legacy === undefined ? list.modules.find(({ name }) => name === api.name) : undefined;
     const empty = Object.fromEntries(Object.keys(api.parameters.fields).map((field) => [field, null]));
     const draft = (await planDraft?.(choice)) ?? present?.parameters ?? (isRevision ? revisionParametersOf(list) : empty);
     const hasGaps = planDefaults !== undefined && Object.values(draft as object).includes(null);
     if (hasGaps) terms ??= planTermsOf(answered(await rpcOf(choice).genesis(), choice).genesis);
     const filled = hasGaps && terms !== undefined ? withDefaults(draft as object, defaultParametersOf({ planDefaults }, terms)) : draft;
-    const parameters = filled as Readonly<Record<string, unknown>>;
-    // RV4: a revision goes up by one, from 0 too.
-    entries.push({ name: api.name, version: active === 0 && !isRevision ? latest : Math.min(active + 1, latest), parameters });
+    entries.push({ name: api.name, version, parameters: parametersAt(api, version, filled as object) });
   }
   const name = names.join(", ").slice(0, PLAN_NAME_LENGTH_MAX);
   return { chainId: list.chainId, name, sequence: list.nextSequence, height, modules: entries };
 }
+
+/** UP17: the version that a plan for other purposes names. `active` is 0 for a module that the plan activates. */
+export function plannedVersionOf(api: ModuleApi, active: number): number {
+  // RV4: a revision goes up by one, from 0 too.
+  if (active === 0 && !REVISION_MODULES.includes(api)) return api.version;
+  return Math.min(active < baseVersionOf(api) ? active + 1 : active, api.version);
+}
+
+/** Without the parameters that versions after this one have added. */
+export function parametersAt(api: ModuleApi, version: number, parameters: object): Readonly<Record<string, unknown>> {
+  const { fields } = (api.earlier?.find((each) => each.version === version) ?? api).parameters;
+  return Object.fromEntries(
+    Object.entries(parameters).filter(([name]) => Object.hasOwn(fields, name) || !Object.hasOwn(api.parameters.fields, name)),
+  );
+}
+
+/** Its last entry in the list. Throws CommandFailure "usage". */
+export function findModule(name: string, modules: DraftRequest["modules"]): PlannableModule<ModuleCommands> {
+  const module = modules.findLast(({ api }) => api.name === name);
+  const known = [...new Set(modules.map(({ api }) => api.name))];
+  if (module === undefined)
+    throw usageFailure(`there is no module ${JSON.stringify(name)}${meantHint(name, known)}; this release has ${known.join(", ")}`);
+  return module;
+}
+
+/** An idle chain takes about a day for it, in which the validators can sign. */
+export const HEIGHT_DEFAULT = "+100000";
 
 /** The value of `--height`. Throws CommandFailure "usage". */
 export function heightOf(text: string, list: Pick<ModulesResponse, "height">): number {

@@ -2,6 +2,8 @@
  *  that the validators have certified. The rest is unverified. If a proof fails, it asks the next node. So a page that uses it trusts
  *  only the gateway's operator. */
 
+import { modulesRoute } from "../types/rpc/module_routes.ts";
+import { createRouteCaller } from "./route_caller.ts";
 import "./codecs.ts";
 import { type ChainId, parseHash } from "../types/ids.ts";
 import type { ModuleApi } from "../types/modules/declaration.ts";
@@ -89,9 +91,11 @@ export function createGateway(options: GatewayOptions): Gateway {
     const untilMs = nowMs() + PROOF_DEADLINES * deadlineMs;
     const whileInTime: Fetch = (to, init) =>
       signal?.aborted === true || nowMs() > untilMs ? Promise.reject(new Error("the proof takes too long")) : fetchLike(to, init);
-    const rpc = createRpc({ baseUrl: node, deadlineMs, fetch: whileInTime });
+    const connection = { baseUrl: node, deadlineMs, fetch: whileInTime };
+    const rpc = createRpc(connection);
+    const listModules = () => createRouteCaller(connection)(modulesRoute, {});
     const light = createNodeLightClient({ ...options, rpc }, knowledge);
-    return isRead(url) ? proveAnswer(url, json, { light, chainId }) : proveModuleRead({ url, json }, { modules, light });
+    return isRead(url) ? proveAnswer(url, json, { light, chainId }) : proveModuleRead({ url, json }, { modules, light, listModules });
   }
 
   async function ask(node: string, given: Sent & Asking & { readonly url: URL }): Promise<Attempt> {

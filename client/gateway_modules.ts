@@ -5,7 +5,12 @@ import type { ModuleApi, TableApi, Values } from "../types/modules/declaration.t
 import { tableRoutesOf } from "../types/rpc/module_routes.ts";
 import type { JsonObject } from "./json.ts";
 import type { NodeLightClient } from "./light_client.ts";
-import { verifyEntry } from "./modules/table_proof.ts";
+import { type ListModules, verifyEntry } from "./modules/table_proof.ts";
+
+interface Upstream {
+  readonly light: NodeLightClient;
+  readonly listModules?: ListModules;
+}
 
 /** The last three are what a client needs to verify proofs itself. */
 const PASSED =
@@ -26,15 +31,15 @@ export function isModuleRead({ pathname }: URL, modules: readonly ModuleApi[]): 
 /** Returns what is added as `proven`, or why the response is rejected. Empty except for a table proof of one of `modules`. */
 export async function proveModuleRead(
   { url, json }: { readonly url: URL; readonly json: JsonObject },
-  { modules, light }: { readonly modules: readonly ModuleApi[]; readonly light: NodeLightClient },
+  { modules, ...upstream }: Upstream & { readonly modules: readonly ModuleApi[] },
 ): Promise<JsonObject | string> {
   const [, , kind, name, section, tableName = "", action] = url.pathname.split("/");
   const isProof = kind === "modules" && section === "tables" && action === "proof";
   const versions = isProof ? modules.filter((each) => each.name === name && Object.hasOwn(each.tables, tableName)) : [];
   const reasons: string[] = [];
-  // A proof covers the hash of the active declaration, so at most one version verifies.
+  // A proof covers the hash of the active declaration, so only a version that has the table as it is there verifies.
   for (const api of versions) {
-    const verdict = await proveEntry({ url, json }, { api, table: api.tables[tableName] as TableApi, light });
+    const verdict = await proveEntry({ url, json }, { api, table: api.tables[tableName] as TableApi, ...upstream });
     if (typeof verdict !== "string") return verdict;
     reasons.push(verdict);
   }
@@ -43,11 +48,11 @@ export async function proveModuleRead(
 
 async function proveEntry(
   { url, json }: { readonly url: URL; readonly json: JsonObject },
-  { api, table, light }: { readonly api: ModuleApi; readonly table: TableApi; readonly light: NodeLightClient },
+  { api, table, light, listModules }: Upstream & { readonly api: ModuleApi; readonly table: TableApi },
 ): Promise<JsonObject | string> {
   const [key, shown] = [keyIn(url, table), tableRoutesOf(api, table).prove.response.read(json)];
   if (key === undefined || shown === undefined) return "malformed";
-  const verdict = await verifyEntry({ api, table, key }, shown, light);
+  const verdict = await verifyEntry({ api, table, key }, shown, light, listModules);
   if (!verdict.ok) return verdict.reason === "absenceUnprovable" ? {} : verdict.reason;
   const textOf = (value: Values | null | undefined): string => JSON.stringify(value ? table.value.schema.write(value) : null);
   if (textOf(verdict.value) !== textOf(shown.value) || verdict.height !== shown.height) return "otherAnswer";

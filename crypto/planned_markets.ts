@@ -7,15 +7,16 @@ import { declaredVersionsOf, type ModuleApi } from "../types/modules/declaration
 import type { PlannedModule } from "../types/modules/upgrade_plan.ts";
 import { declarationHashOf } from "./table_proof.ts";
 
-export function plannedMarketsOf(parameters: MarketParameters): PlannedModule {
-  const api = declaredVersionsOf(markets).at(-1) as ModuleApi;
+export function plannedMarketsOf(parameters: MarketParameters, version?: number): PlannedModule {
+  const api = declaredVersionsOf(markets).findLast((each) => each.version === (version ?? each.version)) as ModuleApi;
   return { id: api.id, version: api.version, declaration: declarationHashOf(api), parameters: marketParametersCodec.encode(parameters) };
 }
 
-/** The genesis whose markets begin in their latest version. One without markets, or whose plan names them already, stays as it is. */
-export function withLatestMarkets<G extends Pick<Genesis, "markets" | "plan">>(genesis: G): G {
+/** The genesis whose markets begin in `version`, by default their latest. One without markets, or whose plan names them already,
+ *  stays as it is. */
+export function withLatestMarkets<G extends Pick<Genesis, "markets" | "plan">>(genesis: G, version?: number): G {
   const { markets: parameters, plan } = genesis;
   if (parameters === undefined || plan?.modules.some(({ id }) => id === markets.id)) return genesis;
-  const modules = [plannedMarketsOf(parameters), ...(plan?.modules ?? [])];
+  const modules = [plannedMarketsOf(parameters, version), ...(plan?.modules ?? [])];
   return { ...genesis, plan: { name: plan?.name ?? markets.name, sequence: 0, height: 0, modules } };
 }

@@ -14,7 +14,7 @@ import {
   tableProofCodec,
 } from "../types/modules/table_proof.ts";
 import type { PlannedModule } from "../types/modules/upgrade_plan.ts";
-import { addedParametersOf, onlyAppends, usableVersionsOf } from "../types/modules/versions.ts";
+import { onlyAppends, usableVersionsOf } from "../types/modules/versions.ts";
 import { hashPair, sha256 } from "./hashes.ts";
 
 export type TableVerdict<V = Values> =
@@ -26,11 +26,10 @@ export type TableVerdict<V = Values> =
 /** The hash that identifies a declaration in upgrade plans and in the state. */
 export const declarationHashOf = (api: Pick<ModuleApi, "bytes">): string => toHex(sha256(api.bytes));
 
-/** A module's entry in an upgrade plan. Asserts that the parameters pass `api.parameters.check`. Left out, they are all zero,
- *  and so is each that a later version has added. */
+/** A module's entry in an upgrade plan. Asserts that the parameters pass `api.parameters.check`. Left out, they are all zero. */
 export function plannedModuleOf(api: ModuleApi, values?: Values): PlannedModule {
   const parameters = new Uint8Array(api.parameters.bytes);
-  if (values !== undefined) api.parameters.encode({ ...addedParametersOf(api), ...values }, parameters, 0);
+  if (values !== undefined) api.parameters.encode(values, parameters, 0);
   return { id: api.id, version: api.version, declaration: declarationHashOf(api), parameters };
 }
 

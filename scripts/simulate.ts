@@ -26,6 +26,7 @@ import { seedWithSigners } from "../simulator/scenario/expand_signers.ts";
 import { seedWithFastFinality, withFastFinality } from "../simulator/scenario/finality.ts";
 import { findScenario } from "../simulator/scenario/library.ts";
 import { seedWithRevision } from "../simulator/scenario/revision.ts";
+import { seedWithVersions } from "../simulator/scenario/versions.ts";
 import { writeScenario } from "../simulator/scenario/write.ts";
 import { shrink } from "../simulator/shrink.ts";
 import { expandAttackSeed } from "../simulator/speed/attacks.ts";
@@ -133,7 +134,9 @@ function* casesOf(options: SimulateOptions, startedMs: number): Generator<SweepC
     yield {
       name: scenario.name,
       seed,
-      scenario: signed(seedWithRevision(isFast ? seedWithFastFinality(scenario) : scenario, options.modules)),
+      scenario: signed(
+        seedWithVersions(seedWithRevision(isFast ? seedWithFastFinality(scenario) : scenario, options.modules), options.modules),
+      ),
     };
   }
 }

@@ -20,7 +20,7 @@ import { PLAN_NAME_LENGTH_MAX } from "../../types/modules/upgrade_plan.ts";
 import type { ModulesResponse } from "../../types/rpc/module_routes.ts";
 import { venue as venueApi } from "../../types/venue/venue.ts";
 import { checkPlan, findObstacle } from "../upgrade_check.ts";
-import { heightOf } from "../upgrade_draft.ts";
+import { HEIGHT_DEFAULT, heightOf } from "../upgrade_draft.ts";
 import { planFileText, writeNewFile } from "../upgrade_files.ts";
 import { trialText } from "../upgrade_text.ts";
 import { compareBalances, compareChain } from "./core_changes.ts";
@@ -49,9 +49,6 @@ interface Parts {
 }
 
 type Words = readonly string[];
-
-/** An idle chain takes about a day for it, in which the validators can sign. */
-const HEIGHT_DEFAULT = "+100000";
 
 /** Throws CommandFailure or ClientError. */
 export async function planVenue(options: VenuePlanOptions): Promise<void> {
@@ -94,7 +91,7 @@ export async function planVenue(options: VenuePlanOptions): Promise<void> {
     plan: plan.entries ?? null,
     planFile: plan.file ?? null,
     commands: [...signed, ...writing, ...(plan.commands ?? [])],
-    notes: [...(plan.notes ?? []), ...unaskedOf(all, chain.keys).map(unaskedText)],
+    notes: [...(plan.notes ?? []), ...unaskedOf(all, chain.keys).map(unaskedText), ...compared.flatMap(({ note }) => note ?? [])],
   };
   printResult(report, { json: options.json, text: reportText(options.venue, report), pipe: "text" });
 }

@@ -1,5 +1,6 @@
 /** UP15: lets each module of a venue file compare itself with the chain, and collects the entries of the plan. */
 
+import { withAllVersions } from "../../ledger/upgrades/known_modules.ts";
 import type { ModuleCommands } from "../../node/cli/commands.ts";
 import * as changes from "../../node/cli/venue_changes.ts";
 import { encodeModules, type NamedModule, type PlannableModule } from "../../node/config/named_modules.ts";
@@ -10,6 +11,7 @@ import type { ModuleApi } from "../../types/modules/declaration.ts";
 import { isRecord } from "../../types/modules/declaration_check.ts";
 import { fastFinality } from "../../types/modules/fast_finality.ts";
 import { revision } from "../../types/modules/revision.ts";
+import { parametersAt, plannedVersionOf } from "../upgrade_draft.ts";
 
 export type ComparingModule = PlannableModule<ModuleCommands> & changes.ChangesEntry;
 
@@ -17,6 +19,7 @@ export interface ModuleChanges {
   readonly module: VenueModule | undefined;
   readonly differences: readonly changes.Difference[];
   readonly entry?: NamedModule | undefined;
+  readonly note?: string | undefined;
 }
 
 interface Parts {
@@ -54,7 +57,9 @@ async function compareModule(
     module: given,
     differences: [{ sign: version === 0 ? "+" : "~", key, text: `the module ${api.name}`, remedy: changes.later(why) }],
   });
-  const lacking = api.needs.find((needed) => changes.versionOf(chain, needed) === 0 && !entries.some(({ name }) => name === needed.name));
+  const next = plannedVersionOf(api, version);
+  const kept = withAllVersions(modules).find((each) => each.api.id === api.id && each.api.version === next)?.api ?? api;
+  const lacking = kept.needs.find((needed) => changes.versionOf(chain, needed) === 0 && !entries.some(({ name }) => name === needed.name));
   if (lacking !== undefined) return waiting(`it needs ${lacking.name}`);
   const parameters = parametersOf(given, known, venue);
   let module = given;
@@ -65,12 +70,17 @@ async function compareModule(
     if (own === undefined) return waiting(`the chain does not have all that it names yet: ${mistakes.at(-1)?.message.split(";")[0]}`);
     module = { ...given, planned: own };
   }
-  const context = { venue, module, planForm: known.planForm, chain, version, parameters };
+  // UP17: the file is read for the latest version, and compared as far as the chain's version has its parameters.
+  const bytes = module.planned.parameters;
+  const length = api.earlier !== undefined ? kept.parameters.bytes : bytes.length;
+  const compared = { ...module, api: next > version ? api : kept, planned: { ...module.planned, parameters: bytes.slice(0, length) } };
+  const context = { venue, module: compared, planForm: known.planForm, chain, version, parameters };
   const { differences, planned } = (await (await known.changes?.())?.compare(context)) ?? changes.compareParameters(context);
-  // RV4: a revision goes up by one, from 0 too.
-  const next = version === 0 && api.id !== revision.id ? api.version : Math.min(version + 1, api.version);
-  const entry = planned && { name: api.name, version: next, parameters: planned };
-  return { module, differences: [...versionChangeOf(api, { key, version, next, known }), ...differences], entry };
+  const note = bytes.subarray(length).some((byte) => byte !== 0)
+    ? `"${key}" has parameters that version ${next} of ${api.name} lacks, so they are not compared. See: sealstone upgrade plan --latest`
+    : undefined;
+  const entry = planned && { name: api.name, version: next, parameters: parametersAt(api, next, planned) };
+  return { module, differences: [...versionChangeOf(api, { key, version, next, known }), ...differences], entry, note };
 }
 
 function versionChangeOf(

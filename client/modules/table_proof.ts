@@ -20,7 +20,7 @@ export interface ShownEntry {
   readonly certificate: Uint8Array;
 }
 
-type ListModules = () => Promise<Answer<ModulesResponse>>;
+export type ListModules = () => Promise<Answer<ModulesResponse>>;
 
 const REASONS = {
   malformed: "malformedProof",

@@ -4,6 +4,7 @@ import * as z from "zod";
 import { areParametersOfOneFormat, type ChainParameters, FIRST_RULES_PARAMETERS } from "../../types/genesis.ts";
 import { GENESIS_ASSETS_MAX } from "../../types/limits.ts";
 import { DEFAULT_MEMBERS_PARAMETERS, type MembersParameters } from "../../types/members/members.ts";
+import { isRecord } from "../../types/modules/declaration_check.ts";
 import { FIRST_RULES } from "../../types/protocol_rules.ts";
 import { usageFailure } from "../command/failure.ts";
 import {
@@ -27,7 +28,7 @@ import { resolveVenue, templateAsset, templateBalances, templateMarkets, templat
 import { describeIssues, readJsonFile, type Warn } from "./json_file.ts";
 import { type PlannableEntry, plannableOf } from "./named_modules.ts";
 import { NO_NAMES, namesOfGenesis } from "./plan_names.ts";
-import { templateModules, withNamedModules } from "./template_modules.ts";
+import { templateModules, withLatestVersions, withNamedModules } from "./template_modules.ts";
 import { hasNamedModules, withEncodedPlan } from "./template_plan.ts";
 
 const FIRST_CHAIN: ChainParameters = { ...DEFAULT_PARAMETERS, feePerTransaction: 0, feePerOperation: 0, ...FIRST_RULES_PARAMETERS };
@@ -68,13 +69,15 @@ interface TemplateContext {
   readonly modules?: readonly PlannableEntry[];
   /** May add defaults to the JSON before it is validated. */
   readonly complete?: (json: unknown) => unknown;
+  /** UP17: modules without a version get the latest. Otherwise the template keeps its chain id from release to release. */
+  readonly isLatest?: boolean;
 }
 
 /** Throws CommandFailure "usage" naming every mistake by its path. Calls `warn` for a time that is valid but probably has the wrong unit. */
 export async function readTemplate(
   path: string,
   warn: Warn,
-  { modules = [], complete = (json) => json }: TemplateContext = {},
+  { modules = [], complete = (json) => json, isLatest = false }: TemplateContext = {},
 ): Promise<GenesisTemplate> {
   const json = await readJsonFile(path, "template", z.unknown(), warn);
   const parse = (given: unknown) => genesisTemplateSchema.safeParse(complete(given));
@@ -88,10 +91,19 @@ export async function readTemplate(
     hasNamedModules(json) ? await withEncodedPlan(json, { path, entries: modules, names: namesWithoutPlan(json) }) : json,
   );
   if (!parsed.success) throw failureOf(parsed.error);
-  const { modules: entries = [], ...plain } = parsed.data;
+  const { modules: entries = [], ...resolved } = parsed.data;
+  const plain = isLatest && isRecord(json) && json.plan === undefined ? withLatestVersions(resolved, modules) : resolved;
   const { chain: template, mistakes } =
-    entries.length === 0 ? { chain: plain, mistakes: [] } : withNamedModules(plain, { entries, modules: await plannableOf(modules) });
+    entries.length === 0
+      ? { chain: plain, mistakes: [] }
+      : withNamedModules(plain, { entries, modules: await plannableOf(modules), isLatest });
   if (mistakes.length > 0) throw failureOf({ issues: mistakes.map((mistake) => ({ ...mistake, path: ["modules", ...mistake.path] })) });
+  for (const { name } of entries.filter(({ version }) => version === undefined)) {
+    const latest = modules.findLast(({ api }) => api.name === name)?.api;
+    const version = template.plan?.modules.find(({ id }) => id === latest?.id)?.version;
+    if (latest === undefined || version === undefined || version >= latest.version) continue;
+    warn(`template ${path}: ${name} begins in version ${version}. Give it "version": ${latest.version}, unless the chain id must stay.`);
+  }
   const { timeMs = 0 } = template;
   for (const { unit, ms } of OTHER_UNITS) {
     const meantMs = Math.floor(timeMs * ms);

@@ -18,7 +18,9 @@ import { FEE_LEVELS_MAX, GENESIS_BALANCES_MAX, type Genesis, type GenesisAsset, 
 import type { AccountId } from "../../types/ids.ts";
 import { type NamedAsset, planListings } from "../../types/markets/listing.ts";
 import { DEFAULT_MARKET_FIGURES, type FeeLevel, LISTED_MARKETS_MAX, type MarketParameters } from "../../types/markets/markets.ts";
+import { baseVersionOf } from "../../types/modules/base_version.ts";
 import type { UpgradePlan } from "../../types/modules/upgrade_plan.ts";
+import { atVersion } from "../../types/modules/versions.ts";
 import { meantHint } from "../../types/near.ts";
 import { venue } from "../../types/venue/venue.ts";
 import { assetFields, balanceFields, definedOf, hex, integer, marketsFields, strict } from "./genesis_file.ts";
@@ -145,16 +147,18 @@ export function resolveVenue(template: VenueTemplate, context: z.RefinementCtx):
   return at(["markets", "version"], () => withMarketsPlan(resolved, chosen)) ?? resolved;
 }
 
-/** UP11: a genesis that needs a plan or listings anyway, which release 0.2.0 cannot read, begins with the latest version of the markets. */
+/** UP11: a genesis that needs a plan or listings anyway, which release 0.2.0 cannot read, begins with version 2 of the markets. */
 function withMarketsPlan(genesis: Resolved, { version, signers }: Partial<z.output<typeof templateMarkets>>): Resolved {
   if (version === 1 && signers !== undefined) throw new InputError('"signers" needs version 2');
   const isReleasedFormat = genesis.plan === undefined && genesis.listings === undefined && signers === undefined;
   if (version === 1 || (version === undefined && isReleasedFormat)) return genesis;
-  const latest = withLatestMarkets(genesis);
+  const latest = withLatestMarkets(genesis, version ?? 2);
   if (signers === undefined || latest.plan === undefined) return latest;
   if (latest.plan.modules.some(({ id }) => id === venue.id))
     throw new InputError(`"plan" names module ${venue.id} already; drop "signers"`);
-  const modules = [...latest.plan.modules, plannedModuleOf(venue, signers)].sort((left, right) => left.id - right.id);
+  const modules = [...latest.plan.modules, plannedModuleOf(atVersion(venue, baseVersionOf(venue)), signers)].sort(
+    (left, right) => left.id - right.id,
+  );
   return { ...latest, plan: { ...latest.plan, modules } };
 }
 

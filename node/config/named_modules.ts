@@ -4,10 +4,11 @@ import * as z from "zod";
 import { declarationHashOf } from "../../crypto/table_proof.ts";
 import { withAllVersions } from "../../ledger/upgrades/known_modules.ts";
 import { InputError } from "../../types/assets/units.ts";
-import type { Layout, ModuleApi, Values } from "../../types/modules/declaration.ts";
+import type { ModuleApi, Values } from "../../types/modules/declaration.ts";
 import { isRecord } from "../../types/modules/declaration_check.ts";
 import { PLAN_MODULES_MAX } from "../../types/modules/limits.ts";
 import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
+import { addedParametersOf } from "../../types/modules/versions.ts";
 import { meantHint } from "../../types/near.ts";
 import type { PlanDefaults } from "./plan_defaults.ts";
 import { NO_NAMES, type PlanNames } from "./plan_names.ts";
@@ -109,15 +110,20 @@ function plannedModuleFrom(
   const module = named.findLast(({ api }) => api.version === (version ?? api.version));
   if (module === undefined)
     return [{ path: ["version"], message: `this release has version ${named.map(({ api }) => api.version).join(", ")} of "${name}"` }];
-  const { api, planForm, planParameters = (json) => encodeParameters(api.parameters, json) } = module;
-  const read = readParameters(given, { module, context: { names, apis: modules.map((each) => each.api) } });
-  const parameters = planParameters(isRecord(read.json) ? { ...defaultsOf?.(api), ...read.json } : read.json);
+  const { api, planForm } = module;
+  // MK70: the module's commands are written for the last version of its declaration.
+  const declared = modules.find((each) => each.api.earlier?.includes(api) === true) ?? module;
+  const { planParameters = (json) => encodeParameters(declared.api, json) } = module;
+  const read = readParameters(given, { module: declared, context: { names, apis: modules.map((each) => each.api) } });
+  const encoded = planParameters(isRecord(read.json) ? { ...defaultsOf?.(api), ...read.json } : read.json);
+  const parameters = declared !== module && encoded instanceof Uint8Array ? encoded.slice(0, api.parameters.bytes) : encoded;
+  read.mistakes.push(...findLaterParameters(read.json, { api, latest: declared.api }));
   const others = parameters instanceof Uint8Array ? [] : parameters.filter(({ path }) => !read.failed.has(path[0]));
   const mistakes = [...read.mistakes, ...others.map(({ path, message }) => ({ path: path.map(read.keyOf), message }))];
   if (!(parameters instanceof Uint8Array) || mistakes.length > 0)
     return mistakes.map(({ path, message }) => ({ path: ["parameters", ...path], message }));
   const planned = { id: api.id, version: api.version, declaration: declarationHashOf(api), parameters };
-  const values = api.legacy === undefined ? api.parameters.decode(parameters, 0) : undefined;
+  const values = api.legacy === undefined ? declared.api.parameters.decode(parameters, 0) : undefined;
   if (values === undefined) return { planned, names };
   try {
     planForm?.check?.(values, names);
@@ -126,6 +132,16 @@ function plannedModuleFrom(
     return [{ path: ["parameters"], message: error.message }];
   }
   return { planned, names: planForm?.extendNames?.(values, names) ?? names };
+}
+
+/** A version must not pass over a parameter that only a later one has, unless it is zero. */
+function findLaterParameters(json: unknown, { api, latest }: Readonly<Record<"api" | "latest", ModuleApi>>): Mistakes {
+  const zeros = latest.parameters.schema.write(addedParametersOf(latest)) as Values;
+  return Object.entries(zeros).flatMap(([name, zero]) => {
+    const isSet = isRecord(json) && String(json[name] ?? zero) !== String(zero);
+    const message = `version ${api.version} of ${api.name} has no such parameter; set "version" to ${latest.version}`;
+    return isSet && !Object.hasOwn(api.parameters.fields, name) ? [{ path: [name], message }] : [];
+  });
 }
 
 /** Replaces readable values by those of the declaration. Values in the declaration's own form stay as they are, and so do their bytes. */
@@ -150,8 +166,10 @@ function readParameters(given: unknown, { module, context }: { readonly module: 
   return { json, mistakes, failed, keyOf };
 }
 
-/** Every parameter must be given and none may be unknown: a mistyped name must not pass for a default. */
-function encodeParameters(layout: Layout, json: unknown): Uint8Array | Mistakes {
+/** Every parameter of the first version must be given, and none may be unknown: a mistyped name must not pass for a default. */
+function encodeParameters(api: ModuleApi, json: unknown): Uint8Array | Mistakes {
+  const layout = api.parameters;
+  const zeros = addedParametersOf(api);
   const names = Object.keys(layout.fields);
   if (!isRecord(json)) return [{ path: [], message: `must be an object with ${names.join(", ") || "no keys"}` }];
   const unknown = Object.keys(json).filter((key) => !names.includes(key));
@@ -161,7 +179,7 @@ function encodeParameters(layout: Layout, json: unknown): Uint8Array | Mistakes 
     const given = json[name];
     // People write an amount as a number too. `readJson` keeps large ones exact.
     const isAmount = field.kind.type === "u128" && (typeof given === "bigint" || Number.isSafeInteger(given));
-    values[name] = field.read(isAmount ? String(given) : given);
+    values[name] = given === undefined ? zeros[name] : field.read(isAmount ? String(given) : given);
     if (values[name] === undefined) mistakes.push({ path: [name], message: `must be ${field.expected}` });
   }
   if (mistakes.length > 0) return mistakes;

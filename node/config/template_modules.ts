@@ -1,8 +1,10 @@
 /** UP8: the `modules` of a genesis template, which are written as in a plan file and are active from the first block. */
 
 import * as z from "zod";
+import { plannedModuleOf } from "../../crypto/table_proof.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { DEFAULT_MEMBERS_PARAMETERS, type MembersParameters } from "../../types/members/members.ts";
+import { baseVersionOf } from "../../types/modules/base_version.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import { PLAN_MODULES_MAX } from "../../types/modules/limits.ts";
 import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
@@ -18,7 +20,9 @@ export const templateModules = z
   .array(
     strict({
       name: z.string({ error: "must be the name of a module" }).describe("The module's name, as `sealstone module list` shows it."),
-      version: integer(0xffff, "the version that is to run").optional().describe("By default the latest."),
+      version: integer(0xffff, "the version that is to run")
+        .optional()
+        .describe("By default the latest for `network init`, and that of release 0.4.0 for `genesis`, so that the chain id stays."),
       parameters: z.unknown().optional().describe("As in an upgrade plan. Those that have a default may be left out."),
     }),
     { error: listError },
@@ -38,21 +42,30 @@ const OWN_KEYS: Readonly<Record<string, string>> = {
 /** The chain with these modules. The path of a mistake begins with the index of its entry. */
 export function withNamedModules<C extends Chain>(
   chain: C,
-  { entries, modules }: { readonly entries: readonly NamedModule[]; readonly modules: readonly PlannableModule[] },
+  {
+    entries,
+    modules,
+    isLatest,
+  }: { readonly entries: readonly NamedModule[]; readonly modules: readonly PlannableModule[]; readonly isLatest: boolean },
 ): { readonly chain: C; readonly mistakes: Mistakes } {
   const moduleOf = (name: string) => modules.findLast(({ api }) => api.name === name);
   const defaultsOf = ({ name }: ModuleApi) => defaultParametersOf(moduleOf(name) ?? {}, planTermsOf(chain));
-  const { planned, mistakes } = encodeModules(entries, { modules, names: { ...namesOfGenesis(chain), feeds: [] }, defaultsOf });
+  const versioned = entries.map((entry) => {
+    const api = moduleOf(entry.name)?.api;
+    return { ...entry, version: entry.version ?? (api === undefined || isLatest ? undefined : baseVersionOf(api)) };
+  });
+  const { planned, mistakes } = encodeModules(versioned, { modules, names: { ...namesOfGenesis(chain), feeds: [] }, defaultsOf });
   const present = new Set([
     ...modules.flatMap(({ api }) => (chain.plan?.modules.some(({ id }) => id === api.id) ? api.name : [])),
     ...Object.entries({ markets: chain.markets, members: chain.members, builders: chain.parameters.builderBondMin }).flatMap(
       ([name, has]) => (has ? name : []),
     ),
   ]);
-  for (const [index, { name }] of entries.entries()) {
+  for (const [index, { name, version }] of versioned.entries()) {
     const by = Object.hasOwn(OWN_KEYS, name) ? `${OWN_KEYS[name]} or "plan"` : '"plan"';
     if (present.has(name)) mistakes.push({ path: [index], message: `${by} activates ${name} already; remove one of them` });
-    for (const { name: needed } of moduleOf(name)?.api.needs ?? []) {
+    const latest = moduleOf(name)?.api;
+    for (const { name: needed } of (latest?.earlier?.find((api) => api.version === version) ?? latest)?.needs ?? []) {
       if (present.has(needed) || entries.some((entry) => entry.name === needed)) continue;
       const other = Object.hasOwn(OWN_KEYS, needed) ? `, or give the template ${OWN_KEYS[needed]}` : "";
       mistakes.push({ path: [index], message: `${name} needs the module ${needed}; add that to "modules"${other}` });
@@ -66,6 +79,16 @@ export function withNamedModules<C extends Chain>(
     ),
     mistakes,
   };
+}
+
+/** UP17: for the modules that a template's own keys bring, which name no version. */
+export function withLatestVersions<C extends Pick<Chain, "plan">>(chain: C, known: readonly { readonly api: ModuleApi }[]): C {
+  if (chain.plan === undefined) return chain;
+  const modules = chain.plan.modules.map((planned) => {
+    const api = known.findLast((each) => each.api.id === planned.id)?.api;
+    return api?.earlier === undefined ? planned : plannedModuleOf(api, api.parameters.decode(planned.parameters, 0));
+  });
+  return { ...chain, plan: { ...chain.plan, modules } };
 }
 
 /** Members and builders go into the keys that a genesis has for them, which is where nodes and clients look before the first block. */

@@ -9,6 +9,7 @@ import { stripVTControlCharacters } from "node:util";
 import { plannedModuleOf } from "../../crypto/table_proof.ts";
 import { applicationState, type DefinedApplication, isApplication, versionsOf } from "../../ledger/modules/application.ts";
 import type { ModuleState } from "../../ledger/modules/interface.ts";
+import { acceptingEarlier } from "../../types/modules/added_parameters.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import { isRecord } from "../../types/modules/declaration_check.ts";
 import { declarationFromJson, declarationToJson } from "../../types/modules/declaration_json.ts";
@@ -44,13 +45,21 @@ export async function loadApplication(path: string, { copy }: { readonly copy?: 
   const exports = await importFile(`${pathToFileURL(file).href}${copy === undefined ? "" : `?copy=${copy}`}`).catch((error: unknown) => {
     throw fail(describeLoadError(error), error);
   });
-  const entryOf = (given: ModuleState, application?: DefinedApplication): ApplicationEntry => {
+  const rebuild = (given: ModuleApi): ModuleApi => {
     // The file may import another copy of the package, whose schemas return objects that this copy does not recognise.
-    const rebuilt = declarationFromJson(declarationToJson(given.api));
+    const rebuilt = declarationFromJson(declarationToJson(given));
     if ("error" in rebuilt) throw fail(`it was written for another release of sealstone: ${rebuilt.error}`);
     // RV5: the JSON has no costs, and neither has a declaration of an older copy.
-    const { costs = rebuilt.api.costs } = given.api as Partial<ModuleApi>;
-    const api = { ...rebuilt.api, costs, queries: withOutputs(rebuilt.api, given.api) };
+    const { costs = rebuilt.api.costs } = given as Partial<ModuleApi>;
+    return {
+      ...rebuilt.api,
+      costs,
+      queries: withOutputs(rebuilt.api, given),
+      ...(given.earlier && withEarlier(rebuilt.api, given.earlier.map(rebuild))),
+    };
+  };
+  const entryOf = (given: ModuleState, application?: DefinedApplication): ApplicationEntry => {
+    const api = rebuild(given.api);
     return { api, application, isPrivileged: given.isPrivileged, state: () => Promise.resolve({ state: { ...given, api } }) };
   };
   const { application = exports.default, states } = exports;
@@ -61,6 +70,12 @@ export async function loadApplication(path: string, { copy }: { readonly copy?: 
   if (newest !== undefined) return { ...newest, file, versions, exports };
   const found = Object.keys(exports).length === 0 ? "nothing" : Object.keys(exports).join(", ");
   throw fail(`it exports no application (it exports ${found}); write: export const application = defineApplication({ … })`);
+}
+
+/** MK70: the JSON has no earlier versions either. */
+function withEarlier({ parameters }: ModuleApi, earlier: readonly ModuleApi[]): Pick<ModuleApi, "parameters" | "earlier"> {
+  const layouts = earlier.map((each) => each.parameters);
+  return { earlier, parameters: acceptingEarlier(parameters, layouts) };
 }
 
 /** The ids up to this one belong to modules that the commands and the SDK rely on. They were there before any application. */

@@ -9,6 +9,7 @@ import { lockers1 } from "../modules/lockers/api.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import { seedWithRevision } from "../scenario/revision.ts";
 import { parseScenario } from "../scenario/schema.ts";
+import { seedWithVersions } from "../scenario/versions.ts";
 import { createStream, type Stream } from "../trace/streams.ts";
 
 /** One of each of the first three kinds. Every operation succeeds in one of them. */
@@ -78,7 +79,7 @@ export function expandCombinedSeed(seed: number, { modules, hasConsensus, revisi
   assert(parsed.ok, `a combined seed is a scenario: ${parsed.ok ? "" : JSON.stringify(parsed.mistakes)}`);
   const scenario = admission === "bonds" && !hasConsensus ? withBonds(parsed.scenario) : parsed.scenario;
   const isFixed = revision !== undefined || COVERING_SEEDS.some((each) => each === seed);
-  return isFixed ? scenario : seedWithRevision(scenario, modules);
+  return isFixed ? scenario : seedWithVersions(seedWithRevision(scenario, modules), modules);
 }
 
 /** In list order, and closed under `needs`. */

@@ -5,7 +5,7 @@ import type { ApplicationHandlers } from "../../ledger/modules/application.ts";
 import type { ModuleState } from "../../ledger/modules/interface.ts";
 import { declaredVersionsOf, type ModuleApi, type Values } from "../../types/modules/declaration.ts";
 import { fastFinality } from "../../types/modules/fast_finality.ts";
-import { REVISION_MODULES } from "../../types/modules/revision.ts";
+import { REVISION_MODULES, revision } from "../../types/modules/revision.ts";
 import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
 import type { ModuleChoice, ModulesPlan, Scenario, UpgradeStep } from "../scenario/manifest.ts";
@@ -118,7 +118,12 @@ export function plannedStepOf(step: UpgradeStep, keys: WorkloadKeys, modules: re
     each.modules.some((choice) => findChosen(modules, choice)?.state.api.needs.some((api) => api.id === id));
   const upgrades = modules.flatMap((each) => each.upgradeOf?.(keys) ?? []);
   const due = upgrades.filter((planned) => keys.scenario.modules?.upgrades.find((each) => needs(each, planned)) === step);
-  return [...due, ...plannedModulesOf(step.modules, keys, modules)];
+  // RV4: without a version, a step raises the scenario's revision by one.
+  const version = Math.min((keys.scenario.revision ?? revision.version) + 1, revision.version);
+  const choices = step.modules.map((choice) =>
+    findChosen(modules, choice)?.state.api === revision ? { ...choice, version: choice.version ?? version } : choice,
+  );
+  return [...due, ...plannedModulesOf(choices, keys, modules)];
 }
 
 /** The entries of a plan, ascending by id. Parameters that a choice leaves out are drawn from the seed. */

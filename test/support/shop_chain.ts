@@ -21,7 +21,7 @@ import { shop } from "./shop_application.ts";
 export const SHOP_FILE = join(PROJECT_ROOT, "test", "support", "shop_application.ts");
 
 /** `start` starts the validator again after `stop`, on the same port. `changes` make another chain. */
-export async function startShopChain(t: Test, changes: Partial<NetworkPlan> = {}) {
+export async function startShopChain(t: Test, changes: Partial<NetworkPlan> = {}, applicationFile = SHOP_FILE) {
   const directory = mkdtempSync(join(tmpdir(), "sealstone-shop-"));
   t.teardown(() => rmSync(directory, { recursive: true, force: true }));
   const [{ suite: bls }, sealing] = await Promise.all([loadBlsBackend(), loadSealingBackend()]);
@@ -39,7 +39,7 @@ export async function startShopChain(t: Test, changes: Partial<NetworkPlan> = {}
     ...changes,
   });
   const configFile = files.validators[0]?.configPath ?? "";
-  const modules = await withApplication(MODULES, SHOP_FILE);
+  const modules = await withApplication(MODULES, applicationFile);
   const start = () => startLocal(t, configFile, { modules });
   const seeds = files.accounts.map(({ seed }) => seed);
   const accounts = seeds.map(accountFromSeed) as [Account, Account];

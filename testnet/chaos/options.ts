@@ -1,5 +1,7 @@
 /** The command line of `sealstone chaos`. Every error message says what is allowed. */
 
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import { durationOf } from "../../node/command/duration.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
 import { FINALITY_OPTION, type FinalityChoice, finalityChoiceOf } from "../../node/command/finality_option.ts";
@@ -126,7 +128,8 @@ export function parseChaosOptions(args: readonly string[], ownRuntime: "node" | 
   if (values.from !== undefined && values.finality === "fast" && !hasModules(values.from))
     throw usage(`--finality fast needs a checkout of release 0.3.0 or later, and --from ${values.from} is none`);
   const revision = revisionChoiceOf(values);
-  if (values.from !== undefined && (revision.revision ?? 0) > 0) throw usage("--from needs --revision 0, which is its default");
+  if (values.from !== undefined && (revision.revision ?? 0) > latestRevisionOf(values.from))
+    throw usage(`--from needs --revision 0, which is its default, or another that the release in ${values.from} has`);
   const chosen = {
     ...moduleOptionsOf(values),
     ...finalityChoiceOf(values),
@@ -158,3 +161,9 @@ function seedOf(text: string | undefined): number | undefined {
 }
 
 const usage = (message: string): CommandFailure => new CommandFailure("usage", message);
+
+/** Releases before 0.4.0 have no revisions. */
+function latestRevisionOf(checkout: string): number {
+  const file = join(checkout, "types", "revisions.ts");
+  return existsSync(file) ? Number(/const LATEST_REVISION\b.*= (\d+)/.exec(readFileSync(file, "utf8"))?.[1] ?? 0) : 0;
+}

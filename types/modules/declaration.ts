@@ -4,6 +4,7 @@
 import { isTrailing } from "../schema/fields.ts";
 import type { Shape } from "../schema/index.ts";
 import { encodeUtf8 } from "../schema/utf8.ts";
+import { acceptingEarlier } from "./added_parameters.ts";
 import { type Addition, findAdditionMistakes, previousDeclarationOf } from "./additions.ts";
 import { type CostDeclaration, type Costs, costsOf } from "./costs.ts";
 import { DeclarationError, findMistakes } from "./declaration_check.ts";
@@ -140,13 +141,15 @@ export function defineModule<const D extends ModuleDeclaration>(declaration: D):
   if (mistakes.length > 0) throw new DeclarationError(declaration, mistakes);
   const { id, name, version, maturity, needs = [], legacy } = declaration;
   const previous = previousDeclarationOf<ModuleDeclaration>(declaration);
+  const earlier = previous && declaredVersionsOf(defineModule(previous));
+  const parameters = createLayout("parameters", 0, declaration.parameters ?? {});
   const api = {
     id,
     name,
     version,
     maturity,
     needs,
-    parameters: createLayout("parameters", 0, declaration.parameters ?? {}),
+    parameters: acceptingEarlier(parameters, earlier?.map((each) => each.parameters) ?? []),
     tables: numbered(declaration.tables, tableOf),
     operations: numbered(declaration.operations, createLayout),
     events: numbered(declaration.events, createLayout),
@@ -154,7 +157,7 @@ export function defineModule<const D extends ModuleDeclaration>(declaration: D):
     queries: numbered(declaration.queries, (name, number, { path, input, output }) => ({ name, number, path, input, output })),
     legacy,
     costs: costsOf(declaration),
-    ...(previous && { earlier: declaredVersionsOf(defineModule(previous)) }),
+    ...(earlier && { earlier }),
   };
   return { ...api, bytes: canonicalBytes(api) } satisfies ModuleApi as unknown as ApiOf<D>;
 }

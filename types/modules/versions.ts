@@ -1,6 +1,7 @@
 /** The versions of one module: finding one (MK70), and whether one only appends to another (CL14). */
 
 import { decodeUtf8 } from "../schema/utf8.ts";
+import { zerosAfter } from "./added_parameters.ts";
 import { declaredVersionsOf, type ModuleApi, type Values } from "./declaration.ts";
 
 /** The module's declaration in that version. Throws a RangeError if it has none. */
@@ -25,9 +26,7 @@ export function onlyAppends({ api, later }: Readonly<Record<"api" | "later", Mod
 
 /** The parameters that later versions have appended to the module's first, each with the value of all zero bytes. */
 export function addedParametersOf({ parameters, earlier }: ModuleApi): Values {
-  const first = earlier?.[0]?.parameters ?? parameters;
-  const zeros = parameters.decode(new Uint8Array(parameters.bytes), 0) ?? {};
-  return Object.fromEntries(Object.entries(zeros).filter(([name]) => !Object.hasOwn(first.fields, name)));
+  return zerosAfter({ first: earlier?.[0]?.parameters ?? parameters, layout: parameters });
 }
 
 /** The tag, the id, the name, the version and the needs. */

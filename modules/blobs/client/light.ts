@@ -7,7 +7,7 @@ import type { FailureReason } from "../../../client/modules/failures.ts";
 import { verifyEntry } from "../../../client/modules/table_proof.ts";
 import type { CallRoute } from "../../../client/route_caller.ts";
 import type { BlockHeader } from "../../../types/blocks/block.ts";
-import { tableRoutesOf } from "../../../types/rpc/module_routes.ts";
+import { modulesRoute, tableRoutesOf } from "../../../types/rpc/module_routes.ts";
 import { blobs } from "../api.ts";
 import type { Announcement } from "../wire/announcement.ts";
 import { askSamples, drawIndices, type SampleOptions, type Sampling } from "./sampling.ts";
@@ -56,7 +56,7 @@ export async function proveBlob({ call, light }: Source, number: number, signal?
   const [table, key] = [blobs.tables.records, { number }];
   const answer = await call(tableRoutesOf(blobs, table).prove, { ...key, fast: 1 }, { signal });
   if (!answer.ok) return { ok: false, reason: "unanswered", failure: answer.failure };
-  const proven = await verifyEntry({ api: blobs, table, key }, answer.value, light);
+  const proven = await verifyEntry({ api: blobs, table, key }, answer.value, light, () => call(modulesRoute, {}, { signal }));
   if (!proven.ok) return proven;
   if (proven.value === undefined) return { ok: false, reason: "blobNotFound" };
   if (proven.value.isCertified !== true) return { ok: false, reason: "blobNotCertified" };

@@ -2,8 +2,8 @@
 
 import type { Verdict } from "../../../client/dashboard/proof/questions.ts";
 import type { Node } from "../../../client/dashboard/proof/worker.ts";
-import { verifyTableProof } from "../../../client/modules/table_proof.ts";
-import { tableRoutesOf } from "../../../types/rpc/module_routes.ts";
+import { verifyInAnyVersion } from "../../../client/modules/table_proof.ts";
+import { modulesRoute, tableRoutesOf } from "../../../types/rpc/module_routes.ts";
 import { margin } from "../api.ts";
 import type { PositionQuestion } from "./tasks.ts";
 
@@ -13,7 +13,8 @@ export async function provePosition({ type: _, ...key }: PositionQuestion, { cal
   if (!shown.ok) return { ok: false, reason: shown.failure.type === "refused" ? "notCertified" : "unanswered" };
   const certified = await light.verifyStateRoot(shown.value);
   if (!certified.ok) return certified;
-  const verdict = verifyTableProof({ api: margin, table, key, root: certified.value, proof: shown.value.proof ?? new Uint8Array(0) });
+  const claim = { api: margin, table, key, root: certified.value, proof: shown.value.proof ?? new Uint8Array(0) };
+  const verdict = await verifyInAnyVersion(claim, () => call(modulesRoute, {}));
   if (verdict.ok) return { ...certified, value: Number(verdict.value?.long ?? 0) - Number(verdict.value?.short ?? 0) };
   return { ok: false, reason: verdict.reason === "malformed" || verdict.reason === "wrongDeclaration" ? "malformedProof" : verdict.reason };
 }

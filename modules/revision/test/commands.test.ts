@@ -110,7 +110,8 @@ t.test("RV1: chaos --revision reaches the genesis and the replay command", async
   const options = optionsOf("--scenario", "halves", "--revision", "0");
   t.match(readCases(options)[0], { plan: { plan: { chaos: { chain: { revision: 0 } } } }, replayCommand: / --revision 0/ });
   t.equal(planProcessScenario({ name: "scripted", validators: 4 }, options).chaos.chain.revision, 0);
-  t.throws(() => optionsOf("--scenario", "release_upgrade", "--from", ".", "--revision", "1"), /--from needs --revision 0/);
+  t.doesNotThrow(() => optionsOf("--scenario", "release_upgrade", "--from", ".", "--revision", "1"));
+  t.throws(() => optionsOf("--scenario", "release_upgrade", "--from", "docs", "--revision", "1"), /--from needs --revision 0/);
 });
 
 t.test("RV4: upgrade plan revision names the next one, with nothing to fill in", async (t) => {

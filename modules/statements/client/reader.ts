@@ -11,7 +11,7 @@ import { verifyEntry } from "../../../client/modules/table_proof.ts";
 import { formatUnits } from "../../../client/units.ts";
 import { toHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import { tableRoutesOf } from "../../../types/rpc/module_routes.ts";
+import { modulesRoute, tableRoutesOf } from "../../../types/rpc/module_routes.ts";
 import { type Head, MOVEMENTS_MAX, type Moved, statements, ZERO_HASH } from "../api.ts";
 import { fetchMovements } from "./movements.ts";
 
@@ -140,7 +140,7 @@ async function proveHead(session: Session, { account, asset, minHeight, signal }
   const read = createRead(session, statements)({ minHeight, signal }, async ({ call, light }) => {
     const answer = await call(tableRoutesOf(statements, TABLE).prove, { ...key, fast: 1 }, { signal });
     if (!answer.ok) return unanswered(answer.failure);
-    const proven = await verifyEntry({ api: statements, table: TABLE, key }, answer.value, light);
+    const proven = await verifyEntry({ api: statements, table: TABLE, key }, answer.value, light, () => call(modulesRoute, {}, { signal }));
     if (!proven.ok) return proven as Failure;
     return { ok: true as const, head: proven.value as Head | undefined, height: proven.height, shown: answer.value as Encoded };
   });

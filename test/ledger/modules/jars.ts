@@ -71,3 +71,6 @@ export const state = implement(jars, (context) => {
     },
   };
 });
+
+/** For `--application`. */
+export const states = [state];

@@ -1,0 +1,83 @@
+/** UP16: what separates a chain from the latest revision and versions of this release, and how to tell its operators. */
+
+import { declarationHashOf } from "../crypto/table_proof.ts";
+import { withAllVersions } from "../ledger/upgrades/known_modules.ts";
+import type { ModuleCommands } from "../node/cli/commands.ts";
+import type { PlannableModule } from "../node/config/named_modules.ts";
+import type { ModuleApi } from "../types/modules/declaration.ts";
+import { RAISE_HEIGHTS_APART, REVISION_MODULES, revision } from "../types/modules/revision.ts";
+import { openAt } from "../types/revisions.ts";
+import type { ModulesResponse } from "../types/rpc/module_routes.ts";
+
+export type Modules = readonly PlannableModule<ModuleCommands>[];
+type Listed = Pick<ModulesResponse, "modules" | "configured" | "plan">;
+
+/** One step of one module, or of the revision. */
+export interface Raise {
+  readonly name: string;
+  readonly from: number;
+  readonly to: number;
+  readonly latest: number;
+  readonly changes: readonly string[];
+}
+
+/** In the order of the module list. An application that has taken the id or the name of a built-in module is not mistaken for it. */
+export function raisesOf(list: Listed, modules: Modules): readonly Raise[] {
+  const known = withAllVersions(modules).map(({ api }) => api);
+  const running = [...list.modules, ...list.configured];
+  return known.flatMap((next) => {
+    const { id, name, version } = next;
+    const active = running.find((each) => each.id === id || each.name === name);
+    const versions = known.filter((each) => each.id === id);
+    const present = versions.find((each) => declarationHashOf(each) === active?.declarationHash);
+    const isRevision = REVISION_MODULES.includes(next);
+    const from = isRevision && active === undefined ? 0 : present?.version;
+    if (from !== version - 1) return [];
+    const changes =
+      isRevision || present === undefined
+        ? fixesOf(version, ["kernel", ...running.map((each) => each.name)])
+        : additionsOf({ present, next });
+    return { name, from, to: version, latest: Math.max(...versions.map((each) => each.version)), changes };
+  });
+}
+
+export const raisesText = (raises: readonly Raise[]): string =>
+  raises
+    .flatMap(({ name, from, to, changes }) => [`  ${name}: ${from} -> ${to}`, ...changes.map((change) => `      ${change}`)])
+    .join("\n");
+
+/** What the operators must know before they sign. */
+export function cautionsOf(raises: readonly Raise[], { plan }: Listed): readonly string[] {
+  const cautions = [
+    "This step is one-way: no plan lowers a version or the revision, and a node of an earlier release stops before the plan's height.",
+  ];
+  const raised = raises.flatMap(({ name }) => (name === revision.name ? [] : name));
+  if (raised.length > 0) {
+    cautions.push(
+      "First upgrade every node, and every program that has the SDK of release 0.4.0 or earlier: witnesses, watchers, reporters, " +
+        `gateways, bots and published sites. That SDK refuses the new version of ${raised.join(", ")}.`,
+    );
+  }
+  const behind = raises.flatMap(({ name, to, latest }) => (to < latest ? name : []));
+  if (behind.length > 0) {
+    const wait = behind.includes(revision.name) ? `, for a height at least ${RAISE_HEIGHTS_APART} blocks after this one` : "";
+    cautions.push(
+      `A plan goes up by one, so ${behind.join(" and ")} will still be behind. When it is applied, run this command again${wait}.`,
+    );
+  }
+  if (plan !== null) cautions.push(`This plan replaces the pending plan ${JSON.stringify(plan.name)} for height ${plan.height}.`);
+  return cautions;
+}
+
+function fixesOf(raisedTo: number, modules: readonly string[]): readonly string[] {
+  const stillOpen = openAt(raisedTo, modules);
+  return openAt(raisedTo - 1, modules).flatMap((problem) => (stillOpen.includes(problem) ? [] : `fixes: ${problem}`));
+}
+
+function additionsOf({ present, next }: Readonly<Record<"present" | "next", ModuleApi>>): readonly string[] {
+  return (["operations", "tables", "events", "parameters"] as const).flatMap((section) => {
+    const namesIn = (api: ModuleApi): readonly string[] => Object.keys(section === "parameters" ? api.parameters.fields : api[section]);
+    const added = namesIn(next).filter((name) => !namesIn(present).includes(name));
+    return added.length === 0 ? [] : `new ${section}: ${added.join(", ")}`;
+  });
+}
