@@ -89,6 +89,7 @@ export async function initNetwork(directory: string, options: InitOptions): Prom
     origins: founded?.venue.site.url === undefined ? undefined : [founded.venue.site.url],
   });
   const { genesis } = written;
+  const fullNodes = [...written.fullNodes, ...written.programNodes];
   const chainId = chainIdOf(genesis);
   return {
     name,
@@ -97,7 +98,7 @@ export async function initNetwork(directory: string, options: InitOptions): Prom
     application: genesis.application,
     sealing: genesis.parameters.sealingSuite !== SEALING_SUITES.none,
     validators: written.validators,
-    ...(target.isClosed && { fullNodes: written.fullNodes }),
+    ...(fullNodes.length > 0 && { fullNodes }),
     ...chain.summary,
     ...(founded && { venue: founded.summaryOf(chainId) }),
     files: written.files,

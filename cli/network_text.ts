@@ -25,7 +25,7 @@ export interface NetworkSummary {
   readonly application: string;
   readonly sealing: boolean;
   readonly validators: readonly PlacedValidator[];
-  /** Only with `--closed`. */
+  /** Only with `--closed`, or with programs on hosts of their own. */
   readonly fullNodes?: readonly PlacedValidator[];
   /** Null if the template has its own. */
   readonly account: NewAccount | null;
@@ -118,9 +118,9 @@ function startSteps(network: NetworkSummary, { directory, deploy, application }:
   ];
 }
 
-/** The option that names a validator's RPC, on its own host. */
-function nodeOption(network: NetworkSummary, validator: number): string {
-  const { host = "", rpcPort } = network.validators[validator] ?? {};
+/** The option that names a node's RPC, on its own host. */
+function nodeOption(network: NetworkSummary, node: PlacedValidator | undefined): string {
+  const { host = "", rpcPort } = node ?? {};
   return `--node http://${isLocal(network) ? (host.includes(":") ? `[${host}]` : host) : "127.0.0.1"}:${rpcPort}`;
 }
 
@@ -132,7 +132,9 @@ function programSteps(network: NetworkSummary, { directory, deploy }: Given): re
     const seedFile = venue.accounts.find(({ name }) => name === account)?.seedFile ?? `${account}/ITS_OWNERS_KEY`;
     const placed = (word: string): string => quoted(isLocal(network) && word.startsWith(`${account}/`) ? join(directory, word) : word);
     const all = isKeyless ? words : [...words, "--seed-file", seedFile];
-    return [...all.map(placed), nodeOption(network, validatorFor(account, validators.length))].join(" ");
+    const own = network.fullNodes?.find(({ program }) => program === account);
+    const node = nodeOption(network, own ?? validators[validatorFor(account, validators.length)]);
+    return [...all.map(placed), node, ...(own === undefined ? [] : [`# on ${own.host}`])].join(" ");
   });
   const where = isLocal(network) ? "each in a terminal of its own" : "each beside another validator, with a copy of its folder";
   return [withCommands(`Start these too, ${where}:`, commands)];
@@ -141,7 +143,7 @@ function programSteps(network: NetworkSummary, { directory, deploy }: Given): re
 function useSteps(network: NetworkSummary, { directory }: Given): readonly string[] {
   const { validators, account, sealing } = network;
   const { host = "" } = validators[0] ?? {};
-  const node = nodeOption(network, 0);
+  const node = nodeOption(network, validators[0]);
   const where = isLocal(network) ? "" : ` on ${host}, whose RPC is reachable only from there`;
   const check = withCommands(`Check the chain${where}:`, [`why ${node}`]);
   if (network.application === "null") return [check];

@@ -18,7 +18,7 @@ export interface FoundedVenue {
   /** Relative to the network's directory. */
   readonly files: readonly { readonly path: string; readonly text: string }[];
   /** Its programs, for the files of `--deploy`. */
-  readonly deployed: Pick<NewNetwork, "programsOf" | "peers">;
+  readonly deployed: Pick<NewNetwork, "programsOf" | "ownHosts" | "peers">;
   summaryOf(chainId: ChainId): VenueSummary;
 }
 
@@ -53,6 +53,7 @@ export async function foundVenue(file: string, modules: readonly VenueModuleEntr
     files,
     deployed: {
       programsOf: (chainId) => supervised.map((program) => networkProgramOf(program, chainId)),
+      ownHosts: new Map(programs.flatMap(({ account, host }) => (host === undefined ? [] : [[account, host]]))),
       peers: programs.flatMap(({ peers = [] }) => peers),
     },
     summaryOf: (chainId) => ({

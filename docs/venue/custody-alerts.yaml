@@ -27,7 +27,7 @@ groups:
         expr: max by (job) (delta(sealstone_custody_log_alarms[30m])) > 0
         labels: { severity: page }
         annotations:
-          summary: The contract has paid a withdrawal without a record, or a deposit has credited nobody.
+          summary: The contract has made a forged payment, or a deposit has credited nobody.
       - alert: CustodyChangeProposed
         expr: max by (job) (sealstone_custody_change_proposed) == 1
         labels: { severity: ticket }
@@ -55,7 +55,39 @@ groups:
         expr: time() - min by (job) (sealstone_custody_oldest_withdrawal_timestamp_seconds) > 7200
         labels: { severity: ticket }
         annotations:
-          summary: A withdrawal is unpaid after two hours. It lacks signatures, waits for the daily limit, or the token refuses its address.
+          summary: A withdrawal is unpaid after two hours. It lacks signatures, or waits for the daily limit or for cheaper gas.
+      - alert: CustodyWithdrawalUnpayable
+        expr: max by (job) (sealstone_custody_unpayable_withdrawals) > 0
+        for: 2h
+        labels: { severity: ticket }
+        annotations:
+          summary: For two hours some withdrawal could not be paid, and was not voided. The relayer's log names it.
+      - alert: CustodyTokenFrozen
+        expr: max by (job) (sealstone_custody_token_frozen) == 1
+        for: 2m
+        labels: { severity: page }
+        annotations:
+          summary: The token refuses every transfer of the contract. Ask its issuer.
+      - alert: CustodyExitProposed
+        expr: max by (job) (sealstone_custody_exit_proposed) == 1
+        labels: { severity: page }
+        annotations:
+          summary: The owner has proposed to move the funds or to wind down. Check it with "sealstone custody status".
+      - alert: CustodyPaymentsHeld
+        expr: max by (job) (sealstone_custody_payments_held) == 1
+        labels: { severity: page }
+        annotations:
+          summary: The owner has replaced the witnesses at once. Check the new list before payments go on.
+      - alert: CustodyReturnPending
+        expr: max by (job) (sealstone_custody_pending_returns) > 0
+        labels: { severity: page }
+        annotations:
+          summary: A quorum returns a plain transfer. If you have not asked for that, its keys are stolen, so pause the contract.
+      - alert: CustodyOneProvider
+        expr: sealstone_custody_witness_providers < 2
+        labels: { severity: ticket }
+        annotations:
+          summary: "The witness {{ $labels.instance }} believes a single EVM provider. Fill its evm2.url, and restart it."
       - alert: CustodyWatcherCannotPause
         expr: sealstone_custody_may_pause == 0
         for: 5m

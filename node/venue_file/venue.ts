@@ -81,6 +81,8 @@ export interface VenueProgram {
   readonly secrets?: readonly string[];
   /** The optional peer dependencies that it loads. */
   readonly peers?: readonly string[];
+  /** It runs there with a full node of its own, and not beside a validator. */
+  readonly host?: string | undefined;
   /** Its option `--metrics` gets this port, which no other program of the venue has. */
   readonly metricsPort?: number;
   /** Those before `--metrics`, `--seed-file` and `--node`. */

@@ -3,6 +3,7 @@
 
 import { randomBytes } from "node:crypto";
 import { chmodSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { isIPv6 } from "node:net";
 import { dirname, join, resolve } from "node:path";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import { KEY_FILE_COST_MIN } from "../../crypto/key_file.ts";
@@ -23,7 +24,7 @@ import type { Target } from "./options.ts";
 import { type Engine, type ExportedFile, jsonText, type NetworkProgram, type PlacedService } from "./parts.ts";
 import { type PlacedValidator, perHostOf, placeValidators } from "./placement.ts";
 import { plainFiles } from "./plain.ts";
-import { placePrograms } from "./programs.ts";
+import { placeProgramNodes, placePrograms } from "./programs.ts";
 import { systemdFiles } from "./systemd.ts";
 
 const ENGINES: Readonly<Record<Target["engine"], Engine>> = {
@@ -42,6 +43,8 @@ export interface NewNetwork {
   readonly accountFiles: readonly Omit<ExportedFile, "isSecret">[];
   /** Each becomes a service, with the folder of its name among `accountFiles`. */
   readonly programsOf?: (chainId: ChainId) => readonly NetworkProgram[];
+  /** The hosts of the programs that run apart from the validators, by their names. */
+  readonly ownHosts?: ReadonlyMap<string, string>;
   /** The names of the optional peer dependencies that those programs need. */
   readonly peers?: readonly string[];
   /** The web pages that may use the nodes. */
@@ -60,6 +63,8 @@ export interface Deployment {
   readonly validators: readonly PlacedValidator[];
   /** Empty unless the validators are closed. */
   readonly fullNodes: readonly PlacedValidator[];
+  /** Those of `ownHosts`. */
+  readonly programNodes: readonly PlacedValidator[];
   /** The hosts' files, relative to the directory. */
   readonly files: readonly string[];
   /** The names of the optional peer dependencies that its nodes and programs need. */
@@ -73,8 +78,9 @@ export async function writeDeployment(target: Target & SignaturesChoice, network
   requireEmpty(directory);
   const validators = placementOf(target);
   const fullNodes = target.isClosed === true ? fullNodePlacementOf(target) : [];
+  const programNodes = placeProgramNodes(network.ownHosts ?? new Map(), target);
   const { suite: bls } = await loadBlsBackend();
-  const secrets = [...validators, ...fullNodes].map(() => ({
+  const secrets = [...validators, ...fullNodes, ...programNodes].map(() => ({
     keys: newKeys(bls),
     passphrase: randomBytes(PASSPHRASE_BYTES).toString("hex"),
   }));
@@ -92,14 +98,15 @@ export async function writeDeployment(target: Target & SignaturesChoice, network
   const files = ENGINES[target.engine]({
     validators,
     fullNodes,
+    programNodes,
     geneses: geneses.map((genesis) => jsonText(genesisToJson(genesis))),
     services: services.map(({ peer, ...service }) => ({ ...service, nodes: [firstOf(0), firstOf(peer)] })),
-    programs: placePrograms(programs, { files: accountFiles, validators }),
+    programs: placePrograms(programs, { files: accountFiles, validators, programNodes }),
     peers,
     keys: await Promise.all(secrets.map(({ keys, passphrase }) => keyFileText(keys, passphrase, { cost: KEY_FILE_COST_MIN }))),
     passphrases: secrets.map(({ passphrase }) => passphrase),
     source: target.source,
-    usesIpv6: target.usesIpv6,
+    usesIpv6: target.usesIpv6 || programNodes.some(({ host }) => isIPv6(host)),
     signatures: target.signatures,
     origins: network.origins,
   });
@@ -110,7 +117,16 @@ export async function writeDeployment(target: Target & SignaturesChoice, network
   } catch (cause) {
     throw new CommandFailure("environment", `${directory} cannot be written: ${messageOf(cause)}`, { cause });
   }
-  return { directory, genesis: geneses[0] as Genesis, geneses, validators, fullNodes, files: files.map(({ path }) => path), peers };
+  return {
+    directory,
+    genesis: geneses[0] as Genesis,
+    geneses,
+    validators,
+    fullNodes,
+    programNodes,
+    files: files.map(({ path }) => path),
+    peers,
+  };
 }
 
 /** In Kubernetes a validator is reached by the name of its service. Elsewhere every cluster uses all hosts, with the next ports. */

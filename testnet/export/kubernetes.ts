@@ -34,7 +34,8 @@ export const serviceName = (placed: Pick<PlacedValidator, "validator" | "cluster
 
 /** The label of one cluster's validators. */
 const clusterName = (cluster: number | undefined): string => (cluster === undefined ? "sealstone" : `sealstone-c${cluster}`);
-const groupName = ({ cluster, isFullNode }: PlacedValidator): string => `${clusterName(cluster)}${isFullNode ? "-full" : ""}`;
+const groupName = ({ cluster, isFullNode, program }: PlacedValidator): string =>
+  program === undefined ? `${clusterName(cluster)}${isFullNode ? "-full" : ""}` : `sealstone-${program}-node`;
 const genesisName = (cluster: number | undefined): string => `sealstone-${prefixOf(cluster)}genesis`;
 
 export const kubernetesFiles: Engine = (parts) => [
@@ -125,7 +126,10 @@ function objectsOf(placed: PlacedValidator, parts: NetworkParts): readonly unkno
         selector: { matchLabels: { [OWN_LABEL]: name } },
         // Under the default, OrderedReady, a changed template replaces no pod that is not ready.
         podManagementPolicy: "Parallel",
-        template: { metadata: { labels }, spec: podOf(placed, { name, image: imageOf(parts.peers) }) },
+        template: {
+          metadata: { labels },
+          spec: { ...podOf(placed, { name, image: imageOf(parts.peers) }), ...separationOf(placed.program, parts) },
+        },
         volumeClaimTemplates: [
           {
             metadata: { name: "store" },
@@ -137,7 +141,7 @@ function objectsOf(placed: PlacedValidator, parts: NetworkParts): readonly unkno
   ];
 }
 
-function podOf(placed: PlacedValidator, { name, image }: { readonly name: string; readonly image: string }): unknown {
+function podOf(placed: PlacedValidator, { name, image }: { readonly name: string; readonly image: string }): object {
   const { cluster, port, rpcPort } = placed;
   const sources = [{ configMap: { name: genesisName(cluster) } }, { configMap: { name } }];
   return {
@@ -177,6 +181,15 @@ function podOf(placed: PlacedValidator, { name, image }: { readonly name: string
       { name: "secrets", secret: { secretName: name, defaultMode: 0o440 } },
     ],
   };
+}
+
+/** A program with a host of its own, and its node, share no machine with a validator or with the programs beside one. */
+function separationOf(program: string | undefined, { validators, programs = [], programNodes = [] }: NetworkParts): object {
+  if (!programNodes.some((node) => node.program === program)) return {};
+  const beside = programs.filter(({ node }) => node.program === undefined).map(({ name }) => `sealstone-${name}`);
+  const matchExpressions = [{ key: OWN_LABEL, operator: "In", values: [...validators.map(serviceName), ...beside] }];
+  const rule = { topologyKey: "kubernetes.io/hostname", labelSelector: { matchExpressions } };
+  return { affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [rule] } } };
 }
 
 /** A command of `sealstone` that keeps no data. */
@@ -220,7 +233,10 @@ function commandObjects({ name: own, secrets, ...command }: PodCommand, parts: N
     volumeMounts: [{ name: "secrets", mountPath: SECRETS, readOnly: true }],
   };
   const volumes = [{ name: "secrets", secret: { secretName: name, defaultMode: 0o440 } }];
-  const template = { metadata: { labels }, spec: { securityContext: POD_SECURITY, containers: [container], volumes } };
+  const template = {
+    metadata: { labels },
+    spec: { securityContext: POD_SECURITY, containers: [container], volumes, ...separationOf(own, parts) },
+  };
   // Two pods with one account would take each other's nonces.
   const spec = { replicas: 1, strategy: { type: "Recreate" }, selector: { matchLabels: labels }, template };
   return [

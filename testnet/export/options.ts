@@ -157,12 +157,13 @@ function hostsOf(text: string | undefined, engine: Target["engine"], option = "-
   const hosts = text.split(",").map((host) => host.trim());
   if (hosts.length > VALIDATORS_MAX)
     throw usageFailure(`${option} names ${hosts.length} hosts, and a chain has at most ${VALIDATORS_MAX} validators`);
-  // A name of digits and dots is a mistyped IPv4 address, and a node refuses an IPv6 address with a zone.
-  const isValid = (host: string): boolean =>
-    isIPv4(host) || (isIPv6(host) ? !host.includes("%") : HOST_NAME.test(host) && /[^\d.]/.test(host));
-  const wrong = hosts.find((host) => !isValid(host));
+  const wrong = hosts.find((host) => !isHost(host));
   if (wrong !== undefined) throw usageFailure(`${option}: ${JSON.stringify(wrong)} is neither a name nor an address; ports go into --port`);
   const twice = hosts.find((host, index) => hosts.findIndex((other) => other.toLowerCase() === host.toLowerCase()) !== index);
   if (twice !== undefined) throw usageFailure(`${option} names ${twice} twice; --validators gives a host several validators`);
   return hosts;
 }
+
+/** A name of digits and dots is a mistyped IPv4 address, and a node refuses an IPv6 address with a zone. */
+export const isHost = (host: string): boolean =>
+  isIPv4(host) || (isIPv6(host) ? !host.includes("%") : HOST_NAME.test(host) && /[^\d.]/.test(host));

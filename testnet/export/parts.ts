@@ -11,6 +11,8 @@ export interface NetworkParts extends SignaturesChoice {
   readonly validators: readonly PlacedValidator[];
   /** TN45: if there are any, the validators are closed. */
   readonly fullNodes?: readonly PlacedValidator[] | undefined;
+  /** The full nodes of programs that run on hosts of their own. */
+  readonly programNodes?: readonly PlacedValidator[] | undefined;
   /** The files' texts, by cluster. */
   readonly geneses: readonly string[];
   /** Key files' texts and their passphrases, in the order of `nodesOf`. */
@@ -41,7 +43,7 @@ export interface NetworkProgram {
 export interface PlacedProgram extends NetworkProgram {
   /** Texts by their names. All are secret, since a source's address or header may hold an API key. */
   readonly files: Readonly<Record<string, string>>;
-  /** The validator whose RPC it uses, on the same machine. */
+  /** The node whose RPC it uses, on the same machine. */
   readonly node: PlacedValidator;
 }
 
@@ -94,19 +96,24 @@ export function configurationOf(own: PlacedValidator, parts: NetworkParts, setti
   return jsonText(config);
 }
 
-/** TN45: a full node knows no validator's address. */
+/** TN45: a full node knows no closed validator's address. */
 function connectionsOf(own: PlacedValidator, parts: NetworkParts, reach: (other: PlacedValidator) => string): Partial<ConfigFile> {
   const others = (nodes: readonly PlacedValidator[] = []) => nodes.filter((other) => other !== own && other.cluster === own.cluster);
   const announce = [addressOf(own)];
-  const fullNodes = listedBy(own.validator, others(parts.fullNodes)).map(reach);
-  if (own.isFullNode) return { observer: true, announce, peers: fullNodes.map((address) => ({ addresses: [address] })) };
+  const fullNodes = listedBy(own.validator % parts.validators.length, others(parts.fullNodes)).map(reach);
+  if (own.isFullNode && isClosed(parts)) return { observer: true, announce, peers: fullNodes.map((address) => ({ addresses: [address] })) };
   const peers = others(parts.validators).map((other) => ({ validator: other.validator, addresses: [reach(other)] }));
+  if (own.isFullNode) return { observer: true, announce, peers };
   return isClosed(parts) ? { peers, closed: { ownNodes: fullNodes } } : { announce, peers };
 }
 
 export const isClosed = ({ fullNodes = [] }: NetworkParts): boolean => fullNodes.length > 0;
 
-export const nodesOf = ({ validators, fullNodes = [] }: NetworkParts): readonly PlacedValidator[] => [...validators, ...fullNodes];
+export const nodesOf = ({ validators, fullNodes = [], programNodes = [] }: NetworkParts): readonly PlacedValidator[] => [
+  ...validators,
+  ...fullNodes,
+  ...programNodes,
+];
 
 /** A folder for each host, with the genesis and a subfolder for each of its validators. `configOf` gives the text of a configuration. */
 export function hostFiles(parts: NetworkParts, configOf: (placed: PlacedValidator) => string): readonly ExportedFile[] {

@@ -13,8 +13,10 @@ export interface PlacedValidator extends Ports {
   readonly host: string;
   /** Set if the network has several clusters. `validator` counts within its cluster. */
   readonly cluster?: number;
-  /** TN45: this is the full node of that validator. */
+  /** TN45: this is the full node of that validator, or of `program`. */
   readonly isFullNode?: true;
+  /** The program that has this full node, and its host, to itself. */
+  readonly program?: string;
 }
 
 export const FIRST_PORTS: Ports = { port: 4_001, rpcPort: 8_080 };

@@ -63,7 +63,7 @@ function installationOf({ source, peers = [] }: NetworkParts): string {
 /** TN45: a closed validator exchanges packets with the network's hosts alone. systemd takes no host names here. */
 function firewallOf({ isFullNode }: PlacedValidator, parts: NetworkParts): string {
   if (isFullNode || !isClosed(parts)) return "";
-  const hosts = hostsOf(parts);
+  const hosts = hostsOf({ ...parts, programNodes: [] });
   if (hosts.some((host) => isIP(host) === 0))
     return "\n# To filter packets, set IPAddressDeny=any, and IPAddressAllow to localhost and the hosts' addresses.";
   return `\n# Add the addresses of builders and of new validators.\nIPAddressDeny=any\nIPAddressAllow=localhost ${hosts.join(" ")}`;

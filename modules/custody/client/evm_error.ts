@@ -60,7 +60,7 @@ const DECLINED = 4001;
 const TEXT_LENGTH_MAX = 200;
 /** Nodes share the code -32000 among all of these. */
 const BY_MESSAGE: readonly (readonly [RegExp, EvmErrorCode, string])[] = [
-  [/revert/i, "reverted", "The call reverted"],
+  [/revert|VM execution error/i, "reverted", "The call reverted"],
   [
     /rate.?limit|too many requests|credits limited|(capacity|request|call) limit|quota exceeded/i,
     "rateLimited",
@@ -68,8 +68,12 @@ const BY_MESSAGE: readonly (readonly [RegExp, EvmErrorCode, string])[] = [
   ],
   [/missing trie node|pruned|historical state|state.* (not |un)available/i, "pruned", "The EVM node has pruned the state of that block"],
   [/(header|block) not found|unknown block|BlockOutOfRange/i, "behind", "The EVM node does not have that block yet"],
-  [/insufficient funds|gas required exceeds allowance/i, "fundsTooLow", "The address has too little ether for gas"],
-  [/underpriced|already (known|imported)|less than block base fee/i, "underpriced", "The EVM node wants a higher fee"],
+  [/insufficient ?funds|upfront cost exceeds|gas required exceeds allowance/i, "fundsTooLow", "The address has too little ether for gas"],
+  [
+    /underpriced|already (known|imported)|known transaction|could not replace|ReplacementNotAllowed|less than block base fee|gas price below/i,
+    "underpriced",
+    "The EVM node wants a higher fee",
+  ],
 ];
 
 /** Takes the error object of a JSON-RPC response, or what a wallet throws. */

@@ -34,10 +34,26 @@ export interface EvmNodeChoice {
   readonly evmUrlFile?: string | undefined;
 }
 
-export async function providerOf({ evmUrl, evmUrlFile }: EvmNodeChoice, signal?: AbortSignal): Promise<EvmProvider> {
+export const providerOf = async (choice: EvmNodeChoice, signal?: AbortSignal): Promise<EvmProvider> =>
+  evmProvider(await urlOf(choice), { signal });
+
+/** CU82. Undefined also for an empty file, as `network init` leaves it. */
+export async function secondProviderOf(
+  choice: EvmNodeChoice & { readonly secondEvmUrlFile?: string | undefined },
+  signal: AbortSignal,
+): Promise<EvmProvider | undefined> {
+  const flag = "--second-evm-url-file";
+  const url = choice.secondEvmUrlFile === undefined ? "" : await readOptionalSecret(choice.secondEvmUrlFile, flag);
+  if (url === "") return undefined;
+  if (URL.parse(url)?.href === URL.parse(await urlOf(choice))?.href)
+    throw usageFailure(`${flag} must name another provider than the first`);
+  return evmProvider(url, { signal });
+}
+
+async function urlOf({ evmUrl, evmUrlFile }: EvmNodeChoice): Promise<string> {
   const url = evmUrlFile === undefined ? evmUrl : await readSecret(evmUrlFile, "--evm-url-file");
   if (url === undefined) throw usageFailure("which EVM node? Give --evm-url or --evm-url-file, or set SEALSTONE_EVM_URL");
-  return evmProvider(url, { signal });
+  return url;
 }
 
 export async function signerOf({ evmKeyFile }: { readonly evmKeyFile: string }): Promise<EvmSigner> {
@@ -45,10 +61,14 @@ export async function signerOf({ evmKeyFile }: { readonly evmKeyFile: string }):
 }
 
 /** CU37: a message about a missing file would repeat a secret that was given in place of its path. */
-async function readSecret(path: string, flag: string): Promise<string> {
+async function readOptionalSecret(path: string, flag: string): Promise<string> {
   if (/^\s*(?:\w+:\/\/|(?:0x)?[0-9a-f]{64}\s*$)/i.test(path)) throw usageFailure(`${flag} takes the name of a file, not its content`);
-  const text = await readTextFile(path, `the ${flag}`);
-  if (text.trim() === "") throw usageFailure(`the ${flag} ${path} is empty; fill it on this host`);
+  return (await readTextFile(path, `the ${flag}`)).trim();
+}
+
+async function readSecret(path: string, flag: string): Promise<string> {
+  const text = await readOptionalSecret(path, flag);
+  if (text === "") throw usageFailure(`the ${flag} ${path} is empty; fill it on this host`);
   return text;
 }
 

@@ -6,14 +6,16 @@ import { clientOf, printable, type TrustChoice } from "../../../node/cli/client.
 import { duration, integer, type Parse, required, TRUST } from "../../../node/cli/command_input.ts";
 import { command } from "../../../node/cli/command_table.ts";
 import type { CommandTable } from "../../../node/cli/commands.ts";
+import { withLastingTrust } from "../../../node/cli/restart.ts";
 import { readSigner } from "../../../node/cli/testnet_account.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import { custody } from "../client/index.ts";
-import { createRelayer } from "./evm/relayer.ts";
+import { createRelayer, ETHEREUM } from "./evm/relayer.ts";
+import { GWEI } from "./evm/sender.ts";
 import { INTERVAL_MS, runService, type Service, type ServiceOptions } from "./evm/service.ts";
 import { createWatcher } from "./evm/watcher.ts";
 import { createWitness } from "./evm/witness.ts";
-import { address, EVM_KEY, EVM_NODE, type EvmNodeChoice, failing, providerOf, signerOf } from "./evm_options.ts";
+import { address, EVM_KEY, EVM_NODE, type EvmNodeChoice, failing, providerOf, secondProviderOf, signerOf, unitsOf } from "./evm_options.ts";
 
 interface Listening {
   readonly host: string;
@@ -26,10 +28,18 @@ interface ServiceInput extends TrustChoice, EvmNodeChoice {
   readonly interval?: number;
 }
 
+type Create = (options: ServiceOptions, signal: AbortSignal) => Service | Promise<Service>;
+
 const listening: Parse<Listening> = (text, { name }) => {
   const [, host = "127.0.0.1", port] = /^(?:\[?(.+?)\]?:)?(\d{1,5})$/.exec(text) ?? [];
   if (!(Number(port) < 65_536)) throw usageFailure(`${name} must be a port, or a host and a port such as 0.0.0.0:9470`);
   return { host, port: Number(port) };
+};
+
+const gwei: Parse<bigint> = (text, { name }) => {
+  const wei = unitsOf(text, 9);
+  if (wei <= 0n) throw usageFailure(`${name} must be above 0`);
+  return wei;
 };
 
 const SERVICE = {
@@ -41,6 +51,7 @@ const SERVICE = {
     parse: duration({ plainUnit: "s", minMs: 100, maxMs: 60_000 }),
   },
   ...TRUST,
+  "--checkpoint <epoch:hash[:timeMs]>": "a validator set that you trust; it expires, unlike the default, genesis",
 } as const;
 /** CU7: without it, a node could prove the records of a chain that it has made up. */
 const PINNED = { "--chain <id>": required("the id of the venue's chain; every record is proven under it") } as const;
@@ -48,18 +59,33 @@ const PINNED = { "--chain <id>": required("the id of the venue's chain; every re
 export const SERVICE_COMMANDS: CommandTable = {
   "custody witness": command({
     about: "report finalized deposits and sign proven withdrawals, until SIGINT or SIGTERM",
-    input: { "--seed-file <file>": "the witness's account; default: SEALSTONE_SEED", ...SERVICE, ...PINNED },
+    input: {
+      "--seed-file <file>": "the witness's account; default: SEALSTONE_SEED",
+      "--second-evm-url-file <file>": "a file with the address of an independent EVM provider; only what both show is reported",
+      ...SERVICE,
+      ...PINNED,
+    },
     examples: ["custody witness --chain ID --seed-file witness.seed --evm-key-file witness.key --evm-url-file provider.url"],
     async run(input) {
       const account = await readSigner(input);
-      await serve(input, account, (options) => createWitness({ ...options, account: account.id }));
+      await serve(input, account, async (options, signal) => {
+        const secondEvm = await secondProviderOf(input, signal);
+        if (secondEvm === undefined) log("warning: no second EVM provider is set, so this witness believes whatever the first one says");
+        return createWitness({ ...options, account: account.id, secondEvm });
+      });
     },
   }),
   "custody relay": command({
     about: "request and pay signed withdrawals on the EVM chain, until SIGINT or SIGTERM; its key needs ether",
-    input: SERVICE,
+    input: {
+      "--gas-price-max <gwei>": {
+        about: `wait while gas costs more (default: ${ETHEREUM.gasPriceMax / GWEI} on Ethereum, else none)`,
+        parse: gwei,
+      },
+      ...SERVICE,
+    },
     examples: ["custody relay --evm-key-file relayer.key --evm-url-file provider.url"],
-    run: (input) => serve(input, undefined, createRelayer),
+    run: (input) => serve(input, undefined, (options) => createRelayer({ ...options, gasPriceMax: input.gasPriceMax })),
   }),
   "custody watch": command({
     about: "pause the contract on a request without a record, and audit the books, until SIGINT or SIGTERM; its key needs ether",
@@ -81,11 +107,11 @@ export const SERVICE_COMMANDS: CommandTable = {
 
 const log = (line: string): void => void process.stderr.write(`${new Date().toISOString()} ${printable(line)}\n`);
 
-const serve = failing(async (input: ServiceInput, account: Signer | undefined, create: (options: ServiceOptions) => Service) => {
+const serve = failing(async (input: ServiceInput, account: Signer | undefined, create: Create) => {
   const stopping = new AbortController();
   const { signal } = stopping;
   const [evm, signer] = [await providerOf(input, signal), await signerOf(input)];
-  const service = create({ custody: clientOf(input, account).use(custody).custody, evm, signer, log });
+  const service = await create({ custody: clientOf(withLastingTrust(input), account).use(custody).custody, evm, signer, log }, signal);
   const server = input.metrics && (await (await import("../node/service_metrics.ts")).serveMetrics(service, input.metrics));
   const stop = (): void => stopping.abort();
   process.once("SIGINT", stop).once("SIGTERM", stop);

@@ -29,6 +29,7 @@ function describeAudit({ chain, contract, surplus, problems }: CustodyAudit): st
   const { proposed, changeAtMs = 0 } = contract;
   const rows = [
     ["Contract", `${chain.contract} on chain ${chain.evmChainId}`],
+    ["Version", `contract ${contract.version}`],
     ["Token", contract.token],
     ["Owner", `${contract.owner}, whose changes wait ${formatDuration(contract.changeDelayMs)}`],
     ["Contract's log", `${contract.count} entries, ${contract.logHash}`],
@@ -38,6 +39,7 @@ function describeAudit({ chain, contract, surplus, problems }: CustodyAudit): st
     ["Waiting credits", chain.waiting.text],
     ["Unpaid", `${chain.unpaid.text} in ${chain.openCount} withdrawals; ${contract.pendingCount} requests are pending`],
     ["Surplus", shown(surplus)],
+    ...(contract.surplus ? [["Plain transfers", `${shown(contract.surplus)}, which can be returned`]] : []),
     [
       "Daily limit",
       `${shown(contract.available)} left of ${shown(contract.dailyLimit)}; payments wait ${formatDuration(contract.payDelayMs)}`,

@@ -11,7 +11,10 @@ import { type CustodySettings, parametersOf } from "../wire/parameters.ts";
 import { type EvmAddress, WITNESSES_MAX, type Witness } from "../wire/terms.ts";
 
 const VENUE = "venue";
-const [KEY_FILE, URL_FILE] = ["evm.key", "evm.url"];
+const KEY_FILE = "evm.key";
+const URL_FILE = "evm.url";
+const SECOND_URL_FILE = "evm2.url";
+const WATCHERS_DEFAULT = 2;
 const AMOUNT_BITS = 96;
 /** A program's number is added, since several may share a host. */
 const METRICS_PORTS = { witness: 9_400, relayer: 9_420, watcher: 9_440 } as const;
@@ -32,7 +35,16 @@ const schema = field
     withdrawalFee: field.amount.prefault(1).describe("What each withdrawal pays beside its amount, for the relayer's gas."),
     feeAccount: field.accountName.prefault(VENUE).describe("The account that gets that fee."),
     relayers: field.whole(0, WITNESSES_MAX).prefault(1).describe("How many programs have the contract pay signed withdrawals."),
-    watchers: field.whole(0, WITNESSES_MAX).prefault(2).describe("How many programs pause the contract if they see a forged withdrawal."),
+    watchers: field
+      .whole(0, WITNESSES_MAX)
+      .optional()
+      .describe(
+        `How many programs pause the contract if they see a forged withdrawal. By default one for each of their hosts, or ${WATCHERS_DEFAULT}.`,
+      ),
+    watcherHosts: field
+      .list(field.text, { min: 0, max: WITNESSES_MAX })
+      .prefault([])
+      .describe("A host for each watcher and its full node. Without them, watchers share the witnesses' hosts."),
   })
   .describe("Deposits from an EVM chain, and withdrawals to it.");
 
@@ -45,6 +57,7 @@ export const section = defineSection({
 #   evmChainId: 1
 #   contract: 0x...
 #   witnesses: [0x..., 0x..., 0x..., 0x...] # one for each validator
+#   watcherHosts: [203.0.113.5, 203.0.113.6] # apart from the validators
 #   dailyLimit: 1000000 USD # the contract's
 #   withdrawalFee: 1 USD
 `,
@@ -65,14 +78,21 @@ export const section = defineSection({
       withdrawalMax,
       witnesses: witnessesOf(witnesses, contract, scope),
     };
-    const programs = programsOf(details, given);
+    const { relayers, watcherHosts, watchers = watcherHosts.length || WATCHERS_DEFAULT } = given;
+    if (watchers < watcherHosts.length) refuse(["watchers"], `leaves some of the ${watcherHosts.length} watcherHosts without one`);
+    const programs = programsOf(details, { relayers, watchers, watcherHosts });
     const steps = [
       `Each witness, relayer and watcher has the empty files ${KEY_FILE} and ${URL_FILE}, and cannot start before you fill them: with its EVM key, and with the URL of its own EVM node. Relayers and watchers need ether.`,
+      `Put the URL of a second, independent EVM provider into each witness's ${SECOND_URL_FILE}. It then reports only what both show.`,
+      ...(watchers > 0 && watcherHosts.length === 0 ? [SHARED_HOSTS] : []),
       ...(asset === scope.feeAsset ? [fundingStepOf(asset.symbol)] : []),
     ];
     return { details, parameters: plannedModuleOf(custody, parametersOf(details)).parameters, programs, steps };
   },
 });
+
+const SHARED_HOSTS =
+  "Warning: the watchers share the witnesses' hosts, so one break-in can take both. Before real money, set custody.watcherHosts.";
 
 const fundingStepOf = (symbol: string): string =>
   `Nobody has ${symbol} yet. Use "sealstone custody deposit" for each account that pays fees: reporters, signers, the guardian and the venue. A witness pays only to change a vote.`;
@@ -88,19 +108,21 @@ function witnessesOf(addresses: readonly EvmAddress[], contract: EvmAddress, sco
 
 function programsOf(
   { witnesses, contract, evmChainId }: CustodySettings,
-  { relayers, watchers }: Readonly<Record<"relayers" | "watchers", number>>,
+  { relayers, watchers, watcherHosts }: { readonly relayers: number; readonly watchers: number; readonly watcherHosts: readonly string[] },
 ): readonly VenueProgram[] {
   const numbered = (name: keyof typeof METRICS_PORTS, count: number, words: readonly string[]): VenueProgram[] =>
     Array.from({ length: count }, (_, index) => ({
       account: `${name}-${index + 1}`,
       isKeyless: name !== "witness",
       files: {},
-      secrets: [KEY_FILE, URL_FILE],
+      secrets: [KEY_FILE, URL_FILE, ...(name === "witness" ? [SECOND_URL_FILE] : [])],
+      host: name === "watcher" ? watcherHosts[index] : undefined,
       peers: ["viem"],
       metricsPort: METRICS_PORTS[name] + index + 1,
       argumentsIn: (folder, chainId) => [
         ...["custody", ...words, "--chain", chainId],
         ...["--evm-key-file", `${folder}/${KEY_FILE}`, "--evm-url-file", `${folder}/${URL_FILE}`],
+        ...(name === "witness" ? ["--second-evm-url-file", `${folder}/${SECOND_URL_FILE}`] : []),
       ],
     }));
   return [

@@ -14,6 +14,12 @@ tests:
       - { series: "sealstone_custody_witness_finalized_entries", values: 2+1x40 }
       - { series: "sealstone_custody_witness_finalized_timestamp_seconds", values: 8000x40 }
       - { series: "sealstone_custody_oldest_withdrawal_timestamp_seconds", values: 8000x40 }
+      - { series: "sealstone_custody_unpayable_withdrawals", values: 0x40 }
+      - { series: "sealstone_custody_token_frozen", values: 0x40 }
+      - { series: "sealstone_custody_exit_proposed", values: 0x40 }
+      - { series: "sealstone_custody_payments_held", values: 0x40 }
+      - { series: "sealstone_custody_pending_returns", values: 0x40 }
+      - { series: "sealstone_custody_witness_providers", values: 2x40 }
       - { series: "sealstone_custody_may_pause", values: 1x40 }
       - { series: "sealstone_custody_ether_balance", values: 1x40 }
       - { series: "sealstone_custody_task_failing", values: 0x39 1 }
@@ -31,6 +37,12 @@ tests:
       - { series: "sealstone_custody_change_proposed", values: 1x40 }
       - { series: "sealstone_custody_settings_agree", values: 0x40 }
       - { series: "sealstone_custody_oldest_withdrawal_timestamp_seconds", values: 0x40 }
+      - { series: "sealstone_custody_unpayable_withdrawals", values: 1x40 }
+      - { series: "sealstone_custody_token_frozen", values: 1x40 }
+      - { series: "sealstone_custody_exit_proposed", values: 1x40 }
+      - { series: "sealstone_custody_payments_held", values: 1x40 }
+      - { series: "sealstone_custody_pending_returns", values: 1x40 }
+      - { series: "sealstone_custody_witness_providers", values: 1x40 }
       - { series: "sealstone_custody_may_pause", values: 0x40 }
       - { series: "sealstone_custody_ether_balance", values: 0.01x40 }
       - { series: "sealstone_custody_task_failing", values: 1x40 }
@@ -58,3 +70,9 @@ tests:
           - { labels: '{alertname="CustodyWitnessLags",instance="behind"}', value: 1 }
           - { labels: '{alertname="CustodyWitnessLags",instance="old"}', value: 1 }
           - { labels: '{alertname="CustodyDepositsStall",instance="ahead"}', value: 1 }
+          - { labels: '{alertname="CustodyWithdrawalUnpayable"}', value: 1 }
+          - { labels: '{alertname="CustodyTokenFrozen"}', value: 1 }
+          - { labels: '{alertname="CustodyExitProposed"}', value: 1 }
+          - { labels: '{alertname="CustodyPaymentsHeld"}', value: 1 }
+          - { labels: '{alertname="CustodyReturnPending"}', value: 1 }
+          - { labels: '{alertname="CustodyOneProvider"}', value: 1 }

@@ -211,7 +211,7 @@ t.test("CU11: a watcher lets true requests pass, and pauses a forged one after h
   }
 });
 
-t.test("CU11: a watcher pauses also if its node is down or hangs from the start; a relayer pays no forgery", { skip }, async (t) => {
+t.test("CU11: a watcher pauses once its node is down or hangs for half the delay; a relayer pays no forgery", { skip }, async (t) => {
   const hanging = (_, { signal: aborted }) =>
     new Promise((resolve) => setTimeout(resolve, aborted.aborted ? 0 : 20)).then(() =>
       aborted.aborted ? unreachable() : hanging(_, { signal: aborted }),
@@ -222,8 +222,15 @@ t.test("CU11: a watcher pauses also if its node is down or hangs from the start;
     await venue.advance(TERMS.payDelayMs);
     await venue.relay();
     const watcher = venue.watcherOf({ custody: { terms: unreachable, proveWithdrawal }, deployment: venue.deployment, proofsMsMax: 50 });
-    await t.rejects(watcher.tasks.watch(signal), { reason: "unanswered" });
-    t.same([(await venue.reader.summary()).isPaused, await venue.wallet.balanceOf(OTHER)], [true, 0n]);
+    for (const [ms, isPaused] of [
+      [0, false],
+      [TERMS.payDelayMs / 2 - 1_000, false],
+      [1_000, true],
+    ]) {
+      await venue.advance(ms);
+      await t.rejects(watcher.tasks.watch(signal), { reason: "unanswered" });
+      t.same([(await venue.reader.summary()).isPaused, await venue.wallet.balanceOf(OTHER)], [isPaused, 0n]);
+    }
   }
 });
 

@@ -50,7 +50,7 @@ function clientOn(chain: CustodyChain, account?) {
     status,
     terms: status,
     logHashAt: async (count) => rowsOf(chain.ledger, custody, "entries").find(({ entry }) => entry === count)?.logHash,
-    proveWithdrawal: async (id) => ({ value: recordOf(id) && messageOf(recordOf(id)) }),
+    proveWithdrawal: async (id) => ({ value: recordOf(id) && messageOf(recordOf(id)), timeMs: Date.now() }),
     async *open({ unsignedBy }) {
       for (const record of openOf(chain.ledger, unsignedBy))
         yield { ...messageOf(record), signatures: record.signatures.map(({ signature }) => ({ signature: `0x${toHex(signature)}` })) };

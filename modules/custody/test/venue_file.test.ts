@@ -79,7 +79,7 @@ t.test("TN13: the exports run a witness beside each validator, a relayer and wat
   const [chain, folder] = [`--chain ${compose.network.chainId}`, "/etc/sealstone/witness-2"];
   t.equal(
     witness.command.join(" "),
-    `custody witness ${chain} ${filesIn(folder)} --metrics 0.0.0.0:9402 --seed-file ${folder}/account.seed --node http://v1:8080`,
+    `custody witness ${chain} ${filesIn(folder)} --second-evm-url-file ${folder}/evm2.url --metrics 0.0.0.0:9402 --seed-file ${folder}/account.seed --node http://v1:8080`,
   );
   t.equal(
     watcher.command.join(" "),
@@ -96,13 +96,55 @@ t.test("TN13: the exports run a witness beside each validator, a relayer and wat
 
   const kubernetes = await init("venue", text, { deploy: "k8s" });
   const [secret, { spec }] = parseAllDocuments(kubernetes.read("witness-1.yaml")).map((each) => each.toJS());
-  t.same(Object.keys(secret.stringData).sort(), ["account.seed", "evm.key", "evm.url"]);
+  t.same(Object.keys(secret.stringData).sort(), ["account.seed", "evm.key", "evm.url", "evm2.url"]);
   t.match(spec.template.spec.containers, [{ ports: [{ name: "metrics", containerPort: 9401 }] }]);
 
   const advice = describeNetwork((await init("venue", `validators: 1\n${sectionOf()}`)).network, { directory: "net" });
-  for (const part of ["install viem", "--evm-key-file net/relayer-1/evm.key", "--metrics 9441", "Nobody has USD yet"])
+  for (const part of [
+    "install viem",
+    "--evm-key-file net/relayer-1/evm.key",
+    "--metrics 9441",
+    "Nobody has USD yet",
+    "set custody.watcherHosts",
+  ])
     t.match(advice, part);
   t.notMatch(advice, /issuer|relayer-1\/ITS_OWNERS_KEY/);
+});
+
+t.test("CU84: a watcher with a host of its own gets a full node there, and shares no machine with a witness", async (t) => {
+  const textOf = (hosts) => `hosts: [a.example, b.example]\n${sectionOf(`watcherHosts: [${hosts}]`)}`;
+  const text = textOf("x.example, y.example");
+  const compose = await init("venue", text, { deploy: "compose" });
+  const servicesOn = (host) => parse(compose.read(`${host}.example/compose.yaml`)).services;
+  t.same(
+    ["a", "b", "x", "y"].map((host) => Object.keys(servicesOn(host)).join()),
+    ["v0,witness-1,relayer-1", "v1,witness-2", "f0,watcher-1", "f1,watcher-2"],
+  );
+  t.equal(servicesOn("y")["watcher-2"].command.at(-1), "http://f1:8080");
+  t.match(JSON.parse(compose.read("y.example/f1/config.json")), { observer: true, peers: [{ validator: 0 }, { validator: 1 }] });
+  t.notOk(JSON.parse(compose.read("a.example/v0/config.json")).closed);
+
+  const closed = await init("venue", text, { deploy: "systemd", closed: true });
+  t.match(closed.read("x.example/sealstone-watcher-1.service"), "--node http://127.0.0.1:8080");
+  t.same(
+    JSON.parse(closed.read("x.example/f2/config.json")).peers.flatMap(({ addresses }) => addresses),
+    ["/dns/a.example/tcp/4002", "/dns/b.example/tcp/4002"],
+  );
+
+  const kubernetes = await init("venue", text, { deploy: "k8s" });
+  for (const file of ["watcher-1.yaml", "f0.yaml"]) t.match(kubernetes.read(file), /podAntiAffinity:.*sealstone-v1.*sealstone-witness-2/s);
+  t.notMatch(kubernetes.read("v0.yaml"), "podAntiAffinity");
+
+  const advice = describeNetwork((await init("venue", text)).network, { directory: "net" });
+  t.match(advice, /y.example\/f1\/config.json.*--metrics 9442 --node \S+ # on y.example/s);
+  t.notMatch(advice, "Warning");
+  for (const [hosts, message] of [
+    ["B.example", /host of its own/],
+    ["x, x", /host of its own/],
+    ["../x", /neither a name/],
+    ["127.0.0.1", /cannot reach/],
+  ])
+    await t.rejects(init("venue", textOf(hosts)), message);
 });
 
 t.test("UP8, UP13: a template names the module in readable values, and gets no money", async (t) => {

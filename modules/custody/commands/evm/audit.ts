@@ -1,19 +1,22 @@
 /** Compares the module with the contract: their logs, their witnesses, and whether the balance covers all that is owed. */
 
 import { formatUnits } from "../../../../types/assets/units.ts";
-import type { ContractReader, ContractSettings, ContractSummary, EvmProvider } from "../../client/contract.ts";
-import { decimalsOf, PAGE_MAX, readContract } from "../../client/contract.ts";
+import type { ContractLocation, ContractReader, ContractSettings, ContractSummary, EvmProvider } from "../../client/contract.ts";
+import { decimalsOf, isOperating, PAGE_MAX, readContract } from "../../client/contract.ts";
 import { EvmError } from "../../client/evm_error.ts";
 import type { CustodyClient } from "../../client/index.ts";
 import type { CustodyStatus } from "../../client/reads.ts";
 import { firstLogHashOf } from "../../crypto/hashes.ts";
-import type { LogHead } from "../../wire/log.ts";
+import { type LogHead, netOf } from "../../wire/log.ts";
+import { isFrozen } from "./token.ts";
 
 /** Both sides are one node's word. Amounts without a symbol are in smallest units. */
 export interface CustodyAudit {
-  /** The logs agree, and `surplus` is not below 0. */
+  /** The logs agree, and the contract covers all that is owed. The second contract must do so without plain transfers. */
   readonly booksAgree: boolean;
   readonly settingsAgree: boolean;
+  /** The token refuses every transfer of the contract. */
+  readonly isFrozen: boolean;
   /** The contract's balance less supply, waiting credits, unpaid withdrawals, and what the entries not yet applied will add to these. */
   readonly surplus: bigint;
   /** If the logs differ: the last entry that they share, which a repair names (CU13). Undefined also if the module has not kept it. */
@@ -46,12 +49,15 @@ export async function auditCustody(sources: Sources): Promise<CustodyAudit> {
   const isSameLog = summary.count >= chain.count && (await hashAt(reader, chain.count)) === chain.logHash;
   const lastShared = isSameLog ? undefined : await findLastShared(sources, reader, chain, Math.min(chain.count, summary.count));
   const from = isSameLog ? chain.count : summary.count;
-  const surplus = summary.balance - chain.liabilities.units - (await netOf(reader, { from, to: summary.count, signal }));
+  const surplus = summary.balance - chain.liabilities.units - (await netBetween(reader, { from, to: summary.count, signal }));
   const shown = (units: bigint): string => `${formatUnits(units, chain.decimals)} ${chain.symbol}`;
   const shared = lastShared === undefined ? "" : ` They agree up to entry ${lastShared.count}, with the hash ${lastShared.logHash}.`;
+  const uncovered = (summary.surplus ?? 0n) - surplus;
+  const hasFunds = isOperating(summary) || summary.phase === "windingDown";
   const books = [
     !isSameLog && `The module has applied entries that this EVM node does not have.${shared} Check with a second EVM node before a repair.`,
-    surplus < 0n && `The contract holds ${shown(-surplus)} less than is owed.`,
+    hasFunds && surplus < 0n && `The contract holds ${shown(-surplus)} less than is owed.`,
+    hasFunds && uncovered > 0n && uncovered !== -surplus && `Plain transfers can be returned, so the owner must cover ${shown(uncovered)}.`,
   ];
   const decimals = await decimalsOf(evm, summary.token);
   const addresses = chain.witnesses.map(({ address }) => address).sort();
@@ -61,9 +67,51 @@ export async function auditCustody(sources: Sources): Promise<CustodyAudit> {
     chain.withdrawalMax.units > summary.dailyLimit &&
       `A withdrawal may take ${chain.withdrawalMax.text}, but the contract never pays more than ${shown(summary.dailyLimit)}.`,
   ];
-  const others = [summary.isPaused && "The contract is paused.", roles.watchers.length === 0 && "No watcher has the right to pause."];
-  const problems = [...books, ...settings, ...others].filter((each) => each !== false);
-  return { booksAgree: !books.some(Boolean), settingsAgree: !settings.some(Boolean), surplus, lastShared, problems, chain, contract };
+  const frozen = await isFrozen(evm, { ...summary, contract: chain.contract });
+  const others = [
+    summary.isPaused && "The contract is paused.",
+    roles.watchers.length === 0 && "No watcher has the right to pause.",
+    frozen && "The token refuses the contract's transfers. Its issuer has frozen the contract, or paused the token.",
+    summary.heldUntilMs !== undefined && `After an emergency rotation, nothing is paid before ${dateOf(summary.heldUntilMs)}.`,
+    describePhase(summary),
+  ];
+  const problems = [...books, ...settings, ...others].filter((each) => typeof each === "string");
+  return {
+    booksAgree: !books.some(Boolean),
+    settingsAgree: !settings.some(Boolean),
+    isFrozen: frozen,
+    surplus,
+    lastShared,
+    problems,
+    chain,
+    contract,
+  };
+}
+
+const MOVES_MAX = 16;
+
+/** The contract's address, and those of its predecessors. */
+export async function lineageOf(evm: EvmProvider, { evmChainId, contract: newest }: ContractLocation): Promise<readonly string[]> {
+  const lineage: string[] = [];
+  for (let contract: string | undefined = newest; contract !== undefined && lineage.length <= MOVES_MAX; ) {
+    lineage.push(contract);
+    contract = (await readContract(evm, { evmChainId, contract }).summary()).predecessor;
+  }
+  return lineage;
+}
+
+export const dateOf = (timeMs: number): string => new Date(timeMs).toISOString();
+
+/** Undefined while the contract is simply open. */
+export function describePhase({ phase, successor, exitAtMs = 0 }: ContractSummary): string | undefined {
+  return {
+    open: undefined,
+    unopened: "The contract has not taken over from its predecessor yet.",
+    moving: `The owner may move the funds to ${successor} from ${dateOf(exitAtMs)}.`,
+    moved: `The funds have moved to ${successor}. An upgrade plan must name that contract.`,
+    windingDown: `The owner has proposed a wind-down. Deposits and payments have stopped, and claims are paid from ${dateOf(exitAtMs)}.`,
+    woundDown: "The contract is wound down, and pays only claims.",
+  }[phase];
 }
 
 async function hashAt(reader: ContractReader, count: number): Promise<string> {
@@ -73,13 +121,13 @@ async function hashAt(reader: ContractReader, count: number): Promise<string> {
 }
 
 /** The deposits less the payments among the entries after `from`, up to `to`. */
-async function netOf(reader: ContractReader, { from, to, signal }: Record<"from" | "to", number> & Pick<Sources, "signal">) {
+async function netBetween(reader: ContractReader, { from, to, signal }: Record<"from" | "to", number> & Pick<Sources, "signal">) {
   let net = 0n;
   for (let after = from; after < to; ) {
     signal?.throwIfAborted();
     const { entries } = await reader.entries({ after, max: Math.min(PAGE_MAX, to - after), at: "latest" });
     if (entries.length === 0) throw behind();
-    for (const { kind, amount } of entries) net += kind === "deposit" ? amount : -amount;
+    for (const entry of entries) net += netOf(entry);
     after += entries.length;
   }
   return net;

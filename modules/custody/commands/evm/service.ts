@@ -3,11 +3,13 @@
 
 import { ClientError } from "../../../../client/modules/errors.ts";
 import { pause } from "../../../../node/command/pause.ts";
-import type { CustodyTerms } from "../../client/context.ts";
+import type { CustodyAsset } from "../../client/context.ts";
 import { type ContractReader, type EvmProvider, readContract } from "../../client/contract.ts";
 import { EvmError } from "../../client/evm_error.ts";
 import type { CustodyClient } from "../../client/index.ts";
+import type { CustodyStatus } from "../../client/reads.ts";
 import type { Readings } from "../../node/service_metrics.ts";
+import type { Deployment } from "../../wire/typed_data.ts";
 import type { EvmSigner } from "./signer.ts";
 
 export interface ServiceOptions {
@@ -26,6 +28,13 @@ export interface Service {
   readonly readings: Readings;
   readonly failing: Map<string, boolean>;
   readonly log: ServiceOptions["log"];
+}
+
+export interface Located {
+  /** The node's word. */
+  readonly status: CustodyStatus;
+  readonly terms: Deployment & CustodyAsset;
+  readonly reader: ContractReader;
 }
 
 export const INTERVAL_MS = 5_000;
@@ -66,15 +75,23 @@ export async function runService(
   crashed.signal.throwIfAborted();
 }
 
-/** Proves where the contract is, which never changes. So a watcher that has started once needs no Sealstone node in order to pause. */
+/** The module's state, and its contract. The terms are proven again whenever the node names another contract, as after a move. */
 export function locator({ custody, evm }: Pick<ServiceOptions, "custody" | "evm">) {
-  let found: { readonly terms: CustodyTerms; readonly reader: ContractReader } | undefined;
-  return async (signal: AbortSignal) => {
-    if (found !== undefined) return found;
-    const terms = await custody.terms({ signal });
-    found = { terms, reader: readContract(evm, terms) };
-    return found;
+  let found: Omit<Located, "status"> | undefined;
+  return async (signal: AbortSignal): Promise<Located> => {
+    const status = await custody.status({ signal });
+    if (found?.terms.contract !== status.contract) {
+      const terms = await custody.terms({ minHeight: status.height, signal });
+      found = { terms, reader: readContract(evm, terms) };
+    }
+    return { ...found, status };
   };
+}
+
+export async function collect<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
+  const all: Item[] = [];
+  for await (const item of items) all.push(item);
+  return all;
 }
 
 /** Works on a few items at a time. After an error it goes on with the others, and throws the first one at the end. */

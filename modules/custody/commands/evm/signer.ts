@@ -53,8 +53,10 @@ export function withEvmSigner(provider: EvmProvider, signer: EvmSigner): EvmProv
 export const nonceOf = async (provider: EvmProvider, { address }: EvmSigner, at: "latest" | "pending"): Promise<number> =>
   Number(quantityOf(await ask(provider, "eth_getTransactionCount", address, at)));
 
-export const etherOf = async (provider: EvmProvider, { address }: EvmSigner): Promise<number> =>
-  Number(quantityOf(await ask(provider, "eth_getBalance", address, "latest"))) / 1e18;
+export const weiOf = async (provider: EvmProvider, { address }: EvmSigner): Promise<bigint> =>
+  quantityOf(await ask(provider, "eth_getBalance", address, "latest"));
+
+export const etherOf = async (provider: EvmProvider, signer: EvmSigner): Promise<number> => Number(await weiOf(provider, signer)) / 1e18;
 
 /** Twice the base fee lasts through six full blocks. */
 export async function feesOf(provider: EvmProvider): Promise<Fees> {
@@ -64,7 +66,7 @@ export async function feesOf(provider: EvmProvider): Promise<Fees> {
 }
 
 /** Throws the contract's refusal before anything is signed, since the estimate runs the call. */
-export async function signCall(
+async function signCall(
   provider: EvmProvider,
   signer: EvmSigner,
   call: EvmCall,

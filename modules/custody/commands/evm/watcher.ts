@@ -1,22 +1,31 @@
 /** A watcher. CU11: it pauses the contract if a request has no proven record after half of its delay. It also audits the books. */
 
-import { type ContractReader, type PendingRequest, readContract } from "../../client/contract.ts";
+import { type ContractSummary, type EvmProvider, isOperating, readContract } from "../../client/contract.ts";
 import { EvmError } from "../../client/evm_error.ts";
-import { firstLogHashOf } from "../../crypto/hashes.ts";
 import type { Readings } from "../../node/service_metrics.ts";
+import { isReturnId } from "../../wire/log.ts";
 import type { Deployment } from "../../wire/typed_data.ts";
-import { auditCustody } from "./audit.ts";
+import { auditCustody, lineageOf } from "./audit.ts";
 import { pauseCall } from "./calls.ts";
-import { isRequestOf, isSameWithdrawal } from "./relayer.ts";
 import { createBatchSender } from "./sender.ts";
-import { eachOf, locator, type Service, type ServiceOptions } from "./service.ts";
+import { collect, locator, type Service, type ServiceOptions } from "./service.ts";
 import { addressOfSigner, etherOf } from "./signer.ts";
+import { carryOver, proveAll, type Watched } from "./verdicts.ts";
 
 export interface WatcherOptions extends ServiceOptions {
   /** Where the contract is. With it, a watcher that starts while its Sealstone node is down can still pause. */
   readonly deployment?: Deployment | undefined;
   /** How long one pass waits for proofs. Default: an eighth of the contract's delay, and at most 30 seconds. */
   readonly proofsMsMax?: number | undefined;
+  /** How long it bears a request about which its node proves nothing. Default: half of the contract's delay. */
+  readonly graceMs?: number | undefined;
+}
+
+/** What the two tasks share. */
+interface Shared {
+  readonly readings: Readings;
+  /** Once it is known, a pause needs no Sealstone node. */
+  deployment: Deployment | undefined;
 }
 
 const PROOFS_MS_MAX = 30_000;
@@ -27,77 +36,109 @@ const BLOCK_AGE_MS_MIN = 60_000;
 
 /** A watcher, for `runService`. */
 export function createWatcher(options: WatcherOptions): Service {
-  const { custody, evm, signer, log } = options;
-  const locate = locator(options);
+  const shared: Shared = { readings: {}, deployment: options.deployment };
+  const tasks = { watch: watchTask(options, shared), audit: auditTask(options, shared) };
+  return { tasks, readings: shared.readings, failing: new Map(), log: options.log };
+}
+
+function watchTask(options: WatcherOptions, shared: Shared) {
+  const { custody, evm, log } = options;
+  const { readings } = shared;
   const sender = createBatchSender({ ...options, minedMsMax: MINED_MS_MAX });
-  const readings: Readings = {};
-  /** The proven records of requests that are still pending, by id. */
-  let cleared = new Map<string, PendingRequest>();
-  const isCleared = (request: PendingRequest): boolean => {
-    const known = cleared.get(request.id);
-    return known !== undefined && isSameWithdrawal(known, request);
-  };
-
-  /** A node that is behind or down proves nothing, and so clears nothing. */
-  const prove = (requests: readonly PendingRequest[], reader: ContractReader, signal: AbortSignal): Promise<void> =>
-    eachOf(requests, signal, async (request) => {
-      const { value: record } = await custody.proveWithdrawal(request.id, { signal });
-      if (record !== undefined && (await isRequestOf(record, request, reader))) cleared.set(request.id, request);
-    });
-
+  let watched: readonly Watched[] = [];
+  let returnIds = new Set<string>();
   /** CU41: the last pass has had a pause mined. */
   let hasSentPause = false;
 
-  async function watch(signal: AbortSignal): Promise<void> {
-    const deployment = options.deployment ?? (await locate(signal)).terms;
-    const reader = readContract(evm, deployment);
-    const { isPaused, pendingCount, payDelayMs, timeMs } = await reader.summary();
+  return async (signal: AbortSignal): Promise<void> => {
+    shared.deployment ??= await custody.terms({ signal });
+    const { deployment, reader, summary } = await followMoves(evm, shared.deployment, signal);
+    const { isPaused, pendingCount, payDelayMs, timeMs } = summary;
+    const { graceMs = payDelayMs / 2, proofsMsMax = Math.min(payDelayMs / 8, PROOFS_MS_MAX) } = options;
+    // The time of the last block stands still while the EVM node lags, or no block is made.
+    const nowMs = Math.max(timeMs, Date.now());
     readings.paused = Number(isPaused);
-    const requests: PendingRequest[] = [];
-    if (pendingCount > 0 && !isPaused) for await (const request of reader.pending()) requests.push(request);
-    cleared = new Map(requests.filter(isCleared).map((request) => [request.id, request]));
-    const deadline = AbortSignal.timeout(options.proofsMsMax ?? Math.min(payDelayMs / 8, PROOFS_MS_MAX));
-    const unproven = requests.filter((request) => !isCleared(request)).sort((left, right) => left.payableAtMs - right.payableAtMs);
-    const [proofs] = await Promise.allSettled([prove(unproven, reader, AbortSignal.any([signal, deadline]))]);
+    const requests = pendingCount > 0 && !isPaused && isOperating(summary) ? await collect(reader.pending()) : [];
+    // CU64: a return has no record. The first contract would pay such an id from the customers' money.
+    const returns = summary.version === 1 ? [] : requests.filter(({ id }) => isReturnId(id));
+    for (const { id, to, amount } of returns) if (!returnIds.has(id)) log(`the request ${id} returns ${amount} smallest units to ${to}`);
+    returnIds = new Set(returns.map(({ id }) => id));
+    readings.pending_returns = returnIds.size;
+    watched = carryOver(
+      watched,
+      requests.filter(({ id }) => !returnIds.has(id)),
+      nowMs,
+    );
+    const unmatched = () => watched.filter(({ verdict }) => verdict !== "genuine");
+    const deadline = AbortSignal.any([signal, AbortSignal.timeout(proofsMsMax)]);
+    const [proofs] = await Promise.allSettled([proveAll(unmatched(), { custody, reader, payDelayMs, nowMs, signal: deadline })]);
     // A watcher that is being stopped has not looked.
     signal.throwIfAborted();
-    const unmatched = unproven.filter((request) => !isCleared(request));
-    readings.unmatched_requests = unmatched.length;
-    // The time of the last block stands still while the EVM node lags, or no block is made.
-    const overdue = unmatched.filter(({ payableAtMs }) => Math.max(timeMs, Date.now()) >= payableAtMs - payDelayMs / 2);
-    // The newest of them is the last that can be paid, and the pause must name one that is still pending.
-    const id = overdue.at(-1)?.id;
-    if (id === undefined) hasSentPause = false;
+    readings.unmatched_requests = unmatched().length;
+    // The newest is the last that can be paid, and the pause must name one that is still pending.
+    const overdue = unmatched().findLast(
+      ({ request, verdict, sinceMs }) =>
+        nowMs >= request.payableAtMs - payDelayMs / 2 && (verdict === "forged" || nowMs >= sinceMs + graceMs),
+    );
+    if (overdue === undefined) hasSentPause = false;
     else {
-      const [refusal] = await sender.send(deployment, [pauseCall(hasSentPause ? "0" : id)], signal);
-      if (refusal === undefined) log(`sent a pause: no record is proven for the request ${id}`);
-      else if (refusal.code !== "paused") throw refusal;
-      hasSentPause ||= refusal === undefined;
+      const { id } = overdue.request;
+      const [error] = await sender.send(deployment, [pauseCall(hasSentPause ? "0" : id)], signal);
+      const why = overdue.verdict === "forged" ? "the chain has none that matches" : "the node is down or behind";
+      if (error === undefined) log(`sent a pause: no record is proven for the request ${id}; ${why}`);
+      else if (error.code !== "paused") throw error;
+      hasSentPause ||= error === undefined;
     }
     if (proofs.status === "rejected") throw proofs.reason;
-    // CU42: without this, a watcher that sees no new request would look healthy.
-    const ageMs = Date.now() - timeMs;
-    if (ageMs > Math.max(payDelayMs / 4, BLOCK_AGE_MS_MIN))
-      throw new EvmError("behind", `The EVM node's latest block is ${Math.round(ageMs / 1_000)} s old, so new requests go unseen.`);
-  }
+    requireRecent(summary);
+  };
+}
 
+/** CU42: without this, a watcher that sees no new request would look healthy. */
+function requireRecent({ timeMs, payDelayMs }: ContractSummary): void {
+  const ageMs = Date.now() - timeMs;
+  if (ageMs > Math.max(payDelayMs / 4, BLOCK_AGE_MS_MIN))
+    throw new EvmError("behind", `The EVM node's latest block is ${Math.round(ageMs / 1_000)} s old, so new requests go unseen.`);
+}
+
+/** CU85: the contract that has the funds. It is found anew in each pass, since a reorganisation may undo a move. */
+async function followMoves(evm: EvmProvider, from: Deployment, signal: AbortSignal) {
+  for (let deployment = from; ; signal.throwIfAborted()) {
+    const reader = readContract(evm, deployment);
+    const summary = await reader.summary();
+    if (summary.phase !== "moved" || summary.successor === undefined) return { deployment, reader, summary };
+    deployment = { evmChainId: from.evmChainId, contract: summary.successor };
+  }
+}
+
+function auditTask(options: WatcherOptions, shared: Shared) {
+  const { custody, evm, signer, log, deployment: given } = options;
+  const { readings } = shared;
+  const locate = locator(options);
   let problems = "";
-  async function audit(signal: AbortSignal): Promise<void> {
+  return async (signal: AbortSignal): Promise<void> => {
     readings.ether_balance = await etherOf(evm, signer);
-    const { chain, contract, ...found } = await auditCustody({ custody, evm, signal });
-    if (options.deployment !== undefined && firstLogHashOf(options.deployment) !== firstLogHashOf(chain))
+    const { terms } = await locate(signal);
+    if (
+      given !== undefined &&
+      !(given.evmChainId === terms.evmChainId && (await lineageOf(evm, terms)).includes(given.contract.toLowerCase()))
+    )
       throw new EvmError(
         "badInput",
-        `This watcher watches another contract than the module's, ${chain.contract} on chain ${chain.evmChainId}.`,
+        `This watcher watches another contract than the module's, ${terms.contract} on chain ${terms.evmChainId}.`,
       );
+    // The first contract does not name its successor, so only the module leads there.
+    shared.deployment = terms;
+    const { chain, contract, ...found } = await auditCustody({ custody, evm, signal });
     readings.books_agree = Number(found.booksAgree);
     readings.settings_agree = Number(found.settingsAgree);
+    readings.token_frozen = Number(found.isFrozen);
     readings.change_proposed = Number(contract.proposed !== undefined);
+    readings.exit_proposed = Number(contract.phase !== "open");
+    readings.payments_held = Number(contract.heldUntilMs !== undefined);
     readings.may_pause = Number(contract.watchers.includes(addressOfSigner(signer)));
     readings.log_alarms = chain.alarms;
     if (found.problems.join(" ") !== problems) log(found.problems.join(" ") || "the audit finds no problem any more");
     problems = found.problems.join(" ");
-  }
-
-  return { tasks: { watch, audit }, readings, failing: new Map(), log };
+  };
 }

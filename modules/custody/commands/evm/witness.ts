@@ -2,7 +2,7 @@
  *  Sealstone node. */
 
 import { pause } from "../../../../node/command/pause.ts";
-import { decimalsOf } from "../../client/contract.ts";
+import { type ContractReader, decimalsOf, type EvmProvider, type LogPage, readContract } from "../../client/contract.ts";
 import { EvmError } from "../../client/evm_error.ts";
 import type { WithdrawalSignatures } from "../../client/reads.ts";
 import { logHashesOf } from "../../crypto/hashes.ts";
@@ -15,15 +15,24 @@ import { addressOfSigner } from "./signer.ts";
 const QUORUM = { everyMs: 100, looks: 20 } as const;
 const SIGNED_AT_ONCE_MAX = 256;
 
-/** A witness, for `runService`. `account` is that of its client. */
-export function createWitness(options: ServiceOptions & { readonly account: string }): Service {
+export interface WitnessServiceOptions extends ServiceOptions {
+  /** That of its client. */
+  readonly account: string;
+  /** An independent provider. An entry is then reported only if both have finalized it. */
+  readonly secondEvm?: EvmProvider | undefined;
+}
+
+/** A witness, for `runService`. */
+export function createWitness(options: WitnessServiceOptions): Service {
   const { custody, evm, signer, account, log } = options;
   const locate = locator(options);
-  const readings: Readings = {};
+  const providers = options.secondEvm === undefined ? [evm] : [evm, options.secondEvm];
+  const readings: Readings = { witness_providers: providers.length };
   let decimals: number | undefined;
 
   async function report(signal: AbortSignal): Promise<void> {
     const { terms, reader } = await locate(signal);
+    const readers = providers.map((each) => readContract(each, terms));
     // A wrong answer is not kept, since it may be one provider's passing fault.
     if (decimals !== terms.decimals) decimals = await decimalsOf(evm, (await reader.summary()).token);
     if (decimals !== terms.decimals)
@@ -40,8 +49,7 @@ export function createWitness(options: ServiceOptions & { readonly account: stri
         await pause(QUORUM.everyMs, signal);
         continue;
       }
-      // CU39: there is no fallback to a later block, whatever the node says about this one.
-      const page = await reader.entries({ after: count, max: REPORT_ENTRIES_MAX, at: "finalized" });
+      const page = await agreedPage(readers, count);
       readings.witness_finalized_entries = page.count;
       readings.witness_finalized_timestamp_seconds = page.timeMs / 1_000;
       // The other witnesses' nodes are ahead of ours.
@@ -63,8 +71,8 @@ export function createWitness(options: ServiceOptions & { readonly account: stri
   }
 
   async function sign(signal: AbortSignal): Promise<void> {
-    const { terms } = await locate(signal);
-    const { witnesses, round, height } = await custody.status({ signal });
+    const { terms, status } = await locate(signal);
+    const { witnesses, round, height } = status;
     const listed = witnesses.find((each) => each.account === account)?.address;
     if (listed === undefined) throw new EvmError("badInput", `The account ${account} is no witness. An upgrade plan sets the list.`);
     // Only the first signature is free, so it is not wasted on a wrong key.
@@ -82,4 +90,15 @@ export function createWitness(options: ServiceOptions & { readonly account: stri
   }
 
   return { tasks: { report, sign }, readings, failing: new Map(), log };
+}
+
+/** CU82: the finalized entries after `count` that every provider shows. One that lags only shortens the page. */
+async function agreedPage(readers: readonly ContractReader[], count: number): Promise<LogPage> {
+  // CU39: there is no fallback to a later block, whatever the node says about this one.
+  const pages = await Promise.all(readers.map((reader) => reader.entries({ after: count, max: REPORT_ENTRIES_MAX, at: "finalized" })));
+  const shortest = pages.reduce((left, right) => (right.count < left.count ? right : left));
+  const endOf = ({ logHash, entries }: LogPage) => [logHash, ...entries.map((each) => each.logHash)][shortest.entries.length];
+  if (shortest.logHash !== undefined && pages.some((page) => page.logHash !== shortest.logHash || endOf(page) !== endOf(shortest)))
+    throw new EvmError("otherLog", "The two EVM providers have finalized different logs. Run `sealstone custody status` with each.");
+  return { ...shortest, timeMs: Math.min(...pages.map(({ timeMs }) => timeMs)) };
 }

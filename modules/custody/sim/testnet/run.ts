@@ -101,7 +101,7 @@ function runPrograms(programs: Programs): readonly Promise<void>[] {
   const common = { evm, custody: clientOf(undefined).custody, log: () => undefined };
   const services = [
     createRelayer({ ...common, signer: testnetSigner("relayer"), retryMs: 5 * INTERVAL_MS }),
-    createWatcher({ ...common, signer: testnetSigner("watcher"), proofsMsMax: PROOFS_MS_MAX }),
+    createWatcher({ ...common, signer: testnetSigner("watcher"), proofsMsMax: PROOFS_MS_MAX, graceMs: PROOFS_MS_MAX }),
   ];
   const witnesses = testnetWitnesses(context.files.genesis).map(async ({ seed, ...keys }, validator) => {
     const rpcOf = () => context.targets().find((each) => each.validator === validator)?.rpc;
