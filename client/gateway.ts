@@ -17,7 +17,9 @@ import { integerOf, type JsonObject, objectOf, textOf } from "./json.ts";
 import { createNodeLightClient, type LightClientOptions } from "./light_client.ts";
 import { type ClientSocket, createLinkRelay } from "./links/gateway.ts";
 import { httpUrlOf, withoutCredentials } from "./node_address.ts";
+import { proveCheckpoint } from "./proven_checkpoint.ts";
 import { createRpc } from "./rpc.ts";
+import type { Checkpoint } from "./validator_sets.ts";
 
 export interface GatewayOptions {
   /** Addresses of nodes, such as `https://v0.example`, as `createRpc` takes them. */
@@ -153,6 +155,16 @@ export function createGateway(options: GatewayOptions): Gateway {
       return firstGood(url, { body: { contentType, bytes }, signal });
     },
   };
+}
+
+/** CL40: proves a fresh checkpoint from that of `options`, for a gateway's next start. Undefined if no node proves one. */
+export async function renewCheckpoint(options: GatewayOptions): Promise<Checkpoint | undefined> {
+  for (const baseUrl of options.nodes) {
+    const rpc = createRpc({ baseUrl, deadlineMs: options.deadlineMs ?? DEADLINE_MS, fetch: options.fetch });
+    const proven = await proveCheckpoint(createNodeLightClient({ ...options, rpc }, createChainKnowledge()));
+    if (proven.ok) return proven.value;
+  }
+  return undefined;
 }
 
 function noProvenAnswer(failures: readonly NodeFailure[]): JsonObject {

@@ -203,7 +203,7 @@ export {
   submitAndFollow,
   submitAndFollowBundle,
 } from "./follow.ts";
-export { createGateway, type Gateway, type GatewayOptions } from "./gateway.ts";
+export { createGateway, type Gateway, type GatewayOptions, renewCheckpoint } from "./gateway.ts";
 export { type GenesisAnswer, validatorsOf } from "./genesis.ts";
 export type { HistoryOperation, HistoryPage, HistoryTransaction } from "./history.ts";
 export { type Answer, canRetry, type Fetch, type HistoryHint, type RpcFailure } from "./http.ts";

@@ -1,8 +1,10 @@
 /** Runs `sealstone fix`: checks its options, and serves until SIGINT or SIGTERM. */
 
+import { existsSync } from "node:fs";
 import { isIP } from "node:net";
 import process from "node:process";
 import { clientOf, orFail, printable, type TrustChoice } from "../../node/cli/client.ts";
+import { keepCheckpoint, whenNodeIsUp, withStoredCheckpoint } from "../../node/cli/restart.ts";
 import { readSigner, type SignerChoice } from "../../node/cli/testnet_account.ts";
 import { CommandFailure, messageOf, systemCodeOf, usageFailure } from "../../node/command/failure.ts";
 import { type JsonChoice, printResult } from "../../node/command/result.ts";
@@ -32,23 +34,30 @@ export async function runFix(choice: FixChoice): Promise<boolean> {
   const listening = await readListening(choice, process.env);
   const dayOf = readResetTime(choice.resetTime);
   const codec = await loadCodec();
-  const venue = await orFail(connectFixVenue(clientOf(choice, await readSigner(choice))));
+  const client = clientOf(await withStoredCheckpoint(choice), await readSigner(choice));
   const cancelOnDisconnect = choice.cancelOnDisconnect === true;
-  const gateway = new Gateway({ ...listening, venue, codec, directory: choice.data, cancelOnDisconnect, dayOf, limits: LIMITS, log });
+  async function start() {
+    const venue = await connectFixVenue(client);
+    const gateway = new Gateway({ ...listening, venue, codec, directory: choice.data, cancelOnDisconnect, dayOf, limits: LIMITS, log });
+    return { venue, gateway, port: await gateway.start() };
+  }
   const { promise: stopped, resolve: stop } = Promise.withResolvers<unknown>();
-  const port = await orFail(gateway.start());
+  // At a first start, a node that does not respond is more likely a wrong address.
+  const { venue, gateway, port } = await orFail(existsSync(choice.data) ? whenNodeIsUp(start, { log }) : start());
+  const ending = new AbortController();
   process.once("SIGINT", stop).once("SIGTERM", stop);
   const { host, compId, clientCompId } = listening;
   const agent = venue.signer === venue.owner ? "" : " as its agent";
   const text = `FIX 4.4 on ${host} port ${port}, ${clientCompId} to ${compId}, trading for ${venue.owner}${agent}`;
   printResult({ host, port, compId, clientCompId, owner: venue.owner, signer: venue.signer }, { json: choice.json, text, pipe: "text" });
   try {
-    await orFail(Promise.race([stopped, gateway.failed]));
+    await orFail(Promise.race([stopped, gateway.failed, keepCheckpoint([client], choice, { log, signal: ending.signal })]));
   } catch (cause) {
     log("the gateway has failed; its orders stay on the chain, and a restart with the same --data reports what became of them");
     if (systemCodeOf(cause) !== "ERR_SQLITE_ERROR") throw cause;
     throw new CommandFailure("environment", `${choice.data} cannot be written: ${messageOf(cause)}`, { cause });
   } finally {
+    ending.abort();
     process.off("SIGINT", stop).off("SIGTERM", stop);
   }
   const open = await gateway.stop();

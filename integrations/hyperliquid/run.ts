@@ -3,13 +3,14 @@
 import process from "node:process";
 import { secp256k1PublicKeyOf } from "../../crypto/secp256k1.ts";
 import { clientOf, printable, type TrustChoice } from "../../node/cli/client.ts";
+import { keepCheckpoint, whenNodeIsUp, withStoredCheckpoint } from "../../node/cli/restart.ts";
 import { readSigner, type SignerChoice } from "../../node/cli/testnet_account.ts";
 import { CommandFailure, messageOf, systemCodeOf, usageFailure } from "../../node/command/failure.ts";
 import { type JsonChoice, printResult } from "../../node/command/result.ts";
 import { disableDebuggerSignal } from "../../node/command/signals.ts";
 import { fromHex } from "../../types/bytes.ts";
 import { configurationsOf, describeConfigurations } from "./configurations.ts";
-import { type Gateway, startGateway, WAIT_MS } from "./gateway.ts";
+import { type Gateway, type GatewayOptions, startGateway, WAIT_MS } from "./gateway.ts";
 import { HOST } from "./listener.ts";
 import { QUOTE_NAME } from "./listing.ts";
 import { agentOf, readSettings, type Settings } from "./settings.ts";
@@ -22,7 +23,7 @@ export async function runSetup(choice: SetupChoice & SignerChoice & JsonChoice &
     throw usageFailure(
       '--serve is for a testnet\'s --from, so that no real key stays in a gateway; run "sealstone hyperliquid" after the setup',
     );
-  const configurations = configurationsOf(await setUp(clientOf(choice, await readSigner(choice)), choice));
+  const configurations = configurationsOf(await setUp(clientOf(await withStoredCheckpoint(choice), await readSigner(choice)), choice));
   printResult(configurations, { json: choice.json, text: describeConfigurations(configurations, choice.data), pipe: "text" });
   if (choice.serve) await runGateway(choice);
 }
@@ -33,7 +34,10 @@ export async function runGateway(choice: ServeChoice): Promise<void> {
   const settings = await readSettings(choice.data);
   if (choice.chain !== undefined && choice.chain !== settings.chain)
     throw usageFailure(`${choice.data} belongs to the chain ${settings.chain}`);
-  const gateway = await start(settings, choice);
+  const trust = await withStoredCheckpoint({ ...choice, chain: settings.chain });
+  const clients = { spot: clientOf(trust, agentOf(settings, "spot")), perp: clientOf(trust, agentOf(settings, "perp")) };
+  const gateway = await whenNodeIsUp(() => start(settings, choice, clients), { log });
+  const ending = new AbortController();
   const { promise: stopped, resolve: stop } = Promise.withResolvers<unknown>();
   process.once("SIGINT", stop).once("SIGTERM", stop);
   const { owner } = settings;
@@ -42,20 +46,20 @@ export async function runGateway(choice: ServeChoice): Promise<void> {
   const text = `Hyperliquid's API on ${url}, trading for ${owner}\n${quote.symbol} is shown as ${QUOTE_NAME}. Markets: ${coins.join(", ") || "none yet"}`;
   printResult({ url, owner, coins }, { json: choice.json, text, pipe: "text" });
   try {
-    await Promise.race([stopped, gateway.failed]);
+    await Promise.race([stopped, gateway.failed, keepCheckpoint(Object.values(clients), choice, { log, signal: ending.signal })]);
   } catch (cause) {
     if (systemCodeOf(cause) !== "ERR_SQLITE_ERROR") throw cause;
     throw new CommandFailure("environment", `${choice.data} cannot be written: ${messageOf(cause)}`, { cause });
   } finally {
+    ending.abort();
     process.off("SIGINT", stop).off("SIGTERM", stop);
     log(`stopped with ${gateway.stop()} orders open or pending; they stay on the chain`);
   }
 }
 
-async function start(settings: Settings, choice: ServeChoice): Promise<Gateway> {
-  const { chain, owner, subaccounts, quote, port, botKey } = settings;
-  const agent = (kind: "spot" | "perp") => clientOf({ ...choice, chain }, agentOf(settings, kind));
-  const [clients, publicKey] = [{ spot: agent("spot"), perp: agent("perp") }, secp256k1PublicKeyOf(fromHex(botKey))];
+async function start(settings: Settings, choice: ServeChoice, clients: GatewayOptions["clients"]): Promise<Gateway> {
+  const { owner, subaccounts, quote, port, botKey } = settings;
+  const publicKey = secp256k1PublicKeyOf(fromHex(botKey));
   try {
     return await startGateway({ directory: choice.data, owner, subaccounts, quote, port, clients, publicKey, waitMs: WAIT_MS, log });
   } catch (cause) {

@@ -13,6 +13,7 @@ import { MarginContext } from "../../modules/margin/client/context.ts";
 import { margin } from "../../modules/margin/client/index.ts";
 import { MARGIN_SUBACCOUNT } from "../../modules/margin/client/terms.ts";
 import { clientOf, type TrustChoice } from "../../node/cli/client.ts";
+import { storeCheckpoint, withStoredCheckpoint } from "../../node/cli/restart.ts";
 import { usageFailure } from "../../node/command/failure.ts";
 import { toHex } from "../../types/bytes.ts";
 import { configurationsOf } from "./configurations.ts";
@@ -47,13 +48,15 @@ export async function setUp(owner: Client, choice: SetupChoice): Promise<Setting
   // The keys are on disk before any money goes to them.
   writeSecretFile(data, SETTINGS_FILE, settings);
   for (const [name, json] of Object.entries(configurationsOf(settings))) writeSecretFile(data, `${name}.json`, json);
+  await storeCheckpoint(owner, choice);
+  const trust = await withStoredCheckpoint({ ...choice, chain: settings.chain });
   for (const kind of KINDS) {
     const [signer, subaccount] = [agentOf(settings, kind), settings.subaccounts[kind]];
     const { units, isOpen: isFunded } = await owner.balance({ account: signer.id });
     if (units < funds || !isFunded) await owner.pay({ to: signer.id, amount: units < funds ? funds - units : 1n });
     const isOpen = (await context.subaccount({ owner: settings.owner, number: subaccount })) !== undefined;
     if (!isOpen) await context.send([openSubaccount({ subaccount })], {});
-    const agent = new MarginContext(clientOf({ ...choice, chain: settings.chain }, signer));
+    const agent = new MarginContext(clientOf(trust, signer));
     if ((await agent.tradedFor({ subaccount })).owner !== settings.owner)
       await agent.send([serve({ owner: settings.owner, subaccount })], {});
     await context.send([setAgent({ subaccount, key: signer.id, rights: "trade" })], {});

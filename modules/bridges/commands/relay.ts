@@ -5,6 +5,7 @@ import type { Command } from "commander";
 import { type Client, type RelayerEvent, startRelayer } from "../../../client/index.ts";
 import { clientOf, orFail, printable } from "../../../node/cli/client.ts";
 import { warn } from "../../../node/cli/outcome.ts";
+import { withLastingTrust } from "../../../node/cli/restart.ts";
 import { readSigner } from "../../../node/cli/testnet_account.ts";
 import { withSigner } from "../../../node/cli/trading.ts";
 import { durationOf } from "../../../node/command/duration.ts";
@@ -31,7 +32,11 @@ export function addRelay(parent: Command): void {
     .description("Relay both ways, have claims paid and report forks, until SIGINT or SIGTERM. The account pays fees on both chains.")
     .option("--node <urls>", "twice: nodes of each chain, separated by commas; default: the testnet's first two clusters", collect)
     .option("--chain <id>", "twice, in the same order: refuse any other chain", collect)
-    .option("--checkpoint <epoch:hash[:timeMs]>", 'twice, in the same order: a validator set that you trust, or "genesis"', collect)
+    .option(
+      "--checkpoint <epoch:hash[:timeMs]>",
+      'twice, in the same order: a validator set that you trust, or "genesis" (default)',
+      collect,
+    )
     .option("--bridge <name>", "only this bridge; default: all between the two chains")
     .option("--delay <time>", "wait before each relay, and drop it if another relayer was faster (default: 0s)")
     .action(relay);
@@ -46,7 +51,7 @@ async function relay(options: Options): Promise<void> {
   const urls = nodes.map((list) => list.split(",").map((url) => url.trim()));
   const signer = await readSigner({ ...options, node: urls[0]?.[0] ?? "" });
   const [first, second] = urls.map(([node = "", ...others], end) =>
-    clientOf({ node, others, chain: options.chain?.[end], checkpoint: options.checkpoint?.[end] }, signer),
+    clientOf(withLastingTrust({ node, others, chain: options.chain?.[end], checkpoint: options.checkpoint?.[end] }), signer),
   ) as [Client, Client];
   const run = async (): Promise<void> => {
     const relayer = startRelayer({ ends: [first, second], bridge: options.bridge, delayMs, onEvent: (event) => print(event, options) });

@@ -4,6 +4,7 @@ import type { Client } from "../../../client/index.ts";
 import { fail, unanswered } from "../../../client/modules/failures.ts";
 import type { Nodes } from "../../../client/modules/nodes.ts";
 import { clientOf, type TrustChoice } from "../../../node/cli/client.ts";
+import { withLastingTrust } from "../../../node/cli/restart.ts";
 import { readSigner, type SignerChoice } from "../../../node/cli/testnet_account.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import { pause } from "../../../node/command/pause.ts";
@@ -33,7 +34,7 @@ export async function connect(choice: ChainChoice, connecting: Connecting) {
   const { symbols, optionSymbols } = config;
   const { otherNode: others = [] } = choice;
   const account = await readSigner(choice);
-  const plain = clientOf({ ...choice, others, ...(others.length > 0 && { requestDeadlineMs: FAILOVER_MS }) }, account);
+  const plain = clientOf({ ...withLastingTrust(choice), others, ...(others.length > 0 && { requestDeadlineMs: FAILOVER_MS }) }, account);
   const nodes = nodesOf(plain);
   await awaitActivation(nodes, connecting);
   if (signal.aborted) return undefined;

@@ -5,6 +5,7 @@ import { type Command, Option } from "commander";
 import { orFail, printable, withTrustOptions } from "../../../node/cli/client.ts";
 import type { Ending } from "../../../node/cli/commands.ts";
 import { baseUrlOf } from "../../../node/cli/node_option.ts";
+import { whenNodeIsUp } from "../../../node/cli/restart.ts";
 import { fromOption } from "../../../node/cli/testnet_account.ts";
 import { durationOf } from "../../../node/command/duration.ts";
 import { EXIT_CODES } from "../../../node/command/failure.ts";
@@ -101,7 +102,8 @@ async function report(run: Run, options: Options, restartTimer: () => void): Pro
     import("./surfaces.ts"),
   ]);
   const counts: ReportCounts = { accepted: 0, failed: 0 };
-  const chain = options.dryRun === true ? undefined : await orFail(connect(options, { ...run, onWait: restartTimer }));
+  const start = () => connect(options, { ...run, onWait: restartTimer });
+  const chain = options.dryRun === true ? undefined : await orFail(options.duration === undefined ? whenNodeIsUp(start, run) : start());
   const publish = chain === undefined ? printReadings(options, counts) : sendReports(chain, counts);
   const publishSurfaces = chain === undefined ? printSurfaces(options) : sendSurfaces(chain.surfaces, counts);
   restartTimer();

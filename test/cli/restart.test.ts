@@ -1,0 +1,141 @@
+/** CL40: the programs beside a chain, as processes. They start before their node, on a chain with members that is eleven days old. */
+
+import { spawn } from "node:child_process";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import process from "node:process";
+import { inspect } from "node:util";
+import t from "tap";
+import { initNetwork } from "../../cli/network_init.ts";
+import { accountFromSeed, bridges, createGateway, oracles, renewCheckpoint } from "../../client/index.ts";
+import { MODULES } from "../../modules/index.ts";
+import { clientOf } from "../../node/cli/client.ts";
+import { storeCheckpoint, withStoredCheckpoint } from "../../node/cli/restart.ts";
+import { findPeerFolder } from "../../node/command/peers.ts";
+import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
+import { chooseFreePorts } from "../../testnet/ports.ts";
+import { toHex } from "../../types/bytes.ts";
+import { addToJson, jsonOf, startLocal, until } from "../released/local_nodes.ts";
+import { createNativeClient } from "../support/native_client.ts";
+import { runSealstone } from "../support/run_sealstone.ts";
+
+t.setTimeout(900_000);
+
+const DAY_MS = 86_400_000;
+const SEED = new Uint8Array(32).fill(7);
+const folder = t.testdir({
+  "venue.yaml": `validators: 1
+chain: { heartbeat: 500ms }
+accounts: { trader: { id: "${accountFromSeed(SEED).id}", balances: [100000 USD] } }
+feeds: { prices: { BTC/USD: } }
+perpetuals: { contracts: { BTC/USD: } }
+modules: { members: { epochMin: 1h }, bridges: {} }
+`,
+  "trader.seed": toHex(SEED),
+  "prices.csv": "time,price\n0,60000\n",
+  "sources.json": JSON.stringify({
+    sources: { a: { csv: "prices.csv", repeat: true } },
+    feeds: { "BTC/USD": { a: "price" } },
+    sourcesMin: 1,
+  }),
+});
+
+const { now } = Date;
+
+async function startOldChain(name: string, port: number) {
+  Date.now = () => now() - 11 * DAY_MS;
+  const { directory, chainId } = await initNetwork(join(folder, name), { venue: join(folder, "venue.yaml") });
+  Date.now = now;
+  const url = `http://127.0.0.1:${port}`;
+  const own = (file: string) => join(directory, "127.0.0.1", "v0", file);
+  addToJson(own("config.json"), { listen: ["/ip4/127.0.0.1/tcp/0"], announce: [], rpc: { port } });
+  const startNode = () =>
+    startLocal(t, own("config.json"), { modules: MODULES, passphrase: readFileSync(own("passphrase"), "utf8").trim() });
+  const node = await startNode();
+  await until("blocks are final", async () => (await jsonOf(node, "status")).executedHeight > 5);
+  const account = readFileSync(join(directory, "accounts", "venue.seed"), "utf8").trim();
+  return { directory, chainId, url, node, startNode, venue: createNativeClient({ url, account, deadlineMs: 120_000 }).use(bridges) };
+}
+
+const [homePort, peerPort, botPort] = await chooseFreePorts(3);
+const { directory, chainId, url, node, startNode, venue } = await startOldChain("home", homePort);
+const { epoch, validatorSetHash } = await jsonOf(node, "members");
+const dated = (days: number) => ({ epoch, validatorSetHash, timeMs: now() - days * DAY_MS });
+const flagOf = (days: number) => Object.values(dated(days)).join(":");
+
+/** Returns a function that waits for a text in the program's output. */
+function startProgram(t, words: readonly string[]) {
+  const line = commandLineOf(OWN_RUNTIME, "scripts/sealstone.ts", [...words, "--node", url]);
+  const child = spawn(line.command, line.args, {
+    cwd: PROJECT_ROOT,
+    env: { ...process.env, ...line.env },
+    stdio: ["ignore", "pipe", "pipe"],
+  });
+  t.teardown(() => void child.kill("SIGKILL"));
+  let log = "";
+  for (const stream of [child.stdout, child.stderr]) stream.on("data", (chunk) => (log += chunk));
+  return (text: string) =>
+    until(`${words[0]} prints "${text}"`, async () => {
+      if (child.exitCode !== null || /checkpointNeeded|recent `checkpoint`/.test(log)) throw new Error(log);
+      return log.includes(text);
+    });
+}
+
+t.test("CL40: an edge gateway starts from a renewed checkpoint after its first one has expired", async (t) => {
+  const options = { nodes: [url], chainId, checkpoint: dated(9), deadlineMs: 60_000, ageMsMax: 3 * DAY_MS };
+  const later = { ...options, nowMs: () => now() + 2 * DAY_MS };
+  const statusWith = async (checkpoint) => (await createGateway({ ...later, checkpoint }).fetch(new Request(`${url}/v1/status`))).status;
+  t.same([await statusWith(options.checkpoint), await statusWith(await renewCheckpoint(options))], [502, 200]);
+  t.equal(await renewCheckpoint(later), undefined, "an expired one is not renewed on a node's word");
+});
+
+t.test("CL40: a stored checkpoint replaces only the one that it follows from, on its own chain", async (t) => {
+  const choice = { node: url, chain: chainId, checkpoint: flagOf(9), data: t.testdir() };
+  await storeCheckpoint(clientOf(choice), choice);
+  const chosen = async (change) => (await withStoredCheckpoint({ ...choice, ...change })).checkpoint;
+  t.ok(Number((await chosen({})).split(":")[2]) > now() - DAY_MS);
+  t.equal(await chosen({ checkpoint: undefined }), await chosen({}));
+  for (const checkpoint of ["genesis", flagOf(3)]) t.equal(await chosen({ checkpoint }), checkpoint);
+  t.equal(await chosen({ chain: "1".repeat(64) }), choice.checkpoint);
+  writeFileSync(join(choice.data, "checkpoint.txt"), "genesis");
+  await t.rejects(chosen({}), /is damaged/);
+});
+
+t.test("CL40: a reporter, a bridge's relayer and the gateways wait for their node, and then work without a new checkpoint", async (t) => {
+  const trader = ["--seed-file", join(folder, "trader.seed")];
+  const bot = join(folder, "bot");
+  t.match(await runSealstone("hyperliquid", "setup", ...trader, "--data", bot, "--port", `${botPort}`, "--node", url, "--json"), {
+    code: 0,
+  });
+  const fix = { node: url, chain: chainId, checkpoint: flagOf(9), data: join(folder, "fix") };
+  mkdirSync(fix.data);
+  await storeCheckpoint(clientOf(fix), fix);
+  const peer = await startOldChain("peer", peerPort);
+  await venue.bridges.open({ name: "link", peer: peer.venue }, { sealed: false });
+  await peer.venue.bridges.open({ name: "link", peer: venue }, { sealed: false });
+  await node.stop();
+
+  const gateways = new Map([[bot, ["hyperliquid", "serve"]]]);
+  if (findPeerFolder("jspurefix") !== undefined) gateways.set(fix.data, ["fix", ...trader, "--chain", chainId, "--port", "0"]);
+  const storedIn = (data: string) => readFileSync(join(data, "checkpoint.txt"), "utf8");
+  const started = [...gateways].map(([data, words]) => ({
+    data,
+    before: storedIn(data),
+    prints: startProgram(t, [...words, "--data", data]),
+  }));
+  const key = join(directory, "reporter-1", "account.seed");
+  const reporter = startProgram(t, ["feed", "report", join(folder, "sources.json"), "--seed-file", key, "--chain", chainId]);
+  for (const prints of [reporter, ...started.map((each) => each.prints)]) await prints("waiting for the node");
+  const relayer = startProgram(t, ["bridge", "relay", ...trader, "--chain", peer.chainId, "--chain", chainId, "--node", peer.url]);
+  await relayer("bridges on the second chain");
+
+  await startNode();
+  for (const end of ["first", "second"]) await relayer(`link on the ${end} chain: relayed`);
+  await reporter("reporting BTC/USD");
+  const feeds = clientOf({ node: url }).use(oracles).oracles;
+  await until("a report is accepted", async () => /60000/.test(inspect(await feeds.feed("BTC/USD"))));
+  for (const { data, before, prints } of started) {
+    await prints("trading for");
+    await t.resolves(until("it has proven a new checkpoint", async () => storedIn(data) !== before));
+  }
+});
