@@ -4,7 +4,6 @@ import { spawn } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
-import { inspect } from "node:util";
 import t from "tap";
 import { initNetwork } from "../../cli/network_init.ts";
 import { accountFromSeed, bridges, createGateway, oracles, renewCheckpoint } from "../../client/index.ts";
@@ -130,10 +129,10 @@ t.test("CL40: a reporter, a bridge's relayer and the gateways wait for their nod
   await relayer("bridges on the second chain");
 
   await startNode();
-  for (const end of ["first", "second"]) await relayer(`link on the ${end} chain: relayed`);
+  for (const end of ["first", "second"]) await relayer(`link on the ${end} chain: open`);
   await reporter("reporting BTC/USD");
   const feeds = clientOf({ node: url }).use(oracles).oracles;
-  await until("a report is accepted", async () => /60000/.test(inspect(await feeds.feed("BTC/USD"))));
+  await until("a report is accepted", async () => (await feeds.list())[0].reporters.some(({ price }) => Number(price) === 60_000));
   for (const { data, before, prints } of started) {
     await prints("trading for");
     await t.resolves(until("it has proven a new checkpoint", async () => storedIn(data) !== before));

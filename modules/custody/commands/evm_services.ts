@@ -92,6 +92,7 @@ export const SERVICE_COMMANDS: CommandTable = {
     input: {
       "--contract <address>": { about: "with --evm-chain-id: lets it pause even if it starts while its node is down", parse: address },
       "--evm-chain-id <n>": { about: "the id of the contract's chain", parse: integer(1, Number.MAX_SAFE_INTEGER) },
+      "--successor <address>": { about: "let the first contract move its funds to this one", parse: address },
       ...SERVICE,
       ...PINNED,
     },
@@ -100,7 +101,7 @@ export const SERVICE_COMMANDS: CommandTable = {
       const deployment = contract === undefined || evmChainId === undefined ? undefined : { contract, evmChainId };
       if (deployment === undefined && (contract ?? evmChainId) !== undefined)
         throw usageFailure("--contract and --evm-chain-id go together");
-      await serve(input, undefined, (options) => createWatcher({ ...options, deployment }));
+      await serve(input, undefined, (options) => createWatcher({ ...options, deployment, successor: input.successor }));
     },
   }),
 };

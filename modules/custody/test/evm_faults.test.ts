@@ -8,7 +8,7 @@ import { calldataOf } from "../crypto/abi.ts";
 import { idOf } from "../sim/chain.ts";
 import { VENUE } from "../sim/fixture.ts";
 import { stateOf } from "../sim/reads.ts";
-import { returnIdOf } from "../wire/log.ts";
+import { moveIdOf, returnIdOf } from "../wire/log.ts";
 import { openAnvil, skip, TERMS, USD } from "./evm_fixture.ts";
 import { openVenue, signal, unreachable } from "./evm_venue.ts";
 
@@ -96,4 +96,15 @@ onBoth("CU64: a watcher lets a return pass only where the contract limits it to 
   const { tasks, readings } = venue.watcherOf();
   await tasks.watch(signal);
   t.same([await isPaused(venue), readings.pending_returns], version === 1 ? [true, 0] : [false, 1]);
+});
+
+t.test("CU67: a watcher lets the first contract pay the named successor, and nobody else under that id", { skip }, async (t) => {
+  for (const to of [TO, OTHER]) {
+    const venue = await openVenue(anvil, { version: 1, witnessCount: 1 });
+    const { count, logHash } = await venue.reader.summary();
+    await venue.request({ id: moveIdOf(TO), to, amount: USD, count, logHash });
+    await venue.advance(TERMS.payDelayMs);
+    await venue.watcherOf({ successor: TO }).tasks.watch(signal);
+    t.equal(await isPaused(venue), to !== TO);
+  }
 });

@@ -1,9 +1,9 @@
 /** A watcher. CU11: it pauses the contract if a request has no proven record after half of its delay. It also audits the books. */
 
-import { type ContractSummary, type EvmProvider, isOperating, readContract } from "../../client/contract.ts";
+import { type ContractSummary, type EvmProvider, isOperating, type PendingRequest, readContract } from "../../client/contract.ts";
 import { EvmError } from "../../client/evm_error.ts";
 import type { Readings } from "../../node/service_metrics.ts";
-import { isReturnId } from "../../wire/log.ts";
+import { isReturnId, moveIdOf } from "../../wire/log.ts";
 import type { Deployment } from "../../wire/typed_data.ts";
 import { auditCustody, lineageOf } from "./audit.ts";
 import { pauseCall } from "./calls.ts";
@@ -19,6 +19,8 @@ export interface WatcherOptions extends ServiceOptions {
   readonly proofsMsMax?: number | undefined;
   /** How long it bears a request about which its node proves nothing. Default: half of the contract's delay. */
   readonly graceMs?: number | undefined;
+  /** The first contract moves its funds by a request without a record. It lets that one pass, if it pays this address. */
+  readonly successor?: string | undefined;
 }
 
 /** What the two tasks share. */
@@ -45,6 +47,7 @@ function watchTask(options: WatcherOptions, shared: Shared) {
   const { custody, evm, log } = options;
   const { readings } = shared;
   const sender = createBatchSender({ ...options, minedMsMax: MINED_MS_MAX });
+  const isMove = ({ id, to }: PendingRequest): boolean => to === options.successor?.toLowerCase() && id === moveIdOf(to);
   let watched: readonly Watched[] = [];
   let returnIds = new Set<string>();
   /** CU41: the last pass has had a pause mined. */
@@ -66,7 +69,7 @@ function watchTask(options: WatcherOptions, shared: Shared) {
     readings.pending_returns = returnIds.size;
     watched = carryOver(
       watched,
-      requests.filter(({ id }) => !returnIds.has(id)),
+      requests.filter((each) => !returnIds.has(each.id) && !(summary.version === 1 && isMove(each))),
       nowMs,
     );
     const unmatched = () => watched.filter(({ verdict }) => verdict !== "genuine");
