@@ -232,7 +232,7 @@ export const MODULES: readonly ModuleEntry[] = [
     chaos: () => import("./rollups/sim/testnet/chaos.ts"),
     commands: () => import("./rollups/commands/index.ts"),
   },
-  { api: validityV1, state: () => import("./validity/state/version_1/state.ts"), sim: () => import("./validity/sim/version_1.ts") },
+  { api: validityV1, state: () => import("./validity/earlier/version_1.ts"), sim: () => import("./validity/sim/version_1.ts") },
   {
     api: validity,
     state: () => import("./validity/state/index.ts"),
@@ -242,7 +242,7 @@ export const MODULES: readonly ModuleEntry[] = [
     chaos: () => import("./validity/sim/testnet/chaos.ts"),
     commands: () => import("./validity/commands/index.ts"),
   },
-  { api: hiddenV1, state: () => import("./hidden/state/version_1/state.ts"), sim: () => import("./hidden/sim/version_1.ts") },
+  { api: hiddenV1, state: () => import("./hidden/earlier/version_1.ts"), sim: () => import("./hidden/sim/version_1.ts") },
   {
     api: hidden,
     state: () => import("./hidden/state/index.ts"),

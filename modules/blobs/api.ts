@@ -16,7 +16,8 @@ const parameters = { feePerKib: t.u128, certifyMs: t.u32, keepMs: t.u32 };
 export const blobs = defineModule({
   id: 17,
   name: "blobs",
-  version: 1,
+  version: 2,
+  added: { 2: { tables: ["space"] } },
   maturity: "experimental",
   gas: { announce: 32, certify: 1_024 },
   hookWork: 8_192,
@@ -30,8 +31,10 @@ export const blobs = defineModule({
       depth: 22,
       ordered: true,
     },
-    /** Key 0 counts blobs. DA12: key 1 has the KiB that are kept as `announced`, and the first blob that counts there as `certified`. */
+    /** Key 0 counts blobs. */
     counters: { key: { id: t.u8 }, value: { announced: t.u64, certified: t.u64 }, depth: 9 },
+    /** DA12: the padded size of all blobs from the number `firstBlob` on that have a record. */
+    space: { key: {}, value: { keptKib: t.u64, firstBlob: t.u64 }, depth: 4 },
   },
   rows: { records: { deposit: true }, counters: "operator" },
   operations: {

@@ -35,8 +35,7 @@ const record = {
   batches: t.u64,
   steps: t.u64,
   timeMs: t.u64,
-  /** The inbox entries that were sent, and those of them that batches have taken, each with the sum of their fuel and their hash. Both
-   *  sums begin at `firstFuelSumOf`. */
+  /** The inbox entries that were sent, and those of them that batches have taken, each with the sum of their fuel and their hash. */
   queued: t.u64,
   queuedFuel: t.u128,
   queuedHash: t.hash,
@@ -112,7 +111,8 @@ const party = { ...of, claim: t.u64, challenger: t.indexed(t.account) };
 export const rollups = defineModule({
   id: 21,
   name: "rollups",
-  version: 1,
+  version: 2,
+  added: { 2: { tables: ["bounds"] } },
   maturity: "experimental",
   gas: {
     create: 80,
@@ -148,6 +148,8 @@ export const rollups = defineModule({
     clock: DISPUTE_CLOCK,
     /** What the module's account holds beside escrows and `owed`. */
     totals: { key: {}, value: { staked: t.u128, burnt: t.u128 }, depth: 4 },
+    /** OR15: the leaves that a rollup's tree may have for free. */
+    bounds: { key: { rollup }, value: { freeLeaves: t.u32 }, depth: 18, ordered: true },
   },
   rows: {
     rollups: { deposit: true },
@@ -159,6 +161,7 @@ export const rollups = defineModule({
     paid: { deposit: true },
     owed: { stake: 3 },
     freeing: { follows: "rollups" },
+    bounds: { follows: "rollups" },
   },
   operations: {
     /** Posts batch 0, whose one inbox entry calls `init` with this fuel and input. */
@@ -234,6 +237,8 @@ export const rollups = defineModule({
       output: { entries: t.list(t.object({ entry: t.u64, ...queued }), BATCH_ENTRIES_MAX) },
     },
     isPaid: { input: { rollup, entry: t.u64 }, output: { isPaid: t.bool } },
+    /** OR15: 0 if the state of the rollup has no bound. */
+    boundOf: { input: { rollup }, output: { freeLeaves: t.u32 } },
   },
   errors: {
     codeNotFound: "No code has this hash. Upload it to the programs module first.",

@@ -14,8 +14,6 @@ export const ROLLUP_NUMBER_MAX = 100;
 export const URL_BYTES_MAX = 120;
 /** ZK14: anybody may take so many ids of a rollup. The others are for accounts that its operator admits. */
 export const PUBLIC_IDS = 2 ** 15;
-/** ZK14: the operator's `open` with this `keyNonce` admits the account in `tag`. */
-export const ADMISSION_NONCE = 2n ** 128n - 1n;
 
 const [rollup, id, amount] = [t.u32, t.u16, t.u128];
 const terms = { operator: t.account, asset: t.u32, shape: t.enum(...SHAPE_NAMES) };
@@ -133,16 +131,25 @@ export const validityV1 = defineModule(FIRST);
 /** The module of private transfers. It keeps all tables of version 1. */
 export const validity = defineModule({
   ...FIRST,
-  version: 2,
-  gas: { ...FIRST.gas, claimBalance: 256 },
-  tables: { ...FIRST.tables, commitments: { key: { rollup, id }, value: { commitment: t.hash }, ordered: true } },
-  rows: { ...FIRST.rows, commitments: { follows: "accounts" } },
+  version: 3,
+  added: { 3: { tables: ["admissions"], operations: ["admit"], events: ["admitted"] } },
+  gas: { ...FIRST.gas, claimBalance: 256, admit: 32 },
+  tables: {
+    ...FIRST.tables,
+    commitments: { key: { rollup, id }, value: { commitment: t.hash }, ordered: true },
+    /** ZK14: the ids that are reserved for accounts which have not opened yet. */
+    admissions: { key: { rollup, owner: t.account }, value: { id }, ordered: true },
+  },
+  rows: { ...FIRST.rows, commitments: { follows: "accounts" }, admissions: "operator" },
   operations: {
     ...FIRST.operations,
     settle: { ...FIRST.operations.settle, batch: t.trailingBytes(BATCH_BYTES_MAX + COMMITMENT_BYTES_MAX) },
     /** ZK16: opens the account's commitment. `balance` is without waiting deposits. */
     claimBalance: { rollup, balance: amount, blinding: t.hash },
+    /** ZK14: the operator reserves the next id for `owner`. */
+    admit: { rollup, owner: t.account },
   },
+  events: { ...FIRST.events, admitted: ofOwner },
   errors: {
     ...FIRST.errors,
     rollupRetired: "The venue has retired this rollup. Take your money out with: sealstone private withdraw",

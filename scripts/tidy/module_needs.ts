@@ -28,8 +28,8 @@ const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
   "symbols/commands/venue_section.ts": ["markets"],
   // A wind-down closes positions, loans and vaults.
   "custody/commands/wind_down/holdings.ts": ["margin", "lending", "options"],
-  // Margin accounts get dividends.
-  "settlement/state/holders.ts": ["margin"],
+  // At revision 0 a dividend looks into the account of margin.
+  "settlement/earlier/holders.ts": ["margin"],
   // Both ends of a bridge are books to compare.
   "statements/commands/agent/bridge.ts": ["bridges"],
   // These reuse the load forecast, and the reader of price files.

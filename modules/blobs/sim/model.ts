@@ -53,8 +53,8 @@ function announceOf(context: Context) {
     tables.counters.put({ id: 0 }, { announced: number, certified });
     tables.records.put({ number }, { ...input, ...added, certifyByMs, keptUntilMs: certifyByMs + parameters.keepMs });
     if (context.changes.pricedBlobSpace) {
-      const space = tables.counters.get({ id: 1 }) ?? { announced: 0, certified: number };
-      tables.counters.put({ id: 1 }, { ...space, announced: space.announced + kibOf(input.size) });
+      const space = spaceOf(context) ?? { keptKib: 0, firstBlob: number };
+      setSpace(context, { ...space, keptKib: space.keptKib + kibOf(input.size) });
     }
     emit.announced({ ...input, number, fee, sender: sender.id });
     return "ok";
@@ -91,6 +91,17 @@ function certifyOf(context: Context) {
   });
 }
 
+function spaceOf({ api, tables }: Context, version = api.version) {
+  if (version > 1) return tables.space.get({});
+  const row = tables.counters.get({ id: 1 });
+  return row && { keptKib: row.announced, firstBlob: row.certified };
+}
+
+function setSpace({ api, tables }: Context, { keptKib, firstBlob }: Readonly<Record<"keptKib" | "firstBlob", number>>): void {
+  if (api.version > 1) tables.space.put({}, { keptKib, firstBlob });
+  else tables.counters.put({ id: 1 }, { announced: keptKib, certified: firstBlob });
+}
+
 export const model = implement(blobs, (context: Context) => ({
   operations: { announce: announceOf(context), certify: certifyOf(context) },
   verify: {
@@ -105,18 +116,22 @@ export const model = implement(blobs, (context: Context) => ({
       return bls.verifyAggregate(keys, bytes.subarray(0, SIGNERS_AT), bytes.subarray(SIGNATURE_AT, SET_AT));
     },
   },
-  fullness: { records: () => ({ used: context.tables.counters.get({ id: 1 })?.announced ?? 0, max: 58_720_256 }) },
+  fullness: { records: () => ({ used: spaceOf(context)?.keptKib ?? 0, max: 58_720_256 }) },
   queries: { status: () => undefined },
+  migrate() {
+    const space = spaceOf(context, 1);
+    context.tables.counters.delete({ id: 1 });
+    if (space !== undefined) setSpace(context, space);
+  },
   beginBlock({ timeMs }) {
-    const { records, counters } = context.tables;
+    const { records } = context.tables;
     while (context.work.canStep) {
       const { key, value } = records.list({ limit: 1 }).entries[0] ?? {};
       if (key === undefined || value === undefined || value.keptUntilMs > timeMs) break;
       context.work.charge(16);
       records.delete(key);
-      const space = context.changes.pricedBlobSpace ? counters.get({ id: 1 }) : undefined;
-      if (space !== undefined && space.certified <= key.number)
-        counters.put({ id: 1 }, { ...space, announced: space.announced - kibOf(value.size) });
+      const space = context.changes.pricedBlobSpace ? spaceOf(context) : undefined;
+      if (space !== undefined && space.firstBlob <= key.number) setSpace(context, { ...space, keptKib: space.keptKib - kibOf(value.size) });
     }
   },
 }));

@@ -7,6 +7,7 @@ import { bytesEqual } from "../../../types/bytes.ts";
 import { isQuorum, Signers, totalWeightOf, weightOfSigners } from "../../../types/votes/validator_set.ts";
 import type { NamespaceService } from "../../namespaces/state/service.ts";
 import { blobs } from "../api.ts";
+import { migrateSpace, readSpace, writeSpace } from "../earlier/space.ts";
 import { blobSigningBytes, decodeCertificate, encodeAnnouncement } from "../wire/announcement.ts";
 import { BLOB_BYTES_MAX, chunksOf, feeOf, KEPT_KIB_MAX, paddedKibOf, VALIDATORS_MIN } from "../wire/layout.ts";
 
@@ -17,8 +18,6 @@ const COUNTERS = { id: 0 };
 const DELETIONS_MAX = 1_024;
 /** DA13: for a deletion, beside what the tables count. */
 const DELETION_WORK = 16;
-/** DA12: the entry of `counters` for the space that is kept. */
-const SPACE = { id: 1 };
 
 export const state = implement(blobs, (context: Context) => {
   const { tables, parameters, work } = context;
@@ -29,7 +28,7 @@ export const state = implement(blobs, (context: Context) => {
       announce: decoded(context, "announce", (input) => announce(context, input)),
       certify: decoded(context, "certify", ({ certificate }) => certify(context, certificate)),
     },
-    fullness: { records: () => ({ used: tables.counters.get(SPACE)?.announced ?? 0, max: KEPT_KIB_MAX }) },
+    fullness: { records: () => ({ used: readSpace(context)?.keptKib ?? 0, max: KEPT_KIB_MAX }) },
     verify: {
       certify(words, at, bls) {
         const input = blobs.operations.certify.decode(new Uint8Array(words.buffer, words.byteOffset, words.byteLength), 4 * at);
@@ -43,6 +42,7 @@ export const state = implement(blobs, (context: Context) => {
         return { ...parameters, ...countersOf(context), epoch, pieces, kept: tables.records.count };
       },
     },
+    migrate: () => migrateSpace(context),
     beginBlock({ timeMs }) {
       for (let count = 0; count < DELETIONS_MAX && work.canStep; count++) {
         const [oldest] = tables.records.list({ limit: 1 }).entries;
@@ -68,10 +68,10 @@ function isSignedByQuorum(bytes: Uint8Array, bls: Pick<BlsBackend, "verifyAggreg
 const countersOf = ({ tables }: Context) => tables.counters.get(COUNTERS) ?? { announced: 0, certified: 0 };
 
 /** DA12. Blobs from before the change were never added, so they are not subtracted. */
-function countSpace({ tables, changes }: Context, { number, kib }: Readonly<Record<"number" | "kib", number>>): void {
-  if (!changes.pricedBlobSpace) return;
-  const { announced: kept = 0, certified: first = kib > 0 ? number : number + 1 } = tables.counters.get(SPACE) ?? {};
-  if (number >= first) tables.counters.put(SPACE, { announced: kept + kib, certified: first });
+function countSpace(context: Context, { number, kib }: Readonly<Record<"number" | "kib", number>>): void {
+  if (!context.changes.pricedBlobSpace) return;
+  const { keptKib = 0, firstBlob = kib > 0 ? number : number + 1 } = readSpace(context) ?? {};
+  if (number >= firstBlob) writeSpace(context, { keptKib: keptKib + kib, firstBlob });
 }
 
 function announce(context: Context, input: ValuesOf<typeof blobs.operations.announce>) {

@@ -6,6 +6,7 @@ import t from "tap";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { mountRoutes } from "../../../node/rpc/http/serve.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
+import { atVersion } from "../../../types/modules/versions.ts";
 import { activeOf, idOf, MarginFixture } from "../../margin/sim/fixture.ts";
 import { ANYBODY, namespaces } from "../../namespaces/api.ts";
 import { state as namespacesState } from "../../namespaces/state/index.ts";
@@ -23,23 +24,26 @@ const ZERO = "0".repeat(64);
 const FOUR = { hash: ZERO, set: { epoch: 0, validators: new Array(4).fill({ weight: 1 }) } };
 const announcement = (size) => slotsOf(blobs, "announce", { name: "a", root: ZERO, size, epoch: 0 });
 
+const PARAMETERS = { feePerKib: 0n, certifyMs: 500, keepMs: 500 };
+
 /** A chain at revision 0, on which the module sees four validators. `edits` of its tables run after the next block. */
-function openFixture(implementation) {
+function openFixture(implementation, version = blobs.version) {
   const edits = [];
   const create = (context) => ({
-    ...implementation.create(Object.create(context, { validators: { value: () => FOUR } })),
+    ...implementation.create({ ...context, validators: () => FOUR }),
     afterBlock: () => void edits.splice(0).map((edit) => edit(context.tables)),
   });
-  const own = { state: { ...implementation, create }, parameters: { feePerKib: 0n, certifyMs: 500, keepMs: 500 } };
+  const own = { state: { ...implementation, create } };
   const fixture = new MarginFixture({
     later: [{ state: namespacesState, parameters: { deposit: 0n } }, own, { state: revisionStateOf(1) }],
   });
+  fixture.upgrade(plannedModuleOf(atVersion(blobs, version), PARAMETERS));
   fixture.must(["alice", slotsOf(namespaces, "open", { name: "a", writer: ANYBODY })]);
   return {
     fixture,
     edits,
     raise: () => fixture.upgrade(plannedModuleOf(revisionModuleOf(1), { recordDeposit: 1n, recordsMax: 0 })),
-    kept: () => activeOf(fixture.ledger, blobs).tables.counters.get({ id: 1 })?.announced,
+    kept: () => activeOf(fixture.ledger, blobs).tables.space.get({})?.keptKib,
     locked: () => activeOf(fixture.ledger, revisionModuleOf(1)).tables.depositors.get({ account: idOf("alice") })?.amount ?? 0n,
   };
 }
@@ -54,10 +58,24 @@ t.test("DA12: the deposit rises with the bytes that are kept, and blobs from bef
     t.same([kept(), locked()], [64 + 1_024, 4n]);
     fixture.run([], 1_000);
     t.same([kept(), locked()], [0, 0n]);
-    edits.push(({ counters }) => counters.put({ id: 1 }, { announced: KEPT_KIB_MAX / 2 - 1, certified: 2 }));
+    edits.push(({ space }) => space.put({}, { keptKib: KEPT_KIB_MAX / 2 - 1, firstBlob: 2 }));
     fixture.run();
     fixture.must(["alice", announcement(1), announcement(1)]);
     t.equal(locked(), 2n + 4n);
+  }
+});
+
+t.test("DA12: an upgrade from version 1 moves the kept size to its own table, from which its blobs are then subtracted", async (t) => {
+  for (const implementation of [state, model]) {
+    const { fixture, raise, kept } = openFixture(implementation, 1);
+    const counter = () => activeOf(fixture.ledger, blobs).tables.counters.get({ id: 1 });
+    raise();
+    fixture.must(["alice", announcement(1)]);
+    t.same(counter(), { announced: 64, certified: 1 });
+    fixture.upgrade(plannedModuleOf(blobs, PARAMETERS));
+    t.same([kept(), counter()], [64, undefined]);
+    fixture.run([], 1_000);
+    t.equal(kept(), 0);
   }
 });
 

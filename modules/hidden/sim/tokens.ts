@@ -9,9 +9,9 @@ import { encodePoint, isIdentity, type Product, sumOf } from "../crypto/points.t
 import type { proveRange, verifyRange } from "../crypto/range_proof.ts";
 import { encodeScalar, fromLittleEndian, powersOf } from "../crypto/scalars.ts";
 import { verifyStatement } from "../crypto/verify.ts";
+import { state as firstVersion } from "../earlier/version_1.ts";
 import { state } from "../state/index.ts";
 import { decodeJob } from "../state/jobs.ts";
-import { state as firstVersion } from "../state/version_1/state.ts";
 import { decodeIntegers, encodeIntegers, INTEGER_BYTES, partsOf } from "../wire/lists.ts";
 
 const MARK = asciiBytes("simulated token.");

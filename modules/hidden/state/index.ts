@@ -3,6 +3,7 @@
 import { decoded, type Handlers, implement, type ModuleState } from "../../../ledger/modules/interface.ts";
 import { advanceDisputeTime } from "../../../types/modules/dispute_time.ts";
 import { hidden } from "../api.ts";
+import { keepLivePools } from "../earlier/migration.ts";
 import { parsePoolList } from "../wire/pool_list.ts";
 import { POOL_ACCOUNTS_PRICED } from "../wire/terms.ts";
 import { close, deposit, payVenue, withdraw } from "./accounts.ts";
@@ -14,7 +15,7 @@ import { createDuties, freeSequenceOf } from "./duties.ts";
 import { fundsOf } from "./funds.ts";
 import { verifyJob } from "./jobs.ts";
 import { noteSharing, reveal, share } from "./openings.ts";
-import { advanceValue, keepLivePools, livePoolsOf, openListedPools, openPool, retire, retirePool } from "./pools.ts";
+import { advanceValue, livePoolsOf, openListedPools, openPool, retire, retirePool } from "./pools.ts";
 import { queriesOf } from "./queries.ts";
 
 export const state: ModuleState = { ...implement(hidden, handlersOf), verifyProof: verifyJob, usesSealingKey: true };

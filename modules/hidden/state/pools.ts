@@ -1,6 +1,5 @@
 /** HO1 Pools from their opening to their retirement, and PM5 the value of a margin pool. */
 
-import type { TableReader } from "../../../ledger/modules/interface.ts";
 import type { Market } from "../../../types/markets/markets.ts";
 import { disputeTimeOf } from "../../../types/modules/dispute_time.ts";
 import { STATUS } from "../../margin/state/service.ts";
@@ -59,12 +58,6 @@ const EMPTY = {
 
 export const livePoolsOf = ({ tables }: HiddenContext): readonly { readonly pool: number; readonly market: number }[] =>
   tables.live.list({ limit: POOLS_LIVE_MAX }).entries.map(({ key, value }) => ({ ...key, ...value }));
-
-/** HO26: the table of live pools has more fields in version 2, so it starts empty. */
-export function keepLivePools({ tables }: HiddenContext, previous: TableReader | undefined): void {
-  for (const { key, value } of previous?.list({ limit: POOLS_LIVE_MAX }).entries ?? [])
-    tables.live.put({ pool: Number(key.pool) }, { market: Number(value.market), ...NO_FEED, ...NOT_HELD });
-}
 
 /** Each opens once for each key. */
 export function openListedPools(context: HiddenContext, listed: readonly ListedPool[]): void {

@@ -6,22 +6,15 @@ import { ACCOUNT, ID_WORDS, idText, idWords } from "../../../ledger/tables/recor
 import { recordOffset } from "../../../ledger/tables/record_table.ts";
 import type { Work } from "../../../ledger/work/interface.ts";
 import { assert } from "../../../types/assert.ts";
-import { MARKETS_ACCOUNT } from "../../../types/markets/markets.ts";
 import { ACCOUNT_KEY, COLD_ACCOUNT, LEAF } from "../../../types/rent/leaf.ts";
-import {
-  BUILDER_BOND_ACCOUNT,
-  FEE_ACCOUNT,
-  MEMBER_BOND_ACCOUNT,
-  STORAGE_DEPOSIT_ACCOUNT,
-} from "../../../types/transactions/transaction.ts";
+import { BUILDER_BOND_ACCOUNT, FEE_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT } from "../../../types/transactions/transaction.ts";
+import { REVISION_0_IDS } from "../earlier/pins.ts";
 import type { Leases } from "./leases.ts";
 import { addSegment, type RentContext } from "./segments.ts";
 
 /** The executors remember the slots of these in the fee asset. */
 const FIXED_IDS: readonly string[] = [FEE_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT, BUILDER_BOND_ACCOUNT];
 const KERNEL_IDS = [FEE_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT];
-/** Revision 0 pins these also while their modules are inactive. */
-const REVISION_0_IDS = [...FIXED_IDS, MEMBER_BOND_ACCOUNT, MARKETS_ACCOUNT];
 const FIXED_FIRST_WORD = idWords(FEE_ACCOUNT)[0];
 const COLD_ID = idWords(COLD_ACCOUNT);
 const AT = { amount: LEAF.offsets.amount / 4, depositor: LEAF.offsets.depositor / 4, deposits: LEAF.offsets.deposits / 4 } as const;

@@ -81,15 +81,18 @@ const PASSING: readonly string[] = ["busy", "behind", "rateExceeded"] satisfies 
 export const notFound = (rollup: number): ClientError => inputError(`The chain has no rollup ${rollup}. See: sealstone rollup show`);
 
 /** A proven record of the rollup, which may be old. Its terms never change. */
-export async function proveTerms(client: Client, rollup: number): Promise<RollupRecord> {
+export const proveTerms = async (client: Client, rollup: number): Promise<RollupRecord> => (await proveRollup(client, rollup)).record;
+
+/** The same, with the height of the state that has the record. */
+export async function proveRollup(client: Client, rollup: number): Promise<{ readonly record: RollupRecord; readonly height: number }> {
   const table = client.use(api).rollups.rollups;
-  const early = orThrow(await table.prove({ rollup }, { minHeight: 0 }), READ_ROLLUP).value;
-  if (early !== undefined) return early;
+  const early = orThrow(await table.prove({ rollup }, { minHeight: 0 }), READ_ROLLUP);
+  if (early.value !== undefined) return { record: early.value, height: early.height };
   // The certified state is a few blocks behind a rollup that has just been created.
   const { value, height: minHeight } = orThrow(await table.get({ rollup }), READ_ROLLUP);
-  const record = value && orThrow(await table.prove({ rollup }, { minHeight }), READ_ROLLUP).value;
-  if (record === undefined) throw notFound(rollup);
-  return record;
+  const late = value && orThrow(await table.prove({ rollup }, { minHeight }), READ_ROLLUP);
+  if (late?.value === undefined) throw notFound(rollup);
+  return { record: late.value, height: late.height };
 }
 
 export class Connection implements Rollup {

@@ -19,6 +19,7 @@ import { createRealFiles } from "../../../storage/files/real_files.ts";
 import { plainBytes, toHex } from "../../../types/bytes.ts";
 import type { ChainId } from "../../../types/ids.ts";
 import { checkStackRoom } from "../../programs/vm/index.ts";
+import { proveFreeLeaves } from "../client/bounds.ts";
 import { INBOX_FUEL } from "../client/connection.ts";
 import { fuelOf, inputOf, numberOf, type RollupArguments } from "../client/input.ts";
 import { type Clock, type RollupEvent, repeatRounds } from "../node/offchain/chain.ts";
@@ -28,7 +29,7 @@ import { decodeExport } from "../node/offchain/replica_store.ts";
 import { Sequencer } from "../node/offchain/sequencer.ts";
 import { createSequencerApp } from "../node/offchain/server.ts";
 import { Verifier } from "../node/offchain/verifier.ts";
-import { freeLeavesOf, stakeOf } from "../wire/terms.ts";
+import { stakeOf } from "../wire/terms.ts";
 import { NodeChain } from "./chain.ts";
 import { loadRollup, methodsOf } from "./code.ts";
 
@@ -169,7 +170,7 @@ export async function openReplica(options: ReplicaOptions) {
   checkStackRoom();
   useNativeBytes();
   useHashPairs((await import("../../../ledger/tables/pair_hasher_native.ts").catch(() => undefined))?.nativePairHasher.hashPairs);
-  const freeLeaves = freeLeavesOf(record);
+  const freeLeaves = await proveFreeLeaves(client, rollup);
   const [machine, ending] = [{ chainId: record.chainId as ChainId, rollup, program, freeLeaves, verifyEd25519 }, new AbortController()];
   setMaxListeners(64, ending.signal);
   const chain = new NodeChain(clients, rollup, ending.signal);

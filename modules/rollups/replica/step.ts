@@ -16,7 +16,7 @@ import { CALL_KEYS_MAX, LEAF_FUEL } from "../wire/terms.ts";
 /** What is the same in all steps of a rollup. */
 export interface Machine extends RollupScope {
   readonly program: Prepared;
-  /** OR15: `freeLeavesOf` its record. 0 or left out: the state has no bound. */
+  /** OR15: the leaves that its tree may have for free. 0 or left out: the state has no bound. */
   readonly freeLeaves?: number;
   readonly verifyEd25519: VerifyEd25519;
 }

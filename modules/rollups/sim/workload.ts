@@ -4,6 +4,7 @@
 import { sha256 } from "../../../crypto/hashes.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { TableReaders } from "../../../ledger/modules/application.ts";
+import type { QueryResult } from "../../../ledger/modules/reader.ts";
 import { type Clients, clientsOf, newestLedgerOf } from "../../../simulator/modules/clients.ts";
 import { activeOf } from "../../../simulator/modules/reading.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
@@ -19,7 +20,7 @@ import { rollups } from "../api.ts";
 import { callsRootOf } from "../crypto/calls_root.ts";
 import { Replica } from "../replica/replica.ts";
 import type { InboxEntry } from "../wire/entries.ts";
-import { CALL_FUEL_MIN, FUEL_PER_SECOND_MIN, freeLeavesOf } from "../wire/terms.ts";
+import { CALL_FUEL_MIN, FUEL_PER_SECOND_MIN } from "../wire/terms.ts";
 import { bankCode } from "./bank_program.ts";
 import { type Cast, castOf, Parties, type View } from "./parties.ts";
 import { encodeHonest } from "./test_oracle.ts";
@@ -76,7 +77,7 @@ class RollupWorkload {
     const result = module.query("stateOf", own.key);
     assert(result.ok, "the query of a rollup succeeds");
     const view = result.output as View;
-    this.#running ??= this.#start(view);
+    this.#running ??= this.#start(view, module.query("boundOf", { rollup: view.rollup }));
     const { replica, parties } = this.#running;
     while (replica.last.batches < view.batches) {
       const batch = tables.batches.get({ ...own.key, batch: replica.last.batches });
@@ -90,11 +91,17 @@ class RollupWorkload {
     }
   }
 
-  #start(view: View) {
+  #start(view: View, bound: QueryResult) {
+    assert(bound.ok, "a rollup that exists has a bound, or 0");
     const prepared = prepare(this.#code);
     assert(prepared.ok, "the bank program is valid");
     const scope = { chainId: this.#context.workload.chainId, rollup: view.rollup };
-    const machine = { ...scope, program: prepared.program, freeLeaves: freeLeavesOf(view), verifyEd25519: this.#nodes.verifyEd25519 };
+    const machine = {
+      ...scope,
+      program: prepared.program,
+      freeLeaves: Number(bound.output?.freeLeaves),
+      verifyEd25519: this.#nodes.verifyEd25519,
+    };
     const replica = new Replica(machine, { checkpointsMax: 4 });
     return { replica, parties: new Parties(this.#cast, this.#clients.stream, replica) };
   }

@@ -4,18 +4,9 @@ import { ZERO_HASH } from "../../../types/ids.ts";
 import type { RollupRecord } from "../api.ts";
 import { callsRootOf } from "../crypto/calls_root.ts";
 import { inboxHashAfter } from "../crypto/inbox_hash.ts";
+import { withBound } from "../earlier/bounds.ts";
 import { callAt, declaredFuelOf, type InboxEntry, isCallable, isCallFuel } from "../wire/entries.ts";
-import {
-  BATCH_ENTRIES_MAX,
-  CALL_BYTES,
-  FREE_LEAVES,
-  FUEL_BURST_MS,
-  FUEL_PER_SECOND_MIN,
-  firstFuelSumOf,
-  fuelDrawnBy,
-  inboxFeeOf,
-  stakeOf,
-} from "../wire/terms.ts";
+import { BATCH_ENTRIES_MAX, CALL_BYTES, FUEL_BURST_MS, FUEL_PER_SECOND_MIN, fuelDrawnBy, inboxFeeOf, stakeOf } from "../wire/terms.ts";
 import { type Context, type Input, nowOf, takeFee } from "./context.ts";
 
 const NOTHING_YET = {
@@ -65,9 +56,8 @@ export function create(context: Context, { fuel, input, ...terms }: Input<"creat
   takeFee(context, parameters.recordFee);
   const [rollup, sender] = [tables.rollups.count + 1, context.sender.id];
   emit.created({ ...terms, rollup, creator: sender });
-  const sum = firstFuelSumOf(changes.boundedRollupState ? FREE_LEAVES : 0);
-  const fuels = { queuedFuel: sum, takenFuel: sum, fuel: burstOf(terms.fuelPerSecond), fuelMs: nowOf(context) };
-  const empty = { ...terms, ...NOTHING_YET, ...fuels, chainId: context.chainId };
+  const fuels = { queuedFuel: 0n, takenFuel: 0n, fuel: burstOf(terms.fuelPerSecond), fuelMs: nowOf(context) };
+  const empty = withBound(context, rollup, { ...terms, ...NOTHING_YET, ...fuels, chainId: context.chainId });
   const record = enqueue(context, rollup, empty, { sender, asset: 0, amount: 0n, fuel, method: "init", input });
   return append(
     context,

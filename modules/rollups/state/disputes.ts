@@ -6,8 +6,9 @@ import type { BatchRecord, DisputeKey, RollupClaim, RollupDispute, RollupRecord 
 import { CALL_PROOF_BYTES, provenCall } from "../crypto/calls_root.ts";
 import { IncompleteWitness, rootOfTree } from "../crypto/tree.ts";
 import { decodeWitness } from "../crypto/witness.ts";
+import { freeLeavesOf } from "../earlier/bounds.ts";
 import { type Entry, type Machine, step } from "../replica/step.ts";
-import { freeLeavesOf, midpointOf, stakeOf } from "../wire/terms.ts";
+import { midpointOf, stakeOf } from "../wire/terms.ts";
 import { removeClaim } from "./claims.ts";
 import { addTotals, type Context, type Input, nowOf, payStake, takeStake } from "./context.ts";
 
@@ -99,7 +100,7 @@ export function prove(context: Context, input: Input<"prove">) {
   const program = context.programs.codeOf(open.record.code);
   assert(program !== undefined, "VM6: code is kept for ever");
   const scope = { chainId: open.record.chainId as ChainId, rollup: input.rollup };
-  const machine = { ...scope, program, freeLeaves: freeLeavesOf(open.record), verifyEd25519: context.verifyEd25519 };
+  const machine = { ...scope, program, freeLeaves: freeLeavesOf(context, input.rollup, open.record), verifyEd25519: context.verifyEd25519 };
   resolve(context, open, { isDefended: holds(machine, open.dispute, open.shown), isTimeout: false });
   return "ok";
 }

@@ -3,6 +3,7 @@
 import type { Handlers } from "../../../ledger/modules/interface.ts";
 import { type AccountId, ZERO_HASH } from "../../../types/ids.ts";
 import type { DisputeKey, rollups } from "../api.ts";
+import { freeLeavesOf } from "../earlier/bounds.ts";
 import { BATCH_ENTRIES_MAX, ROLLUP_LISTED_MAX } from "../wire/terms.ts";
 import { fuelAt, isOverdue } from "./batches.ts";
 import { type Context, entriesFrom, nowOf, totalsOf } from "./context.ts";
@@ -67,6 +68,10 @@ export function createQueries(context: Context): Handlers<typeof rollups>["queri
     inboxOfBatch(key) {
       const batch = tables.batches.get(key);
       return batch && inboxOf(key.rollup, batch.firstInbox, batch.inbox);
+    },
+    boundOf({ rollup }) {
+      const record = tables.rollups.get({ rollup });
+      return record && { freeLeaves: freeLeavesOf(context, rollup, record) };
     },
     isPaid: ({ rollup, entry }) => (tables.rollups.has({ rollup }) ? { isPaid: isPaid(context, rollup, entry) } : undefined),
   };

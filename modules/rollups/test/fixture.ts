@@ -36,13 +36,13 @@ export function signer(name) {
 
 export class Fixture {
   /** `revision` has the parameters of the latest revision. Left out: the chain has revision 0. */
-  constructor({ revision, deployment, terms } = {}) {
+  constructor({ revision, deployment, terms, version } = {}) {
     const open = { deposit: 0n, byteDeposit: 0n, cellDeposit: 0n, isOpen: true, deployers: NOTHING, ...deployment };
     this.chain = openModuleChain(
       [
         ...(revision === undefined ? [] : [{ state: revisionState, parameters: revision }]),
         { state: programsState, parameters: open },
-        { state, parameters: PRICES },
+        { state, parameters: PRICES, version },
       ],
       NATIVE_ROUTINES,
     );

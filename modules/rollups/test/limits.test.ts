@@ -12,7 +12,7 @@ import { rollups } from "../api.ts";
 import { Replica } from "../replica/replica.ts";
 import { bankInput } from "../sim/bank_program.ts";
 import { state } from "../state/index.ts";
-import { CALL_FUEL_MAX, FREE_LEAVES, freeLeavesOf, ROLLUP_RECORDS_MAX } from "../wire/terms.ts";
+import { CALL_FUEL_MAX, FREE_LEAVES, ROLLUP_RECORDS_MAX } from "../wire/terms.ts";
 import { ASSET, Fixture, FUEL, NOTHING, signer, TERMS } from "./fixture.ts";
 
 const revision = { recordDeposit: 1n, recordsMax: 0 };
@@ -26,7 +26,10 @@ t.test("OR15: only a rollup of revision 1 has a bound, and its claims, proofs an
   fixture.send("user", "deposit", { amount: 100n });
   fixture.send("user", "withdraw", { input: bankInput(40) });
   t.equal(fixture.post({ calls: fixture.calls(signer("other"), 3) }), "ok");
-  t.same([freeLeavesOf(fixture.view), freeLeavesOf(new Fixture().view)], [FREE_LEAVES, 0]);
+  t.same(
+    [fixture, new Fixture()].map(({ chain }) => chain.queries.boundOf({ rollup: 1 }).freeLeaves),
+    [FREE_LEAVES, 0],
+  );
   const claim = fixture.claim("claimant");
   // A challenger that leaves out the bound has other roots from the first step on.
   const unbounded = new Replica({ ...fixture.replica.machine, freeLeaves: 0 });

@@ -32,13 +32,6 @@ export const ROLLUP_RECORDS_MAX = 2 ** 21;
 /** OR15: the leaves that a new rollup's tree may have for free. An inbox entry buys one more, and one for each LEAF_FUEL. */
 export const FREE_LEAVES = 2 ** 20;
 export const LEAF_FUEL = 500_000;
-/** OR15: the free leaves stand above this bit of a record's sums of fuel, which no sum reaches. */
-const LEAVES_BIT = 96n;
-
-export const firstFuelSumOf = (freeLeaves: number): bigint => BigInt(freeLeaves) << LEAVES_BIT;
-
-/** OR15: 0 for a rollup whose state has no bound. */
-export const freeLeavesOf = ({ queuedFuel }: { readonly queuedFuel: bigint }): number => Number(queuedFuel >> LEAVES_BIT);
 
 /** OR1: what `rollup create` chooses unless it is told otherwise. */
 export const ROLLUP_DEFAULTS = { periodMs: 3_600_000, forceMs: 600_000, fuelPerSecond: 100_000_000 } as const;

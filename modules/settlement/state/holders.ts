@@ -4,9 +4,7 @@
 import type { Holder } from "../../../ledger/modules/interface.ts";
 import { asciiBytes, toHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
-import { COLD_ACCOUNT } from "../../../types/rent/leaf.ts";
-import { margin } from "../../margin/api.ts";
+import { isInColdOrMargin } from "../earlier/holders.ts";
 import type { Context, Payment } from "./context.ts";
 
 const RESERVED_PREFIX = toHex(asciiBytes("sealstone "));
@@ -18,8 +16,8 @@ export const isReserved = (account: AccountId): boolean => account.startsWith(RE
 /** Whether a record would now find some of the asset where it cannot tell the owners. */
 export function omitsHolders({ bank, markets, changes }: Context, asset: number): boolean {
   if (asset === bank.feeAsset || markets.shards.grainsAway(asset) > 0) return true;
-  if (changes.dividendsAskModules) return bank.custodyOf(asset).some(({ owners }) => owners === undefined);
-  return [COLD_ACCOUNT, moduleAccountOf(margin.id)].some((account) => bank.balanceOf({ account, asset }) > 0n);
+  if (!changes.dividendsAskModules) return isInColdOrMargin(bank, asset);
+  return bank.custodyOf(asset).some(({ owners }) => owners === undefined);
 }
 
 /** Call at the record. */

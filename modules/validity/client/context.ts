@@ -34,7 +34,7 @@ export interface Rollup extends Omit<RollupRecord, "asset"> {
   readonly chainId: ChainId;
   readonly rollup: number;
   readonly asset: Asset;
-  /** Of the module, when the rollup was read. */
+  /** Of the circuit, when the rollup was read. */
   readonly version: Version;
 }
 

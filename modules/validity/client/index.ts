@@ -1,6 +1,8 @@
 /** `createClient(…).use(privateTransfers)`: the wallet and the operator of a validity rollup, in decimals and symbols. The methods throw
  *  ClientError. */
 
+import { moduleVersion } from "../../../client/modules/versions.ts";
+import { ADMIT_VERSION, admissionAsOpening } from "../earlier/wire_admissions.ts";
 import "../../../client/codecs.ts";
 
 import type { ClientExtension } from "../../../client/modules/client.ts";
@@ -9,7 +11,7 @@ import type { ReadOptions, Receipt } from "../../../client/modules/interface.ts"
 import { idOf } from "../../../client/modules/session.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { type Governed, govern } from "../../venue/client/govern.ts";
-import { ADMISSION_NONCE, validity as api } from "../api.ts";
+import { validity as api } from "../api.ts";
 import { unrelatedPaymentsOf } from "../wire/groups.ts";
 import { SHAPE_NAMES, SHAPES, type ShapeName, type Version } from "../wire/shapes.ts";
 import {
@@ -49,7 +51,7 @@ export interface PrivateRollup {
   readonly operator: AccountId;
   readonly url: string;
   readonly shape: ShapeName;
-  /** Of the module. Version 1 hides less. */
+  /** Of the circuit: 2 from the module's version 2 on. Version 1 hides less. */
   readonly version: Version;
   /** A payee hides among so many consecutive ids. It is 1 in version 1. */
   readonly groupSize: number;
@@ -175,14 +177,16 @@ async function create(context: Context, terms: Parameters<PrivateClient["create"
 
 async function admit(context: Context, request: Parameters<PrivateClient["admit"]>[0]): Promise<Receipt> {
   checkKeys(request, [...CHOICE_KEYS, "account"], "admit({ rollup: 1, account })");
-  const tag = idOf(request.account, "account");
+  const owner = idOf(request.account, "account");
   const { rollup, operator, version } = await findRollup(context, request);
   if (operator !== signerOf(context).id) throw inputError(`The operator of rollup ${rollup} is ${operator}.`);
-  // At revision 0 the same operation would open the operator's own account. Nodes quote `work` from revision 1 on.
   const { signal } = request;
+  if ((await moduleVersion(context.client, api, { signal })) >= ADMIT_VERSION)
+    return context.client.send([context.raw.operations.admit({ rollup, owner })], { signal });
+  // At revision 0 the earlier encoding would open the operator's own account. Nodes quote `work` from revision 1 on.
   const { work } = await context.client.read((rpc) => rpc.fees({ signal }), { signal });
   if (work === undefined) throw inputError("This chain has revision 0, where every account can open without being admitted.");
-  return context.client.send([rawOf(context, { version }).operations.open({ rollup, tag, keyNonce: ADMISSION_NONCE })], { signal });
+  return context.client.send([rawOf(context, { version }).operations.open(admissionAsOpening({ rollup, owner }))], { signal });
 }
 
 async function listRollups(context: Context, options: ReadOptions | undefined): Promise<readonly PrivateRollup[]> {

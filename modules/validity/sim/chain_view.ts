@@ -4,7 +4,7 @@ import type { Ledger } from "../../../ledger/ledger.ts";
 import type { DisputeClock } from "../../../types/modules/dispute_time.ts";
 import type { AccountRecord, RollupRecord } from "../api.ts";
 import { validity } from "../api.ts";
-import type { Version } from "../wire/shapes.ts";
+import { circuitVersionOf } from "../wire/shapes.ts";
 
 export interface RollupView extends RollupRecord {
   readonly rollup: number;
@@ -24,7 +24,7 @@ export function viewOf({ modules }: Pick<Ledger, "modules">) {
       .map(({ key, value }) => ({ id: key.id, account: value, commitment: active.tables.commitments?.get(key)?.commitment }));
   return {
     account: active.account,
-    version: active.api.version as Version,
+    version: circuitVersionOf(active.api.version),
     commitments: entriesOf("commitments").length,
     clock: (active.tables.clock?.get({}) ?? { disputeMs: 0, timeMs: 0 }) as unknown as DisputeClock,
     rollups: entriesOf("rollups").map(

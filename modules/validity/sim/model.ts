@@ -190,7 +190,34 @@ function rollupOperations(context: Context) {
       return "ok";
     }),
     open: openOf(context),
+    ...(context.api.version > 1 && { admit: decoded(context, "admit", (input) => admit(context, input)) }),
   };
+}
+
+interface OwnerKey {
+  readonly rollup: number;
+  readonly owner: AccountId;
+}
+
+/** Where an admission may stand. A new one goes to the first. */
+function reservationsOf({ api, tables }: Context, key: OwnerKey) {
+  const earlier = { table: tables.owners, key: { ...key, rollup: key.rollup + 2 ** 31 } };
+  return api.version < 3 ? ([earlier] as const) : ([{ table: tables.admissions, key }, earlier] as const);
+}
+
+function admit(context: Context, { rollup, owner }: OwnerKey) {
+  const { tables, sender, emit } = context;
+  const record = tables.rollups.get({ rollup });
+  if (record?.isRetired !== false) return record === undefined ? "rollupNotFound" : "rollupRetired";
+  if (sender.id !== record.operator) return "notOperator";
+  const reservations = reservationsOf(context, { rollup, owner });
+  if (tables.owners.has({ rollup, owner }) || reservations.some(({ table, key }) => table.has(key))) return "accountExists";
+  const id = record.lastId + 1;
+  if (id > 65_535) return "rollupFull";
+  tables.rollups.put({ rollup }, { ...record, lastId: id });
+  reservations[0].table.put(reservations[0].key, { id });
+  if (context.api.version >= 3) emit.admitted({ rollup, id, owner });
+  return "ok";
 }
 
 function openOf(context: Context) {
@@ -198,22 +225,18 @@ function openOf(context: Context) {
   return decoded(context, "open", ({ rollup, tag, keyNonce }) => {
     const record = tables.rollups.get({ rollup });
     if (record?.isRetired !== false) return record === undefined ? "rollupNotFound" : "rollupRetired";
-    const isAdmission = changes.privatePlaces && sender.id === record.operator && keyNonce + 1n === 2n ** 128n;
-    const owner = isAdmission ? (tag as AccountId) : sender.id;
-    if (!isAdmission && sender.isInCall) return "needsKey";
-    if (!isAdmission && numberIn(tag) >= MODULUS) return "badElement";
-    const reservation = { rollup: rollup + 2 ** 31, owner };
-    const reserved = tables.owners.get(reservation);
-    if (tables.owners.get({ rollup, owner }) !== undefined || (isAdmission && reserved !== undefined)) return "accountExists";
-    const id = reserved?.id ?? record.lastId + 1;
-    if (id > (isAdmission || reserved !== undefined || !changes.privatePlaces ? 65_535 : 32_768)) return "rollupFull";
-    if (!isAdmission) bank.take({ amount: parameters.accountFee });
+    if (changes.privatePlaces && sender.id === record.operator && keyNonce + 1n === 2n ** 128n)
+      return admit(context, { rollup, owner: tag as AccountId });
+    const owner = sender.id;
+    if (sender.isInCall) return "needsKey";
+    if (numberIn(tag) >= MODULUS) return "badElement";
+    if (tables.owners.has({ rollup, owner })) return "accountExists";
+    const reserved = reservationsOf(context, { rollup, owner }).find(({ table, key }) => table.has(key));
+    const id = reserved?.table.get(reserved.key)?.id ?? record.lastId + 1;
+    if (reserved === undefined && id > (changes.privatePlaces ? 32_768 : 65_535)) return "rollupFull";
+    bank.take({ amount: parameters.accountFee });
     if (reserved === undefined) tables.rollups.put({ rollup }, { ...record, lastId: id });
-    else tables.owners.delete(reservation);
-    if (isAdmission) {
-      tables.owners.put(reservation, { id });
-      return "ok";
-    }
+    else reserved.table.delete(reserved.key);
     const zeros = { value: ZERO, salt: 0n, waiting: 0n, lastSheet: ZERO, isExiting: false, exitAtMs: 0 };
     tables.accounts.put({ rollup, id }, { ...zeros, owner, tag, keyNonce });
     tables.owners.put({ rollup, owner }, { id });
@@ -284,7 +307,7 @@ function ownerOperations(context: Context, known: Balances) {
   };
 }
 
-/** One for each version. */
+/** One for version 1, and one for the later ones. */
 export const createModels = (known: Balances): readonly ModuleState[] =>
   [validityV1 as unknown as typeof validity, validity].map((api) => ({
     ...implement(api, (context: Context) => ({

@@ -5,7 +5,7 @@
 import type { Ledger } from "../../../ledger/ledger.ts";
 import { actorsFrom, type Clients, clientsOf, newestLedgerOf } from "../../../simulator/modules/clients.ts";
 import { choicesOf, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
-import { rowsOf } from "../../../simulator/modules/reading.ts";
+import { activeOf, rowsOf } from "../../../simulator/modules/reading.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import type { Stream } from "../../../simulator/trace/streams.ts";
 import { type Actor, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
@@ -44,6 +44,7 @@ export class PrivateWorkload {
   readonly #keys = new Map<string, bigint>();
   readonly #signed: Means["signed"] = new Map();
   #batches = 0;
+  #hasAdmitted = false;
   readonly #announced = new Set<"create" | "retire">();
 
   constructor(context: WorkloadContext) {
@@ -59,7 +60,7 @@ export class PrivateWorkload {
     const [[operator, ...owners], [first, second]] = [this.#actors as [Actor, ...Actor[]], this.#people as [Actor, Actor]];
     this.#repeat(first, PAUSE_US_MAX.venue, (ledger, atUs) => this.#announce(ledger, operator, atUs));
     this.#repeat(second, PAUSE_US_MAX.venue, (ledger) => this.#approve(ledger));
-    this.#repeat(operator, PAUSE_US_MAX.operator, (ledger) => this.#settle(ledger));
+    this.#repeat(operator, PAUSE_US_MAX.operator, (ledger) => this.#admit(ledger) ?? this.#settle(ledger));
     for (const owner of owners) this.#repeat(owner, PAUSE_US_MAX.owner, (ledger) => this.#act(ledger, owner));
   }
 
@@ -115,6 +116,16 @@ export class PrivateWorkload {
     if (showsKey) return slotsOf(validity, "claim", { rollup, key: hexOfElement(key) });
     const balance = unmaskBalance(this.#keys.get(account.tag) ?? 0n, account) + (stream.chance(0.15) ? 1n : 0n);
     return slotsOf(validity, "claimBalance", { rollup, balance, blinding: hexOfElement(blindingOf({ key, salt: account.salt })) });
+  }
+
+  /** Once: the operator admits itself, and an owner who has no account then. */
+  #admit(ledger: Ledger): readonly Operation[] | undefined {
+    if (this.#hasAdmitted || activeOf(ledger, validity)?.api.operations.admit === undefined) return undefined;
+    const view = this.#rollupIn(ledger);
+    if (view === undefined) return undefined;
+    this.#hasAdmitted = true;
+    const absent = this.#actors.filter(({ account }) => !view.accounts.some((each) => each.account.owner === account));
+    return absent.slice(0, 2).flatMap(({ account: owner }) => slotsOf(validity, "admit", { rollup: view.rollup, owner }));
   }
 
   #settle(ledger: Ledger): readonly Operation[] {

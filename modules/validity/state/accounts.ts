@@ -1,47 +1,35 @@
 /** What owners do without the operator. ZK5 they open accounts and deposit. ZK8, ZK16 they exit. */
 
-import type { AccountId } from "../../../types/ids.ts";
 import { disputeTimeOf } from "../../../types/modules/dispute_time.ts";
-import { ADMISSION_NONCE, PUBLIC_IDS, type RollupRecord } from "../api.ts";
+import { PUBLIC_IDS } from "../api.ts";
 import { commitmentOf, tagOf, unmaskBalance } from "../crypto/accounts.ts";
+import { admissionsOf, earlierAdmissionIn } from "../earlier/admissions.ts";
 import { elementOfHex, isElement, ZERO_HEX } from "../wire/elements.ts";
 import { BALANCE_LIMIT, ID_MAX } from "../wire/shapes.ts";
+import { reserveId } from "./admissions.ts";
 import { type Context, type Input, versionOf } from "./context.ts";
-
-/** ZK14: in `owners`, an admission stands under its rollup's number plus this, where no wallet looks. */
-const ADMISSIONS = 2 ** 31;
 
 export function open(context: Context, { rollup, tag, keyNonce }: Input<"open">) {
   const { tables, bank, sender, emit, parameters, changes } = context;
   const [record, owner] = [tables.rollups.get({ rollup }), sender.id];
   if (record === undefined) return "rollupNotFound";
   if (record.isRetired) return "rollupRetired";
-  if (changes.privatePlaces && keyNonce === ADMISSION_NONCE && owner === record.operator)
-    return admit(context, record, { rollup, owner: tag as AccountId });
+  const admission = earlierAdmissionIn(context, record, { rollup, tag, keyNonce });
+  if (admission !== undefined) return reserveId(context, record, admission);
   if (sender.isInCall) return "needsKey";
   if (!isElement(tag)) return "badElement";
   if (tables.owners.has({ rollup, owner })) return "accountExists";
-  const admission = { rollup: ADMISSIONS + rollup, owner };
-  const admitted = changes.privatePlaces ? tables.owners.get(admission)?.id : undefined;
+  const admissions = admissionsOf(context);
+  const admitted = admissions.get({ rollup, owner })?.id;
   if (admitted === undefined && record.lastId >= (changes.privatePlaces ? PUBLIC_IDS : ID_MAX)) return "rollupFull";
   bank.take({ amount: parameters.accountFee });
   const id = admitted ?? record.lastId + 1;
   const empty = { value: ZERO_HEX, salt: 0n, waiting: 0n, lastSheet: ZERO_HEX, isExiting: false, exitAtMs: 0 };
   if (admitted === undefined) tables.rollups.put({ rollup }, { ...record, lastId: id });
-  else tables.owners.delete(admission);
+  else admissions.delete({ rollup, owner });
   tables.accounts.put({ rollup, id }, { owner, tag, keyNonce, ...empty });
   tables.owners.put({ rollup, owner }, { id });
   emit.opened({ rollup, id, owner });
-  return "ok";
-}
-
-/** ZK14: reserves the next id, so that ids bound the admissions too. */
-function admit({ tables }: Context, record: RollupRecord, key: { readonly rollup: number; readonly owner: AccountId }) {
-  const admission = { ...key, rollup: ADMISSIONS + key.rollup };
-  if (tables.owners.has(key) || tables.owners.has(admission)) return "accountExists";
-  if (record.lastId === ID_MAX) return "rollupFull";
-  tables.rollups.put({ rollup: key.rollup }, { ...record, lastId: record.lastId + 1 });
-  tables.owners.put(admission, { id: record.lastId + 1 });
   return "ok";
 }
 

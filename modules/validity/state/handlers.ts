@@ -1,4 +1,4 @@
-/** The handlers that both versions have. ZK9 the venue creates and retires rollups. The state has no verifier of its own: a node brings it (ZK1). */
+/** The handlers that all versions have. ZK9 the venue creates and retires rollups. The state has no verifier of its own: a node brings it (ZK1). */
 
 import { type BlockInfo, decoded } from "../../../ledger/modules/interface.ts";
 import { advanceDisputeTime, disputeTimeOf } from "../../../types/modules/dispute_time.ts";

@@ -12,6 +12,7 @@ import { createStream } from "../../../simulator/trace/streams.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { localErrorsOf } from "../../../types/modules/result_codes.ts";
 import { planOperations, planSigningBytes } from "../../../types/modules/upgrade_plan.ts";
+import { atVersion } from "../../../types/modules/versions.ts";
 import { buildTransaction } from "../../../types/transactions/transaction.ts";
 import { encodeKeys } from "../../../types/venue/announcement.ts";
 import { state as markets } from "../../markets/state/index.ts";
@@ -19,11 +20,11 @@ import { REVISION_STATES } from "../../revision/state/index.ts";
 import { state as venue } from "../../venue/state/index.ts";
 import { validity } from "../api.ts";
 import { blindingOf, tagOf, unmaskBalance } from "../crypto/accounts.ts";
+import { state as firstState } from "../earlier/version_1.ts";
 import { viewOf } from "../sim/chain_view.ts";
 import { createTestOracle } from "../sim/test_oracle.ts";
 import { tokenOf, verifyToken } from "../sim/tokens.ts";
 import { state } from "../state/index.ts";
-import { state as firstState } from "../state/version_1/state.ts";
 import { encodeBatch } from "../wire/batch.ts";
 import { hexOfElement } from "../wire/elements.ts";
 
@@ -44,13 +45,14 @@ export function openFixture({
   isModelled = shape === "small",
   others = [],
   revision = 0,
-  version = 2,
+  version = validity.version,
   parameters = PARAMETERS,
 } = {}) {
   const [operator, ...people] = Array.from({ length: 1 + count }, (_, index) => personOf(index));
   const signers = { keys: encodeKeys([operator.account]), threshold: 1, guardian: operator.account, delayMs: 0 };
   const versions = [firstState, state].map((each) => ({ ...each, verifyProof }));
-  const planned = [{ state: markets }, { state: venue, parameters: signers }, { state: versions[version - 1], parameters }];
+  const first = { state: versions[version === 1 ? 0 : 1], parameters, version };
+  const planned = [{ state: markets }, { state: venue, parameters: signers }, first];
   const base = openModuleChain([...planned, ...others.map((state) => ({ state }))]).genesis;
   const genesis = {
     ...withRevision(base, revision),
@@ -124,9 +126,14 @@ export function openFixture({
     settle: (batch, { by = operator, afterMs = PARAMETERS.proofEveryMs, proof = tokenOf(batch), number = rollup().batches + 1 } = {}) =>
       send(by, "settle", { number, batch: encodeBatch({ ...batch, proof }) }, afterMs),
     advance: (ms) => execute([], ms),
-    /** To version 2. */
-    upgrade() {
-      const plan = { name: "next", sequence: 1, height: ledger.height + 2, modules: [plannedModuleOf(validity, parameters)] };
+    /** To version 2, unless another is named. */
+    upgrade(next = 2) {
+      const plan = {
+        name: "next",
+        sequence: ledger.modules.upgrades.nextSequence,
+        height: ledger.height + 2,
+        modules: [plannedModuleOf(atVersion(validity, next), parameters)],
+      };
       const signatures = [{ publicKey: operator.account, signature: operator.sign(planSigningBytes(chainId, plan)) }];
       const result = sendSlots(operator, planOperations({ plan, signatures }));
       execute([], 1);

@@ -2,12 +2,12 @@
 
 import t from "tap";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
-import { ADMISSION_NONCE, PUBLIC_IDS, validity } from "../api.ts";
+import { PUBLIC_IDS, validity } from "../api.ts";
 import { tagOf } from "../crypto/accounts.ts";
 import { encodeBatch } from "../wire/batch.ts";
 import { openFixture, PARAMETERS } from "./fixture.ts";
 
-const admissionOf = (tag: string) => ({ rollup: 1, tag, keyNonce: ADMISSION_NONCE });
+const admissionOf = (tag: string) => ({ rollup: 1, tag, keyNonce: 2n ** 128n - 1n });
 const openingOf = ({ key }) => ({ tag: tagOf(key), keyNonce: 0n });
 
 t.test("ZK14: once half of the ids are used, only an account that the operator has admitted opens, and once", async (t) => {
@@ -22,7 +22,7 @@ t.test("ZK14: once half of the ids are used, only an account that the operator h
     );
   t.same([send(ann, "open", openingOf(ann)), ownerOf(ann).id, send(bob, "open", openingOf(bob))], ["ok", PUBLIC_IDS, "rollupFull"]);
   t.equal(send(cat, "open", admissionOf(tagOf(1n))), "rollupFull", "a stranger admits nobody");
-  const admit = ({ account }) => send(operator, "open", admissionOf(account));
+  const admit = ({ account }) => send(operator, "admit", { owner: account });
   t.same([admit(bob), admit(bob), admit(ann), admit(cat)], ["ok", "accountExists", "accountExists", "ok"]);
   t.equal(send(bob, "deposit", { amount: 1n }), "noAccount");
   t.same([send(bob, "open", openingOf(bob)), ownerOf(bob).id, rollup().lastId], ["ok", PUBLIC_IDS + 1, PUBLIC_IDS + 2]);

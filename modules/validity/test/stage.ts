@@ -6,6 +6,7 @@ import { ClientError } from "../../../client/modules/errors.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { toHex } from "../../../types/bytes.ts";
+import { usableVersionsOf } from "../../../types/modules/versions.ts";
 import { validity } from "../api.ts";
 import { privateTransfers } from "../client/index.ts";
 import { isSatisfied } from "../crypto/circuit.ts";
@@ -108,7 +109,8 @@ function clientOf(stage, person) {
     account: person.account,
     asset: async () => ({ asset: ASSET, symbol: "USD", decimals: 0 }),
     chain: async () => ({ chainId: ledger.chainId, genesis: { parameters: { feeAsset: 1 } } }),
-    read: async (ask) => (await ask(rpc, async () => answer({ modules: ledger.modules.active.map(({ api }) => api) }))).value,
+    read: async (ask) =>
+      (await ask(rpc, async () => answer({ configured: [], modules: ledger.modules.active.map(({ api }) => api) }))).value,
     use: (api) => ({ validity: moduleOf(stage, api, person) }),
     async send(operations) {
       const slots = operations.flatMap((each) => (each.api ? slotsOf(each.api, each.name, each.input) : [each]));
@@ -133,7 +135,7 @@ function moduleOf(stage, api, person) {
     stage.reads.push({ sender: person.account, name, key });
     await stage.onRead?.(name, key);
     const active = ledger.modules.active.find((each) => each.api.id === validity.id);
-    if (active.api !== api) return { ok: false, reason: "otherDeclaration", advice: "" };
+    if (!usableVersionsOf(api).includes(active.api)) return { ok: false, reason: "otherDeclaration", advice: "" };
     return { ok: true, value: pick(active), height: ledger.height };
   }
   const tableOf = (name) => {

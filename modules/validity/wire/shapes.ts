@@ -13,10 +13,12 @@ export const BALANCE_LIMIT = 1n << BigInt(BALANCE_BITS);
 export const SALT_BYTES = 16;
 export const ELEMENT_BYTES = 32;
 
-/** Of the module. Each has its own circuit, and its own protocol between wallet and operator. */
+/** Of the circuit, and of the protocol between wallet and operator. Each came with the module's version of that number. */
 export const VERSIONS = [1, 2] as const;
 export type Version = (typeof VERSIONS)[number];
 export const LATEST_VERSION: Version = 2;
+
+export const circuitVersionOf = (moduleVersion: number): Version => (moduleVersion === 1 ? 1 : LATEST_VERSION);
 
 export interface Shape {
   /** The accounts that one batch can name. */

@@ -24,7 +24,7 @@ export interface Prover {
 const PROCESS_FILE = fileURLToPath(new URL(moduleFile("./prover_process.ts"), import.meta.url));
 const STDERR_LENGTH_MAX = 500;
 
-/** Starts compiling the circuit of private transfers. Throws if o1js is not installed. `version` is the module's, by default the latest.
+/** Starts compiling the circuit of private transfers. Throws if o1js is not installed. `version` is the circuit's, by default the latest.
  *  Given values of another version, as after an upgrade, it compiles that circuit instead (ZK19). */
 export function startProver(shape: ShapeName, { version: first = LATEST_VERSION }: { readonly version?: Version } = {}): Prover {
   requireLibrary();
