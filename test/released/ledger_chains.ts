@@ -71,6 +71,19 @@ export function* replay(chain: RecordedChain, ledger: Ledger): Generator<{ block
   }
 }
 
+/** Describes the first block whose result differs. Adds what the chain contains to `held`. */
+export function findDifference(chain: RecordedChain, held: Record<string, string[]>): string | undefined {
+  const ledger = openLedger(chain);
+  for (const { block, result } of replay(chain, ledger)) {
+    const contents = contentsOf(ledger, block, result);
+    for (const [heading, name] of contents) if (!held[heading]?.includes(name)) held[heading] = [...(held[heading] ?? []), name];
+    if (digestOf(result) === chain.digests[block.height - 1]) continue;
+    const lines = [...new Set(contents.map((pair) => pair.join(": "))), ...(result.moduleFailures ?? []).map(({ message }) => message)];
+    return `block ${block.height} has another root, receipt or event. It now gives: ${lines.join("; ")}`;
+  }
+  return ledger.root === chain.root ? undefined : "the last root differs";
+}
+
 /** Covers the state root, and what no root covers: the codes of receipts, and the events that indexes are built from. */
 export function digestOf({ stateRoot, receipts, bundle = [], events, moduleEvents = [] }: ExecutionResult): string {
   const all = [...receipts, ...bundle.flatMap((group) => (group.isIncluded ? group.receipts : [group.failed]))];
@@ -110,7 +123,7 @@ export function contentsOf(ledger: Ledger, block: ExecutableBlock, result: Execu
         : [["lanes", "failedBundle"] as const],
     ),
     ...(result.moduleEvents ?? []).map(({ module, event }) => {
-      const { name, events } = APIS.find(({ id }) => id === module);
+      const { name, events } = APIS.findLast(({ id }) => id === module);
       return [`events of ${name}`, Object.keys(events)[event]] as const;
     }),
     ...((result.events && decodeMarketEvents(result.events.bytes)) ?? []).map(
@@ -121,7 +134,7 @@ export function contentsOf(ledger: Ledger, block: ExecutableBlock, result: Execu
 
 function nameOfLong({ module, operation }): string | undefined {
   if (module === KERNEL_ID) return "ledger.plan";
-  const api = APIS.find(({ id }) => id === module);
+  const api = APIS.findLast(({ id }) => id === module);
   const name = api && Object.keys(api.operations)[operation];
   return name && `${api.name}.${name}`;
 }

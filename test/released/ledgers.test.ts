@@ -4,10 +4,11 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
+import { withAllVersions } from "../../ledger/upgrades/known_modules.ts";
 import { STATES } from "../support/modules.ts";
 import { unpack } from "./archive.ts";
 import { missingNames, readListing } from "./comparison.ts";
-import { contentsOf, digestOf, openLedger, parseChain, type RecordedChain, replay } from "./ledger_chains.ts";
+import { findDifference, parseChain } from "./ledger_chains.ts";
 import { temporaryDirectory } from "./releases.ts";
 
 t.setTimeout(240_000);
@@ -16,29 +17,16 @@ const directory = temporaryDirectory(t);
 unpack("ledgers_192e7369.tar.br", directory);
 const held: Record<string, string[]> = {};
 
-/** Describes the first block whose result differs. */
-function findDifference(chain: RecordedChain): string | undefined {
-  const ledger = openLedger(chain);
-  for (const { block, result } of replay(chain, ledger)) {
-    const contents = contentsOf(ledger, block, result);
-    for (const [heading, name] of contents) if (!held[heading]?.includes(name)) held[heading] = [...(held[heading] ?? []), name];
-    if (digestOf(result) === chain.digests[block.height - 1]) continue;
-    const lines = [...new Set(contents.map((pair) => pair.join(": "))), ...(result.moduleFailures ?? []).map(({ message }) => message)];
-    return `block ${block.height} has another root, receipt or event. It now gives: ${lines.join("; ")}`;
-  }
-  return ledger.root === chain.root ? undefined : "the last root differs";
-}
-
 t.test("RV6: release 192e7369: its ledger's chains replay to their results", async (t) => {
   for (const name of readdirSync(directory).sort())
-    t.equal(findDifference(parseChain(readFileSync(join(directory, name), "utf8"))), undefined, name);
+    t.equal(findDifference(parseChain(readFileSync(join(directory, name), "utf8")), held), undefined, name);
 });
 
 t.test("release 192e7369: the chains hold the listed results and events, and every operation succeeds in them", async (t) => {
   const listed = readListing("operations_192e7369.txt");
   t.strictSame(missingNames(listed, held), []);
   const released = readListing("declarations_192e7369.txt");
-  const declared = STATES.flatMap(({ api }) =>
+  const declared = withAllVersions(STATES).flatMap(({ api }) =>
     `${api.name} ${api.version}` in released ? Object.keys(api.operations).map((name) => `${api.name}.${name}`) : [],
   );
   const operations = [...declared, ...Object.keys(listed).filter((heading) => heading.includes("."))];
