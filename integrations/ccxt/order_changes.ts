@@ -223,8 +223,16 @@ async function prepareTrigger(connection: Connection, placing: Placing, { kind }
     throw new Refusal("OrderImmediatelyFillable", `the mark, ${formatPrice(market, stored.mark)}, has already reached ${triggerPrice}.`);
   const limit = price ?? (slippagePpm === undefined ? undefined : formatPrice(market, priceBeyond(side, ticks, slippagePpm)));
   const fields = triggerOf(market, { kind, side, size, triggerPrice, limit, reduceOnly }, { position: 0, mark: stored.mark });
-  const mode = request.mode === "limit" && (await connection.rules()).restingTriggers ? "limit" : "immediateOrCancel";
-  return { ...commonTermsOf(placing), mode, price: fields.limit, size: fields.size, trigger: { kind, price: ticks } };
+  const rules = request.mode === "limit" ? await connection.rules() : undefined;
+  const mode = rules?.restingTriggers ? "limit" : "immediateOrCancel";
+  return {
+    ...commonTermsOf(placing),
+    mode,
+    price: fields.limit,
+    size: fields.size,
+    trigger: { kind, price: ticks },
+    marginVersion: rules?.marginVersion,
+  };
 }
 
 /** CL23: throws only if the order can never take effect. */

@@ -73,6 +73,7 @@ interface Plan {
 export class OrderManager<Data> {
   readonly orders: Orders<Data>;
   readonly #options: ManagerOptions<Data>;
+  #marginVersion: number | undefined;
   readonly #follower: Follower<Data>;
   /** By the order's id. */
   readonly #placing = new Set<number>();
@@ -107,7 +108,8 @@ export class OrderManager<Data> {
   async start(): Promise<void> {
     const { venue, store } = this.#options;
     // OM8: the rules are remembered, so that no order waits for them.
-    const [height] = await Promise.all([venue.height(), venue.rules()]);
+    const [height, rules] = await Promise.all([venue.height(), venue.rules()]);
+    this.#marginVersion = rules.marginVersion;
     // Without orders there is nothing to catch up on, and the node may have pruned the blocks since.
     if (this.orders.live.size === 0) await this.#commit(() => Object.assign(store.counters, { height }));
     this.#startHeight = height;
@@ -288,7 +290,7 @@ export class OrderManager<Data> {
       return { placement: { ...old, size: terms.size }, operations: [shrinkOperationOf(old, size)], isInPlace: true };
     const id = chainIdOfSerial(this.#options.store.nextId(), { isTrigger: terms.trigger !== undefined });
     const placement = { ...terms, id, firedId: undefined };
-    const rest = { ...placement, size };
+    const rest = { ...placement, size, marginVersion: this.#marginVersion };
     return { placement, operations: old === undefined ? [placeOperationOf(rest)] : replaceOperationsOf(old, rest), isInPlace: false };
   }
 

@@ -3,7 +3,7 @@
 import { cancelOrder, placeOrder } from "../../client/market_operations.ts";
 import type { ModuleOperation } from "../../client/modules/interface.ts";
 import { margin } from "../../modules/margin/api.ts";
-import { limitFieldOf } from "../../modules/margin/wire/contracts.ts";
+import { triggerCallOf } from "../../modules/margin/client/calls.ts";
 import type { OrderMode } from "../../types/markets/market_operation.ts";
 import type { Side } from "../../types/markets/markets.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
@@ -22,6 +22,7 @@ export interface Terms {
   readonly isReduceOnly: boolean;
   readonly tillMs?: number | undefined;
   readonly trigger?: { readonly kind: "stop" | "takeProfit"; readonly price: number } | undefined;
+  readonly marginVersion?: Rules["marginVersion"];
 }
 
 /** One version of an order on the chain. */
@@ -43,6 +44,8 @@ export interface Rules {
   readonly timer: boolean;
   /** An order can be made smaller without losing its place in the queue. */
   readonly shrinking: boolean;
+  /** The version of margin, which decides the form of a stop-limit. Every chain accepts that of version 1, the default. */
+  readonly marginVersion?: number | undefined;
 }
 
 export const isWaitingTrigger = ({ trigger, firedId }: Cancellable): boolean => trigger !== undefined && firedId === undefined;
@@ -55,9 +58,8 @@ export function placeOperationOf(placement: Placement): Operations[number] {
   const { market, subaccount, id, side, price, size, mode, isReduceOnly, tillMs, trigger } = placement;
   const common = { market, subaccount, id, side, size };
   if (trigger === undefined) return placeOrder({ ...common, price, mode, tillMs, ...(isReduceOnly && { isReduceOnly }) });
-  const limit = limitFieldOf({ limit: price, rests: mode === "limit" });
-  const input = { ...common, kind: trigger.kind, isReduceOnly, triggerPrice: trigger.price, limit };
-  return { api: margin, name: "placeTrigger", input };
+  const fields = { ...common, kind: trigger.kind, isReduceOnly, triggerPrice: trigger.price, limit: price, rests: mode === "limit" };
+  return { api: margin, ...triggerCallOf(fields, placement.marginVersion ?? 1) };
 }
 
 /** With `openSize`, the cancel of an order fails if another size is open (X16). */

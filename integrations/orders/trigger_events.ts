@@ -6,8 +6,8 @@ import type { Client } from "../../client/modules/client.ts";
 import { inputError, orThrow } from "../../client/modules/errors.ts";
 import type { Failure } from "../../client/modules/failures.ts";
 import type { MarginContext } from "../../modules/margin/client/context.ts";
-import { splitLimit } from "../../modules/margin/wire/contracts.ts";
 import type { EndedTrigger } from "../../modules/margin/wire/history_routes.ts";
+import { placedTermsOf } from "../../modules/margin/wire/trigger_events.ts";
 import { TRIGGERED_ORDER_ID_FIRST } from "../../types/markets/history_routes.ts";
 import type { SubaccountId } from "../../types/markets/markets.ts";
 import { TRADES_PAGE_MAX } from "../../types/markets/routes.ts";
@@ -51,13 +51,21 @@ export async function findEndEvent({ module }: MarginContext, account: Subaccoun
 }
 
 /** A history lacks terms only if it began after the placement, which then lies in an earlier block than the end. */
-export async function findPlacedTerms({ module }: MarginContext, account: SubaccountId, end: TriggerEnd): Promise<EndedTrigger["terms"]> {
-  for await (const { height, timeMs, fields } of eventsOf(module.events.triggerPlaced, account)) {
-    const { id, sequence, kind, side, isReduceOnly, triggerPrice, limit, size } = fields;
+export async function findPlacedTerms(context: MarginContext, account: SubaccountId, end: TriggerEnd): Promise<EndedTrigger["terms"]> {
+  for await (const { height, timeMs, fields } of eventsOf(context.module.events.triggerPlaced, account)) {
+    const { id, sequence } = fields;
     const isMeant = end.sequence === undefined ? id === end.id && height < end.height : sequence === end.sequence;
-    if (isMeant) return { placedMs: timeMs, kind, side, isReduceOnly, triggerPrice, size, ...splitLimit(limit) };
+    if (isMeant) return { placedMs: timeMs, ...placedTermsOf(fields, await findOptions(context, account, sequence)) };
   }
   return null;
+}
+
+async function findOptions(context: MarginContext, account: SubaccountId, sequence: number) {
+  if ((await context.version()) === 1) return undefined;
+  for await (const { fields } of eventsOf(context.module.events.triggerOptionsSet, account)) {
+    if (fields.sequence <= sequence) return fields.sequence === sequence ? fields : undefined;
+  }
+  return undefined;
 }
 
 /** Adds up the fills of the order that a trigger sent at `height`. `restingSize` is what the book still has of it. */

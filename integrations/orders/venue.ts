@@ -6,7 +6,9 @@ import type { BookAnswer } from "../../client/market_answers.ts";
 import { MarketsContext, orUndefined } from "../../client/markets/context.ts";
 import { featuresOf } from "../../client/markets/features.ts";
 import type { Client } from "../../client/modules/client.ts";
+import { moduleVersion } from "../../client/modules/versions.ts";
 import { noteSigned } from "../../client/nonces.ts";
+import { margin } from "../../modules/margin/api.ts";
 import { MarginContext } from "../../modules/margin/client/context.ts";
 import { type EndedTrigger, marginFillsRoute, triggerHistoryRoute } from "../../modules/margin/wire/history_routes.ts";
 import { assert } from "../../types/assert.ts";
@@ -53,9 +55,12 @@ export function rulesOf(context: MarketsContext): () => Promise<Rules> {
   let known: { readonly rules: Rules; readonly untilMs: number } | undefined;
   return async () => {
     if (known !== undefined && performance.now() < known.untilMs) return known.rules;
-    const { restingTriggers, timer, shrinking } = await featuresOf(context);
+    const [{ restingTriggers, timer, shrinking }, marginVersion] = await Promise.all([
+      featuresOf(context),
+      moduleVersion(context.client, margin),
+    ]);
     const keptMs = restingTriggers && timer && shrinking ? Number.POSITIVE_INFINITY : MISSING_RULES_MS;
-    known = { rules: { restingTriggers, timer, shrinking }, untilMs: performance.now() + keptMs };
+    known = { rules: { restingTriggers, timer, shrinking, marginVersion }, untilMs: performance.now() + keptMs };
     return known.rules;
   };
 }

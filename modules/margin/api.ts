@@ -21,6 +21,7 @@ import {
   status,
   terms,
   trigger,
+  triggerOptions,
   withdrawalsOutput,
 } from "./wire/query_outputs.ts";
 
@@ -32,7 +33,7 @@ const id = { owner: t.account, subaccount: t.u16 };
 const subject = { owner: t.indexed(t.account), subaccount: t.u16 };
 const market = t.indexed(t.u32);
 
-/** Forced fills of accounts, takeovers, accounts that passed to the funds and what they lacked, and positions that X46 cut. */
+/** Counts of liquidation fills, takeovers and bankruptcies, the deficits of the bankrupt accounts, and deleveraged positions. */
 const totals = { liquidated: t.u64, takenOver: t.u64, bankrupt: t.u64, fundPaid: t.u64, deleveraged: t.u64 };
 
 const riskView = t.object({
@@ -51,7 +52,15 @@ const riskView = t.object({
 export const margin = defineModule({
   id: 7,
   name: "margin",
-  version: 1,
+  version: 2,
+  added: {
+    2: {
+      tables: ["settings", "pendingProfits", "tiers", "fundStates", "triggerOptions"],
+      operations: ["setProfitWait", "freezeProfits", "setFeeTier", "removeFeeTier", "placeTriggerOrder"],
+      events: ["profitWaitSet", "profitsFrozen", "feeTierSet", "feeTierRemoved", "triggerOptionsSet"],
+      errors: ["revisionTooLow"],
+    },
+  },
   maturity: "beta",
   hasCache: true,
   hookWork: 98_304,
@@ -73,13 +82,17 @@ export const margin = defineModule({
     lowerCap: 1_024,
     settleContract: 128,
     collectFees: 16,
+    setProfitWait: 16,
+    freezeProfits: 1_024,
+    setFeeTier: 32,
+    removeFeeTier: 32,
+    placeTriggerOrder: 64,
   },
   needs: [markets, venue, oracles],
-  /** The contracts that the plan itself opens (`formatContractList`), and their fees. */
+  /** What the plan itself lists: contracts (`formatContractList`) and fee tiers (`formatTiers`), and the fees of those contracts. */
   parameters: { contracts: t.text(bounds.CONTRACT_LIST_BYTES_MAX), ...fees },
   tables: {
-    /** `slot` is that of the subaccount in the markets. `forcedSecond` is the last second in which X43 chose the account, or
-     *  2^52 plus the profit that waits for its next turn (X160). */
+    /** `slot` is that of the subaccount in the markets. `forcedSecond` is the last second in which it was selected for liquidation (X43). */
     accounts: {
       key: id,
       value: {
@@ -116,7 +129,7 @@ export const margin = defineModule({
       ordered: true,
     },
     triggers: { key: { ...id, id: t.u32 }, value: { ...trigger, sequence: t.u64 }, depth: 19, ordered: true },
-    /** `fund` is the number of a subaccount of the module's own account. X239: the keys from FEE_TIERS on hold fee tiers. */
+    /** `fund` is the number of a subaccount of the module's own account. */
     listings: { key: { market: t.u32 }, value: { ...listing, tickValue: t.u64, ...terms, fund: t.u16 }, depth: 9, ordered: true },
     /** `fundingSum` and `dust` count in 2^-32 scaled base units. `fundingSum` and `fundingPpm` are in two's complement. */
     marks: {
@@ -139,8 +152,7 @@ export const margin = defineModule({
       ordered: true,
     },
     funds: { key: { feed: t.u32, asset: t.u32 }, value: { subaccount: t.u16 }, depth: 16 },
-    /** `held` is all money of the module in this asset, and `fees` the venue's part of it. From revision 1 on, `allowance` and
-     *  `allowanceMs` of the oldest pool hold the terms of X161. */
+    /** `held` is all money of the module in this asset, and `fees` the venue's part of it. Only revision 0 has an allowance (X55). */
     pools: {
       key: { asset: t.u32 },
       value: { held: t.u64, fees: t.u64, allowance: t.u64, allowanceMs: t.u64, ...totals },
@@ -151,6 +163,16 @@ export const margin = defineModule({
     offers: { key: id, value: { grains: t.u64 }, depth: 9, ordered: true },
     /** `sequence` is the last number that a trigger got. */
     clock: { key: {}, value: { second: t.u64, sequence: t.u64, isWaiting: t.bool }, depth: 4 },
+    /** What holds for the whole chain: how long profit waits, and until when it is frozen (X161). Without the row, the defaults hold. */
+    settings: { key: {}, value: profitTerms, depth: 4 },
+    /** The profit that an account's next checkpoint releases (X160). An account without any has no row. */
+    pendingProfits: { key: id, value: { grains: t.u64 }, depth: 21 },
+    /** The fee tiers, by the volume from which each applies (X239). */
+    tiers: { key: { fromUnits: t.u32 }, value: fees, depth: 4, ordered: true },
+    /** The notional that an insurance fund has had on offer long enough for its whole discount (X154). A fund without any has no row. */
+    fundStates: { key: { subaccount: t.u16 }, value: { agedNotional: t.u64 }, depth: 16 },
+    /** A trigger has a row here unless all its options are off. */
+    triggerOptions: { key: { ...id, id: t.u32 }, value: triggerOptions, depth: 19, ordered: true },
   },
   rows: {
     accounts: { deposit: true, max: 2 ** 20 },
@@ -162,6 +184,10 @@ export const margin = defineModule({
     funds: "operator",
     pools: "operator",
     offers: { stake: 1_000 },
+    pendingProfits: { follows: "accounts" },
+    tiers: "operator",
+    fundStates: "operator",
+    triggerOptions: { follows: "triggers" },
   },
   operations: {
     deposit: { subaccount: t.u16, asset: t.u32, grains: t.u64 },
@@ -182,6 +208,14 @@ export const margin = defineModule({
     lowerCap: { market: t.u32, capUnits: t.u32 },
     settleContract: { market: t.u32 },
     collectFees: { asset: t.u32 },
+    setProfitWait: { seconds: t.u32 },
+    /** 0 seconds end a freeze. */
+    freezeProfits: { seconds: t.u32 },
+    /** Adds a tier, or replaces the one with this volume. */
+    setFeeTier: { fromUnits: t.u32, ...fees },
+    removeFeeTier: { fromUnits: t.u32 },
+    /** `placeTrigger` with options. */
+    placeTriggerOrder: { subaccount: t.u16, id: t.u32, ...trigger, ...triggerOptions },
   },
   events: {
     contractOpened: { market, ...listing, tickValue: t.u64, ...terms },
@@ -214,6 +248,13 @@ export const margin = defineModule({
     backstopSet: { ...subject, grains: t.u64 },
     fundGiven: { market, from: t.indexed(t.account), grains: t.u64 },
     feesCollected: { asset: t.u32, grains: t.u64 },
+    /** A new waiting time moves all checkpoints, so it also freezes profit for a while (X161). */
+    profitWaitSet: profitTerms,
+    profitsFrozen: { seconds: t.u32, untilMs: t.u64 },
+    feeTierSet: { fromUnits: t.u32, ...fees },
+    feeTierRemoved: { fromUnits: t.u32 },
+    /** Follows the `triggerPlaced` of a trigger that has options. */
+    triggerOptionsSet: { ...subject, id: t.u32, sequence: t.u64, ...triggerOptions },
   },
   queries: {
     contracts: { input: {}, output: contractsOutput },
@@ -275,7 +316,7 @@ export const margin = defineModule({
     badShare: "Take a share that is worth at least 1,000 units, or take all (1,000,000).",
     fundCannotSell: "The fund has no position in this contract, or is at its floor.",
     notApproved: "Announce this operation with the venue's keys. It runs by itself after the delay.",
-    notGuardian: "Only the venue's guardian may do this at once. The venue can announce `setTerms`.",
+    notGuardian: "Only the venue's guardian may do this at once. The venue can announce it.",
     feedNotFound: "No feed has this number or symbol. See the list of feeds.",
     contractExists: "This feed already has a perpetual in this asset. Use it, or settle it first.",
     badListing: "Use an admitted quote asset, and a lot and a tick whose product is a whole number of its grains, below 2^40.",
@@ -284,5 +325,6 @@ export const margin = defineModule({
       "maker fee or a rebate up to the taker fee. The caps of one asset may add up to 2^50 grains, and `lowerCap` only lowers. " +
       "Profit waits from an hour to 7 days, in whole minutes, and a freeze lasts at most 7 days. A fee tier needs a volume above 0.",
     notHalted: "Halt the market before it is settled.",
+    revisionTooLow: "This chain's revision lacks the rule. Raise the revision first.",
   },
 });

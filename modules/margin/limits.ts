@@ -17,7 +17,7 @@ export interface MarginLimits {
   readonly accountPositionsMax: number;
   readonly accountTriggersMax: number;
   readonly reducersMax: number;
-  /** In one block: triggers that fire (X70), accounts that X43 chooses, calls that begin or end (X52), and what X29 settles. */
+  /** In one block: triggers that fire (X70), accounts to liquidate (X43), calls that begin or end (X52), and what X29 settles. */
   readonly firedMax: number;
   readonly forcedMax: number;
   readonly callsMax: number;
@@ -38,6 +38,8 @@ export interface MarginLimits {
   readonly impactSharedWork: number;
   /** X90: each account settles its funding once in so many seconds. */
   readonly settlingSeconds: number;
+  /** X241: the rows that one block moves from the encodings of version 1. */
+  readonly migratedMax: number;
   /** The accounts that one `atRisk` query looks at. */
   readonly riskPageAccounts: number;
 }
@@ -64,6 +66,7 @@ export const MARGIN_LIMITS: MarginLimits = {
   impactOwnWork: 256,
   impactSharedWork: 65_536,
   settlingSeconds: 86_400,
+  migratedMax: 1_024,
   riskPageAccounts: 2 ** 17,
 };
 
@@ -81,41 +84,44 @@ export const FUNDS_MAX = 2 ** 16 - 1;
 
 /** X36: the least initial margin of a position, and what a trigger keeps in its account. */
 export const POSITION_UNITS_MIN = 10;
-/** X43, X44: the least forced order and the least share, and the least strength of a new offer. */
+/** X43, X44: the least liquidation order and the least share, and the least strength of a new offer. */
 export const SHARE_UNITS_MIN = 1_000;
 
+/** X43: a liquidation order closes one of so many equal parts of a position. */
+export const LIQUIDATION_SLICES = 5;
 /** X153: how often a backstop's share is halved before it gives up. */
 export const HALVINGS_MAX = 3;
-/** X154: the turns, one a second, in which a fund's discount becomes whole. */
+/** X154: the seconds in which a fund's discount becomes whole. */
 export const DISCOUNT_SECONDS = 5;
 
-/** X32. */
+/** X32: funding follows the book to this depth, with this interest and these bounds for one period. */
 export const IMPACT_UNITS = 10_000;
 export const INTEREST_PPM = 100;
 export const INTEREST_CLAMP_PPM = 500;
 export const FUNDING_PPM_MAX = 80_000;
 export const FUNDING_PERIOD_SECONDS = 8 * 3_600;
 
-/** X157: a portfolio is overdue if X43 has chosen it within so many seconds before. Backstops take this much beyond what restores h = 1. */
+/** X157: a portfolio is overdue if it was selected within so many seconds before. Backstops take this much beyond what restores h = 1. */
 export const OVERDUE_SECONDS = 30;
 export const OVERDUE_EXTRA_PPM = 20_000;
 
-/** X162: the work of asking whether an order could trade, beside its account's valuation. */
+/** X162: the work of checking whether an order could trade, beside its account's valuation. */
 export const IMPACT_CHECK_WORK = 8;
 
-/** X160: how often an account's losses are noted in one waiting time. */
+/** X160: the loss checks of an account in one waiting time. */
 export const LOSS_CHECKS_PER_WAIT = 4;
-/** X160: so many consecutive slots have their turns together, because neighbouring rows share most hashes of the state root. */
+/** X160: so many consecutive slots have their checkpoints together, because neighbouring rows share most hashes of the state root. */
 export const CHECKPOINT_SLOTS = 256;
-/** X160, X161: added to a value that stands in a field of revision 0, whose own values are smaller. */
-export const WAITING_TAG = 2 ** 52;
+/** X160: pending profit is at most this, which keeps its sum with `paidIn` exact. */
+export const PENDING_PROFIT_MAX = 2 ** 52 - 1;
 
-/** X42, X65, X55. */
+/** X42: an outage of at least GAP_MS is followed by a grace period. */
 export const GAP_MS = 30_000;
 export const GRACE_MS = 60_000;
+/** X65: the interval of the circuit breaker's auctions. */
 export const BREAKER_BATCH_MS = 5_000;
-export const ALLOWANCE_REFILL_MS = 8 * 3_600_000;
-/** GW4: with events and the state root, the work of closing a position outside the book, of a top-up, a forced order and a call. */
+
+/** GW4: with events and the state root, the work of closing a position outside the book, of a top-up, a liquidation order and a call. */
 export const POSITION_WORK = 24;
 export const TOP_UP_WORK = 16;
 export const LIQUIDATION_WORK = 32;
@@ -131,4 +137,5 @@ assert(MARGIN_LIMITS.accountsMax + FUNDS_MAX < 2 ** tables.accounts.depth, "acco
 assert(MARGIN_LIMITS.positionsMax + CONTRACTS_MAX < 2 ** tables.positions.depth, "positions fit their table, those of funds included");
 assert(MARGIN_LIMITS.triggersMax < 2 ** tables.triggers.depth, "triggers fit their table");
 assert(MARGIN_LIMITS.offersMax < 2 ** tables.offers.depth, "offers fit their table");
-assert(CONTRACTS_MAX + FEE_TIERS_MAX < 2 ** tables.listings.depth, "contracts and fee tiers fit their table");
+assert(CONTRACTS_MAX + FEE_TIERS_MAX < 2 ** tables.listings.depth, "contracts fit their table, with the fee tiers of version 1");
+assert(FEE_TIERS_MAX < 2 ** tables.tiers.depth, "fee tiers fit their table");

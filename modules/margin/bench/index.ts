@@ -11,4 +11,10 @@ export const benches: readonly ComponentBench[] = [
     relativeTo: "hash64Us",
     run: async () => (await import("./margin_bench.ts")).benchMargin({ accounts: MARGIN_ACCOUNTS }),
   },
+  {
+    name: "margin-migration",
+    about: `the plan that raises margin to version 2 at ${MARGIN_ACCOUNTS} positions, and the blocks that then move rows`,
+    relativeTo: "hash64Us",
+    run: async () => (await import("./migration_bench.ts")).benchMigration({ positions: MARGIN_ACCOUNTS }),
+  },
 ];

@@ -40,7 +40,7 @@ type Hasher = Awaited<ReturnType<typeof loadHasher>>;
 
 const ROUNDS = 15;
 const TRADERS = 128;
-const SUBACCOUNTS = 10;
+export const SUBACCOUNTS = 10;
 const CRASH_TICKS = 50;
 /** Where the first long at a leverage of 10 falls below maintenance margin. */
 const LIQUIDATION_PRICE = 9_450;
@@ -56,14 +56,14 @@ export async function benchMargin({
   return { ...measureFills(hasher, revision), ...measureSeconds(hasher, { accounts, revision }) };
 }
 
-function cpuMsOf(work: () => void): number {
+export function cpuMsOf(work: () => void): number {
   const start = process.cpuUsage();
   work();
   const { user, system } = process.cpuUsage(start);
   return (user + system) / 1_000;
 }
 
-const namesOf = (count: number): string[] => Array.from({ length: count }, (_, index) => `trader ${index}`);
+export const namesOf = (count: number): string[] => Array.from({ length: count }, (_, index) => `trader ${index}`);
 
 /** Spot and perpetual take turns with the same orders. Subaccount 0 is the margin account, and subaccount 1 trades spot. */
 function measureFills(hasher: Hasher, revision: number): Pick<MarginBenchReport, "spotFillUs" | "perpetualFillUs" | "perpetualOverSpot"> {
@@ -151,13 +151,13 @@ const mediansOf = (seconds: readonly SecondFigures[]): SecondFigures => ({
   blockMs: medianOf(seconds.map(({ blockMs }) => blockMs)),
 });
 
-/** Half of the accounts are long and half short, with 1,000 to 3,000 dollars at a leverage spread evenly from 1 to 10. The fund has 4 % of
- *  open interest. */
-function openPositions(fixture: MarginFixture, traders: readonly string[]): void {
+/** Half of the accounts are long and half short, with one to three times `least` dollars at a leverage spread evenly from 1 to 10.
+ *  The fund has 4 % of open interest. */
+export function openPositions(fixture: MarginFixture, traders: readonly string[], least = 1_000): void {
   const planOf = (name: string, trader: number): Plan => {
     const operations = Array.from({ length: SUBACCOUNTS }, (_, subaccount) => {
       const index = SUBACCOUNTS * (trader >> 1) + subaccount;
-      const size = 1_000 + ((index * 7_919) % 2_000);
+      const size = least + ((index * 7_919) % (2 * least));
       const grains = Math.ceil((size * DOLLAR) / (1 + 8.99 * ((index * 0.618_034) % 1)));
       const placed = order(trader % 2 === 0 ? "buy" : "sell", size, START_PRICE, {
         subaccount,

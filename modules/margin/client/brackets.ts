@@ -10,7 +10,6 @@ import { ClientError, checkKeys, inputError } from "../../../client/modules/erro
 import type { OperationOptions, ProvableReceipt } from "../../../client/modules/interface.ts";
 import { parsePercent } from "../../../client/units.ts";
 import { ORDER_ID_MAX, type Side } from "../../../types/markets/markets.ts";
-import { limitFieldOf } from "../wire/contracts.ts";
 import { flagOf, type MarginContext, type OfAnyAccount } from "./context.ts";
 import { feeTiersOf } from "./fees.ts";
 import { type MarginOrder, type MarginOrderResult, ORDER_KEYS, place } from "./orders.ts";
@@ -103,12 +102,13 @@ export async function amendPerpetual(context: MarginContext, request: Amendment)
   const { subaccount } = account;
   const { operations } = context.module;
   const bracket = bracketIn((await context.funded(account)).triggers, old);
+  const placeTrigger = await context.triggerPlacer(bracket);
   let triggers = bracket;
   function resize(lots: number) {
     triggers = bracket.map((each) => ({ ...each, size: Math.max(lots, each.size - old.size + lots) }));
-    return (lots === old.size ? [] : triggers).flatMap(({ rests, limit, ...each }) => [
+    return (lots === old.size ? [] : triggers).flatMap((each) => [
       operations.cancelTrigger({ subaccount, market: each.market, id: each.id }),
-      operations.placeTrigger({ ...each, limit: limitFieldOf({ limit, rests }), subaccount }),
+      placeTrigger({ ...each, subaccount }),
     ]);
   }
   const replace = () =>

@@ -6,12 +6,16 @@ import { notPerpetual } from "../../../client/markets/orders.ts";
 import { asInput } from "../../../client/modules/assets.ts";
 import type { Client } from "../../../client/modules/client.ts";
 import { inputError, orThrow, show } from "../../../client/modules/errors.ts";
-import type { ModuleClient, ProvableReceipt, TransactionOptions } from "../../../client/modules/interface.ts";
+import type { ModuleClient, ModuleOperation, ProvableReceipt, TransactionOptions } from "../../../client/modules/interface.ts";
 import { idOf } from "../../../client/modules/session.ts";
+import { moduleVersion } from "../../../client/modules/versions.ts";
 import { InputError } from "../../../client/units.ts";
 import { MARKET_CODES } from "../../../types/markets/codes.ts";
 import type { SubaccountId } from "../../../types/markets/markets.ts";
 import { margin as api } from "../api.ts";
+import { type Call, callForVersion } from "../earlier/wire.ts";
+import { hasOptions, type SomeTriggerOptions } from "../wire/trigger_options.ts";
+import { type TriggerPlacement, triggerCallOf } from "./calls.ts";
 import { MARGIN_SUBACCOUNT } from "./terms.ts";
 import type { MarginAccountId, Output, StoredContract } from "./views.ts";
 
@@ -72,6 +76,26 @@ export class MarginContext extends MarketsContext {
       await this.contracts();
       throw error;
     }
+  }
+
+  /** The version of margin on the chain. */
+  version(): Promise<number> {
+    return moduleVersion(this.client, api);
+  }
+
+  /** The operation in the form that the chain's version accepts. */
+  async operation(call: Call): Promise<ModuleOperation> {
+    return this.#operationOf(callForVersion(call, await this.version()));
+  }
+
+  /** Returns what builds the operations for triggers like these. Only options make it ask for the version. */
+  async triggerPlacer(triggers: readonly SomeTriggerOptions[]): Promise<(trigger: TriggerPlacement) => ModuleOperation> {
+    const version = triggers.some(hasOptions) ? await this.version() : api.version;
+    return (trigger) => this.#operationOf(triggerCallOf(trigger, version));
+  }
+
+  #operationOf({ name, input }: Call): ModuleOperation {
+    return this.module.operations[name](input as never);
   }
 
   async contracts(): Promise<readonly StoredContract[]> {

@@ -10,7 +10,7 @@ import { formatPercent, parsePercent } from "../../../client/units.ts";
 import { ZERO_HASH } from "../../../types/ids.ts";
 import { type Governed, govern } from "../../venue/client/govern.ts";
 import { FEE_PPM_MAX } from "../wire/contracts.ts";
-import { FEE_TIERS_MAX, isTierValid, parseMakerFee, type Rates, ratesAt, tierRemovalOf, tierSettingOf } from "../wire/fee_tiers.ts";
+import { FEE_TIERS_MAX, isTierValid, parseMakerFee, type Rates, ratesAt, tierFieldsOf } from "../wire/fee_tiers.ts";
 import { grainsOf, type MarginContext, type OfAnyAccount } from "./context.ts";
 import { READ } from "./reads.ts";
 import type { MarginAccountId, Output } from "./views.ts";
@@ -56,7 +56,6 @@ export async function feeTiersOf(context: MarginContext, account = NOBODY): Prom
 }
 
 export function feesClientOf(context: MarginContext): FeesClient {
-  const { setTerms } = context.module.operations;
   return {
     fees: (request = {}) => fees(context, request),
     async setFeeTier(request) {
@@ -69,14 +68,14 @@ export function feesClientOf(context: MarginContext): FeesClient {
       const tier = { fromUnits, takerPpm, makerPpm };
       if (!isTierValid(tier)) throw inputError(`A fee must be at most ${formatPercent(FEE_PPM_MAX)}, and a rebate at most the taker fee.`);
       if (!isListed && count >= FEE_TIERS_MAX) throw inputError(`There can be at most ${FEE_TIERS_MAX} tiers. Remove one first.`);
-      return govern(context.client, setTerms(tierSettingOf(tier)), how);
+      return govern(context.client, await context.operation({ name: "setFeeTier", input: tierFieldsOf(tier) }), how);
     },
     async removeFeeTier(request) {
       checkKeys(request, ["volume", "asset", ...SEND_KEYS], 'removeFeeTier({ volume: "5000000" })');
       const { volume, asset: _, ...how } = request;
       const { fromUnits, isListed } = await findTier(context, request);
       if (!isListed) throw inputError(`No tier begins at ${volume}. See \`sealstone perp fees\`.`);
-      return govern(context.client, setTerms(tierRemovalOf(fromUnits)), how);
+      return govern(context.client, await context.operation({ name: "removeFeeTier", input: { fromUnits } }), how);
     },
   };
 }

@@ -12,7 +12,7 @@ import type { Receipt, TransactionOptions } from "../../../client/modules/interf
 import { idOf } from "../../../client/modules/session.ts";
 import { parsePercent } from "../../../client/units.ts";
 import { ORDER_ID_MAX, type Side } from "../../../types/markets/markets.ts";
-import { splitLimit, type TriggerLimit, WHOLE_SHARE_PPM } from "../wire/contracts.ts";
+import { WHOLE_SHARE_PPM } from "../wire/contracts.ts";
 import { keysOf, type MarginRequest } from "./accounts.ts";
 import { flagOf, type MarginContext, type OfMarginAccount, subaccountOf } from "./context.ts";
 import { BRACKET_ID_FIRST, type TriggerTerms, termsFor, triggerOf } from "./terms.ts";
@@ -120,20 +120,17 @@ export async function trigger(context: MarginContext, request: TriggerRequest): 
   const { positions, triggers } = await context.funded(account);
   const position = positions.find((each) => each.market === market.market)?.size ?? 0;
   const fields = asInput(() => triggerOf(market, terms, { position, mark: stored.mark }));
-  const plain = { ...fields, ...splitLimit(fields.limit) };
-  checkTrigger(plain, position);
+  checkTrigger(fields, position);
   if (chosen === undefined)
     lastTriggerId = Math.max(lastTriggerId, ...triggers.map(({ id }) => id).filter((id) => id < BRACKET_ID_FIRST)) + 1;
   const id = wholeNumberOf(chosen ?? lastTriggerId, "id", 2 ** 32);
-  const receipt = await context.send([context.module.operations.placeTrigger({ ...fields, id, subaccount: account.subaccount })], how);
-  return { ...triggerViewOf(market, { ...plain, id }), receipt };
+  const placeTrigger = await context.triggerPlacer([fields]);
+  const receipt = await context.send([placeTrigger({ ...fields, id, subaccount: account.subaccount })], how);
+  return { ...triggerViewOf(market, { ...fields, id }), receipt };
 }
 
 /** The chain would accept these, and the trader would rely on a trigger that does not trade. */
-function checkTrigger(
-  { side, kind, isReduceOnly, triggerPrice, limit, rests }: ReturnType<typeof triggerOf> & TriggerLimit,
-  position: number,
-): void {
+function checkTrigger({ side, kind, isReduceOnly, triggerPrice, limit, rests }: ReturnType<typeof triggerOf>, position: number): void {
   const sign = side === "buy" ? 1 : -1;
   if (isReduceOnly && sign * position > 0)
     throw inputError(`A reduce-only trigger that ${side}s cannot reduce a ${side === "buy" ? "long" : "short"} position.`);

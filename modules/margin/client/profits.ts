@@ -5,7 +5,7 @@ import { SEND_KEYS } from "../../../client/markets/context.ts";
 import { checkKeys, inputError, orThrow } from "../../../client/modules/errors.ts";
 import type { OperationOptions, Receipt } from "../../../client/modules/interface.ts";
 import { type Governed, govern } from "../../venue/client/govern.ts";
-import { PROFIT_TERMS, PROFIT_WAIT_SECONDS } from "../wire/contracts.ts";
+import { PROFIT_WAIT_SECONDS } from "../wire/contracts.ts";
 import type { MarginContext, OfAnyAccount } from "./context.ts";
 import { READ } from "./reads.ts";
 import type { MarginAccountId, Output } from "./views.ts";
@@ -62,8 +62,7 @@ export function profitsClientOf(context: MarginContext): ProfitsClient {
       if (!Number.isInteger(seconds) || seconds < min || seconds > max || seconds % 60 !== 0)
         throw inputError(`Profit waits from an hour to 7 days, in whole minutes: give \`seconds\` from ${min} to ${max}.`);
       await requireRevision();
-      const unused = { initialPpm: 0, takerPpm: 0, makerPpm: 0, rebatePpm: 0 };
-      return govern(context.client, module.operations.setTerms({ market: PROFIT_TERMS, capUnits: seconds, ...unused }), how);
+      return govern(context.client, await context.operation({ name: "setProfitWait", input: { seconds } }), how);
     },
     async freezeProfits(request) {
       checkKeys(request, ["seconds", ...SEND_KEYS], "freezeProfits({ seconds: 86400 })");
@@ -71,7 +70,7 @@ export function profitsClientOf(context: MarginContext): ProfitsClient {
       if (!Number.isInteger(seconds) || seconds < 0 || seconds > max)
         throw inputError(`A freeze lasts at most 7 days: give whole \`seconds\` from 0 to ${max}.`);
       await requireRevision();
-      return context.send([module.operations.lowerCap({ market: PROFIT_TERMS, capUnits: seconds })], how);
+      return context.send([await context.operation({ name: "freezeProfits", input: { seconds } })], how);
     },
   };
 }

@@ -4,7 +4,7 @@ import { formatPrice, type MarketInfo, parsePrice, parseSize } from "../../../cl
 import { priceBeyond } from "../../../client/market_preview.ts";
 import { InputError } from "../../../client/units.ts";
 import type { Side } from "../../../types/markets/markets.ts";
-import { limitFieldOf } from "../wire/contracts.ts";
+import { chosenOptionsOf } from "../wire/trigger_options.ts";
 
 /** Subaccount 0 is left to spot orders, which a margin account cannot place (X30). */
 export const MARGIN_SUBACCOUNT = 1;
@@ -30,7 +30,7 @@ export interface TriggerTerms {
   readonly rests?: boolean | undefined;
 }
 
-/** The fields of `placeTrigger`, whose `limit` says whether it rests (`splitLimit`). `position` is in lots, negative if short, and `mark` in ticks. */
+/** The fields of a trigger. `position` is in lots, negative if short, and `mark` in ticks. */
 export function triggerOf(market: MarketInfo, terms: TriggerTerms, { position, mark }: Readonly<Record<"position" | "mark", number>>) {
   const { kind, side = position > 0 ? "sell" : "buy", reduceOnly: isReduceOnly = true } = terms;
   if (kind !== "stop" && kind !== "takeProfit") throw new InputError('the kind must be "stop" or "takeProfit"');
@@ -46,7 +46,7 @@ export function triggerOf(market: MarketInfo, terms: TriggerTerms, { position, m
     throw new InputError(`the trigger price of a ${name} must be ${isBelow ? "below" : "above"} the mark, ${formatPrice(market, mark)}`);
   }
   const size = terms.size === undefined ? Math.abs(position) : parseSize(market, terms.size);
-  return { market: market.market, side, kind, isReduceOnly, triggerPrice, limit: limitFieldOf({ limit, rests: terms.rests }), size };
+  return { market: market.market, side, kind, isReduceOnly, triggerPrice, limit, size, ...chosenOptionsOf(terms) };
 }
 
 /** The marks at which the reduce-only triggers of an entry fire. */

@@ -10,7 +10,8 @@ import { changesOf, LATEST_REVISION } from "../../../types/revisions.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
 import { margin } from "../api.ts";
 import { volumeOf } from "../client/fees.ts";
-import { FEE_TIERS_MAX, tierRemovalOf, tierSettingOf } from "../wire/fee_tiers.ts";
+import { type Call, callForVersion } from "../earlier/wire.ts";
+import { FEE_TIERS_MAX, tierFieldsOf } from "../wire/fee_tiers.ts";
 
 const NOBODY = { owner: "0".repeat(64) as AccountId, subaccount: 0 };
 
@@ -27,17 +28,24 @@ export async function compareTiers(chain: changes.RunningChain, wanted: readonly
   const keyOf = ({ fromUnits }: FeeLevel): string => `perpetuals.feeTiers.${volumeOf(quote, fromUnits)}`;
   const asset = quote.isNamed ? quote.symbol : `${quote.asset}`;
   const wordsOf = (verb: string, { fromUnits }: FeeLevel) => ["perp", "contract", verb, volumeOf(quote, fromUnits), "--asset", asset];
+  const announce = (call: Call) => {
+    const { name, input } = callForVersion(call, changes.versionOf(chain, margin));
+    return announcementOf(margin, name, input);
+  };
   const removed = present
     .filter((tier) => !wanted.some(({ fromUnits }) => fromUnits === tier.fromUnits))
     .map((tier): changes.Difference => {
-      const remedy = changes.announcing(wordsOf("remove-tier", tier), announcementOf(margin, "setTerms", tierRemovalOf(tier.fromUnits)));
+      const remedy = changes.announcing(
+        wordsOf("remove-tier", tier),
+        announce({ name: "removeFeeTier", input: { fromUnits: tier.fromUnits } }),
+      );
       return { sign: "-", key: keyOf(tier), text: textOf(tier), remedy };
     });
   let room = FEE_TIERS_MAX - present.length;
   const set = wanted.flatMap((tier): changes.Difference[] => {
     const own = present.find(({ fromUnits }) => fromUnits === tier.fromUnits);
     const fees = ["--taker-fee", formatPercent(tier.takerPpm), `--maker-fee=${formatPercent(tier.makerPpm)}`];
-    const remedy = changes.announcing([...wordsOf("set-tier", tier), ...fees], announcementOf(margin, "setTerms", tierSettingOf(tier)));
+    const remedy = changes.announcing([...wordsOf("set-tier", tier), ...fees], announce({ name: "setFeeTier", input: tierFieldsOf(tier) }));
     if (own !== undefined)
       return changes.changedOf("perpetuals.feeTiers", { [volumeOf(quote, tier.fromUnits)]: [textOf(own), textOf(tier)] }, remedy);
     return [

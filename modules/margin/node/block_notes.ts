@@ -13,9 +13,10 @@ import type { ModuleEvent } from "../../../types/modules/event.ts";
 import { roleOf } from "../../markets/node/account_history.ts";
 import { eventsOfType } from "../../markets/node/event_scan.ts";
 import { margin } from "../api.ts";
-import { CONTRACTS_MAX, splitLimit } from "../wire/contracts.ts";
+import { CONTRACTS_MAX } from "../wire/contracts.ts";
 import { HOUR_MS, type MarginFill } from "../wire/history_routes.ts";
 import type { Booking, BookingJournal } from "../wire/journal.ts";
+import { placedTermsOf } from "../wire/trigger_events.ts";
 
 /** A perpetual after a block. */
 export interface ContractSample {
@@ -50,7 +51,8 @@ export interface BlockNotes {
   forget(): void;
 }
 
-const { triggerPlaced, triggerEnded } = margin.events;
+const { triggerPlaced, triggerOptionsSet, triggerEnded } = margin.events;
+const TRIGGER_EVENTS = [triggerPlaced.number, triggerOptionsSet.number, triggerEnded.number];
 
 export const activeMarginOf = ({ modules }: Pick<LedgerReader, "modules">): ActiveModule | undefined =>
   modules.active.find(({ api }) => api.id === margin.id && api.name === margin.name);
@@ -76,9 +78,7 @@ export function createBlockNotes(ledger: Pick<LedgerReader, "service" | "modules
         const name = accounts.has(slot) ? undefined : markets.subaccountAt(slot);
         if (name !== undefined) accounts.set(slot, { ...name, bytes: fromHex(name.owner) });
       }
-      const triggerEvents = moduleEvents.filter(
-        (each) => each.module === margin.id && (each.event === triggerPlaced.number || each.event === triggerEnded.number),
-      );
+      const triggerEvents = moduleEvents.filter((each) => each.module === margin.id && TRIGGER_EVENTS.includes(each.event));
       const marketEvents = bookings.length === 0 ? undefined : events?.bytes;
       return { height, timeMs, isFirst, bookings, accounts, samples: sampler.read(module, timeMs, bookings), marketEvents, triggerEvents };
     },
@@ -143,11 +143,12 @@ export function* fillsOf({ bookings, accounts, marketEvents }: MarginBlock) {
 
 /** A placement has `terms`, and an end has none. */
 export function* triggerEventsOf({ triggerEvents, timeMs }: MarginBlock) {
-  for (const { event, payload } of triggerEvents) {
+  for (const [index, { event, payload }] of triggerEvents.entries()) {
     const placed = event === triggerPlaced.number ? triggerPlaced.decode(payload, 0) : undefined;
     if (placed !== undefined) {
-      const { sequence, kind, side, isReduceOnly, triggerPrice, limit, size } = placed;
-      yield { sequence, terms: { placedMs: timeMs, kind, side, isReduceOnly, triggerPrice, ...splitLimit(limit), size } };
+      const next = triggerEvents[index + 1];
+      const options = next?.event === triggerOptionsSet.number ? triggerOptionsSet.decode(next.payload, 0) : undefined;
+      yield { sequence: placed.sequence, terms: { placedMs: timeMs, ...placedTermsOf(placed, options) } };
     }
     const ended = event === triggerEnded.number ? triggerEnded.decode(payload, 0) : undefined;
     if (ended !== undefined) yield { ...ended, orderId: ended.why === "fired" ? TRIGGERED_ORDER_ID_FIRST + ended.sequence : null };

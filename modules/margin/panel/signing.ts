@@ -10,10 +10,12 @@ import { createTrader, type Trader } from "../../../client/trader.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
 import { changesOf, LATEST_REVISION } from "../../../types/revisions.ts";
+import { modulesRoute } from "../../../types/rpc/module_routes.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { type Advice, describe } from "../../markets/panel/trading.ts";
 import { margin } from "../api.ts";
-import { limitFieldOf } from "../wire/contracts.ts";
+import { triggerCallOf } from "../client/calls.ts";
+import { hasOptions } from "../wire/trigger_options.ts";
 import type { Act, Sent, SignedTask, Step } from "./tasks.ts";
 
 interface Sender {
@@ -71,7 +73,8 @@ export async function supportedBy(rpc: Rpc, groups: readonly (readonly Step[])[]
 
 export async function trade(sender: Sender, groups: readonly (readonly Step[])[]): Promise<Sent> {
   const { rpc, trader, owner, subaccount } = sender;
-  const result = await trader.send(groups.flatMap((steps) => linked(steps.flatMap((step) => operationsOf(step, subaccount)))));
+  const version = await versionFor(rpc, groups.flat());
+  const result = await trader.send(groups.flatMap((steps) => linked(steps.flatMap((step) => operationsOf(step, { subaccount, version })))));
   const done = describe(result, subaccount === 0 ? {} : MARGIN_HINTS);
   const steps = groups.flat();
   if (done.isDone && steps.every(({ type }) => type.startsWith("cancel"))) return { ...done, text: "Cancelled." };
@@ -90,7 +93,14 @@ export async function trade(sender: Sender, groups: readonly (readonly Step[])[]
   return { isDone: false, text: "The order was not filled, but its take-profit and stop-loss remain. Cancel them under Open orders." };
 }
 
-function operationsOf(step: Step, subaccount: number): readonly Operation[] {
+/** The version of margin, if a step depends on it. Every chain accepts the forms of version 1. */
+async function versionFor(rpc: Rpc, steps: readonly Step[]): Promise<number> {
+  if (!steps.some((step) => step.type === "placeTrigger" && hasOptions(step.trigger))) return 1;
+  const list = await rpc.call(modulesRoute, {}, {});
+  return (list.ok ? list.value.modules.find(({ id }) => id === margin.id)?.version : undefined) ?? 1;
+}
+
+function operationsOf(step: Step, { subaccount, version }: Readonly<Record<"subaccount" | "version", number>>): readonly Operation[] {
   switch (step.type) {
     case "place":
       return [placeOrder({ ...step.order, subaccount })];
@@ -100,8 +110,10 @@ function operationsOf(step: Step, subaccount: number): readonly Operation[] {
       return [cancelOrder({ ...step.old, subaccount, keptSize: step.order.size })];
     case "cancelAll":
       return [cancelAllOrders({ subaccount })];
-    case "placeTrigger":
-      return marginOperation(step.type, { ...step.trigger, limit: limitFieldOf(step.trigger), subaccount });
+    case "placeTrigger": {
+      const { name, input } = triggerCallOf({ ...step.trigger, subaccount }, version);
+      return marginOperation(name, input);
+    }
     case "cancelTrigger":
       return marginOperation(step.type, { ...step.trigger, subaccount });
     default:
@@ -127,7 +139,7 @@ async function move({ rpc, trader, owner, subaccount }: Sender, { from, to, asse
   return describe(await trader.send(linked(operations)), { freeTooLow: "Open orders reserve a part. Move less, or cancel them." });
 }
 
-function marginOperation(name: "deposit" | "withdraw" | "placeTrigger" | "cancelTrigger", fields: object): readonly Operation[] {
+function marginOperation(name: keyof typeof margin.operations, fields: object): readonly Operation[] {
   const layout = margin.operations[name];
   const payload = new Uint8Array(layout.bytes);
   layout.encode(fields as never, payload, 0);

@@ -18,6 +18,7 @@ import { FIRST_RULES_PARAMETERS, type Genesis } from "../../../types/genesis.ts"
 import { type AccountId, Epoch, Height, TimestampMs } from "../../../types/ids.ts";
 import { type Admission, DEFAULT_MARKET_FIGURES } from "../../../types/markets/markets.ts";
 import type { Values } from "../../../types/modules/declaration.ts";
+import { atVersion } from "../../../types/modules/versions.ts";
 import { encodeContent, type SealedEnvelope } from "../../../types/sealing/envelope.ts";
 import type { KeyId } from "../../../types/sealing/sealing.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
@@ -35,6 +36,7 @@ import { margin } from "../api.ts";
 import { MARGIN_LIMITS, type MarginLimits } from "../limits.ts";
 import { marginWithLimits } from "../state/index.ts";
 import { DEFAULT_CONTRACT_FEES, formatContractList, type ListedContract } from "../wire/contracts.ts";
+import { latestMarginOf, signedPlanOf, VALIDATOR_KEY } from "./fixture.ts";
 
 export const personOf = (name: string): AccountId => toHex<AccountId>(sha256(asciiBytes(name)));
 /** The venue's only key. It needs no announcements. */
@@ -56,6 +58,8 @@ export interface ChainSetting {
   readonly marketLimits?: MarketLimits;
   /** 0 unless given. */
   readonly revision?: number;
+  /** Of margin; the latest unless given. */
+  readonly version?: number;
   /** Modules that need margin. */
   readonly later?: readonly { readonly state: ModuleState; readonly parameters: Values }[];
 }
@@ -77,7 +81,7 @@ export interface BlockPlan {
 const START_MS = 1_760_126_400_000;
 const FORTUNE = 10n ** 24n;
 const LATE = Height.of(2 ** 40);
-const PROPOSER = personOf("proposer");
+const PROPOSER = VALIDATOR_KEY as AccountId;
 const NO_SIGNATURE = new Uint8Array(64);
 
 export class Chain {
@@ -129,6 +133,18 @@ export class Chain {
     return REPORTERS.slice(1).map((sender) => ({ sender, operations }));
   }
 
+  /** For the next block: a plan that raises margin to its latest version in the block after it. */
+  raising(): Sending {
+    const { ledger } = this;
+    const plan = {
+      name: "raise",
+      sequence: ledger.modules.upgrades.nextSequence,
+      height: ledger.height + 2,
+      modules: [latestMarginOf(ledger)],
+    };
+    return { sender: VENUE, operations: signedPlanOf(ledger, plan) };
+  }
+
   blockOf({ afterMs, sealed = [], groups = [], open = [] }: BlockPlan): ExecutableBlock {
     const lane = sealed.map((each) => this.#seal(each));
     const bundle = groups.length === 0 ? undefined : groups.map((group) => group.map((each) => this.#sign(each)));
@@ -166,14 +182,22 @@ export class Chain {
   }
 }
 
-function genesisOf({ people, assets, feeds, contracts, fees = DEFAULT_CONTRACT_FEES, later = [] }: ChainSetting): Genesis {
+function genesisOf({
+  people,
+  assets,
+  feeds,
+  contracts,
+  fees = DEFAULT_CONTRACT_FEES,
+  later = [],
+  version = margin.version,
+}: ChainSetting): Genesis {
   const keys = { blsPublicKey: new Uint8Array(48), blsPossession: new Uint8Array(96), sealingPublicKey: new Uint8Array(32) };
   const timing = { deltaMsMin: 1, deltaMsMax: 2, heartbeatMs: 1, keygenWindowMs: 1_000 };
   const costs = { feeAsset: assets[0]?.asset ?? 0, feePerTransaction: 0, feePerOperation: 0, builderBondMin: 10n };
   const modules = [
     plannedModuleOf(venue, { keys: encodeKeys([VENUE]), threshold: 1, guardian: GUARDIAN, delayMs: 0 }),
     plannedModuleOf(oracles, { reporters: encodeReporters(REPORTERS), feeds }),
-    plannedModuleOf(margin, { contracts: formatContractList(contracts), ...fees }),
+    plannedModuleOf(atVersion(margin, version), { contracts: formatContractList(contracts), ...fees }),
     ...later.map(({ state, parameters }) => plannedModuleOf(state.api, parameters)),
   ];
   return withLatestMarkets<Genesis>({

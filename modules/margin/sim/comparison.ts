@@ -70,6 +70,7 @@ const NARROW_LIMITS: MarginLimits = {
   topUpsMax: 1,
   bankruptMax: 1,
   deleveragedMax: 2,
+  migratedMax: 1,
 };
 
 /** Runs until so many operations have executed, or something differs. Every third seed has narrow limits. On even seeds most trading is in
@@ -88,6 +89,9 @@ export function compareMargin(given: {
   return run;
 }
 
+/** Of five seeds, one keeps version 1 of margin, two raise it in the middle of the run, and two begin with the latest. */
+const VERSIONS = ["first", "raised", "latest", "raised", "latest"] as const;
+
 function settingOf(seed: number): Required<Omit<ChainSetting, "later">> {
   const [first, second] = seed % 2 === 0 ? [2, 1] : [1, 2];
   return {
@@ -104,6 +108,7 @@ function settingOf(seed: number): Required<Omit<ChainSetting, "later">> {
       { feed: "A/USD", asset: second, lot: "0.1", tick: "0.02", initialPpm: 100_000, capUnits: 1_000_000 },
     ],
     fees: seed % 4 < 2 ? { takerPpm: 450, makerPpm: 100, rebatePpm: 0 } : { takerPpm: 700, makerPpm: 0, rebatePpm: 300 },
+    version: VERSIONS[seed % 5] === "latest" ? margin.version : 1,
     limits: seed % 3 === 0 ? NARROW_LIMITS : MARGIN_LIMITS,
     // X76: `cancelAll` then often only marks.
     marketLimits: seed % 3 === 0 ? { ...MARKET_LIMITS, blockScansMax: 1, endsMax: 2 } : MARKET_LIMITS,
@@ -130,6 +135,7 @@ class ComparedRun {
   readonly #stream: Stream;
   readonly #prices: RandomPrices;
   readonly #later: LaterRun | undefined;
+  readonly #raisingBlock: number | undefined;
   #gapMs = 1_000;
   blocks = 0;
   operations = 0;
@@ -139,6 +145,7 @@ class ComparedRun {
     const setting = settingOf(seed);
     this.#chain = new Chain({ ...setting, later: later === undefined ? [] : [later] });
     this.#later = later;
+    this.#raisingBlock = VERSIONS[seed % 5] === "raised" ? 50 + (seed % 23) : undefined;
     this.#testOracle = new MarginTestOracle((...models) => this.#chain.openTwin(...models), setting.limits, later?.model);
     this.#stream = createStream(seed, "margin");
     this.#prices = new RandomPrices(createStream(seed, "margin prices"));
@@ -155,7 +162,8 @@ class ComparedRun {
     const [prices, aheadMs] = [this.#prices.next(), afterMs + Math.min(5_000, Math.max(0, this.#gapMs - 5_000))];
     const reports = [...chain.reports(prices, aheadMs), ...(this.#later?.reports(prices, chain.timeMs + aheadMs) ?? [])];
     const plan = this.blocks === 0 ? { afterMs, open: openingOf() } : this.#randomPlan(afterMs);
-    const block = chain.blockOf({ ...plan, open: [...(plan.open ?? []), ...reports] });
+    const raising = this.blocks === this.#raisingBlock ? [chain.raising()] : [];
+    const block = chain.blockOf({ ...plan, open: [...(plan.open ?? []), ...reports, ...raising] });
     if (stream.chance(0.05)) this.#dryRun(block);
     const result = chain.execute(block);
     const difference = this.#testOracle.follow(chain.ledger, block, result);

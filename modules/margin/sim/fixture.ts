@@ -22,6 +22,7 @@ import type { Layout, ModuleApi, Values } from "../../../types/modules/declarati
 import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
 import { localErrorsOf } from "../../../types/modules/result_codes.ts";
 import { type PlannedModule, planOperations, planSigningBytes, type UpgradePlan } from "../../../types/modules/upgrade_plan.ts";
+import { atVersion } from "../../../types/modules/versions.ts";
 import { LATEST_RULES } from "../../../types/protocol_rules.ts";
 import type { InferShape } from "../../../types/schema/index.ts";
 import { buildTransaction, type Operation } from "../../../types/transactions/transaction.ts";
@@ -55,13 +56,15 @@ export const TRADERS = ["alice", "bob", "carol", "dave", "erin"] as const;
 export const REPORTERS = ["reporter 1", "reporter 2", "reporter 3", "reporter 4"];
 
 const VALIDATOR_SEED = sha256(asciiBytes("validator"));
-const VALIDATOR_KEY = toHex(ed25519PublicKeyOf(VALIDATOR_SEED));
+export const VALIDATOR_KEY = toHex(ed25519PublicKeyOf(VALIDATOR_SEED));
 
 export interface FixtureOptions {
   readonly limits?: Partial<MarginLimits>;
   readonly marketLimits?: Partial<MarketLimits>;
   /** 0 unless given. */
   readonly revision?: number;
+  /** Of margin; the latest unless given. */
+  readonly version?: number;
   readonly accountDeposit?: bigint;
   /** Of the chain. Transactions then offer what `feePerTransaction` asks. */
   readonly chain?: Partial<Genesis["parameters"]>;
@@ -287,6 +290,9 @@ export function signedPlanOf({ chainId }: Ledger, plan: UpgradePlan): readonly O
   return planOperations({ plan, signatures: [{ publicKey: VALIDATOR_KEY, signature }] });
 }
 
+/** The entry of a plan that raises margin to its latest version, with the parameters that it has. */
+export const latestMarginOf = (ledger: Ledger): PlannedModule => plannedModuleOf(margin, activeOf(ledger, margin).parameters as never);
+
 export const activeOf = ({ modules }: Ledger, { id }: ModuleApi): ActiveModule =>
   modules.active.find(({ api }) => api.id === id) as ActiveModule;
 
@@ -301,7 +307,7 @@ function genesisOf(options: FixtureOptions): Genesis {
     plannedMarketsOf(markets),
     plannedModuleOf(venue, { keys: encodeKeys([markets.venue]), threshold: 1, guardian: idOf("guardian"), delayMs: 0, ...signers }),
     plannedModuleOf(oracles, { reporters: encodeReporters(REPORTERS.map(idOf)), feeds: `BTC/USD:2:${jump},ETH/USD:2:${jump}` }),
-    plannedModuleOf(margin, { contracts, takerPpm: 0, makerPpm: 0, rebatePpm: 0, ...fees }),
+    plannedModuleOf(atVersion(margin, options.version ?? margin.version), { contracts, takerPpm: 0, makerPpm: 0, rebatePpm: 0, ...fees }),
     ...later.flatMap(({ state, parameters }) => (parameters === undefined ? [] : [plannedModuleOf(state.api, parameters)])),
   ];
   const keys = { blsPublicKey: new Uint8Array(48), blsPossession: new Uint8Array(96), sealingPublicKey: new Uint8Array(32) };

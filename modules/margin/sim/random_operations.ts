@@ -8,8 +8,7 @@ import { encodeMarketOperation, type MarketOperation } from "../../../types/mark
 import { ALL_MARKETS, SENT_ORDER_ID_FIRST } from "../../../types/markets/markets.ts";
 import { OPERATION_FLAG_LINKED, type Operation } from "../../../types/transactions/transaction.ts";
 import { margin } from "../api.ts";
-import { limitFieldOf, PROFIT_TERMS } from "../wire/contracts.ts";
-import { FEE_TIERS } from "../wire/fee_tiers.ts";
+import { type Call, callForVersion } from "../earlier/wire.ts";
 import { GUARDIAN, personOf, type Sending, VENUE } from "./chain.ts";
 import * as amounts from "./model/amounts.ts";
 import { narrowed, withdrawableOf } from "./model/rows.ts";
@@ -119,9 +118,19 @@ function placeTrigger(draw: Sampler): readonly Operation[] {
   const away = ((kind === "stop") === (side === "buy") ? 1 : -1) * stream.pick([0, 0.003, 0.003, 0.01, 0.04]);
   const prices = { triggerPrice: priceOff(draw, away), limit: rarely(draw, priceOff(draw, away + (side === "buy" ? 0.03 : -0.03)), 0) };
   const size = rarely(draw, lotsOf(draw, unitsOf(draw, 5_000)), stream.below(2));
-  if (sometimesInRevision1(draw, 0.4))
-    prices.limit = limitFieldOf({ limit: stream.pick([prices.limit, prices.triggerPrice]), rests: true });
-  return call("placeTrigger", { subaccount, id: stream.below(6), market, side, kind, isReduceOnly, ...prices, size });
+  const rests = sometimesInRevision1(draw, 0.4);
+  if (rests) prices.limit = stream.pick([prices.limit, prices.triggerPrice]);
+  return inEitherForm(draw, {
+    name: "placeTriggerOrder",
+    input: { subaccount, id: stream.below(6), market, side, kind, isReduceOnly, ...prices, size, rests },
+  });
+}
+
+/** X240: a third of the calls take the encoding of version 1 on later versions too. Choosing draws nothing, so that a seed sends the
+ *  same calls to every version. */
+function inEitherForm({ store, timeMs }: Sampler, meant: Call): readonly Operation[] {
+  const { name, input } = callForVersion(meant, (timeMs + store.sequence) % 3 === 0 ? 1 : store.version);
+  return slotsOf(margin, name, input);
 }
 
 /** It draws nothing in revision 0, so the runs of that revision stay as they are. */
@@ -194,26 +203,32 @@ function marketSet({ stream, market }: Sampler): readonly Operation[] {
 /** Leaves some contracts, since every draw needs one. */
 const settle = ({ market, store }: Sampler) =>
   call("settleContract", { market: store.contracts.filter(({ status }) => status !== "settling").length > 3 ? market : 0 });
-/** X161: from revision 1 on, some of these two mean the terms of profit. */
-const meansProfit = (draw: Sampler): boolean => sometimesInRevision1(draw, 0.3);
-const feeTier = ({ stream }: Sampler) => ({
-  market: FEE_TIERS,
-  initialPpm: stream.pick([0, 0, 0, 0, 1, 2]),
-  capUnits: stream.pick([0, 100, 1_000, 1_000, 20_000]),
-  takerPpm: stream.pick([200, 300, 3_000]),
-});
-const profitTerms = ({ stream }: Sampler, seconds: readonly number[]) => ({ market: PROFIT_TERMS, capUnits: stream.pick(seconds) });
-const lowerCap = (draw: Sampler) =>
-  meansProfit(draw)
-    ? call("lowerCap", profitTerms(draw, [0, 600, 86_400, 86_400, 604_801]))
-    : call("lowerCap", { market: draw.market, capUnits: draw.stream.pick([20_000, 1_500_000, 1_900_000]) });
-const setTerms = (draw: Sampler) =>
-  call("setTerms", {
-    market: draw.market,
-    ...termsOf(draw),
-    ...(meansProfit(draw) && profitTerms(draw, [3_540, 3_600, 3_600, 3_601, 3_660])),
-    ...(sometimesInRevision1(draw, 0.4) && feeTier(draw)),
-  });
+
+/** A cap, or a freeze of profit. */
+function lowerCap(draw: Sampler): readonly Operation[] {
+  const { stream, market } = draw;
+  if (!sometimesInRevision1(draw, 0.3)) return call("lowerCap", { market, capUnits: stream.pick([20_000, 1_500_000, 1_900_000]) });
+  return inEitherForm(draw, { name: "freezeProfits", input: { seconds: stream.pick([0, 600, 86_400, 86_400, 604_801]) } });
+}
+
+/** A contract's terms, the time that profit waits, or a fee tier. */
+function setTerms(draw: Sampler): readonly Operation[] {
+  const terms = termsOf(draw);
+  const seconds = sometimesInRevision1(draw, 0.3) ? draw.stream.pick([3_540, 3_600, 3_600, 3_601, 3_660]) : undefined;
+  if (sometimesInRevision1(draw, 0.4)) return changeFeeTier(draw, terms);
+  if (seconds === undefined) return call("setTerms", { market: draw.market, ...terms });
+  return inEitherForm(draw, { name: "setProfitWait", input: { seconds } });
+}
+
+function changeFeeTier(draw: Sampler, { makerPpm, rebatePpm }: Terms): readonly Operation[] {
+  const { stream } = draw;
+  const action = stream.pick(["set", "set", "set", "set", "remove", "malformed"]);
+  const fromUnits = stream.pick([0, 100, 1_000, 1_000, 20_000]);
+  const setting: Call = { name: "setFeeTier", input: { fromUnits, takerPpm: stream.pick([200, 300, 3_000]), makerPpm, rebatePpm } };
+  if (action === "malformed") return call("setTerms", { ...(callForVersion(setting, 1).input as Input<"setTerms">), initialPpm: 2 });
+  const removal: Call = { name: "removeFeeTier", input: { fromUnits } };
+  return (action === "set" ? [setting] : [setting, removal, removal]).flatMap((each) => inEitherForm(draw, each));
+}
 
 function weighted(table: readonly (readonly [weight: number, Drawer])[]): readonly Drawer[] {
   return table.flatMap(([weight, drawer]) => new Array<Drawer>(weight).fill(drawer));

@@ -16,6 +16,7 @@ import { guardianOf } from "../../venue/sim/people.ts";
 import { asVenue } from "../../venue/sim/scripts.ts";
 import { margin } from "../api.ts";
 import { DEFAULT_CONTRACT_FEES } from "../wire/contracts.ts";
+import { marginOf } from "./tables.ts";
 import { FIRST_MARK, opening, UNIT } from "./workload.ts";
 
 const asset = SECOND_ASSET;
@@ -23,6 +24,7 @@ const asset = SECOND_ASSET;
 export const scripts = (context: ScriptContext): readonly Script[] => [
   useAccounts(context),
   listAndSettle(context),
+  changeSettings(context),
   ...reportersOf(context).map((reporter) => report(context, reporter)),
 ];
 
@@ -41,9 +43,22 @@ function* useAccounts({ actors: [owner] }: ScriptContext): Script {
   yield send(owner, slotsOf(margin, "setTopUp", { subaccount: 0, source: 2, grains }));
   const named = { subaccount: 0, market, id: 1 };
   const prices = { triggerPrice: FIRST_MARK / 2, limit: FIRST_MARK / 2 };
-  yield send(owner, slotsOf(margin, "placeTrigger", { ...named, ...prices, side: "sell", kind: "stop", isReduceOnly: false, size: 5 }));
+  const stop = { ...named, ...prices, side: "sell", kind: "stop", isReduceOnly: false, size: 5 } as const;
+  yield send(owner, slotsOf(margin, "placeTrigger", stop));
   yield send(owner, slotsOf(margin, "cancelTrigger", named));
   yield send(owner, slotsOf(margin, "collectFees", { asset }));
+  yield* waitFor(hasVersion2);
+  yield send(owner, slotsOf(margin, "placeTriggerOrder", { ...stop, rests: true }), slotsOf(margin, "cancelTrigger", named));
+}
+
+const hasVersion2 = (ledger: Ledger): boolean => (marginOf(ledger)?.api.version ?? 0) > 1;
+
+function* changeSettings(context: ScriptContext): Script {
+  yield* waitFor(hasVersion2);
+  yield send(guardianOf(context), slotsOf(margin, "freezeProfits", { seconds: 60 }));
+  yield* asVenue(context, announcementOf(margin, "setProfitWait", { seconds: 3_600 }));
+  yield* asVenue(context, announcementOf(margin, "setFeeTier", { fromUnits: 1_000, takerPpm: 300, makerPpm: 0, rebatePpm: 0 }));
+  yield* asVenue(context, announcementOf(margin, "removeFeeTier", { fromUnits: 1_000 }));
 }
 
 function* listAndSettle(context: ScriptContext): Script {

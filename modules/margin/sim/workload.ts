@@ -13,7 +13,8 @@ import { encodeMarketOperation } from "../../../types/markets/market_operation.t
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { startReporters } from "../../oracles/sim/reporters.ts";
 import { margin } from "../api.ts";
-import { DEFAULT_CONTRACT_FEES, formatContractList, limitFieldOf } from "../wire/contracts.ts";
+import { callForVersion } from "../earlier/wire.ts";
+import { DEFAULT_CONTRACT_FEES, formatContractList } from "../wire/contracts.ts";
 import type { Id } from "./invariants.ts";
 
 export const UNIT = 100;
@@ -141,12 +142,15 @@ function traderOperations({ stream, opened, market, mark }: View, { account: own
     kind: "stop",
     isReduceOnly: true,
     triggerPrice: away(0.02),
+    limit: away(subaccount % 2 === 0 ? 0.09 : 0.02),
     // X236: every other stop is a stop-limit.
-    limit: subaccount % 2 === 0 ? away(0.09) : limitFieldOf({ limit: away(0.02), rests: true }),
+    rests: subaccount % 2 === 1,
     size: 50,
   } as const;
+  // Every version accepts the encoding of version 1.
+  const placing = callForVersion({ name: "placeTriggerOrder", input: stop }, 1);
   return stream.pick([
-    slotsOf(margin, "placeTrigger", stop),
+    slotsOf(margin, placing.name, placing.input),
     slotsOf(margin, "withdraw", { subaccount, grains: 50 * UNIT }),
     [encodeMarketOperation({ ...order, subaccount, size: 200, isReduceOnly: true })],
   ]);

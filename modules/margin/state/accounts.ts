@@ -1,15 +1,17 @@
-/** What an owner does with a margin account: money in and out (X35, X50, X55, X160), its mode (X30), top-ups (X52) and offers (X44). */
+/** What an owner does with a margin account: money in and out (X35, X50, X160), its mode (X30), top-ups (X52) and offers (X44). */
 
 import type { AccountId } from "../../../types/ids.ts";
+import { allowanceOf } from "../earlier/allowance.ts";
 import { POSITION_UNITS_MIN, SHARE_UNITS_MIN } from "../limits.ts";
 import { offersOf, offersWorkOf, strengthOf, strengthUnitsOf } from "./backstops.ts";
-import { addCash, addPaidIn, allowanceOf, amountOf, changeHeld, payIn } from "./bookings.ts";
+import { addCash, addPaidIn, amountOf, changeHeld, payIn } from "./bookings.ts";
 import { collateralValueOf, ineligibleValueOf } from "./collateral.ts";
 import type { MarginError, Outcome } from "./context.ts";
 import { isDepositValid } from "./listing.ts";
 import { mulDivFloor } from "./numbers.ts";
+import type { Pool } from "./pool.ts";
 import { checkLoss } from "./profits.ts";
-import { type Account, MODE, type Pool, STATUS } from "./records.ts";
+import { type Account, MODE, STATUS } from "./records.ts";
 import type { Store } from "./store.ts";
 import { debtOf, equityOf, grossValueOf, positionsInitialOf } from "./valuation.ts";
 
@@ -111,7 +113,7 @@ export function setBackstop(store: Store, account: Account, grains: number): Out
   return "ok";
 }
 
-/** X35, X50, X55, X160. */
+/** An account can withdraw what its margin leaves (X35), up to `paidIn` (X160), and nothing while a mark is unknown (X50). */
 export function withdrawableOf(store: Store, account: Account): number {
   return account.isFund || account.isVault || hasUnknownMark(account)
     ? 0
@@ -131,7 +133,7 @@ export function findWithdrawalError(account: Account, grains: number): MarginErr
 export const hasUnknownMark = ({ positions }: Account): boolean =>
   positions.some(({ size, contract }) => size !== 0 && (contract.status === STATUS.stale || contract.status === STATUS.grace));
 
-/** X39: it borrows what it lacks. */
+/** Takes cash out of an account. One with collateral borrows what it lacks (X39). */
 export function takeOut(store: Store, account: Account, grains: number): void {
   const before = debtOf(account);
   addCash(store, account, -grains);

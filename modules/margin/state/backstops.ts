@@ -1,8 +1,9 @@
-/** X44: standing offers to take over accounts and to buy from funds, and the line in which a block asks them. */
+/** X44: standing offers to take over accounts and to buy from funds, and the queue in which a block asks them. */
 
 import { HALVINGS_MAX, OVERDUE_EXTRA_PPM, POSITION_WORK, SHARE_UNITS_MIN } from "../limits.ts";
 import { mulDivFloor, PPM } from "./numbers.ts";
-import type { Account, Contract, Pool, Position } from "./records.ts";
+import type { Pool } from "./pool.ts";
+import type { Account, Contract, Position } from "./records.ts";
 import { NO_LEGS } from "./series.ts";
 import type { Store } from "./store.ts";
 import { isPaused, lotsForSale, notionalOf, type Parties, planFundSale, planTakeover, sellFromFund, takeOver } from "./takeovers.ts";
@@ -20,7 +21,7 @@ import {
   valuationWorkOf,
 } from "./valuation.ts";
 
-/** A backstop was passed over, and stays in the line. */
+/** A backstop was passed over, and stays in the queue. */
 const PASSED = -1;
 
 export interface Offer {
@@ -29,7 +30,7 @@ export interface Offer {
   readonly strength: number;
 }
 
-/** An account that is paused (X68), or has no room for a position, could keep its place in line and never take anything. */
+/** An offer's strength is min(its amount, free margin). It is 0 if the account can take nothing, being paused (X68) or without room. */
 export const strengthOf = (store: Store, account: Account, grains: number): number =>
   store.freePositionsOf(account) === 0 || isPaused(store, account) ? 0 : Math.min(grains, freeMarginOf(account));
 
@@ -52,12 +53,12 @@ export function offersWorkOf({ offers, accounts }: Store): number {
 /** The measure by which offers in different assets compare. */
 export const strengthUnitsOf = ({ strength, account }: Omit<Offer, "grains">): number => Math.floor(strength / account.pool.unit);
 
-/** The backstops of one block. */
+/** The backstops of one block: for each asset the strongest offers, in a queue that rotates with the height. */
 export class Backstops {
   readonly #store: Store;
-  /** X153. */
+  /** A backstop may take only some positions, and tries smaller shares (X153). */
   readonly #isPartial: boolean;
-  readonly #lines = new Map<Pool, Account[]>();
+  readonly #queues = new Map<Pool, Account[]>();
 
   constructor(store: Store) {
     this.#store = store;
@@ -65,19 +66,19 @@ export class Backstops {
     store.context.work.charge(offersWorkOf(store));
     const offers = offersOf(store, ({ strength }) => strength).filter(({ strength }) => strength > 0);
     for (const [pool, own] of Map.groupBy(offers, ({ account }) => account.pool)) {
-      const line = own.slice(0, store.limits.backstopsMax).map(({ account }) => account);
-      const first = store.context.block.height % line.length;
-      this.#lines.set(pool, [...line.slice(first), ...line.slice(0, first)]);
+      const queue = own.slice(0, store.limits.backstopsMax).map(({ account }) => account);
+      const first = store.context.block.height % queue.length;
+      this.#queues.set(pool, [...queue.slice(first), ...queue.slice(0, first)]);
     }
   }
 
-  /** X45. */
+  /** The backstops buy what the fund has for sale in this contract, at its discount (X45). */
   buyFromFund(contract: Contract): void {
     const store = this.#store;
     const isDue = (): boolean => lotsForSale(store, contract) > 0;
     this.#ask(contract.pool, isDue, (taker, grains) => {
       // X98: an offer covers series only while its account has some.
-      if (contract.rules !== undefined && taker.rules === undefined) return PASSED;
+      if (contract.rules !== undefined && !taker.isPortfolio) return PASSED;
       if (this.#isPartial && fitting(store, taker, [store.fundOf(contract).positionIn(contract) as Position]).length === 0) return PASSED;
       store.context.work.charge(2 * valuationWorkOf(taker));
       const covered = mulDivFloor(freeMarginOf(taker), PPM, contract.rules === undefined ? initialPpmAt(contract, contract.longs) : PPM);
@@ -88,6 +89,7 @@ export class Backstops {
     });
   }
 
+  /** The backstops take shares of the account, one after the other, while it is open to takeover. */
   takeOverAccount(target: Target): void {
     const { account } = target;
     const store = this.#store;
@@ -95,7 +97,7 @@ export class Backstops {
     const isDue = (): boolean => isOpenToTakeover(target);
     let relieving: readonly Contract[] | undefined;
     this.#ask(account.pool, isDue, (taker, grains) => {
-      const isPlainOffer = account.rules !== undefined && taker.rules === undefined;
+      const isPlainOffer = account.rules !== undefined && !taker.isPortfolio;
       let positions = account.positions.filter(({ contract, size }) => size !== 0 && contract.isActive);
       if (!this.#isPartial) return isPlainOffer ? PASSED : this.#takeShare({ taker, ...target }, grains, positions);
       work.charge(2 * valuationWorkOf(account));
@@ -116,12 +118,12 @@ export class Backstops {
     const { work } = store.context;
     const { taker, account } = parties;
     work.charge(2 * valuationWorkOf(taker));
-    let need = 0;
-    for (const { contract, size } of positions) need += initialMargin(contract, Math.abs(size));
-    if (account.rules !== undefined && taker.rules !== undefined) need = account.rules.initialOf(account, NO_LEGS, "withoutOrders");
+    let initial = 0;
+    for (const { contract, size } of positions) initial += initialMargin(contract, Math.abs(size));
+    if (account.rules !== undefined && taker.rules !== undefined) initial = account.rules.initialOf(account, NO_LEGS, "withoutOrders");
     const value = notionalOf(positions);
     const neededPpm = parties.isOverdue ? restoringPpmOf(store, account, value) : PPM;
-    const sharePpm = Math.min(shareOf(grains, value), shareOf(freeMarginOf(taker), need), neededPpm);
+    const sharePpm = Math.min(shareOf(grains, value), shareOf(freeMarginOf(taker), initial), neededPpm);
     for (let halvings = 0; halvings <= (this.#isPartial ? HALVINGS_MAX : 0); halvings++) {
       if (this.#isPartial) work.charge(4 * (valuationWorkOf(account) - 1) + 2 * (valuationWorkOf(taker) - 1) + halvings);
       const takeover = planTakeover(store, parties, sharePpm >>> halvings, positions);
@@ -134,17 +136,17 @@ export class Backstops {
     return 0;
   }
 
-  /** `take` returns the value that the backstop took, or PASSED. One that takes 0 leaves the line, which bounds the work done in vain. */
+  /** `take` returns the value that the backstop took, or PASSED. One that takes 0 leaves the queue, which bounds the work done in vain. */
   #ask(pool: Pool, isDue: () => boolean, take: (taker: Account, grains: number) => number): void {
     const store = this.#store;
-    const line = this.#lines.get(pool) ?? [];
-    for (let left = line.length; left > 0 && isDue(); left--) {
-      const taker = line.shift() as Account;
+    const queue = this.#queues.get(pool) ?? [];
+    for (let left = queue.length; left > 0 && isDue(); left--) {
+      const taker = queue.shift() as Account;
       const grains = store.offers.get(taker.slot) ?? 0;
       const value = take(taker, grains);
       if (value === 0) continue;
       if (value !== PASSED) store.setOffer(taker, grains - value);
-      line.push(taker);
+      queue.push(taker);
     }
   }
 }
@@ -157,7 +159,7 @@ function restoringPpmOf({ context }: Store, account: Account, value: number): nu
   return Math.max(restoring, shareOf(2 * SHARE_UNITS_MIN * account.pool.unit, value));
 }
 
-/** X153: the perpetuals of a portfolio in which a forced order would lower its maintenance margin. */
+/** X153: the perpetuals of a portfolio in which a liquidation order would lower its maintenance margin. */
 function relievingPerpetualsOf({ context }: Store, account: Account): Contract[] {
   const perpetuals = account.positions.filter(({ contract, size }) => size !== 0 && contract.isActive && contract.rules === undefined);
   context.work.charge((perpetuals.length + 1) * valuationWorkOf(account));

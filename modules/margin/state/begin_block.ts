@@ -1,19 +1,17 @@
-/** What runs before the transactions of every block: the second (X41), settlement (X29), and collateral calls (X52). */
+/** What runs before the transactions of every block: new marks (X41), settlement (X29), and collateral calls (X52). */
 
 import { CALL_WORK, POSITION_WORK } from "../limits.ts";
 import { changePosition, endTrigger } from "./bookings.ts";
 import { checkStep } from "./clearing.ts";
 import { emitCalled, emitClosed } from "./events.ts";
-import { holdersOf } from "./losses.ts";
 import { advanceSecond } from "./marks.ts";
 import { holdersWorkOf, rankingWorkOf } from "./passes.ts";
 import { type Contract, type Position, STATUS } from "./records.ts";
 import type { Store } from "./store.ts";
 import { oldestOf } from "./triggers.ts";
-import { equityOf, maintenanceOf } from "./valuation.ts";
+import { equityOf, holdersOf, maintenanceOf } from "./valuation.ts";
 
 export function beginBlock(store: Store): void {
-  store.sync();
   advanceSecond(store);
   // X131: the other half is for calls and liquidations.
   let budget = closableOf(store.context.work.left / 2, store.limits.settledMax);
@@ -60,7 +58,7 @@ function settle(store: Store, contract: Contract, budget: number): number {
   return holders.length + triggers.length;
 }
 
-/** X52. */
+/** Begins the collateral calls of accounts with h < 1.25, and ends those with h ≥ 1.5. A call only warns (X52). */
 function updateCalls(store: Store): void {
   const { watch, limits } = store;
   watch.refresh();

@@ -1,8 +1,10 @@
-/** The only changes of positions and money: a trade's side with its funding (X30, X32), and money that enters or leaves (X55). */
+/** The only changes of positions and money: a trade's side with its funding (X30, X32), and money that enters or leaves. */
 
-import { ALLOWANCE_REFILL_MS, COST_MAX } from "../limits.ts";
+import { refillAllowance } from "../earlier/allowance.ts";
+import { COST_MAX } from "../limits.ts";
 import { mulDivFloor, WORD } from "./numbers.ts";
-import type { Account, Contract, Pool, Position, Trigger } from "./records.ts";
+import type { Pool } from "./pool.ts";
+import type { Account, Contract, Position, Trigger } from "./records.ts";
 import type { Store } from "./store.ts";
 import { fundingOwedOf } from "./valuation.ts";
 
@@ -62,23 +64,10 @@ export function endTrigger(store: Store, trigger: Trigger, why: "fired" | "cance
   store.context.emit.triggerEnded({ ...store.keyOf(account), why, id, market, sequence });
 }
 
-/** X55: what can be withdrawn now beyond what was paid in. With X160 that is nothing. */
-export function allowanceOf({ context }: Store, { held, allowance, allowanceMs }: Pool): number {
-  if (context.changes.profitWaits) return 0;
-  const nowMs = context.block.timeMs;
-  const capacity = Math.floor(held / 10);
-  const elapsedMs = Math.max(0, Math.min(nowMs - allowanceMs, ALLOWANCE_REFILL_MS));
-  return Math.min(capacity, allowance + mulDivFloor(capacity, elapsedMs, ALLOWANCE_REFILL_MS));
-}
-
 /** Books money that enters the module's account, or leaves it if `grains` is negative. */
 export function changeHeld(store: Store, pool: Pool, grains: number): void {
-  const { block, changes } = store.context;
   store.editPool(pool);
-  if (!changes.profitWaits) {
-    pool.allowance = allowanceOf(store, pool);
-    pool.allowanceMs = block.timeMs;
-  }
+  if (!store.context.changes.profitWaits) refillAllowance(store, pool);
   pool.held += grains;
 }
 
@@ -89,7 +78,7 @@ export function payIn(store: Store, account: Account, grains: number): void {
   addPaidIn(account, grains);
 }
 
-/** The account is being edited. Under X55 what was paid in and lost stays, so the sum needs a bound of its own. */
+/** Changes what the account may withdraw without waiting. The account is being edited. */
 export function addPaidIn(account: Account, grains: number): void {
   account.paidIn = Math.max(0, Math.min(COST_MAX, account.paidIn + grains));
 }

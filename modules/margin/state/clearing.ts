@@ -2,7 +2,6 @@
 
 import { type Clearing, ORDER_FLAGS } from "../../markets/state/service.ts";
 import { NEW_POSITION_WORK, OPEN_LOTS_WORK, TAKER_WORK } from "../limits.ts";
-import { feeTiersOf } from "./fee_tiers.ts";
 import { Fills } from "./fills.ts";
 import { type LiquidationQueues, selectForLiquidation, sendLiquidationOrder } from "./liquidation.ts";
 import { acceptedLots, addOpen, refusalOf } from "./orders.ts";
@@ -95,7 +94,7 @@ function createSenders(store: Store, fills: Fills): Pick<Clearing, "beforeTradin
   let fired: ReadonlyMap<number, readonly Trigger[]> = new Map();
   return {
     beforeTrading() {
-      fills.tiers = feeTiersOf(store.context);
+      fills.tiers = store.sideTables.feeTiers();
       forced = new Map();
       fired = new Map();
       store.sync();

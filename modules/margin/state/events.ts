@@ -2,7 +2,8 @@
 
 import { writeInteger } from "../../../ledger/bank/amounts.ts";
 import { CLOSE_REASONS, margin } from "../api.ts";
-import { type Account, wordsOf } from "./records.ts";
+import type { Account } from "./records.ts";
+import { wordsOf } from "./row.ts";
 import type { Store } from "./store.ts";
 
 const CALLED = wordsOf(margin.events.called);

@@ -1,54 +1,32 @@
-/** X239: the fee tiers, which stand in the table `listings` behind the contracts. */
+/** The venue's changes to the fee tiers, which lower the fees of accounts with a high volume (X239). */
 
-import type { ValuesOf } from "../../../ledger/modules/interface.ts";
-import type { FeeLevel } from "../../../types/markets/markets.ts";
-import type { margin } from "../api.ts";
-import { FEE_TIERS, FEE_TIERS_MAX, isTierValid, parseTiers, tierSettingOf } from "../wire/fee_tiers.ts";
-import type { MarginContext, Outcome } from "./context.ts";
+import { areTierFieldsValid, FEE_TIERS_MAX, parseTiers, type TierFields, tierFieldsOf, tierOf } from "../wire/fee_tiers.ts";
+import type { Outcome } from "./context.ts";
+import type { Store } from "./store.ts";
 
-type Terms = Omit<ValuesOf<typeof margin.operations.setTerms>, "market">;
-
-const NO_CONTRACT = { feed: 0, asset: 0, lot: 0, sizeDecimals: 0, tick: 0, tickValue: 0, fund: 0 } as const;
-
-/** By ascending volume. */
-export function feeTiersOf({ tables }: MarginContext): readonly FeeLevel[] {
-  const tiers: FeeLevel[] = [];
-  for (;;) {
-    const row = tables.listings.get({ market: FEE_TIERS + tiers.length });
-    if (row === undefined) return tiers;
-    tiers.push(tierOf(row));
-  }
+/** Adds a tier, or replaces the one with its volume. */
+export function setFeeTier({ context, sideTables }: Store, tier: TierFields): Outcome {
+  if (!context.changes.derivativeFeeTiers) return "revisionTooLow";
+  if (!areTierFieldsValid(tier)) return "badTerms";
+  const others = sideTables.feeTiers().filter(({ fromUnits }) => fromUnits !== tier.fromUnits);
+  if (others.length >= FEE_TIERS_MAX) return "noRoom";
+  sideTables.putFeeTier(tierOf(tier));
+  context.emit.feeTierSet(tier);
+  return "ok";
 }
 
-/** Whether `setTerms` with this market number means a tier. */
-export const namesFeeTier = ({ changes }: MarginContext, market: number): boolean => market === FEE_TIERS && changes.derivativeFeeTiers;
-
-export function setFeeTier(context: MarginContext, terms: Terms): Outcome {
-  const tier = tierOf(terms);
-  const isRemoval = terms.initialPpm === 1;
-  if (terms.initialPpm > 1 || (terms.makerPpm > 0 && terms.rebatePpm > 0) || !isTierValid(tier)) return "badTerms";
-  const before = feeTiersOf(context);
-  const others = before.filter(({ fromUnits }) => fromUnits !== tier.fromUnits);
-  if (isRemoval && others.length === before.length) return "badTerms";
-  const after = isRemoval ? others : [...others, tier].sort((left, right) => left.fromUnits - right.fromUnits);
-  if (after.length > FEE_TIERS_MAX) return "noRoom";
-  const { listings } = context.tables;
-  for (const [index, each] of after.entries()) listings.put({ market: FEE_TIERS + index }, { ...NO_CONTRACT, ...tierSettingOf(each) });
-  if (isRemoval) listings.delete({ market: FEE_TIERS + after.length });
+export function removeFeeTier({ context, sideTables }: Store, fromUnits: number): Outcome {
+  if (!sideTables.feeTiers().some((tier) => tier.fromUnits === fromUnits)) return "badTerms";
+  sideTables.deleteFeeTier(fromUnits);
+  context.emit.feeTierRemoved({ fromUnits });
   return "ok";
 }
 
 /** Sets the tiers of the plan's parameters. Throws, which drops the plan, if one is refused. */
-export function setListedTiers(context: MarginContext): void {
-  for (const tier of parseTiers(context.parameters.contracts)) {
-    if (!context.changes.derivativeFeeTiers) throw new Error("margin: fee tiers need revision 1");
-    const outcome = setFeeTier(context, tierSettingOf(tier));
+export function setListedTiers(store: Store): void {
+  for (const tier of parseTiers(store.context.parameters.contracts)) {
+    const outcome = setFeeTier(store, tierFieldsOf(tier));
+    if (outcome === "revisionTooLow") throw new Error("margin: fee tiers need revision 1");
     if (outcome !== "ok") throw new Error(`margin cannot set the fee tier from ${tier.fromUnits} units (${outcome})`);
   }
 }
-
-const tierOf = ({ capUnits, takerPpm, makerPpm, rebatePpm }: Terms): FeeLevel => ({
-  fromUnits: capUnits,
-  takerPpm,
-  makerPpm: makerPpm - rebatePpm,
-});

@@ -1,4 +1,4 @@
-/** Whether a trade in a contract market stands, and its booking with fees (X35, X37, X43, X50, X70, X91, X239). */
+/** Whether a trade in a contract market may happen, and its booking with fees (X35, X37, X43, X50, X70, X91, X239). */
 
 import { EVENT_TAKERS } from "../../../types/markets/market_event.ts";
 import type { FeeLevel } from "../../../types/markets/markets.ts";
@@ -50,6 +50,7 @@ class Side {
     this.changes = changes;
   }
 
+  /** Its order is a liquidation order. */
   get isForced(): boolean {
     return (this.flags & ORDER_FLAGS.forced) !== 0;
   }
@@ -73,7 +74,7 @@ class Side {
     this.makerPpm = contract.listing.makerPpm - contract.listing.rebatePpm;
   }
 
-  /** X239. `volume` is in scaled base units. */
+  /** Lowers the rates to those of the tiers that the volume reaches (X239). `volume` is in scaled base units. */
   applyTiers({ listing, pool }: Contract, tiers: readonly FeeLevel[], volume: number): void {
     const rates = ratesAt(listing, tiers, volume / pool.unit);
     this.takerPpm = rates.takerPpm;
@@ -90,7 +91,7 @@ export class Fills {
   /** X239: set in each block, after its transactions. */
   tiers: readonly FeeLevel[] = [];
   readonly #store: Store;
-  /** X132. */
+  /** A trade of large accounts takes more of the block's room for trades (X132). */
   readonly #isWeighted: boolean;
   readonly #buyer: Side;
   readonly #seller: Side;
@@ -146,6 +147,7 @@ export class Fills {
     trade.sellerFee = seller.fee;
     const fees = buyer.fee + seller.fee;
     const isForced = buyer.isForced || seller.isForced;
+    // The insurance fund gets all fees of a liquidation, and a fifth of the others.
     const toFund = isForced ? fees : Math.floor(fees / 5);
     addCash(store, store.fundOf(contract), toFund);
     store.editPool(contract.pool);
@@ -180,7 +182,7 @@ export class Fills {
     return contract;
   }
 
-  /** The lots that this side may trade whatever the price. */
+  /** The lots that this side may trade whatever the price. A liquidation stops once h ≥ 1. */
   #cut(side: Side, contract: Contract, size: number): number {
     const { account } = side;
     if (side.isForced && account.mode !== MODE.fund && side.equity >= maintenanceOf(account)) return 0;
@@ -191,7 +193,7 @@ export class Fills {
     return this.#store.findRoomError(account, 1) === undefined && context.tables.positions.count + 2 <= limits.positionsMax ? size : 0;
   }
 
-  /** X91. */
+  /** Sets the fee of each side, which is negative for a rebate (X91). */
   #setFees(contract: Contract, size: number, price: number, taker: number): void {
     const buyer = this.#buyer;
     const seller = this.#seller;
@@ -232,6 +234,7 @@ function feeAt(side: Side, contract: Contract, size: number, price: number, take
   const { takerPpm, makerPpm } = side;
   const value = size * price * contract.listing.tickValue;
   if (side.isForced) {
+    // The liquidation fee is a fifth of the maintenance rate, and never more than the remaining equity.
     return Math.min(mulDivFloor(value, contract.maintenancePpm, 5 * PPM), Math.max(0, side.equityAfter(contract, size, price)));
   }
   if (taker === EVENT_TAKERS.both || taker === (side.isSell ? EVENT_TAKERS.sell : EVENT_TAKERS.buy))
@@ -240,7 +243,8 @@ function feeAt(side: Side, contract: Contract, size: number, price: number, take
   return makerPpm < 0 ? 0 - mulDivFloor(value, -makerPpm, PPM) : mulDivFloor(value, makerPpm, PPM);
 }
 
-/** X35: does the fill stand for this side? `longs` is the open interest after it. */
+/** A fill must leave the initial margin, or else reduce the position without weakening the account. A liquidation order only has to
+ *  leave an equity of 0, or a fund its floor (X35). `longs` is the open interest after it. */
 function passesMarginTest(side: Side, contract: Contract, size: number, price: number, longs: number): boolean {
   const { account, held } = side;
   let equity = side.equityAfter(contract, size, price) - side.fee;
@@ -266,7 +270,7 @@ function passesMarginTest(side: Side, contract: Contract, size: number, price: n
   }
   if (equity >= initial) return true;
   if (size > side.reducible || equity < 0) return false;
-  // X151
+  // A reducing fill below initial margin may lower neither equity / initial margin (X151) nor health.
   const initialBefore = initial - initialMargin(contract, Math.abs(after), longs) + initialMargin(contract, Math.abs(held));
   if (side.changes.fillsKeepInitial && isProductBelow(equity, initialBefore, side.equity, initial)) return false;
   const maintenance = maintenanceOf(account);

@@ -1,6 +1,7 @@
 /** X32: the funding rate from the book, and the sum per lot that it adds to. It runs once a second for each contract, so it uses BigInt. */
 
 import { MARKET_STATES } from "../../../types/markets/markets.ts";
+import { impactPremiumPpmOf } from "../earlier/revision_0.ts";
 import { FUNDING_PERIOD_SECONDS, FUNDING_PPM_MAX, IMPACT_UNITS, INTEREST_CLAMP_PPM, INTEREST_PPM } from "../limits.ts";
 import type { ImpactReading } from "./impact.ts";
 import { PPM } from "./numbers.ts";
@@ -39,31 +40,15 @@ export function priceAfter(
 /** In 2^-32 scaled base units. */
 export const fundingSumOf = ({ whole, fraction }: Price): bigint => (BigInt(whole) << 32n) + BigInt(fraction);
 
+/** How far the best rested orders for 10,000 units lie beyond the mark: bids above it raise the premium, asks below lower it (X162). */
 function premiumPpmOf(store: Store, contract: Contract, { mark, impact }: Reading): number {
-  const { markets, changes } = store.context;
-  const { market, pool, listing } = contract;
+  const { pool, listing } = contract;
   const lotValue = BigInt(mark * listing.tickValue);
   const lots = (BigInt(IMPACT_UNITS) * BigInt(pool.unit) + lotValue - 1n) / lotValue;
+  if (!store.context.changes.restedFunding) return impactPremiumPpmOf(store, contract, { mark, lots });
   const atMark = lots * BigInt(mark);
-  if (changes.restedFunding) {
-    const beyond = (isSell: boolean): bigint => impact.ticksBeyond(contract, { isSell, mark, lots: Number(lots) });
-    return Number((BigInt(PPM) * (beyond(false) - beyond(true))) / atMark);
-  }
-  const sumOf = (isSell: boolean): bigint => {
-    let missing = lots;
-    let sum = 0n;
-    let price = markets.best(market, isSell);
-    for (let level = 0; level < store.limits.impactLevelsMax && price !== 0; level++) {
-      const size = BigInt(markets.sizeAt(market, isSell, price));
-      if (size >= missing) return sum + missing * BigInt(price);
-      sum += size * BigInt(price);
-      missing -= size;
-      price = markets.worse(market, isSell, price);
-    }
-    return atMark;
-  };
-  return Number((BigInt(PPM) * (positive(sumOf(false) - atMark) - positive(atMark - sumOf(true)))) / atMark);
+  const beyond = (isSell: boolean): bigint => impact.ticksBeyond(contract, { isSell, mark, lots: Number(lots) });
+  return Number((BigInt(PPM) * (beyond(false) - beyond(true))) / atMark);
 }
 
-const positive = (amount: bigint): bigint => (amount > 0n ? amount : 0n);
 const clamp = (value: number, bound: number): number => Math.max(-bound, Math.min(bound, value));

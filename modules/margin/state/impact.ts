@@ -17,7 +17,7 @@ interface Walk {
   readonly counted: Map<number, number>;
   /** The accounts with an order that could not trade, and those whose orders end if the work runs out. */
   readonly refused: Set<number>;
-  readonly idle: Set<number>;
+  readonly failed: Set<number>;
   missing: number;
   ticks: bigint;
   work: number;
@@ -30,7 +30,7 @@ export class ImpactReading {
   #left: number;
   #hasRunOut = false;
   /** By side, the accounts whose orders had rested and did not count. */
-  readonly #idle: { readonly market: number; readonly slots: ReadonlySet<number> }[] = [];
+  readonly #failed: { readonly market: number; readonly slots: ReadonlySet<number> }[] = [];
 
   constructor(store: Store) {
     this.#store = store;
@@ -45,29 +45,29 @@ export class ImpactReading {
     const best = context.markets.best(contract.market, isSell);
     if (best === 0 || beyond(best) <= 0) return 0n;
     const work = this.#left + limits.impactOwnWork;
-    const walk: Walk = { contract, beyond, counted: new Map(), refused: new Set(), idle: new Set(), missing: side.lots, ticks: 0n, work };
-    this.#idle.push({ market: contract.market, slots: walk.idle });
-    for (const { order, isAsked } of stepsOf(context.markets.restingOrders(contract.market, isSell), beyond)) {
+    const walk: Walk = { contract, beyond, counted: new Map(), refused: new Set(), failed: new Set(), missing: side.lots, ticks: 0n, work };
+    this.#failed.push({ market: contract.market, slots: walk.failed });
+    for (const { order, isChecked } of stepsOf(context.markets.restingOrders(contract.market, isSell), beyond)) {
       if (walk.work <= 0) {
         this.#hasRunOut = true;
         break;
       }
-      if (isAsked) this.#ask(walk, order);
+      if (isChecked) this.#check(walk, order);
       else walk.work--;
       if (walk.missing === 0) break;
     }
-    // X143
+    // The rate is part of the new marks, so this work cannot wait and is only counted (X143).
     context.work.block.count(work - walk.work);
     this.#left = Math.max(0, Math.min(this.#left, walk.work));
     return walk.ticks;
   }
 
   /** Counts the rested lots of an order that could trade at its present price. */
-  #ask(walk: Walk, order: RestingOrder): void {
-    const { contract, counted, refused, idle } = walk;
+  #check(walk: Walk, order: RestingOrder): void {
+    const { contract, counted, refused, failed } = walk;
     const { subaccount, flags, price, rested } = order;
     const least = this.#store.context.markets.parameters.orderUnitsMin * contract.pool.unit;
-    if (order.size * price * contract.listing.tickValue < least || refused.has(subaccount)) return void idle.add(subaccount);
+    if (order.size * price * contract.listing.tickValue < least || refused.has(subaccount)) return void failed.add(subaccount);
     const account = this.#store.accounts[subaccount] as Account;
     walk.work -= IMPACT_CHECK_WORK + valuationWorkOf(account);
     const before = counted.get(subaccount) ?? 0;
@@ -75,39 +75,39 @@ export class ImpactReading {
     this.#fills ??= new Fills(this.#store);
     const covered = this.#fills.covered(account, contract, flags, price, wanted);
     const lots = covered > before && order.isAllowed(covered) ? covered - before : 0;
-    if (before + lots < wanted) for (const set of [refused, idle]) set.add(subaccount);
+    if (before + lots < wanted) for (const set of [refused, failed]) set.add(subaccount);
     counted.set(subaccount, before + lots);
     walk.missing -= lots;
     walk.ticks += BigInt(lots) * BigInt(walk.beyond(rested.price));
   }
 
-  /** Once a side has run out of work. So the same orders, in whichever contract, cannot use up that of the next second. */
+  /** Runs if a side has run out of work. So the same orders, in whichever contract, cannot use up that of the next second. */
   endFailedOrders(): void {
     if (!this.#hasRunOut) return;
     this.#store.flush();
-    for (const { market, slots } of this.#idle)
+    for (const { market, slots } of this.#failed)
       for (const slot of slots) this.#store.context.markets.endOrders(slot, market, GONE_REASONS.money);
   }
 }
 
-/** Each order beyond the mark as it is looked at, and again when it is to be asked. X156: orders are asked by their rested price, the best
+/** Each order beyond the mark as it is looked at, and again when it is to be checked. X156: orders are checked by their rested price, the best
  *  first. Otherwise one that moves to the front at the last moment would count its old price in place of the makers'. */
-function* stepsOf(book: Iterable<RestingOrder>, beyond: Walk["beyond"]): Generator<{ order: RestingOrder; isAsked: boolean }> {
+function* stepsOf(book: Iterable<RestingOrder>, beyond: Walk["beyond"]): Generator<{ order: RestingOrder; isChecked: boolean }> {
   const waiting: RestingOrder[] = [];
   // Its slots are positions in `waiting`, from 1, and its times are minus the ticks beyond the mark.
   const queue = new ExpiryQueue();
-  function* askedDownTo(ticks: number): ReturnType<typeof stepsOf> {
+  function* checkedDownTo(ticks: number): ReturnType<typeof stepsOf> {
     for (let slot = queue.due(-ticks); slot !== 0; slot = queue.due(-ticks)) {
       queue.remove(slot);
-      yield { order: waiting[slot - 1] as RestingOrder, isAsked: true };
+      yield { order: waiting[slot - 1] as RestingOrder, isChecked: true };
     }
   }
   for (const order of book) {
     const { price, rested } = order;
     if (beyond(price) <= 0) break;
-    yield* askedDownTo(beyond(price));
-    yield { order, isAsked: false };
+    yield* checkedDownTo(beyond(price));
+    yield { order, isChecked: false };
     if (!order.isDead && rested.size > 0 && beyond(rested.price) > 0) queue.insert(waiting.push(order), -beyond(rested.price));
   }
-  yield* askedDownTo(1);
+  yield* checkedDownTo(1);
 }

@@ -2,6 +2,8 @@
 
 import { implement, type ModuleState, type WorkBounds } from "../../../ledger/modules/interface.ts";
 import { margin } from "../api.ts";
+import { MigratingTables } from "../earlier/migration.ts";
+import { Version1Tables } from "../earlier/version_1.ts";
 import { MARGIN_LIMITS, type MarginLimits } from "../limits.ts";
 import { beginBlock } from "./begin_block.ts";
 import { createClearing } from "./clearing.ts";
@@ -32,7 +34,8 @@ export const state = marginWithLimits(MARGIN_LIMITS);
 /** Other limits give other results, and so another chain. For tests that reach them. */
 export function marginWithLimits(limits: MarginLimits): ModuleState {
   return implement(margin, (context: MarginContext) => {
-    const store = new Store(context, limits);
+    const store = new Store(context, limits, context.api.version === 1 ? Version1Tables : MigratingTables);
+    const migration = store.sideTables instanceof MigratingTables ? store.sideTables : undefined;
     return {
       funds: fundsOf(context),
       operations: createOperations(store),
@@ -42,14 +45,23 @@ export function marginWithLimits(limits: MarginLimits): ModuleState {
       service: { store } satisfies MarginService,
       reader: store.journal,
       fullness: { accounts: () => ({ used: context.tables.accounts.count, max: limits.accountsMax }) },
+      migrate({ fromVersion }) {
+        store.rebuild();
+        if (fromVersion === 1) migration?.begin();
+        store.flush();
+      },
       activate() {
         store.rebuild();
         openListed(store);
-        setListedTiers(context);
+        setListedTiers(store);
         store.flush();
       },
       rebuild: () => store.rebuild(),
-      beginBlock: () => beginBlock(store),
+      beginBlock() {
+        store.sync();
+        migration?.step();
+        beginBlock(store);
+      },
       work: WORK,
     };
   });

@@ -1,16 +1,25 @@
-/** X43: after the transactions, chooses the funds and accounts that must close positions, lets backstops take them over (X44), and sends
- *  the forced orders when their markets trade. */
+/** Liquidation on the book (X43). An account's health h is its equity divided by its maintenance margin. As h falls, it meets:
+ *
+ *    h < 1.25                       a collateral call, and a top-up from its owner's funds       begin_block.ts, top_ups.ts
+ *    h < 1                          its orders are cancelled, and each second a fifth of its     marks.ts
+ *                                   largest position is offered on the book, for a fee           this file, fills.ts
+ *    h < 2/3                        backstops or anybody take its positions at the marks         backstops.ts, takeovers.ts
+ *    equity < 0 at the new marks    the insurance funds take everything at the old marks         bankruptcy.ts
+ *    a fund below its floor there   the fund's position is closed against the other side         deleveraging.ts
+ *
+ *  Top-ups and the last two stages come before new marks take effect (losses.ts), so no equity is ever negative. Accounts are selected
+ *  for liquidation after the block's transactions, so a deposit can still save one. Their orders trade before all other takers. */
 
 import { ORDER_FLAGS, type SendOrder } from "../../markets/state/service.ts";
 import { LIQUIDATION_WORK, OVERDUE_SECONDS } from "../limits.ts";
 import { Backstops } from "./backstops.ts";
 import { emitLiquidating } from "./events.ts";
-import { topUpLate } from "./losses.ts";
 import { smallest } from "./numbers.ts";
 import { type Account, type Contract, MODE } from "./records.ts";
 import { SLOTS } from "./slot_set.ts";
 import type { Store } from "./store.ts";
 import { ageFund, fundDiscountOf } from "./takeovers.ts";
+import { topUpLate } from "./top_ups.ts";
 import {
   discountOf,
   equityOf,
@@ -25,10 +34,11 @@ import {
   valuationWorkOf,
 } from "./valuation.ts";
 
-/** By market: the slots of the accounts that get a forced order in this block. */
+/** By market: the slots of the accounts that get a liquidation order in this block. */
 export type LiquidationQueues = ReadonlyMap<number, readonly number[]>;
 
-/** Call `Store.updateActivity` first. */
+/** Selects the funds that hold positions and then the accounts with h < 1, each at most once a second. Backstops take what they may, and
+ *  what still has to be closed is queued for the book. Call `Store.updateActivity` first. */
 export function selectForLiquidation(store: Store): LiquidationQueues {
   const { work, changes } = store.context;
   const second = Math.floor(store.context.block.timeMs / 1_000);
@@ -38,42 +48,42 @@ export function selectForLiquidation(store: Store): LiquidationQueues {
     queues.get(market)?.push(slot);
   };
   let backstops: Backstops | undefined;
-  const choose = (account: Account): Backstops => {
-    store.editAccount(account);
-    account.forcedSecond = second;
+  const select = (account: Account): Backstops => {
+    store.sideTables.setSelectedSecond(account, second);
     backstops ??= new Backstops(store);
     return backstops;
   };
   for (const contract of store.contracts) {
     const fund = store.fundOf(contract);
-    const isSelected = fund.forcedSecond !== second && hasActiveLots(fund);
+    const isSelected = fund.selectedSecond !== second && hasActiveLots(fund);
     ageFund(store, fund, { isSelected });
     if (!isSelected) continue;
     for (const { contract: held } of fund.positions.filter(({ size, contract: { isActive } }) => size !== 0 && isActive)) {
-      choose(fund).buyFromFund(held);
+      select(fund).buyFromFund(held);
       enqueue(held, fund);
     }
   }
   for (const account of selectionOrder(store, second)) {
-    // X131: the others keep their turn in this second.
+    // X131: the others can be selected in a later block of this second.
     if (!work.canStep) break;
     work.charge(LIQUIDATION_WORK + (account.rules === undefined ? 0 : account.positions.length * valuationWorkOf(account)));
-    const isOverdue = changes.overdueTakeovers && account.rules !== undefined && second - account.chosenSecond <= OVERDUE_SECONDS;
-    const line = choose(account);
+    // X157: series often have no book, so backstops need not wait for h < 2/3 if a portfolio is selected again.
+    const isOverdue = changes.overdueTakeovers && account.isPortfolio && second - account.selectedSecond <= OVERDUE_SECONDS;
+    const offers = select(account);
     topUpLate(store, account);
-    line.takeOverAccount({ account, isOverdue });
-    const contract = isBelowMaintenance(account) ? (account.rules === undefined ? largestOf : mostRelievingOf)(account) : undefined;
+    offers.takeOverAccount({ account, isOverdue });
+    const contract = isBelowMaintenance(account) ? (account.isPortfolio ? mostRelievingOf : largestOf)(account) : undefined;
     if (contract !== undefined) enqueue(contract, account);
   }
   return queues;
 }
 
-/** The accounts that get a turn in this block, as far as its work goes. X155: large ones have half of the work first, the one that has waited
- *  longest ahead, and then what the others leave. */
+/** The liquidatable accounts, the least healthy first. Large accounts are costly to value, so they get the first half of the work and
+ *  then what the others leave. Among them, the one whose last selection is longest ago leads (X155). */
 function* selectionOrder(store: Store, second: number): Generator<Account> {
   const { watch, limits, accounts } = store;
   const { work, changes } = store.context;
-  const isWaiting = (slot: number): boolean => watch.forcedSecondAt(slot) !== second;
+  const isWaiting = (slot: number): boolean => watch.selectedSecondAt(slot) !== second;
   if (!changes.liquidationTurns) return yield* leastHealthyOf(store, limits.forcedMax, isWaiting).accounts;
   const large: Account[] = [];
   const { accounts: small } = leastHealthyOf(store, limits.forcedMax, (slot) => {
@@ -84,7 +94,7 @@ function* selectionOrder(store: Store, second: number): Generator<Account> {
     return false;
   });
   const rankAt = ({ slot }: Account): number => healthRankOf(watch.equityAt(slot), watch.maintenanceAt(slot));
-  large.sort((left, right) => left.chosenSecond - right.chosenSecond || rankAt(left) - rankAt(right) || left.slot - right.slot);
+  large.sort((left, right) => left.selectedSecond - right.selectedSecond || rankAt(left) - rankAt(right) || left.slot - right.slot);
   large.splice(limits.forcedMax);
   const half = Math.floor(work.left / 2);
   let served = 0;
@@ -93,9 +103,9 @@ function* selectionOrder(store: Store, second: number): Generator<Account> {
   yield* large.slice(served);
 }
 
-/** Of the accounts below maintenance margin that have lots in an active contract and that `isMeant` accepts: how many there are, and the
- *  first by rank and slot. */
-export function leastHealthyOf(store: Store, count: number, isMeant: (slot: number) => boolean): { total: number; accounts: Account[] } {
+/** Of the accounts below maintenance margin that have lots in an active contract and that `isIncluded` accepts: how many there are, and the
+ *  first `count` by health and slot. */
+export function leastHealthyOf(store: Store, count: number, isIncluded: (slot: number) => boolean): { total: number; accounts: Account[] } {
   const { watch } = store;
   watch.refresh();
   const slots = watch.belowMaintenance.slots();
@@ -103,12 +113,14 @@ export function leastHealthyOf(store: Store, count: number, isMeant: (slot: numb
   let total = 0;
   for (let index = 0; index < slots.length; index++) {
     const slot = slots[index] as number;
-    if (isMeant(slot) && watch.hasActiveLots(slot))
+    if (isIncluded(slot) && watch.hasActiveLots(slot))
       keys[total++] = healthRankOf(watch.equityAt(slot), watch.maintenanceAt(slot)) * SLOTS + slot;
   }
   return { total, accounts: store.accountsAt(smallest(keys.subarray(0, total), count).map((key) => key % SLOTS)) };
 }
 
+/** Sends a reduce-only, immediate-or-cancel order, unless the account has recovered. Its limit is the discount from the mark, but never
+ *  beyond the bankruptcy price, at which closing the whole position would use up the equity, or take a fund to its floor. */
 export function sendLiquidationOrder(store: Store, contract: Contract, slot: number, send: SendOrder): void {
   const account = store.accounts[slot] as Account;
   const held = account.positionIn(contract)?.size ?? 0;
@@ -124,7 +136,7 @@ export function sendLiquidationOrder(store: Store, contract: Contract, slot: num
   send(slot, ORDER_FLAGS.reduceOnly | (held > 0 ? ORDER_FLAGS.sell : 0), limit, size, market);
 }
 
-/** X98: the active perpetual or future whose forced order lowers the portfolio's maintenance margin the most, if any does. */
+/** X98: the active perpetual or future whose liquidation order lowers the portfolio's maintenance margin the most, if any does. */
 function mostRelievingOf(account: Account): Contract | undefined {
   let chosen: Contract | undefined;
   let least = positionsMaintenanceOf(account);

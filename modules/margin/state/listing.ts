@@ -10,7 +10,8 @@ import * as bounds from "../wire/contracts.ts";
 import { addCash, amountOf, changeHeld } from "./bookings.ts";
 import type { Outcome } from "./context.ts";
 import { floorOf, setStatus } from "./marks.ts";
-import { type Account, type Contract, MODE, type Pool, STATUS } from "./records.ts";
+import type { Pool } from "./pool.ts";
+import { type Account, type Contract, MODE, STATUS } from "./records.ts";
 import type { Store } from "./store.ts";
 
 type Opening = ValuesOf<typeof margin.operations.openContract>;
@@ -105,7 +106,7 @@ export function giveToFund(store: Store, contract: Contract, grains: number): Ou
   return "ok";
 }
 
-/** X91, X114. */
+/** Pays the venue its part of the fees (X91), less what a lending pool's loss holds back (X114). */
 export function collectFees(store: Store, asset: number): Outcome {
   const { bank, emit, markets } = store.context;
   const pool = store.pools.get(asset);
@@ -119,7 +120,7 @@ export function collectFees(store: Store, asset: number): Outcome {
   return "ok";
 }
 
-/** X90. */
+/** A deposit must keep the pool's total within the range of exact sums (X90). */
 export const isDepositValid = (pool: Pool, grains: number): boolean =>
   grains > 0 && pool.held + grains < HELD_MAX && amountOf(pool, grains).amount >> 128n === 0n;
 

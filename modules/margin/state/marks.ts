@@ -1,5 +1,5 @@
-/** The first block of a second (X41): new marks and funding (X31, X32), contracts without them (X42, X50), and what a failure of X45 or
- *  X46 takes back (X92). */
+/** The first block of a second (X41): new marks and funding (X31, X32), contracts without them (X42, X50), and what a failure
+ *  takes back (X92). */
 
 import { CONTRACT_STATUSES } from "../api.ts";
 import { EXPOSURE_MAX, GAP_MS, GRACE_MS, LOT_VALUE_MAX, MARK_MAX } from "../limits.ts";
@@ -8,11 +8,13 @@ import { advanceBreaker, tripBreaker } from "./breaker.ts";
 import { checkStep } from "./clearing.ts";
 import { fundingPpmOf, priceAfter } from "./funding.ts";
 import { ImpactReading } from "./impact.ts";
-import { absorbLosses, endOrders } from "./losses.ts";
+import { absorbLosses } from "./losses.ts";
 import { mulDivFloor } from "./numbers.ts";
+import { endOrders } from "./orders.ts";
 import { valuingWorkOf } from "./passes.ts";
+import type { Pool } from "./pool.ts";
 import { runCheckpoints } from "./profits.ts";
-import { type Account, type Contract, type Pool, type Price, STATUS } from "./records.ts";
+import { type Account, type Contract, type Price, STATUS } from "./records.ts";
 import type { Store } from "./store.ts";
 import { equityOf } from "./valuation.ts";
 
@@ -64,7 +66,7 @@ export function advanceSecond(store: Store): void {
   impact.endFailedOrders();
 }
 
-/** X45: three quarters. */
+/** An insurance fund keeps three quarters of the equity that it had at the start of the hour (X45). */
 export const floorOf = (grains: number): number => mulDivFloor(grains, 3, 4);
 
 export function setStatus(store: Store, contract: Contract, status: (typeof STATUS)[keyof typeof STATUS]): void {
@@ -75,7 +77,7 @@ export function setStatus(store: Store, contract: Contract, status: (typeof STAT
   store.context.emit.statusChanged({ market: contract.market, status: CONTRACT_STATUSES[status], mark: contract.price.mark });
 }
 
-/** X31, X90. */
+/** The mark is a valid index, rounded to the nearest tick (X31). A contract gets none if it would leave the range of exact sums (X90). */
 function validMarksOf({ context, contracts: all }: Store, contracts: readonly Contract[]): ReadonlyMap<Contract, number> {
   const marks = new Map<Contract, number>();
   for (const contract of contracts) {
@@ -94,7 +96,7 @@ function validMarksOf({ context, contracts: all }: Store, contracts: readonly Co
   return marks;
 }
 
-/** X42: notes gaps, and returns the contract's move unless its mark stays. */
+/** X42: starts a grace period after an outage, and returns the contract's move unless its mark stays. */
 function moveOf(
   store: Store,
   contract: Contract,
@@ -152,7 +154,7 @@ function watchPresentPrices({ contracts, series, collateral, watch }: Store): vo
   watch.notePrices();
 }
 
-/** X90: settles the funding of the accounts whose turn this second is. */
+/** X90: settles the funding of the accounts that are due in this second. Each is due once a day. */
 function settleDailyFunding(store: Store, second: number): void {
   const { accounts, limits } = store;
   for (let slot = second % limits.settlingSeconds; slot < accounts.length; slot += limits.settlingSeconds) {
@@ -162,7 +164,7 @@ function settleDailyFunding(store: Store, second: number): void {
   }
 }
 
-/** X43. */
+/** An account with h < 1 and lots in an active contract loses all its orders, also reduce-only ones. Its triggers stay (X43). */
 function cancelOrdersOfLiquidatable(store: Store): void {
   const { watch, context } = store;
   store.updateActivity();

@@ -65,3 +65,9 @@ export function writeSum(words: Uint32Array, at: number, { whole, fraction }: Re
   writeInteger(words, at + 1, whole);
   words[at + 3] = whole < 0 ? -1 : 0;
 }
+
+export function sumOf(amounts: Iterable<number>): number {
+  let sum = 0;
+  for (const amount of amounts) sum += amount;
+  return sum;
+}

@@ -5,13 +5,16 @@ import { MARKET_CODES } from "../../../types/markets/codes.ts";
 import { AGENT_RIGHTS } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { margin } from "../api.ts";
+import { runTranslated } from "../earlier/operations.ts";
+import type { Call } from "../earlier/wire.ts";
 import { WHOLE_SHARE_PPM } from "../wire/contracts.ts";
+import { NO_TRIGGER_OPTIONS } from "../wire/trigger_options.ts";
 import { closeAccount, deposit, move, ownSlotOf, setBackstop, setMode, setTopUp, withdraw } from "./accounts.ts";
 import { endTrigger } from "./bookings.ts";
 import type { MarginError, Outcome } from "./context.ts";
-import { namesFeeTier, setFeeTier } from "./fee_tiers.ts";
+import { removeFeeTier, setFeeTier } from "./fee_tiers.ts";
 import { collectFees, giveToFund, lowerCap, openContract, setTerms, settleContract } from "./listing.ts";
-import { freezeProfits, namesProfitTerms, setProfitWait } from "./profits.ts";
+import { freezeProfits, setProfitWait } from "./profits.ts";
 import { type Account, type Contract, MODE, type Trigger } from "./records.ts";
 import type { Store } from "./store.ts";
 import { type FundSale, planFundSale, planTakeover, sellFromFund, type Takeover, takeOver } from "./takeovers.ts";
@@ -21,63 +24,74 @@ type Name = keyof typeof margin.operations;
 type Input<K extends Name> = ValuesOf<(typeof margin.operations)[K]>;
 type MarginHandlers = Handlers<typeof margin>;
 
+type Rules = { readonly [K in Name]: (input: Input<K>) => Outcome };
+
+/** Wraps each rule: it runs on a store that is up to date, and must neither create money nor unbalance a contract (MC1, MC4). */
 export function createOperations(store: Store): MarginHandlers["operations"] {
-  const { context } = store;
-  const { venue } = context;
-  const handle = <K extends Name>(name: K, handler: (input: Input<K>) => Outcome) =>
-    decoded(context, name, (input) => {
+  const rules: Rules = { ...traderRules(store), ...venueRules(store) };
+  const run = ({ name, input }: Call): Outcome => rules[name](input as never);
+  const handlerOf = (name: Name) =>
+    decoded(store.context, name, (input) => {
       store.sync();
-      const outcome = handler(input);
+      const outcome = runTranslated(store, { name, input } as Call, run);
       if (outcome === "ok" && !(store.isBalanced(store.contracts) && store.isBalanced(store.series.all)))
         throw new Error(`MC1, MC4: ${name} failed a check`);
       return outcome;
     });
+  return Object.fromEntries(Object.keys(rules).map((name) => [name, handlerOf(name as Name)])) as MarginHandlers["operations"];
+}
+
+/** What owners, their agents, or anybody may send. */
+function traderRules(store: Store) {
   const own = (subaccount: number): Account | MarginError => {
     const slot = ownSlotOf(store, subaccount);
     return slot === 0 ? "subaccountNotFound" : ownersAt(store, slot);
   };
   const ownSettled = (subaccount: number): Account | MarginError => settled(store, own(subaccount));
-  const contractOf = (market: number): Contract | MarginError => store.contract(market) ?? "contractNotFound";
-  const approved = (market: number): Contract | MarginError => (venue.isApproved() ? contractOf(market) : "notApproved");
+  const placeTriggerOrder: Rules["placeTriggerOrder"] = (input) =>
+    onto(withContract(authorized(store, input, AGENT_RIGHTS.trade), store.contract(input.market)), ({ account, contract }) =>
+      placeTrigger(store, account, contract, input),
+    );
   return {
-    deposit: handle("deposit", (input) => deposit(store, input)),
-    withdraw: handle("withdraw", ({ subaccount, grains }) => onto(ownSettled(subaccount), (account) => withdraw(store, account, grains))),
-    move: handle("move", (input) => onto(ownSettled(input.subaccount), (account) => move(store, account, input))),
-    setMode: handle("setMode", ({ subaccount, mode }) => onto(ownSettled(subaccount), (account) => setMode(store, account, mode))),
-    closeAccount: handle("closeAccount", ({ subaccount }) => onto(ownSettled(subaccount), (account) => closeAccount(store, account))),
-    setTopUp: handle("setTopUp", (input) => onto(own(input.subaccount), (account) => setTopUp(store, account, input))),
-    placeTrigger: handle("placeTrigger", (input) =>
-      onto(withContract(authorized(store, input, AGENT_RIGHTS.trade), store.contract(input.market)), ({ account, contract }) =>
-        placeTrigger(store, account, contract, input),
-      ),
-    ),
-    cancelTrigger: handle("cancelTrigger", (input) => onto(triggerOf(store, input), (trigger) => endTrigger(store, trigger, "cancelled"))),
-    takeOver: handle("takeOver", (input) => {
+    deposit: (input) => deposit(store, input),
+    withdraw: ({ subaccount, grains }) => onto(ownSettled(subaccount), (account) => withdraw(store, account, grains)),
+    move: (input) => onto(ownSettled(input.subaccount), (account) => move(store, account, input)),
+    setMode: ({ subaccount, mode }) => onto(ownSettled(subaccount), (account) => setMode(store, account, mode)),
+    closeAccount: ({ subaccount }) => onto(ownSettled(subaccount), (account) => closeAccount(store, account)),
+    setTopUp: (input) => onto(own(input.subaccount), (account) => setTopUp(store, account, input)),
+    placeTrigger: (input) => placeTriggerOrder({ ...input, ...NO_TRIGGER_OPTIONS }),
+    placeTriggerOrder,
+    cancelTrigger: (input) => onto(triggerOf(store, input), (trigger) => endTrigger(store, trigger, "cancelled")),
+    takeOver(input) {
       const taker = settled(store, takerOf(store, input));
       return onto(takeoverOf(store, taker, input), (takeover) => takeOver(store, takeover));
-    }),
-    takeFromFund: handle("takeFromFund", (input) => onto(fundSaleOf(store, input), (sale) => sellFromFund(store, sale))),
-    setBackstop: handle("setBackstop", ({ subaccount, grains }) =>
-      onto(ownSettled(subaccount), (account) => setBackstop(store, account, grains)),
-    ),
-    giveToFund: handle("giveToFund", ({ market, grains }) => onto(contractOf(market), (contract) => giveToFund(store, contract, grains))),
-    openContract: handle("openContract", (input) => (venue.isApproved() ? openContract(store, input) : "notApproved")),
-    setTerms: handle("setTerms", ({ market, ...terms }) => {
-      if (namesProfitTerms(store, market)) return setProfitWait(store, terms.capUnits);
-      if (namesFeeTier(context, market)) return venue.isApproved() ? setFeeTier(context, terms) : "notApproved";
-      return onto(approved(market), (contract) => setTerms(store, contract, terms));
-    }),
-    lowerCap: handle("lowerCap", ({ market, capUnits }) =>
-      namesProfitTerms(store, market)
-        ? freezeProfits(store, capUnits)
-        : onto(venue.isGuardian() || venue.isApproved() ? contractOf(market) : "notGuardian", (contract) =>
-            lowerCap(store, contract, capUnits),
-          ),
-    ),
-    settleContract: handle("settleContract", ({ market }) => onto(approved(market), (contract) => settleContract(store, contract))),
-    collectFees: handle("collectFees", ({ asset }) => collectFees(store, asset)),
-  };
+    },
+    takeFromFund: (input) => onto(fundSaleOf(store, input), (sale) => sellFromFund(store, sale)),
+    setBackstop: ({ subaccount, grains }) => onto(ownSettled(subaccount), (account) => setBackstop(store, account, grains)),
+    giveToFund: ({ market, grains }) => onto(contractOf(store, market), (contract) => giveToFund(store, contract, grains)),
+    collectFees: ({ asset }) => collectFees(store, asset),
+  } satisfies Partial<Rules>;
 }
+
+/** What the venue has to announce. The guardian may do two of these at once (X64). */
+function venueRules(store: Store) {
+  const { venue } = store.context;
+  const asVenue = (act: () => Outcome): Outcome => (venue.isApproved() ? act() : "notApproved");
+  const asGuardian = (act: () => Outcome): Outcome => (venue.isGuardian() || venue.isApproved() ? act() : "notGuardian");
+  return {
+    openContract: (input) => asVenue(() => openContract(store, input)),
+    setTerms: ({ market, ...terms }) => asVenue(() => onto(contractOf(store, market), (contract) => setTerms(store, contract, terms))),
+    settleContract: ({ market }) => asVenue(() => onto(contractOf(store, market), (contract) => settleContract(store, contract))),
+    setProfitWait: ({ seconds }) => asVenue(() => setProfitWait(store, seconds)),
+    setFeeTier: (tier) => asVenue(() => setFeeTier(store, tier)),
+    removeFeeTier: ({ fromUnits }) => asVenue(() => removeFeeTier(store, fromUnits)),
+    lowerCap: ({ market, capUnits }) =>
+      asGuardian(() => onto(contractOf(store, market), (contract) => lowerCap(store, contract, capUnits))),
+    freezeProfits: ({ seconds }) => asGuardian(() => freezeProfits(store, seconds)),
+  } satisfies Partial<Rules>;
+}
+
+const contractOf = (store: Store, market: number): Contract | MarginError => store.contract(market) ?? "contractNotFound";
 
 /** FE7: an operation holds a key only if it would succeed now, so one that would fail never displaces a real one. */
 export function createPriorityReader(store: Store): NonNullable<MarginHandlers["urgent"]> {

@@ -1,6 +1,8 @@
 /** Which orders a contract market accepts, and the open lots that they add to a position (X35, X50, X70). */
 
 import { MARKET_CODES } from "../../../types/markets/codes.ts";
+import { GONE_REASONS } from "../../../types/markets/market_event.ts";
+import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { ORDER_FLAGS } from "../../markets/state/service.ts";
 import { POSITION_UNITS_MIN } from "../limits.ts";
 import { debtInitialMargin } from "./collateral.ts";
@@ -70,4 +72,12 @@ export function addOpen(position: Position, flags: number, lots: number, orders:
   if ((flags & ORDER_FLAGS.reduceOnly) !== 0) position.reducers += orders;
   else if ((flags & ORDER_FLAGS.sell) !== 0) position.sells += lots;
   else position.buys += lots;
+}
+
+/** Cancels all of an account's orders. The markets call the clearing for each order, in a scope of its own. */
+export function endOrders(store: Store, { slot }: Account): void {
+  const { markets } = store.context;
+  if (markets.openOrderCount(slot) === 0) return;
+  store.flush();
+  markets.endOrders(slot, ALL_MARKETS, GONE_REASONS.money);
 }

@@ -17,7 +17,7 @@ const TRIGGER_WORK = 0.25;
 /** Ranking a holder adds up its equity, at this much for each of its positions. */
 const SUMMED_POSITION_WORK = 0.05;
 
-/** Of valuing all accounts once. */
+/** The work of valuing all accounts once. */
 export function valuingWorkOf({ context: { tables }, watch, accounts }: Store): number {
   watch.refresh();
   let units = 0;
@@ -42,7 +42,7 @@ export function takeDeleveraging(
   return true;
 }
 
-/** Of what every block ranks: the accounts below maintenance margin (X43), and the triggers (X70). */
+/** The work of what every block ranks: the accounts below maintenance margin (X43), and the triggers (X70). */
 export function rankingWorkOf({ context: { tables }, watch }: Store): number {
   watch.refresh();
   return RANKED_WORK * watch.belowMaintenance.size + TRIGGER_WORK * tables.triggers.count;

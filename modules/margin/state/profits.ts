@@ -1,86 +1,63 @@
-/** X160: profit waits before it can leave. X161: the venue's waiting time and the guardian's freeze.
+/** Profit waits before it can be withdrawn (X160). The venue sets the waiting time, and the guardian can freeze profit (X161).
  *
- *  An account has two amounts. `paidIn` can leave, and `waiting` is added to it at the account's next turn. Neither outlives a loss. */
+ *  An account can withdraw its `paidIn`. Once in every waiting time, a checkpoint adds its `pendingProfit` to that, and records the rest
+ *  of its equity as the new pending profit. A loss check lowers both amounts to the equity. */
 
-import { CHECKPOINT_SLOTS, LOSS_CHECKS_PER_WAIT, WAITING_TAG } from "../limits.ts";
-import { PROFIT_TERMS, PROFIT_WAIT_SECONDS } from "../wire/contracts.ts";
+import { announcedCallOf } from "../earlier/operations.ts";
+import { CHECKPOINT_SLOTS, LOSS_CHECKS_PER_WAIT, PENDING_PROFIT_MAX } from "../limits.ts";
+import { PROFIT_WAIT_SECONDS } from "../wire/contracts.ts";
 import { addPaidIn } from "./bookings.ts";
 import type { Outcome } from "./context.ts";
-import type { Account, Pool } from "./records.ts";
+import type { Account } from "./records.ts";
 import type { Store } from "./store.ts";
 import { equityOf } from "./valuation.ts";
 
-export interface ProfitTerms {
-  readonly waitSeconds: number;
-  /** No profit is released before this time. */
-  readonly frozenUntilMs: number;
-}
-
-/** X161: the oldest pool keeps them for the chain, in the fields of X55. What X55 has left there reads as the defaults. */
-export function profitTermsOf(store: Store): ProfitTerms {
-  const { allowance = 0, allowanceMs = 0 } = oldestPoolOf(store) ?? {};
-  return { waitSeconds: allowance > WAITING_TAG ? allowance - WAITING_TAG : PROFIT_WAIT_SECONDS.default, frozenUntilMs: allowanceMs };
-}
-
-/** Whether an operation with this market number means the terms of X161. */
-export const namesProfitTerms = ({ context }: Store, market: number): boolean => market === PROFIT_TERMS && context.changes.profitWaits;
-
-export function setProfitWait(store: Store, waitSeconds: number): Outcome {
-  const { venue, block } = store.context;
-  const pool = oldestPoolOf(store);
-  if (!venue.isApproved()) return "notApproved";
-  if (pool === undefined) return "contractNotFound";
+export function setProfitWait({ context, sideTables }: Store, waitSeconds: number): Outcome {
+  if (!context.changes.profitWaits) return "revisionTooLow";
   if (waitSeconds < PROFIT_WAIT_SECONDS.min || waitSeconds > PROFIT_WAIT_SECONDS.max || waitSeconds % 60 !== 0) return "badTerms";
-  const before = profitTermsOf(store).waitSeconds;
-  if (waitSeconds === before) return "ok";
-  store.editPool(pool);
-  pool.allowance = WAITING_TAG + waitSeconds;
-  // All turns move, so an account's next one could follow its last at once.
-  pool.allowanceMs = Math.max(pool.allowanceMs, block.timeMs + 1_000 * Math.min(before, waitSeconds));
+  const before = sideTables.settings();
+  if (waitSeconds === before.waitSeconds) return "ok";
+  // All checkpoints move, so without a freeze an account's next one could follow its last at once.
+  const frozenUntilMs = Math.max(before.frozenUntilMs, context.block.timeMs + 1_000 * Math.min(before.waitSeconds, waitSeconds));
+  sideTables.changeSettings({ waitSeconds, frozenUntilMs });
+  context.emit.profitWaitSet({ waitSeconds, frozenUntilMs });
   return "ok";
 }
 
-/** 0 seconds end a freeze. */
-export function freezeProfits(store: Store, seconds: number): Outcome {
-  const { venue, block, api } = store.context;
-  const pool = oldestPoolOf(store);
-  if (!venue.isGuardian() && !venue.isApproved()) return "notGuardian";
-  if (pool === undefined) return "contractNotFound";
+/** Checkpoints release nothing for so many seconds. 0 ends a freeze. */
+export function freezeProfits({ context, sideTables }: Store, seconds: number): Outcome {
+  const { venue, block, changes, emit } = context;
+  if (!changes.profitWaits) return "revisionTooLow";
   if (seconds > PROFIT_WAIT_SECONDS.max) return "badTerms";
-  const layout = api.operations.lowerCap;
-  // X64: an earlier announcement must not end this freeze.
-  if (venue.isGuardian() && seconds > 0) {
-    venue.overtake(
-      ({ module, operation, payload }) =>
-        module === api.id && operation === layout.number && layout.decode(payload, 0)?.market === PROFIT_TERMS,
-    );
-  }
-  store.editPool(pool);
-  pool.allowanceMs = block.timeMs + 1_000 * seconds;
+  // X64: an earlier announcement must not end the guardian's freeze.
+  if (venue.isGuardian() && seconds > 0) venue.overtake((announced) => announcedCallOf(announced)?.name === "freezeProfits");
+  const untilMs = block.timeMs + 1_000 * seconds;
+  sideTables.changeSettings({ frozenUntilMs: untilMs });
+  emit.profitsFrozen({ seconds, untilMs });
   return "ok";
 }
 
-/** Lowers both amounts to what the account still has, `waiting` first. */
+/** The loss check: lowers both amounts to this equity, the pending profit first. */
 export function checkLossAt(store: Store, account: Account, equity: number): void {
   const own = ownEquityOf(account, equity);
-  const { paidIn, waiting } = account;
-  if (own >= paidIn + waiting || !store.context.changes.profitWaits) return;
+  const { paidIn, pendingProfit } = account;
+  if (own >= paidIn + pendingProfit || !store.context.changes.profitWaits) return;
   if (!account.isPending) store.editAccount(account);
   account.paidIn = Math.min(paidIn, own);
-  if (waiting > 0) account.waiting = own - account.paidIn;
+  if (pendingProfit > 0) store.sideTables.setPendingProfit(account, own - account.paidIn);
 }
 
 /** Call when money has left an account in another way than by a fill. */
 export const checkLoss = (store: Store, account: Account): void => checkLossAt(store, account, equityOf(account));
 
-/** The looks and turns of the seconds after `last`, up to `second`. Call it before the marks move: those of a gap see its prices. */
+/** Runs the checkpoints and loss checks of the seconds after `last`, up to `second`. Call it before the marks move. */
 export function runCheckpoints(store: Store, { last, second }: { readonly last: number; readonly second: number }): void {
   if (!store.context.changes.profitWaits) return;
   const { accounts } = store;
-  const { waitSeconds, frozenUntilMs } = profitTermsOf(store);
-  const lookSeconds = waitSeconds / LOSS_CHECKS_PER_WAIT;
+  const { waitSeconds, frozenUntilMs } = store.sideTables.settings();
+  const checkSeconds = waitSeconds / LOSS_CHECKS_PER_WAIT;
   for (let due = Math.max(last, second - 2 * waitSeconds) + 1; due <= second; due++) {
-    for (let group = due % lookSeconds; group * CHECKPOINT_SLOTS < accounts.length; group += lookSeconds) {
+    for (let group = due % checkSeconds; group * CHECKPOINT_SLOTS < accounts.length; group += checkSeconds) {
       for (const account of accounts.slice(group * CHECKPOINT_SLOTS, (group + 1) * CHECKPOINT_SLOTS)) {
         if (account === undefined || account.isFund || account.isVault) continue;
         if ((due - group) % waitSeconds === 0) checkpoint(store, account, 1_000 * due < frozenUntilMs);
@@ -93,13 +70,13 @@ export function runCheckpoints(store: Store, { last, second }: { readonly last: 
 /** The profit that waits, and when it is released unless it is lost or frozen before. */
 export function releasesOf(store: Store, account: Account): { grains: number; atMs: number }[] {
   if (!store.context.changes.profitWaits || account.isFund || account.isVault) return [];
-  const { waitSeconds, frozenUntilMs } = profitTermsOf(store);
+  const { waitSeconds, frozenUntilMs } = store.sideTables.settings();
   const group = Math.floor(account.slot / CHECKPOINT_SLOTS);
-  const turnFrom = (second: number): number => 1_000 * (second + ((group + waitSeconds - (second % waitSeconds)) % waitSeconds));
-  const nextMs = turnFrom(store.clock().second + 1);
+  const checkpointFrom = (second: number): number => 1_000 * (second + ((group + waitSeconds - (second % waitSeconds)) % waitSeconds));
+  const nextMs = checkpointFrom(store.clock().second + 1);
   const profit = Math.max(0, ownEquityOf(account, equityOf(account)) - account.paidIn);
-  const first = nextMs < frozenUntilMs ? 0 : Math.min(profit, account.waiting);
-  const restMs = Math.max(nextMs + 1_000 * waitSeconds, turnFrom(Math.ceil(frozenUntilMs / 1_000)));
+  const first = nextMs < frozenUntilMs ? 0 : Math.min(profit, account.pendingProfit);
+  const restMs = Math.max(nextMs + 1_000 * waitSeconds, checkpointFrom(Math.ceil(frozenUntilMs / 1_000)));
   return [
     { grains: first, atMs: nextMs },
     { grains: profit - first, atMs: restMs },
@@ -111,24 +88,17 @@ function checkpoint(store: Store, account: Account, isFrozen: boolean): void {
   const risen = isFrozen ? 0 : (account.collateral?.rules.revalue(account.slot) ?? 0);
   if (risen !== 0) addPaidIn(account, risen);
   const own = ownEquityOf(account, equityOf(account));
-  const paidIn = Math.min(own, account.paidIn + (isFrozen ? 0 : account.waiting));
-  const waiting = Math.min(own - paidIn, WAITING_TAG - 1);
-  if (paidIn === account.paidIn && waiting === account.waiting) return;
+  const paidIn = Math.min(own, account.paidIn + (isFrozen ? 0 : account.pendingProfit));
+  const pendingProfit = Math.min(own - paidIn, PENDING_PROFIT_MAX);
+  if (paidIn === account.paidIn && pendingProfit === account.pendingProfit) return;
   store.editAccount(account);
   account.paidIn = paidIn;
-  account.waiting = waiting;
+  store.sideTables.setPendingProfit(account, pendingProfit);
 }
 
-/** X108: with collateral at the value that `paidIn` has for it, so that its price makes nobody wait. Never below 0. */
+/** X108: equity with collateral at the value that `paidIn` has for it, so that its price makes nobody wait. Never below 0. */
 function ownEquityOf({ collateral }: Account, equity: number): number {
   let own = equity;
   if (collateral !== undefined) for (const { price, lots, paidIn } of collateral.holdings) own += paidIn - lots * price.lotValue;
   return Math.max(0, own);
-}
-
-/** Pools are never removed, so it has the first entry. */
-function oldestPoolOf({ pools }: Store): Pool | undefined {
-  let oldest: Pool | undefined;
-  for (const pool of pools.values()) if (oldest === undefined || pool.entry < oldest.entry) oldest = pool;
-  return oldest;
 }

@@ -4,18 +4,18 @@ import type { Handlers } from "../../../ledger/modules/interface.ts";
 import { MARKET_STATES } from "../../../types/markets/markets.ts";
 import type { margin } from "../api.ts";
 import { ACCOUNT_MODES, CONTRACT_STATUSES } from "../api.ts";
+import { allowanceOf } from "../earlier/allowance.ts";
 import { MARK_MAX } from "../limits.ts";
-import { DISTANCE_BANDS_PPM, LISTED_ACCOUNTS_MAX, splitLimit } from "../wire/contracts.ts";
+import { DISTANCE_BANDS_PPM, LISTED_ACCOUNTS_MAX } from "../wire/contracts.ts";
+import { chosenOptionsOf } from "../wire/trigger_options.ts";
 import { withdrawableOf } from "./accounts.ts";
 import { offersOf, strengthUnitsOf } from "./backstops.ts";
-import { allowanceOf } from "./bookings.ts";
 import { collateralValueOf, debtMaintenanceMargin } from "./collateral.ts";
-import { feeTiersOf } from "./fee_tiers.ts";
 import { fundingSumOf } from "./funding.ts";
 import { leastHealthyOf } from "./liquidation.ts";
 import { PPM } from "./numbers.ts";
-import { profitTermsOf, releasesOf } from "./profits.ts";
-import { type Account, type Contract, MODE, type Position } from "./records.ts";
+import { releasesOf } from "./profits.ts";
+import { type Account, type Contract, MODE, type Position, type Trigger } from "./records.ts";
 import type { AccountKey, Store } from "./store.ts";
 import * as valuation from "./valuation.ts";
 
@@ -44,7 +44,7 @@ export function createQueries(store: Store): Queries {
     feeTiers: synced(({ owner, subaccount }) => {
       const { markets } = store.context;
       const account = store.accounts[markets.subaccountOf(owner, subaccount)];
-      return { tiers: feeTiersOf(store.context), volume: account === undefined ? 0 : markets.volumeOf(account.slot, account.pool.asset) };
+      return { tiers: store.sideTables.feeTiers(), volume: account === undefined ? 0 : markets.volumeOf(account.slot, account.pool.asset) };
     }),
     atRisk: synced((input) => atRisk(store, input)),
     takeovers: synced(({ count }) => {
@@ -74,7 +74,7 @@ export function createQueries(store: Store): Queries {
 function profitTermsView(store: Store): Output<"profitTerms"> {
   const { changes, block } = store.context;
   if (!changes.profitWaits) return { waitSeconds: 0, frozenUntilMs: 0 };
-  const { waitSeconds, frozenUntilMs } = profitTermsOf(store);
+  const { waitSeconds, frozenUntilMs } = store.sideTables.settings();
   return { waitSeconds, frozenUntilMs: frozenUntilMs > block.timeMs ? frozenUntilMs : 0 };
 }
 
@@ -121,12 +121,16 @@ function healthOf(store: Store, { owner, subaccount }: AccountKey): Output<"heal
     paidIn,
     isCalled,
     topUpSource,
-    // X154: a fund uses the field for its discount.
-    topUpLimit: account.isFund ? 0 : topUpLimit,
+    topUpLimit,
     backstop: store.offers.get(account.slot) ?? 0,
     positions: account.positions.filter(({ contract }) => contract.rules === undefined).map(positionView),
-    triggers: account.triggers.map(({ slot: _, sequence: __, ...trigger }) => ({ ...trigger, ...splitLimit(trigger.limit) })),
+    triggers: account.triggers.map(triggerView),
   };
+}
+
+function triggerView(trigger: Trigger): Output<"health">["triggers"][number] {
+  const { id, market, side, kind, isReduceOnly, triggerPrice, limit, size } = trigger;
+  return { id, market, side, kind, isReduceOnly, triggerPrice, limit, size, ...chosenOptionsOf(trigger) };
 }
 
 function positionView(position: Position): Output<"health">["positions"][number] {
@@ -187,10 +191,10 @@ function atRisk(
     if (lowest.length === wanted) hMax = lowest.at(-1)?.h ?? 0;
   };
   let slot = from;
-  for (let looks = 0; slot < accounts.length && looks < limits.riskPageAccounts; slot++) {
+  for (let visited = 0; slot < accounts.length && visited < limits.riskPageAccounts; slot++) {
     const account = accounts[slot];
     if (account === undefined) continue;
-    looks++;
+    visited++;
     const value = account.pool.asset === asset && account.mode !== MODE.fund ? valuation.grossValueOf(account) : 0;
     if (value === 0) continue;
     const equity = valuation.equityOf(account);

@@ -2,20 +2,21 @@
 
 import { readInteger, writeInteger } from "../../../ledger/bank/amounts.ts";
 import type { ValuesOf } from "../../../ledger/modules/interface.ts";
-import type { Layout } from "../../../types/modules/declaration.ts";
 import { margin } from "../api.ts";
-import { WAITING_TAG } from "../limits.ts";
+import type { TriggerOptions } from "../wire/trigger_options.ts";
 import type { Collateral } from "./collateral.ts";
 import { readWhole, writeSum } from "./numbers.ts";
+import type { Pool } from "./pool.ts";
+import { type Row, wordsOf } from "./row.ts";
 
 /** The indices of CONTRACT_STATUSES and ACCOUNT_MODES. */
 export const STATUS = { stale: 0, live: 1, grace: 2, settling: 3 } as const;
 export const MODE = { cross: 0, isolated: 1, fund: 2 } as const;
 
 export type Listing = ValuesOf<typeof margin.tables.listings.value>;
-export type Trigger = ValuesOf<typeof margin.tables.triggers.value> & { readonly id: number; readonly slot: number };
+export type Trigger = ValuesOf<typeof margin.tables.triggers.value> & TriggerOptions & { readonly id: number; readonly slot: number };
 
-/** A mark, and the funding sum that belongs to it: `whole` scaled base units and `fraction` / 2^32 more. */
+/** A mark, the value of a lot at it, and the funding sum: `whole` scaled base units and `fraction` / 2^32 more. */
 export interface Price {
   readonly mark: number;
   readonly lotValue: number;
@@ -25,68 +26,10 @@ export interface Price {
 
 export const NO_PRICE: Price = { mark: 0, lotValue: 0, whole: 0, fraction: 0 };
 
-/** For each field, the word in which it begins. */
-export function wordsOf<L extends Pick<Layout, "offsets">>({ offsets }: L): Readonly<Record<keyof L["offsets"], number>> {
-  return Object.fromEntries(Object.entries(offsets).map(([name, offset]) => [name, offset >>> 2])) as Record<keyof L["offsets"], number>;
-}
-
-const POOL = wordsOf(margin.tables.pools.value);
 const MARK = wordsOf(margin.tables.marks.value);
 const ACCOUNT = wordsOf(margin.tables.accounts.value);
 const POSITION = wordsOf(margin.tables.positions.value);
-const POOL_FIELDS = Object.keys(POOL) as readonly (keyof typeof POOL)[];
 const NONE: readonly never[] = [];
-
-/** What all rows have. `entry` is the slot in the row's table, and 0 once it is removed. */
-export interface Row {
-  entry: number;
-  /** It was edited, and the table does not have the change yet. */
-  isPending: boolean;
-  write(words: Uint32Array): void;
-}
-
-/** The money of one quote asset. */
-export class Pool implements Row {
-  readonly asset: number;
-  readonly unit: number;
-  readonly grainDigits: number;
-  entry = 0;
-  isPending = false;
-  held = 0;
-  fees = 0;
-  allowance = 0;
-  allowanceMs = 0;
-  liquidated = 0;
-  takenOver = 0;
-  bankrupt = 0;
-  fundPaid = 0;
-  deleveraged = 0;
-  /** `fees` − `held` in the table. */
-  savedBalance = 0;
-
-  constructor({ asset, unit, grainDigits }: Pick<Pool, "asset" | "unit" | "grainDigits">) {
-    this.asset = asset;
-    this.unit = unit;
-    this.grainDigits = grainDigits;
-  }
-
-  read(words: Uint32Array): void {
-    for (const field of POOL_FIELDS) this[field] = readInteger(words, POOL[field]);
-    this.savedBalance = this.fees - this.held;
-  }
-
-  write(words: Uint32Array): void {
-    writeInteger(words, POOL.held, this.held);
-    writeInteger(words, POOL.fees, this.fees);
-    writeInteger(words, POOL.allowance, this.allowance);
-    writeInteger(words, POOL.allowanceMs, this.allowanceMs);
-    writeInteger(words, POOL.liquidated, this.liquidated);
-    writeInteger(words, POOL.takenOver, this.takenOver);
-    writeInteger(words, POOL.bankrupt, this.bankrupt);
-    writeInteger(words, POOL.fundPaid, Math.min(this.fundPaid, Number.MAX_SAFE_INTEGER));
-    writeInteger(words, POOL.deleveraged, this.deleveraged);
-  }
-}
 
 /** A contract: its entry of `marks`, with its listing. */
 export class Contract implements Row {
@@ -121,9 +64,12 @@ export class Contract implements Row {
   quietBelow = 0;
   fundingPpm = 0;
   dust = 0;
+  /** The open interest, which equals `shorts`. */
   longs = 0;
   shorts = 0;
+  /** The equity that its insurance fund keeps in any crash (X45). */
   floor = 0;
+  /** The lots that liquidation orders have traded in this minute, for the circuit breaker (X65). */
   forcedLots = 0;
   validMs = 0;
   graceUntilMs = 0;
@@ -159,7 +105,7 @@ export class Contract implements Row {
     this.counted = value;
   }
 
-  /** X36. */
+  /** The maintenance rate is half the initial rate (X36). */
   get maintenancePpm(): number {
     return this.listing.initialPpm >>> 1;
   }
@@ -208,13 +154,19 @@ export class Account implements Row {
   isPending = false;
   cash = 0;
   savedCash = 0;
+  /** What it may withdraw without waiting (X160). */
   paidIn = 0;
   topUpLimit = 0;
   topUpSource = 0;
-  forcedSecond = 0;
+  /** The last second in which it was selected for liquidation (X43). This and the next two change through `SideTables`. */
+  selectedSecond = 0;
+  /** The profit that its next checkpoint adds to `paidIn` (X160). */
+  pendingProfit = 0;
+  /** The part of a fund's notional that has been on offer long enough for the whole discount (X154). */
+  agedNotional = 0;
   mode: number = MODE.cross;
   isCalled = false;
-  /** Set while it has lots or orders in a series. */
+  /** Set while it is a portfolio, which is an account with lots or orders in a series. */
   rules: SeriesRules | undefined = undefined;
   /** X67: its owner only trades with it. */
   isVault = false;
@@ -226,18 +178,8 @@ export class Account implements Row {
     this.pool = pool;
   }
 
-  /** X160: the profit that its next turn releases. It shares a field with `forcedSecond`, so being chosen by X43 resets it. */
-  get waiting(): number {
-    return Math.max(0, this.forcedSecond - WAITING_TAG);
-  }
-
-  set waiting(grains: number) {
-    this.forcedSecond = grains === 0 ? 0 : WAITING_TAG + grains;
-  }
-
-  /** X155: the second in which X43 last chose it. 0 if a turn of X160 has noted profit since. */
-  get chosenSecond(): number {
-    return this.waiting > 0 ? 0 : this.forcedSecond;
+  get isPortfolio(): boolean {
+    return this.rules !== undefined;
   }
 
   get isFund(): boolean {
@@ -266,7 +208,7 @@ export class Account implements Row {
     this.savedCash = this.cash;
     this.paidIn = readInteger(words, ACCOUNT.paidIn);
     this.topUpLimit = readInteger(words, ACCOUNT.topUpLimit);
-    this.forcedSecond = readInteger(words, ACCOUNT.forcedSecond);
+    this.selectedSecond = readInteger(words, ACCOUNT.forcedSecond);
     this.topUpSource = small & 0xffff;
     this.mode = (small >>> 16) & 0xff;
     this.isCalled = small >>> 24 === 1;
@@ -279,7 +221,7 @@ export class Account implements Row {
     writeInteger(words, ACCOUNT.debt, Math.max(0, -this.cash));
     writeInteger(words, ACCOUNT.paidIn, this.paidIn);
     writeInteger(words, ACCOUNT.topUpLimit, this.topUpLimit);
-    writeInteger(words, ACCOUNT.forcedSecond, this.forcedSecond);
+    writeInteger(words, ACCOUNT.forcedSecond, this.selectedSecond);
     words[ACCOUNT.topUpSource] = this.topUpSource | (this.mode << 16) | (this.isCalled ? 1 << 24 : 0);
   }
 }
@@ -297,6 +239,7 @@ export class Position implements Row {
   cost = 0;
   buys = 0;
   sells = 0;
+  /** The number of its reduce-only orders, whose lots are not in `buys` and `sells`. */
   reducers = 0;
   /** Negative if it has received more. */
   fundingPaid = 0;

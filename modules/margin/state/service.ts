@@ -8,10 +8,12 @@ export interface MarginService {
   readonly store: Store;
 }
 
+export { allowanceOf } from "../earlier/allowance.ts";
 export {
   GAP_MS,
   GRACE_MS,
   HELD_MAX,
+  LIQUIDATION_SLICES,
   LOT_VALUE_MAX,
   LOTS_MAX,
   MARK_MAX,
@@ -22,16 +24,18 @@ export {
 } from "../limits.ts";
 export { findWithdrawalError, hasUnknownMark, openAccount, ownSlotOf, takeOut, withdraw, withdrawalReserveOf } from "./accounts.ts";
 export { closableOf } from "./begin_block.ts";
-export { addCash, addPaidIn, allowanceOf, amountOf, changeHeld, changePosition, endTrigger } from "./bookings.ts";
+export { addCash, addPaidIn, amountOf, changeHeld, changePosition, endTrigger } from "./bookings.ts";
 export { checkStep } from "./clearing.ts";
 export * from "./collateral.ts";
 export { emitClosed } from "./events.ts";
 export { isDepositValid, openFund } from "./listing.ts";
-export { endOrders, holdersOf } from "./losses.ts";
 export { isProductBelow, mulDivFloor, PPM, rateCeil } from "./numbers.ts";
+export { endOrders } from "./orders.ts";
+export type { Pool } from "./pool.ts";
 export { checkLoss } from "./profits.ts";
 export type { Fill, Leg, NewPrice, Order, SeriesRules } from "./records.ts";
-export { Account, Contract, NO_PRICE, type Pool, type Position, type Price, STATUS, wordsOf } from "./records.ts";
+export { Account, Contract, NO_PRICE, type Position, type Price, STATUS } from "./records.ts";
+export { wordsOf } from "./row.ts";
 export { NO_LEGS } from "./series.ts";
 export * from "./valuation.ts";
 export type { Store };

@@ -7,6 +7,14 @@ export class SlotSet {
   size = 0;
   #bits = new Int32Array(32);
 
+  has(slot: number): boolean {
+    return slot >>> 5 < this.#bits.length && ((this.#bits[slot >>> 5] as number) & (1 << (slot & 31))) !== 0;
+  }
+
+  set(slot: number, isMember: boolean): void {
+    if (this.has(slot) !== isMember) this.toggle(slot);
+  }
+
   /** Adds the slot, or removes it if it is there. */
   toggle(slot: number): void {
     const at = slot >>> 5;

@@ -44,7 +44,8 @@ export interface FundSale extends Leg {
   readonly value: number;
 }
 
-/** Call `Store.updateActivity` first. X153: a backstop may take a share of only some `positions`. */
+/** The taker gets a share of the active positions at the marks. Its reward is the same part of the account's equity as it takes of the
+ *  maintenance margin. A backstop may take only some `positions` (X153). Call `Store.updateActivity` first. */
 export function planTakeover(
   store: Store,
   parties: Parties,
@@ -96,27 +97,25 @@ export function takeOver(store: Store, { taker, account, legs, value, equity }: 
   store.context.emit.takenOver({ ...store.keyOf(account), taker: owner, takerSubaccount: subaccount, value, equity });
 }
 
-/** Of these positions, as caps and offers count it. */
+/** The notional of these positions, as caps and offers count it. */
 export function notionalOf(positions: readonly Position[]): number {
   let value = 0;
   for (const { contract, size } of positions) value += Math.abs(size) * contract.notional;
   return value;
 }
 
-/** X154: a fund has no top-ups, so its `topUpLimit` holds how much of its notional has been on offer for long enough. */
+/** Updates a fund's aged notional, which grows by a fifth of its notional in each second in which it offers its positions (X154). */
 export function ageFund(store: Store, fund: Account, { isSelected }: { readonly isSelected: boolean }): void {
-  if (!store.context.changes.growingDiscount || (!isSelected && fund.topUpLimit === 0)) return;
+  if (!store.context.changes.growingDiscount || (!isSelected && fund.agedNotional === 0)) return;
   const value = notionalOf(fund.positions);
-  const aged = Math.min(value, fund.topUpLimit + (isSelected ? Math.ceil(value / DISCOUNT_SECONDS) : 0));
-  if (aged === fund.topUpLimit) return;
-  store.editAccount(fund);
-  fund.topUpLimit = aged;
+  const aged = Math.min(value, fund.agedNotional + (isSelected ? Math.ceil(value / DISCOUNT_SECONDS) : 0));
+  store.sideTables.setAgedNotional(fund, aged);
 }
 
-/** X45, X154: in ticks. */
+/** How many ticks from the mark a fund sells: the whole discount · aged notional / notional (X45, X154). */
 export function fundDiscountOf(store: Store, contract: Contract): number {
   if (!store.context.changes.growingDiscount) return discountOf(contract);
-  const { positions, topUpLimit: aged } = store.fundOf(contract);
+  const { positions, agedNotional: aged } = store.fundOf(contract);
   const value = notionalOf(positions);
   return aged >= value ? discountOf(contract) : mulDivFloor(discountOf(contract), aged, value);
 }
@@ -146,10 +145,10 @@ export function sellFromFund(store: Store, sale: FundSale): void {
   emitTaken(store, sale);
 }
 
-/** X68 */
+/** A paused account may only reduce its positions (X68). */
 export const isPaused = ({ context }: Store, { slot }: Account): boolean => context.markets.pausedTillMsOf(slot) > context.block.timeMs;
 
-/** `gain` is the equity that comes with the legs. */
+/** A taker must not be paused, and needs room and initial margin for the legs. `gain` is the equity that comes with the legs. */
 function findTakerError(store: Store, taker: Account, legs: readonly Leg[], gain: number): MarginError | undefined {
   if (isPaused(store, taker)) return "noRight";
   const rules = taker.rules ?? legs.find(({ contract }) => contract.rules !== undefined)?.contract.rules;

@@ -4,7 +4,7 @@ import type { ValuesOf } from "../../../ledger/modules/interface.ts";
 import { ORDER_FLAGS, SEND_TO_REST, type SendOrder } from "../../markets/state/service.ts";
 import type { margin } from "../api.ts";
 import { POSITION_UNITS_MIN, PRICE_MAX } from "../limits.ts";
-import { splitLimit } from "../wire/contracts.ts";
+import { hasOptions } from "../wire/trigger_options.ts";
 import { endTrigger } from "./bookings.ts";
 import type { Outcome } from "./context.ts";
 import { acceptedLots } from "./orders.ts";
@@ -12,23 +12,23 @@ import { type Account, type Contract, STATUS, type Trigger } from "./records.ts"
 import type { Store } from "./store.ts";
 import { equityOf, firesOnFall, reducibleOf, valuationWorkOf } from "./valuation.ts";
 
-/** The ids below are those of forced orders, which take their market's number. */
+/** The ids below are those of liquidation orders, which take their market's number. */
 const TRIGGER_ID_FIRST = 2 ** 32;
 /** GW4: the search for an account with uncovered triggers, through one bit for each subaccount. */
 const UNCOVERED_WORK = 256;
 /** X236: of the margin check of a stop-limit that fires, for each unit of its account's valuation. */
 const RESTING_WORK = 10;
 
-type Placement = ValuesOf<typeof margin.operations.placeTrigger>;
+type Placement = ValuesOf<typeof margin.operations.placeTriggerOrder>;
 
 export function placeTrigger(store: Store, account: Account, contract: Contract, { subaccount: _, ...placed }: Placement): Outcome {
   const { context, limits } = store;
   const { price, pool } = contract;
   if (price.mark === 0 || contract.status === STATUS.settling) return "contractNotActive";
-  const { limit } = context.changes.restingTriggers ? splitLimit(placed.limit) : placed;
-  if (!isPrice(placed.triggerPrice) || !isPrice(limit) || placed.size === 0) return "badTrigger";
+  if (placed.rests && !context.changes.restingTriggers) return "badTrigger";
+  if (!isPrice(placed.triggerPrice) || !isPrice(placed.limit) || placed.size === 0) return "badTrigger";
   if (!placed.isReduceOnly && placed.size * price.lotValue < context.markets.parameters.orderUnitsMin * pool.unit) return "badTrigger";
-  // X54. A stop for a whole position may be larger than the orders that built it.
+  // The limit on one order (X54) spares reduce-only triggers, since a position may be larger than the orders that built it.
   const valueMax = context.markets.orderUnitsMaxOf(account.slot) * pool.unit || Number.POSITIVE_INFINITY;
   if (!placed.isReduceOnly && placed.size * placed.triggerPrice * contract.listing.tickValue > valueMax) return "badTrigger";
   if (isReached(placed, price.mark)) return "triggerReached";
@@ -43,8 +43,9 @@ export function placeTrigger(store: Store, account: Account, contract: Contract,
   const clock = store.clock();
   context.tables.clock.put({}, { ...clock, sequence: clock.sequence + 1 });
   const trigger = { ...placed, sequence: clock.sequence + 1, slot: account.slot };
-  store.addTrigger(account, trigger);
-  context.emit.triggerPlaced({ ...store.keyOf(account), ...trigger });
+  const event = { ...store.keyOf(account), ...store.addTrigger(account, trigger) };
+  context.emit.triggerPlaced(event);
+  if (hasOptions(event)) context.emit.triggerOptionsSet(event);
   return "ok";
 }
 
@@ -71,8 +72,8 @@ export function fireTrigger(store: Store, { slot, sequence }: Trigger, send: Sen
   if (trigger === undefined) return;
   endTrigger(store, trigger, "fired");
   const flags = (trigger.side === "sell" ? ORDER_FLAGS.sell : 0) | (trigger.isReduceOnly ? ORDER_FLAGS.reduceOnly : 0);
-  const { limit, rests } = splitLimit(trigger.limit);
-  const lots = rests === true ? restingLotsOf(store, trigger, flags) : 0;
+  const { limit, rests } = trigger;
+  const lots = rests ? restingLotsOf(store, trigger, flags) : 0;
   send(slot, lots > 0 ? flags | SEND_TO_REST : flags, limit, lots > 0 ? lots : trigger.size, TRIGGER_ID_FIRST + sequence);
 }
 

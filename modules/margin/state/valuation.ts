@@ -1,6 +1,6 @@
 /** What positions are worth and what margin they need (X30, X35 to X37). Nothing here changes anything. */
 
-import { CAPS_MAX, LOTS_MAX, POSITION_UNITS_MIN, SHARE_UNITS_MIN } from "../limits.ts";
+import { CAPS_MAX, LIQUIDATION_SLICES, LOTS_MAX, POSITION_UNITS_MIN, SHARE_UNITS_MIN } from "../limits.ts";
 import { collateralValueOf, debtInitialMargin, debtMaintenanceMargin, ineligibleValueOf, suspendedValueOf } from "./collateral.ts";
 import { fractionCeil, mulDivFloor, PPM, rateCeil } from "./numbers.ts";
 import type { Account, Contract, Position, Price, Trigger } from "./records.ts";
@@ -22,25 +22,25 @@ export const fundingOwedOf = (position: Position, price: Price): number =>
 export const positionValueOf = (position: Position, price: Price): number =>
   position.size * price.lotValue - fundingOwedOf(position, price);
 
-/** X30. */
+/** Equity is cash plus collateral and positions at the marks, less unpaid funding (X30). */
 export function equityOf({ cash, positions, collateral }: Account): number {
   let equity = collateral === undefined ? cash : cash + collateralValueOf(collateral, "lotValue");
   for (const position of positions) equity += positionValueOf(position, position.contract.price);
   return equity;
 }
 
-/** At the `watched` prices. */
+/** Equity at the `watched` prices, which are the new marks while those are tested. */
 export function watchedEquityOf({ cash, positions, collateral }: Account): number {
   let equity = collateral === undefined ? cash : cash + collateralValueOf(collateral, "watched");
   for (const position of positions) equity += positionValueOf(position, position.contract.watched);
   return equity;
 }
 
-/** X39: what equity without collateral lacks to 0. */
+/** Debt is max(0, −equity), not counting collateral (X39). */
 export const debtOf = (account: Account): number =>
   account.collateral === undefined ? 0 : Math.max(0, collateralValueOf(account.collateral, "lotValue") - equityOf(account));
 
-/** Without the margin of a debt. */
+/** Maintenance margin at the `watched` prices, without that of a debt. */
 export function watchedMaintenanceOf(account: Account): number {
   if (account.rules !== undefined) return account.rules.maintenanceOf(account, NO_LEGS, "watched");
   let maintenance = 0;
@@ -48,7 +48,7 @@ export function watchedMaintenanceOf(account: Account): number {
   return maintenance;
 }
 
-/** Of all its positions at the marks, whatever their side. */
+/** The value of all its positions at the marks, whatever their side. */
 export function grossValueOf({ positions }: Account): number {
   let value = 0;
   for (const { size, contract } of positions) value += Math.abs(size) * contract.price.lotValue;
@@ -62,7 +62,7 @@ export function openInterestValueOf(contract: Contract, longs: number): number {
   return perpetual.longs * perpetual.price.lotValue + perpetual.seriesValue + (longs - contract.longs) * contract.weight;
 }
 
-/** X37: the initial rate at an open interest of `longs`. */
+/** X37: the initial rate at an open interest of `longs`. From half of the cap on, it rises linearly to 100 %. */
 export function initialPpmAt(contract: Contract, longs: number): number {
   const { initialPpm, capUnits } = contract.listing;
   const units = Math.ceil(openInterestValueOf(contract, longs) / contract.pool.unit);
@@ -99,8 +99,9 @@ export function maintenanceMargin(contract: Contract, size: number, lotValue = c
 /** X35: the lots that it has if all its buys or all its sells fill, after a change of `lots`. */
 export const worstCaseLots = ({ size, buys, sells }: Position, lots = 0): number => Math.max(size + lots + buys, sells - size - lots);
 
-/** X35: with open orders. */
+/** An account's initial margin covers its positions, its open orders and its debt (X35). */
 export const initialOf = (account: Account): number => positionsInitialOf(account) + debtInitialMargin(debtOf(account));
+/** An account is liquidated if its equity is below this (X36). */
 export const maintenanceOf = (account: Account): number => positionsMaintenanceOf(account) + debtMaintenanceMargin(debtOf(account));
 
 export function positionsInitialOf(account: Account): number {
@@ -119,11 +120,11 @@ export function positionsMaintenanceOf(account: Account): number {
   return maintenance;
 }
 
-/** X110: without collateral that lacks a valid index. */
+/** Equity without the collateral that backs no new risk, such as one without a valid index (X110). */
 export const eligibleEquityOf = (account: Account): number =>
   equityOf(account) - (account.collateral === undefined ? 0 : ineligibleValueOf(account.collateral));
 
-/** BR13: what may back an order. */
+/** The equity that may back an order, which leaves out vouchers of a stopped bridge (BR13). */
 export const orderEquityOf = (account: Account): number =>
   equityOf(account) - (account.collateral === undefined ? 0 : suspendedValueOf(account.collateral));
 
@@ -132,36 +133,37 @@ export const freeMarginOf = (account: Account): number => Math.max(0, eligibleEq
 /** How many lots of a position of this size an order can close. */
 export const reducibleOf = (size: number, isSell: boolean): number => Math.max(0, isSell ? size : -size);
 
-/** X43, X45: m/2 of the mark, in ticks. X99: a quarter of an option's mark, but at most 0.25 % of its forward. */
+/** How many ticks from the mark a liquidation may trade: half the maintenance rate (X43, X45). For an option it is a quarter of the
+ *  mark, but at most 0.25 % of the forward (X99). */
 export function discountOf({ price, maintenancePpm, isOption, forward }: Contract): number {
   return Math.floor(isOption ? Math.min(price.mark / 4, forward / 400) : (price.mark * maintenancePpm) / (2 * PPM));
 }
 
-/** X43: the lots of a forced order for a position of so many. */
+/** A liquidation order closes a fifth of the position, or 1,000 units if that is more (X43). */
 export const liquidationSizeOf = ({ pool, notional }: Contract, lots: number): number =>
-  Math.min(lots, Math.max(Math.ceil(lots / 5), Math.ceil((SHARE_UNITS_MIN * pool.unit) / notional)));
+  Math.min(lots, Math.max(Math.ceil(lots / LIQUIDATION_SLICES), Math.ceil((SHARE_UNITS_MIN * pool.unit) / notional)));
 
-/** X98: the maintenance margin of an account with series after a forced order has filled in this position. */
+/** X98: the maintenance margin of an account with series after a liquidation order has filled in this position. */
 export function maintenanceAfterLiquidation({ account, contract, size }: Position): number {
   const lots = -Math.sign(size) * liquidationSizeOf(contract, Math.abs(size));
   return account.rules?.maintenanceOf(account, [{ contract, lots }], "price") ?? 0;
 }
 
-/** X155: valuing it takes several times the work of an ordinary account. */
+/** X155: valuing a large account takes several times the work of an ordinary account. */
 export const isLarge = (account: Account): boolean => account.rules !== undefined || valuationWorkOf(account) > 1;
 
-/** X54: the initial rate, which for an option is a share of its forward. */
+/** X54: the price band is the initial rate, which for an option is a share of its forward. */
 export function bandPpmOf({ price, listing, isOption, forward }: Contract): number {
   return isOption && price.mark !== 0 ? Math.floor((forward * listing.initialPpm) / price.mark) : listing.initialPpm;
 }
 
-/** X43: h in steps of 1/1,024. */
+/** Health, which is equity / maintenance margin, in steps of 1/1,024 (X43). */
 export const healthRankOf = (equity: number, maintenance: number): number => mulDivFloor(equity, 1_024, maintenance);
 
 /** Call `Store.updateActivity` first. */
 export const hasActiveLots = ({ positions }: Account): boolean => positions.some(({ size, contract }) => size !== 0 && contract.isActive);
 
-/** X44, X157. Call `Store.updateActivity` first. */
+/** An account can be taken over at h < 2/3 (X44), and an overdue portfolio at h < 1 (X157). Call `Store.updateActivity` first. */
 export const isOpenToTakeover = ({ account, isOverdue }: Target): boolean =>
   3 * equityOf(account) < (isOverdue ? 3 : 2) * maintenanceOf(account) && hasActiveLots(account);
 
@@ -170,3 +172,14 @@ export const firesOnFall = ({ kind, side }: Pick<Trigger, "kind" | "side">): boo
 
 /** GW4: the work of computing an account's margin once. A portfolio's takes twelve scenarios for each position. */
 export const valuationWorkOf = ({ positions, rules }: Account): number => 1 + (positions.length >> (rules === undefined ? 4 : 2));
+
+/** The holders of lots in a contract that `isIncluded` accepts, by slot. */
+export function holdersOf(contract: Contract, isIncluded: (position: Position) => boolean): Uint32Array {
+  const slots: number[] = [];
+  for (const position of contract.holders) if (position.size !== 0 && isIncluded(position)) slots.push(position.account.slot);
+  return Uint32Array.from(slots).sort();
+}
+
+/** What a position loses if the new marks take effect. */
+export const lossOf = (position: Position): number =>
+  Math.max(0, positionValueOf(position, position.contract.price) - positionValueOf(position, position.contract.watched));

@@ -19,7 +19,7 @@ import { fundingOwedFor, hasActiveLots, maintenanceMargin, watchedEquityOf, watc
 
 /** `first` is the entry of its first position with lots. Equity and maintenance margin are those of its last valuation.
  *  `reserve` is what its triggers need (X70). */
-const ACCOUNT = { cash: 0, first: 1, equity: 2, maintenance: 3, forcedSecond: 4, reserve: 5, length: 6 } as const;
+const ACCOUNT = { cash: 0, first: 1, equity: 2, maintenance: 3, selectedSecond: 4, reserve: 5, length: 6 } as const;
 const LOTS = { size: 0, whole: 1, fraction: 2, next: 3, length: 4 } as const;
 /** The lot's value and the funding sum when the bound was set, the distance, the contract's entry, and the subaccount's slot. */
 const BOUND = { value: 0, funding: 1, distance: 2, contract: 3, slot: 4, length: 5 } as const;
@@ -82,8 +82,8 @@ export class WatchList implements Undoable {
     return this.#accounts[ACCOUNT.length * slot + ACCOUNT.maintenance] as number;
   }
 
-  forcedSecondAt(slot: number): number {
-    return this.#accounts[ACCOUNT.length * slot + ACCOUNT.forcedSecond] as number;
+  selectedSecondAt(slot: number): number {
+    return this.#accounts[ACCOUNT.length * slot + ACCOUNT.selectedSecond] as number;
   }
 
   /** Call `Store.updateActivity` first. */
@@ -199,7 +199,7 @@ export class WatchList implements Undoable {
     const at = ACCOUNT.length * slot;
     this.#accounts[at + ACCOUNT.cash] = account?.cash ?? 0;
     this.#accounts[at + ACCOUNT.first] = first;
-    this.#accounts[at + ACCOUNT.forcedSecond] = account?.forcedSecond ?? 0;
+    this.#accounts[at + ACCOUNT.selectedSecond] = account?.selectedSecond ?? 0;
     this.#accounts[at + ACCOUNT.reserve] = account === undefined ? 0 : account.triggers.length * POSITION_UNITS_MIN * account.pool.unit;
     const terms = (account?.isCalled ? FLAG.isCalled : 0) | (account?.topUpLimit ? FLAG.hasTopUp : 0);
     this.#flags[slot] = ((this.#flags[slot] as number) & ZONE.all) | terms | scanned;

@@ -4,12 +4,12 @@ import t from "tap";
 import { FEE_PERIOD_MS } from "../../markets/state/fee_schedule.ts";
 import { BTC, DOLLAR, ETH, type FixtureOptions, idOf, MarginFixture, op, order } from "../sim/fixture.ts";
 import { parseContractList } from "../wire/contracts.ts";
-import { formatTiers, parseTiers, tierRemovalOf, tierSettingOf } from "../wire/fee_tiers.ts";
+import { formatTiers, parseTiers, tierFieldsOf } from "../wire/fee_tiers.ts";
 
 const SILVER = { fromUnits: 1_000, takerPpm: 400, makerPpm: 50 };
 const GOLD = { fromUnits: 3_000, takerPpm: 300, makerPpm: -20 };
 
-const setTier = (tier) => op("setTerms", tierSettingOf(tier));
+const setTier = (tier) => op("setFeeTier", tierFieldsOf(tier));
 
 function tieredFixture(tiers = [GOLD, SILVER], options: FixtureOptions = {}): MarginFixture {
   const fixture = new MarginFixture({ revision: 1, fees: { takerPpm: 450, makerPpm: 100 }, ...options });
@@ -57,7 +57,7 @@ t.test("X239: an owner's trade with itself adds no volume, nor does any trade wi
   fixture.must(["venue", { type: "marketSet", market: BTC, state: "open", batchMs: 1 }]);
   const outcome = fixture.must(["alice", order("buy", 1_000, 10_000), order("sell", 1_000, 10_000, { subaccount: 1 })]);
   t.same([ratesIn(outcome), volumeOf(fixture, "alice")], [[275, 275], 0]);
-  fixture.must(["venue", ...[SILVER, GOLD].map(({ fromUnits }) => op("setTerms", tierRemovalOf(fromUnits)))]);
+  fixture.must(["venue", ...[SILVER, GOLD].map(({ fromUnits }) => op("removeFeeTier", { fromUnits }))]);
   fixture.trade("bob", "carol", 1_000);
   t.equal(volumeOf(fixture, "bob"), 0);
 });
@@ -68,12 +68,12 @@ t.test("X239: only the venue sets tiers, within their bounds, and only from revi
   t.equal(fixture.send("alice", setTier(SILVER)), "notApproved");
   for (const wrong of [{ fromUnits: 0 }, { takerPpm: 10_001 }, { makerPpm: -401 }])
     t.equal(fixture.send("venue", setTier({ ...SILVER, ...wrong })), "badTerms", JSON.stringify(wrong));
-  t.equal(fixture.send("venue", op("setTerms", tierRemovalOf(7))), "badTerms");
+  t.equal(fixture.send("venue", op("removeFeeTier", { fromUnits: 7 })), "badTerms");
   fixture.must(["venue", setTier({ ...GOLD, takerPpm: 250 })]);
   t.same(tiers(), [SILVER, { ...GOLD, takerPpm: 250 }]);
   fixture.must(["venue", ...[1, 2, 3, 4, 5, 6].map((fromUnits) => setTier({ ...SILVER, fromUnits }))]);
   t.equal(fixture.send("venue", setTier({ ...SILVER, fromUnits: 7 })), "noRoom");
-  t.equal(new MarginFixture().send("venue", setTier(SILVER)), "contractNotFound");
+  t.equal(new MarginFixture().send("venue", setTier(SILVER)), "revisionTooLow");
 });
 
 t.test("X239: the parameter `contracts` lists tiers beside contracts", async (t) => {

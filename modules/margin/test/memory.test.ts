@@ -5,7 +5,7 @@ import t from "tap";
 import { Height, TimestampMs } from "../../../types/ids.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { LATEST_RULES } from "../../../types/protocol_rules.ts";
-import { sharesOf } from "../state/losses.ts";
+import { sharesOf } from "../earlier/revision_0.ts";
 import { fractionCeil, isProductBelow, mulDivFloor, rateCeil, smallest } from "../state/numbers.ts";
 import { violationsOf } from "./conservation.ts";
 import { BTC, DOLLAR, ETH, idOf, MarginFixture, op, order, type Plan, USD } from "./margin_fixture.ts";

@@ -4,10 +4,13 @@ import t from "tap";
 import { MIDDLE_TURNS, revisionOfTurn } from "../../../simulator/scenario/revision_turns.ts";
 import { margin } from "../api.ts";
 import { compareMargin } from "../sim/comparison.ts";
-import { BRANCHES, BRANCHES_OF_TURNS } from "../sim/model/branches.ts";
+import { BRANCHES, BRANCHES_OF_TURNS, BRANCHES_OF_VERSIONS } from "../sim/model/branches.ts";
 
 /** The first three have small amounts, amounts near the bounds, and narrow limits. The others run only while something is not reached. */
 const SEEDS = [5, 2, 6, 1, 3, 7, 8, 9];
+
+/** These seeds have revision 0. versions.test.ts has the error. */
+const OF_REVISION_1 = ["setProfitWait", "freezeProfits", "setFeeTier", "removeFeeTier"];
 
 function missedBy(reached: ReadonlySet<string>): readonly string[] {
   const results = [...reached].map((name) => name.split(": ")[1]);
@@ -15,7 +18,7 @@ function missedBy(reached: ReadonlySet<string>): readonly string[] {
     ...BRANCHES.filter((branch) => !reached.has(branch)),
     ...Object.keys(margin.operations).filter((name) => !reached.has(`${name}: ok`)),
     ...Object.keys(margin.errors).filter((name) => !results.includes(name)),
-  ];
+  ].filter((name) => !OF_REVISION_1.includes(name) && name !== "revisionTooLow");
 }
 
 t.test("X29 to X32, X35 to X37, X41 to X46, MC1, MC4, MC5: compareMargin: module and model are equal in every branch", async (t) => {
@@ -46,4 +49,15 @@ t.test(
 t.test("SC11: module and model are equal at each revision between 0 and the latest", async (t) => {
   for (const turn of MIDDLE_TURNS)
     t.equal(compareMargin({ seed: 10 * turn + 2, operations: 3_000 }).difference, undefined, `revision ${revisionOfTurn(turn)}`);
+});
+
+t.test("X240, X241: compareMargin: module and model are equal in version 1, in version 2, and during the migration", async (t) => {
+  const missed = new Set<string>([...BRANCHES_OF_VERSIONS, ...OF_REVISION_1.map((name) => `${name}: ok`)]);
+  for (const seed of [30, 36, 15, 18, 33, 31, 32, 34, 35, 37, 38, 39]) {
+    if (missed.size === 0) break;
+    const { difference, reached } = compareMargin({ seed, operations: 7_000 });
+    t.equal(difference, undefined, `seed ${seed}`);
+    for (const name of reached.keys()) missed.delete(name);
+  }
+  t.same([...missed], []);
 });

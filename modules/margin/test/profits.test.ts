@@ -5,15 +5,13 @@ import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { LendingFixture, release, supply } from "../../lending/sim/fixture.ts";
 import { OptionsFixture, optionsOp } from "../../options/test/options_fixture.ts";
 import { revisionModuleOf } from "../../revision/api.ts";
-import { PROFIT_TERMS } from "../wire/contracts.ts";
 import { BTC, DOLLAR, ETH, idOf, MarginFixture, op, USD } from "./margin_fixture.ts";
 
 const HOUR_MS = 3_600_000;
 const withdraw = (dollars: number, subaccount = 0) => op("withdraw", { subaccount, grains: dollars * DOLLAR });
 const deposit = (dollars: number) => op("deposit", { asset: USD, grains: dollars * DOLLAR });
-const freeze = (seconds: number) => op("lowerCap", { market: PROFIT_TERMS, capUnits: seconds });
-const setWait = (seconds: number) =>
-  op("setTerms", { market: PROFIT_TERMS, capUnits: seconds, initialPpm: 0, takerPpm: 0, makerPpm: 0, rebatePpm: 0 });
+const freeze = (seconds: number) => op("freezeProfits", { seconds });
+const setWait = (seconds: number) => op("setProfitWait", { seconds });
 const freeOf = (fixture: MarginFixture, name: string, subaccount = 0): number => fixture.health(name, subaccount).withdrawable / DOLLAR;
 const releasesOf = (fixture: MarginFixture, name: string) => fixture.query("withdrawals", { owner: idOf(name), subaccount: 0 }).releases;
 const runUntil = (fixture: MarginFixture, timeMs: number) => fixture.run([], timeMs - fixture.timeMs);
@@ -185,7 +183,7 @@ t.test("X161: the venue sets the time, and a change releases nothing early", asy
 
 t.test("X160, X161: an upgrade ends the allowance and what was saved up under it", async (t) => {
   const fixture = withWinner(new MarginFixture());
-  t.same([fixture.send("guardian", freeze(60)), fixture.send("venue", setWait(3_600))], ["contractNotFound", "contractNotFound"]);
+  t.same([fixture.send("guardian", freeze(60)), fixture.send("venue", setWait(3_600))], ["revisionTooLow", "revisionTooLow"]);
   fixture.run([], 8 * HOUR_MS);
   fixture.must(["bob", deposit(1)]);
   t.same([freeOf(fixture, "alice"), fixture.health("bob").paidIn / DOLLAR, releasesOf(fixture, "alice")], [12_000, 100_001, []]);

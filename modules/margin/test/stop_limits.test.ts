@@ -5,19 +5,19 @@ import { TRIGGERED_ORDER_ID_FIRST } from "../../../types/markets/history_routes.
 import { ALL_MARKETS, SENT_ORDER_ID_FIRST } from "../../../types/markets/markets.ts";
 import { marketsOf } from "../../markets/state/index.ts";
 import { BTC, DOLLAR, type FixtureOptions, idOf, MarginFixture, op, order } from "../sim/fixture.ts";
-import { limitFieldOf } from "../wire/contracts.ts";
 
 const FIRED = TRIGGERED_ORDER_ID_FIRST + 1;
 
 const stop = (fields = {}) =>
-  op("placeTrigger", {
+  op("placeTriggerOrder", {
     id: 1,
     market: BTC,
     side: "sell",
     kind: "stop",
     isReduceOnly: true,
     triggerPrice: 9_800,
-    limit: limitFieldOf({ limit: 9_750, rests: true }),
+    limit: 9_750,
+    rests: true,
     size: 1_000,
     ...fields,
   });
@@ -48,9 +48,9 @@ t.test("X236: a stop-limit takes what it can after a gap, rests, and fills later
   t.same(fixture.health("alice").positions, []);
 });
 
-t.test("X236: without the tag the remainder ends, and revision 0 refuses the tag", async (t) => {
+t.test("X236: without `rests` the remainder ends, and revision 0 refuses that option", async (t) => {
   const fixture = longFixture();
-  fixture.must(["alice", stop({ limit: 9_750 })]);
+  fixture.must(["alice", stop({ rests: false })]);
   t.same(endsOf(fixture.second({ [BTC]: 9_500 })), ["unfilled"]);
   const old = longFixture({ revision: 0 });
   t.same([old.send("alice", stop()), old.send("alice", cancel(FIRED))], ["badTrigger", "integerTooLarge"]);

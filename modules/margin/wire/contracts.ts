@@ -63,25 +63,8 @@ export function parseContractList(text: string): readonly Required<ListedContrac
   });
 }
 
-/** X161: no market has this number. With it, `setTerms` sets the time that profit waits and `lowerCap` freezes profit, both for `capUnits`
- *  seconds. */
-export const PROFIT_TERMS = 2 ** 31;
 /** X161: in whole minutes. `max` also bounds a freeze. */
 export const PROFIT_WAIT_SECONDS = { min: 3_600, default: 4 * 3_600, max: 7 * 86_400 } as const;
-
-/** X236: added to the `limit` of a trigger whose remainder rests. No price has this bit. */
-export const RESTS_TAG = 2 ** 31;
-
-export interface TriggerLimit {
-  readonly limit: number;
-  readonly rests?: boolean | undefined;
-}
-
-/** The field `limit` of `placeTrigger`, of the table and of `triggerPlaced`. */
-export const limitFieldOf = ({ limit, rests }: TriggerLimit): number => (rests === true ? RESTS_TAG + limit : limit);
-
-export const splitLimit = (field: number): TriggerLimit =>
-  field < RESTS_TAG ? { limit: field } : { limit: field - RESTS_TAG, rests: true };
 
 /** X239: whether an item of the parameter `contracts` is a fee tier. No contract has a percentage in place of its lot. */
 export const isTierItem = (item: string): boolean => /^ *tier:\d+:[^:]+%:[^:]+% *$/.test(item);

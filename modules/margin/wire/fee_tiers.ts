@@ -4,8 +4,6 @@ import { formatPercent, parsePercent } from "../../../types/assets/units.ts";
 import type { FeeLevel } from "../../../types/markets/markets.ts";
 import { FEE_PPM_MAX, isTierItem } from "./contracts.ts";
 
-/** No market has this number. With it `setTerms` means a tier, and from it on the keys of `listings` hold the tiers in ascending order. */
-export const FEE_TIERS = 2 ** 31 + 1;
 export const FEE_TIERS_MAX = 8;
 
 /** A negative `makerPpm` is a rebate. */
@@ -27,14 +25,19 @@ export function isTierValid({ fromUnits, takerPpm, makerPpm }: FeeLevel): boolea
   return fromUnits >= 1 && fromUnits < 2 ** 32 && takerPpm >= 0 && Math.max(takerPpm, makerPpm) <= FEE_PPM_MAX && -makerPpm <= takerPpm;
 }
 
-/** The fields of the `setTerms` that adds a tier, or replaces the one with its volume. */
-export function tierSettingOf({ fromUnits, takerPpm, makerPpm }: FeeLevel) {
-  const rates = { takerPpm, makerPpm: Math.max(0, makerPpm), rebatePpm: Math.max(0, -makerPpm) };
-  return { market: FEE_TIERS, initialPpm: 0, capUnits: fromUnits, ...rates };
+/** A tier as `setFeeTier` and the table have it, with the rebate in a field of its own. */
+export type TierFields = StoredRates & { readonly fromUnits: number };
+
+export function tierFieldsOf({ fromUnits, takerPpm, makerPpm }: FeeLevel): TierFields {
+  return { fromUnits, takerPpm, makerPpm: Math.max(0, makerPpm), rebatePpm: Math.max(0, -makerPpm) };
 }
 
-/** The fields of the `setTerms` that removes the tier with this volume. */
-export const tierRemovalOf = (fromUnits: number) => ({ ...tierSettingOf({ fromUnits, takerPpm: 0, makerPpm: 0 }), initialPpm: 1 });
+export function tierOf({ fromUnits, takerPpm, makerPpm, rebatePpm }: TierFields): FeeLevel {
+  return { fromUnits, takerPpm, makerPpm: makerPpm - rebatePpm };
+}
+
+export const areTierFieldsValid = (fields: TierFields): boolean =>
+  (fields.makerPpm === 0 || fields.rebatePpm === 0) && isTierValid(tierOf(fields));
 
 /** Items of the parameter `contracts`, as in "tier:5000000:0.04%:-0.001%": the volume in units, the taker fee and the maker fee. */
 export const formatTiers = (tiers: readonly FeeLevel[]): readonly string[] =>

@@ -19,8 +19,7 @@ export const fees = { takerPpm: t.u32, makerPpm: t.u32, rebatePpm: t.u32 };
 export const terms = { initialPpm: t.u32, capUnits: t.u32, ...fees };
 /** A lot is `lot` · 10^-`sizeDecimals` of the underlying. A tick is `tick` of the feed's smallest steps. */
 export const listing = { feed: t.u32, asset: t.u32, lot: t.u64, sizeDecimals: t.u8, tick: t.u64 };
-/** A stop sells at or below `triggerPrice`, or buys at or above it. A take-profit order does the reverse. X236: `limit` may
- *  carry RESTS_TAG. */
+/** A stop sells at or below `triggerPrice`, or buys at or above it. A take-profit order does the reverse. */
 export const trigger = {
   market: t.u32,
   side,
@@ -30,6 +29,9 @@ export const trigger = {
   limit: t.u32,
   size: t.u32,
 };
+
+/** The options of a trigger, in its operation, row and event. With `rests` it is a stop-limit, whose remainder stays in the book (X236). */
+export const triggerOptions = { rests: t.bool };
 
 /** X161: `waitSeconds` is 0 before revision 1, and `frozenUntilMs` while nothing is frozen. */
 export const profitTerms = { waitSeconds: t.u32, frozenUntilMs: t.u64 };

@@ -325,8 +325,8 @@ t.test("X157: backstops bring a future without a book back above its margin, so 
   ]);
 });
 
-t.test("X155, X160: a portfolio with waiting profit has its turn like any other", async (t) => {
-  const fixture = venue(1, { limits: { forcedMax: 1 } })
+t.test("X155, X240: in version 1 of margin, a portfolio with waiting profit has its turn like any other", async (t) => {
+  const fixture = venue(1, { limits: { forcedMax: 1 }, version: 1 })
     .open("alice", 2_000)
     .open("bob", 1_000_000)
     .open("carol", 4_000);

@@ -4,6 +4,8 @@ import { toHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { describeCode } from "../../../types/transactions/result_codes.ts";
 import { FEE_ACCOUNT } from "../../../types/transactions/transaction.ts";
+import { margin } from "../../margin/api.ts";
+import type { MarginService } from "../../margin/state/service.ts";
 import { programs } from "../api.ts";
 import { type Charge, type Host, type Prepared, trap } from "../vm/index.ts";
 import { FUEL_MAX, FUEL_PER_GAS, gasOfFuel, RUN_EVENTS_MAX } from "../wire/limits.ts";
@@ -102,7 +104,8 @@ export class LedgerHost implements Host {
 
   operate(kind: number, input: Uint8Array, charge: Charge): number {
     const { hosting } = this.#context;
-    const slots = operatedSlotsOf(kind, input, this.#context.changes);
+    const marginVersion = (): number => (hosting.serviceOf(margin) as MarginService | undefined)?.store.context.api.version ?? 0;
+    const slots = operatedSlotsOf(kind, input, this.#context.changes, marginVersion);
     if (slots === undefined) return programs.errors.notOpened.code;
     charge(FUEL_PER_GAS * hosting.gasOf(slots));
     return hosting.runAs(this.#terms.program, slots);

@@ -18,6 +18,8 @@ const LONG_OPERATIONS: ReadonlySet<number> = new Set(
   [deposit, withdraw, move, setMode, closeAccount, setTopUp, placeTrigger, cancelTrigger].map(({ number }) => 256 * margin.id + number),
 );
 
+const TRIGGER_ORDER = 256 * margin.id + margin.operations.placeTriggerOrder.number;
+
 /** SH15, X116: what brings a program's money back to it. */
 const TRANSFER = 256 * shards.id + shards.operations.transfer.number;
 const COLLECT = 256 * settlement.id + settlement.operations.collect.number;
@@ -27,9 +29,10 @@ const isKindOpen = (kind: number): boolean =>
   kind === OPERATION_KINDS.openAccount || (kind >= MARKET_KINDS.subaccountOpen && kind <= MARKET_KINDS.quote);
 
 /** What `operate` runs for these arguments. Undefined: programs may not. */
-export function operatedSlotsOf(kind: number, input: Uint8Array, changes: Changes): Uint8Array | undefined {
+export function operatedSlotsOf(kind: number, input: Uint8Array, changes: Changes, marginVersion: () => number): Uint8Array | undefined {
   if (kind === 0) return input.length === OPERATION_BYTES && isKindOpen(input[0] as number) ? input : undefined;
-  if (!LONG_OPERATIONS.has(kind) && !(changes.keylessFundsReturn && isReturning(kind, input))) return undefined;
+  const isMargin = LONG_OPERATIONS.has(kind) || (kind === TRIGGER_ORDER && marginVersion() > 1);
+  if (!isMargin && !(changes.keylessFundsReturn && isReturning(kind, input))) return undefined;
   return bytesOf(encodeLongOperation({ module: kind >>> 8, operation: kind & 0xff, payload: input }));
 }
 

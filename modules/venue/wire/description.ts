@@ -6,7 +6,7 @@ import { grainOf } from "../../../types/markets/listing.ts";
 import type { Admission } from "../../../types/markets/markets.ts";
 import type { ModuleApi, Values } from "../../../types/modules/declaration.ts";
 import { type Announced, decodeKeys, isVenueSlot, type VenueOperation, venueOperationOf } from "../../../types/venue/announcement.ts";
-import { PROFIT_TERMS } from "../../margin/wire/contracts.ts";
+import { type Call, meaningOf } from "../../margin/earlier/wire.ts";
 
 interface Named {
   readonly symbol: string;
@@ -31,8 +31,8 @@ export interface Description {
   readonly terms: Readonly<Record<string, string>>;
 }
 
-/** X161. */
-const PROFIT_TERM_NAMES: Readonly<Record<string, string>> = { "margin.setTerms": "profitWait", "margin.lowerCap": "profitFreeze" };
+/** The operations whose only argument is a number of seconds, and the name under which it is shown. */
+const DURATION_NAMES: Readonly<Record<string, string>> = { "margin.setProfitWait": "profitWait", "margin.freezeProfits": "profitFreeze" };
 
 export function describeAnnouncement(announced: Announced, names: ChainNames): Description {
   const onMarkets = venueOperationOf(announced);
@@ -42,9 +42,14 @@ export function describeAnnouncement(announced: Announced, names: ChainNames): D
   const values = layout?.bytes === announced.payload.length ? layout.decode(announced.payload, 0) : undefined;
   if (values === undefined)
     return { operation: `module ${announced.module}, operation ${announced.operation}`, terms: { payload: toHex(announced.payload) } };
-  const operation = `${api?.name}.${layout?.name}`;
-  const profitTerm = values.market === PROFIT_TERMS ? PROFIT_TERM_NAMES[operation] : undefined;
-  if (profitTerm !== undefined) return { operation, terms: { [profitTerm]: `${values.capUnits} s` } };
+  const sent = { name: layout?.name, input: values };
+  const { name, input } = api?.name === "margin" ? meaningOf(sent as Call) : sent;
+  return describeCall(`${api?.name}.${name}`, input, names);
+}
+
+function describeCall(operation: string, values: Values, names: ChainNames): Description {
+  const duration = DURATION_NAMES[operation];
+  if (duration !== undefined) return { operation, terms: { [duration]: `${values.seconds} s` } };
   const terms = Object.keys(values).flatMap((field) => (field === "sizeDecimals" ? [] : [termOf(field, values, names)]));
   return { operation, terms: Object.fromEntries(terms) };
 }

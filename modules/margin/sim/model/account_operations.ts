@@ -9,8 +9,8 @@ import type { Account, Input, Model, Pool, Result } from "./store.ts";
 type Refusal = Exclude<Result, "ok">;
 
 export function addAccount({ store }: Model, given: Pick<Account, "id" | "slot" | "pool" | "mode">): Account {
-  const money = { cash: 0n, paidIn: 0n, topUpLimit: 0n, offer: 0n };
-  const account = { ...given, ...money, topUpSource: 0, forcedSecond: 0, isCalled: false, positions: [], triggers: [] };
+  const money = { cash: 0n, paidIn: 0n, topUpLimit: 0n, offer: 0n, pendingProfit: 0n, agedNotional: 0n };
+  const account = { ...given, ...money, topUpSource: 0, selectedSecond: 0, isCalled: false, positions: [], triggers: [] };
   store.set(store, { accounts: [...store.accounts, account].sort((left, right) => left.slot - right.slot) });
   return account;
 }

@@ -8,6 +8,7 @@ import { endTrigger } from "./changes.ts";
 import { isReached } from "./liquidation.ts";
 import type { Account, Contract, Input, Model, Result, Trigger } from "./store.ts";
 import * as takeovers from "./takeovers.ts";
+import { packedTriggerOf } from "./version_1.ts";
 
 type Refusal = Exclude<Result, "ok">;
 type Scope = { readonly subaccount: number; readonly market: number };
@@ -31,14 +32,14 @@ function inContract(
   return contract.pool === account.pool ? act(account, contract) : "wrongAsset";
 }
 
-export function placeTrigger(model: Model, input: Input<"placeTrigger">): Result {
+export function placeTrigger(model: Model, input: Input<"placeTriggerOrder">): Result {
   const { store, context, limits } = model;
   const { subaccount: _subaccount, ...terms } = input;
   return inContract(model, { ...input, contract: store.contractOf(input.market) }, (account, contract) => {
     const { triggers, pool } = account;
     if (contract.mark === 0n || contract.status === "settling") return "contractNotActive";
-    const limit = context.changes.restingTriggers ? terms.limit % 2 ** 31 : terms.limit;
-    const hasPrices = [terms.triggerPrice, limit].every((price) => price >= 1 && price < 2 ** 30);
+    if (terms.rests && !context.changes.restingTriggers) return "badTrigger";
+    const hasPrices = [terms.triggerPrice, terms.limit].every((price) => price >= 1 && price < 2 ** 30);
     const least = terms.isReduceOnly ? 0n : BigInt(context.markets.parameters.orderUnitsMin) * pool.unit;
     if (!hasPrices || terms.size === 0 || BigInt(terms.size) * lotValueOf(contract) < least) return "badTrigger";
     const most = terms.isReduceOnly ? 0n : BigInt(context.markets.orderUnitsMaxOf(account.slot)) * pool.unit;
@@ -57,7 +58,8 @@ export function placeTrigger(model: Model, input: Input<"placeTrigger">): Result
     const sequence = store.sequence + 1;
     store.set(store, { sequence });
     store.set(account, { triggers: [...triggers, { ...terms, sequence }].sort((left, right) => left.id - right.id) });
-    context.emit.triggerPlaced({ ...account.id, ...terms, sequence });
+    context.emit.triggerPlaced({ ...account.id, ...terms, sequence, ...(store.version === 1 && packedTriggerOf(terms)) });
+    if (terms.rests) context.emit.triggerOptionsSet({ ...account.id, ...terms, sequence });
     return "ok";
   });
 }

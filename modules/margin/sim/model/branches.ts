@@ -104,4 +104,13 @@ export const BRANCHES_OF_TURNS = [
   "X239 fill in a tier",
 ] as const;
 
-export type Branch = (typeof BRANCHES | typeof SERIES_BRANCHES | typeof BRANCHES_OF_TURNS)[number];
+/** Those of version 1 at revision 1 or later, and of the migration from it. */
+export const BRANCHES_OF_VERSIONS = [
+  "X160 selection keeps profit",
+
+  "X241 account moves",
+  "X241 rows wait",
+  "X241 trigger moves",
+] as const;
+
+export type Branch = (typeof BRANCHES_OF_VERSIONS | typeof BRANCHES | typeof SERIES_BRANCHES | typeof BRANCHES_OF_TURNS)[number];

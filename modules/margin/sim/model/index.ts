@@ -13,9 +13,11 @@ import type { Branch } from "./branches.ts";
 import { liquidationRules } from "./liquidation.ts";
 import { beginBlock } from "./marks.ts";
 import { orderRules } from "./orders.ts";
+import { freezeProfits, setProfitWait } from "./profits.ts";
 import { narrowed } from "./rows.ts";
 import { type Context, type Input, type KernelContext, type Model, type Result, Store } from "./store.ts";
 import * as venue from "./venue_operations.ts";
+import { beginMigration, continueMigration, translated } from "./version_1.ts";
 
 type Name = keyof typeof margin.operations;
 
@@ -26,7 +28,7 @@ const OPERATIONS: { readonly [N in Name]: (model: Model, input: Input<N>) => Res
   setMode: own.ofOwner(own.afterCancels(own.setMode)),
   closeAccount: own.ofOwner(own.afterCancels(own.closeAccount)),
   setTopUp: own.ofOwner(own.setTopUp),
-  placeTrigger: agent.placeTrigger,
+  placeTrigger: (model, input) => agent.placeTrigger(model, { ...input, rests: false }),
   cancelTrigger: agent.cancelTrigger,
   takeOver: agent.takeOver,
   takeFromFund: agent.takeFromFund,
@@ -37,6 +39,11 @@ const OPERATIONS: { readonly [N in Name]: (model: Model, input: Input<N>) => Res
   lowerCap: venue.lowerCap,
   settleContract: venue.settleContract,
   collectFees: venue.collectFees,
+  setProfitWait,
+  freezeProfits,
+  setFeeTier: venue.setFeeTier,
+  removeFeeTier: venue.removeFeeTier,
+  placeTriggerOrder: agent.placeTrigger,
 };
 
 const UNBOUNDED = 2 ** 30;
@@ -50,8 +57,9 @@ export function createMarginModel(limits: MarginLimits, reach: (name: string) =>
     const model: Model = { store, context: { ...context, emit }, limits, reach: (branch: Branch) => reach(branch) };
     store.log = context.undo;
     const handlerOf = <N extends Name>(name: N) =>
-      decoded(context, name, (input) => {
-        const result = OPERATIONS[name](
+      decoded(context, name, (sent) => {
+        const [meant, input] = translated(model, [name, sent]);
+        const result = OPERATIONS[meant as N](
           model,
           ("grains" in input ? { ...input, grains: BigInt(input.grains as number) } : input) as Input<N>,
         );
@@ -89,10 +97,12 @@ export function createMarginModel(limits: MarginLimits, reach: (name: string) =>
       funds: { liabilities: () => undefined },
       service: model,
       work: { operation: UNBOUNDED, beginBlock: UNBOUNDED, activate: UNBOUNDED },
+      migrate: () => beginMigration(model),
       activate: () => venue.activate(model),
       beginBlock() {
         store.clearJournal();
         store.hasAllowance = !context.changes.profitWaits;
+        continueMigration(model);
         beginBlock(model);
       },
     };

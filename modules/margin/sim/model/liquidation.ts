@@ -21,6 +21,7 @@ import { topUp } from "./losses.ts";
 import { orderRules } from "./orders.ts";
 import type { Account, Contract, Model, Pool, Position, Trigger } from "./store.ts";
 import { fundDiscountOf, isOpenToTakeover, type Parties, saleableOf, type Taken, takeFromFund, takeOver } from "./takeovers.ts";
+import { setField } from "./version_1.ts";
 
 interface Queued {
   readonly account: Account;
@@ -57,7 +58,7 @@ export function liquidationRules(model: Model): Pick<Clearing, "beforeTrading" |
         if (trigger.market !== market || !account.triggers.includes(trigger)) continue;
         endTrigger(model, account, trigger, "fired");
         const flags = (trigger.side === "sell" ? ORDER_FLAGS.sell : 0) | (trigger.isReduceOnly ? ORDER_FLAGS.reduceOnly : 0);
-        const [limit, isStopLimit] = [trigger.limit % 2 ** 31, trigger.limit >= 2 ** 31];
+        const { limit, rests: isStopLimit } = trigger;
         const lots = isStopLimit ? orderRules(model).accept(account.slot, market, flags, limit, trigger.size, 0) : 0;
         const rests = lots === trigger.size || (trigger.isReduceOnly && lots > 0);
         if (isStopLimit && !rests) model.reach("X236 stop-limit cannot rest");
@@ -76,11 +77,12 @@ function selectForLiquidation(model: Model): readonly Queued[] {
   const queue: Queued[] = [];
   for (const contract of store.contracts) {
     const { fund, pool } = contract;
-    const isSelected = fund.forcedSecond !== second && activePositionsOf(model, fund).length > 0;
+    const isSelected = fund.selectedSecond !== second && activePositionsOf(model, fund).length > 0;
     const value = amounts.notionalOf(fund.positions);
-    if (changes.growingDiscount) store.set(fund, { topUpLimit: min(value, fund.topUpLimit + (isSelected ? divideUp(value, 5n) : 0n)) });
+    if (changes.growingDiscount)
+      setField(model, fund, "agedNotional", min(value, fund.agedNotional + (isSelected ? divideUp(value, 5n) : 0n)));
     if (!isSelected) continue;
-    store.set(fund, { forcedSecond: second });
+    setField(model, fund, "selectedSecond", second);
     for (const { contract: held } of activePositionsOf(model, fund)) {
       askInTurn(model, lines.get(pool) ?? [], {
         hasSeries: held.series !== undefined,
@@ -92,18 +94,18 @@ function selectForLiquidation(model: Model): readonly Queued[] {
     }
   }
   const due = store.traders
-    .filter((account) => account.forcedSecond !== second && isBelowMaintenance(account) && activePositionsOf(model, account).length > 0)
+    .filter((account) => account.selectedSecond !== second && isBelowMaintenance(account) && activePositionsOf(model, account).length > 0)
     .map((account) => ({ account, rank: (1_024n * equityOf(account)) / amounts.maintenanceOf(account) }))
     .sort((left, right) => descending(right.rank, left.rank));
   if (due.length > limits.forcedMax) model.reach("X43 accounts wait");
   const waiting = due.map(({ account }) => account);
-  const lastOf = ({ forcedSecond }: Account): number => (forcedSecond > 2 ** 52 ? 0 : forcedSecond);
-  const large = waiting.filter(isLarge).sort((left, right) => lastOf(left) - lastOf(right));
+
+  const large = waiting.filter(isLarge).sort((left, right) => left.selectedSecond - right.selectedSecond);
   const groups = changes.liquidationTurns ? [large, waiting.filter((account) => !isLarge(account))] : [waiting];
   for (const account of groups.flatMap((group) => group.slice(0, limits.forcedMax))) {
     const hasSeries = amounts.rulesOf(account) !== undefined;
-    const isOverdue = changes.overdueTakeovers && hasSeries && lastOf(account) + 30 >= second;
-    store.set(account, { forcedSecond: second });
+    const isOverdue = changes.overdueTakeovers && hasSeries && account.selectedSecond + 30 >= second;
+    setField(model, account, "selectedSecond", second);
     if (model.context.changes.boundedTrading) topUp(model, account, (contract) => contract);
     const isNeeded = (): boolean => isOpenToTakeover(model, account, isOverdue);
     const whole = { hasSeries, ask: (taker: Account) => takeShare(model, { taker, target: account }, activePositionsOf(model, account)) };

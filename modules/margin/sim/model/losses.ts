@@ -16,6 +16,7 @@ import {
 import { change, endOrders, HELD_END, moveCash, passToFund, payIn, reportClosed } from "./changes.ts";
 import { noteLoss } from "./profits.ts";
 import type { Account, Contract, Model, Position, Prices, PricesOf } from "./store.ts";
+import { setField } from "./version_1.ts";
 
 export interface Move extends Prices {
   readonly fundingPpm: bigint;
@@ -98,7 +99,7 @@ function passToFunds(model: Model, account: Account, next: PricesOf): void {
   const [greatest] = losses.toSorted((left, right) => descending(left.loss, right.loss));
   if (model.context.changes.growingDiscount)
     for (const { fund } of losses.map(({ contract }) => contract))
-      model.store.set(fund, { topUpLimit: min(notionalOf(fund.positions), fund.topUpLimit) });
+      setField(model, fund, "agedNotional", min(notionalOf(fund.positions), fund.agedNotional));
   for (const each of losses) {
     if (each.contract.series !== undefined) model.reach("X99 series pass to the fund");
     const grains = partOf(each) + (each === greatest ? equity - sum(losses, partOf) : 0n);

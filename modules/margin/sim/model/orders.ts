@@ -18,7 +18,7 @@ interface Party {
   readonly direction: bigint;
   readonly flags: number;
   /** X239: those that its volume reaches. */
-  readonly tiers: readonly Contract["terms"][];
+  readonly tiers: Model["store"]["tiers"];
 }
 
 interface Fill {
@@ -63,7 +63,7 @@ export function orderRules(model: Model): Pick<Clearing, "accept" | "reserve" | 
 
 function partyOf({ store }: Model, slot: number, market: number, flags: number, volume = 0): Party {
   const [account, contract] = [store.accountAt(slot) as Account, store.clearedOf(market) as Contract];
-  const tiers = store.tiers.filter(({ capUnits }) => BigInt(volume) >= BigInt(capUnits) * contract.pool.unit);
+  const tiers = store.tiers.filter(({ fromUnits }) => BigInt(volume) >= BigInt(fromUnits) * contract.pool.unit);
   const direction = (flags & ORDER_FLAGS.sell) === 0 ? 1n : -1n;
   return { account, contract, position: positionOf(account, contract), direction, flags, tiers };
 }

@@ -1,19 +1,17 @@
 /** Profit that waits in the model (X160), and its terms (X161). */
 
-import { PROFIT_TERMS } from "../../wire/contracts.ts";
 import { equityOf, max, min } from "./amounts.ts";
 import type { Account, Input, Model, Result, Store } from "./store.ts";
+import { setField, translated } from "./version_1.ts";
 
 const HOUR = 3_600;
 const WEEK = 7 * 24 * HOUR;
-const TAG = 2 ** 52;
 
-const waitingOf = ({ forcedSecond }: Account): bigint => BigInt(forcedSecond > TAG ? forcedSecond - TAG : 0);
-const waitOf = ({ pools: [first] }: Store): number =>
-  first !== undefined && first.allowance > TAG ? Number(first.allowance) - TAG : 4 * HOUR;
+export const waitOf = ({ waitSeconds }: Store): number => waitSeconds ?? 4 * HOUR;
 
-function setAmounts({ store }: Model, account: Account, { paidIn, waiting }: Record<"paidIn" | "waiting", bigint>): void {
-  store.set(account, { paidIn, forcedSecond: waiting === 0n ? 0 : TAG + Number(waiting) });
+function setAmounts(model: Model, account: Account, { paidIn, pendingProfit }: Record<"paidIn" | "pendingProfit", bigint>): void {
+  model.store.set(account, { paidIn });
+  setField(model, account, "pendingProfit", pendingProfit);
 }
 
 /** Neither amount outlives a loss. */
@@ -21,8 +19,8 @@ export function noteLoss(model: Model, account: Account, equity = equityOf(accou
   if (!model.context.changes.profitWaits) return;
   const paidIn = min(account.paidIn, max(0n, equity));
   if (paidIn < account.paidIn) model.reach("X160 a loss lowers what can leave");
-  if (waitingOf(account) === 0n) model.store.set(account, { paidIn });
-  else setAmounts(model, account, { paidIn, waiting: min(waitingOf(account), max(0n, equity) - paidIn) });
+  if (account.pendingProfit === 0n) model.store.set(account, { paidIn });
+  else setAmounts(model, account, { paidIn, pendingProfit: min(account.pendingProfit, max(0n, equity) - paidIn) });
 }
 
 export function runCheckpoints(model: Model, second: number): void {
@@ -34,8 +32,8 @@ export function runCheckpoints(model: Model, second: number): void {
     const group = account.slot >> 8;
     for (let due = second - ((second - group) % (wait / 4)) - 2 * wait; due <= second; due += wait / 4) {
       if (due <= after) continue;
-      const isTurn = (due - group) % wait === 0;
-      if (isTurn) checkpoint(model, account, BigInt(1_000 * due) < (store.pools[0]?.allowanceMs ?? 0n));
+      const isCheckpoint = (due - group) % wait === 0;
+      if (isCheckpoint) checkpoint(model, account, 1_000 * due < (store.frozenUntilMs ?? 0));
       else noteLoss(model, account);
     }
   }
@@ -43,28 +41,36 @@ export function runCheckpoints(model: Model, second: number): void {
 
 function checkpoint(model: Model, account: Account, isFrozen: boolean): void {
   const equity = equityOf(account);
-  const paidIn = min(equity, account.paidIn + (isFrozen ? 0n : waitingOf(account)));
-  if (waitingOf(account) > 0n) model.reach(isFrozen ? "X161 frozen turn" : "X160 profit released");
-  if (paidIn !== account.paidIn || equity - paidIn !== waitingOf(account)) setAmounts(model, account, { paidIn, waiting: equity - paidIn });
+  const paidIn = min(equity, account.paidIn + (isFrozen ? 0n : account.pendingProfit));
+  if (account.pendingProfit > 0n) model.reach(isFrozen ? "X161 frozen turn" : "X160 profit released");
+  if (paidIn !== account.paidIn || equity - paidIn !== account.pendingProfit)
+    setAmounts(model, account, { paidIn, pendingProfit: equity - paidIn });
 }
 
-export function setWait({ store, context }: Model, seconds: number): Result {
-  const [pool] = store.pools;
-  if (pool === undefined) return "contractNotFound";
+export function setProfitWait({ store, context }: Model, { seconds }: Input<"setProfitWait">): Result {
+  if (!context.venue.isApproved()) return "notApproved";
+  if (!context.changes.profitWaits) return "revisionTooLow";
   if (seconds < HOUR || seconds > WEEK || seconds % 60 !== 0) return "badTerms";
-  const heldMs = BigInt(context.block.timeMs + 1_000 * Math.min(seconds, waitOf(store)));
-  if (seconds !== waitOf(store)) store.set(pool, { allowance: BigInt(TAG + seconds), allowanceMs: max(pool.allowanceMs, heldMs) });
+  if (seconds === waitOf(store)) return "ok";
+  const heldMs = context.block.timeMs + 1_000 * Math.min(seconds, waitOf(store));
+  const terms = { waitSeconds: seconds, frozenUntilMs: Math.max(store.frozenUntilMs ?? 0, heldMs) };
+  store.set(store, terms);
+  context.emit.profitWaitSet(terms);
   return "ok";
 }
 
-export function freeze({ store, context: { venue, api, block } }: Model, seconds: number): Result {
-  const [pool] = store.pools;
-  if (pool === undefined) return "contractNotFound";
+export function freezeProfits(model: Model, { seconds }: Input<"freezeProfits">): Result {
+  const { venue, api, block, changes, emit } = model.context;
+  if (!venue.isApproved() && !venue.isGuardian()) return "notGuardian";
+  if (!changes.profitWaits) return "revisionTooLow";
   if (seconds > WEEK) return "badTerms";
   venue.overtake(({ module, operation, payload }) => {
-    if (!venue.isGuardian() || seconds === 0 || module !== api.id || operation !== api.operations.lowerCap.number) return false;
-    return (api.operations.lowerCap.decode(payload, 0) as Input<"lowerCap">).market === PROFIT_TERMS;
+    const layout = Object.values(api.operations)[operation];
+    if (!venue.isGuardian() || seconds === 0 || module !== api.id || layout === undefined) return false;
+    return translated(model, [layout.name, layout.decode(payload, 0) ?? {}])[0] === "freezeProfits";
   });
-  store.set(pool, { allowanceMs: BigInt(block.timeMs + 1_000 * seconds) });
+  const untilMs = block.timeMs + 1_000 * seconds;
+  model.store.set(model.store, { frozenUntilMs: untilMs });
+  emit.profitsFrozen({ seconds, untilMs });
   return "ok";
 }

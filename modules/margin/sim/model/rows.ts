@@ -5,36 +5,53 @@ import type { margin } from "../../api.ts";
 import { holdsUnpriced } from "./account_operations.ts";
 import { equityOf, grossValueOf, initialOf, maintenanceOf, max, min, owedOf, positionOf, spareOf, sum } from "./amounts.ts";
 import { allowanceOf } from "./changes.ts";
+import { waitOf } from "./profits.ts";
 import type { Account, Contract, Position, Store } from "./store.ts";
-
-const NO_CONTRACT = { feed: 0, asset: 0, lot: 0, sizeDecimals: 0, tick: 0, tickValue: 0, fund: 0 };
+import { isPacked, packedAccountOf, packedTriggerOf, packTables } from "./version_1.ts";
 
 /** Each row has the fields of its key and of its value. The order of rows is not that of the tables. */
 export function rowsOf(store: Store): Readonly<Record<keyof typeof margin.tables, readonly Values[]>> {
   const { accounts, contracts, second, sequence, isWaiting } = store;
+  const triggers = accounts.flatMap((account) => account.triggers.map((each) => ({ ...account.id, ...each })));
+  const migrated = accounts.filter((account) => !isPacked(store, account));
   const rows = {
-    accounts: accounts.map(({ id, slot, pool, cash, paidIn, topUpLimit, forcedSecond, topUpSource, mode, isCalled }) => {
+    accounts: accounts.map((account) => {
+      const { id, slot, pool, cash, paidIn, topUpLimit, selectedSecond: forcedSecond, topUpSource, mode, isCalled } = account;
       const money = { cash: max(0n, cash), debt: max(0n, -cash), paidIn, topUpLimit };
-      return { ...id, slot, asset: pool.asset, ...money, forcedSecond, topUpSource, mode, isCalled };
+      return {
+        ...id,
+        slot,
+        asset: pool.asset,
+        ...money,
+        forcedSecond,
+        topUpSource,
+        mode,
+        isCalled,
+        ...(isPacked(store, account) && packedAccountOf(account)),
+      };
     }),
     positions: accounts.flatMap(({ id, positions }) => positions.map((position) => ({ ...id, ...positionRowOf(position) }))),
-    triggers: accounts.flatMap(({ id, triggers }) => triggers.map((each) => ({ ...id, ...each }))),
-    listings: [
-      ...contracts.map(({ market, listing, tickValue, terms, fund }) => ({
-        market,
-        ...listing,
-        tickValue,
-        ...terms,
-        fund: fund.id.subaccount,
-      })),
-      ...store.tiers.map((terms, index) => ({ market: 2 ** 31 + 1 + index, ...NO_CONTRACT, ...terms })),
-    ],
+    triggers: triggers.map((each) => ({ ...each, ...(isPacked(store, each) && packedTriggerOf(each)) })),
+    listings: contracts.map(({ market, listing, tickValue, terms, fund }) => ({
+      market,
+      ...listing,
+      tickValue,
+      ...terms,
+      fund: fund.id.subaccount,
+    })),
+
     marks: contracts.map((contract) => markRowOf(contract, accounts)),
     funds: store.funds.map(({ feed, account }) => ({ feed, asset: account.pool.asset, subaccount: account.id.subaccount })),
     pools: store.pools.map((pool) => ({ ...pool })),
     offers: accounts.filter(({ offer }) => offer > 0n).map(({ id, offer }) => ({ ...id, grains: offer })),
     clock: [{ second, sequence, isWaiting }],
+    settings: store.frozenUntilMs === undefined ? [] : [{ waitSeconds: waitOf(store), frozenUntilMs: store.frozenUntilMs }],
+    pendingProfits: migrated.filter((each) => each.pendingProfit > 0n).map(({ id, pendingProfit }) => ({ ...id, grains: pendingProfit })),
+    tiers: [...store.tiers],
+    fundStates: migrated.filter((each) => each.agedNotional > 0n).map(({ id, agedNotional }) => ({ ...id, agedNotional })),
+    triggerOptions: triggers.filter((each) => each.rests && !isPacked(store, each)),
   };
+  if (store.version === 1) packTables(store, rows);
   for (const table of Object.values<Values[]>(rows)) for (const row of table) narrowed(row);
   return rows;
 }

@@ -134,7 +134,11 @@ export interface Position {
   readonly fundingPaid: bigint;
 }
 
-export type Trigger = Omit<Input<"placeTrigger">, "subaccount"> & { readonly sequence: number };
+export type Trigger = Omit<Input<"placeTriggerOrder">, "subaccount"> & {
+  readonly sequence: number;
+  /** X241: its row still has an encoding of version 1. */
+  readonly isUnmigrated?: boolean;
+};
 
 export interface Account {
   readonly id: { readonly owner: AccountId; readonly subaccount: number };
@@ -145,7 +149,11 @@ export interface Account {
   readonly paidIn: bigint;
   readonly topUpLimit: bigint;
   readonly topUpSource: number;
-  readonly forcedSecond: number;
+  readonly selectedSecond: number;
+  readonly pendingProfit: bigint;
+  readonly agedNotional: bigint;
+  /** X241: its row still has an encoding of version 1. */
+  readonly isUnmigrated?: boolean;
   readonly isCalled: boolean;
   readonly isVault?: boolean;
   /** What it still offers to take as a backstop. */
@@ -167,7 +175,11 @@ export class Store {
   /** In the order of their numbers. */
   readonly funds: readonly { readonly feed: number; readonly account: Account }[] = [];
   /** X239: by ascending volume. */
-  readonly tiers: readonly Terms[] = [];
+  readonly tiers: readonly Input<"setFeeTier">[] = [];
+  /** Each is undefined until something sets it. */
+  readonly waitSeconds: number | undefined = undefined;
+  readonly frozenUntilMs: number | undefined = undefined;
+  readonly version: number = 0;
   readonly second: number = 0;
   readonly sequence: number = 0;
   readonly isWaiting: boolean = false;

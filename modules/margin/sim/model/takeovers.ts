@@ -64,7 +64,7 @@ export function takeOver(
 /** X154. */
 export function fundDiscountOf({ context }: Model, contract: Contract): bigint {
   const [value, whole] = [amounts.notionalOf(contract.fund.positions), amounts.discountOf(contract)];
-  return context.changes.growingDiscount && value > 0n ? (whole * min(value, contract.fund.topUpLimit)) / value : whole;
+  return context.changes.growingDiscount && value > 0n ? (whole * min(value, contract.fund.agedNotional)) / value : whole;
 }
 
 /** The lots that the fund can sell. */

@@ -2,16 +2,16 @@
 
 import { GONE_REASONS } from "../../../../types/markets/market_event.ts";
 import { MARKET_STATES } from "../../../../types/markets/markets.ts";
-import { PROFIT_TERMS, parseContractList } from "../../wire/contracts.ts";
-import { FEE_TIERS, parseTiers, tierSettingOf } from "../../wire/fee_tiers.ts";
+import { parseContractList } from "../../wire/contracts.ts";
+import { parseTiers, tierFieldsOf } from "../../wire/fee_tiers.ts";
 import { addAccount } from "./account_operations.ts";
 import { positionOf, sum } from "./amounts.ts";
 import { addHeld, credit, HELD_END, putPosition } from "./changes.ts";
-import { freeze, setWait } from "./profits.ts";
 import type { Account, Contract, Input, Model, Pool, Result, Terms } from "./store.ts";
 
 /** Opens the contracts of a plan. Throws if one is refused. */
 export function activate(model: Model): void {
+  model.store.set(model.store, { version: model.context.api.version });
   const { contracts, ...fees } = model.context.parameters;
   for (const { feed: symbol, asset, lot, tick, initialPpm, capUnits } of parseContractList(contracts)) {
     const feed = model.context.oracles.feedOf(symbol);
@@ -23,8 +23,7 @@ export function activate(model: Model): void {
     if (result !== "ok") throw new Error(`${symbol}: ${result}`);
   }
   for (const tier of parseTiers(contracts)) {
-    const { market: _, ...terms } = tierSettingOf(tier);
-    if (!model.context.changes.derivativeFeeTiers || setTier(model, terms) !== "ok") throw new Error("a fee tier is refused");
+    if (setTier(model, tierFieldsOf(tier)) !== "ok") throw new Error("a fee tier is refused");
   }
 }
 
@@ -114,28 +113,38 @@ function putTerms({ store, context }: Model, contract: Contract, terms: Terms): 
 
 export function setTerms(model: Model, { market, ...terms }: Input<"setTerms">): Result {
   if (!model.context.venue.isApproved()) return "notApproved";
-  if (market === PROFIT_TERMS && model.context.changes.profitWaits) return setWait(model, terms.capUnits);
-  if (market === FEE_TIERS && model.context.changes.derivativeFeeTiers) return setTier(model, terms);
   const contract = model.store.contractOf(market);
   if (contract === undefined) return "contractNotFound";
   return areTermsValid(model, contract, terms) ? putTerms(model, contract, terms) : "badTerms";
 }
 
-/** X239 */
-function setTier({ store }: Model, terms: Terms): Result {
-  const { initialPpm, capUnits, takerPpm, makerPpm, rebatePpm } = terms;
+export const setFeeTier = (model: Model, tier: Input<"setFeeTier">): Result =>
+  model.context.venue.isApproved() ? setTier(model, tier) : "notApproved";
+
+function setTier({ store, context }: Model, tier: Input<"setFeeTier">): Result {
+  const { fromUnits, takerPpm, makerPpm, rebatePpm } = tier;
+  if (!context.changes.derivativeFeeTiers) return "revisionTooLow";
   const areFeesValid = Math.max(takerPpm, makerPpm) <= 10_000 && rebatePpm <= takerPpm && (makerPpm === 0 || rebatePpm === 0);
-  const tiers = store.tiers.filter((each) => each.capUnits !== capUnits);
-  if (initialPpm > 1 || capUnits === 0 || !areFeesValid || (initialPpm === 1 && tiers.length === store.tiers.length)) return "badTerms";
-  if (initialPpm === 0 && tiers.push(terms) > 8) return "noRoom";
-  store.set(store, { tiers: tiers.sort((left, right) => left.capUnits - right.capUnits) });
+  if (fromUnits === 0 || !areFeesValid) return "badTerms";
+  const tiers = [...store.tiers.filter((each) => each.fromUnits !== fromUnits), tier];
+  if (tiers.length > 8) return "noRoom";
+  store.set(store, { tiers: tiers.sort((left, right) => left.fromUnits - right.fromUnits) });
+  context.emit.feeTierSet(tier);
+  return "ok";
+}
+
+export function removeFeeTier({ store, context }: Model, { fromUnits }: Input<"removeFeeTier">): Result {
+  if (!context.venue.isApproved()) return "notApproved";
+  const tiers = store.tiers.filter((each) => each.fromUnits !== fromUnits);
+  if (tiers.length === store.tiers.length) return "badTerms";
+  store.set(store, { tiers });
+  context.emit.feeTierRemoved({ fromUnits });
   return "ok";
 }
 
 export function lowerCap(model: Model, { market, capUnits }: Input<"lowerCap">): Result {
   const { venue, api } = model.context;
   if (!venue.isApproved() && !venue.isGuardian()) return "notGuardian";
-  if (market === PROFIT_TERMS && model.context.changes.profitWaits) return freeze(model, capUnits);
   const contract = model.store.contractOf(market);
   if (contract === undefined) return "contractNotFound";
   if (capUnits >= contract.terms.capUnits) return "badTerms";

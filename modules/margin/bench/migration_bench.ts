@@ -1,0 +1,41 @@
+/** The CPU time of the migration to version 2 (X241), where each account has one position and half of them have pending profit.
+ *  Run: node modules/margin/bench/migration_bench.ts [positions] */
+
+import process from "node:process";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
+import { medianOf } from "../../../scripts/bench/harness.ts";
+import { loadHasher } from "../../../scripts/bench/ledger_bench.ts";
+import { BTC, latestMarginOf, MarginFixture, START_PRICE } from "../sim/fixture.ts";
+import { PROFIT_WAIT_SECONDS } from "../wire/contracts.ts";
+import { cpuMsOf, namesOf, openPositions, SUBACCOUNTS } from "./margin_bench.ts";
+
+export interface MigrationReport {
+  /** The block that accepts the plan and the block that runs it, together. */
+  readonly planMs: number;
+  /** The later blocks that move rows: how many there are, the median and the slowest. */
+  readonly steps: number;
+  readonly stepMs: number;
+  readonly slowestStepMs: number;
+}
+
+export async function benchMigration({ positions }: { readonly positions: number }): Promise<MigrationReport> {
+  const traders = namesOf(positions / SUBACCOUNTS);
+  const hasher = await loadHasher();
+  const fixture = new MarginFixture({ traders, hasher, revision: 1, version: 1, isAudited: false, terms: { capUnits: 500_000_000 } });
+  openPositions(fixture, traders, 100);
+  fixture.second({ [BTC]: START_PRICE + 100 });
+  fixture.run([], 1_000 * PROFIT_WAIT_SECONDS.default);
+  // What the set-up has left behind would otherwise be collected in one of the measured blocks.
+  setFlagsFromString("--expose-gc");
+  (runInNewContext("gc") as () => void)();
+  const planMs = cpuMsOf(() => fixture.upgrade(latestMarginOf(fixture.ledger)));
+  const steps: number[] = [];
+  while (fixture.tables.pendingProfits?.count !== positions / 2) {
+    if (steps.push(cpuMsOf(() => fixture.run())) > positions / 1_000) throw new Error("the benchmark's migration does not end");
+  }
+  return { planMs, steps: steps.length, stepMs: medianOf(steps), slowestStepMs: Math.max(...steps) };
+}
+
+if (import.meta.main)
+  process.stdout.write(`${JSON.stringify(await benchMigration({ positions: Number(process.argv[2] ?? 1_000_000) }))}\n`);

@@ -1,0 +1,109 @@
+/** Auto-deleveraging (ADL), the last resort: if the new mark would take an insurance fund below its floor, its whole position is closed
+ *  at the old mark against the most profitable holders of the other side. They share what the fund has above its floor (X46, X163). */
+
+import { cutInProportion } from "../earlier/revision_0.ts";
+import { POSITION_WORK } from "../limits.ts";
+import { addCash, changePosition } from "./bookings.ts";
+import { emitClosed } from "./events.ts";
+import { mulDivFloor, smallest, sumOf } from "./numbers.ts";
+import { takeDeleveraging } from "./passes.ts";
+import { type Account, type Contract, type Position, STATUS } from "./records.ts";
+import { SLOTS } from "./slot_set.ts";
+import type { Store } from "./store.ts";
+import { equityOf, lossOf, positionValueOf, watchedEquityOf } from "./valuation.ts";
+
+/** X163: returns count in steps of 2^-16, and those above 2,048 are equal, which keeps a key exact. */
+const RETURN_SCALE = 2 ** 16;
+const RETURN_MAX = 2 ** 27 - 1;
+
+/** X131: the positions that deleveraging may cut in one contract, and those left to this block. Below 0 the marks wait. */
+export interface Cuts {
+  readonly max: number;
+  left: number;
+}
+
+/** Returns whether the contract's fund had to be deleveraged. */
+export function deleverageIfBelowFloor(store: Store, contract: Contract, cuts: Cuts): boolean {
+  const fund = store.fundOf(contract);
+  if (fund.isPortfolio) return deleveragePortfolio(store, fund, contract.floor, cuts);
+  const position = fund.positionIn(contract) as Position;
+  if (position.size === 0 || fund.cash + positionValueOf(position, contract.watched) >= contract.floor) return false;
+  deleverage(store, position, Math.max(0, equityOf(fund) - contract.floor), cuts);
+  return true;
+}
+
+/** Closes all positions of a fund that holds series, if it would fall below its floor (X99). Returns whether it had anything to close. */
+function deleveragePortfolio(store: Store, fund: Account, floor: number, cuts: Cuts): boolean {
+  if (watchedEquityOf(fund) >= floor) return false;
+  const positions = fund.positions.filter(({ size, contract }) => size !== 0 && contract.status !== STATUS.settling);
+  const losses = positions.map(lossOf);
+  const loss = sumOf(losses);
+  const spare = Math.max(0, equityOf(fund) - floor);
+  for (const [index, position] of positions.entries()) {
+    deleverage(store, position, loss === 0 ? 0 : mulDivFloor(spare, losses[index] as number, loss), cuts);
+  }
+  return positions.length > 0;
+}
+
+/** Closes a fund's position against the other side, which shares `spare`. A part stays if `cuts.max` holders have too few lots (X131). */
+function deleverage(store: Store, { account: fund, contract, size: held }: Position, spare: number, cuts: Cuts): void {
+  if (cuts.left < 0) return;
+  if (!takeDeleveraging(store, contract, cuts)) cuts.left = -1;
+  if (cuts.left < 0) return;
+  const { market, pool } = contract;
+  const { mark } = contract.price;
+  const sign = Math.sign(held);
+  const total = Math.abs(held);
+  const choose = store.context.changes.rankedDeleveraging ? cutByRank : cutInProportion;
+  const { holders, shares } = choose(store, contract, { held, countMax: cuts.max });
+  const closed = sumOf(shares);
+  cuts.left -= holders.length + (closed < total ? 1 : 0);
+  store.context.work.charge(POSITION_WORK * holders.length);
+  let paid = 0;
+  store.editPool(pool);
+  for (let index = 0; index < holders.length; index++) {
+    const account = holders[index] as Account;
+    const lots = shares[index] as number;
+    if (lots === 0) continue;
+    const grains = mulDivFloor(spare, lots, total);
+    changePosition(store, account, contract, sign * lots, mark);
+    addCash(store, account, grains);
+    emitClosed(store, account, { why: "deleveraged", market, lots: sign * lots, price: mark, grains });
+    paid += grains;
+    pool.deleveraged++;
+  }
+  changePosition(store, fund, contract, -sign * closed, mark);
+  addCash(store, fund, -paid);
+  store.journal.credit(fund, -paid);
+}
+
+/** `held` is the fund's position. */
+type Cutting = { readonly held: number; readonly countMax: number };
+/** The lots that each holder closes. */
+type Cut = { readonly holders: readonly Account[]; readonly shares: ArrayLike<number> & Iterable<number> };
+
+/** X163: closes whole positions, the highest return on equity first, and of equal ones the lower slot. */
+function cutByRank(store: Store, contract: Contract, { held, countMax }: Cutting): Cut {
+  const keys: number[] = [];
+  for (const position of contract.holders)
+    if (position.size * held < 0) keys.push((RETURN_MAX - deleveragingScoreOf(position)) * SLOTS + position.account.slot);
+  const holders: Account[] = [];
+  const shares: number[] = [];
+  let missing = Math.abs(held);
+  for (const key of smallest(keys, countMax)) {
+    if (missing === 0) break;
+    const account = store.accounts[key % SLOTS] as Account;
+    const lots = Math.min(missing, Math.abs((account.positionIn(contract) as Position).size));
+    holders.push(account);
+    shares.push(lots);
+    missing -= lots;
+  }
+  return { holders, shares };
+}
+
+/** Profit at the new mark over the account's equity, which is the rate of profit times the leverage. A trade with a friend can raise the
+ *  cost, so the gain of this move is the least that counts. */
+function deleveragingScoreOf({ account, contract: { price, watched }, size, cost }: Position): number {
+  const profit = Math.max(0, size * watched.lotValue - Math.sign(size) * cost, size * (watched.lotValue - price.lotValue));
+  return Math.min(RETURN_MAX, mulDivFloor(profit, RETURN_SCALE, Math.max(1, equityOf(account))));
+}

@@ -1,0 +1,17 @@
+/** The options of a trigger, whose fields stand in query_outputs.ts. An option is off if it is false or 0. */
+
+import type { Values } from "../../../types/modules/declaration.ts";
+import type { triggerOptions } from "./query_outputs.ts";
+
+export type TriggerOptions = Values<typeof triggerOptions>;
+export type SomeTriggerOptions = { readonly [Name in keyof TriggerOptions]?: TriggerOptions[Name] | undefined };
+
+export const NO_TRIGGER_OPTIONS: TriggerOptions = { rests: false };
+
+const NAMES = Object.keys(NO_TRIGGER_OPTIONS) as readonly (keyof TriggerOptions)[];
+
+export const hasOptions = (trigger: SomeTriggerOptions): boolean => NAMES.some((name) => trigger[name]);
+
+/** Only the options that are on, as queries and histories show them. */
+export const chosenOptionsOf = (trigger: SomeTriggerOptions): Partial<TriggerOptions> =>
+  Object.fromEntries(NAMES.filter((name) => trigger[name]).map((name) => [name, trigger[name]]));
