@@ -10,7 +10,7 @@ import type { FeeMeter } from "./fees/fee_meter.ts";
 import type { TariffReading } from "./fees/tariff.ts";
 import { accountKey } from "./genesis_state.ts";
 import type { LedgerState } from "./ledger_state.ts";
-import { type AssetOwners, listOwners } from "./modules/owners.ts";
+import { type AssetOwners, listOpenPendings, listOwners, type OpenPending } from "./modules/owners.ts";
 import { decodeAccountRecord } from "./proofs/account_proof.ts";
 import { type AccountQueryResult, queryAccount, readAccount } from "./proofs/account_query.ts";
 import { type FrozenAccounts, freezeAccounts } from "./proofs/frozen_accounts.ts";
@@ -26,6 +26,8 @@ export interface LedgerQueries {
   assets(page: { readonly from: number; readonly count: number }): readonly GenesisAsset[];
   /** Everybody who has the asset. It reads the whole state, so no route may call it. */
   owners(asset: number): AssetOwners;
+  /** All transfers that are still pending. No route may call it either. */
+  openPendings(): readonly OpenPending[];
   /** The time of the last executed block. */
   timeMs(): number;
   /** The state as it is now, for proofs against its root at any later time. It is cheap; see `RecordTable.freeze`. */
@@ -59,6 +61,7 @@ export function createLedgerQueries(
     accountProof: (key) => queryAccount(current().state, key, feeAsset),
     assets: (page) => current().state.assets.list(page),
     owners: (asset) => listOwners(current().state, current().executor, asset),
+    openPendings: () => listOpenPendings(current().state),
     timeMs: () => current().state.meta.timeMs,
     frozenState() {
       const { state, root } = current();

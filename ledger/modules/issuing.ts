@@ -1,6 +1,7 @@
-/** MK29, MK63: what the module that issues a token's asset gets from the kernel. Only `custody` does, and an application cannot. */
+/** MK29, MK63, MK79: what the module that issues a token's asset gets from the kernel. Only `custody` does, and an application cannot. */
 
 import type { AccountId } from "../../types/ids.ts";
+import type { PendingOperation } from "./interface.ts";
 
 /** `issuing` of that module's context. Nothing here counts work. */
 export interface IssuingAccess {
@@ -9,4 +10,14 @@ export interface IssuingAccess {
   /** MK63: opens a closed account in the fee asset, pays it the amount from the module's account, and lets it pay its own deposit and
    *  rent. Returns what these cost. Undefined: nothing has happened, because the amount or a table is too small. */
   openWith(payment: { readonly to: AccountId; readonly amount: bigint }): bigint | undefined;
+  /** MK79: moves the amount of the module's own asset from an account to the module's. Returns false if it cannot. */
+  seize(debt: { readonly from: AccountId; readonly asset: number; readonly amount: bigint }): boolean;
+  /** MK79: runs slots as another sender, by the rules of a call (MK30). Returns the result code. */
+  runAs(sender: AccountId, slots: Uint8Array): number;
+  /** Whether `runAs` is running. */
+  readonly isRunningAs: boolean;
+  /** Whether the running operation's sender is the venue's guardian. False on a chain without a venue. */
+  isGuardian(): boolean;
+  /** `name` is "module.operation", or empty for an operation of one slot. `isUrgent`: its kind can have priority, or be free. */
+  describe(operation: PendingOperation): { readonly name: string; readonly isUrgent: boolean };
 }

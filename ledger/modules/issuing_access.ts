@@ -1,22 +1,33 @@
-/** Implements `issuing` of a module's context: its own asset (MK29), and accounts that are opened from their first payment (MK63). */
+/** Implements `issuing` of a module's context: its own asset (MK29), accounts that are opened from their first payment (MK63), and
+ *  what it needs to take false money back (MK79). */
 
 import { assert } from "../../types/assert.ts";
 import { moduleAccountOf } from "../../types/modules/table_layout.ts";
 import { STORAGE_DEPOSIT_ACCOUNT } from "../../types/transactions/transaction.ts";
+import { venue } from "../../types/venue/venue.ts";
 import { AMOUNT_WORDS, writeAmount } from "../bank/amounts.ts";
 import { accountKey } from "../genesis_state.ts";
 import type { LedgerState } from "../ledger_state.ts";
 import { ASSET_DECIMALS_MAX } from "../limits.ts";
+import type { Dispatch } from "./dispatch.ts";
+import type { PendingOperation } from "./interface.ts";
 import type { IssuingAccess } from "./issuing.ts";
+import { remoteAccessOf } from "./remote_access.ts";
 import type { ModuleRuntime } from "./runtime.ts";
 
-export function issuingAccessOf(
-  id: number,
-  { state, runtime }: { readonly state: LedgerState; readonly runtime: ModuleRuntime },
-): IssuingAccess {
+interface Parts {
+  readonly state: LedgerState;
+  readonly runtime: ModuleRuntime;
+  readonly dispatch: Dispatch;
+}
+
+export function issuingAccessOf(id: number, parts: Parts): IssuingAccess {
+  const { state, runtime, dispatch } = parts;
+  const { call } = remoteAccessOf(id, { state, runtime, reader: dispatch.reader });
+  let isRunningAs = false;
   const { accounts, nonces, undo } = state;
   const { feeAsset, accountDeposit } = state.options.genesis.parameters;
-  const slotOf = (account: string): number => accounts.find(accountKey(account, feeAsset));
+  const slotOf = (account: string, asset = feeAsset): number => accounts.find(accountKey(account, asset));
   const words = new Uint32Array(AMOUNT_WORDS);
 
   function move({ payer, payee }: { readonly payer: number; readonly payee: number }, amount: bigint): boolean {
@@ -49,15 +60,42 @@ export function issuingAccessOf(
 
   return {
     issue: (asset) => issueAsset(state, id, asset),
-    openWith(payment) {
-      runtime.frame.spendToWrite(0);
+    openWith: (payment) => write(runtime, () => openWith(payment)),
+    seize: ({ from, asset, amount }) =>
+      from !== moduleAccountOf(id) &&
+      write(runtime, () => move({ payer: slotOf(from, asset), payee: slotOf(moduleAccountOf(id), asset) }, amount)),
+    runAs(sender, slots) {
+      isRunningAs = true;
       try {
-        return openWith(payment);
-      } catch (error) {
-        return runtime.frame.halt(error);
+        return call({ sender, nonce: 0, slots }).code;
+      } finally {
+        isRunningAs = false;
+        // The markets remember the subaccount of the last sender.
+        dispatch.forget();
       }
     },
+    get isRunningAs() {
+      return isRunningAs;
+    },
+    isGuardian: () => (runtime.instanceOf(venue.id)?.service as { isGuardian?(): boolean } | undefined)?.isGuardian?.() === true,
+    describe: (operation) => describe(parts, operation),
   };
+}
+
+/** MK8: an error in the middle of moving funds halts the node. */
+function write<Result>({ frame }: ModuleRuntime, change: () => Result): Result {
+  frame.spendToWrite(0);
+  try {
+    return change();
+  } catch (error) {
+    return frame.halt(error);
+  }
+}
+
+function describe({ runtime, dispatch }: Parts, { kind, module, operation }: PendingOperation) {
+  const declared = runtime.instanceOf(module)?.operations[operation];
+  if (declared === undefined) return { name: "", isUrgent: dispatch.operations[kind]?.urgent?.kinds.includes(kind) === true };
+  return { name: `${declared.module}.${declared.name}`, isUrgent: declared.urgent !== undefined || declared.free !== undefined };
 }
 
 /** MK29: for the module with this id. */

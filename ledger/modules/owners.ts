@@ -3,8 +3,11 @@
 import { assert } from "../../types/assert.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { moduleAccountOf } from "../../types/modules/table_layout.ts";
+import { readAmount, readInteger } from "../bank/amounts.ts";
 import type { BlockExecutor } from "../block_executor.ts";
 import type { LedgerState } from "../ledger_state.ts";
+import { idText, PENDING, PENDING_STATES } from "../tables/record_layout.ts";
+import { recordOffset } from "../tables/record_table.ts";
 import type { Holder } from "./context.ts";
 import type { Funds } from "./funds.ts";
 import { pageOfHolders } from "./holder_bank.ts";
@@ -14,6 +17,14 @@ export interface AssetOwners {
   readonly balances: readonly Holder[];
   /** By a module's account, the owners that it names. */
   readonly inModules: ReadonlyMap<AccountId, readonly Holder[]>;
+}
+
+/** L8: the first three fields name the transfer. */
+export interface OpenPending {
+  readonly payer: AccountId;
+  readonly nonce: number;
+  readonly index: number;
+  readonly amount: bigint;
 }
 
 const READING = { module: "kernel", name: "owners", access: "read", workMax: Number.MAX_SAFE_INTEGER } as const;
@@ -40,3 +51,19 @@ export function listOwners(state: LedgerState, { runtime, dispatch }: BlockExecu
 
 /** An application may yield whole rows, in which `owner` is something else. */
 const isAccount = (owner: unknown): owner is AccountId => typeof owner === "string" && /^[0-9a-f]{64}$/.test(owner);
+
+export function listOpenPendings({ pendings }: LedgerState): readonly OpenPending[] {
+  const open: OpenPending[] = [];
+  for (let slot = 1; slot < pendings.table.count; slot++) {
+    if (pendings.field(slot, PENDING.state) !== PENDING_STATES.pending) continue;
+    const words = pendings.table.words(slot);
+    const at = recordOffset(slot);
+    open.push({
+      payer: idText<AccountId>(words, at + PENDING.payer),
+      nonce: readInteger(words, at + PENDING.nonce),
+      index: pendings.field(slot, PENDING.index),
+      amount: readAmount(words, at + PENDING.amount),
+    });
+  }
+  return open;
+}

@@ -2,71 +2,110 @@
 
 import { defineModule, type Values } from "../../types/modules/declaration.ts";
 import { type InferShape, t } from "../../types/schema/index.ts";
+import {
+  ALARMS,
+  account,
+  address,
+  applied,
+  approval,
+  controls,
+  head,
+  id,
+  listedWitness,
+  log,
+  moreTerms,
+  signature,
+  signed,
+  signedVoid,
+  status,
+  terms,
+  withdrawal,
+} from "./wire/fields.ts";
 import { ENTRY_BYTES } from "./wire/log.ts";
 import * as limits from "./wire/terms.ts";
-
-const address = t.bytes(limits.ADDRESS_BYTES);
-const signature = t.bytes(limits.SIGNATURE_BYTES);
-const account = t.indexed(t.account);
-const id = t.indexed(t.hash);
-const head = { count: t.u64, logHash: t.hash };
-
-const terms = {
-  /** The module registers it, unless genesis has named the module's account as its issuer. */
-  asset: t.u32,
-  /** Those of the token. */
-  decimals: t.u8,
-  evmChainId: t.u64,
-  contract: address,
-  /** CU6: it is paid beside the amount, to `feeAccount`. */
-  withdrawalFee: t.u128,
-  feeAccount: t.account,
-  /** CU10: the size of the contract's bucket. */
-  withdrawalMax: t.u128,
-  /** For each witness its account and its address: `encodeWitnesses`. */
-  witnesses: t.bytes(limits.WITNESS_BYTES * limits.WITNESSES_MAX),
-};
-
-const log = {
-  ...head,
-  /** It rises with each new list of witnesses and each repair, and voids all signatures. */
-  round: t.u32,
-  repairs: t.u32,
-  /** The number of the last withdrawal. */
-  lastWithdrawal: t.u64,
-  /** The sums of the log's deposits and payments. */
-  deposited: t.u128,
-  paid: t.u128,
-  /** What the module has minted and not burnt. */
-  issued: t.u128,
-  /** The sums of the tables `credits` and `withdrawals`. */
-  waiting: t.u128,
-  owed: t.u128,
-  unpaid: t.u128,
-  /** The sum of the payments that matched no record. */
-  unmatched: t.u128,
-  /** How many entries have raised an alarm. */
-  alarms: t.u32,
-};
-
-const withdrawal = { number: t.u64, account: t.account, to: address, amount: t.u128, ...head, timeMs: t.u64 };
-const signed = {
-  id: t.hash,
-  ...withdrawal,
-  signatures: t.list(t.object({ witness: t.account, address, signature }), limits.WITNESSES_MAX),
-};
-const ALARMS = ["amountOutOfRange", "badAccount", "creditsFull", "unmatchedPayment"] as const;
 
 /** The module of custody in smallest units. `custody` of the SDK wraps it in symbols and decimals. */
 export const custody = defineModule({
   id: 26,
   name: "custody",
-  version: 1,
+  version: 2,
+  added: {
+    2: {
+      parameters: ["token", "withdrawalFeeMax"],
+      tables: ["controls", "journal", "held", "voids", "ballots", "exits"],
+      operations: [
+        "withdrawWithin",
+        "cancel",
+        "signVoid",
+        "setExit",
+        "quoteFee",
+        "stop",
+        "resume",
+        "cover",
+        "reclaim",
+        "approve",
+        "recover",
+        "reopen",
+        "repay",
+      ],
+      events: [
+        "refunded",
+        "cancelled",
+        "exitSet",
+        "feeSet",
+        "moved",
+        "stopped",
+        "resumed",
+        "covered",
+        "approved",
+        "charged",
+        "forgiven",
+        "ran",
+        "collected",
+        "reopened",
+        "released",
+      ],
+      errors: [
+        "feeAboveMax",
+        "underRepair",
+        "accountOwes",
+        "notOwner",
+        "cannotVoid",
+        "creditsStopped",
+        "mayNotStop",
+        "notStopped",
+        "noReserve",
+        "noRepair",
+        "staleList",
+        "wrongStep",
+        "deficitLeft",
+        "nothingOwed",
+      ],
+    },
+  },
   maturity: "beta",
   // A withdrawal also pays for the witnesses' free signatures.
-  gas: { report: 1_024, sign: 16, withdraw: 320, retry: 32 },
+  gas: {
+    report: 1_024,
+    sign: 16,
+    withdraw: 320,
+    retry: 32,
+    withdrawWithin: 320,
+    cancel: 320,
+    signVoid: 32,
+    setExit: 16,
+    quoteFee: 32,
+    stop: 16,
+    resume: 16,
+    cover: 16,
+    reclaim: 32,
+    approve: 32,
+    recover: 1_024,
+    reopen: 256,
+    repay: 32,
+  },
   /** CU13: a plan whose `repair` is one above `repairs` takes the log back to `repairCount`, where its hash is `repairHash`. */
-  parameters: { ...terms, repair: t.u32, repairCount: t.u64, repairHash: t.hash },
+  parameters: { ...terms, repair: t.u32, repairCount: t.u64, repairHash: t.hash, ...moreTerms },
   tables: {
     /** The parameters again, so that a client can prove them. */
     terms: { key: {}, value: terms, depth: 4 },
@@ -76,7 +115,7 @@ export const custody = defineModule({
       value: { count: t.u64, highest: t.u64, hashes: t.bytes(32 * limits.REPORT_ENTRIES_MAX) },
       depth: 9,
     },
-    /** The latest entries. A payment keeps the record that it has deleted, so that a repair can restore it. */
+    /** The latest deposits and payments. `journal` has all kinds of entries. */
     entries: {
       key: { entry: t.u64 },
       value: {
@@ -96,6 +135,21 @@ export const custody = defineModule({
     withdrawals: { key: { id: t.hash }, value: withdrawal, depth: 20, ordered: true },
     /** By the withdrawal's number and the witness's position in the list. Only those of the present round count. */
     signatures: { key: { number: t.u64, position: t.u8 }, value: { round: t.u32, signature } },
+    controls: { key: {}, value: controls, depth: 4 },
+    /** The latest entries, with all that a repair needs to undo them. */
+    journal: { key: { entry: t.u64 }, value: applied, depth: 18 },
+    /** CU23: records that were made on a false log. Nobody signs them. */
+    held: { key: { id: t.hash }, value: withdrawal, ordered: true },
+    /** CU16: `signatures` has 65 bytes for each position in the list, and `signers` one bit. Only those of the present round count. */
+    voids: {
+      key: { id: t.hash },
+      value: { isCancelled: t.bool, round: t.u32, signers: t.u16, signatures: t.bytes(limits.SIGNATURE_BYTES * limits.WITNESSES_MAX) },
+      ordered: true,
+    },
+    /** A witness's last quote and approval in this round. */
+    ballots: { key: { witness: t.account }, value: { quote: t.u128, quotedAtMs: t.u64, ...approval }, depth: 9 },
+    /** CU18: where a wind-down pays an account's money. */
+    exits: { key: { account: t.account }, value: { address }, ordered: true },
   },
   rows: {
     votes: "operator",
@@ -103,13 +157,46 @@ export const custody = defineModule({
     credits: { stake: 5 },
     withdrawals: { deposit: true },
     signatures: { follows: "withdrawals" },
+    journal: "operator",
+    held: { follows: "withdrawals" },
+    voids: { deposit: true },
+    ballots: "operator",
+    exits: { deposit: true },
   },
   operations: {
     /** The entries that follow the contract's log at `count`, where its hash is `logHash`: `encodeEntries`. */
     report: { ...head, entries: t.trailingBytes(ENTRY_BYTES * limits.REPORT_ENTRIES_MAX) },
     sign: { id: t.hash, round: t.u32, signature },
+    /** `withdrawWithin` for a fee of at most `withdrawalFee`. */
     withdraw: { to: address, amount: t.u128 },
     retry: { account: t.account },
+    withdrawWithin: { to: address, amount: t.u128, feeMax: t.u128 },
+    /** Asks the witnesses to void the sender's withdrawal. */
+    cancel: { id: t.hash },
+    signVoid: { id: t.hash, round: t.u32, signature },
+    /** An empty address removes it. */
+    setExit: { address },
+    quoteFee: { fee: t.u128 },
+    stop: {},
+    resume: {},
+    /** Burns the sender's money against the deficit. */
+    cover: { amount: t.u128 },
+    /** Mints for the fee account what has been covered or collected beyond the deficit. */
+    reclaim: {},
+    approve: approval,
+    /** A step of the approved list. `charge` and `forgive` use `amount`, `refund` uses `id`, and `run` uses `slots`. */
+    recover: {
+      action: t.enum("charge", "forgive", "refund", "run"),
+      account: t.account,
+      amount: t.u128,
+      id: t.hash,
+      nextStep: t.hash,
+      slots: t.trailingBytes(limits.STEP_BYTES_MAX),
+    },
+    /** Ends a repair, and releases up to 32 held records. */
+    reopen: {},
+    /** Burns what the sender owes, as far as its balance goes. */
+    repay: {},
   },
   events: {
     /** `repaid` of the amount went to what the account owed. A `credited` follows unless the rest waits or is 0. */
@@ -123,31 +210,55 @@ export const custody = defineModule({
     alarm: { entry: t.u64, reason: t.enum(...ALARMS), subject: t.hash, amount: t.u128 },
     /** It has undone the entries after `count`. */
     repaired: { repair: t.u32, ...head, undone: t.u64 },
+    /** The record is deleted, and its amount is credited like a deposit. */
+    refunded: { account, id, amount: t.u128, why: t.enum("voided", "forged", "repair") },
+    cancelled: { account, id },
+    exitSet: { account, address },
+    feeSet: { fee: t.u128 },
+    moved: { contract: address, ...head },
+    stopped: { by: t.account },
+    resumed: { by: t.account },
+    /** `by` is zero for an entry of the log. */
+    covered: { by: t.account, amount: t.u128 },
+    approved: approval,
+    charged: { account, amount: t.u128 },
+    forgiven: { account, amount: t.u128 },
+    /** A step has run an operation as the account, with this result code. */
+    ran: { account, code: t.u8 },
+    /** It was burnt from the account's balance, against its debt. */
+    collected: { account, amount: t.u128 },
+    reopened: { repair: t.u32, deficit: t.u128 },
+    released: { account, id },
   },
   queries: {
-    status: {
-      input: {},
-      output: {
-        timeMs: t.u64,
-        ...terms,
-        /** `reported` is the highest entry on which the witness has voted in this round. */
-        witnesses: t.list(t.object({ account: t.account, address, reported: t.u64 }), limits.WITNESSES_MAX),
-        ...log,
-        /** All that accounts hold. It is `issued`, less what they have sent to the module's account. */
-        supply: t.u128,
-        openCount: t.u32,
-      },
-    },
+    status: { input: {}, output: status },
     withdrawal: { input: { id: t.hash }, output: { round: t.u32, ...signed } },
     /** Unpaid withdrawals from an id on. Unless `unsignedBy` is zero, only those that this witness has not signed. */
     open: {
       input: { from: t.hash, unsignedBy: t.account },
       output: { round: t.u32, withdrawals: t.list(t.object(signed), limits.OPEN_LISTED_MAX), next: t.nullable(t.hash) },
     },
+    /** `status` with the row `controls`. A successor chain is under repair from its first block. */
+    overview: {
+      input: {},
+      output: {
+        ...status,
+        ...controls,
+        witnesses: t.list(t.object({ ...listedWitness, quote: t.u128, quotedAtMs: t.u64 }), limits.WITNESSES_MAX),
+        version: t.u16,
+        feeAsset: t.u32,
+        heldCount: t.u32,
+      },
+    },
+    /** Unpaid withdrawals from an id on that are cancelled, or whose void a witness has signed. */
+    voiding: {
+      input: { from: t.hash },
+      output: { round: t.u32, voids: t.list(t.object(signedVoid), limits.OPEN_LISTED_MAX), next: t.nullable(t.hash) },
+    },
   },
   errors: {
     notWitness: "Only a witness may do this. An upgrade plan sets the list.",
-    badEntries: `Give 1 to ${limits.REPORT_ENTRIES_MAX} deposits or payments of ${ENTRY_BYTES} bytes each.`,
+    badEntries: `Give 1 to ${limits.REPORT_ENTRIES_MAX} entries of the log of ${ENTRY_BYTES} bytes each.`,
     reportAhead: "The report leaves a gap. Start it at the module's count.",
     logMismatch:
       "The module's log has another hash than this report at its count. Check your EVM node; if it is right, the log needs a repair.",
@@ -155,15 +266,34 @@ export const custody = defineModule({
     withdrawalNotFound: "No unpaid withdrawal has this id.",
     staleRound: "The list of witnesses has changed, or the log was repaired. Read the withdrawal again, and sign that.",
     badSignature: `A signature has ${limits.SIGNATURE_BYTES} bytes.`,
-    badAddress: "Give an address of 20 bytes that is neither zero nor the contract's.",
+    badAddress: "Give an address of 20 bytes that is not zero, the contract's or the token's.",
     badAmount: "Withdraw more than 0, and at most the contract's daily limit at once.",
     nothingWaiting: "No deposit waits for this account.",
     stillWaiting: "The account cannot be opened from this amount. Open it first, or deposit more.",
+    feeAboveMax: "The withdrawal fee has risen above what you have allowed. Read it again, and withdraw if you agree.",
+    underRepair: "The venue is repairing its books. Your money stays in your account; withdraw when the repair has ended.",
+    accountOwes: "This account owes money since a repair. Repay it first.",
+    notOwner: "Only the account that has made a withdrawal can cancel it, and only the fee account can reclaim.",
+    cannotVoid: "This contract cannot void a withdrawal. Cancel it once the venue has moved to the second contract.",
+    creditsStopped: "A witness or the guardian has stopped credits. Wait until it resumes them, or for the repair.",
+    mayNotStop: "Only the guardian can stop credits, or a witness once in a round.",
+    notStopped: "You have no stop to lift. A witness lifts its own, and the guardian all.",
+    noReserve: "Nothing has been covered or collected beyond the deficit.",
+    noRepair: "No repair is under way. An upgrade plan begins one.",
+    staleList: "The list does not fit the present state of the repair. Draft it again.",
+    wrongStep: "Have a quorum of witnesses approve a list. Then send its steps in order, and `reopen` last.",
+    deficitLeft: "The deficit is above what the approved list allows. Cover it, or draft another list.",
+    nothingOwed: "This account owes nothing, or has no balance to repay it from.",
   },
 });
 
 export type CustodyParameters = Values<typeof custody.parameters.fields>;
 export type CustodyLog = Values<typeof log>;
-export type CustodyState = InferShape<typeof custody.queries.status.output>;
+export type CustodyState = InferShape<typeof custody.queries.overview.output>;
 export type WithdrawalRecord = Values<typeof withdrawal>;
 export type SignedRecord = InferShape<typeof signed>;
+export type CustodyControls = Values<typeof controls>;
+export type AppliedEntry = Values<typeof applied>;
+export type SignedVoid = InferShape<typeof signedVoid>;
+export type Approval = Values<typeof approval>;
+export type RecoveryStep = Values<typeof custody.operations.recover.fields>;

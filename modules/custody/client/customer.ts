@@ -9,7 +9,7 @@ import { openAccount } from "../../../client/operations.ts";
 import { type Decimal, parseUnits } from "../../../types/assets/units.ts";
 import { parseAddress } from "../crypto/address.ts";
 import { addressBytesOf, type EvmAddress } from "../wire/terms.ts";
-import { amountOf, type CustodyContext, type CustodyTerms, UNREAD } from "./context.ts";
+import { amountOf, type CustodyContext, type CustodyTerms, refusal, UNREAD } from "./context.ts";
 import { proveTerms } from "./reads.ts";
 
 export interface WithdrawalRequest {
@@ -17,6 +17,8 @@ export interface WithdrawalRequest {
   readonly to: string;
   /** What arrives there: a decimal such as "12.50" or "12.50 USD", or a bigint of smallest units. */
   readonly amount: Decimal | bigint;
+  /** The withdrawal fails rather than pay a higher fee. Default: the present fee. */
+  readonly feeMax?: Decimal | bigint | undefined;
 }
 
 export interface WithdrawalReceipt extends Receipt {
@@ -32,16 +34,22 @@ export async function withdraw(
   request: WithdrawalRequest,
   options?: OperationOptions,
 ): Promise<WithdrawalReceipt> {
-  checkKeys(request, ["to", "amount"], 'withdraw({ to: "0x…", amount: "100" })');
+  checkKeys(request, ["to", "amount", "feeMax"], 'withdraw({ to: "0x…", amount: "100" })');
   const to = asInput(() => parseAddress(request.to, "the recipient"));
   const terms = await proveTerms(context, { signal: options?.signal });
   if (to === terms.contract) throw inputError("That is the address of the custody contract. Give the address of your wallet.");
+  if (to === terms.token) throw inputError("That is the address of the token. Give the address of your wallet.");
   const amount = amountOf(terms, unitsOf(terms, request.amount));
   if (amount.units <= 0n) throw inputError("Withdraw more than 0.");
   if (amount.units > terms.withdrawalMax.units) throw inputError(`One withdrawal takes at most ${terms.withdrawalMax.text}. Split it.`);
-  const operation = context.raw.operations.withdraw({ to: addressBytesOf(to), amount: amount.units });
+  const feeMax = unitsOf(terms, request.feeMax ?? terms.withdrawalFee.units);
+  if (feeMax < terms.withdrawalFee.units) throw refusal("feeAboveMax");
+  const { operations } = context.raw;
+  const fields = { to: addressBytesOf(to), amount: amount.units };
+  const operation = terms.version < 2 ? operations.withdraw(fields) : operations.withdrawWithin({ ...fields, feeMax });
   const receipt = await context.client.send([operation], { ...options, debits: [terms.asset] });
-  return { ...receipt, id: await idIn(context, receipt), to, amount, fee: terms.withdrawalFee };
+  const { id, fee = terms.withdrawalFee.units } = (await eventOf(context, receipt)) ?? {};
+  return { ...receipt, id, to, amount, fee: amountOf(terms, fee) };
 }
 
 export async function retry(
@@ -61,7 +69,7 @@ export async function retry(
   return client.send([...opening, raw.operations.retry({ account })], options);
 }
 
-function unitsOf({ symbol, decimals }: CustodyTerms, given: WithdrawalRequest["amount"]): bigint {
+export function unitsOf({ symbol, decimals }: CustodyTerms, given: WithdrawalRequest["amount"]): bigint {
   if (typeof given === "bigint") return given;
   const [, decimal = given, named = symbol] = (typeof given === "string" && /^\s*(\S+)\s+(\S.*?)\s*$/.exec(given)) || [];
   if (named.toUpperCase() !== symbol.toUpperCase()) throw inputError(`Custody pays out ${symbol}, not ${show(named)}.`);
@@ -69,7 +77,7 @@ function unitsOf({ symbol, decimals }: CustodyTerms, given: WithdrawalRequest["a
 }
 
 /** The withdrawal has happened, so a failure of this read must not look like its own. */
-async function idIn({ raw, session }: CustodyContext, { hash, height }: Receipt): Promise<string | undefined> {
+async function eventOf({ raw, session }: CustodyContext, { hash, height }: Receipt) {
   const page = await raw.events.withdrawn({ where: { account: accountOf(session, undefined) }, height, count: 100 });
-  return page.ok ? page.value.events.find(({ transaction }) => transaction === hash)?.fields.id : undefined;
+  return page.ok ? page.value.events.find(({ transaction }) => transaction === hash)?.fields : undefined;
 }

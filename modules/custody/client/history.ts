@@ -43,9 +43,10 @@ export interface WithdrawalView {
   readonly to: EvmAddress;
   readonly amount: AmountView;
   readonly fee: AmountView;
-  /** signed: a quorum has signed, and the contract shows the further stages. paid: a quorum has reported the payment. */
-  readonly stage: "signing" | "signed" | "paid";
-  /** How many witnesses have signed; undefined once it is paid. */
+  /** signed: a quorum has signed, and the contract shows the further stages. paid: a quorum has reported the payment.
+   *  held: it waits for the end of a repair. voiding: it will be refunded unless it is paid first. */
+  readonly stage: "signing" | "signed" | "paid" | "held" | "voiding" | "refunded";
+  /** How many witnesses have signed; undefined unless it is open. */
   readonly signatures: number | undefined;
   readonly quorum: number;
   readonly transaction: TransactionHash | undefined;
@@ -96,9 +97,30 @@ export async function withdrawals(context: CustodyContext, given: HistoryOptions
   const { quorum } = state;
   const views = page.events.map(async ({ fields: { id, to, amount, fee }, transaction, height, timeMs }): Promise<WithdrawalView> => {
     const signatures = orThrow(await raw.withdrawal({ id }, later), UNREAD).value?.signatures.length;
-    const stage = signatures === undefined ? "paid" : signatures < quorum ? "signing" : "signed";
+    const usual = signatures === undefined ? "paid" : signatures < quorum ? "signing" : "signed";
+    const stage = state.version < 2 ? usual : await stageOf(context, { id, usual, quorum }, later);
     const amounts = { amount: amountOf(state, amount), fee: amountOf(state, fee) };
     return { id, to: addressOf(to), ...amounts, stage, signatures, quorum, transaction, height, timeMs };
   });
   return { withdrawals: await Promise.all(views), next: page.next, fromHeight: page.fromHeight };
+}
+
+/** `usual` is the stage if the withdrawal is neither held nor voided. */
+async function stageOf(
+  { raw }: CustodyContext,
+  { id, usual, quorum }: { readonly id: string; readonly usual: WithdrawalView["stage"]; readonly quorum: number },
+  options: ReadOptions,
+): Promise<WithdrawalView["stage"]> {
+  if (usual !== "paid") {
+    const { value } = orThrow(await raw.voids.get({ id }, options), UNREAD);
+    const signers = value?.signers.toString(2).replaceAll("0", "").length ?? 0;
+    return value?.isCancelled === true || signers >= quorum ? "voiding" : usual;
+  }
+  if (orThrow(await raw.held.get({ id }, options), UNREAD).value !== undefined) return "held";
+  // A repair may have undone the earlier of the two.
+  const [refund] = orThrow(await raw.events.refunded({ where: { id }, count: 1 }, options), UNREAD).value.events;
+  const [payment] = orThrow(await raw.events.paid({ where: { id }, count: 1 }, options), UNREAD).value.events;
+  if (refund !== undefined && (payment === undefined || isAfter(refund, payment))) return "refunded";
+  // Without either event, it was released between these reads.
+  return payment === undefined ? "signing" : "paid";
 }

@@ -4,11 +4,17 @@ import "../../../client/codecs.ts";
 
 import type { ClientExtension } from "../../../client/modules/client.ts";
 import type { OperationOptions, ReadOptions, Receipt } from "../../../client/modules/interface.ts";
+import type { Decimal } from "../../../types/assets/units.ts";
 import { custody as api, type CustodyLog } from "../api.ts";
+import type { RepairList } from "../wire/repair_list.ts";
+import type { EvmAddress } from "../wire/terms.ts";
+import { cancel, cover, exit, setExit } from "./account.ts";
 import type { CustodyTerms } from "./context.ts";
 import { retry, type WithdrawalReceipt, type WithdrawalRequest, withdraw } from "./customer.ts";
 import { type DepositPage, deposits, type HistoryOptions, type WithdrawalPage, withdrawals } from "./history.ts";
 import * as reads from "./reads.ts";
+import { applyRepair, approveRepair, type RepairOutcome } from "./repair.ts";
+import { quoteFee, resume, signVoid, stop } from "./safeguards.ts";
 import { type LogReport, type PostedSignature, report, sign, type WitnessOptions, type WitnessOutcome } from "./witness.ts";
 
 export interface CustodyClient {
@@ -38,6 +44,32 @@ export interface CustodyClient {
   report(report: LogReport, options?: WitnessOptions): Promise<WitnessOutcome>;
   /** For a witness: posts its EIP-712 signature of a withdrawal. The first one is free. */
   sign(signature: PostedSignature, options?: WitnessOptions): Promise<WitnessOutcome>;
+  /** Asks the witnesses to void the account's withdrawal. It is then refunded without its fee, unless it is paid first. */
+  cancel(id: string, options?: OperationOptions): Promise<Receipt>;
+  /** Sets the EVM address at which a wind-down pays the account. Undefined removes it. */
+  setExit(address: string | undefined, options?: OperationOptions): Promise<Receipt>;
+  /** The proven exit address of an account, by default the client's. */
+  exit(options?: ReadOptions & { readonly account?: string | undefined }): Promise<EvmAddress | undefined>;
+  /** Yields the unpaid withdrawals that are cancelled, or whose void a witness has signed. They are one node's word. */
+  voids(options?: ReadOptions): AsyncGenerator<reads.VoidSignatures, void, undefined>;
+  /** For a witness: posts its EIP-712 signature of a withdrawal's void. The first one is free. */
+  signVoid(signature: PostedSignature, options?: WitnessOptions): Promise<WitnessOutcome>;
+  /** For a witness: says what a withdrawal's gas costs, in smallest units. It sends at most one quote in ten minutes, for free. */
+  quoteFee(fee: bigint, options?: WitnessOptions): Promise<WitnessOutcome>;
+  /** For a witness or the guardian: stops all credits at once. */
+  stop(options?: WitnessOptions): Promise<WitnessOutcome>;
+  /** A witness lifts its own stop, and the guardian all. It costs a fee. */
+  resume(options?: WitnessOptions): Promise<WitnessOutcome>;
+  /** Burns the account's own money against the deficit. */
+  cover(amount: Decimal | bigint, options?: OperationOptions): Promise<Receipt>;
+  /** For the fee account: gets what has been covered or collected beyond the deficit. */
+  reclaim(options?: OperationOptions): Promise<Receipt>;
+  /** Repays from the account's balance what it owes since a repair. */
+  repay(options?: OperationOptions): Promise<Receipt>;
+  /** For a witness: votes for the list that `sealstone custody repair draft` has written. The first vote is free. */
+  approveRepair(list: RepairList, options?: WitnessOptions): Promise<WitnessOutcome>;
+  /** Sends the remaining steps of an approved list, and reopens withdrawals if the deficit allows. Anybody may call it, and repeat it. */
+  applyRepair(list: RepairList, options?: OperationOptions): Promise<RepairOutcome>;
 }
 
 /** The extension for deposits from an EVM chain and withdrawals to it: `createClient(options).use(custody)`. */
@@ -59,6 +91,19 @@ export const custody: ClientExtension<"custody", CustodyClient> = {
       logHashAt: (count, options) => reads.logHashAt(context, count, options),
       report: (given, options) => report(context, given, options),
       sign: (given, options) => sign(context, given, options),
+      cancel: (id, options) => cancel(context, id, options),
+      setExit: (address, options) => setExit(context, address, options),
+      exit: (options) => exit(context, options),
+      voids: (options) => reads.voids(context, options),
+      signVoid: (given, options) => signVoid(context, given, options),
+      quoteFee: (fee, options) => quoteFee(context, fee, options),
+      stop: (options) => stop(context, options),
+      resume: (options) => resume(context, options),
+      cover: (amount, options) => cover(context, amount, options),
+      reclaim: (options) => client.send([context.raw.operations.reclaim({})], options),
+      repay: (options) => client.send([context.raw.operations.repay({})], options),
+      approveRepair: (list, options) => approveRepair(context, list, options),
+      applyRepair: (list, options) => applyRepair(context, list, options),
     };
   },
 };

@@ -7,26 +7,35 @@ import { idOf } from "../../../client/modules/session.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { type AccountId, type Height, ZERO_HASH } from "../../../types/ids.ts";
 import type { CustodyLog, SignedRecord, WithdrawalRecord } from "../api.ts";
+import { deficitOf, NO_CONTROLS, positivePartOf, uncoveredOf } from "../wire/books.ts";
 import type { LogHead } from "../wire/log.ts";
 import { addressOf, decodeWitnesses, type EvmAddress, NOBODY, type Witness } from "../wire/terms.ts";
 import type { SignedWithdrawal } from "../wire/typed_data.ts";
-import { amountOf, type CustodyContext, type CustodyTerms, hashOf, required, stateOf, termsOf, UNREAD } from "./context.ts";
+import { hasPosition } from "../wire/votes.ts";
+import { amountOf, type CustodyContext, type CustodyTerms, hashOf, required, stateOf, termsOf, UNREAD, versionOf } from "./context.ts";
 
-type Sum = "deposited" | "paid" | "supply" | "waiting" | "unpaid" | "deficit" | "liabilities";
+type Sum = "deposited" | "paid" | "supply" | "waiting" | "unpaid" | "deficit" | "liabilities" | "owed" | "covered" | "reserve";
 
 /** `liabilities` = `supply` + `waiting` + `unpaid`, which the contract must cover. `deficit` is the part of it that no entry of the log
- *  backs: credits that a repair has undone, and payments without a record. */
+ *  backs: credits that a repair has undone, and payments without a record, less what the venue has `covered`. Accounts owe `owed`. The
+ *  `reserve` is what has been covered or collected beyond the deficit. */
 export interface CustodyStatus extends CustodyTerms, LogHead, Readonly<Record<Sum, AmountView>> {
   readonly height: Height;
   readonly timeMs: number;
   /** `reported` is the highest entry on which the witness has voted in this round. */
-  readonly witnesses: readonly (Witness & { readonly reported: number })[];
+  readonly witnesses: readonly (Witness & { readonly reported: number; readonly quote: bigint; readonly quotedAtMs: number })[];
   readonly round: number;
   readonly repairs: number;
   /** How many entries have raised an alarm. The events `alarm` say why. */
   readonly alarms: number;
   /** How many withdrawals are unpaid. */
   readonly openCount: number;
+  /** How many more a repair holds. */
+  readonly heldCount: number;
+  /** No entry is applied unless it is empty. */
+  readonly stoppedBy: readonly AccountId[];
+  /** No withdrawal can be made meanwhile. */
+  readonly isUnderRepair: boolean;
 }
 
 /** An unpaid withdrawal. Its amount is in smallest units. */
@@ -42,6 +51,11 @@ export interface WithdrawalSignatures extends OpenWithdrawal {
   readonly signatures: readonly { readonly witness: AccountId; readonly address: EvmAddress; readonly signature: `0x${string}` }[];
 }
 
+/** An unpaid withdrawal that its account has cancelled, or whose void a witness has signed. */
+export interface VoidSignatures extends Pick<WithdrawalSignatures, "id" | "number" | "round" | "signatures"> {
+  readonly isCancelled: boolean;
+}
+
 /** A value of the state after the block `height`. `timeMs` is the time of the certified header that names this state. */
 export interface ProvenAt<Value> {
   readonly value: Value;
@@ -51,7 +65,7 @@ export interface ProvenAt<Value> {
 
 export async function status(context: CustodyContext, options?: ReadOptions): Promise<CustodyStatus> {
   const state = await stateOf(context, options);
-  const { height, timeMs, count, logHash, round, repairs, alarms, openCount, supply, waiting, unpaid } = state;
+  const { height, timeMs, count, logHash, round, repairs, alarms, openCount, heldCount, isUnderRepair, supply, waiting, unpaid } = state;
   const witnesses = state.witnesses.map((each) => ({ ...each, address: addressOf(each.address) }));
   const terms = await termsOf(context, state, witnesses);
   const sums = {
@@ -61,14 +75,36 @@ export async function status(context: CustodyContext, options?: ReadOptions): Pr
     waiting: amountOf(terms, waiting),
     unpaid: amountOf(terms, unpaid),
     liabilities: amountOf(terms, supply + waiting + unpaid),
-    deficit: amountOf(terms, state.owed + state.unmatched),
+    deficit: amountOf(terms, uncoveredOf(state)),
+    reserve: amountOf(terms, positivePartOf(-deficitOf(state))),
+    owed: amountOf(terms, state.owed),
+    covered: amountOf(terms, state.covered + state.burnt),
   };
-  return { ...terms, witnesses, height, timeMs, count, logHash, round, repairs, alarms, openCount, ...sums };
+  const stopping = witnesses.filter((_, position) => hasPosition(state.stoppingWitnesses, position)).map(({ account }) => account);
+  const stoppedBy = [state.stoppingGuardian, ...stopping].filter((account) => account !== NOBODY);
+  return {
+    ...terms,
+    witnesses,
+    height,
+    timeMs,
+    count,
+    logHash,
+    round,
+    repairs,
+    alarms,
+    openCount,
+    heldCount,
+    stoppedBy,
+    isUnderRepair,
+    ...sums,
+  };
 }
 
 export async function proveTerms(context: CustodyContext, options?: ReadOptions): Promise<CustodyTerms> {
   const stored = required(orThrow(await context.raw.terms.prove({}, options), UNREAD).value);
-  return termsOf(context, stored, required(decodeWitnesses(stored.witnesses)));
+  const version = await versionOf(context, options);
+  const controls = version < 2 ? NO_CONTROLS : required(orThrow(await context.raw.controls.prove({}, options), UNREAD).value);
+  return termsOf(context, { ...stored, ...controls, version }, required(decodeWitnesses(stored.witnesses)));
 }
 
 export async function proveLog({ raw }: CustodyContext, options?: ReadOptions): Promise<ProvenAt<CustodyLog>> {
@@ -106,8 +142,20 @@ export async function* open(
   }
 }
 
-export async function logHashAt({ raw }: CustodyContext, count: number, options?: ReadOptions): Promise<string | undefined> {
-  return orThrow(await raw.entries.get({ entry: count }, options), UNREAD).value?.logHash;
+export async function* voids(context: CustodyContext, options?: ReadOptions): AsyncGenerator<VoidSignatures, void, undefined> {
+  if ((await versionOf(context, options)) < 2) return;
+  for (let from: string = ZERO_HASH; ; ) {
+    const page = required(orThrow(await context.raw.voiding({ from }, options), UNREAD).value);
+    for (const each of page.voids) yield { ...each, round: page.round, signatures: inHex(each.signatures) };
+    if (page.next === null || page.next <= from) return;
+    from = page.next;
+  }
+}
+
+export async function logHashAt(context: CustodyContext, entry: number, options?: ReadOptions): Promise<string | undefined> {
+  const { value } = orThrow(await context.raw.entries.get({ entry }, options), UNREAD);
+  if (value !== undefined || (await versionOf(context, options)) < 2) return value?.logHash;
+  return orThrow(await context.raw.journal.get({ entry }, options), UNREAD).value?.entryHash;
 }
 
 function recordOf({ id, number, account, to, amount, count, logHash, timeMs }: WithdrawalRecord & { readonly id: string }): OpenWithdrawal {
@@ -117,9 +165,8 @@ function recordOf({ id, number, account, to, amount, count, logHash, timeMs }: W
 const signaturesOf = (record: SignedRecord, round: number): WithdrawalSignatures => ({
   ...recordOf(record),
   round,
-  signatures: record.signatures.map(({ witness, address, signature }) => ({
-    witness,
-    address: addressOf(address),
-    signature: `0x${toHex(signature)}`,
-  })),
+  signatures: inHex(record.signatures),
 });
+
+const inHex = (signatures: SignedRecord["signatures"]): WithdrawalSignatures["signatures"] =>
+  signatures.map(({ witness, address, signature }) => ({ witness, address: addressOf(address), signature: `0x${toHex(signature)}` }));

@@ -11,12 +11,12 @@ import { assert } from "../../../types/assert.ts";
 import { tryFromHex } from "../../../types/bytes.ts";
 import { Height } from "../../../types/ids.ts";
 import { FREE_NONCE_MIN } from "../../../types/sealing/key_holder.ts";
-import { custody } from "../api.ts";
 import { logHashesOf } from "../crypto/hashes.ts";
+import { isStopped } from "../wire/books.ts";
 import { ENTRY_KINDS, encodeEntries, type LogEntry, type LogHead } from "../wire/log.ts";
-import { REPORT_ENTRIES_MAX, SIGNATURE_BYTES } from "../wire/terms.ts";
+import { AMOUNT_LIMIT, REPORT_ENTRIES_MAX, SIGNATURE_BYTES } from "../wire/terms.ts";
 import { reportSequenceOf, signatureSequenceOf, voteOn } from "../wire/votes.ts";
-import { type CustodyContext, hashOf, stateOf, UNREAD } from "./context.ts";
+import { type CustodyContext, hashOf, refusal, stateOf, UNREAD } from "./context.ts";
 
 /** The entries that follow the contract's log at `count`, where its hash is `logHash`. */
 export interface LogReport extends LogHead {
@@ -59,6 +59,7 @@ export async function report(context: CustodyContext, given: LogReport, options:
     if (count > state.count) throw refusal("reportAhead");
     if (state.count <= last && chain[state.count - count] !== state.logHash) throw refusal("logMismatch");
     if (state.count >= last) return { type: "known" };
+    if (isStopped(state)) throw refusal("creditsStopped");
     const { value: votes, height } = orThrow(await context.raw.votes.get({ witness }, { signal, minHeight: state.height }), UNREAD);
     if (voteOn(votes, last) === chain.at(-1)) return { type: "known" };
     return last > (votes?.highest ?? 0) ? { type: "free", sequence: reportSequenceOf(last), height } : { type: "change" };
@@ -67,8 +68,7 @@ export async function report(context: CustodyContext, given: LogReport, options:
 
 export async function sign(context: CustodyContext, given: PostedSignature, options: WitnessOptions = {}): Promise<WitnessOutcome> {
   const [id, witness] = [hashOf(given.id, "id"), accountOf(context.session, undefined)];
-  const signature = typeof given.signature === "string" ? tryFromHex(given.signature.replace(/^0x/, "").toLowerCase()) : given.signature;
-  if (signature?.length !== SIGNATURE_BYTES) throw refusal("badSignature");
+  const signature = signatureBytesOf(given);
   return send(context, context.raw.operations.sign({ id, round: given.round, signature }), options, async (signal) => {
     const { value, height } = orThrow(await context.raw.withdrawal({ id }, { signal }), UNREAD);
     if (value === undefined) return { type: "known" };
@@ -79,7 +79,8 @@ export async function sign(context: CustodyContext, given: PostedSignature, opti
   });
 }
 
-async function send(
+/** Sends the operation for free if `needOf` says that it is, and waits until the chain has it or no longer needs it. */
+export async function send(
   context: CustodyContext,
   operation: ModuleOperation,
   { mayPay = true, signal }: WitnessOptions,
@@ -125,22 +126,26 @@ async function signFree({ client, session }: CustodyContext, operation: ModuleOp
   return signed.transaction;
 }
 
+export function signatureBytesOf(given: PostedSignature): Uint8Array {
+  const signature = typeof given.signature === "string" ? tryFromHex(given.signature.replace(/^0x/, "").toLowerCase()) : given.signature;
+  if (signature?.length !== SIGNATURE_BYTES) throw refusal("badSignature");
+  return signature;
+}
+
 function checkedReport({ count, logHash, entries }: LogReport): LogReport {
   if (!Number.isSafeInteger(count) || count < 0) throw inputError(`\`count\` must be a whole number from 0, not ${show(count)}.`);
   if (!Array.isArray(entries) || entries.length === 0 || entries.length > REPORT_ENTRIES_MAX) throw refusal("badEntries");
-  const checked = entries.map(({ kind, subject, amount }: LogEntry) => {
-    if (!Object.hasOwn(ENTRY_KINDS, kind)) throw inputError(`An entry's \`kind\` is "deposit" or "payment", not ${show(kind)}.`);
+  const checked = entries.map(({ kind, subject, amount, address }: LogEntry) => {
+    if (!Object.hasOwn(ENTRY_KINDS, kind))
+      throw inputError(`An entry's \`kind\` is one of ${Object.keys(ENTRY_KINDS).join(", ")}, not ${show(kind)}.`);
     if (typeof amount !== "bigint" || BigInt.asUintN(256, amount) !== amount)
       throw inputError(`An entry's \`amount\` is a bigint from 0 and below 2^256, not ${show(amount)}.`);
-    return { kind, subject: hashOf(subject, "subject"), amount };
+    const fits =
+      address === undefined ? kind === "deposit" || kind === "payment" : /^0x[0-9a-f]{40}$/i.test(address) && amount < AMOUNT_LIMIT;
+    if (!fits) throw inputError("An entry of the second contract has an `address` of 20 bytes, and an `amount` below 2^96.");
+    return { kind, subject: hashOf(subject, "subject"), amount, address };
   });
   return { count, logHash: hashOf(logHash, "logHash"), entries: checked };
-}
-
-/** The error with which the module would answer. */
-function refusal(reason: keyof typeof custody.errors): ClientError {
-  const { advice } = custody.errors[reason];
-  return new ClientError(`Nothing was sent (${reason}). ${advice}`, { type: "notSent", reason, advice });
 }
 
 /** It also ends on abort. */

@@ -21,6 +21,7 @@ export const planForm: PlanForm<CustodyParameters> = {
   fields: {
     asset: { example: "USD", isReadable: (json) => typeof json === "string", schemaOf: ({ names }) => assetNumber(names) },
     contract: { example: "0xCONTRACT", isReadable: hasPrefix, schemaOf: () => address.transform((text) => text.slice(2)) },
+    token: { example: "0xTOKEN", isReadable: hasPrefix, schemaOf: () => address.transform((text) => text.slice(2)) },
     witnesses: {
       example: [{ account: "ACCOUNT", address: "0xADDRESS" }],
       isReadable: (json) => typeof json !== "string",
@@ -44,4 +45,10 @@ export const planForm: PlanForm<CustodyParameters> = {
   note: "Deploy the contract first, with the same witnesses. Name an asset whose number is free; the module registers it.",
 };
 
-export const planDefaults: PlanDefaults = () => ({ repair: 0, repairCount: 0, repairHash: ZERO_HASH });
+export const planDefaults: PlanDefaults = () => ({
+  repair: 0,
+  repairCount: 0,
+  repairHash: ZERO_HASH,
+  token: new Uint8Array(0),
+  withdrawalFeeMax: 0n,
+});

@@ -3,26 +3,33 @@
 
 import type { NodeModule } from "../../../node/modules/interface.ts";
 import { type CustodyState, custody } from "../api.ts";
+import { isStopped, uncoveredOf } from "../wire/books.ts";
 
 const SUMS = [
   ["supply", "What accounts hold of the custody's asset, in whole units.", (state) => state.supply],
   ["waiting", "Deposits that could not be credited yet, in whole units.", (state) => state.waiting],
   ["unpaid", "Withdrawals whose payment has not been reported, in whole units.", (state) => state.unpaid],
-  ["deficit", "Undone credits and payments without a record, in whole units.", (state) => state.owed + state.unmatched],
+  ["deficit", "Undone credits and payments without a record, less what has covered them, in whole units.", uncoveredOf],
 ] as const satisfies readonly (readonly [string, string, (state: CustodyState) => bigint])[];
+
+const COUNTS = [
+  ["entries", "Entries of the contract's log that the chain has applied.", (state) => state.count],
+  ["alarms", "Entries that credited nobody, or paid a withdrawal without a record.", (state) => state.alarms],
+  ["open_withdrawals", "Withdrawals whose payment has not been reported.", (state) => state.openCount],
+  ["held_withdrawals", "Withdrawals that a repair holds.", (state) => state.heldCount],
+  ["stopped", "1 while a witness or the guardian stops credits.", (state) => Number(isStopped(state))],
+  ["under_repair", "1 while a repair keeps withdrawals closed.", (state) => Number(state.isUnderRepair)],
+] as const satisfies readonly (readonly [string, string, (state: CustodyState) => number])[];
 
 export const node: NodeModule = {
   addMetrics({ gauge }, { core }) {
     const ofState =
       <Value>(read: (state: CustodyState) => Value) =>
       (): Value | undefined => {
-        const result = core.declared?.active.find(({ api }) => api.id === custody.id && api.name === custody.name)?.query("status", {});
+        const result = core.declared?.active.find(({ api }) => api.id === custody.id && api.name === custody.name)?.query("overview", {});
         return result?.ok === true && result.output !== undefined ? read(result.output as CustodyState) : undefined;
       };
-    const [count, alarms, open] = [ofState((state) => state.count), ofState((state) => state.alarms), ofState((state) => state.openCount)];
-    gauge("custody_entries", "Entries of the contract's log that the chain has applied.", count);
-    gauge("custody_alarms", "Entries that credited nobody, or paid a withdrawal without a record.", alarms);
-    gauge("custody_open_withdrawals", "Withdrawals whose payment has not been reported.", open);
+    for (const [name, help, read] of COUNTS) gauge(`custody_${name}`, help, ofState(read));
     for (const [name, help, read] of SUMS) {
       const inWholeUnits = ofState((state) => Number(read(state)) / 10 ** state.decimals);
       gauge(`custody_${name}`, help, inWholeUnits);

@@ -12,7 +12,8 @@ import type { ModuleState } from "../../../ledger/modules/interface.ts";
 import { strictAudit } from "../../../ledger/modules/ledger_audit.ts";
 import { successorOfLedger } from "../../../ledger/successor.ts";
 import { pairHasher } from "../../../simulator/cluster/pair_hasher.ts";
-import type { ExecutionResult, ParsedTransaction } from "../../../types/application.ts";
+import { eventsOf } from "../../../simulator/modules/reading.ts";
+import type { ExecutableBlock, ExecutionResult, ParsedTransaction } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
 import { asciiBytes, toHex } from "../../../types/bytes.ts";
 import { FIRST_RULES_PARAMETERS, type Genesis } from "../../../types/genesis.ts";
@@ -43,6 +44,8 @@ const START_MS = 1_700_000_000_000;
 export interface ChainOptions {
   /** Beside rent and the revision. */
   readonly modules: readonly PlannedModule[];
+  /** Of further modules, which stand before rent in the list. */
+  readonly states?: readonly ModuleState[] | undefined;
   readonly genesis?: Partial<Genesis> | undefined;
   readonly limits?: Partial<LedgerLimits> | undefined;
   readonly revision?: number | undefined;
@@ -59,6 +62,9 @@ export class CustodyChain {
   ledger: Ledger;
   timeMs = START_MS;
   last: ExecutionResult | undefined;
+  /** The names of all events of custody so far. */
+  readonly seen = new Set<string>();
+  #blocks: ExecutableBlock[] = [];
   #twin: Ledger | undefined;
   #origin: { readonly genesis: Genesis; readonly state?: Inheritance };
   readonly #options: ChainOptions;
@@ -86,6 +92,8 @@ export class CustodyChain {
     const timeMs = TimestampMs.of(++this.timeMs);
     const block = { height: Height.next(ledger.height), timeMs, rules: LATEST_RULES, transactions, opened: [] };
     this.last = ledger.execute(block);
+    this.#blocks.push(block);
+    for (const { name } of eventsOf(custody, this.last.moduleEvents)) this.seen.add(name);
     const error = this.#twin && (this.last.moduleFailures?.[0]?.message ?? testOracleOf(ledger, this.#twin).follow(block, this.last));
     if (error !== undefined) throw new Error(`at height ${ledger.height}, ${error}`);
     return this.last;
@@ -96,7 +104,11 @@ export class CustodyChain {
     const [receipt] = this.execute([this.sign(sender, operations, nonce)]).receipts;
     assert(receipt !== undefined, "each transaction has a receipt");
     const codes = [...receipt.operationCodes];
-    const local = localErrorsOf(operations, codes, [custody, rent]).find((error) => error !== undefined);
+    const local = localErrorsOf(
+      operations,
+      codes,
+      this.ledger.modules.active.map(({ api }) => api),
+    ).find((error) => error !== undefined);
     return local?.name ?? this.ledger.describeCode(codes.find((code) => code !== 0) ?? receipt.code);
   }
 
@@ -117,6 +129,13 @@ export class CustodyChain {
     assert(this.ledger.restore(snapshot), "the snapshot restores");
   }
 
+  /** The state after an earlier block, as an operator replays it from a node's data. */
+  ledgerAt(height: number): Ledger {
+    const ledger = this.#open(state);
+    for (const block of this.#blocks.slice(0, height)) ledger.execute(block);
+    return ledger;
+  }
+
   /** What a successor chain would inherit if this one were lost after its present block. */
   succession(): Succession {
     return successorOfLedger(this.ledger, {
@@ -128,6 +147,7 @@ export class CustodyChain {
   succeed(succession: Succession): void {
     this.#origin = succession;
     this.#nonces.clear();
+    this.#blocks = [];
     this.ledger = this.#open(state);
     this.#twin &&= this.#open(model);
   }
@@ -146,7 +166,12 @@ export class CustodyChain {
 
   #open(own: ModuleState): Ledger {
     const { genesis, state: inherited } = this.#origin;
-    const options = { genesis, chainId: chainIdOf(genesis), modules: [rentState, own, ...REVISION_STATES], hasher: pairHasher };
+    const options = {
+      genesis,
+      chainId: chainIdOf(genesis),
+      modules: [...(this.#options.states ?? []), rentState, own, ...REVISION_STATES],
+      hasher: pairHasher,
+    };
     const more = { audit: own === state ? strictAudit : undefined, readInheritance: inherited && (() => inherited) };
     return createLedgerWithLimits({ ...options, ...more }, { ...LEDGER_LIMITS, ...this.#options.limits });
   }
@@ -165,7 +190,12 @@ function genesisOf({ modules, genesis, revision = LATEST_REVISION }: ChainOption
     validators: [{ ...keys, ed25519PublicKey: VALIDATOR, weight: 1 }],
     assets: [{ asset: FEE_ASSET, decimals: 6, issuer: moduleAccountOf(custody.id) }],
     balances: [],
-    plan: { name: "genesis", sequence: 0, height: 0, modules: [plannedModuleOf(rent, RENT), ...modules] },
+    plan: {
+      name: "genesis",
+      sequence: 0,
+      height: 0,
+      modules: [plannedModuleOf(rent, RENT), ...modules].sort((left, right) => left.id - right.id),
+    },
     ...genesis,
   };
   return withRevision(plain, revision);

@@ -1,254 +1,168 @@
 /** Custody once more, written from SPEC.md without its `state/`, `wire/` and `crypto/`. Only its results, events and tables are
- *  compared, so its queries answer nothing. */
+ *  compared, so its queries answer nothing. This file has the handlers and the withdrawals. */
 
-import { sha256 } from "../../../crypto/hashes.ts";
-import { rowsOf } from "../../../ledger/modules/funds.ts";
-import { decoded, implement, type ModuleContext, type ModuleState, type ValuesOf } from "../../../ledger/modules/interface.ts";
-import type { IssuingAccess } from "../../../ledger/modules/issuing.ts";
+import { decoded, type Handlers, implement, type ModuleState, type PendingOperation } from "../../../ledger/modules/interface.ts";
 import { idText } from "../../../ledger/tables/record_layout.ts";
 import { asciiBytes, fromHex, toHex } from "../../../types/bytes.ts";
-import type { AccountId } from "../../../types/ids.ts";
-import { type CustodyLog, custody } from "../api.ts";
+import { custody } from "../api.ts";
+import { type Context, chunksOf, hash, type Input, ModelBooks, word } from "./model_books.ts";
+import { activate, freeReport, report } from "./model_log.ts";
+import * as repairs from "./model_repair.ts";
 
-type Context = ModuleContext<typeof custody> & { readonly issuing: IssuingAccess };
-type Input<Name extends keyof typeof custody.operations> = ValuesOf<(typeof custody.operations)[Name]>;
-type Sum = "deposited" | "paid" | "issued" | "waiting" | "owed" | "unpaid" | "unmatched";
+type Result = "ok" | keyof typeof custody.errors;
 
-const ZERO = "0".repeat(64) as AccountId;
-const KEPT = 65_536;
-const hash = (hex: string): string => toHex(sha256(fromHex(hex)));
-const word = (value: number): string => value.toString(16).padStart(64, "0");
-const chunksOf = (bytes: Uint8Array, size: number): string[] => toHex(bytes).match(new RegExp(`.{1,${2 * size}}`, "g")) ?? [];
+const nothing = (): undefined => undefined;
 
 export const model: ModuleState = {
   ...implement(custody, (context: Context) => {
-    const rules = new Rules(context);
-    const pinned = [context.parameters.feeAccount, ...rules.witnesses];
+    const books = new ModelBooks(context);
+    const pinned = [context.parameters.feeAccount, ...books.witnesses];
     return {
-      work: { operation: 8_192 },
-      activate: () => rules.activate(),
-      operations: {
-        report: decoded(context, "report", (input) => rules.report(input)),
-        sign: decoded(context, "sign", (input) => rules.sign(input)),
-        withdraw: decoded(context, "withdraw", (input) => rules.withdraw(input)),
-        retry: decoded(context, "retry", ({ account }) => rules.retry(account)),
-      },
-      free: { report: (input) => rules.freeReport(input), sign: (input) => rules.freeSignature(input) },
+      work: { operation: 8_192, admit: 64 },
+      activate: () => activate(books),
+      migrate: () => books.set({ chainId: context.chainId }),
+      ...(context.parameters.repair > 0 && { admit: (operation: PendingOperation) => repairs.admit(books, operation) }),
+      operations: operationsOf(books),
+      free: freeOf(books),
       // Execution asks only which operations have this hook, for their fee.
-      urgent: { report: () => undefined, sign: () => undefined },
-      queries: { status: () => undefined, withdrawal: () => undefined, open: () => undefined },
+      urgent: { report: nothing, sign: nothing, stop: nothing },
+      queries: { status: nothing, withdrawal: nothing, open: nothing, overview: nothing, voiding: nothing },
       callbacks: { pins: { isOwnerPinned: (words: Uint32Array, at: number) => pinned.includes(idText(words, at)) } },
     };
   }),
   issuesAsset: true,
 };
 
-class Rules {
-  readonly witnesses: readonly AccountId[];
-  readonly #context: Context;
-  readonly #tables: Context["tables"];
-
-  constructor(context: Context) {
-    this.#context = context;
-    this.#tables = context.tables;
-    this.witnesses = chunksOf(context.parameters.witnesses, 52).map((each) => each.slice(0, 64) as AccountId);
-  }
-
-  get #log(): CustodyLog {
-    return this.#tables.log.get({}) as CustodyLog;
-  }
-
-  activate(): void {
-    const { parameters, issuing } = this.#context;
-    const { terms, log, votes } = this.#tables;
-    const before = terms.get({});
-    if (before === undefined) {
-      issuing.issue(parameters);
-      const sums = { deposited: 0n, paid: 0n, issued: 0n, waiting: 0n, owed: 0n, unpaid: 0n, unmatched: 0n };
-      const logHash = hash(word(parameters.evmChainId) + toHex(parameters.contract));
-      log.put({}, { count: 0, logHash, round: 1, repairs: 0, lastWithdrawal: 0, alarms: 0, ...sums });
-    }
-    const isRepair = parameters.repair === this.#log.repairs + 1;
-    if (isRepair) this.#repair();
-    if (isRepair || (before !== undefined && toHex(before.witnesses) !== toHex(parameters.witnesses))) {
-      this.#set({ round: this.#log.round + 1 });
-      for (const key of rowsOf(votes)) votes.delete(key);
-    }
-    terms.put({}, parameters);
-  }
-
-  report(input: Input<"report">) {
-    const error = this.#reportError(input);
-    if (error !== undefined) return error;
-    const { votes } = this.#tables;
-    const { id: witness } = this.#context.sender;
-    const { count } = this.#log;
-    const fresh = this.#hashed(input).filter(({ entry }) => entry > count);
-    const highest = Math.max(votes.get({ witness })?.highest ?? 0, count + fresh.length);
-    votes.put({ witness }, { count, highest, hashes: fromHex(fresh.map(({ logHash }) => logHash).join("")) });
-    const all = rowsOf(votes).flatMap(({ hashes }) => chunksOf(hashes, 32));
-    for (const { entry, hex, logHash } of fresh) {
-      const hasQuorum = 3 * all.filter((each) => each === logHash).length > 2 * this.witnesses.length;
-      if (hasQuorum && entry === this.#log.count + 1) this.#apply(hex, logHash);
-    }
-    return "ok";
-  }
-
-  freeReport(input: Input<"report">): number | undefined {
-    const last = input.count + input.entries.length / 65;
-    const highest = this.#tables.votes.get({ witness: this.#context.sender.id })?.highest ?? 0;
-    return this.#reportError(input) === undefined && last > highest ? 2 * last : undefined;
-  }
-
-  sign(input: Input<"sign">) {
-    const key = this.#signatureKey(input);
-    if (typeof key === "string") return key;
-    this.#tables.signatures.put(key, input);
-    this.#context.emit.signed({ id: input.id, witness: this.#context.sender.id });
-    return "ok";
-  }
-
-  freeSignature(input: Input<"sign">): number | undefined {
-    const key = this.#signatureKey(input);
-    return typeof key === "string" || this.#tables.signatures.get(key)?.round === input.round ? undefined : 2 * key.number + 1;
-  }
-
-  withdraw({ to, amount }: Input<"withdraw">) {
-    const { parameters, bank, sender, emit, block, chainId } = this.#context;
-    const { asset, withdrawalFee: fee } = parameters;
-    if (to.length !== 20 || ["0".repeat(40), toHex(parameters.contract)].includes(toHex(to))) return "badAddress";
-    if (amount < 1n || amount > parameters.withdrawalMax) return "badAmount";
-    bank.take({ asset, amount: amount + fee });
-    const number = this.#log.lastWithdrawal + 1;
-    const id = hash(toHex(asciiBytes("sealstone custody withdrawal")) + chainId + word(number));
-    this.#tables.withdrawals.put({ id }, { ...this.#log, number, account: sender.id, to, amount, timeMs: block.timeMs });
-    this.#set({ lastWithdrawal: number });
-    this.#add({ issued: -amount - fee, unpaid: amount });
-    emit.withdrawn({ account: sender.id, id, to, amount, fee });
-    this.#credit(parameters.feeAccount, fee);
-    return "ok";
-  }
-
-  retry(account: AccountId) {
-    if (this.#due(account) <= 0n) return "nothingWaiting";
-    this.#credit(account, 0n);
-    return this.#due(account) === 0n ? "ok" : "stillWaiting";
-  }
-
-  #signatureKey({ id, round, signature }: Input<"sign">) {
-    const position = this.witnesses.indexOf(this.#context.sender.id);
-    const number = this.#tables.withdrawals.get({ id })?.number;
-    if (position < 0) return "notWitness";
-    if (signature.length !== 65) return "badSignature";
-    if (number === undefined) return "withdrawalNotFound";
-    return round === this.#log.round ? { number, position } : "staleRound";
-  }
-
-  #hashed({ count, logHash: first, entries }: Input<"report">) {
-    let logHash = first;
-    return chunksOf(entries, 65).map((hex, index) => {
-      logHash = hash(logHash + hex);
-      return { entry: count + index + 1, hex, logHash };
+function operationsOf(books: ModelBooks): Handlers<typeof custody>["operations"] {
+  const { context } = books;
+  const by = <Name extends keyof typeof custody.operations>(name: Name, rule: (books: ModelBooks, input: Input<Name>) => Result) =>
+    decoded(context, name, (input) => {
+      const result = rule(books, input);
+      books.liftRestriction();
+      return result;
     });
-  }
+  return {
+    report: by("report", report),
+    sign: by("sign", sign),
+    withdraw: by("withdraw", (_, input) => withdraw(books, { ...input, feeMax: context.parameters.withdrawalFee })),
+    retry: by("retry", retry),
+    withdrawWithin: by("withdrawWithin", withdraw),
+    cancel: by("cancel", cancel),
+    signVoid: by("signVoid", signVoid),
+    setExit: by("setExit", setExit),
+    quoteFee: by("quoteFee", repairs.quoteFee),
+    stop: by("stop", repairs.stop),
+    resume: by("resume", repairs.resume),
+    cover: by("cover", repairs.cover),
+    reclaim: by("reclaim", repairs.reclaim),
+    approve: by("approve", repairs.approve),
+    recover: by("recover", repairs.recover),
+    reopen: by("reopen", repairs.reopen),
+    repay: by("repay", () => repairs.collect(books, context.sender.id)),
+  };
+}
 
-  #reportError(input: Input<"report">) {
-    const { id: witness } = this.#context.sender;
-    if (!this.witnesses.includes(witness)) return "notWitness";
-    const hashed = this.#hashed(input);
-    const last = hashed.at(-1);
-    if (last === undefined || hashed.some(({ hex }) => !/^0[12].{128}$/.test(hex))) return "badEntries";
-    const { count, logHash } = this.#log;
-    if (input.count > count) return "reportAhead";
-    if (last.entry <= count) return "nothingNew";
-    if ((hashed.find(({ entry }) => entry === count) ?? input).logHash !== logHash) return "logMismatch";
-    const own = chunksOf(this.#tables.votes.get({ witness })?.hashes ?? new Uint8Array(0), 32);
-    return own.includes(last.logHash) ? "nothingNew" : undefined;
-  }
+function freeOf(books: ModelBooks): NonNullable<Handlers<typeof custody>["free"]> {
+  const first = 2 ** 50;
+  return {
+    report: (input) => freeReport(books, input),
+    sign(input) {
+      const key = signatureKey(books, input);
+      return typeof key === "string" || books.tables.signatures.get(key)?.round === input.round ? undefined : 2 * key.number + 1;
+    },
+    signVoid(input) {
+      const key = signatureKey(books, input);
+      return typeof key === "string" || (voidOf(books, input.id).signers >> key.position) % 2 === 1 ? undefined : first + 4 * key.number;
+    },
+    quoteFee() {
+      const { quotedAtMs } = repairs.ballotOf(books);
+      return books.position < 0 || books.context.block.timeMs - quotedAtMs < 600_000 ? undefined : first + 4 * quotedAtMs + 1;
+    },
+    stop: () => (repairs.hasStopLeft(books) && repairs.stopError(books) === undefined ? first + 4 * books.log.round + 2 : undefined),
+    approve(input) {
+      const isFirst = repairs.approvalError(books, input) === undefined && repairs.ballotOf(books).progress < input.progress;
+      return isFirst ? first + 4 * input.progress + 3 : undefined;
+    },
+  };
+}
 
-  #apply(hex: string, logHash: string): void {
-    const { emit, bank } = this.#context;
-    const { entries, withdrawals, signatures } = this.#tables;
-    const [isDeposit, subject, given] = [hex.startsWith("01"), hex.slice(2, 66) as AccountId, BigInt(`0x${hex.slice(66)}`)];
-    const amount = given >> 96n === 0n ? given : 0n;
-    const entry = this.#log.count + 1;
-    const record = isDeposit ? undefined : withdrawals.get({ id: subject });
-    const ofDeposit = subject === ZERO || subject === bank.account ? "badAccount" : "deposit";
-    const ofPayment = record?.amount === amount ? "payment" : "unmatchedPayment";
-    const effect = amount !== given ? "amountOutOfRange" : isDeposit ? ofDeposit : ofPayment;
-    this.#set({ count: entry, logHash });
-    this.#add({ [isDeposit ? "deposited" : "paid"]: amount, unmatched: effect === "unmatchedPayment" ? amount : 0n });
-    let kept = { number: 0, account: ZERO, to: new Uint8Array(0) as Uint8Array, timeMs: 0 };
-    if (effect === "deposit") {
-      const owed = this.#tables.credits.get({ account: subject })?.owed ?? 0n;
-      emit.deposited({ account: subject, entry, amount, repaid: owed > amount ? amount : owed });
-      this.#credit(subject, amount);
-    } else if (effect === "payment") {
-      kept = record as typeof kept;
-      withdrawals.delete({ id: subject });
-      for (let position = 0; position < 16; position++) signatures.delete({ number: kept.number, position });
-      this.#add({ unpaid: -amount });
-      emit.paid({ account: kept.account, id: subject, entry, amount });
-    } else {
-      this.#set({ alarms: this.#log.alarms + 1 });
-      emit.alarm({ entry, reason: effect, subject, amount });
-    }
-    if (entry > KEPT) entries.delete({ entry: entry - KEPT });
-    entries.put({ entry }, { ...kept, effect, subject, amount, logHash });
-  }
+const isBadAddress = ({ context: { parameters } }: ModelBooks, to: Uint8Array): boolean =>
+  to.length !== 20 || ["0".repeat(40), toHex(parameters.contract), toHex(parameters.token)].includes(toHex(to));
 
-  #repair(): void {
-    const { parameters, emit } = this.#context;
-    const { entries, withdrawals } = this.#tables;
-    const head = { count: parameters.repairCount, logHash: parameters.repairHash };
-    for (const record of rowsOf(withdrawals)) if (record.count > head.count) withdrawals.put(record, { ...record, ...head });
-    const undone = rowsOf(entries).filter(({ entry }) => entry > head.count);
-    for (const row of undone.sort((left, right) => right.entry - left.entry)) {
-      const { effect, subject, amount } = row;
-      entries.delete(row);
-      if (effect === "deposit") this.#setDue(subject as AccountId, this.#due(subject as AccountId) - amount);
-      else if (effect === "payment") withdrawals.put({ id: subject }, { ...row, ...head });
-      else this.#set({ alarms: this.#log.alarms - 1 });
-      if (effect === "payment") this.#add({ paid: -amount, unpaid: amount });
-      else this.#add(effect === "unmatchedPayment" ? { paid: -amount, unmatched: -amount } : { deposited: -amount });
-    }
-    emit.repaired({ repair: parameters.repair, ...head, undone: this.#log.count - head.count });
-    this.#set({ ...head, repairs: parameters.repair });
-  }
+function withdraw(books: ModelBooks, { to, amount, feeMax }: Input<"withdrawWithin">): Result {
+  const { parameters, bank, sender, emit, block, chainId } = books.context;
+  const { fee, log, isFirstVersion } = books;
+  if (isBadAddress(books, to)) return "badAddress";
+  if (amount < 1n || amount > parameters.withdrawalMax) return "badAmount";
+  if (books.isClosed) return "underRepair";
+  if (!isFirstVersion && books.due(sender.id) < 0n) return "accountOwes";
+  if (feeMax < fee) return "feeAboveMax";
+  bank.take({ asset: parameters.asset, amount: amount + fee });
+  const number = log.lastWithdrawal + 1;
+  const id = hash(toHex(asciiBytes("sealstone custody withdrawal")) + chainId + word(number) + (isFirstVersion ? "" : log.logHash));
+  books.tables.withdrawals.put({ id }, { ...log, number, account: sender.id, to, amount, timeMs: block.timeMs });
+  books.set({ lastWithdrawal: number });
+  books.add({ issued: -amount - fee, unpaid: amount });
+  emit.withdrawn({ account: sender.id, id, to, amount, fee });
+  books.credit(parameters.feeAccount, fee);
+  return "ok";
+}
 
-  #credit(to: AccountId, more: bigint): void {
-    const { bank, issuing, emit, parameters } = this.#context;
-    const { asset } = parameters;
-    const amount = this.#due(to) + more;
-    let openingCost: bigint | undefined;
-    if (amount > 0n && bank.tryPay({ to, asset, amount }) === "ok") openingCost = 0n;
-    else if (amount > 0n && asset === bank.feeAsset) openingCost = issuing.openWith({ to, amount });
-    this.#setDue(to, openingCost === undefined ? amount : 0n);
-    if (openingCost === undefined) return;
-    this.#add({ issued: amount });
-    emit.credited({ account: to, amount, openingCost });
-  }
+function retry(books: ModelBooks, { account }: Input<"retry">): Result {
+  if (books.due(account) <= 0n) return "nothingWaiting";
+  books.credit(account, 0n);
+  return books.due(account) === 0n ? "ok" : "stillWaiting";
+}
 
-  #due(account: AccountId): bigint {
-    const { waiting = 0n, owed = 0n } = this.#tables.credits.get({ account }) ?? {};
-    return waiting - owed;
-  }
+function signatureKey({ position, tables, log }: ModelBooks, { id, round, signature }: Input<"sign">) {
+  const number = tables.withdrawals.get({ id })?.number;
+  if (position < 0) return "notWitness";
+  if (signature.length !== 65) return "badSignature";
+  if (number === undefined) return "withdrawalNotFound";
+  return round === log.round ? { number, position } : "staleRound";
+}
 
-  #setDue(account: AccountId, due: bigint): void {
-    const { credits } = this.#tables;
-    const { waiting = 0n, owed = 0n } = credits.get({ account }) ?? {};
-    const row = due < 0n ? { waiting: 0n, owed: -due } : { waiting: due, owed: 0n };
-    this.#add({ waiting: row.waiting - waiting, owed: row.owed - owed });
-    if (due === 0n) credits.delete({ account });
-    else credits.put({ account }, row);
-  }
+function sign(books: ModelBooks, input: Input<"sign">): Result {
+  const key = signatureKey(books, input);
+  if (typeof key === "string") return key;
+  books.tables.signatures.put(key, input);
+  books.context.emit.signed({ id: input.id, witness: books.context.sender.id });
+  return "ok";
+}
 
-  #set(change: Partial<CustodyLog>): void {
-    this.#tables.log.put({}, { ...this.#log, ...change });
-  }
+function voidOf({ tables, log, witnesses }: ModelBooks, id: string) {
+  const blank = { round: log.round, signers: 0, signatures: new Uint8Array(65 * witnesses.length) };
+  const row = tables.voids.get({ id }) ?? { ...blank, isCancelled: false };
+  return row.round < log.round ? { ...row, ...blank } : row;
+}
 
-  #add(change: Partial<Record<Sum, bigint>>): void {
-    const log = this.#log;
-    this.#set(Object.fromEntries(Object.entries(change).map(([name, amount]) => [name, log[name as Sum] + amount])));
-  }
+function cancel(books: ModelBooks, { id }: Input<"cancel">): Result {
+  const { withdrawals, held, voids } = books.tables;
+  const account = withdrawals.get({ id })?.account;
+  if (held.has({ id })) return "underRepair";
+  if (account === undefined) return "withdrawalNotFound";
+  if (account !== books.context.sender.id) return "notOwner";
+  if (!books.controls.canVoid) return "cannotVoid";
+  if (voidOf(books, id).isCancelled) return "nothingNew";
+  voids.put({ id }, { ...voidOf(books, id), isCancelled: true });
+  books.context.emit.cancelled({ account, id });
+  return "ok";
+}
+
+function signVoid(books: ModelBooks, input: Input<"signVoid">): Result {
+  const key = signatureKey(books, input);
+  if (typeof key === "string") return key;
+  const row = voidOf(books, input.id);
+  const signatures = fromHex(chunksOf(row.signatures, 65).with(key.position, toHex(input.signature)).join(""));
+  books.tables.voids.put(input, { ...row, signers: row.signers | (2 ** key.position), signatures });
+  return "ok";
+}
+
+function setExit(books: ModelBooks, { address }: Input<"setExit">): Result {
+  const account = books.context.sender.id;
+  if (address.length > 0 && isBadAddress(books, address)) return "badAddress";
+  if (address.length > 0) books.tables.exits.put({ account }, { address });
+  else books.tables.exits.delete({ account });
+  books.context.emit.exitSet({ account, address });
+  return "ok";
 }

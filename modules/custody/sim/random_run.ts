@@ -14,7 +14,7 @@ import { custody } from "../api.ts";
 import type { LogEntry } from "../wire/log.ts";
 import { NOBODY } from "../wire/terms.ts";
 import { DOLLAR, FEE_ASSET, idOf, RENT } from "./chain.ts";
-import { addressNamed, CustodyFixture, VENUE, witnessNamed } from "./fixture.ts";
+import { addressNamed, CustodyFixture, SETTINGS, VENUE, witnessNamed } from "./fixture.ts";
 import { reportOf } from "./witness.ts";
 
 export const STEPS_OF_SEED = 200;
@@ -58,7 +58,7 @@ const WEIGHTS = {
 } as const;
 
 class Run {
-  readonly fixture = new CustodyFixture();
+  readonly fixture = new CustodyFixture({ version: 1 });
   readonly stream: Stream;
   #witnessesMade = 4;
 
@@ -84,7 +84,7 @@ class Run {
     const sent = stream.shuffled(fixture.settings.witnesses).slice(0, 2);
     const transactions = sent.flatMap((witness) => {
       const seen = contract.log.slice(0, Math.max(0, contract.finalized - stream.pick([0, 0, 0, 1, 3])));
-      const message = reportOf(chain.ledger, witness, seen, stream.pick([0, 0, 2]));
+      const message = reportOf(chain.ledger, witness, seen, { first: SETTINGS, overlap: stream.pick([0, 0, 2]) });
       return message === undefined ? [] : [chain.sign(witness.account, message.slots, message.nonce)];
     });
     chain.execute(transactions);

@@ -3,12 +3,12 @@
 import type { Ledger } from "../../../ledger/ledger.ts";
 import { type OutputOf, query } from "../../../simulator/modules/reading.ts";
 import { ZERO_HASH } from "../../../types/ids.ts";
-import { type CustodyState, custody, type SignedRecord } from "../api.ts";
+import { type CustodyState, custody, type SignedRecord, type SignedVoid } from "../api.ts";
 import { addressOf, NOBODY } from "../wire/terms.ts";
 import type { SignedWithdrawal } from "../wire/typed_data.ts";
 
 /** Undefined while the module is not active. */
-export const stateOf = (ledger: Ledger): CustodyState | undefined => query(ledger, custody, "status", {});
+export const stateOf = (ledger: Ledger): CustodyState | undefined => query(ledger, custody, "overview", {});
 
 export function openOf(ledger: Ledger, unsignedBy = NOBODY): readonly SignedRecord[] {
   const all: SignedRecord[] = [];
@@ -19,5 +19,8 @@ export function openOf(ledger: Ledger, unsignedBy = NOBODY): readonly SignedReco
   }
   return all;
 }
+
+/** The first page. */
+export const voidsOf = (ledger: Ledger): readonly SignedVoid[] => query(ledger, custody, "voiding", { from: ZERO_HASH })?.voids ?? [];
 
 export const messageOf = (record: SignedRecord): SignedWithdrawal => ({ ...record, to: addressOf(record.to) });

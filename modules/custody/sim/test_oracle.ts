@@ -5,6 +5,7 @@ import { rowsOf } from "../../../simulator/modules/reading.ts";
 import type { TestOracle } from "../../../simulator/workload/module_model.ts";
 import { custody } from "../api.ts";
 import { withdrawalIdOf } from "../crypto/hashes.ts";
+import { deficitOf } from "../wire/books.ts";
 import { stateOf } from "./reads.ts";
 
 const total = (amounts: readonly bigint[]): bigint => amounts.reduce((sum, amount) => sum + amount, 0n);
@@ -26,18 +27,17 @@ export function testOracleOf(ledger: Ledger, twin: Ledger): TestOracle {
 function findBooksError(ledger: Ledger): string | undefined {
   const state = stateOf(ledger);
   if (state === undefined) return undefined;
-  const [credits, withdrawals, entries] = [
-    rowsOf(ledger, custody, "credits"),
-    rowsOf(ledger, custody, "withdrawals"),
-    rowsOf(ledger, custody, "entries"),
-  ];
+  const credits = rowsOf(ledger, custody, "credits");
+  const open = rowsOf(ledger, custody, "withdrawals");
+  const withdrawals = [...open, ...rowsOf(ledger, custody, "held")];
+  const entries = rowsOf(ledger, custody, "entries");
   const lost = total(entries.map(({ effect, amount }) => (effect === "badAccount" ? amount : 0n)));
-  const { deposited, paid, issued, supply, waiting, unpaid, owed, unmatched } = state;
+  const { deposited, paid, issued, supply, waiting, unpaid, owed, covered, unbacked } = state;
   const numbers = new Set(withdrawals.map(({ number }) => number));
-  const next = withdrawalIdOf(ledger.chainId, state.lastWithdrawal + 1);
+  const next = withdrawalIdOf(ledger.chainId, state.lastWithdrawal + 1, state.version === 1 ? undefined : state.logHash);
   const holds = {
     "the log's sums equal what is issued, waits and is unpaid, less the deficit (CU14)":
-      deposited - paid - lost === issued + waiting + unpaid - owed - unmatched,
+      deposited + covered - unbacked - paid - lost === issued + waiting + unpaid - deficitOf(state),
     "nobody but the module has minted (CU5)": supply <= issued,
     "the sums of credits are those of their table (CU4)":
       waiting === total(credits.map((row) => row.waiting)) && owed === total(credits.map((row) => row.owed)),
@@ -47,7 +47,8 @@ function findBooksError(ledger: Ledger): string | undefined {
     "only witnesses have votes (CU12)": rowsOf(ledger, custody, "votes").every(({ witness }) =>
       state.witnesses.some((each) => each.account === witness),
     ),
-    "no record names a later count than the log's (CU13)": withdrawals.every(({ count }) => count <= state.count),
+    "no void outlives its open record (CU16)": rowsOf(ledger, custody, "voids").every(({ id }) => open.some((each) => each.id === id)),
+    "no open record names a later count than the log's (CU13)": open.every(({ count }) => count <= state.count),
   };
   const [broken] = Object.entries(holds).find(([, isTrue]) => !isTrue) ?? [];
   return broken && `it is not true of custody that ${broken}`;

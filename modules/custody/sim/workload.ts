@@ -89,7 +89,10 @@ class Participants {
     const [stream, contract] = [this.#clients.stream, this.#contract];
     const seen = contract.log.slice(0, contract.finalized);
     if (isLiedTo && stream.chance(0.3)) seen.push({ kind: "deposit", subject: actor.account, amount: 1_000n * DOLLAR });
-    const messages = [reportOf(ledger, witnessOf(actor), seen) ?? [], signaturesOf(ledger, witnessOf(actor))].flat();
+    const messages = [
+      reportOf(ledger, witnessOf(actor), seen, { first: contract.deployment }) ?? [],
+      signaturesOf(ledger, witnessOf(actor)),
+    ].flat();
     // Only the one that is lied to has money to change its votes.
     const payable = messages.filter(({ nonce }) => isLiedTo || nonce !== undefined);
     if (payable.length > 0) this.#send(actor, stream.pick(payable), atUs);

@@ -1,12 +1,17 @@
 /** What a plan does. CU5 the first one needs an asset without supply. CU12 a new list voids all votes and signatures. CU13 a repair takes
- *  the log back. An error that is thrown here drops the plan, and is its reason. */
+ *  the log back. CU20 the module follows the funds to a successor contract. An error that is thrown here drops the plan, and is its
+ *  reason. */
 
 import { rowsOf } from "../../../ledger/modules/funds.ts";
 import { bytesEqual } from "../../../types/bytes.ts";
+import { ZERO_HASH } from "../../../types/ids.ts";
 import { firstLogHashOf } from "../crypto/hashes.ts";
-import { addressOf, ENTRIES_KEPT } from "../wire/terms.ts";
-import { type Books, booksOf, type CustodyContext } from "./context.ts";
+import { renewFalseRecords } from "../earlier/version_1.ts";
+import { moveIdOf } from "../wire/log.ts";
+import { addressOf, ENTRIES_KEPT, NOBODY } from "../wire/terms.ts";
+import { type Books, booksOf, type CustodyContext, isVersion1, store } from "./context.ts";
 import { undoEntry } from "./entries.ts";
+import { appliedAt } from "./journal.ts";
 
 const NO_SUMS = { deposited: 0n, paid: 0n, issued: 0n, waiting: 0n, owed: 0n, unpaid: 0n, unmatched: 0n };
 
@@ -16,18 +21,33 @@ export function activate(context: CustodyContext): void {
   if (before === undefined) start(context);
   const { asset, decimals, evmChainId, contract, witnesses } = before ?? parameters;
   if (asset !== parameters.asset || decimals !== parameters.decimals) throw new TypeError("the asset and its decimals cannot change");
-  if (evmChainId !== parameters.evmChainId || !bytesEqual(contract, parameters.contract))
+  const isMove = !bytesEqual(contract, parameters.contract);
+  if (evmChainId !== parameters.evmChainId || (isMove && isVersion1(context)))
     throw new TypeError("the contract and its chain cannot change, since that contract holds the money");
   const books = booksOf(context);
   if (parameters.repair > books.repairs + 1) throw new TypeError(`the next repair has the number ${books.repairs + 1}`);
+  if (parameters.repair === 0 && books.isRestricted)
+    throw new TypeError(`"repair" must stay ${books.repairs} until that repair has ended and its debts are repaid`);
   const isRepair = parameters.repair > books.repairs;
   if (isRepair) repair(context, books);
-  if (isRepair || !bytesEqual(witnesses, parameters.witnesses)) {
-    books.round++;
-    for (const { witness } of rowsOf(tables.votes)) tables.votes.delete({ witness });
-  }
-  tables.log.put({}, books);
+  if (isMove) move(context, books);
+  if (isMove || isRepair || !bytesEqual(witnesses, parameters.witnesses)) beginRound(context, books);
+  store(context, { ...books, token: parameters.token, withdrawalFeeMax: parameters.withdrawalFeeMax });
   tables.terms.put({}, parameters);
+}
+
+/** Nothing that the witnesses have said so far counts any more. */
+function beginRound({ tables }: CustodyContext, books: Books): void {
+  books.round++;
+  for (const { witness } of rowsOf(tables.votes)) tables.votes.delete({ witness });
+  for (const { witness } of rowsOf(tables.ballots)) tables.ballots.delete({ witness });
+  books.quotedFee = 0n;
+  books.stoppingGuardian = NOBODY;
+  books.stoppingWitnesses = 0;
+  books.usedStops = 0;
+  books.progress++;
+  books.isApproved = false;
+  books.nextStep = ZERO_HASH;
 }
 
 function start(context: CustodyContext): void {
@@ -47,13 +67,48 @@ function repair(context: CustodyContext, books: Books): void {
   const { tables, parameters, emit } = context;
   const head = { count: parameters.repairCount, logHash: parameters.repairHash };
   if (head.count > books.count) throw new TypeError(`a repair takes the log back, and it has only ${books.count} entries`);
-  const known = head.count === 0 ? emptyHashOf(context) : tables.entries.get({ entry: head.count })?.logHash;
+  if (head.count < books.movedAt) throw new TypeError(`a repair cannot undo the move to this contract, at entry ${books.movedAt}`);
+  const known = head.count === 0 ? emptyHashOf(context) : appliedAt(context, head.count)?.entryHash;
   if (known !== undefined && known !== head.logHash)
     throw new TypeError(`the log has another hash at ${head.count}; name the last count at which it agrees with the contract`);
-  for (const { id, ...record } of rowsOf(tables.withdrawals)) {
-    if (record.count > head.count) tables.withdrawals.put({ id }, { ...record, ...head });
-  }
+  if (isVersion1(context)) renewFalseRecords(tables, head);
+  else hold(context, books, head.count);
   for (let entry = books.count; entry > Math.max(head.count, books.count - ENTRIES_KEPT); entry--) undoEntry(context, books, entry, head);
   emit.repaired({ repair: parameters.repair, ...head, undone: books.count - head.count });
   Object.assign(books, head, { repairs: parameters.repair });
+}
+
+/** CU23: holds the records that were made after the last true entry, and notes since when money may be false. */
+function hold(context: CustodyContext, books: Books, trueCount: number): void {
+  const { tables, block, chainId } = context;
+  for (const { id, ...record } of rowsOf(tables.withdrawals)) {
+    if (record.count <= trueCount) continue;
+    tables.withdrawals.delete({ id });
+    tables.voids.delete({ id });
+    tables.held.put({ id }, record);
+  }
+  const falseHeight = trueCount === books.count ? block.height : (appliedAt(context, trueCount + 1)?.height ?? 0);
+  if (books.chainId !== chainId) books.sinceHeight = 1;
+  else books.sinceHeight = books.isUnderRepair ? Math.min(books.sinceHeight, falseHeight) : falseHeight;
+  books.chainId = chainId;
+  books.isUnderRepair = true;
+}
+
+function move(context: CustodyContext, books: Books): void {
+  const { tables, parameters, emit } = context;
+  const head = { count: books.count, logHash: books.logHash };
+  const last = appliedAt(context, books.count);
+  if (last?.subject !== moveIdOf(addressOf(parameters.contract)) || !["move", "unmatchedPayment"].includes(last.effect))
+    throw new TypeError("the contract and its chain cannot change, unless the log's last entry has moved the funds to that contract");
+  // The first contract moves its funds by a payment. Stolen keys could forge that, so it is an alarm until this plan.
+  if (last.effect === "unmatchedPayment") {
+    books.paid -= last.entryAmount;
+    books.unmatched -= last.entryAmount;
+    books.alarms--;
+    tables.journal.put({ entry: books.count }, { ...last, effect: "move" });
+  }
+  for (const { id, ...record } of rowsOf(tables.withdrawals)) tables.withdrawals.put({ id }, { ...record, ...head });
+  books.movedAt = books.count;
+  books.canVoid = true;
+  emit.moved({ contract: parameters.contract, ...head });
 }

@@ -16,8 +16,12 @@ export function dueTo({ tables }: CustodyContext, account: AccountId): bigint {
 }
 
 /** Whether `credit` and `setDue` can store what they leave for this account. */
-export const hasRoomFor = ({ tables }: CustodyContext, account: AccountId): boolean =>
+const hasRoomFor = ({ tables }: CustodyContext, account: AccountId): boolean =>
   tables.credits.count < CREDITS_MAX || tables.credits.has({ account });
+
+/** Whether `credit` can take an amount for this account. A full table must not hurt one that can be paid at once. */
+export const canCredit = (context: CustodyContext, account: AccountId): boolean =>
+  hasRoomFor(context, account) || context.bank.balanceOf({ account, asset: context.parameters.asset }) > 0n;
 
 /** Mints the amount for the account, with what waits for it and less what it owes. Returns false if that has to wait. */
 export function credit(context: CustodyContext, books: Books, account: AccountId, amount: bigint): boolean {

@@ -1,80 +1,136 @@
-/** Applies an entry of the contract's log (CU4, CU9), and undoes one for a repair (CU13). No entry can fail: one that cannot have its
- *  effect raises an alarm. */
+/** Applies an entry of the contract's log (CU4, CU9, CU16, CU17), and undoes one for a repair (CU13). No entry can fail: one that cannot
+ *  have its effect raises an alarm. */
 
-import type { ValuesOf } from "../../../ledger/modules/interface.ts";
-import type { AccountId } from "../../../types/ids.ts";
-import type { custody } from "../api.ts";
+import { unreachable } from "../../../types/assert.ts";
+import { type AccountId, ZERO_HASH } from "../../../types/ids.ts";
+import type { AppliedEntry, WithdrawalRecord } from "../api.ts";
+import { positivePartOf, smallerOf } from "../wire/books.ts";
 import type { LogEntry, LogHead } from "../wire/log.ts";
-import { AMOUNT_LIMIT, ENTRIES_KEPT, NOBODY, WITNESSES_MAX } from "../wire/terms.ts";
-import type { Books, CustodyContext } from "./context.ts";
-import { credit, dueTo, hasRoomFor, setDue } from "./credits.ts";
+import { AMOUNT_LIMIT, addressOf, NOBODY } from "../wire/terms.ts";
+import { type Books, type CustodyContext, isVersion1 } from "./context.ts";
+import { canCredit, credit, dueTo, setDue } from "./credits.ts";
+import { appliedAt, forget, keep } from "./journal.ts";
+import { deleteRecord, findRecord, refund } from "./records.ts";
 
-type Kept = ValuesOf<typeof custody.tables.entries.value>;
-type Outcome = Pick<Kept, "effect"> & Partial<Pick<Kept, "number" | "account" | "to" | "timeMs">>;
+type Effect = AppliedEntry["effect"];
 
+interface Outcome {
+  readonly effect: Effect;
+  /** The record that the entry has deleted. */
+  readonly record?: WithdrawalRecord;
+}
+
+interface Consequences {
+  /** The sums to which the entry's amount is added. */
+  readonly sums: readonly ("deposited" | "paid" | "unmatched" | "covered")[];
+  readonly alarm?: "amountOutOfRange" | "badAccount" | "creditsFull" | "unmatchedPayment";
+}
+
+const CONSEQUENCES: Readonly<Record<Effect, Consequences>> = {
+  deposit: { sums: ["deposited"] },
+  badAccount: { sums: ["deposited"], alarm: "badAccount" },
+  creditsFull: { sums: ["deposited"], alarm: "creditsFull" },
+  payment: { sums: ["paid"] },
+  unmatchedPayment: { sums: ["paid", "unmatched"], alarm: "unmatchedPayment" },
+  forgedPayment: { sums: ["paid", "unmatched"], alarm: "unmatchedPayment" },
+  amountOutOfRange: { sums: [], alarm: "amountOutOfRange" },
+  cover: { sums: ["covered"] },
+  void: { sums: [] },
+  move: { sums: [] },
+  none: { sums: [] },
+};
+
+const NO_RECORD = { number: 0, account: NOBODY, to: new Uint8Array(0), amount: 0n, count: 0, logHash: ZERO_HASH, timeMs: 0 };
 /** Encoding its rows and events. */
 const ENTRY_WORK = 32;
 
 export function applyEntry(context: CustodyContext, books: Books, entry: LogEntry, logHash: string): void {
-  const { tables, emit, work } = context;
+  const { emit, work, block } = context;
+  const { subject } = entry;
   work.charge(ENTRY_WORK);
   books.count++;
   books.logHash = logHash;
+  books.canVoid = entry.address !== undefined;
   const isInRange = entry.amount < AMOUNT_LIMIT;
-  const apply = entry.kind === "deposit" ? applyDeposit : applyPayment;
-  const outcome: Outcome = isInRange ? apply(context, books, entry) : { effect: "amountOutOfRange" };
-  const { effect, number = 0, account = NOBODY, to = new Uint8Array(0), timeMs = 0 } = outcome;
-  const [subject, amount] = [entry.subject, isInRange ? entry.amount : 0n];
-  if (effect !== "deposit" && effect !== "payment") {
+  const amount = isInRange ? entry.amount : 0n;
+  const { effect, record = NO_RECORD }: Outcome = isInRange ? applyByKind(context, books, entry) : { effect: "amountOutOfRange" };
+  const { sums, alarm } = CONSEQUENCES[effect];
+  for (const sum of sums) books[sum] += amount;
+  if (alarm !== undefined) {
     books.alarms++;
-    emit.alarm({ entry: books.count, reason: effect, subject, amount });
+    emit.alarm({ entry: books.count, reason: alarm, subject, amount });
   }
-  if (books.count > ENTRIES_KEPT) tables.entries.delete({ entry: books.count - ENTRIES_KEPT });
-  tables.entries.put({ entry: books.count }, { effect, subject, amount, logHash, number, account, to, timeMs });
+  keep(context, books.count, { ...record, effect, subject, entryAmount: amount, entryHash: logHash, height: block.height });
 }
 
-/** Undoes an entry if it is still kept. A record that it restores gets the count and hash of `head`. */
+/** Undoes an entry if it is still kept. `head` is the true log. */
 export function undoEntry(context: CustodyContext, books: Books, entry: number, head: LogHead): void {
-  const { entries, withdrawals } = context.tables;
-  const kept = entries.get({ entry });
-  if (kept === undefined) return;
-  entries.delete({ entry });
-  const { effect, subject, amount, number, account, to, timeMs } = kept;
-  if (effect !== "deposit" && effect !== "payment") books.alarms--;
-  if (effect === "payment" || effect === "unmatchedPayment") books.paid -= amount;
-  else books.deposited -= amount;
-  if (effect === "unmatchedPayment") books.unmatched -= amount;
+  const applied = appliedAt(context, entry);
+  if (applied === undefined) return;
+  forget(context, entry);
+  const { effect, subject, entryAmount: amount, ...record } = applied;
+  const { sums, alarm } = CONSEQUENCES[effect];
+  for (const sum of sums) books[sum] -= amount;
+  if (alarm !== undefined) books.alarms--;
   if (effect === "deposit") setDue(context, books, subject as AccountId, dueTo(context, subject as AccountId) - amount);
-  if (effect !== "payment") return;
-  withdrawals.put({ id: subject }, { number, account, to, amount, ...head, timeMs });
-  books.unpaid += amount;
+  const wasRefunded = effect === "void" || effect === "forgedPayment";
+  if (wasRefunded) setDue(context, books, record.account, dueTo(context, record.account) - record.amount);
+  if (!wasRefunded && effect !== "payment") return;
+  const { withdrawals, held } = context.tables;
+  books.unpaid += record.amount;
+  // CU23: a restored record is held too, since it may have been held before. It keeps its own count and hash.
+  if (isVersion1(context)) withdrawals.put({ id: subject }, { ...record, ...head });
+  else held.put({ id: subject }, record);
+}
+
+function applyByKind(context: CustodyContext, books: Books, entry: LogEntry): Outcome {
+  switch (entry.kind) {
+    case "deposit":
+      return applyDeposit(context, books, entry);
+    case "payment":
+      return applyPayment(context, books, entry);
+    case "void":
+      return applyVoid(context, books, entry);
+    case "cover":
+      context.emit.covered({ by: NOBODY, amount: entry.amount });
+      return { effect: "cover" };
+    case "move":
+      return { effect: "move" };
+    case "return":
+      return { effect: "none" };
+    default:
+      return unreachable(entry.kind);
+  }
 }
 
 function applyDeposit(context: CustodyContext, books: Books, { subject, amount }: LogEntry): Outcome {
   const account = subject as AccountId;
-  books.deposited += amount;
   if (account === NOBODY || account === context.bank.account) return { effect: "badAccount" };
-  const { bank, parameters } = context;
-  // A full table must not hurt an account that can be paid at once.
-  const isOpen = (): boolean => bank.balanceOf({ account, asset: parameters.asset }) > 0n;
-  if (!hasRoomFor(context, account) && !isOpen()) return { effect: "creditsFull" };
-  const owed = -dueTo(context, account);
-  context.emit.deposited({ account, entry: books.count, amount, repaid: owed <= 0n ? 0n : owed < amount ? owed : amount });
+  if (!canCredit(context, account)) return { effect: "creditsFull" };
+  const repaid = smallerOf(positivePartOf(-dueTo(context, account)), amount);
+  context.emit.deposited({ account, entry: books.count, amount, repaid });
   credit(context, books, account, amount);
   return { effect: "deposit" };
 }
 
-function applyPayment({ tables, emit }: CustodyContext, books: Books, { subject: id, amount }: LogEntry): Outcome {
-  const record = tables.withdrawals.get({ id });
-  books.paid += amount;
-  if (record?.amount !== amount) {
-    books.unmatched += amount;
-    return { effect: "unmatchedPayment" };
+function applyPayment(context: CustodyContext, books: Books, { subject: id, amount, address }: LogEntry): Outcome {
+  const record = findRecord(context, id);
+  if (record === undefined) return { effect: "unmatchedPayment" };
+  // The first contract does not log the recipient.
+  if (record.amount === amount && (address === undefined || address === addressOf(record.to))) {
+    deleteRecord(context, books, record);
+    context.emit.paid({ account: record.account, id, entry: books.count, amount });
+    return { effect: "payment", record };
   }
-  tables.withdrawals.delete({ id });
-  // An earlier list may have been longer than the present one.
-  for (let position = 0; position < WITNESSES_MAX; position++) tables.signatures.delete({ number: record.number, position });
-  books.unpaid -= amount;
-  emit.paid({ account: record.account, id, entry: books.count, amount });
-  return { effect: "payment", ...record };
+  if (isVersion1(context) || !canCredit(context, record.account)) return { effect: "unmatchedPayment" };
+  // CU17: the id is used up, so the true withdrawal can never be paid.
+  refund(context, books, record, "forged");
+  return { effect: "forgedPayment", record };
+}
+
+function applyVoid(context: CustodyContext, books: Books, { subject: id }: LogEntry): Outcome {
+  const record = findRecord(context, id);
+  if (record === undefined || !canCredit(context, record.account)) return { effect: "none" };
+  refund(context, books, record, "voided");
+  return { effect: "void", record };
 }

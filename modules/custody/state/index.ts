@@ -8,11 +8,16 @@ import { custody } from "../api.ts";
 import { findParametersError } from "../wire/parameters.ts";
 import { decodeWitnesses } from "../wire/terms.ts";
 import { activate } from "./activation.ts";
-import { booksOf, type CustodyContext, type KernelContext } from "./context.ts";
+import { admissionOf } from "./admission.ts";
+import { approve, freeApproval, freeQuote, quoteFee } from "./ballots.ts";
+import { booksOf, type CustodyContext, isVersion1, type KernelContext, store } from "./context.ts";
 import { credit, dueTo } from "./credits.ts";
 import { queriesOf } from "./queries.ts";
+import { cover, reclaim, recover, reopen, repay } from "./recovery.ts";
 import { freeReport, report } from "./reports.ts";
-import { freeSignature, sign, withdraw } from "./withdrawals.ts";
+import { freeStop, mayStop, resume, stop } from "./stops.ts";
+import { cancel, freeVoid, signVoid } from "./voids.ts";
+import { freeSignature, setExit, sign, withdraw } from "./withdrawals.ts";
 
 export const state: ModuleState = { ...implement(custody, create), issuesAsset: true };
 
@@ -24,15 +29,38 @@ function create(kernel: KernelContext): Handlers<typeof custody> {
   const context: CustodyContext = { ...kernel, witnesses: decodeWitnesses(parameters.witnesses) ?? [] };
   return {
     // At revision 0 this bounds a report, as its gas does from revision 1 on.
-    work: { operation: 8_192 },
+    work: { operation: 8_192, admit: 64 },
     activate: () => activate(context),
+    migrate: () => store(context, booksOf(context)),
+    // The hook costs every operation of the chain some time, so only a plan that names a repair installs it.
+    ...(parameters.repair > 0 && !isVersion1(context) && { admit: admissionOf(context) }),
     operations: {
       report: decoded(context, "report", (input) => report(context, input)),
       sign: decoded(context, "sign", (input) => sign(context, input)),
-      withdraw: decoded(context, "withdraw", (input) => withdraw(context, input)),
+      withdraw: decoded(context, "withdraw", (input) => withdraw(context, { ...input, feeMax: parameters.withdrawalFee })),
       retry: decoded(context, "retry", ({ account }) => retry(context, account)),
+      withdrawWithin: decoded(context, "withdrawWithin", (input) => withdraw(context, input)),
+      cancel: decoded(context, "cancel", ({ id }) => cancel(context, id)),
+      signVoid: decoded(context, "signVoid", (input) => signVoid(context, input)),
+      setExit: decoded(context, "setExit", ({ address }) => setExit(context, address)),
+      quoteFee: decoded(context, "quoteFee", ({ fee }) => quoteFee(context, fee)),
+      stop: decoded(context, "stop", () => stop(context)),
+      resume: decoded(context, "resume", () => resume(context)),
+      cover: decoded(context, "cover", ({ amount }) => cover(context, amount)),
+      reclaim: decoded(context, "reclaim", () => reclaim(context)),
+      approve: decoded(context, "approve", (input) => approve(context, input)),
+      recover: decoded(context, "recover", (input) => recover(context, input)),
+      reopen: decoded(context, "reopen", () => reopen(context)),
+      repay: decoded(context, "repay", () => repay(context)),
     },
-    free: { report: (input) => freeReport(context, input), sign: (input) => freeSignature(context, input) },
+    free: {
+      report: (input) => freeReport(context, input),
+      sign: (input) => freeSignature(context, input),
+      signVoid: (input) => freeVoid(context, input),
+      quoteFee: () => freeQuote(context),
+      stop: () => freeStop(context),
+      approve: (input) => freeApproval(context, input),
+    },
     urgent: priorityOf(context),
     queries: queriesOf(context),
     callbacks: { pins: pinsOf([parameters.feeAccount, ...context.witnesses.map(({ account }) => account)]) },
@@ -40,7 +68,7 @@ function create(kernel: KernelContext): Handlers<typeof custody> {
   };
 }
 
-/** CU15: what would be free has priority. A witness's longer report displaces its shorter one. */
+/** CU15: a stop has priority, and so has a report or signature that would be free. A witness's longer report displaces its shorter one. */
 const priorityOf = (context: CustodyContext): NonNullable<Handlers<typeof custody>["urgent"]> => ({
   report: decodedPriority(context, "report", (input) => {
     const rank = freeReport(context, input);
@@ -49,13 +77,14 @@ const priorityOf = (context: CustodyContext): NonNullable<Handlers<typeof custod
   sign: decodedPriority(context, "sign", (input) =>
     freeSignature(context, input) === undefined ? undefined : { key: `sign/${context.sender.id}/${input.id}` },
   ),
+  stop: () => (mayStop(context) ? { key: `stop/${context.sender.id}` } : undefined),
 });
 
 function retry(context: CustodyContext, account: AccountId): "ok" | "nothingWaiting" | "stillWaiting" {
   if (dueTo(context, account) <= 0n) return "nothingWaiting";
   const books = booksOf(context);
   if (!credit(context, books, account, 0n)) return "stillWaiting";
-  context.tables.log.put({}, books);
+  store(context, books);
   return "ok";
 }
 

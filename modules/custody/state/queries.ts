@@ -1,29 +1,26 @@
 /** The queries of custody. Each reads a bounded number of rows. */
 
 import type { Handlers } from "../../../ledger/modules/interface.ts";
-import type { custody, SignedRecord } from "../api.ts";
+import type { CustodyState, custody, SignedRecord } from "../api.ts";
 import { addressBytesOf, NOBODY, OPEN_LISTED_MAX, OPEN_SCANNED_MAX } from "../wire/terms.ts";
-import { booksOf, type CustodyContext, positionOf } from "./context.ts";
+import { ballotOf } from "./ballots.ts";
+import { booksOf, type CustodyContext, needsRepair, positionOf } from "./context.ts";
+import { signedVoidOf } from "./voids.ts";
 import { signatureAt, withSignatures } from "./withdrawals.ts";
 
 const PAGE_ROWS = 128;
 
 export function queriesOf(context: CustodyContext): Handlers<typeof custody>["queries"] {
-  const { tables, parameters, bank, block } = context;
-  const { repair: _, repairCount: __, repairHash: ___, ...terms } = parameters;
+  const { tables } = context;
   return {
-    status: () => ({
-      timeMs: block.timeMs,
-      ...terms,
-      witnesses: context.witnesses.map(({ account, address }) => ({
-        account,
-        address: addressBytesOf(address),
-        reported: tables.votes.get({ witness: account })?.highest ?? 0,
-      })),
-      ...booksOf(context),
-      supply: bank.supplyOf(parameters.asset),
-      openCount: tables.withdrawals.count,
-    }),
+    status: () => overviewOf(context),
+    overview: () => overviewOf(context),
+    voiding({ from }) {
+      const { round } = booksOf(context);
+      const { entries } = tables.voids.list({ limit: OPEN_LISTED_MAX + 1, from: { id: from } });
+      const voids = entries.slice(0, OPEN_LISTED_MAX).map(({ key }) => signedVoidOf(context, key.id, round));
+      return { round, voids, next: entries[OPEN_LISTED_MAX]?.key.id ?? null };
+    },
     withdrawal({ id }) {
       const record = tables.withdrawals.get({ id });
       const { round } = booksOf(context);
@@ -46,5 +43,27 @@ export function queriesOf(context: CustodyContext): Handlers<typeof custody>["qu
       } while (cursor !== undefined);
       return { round, withdrawals, next: null };
     },
+  };
+}
+
+function overviewOf(context: CustodyContext): CustodyState {
+  const { tables, parameters, bank, block, api } = context;
+  const { repair: _, repairCount: __, repairHash: ___, ...terms } = parameters;
+  const books = booksOf(context);
+  const witnesses = context.witnesses.map(({ account, address }) => {
+    const { quote, quotedAtMs } = ballotOf(context, account);
+    return { account, address: addressBytesOf(address), reported: tables.votes.get({ witness: account })?.highest ?? 0, quote, quotedAtMs };
+  });
+  return {
+    timeMs: block.timeMs,
+    ...terms,
+    ...books,
+    witnesses,
+    supply: bank.supplyOf(parameters.asset),
+    openCount: tables.withdrawals.count,
+    heldCount: tables.held.count,
+    isUnderRepair: needsRepair(context, books),
+    feeAsset: bank.feeAsset,
+    version: api.version,
   };
 }

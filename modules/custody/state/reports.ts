@@ -5,14 +5,15 @@ import type { ValuesOf } from "../../../ledger/modules/interface.ts";
 import { fromHex } from "../../../types/bytes.ts";
 import type { custody } from "../api.ts";
 import { logHashesOf } from "../crypto/hashes.ts";
+import { isStopped } from "../wire/books.ts";
 import { decodeEntries, type LogEntry } from "../wire/log.ts";
 import { quorumOf } from "../wire/terms.ts";
 import { reportSequenceOf, voteOn } from "../wire/votes.ts";
-import { type Books, booksOf, type CustodyContext, positionOf } from "./context.ts";
+import { type Books, booksOf, type CustodyContext, isVersion1, positionOf, store } from "./context.ts";
 import { applyEntry } from "./entries.ts";
 
 type Report = ValuesOf<typeof custody.operations.report>;
-type ReportError = "notWitness" | "badEntries" | "reportAhead" | "logMismatch" | "nothingNew";
+type ReportError = "notWitness" | "badEntries" | "reportAhead" | "logMismatch" | "nothingNew" | "creditsStopped";
 
 /** The part of a report beyond the module's count. */
 interface CheckedReport {
@@ -39,7 +40,7 @@ export function report(context: CustodyContext, input: Report): "ok" | ReportErr
     if (votes.filter((each) => voteOn(each, books.count + 1) === hash).length < quorumOf(witnesses.length)) break;
     applyEntry(context, books, entry, hash);
   }
-  tables.log.put({}, books);
+  store(context, books);
   return "ok";
 }
 
@@ -54,9 +55,10 @@ export function freeReport(context: CustodyContext, input: Report): number | und
 function check(context: CustodyContext, { count, logHash, entries: bytes }: Report): CheckedReport | ReportError {
   const witness = context.sender.id;
   if (positionOf(context, witness) < 0) return "notWitness";
-  const all = decodeEntries(bytes);
+  const all = decodeEntries(bytes, isVersion1(context) ? 1 : 2);
   if (all === undefined) return "badEntries";
   const books = booksOf(context);
+  if (isStopped(books)) return "creditsStopped";
   const applied = books.count - count;
   if (applied < 0) return "reportAhead";
   if (applied >= all.length) return "nothingNew";

@@ -4,35 +4,55 @@ import type { ValuesOf } from "../../../ledger/modules/interface.ts";
 import { bytesEqual } from "../../../types/bytes.ts";
 import type { custody, SignedRecord, WithdrawalRecord } from "../api.ts";
 import { withdrawalIdOf } from "../crypto/hashes.ts";
+import { presentFeeOf } from "../wire/books.ts";
 import { addressBytesOf, isAddress, SIGNATURE_BYTES } from "../wire/terms.ts";
 import { signatureSequenceOf } from "../wire/votes.ts";
-import { booksOf, type CustodyContext, positionOf } from "./context.ts";
-import { credit } from "./credits.ts";
+import { booksOf, type CustodyContext, isVersion1, needsRepair, positionOf, store } from "./context.ts";
+import { credit, dueTo } from "./credits.ts";
 
-type Withdraw = ValuesOf<typeof custody.operations.withdraw>;
-type Sign = ValuesOf<typeof custody.operations.sign>;
-type SignError = "notWitness" | "badSignature" | "withdrawalNotFound" | "staleRound";
+type Withdraw = ValuesOf<typeof custody.operations.withdrawWithin>;
+type WithdrawError = "badAddress" | "badAmount" | "underRepair" | "accountOwes" | "feeAboveMax";
+export type Sign = ValuesOf<typeof custody.operations.sign>;
+export type SignError = "notWitness" | "badSignature" | "withdrawalNotFound" | "staleRound";
 type SignatureKey = ValuesOf<typeof custody.tables.signatures.key>;
 
-export function withdraw(context: CustodyContext, { to, amount }: Withdraw): "ok" | "badAddress" | "badAmount" {
+export function withdraw(context: CustodyContext, { to, amount, feeMax }: Withdraw): "ok" | WithdrawError {
   const { tables, bank, parameters, sender, block, emit } = context;
-  const { asset, withdrawalFee: fee } = parameters;
-  if (!isAddress(to) || bytesEqual(to, parameters.contract)) return "badAddress";
+  const { asset } = parameters;
+  if (!isRecipient(context, to)) return "badAddress";
   if (amount === 0n || amount > parameters.withdrawalMax) return "badAmount";
+  const controls = tables.controls.get({});
+  if (controls !== undefined && needsRepair(context, controls)) return "underRepair";
+  if (!isVersion1(context) && dueTo(context, sender.id) < 0n) return "accountOwes";
+  const fee = presentFeeOf(parameters, controls?.quotedFee ?? 0n);
+  if (fee > feeMax) return "feeAboveMax";
   bank.take({ asset, amount: amount + fee });
   const books = booksOf(context);
   books.issued -= amount + fee;
   books.unpaid += amount;
   const number = ++books.lastWithdrawal;
-  const id = withdrawalIdOf(context.chainId, number);
+  const id = withdrawalIdOf(context.chainId, number, isVersion1(context) ? undefined : books.logHash);
   const { count, logHash } = books;
   tables.withdrawals.put({ id }, { number, account: sender.id, to, amount, count, logHash, timeMs: block.timeMs });
   emit.withdrawn({ account: sender.id, id, to, amount, fee });
   // CU5: the venue's account may not be open yet.
   credit(context, books, parameters.feeAccount, fee);
-  tables.log.put({}, books);
+  store(context, books);
   return "ok";
 }
+
+/** CU18: only the account itself says where a wind-down pays its money. */
+export function setExit(context: CustodyContext, address: Uint8Array): "ok" | "badAddress" {
+  const account = context.sender.id;
+  if (address.length === 0) context.tables.exits.delete({ account });
+  else if (isRecipient(context, address)) context.tables.exits.put({ account }, { address });
+  else return "badAddress";
+  context.emit.exitSet({ account, address });
+  return "ok";
+}
+
+const isRecipient = ({ parameters }: CustodyContext, to: Uint8Array): boolean =>
+  isAddress(to) && !bytesEqual(to, parameters.contract) && !bytesEqual(to, parameters.token);
 
 export function sign(context: CustodyContext, input: Sign): "ok" | SignError {
   const key = signatureKeyOf(context, input);
@@ -62,7 +82,7 @@ export function withSignatures(context: CustodyContext, record: WithdrawalRecord
   return { ...record, signatures };
 }
 
-function signatureKeyOf(context: CustodyContext, { id, round, signature }: Sign): SignatureKey | SignError {
+export function signatureKeyOf(context: CustodyContext, { id, round, signature }: Sign): SignatureKey | SignError {
   const position = positionOf(context, context.sender.id);
   if (position < 0) return "notWitness";
   if (signature.length !== SIGNATURE_BYTES) return "badSignature";

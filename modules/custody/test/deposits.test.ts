@@ -20,7 +20,7 @@ const many = (count) => Array.from({ length: count }, (_, index) => depositOf(id
 
 t.test("CU1: the log's hash is the SHA-256 of the packed, big-endian fields", async (t) => {
   const sha256 = (hex) => createHash("sha256").update(Buffer.from(hex, "hex")).digest("hex");
-  const fixture = new CustodyFixture();
+  const fixture = new CustodyFixture({ contractVersion: 1 });
   const first = sha256(`${"7a69".padStart(64, "0")}${SETTINGS.contract.slice(2)}`);
   t.equal(fixture.state.logHash, first);
   fixture.deposit(ANN, 5_000_000n);
@@ -68,7 +68,7 @@ t.test("CU3: a report that does not fit the log is refused", async (t) => {
   const send = (change, sender = W1.account) =>
     fixture.chain.send(sender, slotsOf(custody, "report", { count, logHash, entries, ...change }));
   t.equal(send({}, ANN), "notWitness");
-  for (const bad of [entries.slice(0, 0), entries.slice(1), entries.with(0, 3)]) t.equal(send({ entries: bad }), "badEntries");
+  for (const bad of [entries.slice(0, 0), entries.slice(1), entries.with(0, 9)]) t.equal(send({ entries: bad }), "badEntries");
   t.equal(send({ count: count + 1 }), "reportAhead");
   t.equal(send({ count: count - 1 }), "nothingNew");
   t.equal(send({ logHash: NOBODY }), "logMismatch");

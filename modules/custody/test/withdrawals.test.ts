@@ -115,8 +115,8 @@ t.test("CU12: a new list voids old keys, votes and signatures, and loses no with
   t.equal(fixture.state.round, 2, "the same list keeps the round");
 });
 
-t.test("CU8, CU13: a credited deposit that is reverted pays nothing until the repair, and is not credited twice", async (t) => {
-  const fixture = fundedFixture();
+t.test("CU8, CU13, version 1: a credited deposit that is reverted pays nothing until the repair, and is not credited twice", async (t) => {
+  const fixture = fundedFixture({ version: 1 });
   const { chain, contract } = fixture;
   fixture.deposit(BOB, 50n * DOLLAR);
   fixture.deposit(ANN, 20n * DOLLAR);
@@ -140,8 +140,8 @@ t.test("CU8, CU13: a credited deposit that is reverted pays nothing until the re
   t.match(fixture.state, { count, repairs: 1 }, "a plan that repeats the repair does nothing");
 });
 
-t.test("CU13: a repair restores what a misled quorum has deleted, and takes back what only waits", async (t) => {
-  const fixture = fundedFixture();
+t.test("CU13, version 1: a repair restores what a misled quorum has deleted, and takes back what only waits", async (t) => {
+  const fixture = fundedFixture({ version: 1 });
   fixture.withdraw(ANN, 10n * DOLLAR);
   const [{ id, amount, account, to, number }] = fixture.open;
   const payment = { kind: "payment", subject: id, amount };
@@ -170,25 +170,28 @@ t.test("CU12, CU13: a plan that would move the money or leave a false entry is d
   t.match(fixture.state, { count: 2, round: 1, repairs: 0 });
 });
 
-t.test("CU13: a successor chain credits lost deposits again, reuses no id, and raises an alarm for a lost withdrawal", async (t) => {
-  const fixture = fundedFixture();
-  const { chain, contract } = fixture;
-  fixture.withdraw(ANN, DOLLAR);
-  const succession = chain.succession();
-  fixture.deposit(BOB, 50n * DOLLAR);
-  fixture.withdraw(ANN, 2n * DOLLAR);
-  const lost = fixture.open.find(({ number }) => number === 2);
-  const signatures = [W1, W2, W3].map(({ address }) => signatureOf(address, messageOf(lost)));
-  t.same([contract.request(messageOf(lost), signatures), contract.pay(lost.id)], ["ok", "ok"]);
-  chain.succeed(succession);
-  t.equal(chain.balanceOf(BOB), undefined);
-  fixture.withdraw(ANN, 2n * DOLLAR);
-  t.notOk(fixture.open.some(({ id }) => id === lost.id));
-  fixture.catchUp();
-  t.equal(chain.balanceOf(BOB), 50n * DOLLAR - OPENING);
-  t.match(fixture.state, { alarms: 1, unmatched: 2n * DOLLAR });
-  t.throws(() => fixture.check(), /CU14/, "the contract is short until the venue covers it");
-  fixture.cover();
-  t.same(fixture.relay(), ["ok", "ok"]);
-  fixture.check();
-});
+t.test(
+  "CU13, version 1: a successor chain credits lost deposits again, reuses no id, and raises an alarm for a lost withdrawal",
+  async (t) => {
+    const fixture = fundedFixture({ version: 1 });
+    const { chain, contract } = fixture;
+    fixture.withdraw(ANN, DOLLAR);
+    const succession = chain.succession();
+    fixture.deposit(BOB, 50n * DOLLAR);
+    fixture.withdraw(ANN, 2n * DOLLAR);
+    const lost = fixture.open.find(({ number }) => number === 2);
+    const signatures = [W1, W2, W3].map(({ address }) => signatureOf(address, messageOf(lost)));
+    t.same([contract.request(messageOf(lost), signatures), contract.pay(lost.id)], ["ok", "ok"]);
+    chain.succeed(succession);
+    t.equal(chain.balanceOf(BOB), undefined);
+    fixture.withdraw(ANN, 2n * DOLLAR);
+    t.notOk(fixture.open.some(({ id }) => id === lost.id));
+    fixture.catchUp();
+    t.equal(chain.balanceOf(BOB), 50n * DOLLAR - OPENING);
+    t.match(fixture.state, { alarms: 1, unmatched: 2n * DOLLAR });
+    t.throws(() => fixture.check(), /CU14/, "the contract is short until the venue covers it");
+    fixture.cover();
+    t.same(fixture.relay(), ["ok", "ok"]);
+    fixture.check();
+  },
+);

@@ -9,7 +9,7 @@ export const SIGNATURE_BYTES = 65;
 export const WITNESS_BYTES = 32 + ADDRESS_BYTES;
 /** The parameters of a plan have 1,024 bytes. */
 export const WITNESSES_MAX = 16;
-/** CU3. */
+/** CU3: a report carries so many entries. */
 export const REPORT_ENTRIES_MAX = 32;
 /** CU13: so many of the latest entries are kept, and a repair can undo them. */
 export const ENTRIES_KEPT = 65_536;
@@ -18,6 +18,12 @@ export const AMOUNT_LIMIT = 2n ** 96n;
 /** The query `open` returns so many withdrawals, and reads at most `OPEN_SCANNED_MAX`. */
 export const OPEN_LISTED_MAX = 64;
 export const OPEN_SCANNED_MAX = 4_096;
+/** CU19: a witness has one free quote in this time. */
+export const QUOTE_INTERVAL_MS = 600_000;
+/** CU25: a step runs at most four slots. */
+export const STEP_BYTES_MAX = 4 * 64;
+/** CU26: one `reopen` releases so many records. */
+export const RELEASED_MAX = 32;
 export const NOBODY = "0".repeat(64) as AccountId;
 
 /** "0x" and 40 hex digits. This module writes them in lower case. */

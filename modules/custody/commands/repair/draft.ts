@@ -1,0 +1,106 @@
+/** CU27: who is charged what in a repair. The same two states and choices give the same list, so each witness can check it. */
+
+import { InputError } from "../../../../types/assets/units.ts";
+import type { AccountId } from "../../../../types/ids.ts";
+import { custody } from "../../api.ts";
+import { deficitOf, isReserved, positivePartOf, smallerOf } from "../../wire/books.ts";
+import type { RepairList } from "../../wire/repair_list.ts";
+import { ENTRIES_KEPT } from "../../wire/terms.ts";
+import { rowsIn } from "../wind_down/tables.ts";
+import { Collection, type Expected } from "./collection.ts";
+import { type Comparison, gainsOf, overviewOf } from "./gains.ts";
+
+export interface DraftInput extends Comparison {
+  /** Their whole gain is taken before that of others. */
+  readonly suspects?: readonly AccountId[] | undefined;
+  /** They are not charged, and the venue bears what is missing then. */
+  readonly spared?: readonly AccountId[] | undefined;
+  /** Withdrawals reopen at this deficit. Default: 0. */
+  readonly deficitAllowed?: bigint | undefined;
+}
+
+export interface Charge extends Expected {
+  readonly account: AccountId;
+  readonly gain: bigint;
+  readonly amount: bigint;
+}
+
+/** `deficit` = `burnt` + `inAssets` + `held` + `loss`, unless the venue has covered more than the loss. */
+export interface Draft extends Expected {
+  readonly list: RepairList;
+  /** By account. */
+  readonly charges: readonly Charge[];
+  readonly deficit: bigint;
+  readonly loss: bigint;
+}
+
+/** Throws InputError if the states do not fit. */
+export function draftRepair(input: DraftInput): Draft {
+  const { now, prices, deficitAllowed = 0n } = input;
+  const state = overviewOf(now);
+  checkStates(input);
+  const { byAccount: gains, falseMoney, unbacked } = gainsOf(input);
+  if (unbacked < 0n) throw new InputError("the earlier state has a false entry already; name a lower height");
+  const debts = new Map(rowsIn(now, custody, "credits").flatMap(({ account, owed }) => (owed > 0n ? [[account, owed] as const] : [])));
+  const amounts = apportion(falseMoney, { ...input, gains, debts, venue: state.feeAccount });
+  const collection = new Collection(now, prices);
+  const charges: Charge[] = [];
+  for (const account of [...new Set([...debts.keys(), ...amounts.keys()])].sort()) {
+    const amount = amounts.get(account) ?? 0n;
+    const expected = collection.add(account, amount);
+    if (amount > 0n) charges.push({ account, gain: gains.get(account) ?? 0n, amount, ...expected });
+  }
+  const sumOf = (name: keyof Expected | "amount"): bigint => charges.reduce((sum, charge) => sum + charge[name], 0n);
+  // Money that was transferred to the module's account still counts as issued, and nobody can withdraw it.
+  const destroyed = state.issued - state.supply;
+  const deficit = positivePartOf(deficitOf(state) + unbacked - destroyed);
+  const { steps, openings } = collection;
+  const list = { chainId: state.chainId, progress: state.progress, deficitMax: deficitAllowed + destroyed, unbacked, openings, steps };
+  const loss = positivePartOf(deficit - sumOf("amount"));
+  return { list, charges, deficit, burnt: sumOf("burnt"), inAssets: sumOf("inAssets"), held: sumOf("held"), loss };
+}
+
+function checkStates({ before, now }: Comparison): void {
+  const first = overviewOf(before);
+  const { count } = overviewOf(now);
+  if (rowsIn(now, custody, "controls")[0]?.isUnderRepair !== true)
+    throw new InputError("no repair is under way in this state; wait for the height of the repair's plan");
+  const known = rowsIn(now, custody, "journal").find(({ entry }) => entry === first.count)?.entryHash ?? first.logHash;
+  if (first.count > count || known !== first.logHash)
+    throw new InputError("the earlier state has a false entry already; name a lower height");
+  if (count - first.count > ENTRIES_KEPT)
+    throw new InputError(`more than ${ENTRIES_KEPT} entries lie between the states; name a lower --height`);
+}
+
+interface Parties extends Pick<DraftInput, "suspects" | "spared"> {
+  readonly gains: ReadonlyMap<AccountId, bigint>;
+  readonly debts: ReadonlyMap<AccountId, bigint>;
+  readonly venue: AccountId;
+}
+
+/** Shares the false money among those who have gained. Nobody's share exceeds its gain. */
+function apportion(falseMoney: bigint, { gains, debts, venue, suspects = [], spared = [] }: Parties): ReadonlyMap<AccountId, bigint> {
+  const shares = new Map<AccountId, bigint>();
+  let left = positivePartOf(falseMoney);
+  const isOutOfReach = (account: AccountId): boolean => isReserved(account) || account === venue || spared.includes(account);
+  const restOf = (account: AccountId): bigint => positivePartOf(gains.get(account) ?? 0n) - (shares.get(account) ?? 0n);
+
+  /** Takes from each of them up to its limit, and in proportion to these limits if less is left. */
+  function takeFrom(accounts: Iterable<AccountId>, limitOf: (account: AccountId) => bigint): void {
+    const limits = [...new Set(accounts)].flatMap((account) => (isOutOfReach(account) ? [] : [{ account, limit: limitOf(account) }]));
+    const total = limits.reduce((sum, { limit }) => sum + limit, 0n);
+    const taken = smallerOf(left, total);
+    for (const { account, limit } of taken === 0n ? [] : limits) {
+      const share = (limit * taken) / total;
+      if (share > 0n) shares.set(account, (shares.get(account) ?? 0n) + share);
+    }
+    left -= taken;
+  }
+
+  takeFrom(debts.keys(), (account) => smallerOf(restOf(account), debts.get(account) ?? 0n));
+  takeFrom(suspects, restOf);
+  const outOfReach = [...gains].reduce((sum, [account, gain]) => (isOutOfReach(account) ? sum + gain : sum), 0n);
+  left = positivePartOf(left - positivePartOf(outOfReach));
+  takeFrom(gains.keys(), restOf);
+  return shares;
+}
