@@ -56,6 +56,8 @@ export interface ContractSummary {
   /** When the delay of the proposed move or wind-down ends. */
   readonly exitAtMs?: number | undefined;
   readonly predecessor?: EvmAddress | undefined;
+  /** How many entries of the log are its predecessors'. */
+  readonly firstCount?: number | undefined;
   readonly successor?: EvmAddress | undefined;
   readonly windDown?: { readonly root: string; readonly total: bigint; readonly claimed: bigint } | undefined;
 }
@@ -175,6 +177,7 @@ function summaryOf(words: Words & { readonly timeMs: number }): ContractSummary 
     exitAtMs: number(20) === 0 ? undefined : 1_000 * number(20),
     successor: big(21) === 0n ? undefined : address(21),
     windDown: big(23) === 0n ? undefined : { root: hex(22), total: big(23), claimed: big(24) },
+    firstCount: number(25),
   };
 }
 

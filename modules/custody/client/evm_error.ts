@@ -38,16 +38,23 @@ export const REFUSALS = {
   NotOwner: "Only the contract's owner may do this.",
   NotWatcher: "This address has no right to pause. The owner must renew it.",
   BadAccount: "Deposit into a Sealstone account that has a key. An EVM address or a module's account cannot receive it.",
-  BadRecipient: "The contract pays neither itself nor the zero address.",
+  BadRecipient: "The contract pays neither itself nor the zero address nor the token, and only a claim's own address may redirect it.",
   BadSettings: "The contract needs a token, an owner, 1 to 16 different witnesses, and limits and delays above 0.",
   BelowMinimum: "Less than the minimum deposit would arrive.",
-  AlreadyRequested: "The withdrawal is pending or paid already.",
+  AlreadyRequested: "The withdrawal is pending or paid already, or was voided.",
   OtherLog: "The withdrawal names a log that the contract does not have. Run `sealstone custody status`.",
   NoQuorum: "More than two thirds of the contract's witnesses must have signed.",
   NotPending: "No such request is pending.",
   TooEarly: "The delay has not passed yet.",
   AboveLimit: "The payment must wait until the daily limit has refilled.",
   NoProposal: "No change is proposed, or it has expired.",
+  IsClosed: "The custody contract is closed: it is winding down, has moved its funds, or has not taken them over yet.",
+  BadAmount: "The amount must be above 0 and below 2^96 smallest units.",
+  AlreadySettled: "The withdrawal is paid or voided already.",
+  AboveSurplus: "A plain transfer is returned only from the contract's surplus, which is too small.",
+  BadSuccessor: "A successor must name the old contract as its predecessor, hold the same token, and take over only once.",
+  BadProof: "The claim is not among those that the owner has proposed.",
+  NothingDue: "Nothing is left to pay.",
 } as const;
 
 export type Refusal = keyof typeof REFUSALS;
@@ -84,7 +91,7 @@ export function evmErrorOf(error: unknown): EvmError {
   // Wallets wrap the node's error, so the revert data may be at any depth.
   const details = JSON.stringify(data ?? "");
   const refusal = (Object.keys(REFUSALS) as Refusal[]).find((name) => details.includes(`${selectorOf(`${name}()`)}"`));
-  if (refusal === "IsPaused") return new EvmError("paused", REFUSALS[refusal], refusal);
+  if (refusal === "IsPaused" || refusal === "IsClosed") return new EvmError("paused", REFUSALS[refusal], refusal);
   if (refusal !== undefined) return new EvmError(refusal === "BelowMinimum" ? "belowMinimum" : "reverted", REFUSALS[refusal], refusal);
   const text = (typeof message === "string" ? message : "no reason given").slice(0, TEXT_LENGTH_MAX);
   if (LIMIT_CODES.includes(code)) return new EvmError("rateLimited", `The EVM node limits our requests: ${text}`);

@@ -8,12 +8,13 @@ import { warn } from "../../../node/cli/outcome.ts";
 import { print } from "../../../node/cli/trading.ts";
 import { CommandFailure, messageOf, usageFailure } from "../../../node/command/failure.ts";
 import { formatTable, type JsonChoice } from "../../../node/command/result.ts";
-import { ask, decimalsOf, quantityOf, readContract } from "../client/contract.ts";
+import { ask, decimalsOf } from "../client/contract.ts";
 import { checksummed } from "../crypto/address.ts";
 import { ownerCalls } from "./evm/calls.ts";
 import { compilerInputOf } from "./evm/compile.ts";
 import { deployCustody } from "./evm/deploy.ts";
 import { withEvmSigner } from "./evm/signer.ts";
+import { openContract } from "./evm_funds.ts";
 import { address, addresses, EVM_KEY, EVM_NODE, failing, providerOf, signerOf, unitsOf } from "./evm_options.ts";
 
 const delay = duration({ plainUnit: "s", minMs: 1_000, maxMs: 365 * 86_400_000 });
@@ -24,7 +25,7 @@ const WATCHER = { "<watcher>": { about: "its EVM address", parse: address } } as
 const SOME_ADDRESS = "0x70997970C51812dc3A010C7d01b50e0d17dc79C8";
 
 const printCall = (input: JsonChoice, data: string): void => print(input, { value: "0", data }, data);
-const plainCall = (name: "pause" | "resume" | "enact" | "cancel", about: string): CommandEntry =>
+const plainCall = (name: "pause" | "resume" | "enact" | "cancel" | "sweep", about: string): CommandEntry =>
   command({ about, examples: [`custody owner ${name}`], run: async (input) => printCall(input, ownerCalls[name]()) });
 
 export const OWNER_COMMANDS: CommandTable = {
@@ -39,6 +40,11 @@ export const OWNER_COMMANDS: CommandTable = {
       "--deposit-min <amount>": { about: DEPOSIT_MIN, default: "5" },
       "--pay-delay <time>": { about: "from a request to its payment", parse: delay, default: "20m" },
       "--change-delay <time>": { about: "from the owner's proposal to its effect", parse: delay, default: "48h" },
+      "--exit-delay <time>": {
+        about: "from the proposal of a move or a wind-down to its effect; default: 14d, or a longer --change-delay",
+        parse: delay,
+      },
+      "--predecessor <address>": { about: "the contract whose funds will move to this one, which stays closed until then", parse: address },
       "--input-out <file>": "write the compiler's standard JSON input there, with which a block explorer verifies the contract",
       ...EVM_KEY,
       ...EVM_NODE,
@@ -59,6 +65,7 @@ export const OWNER_COMMANDS: CommandTable = {
           depositMin: unitsOf(input.depositMin, decimals),
           payDelayMs: input.payDelay,
           changeDelayMs: input.changeDelay,
+          exitDelayMs: input.exitDelay,
           onSent: (hash) => warn(`Sent ${hash}.`),
         });
         const result = { evmChainId, contract: checksummed(contract), decimals };
@@ -77,7 +84,7 @@ export const OWNER_COMMANDS: CommandTable = {
   }),
   "custody owner": { about: "print the calldata that the owner's multisig sends to the contract; nothing is sent" },
   "custody owner pause": plainCall("pause", "stop deposits, requests and payments"),
-  "custody owner resume": plainCall("resume", "end a pause, and void all pending requests"),
+  "custody owner resume": plainCall("resume", "end a pause, and drop all pending requests"),
   "custody owner renew": command({
     about: "give a watcher the right to pause, for the first time or again",
     input: WATCHER,
@@ -104,18 +111,27 @@ export const OWNER_COMMANDS: CommandTable = {
       failing(async () => {
         if ((input.witnesses ?? input.dailyLimit ?? input.depositMin) === undefined)
           throw usageFailure("change what? Give --witnesses, --daily-limit or --deposit-min");
-        const evm = await providerOf(input);
-        const reader = readContract(evm, { contract: input.contract, evmChainId: quantityOf(await ask(evm, "eth_chainId")) });
-        const now = await reader.summary();
-        const decimals = await decimalsOf(evm, now.token);
+        const { reader, summary: now, decimals } = await openContract(input);
         const amount = (name: "dailyLimit" | "depositMin"): bigint =>
           input[name] === undefined ? now[name] : unitsOf(input[name], decimals);
         const witnesses = input.witnesses ?? (await reader.roles()).witnesses;
         printCall(input, ownerCalls.propose({ witnesses, dailyLimit: amount("dailyLimit"), depositMin: amount("depositMin") }));
       })(),
   }),
-  "custody owner enact": plainCall("enact", "apply the proposal, within seven days after its delay; it voids all pending requests"),
+  "custody owner enact": plainCall("enact", "apply the proposal, within seven days after its delay; it drops all pending requests"),
   "custody owner cancel": plainCall("cancel", "withdraw the proposal"),
+  "custody owner rotate": command({
+    about: "replace stolen witnesses at once; nothing is paid until the change delay has passed. Not for the first contract",
+    input: { "--witnesses <addresses>": { ...WITNESSES, required: true } },
+    examples: ["custody owner rotate --witnesses A,B,C,D"],
+    run: (input) => failing(async () => printCall(input, ownerCalls.rotate(input.witnesses)))(),
+  }),
+  "custody owner cancel-exit": command({
+    about: "withdraw a proposed move, or a wind-down of which no claim has been paid",
+    examples: ["custody owner cancel-exit"],
+    run: async (input) => printCall(input, ownerCalls.cancelExit()),
+  }),
+  "custody owner sweep": plainCall("sweep", "pass on late transfers after a move, or what exceeds all claims after a wind-down"),
 };
 
 function unwritten(cause: unknown): never {

@@ -3,6 +3,7 @@
 import type { ModuleCommands } from "../../../node/cli/commands.ts";
 import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
 import { CUSTOMER_COMMANDS } from "./evm_customer.ts";
+import { FUNDS_COMMANDS } from "./evm_funds.ts";
 import { OWNER_COMMANDS } from "./evm_owner.ts";
 import { SERVICE_COMMANDS } from "./evm_services.ts";
 import { status } from "./evm_status.ts";
@@ -17,5 +18,6 @@ export const commands: ModuleCommands = {
     ...CUSTOMER_COMMANDS,
     ...SERVICE_COMMANDS,
     ...OWNER_COMMANDS,
+    ...FUNDS_COMMANDS,
   },
 };

@@ -1,4 +1,4 @@
-/** The contract on anvil, rule by rule, and a wallet's client for it. */
+/** What both contracts do on anvil, rule by rule, and a wallet's client for it. */
 
 import t from "tap";
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
@@ -23,7 +23,12 @@ async function recordOf({ reader }: EvmFixture, number: number, amount = 10n * U
   return { id: `${number}`.padStart(64, "e"), to: TO, amount, count, logHash };
 }
 
-async function funded(options = {}) {
+/** Runs the test on each contract. */
+function onBoth(title: string, body): void {
+  for (const version of [2, 1]) t.test(`${title} (contract ${version})`, { skip }, (t) => body(t, version));
+}
+
+async function funded(options) {
   const fixture = await deploy(anvil, options);
   await fixture.deposit(ACCOUNT, 5_000n * USD);
   return fixture;
@@ -35,16 +40,16 @@ t.test("CU40: the compiler's input is complete source, and the client knows each
   t.same(errors.filter((name) => !/^(ECDSA|Safe|Reentrancy|InvalidShort|StringToo)/.test(name)).sort(), Object.keys(REFUSALS).sort());
 });
 
-t.test("CU1, CU2: a token's fee is not logged, and the log's hashes are the module's", { skip }, async (t) => {
-  const fixture = await funded({ token: "FeeUsdc" });
+onBoth("CU1, CU2: a token's fee is not logged, and the log's hashes are the module's", async (t, version) => {
+  const fixture = await funded({ version, token: "FeeUsdc" });
   t.equal(await fixture.deposit(ACCOUNT, 5n * USD), "BelowMinimum", "the minimum holds for what arrives");
   const record = await recordOf(fixture, 1, 100n * USD);
   await fixture.request(record);
   await fixture.advance(TERMS.payDelayMs);
   t.equal(await fixture.send(fixture.relayer, payCall(record.id)), "ok");
   const entries = [
-    { kind: "deposit", subject: ACCOUNT, amount: 4_950n * USD },
-    { kind: "payment", subject: record.id, amount: 100n * USD },
+    { kind: "deposit", subject: ACCOUNT, amount: 4_950n * USD, ...(version === 2 && { address: fixture.customer }) },
+    { kind: "payment", subject: record.id, amount: 100n * USD, ...(version === 2 && { address: TO }) },
   ] as const;
   const first = firstLogHashOf(fixture.deployment);
   const logged = logHashesOf(first, entries).map((logHash, at) => ({ ...entries[at], logHash }));
@@ -54,8 +59,8 @@ t.test("CU1, CU2: a token's fee is not logged, and the log's hashes are the modu
   t.same([await fixture.wallet.balanceOf(TO), (await fixture.reader.summary()).balance], [99n * USD, 4_850n * USD]);
 });
 
-t.test("CU2: a deposit or a payment inside a deposit's transfer is refused", { skip }, async (t) => {
-  const fixture = await funded({ token: "HookUsdc" });
+onBoth("CU2: a deposit or a payment inside a deposit's transfer is refused", async (t, version) => {
+  const fixture = await funded({ version, token: "HookUsdc" });
   const record = await recordOf(fixture, 1);
   await fixture.request(record);
   await fixture.advance(TERMS.payDelayMs);
@@ -66,8 +71,8 @@ t.test("CU2: a deposit or a payment inside a deposit's transfer is refused", { s
   }
 });
 
-t.test("CU31: a deposit that the module could not credit is refused", { skip }, async (t) => {
-  const fixture = await deploy(anvil);
+onBoth("CU31: a deposit that the module could not credit is refused", async (t, version) => {
+  const fixture = await deploy(anvil, { version });
   for (const account of ["0".repeat(64), TO.slice(2).padStart(64, "0"), TO.slice(2).padEnd(64, "0"), moduleAccountOf(custody.id)]) {
     t.equal(await fixture.deposit(account, 10n * USD), "BadAccount");
     await t.rejects(fixture.wallet.deposit({ from: fixture.customer, account, amount: 10n * USD }), { code: "badInput" });
@@ -76,8 +81,8 @@ t.test("CU31: a deposit that the module could not credit is refused", { skip }, 
   t.same([await fixture.deposit(ACCOUNT, 2n ** 96n + 10n * USD), await fixture.deposit(ACCOUNT, 2n ** 96n - 1n)], ["reverted", "ok"]);
 });
 
-t.test("CU7, CU8: a request needs more than two thirds, for this record, contract and chain", { skip }, async (t) => {
-  const fixture = await funded({ witnessCount: 6 });
+onBoth("CU7, CU8: a request needs more than two thirds, for this record, contract and chain", async (t, version) => {
+  const fixture = await funded({ version, witnessCount: 6 });
   const { request, witnesses, deployment, send, relayer } = fixture;
   const [record, five] = [await recordOf(fixture, 1), witnesses.slice(1)];
   t.equal(await request(record, five.slice(1)), "NoQuorum", "exactly two thirds");
@@ -100,8 +105,8 @@ t.test("CU7, CU8: a request needs more than two thirds, for this record, contrac
   t.equal(await request(record, five), "ok");
 });
 
-t.test("CU9: a withdrawal is paid once, after its delay, and a blacklisted address blocks only its own", { skip }, async (t) => {
-  const fixture = await funded();
+onBoth("CU9: a withdrawal is paid once, after its delay, and a blacklisted address blocks only its own", async (t, version) => {
+  const fixture = await funded({ version });
   const { request, wallet, relayer } = fixture;
   const [blocked, record] = [{ ...(await recordOf(fixture, 1)), to: relayer }, await recordOf(fixture, 2)];
   const stageOf = async () => (await wallet.withdrawalStage(record.id)).stage;
@@ -118,8 +123,8 @@ t.test("CU9: a withdrawal is paid once, after its delay, and a blacklisted addre
   t.same([await pay(blocked), await wallet.balanceOf(TO), await wallet.balanceOf(relayer)], ["ok", 10n * USD, 10n * USD]);
 });
 
-t.test("CU10: the bucket refills by time and by deposits, up to one day's limit", { skip }, async (t) => {
-  const fixture = await funded();
+onBoth("CU10: the bucket refills by time and by deposits, up to one day's limit", async (t, version) => {
+  const fixture = await funded({ version });
   const available = async () => (await fixture.reader.summary()).available / USD;
   const [first, second] = [await recordOf(fixture, 1, 1_000n * USD), await recordOf(fixture, 2, 600n * USD)];
   for (const record of [first, second]) await fixture.request(record);
@@ -132,8 +137,8 @@ t.test("CU10: the bucket refills by time and by deposits, up to one day's limit"
   t.same([await fixture.send(fixture.relayer, payCall(second.id)), await available()], ["ok", 0n]);
 });
 
-t.test("CU11, CU32, CU33: a pause uses up a right and stops everything, and resuming voids the requests", { skip }, async (t) => {
-  const fixture = await funded();
+onBoth("CU11, CU32, CU33: a pause uses up a right and stops everything, and resuming voids the requests", async (t, version) => {
+  const fixture = await funded({ version });
   const { send, watcher, otherWatcher, owner, relayer } = fixture;
   const record = await recordOf(fixture, 1);
   t.equal(await send(watcher, pauseCall(record.id)), "NotPending");
@@ -155,8 +160,8 @@ t.test("CU11, CU32, CU33: a pause uses up a right and stops everything, and resu
   t.equal(await send(watcher, pauseCall("0")), "ok");
 });
 
-t.test("CU12, CU34: new settings wait 48 hours, expire, and void old keys and pending requests", { skip }, async (t) => {
-  const fixture = await funded();
+onBoth("CU12, CU34: new settings wait 48 hours, expire, and void old keys and pending requests", async (t, version) => {
+  const fixture = await funded({ version });
   const { send, owner, relayer, reader } = fixture;
   const [record, next] = [await recordOf(fixture, 1), signersOf([7, 8])];
   const settings = { dailyLimit: 20n * USD, depositMin: USD, witnesses: next.map(addressOfSigner) };
@@ -181,8 +186,8 @@ t.test("CU12, CU34: new settings wait 48 hours, expire, and void old keys and pe
   );
 });
 
-t.test("CU35: paging through the pending requests misses none, though some are paid meanwhile", { skip }, async (t) => {
-  const fixture = await funded({ witnessCount: 1 });
+onBoth("CU35: paging through the pending requests misses none, though some are paid meanwhile", async (t, version) => {
+  const fixture = await funded({ version, witnessCount: 1 });
   const base = await recordOf(fixture, 0, 1n);
   const records = Array.from({ length: PAGE_MAX + 3 }, (_, at) => ({ ...base, id: `${at}`.padStart(64, "e") }));
   for (const record of records) await fixture.request(record);
@@ -198,8 +203,8 @@ t.test("CU35: paging through the pending requests misses none, though some are p
   );
 });
 
-t.test("CU30: custodyWallet approves the exact amount, follows the deposit, and refuses another chain", { skip }, async (t) => {
-  const fixture = await deploy(anvil);
+onBoth("CU30: custodyWallet approves the exact amount, follows the deposit, and refuses another chain", async (t, version) => {
+  const fixture = await deploy(anvil, { version });
   const { evm, deployment, customer: from } = fixture;
   const wallet = custodyWallet(withEvmSigner(evm, evmSigner(anvil.wallets[0].privateKey)), deployment);
   await fixture.send(from, calldataOf("approve(address,uint256)", fixture.contract, 1n), fixture.token);
@@ -228,12 +233,12 @@ t.test("CU30: custodyWallet approves the exact amount, follows the deposit, and 
   t.equal(await wallet.balanceOf(from), FUNDS - 7n * USD);
 });
 
-t.test("custodyWallet: a deposit has enough gas though it is mined later than it was estimated", { skip }, async (t) => {
-  const { evm, deployment, customer: from } = await funded();
+onBoth("custodyWallet: a deposit has enough gas though it is mined later than it was estimated", async (t, version) => {
+  const { evm, deployment, customer: from, reader } = await funded({ version });
   const request = async (asked) => {
     if (asked.method !== "eth_sendTransaction") return evm.request(asked);
     const exact = await ask(evm, "eth_estimateGas", { ...asked.params[0], gas: undefined });
-    await ask(evm, "evm_setNextBlockTimestamp", Math.floor(Date.now() / 1_000) + 10 ** 8);
+    await ask(evm, "evm_setNextBlockTimestamp", (await reader.summary()).timeMs / 1_000 + 10 ** 8);
     return ask(evm, asked.method, { gas: exact, ...asked.params[0] });
   };
   t.match(await custodyWallet({ request }, deployment).deposit({ from, account: ACCOUNT, amount: 7n * USD }), { entry: 2 });

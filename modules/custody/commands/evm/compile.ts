@@ -14,7 +14,7 @@ export interface Artifact {
   readonly bytecode: string;
 }
 
-export type SourceFile = "Custody.sol" | "TestTokens.sol";
+export type SourceFile = "Custody.sol" | "earlier/Custody.sol" | "TestTokens.sol";
 
 interface CompilerOutput {
   readonly errors?: readonly { readonly severity: string; readonly formattedMessage: string }[];
@@ -24,20 +24,21 @@ interface CompilerOutput {
 const LIBRARY = "@openzeppelin/contracts";
 export const COMPILER_PEERS = ["solc", LIBRARY] as const;
 
-export const sourceOf = (file: SourceFile): string => readFileSync(new URL(`../../contract/${file}`, import.meta.url), "utf8");
+const sourceOf = (file: string): string => readFileSync(new URL(`../../contract/${file}`, import.meta.url), "utf8");
 
 /** Solidity's standard JSON input with every source in it, which block explorers take to verify a contract. */
-export function compilerInputOf(file: SourceFile, source = sourceOf(file)): string {
+export function compilerInputOf(file: SourceFile, readOwn = sourceOf): string {
   const [, library = ""] = requirePeers(COMPILER_PEERS);
   const sources: Record<string, { readonly content: string }> = {};
-  function add(name: string, content: string): void {
+  function add(name: string): void {
+    const content = name.startsWith(LIBRARY) ? readFileSync(join(library, name.slice(LIBRARY.length)), "utf8") : readOwn(name);
     sources[name] = { content };
     for (const [, path = ""] of content.matchAll(/^import [^"]*"([^"]+)";/gm)) {
       const imported = path.startsWith(".") ? posix.join(posix.dirname(name), path) : path;
-      if (!(imported in sources)) add(imported, readFileSync(join(library, imported.slice(LIBRARY.length)), "utf8"));
+      if (!(imported in sources)) add(imported);
     }
   }
-  add(file, source);
+  add(file);
   const outputSelection = { [file]: { "*": ["abi", "evm.bytecode.object"] } };
   const settings = { evmVersion: "cancun", optimizer: { enabled: true, runs: 200 }, outputSelection };
   return JSON.stringify({ language: "Solidity", sources, settings });

@@ -3,6 +3,7 @@
 import { addressOf, ask, type ContractSettings, decimalsOf, type EvmProvider, quantityOf } from "../../client/contract.ts";
 import { EvmError } from "../../client/evm_error.ts";
 import { untilMined } from "../../client/wallet.ts";
+import { ZERO_ADDRESS } from "../../wire/log.ts";
 import type { Deployment } from "../../wire/typed_data.ts";
 import { settingsTupleOf } from "./calls.ts";
 import { type Artifact, compile, compilerInputOf } from "./compile.ts";
@@ -19,24 +20,32 @@ export interface NewCustodyContract extends ContractSettings {
   readonly payDelayMs?: number | undefined;
   /** From the owner's proposal to its effect, in whole seconds. Default: 48 hours. */
   readonly changeDelayMs?: number | undefined;
+  /** From the proposal of a move or a wind-down to its effect. Default: 14 days, or `changeDelayMs` if that is longer. */
+  readonly exitDelayMs?: number | undefined;
+  /** The contract whose funds and log this one will take over. It stays closed until then. */
+  readonly predecessor?: string | undefined;
   /** Gets the transaction's hash before it is mined. */
   readonly onSent?: ((transaction: string) => void) | undefined;
 }
 
 export const PAY_DELAY_MS = 20 * 60_000;
 export const CHANGE_DELAY_MS = 48 * 3_600_000;
+const EXIT_DELAY_MS = 14 * 86_400_000;
 
 /** Compiles the contract's source and deploys it through a wallet, such as that of `withEvmSigner`. Throws EvmError. */
 export const deployCustody = (wallet: EvmProvider, terms: NewCustodyContract): Promise<Deployment> =>
   deployCompiled(wallet, terms, () => compile(compilerInputOf("Custody.sol")).Custody as Artifact);
 
 export async function deployCompiled(wallet: EvmProvider, terms: NewCustodyContract, artifactOf: () => Artifact): Promise<Deployment> {
-  const { payDelayMs = PAY_DELAY_MS, changeDelayMs = CHANGE_DELAY_MS } = terms;
-  const delays = [payDelayMs / 1_000, changeDelayMs / 1_000];
+  const { payDelayMs = PAY_DELAY_MS, changeDelayMs = CHANGE_DELAY_MS, exitDelayMs = Math.max(EXIT_DELAY_MS, changeDelayMs) } = terms;
+  const delays = [payDelayMs / 1_000, changeDelayMs / 1_000, exitDelayMs / 1_000];
   if (!delays.every((seconds) => Number.isInteger(seconds) && seconds > 0 && seconds < 2 ** 32))
     throw new EvmError("badInput", "The delays must be whole seconds above 0.");
-  const [token, owner] = [addressOf(terms.token, "The token"), addressOf(terms.owner, "The owner")];
-  const args = [token, owner, ...delays, settingsTupleOf(terms), terms.watchers.map((each) => addressOf(each, "A watcher"))];
+  if (exitDelayMs < changeDelayMs) throw new EvmError("badInput", "The exit delay must be at least the change delay.");
+  const token = addressOf(terms.token, "The token");
+  const watchers = terms.watchers.map((each) => addressOf(each, "A watcher"));
+  const predecessor = terms.predecessor === undefined ? ZERO_ADDRESS : addressOf(terms.predecessor, "The predecessor");
+  const args = [token, addressOf(terms.owner, "The owner"), delays, settingsTupleOf(terms), watchers, predecessor];
   // Fails for an address that is no token, before the compiler runs.
   await decimalsOf(wallet, token);
   return deployArtifact(wallet, artifactOf(), { ...terms, args });
