@@ -8,6 +8,7 @@ import { OWNER_COMMANDS } from "./evm_owner.ts";
 import { SERVICE_COMMANDS } from "./evm_services.ts";
 import { status } from "./evm_status.ts";
 import { planDefaults, planForm } from "./plan_form.ts";
+import { windDownCommands } from "./wind_down/index.ts";
 
 export const commands: ModuleCommands = {
   planForm,
@@ -20,4 +21,5 @@ export const commands: ModuleCommands = {
     ...OWNER_COMMANDS,
     ...FUNDS_COMMANDS,
   },
+  tableWith: windDownCommands,
 };

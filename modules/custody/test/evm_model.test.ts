@@ -259,6 +259,11 @@ function secondControlSteps(fixture: EvmFixture, successor: EvmFixture, model, {
 }
 
 const SECOND_WEIGHTS = {
+  deposit: 14,
+  request: 32,
+  pay: 32,
+  wait: 18,
+  blacklist: 3,
   void: 4,
   cover: 1,
   transfer: 1,

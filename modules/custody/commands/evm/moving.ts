@@ -81,10 +81,12 @@ async function firstContractStep(evm: EvmProvider, move: Move, old: ContractSumm
     const next = "The movers run `sealstone custody move sign`, and anybody `sealstone custody move send`. Then run this command again.";
     return { calls: old.isPaused ? [{ to, data: ownerCalls.resume() }] : [], next };
   }
-  const { proposed } = await readContract(evm, move).roles();
+  const { proposed, witnesses } = await readContract(evm, move).roles();
   const hasOtherMovers = movers !== undefined && movers.toSorted().join() !== proposed.witnesses.join();
   if (old.changeAtMs === undefined || proposed.depositMin !== UNLIMITED || hasOtherMovers) {
     if (movers === undefined) throw new EvmError("badInput", "The first contract moves by a payment. Name its signers with --movers.");
+    if (movers.some((each) => witnesses.includes(each)))
+      throw new EvmError("badInput", "A mover needs a new key, since witnesses go on signing withdrawals.");
     return {
       calls: [{ to, data: ownerCalls.propose({ witnesses: movers, dailyLimit: UNLIMITED, depositMin: UNLIMITED }) }],
       next: AFTER_DELAY,

@@ -6,6 +6,10 @@ import type { AccountId } from "../../../../types/ids.ts";
 export const sumOf = (items: readonly { readonly amount: bigint }[]): bigint => items.reduce((sum, { amount }) => sum + amount, 0n);
 
 export class Amounts extends Map<AccountId, bigint> {
+  get holders(): readonly Holder[] {
+    return Array.from(this, ([account, amount]) => ({ account, amount }));
+  }
+
   add(account: AccountId, amount: bigint): void {
     if (amount > 0n) this.set(account, (this.get(account) ?? 0n) + amount);
   }

@@ -9,7 +9,7 @@ import { moduleAccountOf } from "../../../../types/modules/table_layout.ts";
 import { lending } from "../../../lending/api.ts";
 import { margin } from "../../../margin/api.ts";
 import { options } from "../../../options/api.ts";
-import { Amounts } from "./amounts.ts";
+import { Amounts, sumOf } from "./amounts.ts";
 import { queryIn, type ReadLedger, rowsIn } from "./tables.ts";
 
 /** `scale` is the smallest units in a scaled base unit. */
@@ -67,17 +67,25 @@ function distributeMargin(ledger: ReadLedger, holdings: Amounts, { asset, scale 
     else equities.add(owner, equity);
   }
   // Collateral cannot be sold any more. A borrower repays from its other money, and the lenders lose the rest.
-  let lent = BigInt(queryIn(ledger, lending, "pools", {})?.pools.find((each) => each.asset === asset)?.cash ?? 0) * scale;
+  const lenders = lendersOf(ledger, { asset, scale });
+  let lost = 0n;
   for (const [owner, loan] of loans) {
-    const left = loan - equities.take(owner, loan);
+    let left = loan - lenders.take(owner, loan);
+    left -= equities.take(owner, left);
     const repaid = holdings.take(owner, left);
     holdings.add(MARGIN_ACCOUNT, repaid);
-    lent -= left - repaid;
+    lost += left - repaid;
   }
+  const lent = sumOf(lenders.holders);
+  for (const [owner, amount] of lenders) equities.add(owner, (amount * (lent - lost)) / lent);
+  holdings.distribute(MARGIN_ACCOUNT, equities.holders);
+}
+
+/** Each lender's part of the pool's cash, lent or not. */
+function lendersOf(ledger: ReadLedger, { asset, scale }: ScaledAsset): Amounts {
+  const pool = queryIn(ledger, lending, "pools", {})?.pools.find((each) => each.asset === asset);
+  const lenders = new Amounts();
   for (const each of [...rowsIn(ledger, lending, "shares"), ...rowsIn(ledger, lending, "redemptions")])
-    if (pool !== undefined && each.asset === asset) equities.add(each.owner, (lent * each.shares) / pool.shares);
-  holdings.distribute(
-    MARGIN_ACCOUNT,
-    Array.from(equities, ([account, amount]) => ({ account, amount })),
-  );
+    if (each.asset === pool?.asset) lenders.add(each.owner, (BigInt(pool.cash) * scale * each.shares) / pool.shares);
+  return lenders;
 }

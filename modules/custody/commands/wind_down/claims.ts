@@ -1,0 +1,89 @@
+/** CU72: the claims of a wind-down, from a ledger and the entries that it has not applied. They do not depend on the contract's balance,
+ *  which anybody can raise, so everybody gets the same root. */
+
+import type { ExecutionResult } from "../../../../types/application.ts";
+import type { AccountId } from "../../../../types/ids.ts";
+import { custody } from "../../api.ts";
+import type { ClaimLeaf } from "../../crypto/claim_tree.ts";
+import { isMoveTo, type LogEntry, ZERO_ADDRESS } from "../../wire/log.ts";
+import { addressOf, type EvmAddress } from "../../wire/terms.ts";
+import { Amounts, sumOf } from "./amounts.ts";
+import { holdingsOf } from "./holdings.ts";
+import { type ReadLedger, rowsIn } from "./tables.ts";
+
+export interface Withdrawn {
+  readonly id: string;
+  readonly account: AccountId;
+  readonly to: Uint8Array;
+  readonly amount: bigint;
+}
+
+export interface ClaimSources {
+  readonly asset: number;
+  /** The contract's entries after the module's count. */
+  readonly entries: readonly LogEntry[];
+  /** Withdrawals in blocks after the ledger's height. Their money is still in its accounts. */
+  readonly laterWithdrawals: readonly Withdrawn[];
+  /** Gets what has no address. */
+  readonly trustee: EvmAddress;
+  /** The contract, its predecessors, and the token. */
+  readonly unpayable: readonly string[];
+}
+
+/** `to` counts only if the account has no exit address. */
+interface Part {
+  readonly account: AccountId;
+  readonly amount: bigint;
+  readonly to?: EvmAddress | undefined;
+}
+
+/** `unexplained` is the sum of later payments that match no withdrawal, and `uncollected` what accounts owe beyond all that they have. */
+export function computeClaims(ledger: ReadLedger, sources: ClaimSources) {
+  const { parts, debts, unexplained } = applyLaterEntries(ledger, sources);
+  const own: Part[] = Array.from(holdingsOf(ledger, sources.asset), ([account, amount]) => ({ account, amount }));
+  for (const { account, waiting, owed } of rowsIn(ledger, custody, "credits")) {
+    own.push({ account, amount: waiting });
+    debts.add(account, owed);
+  }
+  const exits = new Map(rowsIn(ledger, custody, "exits").map(({ account, address }) => [account, addressOf(address)]));
+  const isPayable = (to: EvmAddress | undefined): boolean => to !== undefined && to !== ZERO_ADDRESS && !sources.unpayable.includes(to);
+  const leaves: readonly ClaimLeaf[] = [...own, ...parts].map(({ account, amount, to }) => ({
+    account,
+    to: [exits.get(account), to].find(isPayable) ?? sources.trustee,
+    amount: amount - debts.take(account, amount),
+  }));
+  return { leaves, unexplained, uncollected: sumOf(debts.holders) };
+}
+
+export function withdrawalsIn({ moduleEvents = [] }: ExecutionResult): readonly Withdrawn[] {
+  const { withdrawn } = custody.events;
+  return moduleEvents.flatMap(({ module, event, payload }) =>
+    module === custody.id && event === withdrawn.number ? (withdrawn.decode(payload, 0) ?? []) : [],
+  );
+}
+
+function applyLaterEntries(ledger: ReadLedger, { entries, laterWithdrawals, unpayable }: ClaimSources) {
+  const byId = (records: readonly Withdrawn[]) => new Map(records.map((record) => [record.id, record]));
+  const held = byId(rowsIn(ledger, custody, "held"));
+  const open = byId([...rowsIn(ledger, custody, "withdrawals"), ...held.values()]);
+  const later = byId(laterWithdrawals);
+  const parts: Part[] = [];
+  const debts = new Amounts();
+  let unexplained = 0n;
+  for (const entry of entries) {
+    const { kind, subject, amount, address } = entry;
+    if (kind === "deposit") parts.push({ account: subject as AccountId, amount, to: address });
+    if ((kind !== "payment" && kind !== "void") || unpayable.some((contract) => isMoveTo(entry, contract))) continue;
+    const record = open.get(subject) ?? later.get(subject);
+    // The first contract logs no recipient.
+    const isPaid = kind === "payment" && record?.amount === amount && (address === undefined || address === addressOf(record.to));
+    if (!isPaid) unexplained += amount;
+    if (record === undefined) continue;
+    const isBurnt = open.delete(subject);
+    later.delete(subject);
+    if (isBurnt && !isPaid) parts.push({ account: record.account, amount: record.amount });
+    if (!isBurnt && isPaid) debts.add(record.account, amount);
+  }
+  for (const { id, account, amount, to } of open.values()) parts.push({ account, amount, to: held.has(id) ? undefined : addressOf(to) });
+  return { parts, debts, unexplained };
+}

@@ -1,0 +1,171 @@
+/** The holdings and claims of a wind-down, on real ledgers, and their file. */
+
+import t from "tap";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
+import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
+import { ACCOUNT_KEY } from "../../../types/rent/leaf.ts";
+import { OPERATION_KINDS } from "../../../types/transactions/transaction.ts";
+import { LendingFixture, op as lendingOp, supply } from "../../lending/sim/fixture.ts";
+import { BTC, COIN, DOLLAR, idOf, MarginFixture, order, USD } from "../../margin/sim/fixture.ts";
+import { NEAR_MS, OptionsFixture, optionsOp } from "../../options/test/options_fixture.ts";
+import { rent } from "../../rent/api.ts";
+import { custody } from "../api.ts";
+import { claimsOf, formatWindDown, parseWindDown, windDownOf } from "../client/claims.ts";
+import { Amounts, sumOf } from "../commands/wind_down/amounts.ts";
+import { computeClaims, withdrawalsIn } from "../commands/wind_down/claims.ts";
+import { holdingsOf } from "../commands/wind_down/holdings.ts";
+import { RENT } from "../sim/chain.ts";
+import { addressNamed, CustodyFixture } from "../sim/fixture.ts";
+import { addressBytesOf } from "../wire/terms.ts";
+
+const ONE = BigInt(DOLLAR);
+const [ANN, BEN, CAT] = ["ann", "ben", "cat"].map(idOf);
+const [EXIT, TO, WALLET, OWNER, TOKEN] = ["exit", "to", "wallet", "owner", "token"].map(addressNamed);
+
+/** Returns a function that gives the dollars that each of its names has gained since, to the cent. */
+function gainsIn(t, { ledger }, asset = USD) {
+  const before = holdingsOf(ledger, asset);
+  return (...names: string[]) => {
+    const now = holdingsOf(ledger, asset);
+    t.equal(
+      now.values().reduce((sum, each) => sum + each),
+      sumOf(ledger.query("owners", asset).balances),
+      "they add up to the supply",
+    );
+    return names.map(idOf).map((id) => Math.round((100 * Number((now.get(id) ?? 0n) - before.get(id))) / DOLLAR) / 100 + 0);
+  };
+}
+
+t.test("CU71: positions close at the mark", async (t) => {
+  const fixture = new MarginFixture({ revision: 1 });
+  const gains = gainsIn(t, fixture);
+  fixture.open("alice", 500).open("bob", 500).trade("alice", "bob", 1_000);
+  fixture.second({ [BTC]: 10_500 });
+  t.same(gains("alice", "bob").map(Math.round), [50, -50]);
+});
+
+t.test("CU71: orders, shares, loans and collateral change nobody's holdings, and lenders bear a loan that is spent", async (t) => {
+  const fixture = new LendingFixture();
+  const gains = gainsIn(t, fixture);
+  const coins = gainsIn(t, fixture, COIN);
+  fixture.must(["carol", supply(3_001)], ["dave", supply(1_000)]);
+  fixture.second();
+  fixture.borrow("alice", { lots: 2_000, dollars: 400 }).fundSpot("bob").bid("bob", 100, 9_900);
+  fixture.must(["dave", lendingOp("redeem", { asset: USD, shares: fixture.lender("dave").shares / 2n })]);
+  t.same(gains("alice", "bob", "carol", "dave"), [0, 0, -1, 0], "a pool's first unit is nobody's");
+  t.same(coins("alice", "bob"), [0, 0]);
+  const { available } = fixture.ledger.query("account", { account: idOf("alice"), asset: USD }).record;
+  fixture.must([
+    "alice",
+    [{ kind: OPERATION_KINDS.transfer, flags: 0, code: 0, reference: 0, account: idOf("erin"), asset: USD, amount: available }],
+  ]);
+  t.same(gains("bob", "carol", "dave"), [0, -301, -100]);
+});
+
+t.test("CU71: a vault is its shareholders', with its puts at their mark", async (t) => {
+  const fixture = new OptionsFixture();
+  const gains = gainsIn(t, fixture);
+  fixture.open("alice", 10_000).open("bob", 10_000).open("carol", 100_000);
+  const open = optionsOp("openVault", { subaccount: 1, from: 0, perpetual: BTC, tenorDays: 7, grains: 1_000 * DOLLAR });
+  const join = optionsOp("joinVault", { subaccount: 0, vault: 1, grains: 9_000 * DOLLAR });
+  fixture.must(["alice", { type: "subaccountOpen", subaccount: 1 }, open], ["bob", join]);
+  t.same(gains("alice", "bob"), [-1, 0]);
+  fixture.list({ expiryMs: NEAR_MS, hasFuture: false, kinds: "puts", strikes: [10_100], batchMs: 2_000 });
+  for (let tries = 0; tries < 8 && fixture.send("alice", order("sell", 5_000, 120, { subaccount: 1, market: 4 })) !== "ok"; tries++)
+    fixture.run([], 250);
+  fixture.must(["carol", order("buy", 5_000, 120, { market: 4 })]);
+  fixture.until(fixture.timeMs + 2_000);
+  t.same(gains("bob", "carol").map(Math.round), [9, -10], "50 puts were sold 0.20 above their worth");
+});
+
+t.test("CU71: a module that has too little pays its owners in proportion", async (t) => {
+  const from = moduleAccountOf(7);
+  const amounts = new Amounts([[from, 100n]]);
+  amounts.distribute(from, [
+    { account: ANN, amount: 100n },
+    { account: BEN, amount: 200n },
+  ]);
+  t.same(
+    [ANN, BEN, from].map((account) => amounts.get(account)),
+    [33n, 66n, 1n],
+  );
+});
+
+t.test("CU71: cold money is its account's", async (t) => {
+  const fixture = new CustodyFixture();
+  fixture.deposit(ANN, 100n * ONE);
+  fixture.chain.timeMs += 10_000 * RENT.dayMs;
+  fixture.deposit(BEN, 100n * ONE);
+  const accounts = new Uint8Array(ACCOUNT_KEY.bytes);
+  ACCOUNT_KEY.encode({ account: ANN, asset: USD }, accounts, 0);
+  fixture.chain.send(BEN, slotsOf(rent, "evict", { accounts }));
+  t.same([fixture.chain.balanceOf(ANN), holdingsOf(fixture.chain.ledger, USD).get(ANN) / ONE], [undefined, 99n]);
+});
+
+t.test(
+  "CU72: later entries settle records, and money goes to the exit address, or else to its sender, its recipient or the owner",
+  async (t) => {
+    const fixture = new CustodyFixture();
+    const { chain } = fixture;
+    for (const account of [ANN, BEN]) fixture.deposit(account, 100n * ONE);
+    t.equal(chain.send(ANN, slotsOf(custody, "setExit", { address: addressBytesOf(EXIT) })), "ok");
+    fixture.withdraw(ANN, 10n * ONE, TO);
+    fixture.withdraw(BEN, 20n * ONE, TO);
+    const [record] = withdrawalsIn(chain.last);
+    const later = { ...record, id: CAT, account: ANN };
+    const payment = { kind: "payment", subject: record.id, amount: 20n * ONE, address: TO };
+    const deposit = { kind: "deposit", subject: CAT, amount: 7n * ONE, address: WALLET };
+    const cases = [
+      ["nothing later", [], [99, 20, 0, 81, 0]],
+      ["paid", [payment], [99, 0, 0, 81, 0]],
+      ["paid by the first contract", [{ ...payment, address: undefined }], [99, 0, 0, 81, 0]],
+      ["forged", [{ ...payment, address: WALLET }], [99, 0, 0, 101, 20]],
+      ["voided", [{ ...payment, kind: "void", amount: 0n }], [99, 0, 0, 101, 0]],
+      ["paid after the height", [{ ...payment, subject: later.id }], [79, 20, 0, 81, 0]],
+      ["deposits", [deposit, deposit, { ...deposit, subject: ANN }, { ...deposit, address: TOKEN }], [106, 20, 14, 88, 0]],
+      [
+        "a cover and a return",
+        [
+          { ...deposit, kind: "cover" },
+          { ...payment, kind: "return" },
+        ],
+        [99, 20, 0, 81, 0],
+      ],
+    ];
+    for (const [name, entries, expected] of cases) {
+      const { leaves, unexplained } = computeClaims(chain.ledger, {
+        asset: USD,
+        entries,
+        laterWithdrawals: [later],
+        trustee: OWNER,
+        unpayable: [TOKEN],
+      });
+      const file = windDownOf({}, leaves);
+      const sums = [...[EXIT, TO, WALLET, OWNER].map((to) => sumOf(claimsOf(file, to))), unexplained];
+      t.same(
+        sums.map((units) => Math.round(Number(units) / DOLLAR)),
+        expected,
+        name,
+      );
+      if (entries.length === 0) t.equal(file.total, fixture.contract.balance);
+    }
+  },
+);
+
+t.test("parseWindDown: another spelling gives the same claims, and a changed file is refused", async (t) => {
+  const head = { evmChainId: 1, contract: TOKEN, decimals: 6, height: 9, stateRoot: ANN, count: 2, logHash: BEN };
+  const file = windDownOf(
+    head,
+    [ANN, BEN, CAT, ANN].map((account) => ({ account, to: TO, amount: 5n })),
+  );
+  t.match(claimsOf(file, ` 0x${ANN.toUpperCase()}`), { length: 1, 0: { amount: 10n } }, "equal leaves are joined");
+  const text = formatWindDown(file);
+  const json = JSON.parse(text);
+  for (const same of [text, `\ufeff${text.replaceAll("\n", "\r\n")}`, JSON.stringify({ ...json, claims: json.claims.toReversed() })])
+    t.same(parseWindDown(same), file);
+  const changed = [{ total: "21" }, { claims: [null] }, { decimals: 1e9 }, { count: -1 }].map((change) =>
+    JSON.stringify({ ...json, ...change }),
+  );
+  for (const bad of ["", "null", text.slice(0, -9), text.replace(TO, EXIT), text.replace('"5"', "5"), ...changed])
+    t.throws(() => parseWindDown(bad), { code: "badInput" });
+});
