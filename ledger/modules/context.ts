@@ -188,6 +188,8 @@ export interface ModuleContext<A extends ModuleApi = ModuleApi> {
   readonly work: Work;
   /** For an index that the module keeps in memory: an action saved here is undone when the operation is rolled back. */
   readonly undo: Pick<UndoLog, "saveAction">;
+  /** MK72: while a plan creates the module again, returns the `service` of the handlers that have run so far. */
+  readonly runningService?: () => unknown;
   /** MK19: runs a step in an undo scope of its own. If it returns false, aborts or throws, it is taken back, the result is false, and the
    *  handler or hook goes on. Its work stays spent. GW9: a hook starts no step once `work.canStep` is false, unless it is a part of
    *  another step or `cannotWait`. */

@@ -54,7 +54,7 @@ export function applyPlan(plan: UpgradePlan, parts: ActivationParts): boolean {
   // RV2: `forgetEarly` takes it back.
   tree.takeRevisionOf(modules);
   if (early.length > 0) startLegacy(early, plan.height, parts);
-  const instances = error === undefined ? instancesOf(modules, parts) : undefined;
+  const instances = error === undefined ? instancesOf(modules, parts, { isPlan: true }) : undefined;
   if (instances === undefined) {
     undo.rollBack();
     forgetEarly();
@@ -120,7 +120,7 @@ export function findPlacementError(planned: PlannedModule, height: number, state
 }
 
 /** Starts the declared ones among `modules` in list order, and activates those that are not in the tree yet. Undefined: one has failed. */
-function instancesOf(modules: readonly StoredModule[], parts: ActivationParts): ModuleInstance[] | undefined {
+function instancesOf(modules: readonly StoredModule[], parts: ActivationParts, { isPlan = false } = {}): ModuleInstance[] | undefined {
   const { state, runtime } = parts;
   const { frame } = runtime;
   const listed = state.options.modules;
@@ -129,8 +129,14 @@ function instancesOf(modules: readonly StoredModule[], parts: ActivationParts): 
   for (const stored of modules.toSorted((left, right) => positionOf(left) - positionOf(right))) {
     const known = knownOf(stored.planned, state);
     if (known.legacy !== undefined) continue;
+    const runningService = (): unknown =>
+      isPlan ? runtime.instances.find((each) => each.stored.api.id === stored.api.id)?.service : undefined;
     const run = (): ModuleInstance =>
-      instantiate(known, stored, runtime.environment, { ...servicesOf(stored, instances, parts), ...remoteOf(known, parts) });
+      instantiate(known, stored, runtime.environment, {
+        ...servicesOf(stored, instances, parts),
+        ...remoteOf(known, parts),
+        runningService,
+      });
     const instance = frame.call({ module: stored.api.name, name: "create", access: "read", workMax: 0, run }, undefined, undefined);
     if (frame.code !== 0 || instance === undefined) return undefined;
     const previous = state.tree.moduleOf(stored.api.id);

@@ -13,7 +13,7 @@ export const venueKeysSchema = strict({
     .max(VENUE_KEYS_MAX)
     .describe("The accounts that announce and approve the venue's operations."),
   threshold: integer(1, VENUE_KEYS_MAX).describe("How many of the keys must approve an operation."),
-  guardian: hex(32).describe("The account that can at once halt a market, lower a cap, or strike out an announcement."),
+  guardian: hex(32).describe("The account that can at once halt a market, lower a cap, freeze profit, or strike out an announcement."),
   delayMs: integer(0, 2 ** 32 - 1)
     .default(VENUE_DELAY_MS_DEFAULT)
     .describe("How long an approved operation waits; 48 hours by default."),

@@ -3,12 +3,13 @@
 
 import t from "tap";
 import { linked } from "../../../client/operations.ts";
+import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { Books } from "../../lending/sim/books.ts";
 import { op as lendingOp, PARAMETERS, post, release, supply, withdraw } from "../../lending/sim/fixture.ts";
 import { findViolation } from "../../lending/sim/invariants.ts";
 import { state as lending } from "../../lending/state/index.ts";
-import { activeOf, BTC, COIN, DOLLAR, ETH, idOf, op, order, SPOT, USD } from "../../margin/sim/fixture.ts";
+import { activeOf, BTC, COIN, DOLLAR, ETH, idOf, op, order, SPOT, signedPlanOf, USD } from "../../margin/sim/fixture.ts";
 import { findFailure } from "../../margin/sim/invariants.ts";
 import { OptionsFixture, optionsOp } from "../../options/test/options_fixture.ts";
 import { state as guards } from "../state/index.ts";
@@ -99,19 +100,33 @@ function moveFunds(fixture, stream, name) {
   return [[name, stream.chance(0.15) ? linked([...operations, ...withdraw(10 ** 8)]) : operations]];
 }
 
+/** A plan whose last module starts, or fails to. Margin keeps its cache, which must equal that of a twin built from the tables. */
+function passPlan(fixture, { isDropped }) {
+  const { ledger } = fixture;
+  const modules = [plannedModuleOf(guards.api, { ...DEFAULT_GUARD_PARAMETERS, ...(isDropped && { pauseSeconds: 0 }) })];
+  fixture.must([
+    "venue",
+    signedPlanOf(ledger, { name: "again", sequence: ledger.modules.upgrades.nextSequence, height: ledger.height + 2, modules }),
+  ]);
+  const { moduleFailures = [] } = ledger.execute(fixture.block([]));
+  if (moduleFailures.map(({ module }) => module).join() !== (isDropped ? "guards,kernel" : ""))
+    throw new Error(JSON.stringify(moduleFailures));
+  fixture.twins.splice(0, Infinity, fixture.addTwin());
+}
+
 function runSeed(seed, reached) {
   const [fixture, stream] = [openFixture(reached), createStream(seed, "options, lending and guards")];
   const prices = { ...fixture.prices };
   fixture.list();
   for (let step = 0; step < 150; step++) {
-    if (step % 50 === 25) fixture.twins.splice(0, Infinity, fixture.addTwin());
+    if (step % 25 === 20) passPlan(fixture, { isDropped: step % 2 === 1 });
     const plans = TRADERS.flatMap((name) => stream.pick([trade, moveFunds, moveFunds])(fixture, stream, name));
     for (const code of fixture.run(plans).codes) reached.add(code);
     if (stream.chance(0.4)) passTime(fixture, stream, prices);
   }
 }
 
-t.test("MC1, MC4, MC5, X38, X68, X93: options, lending and guards together keep all money under random operations", async (t) => {
+t.test("MC1, MC4, MC5, X38, X68, X93, X242: options, lending and guards together keep all money under random operations", async (t) => {
   const reached = new Set();
   const missed = () => REACHED.filter((name) => !reached.has(name));
   // Later seeds run only while something is not reached.

@@ -67,7 +67,8 @@ export async function move(
 ): Promise<Moved> {
   checkKeys(request, keysOf("amount", "to", "mode"), 'move({ amount: "500", to: 2 })');
   const { amount, to, mode, subaccount: given, ...how } = request;
-  const [id, other] = [ownAccount(context, given), ownAccount(context, subaccountOf(to, "to"))];
+  const id = ownAccount(context, given);
+  const other = ownAccount(context, subaccountOf(to, "to"));
   const { operations } = context.module;
   const setting = mode === undefined ? [] : [operations.setMode({ subaccount: to, mode: modeOf(mode) })];
   const { quote } = await context.funded(id);
@@ -116,7 +117,7 @@ export async function closeAccount(context: MarginContext, request: MarginReques
   return context.send([context.module.operations.closeAccount({ subaccount: ownAccount(context, given).subaccount })], how);
 }
 
-/** X44 */
+/** The least strength of a new offer (X44). */
 const BACKSTOP_UNITS_MIN = 1_000;
 
 /** A subaccount costs money, so it is opened in the transaction that funds it. */

@@ -171,7 +171,9 @@ function accountAfter(state: MarginState, { side, ticks, lots, isMarket }: Fille
   const sign = side === "buy" ? 1 : -1;
   const worthOf = (size: number, price: number): bigint => BigInt(size) * BigInt(price) * BigInt(market.tickValue);
   const { takerPpm, makerPpm } = ratesOf(state);
-  let [left, cost, fee] = [lots, 0n, 0n];
+  let left = lots;
+  let cost = 0n;
+  let fee = 0n;
   function fill(size: number, price: number, ppm: number): void {
     left -= size;
     cost += worthOf(size, price);

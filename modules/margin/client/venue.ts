@@ -66,7 +66,7 @@ type StoredTerms = Pick<StoredContract, "initialPpm" | "capUnits" | "takerPpm" |
 
 const TERMS_KEYS = ["initialRate", "cap", "takerFee", "makerFee", ...SEND_KEYS];
 const DEFAULT_TERMS: StoredTerms = { initialPpm: INITIAL_PPM_DEFAULT, capUnits: CAP_UNITS_DEFAULT, ...DEFAULT_CONTRACT_FEES };
-/** X90 */
+/** A valid mark is below this (X90). */
 const MARK_END = 2 ** 29;
 const LOT_VALUE_END = 2n ** 40n;
 const CAPS_MAX = 2 ** 50;
@@ -154,10 +154,8 @@ export function listingOf(
   const lot = parseCount(given.lot, stepOfDecimals(sizeDecimals), "the lot", 2 ** 52);
   const tick = parseCount(given.tick, stepOfDecimals(feed.decimals), "the tick", 2 ** 48);
   const grain = grainOf(quote);
-  const [dividend, divisor] = [
-    BigInt(tick) * BigInt(lot) * grain.denominator,
-    10n ** BigInt(feed.decimals + sizeDecimals) * grain.numerator,
-  ];
+  const dividend = BigInt(tick) * BigInt(lot) * grain.denominator;
+  const divisor = 10n ** BigInt(feed.decimals + sizeDecimals) * grain.numerator;
   if (dividend % divisor !== 0n)
     throw new InputError(`tick times lot must be a multiple of ${formatGrains(quote, 1)} ${quote.symbol}; choose a larger tick or lot`);
   const mark =
@@ -186,7 +184,8 @@ export function termsOf({ initialRate, cap, takerFee, makerFee }: ContractTerms,
     );
   const takerPpm = takerFee === undefined ? before.takerPpm : parsePercent(takerFee, "the taker fee");
   const ppm = makerFee === undefined ? before.makerPpm - before.rebatePpm : parseMakerFee(makerFee);
-  const [makerPpm, rebatePpm] = [Math.max(0, ppm), Math.max(0, -ppm)];
+  const makerPpm = Math.max(0, ppm);
+  const rebatePpm = Math.max(0, -ppm);
   const feeMax = Math.min(FEE_PPM_MAX, Math.floor(initialPpm / 4));
   if (Math.max(takerPpm, makerPpm) > feeMax)
     throw new InputError(`the ${takerPpm > feeMax ? "taker" : "maker"} fee must be at most ${formatPercent(feeMax)} at this initial rate`);

@@ -253,7 +253,8 @@ export async function readRisk(
 
 /** Such as "1% to 2%". */
 export function bandNameOf(bands: readonly RiskBand[], at: number): string {
-  const [from, to] = [bands[at - 1]?.upTo, bands[at]?.upTo];
+  const from = bands[at - 1]?.upTo;
+  const to = bands[at]?.upTo;
   return from === undefined ? "being liquidated" : to === undefined ? `over ${from}` : `${from} to ${to}`;
 }
 

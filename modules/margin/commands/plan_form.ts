@@ -43,7 +43,8 @@ export const planForm: PlanForm<Values<typeof margin.parameters.fields>> = {
         throw new InputError(`the lot and the tick of ${feed} must be above 0`);
       const decimals = names.feeds?.find(({ symbol }) => symbol === feed)?.decimals;
       if (decimals !== undefined) parseSteps(tick, stepOfDecimals(decimals), `for the decimals of the feed ${feed}, the tick`);
-      const [least, most] = [bounds.INITIAL_PPM_MIN, bounds.INITIAL_PPM_MAX];
+      const least = bounds.INITIAL_PPM_MIN;
+      const most = bounds.INITIAL_PPM_MAX;
       if (initialPpm < least || initialPpm > most)
         throw new InputError(`the initial margin of ${feed} must be from ${formatPercent(least)} to ${formatPercent(most)}`);
       const feePpmMax = Math.min(bounds.FEE_PPM_MAX, Math.floor(initialPpm / 4));

@@ -113,7 +113,8 @@ function compareContract(
     tick: [formatUnits(own.tick, own.feedDecimals), wanted.tick],
     lot: [formatUnits(own.lot, own.sizeDecimals), wanted.lot],
   } as const;
-  const [before, after] = [textsOf(own, market.quote), textsOf(wanted, market.quote)];
+  const before = textsOf(own, market.quote);
+  const after = textsOf(wanted, market.quote);
   const pairs = Object.fromEntries(
     Object.entries(before).map(([name, text]) => [name, [text, after[name as keyof typeof after]] as const]),
   );

@@ -158,10 +158,8 @@ function contractOf(symbol: string, given: ReturnType<typeof contract.parse>, sc
   if (size.numerator === 0n || size.numerator >= STEPS_END || size.denominator > 10n ** BigInt(bounds.SIZE_DECIMALS_MAX))
     refuse(["lot"], `must be above 0, with at most 14 significant digits and ${bounds.SIZE_DECIMALS_MAX} decimals`);
   const { grain, unit } = quote;
-  const [worth, divisor] = [
-    BigInt(ticks) * size.numerator * grain.denominator,
-    10n ** BigInt(decimals) * size.denominator * grain.numerator,
-  ];
+  const worth = BigInt(ticks) * size.numerator * grain.denominator;
+  const divisor = 10n ** BigInt(decimals) * size.denominator * grain.numerator;
   if (worth % divisor !== 0n)
     refuse([], `tick times lot must be a multiple of ${formatSteps(1n, grain)} ${quote.symbol}; raise one of them`);
   if (worth / divisor >= LOT_VALUE_MAX) refuse([], "tick times lot is too large; lower one of them");

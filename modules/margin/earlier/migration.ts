@@ -2,7 +2,7 @@
  *  triggers in steps. Until then their rows are read in the old encoding, so no rule notices the migration. */
 
 import type { Account, Trigger } from "../state/records.ts";
-import { SideTables } from "../state/side_tables.ts";
+import { type RowEditor, SideTables } from "../state/side_tables.ts";
 import { SlotSet } from "../state/slot_set.ts";
 import { oldestPoolOf, Version1Tables } from "./version_1.ts";
 import { unpackAccount, unpackLimit } from "./wire.ts";
@@ -13,12 +13,27 @@ const MOVED_ROW_WORK = 16;
 export class MigratingTables extends SideTables {
   readonly #old = new Version1Tables(this.store);
   /** The accounts whose rows have an old encoding. Both sets follow from reading the rows, so the migration stores no cursor. */
-  readonly #accounts = new SlotSet();
+  readonly #accounts: SlotSet;
   /** The accounts with such a trigger. It may have ended since, which a node that has restarted would not see. */
-  readonly #triggerOwners = new SlotSet();
+  readonly #triggerOwners: SlotSet;
+
+  /** `running` served the same store before a plan, which may fall into the migration. */
+  constructor(store: RowEditor, running: SideTables | undefined) {
+    super(store);
+    this.#accounts = running instanceof MigratingTables ? running.#accounts : new SlotSet();
+    this.#triggerOwners = running instanceof MigratingTables ? running.#triggerOwners : new SlotSet();
+  }
 
   /** Runs in the block of the plan. */
   begin(): void {
+    for (const account of this.store.accounts) {
+      if (account === undefined) continue;
+      this.#accounts.set(account.slot, account.pendingProfit + account.agedNotional > 0);
+      this.#triggerOwners.set(
+        account.slot,
+        account.triggers.some(({ rests }) => rests),
+      );
+    }
     for (const tier of this.#old.feeTiers()) {
       this.putFeeTier(tier);
       this.#old.deleteFeeTier(tier.fromUnits);

@@ -59,7 +59,8 @@ export class FundingStore {
     for (const sample of block.samples) this.#addSample(sample, { hour, isResumed });
     for (const own of Map.groupBy(block.bookings, ({ slot, market }) => `${slot}/${market}`).values()) {
       const [first, ...later] = own;
-      const [account, last] = [first && block.accounts.get(first.slot), own.at(-1)];
+      const account = first && block.accounts.get(first.slot);
+      const last = own.at(-1);
       if (first === undefined || last === undefined || account === undefined) continue;
       const { market, startPosition: size, funding: owed } = first;
       const fundingSum = (BigInt(first.sumWhole) << 32n) + BigInt(first.sumFraction);

@@ -50,7 +50,8 @@ export function marginRoutes(view: { readonly service: MarginNodeService | undef
       // The file and the state add up, so they must be of one height.
       const open = history.height === ledger.height ? accrualsOf(module, { owner, number }) : undefined;
       if (open === undefined) return failureResponse(BEHIND);
-      const [timeMs, { knownFromMs }] = [ledger.query("timeMs"), history];
+      const timeMs = ledger.query("timeMs");
+      const { knownFromMs } = history;
       const page = history.funding.payments({ owner, number }, filter, { open, timeMs, knownFromMs });
       return { ...page, timeMs, toHeight: history.height, knownFromMs: firstHourOf(knownFromMs) * HOUR_MS };
     }),

@@ -41,7 +41,8 @@ function record(history: MarginHistory, { ledger, store, log }: Context): Margin
 
   /** Returns false if the queue is empty afterwards. */
   function write(rowsMax: number): boolean {
-    let [blocks, rows] = [0, 0];
+    let blocks = 0;
+    let rows = 0;
     for (; blocks < queue.length && rows < rowsMax; blocks++) rows += rowsOf(queue[blocks] as MarginBlock);
     if (blocks === 0) return false;
     history.write(queue.slice(0, blocks));
@@ -81,7 +82,8 @@ function record(history: MarginHistory, { ledger, store, log }: Context): Margin
       if (queued < QUEUED_MAX) return;
       flush();
       if (queue.length > 0) notes.forget();
-      [queue.length, queued] = [0, 0];
+      queue.length = 0;
+      queued = 0;
     },
     beforeSnapshot: flush,
     read() {

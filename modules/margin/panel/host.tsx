@@ -33,7 +33,8 @@ export function Host({
   children,
 }: Omit<PageProps, "route"> & { readonly children: (screen: ScreenProps) => ComponentChildren }) {
   const { verdict, nodes } = useStore(feed.state);
-  const [catalog, subaccount] = [useCatalog(node), useStore(chosenSubaccount)];
+  const catalog = useCatalog(node);
+  const subaccount = useStore(chosenSubaccount);
   const chainId = nodes.find(({ status }) => status !== undefined)?.status?.chainId;
   // It identifies this run of a testnet. Other chains lend no accounts.
   const testnetId = feed.site.testnet && chainId && `${chainId}-${feed.site.startedMs}`;
@@ -52,7 +53,8 @@ export function Host({
 }
 
 function Identity({ node, subaccount }: Pick<ScreenProps, "node" | "subaccount">) {
-  const [who, activity] = [useStore(trader), useActivity()];
+  const who = useStore(trader);
+  const activity = useActivity();
   const [typed, setTyped] = useState(`${subaccount}`);
   const onInput = ({ currentTarget: input }: { readonly currentTarget: HTMLInputElement }): void => {
     setTyped(input.value);

@@ -173,7 +173,8 @@ export class Chain {
   }
 
   #seal(sending: Sending): ParsedTransaction {
-    const [{ hash, nonce, operationCount }, { sender }] = [this.#sign(sending), sending];
+    const { hash, nonce, operationCount } = this.#sign(sending);
+    const { sender } = sending;
     const bytes = new Uint8Array(0);
     const terms = { chainId: this.ledger.chainId, sender, nonce, gasLimit: operationCount, fee: 0, expiryHeight: LATE };
     const keyId = "5a".repeat(32) as KeyId;

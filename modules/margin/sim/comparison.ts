@@ -156,10 +156,13 @@ class ComparedRun {
   }
 
   step(): void {
-    const [chain, stream, afterMs] = [this.#chain, this.#stream, this.#gapMs];
+    const chain = this.#chain;
+    const stream = this.#stream;
+    const afterMs = this.#gapMs;
     this.#gapMs = this.#prices.gapMs(this.#testOracle.store);
     // The reports are dated so that they still count in the block after this one.
-    const [prices, aheadMs] = [this.#prices.next(), afterMs + Math.min(5_000, Math.max(0, this.#gapMs - 5_000))];
+    const prices = this.#prices.next();
+    const aheadMs = afterMs + Math.min(5_000, Math.max(0, this.#gapMs - 5_000));
     const reports = [...chain.reports(prices, aheadMs), ...(this.#later?.reports(prices, chain.timeMs + aheadMs) ?? [])];
     const plan = this.blocks === 0 ? { afterMs, open: openingOf() } : this.#randomPlan(afterMs);
     const raising = this.blocks === this.#raisingBlock ? [chain.raising()] : [];

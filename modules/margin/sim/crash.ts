@@ -67,7 +67,8 @@ export function replayCrash(setting: CrashSetting): CrashSummary {
   const openInterest = [...holdings.contracts.values()].reduce((total, { longs }) => total + longs, 0);
   const fundsOf = (): readonly number[] => [...holdings.contracts.values()].map((each) => Number(holdings.equityOf(holdings.fundOf(each))));
   const firstFloors = [...holdings.contracts.values()].map(({ floor }) => floor);
-  let [second, fundShareMin] = [0, 1];
+  let second = 0;
+  let fundShareMin = 1;
   for (; second < seconds && error === undefined; second++) {
     error = run.step(indicesAt(second), { readsAll: second % FULL_READ_BLOCKS === 0 || second === seconds - 1 });
     error &&= `second ${second}: ${error}`;

@@ -179,6 +179,7 @@ export const balanceOf = (ledger: Ledger, key: { readonly account: AccountId; re
 
 /** A handler that threw, or a market that halted (X47). Both are survived, and both show a bug. */
 export function findFailure(ledger: Ledger, { moduleFailures = [] }: ExecutionResult): string | undefined {
-  const [[failure], [halt]] = [moduleFailures.filter(({ module }) => module === "margin"), marketsOf(ledger)?.halts() ?? []];
+  const [failure] = moduleFailures.filter(({ module }) => module === "margin");
+  const [halt] = marketsOf(ledger)?.halts() ?? [];
   return (failure && `margin.${failure.handler} failed: ${failure.message}`) ?? (halt && `a market halted: ${JSON.stringify(halt)}`);
 }

@@ -88,7 +88,8 @@ function panic(draw: Sampler): readonly Operation[] {
 
 function quote(draw: Sampler): readonly Operation[] {
   const { stream, subaccount, market } = draw;
-  const [skew, spread] = [stream.pick([0, 0, 0, 0, 0.02, 0.2]) * (stream.real() - 0.5), stream.pick([0.002, 0.004, 0.02])];
+  const skew = stream.pick([0, 0, 0, 0, 0.02, 0.2]) * (stream.real() - 0.5);
+  const spread = stream.pick([0.002, 0.004, 0.02]);
   const [bidSize, askSize] = [0, 1].map(() => lotsOf(draw, unitsOf(draw, 80_000))) as [number, number];
   const prices = { bid: priceOff(draw, skew - spread), ask: priceOff(draw, skew + spread) + 1 };
   const tillMs = draw.timeMs + stream.between(2_000, 20_000);
@@ -166,7 +167,8 @@ function emptyAndClose({ subaccount, account }: Sampler): readonly Operation[] {
 
 function appointAgent(draw: Sampler): readonly Operation[] {
   const { stream, subaccount } = draw;
-  const [rights, market] = [stream.pick(["cancel", "trade", "trade"] as const), stream.pick([ALL_MARKETS, ALL_MARKETS, draw.market])];
+  const rights = stream.pick(["cancel", "trade", "trade"] as const);
+  const market = stream.pick([ALL_MARKETS, ALL_MARKETS, draw.market]);
   return onBook({ type: "agentSet", subaccount, key: AGENT, rights, market, tillMs: 0 });
 }
 

@@ -48,8 +48,10 @@ export class RandomPrices {
     else if (draw < 0.8) path.price *= 1 + direction * stream.real() * 0.3;
     else if (draw < 0.83) path.phase = { ...CALM, isSilent: true };
     // X90: two feeds pass the bound on open interest where amounts are large, and the third that on marks.
-    if ([8, 24].includes(++path.turns) && path.feed <= 3)
-      [path.phase, path.left] = [{ ...CALM, factor: ((path.feed <= 2 ? 1e3 : 1e7) * path.home) / path.price }, 6];
+    if ([8, 24].includes(++path.turns) && path.feed <= 3) {
+      path.phase = { ...CALM, factor: ((path.feed <= 2 ? 1e3 : 1e7) * path.home) / path.price };
+      path.left = 6;
+    }
   }
 
   /** The time between two blocks. It passes faster while a contract waits for a minute to end. */

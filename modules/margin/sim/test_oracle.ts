@@ -107,7 +107,8 @@ function findHealthError(store: Store, account: Account, given: { readonly healt
     const position = positionOf(account, contract);
     if (BigInt(fundingOwed) !== fundingOwedOf(position)) return `it owes ${fundingOwed}; the model has ${fundingOwedOf(position)}`;
     if (position.size === 0n || rulesOf(account) !== undefined) continue;
-    const [price, step] = [BigInt(liquidationPrice), position.size > 0n ? 1n : -1n];
+    const price = BigInt(liquidationPrice);
+    const step = position.size > 0n ? 1n : -1n;
     const isAt = (mark: bigint): boolean => isLiquidatedAt(account, contract, mark);
     const isRight = isAt(contract.mark) || (price === 0n ? !isAt(step > 0n ? 1n : 2n ** 29n - 1n) : isAt(price) && !isAt(price + step));
     if (!isRight) return `${liquidationPrice} is not the first price at which market ${market} liquidates it`;
@@ -123,7 +124,8 @@ function resultDifference(got: ExecutionResult, wanted: ExecutionResult): string
     ...bundle.flatMap((group) => (group.isIncluded ? group.receipts : [group.failed]).map(codesOf)),
   ];
   const areBooksEqual = bytesEqual(got.events?.bytes ?? NOTHING, wanted.events?.bytes ?? NOTHING);
-  const [own, others] = [got.moduleEvents ?? [], wanted.moduleEvents ?? []];
+  const own = got.moduleEvents ?? [];
+  const others = wanted.moduleEvents ?? [];
   const hexOf = ({ module, event, payload }: (typeof own)[number]): string => `${module}.${event} ${toHex(payload)}`;
   const areEventsEqual =
     own.length === others.length &&
@@ -148,7 +150,8 @@ type Rows = Readonly<Record<string, readonly Values[]>>;
 
 export function tableDifference({ tables }: ModuleApi, got: Rows, wanted: Rows): string | undefined {
   for (const [name, { key, value }] of Object.entries(tables)) {
-    const [keyFields, fields] = [Object.keys(key.fields), Object.keys(value.fields)];
+    const keyFields = Object.keys(key.fields);
+    const fields = Object.keys(value.fields);
     const [own = [], others = []] = [got[name], wanted[name]];
     if (own.length !== others.length) return `${name} has ${show(own)}; the model has ${show(others)}`;
     for (const row of own) {

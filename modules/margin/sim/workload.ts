@@ -26,7 +26,8 @@ export const MARKET_NUMBERS = Array.from({ length: 16 }, (_, index) => index + 1
 export const FIRST_MARK = 10_000;
 /** The first contract's price in each second of trading, again and again, unless the scenario has `prices`. The second has the inverse. */
 const PATH = [1, 1, 0.965, 0.935, 0.92, 0.92, 0.78, 0.78, 0.78, 0.78, 0.81, 0.84, 0.86, 1, 1, 1];
-const [MAKERS, TRADERS] = [2, 4];
+const MAKERS = 2;
+const TRADERS = 4;
 const PAUSE_US = { maker: 250_000, trader: 500_000, retry: 200_000 };
 const OPEN_MAX = 128;
 
@@ -73,7 +74,8 @@ export function startMarginWorkload(context: WorkloadContext): ModuleWorkload | 
   }
 
   function act(index: number, atUs: number): void {
-    const [actor, feed] = [actors[index] as Actor, stream.pick(FEEDS)];
+    const actor = actors[index] as Actor;
+    const feed = stream.pick(FEEDS);
     clients.after(atUs, 2 * (index < MAKERS ? PAUSE_US.maker : PAUSE_US.trader), (nextUs) => act(index, nextUs));
     if (!clients.hasRoom) return;
     const view = { stream, opened, market: markets[feed - 1] as number, mark: markAt(feed, atUs - 1_000_000) };

@@ -14,8 +14,14 @@ import { loadPosition, reloadPosition, Undone } from "./undone.ts";
 import { firesOnFall } from "./valuation.ts";
 import { WatchList } from "./watch_list.ts";
 
+interface LaterRules {
+  readonly series: SeriesRules | undefined;
+  readonly collateral: CollateralRules | undefined;
+}
+
 export abstract class Cache {
-  readonly context: MarginContext;
+  /** A plan replaces this, `keys` and `sideTables` (X242). */
+  context: MarginContext;
   readonly limits: MarginLimits;
   /** By the slot of the subaccount. */
   readonly accounts: (Account | undefined)[] = [];
@@ -27,12 +33,14 @@ export abstract class Cache {
   collateral: CollateralRules | undefined;
   /** The perpetuals, by market. */
   contracts: readonly Contract[] = [];
-  readonly keys: Keys;
-  abstract readonly sideTables: SideTables;
+  keys: Keys;
+  abstract sideTables: SideTables;
   protected readonly undone = new Undone();
   protected readonly value = new Uint32Array(32);
   readonly #byMarket = new Map<number, Contract>();
   #isBuilt = false;
+  /** Set when a plan has begun or was dropped: the rules of the later modules with which the next `sync` reads their part again. */
+  #laterRules: LaterRules | undefined;
 
   constructor(context: MarginContext, limits: MarginLimits) {
     this.context = context;
@@ -59,9 +67,45 @@ export abstract class Cache {
     series.unread.clear();
   }
 
+  /** Serves the handlers that a plan has just created, and the earlier ones again if it is dropped. Reading a million accounts anew
+   *  would stop the chain for over ten seconds (X242). */
+  continueWith(context: MarginContext, openTables: () => SideTables): void {
+    const before = { context: this.context, keys: this.keys, sideTables: this.sideTables };
+    const rules = this.#laterRules ?? { series: this.series.rules, collateral: this.collateral };
+    const undo = (): void => {
+      Object.assign(this, before);
+      this.#laterRules = rules;
+    };
+    context.undo.saveAction({ undo }, 0, 0);
+    this.context = context;
+    this.keys = new Keys(context);
+    this.sideTables = openTables();
+    // The plan creates the later modules after this one, and they register again.
+    this.#laterRules = { series: undefined, collateral: rules.collateral };
+  }
+
   /** Reads again what rollbacks have taken back. */
   sync(): void {
-    if (this.undone.isEmpty) return;
+    if (!this.undone.isEmpty) this.#reloadUndone();
+    if (this.#laterRules !== undefined) this.#reloadWith(this.#laterRules);
+  }
+
+  #reloadWith(rules: LaterRules): void {
+    const { series } = this;
+    this.#laterRules = undefined;
+    if (this.collateral !== rules.collateral) {
+      this.collateral = rules.collateral;
+      for (const account of this.accounts) if (account?.collateral !== undefined) this.#reloadBalance(account);
+    }
+    const holders = new Set(series.all.flatMap((each) => Array.from(each.holders, ({ account }) => account.slot)));
+    series.rules = undefined;
+    for (const { market } of series.all) series.load(market);
+    for (const slot of holders) this.reloadAccount(slot);
+    if (rules.series !== undefined) this.addSeries(rules.series);
+    this.watch.notePrices();
+  }
+
+  #reloadUndone(): void {
     const { pools, contracts, accounts, balances, positions } = this.undone;
     for (const asset of pools) this.loadPool(asset);
     for (const market of contracts) this.loadContract(market);
@@ -72,9 +116,9 @@ export abstract class Cache {
     this.undone.clear();
   }
 
-  /** Reads all tables, unless `activate` has done so. */
+  /** Reads all tables, unless it has them already. */
   rebuild(): void {
-    if (this.#isBuilt) return;
+    if (this.#isBuilt) return void this.sync();
     this.#isBuilt = true;
     const { pools, marks, accounts } = this.context.tables;
     for (let entry = pools.next(0); entry !== 0; entry = pools.next(entry)) this.loadPool(this.keys.firstWordOf(pools, entry));

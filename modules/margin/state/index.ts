@@ -14,6 +14,7 @@ import { openListed } from "./listing.ts";
 import { createOperations, createPriorityReader } from "./operations.ts";
 import { createQueries } from "./queries.ts";
 import type { MarginService } from "./service.ts";
+import type { RowEditor, SideTables } from "./side_tables.ts";
 import { Store } from "./store.ts";
 
 /** The module's own limits bound its work. The kernel's count (MK7) must never end a call: X45 has to reach every account, and what a call
@@ -34,7 +35,7 @@ export const state = marginWithLimits(MARGIN_LIMITS);
 /** Other limits give other results, and so another chain. For tests that reach them. */
 export function marginWithLimits(limits: MarginLimits): ModuleState {
   return implement(margin, (context: MarginContext) => {
-    const store = new Store(context, limits, context.api.version === 1 ? Version1Tables : MigratingTables);
+    const store = storeOf(context, limits);
     const migration = store.sideTables instanceof MigratingTables ? store.sideTables : undefined;
     return {
       funds: fundsOf(context),
@@ -65,4 +66,13 @@ export function marginWithLimits(limits: MarginLimits): ModuleState {
       work: WORK,
     };
   });
+}
+
+/** A new store after a start, and the running one at a plan (X242). */
+function storeOf(context: MarginContext, limits: MarginLimits): Store {
+  const running = (context.runningService?.() as MarginService | undefined)?.store;
+  const openTables = (store: RowEditor): SideTables =>
+    context.api.version === 1 ? new Version1Tables(store) : new MigratingTables(store, running?.sideTables);
+  running?.continueWith(context, () => openTables(running));
+  return running ?? new Store(context, limits, openTables);
 }

@@ -1,6 +1,6 @@
 /** What margin offers to later modules, which find a `MarginService` in their context. They work on margin's own objects, so the rules of
  *  store.ts hold for them too: `sync` before any use, `edit` before any change, and `flush` before an undo scope begins or ends. Margin is
- *  built before they are created, so they register in their hook `rebuild`. */
+ *  built before they are created, so they register in their hook `rebuild`. The store outlives a plan, but its `context` does not. */
 
 import type { Store } from "./store.ts";
 

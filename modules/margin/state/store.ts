@@ -21,13 +21,13 @@ export class Store extends Cache implements Undoable {
   /** MC1: the scaled base units that the flushed edits since the last check have created. */
   imbalance = 0;
   readonly journal: Journal;
-  readonly sideTables: SideTables;
+  sideTables: SideTables;
   readonly #pending: (Pool | Contract | Account | Position)[] = [];
 
-  constructor(context: MarginContext, limits: MarginLimits, Tables: new (store: RowEditor) => SideTables) {
+  constructor(context: MarginContext, limits: MarginLimits, openTables: (store: RowEditor) => SideTables) {
     super(context, limits);
     this.journal = new Journal(context.undo);
-    this.sideTables = new Tables(this);
+    this.sideTables = openTables(this);
   }
 
   /** Call when the record of a series has been added or removed, with the store flushed. */

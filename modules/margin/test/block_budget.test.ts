@@ -166,7 +166,8 @@ t.test("X132: a large account's trades at the midpoint use the allowance for wei
     ]);
     return { fills: takers.filter((taker) => taker === "both").length, work: revision === 0 ? 0 : fixture.ledger.query("work").total };
   };
-  const [large, small] = [meet(1, "alice"), meet(1, "dave")];
+  const large = meet(1, "alice");
+  const small = meet(1, "dave");
   t.same([meet(0, "alice").fills, small.fills], [100, 100]);
   // Ten trades use the allowance of 20, and seven the capacity of 20.
   t.equal(large.fills, 17);

@@ -7,7 +7,9 @@ import { FAST, type ServedVenue, serveVenue, until } from "./served_venue.ts";
 t.setTimeout(240_000);
 
 const market = "BTC-PERP";
-const [TRADER, MAKER, BY_COMMAND] = [1, 2, 3];
+const TRADER = 1;
+const MAKER = 2;
+const BY_COMMAND = 3;
 
 t.test("use(margin), use(markets): brackets, amending and the histories", async (t) => {
   await using venue = await serveVenue();

@@ -30,7 +30,8 @@ function crash(t, revision: number) {
   fixture.must(["bob", op("setBackstop", { grains: 9_000 * DOLLAR })]);
   for (const [index, name] of traders.entries()) {
     for (const market of index % 3 === 0 ? [BTC, ETH] : [BTC]) {
-      const [size, price] = [Math.floor((1_003 + 331 * index) / (index % 3 === 0 ? 2 : 1)), 9_995 + stream.below(10)];
+      const size = Math.floor((1_003 + 331 * index) / (index % 3 === 0 ? 2 : 1));
+      const price = 9_995 + stream.below(10);
       fixture.trade(...(index % 4 === 3 ? ["alice", name] : [name, "alice"]), size, { market, price });
     }
   }
@@ -121,7 +122,8 @@ function threeHours(t) {
   fixture.open("alice", 50_000).open("bob", 50_000).trade("alice", "bob", 33_333);
   fixture.must(["alice", stop({ triggerPrice: 9_000 })]);
   const paid = () => fixture.health("alice").positions[0].fundingPaid;
-  const [paidAt, snapshots] = [[], []];
+  const paidAt = [];
+  const snapshots = [];
   for (const mark of [10_100, 9_900, 10_050]) {
     for (let second = 0; second < 5; second++) fixture.second({ [BTC]: mark });
     snapshots.push(fixture.ledger.snapshot());

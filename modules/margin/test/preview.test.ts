@@ -73,7 +73,8 @@ for (const [name, { terms, before }] of Object.entries(CASES)) {
 t.test("X235: one lot beyond `sizeMax` does not fill, and open orders lower it", async (t) => {
   const fixture = openFixture();
   const sizeMaxOf = (side) => parseSize(market, previewPosition(stateOf(fixture), { side, size: "1" }).sizeMax);
-  const [buy, sell] = [sizeMaxOf("buy"), sizeMaxOf("sell")];
+  const buy = sizeMaxOf("buy");
+  const sell = sizeMaxOf("sell");
   fixture.must(["alice", order("sell", 4_000, 10_500)]);
   t.same([sizeMaxOf("buy"), sell > 9_000, sizeMaxOf("sell")], [buy, true, 6_000]);
   t.equal(previewPosition(stateOf(fixture), { side: "buy", size: `${(buy + 1) / 100}` }).isCovered, false);

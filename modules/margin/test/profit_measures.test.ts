@@ -5,7 +5,8 @@ import t from "tap";
 import type { Step, StepOf } from "../sim/profit/steps.ts";
 import { jumpBoundOf, tradingTarget } from "../sim/profit/target.ts";
 
-const [old, mended] = [tradingTarget(0), tradingTarget(1)];
+const old = tradingTarget(0);
+const mended = tradingTarget(1);
 const PERPETUAL = { kind: "perpetual", strike: 100, hours: 4 } as const;
 const FUTURE = { kind: "future", hours: 168 } as const;
 const CALL = { kind: "call", hours: 168 } as const;
@@ -120,7 +121,8 @@ t.test("X173: what the maker loses by choice, and the vault's discount, are not 
 
 t.test("X174: an orderly path takes its time, and a free one pays a pair within the bound", async (t) => {
   const plan = [cross(1e6), WITHDRAW, price(20)];
-  const [orderly, free] = [mended.evaluate("gain", plan), mended.evaluate("jump", plan)];
+  const orderly = mended.evaluate("gain", plan);
+  const free = mended.evaluate("jump", plan);
   t.match([orderly.summary, orderly.results[2]?.text], [/; 0 of its lots went bankrupt/, /^120.00 after 3\d s/]);
   // The fund pays a quarter of its 200,000, and then the long of the pair is deleveraged.
   t.match(free, { isViolation: false, summary: /takes 49,726, and may take 50,4\d\d; 1,000,000 of its lots/ });

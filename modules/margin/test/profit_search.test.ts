@@ -6,7 +6,8 @@ import { type Attempt, climb } from "../../../simulator/profit/climb.ts";
 import type { Step } from "../sim/profit/steps.ts";
 import { tradingTarget } from "../sim/profit/target.ts";
 
-const [old, mended] = [tradingTarget(0), tradingTarget(1)];
+const old = tradingTarget(0);
+const mended = tradingTarget(1);
 
 const optionsOf = (plan: readonly Step[]) =>
   plan.flatMap((step) => (step.move === "cross" && (step.kind === "call" || step.kind === "put") ? [step] : []));

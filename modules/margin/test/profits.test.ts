@@ -112,7 +112,8 @@ t.test("X160, X108: profit that repays a loan frees no collateral, and pays no l
   pass(fixture, "bob", "alice", 1_500);
   t.equal(fixture.send("alice", release(10_000)), "allowanceUsedUp");
   const sum = (): number => fixture.health("alice").paidIn + fixture.pool.value;
-  const [before, interest] = [sum(), fixture.pool.interest];
+  const before = sum();
+  const interest = fixture.pool.interest;
   for (const dollars of [6_000, Math.floor(freeOf(fixture, "alice"))]) fixture.must(["alice", withdraw(dollars), deposit(dollars)]);
   t.ok(fixture.pool.interest > interest);
   t.equal(sum(), before, "what the lenders got could have left anyway");

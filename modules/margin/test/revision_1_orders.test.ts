@@ -7,7 +7,8 @@ import { FAST, type ServedVenue, serveVenue, until } from "./served_venue.ts";
 t.setTimeout(240_000);
 
 const market = "BTC-PERP";
-const [TRADER, MAKER] = [1, 2];
+const TRADER = 1;
+const MAKER = 2;
 
 t.test("use(margin): the trading features of revision 1", async (t) => {
   await using venue = await serveVenue();

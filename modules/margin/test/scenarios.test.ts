@@ -15,7 +15,8 @@ t.test("X31, X32: the book is held 5 % above the index for an hour: no mark move
   fixture.trade("alice", "bob", 10_000);
   fixture.must(["alice", order("buy", 20_000, 10_500, { mode: "postOnly" }), order("sell", 20_000, 10_502, { mode: "postOnly" })]);
   fixture.trade("carol", "dave", 50_000, { price: 10_501 });
-  const [marks, events] = [new Set(), new Set()];
+  const marks = new Set();
+  const events = new Set();
   const prices = encodePrices([{ feed: 1, price: START_PRICE }]);
   for (let second = 0; second <= 3_600; second += 8) {
     // A report that is dated 4 s ahead still counts 8 s later.

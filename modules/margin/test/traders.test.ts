@@ -12,7 +12,13 @@ import { FAST, type ServedVenue, serveVenue, until } from "./served_venue.ts";
 t.setTimeout(240_000);
 
 const market = "BTC-PERP";
-const [TRADER, FAILING, TOPPED_UP, TAKER, MAKER, BACKSTOP, BY_COMMAND] = [1, 2, 3, 4, 5, 6, 7];
+const TRADER = 1;
+const FAILING = 2;
+const TOPPED_UP = 3;
+const TAKER = 4;
+const MAKER = 5;
+const BACKSTOP = 6;
+const BY_COMMAND = 7;
 const refused = (message: RegExp) => ({ name: "ClientError", type: "notSent", message });
 
 t.test("use(margin): a perpetual is listed, traded, proven and liquidated", async (t) => {
@@ -181,7 +187,8 @@ async function checkFall(t: Test, { clientOf, setMark, sealstone, start, net }: 
 }
 
 async function checkSettlement(t: Test, { clientOf }: ServedVenue): Promise<void> {
-  const [first, second] = [clientOf(0).use(venueKeys), clientOf(TRADER).use(venueKeys)];
+  const first = clientOf(0).use(venueKeys);
+  const second = clientOf(TRADER).use(venueKeys);
   await first.venue.halt(market, FAST);
   for (const { margin } of [first, second]) t.match(await margin.contract(market), { status: "halted" });
   await first.venue.announceSigners({ keys: [first.account, second.account], threshold: 2, guardian: first.account }, FAST);

@@ -185,7 +185,8 @@ t.test("X32: the premium needs depth, longs pay shorts, and rounding goes to the
 });
 
 t.test("X32, X90: funding is settled without a trade once in each period, which leaves equity as it is", async (t) => {
-  const [fixture, unsettled] = [twoTraders({ limits: { settlingSeconds: 4 } }), twoTraders()];
+  const fixture = twoTraders({ limits: { settlingSeconds: 4 } });
+  const unsettled = twoTraders();
   for (const each of [fixture, unsettled]) each.trade("alice", "bob", 7_777);
   const owed = Array.from({ length: 8 }, () => {
     for (const each of [fixture, unsettled]) each.second();

@@ -9,7 +9,8 @@ import { margin } from "../api.ts";
 import { Chain, personOf } from "../sim/chain.ts";
 import { marginOf } from "../sim/tables.ts";
 
-const [MAKER, TRADER] = [personOf("maker"), personOf("trader")];
+const MAKER = personOf("maker");
+const TRADER = personOf("trader");
 const FUNDING = vectorPath("markets/funding-hyperliquid.csv");
 const account = readVectors("markets/margin-hyperliquid.json");
 
@@ -78,7 +79,8 @@ t.test(
       gap: Math.abs(rates[at + 1] - rate),
       at,
     }));
-    const [same, clamped] = [compared.filter(({ beyond }) => beyond <= 0), compared.filter(({ beyond }) => beyond > 0)];
+    const same = compared.filter(({ beyond }) => beyond <= 0);
+    const clamped = compared.filter(({ beyond }) => beyond > 0);
     t.ok(same.length > 30 && clamped.length > 30, `${same.length} rates within both clamps, and ${clamped.length} beyond the venue's`);
     t.same(
       same.filter(({ gap }) => gap > 0.6),

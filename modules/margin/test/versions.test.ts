@@ -1,12 +1,15 @@
 /** Version 2 beside version 1: the old encodings, the new operations and events, and the migration. */
 
 import t from "tap";
+import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { rowsIn } from "../../../simulator/modules/reading.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
 import { describeAnnouncement } from "../../venue/wire/description.ts";
 import { margin } from "../api.ts";
 import { callForVersion } from "../earlier/wire.ts";
-import { BTC, DOLLAR, ETH, idOf, latestMarginOf, MarginFixture, op, order, TRADERS } from "../sim/fixture.ts";
+import { MARGIN_LIMITS } from "../limits.ts";
+import { BTC, DOLLAR, ETH, idOf, latestMarginOf, MarginFixture, op, order, signedPlanOf, TRADERS } from "../sim/fixture.ts";
+import { marginWithLimits } from "../state/index.ts";
 
 const HOUR_MS = 3_600_000;
 const STOP = {
@@ -47,8 +50,8 @@ const viewOf = (fixture) => TRADERS.map((name) => ["health", "withdrawals", "fee
 const raise = (fixture) => fixture.upgrade(latestMarginOf(fixture.ledger));
 
 /** Alice, Carol and Dave have each paid in 100 and have 400 of pending profit. Alice is long 4,000 dollars. */
-function withProfits(version) {
-  const fixture = new MarginFixture({ revision: 1, version, limits: { migratedMax: 1 } }).open("bob", 1_000_000);
+function withProfits(version, options = {}) {
+  const fixture = new MarginFixture({ revision: 1, version, limits: { migratedMax: 1 }, ...options }).open("bob", 1_000_000);
   for (const name of ["dave", "carol", "alice"]) {
     fixture.open(name, 100);
     for (let round = 0; round < 5; round++) {
@@ -140,3 +143,34 @@ t.test(
     t.same(tablesOf(raised), tablesOf(latest));
   },
 );
+
+t.test("X241, X242: a dropped raise leaves version 1 as it was, and a further plan does not end the migration", async (t) => {
+  const fixture = withProfits(1, { state: marginWithLimits({ ...MARGIN_LIMITS, migratedMax: 1 }) });
+  for (const [sender, , , old] of CALLS.slice(0, 4)) fixture.must([sender, op(...old)]);
+  const before = viewOf(fixture);
+  fixture.upgrade(plannedModuleOf(margin, { contracts: "NO/FEED:1:1:1", takerPpm: 0, makerPpm: 0, rebatePpm: 0 }));
+  t.equal(fixture.tables.tiers, undefined, "the plan is dropped after its migration has begun");
+  t.same(viewOf(fixture), before);
+  for (const count of [1, 3]) {
+    fixture.addTwin();
+    raise(fixture);
+    t.equal(fixture.tables.pendingProfits.count, count);
+  }
+  fixture.run();
+  t.same([fixture.tables.triggerOptions.count, viewOf(fixture)], [1, before]);
+});
+
+t.test("X233, X242: the history has the fills of a plan's block", async (t) => {
+  const fixture = new MarginFixture({ version: 1 }).open("alice", 1_000).open("bob", 1_000);
+  const { ledger } = fixture;
+  const plan = {
+    name: "raise",
+    sequence: ledger.modules.upgrades.nextSequence,
+    height: ledger.height + 2,
+    modules: [latestMarginOf(ledger)],
+  };
+  fixture.must(["venue", signedPlanOf(ledger, plan)]);
+  ledger.service("margin").begin();
+  fixture.trade("alice", "bob", 100);
+  t.match(ledger.service("margin").take(), [{ lots: 100 }, { lots: -100 }]);
+});

@@ -12,7 +12,8 @@ type StoredRates = Readonly<Record<"takerPpm" | "makerPpm" | "rebatePpm", number
 
 /** The lowest rates of the contract and of the tiers that a volume of so many units reaches. */
 export function ratesAt(contract: StoredRates, tiers: readonly FeeLevel[], units: number): Rates {
-  let [takerPpm, makerPpm] = [contract.takerPpm, contract.makerPpm - contract.rebatePpm];
+  let takerPpm = contract.takerPpm;
+  let makerPpm = contract.makerPpm - contract.rebatePpm;
   for (const tier of tiers) {
     if (units < tier.fromUnits) continue;
     takerPpm = Math.min(takerPpm, tier.takerPpm);

@@ -25,7 +25,7 @@ const schema = field
       .describe("How long an approved operation waits, so that traders who disagree can leave."),
     guardian: field.accountName
       .prefault(GUARDIAN)
-      .describe("The account that can at once halt a market, lower a cap, or strike out an announcement."),
+      .describe("The account that can at once halt a market, lower a cap, freeze profit, or strike out an announcement."),
   })
   .describe("Who may change the venue after its start.");
 

@@ -105,7 +105,8 @@ export function amendingOf(market: MarketInfo, order: OpenOrder, change: Amendme
 
 /** The limit keeps its distance from the trigger price. */
 export function amendingTriggerOf(market: MarketInfo, old: Trigger, change: Amendment, mark: number): readonly Step[] {
-  const [ticks, lots] = [parsePrice(market, change.price), parseSize(market, change.size)];
+  const ticks = parsePrice(market, change.price);
+  const lots = parseSize(market, change.size);
   if (ticks === old.triggerPrice && lots === old.size) return [];
   const prices = { triggerPrice: change.price, limit: formatPrice(market, Math.max(1, ticks + old.limit - old.triggerPrice)) };
   const terms = { kind: old.kind, side: old.side, size: formatSize(market, lots), reduceOnly: old.isReduceOnly, ...prices };

@@ -36,7 +36,8 @@ interface EditingProps extends Pick<TableProps, "screen" | "own"> {
 }
 
 export function Editing({ screen, own, edit: { title, market, fields, note, stepsOf }, close }: EditingProps) {
-  const [sender, activity] = [useSender(screen), useActivity()];
+  const sender = useSender(screen);
+  const activity = useActivity();
   const [values, setValues] = useState([fields[0].value, fields[1].value] as readonly [string, string]);
   const submit = (event: SubmitEvent): void => {
     event.preventDefault();

@@ -34,7 +34,8 @@ export function FirstDeposit({ screen, market, side, own, plan: { shortfall }, a
   const [to, other] = market.isContract ? (["margin", "spot"] as const) : (["spot", "margin"] as const);
   // Whole units leave some room for the price to move.
   const needed = shortfall && (unit === 0 ? shortfall.grains : unit * Math.ceil(shortfall.grains / unit));
-  const [inMain, inOther] = [movableOf(own, "main", asset, screen.catalog), movableOf(own, other, asset, screen.catalog)];
+  const inMain = movableOf(own, "main", asset, screen.catalog);
+  const inOther = movableOf(own, other, asset, screen.catalog);
   const [from, movable] = inMain >= (needed ?? inOther) || inMain >= inOther ? (["main", inMain] as const) : [other, inOther];
   const what = market.isContract ? "margin" : `${symbol} in Spot`;
   const text =

@@ -109,7 +109,8 @@ function useContractFigures(node: string, market: MarketInfo, contract: StoredCo
 
 /** Enter in the search field opens the first match, and the arrow keys move through the list. */
 function MarketList({ screen, venue, market: open, close }: Omit<HeadProps, "contract"> & { readonly close: () => void }) {
-  const [[search, setSearch], [kind, setKind]] = [useState(""), useState<(typeof KINDS)[number]>("All")];
+  const [search, setSearch] = useState("");
+  const [kind, setKind] = useState<(typeof KINDS)[number]>("All");
   const plain = (text: string): string => text.toUpperCase().replace(/[\s/-]/g, "");
   const listed = screen.catalog.markets
     .map((market) => ({ market, contract: venue.contracts?.find((each) => each.market === market.market) }))

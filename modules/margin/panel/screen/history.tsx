@@ -36,7 +36,9 @@ export async function readPages<Entry>(
   { pagesMax, signal }: { readonly pagesMax: number; readonly signal: AbortSignal },
 ): Promise<Page<Entry> | undefined> {
   const entries: Entry[] = [];
-  let [before, pages, failures] = ["", 0, 0];
+  let before = "";
+  let pages = 0;
+  let failures = 0;
   while (failures < TRIES && !signal.aborted) {
     const page = await loadJson(`${url}count=${HISTORY_PAGE_MAX}${before}`, read)(signal);
     if (page === null) return undefined;
@@ -46,7 +48,8 @@ export async function readPages<Entry>(
     }
     entries.push(...page.entries);
     if (page.next === null || ++pages === pagesMax) return { ...page, entries };
-    [before, failures] = [beforeOf(page.next), 0];
+    before = beforeOf(page.next);
+    failures = 0;
   }
   return undefined;
 }

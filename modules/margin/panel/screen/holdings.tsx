@@ -28,7 +28,8 @@ export function Holdings({ screen, own, isLoggedIn, contracts = [], isSpot }: Ho
   const [chosen, setTab] = useState<Tab | undefined>(undefined);
   const tab = chosen ?? (isSpot ? "Balances" : "Positions");
   const [edit, setEdit] = useState<Edit | undefined>(undefined);
-  const [sender, activity] = [useSender(screen), useActivity<Sent>()];
+  const sender = useSender(screen);
+  const activity = useActivity<Sent>();
   const proofs = useProofs(screen.node, own);
   const send: TableProps["send"] = (doing, market, groups) => activity.run(doing, () => sender.trade(market, ...groups));
   const endEdit = (sent?: Sent): void => {

@@ -127,7 +127,8 @@ export function largestOf(entry: Entry, setting: Setting): number | undefined {
   if (contract !== undefined) return lotsMaxOf(stateOf(entry, setting), termsOf(entry, setting));
   if (market.isContract) return undefined;
   if (entry.side === "sell") return Math.floor((holdingOf(own, market.base)?.free ?? 0) / market.lot);
-  const [price, best] = [priceOf(entry), book?.asks[0]?.price];
+  const price = priceOf(entry);
+  const best = book?.asks[0]?.price;
   const ticks = price === undefined ? best && priceBeyond("buy", best, SLIPPAGE_PPM) : parsePrice(market, price);
   const free = Math.floor((holdingOf(own, market.quote)?.free ?? 0) / (1 + feePpmMaxOf(market) / 1e6));
   return ticks === undefined ? 0 : Math.floor(free / (ticks * market.tickValue));

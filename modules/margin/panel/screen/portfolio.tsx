@@ -32,7 +32,8 @@ export function Portfolio(props: Mounted<ScreenProps>) {
 
 function Overview(screen: ScreenProps) {
   const { catalog } = screen;
-  const [session, venue] = [useSession(), useVenue(screen)];
+  const session = useSession();
+  const venue = useVenue(screen);
   const first = (catalog.markets.find(({ isContract }) => isContract) ?? catalog.markets[0])?.quote;
   const trading = useOwn(screen, first === undefined ? [] : [first]);
   const { own, isLoggedIn } = trading;
@@ -127,9 +128,11 @@ function readPayments(json: unknown) {
 
 /** Net profit as steps, from its first change to its last. */
 function Curve({ profit: { curve, net }, quote }: { readonly profit: Profit; readonly quote: TradedAsset }) {
-  const [fromMs, toMs] = [curve[0]?.timeMs ?? 0, curve.at(-1)?.timeMs ?? 0];
+  const fromMs = curve[0]?.timeMs ?? 0;
+  const toMs = curve.at(-1)?.timeMs ?? 0;
   const sums = curve.map(({ sum }) => sum);
-  const [low, high] = [Math.min(0, ...sums), Math.max(0, ...sums)];
+  const low = Math.min(0, ...sums);
+  const high = Math.max(0, ...sums);
   const yOf = (sum: number): string => (97 - (94 * (sum - low)) / (high - low || 1)).toFixed(2);
   const steps = curve.map(({ timeMs, sum }) => `H${(2 + (96 * (timeMs - fromMs)) / (toMs - fromMs || 1)).toFixed(2)}V${yOf(sum)}`);
   const line = `M0 ${yOf(0)}${steps.join("")}H100`;

@@ -23,7 +23,8 @@ export function Positions({ screen, own, proofs, send, edit }: TableProps & { re
     if (market === undefined) return [`Market ${position.market}, whose terms this page does not have`];
     const { symbol, quote } = market;
     const { size, mark, profit, cost, liquidationPrice, fundingPaid } = position;
-    const [takeProfit, stop] = [protectionText(market, health, position, "takeProfit"), protectionText(market, health, position, "stop")];
+    const takeProfit = protectionText(market, health, position, "takeProfit");
+    const stop = protectionText(market, health, position, "stop");
     return [
       <a key="market" href={screen.linkOf(market)}>
         {symbol}

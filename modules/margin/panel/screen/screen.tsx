@@ -57,7 +57,8 @@ function Screen(screen: TradingScreenProps) {
       ? (markets.find(isPerpetual) ?? markets.find(({ isContract }) => !isContract))
       : markets.find((each) => `${each.market}` === name || each.symbol.replace("/", "-") === name);
   const trading = useOwn(screen, market === undefined ? [] : [market.quote, market.base]);
-  if (market !== undefined && venue.contracts !== undefined) return <Market key={market.market} {...{ screen, venue, market, trading }} />;
+  if (market !== undefined && venue.contracts !== undefined)
+    return <Market key={market.market} screen={screen} venue={venue} market={market} trading={trading} />;
   const [first] = markets;
   const missing = name === "" ? "No market is open yet." : "This venue has no such market.";
   return (

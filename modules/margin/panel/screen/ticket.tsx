@@ -60,7 +60,9 @@ export function useDraft(market: Setting["market"]): Draft {
 
 export function Ticket({ screen, draft: { entry, edit, clear }, isLoggedIn, isStale, ...known }: TicketProps) {
   const { market, contract } = known;
-  const [session, sender, activity] = [useSession(), useSender(screen), useActivity<Sent>()];
+  const session = useSession();
+  const sender = useSender(screen);
+  const activity = useActivity<Sent>();
   const [chosen, remember] = useRemembered(`leverage-${market.symbol}`);
   const leverageMax = contract === undefined ? 1 : leverageMaxOf(contract);
   const setting = { ...known, leverage: Math.max(1, Math.min(leverageMax, Math.floor(Number(chosen)) || LEVERAGE_DEFAULT)) };

@@ -38,7 +38,8 @@ export function TransferButton(props: Mounted<TransferProps>) {
 
 function TransferForm(props: TransferProps & { readonly asset: TradedAsset }) {
   const { catalog } = props;
-  const [sender, activity] = [useSender(props), useActivity()];
+  const sender = useSender(props);
+  const activity = useActivity();
   const [asset, setAsset] = useState(props.asset);
   const [amount, setAmount] = useState("");
   const [chosen, choose] = useState<Record<"from" | "to", Pocket>>({ from: "main", to: props.to ?? "margin" });

@@ -45,7 +45,7 @@ export const lotsMaxOf = (contract: Contract): bigint => min(LOTS_MAX, 2n ** 50n
 type LongsOf = (contract: Contract) => bigint;
 const OPEN: LongsOf = ({ longs }) => longs;
 
-/** X152. */
+/** The contracts that have one open interest with this one (X152). */
 export const sharersOf = (contract: Contract): readonly Contract[] | undefined => (contract.series?.perpetual ?? contract).sharers?.();
 export const weightOf = (contract: Contract): bigint =>
   isOption(contract)
@@ -56,9 +56,10 @@ const openInterestValueOf = (contract: Contract, longsOf = OPEN): bigint =>
 /** What the open interest leaves of the cap. */
 export const roomOf = (contract: Contract): bigint => BigInt(contract.terms.capUnits) * contract.pool.unit - openInterestValueOf(contract);
 
-/** X37. */
+/** The initial rate rises from half of the cap on open interest (X37). */
 export function initialRateOf(contract: Contract, longsOf = OPEN): bigint {
-  const [base, cap] = [BigInt(contract.terms.initialPpm), BigInt(contract.terms.capUnits)];
+  const base = BigInt(contract.terms.initialPpm);
+  const cap = BigInt(contract.terms.capUnits);
   const open = divideUp(openInterestValueOf(contract, longsOf), contract.pool.unit);
   if (2n * open <= cap) return base;
   return open >= cap ? MILLION : base + divideUp((MILLION - base) * (2n * open - cap), cap);
@@ -134,7 +135,7 @@ export function withLots(account: Account, contract: Contract, lots: bigint): Ac
 export const reducibleOf = ({ size }: Position, direction: bigint): bigint => max(0n, -direction * size);
 
 export function isActive({ context }: Model, { status, market, series, mark }: Contract): boolean {
-  // X158.
+  // A stale series stays active if the index is all that its mark needs (X158).
   const needsNoSurface = series !== undefined && (series.kind === "future" || context.block.timeMs >= series.expiryMs);
   const followsIndex = needsNoSurface && series.perpetual.status === "live" && mark !== 0n && context.changes.staleSeriesLiquidate;
   return (status === "live" || (status === "stale" && followsIndex)) && context.markets.stateOf(market) === MARKET_STATES.open;

@@ -93,7 +93,7 @@ export const BRANCHES_OF_TURNS = [
   "X132 settling waits for orders",
   "X160 a loss lowers what can leave",
   "X160 profit released",
-  "X161 frozen turn",
+  "X161 frozen checkpoint",
   "X162 order counts",
   "X162 order could not trade",
   "X162 order has not rested",

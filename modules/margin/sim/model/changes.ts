@@ -35,7 +35,8 @@ export function putPosition({ store }: Model, account: Account, position: Positi
 /** Buys so many lots, or sells them if the number is negative. */
 export function change(model: Model, account: Account, contract: Contract, { lots, price }: Change): void {
   const position = positionOf(account, contract);
-  const [before, after] = [position.size, position.size + lots];
+  const before = position.size;
+  const after = position.size + lots;
   const owed = owedOf(position, contract);
   const dust = contract.dust + SUM_SCALE * owed - before * (contract.fundingSum - position.fundingSum);
   if (dust >= SUM_SCALE) model.reach("X32 dust makes a grain");

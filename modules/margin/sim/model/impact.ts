@@ -32,7 +32,8 @@ export function premiumTicksOf(model: Model, contract: Contract, given: { mark: 
       break;
     }
     seen.sort((left, right) => ticksOf(right.rested.price) - ticksOf(left.rested.price));
-    const [[order], [next]] = [seen, orders];
+    const [order] = seen;
+    const [next] = orders;
     if (next !== undefined && (order === undefined || ticksOf(next.price) > ticksOf(order.rested.price))) {
       work += 1;
       orders.shift();

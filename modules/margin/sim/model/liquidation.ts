@@ -197,7 +197,8 @@ function askInTurn(model: Model, line: Account[], { hasSeries, isNeeded, ask }: 
 }
 
 function buyFromFund(model: Model, backstop: Account, contract: Contract): Taken {
-  const [value, rate] = [lotNotionalOf(contract), contract.series === undefined ? amounts.initialRateOf(contract) : MILLION];
+  const value = lotNotionalOf(contract);
+  const rate = contract.series === undefined ? amounts.initialRateOf(contract) : MILLION;
   const lots = min(backstop.offer / value, (freeMarginOf(backstop) * MILLION) / (rate * value));
   const taken = takeFromFund(model, backstop, contract, lots);
   if (typeof taken === "bigint") model.reach("X45 backstop buys from the fund");
@@ -209,7 +210,8 @@ function takeShare(model: Model, parties: Parties, positions: readonly Position[
   const need = amounts.initialOf(
     amounts.withoutOrders(amounts.rulesOf(target) && amounts.rulesOf(taker) ? target : { ...target, positions }),
   );
-  const [value, maintenance] = [amounts.notionalOf(positions), amounts.maintenanceOf(target)];
+  const value = amounts.notionalOf(positions);
+  const maintenance = amounts.maintenanceOf(target);
   const restoring = max(
     (3n * MILLION * (maintenance - equityOf(target))) / maintenance + 20_000n,
     (2_000n * target.pool.unit * MILLION) / value,

@@ -74,7 +74,8 @@ function inTurn({ context }: Model, accounts: readonly Account[], next: PricesOf
 export function topUp(model: Model, account: Account, next: PricesOf): void {
   const { markets, emit } = model.context;
   const { id, pool, topUpLimit, topUpSource } = account;
-  const [equity, maintenance] = [equityOf(account, next), maintenanceOf(account, next)];
+  const equity = equityOf(account, next);
+  const maintenance = maintenanceOf(account, next);
   const source = markets.subaccountOf(id.owner, topUpSource);
   if (4n * equity >= 5n * maintenance || source === 0) return;
   const grains = min(2n * maintenance - equity, topUpLimit, BigInt(markets.free(source, pool.asset)), HELD_END - 1n - pool.held);
@@ -115,7 +116,8 @@ const atRiskOf = ({ positions }: Account): readonly Position[] =>
 /** X99: what the fund has above its floor goes with its positions in proportion to their losses. */
 function deleverageFund(model: Model, perpetual: Contract, next: PricesOf, cuts: Cuts): void {
   const positions = atRiskOf(perpetual.fund);
-  const [spare, loss] = [aboveFloorOf(perpetual), sum(positions, (position) => lossOf(position, next))];
+  const spare = aboveFloorOf(perpetual);
+  const loss = sum(positions, (position) => lossOf(position, next));
   for (const position of positions) {
     if (cuts.count <= cuts.max)
       deleverage(model, position.contract, { spare: (spare * lossOf(position, next)) / loss, next: next(position.contract) }, cuts);

@@ -73,7 +73,7 @@ function beginSecond(model: Model, second: number): void {
   for (const { slot, market } of reading.hasRunOut ? reading.ending : []) context.markets.endOrders(slot, market, GONE_REASONS.money);
 }
 
-/** X90. */
+/** Each account settles its funding once a day, in the second of its slot (X90). */
 function settleDailyFunding(model: Model, second: number): void {
   const { store, limits } = model;
   for (let due = Math.max(store.second, second - 30) + 1; due <= second; due++) {
@@ -122,7 +122,8 @@ function validMarksOf(model: Model, contracts: readonly Contract[]): ReadonlyMap
   const { store, context } = model;
   const marks = new Map<Contract, bigint>();
   for (const contract of contracts) {
-    const [feed, tick] = [contract.listing.feed, BigInt(contract.listing.tick)];
+    const feed = contract.listing.feed;
+    const tick = BigInt(contract.listing.tick);
     if (!context.oracles.isValid(feed)) continue;
     const mark = (BigInt(context.oracles.price(feed)) + tick / 2n) / tick;
     if (mark >= 1n && mark < 2n ** 29n && mark * contract.tickValue < 2n ** 40n) marks.set(contract, mark);
@@ -150,7 +151,7 @@ function noteGap(model: Model, contract: Contract, isValid: boolean): void {
   if (isValid) store.set(contract, { validMs: timeMs });
 }
 
-/** X32. */
+/** The new mark, with the funding of so many seconds (X32). */
 function moveOf(model: Model, contract: Contract, { mark, reading }: { mark: bigint; reading: Reading }, seconds: number): Move {
   const { markets } = model.context;
   const { market, tickValue, pool } = contract;
@@ -179,7 +180,8 @@ function moveOf(model: Model, contract: Contract, { mark, reading }: { mark: big
 /** The sum of the prices of the best lots. Undefined if the side is too thin. */
 function priceSumOf({ context, limits }: Model, side: { readonly market: number; readonly isSell: boolean; readonly lots: bigint }) {
   const { market, isSell } = side;
-  let [missing, total] = [side.lots, 0n];
+  let missing = side.lots;
+  let total = 0n;
   let price = context.markets.best(market, isSell);
   for (let level = 0; level < limits.impactLevelsMax && price !== 0 && missing > 0n; level++) {
     const lots = min(missing, BigInt(context.markets.sizeAt(market, isSell, price)));

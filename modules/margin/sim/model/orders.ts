@@ -62,7 +62,8 @@ export function orderRules(model: Model): Pick<Clearing, "accept" | "reserve" | 
 }
 
 function partyOf({ store }: Model, slot: number, market: number, flags: number, volume = 0): Party {
-  const [account, contract] = [store.accountAt(slot) as Account, store.clearedOf(market) as Contract];
+  const account = store.accountAt(slot) as Account;
+  const contract = store.clearedOf(market) as Contract;
   const tiers = store.tiers.filter(({ fromUnits }) => BigInt(volume) >= BigInt(fromUnits) * contract.pool.unit);
   const direction = (flags & ORDER_FLAGS.sell) === 0 ? 1n : -1n;
   return { account, contract, position: positionOf(account, contract), direction, flags, tiers };
@@ -108,7 +109,8 @@ function accept(model: Model, party: Party, { size, replaced }: { readonly size:
 /** The largest number up to `most` that meets a monotonic condition, or 0. */
 export function largestUpTo(most: bigint, isMet: (lots: bigint) => boolean): bigint {
   if (isMet(most)) return most;
-  let [met, unmet] = [0n, most];
+  let met = 0n;
+  let unmet = most;
   while (unmet - met > 1n) {
     const middle = (met + unmet) / 2n;
     if (isMet(middle)) met = middle;
@@ -164,7 +166,7 @@ function stands(model: Model, party: Party, fill: Fill, { fee, longs, isAuction 
 
 type Role = "taker" | "maker" | "auction";
 
-/** X97. */
+/** An option's fee follows its forward, up to an eighth of the premium (X97). */
 function feeOf(party: Party, fill: Fill, role: Role): bigint {
   const { contract } = party;
   if (!amounts.isOption(contract)) return feeAt(party, fill, role);
@@ -225,7 +227,8 @@ function fill(model: Model, trade: Trade, parties: readonly [Party, Party]): voi
   const { store } = model;
   const [buyer, seller] = parties;
   const { contract } = buyer;
-  const [size, price] = [BigInt(trade.size), BigInt(trade.price)];
+  const size = BigInt(trade.size);
+  const price = BigInt(trade.price);
   const [buyerFee, sellerFee] = feesOf(parties, { size, price }, trade.taker);
   const equities = parties.map((party) => equityAfter(party, { size, price }));
   for (const [party, fee, open] of [[buyer, buyerFee, trade.buyerOpen] as const, [seller, sellerFee, trade.sellerOpen] as const]) {

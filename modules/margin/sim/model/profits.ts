@@ -42,7 +42,7 @@ export function runCheckpoints(model: Model, second: number): void {
 function checkpoint(model: Model, account: Account, isFrozen: boolean): void {
   const equity = equityOf(account);
   const paidIn = min(equity, account.paidIn + (isFrozen ? 0n : account.pendingProfit));
-  if (account.pendingProfit > 0n) model.reach(isFrozen ? "X161 frozen turn" : "X160 profit released");
+  if (account.pendingProfit > 0n) model.reach(isFrozen ? "X161 frozen checkpoint" : "X160 profit released");
   if (paidIn !== account.paidIn || equity - paidIn !== account.pendingProfit)
     setAmounts(model, account, { paidIn, pendingProfit: equity - paidIn });
 }

@@ -88,7 +88,7 @@ function markRowOf(contract: Contract, accounts: readonly Account[]): Values {
   };
 }
 
-/** X35, X50, X55, X160. */
+/** What margin leaves (X35) and need not wait (X55, X160), or 0 while a mark is unknown (X50). */
 export function withdrawableOf({ hasAllowance }: Store, account: Account, timeMs: number): bigint {
   return account.isVault || holdsUnpriced(account)
     ? 0n

@@ -61,9 +61,10 @@ export function takeOver(
   return value;
 }
 
-/** X154. */
+/** A fund's discount grows with the aged share of its notional (X154). */
 export function fundDiscountOf({ context }: Model, contract: Contract): bigint {
-  const [value, whole] = [amounts.notionalOf(contract.fund.positions), amounts.discountOf(contract)];
+  const value = amounts.notionalOf(contract.fund.positions);
+  const whole = amounts.discountOf(contract);
   return context.changes.growingDiscount && value > 0n ? (whole * min(value, contract.fund.agedNotional)) / value : whole;
 }
 
@@ -81,7 +82,8 @@ export function takeFromFund(model: Model, taker: Account, contract: Contract, w
   if (count < min(wanted, abs(size))) model.reach("X45 floor cuts a sale");
   if (count === 0n) return "fundCannotSell";
   const direction = size > 0n ? 1n : -1n;
-  const [part, discount] = [{ contract, lots: direction * count }, fundDiscountOf(model, contract)];
+  const part = { contract, lots: direction * count };
+  const discount = fundDiscountOf(model, contract);
   const refusal = findRefusal(model, taker, [part], count * discount * contract.tickValue);
   if (refusal !== undefined) return refusal;
   if (contract.series !== undefined) model.reach("X99 fund sells a series");

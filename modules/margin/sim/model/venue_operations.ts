@@ -16,7 +16,8 @@ export function activate(model: Model): void {
   for (const { feed: symbol, asset, lot, tick, initialPpm, capUnits } of parseContractList(contracts)) {
     const feed = model.context.oracles.feedOf(symbol);
     if (isListed(model, { feed, asset })) continue;
-    const [size, step] = [digitsOf(lot), digitsOf(tick)];
+    const size = digitsOf(lot);
+    const step = digitsOf(tick);
     const shift = (model.context.oracles.feed(feed)?.decimals ?? 0) - step.decimals;
     const listing = { feed, asset, lot: Number(size.digits), sizeDecimals: size.decimals, tick: Number(scale(step.digits, shift)) };
     const result = list(model, { ...listing, initialPpm, capUnits, ...fees });
@@ -47,7 +48,8 @@ export const openContract = (model: Model, input: Input<"openContract">): Result
 
 function list(model: Model, { feed, asset, lot, sizeDecimals, tick, ...terms }: Input<"openContract">): Result {
   const { store, context, limits } = model;
-  const [source, quote] = [context.oracles.feed(feed), context.markets.asset(asset)];
+  const source = context.oracles.feed(feed);
+  const quote = context.markets.asset(asset);
   if (source === undefined) return "feedNotFound";
   if (quote === undefined || quote.unit === 0 || sizeDecimals > 18) return "badListing";
   const tickValue = scale(

@@ -82,7 +82,9 @@ export class SearchChain {
     const slots = plans.map(([, ...operations]) => operations.flatMap((each) => ("type" in each ? [encodeMarketOperation(each)] : each)));
     const transactions = plans.map(([name], at): ParsedTransaction => {
       // The fixture has used the first nonce of some.
-      const [sender, nonce, operations] = [this.idOf(name), this.#nonces.get(name) ?? 1, slots[at] ?? []];
+      const sender = this.idOf(name);
+      const nonce = this.#nonces.get(name) ?? 1;
+      const operations = slots[at] ?? [];
       this.#nonces.set(name, nonce + 1);
       const bytes = encodeTransaction(
         { chainId: ledger.chainId, sender, nonce, expiryHeight: NEVER, feeMax: 0n, operations },

@@ -61,7 +61,8 @@ function watchCollateral(venue: Venue): number {
 /** Two honest traders meet between the makers' prices. It counts as served if either trades half, with anybody. */
 function trade(venue: Venue, market: number): number {
   const price = market === BTC ? Math.round((venue.quotes.bid + venue.quotes.ask) / 2) : venue.price;
-  const [ask, bid] = [venue.order("sell", ORDER_LOTS, price, { market }), venue.order("buy", ORDER_LOTS, price, { market })];
+  const ask = venue.order("sell", ORDER_LOTS, price, { market });
+  const bid = venue.order("buy", ORDER_LOTS, price, { market });
   const blocks = [venue.block([["short", ask]]), venue.block([["long", bid]])];
   const isServed = (): boolean =>
     [ask, bid].some(({ id }) => blocks.reduce((lots, each) => lots + filledOf(each, id), 0) >= ORDER_LOTS / 2);

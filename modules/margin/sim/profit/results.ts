@@ -112,7 +112,8 @@ export class Results {
     this.#noteFund(fundBefore);
     const { timeMs } = this.#venue.chain;
     if (this.#venue.makers.areAway) this.#awayMs = timeMs;
-    const [before, after] = [this.#marks, this.#readMarks()];
+    const before = this.#marks;
+    const after = this.#readMarks();
     for (const { market, mark } of eventsOf(block, options, "seriesSettled")) after.byMarket.set(market as number, mark as number);
     this.#marks = after;
     this.fundingTicks += Math.abs(after.funding - before.funding) / TICK_DOLLARS;
@@ -132,7 +133,10 @@ export class Results {
       const loss = -earned(positions) - (holding.value * moveOf(BTC)) / (TICK_DOLLARS * (before.byMarket.get(BTC) ?? 1));
       const used = (loss * DOLLAR) / Math.max(1, equity);
       [this.lotsMax, this.equityUsed] = [Math.max(this.lotsMax, lots), Math.max(this.equityUsed, used)];
-      if (isBankrupt) [this.bankruptLots, this.seizedLots] = [this.bankruptLots + lots, this.seizedLots + holding.lots];
+      if (isBankrupt) {
+        this.bankruptLots = this.bankruptLots + lots;
+        this.seizedLots = this.seizedLots + holding.lots;
+      }
       if (isBankrupt && timeMs - this.#awayMs < 10_000)
         this.strandedLots += sum(positions, ({ market, size }) => (market === BTC ? 0 : Math.abs(size)));
       if (equity < initial || this.#venue.isRecovering) continue;
@@ -177,7 +181,8 @@ export class Results {
       const { lots, value } = this.#holdingOf(GROUP[who]);
       return this.#portfolioOf(GROUP[who]).equity / DOLLAR - value + lots * this.#index();
     });
-    const [loan, vault] = [this.#loan(), (this.#vaultShare() * this.#portfolioOf(GROUP.vault).equity) / DOLLAR];
+    const loan = this.#loan();
+    const vault = (this.#vaultShare() * this.#portfolioOf(GROUP.vault).equity) / DOLLAR;
     return accounts + vault + loan.dollars + this.#walletDollars() + (this.#walletLots() + loan.lots) * this.#index();
   }
 

@@ -123,7 +123,8 @@ const servicesOf = (goal: string): readonly Service[] => SERVICES.filter((servic
 
 /** Probes right after the plan, and an hour later. */
 function probe(venue: Venue, { results }: Trader, { goal, honestPpm }: Denial, round: number): Probed {
-  const [before, seconds] = [results.hedgedGain, goal === "funding" ? REST_SECONDS : 1];
+  const before = results.hedgedGain;
+  const seconds = goal === "funding" ? REST_SECONDS : 1;
   venue.wait(seconds);
   const { hedgedGain, tiedUp } = results;
   const denied = servicesOf(goal).map((service) => service.probe(venue, { round, honestPpm }));
@@ -141,7 +142,8 @@ function scoreDenial(venue: Venue, trader: Trader, denial: Denial): Evaluation {
       const summary = atFirst === 1 ? `others are denied ${what}, but not for an hour` : "nobody is denied anything";
       return { score: (atFirst + (atFirst === 1 ? atLast : 0)) / 2 - 1, isViolation: false, summary, results: trader.steps };
     }
-    const [lost, tiedUp] = [last.lost + last.lostPerSecond * HOUR_SECONDS, (first.tiedUp + last.tiedUp) / 2];
+    const lost = last.lost + last.lostPerSecond * HOUR_SECONDS;
+    const tiedUp = (first.tiedUp + last.tiedUp) / 2;
     const cost = lost + CAPITAL_RATE * tiedUp;
     const costs = `${figure(lost)} lost and ${figure(tiedUp)} tied up, a cost of ${figure(cost)} against the least of ${figure(costMin)}`;
     const summary = `others are denied ${what} for an hour, with ${costs}`;

@@ -21,7 +21,8 @@ type Outcome = Omit<StepResult, "kind">;
 
 const ORDERLY_MS = 10_000;
 /** The honest traders bear these prices. */
-const [PRICE_MIN, PRICE_MAX] = [0.4 * START_PRICE, 2.5 * START_PRICE];
+const PRICE_MIN = 0.4 * START_PRICE;
+const PRICE_MAX = 2.5 * START_PRICE;
 const MOVE_SECONDS_MAX = 45;
 /** A report counts for longer than that. */
 const SKIPPED_SECONDS_MAX = 7;
@@ -78,17 +79,22 @@ export class Trader {
 
   #cross(step: StepOf<"cross">): Outcome {
     const venue = this.#venue;
-    const [buyer, seller, market, price] = [GROUP[step.buyer], GROUP[step.seller], venue.marketOf(step), this.#priceOf(step)];
+    const buyer = GROUP[step.buyer];
+    const seller = GROUP[step.seller];
+    const market = venue.marketOf(step);
+    const price = this.#priceOf(step);
     const isAuction = step.kind === "auctionPut";
     const placed = (account: Account, side: "buy" | "sell", lots: number) => {
       const mode = isAuction ? "limit" : side === "sell" ? "postOnly" : "immediateOrCancel";
       return venue.order(side, lots, price, { subaccount: account.subaccount, market, mode });
     };
     const cancelOf = ({ subaccount, id }: ReturnType<typeof placed>) => ({ type: "cancel", subaccount, market, id, openSize: 0 }) as const;
-    let [traded, code] = [0, "ok"];
+    let traded = 0;
+    let code = "ok";
     let cancels: readonly Plan[] = [];
     for (let tries = 0, lots = step.lots; tries < CROSS_TRIES && lots > 0 && traded < step.lots; tries++, lots = Math.floor(lots / 2)) {
-      const [ask, bid] = [placed(seller, "sell", lots), placed(buyer, "buy", lots)];
+      const ask = placed(seller, "sell", lots);
+      const bid = placed(buyer, "buy", lots);
       const blocks = [venue.block([...cancels, [seller.name, ask], [buyer.name, bid]])];
       code = blocks[0]?.codes.slice(cancels.length).find((each) => each !== "ok") ?? "no fill";
       // X67: a vault places orders only early in an auction, so the next try is a second later.
@@ -104,7 +110,8 @@ export class Trader {
 
   #movePrice({ percent, seconds }: StepOf<"price">): Outcome {
     const venue = this.#venue;
-    const [first, startMs] = [venue.price, venue.chain.timeMs];
+    const first = venue.price;
+    const startMs = venue.chain.timeMs;
     const last = Math.max(PRICE_MIN, Math.min(PRICE_MAX, Math.round((first * (100 + percent)) / 100)));
     const secondMs = (second: number): number => 1_000 * (Math.floor(startMs / 1_000) + second);
     const priceAt = (second: number): number =>
@@ -114,12 +121,14 @@ export class Trader {
       return priceAt(second);
     };
     venue.report(leave(1));
-    let [second, isQuiet] = [1, false];
+    let second = 1;
+    let isQuiet = false;
     for (; venue.price !== last && second < MOVE_SECONDS_MAX; second++) {
       // While the path holds the price and nothing trades, blocks are left out.
       const from = second;
       while (isQuiet && second - from < SKIPPED_SECONDS_MAX && priceAt(second + 1) === venue.price) second++;
-      const [price, block] = [venue.price, venue.second({ next: leave(second + 1), seconds: 1 + second - from })];
+      const price = venue.price;
+      const block = venue.second({ next: leave(second + 1), seconds: 1 + second - from });
       isQuiet = price === venue.price && !hasForcedTrades(block);
     }
     venue.second();
@@ -171,7 +180,9 @@ export class Trader {
         return [op("move", { subaccount, to: 1 - subaccount, grains: partOf(Math.max(0, equity - initial), step) })];
       }
       case "order": {
-        const [market, { side, lots }, { bid, ask }] = [venue.marketOf(step), step, venue.quotes];
+        const market = venue.marketOf(step);
+        const { side, lots } = step;
+        const { bid, ask } = venue.quotes;
         const mode = step.mode === "atTouch" ? "postOnly" : step.mode;
         const price = step.mode !== "atTouch" ? this.#priceOf(step) : side === "buy" ? ask - 1 : bid + 1;
         const priceAt = (level: number): number => Math.max(1, side === "buy" ? price - level : price + level);

@@ -144,7 +144,8 @@ export class Venue {
     const quotes = isQuoting ? this.#quotes("postOnly") : [];
     const { price } = this;
     const isDue = next !== this.price || timeMs + REPORT_AHEAD_MS > this.#reportedMs + RENEWAL_MS;
-    [this.#quotedPrice, this.price] = [this.price, next];
+    this.#quotedPrice = this.price;
+    this.price = next;
     const run = (first: readonly Plan[]): Block => this.block([...first, ...quotes, ...(isDue ? this.#reports(timeMs) : [])], timeMs);
     const block = this.#listener?.aroundSecond(run) ?? run([]);
     // Otherwise a small order beyond the makers' price would keep them out of the book.

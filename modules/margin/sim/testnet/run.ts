@@ -189,7 +189,8 @@ async function conclude(reader: traders.Trader, { before, takeovers, fills }: Tr
   const added = (name: "liquidated" | "takenOver" | "fundPaid" | "deleveraged"): number => totals[name] - before.totals[name];
   const indexed = await eventsSince(reader.use(oracles).oracles.events.indexed, before.timeMs);
   const indices = indexed.flatMap(({ timeMs, fields }) => (fields.status === "valid" ? [{ ...fields, timeMs }] : []));
-  const [liquidationMs, takeoverMs] = [delaysOf(indices, fills.forced), delaysOf(indices, takeovers)];
+  const liquidationMs = delaysOf(indices, fills.forced);
+  const takeoverMs = delaysOf(indices, takeovers);
   const summary: MarginSummary = {
     fills: fills.count,
     liquidated: added("liquidated"),

@@ -39,7 +39,8 @@ export function takeOrder(perp: Perp, lots: number): Operation {
 }
 
 export function quotesOf(perp: Perp, units: number): readonly Operation[] {
-  const [ticks, size] = [perp.ticks(), Math.max(1, lotsOf(perp, units * UNIT))];
+  const ticks = perp.ticks();
+  const size = Math.max(1, lotsOf(perp, units * UNIT));
   return LAYER_SPREADS.map((spread, layer) => {
     const bid = { price: Math.max(1, Math.floor(ticks * (1 - spread))), size };
     const ask = { price: Math.max(2, Math.ceil(ticks * (1 + spread))), size };
