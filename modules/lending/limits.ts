@@ -32,8 +32,10 @@ export const LENDING_LIMITS: LendingLimits = {
 export const INTEREST_WORK = 4;
 export const SALE_WORK = 32;
 export const REDEMPTION_WORK = 64;
+/** X111: a holding is sold in this many slices. */
+export const LIQUIDATION_SLICES = 5;
 export const SHARES_MAX = 2n ** 127n;
-/** X110: 1 % a minute. */
+/** X110: the value of collateral rises by at most 1 % a minute. */
 export const RISE_PPM_PER_SECOND = 167;
 export const YEAR_MS = 365 * 86_400_000;
 /** X39: a longer halt of the chain costs no more interest. */

@@ -36,7 +36,7 @@ export const NOTIONAL_MAX = 2 ** 48;
 export const EXPOSURE_MAX = 3 * 2 ** 48;
 /** X95: the seconds for which one index counts at most. */
 export const SAMPLE_SECONDS_MAX = 5;
-/** X40: the least move, the largest fall, and the margin of a sold option as a share of its forward. */
+/** X40: the minimum move, the largest fall, and the margin of a sold option as a share of its forward. */
 export const MOVE_PPM_MIN = 150_000;
 export const FALL_PPM_MAX = 900_000;
 export const SOLD_PPM = 10_000;
@@ -44,7 +44,7 @@ export const SOLD_PPM = 10_000;
 export const DECAY_SECONDS = 3_600;
 /** X152: an option counts in the open interest for at least its notional divided by this. */
 export const OPTION_WEIGHT_DIVISOR = 8;
-/** X100. */
+/** A vault has fewer shares than this, so that their number is exact in a double (X100). */
 export const SHARES_MAX = 2 ** 52;
 export const DAY_MS = 86_400_000;
 

@@ -23,7 +23,8 @@ export const planForm: PlanForm<Values<typeof lending.parameters.fields>> = {
   },
   check({ collateral, periodSeconds }) {
     requireRange(periodSeconds, { name: "periodSeconds", min: 1, max: bounds.PERIOD_SECONDS_MAX });
-    const [least, most] = [bounds.HAIRCUT_PPM_MIN, bounds.HAIRCUT_PPM_MAX];
+    const least = bounds.HAIRCUT_PPM_MIN;
+    const most = bounds.HAIRCUT_PPM_MAX;
     for (const { feed, haircutPpm } of bounds.parseCollateralList(collateral)) {
       if (haircutPpm < least || haircutPpm > most)
         throw new InputError(`the haircut of ${feed} must be from ${formatPercent(least)} to ${formatPercent(most)}`);

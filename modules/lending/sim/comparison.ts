@@ -115,7 +115,8 @@ function passTime(fixture: FollowedFixture, stream: Stream): void {
 
 function lend(fixture: FollowedFixture, stream: Stream, scale: number): void {
   const { books } = fixture;
-  const [name, timeMs] = [stream.pick(LENDERS), fixture.timeMs + 1];
+  const name = stream.pick(LENDERS);
+  const timeMs = fixture.timeMs + 1;
   if (stream.chance(0.55)) {
     const grains = stream.between(0, stream.pick([20, scale]) * 1_000) * 1_001;
     fixture.expect([name, op("supply", { asset: USD, grains })], model.supplied(books, { asset: USD, offered: BigInt(grains), timeMs }));
@@ -127,14 +128,15 @@ function lend(fixture: FollowedFixture, stream: Stream, scale: number): void {
 }
 
 function pickDebtor({ books }: FollowedFixture, stream: Stream) {
-  const [name, subaccount] = [stream.pick(DEBTORS), stream.pick(SUBACCOUNTS)];
+  const name = stream.pick(DEBTORS);
+  const subaccount = stream.pick(SUBACCOUNTS);
   return { name, subaccount, holder: books.holders.get(nameOf({ owner: idOf(name), subaccount })) };
 }
 
 /** X109, X110: does live collateral cover the debt's margin? Positions need more, so only a refusal is certain where it has some. */
 function isCovered({ ledger }: FollowedFixture, books: Books, holder: Holder): boolean {
   const { isLive, lots, lotValue, capUnits } = books.listing(SPOT);
-  // X164
+  // Beyond the cap, only cap / all lots of each lot backs a loan (X164).
   const hasCap = lots > 0 && changesOf(ledger.modules.revision).collateralBeyondCap;
   const backing = !isLive ? 0n : hasCap ? min(BigInt(lotValue), BigInt(capUnits * DOLLAR) / BigInt(lots)) : BigInt(lotValue);
   const held = BigInt(books.holdingsOf(holder)[0]?.lots ?? 0);
@@ -148,7 +150,8 @@ function borrow(fixture: FollowedFixture, stream: Stream): void {
   const { withdrawable, paidIn } = fixture.health(name, subaccount);
   const grains = stream.chance(0.2) ? withdrawable + 1 : Math.floor(withdrawable * stream.pick([0.5, 1, 1]));
   if (grains === 0 || grains > paidIn) return;
-  const [before, books] = [fixture.books, fixture.books.copy()];
+  const before = fixture.books;
+  const books = fixture.books.copy();
   books.addCash(holder, -BigInt(grains));
   const borrowed = books.debtOf(books.at(holder.slot)) - before.debtOf(holder);
   const isAllowed = isCovered(fixture, books, books.at(holder.slot)) && borrowed <= model.creditOf(before, USD);

@@ -28,7 +28,8 @@ function findCustodyError(ledger: Ledger, books: Books, { account }: ActiveModul
         ?.assets()
         .find(({ asset }) => asset === spot.base)?.grainDigits ?? 0;
     const grains = sum(books.listings.flatMap((each) => (each.spot.base === spot.base ? [BigInt(each.lots) * BigInt(each.spot.lot)] : [])));
-    const [balance, owed] = [balanceOf(ledger, { account, asset: spot.base }), grains * 10n ** BigInt(digits)];
+    const balance = balanceOf(ledger, { account, asset: spot.base });
+    const owed = grains * 10n ** BigInt(digits);
     if (balance < owed) return `X38: the module has ${balance} of asset ${spot.base}, and owes ${owed}`;
   }
   return undefined;

@@ -23,7 +23,8 @@ export function listingAfter(
   if (indexValue === 0n || indexValue >= 2n ** 40n) return staleAfter(listing, limits);
   const graceUntilMs = listing.lots > 0 && timeMs - listing.validMs >= 30_000 ? timeMs + 60_000 : listing.graceUntilMs;
   if (timeMs < graceUntilMs) return { ...staleAfter(listing, limits), validMs: timeMs, graceUntilMs };
-  const [before, movedSecond] = [BigInt(listing.lotValue), Math.floor(timeMs / 1_000)];
+  const before = BigInt(listing.lotValue);
+  const movedSecond = Math.floor(timeMs / 1_000);
   let value = (indexValue * (MILLION - BigInt(listing.haircutPpm))) / MILLION;
   if (before > 0n) value = min(value, before + ceilDiv(before * 167n * BigInt(Math.min(30, movedSecond - listing.movedSecond)), MILLION));
   const unit = books.unit(listing.spot.quote);
@@ -36,7 +37,8 @@ export function listingAfter(
 }
 
 function staleAfter(listing: Listing, { staleSecondsMax, writeOffSeconds }: LendingLimits): Listing {
-  const [span, over] = [BigInt(writeOffSeconds), BigInt(listing.staleSeconds - staleSecondsMax)];
+  const span = BigInt(writeOffSeconds);
+  const over = BigInt(listing.staleSeconds - staleSecondsMax);
   const whole = (BigInt(listing.indexValue) * (MILLION - BigInt(listing.haircutPpm))) / MILLION;
   const lotValue = over <= 0n ? listing.lotValue : Number(min(BigInt(listing.lotValue), (whole * max(0n, span - over)) / span));
   return { ...listing, isLive: false, staleSeconds: listing.staleSeconds + 1, lotValue, indexValue: over < span ? listing.indexValue : 0 };
@@ -58,9 +60,10 @@ export function seizures(old: Books, moved: Books, { boundedTrading }: Changes):
     });
 }
 
-/** X39. */
+/** The yearly interest rate at the pool's utilisation, in millionths (X39). */
 export function rateOf(books: Books, asset: number): bigint {
-  const [debts, { cash }] = [books.debtsIn(asset), books.poolIn(asset)];
+  const debts = books.debtsIn(asset);
+  const { cash } = books.poolIn(asset);
   const utilisation = debts === 0n ? 0n : debts >= cash ? MILLION : (debts * MILLION) / cash;
   return utilisation <= 800_000n ? ceilDiv(utilisation, 10n) : 80_000n + 3n * (utilisation - 800_000n);
 }
@@ -70,7 +73,8 @@ export const interestOf = (debt: bigint, ratePpm: bigint, ms: number): bigint =>
 const unpaidMsOf = (books: Books, asset: number, timeMs: number): number => Math.min(7_200_000, timeMs - books.reserve(asset).chargedMs);
 
 export function creditOf(books: Books, asset: number): bigint {
-  const [{ shares, leaving }, pool] = [books.reserve(asset), books.poolIn(asset)];
+  const { shares, leaving } = books.reserve(asset);
+  const pool = books.poolIn(asset);
   const waiting = leaving === 0n ? 0n : (leaving * max(0n, books.equityOf(pool))) / shares;
   return max(0n, (max(0n, pool.cash - waiting) * 9n) / 10n - books.debtsIn(asset));
 }
@@ -78,7 +82,9 @@ export function creditOf(books: Books, asset: number): bigint {
 /** X39, X114, X113: the end of a period. It changes `books`. */
 export function endPeriod(books: Books, asset: number, given: { timeMs: number; limits: LendingLimits; changes: Changes }): Expected[] {
   const { timeMs, limits, changes } = given;
-  const [debts, ratePpm, ms] = [books.debtsIn(asset), rateOf(books, asset), unpaidMsOf(books, asset, timeMs)];
+  const debts = books.debtsIn(asset);
+  const ratePpm = rateOf(books, asset);
+  const ms = unpaidMsOf(books, asset, timeMs);
   const charges = books
     .borrowersIn(asset)
     .map((holder) => [holder, min(interestOf(books.debtOf(holder), ratePpm, ms), books.equityOf(holder))] as const);
@@ -103,25 +109,27 @@ function payments(books: Books, asset: number, { timeMs, count }: { timeMs: numb
   if (isAnyStale && 100n * unknown > books.equityOf(pool)) return [];
   const events: Expected[] = [];
   const held = BigInt(books.pools.find((each) => each.asset === asset)?.held ?? 0);
-  let [free, value, total] = [
-    min(pool.cash - ceilDiv(10n * books.debtsIn(asset), 9n), held),
-    books.equityOf(pool),
-    books.reserve(asset).shares,
-  ];
+  let free = min(pool.cash - ceilDiv(10n * books.debtsIn(asset), 9n), held);
+  let value = books.equityOf(pool);
+  let total = books.reserve(asset).shares;
   for (const { owner, shares: asked, dueMs } of books.redemptions.filter((each) => each.asset === asset).slice(0, count)) {
     if (dueMs > timeMs || free <= 0n) break;
     const shares = (asked * value) / total <= free ? asked : (free * total) / value;
     const grains = (shares * value) / total;
     if (shares > 0n) events.push({ name: "redeemed", owner, asset, grains, shares });
     if (shares < asked) break;
-    [free, value, total] = [free - grains, value - grains, total - shares];
+    free = free - grains;
+    value = value - grains;
+    total = total - shares;
   }
   return events;
 }
 
 /** X113: the event, or the error. */
 export function supplied(books: Books, { asset, offered, timeMs }: { asset: number; offered: bigint; timeMs: number }): Expected | string {
-  const [pool, { shares: total }, unit] = [books.poolIn(asset), books.reserve(asset), books.unit(asset)];
+  const pool = books.poolIn(asset);
+  const { shares: total } = books.reserve(asset);
+  const unit = books.unit(asset);
   if (offered < 10n * unit) return "badAmount";
   if (books.equityOf(pool) < 0n || (total > 0n && books.equityOf(pool) === 0n)) return "poolInsolvent";
   const seized = books.holdingsOf(pool).map(({ market, lots }) => ({ ...books.listing(market), lots }));

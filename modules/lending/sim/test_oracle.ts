@@ -49,7 +49,8 @@ export class LendingTestOracle {
   /** Call it after the ledger has executed the block. Describes the first difference or violated invariant. */
   follow({ timeMs }: Pick<ExecutableBlock, "timeMs">, result: ExecutionResult): string | undefined {
     const { ledger } = this.#chain;
-    const [before, after] = [this.books, Books.of(ledger)];
+    const before = this.books;
+    const after = Books.of(ledger);
     if (after === undefined) return undefined;
     const failure = result.moduleFailures?.find(({ module }) => module === lending.name);
     const isWaiting = marginOf(ledger)?.tables.clock?.get({})?.isWaiting === true;

@@ -17,7 +17,7 @@ export type LendingContext = ModuleContext<typeof lending> & {
 };
 
 export type ListingRecord = ValuesOf<typeof lending.tables.listings.value>;
-export type Reserve = ValuesOf<typeof lending.tables.reserves.value>;
+export type PoolRecord = ValuesOf<typeof lending.tables.reserves.value>;
 
 /** An entry of `listings`. Accounts refer to this object, so it stays the same for as long as the entry exists. */
 export interface Listing extends CollateralPrice {
@@ -30,7 +30,7 @@ export interface Listing extends CollateralPrice {
 
 export interface Parts {
   readonly context: LendingContext;
-  /** Margin's. Its `context.bank` has the money of the pools. */
+  /** Margin's store. Its `context.bank` holds the cash of the pools. */
   readonly store: Store;
   readonly limits: LendingLimits;
   /** By market. Their order is not state. */

@@ -18,7 +18,7 @@ const key = new Uint32Array(2);
 const value = new Uint32Array(lending.tables.holdings.value.words);
 const HOLDING = margin.wordsOf(lending.tables.holdings.value);
 
-/** By market. */
+/** The account's collateral, sorted by market. */
 export const holdingsOf = ({ collateral }: margin.Account): readonly Holding[] => (collateral?.holdings ?? []) as readonly Holding[];
 
 export const lotsOf = (account: margin.Account, listing: Listing): number =>
@@ -59,7 +59,7 @@ export function addLots(
   putHolding(parts, account, listing, { lots: lots + added.lots, paidIn: paidIn + added.paidIn });
 }
 
-/** Returns the part of the holding's `paidIn` that goes with them. */
+/** Removes lots from a holding, and returns their share of its `paidIn`. */
 export function removeLots(parts: Parts, account: margin.Account, listing: Listing, removed: number): number {
   const { lots = 0, paidIn = 0 } = parts.context.tables.holdings.get({ slot: account.slot, market: listing.spot.market }) ?? {};
   const left = { lots: lots - removed, paidIn: margin.mulDivFloor(paidIn, lots - removed, lots) };
@@ -67,15 +67,15 @@ export function removeLots(parts: Parts, account: margin.Account, listing: Listi
   return paidIn - left.paidIn;
 }
 
-/** X108: returns by how much it has raised the holdings' `paidIn`. */
+/** X108: sets each holding's `paidIn` to its present value, and returns the total change. */
 export function revalue(parts: Parts, account: margin.Account): number {
-  let risen = 0;
+  let change = 0;
   for (const { price, lots, paidIn } of holdingsOf(account)) {
     if (lots * price.lotValue === paidIn) continue;
     putHolding(parts, account, price, { lots, paidIn: lots * price.lotValue });
-    risen += lots * price.lotValue - paidIn;
+    change += lots * price.lotValue - paidIn;
   }
-  return risen;
+  return change;
 }
 
 export function post(parts: Parts, { subaccount, market, lots }: Input<"post">): Outcome {
@@ -108,7 +108,8 @@ export function release(parts: Parts, { subaccount, market, lots }: Input<"relea
   const { context, store } = parts;
   const slot = margin.ownSlotOf(store, subaccount);
   if (slot === 0) return "subaccountNotFound";
-  const [account, listing] = [store.accounts[slot], parts.listings.get(market)];
+  const account = store.accounts[slot];
+  const listing = parts.listings.get(market);
   if (listing === undefined) return "collateralNotFound";
   if (account === undefined || lots === 0 || lots > lotsOf(account, listing)) return "badAmount";
   if (margin.hasUnknownMark(account)) return "indexNotValid";
@@ -118,15 +119,15 @@ export function release(parts: Parts, { subaccount, market, lots }: Input<"relea
   const { collateral } = account;
   if (margin.eligibleEquityOf(account) < margin.withdrawalReserveOf(account) + margin.debtInitialMargin(margin.debtOf(account)))
     return "marginTooLow";
-  // Otherwise two holdings below the least value would keep each other locked.
-  const least = Math.min(COLLATERAL_UNITS_MIN * pool.unit, lotsOf(account, listing) === 0 ? lots * listing.lotValue : Infinity);
-  if (collateral !== undefined && margin.collateralValueOf(collateral, "lotValue") < least) return "collateralTooSmall";
-  const own = Math.min(paidIn, account.paidIn);
-  if (paidIn - own > margin.allowanceOf(store, pool)) return "allowanceUsedUp";
+  // Otherwise two holdings below the minimum value would keep each other locked.
+  const minimum = Math.min(COLLATERAL_UNITS_MIN * pool.unit, lotsOf(account, listing) === 0 ? lots * listing.lotValue : Infinity);
+  if (collateral !== undefined && margin.collateralValueOf(collateral, "lotValue") < minimum) return "collateralTooSmall";
+  const fromPaidIn = Math.min(paidIn, account.paidIn);
+  if (paidIn - fromPaidIn > margin.allowanceOf(store, pool)) return "allowanceUsedUp";
   context.markets.countOutflow(slot, pool.asset, Math.min(Number.MAX_SAFE_INTEGER, lots * listing.record.indexValue));
   margin.changeHeld(store, pool, 0);
-  pool.allowance -= paidIn - own;
-  account.paidIn -= own;
+  pool.allowance -= paidIn - fromPaidIn;
+  account.paidIn -= fromPaidIn;
   margin.checkLoss(store, account);
   context.bank.pay({ to: context.sender.id, ...amountOf(parts, listing, lots) });
   changeListing(parts, listing, { lots: listing.record.lots - lots });

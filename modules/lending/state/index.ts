@@ -26,7 +26,7 @@ import { bookSales, endSales, type Sales, sendSales } from "./sales.ts";
 import { payRedemptions, redeem, supply } from "./shares.ts";
 
 /** As in margin, the module's own limits bound its work: what a call reads again after a rollback differs between nodes. */
-const UNREACHED = Number.MAX_SAFE_INTEGER;
+const UNLIMITED_WORK = Number.MAX_SAFE_INTEGER;
 const HOOKS = ["operation", "query", "activate", "rebuild", "beginBlock", "endBlock", "callback"] as const;
 
 export const state = lendingWithLimits(LENDING_LIMITS);
@@ -89,7 +89,7 @@ export function lendingWithLimits(limits: LendingLimits): ModuleState {
         bookSales(parts, sent);
         checkStep(store, "a sale of collateral");
       },
-      work: Object.fromEntries(HOOKS.map((hook) => [hook, UNREACHED])),
+      work: Object.fromEntries(HOOKS.map((hook) => [hook, UNLIMITED_WORK])),
     };
   });
 }
@@ -99,9 +99,9 @@ function beginBlock(parts: Parts): void {
   const periodOf = (timeMs: number): number => Math.floor(timeMs / (1_000 * context.parameters.periodSeconds));
   store.sync();
   endSales(parts);
-  const due = poolsOf(parts).filter(({ reserve }) => periodOf(reserve.chargedMs) < periodOf(context.block.timeMs));
+  const due = poolsOf(parts).filter(({ record }) => periodOf(record.chargedMs) < periodOf(context.block.timeMs));
   for (const pool of due) {
-    // GW9: it stays due.
+    // GW9: a pool for which the hook has no work left stays due for the next block.
     if (!context.work.canStep) break;
     chargeInterest(parts, pool);
     coverShortfall(parts, pool);

@@ -3,36 +3,36 @@
 import { type Account, addCash, debtOf, equityOf, mulDivFloor, PPM } from "../../margin/state/service.ts";
 import { CHARGED_MS_MAX, INTEREST_WORK, YEAR_MS } from "../limits.ts";
 import { COLLATERALS_MAX, ratePpmAt } from "../wire/terms.ts";
-import type { Parts, Reserve } from "./context.ts";
+import type { Parts, PoolRecord } from "./context.ts";
 import { addLots, holdersOf, holdingsOf, removeLots } from "./holdings.ts";
 
 /** A pool as it is now. `account` has its money, and the collateral that it has seized. */
 export interface LendingPool {
   readonly asset: number;
-  readonly reserve: Reserve;
+  readonly record: PoolRecord;
   readonly account: Account;
 }
 
 const PPM_YEAR = BigInt(PPM) * BigInt(YEAR_MS);
 
 export function poolOf({ context, store }: Parts, asset: number): LendingPool | undefined {
-  const reserve = context.tables.reserves.get({ asset });
-  return reserve && { asset, reserve, account: store.accounts[reserve.slot] as Account };
+  const record = context.tables.reserves.get({ asset });
+  return record && { asset, record, account: store.accounts[record.slot] as Account };
 }
 
-/** By asset. */
+/** All pools, sorted by asset. */
 export function poolsOf({ context, store }: Parts): LendingPool[] {
   const { entries } = context.tables.reserves.list({ limit: COLLATERALS_MAX });
-  return entries.map(({ key, value }) => ({ asset: key.asset, reserve: value, account: store.accounts[value.slot] as Account }));
+  return entries.map(({ key, value }) => ({ asset: key.asset, record: value, account: store.accounts[value.slot] as Account }));
 }
 
-export function changeReserve({ context }: Parts, asset: number, change: (reserve: Reserve) => Partial<Reserve>): void {
-  const reserve = context.tables.reserves.get({ asset }) as Reserve;
-  context.tables.reserves.put({ asset }, { ...reserve, ...change(reserve) });
+export function changePoolRecord({ context }: Parts, asset: number, change: (record: PoolRecord) => Partial<PoolRecord>): void {
+  const record = context.tables.reserves.get({ asset }) as PoolRecord;
+  context.tables.reserves.put({ asset }, { ...record, ...change(record) });
 }
 
 export function addToTotal(parts: Parts, asset: number, total: "interest" | "sold" | "seized", grains: number): void {
-  changeReserve(parts, asset, (reserve) => ({ [total]: Math.min(Number.MAX_SAFE_INTEGER, reserve[total] + grains) }));
+  changePoolRecord(parts, asset, (record) => ({ [total]: Math.min(Number.MAX_SAFE_INTEGER, record[total] + grains) }));
 }
 
 export function debtsOf({ store }: Parts, asset: number): number {
@@ -43,14 +43,15 @@ export function debtsOf({ store }: Parts, asset: number): number {
 export const utilisationPpmOf = ({ account: { cash } }: LendingPool, debts: number): number =>
   debts === 0 ? 0 : debts >= cash ? PPM : mulDivFloor(debts, PPM, cash);
 
-/** X113: what so many shares get if they leave now. */
-export const worthOf = ({ account, reserve }: LendingPool, shares: bigint): number =>
-  shares === 0n ? 0 : Number((shares * BigInt(Math.max(0, equityOf(account)))) / reserve.shares);
+/** X113: the value of shares is ⌊shares · max(0, equity) / all shares⌋. */
+export const shareValueOf = ({ account, record }: LendingPool, shares: bigint): number =>
+  shares === 0n ? 0 : Number((shares * BigInt(Math.max(0, equityOf(account)))) / record.shares);
 
-/** X39. The money of lenders who wait to leave is not lent again, or new debtors could keep them waiting for ever. */
+/** X39: what the pool can still lend is 0.9 · (cash − queued redemptions) − debts. If it lent the cash of queued redemptions again, new
+ *  debtors could keep them waiting for ever. */
 export function creditOf(parts: Parts, pool: LendingPool): number {
-  const staying = Math.max(0, pool.account.cash - worthOf(pool, pool.reserve.leaving));
-  return Math.max(0, mulDivFloor(staying, 9, 10) - debtsOf(parts, pool.asset));
+  const lendableCash = Math.max(0, pool.account.cash - shareValueOf(pool, pool.record.leaving));
+  return Math.max(0, mulDivFloor(lendableCash, 9, 10) - debtsOf(parts, pool.asset));
 }
 
 /** The interest on a debt at a yearly rate for a time, rounded up. */
@@ -60,7 +61,7 @@ export const interestOn = (debt: number, { ratePpm, ms }: { readonly ratePpm: nu
 /** The pool's debts and their rate, and the time for which they have not paid. */
 export function accrualOf(parts: Parts, pool: LendingPool): { readonly debts: number; readonly ratePpm: number; readonly ms: number } {
   const debts = debtsOf(parts, pool.asset);
-  const ms = Math.min(parts.context.block.timeMs - pool.reserve.chargedMs, CHARGED_MS_MAX);
+  const ms = Math.min(parts.context.block.timeMs - pool.record.chargedMs, CHARGED_MS_MAX);
   return { debts, ratePpm: ratePpmAt(utilisationPpmOf(pool, debts)), ms };
 }
 
@@ -78,7 +79,7 @@ export function chargeInterest(parts: Parts, pool: LendingPool): void {
   }
   addCash(store, pool.account, grains);
   addToTotal(parts, asset, "interest", grains);
-  changeReserve(parts, asset, () => ({ chargedMs: context.block.timeMs }));
+  changePoolRecord(parts, asset, () => ({ chargedMs: context.block.timeMs }));
   if (grains > 0) context.emit.interestCharged({ asset, debts: accrual.debts, ratePpm: accrual.ratePpm, grains });
 }
 
@@ -88,7 +89,7 @@ export function chargeBorrowing(parts: Parts, account: Account, borrowed: number
   const pool = poolOf(parts, account.pool.asset) as LendingPool;
   const { ratePpm } = accrualOf(parts, pool);
   const interest = Math.min(interestOn(borrowed, { ratePpm, ms: 1_000 * context.parameters.periodSeconds }), equityOf(account));
-  // X160: otherwise a loop of loans would pass profit that waits to a lender, who can leave in minutes.
+  // X160: otherwise a loop of loans would pass pending profit to a lender, who can leave in minutes.
   const grains = context.changes.profitWaits ? Math.min(interest, account.paidIn) : interest;
   addCash(store, account, -grains);
   if (context.changes.profitWaits) account.paidIn -= grains;
@@ -96,7 +97,7 @@ export function chargeBorrowing(parts: Parts, account: Account, borrowed: number
   addToTotal(parts, pool.asset, "interest", grains);
 }
 
-/** X112. */
+/** Passes all of the account's collateral to the pool, which pays `grains` for it (X112). */
 export function seize(parts: Parts, account: Account, grains: number): void {
   const { context, store } = parts;
   const pool = poolOf(parts, account.pool.asset) as LendingPool;
@@ -110,16 +111,17 @@ export function seize(parts: Parts, account: Account, grains: number): void {
   context.emit.collateralSeized({ ...store.keyOf(account), asset: pool.asset, grains: Math.max(0, grains) });
 }
 
-/** X114: up to one unit, so that shares have a price again. */
-export function shortfallOf({ account, reserve }: LendingPool): number {
+/** X114: the shortfall is max(0, one unit − equity), so that covering it gives shares a price again. A pool without shares has none
+ *  unless it is below zero. */
+export function shortfallOf({ account, record }: LendingPool): number {
   const equity = equityOf(account);
-  return equity < 0 || reserve.shares > 0n ? Math.max(0, account.pool.unit - equity) : 0;
+  return equity < 0 || record.shares > 0n ? Math.max(0, account.pool.unit - equity) : 0;
 }
 
-export function coverShortfall({ context, store }: Parts, lent: LendingPool): void {
-  const { asset, account } = lent;
+export function coverShortfall({ context, store }: Parts, lendingPool: LendingPool): void {
+  const { asset, account } = lendingPool;
   const { pool } = account;
-  const grains = Math.min(shortfallOf(lent), pool.fees);
+  const grains = Math.min(shortfallOf(lendingPool), pool.fees);
   // X165: a pool below zero has this event in every period, also without fees.
   if (grains === 0 && !(context.changes.visiblePoolLosses && equityOf(account) < 0)) return;
   store.editPool(pool);

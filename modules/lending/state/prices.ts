@@ -6,7 +6,7 @@ import { CAPS_MAX } from "../wire/terms.ts";
 import { type Listing, type Parts, secondOf } from "./context.ts";
 import { changeListing } from "./listings.ts";
 
-type Move = Pick<Listing["record"], "indexValue" | "lotValue">;
+type CollateralValue = Pick<Listing["record"], "indexValue" | "lotValue">;
 
 const LIVE = { isLive: true, staleSeconds: 0 };
 
@@ -21,7 +21,8 @@ function indexValueOf({ context }: Parts, { record, spot }: Listing): number {
   // The digits of one whole coin in scaled base units.
   const digitsOf = (asset: number): number => bank.open({ asset }).decimals - (markets.asset(asset)?.grainDigits ?? 0);
   const exponent = digitsOf(spot.quote) - digitsOf(spot.base) - (oracles.feed(record.feed)?.decimals ?? 0);
-  const [product, scale] = [BigInt(oracles.price(record.feed)) * BigInt(spot.lot), 10n ** BigInt(Math.abs(exponent))];
+  const product = BigInt(oracles.price(record.feed)) * BigInt(spot.lot);
+  const scale = 10n ** BigInt(Math.abs(exponent));
   const value = Number(exponent < 0 ? product / scale : product * scale);
   return value < LOT_VALUE_MAX ? value : 0;
 }
@@ -32,18 +33,18 @@ export const hasKnownValue = (parts: Parts, { record }: Listing): boolean =>
 
 export function planMoves(parts: Parts): void {
   for (const listing of parts.listings.values())
-    listing.watched = (moveOf(parts, listing) ?? writeDownOf(parts, listing))?.lotValue ?? listing.lotValue;
+    listing.watched = (nextValueOf(parts, listing) ?? writeDownOf(parts, listing))?.lotValue ?? listing.lotValue;
 }
 
 export function commitMoves(parts: Parts): void {
   for (const listing of parts.listings.values()) {
-    const move = moveOf(parts, listing);
-    const changes = move ? { ...move, ...LIVE, movedSecond: secondOf(parts), validMs: nowOf(parts) } : writeDownOf(parts, listing);
+    const value = nextValueOf(parts, listing);
+    const changes = value ? { ...value, ...LIVE, movedSecond: secondOf(parts), validMs: nowOf(parts) } : writeDownOf(parts, listing);
     if (changes !== undefined) changeListing(parts, listing, changes);
   }
 }
 
-/** For the listings that have not moved in this second. */
+/** X110: marks the listings that have no new value in this second as stale. */
 export function endSecond(parts: Parts): void {
   for (const listing of parts.listings.values()) {
     if (listing.record.movedSecond === secondOf(parts)) continue;
@@ -54,13 +55,13 @@ export function endSecond(parts: Parts): void {
 
 const nowOf = ({ context }: Parts): number => context.block.timeMs;
 
-/** X42, when the index is valid. */
+/** X42: the end of the grace period, given a valid index. A new one begins after a gap in the index. */
 function graceUntilMsOf(parts: Parts, { record }: Listing): number {
   return record.lots > 0 && nowOf(parts) - record.validMs >= GAP_MS ? nowOf(parts) + GRACE_MS : record.graceUntilMs;
 }
 
-/** For a listing that does not follow its index. Undefined: its value stays. */
-function writeDownOf({ limits }: Parts, listing: Listing): Move | undefined {
+/** X110: the value of a stale listing, which falls linearly to 0 after `staleSecondsMax`. Undefined until then. */
+function writeDownOf({ limits }: Parts, listing: Listing): CollateralValue | undefined {
   const { indexValue, lotValue, staleSeconds } = listing.record;
   const left = limits.staleSecondsMax + limits.writeOffSeconds - staleSeconds;
   if (left >= limits.writeOffSeconds) return undefined;
@@ -68,19 +69,20 @@ function writeDownOf({ limits }: Parts, listing: Listing): Move | undefined {
   return { indexValue, lotValue: Math.min(lotValue, mulDivFloor(afterHaircut(listing, indexValue), left, limits.writeOffSeconds)) };
 }
 
-/** Undefined: it does not follow its index in this second. */
-function moveOf(parts: Parts, listing: Listing): Move | undefined {
+/** X110: the new value is the index less the haircut, within the limits on its rise. Undefined without a valid index, and in a grace
+ *  period. */
+function nextValueOf(parts: Parts, listing: Listing): CollateralValue | undefined {
   const { lots, lotValue: before, movedSecond } = listing.record;
   const indexValue = indexValueOf(parts, listing);
   if (indexValue === 0 || nowOf(parts) < graceUntilMsOf(parts, listing)) return undefined;
   const seconds = Math.min(secondOf(parts) - movedSecond, GAP_MS / 1_000);
-  const risen = before === 0 ? Number.POSITIVE_INFINITY : before + rateCeil(before, seconds * RISE_PPM_PER_SECOND);
-  const capped = lots === 0 ? Number.POSITIVE_INFINITY : Math.max(before, Math.floor(ceilingOf(parts, listing) / lots));
-  return { indexValue, lotValue: Math.min(afterHaircut(listing, indexValue), risen, capped) };
+  const riseMax = before === 0 ? Number.POSITIVE_INFINITY : before + rateCeil(before, seconds * RISE_PPM_PER_SECOND);
+  const capped = lots === 0 ? Number.POSITIVE_INFINITY : Math.max(before, Math.floor(totalValueMaxOf(parts, listing) / lots));
+  return { indexValue, lotValue: Math.min(afterHaircut(listing, indexValue), riseMax, capped) };
 }
 
 /** What all lots may count for. X164: only the range of X90 bounds that, which the listings of a pool share by their caps. */
-function ceilingOf(parts: Parts, listing: Listing): number {
+function totalValueMaxOf(parts: Parts, listing: Listing): number {
   const cap = capOf(parts, listing);
   if (!parts.context.changes.collateralBeyondCap || cap === 0) return cap;
   let caps = 0;

@@ -6,7 +6,7 @@ import type { lending } from "../api.ts";
 import type { Parts } from "./context.ts";
 import { holdingsOf } from "./holdings.ts";
 import { listingsOf } from "./listings.ts";
-import { accrualOf, creditOf, poolOf, poolsOf, utilisationPpmOf, worthOf } from "./pools.ts";
+import { accrualOf, creditOf, poolOf, poolsOf, shareValueOf, utilisationPpmOf } from "./pools.ts";
 import { redemptionsOf, sharesOf } from "./shares.ts";
 
 export function createQueries(parts: Parts): Handlers<typeof lending>["queries"] {
@@ -21,8 +21,8 @@ export function createQueries(parts: Parts): Handlers<typeof lending>["queries"]
     pools: synced(() => ({
       accounts: context.tables.holders.count,
       pools: poolsOf(parts).map((pool) => {
-        const { asset, account, reserve } = pool;
-        const { shares, leaving, interest, sold, seized } = reserve;
+        const { asset, account, record } = pool;
+        const { shares, leaving, interest, sold, seized } = record;
         const { debts, ratePpm } = accrualOf(parts, pool);
         const lent = { debts, credit: creditOf(parts, pool), utilisationPpm: utilisationPpmOf(pool, debts), ratePpm };
         const owned = { cash: account.cash, value: equityOf(account), holdings: holdingViewsOf(account) };
@@ -44,8 +44,8 @@ export function createQueries(parts: Parts): Handlers<typeof lending>["queries"]
       const pool = poolOf(parts, lender.asset);
       if (pool === undefined) return undefined;
       const shares = sharesOf(parts, lender);
-      const redemptions = redemptionsOf(parts, lender).map((each) => ({ ...each, value: worthOf(pool, each.shares) }));
-      return { shares, value: worthOf(pool, shares), redemptions };
+      const redemptions = redemptionsOf(parts, lender).map((each) => ({ ...each, value: shareValueOf(pool, each.shares) }));
+      return { shares, value: shareValueOf(pool, shares), redemptions };
     }),
   };
 }

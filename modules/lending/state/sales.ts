@@ -1,9 +1,9 @@
 /** X111: after the transactions, chooses whose collateral is sold and sends one order for each asset. After the markets have traded, it
- *  shares out what they brought. */
+ *  distributes the proceeds. */
 
 import { MARKET_STATES } from "../../../types/markets/markets.ts";
 import * as margin from "../../margin/state/service.ts";
-import { SALE_WORK } from "../limits.ts";
+import { LIQUIDATION_SLICES, SALE_WORK } from "../limits.ts";
 import { COLLATERAL_UNITS_MIN } from "../wire/terms.ts";
 import { type Listing, type Parts, secondOf } from "./context.ts";
 import { holdersOf, holdingsOf, removeLots } from "./holdings.ts";
@@ -17,10 +17,10 @@ export type Sales = ReadonlyMap<number, Sale>;
 /** Returns the sales by market. */
 export function sendSales(parts: Parts): Sales {
   const { markets } = parts.context;
-  const due = new Set(listingsOf(parts).filter((listing) => isDue(parts, listing)));
+  const due = new Set(listingsOf(parts).filter((listing) => isSaleDue(parts, listing)));
   const sales = new Map<number, Sale>();
   if (due.size === 0) return sales;
-  const chosen = choose(parts, due);
+  const chosen = chooseSales(parts, due);
   for (const listing of due) {
     const { market, base, lot } = listing.spot;
     const sale = chosen.get(listing) ?? [];
@@ -28,7 +28,7 @@ export function sendSales(parts: Parts): Sales {
     const subaccount = listing.record.seller;
     changeListing(parts, listing, { soldSecond: secondOf(parts) });
     if (size === 0 || !Number.isSafeInteger(size * lot) || !markets.giveFree(subaccount, base, size * lot)) continue;
-    if (markets.sendSale({ subaccount, market, limit: limitOf(parts, listing), size })) sales.set(market, sale);
+    if (markets.sendSale({ subaccount, market, limit: saleLimitOf(parts, listing), size })) sales.set(market, sale);
     else takeUnsold(parts, listing);
   }
   return sales;
@@ -46,7 +46,8 @@ export function bookSales(parts: Parts, sales: Sales): void {
     if (sold === 0) continue;
     if (!store.context.markets.takeFree(seller, pool.asset, proceeds)) throw new Error("X111: margin cannot take what a sale brought");
     margin.changeHeld(store, pool.account.pool, proceeds);
-    let [lotsLeft, grainsLeft] = [sold, proceeds];
+    let lotsLeft = sold;
+    let grainsLeft = proceeds;
     for (const { slot, lots: offered } of sale) {
       const lots = Math.min(offered, lotsLeft);
       if (lots === 0) break;
@@ -66,7 +67,7 @@ export function bookSales(parts: Parts, sales: Sales): void {
   }
 }
 
-/** Ends the orders whose auction found no room in the last block. */
+/** Ends the orders whose auction found no capacity in the last block. */
 export function endSales(parts: Parts): void {
   const { markets } = parts.context;
   for (const listing of listingsOf(parts)) {
@@ -75,36 +76,38 @@ export function endSales(parts: Parts): void {
   }
 }
 
-/** Returns how many lots it took back. */
+/** Takes the unsold collateral back from the markets, and returns its lots. */
 function takeUnsold({ context: { markets } }: Parts, { record, spot }: Listing): number {
   const grains = markets.free(record.seller, spot.base);
   if (grains > 0) markets.takeFree(record.seller, spot.base, grains);
   return grains / spot.lot;
 }
 
-/** Once a second while its market has a bid within the limit, and in a market with auctions only when one is due. */
-function isDue(parts: Parts, listing: Listing): boolean {
+/** A sale is due once a second while the market has a bid within the limit. In a market with auctions, an auction must be due too. */
+function isSaleDue(parts: Parts, listing: Listing): boolean {
   const { markets, block } = parts.context;
   const { record, spot } = listing;
   if (!listing.isLive || record.lots === 0 || record.soldSecond === secondOf(parts)) return false;
   if (markets.stateOf(spot.market) !== MARKET_STATES.open || markets.auctionAtMsOf(spot.market) > block.timeMs) return false;
   return (
-    markets.best(spot.market, false) >= limitOf(parts, listing) && (parts.store.pools.get(spot.quote) as margin.Pool).held < margin.HELD_MAX
+    markets.best(spot.market, false) >= saleLimitOf(parts, listing) &&
+    (parts.store.pools.get(spot.quote) as margin.Pool).held < margin.HELD_MAX
   );
 }
 
-/** A quarter of the haircut below the index. After the highest fee, a lot still brings more than it counted for. */
-function limitOf({ context }: Parts, { record, spot, lotValue }: Listing): number {
+/** The limit is a quarter of the haircut below the index, but so high that a lot brings more than its collateral value after the highest
+ *  fee. */
+function saleLimitOf({ context }: Parts, { record, spot, lotValue }: Listing): number {
   const { PPM, mulDivFloor } = margin;
   const feePpm = Math.max(...context.markets.parameters.feeLevels.flatMap(({ takerPpm, makerPpm }) => [takerPpm, makerPpm]));
-  const least = mulDivFloor(lotValue + 1, PPM, Math.max(1, PPM - feePpm)) + 1;
-  return Math.ceil(Math.max(mulDivFloor(record.indexValue, PPM - (record.haircutPpm >>> 2), PPM), least) / spot.tickValue);
+  const minimum = mulDivFloor(lotValue + 1, PPM, Math.max(1, PPM - feePpm)) + 1;
+  return Math.ceil(Math.max(mulDivFloor(record.indexValue, PPM - (record.haircutPpm >>> 2), PPM), minimum) / spot.tickValue);
 }
 
-function choose(parts: Parts, due: ReadonlySet<Listing>): ReadonlyMap<Listing, Sale> {
+function chooseSales(parts: Parts, due: ReadonlySet<Listing>): ReadonlyMap<Listing, Sale> {
   const sales = new Map<Listing, Sale>(Array.from(due, (listing) => [listing, []]));
-  const limitValues = new Map(Array.from(due, (listing) => [listing, limitOf(parts, listing) * listing.spot.tickValue]));
-  /** By account, what its sale brings at least. */
+  const limitValues = new Map(Array.from(due, (listing) => [listing, saleLimitOf(parts, listing) * listing.spot.tickValue]));
+  /** By account, the minimum proceeds of its sale. */
   const chosen = new Map<margin.Account, number>();
   const sell = (account: margin.Account, wanted: number): void => {
     const holding = holdingsOf(account)
@@ -112,16 +115,16 @@ function choose(parts: Parts, due: ReadonlySet<Listing>): ReadonlyMap<Listing, S
       .sort((left, right) => right.lots * right.price.lotValue - left.lots * left.price.lotValue)[0];
     if (holding === undefined || chosen.size >= parts.limits.salesMax) return;
     const value = limitValues.get(holding.price) as number;
-    const lots = Math.min(stepOf(account, holding.lots, value), Math.ceil(wanted / value));
+    const lots = Math.min(sliceLotsOf(account, holding.lots, value), Math.ceil(wanted / value));
     sales.get(holding.price)?.push({ slot: account.slot, lots });
     chosen.set(account, Math.min(wanted, lots * value));
   };
   const pools = poolsOf(parts);
   for (const { account } of pools) {
     for (const { price, lots } of holdingsOf(account))
-      sales.get(price)?.push({ slot: account.slot, lots: stepOf(account, lots, limitValues.get(price) as number) });
+      sales.get(price)?.push({ slot: account.slot, lots: sliceLotsOf(account, lots, limitValues.get(price) as number) });
   }
-  for (const account of unsafeDebtorsOf(parts)) sell(account, margin.debtOf(account));
+  for (const account of liquidatableDebtorsOf(parts)) sell(account, margin.debtOf(account));
   for (const pool of pools) {
     const debts = debtsOf(parts, pool.asset);
     let excess = debts - Math.max(0, pool.account.cash);
@@ -137,7 +140,7 @@ function choose(parts: Parts, due: ReadonlySet<Listing>): ReadonlyMap<Listing, S
   return sales;
 }
 
-/** While more than 7/8 of the places are taken, by slot: the accounts with less than half of the collateral that it takes to begin. */
+/** The accounts with less than half of the minimum collateral, by slot. Empty unless more than 7/8 of `accountsMax` have collateral. */
 function smallHoldersOf(parts: Parts): margin.Account[] {
   if (8 * parts.context.tables.holders.count <= 7 * parts.limits.accountsMax) return [];
   return holdersOf(parts).filter(
@@ -145,12 +148,12 @@ function smallHoldersOf(parts: Parts): margin.Account[] {
   );
 }
 
-/** X43: a fifth, or 1,000 units if that is more. */
-const stepOf = ({ pool }: margin.Account, lots: number, lotValue: number): number =>
-  Math.min(lots, Math.max(Math.ceil(lots / 5), Math.ceil((margin.SHARE_UNITS_MIN * pool.unit) / lotValue)));
+/** X111: one sale takes a slice of a holding, or lots worth 1,000 units if that is more. */
+const sliceLotsOf = ({ pool }: margin.Account, lots: number, lotValue: number): number =>
+  Math.min(lots, Math.max(Math.ceil(lots / LIQUIDATION_SLICES), Math.ceil((margin.SHARE_UNITS_MIN * pool.unit) / lotValue)));
 
-/** Below h = 1, the lowest h first. */
-function unsafeDebtorsOf({ store }: Parts): margin.Account[] {
+/** The debtors below their maintenance margin, the lowest health first. */
+function liquidatableDebtorsOf({ store }: Parts): margin.Account[] {
   const { watch } = store;
   watch.refresh();
   return store
@@ -161,7 +164,7 @@ function unsafeDebtorsOf({ store }: Parts): margin.Account[] {
     .map(({ account }) => account);
 }
 
-/** The largest debt first. */
+/** The pool's debtors, the largest debt first. */
 const debtorsOf = (parts: Parts, { asset }: LendingPool): { readonly account: margin.Account; readonly debt: number }[] =>
   holdersOf(parts)
     .map((account) => ({ account, debt: account.pool.asset === asset ? margin.debtOf(account) : 0 }))

@@ -6,7 +6,7 @@ import { REDEMPTION_WORK, SHARES_MAX } from "../limits.ts";
 import { LENT_UNITS_MIN, REDEMPTIONS_MAX } from "../wire/terms.ts";
 import type { Input, Listing, Outcome, Parts } from "./context.ts";
 import { holdersOf, holdingsOf } from "./holdings.ts";
-import { accrualOf, changeReserve, debtsOf, interestOn, type LendingPool, poolOf, worthOf } from "./pools.ts";
+import { accrualOf, changePoolRecord, debtsOf, interestOn, type LendingPool, poolOf, shareValueOf } from "./pools.ts";
 import { hasKnownValue } from "./prices.ts";
 
 type Lender = { readonly owner: AccountId; readonly asset: number };
@@ -23,15 +23,15 @@ export function supply(parts: Parts, { asset, grains: offered }: Input<"supply">
   const { tables, bank, sender, emit } = context;
   const pool = poolOf(parts, asset);
   if (pool === undefined) return "poolNotFound";
-  const { account, reserve } = pool;
+  const { account, record } = pool;
   const { unit } = account.pool;
   if (offered < LENT_UNITS_MIN * unit || !margin.isDepositValid(account.pool, offered)) return "badAmount";
-  const isFirst = reserve.shares === 0n;
+  const isFirst = record.shares === 0n;
   if (margin.equityOf(account) < (isFirst ? 0 : 1)) return "poolInsolvent";
-  if (holdingsOf(account).some(({ price }) => !hasKnownValue(parts, price)) || isSeizureHidden(parts, pool)) return "indexNotValid";
+  if (holdingsOf(account).some(({ price }) => !hasKnownValue(parts, price)) || mayHaveUnpricedSeizure(parts, pool)) return "indexNotValid";
   const value = entryValueOf(parts, pool);
   // What the pool had before its first lender, and the first unit, belong to nobody. So a pool is never empty.
-  const total = isFirst ? value : reserve.shares;
+  const total = isFirst ? value : record.shares;
   const minted = isFirst ? BigInt(offered) : (BigInt(offered) * total) / value;
   if (minted === 0n || total + minted >= SHARES_MAX) return "badAmount";
   // The sender keeps what buys no whole share, so raising the price of a share takes nothing from it.
@@ -44,7 +44,7 @@ export function supply(parts: Parts, { asset, grains: offered }: Input<"supply">
   bank.pay({ to: store.context.bank.account, ...amount });
   margin.changeHeld(store, account.pool, grains);
   margin.addCash(store, account, grains);
-  changeReserve(parts, asset, () => ({ shares: total + minted }));
+  changePoolRecord(parts, asset, () => ({ shares: total + minted }));
   addShares(parts, lender, shares);
   emit.supplied({ ...lender, grains, shares });
   return "ok";
@@ -57,52 +57,56 @@ export function redeem(parts: Parts, { asset, shares: asked }: Input<"redeem">):
   const lender = { owner: sender.id, asset };
   const held = sharesOf(parts, lender);
   if (asked === 0n || asked > held) return "badAmount";
-  const least = LENT_UNITS_MIN * pool.account.pool.unit;
-  const shares = worthOf(pool, held - asked) < least ? held : asked;
-  if (shares < held && worthOf(pool, shares) < least) return "badAmount";
+  const minimum = LENT_UNITS_MIN * pool.account.pool.unit;
+  const shares = shareValueOf(pool, held - asked) < minimum ? held : asked;
+  if (shares < held && shareValueOf(pool, shares) < minimum) return "badAmount";
   if (redemptionsOf(parts, lender).length >= REDEMPTIONS_MAX) return "tooManyRedemptions";
   if (tables.queue.count >= parts.limits.redemptionsMax) return "noRoom";
   const periodMs = 1_000 * parameters.periodSeconds;
   const dueMs = (Math.floor(block.timeMs / periodMs) + 2) * periodMs;
-  const sequence = pool.reserve.sequence + 1;
+  const sequence = pool.record.sequence + 1;
   addShares(parts, lender, -shares);
   tables.redemptions.put({ ...lender, sequence }, { shares, dueMs });
   tables.queue.put({ asset, sequence }, { owner: sender.id });
-  changeReserve(parts, asset, ({ leaving }) => ({ sequence, leaving: leaving + shares }));
+  changePoolRecord(parts, asset, ({ leaving }) => ({ sequence, leaving: leaving + shares }));
   emit.redemptionQueued({ ...lender, shares, dueMs });
   return "ok";
 }
 
-/** Call right after interest has been charged. */
+/** Pays the due redemptions in their order, while utilisation stays at 0.9 or less. Call it right after interest has been charged. */
 export function payRedemptions(parts: Parts, asset: number): void {
   const { tables, block } = parts.context;
   const { entries } = tables.queue.list({ from: { asset, sequence: 0 }, limit: 1 });
-  if (entries[0]?.key.asset !== asset || isLossHidden(parts, poolOf(parts, asset) as LendingPool)) return;
-  const kept = Number((10n * BigInt(debtsOf(parts, asset)) + 8n) / 9n);
+  if (entries[0]?.key.asset !== asset || hasUnpricedLoss(parts, poolOf(parts, asset) as LendingPool)) return;
+  const cashMin = Number((10n * BigInt(debtsOf(parts, asset)) + 8n) / 9n);
   for (let left = parts.limits.paidMax; left > 0; left--) {
     const [next] = tables.queue.list({ from: { asset, sequence: 0 }, limit: 1 }).entries;
     if (next?.key.asset !== asset) return;
     parts.context.work.charge(REDEMPTION_WORK);
     const key = { ...next.key, owner: next.value.owner };
     const { shares = 0n, dueMs = 0 } = tables.redemptions.get(key) ?? {};
-    const rest = dueMs > block.timeMs ? shares : shares - payShares(parts, key, { shares, kept });
+    const rest = dueMs > block.timeMs ? shares : shares - payShares(parts, key, { shares, cashMin });
     if (rest > 0n) return tables.redemptions.put(key, { shares: rest, dueMs });
     tables.redemptions.delete(key);
     tables.queue.delete(next.key);
   }
 }
 
-/** Pays as many of the shares as leave the pool `kept` scaled base units, and returns how many no longer wait. */
-function payShares(parts: Parts, { owner, asset }: Lender, { shares: asked, kept }: { readonly shares: bigint; readonly kept: number }) {
+/** Redeems as many of the shares as leave the pool `cashMin`, and returns how many no longer wait. */
+function payShares(
+  parts: Parts,
+  { owner, asset }: Lender,
+  { shares: asked, cashMin }: { readonly shares: bigint; readonly cashMin: number },
+) {
   const { context, store } = parts;
   const pool = poolOf(parts, asset) as LendingPool;
-  const { account, reserve } = pool;
-  const free = Math.min(account.cash - kept, account.pool.held);
+  const { account, record } = pool;
+  const free = Math.min(account.cash - cashMin, account.pool.held);
   if (free <= 0) return 0n;
-  const shares = worthOf(pool, asked) <= free ? asked : (BigInt(free) * reserve.shares) / BigInt(margin.equityOf(account));
-  const grains = worthOf(pool, shares);
+  const shares = shareValueOf(pool, asked) <= free ? asked : (BigInt(free) * record.shares) / BigInt(margin.equityOf(account));
+  const grains = shareValueOf(pool, shares);
   if (shares === 0n) return 0n;
-  changeReserve(parts, asset, ({ leaving }) => ({ leaving: leaving - shares }));
+  changePoolRecord(parts, asset, ({ leaving }) => ({ leaving: leaving - shares }));
   // A lender whose account has been closed gets the shares back, so that it holds up nobody.
   if (store.context.bank.tryPay({ to: owner, ...margin.amountOf(account.pool, grains) }) !== "ok") {
     addShares(parts, { owner, asset }, shares);
@@ -110,13 +114,13 @@ function payShares(parts: Parts, { owner, asset }: Lender, { shares: asked, kept
   }
   margin.changeHeld(store, account.pool, -grains);
   margin.addCash(store, account, -grains);
-  changeReserve(parts, asset, () => ({ shares: reserve.shares - shares }));
+  changePoolRecord(parts, asset, () => ({ shares: record.shares - shares }));
   context.emit.redeemed({ owner, asset, grains, shares });
   return shares;
 }
 
 /** Does more than a hundredth of the pool rest on collateral without a valid index, or (X165) on vouchers of a stopped bridge? */
-function isLossHidden(parts: Parts, { asset, account: own }: LendingPool): boolean {
+function hasUnpricedLoss(parts: Parts, { asset, account: own }: LendingPool): boolean {
   const isKnown = ({ isLive, isSuspended }: Listing): boolean => isLive && !(parts.context.changes.visiblePoolLosses && isSuspended());
   if ([...parts.listings.values()].every((listing) => listing.spot.quote !== asset || isKnown(listing))) return false;
   let unknown = own.collateral === undefined ? 0 : margin.unknownValueOf(own.collateral);
@@ -128,14 +132,14 @@ function isLossHidden(parts: Parts, { asset, account: own }: LendingPool): boole
 }
 
 /** Could more than a hundredth of the pool be lent against collateral without a valid index? Anybody can ask, so it scans no accounts. */
-function isSeizureHidden(parts: Parts, { asset, account }: LendingPool): boolean {
+function mayHaveUnpricedSeizure(parts: Parts, { asset, account }: LendingPool): boolean {
   let stale = 0;
   for (const { isLive, spot, record } of parts.listings.values())
     if (!isLive && spot.quote === asset) stale += record.lots * record.lotValue;
   return 100 * Math.min(stale, debtsOf(parts, asset)) > margin.equityOf(account);
 }
 
-/** What a new lender buys into: with the interest that has accrued, and seized collateral at its index. */
+/** The pool's value for a new lender: cash, accrued interest, and seized collateral at its index. */
 function entryValueOf(parts: Parts, pool: LendingPool): bigint {
   const accrual = accrualOf(parts, pool);
   let value = BigInt(pool.account.cash + interestOn(accrual.debts, accrual));

@@ -188,7 +188,9 @@ t.test("X111, X74: from revision 1, a chain without contracts sells collateral t
 
 /** Lists an asset of Alice's that follows BTC, and returns its market. */
 function listSecondAsset(fixture) {
-  const [asset, market, to] = [3, ETH + 1, idOf("alice")];
+  const asset = 3;
+  const market = ETH + 1;
+  const to = idOf("alice");
   fixture.must([
     "venue",
     [registerAsset({ asset, decimals: 6 }), openAccount({ account: to, asset }), transfer({ to, asset, amount: 10n ** 9n })],

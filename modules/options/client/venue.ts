@@ -89,7 +89,8 @@ function renamed(parse: () => number): number {
 export async function settleExpiry(context: OptionsContext, request: OfExpiry & OperationOptions): Promise<Governed> {
   checkKeys(request, ["underlying", "expiry", ...SEND_KEYS], 'settleExpiry({ underlying: "BTC", expiry: "25DEC26" })');
   const { underlying, expiry, ...how } = request;
-  const [{ market: perpetual, symbol }, expiryMs] = [await context.perpetual(underlying), expiryMsOf(expiry)];
+  const { market: perpetual, symbol } = await context.perpetual(underlying);
+  const expiryMs = expiryMsOf(expiry);
   // An announcement would fail only after its delay.
   if (!(await context.expiries()).some((each) => each.perpetual === perpetual && each.expiryMs === expiryMs))
     throw inputError(`${symbol} has no expiry ${expiryNameOf(expiryMs)}.`);

@@ -164,7 +164,8 @@ export function expiryViewOf(catalog: Catalog, stored: StoredExpiry): ExpiryView
 function seriesViewOf(perpetual: MarketInfo, stored: StoredSeries, expiry: StoredExpiry): SeriesView {
   const { market, kind, expiryMs, isHalted } = stored;
   const option = blackInputOf(perpetual, stored, expiry);
-  const [bid, ask] = [priceIn(perpetual, stored.bid), priceIn(perpetual, stored.ask)];
+  const bid = priceIn(perpetual, stored.bid);
+  const ask = priceIn(perpetual, stored.ask);
   const impliedBy = (price: string | undefined): string | undefined =>
     option === undefined || price === undefined ? undefined : percentOf(impliedVolatility({ ...option, price: Number(price) }));
   const isMarked = expiry.forward > 0;
@@ -208,7 +209,8 @@ export function chainViewOf(catalog: Catalog, { expiries, series }: Pick<Output<
 function positionOf(perpetual: MarketInfo, stored: StoredPosition): PortfolioPosition {
   const { market, kind, size } = stored;
   const option = blackInputOf(perpetual, stored, stored);
-  const [each, amount] = [option === undefined ? LINEAR : greeks(option), Number(formatSize(perpetual, size))];
+  const each = option === undefined ? LINEAR : greeks(option);
+  const amount = Number(formatSize(perpetual, size));
   return {
     market,
     symbol: kind === "perpetual" ? perpetual.symbol : seriesOf(perpetual, { ...stored, kind }).symbol,

@@ -20,7 +20,9 @@ interface TradeProps {
 
 export function Trade({ screen, market }: TradeProps) {
   const { node, catalog, subaccount = MARGIN_SUBACCOUNT } = screen;
-  const [who, sender, managing] = [useStore(trader), useSender(screen), useActivity()];
+  const who = useStore(trader);
+  const sender = useSender(screen);
+  const managing = useActivity();
   const cancel = (order: Readonly<Record<"market" | "id", number>>): void =>
     managing.run(`Cancelling order ${order.id}…`, () => sender.trade(market, [{ type: "cancel", order }]));
   return (

@@ -14,7 +14,7 @@ import type { Account, Contract } from "../../margin/sim/model/store.ts";
 import { options } from "../api.ts";
 import { encodeStrikes, encodeWords } from "../wire/series.ts";
 import { type Model, termsOf, type Vault } from "./model/store.ts";
-import { isFair } from "./model/vaults.ts";
+import { meetsMinimumPrice } from "./model/vaults.ts";
 
 export interface Sampler {
   readonly stream: Stream;
@@ -102,11 +102,13 @@ function openVault(draw: Sampler): Sending | undefined {
 
 function changeShares(draw: Sampler): Sending | undefined {
   const { stream, model } = draw;
-  const [vault, account] = [pick(draw, model.own.vaults), pick(draw, model.margin.store.traders)];
+  const vault = pick(draw, model.own.vaults);
+  const account = pick(draw, model.margin.store.traders);
   if (vault === undefined || account === undefined) return undefined;
   const { owner, subaccount } = account.id;
   const key = { subaccount, vault: rarely(draw, vault.vault, 99) };
-  const [held, spare] = [vault.holders.get(owner) ?? 0n, amounts.max(0n, amounts.spareOf(account))];
+  const held = vault.holders.get(owner) ?? 0n;
+  const spare = amounts.max(0n, amounts.spareOf(account));
   if (held > 0n && stream.chance(0.5))
     return sent(owner, slotsOf(options, "leaveVault", { ...key, shares: Number(stream.pick([held, held + 1n, held / 3n])) }));
   const grains = stream.pick([spare + 9n, amounts.min(spare, 5_000n * account.pool.unit + 7n), 10n * account.pool.unit - 1n]);
@@ -124,7 +126,7 @@ function manageVault(draw: Sampler): Sending | undefined {
   const series = pick(draw, stream.chance(0.8) ? inTerms : model.margin.store.series);
   if (stream.chance(0.03)) return sent(account.id.owner, slotsOf(margin, "withdraw", { subaccount: VAULT, grains: 1 }));
   if (series === undefined) return stream.chance(0.2) ? listPut(draw, vault) : undefined;
-  const least = largestUpTo(2n * series.mark, (price) => !isFair(series, price)) + 1n;
+  const least = largestUpTo(2n * series.mark, (price) => !meetsMinimumPrice(series, price)) + 1n;
   const size = largestCovered(account, series, -1n);
   const price = stream.pick([least - 1n, least, least, series.mark]);
   return place(draw, account, series, { lots: rarely(draw, -1n, 1n) * stream.pick([size, size + 1n, size / 2n]), price });
@@ -154,7 +156,8 @@ function helpFund(draw: Sampler): Sending | undefined {
     marked(draw).filter((series) => amounts.positionOf(series.fund, series).size !== 0n),
   );
   const contract = held ?? (model.margin.store.contracts[0] as Contract);
-  const [account, { market, pool }] = [richIn(draw, contract), contract];
+  const account = richIn(draw, contract);
+  const { market, pool } = contract;
   if (account === undefined || (held === undefined && stream.chance(0.9))) return undefined;
   const { owner, subaccount } = account.id;
   if (held === undefined) return sent(owner, slotsOf(margin, "giveToFund", { market, grains: 20_000 * Number(pool.unit) }));
@@ -192,7 +195,8 @@ function take(draw: Sampler): Sending | undefined {
   );
   const account = pick(draw, small);
   if (series === undefined || account === undefined) return undefined;
-  const [contract, direction] = [stream.chance(0.2) ? termsOf(series).perpetual : series, stream.pick([1n, -1n, -1n])];
+  const contract = stream.chance(0.2) ? termsOf(series).perpetual : series;
+  const direction = stream.pick([1n, -1n, -1n]);
   const size = largestCovered(account, contract, direction);
   const price = contract.mark + (direction * contract.mark * BigInt(stream.pick([0, 1, 3, 3, 30]))) / 100n;
   return place(draw, account, contract, { lots: direction * stream.pick([size, size + 1n, (size * 4n) / 5n, size / 3n]), price });

@@ -23,7 +23,8 @@ export class OptionsTestOracle extends OptionsModel implements LaterModel {
   }
 
   findDifference(ledger: Ledger, { height }: ExecutableBlock): string | undefined {
-    const [module, { model }] = [activeOf(ledger, options), this];
+    const module = activeOf(ledger, options);
+    const { model } = this;
     if (module === undefined || model === undefined) return undefined;
     const rows = Object.fromEntries(Object.entries(module.tables).map(([name, table]) => [name, readRows(table)]));
     return tableDifference(options, rows, modelRowsOf(model)) ?? lossDifference(module, model, height);

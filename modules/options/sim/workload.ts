@@ -150,7 +150,8 @@ class OptionsWorkload implements ModuleWorkload {
 
   #make(atUs: number): readonly Operation[] {
     const stream = this.#stream;
-    const [far, near] = [this.#listed[0], this.#listed.at(-1)] as [Listed, Listed];
+    const far = this.#listed[0] as Listed;
+    const near = this.#listed.at(-1) as Listed;
     const option = { forward: FIRST_MARK, strike: FIRST_MARK, years: FAR_MS / 1_000 / YEAR_SECONDS };
     const premium = Math.round(price({ kind: "call", ...option, volatility: this.#volatilityAt(atUs - SECOND_US) }));
     const quotes = [FIRST_MARK, premium, premium].map((mark, at) => {
@@ -171,7 +172,8 @@ class OptionsWorkload implements ModuleWorkload {
   /** Opens another small account, which sells options, or sometimes buys the future. */
   #trade({ account: owner }: Actor): readonly Operation[] {
     const subaccount = this.#opened.filter((each) => each.owner === owner).length;
-    const [at, { future }] = [this.#stream.pick([0, 1, 1, 2, 2]), this.#listed[0] as Listed];
+    const at = this.#stream.pick([0, 1, 1, 2, 2]);
+    const { future } = this.#listed[0] as Listed;
     this.#opened.push({ owner, target: subaccount });
     const terms = at === 0 ? ({ side: "buy", price: FIRST_MARK + 100 } as const) : ({ side: "sell", price: 1_000 } as const);
     return [...opening(subaccount, 1_000), orderOf({ subaccount, market: future + at, size: this.#stream.between(30, 48), ...terms })];

@@ -17,7 +17,7 @@ export type OptionsContext = ModuleContext<typeof options> & {
 
 export interface Parts {
   readonly context: OptionsContext;
-  /** Margin's. Its `context.markets` opens and closes the markets of series, since margin clears them. */
+  /** Margin's store. Its `context.markets` opens and closes the markets of series, since margin clears them. */
   readonly store: Store;
   readonly limits: OptionsLimits;
 }

@@ -8,7 +8,7 @@ import { DECAY_SECONDS } from "../limits.ts";
 import { normalCdf, priceAt, sqrt } from "../wire/black.ts";
 import { YEAR_SECONDS } from "../wire/series.ts";
 import { volatilityPpmAt } from "../wire/surface.ts";
-import { moved } from "./scenarios.ts";
+import { scenarioPriceOf } from "./scenarios.ts";
 import type { Scenarios, Series, SeriesPrice } from "./series.ts";
 
 /** For each point, a scenario with its move: −3, −1, −½, 0, ½, 1 and 3 moves. */
@@ -48,7 +48,7 @@ export function peakLossOf(curve: Float64Array): number {
   return worst;
 }
 
-/** In scaled base units, for one lot that is held long. */
+/** The loss curve of one lot that is held long, in scaled base units. */
 function lotCurveOf({ kind, strike, listing }: Series, price: SeriesPrice, side: "bought" | "sold"): number[] {
   const { movePpm, logRatios } = price.scenarios as Scenarios;
   const sign = kind === "call" ? 1 : -1;
@@ -59,7 +59,7 @@ function lotCurveOf({ kind, strike, listing }: Series, price: SeriesPrice, side:
   let lastDelta = 0;
   for (let at = 0; at < POINTS.length; at++) {
     const scenario = POINTS[at] as number;
-    const forward = moved(price.forward, movePpm, scenario);
+    const forward = scenarioPriceOf(price.forward, movePpm, scenario);
     const logRatio = logRatios[scenario] as number;
     const value = priceAt(sign, forward, strike, logRatio, deviation);
     lot[at] = price.lotValue - rounded(value) * listing.tickValue;
@@ -80,7 +80,7 @@ function lotCurveOf({ kind, strike, listing }: Series, price: SeriesPrice, side:
 /** A bought option is priced an hour later and a sold one now, which covers each time between. It also loses the higher volatility of a
  *  smile's wing as the forward comes nearer to its strike. */
 function boughtDeviationOf(strike: number, { forward, volatilities, volatilityPpm, years }: SeriesPrice, movePpm: number): number {
-  const nearest = Math.max(moved(forward, movePpm, POINTS[1]), Math.min(strike, moved(forward, movePpm, POINTS[5])));
+  const nearest = Math.max(scenarioPriceOf(forward, movePpm, POINTS[1]), Math.min(strike, scenarioPriceOf(forward, movePpm, POINTS[5])));
   const lowestPpm = Math.min(volatilityPpm, volatilityPpmAt(volatilities, { forward: nearest, strike, years }));
   return (lowestPpm / PPM) * sqrt(years - DECAY_SECONDS / YEAR_SECONDS);
 }

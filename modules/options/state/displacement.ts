@@ -1,4 +1,4 @@
-/** X102: when few places are left, accounts that have kept little of their first 1,000 units lose theirs. */
+/** X102: while more than 7/8 of the portfolios are taken, accounts with less than half of the minimum equity are displaced. */
 
 import {
   type Account,
@@ -15,18 +15,18 @@ import { PORTFOLIO_UNITS_MIN } from "../wire/series.ts";
 import type { Parts } from "./context.ts";
 import { endRound } from "./vaults.ts";
 
-export function displacePoor(parts: Parts): void {
+export function displaceSmallAccounts(parts: Parts): void {
   const { store, limits } = parts;
   const { holders } = store.series;
   const isCrowded = (): boolean => 8 * holders.size > 7 * limits.portfoliosMax;
   if (!isCrowded()) return;
   store.updateActivity();
-  const poor = store.accountsAt(holders).filter(isDisplaceable);
-  poor.sort((left, right) => unitsOf(left) - unitsOf(right) || left.slot - right.slot);
-  // It runs in a hook of margin.
+  const candidates = store.accountsAt(holders).filter(isDisplaceable);
+  candidates.sort((left, right) => unitsOf(left) - unitsOf(right) || left.slot - right.slot);
+  // Displacement runs in a hook of margin, and so uses margin's work.
   const { work } = store.context;
   let budget = closableOf(work.left / 2, limits.settledMax);
-  for (const account of poor) {
+  for (const account of candidates) {
     if (budget <= 0 || !isCrowded()) return;
     budget -= account.positions.length;
     work.charge(POSITION_WORK * account.positions.length);

@@ -13,7 +13,7 @@ import { settleDue } from "./settlement.ts";
 import { joinVault, leaveVault, openVault } from "./vaults.ts";
 
 /** As in margin, the module's own limits bound its work: what a call reads again after a rollback differs between nodes. */
-const UNREACHED = Number.MAX_SAFE_INTEGER;
+const UNLIMITED_WORK = Number.MAX_SAFE_INTEGER;
 
 export const state = optionsWithLimits(OPTIONS_LIMITS);
 
@@ -53,7 +53,13 @@ export function optionsWithLimits(limits: OptionsLimits): ModuleState {
       },
       rebuild: () => store.addSeries(createRules(parts)),
       beginBlock: () => settleDue(parts),
-      work: { operation: UNREACHED, query: UNREACHED, beginBlock: UNREACHED, rebuild: UNREACHED, urgent: UNREACHED },
+      work: {
+        operation: UNLIMITED_WORK,
+        query: UNLIMITED_WORK,
+        beginBlock: UNLIMITED_WORK,
+        rebuild: UNLIMITED_WORK,
+        urgent: UNLIMITED_WORK,
+      },
     };
   });
 }

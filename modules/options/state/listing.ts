@@ -30,7 +30,7 @@ const KINDS = { both: ["call", "put"], calls: ["call"], puts: ["put"] } as const
 /** The time in which a key's allowance grows by one series. */
 const SERIES_MS = DAY_MS / KEY_SERIES_DAILY;
 
-type Wanted = Pick<Series, "kind" | "strike">;
+type RequestedSeries = Pick<Series, "kind" | "strike">;
 
 export function list(parts: Parts, input: Input<"list">): Outcome {
   const { context, store, limits } = parts;
@@ -44,10 +44,10 @@ export function list(parts: Parts, input: Input<"list">): Outcome {
   if (expiryMs % 1_000 !== 0 || aheadMs <= 1_000 * parameters.windowSeconds || aheadMs > TENOR_DAYS_MAX * DAY_MS) return "badExpiry";
   const record = tables.surfaces.get(key);
   if (record?.status === "settling") return "badExpiry";
-  const wanted = wantedOf(contract, input);
-  if (wanted === undefined) return "badStrikes";
+  const requested = requestedSeriesOf(contract, input);
+  if (requested === undefined) return "badStrikes";
   const listed = seriesOf(parts, key);
-  const added = wanted.filter(({ kind, strike }) => !listed.some((series) => series.kind === kind && series.strike === strike));
+  const added = requested.filter(({ kind, strike }) => !listed.some((series) => series.kind === kind && series.strike === strike));
   if (added.length === 0) return "seriesExists";
   const day = Math.floor(block.timeMs / DAY_MS);
   const before = tables.listed.get({});
@@ -74,7 +74,7 @@ export function settleExpiry(parts: Parts, { perpetual, expiryMs }: ExpiryKey): 
   return "ok";
 }
 
-/** Returns false if the sender's key has less left. */
+/** Deducts series from the listing allowance of the sender's key. Returns false if too few are left. */
 function useAllowance({ context: { tables, sender, block } }: Parts, series: number): boolean {
   const key = { lister: sender.id };
   const fullMs = Math.max(block.timeMs, tables.allowances.get(key)?.fullMs ?? 0) + series * SERIES_MS;
@@ -86,8 +86,12 @@ function useAllowance({ context: { tables, sender, block } }: Parts, series: num
 const seriesOf = (parts: Parts, { perpetual, expiryMs }: ExpiryKey): Series[] =>
   allSeries(parts).filter((series) => series.perpetual.market === perpetual && series.expiryMs === expiryMs);
 
-/** In the order of their markets. Undefined if there is none, or if a strike is out of order or range. */
-function wantedOf({ listing, price }: Contract, { hasFuture, kinds, strikes: bytes }: Input<"list">): Wanted[] | undefined {
+/** The series that the operation asks for, in the order of their markets. Undefined if there is none, or if a strike is out of order or
+ *  range. */
+function requestedSeriesOf(
+  { listing, price }: Contract,
+  { hasFuture, kinds, strikes: bytes }: Input<"list">,
+): RequestedSeries[] | undefined {
   const strikes = decodeWords(bytes);
   const strikeMax = price.mark === 0 ? MARK_MAX : STRIKE_MARKS_MAX * price.mark;
   const isValid = (strike: number, at: number): boolean =>
@@ -101,7 +105,7 @@ function wantedOf({ listing, price }: Contract, { hasFuture, kinds, strikes: byt
 function addSeries(
   { context, store, limits }: Parts,
   { listing }: Contract,
-  terms: ExpiryKey & Wanted & { readonly batchMs: number },
+  terms: ExpiryKey & RequestedSeries & { readonly batchMs: number },
 ): boolean {
   const { markets } = store.context;
   const market = markets.openContract({ quote: listing.asset, lot: listing.lot, tickValue: listing.tickValue });

@@ -11,9 +11,9 @@ import {
   expiriesOf,
   markingOf,
   missingSecondsOf,
-  neededSecondsOf,
   type Series,
   type SeriesPrice,
+  sampledSecondsMinOf,
 } from "./series.ts";
 
 interface Move {
@@ -59,7 +59,7 @@ export function endSecond(parts: Parts): void {
   }
 }
 
-/** It edits every series, so that a rollback has them read the record again. */
+/** Stores an expiry's record. It edits every series, so that a rollback has them read the record again. */
 export function putExpiry({ context, store }: Parts, { key, record: before, series }: Expiry, record: ExpiryRecord): void {
   context.tables.surfaces.put(key, record);
   for (const each of series) {
@@ -92,7 +92,7 @@ function nextRecord(parts: Parts, { key, record }: Expiry, { contract, price }: 
   return { ...record, ...reported, status, forward, markedMs: timeMs, sum, sampled };
 }
 
-/** X95: the mean index with this second's, and the seconds that it still lacks. */
+/** X95: adds this second's index to the samples of the settlement price, and returns the seconds that are still missing. */
 function samplesOf(
   parts: Parts,
   { key, record }: Omit<Expiry, "series">,
@@ -102,7 +102,7 @@ function samplesOf(
   const { timeMs } = parts.context.block;
   const second = Math.floor(timeMs / 1_000);
   const last = key.expiryMs / 1_000;
-  const needed = neededSecondsOf(parts);
+  const needed = sampledSecondsMinOf(parts);
   const from = Math.max(Math.floor(record.markedMs / 1_000), last - windowSeconds, second - SAMPLE_SECONDS_MAX);
   const inWindow = Math.max(0, Math.min(second, last) - from);
   const late = Math.max(0, Math.min(second - Math.max(from, last), needed - record.sampled - inWindow));

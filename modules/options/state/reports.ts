@@ -23,7 +23,7 @@ export function report(parts: Parts, { timeMs, surfaces: bytes }: Input<"report"
   return "ok";
 }
 
-/** MK20. The last block may be long ago, so a time after it is no reason to refuse. */
+/** MK20: a report has priority if it would be stored. The last block may be long ago, so a time after it is no reason to refuse. */
 export function priorityOfReport(parts: Parts, { timeMs, surfaces: bytes }: Input<"report">): Priority | undefined {
   const { block, sender } = parts.context;
   const surfaces = decodeSurfaces(bytes);
@@ -46,7 +46,7 @@ export function medianSurface({ context }: Parts, { feed, expiryMs }: FeedExpiry
 }
 
 /** Deletes the reports of an expiry, unless the feed has it in another asset too. */
-export function forgetReports(parts: Parts, { feed, expiryMs }: FeedExpiry): void {
+export function deleteReports(parts: Parts, { feed, expiryMs }: FeedExpiry): void {
   const { reports } = parts.context.tables;
   if (isListed(parts, { feed, expiryMs })) return;
   for (;;) {

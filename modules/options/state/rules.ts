@@ -12,14 +12,15 @@ import {
   type SeriesRules,
   STATUS,
 } from "../../margin/state/service.ts";
+import { separateCapLeftOf } from "../earlier/separate_cap.ts";
 import { NOTIONAL_MAX } from "../limits.ts";
 import { PORTFOLIO_UNITS_MIN } from "../wire/series.ts";
 import type { Parts } from "./context.ts";
-import { displacePoor } from "./displacement.ts";
+import { displaceSmallAccounts } from "./displacement.ts";
 import { endSecond, planMoves } from "./marks.ts";
 import * as portfolio from "./portfolio.ts";
 import { readSeries, type Series, saveSeries } from "./series.ts";
-import { vaultAt, vaultLots, vaultRefusalOf, vaultStands } from "./vaults.ts";
+import { vaultAllowsFill, vaultAt, vaultCoveredLots, vaultRefusalOf } from "./vaults.ts";
 
 export function createRules(parts: Parts): SeriesRules {
   const { tables } = parts.context;
@@ -32,7 +33,7 @@ export function createRules(parts: Parts): SeriesRules {
     planMoves: (perpetuals) => planMoves(parts, perpetuals),
     endSecond() {
       endSecond(parts);
-      displacePoor(parts);
+      displaceSmallAccounts(parts);
     },
     // X67: a vault's cash covers all that it can lose.
     maintenanceOf: (account, legs, prices) => (account.isVault ? 0 : portfolio.maintenanceOf(account, legs, prices)),
@@ -42,8 +43,8 @@ export function createRules(parts: Parts): SeriesRules {
     findPortfolioError: (account) => findPortfolioError(parts, account),
     refusalOf: (account, series, flags, price) => refusalOf(parts, account, series as Series, { flags, price }),
     coveredLots: (account, contract, order) =>
-      account.isVault ? vaultLots(account, contract as Series, order) : portfolio.coveredLots(account, contract, order),
-    passesMarginTest: (fill) => (fill.account.isVault ? vaultStands(fill) : portfolio.stands(fill, parts.context.changes)),
+      account.isVault ? vaultCoveredLots(account, contract as Series, order) : portfolio.coveredLots(account, contract, order),
+    passesMarginTest: (fill) => (fill.account.isVault ? vaultAllowsFill(fill) : portfolio.passesMarginTest(fill, parts.context.changes)),
     capLotsOf: (series) => capLotsOf(parts, series),
   };
   return rules;
@@ -63,7 +64,7 @@ function findPortfolioError({ store, limits }: Parts, account: Account): "noRoom
   return equityOf(account) < PORTFOLIO_UNITS_MIN * account.pool.unit ? "marginTooLow" : undefined;
 }
 
-/** X97: the mark of an option comes from a model, and nobody has paid it. */
+/** X97: a withdrawal must leave the net value of the options, which only a model has priced, and at least the minimum equity. */
 function reserveOf({ positions, pool }: Account): number {
   let value = 0;
   for (const { contract, size } of positions) if (contract.isOption) value += size * contract.price.lotValue;
@@ -71,23 +72,17 @@ function reserveOf({ positions, pool }: Account): number {
 }
 
 function capLotsOf({ store }: Parts, series: Contract): number {
-  const { perpetual, pool, listing, longs, notional } = series;
-  let ownRoom = listing.capUnits * pool.unit;
-  let assetRoom = NOTIONAL_MAX;
-  for (const other of store.series.all) {
-    if (other.longs === 0 || other.pool !== pool) continue;
-    const used = other.longs * other.notional;
-    assetRoom -= used;
-    if (other.perpetual === perpetual) ownRoom -= used;
-  }
-  // X152
+  const { pool, listing, longs, notional } = series;
+  let assetCapacity = NOTIONAL_MAX;
+  for (const other of store.series.all) if (other.longs !== 0 && other.pool === pool) assetCapacity -= other.longs * other.notional;
+  // Series share the cap on open interest with their perpetual (X152).
   const ownLots = series.isShared
     ? (listing.capUnits * pool.unit - openInterestValueOf(series, longs)) / series.weight
-    : ownRoom / notional;
-  return Math.min(LOTS_MAX, longs + Math.max(0, Math.floor(Math.min(ownLots, assetRoom / notional))));
+    : separateCapLeftOf(store, series) / notional;
+  return Math.min(LOTS_MAX, longs + Math.max(0, Math.floor(Math.min(ownLots, assetCapacity / notional))));
 }
 
-/** Of an ordered table whose key is one word. */
+/** The keys of an ordered table whose key is one word. */
 function keysOf(table: WordTable): number[] {
   const key = new Uint32Array(1);
   const keys: number[] = [];

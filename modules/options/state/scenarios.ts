@@ -14,15 +14,15 @@ const EXTREME_FIRST = 10;
 
 const linear = new Float64Array(SCENARIOS);
 
-/** It is never below the initial rate, or one option would lower the margin of a volatile perpetual. */
+/** The size of one move. It is never below the initial rate, or one option would lower the margin of a volatile perpetual. */
 export const movePpmOf = ({ listing }: Contract): number => Math.max(MOVE_PPM_MIN, listing.initialPpm);
 
-/** In scaled base units, for a bought lot. The result of a perpetual or future holds until the next call. */
+/** The loss of one bought lot in each scenario, in scaled base units. The result for a perpetual or future holds until the next call. */
 export function lotLossesOf(contract: Contract, price: Price): Float64Array {
   const movingPpm = contract.rules === undefined ? PPM : (price as SeriesPrice).movingPpm;
   const movePpm = Math.floor((movePpmOf(contract) * movingPpm) / PPM);
   if (contract.isOption) return optionLossesOf(contract as Series, price as SeriesPrice, movePpm);
-  for (let at = 0; at < SCENARIOS; at++) linear[at] = (price.mark - moved(price.mark, movePpm, at)) * contract.listing.tickValue;
+  for (let at = 0; at < SCENARIOS; at++) linear[at] = (price.mark - scenarioPriceOf(price.mark, movePpm, at)) * contract.listing.tickValue;
   return linear;
 }
 
@@ -42,7 +42,7 @@ function optionLossesOf({ kind, strike, listing }: Series, price: SeriesPrice, m
   const logRatios: number[] = [];
   const deviation = (price.volatilityPpm / PPM) * sqrt(price.years);
   for (let at = 0; at < SCENARIOS; at++) {
-    const forward = moved(price.forward, movePpm, at);
+    const forward = scenarioPriceOf(price.forward, movePpm, at);
     const logRatio = at > 0 && HALVES[at] === HALVES[at - 1] ? (logRatios[at - 1] as number) : ln(forward / strike);
     logRatios.push(logRatio);
     const value = priceAt(kind === "call" ? 1 : -1, forward, strike, logRatio, deviation * (FACTORS[at] as number));
@@ -52,7 +52,7 @@ function optionLossesOf({ kind, strike, listing }: Series, price: SeriesPrice, m
   return losses;
 }
 
-export function moved(ticks: number, movePpm: number, scenario: number): number {
+export function scenarioPriceOf(ticks: number, movePpm: number, scenario: number): number {
   const halves = Math.max(-2 * FALL_PPM_MAX, (HALVES[scenario] as number) * movePpm);
   return Math.max(1, Math.floor((ticks * (2 * PPM + halves)) / (2 * PPM)));
 }

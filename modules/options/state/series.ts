@@ -113,7 +113,7 @@ export class Series extends Contract {
     return this.#priceOf(mark, marking, this.#volatilityPpmOf(marking));
   }
 
-  /** One that was listed after its expiry was last marked has no mark yet. */
+  /** A series that was listed after its expiry was last marked has no mark yet. */
   followStatus(status: ExpiryRecord["status"]): void {
     this.status = this.price.mark === 0 && status !== "settling" ? STATUS.stale : STATUS[status];
   }
@@ -140,7 +140,7 @@ export function markingOf(parts: Parts, key: ExpiryKey, record: ExpiryRecord): M
 }
 
 /** X95: the seconds that the mean index needs at least. */
-export const neededSecondsOf = ({ context }: Parts): number => Math.ceil(context.parameters.windowSeconds / 3);
+export const sampledSecondsMinOf = ({ context }: Parts): number => Math.ceil(context.parameters.windowSeconds / 3);
 
 /** X95: the seconds that the mean index still lacks. */
 export function missingSecondsOf(
@@ -148,10 +148,10 @@ export function missingSecondsOf(
   { expiryMs }: ExpiryKey,
   { markedMs, sampled }: Pick<ExpiryRecord, "markedMs" | "sampled">,
 ): number {
-  return Math.max(0, expiryMs / 1_000 - Math.floor(markedMs / 1_000), neededSecondsOf(parts) - sampled);
+  return Math.max(0, expiryMs / 1_000 - Math.floor(markedMs / 1_000), sampledSecondsMinOf(parts) - sampled);
 }
 
-/** By perpetual and time. */
+/** All expiries, sorted by perpetual and time. */
 export function expiriesOf(parts: Parts): Expiry[] {
   const { entries } = parts.context.tables.surfaces.list({ limit: EXPIRIES_MAX });
   const byPerpetual = Map.groupBy(allSeries(parts), ({ perpetual }) => perpetual.market);

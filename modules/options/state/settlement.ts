@@ -12,7 +12,7 @@ import {
   STATUS,
 } from "../../margin/state/service.ts";
 import type { Parts } from "./context.ts";
-import { forgetReports } from "./reports.ts";
+import { deleteReports } from "./reports.ts";
 import { allSeries, expiryKeyOf, type Series } from "./series.ts";
 import { endRound, hasLots } from "./vaults.ts";
 
@@ -68,5 +68,5 @@ function remove(parts: Parts, series: Series): void {
   context.emit.seriesSettled({ market, ...key, kind, strike, mark: price.mark });
   if (allSeries(parts).some((other) => other.perpetual === perpetual && other.expiryMs === expiryMs)) return;
   context.tables.surfaces.delete(key);
-  forgetReports(parts, { feed: perpetual.listing.feed, expiryMs });
+  deleteReports(parts, { feed: perpetual.listing.feed, expiryMs });
 }

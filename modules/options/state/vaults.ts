@@ -36,7 +36,7 @@ export const vaultAt = ({ context }: Parts, slot: number): number => context.tab
 
 export const hasLots = ({ positions }: Account): boolean => positions.some(({ size }) => size !== 0);
 
-/** What its sold puts can cost at most. */
+/** What a vault's sold puts can cost at most. */
 export const coverOf = ({ positions }: Account): number =>
   positions.reduce((sum, { contract, size }) => sum - size * lotCoverOf(contract as Series), 0);
 
@@ -52,7 +52,7 @@ export function openVault(parts: Parts, { subaccount, from, perpetual, tenorDays
   const slot = ownSlotOf(store, subaccount);
   if (slot === 0 || store.accounts[slot] !== undefined) return "subaccountInUse";
   if (grains < VAULT_UNITS_MIN * pool.unit) return "badAmount";
-  if (!canSpare(parts, payer, grains)) return "marginTooLow";
+  if (!canWithdraw(parts, payer, grains)) return "marginTooLow";
   if (tables.vaultTerms.count >= limits.vaultsMax || tables.shares.count >= limits.shareholdingsMax) return "noRoom";
   const account = openAccount(store, subaccount, pool);
   if (typeof account === "string") return account === "noRoom" ? "noRoom" : "subaccountInUse";
@@ -78,7 +78,7 @@ export function joinVault(parts: Parts, { subaccount, vault, grains: offered }: 
   if (shares === 0 || terms.shares + shares >= SHARES_MAX) return "badAmount";
   // The sender keeps what buys no whole share, so raising the price of a share takes nothing from it.
   const grains = Number((BigInt(shares) * BigInt(account.cash) + BigInt(terms.shares - 1)) / BigInt(terms.shares));
-  if (!canSpare(parts, own, grains)) return "marginTooLow";
+  if (!canWithdraw(parts, own, grains)) return "marginTooLow";
   if (tables.shares.count >= parts.limits.shareholdingsMax && !tables.shares.has({ owner: sender.id, vault })) return "noRoom";
   changeShares(parts, found, own, { grains, shares });
   emit.vaultJoined({ vault, owner: sender.id, subaccount, grains, shares });
@@ -90,9 +90,9 @@ export function leaveVault(parts: Parts, { subaccount, vault, shares }: Input<"l
   const found = idleVault(parts, { subaccount, vault });
   if (typeof found === "string") return found;
   const kept = (tables.shares.get({ owner: sender.id, vault })?.shares ?? 0) - shares;
-  const worthOf = (count: number): number => mulDivFloor(count, found.account.cash, found.terms.shares);
-  if (shares === 0 || kept < 0 || (kept > 0 && worthOf(kept) < VAULT_UNITS_MIN * found.account.pool.unit)) return "badAmount";
-  const grains = worthOf(shares);
+  const shareValueOf = (count: number): number => mulDivFloor(count, found.account.cash, found.terms.shares);
+  if (shares === 0 || kept < 0 || (kept > 0 && shareValueOf(kept) < VAULT_UNITS_MIN * found.account.pool.unit)) return "badAmount";
+  const grains = shareValueOf(shares);
   changeShares(parts, found, found.own, { grains: -grains, shares: -shares });
   emit.vaultLeft({ vault, owner: sender.id, subaccount, grains, shares });
   return "ok";
@@ -121,29 +121,31 @@ export function vaultRefusalOf(
   const isInTerms = series.perpetual.market === terms.perpetual && expiryMs - block.timeMs <= terms.tenorDays * DAY_MS;
   const hasOther = account.positions.some(({ contract }) => (contract as Series).expiryMs !== expiryMs);
   const batchMs = markets.batchMsOf(market);
-  if (!isSoldPut || !isInTerms || hasOther || batchMs < VAULT_BATCH_MS_MIN || !isFair(series, order.price)) return MARKET_CODES.noRight;
+  if (!isSoldPut || !isInTerms || hasOther || batchMs < VAULT_BATCH_MS_MIN || !meetsMinimumPrice(series, order.price))
+    return MARKET_CODES.noRight;
   // An order that comes just before the auction would be seen only by the manager's friend.
   const isTooLate = 2 * (markets.auctionAtMsOf(market) - block.timeMs) < batchMs;
   return isTooLate || block.timeMs < terms.restUntilMs ? MARKET_CODES.marketClosed : 0;
 }
 
 /** The lots of a sale that the vault's cash covers beside its puts and its other orders. */
-export function vaultLots(account: Account, series: Series, { size, sells }: Order): number {
+export function vaultCoveredLots(account: Account, series: Series, { size, sells }: Order): number {
   let spare = account.cash - coverOf(account);
   for (const { contract, sells: open } of account.positions) if (contract !== series) spare -= open * lotCoverOf(contract as Series);
   return Math.max(0, Math.min(size, Math.floor(spare / lotCoverOf(series)) - sells));
 }
 
-/** The mark may have risen since the order was accepted, and shareholders may have left. */
-export function vaultStands({ account, contract, lots, price, isAuction }: Fill): boolean {
+/** Checks price and cover again at the fill, since the mark may have risen and shareholders may have left. */
+export function vaultAllowsFill({ account, contract, lots, price, isAuction }: Fill): boolean {
   const series = contract as Series;
-  return isAuction && isFair(series, price) && coverOf(account) - lots * lotCoverOf(series) <= account.cash;
+  return isAuction && meetsMinimumPrice(series, price) && coverOf(account) - lots * lotCoverOf(series) <= account.cash;
 }
 
 const lotCoverOf = ({ strike, listing }: Series): number => strike * listing.tickValue;
 
-/** Nine tenths of the time value, and all of the intrinsic value. */
-const isFair = (series: Series, price: number): boolean => 10 * price >= 9 * series.price.mark + series.intrinsicAt(series.forward);
+/** A vault sells for at least the intrinsic value plus nine tenths of the time value. */
+const meetsMinimumPrice = (series: Series, price: number): boolean =>
+  10 * price >= 9 * series.price.mark + series.intrinsicAt(series.forward);
 
 const vaultOf = (parts: Parts, { slot }: Account): Vault => findVault(parts, vaultAt(parts, slot)) as Vault;
 
@@ -152,8 +154,8 @@ function ownAccount({ store }: Parts, subaccount: number, pool: Pool): Account |
   return account?.pool === pool && !account.isVault ? account : undefined;
 }
 
-/** X35, X50, X76: as for a move between one owner's accounts. */
-function canSpare({ store }: Parts, account: Account, grains: number): boolean {
+/** Whether the account may pay this much, as in a move between one owner's accounts (X35, X50, X76). */
+function canWithdraw({ store }: Parts, account: Account, grains: number): boolean {
   store.context.markets.settleCancels(account.slot);
   return findWithdrawalError(account, grains) === undefined;
 }

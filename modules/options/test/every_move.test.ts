@@ -81,7 +81,8 @@ function sharesOf(seed: number, revision: number): { within: number; beyond: num
 t.test("X150: initial margin covers every move within the jump limit, and a third of each up to three times that", async (t) => {
   for (let seed = 1; seed <= 14; seed++) {
     const shares = sharesOf(seed, 1);
-    const [within, beyond] = [Math.max(...shares.map((each) => each.within)), Math.max(...shares.map((each) => each.beyond))];
+    const within = Math.max(...shares.map((each) => each.within));
+    const beyond = Math.max(...shares.map((each) => each.beyond));
     t.ok(within <= 1 && beyond <= 1, `seed ${seed}: the worst losses take ${within.toFixed(2)} and ${beyond.toFixed(2)} of the margin`);
   }
 });

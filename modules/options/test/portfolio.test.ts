@@ -16,7 +16,9 @@ const dollars = (grains: number) => Math.round(grains / DOLLAR);
 const callAt = (forward, volatility) => Math.round(price({ kind: "call", forward, strike: 10_000, volatility, years: 0.25 }));
 const takeOver = (sharePpm: number) => op("takeOver", { owner: idOf("alice"), target: 0, sharePpm });
 const flat = (ppm) => ({ basis: 0, volatilities: SURFACE_POINTS.map(() => ppm) });
-const [FUTURE, CALL, PUT] = [4, 5, 6];
+const FUTURE = 4;
+const CALL = 5;
+const PUT = 6;
 
 function listed(cash, given = {}) {
   const fixture = new OptionsFixture(given).open("alice", cash).open("bob", 1_000_000).open("carol", 1_000_000);

@@ -36,7 +36,8 @@ const GRID = ["call", "put"].flatMap((kind) =>
 
 t.test("X34: prices and implied volatilities agree with Haug's values", { skip: published.missing }, async (t) => {
   for (const { type: kind, strike, spot, dividendYield, rate, time: years, volatility, value, tolerance } of published.vectors.rows) {
-    const [option, discount] = [{ kind, strike, years, forward: spot * Math.exp((rate - dividendYield) * years) }, Math.exp(-rate * years)];
+    const option = { kind, strike, years, forward: spot * Math.exp((rate - dividendYield) * years) };
+    const discount = Math.exp(-rate * years);
     const name = `${kind} ${strike} at ${spot}`;
     t.ok(Math.abs(discount * blackPrice({ ...option, volatility }) - value) <= tolerance, name);
     const allowed = tolerance / (100 * discount * blackGreeks({ ...option, volatility }).vega);

@@ -12,7 +12,8 @@ import { createOptionBoard, QUOTES_PER_SOURCE_MAX } from "../../oracles/node/rep
 import { SOURCE_TIMES } from "../../oracles/node/reporter/source.ts";
 import { SURFACE_POINTS } from "../wire/series.ts";
 
-const [symbol, expiryMs] = ["BTC/USD", Date.UTC(2026, 11, 25, 8)];
+const symbol = "BTC/USD";
+const expiryMs = Date.UTC(2026, 11, 25, 8);
 const timeMs = expiryMs - 30 * 86_400_000;
 const PATHS = { rows: "result", name: "name", forward: "forward", volatility: "iv", unit: "percent" };
 const file = join(t.testdir(), "sources.json");
@@ -36,7 +37,9 @@ t.test("X106: HTTP and WebSocket sources give the options of the feed in each ve
   t.teardown(() => server.close().closeAllConnections());
   const host = `127.0.0.1:${server.address().port}`;
   async function first(source) {
-    const [{ sources }, stopping, seen] = [await configOf(source, { "btc/usd": { venue: PATHS } }), new AbortController(), []];
+    const { sources } = await configOf(source, { "btc/usd": { venue: PATHS } });
+    const stopping = new AbortController();
+    const seen = [];
     const note = (each) => seen.push(each) && stopping.abort();
     await sources.get("venue")({
       signal: stopping.signal,
@@ -83,7 +86,8 @@ t.test("X106: a surface is the median of enough recent sources with three strike
 t.test("X106: only listed expiries are reported, and a listed one that the sources lack is named", async (t) => {
   const [known, lacking, unlisted] = [1, 2, 3].map((day) => Date.UTC(2099, 0, day, 8));
   const expiries = [known, known, lacking].map((each) => ({ symbol, expiryMs: each, status: "live" }));
-  const [sent, notes] = [[], []];
+  const sent = [];
+  const notes = [];
   const options = {
     module: { expiries: async () => ({ ok: true, value: { expiries } }) },
     report: async (reports) => sent.push(...reports),

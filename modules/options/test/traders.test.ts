@@ -20,7 +20,11 @@ const DAY_MS = 86_400_000;
 const expiryMs = (Math.floor(Date.now() / DAY_MS) + 6) * DAY_MS + 8 * 3_600_000;
 const expiry = expiryNameOf(expiryMs);
 const [FUTURE, CALL, PUT] = ["", "-50000-C", "-48000-P"].map((end) => `BTC-${expiry}${end}`);
-const [VENUE, TRADER, MAKER, MANAGER, POOR] = [0, 1, 2, 3, 4];
+const VENUE = 0;
+const TRADER = 1;
+const MAKER = 2;
+const MANAGER = 3;
+const POOR = 4;
 const refused = (message: RegExp) => ({ name: "ClientError", type: "notSent", message });
 
 t.test("use(options): series are listed, marked, traded and settled", async (t) => {
@@ -96,7 +100,8 @@ async function checkListing(t: Test, { clients, setMark }): Promise<void> {
 }
 
 async function checkTrading(t: Test, { clients, net }): Promise<void> {
-  const [{ options: trader, margin, markets }, maker] = [clients[TRADER], clients[MAKER].options];
+  const { options: trader, margin, markets } = clients[TRADER];
+  const maker = clients[MAKER].options;
   await until(async () => (await trader.expiries())[0].status === "live");
   const [chain] = await trader.chain({ underlying: "BTC" });
   t.hasStrict(chain, { expiry, forward: "50100.0", volatility: "60%", future: { mark: "50100.0" } });
@@ -131,7 +136,8 @@ async function checkTrading(t: Test, { clients, net }): Promise<void> {
 }
 
 async function checkVault(t: Test, { clients }): Promise<void> {
-  const [manager, holder] = [clients[MANAGER].options, clients[TRADER].options];
+  const manager = clients[MANAGER].options;
+  const holder = clients[TRADER].options;
   t.hasStrict(await manager.openVault({ underlying: "BTC", amount: "47000", ...FAST }), { vault: 1 });
   await holder.joinVault({ vault: 1, amount: "1000", ...FAST });
   await t.rejects(holder.sellPuts({ vault: 1, market: PUT }), refused(/Only the manager/));

@@ -5,7 +5,10 @@ import { violationsOf } from "../../margin/test/conservation.ts";
 import { BTC, DOLLAR, idOf, op, order, USD } from "../../margin/test/margin_fixture.ts";
 import { NEAR_MS, OptionsFixture, optionsOp } from "./options_fixture.ts";
 
-const [CALL, PUT, FAR_PUT, BOOK_PUT] = [4, 5, 6, 7];
+const CALL = 4;
+const PUT = 5;
+const FAR_PUT = 6;
+const BOOK_PUT = 7;
 const CANCEL = { type: "cancelAll", subaccount: 1, market: PUT, sides: "both" } as const;
 const join = (grains) => optionsOp("joinVault", { subaccount: 0, vault: 1, grains });
 const leave = (shares) => optionsOp("leaveVault", { subaccount: 0, vault: 1, shares });

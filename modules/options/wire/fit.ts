@@ -47,8 +47,11 @@ function solve(smile: readonly Point[], { root, deviation }: Readonly<Record<"ro
       1,
       SURFACE_POINTS.findIndex((point) => point >= position),
     );
-    const [from, to] = [SURFACE_POINTS[above - 1] as number, SURFACE_POINTS[above] as number];
-    const [low, high, share] = [rows[above - 1] as Row, rows[above] as Row, (position - from) / (to - from)];
+    const from = SURFACE_POINTS[above - 1] as number;
+    const to = SURFACE_POINTS[above] as number;
+    const low = rows[above - 1] as Row;
+    const high = rows[above] as Row;
+    const share = (position - from) / (to - from);
     const vega = normalDensity(-x / (y * root) + (y * root) / 2);
     const weight = vega * vega;
     low.diagonal += weight * (1 - share) * (1 - share);
@@ -59,7 +62,8 @@ function solve(smile: readonly Point[], { root, deviation }: Readonly<Record<"ro
   }
   for (let sweep = 0; sweep < SWEEPS; sweep++) {
     for (const [at, row] of rows.entries()) {
-      const [before, after] = [rows[at - 1], rows[at + 1]];
+      const before = rows[at - 1];
+      const after = rows[at + 1];
       row.value = bounded((row.sum - (before?.next ?? 0) * (before?.value ?? 0) - row.next * (after?.value ?? 0)) / row.diagonal);
     }
   }
@@ -70,7 +74,8 @@ function solve(smile: readonly Point[], { root, deviation }: Readonly<Record<"ro
 function interpolate(points: readonly Point[], x: number): number {
   const above = points.findIndex((point) => point.x > x);
   if (above <= 0) return (points.at(above) as Point).y;
-  const [low, high] = [points[above - 1] as Point, points[above] as Point];
+  const low = points[above - 1] as Point;
+  const high = points[above] as Point;
   return low.y + ((high.y - low.y) * (x - low.x)) / (high.x - low.x);
 }
 

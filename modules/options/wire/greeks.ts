@@ -47,7 +47,8 @@ export function impliedVolatility(option: Omit<BlackInput, "volatility"> & { rea
   const outSign = forward > strike ? -1 : 1;
   const logRatio = ln(forward / strike);
   // Bisection, because Newton's method diverges where vega vanishes. It ends when no double lies between its bounds.
-  let [low, high] = [0, DEVIATION_MAX];
+  let low = 0;
+  let high = DEVIATION_MAX;
   for (let step = 0; step < SEARCH_STEPS_MAX; step++) {
     const middle = (low + high) / 2;
     if (middle === low || middle === high) break;

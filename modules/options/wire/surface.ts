@@ -25,7 +25,9 @@ export function volatilityPpmAt(volatilities: readonly number[], { forward, stri
   const x = ln(strike / forward) / ((middle / PPM) * sqrt(years));
   const above = SURFACE_POINTS.findIndex((point) => point > x);
   if (above <= 0) return volatilities.at(above) as number;
-  const [from, to] = [SURFACE_POINTS[above - 1] as number, SURFACE_POINTS[above] as number];
-  const [low, high] = [volatilities[above - 1] as number, volatilities[above] as number];
+  const from = SURFACE_POINTS[above - 1] as number;
+  const to = SURFACE_POINTS[above] as number;
+  const low = volatilities[above - 1] as number;
+  const high = volatilities[above] as number;
   return Math.floor(low + ((high - low) * (x - from)) / (to - from) + 0.5);
 }

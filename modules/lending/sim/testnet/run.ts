@@ -59,7 +59,8 @@ export async function startLending({ lenders: count, asset }: LendingSettings, c
     (account): User => senders.clientOf(account).use(margin).use(lending),
   );
   assert(venue !== undefined && maker !== undefined, "the plan asks for these accounts");
-  const [lenders, debtors] = [others.slice(0, count), others.slice(count)];
+  const lenders = others.slice(0, count);
+  const debtors = others.slice(count);
   const spot = await listCollateral({ senders, venue, asset, feed: feeds.feeds[0] }, context);
   const funds = deposit({ asset: FEE_ASSET, grains: 10 * count * COLLATERAL_UNITS * UNIT });
   await Promise.all([
@@ -159,7 +160,8 @@ async function findError(reader: User, { market, asset, lot }: Spot): Promise<st
     const owed = holdings.reduce((sum, { value }) => sum + BigInt(value.lots) * BigInt(lot), 0n);
     const rows = [...(await entriesOf(reader.lending.shares)), ...(await entriesOf(reader.lending.redemptions))];
     const owned = rows.reduce((sum, { key, value }) => (key.asset === FEE_ASSET ? sum + value.shares : sum), BigInt(UNIT));
-    const [{ shares }, held] = [await poolOf(reader), await balanceOf(lending.id, asset)];
+    const { shares } = await poolOf(reader);
+    const held = await balanceOf(lending.id, asset);
     if (held >= owed && owned === shares) return undefined;
     error = `the module has ${held} grains of collateral for ${owed}, and ${shares} shares for ${owned}`;
   }

@@ -11,11 +11,11 @@ export function displace(model: Model): void {
   const holders = (): readonly Account[] => margin.store.traders.filter(rulesOf);
   const unitsOf = (account: Account): bigint => equityOf(account) / account.pool.unit;
   const lotsOf = ({ positions }: Account) => positions.filter(({ size }) => size !== 0n);
-  const poor = holders()
+  const candidates = holders()
     .filter((account) => unitsOf(account) < 500n && lotsOf(account).every(({ contract }) => isActive(margin, contract)))
     .sort((left, right) => descending(unitsOf(right), unitsOf(left)));
   let looked = 0;
-  for (const account of poor) {
+  for (const account of candidates) {
     if (holders().length <= (7 * limits.portfoliosMax) / 8 || looked >= limits.settledMax) return;
     const positions = lotsOf(account);
     model.reach("X102 account displaced");

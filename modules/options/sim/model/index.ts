@@ -11,7 +11,7 @@ import { list, report, settleExpiry } from "./listing.ts";
 import { endSecond, planMoves, settleDue } from "./marks.ts";
 import * as portfolio from "./portfolio.ts";
 import { type Context, type Input, type Model, OwnStore, type Result, termsOf } from "./store.ts";
-import { joinVault, leaveVault, openVault, vaultCovers, vaultRefusalOf, vaultStands } from "./vaults.ts";
+import { joinVault, leaveVault, openVault, vaultAllowsFill, vaultCovers, vaultRefusalOf } from "./vaults.ts";
 
 type Name = keyof typeof options.operations;
 
@@ -59,7 +59,7 @@ export class OptionsModel {
   }
 }
 
-/** X152. */
+/** Makes series count in the open interest of their perpetual (X152). */
 function shareOpenInterest(model: Model): void {
   const { store } = model.margin;
   for (const perpetual of store.contracts) {
@@ -72,7 +72,7 @@ function rulesFor(model: Model): SeriesRules {
   return {
     maintenanceOf: (account, pricesOf) => (account.isVault ? 0n : portfolio.maintenanceOf(model, account, pricesOf)),
     initialOf: (account, longsOf) => (account.isVault ? 0n : portfolio.initialOf(model, account, longsOf)),
-    isAlone: portfolio.isAlone,
+    isAlone: portfolio.isOutsidePortfolio,
     findPortfolioError: (account) => findPortfolioError(model, account),
     refusalOf(account, series, order) {
       if (series.mark === 0n || series.status === "settling") return MARKET_CODES.marketClosed;
@@ -82,7 +82,7 @@ function rulesFor(model: Model): SeriesRules {
     },
     covers: (account, position, order) =>
       account.isVault ? vaultCovers(model, account, position, order.lots) : portfolio.covers(model, account, position, order),
-    vaultStands: (account, series, fill) => vaultStands(model, account, series, fill),
+    vaultStands: (account, series, fill) => vaultAllowsFill(model, account, series, fill),
     capLotsOf: (series) => capLotsOf(model, series),
     planMoves: (perpetuals) => planMoves(model, perpetuals),
     endSecond() {

@@ -17,7 +17,7 @@ export function list(model: Model, input: Input<"list">): Result {
   const known = own.expiries.find((each) => each.perpetual === perpetual && each.expiryMs === expiryMs);
   const isInTime = expiryMs > timeMs + 1_000 * context.parameters.windowSeconds && expiryMs <= timeMs + 731 * 86_400_000;
   if (expiryMs % 1_000 !== 0 || !isInTime || known?.status === "settling") return "badExpiry";
-  const wanted = wantedOf(perpetual, input);
+  const wanted = requestedSeriesOf(perpetual, input);
   if (wanted.length === 0) return "badStrikes";
   const listed = seriesOf(model, { perpetual, expiryMs }).map(termsOf);
   const added = wanted.filter(({ kind, strike }) => !listed.some((each) => each.kind === kind && each.strike === strike));
@@ -90,7 +90,7 @@ const UNMARKED: Omit<Expiry, "perpetual" | "expiryMs"> = {
 };
 
 /** Empty if a strike is wrong. */
-function wantedOf({ tickValue, mark }: Contract, input: Input<"list">): readonly Pick<Series, "kind" | "strike">[] {
+function requestedSeriesOf({ tickValue, mark }: Contract, input: Input<"list">): readonly Pick<Series, "kind" | "strike">[] {
   const strikes = decodeWords(input.strikes).map(BigInt);
   const isWrong = (strike: bigint, at: number): boolean =>
     strike <= (strikes[at - 1] ?? 0n) || (mark > 0n && strike > 10n * mark) || strike >= 2n ** 29n || strike * tickValue >= 2n ** 40n;

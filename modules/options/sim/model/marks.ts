@@ -110,13 +110,15 @@ function nextOf(model: Model, expiry: Expiry, index: bigint): Expiry | undefined
 /** X95: goes through the seconds for which this index counts. */
 function sample(model: Model, expiry: Expiry, index: bigint): Pick<Expiry, "sum" | "sampled"> & { readonly missing: number } {
   const { block, parameters } = model.context;
-  const [now, last] = [Math.floor(block.timeMs / 1_000), expiry.expiryMs / 1_000];
+  const now = Math.floor(block.timeMs / 1_000);
+  const last = expiry.expiryMs / 1_000;
   const needed = Math.ceil(parameters.windowSeconds / 3);
   let { sum: total, sampled } = expiry;
   for (let second = now - 4; second <= now; second++) {
     if (1_000 * second <= expiry.markedMs || second <= last - parameters.windowSeconds || (second > last && sampled >= needed)) continue;
     model.reach(second > last ? "X95 sampled after the expiry" : "X95 sampled in the window");
-    [total, sampled] = [total + index, sampled + 1];
+    total = total + index;
+    sampled = sampled + 1;
   }
   return { sum: total, sampled, missing: Math.max(0, last - now, needed - sampled) };
 }
@@ -143,7 +145,8 @@ function surfaceOf(model: Model, { perpetual, expiryMs }: Expiry, index: bigint)
 function pricesOf({ context }: Model, series: Contract, { forward, volatilities, expiryMs, markedMs, status, sampled }: Expiry): Prices {
   const { kind, strike } = termsOf(series);
   const left = Math.max(0, expiryMs / 1_000 - Math.floor(markedMs / 1_000));
-  const [years, missing] = [left / 31_536_000, Math.max(left, Math.ceil(context.parameters.windowSeconds / 3) - sampled)];
+  const years = left / 31_536_000;
+  const missing = Math.max(left, Math.ceil(context.parameters.windowSeconds / 3) - sampled);
   const option = { forward: Number(forward), strike: Number(strike), years };
   const volatilityPpm = kind === "future" ? 0 : volatilityAt(volatilities, option);
   const marking = {
@@ -163,7 +166,8 @@ export function volatilityAt(
 ): number {
   const at = (point: number): number => volatilities[POINTS.indexOf(point)] as number;
   const x = years === 0 ? 0 : ln(strike / forward) / ((at(0) / 1e6) * sqrt(years));
-  const [from, to] = [POINTS.findLast((point) => point <= x), POINTS.find((point) => point > x)];
+  const from = POINTS.findLast((point) => point <= x);
+  const to = POINTS.find((point) => point > x);
   if (from === undefined || to === undefined) return at(x < 0 ? -6 : 6);
   return Math.floor(at(from) + ((at(to) - at(from)) * (x - from)) / (to - from) + 0.5);
 }

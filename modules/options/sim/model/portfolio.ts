@@ -23,11 +23,11 @@ const isAtRisk = ({ contract }: Held): boolean => contract.series === undefined 
 const hasOptions = ({ positions }: Account, perpetual: Contract): boolean =>
   positions.some((each) => isOption(each.contract) && each.size !== 0n && isAtRisk(each) && perpetualOf(each.contract) === perpetual);
 
-export const isAlone = (account: Account, contract: Contract): boolean =>
+export const isOutsidePortfolio = (account: Account, contract: Contract): boolean =>
   !isOption(contract) && !hasOptions(account, perpetualOf(contract));
 
 export function maintenanceOf(model: Model, account: Account, pricesOf: PricesOf): bigint {
-  const alone = account.positions.filter((each) => isAtRisk(each) && isAlone(account, each.contract));
+  const alone = account.positions.filter((each) => isAtRisk(each) && isOutsidePortfolio(account, each.contract));
   const ofAlone = sum(alone, ({ contract, size }) => amounts.maintenanceOfLots(contract, size, pricesOf(contract).mark));
   return ofAlone + sum(portfoliosOf(account), (positions) => portfolioMarginOf(model, positions, pricesOf));
 }
@@ -35,8 +35,8 @@ export function maintenanceOf(model: Model, account: Account, pricesOf: PricesOf
 export function initialOf(model: Model, account: Account, longsOf: (contract: Contract) => bigint): bigint {
   const ofPosition = (position: Position): bigint => {
     const { contract, size } = position;
-    if (isAlone(account, contract)) return amounts.initialMargin(contract, amounts.worstCaseLots(position), longsOf);
-    return riseOf(contract, size, longsOf) + max(orderMarginOf(position, 1n), orderMarginOf(position, -1n));
+    if (isOutsidePortfolio(account, contract)) return amounts.initialMargin(contract, amounts.worstCaseLots(position), longsOf);
+    return surchargeOf(contract, size, longsOf) + max(orderMarginOf(position, 1n), orderMarginOf(position, -1n));
   };
   const ofPortfolios = sum(portfoliosOf(account), (positions) => divideUp(5n * portfolioMarginOf(model, positions, (each) => each), 4n));
   return ofPortfolios + sum(account.positions.filter(isAtRisk), ofPosition);
@@ -74,7 +74,7 @@ export const lossesOf = (positions: readonly Held[], pricesOf: PricesOf): readon
 
 /** For each underlying with options, its positions with lots. */
 export function portfoliosOf(account: Account): readonly (readonly Held[])[] {
-  const held = account.positions.filter((each) => each.size !== 0n && isAtRisk(each) && !isAlone(account, each.contract));
+  const held = account.positions.filter((each) => each.size !== 0n && isAtRisk(each) && !isOutsidePortfolio(account, each.contract));
   return [...Map.groupBy(held, ({ contract }) => perpetualOf(contract)).values()];
 }
 
@@ -88,22 +88,26 @@ function portfolioMarginOf(model: Model, positions: readonly Held[], pricesOf: P
   if (positions.some(({ contract }) => contract.terms.initialPpm > 150_000)) model.reach("X40 a move above 15 %");
   const charged = positions.filter(({ contract, size }) => !isOption(contract) || size < 0n);
   return (
-    max(worst, leastLossOf(positions, pricesOf)) +
-    sum(charged, (each) => max(5n * each.contract.pool.unit, additionOf(each, pricesOf(each.contract))))
+    max(worst, lossFloorOf(positions, pricesOf)) +
+    sum(charged, (each) => max(5n * each.contract.pool.unit, addOnOf(each, pricesOf(each.contract))))
   );
 }
 
-/** X150. */
+/** A bound on the loss in every move, also between the scenarios (X150). */
 function peakOf(positions: readonly Held[], pricesOf: PricesOf): bigint {
   if (!positions.some(({ contract, size }) => isOption(contract) && size > 0n)) return 0n;
   const ticks = (value: number): bigint => max(0n, BigInt(Math.floor(value + 0.5)));
   const halves = [-6n, -2n, -1n, 0n, 1n, 2n, 6n];
   const curves = positions.map((held) => halves.map((each) => pointOf(held, pricesOf(held.contract), each)));
   const peaks = halves.slice(1).map((_, gap) => {
-    let [start, end, early, late] = [0n, 0n, 0n, 0n];
+    let start = 0n;
+    let end = 0n;
+    let early = 0n;
+    let late = 0n;
     for (const [index, { contract, size }] of positions.entries()) {
       const [from, to] = (curves[index] as Point[]).slice(gap) as [Point, Point];
-      const [grains, { mark }] = [size * contract.tickValue, pricesOf(contract)];
+      const grains = size * contract.tickValue;
+      const { mark } = pricesOf(contract);
       start += grains * (mark - ticks(from.value));
       end += grains * (mark - ticks(to.value));
       if (size < 0n) continue;
@@ -129,7 +133,8 @@ function pointOf({ contract, size }: Held, prices: Prices, halves: bigint): Poin
   const forward = Number(forwardAfter(contract, prices, halves));
   const { marking } = prices;
   if (marking === undefined || !isOption(contract)) return { forward, value: forward, delta: 1 };
-  const [sign, strike] = [termsOf(contract).kind === "call" ? 1 : -1, Number(termsOf(contract).strike)];
+  const sign = termsOf(contract).kind === "call" ? 1 : -1;
+  const strike = Number(termsOf(contract).strike);
   const nearest = Number(min(max(termsOf(contract).strike, forwardAfter(contract, prices, -2n)), forwardAfter(contract, prices, 2n)));
   const nearPpm = volatilityAt(marking.volatilities, { forward: nearest, strike, years: marking.years });
   const deviation =
@@ -145,23 +150,24 @@ const moveOf = ({ terms }: Contract, { marking }: Prices): bigint =>
 const forwardAfter = (contract: Contract, prices: Prices, halves: bigint): bigint =>
   max(1n, (forwardOf(prices) * max(200_000n, 2n * MILLION + halves * moveOf(contract, prices))) / (2n * MILLION));
 
-function leastLossOf(positions: readonly Held[], pricesOf: PricesOf): bigint {
+function lossFloorOf(positions: readonly Held[], pricesOf: PricesOf): bigint {
   const bought = positions.filter(({ contract, size }) => isOption(contract) && size > 0n);
   return sum(bought, ({ contract, size }) => {
-    const [prices, tickValue] = [pricesOf(contract), size * contract.tickValue];
+    const prices = pricesOf(contract);
+    const tickValue = size * contract.tickValue;
     return min(prices.mark * tickValue, divideUp(forwardOf(prices) * tickValue, 100n));
   });
 }
 
-function additionOf({ contract, size }: Held, prices: Prices): bigint {
+function addOnOf({ contract, size }: Held, prices: Prices): bigint {
   const strike = amounts.sharersOf(contract) === undefined ? 0n : (contract.series?.strike ?? 0n);
   const value = abs(size) * max(forwardOf(prices), strike) * contract.tickValue;
   if (isOption(contract)) return size < 0n ? divideUp(value, 100n) : 0n;
   return divideUp(value * (amounts.maintenanceRateOf(contract) / 2n), MILLION);
 }
 
-/** X37, X152. */
-function riseOf(contract: Contract, size: bigint, longsOf?: (contract: Contract) => bigint): bigint {
+/** The surcharge on initial margin as open interest nears its cap (X37, X152). */
+function surchargeOf(contract: Contract, size: bigint, longsOf?: (contract: Contract) => bigint): bigint {
   if (isOption(contract) && amounts.sharersOf(contract) === undefined) return 0n;
   const value = size > 0n ? min(amounts.weightOf(contract), amounts.lotValueOf(contract)) : amounts.weightOf(contract);
   return divideUp(abs(size) * value * (amounts.initialRateOf(contract, longsOf) - BigInt(contract.terms.initialPpm)), MILLION);
@@ -175,9 +181,9 @@ function orderMarginOf(position: Position, direction: bigint): bigint {
   const lots = addingOf(position, direction);
   if (lots === 0n) return 0n;
   const lot = { contract, size: direction };
-  const least = leastLossOf([lot], (each) => each);
-  const maintenance = countedOf(lossesOf([lot], (each) => each)).reduce(max, least) + additionOf(lot, contract);
-  return lots * max(1n, divideUp(5n * maintenance, 4n) + riseOf(contract, direction));
+  const least = lossFloorOf([lot], (each) => each);
+  const maintenance = countedOf(lossesOf([lot], (each) => each)).reduce(max, least) + addOnOf(lot, contract);
+  return lots * max(1n, divideUp(5n * maintenance, 4n) + surchargeOf(contract, direction));
 }
 
 function scenarioPricesOf(contract: Contract, prices: Prices): readonly bigint[] {
@@ -189,7 +195,8 @@ function scenarioPricesOf(contract: Contract, prices: Prices): readonly bigint[]
   if (known?.move === move) return known.prices;
   const { kind, strike } = termsOf(contract);
   const result = SCENARIOS.map(({ halves, factor }) => {
-    const [forward, deviation] = [Number(forwardAt(halves)), (marking.volatilityPpm / 1e6) * sqrt(marking.years) * factor];
+    const forward = Number(forwardAt(halves));
+    const deviation = (marking.volatilityPpm / 1e6) * sqrt(marking.years) * factor;
     return BigInt(Math.floor(priceAt(kind === "call" ? 1 : -1, forward, Number(strike), ln(forward / Number(strike)), deviation) + 0.5));
   });
   priced.set(marking, { move, prices: result });

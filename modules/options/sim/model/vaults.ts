@@ -11,7 +11,9 @@ import { type Input, intrinsicOf, type Model, type Result, termsOf, type Vault }
 export function openVault(model: Model, { subaccount, from, perpetual, tenorDays, grains: given }: Input<"openVault">): Result {
   const { margin, own, context, limits } = model;
   const { store } = margin;
-  const [contract, grains, owner] = [store.contractOf(perpetual), BigInt(given), context.sender.id];
+  const contract = store.contractOf(perpetual);
+  const grains = BigInt(given);
+  const owner = context.sender.id;
   if (contract === undefined || contract.status === "settling") return "perpetualNotFound";
   if (tenorDays < 1 || tenorDays > 731) return "badTenor";
   const { pool } = contract;
@@ -20,7 +22,7 @@ export function openVault(model: Model, { subaccount, from, perpetual, tenorDays
   const slot = context.markets.subaccountOf(owner, subaccount);
   if (slot === 0 || store.accountAt(slot) !== undefined) return "subaccountInUse";
   if (grains < 10n * pool.unit) return "badAmount";
-  if (!canSpare(model, payer, grains)) return "marginTooLow";
+  if (!canWithdraw(model, payer, grains)) return "marginTooLow";
   if (own.vaults.length >= limits.vaultsMax || isFull(model)) return "noRoom";
   const account = open(margin, subaccount, pool);
   if (typeof account === "string") return account === "noRoom" ? "noRoom" : "subaccountInUse";
@@ -34,11 +36,12 @@ export function openVault(model: Model, { subaccount, from, perpetual, tenorDays
 
 export function joinVault(model: Model, input: Input<"joinVault">): Result {
   return whileIdle(model, input, (vault, payer) => {
-    const [offered, { cash, pool }] = [BigInt(input.grains), vault.account];
+    const offered = BigInt(input.grains);
+    const { cash, pool } = vault.account;
     const shares = cash === 0n ? 0n : (offered * vault.shares) / cash;
     if (offered < 10n * pool.unit || shares === 0n || vault.shares + shares >= 2n ** 52n) return "badAmount";
     const grains = divideUp(shares * cash, vault.shares);
-    if (!canSpare(model, payer, grains)) return "marginTooLow";
+    if (!canWithdraw(model, payer, grains)) return "marginTooLow";
     return isFull(model) && !vault.holders.has(payer.id.owner) ? "noRoom" : trade(model, vault, payer, { grains, shares });
   });
 }
@@ -71,7 +74,7 @@ export function vaultRefusalOf(model: Model, account: Account, series: Contract,
     kind === "put" && order.direction < 0n,
     perpetual.market === vault.perpetual && expiryMs <= block.timeMs + vault.tenorDays * 86_400_000,
     account.positions.every(({ contract }) => termsOf(contract).expiryMs === expiryMs),
-    batchMs >= 2_000 && isFair(series, order.price),
+    batchMs >= 2_000 && meetsMinimumPrice(series, order.price),
   ];
   if (isAllowed.includes(false)) return MARKET_CODES.noRight;
   if (block.timeMs < vault.restUntilMs) model.reach("X67 resting");
@@ -87,14 +90,19 @@ export function vaultCovers(model: Model, { cash, positions }: Account, position
   return isCovered;
 }
 
-export function vaultStands(model: Model, account: Account, series: Contract, { size, price }: Record<"size" | "price", bigint>): boolean {
+export function vaultAllowsFill(
+  model: Model,
+  account: Account,
+  series: Contract,
+  { size, price }: Record<"size" | "price", bigint>,
+): boolean {
   const cover = size * strikeValueOf(series) + sum(account.positions, (each) => -each.size * strikeValueOf(each.contract));
-  if (isFair(series, price) && cover <= account.cash) return true;
+  if (meetsMinimumPrice(series, price) && cover <= account.cash) return true;
   model.reach("X67 fill refused");
   return false;
 }
 
-export function isFair(series: Contract, price: bigint): boolean {
+export function meetsMinimumPrice(series: Contract, price: bigint): boolean {
   const intrinsic = intrinsicOf(series, forwardOf(series));
   return 10n * (price - intrinsic) >= 9n * (series.mark - intrinsic);
 }
@@ -108,7 +116,7 @@ function payerOf({ margin, context }: Model, subaccount: number, pool: Pool): Ac
   return account?.pool === pool && !account.isVault ? account : undefined;
 }
 
-function canSpare({ margin }: Model, account: Account, grains: bigint): boolean {
+function canWithdraw({ margin }: Model, account: Account, grains: bigint): boolean {
   margin.context.markets.settleCancels(account.slot);
   return findOutflowError(margin, account, grains) === undefined;
 }

@@ -82,7 +82,8 @@ export function startTraders(
   senders.repeat(600, async () => {
     const series = quoted[Math.floor(Math.random() * quoted.length)];
     if (series === undefined) return;
-    const [{ bid, ask }, side] = [quoteOf(series, underlying), Math.random() < 0.5 ? "buy" : "sell"] as const;
+    const { bid, ask } = quoteOf(series, underlying);
+    const side: "buy" | "sell" = Math.random() < 0.5 ? "buy" : "sell";
     const order = { side, price: (side === "buy" ? ask : bid).price, size: Math.ceil(ask.size / 10), id: 1 };
     await senders.send(taker, [placeOrder({ ...order, market: series.market, mode: "immediateOrCancel" })]);
   });
@@ -91,7 +92,8 @@ export function startTraders(
 function quoteOf({ kind, strike, expiryMs }: Series, { ticks, tickValue }: Underlying) {
   const position = { forward: ticks() * carryUntil(expiryMs), strike, years: yearsUntil(expiryMs, Date.now()) };
   const premium = kind === "future" ? 0 : price({ ...position, kind, volatility: volatilityPpmAt(VOLATILITIES, position) / 1e6 });
-  const [middle, spread] = [kind === "future" ? position.forward : premium, SPREAD.premium * premium + SPREAD.underlying * ticks()];
+  const middle = kind === "future" ? position.forward : premium;
+  const spread = SPREAD.premium * premium + SPREAD.underlying * ticks();
   const size = Math.ceil((QUOTE_UNITS * UNIT) / (ticks() * tickValue));
   return { bid: { price: Math.max(1, Math.floor(middle - spread)), size }, ask: { price: Math.ceil(middle + spread) + 1, size } };
 }
