@@ -26,7 +26,8 @@ const holdingViews = (max: number) => t.list(t.object({ market: t.u32, lots: t.u
 export const lending = defineModule({
   id: 9,
   name: "lending",
-  version: 1,
+  version: 2,
+  added: { 2: { events: ["poolBelowZero"] } },
   maturity: "beta",
   hookWork: 16_384,
   gas: { post: 128, release: 128, supply: 48, redeem: 48, setCollateral: 256, lowerCap: 1_024 },
@@ -101,8 +102,10 @@ export const lending = defineModule({
     redemptionQueued: { ...lender, shares: t.u128, dueMs: t.u64 },
     redeemed: { ...lender, grains: t.u64, shares: t.u128 },
     interestCharged: { asset: t.indexed(t.u32), debts: t.u64, ratePpm: t.u32, grains: t.u64 },
-    /** X114: the venue's fees have paid for a loss beyond the pool. X165: `grains` is 0 if the pool is below zero and there are none. */
+    /** X114: the venue's fees have paid `grains` for a loss beyond the pool, which may be 0. */
     shortfallCovered: { asset: t.u32, grains: t.u64 },
+    /** X165: the pool's equity is −`deficit` after the fees have paid. It is repeated in every period. */
+    poolBelowZero: { asset: t.indexed(t.u32), deficit: t.u64 },
   },
   queries: {
     pools: {

@@ -78,7 +78,8 @@ const vaultView = {
 export const options = defineModule({
   id: 8,
   name: "options",
-  version: 1,
+  version: 2,
+  added: { 2: { events: ["accountDisplaced"] } },
   maturity: "beta",
   hookWork: 24_576,
   gas: { list: 1_024, report: 128, settleExpiry: 256, openVault: 64, joinVault: 48, leaveVault: 48 },
@@ -166,6 +167,8 @@ export const options = defineModule({
     vaultJoined: shareChange,
     vaultLeft: shareChange,
     roundEnded: { vault, cash: t.u64, shares: t.u64, restUntilMs: t.u64 },
+    /** X102: the account's orders have ended, and so many `positions` have passed to the funds, which it has paid `discount`. */
+    accountDisplaced: { owner: t.indexed(t.account), subaccount: t.u16, positions: t.u32, discount: t.u64 },
   },
   queries: {
     /** By perpetual and time. Reporters learn here what to report. */

@@ -80,7 +80,11 @@ export function creditOf(books: Books, asset: number): bigint {
 }
 
 /** X39, X114, X113: the end of a period. It changes `books`. */
-export function endPeriod(books: Books, asset: number, given: { timeMs: number; limits: LendingLimits; changes: Changes }): Expected[] {
+export function endPeriod(
+  books: Books,
+  asset: number,
+  given: { timeMs: number; limits: LendingLimits; changes: Changes; version: number },
+): Expected[] {
   const { timeMs, limits, changes } = given;
   const debts = books.debtsIn(asset);
   const ratePpm = rateOf(books, asset);
@@ -98,6 +102,8 @@ export function endPeriod(books: Books, asset: number, given: { timeMs: number; 
     books.addCash(books.poolIn(asset), covered);
     events.push({ name: "shortfallCovered", asset, grains: covered });
   }
+  const deficit = -books.equityOf(books.poolIn(asset));
+  if (given.version > 1 && deficit > 0n) events.push({ name: "poolBelowZero", asset, deficit });
   return [...events, ...payments(books, asset, { timeMs, count: limits.paidMax })];
 }
 

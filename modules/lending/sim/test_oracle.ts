@@ -31,7 +31,7 @@ export interface Chain {
   readonly limits: LendingLimits;
 }
 
-const PERIOD_EVENTS = ["interestCharged", "shortfallCovered", "redeemed"];
+const PERIOD_EVENTS = ["interestCharged", "shortfallCovered", "poolBelowZero", "redeemed"];
 
 export class LendingTestOracle {
   /** After the last block. */
@@ -105,7 +105,8 @@ export class LendingTestOracle {
     if (seized.length > 0) return this.compare(named(["collateralSeized"]), seized);
     const periodOf = (ms: number): number => Math.floor(ms / (1_000 * periodSeconds));
     const due = before.reserves.filter(({ chargedMs }) => periodOf(chargedMs) < periodOf(timeMs));
-    const wanted = due.flatMap(({ asset }) => model.endPeriod(moved, asset, { timeMs, limits, changes }));
+    const version = activeOf(ledger, lending)?.api.version as number;
+    const wanted = due.flatMap(({ asset }) => model.endPeriod(moved, asset, { timeMs, limits, changes, version }));
     return this.compare(named(["collateralSeized", ...PERIOD_EVENTS]), wanted);
   }
 

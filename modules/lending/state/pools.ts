@@ -1,6 +1,7 @@
 /** The pool of a quote asset: what it is worth, what it still lends, and the interest that it earns (X39, X112, X114). */
 
 import { type Account, addCash, debtOf, equityOf, mulDivFloor, PPM } from "../../margin/state/service.ts";
+import { reportsEmptyCover } from "../earlier/empty_cover.ts";
 import { CHARGED_MS_MAX, INTEREST_WORK, YEAR_MS } from "../limits.ts";
 import { COLLATERALS_MAX, ratePpmAt } from "../wire/terms.ts";
 import type { Parts, PoolRecord } from "./context.ts";
@@ -118,14 +119,17 @@ export function shortfallOf({ account, record }: LendingPool): number {
   return equity < 0 || record.shares > 0n ? Math.max(0, account.pool.unit - equity) : 0;
 }
 
+/** X114: the venue's uncollected fees pay the shortfall. X165: a deficit that remains is reported. */
 export function coverShortfall({ context, store }: Parts, lendingPool: LendingPool): void {
   const { asset, account } = lendingPool;
   const { pool } = account;
   const grains = Math.min(shortfallOf(lendingPool), pool.fees);
-  // X165: a pool below zero has this event in every period, also without fees.
-  if (grains === 0 && !(context.changes.visiblePoolLosses && equityOf(account) < 0)) return;
-  store.editPool(pool);
-  pool.fees -= grains;
-  addCash(store, account, grains);
-  context.emit.shortfallCovered({ asset, grains });
+  if (grains !== 0 || reportsEmptyCover(context.changes, account)) {
+    store.editPool(pool);
+    pool.fees -= grains;
+    addCash(store, account, grains);
+    context.emit.shortfallCovered({ asset, grains });
+  }
+  const deficit = -equityOf(account);
+  if (deficit > 0) context.emit.poolBelowZero({ asset, deficit });
 }

@@ -1,9 +1,13 @@
 /** X164: a cap bounds what collateral backs, and not its value. X165: losses of a pool are seen. Each case shows revision 0 too. */
 
 import t from "tap";
+import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { implement } from "../../../ledger/modules/interface.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
+import { atVersion } from "../../../types/modules/versions.ts";
+import { REVISIONS } from "../../../types/revisions.ts";
 import { BTC, COIN, DOLLAR, ETH, USD } from "../../margin/sim/fixture.ts";
+import { lending } from "../api.ts";
 import { type eventsOf, LendingFixture, op, post, supply, withdraw } from "../sim/fixture.ts";
 
 const PARAMETERS = { collateral: "ETH/USD:1:20%:100000", periodSeconds: 5 };
@@ -44,6 +48,23 @@ t.test("X165: a pool below zero has an event in every period, also without fees"
     t.ok(fixture.pool.value < 0);
     const event = { name: "shortfallCovered", asset: USD, grains: 0 };
     t.same(named(fixture.seconds(10), "shortfallCovered"), revision === 0 ? [] : [event, event]);
+  }
+});
+
+t.test("X165: from version 2 a pool below zero reports its deficit, and the raise leaves the pool as it is", async (t) => {
+  for (const revision of REVISIONS) {
+    const fixture = new LendingFixture({ revision, isActive: false }).open("carol", 100_000);
+    fixture.upgrade(plannedModuleOf(atVersion(lending, 1), PARAMETERS));
+    fixture.second();
+    fixture.must(["erin", supply(100)]);
+    fixture.borrow("alice", { lots: 2_000 }).trade("carol", "alice", 8_000);
+    fixture.second({ [BTC]: 10_900 });
+    t.same(named(fixture.seconds(10, { [ETH]: 1_000 }), "poolBelowZero"), []);
+    const before = fixture.pool;
+    fixture.upgrade(plannedModuleOf(lending, PARAMETERS));
+    t.same(fixture.pool, before);
+    const event = { name: "poolBelowZero", asset: USD, deficit: -before.value };
+    t.same(named(fixture.seconds(10), "poolBelowZero"), [event, event]);
   }
 });
 

@@ -45,6 +45,7 @@ function displace(parts: Parts, account: Account): void {
   const { store } = parts;
   endOrders(store, account);
   const positions = account.positions.filter(({ size }) => size !== 0);
+  let discount = 0;
   for (const { contract, size } of positions) {
     const { market, price, listing } = contract;
     const fund = store.fundOf(contract);
@@ -54,6 +55,8 @@ function displace(parts: Parts, account: Account): void {
     addCash(store, account, -grains);
     addCash(store, fund, grains);
     emitClosed(store, account, { why: "settled", market, lots: -size, price: price.mark, grains });
+    discount += grains;
   }
+  parts.context.emit.accountDisplaced({ ...store.keyOf(account), positions: positions.length, discount });
   if (account.isVault && positions.length > 0) endRound(parts, account);
 }

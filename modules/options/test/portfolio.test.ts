@@ -3,6 +3,7 @@
 
 import t from "tap";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
+import { atVersion } from "../../../types/modules/versions.ts";
 import { margin } from "../../margin/api.ts";
 import { violationsOf } from "../../margin/test/conservation.ts";
 import { BTC, DOLLAR, ETH, idOf, op, order } from "../../margin/test/margin_fixture.ts";
@@ -187,7 +188,11 @@ t.test(
     }
     t.same([named(fixture.second(), "positionClosed"), dollars(fixture.portfolio("alice").equity)], [[], 409]);
     t.same([fixture.send("carol", bid()), fixture.send("dave", bid())], ["ok", "noRoom"]);
-    t.match(named(fixture.second(), "positionClosed"), [{ owner: idOf("alice"), market: CALL, price: 1_192, grains: 2.5 * DOLLAR }]);
+    const outcome = fixture.second();
+    t.match(named(outcome, "positionClosed"), [{ owner: idOf("alice"), market: CALL, price: 1_192, grains: 2.5 * DOLLAR }]);
+    t.same(optionsEventsOf(outcome), [
+      { name: "accountDisplaced", owner: idOf("alice"), subaccount: 0, positions: 1, discount: 2.5 * DOLLAR },
+    ]);
     t.same([fixture.send("dave", bid()), violationsOf(fixture)], ["ok", []]);
   },
 );
@@ -237,13 +242,15 @@ t.test("UP6: a plan adds options beside open perpetuals, and later plans, applie
   fixture.must(["alice", order("sell", 1_000, 10_500)]);
   const before = fixture.health("alice");
   t.equal(fixture.send("venue", listOp()), "moduleInactive");
-  fixture.upgrade(plannedModuleOf(options, PARAMETERS));
+  fixture.upgrade(plannedModuleOf(atVersion(options, 1), PARAMETERS));
   t.same({ ...fixture.health("alice"), timeMs: 0 }, { ...before, timeMs: 0 });
   fixture.list();
   fixture.tradeIn(PUT, ["alice", "bob"], 10_000);
   fixture.addTwin();
   const figures = () => ({ ...fixture.portfolio("alice"), timeMs: 0 });
   const held = figures();
+  fixture.upgrade(plannedModuleOf(options, PARAMETERS));
+  t.same(figures(), held, "raising the version changes no portfolio");
   fixture.upgrade(...fixture.genesis.plan.modules.filter(({ id }) => id === margin.id));
   t.same([fixture.ledger.modules.upgrades.last.isApplied, figures()], [true, held]);
   t.throws(() => fixture.upgrade(plannedModuleOf(options, { ...PARAMETERS, windowSeconds: 0 })), /must be from 1/);

@@ -21,10 +21,13 @@ export function displace(model: Model): void {
     model.reach("X102 account displaced");
     looked += account.positions.length;
     endOrders(margin, account);
+    let discount = 0n;
     for (const { contract, size } of positions) {
       const grains = min(equityOf(account), abs(size) * discountOf(contract) * contract.tickValue);
       passToFund(margin, account, contract, { why: "settled", grains });
+      discount += grains;
     }
+    model.context.emit.accountDisplaced({ ...account.id, positions: positions.length, discount: Number(discount) });
     if (account.isVault && positions.length > 0) endRound(model, account);
   }
 }
