@@ -45,6 +45,15 @@ export {
   type NewChannel,
   openBrowserChannelStore,
 } from "../modules/channels/client/index.ts";
+export {
+  type Claim as WindDownClaim,
+  type ClaimStatus,
+  claimStatus,
+  claimsOf,
+  parseWindDown,
+  sendClaim,
+  type WindDown,
+} from "../modules/custody/client/claims.ts";
 export type { CustodyTerms } from "../modules/custody/client/context.ts";
 export type { ContractLocation, ContractStage, ContractSummary, EvmProvider } from "../modules/custody/client/contract.ts";
 export type { WithdrawalReceipt, WithdrawalRequest } from "../modules/custody/client/customer.ts";

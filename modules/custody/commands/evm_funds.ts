@@ -3,6 +3,7 @@
 import { required } from "../../../node/cli/command_input.ts";
 import { command } from "../../../node/cli/command_table.ts";
 import type { CommandTable } from "../../../node/cli/commands.ts";
+import { warn } from "../../../node/cli/outcome.ts";
 import { print } from "../../../node/cli/trading.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import type { JsonChoice } from "../../../node/command/result.ts";
@@ -66,7 +67,9 @@ export const FUNDS_COMMANDS: CommandTable = {
     examples: ["custody owner move --contract OLD --successor NEW"],
     run: (input) =>
       failing(async () => {
-        const { evm, deployment } = await openContract(input);
+        const { evm, deployment, summary } = await openContract(input);
+        const { owner } = await readContract(evm, { ...deployment, contract: input.successor }).summary();
+        if (owner !== summary.owner) warn(`Warning: the successor has another owner, ${owner}. Make sure that it can sign on this chain.`);
         printStep(input, await nextMoveStep(evm, { ...input, ...deployment }));
       })(),
   }),

@@ -99,11 +99,13 @@ abstract contract Exits is Log, ReentrancyGuard {
     }
 
     /// CU66: continues the predecessor's log after the entry that has moved the funds here.
-    function takeOver(uint256 entry) external onlyOwner {
+    function takeOver(uint256 entry) external {
         if (phase != Phase.Unopened) revert BadSuccessor();
         (,,, Entry[] memory page) = Log(predecessor).entries(entry - 1, 1);
         if (page.length == 0 || page[0].subject != moveIdOf(address(this))) revert OtherLog();
         if (page[0].kind != MOVE && page[0].kind != FIRST_CONTRACT_PAYMENT) revert OtherLog();
+        // The first contract logs no recipient, so stolen keys could forge its entry.
+        if (page[0].kind != MOVE && msg.sender != owner) revert NotOwner();
         firstCount = entry;
         firstHash = page[0].logHash;
         booked = uint128(Math.min(uint96(page[0].value), balance()));

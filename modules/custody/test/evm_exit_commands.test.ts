@@ -13,6 +13,7 @@ import { ask } from "../client/contract.ts";
 import { custody } from "../client/index.ts";
 import { untilMined } from "../client/wallet.ts";
 import { payCall } from "../commands/evm/calls.ts";
+import { draftWindDown } from "../commands/wind_down/draft.ts";
 import { calldataOf } from "../crypto/abi.ts";
 import { idOf } from "../sim/chain.ts";
 import { deploy, EXIT_DELAY_MS, FUNDS, keyOf, openAnvil, signersOf, skip, TERMS, USD } from "./evm_fixture.ts";
@@ -68,6 +69,9 @@ t.test("CU66, CU67: a venue moves from the first contract, and each withdrawal u
   t.match(await run(...send, "--amount", amount), { stage: "delayed" });
   await venue.advance(TERMS.payDelayMs);
   t.same([await run(...send), await own(venue, "move", ...both), await own(venue, "move", ...both)], [{ stage: "paid" }, 2, 0]);
+  await t.rejects(draftWindDown(venue.chain.ledger, venue.evm), /--contract/);
+  const draft = await draftWindDown(venue.chain.ledger, venue.evm, { contract: next.contract });
+  t.same([draft.file.total, draft.unexplained], [5_140n * USD, 0n], "a chain that has died before the move could wind down now");
   await venue.finalize();
   await venue.witness("report");
   t.equal(venue.plan({ contract: next.contract }), undefined);
@@ -170,6 +174,7 @@ t.test(
         genesis: resolve(config, "..", JSON.parse(readFileSync(config, "utf8")).genesis),
         dataDirectory: restored,
         keyFile: "none",
+        rpc: { port: 0 },
         listen: ["/ip4/127.0.0.1/tcp/0"],
       }),
     );

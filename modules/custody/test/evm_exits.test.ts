@@ -4,6 +4,7 @@ import t from "tap";
 import { claimCall, claimStatus, sendClaim, windDownOf } from "../client/claims.ts";
 import { ask } from "../client/contract.ts";
 import { encodeCall, ownerCalls, payCall, voidCall } from "../commands/evm/calls.ts";
+import { nextMoveStep } from "../commands/evm/moving.ts";
 import { addressOfSigner } from "../commands/evm/signer.ts";
 import { ContractModel, signatureOf, voidSignatureOf } from "../sim/contract.ts";
 import { moveIdOf, returnIdOf } from "../wire/log.ts";
@@ -99,7 +100,7 @@ t.test("CU65: only the owner moves, to a successor, after the delay and before t
   const next = await deploy(anvil, { predecessor: old });
   const stranger = await deploy(anvil);
   await t.rejects(deploy(anvil, { predecessor: { contract: old.contract, token: stranger.token } }), "another token");
-  for (const data of [ownerCalls.proposeMove(next.contract), ownerCalls.move(), ownerCalls.cancelExit(), ownerCalls.takeOver(1)])
+  for (const data of [ownerCalls.proposeMove(next.contract), ownerCalls.move(), ownerCalls.cancelExit()])
     t.equal(await old.send(old.watcher, data), "NotOwner");
   t.same(
     [await own(old, ownerCalls.proposeMove(stranger.contract)), await own(old, ownerCalls.proposeMove(TO))],
@@ -133,7 +134,10 @@ t.test(
     );
     t.same([await pay(old, waiting), await old.void(waiting.id), await old.deposit(ACCOUNT, 5n * USD)], Array(3).fill("IsClosed"));
     const takeOver = ownerCalls.takeOver(5);
-    t.same([await own(other, takeOver), await own(next, takeOver), await own(next, takeOver)], ["OtherLog", "ok", "BadSuccessor"]);
+    t.same(
+      [await own(other, takeOver), await next.send(next.relayer, takeOver), await own(next, takeOver)],
+      ["OtherLog", "ok", "BadSuccessor"],
+    );
     const again = await recordOf(next, 3);
     t.same(
       [await next.request(paid), await next.request({ ...paid, logHash: again.logHash }), await next.request(again)],
@@ -162,6 +166,17 @@ t.test(
     t.same([await old.send(old.relayer, ownerCalls.sweep()), (await next.reader.summary()).surplus], ["ok", 10n]);
   },
 );
+
+t.test("CU67: a forged payment with the id of a move opens no successor", { skip }, async (t) => {
+  const old = await deploy(anvil, { version: 1 });
+  await old.deposit(ACCOUNT, 600n * USD);
+  const next = await deploy(anvil, { predecessor: old });
+  const forged = { ...(await recordOf(old, 1)), id: moveIdOf(next.contract) };
+  await old.request(forged);
+  await old.advance(TERMS.payDelayMs);
+  t.same([await pay(old, forged), await next.send(next.relayer, ownerCalls.takeOver(2))], ["ok", "NotOwner"]);
+  await t.rejects(nextMoveStep(old.evm, { ...old.deployment, successor: next.contract }), /Deploy another successor/);
+});
 
 t.test("CU68: a wind-down names the present log and freezes it, until it is withdrawn", { skip }, async (t) => {
   const side = await funded();

@@ -9,6 +9,7 @@ import { LendingFixture, op as lendingOp, supply } from "../../lending/sim/fixtu
 import { BTC, COIN, DOLLAR, idOf, MarginFixture, order, USD } from "../../margin/sim/fixture.ts";
 import { NEAR_MS, OptionsFixture, optionsOp } from "../../options/test/options_fixture.ts";
 import { rent } from "../../rent/api.ts";
+import * as shards from "../../shards/test/fixture.ts";
 import { custody } from "../api.ts";
 import { claimsOf, formatWindDown, parseWindDown, windDownOf } from "../client/claims.ts";
 import { Amounts, sumOf } from "../commands/wind_down/amounts.ts";
@@ -76,6 +77,14 @@ t.test("CU71: a vault is its shareholders', with its puts at their mark", async 
   fixture.must(["carol", order("buy", 5_000, 120, { market: 4 })]);
   fixture.until(fixture.timeMs + 2_000);
   t.same(gains("bob", "carol").map(Math.round), [9, -10], "50 puts were sold 0.20 above their worth");
+});
+
+t.test("CU71: money on another shard is its owner's", async (t) => {
+  const fixture = shards.openFixture();
+  const before = holdingsOf(fixture.ledger, shards.ACME);
+  fixture.moveNow(1, 1);
+  fixture.fund(1);
+  t.same(holdingsOf(fixture.ledger, shards.ACME), before);
 });
 
 t.test("CU71: a module that has too little pays its owners in proportion", async (t) => {
