@@ -7,22 +7,21 @@ import process from "node:process";
 import { CommandFailure } from "../node/command/failure.ts";
 import type { FinalityChoice } from "../node/command/finality_option.ts";
 import type { RevisionChoice } from "../node/command/revision_option.ts";
-import { PROJECT_ROOT, type RuntimeChoice, type RuntimeName, runtimeOf } from "../node/command/runtimes.ts";
+import { PROJECT_ROOT, type RuntimeName, runtimeOf } from "../node/command/runtimes.ts";
 import { isQuorumOf } from "../simulator/checks/quorum.ts";
 import type { ChainParameters } from "../types/genesis.ts";
 import type { AccountId } from "../types/ids.ts";
 import type { UpgradePlan } from "../types/modules/upgrade_plan.ts";
 import { TOKEN_VARIABLE } from "./control/token.ts";
-import { type RunDirectory, writeApplicationFile } from "./directory.ts";
+import { writeApplicationFile } from "./directory.ts";
 import { hasModules } from "./launcher_program.ts";
 import type { TestnetModule } from "./module_testnet.ts";
 import { activationPlanOf, type GivenParameters, withPlanned } from "./modules/activation.ts";
-import type { ApplicationName, GivenChain, NetworkFiles, NetworkPlan, Route } from "./network_files.ts";
+import type { ApplicationName, NetworkFiles, NetworkPlan, Route } from "./network_files.ts";
 import { parametersFor, TESTNET_PASSPHRASE } from "./parameters.ts";
 import { inputOf, type Layout, planOf } from "./process_plans.ts";
 import { createSupervisor, ProcessEnded, type ProcessExit, type ProcessPlan, type ReadyLine } from "./processes.ts";
 import type { SignaturesChoice } from "./signatures_option.ts";
-import type { Watch } from "./trace/watches.ts";
 
 export interface ServingValidator {
   readonly validator: number;
@@ -78,13 +77,10 @@ export interface MoreProcesses {
 
 export type ChainTiming = Pick<ChainParameters, "deltaMsMin" | "deltaMsMax" | "heartbeatMs">;
 
-export interface ClusterOptions extends SignaturesChoice, FinalityChoice, RevisionChoice {
-  readonly directory: RunDirectory;
-  readonly validators: number;
+export interface ClusterOptions extends Layout, SignaturesChoice, FinalityChoice, RevisionChoice {
   readonly builders: number;
   /** Whether the validators accept bids. */
   readonly takesBids: boolean;
-  readonly runtime: RuntimeChoice;
   readonly application: ApplicationName;
   /** Declared modules of the list that a new genesis activates. */
   readonly activated?: readonly TestnetModule[] | undefined;
@@ -92,34 +88,20 @@ export interface ClusterOptions extends SignaturesChoice, FinalityChoice, Revisi
   readonly parameters?: GivenParameters | undefined;
   /** Makes it the development chain of the testnet with this name. */
   readonly devName?: string | undefined;
-  /** Absolute. Every node loads it, and a new genesis activates it unless `chain` has the key `plan`. */
-  readonly applicationFile?: string | undefined;
   readonly accounts: number;
   /** Whether the state root covers the results of transactions. Defaults to false. */
   readonly receipts?: boolean | undefined;
   readonly extraAssets?: NetworkPlan["extraAssets"];
   readonly forecastStepMs?: number | undefined;
   readonly shardWorkers?: readonly number[] | undefined;
-  /** More arguments of every node's launcher. */
-  readonly launcherArguments?: readonly string[] | undefined;
   /** Overrides the chain's default timing. */
   readonly timing?: Partial<ChainTiming>;
-  /** Replaces the default chain. */
-  readonly chain?: GivenChain | undefined;
   readonly venue?: NetworkPlan["venue"];
   readonly amendGenesis?: NetworkPlan["amendGenesis"];
   /** Validators that `start` leaves out; `restart` starts them. */
   readonly late?: readonly number[];
-  /** The control socket from which validators take injected faults. Without it, no fault can be injected. */
-  readonly control?: { readonly socket: string; readonly token: string };
-  /** Makes each validator record trace events in its directory (`factsOf`) and watch for these triggers. Needs `control`. */
-  readonly watches?: readonly Watch[];
-  /** Returns the checkout of another release from which a validator runs. Called at every start. */
-  readonly checkoutOf?: ((index: number) => string | undefined) | undefined;
   /** Routes the connections between validators through a proxy. By default they connect directly. */
   readonly route?: Route | undefined;
-  /** Validators whose store is on a small disk of its own, which disappears when their process exits. */
-  readonly smallDisks?: readonly number[];
   readonly more?: MoreProcesses | undefined;
   /** Called for each validator that is ready, and for one that ends without being asked to. */
   readonly onReady: (

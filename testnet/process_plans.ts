@@ -1,27 +1,35 @@
 /** The command line, input and log of each process of a cluster. */
 
 import { join } from "node:path";
-import { commandLineOf, runtimeOf } from "../node/command/runtimes.ts";
+import { commandLineOf, type RuntimeChoice, runtimeOf } from "../node/command/runtimes.ts";
 import { applicationArguments } from "../node/modules/application_option.ts";
-import type { ClusterOptions } from "./cluster.ts";
+import type { RunDirectory } from "./directory.ts";
 import { onSmallDisk } from "./disk/small_disk.ts";
 import { launcherOf } from "./launcher_program.ts";
+import type { GivenChain } from "./network_files.ts";
 import type { ProcessPlan } from "./processes.ts";
 import type { Watch } from "./trace/watches.ts";
 
-export type Layout = Pick<
-  ClusterOptions,
-  | "directory"
-  | "validators"
-  | "applicationFile"
-  | "runtime"
-  | "control"
-  | "watches"
-  | "checkoutOf"
-  | "smallDisks"
-  | "chain"
-  | "launcherArguments"
->;
+/** The options of a cluster that decide how its processes are started. */
+export interface Layout {
+  readonly directory: RunDirectory;
+  readonly validators: number;
+  /** Absolute. Every node loads it, and a new genesis activates it unless `chain` has the key `plan`. */
+  readonly applicationFile?: string | undefined;
+  readonly runtime: RuntimeChoice;
+  /** The control socket from which validators take injected faults. Without it, no fault can be injected. */
+  readonly control?: { readonly socket: string; readonly token: string };
+  /** Makes each validator record trace events in its directory (`factsOf`) and watch for these triggers. Needs `control`. */
+  readonly watches?: readonly Watch[];
+  /** Returns the checkout of another release from which a validator runs. Called at every start. */
+  readonly checkoutOf?: ((index: number) => string | undefined) | undefined;
+  /** Validators whose store is on a small disk of its own, which disappears when their process exits. */
+  readonly smallDisks?: readonly number[];
+  /** Replaces the default chain. */
+  readonly chain?: GivenChain | undefined;
+  /** More arguments of every node's launcher. */
+  readonly launcherArguments?: readonly string[] | undefined;
+}
 
 /** The arguments, as the launcher takes them. */
 export const inputOf = (layout: Layout, folder: string, more: readonly string[]): string =>
