@@ -217,7 +217,7 @@ export { type GenesisAnswer, validatorsOf } from "./genesis.ts";
 export type { HistoryOperation, HistoryPage, HistoryTransaction } from "./history.ts";
 export { type Answer, canRetry, type Fetch, type HistoryHint, type RpcFailure } from "./http.ts";
 export { type KeyProofFlaw, type KeyProofResult, verifyKeyProof } from "./key_proof.ts";
-export { type Account, accountFromSeed, generateSeed, parseId } from "./keys.ts";
+export { type Account, accountFromSeed, formatRecoveryKey, generateSeed, parseId, type RecoveryKey } from "./keys.ts";
 export type {
   LightClient,
   LightClientOptions,
@@ -329,6 +329,7 @@ export {
   transfer,
   voidPending,
 } from "./operations.ts";
+export { type AccountKey, type ChangedKey, type KeyChangeRequest, type RekeyClient, rekey } from "./rekey/index.ts";
 export { type AccountChoice, type LapsedAccount, type Lease, type RentClient, type RentStatus, rent } from "./rent/index.ts";
 export type { ColdAmount, ColdHoldings, ColdOptions, ReviveOptions } from "./rent/revival.ts";
 export { createRpc, type Rpc, type RpcOptions } from "./rpc.ts";

@@ -1,12 +1,14 @@
-/** A user's account: an Ed25519 key pair, identified by its public key. The seed stays in memory and is never exposed. */
+/** A user's account: an Ed25519 key pair, identified by its first public key. The seed stays in memory and is never exposed. */
 
 import { ed25519PublicKeyOf } from "../crypto/ed25519_noble.ts";
-import { toHex } from "../types/bytes.ts";
+import { fromHex, toHex } from "../types/bytes.ts";
 import { type AccountId, parseHash } from "../types/ids.ts";
 import { signerOfSeed } from "./runtime_ed25519.ts";
 
 export interface Account {
   readonly id: AccountId;
+  /** The key that signs, if the account has changed it. */
+  readonly signingKey?: AccountId | undefined;
   /** Ed25519 over `message`, 64 bytes. */
   sign(message: Uint8Array): Uint8Array;
 }
@@ -18,6 +20,28 @@ export function accountFromSeed(seed: Uint8Array): Account | undefined {
   if (seed.length !== SEED_BYTES) return undefined;
   const own = new Uint8Array(seed);
   return { id: toHex<AccountId>(ed25519PublicKeyOf(own)), sign: signerOfSeed(own) };
+}
+
+/** A seed, and the account for which it signs. Without `account`, the seed's public key is the id. */
+export interface RecoveryKey {
+  readonly seed: Uint8Array;
+  readonly account?: AccountId | undefined;
+}
+
+/** The text that `createClient` and `--seed-file` take: the seed in hex, and for an account that has changed its key `SEED:ACCOUNT`. */
+export const formatRecoveryKey = ({ seed, account }: RecoveryKey): string =>
+  account === undefined || account === accountFromSeed(seed)?.id ? toHex(seed) : `${toHex(seed)}:${account}`;
+
+/** AK7: undefined for any other text. */
+export function parseRecoveryKey(text: string): RecoveryKey | undefined {
+  const parts = text.split(":").map((part) => parseId(part));
+  const [seed, account] = parts;
+  return seed === undefined || parts.length > 2 || parts.includes(undefined) ? undefined : { seed: fromHex(seed), account };
+}
+
+export function accountOfRecoveryKey(key: RecoveryKey | undefined): Account | undefined {
+  const own = key && accountFromSeed(key.seed);
+  return own === undefined || key?.account === undefined ? own : { ...own, id: key.account, signingKey: own.id };
 }
 
 /** A seed for a new account. Whoever has it can spend; store it encrypted. */

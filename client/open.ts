@@ -78,7 +78,7 @@ export function signOpen(given: {
   if (!isFeeInRange || !isUnsigned(nonce, 53) || !isUnsigned(expiryHeight, 53)) return { ok: false, reason: "fieldOutOfRange" };
   const late = expiryError(expiryHeight, { finalHeight: given.finalHeight, aheadMax: undefined });
   if (late !== undefined) return late;
-  const payload = { chainId, sender: account.id, nonce, expiryHeight, feeMax, operations };
+  const payload = { chainId, sender: account.signingKey ?? account.id, nonce, expiryHeight, feeMax, operations };
   noteSigned(account.id, nonce);
   const signFor = (named: GroupHash | undefined): PreparedTransaction => {
     const bytes =

@@ -62,7 +62,7 @@ export function sealTransaction(options: SealOptions): PrepareResult<SealFlaw> {
   const suite = options.suite ?? sodiumSealer() ?? nobleSealer();
   if (!suite.isPublicKey(key.publicKey)) return { ok: false, reason: "badKey" };
   const bytes = buildEnvelope({
-    fields: { chainId, keyId: key.keyId, sender: account.id, nonce, gasLimit, fee, expiryHeight },
+    fields: { chainId, keyId: key.keyId, sender: account.signingKey ?? account.id, nonce, gasLimit, fee, expiryHeight },
     content,
     suite,
     publicKey: key.publicKey,

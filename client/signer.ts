@@ -13,8 +13,10 @@ import { laterFormOf } from "./runtime_ed25519.ts";
 
 /** An Ed25519 key that may sign asynchronously. An `Account` is one. */
 export interface Signer {
-  /** The public key as 64 hex digits, which is the account's id. */
+  /** The account's id, which is its first public key, as 64 hex digits. */
   readonly id: string;
+  /** The key that signs, if the account has changed it. */
+  readonly signingKey?: AccountId | undefined;
   /** Returns the 64-byte Ed25519 signature (RFC 8032, no prehash) of `message`. It is called once for each transaction. */
   sign(message: Uint8Array<ArrayBuffer>): Signature | Promise<Signature>;
 }
@@ -36,6 +38,7 @@ export async function signWith<Reason extends string>(
   let awaited: Promise<Signature> | undefined;
   const built = build({
     id: signer.id,
+    signingKey: signer.signingKey,
     sign(message) {
       const signature = signatureOf(signer, new Uint8Array(message));
       if (signature instanceof Uint8Array) return checked(signature);

@@ -16,6 +16,8 @@ export interface NonceQuery {
   readonly rpc: Pick<Rpc, "history" | "transactionBytes">;
   readonly light: Pick<LightClient, "receipt">;
   readonly sender: AccountId;
+  /** The key that signs for it, if it has changed. */
+  readonly key?: AccountId | undefined;
   readonly nonce: number;
   /** Every version of the sender's own transaction. */
   readonly own: readonly TransactionHash[];
@@ -62,10 +64,10 @@ export async function isNonceTaken(query: NonceQuery): Promise<boolean> {
   return false;
 }
 
-async function hasNonce(hash: TransactionHash, { rpc, sender, nonce, own, signal }: NonceQuery): Promise<boolean> {
+async function hasNonce(hash: TransactionHash, { rpc, sender, key = sender, nonce, own, signal }: NonceQuery): Promise<boolean> {
   const shown = own.includes(hash) ? undefined : await rpc.transactionBytes(hash, { signal });
   if (shown?.ok !== true || hashTransaction(shown.value) !== hash) return false;
   const [open, sealed] = [signedTransactionCodec.decode(shown.value), sealedEnvelopeCodec.decode(shown.value)];
   const fields = open.ok ? open.value.payload : sealed.ok ? sealed.value : undefined;
-  return fields?.sender === sender && fields.nonce === nonce;
+  return fields?.sender === key && fields.nonce === nonce;
 }

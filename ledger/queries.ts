@@ -14,6 +14,7 @@ import { type AssetOwners, listOpenPendings, listOwners, type OpenPending } from
 import { decodeAccountRecord } from "./proofs/account_proof.ts";
 import { type AccountQueryResult, queryAccount, readAccount } from "./proofs/account_query.ts";
 import { type FrozenAccounts, freezeAccounts } from "./proofs/frozen_accounts.ts";
+import { idText, idWords } from "./tables/record_layout.ts";
 import type { TableSize } from "./tables/table_sizes.ts";
 import type { BlockWork } from "./work/block_work.ts";
 import { estimateGas } from "./work/estimate.ts";
@@ -34,6 +35,8 @@ export interface LedgerQueries {
   frozenState(): FrozenAccounts;
   /** What the account can pay as fees. It is 0 if the account is not open, and negative for an issuer that has overdrawn it. */
   feeBalance(account: AccountId): bigint;
+  /** AK1: the account for which a public key signs, or has signed. */
+  accountOfKey(key: AccountId): AccountId;
   /** L3: whether a transaction with this nonce could be accepted now. */
   isNonceFree(account: AccountId, nonce: number): boolean;
   /** X59: the nodes that cover the entries of all heights so far, from the leaves up. Undefined: the chain keeps no history. */
@@ -71,6 +74,13 @@ export function createLedgerQueries(
       const { accounts } = current().state;
       const slot = accounts.find(accountKey(account, feeAsset));
       return slot === 0 ? 0n : decodeAccountRecord(accounts.table.record(slot)).available;
+    },
+    accountOfKey(key) {
+      const { resolveKey } = current().executor.dispatch.reader;
+      if (resolveKey === undefined) return key;
+      const words = idWords(key);
+      resolveKey(words, 0);
+      return idText(words, 0);
     },
     isNonceFree(account, nonce) {
       const { accounts, nonces } = current().state;

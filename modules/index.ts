@@ -25,6 +25,7 @@ import { namespaces } from "./namespaces/api.ts";
 import { options } from "./options/api.ts";
 import { oracles } from "./oracles/api.ts";
 import { programs } from "./programs/api.ts";
+import { rekey } from "./rekey/api.ts";
 import { rent } from "./rent/api.ts";
 import { REVISION_MODULES, revision } from "./revision/api.ts";
 import { rollups } from "./rollups/api.ts";
@@ -262,6 +263,13 @@ export const MODULES: readonly ModuleEntry[] = [
     commands: () => import("./custody/commands/index.ts"),
     changes: () => import("./custody/commands/venue_changes.ts"),
     section: () => import("./custody/commands/venue_section.ts"),
+  },
+  {
+    api: rekey,
+    state: () => import("./rekey/state/index.ts"),
+    sim: () => import("./rekey/sim/index.ts"),
+    commands: () => import("./rekey/commands/index.ts"),
+    section: () => import("./rekey/commands/venue_section.ts"),
   },
   { api: fastFinality, state: () => import("./fast_finality/state/index.ts") },
   ...REVISION_MODULES.slice(0, -1).map((api) => ({

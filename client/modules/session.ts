@@ -1,9 +1,8 @@
 /** The options of `createClient`, and the state that all methods of one client share. */
 
-import { fromHex } from "../../types/bytes.ts";
 import type { AccountId, ChainId } from "../../types/ids.ts";
 import type { Fetch } from "../http.ts";
-import { accountFromSeed, parseId } from "../keys.ts";
+import { accountOfRecoveryKey, parseId, parseRecoveryKey } from "../keys.ts";
 import type { LightClientOptions } from "../light_client.ts";
 import { SEND_DEADLINE_MS, type SenderOptions } from "../sender.ts";
 import { type Signer, signatureOf } from "../signer.ts";
@@ -21,7 +20,7 @@ export interface ClientOptions
   readonly urls?: readonly string[] | undefined;
   /** The only thing that the client trusts. Without it, the first node that answers chooses the chain, and so the validators and assets. */
   readonly chainId?: string | undefined;
-  /** Signs and pays fees: a signer, or a 32-byte seed as bytes or hex. A client that only reads needs none. */
+  /** Signs and pays fees: a signer, a 32-byte seed as bytes or hex, or a recovery key. A client that only reads needs none. */
   readonly account?: Signer | Uint8Array | string | undefined;
   /** How long each stage of a call may wait: for a usable node, for the result, and for its proof. Default: 30 s. */
   readonly deadlineMs?: number | undefined;
@@ -105,13 +104,14 @@ export function idOf<Id extends string = AccountId>(text: string, name: string):
 }
 
 /** No message repeats `account`, since it may be a seed. */
-function signerOf(account: ClientOptions["account"]): Session["signer"] {
+export function signerOf(account: ClientOptions["account"]): Session["signer"] {
   if (account === undefined) return undefined;
-  if (typeof account === "object" && account !== null && "sign" in account)
-    return { id: idOf(account.id, "account.id"), sign: (message) => signatureOf(account, message) };
-  const hex = typeof account === "string" ? parseId(account) : undefined;
-  const seed = hex === undefined ? account : fromHex(hex);
-  const signer = seed instanceof Uint8Array ? accountFromSeed(seed) : undefined;
+  if (typeof account === "object" && account !== null && "sign" in account) {
+    const signingKey = account.signingKey === undefined ? undefined : idOf(account.signingKey, "account.signingKey");
+    return { id: idOf(account.id, "account.id"), signingKey, sign: (message) => signatureOf(account, message) };
+  }
+  const key = typeof account === "string" ? parseRecoveryKey(account) : { seed: account };
+  const signer = key?.seed instanceof Uint8Array ? accountOfRecoveryKey(key) : undefined;
   if (signer === undefined)
     throw inputError(
       "`account` must be a signer { id, sign }, or a seed of 32 bytes or 64 hex digits. On a testnet, testnetAccount(0) is funded.",

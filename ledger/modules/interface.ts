@@ -35,6 +35,8 @@ export interface ModuleState {
   readonly actsForPeers?: boolean;
   /** MK29, MK63: it finds `issuing` in its context. */
   readonly issuesAsset?: boolean;
+  /** AK3, AK4: it finds `senders` in its context. */
+  readonly changesKeys?: boolean;
   /** MK42: it may have `duties` among its handlers. */
   readonly usesSealingKey?: boolean;
   /** MK44: the validation result for a job of `isProven`, for a ledger without `proofVerifiers`. */

@@ -23,6 +23,7 @@ import { PAYLOAD } from "../transactions/transaction_bytes.ts";
 import type { TransactionReader } from "../transactions/transaction_reader.ts";
 import type { LegacyWork } from "../work/interface.ts";
 import { legacyWorkOf } from "../work/module_work.ts";
+import { keyResolverOf } from "./account_keys.ts";
 import type { Callee, DeclaredModules } from "./callbacks.ts";
 import { createCachedVerifier, type VerifyHook } from "./certificates.ts";
 import type { BlockInfo, EncodedOperation } from "./context.ts";
@@ -167,6 +168,7 @@ export class ModuleRuntime implements DeclaredModules {
       })),
     );
     this.#issuer = this.calleeOf<Issuer>("issuer")?.callbacks;
+    this.#reader.resolveKey = keyResolverOf(instances);
     this.meter?.install();
   }
 

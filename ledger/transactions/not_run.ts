@@ -1,5 +1,6 @@
 /** The results of transactions that end before their operations (L4, L15, GW15). After `blockFull` the SDK sends again (GW18). */
 
+import type { CheckResult } from "../../types/application.ts";
 import type { Outcome } from "../../types/transactions/receipt_column.ts";
 import { TRANSACTION_CODES as CODES, type TransactionCodeName } from "../../types/transactions/result_codes.ts";
 import type { NonceResult } from "./nonce_store.ts";
@@ -15,4 +16,10 @@ export const NONCE_CODES: Readonly<Record<NonceResult, TransactionCodeName>> = {
   tooOld: "nonceTooOld",
   replayed: "nonceReplayed",
   tooFar: "nonceTooFar",
+};
+
+/** AK1: what admission says in place of `unknownSender`, after which clients would keep trying. */
+export const KEY_RETIRED: CheckResult = {
+  ok: false,
+  refusal: { code: "keyRetired", canRetry: false, advice: "The account has moved to a new key. Sign with that one." },
 };

@@ -27,7 +27,7 @@ import { isModuleAccount } from "../modules/module_bank.ts";
 import type { Tenancy } from "../modules/tenancy.ts";
 import { ACCOUNT, ID_WORDS, META } from "../tables/record_layout.ts";
 import type { WorkMeter } from "../work/work_meter.ts";
-import { NONCE_CODES, NOT_RUN } from "./not_run.ts";
+import { KEY_RETIRED, NONCE_CODES, NOT_RUN } from "./not_run.ts";
 import { allOk, OperationExecutor } from "./operation_executor.ts";
 import { createPrepayment, type Prepayment } from "./prepaid_gas.ts";
 import { OPERATIONS_AT, operationCountOf, PAYLOAD } from "./transaction_bytes.ts";
@@ -123,6 +123,7 @@ export class TransactionExecutor {
   #checkLoaded(reservedFees: bigint, rule: OfferRule): CheckResult {
     const { meter } = this;
     let code = this.#validateEnvelope(this.#state.meta.height + 1, rule);
+    if (code === "unknownSender" && this.#reader.isKeyRetired) return KEY_RETIRED;
     const refusal = code === "ok" || code === "feeTooLow" ? meter.refusalOf(code, this.#gas) : undefined;
     if (refusal !== undefined) return { ok: false, refusal };
     if (code === "ok") {
@@ -213,7 +214,7 @@ export class TransactionExecutor {
   /** Whether the transaction is a free operation in the present state (MK41). */
   #isFree(height: number): boolean {
     const reader = this.#reader;
-    return this.#isOwnChain() && reader.expiryHeight >= height && reader.feeMax === 0 && this.#long.isFree();
+    return !reader.isKeyRetired && this.#isOwnChain() && reader.expiryHeight >= height && reader.feeMax === 0 && this.#long.isFree();
   }
 
   #executeFree(): Outcome {
@@ -277,7 +278,7 @@ export class TransactionExecutor {
     const isGasPaid = this.meter.countSealed(transaction.operationCount, fitsLane ? this.#gas : 0) && fitsLane;
     if (content !== "ok") return NOT_RUN[content];
     if (!isGasPaid) return NOT_RUN.gasLimitExceeded;
-    if (!this.#isSenderOpen()) return NOT_RUN.senderClosed;
+    if (this.#reader.isKeyRetired || !this.#isSenderOpen()) return NOT_RUN.senderClosed;
     return this.#admit(false) ? this.#runOperations() : NOT_RUN.blockFull;
   }
 
@@ -309,6 +310,7 @@ export class TransactionExecutor {
     if (reader.expiryHeight < height) return "expired";
     const fee = this.meter.feeOf(this.#gas, rule);
     if (reader.feeMax < fee) return "feeTooLow";
+    if (reader.isKeyRetired) return "unknownSender";
     this.#fee.fill(0);
     writeInteger(this.#fee, 0, reader.isSealed ? reader.feeMax : fee);
     copyWords(this.#key, ACCOUNT.id, reader.words, PAYLOAD.sender, ID_WORDS);

@@ -23,6 +23,9 @@ export interface FeeEnvelope {
   readonly feeMax: bigint;
 }
 
+/** AK1: replaces the public key at word `at` by the id of its account. */
+export type ResolveKey = (words: Uint32Array, at: number) => "current" | "retired";
+
 export class TransactionReader {
   readonly words = new Uint32Array(PAYLOAD.operations + TRANSACTION_OPERATIONS_MAX * OPERATION.words);
   readonly #bytes = new Uint8Array(this.words.buffer);
@@ -33,6 +36,10 @@ export class TransactionReader {
   hasSlots = false;
   /** The first byte of the last transaction that `load` got. */
   kind = 0;
+  /** Undefined on a chain where each key is its account's id. */
+  resolveKey: ResolveKey | undefined;
+  /** AK1: the sender has replaced the key that signed this transaction. */
+  isKeyRetired = false;
   #hash: TransactionHash | undefined;
   #hashes: HashColumn | undefined;
   #position = 0;
@@ -52,6 +59,7 @@ export class TransactionReader {
     if (envelope !== undefined) return this.#loadEnvelope({ ...envelope, fee: Math.min(Number(envelope.feeMax), Number.MAX_SAFE_INTEGER) });
     assert(bytes.length === OPERATIONS_AT + operationCount * OPERATION_BYTES, "a transaction was parsed before it is read");
     this.#bytes.set(bytes.subarray(PAYLOAD_AT));
+    this.#resolveSender();
   }
 
   /** SP7: loads an open transaction from where it lies. Its hash stands at `position` of `hashes`. */
@@ -147,6 +155,7 @@ export class TransactionReader {
     this.#hash = undefined;
     this.#hashes = undefined;
     this.#bytes.set(payload);
+    this.#resolveSender();
   }
 
   #loadEnvelope(envelope: Omit<FeeEnvelope, "feeMax"> & { readonly fee: number }): void {
@@ -155,5 +164,10 @@ export class TransactionReader {
     writeInteger(this.words, PAYLOAD.nonce, envelope.nonce);
     writeInteger(this.words, PAYLOAD.expiryHeight, envelope.expiryHeight);
     writeInteger(this.words, PAYLOAD.feeMax, envelope.fee);
+    this.#resolveSender();
+  }
+
+  #resolveSender(): void {
+    this.isKeyRetired = this.resolveKey?.(this.words, PAYLOAD.sender) === "retired";
   }
 }

@@ -7,6 +7,7 @@ import { revision } from "../../types/modules/revision.ts";
 import type { PlannedModule, UpgradePlan } from "../../types/modules/upgrade_plan.ts";
 import { findGenesisError, genesisHintOf, openFeeAssetAccounts } from "../genesis_state.ts";
 import type { LedgerState } from "../ledger_state.ts";
+import { senderAccessOf } from "../modules/account_keys.ts";
 import type { Dispatch } from "../modules/dispatch.ts";
 import { hostingAccessOf } from "../modules/hosting_access.ts";
 import type { Migration, ModuleState } from "../modules/interface.ts";
@@ -166,6 +167,7 @@ function servicesOf(
   if (knownOf(planned, state).recordsMovements === true) entries.push(["watching", watchAccessOf(state)]);
   if (knownOf(planned, state).hostsPrograms === true) entries.push(["hosting", hostingAccessOf(api, parts)]);
   if (knownOf(planned, state).issuesAsset === true) entries.push(["issuing", issuingAccessOf(api.id, parts)]);
+  if (knownOf(planned, state).changesKeys === true) entries.push(["senders", senderAccessOf(parts)]);
   return Object.fromEntries(entries) as Record<string, unknown>;
 }
 

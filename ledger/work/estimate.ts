@@ -8,7 +8,7 @@ import { FREE_NONCE_MIN } from "../../types/sealing/key_holder.ts";
 import { writeInteger } from "../bank/amounts.ts";
 import type { CallRunner } from "../modules/remote.ts";
 import type { ModuleRuntime } from "../modules/runtime.ts";
-import { idWords } from "../tables/record_layout.ts";
+import { ID_WORDS } from "../tables/record_layout.ts";
 import { PAYLOAD } from "../transactions/transaction_bytes.ts";
 import type { CostTerms } from "../transactions/transaction_cost.ts";
 
@@ -30,7 +30,7 @@ export function estimateGas(
   writeInteger(reader.words, PAYLOAD.nonce, UNUSED_NONCE);
   const gas = meter.gasOfLoaded();
   if (gas > ESTIMATE_GAS_MAX) return { gas, gasNeeded: gas, isComplete: false, deposit: 0n };
-  const sender = idWords(transaction.sender);
+  const sender = reader.words.slice(PAYLOAD.sender, PAYLOAD.sender + ID_WORDS);
   const lockedBefore = state.deposits.lockedBy(sender, 0);
   state.undo.open();
   runtime.isInDryRun = true;

@@ -2,8 +2,8 @@
 
 import process from "node:process";
 import { type Account, type AccountStatus, accountFromSeed, parseId } from "../../client/index.ts";
+import { accountOfRecoveryKey, parseRecoveryKey, type RecoveryKey } from "../../client/keys.ts";
 import { assert } from "../../types/assert.ts";
-import { fromHex } from "../../types/bytes.ts";
 import { type AccountId, Height } from "../../types/ids.ts";
 import { usageFailure } from "../command/failure.ts";
 import { readPassphrase } from "../config/passphrase.ts";
@@ -17,17 +17,22 @@ const PASSPHRASE_ENV = "SEALSTONE_PASSPHRASE";
 export const parseAccount = (text: string): AccountId | undefined => parseId(text);
 
 /** The account of a seed file or of a node's key file, or of SEALSTONE_SEED where none is named. Throws CommandFailure "usage". */
-export const readAccount = async (seedFile: string | undefined): Promise<Account> =>
-  accountOfKeys({ ed25519Seed: await readSeed(seedFile) });
+export async function readAccount(seedFile: string | undefined): Promise<Account> {
+  const account = accountOfRecoveryKey(await readKey(seedFile));
+  assert(account !== undefined, "a key that was read has a seed of 32 bytes");
+  return account;
+}
 
 /** The seed of that account, for a command that signs too often for the SDK's portable code. */
-export async function readSeed(seedFile: string | undefined): Promise<Uint8Array> {
+export const readSeed = async (seedFile: string | undefined): Promise<Uint8Array> => (await readKey(seedFile)).seed;
+
+async function readKey(seedFile: string | undefined): Promise<RecoveryKey> {
   const text = seedFile === undefined ? process.env.SEALSTONE_SEED : await readTextFile(seedFile, "seed");
   if (text === undefined)
     throw usageFailure("whose account? Name its file with --seed-file, or set SEALSTONE_SEED; on a testnet, --from 0 will do");
-  const digits = parseAccount(text);
-  if (digits !== undefined) return fromHex(digits);
-  if (seedFile !== undefined && text.includes('"xchacha20poly1305"')) return seedOfKeyFile(seedFile);
+  const key = parseRecoveryKey(text);
+  if (key !== undefined) return key;
+  if (seedFile !== undefined && text.includes('"xchacha20poly1305"')) return { seed: await seedOfKeyFile(seedFile) };
   const other = seedFile === undefined ? "" : ", or be the encrypted key file that `sealstone validator keygen --out` writes";
   throw usageFailure(
     `${seedFile ?? "SEALSTONE_SEED"} must hold a seed as 64 hex digits, as \`sealstone account create --out\` writes it${other}`,

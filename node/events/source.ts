@@ -124,7 +124,8 @@ function eventsOf(core: NodeCore, modules: readonly HostedModule[], stored: Exec
   const contents = core.contents?.(stored);
   const event = (type: string, value: object): ChainEvent => ({ type, height, json: JSON.stringify(value) });
   const receiptEvent = (receipt: TransactionReceipt, index: number): ChainEvent => {
-    const sender = contents?.(index)?.sender ?? null;
+    const content = contents?.(index);
+    const sender = content?.account ?? content?.sender ?? null;
     return event("receipt", { height, blockHash, index, sender, ...receipt, codeName: core.describeCode(receipt.code) });
   };
   const receipts = [...operation.receipts, ...operation.bundleReceipts].map(receiptEvent);

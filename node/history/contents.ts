@@ -28,7 +28,10 @@ export interface ExecutedBlock {
 }
 
 export interface TransactionContent {
+  /** The key that signed. */
   readonly sender: AccountId;
+  /** AK1: the account of that key, if it has another id. */
+  readonly account?: AccountId;
   /** The operations, OPERATION_BYTES each. Undefined if they cannot be decrypted, or no longer can. */
   readonly operations: Uint8Array | undefined;
 }
@@ -90,6 +93,19 @@ export function createContents({ chainId, sealing }: ContentsOptions): ReadConte
   };
 }
 
+/** A key never passes to another account (AK3), so the present state serves for every block. */
+export const withAccounts =
+  (read: ReadContents, accountOfKey: (key: AccountId) => AccountId): ReadContents =>
+  (block) => {
+    const contents = read(block);
+    return (index) => {
+      const content = contents(index);
+      if (content === undefined) return undefined;
+      const account = accountOfKey(content.sender);
+      return account === content.sender ? content : { ...content, account };
+    };
+  };
+
 function openContent(bytes: Uint8Array | undefined): TransactionContent | undefined {
   if (bytes?.[0] !== TRANSACTION_KINDS.open) return undefined;
   return { sender: accountAt(bytes, PAYLOAD_AT + 32), operations: bytes.subarray(OPERATIONS_AT) };
@@ -104,7 +120,8 @@ export function accountsOf(content: TransactionContent, apis?: readonly ModuleAp
 }
 
 /** Gives `sink` the accounts of `accountsOf`, with repetitions. Those of ordinary operations are given in place. */
-export function readAccounts({ sender, operations }: TransactionContent, apis: readonly ModuleApi[] | undefined, sink: AccountSink): void {
+export function readAccounts(content: TransactionContent, apis: readonly ModuleApi[] | undefined, sink: AccountSink): void {
+  const { account: sender = content.sender, operations } = content;
   if (sender !== NO_ACCOUNT) sink.add(sender);
   let hasLong = false;
   for (let at = 0; operations !== undefined && at < operations.length; at += OPERATION_BYTES) {

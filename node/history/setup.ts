@@ -6,7 +6,7 @@ import type { Machine } from "../machine/machine.ts";
 import { sealingKeyInUse } from "../machine/sealing_setup.ts";
 import { declarationsOf } from "../modules/declarations.ts";
 import type { Logger } from "../operator/logger.ts";
-import { createContents, type ReadContents } from "./contents.ts";
+import { createContents, type ReadContents, withAccounts } from "./contents.ts";
 import { type HistoryIndexer, startHistory } from "./indexer.ts";
 
 export interface NodeHistory {
@@ -23,13 +23,14 @@ export function startNodeHistory(options: {
   const { config, machine, log } = options;
   const { genesis, chainId, sealing } = machine.identity;
   if (genesis.application !== "ledger") return { contents: undefined, indexer: undefined };
-  const contents = createContents({
+  const decode = createContents({
     chainId,
     sealing: sealing && {
       suite: sealing.suite,
       publicKey: (keyId) => sealingKeyInUse(machine.keygen, keyId)?.publicKey ?? machine.keygen?.custody?.retiredKey(keyId),
     },
   });
+  const contents = withAccounts(decode, (key) => machine.application.ledger?.query("accountOfKey", key) ?? key);
   if (!config.rpc.history) return { contents, indexer: undefined };
   const { store } = machine;
   const declarations = () => declarationsOf(machine.application.ledger?.modules);

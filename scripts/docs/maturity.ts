@@ -21,6 +21,7 @@ const MODULE_PARTS: Readonly<Record<string, ModulePart>> = {
   margin: ["perpetuals", "build/perpetuals"],
   options: ["options", "build/options"],
   lending: ["lending", "build/lending"],
+  rekey: ["key changes", "build/rekey"],
   guards: ["guards", "build/guards"],
   fees: ["congestion fees", "venue/fees"],
   rent: ["rent", "venue/rent"],

@@ -69,7 +69,7 @@ export class Bench {
     }
     this.#isChanged = false;
     for (const { sender, nonce } of next.transactions.slice())
-      if (this.ledger.query("isNonceFree", sender as AccountId, nonce)) this.#nonces.set(sender, nonce);
+      if (this.#isNonceFree(sender as AccountId, nonce)) this.#nonces.set(sender, nonce);
   }
 
   /** Executes the chain's block, unless `align` has to restore the bench anyway. */
@@ -128,7 +128,7 @@ export class Bench {
   transactionOf({ sender, slots }: Sending): ParsedTransaction {
     const first = this.#nonces.get(sender) ?? 0;
     let nonce = first;
-    while (!this.ledger.query("isNonceFree", sender, nonce) && nonce < first + NONCES_TRIED_MAX) nonce++;
+    while (!this.#isNonceFree(sender, nonce) && nonce < first + NONCES_TRIED_MAX) nonce++;
     if (!this.#opened.state.undo.isOpen) this.#nonces.set(sender, nonce);
     const payload = { chainId: this.ledger.chainId, sender, nonce, expiryHeight: NEVER, feeMax: FEE_MAX, operations: slots };
     const parsed = this.ledger.parse(encodeTransaction(payload, () => SIGNATURE));
@@ -166,6 +166,10 @@ export class Bench {
 
   balanceOf(account: AccountId, asset: number): bigint {
     return this.ledger.query("account", { account, asset }).record?.available ?? 0n;
+  }
+
+  #isNonceFree(key: AccountId, nonce: number): boolean {
+    return this.ledger.query("isNonceFree", this.ledger.query("accountOfKey", key), nonce);
   }
 
   get #opened(): { readonly state: LedgerState; readonly executor: BlockExecutor } {

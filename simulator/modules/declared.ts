@@ -97,7 +97,9 @@ export function usesSealingKey({ modules: plan }: Scenario, modules: readonly De
 /** MK25, MK27, MK38, MK63: whether the scenario names a module that changes the kernel's own accounts, which the kernel's model does not offer. */
 export function hasPrivileged({ modules: plan }: Scenario, modules: readonly DeclaredHooks[]): boolean {
   const states = choicesOf(plan).map((choice) => findChosen(modules, choice)?.state);
-  return states.some((state) => state?.isPrivileged || state?.recordsMovements || state?.hostsPrograms || state?.issuesAsset);
+  return states.some(
+    (state) => state?.isPrivileged || state?.recordsMovements || state?.hostsPrograms || state?.issuesAsset || state?.changesKeys,
+  );
 }
 
 /** What keeps the scenario from running with these modules; undefined if nothing does. */

@@ -56,6 +56,7 @@ export const TAGS = {
   operatorRequest: tag("sls/op-request/1"),
   viewKey: tag("sls/view-key/1"),
   rollupReceipt: tag("sls/sequenced/1"),
+  keyChange: tag("sls/rekey/1"),
 } as const;
 
 /** The chain and validator set that a signature is bound to. */

@@ -3,7 +3,7 @@
 import type { AccountId } from "../../../types/ids.ts";
 
 export type SigningKey =
-  /** The owner's seed, as 64 hex digits. */
+  /** The owner's seed, in the form of a recovery key (AK7). */
   | { readonly type: "seed"; readonly seed: string }
   /** X10: an agent that trades for a subaccount of `owner`. */
   | { readonly type: "agent"; readonly id: AccountId; readonly key: CryptoKey; readonly owner: AccountId };

@@ -1,5 +1,6 @@
 /** Connects the guards to the kernel and to the markets (SPEC.md). */
 
+import type { SecondKeys } from "../../../ledger/modules/account_keys.ts";
 import { decoded, decodedPriority, type Handlers, implement } from "../../../ledger/modules/interface.ts";
 import type { Pins } from "../../../ledger/modules/kernel_access.ts";
 import { guards } from "../api.ts";
@@ -8,7 +9,7 @@ import type { Given, GuardsContext } from "./context.ts";
 import { KeyPins } from "./key_pins.ts";
 import { GuardsListener } from "./listener.ts";
 import { beginBlock, pause, pausePriorityOf, resume, setLimits } from "./pauses.ts";
-import { findStrikeError, lift, protect, rescue, strikeChange } from "./protection.ts";
+import { findStrikeError, lift, protect, protectionOf, rescue, strikeChange } from "./protection.ts";
 import { createQueries } from "./queries.ts";
 
 /** Ending an order calls margin, whose work differs between nodes. The limits of the markets and of this module bound it instead. */
@@ -28,7 +29,11 @@ const handlersOf = (context: GuardsContext): Handlers<typeof guards> => ({
   },
   urgent: context.changes.urgentDeadlines ? priorityOf(context) : {},
   queries: createQueries(context),
-  callbacks: { fillListener: new GuardsListener(context), pins: { accountPin: () => context.keyPins.isPinned } satisfies Pins },
+  callbacks: {
+    fillListener: new GuardsListener(context),
+    pins: { accountPin: () => context.keyPins.isPinned } satisfies Pins,
+    secondKeys: { secondKeyOf: (owner) => protectionOf(context, owner)?.secondKey } satisfies SecondKeys,
+  },
   rebuild: () => context.keyPins.rebuild(),
   activate() {
     // Guards cannot be combined with markets on other shards (SH13).

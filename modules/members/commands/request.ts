@@ -289,7 +289,7 @@ async function send(
   refuseIf(whyNoSender({ owner: owner.id, available: account.available, isIssuer, fee, isRegistration }, members));
   const envelope = nextEnvelope(account, finalHeight);
   function sign(feeMax: bigint) {
-    const request = { chainId, sender: owner.id, feeMax, operation, ...envelope };
+    const request = { chainId, sender: owner.signingKey ?? owner.id, feeMax, operation, ...envelope };
     const bytes = signedMemberRequestCodec.encode({ request, signature: owner.sign(memberRequestSigningBytes(request)) });
     return { hash: hashTransaction(bytes), bytes };
   }

@@ -5,6 +5,7 @@ import type { ModuleHooks, ModuleStore, TransactionHandler } from "../../../ledg
 import type { ModuleState } from "../../../ledger/modules/interface.ts";
 import type { LegacyContext, LegacyState } from "../../../ledger/modules/legacy.ts";
 import { META } from "../../../ledger/tables/record_layout.ts";
+import type { TransactionReader } from "../../../ledger/transactions/transaction_reader.ts";
 import type { LegacyWork } from "../../../ledger/work/interface.ts";
 import { TRANSACTION_KINDS } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
@@ -43,9 +44,9 @@ function open(context: Context): ModuleStore {
     matchesConfiguration: () => ledger.meta.get(META.switchMark) === markAt(ledger.meta.height),
     inherit: ({ candidates }) => returnInheritedBonds(ledger, candidates, genesis.parameters.feeAsset),
     findPlanError: (upgraded) => findPlanError(upgraded, configured),
-    start(_, declared) {
+    start(reader, declared) {
       store.activation = epochActivationOf(configured, planned());
-      return { queries: { candidates: () => store }, ...hooksOf(context, store, { markAt, work: declared.workOf(api) }) };
+      return { queries: { candidates: () => store }, ...hooksOf(context, store, { markAt, reader, work: declared.workOf(api) }) };
     },
   };
 }
@@ -53,7 +54,7 @@ function open(context: Context): ModuleStore {
 function hooksOf(
   { state: ledger, genesis, backends }: Context,
   store: MemberStore,
-  { markAt, work }: { readonly markAt: (height: number) => number; readonly work: LegacyWork },
+  { markAt, reader, work }: { readonly markAt: (height: number) => number; readonly reader: TransactionReader; readonly work: LegacyWork },
 ): ModuleHooks {
   const { chainId } = ledger.meta;
   if (store.activation === undefined) {
@@ -68,7 +69,7 @@ function hooksOf(
     reservedAccount: MEMBER_BOND_ACCOUNT,
     funds: fundsOf(store),
     transactions: new Map<number, TransactionHandler>([
-      [TRANSACTION_KINDS.member, requestHandler(ledger, members.executor, work)],
+      [TRANSACTION_KINDS.member, requestHandler(ledger, members.executor, work, reader)],
       [TRANSACTION_KINDS.report, reportHandler(ledger, members.slashing, chainId)],
     ]),
     beginBlock: members.begin,

@@ -4,10 +4,14 @@
 import { hashTransaction } from "../../../crypto/hashes.ts";
 import type { TransactionHandler } from "../../../ledger/modules/hooks.ts";
 import type { KernelState } from "../../../ledger/modules/kernel_state.ts";
+import { idText } from "../../../ledger/tables/record_layout.ts";
+import { PAYLOAD } from "../../../ledger/transactions/transaction_bytes.ts";
+import type { TransactionReader } from "../../../ledger/transactions/transaction_reader.ts";
 import type { LegacyWork } from "../../../ledger/work/interface.ts";
 import { type ParsedTransaction, type ParseResult, type Refusal, TRANSACTION_KINDS } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
 import { fromHex, plainBytes } from "../../../types/bytes.ts";
+import type { AccountId } from "../../../types/ids.ts";
 import { type ChainId, Height } from "../../../types/ids.ts";
 import { type Report, reportCodec, reportSigningBytes } from "../../../types/members/member_report.ts";
 import { type MemberRequest, memberRequestSigningBytes, signedMemberRequestCodec } from "../../../types/members/member_request.ts";
@@ -19,7 +23,12 @@ import { REPORT_CODE_DESCRIPTIONS, REPORT_CODES } from "../codes.ts";
 import type { MemberExecutor } from "./member_executor.ts";
 import type { MemberSlashing } from "./member_slashing.ts";
 
-export function requestHandler({ undo }: KernelState, executor: MemberExecutor, work: LegacyWork): TransactionHandler {
+export function requestHandler(
+  { undo }: KernelState,
+  executor: MemberExecutor,
+  work: LegacyWork,
+  reader: TransactionReader,
+): TransactionHandler {
   return {
     parse: parseMemberRequest,
     envelopeOf: requestOf,
@@ -30,8 +39,10 @@ export function requestHandler({ undo }: KernelState, executor: MemberExecutor, 
     execute(transaction, { timeMs }) {
       // GW10: the block may have no work left.
       if (!work.charge(0)) return { code: TRANSACTION_CODES.operationsFailed, operationCodes: [MODULE_CODES.workExceeded] };
+      // AK1: the request names a key, and the kernel has found its account.
+      const request = { ...requestOf(transaction), sender: idText<AccountId>(reader.words, PAYLOAD.sender) };
       // L22: the member table is not under the undo log, so a dry run only takes the fee.
-      const code = undo.isOpen ? OPERATION_CODES.ok : executor.execute(requestOf(transaction), timeMs);
+      const code = undo.isOpen ? OPERATION_CODES.ok : executor.execute(request, timeMs);
       return { code: code === OPERATION_CODES.ok ? TRANSACTION_CODES.ok : TRANSACTION_CODES.operationsFailed, operationCodes: [code] };
     },
   };

@@ -66,7 +66,8 @@ export function contentsOf(
     timeMs: header.timeMs,
     hash,
     lane,
-    sender: content?.sender ?? null,
+    // An account's history names accounts. A single transaction names its key, as its proven bytes do.
+    sender: (account && content?.account) ?? content?.sender ?? null,
     code,
     codeName: core.describeCode(code),
     operations: operations ?? null,
@@ -79,7 +80,7 @@ function operationsOf(
   given: { readonly content: TransactionContent; readonly account: AccountId | undefined; readonly receipt: TransactionReceipt },
 ) {
   const { content, account, receipt } = given;
-  const { operations: bytes, sender } = content;
+  const { operations: bytes, account: sender = content.sender } = content;
   if (bytes === undefined) return undefined;
   const shown: Infer<typeof executedOperation>[] = [];
   const { operationCodeNames, hintAt } = nameResults(core, receipt, () => content);

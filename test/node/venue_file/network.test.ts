@@ -47,7 +47,7 @@ t.test("the file of init --venue gives a network with all its modules, keys and 
   t.throws(() => initProject(project.directory, { examples: {}, texts: { "venue.yaml": "" } }), /already has venue.yaml/);
   const { network, path, genesis } = await init({ venue: join(project.directory, "venue.yaml") });
   t.match([genesis.name, genesis.validators.length, revisionOf(genesis)], ["my-venue", 4, LATEST_REVISION]);
-  t.same(namesIn(genesis), ["markets", "symbols", "venue", "oracles", "margin", "guards", "fees", "revision"]);
+  t.same(namesIn(genesis), ["markets", "symbols", "venue", "oracles", "margin", "guards", "fees", "revision", "rekey"]);
   const names = await readAccountNames(network.directory);
   for (const { name, seedFile } of network.venue.accounts) {
     t.equal(toHex(ed25519PublicKeyOf(fromHex(readFileSync(path(seedFile), "utf8").trim()))), names.get(name), name);

@@ -1,0 +1,44 @@
+/** The kernel's side of changed keys: it finds the account for which a key signs (AK1), and tells the module `rekey` what only the kernel
+ *  knows (AK3, AK4). */
+
+import type { AccountId } from "../../types/ids.ts";
+import { rekey } from "../../types/modules/rekey.ts";
+import { copyWords } from "../bank/amounts.ts";
+import type { LedgerState } from "../ledger_state.ts";
+import { ID_WORDS, idWords } from "../tables/record_layout.ts";
+import type { ResolveKey } from "../transactions/transaction_reader.ts";
+import type { DeclaredModules } from "./callbacks.ts";
+import type { StoredModule } from "./module_tree.ts";
+
+/** The callbacks `secondKeys` of a module that protects an account against its own key. They must not write. */
+export interface SecondKeys {
+  secondKeyOf(account: AccountId): AccountId | undefined;
+}
+
+/** `senders` of the context of `rekey`. */
+export interface SenderAccess extends SecondKeys {
+  hasNonceWindow(id: AccountId): boolean;
+}
+
+export const senderAccessOf = ({ state, runtime }: { readonly state: LedgerState; readonly runtime: DeclaredModules }): SenderAccess => ({
+  hasNonceWindow: (id) => state.nonces.find(idWords(id)) !== 0,
+  secondKeyOf: (account) => runtime.calleeOf<SecondKeys>("secondKeys")?.callbacks.secondKeyOf(account),
+});
+
+/** Undefined on a chain without the module. It reads the table itself, so rollbacks and restores need no care. */
+export function keyResolverOf(active: readonly { readonly stored: StoredModule }[]): ResolveKey | undefined {
+  const stored = active.find(({ stored: { api } }) => api.id === rekey.id && api.name === rekey.name)?.stored;
+  const keys = stored?.stores[rekey.tables.keys.number];
+  if (keys === undefined) return undefined;
+  const key = new Uint32Array(ID_WORDS);
+  const row = new Uint32Array(rekey.tables.keys.value.words);
+  return (words, at) => {
+    if (keys.count === 0) return "current";
+    copyWords(key, 0, words, at, ID_WORDS);
+    const slot = keys.find(key);
+    if (slot === 0) return "current";
+    keys.readValue(slot, row, 0);
+    copyWords(words, at, row, 0, ID_WORDS);
+    return row[ID_WORDS] === 0 ? "current" : "retired";
+  };
+}

@@ -1,0 +1,3 @@
+/** The kernel uses this declaration, so it stands in `types/`. */
+
+export { keyChangeSigningBytes, rekey } from "../../types/modules/rekey.ts";

@@ -1,0 +1,13 @@
+/** The part of key changes in the simulator: owners and a thief, a model with invariants, and planted bugs. */
+
+import type { ModuleSim } from "../../../simulator/module_sim.ts";
+import { namesModule } from "../../../simulator/modules/named.ts";
+import { rekey } from "../api.ts";
+import { createTestOracle } from "./test_oracle.ts";
+import { ownersOf, startKeyWorkload } from "./workload.ts";
+
+export const sim: ModuleSim = {
+  genesis: (keys) => (namesModule(keys.scenario, rekey.name) ? { spenders: ownersOf(keys) } : undefined),
+  startWorkload: (context) => (namesModule(context.scenario, rekey.name) ? startKeyWorkload(context) : undefined),
+  createTestOracle,
+};

@@ -1,0 +1,37 @@
+/** The handler that gives an account a new key. It moves nothing: the kernel reads the table `keys` for each transaction (AK1). */
+
+import type { SenderAccess } from "../../../ledger/modules/account_keys.ts";
+import { decoded, implement, type ModuleContext, type ModuleState } from "../../../ledger/modules/interface.ts";
+import { fromHex } from "../../../types/bytes.ts";
+import type { AccountId } from "../../../types/ids.ts";
+import { keyChangeSigningBytes, rekey } from "../api.ts";
+
+const SIGNATURE_BYTES = 64;
+
+const handlers = implement(rekey, (context: ModuleContext<typeof rekey> & { readonly senders: SenderAccess }) => {
+  const { tables, sender, senders, chainId, emit } = context;
+  const keyOf = (account: AccountId): AccountId => tables.accounts.get({ account })?.key ?? account;
+  return {
+    operations: {
+      change: decoded(context, "change", ({ key, consent, approval }) => {
+        const account = sender.id;
+        const message = keyChangeSigningBytes({ chainId, account, key });
+        const isSignedBy = (signer: AccountId, signature: Uint8Array): boolean =>
+          signature.length === SIGNATURE_BYTES && context.verifyEd25519(fromHex(signer), message, signature);
+        // AK5: a key would get around the code that controls such an account.
+        if (sender.isInCall || !senders.hasNonceWindow(account)) return "keylessSender";
+        if (!isSignedBy(key, consent)) return "noConsent";
+        if (tables.keys.has({ key }) || senders.hasNonceWindow(key)) return "keyInUse";
+        const secondKey = senders.secondKeyOf(account);
+        if (secondKey !== undefined && !isSignedBy(keyOf(secondKey), approval)) return "noApproval";
+        tables.keys.put({ key: keyOf(account) }, { account, isRetired: true });
+        tables.keys.put({ key }, { account, isRetired: false });
+        tables.accounts.put({ account }, { key });
+        emit.changed({ account, key });
+        return "ok";
+      }),
+    },
+  };
+});
+
+export const state: ModuleState = { ...handlers, changesKeys: true };

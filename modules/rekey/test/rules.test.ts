@@ -1,0 +1,127 @@
+/** Key changes on a real ledger, beside perpetuals and guards. Transactions are unsigned, since nodes check that before the ledger. */
+
+import t from "tap";
+import { accountFromSeed, accountOfRecoveryKey, formatRecoveryKey, parseRecoveryKey } from "../../../client/keys.ts";
+import { linked, openAccount, transfer } from "../../../client/operations.ts";
+import { implement } from "../../../ledger/modules/interface.ts";
+import { OPERATIONS_AT } from "../../../ledger/transactions/transaction_bytes.ts";
+import { query } from "../../../simulator/modules/reading.ts";
+import { encodeTransaction } from "../../../simulator/workload/transaction_bytes.ts";
+import { defineModule } from "../../../types/modules/declaration.ts";
+import { localErrorsOf } from "../../../types/modules/result_codes.ts";
+import { encodeContent } from "../../../types/sealing/envelope.ts";
+import { FREE_NONCE_MIN } from "../../../types/sealing/key_holder.ts";
+import { GuardsFixture, protecting } from "../../guards/test/guards_fixture.ts";
+import { margin } from "../../margin/api.ts";
+import { DOLLAR, idOf, op, order, slotsOf, USD } from "../../margin/test/margin_fixture.ts";
+import { keyChangeSigningBytes, rekey } from "../api.ts";
+import { state } from "../state/index.ts";
+
+const [first, second, third, fourth] = [1, 2, 3, 4].map((byte) => accountFromSeed(new Uint8Array(32).fill(byte)));
+const [alice, bob, carol] = ["alice", "bob", "carol"].map(idOf);
+const pay = (to = carol, amount = 1n) => transfer({ to, asset: USD, amount });
+const encode = (payload) =>
+  encodeTransaction({ chainId: alice, sender: alice, nonce: 0, expiryHeight: 9_999, feeMax: 0n, ...payload }, () => new Uint8Array(64));
+
+function changeOf(chainId, account, to, secondKey) {
+  const message = keyChangeSigningBytes({ chainId, account, key: to.id });
+  return slotsOf(rekey, "change", { key: to.id, consent: to.sign(message), approval: secondKey?.sign(message) ?? new Uint8Array(0) });
+}
+
+/** `ping` is free for alice, and `call` tries to give bob a key. */
+const probe = defineModule({ id: 200, name: "probe", version: 1, operations: { ping: {}, call: {} } });
+const callCodes = [];
+const probeState = implement(probe, ({ sender, remote, chainId }) => ({
+  free: { ping: () => (sender.id === alice ? 0 : undefined) },
+  operations: {
+    ping: () => 0,
+    call() {
+      const slots = encode({ operations: changeOf(chainId, bob, first) }).subarray(OPERATIONS_AT);
+      callCodes.push(remote.call({ sender: bob, nonce: 0, slots }).code);
+      return 0;
+    },
+  },
+}));
+
+function openChain(prepare) {
+  const later = [state, { ...probeState, actsForPeers: true }].map((each) => ({ state: each, parameters: {} }));
+  const fixture = new GuardsFixture({ later }).open("alice", 50_000).open("bob", 50_000);
+  prepare?.(fixture);
+  const { ledger } = fixture;
+  const { chainId } = ledger;
+  let nonce = 100;
+  /** One block of `[key, operations, envelope]`. Returns the first result of each. */
+  function run(sendings, { isSealed = false } = {}) {
+    const transactions = sendings.map(([sender, operations, envelope]) => {
+      const { transaction } = ledger.parse(encode({ chainId, sender, nonce: nonce++, feeMax: 10_000n, operations, ...envelope }));
+      return isSealed ? { ...transaction, sealed: { ...transaction, chainId, fee: 10_000 } } : transaction;
+    });
+    const opened = isSealed ? sendings.map(([, operations]) => ({ ok: true, message: encodeContent({ operations }) })) : [];
+    const { receipts } = ledger.execute({ height: ledger.height + 1, timeMs: ledger.query("timeMs") + 1, rules: 2, transactions, opened });
+    return Array.from(receipts, ({ code, operationCodes: [own = code] }, at) => {
+      return localErrorsOf(sendings[at][1], [own], [rekey, margin])[0]?.name ?? ledger.describeCode(own);
+    });
+  }
+  const send = (...sending) => run([sending])[0];
+  return { ledger, run, send, change: (...given) => changeOf(chainId, ...given) };
+}
+
+t.test("AK1: the new key has the account with its position and nonces, and the old one nothing, also after a restore", async (t) => {
+  const { ledger, send, change } = openChain((fixture) => {
+    fixture.must(["bob", order("sell", 10, 10_000, { mode: "postOnly" })]);
+    fixture.must(["alice", order("buy", 10, 10_000)]);
+  });
+  const ping = (key) => send(key, slotsOf(probe, "ping", {}), { nonce: FREE_NONCE_MIN, feeMax: 0n });
+  t.same([ping(alice), send(alice, change(alice, first), { nonce: 50 })], ["ok", "ok"]);
+  t.ok(ledger.restore(ledger.snapshot()));
+  const before = ledger.query("feeBalance", alice);
+  t.equal(send(alice, [pay()]), "unknownSender");
+  t.not(ping(alice), "ok");
+  t.same([ping(first.id), send(first.id, [pay()], { nonce: 50 }), ledger.query("feeBalance", alice)], ["ok", "nonceReplayed", before]);
+  t.equal(send(first.id, op("withdraw", { grains: 1_000 * DOLLAR })), "ok");
+  t.ok(ledger.query("feeBalance", alice) > before);
+  t.match(query(ledger, margin, "health", { owner: alice, subaccount: 0 }), { positions: [{ size: 10 }] });
+  t.equal(send(first.id, op("withdraw", { grains: 49_000 * DOLLAR })), "marginTooLow");
+  t.equal(send(first.id, change(alice, second)), "ok");
+  t.same([send(first.id, [pay()]), send(second.id, [pay()])], ["unknownSender", "ok"]);
+});
+
+t.test("AK1: a change holds within its block and its sealed lane, unless it is rolled back", async (t) => {
+  const { run, change } = openChain();
+  const pays = (key) => [key, [pay()]];
+  const failing = [alice, linked([...change(alice, first), pay(carol, 2n ** 120n)])];
+  t.same(run([failing, pays(alice), pays(first.id)]), ["linkedOperationFailed", "ok", "unknownSender"]);
+  t.same(run([[alice, change(alice, first)], pays(alice), pays(first.id)]), ["ok", "unknownSender", "ok"]);
+  t.same(run([pays(first.id), [first.id, change(alice, second)], pays(first.id)], { isSealed: true }), ["ok", "ok", "senderClosed"]);
+});
+
+t.test("AK2, AK3, AK5: a key must consent and be new, a gift does not spoil it, and a call changes none", async (t) => {
+  const { send, change } = openChain();
+  send(alice, slotsOf(probe, "call", {}));
+  t.same(callCodes, [rekey.errors.keylessSender.code]);
+  t.same([send(alice, change(bob, first)), send(alice, changeOf(bob, alice, first))], ["noConsent", "noConsent"]);
+  for (const { id } of [first, second]) t.equal(send(bob, [openAccount({ account: id, asset: USD }), pay(id, 100_000n)]), "ok");
+  t.same([send(second.id, [pay()]), send(alice, change(alice, second))], ["ok", "keyInUse"]);
+  t.same([send(alice, change(alice, first)), send(bob, change(bob, first))], ["ok", "keyInUse"]);
+  t.same([send(first.id, change(alice, third)), send(third.id, change(alice, first))], ["ok", "keyInUse"]);
+});
+
+t.test("AK4: the second key's present key must approve, and the daily limit stays used up", async (t) => {
+  const { send, change } = openChain((fixture) => fixture.must(["alice", protecting(1_000, { secondKey: second.id })]));
+  t.equal(send(alice, op("withdraw", { grains: 1_000 * DOLLAR })), "ok");
+  t.same([send(alice, change(alice, first)), send(alice, change(alice, first, first))], ["noApproval", "noApproval"]);
+  t.equal(send(alice, change(alice, first, second)), "ok");
+  t.match(send(first.id, op("withdraw", { grains: DOLLAR })), /withdrawalLimit|vetoed/);
+  send(bob, [openAccount({ account: second.id, asset: USD }), pay(second.id, 100_000n)]);
+  t.equal(send(second.id, change(second.id, third)), "ok");
+  t.same([send(first.id, change(alice, fourth, second)), send(first.id, change(alice, fourth, third))], ["noApproval", "ok"]);
+});
+
+t.test("AK7: a recovery key names its account, in any spelling", async (t) => {
+  const seed = new Uint8Array(32).fill(1);
+  const text = formatRecoveryKey({ seed, account: alice });
+  for (const each of [text, `\ufeff${text.toUpperCase()}\r\n`, `0x${text.replace(":", " : 0x")}`])
+    t.match(accountOfRecoveryKey(parseRecoveryKey(each)), { id: alice, signingKey: first.id });
+  t.equal(formatRecoveryKey({ seed, account: first.id }), "01".repeat(32));
+  for (const each of ["", text.slice(0, -1), text.slice(0, 65), `${text}:${alice}`]) t.equal(parseRecoveryKey(each), undefined);
+});

@@ -1,0 +1,55 @@
+/** One real validator in the test's process, with a spot market, key changes, and custody on the model of the contract. */
+
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Test } from "tap";
+import { initNetwork } from "../../../cli/network_init.ts";
+import { custody, generateSeed, markets, rekey, rent } from "../../../client/index.ts";
+import { ContractModel } from "../../../modules/custody/sim/contract.ts";
+import { MODULES } from "../../../modules/index.ts";
+import { toHex } from "../../../types/bytes.ts";
+import { createFolder } from "../../applications/folder.ts";
+import { addToJson, jsonOf, startLocal, until } from "../../released/local_nodes.ts";
+import { createNativeClient } from "../../support/native_client.ts";
+
+const DEPLOYMENT = { evmChainId: 1, contract: `0x${"c".repeat(40)}` };
+const WITNESS = `0x${"1".repeat(40)}`;
+const VENUE = `validators: 1
+chain: { heartbeat: 200ms }
+assets: { USD: { decimals: 6 }, ETH: { decimals: 18 } }
+spot: { markets: { ETH/USD: { tick: 0.01, lot: 0.001 } } }
+custody: { evmChainId: 1, contract: "${DEPLOYMENT.contract}", witnesses: ["${WITNESS}"] }
+rekey: {}
+`;
+
+/** `more` is added to the venue file. */
+export async function startSiteChain(t: Test, more = "") {
+  const venue = createFolder(t).write("venue.yaml", VENUE + more);
+  const { directory, chainId } = await initNetwork(join(venue, "..", "net"), { venue });
+  const own = (file) => join(directory, "127.0.0.1", "v0", file);
+  addToJson(own("config.json"), { listen: ["/ip4/127.0.0.1/tcp/0"], announce: [], rpc: { port: 0 } });
+  const node = await startLocal(t, own("config.json"), { modules: MODULES, passphrase: readFileSync(own("passphrase"), "utf8").trim() });
+  await until("a block is final", async () => (await jsonOf(node, "status")).executedHeight > 2);
+  const url = node.rpcUrl;
+  const clientOf = (account) =>
+    createNativeClient({ url, chainId, account, deadlineMs: 120_000 }).use(custody).use(markets).use(rekey).use(rent);
+  const witness = clientOf(readFileSync(join(directory, "witness-1", "account.seed"), "utf8").trim());
+  const contract = new ContractModel(DEPLOYMENT, [WITNESS]);
+
+  /** Credits 1,000 USD. */
+  async function deposit(account) {
+    const count = contract.log.length;
+    contract.deposit(account, 1_000_000_000n);
+    await witness.custody.report({ count, logHash: contract.hashes[count], entries: contract.log.slice(count) });
+    await until("it is proven", async () => (await witness.custody.proveLog()).value.count > count);
+  }
+
+  async function newCustomer() {
+    const seed = toHex(generateSeed());
+    const client = clientOf(seed);
+    await deposit(client.account);
+    return { seed, client };
+  }
+
+  return { url, directory, clientOf, deposit, newCustomer, site: { urls: [url], chainId } };
+}
