@@ -88,6 +88,17 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "The witness {{ $labels.instance }} believes a single EVM provider. Fill its evm2.url, and restart it."
+      - alert: CustodyCreditsStopped
+        expr: max by (job) (sealstone_custody_credits_stopped) == 1
+        labels: { severity: page }
+        annotations:
+          summary: A witness or the guardian has stopped credits. See docs/venue/custody-recovery.md.
+      - alert: CustodyUnderRepair
+        expr: max by (job) (sealstone_custody_under_repair) == 1
+        for: 1h
+        labels: { severity: ticket }
+        annotations:
+          summary: A repair has not ended after an hour, so nobody can withdraw.
       - alert: CustodyWatcherCannotPause
         expr: sealstone_custody_may_pause == 0
         for: 5m

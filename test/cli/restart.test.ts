@@ -25,6 +25,7 @@ const SEED = new Uint8Array(32).fill(7);
 const folder = t.testdir({
   "venue.yaml": `validators: 1
 chain: { heartbeat: 500ms }
+keys: { delay: 0s }
 accounts: { trader: { id: "${accountFromSeed(SEED).id}", balances: [100000 USD] } }
 feeds: { prices: { BTC/USD: } }
 perpetuals: { contracts: { BTC/USD: } }
@@ -129,7 +130,7 @@ t.test("CL40: a reporter, a bridge's relayer and the gateways wait for their nod
   await relayer("bridges on the second chain");
 
   await startNode();
-  for (const end of ["first", "second"]) await relayer(`link on the ${end} chain: open`);
+  for (const end of ["first", "second"]) await relayer(`link on the ${end} chain: relayed`);
   await reporter("reporting BTC/USD");
   const feeds = clientOf({ node: url }).use(oracles).oracles;
   await until("a report is accepted", async () => (await feeds.list())[0].reporters.some(({ price }) => Number(price) === 60_000));

@@ -10,3 +10,4 @@ export { runService, type Service, type ServiceOptions } from "./evm/service.ts"
 export { type EvmSigner, evmSigner, withEvmSigner } from "./evm/signer.ts";
 export { createWatcher, type WatcherOptions } from "./evm/watcher.ts";
 export { createWitness } from "./evm/witness.ts";
+export { type FoundTransfers, findTransfers } from "./find/search.ts";

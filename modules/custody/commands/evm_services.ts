@@ -8,8 +8,10 @@ import { command } from "../../../node/cli/command_table.ts";
 import type { CommandTable } from "../../../node/cli/commands.ts";
 import { withLastingTrust } from "../../../node/cli/restart.ts";
 import { readSigner } from "../../../node/cli/testnet_account.ts";
+import { asUsage } from "../../../node/cli/trading.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import { custody } from "../client/index.ts";
+import { parseEtherPrice } from "./evm/fee_quote.ts";
 import { createRelayer, ETHEREUM } from "./evm/relayer.ts";
 import { GWEI } from "./evm/sender.ts";
 import { INTERVAL_MS, runService, type Service, type ServiceOptions } from "./evm/service.ts";
@@ -42,6 +44,11 @@ const gwei: Parse<bigint> = (text, { name }) => {
   return wei;
 };
 
+const etherPrice: Parse<string> = (text) => {
+  asUsage(() => parseEtherPrice(text));
+  return text;
+};
+
 const SERVICE = {
   ...EVM_KEY,
   ...EVM_NODE,
@@ -58,10 +65,14 @@ const PINNED = { "--chain <id>": required("the id of the venue's chain; every re
 
 export const SERVICE_COMMANDS: CommandTable = {
   "custody witness": command({
-    about: "report finalized deposits and sign proven withdrawals, until SIGINT or SIGTERM",
+    about: "report finalized deposits and sign proven withdrawals and voids, until SIGINT or SIGTERM",
     input: {
       "--seed-file <file>": "the witness's account; default: SEALSTONE_SEED",
       "--second-evm-url-file <file>": "a file with the address of an independent EVM provider; only what both show is reported",
+      "--ether-price <price>": {
+        about: "for a fee that follows gas: one ether in the asset, or the address of a Chainlink feed of that",
+        parse: etherPrice,
+      },
       ...SERVICE,
       ...PINNED,
     },
@@ -71,12 +82,12 @@ export const SERVICE_COMMANDS: CommandTable = {
       await serve(input, account, async (options, signal) => {
         const secondEvm = await secondProviderOf(input, signal);
         if (secondEvm === undefined) log("warning: no second EVM provider is set, so this witness believes whatever the first one says");
-        return createWitness({ ...options, account: account.id, secondEvm });
+        return createWitness({ ...options, account: account.id, secondEvm, etherPrice: input.etherPrice });
       });
     },
   }),
   "custody relay": command({
-    about: "request and pay signed withdrawals on the EVM chain, until SIGINT or SIGTERM; its key needs ether",
+    about: "request, pay and void signed withdrawals on the EVM chain, until SIGINT or SIGTERM; its key needs ether",
     input: {
       "--gas-price-max <gwei>": {
         about: `wait while gas costs more (default: ${ETHEREUM.gasPriceMax / GWEI} on Ethereum, else none)`,

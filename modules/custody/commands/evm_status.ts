@@ -29,7 +29,7 @@ function describeAudit({ chain, contract, surplus, problems }: CustodyAudit): st
   const { proposed, changeAtMs = 0 } = contract;
   const rows = [
     ["Contract", `${chain.contract} on chain ${chain.evmChainId}`],
-    ["Version", `contract ${contract.version}`],
+    ["Version", `contract ${contract.version}, module ${chain.version}`],
     ["Token", contract.token],
     ["Owner", `${contract.owner}, whose changes wait ${formatDuration(contract.changeDelayMs)}`],
     ["Contract's log", `${contract.count} entries, ${contract.logHash}`],
@@ -38,12 +38,14 @@ function describeAudit({ chain, contract, surplus, problems }: CustodyAudit): st
     ["Supply", chain.supply.text],
     ["Waiting credits", chain.waiting.text],
     ["Unpaid", `${chain.unpaid.text} in ${chain.openCount} withdrawals; ${contract.pendingCount} requests are pending`],
+    ...(chain.deficit.units > 0n ? [["Deficit", `${chain.deficit.text}; accounts owe ${chain.owed.text}`]] : []),
     ["Surplus", shown(surplus)],
     ...(contract.surplus ? [["Plain transfers", `${shown(contract.surplus)}, which can be returned`]] : []),
     [
       "Daily limit",
       `${shown(contract.available)} left of ${shown(contract.dailyLimit)}; payments wait ${formatDuration(contract.payDelayMs)}`,
     ],
+    ["Withdrawal fee", chain.withdrawalFee.text],
     ["Watchers", contract.watchers.join(", ") || "none"],
     ...(chain.alarms === 0 ? [] : [["Alarms", `${chain.alarms}; see \`sealstone module custody events alarm\``]]),
     ...(proposed === undefined

@@ -7,6 +7,7 @@ import { FUNDS_COMMANDS } from "./evm_funds.ts";
 import { OWNER_COMMANDS } from "./evm_owner.ts";
 import { SERVICE_COMMANDS } from "./evm_services.ts";
 import { status } from "./evm_status.ts";
+import { find } from "./find/command.ts";
 import { planDefaults, planForm } from "./plan_form.ts";
 import { windDownCommands } from "./wind_down/index.ts";
 
@@ -16,6 +17,7 @@ export const commands: ModuleCommands = {
   table: {
     custody: { about: "deposits from an EVM chain, withdrawals to it, and the programs that carry them", group: HELP_GROUPS.venue },
     "custody status": status,
+    "custody find": find,
     ...CUSTOMER_COMMANDS,
     ...SERVICE_COMMANDS,
     ...OWNER_COMMANDS,

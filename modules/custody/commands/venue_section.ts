@@ -5,10 +5,12 @@ import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import * as field from "../../../node/venue_file/fields.ts";
 import { at, refuse } from "../../../node/venue_file/mistakes.ts";
 import { defineSection, type SectionScope, type VenueProgram } from "../../../node/venue_file/venue.ts";
+import { formatUnits } from "../../../types/assets/units.ts";
 import { custody } from "../api.ts";
 import { parseAddress } from "../crypto/address.ts";
 import { type CustodySettings, parametersOf } from "../wire/parameters.ts";
 import { type EvmAddress, WITNESSES_MAX, type Witness } from "../wire/terms.ts";
+import { parseEtherPrice } from "./evm/fee_quote.ts";
 
 const VENUE = "venue";
 const KEY_FILE = "evm.key";
@@ -22,17 +24,25 @@ const METRICS_PORTS = { witness: 9_400, relayer: 9_420, watcher: 9_440 } as cons
 // An editor's YAML takes an address without quotes for a number.
 const address = field.scalar("an EVM address", { type: ["string", "number"] }, (given) => parseAddress(given, "it"));
 
+const etherPrice = field.scalar("a price or an EVM address", { type: ["string", "number"] }, (given) => {
+  const price = parseEtherPrice(given);
+  return "feed" in price ? price.feed : formatUnits(price.units, price.decimals);
+});
+
 const schema = field
   .keys({
     asset: field.symbol.optional().describe("The asset that the token backs. It must have the token's decimals. By default the fee asset."),
     evmChainId: field.whole(1, Number.MAX_SAFE_INTEGER).optional().describe("The id of the EVM chain, such as 1 for Ethereum. Required."),
     contract: address.optional().describe("The address that `sealstone custody deploy` has printed. Required."),
+    token: address.optional().describe("The token's address. The chain then refuses a withdrawal to it."),
     witnesses: field
       .list(address, { min: 1, max: WITNESSES_MAX })
       .optional()
       .describe("The contract's witnesses, one for each validator. Their accounts are witness-1, witness-2 and so on. Required."),
     dailyLimit: field.amount.prefault(1_000_000).describe("The contract's daily limit, which is also the largest withdrawal."),
     withdrawalFee: field.amount.prefault(1).describe("What each withdrawal pays beside its amount, for the relayer's gas."),
+    withdrawalFeeMax: field.amount.optional().describe("With it, the fee follows the cost of gas from withdrawalFee up to this."),
+    etherPrice: etherPrice.optional().describe("For withdrawalFeeMax: one ether in the asset, or the address of a Chainlink feed of that."),
     feeAccount: field.accountName.prefault(VENUE).describe("The account that gets that fee."),
     relayers: field.whole(0, WITNESSES_MAX).prefault(1).describe("How many programs have the contract pay signed withdrawals."),
     watchers: field
@@ -56,6 +66,7 @@ export const section = defineSection({
 # custody:
 #   evmChainId: 1
 #   contract: 0x...
+#   token: 0x...
 #   witnesses: [0x..., 0x..., 0x..., 0x...] # one for each validator
 #   watcherHosts: [203.0.113.5, 203.0.113.6] # apart from the validators
 #   dailyLimit: 1000000 USD # the contract's
@@ -68,19 +79,27 @@ export const section = defineSection({
     const { evmChainId = lacking("evmChainId"), contract = lacking("contract"), witnesses = lacking("witnesses") } = given;
     const withdrawalMax = at(["dailyLimit"], () => field.unitsOf(given.dailyLimit, asset, AMOUNT_BITS));
     if (withdrawalMax === 0n) refuse(["dailyLimit"], "must be above 0, or nobody could withdraw");
+    const { withdrawalFeeMax } = given;
     const details: CustodySettings = {
       asset: asset.asset,
       decimals: asset.decimals,
       evmChainId,
       contract,
       withdrawalFee: at(["withdrawalFee"], () => field.unitsOf(given.withdrawalFee, asset, AMOUNT_BITS)),
+      withdrawalFeeMax:
+        withdrawalFeeMax === undefined ? undefined : at(["withdrawalFeeMax"], () => field.unitsOf(withdrawalFeeMax, asset, AMOUNT_BITS)),
+      token: given.token,
       feeAccount: at(["feeAccount"], () => scope.account(given.feeAccount, { name: VENUE })),
       withdrawalMax,
       witnesses: witnessesOf(witnesses, contract, scope),
     };
+    if ((details.withdrawalFeeMax ?? details.withdrawalFee) < details.withdrawalFee)
+      refuse(["withdrawalFeeMax"], "must be at least withdrawalFee");
+    if (withdrawalFeeMax !== undefined && given.etherPrice === undefined)
+      refuse(["withdrawalFeeMax"], "needs etherPrice, by which the witnesses price gas");
     const { relayers, watcherHosts, watchers = watcherHosts.length || WATCHERS_DEFAULT } = given;
     if (watchers < watcherHosts.length) refuse(["watchers"], `leaves some of the ${watcherHosts.length} watcherHosts without one`);
-    const programs = programsOf(details, { relayers, watchers, watcherHosts });
+    const programs = programsOf(details, { relayers, watchers, watcherHosts, price: given.etherPrice });
     const steps = [
       `Each witness, relayer and watcher has the empty files ${KEY_FILE} and ${URL_FILE}, and cannot start before you fill them: with its EVM key, and with the URL of its own EVM node. Relayers and watchers need ether.`,
       `Put the URL of a second, independent EVM provider into each witness's ${SECOND_URL_FILE}. It then reports only what both show.`,
@@ -106,9 +125,16 @@ function witnessesOf(addresses: readonly EvmAddress[], contract: EvmAddress, sco
   });
 }
 
+interface Programs {
+  readonly relayers: number;
+  readonly watchers: number;
+  readonly watcherHosts: readonly string[];
+  readonly price: string | undefined;
+}
+
 function programsOf(
   { witnesses, contract, evmChainId }: CustodySettings,
-  { relayers, watchers, watcherHosts }: { readonly relayers: number; readonly watchers: number; readonly watcherHosts: readonly string[] },
+  { relayers, watchers, watcherHosts, price }: Programs,
 ): readonly VenueProgram[] {
   const numbered = (name: keyof typeof METRICS_PORTS, count: number, words: readonly string[]): VenueProgram[] =>
     Array.from({ length: count }, (_, index) => ({
@@ -126,7 +152,7 @@ function programsOf(
       ],
     }));
   return [
-    ...numbered("witness", witnesses.length, ["witness"]),
+    ...numbered("witness", witnesses.length, ["witness", ...(price === undefined ? [] : ["--ether-price", price])]),
     ...numbered("relayer", relayers, ["relay"]),
     // CU11: it must know the contract even if it starts while its node is down.
     ...numbered("watcher", watchers, ["watch", "--contract", contract, "--evm-chain-id", `${evmChainId}`]),

@@ -21,6 +21,8 @@ export const SERVICE_METRICS = {
   payments_held: "1 while the contract pays nothing after an emergency rotation",
   token_frozen: "1 while the token refuses every transfer of the contract",
   pending_returns: "Pending requests that return a plain transfer",
+  credits_stopped: "1 while a witness or the guardian stops credits",
+  under_repair: "1 from the plan of a repair until withdrawals reopen",
   log_alarms: "Entries that the module could not apply, such as a payment without a record",
   may_pause: "1 if this watcher has its right to pause",
   unmatched_requests: "Pending requests for which the watcher has proven no record",

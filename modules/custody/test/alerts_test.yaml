@@ -20,6 +20,8 @@ tests:
       - { series: "sealstone_custody_payments_held", values: 0x40 }
       - { series: "sealstone_custody_pending_returns", values: 0x40 }
       - { series: "sealstone_custody_witness_providers", values: 2x40 }
+      - { series: "sealstone_custody_credits_stopped", values: 0x40 }
+      - { series: "sealstone_custody_under_repair", values: 0x40 }
       - { series: "sealstone_custody_may_pause", values: 1x40 }
       - { series: "sealstone_custody_ether_balance", values: 1x40 }
       - { series: "sealstone_custody_task_failing", values: 0x39 1 }
@@ -43,6 +45,8 @@ tests:
       - { series: "sealstone_custody_payments_held", values: 1x40 }
       - { series: "sealstone_custody_pending_returns", values: 1x40 }
       - { series: "sealstone_custody_witness_providers", values: 1x40 }
+      - { series: "sealstone_custody_credits_stopped", values: 1x40 }
+      - { series: "sealstone_custody_under_repair", values: 1x40 }
       - { series: "sealstone_custody_may_pause", values: 0x40 }
       - { series: "sealstone_custody_ether_balance", values: 0.01x40 }
       - { series: "sealstone_custody_task_failing", values: 1x40 }
@@ -76,3 +80,5 @@ tests:
           - { labels: '{alertname="CustodyPaymentsHeld"}', value: 1 }
           - { labels: '{alertname="CustodyReturnPending"}', value: 1 }
           - { labels: '{alertname="CustodyOneProvider"}', value: 1 }
+          - { labels: '{alertname="CustodyCreditsStopped"}', value: 1 }
+          - { labels: '{alertname="CustodyUnderRepair"}', value: 1 }

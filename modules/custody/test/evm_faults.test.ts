@@ -9,8 +9,8 @@ import { idOf } from "../sim/chain.ts";
 import { VENUE } from "../sim/fixture.ts";
 import { stateOf } from "../sim/reads.ts";
 import { moveIdOf, returnIdOf } from "../wire/log.ts";
-import { openAnvil, skip, TERMS, USD } from "./evm_fixture.ts";
-import { openVenue, signal, unreachable } from "./evm_venue.ts";
+import { deploy, EXIT_DELAY_MS, openAnvil, signersOf, skip, TERMS, USD } from "./evm_fixture.ts";
+import { listOf, openVenue, signal, unreachable } from "./evm_venue.ts";
 
 t.setTimeout(600_000);
 
@@ -20,8 +20,10 @@ const anvil = skip === false ? await openAnvil(t) : undefined;
 const isPaused = async ({ reader }) => (await reader.summary()).isPaused;
 
 function onBoth(title: string, run): void {
-  for (const version of [1])
-    t.test(`${title} (contract ${version})`, { skip }, async (t) => run(t, await openVenue(anvil, { version, witnessCount: 1 }), version));
+  for (const version of [1, 2])
+    t.test(`${title} (contract and module ${version})`, { skip }, async (t) =>
+      run(t, await openVenue(anvil, { version, moduleVersion: version, witnessCount: 1 }), version),
+    );
 }
 
 onBoth("CU83: a watcher that starts before its node, which then catches up, pauses no true request", async (t, venue) => {
@@ -107,4 +109,50 @@ t.test("CU67: a watcher lets the first contract pay the named successor, and nob
     await venue.watcherOf({ successor: TO }).tasks.watch(signal);
     t.equal(await isPaused(venue), to !== TO);
   }
+});
+
+t.test("CU62: after an emergency rotation new witnesses credit at once, and a payment waits without a pause", { skip }, async (t) => {
+  const venue = await openVenue(anvil, { witnessCount: 1 });
+  const next = signersOf([21]);
+  venue.withdraw(VENUE, TO, USD);
+  await venue.witness("sign").then(venue.relay);
+  await venue.send(venue.owner, ownerCalls.rotate([next[0].address]));
+  t.equal(venue.plan({ witnesses: listOf(next) }), undefined);
+  await venue.deposit(ANN, 10n * USD);
+  await venue.settle(next);
+  const { tasks, readings } = venue.watcherOf();
+  await tasks.audit(signal);
+  t.same([venue.chain.balanceOf(ANN) > 9n * USD, await venue.wallet.balanceOf(TO), readings.payments_held], [true, 0n, 1]);
+  await venue.advance(TERMS.changeDelayMs);
+  await tasks.watch(signal).then(venue.relay);
+  t.same([await venue.wallet.balanceOf(TO), (await venue.audit()).problems], [USD, []]);
+});
+
+t.test("CU85: running programs follow a move, and a watcher guards the successor without its node", { skip }, async (t) => {
+  const venue = await openVenue(anvil, { witnessCount: 1 });
+  const next = await deploy(anvil, { witnessCount: 1, predecessor: venue });
+  const watcher = venue.watcherOf({ deployment: venue.deployment });
+  const { report, sign } = venue.witnessOf(venue.witnesses[0]).tasks;
+  const tasks = [report, sign, venue.relayerOf().tasks.relay, watcher.tasks.watch, watcher.tasks.audit];
+  async function pass(): Promise<void> {
+    await venue.finalize();
+    for (const task of tasks) await task(signal);
+  }
+  venue.withdraw(VENUE, TO, USD);
+  await venue.send(venue.owner, ownerCalls.proposeMove(next.contract)).then(pass);
+  t.equal(watcher.readings.exit_proposed, 1);
+  await venue.advance(EXIT_DELAY_MS);
+  t.same([await venue.send(venue.owner, ownerCalls.move()), await next.send(next.owner, ownerCalls.takeOver(2))], ["ok", "ok"]);
+  await pass();
+  t.match(await venue.audit(), { booksAgree: true, problems: [/An upgrade plan must name/] });
+  t.equal(venue.plan({ contract: next.contract }), undefined);
+  for (let round = 0; round < 3; round++) await pass().then(() => venue.advance(TERMS.payDelayMs));
+  t.same([await venue.wallet.balanceOf(TO), (await venue.audit()).problems, watcher.readings.exit_proposed], [USD, [], 0]);
+
+  await next.request({ ...venue.withdraw(VENUE, TO, USD), to: OTHER });
+  await venue.advance(TERMS.payDelayMs);
+  await t.rejects(
+    venue.watcherOf({ deployment: venue.deployment, custody: { proveWithdrawal: unreachable }, graceMs: 0 }).tasks.watch(signal),
+  );
+  t.equal(await isPaused(next), true);
 });

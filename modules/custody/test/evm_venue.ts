@@ -6,6 +6,7 @@ import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { rowsOf } from "../../../simulator/modules/reading.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { fromHex, toHex } from "../../../types/bytes.ts";
+import { atVersion } from "../../../types/modules/versions.ts";
 import { FREE_NONCE_MIN } from "../../../types/sealing/key_holder.ts";
 import { custody } from "../api.ts";
 import { amountOf } from "../client/context.ts";
@@ -44,7 +45,17 @@ function clientOn(chain: CustodyChain, account?) {
       withdrawalMax: amountOf(USD, state.withdrawalMax),
       liabilities: amountOf(USD, state.supply + state.waiting + state.unpaid),
     };
-    return { ...state, ...USD, ...amounts, witnesses, contract: addressOf(state.contract), height: chain.ledger.height };
+    const token = state.token.length === 0 ? undefined : addressOf(state.token);
+    return {
+      ...state,
+      ...USD,
+      ...amounts,
+      witnesses,
+      token,
+      stoppedBy: [],
+      contract: addressOf(state.contract),
+      height: chain.ledger.height,
+    };
   }
   return {
     status,
@@ -55,6 +66,8 @@ function clientOn(chain: CustodyChain, account?) {
       for (const record of openOf(chain.ledger, unsignedBy))
         yield { ...messageOf(record), signatures: record.signatures.map(({ signature }) => ({ signature: `0x${toHex(signature)}` })) };
     },
+    // evm_bad_days.test.ts has voids and stops, on a real node.
+    voids: () => [],
     async report({ count, logHash, entries }) {
       const last = count + entries.length;
       if (stateOf(chain.ledger).witnesses.find((each) => each.account === account).reported >= last) return "known";
@@ -69,7 +82,9 @@ export async function openVenue(anvil: Anvil, options = {}) {
   const side = await deploy(anvil, options);
   const { evm, deployment } = side;
   const settings = { ...SETTINGS, ...deployment, withdrawalMax: TERMS.dailyLimit, witnesses: listOf(side.witnesses) };
-  const plannedOf = (change = {}) => [plannedModuleOf(custody, parametersOf({ ...settings, ...change }))];
+  const plannedOf = (change = {}) => [
+    plannedModuleOf(atVersion(custody, options.moduleVersion ?? custody.version), parametersOf({ ...settings, ...change })),
+  ];
   const chain = new CustodyChain({ modules: plannedOf() });
   const lines: string[] = [];
   const common = { evm, custody: clientOn(chain), log: (line: string) => void lines.push(line) };

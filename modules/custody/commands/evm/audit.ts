@@ -62,6 +62,9 @@ export async function auditCustody(sources: Sources): Promise<CustodyAudit> {
   const decimals = await decimalsOf(evm, summary.token);
   const addresses = chain.witnesses.map(({ address }) => address).sort();
   const settings = [
+    summary.version > chain.version && "The second contract needs version 2 of the module.",
+    (chain.token ?? summary.token) !== summary.token &&
+      `The contract holds ${summary.token}, and the module names the token ${chain.token}.`,
     addresses.join() !== roles.witnesses.join() && "The contract and the module have different witnesses.",
     decimals !== chain.decimals && `The token has ${decimals} decimals, and ${chain.symbol} has ${chain.decimals}.`,
     chain.withdrawalMax.units > summary.dailyLimit &&
@@ -74,6 +77,8 @@ export async function auditCustody(sources: Sources): Promise<CustodyAudit> {
     frozen && "The token refuses the contract's transfers. Its issuer has frozen the contract, or paused the token.",
     summary.heldUntilMs !== undefined && `After an emergency rotation, nothing is paid before ${dateOf(summary.heldUntilMs)}.`,
     describePhase(summary),
+    chain.stoppedBy.length > 0 && `Credits are stopped, by ${chain.stoppedBy.join(", ")}.`,
+    chain.isUnderRepair && `A repair is under way, and holds ${chain.heldCount} withdrawals. No new one can be made.`,
   ];
   const problems = [...books, ...settings, ...others].filter((each) => typeof each === "string");
   return {

@@ -1,5 +1,5 @@
-/** A relayer. CU8: it requests each withdrawal that a quorum has signed. CU9: it pays each one after the delay. It needs no trust, and
- *  several may run. */
+/** A relayer. CU8: it requests each withdrawal that a quorum has signed. CU9: it pays each one after the delay. CU61: it sends the
+ *  voids that a quorum has signed. It needs no trust, and several may run. */
 
 import {
   ask,
@@ -10,11 +10,11 @@ import {
   type PendingRequest,
 } from "../../client/contract.ts";
 import { EvmError } from "../../client/evm_error.ts";
-import type { WithdrawalSignatures } from "../../client/reads.ts";
+import type { VoidSignatures, WithdrawalSignatures } from "../../client/reads.ts";
 import type { Readings } from "../../node/service_metrics.ts";
 import { quorumOf } from "../../wire/terms.ts";
-import { type SignedWithdrawal, typedDataOf } from "../../wire/typed_data.ts";
-import { payCall, requestCall } from "./calls.ts";
+import { type SignedWithdrawal, typedDataOf, voidTypedDataOf } from "../../wire/typed_data.ts";
+import { payCall, requestCall, voidCall } from "./calls.ts";
 import { loadLibrary, type TypedData } from "./libraries.ts";
 import { asItemError, BATCH_MAX, createBatchSender, GWEI } from "./sender.ts";
 import { collect, type Located, locator, type Service, type ServiceOptions } from "./service.ts";
@@ -48,6 +48,7 @@ interface Pass extends Located {
   readonly summary: ContractSummary;
   readonly witnesses: readonly string[];
   readonly pending: ReadonlyMap<string, PendingRequest>;
+  readonly voids: ReadonlyMap<string, VoidSignatures>;
   /** What the daily limit leaves after the payments of this pass. */
   available: bigint;
 }
@@ -103,7 +104,7 @@ export function createRelayer(options: RelayerOptions): Service {
       .filter((each) => retryAtMsOf(each) <= performance.now())
       .sort((left, right) => retryAtMsOf(left) - retryAtMsOf(right));
     if (ready.length === 0 || !isOperating(summary)) return;
-    const calls = await callsOf(await passOf(options, located, summary), ready, signal);
+    const calls = await callsOf(await passOf(options, { ...located, summary }, signal), ready, signal);
     if (calls[0] === undefined) return;
     // If this batch is not mined, another call leads the next one.
     retries.set(calls[0].id, { atMs: performance.now() });
@@ -123,17 +124,24 @@ export function createRelayer(options: RelayerOptions): Service {
   return { tasks: { relay }, readings, failing: new Map(), log };
 }
 
-async function passOf({ evm }: ServiceOptions, located: Located, summary: ContractSummary): Promise<Pass> {
+async function passOf({ custody, evm }: ServiceOptions, located: Located & Pick<Pass, "summary">, signal: AbortSignal): Promise<Pass> {
+  const { summary } = located;
   const pending = new Map<string, PendingRequest>();
   if (summary.pendingCount > 0) for await (const request of located.reader.pending()) pending.set(request.id, request);
   const { witnesses } = await located.reader.roles();
-  return { ...located, evm, summary, witnesses, pending, available: summary.available };
+  const voids = new Map<string, VoidSignatures>();
+  if (located.status.canVoid) for await (const each of custody.voids({ signal })) voids.set(each.id, each);
+  return { ...located, evm, witnesses, pending, voids, available: summary.available };
 }
 
 async function stepOf(record: WithdrawalSignatures, pass: Pass): Promise<Step> {
   const { terms, summary, witnesses, pending } = pass;
   const { id } = record;
-  if (summary.isPaused) return { type: "waiting" };
+  const voiding = pass.voids.get(id);
+  const againstIt = voiding && (await quorumSignaturesOf(voidTypedDataOf(terms, id), voiding.signatures, witnesses));
+  if (againstIt !== undefined)
+    return (await isSettled(id, pass)) ? { type: "settled" } : { type: "voided", id, data: voidCall(id, againstIt) };
+  if (summary.isPaused || voiding?.isCancelled === true) return { type: "waiting" };
   const request = pending.get(id);
   if (request !== undefined) return paymentOf(record, request, pass);
   const signatures = await quorumSignaturesOf(typedDataOf(terms, record), record.signatures, witnesses);

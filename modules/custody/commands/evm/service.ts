@@ -37,6 +37,8 @@ export interface Located {
   readonly reader: ContractReader;
 }
 
+export type Locate = (signal: AbortSignal) => Promise<Located>;
+
 export const INTERVAL_MS = 5_000;
 const ATTEMPT_MS_MAX = 120_000;
 const REPEAT_LOG_MS = 60_000;
@@ -76,9 +78,9 @@ export async function runService(
 }
 
 /** The module's state, and its contract. The terms are proven again whenever the node names another contract, as after a move. */
-export function locator({ custody, evm }: Pick<ServiceOptions, "custody" | "evm">) {
+export function locator({ custody, evm }: Pick<ServiceOptions, "custody" | "evm">): Locate {
   let found: Omit<Located, "status"> | undefined;
-  return async (signal: AbortSignal): Promise<Located> => {
+  return async (signal) => {
     const status = await custody.status({ signal });
     if (found?.terms.contract !== status.contract) {
       const terms = await custody.terms({ minHeight: status.height, signal });

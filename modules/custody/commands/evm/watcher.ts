@@ -140,6 +140,8 @@ function auditTask(options: WatcherOptions, shared: Shared) {
     readings.exit_proposed = Number(contract.phase !== "open");
     readings.payments_held = Number(contract.heldUntilMs !== undefined);
     readings.may_pause = Number(contract.watchers.includes(addressOfSigner(signer)));
+    readings.credits_stopped = Number(chain.stoppedBy.length > 0);
+    readings.under_repair = Number(chain.isUnderRepair);
     readings.log_alarms = chain.alarms;
     if (found.problems.join(" ") !== problems) log(found.problems.join(" ") || "the audit finds no problem any more");
     problems = found.problems.join(" ");

@@ -9,28 +9,46 @@ import { logHashesOf } from "../../crypto/hashes.ts";
 import type { Readings } from "../../node/service_metrics.ts";
 import { REPORT_ENTRIES_MAX } from "../../wire/terms.ts";
 import { typedDataOf } from "../../wire/typed_data.ts";
-import { eachOf, locator, type Service, type ServiceOptions } from "./service.ts";
+import { verifyTask } from "./false_entries.ts";
+import { type QuotingOptions, quoteTask } from "./fee_quote.ts";
+import { eachOf, type Locate, locator, type Service } from "./service.ts";
 import { addressOfSigner } from "./signer.ts";
+import { type VoidingOptions, voidingTasks } from "./voiding.ts";
 
 const QUORUM = { everyMs: 100, looks: 20 } as const;
 const SIGNED_AT_ONCE_MAX = 256;
 
-export interface WitnessServiceOptions extends ServiceOptions {
-  /** That of its client. */
-  readonly account: string;
+export interface WitnessServiceOptions extends VoidingOptions, QuotingOptions {
   /** An independent provider. An entry is then reported only if both have finalized it. */
   readonly secondEvm?: EvmProvider | undefined;
 }
 
 /** A witness, for `runService`. */
 export function createWitness(options: WitnessServiceOptions): Service {
-  const { custody, evm, signer, account, log } = options;
+  const { evm, log } = options;
   const locate = locator(options);
   const providers = options.secondEvm === undefined ? [evm] : [evm, options.secondEvm];
   const readings: Readings = { witness_providers: providers.length };
-  let decimals: number | undefined;
+  const asSigner = signerLocator(options, locate);
+  const tasks = {
+    report: reportTask(options, { locate, providers, readings }),
+    sign: signTask(options, asSigner),
+    ...voidingTasks(options, asSigner),
+    verify: verifyTask(options, providers, locate),
+    quote: quoteTask(options, locate),
+  };
+  return { tasks, readings, failing: new Map(), log };
+}
 
-  async function report(signal: AbortSignal): Promise<void> {
+interface Reporting {
+  readonly locate: Locate;
+  readonly providers: readonly EvmProvider[];
+  readonly readings: Readings;
+}
+
+function reportTask({ custody, evm, log }: WitnessServiceOptions, { locate, providers, readings }: Reporting) {
+  let decimals: number | undefined;
+  return async (signal: AbortSignal): Promise<void> => {
     const { terms, reader } = await locate(signal);
     const readers = providers.map((each) => readContract(each, terms));
     // A wrong answer is not kept, since it may be one provider's passing fault.
@@ -42,7 +60,7 @@ export function createWitness(options: WitnessServiceOptions): Service {
       );
     // A full report is followed by the next one as soon as a quorum has joined it.
     for (let [reportedAfter, looks] = [-1, 0]; looks < QUORUM.looks; ) {
-      const { count, logHash } = await custody.status({ signal });
+      const { count, logHash, version } = await custody.status({ signal });
       readings.witness_applied_entries = count;
       if (count <= reportedAfter) {
         looks++;
@@ -63,21 +81,33 @@ export function createWitness(options: WitnessServiceOptions): Service {
       if (entries.length === 0) return;
       if (logHashesOf(logHash, entries).at(-1) !== entries.at(-1)?.logHash)
         throw new EvmError("unanswered", "The EVM node sent entries that do not match their hashes.");
+      if (version === 1 && entries.some(({ address }) => address !== undefined))
+        throw new EvmError("badInput", "The second contract needs version 2 of the module: `sealstone upgrade plan custody --latest`.");
       const outcome = await custody.report({ count, logHash, entries }, { signal });
       if (outcome !== "known") log(`reported the entries ${count + 1} to ${count + entries.length}`);
       if (entries.length < REPORT_ENTRIES_MAX) return;
       [reportedAfter, looks] = [count, 0];
     }
-  }
+  };
+}
 
-  async function sign(signal: AbortSignal): Promise<void> {
-    const { terms, status } = await locate(signal);
-    const { witnesses, round, height } = status;
-    const listed = witnesses.find((each) => each.account === account)?.address;
+/** As `locate`, but it throws unless the chain lists this witness with its key. */
+function signerLocator({ signer, account }: WitnessServiceOptions, locate: Locate): Locate {
+  return async (signal) => {
+    const located = await locate(signal);
+    const listed = located.status.witnesses.find((each) => each.account === account)?.address;
     if (listed === undefined) throw new EvmError("badInput", `The account ${account} is no witness. An upgrade plan sets the list.`);
     // Only the first signature is free, so it is not wasted on a wrong key.
     if (listed !== addressOfSigner(signer))
       throw new EvmError("badInput", `The chain lists this witness with the address ${listed}, but its EVM key has ${signer.address}.`);
+    return located;
+  };
+}
+
+function signTask({ custody, signer, account, log }: WitnessServiceOptions, locate: Locate) {
+  return async (signal: AbortSignal): Promise<void> => {
+    const { terms, status } = await locate(signal);
+    const { round, height } = status;
     const unsigned: WithdrawalSignatures[] = [];
     for await (const each of custody.open({ unsignedBy: account, signal })) if (unsigned.push(each) === SIGNED_AT_ONCE_MAX) break;
     await eachOf(unsigned, signal, async ({ id }) => {
@@ -87,9 +117,7 @@ export function createWitness(options: WitnessServiceOptions): Service {
       const signature = await signer.signTypedData(typedDataOf(terms, record));
       if ((await custody.sign({ id, round, signature }, { signal })) !== "known") log(`signed the withdrawal ${id}`);
     });
-  }
-
-  return { tasks: { report, sign }, readings, failing: new Map(), log };
+  };
 }
 
 /** CU82: the finalized entries after `count` that every provider shows. One that lags only shortens the page. */

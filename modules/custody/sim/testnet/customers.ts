@@ -30,6 +30,8 @@ interface Setting {
 
 /** In whole units. */
 const DEPOSIT = { min: 100, max: 1_000, funds: 10n ** 12n } as const;
+/** One withdrawal to a blacklisted address follows so many ordinary ones. */
+const REFUSED_EVERY = 4;
 const LOOK_MS = 500;
 const SETTLE_MS_MAX = 120_000;
 
@@ -41,8 +43,10 @@ export async function prepareCustomers(count: number, setting: Setting): Promise
   const customers = Array.from({ length: count }, () => ({ client: clientOf(new Uint8Array(randomBytes(32))), from: newAddress() }));
   for (const { from } of customers) await side.unlock(from, DEPOSIT.funds * one);
   const [recipient, { balance: funded }] = [newAddress(), await wallet.terms()];
+  const refused = newAddress();
+  await side.blacklist(refused);
   // A withdrawal whose result its customer never learns may still be paid.
-  const sums = { deposited: 0, deposits: 0, withdrawn: 0, withdrawals: 0, uncertain: 0 };
+  const sums = { deposited: 0, deposits: 0, withdrawn: 0, withdrawals: 0, refunds: 0, uncertain: 0 };
   const problems = new Set<string>();
   const stopping = new AbortController();
   let running: Promise<PromiseSettledResult<void>[]> = Promise.resolve([]);
@@ -59,6 +63,9 @@ export async function prepareCustomers(count: number, setting: Setting): Promise
     const receipt = await orNothing(client.custody.withdraw({ to: recipient, amount: `${amount}` }));
     sums[receipt === undefined ? "uncertain" : "withdrawn"] += amount;
     if (receipt !== undefined) sums.withdrawals++;
+    // CU86: only a void closes this record, and the run waits until none is open.
+    if (REFUSED_EVERY * sums.refunds < sums.withdrawals && (await orNothing(client.custody.withdraw({ to: refused, amount: "1" }))))
+      sums.refunds++;
   }
 
   /** Returns whether nothing is under way. */
@@ -87,8 +94,16 @@ export async function prepareCustomers(count: number, setting: Setting): Promise
       if (balance !== funded + BigInt(sums.deposited) * one - paid) problems.add("The contract's balance is not deposits less payments.");
       if (withdrawn > due + sums.uncertain || (end === "settled" && withdrawn < due))
         problems.add(`Customers have withdrawn ${due}, and were paid ${withdrawn}.`);
-      const { deposited, deposits, withdrawals } = sums;
-      const summary = { deposited, withdrawn, conserved: problems.size === 0, deposits, withdrawals, witnessStops: witnessStops() };
+      const { deposited, deposits, withdrawals, refunds } = sums;
+      const summary = {
+        deposited,
+        withdrawn,
+        conserved: problems.size === 0,
+        deposits,
+        withdrawals,
+        refunds,
+        witnessStops: witnessStops(),
+      };
       return () => {
         if (problems.size > 0) throw new CommandFailure("safety", `custody: ${[...problems].join(" ")}`);
         if (end === "stuck") throw new CommandFailure("liveness", `custody: money is still under way after ${SETTLE_MS_MAX / 1_000} s`);

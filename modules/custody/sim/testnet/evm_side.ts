@@ -17,6 +17,7 @@ import { DEPLOYER, testnetSigner } from "./genesis.ts";
 export interface EvmSide extends CustodyAccess {
   /** Lets this address send transactions without a key, and gives it ether and so many tokens. */
   unlock(address: string, tokens: bigint): Promise<void>;
+  blacklist(address: string): Promise<unknown>;
   deposit(deposits: readonly { readonly account: string; readonly amount: bigint }[]): Promise<void>;
 }
 
@@ -67,6 +68,7 @@ export async function deployEvmSide({ evm, url, wallets: all }: Anvil, parameter
       await ask(evm, "anvil_impersonateAccount", address);
       await mint(address, tokens);
     },
+    blacklist: (address) => callToken(calldataOf("setBlacklisted(address,bool)", address, true)),
     async deposit(deposits) {
       for (let at = 0; at < deposits.length; at += DEPOSITS_AT_ONCE) {
         const some = deposits.slice(at, at + DEPOSITS_AT_ONCE).map(({ account, amount }) => [`0x${account}`, amount]);

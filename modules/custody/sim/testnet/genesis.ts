@@ -49,6 +49,8 @@ export function withCustody(genesis: Genesis): Genesis {
     decimals,
     evmChainId: ANVIL_CHAIN_ID,
     contract: addressOf(loadLibrary("viem/utils").getContractAddress({ from: DEPLOYER, nonce: 1n }), "The contract"),
+    token: addressOf(loadLibrary("viem/utils").getContractAddress({ from: DEPLOYER, nonce: 0n }), "The token"),
+    withdrawalFeeMax: given?.withdrawalFeeMax,
     withdrawalFee: given?.withdrawalFee ?? DEFAULTS.withdrawalFee * one,
     withdrawalMax: given?.withdrawalMax ?? DEFAULTS.withdrawalMax * one,
     feeAccount: given?.feeAccount ?? genesis.markets?.venue ?? backed.issuer,

@@ -31,6 +31,7 @@ export interface CustodySettings {
 }
 
 const INTERVAL_MS = 1_000;
+const ETHER_PRICE = "3000";
 const LOOK_MS = 200;
 const FUNDING_MS_MAX = 180_000;
 /** In whole units. The faucet pays from a balance, since only the module issues the asset. */
@@ -77,7 +78,7 @@ export async function startCustody(settings: CustodySettings, context: ModuleCon
   }
   let stopped: Promise<(() => ModuleReport) | undefined> | undefined;
   const stop = () => (stopped ??= Promise.resolve(customers?.finish(() => programs.witnessStops)).finally(end));
-  const { unlock: _, deposit: __, ...access } = side;
+  const { unlock: _, deposit: __, blacklist: ___, ...access } = side;
   return {
     custody: access,
     // No load runs beside it, from whose count these would have to be told apart.
@@ -111,7 +112,7 @@ function runPrograms(programs: Programs): readonly Promise<void>[] {
       if (rpc === undefined) continue;
       const dying = new AbortController();
       const timer = setInterval(() => rpcOf() === rpc || dying.abort(), LOOK_MS);
-      const witness = createWitness({ ...common, ...keys, custody: clientOf(seed, [rpc]).custody });
+      const witness = createWitness({ ...common, ...keys, etherPrice: ETHER_PRICE, custody: clientOf(seed, [rpc]).custody });
       await runService(witness, { signal: AbortSignal.any([own, dying.signal]), intervalMs: INTERVAL_MS }).finally(() =>
         clearInterval(timer),
       );
