@@ -10,7 +10,7 @@ groups:
         labels: { severity: page }
         annotations:
           summary: The contract does not cover the books, or the module has applied entries that the contract lacks.
-          action: Run "sealstone custody status" with a second EVM node, and see "Repair" in docs/venue/custody.md.
+          action: Run "sealstone custody status" with a second EVM node, and see docs/venue/custody-recovery.md.
       - alert: CustodyPaused
         expr: max by (job) (sealstone_custody_paused) == 1
         labels: { severity: page }

@@ -156,3 +156,20 @@ t.test("CU85: running programs follow a move, and a watcher guards the successor
   );
   t.equal(await isPaused(next), true);
 });
+
+t.test("CU43: old signatures of a record that a repair has released with a later count pause nothing", { skip }, async (t) => {
+  const venue = await openVenue(anvil, { witnessCount: 1 });
+  const old = venue.withdraw(VENUE, TO, USD);
+  await venue.deposit(ANN, 10n * USD);
+  await venue.request(old);
+  await venue.advance(TERMS.payDelayMs);
+  const { count, logHash: trueHash } = await venue.reader.summary();
+  for (const logHash of [trueHash, ANN]) {
+    const custody = {
+      status: async () => ({ repairs: 1 }),
+      proveWithdrawal: async () => ({ value: { ...old, count, logHash }, timeMs: Date.now() }),
+    };
+    await venue.watcherOf({ custody, deployment: venue.deployment }).tasks.watch(signal);
+    t.equal(await isPaused(venue), logHash !== trueHash);
+  }
+});

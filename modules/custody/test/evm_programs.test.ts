@@ -17,6 +17,8 @@ import { listOf, openVenue, signal, unreachable } from "./evm_venue.ts";
 const [ANN, BOB] = ["ann", "bob"].map(idOf);
 const [TO, OTHER] = ["c1", "c2"].map((byte) => `0x${byte.repeat(20)}`);
 const AGREED = { booksAgree: true, settingsAgree: true, surplus: 0n, problems: [] };
+/** Its repair is one plan. */
+const FIRST = { version: 1, moduleVersion: 1 };
 const anvil = skip === false ? await openAnvil(t) : undefined;
 
 const verdictOf = async (venue) => {
@@ -163,7 +165,7 @@ t.test(
 );
 
 t.test("CU8, CU13: a credited deposit that anvil reverts pays nothing until the repair", { skip }, async (t) => {
-  const venue = await openVenue(anvil);
+  const venue = await openVenue(anvil, FIRST);
   const snapshot = await ask(venue.evm, "evm_snapshot");
   await venue.credit(ANN, 80n * USD);
   venue.withdraw(ANN, TO, 70n * USD);
@@ -261,7 +263,7 @@ t.test(
   "CU43: signatures from before a repair let no customer pause the contract, and a false record stays refused",
   { skip },
   async (t) => {
-    const venue = await openVenue(anvil);
+    const venue = await openVenue(anvil, FIRST);
     const shared = await venue.reader.summary();
     await venue.credit(ANN, 80n * USD);
     const old = venue.withdraw(ANN, TO, 70n * USD);

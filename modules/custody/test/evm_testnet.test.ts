@@ -18,7 +18,7 @@ t.test("TN42, CU14: customers deposit and withdraw while a validator and its wit
   t.equal(status, 0, stderr.slice(-500));
   const { custody } = JSON.parse(stdout.trim().split("\n").at(-1));
   t.hasStrict(custody, { conserved: true, witnessStops: 1 });
-  t.ok(custody.deposited > custody.withdrawn && custody.withdrawn > 0, JSON.stringify(custody));
+  t.ok(custody.deposited > custody.withdrawn && custody.withdrawn > 0 && custody.refunds > 0, JSON.stringify(custody));
 });
 
 t.test("TN42: what would need money before the first deposit is refused", async (t) => {

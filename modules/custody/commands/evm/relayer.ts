@@ -1,14 +1,7 @@
 /** A relayer. CU8: it requests each withdrawal that a quorum has signed. CU9: it pays each one after the delay. CU61: it sends the
  *  voids that a quorum has signed. It needs no trust, and several may run. */
 
-import {
-  ask,
-  type ContractReader,
-  type ContractSummary,
-  type EvmProvider,
-  isOperating,
-  type PendingRequest,
-} from "../../client/contract.ts";
+import { ask, type ContractSummary, isOperating, type PendingRequest } from "../../client/contract.ts";
 import { EvmError } from "../../client/evm_error.ts";
 import type { VoidSignatures, WithdrawalSignatures } from "../../client/reads.ts";
 import type { Readings } from "../../node/service_metrics.ts";
@@ -43,8 +36,7 @@ type Step =
   | { readonly type: "settled" }
   | { readonly type: "unpayable" | "failed"; readonly why: string };
 
-interface Pass extends Located {
-  readonly evm: EvmProvider;
+interface Pass extends Located, Pick<ServiceOptions, "custody" | "evm"> {
   readonly summary: ContractSummary;
   readonly witnesses: readonly string[];
   readonly pending: ReadonlyMap<string, PendingRequest>;
@@ -131,7 +123,7 @@ async function passOf({ custody, evm }: ServiceOptions, located: Located & Pick<
   const { witnesses } = await located.reader.roles();
   const voids = new Map<string, VoidSignatures>();
   if (located.status.canVoid) for await (const each of custody.voids({ signal })) voids.set(each.id, each);
-  return { ...located, evm, witnesses, pending, voids, available: summary.available };
+  return { ...located, custody, evm, witnesses, pending, voids, available: summary.available };
 }
 
 async function stepOf(record: WithdrawalSignatures, pass: Pass): Promise<Step> {
@@ -151,10 +143,10 @@ async function stepOf(record: WithdrawalSignatures, pass: Pass): Promise<Step> {
 }
 
 async function paymentOf(record: WithdrawalSignatures, request: PendingRequest, pass: Pass): Promise<Step> {
-  const { evm, terms, reader, summary } = pass;
+  const { evm, terms, summary } = pass;
   const { id, amount } = record;
   if (request.payableAtMs > summary.timeMs || amount > pass.available) return { type: "waiting" };
-  if (!(await isRequestOf(record, request, reader))) return { type: "waiting" };
+  if (!(await isRequestOf(record, request, pass))) return { type: "waiting" };
   // A payment that fails must not hold a part of the daily limit against the others.
   const result = await ask(evm, "eth_call", { to: terms.contract, data: payCall(id) }, "latest").catch(asItemError);
   if (result instanceof EvmError) return { type: "unpayable", why: result.message };
@@ -174,12 +166,17 @@ async function unpayableOf(record: WithdrawalSignatures, { evm, terms, summary }
 export const isSameWithdrawal = (left: SignedWithdrawal, right: SignedWithdrawal): boolean =>
   (["id", "to", "amount", "count", "logHash"] as const).every((field) => left[field] === right[field]);
 
-/** CU43: whether the request is this record, as it is now or as it was signed before a repair took its count back. */
-export async function isRequestOf(record: SignedWithdrawal, request: SignedWithdrawal, reader: ContractReader): Promise<boolean> {
-  if (request.count <= record.count) return isSameWithdrawal(record, request);
+/** CU43: whether the request is this record, as it is now or as it was signed before a repair changed its count. */
+export async function isRequestOf(
+  record: SignedWithdrawal,
+  request: SignedWithdrawal,
+  { custody, reader }: Pick<Pass, "custody" | "reader">,
+): Promise<boolean> {
+  if (request.count === record.count) return isSameWithdrawal(record, request);
   if (!isSameWithdrawal(record, { ...request, count: record.count, logHash: record.logHash })) return false;
+  if (request.count < record.count && (await custody.status()).repairs === 0) return false;
   const { logHash } = await reader.entries({ after: record.count, max: 0, at: "latest" });
-  if (logHash === undefined) throw new EvmError("behind", "The EVM node's log became shorter while it was read.");
+  if (logHash === undefined) throw new EvmError("behind", "The EVM node's log ends before the record's count.");
   return logHash === record.logHash;
 }
 

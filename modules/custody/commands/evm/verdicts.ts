@@ -40,7 +40,7 @@ export function proveAll(watched: readonly Watched[], { custody, reader, payDela
     const { value: record, timeMs } = await custody.proveWithdrawal(request.id, { signal });
     // A state from before the request may lack a true record. A quarter of the delay allows for the clocks of the two chains.
     const isRecent = timeMs + aheadMs >= request.payableAtMs - payDelayMs + payDelayMs / 4;
-    if (record !== undefined && (await isRequestOf(record, request, reader))) each.verdict = "genuine";
+    if (record !== undefined && (await isRequestOf(record, request, { custody, reader }))) each.verdict = "genuine";
     else if (isRecent) each.verdict = "forged";
   });
 }
