@@ -11,6 +11,8 @@ export interface VenueJson {
   readonly name: string;
   /** Where the site is served, such as "https://trade.example". Logins are derived from it, so it can never change. */
   readonly origin: string;
+  /** LG3: other pages could use the site's passkeys, so it offers no new ones. */
+  readonly hasSubdomains?: true;
   /** The accent colour for each scheme, as "#rrggbb". */
   readonly colours: Readonly<Record<"light" | "dark", string>>;
   readonly chainId: ChainId;

@@ -22,6 +22,8 @@ export const headersOf = (venue: VenueJson): Readonly<Record<string, string>> =>
   "Content-Security-Policy": `${policyOf(venue)}; frame-ancestors 'none'`,
   // A page that has opened the site could otherwise replace it by a copy, after the customer has checked the address.
   "Cross-Origin-Opener-Policy": "same-origin-allow-popups",
+  // Wallets compare only the host name, so a page that a hostile network serves over HTTP would get the login's signature.
+  "Strict-Transport-Security": "max-age=63072000; includeSubDomains",
   "Referrer-Policy": "no-referrer",
   "X-Content-Type-Options": "nosniff",
   "Cache-Control": "no-cache",

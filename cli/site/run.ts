@@ -1,6 +1,7 @@
 /** Runs `sealstone site`: reads its settings and the chain, and writes the files. */
 
 import { createHash } from "node:crypto";
+import { lookup } from "node:dns/promises";
 import { resolve } from "node:path";
 import { isSettled } from "../../client/catalog.ts";
 import { orUndefined } from "../../client/markets/context.ts";
@@ -9,6 +10,7 @@ import { custody } from "../../modules/custody/client/index.ts";
 import { MODULES } from "../../modules/index.ts";
 import { clientOf, orFail, type TrustChoice } from "../../node/cli/client.ts";
 import { baseUrlOf, fetchAs } from "../../node/cli/node_option.ts";
+import { warn } from "../../node/cli/outcome.ts";
 import { usageFailure } from "../../node/command/failure.ts";
 import { type JsonChoice, printResult } from "../../node/command/result.ts";
 import { readVenue } from "../../node/venue_file/read.ts";
@@ -21,6 +23,7 @@ import { clientCheckpoint } from "../checkpoint.ts";
 import { coloursOf } from "./colours.ts";
 import { writeSite } from "./files.ts";
 import { serveSite } from "./serve.ts";
+import { findSubdomainRisk } from "./subdomains.ts";
 
 export interface SiteOptions extends TrustChoice, JsonChoice, Partial<Record<keyof SiteSettings | "venue", string>> {
   readonly serve?: true;
@@ -31,7 +34,10 @@ const statusSchema = select(statusRoute.response, ["finalHeight", "modules?"]);
 
 export async function runSite(directory: string, options: SiteOptions): Promise<void> {
   const settings = await settingsOf(options);
-  const venue = await describeVenue(settings, options);
+  const described = await describeVenue(settings, options);
+  const risk = await findSubdomainRisk(described, lookup);
+  if (risk !== undefined) warn(risk.text);
+  const venue: VenueJson = { ...described, ...(risk?.isCertain === true && { hasSubdomains: true }) };
   await writeSite(directory, venue);
   const serving = options.serve === true ? await serveSite(directory, venue) : undefined;
   const { name, origin, chainId, nodes } = venue;

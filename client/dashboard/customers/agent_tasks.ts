@@ -1,4 +1,4 @@
-/** LG4, LG5: names, checks and retires this browser's agents. It runs in the worker. */
+/** LG4, LG5: names, checks and retires this browser's agents, or ends all of an account's. It runs in the worker. */
 
 import type { AccountId } from "../../../types/ids.ts";
 import { agentsRoute } from "../../../types/markets/history_routes.ts";
@@ -8,19 +8,27 @@ import { openSubaccount, serve, setAgent } from "../../market_operations.ts";
 import { orUndefined } from "../../markets/context.ts";
 import type { Client } from "../../modules/client.ts";
 import { closeAccount, openAccount, transfer } from "../../operations.ts";
+import { endAgents } from "../../rekey/agents.ts";
 import type { Node, Tasks } from "../proof/worker.ts";
 import type { Done } from "../session.ts";
 import { AGENT_LIFE_MS, agentsToEnd, feeMoneyOf, SUBACCOUNTS } from "./agent_terms.ts";
 import { clientOf, doneOf } from "./signed_task.ts";
 import type { Agent } from "./stored_login.ts";
 
-export interface AgentsTask {
+export type AgentTask = AgentsTask | RenewalTask | EndTask;
+
+interface EndTask {
+  readonly type: "endAgents";
+  readonly seed: string;
+}
+
+interface AgentsTask {
   readonly type: "checkAgents" | "retireAgents";
   readonly owner: AccountId;
   readonly agents: readonly Agent[];
 }
 
-export interface RenewalTask extends Omit<AgentsTask, "type"> {
+interface RenewalTask extends Omit<AgentsTask, "type"> {
   readonly type: "renewAgents";
   readonly seed: string;
 }
@@ -38,6 +46,7 @@ export const tasks: Tasks = {
   renewAgents: (task: RenewalTask, node) => doneOf(renew(task, node)),
   checkAgents: (task: AgentsTask, node) => check(task, node),
   retireAgents: (task: AgentsTask, node) => doneOf(retire(task, node)),
+  endAgents: (task: EndTask, node) => doneOf(endAll(task, node)),
 };
 
 async function stateOf(client: Client, owner: AccountId, agent: Agent) {
@@ -49,14 +58,14 @@ async function stateOf(client: Client, owner: AccountId, agent: Agent) {
   ]);
   const isServing = service?.serves.owner === owner && service.serves.number === number;
   const isLow = (available ?? 0n) < feeMoneyOf(parameters) / LOW_DIVISOR;
-  return { ...agent, number, available, isServing, isLow, mayTrade: isServing && service.rights === "trade" };
+  return { ...agent, number, available, isServing, isLow, rights: isServing ? service.rights : "none" };
 }
 
 /** False if an agent has lost its rights, or has little money left. */
 async function check({ owner, agents }: AgentsTask, node: Node): Promise<boolean> {
   const client = clientOf(node, undefined);
   const states = await Promise.all(agents.map((agent) => stateOf(client, owner, agent)));
-  return states.every(({ mayTrade, isLow }) => mayTrade && !isLow);
+  return states.every(({ rights, isLow }) => rights === "trade" && !isLow);
 }
 
 /** Sends only what is missing, so it also completes a renewal that was interrupted. */
@@ -96,14 +105,22 @@ async function endOthers(client: Client, { owner, number: subaccount, own }: Sub
   if (operations.length > 0) await client.send(operations, PLAINLY);
 }
 
-/** Each agent gives up its rights and returns its money. That needs no prompt. */
+/** Each agent gives up its rights and returns its money. That needs no prompt. It is done only if no rights remain: they outlive the
+ *  agent's account, which a copy of its key may have closed or emptied. */
 async function retire({ owner, agents }: AgentsTask, node: Node): Promise<Done> {
   const leaving = agents.map(async (agent) => {
     const client = clientOf(node, { type: "agent", id: agent.id, key: agent.key, owner });
-    if ((await stateOf(client, owner, agent)).available === undefined) return;
-    const asset = (await client.chain()).genesis.parameters.feeAsset;
-    await client.send([serve(undefined), closeAccount({ asset, to: owner })], { ...PLAINLY, atomic: false });
+    const { parameters } = (await client.chain()).genesis;
+    const { available = 0n } = await stateOf(client, owner, agent);
+    const operations = [serve(undefined), closeAccount({ asset: parameters.feeAsset, to: owner })];
+    if (available > 0n) await client.send(operations, { ...PLAINLY, atomic: false });
+    return (await stateOf(client, owner, agent)).rights === "none";
   });
-  await Promise.all(leaving);
-  return { isDone: true, text: "" };
+  const isDone = (await Promise.all(leaving)).every(Boolean);
+  return { isDone, text: isDone ? "" : "An agent still has its rights." };
+}
+
+async function endAll({ seed }: EndTask, node: Node): Promise<Done> {
+  await endAgents(clientOf(node, { type: "seed", seed }));
+  return { isDone: true, text: "All sessions have ended." };
 }

@@ -30,3 +30,15 @@ export function agentsToEnd(
   const count = Math.max(ending.filter(({ tillMs }) => tillMs <= nowMs).length, others.length + 1 - AGENTS_MAX);
   return ending.slice(0, Math.min(count, AGENTS_MAX)).map(({ key }) => key);
 }
+
+/** One entry for each browser or bot whose rights last, this browser first. A browser's agents end at the same millisecond. */
+export function sessionsOf(
+  named: readonly { readonly key: AccountId; readonly tillMs: number }[],
+  { own, nowMs }: { readonly own: readonly AccountId[]; readonly nowMs: number },
+): readonly { readonly key: AccountId; readonly tillMs: number; readonly isOwn: boolean }[] {
+  const live = named
+    .filter(({ tillMs }) => tillMs === 0 || tillMs > nowMs)
+    .map(({ key, tillMs }) => ({ key, tillMs, isOwn: own.includes(key) }));
+  const sessions = new Map(live.map((each) => [each.isOwn ? "own" : each.tillMs || each.key, each]));
+  return [...sessions.values()].toSorted((left, right) => Number(right.isOwn) - Number(left.isOwn));
+}

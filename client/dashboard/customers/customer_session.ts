@@ -1,32 +1,46 @@
 /** The session of the customers' site. Agents sign orders. The seed is derived with one prompt whenever the owner must sign, and is
  *  dropped afterwards (LG4). All tabs share one login. */
 
-import { toHex } from "../../../types/bytes.ts";
-import type { AccountId } from "../../../types/ids.ts";
 import type { VenueJson } from "../../venue_site.ts";
 import { after, whileSeen } from "../attention.ts";
-import { prove, runTask } from "../proof/prove.ts";
-import type { Desk, Done, Session, Signed } from "../session.ts";
+import type { Done, Session, Signed } from "../session.ts";
 import { createStore, type Store } from "../store.ts";
-import type { AgentsTask, Renewal, RenewalTask } from "./agent_tasks.ts";
-import { type Connection, chosenNode } from "./connection.ts";
+import type { Renewal } from "./agent_tasks.ts";
+import { chainTasksOf } from "./chain_tasks.ts";
+import type { Connection } from "./connection.ts";
 import { LoginError, messageOf } from "./login_error.ts";
-import { createPrompts, type Prompt } from "./prompts.ts";
-import { firstSecret, type LoginChoice, seedAgain } from "./secrets.ts";
-import { type Agent, changeLogin, type Login, readLogin } from "./stored_login.ts";
+import { type Asking, createPrompts, type Prompt } from "./prompts.ts";
+import { firstSecret, type LoginChoice, nextSecret, type Prompting, type Secret, seedAgain } from "./secrets.ts";
+import { createAgents, shareLogin } from "./shared_login.ts";
+import type { Login } from "./stored_login.ts";
 
 export interface CustomerSession extends Session {
   readonly login: Store<Login | undefined>;
   readonly isLoginOpen: Store<boolean>;
   readonly prompt: Store<Prompt | undefined>;
+  /** LG5: a login that has ended while its agents may still have rights. */
+  readonly unfinishedLogout: Store<Login | undefined>;
   logInWith(choice: LoginChoice): Promise<Done>;
   /** Names or renews the agents, with one prompt. */
   enableTrading(): Promise<Done>;
+  /** LG10: brings cold money back, with one prompt. */
+  revive(): Promise<Done>;
   /** `asOwner` without renewing the agents afterwards. */
   withSeed<Result extends Done>(purpose: string, use: (seed: string) => Promise<Result>): Promise<Result | Done>;
-  noteSeedSaved(): Promise<void>;
+  note(fields: Partial<Pick<Login, "mustSaveSeed" | "payer">>): Promise<void>;
   logOut(): Promise<void>;
+  /** LG5: ends the rights of all agents with one prompt, and logs out. */
+  endAllSessions(of: Login): Promise<Done>;
+  /** LG9: obtains a new key from the customer. It sends nothing. */
+  chooseKey(of: Login, choice: LoginChoice): Promise<Secret | LoginError>;
+  /** LG9: one prompt for the present key. */
+  moveTo(next: Secret): Promise<Done>;
 }
+
+/** What a module sends while the owner's seed is at hand: at each renewal of the agents, and after a move to a new key. */
+export type OwnerUpkeep = (
+  given: Readonly<{ venue: VenueJson; node: string; login: Login; seed: string; hasMoved: boolean }>,
+) => Promise<Done>;
 
 const CHECK_EVERY_MS = 15_000;
 /** A prompt for another purpose also renews agents that end within this time. */
@@ -36,53 +50,48 @@ const ORDER_AHEAD_MS = 60_000;
 
 export const canTrade = (login: Login): boolean => login.tillMs > Date.now() + ORDER_AHEAD_MS;
 
-export async function openSession(venue: VenueJson, connection: Store<Connection>): Promise<CustomerSession> {
-  const { login, account, change } = await shareLogin(venue);
-  const { prompt, ask } = createPrompts();
-  const isLoginOpen = createStore(false);
-  const run = async <Result>(task: AgentsTask | RenewalTask) => runTask<Result>(await chosenNode(connection), task);
-  /** One tab at a time changes the agents, and other transactions wait for it. */
-  const inTurn = <Result>(work: () => Promise<Result>): Promise<Result> => navigator.locks.request("agents", work);
-  const settled = (): Promise<void> => inTurn(async () => undefined);
+/** One tab at a time changes the agents, and other transactions wait for it. */
+const inTurn = <Result>(work: () => Promise<Result>): Promise<Result> => navigator.locks.request("agents", work);
+const settled = (): Promise<void> => inTurn(async () => undefined);
 
-  /** Another tab may have logged out meanwhile. */
-  const amend = ({ agents }: Login, fields: Partial<Login>) =>
-    change((stored) => (stored !== undefined && stored.agents[0]?.id === agents[0]?.id ? { ...stored, ...fields } : stored));
+export async function openSession(venue: VenueJson, connection: Store<Connection>, upkeep: OwnerUpkeep): Promise<CustomerSession> {
+  const { login, account, change, amend } = await shareLogin(venue);
+  const { prompt, ask } = createPrompts();
+  const chain = chainTasksOf(venue, connection);
+  const isLoginOpen = createStore(false);
+  const unfinishedLogout = createStore<Login | undefined>(undefined);
+  const promptingOf = (asking: Asking): Prompting => ({ ...asking, venue, isKnown: chain.isKnown, accountOfKey: chain.accountOfKey });
+  const retire = ({ account: owner, agents }: Login) => inTurn(() => chain.send({ type: "retireAgents", owner, agents }));
 
   const renew = (own: Login, seed: string): Promise<Done> =>
     inTurn(async () => {
-      const result = await run<Renewal>({ type: "renewAgents", owner: own.account, agents: own.agents, seed });
-      if (!("isDone" in result)) return { isDone: false, text: `Failed: ${result.text}.` };
+      await chain.revive(seed);
+      const result: Renewal = await chain.send<Renewal>({ type: "renewAgents", owner: own.account, agents: own.agents, seed });
       if (result.tillMs !== undefined) await amend(own, { tillMs: result.tillMs });
+      if (result.isDone) await upkeep({ venue, node: await chain.node(), login: own, seed, hasMoved: false });
       return result;
     });
 
-  async function withLogin<Result extends Done>(purpose: string, use: (own: Login, seed: string) => Promise<Result>) {
-    const own = login.value;
+  async function withLogin<Result extends Done>(purpose: string, use: (own: Login, seed: string) => Promise<Result>, own = login.value) {
     if (own === undefined) return { isDone: false, text: "Log in first." };
     const text = own.method.type === "wallet" ? `Sign the login text in ${own.method.name}.` : "Confirm with your passkey.";
-    const seed = await ask({ purpose, text }, (signal) => seedAgain(own, { venue, signal }));
+    const seed = await ask({ purpose, text }, (asking) => seedAgain(own, promptingOf(asking)));
     return seed instanceof LoginError ? { isDone: false, text: seed.message } : use(own, seed);
   }
 
   const asOwner = <Result extends Done>(purpose: string, send: Signed<Result>) =>
     withLogin(purpose, async (own, seed) => {
-      await settled();
+      await inTurn(() => chain.revive(seed));
       const result = await send({ type: "seed", seed });
       if ((login.value ?? own).tillMs < Date.now() + RENEWAL_AHEAD_MS) void renew(own, seed);
       return result;
     });
 
-  async function isKnown(id: AccountId): Promise<boolean> {
-    const balance = await prove(await chosenNode(connection), { type: "balance", account: id, asset: venue.catalog.feeAsset });
-    return balance.ok && balance.value !== undefined;
-  }
-
   async function logInWith(choice: LoginChoice): Promise<Done> {
-    const made = await ask({ purpose: "Log in", text: "" }, async (signal, say) => {
-      const agents = await Promise.all((venue.modules.includes("margin") ? DESKS : DESKS.slice(0, 1)).map(createAgent));
-      return { agents, ...(await firstSecret(choice, { venue, signal, say, isKnown })) };
-    });
+    const made = await ask({ purpose: "Log in", text: "" }, async (asking) => ({
+      agents: await createAgents(venue),
+      ...(await firstSecret(choice, promptingOf(asking))),
+    }));
     if (made instanceof LoginError) return { isDone: false, text: made.message };
     const { seed, ...fields } = made;
     const own = { ...fields, tillMs: 0 };
@@ -97,10 +106,32 @@ export async function openSession(venue: VenueJson, connection: Store<Connection
     return { isDone: true, text: "" };
   }
 
+  async function endAll(own: Login, seed: string): Promise<Done> {
+    const done = await inTurn(() => chain.send({ type: "endAgents", seed }));
+    if (!done.isDone) return done;
+    unfinishedLogout.set(undefined);
+    await change((stored) => (stored?.account === own.account ? undefined : stored));
+    void retire(own);
+    return done;
+  }
+
+  const moveTo = ({ seed: to, ...fields }: Secret): Promise<Done> =>
+    withLogin("Confirm the move with your present login", async (own, seed) => {
+      // Whoever has the old key may have the old agents too.
+      const next = { ...fields, agents: await createAgents(venue), tillMs: 0 };
+      const done = await inTurn(() => chain.send({ type: "changeKey", seed, to }));
+      if (!done.isDone) return done;
+      await change(() => next);
+      const { isDone, text } = await upkeep({ venue, node: await chain.node(), login: next, seed: to, hasMoved: true });
+      void retire(own);
+      void renew(next, to);
+      return { isDone, text: `${done.text} ${text}` };
+    });
+
   async function checkAgents(): Promise<void> {
     const own = login.value;
     const areFit =
-      own === undefined || own.tillMs === 0 || (await run<boolean>({ type: "checkAgents", owner: own.account, agents: own.agents }));
+      own === undefined || own.tillMs === 0 || (await chain.read<boolean>({ type: "checkAgents", owner: own.account, agents: own.agents }));
     if (areFit === false && own?.tillMs === login.value?.tillMs && own !== undefined) await amend(own, { tillMs: 0 });
     after(whileSeen(CHECK_EVERY_MS), () => void checkAgents());
   }
@@ -111,12 +142,18 @@ export async function openSession(venue: VenueJson, connection: Store<Connection
     login,
     isLoginOpen,
     prompt,
+    unfinishedLogout,
     logInWith,
     asOwner,
+    moveTo,
     logIn: () => isLoginOpen.set(true),
     enableTrading: () => withLogin("Enable trading", renew),
-    withSeed: (purpose, use) => withLogin(purpose, (_, seed) => use(seed)),
-    noteSeedSaved: async () => login.value && amend(login.value, { mustSaveSeed: false }),
+    revive: () => withLogin("Bring your money back", (_, seed) => inTurn(() => chain.revive(seed))),
+    withSeed: (purpose, use) => withLogin(purpose, (_, seed) => chain.revive(seed).then(() => use(seed))),
+    note: async (fields) => login.value && amend(login.value, fields),
+    endAllSessions: (of) => withLogin("End all sessions", endAll, of),
+    chooseKey: (of, choice) =>
+      ask({ purpose: "Make the new key", text: "" }, (asking) => nextSecret(choice, of.account, promptingOf(asking))),
     async trade(desk, send) {
       if (login.value !== undefined && !canTrade(login.value)) await settled();
       const own = login.value;
@@ -129,36 +166,7 @@ export async function openSession(venue: VenueJson, connection: Store<Connection
       const own = login.value;
       // LG5: the stored keys go first, also if no node responds.
       await change(() => undefined);
-      if (own !== undefined) await inTurn(() => run({ type: "retireAgents", owner: own.account, agents: own.agents }));
+      if (own !== undefined && !(await retire(own)).isDone) unfinishedLogout.set({ ...own, agents: [] });
     },
   };
-}
-
-const DESKS: readonly Desk[] = ["spot", "margin"];
-
-async function createAgent(desk: Desk): Promise<Agent> {
-  try {
-    const { publicKey, privateKey } = (await crypto.subtle.generateKey("Ed25519", false, ["sign", "verify"])) as CryptoKeyPair;
-    return { desk, id: toHex<AccountId>(new Uint8Array(await crypto.subtle.exportKey("raw", publicKey))), key: privateKey };
-  } catch {
-    throw new LoginError("This browser cannot make Ed25519 keys. Update it, and try again.");
-  }
-}
-
-/** The stored login as stores, which follow the changes of other tabs. */
-async function shareLogin({ chainId }: VenueJson) {
-  const login = createStore(await readLogin(chainId).catch(() => undefined));
-  const account = createStore(login.value?.account);
-  const tabs = new BroadcastChannel("login");
-  async function reread(): Promise<void> {
-    login.set(await readLogin(chainId));
-    if (account.value !== login.value?.account) account.set(login.value?.account);
-  }
-  tabs.onmessage = () => void reread();
-  async function change(to: (stored: Login | undefined) => Login | undefined): Promise<void> {
-    await changeLogin(chainId, to);
-    tabs.postMessage(undefined);
-    await reread();
-  }
-  return { login, account, change };
 }

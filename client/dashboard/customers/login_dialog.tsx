@@ -1,18 +1,19 @@
-/** The choice between the browser's wallets and a passkey. */
+/** The choice between the browser's wallets, a passkey and a recovery key. */
 
+import type { VenueJson } from "../../venue_site.ts";
 import { useStore } from "../store.ts";
 import type { CustomerSession } from "./customer_session.ts";
 import { Dialog } from "./dialog.tsx";
-import { hasPasskeys } from "./passkeys.ts";
+import { hasPasskeys, offersNewPasskeys } from "./passkeys.ts";
 import type { LoginChoice } from "./secrets.ts";
 import { useAction } from "./use_action.tsx";
 import { type Wallet, wallets } from "./wallets.ts";
 
-export function LoginDialog({ session, name }: { readonly session: CustomerSession; readonly name: string }) {
+export function LoginDialog({ session, venue }: { readonly session: CustomerSession; readonly venue: VenueJson }) {
   const { run, outcome } = useAction();
   const choose = (choice: LoginChoice): void => run(() => session.logInWith(choice));
   return (
-    <Dialog title={`Log in to ${name}`} onClose={() => session.isLoginOpen.set(false)}>
+    <Dialog title={`Log in to ${venue.name}`} onClose={() => session.isLoginOpen.set(false)}>
       <h3>With a wallet</h3>
       <WalletChoice onChoice={choose} />
       {hasPasskeys() && (
@@ -22,12 +23,20 @@ export function LoginDialog({ session, name }: { readonly session: CustomerSessi
             <button type="button" onClick={() => choose("passkey")}>
               Use my passkey
             </button>
-            <button type="button" onClick={() => choose("newPasskey")}>
-              Create a passkey for a new account
-            </button>
+            {offersNewPasskeys(venue) && (
+              <button type="button" onClick={() => choose("newPasskey")}>
+                Create a passkey for a new account
+              </button>
+            )}
           </div>
         </>
       )}
+      <h3>Without either</h3>
+      <div class="choices">
+        <button type="button" onClick={() => choose("recoveryKey")}>
+          Use my recovery key
+        </button>
+      </div>
       {outcome}
       <p class="soft">
         Your wallet's signature is the key to your account. Give it only to <strong>{location.host}</strong>. Orders need no further prompt.

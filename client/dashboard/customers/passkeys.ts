@@ -2,6 +2,7 @@
 
 import { PASSKEY_SALT, seedOfPasskey } from "../../../crypto/login_seed.ts";
 import { fromHex, toHex } from "../../../types/bytes.ts";
+import type { VenueJson } from "../../venue_site.ts";
 import { LoginError, messageOf } from "./login_error.ts";
 
 /** COSE: Ed25519, ES256 and RS256. */
@@ -10,6 +11,8 @@ const NO_PRF = "This passkey cannot derive a key, since its provider lacks the P
 
 /** WebAuthn refuses a site that is reached by an IP address. */
 export const hasPasskeys = (): boolean => "PublicKeyCredential" in globalThis && !/^[\d.]+$|^\[/.test(location.hostname);
+
+export const offersNewPasskeys = ({ hasSubdomains }: VenueJson): boolean => hasPasskeys() && hasSubdomains !== true;
 
 const randomBytes = (): Uint8Array<ArrayBuffer> => crypto.getRandomValues(new Uint8Array(32));
 

@@ -7,10 +7,12 @@ import { route } from "../route.ts";
 import { SessionContext } from "../session.ts";
 import { type Store, useStore } from "../store.ts";
 import { AccountDialog } from "./account_dialog.tsx";
+import { ColdNotice } from "./cold_notice.tsx";
 import type { Connection } from "./connection.ts";
 import type { CustomerSession } from "./customer_session.ts";
-import { Dialog } from "./dialog.tsx";
 import { LoginDialog } from "./login_dialog.tsx";
+import { PromptDialog } from "./prompt_dialog.tsx";
+import { UnfinishedLogout } from "./sessions.tsx";
 import type { Login } from "./stored_login.ts";
 
 export interface SitePageProps {
@@ -73,8 +75,11 @@ export function Shell({ venue, pages, session, connection }: ShellProps) {
           <span class={isProven ? "dot good" : "dot bad"} />
           <span>{isProven ? "Connected" : trouble === undefined ? "Connecting" : "Not connected"}</span>
         </span>
-        {login === undefined ? loginButton : <AccountButton session={session} login={login} />}
+        {login === undefined ? loginButton : <AccountButton venue={venue} node={node} session={session} login={login} />}
       </header>
+      {login !== undefined && venue.modules.includes("rent") && (
+        <ColdNotice venue={venue} node={node} session={session} account={login.account} />
+      )}
       <main id="main" tabIndex={-1}>
         <open.Page
           key={login?.account}
@@ -87,14 +92,16 @@ export function Shell({ venue, pages, session, connection }: ShellProps) {
           name={name}
         />
       </main>
-      <Dialogs session={session} name={venue.name} />
+      <Dialogs venue={venue} node={node} session={session} />
     </SessionContext.Provider>
   );
 }
 
-function AccountButton({ session, login }: { readonly session: CustomerSession; readonly login: Login }) {
+type PartProps = Pick<SitePageProps, "venue" | "node" | "session">;
+
+function AccountButton(props: PartProps & { readonly login: Login }) {
   const [isOpen, setOpen] = useState(false);
-  const { method, account } = login;
+  const { method, account } = props.login;
   const name = method.type === "wallet" ? method.address : account;
   const short = `${name.slice(0, 6)}…${name.slice(-4)}`;
   return (
@@ -102,23 +109,21 @@ function AccountButton({ session, login }: { readonly session: CustomerSession; 
       <button type="button" class="account-button" aria-label={`Account ${short}`} aria-haspopup="dialog" onClick={() => setOpen(true)}>
         {short}
       </button>
-      {isOpen && <AccountDialog session={session} login={login} onClose={() => setOpen(false)} />}
+      {isOpen && <AccountDialog {...props} onClose={() => setOpen(false)} />}
     </>
   );
 }
 
-function Dialogs({ session, name }: { readonly session: CustomerSession; readonly name: string }) {
-  const [isLoginOpen, login, prompt] = [useStore(session.isLoginOpen), useStore(session.login), useStore(session.prompt)];
+function Dialogs({ venue, node, session }: PartProps) {
+  const isLoginOpen = useStore(session.isLoginOpen);
+  const login = useStore(session.login);
+  const unfinished = useStore(session.unfinishedLogout);
+  const prompt = useStore(session.prompt);
   return (
     <>
-      {isLoginOpen && login === undefined && <LoginDialog session={session} name={name} />}
-      {prompt !== undefined && (
-        <Dialog title={prompt.purpose} closing="Cancel" onClose={prompt.cancel}>
-          <p role="status" class="waiting">
-            {prompt.text}
-          </p>
-        </Dialog>
-      )}
+      {isLoginOpen && login === undefined && <LoginDialog session={session} venue={venue} />}
+      {unfinished !== undefined && <UnfinishedLogout node={node} session={session} login={unfinished} />}
+      {prompt !== undefined && <PromptDialog prompt={prompt} />}
     </>
   );
 }

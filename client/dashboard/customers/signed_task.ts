@@ -10,6 +10,15 @@ import type { Done } from "../session.ts";
 export const clientOf = ({ urls, chainId, checkpoint }: Node, key: SigningKey | undefined): Client =>
   createClient({ url: urls, chainId, checkpoint, account: key && signerOf(key), orderLinks: false });
 
+const readers = new WeakMap<Node, Client>();
+
+/** One client for all reads through a node, so that it verifies the validators only once. */
+export function readerOf(node: Node): Client {
+  const reader = readers.get(node) ?? clientOf(node, undefined);
+  readers.set(node, reader);
+  return reader;
+}
+
 export async function doneOf<Result extends Done>(work: Promise<Result>): Promise<Result | Done> {
   try {
     return await work;

@@ -5,12 +5,13 @@ import { VENUE_JSON, type VenueJson, withLiveState } from "../../venue_site.ts";
 import { setWorkerFactory } from "../proof/prove.ts";
 import { pinCatalog } from "../use_catalog.ts";
 import { connect } from "./connection.ts";
-import { openSession } from "./customer_session.ts";
+import { type OwnerUpkeep, openSession } from "./customer_session.ts";
 import { Shell, type SitePage } from "./shell.tsx";
 import { findWallets } from "./wallets.ts";
 
 interface SiteOptions {
   readonly pages: readonly [SitePage, ...SitePage[]];
+  readonly upkeep: OwnerUpkeep;
   readonly createWorker: () => Worker;
 }
 
@@ -34,7 +35,7 @@ export async function startSite(options: SiteOptions): Promise<void> {
   pinCatalog((live) => withLiveState(venue.catalog, live));
   findWallets();
   const connection = connect(nodes);
-  const session = await openSession(venue, connection);
+  const session = await openSession(venue, connection, options.upkeep);
   root.replaceChildren();
   render(<Shell venue={venue} pages={options.pages} session={session} connection={connection} />, root);
 }

@@ -5,7 +5,8 @@ import type { Desk } from "../session.ts";
 
 export type LoginMethod =
   | { readonly type: "wallet"; readonly rdns: string; readonly name: string; readonly address: string }
-  | { readonly type: "passkey"; readonly credential: string };
+  | { readonly type: "passkey"; readonly credential: string }
+  | { readonly type: "recoveryKey" };
 
 export interface Agent {
   readonly desk: Desk;
@@ -16,12 +17,16 @@ export interface Agent {
 
 export interface Login {
   readonly account: AccountId;
+  /** The public key of the login's seed. Left out, it is the account's id. */
+  readonly signingKey?: AccountId;
   readonly method: LoginMethod;
+  /** The address from which this browser has last deposited. */
+  readonly payer?: string;
   /** They are stored before they get money or rights, so that a reload loses neither. */
   readonly agents: readonly Agent[];
   /** When the agents' rights end; 0 while they have none. */
   readonly tillMs: number;
-  /** LG3: a new account of a passkey takes no deposit yet. */
+  /** LG8: a new account takes no deposit yet. */
   readonly mustSaveSeed: boolean;
 }
 

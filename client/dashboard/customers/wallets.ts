@@ -20,6 +20,8 @@ export interface Wallet {
   readonly provider: Provider;
 }
 
+/** The chain that the login text names. */
+const LOGIN_CHAIN = "0x1";
 const WALLETS_MAX = 32;
 const NAME_LENGTH_MAX = 40;
 /** EIP-1193 */
@@ -58,19 +60,38 @@ export async function addressesOf(wallet: Wallet): Promise<readonly [string, ...
 /** One prompt. Returns the seed as hex. Throws LoginError. */
 export async function seedOfWallet(wallet: Wallet, login: { readonly origin: string; readonly address: string }): Promise<string> {
   const text = loginText(login);
-  const signature = await ask(wallet, { method: "personal_sign", params: [`0x${toHex(asciiBytes(text))}`, login.address] });
+  const signature = await signOnAnyChain(wallet, [`0x${toHex(asciiBytes(text))}`, login.address]);
   const seed = seedOfSignature({ text, address: login.address, signature: `${signature}` });
   if (seed !== undefined) return toHex(seed);
   throw new LoginError(`${wallet.name} did not sign with the key of its address, as is usual for a smart wallet. Use a passkey instead.`);
 }
 
-async function ask({ name, provider }: Wallet, request: Parameters<Provider["request"]>[0]): Promise<unknown> {
+/** LG1: some wallets refuse the text unless they are on the chain that it names. Their errors differ, so any failure counts that is not
+ *  the customer's own answer. */
+async function signOnAnyChain(wallet: Wallet, params: readonly string[]): Promise<unknown> {
+  const request = { method: "personal_sign", params };
   try {
-    return await provider.request(request);
+    return await wallet.provider.request(request);
   } catch (cause) {
-    const { code } = Object(cause) as { readonly code?: unknown };
-    if (code === DECLINED) throw new LoginError(`You declined the request in ${name}.`);
-    if (code === ALREADY_ASKED) throw new LoginError(`${name} still shows an earlier request. Answer that one first.`);
-    throw new LoginError(`${name} refused: ${messageOf(cause)}`);
+    const isAnswer = codeOf(cause) === DECLINED || codeOf(cause) === ALREADY_ASKED;
+    if (isAnswer || Number(await ask(wallet, { method: "eth_chainId" })) === Number(LOGIN_CHAIN)) throw errorOf(wallet, cause);
   }
+  await ask(wallet, { method: "wallet_switchEthereumChain", params: [{ chainId: LOGIN_CHAIN }] });
+  return ask(wallet, request);
+}
+
+async function ask(wallet: Wallet, request: Parameters<Provider["request"]>[0]): Promise<unknown> {
+  try {
+    return await wallet.provider.request(request);
+  } catch (cause) {
+    throw errorOf(wallet, cause);
+  }
+}
+
+const codeOf = (cause: unknown): unknown => (Object(cause) as { readonly code?: unknown }).code;
+
+function errorOf({ name }: Wallet, cause: unknown): LoginError {
+  if (codeOf(cause) === DECLINED) return new LoginError(`You declined the request in ${name}.`);
+  if (codeOf(cause) === ALREADY_ASKED) return new LoginError(`${name} still shows an earlier request. Answer that one first.`);
+  return new LoginError(`${name} refused: ${messageOf(cause)}`);
 }

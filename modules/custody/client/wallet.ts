@@ -12,12 +12,14 @@ import {
   callWords,
   decimalsOf,
   type EvmProvider,
+  isOperating,
   quantityOf,
   readContract,
   requireChain,
   wordsOf,
 } from "./contract.ts";
 import { EvmError, REFUSALS } from "./evm_error.ts";
+import { switchWallet } from "./wallet_chains.ts";
 
 /** A deposit into a Sealstone account. */
 export interface WalletDeposit {
@@ -45,7 +47,7 @@ export type WalletDepositStage = { readonly stage: "pending" | "failed" } | ({ r
 
 /** Every method checks the chain id, and throws EvmError. */
 export interface CustodyWallet {
-  /** Asks the wallet to switch to the contract's chain, unless it is there. */
+  /** Asks the wallet to switch to the contract's chain, unless it is there. It offers to add a rollup that the wallet lacks. */
   switchChain(): Promise<void>;
   terms(): Promise<ContractSummary & { readonly decimals: number }>;
   /** In the token's smallest units. */
@@ -90,7 +92,8 @@ export function custodyWallet(provider: EvmProvider, location: ContractLocation)
     const [from, account] = [addressOf(given.from, "The sender"), bytes32Of(given.account, "The account")];
     if (KEYLESS.test(account)) throw new EvmError("badInput", REFUSALS.BadAccount);
     if (typeof amount !== "bigint") throw new EvmError("badInput", "The amount must be a bigint of the token's smallest units.");
-    const { token, decimals, depositMin, isPaused } = await terms();
+    const { token, decimals, depositMin, isPaused, phase } = await terms();
+    if (!isOperating({ phase })) throw new EvmError("paused", REFUSALS.IsClosed);
     if (isPaused) throw new EvmError("paused", REFUSALS.IsPaused);
     if (amount < depositMin) throw new EvmError("belowMinimum", `The minimum deposit is ${formatUnits(depositMin, decimals)}.`);
     const balance = await readToken(token, calldataOf("balanceOf(address)", from));
@@ -102,27 +105,27 @@ export function custodyWallet(provider: EvmProvider, location: ContractLocation)
       onStage?.(stage, undefined);
       const transaction = String(await ask(provider, "eth_sendTransaction", { from, to, data, gas, chainId }));
       onStage?.(stage, transaction);
-      return { transaction, receipt: await untilMined(provider, transaction, signal) };
+      return transaction;
     }
     const allowance = () => readToken(token, calldataOf("allowance(address,address)", from, contract));
     const allowed = await allowance();
     if (allowed < amount) {
       // Some tokens, such as USDT, change an allowance only from or to 0.
       for (const each of allowed === 0n ? [amount] : [0n, amount]) {
-        await send("approve", token, calldataOf("approve(address,uint256)", contract, each));
-        const isSeen = await poll(async () => (await allowance()) >= each || undefined, { msMax: SPREAD_MS_MAX, signal });
-        if (isSeen === undefined) throw new EvmError("reverted", "Less than the amount was approved. Nothing was deposited.");
+        const transaction = await send("approve", token, calldataOf("approve(address,uint256)", contract, each));
+        const isApproved = () => allowance().then((now) => (each === 0n ? now === 0n : now >= each));
+        await untilApproved(provider, { transaction, isApproved, signal });
       }
     }
-    const { transaction, receipt } = await send("deposit", contract, calldataOf("deposit(bytes32,uint256)", account, amount));
-    const logged = depositIn(receipt, contract);
+    const transaction = await send("deposit", contract, calldataOf("deposit(bytes32,uint256)", account, amount));
+    const logged = depositIn(await untilMined(provider, transaction, signal), contract);
     if (logged === undefined) throw new EvmError("reverted", `Transaction ${transaction} has deposited nothing.`);
     return { transaction, ...logged };
   }
 
   return {
     async switchChain() {
-      if ((await chainNow()) !== BigInt(chainId)) await ask(provider, "wallet_switchEthereumChain", { chainId });
+      if ((await chainNow()) !== BigInt(chainId)) await switchWallet(provider, Number(location.evmChainId));
       await checkChain();
     },
     terms,
@@ -149,9 +152,28 @@ export async function gasFor(provider: EvmProvider, call: object): Promise<bigin
   return gas + gas / 10n + GAS_MARGIN;
 }
 
+/** An approval that was sped up in the wallet has another hash, so its effect counts as well as its receipt. */
+async function untilApproved(
+  provider: EvmProvider,
+  {
+    transaction,
+    isApproved,
+    signal,
+  }: Readonly<{ transaction: string; isApproved: () => Promise<boolean>; signal: AbortSignal | undefined }>,
+): Promise<void> {
+  const seen = await poll(async () => (await isApproved()) || receiptOf(provider, transaction), { msMax: MINED_MS_MAX, signal });
+  if (seen === true) return;
+  requireSuccess(transaction, seen);
+  const isSeen = await poll(async () => (await isApproved()) || undefined, { msMax: SPREAD_MS_MAX, signal });
+  if (isSeen === undefined) throw new EvmError("reverted", "Less than the amount was approved. Nothing was deposited.");
+}
+
 /** Throws EvmError if the transaction fails, or is not mined in half an hour. */
 export async function untilMined(provider: EvmProvider, transaction: string, signal?: AbortSignal): Promise<EvmReceipt> {
-  const receipt = await poll(() => receiptOf(provider, transaction), { msMax: MINED_MS_MAX, signal });
+  return requireSuccess(transaction, await poll(() => receiptOf(provider, transaction), { msMax: MINED_MS_MAX, signal }));
+}
+
+function requireSuccess(transaction: string, receipt: EvmReceipt | undefined): EvmReceipt {
   const advice = "It may have been replaced, or may still be mined, so look it up before you send another.";
   if (receipt === undefined) throw new EvmError("unanswered", `Transaction ${transaction} is not mined yet. ${advice}`);
   if (quantityOf(receipt.status) !== 1n) throw new EvmError("reverted", `Transaction ${transaction} has failed.`);

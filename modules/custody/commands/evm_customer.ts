@@ -1,6 +1,7 @@
 /** A customer's commands: `custody deposit` and `custody withdraw`. */
 
 import { setTimeout as wait } from "node:timers/promises";
+import type { Client } from "../../../client/modules/client.ts";
 import { ClientError } from "../../../client/modules/errors.ts";
 import { clientOf, sent } from "../../../node/cli/client.ts";
 import { KEY, required } from "../../../node/cli/command_input.ts";
@@ -13,7 +14,7 @@ import { print } from "../../../node/cli/trading.ts";
 import { CommandFailure, usageFailure } from "../../../node/command/failure.ts";
 import { amountOf } from "../client/context.ts";
 import { EvmError } from "../client/evm_error.ts";
-import { custody } from "../client/index.ts";
+import { type CustodyClient, custody } from "../client/index.ts";
 import { custodyWallet } from "../client/wallet.ts";
 import { withEvmSigner } from "./evm/signer.ts";
 import { EVM_KEY, EVM_NODE, failing, providerOf, signerOf, unitsOf } from "./evm_options.ts";
@@ -22,7 +23,8 @@ const WAIT = { everyMs: 1_000, msMax: 2 * 3_600_000 } as const;
 
 export const CUSTOMER_COMMANDS: CommandTable = {
   "custody deposit": command({
-    about: "deposit the token from an EVM wallet into an account, which is opened if it is new",
+    about:
+      "deposit the token from an EVM wallet into an account, which is opened if it is new; your own gets the wallet as its exit address, unless it has one",
     input: {
       "<amount>": "in whole units, such as 12.50",
       "--to <account>": { about: "64 hex digits, or on a testnet an index; default: yours", parse: resolveAccount },
@@ -35,7 +37,8 @@ export const CUSTOMER_COMMANDS: CommandTable = {
     run: (input) =>
       failing(async () => {
         const [evm, signer, account] = [await providerOf(input), await signerOf(input), input.to ?? (await readSigner(input)).id];
-        const client = clientOf(input).use(custody).custody;
+        const own = clientOf(input, input.to === undefined ? await readSigner(input) : undefined);
+        const client = own.use(custody).custody;
         const terms = await client.terms();
         const wallet = custodyWallet(withEvmSigner(evm, signer), terms);
         const { decimals } = await wallet.terms();
@@ -53,7 +56,12 @@ export const CUSTOMER_COMMANDS: CommandTable = {
           });
         const { text } = amountOf(terms, mined.amount);
         const next = input.wait === true ? "The chain has applied it." : "It is credited once the EVM chain has finalized it.";
-        print(input, { ...mined, entry }, `Deposited ${text} for ${account}, as entry ${entry}. ${next}`);
+        const exitAddress = own.account === undefined || terms.version < 2 ? undefined : await keepExitAddress(own, signer.address);
+        print(
+          input,
+          { ...mined, entry, ...(exitAddress && { exitAddress }) },
+          `Deposited ${text} for ${account}, as entry ${entry}. ${next}`,
+        );
       })(),
   }),
   "custody withdraw": command({
@@ -73,10 +81,40 @@ export const CUSTOMER_COMMANDS: CommandTable = {
       printReceipt(receipt, `withdrew ${amount.text} to ${to}, for a fee of ${fee.text}`, input, fields);
       if (input.wait !== true) return;
       if (id === undefined) throw new CommandFailure("environment", "the withdrawal is made, but no node gave its id to wait for");
-      await until("the withdrawal is made, but not paid yet", async () => (await client.withdrawal(id)) === undefined);
+      await until("the withdrawal is made, but not paid yet", () => isPaid(client, id));
     },
   }),
 };
+
+/** CU18: returns the account's exit address. The deposit has happened, so a failure here is only a warning. */
+async function keepExitAddress(own: Client, wallet: string): Promise<string | undefined> {
+  const client = own.use(custody).custody;
+  try {
+    const present = await client.exit();
+    if (present !== undefined) return present;
+    await client.setExit(wallet);
+    warn(`The account's exit address is now ${wallet}.`);
+    return wallet.toLowerCase();
+  } catch (error) {
+    if (!(error instanceof ClientError)) throw error;
+    warn(`The exit address is not set yet (${error.reason}). Once the deposit is credited, run: sealstone custody set-exit ${wallet}`);
+    return undefined;
+  }
+}
+
+/** A record also ends when it is held or refunded. Throws CommandFailure for a refund. */
+async function isPaid(client: CustodyClient, id: string): Promise<boolean> {
+  if ((await client.withdrawal(id)) !== undefined) return false;
+  let before: string | undefined;
+  do {
+    const { withdrawals, next } = await client.withdrawals({ before });
+    const stage = withdrawals.find((each) => each.id === id)?.stage;
+    if (stage === "refunded") throw usageFailure("the withdrawal was not paid; its amount is back in your account");
+    if (stage !== undefined) return stage === "paid";
+    before = next;
+  } while (before !== undefined);
+  return false;
+}
 
 /** It outlasts the nodes' errors, since the money is under way. */
 async function until(state: string, isDone: () => Promise<boolean>): Promise<void> {

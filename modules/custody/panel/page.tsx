@@ -8,9 +8,11 @@ import { useQuery } from "../../../client/dashboard/use_query.ts";
 import { amountText, countOf, numberText, shortHash, spanText } from "../../../client/dashboard/words.ts";
 import { t } from "../../../types/schema/index.ts";
 import { type CustodyState, custody } from "../api.ts";
+import { isStopped, presentFeeOf, uncoveredOf } from "../wire/books.ts";
 import { addressOf, NOBODY, quorumOf } from "../wire/terms.ts";
 
-const readStatus = t.object(custody.queries.status.output).read;
+const readStatus = t.object(custody.queries.overview.output).read;
+const readVoids = t.object(custody.queries.voiding.output).read;
 const readOpen = t.object(custody.queries.open.output).read;
 
 interface Props {
@@ -19,7 +21,7 @@ interface Props {
 }
 
 export function Page({ node }: PageProps) {
-  const state = useQuery(node, "custody/queries/status", readStatus);
+  const state = useQuery(node, "custody/queries/overview", readStatus);
   const catalog = useCatalog(node);
   if (!state) return <Nothing answer={state} what="custody" />;
   const symbol = catalog?.assets.find(({ asset }) => asset === state.asset)?.symbol ?? `asset ${state.asset}`;
@@ -27,7 +29,7 @@ export function Page({ node }: PageProps) {
   return (
     <>
       <Books state={state} money={money} />
-      <Witnesses state={state} />
+      <Witnesses state={state} money={money} />
       <Withdrawals node={node} state={state} money={money} />
     </>
   );
@@ -35,7 +37,7 @@ export function Page({ node }: PageProps) {
 
 function Books({ state, money }: Props) {
   const { supply, waiting, unpaid, alarms } = state;
-  const deficit = state.owed + state.unmatched;
+  const deficit = uncoveredOf(state);
   const facts = [
     ["Contract", <code key="contract">{addressOf(state.contract)}</code>],
     ["EVM chain", `${state.evmChainId}`],
@@ -45,12 +47,26 @@ function Books({ state, money }: Props) {
     ["Waiting credits", money(waiting)],
     ["Unpaid withdrawals", money(unpaid)],
     ["The contract must hold", money(supply + waiting + unpaid)],
-    ["Withdrawal fee", money(state.withdrawalFee)],
+    ["Held withdrawals", numberText(state.heldCount)],
+    ["Owed by accounts", money(state.owed)],
+    ["Covered by the venue", money(state.covered + state.burnt)],
+    ["Current withdrawal fee", money(presentFeeOf(state, state.quotedFee))],
     ["Largest withdrawal", money(state.withdrawalMax)],
   ] as const;
   return (
     <section class="panel">
       <h1>Custody</h1>
+      {isStopped(state) && (
+        <p role="alert" class="warn">
+          Credits are stopped by {state.stoppingGuardian === NOBODY ? "a witness" : "the guardian"}. No entry is applied until they resume.
+        </p>
+      )}
+      {state.isUnderRepair && (
+        <p role="alert" class="warn">
+          A repair is under way, so nobody can withdraw.{" "}
+          {state.isApproved ? "Its list is approved, and must be applied." : "The witnesses must approve its list."}
+        </p>
+      )}
       {alarms > 0 && (
         <p role="alert" class="warn">
           {countOf(alarms, "entry has", "entries have")} raised an alarm. The module's events say why.
@@ -69,12 +85,14 @@ function Books({ state, money }: Props) {
   );
 }
 
-function Witnesses({ state: { witnesses, count } }: Pick<Props, "state">) {
-  const rows = witnesses.map(({ account, address, reported }) => [
+function Witnesses({ state: { witnesses, count, stoppingWitnesses }, money }: Props) {
+  const rows = witnesses.map(({ account, address, reported, quote, quotedAtMs }, position) => [
     <AccountLink key="account" id={account} />,
     <code key="address">{shortHash(addressOf(address))}</code>,
     reported === 0 ? "–" : numberText(reported),
     reported === 0 || reported >= count ? "–" : countOf(count - reported, "entry", "entries"),
+    quotedAtMs === 0 ? "–" : money(quote),
+    (stoppingWitnesses >> position) % 2 === 1 ? "yes" : "–",
   ]);
   return (
     <section class="panel">
@@ -82,13 +100,17 @@ function Witnesses({ state: { witnesses, count } }: Pick<Props, "state">) {
       <p>
         An entry needs {quorumOf(witnesses.length)} of {witnesses.length}. A witness that is slower than those does not report it.
       </p>
-      <Table heads={["Account", "EVM address", "Last entry reported", "Not reported since"]} rows={rows} />
+      <Table heads={["Account", "EVM address", "Last entry reported", "Not reported since", "Quoted fee", "Stops credits"]} rows={rows} />
     </section>
   );
 }
 
 function Withdrawals({ node, state, money }: Props & { readonly node: string }) {
   const page = useQuery(node, `custody/queries/open?from=${NOBODY}&unsignedBy=${NOBODY}`, readOpen);
+  const voids = useQuery(node, `custody/queries/voiding?from=${NOBODY}`, readVoids)?.voids ?? [];
+  const voidTexts = new Map(
+    voids.map(({ id, isCancelled, signatures }) => [id, `${isCancelled ? "cancelled, " : ""}${signatures.length} signed`]),
+  );
   const shown = (page?.withdrawals ?? []).toSorted((left, right) => left.number - right.number);
   const rows = shown.map(({ id, account, to, amount, signatures, timeMs }) => [
     <code key="id">{shortHash(id)}</code>,
@@ -98,12 +120,17 @@ function Withdrawals({ node, state, money }: Props & { readonly node: string }) 
     <span key="signed" class={signatures.length < quorumOf(state.witnesses.length) ? "warn" : undefined}>
       {signatures.length} of {state.witnesses.length}
     </span>,
+    voidTexts.get(id) ?? "–",
     spanText(Math.max(0, state.timeMs - timeMs)),
   ]);
   return (
     <section class="panel">
       <h2>Unpaid withdrawals</h2>
-      {state.openCount === 0 ? <p>There are none.</p> : <Table heads={["Id", "Account", "To", "Amount", "Signed", "Age"]} rows={rows} />}
+      {state.openCount === 0 ? (
+        <p>There are none{state.heldCount > 0 && ", but for those that the repair holds"}.</p>
+      ) : (
+        <Table heads={["Id", "Account", "To", "Amount", "Signed", "Void", "Age"]} rows={rows} />
+      )}
       {typeof page?.next === "string" && (
         <p>
           These are {shown.length} of {numberText(state.openCount)}.

@@ -102,6 +102,7 @@ async function walletJourney(t: Test, { testnet, url, contract, clientOf, wallet
 
   await visit(page, "Transfers");
   await mainAccount(page).locator(".seal.proven").waitFor();
+  t.equal(await steps.saveRecoveryKey(page), seed, "the recovery key comes before the deposit");
   // With blocks only for transactions, the deposit does not become final.
   await askEvm(testnet.custody.evmUrl, "evm_setIntervalMining", [0]);
   await askEvm(testnet.custody.evmUrl, "evm_setAutomine", [true]);
@@ -217,7 +218,7 @@ async function passkeyJourney(t: Test, { testnet, url, contract, walletOf }): Pr
   const account = await steps.logIn(page, "Create a passkey for a new account");
 
   await visit(page, "Transfers");
-  await button(page, "Save the seed").click();
+  await button(page, "Save the recovery key").click();
   const [download] = await Promise.all([page.waitForEvent("download"), button(page, "Download it as a file").click()]);
   const seed = readFileSync(await download.path(), "utf8").trim();
   t.same([accountFromSeed(fromHex(seed)).id, await button(page, WALLET).count()], [account, 0], "the seed comes before the deposit");
@@ -231,9 +232,15 @@ async function passkeyJourney(t: Test, { testnet, url, contract, walletOf }): Pr
   passkey.prompts = 0;
   await steps.fundMargin(page);
   await steps.buyWithStop(page);
+  t.equal(passkey.prompts, 1, "only moving the funds has asked");
+  const moved = await steps.beginMove(page, "A new passkey");
+  await page.getByText("Your account has its new key").waitFor();
+  await until(async () => JSON.parse(await storageOf(page)).records[0].tillMs > 0);
+  await passkey.keepOnly(JSON.parse(await storageOf(page)).records[0].method.credential);
+  passkey.prompts = 0;
   await page.reload();
   await steps.closePosition(page);
-  t.equal(passkey.prompts, 1, "only moving the funds has asked");
+  t.same([moved.slice(65), passkey.prompts], [account, 0], "LG9: the position has moved along, and a new agent closes it");
   const { address } = testnet.custody.wallets[2];
   const tokens = await contract.balanceOf(address);
   await steps.withdraw(page, { amount: "400", to: address });

@@ -42,8 +42,9 @@ export async function askEvm(evmUrl: string, method: string, params: readonly un
   return (await fetch(evmUrl, { method: "POST", headers: { "content-type": "application/json" }, body })).json();
 }
 
-/** It starts on another chain than anvil's, as wallets do. `isRandom` signs as an MPC wallet does: validly, and never twice the same. */
-export function createWallet({ evmUrl, address, privateKey, isRandom = false }) {
+/** It starts on another chain than anvil's, as wallets do. `isRandom` signs as an MPC wallet does: validly, and never twice the same.
+ *  `isStrict` signs the login text only on chain 1, as Brave Wallet does. */
+export function createWallet({ evmUrl, address, privateKey, isRandom = false, isStrict = false }) {
   const wallet = { prompts: 0, signatures: [], isDeclining: false, isOnChain: false, answer };
   async function answer({ method, params }) {
     if (["personal_sign", "eth_sendTransaction"].includes(method)) {
@@ -53,10 +54,11 @@ export function createWallet({ evmUrl, address, privateKey, isRandom = false }) 
     if (method === "eth_requestAccounts") return { result: [address.toLowerCase()] };
     if (method === "eth_chainId" && !wallet.isOnChain) return { result: "0x1" };
     if (method === "wallet_switchEthereumChain") {
-      wallet.isOnChain = true;
+      wallet.isOnChain = params[0].chainId !== "0x1";
       return { result: null };
     }
     if (method !== "personal_sign") return askEvm(evmUrl, method, params);
+    if (isStrict && wallet.isOnChain) return { error: { code: -32_603, message: "The chain id does not match the network." } };
     const result = isRandom ? signAtRandom(params[0], privateKey) : (await askEvm(evmUrl, method, params)).result;
     wallet.signatures.push(result);
     return { result };
@@ -116,7 +118,12 @@ export async function addAuthenticator(page: Page, { hasPrf }: { readonly hasPrf
   const { authenticatorId } = await devtools.send("WebAuthn.addVirtualAuthenticator", {
     options: { ...options, hasUserVerification: true, isUserVerified: true },
   });
-  const authenticator = { prompts: 0, remove: () => devtools.send("WebAuthn.removeVirtualAuthenticator", { authenticatorId }) };
+  async function keepOnly(hex: string): Promise<void> {
+    for (const { credentialId } of (await devtools.send("WebAuthn.getCredentials", { authenticatorId })).credentials)
+      if (Buffer.from(credentialId, "base64").toString("hex") !== hex)
+        await devtools.send("WebAuthn.removeCredential", { authenticatorId, credentialId });
+  }
+  const authenticator = { prompts: 0, keepOnly, remove: () => devtools.send("WebAuthn.removeVirtualAuthenticator", { authenticatorId }) };
   devtools.on("WebAuthn.credentialAsserted", () => authenticator.prompts++);
   return authenticator;
 }

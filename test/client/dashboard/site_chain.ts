@@ -5,9 +5,14 @@ import { join } from "node:path";
 import type { Test } from "tap";
 import { initNetwork } from "../../../cli/network_init.ts";
 import { custody, generateSeed, markets, rekey, rent } from "../../../client/index.ts";
+import { chainIdOf } from "../../../crypto/hashes.ts";
+import { plannedModuleOf } from "../../../crypto/table_proof.ts";
+import { custody as custodyApi } from "../../../modules/custody/api.ts";
 import { ContractModel } from "../../../modules/custody/sim/contract.ts";
 import { MODULES } from "../../../modules/index.ts";
+import { genesisToJson, readGenesis } from "../../../node/config/genesis_file.ts";
 import { toHex } from "../../../types/bytes.ts";
+import { atVersion } from "../../../types/modules/versions.ts";
 import { createFolder } from "../../applications/folder.ts";
 import { addToJson, jsonOf, startLocal, until } from "../../released/local_nodes.ts";
 import { createNativeClient } from "../../support/native_client.ts";
@@ -18,16 +23,17 @@ const VENUE = `validators: 1
 chain: { heartbeat: 200ms }
 assets: { USD: { decimals: 6 }, ETH: { decimals: 18 } }
 spot: { markets: { ETH/USD: { tick: 0.01, lot: 0.001 } } }
-custody: { evmChainId: 1, contract: "${DEPLOYMENT.contract}", witnesses: ["${WITNESS}"] }
 rekey: {}
 `;
 
-/** `more` is added to the venue file. */
-export async function startSiteChain(t: Test, more = "") {
-  const venue = createFolder(t).write("venue.yaml", VENUE + more);
-  const { directory, chainId } = await initNetwork(join(venue, "..", "net"), { venue });
+/** `more` is added to the venue file. With a real `deployment`, the caller reports its entries. */
+export async function startSiteChain(t: Test, { more = "", deployment = DEPLOYMENT, custodyVersion = custodyApi.version } = {}) {
+  const section = `custody: ${JSON.stringify({ evmChainId: deployment.evmChainId, contract: deployment.contract, witnesses: [WITNESS] })}\n`;
+  const venue = createFolder(t).write("venue.yaml", VENUE + section + more);
+  const { directory } = await initNetwork(join(venue, "..", "net"), { venue });
   const own = (file) => join(directory, "127.0.0.1", "v0", file);
-  addToJson(own("config.json"), { listen: ["/ip4/127.0.0.1/tcp/0"], announce: [], rpc: { port: 0 } });
+  const chainId = await setCustodyVersion(own("genesis.json"), custodyVersion);
+  addToJson(own("config.json"), { listen: ["/ip4/127.0.0.1/tcp/0"], announce: [], rpc: { port: 0, dashboard: true, origins: ["*"] } });
   const node = await startLocal(t, own("config.json"), { modules: MODULES, passphrase: readFileSync(own("passphrase"), "utf8").trim() });
   await until("a block is final", async () => (await jsonOf(node, "status")).executedHeight > 2);
   const url = node.rpcUrl;
@@ -51,5 +57,18 @@ export async function startSiteChain(t: Test, more = "") {
     return { seed, client };
   }
 
-  return { url, directory, clientOf, deposit, newCustomer, site: { urls: [url], chainId } };
+  return { node, witness, url, directory, clientOf, deposit, newCustomer, site: { urls: [url], chainId } };
+}
+
+/** A venue file always gives the latest one. Returns the chain id. */
+async function setCustodyVersion(file: string, version: number): Promise<string> {
+  const { plan, ...rest } = await readGenesis(file);
+  const modules = plan.modules.map((planned) =>
+    planned.id === custodyApi.id
+      ? plannedModuleOf(atVersion(custodyApi, version), custodyApi.parameters.decode(planned.parameters, 0))
+      : planned,
+  );
+  const genesis = { ...rest, plan: { ...plan, modules } };
+  addToJson(file, genesisToJson(genesis));
+  return chainIdOf(genesis);
 }

@@ -3,9 +3,11 @@
 import t from "tap";
 import { coloursOf } from "../../../cli/site/colours.ts";
 import { textsOf } from "../../../cli/site/files.ts";
-import { AGENT_LIFE_MS, agentsToEnd } from "../../../client/dashboard/customers/agent_terms.ts";
+import { findSubdomainRisk } from "../../../cli/site/subdomains.ts";
+import { AGENT_LIFE_MS, agentsToEnd, sessionsOf } from "../../../client/dashboard/customers/agent_terms.ts";
 import { withLiveState } from "../../../client/venue_site.ts";
-import { moneyOf, unitsOf } from "../../../modules/custody/panel/transfers/context.ts";
+import { moneyOf, recipientOf, unitsOf } from "../../../modules/custody/panel/transfers/context.ts";
+import { noticesOf } from "../../../modules/custody/panel/transfers/notices.ts";
 import { siteSchema } from "../../../node/venue_file/site_schema.ts";
 
 t.test("LG5: a renewal ends expired agents, and makes room without touching a bot's", async (t) => {
@@ -40,6 +42,7 @@ t.test("LG6: the page's policy names only the venue's nodes, and the venue's nam
   t.match(texts["index.html"], `connect-src 'self' https://a.example wss://a.example"`);
   t.match(texts["index.html"], "<title>&#60;b&#62;&#34;$&#38;&#34; &#38; Co</title>");
   t.match(texts["icon.svg"], ">&#60;</text>");
+  t.match(texts._headers, "Strict-Transport-Security: max-age=63072000; includeSubDomains");
   t.match(texts._headers, "frame-ancestors 'none'");
   t.match(texts._headers, "Cross-Origin-Opener-Policy: same-origin-allow-popups");
 });
@@ -70,4 +73,43 @@ t.test("transfers: a typed amount is exact or refused", async (t) => {
   for (const text of ["0.5", " .5 ", "0.50000000"]) t.equal(unitsOf(asset, text), 500_000n, text);
   for (const text of ["1,500", "1e3", "-1", "0", "0.0000001", ""]) t.throws(() => unitsOf(asset, text), { name: "InputError" }, text);
   t.same([moneyOf(asset, 1_250_500_000n), moneyOf(asset, 1n)], ["1,250.50 USD", "0.000001 USD"]);
+});
+
+t.test("LG5: a browser's two agents are one session, and no other agent hides behind this browser's", async (t) => {
+  const named = Object.entries({ a: 9, b: 9, copy: 8, own: 8, own2: 8, bot: 0, bot2: 0, old: 5 }).map(([key, tillMs]) => ({ key, tillMs }));
+  t.same(
+    sessionsOf(named, { own: ["own", "own2"], nowMs: 5 }).map(({ key }) => key),
+    ["own2", "b", "copy", "bot", "bot2"],
+  );
+});
+
+t.test("LG3: a wildcard record and a node below the site are found, and no answer does not count as none", async (t) => {
+  const venue = { origin: "https://trade.example", nodes: ["https://rpc.example", "https://mytrade.example"] };
+  const failing = (code) => () => Promise.reject(Object.assign(new Error(code), { code }));
+  t.equal(await findSubdomainRisk(venue, failing("ENOTFOUND")), undefined);
+  t.match(await findSubdomainRisk(venue, failing("EAI_AGAIN")), { isCertain: false });
+  t.match(await findSubdomainRisk(venue, async () => ({})), { isCertain: true, text: /Every name below trade.example/ });
+  t.match(await findSubdomainRisk({ ...venue, nodes: ["https://rpc.trade.example"] }, failing("ENOTFOUND")), { isCertain: true });
+  t.equal(await findSubdomainRisk({ ...venue, origin: "http://venue.localhost:8000" }, async () => ({})), undefined);
+});
+
+t.test("transfers: neither the contract nor the token is a recipient, whoever names the token", async (t) => {
+  const [contract, token, wallet] = ["c", "d", "1"].map((digit) => `0x${digit.repeat(40)}`);
+  for (const known of [{ transfers: { token } }, { evm: { tokenAddress: token } }]) {
+    const context = { terms: { contract }, ...known };
+    t.throws(() => recipientOf(context, `0x${"D".repeat(40)}`), /address of the token/);
+    t.throws(() => recipientOf(context, contract), /venue's contract/);
+    t.equal(recipientOf(context, wallet), wallet);
+  }
+});
+
+t.test("transfers: each state that delays money has one notice, and an ordinary day none", async (t) => {
+  const cases = [
+    [{ transfers: { isUnderRepair: false }, evm: { phase: "open" } }, /^$/],
+    [{ transfers: { isUnderRepair: true } }, /^The venue is repairing/],
+    [{ evm: { phase: "open", heldUntilMs: 1 } }, /^The venue has replaced its witnesses/],
+    [{ evm: { phase: "moving", exitAtMs: 1 } }, /may move all funds/],
+    [{ evm: { phase: "windingDown", exitAtMs: 1 } }, /^The venue is closing/],
+  ];
+  for (const [context, text] of cases) t.match(noticesOf(context).join(), text);
 });

@@ -38,7 +38,33 @@ export async function logOut(page: Page): Promise<void> {
   await page.getByRole("banner").getByRole("button", { name: "Log in" }).waitFor();
 }
 
-/** Resolves when the deposit is mined. */
+async function confirmKey(page: Page, next: string): Promise<string> {
+  const key = await page.locator(".seed code").textContent();
+  await page.getByLabel("I have saved it").check();
+  await button(page, next).click();
+  return key;
+}
+
+/** On the page Transfers. Resolves with the key. */
+export async function saveRecoveryKey(page: Page): Promise<string> {
+  await button(page, "Save the recovery key").click();
+  return confirmKey(page, "Continue");
+}
+
+export async function enterKey(page: Page, key: string): Promise<void> {
+  await page.getByLabel("Recovery key", { exact: true }).fill(key);
+  await page.keyboard.press("Enter");
+}
+
+/** Resolves with the new recovery key, when the site asks for the present login. */
+export async function beginMove(page: Page, choice: string): Promise<string> {
+  await button(page, /^Account /).click();
+  await button(page, "Move to a new key").click();
+  await page.getByRole("dialog").getByRole("button", { name: choice }).click();
+  return confirmKey(page, "Move my account");
+}
+
+/** Resolves when the deposit is sent. */
 export async function deposit(page: Page, amount: string): Promise<void> {
   await page.getByLabel("Amount (USD)").fill(amount);
   await page.keyboard.press("Enter");

@@ -7,6 +7,7 @@ import type { Done } from "../../../../client/dashboard/session.ts";
 import { grouped } from "../../../../client/dashboard/words.ts";
 import type { CustodyTerms } from "../../../../client/venue_site.ts";
 import { formatUnits, InputError, parseUnits } from "../../../../types/assets/units.ts";
+import { checksummed, parseAddress } from "../../crypto/address.ts";
 import type { EvmSide, EvmTimes, Payer } from "./evm_side.ts";
 import type { SentDeposits } from "./sent_deposits.ts";
 import type { Transfers } from "./tasks.ts";
@@ -29,7 +30,7 @@ export interface TransfersContext {
   readonly terms: CustodyTerms;
   readonly asset: AssetInfo;
   readonly sent: SentDeposits;
-  /** The account's verified balance. Each of these is undefined while it is not known. */
+  /** The account's verified balance, with its cold money. Each of these is undefined while it is not known. */
   readonly balance: bigint | undefined;
   readonly transfers: Transfers | undefined;
   readonly payer: Payer | undefined;
@@ -52,6 +53,16 @@ export function unitsOf({ decimals, symbol }: AssetInfo, typed: string): bigint 
   const units = parseUnits(text, decimals);
   if (units === 0n) throw new InputError("Enter an amount above 0.");
   return units;
+}
+
+/** In EIP-55 form. A chain that does not name its token still has it checked if a wallet is connected. Throws InputError. */
+export function recipientOf({ terms, transfers, evm }: Pick<TransfersContext, "terms" | "transfers" | "evm">, typed: string): string {
+  const to = parseAddress(typed, "The recipient");
+  const is = (address: string | undefined): boolean => address?.toLowerCase() === to;
+  if (is(terms.contract)) throw new InputError("That is the address of the venue's contract. Give the address of your wallet.");
+  if (is(transfers?.token) || is(evm?.tokenAddress))
+    throw new InputError("That is the address of the token. Give the address of your wallet.");
+  return checksummed(to);
 }
 
 export const shortAddress = (address: string): string => `${address.slice(0, 6)}…${address.slice(-4)}`;

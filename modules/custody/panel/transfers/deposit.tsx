@@ -8,10 +8,11 @@ import { useAction } from "../../../../client/dashboard/customers/use_action.tsx
 import { addressesOf, type Wallet } from "../../../../client/dashboard/customers/wallets.ts";
 import type { Done } from "../../../../client/dashboard/session.ts";
 import { custodyWallet, type WalletDeposit } from "../../client/wallet.ts";
+import { chainNameOf } from "../../client/wallet_chains.ts";
 import { checksummed } from "../../crypto/address.ts";
 import { AmountField } from "./amount_field.tsx";
 import { moneyOf, shortAddress, type TransfersContext, unitsOf } from "./context.ts";
-import { chainNameOf, type Payer } from "./evm_side.ts";
+import type { Payer } from "./evm_side.ts";
 import { depositStages, Stages } from "./stages.tsx";
 
 export function Deposit({ context, onPayer }: { readonly context: TransfersContext; readonly onPayer: (payer: Payer) => void }) {
@@ -21,11 +22,12 @@ export function Deposit({ context, onPayer }: { readonly context: TransfersConte
     onPayer({ wallet, address: (await addressesOf(wallet))[0] });
     return { isDone: true, text: "" };
   };
-  // LG3
   if (login.mustSaveSeed)
     return (
       <div class="transfer-form">
-        <p>Save your account's seed before the first deposit. If your passkey is ever deleted, only the seed can reach your money.</p>
+        <p>
+          Save your recovery key before the first deposit. If your {login.method.type} ever fails to open your account, only that key can.
+        </p>
         <SaveSeed session={session} />
       </div>
     );
@@ -34,7 +36,8 @@ export function Deposit({ context, onPayer }: { readonly context: TransfersConte
       {payer === undefined ? (
         <>
           <p>
-            Choose a wallet that holds {asset.symbol} on {chainNameOf(terms)}. It only pays, and gets no access to your account.
+            Choose a wallet that holds {asset.symbol} on {chainNameOf(terms)}. It gets no access to your account.
+            {(context.transfers?.version ?? 1) > 1 && " Unless you have an exit address, it becomes that."}
           </p>
           <WalletChoice onChoice={(wallet) => run(() => connect(wallet))} />
           {outcome}
@@ -49,14 +52,14 @@ export function Deposit({ context, onPayer }: { readonly context: TransfersConte
           On {chainNameOf(terms)}, approve the contract <code>{checksummed(terms.contract)}</code> for the amount, and call its function{" "}
           <code>deposit</code> with the account <code>0x{login.account}</code>.
         </p>
-        <p class="warn">Tokens that are simply sent to the contract, as from an exchange, are lost.</p>
+        <p class="warn">Tokens that are simply sent to the contract, as from an exchange, are not credited, and may be lost.</p>
       </details>
     </div>
   );
 }
 
 function DepositForm({ context, payer }: { readonly context: TransfersContext; readonly payer: Payer }) {
-  const { login, terms, asset, evm, sent } = context;
+  const { session, login, terms, asset, evm, sent } = context;
   const [text, setText] = useState("");
   const [step, setStep] = useState("");
   const { run, isBusy, outcome } = useAction();
@@ -68,14 +71,20 @@ function DepositForm({ context, payer }: { readonly context: TransfersContext; r
     await connectedWallet({ type: "wallet", rdns: wallet.rdns, name: wallet.name, address });
     const contract = custodyWallet(wallet.provider, terms);
     await contract.switchChain();
+    await session.note({ payer: address });
+    const waiting = new AbortController();
     const onStage: WalletDeposit["onStage"] = (stage, transaction) => {
       const asked = stage === "approve" ? `Approve ${asset.symbol} in ${wallet.name}…` : `Confirm the deposit in ${wallet.name}…`;
       setStep(transaction === undefined ? asked : "Waiting for a block…");
       if (stage !== "deposit" || transaction === undefined) return;
       setText("");
       sent.put({ transaction, amount, rdns: wallet.rdns, timeMs: Date.now() });
+      // "Under way" follows it from here. If it is sped up, this hash is never mined.
+      waiting.abort();
     };
-    await contract.deposit({ from: address, account: login.account, amount, onStage });
+    await contract.deposit({ from: address, account: login.account, amount, onStage, signal: waiting.signal }).catch((error: unknown) => {
+      if (!waiting.signal.aborted) throw error;
+    });
     return { isDone: true, text: `${moneyOf(asset, amount)} is on its way. You may close this page.` };
   }
 

@@ -4,6 +4,7 @@ import type { Wallet } from "../../../../client/dashboard/customers/wallets.ts";
 import { usePolled } from "../../../../client/dashboard/use_polled.ts";
 import type { CustodyTerms } from "../../../../client/venue_site.ts";
 import { tryFromHex } from "../../../../types/bytes.ts";
+import type { ContractSummary } from "../../client/contract.ts";
 import { custodyWallet } from "../../client/wallet.ts";
 import { calldataOf } from "../../crypto/abi.ts";
 
@@ -18,9 +19,10 @@ export interface EvmTimes {
   readonly payDelayMs: number;
 }
 
-export interface EvmSide extends EvmTimes {
+export interface EvmSide extends EvmTimes, Pick<ContractSummary, "phase" | "exitAtMs" | "heldUntilMs"> {
   /** The token's symbol, or else its address. */
   readonly token: string;
+  readonly tokenAddress: string;
   readonly balance: bigint;
   readonly depositMin: bigint;
   readonly isPaused: boolean;
@@ -29,29 +31,17 @@ export interface EvmSide extends EvmTimes {
 /** Ethereum's finality and the contract's default delay, until a wallet shows the true ones. */
 export const USUAL_TIMES: EvmTimes = { finalityMs: 15 * 60_000, payDelayMs: 20 * 60_000 };
 
-const CHAIN_NAMES: Readonly<Record<number, string>> = {
-  1: "Ethereum",
-  10: "OP Mainnet",
-  137: "Polygon",
-  8453: "Base",
-  31337: "Anvil",
-  42161: "Arbitrum One",
-  11155111: "Sepolia",
-};
-
-export const chainNameOf = ({ evmChainId }: CustodyTerms): string => CHAIN_NAMES[evmChainId] ?? `EVM chain ${evmChainId}`;
-
 export async function readEvmSide({ wallet: { provider }, address }: Payer, terms: CustodyTerms): Promise<EvmSide> {
   const contract = custodyWallet(provider, terms);
-  const [{ token, timeMs, payDelayMs, depositMin, isPaused }, balance] = await Promise.all([contract.terms(), contract.balanceOf(address)]);
+  const [summary, balance] = await Promise.all([contract.terms(), contract.balanceOf(address)]);
+  const { token, timeMs } = summary;
   const block = await provider.request({ method: "eth_getBlockByNumber", params: ["finalized", false] }).catch(() => undefined);
   const lagMs = timeMs - 1_000 * Number((block as { readonly timestamp?: string } | undefined)?.timestamp);
   return {
+    ...summary,
+    tokenAddress: token,
     token: (await symbolOf(provider, token)) ?? token,
     balance,
-    depositMin,
-    isPaused,
-    payDelayMs,
     finalityMs: lagMs >= 0 ? lagMs : USUAL_TIMES.finalityMs,
   };
 }

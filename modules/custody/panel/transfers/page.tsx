@@ -3,16 +3,21 @@
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { type AssetInfo, findAsset } from "../../../../client/catalog.ts";
+import type { AccountTask } from "../../../../client/dashboard/customers/account_tasks.ts";
 import type { SitePageProps } from "../../../../client/dashboard/customers/shell.tsx";
 import type { Login } from "../../../../client/dashboard/customers/stored_login.ts";
 import { wallets } from "../../../../client/dashboard/customers/wallets.ts";
-import { runTask, useProof } from "../../../../client/dashboard/proof/prove.ts";
+import { runTask, useVerdict } from "../../../../client/dashboard/proof/prove.ts";
 import { Seal } from "../../../../client/dashboard/proof/seal.tsx";
 import { useStore } from "../../../../client/dashboard/store.ts";
 import type { CustodyTerms } from "../../../../client/venue_site.ts";
+import { chainNameOf } from "../../client/wallet_chains.ts";
+import { Claims } from "./claim.tsx";
 import { moneyOf, type Source, type TransfersContext } from "./context.ts";
 import { Deposit } from "./deposit.tsx";
-import { chainNameOf, type Payer, readEvmSide, USUAL_TIMES, useLatest } from "./evm_side.ts";
+import { type Payer, readEvmSide, USUAL_TIMES, useLatest } from "./evm_side.ts";
+import { ExitAddress } from "./exit_address.tsx";
+import { noticesOf } from "./notices.ts";
 import { History, UnderWay } from "./progress.tsx";
 import { sentDepositsOf } from "./sent_deposits.ts";
 import type { Transfers, TransfersTask } from "./tasks.ts";
@@ -27,9 +32,16 @@ const CHAIN_EVERY_MS = 2_000;
 const WALLET_EVERY_MS = 8_000;
 
 export function TransfersPage(props: PageProps) {
-  const { venue, login, loginButton, trouble } = props;
+  const { venue, login, loginButton, trouble, name } = props;
   const { catalog } = venue;
   const asset = findAsset(catalog, venue.custody?.asset ?? catalog.feeAsset);
+  if (name === "claim" && venue.custody !== undefined)
+    return (
+      <div class="transfers">
+        <h1>Transfers</h1>
+        <Claims terms={venue.custody} asset={asset} account={login?.account} />
+      </div>
+    );
   return (
     <div class="transfers">
       <h1>Transfers</h1>
@@ -47,13 +59,25 @@ export function TransfersPage(props: PageProps) {
       ) : (
         <OwnTransfers {...props} login={login} asset={asset} />
       )}
+      {venue.custody !== undefined && (
+        <p class="soft claim-link">
+          Has the venue closed for good? <a href="#/transfers/claim">Claim your money from its contract</a>.
+        </p>
+      )}
     </div>
   );
 }
 
 function OwnTransfers(props: OwnProps) {
   const { venue, node, login, asset, sources, children } = props;
-  const proven = useProof(node, { type: "balance", account: login.account, asset: asset.asset }, login.account, CHAIN_EVERY_MS);
+  // LG10: it counts cold money, which a withdrawal revives.
+  const question: AccountTask = {
+    type: "mainBalance",
+    account: login.account,
+    asset: asset.asset,
+    hasRent: venue.modules.includes("rent"),
+  };
+  const proven = useVerdict<bigint | undefined>(node, question, login.account, CHAIN_EVERY_MS);
   const balance = proven?.ok === true ? (proven.value ?? 0n) : undefined;
   const account = (
     <section class="panel own-balance" aria-label="Main account">
@@ -112,6 +136,11 @@ function WithCustody(
   const isWithdrawal = name === "withdraw";
   return (
     <>
+      {noticesOf(context).map((text) => (
+        <p key={text} role="status" class="trouble">
+          {text}
+        </p>
+      ))}
       <section class="panel">
         <nav class="directions" aria-label="Direction">
           <a href="#/transfers" aria-current={isWithdrawal ? undefined : "page"}>
@@ -126,6 +155,7 @@ function WithCustody(
       <div>
         {account}
         <UnderWay context={context} />
+        {(transfers?.version ?? 1) > 1 && (balance ?? 0n) > 0n && <ExitAddress context={context} />}
       </div>
       <History context={context} />
     </>

@@ -1,27 +1,44 @@
 /** The transfers that are under way, each at its stage, and the list of the latest ones. */
 
 import { useEffect } from "preact/hooks";
+import { sendTask } from "../../../../client/dashboard/customers/chain_tasks.ts";
+import { useAction } from "../../../../client/dashboard/customers/use_action.tsx";
 import { wallets } from "../../../../client/dashboard/customers/wallets.ts";
 import { Table } from "../../../../client/dashboard/look/table.tsx";
 import { useStore } from "../../../../client/dashboard/store.ts";
 import { dateText } from "../../../../client/dashboard/words.ts";
 import type { WithdrawalView } from "../../client/history.ts";
 import { custodyWallet } from "../../client/wallet.ts";
+import { chainNameOf } from "../../client/wallet_chains.ts";
 import { checksummed } from "../../crypto/address.ts";
 import { moneyOf, shortAddress, type TransfersContext } from "./context.ts";
-import { chainNameOf, useLatest } from "./evm_side.ts";
+import { useLatest } from "./evm_side.ts";
 import type { SentDeposit } from "./sent_deposits.ts";
 import { aboutText, depositStages, Stages, withdrawalStages } from "./stages.tsx";
+import type { CancelTask } from "./tasks.ts";
 
 const EVERY_MS = 3_000;
 /** After this long, a deposit's transaction may have been replaced or dropped. */
 const LATE_MS = 180_000;
 const DEPOSIT_WORDS = { credited: "Credited", waiting: "Held until your account can be opened", reverted: "Reverted on its chain" };
-const WITHDRAWAL_WORDS = { signing: "Being signed", signed: "On its way", paid: "Paid" };
+const WITHDRAWAL_WORDS: Readonly<Record<WithdrawalView["stage"], string>> = {
+  signing: "Being signed",
+  signed: "On its way",
+  paid: "Paid",
+  held: "Held for a repair",
+  voiding: "Being cancelled",
+  refunded: "Refunded",
+};
+/** They replace the stages of a withdrawal. */
+const DETOURS: Readonly<Record<string, string>> = {
+  held: "It is held while the venue repairs its books. Afterwards it goes on, or is refunded.",
+  voiding: "It is being cancelled. Unless it is paid first, the amount comes back to your account. The fee does not.",
+  voided: "The contract has voided it. The amount comes back to your account once that is final.",
+};
 
 export function UnderWay({ context }: { readonly context: TransfersContext }) {
   const deposits = useStore(context.sent.list);
-  const withdrawals = context.transfers?.withdrawals.filter(({ stage }) => stage !== "paid") ?? [];
+  const withdrawals = context.transfers?.withdrawals.filter(({ stage }) => stage !== "paid" && stage !== "refunded") ?? [];
   if (deposits.length + withdrawals.length === 0) return null;
   return (
     <section class="panel" aria-label="Under way">
@@ -80,7 +97,7 @@ function DepositProgress({ context, deposit }: { readonly context: TransfersCont
 function WithdrawalProgress({ context, withdrawal }: { readonly context: TransfersContext; readonly withdrawal: WithdrawalView }) {
   const { terms, asset, times, payer } = context;
   const { id, to, amount, stage, signatures, quorum, timeMs } = withdrawal;
-  const provider = stage === "signed" ? payer?.wallet.provider : undefined;
+  const provider = stage === "signed" || stage === "voiding" ? payer?.wallet.provider : undefined;
   const seen = useLatest(provider && id, async () => provider && custodyWallet(provider, terms).withdrawalStage(id), EVERY_MS);
   // Without a wallet the contract cannot be asked, so the delay is estimated, and the payment shows only once it is final.
   const leftMs = (seen !== undefined && "payableAtMs" in seen ? seen.payableAtMs : timeMs + times.payDelayMs) - Date.now();
@@ -94,13 +111,36 @@ function WithdrawalProgress({ context, withdrawal }: { readonly context: Transfe
       seen.stage === "paused" ? "the contract is paused" : seen.stage === "limited" ? "waits for the daily limit" : undefined,
     ];
   })();
+  const isPaid = seen?.stage === "paid";
+  const detour = isPaid ? undefined : DETOURS[seen?.stage === "voided" ? seen.stage : stage];
   return (
     <article>
       <h3>
         Withdrawal of {moneyOf(asset, amount.units)} to {shortAddress(checksummed(to))}
       </h3>
-      <Stages stages={withdrawalStages(terms, times)} at={at} time={time} />
+      {detour === undefined ? <Stages stages={withdrawalStages(terms, times)} at={at} time={time} /> : <p class="warn">{detour}</p>}
+      {context.transfers?.canVoid === true && detour === undefined && !isPaid && <CancelButton context={context} id={id} />}
     </article>
+  );
+}
+
+function CancelButton({ context: { node, session }, id }: { readonly context: TransfersContext; readonly id: string }) {
+  const { run, isBusy, outcome } = useAction();
+  const cancel = (seed: string) => {
+    const task: CancelTask = { type: "cancelWithdrawal", seed, id };
+    return sendTask(node, task);
+  };
+  return (
+    <div>
+      <button
+        type="button"
+        aria-disabled={isBusy}
+        onClick={() => run(() => session.withSeed("Cancel the withdrawal; its fee stays paid", cancel))}
+      >
+        Cancel this withdrawal
+      </button>
+      {outcome}
+    </div>
   );
 }
 

@@ -2,7 +2,8 @@
 
 import { Icon } from "../../../../client/dashboard/look/icon.tsx";
 import type { CustodyTerms } from "../../../../client/venue_site.ts";
-import { chainNameOf, type EvmTimes } from "./evm_side.ts";
+import { chainNameOf } from "../../client/wallet_chains.ts";
+import type { EvmTimes } from "./evm_side.ts";
 
 type Stage = readonly [name: string, time: string];
 

@@ -1,13 +1,12 @@
 /** The withdrawal form. It needs no wallet, since the venue's relayer pays the gas. */
 
 import { useState } from "preact/hooks";
+import { sendTask } from "../../../../client/dashboard/customers/chain_tasks.ts";
 import { useAction } from "../../../../client/dashboard/customers/use_action.tsx";
-import { runTask } from "../../../../client/dashboard/proof/prove.ts";
 import type { Done } from "../../../../client/dashboard/session.ts";
-import { checksummed, parseAddress } from "../../crypto/address.ts";
+import { chainNameOf } from "../../client/wallet_chains.ts";
 import { AmountField } from "./amount_field.tsx";
-import { moneyOf, type Source, type TransfersContext, unitsOf } from "./context.ts";
-import { chainNameOf } from "./evm_side.ts";
+import { moneyOf, recipientOf, type Source, type TransfersContext, unitsOf } from "./context.ts";
 import { Stages, withdrawalStages } from "./stages.tsx";
 import type { WithdrawalTask } from "./tasks.ts";
 
@@ -24,19 +23,24 @@ export function Withdraw({ context }: { readonly context: TransfersContext }) {
   const max = maxOf(context, source);
 
   async function withdraw(): Promise<Done> {
-    const [amount, to] = [unitsOf(asset, text), checksummed(parseAddress(recipient, "The recipient"))];
-    if (max === undefined || cost === undefined) return { isDone: false, text: "Your balance is not known yet. Try again in a moment." };
+    const [amount, to] = [unitsOf(asset, text), recipientOf(context, recipient)];
+    if (max === undefined || cost === undefined || transfers === undefined)
+      return { isDone: false, text: "Your balance is not known yet. Try again in a moment." };
     if (amount > max) return { isDone: false, text: `You can withdraw up to ${moneyOf(asset, max)} from there at once.` };
+    const { withdrawalFee: feeMax, isUnderRepair } = transfers;
+    if (isUnderRepair) return { isDone: false, text: "You can withdraw again when the repair has ended." };
     // The source must not change under the form while its funds move.
     setFrom(source?.name ?? "");
-    const done = await session.withSeed(`Withdraw ${moneyOf(asset, amount)} to ${to}`, async (seed) => {
-      const moved = await source?.move(seed, amount + cost);
-      if (moved?.isDone === false) return moved;
-      const task: WithdrawalTask = { type: "withdrawToEvm", seed, to, amount };
-      const result = await runTask<Done>(node, task);
-      const sent = "isDone" in result ? result : { isDone: false, text: `Failed: ${result.text}.` };
-      return sent.isDone || moved === undefined ? sent : { ...sent, text: `${sent.text} The funds were moved to your main account.` };
-    });
+    const done = await session.withSeed(
+      `Withdraw ${moneyOf(asset, amount)} to ${to}, for a fee of ${moneyOf(asset, feeMax)}`,
+      async (seed) => {
+        const moved = await source?.move(seed, amount + cost);
+        if (moved?.isDone === false) return moved;
+        const task: WithdrawalTask = { type: "withdrawToEvm", seed, to, amount, feeMax };
+        const sent = await sendTask(node, task);
+        return sent.isDone || moved === undefined ? sent : { ...sent, text: `${sent.text} The funds were moved to your main account.` };
+      },
+    );
     if (done.isDone) setText("");
     return done;
   }
@@ -72,7 +76,7 @@ export function Withdraw({ context }: { readonly context: TransfersContext }) {
         <dl>
           <dt>Withdrawable</dt>
           <dd>{max === undefined ? "–" : moneyOf(asset, max)}</dd>
-          <dt>Fee, on top</dt>
+          <dt>Current fee, on top</dt>
           <dd>{transfers === undefined ? "–" : moneyOf(asset, transfers.withdrawalFee)}</dd>
         </dl>
         {evm?.isPaused === true && <p class="warn">The contract is paused. A withdrawal is paid only after it has resumed.</p>}

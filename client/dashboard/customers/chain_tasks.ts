@@ -1,0 +1,45 @@
+/** The page's side of the session's tasks: it hands them to the worker, with the node that the page reads through. */
+
+import type { AccountId } from "../../../types/ids.ts";
+import type { VenueJson } from "../../venue_site.ts";
+import { runTask } from "../proof/prove.ts";
+import type { Task, Verdict } from "../proof/questions.ts";
+import type { Done } from "../session.ts";
+import type { Store } from "../store.ts";
+import type { AccountTask } from "./account_tasks.ts";
+import type { AgentTask } from "./agent_tasks.ts";
+import { type Connection, chosenNode } from "./connection.ts";
+import { LoginError } from "./login_error.ts";
+
+/** Runs a task that sends something. */
+export async function sendTask<Result extends Done>(node: string, task: Task): Promise<Result | Done> {
+  const result = await runTask<Result>(node, task);
+  return "isDone" in result ? result : { isDone: false, text: `Failed: ${result.text}.` };
+}
+
+export function chainTasksOf({ modules, catalog }: VenueJson, connection: Store<Connection>) {
+  const hasRent = modules.includes("rent");
+  const assets = catalog.assets.map(({ asset }) => asset);
+  const node = (): Promise<string> => chosenNode(connection);
+  const read = async <Result>(task: AccountTask | AgentTask) => runTask<Result>(await node(), task);
+  const send = async <Result extends Done>(task: AccountTask | AgentTask) => sendTask<Result>(await node(), task);
+
+  async function accountOfKey(key: AccountId) {
+    const found = await read<{ readonly account: AccountId; readonly isRetired: boolean }>({ type: "accountOfKey", key });
+    // LG9: a guess could send a deposit to an id that nobody can spend from.
+    if (!("account" in found)) throw new LoginError("No node can prove which account is yours. Try again in a moment.");
+    return found;
+  }
+
+  return {
+    node,
+    read,
+    send,
+    accountOfKey: modules.includes("rekey") ? accountOfKey : undefined,
+    async isKnown(account: AccountId): Promise<boolean> {
+      const balance = await read<Verdict<bigint | undefined>>({ type: "mainBalance", account, asset: catalog.feeAsset, hasRent });
+      return balance.ok && balance.value !== undefined;
+    },
+    revive: async (seed: string): Promise<Done> => (hasRent ? send({ type: "revive", seed, assets }) : { isDone: true, text: "" }),
+  };
+}
