@@ -1,7 +1,8 @@
-/** Rules about one file: its name, its header, its length, the length of its functions, default exports, notes left behind. */
+/** Rules about one file: its name, its header, its length, the length of its functions, default exports, comments, spreads. */
 
 import ts from "typescript";
-import { commentsOf, type Finding, lineOf, lineOfNode, type Project, type SourceFile, walk } from "./project.ts";
+import { type Comment, commentsOf, type Finding, lineOf, lineOfNode, type Project, type SourceFile, walk } from "./project.ts";
+import { checkRuleComments, checkSpreads } from "./style.ts";
 
 const FILE_LINES_MAX = 399;
 const FUNCTION_LINES_MAX = 70;
@@ -15,7 +16,8 @@ export function checkFiles(project: Project): Finding[] {
     ...checkLength(file),
     ...checkFunctions(file),
     ...checkDefaultExports(file),
-    ...checkNotes(file),
+    ...checkSpreads(file),
+    ...checkComments(file),
   ]);
   const documents = project.documents.flatMap(({ path, lines }) =>
     lines.flatMap((text, index): Finding[] =>
@@ -94,8 +96,13 @@ function checkDefaultExports(file: SourceFile): Finding[] {
   return findings;
 }
 
-function checkNotes(file: SourceFile): Finding[] {
-  return commentsOf(file).flatMap(({ text, position }) =>
+function checkComments(file: SourceFile): Finding[] {
+  const comments = commentsOf(file);
+  return [...checkNotes(file, comments), ...checkRuleComments(file, comments)];
+}
+
+function checkNotes(file: SourceFile, comments: readonly Comment[]): Finding[] {
+  return comments.flatMap(({ text, position }) =>
     text.split("\n").flatMap((line, index): Finding[] => {
       const note = NOTE.exec(withoutCode(line))?.[1];
       if (note === undefined) return [];

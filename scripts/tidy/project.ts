@@ -21,6 +21,11 @@ export interface SourceFile {
   readonly tree: ts.SourceFile;
 }
 
+export interface Comment {
+  readonly text: string;
+  readonly position: number;
+}
+
 export interface MarkdownFile {
   readonly path: string;
   readonly lines: readonly string[];
@@ -76,9 +81,9 @@ export function lineOfNode(file: SourceFile, node: ts.Node): number {
 }
 
 /** All comments of a file, with the position of each. */
-export function commentsOf(file: SourceFile): { readonly text: string; readonly position: number }[] {
+export function commentsOf(file: SourceFile): Comment[] {
   const positions = new Set<number>();
-  const comments: { text: string; position: number }[] = [];
+  const comments: Comment[] = [];
   const add = (ranges: readonly ts.CommentRange[] | undefined): void => {
     for (const range of ranges ?? []) {
       if (positions.has(range.pos)) continue;

@@ -216,6 +216,26 @@ check([
     files: { "types/a.ts": 'const x = "TODO"; // `TODO`\n/* a\n FIXME b */\n', "docs/a.md": "`TODO` is fine\nTODO is not\n" },
     findings: ["docs/a.md:2 leftover", "types/a.ts:4 leftover"],
   },
+  {
+    title: "a comment that is only the numbers of rules is refused",
+    files: { "types/a.ts": "/** X30. */\nf(); // MK27\n// X1, X2 and X4 to X6:\n/** See rule\n *  (R2). */\nf();\n" },
+    findings: [2, 3, 4, 5].map((line) => `types/a.ts:${line} number-comment`),
+  },
+  {
+    title: "a rule's number is fine in a sentence, on its last line, in a formula and in a string",
+    files: { "types/a.ts": '/** X30: equity. */\n// Equity is cash\n// (X30).\nf("// X30"); // X3: 2^52\n/** */\n' },
+    findings: [],
+  },
+  {
+    title: "the spread of an object literal is refused, also in parentheses and in JSX",
+    files: { "types/a.ts": "f({ ...{ a, b } });\nf({ ...({ a }) });\n", "types/b.tsx": `${HEADER}f(<A {...{ a }} />);\n` },
+    findings: ["types/a.ts:2 literal-spread", "types/a.ts:3 literal-spread", "types/b.tsx:2 literal-spread"],
+  },
+  {
+    title: "the spread of a value or of a condition is fine",
+    files: { "types/a.ts": 'f({ ...a, ...(b ? { b } : {}), ...(c && { c }) }, "...{ a }");\n' },
+    findings: [],
+  },
 ]);
 
 t.test("tidy: a file without a header comment is refused", async (t) => {
@@ -263,7 +283,7 @@ check([
 ]);
 
 const RULES = "# Rules\n\n- **R1 Propose.** Text.\n- **R2 Vote.** Text.\n";
-const CODE = "// R1 R2\n";
+const CODE = "// Carries R1 R2\n";
 
 check([
   {
@@ -275,20 +295,20 @@ check([
     title: "a rule that no code names is refused",
     files: {
       "consensus/SPEC.md": RULES,
-      "consensus/a.ts": "// R1\n",
-      "engine/replica/a.ts": "// R2\n",
+      "consensus/a.ts": "// Carries R1\n",
+      "engine/replica/a.ts": "// Carries R2\n",
       "test/a.test.ts": 'test("R1, R2: x", f);\n',
     },
     findings: ["consensus/SPEC.md:4 rule-id"],
   },
   {
     title: "a rule that no title names is refused, although a comment does",
-    files: { "consensus/SPEC.md": RULES, "consensus/a.ts": CODE, "test/a.test.ts": '// R2\ntest("R1: x", f);\n' },
+    files: { "consensus/SPEC.md": RULES, "consensus/a.ts": CODE, "test/a.test.ts": '// Carries R2\ntest("R1: x", f);\n' },
     findings: ["consensus/SPEC.md:4 rule-id"],
   },
   {
     title: "R1 is not named by R10",
-    files: { "ledger/SPEC.md": "### L1 Money\n", "ledger/a.ts": "// L10\n", "test/a.test.ts": 'test("L1: x", f);\n' },
+    files: { "ledger/SPEC.md": "### L1 Money\n", "ledger/a.ts": "// Carries L10\n", "test/a.test.ts": 'test("L1: x", f);\n' },
     findings: ["ledger/SPEC.md:1 rule-id"],
   },
   {
@@ -296,14 +316,14 @@ check([
     files: {
       "consensus/SPEC.md": "- **R9 Persist.** Synced (in\n  `storage/`).\n",
       "consensus/a.ts": "",
-      "storage/a.ts": "// R9\n",
+      "storage/a.ts": "// Carries R9\n",
       "test/a.test.ts": `test(\`R9: x \${1}\`, f);\n`,
     },
     findings: [],
   },
   {
     title: "titles in a table of cases count, and ids may have several letters",
-    files: { "ledger/SPEC.md": "**NA1** Money.\n", "ledger/a.ts": "// NA1\n", "test/a.test.ts": 'const CASES = ["NA1: x"];\n' },
+    files: { "ledger/SPEC.md": "**NA1** Money.\n", "ledger/a.ts": "// Carries NA1\n", "test/a.test.ts": 'const CASES = ["NA1: x"];\n' },
     findings: [],
   },
   {
@@ -311,8 +331,8 @@ check([
     files: {
       "consensus/SPEC.md": "**R1** One.\n\n**R1** Two.\n",
       "ledger/SPEC.md": "**R1** Three.\n",
-      "consensus/a.ts": "// R1\n",
-      "ledger/a.ts": "// R1\n",
+      "consensus/a.ts": "// Carries R1\n",
+      "ledger/a.ts": "// Carries R1\n",
       "test/a.test.ts": 'test("R1: x", f);\n',
     },
     findings: ["consensus/SPEC.md:3 rule-id", "ledger/SPEC.md:1 rule-id"],
@@ -322,7 +342,7 @@ check([
     files: {
       "consensus/SPEC.md": "**R1** One.\n",
       "docs/a.md": "It holds by R1.\n\n- **R1** Two.\n",
-      "consensus/a.ts": "// R1\n",
+      "consensus/a.ts": "// Carries R1\n",
       "test/a.test.ts": 'test("R1: x", f);\n',
     },
     findings: ["docs/a.md:3 rule-id"],
