@@ -11,8 +11,8 @@ const SENTENCES_MAX = 5;
 export function describeOlderRevision(revision: number, modules: readonly string[]): string | undefined {
   if (revision >= LATEST_REVISION) return undefined;
   const open = openAt(revision, modules);
-  const summary = `Its modules have ${open.length} known problems: see "Chains at revision ${revision}" in docs/operate/releases.md.`;
-  const problems = open.length > SENTENCES_MAX ? [summary] : open;
+  const guide = `See "Chains at revision ${revision}" in the manual's page "Upgrading to a new release".`;
+  const problems = open.length > SENTENCES_MAX ? [`Its modules have ${open.length} known problems.`, guide] : open;
   return [`has revision ${revision} of the rules, and the latest is ${LATEST_REVISION}.`, ...problems].join(" ");
 }
 

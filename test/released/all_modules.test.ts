@@ -9,7 +9,7 @@ import { startTestnet } from "../../scripts/entries/testnet.ts";
 import { fromHex } from "../../types/bytes.ts";
 import { runSealstone } from "../support/run_sealstone.ts";
 import { unpack } from "./archive.ts";
-import { jsonOf, type LocalNode, startLocal, until } from "./local_nodes.ts";
+import { blockOfAll, jsonOf, type LocalNode, startLocal, until } from "./local_nodes.ts";
 import { FEE_ASSET, moveToFreePorts } from "./released_network.ts";
 import { loadReleasedSdk, skipWithout, skipWithoutShared, temporaryDirectory, unpackShared } from "./releases.ts";
 
@@ -34,15 +34,6 @@ async function resume(t: Test, directory: string, last: { height: number; hash: 
   const seeds = JSON.parse(readFileSync(join(directory, "accounts.json"), "utf8")).accounts.map(({ seed }) => seed);
   writeFileSync(join(directory, "payer.seed"), seeds[0]);
   return { directory, nodes, chainId, urls: nodes.map(({ rpcUrl }) => rpcUrl), seeds: seeds.map(fromHex) };
-}
-
-/** Waits until every node has executed the block, and compares them. */
-async function blockOfAll(t: Test, nodes: readonly LocalNode[], height: number) {
-  const blockOf = (node: LocalNode) => jsonOf(node, `blocks/${height}`);
-  for (const node of nodes) await until(`block ${height} is executed`, async () => (await blockOf(node)).stateRoot !== undefined);
-  const blocks = await Promise.all(nodes.map(blockOf));
-  t.equal(new Set(blocks.map(({ hash, stateRoot }) => `${hash} ${stateRoot}`)).size, 1, `equal blocks and roots at height ${height}`);
-  return blocks[0];
 }
 
 /** One open and one sealed payment, and the payee's proven balance. Returns the height of the second. */

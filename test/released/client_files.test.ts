@@ -2,6 +2,7 @@
 
 import t from "tap";
 import { missingNames, readListing } from "./comparison.ts";
+import { MODULAR_RELEASES } from "./releases.ts";
 
 const RENAMED = [
   ["certified_header", "flawOfCertificate", "findCertificateError"],
@@ -18,8 +19,10 @@ t.test("release 9268fa6b: the functions of the client's files keep their names",
   }
 });
 
-t.test("release 192e7369: the client's files are there, with their exports", async (t) => {
-  const recorded = readListing("client_files_192e7369.txt");
-  const present = await Promise.all(Object.keys(recorded).map(async (path) => [path, Object.keys(await import(`../../${path}`))]));
-  t.strictSame(missingNames(recorded, Object.fromEntries(present)), []);
-});
+for (const release of MODULAR_RELEASES) {
+  t.test(`release ${release}: the client's files are there, with their exports`, async (t) => {
+    const recorded = readListing(`client_files_${release}.txt`);
+    const present = await Promise.all(Object.keys(recorded).map(async (path) => [path, Object.keys(await import(`../../${path}`))]));
+    t.strictSame(missingNames(recorded, Object.fromEntries(present)), []);
+  });
+}

@@ -34,7 +34,8 @@ export const COMMANDS = [
   ...below("sealstone margin", "contracts"),
   // It is now a noun, whose default subcommand takes the flags.
   "sealstone fees",
-  ...below("sealstone validator", "keygen genesis status register rotate leave approve address owner bond unbond"),
+  ...below("sealstone validator", "keygen genesis status register rotate leave approve address owner bond unbond handover"),
+  ...below("sealstone signer", "run status init add-node import export reset resume").slice(1),
   ...below("sealstone builder", "keygen register unbond withdraw"),
   ...below("sealstone testnet", "export up status logs stop kill restart pause resume load down backup wipe rollback damage add twin"),
   ...below("sealstone testnet", "partition cut delay drop duplicate reorder bandwidth stall heal byzantine clock disk").slice(1),
@@ -59,4 +60,5 @@ export const TESTNET_LINES = {
     ...["delay 0-3 100ms..300ms", "halfOpen 0:3", "kill 2 unsynced=torn", "byzantine 3 doubleVote", "clockSkew 2 5s", "clockSkew 2 by=-5s"],
     ...["slowDisk 1 200ms", "diskFull 1", "bitFlip 2", "truncate 2", "rollback 2 saves=20", "crash 2", "cut 3-all", "down"],
   ],
+  "2da39836": ["kill active2", "stop standby2", "restart signer2"],
 };

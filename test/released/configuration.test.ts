@@ -7,7 +7,7 @@ import { listLibrary } from "../support/simulator.ts";
 import { unpack } from "./archive.ts";
 import { differences, missingNames, readListing } from "./comparison.ts";
 import { KINDS, type Kind, listKeys, readExamples } from "./configuration_surface.ts";
-import { RELEASES, temporaryDirectory } from "./releases.ts";
+import { MODULAR_RELEASES, RELEASES, temporaryDirectory } from "./releases.ts";
 
 t.setTimeout(240_000);
 
@@ -27,6 +27,8 @@ for (const release of RELEASES) {
   });
 }
 
-t.test("release 192e7369: the schemas still have its keys, and the values of its enumerations", async (t) => {
-  t.strictSame(missingNames(readListing("keys_192e7369.txt"), listKeys()), []);
-});
+for (const release of MODULAR_RELEASES) {
+  t.test(`release ${release}: the schemas still have its keys, and the values of its enumerations`, async (t) => {
+    t.strictSame(missingNames(readListing(`keys_${release}.txt`), listKeys()), []);
+  });
+}

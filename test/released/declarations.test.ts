@@ -5,9 +5,12 @@ import { declarationHashOf } from "../../crypto/table_proof.ts";
 import { withAllVersions } from "../../ledger/upgrades/known_modules.ts";
 import { MODULES } from "../../modules/index.ts";
 import { missingNames, readListing } from "./comparison.ts";
+import { MODULAR_RELEASES } from "./releases.ts";
 
-t.test("release 192e7369: every version of its modules is still declared, with the same id and hash", async (t) => {
-  const versions = withAllVersions(MODULES).map(({ api }) => api);
-  const present = versions.map((api) => [`${api.name} ${api.version}`, [`id=${api.id}`, declarationHashOf(api)]]);
-  t.strictSame(missingNames(readListing("declarations_192e7369.txt"), Object.fromEntries(present)), []);
-});
+for (const release of MODULAR_RELEASES) {
+  t.test(`release ${release}: every version of its modules is still declared, with the same id and hash`, async (t) => {
+    const versions = withAllVersions(MODULES).map(({ api }) => api);
+    const present = versions.map((api) => [`${api.name} ${api.version}`, [`id=${api.id}`, declarationHashOf(api)]]);
+    t.strictSame(missingNames(readListing(`declarations_${release}.txt`), Object.fromEntries(present)), []);
+  });
+}

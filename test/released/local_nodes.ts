@@ -77,6 +77,15 @@ export async function until(what: string, isTrue: () => Promise<boolean>): Promi
 export const jsonOf = async <Answer>({ rpcUrl }: RunningNode, path: string): Promise<Answer> =>
   (await (await fetch(`${rpcUrl}/v1/${path}`)).json()) as Answer;
 
+/** Waits until every node has executed the block, and compares them. */
+export async function blockOfAll(t: Test, nodes: readonly LocalNode[], height: number) {
+  const blockOf = (node: LocalNode) => jsonOf(node, `blocks/${height}`);
+  for (const node of nodes) await until(`block ${height} is executed`, async () => (await blockOf(node)).stateRoot !== undefined);
+  const blocks = await Promise.all(nodes.map(blockOf));
+  t.equal(new Set(blocks.map(({ hash, stateRoot }) => `${hash} ${stateRoot}`)).size, 1, `equal blocks and roots at height ${height}`);
+  return blocks[0];
+}
+
 /** Starts a node with new keys and an empty store, which dials v0 (`node`) and its peers. Without "upgradedChain", genesis refuses its `role`. */
 export async function joinUpgradedChain(t: Test, { directory, node, modules, name, role, refusal }) {
   const [port, rpcPort] = await chooseFreePorts(2);

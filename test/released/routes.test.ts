@@ -87,3 +87,15 @@ t.test("release 192e7369: its RPC", async (t) => {
   const builder = await startAlone(t, join(directory, "b0", "config.json"), 1);
   await compareDescriptions(t, { release: "192e7369", directory, validator, builder });
 });
+
+t.test("release 2da39836: its RPC", async (t) => {
+  const directory = temporaryDirectory(t);
+  for (const name of ["network_2da39836.tar.br", "routes_2da39836.tar.br"]) unpack(name, directory);
+  const validator = await startAlone(t, join(directory, "v0", "config.json"), 73);
+  t.strictSame(
+    await changedResponses(validator, readJson(directory, "answers.json")),
+    [],
+    "a validator on its store gives every recorded answer",
+  );
+  await compareDescriptions(t, { release: "2da39836", directory, validator, builder: validator });
+});

@@ -7,7 +7,7 @@ import { listTypes, listValues } from "./sdk_surface.ts";
 
 t.setTimeout(240_000);
 
-const TYPES = { "9268fa6b": "sdk_types_9268fa6b.txt", "192e7369": "sdk_types_192e7369.txt.br" };
+const TYPES = { "9268fa6b": "sdk_types_9268fa6b.txt", "192e7369": "sdk_types_192e7369.txt.br", "2da39836": "sdk_types_2da39836.txt.br" };
 
 /** A function that declares one parameter can still be called with two or three. */
 function withMoreArguments(member: string): string[] {

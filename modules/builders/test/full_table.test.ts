@@ -4,11 +4,12 @@ import t from "tap";
 import { withRevision } from "../../../crypto/planned_revision.ts";
 import { ALICE, BOB, LedgerFixture, testGenesis } from "../../../test/ledger/ledger_fixture.ts";
 import { Height } from "../../../types/ids.ts";
+import { REVISIONS } from "../../../types/revisions.ts";
 import { buildersModelOf } from "../sim/model.ts";
 import { available, BOND_MIN, builtBy, LIMITS, register } from "./builder_fixture.ts";
 
 t.test("L17, RW7: a bond that payments have spent starts to unbond, and a new builder displaces it from a full table", async (t) => {
-  for (const revision of [0, 1]) {
+  for (const revision of REVISIONS) {
     const genesis = withRevision(testGenesis({ builderBondMin: BOND_MIN }), revision);
     const fixture = new LedgerFixture({ genesis, limits: { ...LIMITS, buildersMax: 1 } });
     const tryAlice = () => {
@@ -25,6 +26,6 @@ t.test("L17, RW7: a bond that payments have spent starts to unbond, and a new bu
     const before = available(fixture, BOB);
     t.same([tryAlice(), tryAlice()], ["builderTableFull", revision === 0 ? "builderTableFull" : "ok"]);
     t.equal(available(fixture, BOB) - before, revision === 0 ? 0n : BOND_MIN - 1n);
-    t.equal(fixture.ledger.query("bidder", BOB) === undefined, revision === 1);
+    t.equal(fixture.ledger.query("bidder", BOB) === undefined, revision > 0);
   }
 });

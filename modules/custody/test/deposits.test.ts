@@ -6,6 +6,7 @@ import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { operation } from "../../../simulator/workload/sending.ts";
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
+import { REVISIONS } from "../../../types/revisions.ts";
 import { STORAGE_DEPOSIT_ACCOUNT } from "../../../types/transactions/transaction.ts";
 import { evict, leavesOf, revive } from "../../rent/sim/slots.ts";
 import { custody } from "../api.ts";
@@ -76,7 +77,7 @@ t.test("CU3: a report that does not fit the log is refused", async (t) => {
 });
 
 t.test("CU3: a full report, whose entries all open accounts, fits its gas, also at revision 0", async (t) => {
-  for (const revision of [0, 1]) {
+  for (const revision of REVISIONS) {
     const witnesses = Array.from({ length: 16 }, (_, at) => ({ account: idOf(`w${at}`), address: `0x${idOf(`w${at}`).slice(0, 40)}` }));
     const fixture = new CustodyFixture({ revision, settings: { witnesses } });
     for (const witness of witnesses.slice(0, 11)) t.equal(fixture.report(witness, many(32)), "ok");

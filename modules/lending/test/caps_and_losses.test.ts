@@ -38,7 +38,7 @@ t.test("X164: a stranger who posts up to the cap freezes no value, and the rise 
 });
 
 t.test("X165: a pool below zero has an event in every period, also without fees", async (t) => {
-  for (const revision of [0, 1]) {
+  for (const revision of REVISIONS) {
     const fixture = new LendingFixture({ revision, parameters: PARAMETERS }).open("carol", 100_000);
     fixture.must(["erin", supply(100)]);
     fixture.borrow("alice", { lots: 2_000 }).trade("carol", "alice", 8_000);
@@ -69,7 +69,7 @@ t.test("X165: from version 2 a pool below zero reports its deficit, and the rais
 });
 
 t.test("X165, BR13: no lender leaves while loans rest on vouchers of a stopped bridge", async (t) => {
-  for (const revision of [0, 1]) {
+  for (const revision of REVISIONS) {
     let isStopped = false;
     const api = defineModule({ id: 200, name: "issuer", version: 1, operations: {} });
     const state = implement(api, () => ({
@@ -84,6 +84,6 @@ t.test("X165, BR13: no lender leaves while loans rest on vouchers of a stopped b
     fixture.must(["carol", op("redeem", { asset: USD, shares: fixture.lender("carol").shares })]);
     t.equal(named(fixture.seconds(11), "redeemed").length, revision === 0 ? 1 : 0);
     isStopped = false;
-    t.equal(named(fixture.seconds(5), "redeemed").length, revision);
+    t.equal(named(fixture.seconds(5), "redeemed").length, revision === 0 ? 0 : 1);
   }
 });

@@ -2,6 +2,7 @@
 
 import t from "tap";
 import { linked, openAccount, registerAsset, transfer } from "../../../client/operations.ts";
+import { REVISIONS } from "../../../types/revisions.ts";
 import { BTC, DOLLAR, ETH, idOf, op as marginOp, order, SPOT, USD } from "../../margin/sim/fixture.ts";
 import { Debts } from "../../margin/state/collateral.ts";
 import { eventsOf, LendingFixture, op, post, release, supply, withdraw } from "../sim/fixture.ts";
@@ -177,7 +178,7 @@ t.test("X111: below h = 1 a fifth is sold each second, never below the limit, an
 });
 
 t.test("X111, X74: from revision 1, a chain without contracts sells collateral too", async (t) => {
-  for (const revision of [0, 1]) {
+  for (const revision of REVISIONS) {
     const fixture = lent(100_000, { revision, hasContracts: false }).fundSpot("bob").borrow("alice", { lots: 11_000, dollars: 8_000 });
     fixture.bid("bob", 50_000, 9_300);
     const sold = named(fixture.seconds(3, { [ETH]: 9_400 }), "collateralSold").map(({ lots }) => lots);

@@ -4,6 +4,7 @@
 import t from "tap";
 import { BLOCK_HOOK_WORK_MAX, gasSlot } from "../../../types/fees/work.ts";
 import { costsIn } from "../../../types/modules/costs.ts";
+import { REVISIONS } from "../../../types/revisions.ts";
 import { guards } from "../../guards/api.ts";
 import { NOBODY } from "../../guards/state/context.ts";
 import { state as guardsState } from "../../guards/state/index.ts";
@@ -148,7 +149,7 @@ t.test("X132: the orders of a large account are free until the block's work for 
 });
 
 t.test("X132: a trade with a large account takes more of the room for trades", async (t) => {
-  for (const revision of [0, 1]) {
+  for (const revision of REVISIONS) {
     const { fixture, series } = openPortfolios(0, { revision, marketLimits: { marketTradesMax: 20 } });
     const bid = (market: number) => order("buy", 1_000, 100, { market, mode: "postOnly" });
     const market = series[0] as number;

@@ -2,6 +2,7 @@
 
 import t from "tap";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
+import { REVISIONS } from "../../../types/revisions.ts";
 import { state as guards } from "../../guards/state/index.ts";
 import { about } from "../../guards/test/guards_fixture.ts";
 import { DEFAULT_GUARD_PARAMETERS } from "../../guards/wire/limits.ts";
@@ -26,7 +27,7 @@ function rateOf(fixture: MarginFixture): number {
 }
 
 t.test("X162: an order counts once it has rested for a second", async (t) => {
-  for (const revision of [0, 1]) {
+  for (const revision of REVISIONS) {
     const fixture = openBook({ revision });
     t.equal(rateOf(fixture), rateAt(20));
     fixture.must(["carol", bid(10_000, 10_050)]);

@@ -5,6 +5,7 @@ import { createStream } from "../../../simulator/trace/streams.ts";
 import { appOf, call, isFailure } from "../../../test/node/rpc/fake_core.ts";
 import { orderHistoryRoute } from "../../../types/markets/history_routes.ts";
 import { orderRoute } from "../../../types/markets/routes.ts";
+import { REVISIONS } from "../../../types/revisions.ts";
 import { margin } from "../api.ts";
 import { marginTopics } from "../node/routes.ts";
 import { activeOf, BTC, DOLLAR, ETH, idOf, op, order, type Plan, START_MS } from "../sim/fixture.ts";
@@ -71,7 +72,7 @@ function crash(t, revision: number) {
   return { ...made, deposits };
 }
 
-for (const revision of [0, 1]) {
+for (const revision of REVISIONS) {
   t.test(`X233, X234: a crash in revision ${revision}: fills, fees and funding explain each account's equity to the grain`, async (t) => {
     const { fixture, node, deposits } = crash(t, revision);
     const all = [];

@@ -4,6 +4,7 @@
 import t from "tap";
 import { gasSlot } from "../../../types/fees/work.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
+import { REVISIONS } from "../../../types/revisions.ts";
 import { BTC, COIN, DOLLAR, idOf, MarginFixture, type Outcome, op, order, type Plan, SPOT, USD } from "../../margin/sim/fixture.ts";
 import { balanceOf } from "../../margin/sim/invariants.ts";
 import { FAR_MS, OptionsFixture, optionsOp } from "../../options/test/options_fixture.ts";
@@ -27,7 +28,7 @@ function openSpot(revision: number, marketLimits: Partial<MarketLimits> = { ends
 }
 
 t.test("X132: a mass cancel ends what fits, marks the rest, and settles beyond the budget only for gas", async (t) => {
-  for (const revision of [0, 1]) {
+  for (const revision of REVISIONS) {
     const fixture = openSpot(revision);
     const makers = ["alice", "bob", "carol"];
     fixture.must(...makers.map((name): Plan => [name, ...times(20, sale)]));
@@ -150,7 +151,7 @@ t.test("X132: a series whose orders wait to end does not trade, and is removed a
 });
 
 t.test("X133: orders that are spread over many series leave room for others", async (t) => {
-  for (const revision of [0, 1]) {
+  for (const revision of REVISIONS) {
     const fixture = new OptionsFixture({ revision, marketLimits: { ordersMax: 256, ordersCrowded: 224 } });
     const series = fixture.list({ hasFuture: false, kinds: "calls", strikes: times(16, (at) => 15_000 + 100 * at) });
     fixture.open("bob", 100_000).open("carol", 100_000);
@@ -169,7 +170,7 @@ t.test("X133: orders that are spread over many series leave room for others", as
 });
 
 t.test("X134: beyond the free holdings a new one costs its sender a fee, and cancelAll adds none", async (t) => {
-  for (const revision of [0, 1]) {
+  for (const revision of REVISIONS) {
     const fixture = openSpot(revision, { freeHoldingsMax: 9 });
     const balance = (): bigint => balanceOf(fixture.ledger, { account: idOf("alice"), asset: USD });
     const holdings = () => fixture.ledger.query("tableSizes").find(({ table }) => table === "holdings")?.count ?? 0;
@@ -190,7 +191,7 @@ t.test("X134: beyond the free holdings a new one costs its sender a fee, and can
       ],
     );
     t.same(effectOf(sale({ subaccount: 1 })), [fee, 1], "an order opens the holding that it will be paid into");
-    t.same(effectOf({ ...CANCEL_ALL, market: SPOT, number: 5 }), [0n, 1 - revision]);
+    t.same(effectOf({ ...CANCEL_ALL, market: SPOT, number: 5 }), [0n, revision === 0 ? 1 : 0]);
   }
 });
 

@@ -186,7 +186,7 @@ t.test("RV2: the warning names the problems of the chain's own modules, and only
   t.ok(describeOlderRevision(0, ["fastFinality"]).endsWith(`. ${CHANGES.skipsWithoutAll.without} ${CHANGES.ordinaryRuns.without}`));
   t.match(
     describeOlderRevision(0, ["kernel", "margin"]),
-    /is \d\. Its modules have \d\d known problems: see "Chains at revision 0" in \S+$/,
+    /is \d\. Its modules have \d\d known problems\. See "Chains at revision 0" [^.]+\.$/,
   );
 });
 

@@ -14,6 +14,7 @@ import { blockHeaderCodec } from "../../../types/blocks/block.ts";
 import { orderProofCodec, subaccountProofCodec } from "../../../types/markets/market_proof.ts";
 import { encodePayload } from "../../../types/modules/layout.ts";
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
+import { REVISIONS } from "../../../types/revisions.ts";
 import { bytesOfChunk } from "../../../types/sync/chunk.ts";
 import { encodeKeys } from "../../../types/venue/announcement.ts";
 import { certificateCodec } from "../../../types/votes/vote.ts";
@@ -326,7 +327,7 @@ t.test("SH12: a client verifies orders and holdings on any shard, and takes no s
 });
 
 t.test("X134: once a shard has many holdings, new ones open their like on the hub, where they have a fee", async (t) => {
-  for (const revision of [0, 1]) {
+  for (const revision of REVISIONS) {
     const others = revision === 0 ? [] : [{ state: revisionStateOf(revision), parameters: { recordDeposit: 50n, recordsMax: 0 } }];
     const fixture = openFixture({ limits: { freeHoldingsMax: 9 }, others, hasTwin: true });
     const onHub = () => fixture.ledger.query("tableSizes").find(({ table }) => table === "holdings").count;

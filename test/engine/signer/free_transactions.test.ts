@@ -17,6 +17,7 @@ import { idOf, USD } from "../../../modules/margin/sim/fixture.ts";
 import { balanceOf } from "../../../modules/margin/sim/invariants.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { bytesEqual } from "../../../types/bytes.ts";
+import { REVISIONS } from "../../../types/revisions.ts";
 import { buildEnvelope } from "../../../types/sealing/envelope.ts";
 import { DUTY_OPERATIONS, FREE_NONCE_MIN } from "../../../types/sealing/key_holder.ts";
 import { OPERATION_KINDS, signedTransactionCodec, transactionPayloadCodec } from "../../../types/transactions/transaction.ts";
@@ -37,7 +38,7 @@ function signed(payload) {
 const payloadOf = (bytes: Uint8Array) => signedTransactionCodec.decode(bytes).value.payload;
 
 /** An auction waits for its shares. The validator's key has a funded account, so only the nonce keeps its transactions from running. */
-function closedAuction(revision: 0 | 1) {
+function closedAuction(revision: number) {
   const fixture = new HiddenFixture({ revision, traders: [HOLDERS[0]], isFollowed: false });
   const runAll = (actionOf) =>
     fixture.run(NAMES.slice(0, 4).map((name) => [name, slotsOfAction(actionOf(fixture.owner(name, AUCTION_POOL)))]));
@@ -62,7 +63,7 @@ t.test("RS1, MK42: the signer's list of duties is that of the hidden module, in 
     t.same(DUTY_OPERATIONS, { module: id, operations: [operations.share.number, operations.reveal.number] });
 });
 
-for (const revision of [0, 1] as const) {
+for (const revision of REVISIONS) {
   t.test(`RS1, MK41: at revision ${revision}, a signed duty runs once and by itself, and costs nothing`, async (t) => {
     const fixture = closedAuction(revision);
     const { ledger, chain } = fixture;
