@@ -42,7 +42,8 @@ export function declarationToJson(api: ModuleApi): DeclarationJson {
     name: api.name,
     version: api.version,
     ...(api.maturity === undefined ? {} : { maturity: api.maturity }),
-    needs: api.needs.map(({ id, name, version }) => ({ id, name, version })),
+    // A later version that only appends is not needed, so this is the first one (MK70).
+    needs: api.needs.map(({ id, name, version, earlier }) => ({ id, name, version: earlier?.[0]?.version ?? version })),
     parameters: fieldsToJson(api.parameters.fields),
     tables: Object.values(api.tables).map(({ name, key, value, depth, ordered }) => ({
       name,
