@@ -28,7 +28,7 @@ export function placePrograms(
   });
 }
 
-/** A full node for each program of `ownHosts`, numbered after those of closed validators. Throws CommandFailure "usage". */
+/** CU84: a full node for each program of `ownHosts`, numbered after those of closed validators. Throws CommandFailure "usage". */
 export function placeProgramNodes(ownHosts: ReadonlyMap<string, string>, target: Target): readonly PlacedValidator[] {
   const taken = [...target.hosts, ...(target.fullHosts ?? [])].map((host) => host.toLowerCase());
   return [...ownHosts].map(([program, host], index) => {

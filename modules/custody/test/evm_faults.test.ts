@@ -3,6 +3,7 @@
 import t from "tap";
 import { ask } from "../client/contract.ts";
 import { ownerCalls } from "../commands/evm/calls.ts";
+import { GAS } from "../commands/evm/fee_quote.ts";
 import { whyUnpayable } from "../commands/evm/token.ts";
 import { calldataOf } from "../crypto/abi.ts";
 import { idOf } from "../sim/chain.ts";
@@ -172,4 +173,12 @@ t.test("CU43: old signatures of a record that a repair has released with a later
     await venue.watcherOf({ custody, deployment: venue.deployment }).tasks.watch(signal);
     t.equal(await isPaused(venue), logHash !== trueHash);
   }
+});
+
+t.test("CU88: a withdrawal takes the quoted gas, within a tenth", { skip }, async (t) => {
+  const venue = await openVenue(anvil);
+  const relayed = () => venue.relay().then(async () => Number((await ask(venue.evm, "eth_getBlockByNumber", "latest", false)).gasUsed));
+  venue.withdraw(VENUE, TO, USD);
+  const gas = (await venue.witness("sign").then(relayed)) + (await venue.advance(TERMS.payDelayMs).then(relayed));
+  t.ok(Math.abs(gas / Number(GAS.base + 3n * GAS.signature) - 1) < 0.1, `${gas} gas`);
 });

@@ -328,7 +328,9 @@ t.test("CU12, CU13: a successor chain with new keys credits lost deposits again,
   t.equal(venue.plan({ witnesses: listOf(next) }), undefined);
   await venue.settle(next);
   t.same([await venue.request(lost), await venue.send(owner, payCall(lost.id))], ["NoQuorum", "NotPending"]);
-  t.same([await venue.wallet.balanceOf(TO), chain.balanceOf(ANN) > 49n * USD, await verdictOf(venue)], [3n * USD, true, AGREED]);
+  // CU28: a successor chain begins under repair.
+  const verdict = { ...AGREED, problems: ["A repair is under way, and holds 0 withdrawals. No new one can be made."] };
+  t.same([await venue.wallet.balanceOf(TO), chain.balanceOf(ANN) > 49n * USD, await verdictOf(venue)], [3n * USD, true, verdict]);
 });
 
 t.test(
