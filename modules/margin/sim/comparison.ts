@@ -117,7 +117,8 @@ function settingOf(seed: number): Required<Omit<ChainSetting, "later">> {
 }
 
 function openingOf(): readonly Sending[] {
-  const [builder, served] = [TRADERS[0], TRADERS.at(-1)] as [AccountId, AccountId];
+  const builder = TRADERS[0] as AccountId;
+  const served = TRADERS.at(-1) as AccountId;
   const subaccounts = SUBACCOUNTS.map((subaccount) => encodeMarketOperation({ type: "subaccountOpen", subaccount }));
   const rights = encodeMarketOperation({ type: "agentSet", subaccount: 0, key: AGENT, rights: "trade", market: ALL_MARKETS, tillMs: 0 });
   return [

@@ -48,7 +48,9 @@ export const DOLLAR = 1_000_000;
 export const COIN = 2;
 /** The markets of the two perpetuals and of the spot pair. In all of them a lot is 0.01 and a tick a cent, so a price of 100.00 is 10,000
  *  ticks, and a lot is then worth a dollar. */
-export const [SPOT, BTC, ETH] = [1, 2, 3] as const;
+export const SPOT = 1;
+export const BTC = 2;
+export const ETH = 3;
 export const START_PRICE = 10_000;
 /** A whole hour. */
 export const START_MS = 1_699_999_200_000;

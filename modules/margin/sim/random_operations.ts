@@ -228,8 +228,10 @@ function changeFeeTier(draw: Sampler, { makerPpm, rebatePpm }: Terms): readonly 
   const fromUnits = stream.pick([0, 100, 1_000, 1_000, 20_000]);
   const setting: Call = { name: "setFeeTier", input: { fromUnits, takerPpm: stream.pick([200, 300, 3_000]), makerPpm, rebatePpm } };
   if (action === "malformed") return call("setTerms", { ...(callForVersion(setting, 1).input as Input<"setTerms">), initialPpm: 2 });
-  const removal: Call = { name: "removeFeeTier", input: { fromUnits } };
-  return (action === "set" ? [setting] : [setting, removal, removal]).flatMap((each) => inEitherForm(draw, each));
+  // The venue seldom acts, so each change also adds a tier below the others and removes it again.
+  const lowest: Call = { name: "setFeeTier", input: { ...setting.input, fromUnits: 1 } };
+  const removal = (units: number): Call => ({ name: "removeFeeTier", input: { fromUnits: units } });
+  return [lowest, action === "set" ? setting : removal(fromUnits), removal(1)].flatMap((each) => inEitherForm(draw, each));
 }
 
 function weighted(table: readonly (readonly [weight: number, Drawer])[]): readonly Drawer[] {

@@ -152,7 +152,8 @@ export function tableDifference({ tables }: ModuleApi, got: Rows, wanted: Rows):
   for (const [name, { key, value }] of Object.entries(tables)) {
     const keyFields = Object.keys(key.fields);
     const fields = Object.keys(value.fields);
-    const [own = [], others = []] = [got[name], wanted[name]];
+    const own = got[name] ?? [];
+    const others = wanted[name] ?? [];
     if (own.length !== others.length) return `${name} has ${show(own)}; the model has ${show(others)}`;
     for (const row of own) {
       const twin = others.find((each) => keyFields.every((field) => each[field] === row[field]));

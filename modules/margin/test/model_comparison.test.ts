@@ -53,7 +53,7 @@ t.test("SC11: module and model are equal at each revision between 0 and the late
 
 t.test("X240, X241: compareMargin: module and model are equal in version 1, in version 2, and during the migration", async (t) => {
   const missed = new Set<string>([...BRANCHES_OF_VERSIONS, ...OF_REVISION_1.map((name) => `${name}: ok`)]);
-  for (const seed of [30, 36, 15, 18, 33, 31, 32, 34, 35, 37, 38, 39]) {
+  for (const seed of [30, 39, 36, 15, 18, 33, 31, 32, 34, 35, 37, 38]) {
     if (missed.size === 0) break;
     const { difference, reached } = compareMargin({ seed, operations: 7_000 });
     t.equal(difference, undefined, `seed ${seed}`);

@@ -137,7 +137,8 @@ function scoreDenial(venue: Venue, trader: Trader, denial: Denial): Evaluation {
   if (first.denied.includes(1)) venue.wait(HOUR_SECONDS);
   const last = first.denied.includes(1) ? probe(venue, trader, denial, 1) : undefined;
   const evaluations = servicesOf(denial.goal).map(({ what, costMin }, at): Evaluation => {
-    const [atFirst = 0, atLast = 0] = [first.denied[at], last?.denied[at]];
+    const atFirst = first.denied[at] ?? 0;
+    const atLast = last?.denied[at] ?? 0;
     if (last === undefined || atFirst + atLast < 2) {
       const summary = atFirst === 1 ? `others are denied ${what}, but not for an hour` : "nobody is denied anything";
       return { score: (atFirst + (atFirst === 1 ? atLast : 0)) / 2 - 1, isViolation: false, summary, results: trader.steps };

@@ -11,7 +11,8 @@ import { section } from "../../commands/venue_section.ts";
 export const traffic: VenueWorkload = { start: startContracts };
 
 async function startContracts(venue: Venue, context: VenueContext): Promise<void> {
-  const [spot, { contracts = [] } = {}] = [detailsOf(venue, spotSection), detailsOf(venue, section)];
+  const spot = detailsOf(venue, spotSection);
+  const contracts = detailsOf(venue, section)?.contracts ?? [];
   if (spot === undefined || contracts.length === 0) return;
   const reader = context.maker.use(margin).margin;
   await context.until("the first mark of each perpetual", async () => {
