@@ -40,7 +40,7 @@ type Hasher = Awaited<ReturnType<typeof loadHasher>>;
 
 const ROUNDS = 15;
 const TRADERS = 128;
-export const SUBACCOUNTS = 10;
+const SUBACCOUNTS = 10;
 const CRASH_TICKS = 50;
 /** Where the first long at a leverage of 10 falls below maintenance margin. */
 const LIQUIDATION_PRICE = 9_450;
@@ -153,10 +153,10 @@ const mediansOf = (seconds: readonly SecondFigures[]): SecondFigures => ({
 
 /** Half of the accounts are long and half short, with one to three times `least` dollars at a leverage spread evenly from 1 to 10.
  *  The fund has 4 % of open interest. */
-export function openPositions(fixture: MarginFixture, traders: readonly string[], least = 1_000): void {
+export function openPositions(fixture: MarginFixture, traders: readonly string[], { least = 1_000, subaccounts = SUBACCOUNTS } = {}): void {
   const planOf = (name: string, trader: number): Plan => {
-    const operations = Array.from({ length: SUBACCOUNTS }, (_, subaccount) => {
-      const index = SUBACCOUNTS * (trader >> 1) + subaccount;
+    const operations = Array.from({ length: subaccounts }, (_, subaccount) => {
+      const index = subaccounts * (trader >> 1) + subaccount;
       const size = least + ((index * 7_919) % (2 * least));
       const grains = Math.ceil((size * DOLLAR) / (1 + 8.99 * ((index * 0.618_034) % 1)));
       const placed = order(trader % 2 === 0 ? "buy" : "sell", size, START_PRICE, {
@@ -167,8 +167,9 @@ export function openPositions(fixture: MarginFixture, traders: readonly string[]
     });
     return [name, ...operations.flat()];
   };
-  for (let first = 0; first < traders.length; first += 200) {
-    fixture.must(...traders.slice(first, first + 200).map((name, index) => planOf(name, first + index)));
+  const perBlock = 2_000 / subaccounts;
+  for (let first = 0; first < traders.length; first += perBlock) {
+    fixture.must(...traders.slice(first, first + perBlock).map((name, index) => planOf(name, first + index)));
   }
   fixture.must(["alice", op("giveToFund", { market: BTC, grains: Math.floor(0.04 * fixture.contract().openInterest) * DOLLAR })]);
 }

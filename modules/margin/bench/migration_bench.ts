@@ -8,7 +8,10 @@ import { medianOf } from "../../../scripts/bench/harness.ts";
 import { loadHasher } from "../../../scripts/bench/ledger_bench.ts";
 import { BTC, latestMarginOf, MarginFixture, START_PRICE } from "../sim/fixture.ts";
 import { PROFIT_WAIT_SECONDS } from "../wire/contracts.ts";
-import { cpuMsOf, namesOf, openPositions, SUBACCOUNTS } from "./margin_bench.ts";
+import { cpuMsOf, namesOf, openPositions } from "./margin_bench.ts";
+
+/** Of each trader. A genesis has no space for 100,000 traders. */
+const SUBACCOUNTS = 100;
 
 export interface MigrationReport {
   /** The block that accepts the plan and the block that runs it, together. */
@@ -23,7 +26,7 @@ export async function benchMigration({ positions }: { readonly positions: number
   const traders = namesOf(positions / SUBACCOUNTS);
   const hasher = await loadHasher();
   const fixture = new MarginFixture({ traders, hasher, revision: 1, version: 1, isAudited: false, terms: { capUnits: 500_000_000 } });
-  openPositions(fixture, traders, 100);
+  openPositions(fixture, traders, { least: 100, subaccounts: SUBACCOUNTS });
   fixture.second({ [BTC]: START_PRICE + 100 });
   fixture.run([], 1_000 * PROFIT_WAIT_SECONDS.default);
   // What the set-up has left behind would otherwise be collected in one of the measured blocks.
