@@ -157,7 +157,7 @@ export function createGateway(options: GatewayOptions): Gateway {
   };
 }
 
-/** CL40: proves a fresh checkpoint from that of `options`, for a gateway's next start. Undefined if no node proves one. */
+/** CL41: proves a fresh checkpoint from that of `options`, for a gateway's next start. Undefined if no node proves one. */
 export async function renewCheckpoint(options: GatewayOptions): Promise<Checkpoint | undefined> {
   for (const baseUrl of options.nodes) {
     const rpc = createRpc({ baseUrl, deadlineMs: options.deadlineMs ?? DEADLINE_MS, fetch: options.fetch });

@@ -1,4 +1,4 @@
-/** CL40: a checkpoint that follows from the one a client has. A program that stores it needs no trusted node at its next start. */
+/** CL41: a checkpoint that follows from the one a client has. A program that stores it needs no trusted node at its next start. */
 
 import type { NodeLightClient } from "./light_client.ts";
 import type { Checkpoint } from "./validator_sets.ts";

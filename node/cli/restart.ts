@@ -1,4 +1,4 @@
-/** CL40: what a program needs in order to restart before its node, and on a chain of any age. */
+/** CL41: what a program needs in order to restart before its node, and on a chain of any age. */
 
 import { existsSync } from "node:fs";
 import { rename, writeFile } from "node:fs/promises";

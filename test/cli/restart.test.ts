@@ -1,4 +1,4 @@
-/** CL40: the programs beside a chain, as processes. They start before their node, on a chain with members that is eleven days old. */
+/** CL41: the programs beside a chain, as processes. They start before their node, on a chain with members that is eleven days old. */
 
 import { spawn } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -81,7 +81,7 @@ function startProgram(t, words: readonly string[]) {
     });
 }
 
-t.test("CL40: an edge gateway starts from a renewed checkpoint after its first one has expired", async (t) => {
+t.test("CL41: an edge gateway starts from a renewed checkpoint after its first one has expired", async (t) => {
   const options = { nodes: [url], chainId, checkpoint: dated(9), deadlineMs: 60_000, ageMsMax: 3 * DAY_MS };
   const later = { ...options, nowMs: () => now() + 2 * DAY_MS };
   const statusWith = async (checkpoint) => (await createGateway({ ...later, checkpoint }).fetch(new Request(`${url}/v1/status`))).status;
@@ -89,7 +89,7 @@ t.test("CL40: an edge gateway starts from a renewed checkpoint after its first o
   t.equal(await renewCheckpoint(later), undefined, "an expired one is not renewed on a node's word");
 });
 
-t.test("CL40: a stored checkpoint replaces only the one that it follows from, on its own chain", async (t) => {
+t.test("CL41: a stored checkpoint replaces only the one that it follows from, on its own chain", async (t) => {
   const choice = { node: url, chain: chainId, checkpoint: flagOf(9), data: t.testdir() };
   await storeCheckpoint(clientOf(choice), choice);
   const chosen = async (change) => (await withStoredCheckpoint({ ...choice, ...change })).checkpoint;
@@ -101,7 +101,7 @@ t.test("CL40: a stored checkpoint replaces only the one that it follows from, on
   await t.rejects(chosen({}), /is damaged/);
 });
 
-t.test("CL40: a reporter, a bridge's relayer and the gateways wait for their node, and then work without a new checkpoint", async (t) => {
+t.test("CL41: a reporter, a bridge's relayer and the gateways wait for their node, and then work without a new checkpoint", async (t) => {
   const trader = ["--seed-file", join(folder, "trader.seed")];
   const bot = join(folder, "bot");
   t.match(await runSealstone("hyperliquid", "setup", ...trader, "--data", bot, "--port", `${botPort}`, "--node", url, "--json"), {

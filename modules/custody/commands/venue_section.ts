@@ -104,6 +104,7 @@ export const section = defineSection({
       `Each witness, relayer and watcher has the empty files ${KEY_FILE} and ${URL_FILE}, and cannot start before you fill them: with its EVM key, and with the URL of its own EVM node. Relayers and watchers need ether.`,
       `Put the URL of a second, independent EVM provider into each witness's ${SECOND_URL_FILE}. It then reports only what both show.`,
       ...(watchers > 0 && watcherHosts.length === 0 ? [SHARED_HOSTS] : []),
+      ...(given.token === undefined ? ["Set custody.token, so that the chain refuses a withdrawal to the token's own address."] : []),
       ...(asset === scope.feeAsset ? [fundingStepOf(asset.symbol)] : []),
     ];
     return { details, parameters: plannedModuleOf(custody, parametersOf(details)).parameters, programs, steps };

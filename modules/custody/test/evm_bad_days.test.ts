@@ -156,8 +156,8 @@ t.test("the second contract", { skip }, async (t) => {
     await t.rejects(witness.quote(signal), /--ether-price/);
     await t.rejects(quoteAt(26 * 3_600), { code: "behind" });
     await quoteAt(60);
-    // 339,000 gas at 10 gwei and 3,000 dollars.
-    t.equal((await ann.custody.status()).withdrawalFee.text, "10.17 USD");
+    // 369,000 gas at 10 gwei and 3,000 dollars.
+    t.equal((await ann.custody.status()).withdrawalFee.text, "11.07 USD");
   });
 
   await t.test("CU11: a forged payment raises the watcher's alarm, and its withdrawal is refunded", async (t) => {

@@ -23,7 +23,7 @@ interface Price {
 }
 
 /** Of `request` and `pay` together. */
-export const GAS = { base: 330_000n, signature: 9_000n } as const;
+export const GAS = { base: 360_000n, signature: 9_000n } as const;
 const ETHER_DECIMALS = 18;
 /** The slowest feeds are updated once a day. */
 const FEED_AGE_MS_MAX = 25 * 3_600_000;
