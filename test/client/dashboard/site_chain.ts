@@ -32,7 +32,7 @@ export async function startSiteChain(t: Test, { more = "", deployment = DEPLOYME
   const venue = createFolder(t).write("venue.yaml", VENUE + section + more);
   const { directory } = await initNetwork(join(venue, "..", "net"), { venue });
   const own = (file) => join(directory, "127.0.0.1", "v0", file);
-  const chainId = await setCustodyVersion(own("genesis.json"), custodyVersion);
+  const chainId = await setCustodyVersion(own(JSON.parse(readFileSync(own("config.json"), "utf8")).genesis), custodyVersion);
   addToJson(own("config.json"), { listen: ["/ip4/127.0.0.1/tcp/0"], announce: [], rpc: { port: 0, dashboard: true, origins: ["*"] } });
   const node = await startLocal(t, own("config.json"), { modules: MODULES, passphrase: readFileSync(own("passphrase"), "utf8").trim() });
   await until("a block is final", async () => (await jsonOf(node, "status")).executedHeight > 2);
