@@ -24,7 +24,7 @@ export function ColdNotice({ venue, node, session, account }: NoticeProps) {
   const amounts = usePolled(account, load, EVERY_MS).value ?? [];
   if (amounts.length === 0) return null;
   return (
-    <section class="notice" aria-label="Cold storage">
+    <section class="cold-notice" aria-label="Cold storage">
       <p>Your account was idle, so {amounts.join(" and ")} went to cold storage. You can withdraw it, or bring it back to trade.</p>
       <button type="button" aria-disabled={isBusy} onClick={() => run(session.revive)}>
         Bring it back

@@ -1,6 +1,6 @@
 /** The open prompt: the wait for a wallet or a passkey, or the form for a recovery key (LG8). */
 
-import { useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import { Dialog } from "./dialog.tsx";
 import { textOfFile } from "./file_text.ts";
 import type { Prompt } from "./prompts.ts";
@@ -20,6 +20,9 @@ export function PromptDialog({ prompt: { purpose, text, cancel, onKey } }: { rea
 
 function KeyForm({ onKey }: { readonly onKey: (text: string) => void }) {
   const [text, setText] = useState("");
+  const field = useRef<HTMLInputElement>(null);
+  // The dialog may have opened before this form, with the focus on Cancel.
+  useEffect(() => field.current?.focus(), []);
   const submit = (event: SubmitEvent): void => {
     event.preventDefault();
     onKey(text);
@@ -30,6 +33,7 @@ function KeyForm({ onKey }: { readonly onKey: (text: string) => void }) {
       <label>
         Recovery key
         <input
+          ref={field}
           type="password"
           required
           autocomplete="current-password"

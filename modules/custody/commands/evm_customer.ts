@@ -23,12 +23,11 @@ const WAIT = { everyMs: 1_000, msMax: 2 * 3_600_000 } as const;
 
 export const CUSTOMER_COMMANDS: CommandTable = {
   "custody deposit": command({
-    about:
-      "deposit the token from an EVM wallet into an account, which is opened if it is new; your own gets the wallet as its exit address, unless it has one",
+    about: "deposit the token from an EVM wallet into an account, which is opened if it is new, and set a missing exit address",
     input: {
       "<amount>": "in whole units, such as 12.50",
       "--to <account>": { about: "64 hex digits, or on a testnet an index; default: yours", parse: resolveAccount },
-      "--wait": "wait until it is credited, and not only until it is mined",
+      "--wait": "wait until it is credited, and not only until it is mined; a new account needs that to get its exit address",
       ...EVM_KEY,
       ...EVM_NODE,
       ...KEY,

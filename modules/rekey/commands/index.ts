@@ -33,7 +33,8 @@ export const commands: ModuleCommands = {
         await client.keyOf();
         const { account, key, endedAgents } = await client.change({ to: await newKeyIn(input.out, signer.id), secondKey });
         const text = `The account ${account} now has the key in ${input.out}. Back that file up. Agents ended: ${endedAgents.length}.`;
-        print(input, { account, key, seedFile: input.out, endedAgents }, text);
+        const advice = "If somebody else had the old key, check your open orders, your withdrawals and your exit address.";
+        print(input, { account, key, seedFile: input.out, endedAgents }, `${text}\n${advice}`);
       },
     }),
     "rekey show": read({

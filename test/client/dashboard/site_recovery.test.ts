@@ -99,6 +99,7 @@ t.test("a customer's bad days", { skip: lacksPeer || hasNoBrowser }, async (t) =
     await mainAccount(page)
       .getByText(/^99\d\.\d+ USD$/)
       .waitFor();
+    await page.getByText("shown once it is on").waitFor({ state: "detached" });
     await t.rejects(steps.withdraw(page, { amount: "100", to: side.token }), /address of the token/);
     await checkLayout(t, page);
     await page.reload();
