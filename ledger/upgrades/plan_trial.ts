@@ -1,5 +1,6 @@
 /** UP12: tries a plan on a copy of the state, so that its signers learn of a refused parameter before the plan's height.
- *  It finds what reading a plan file (UP13) or comparing a venue file (UP15) cannot know without running the modules. */
+ *  It finds what reading a plan file (UP13) or comparing a venue file (UP15) cannot know without running the modules.
+ *  The plan that brings a chain up to date (UP16), which alone raises its versions (UP17), is tried before it is written. */
 
 import type { StateSnapshot } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
