@@ -32,8 +32,6 @@ const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
   "settlement/earlier/holders.ts": ["margin"],
   // A repair collects from margin accounts and lenders.
   "custody/commands/repair/collection.ts": ["margin", "lending"],
-  // Margin accounts get dividends.
-  "settlement/state/holders.ts": ["margin"],
   // Both ends of a bridge are books to compare.
   "statements/commands/agent/bridge.ts": ["bridges"],
   // These reuse the load forecast, and the reader of price files.

@@ -9,6 +9,8 @@ import { SERVICE_COMMANDS } from "./evm_services.ts";
 import { status } from "./evm_status.ts";
 import { find } from "./find/command.ts";
 import { planDefaults, planForm } from "./plan_form.ts";
+import { repairCommands } from "./repair/index.ts";
+import { SAFEGUARD_COMMANDS } from "./safeguards.ts";
 import { windDownCommands } from "./wind_down/index.ts";
 
 export const commands: ModuleCommands = {
@@ -19,9 +21,10 @@ export const commands: ModuleCommands = {
     "custody status": status,
     "custody find": find,
     ...CUSTOMER_COMMANDS,
+    ...SAFEGUARD_COMMANDS,
     ...SERVICE_COMMANDS,
     ...OWNER_COMMANDS,
     ...FUNDS_COMMANDS,
   },
-  tableWith: windDownCommands,
+  tableWith: (modules) => ({ ...repairCommands(modules), ...windDownCommands(modules) }),
 };

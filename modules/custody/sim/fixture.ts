@@ -14,12 +14,12 @@ import { type CustodyState, custody, type SignedRecord } from "../api.ts";
 import { type Draft, type DraftInput, draftRepair } from "../commands/repair/draft.ts";
 import { linkSteps } from "../crypto/hashes.ts";
 import { positivePartOf, uncoveredOf } from "../wire/books.ts";
-import { type ContractVersion, type LogEntry, type LogHead, netOf } from "../wire/log.ts";
+import { type ContractVersion, encodeEntries, type LogEntry, type LogHead, netOf } from "../wire/log.ts";
 import { type CustodySettings, parametersOf } from "../wire/parameters.ts";
 import type { RepairList } from "../wire/repair_list.ts";
 import { addressBytesOf, type EvmAddress, quorumOf, type Witness } from "../wire/terms.ts";
 import type { Deployment } from "../wire/typed_data.ts";
-import { approvalSequenceOf } from "../wire/votes.ts";
+import { approvalSequenceOf, reportSequenceOf } from "../wire/votes.ts";
 import { type ChainOptions, CustodyChain, DOLLAR, FEE_ASSET, idOf } from "./chain.ts";
 import { ContractModel, type Refusal, sumOf } from "./contract.ts";
 import { messageOf, openOf, stateOf, voidsOf } from "./reads.ts";
@@ -52,7 +52,7 @@ export interface FixtureOptions extends Partial<ChainOptions> {
 }
 
 /** What the operators choose in a repair. */
-export type Choices = Partial<Omit<DraftInput, "before" | "now">>;
+export type Choices = Partial<Omit<DraftInput, "now">>;
 
 export class CustodyFixture {
   readonly chain: CustodyChain;
@@ -96,6 +96,13 @@ export class CustodyFixture {
   report(witness: Witness, seen: readonly LogEntry[] = this.contract.log.slice(0, this.contract.finalized)): string | undefined {
     const message = reportOf(this.chain.ledger, witness, seen, { first: this.#first });
     return message && this.chain.send(witness.account, message.slots, message.nonce);
+  }
+
+  /** These witnesses report entries that follow the module's log, whether that is true or not. */
+  mislead(entries: readonly LogEntry[], witnesses = this.settings.witnesses): void {
+    const { count, logHash } = this.state;
+    const slots = slotsOf(custody, "report", { count, logHash, entries: encodeEntries(entries) });
+    for (const { account } of witnesses) this.chain.send(account, slots, FREE_NONCE_MIN + reportSequenceOf(count + entries.length));
   }
 
   /** Finalizes the contract's log, and lets all witnesses report until that changes nothing. */
@@ -205,8 +212,8 @@ export class CustodyFixture {
   }
 
   /** `custody repair draft`. */
-  draft(choices: Choices = {}, sinceHeight = this.state.sinceHeight): Draft {
-    return draftRepair({ before: this.chain.ledgerAt(sinceHeight - 1), now: this.chain.ledger, prices: [], ...choices });
+  draft({ before = this.chain.ledgerAt(this.state.sinceHeight - 1), ...choices }: Choices = {}): Draft {
+    return draftRepair({ before, now: this.chain.ledger, prices: [], ...choices });
   }
 
   /** `custody repair approve` by a quorum, for free. */
@@ -246,11 +253,11 @@ export class CustodyFixture {
     if (this.state.isUnderRepair) assert(this.reopen() === "ok", "CU26: a repair ends once its deficit is covered");
   }
 
-  /** The venue covers the deficit in the way that contract and module allow. Returns what that costs it. */
-  cover(): bigint {
+  /** The venue covers all but `left` of the deficit, in the way that contract and module allow. Returns what that costs it. */
+  cover(left = 0n): bigint {
     const { contract, version } = this;
     const transferred = version === 1 ? contract.balance - sumOf(contract.log, "deposit") + sumOf(contract.log, "payment") : 0n;
-    const amount = positivePartOf(uncoveredOf(this.state) - transferred);
+    const amount = positivePartOf(uncoveredOf(this.state) - transferred - left);
     if (version === 1 || contract.version === 2) contract.cover(amount);
     else if (amount > 0n) {
       this.deposit(VENUE, amount + contract.tokenFee);

@@ -7,6 +7,7 @@ import type { MutationCase } from "../../../simulator/mutants/protocol.ts";
 import { custody } from "../api.ts";
 import { parametersOf } from "../wire/parameters.ts";
 import { model } from "./model.ts";
+import { scripts } from "./scripts.ts";
 import { testOracleOf } from "./test_oracle.ts";
 import { castOf, settingsOf, startCustodyWorkload } from "./workload.ts";
 
@@ -15,22 +16,24 @@ export const sim: ModuleSim = {
   parametersOf: (keys) => parametersOf(settingsOf(keys)),
   genesis(keys) {
     if (!namesModule(keys.scenario, custody.name)) return undefined;
-    const { customers, witnesses, liar } = castOf(keys);
-    return { feePayers: [...customers, ...witnesses.slice(liar)] };
+    const { customers, witnesses, liar, venue, debtor } = castOf(keys);
+    return { feePayers: [...customers, venue, debtor, ...witnesses.slice(liar)] };
   },
   startWorkload: (context) => (namesModule(context.scenario, custody.name) ? startCustodyWorkload(context) : undefined),
   createTestOracle: ({ ledger, openLedger }) => testOracleOf(ledger, openLedger(model)),
+  scripts,
   mutationCase,
 };
 
 function mutationCase(index: number): MutationCase {
-  const seed = index + 1;
+  const seed = Math.floor(index / 2) + 1;
+  const kind = index % 2 === 0 ? "random" : "theft";
   return {
-    name: { index, name: `custody seed ${seed}`, replay: ["modules/custody/test/random_runs.test.ts", String(seed)] },
+    name: { index, name: `custody ${kind} seed ${seed}`, replay: [`modules/custody/test/${kind}_runs.test.ts`, String(seed)] },
     async run() {
-      const { runSeed } = await import("./random_run.ts");
+      const run = kind === "random" ? (await import("./random_run.ts")).runSeed : (await import("./theft_run.ts")).runTheft;
       try {
-        runSeed(seed);
+        run(seed);
         return undefined;
       } catch (error) {
         return { invariant: "custody", kind: "safety", detail: String(error) };

@@ -1,7 +1,6 @@
 /** A seeded run of customers, witnesses and failures on both chains. CU14 and the model are checked after every step. In the end the
  *  failures stop, and every deposit must be applied and every withdrawal paid. */
 
-import { eventsOf } from "../../../simulator/modules/reading.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import { operation } from "../../../simulator/workload/sending.ts";
@@ -12,29 +11,31 @@ import { FEE_ACCOUNT } from "../../../types/transactions/transaction.ts";
 import { evict } from "../../rent/sim/slots.ts";
 import { custody } from "../api.ts";
 import type { LogEntry } from "../wire/log.ts";
-import { NOBODY } from "../wire/terms.ts";
+import { addressBytesOf, NOBODY } from "../wire/terms.ts";
 import { DOLLAR, FEE_ASSET, idOf, RENT } from "./chain.ts";
-import { addressNamed, CustodyFixture, SETTINGS, VENUE, witnessNamed } from "./fixture.ts";
+import { addressNamed, CustodyFixture, type FixtureOptions, SETTINGS, VENUE, witnessNamed } from "./fixture.ts";
 import { reportOf } from "./witness.ts";
 
 export const STEPS_OF_SEED = 200;
 
+/** A chain in version 1 is raised at a random step of its second half. */
+const STARTS: readonly FixtureOptions[] = [{ contractVersion: 1 }, { version: 1 }, { settings: { withdrawalFeeMax: 3n * DOLLAR } }];
 const CUSTOMERS = ["ann", "bob", "cat", "dan"].map(idOf);
 const ODD_ACCOUNTS = [NOBODY, moduleAccountOf(custody.id), FEE_ACCOUNT, "f".repeat(64)];
 
 /** Throws at the first violation. Returns the names of the module's events, and "diverged" if its log was ever false. */
 export function runSeed(seed: number, steps = STEPS_OF_SEED): ReadonlySet<string> {
-  const run = new Run(createStream(seed, "custody run"));
+  const run = new Run(createStream(seed, "custody run"), STARTS[seed % STARTS.length] as FixtureOptions);
   const { fixture, stream } = run;
   const drawn = Object.entries(WEIGHTS).flatMap(([name, weight]) => new Array<keyof typeof WEIGHTS>(weight).fill(name as never));
-  const seen = new Set<string>();
+  const { seen } = fixture.chain;
   // No reorganisation reverts this one, so the venue can always pay for a plan.
-  fixture.deposit(VENUE, 100n * DOLLAR);
+  fixture.deposit(VENUE, 1_000n * DOLLAR);
   for (let step = 0; step < steps; step++) {
     run[stream.pick(drawn)]();
     fixture.check();
     if (fixture.hasDiverged) seen.add("diverged");
-    for (const { name } of eventsOf(custody, fixture.chain.last?.moduleEvents)) seen.add(name);
+    if (2 * step > steps && stream.chance(0.02)) run.raise();
   }
   run.settle();
   return seen;
@@ -55,14 +56,18 @@ const WEIGHTS = {
   restart: 1,
   changeWitnesses: 1,
   repair: 5,
+  cancel: 4,
+  safeguard: 8,
+  move: 1,
 } as const;
 
 class Run {
-  readonly fixture = new CustodyFixture({ version: 1 });
+  readonly fixture: CustodyFixture;
   readonly stream: Stream;
   #witnessesMade = 4;
 
-  constructor(stream: Stream) {
+  constructor(stream: Stream, options: FixtureOptions) {
+    this.fixture = new CustodyFixture(options);
     this.stream = stream;
   }
 
@@ -109,7 +114,7 @@ class Run {
     const { stream } = this;
     const { contract } = this.fixture;
     const floor = stream.chance(0.5) ? contract.finalized : Math.max(1, contract.finalized - 4);
-    const reverted = contract.reorganise(stream.between(floor, contract.log.length));
+    const reverted = contract.reorganise(stream.between(Math.max(floor, contract.firstCount), contract.log.length));
     contract.tokenFee = 0n;
     for (const { kind, subject, amount } of stream.shuffled(reverted))
       if (kind === "deposit" && stream.chance(0.7)) contract.deposit(subject, amount);
@@ -133,6 +138,7 @@ class Run {
     if (stream.chance(0.3)) fixture.contract.blacklist.add(addressNamed(stream.pick(CUSTOMERS)));
     for (const record of fixture.open) if (stream.chance(0.8)) fixture.request(record);
     for (const id of [...fixture.contract.pending.keys()]) if (stream.chance(0.7)) fixture.pay(id);
+    fixture.sendVoids();
   }
 
   /** Transfers, which also fund witnesses and burn money, retries, and the closing of an account. */
@@ -146,6 +152,44 @@ class Run {
       [operation("closeAccount", { account: VENUE, asset })],
     ];
     fixture.chain.send(stream.pick(CUSTOMERS), stream.pick(choices));
+  }
+
+  /** Its void then races its payment. */
+  cancel(): void {
+    const { stream, fixture } = this;
+    const record = stream.pick([...fixture.open, { id: NOBODY, account: VENUE }]);
+    fixture.send(stream.chance(0.9) ? record.account : VENUE, "cancel", record);
+  }
+
+  /** Quotes, short stops, exit addresses and covers, also from those who may not send them. */
+  safeguard(): void {
+    const { stream, fixture } = this;
+    const witnesses = fixture.settings.witnesses.map(({ account }) => account);
+    const sender = stream.pick(stream.chance(0.6) ? witnesses : CUSTOMERS);
+    const address = stream.pick([new Uint8Array(0), addressBytesOf(fixture.settings.contract), addressBytesOf(addressNamed(sender))]);
+    for (const account of witnesses) if (fixture.chain.balanceOf(account) === undefined) this.#fund(account);
+    stream.pick([
+      () => [sender, ...witnesses].map((each) => fixture.send(each, "quoteFee", { fee: BigInt(stream.between(0, 5)) * DOLLAR })),
+      () => [fixture.send(sender, "stop", {}), this.report(), fixture.send(sender, "resume", {})],
+      () => fixture.send(sender, "setExit", { address }),
+      () => fixture.send(sender, "cover", { amount: stream.pick([0n, 9n]) }),
+      () => fixture.send(stream.pick([sender, VENUE]), "reclaim", {}),
+    ])();
+  }
+
+  raise(): void {
+    const { fixture } = this;
+    if (fixture.version > 1) return;
+    this.repair();
+    fixture.version = custody.version;
+    fixture.plan({});
+  }
+
+  move(): void {
+    const { fixture } = this;
+    if (fixture.version === 1 || fixture.hasDiverged) return;
+    for (const { account } of fixture.settings.witnesses) this.#fund(account);
+    fixture.move(addressNamed(`contract ${fixture.chain.ledger.height}`));
   }
 
   evict(): void {

@@ -9,16 +9,21 @@ import { slotsOf } from "../../../simulator/modules/slots.ts";
 import type { Actor } from "../../../simulator/workload/genesis.ts";
 import type { ModuleWorkload, WorkloadContext } from "../../../simulator/workload/module_workload.ts";
 import { operation } from "../../../simulator/workload/sending.ts";
-import { Height } from "../../../types/ids.ts";
+import { Height, ZERO_HASH } from "../../../types/ids.ts";
+import { FREE_NONCE_MIN } from "../../../types/sealing/key_holder.ts";
 import { custody } from "../api.ts";
+import { firstLogHashOf, linkSteps } from "../crypto/hashes.ts";
 import type { CustodySettings } from "../wire/parameters.ts";
 import { addressBytesOf, type EvmAddress, type Witness } from "../wire/terms.ts";
+import { approvalSequenceOf } from "../wire/votes.ts";
 import { ContractModel, sumOf } from "./contract.ts";
-import { messageOf, openOf, stateOf } from "./reads.ts";
-import { type Message, reportOf, signaturesOf } from "./witness.ts";
+import { messageOf, openOf, stateOf, voidsOf } from "./reads.ts";
+import { type Message, reportOf, signaturesOf, voidSignaturesOf } from "./witness.ts";
 
 /** No other client registers it. */
-const ASSET = 0xc0_57_0d;
+export const ASSET = 0xc0_57_0d;
+/** The module begins with a repair, whose list charges this to an account without money. */
+export const DEBT = 9n;
 const DOLLAR = 1_000_000n;
 const PAUSE_US_MAX = 400_000;
 
@@ -27,13 +32,21 @@ const witnessOf = (actor: Actor): Witness => ({ account: actor.account, address:
 
 export function castOf(keys: WorkloadKeys) {
   const [venue, ...customers] = actorsFrom(keys, "custody customers", 4);
-  return { witnesses: actorsFrom(keys, "custody witnesses", 4), liar: 3, customers, venue };
+  return {
+    witnesses: actorsFrom(keys, "custody witnesses", 4),
+    liar: 3,
+    customers,
+    venue,
+    debtor: actorsFrom(keys, "custody debtor", 1)[0],
+  };
 }
 
 export function settingsOf(keys: WorkloadKeys): CustodySettings {
   const { witnesses, venue } = castOf(keys);
   const terms = { withdrawalFee: DOLLAR, feeAccount: venue.account, withdrawalMax: 1_000n * DOLLAR };
-  return { asset: ASSET, decimals: 6, evmChainId: 31_337, contract: addressOf(venue), ...terms, witnesses: witnesses.map(witnessOf) };
+  const deployment = { evmChainId: 31_337, contract: addressOf(venue) };
+  const repair = { number: 1, count: 0, logHash: firstLogHashOf(deployment) };
+  return { asset: ASSET, decimals: 6, ...deployment, ...terms, repair, witnesses: witnesses.map(witnessOf) };
 }
 
 /** Undefined on real processes, whose ledgers a client cannot read. */
@@ -47,18 +60,31 @@ class Participants {
   readonly violations: string[] = [];
   readonly #context: WorkloadContext;
   readonly #clients: Clients;
-  readonly #contract: ContractModel;
+  #deployed: ContractModel | undefined;
+  readonly #repair: ReturnType<typeof linkSteps>;
   /** Those with a transaction that has no outcome yet. */
   readonly #busy = new Set<Actor>();
 
   constructor(context: WorkloadContext) {
-    const { witnesses, liar, customers } = castOf(context);
+    const { witnesses, liar, customers, venue, debtor } = castOf(context);
     this.#context = context;
     this.#clients = clientsOf(context, custody, { neverExpires: true });
-    this.#contract = new ContractModel(settingsOf(context), witnesses.map(addressOf));
+    const steps = [{ action: "charge", account: debtor.account, amount: DEBT, id: ZERO_HASH, slots: new Uint8Array(0) }] as const;
+    this.#repair = linkSteps({ chainId: ZERO_HASH, progress: 1, deficitMax: 0n, unbacked: 0n, openings: [], steps });
+    this.#repeat((ledger, atUs) => {
+      const slots = [...this.#repair.linked.flatMap((step) => slotsOf(custody, "recover", step)), ...slotsOf(custody, "reopen", {})];
+      if (stateOf(ledger)?.isUnderRepair && stateOf(ledger)?.isApproved) this.#send(venue, { slots, nonce: undefined }, atUs);
+    });
     this.#repeat((ledger) => this.#evmBlock(ledger, customers));
     for (const [index, actor] of witnesses.entries()) this.#repeat((ledger, atUs) => this.#witness(ledger, actor, index === liar, atUs));
     for (const actor of customers) this.#repeat((ledger, atUs) => this.#customer(ledger, actor, atUs));
+  }
+
+  /** A chain that begins in version 1 has the first contract. */
+  #contractOf(ledger: Ledger): ContractModel {
+    const version = stateOf(ledger)?.version === 1 ? 1 : 2;
+    this.#deployed ??= new ContractModel(settingsOf(this.#context), castOf(this.#context).witnesses.map(addressOf), { version });
+    return this.#deployed;
   }
 
   #repeat(act: (ledger: Ledger, atUs: number) => void): void {
@@ -69,11 +95,17 @@ class Participants {
   }
 
   #evmBlock(ledger: Ledger, customers: readonly Actor[]): void {
-    const [stream, contract] = [this.#clients.stream, this.#contract];
+    const { stream } = this.#clients;
+    const contract = this.#contractOf(ledger);
     if (stream.chance(0.1)) contract.reorganise(contract.finalized);
     if (stream.chance(0.7)) contract.finalize();
     if (stream.chance(0.6)) contract.deposit(stream.pick(customers).account, BigInt(stream.between(5, 100)) * DOLLAR);
     for (const id of [...contract.pending.keys()]) contract.pay(id);
+    for (const { id, signatures } of voidsOf(ledger))
+      contract.void(
+        id,
+        signatures.map(({ signature }) => signature),
+      );
     for (const record of openOf(ledger)) {
       const signatures = record.signatures.map(({ signature }) => signature);
       contract.request(messageOf(record), signatures);
@@ -86,12 +118,22 @@ class Participants {
   }
 
   #witness(ledger: Ledger, actor: Actor, isLiedTo: boolean, atUs: number): void {
-    const [stream, contract] = [this.#clients.stream, this.#contract];
+    const { stream } = this.#clients;
+    const contract = this.#contractOf(ledger);
+    const { approval } = this.#repair;
+    const hasVoted = rowsOf(ledger, custody, "ballots").some(({ witness }) => witness === actor.account);
+    if (stateOf(ledger)?.isUnderRepair && !stateOf(ledger)?.isApproved && !hasVoted)
+      return this.#send(
+        actor,
+        { slots: slotsOf(custody, "approve", approval), nonce: FREE_NONCE_MIN + approvalSequenceOf(approval.progress) },
+        atUs,
+      );
     const seen = contract.log.slice(0, contract.finalized);
     if (isLiedTo && stream.chance(0.3)) seen.push({ kind: "deposit", subject: actor.account, amount: 1_000n * DOLLAR });
     const messages = [
       reportOf(ledger, witnessOf(actor), seen, { first: contract.deployment }) ?? [],
       signaturesOf(ledger, witnessOf(actor)),
+      voidSignaturesOf(ledger, witnessOf(actor)),
     ].flat();
     // Only the one that is lied to has money to change its votes.
     const payable = messages.filter(({ nonce }) => isLiedTo || nonce !== undefined);
@@ -105,9 +147,15 @@ class Participants {
       const opening = balance === undefined ? [operation("openAccount", { account, asset: ASSET })] : [];
       return this.#send(actor, { slots: [...opening, ...slotsOf(custody, "retry", { account })], nonce: undefined }, atUs);
     }
+    const { canVoid, version, lastWithdrawal = 0 } = stateOf(ledger) ?? {};
+    const isCancelled = (id: string): boolean => voidsOf(ledger).some((each) => each.id === id);
+    const regretted = openOf(ledger).find((each) => each.account === account && each.number % 3 === 1 && !isCancelled(each.id));
+    if (canVoid && regretted !== undefined)
+      return this.#send(actor, { slots: slotsOf(custody, "cancel", regretted), nonce: undefined }, atUs);
     if (balance === undefined || !this.#clients.stream.chance(0.2)) return;
     const withdrawal = { to: addressBytesOf(addressOf(actor)), amount: (balance * BigInt(this.#clients.stream.between(1, 11))) / 10n };
-    this.#send(actor, { slots: slotsOf(custody, "withdraw", withdrawal), nonce: undefined }, atUs);
+    const name = version === 1 || lastWithdrawal % 2 === 1 ? "withdraw" : "withdrawWithin";
+    this.#send(actor, { slots: slotsOf(custody, name, { ...withdrawal, feeMax: DOLLAR }), nonce: undefined }, atUs);
   }
 
   #send(actor: Actor, { slots, nonce }: Message, atUs: number): void {

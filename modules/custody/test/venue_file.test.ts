@@ -173,7 +173,7 @@ t.test("UP8, UP13: a template names the module in readable values, and gets no m
 });
 
 t.test(
-  "UP15: a plan changes the fee and the witnesses, nothing changes the contract, and an earlier repair is no difference",
+  "UP15: a plan changes the fee and the witnesses, nothing changes the EVM chain, and an earlier repair is no difference",
   async (t) => {
     const moduleIn = (venue) => venue.modules.find(({ key }) => key === "custody");
     const present = { ...custody.parameters.decode(moduleIn(await venueOf(sectionOf())).planned.parameters, 0), repair: 1 };
@@ -181,9 +181,11 @@ t.test(
     async function changesTo(text) {
       const venue = await venueOf(text);
       const { differences, planned } = await compare({ venue, module: moduleIn(venue), chain, parameters: {} });
+      if (planned !== undefined) t.equal(planned.repair, 1, "CU24: the plan keeps the number of the repair");
       return [planned !== undefined, ...differences.map(({ key, remedy }) => `${key} ${remedy.type}`)];
     }
     t.same(await changesTo(sectionOf()), [false]);
+    t.same(await changesTo(sectionOf().replace(CONTRACT, `0x${"d".repeat(40)}`)), [true, "custody.contract plan"]);
     t.same(await changesTo(sectionOf("withdrawalFee: 2").replace(`, ${B}`, "")), [
       true,
       "custody.witnesses plan",

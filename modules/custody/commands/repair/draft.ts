@@ -13,7 +13,7 @@ import { type Comparison, gainsOf, overviewOf } from "./gains.ts";
 export interface DraftInput extends Comparison {
   /** Their whole gain is taken before that of others. */
   readonly suspects?: readonly AccountId[] | undefined;
-  /** They are not charged, and the venue bears what is missing then. */
+  /** They are not charged, so the other gains bear more, and then the venue. */
   readonly spared?: readonly AccountId[] | undefined;
   /** Withdrawals reopen at this deficit. Default: 0. */
   readonly deficitAllowed?: bigint | undefined;
@@ -82,8 +82,9 @@ interface Parties extends Pick<DraftInput, "suspects" | "spared"> {
 function apportion(falseMoney: bigint, { gains, debts, venue, suspects = [], spared = [] }: Parties): ReadonlyMap<AccountId, bigint> {
   const shares = new Map<AccountId, bigint>();
   let left = positivePartOf(falseMoney);
-  const isOutOfReach = (account: AccountId): boolean => isReserved(account) || account === venue || spared.includes(account);
-  const restOf = (account: AccountId): bigint => positivePartOf(gains.get(account) ?? 0n) - (shares.get(account) ?? 0n);
+  const isOutOfReach = (account: AccountId): boolean => isReserved(account) || account === venue;
+  const restOf = (account: AccountId): bigint =>
+    spared.includes(account) ? 0n : positivePartOf(gains.get(account) ?? 0n) - (shares.get(account) ?? 0n);
 
   /** Takes from each of them up to its limit, and in proportion to these limits if less is left. */
   function takeFrom(accounts: Iterable<AccountId>, limitOf: (account: AccountId) => bigint): void {
