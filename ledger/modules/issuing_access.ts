@@ -8,7 +8,6 @@ import { venue } from "../../types/venue/venue.ts";
 import { AMOUNT_WORDS, writeAmount } from "../bank/amounts.ts";
 import { accountKey } from "../genesis_state.ts";
 import type { LedgerState } from "../ledger_state.ts";
-import { ASSET_DECIMALS_MAX } from "../limits.ts";
 import type { Dispatch } from "./dispatch.ts";
 import type { PendingOperation } from "./interface.ts";
 import type { IssuingAccess } from "./issuing.ts";
@@ -23,7 +22,7 @@ interface Parts {
 
 export function issuingAccessOf(id: number, parts: Parts): IssuingAccess {
   const { state, runtime, dispatch } = parts;
-  const { call } = remoteAccessOf(id, { state, runtime, reader: dispatch.reader });
+  const { call, issue } = remoteAccessOf(id, { state, runtime, reader: dispatch.reader });
   let isRunningAs = false;
   const { accounts, nonces, undo } = state;
   const { feeAsset, accountDeposit } = state.options.genesis.parameters;
@@ -59,7 +58,7 @@ export function issuingAccessOf(id: number, parts: Parts): IssuingAccess {
   };
 
   return {
-    issue: (asset) => issueAsset(state, id, asset),
+    issue,
     openWith: (payment) => write(runtime, () => openWith(payment)),
     seize: ({ from, asset, amount }) =>
       from !== moduleAccountOf(id) &&
@@ -98,10 +97,3 @@ function describe({ runtime, dispatch }: Parts, { kind, module, operation }: Pen
   return { name: `${declared.module}.${declared.name}`, isUrgent: declared.urgent !== undefined || declared.free !== undefined };
 }
 
-/** MK29: for the module with this id. */
-export function issueAsset(state: LedgerState, id: number, { asset, decimals }: Parameters<IssuingAccess["issue"]>[0]): boolean {
-  if (decimals > ASSET_DECIMALS_MAX || state.assets.has(asset) || state.isAssetTableFull || state.isAccountTableFull) return false;
-  const issuer = accountKey(moduleAccountOf(id), asset);
-  state.assets.add({ asset, decimals, issuer, issuerSlot: state.openAccount(issuer, { isIssuer: true }) });
-  return true;
-}

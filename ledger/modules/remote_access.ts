@@ -12,7 +12,8 @@ import type { LedgerState } from "../ledger_state.ts";
 import { idWords, PENDING } from "../tables/record_layout.ts";
 import { isReferenceSafe, OPERATION, PAYLOAD } from "../transactions/transaction_bytes.ts";
 import type { TransactionReader } from "../transactions/transaction_reader.ts";
-import { issueAsset } from "./issuing_access.ts";
+import { moduleAccountOf } from "../../types/modules/table_layout.ts";
+import { ASSET_DECIMALS_MAX } from "../limits.ts";
 import type { CallRunner, RemoteAccess, RemoteCall } from "./remote.ts";
 import type { ModuleRuntime } from "./runtime.ts";
 
@@ -83,4 +84,12 @@ function findRepeatedPend({ pendings }: LedgerState, { sender, nonce, slots }: R
     if (slots[slot * OPERATION_BYTES] === OPERATION_KINDS.pend && pendings.find(key) !== 0) return slot;
   }
   return -1;
+}
+
+/** MK29: for the module with this id. */
+function issueAsset(state: LedgerState, id: number, { asset, decimals }: Parameters<RemoteAccess["issue"]>[0]): boolean {
+  if (decimals > ASSET_DECIMALS_MAX || state.assets.has(asset) || state.isAssetTableFull || state.isAccountTableFull) return false;
+  const issuer = accountKey(moduleAccountOf(id), asset);
+  state.assets.add({ asset, decimals, issuer, issuerSlot: state.openAccount(issuer, { isIssuer: true }) });
+  return true;
 }

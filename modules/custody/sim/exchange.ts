@@ -3,7 +3,7 @@
 
 import { plannedMarketsOf } from "../../../crypto/planned_markets.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
-import { query } from "../../../simulator/modules/reading.ts";
+import { query, rowsOf } from "../../../simulator/modules/reading.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { operation } from "../../../simulator/workload/sending.ts";
 import type { AccountId } from "../../../types/ids.ts";
@@ -112,13 +112,17 @@ export class Exchange extends CustodyFixture {
     for (const market of [SPOT, PERPETUAL]) this.chain.send(GUARDIAN, slotsOf(venue, "halt", { market }));
   }
 
-  /** Brings all that can leave the account's subaccounts to its balances. */
+  /** Brings all that can leave the account's subaccounts to its balances. It also redeems what it has lent, and tries to post every
+   *  pending transfer. */
   gather(owner: AccountId): void {
     const { chain } = this;
     this.inMarkets(owner, { type: "cancelAll", subaccount: SPOT, market: SPOT, sides: "both" });
     const { holdings = [] } = (chain.ledger.service("markets") as MarketsReader).subaccount({ owner, number: SPOT }) ?? {};
     for (const { asset, free } of holdings)
       if (free > 0) this.inMarkets(owner, { type: "withdraw", subaccount: SPOT, asset, grains: free });
+    for (const lent of rowsOf(chain.ledger, lending, "shares")) if (lent.owner === owner) chain.send(owner, slotsOf(lending, "redeem", lent));
+    for (const { payer, nonce, index, amount } of chain.ledger.query("openPendings"))
+      chain.send(owner, [operation("post", { account: payer, reference: nonce, index, amount })]);
     const grains = query(chain.ledger, margin, "health", { owner, subaccount: PERPETUAL })?.withdrawable ?? 0;
     if (grains > 0) chain.send(owner, slotsOf(margin, "withdraw", { subaccount: PERPETUAL, grains }));
   }

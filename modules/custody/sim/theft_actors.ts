@@ -62,6 +62,7 @@ export class Actors {
     const { chain } = exchange;
     const [account, other] = (stream.chance(0.5) ? THIEVES : stream.shuffled(THIEVES)) as [AccountId, AccountId];
     const part = ((chain.balanceOf(account) ?? 0n) * BigInt(stream.between(3, 9))) / 10n;
+    if (this.stolen.length > 0 && stream.chance(0.15)) this.#forge();
     const bid = { market: SPOT, side: "buy", mode: "postOnly", price: FAIR_PRICE * 0.97, size: stream.between(100, 900) } as const;
     stream.pick([
       () => this.#transfer(account, other, part),
@@ -76,7 +77,6 @@ export class Actors {
       () => this.withdraw(account, part % (9_000n * DOLLAR)),
       () => exchange.gather(account),
       () => exchange.relay(),
-      () => this.#forge(),
       () => this.lie(this.stolen, 700n * DOLLAR),
     ])();
   }

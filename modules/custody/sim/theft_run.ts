@@ -165,6 +165,7 @@ class Theft {
     assert(loot <= customersGain, `CU29: the thieves' ${loot} are within the honest gains of ${customersGain}`);
     const fees = BigInt(this.#exchange.state.lastWithdrawal) * this.#exchange.settings.withdrawalFee;
     assert(venueLoss <= forged + fees + costs, `CU29: the venue's loss of ${venueLoss} is the forged ${forged}, and fees`);
+    assert(venueLoss >= -costs, `CU27: the venue does not gain ${-venueLoss} by a repair`);
     return { forged, loot, customersLoss, venueLoss };
   }
 

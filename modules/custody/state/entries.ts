@@ -103,6 +103,7 @@ function applyByKind(context: CustodyContext, books: Books, entry: LogEntry): Ou
   }
 }
 
+/** CU2: the amount is what has really arrived in the contract. */
 function applyDeposit(context: CustodyContext, books: Books, { subject, amount }: LogEntry): Outcome {
   const account = subject as AccountId;
   if (account === NOBODY || account === context.bank.account) return { effect: "badAccount" };

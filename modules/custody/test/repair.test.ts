@@ -96,8 +96,10 @@ t.test("CU24: money in a position stays held: neither the debtor nor its agent m
   exchange.deposit(ANN, 100_000n * DOLLAR);
   exchange.fund(ANN, PERPETUAL, 50_000n * DOLLAR);
   exchange.mislead([depositOf(THIEF, 50_000n * DOLLAR)]);
-  exchange.fund(THIEF, PERPETUAL, 50_000n * DOLLAR);
-  t.ok(exchange.trade({ market: PERPETUAL, buyer: THIEF, seller: ANN, size: 100_000, price: FAIR_PRICE }));
+  exchange.gather(THIEF);
+  exchange.fund(THIEF, PERPETUAL, 52_990n * DOLLAR);
+  exchange.inMarkets(THIEF, { type: "deposit", subaccount: SPOT, asset: COIN, grains: 1 });
+  t.ok(exchange.trade({ market: PERPETUAL, buyer: THIEF, seller: ANN, size: 40_000, price: FAIR_PRICE }));
   exchange.inMarkets(ACCOMPLICE, { type: "agentServe", owner: THIEF, subaccount: PERPETUAL });
   exchange.inMarkets(THIEF, { type: "agentSet", subaccount: PERPETUAL, key: ACCOMPLICE, rights: "trade", market: ALL_MARKETS, tillMs: 0 });
   t.equal(exchange.place(ACCOMPLICE, bid), "ok");
@@ -107,7 +109,7 @@ t.test("CU24: money in a position stays held: neither the debtor nor its agent m
   t.same([exchange.place(ANN, bid), exchange.inMarkets(ANN, cancelAll), exchange.transfer(GUARDIAN, ANN, 1n)], ["vetoed", "ok", "ok"]);
   const { held, loss } = exchange.draft();
   t.equal(exchange.apply(exchange.draft({ deficitAllowed: held + loss }).list), "ok");
-  t.ok(held > 1_000n * DOLLAR && exchange.state.owed === held);
+  t.ok(held > 100n * DOLLAR && exchange.state.owed === held);
   t.equal(exchange.transfer(ANN, THIEF, held + 9n * DOLLAR), "ok");
   t.same(
     [exchange.transfer(THIEF, ANN, 1n), exchange.place(THIEF, bid), exchange.withdraw(THIEF, 1n)],

@@ -52,7 +52,7 @@ async function report(entries) {
 }
 
 async function plan(change) {
-  await run("upgrade", "plan", "custody", "--node", node.rpcUrl, "--out", pathOf("plan.json"));
+  await run("upgrade", "plan", "custody", "--height", "+1000", "--node", node.rpcUrl, "--out", pathOf("plan.json"));
   const drafted = JSON.parse(readFileSync(pathOf("plan.json"), "utf8"));
   Object.assign(drafted.modules[0].parameters, change);
   writeFileSync(pathOf("plan.json"), JSON.stringify({ ...drafted, height: (await jsonOf(node, "status")).executedHeight + 40 }));

@@ -4,6 +4,7 @@
 import { InputError } from "../../../../types/assets/units.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import { type CustodyState, custody } from "../../api.ts";
+import { positivePartOf } from "../../wire/books.ts";
 import { holdingsOf } from "../wind_down/holdings.ts";
 import { queryIn, type ReadLedger, rowsIn } from "../wind_down/tables.ts";
 
@@ -28,7 +29,8 @@ export interface Comparison {
 export interface Gains {
   /** Below 0 for a loss. */
   readonly byAccount: ReadonlyMap<AccountId, bigint>;
-  /** The sum of all gains in custody's own asset. Trades and transfers cancel out in it. */
+  /** The sum of all gains in custody's own asset. Trades and transfers cancel out in it. What the fee account has gained in other
+   *  assets is deducted, since an earlier list has collected that already. */
   readonly falseMoney: bigint;
   /** False deposits that the module still counts as true, because they were too old to undo. */
   readonly unbacked: bigint;
@@ -74,12 +76,15 @@ export function gainsOf(comparison: Comparison): Gains {
     if (payment === undefined) throw new InputError(`entry ${entry} is no payment without a record since the earlier state`);
     gains.add(account, payment.amount);
   }
-  const falseMoney = [...gains.values()].reduce((sum, gain) => sum + gain, 0n);
+  const venueInDollars = gains.get(last.feeAccount) ?? 0n;
+  const inDollars = [...gains.values()].reduce((sum, gain) => sum + gain, 0n);
   for (const { asset, value, per } of prices) {
     // It rounds down, so that no gain is overstated.
     for (const [account, change] of changesOf(comparison, asset))
       gains.add(account, (change * value - (change < 0n ? per - 1n : 0n)) / per);
   }
+  const falseMoney = inDollars - positivePartOf((gains.get(last.feeAccount) ?? 0n) - positivePartOf(venueInDollars));
+  gains.add(last.feeAccount, falseMoney - inDollars);
   return { byAccount: gains, falseMoney, unbacked: last.deposited - last.unbacked - (first.deposited - first.unbacked) - deposited };
 }
 
