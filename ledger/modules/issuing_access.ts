@@ -96,4 +96,3 @@ function describe({ runtime, dispatch }: Parts, { kind, module, operation }: Pen
   if (declared === undefined) return { name: "", isUrgent: dispatch.operations[kind]?.urgent?.kinds.includes(kind) === true };
   return { name: `${declared.module}.${declared.name}`, isUrgent: declared.urgent !== undefined || declared.free !== undefined };
 }
-

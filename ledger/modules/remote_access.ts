@@ -4,16 +4,16 @@ import { gasOfSlots } from "../../types/fees/gas.ts";
 import { WORK_PER_GAS } from "../../types/fees/work.ts";
 import { ZERO_HASH } from "../../types/ids.ts";
 import { MODULE_CODES } from "../../types/modules/result_codes.ts";
+import { moduleAccountOf } from "../../types/modules/table_layout.ts";
 import { OPERATION_CODES as CODES } from "../../types/transactions/result_codes.ts";
 import { OPERATION_BYTES, OPERATION_FLAG_LINKED, OPERATION_KINDS } from "../../types/transactions/transaction.ts";
 import { writeInteger } from "../bank/amounts.ts";
 import { accountKey } from "../genesis_state.ts";
 import type { LedgerState } from "../ledger_state.ts";
+import { ASSET_DECIMALS_MAX } from "../limits.ts";
 import { idWords, PENDING } from "../tables/record_layout.ts";
 import { isReferenceSafe, OPERATION, PAYLOAD } from "../transactions/transaction_bytes.ts";
 import type { TransactionReader } from "../transactions/transaction_reader.ts";
-import { moduleAccountOf } from "../../types/modules/table_layout.ts";
-import { ASSET_DECIMALS_MAX } from "../limits.ts";
 import type { CallRunner, RemoteAccess, RemoteCall } from "./remote.ts";
 import type { ModuleRuntime } from "./runtime.ts";
 

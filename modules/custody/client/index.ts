@@ -58,7 +58,7 @@ export interface CustodyClient {
   quoteFee(fee: bigint, options?: WitnessOptions): Promise<WitnessOutcome>;
   /** For a witness or the guardian: stops all credits at once. */
   stop(options?: WitnessOptions): Promise<WitnessOutcome>;
-  /** A witness lifts its own stop, and the guardian all. It costs a fee. */
+  /** A witness lifts its own stop for free, and the guardian all. */
   resume(options?: WitnessOptions): Promise<WitnessOutcome>;
   /** Burns the account's own money against the deficit. */
   cover(amount: Decimal | bigint, options?: OperationOptions): Promise<Receipt>;

@@ -5,7 +5,7 @@ import { accountOf } from "../../../client/modules/session.ts";
 import { bytesEqual } from "../../../types/bytes.ts";
 import { isStopped } from "../wire/books.ts";
 import { AMOUNT_LIMIT, QUOTE_INTERVAL_MS } from "../wire/terms.ts";
-import { hasPosition, quoteSequenceOf, stopSequenceOf, voidSequenceOf } from "../wire/votes.ts";
+import { hasPosition, quoteSequenceOf, resumeSequenceOf, stopSequenceOf, voidSequenceOf } from "../wire/votes.ts";
 import { type CustodyContext, hashOf, refusal, stateOf, UNREAD } from "./context.ts";
 import { type PostedSignature, send, signatureBytesOf, type WitnessOptions, type WitnessOutcome } from "./witness.ts";
 
@@ -51,9 +51,12 @@ export function stop(context: CustodyContext, options: WitnessOptions = {}): Pro
 }
 
 export function resume(context: CustodyContext, options: WitnessOptions = {}): Promise<WitnessOutcome> {
-  return send(context, context.raw.operations.resume({}), options, async (signal) => ({
-    type: isStopped((await standingOf(context, signal)).state) ? "change" : "known",
-  }));
+  return send(context, context.raw.operations.resume({}), options, async (signal) => {
+    const { state, position } = await standingOf(context, signal);
+    if (hasPosition(state.stoppingWitnesses, position))
+      return { type: "free", sequence: resumeSequenceOf(state.round), height: state.height };
+    return { type: isStopped(state) ? "change" : "known" };
+  });
 }
 
 /** The module's state, and the position of the client's account among the witnesses, or -1. Throws on a chain with version 1. */

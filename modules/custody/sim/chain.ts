@@ -62,7 +62,7 @@ export class CustodyChain {
   ledger: Ledger;
   timeMs = START_MS;
   last: ExecutionResult | undefined;
-  /** The names of all events of custody so far. */
+  /** The names of all events of custody so far, and whatever else a run notes. */
   readonly seen = new Set<string>();
   #blocks: ExecutableBlock[] = [];
   #twin: Ledger | undefined;

@@ -99,10 +99,10 @@ export class Exchange extends CustodyFixture {
     return this.inMarkets(account, { type: "place", subaccount: order.market, tillMs: 0, id: ++this.#lastOrder, ...order });
   }
 
-  /** All or nothing. Returns whether it has traded. */
+  /** No other ask rests in the book, so it is all or nothing. Returns whether it has traded. */
   trade({ buyer, seller, ...order }: Trade): boolean {
     if (this.place(seller, { ...order, side: "sell", mode: "postOnly" }) !== "ok") return false;
-    this.place(buyer, { ...order, side: "buy", mode: "fillOrKill" });
+    this.place(buyer, { ...order, side: "buy", mode: "immediateOrCancel" });
     if (decodeMarketEvents(this.chain.last?.events?.bytes ?? new Uint8Array(0))?.some(({ type }) => type === "fill")) return true;
     this.inMarkets(seller, { type: "cancelAll", subaccount: order.market, market: order.market, sides: "sell" });
     return false;
@@ -120,7 +120,8 @@ export class Exchange extends CustodyFixture {
     const { holdings = [] } = (chain.ledger.service("markets") as MarketsReader).subaccount({ owner, number: SPOT }) ?? {};
     for (const { asset, free } of holdings)
       if (free > 0) this.inMarkets(owner, { type: "withdraw", subaccount: SPOT, asset, grains: free });
-    for (const lent of rowsOf(chain.ledger, lending, "shares")) if (lent.owner === owner) chain.send(owner, slotsOf(lending, "redeem", lent));
+    for (const lent of rowsOf(chain.ledger, lending, "shares"))
+      if (lent.owner === owner) chain.send(owner, slotsOf(lending, "redeem", lent));
     for (const { payer, nonce, index, amount } of chain.ledger.query("openPendings"))
       chain.send(owner, [operation("post", { account: payer, reference: nonce, index, amount })]);
     const grains = query(chain.ledger, margin, "health", { owner, subaccount: PERPETUAL })?.withdrawable ?? 0;

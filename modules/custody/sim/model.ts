@@ -78,7 +78,8 @@ function freeOf(books: ModelBooks): NonNullable<Handlers<typeof custody>["free"]
       const { quotedAtMs } = repairs.ballotOf(books);
       return books.position < 0 || books.context.block.timeMs - quotedAtMs < 600_000 ? undefined : first + 4 * quotedAtMs + 1;
     },
-    stop: () => (repairs.hasStopLeft(books) && repairs.stopError(books) === undefined ? first + 4 * books.log.round + 2 : undefined),
+    stop: () => (repairs.hasStopLeft(books) && repairs.stopError(books) === undefined ? first + 8 * books.log.round + 2 : undefined),
+    resume: () => ((books.controls.stoppingWitnesses & repairs.bitOf(books)) > 0 ? first + 8 * books.log.round + 6 : undefined),
     approve(input) {
       const isFirst = repairs.approvalError(books, input) === undefined && repairs.ballotOf(books).progress < input.progress;
       return isFirst ? first + 4 * input.progress + 3 : undefined;

@@ -12,7 +12,7 @@ import { hash, type Input, type ModelBooks, ZERO } from "./model_books.ts";
 import { keptAt } from "./model_log.ts";
 
 const hasNoKey = (account: string): boolean => account.startsWith(toHex(asciiBytes("sealstone ")));
-const bitOf = ({ position }: ModelBooks): number => (position < 0 ? 0 : 2 ** position);
+export const bitOf = ({ position }: ModelBooks): number => (position < 0 ? 0 : 2 ** position);
 
 export const ballotOf = ({ tables, context }: ModelBooks) =>
   tables.ballots.get({ witness: context.sender.id }) ?? {

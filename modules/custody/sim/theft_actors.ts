@@ -122,6 +122,7 @@ export class Actors {
     const size = stream.between(100, market === SPOT ? 600 : 3_000);
     const trade: Trade = { market, buyer, seller, size, price: FAIR_PRICE + stream.between(0, 200) };
     if (!this.#exchange.trade(trade)) return;
+    this.#exchange.chain.seen.add(market === SPOT ? "spotTrade" : "perpetualTrade");
     if (market === PERPETUAL) this.#exchange.trade({ ...trade, buyer: seller, seller: buyer, price: FAIR_PRICE });
     const premium = (BigInt(size * (trade.price - FAIR_PRICE)) * DOLLAR) / BigInt(FAIR_PRICE);
     this.#gain(buyer, -premium);

@@ -15,7 +15,7 @@ import { credit, dueTo } from "./credits.ts";
 import { queriesOf } from "./queries.ts";
 import { cover, reclaim, recover, reopen, repay } from "./recovery.ts";
 import { freeReport, report } from "./reports.ts";
-import { freeStop, mayStop, resume, stop } from "./stops.ts";
+import { freeResume, freeStop, mayStop, resume, stop } from "./stops.ts";
 import { cancel, freeVoid, signVoid } from "./voids.ts";
 import { freeSignature, setExit, sign, withdraw } from "./withdrawals.ts";
 
@@ -59,6 +59,7 @@ function create(kernel: KernelContext): Handlers<typeof custody> {
       signVoid: (input) => freeVoid(context, input),
       quoteFee: () => freeQuote(context),
       stop: () => freeStop(context),
+      resume: () => freeResume(context),
       approve: (input) => freeApproval(context, input),
     },
     urgent: priorityOf(context),

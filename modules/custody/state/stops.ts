@@ -2,7 +2,7 @@
 
 import { isStopped } from "../wire/books.ts";
 import { NOBODY } from "../wire/terms.ts";
-import { hasPosition, stopSequenceOf } from "../wire/votes.ts";
+import { hasPosition, resumeSequenceOf, stopSequenceOf } from "../wire/votes.ts";
 import { booksOf, type CustodyContext, positionOf, store } from "./context.ts";
 
 export function stop(context: CustodyContext): "ok" | "mayNotStop" | "nothingNew" {
@@ -38,6 +38,12 @@ export const mayStop = (context: CustodyContext): boolean =>
 
 export const freeStop = (context: CustodyContext): number | undefined =>
   hasStopLeft(context) && mayStop(context) ? stopSequenceOf(booksOf(context).round) : undefined;
+
+/** CU5: a witness that could stop without money can also take that back. */
+export function freeResume(context: CustodyContext): number | undefined {
+  const { stoppingWitnesses, round } = booksOf(context);
+  return hasPosition(stoppingWitnesses, positionOf(context, context.sender.id)) ? resumeSequenceOf(round) : undefined;
+}
 
 function hasStopLeft(context: CustodyContext): boolean {
   const position = positionOf(context, context.sender.id);

@@ -113,7 +113,6 @@ t.test("CU16, CU18, CU19: a customer cancels, names an exit, and limits its fee"
   await t.rejects(ann.withdraw({ to: TOKEN, amount: "1" }), /address of the token/);
   await t.rejects(ann.withdraw({ to: WALLET, amount: "1", feeMax: "2.99" }), { reason: "feeAboveMax" });
   t.equal((await ann.withdraw({ to: WALLET, amount: "1" })).fee.text, "3 USD");
-  await as(ANN).pay({ to: as(WITNESS).account, amount: "1", open: true });
   await witness.stop();
   t.same((await run("custody", "resume", ...by(WITNESS))).stoppedBy, []);
 });

@@ -13,7 +13,7 @@ import { messageOf, voidsOf } from "../sim/reads.ts";
 import { deficitOf } from "../wire/books.ts";
 import { moveIdOf, returnIdOf } from "../wire/log.ts";
 import { addressBytesOf, QUOTE_INTERVAL_MS } from "../wire/terms.ts";
-import { quoteSequenceOf, stopSequenceOf, voidSequenceOf } from "../wire/votes.ts";
+import { quoteSequenceOf, resumeSequenceOf, stopSequenceOf, voidSequenceOf } from "../wire/votes.ts";
 import { ANN, BOB, free, fundedFixture, W1, W2, W3, W4 } from "./support.ts";
 
 t.setTimeout(240_000);
@@ -163,6 +163,8 @@ t.test("CU21: a witness stops credits once in a round and the guardian always, a
   t.notOk(credits());
   fixture.setWitnesses([W1, witnessNamed("new")]);
   t.same([credits(), stopFree(W1)], [true, "ok"], "a new list reports from its plan's height on");
+  const resumeFree = () => fixture.chain.send(W1.account, slotsOf(custody, "resume", {}), free(resumeSequenceOf(fixture.state.round)));
+  t.same([resumeFree(), resumeFree(), credits()], ["ok", "feeTooLow", true]);
 });
 
 t.test("CU20: a chain of version 1 moves from the first contract, where a refused withdrawal had no way out", async (t) => {

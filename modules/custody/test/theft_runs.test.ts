@@ -22,6 +22,17 @@ t.test("CU29: after a theft, every honest customer gets its money out, less at m
       );
     }, `seed ${seed}`);
   }
-  const missed = ["alarm", "refunded", "charged", "forgiven", "ran", "collected", "released", "moved"].filter((name) => !events.has(name));
+  const missed = [
+    "alarm",
+    "refunded",
+    "charged",
+    "forgiven",
+    "ran",
+    "collected",
+    "released",
+    "moved",
+    "spotTrade",
+    "perpetualTrade",
+  ].filter((name) => !events.has(name));
   if (given.length === 0) t.same(missed, []);
 });

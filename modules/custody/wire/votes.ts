@@ -27,7 +27,8 @@ export const signatureSequenceOf = (number: number): number => 2 * number + 1;
 const OTHERS_FIRST = 2 ** 50;
 export const voidSequenceOf = (number: number): number => OTHERS_FIRST + 4 * number;
 export const quoteSequenceOf = (lastQuoteMs: number): number => OTHERS_FIRST + 4 * lastQuoteMs + 1;
-export const stopSequenceOf = (round: number): number => OTHERS_FIRST + 4 * round + 2;
+export const stopSequenceOf = (round: number): number => OTHERS_FIRST + 8 * round + 2;
+export const resumeSequenceOf = (round: number): number => OTHERS_FIRST + 8 * round + 6;
 export const approvalSequenceOf = (progress: number): number => OTHERS_FIRST + 4 * progress + 3;
 
 /** Whether a set of positions in the list, with one bit for each, has this one. */

@@ -33,7 +33,10 @@ export const CHAPTERS: readonly Chapter[] = [
   {
     title: "Run a venue",
     pages: [
-      ...inFolder("venue", "launch venue-file genesis custody custody-recovery custody-exit site keys markets feeds price-sources perpetuals"),
+      ...inFolder(
+        "venue",
+        "launch venue-file genesis custody custody-recovery custody-exit site keys markets feeds price-sources perpetuals",
+      ),
       ...inFolder("build", "surveillance"),
       ...inFolder("venue", "fees rent settlement bridges"),
       ...inFolder("build", "reconcile outside-books"),

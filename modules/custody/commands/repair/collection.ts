@@ -68,8 +68,10 @@ export class Collection {
     // X10: the cancels of an agent act on the subaccount that it serves.
     if (short > 0n && this.#markets?.agent(account) !== undefined)
       this.#inMarkets(account, { type: "agentServe", owner: NOBODY, subaccount: 0 });
-    short -= this.#fromSpot(account, asset, short);
-    short = positivePartOf(short - this.#fromMargin(account, short));
+    // One whole unit more stays in its balance, so that it can pay the fees to reach the rest of its money.
+    const withFees = (): bigint => (short > 0n ? short + 10n ** BigInt(this.#state.decimals) : 0n);
+    short -= this.#fromSpot(account, asset, withFees());
+    short = positivePartOf(short - this.#fromMargin(account, withFees()));
     let inAssets = 0n;
     for (const price of this.#prices) inAssets += this.#handOver(account, price, short - inAssets);
     if (inAssets > 0n) this.#step({ action: "forgive", account, amount: inAssets });

@@ -33,6 +33,7 @@ const pairs: Parse<readonly (readonly [string, string])[]> = (text, { name }) =>
 const LIST = { "<file>": "what `custody repair draft` has written", ...KEY } as const;
 const DRAFT = {
   "--config <file>": required("the configuration of a stopped node, or of a restored backup; no key is needed"),
+  "--earlier-config <file>": "the same for the state before the false entry, such as an older backup; default: --config",
   "--out <file>": required("write the list to this new file"),
   "--height <height>": { about: "use the state after this block; default: the last final one", parse: integer(1, Number.MAX_SAFE_INTEGER) },
   "--since <height>": {
@@ -94,7 +95,7 @@ async function draft(input: InputOf<typeof DRAFT>, modules: readonly NodeModuleE
   if (since > now.height) throw usageFailure(`--since must be at most ${now.height}`);
   const prices = asUsage(() => pricesOf(now, input.prices ?? []));
   const deficitAllowed = asUsage(() => parseUnits(input.allowDeficit, decimals));
-  const comparison = { before: await ledgerAt(input.config, modules, since - 1), now, prices, payees };
+  const comparison = { before: await ledgerAt(input.earlierConfig ?? input.config, modules, since - 1), now, prices, payees };
   const drafted = asUsage(() => draftRepair({ ...comparison, suspects: input.suspects, spared: input.spare, deficitAllowed }));
   const unpriced = drafted.list.steps.length === 0 ? [] : unpricedOf(comparison);
   if (unpriced.length > 0) throw usageFailure(`give --prices for the assets that have changed hands: ${unpriced.join(", ")}`);
