@@ -52,7 +52,7 @@ t.test("RS1: no report of a deposit is signed, which is free too and mints money
   const witness = witnessNamed(HOLDERS[0]);
   const { chain, contract } = new CustodyFixture({ settings: { witnesses: [witness, ...SETTINGS.witnesses.slice(1)] } });
   contract.deposit(idOf("thief"), 100n * DOLLAR);
-  const { slots, nonce } = reportOf(chain.ledger, witness, contract.log);
+  const { slots, nonce } = reportOf(chain.ledger, witness, contract.log, { first: SETTINGS });
   const report = chain.sign(witness.account, slots, nonce);
   t.same([nonce >= FREE_NONCE_MIN, chain.ledger.check(report).ok], [true, true], "the ledger would run it");
   t.equal(signed(payloadOf(report.bytes)), undefined);
