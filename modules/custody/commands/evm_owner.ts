@@ -68,7 +68,7 @@ export const OWNER_COMMANDS: CommandTable = {
           exitDelayMs: input.exitDelay,
           onSent: (hash) => warn(`Sent ${hash}.`),
         });
-        const result = { evmChainId, contract: checksummed(contract), decimals };
+        const result = { evmChainId, contract: checksummed(contract), decimals, token: checksummed(input.token) };
         print(input, result, formatTable(Object.entries(result).map(([name, value]) => [`${name}:`, `${value}`])));
       })(),
   }),

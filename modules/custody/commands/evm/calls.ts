@@ -38,16 +38,16 @@ export const ownerCalls = {
   enact: (): string => calldataOf("enact()"),
   /** CU62: it replaces the witnesses at once. This call and those below need the second contract. */
   rotate: (witnesses: readonly string[]): string => encodeCall("replaceWitnesses(address[])", sortedWitnessesOf(witnesses)),
-  /** The owner must have approved the amount at the token. */
+  /** CU63: the owner must have approved the amount at the token. */
   cover: (amount: bigint): string => encodeCall("cover(uint256)", amount),
   proposeMove: (successor: string): string => calldataOf("proposeMove(address)", addressOf(successor, "The successor")),
   move: (): string => calldataOf("move()"),
-  /** For the successor. `entry` is the number of the entry that has moved the funds. */
+  /** CU66: it goes to the successor. `entry` is the number of the entry that has moved the funds. */
   takeOver: (entry: number): string => calldataOf("takeOver(uint256)", entry),
   proposeWindDown: ({ root, total, count, logHash }: LogHead & { readonly root: string; readonly total: bigint }): string =>
     calldataOf("proposeWindDown(bytes32,uint128,uint64,bytes32)", root, total, count, logHash),
   cancelExit: (): string => calldataOf("cancelExit()"),
-  /** Anybody may send it. */
+  /** CU70: anybody may send it. */
   sweep: (): string => calldataOf("sweep()"),
 };
 
