@@ -229,6 +229,11 @@ export const CHANGES = {
     modules: ["guards"],
     without: "With the guards and a maker rebate, two accounts that wash trade can halt a contract market for a few dozen dollars.",
   },
+  prepaidRemovals: {
+    revision: 2,
+    modules: ["markets"],
+    without: "For a few dollars, orders that cannot trade stop every auction, destroy other traders' stops and hold off liquidations.",
+  },
 } as const satisfies Readonly<Record<string, Change>>;
 
 export type ChangeName = keyof typeof CHANGES;

@@ -95,6 +95,12 @@ export const GRAINS_MAX = 2 ** 52;
 export const PRICE_MAX = 2 ** 30;
 /** GW4: the work of ending an old order, with its event and its part of the state root. */
 export const ORDER_END_WORK = 8;
+/** X250: matching may remove so many times `endsMax` old orders in a block. */
+export const REMOVALS_PER_END = 4;
+/** X250: the work of a refused trade for each unit of its weight beyond 1. */
+export const REFUSAL_WEIGHT_WORK = 4;
+/** X250: how often the search for a tighter limit halves its range. */
+export const TIGHTENING_HALVINGS_MAX = 10;
 /** X140: the work of a trade, of one unit of its weight beyond 1 (X132), and of scanning one of a subaccount's orders. */
 export const SPOT_TRADE_WORK = 12;
 export const CONTRACT_TRADE_WORK = 32;
@@ -113,6 +119,6 @@ assert(MARKET_LIMITS.assetsMax < 2 ** MARKET_DEPTHS.assets, "admitted assets fit
 assert(MARKET_LIMITS.marketsMax < 2 ** MARKET_DEPTHS.markets, "markets fit their tree");
 assert(MARKET_LIMITS.subaccountsMax < 2 ** MARKET_DEPTHS.subaccounts, "subaccounts fit their tree, those that a block closes included");
 assert(MARKET_LIMITS.holdingsMax < 2 ** MARKET_DEPTHS.holdings, "holdings fit their tree, those that a block frees included");
-assert(MARKET_LIMITS.ordersMax < 2 ** MARKET_DEPTHS.orders, "orders fit their tree, those that a block ends included");
+assert(2 * MARKET_LIMITS.ordersMax < 2 ** MARKET_DEPTHS.orders, "orders fit their tree, with those that wait and those that a block ends");
 assert(MARKET_LIMITS.ordersCrowded < MARKET_LIMITS.ordersMax, "room is made before there is none");
 assert(ORDER_ID_MAX + 2 ** 32 * 32 < Number.MAX_SAFE_INTEGER, "ids of quotes are safe integers");

@@ -69,7 +69,9 @@ export function createClearing(store: Store): Clearing {
  *  small account. */
 function chargeLargeAccount({ context }: Store, account: Account, flags: number): void {
   const isMaker = (flags & (ORDER_FLAGS.postOnly | ORDER_FLAGS.quote)) !== 0;
-  const work = (isMaker ? 2 : 10) * (valuationWorkOf(account) - 1);
+  // X250: an auction may search for a tighter limit, which takes as long as a trade.
+  const maySearch = (flags & ORDER_FLAGS.reduceOnly) !== 0 && context.changes.prepaidRemovals;
+  const work = (isMaker && !maySearch ? 2 : 10) * (valuationWorkOf(account) - 1);
   if (work > 0 && context.changes.boundedTrading && !context.markets.takeFreeWork(work)) context.work.charge(work);
   else context.work.block.count(work);
   if (!isMaker) context.work.block.count(TAKER_WORK);

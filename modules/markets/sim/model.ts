@@ -50,8 +50,14 @@ export class MarketsModel extends ModelState {
   finish(): void {
     const markets = this.markets.all().sort((left, right) => left.market - right.market);
     const first = markets.length === 0 ? 0 : this.height % markets.length;
-    const capacity = { trades: this.limits.tradesMax, failedScansLeft: this.limits.failedScansMax, cancels: this.endsMax };
-    for (const market of [...markets.slice(first), ...markets.slice(0, first)]) {
+    const cancels = this.changes.prepaidRemovals ? 4 * this.endsMax : this.endsMax;
+    const capacity = { trades: this.limits.tradesMax, failedScansLeft: this.limits.failedScansMax, cancels };
+    const inTurn = [...markets.slice(first), ...markets.slice(0, first)];
+    // Due auctions go first, the oldest before the others (X252).
+    const rankOf = (market: ModelMarket): number =>
+      Math.min(this.timeMs + 1, market.state === "open" && isInAuction(market) ? market.auctionAtMs : Number.POSITIVE_INFINITY);
+    if (this.changes.prepaidRemovals) inTurn.sort((left, right) => rankOf(left) - rankOf(right));
+    for (const market of inTurn) {
       if (this.#hasChanged(market)) this.reportMarket(market);
       this.#reportEnded(market);
       this.#keepReduced(market);

@@ -21,6 +21,7 @@ export function matchContinuously(step: ModelStep): void {
     }
   } else for (const order of takers) step.end(order, "marketClosed");
   slide(makers, step);
+  for (const order of step.arrivals().takers) step.rest(order);
 }
 
 /** Sealed takers trade with each other at the midpoint by depth (X80). */
@@ -64,7 +65,7 @@ function take(given: ModelOrder, step: ModelStep): void {
     const why = whyCancelled(met, taker, step);
     if (why !== undefined) {
       if (step.cancel(met, why)) continue;
-      return step.end(taker, "room");
+      return waitForAuction(taker, step);
     }
     if (hasTraded && step.capacity === 0) return step.end(taker, "room");
     if (hasTraded) step.useCapacity();
@@ -73,6 +74,17 @@ function take(given: ModelOrder, step: ModelStep): void {
     const left = step.current(met);
     if (left !== undefined && step.isTooSmall(left)) step.end(left, "money");
   }
+}
+
+/** A limit order that the block cannot clear the way for stays open, and rests once the makers have slid (X251). */
+function waitForAuction(taker: ModelOrder, step: ModelStep): void {
+  const { model, market } = step;
+  if (!model.changes.prepaidRemovals || taker.mode !== "limit") return step.end(taker, "room");
+  if (model.orders.all().length > 2 * model.limits.ordersMax) return step.end(taker, "room");
+  if (step.isTooSmall(taker)) return step.end(taker, "money");
+  if (model.marketOf(market).auctionAtMs !== 0) return;
+  model.changeMarket(market, { auctionAtMs: model.timeMs });
+  model.reportMarket(market);
 }
 
 /** What becomes of a taker that finds nothing more. */

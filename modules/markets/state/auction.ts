@@ -9,6 +9,7 @@ import { auctionWorkOf } from "./auction_work.ts";
 import { sortInOrderOfEntry } from "./entry_order.ts";
 import { MARKET, ORDER } from "./market_layout.ts";
 import type { MarketStep } from "./market_step.ts";
+import { tradeOrRemove, useRemoval } from "./removals.ts";
 import { addSent } from "./sent_orders.ts";
 import { ORDER_FLAGS, type SendOrder } from "./service.ts";
 import type { NewOrders } from "./trading.ts";
@@ -75,12 +76,13 @@ export class MarketAuction {
     for (let index = 0; index < makers.count; index++) {
       const order = makers.items[index] as number;
       if (state === MARKET_STATES.cancelsOnly) step.drop(order, GONE_REASONS.marketClosed);
-      else this.#rest(order);
+      else this.enter(order);
     }
     if (state !== MARKET_STATES.open) for (const order of takers) step.drop(order, GONE_REASONS.marketClosed);
   }
 
-  #rest(order: number): void {
+  /** Lets a new order rest until the auction. */
+  enter(order: number): void {
     this.#step.rest(order);
     this.note(order, this.#step.market);
     this.#freeTradesLeft++;
@@ -88,7 +90,7 @@ export class MarketAuction {
 
   #sender(origin: number): SendOrder {
     return (subaccount, flags, limit, size, id) => {
-      this.#rest(addSent(this.#step, { subaccount, flags: flags | origin, limit, size, id }));
+      this.enter(addSent(this.#step, { subaccount, flags: flags | origin, limit, size, id }));
       return 0;
     };
   }
@@ -100,6 +102,7 @@ export class MarketAuction {
     step.capacity.marketTrades = step.state.limits.auctionTradesMax;
     let lastBuyer = 0;
     let lastSeller = 0;
+    let refusal = 0;
     let hasCapacity = true;
     step.listener.isAuctionFirm = true;
     for (;;) {
@@ -113,9 +116,10 @@ export class MarketAuction {
       const seller = book.first(market, true, ask);
       // Once a clearing has cancelled an order, trading goes beyond the orders that the search for the price has seen.
       const hasIneligible = step.clearing !== undefined && (this.#endIfIneligible(buyer) || this.#endIfIneligible(seller));
-      if (hasIneligible || !step.trade({ buyer, seller, price, taker: "auction" })) {
+      refusal = hasIneligible ? 1 : tradeOrRemove(step, { buyer, seller, price, taker: "auction" }, refusal);
+      if (refusal !== 0) {
         step.listener.isAuctionFirm = false;
-        hasCapacity = step.capacity.useCancels(hasIneligible ? 1 : step.weight);
+        hasCapacity = useRemoval(step, refusal);
         if (hasCapacity) continue;
         break;
       }
@@ -148,7 +152,7 @@ export class MarketAuction {
     for (const order of Uint32Array.from(this.#waiting.get(market) ?? []).sort()) {
       const isOurs = order < records.table.count && step.isResting(order) && records.get(order, ORDER.market) === market;
       if (!isOurs || (step.flagsOf(order) & ORDER_OPTIONS.immediateOrCancel) === 0) continue;
-      if (!step.capacity.useCancels(1)) return false;
+      if (!step.capacity.useRemoval()) return false;
       step.cancel(order, GONE_REASONS.unfilled);
     }
     this.#waiting.delete(market);
@@ -156,7 +160,7 @@ export class MarketAuction {
       const bid = book.best(market, false);
       const ask = book.best(market, true);
       if (ask <= band.high && bid >= band.low) break;
-      if (!step.capacity.useCancels(1)) return false;
+      if (!step.capacity.useRemoval()) return false;
       step.cancel(ask > band.high ? book.first(market, false, bid) : book.first(market, true, ask), GONE_REASONS.band);
     }
     return true;

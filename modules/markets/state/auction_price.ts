@@ -2,8 +2,10 @@
  *  Its work grows with the orders that would trade, and not with the book. */
 
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
+import { TIGHTENING_CANCELS, useCancels } from "../earlier/cancel_budget.ts";
+import { TIGHTENING_HALVINGS_MAX } from "../limits.ts";
 import { orderWorkOf } from "./auction_work.ts";
-import { ORDER } from "./market_layout.ts";
+import { ORDER, ORDER_FLAG_TIGHTENED } from "./market_layout.ts";
 import { isWithin, type MarketStep } from "./market_step.ts";
 import { ORDER_FLAGS } from "./service.ts";
 
@@ -13,9 +15,6 @@ interface Range {
   readonly to: number;
   readonly surplus: number;
 }
-
-/** X132: the search for a tighter limit takes as long as so many cancels. */
-const TIGHTENING_CANCELS = 16;
 
 /** Returns 0 if nothing can trade within the band, and undefined if the block has no capacity to cancel all that cannot trade (X132). */
 export function findAuctionPrice(step: MarketStep): number | undefined {
@@ -105,18 +104,25 @@ class Walk {
 
   #arriveAt(first: number): void {
     const step = this.#step;
+    const { prepaidRemovals } = step.state.changes;
     let order = first;
     while (order !== 0) {
+      const weightBefore = this.weight;
       const reason = step.whyIneligible(order) ?? this.#screen(order);
       if (reason === undefined) break;
       const failing = order;
       const isAboutPrice = reason === GONE_REASONS.money || reason === GONE_REASONS.lossLimit;
-      const mayTighten = isAboutPrice && (step.flagsOf(order) & ORDER_FLAGS.reduceOnly) !== 0;
-      this.isCutShort = !step.capacity.useCancels(mayTighten ? TIGHTENING_CANCELS : 1);
+      const mayTighten = isAboutPrice && (step.flagsOf(order) & (ORDER_FLAGS.reduceOnly | ORDER_FLAG_TIGHTENED)) === ORDER_FLAGS.reduceOnly;
+      this.isCutShort = step.capacity.cancelsLeft === 0;
       order = this.isCutShort ? 0 : this.#after(failing);
       if (this.isCutShort) break;
       if (!mayTighten || !this.#tighten(failing)) step.cancel(failing, reason);
       else if (order === 0 || !isWithin(this.#isSell, step.priceOf(failing), step.priceOf(order))) order = failing;
+      if (prepaidRemovals) {
+        // X250: its weight belongs to its removal, or it would crowd out the orders of other large accounts.
+        step.capacity.useRemoval(this.weight - weightBefore);
+        this.weight = weightBefore;
+      } else useCancels(step.capacity, mayTighten ? TIGHTENING_CANCELS : 1);
     }
     this.#order = order;
     this.limit = order === 0 ? 0 : step.priceOf(order);
@@ -181,7 +187,12 @@ class Walk {
     if (!isWithin(this.#isSell, reference, limit) || !this.#mayTradeAt(order, reference)) return false;
     let price = reference;
     let failing = limit;
-    while (Math.abs(price - failing) > 1) {
+    const { prepaidRemovals } = step.state.changes;
+    for (
+      let left = prepaidRemovals ? TIGHTENING_HALVINGS_MAX : Number.POSITIVE_INFINITY;
+      left > 0 && Math.abs(price - failing) > 1;
+      left--
+    ) {
       const middle = Math.floor((price + failing) / 2);
       if (this.#mayTradeAt(order, middle)) price = middle;
       else failing = middle;
@@ -189,6 +200,7 @@ class Walk {
     const size = step.sizeOf(order);
     step.book.remove(order, size);
     step.state.orders.replace(order, { price, size, reserveChange: 0 });
+    if (prepaidRemovals) step.state.orders.records.set(order, ORDER.flags, step.flagsOf(order) | ORDER_FLAG_TIGHTENED);
     step.rest(order);
     return true;
   }

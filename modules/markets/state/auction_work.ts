@@ -1,4 +1,4 @@
-/** X141: the work of finding an auction's price, as far as the state tells beforehand. */
+/** X141: the work of finding an auction's price, as far as the state tells beforehand. X252: due auctions go first. */
 
 import { MARKET_STATES } from "../../../types/markets/markets.ts";
 import { ACCOUNT_WEIGHT_MAX, AUCTION_ORDER_WORK } from "../limits.ts";
@@ -22,4 +22,17 @@ export function auctionWorkOf(state: MarketsState, market: number): number {
 export function isOverdue({ markets }: MarketsState, market: number, lastMs: number): boolean {
   const atMs = markets.getInteger(market, MARKET.auctionAtMs);
   return atMs !== 0 && atMs <= lastMs && markets.get(market, MARKET.state) === MARKET_STATES.open;
+}
+
+/** X21, X252: the markets take turns at being first, behind those whose auction is due. The oldest of these has the block's whole capacity. */
+export function matchingOrderOf(state: MarketsState, { height, timeMs }: { readonly height: number; readonly timeMs: number }): number[] {
+  const { markets, changes } = state;
+  const due: number[] = [];
+  const others: number[] = [];
+  for (let turn = 0; turn < markets.count; turn++) {
+    const market = 1 + ((height + turn) % markets.count);
+    (changes.prepaidRemovals && isOverdue(state, market, timeMs) ? due : others).push(market);
+  }
+  const dueMsOf = (market: number): number => markets.getInteger(market, MARKET.auctionAtMs);
+  return due.sort((left, right) => dueMsOf(left) - dueMsOf(right)).concat(others);
 }

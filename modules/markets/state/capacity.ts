@@ -1,7 +1,7 @@
-/** X26, X74, X132, X140: what matching may still do in a block, and in the market whose step is running. */
+/** X26, X74, X132, X140, X250: what matching may still do in a block, and in the market whose step is running. */
 
 import type { Changes } from "../../../types/revisions.ts";
-import { CONTRACT_TRADE_WORK, type MarketLimits, ORDER_END_WORK, SPOT_TRADE_WORK, WEIGHT_WORK } from "../limits.ts";
+import { CONTRACT_TRADE_WORK, type MarketLimits, ORDER_END_WORK, REMOVALS_PER_END, SPOT_TRADE_WORK, WEIGHT_WORK } from "../limits.ts";
 
 /** X140: an order in a contract takes twice as long to end. */
 const CANCEL_WORK = 2 * ORDER_END_WORK;
@@ -16,7 +16,7 @@ export class Capacity {
   /** What trades that need no capacity (X71, X74) may weigh beyond 1 each. */
   freeWeight = 0;
   marketTrades = 0;
-  /** One for each order that has arrived in the market. They are used before the block's. */
+  /** Those that the market's new orders have brought. They are used before the block's. */
   marketCancels = 0;
   /** X140: what is left of the block's work for trades and auctions, and what a trade takes in this market. */
   work = 0;
@@ -25,7 +25,7 @@ export class Capacity {
   /** `work` is what the block has left. `hasSale`: a module has sent a forced sale in a spot market. */
   beginBlock(
     limits: MarketLimits,
-    { boundedTrading, salesWithoutContracts }: Changes,
+    { boundedTrading, prepaidRemovals, salesWithoutContracts }: Changes,
     { work, hasContracts, hasSale }: { readonly work: number; readonly hasContracts: boolean; readonly hasSale: boolean },
   ): void {
     const mayForce = hasContracts || (hasSale && salesWithoutContracts);
@@ -34,7 +34,8 @@ export class Capacity {
     this.freeWeight = hasContracts ? share(limits.tradesMax, 1 / 4, WEIGHT_WORK) : 0;
     this.forcedTrades = mayForce ? share(limits.forcedTradesMax, 1 / 4, CONTRACT_TRADE_WORK) : 0;
     this.failedScansLeft = share(limits.failedScansMax, 1, 1);
-    this.cancels = boundedTrading ? share(limits.endsMax, 1 / 8, CANCEL_WORK) : Number.POSITIVE_INFINITY;
+    if (prepaidRemovals) this.cancels = share(REMOVALS_PER_END * limits.endsMax, 1 / 4, CANCEL_WORK);
+    else this.cancels = boundedTrading ? share(limits.endsMax, 1 / 8, CANCEL_WORK) : Number.POSITIVE_INFINITY;
   }
 
   /** `work` is what the block has left. */
@@ -72,20 +73,12 @@ export class Capacity {
     this.work -= count * this.tradeWork;
   }
 
-  /** Returns false if none is left. Otherwise it uses `count`, or all that are left. */
-  useCancels(count: number): boolean {
+  /** X250: uses one removal, or returns false if none is left. `extraWork` is what valuing large accounts adds to it. A new order has paid
+   *  for that, so it counts only against the block's removals. */
+  useRemoval(extraWork = 0): boolean {
     if (this.cancelsLeft === 0) return false;
-    const own = Math.min(count, this.marketCancels);
-    this.marketCancels -= own;
-    this.cancels = Math.max(0, this.cancels - (count - own));
-    return true;
-  }
-
-  /** For a taker. A forced order falls back on the capacity of forced trades, so that others cannot stop liquidations by using up the cancels. */
-  useTakersCancels(count: number, isForced: boolean): boolean {
-    if (this.useCancels(count)) return true;
-    if (!isForced || this.forcedTrades <= 0) return false;
-    this.forcedTrades -= count;
+    if (this.marketCancels > 0) this.marketCancels--;
+    else this.cancels = Math.max(0, this.cancels - 1 - extraWork / CANCEL_WORK);
     return true;
   }
 

@@ -11,7 +11,7 @@ import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { MARKET_STATES } from "../../../types/markets/markets.ts";
 import { evictFromOneMarket } from "../earlier/evictions.ts";
 import { ORDER_END_WORK } from "../limits.ts";
-import { auctionWorkOf, isOverdue } from "./auction_work.ts";
+import { auctionWorkOf, isOverdue, matchingOrderOf } from "./auction_work.ts";
 import { deadlineOf, heightIn, timeIn } from "./dead_mans_switch.ts";
 import { sortInOrderOfEntry } from "./entry_order.ts";
 import { EventLog } from "./event_log.ts";
@@ -140,7 +140,7 @@ export class MarketBlock {
 
   /** The first half of `finish`. On a chain with shards, the exchange step follows it. */
   match(): void {
-    const { markets, massCancels } = this.#state;
+    const { massCancels } = this.#state;
     massCancels.penalize();
     this.#state.beforeTrading();
     this.#state.isMatching = true;
@@ -149,7 +149,7 @@ export class MarketBlock {
     const hasSale = hasNewSale(this.#state);
     this.#collectTakers();
     this.#runner.beginBlock({ height: this.#context.height, timeMs: this.#context.timeMs, hasSale });
-    for (let turn = 0; turn < markets.count; turn++) this.#runMarket(1 + ((this.#context.height + turn) % markets.count));
+    for (const market of matchingOrderOf(this.#state, this.#context)) this.#runMarket(market);
   }
 
   close(): void {

@@ -143,6 +143,8 @@ export const STATUS = {
 export const ORDER_FLAG_QUOTE = 256;
 /** X77: the band has clamped the limit of an order that never rests. */
 export const ORDER_FLAG_CLAMPED = 512;
+/** X250: an auction has given the order a tighter limit, which happens only once. */
+export const ORDER_FLAG_TIGHTENED = 1_024;
 
 /** The meta record. `parameters` is the hash of the parameters, and `sequenceNumber` is the next one to be given out. The other words are the heads of
  *  the free lists. Assets and markets are never freed. */

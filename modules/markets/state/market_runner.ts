@@ -13,6 +13,7 @@ import { MARKET, MARKETS_META, ORDER, STATUS } from "./market_layout.ts";
 import { isInAuction } from "./market_mode.ts";
 import { MarketStep } from "./market_step.ts";
 import type { MarketsState } from "./markets_state.ts";
+import { bringRemovals } from "./removals.ts";
 import { MarketTrading, type NewOrders } from "./trading.ts";
 
 export class MarketRunner {
@@ -118,16 +119,17 @@ export class MarketRunner {
       assert(clearing?.check(market) ?? true, "X47: the clearing's check holds after new orders have ended");
       return;
     }
-    step.capacity.marketCancels = newOrders.makers.count + newOrders.sealed.count + newOrders.unencrypted.count;
+    step.capacity.marketCancels = 0;
+    for (const { items, count } of lists) {
+      if (clearing !== undefined && state.changes.prepaidRemovals) for (const order of items.subarray(0, count)) bringRemovals(step, order);
+      else step.capacity.marketCancels += count;
+    }
     if (state.hasDeferredCancels) for (const list of lists) this.#dropCancelled(list);
     if (clearing !== undefined) step.band.load(state, market, step.timeMs);
     const isTrading = clearing?.isTrading(market) ?? true;
-    if (!isTrading && !isInAuction(state, market)) {
-      state.markets.setInteger(market, MARKET.auctionAtMs, step.timeMs);
-      this.#log.market(market, state.markets.table);
-    }
+    if (!isTrading) step.callAuction();
     if (isInAuction(state, market)) this.#auction.run(newOrders, { isTrading, reserved: this.reserved.get(market) ?? 0 });
-    else this.#trading.run(newOrders);
+    else for (const order of this.#trading.run(newOrders)) this.#auction.enter(order);
     step.finish();
     assert(isInAuction(state, market) || !step.isCrossed(), "MC3: no book is crossed");
     assert(clearing?.check(market) ?? true, "X47: the clearing's check holds");

@@ -133,6 +133,14 @@ export class MarketStep {
     this.log.rested(order);
   }
 
+  /** Interrupts continuous trading with a single auction that is due at once. */
+  callAuction(): void {
+    const { markets } = this.state;
+    if (markets.getInteger(this.market, MARKET.auctionAtMs) !== 0) return;
+    markets.setInteger(this.market, MARKET.auctionAtMs, this.timeMs);
+    this.log.market(this.market, markets.table);
+  }
+
   /** Ends an order that is not in the book. */
   drop(order: number, reason: number): void {
     this.log.gone(order, reason);

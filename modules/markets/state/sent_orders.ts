@@ -8,6 +8,7 @@ import { GRAINS_MAX } from "../limits.ts";
 import { deadlineOf, isSwitchDue } from "./dead_mans_switch.ts";
 import { MARKET, ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";
 import type { MarketStep } from "./market_step.ts";
+import { bringRemovals } from "./removals.ts";
 import { ORDER_FLAGS, SEND_TO_REST } from "./service.ts";
 
 type Sent = Readonly<Record<"subaccount" | "flags" | "limit" | "size" | "id", number>>;
@@ -32,6 +33,7 @@ export function addSent(step: MarketStep, sent: Sent): number {
   const order = orders.add({ subaccount, market, base: 0, quote: 0, id, flags, price, size, tillMs: 0, status: STATUS.newTaker });
   if (step.listener.isOn && (flags & ORDER_FLAGS.forced) === 0)
     for (const word of [ORDER.reference, ORDER.bookReference]) orders.records.set(order, word, band.reference);
+  if (step.state.changes.prepaidRemovals) bringRemovals(step, order);
   return order;
 }
 

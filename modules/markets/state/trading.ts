@@ -10,6 +10,7 @@ import { PRICE_MAX } from "../limits.ts";
 import { MARKET, ORDER, ORDER_FLAG_CLAMPED, ORDER_FLAG_QUOTE } from "./market_layout.ts";
 import { isWithin, type MarketStep } from "./market_step.ts";
 import { findMidpoint, midpointOf } from "./midpoint.ts";
+import { mayWait, tradeOrRemove, useRemoval } from "./removals.ts";
 import { inheritOffers } from "./replacements.ts";
 import { addSent } from "./sent_orders.ts";
 import { ORDER_FLAGS, type SendOrder, VERDICT } from "./service.ts";
@@ -30,12 +31,15 @@ export interface NewOrders {
 export class MarketTrading {
   readonly #step: MarketStep;
   #trials = 0;
+  #waiting: number[] = [];
 
   constructor(step: MarketStep) {
     this.#step = step;
   }
 
-  run({ makers, replaced, sealed, unencrypted, previousMidpoint }: NewOrders): void {
+  /** Returns the takers that wait for an auction (X251). They are not in the book yet, or makers would slide away from them. */
+  run({ makers, replaced, sealed, unencrypted, previousMidpoint }: NewOrders): readonly number[] {
+    this.#waiting = [];
     const step = this.#step;
     const { clearing, market } = step;
     const state = step.state.markets.get(market, MARKET.state);
@@ -61,6 +65,7 @@ export class MarketTrading {
       }
     }
     if (slidesLast && step.isCrossed()) this.#uncross(makers, previousMidpoint);
+    return this.#waiting.filter((order) => step.isNewTaker(order));
   }
 
   #crosses(order: number): boolean {
@@ -157,6 +162,7 @@ export class MarketTrading {
     let isFree = step.state.version > 1 && !isForced;
     isFree &&= step.hasFreeTrades;
     let band = 0;
+    let refusal = 0;
     while (step.isNewTaker(order)) {
       const best = book.best(market, !isSell);
       if (best === 0 || !isWithin(isSell, best, limit)) return this.#restOrEnd(order);
@@ -165,15 +171,16 @@ export class MarketTrading {
       const resting = book.first(market, !isSell, best);
       const reason = this.#whyNoTrade(order, resting);
       if (reason !== undefined) {
-        if (!step.capacity.useTakersCancels(1, isForced)) return step.drop(order, GONE_REASONS.room);
+        if (!useRemoval(step, 1, flags)) return this.#waitOrEnd(order, "removals");
         step.cancel(resting, reason);
         continue;
       }
-      if (!isFree && (isForced ? step.capacity.forcedTrades : step.capacity.tradesLeft) <= 0) return step.drop(order, GONE_REASONS.room);
+      if (!isFree && (isForced ? step.capacity.forcedTrades : step.capacity.tradesLeft) <= 0) return this.#waitOrEnd(order, "trades");
       const buyer = isSell ? resting : order;
       const seller = isSell ? order : resting;
-      if (!step.trade({ buyer, seller, price: best, taker: isSell ? "sell" : "buy" })) {
-        if (step.isNewTaker(order) && !step.capacity.useTakersCancels(step.weight, isForced)) return step.drop(order, GONE_REASONS.room);
+      refusal = tradeOrRemove(step, { buyer, seller, price: best, taker: isSell ? "sell" : "buy" }, refusal);
+      if (refusal !== 0) {
+        if (step.isNewTaker(order) && !useRemoval(step, refusal, flags)) return this.#waitOrEnd(order, "removals");
         continue;
       }
       if (isForced) step.capacity.forcedTrades -= step.weight;
@@ -182,6 +189,14 @@ export class MarketTrading {
       isFree = false;
       step.endIfDust(resting);
     }
+  }
+
+  #waitOrEnd(order: number, lacking: "removals" | "trades"): void {
+    const step = this.#step;
+    if (!mayWait(step, step.flagsOf(order), lacking)) return step.drop(order, GONE_REASONS.room);
+    if (step.isDust(order, step.priceOf(order))) return step.drop(order, GONE_REASONS.money);
+    step.callAuction();
+    this.#waiting.push(order);
   }
 
   /** For a taker that finds nothing more within its limit. */
