@@ -234,6 +234,11 @@ export const CHANGES = {
     modules: ["markets"],
     without: "For a few dollars, orders that cannot trade stop every auction, destroy other traders' stops and hold off liquidations.",
   },
+  farJumpsWait: {
+    revision: 2,
+    modules: ["margin"],
+    without: "A wrong index that lasts three seconds liquidates and bankrupts accounts, however far off it is.",
+  },
 } as const satisfies Readonly<Record<string, Change>>;
 
 export type ChangeName = keyof typeof CHANGES;

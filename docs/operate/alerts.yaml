@@ -127,6 +127,17 @@ groups:
         labels: { severity: page }
         annotations:
           summary: "A failed check has halted {{ $value }} markets. The log names the check; the venue reopens them."
+      - alert: FarJump
+        expr: max by (job, feed) (max_over_time(sealstone_feed_far_jump_seconds[2m])) > 0
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.feed }} has moved far beyond its margin rate. If that lasts five minutes, it becomes the index."
+          action: Compare "sealstone feed list" with other venues. If it is wrong, the guardian runs "sealstone feed hold" now.
+      - alert: FeedHeld
+        expr: max by (job, feed) (sealstone_feed_held_seconds) > 0
+        labels: { severity: ticket }
+        annotations:
+          summary: "The guardian holds {{ $labels.feed }}, so its index would not follow a real crash. End the hold once the sources are right."
       - alert: ContractNotLive
         expr: max by (job, market, feed) (sealstone_margin_live) == 0
         for: 2m

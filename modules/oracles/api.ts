@@ -24,6 +24,17 @@ const index = {
   jumpSecond: t.u64,
 };
 
+const farJump = {
+  /** X280: the index of 15 to 30 s ago, and the one that replaces it in the next period. */
+  reference: t.u64,
+  nextReference: t.u64,
+  /** X281: the last median of a far jump that waits, and the seconds that it has lasted. Both are 0 without one. */
+  farMedian: t.u64,
+  waitedSeconds: t.u32,
+  /** X282: the end of the guardian's last hold. */
+  heldUntilMs: t.u64,
+};
+
 const report = { price: t.u64, timeMs: t.u64 };
 const feed = { feed: t.u32, ...terms, ...index, reporters: t.list(t.object({ reporter: t.account, ...report }), feeds.REPORTERS_MAX) };
 
@@ -31,9 +42,17 @@ const feed = { feed: t.u32, ...terms, ...index, reporters: t.list(t.object({ rep
 export const oracles = defineModule({
   id: 6,
   name: "oracles",
-  version: 1,
+  version: 2,
+  added: {
+    2: {
+      tables: ["farJumps"],
+      operations: ["holdFeed"],
+      events: ["farJumpBegan", "feedHeld"],
+      errors: ["notGuardian", "revisionTooLow", "badHold"],
+    },
+  },
   maturity: "beta",
-  gas: { report: 32, setFeed: 256 },
+  gas: { report: 32, setFeed: 256, holdFeed: 16 },
   needs: [venue],
   /** The feeds that the plan itself sets, as in "BTC/USD:2,ETH/USD:2:10%", and the reporters of all of them. */
   parameters: { reporters, feeds: t.text(feeds.FEED_LIST_BYTES_MAX) },
@@ -47,20 +66,27 @@ export const oracles = defineModule({
     clock: { key: {}, value: { second: t.u64 }, depth: 4 },
     /** X88: the highest jump limit that each market on a feed can bear. */
     bounds: { key: { feed: t.u32, market: t.u32 }, value: { jumpPpm: t.u32 }, depth: 13, ordered: true },
+    farJumps: { key: { feed: t.u32 }, value: farJump, depth: 9, ordered: true },
   },
-  rows: { terms: "operator", numbers: "operator", indices: "operator", reports: "operator", bounds: "operator" },
+  rows: { terms: "operator", numbers: "operator", indices: "operator", reports: "operator", bounds: "operator", farJumps: "operator" },
   operations: {
     report: { timeMs: t.u64, prices: t.bytes(feeds.PRICE_ENTRY_BYTES * feeds.REPORT_PRICES_MAX) },
     setFeed: { ...terms, reporters },
+    /** 0 seconds end a hold. */
+    holdFeed: { feed: t.u32, seconds: t.u32 },
   },
   events: {
     feedSet: { feed: t.indexed(t.u32), ...terms, reporters },
     indexed: { feed: t.indexed(t.u32), status, counted: t.u8, median: t.u64, reportedMs: t.u64 },
     outlier: { feed: t.indexed(t.u32), reporter: t.indexed(t.account), price: t.u64, median: t.u64 },
+    farJumpBegan: { feed: t.indexed(t.u32), price: t.u64, reference: t.u64, median: t.u64 },
+    feedHeld: { feed: t.indexed(t.u32), untilMs: t.u64 },
   },
   queries: {
     feeds: { input: {}, output: { timeMs: t.u64, feeds: t.list(t.object(feed), feeds.FEEDS_MAX) } },
     feed: { input: { symbol }, output: { timeMs: t.u64, ...feed } },
+    /** The feeds in which a far jump waits, or which the guardian holds. */
+    doubted: { input: {}, output: { feeds: t.list(t.object({ feed: t.u32, waitedSeconds: t.u32, heldSeconds: t.u32 }), feeds.FEEDS_MAX) } },
   },
   errors: {
     badPrices: `Give 1 to ${feeds.REPORT_PRICES_MAX} prices above 0, by ascending number of the feed.`,
@@ -74,5 +100,8 @@ export const oracles = defineModule({
     tooManyFeeds: `A chain has at most ${feeds.FEEDS_MAX} feeds.`,
     notApproved: "Announce this operation with the venue's keys. It runs by itself after the delay.",
     jumpTooHigh: "The jump limit cannot exceed the initial rate of a contract on this feed. Raise that rate first.",
+    notGuardian: "Only the venue's guardian may hold a feed.",
+    revisionTooLow: "This chain's revision lacks the rule. Raise the revision first.",
+    badHold: "Name a feed that exists, and a time of at most 3 days.",
   },
 });

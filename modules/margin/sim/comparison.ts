@@ -2,6 +2,7 @@
  *  in between, and restores of the module's ledger from a snapshot. */
 
 import type { ModuleState } from "../../../ledger/modules/interface.ts";
+import { rowsOf } from "../../../simulator/modules/reading.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { revisionOfTurn } from "../../../simulator/scenario/revision_turns.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
@@ -12,6 +13,7 @@ import { encodeMarketOperation } from "../../../types/markets/market_operation.t
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import type { Values } from "../../../types/modules/declaration.ts";
 import { MARKET_LIMITS } from "../../markets/limits.ts";
+import { oracles } from "../../oracles/api.ts";
 import type { FeedPrice } from "../../oracles/wire/feeds.ts";
 import { margin } from "../api.ts";
 import { MARGIN_LIMITS, type MarginLimits } from "../limits.ts";
@@ -161,6 +163,7 @@ class ComparedRun {
     const stream = this.#stream;
     const afterMs = this.#gapMs;
     this.#gapMs = this.#prices.gapMs(this.#testOracle.store);
+    this.#prices.endFarJumps(rowsOf(chain.ledger, oracles, "farJumps"));
     // The reports are dated so that they still count in the block after this one.
     const prices = this.#prices.next();
     const aheadMs = afterMs + Math.min(5_000, Math.max(0, this.#gapMs - 5_000));

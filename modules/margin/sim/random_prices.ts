@@ -38,6 +38,14 @@ export class RandomPrices {
     });
   }
 
+  /** X281: a far jump that has waited for a while turns out to be wrong, or its contracts would not trade for most of a run. */
+  endFarJumps(rows: readonly Readonly<Record<"feed" | "reference" | "waitedSeconds", number>>[]): void {
+    for (const { feed, reference, waitedSeconds } of rows) {
+      const path = this.#paths[feed - 1];
+      if (path !== undefined && waitedSeconds > 4) path.price = reference;
+    }
+  }
+
   #turn(path: Path): void {
     const stream = this.#stream;
     const direction = stream.chance(path.price > path.home ? 0.7 : 0.3) ? -1 : 1;

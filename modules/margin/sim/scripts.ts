@@ -67,7 +67,7 @@ function* listAndSettle(context: ScriptContext): Script {
   const listing = { feed, asset, lot: 1, sizeDecimals: 0, tick: 100 };
   yield* asVenue(context, announcementOf(margin, "openContract", { ...listing, ...terms }));
   const market = yield* waitFor((ledger) => contractOf(ledger, feed));
-  yield* asVenue(context, announcementOf(margin, "setTerms", { market, ...terms, initialPpm: 200_000 }));
+  yield* asVenue(context, announcementOf(margin, "setTerms", { market, ...terms, initialPpm: 400_000 }));
   yield* takeLosers(context, market);
   yield send(guardianOf(context), slotsOf(margin, "lowerCap", { market, capUnits: 1_000 }), slotsOf(venue, "halt", { market }));
   yield* asVenue(context, announcementOf(margin, "settleContract", { market }));
@@ -80,7 +80,7 @@ function* takeLosers(context: ScriptContext, market: number): Script {
   const orderOf = (side: "buy" | "sell", { subaccount, size }: Readonly<Record<"subaccount" | "size", number>>) =>
     encodeMarketOperation({ type: "place", subaccount, market, side, mode: "limit", price: FIRST_MARK, size, tillMs: 0, id: 1 });
   yield send(short, opening(3, 200_000), slotsOf(margin, "giveToFund", { market, grains: 400_000 * UNIT }));
-  yield send(long, opening(3, 30_000), opening(4, 51_800));
+  yield send(long, opening(3, 45_000), opening(4, 51_800));
   yield send(short, orderOf("sell", { subaccount: 3, size: 2_000 }));
   yield send(long, orderOf("buy", { subaccount: 3, size: 1_000 }), orderOf("buy", { subaccount: 4, size: 1_000 }));
   yield send(short, slotsOf(margin, "takeOver", { subaccount: 3, owner: long.account, target: 4, sharePpm: 1_000_000 }));

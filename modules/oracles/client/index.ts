@@ -10,7 +10,7 @@ import { meantHint } from "../../../types/near.ts";
 import type { InferShape } from "../../../types/schema/index.ts";
 import { type Governed, govern } from "../../venue/client/govern.ts";
 import { oracles as api } from "../api.ts";
-import { encodePrices, FEED_SYMBOL_RULE, isFeedSymbol, PRICE_LIMIT, splitPrices } from "../wire/feeds.ts";
+import { encodePrices, FAR_JUMP, FEED_SYMBOL_RULE, HOLD_SECONDS_MAX, isFeedSymbol, PRICE_LIMIT, splitPrices } from "../wire/feeds.ts";
 import { type FeedChange, setFeedInputOf } from "./feed_change.ts";
 
 /** What never changes about a feed. */
@@ -38,6 +38,10 @@ export interface IndexView extends FeedInfo {
 export interface FeedView extends IndexView {
   /** Such as "5%". */
   readonly jumpLimit: string;
+  /** Present while a far jump waits: the least time until it becomes the index. */
+  readonly farJumpSecondsLeft?: number;
+  /** Present while the guardian holds the feed. */
+  readonly heldSecondsLeft?: number;
   /** `price` and `timeMs` are those of the last report, if there is one. */
   readonly reporters: readonly { readonly reporter: AccountId; readonly price: string | undefined; readonly timeMs: number | undefined }[];
 }
@@ -57,6 +61,8 @@ export interface OraclesClient {
   ): Promise<Receipt>;
   /** For a key of the venue: opens a feed or changes one. That is announced, unless this key alone may act at once. */
   setFeed(change: FeedChange, options?: OperationOptions): Promise<Governed>;
+  /** For the guardian: no far jump becomes the feed's index for so long, at most 3 days. 0 ends a hold. */
+  hold(hold: { readonly symbol: string; readonly seconds: number }, options?: OperationOptions): Promise<Receipt>;
 }
 
 type Raw = ModuleClient<typeof api>;
@@ -90,6 +96,13 @@ export const oracles: ClientExtension<"oracles", OraclesClient> = {
         return value === undefined ? throwUnknown(raw, info.symbol) : indexViewOf(info, value, { height, timeMs: header.timeMs });
       },
       report: (prices, options) => report({ client, raw, feed }, prices, options),
+      async hold(hold, options = {}) {
+        checkKeys(hold, ["symbol", "seconds"], 'hold({ symbol: "BTC/USD", seconds: 3600 })');
+        const { symbol, seconds } = hold;
+        if (!Number.isInteger(seconds) || seconds < 0 || seconds > HOLD_SECONDS_MAX)
+          throw inputError(`A hold lasts at most 3 days: give whole \`seconds\` from 0 to ${HOLD_SECONDS_MAX}.`);
+        return client.send([raw.operations.holdFeed({ feed: (await feed(symbol)).feed, seconds })], options);
+      },
       async setFeed(change, options = {}) {
         checkKeys(change, ["symbol", "decimals", "reporters", "jumpLimit"], 'setFeed({ symbol: "BTC/USD", decimals: 2, reporters })');
         const symbol = symbolOf(change.symbol);
@@ -127,8 +140,12 @@ async function report(
 
 async function list(raw: Raw, options?: ReadOptions): Promise<readonly FeedView[]> {
   const { value: { feeds = [], timeMs = 0 } = {}, height } = orThrow(await raw.feeds({}, options), FEEDS);
+  // A node of an earlier release lacks this query.
+  const doubted = await raw.doubted({}, options);
+  const waits = new Map((doubted.ok ? (doubted.value?.feeds ?? []) : []).map((each) => [each.feed, waitsViewOf(each)]));
   return feeds.map((each) => ({
     ...indexViewOf(each, each, { height, timeMs }),
+    ...waits.get(each.feed),
     jumpLimit: formatPercent(each.jumpPpm),
     reporters: each.reporters.map(({ reporter, price, timeMs }) => ({
       reporter,
@@ -137,6 +154,11 @@ async function list(raw: Raw, options?: ReadOptions): Promise<readonly FeedView[
     })),
   }));
 }
+
+const waitsViewOf = ({ waitedSeconds, heldSeconds }: Readonly<Record<"waitedSeconds" | "heldSeconds", number>>) => ({
+  ...(waitedSeconds > 0 && { farJumpSecondsLeft: Math.max(heldSeconds, FAR_JUMP.waitSeconds + 1 - waitedSeconds) }),
+  ...(heldSeconds > 0 && { heldSecondsLeft: heldSeconds }),
+});
 
 /** Undefined: it is proven that there is no such feed. */
 async function proveTerms(raw: Raw, symbol: string, options?: ReadOptions) {

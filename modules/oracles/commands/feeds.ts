@@ -2,6 +2,7 @@
 
 import type { Command } from "commander";
 import { clientOf, orFail, type TrustChoice, withTrustOptions } from "../../../node/cli/client.ts";
+import { formatDuration } from "../../../node/command/duration.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import { formatTable, type JsonChoice, printResult } from "../../../node/command/result.ts";
 import { type FeedView, type IndexView, oracles } from "../client/index.ts";
@@ -45,7 +46,11 @@ function tableOf(feeds: readonly FeedView[]): string {
 
 const headlineOf = (index: IndexView): string => `${index.symbol} ${index.price ?? "has no index yet"} (${statusOf(index)})`;
 
-const statusOf = ({ status, median }: IndexView): string => (status === "jumping" ? `jumping to ${median}` : status);
+function statusOf({ status, median, farJumpSecondsLeft, heldSecondsLeft }: IndexView & Partial<FeedView>): string {
+  const text = status === "jumping" ? `jumping to ${median}` : status;
+  if (heldSecondsLeft !== undefined) return `${text}, held for ${formatDuration(1_000 * heldSecondsLeft)}`;
+  return farJumpSecondsLeft === undefined ? text : `${text}, far jump waits ${formatDuration(1_000 * farJumpSecondsLeft)}`;
+}
 
 const ageOf = (atMs: number | undefined, { timeMs }: IndexView): string =>
   atMs === undefined ? "-" : `${(Math.max(0, timeMs - atMs) / 1_000).toFixed(1)} s`;

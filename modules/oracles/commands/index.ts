@@ -2,6 +2,7 @@
 
 import type { ModuleCommands } from "../../../node/cli/commands.ts";
 import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
+import { addFeedHold } from "./feed_hold.ts";
 import { addFeedSet } from "./feed_set.ts";
 import { addFeeds } from "./feeds.ts";
 import { planForm } from "./plan_form.ts";
@@ -14,6 +15,7 @@ export const commands: ModuleCommands = {
     const feed = program.command("feed").description("list, open and change price feeds, and report prices").helpGroup(HELP_GROUPS.venue);
     addFeeds(feed);
     addFeedSet(feed);
+    addFeedHold(feed);
     addReporter(feed, ending);
   },
   earlierNames: { feeds: "feed list", reporter: "feed report" },
@@ -24,6 +26,7 @@ export const commands: ModuleCommands = {
       "feed set XAU/USD --decimals 2 --reporters 1,2,3,4 --from 0",
       "feed set BTC/USD --reporters A,B,C,D --jump-limit 10% --seed-file venue.seed",
     ],
+    "feed hold": ["feed hold BTC/USD 3d --seed-file guardian.seed"],
     "feed report": [
       "feed report sources.json --check",
       "feed report sources.json --dry-run --duration 5",

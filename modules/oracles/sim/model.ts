@@ -7,8 +7,9 @@ import { toHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { oracles } from "../api.ts";
 import { parseFeedList } from "../wire/feeds.ts";
+import { holdFeed, waitsAsFarJump } from "./far_jump_model.ts";
 
-type Context = ModuleContext<typeof oracles> & { readonly venue: { isApproved(): boolean } };
+type Context = ModuleContext<typeof oracles> & { readonly venue: { isApproved(): boolean; isGuardian(): boolean } };
 type Change = ValuesOf<typeof oracles.operations.setFeed>;
 
 const ALL = { limit: 1_000 } as const;
@@ -50,8 +51,15 @@ export const model = implement(oracles, (context: Context) => {
     operations: {
       report: decoded(context, "report", (input) => report(context, input)),
       setFeed: decoded(context, "setFeed", (change) => setFeed(context, change, { isApproved: venue.isApproved() })),
+      holdFeed: decoded(context, "holdFeed", (hold) => (venue.isGuardian() ? holdFeed(context, hold) : "notGuardian")),
     },
     queries: {
+      doubted: () => ({
+        feeds: tables.farJumps.list(ALL).entries.flatMap(({ key, value: { waitedSeconds, heldUntilMs } }) => {
+          const heldSeconds = Math.max(0, Math.ceil((heldUntilMs - block.timeMs) / 1_000));
+          return waitedSeconds + heldSeconds === 0 ? [] : [{ ...key, waitedSeconds, heldSeconds }];
+        }),
+      }),
       feeds: () => ({ timeMs: block.timeMs, feeds: describeAll() }),
       feed: ({ symbol }) => describeAll().flatMap((each) => (each.symbol === symbol ? [{ timeMs: block.timeMs, ...each }] : []))[0],
     },
@@ -145,8 +153,11 @@ function advance(context: Context, { feed, jumpPpm }: { readonly feed: number; r
   const side = last.price === 0 ? 0 : sideOf(median, last.price, jumpPpm);
   const began = last.status === "jumping" && Math.sign(last.median - last.price) === side ? last.jumpSecond : second;
   const isConfirmed = second >= began + 2 && counting.filter(({ timeMs }) => timeMs >= 1_000 * began).length >= needed;
-  const status = side === 0 || isConfirmed ? "valid" : "jumping";
-  const held = status === "valid" ? { price: median, validMs: block.timeMs, jumpSecond: 0 } : { ...last, jumpSecond: began };
+  const passesJumpLimit = side === 0 || isConfirmed;
+  const isFar = waitsAsFarJump(context, { ...last, feed, median, jumpPpm, passesJumpLimit });
+  const status = passesJumpLimit && !isFar ? "valid" : "jumping";
+  const jumpSecond = side === 0 && last.status === "jumping" ? last.jumpSecond : began;
+  const held = status === "valid" ? { price: median, validMs: block.timeMs, jumpSecond: 0 } : { ...last, jumpSecond };
   tables.indices.put({ feed }, { ...held, status, counted, median, reportedMs });
   for (const { reporter, price } of counting) if (sideOf(price, median, 50_000) !== 0) emit.outlier({ feed, reporter, price, median });
   emit.indexed({ feed, status, counted, median, reportedMs });

@@ -1,7 +1,10 @@
-/** CM6: the venue adds a feed, for which nobody reports. */
+/** CM6: the venue adds a feed, for which nobody reports, and the guardian holds another for a moment. */
 
-import type { Script, ScriptContext } from "../../../simulator/combined/script.ts";
+import { type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
+import { rowsOf } from "../../../simulator/modules/reading.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
+import { guardianOf } from "../../venue/sim/people.ts";
 import { asVenue } from "../../venue/sim/scripts.ts";
 import { oracles } from "../api.ts";
 import { JUMP_PPM_DEFAULT } from "../wire/feeds.ts";
@@ -11,5 +14,10 @@ export const SCRIPTED_FEED = "SOL/USD";
 
 export function scripts(context: ScriptContext): readonly Script[] {
   const feed = { symbol: SCRIPTED_FEED, decimals: 2, jumpPpm: JUMP_PPM_DEFAULT, reporters: parametersOf(context).reporters };
-  return [asVenue(context, announcementOf(oracles, "setFeed", feed))];
+  return [asVenue(context, announcementOf(oracles, "setFeed", feed)), hold(context)];
+}
+
+function* hold(context: ScriptContext): Script {
+  const { feed } = yield* waitFor((ledger) => rowsOf(ledger, oracles, "farJumps")[0]);
+  yield send(guardianOf(context), slotsOf(oracles, "holdFeed", { feed, seconds: 2 }));
 }

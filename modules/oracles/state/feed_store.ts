@@ -5,7 +5,8 @@ import { assert } from "../../../types/assert.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { oracles } from "../api.ts";
 import * as limits from "../wire/feeds.ts";
-import { isCounting, isOutlier, NO_INDEX, nextIndex, type Report } from "./median.ts";
+import { applyFarJumpRule, type FarJump, firstFarJumpOf } from "./far_jumps.ts";
+import { type Index, isCounting, isOutlier, NO_INDEX, nextIndex, type Report } from "./median.ts";
 
 type Context = ModuleContext<typeof oracles>;
 export type FeedChange = ValuesOf<typeof oracles.operations.setFeed>;
@@ -23,12 +24,7 @@ export function findChangeError({ tables }: Context, { symbol, decimals, jumpPpm
   const known = tables.numbers.get({ symbol });
   if (known === undefined) return tables.terms.count < limits.FEEDS_MAX ? undefined : "tooManyFeeds";
   if (tables.terms.get(known)?.decimals !== decimals) return "decimalsFixed";
-  const key = Uint32Array.of(known.feed, 0);
-  for (let slot = tables.bounds.seek(key, 0); slot !== 0; slot = tables.bounds.next(slot)) {
-    tables.bounds.readKey(slot, key, 0);
-    if (key[0] !== known.feed) break;
-    if (tables.bounds.word(slot, 0) < jumpPpm) return "jumpTooHigh";
-  }
+  for (const bound of boundsOf(tables, known.feed)) if (bound < jumpPpm) return "jumpTooHigh";
   return undefined;
 }
 
@@ -78,7 +74,8 @@ export function computeIndex(context: Context, feed: number): void {
   const [terms, last] = [tables.terms.get({ feed }), tables.indices.get({ feed })];
   assert(terms !== undefined && last !== undefined, "feeds are numbered without gaps");
   const reports = reportsOf(context, feed);
-  const index = nextIndex(last, { reports, jumpPpm: terms.jumpPpm, timeMs });
+  const proposed = nextIndex(last, { reports, jumpPpm: terms.jumpPpm, timeMs });
+  const index = delayFarJump(context, feed, { last, proposed, jumpPpm: terms.jumpPpm });
   const { status, counted, median, reportedMs } = index;
   const staysStale = status === "stale" && last.status === "stale";
   if (!staysStale || counted !== last.counted) tables.indices.put({ feed }, index);
@@ -88,4 +85,47 @@ export function computeIndex(context: Context, feed: number): void {
     if (isCounting(report, timeMs) && isOutlier({ price, median })) emit.outlier({ feed, reporter, price, median });
   }
   emit.indexed({ feed, status, counted, median, reportedMs });
+}
+
+/** X282: until the hold ends, no far jump is confirmed and the reference stays. */
+export function holdFeed({ tables, block, changes, emit }: Context, { feed, seconds }: ValuesOf<typeof oracles.operations.holdFeed>) {
+  if (!changes.farJumpsWait) return "revisionTooLow";
+  const index = tables.indices.get({ feed });
+  if (index === undefined || seconds > limits.HOLD_SECONDS_MAX) return "badHold";
+  const untilMs = block.timeMs + 1_000 * seconds;
+  tables.farJumps.put({ feed }, { ...(tables.farJumps.get({ feed }) ?? firstFarJumpOf(index.price)), heldUntilMs: untilMs });
+  emit.feedHeld({ feed, untilMs });
+  return "ok";
+}
+
+/** X281: returns the proposed index, unless that has to wait. */
+function delayFarJump(
+  context: Context,
+  feed: number,
+  move: { readonly last: Index; readonly proposed: Index; readonly jumpPpm: number },
+): Index {
+  const { tables, block, changes, api, emit } = context;
+  const { last, proposed } = move;
+  if (proposed.status === "stale" || !changes.farJumpsWait || api.version === 1) return proposed;
+  const stored = tables.farJumps.get({ feed });
+  const second = { ...move, ratePpm: lowestBoundOf(context, feed), timeMs: block.timeMs };
+  const { index, row } = applyFarJumpRule(stored ?? firstFarJumpOf(last.price), second);
+  if ((Object.keys(row) as (keyof FarJump)[]).some((field) => row[field] !== stored?.[field])) tables.farJumps.put({ feed }, row);
+  if (row.waitedSeconds === 1) emit.farJumpBegan({ feed, price: last.price, reference: row.reference, median: row.farMedian });
+  return index;
+}
+
+function lowestBoundOf({ tables }: Context, feed: number): number | undefined {
+  const bounds = [...boundsOf(tables, feed)];
+  return bounds.length === 0 ? undefined : Math.min(...bounds);
+}
+
+/** The initial rates and haircuts of the markets on a feed. */
+function* boundsOf({ bounds }: Context["tables"], feed: number): Generator<number> {
+  const key = Uint32Array.of(feed, 0);
+  for (let slot = bounds.seek(key, 0); slot !== 0; slot = bounds.next(slot)) {
+    bounds.readKey(slot, key, 0);
+    if (key[0] !== feed) return;
+    yield bounds.word(slot, 0);
+  }
 }

@@ -4,8 +4,8 @@
 import { decoded, implement, type ModuleContext } from "../../../ledger/modules/interface.ts";
 import type { VenueService } from "../../venue/state/service.ts";
 import { oracles } from "../api.ts";
-import { decodePrices, isFeedSymbol, parseFeedList, REPORT_AGE_MS_MAX } from "../wire/feeds.ts";
-import { computeIndex, findChangeError, newPricesOf, reportsOf, setFeed } from "./feed_store.ts";
+import { decodePrices, FEEDS_MAX, isFeedSymbol, parseFeedList, REPORT_AGE_MS_MAX } from "../wire/feeds.ts";
+import { computeIndex, findChangeError, holdFeed, newPricesOf, reportsOf, setFeed } from "./feed_store.ts";
 import { secondOf } from "./median.ts";
 import type { OracleService } from "./service.ts";
 
@@ -52,6 +52,7 @@ export const state = implement(oracles, (context: Context) => {
         setFeed(context, change);
         return "ok";
       }),
+      holdFeed: decoded(context, "holdFeed", (hold) => (venue.isGuardian() ? holdFeed(context, hold) : "notGuardian")),
     },
     urgent: {
       // The last block may be long ago, so a time after it is no reason to refuse.
@@ -64,6 +65,12 @@ export const state = implement(oracles, (context: Context) => {
       },
     },
     queries: {
+      doubted: () => ({
+        feeds: tables.farJumps.list({ limit: FEEDS_MAX }).entries.flatMap(({ key, value: { waitedSeconds, heldUntilMs } }) => {
+          const heldSeconds = Math.max(0, Math.ceil((heldUntilMs - block.timeMs) / 1_000));
+          return waitedSeconds + heldSeconds === 0 ? [] : [{ ...key, waitedSeconds, heldSeconds }];
+        }),
+      }),
       feeds: () => ({ timeMs: block.timeMs, feeds: Array.from({ length: tables.terms.count }, (_, at) => describe(at + 1) ?? []).flat() }),
       feed({ symbol }) {
         const described = describe(tables.numbers.get({ symbol })?.feed ?? 0);

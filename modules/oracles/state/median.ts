@@ -38,6 +38,6 @@ export function nextIndex(
   return isConfirmed ? valid : { ...stale, status: "jumping", median, reportedMs, jumpSecond };
 }
 
-function isBeyond({ price, from, ppm }: { readonly price: number; readonly from: number; readonly ppm: number }): boolean {
+export function isBeyond({ price, from, ppm }: { readonly price: number; readonly from: number; readonly ppm: number }): boolean {
   return BigInt(Math.abs(price - from)) * 1_000_000n > BigInt(from) * BigInt(ppm);
 }

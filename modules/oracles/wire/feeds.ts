@@ -24,6 +24,10 @@ export const JUMP_PPM_MIN = 1_000;
 export const JUMP_PPM_MAX = 999_999;
 export const JUMP_PPM_DEFAULT = 50_000;
 export const JUMP_CONFIRM_SECONDS = 2;
+/** X280, X281: a move is far beyond `stepRates` margin rates at once, or beyond `totalRates` from the reference. */
+export const FAR_JUMP = { stepRates: 3, totalRates: 5, ratePpmMin: 50_000, referenceSeconds: 15, waitSeconds: 300 } as const;
+/** X282: longer than the default delay for naming other reporters. */
+export const HOLD_SECONDS_MAX = 3 * 86_400;
 
 export const PRICE_ENTRY_BYTES = 8;
 export const ACCOUNT_BYTES = 32;

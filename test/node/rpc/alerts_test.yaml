@@ -189,6 +189,20 @@ tests:
           - { labels: '{alertname="RowDepositsRise",table="pendings"}', value: 1 }
           - { labels: '{alertname="LedgerTableFillsUp",table="orders"}', value: 1 }
           - { labels: '{alertname="MarketHalted"}', value: 1 }
+  - name: a far jump pages at its first sample, and a hold is not forgotten
+    interval: 1m
+    input_series:
+      - { series: 'sealstone_final_height{instance="v0"}', values: 0+60x10 }
+      - { series: 'sealstone_feed_far_jump_seconds{feed="BTC/USD"}', values: 0x9 1 }
+      - { series: 'sealstone_feed_far_jump_seconds{feed="ETH/USD"}', values: 0x10 }
+      - { series: 'sealstone_feed_held_seconds{feed="BTC/USD"}', values: 0x10 }
+      - { series: 'sealstone_feed_held_seconds{feed="ETH/USD"}', values: 3600-60x10 }
+    promql_expr_test:
+      - expr: count by (alertname, feed) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{alertname="FarJump",feed="BTC/USD"}', value: 1 }
+          - { labels: '{alertname="FeedHeld",feed="ETH/USD"}', value: 1 }
   - name: of two perpetuals, only the troubled one has alerts
     interval: 1m
     input_series:
