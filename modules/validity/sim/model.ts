@@ -313,6 +313,7 @@ export const createModels = (known: Balances): readonly ModuleState[] =>
     ...implement(api, (context: Context) => ({
       operations: { ...rollupOperations(context), ...ownerOperations(context, known), settle: settleOf(context, known) } as Operations,
       withProof: ["settle"],
+      proofWork: 350_000,
       verify: { claim: () => true, ...(api.version > 1 && { claimBalance: () => true }) },
       queries: { status: () => undefined },
       beginBlock: ({ timeMs }) => advanceDisputeTime(context.tables.clock, timeMs),
