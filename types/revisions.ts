@@ -239,6 +239,26 @@ export const CHANGES = {
     modules: ["margin"],
     without: "A wrong index that lasts three seconds liquidates and bankrupts accounts, however far off it is.",
   },
+  boundedLiquidations: {
+    revision: 2,
+    modules: ["margin"],
+    without: "In an auction, a liquidation can close a whole position where a fifth would restore the account's health.",
+  },
+  everyPositionLiquidates: {
+    revision: 2,
+    modules: ["margin"],
+    without: "A large position without buyers keeps an account's other positions from being liquidated, until it is bankrupt.",
+  },
+  coarseTicksOnlyReduce: {
+    revision: 2,
+    modules: ["margin"],
+    without: "After a price has collapsed, one tick can exceed the margin, so two accounts can take money from the insurance fund.",
+  },
+  loweredCapKeepsRate: {
+    revision: 2,
+    modules: ["margin"],
+    without: "A guardian who lowers the cap on open interest also raises everybody's initial margin, up to 100 %.",
+  },
 } as const satisfies Readonly<Record<string, Change>>;
 
 export type ChangeName = keyof typeof CHANGES;

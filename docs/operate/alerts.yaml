@@ -157,6 +157,13 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "Open interest on {{ $labels.feed }} is above half of its cap, so the initial rate has risen by {{ $value | humanizePercentage }}."
+      - alert: TickCoarse
+        expr: max by (job, market, feed) (sealstone_margin_tick_maintenance_ratio) > 0.025
+        for: 1m
+        labels: { severity: ticket }
+        annotations:
+          summary: "One tick of {{ $labels.feed }} is {{ $value | humanizePercentage }} of the maintenance margin. Above 10%, positions can only shrink."
+          action: Announce a finer one with "sealstone perp contract tick".
       - alert: Deleveraging
         expr: max by (job, asset) (increase(sealstone_margin_deleveraged_total[10m])) > 0
         labels: { severity: page }

@@ -7,7 +7,9 @@ import { defineModule } from "../../types/modules/declaration.ts";
 import { t } from "../../types/schema/index.ts";
 import { venue } from "../../types/venue/venue.ts";
 import { oracles } from "../oracles/api.ts";
+import { contractState } from "./wire/contract_state.ts";
 import * as bounds from "./wire/contracts.ts";
+import { FEE_TIERS_MAX, TIER_BYTES } from "./wire/fee_tiers.ts";
 import {
   contractsOutput,
   fees,
@@ -55,7 +57,7 @@ export const margin = defineModule({
   version: 2,
   added: {
     2: {
-      tables: ["settings", "pendingProfits", "tiers", "fundStates", "triggerOptions"],
+      tables: ["settings", "pendingProfits", "fundStates", "triggerOptions", "contractStates"],
       operations: ["setProfitWait", "freezeProfits", "setFeeTier", "removeFeeTier", "placeTriggerOrder"],
       events: ["profitWaitSet", "profitsFrozen", "feeTierSet", "feeTierRemoved", "triggerOptionsSet"],
       errors: ["revisionTooLow"],
@@ -163,16 +165,17 @@ export const margin = defineModule({
     offers: { key: id, value: { grains: t.u64 }, depth: 9, ordered: true },
     /** `sequence` is the last number that a trigger got. */
     clock: { key: {}, value: { second: t.u64, sequence: t.u64, isWaiting: t.bool }, depth: 4 },
-    /** What holds for the whole chain: how long profit waits, and until when it is frozen (X161). Without the row, the defaults hold. */
-    settings: { key: {}, value: profitTerms, depth: 4 },
+    /** What holds for the whole chain: how long profit waits, until when it is frozen (X161), and the fee tiers as `encodeTiers`
+     *  writes them (X239). Without the row, the defaults hold. */
+    settings: { key: {}, value: { ...profitTerms, tiers: t.bytes(TIER_BYTES * FEE_TIERS_MAX) }, depth: 4 },
     /** The profit that an account's next checkpoint releases (X160). An account without any has no row. */
     pendingProfits: { key: id, value: { grains: t.u64 }, depth: 21 },
-    /** The fee tiers, by the volume from which each applies (X239). */
-    tiers: { key: { fromUnits: t.u32 }, value: fees, depth: 4, ordered: true },
     /** The notional that an insurance fund has had on offer long enough for its whole discount (X154). A fund without any has no row. */
     fundStates: { key: { subaccount: t.u16 }, value: { agedNotional: t.u64 }, depth: 16 },
     /** A trigger has a row here unless all its options are off. */
     triggerOptions: { key: { ...id, id: t.u32 }, value: triggerOptions, depth: 19, ordered: true },
+    /** What a contract has beside its listing and its mark. Without a row, all fields are 0. */
+    contractStates: { key: { market: t.u32 }, value: contractState, depth: 9, ordered: true },
   },
   rows: {
     accounts: { deposit: true, max: 2 ** 20 },
@@ -185,9 +188,9 @@ export const margin = defineModule({
     pools: "operator",
     offers: { stake: 1_000 },
     pendingProfits: { follows: "accounts" },
-    tiers: "operator",
     fundStates: "operator",
     triggerOptions: { follows: "triggers" },
+    contractStates: "operator",
   },
   operations: {
     deposit: { subaccount: t.u16, asset: t.u32, grains: t.u64 },

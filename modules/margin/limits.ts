@@ -138,4 +138,3 @@ assert(MARGIN_LIMITS.positionsMax + CONTRACTS_MAX < 2 ** tables.positions.depth,
 assert(MARGIN_LIMITS.triggersMax < 2 ** tables.triggers.depth, "triggers fit their table");
 assert(MARGIN_LIMITS.offersMax < 2 ** tables.offers.depth, "offers fit their table");
 assert(CONTRACTS_MAX + FEE_TIERS_MAX < 2 ** tables.listings.depth, "contracts fit their table, with the fee tiers of version 1");
-assert(FEE_TIERS_MAX < 2 ** tables.tiers.depth, "fee tiers fit their table");

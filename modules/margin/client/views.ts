@@ -38,6 +38,8 @@ export interface ContractView extends OfContract, Readonly<Record<"base" | "quot
   /** live: it trades. auctions: the circuit breaker has tripped. stale: it has no valid index, so orders may only reduce. grace: after a gap,
    *  nothing trades or is liquidated. halted: its market is not open. settling: its positions are being closed. */
   readonly status: "live" | "auctions" | "stale" | "grace" | "halted" | "settling";
+  /** Present while one tick is more than a tenth of the maintenance rate. Orders may then only reduce positions. */
+  readonly isTickTooCoarse?: true;
   /** When "auctions" or "grace" ends. */
   readonly untilMs: number | undefined;
   /** Undefined before the first valid index. */
@@ -137,6 +139,7 @@ export function contractViewOf(market: MarketInfo, contract: StoredContract): Co
     base: base.symbol,
     quote: quote.symbol,
     status,
+    ...(contract.isTickTooCoarse === true && { isTickTooCoarse: true }),
     untilMs: status === "grace" ? graceUntilMs : status === "auctions" ? breakerUntilMs : undefined,
     mark: priceIn(market, mark),
     fundingRate: formatPercent(contract.fundingPpm),

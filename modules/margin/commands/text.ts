@@ -37,7 +37,9 @@ export function describeContracts(contracts: readonly ContractView[]): string {
     const { symbol, quote, mark, fundingRate, currentInitialRate, maintenanceRate, tick, lot, takerFee, makerFee } = each;
     return [symbol, quote, statusOf(each), mark, fundingRate, currentInitialRate, maintenanceRate, tick, lot, takerFee, makerFee];
   });
-  return table(heads, rows, 3);
+  const coarse = contracts.filter(({ isTickTooCoarse }) => isTickTooCoarse);
+  const notes = coarse.map(({ symbol }) => `The tick of ${symbol} is too coarse for its margin rate, so positions can only shrink.`);
+  return [table(heads, rows, 3), ...notes].join("\n");
 }
 
 export function describePositions(positions: readonly PositionView[]): string {

@@ -89,11 +89,11 @@ const termsOf = ({ fromUnits, ...rates }: TierFields): Terms => ({ initialPpm: T
 type AllowanceFields = Pick<Row<"pools">, "allowance" | "allowanceMs">;
 
 /** The oldest pool holds the terms of profit. What revision 0 has left in those fields reads as the defaults. */
-export function unpackProfitTerms({ allowance, allowanceMs }: AllowanceFields): Row<"settings"> {
+export function unpackProfitTerms({ allowance, allowanceMs }: AllowanceFields): Omit<Row<"settings">, "tiers"> {
   return { waitSeconds: allowance > VALUE_TAG ? allowance - VALUE_TAG : PROFIT_WAIT_SECONDS.default, frozenUntilMs: allowanceMs };
 }
 
-export function packProfitTerms({ waitSeconds, frozenUntilMs }: Row<"settings">, before: AllowanceFields): AllowanceFields {
+export function packProfitTerms({ waitSeconds, frozenUntilMs }: Omit<Row<"settings">, "tiers">, before: AllowanceFields): AllowanceFields {
   const isSameWait = waitSeconds === unpackProfitTerms(before).waitSeconds;
   return { allowance: isSameWait ? before.allowance : VALUE_TAG + waitSeconds, allowanceMs: frozenUntilMs };
 }

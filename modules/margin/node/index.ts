@@ -24,6 +24,11 @@ const GAUGES: readonly (readonly [name: string, help: string, read: (contract: C
     "What open interest, that of series included, adds to a contract's initial rate.",
     (each) => (each.currentInitialPpm - each.initialPpm) / 1e6,
   ],
+  [
+    "tick_maintenance_ratio",
+    "One tick as a share of a lot's maintenance margin. Above 0.1, positions can only shrink.",
+    (each) => (each.mark === 0 ? 0 : 1e6 / (each.mark * each.maintenancePpm)),
+  ],
   ["fund_equity_grains", "Equity of a contract's insurance fund.", (each) => each.fund.equity],
   ["fund_floor_grains", "Equity below which a fund's position is deleveraged.", (each) => each.fund.floor],
 ];

@@ -148,6 +148,9 @@ function firstDifference(what: string, got: readonly unknown[], wanted: readonly
 
 type Rows = Readonly<Record<string, readonly Values[]>>;
 
+const isSame = (left: unknown, right: unknown): boolean =>
+  left === right || (left instanceof Uint8Array && right instanceof Uint8Array && bytesEqual(left, right));
+
 export function tableDifference({ tables }: ModuleApi, got: Rows, wanted: Rows): string | undefined {
   for (const [name, { key, value }] of Object.entries(tables)) {
     const keyFields = Object.keys(key.fields);
@@ -157,7 +160,7 @@ export function tableDifference({ tables }: ModuleApi, got: Rows, wanted: Rows):
     if (own.length !== others.length) return `${name} has ${show(own)}; the model has ${show(others)}`;
     for (const row of own) {
       const twin = others.find((each) => keyFields.every((field) => each[field] === row[field]));
-      const field = fields.find((each) => row[each] !== twin?.[each]);
+      const field = fields.find((each) => !isSame(row[each], twin?.[each]));
       if (field !== undefined) return `${name} has ${show(row)}; the model has ${field} ${show(twin?.[field])}`;
     }
   }

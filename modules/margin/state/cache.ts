@@ -3,6 +3,7 @@
 import type { WordTable } from "../../../ledger/modules/interface.ts";
 import type { MarketAsset } from "../../../types/markets/markets.ts";
 import type { MarginLimits } from "../limits.ts";
+import { NO_CONTRACT_STATE } from "../wire/contract_state.ts";
 import type { CollateralRules } from "./collateral.ts";
 import type { MarginContext } from "./context.ts";
 import { Keys } from "./keys.ts";
@@ -170,6 +171,7 @@ export abstract class Cache {
       const contract =
         this.contract(market) ?? new Contract({ market, pool, listing, fundSlot: markets.subaccountOf(bank.account, listing.fund) });
       for (const each of [contract, ...this.series.of(contract)]) each.listing = listing;
+      contract.state = tables.contractStates.get({ market }) ?? NO_CONTRACT_STATE;
       this.#byMarket.set(market, contract);
       this.#read(tables.marks, contract, tables.marks.find(Uint32Array.of(market), 0));
     }

@@ -10,7 +10,7 @@ import { type Collateral, collateralValueOf, debtInitialMargin, ineligibleValueO
 import { isProductBelow, mulDivFloor, PPM } from "./numbers.ts";
 import { addOpen } from "./orders.ts";
 import { checkLossAt } from "./profits.ts";
-import { type Account, type Contract, MODE, STATUS } from "./records.ts";
+import { type Account, type Contract, MODE } from "./records.ts";
 import { NO_LEGS } from "./series.ts";
 import type { Store } from "./store.ts";
 import {
@@ -18,9 +18,12 @@ import {
   discountOf,
   equityOf,
   initialMargin,
+  liquidationSizeOf,
   lotsMaxOf,
+  maintenanceAfterTrade,
   maintenanceMargin,
   maintenanceOf,
+  onlyReduces,
   reducibleOf,
   valuationWorkOf,
 } from "./valuation.ts";
@@ -116,6 +119,7 @@ export class Fills {
     if (size === 0) return first.cancel;
     size = this.#cut(second, contract, size);
     if (size === 0) return second.cancel;
+    size = Math.min(neededLots(first, contract, size, price), neededLots(second, contract, size, price));
     size = Math.min(size, Math.max(0, capLotsOf(contract) - contract.longs) + buyer.reducible + seller.reducible);
     if (size === 0) return taker === EVENT_TAKERS.buy || taker === EVENT_TAKERS.sell ? first.cancel : CANCEL.both;
     this.#setFees(contract, size, price, taker);
@@ -160,7 +164,7 @@ export class Fills {
     const side = (flags & ORDER_FLAGS.sell) !== 0 ? this.#seller : this.#buyer;
     side.load(account, contract, flags);
     const size = this.#cut(side, contract, wanted);
-    if (size === 0 || side.isForced) return size;
+    if (size === 0 || side.isForced) return neededLots(side, contract, size, price);
     if (size > lotsMaxOf(contract) + side.reducible) return 0;
     side.fee = feeOf(side, contract, size, price, AUCTION);
     side.isAuction = true;
@@ -186,7 +190,7 @@ export class Fills {
   #cut(side: Side, contract: Contract, size: number): number {
     const { account } = side;
     if (side.isForced && account.mode !== MODE.fund && side.equity >= maintenanceOf(account)) return 0;
-    if ((side.flags & ONLY_REDUCES) !== 0 || contract.status !== STATUS.live) return Math.min(size, side.reducible);
+    if ((side.flags & ONLY_REDUCES) !== 0 || onlyReduces(contract, side.changes)) return Math.min(size, side.reducible);
     if (side.hasPosition) return size;
     // Only a triggered order comes without a position. Its counterparty may need one too.
     const { limits, context } = this.#store;
@@ -221,6 +225,18 @@ export class Fills {
     store.editPool(account.pool);
     account.pool.liquidated++;
   }
+}
+
+/** An account's liquidation orders add up while they wait for an auction. So their fill is cut to the fewest slices that restore h = 1
+ *  at this price (X270). Other orders keep their size. */
+function neededLots(side: Side, contract: Contract, size: number, price: number): number {
+  if (!side.isForced || side.account.isFund || !side.changes.boundedLiquidations) return size;
+  const slice = liquidationSizeOf(contract, side.reducible);
+  for (let lots = slice; lots < size; lots += slice) {
+    const equity = side.equityAfter(contract, lots, price) - feeOf(side, contract, lots, price, AUCTION);
+    if (equity >= maintenanceAfterTrade(side.account, { contract, lots: side.isSell ? -lots : lots }, equity)) return lots;
+  }
+  return size;
 }
 
 /** Negative for a rebate. X97: an option's fee is a share of its forward, but at most an eighth of the premium. */

@@ -2,7 +2,7 @@
  *
  *    h < 1.25                       a collateral call, and a top-up from its owner's funds       begin_block.ts, top_ups.ts
  *    h < 1                          its orders are cancelled, and each second a fifth of its     marks.ts
- *                                   largest position is offered on the book, for a fee           this file, fills.ts
+ *                                   largest position is sold for a fee, then of the others too   this file, fills.ts
  *    h < 2/3                        backstops or anybody take its positions at the marks         backstops.ts, takeovers.ts
  *    equity < 0 at the new marks    the insurance funds take everything at the old marks         bankruptcy.ts
  *    a fund below its floor there   the fund's position is closed against the other side         deleveraging.ts
@@ -67,13 +67,14 @@ export function selectForLiquidation(store: Store): LiquidationQueues {
     // X131: the others can be selected in a later block of this second.
     if (!work.canStep) break;
     work.charge(LIQUIDATION_WORK + (account.rules === undefined ? 0 : account.positions.length * valuationWorkOf(account)));
+    const isRepeated = second - account.selectedSecond <= OVERDUE_SECONDS;
     // X157: series often have no book, so backstops need not wait for h < 2/3 if a portfolio is selected again.
-    const isOverdue = changes.overdueTakeovers && account.isPortfolio && second - account.selectedSecond <= OVERDUE_SECONDS;
+    const isOverdue = changes.overdueTakeovers && account.isPortfolio && isRepeated;
     const offers = select(account);
     topUpLate(store, account);
     offers.takeOverAccount({ account, isOverdue });
-    const contract = isBelowMaintenance(account) ? (account.isPortfolio ? mostRelievingOf : largestOf)(account) : undefined;
-    if (contract !== undefined) enqueue(contract, account);
+    if (!isBelowMaintenance(account)) continue;
+    for (const contract of contractsToReduce(store, account, { isRepeated })) enqueue(contract, account);
   }
   return queues;
 }
@@ -136,32 +137,30 @@ export function sendLiquidationOrder(store: Store, contract: Contract, slot: num
   send(slot, ORDER_FLAGS.reduceOnly | (held > 0 ? ORDER_FLAGS.sell : 0), limit, size, market);
 }
 
-/** X98: the active perpetual or future whose liquidation order lowers the portfolio's maintenance margin the most, if any does. */
-function mostRelievingOf(account: Account): Contract | undefined {
-  let chosen: Contract | undefined;
-  let least = positionsMaintenanceOf(account);
-  for (const position of account.positions) {
+/** The contracts in which an account gets an order. The first is the one with the greatest weight. That one may have no buyers, so an
+ *  account that is selected again also gets an order in each other one whose book has a price within the discount (X271). */
+function contractsToReduce({ context }: Store, account: Account, { isRepeated }: { readonly isRepeated: boolean }): Contract[] {
+  const [first, ...others] = weightedPositionsOf(account).sort((left, right) => right.weight - left.weight);
+  if (first === undefined) return [];
+  if (!isRepeated || !context.changes.everyPositionLiquidates) return [first.contract];
+  const tradable = others.filter(({ contract, size }) => {
+    const best = context.markets.best(contract.market, size < 0);
+    return best !== 0 && Math.sign(size) * (contract.price.mark - best) <= discountOf(contract);
+  });
+  context.work.charge(others.length + tradable.length * (LIQUIDATION_WORK + 2 * valuationWorkOf(account)));
+  return [first, ...tradable].map(({ contract }) => contract);
+}
+
+/** The active perpetuals and futures with a weight above 0. That is a position's maintenance margin, or in a portfolio what its
+ *  liquidation order would take off the whole margin (X98). */
+function weightedPositionsOf(account: Account): { contract: Contract; size: number; weight: number }[] {
+  const whole = positionsMaintenanceOf(account);
+  return account.positions.flatMap((position) => {
     const { contract, size } = position;
-    if (size === 0 || !contract.isActive || contract.isOption) continue;
-    const maintenance = maintenanceAfterLiquidation(position);
-    if (maintenance >= least) continue;
-    least = maintenance;
-    chosen = contract;
-  }
-  return chosen;
+    if (size === 0 || !contract.isActive || contract.isOption) return [];
+    const weight = account.isPortfolio ? whole - maintenanceAfterLiquidation(position) : maintenanceMargin(contract, size);
+    return weight > 0 ? { contract, size, weight } : [];
+  });
 }
 
 const isBelowMaintenance = (account: Account): boolean => equityOf(account) < maintenanceOf(account);
-
-/** The active contract in which the account needs the most maintenance margin. */
-function largestOf({ positions }: Account): Contract | undefined {
-  let largest: Contract | undefined;
-  let most = 0;
-  for (const { contract, size } of positions) {
-    const maintenance = contract.isActive ? maintenanceMargin(contract, size) : 0;
-    if (maintenance <= most) continue;
-    most = maintenance;
-    largest = contract;
-  }
-  return largest;
-}

@@ -13,6 +13,7 @@ import { floorOf, setStatus } from "./marks.ts";
 import type { Pool } from "./pool.ts";
 import { type Account, type Contract, MODE, STATUS } from "./records.ts";
 import type { Store } from "./store.ts";
+import { rateCapUnitsOf } from "./valuation.ts";
 
 type Opening = ValuesOf<typeof margin.operations.openContract>;
 type Terms = Omit<ValuesOf<typeof margin.operations.setTerms>, "market">;
@@ -63,16 +64,20 @@ export function openContract(store: Store, opening: Opening): Outcome {
   return "ok";
 }
 
-export function setTerms(store: Store, { market, listing }: Contract, terms: Terms): Outcome {
+export function setTerms(store: Store, contract: Contract, terms: Terms): Outcome {
+  const { market, listing } = contract;
   const changed = { ...listing, ...terms };
   if (!areTermsValid(store, changed)) return "badTerms";
   store.context.oracles.boundJumps({ feed: listing.feed, market }, terms.initialPpm);
+  // X273: a change of fees repeats the lowered cap, and must not raise the rate.
+  if (terms.capUnits !== listing.capUnits) store.changeState(contract, { rateCapUnits: 0 });
   return putTerms(store, market, changed);
 }
 
-export function lowerCap(store: Store, { market, listing }: Contract, capUnits: number): Outcome {
+export function lowerCap(store: Store, contract: Contract, capUnits: number): Outcome {
+  const { market, listing } = contract;
   if (capUnits >= listing.capUnits) return "badTerms";
-  const { venue, api } = store.context;
+  const { venue, api, changes } = store.context;
   const layout = api.operations.setTerms;
   // X64: terms that wait carry a cap too.
   if (venue.isGuardian()) {
@@ -81,6 +86,7 @@ export function lowerCap(store: Store, { market, listing }: Contract, capUnits: 
       return terms?.market === market && terms.capUnits > capUnits;
     });
   }
+  if (changes.loweredCapKeepsRate) store.changeState(contract, { rateCapUnits: rateCapUnitsOf(contract) });
   return putTerms(store, market, { ...listing, capUnits });
 }
 

@@ -9,7 +9,17 @@ import { debtInitialMargin } from "./collateral.ts";
 import { mulDivFloor, PPM } from "./numbers.ts";
 import { type Account, type Contract, type Position, STATUS } from "./records.ts";
 import type { Store } from "./store.ts";
-import { debtOf, initialMargin, initialOf, initialPpmAt, lotsMaxOf, orderEquityOf, reducibleOf, worstCaseLots } from "./valuation.ts";
+import {
+  debtOf,
+  initialMargin,
+  initialOf,
+  initialPpmAt,
+  lotsMaxOf,
+  onlyReduces,
+  orderEquityOf,
+  reducibleOf,
+  worstCaseLots,
+} from "./valuation.ts";
 
 /** X67, X93: 0, or the code of the markets that refuses an order whatever its size. */
 export function refusalOf(account: Account, contract: Contract, flags: number, price: number): number {
@@ -34,7 +44,7 @@ export function acceptedLots(store: Store, account: Account, contract: Contract,
   }
   const buys = (position?.buys ?? 0) - (isSell ? 0 : replaced);
   const sells = (position?.sells ?? 0) - (isSell ? replaced : 0);
-  if (contract.status !== STATUS.live) {
+  if (onlyReduces(contract, store.context.changes)) {
     const left = Math.max(0, reducibleOf(held, isSell) - (isSell ? sells : buys));
     return isQuote || size <= left ? Math.min(size, left) : -MARKET_CODES.marketClosed;
   }

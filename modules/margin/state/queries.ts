@@ -93,6 +93,7 @@ function contractView(store: Store, contract: Contract): Output<"contracts">["co
     maintenancePpm,
     status: CONTRACT_STATUSES[contract.status] as (typeof CONTRACT_STATUSES)[number],
     isHalted: markets.stateOf(market) !== MARKET_STATES.open,
+    ...(valuation.isTickTooCoarse(contract, store.context.changes) && { isTickTooCoarse: true }),
     mark: price.mark,
     openInterest: longs,
     openInterestMax: valuation.capLotsOf(contract),

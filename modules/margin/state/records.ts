@@ -3,6 +3,7 @@
 import { readInteger, writeInteger } from "../../../ledger/bank/amounts.ts";
 import type { ValuesOf } from "../../../ledger/modules/interface.ts";
 import { margin } from "../api.ts";
+import { NO_CONTRACT_STATE } from "../wire/contract_state.ts";
 import type { TriggerOptions } from "../wire/trigger_options.ts";
 import type { Collateral } from "./collateral.ts";
 import { readWhole, writeSum } from "./numbers.ts";
@@ -49,6 +50,8 @@ export class Contract implements Row {
   counted = 0;
   seriesValue = 0;
   listing: Listing;
+  /** Of a perpetual. It changes through `Store.changeState`. */
+  state = NO_CONTRACT_STATE;
   entry = 0;
   isPending = false;
   status: number = STATUS.stale;

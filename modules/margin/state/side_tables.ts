@@ -7,14 +7,15 @@ import type { FeeLevel } from "../../../types/markets/markets.ts";
 import type { margin } from "../api.ts";
 import type { MarginLimits } from "../limits.ts";
 import { PROFIT_WAIT_SECONDS } from "../wire/contracts.ts";
-import { FEE_TIERS_MAX, tierFieldsOf, tierOf } from "../wire/fee_tiers.ts";
+import { decodeTiers, encodeTiers } from "../wire/fee_tiers.ts";
 import { hasOptions, NO_TRIGGER_OPTIONS } from "../wire/trigger_options.ts";
 import type { MarginContext } from "./context.ts";
 import type { Keys } from "./keys.ts";
 import type { Pool } from "./pool.ts";
 import type { Account, Trigger } from "./records.ts";
 
-export type Settings = ValuesOf<typeof margin.tables.settings.value>;
+type SettingsRow = ValuesOf<typeof margin.tables.settings.value>;
+export type Settings = Omit<SettingsRow, "tiers">;
 type TriggerRow = ValuesOf<typeof margin.tables.triggers.value>;
 
 export const DEFAULT_SETTINGS: Settings = { waitSeconds: PROFIT_WAIT_SECONDS.default, frozenUntilMs: 0 };
@@ -43,25 +44,33 @@ export class SideTables {
   }
 
   settings(): Settings {
-    return this.tables.settings.get({}) ?? DEFAULT_SETTINGS;
+    const { tiers: _, ...settings } = this.#settingsRow();
+    return settings;
   }
 
   changeSettings(changed: Partial<Settings>): void {
-    this.tables.settings.put({}, { ...this.settings(), ...changed });
+    this.tables.settings.put({}, { ...this.#settingsRow(), ...changed });
   }
 
   /** The tiers by ascending volume. */
   feeTiers(): readonly FeeLevel[] {
-    return this.tables.tiers.list({ limit: FEE_TIERS_MAX }).entries.map(({ key, value }) => tierOf({ ...key, ...value }));
+    return decodeTiers(this.#settingsRow().tiers);
   }
 
   putFeeTier(tier: FeeLevel): void {
-    const { fromUnits, ...rates } = tierFieldsOf(tier);
-    this.tables.tiers.put({ fromUnits }, rates);
+    this.#putTiers([...this.feeTiers().filter(({ fromUnits }) => fromUnits !== tier.fromUnits), tier]);
   }
 
   deleteFeeTier(fromUnits: number): void {
-    this.tables.tiers.delete({ fromUnits });
+    this.#putTiers(this.feeTiers().filter((tier) => tier.fromUnits !== fromUnits));
+  }
+
+  #putTiers(tiers: readonly FeeLevel[]): void {
+    this.tables.settings.put({}, { ...this.#settingsRow(), tiers: encodeTiers(tiers) });
+  }
+
+  #settingsRow(): SettingsRow {
+    return this.tables.settings.get({}) ?? { ...DEFAULT_SETTINGS, tiers: new Uint8Array(0) };
   }
 
   /** Completes an account whose own row has just been read. */

@@ -5,6 +5,7 @@ import type { ValuesOf, WordTable } from "../../../ledger/modules/interface.ts";
 import type { Undoable } from "../../../ledger/tables/undo_log.ts";
 import { MARKET_STATES } from "../../../types/markets/markets.ts";
 import type { MarginLimits } from "../limits.ts";
+import type { ContractState } from "../wire/contract_state.ts";
 import { Cache } from "./cache.ts";
 import type { MarginContext } from "./context.ts";
 import { Journal } from "./journal.ts";
@@ -139,12 +140,23 @@ export class Store extends Cache implements Undoable {
     return this.contract(market) as Contract;
   }
 
+  /** Version 1 lacks the table, so its contracts keep the state in which all is 0. */
+  changeState(contract: Contract, changed: Partial<ContractState>): void {
+    const { api, tables } = this.context;
+    const isSame = Object.entries(changed).every(([name, value]) => contract.state[name as keyof ContractState] === value);
+    if (isSame || api.version === 1) return;
+    this.editContract(contract);
+    contract.state = { ...contract.state, ...changed };
+    tables.contractStates.put({ market: contract.market }, contract.state);
+  }
+
   removeContract({ market }: Contract): void {
     const { tables, undo } = this.context;
     this.flush();
     undo.saveAction(this, KIND.contract, market);
     tables.listings.delete({ market });
     tables.marks.delete({ market });
+    if (tables.contractStates.has({ market })) tables.contractStates.delete({ market });
     this.loadContract(market);
     this.watch.notePrices();
   }

@@ -1,9 +1,11 @@
 /** What positions are worth and what margin they need (X30, X35 to X37). Nothing here changes anything. */
 
+import type { Changes } from "../../../types/revisions.ts";
 import { CAPS_MAX, LIQUIDATION_SLICES, LOTS_MAX, POSITION_UNITS_MIN, SHARE_UNITS_MIN } from "../limits.ts";
+import { MAINTENANCE_TICKS_MIN, maintenanceTicksOf } from "../wire/contracts.ts";
 import { collateralValueOf, debtInitialMargin, debtMaintenanceMargin, ineligibleValueOf, suspendedValueOf } from "./collateral.ts";
 import { fractionCeil, mulDivFloor, PPM, rateCeil } from "./numbers.ts";
-import type { Account, Contract, Position, Price, Trigger } from "./records.ts";
+import { type Account, type Contract, type Leg, type Position, type Price, STATUS, type Trigger } from "./records.ts";
 import { NO_LEGS } from "./series.ts";
 
 /** An account that may be taken over. X157: only standing offers treat one as overdue. */
@@ -62,9 +64,21 @@ export function openInterestValueOf(contract: Contract, longs: number): number {
   return perpetual.longs * perpetual.price.lotValue + perpetual.seriesValue + (longs - contract.longs) * contract.weight;
 }
 
+/** The cap that the initial rate follows, which `lowerCap` leaves as it was (X273). */
+export const rateCapUnitsOf = ({ perpetual, listing }: Contract): number => perpetual.state.rateCapUnits || listing.capUnits;
+
+/** Whether one tick of the underlying is more than a tenth of the maintenance rate (X272). */
+export const isTickTooCoarse = ({ perpetual: { price, maintenancePpm } }: Contract, changes: Changes): boolean =>
+  changes.coarseTicksOnlyReduce && price.mark !== 0 && maintenanceTicksOf(price.mark, maintenancePpm) < MAINTENANCE_TICKS_MIN;
+
+/** Orders may only reduce positions without a valid mark (X50), and while the tick is too coarse (X272). */
+export const onlyReduces = (contract: Contract, changes: Changes): boolean =>
+  contract.status !== STATUS.live || isTickTooCoarse(contract, changes);
+
 /** X37: the initial rate at an open interest of `longs`. From half of the cap on, it rises linearly to 100 %. */
 export function initialPpmAt(contract: Contract, longs: number): number {
-  const { initialPpm, capUnits } = contract.listing;
+  const { initialPpm } = contract.listing;
+  const capUnits = rateCapUnitsOf(contract);
   const units = Math.ceil(openInterestValueOf(contract, longs) / contract.pool.unit);
   if (2 * units <= capUnits) return initialPpm;
   return units >= capUnits ? PPM : initialPpm + Math.ceil(((PPM - initialPpm) * (2 * units - capUnits)) / capUnits);
@@ -147,6 +161,17 @@ export const liquidationSizeOf = ({ pool, notional }: Contract, lots: number): n
 export function maintenanceAfterLiquidation({ account, contract, size }: Position): number {
   const lots = -Math.sign(size) * liquidationSizeOf(contract, Math.abs(size));
   return account.rules?.maintenanceOf(account, [{ contract, lots }], "price") ?? 0;
+}
+
+/** The maintenance margin after a trade that leaves this equity, with that of the debt. */
+export function maintenanceAfterTrade(account: Account, leg: Leg, equity: number): number {
+  const { rules, collateral } = account;
+  const ofDebt = collateral === undefined ? 0 : debtMaintenanceMargin(Math.max(0, collateralValueOf(collateral, "lotValue") - equity));
+  if (rules !== undefined) return ofDebt + rules.maintenanceOf(account, [leg], "price");
+  const held = account.positionIn(leg.contract)?.size ?? 0;
+  return (
+    ofDebt + positionsMaintenanceOf(account) - maintenanceMargin(leg.contract, held) + maintenanceMargin(leg.contract, held + leg.lots)
+  );
 }
 
 /** X155: valuing a large account takes several times the work of an ordinary account. */

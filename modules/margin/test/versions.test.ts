@@ -149,7 +149,7 @@ t.test("X241, X242: a dropped raise leaves version 1 as it was, and a further pl
   for (const [sender, , , old] of CALLS.slice(0, 4)) fixture.must([sender, op(...old)]);
   const before = viewOf(fixture);
   fixture.upgrade(plannedModuleOf(margin, { contracts: "NO/FEED:1:1:1", takerPpm: 0, makerPpm: 0, rebatePpm: 0 }));
-  t.equal(fixture.tables.tiers, undefined, "the plan is dropped after its migration has begun");
+  t.equal(fixture.tables.settings, undefined, "the plan is dropped after its migration has begun");
   t.same(viewOf(fixture), before);
   for (const count of [1, 3]) {
     fixture.addTwin();

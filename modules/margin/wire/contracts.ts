@@ -68,3 +68,9 @@ export const PROFIT_WAIT_SECONDS = { min: 3_600, default: 4 * 3_600, max: 7 * 86
 
 /** X239: whether an item of the parameter `contracts` is a fee tier. No contract has a percentage in place of its lot. */
 export const isTierItem = (item: string): boolean => /^ *tier:\d+:[^:]+%:[^:]+% *$/.test(item);
+
+/** X272: a tick is too coarse unless the maintenance margin of a lot covers so many of them. */
+export const MAINTENANCE_TICKS_MIN = 10;
+
+/** How many ticks the maintenance rate covers at this mark. */
+export const maintenanceTicksOf = (mark: number, maintenancePpm: number): number => Math.floor((mark * maintenancePpm) / 1_000_000);

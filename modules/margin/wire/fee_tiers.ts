@@ -5,6 +5,7 @@ import type { FeeLevel } from "../../../types/markets/markets.ts";
 import { FEE_PPM_MAX, isTierItem } from "./contracts.ts";
 
 export const FEE_TIERS_MAX = 8;
+export const TIER_BYTES = 12;
 
 /** A negative `makerPpm` is a rebate. */
 export type Rates = Omit<FeeLevel, "fromUnits">;
@@ -26,7 +27,20 @@ export function isTierValid({ fromUnits, takerPpm, makerPpm }: FeeLevel): boolea
   return fromUnits >= 1 && fromUnits < 2 ** 32 && takerPpm >= 0 && Math.max(takerPpm, makerPpm) <= FEE_PPM_MAX && -makerPpm <= takerPpm;
 }
 
-/** A tier as `setFeeTier` and the table have it, with the rebate in a field of its own. */
+/** For each tier, by ascending volume: that volume, the taker rate and the signed maker rate, as little-endian 32-bit numbers. */
+export function encodeTiers(tiers: readonly FeeLevel[]): Uint8Array {
+  const sorted = tiers.toSorted((left, right) => left.fromUnits - right.fromUnits);
+  return new Uint8Array(Int32Array.from(sorted.flatMap(({ fromUnits, takerPpm, makerPpm }) => [fromUnits, takerPpm, makerPpm])).buffer);
+}
+
+export function decodeTiers(bytes: Uint8Array): FeeLevel[] {
+  return Array.from({ length: bytes.length / TIER_BYTES }, (_, index) => {
+    const view = new DataView(bytes.buffer, bytes.byteOffset + TIER_BYTES * index);
+    return { fromUnits: view.getUint32(0, true), takerPpm: view.getUint32(4, true), makerPpm: view.getInt32(8, true) };
+  });
+}
+
+/** A tier as `setFeeTier` has it, with the rebate in a field of its own. */
 export type TierFields = StoredRates & { readonly fromUnits: number };
 
 export function tierFieldsOf({ fromUnits, takerPpm, makerPpm }: FeeLevel): TierFields {

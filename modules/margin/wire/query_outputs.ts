@@ -50,6 +50,8 @@ const contractView = {
   status,
   /** X47: the market is not `open`, so nothing is liquidated in it. */
   isHalted: t.bool,
+  /** X272: orders may only reduce positions. It is absent otherwise. */
+  isTickTooCoarse: t.optional(t.bool),
   /** 0 before the first valid index. */
   mark: t.u32,
   openInterest: t.u32,

@@ -39,7 +39,7 @@ keys:
   signers: [signer-1, signer-2, signer-3]
   threshold: 2
   delay: 48h
-  # Can at once halt a market or strike out a change that waits, and nothing else.
+  # Can at once halt a market, lower a cap, freeze profit, or strike out a change that waits.
   guardian: guardian
 `,
   resolve(given, scope) {

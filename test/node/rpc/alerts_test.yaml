@@ -215,6 +215,8 @@ tests:
       - { series: 'sealstone_margin_fund_floor_grains{market="2"}', values: 750x30 }
       - { series: 'sealstone_margin_initial_rate_rise_ratio{market="1"}', values: 0x30 }
       - { series: 'sealstone_margin_initial_rate_rise_ratio{market="2"}', values: 0.1x30 }
+      - { series: 'sealstone_margin_tick_maintenance_ratio{market="1"}', values: 0.02x30 }
+      - { series: 'sealstone_margin_tick_maintenance_ratio{market="2"}', values: 0.03x30 }
       - { series: 'sealstone_margin_deleveraged_total{asset="1"}', values: 7x30 }
       - { series: 'sealstone_margin_deleveraged_total{asset="2"}', values: 0x20 7x10 }
       - { series: "sealstone_margin_profits_frozen", values: 0x20 1x10 }
@@ -227,6 +229,7 @@ tests:
           - { labels: '{alertname="ContractNotLive",market="2"}', value: 1 }
           - { labels: '{alertname="FundNearFloor",market="2"}', value: 1 }
           - { labels: '{alertname="OpenInterestNearCap",market="2"}', value: 1 }
+          - { labels: '{alertname="TickCoarse",market="2"}', value: 1 }
           - { labels: '{alertname="Deleveraging",asset="2"}', value: 1 }
           - { labels: '{alertname="ProfitsFrozen"}', value: 1 }
           - { labels: '{alertname="LendingPoolBelowZero",asset="2"}', value: 1 }

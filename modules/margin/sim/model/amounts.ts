@@ -59,7 +59,7 @@ export const roomOf = (contract: Contract): bigint => BigInt(contract.terms.capU
 /** The initial rate rises from half of the cap on open interest (X37). */
 export function initialRateOf(contract: Contract, longsOf = OPEN): bigint {
   const base = BigInt(contract.terms.initialPpm);
-  const cap = BigInt(contract.terms.capUnits);
+  const cap = BigInt((contract.series?.perpetual ?? contract).state?.rateCapUnits || contract.terms.capUnits);
   const open = divideUp(openInterestValueOf(contract, longsOf), contract.pool.unit);
   if (2n * open <= cap) return base;
   return open >= cap ? MILLION : base + divideUp((MILLION - base) * (2n * open - cap), cap);
@@ -147,3 +147,13 @@ export const activePositionsOf = (model: Model, { positions }: Account): readonl
 /** X30: whether the account itself may have so many more positions. */
 export const mayHold = ({ limits }: Model, { mode, positions }: Account, more: number): boolean =>
   positions.length + more <= (mode === "isolated" ? 1 : limits.accountPositionsMax);
+
+/** Whether orders may add to positions: the contract is live (X50), and a tick is at most a tenth of the maintenance rate (X272). */
+export function mayGrow({ context }: Model, contract: Contract): boolean {
+  const { mark } = contract.series?.perpetual ?? contract;
+  return contract.status === "live" && !(context.changes.coarseTicksOnlyReduce && 10n * MILLION > mark * maintenanceRateOf(contract));
+}
+
+/** The lots of one liquidation order for a position of this size (X43). */
+export const forcedLotsOf = (contract: Contract, size: bigint): bigint =>
+  min(abs(size), max(divideUp(abs(size), 5n), divideUp(1_000n * contract.pool.unit, lotNotionalOf(contract))));

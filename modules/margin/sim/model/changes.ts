@@ -4,6 +4,7 @@ import type { ValuesOf } from "../../../../ledger/modules/interface.ts";
 import { GONE_REASONS } from "../../../../types/markets/market_event.ts";
 import { ALL_MARKETS } from "../../../../types/markets/markets.ts";
 import type { margin } from "../../api.ts";
+import { type ContractState, NO_CONTRACT_STATE } from "../../wire/contract_state.ts";
 import { abs, findPosition, max, min, owedOf, positionOf, SUM_SCALE } from "./amounts.ts";
 import type { Account, Contract, Model, Pool, Position, Trigger } from "./store.ts";
 
@@ -17,6 +18,10 @@ export const sideOf = (lots: bigint): "buy" | "sell" => (lots > 0n ? "buy" : "se
 
 export function credit({ store }: Model, account: Account, grains: bigint): void {
   store.set(account, { cash: account.cash + grains });
+}
+
+export function setState({ store }: Model, contract: Contract, fields: Partial<ContractState>): void {
+  if (store.version > 1) store.set(contract, { state: { ...NO_CONTRACT_STATE, ...contract.state, ...fields } });
 }
 
 export function moveCash(model: Model, { from, to }: { readonly from: Account; readonly to: Account }, grains: bigint): void {

@@ -8,6 +8,7 @@ import {
   descending,
   divideUp,
   equityOf,
+  forcedLotsOf,
   freeMarginOf,
   isBelowMaintenance,
   lotNotionalOf,
@@ -105,6 +106,7 @@ function selectForLiquidation(model: Model): readonly Queued[] {
   for (const account of groups.flatMap((group) => group.slice(0, limits.forcedMax))) {
     const hasSeries = amounts.rulesOf(account) !== undefined;
     const isOverdue = changes.overdueTakeovers && hasSeries && account.selectedSecond + 30 >= second;
+    const triesAll = changes.everyPositionLiquidates && account.selectedSecond + 30 >= second;
     setField(model, account, "selectedSecond", second);
     if (model.context.changes.boundedTrading) topUp(model, account, (contract) => contract);
     const isNeeded = (): boolean => isOpenToTakeover(model, account, isOverdue);
@@ -113,12 +115,15 @@ function selectForLiquidation(model: Model): readonly Queued[] {
       isNeeded,
       ...(changes.partialBackstops ? inParts(model, { target: account, isOverdue }) : whole),
     });
-    const [largest] = activePositionsOf(model, account)
+    const [largest, ...others] = activePositionsOf(model, account)
       .map((position) => ({ contract: position.contract, margin: forcedMarginOf(account, position) }))
       .filter(({ margin }) => margin > 0n)
       .sort((left, right) => descending(left.margin, right.margin));
     if (hasSeries && isBelowMaintenance(account)) model.reach(largest ? "X98 forced order of a portfolio" : "X98 no forced order helps");
     if (largest !== undefined && isBelowMaintenance(account)) queue.push({ account, contract: largest.contract });
+    for (const { contract } of triesAll && isBelowMaintenance(account) ? others : []) {
+      if (hasMarket(model, positionOf(account, contract))) queue.push({ account, contract });
+    }
   }
   return queue;
 }
@@ -159,8 +164,12 @@ function forcedMarginOf(account: Account, { contract, size }: Position): bigint 
   return amounts.isOption(contract) ? 0n : amounts.maintenanceOf(account) - amounts.maintenanceOf(after);
 }
 
-const forcedLotsOf = (contract: Contract, size: bigint): bigint =>
-  min(abs(size), max(divideUp(abs(size), 5n), divideUp(1_000n * contract.pool.unit, lotNotionalOf(contract))));
+/** X271: whether the other side of the book has a price within the discount. */
+function hasMarket({ context }: Model, { contract, size }: Position): boolean {
+  const best = BigInt(context.markets.best(contract.market, size < 0n));
+  const discount = amounts.discountOf(contract);
+  return best > 0n && (size > 0n ? best >= contract.mark - discount : best <= contract.mark + discount);
+}
 
 function lineOf(model: Model, pool: Pool): Account[] {
   const { store, limits, context } = model;

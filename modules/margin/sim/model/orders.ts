@@ -17,6 +17,7 @@ interface Party {
   /** 1 buys, and −1 sells. */
   readonly direction: bigint;
   readonly flags: number;
+  readonly mayGrow: boolean;
   /** X239: those that its volume reaches. */
   readonly tiers: Model["store"]["tiers"];
 }
@@ -37,7 +38,7 @@ const has = ({ flags }: Party, flag: keyof typeof ORDER_FLAGS): boolean => (flag
 const reducible = ({ position, direction }: Party): bigint => reducibleOf(position, direction);
 const isNew = ({ account, position }: Party): boolean => !account.positions.includes(position);
 const rulesOf = ({ account, contract }: Party): SeriesRules | undefined => contract.series?.rules ?? amounts.rulesOf(account);
-const onlyReduces = (party: Party): boolean => has(party, "reduceOnly") || has(party, "forced") || party.contract.status !== "live";
+const onlyReduces = (party: Party): boolean => has(party, "reduceOnly") || has(party, "forced") || !party.mayGrow;
 
 export function orderRules(model: Model): Pick<Clearing, "accept" | "reserve" | "release" | "mayFill" | "fill" | "covered"> {
   const partiesOf = ({ market, buyer, buyerFlags, buyerVolume, seller, sellerFlags, sellerVolume }: Trade): readonly [Party, Party] => [
@@ -61,12 +62,13 @@ export function orderRules(model: Model): Pick<Clearing, "accept" | "reserve" | 
   };
 }
 
-function partyOf({ store }: Model, slot: number, market: number, flags: number, volume = 0): Party {
+function partyOf(model: Model, slot: number, market: number, flags: number, volume = 0): Party {
+  const { store } = model;
   const account = store.accountAt(slot) as Account;
   const contract = store.clearedOf(market) as Contract;
   const tiers = store.tiers.filter(({ fromUnits }) => BigInt(volume) >= BigInt(fromUnits) * contract.pool.unit);
   const direction = (flags & ORDER_FLAGS.sell) === 0 ? 1n : -1n;
-  return { account, contract, position: positionOf(account, contract), direction, flags, tiers };
+  return { account, contract, position: positionOf(account, contract), direction, flags, tiers, mayGrow: amounts.mayGrow(model, contract) };
 }
 
 function accept(model: Model, party: Party, { size, replaced }: { readonly size: number; readonly replaced: number }): number {
@@ -86,7 +88,7 @@ function accept(model: Model, party: Party, { size, replaced }: { readonly size:
   }
   const side = direction > 0n ? "buys" : "sells";
   const position = { ...party.position, [side]: party.position[side] - BigInt(replaced) };
-  if (contract.status !== "live") {
+  if (!party.mayGrow) {
     const lots = Number(max(0n, reducible(party) - position[side]));
     model.reach(size <= lots ? "X50 order reduces" : "X50 order would not reduce");
     return size <= lots || has(party, "quote") ? Math.min(size, lots) : -MARKET_CODES.marketClosed;
@@ -140,6 +142,17 @@ function isBarred(model: Model, party: Party): boolean {
 
 const equityAfter = ({ account, contract, direction }: Party, { size, price }: Fill): bigint =>
   equityOf(account) + direction * size * (contract.mark - price) * contract.tickValue;
+
+/** The reducible lots, or for an account's liquidation order the fewest slices after which it is healthy (X270). */
+function closable(model: Model, party: Party, price: bigint): bigint {
+  const { account, contract, direction } = party;
+  const held = reducible(party);
+  if (!model.context.changes.boundedLiquidations || !has(party, "forced") || account.mode === "fund") return held;
+  const restores = (size: bigint): boolean =>
+    equityAfter(party, { size, price }) - feeOf(party, { size, price }, "auction") >=
+    maintenanceOf(amounts.withLots(account, contract, direction * size));
+  return [1n, 2n, 3n, 4n].map((slices) => min(held, slices * amounts.forcedLotsOf(contract, held))).find(restores) ?? held;
+}
 
 /** Step 3 of `mayFill`. */
 function stands(model: Model, party: Party, fill: Fill, { fee, longs, isAuction }: Terms): boolean {
@@ -204,7 +217,7 @@ function mayFill(model: Model, trade: Trade, parties: readonly [Party, Party]): 
   const cancel = (party: Party): number => (party === buyer ? CANCEL.buyer : CANCEL.seller);
   const barred = inOrder.find((party) => isBarred(model, party));
   if (barred !== undefined) return cancel(barred);
-  const wanted = min(BigInt(trade.size), ...parties.filter(onlyReduces).map(reducible));
+  const wanted = min(BigInt(trade.size), ...parties.filter(onlyReduces).map((party) => closable(model, party, BigInt(trade.price))));
   if (wanted < trade.size) model.reach("X70 cut when it trades");
   const size = min(wanted, max(0n, amounts.capLotsOf(contract) - contract.longs) + sum(parties, reducible));
   if (size < wanted) model.reach("X37 cap cuts a fill");
@@ -256,7 +269,7 @@ function fill(model: Model, trade: Trade, parties: readonly [Party, Party]): voi
 
 function covered(model: Model, party: Party, { size: asked, price }: Fill): bigint {
   if (isBarred(model, party)) return 0n;
-  const size = onlyReduces(party) ? min(asked, reducible(party)) : asked;
+  const size = onlyReduces(party) ? min(asked, closable(model, party, price)) : asked;
   if (has(party, "forced")) return size;
   const { contract } = party;
   const terms = { fee: feeOf(party, { size, price }, "auction"), longs: contract.longs, isAuction: true };

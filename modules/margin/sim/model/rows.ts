@@ -2,6 +2,7 @@
 
 import type { Values } from "../../../../types/modules/declaration.ts";
 import type { margin } from "../../api.ts";
+import { encodeTiers, tierOf } from "../../wire/fee_tiers.ts";
 import { holdsUnpriced } from "./account_operations.ts";
 import { equityOf, grossValueOf, initialOf, maintenanceOf, max, min, owedOf, positionOf, spareOf, sum } from "./amounts.ts";
 import { allowanceOf } from "./changes.ts";
@@ -14,6 +15,7 @@ export function rowsOf(store: Store): Readonly<Record<keyof typeof margin.tables
   const { accounts, contracts, second, sequence, isWaiting } = store;
   const triggers = accounts.flatMap((account) => account.triggers.map((each) => ({ ...account.id, ...each })));
   const migrated = accounts.filter((account) => !isPacked(store, account));
+  const tiers = encodeTiers(store.tiers.map(tierOf));
   const rows = {
     accounts: accounts.map((account) => {
       const { id, slot, pool, cash, paidIn, topUpLimit, selectedSecond: forcedSecond, topUpSource, mode, isCalled } = account;
@@ -45,9 +47,12 @@ export function rowsOf(store: Store): Readonly<Record<keyof typeof margin.tables
     pools: store.pools.map((pool) => ({ ...pool })),
     offers: accounts.filter(({ offer }) => offer > 0n).map(({ id, offer }) => ({ ...id, grains: offer })),
     clock: [{ second, sequence, isWaiting }],
-    settings: store.frozenUntilMs === undefined ? [] : [{ waitSeconds: waitOf(store), frozenUntilMs: store.frozenUntilMs }],
+    settings:
+      store.frozenUntilMs === undefined && tiers.length === 0
+        ? []
+        : [{ waitSeconds: waitOf(store), frozenUntilMs: store.frozenUntilMs ?? 0, tiers }],
     pendingProfits: migrated.filter((each) => each.pendingProfit > 0n).map(({ id, pendingProfit }) => ({ ...id, grains: pendingProfit })),
-    tiers: [...store.tiers],
+    contractStates: contracts.flatMap(({ market, state }) => (state === undefined ? [] : { market, ...state })),
     fundStates: migrated.filter((each) => each.agedNotional > 0n).map(({ id, agedNotional }) => ({ ...id, agedNotional })),
     triggerOptions: triggers.filter((each) => each.rests && !isPacked(store, each)),
   };

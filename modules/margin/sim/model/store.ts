@@ -8,6 +8,7 @@ import type { OracleService } from "../../../oracles/state/service.ts";
 import type { VenueService } from "../../../venue/state/service.ts";
 import type { margin } from "../../api.ts";
 import type { MarginLimits } from "../../limits.ts";
+import type { ContractState } from "../../wire/contract_state.ts";
 import type { Branch } from "./branches.ts";
 
 export type KernelContext = ModuleContext<typeof margin> & {
@@ -108,6 +109,8 @@ export interface Contract extends Prices {
   readonly market: number;
   readonly listing: Omit<Input<"openContract">, keyof Terms>;
   readonly terms: Terms;
+  /** Of a perpetual, once something has set a field. */
+  readonly state?: ContractState;
   readonly tickValue: bigint;
   readonly pool: Pool;
   readonly fund: Account;

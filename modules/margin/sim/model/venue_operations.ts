@@ -6,7 +6,7 @@ import { parseContractList } from "../../wire/contracts.ts";
 import { parseTiers, tierFieldsOf } from "../../wire/fee_tiers.ts";
 import { addAccount } from "./account_operations.ts";
 import { positionOf, sum } from "./amounts.ts";
-import { addHeld, credit, HELD_END, putPosition } from "./changes.ts";
+import { addHeld, credit, HELD_END, putPosition, setState } from "./changes.ts";
 import type { Account, Contract, Input, Model, Pool, Result, Terms } from "./store.ts";
 
 /** Opens the contracts of a plan. Throws if one is refused. */
@@ -117,7 +117,9 @@ export function setTerms(model: Model, { market, ...terms }: Input<"setTerms">):
   if (!model.context.venue.isApproved()) return "notApproved";
   const contract = model.store.contractOf(market);
   if (contract === undefined) return "contractNotFound";
-  return areTermsValid(model, contract, terms) ? putTerms(model, contract, terms) : "badTerms";
+  if (!areTermsValid(model, contract, terms)) return "badTerms";
+  if (contract.state !== undefined && terms.capUnits !== contract.terms.capUnits) setState(model, contract, { rateCapUnits: 0 });
+  return putTerms(model, contract, terms);
 }
 
 export const setFeeTier = (model: Model, tier: Input<"setFeeTier">): Result =>
@@ -140,6 +142,8 @@ export function removeFeeTier({ store, context }: Model, { fromUnits }: Input<"r
   const tiers = store.tiers.filter((each) => each.fromUnits !== fromUnits);
   if (tiers.length === store.tiers.length) return "badTerms";
   store.set(store, { tiers });
+  // The row of the settings outlives the last tier.
+  if (store.version > 1) store.set(store, { frozenUntilMs: store.frozenUntilMs ?? 0 });
   context.emit.feeTierRemoved({ fromUnits });
   return "ok";
 }
@@ -155,6 +159,8 @@ export function lowerCap(model: Model, { market, capUnits }: Input<"lowerCap">):
     const waiting = api.operations.setTerms.decode(payload, 0) as Input<"setTerms">;
     return waiting.market === market && waiting.capUnits > capUnits;
   });
+  if (model.context.changes.loweredCapKeepsRate && !contract.state?.rateCapUnits)
+    setState(model, contract, { rateCapUnits: contract.terms.capUnits });
   return putTerms(model, contract, { ...contract.terms, capUnits });
 }
 

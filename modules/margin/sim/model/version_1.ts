@@ -75,11 +75,9 @@ export const packedAccountOf = ({ pendingProfit, selectedSecond, topUpLimit, age
 export const packedTriggerOf = ({ limit, rests }: Pick<Trigger, "limit" | "rests">) => ({ limit: limit + (rests ? 2 ** 31 : 0) });
 
 /** Turns today's rows of the tiers and the settings into those of version 1. */
-export function packTables(store: Store, rows: Record<"listings" | "pools" | "tiers" | "settings", Values[]>): void {
+export function packTables(store: Store, rows: Record<"listings" | "pools" | "settings", Values[]>): void {
   const { waitSeconds, frozenUntilMs } = store;
-  const tiers = rows.tiers
-    .splice(0)
-    .map((tier, index) => ({ ...NO_CONTRACT, ...tier, market: 2 ** 31 + 1 + index, capUnits: tier.fromUnits }));
+  const tiers = store.tiers.map((tier, index) => ({ ...NO_CONTRACT, ...tier, market: 2 ** 31 + 1 + index, capUnits: tier.fromUnits }));
   rows.listings.push(...tiers);
   rows.settings = [];
   if (waitSeconds !== undefined) rows.pools[0] = { ...rows.pools[0], allowance: 2 ** 52 + waitSeconds };
