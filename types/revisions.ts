@@ -259,6 +259,16 @@ export const CHANGES = {
     modules: ["margin"],
     without: "A guardian who lowers the cap on open interest also raises everybody's initial margin, up to 100 %.",
   },
+  reduceOnlyEnds: {
+    revision: 2,
+    modules: ["margin"],
+    without: "A reduce-only order outlives its position, and can sell a later one.",
+  },
+  roomToClose: {
+    revision: 2,
+    modules: ["margin"],
+    without: "A trader's own open orders, such as eight reduce-only ones, can keep it from closing a position.",
+  },
 } as const satisfies Readonly<Record<string, Change>>;
 
 export type ChangeName = keyof typeof CHANGES;

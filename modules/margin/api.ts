@@ -24,6 +24,7 @@ import {
   terms,
   trigger,
   triggerOptions,
+  triggerProgress,
   withdrawalsOutput,
 } from "./wire/query_outputs.ts";
 
@@ -58,7 +59,7 @@ export const margin = defineModule({
   added: {
     2: {
       tables: ["settings", "pendingProfits", "fundStates", "triggerOptions", "contractStates"],
-      operations: ["setProfitWait", "freezeProfits", "setFeeTier", "removeFeeTier", "placeTriggerOrder"],
+      operations: ["setProfitWait", "freezeProfits", "setFeeTier", "removeFeeTier", "placeTriggerOrder", "moveExits"],
       events: ["profitWaitSet", "profitsFrozen", "feeTierSet", "feeTierRemoved", "triggerOptionsSet"],
       errors: ["revisionTooLow"],
     },
@@ -89,6 +90,7 @@ export const margin = defineModule({
     setFeeTier: 32,
     removeFeeTier: 32,
     placeTriggerOrder: 64,
+    moveExits: 32,
   },
   needs: [markets, venue, oracles],
   /** What the plan itself lists: contracts (`formatContractList`) and fee tiers (`formatTiers`), and the fees of those contracts. */
@@ -173,7 +175,7 @@ export const margin = defineModule({
     /** The notional that an insurance fund has had on offer long enough for its whole discount (X154). A fund without any has no row. */
     fundStates: { key: { subaccount: t.u16 }, value: { agedNotional: t.u64 }, depth: 16 },
     /** A trigger has a row here unless all its options are off. */
-    triggerOptions: { key: { ...id, id: t.u32 }, value: triggerOptions, depth: 19, ordered: true },
+    triggerOptions: { key: { ...id, id: t.u32 }, value: { ...triggerOptions, ...triggerProgress }, depth: 19, ordered: true },
     /** What a contract has beside its listing and its mark. Without a row, all fields are 0. */
     contractStates: { key: { market: t.u32 }, value: contractState, depth: 9, ordered: true },
   },
@@ -219,6 +221,8 @@ export const margin = defineModule({
     removeFeeTier: { fromUnits: t.u32 },
     /** `placeTrigger` with options. */
     placeTriggerOrder: { subaccount: t.u16, id: t.u32, ...trigger, ...triggerOptions },
+    /** Gives the exits of the order `entryId`, if it has any, to the order that replaces it in the same transaction. */
+    moveExits: { subaccount: t.u16, market: t.u32, entryId: t.u64, newEntryId: t.u64 },
   },
   events: {
     contractOpened: { market, ...listing, tickValue: t.u64, ...terms },
@@ -309,9 +313,10 @@ export const margin = defineModule({
     contractNotActive: "This contract is halted, settling, in its grace period or without a valid index. Wait until it trades again.",
     badTrigger:
       "Give prices from 1 tick and below 2^30, and a size. Unless the trigger is reduce-only, it must be worth the least order, and " +
-      "no more than the subaccount's limit on one order.",
+      "no more than the subaccount's limit on one order. Only a reduce-only trigger can persist, follow its position or be an exit. " +
+      "It cannot both persist and rest, and an exit cannot follow its position.",
     triggerReached: "The mark has already reached this price. Place an order instead.",
-    triggerExists: "This subaccount has a trigger with this id. Cancel it, or use another id.",
+    triggerExists: "This subaccount has a trigger with this id, or the entry has such an exit. Cancel it, or use another id.",
     triggerNotFound: "This subaccount has no trigger with this id in this market. It has fired or ended.",
     tooManyTriggers: `An account has at most ${bounds.TRIGGERS_MAX} triggers. Cancel one.`,
     sameSubaccount: "Name two different subaccounts.",

@@ -13,7 +13,7 @@ export interface MarginLimits {
   readonly positionsMax: number;
   readonly triggersMax: number;
   readonly offersMax: number;
-  /** X30, X70: of one account, and reduce-only orders of one position. */
+  /** X30, X70: of one account, and reduce-only orders of one position. Closing orders have as many places again (X261). */
   readonly accountPositionsMax: number;
   readonly accountTriggersMax: number;
   readonly reducersMax: number;

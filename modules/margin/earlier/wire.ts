@@ -5,6 +5,7 @@ import type { Values } from "../../../types/modules/declaration.ts";
 import type { margin } from "../api.ts";
 import { PROFIT_WAIT_SECONDS } from "../wire/contracts.ts";
 import { areTierFieldsValid, type TierFields } from "../wire/fee_tiers.ts";
+import { NO_TRIGGER_OPTIONS } from "../wire/trigger_options.ts";
 
 type Operations = typeof margin.operations;
 type Row<Name extends keyof typeof margin.tables> = Values<(typeof margin.tables)[Name]["value"]["fields"]>;
@@ -44,7 +45,8 @@ export function callForVersion(call: Call, version: number): Call {
         input: { ...NO_TERMS, market: TIER_MARKET, initialPpm: TIER_ACTION.remove, capUnits: call.input.fromUnits },
       };
     case "placeTriggerOrder": {
-      const { rests: _, ...plain } = call.input;
+      const { subaccount, id, market, side, kind, isReduceOnly, triggerPrice, size } = call.input;
+      const plain = { subaccount, id, market, side, kind, isReduceOnly, triggerPrice, size };
       return { name: "placeTrigger", input: { ...plain, limit: packLimit(call.input) } };
     }
     default:
@@ -56,7 +58,7 @@ export function callForVersion(call: Call, version: number): Call {
 export function meaningOf(call: Call): Call {
   const { name, input } = call;
   if (name === "placeTrigger" && input.limit >= RESTS_TAG)
-    return { name: "placeTriggerOrder", input: { ...input, ...unpackLimit(input.limit) } };
+    return { name: "placeTriggerOrder", input: { ...input, ...NO_TRIGGER_OPTIONS, ...unpackLimit(input.limit) } };
   if (name === "lowerCap" && input.market === PROFIT_MARKET) return { name: "freezeProfits", input: { seconds: input.capUnits } };
   if (name !== "setTerms") return call;
   if (input.market === PROFIT_MARKET) return { name: "setProfitWait", input: { seconds: input.capUnits } };

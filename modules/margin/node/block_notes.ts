@@ -6,7 +6,7 @@ import type { LedgerReader } from "../../../node/modules/service.ts";
 import type { ExecutableBlock, ExecutionResult } from "../../../types/application.ts";
 import { fromHex } from "../../../types/bytes.ts";
 import type { Height } from "../../../types/ids.ts";
-import { originOfOrderId, TRIGGERED_ORDER_ID_FIRST } from "../../../types/markets/history_routes.ts";
+import { originOfOrderId } from "../../../types/markets/history_routes.ts";
 import type { MarketsReader, SubaccountId } from "../../../types/markets/markets.ts";
 import type { Values } from "../../../types/modules/declaration.ts";
 import type { ModuleEvent } from "../../../types/modules/event.ts";
@@ -151,6 +151,6 @@ export function* triggerEventsOf({ triggerEvents, timeMs }: MarginBlock) {
       yield { sequence: placed.sequence, terms: { placedMs: timeMs, ...placedTermsOf(placed, options) } };
     }
     const ended = event === triggerEnded.number ? triggerEnded.decode(payload, 0) : undefined;
-    if (ended !== undefined) yield { ...ended, orderId: ended.why === "fired" ? TRIGGERED_ORDER_ID_FIRST + ended.sequence : null };
+    if (ended !== undefined) yield ended;
   }
 }

@@ -6,6 +6,7 @@ import { ChainDatabase, inTransaction, openChainDatabase } from "../../../storag
 import { sqliteSettings } from "../../../storage/indexes/sqlite.ts";
 import { fromHex, toHex } from "../../../types/bytes.ts";
 import { type AccountId, type ChainId, Height } from "../../../types/ids.ts";
+import { TRIGGERED_ORDER_ID_FIRST } from "../../../types/markets/history_routes.ts";
 import type { SubaccountId } from "../../../types/markets/markets.ts";
 import { cursorOf, type HistoryFilter, rangeOf, SCANNED_MAX } from "../../markets/node/history_range.ts";
 import { type EndedTrigger, FILL_KINDS, type MarginFill } from "../wire/history_routes.ts";
@@ -135,8 +136,11 @@ export class MarginHistory extends ChainDatabase {
         insertOpenTrigger.run(event.sequence, JSON.stringify(event.terms));
         continue;
       }
-      const { owner, subaccount, market, id, why, orderId, sequence } = event;
+      const { owner, subaccount, market, id, why, sequence } = event;
       const terms = takeOpenTrigger.all(sequence)[0]?.terms ?? null;
+      // X262: a persistent trigger may have traded, however it ends.
+      const mayHaveFired = why === "fired" || (JSON.parse(String(terms)) as EndedTrigger["terms"])?.persists === true;
+      const orderId = mayHaveFired ? TRIGGERED_ORDER_ID_FIRST + sequence : null;
       insertTrigger.run(block.height, index++, block.timeMs, fromHex(owner), subaccount, market, id, why, orderId, terms);
     }
   }

@@ -9,6 +9,7 @@ import { ALL_MARKETS, SENT_ORDER_ID_FIRST } from "../../../types/markets/markets
 import { OPERATION_FLAG_LINKED, type Operation } from "../../../types/transactions/transaction.ts";
 import { margin } from "../api.ts";
 import { type Call, callForVersion } from "../earlier/wire.ts";
+import { NO_TRIGGER_OPTIONS } from "../wire/trigger_options.ts";
 import { GUARDIAN, personOf, type Sending, VENUE } from "./chain.ts";
 import * as amounts from "./model/amounts.ts";
 import { narrowed, withdrawableOf } from "./model/rows.ts";
@@ -111,8 +112,42 @@ function outflowOf(draw: Sampler): bigint {
   return around(draw, stream.chance(0.5) ? amounts.spareOf(account) : withdrawableOf(draw.store, account, timeMs));
 }
 
+/** X261 to X265: a closing order, a persistent stop, or an entry with its exits, which may pass to another order. */
+function placeExits(draw: Sampler): readonly Operation[] {
+  const { stream, subaccount, market } = draw;
+  const isLong = rarely(draw, sizeOf(draw) >= 0n, sizeOf(draw) < 0n);
+  const priceOf = (gain: number): number => priceOff(draw, isLong ? gain : -gain);
+  const entryId = stream.below(24);
+  const size = lotsOf(draw, unitsOf(draw, 1_000));
+  const closing = { subaccount, market, side: isLong ? "sell" : "buy", size, isReduceOnly: true } as const;
+  const order = { ...closing, type: "place", id: entryId, tillMs: draw.timeMs + 5_000 } as const;
+  if (stream.chance(0.15)) return onBook({ ...order, mode: "immediateOrCancel", price: priceOf(-0.02), size: 2 ** 16 });
+  const isExit = stream.chance(0.7);
+  const exits = (["stop", "takeProfit"] as const).flatMap((kind) => {
+    const gain = kind === "stop" ? -0.003 : 0.003;
+    const prices = { triggerPrice: priceOf(gain), limit: priceOf(gain - stream.pick([0.004, 0.03])) };
+    const persists = stream.chance(0.8);
+    const options = { persists, rests: rarely(draw, !persists, persists), followsPosition: stream.chance(isExit ? 0.02 : 0.5), isExit };
+    return call("placeTriggerOrder", { ...closing, ...prices, ...options, id: stream.below(64), kind, entryId: isExit ? entryId : 0 });
+  });
+  if (!isExit) return exits;
+  const entry = onBook({
+    ...order,
+    side: isLong ? "buy" : "sell",
+    isReduceOnly: false,
+    mode: "limit",
+    price: priceOf(stream.pick([-0.002, 0.01])),
+  });
+  return [
+    ...entry,
+    ...exits,
+    ...(stream.chance(0.1) ? call("moveExits", { subaccount, market, entryId, newEntryId: stream.below(24) }) : []),
+  ];
+}
+
 function placeTrigger(draw: Sampler): readonly Operation[] {
   const { stream, subaccount, market } = draw;
+  if (draw.store.hasRevision2 && draw.store.version > 1 && stream.chance(0.5)) return placeExits(draw);
   const isReduceOnly = stream.chance(0.5);
   const side = (isReduceOnly ? sizeOf(draw) < 0n : stream.chance(0.5)) ? "buy" : "sell";
   const kind = stream.pick(["stop", "takeProfit"] as const);
@@ -123,7 +158,7 @@ function placeTrigger(draw: Sampler): readonly Operation[] {
   if (rests) prices.limit = stream.pick([prices.limit, prices.triggerPrice]);
   return inEitherForm(draw, {
     name: "placeTriggerOrder",
-    input: { subaccount, id: stream.below(6), market, side, kind, isReduceOnly, ...prices, size, rests },
+    input: { subaccount, id: stream.below(6), market, side, kind, isReduceOnly, ...prices, size, ...NO_TRIGGER_OPTIONS, rests },
   });
 }
 

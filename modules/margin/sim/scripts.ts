@@ -16,6 +16,7 @@ import { guardianOf } from "../../venue/sim/people.ts";
 import { asVenue } from "../../venue/sim/scripts.ts";
 import { margin } from "../api.ts";
 import { DEFAULT_CONTRACT_FEES } from "../wire/contracts.ts";
+import { NO_TRIGGER_OPTIONS } from "../wire/trigger_options.ts";
 import { marginOf } from "./tables.ts";
 import { FIRST_MARK, opening, UNIT } from "./workload.ts";
 
@@ -48,7 +49,12 @@ function* useAccounts({ actors: [owner] }: ScriptContext): Script {
   yield send(owner, slotsOf(margin, "cancelTrigger", named));
   yield send(owner, slotsOf(margin, "collectFees", { asset }));
   yield* waitFor(hasVersion2);
-  yield send(owner, slotsOf(margin, "placeTriggerOrder", { ...stop, rests: true }), slotsOf(margin, "cancelTrigger", named));
+  yield send(
+    owner,
+    slotsOf(margin, "placeTriggerOrder", { ...stop, ...NO_TRIGGER_OPTIONS, rests: true }),
+    slotsOf(margin, "cancelTrigger", named),
+  );
+  yield send(owner, slotsOf(margin, "moveExits", { subaccount: 0, market, entryId: 1, newEntryId: 2 }));
 }
 
 const hasVersion2 = (ledger: Ledger): boolean => (marginOf(ledger)?.api.version ?? 0) > 1;

@@ -15,6 +15,7 @@ import { startReporters } from "../../oracles/sim/reporters.ts";
 import { margin } from "../api.ts";
 import { callForVersion } from "../earlier/wire.ts";
 import { DEFAULT_CONTRACT_FEES, formatContractList } from "../wire/contracts.ts";
+import { NO_TRIGGER_OPTIONS } from "../wire/trigger_options.ts";
 import type { Id } from "./invariants.ts";
 
 export const UNIT = 100;
@@ -150,7 +151,7 @@ function traderOperations({ stream, opened, market, mark }: View, { account: own
     size: 50,
   } as const;
   // Every version accepts the encoding of version 1.
-  const placing = callForVersion({ name: "placeTriggerOrder", input: stop }, 1);
+  const placing = callForVersion({ name: "placeTriggerOrder", input: { ...NO_TRIGGER_OPTIONS, ...stop } }, 1);
   return stream.pick([
     slotsOf(margin, placing.name, placing.input),
     slotsOf(margin, "withdraw", { subaccount, grains: 50 * UNIT }),

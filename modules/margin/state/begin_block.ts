@@ -4,11 +4,11 @@ import { CALL_WORK, POSITION_WORK } from "../limits.ts";
 import { changePosition, endTrigger } from "./bookings.ts";
 import { checkStep } from "./clearing.ts";
 import { emitCalled, emitClosed } from "./events.ts";
+import { oldestOf } from "./exits.ts";
 import { advanceSecond } from "./marks.ts";
 import { holdersWorkOf, rankingWorkOf } from "./passes.ts";
 import { type Contract, type Position, STATUS } from "./records.ts";
 import type { Store } from "./store.ts";
-import { oldestOf } from "./triggers.ts";
 import { equityOf, holdersOf, maintenanceOf } from "./valuation.ts";
 
 export function beginBlock(store: Store): void {

@@ -29,7 +29,8 @@ export function changePosition(store: Store, account: Account, contract: Contrac
   if (contract.isShared) contract.recount();
   if (before === 0 || before * after > 0) return;
   for (const trigger of account.triggers) {
-    if (trigger.isReduceOnly && trigger.market === contract.market) endTrigger(store, trigger, "positionClosed");
+    if (trigger.isReduceOnly && trigger.market === contract.market)
+      shrinkTrigger(store, trigger, { size: trigger.pendingSize }, "positionClosed");
   }
   store.removeIfEmpty(position);
 }
@@ -57,7 +58,20 @@ export function addCash(store: Store, account: Account, grains: number): void {
   account.cash += grains;
 }
 
-export function endTrigger(store: Store, trigger: Trigger, why: "fired" | "cancelled" | "positionClosed" | "settled" | "displaced"): void {
+type TriggerEnd = "fired" | "cancelled" | "positionClosed" | "settled" | "displaced";
+
+/** Gives a trigger these sizes, or ends it if no lots are left. */
+export function shrinkTrigger(
+  store: Store,
+  trigger: Trigger,
+  sizes: { readonly size: number; readonly pendingSize?: number },
+  why: TriggerEnd,
+): void {
+  if (sizes.size === 0) endTrigger(store, trigger, why);
+  else store.changeTrigger(trigger, sizes);
+}
+
+export function endTrigger(store: Store, trigger: Trigger, why: TriggerEnd): void {
   const account = store.accounts[trigger.slot] as Account;
   const { id, market, sequence } = trigger;
   store.removeTrigger(account, trigger);

@@ -140,10 +140,17 @@ export abstract class Cache {
     this.accounts[account.slot] = account;
   }
 
+  protected detach(trigger: Trigger): void {
+    const contract = this.contract(trigger.market);
+    contract?.triggers.delete(trigger);
+    contract?.pendingExits.delete(trigger);
+  }
+
   protected attach(account: Account, trigger: Trigger): void {
     const contract = this.contract(trigger.market) as Contract;
     account.triggers = [...account.triggers, trigger].sort((left, right) => left.id - right.id);
     contract.triggers.add(trigger);
+    if (trigger.pendingSize > 0) contract.pendingExits.add(trigger);
     this.watch.noteAccount(account.slot);
     if (firesOnFall(trigger)) contract.quietAbove = Math.max(contract.quietAbove, trigger.triggerPrice);
     else contract.quietBelow = Math.min(contract.quietBelow, trigger.triggerPrice);
@@ -195,7 +202,7 @@ export abstract class Cache {
   protected reloadAccount(slot: number): void {
     const { tables, markets } = this.context;
     for (const position of this.accounts[slot]?.positions ?? []) position.contract.holders.delete(position);
-    for (const trigger of this.accounts[slot]?.triggers ?? []) this.contract(trigger.market)?.triggers.delete(trigger);
+    for (const trigger of this.accounts[slot]?.triggers ?? []) this.detach(trigger);
     if (slot < this.accounts.length) this.accounts[slot] = undefined;
     this.offers.delete(slot);
     this.series.holders.delete(slot);

@@ -6,6 +6,7 @@ import { POSITION_WORK } from "../limits.ts";
 import { addCash, changePosition } from "./bookings.ts";
 import { emitClosed } from "./events.ts";
 import { mulDivFloor, smallest, sumOf } from "./numbers.ts";
+import { endStaleOrders } from "./orders.ts";
 import { takeDeleveraging } from "./passes.ts";
 import { type Account, type Contract, type Position, STATUS } from "./records.ts";
 import { SLOTS } from "./slot_set.ts";
@@ -75,6 +76,7 @@ function deleverage(store: Store, { account: fund, contract, size: held }: Posit
   changePosition(store, fund, contract, -sign * closed, mark);
   addCash(store, fund, -paid);
   store.journal.credit(fund, -paid);
+  for (const [index, account] of holders.entries()) endStaleOrders(store, account, contract, sign * (shares[index] as number));
 }
 
 /** `held` is the fund's position. */

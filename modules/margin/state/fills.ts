@@ -7,8 +7,9 @@ import { CANCEL, isUnreserved, ORDER_FLAGS, type Trade } from "../../markets/sta
 import { ratesAt } from "../wire/fee_tiers.ts";
 import { addCash, changePosition } from "./bookings.ts";
 import { type Collateral, collateralValueOf, debtInitialMargin, ineligibleValueOf } from "./collateral.ts";
+import { bookEntryFill, bookTriggerFill } from "./exits.ts";
 import { isProductBelow, mulDivFloor, PPM } from "./numbers.ts";
-import { addOpen } from "./orders.ts";
+import { addOpen, hasStaleOrders } from "./orders.ts";
 import { checkLossAt } from "./profits.ts";
 import { type Account, type Contract, MODE } from "./records.ts";
 import { NO_LEGS } from "./series.ts";
@@ -146,7 +147,9 @@ export class Fills {
     this.#setFees(contract, size, price, trade.taker);
     if (trade.isUnrewarded) this.#dropRebates();
     this.#book(buyer, contract, trade, trade.buyerOpen);
+    trade.hasBuyerClosed = hasStaleOrders(store, buyer.account, contract, size);
     this.#book(seller, contract, trade, trade.sellerOpen);
+    trade.hasSellerClosed = hasStaleOrders(store, seller.account, contract, -size);
     trade.buyerFee = buyer.fee;
     trade.sellerFee = seller.fee;
     const fees = buyer.fee + seller.fee;
@@ -213,11 +216,14 @@ export class Fills {
     this.#seller.fee = Math.max(0, this.#seller.fee);
   }
 
-  #book(side: Side, contract: Contract, { size, price }: Trade, open: number): void {
+  #book(side: Side, contract: Contract, { size, price, buyerId, sellerId }: Trade, open: number): void {
     const store = this.#store;
     const { account, flags } = side;
     if (!isUnreserved(flags)) addOpen(store.openPosition(account, contract), flags, -size, open === size ? -1 : 0);
+    const fill = account.triggers.length === 0 ? undefined : { account, contract, orderId: side.isSell ? sellerId : buyerId, size };
+    if (fill !== undefined && (flags & ORDER_FLAGS.triggered) !== 0) bookTriggerFill(store, fill);
     changePosition(store, account, contract, side.isSell ? -size : size, price);
+    if (fill !== undefined) bookEntryFill(store, fill);
     addCash(store, account, -side.fee);
     store.journal.describe(account, "trade", side.fee);
     checkLossAt(store, account, side.equityAfter(contract, size, price));

@@ -8,6 +8,7 @@ import { MARGIN_LIMITS, type MarginLimits } from "../limits.ts";
 import { beginBlock } from "./begin_block.ts";
 import { createClearing } from "./clearing.ts";
 import type { MarginContext } from "./context.ts";
+import { cutExitsOfEndedEntries } from "./exits.ts";
 import { setListedTiers } from "./fee_tiers.ts";
 import { fundsOf } from "./funds.ts";
 import { openListed } from "./listing.ts";
@@ -25,6 +26,7 @@ const WORK: Partial<WorkBounds> = {
   query: UNREACHED,
   activate: UNREACHED,
   beginBlock: UNREACHED,
+  endBlock: UNREACHED,
   rebuild: UNREACHED,
   urgent: UNREACHED,
   callback: UNREACHED,
@@ -63,6 +65,7 @@ export function marginWithLimits(limits: MarginLimits): ModuleState {
         migration?.step();
         beginBlock(store);
       },
+      ...(context.api.version > 1 && { endBlock: () => cutExitsOfEndedEntries(store) }),
       work: WORK,
     };
   });

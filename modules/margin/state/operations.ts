@@ -10,15 +10,15 @@ import type { Call } from "../earlier/wire.ts";
 import { WHOLE_SHARE_PPM } from "../wire/contracts.ts";
 import { NO_TRIGGER_OPTIONS } from "../wire/trigger_options.ts";
 import { closeAccount, deposit, move, ownSlotOf, setBackstop, setMode, setTopUp, withdraw } from "./accounts.ts";
-import { endTrigger } from "./bookings.ts";
 import type { MarginError, Outcome } from "./context.ts";
+import { moveExits } from "./exits.ts";
 import { removeFeeTier, setFeeTier } from "./fee_tiers.ts";
 import { collectFees, giveToFund, lowerCap, openContract, setTerms, settleContract } from "./listing.ts";
 import { freezeProfits, setProfitWait } from "./profits.ts";
 import { type Account, type Contract, MODE, type Trigger } from "./records.ts";
 import type { Store } from "./store.ts";
 import { type FundSale, planFundSale, planTakeover, sellFromFund, type Takeover, takeOver } from "./takeovers.ts";
-import { placeTrigger } from "./triggers.ts";
+import { cancelTrigger, placeTrigger } from "./triggers.ts";
 
 type Name = keyof typeof margin.operations;
 type Input<K extends Name> = ValuesOf<(typeof margin.operations)[K]>;
@@ -61,7 +61,8 @@ function traderRules(store: Store) {
     setTopUp: (input) => onto(own(input.subaccount), (account) => setTopUp(store, account, input)),
     placeTrigger: (input) => placeTriggerOrder({ ...input, ...NO_TRIGGER_OPTIONS }),
     placeTriggerOrder,
-    cancelTrigger: (input) => onto(triggerOf(store, input), (trigger) => endTrigger(store, trigger, "cancelled")),
+    cancelTrigger: (input) => onto(triggerOf(store, input), (trigger) => cancelTrigger(store, trigger)),
+    moveExits: (input) => onto(authorized(store, input, AGENT_RIGHTS.trade), (account) => moveExits(store, account, input)),
     takeOver(input) {
       const taker = settled(store, takerOf(store, input));
       return onto(takeoverOf(store, taker, input), (takeover) => takeOver(store, takeover));

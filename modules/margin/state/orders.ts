@@ -3,7 +3,7 @@
 import { MARKET_CODES } from "../../../types/markets/codes.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
-import { ORDER_FLAGS } from "../../markets/state/service.ts";
+import { isClosing, ORDER_FLAGS } from "../../markets/state/service.ts";
 import { POSITION_UNITS_MIN } from "../limits.ts";
 import { debtInitialMargin } from "./collateral.ts";
 import { mulDivFloor, PPM } from "./numbers.ts";
@@ -35,7 +35,8 @@ export function acceptedLots(store: Store, account: Account, contract: Contract,
   const position = account.positionIn(contract);
   const held = position?.size ?? 0;
   if ((flags & ORDER_FLAGS.reduceOnly) !== 0) {
-    if ((position?.reducers ?? 0) >= store.limits.reducersMax) return -MARKET_CODES.tooManyOrders;
+    const places = store.limits.reducersMax * (isClosing(flags) && store.context.changes.roomToClose ? 2 : 1);
+    if ((position?.reducers ?? 0) >= places) return -MARKET_CODES.tooManyOrders;
     return Math.min(size, reducibleOf(held, isSell));
   }
   if (position === undefined && store.findRoomError(account, 1) !== undefined) {
@@ -90,4 +91,17 @@ export function endOrders(store: Store, { slot }: Account): void {
   if (markets.openOrderCount(slot) === 0) return;
   store.flush();
   markets.endOrders(slot, ALL_MARKETS, GONE_REASONS.money);
+}
+
+/** X260: whether a position that has just changed by `lots` has reduce-only orders that belong to an earlier position. */
+export function hasStaleOrders({ context }: Store, account: Account, contract: Contract, lots: number): boolean {
+  const position = account.positionIn(contract);
+  return position !== undefined && position.reducers > 0 && position.size * (position.size - lots) <= 0 && context.changes.reduceOnlyEnds;
+}
+
+/** Ends such orders after a change outside the book. It may flush the store. */
+export function endStaleOrders(store: Store, account: Account, contract: Contract, lots: number): void {
+  if (!hasStaleOrders(store, account, contract, lots)) return;
+  store.flush();
+  store.context.markets.endReduceOnly(account.slot, contract.market, lots < 0);
 }

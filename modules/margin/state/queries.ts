@@ -11,6 +11,7 @@ import { chosenOptionsOf } from "../wire/trigger_options.ts";
 import { withdrawableOf } from "./accounts.ts";
 import { offersOf, strengthUnitsOf } from "./backstops.ts";
 import { collateralValueOf, debtMaintenanceMargin } from "./collateral.ts";
+import { orderIdOf, reducibleBy } from "./exits.ts";
 import { fundingSumOf } from "./funding.ts";
 import { leastHealthyOf } from "./liquidation.ts";
 import { PPM } from "./numbers.ts";
@@ -125,13 +126,18 @@ function healthOf(store: Store, { owner, subaccount }: AccountKey): Output<"heal
     topUpLimit,
     backstop: store.offers.get(account.slot) ?? 0,
     positions: account.positions.filter(({ contract }) => contract.rules === undefined).map(positionView),
-    triggers: account.triggers.map(triggerView),
+    triggers: account.triggers.map((trigger) => triggerView(account, trigger)),
   };
 }
 
-function triggerView(trigger: Trigger): Output<"health">["triggers"][number] {
-  const { id, market, side, kind, isReduceOnly, triggerPrice, limit, size } = trigger;
-  return { id, market, side, kind, isReduceOnly, triggerPrice, limit, size, ...chosenOptionsOf(trigger) };
+function triggerView(account: Account, trigger: Trigger): Output<"health">["triggers"][number] {
+  const { id, market, side, kind, isReduceOnly, triggerPrice, limit, pendingSize } = trigger;
+  const size = (trigger.followsPosition && reducibleBy(account, trigger)) || trigger.size;
+  const progress = {
+    ...(pendingSize > 0 && { pendingSize }),
+    ...(trigger.persists && { orderId: orderIdOf(trigger), hasFired: trigger.firedSecond > 0 }),
+  };
+  return { id, market, side, kind, isReduceOnly, triggerPrice, limit, size, ...chosenOptionsOf(trigger), ...progress };
 }
 
 function positionView(position: Position): Output<"health">["positions"][number] {

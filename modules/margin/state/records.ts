@@ -4,7 +4,7 @@ import { readInteger, writeInteger } from "../../../ledger/bank/amounts.ts";
 import type { ValuesOf } from "../../../ledger/modules/interface.ts";
 import { margin } from "../api.ts";
 import { NO_CONTRACT_STATE } from "../wire/contract_state.ts";
-import type { TriggerOptions } from "../wire/trigger_options.ts";
+import type { TriggerOptions, TriggerProgress } from "../wire/trigger_options.ts";
 import type { Collateral } from "./collateral.ts";
 import { readWhole, writeSum } from "./numbers.ts";
 import type { Pool } from "./pool.ts";
@@ -15,7 +15,9 @@ export const STATUS = { stale: 0, live: 1, grace: 2, settling: 3 } as const;
 export const MODE = { cross: 0, isolated: 1, fund: 2 } as const;
 
 export type Listing = ValuesOf<typeof margin.tables.listings.value>;
-export type Trigger = ValuesOf<typeof margin.tables.triggers.value> & TriggerOptions & { readonly id: number; readonly slot: number };
+export type Trigger = ValuesOf<typeof margin.tables.triggers.value> &
+  TriggerOptions &
+  TriggerProgress & { readonly id: number; readonly slot: number };
 
 /** A mark, the value of a lot at it, and the funding sum: `whole` scaled base units and `fraction` / 2^32 more. */
 export interface Price {
@@ -41,6 +43,8 @@ export class Contract implements Row {
   /** The positions in it, also the fund's and those without lots; and its triggers. */
   readonly holders = new Set<Position>();
   readonly triggers = new Set<Trigger>();
+  /** X264: those of its triggers that wait for their entry. */
+  readonly pendingExits = new Set<Trigger>();
   /** X93: a series has rules of its own, and shares the terms, the fund and the floor of its perpetual. */
   rules: SeriesRules | undefined = undefined;
   perpetual: Contract = this;

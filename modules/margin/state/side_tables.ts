@@ -8,7 +8,7 @@ import type { margin } from "../api.ts";
 import type { MarginLimits } from "../limits.ts";
 import { PROFIT_WAIT_SECONDS } from "../wire/contracts.ts";
 import { decodeTiers, encodeTiers } from "../wire/fee_tiers.ts";
-import { hasOptions, NO_TRIGGER_OPTIONS } from "../wire/trigger_options.ts";
+import { hasOptions, NO_TRIGGER_OPTIONS, NO_TRIGGER_PROGRESS } from "../wire/trigger_options.ts";
 import type { MarginContext } from "./context.ts";
 import type { Keys } from "./keys.ts";
 import type { Pool } from "./pool.ts";
@@ -32,6 +32,7 @@ export interface RowEditor {
   editPool(pool: Pool): void;
 }
 
+const PLAIN_TRIGGER = { ...NO_TRIGGER_OPTIONS, ...NO_TRIGGER_PROGRESS };
 const amount = new Uint32Array(2);
 
 export class SideTables {
@@ -125,7 +126,7 @@ export class SideTables {
   readTrigger(account: Account, id: number): Trigger {
     const { triggers, triggerOptions } = this.tables;
     const key = { ...this.store.keys.of(account), id };
-    return { ...(triggers.get(key) as TriggerRow), ...(triggerOptions.get(key) ?? NO_TRIGGER_OPTIONS), id, slot: account.slot };
+    return { ...(triggers.get(key) as TriggerRow), ...(triggerOptions.get(key) ?? PLAIN_TRIGGER), id, slot: account.slot };
   }
 
   /** Returns the trigger as it is stored, which is also what its events show. */

@@ -229,11 +229,19 @@ export class Store extends Cache implements Undoable {
     return this.sideTables.putTrigger(account, trigger);
   }
 
+  /** Replaces the trigger's object. */
+  changeTrigger(trigger: Trigger, changed: Partial<Trigger>): void {
+    const account = this.accounts[trigger.slot] as Account;
+    account.triggers = account.triggers.filter((other) => other !== trigger);
+    this.detach(trigger);
+    this.addTrigger(account, { ...trigger, ...changed });
+  }
+
   removeTrigger(account: Account, trigger: Trigger): void {
     this.editTriggers(account);
     this.sideTables.deleteTrigger(account, trigger);
     account.triggers = account.triggers.filter((other) => other !== trigger);
-    this.contract(trigger.market)?.triggers.delete(trigger);
+    this.detach(trigger);
     this.watch.noteAccount(account.slot);
   }
 

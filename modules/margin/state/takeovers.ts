@@ -8,6 +8,7 @@ import { debtInitialMargin } from "./collateral.ts";
 import type { MarginError } from "./context.ts";
 import { emitClosed } from "./events.ts";
 import { mulDivFloor, PPM } from "./numbers.ts";
+import { endStaleOrders } from "./orders.ts";
 import { checkLoss } from "./profits.ts";
 import type { Account, Contract, Leg, Position } from "./records.ts";
 import type { Store } from "./store.ts";
@@ -95,6 +96,10 @@ export function takeOver(store: Store, { taker, account, legs, value, equity }: 
   account.pool.takenOver++;
   const { owner, subaccount } = store.keyOf(taker);
   store.context.emit.takenOver({ ...store.keyOf(account), taker: owner, takerSubaccount: subaccount, value, equity });
+  for (const { contract, lots } of legs) {
+    endStaleOrders(store, account, contract, -lots);
+    endStaleOrders(store, taker, contract, lots);
+  }
 }
 
 /** The notional of these positions, as caps and offers count it. */
@@ -143,6 +148,7 @@ export function sellFromFund(store: Store, sale: FundSale): void {
   changePosition(store, store.fundOf(contract), contract, -lots, price);
   changePosition(store, taker, contract, lots, price);
   emitTaken(store, sale);
+  endStaleOrders(store, taker, contract, lots);
 }
 
 /** A paused account may only reduce its positions (X68). */

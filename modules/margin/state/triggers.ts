@@ -1,12 +1,14 @@
 /** X70: stop and take-profit orders, which wait in the module until the mark reaches their price. */
 
 import type { ValuesOf } from "../../../ledger/modules/interface.ts";
+import { ORDER_ID_MAX } from "../../../types/markets/markets.ts";
 import { ORDER_FLAGS, SEND_TO_REST, type SendOrder } from "../../markets/state/service.ts";
 import type { margin } from "../api.ts";
 import { POSITION_UNITS_MIN, PRICE_MAX } from "../limits.ts";
 import { hasOptions } from "../wire/trigger_options.ts";
-import { endTrigger } from "./bookings.ts";
+import { endTrigger, shrinkTrigger } from "./bookings.ts";
 import type { Outcome } from "./context.ts";
+import { entryLotsOf, exitsOf, orderIdOf, reducibleBy } from "./exits.ts";
 import { acceptedLots } from "./orders.ts";
 import { type Account, type Contract, STATUS, type Trigger } from "./records.ts";
 import type { Store } from "./store.ts";
@@ -26,6 +28,7 @@ export function placeTrigger(store: Store, account: Account, contract: Contract,
   const { price, pool } = contract;
   if (price.mark === 0 || contract.status === STATUS.settling) return "contractNotActive";
   if (placed.rests && !context.changes.restingTriggers) return "badTrigger";
+  if (!areOptionsValid(placed)) return "badTrigger";
   if (!isPrice(placed.triggerPrice) || !isPrice(placed.limit) || placed.size === 0) return "badTrigger";
   if (!placed.isReduceOnly && placed.size * price.lotValue < context.markets.parameters.orderUnitsMin * pool.unit) return "badTrigger";
   // The limit on one order (X54) spares reduce-only triggers, since a position may be larger than the orders that built it.
@@ -33,6 +36,8 @@ export function placeTrigger(store: Store, account: Account, contract: Contract,
   if (!placed.isReduceOnly && placed.size * placed.triggerPrice * contract.listing.tickValue > valueMax) return "badTrigger";
   if (isReached(placed, price.mark)) return "triggerReached";
   if (account.triggers.some(({ id }) => id === placed.id)) return "triggerExists";
+  const exits = placed.isExit ? exitsOf(account, placed) : [];
+  if (exits.some(({ kind, side }) => kind === placed.kind || side !== placed.side)) return "triggerExists";
   if (account.triggers.length >= limits.accountTriggersMax) return "tooManyTriggers";
   const isFull = context.tables.triggers.count >= limits.triggersMax;
   if (isFull) context.work.charge(UNCOVERED_WORK);
@@ -42,11 +47,26 @@ export function placeTrigger(store: Store, account: Account, contract: Contract,
   if (displaced !== undefined) endTrigger(store, displaced, "displaced");
   const clock = store.clock();
   context.tables.clock.put({}, { ...clock, sequence: clock.sequence + 1 });
-  const trigger = { ...placed, sequence: clock.sequence + 1, slot: account.slot };
+  const numbered = { ...placed, sequence: clock.sequence + 1, slot: account.slot };
+  const [sibling] = exits;
+  if (sibling !== undefined) store.changeTrigger(sibling, { siblingSequence: numbered.sequence });
+  const pendingSize = placed.isExit ? Math.min(placed.size, entryLotsOf(store, numbered)) : 0;
+  const trigger = { ...numbered, firedSecond: 0, pendingSize, siblingSequence: sibling?.sequence ?? 0 };
   const event = { ...store.keyOf(account), ...store.addTrigger(account, trigger) };
   context.emit.triggerPlaced(event);
   if (hasOptions(event)) context.emit.triggerOptionsSet(event);
   return "ok";
+}
+
+function areOptionsValid({ isReduceOnly, rests, persists, followsPosition, isExit, entryId }: Omit<Placement, "subaccount">): boolean {
+  if (!isReduceOnly && (persists || followsPosition || isExit)) return false;
+  return !(persists && rests) && (isExit ? !followsPosition && entryId < ORDER_ID_MAX : entryId === 0);
+}
+
+/** The order of a persistent trigger may be waiting for an auction. */
+export function cancelTrigger(store: Store, trigger: Trigger): void {
+  endTrigger(store, trigger, "cancelled");
+  if (trigger.firedSecond !== 0) store.context.markets.cancelOrder(trigger.slot, trigger.market, orderIdOf(trigger));
 }
 
 /** The trigger that gives way in a full table. The stops of an account's positions go last. */
@@ -63,18 +83,42 @@ function firstUncovered(store: Store): Trigger | undefined {
 /** By market, the triggers that fire in this block. Call `Store.updateActivity` first. */
 export function selectTriggers(store: Store): ReadonlyMap<number, readonly Trigger[]> {
   const reached = store.contracts.flatMap((contract) => (contract.isActive ? reachedIn(contract) : []));
-  return Map.groupBy(oldestOf(reached, store.limits.firedMax), ({ market }) => market);
+  const due = reached.filter((trigger) => trigger.size > trigger.pendingSize && (trigger.firedSecond === 0 || mayRetry(store, trigger)));
+  // X262: retries go last and take turns, so triggers that never fill keep no other from firing.
+  due.sort((left, right) => left.firedSecond - right.firedSecond || left.sequence - right.sequence);
+  return Map.groupBy(due.slice(0, store.limits.firedMax), ({ market }) => market);
 }
+
+/** X262: once in a second, if an order rests within its limit and its own last order has ended. */
+function mayRetry(store: Store, trigger: Trigger): boolean {
+  const { markets } = store.context;
+  const { slot, market, side, limit, firedSecond } = trigger;
+  if (firedSecond >= secondOf(store)) return false;
+  const best = markets.best(market, side === "buy");
+  return best !== 0 && (side === "sell" ? best >= limit : best <= limit) && markets.openLotsOf(slot, market, orderIdOf(trigger)) === 0;
+}
+
+const secondOf = ({ context }: Store): number => Math.max(1, Math.floor(context.block.timeMs / 1_000));
 
 export function fireTrigger(store: Store, { slot, sequence }: Trigger, send: SendOrder): void {
   // It may have ended with its position, and a rollback replaces the object.
   const trigger = store.accounts[slot]?.triggers.find((other) => other.sequence === sequence);
   if (trigger === undefined) return;
-  endTrigger(store, trigger, "fired");
+  const size = firedLotsOf(store.accounts[slot] as Account, trigger);
+  if (size === 0) return shrinkTrigger(store, trigger, { size: trigger.pendingSize }, "positionClosed");
+  if (trigger.persists) store.changeTrigger(trigger, { firedSecond: secondOf(store) });
+  else endTrigger(store, trigger, "fired");
   const flags = (trigger.side === "sell" ? ORDER_FLAGS.sell : 0) | (trigger.isReduceOnly ? ORDER_FLAGS.reduceOnly : 0);
-  const { limit, rests } = trigger;
-  const lots = rests ? restingLotsOf(store, trigger, flags) : 0;
-  send(slot, lots > 0 ? flags | SEND_TO_REST : flags, limit, lots > 0 ? lots : trigger.size, TRIGGER_ID_FIRST + sequence);
+  const { limit, rests, siblingSequence } = trigger;
+  const lots = rests ? restingLotsOf(store, { ...trigger, size }, flags) : 0;
+  const replacedId = siblingSequence === 0 ? undefined : TRIGGER_ID_FIRST + siblingSequence;
+  send(slot, lots > 0 ? flags | SEND_TO_REST : flags, limit, lots > 0 ? lots : size, TRIGGER_ID_FIRST + sequence, replacedId);
+}
+
+function firedLotsOf(account: Account, trigger: Trigger): number {
+  if (trigger.followsPosition) return reducibleBy(account, trigger);
+  const lots = trigger.size - trigger.pendingSize;
+  return trigger.persists ? Math.min(lots, reducibleBy(account, trigger)) : lots;
 }
 
 /** X236: the lots with which X35 would accept the trigger as a new order, or 0. */
@@ -84,9 +128,6 @@ function restingLotsOf(store: Store, { slot, market, size, isReduceOnly }: Trigg
   const lots = Math.max(0, acceptedLots(store, account, store.contract(market) as Contract, flags, size, 0));
   return isReduceOnly || lots === size ? lots : 0;
 }
-
-export const oldestOf = (triggers: Trigger[], count: number): Trigger[] =>
-  triggers.sort((left, right) => left.sequence - right.sequence).slice(0, count);
 
 /** Looks through the contract's triggers only if the mark has left the range in which none fires, and then narrows that range again. */
 function reachedIn(contract: Contract): Trigger[] {

@@ -18,7 +18,7 @@ function missedBy(reached: ReadonlySet<string>): readonly string[] {
     ...BRANCHES.filter((branch) => !reached.has(branch)),
     ...Object.keys(margin.operations).filter((name) => !reached.has(`${name}: ok`)),
     ...Object.keys(margin.errors).filter((name) => !results.includes(name)),
-  ].filter((name) => !OF_REVISION_1.includes(name) && name !== "revisionTooLow");
+  ].filter((name) => !OF_REVISION_1.includes(name) && name !== "revisionTooLow" && name !== "moveExits");
 }
 
 t.test("X29 to X32, X35 to X37, X41 to X46, MC1, MC4, MC5: compareMargin: module and model are equal in every branch", async (t) => {

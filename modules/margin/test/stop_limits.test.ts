@@ -5,11 +5,13 @@ import { TRIGGERED_ORDER_ID_FIRST } from "../../../types/markets/history_routes.
 import { ALL_MARKETS, SENT_ORDER_ID_FIRST } from "../../../types/markets/markets.ts";
 import { marketsOf } from "../../markets/state/index.ts";
 import { BTC, DOLLAR, type FixtureOptions, idOf, MarginFixture, op, order } from "../sim/fixture.ts";
+import { NO_TRIGGER_OPTIONS } from "../wire/trigger_options.ts";
 
 const FIRED = TRIGGERED_ORDER_ID_FIRST + 1;
 
 const stop = (fields = {}) =>
   op("placeTriggerOrder", {
+    ...NO_TRIGGER_OPTIONS,
     id: 1,
     market: BTC,
     side: "sell",

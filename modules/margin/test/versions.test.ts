@@ -10,6 +10,7 @@ import { callForVersion } from "../earlier/wire.ts";
 import { MARGIN_LIMITS } from "../limits.ts";
 import { BTC, DOLLAR, ETH, idOf, latestMarginOf, MarginFixture, op, order, signedPlanOf, TRADERS } from "../sim/fixture.ts";
 import { marginWithLimits } from "../state/index.ts";
+import { NO_TRIGGER_OPTIONS } from "../wire/trigger_options.ts";
 
 const HOUR_MS = 3_600_000;
 const STOP = {
@@ -29,7 +30,12 @@ const NO_TERMS = { initialPpm: 0, takerPpm: 0, makerPpm: 0, rebatePpm: 0 };
 const CALLS = [
   ["venue", ["setProfitWait", { seconds: 3_600 }], "profitWaitSet", ["setTerms", { ...NO_TERMS, market: 2 ** 31, capUnits: 3_600 }]],
   ["guardian", ["freezeProfits", { seconds: 9_000 }], "profitsFrozen", ["lowerCap", { market: 2 ** 31, capUnits: 9_000 }]],
-  ["alice", ["placeTriggerOrder", { ...STOP, rests: true }], "triggerOptionsSet", ["placeTrigger", { ...STOP, limit: 2 ** 31 + 6_900 }]],
+  [
+    "alice",
+    ["placeTriggerOrder", { ...STOP, ...NO_TRIGGER_OPTIONS, rests: true }],
+    "triggerOptionsSet",
+    ["placeTrigger", { ...STOP, limit: 2 ** 31 + 6_900 }],
+  ],
   [
     "venue",
     ["setFeeTier", TIER],

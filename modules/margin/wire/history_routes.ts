@@ -14,6 +14,7 @@ import { marketParameter } from "../../../types/markets/routes.ts";
 import { defineRoute } from "../../../types/rpc/route.ts";
 import { count, height, pageSize, wholeMs } from "../../../types/rpc/values.ts";
 import { type Infer, t } from "../../../types/schema/index.ts";
+import { chosenTriggerOptions } from "./query_outputs.ts";
 
 export const HOUR_MS = 3_600_000;
 export const HOURS_MAX = 1_000;
@@ -96,7 +97,7 @@ const endedTrigger = t.object({
   id: count,
   market: count,
   why: t.literal(...TRIGGER_ENDS),
-  orderId: t.nullable(count).describe("of the order that it sent; null: it did not fire"),
+  orderId: t.nullable(count).describe("of the orders that it sent; null: it did not fire, and was not persistent"),
   terms: t
     .nullable(
       t.object({
@@ -106,7 +107,7 @@ const endedTrigger = t.object({
         isReduceOnly: t.bool,
         triggerPrice: ticks,
         limit: ticks,
-        rests: t.optional(t.bool).describe("what does not trade at once stays in the book"),
+        ...chosenTriggerOptions,
         size: count,
       }),
     )

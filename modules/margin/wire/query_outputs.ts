@@ -30,8 +30,31 @@ export const trigger = {
   size: t.u32,
 };
 
-/** The options of a trigger, in its operation, row and event. With `rests` it is a stop-limit, whose remainder stays in the book (X236). */
-export const triggerOptions = { rests: t.bool };
+/** The options of a trigger, in its operation, row and event. */
+export const triggerOptions = {
+  /** It is a stop-limit, whose remainder stays in the book (X236). */
+  rests: t.bool,
+  /** It stays a trigger until it has filled (X262). */
+  persists: t.bool,
+  /** It closes the whole position, whatever `size` is (X263). */
+  followsPosition: t.bool,
+  /** It is an exit of the bracket whose entry is the order `entryId` (X264). */
+  isExit: t.bool,
+  entryId: t.u64,
+};
+
+/** The same in queries and histories, which leave out what is off. */
+export const chosenTriggerOptions = {
+  rests: t.optional(t.bool).describe("what does not trade at once stays in the book"),
+  persists: t.optional(t.bool).describe("it stays until it has filled"),
+  followsPosition: t.optional(t.bool).describe("its size is that of its position"),
+  isExit: t.optional(t.bool).describe("it is an exit of a bracket"),
+  entryId: t.optional(t.u64).describe("of the bracket's entry order"),
+};
+
+/** What the chain notes beside the options: the second in which the trigger last fired, the lots of its size that its entry has yet to
+ *  fill, and the `sequence` of its bracket's other exit. */
+export const triggerProgress = { firedSecond: t.u64, pendingSize: t.u32, siblingSequence: t.u64 };
 
 /** X161: `waitSeconds` is 0 before revision 1, and `frozenUntilMs` while nothing is frozen. */
 export const profitTerms = { waitSeconds: t.u32, frozenUntilMs: t.u64 };
@@ -104,7 +127,17 @@ export const healthOutput = {
   /** What its standing offer still takes. */
   backstop: t.u64,
   positions: t.list(t.object(positionView), bounds.POSITIONS_MAX),
-  triggers: t.list(t.object({ id: t.u32, ...trigger, rests: t.optional(t.bool) }), bounds.TRIGGERS_MAX),
+  triggers: t.list(
+    t.object({
+      id: t.u32,
+      ...trigger,
+      ...chosenTriggerOptions,
+      pendingSize: t.optional(t.u32).describe("of an exit: the lots that its entry has yet to fill"),
+      orderId: t.optional(t.u64).describe("of a persistent trigger: the id of its orders"),
+      hasFired: t.optional(t.bool).describe("of a persistent trigger"),
+    }),
+    bounds.TRIGGERS_MAX,
+  ),
 };
 
 export const withdrawalsOutput = {

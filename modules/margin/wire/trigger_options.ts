@@ -1,12 +1,14 @@
 /** The options of a trigger, whose fields stand in query_outputs.ts. An option is off if it is false or 0. */
 
 import type { Values } from "../../../types/modules/declaration.ts";
-import type { triggerOptions } from "./query_outputs.ts";
+import type { triggerOptions, triggerProgress } from "./query_outputs.ts";
 
 export type TriggerOptions = Values<typeof triggerOptions>;
+export type TriggerProgress = Values<typeof triggerProgress>;
 export type SomeTriggerOptions = { readonly [Name in keyof TriggerOptions]?: TriggerOptions[Name] | undefined };
 
-export const NO_TRIGGER_OPTIONS: TriggerOptions = { rests: false };
+export const NO_TRIGGER_OPTIONS: TriggerOptions = { rests: false, persists: false, followsPosition: false, isExit: false, entryId: 0 };
+export const NO_TRIGGER_PROGRESS: TriggerProgress = { firedSecond: 0, pendingSize: 0, siblingSequence: 0 };
 
 const NAMES = Object.keys(NO_TRIGGER_OPTIONS) as readonly (keyof TriggerOptions)[];
 

@@ -89,8 +89,8 @@ export class MarketAuction {
   }
 
   #sender(origin: number): SendOrder {
-    return (subaccount, flags, limit, size, id) => {
-      this.enter(addSent(this.#step, { subaccount, flags: flags | origin, limit, size, id }));
+    return (subaccount, flags, limit, size, id, replacedId) => {
+      this.enter(addSent(this.#step, { subaccount, flags: flags | origin, limit, size, id, replacedId }));
       return 0;
     };
   }

@@ -7,7 +7,6 @@ import { recordOffset } from "../../../ledger/tables/record_table.ts";
 import { assert } from "../../../types/assert.ts";
 import { EVENT_TAKERS, GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
-import type { Writable } from "../../../types/writable.ts";
 import { VOLUME_WORK } from "../limits.ts";
 import { Capacity } from "./capacity.ts";
 import type { EventLog } from "./event_log.ts";
@@ -17,9 +16,11 @@ import { StepListener } from "./listener.ts";
 import { MARKET, MARKET_ASSET, MARKETS_META, ORDER, STATUS } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";
 import type { OrderBook } from "./order_book.ts";
+import { reduceOnlyOrdersOf } from "./reduce_only.ts";
 import { Band, TradedPrices } from "./reference.ts";
 import { whyIneligible } from "./resting_orders.ts";
-import { CANCEL, type Clearing, isUnreserved, ORDER_FLAGS, type Trade, VERDICT } from "./service.ts";
+import { CANCEL, type Clearing, isUnreserved, ORDER_FLAGS, VERDICT } from "./service.ts";
+import { createTrade } from "./trade.ts";
 
 const TAKERS = { ...EVENT_TAKERS, auction: 4 } as const;
 /** X73: these orders close positions of any size. */
@@ -47,24 +48,7 @@ export class MarketStep {
   readonly listener = new StepListener();
   readonly #prices = new TradedPrices();
   readonly #assetKey = new Uint32Array(MARKET_ASSET.keyWords);
-  readonly #trade: Writable<Trade> = {
-    market: 0,
-    price: 0,
-    size: 0,
-    taker: 0,
-    buyerFee: 0,
-    sellerFee: 0,
-    isUnrewarded: false,
-    weight: 1,
-    buyer: 0,
-    buyerFlags: 0,
-    buyerOpen: 0,
-    seller: 0,
-    sellerFlags: 0,
-    sellerOpen: 0,
-    buyerVolume: 0,
-    sellerVolume: 0,
-  };
+  readonly #trade = createTrade();
   /** X27: the current 30-day period. */
   #period = 0;
   #lot = 0;
@@ -213,7 +197,18 @@ export class MarketStep {
     this.log.fill({ market: this.market, price, size, taker, buyer, seller, buyerFee, sellerFee });
     this.#afterFill(buyer, size);
     this.#afterFill(seller, size);
+    if (this.clearing === undefined) return true;
+    if (trade.hasBuyerClosed) this.#endReduceOnly(trade.buyer, price);
+    if (trade.hasSellerClosed) this.#endReduceOnly(trade.seller, price);
     return true;
+  }
+
+  /** X260: an auction that loses an order within its price trades beyond those that the listener has allowed. */
+  #endReduceOnly(subaccount: number, price: number): void {
+    for (const order of reduceOnlyOrdersOf(this.state, subaccount, this.market)) {
+      if (isWithin(this.isSell(order), price, this.priceOf(order))) this.listener.isAuctionFirm = false;
+      this.cancel(order, GONE_REASONS.money);
+    }
   }
 
   /** X120: what the listener would say to this fill of a `fillOrKill` order, after the earlier ones with the same number. */
@@ -305,8 +300,12 @@ export class MarketStep {
   }
 
   #clear(clearing: Clearing, { buyer, seller }: Pair): void {
-    const { size } = this.#trade;
-    clearing.fill(this.#trade);
+    const trade = this.#trade;
+    const { size } = trade;
+    trade.buyerId = this.state.orders.records.getInteger(buyer, ORDER.id);
+    trade.sellerId = this.state.orders.records.getInteger(seller, ORDER.id);
+    trade.hasBuyerClosed = trade.hasSellerClosed = false;
+    clearing.fill(trade);
     this.#reduce(buyer, size);
     this.#reduce(seller, size);
     if (this.#countsVolume && !this.haveOneOwner(buyer, seller)) this.#countVolume();

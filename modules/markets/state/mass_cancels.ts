@@ -1,5 +1,5 @@
 /** X76: mass cancels. Beyond the block's budget a `cancelAll` is deferred: the subaccount records it, and its orders end later. The
- *  subaccount gets no new order before that cancel is flushed, so the record needs no list of the orders that it covers. */
+ *  subaccount gets only closing orders before that cancel is flushed, so the record needs no list of the orders that it covers. */
 
 import type { RecordStore } from "../../../ledger/tables/record_store.ts";
 import type { Undoable, UndoLog } from "../../../ledger/tables/undo_log.ts";
@@ -11,7 +11,7 @@ import type { Changes } from "../../../types/revisions.ts";
 import { type MarketLimits, ORDER_END_WORK, SCAN_WORK } from "../limits.ts";
 import { ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";
 import type { OrderStore } from "./order_store.ts";
-import { ORDER_FLAGS } from "./service.ts";
+import { isClosing, ORDER_FLAGS } from "./service.ts";
 
 /** The penalty is so long that the owner of a full order table cannot keep nodes busy with flushes that it rolls back. */
 const PENALTY_MS = 3_600_000;
@@ -20,6 +20,8 @@ const PENALTY_MS = 3_600_000;
 export interface CancelScope {
   readonly market: number;
   readonly sides: number;
+  /** X261: a deferred cancel spares closing orders, which are accepted while it waits. */
+  readonly sparesClosing?: boolean;
 }
 
 export const ALL_ORDERS: CancelScope = { market: ALL_MARKETS, sides: CANCEL_SIDES.both };
@@ -197,7 +199,11 @@ export class MassCancels implements Undoable {
 
   #deferredOf(subaccount: number): CancelScope {
     const { subaccounts } = this.#state;
-    return { market: subaccounts.get(subaccount, SUBACCOUNT.deferredMarket), sides: subaccounts.get(subaccount, SUBACCOUNT.deferredSides) };
+    return {
+      market: subaccounts.get(subaccount, SUBACCOUNT.deferredMarket),
+      sides: subaccounts.get(subaccount, SUBACCOUNT.deferredSides),
+      sparesClosing: this.#state.changes.roomToClose,
+    };
   }
 
   #setDeferred(subaccount: number, { market, sides }: CancelScope): void {
@@ -206,11 +212,12 @@ export class MassCancels implements Undoable {
     this.#state.subaccounts.set(subaccount, SUBACCOUNT.deferredSides, sides);
   }
 
-  isInScope(order: number, { market, sides }: CancelScope): boolean {
+  isInScope(order: number, { market, sides, sparesClosing }: CancelScope): boolean {
     const { records } = this.#state.orders;
     const flags = records.get(order, ORDER.flags);
     // An owner cannot cancel its own liquidation while that waits for an auction.
     if ((flags & ORDER_FLAGS.forced) !== 0) return false;
+    if (sparesClosing && isClosing(flags)) return false;
     const side = (flags & ORDER_OPTIONS.sell) !== 0 ? CANCEL_SIDES.sell : CANCEL_SIDES.buy;
     return (sides & side) !== 0 && (market === ALL_MARKETS || records.get(order, ORDER.market) === market);
   }

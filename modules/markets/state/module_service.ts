@@ -32,6 +32,7 @@ import { endMarketOrders } from "./market_orders.ts";
 import type { MarketsState } from "./markets_state.ts";
 import { moveModuleFunds } from "./module_funds.ts";
 import { MarketParty } from "./party.ts";
+import { endReduceOnly } from "./reduce_only.ts";
 import { restingOrdersOf } from "./resting_orders.ts";
 import type { FillListener, Guarding, MarketsService, RestingOrder, ShardsService } from "./service.ts";
 import { grainsOf, reasonOf } from "./service_arguments.ts";
@@ -204,6 +205,10 @@ export class ModuleService implements MarketsService {
     return this.#state.orders.lists.countOf(subaccount);
   }
 
+  openLotsOf(subaccount: number, market: number, id: number): number {
+    return this.#state.orders.openLotsOf(subaccount, this.#read(market), id);
+  }
+
   orderUnitsMaxOf(subaccount: number): number {
     this.#frame.spend(1);
     return this.#isOpen(subaccount) ? this.#state.subaccounts.getInteger(subaccount, SUBACCOUNT.orderUnitsMax) : 0;
@@ -226,6 +231,17 @@ export class ModuleService implements MarketsService {
     if (!this.#isOpen(subaccount) || subaccounts.get(subaccount, SUBACCOUNT.claimedBy) !== this.#id)
       throw new TypeError(`the module has not claimed a subaccount in slot ${subaccount}`);
     this.#state.massCancels.endOrDefer(subaccount, { market, sides: CANCEL_SIDES.both }, reasonOf(reason));
+  }
+
+  endReduceOnly(subaccount: number, market: number, isSell: boolean): void {
+    this.#beforeChange(1);
+    endReduceOnly(this.#state, subaccount, this.#own(market), isSell);
+  }
+
+  cancelOrder(subaccount: number, market: number, id: number): void {
+    this.#beforeChange(1);
+    const order = this.#state.orders.findIn(subaccount, this.#own(market), id);
+    if (order !== 0) this.#state.orders.end(order, GONE_REASONS.cancelled);
   }
 
   endMarketOrders(market: number, reason: number): void {

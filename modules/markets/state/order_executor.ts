@@ -21,7 +21,7 @@ import { OrderTerms } from "./order_terms.ts";
 import type { MarketParty } from "./party.ts";
 import { QuoteLayers } from "./quote_layers.ts";
 import { quoteNumberMax } from "./quote_numbers.ts";
-import { ORDER_FLAGS } from "./service.ts";
+import { isClosing, ORDER_FLAGS } from "./service.ts";
 import { NEVER_RESTS } from "./trading.ts";
 
 const { ok } = OPERATION_CODES;
@@ -93,7 +93,8 @@ export class OrderExecutor {
     if (terms.isPaused && mayOpen) return CODES.subaccountPaused;
     if (terms.isSealedOnly && mayOpen && !isMaker && !this.#reader.isSealed) return CODES.sealedOnly;
     const { orders, massCancels, version } = this.#state;
-    if (!massCancels.flush(terms.subaccount)) return CODES.cancelTooCostly;
+    const closes = isClosing(options) && this.#state.changes.roomToClose;
+    if (!massCancels.flush(terms.subaccount) && !closes) return CODES.cancelTooCostly;
     if (orders.find(terms.subaccount, id) !== 0) return CODES.orderExists;
     const price = terms.clamp(options, limit);
     const unfit = terms.isTooSmall(options, price, size) ? CODES.orderTooSmall : terms.validateBounds(options, price, size);
@@ -101,7 +102,7 @@ export class OrderExecutor {
     const covered = this.#coveredLotsOrNegatedCode(options, price, size);
     if (covered <= 0) return covered === 0 ? CODES.freeTooLow : -covered;
     const neverRests = (mode & NEVER_RESTS) !== 0;
-    const full = terms.validateCapacity(1, version === 1 || !neverRests || terms.isInAuction);
+    const full = closes ? terms.validateClosingCapacity() : terms.validateCapacity(1, version === 1 || !neverRests || terms.isInAuction);
     if (full !== ok) return full;
     const flags = neverRests && price !== limit ? options | ORDER_FLAG_CLAMPED : options;
     const slot = terms.addOrder({ id, flags, price, size: covered, tillMs, status: isMaker ? STATUS.newMaker : STATUS.newTaker });

@@ -63,6 +63,20 @@ export class OrderStore {
     return this.records.find(this.#key);
   }
 
+  /** The same, if the order is in this market. */
+  findIn(subaccount: number, market: number, id: number): number {
+    const slot = this.find(subaccount, id);
+    return slot !== 0 && this.records.get(slot, ORDER.market) === market ? slot : 0;
+  }
+
+  /** The open size of that order, negative for a sale. */
+  openLotsOf(subaccount: number, market: number, id: number): number {
+    const slot = this.findIn(subaccount, market, id);
+    if (slot === 0) return 0;
+    const size = this.records.get(slot, ORDER.size);
+    return (this.records.get(slot, ORDER.flags) & ORDER_OPTIONS.sell) === 0 ? size : -size;
+  }
+
   /** Accepts an order and reserves its funds. */
   add(order: NewOrder): number {
     const { subaccount, id, market, flags, price, size } = order;

@@ -80,6 +80,12 @@ export class OrderTerms {
     return hasCapacity ? ok : CODES.noRoom;
   }
 
+  /** X261: the clearing bounds a subaccount's closing orders, and those that wait for auctions have a reserve in the table. */
+  validateClosingCapacity(): number {
+    const { orders, limits } = this.#state;
+    return this.isInAuction && orders.records.count >= 2 * limits.ordersMax ? CODES.noRoom : ok;
+  }
+
   /** Stores an accepted order, opens the holdings that it needs, and returns its slot. */
   addOrder(order: Omit<NewOrder, "subaccount" | "market" | "base" | "quote">): number {
     const { holdings, orders, markets } = this.#state;

@@ -11,13 +11,15 @@ import type { MarketStep } from "./market_step.ts";
 import { bringRemovals } from "./removals.ts";
 import { ORDER_FLAGS, SEND_TO_REST } from "./service.ts";
 
-type Sent = Readonly<Record<"subaccount" | "flags" | "limit" | "size" | "id", number>>;
+type Sent = Readonly<Record<"subaccount" | "flags" | "limit" | "size" | "id", number>> & { readonly replacedId: number | undefined };
 
 /** Returns the slot of the order, which has not been matched yet. */
 export function addSent(step: MarketStep, sent: Sent): number {
   const { market, band } = step;
   const { orders } = step.state;
   const { subaccount } = sent;
+  const replaced = sent.replacedId === undefined ? 0 : orders.findIn(subaccount, market, SENT_ORDER_ID_FIRST + sent.replacedId);
+  if (replaced !== 0) step.cancel(replaced, GONE_REASONS.cancelled);
   const price = band.clamp((sent.flags & ORDER_OPTIONS.sell) !== 0, sent.limit);
   const rests = (sent.flags & SEND_TO_REST) !== 0 && mayRest(step, sent, price);
   const flags = (sent.flags & ~SEND_TO_REST) | (rests ? 0 : ORDER_OPTIONS.immediateOrCancel);

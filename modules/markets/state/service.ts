@@ -16,6 +16,10 @@ export const SEND_TO_REST = 2 ** 18;
 export const isUnreserved = (flags: number): boolean =>
   (flags & (ORDER_FLAGS.forced | ORDER_FLAGS.triggered)) !== 0 && (flags & ORDER_FLAGS.immediateOrCancel) !== 0;
 
+const CLOSING = ORDER_FLAGS.reduceOnly | ORDER_FLAGS.immediateOrCancel;
+/** A closing order is reduce-only and `immediateOrCancel` (X261). */
+export const isClosing = (flags: number): boolean => (flags & CLOSING) === CLOSING;
+
 /** What `mayFill` returns to cancel an order. */
 export const CANCEL = { buyer: -1, seller: -2, both: -3 } as const;
 
@@ -41,6 +45,12 @@ export interface Trade {
   /** Written by `fill` for the event, and by `mayFill` for the listener: scaled base units, negative for a rebate. Both start at 0. */
   buyerFee: number;
   sellerFee: number;
+  /** The ids of the two orders. They are set only for `fill`. */
+  readonly buyerId: number;
+  readonly sellerId: number;
+  /** X260: `fill` sets one to have that side's reduce-only orders in this market ended. Both start as false. */
+  hasBuyerClosed: boolean;
+  hasSellerClosed: boolean;
   /** X132: `mayFill` raises it from 1 for a trade that takes as long as so many plain ones. */
   weight: number;
 }
@@ -67,8 +77,10 @@ export interface RestingOrder extends Offered {
  *  capacity, and passes neither `accept` nor `reserve` nor `release`.
  *
  *  X236: with SEND_TO_REST, a triggered order is a `limit` order if the markets can keep one. The clearing has then made the checks of
- *  `accept` itself, and the order passes `reserve` and `release`. Its `id` is at least 2^32, so that its owner can cancel it. */
-export type SendOrder = (subaccount: number, flags: number, limit: number, size: number, id: number) => number;
+ *  `accept` itself, and the order passes `reserve` and `release`. Its `id` is at least 2^32, so that its owner can cancel it.
+ *
+ *  X264: an open order that was sent with the id `replacedId` in this market is cancelled first. */
+export type SendOrder = (subaccount: number, flags: number, limit: number, size: number, id: number, replacedId?: number) => number;
 
 /** X84: a module offers this as `callbacks: { clearing }`. Each call may use the module's tables, bank and events (MK18). For every order
  *  that was accepted, the lots of `reserve` equal those of `fill` and `release` together once it has ended. */
@@ -300,6 +312,8 @@ export interface MarketsService {
   unclaim(subaccount: number): boolean;
 
   openOrderCount(subaccount: number): number;
+  /** The open lots of the order with this id in a market, negative for a sale; 0 if there is none. */
+  openLotsOf(subaccount: number, market: number, id: number): number;
   /** X54: the owner's limit on the notional of one order, in units; 0: none. The markets do not apply it to orders that a clearing sends. */
   orderUnitsMaxOf(subaccount: number): number;
   /** X76: ends the orders that a deferred cancel covers. Call it first in an operation that open orders can make fail, or a stranger
@@ -310,6 +324,10 @@ export interface MarketsService {
   /** Ends the orders of a subaccount that the caller has claimed, in one market or in ALL_MARKETS. Forced orders that wait for an
    *  auction stay. `reason` is one of GONE_REASONS. X132: beyond the block's budget they stop trading now, and end in later blocks. */
   endOrders(subaccount: number, market: number, reason: number): void;
+  /** X260: ends such a subaccount's reduce-only orders in a market. Beyond the same budget, all its orders on their side end. */
+  endReduceOnly(subaccount: number, market: number, isSell: boolean): void;
+  /** Cancels the order with this id in one of the caller's markets, if it is open. */
+  cancelOrder(subaccount: number, market: number, id: number): void;
   /** Ends all orders of one of the caller's markets, within the same budget. */
   endMarketOrders(market: number, reason: number): void;
 

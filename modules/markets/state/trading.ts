@@ -117,6 +117,7 @@ export class MarketTrading {
     const { buyers, sellers } = midpoint;
     // X132: one order of a large account can meet any number of small ones, which have not paid for its weight.
     const isWeighted = step.clearing !== undefined && step.state.changes.weightedMidpoint;
+    const hasEnded = (at: number | undefined): boolean => at !== undefined && !step.isNewTaker(sealed.items[at] as number);
     for (let buying = 0, selling = 0; buying < buyers.length && selling < sellers.length; ) {
       const buyerAt = buyers[buying] as number;
       const sellerAt = sellers[selling] as number;
@@ -129,15 +130,16 @@ export class MarketTrading {
         if (needsCapacity) step.capacity.useTrades(step.weight);
         else if (isWeighted) step.capacity.freeWeight -= step.weight - 1;
       }
-      if (!step.isNewTaker(buyer)) buying++;
-      if (!step.isNewTaker(seller)) selling++;
+      // X260: a trade may have ended later takers too.
+      while (hasEnded(buyers[buying])) buying++;
+      while (hasEnded(sellers[selling])) selling++;
     }
   }
 
   #sender(origin: number): SendOrder {
     const step = this.#step;
-    return (subaccount, flags, limit, size, id) => {
-      const order = addSent(step, { subaccount, flags: flags | origin, limit, size, id });
+    return (subaccount, flags, limit, size, id, replacedId) => {
+      const order = addSent(step, { subaccount, flags: flags | origin, limit, size, id, replacedId });
       this.#take(order);
       return size - step.sizeOf(order);
     };

@@ -2,12 +2,13 @@
 
 import { MARKET_CODES } from "../../../../types/markets/codes.ts";
 import { AGENT_RIGHTS } from "../../../../types/markets/market_operation.ts";
-import { ALL_MARKETS } from "../../../../types/markets/markets.ts";
+import { ALL_MARKETS, ORDER_ID_MAX } from "../../../../types/markets/markets.ts";
+import { hasOptions } from "../../wire/trigger_options.ts";
 import { equityOf, isActive, lotValueOf, MILLION, maintenanceOf, max } from "./amounts.ts";
 import { endTrigger } from "./changes.ts";
-import { isReached } from "./liquidation.ts";
 import type { Account, Contract, Input, Model, Result, Trigger } from "./store.ts";
 import * as takeovers from "./takeovers.ts";
+import { entryLotsOf, isReached, orderIdOf } from "./triggers.ts";
 import { packedTriggerOf } from "./version_1.ts";
 
 type Refusal = Exclude<Result, "ok">;
@@ -39,6 +40,9 @@ export function placeTrigger(model: Model, input: Input<"placeTriggerOrder">): R
     const { triggers, pool } = account;
     if (contract.mark === 0n || contract.status === "settling") return "contractNotActive";
     if (terms.rests && !context.changes.restingTriggers) return "badTrigger";
+    const { persists, followsPosition, isExit, entryId } = terms;
+    if ((persists || followsPosition || isExit) && !terms.isReduceOnly) return "badTrigger";
+    if ((persists && terms.rests) || (isExit && followsPosition) || entryId >= (isExit ? ORDER_ID_MAX : 1)) return "badTrigger";
     const hasPrices = [terms.triggerPrice, terms.limit].every((price) => price >= 1 && price < 2 ** 30);
     const least = terms.isReduceOnly ? 0n : BigInt(context.markets.parameters.orderUnitsMin) * pool.unit;
     if (!hasPrices || terms.size === 0 || BigInt(terms.size) * lotValueOf(contract) < least) return "badTrigger";
@@ -49,6 +53,9 @@ export function placeTrigger(model: Model, input: Input<"placeTriggerOrder">): R
     }
     if (isReached(terms, contract)) return "triggerReached";
     if (triggers.some(({ id }) => id === terms.id)) return "triggerExists";
+    const [sibling, third] = isExit ? exitsOf(account, terms.market, entryId) : [];
+    if (third !== undefined || (sibling !== undefined && (sibling.kind === terms.kind || sibling.side !== terms.side)))
+      return "triggerExists";
     if (triggers.length >= limits.accountTriggersMax) return "tooManyTriggers";
     const isFull = store.accounts.flatMap((each) => each.triggers).length >= limits.triggersMax;
     const uncovered = isFull ? store.traders.find(isUncovered) : undefined;
@@ -57,11 +64,27 @@ export function placeTrigger(model: Model, input: Input<"placeTriggerOrder">): R
     if (uncovered !== undefined) displace(model, uncovered);
     const sequence = store.sequence + 1;
     store.set(store, { sequence });
-    store.set(account, { triggers: [...triggers, { ...terms, sequence }].sort((left, right) => left.id - right.id) });
+    if (sibling !== undefined) store.set(sibling, { siblingSequence: sequence });
+    const pendingSize = isExit ? Math.min(terms.size, entryLotsOf(model, account, terms)) : 0;
+    const placed = { ...terms, sequence, pendingSize, firedSecond: 0, siblingSequence: sibling?.sequence ?? 0 };
+    store.set(account, { triggers: [...triggers, placed].sort((left, right) => left.id - right.id) });
     context.emit.triggerPlaced({ ...account.id, ...terms, sequence, ...(store.version === 1 && packedTriggerOf(terms)) });
-    if (terms.rests) context.emit.triggerOptionsSet({ ...account.id, ...terms, sequence });
+    if (hasOptions(terms)) context.emit.triggerOptionsSet({ ...account.id, ...terms, sequence });
     return "ok";
   });
+}
+
+const exitsOf = ({ triggers }: Account, market: number, entryId: number): readonly Trigger[] =>
+  triggers.filter((each) => each.isExit && each.market === market && each.entryId === entryId);
+
+export function moveExits(model: Model, input: Input<"moveExits">): Result {
+  const account = servedBy(model, input, "trade");
+  if (typeof account === "string") return account;
+  if (input.newEntryId >= ORDER_ID_MAX) return "badTrigger";
+  const moved = exitsOf(account, input.market, input.entryId);
+  if (moved.length > 0 && exitsOf(account, input.market, input.newEntryId).some((each) => !moved.includes(each))) return "triggerExists";
+  for (const exit of moved) model.store.set(exit, { entryId: input.newEntryId });
+  return "ok";
 }
 
 const isUncovered = (account: Account): boolean =>
@@ -82,6 +105,7 @@ export function cancelTrigger(model: Model, input: Input<"cancelTrigger">): Resu
   const trigger = account.triggers.find(({ id, market }) => id === input.id && market === input.market);
   if (trigger === undefined) return "triggerNotFound";
   endTrigger(model, account, trigger, "cancelled");
+  model.context.markets.cancelOrder(account.slot, trigger.market, orderIdOf(trigger.sequence));
   return "ok";
 }
 

@@ -113,4 +113,16 @@ export const BRANCHES_OF_VERSIONS = [
   "X241 trigger moves",
 ] as const;
 
-export type Branch = (typeof BRANCHES_OF_VERSIONS | typeof BRANCHES | typeof SERIES_BRANCHES | typeof BRANCHES_OF_TURNS)[number];
+/** Those of closing orders, persistent triggers and brackets, which only seeds of revision 2 draw. */
+export const BRANCHES_OF_EXITS = [
+  "X260 orders end with their position",
+  "X262 fires again",
+  "X262 trades",
+  "X264 entry ends",
+  "X264 entry trades",
+  "X264 sibling trades",
+] as const;
+
+export type Branch =
+  | (typeof BRANCHES_OF_EXITS)[number]
+  | (typeof BRANCHES_OF_VERSIONS | typeof BRANCHES | typeof SERIES_BRANCHES | typeof BRANCHES_OF_TURNS)[number];

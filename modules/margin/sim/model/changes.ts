@@ -63,7 +63,8 @@ export function change(model: Model, account: Account, contract: Contract, { lot
   });
   if (before === 0n || before * after > 0n) return;
   for (const trigger of account.triggers) {
-    if (trigger.isReduceOnly && trigger.market === contract.market) endTrigger(model, account, trigger, "positionClosed");
+    if (trigger.isReduceOnly && trigger.market === contract.market)
+      resizeTrigger(model, account, trigger, { covered: 0, why: "positionClosed" });
   }
 }
 
@@ -96,6 +97,32 @@ export function passToFund(model: Model, account: Account, contract: Contract, c
 export function endTrigger({ store, context }: Model, account: Account, trigger: Trigger, why: Why<"triggerEnded">): void {
   store.set(account, { triggers: account.triggers.filter((each) => each !== trigger) });
   context.emit.triggerEnded({ ...account.id, why, id: trigger.id, market: trigger.market, sequence: trigger.sequence });
+}
+
+/** X264: a trigger's size is the lots that it covers and those that wait for its entry. */
+export function resizeTrigger(model: Model, account: Account, trigger: Trigger, resized: Resized): void {
+  const { covered, pending = trigger.pendingSize, why } = resized;
+  if (covered + pending > 0) model.store.set(trigger, { size: covered + pending, pendingSize: pending });
+  else endTrigger(model, account, trigger, why);
+}
+
+interface Resized {
+  readonly covered: number;
+  readonly pending?: number;
+  readonly why: Why<"triggerEnded">;
+}
+
+/** X260: whether the change by `lots` that was just made ends reduce-only orders. */
+export function endsReducers(model: Model, account: Account, contract: Contract, lots: bigint): boolean {
+  const { size, reducers } = positionOf(account, contract);
+  const isSamePosition = size > 0n ? size > lots : size < 0n && size < lots;
+  if (!model.context.changes.reduceOnlyEnds || reducers === 0 || isSamePosition) return false;
+  model.reach("X260 orders end with their position");
+  return true;
+}
+
+export function endReducers(model: Model, account: Account, contract: Contract, lots: bigint): void {
+  if (endsReducers(model, account, contract, lots)) model.context.markets.endReduceOnly(account.slot, contract.market, lots < 0n);
 }
 
 export function endOrders({ context }: Model, { slot }: Account): void {

@@ -6,6 +6,7 @@ import type { Values } from "../../../../types/modules/declaration.ts";
 import type { Clearing } from "../../../markets/state/service.ts";
 import { margin } from "../../api.ts";
 import type { MarginLimits } from "../../limits.ts";
+import { NO_TRIGGER_OPTIONS } from "../../wire/trigger_options.ts";
 import * as own from "./account_operations.ts";
 import * as agent from "./agent_operations.ts";
 import { bandPpmOf } from "./amounts.ts";
@@ -16,6 +17,7 @@ import { orderRules } from "./orders.ts";
 import { freezeProfits, setProfitWait } from "./profits.ts";
 import { narrowed } from "./rows.ts";
 import { type Context, type Input, type KernelContext, type Model, type Result, Store } from "./store.ts";
+import { endBlock } from "./triggers.ts";
 import * as venue from "./venue_operations.ts";
 import { beginMigration, continueMigration, translated } from "./version_1.ts";
 
@@ -28,7 +30,7 @@ const OPERATIONS: { readonly [N in Name]: (model: Model, input: Input<N>) => Res
   setMode: own.ofOwner(own.afterCancels(own.setMode)),
   closeAccount: own.ofOwner(own.afterCancels(own.closeAccount)),
   setTopUp: own.ofOwner(own.setTopUp),
-  placeTrigger: (model, input) => agent.placeTrigger(model, { ...input, rests: false }),
+  placeTrigger: (model, input) => agent.placeTrigger(model, { ...input, ...NO_TRIGGER_OPTIONS }),
   cancelTrigger: agent.cancelTrigger,
   takeOver: agent.takeOver,
   takeFromFund: agent.takeFromFund,
@@ -44,6 +46,7 @@ const OPERATIONS: { readonly [N in Name]: (model: Model, input: Input<N>) => Res
   setFeeTier: venue.setFeeTier,
   removeFeeTier: venue.removeFeeTier,
   placeTriggerOrder: agent.placeTrigger,
+  moveExits: agent.moveExits,
 };
 
 const UNBOUNDED = 2 ** 30;
@@ -96,12 +99,14 @@ export function createMarginModel(limits: MarginLimits, reach: (name: string) =>
       callbacks: { clearing },
       funds: { liabilities: () => undefined },
       service: model,
-      work: { operation: UNBOUNDED, beginBlock: UNBOUNDED, activate: UNBOUNDED },
+      work: { operation: UNBOUNDED, beginBlock: UNBOUNDED, endBlock: UNBOUNDED, activate: UNBOUNDED },
       migrate: () => beginMigration(model),
       activate: () => venue.activate(model),
+      endBlock: () => endBlock(model),
       beginBlock() {
         store.clearJournal();
         store.hasAllowance = !context.changes.profitWaits;
+        store.hasRevision2 = context.changes.reduceOnlyEnds;
         continueMigration(model);
         beginBlock(model);
       },

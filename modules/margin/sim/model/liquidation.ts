@@ -1,6 +1,6 @@
 /** The model's work after the transactions of a block: backstops (X44), forced orders (X43, X45) and triggers (X70). */
 
-import { type Clearing, ORDER_FLAGS, SEND_TO_REST, type SendOrder } from "../../../markets/state/service.ts";
+import { type Clearing, ORDER_FLAGS, type SendOrder } from "../../../markets/state/service.ts";
 import * as amounts from "./amounts.ts";
 import {
   abs,
@@ -17,11 +17,12 @@ import {
   min,
   positionOf,
 } from "./amounts.ts";
-import { endTrigger, sideOf } from "./changes.ts";
+import { sideOf } from "./changes.ts";
 import { topUp } from "./losses.ts";
 import { orderRules } from "./orders.ts";
-import type { Account, Contract, Model, Pool, Position, Trigger } from "./store.ts";
+import type { Account, Contract, Model, Pool, Position } from "./store.ts";
 import { fundDiscountOf, isOpenToTakeover, type Parties, saleableOf, type Taken, takeFromFund, takeOver } from "./takeovers.ts";
+import { fire, type Held, selectTriggers } from "./triggers.ts";
 import { setField } from "./version_1.ts";
 
 interface Queued {
@@ -32,39 +33,20 @@ interface Queued {
 export const strengthOf = (model: Model, account: Account, offer = account.offer): bigint =>
   amounts.mayHold(model, account, 1) ? min(offer, freeMarginOf(account)) : 0n;
 
-export function isReached({ kind, side, triggerPrice }: Omit<Trigger, "sequence">, { mark }: Contract): boolean {
-  return (kind === "stop") === (side === "sell") ? mark <= triggerPrice : mark >= triggerPrice;
-}
-
 export function liquidationRules(model: Model): Pick<Clearing, "beforeTrading" | "forcedOrders" | "triggeredOrders"> {
   let forced: readonly Queued[] = [];
-  let fired: readonly (Queued & { readonly trigger: Trigger })[] = [];
+  let fired: readonly Held[] = [];
   return {
     beforeTrading() {
       forced = selectForLiquidation(model);
-      const reached = model.store.accounts.flatMap((account) =>
-        account.triggers.flatMap((trigger) => {
-          const contract = model.store.contractOf(trigger.market) as Contract;
-          return isReached(trigger, contract) && amounts.isActive(model, contract) ? [{ account, contract, trigger }] : [];
-        }),
-      );
-      if (reached.length > model.limits.firedMax) model.reach("X70 triggers wait");
-      fired = reached.sort((left, right) => left.trigger.sequence - right.trigger.sequence).slice(0, model.limits.firedMax);
+      fired = selectTriggers(model);
     },
     forcedOrders(market, send) {
       for (const queued of forced) if (queued.contract.market === market) sendLiquidationOrder(model, queued, send);
     },
     triggeredOrders(market, send) {
-      for (const { account, trigger } of fired) {
-        if (trigger.market !== market || !account.triggers.includes(trigger)) continue;
-        endTrigger(model, account, trigger, "fired");
-        const flags = (trigger.side === "sell" ? ORDER_FLAGS.sell : 0) | (trigger.isReduceOnly ? ORDER_FLAGS.reduceOnly : 0);
-        const { limit, rests: isStopLimit } = trigger;
-        const lots = isStopLimit ? orderRules(model).accept(account.slot, market, flags, limit, trigger.size, 0) : 0;
-        const rests = lots === trigger.size || (trigger.isReduceOnly && lots > 0);
-        if (isStopLimit && !rests) model.reach("X236 stop-limit cannot rest");
-        send(account.slot, flags | (rests ? SEND_TO_REST : 0), limit, rests ? lots : trigger.size, 2 ** 32 + trigger.sequence);
-      }
+      const { accept } = orderRules(model);
+      for (const held of fired) if (held.trigger.market === market) fire(model, held, { accept, send });
     },
   };
 }

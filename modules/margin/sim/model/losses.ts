@@ -13,7 +13,7 @@ import {
   positionValueOf,
   sum,
 } from "./amounts.ts";
-import { change, endOrders, HELD_END, moveCash, passToFund, payIn, reportClosed } from "./changes.ts";
+import { change, endOrders, endReducers, HELD_END, moveCash, passToFund, payIn, reportClosed } from "./changes.ts";
 import { noteLoss } from "./profits.ts";
 import type { Account, Contract, Model, Position, Prices, PricesOf } from "./store.ts";
 import { setField } from "./version_1.ts";
@@ -144,6 +144,7 @@ function deleverage(model: Model, contract: Contract, { spare, next }: { spare: 
     if (lots === 0n) continue;
     const grains = (spare * lots) / abs(size);
     change(model, holder.account, contract, { lots: direction * lots, price: mark });
+    endReducers(model, holder.account, contract, direction * lots);
     moveCash(model, { from: fund, to: holder.account }, grains);
     reportClosed(model, holder.account, contract, { lots: direction * lots, why: "deleveraged", grains });
     model.store.set(pool, { deleveraged: pool.deleveraged + 1n });

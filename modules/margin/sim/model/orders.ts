@@ -5,9 +5,10 @@ import { EVENT_TAKERS } from "../../../../types/markets/market_event.ts";
 import { CANCEL, type Clearing, ORDER_FLAGS, type Trade } from "../../../markets/state/service.ts";
 import * as amounts from "./amounts.ts";
 import { equityOf, initialMargin, MILLION, maintenanceOf, max, min, positionOf, reducibleOf, sum, worstCaseLots } from "./amounts.ts";
-import { change, credit, putPosition } from "./changes.ts";
+import { change, credit, endsReducers, putPosition } from "./changes.ts";
 import { noteLoss } from "./profits.ts";
 import type { Account, Contract, Model, Position, SeriesRules } from "./store.ts";
+import { afterFill, beforeFill } from "./triggers.ts";
 
 /** One side of an order or a trade. */
 interface Party {
@@ -77,7 +78,8 @@ function accept(model: Model, party: Party, { size, replaced }: { readonly size:
   if (contract.mark === 0n || contract.status === "settling") return -MARKET_CODES.marketClosed;
   if (contract.pool !== account.pool) return -MARKET_CODES.freeTooLow;
   if (has(party, "reduceOnly")) {
-    if (party.position.reducers < limits.reducersMax) return Math.min(size, Number(reducible(party)));
+    const reserve = model.context.changes.roomToClose && has(party, "immediateOrCancel") ? limits.reducersMax : 0;
+    if (party.position.reducers < limits.reducersMax + reserve) return Math.min(size, Number(reducible(party)));
     model.reach("X70 too many reduce-only orders");
     return -MARKET_CODES.tooManyOrders;
   }
@@ -245,8 +247,12 @@ function fill(model: Model, trade: Trade, parties: readonly [Party, Party]): voi
   const [buyerFee, sellerFee] = feesOf(parties, { size, price }, trade.taker);
   const equities = parties.map((party) => equityAfter(party, { size, price }));
   for (const [party, fee, open] of [[buyer, buyerFee, trade.buyerOpen] as const, [seller, sellerFee, trade.sellerOpen] as const]) {
+    const filled = { market: trade.market, id: party === buyer ? trade.buyerId : trade.sellerId, size: trade.size };
+    beforeFill(model, party.account, filled);
     change(model, party.account, contract, { lots: party.direction * size, price });
     addOpen(model, party, -size, open === trade.size ? -1 : 0);
+    afterFill(model, party.account, filled);
+    trade[party === buyer ? "hasBuyerClosed" : "hasSellerClosed"] = endsReducers(model, party.account, contract, party.direction * size);
     credit(model, party.account, -fee);
     noteLoss(model, party.account, equities[party === buyer ? 0 : 1]);
     if (fee < 0n) model.reach("X91 rebate");

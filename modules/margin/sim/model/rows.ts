@@ -3,6 +3,7 @@
 import type { Values } from "../../../../types/modules/declaration.ts";
 import type { margin } from "../../api.ts";
 import { encodeTiers, tierOf } from "../../wire/fee_tiers.ts";
+import { hasOptions } from "../../wire/trigger_options.ts";
 import { holdsUnpriced } from "./account_operations.ts";
 import { equityOf, grossValueOf, initialOf, maintenanceOf, max, min, owedOf, positionOf, spareOf, sum } from "./amounts.ts";
 import { allowanceOf } from "./changes.ts";
@@ -54,7 +55,7 @@ export function rowsOf(store: Store): Readonly<Record<keyof typeof margin.tables
     pendingProfits: migrated.filter((each) => each.pendingProfit > 0n).map(({ id, pendingProfit }) => ({ ...id, grains: pendingProfit })),
     contractStates: contracts.flatMap(({ market, state }) => (state === undefined ? [] : { market, ...state })),
     fundStates: migrated.filter((each) => each.agedNotional > 0n).map(({ id, agedNotional }) => ({ ...id, agedNotional })),
-    triggerOptions: triggers.filter((each) => each.rests && !isPacked(store, each)),
+    triggerOptions: triggers.filter((each) => hasOptions(each) && !isPacked(store, each)),
   };
   if (store.version === 1) packTables(store, rows);
   for (const table of Object.values<Values[]>(rows)) for (const row of table) narrowed(row);

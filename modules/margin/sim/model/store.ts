@@ -139,6 +139,9 @@ export interface Position {
 
 export type Trigger = Omit<Input<"placeTriggerOrder">, "subaccount"> & {
   readonly sequence: number;
+  readonly firedSecond: number;
+  readonly pendingSize: number;
+  readonly siblingSequence: number;
   /** X241: its row still has an encoding of version 1. */
   readonly isUnmigrated?: boolean;
 };
@@ -188,6 +191,8 @@ export class Store {
   readonly isWaiting: boolean = false;
   /** X55 holds, and not X160. */
   hasAllowance = true;
+  /** Random operations draw more from revision 2 on. */
+  hasRevision2 = false;
   /** The undo log of the ledger that runs the model. */
   log: Context["undo"] | undefined;
   #journal: { readonly row: object; readonly before: object }[] = [];

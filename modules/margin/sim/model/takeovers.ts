@@ -2,7 +2,7 @@
 
 import * as amounts from "./amounts.ts";
 import { abs, equityOf, MILLION, maintenanceOf, min, positionOf, sum, withLots } from "./amounts.ts";
-import { change, moveCash, reportClosed, sideOf } from "./changes.ts";
+import { change, endReducers, moveCash, reportClosed, sideOf } from "./changes.ts";
 import { noteLoss } from "./profits.ts";
 import type { Account, Contract, Model, Result } from "./store.ts";
 
@@ -58,6 +58,10 @@ export function takeOver(
   noteLoss(model, target);
   model.store.set(pool, { takenOver: pool.takenOver + 1n });
   model.context.emit.takenOver({ ...target.id, takerSubaccount: taker.id.subaccount, taker: taker.id.owner, value, equity });
+  for (const { contract, lots } of parts) {
+    endReducers(model, target, contract, -lots);
+    endReducers(model, taker, contract, lots);
+  }
   return value;
 }
 
@@ -91,6 +95,7 @@ export function takeFromFund(model: Model, taker: Account, contract: Contract, w
   change(model, contract.fund, contract, { lots: -part.lots, price });
   change(model, taker, contract, { lots: part.lots, price });
   reportTaken(model, taker, part, price);
+  endReducers(model, taker, contract, part.lots);
   return count * amounts.lotNotionalOf(contract);
 }
 

@@ -2,6 +2,7 @@
  *  of the module. */
 
 import type { Values } from "../../../../types/modules/declaration.ts";
+import { NO_TRIGGER_OPTIONS } from "../../wire/trigger_options.ts";
 import type { Account, Model, Store, Trigger } from "./store.ts";
 
 type Call = readonly [name: string, input: Values];
@@ -12,7 +13,8 @@ const NO_CONTRACT = { feed: 0, asset: 0, lot: 0, sizeDecimals: 0, tick: 0, tickV
 /** The operation of today that has the same result. */
 export function translated({ store, context: { changes } }: Model, [name, input]: Call): Call {
   const { market, limit, initialPpm, capUnits, takerPpm, makerPpm, rebatePpm } = input as Numbers;
-  if (name === "placeTrigger" && limit >= 2 ** 31) return ["placeTriggerOrder", { ...input, limit: limit - 2 ** 31, rests: true }];
+  if (name === "placeTrigger" && limit >= 2 ** 31)
+    return ["placeTriggerOrder", { ...input, ...NO_TRIGGER_OPTIONS, limit: limit - 2 ** 31, rests: true }];
   const isProfit = market === 2 ** 31 && changes.profitWaits && store.pools.length > 0;
   if (isProfit && name === "lowerCap") return ["freezeProfits", { seconds: capUnits }];
   if (isProfit && name === "setTerms") return ["setProfitWait", { seconds: capUnits }];

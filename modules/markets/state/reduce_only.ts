@@ -1,0 +1,28 @@
+/** Ends the reduce-only orders of a position that has closed (X260). Each has paid for its removal when it was accepted. */
+
+import { GONE_REASONS } from "../../../types/markets/market_event.ts";
+import { CANCEL_SIDES } from "../../../types/markets/market_operation.ts";
+import { ORDER_END_WORK, SCAN_WORK } from "../limits.ts";
+import { ORDER } from "./market_layout.ts";
+import type { MarketsState } from "./markets_state.ts";
+import { isUnreserved, ORDER_FLAGS } from "./service.ts";
+
+/** The slots of a subaccount's reduce-only orders in a market, without liquidation orders and those of triggers that cannot rest. */
+export function reduceOnlyOrdersOf({ orders: { lists, records }, budget }: MarketsState, subaccount: number, market: number): number[] {
+  const found: number[] = [];
+  budget.count(SCAN_WORK * lists.countOf(subaccount));
+  for (let order = lists.firstOf(subaccount); order !== 0; order = lists.next(order)) {
+    const flags = records.get(order, ORDER.flags);
+    if ((flags & ORDER_FLAGS.reduceOnly) !== 0 && !isUnreserved(flags) && records.get(order, ORDER.market) === market) found.push(order);
+  }
+  return found;
+}
+
+/** For a position that closes before the markets trade. One deleveraging can close thousands, so the budget of mass cancels applies. */
+export function endReduceOnly(state: MarketsState, subaccount: number, market: number, isSell: boolean): void {
+  const found = reduceOnlyOrdersOf(state, subaccount, market);
+  if (state.massCancels.takeEnds(found.length)) {
+    for (const order of found) state.orders.end(order, GONE_REASONS.money);
+    state.budget.count(ORDER_END_WORK * found.length);
+  } else state.massCancels.endOrDefer(subaccount, { market, sides: CANCEL_SIDES[isSell ? "sell" : "buy"] }, GONE_REASONS.money);
+}
