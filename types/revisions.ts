@@ -229,6 +229,31 @@ export const CHANGES = {
     modules: ["guards"],
     without: "With the guards and a maker rebate, two accounts that wash trade can halt a contract market for a few dozen dollars.",
   },
+  pricedOrders: {
+    revision: 2,
+    modules: ["markets"],
+    without: "A few cents buy a block of quotes that takes more than 2 s.",
+  },
+  spotGrace: {
+    revision: 2,
+    modules: ["markets"],
+    without: "After a halt of the chain, old spot orders trade before their owners can cancel them.",
+  },
+  ordersByEquity: {
+    revision: 2,
+    modules: ["margin"],
+    without: "A margin account needs only about a dollar for each open order, which makes walls of orders cheap.",
+  },
+  exposedFunding: {
+    revision: 2,
+    modules: ["margin"],
+    without: "An account can set the funding rate with orders that can trade only at the moment when the rate is read.",
+  },
+  volumeUpToForward: {
+    revision: 2,
+    modules: ["options"],
+    without: "Puts that are deep in the money buy a fee tier for a fraction of its price.",
+  },
   prepaidRemovals: {
     revision: 2,
     modules: ["markets"],

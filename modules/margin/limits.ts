@@ -84,6 +84,9 @@ export const FUNDS_MAX = 2 ** 16 - 1;
 
 /** X36: the least initial margin of a position, and what a trigger keeps in its account. */
 export const POSITION_UNITS_MIN = 10;
+/** X255: the equity that an account needs for each open order, once it has more than the free ones. */
+export const ORDER_EQUITY_UNITS = 5;
+export const FREE_ORDERS = 2;
 /** X43, X44: the least liquidation order and the least share, and the least strength of a new offer. */
 export const SHARE_UNITS_MIN = 1_000;
 

@@ -95,6 +95,14 @@ export const GRAINS_MAX = 2 ** 52;
 export const PRICE_MAX = 2 ** 30;
 /** GW4: the work of ending an old order, with its event and its part of the state root. */
 export const ORDER_END_WORK = 8;
+/** X253: what the block is charged beside the gas for a new order or a side of a quote, and for a trade that a fill listener checks. */
+export const NEW_ORDER_WORK = 12;
+export const LISTENER_WORK = 12;
+/** X254: a halt of at least HALT_MS is followed by a grace period. */
+export const HALT_MS = 30_000;
+export const SPOT_GRACE_MS = 60_000;
+/** X256: how long the orders of a subaccount do not count as rested after it may have kept them from trading. */
+export const UNEXPOSED_MS = 60_000;
 /** X250: matching may remove so many times `endsMax` old orders in a block. */
 export const REMOVALS_PER_END = 4;
 /** X250: the work of a refused trade for each unit of its weight beyond 1. */

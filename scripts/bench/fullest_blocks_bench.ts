@@ -86,6 +86,25 @@ function contractOrders(setting: Setting): void {
   const fromOthers = (plans: Plan[]): Plan[] => plans.map(([, ...rest], at) => [traders[traders.length - 1 - at] as string, ...rest]);
   setting.report("takers of three orders each", timeBlock(fixture, fromOthers(takers(60))));
   setting.report("takers and a full lane", timeBlock(fixture, fromOthers(takers(60)), { suite: setting.suite }));
+  setting.report("quotes", slowestOf(range(2).map((round) => timeBlock(fixture, quotesOf(traders, ETH, round)))));
+}
+
+/** Each slot changes both sides of another subaccount's quote, over thousands of prices. */
+function quotesOf(traders: readonly string[], market: number, round: number): Plan[] {
+  const quote = (subaccount: number, spread: number) =>
+    ({
+      type: "quote",
+      subaccount,
+      market,
+      layer: 0,
+      bid: 9_000 - (spread % 3_000),
+      bidSize: 20,
+      ask: 11_000 + spread,
+      askSize: 20,
+      tillMs: 0,
+      number: round + 1,
+    }) as const;
+  return fullOf(SLOTS, (at) => [traders[at] as string, ...range(SLOTS).map((each) => quote(each, 97 * each + 131 * at + round))]);
 }
 
 /** Each slot is a spot order from another subaccount. */
@@ -114,6 +133,7 @@ function spotOrders(setting: Setting): void {
     ...range(SLOTS).map((subaccount) => order("buy", 40, START_PRICE + 500, { market: SPOT, subaccount, mode: "immediateOrCancel" })),
   ]);
   setting.report("takers of two orders each", timeBlock(fixture, takers));
+  setting.report("quotes", slowestOf(range(2).map((round) => timeBlock(fixture, quotesOf(traders, SPOT, round)))));
 }
 
 /** Adds `count` orders in ETH. Returns the bid that makes all of them trade in its next auction. */

@@ -100,7 +100,10 @@ export const MARKET_CODE_DESCRIPTIONS: Readonly<Record<MarketCodeName, CodeDescr
   freeTooLow: describe("The subaccount has less free than this needs.", "Deposit, cancel orders, or trade less."),
   balanceOverflow: describe("A balance would reach 2^128.", "Use a smaller amount or another account."),
   marketsHoldTooMuch: describe("The markets would hold 2^52 grains of the asset.", "Deposit less."),
-  tooManyOrders: describe("The subaccount has as many open orders as it may.", "Cancel one, or use another subaccount."),
+  tooManyOrders: describe(
+    "The subaccount has as many open orders as it may.",
+    "Cancel one, or use another subaccount. A margin account needs about 5 dollars of equity for each, so a deposit may help.",
+  ),
   tooManyAgents: describe("The subaccount has as many agents as it may.", "End the rights of one first."),
   noRoom: describe("The chain's table for this kind of record is full.", "Try again later."),
   cancelTooCostly: describe(

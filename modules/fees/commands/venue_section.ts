@@ -39,7 +39,9 @@ export const section = defineSection({
 # Set them to half of what your validators can do. Delete this section for fixed fees.
 fees:
   transactionsPerSecond: 500
-  gasPerSecond: 10000
+  gasPerSecond: 30000
+  # The gas of orders, by their work. A quote changes two.
+  weights: { markets.place: 3, markets.quote: 5 }
 `,
   resolve(given, { parameters, feeAsset, apis }) {
     const weights = given.weights ?? (apis.some(({ name }) => name === "margin") ? WEIGHTS_WITH_CONTRACTS : []);

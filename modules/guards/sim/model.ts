@@ -24,6 +24,7 @@ export const model = implement(guards, (context: rules.Context) => {
     for (const key of talliesOf(slot))
       withRow(context, key, (row) => Object.assign(row, { lost: 0n, gained: 0n, gross: 0n, trips: 0n, own: 0n }));
     rules.endTriggers(context, slot);
+    markets.guarding.interruptExposure(slot, block.timeMs);
     emit.resumed(input);
     return "ok";
   }
@@ -37,8 +38,12 @@ export const model = implement(guards, (context: rules.Context) => {
     beforeFill: (fill) => framed(() => fills.beforeFill(fill)),
     beforeAuction: (order, isSell) => framed(() => fills.beforeAuction(order, isSell)),
     endStep: () => fills.endStep(),
-    beforeOutflow: (slot, asset, grains, isForced) =>
-      rules.changeLeft(context, rules.idOf(context, slot).owner, asset, (left) => (isForced && left < grains ? 0n : left - BigInt(grains))),
+    beforeOutflow(slot, asset, grains, isForced) {
+      if (!isForced) markets.guarding.interruptExposure(slot, block.timeMs);
+      return rules.changeLeft(context, rules.idOf(context, slot).owner, asset, (left) =>
+        isForced && left < grains ? 0n : left - BigInt(grains),
+      );
+    },
     afterClose(slot) {
       for (const table of [tables.limits, tables.ending]) table.delete({ slot });
       for (const key of talliesOf(slot)) tables.tallies.delete(key);

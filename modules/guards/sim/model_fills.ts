@@ -75,6 +75,7 @@ export class ModelFills implements Pick<FillListener, "beforeFill" | "beforeAuct
   #seen = new Map<number, Seen>();
   #takes: { readonly slot: number; readonly lots: bigint; readonly price: bigint; readonly isOpen: boolean }[] = [];
   #asked: (() => void)[] = [];
+  #lastFill: PendingFill | undefined;
   #terms = { market: 0, asset: 0, unit: 0n, tickValue: 0n };
 
   constructor(context: Context) {
@@ -149,7 +150,16 @@ export class ModelFills implements Pick<FillListener, "beforeFill" | "beforeAuct
         context.emit.frontRan({ ...idOf(context, slot), market, gain: Number(gain), count, sealedTillMs });
       }
       if (passed !== undefined) pauseNow(context, slot, { why: "loss", asset, loss: Number(passed), limit: Number(limit), reason: "" });
+      if (this.#hasUsedHalf(slot)) markets.guarding.interruptExposure(slot, block.timeMs);
     }
+  }
+
+  /** Whether its count in a contract is above half of its limit (X256). */
+  #hasUsedHalf(slot: number): boolean {
+    const fill = this.#lastFill;
+    if (fill?.isContract !== true) return false;
+    const doubled = 2n * lossOf(this.#stored(fill, slot));
+    return doubled > this.#limitFor(fill, slot, doubled);
   }
 
   #row<T>(slot: number, change: (row: Row) => T): T {
@@ -167,6 +177,7 @@ export class ModelFills implements Pick<FillListener, "beforeFill" | "beforeAuct
   /** Brings the rows of a side to the block's time. */
   #meet(fill: PendingFill, { subaccount: slot }: FillSide): void {
     this.#terms = { market: fill.market, asset: fill.asset, unit: BigInt(fill.unit), tickValue: BigInt(fill.tickValue) };
+    this.#lastFill = fill;
     this.#seen.set(slot, this.#seen.get(slot) ?? {});
     this.#store(slot, this.#stored(fill, slot));
   }

@@ -107,6 +107,7 @@ export function setLimits(context: Context, input: Input<"setLimits">): Result {
   const slot = controlled(context, input);
   if (typeof slot === "string") return slot;
   context.tables.limits.put({ slot }, input);
+  context.markets.guarding.interruptExposure(slot, context.block.timeMs);
   context.emit.limitsSet(input);
   return "ok";
 }

@@ -5,7 +5,7 @@ import { type FillListener, type Framed, type PendingFill, VERDICT } from "../..
 import type { GuardsContext, Step } from "./context.ts";
 import { SideLoss } from "./losses.ts";
 import { countFrontRun, countWash, Takers } from "./patterns.ts";
-import { forgetSubaccount, startPause } from "./pauses.ts";
+import { forgetSubaccount, interruptExposure, startPause } from "./pauses.ts";
 import { countOutflow } from "./protection.ts";
 import { Tally } from "./tally.ts";
 
@@ -20,7 +20,7 @@ export class GuardsListener implements FillListener {
   #used = 0;
   /** By the slot of a subaccount, its position in `#tallies`. It counts only if the tally there has that slot. */
   #positions = new Uint32Array(1_024);
-  readonly #terms = { market: 0, unit: 0 };
+  readonly #terms = { market: 0, unit: 0, isContract: false };
 
   constructor(context: GuardsContext) {
     this.#context = context;
@@ -64,16 +64,24 @@ export class GuardsListener implements FillListener {
       const { slot, asset, pausingLoss: loss, limit } = tally;
       countFrontRun(context, tally, this.#terms);
       if (loss > 0) startPause(context, slot, { why: "loss", asset, loss, limit, reason: "" });
+      if (this.#isNearLimit(tally)) interruptExposure(context, slot);
       tally.store(context);
     }
   }
 
   beforeOutflow(subaccount: number, asset: number, grains: number, isForced: boolean): boolean {
+    // The default limit follows the equity.
+    if (!isForced) interruptExposure(this.#context, subaccount);
     return countOutflow(this.#context, { slot: subaccount, asset, grains, isForced });
   }
 
   afterClose(subaccount: number): void {
     forgetSubaccount(this.#context, subaccount);
+  }
+
+  #isNearLimit(tally: Tally): boolean {
+    const { isContract, unit } = this.#terms;
+    return isContract && this.#context.changes.exposedFunding && tally.isAboveLimit(this.#step, 2 * tally.counts.loss, unit);
   }
 
   #tallyOf(slot: number, fill: PendingFill): Tally {
@@ -90,6 +98,7 @@ export class GuardsListener implements FillListener {
     }
     this.#terms.market = market;
     this.#terms.unit = unit;
+    this.#terms.isContract = isContract;
     if (this.#used === this.#tallies.length) this.#tallies.push(new Tally());
     this.#positions[slot] = this.#used;
     const tally = this.#tallies[this.#used++] as Tally;

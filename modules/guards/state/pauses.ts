@@ -29,8 +29,14 @@ export function setLimits(context: GuardsContext, { owner, subaccount, ...limits
     tables.limits.put({ slot }, limits);
   }
   if (limits.monitor !== NOBODY) tables.monitors.put({ monitor: limits.monitor, slot }, {});
+  interruptExposure(context, slot);
   emit.limitsSet({ owner, subaccount, ...limits });
   return "ok";
+}
+
+/** X256: for whatever an owner could use to let its orders trade only at the moments when funding is read. */
+export function interruptExposure({ markets, block, changes }: GuardsContext, slot: number): void {
+  if (changes.exposedFunding) markets.guarding.interruptExposure(slot, block.timeMs);
 }
 
 export function pause(context: GuardsContext, input: Input<"pause">): Outcome {
@@ -66,6 +72,7 @@ export function resume(context: GuardsContext, { owner, subaccount }: Input<"res
   if (context.tables.ending.has({ slot }) && markets.openOrderCount(slot) > 0) return "stillEnding";
   removePause(context, slot);
   markets.guarding.setPause(slot, 0);
+  interruptExposure(context, slot);
   endOpeningTriggers(context, slot);
   for (const asset of keysOf(context.tables.tallies, slot)) {
     context.work.charge(ROW_WORK);

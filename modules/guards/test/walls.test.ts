@@ -2,6 +2,9 @@
 
 import t from "tap";
 import { BTC, ETH, type Outcome, op, order, type Plan } from "../../margin/test/margin_fixture.ts";
+import { OptionsFixture } from "../../options/test/options_fixture.ts";
+import { state } from "../state/index.ts";
+import { DEFAULT_GUARD_PARAMETERS } from "../wire/limits.ts";
 import { about, GuardsFixture, type GuardsOptions } from "./guards_fixture.ts";
 
 const times = <T>(length: number, make: (index: number) => T): T[] => Array.from({ length }, (_, index) => make(index));
@@ -102,6 +105,7 @@ t.test("X250: reduce-only orders that fail an auction's screening use only the r
 
 t.test("X250: an order is tightened once, and ends when it fails again", async (t) => {
   const world = openWorld();
+  world.must(["bob", order("buy", 100, 9_500)]);
   const first = world.must(auctionNow(world), ["erin", order("sell", 100, 9_000, { isReduceOnly: true })]);
   t.match(
     first.marketEvents.findLast(({ type }) => type === "rested"),
@@ -109,7 +113,30 @@ t.test("X250: an order is tightened once, and ends when it fails again", async (
     "the guards allow half the maintenance rate",
   );
   world.second({ [BTC]: 10_100 });
-  t.same(endsOf(world.must(auctionNow(world))), ["lossLimit"]);
+  t.same(endsOf(world.must(auctionNow(world), ["bob", order("buy", 100, 9_800)])), ["lossLimit"]);
+});
+
+t.test("X250: an auction during a stale index leaves the orders that do not cross", async (t) => {
+  const ends = [1, 2].map((revision) => {
+    const world = openWorld({ revision, marketLimits: {} });
+    world.must(["bob", order("buy", 100, 9_900), order("buy", 100, 9_800), order("sell", 100, 10_100)]);
+    world.run([], 20_000);
+    return endsOf(world.must(auctionNow(world))).length;
+  });
+  t.same(ends, [3, 0]);
+});
+
+t.test("X250: behind a refused order, a large account meets only those that pass alone, so each counts as one removal", async (t) => {
+  const world = new OptionsFixture({ revision: 2, marketLimits: { endsMax: 2 }, later: [{ state, parameters: DEFAULT_GUARD_PARAMETERS }] });
+  world.open("alice", 10_000).open("bob", 100_000).open("erin", 1_000);
+  for (const market of world.list({ strikes: [9_000, 9_500, 10_000, 10_500] })) world.tradeIn(market, ["alice", "bob"], 500);
+  world.must(["erin", about("setLimits", "erin", { lossUnits: 1 }), ...times(8, () => order("buy", 100, 10_500))]);
+  world.must(["bob", order("buy", 100, 10_000)]);
+  t.same(
+    endsOf(world.must(["alice", order("sell", 100, 10_000)])),
+    times(8, () => "lossLimit"),
+  );
+  t.equal(world.sizeOf("alice"), -100);
 });
 
 t.test("X252: a wall in another market takes no removals from a due auction", async (t) => {

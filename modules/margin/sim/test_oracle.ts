@@ -8,6 +8,7 @@ import type { ExecutableBlock, ExecutionResult, TransactionReceipt } from "../..
 import { bytesEqual, toHex } from "../../../types/bytes.ts";
 import { decodeMarketEvents } from "../../../types/markets/market_event.ts";
 import type { ModuleApi, Values } from "../../../types/modules/declaration.ts";
+import { marketsOf } from "../../markets/state/index.ts";
 import { margin } from "../api.ts";
 import type { MarginLimits } from "../limits.ts";
 import { balanceOf, findFailure, Holdings, nameOf, type SeriesRow } from "./invariants.ts";
@@ -91,14 +92,20 @@ export class MarginTestOracle {
       if (got !== wanted) return `${holder} has ${got} of asset ${account.pool.asset}; the model has ${wanted}`;
     }
     const answer = module.query("health", account.id);
-    const error = answer.ok ? findHealthError(this.store, account, { health: answer.output ?? {}, timeMs }) : answer.message;
+    const subaccount = marketsOf(ledger)?.subaccount({ owner: account.id.owner, number: account.id.subaccount });
+    const orders = ledger.query("changesAt", height).ordersByEquity ? (subaccount?.openOrders ?? 0) : 0;
+    const error = answer.ok ? findHealthError(this.store, account, { health: answer.output ?? {}, timeMs, orders }) : answer.message;
     return error && `the health of ${nameOf(account.id)}: ${error}`;
   }
 }
 
-function findHealthError(store: Store, account: Account, given: { readonly health: Values; readonly timeMs: number }): string | undefined {
-  const { health, timeMs } = given;
-  for (const [name, wanted] of Object.entries(healthOf(store, account, timeMs))) {
+function findHealthError(
+  store: Store,
+  account: Account,
+  given: { readonly health: Values; readonly timeMs: number; readonly orders: number },
+): string | undefined {
+  const { health } = given;
+  for (const [name, wanted] of Object.entries(healthOf(store, account, given))) {
     if (String(health[name]) !== String(wanted)) return `${name} is ${health[name]}; the model has ${wanted}`;
   }
   type Viewed = Readonly<Record<"market" | "fundingOwed" | "liquidationPrice", number>>;

@@ -9,6 +9,7 @@ import { collateralValueOf, ineligibleValueOf } from "./collateral.ts";
 import type { MarginError, Outcome } from "./context.ts";
 import { isDepositValid } from "./listing.ts";
 import { mulDivFloor } from "./numbers.ts";
+import { equityBesideOrders } from "./order_count.ts";
 import type { Pool } from "./pool.ts";
 import { checkLoss } from "./profits.ts";
 import { type Account, MODE, STATUS } from "./records.ts";
@@ -34,7 +35,7 @@ export function deposit(store: Store, input: { readonly subaccount: number; read
 export function withdraw(store: Store, account: Account, grains: number, safeAccount?: AccountId): Outcome {
   const { bank, emit, sender, markets } = store.context;
   const { pool } = account;
-  const refusal = findWithdrawalError(account, grains);
+  const refusal = findWithdrawalError(store, account, grains);
   if (refusal !== undefined) return refusal;
   const own = Math.min(grains, account.paidIn);
   if (grains - own > allowanceOf(store, pool) || grains > pool.held) return "allowanceUsedUp";
@@ -53,7 +54,7 @@ export function move(store: Store, account: Account, { to, grains }: { readonly 
   const slot = ownSlotOf(store, to);
   if (slot === account.slot) return "sameSubaccount";
   if (slot === 0) return "subaccountNotFound";
-  const target = findWithdrawalError(account, grains) ?? openAccount(store, to, account.pool);
+  const target = findWithdrawalError(store, account, grains) ?? openAccount(store, to, account.pool);
   if (typeof target === "string") return target;
   store.context.markets.countOutflow(account.slot, account.pool.asset, grains);
   const own = Math.min(grains, account.paidIn);
@@ -117,17 +118,17 @@ export function setBackstop(store: Store, account: Account, grains: number): Out
 export function withdrawableOf(store: Store, account: Account): number {
   return account.isFund || account.isVault || hasUnknownMark(account)
     ? 0
-    : Math.min(releasableOf(account), account.paidIn + allowanceOf(store, account.pool));
+    : Math.min(releasableOf(store, account), account.paidIn + allowanceOf(store, account.pool));
 }
 
 /** The slot of the sender's subaccount; 0 if there is none. */
 export const ownSlotOf = ({ context }: Store, subaccount: number): number =>
   context.markets.findSubaccount(context.sender.words, 0, subaccount);
 
-export function findWithdrawalError(account: Account, grains: number): MarginError | undefined {
+export function findWithdrawalError(store: Store, account: Account, grains: number): MarginError | undefined {
   if (grains === 0) return "badAmount";
   if (hasUnknownMark(account)) return "indexNotValid";
-  return grains > releasableOf(account) ? "marginTooLow" : undefined;
+  return grains > releasableOf(store, account) ? "marginTooLow" : undefined;
 }
 
 export const hasUnknownMark = ({ positions }: Account): boolean =>
@@ -141,7 +142,7 @@ export function takeOut(store: Store, account: Account, grains: number): void {
   if (borrowed > 0) account.collateral?.rules.noteBorrowed(account.slot, borrowed);
 }
 
-function releasableOf(account: Account): number {
+function spareMarginOf(account: Account): number {
   const { collateral, pool } = account;
   const equity = equityOf(account);
   if (collateral === undefined) return Math.max(0, equity - withdrawalReserveOf(account));
@@ -151,6 +152,10 @@ function releasableOf(account: Account): number {
   const debtMax = spare <= 0 ? spare : Math.min(mulDivFloor(spare, 10, 11), debtOf(account) + collateral.rules.creditOf(pool.asset));
   return Math.max(0, equity - value + debtMax);
 }
+
+/** Open orders keep their equity in the account, or one deposit could serve any number of subaccounts (X255). */
+const releasableOf = (store: Store, account: Account): number =>
+  Math.max(0, Math.min(spareMarginOf(account), equityBesideOrders(store, account)));
 
 /** X35: the equity that a withdrawal must leave for positions, orders and triggers. */
 export function withdrawalReserveOf(account: Account): number {

@@ -1,9 +1,11 @@
 /** The clearing that the markets call for contract markets (X84). Each call begins by reading again what a rollback has taken back. */
 
+import { MARKET_CODES } from "../../../types/markets/codes.ts";
 import { type Clearing, ORDER_FLAGS } from "../../markets/state/service.ts";
 import { NEW_POSITION_WORK, OPEN_LOTS_WORK, TAKER_WORK } from "../limits.ts";
 import { Fills } from "./fills.ts";
 import { type LiquidationQueues, selectForLiquidation, sendLiquidationOrder } from "./liquidation.ts";
+import { mayAddOrder } from "./order_count.ts";
 import { acceptedLots, addOpen, refusalOf } from "./orders.ts";
 import { type Account, type Contract, STATUS, type Trigger } from "./records.ts";
 import type { Store } from "./store.ts";
@@ -35,7 +37,8 @@ export function createClearing(store: Store): Clearing {
       chargeLargeAccount(store, accountAt(slot), flags);
       const refusal = refusalOf(accountAt(slot), contract, flags, price);
       if (refusal !== 0) return -refusal;
-      return acceptedLots(store, accountAt(slot), contract, flags, size, replaced);
+      const lots = acceptedLots(store, accountAt(slot), contract, flags, size, replaced);
+      return lots <= 0 || replaced > 0 || mayAddOrder(store, accountAt(slot), contract, flags) ? lots : -MARKET_CODES.tooManyOrders;
     },
     reserve: (slot, market, flags, size, isNew) => changeOpen(slot, market, flags, size, isNew ? 1 : 0),
     release: (slot, market, flags, size, isLast) => changeOpen(slot, market, flags, -size, isLast ? -1 : 0),

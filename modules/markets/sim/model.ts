@@ -17,9 +17,14 @@ export class MarketsModel extends ModelState {
    *  where some remain. */
   scans = { undoable: 0, bySubaccount: new Map<string, number>() };
 
+  /** That of the chain's genesis. */
+  heartbeatMs = 0;
+  #gapMs = 0;
+
   /** Before the transactions: X11, X18, X21, X76. */
   begin({ height, timeMs }: { readonly height: number; readonly timeMs: number }): void {
     this.height = height;
+    this.#gapMs = timeMs - this.timeMs;
     this.timeMs = timeMs;
     this.events = [];
     this.scans = { undoable: 0, bySubaccount: new Map() };
@@ -48,6 +53,7 @@ export class MarketsModel extends ModelState {
 
   /** After the transactions: X20 to X26. */
   finish(): void {
+    this.#giveGrace();
     const markets = this.markets.all().sort((left, right) => left.market - right.market);
     const first = markets.length === 0 ? 0 : this.height % markets.length;
     const cancels = this.changes.prepaidRemovals ? 4 * this.endsMax : this.endsMax;
@@ -67,6 +73,16 @@ export class MarketsModel extends ModelState {
     }
     this.massCancels.setPenalties();
     for (const slots of Object.values(this.slots)) slots.endBlock();
+  }
+
+  /** After a halt, each open market that had orders waits a minute for an auction (X254). */
+  #giveGrace(): void {
+    if (!this.changes.spotGrace || this.version === 1 || this.#gapMs < 30_000 || this.#gapMs < 2 * this.heartbeatMs) return;
+    const auctionAtMs = this.timeMs + 60_000;
+    for (const market of this.markets.all()) {
+      const { bid, ask } = this.pricesIn(market);
+      if (market.state === "open" && bid + ask > 0n && market.auctionAtMs < auctionAtMs) this.changeMarket(market, { auctionAtMs });
+    }
   }
 
   /** X11: the orders evicted from a crowded chain: sell orders without as many buy orders beside them, highest price and newest first. */

@@ -33,6 +33,7 @@ export class MarketsModuleModel implements ModuleModel {
     const { markets: limits = MARKET_LIMITS }: LedgerLimits & { readonly markets?: MarketLimits } = context.limits;
     this.model = new MarketsModel({ parameters, limits }, context.onUndo);
     this.#operations = new ModelMarketOperations(this.model, ledgerFor(context));
+    this.model.heartbeatMs = context.genesis.parameters.heartbeatMs;
     this.#storage = context.storage;
     this.#kernel = context.kernel;
     this.model.takeWork = (work) => context.kernel().takeWork(work);

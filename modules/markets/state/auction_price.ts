@@ -149,6 +149,8 @@ class Walk {
     const price = step.priceOf(order);
     const size = step.sizeOf(order);
     const limit = step.band.clamp(this.#isSell, price);
+    // X250: it adds no volume. While an index is stale, screening such orders would empty the book.
+    if (step.state.changes.prepaidRemovals && !this.#isCrossing(price)) return undefined;
     if (this.#isTooHeavy(subaccount)) return this.#isCrossing(price) ? GONE_REASONS.room : undefined;
     const covered = step.clearing === undefined ? size : this.#coveredAt(order, limit);
     if (covered < size && (covered <= 0 || (flags & (ORDER_FLAGS.reduceOnly | ORDER_FLAGS.forced)) === 0)) return GONE_REASONS.money;

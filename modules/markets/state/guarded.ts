@@ -2,6 +2,7 @@
 
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { GRAINS_MAX } from "../limits.ts";
+import { interruptExposure } from "./exposure.ts";
 import { HOLDING, MARKET, ORDER, SUBACCOUNT } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";
 import { type Guarding, ORDER_FLAGS } from "./service.ts";
@@ -30,6 +31,10 @@ export function createGuarding(state: MarketsState, { checked, beforeWrite, befo
     setSealedOnly(subaccount, tillMs) {
       beforeWrite();
       subaccounts.set(checked(subaccount), SUBACCOUNT.sealedTillSecond, Math.ceil(tillMs / 1_000));
+    },
+    interruptExposure(subaccount, timeMs) {
+      beforeWrite();
+      interruptExposure(state, checked(subaccount), timeMs);
     },
     sealedTillMsOf: (subaccount) => 1_000 * subaccounts.get(checked(subaccount), SUBACCOUNT.sealedTillSecond),
     spotWorthOf: (subaccount, asset) => spotWorthOf(state, checked(subaccount), asset),

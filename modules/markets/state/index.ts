@@ -20,6 +20,7 @@ import { MARKET_LIMITS, type MarketLimits } from "../limits.ts";
 import type { FrozenMarkets } from "./frozen_markets.ts";
 import { fundsOf } from "./funds.ts";
 import { findListingsError, findMarketsError, hashMarketParameters, MARKETS_GENESIS_HINTS } from "./genesis_markets.ts";
+import { isHalt } from "./grace.ts";
 import { holdingListenerOf } from "./holders.ts";
 import { LISTENER } from "./listener.ts";
 import { MarketBlock } from "./market_block.ts";
@@ -152,6 +153,7 @@ function start(
     operations: executor,
     beginBlock(context) {
       markets.holdings.listener = holdingListenerOf(markets, declared, context.timeMs);
+      markets.isAfterHalt = isHalt({ gapMs: context.timeMs - ledger.meta.timeMs, heartbeatMs: genesis.parameters.heartbeatMs });
       block.begin(context);
       if (hasShards()) hub.beginBlock();
       if (isAheadOfHooks()) reserveAuctions();

@@ -17,6 +17,7 @@ import { sortInOrderOfEntry } from "./entry_order.ts";
 import { EventLog } from "./event_log.ts";
 import { affordableEnds, drainMarkets, evictAcrossMarkets } from "./evictions.ts";
 import { hasNewSale } from "./forced_sale.ts";
+import { startGrace } from "./grace.ts";
 import { checkMarkets } from "./market_checks.ts";
 import { MARKET, MIRRORED_WORDS, ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";
 import { isInAuction } from "./market_mode.ts";
@@ -142,6 +143,7 @@ export class MarketBlock {
   match(): void {
     const { massCancels } = this.#state;
     massCancels.penalize();
+    if (this.#state.isAfterHalt) startGrace(this.#state, this.#context.timeMs);
     this.#state.beforeTrading();
     this.#state.isMatching = true;
     this.#collectMarkets();

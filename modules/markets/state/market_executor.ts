@@ -9,7 +9,7 @@ import { CANCEL_TIME_OPTION, MARKET_OPERATION_KINDS as KINDS, ORDER_OPTIONS } fr
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { HUB } from "../../../types/shards/limits.ts";
 import { OPERATION_CODES } from "../../../types/transactions/result_codes.ts";
-import { SPOT_TRADE_WORK } from "../limits.ts";
+import { NEW_ORDER_WORK, SPOT_TRADE_WORK } from "../limits.ts";
 import { AccountExecutor } from "./account_executor.ts";
 import type { MarketBlockContext } from "./market_block.ts";
 import { FIELD, MARKET, MARKET_ASSET } from "./market_layout.ts";
@@ -112,11 +112,18 @@ export class MarketExecutor implements OperationHandler {
 
   #dispatch(kind: number, at: number): number {
     const { others } = this.#state;
-    // X140: a taker's first trade needs no capacity.
-    if (kind === KINDS.place && ((this.#words[at + FIELD.options] as number) & ORDER_OPTIONS.postOnly) === 0)
-      this.#state.budget.count(SPOT_TRADE_WORK);
+    if (kind === KINDS.place || kind === KINDS.quote) this.#state.budget.count(this.#laterWorkOf(kind, at));
     // The governor runs the venue's operations from a reader of its own.
     return others === undefined || kind >= KINDS.assetAdmit ? this.#executeHere(kind, at) : this.#route(others, kind, at);
+  }
+
+  /** What an order causes in matching without needing capacity: its entry and its removal (X253), and a taker's first trade (X140). */
+  #laterWorkOf(kind: number, at: number): number {
+    const words = this.#words;
+    const orderWork = this.#state.changes.pricedOrders ? NEW_ORDER_WORK : 0;
+    if (kind === KINDS.quote) return 2 * orderWork;
+    const isTaker = ((words[at + FIELD.options] as number) & ORDER_OPTIONS.postOnly) === 0;
+    return orderWork + (isTaker ? SPOT_TRADE_WORK + this.#state.listenerWork : 0);
   }
 
   /** Executes the operation on the hub, or checks the sender's rights and forwards it to its market's shard (SH2). */

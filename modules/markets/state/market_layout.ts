@@ -83,8 +83,8 @@ export const SUBACCOUNT = {
 } as const;
 
 /** X75: a record in the table of holdings. Key: 2^31 + slot of the subaccount, and market. `next` is the subaccount's next
- *  such record. The words of a holding's balances stay zero. */
-export const QUOTE_NUMBER = { subaccount: 0, market: 1, next: 2, number: 4 } as const;
+ *  such record. The words of a holding's balances stay zero. X256: only the record of market 0 has `exposedFromMs`. */
+export const QUOTE_NUMBER = { subaccount: 0, market: 1, next: 2, number: 4, exposedFromMs: 6 } as const;
 
 /** Key: slot of the subaccount, and asset. `next` is the subaccount's next holding. `period` is the 30-day period that `volume` was
  *  traded in. */

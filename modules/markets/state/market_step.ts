@@ -276,7 +276,7 @@ export class MarketStep {
     const { records } = this.state.orders;
     const trade = this.#trade;
     trade.market = this.market;
-    trade.price = price;
+    trade.price = trade.volumePrice = price;
     trade.taker = TAKERS[taker];
     trade.buyer = records.get(buyer, ORDER.subaccount);
     trade.buyerFlags = this.flagsOf(buyer);
@@ -314,12 +314,12 @@ export class MarketStep {
   /** X239: a trade that has earned the venue nothing would be volume for free. */
   #countVolume(): void {
     const { holdings, limits } = this.state;
-    const { buyer, seller, buyerFlags, sellerFlags, buyerFee, sellerFee, isUnrewarded, price, size } = this.#trade;
+    const { buyer, seller, buyerFlags, sellerFlags, buyerFee, sellerFee, isUnrewarded, volumePrice, size } = this.#trade;
     if (isUnrewarded || buyerFee + sellerFee <= 0) return;
     const add = (subaccount: number, flags: number): void => {
       const hasCapacity = holdings.records.count < limits.holdingsMax || holdings.find(subaccount, this.#quote) !== 0;
       if (hasCapacity && (flags & ORDER_FLAGS.forced) === 0)
-        holdings.addVolume(holdings.open(subaccount, this.#quote), this.#period, price * size * this.#tickValue);
+        holdings.addVolume(holdings.open(subaccount, this.#quote), this.#period, volumePrice * size * this.#tickValue);
     };
     add(buyer, buyerFlags);
     add(seller, sellerFlags);

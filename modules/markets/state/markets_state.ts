@@ -12,7 +12,7 @@ import type { UndoLog } from "../../../ledger/tables/undo_log.ts";
 import { type BlockShare, UNBOUNDED_BLOCK } from "../../../ledger/work/interface.ts";
 import { isCancellableId, type MarketHalt, type MarketParameters, ORDER_ID_MAX } from "../../../types/markets/markets.ts";
 import { type Changes, changesOf } from "../../../types/revisions.ts";
-import { MARKET_DEPTHS, type MarketLimits } from "../limits.ts";
+import { LISTENER_WORK, MARKET_DEPTHS, type MarketLimits } from "../limits.ts";
 import { AgentIndex } from "./agent_index.ts";
 import { Arrivals } from "./arrivals.ts";
 import { Clearings } from "./clearings.ts";
@@ -81,6 +81,8 @@ export class MarketsState {
   version: number;
   /** True from the first market's step to the end of the block. */
   isMatching = false;
+  /** X254: whether this block is the first after a halt of the chain. */
+  isAfterHalt = false;
   /** X64: true while the governor runs an operation of the venue. */
   isGovernorActing = false;
   /** X132: what is left of `freeOrderWorkMax` in this block or dry run. */
@@ -149,6 +151,11 @@ export class MarketsState {
   /** Whether an order can be reduced and keep its sequence number (X238). */
   get hasReductions(): boolean {
     return this.version > 1 && this.changes.reductionsKeepPriority;
+  }
+
+  /** X253: what the fill listener adds to the work of a trade. */
+  get listenerWork(): number {
+    return this.listener !== undefined && this.changes.pricedOrders ? LISTENER_WORK : 0;
   }
 
   /** X236: whether `cancel` may name this id. */

@@ -3,6 +3,7 @@
 import type { DeclaredModules } from "../../../ledger/modules/callbacks.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { deadlineOf, isSwitchDue } from "./dead_mans_switch.ts";
+import { isExposed } from "./exposure.ts";
 import { SURVIVES_PAUSE } from "./guarded.ts";
 import { LISTENER, StepListener } from "./listener.ts";
 import { MARKET, MARKET_ASSET, ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";
@@ -49,7 +50,9 @@ export function* restingOrdersOf(
     flags: records.get(order, ORDER.flags),
     price,
     size: records.get(order, ORDER.size),
-    rested: restedOf(records, order, step.timeMs),
+    rested: isExposed(state, records.get(order, ORDER.subaccount), step.timeMs)
+      ? restedOf(records, order, step.timeMs)
+      : { price: 0, size: 0 },
     // The book keeps an order that has ended in this block until the markets trade.
     isDead: records.get(order, ORDER.status) !== STATUS.open || whyIneligible(state, order, step) !== undefined,
     isAllowed: (size) => listener.allowsOrder(records.table, order, { price, size }),

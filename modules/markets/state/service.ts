@@ -53,6 +53,8 @@ export interface Trade {
   hasSellerClosed: boolean;
   /** X132: `mayFill` raises it from 1 for a trade that takes as long as so many plain ones. */
   weight: number;
+  /** X257: the price at which it counts as volume. `fill` may lower it from `price`. */
+  volumePrice: number;
 }
 
 export interface Offered {
@@ -185,6 +187,8 @@ export interface Guarding {
   endPausedOrders(subaccount: number): void;
   /** Until then its takers must be sealed. The time is rounded up to a second. */
   setSealedOnly(subaccount: number, tillMs: number): void;
+  /** X256: from this time on, the listener may refuse fills that it allowed before. */
+  interruptExposure(subaccount: number, timeMs: number): void;
   sealedTillMsOf(subaccount: number): number;
   /** Its money in a quote asset, and its other holdings at the last mean price of their first traded market in that asset (X54). */
   spotWorthOf(subaccount: number, asset: number): number;

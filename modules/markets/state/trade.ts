@@ -20,6 +20,7 @@ export const createTrade = (): Writable<Trade> => ({
   sellerOpen: 0,
   buyerVolume: 0,
   sellerVolume: 0,
+  volumePrice: 0,
   buyerId: 0,
   sellerId: 0,
   hasBuyerClosed: false,

@@ -7,6 +7,7 @@ import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
 import { MARKET_STATES } from "../../../types/markets/markets.ts";
 import { bandEdgeInVersion1 } from "../earlier/band.ts";
 import { PRICE_MAX } from "../limits.ts";
+import { interruptExposure } from "./exposure.ts";
 import { MARKET, ORDER, ORDER_FLAG_CLAMPED, ORDER_FLAG_QUOTE } from "./market_layout.ts";
 import { isWithin, type MarketStep } from "./market_step.ts";
 import { findMidpoint, midpointOf } from "./midpoint.ts";
@@ -182,6 +183,7 @@ export class MarketTrading {
       const seller = isSell ? order : resting;
       refusal = tradeOrRemove(step, { buyer, seller, price: best, taker: isSell ? "sell" : "buy" }, refusal);
       if (refusal !== 0) {
+        if (!step.isResting(resting)) interruptExposure(step.state, step.state.orders.records.get(resting, ORDER.subaccount), step.timeMs);
         if (step.isNewTaker(order) && !useRemoval(step, refusal, flags)) return this.#waitOrEnd(order, "removals");
         continue;
       }

@@ -157,7 +157,7 @@ function ownAccount({ store }: Parts, subaccount: number, pool: Pool): Account |
 /** Whether the account may pay this much, as in a move between one owner's accounts (X35, X50, X76). */
 function canWithdraw({ store }: Parts, account: Account, grains: number): boolean {
   store.context.markets.settleCancels(account.slot);
-  return findWithdrawalError(account, grains) === undefined;
+  return findWithdrawalError(store, account, grains) === undefined;
 }
 
 /** A vault whose shares may change, with the sender's margin account. */

@@ -1,6 +1,6 @@
 /** The model's operations on an owner's own accounts: money (X30, X35, X50, X55), modes, top-ups (X52) and standing offers (X44). */
 
-import { descending, mayHold, min, spareOf } from "./amounts.ts";
+import { besideOrders, descending, mayHold, min, spareOf } from "./amounts.ts";
 import { addHeld, allowanceOf, HELD_END, moveCash, payIn } from "./changes.ts";
 import { strengthOf } from "./liquidation.ts";
 import { noteLoss } from "./profits.ts";
@@ -67,7 +67,8 @@ export function findOutflowError(model: Model, account: Account, grains: bigint)
   if (grains === 0n) return "badAmount";
   if (holdsUnpriced(account)) return "indexNotValid";
   if (grains === spareOf(account) && account.positions.length > 0) model.reach("X35 last grain leaves");
-  return grains > spareOf(account) ? "marginTooLow" : undefined;
+  const orders = model.context.changes.ordersByEquity ? model.context.markets.openOrderCount(account.slot) : 0;
+  return grains > besideOrders(account, spareOf(account), orders) ? "marginTooLow" : undefined;
 }
 
 export function withdraw(model: Model, account: Account, { grains }: Input<"withdraw">): Result {

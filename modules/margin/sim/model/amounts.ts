@@ -157,3 +157,7 @@ export function mayGrow({ context }: Model, contract: Contract): boolean {
 /** The lots of one liquidation order for a position of this size (X43). */
 export const forcedLotsOf = (contract: Contract, size: bigint): bigint =>
   min(abs(size), max(divideUp(abs(size), 5n), divideUp(1_000n * contract.pool.unit, lotNotionalOf(contract))));
+
+/** Cuts an outflow to what leaves 5 units of equity for each of more than two open orders (X255). */
+export const besideOrders = (account: Account, grains: bigint, orders: number): bigint =>
+  orders > 2 ? max(0n, min(grains, equityOf(account) - 5n * BigInt(orders) * account.pool.unit)) : grains;

@@ -52,7 +52,8 @@ export function orderRules(model: Model): Pick<Clearing, "accept" | "reserve" | 
       const { account, contract, direction } = party;
       if (contract.series === undefined && account.isVault) return -MARKET_CODES.noRight;
       const refusal = contract.series?.rules.refusalOf(account, contract, { direction, price: BigInt(price) }) ?? 0;
-      return refusal === 0 ? accept(model, party, { size, replaced }) : -refusal;
+      const lots = refusal === 0 ? accept(model, party, { size, replaced }) : -refusal;
+      return lots > 0 && replaced === 0 && isOneTooMany(model, party) ? -MARKET_CODES.tooManyOrders : lots;
     },
     reserve: (slot, market, flags, size, isFirst) => addOpen(model, partyOf(model, slot, market, flags), BigInt(size), isFirst ? 1 : 0),
     release: (slot, market, flags, size, isLast) => addOpen(model, partyOf(model, slot, market, flags), -BigInt(size), isLast ? -1 : 0),
@@ -108,6 +109,14 @@ function accept(model: Model, party: Party, { size, replaced }: { readonly size:
   else if (initialMargin(contract, worstCaseLots(position)) > budget) model.reach("X35 order raises no need");
   if (amounts.initialRateOf(contract) > contract.terms.initialPpm) model.reach("X37 initial rate has risen");
   return Number(accepted);
+}
+
+/** Whether a further resting order would need more equity than the account has (X255). */
+function isOneTooMany({ context: { changes, markets } }: Model, party: Party): boolean {
+  const { account, contract } = party;
+  const rests = !has(party, "immediateOrCancel") || markets.isInAuction(contract.market);
+  if (!changes.ordersByEquity || has(party, "reduceOnly") || !rests) return false;
+  return markets.openOrderCount(account.slot) >= max(2n, equityOf(account) / (5n * account.pool.unit));
 }
 
 /** The largest number up to `most` that meets a monotonic condition, or 0. */
@@ -270,6 +279,8 @@ function fill(model: Model, trade: Trade, parties: readonly [Party, Party]): voi
   const liquidated = pool.liquidated + BigInt(forced.filter(({ account }) => account.mode !== "fund").length);
   store.set(pool, { fees: pool.fees + buyerFee + sellerFee - ofFund, liquidated });
   if (forced.length > 0) store.set(contract, { forcedLots: contract.forcedLots + size });
+  if (model.context.changes.volumeUpToForward && amounts.isOption(contract))
+    trade.volumePrice = Number(min(price, amounts.forwardOf(contract)));
   Object.assign(trade, { buyerFee: Number(buyerFee), sellerFee: Number(sellerFee) });
 }
 

@@ -5,7 +5,7 @@ import type { margin } from "../../api.ts";
 import { encodeTiers, tierOf } from "../../wire/fee_tiers.ts";
 import { hasOptions } from "../../wire/trigger_options.ts";
 import { holdsUnpriced } from "./account_operations.ts";
-import { equityOf, grossValueOf, initialOf, maintenanceOf, max, min, owedOf, positionOf, spareOf, sum } from "./amounts.ts";
+import { besideOrders, equityOf, grossValueOf, initialOf, maintenanceOf, max, min, owedOf, positionOf, spareOf, sum } from "./amounts.ts";
 import { allowanceOf } from "./changes.ts";
 import { waitOf } from "./profits.ts";
 import type { Account, Contract, Position, Store } from "./store.ts";
@@ -101,7 +101,11 @@ export function withdrawableOf({ hasAllowance }: Store, account: Account, timeMs
     : max(0n, min(spareOf(account), account.paidIn + (hasAllowance ? allowanceOf(account.pool, timeMs) : 0n)));
 }
 
-export function healthOf(store: Store, account: Account, timeMs: number): Readonly<Record<string, bigint>> {
+export function healthOf(
+  store: Store,
+  account: Account,
+  { timeMs, orders }: Readonly<Record<"timeMs" | "orders", number>>,
+): Readonly<Record<string, bigint>> {
   const { cash } = account;
   const margins = { initial: initialOf(account), maintenance: maintenanceOf(account) };
   return {
@@ -109,7 +113,7 @@ export function healthOf(store: Store, account: Account, timeMs: number): Readon
     equity: equityOf(account),
     value: grossValueOf(account),
     ...margins,
-    withdrawable: withdrawableOf(store, account, timeMs),
+    withdrawable: besideOrders(account, withdrawableOf(store, account, timeMs), orders),
   };
 }
 

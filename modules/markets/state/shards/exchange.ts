@@ -97,7 +97,15 @@ export class Exchange {
     const { revision } = this.#state;
     // SH9: every shard goes on from the chain's highest sequence number, so a higher one is never from an earlier block.
     const sequenceNumber = readInteger(meta.words, MARKETS_META.sequenceNumber);
-    const common = { height, timeMs, revision, sequenceNumber, work: this.#work.ending, lastMs: this.#work.lastMs };
+    const common = {
+      height,
+      timeMs,
+      revision,
+      sequenceNumber,
+      work: this.#work.ending,
+      lastMs: this.#work.lastMs,
+      isAfterHalt: this.#side.state.isAfterHalt,
+    };
     const matching = this.#work.reserveMatching();
     for (const link of links) {
       const own = { matchingWork: matching[link.shard] as number, closed: closed[link.shard - 1] as number[] };

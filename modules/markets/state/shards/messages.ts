@@ -70,6 +70,7 @@ export interface LastQueue extends Omit<Queue, "entries"> {
   readonly sequenceNumber: number;
   /** X141, X142: the time of the block before, and more work. */
   readonly lastMs: number;
+  readonly isAfterHalt: boolean;
   readonly matchingWork: number;
 }
 

@@ -88,6 +88,7 @@ export class ShardBooks implements Side, Pick<ShardCalls, "run" | "match" | "rel
     closed,
     sequenceNumber,
     lastMs,
+    isAfterHalt,
     matchingWork,
     ...context
   }: Parameters<ShardCalls["match"]>[0]): ReturnType<ShardCalls["match"]> {
@@ -103,6 +104,7 @@ export class ShardBooks implements Side, Pick<ShardCalls, "run" | "match" | "rel
     writeInteger(meta.words, MARKETS_META.sequenceNumber, sequenceNumber);
     // What its entries have brought and not used is a part of their slots, which the block keeps.
     this.#budget.balance = Math.min(this.#budget.balance, context.work) + matchingWork;
+    state.isAfterHalt = isAfterHalt;
     block.reserveAuctions(lastMs, (work) => this.#budget.take(work));
     block.match();
     const credits = this.#credits;
