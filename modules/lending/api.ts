@@ -27,7 +27,7 @@ export const lending = defineModule({
   id: 9,
   name: "lending",
   version: 2,
-  added: { 2: { events: ["poolBelowZero"] } },
+  added: { 2: { events: ["poolBelowZero", "holdingSeized"] } },
   maturity: "beta",
   hookWork: 16_384,
   gas: { post: 128, release: 128, supply: 48, redeem: 48, setCollateral: 256, lowerCap: 1_024 },
@@ -106,6 +106,8 @@ export const lending = defineModule({
     shortfallCovered: { asset: t.u32, grains: t.u64 },
     /** X165: the pool's equity is −`deficit` after the fees have paid. It is repeated in every period. */
     poolBelowZero: { asset: t.indexed(t.u32), deficit: t.u64 },
+    /** One for each asset, before `collateralSeized`. */
+    holdingSeized: { ...subject, market: t.u32, lots: t.u32 },
   },
   queries: {
     pools: {

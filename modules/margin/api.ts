@@ -27,6 +27,7 @@ import {
   triggerProgress,
   withdrawalsOutput,
 } from "./wire/query_outputs.ts";
+import { PAYMENT_BYTES, PAYMENTS_MAX } from "./wire/repayments.ts";
 
 export { ACCOUNT_MODES, CONTRACT_STATUSES } from "./wire/query_outputs.ts";
 
@@ -59,9 +60,9 @@ export const margin = defineModule({
   added: {
     2: {
       tables: ["settings", "pendingProfits", "fundStates", "triggerOptions", "contractStates"],
-      operations: ["setProfitWait", "freezeProfits", "setFeeTier", "removeFeeTier", "placeTriggerOrder", "moveExits"],
-      events: ["profitWaitSet", "profitsFrozen", "feeTierSet", "feeTierRemoved", "triggerOptionsSet"],
-      errors: ["revisionTooLow"],
+      operations: ["setProfitWait", "freezeProfits", "setFeeTier", "removeFeeTier", "placeTriggerOrder", "moveExits", "repayFromFund"],
+      events: ["profitWaitSet", "profitsFrozen", "feeTierSet", "feeTierRemoved", "triggerOptionsSet", "repaid"],
+      errors: ["revisionTooLow", "repaymentTooHigh"],
     },
   },
   maturity: "beta",
@@ -91,6 +92,7 @@ export const margin = defineModule({
     removeFeeTier: 32,
     placeTriggerOrder: 64,
     moveExits: 32,
+    repayFromFund: 512,
   },
   needs: [markets, venue, oracles],
   /** What the plan itself lists: contracts (`formatContractList`) and fee tiers (`formatTiers`), and the fees of those contracts. */
@@ -172,8 +174,9 @@ export const margin = defineModule({
     settings: { key: {}, value: { ...profitTerms, tiers: t.bytes(TIER_BYTES * FEE_TIERS_MAX) }, depth: 4 },
     /** The profit that an account's next checkpoint releases (X160). An account without any has no row. */
     pendingProfits: { key: id, value: { grains: t.u64 }, depth: 21 },
-    /** The notional that an insurance fund has had on offer long enough for its whole discount (X154). A fund without any has no row. */
-    fundStates: { key: { subaccount: t.u16 }, value: { agedNotional: t.u64 }, depth: 16 },
+    /** The notional that an insurance fund has had on offer long enough for its whole discount (X154), and what it has repaid in the
+     *  week that ends at `repaidUntilMs` (X283). A fund without either has no row. */
+    fundStates: { key: { subaccount: t.u16 }, value: { agedNotional: t.u64, repaid: t.u64, repaidUntilMs: t.u64 }, depth: 16 },
     /** A trigger has a row here unless all its options are off. */
     triggerOptions: { key: { ...id, id: t.u32 }, value: { ...triggerOptions, ...triggerProgress }, depth: 19, ordered: true },
     /** What a contract has beside its listing and its mark. Without a row, all fields are 0. */
@@ -223,6 +226,7 @@ export const margin = defineModule({
     placeTriggerOrder: { subaccount: t.u16, id: t.u32, ...trigger, ...triggerOptions },
     /** Gives the exits of the order `entryId`, if it has any, to the order that replaces it in the same transaction. */
     moveExits: { subaccount: t.u16, market: t.u32, entryId: t.u64, newEntryId: t.u64 },
+    repayFromFund: { market: t.u32, asset: t.u32, payments: t.bytes(PAYMENT_BYTES * PAYMENTS_MAX) },
   },
   events: {
     contractOpened: { market, ...listing, tickValue: t.u64, ...terms },
@@ -262,12 +266,15 @@ export const margin = defineModule({
     feeTierRemoved: { fromUnits: t.u32 },
     /** Follows the `triggerPlaced` of a trigger that has options. */
     triggerOptionsSet: { ...subject, id: t.u32, sequence: t.u64, ...triggerOptions },
+    repaid: { ...subject, market, grains: t.u64 },
   },
   queries: {
     contracts: { input: {}, output: contractsOutput },
     health: { input: id, output: healthOutput },
     /** X160: what can leave an account now, and when its profit follows unless it is lost or frozen before. */
     withdrawals: { input: id, output: withdrawalsOutput },
+    /** X283: the most that a contract's fund can repay now. */
+    repayable: { input: { market: t.u32 }, output: { grains: t.u64 } },
     profitTerms: { input: {}, output: profitTerms },
     /** X239: the tiers by ascending volume, and the volume of this account, which is 0 if it is no margin account. */
     feeTiers: { input: id, output: feeTiersOutput },
@@ -334,5 +341,6 @@ export const margin = defineModule({
       "Profit waits from an hour to 7 days, in whole minutes, and a freeze lasts at most 7 days. A fee tier needs a volume above 0.",
     notHalted: "Halt the market before it is settled.",
     revisionTooLow: "This chain's revision lacks the rule. Raise the revision first.",
+    repaymentTooHigh: "A fund repays at most half of its equity in 7 days, and keeps what open positions need. Repay less, or add to it.",
   },
 });

@@ -30,6 +30,8 @@ const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
   "custody/commands/wind_down/holdings.ts": ["margin", "lending", "options"],
   // At revision 0 a dividend looks into the account of margin.
   "settlement/earlier/holders.ts": ["margin"],
+  // The losses of a wrong index include collateral.
+  "margin/client/losses.ts": ["lending"],
   // A repair collects from margin accounts and lenders.
   "custody/commands/repair/collection.ts": ["margin", "lending"],
   // Both ends of a bridge are books to compare.

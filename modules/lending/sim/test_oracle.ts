@@ -165,6 +165,11 @@ function findLotsError({ before, after, events }: Step): string | undefined {
     const slot = "subaccount" in event ? ((after.holders.get(nameOf(event)) ?? before.holders.get(nameOf(event)))?.slot ?? 0) : 0;
     if (event.name === "posted") books.addLots(slot, event.market, event.lots);
     if (event.name === "released" || event.name === "collateralSold") books.addLots(slot, event.market, -event.lots);
+    if (
+      event.name === "holdingSeized" &&
+      !books.holdingsOf({ slot }).some(({ market, lots }) => market === event.market && lots === event.lots)
+    )
+      return `X112: ${nameOf(event)} did not have the ${event.lots} lots that were seized`;
     if (event.name !== "collateralSeized") continue;
     for (const { market, lots } of books.holdingsOf({ slot })) {
       books.addLots(slot, market, -lots);

@@ -105,6 +105,7 @@ export function seize(parts: Parts, account: Account, grains: number): void {
   for (const { price, lots } of holdingsOf(account)) {
     removeLots(parts, account, price, lots);
     addLots(parts, pool.account, price, { lots, paidIn: 0 });
+    context.emit.holdingSeized({ ...store.keyOf(account), market: price.spot.market, lots });
   }
   addCash(store, pool.account, -grains);
   addCash(store, account, grains);

@@ -22,11 +22,12 @@ import * as orders from "./orders.ts";
 import type { PositionPreview } from "./preview.ts";
 import { type ProfitsClient, profitsClientOf } from "./profits.ts";
 import * as reads from "./reads.ts";
+import { type RepaymentsClient, repaymentsClientOf } from "./repayments.ts";
 import { type ContractsClient, contractsClientOf } from "./venue.ts";
 import { type AccountAtRisk, type ContractView, contractViewOf, type HealthView, type PositionView, type TriggerView } from "./views.ts";
 
 /** A contract is named by its symbol, such as "BTC-PERP", or by its market's number. `subaccount` defaults to 1 everywhere. */
-export interface MarginClient extends ContractsClient, ProfitsClient, FeesClient, MarginHistoryClient {
+export interface MarginClient extends ContractsClient, ProfitsClient, RepaymentsClient, FeesClient, MarginHistoryClient {
   /** All perpetuals with their marks, rates, open interest and funds. `client.markets` has their books, tickers and candles. */
   contracts(): Promise<readonly ContractView[]>;
   contract(market: MarketName): Promise<ContractView>;
@@ -100,6 +101,7 @@ export const margin: ClientExtension<"margin", MarginClient> = {
     return {
       ...contractsClientOf(context),
       ...profitsClientOf(context),
+      ...repaymentsClientOf(context),
       ...feesClientOf(context),
       ...marginHistoryClientOf(context),
       contracts: () => reads.contracts(context),

@@ -9,6 +9,7 @@ import { HISTORY_COMMANDS } from "./history.ts";
 import { LIQUIDATION_COMMANDS } from "./liquidation.ts";
 import { read } from "./options.ts";
 import { planForm } from "./plan_form.ts";
+import { REPAYMENT_COMMANDS } from "./repayments.ts";
 import { describeRisk } from "./text.ts";
 import { ORDER_COMMANDS } from "./trading.ts";
 import { CONTRACT_COMMANDS } from "./venue.ts";
@@ -57,5 +58,6 @@ export const commands: ModuleCommands = {
       json: ({ risk }) => risk,
     }),
     ...LIQUIDATION_COMMANDS,
+    ...REPAYMENT_COMMANDS,
   },
 };

@@ -83,6 +83,15 @@ export class MarginHistory extends ChainDatabase {
     return { ...page, fills: rows.map(fillOf) };
   }
 
+  allFills(filter: Pick<HistoryFilter, "before" | "count">) {
+    const { fromHeight, before } = rangeOf(filter, this);
+    const fills = this.#statements.findAllFills.all(fromHeight, before.height, before.index, filter.count).map(fillOf);
+    const last = fills[filter.count - 1];
+    const { knownFromMs } = this;
+    const known = { knownFromMs, fromHeight: knownFromMs === 0 ? Height.of(1) : fromHeight, toHeight: this.height };
+    return { ...known, fills, next: last === undefined ? null : cursorOf(last) };
+  }
+
   triggers(account: SubaccountId, filter: HistoryFilter) {
     const { rows, ...page } = this.#page("findTriggers", account, filter);
     return { ...page, triggers: rows.map(triggerOf) };
@@ -207,6 +216,9 @@ function prepareStatements(database: DatabaseSync) {
     findNewest: prepare("SELECT time_ms FROM blocks ORDER BY height DESC LIMIT 1"),
     insertFill: prepare("INSERT INTO fills VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)"),
     findFills: pageOf("fills"),
+    findAllFills: prepare(
+      "SELECT * FROM fills WHERE height >= ? AND (height, position) < (?, ?) ORDER BY height DESC, position DESC LIMIT ?",
+    ),
     findBlockFills: prepare("SELECT * FROM fills WHERE height = ? ORDER BY position"),
     insertOpenTrigger: prepare("INSERT OR REPLACE INTO open_triggers VALUES (?, ?)"),
     takeOpenTrigger: prepare("DELETE FROM open_triggers WHERE sequence = ? RETURNING terms"),

@@ -8,7 +8,14 @@ import type { MarketsReader, SubaccountId } from "../../../types/markets/markets
 import type { InputOf, Route } from "../../../types/rpc/route.ts";
 import type { InferShape } from "../../../types/schema/index.ts";
 import type { margin } from "../api.ts";
-import { contractHoursRoute, fundingPaymentsRoute, HOUR_MS, marginFillsRoute, triggerHistoryRoute } from "../wire/history_routes.ts";
+import {
+  allFillsRoute,
+  contractHoursRoute,
+  fundingPaymentsRoute,
+  HOUR_MS,
+  marginFillsRoute,
+  triggerHistoryRoute,
+} from "../wire/history_routes.ts";
 import { activeMarginOf } from "./block_notes.ts";
 import { type Accrual, firstHourOf } from "./funding_store.ts";
 import type { MarginHistory } from "./history_store.ts";
@@ -43,6 +50,7 @@ export function marginRoutes(view: { readonly service: MarginNodeService | undef
     });
   return [
     serveHistory(marginFillsRoute, ({ id: owner, subaccount: number, ...filter }, { history }) => history.fills({ owner, number }, filter)),
+    serveHistory(allFillsRoute, (filter, { history }) => history.allFills(filter)),
     serveHistory(triggerHistoryRoute, ({ id: owner, subaccount: number, ...filter }, { history }) =>
       history.triggers({ owner, number }, filter),
     ),

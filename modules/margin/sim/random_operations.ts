@@ -9,6 +9,7 @@ import { ALL_MARKETS, SENT_ORDER_ID_FIRST } from "../../../types/markets/markets
 import { OPERATION_FLAG_LINKED, type Operation } from "../../../types/transactions/transaction.ts";
 import { margin } from "../api.ts";
 import { type Call, callForVersion } from "../earlier/wire.ts";
+import { encodePayments } from "../wire/repayments.ts";
 import { NO_TRIGGER_OPTIONS } from "../wire/trigger_options.ts";
 import { GUARDIAN, personOf, type Sending, VENUE } from "./chain.ts";
 import * as amounts from "./model/amounts.ts";
@@ -241,6 +242,14 @@ function marketSet({ stream, market }: Sampler): readonly Operation[] {
 const settle = ({ market, store }: Sampler) =>
   call("settleContract", { market: store.contracts.filter(({ status }) => status !== "settling").length > 3 ? market : 0 });
 
+/** Around the cap of X283, to any account. */
+function repay(draw: Sampler): readonly Operation[] {
+  const { stream, store, market, contract } = draw;
+  const grains = Number(around(draw, amounts.equityOf(contract.fund) / stream.pick([2n, 20n])));
+  const payments = encodePayments([{ ...stream.pick(store.accounts).id, grains }]);
+  return call("repayFromFund", { market, asset: rarely(draw, contract.pool.asset, 3), payments });
+}
+
 /** A cap, or a freeze of profit. */
 function lowerCap(draw: Sampler): readonly Operation[] {
   const { stream, market } = draw;
@@ -310,7 +319,8 @@ const OF_TRADERS = weighted([
 const OF_MAKERS = [...OF_TRADERS, ...weighted([[220, quote]])];
 
 const OF_VENUE = weighted([
-  [24, marketSet],
+  [18, marketSet],
+  [6, (draw) => (draw.store.version === 1 ? marketSet(draw) : [...marketSet(draw), ...repay(draw)])],
   [6, setTerms],
   [8, openContract],
   [1, lowerCap],

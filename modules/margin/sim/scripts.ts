@@ -16,6 +16,7 @@ import { guardianOf } from "../../venue/sim/people.ts";
 import { asVenue } from "../../venue/sim/scripts.ts";
 import { margin } from "../api.ts";
 import { DEFAULT_CONTRACT_FEES } from "../wire/contracts.ts";
+import { encodePayments } from "../wire/repayments.ts";
 import { NO_TRIGGER_OPTIONS } from "../wire/trigger_options.ts";
 import { marginOf } from "./tables.ts";
 import { FIRST_MARK, opening, UNIT } from "./workload.ts";
@@ -75,6 +76,8 @@ function* listAndSettle(context: ScriptContext): Script {
   const market = yield* waitFor((ledger) => contractOf(ledger, feed));
   yield* asVenue(context, announcementOf(margin, "setTerms", { market, ...terms, initialPpm: 400_000 }));
   yield* takeLosers(context, market);
+  const payments = encodePayments([{ owner: context.actors[0].account, subaccount: 3, grains: 1_000 * UNIT }]);
+  if (hasVersion2(context.ledger())) yield* asVenue(context, announcementOf(margin, "repayFromFund", { market, asset, payments }));
   yield send(guardianOf(context), slotsOf(margin, "lowerCap", { market, capUnits: 1_000 }), slotsOf(venue, "halt", { market }));
   yield* asVenue(context, announcementOf(margin, "settleContract", { market }));
 }

@@ -16,6 +16,7 @@ import { removeFeeTier, setFeeTier } from "./fee_tiers.ts";
 import { collectFees, giveToFund, lowerCap, openContract, setTerms, settleContract } from "./listing.ts";
 import { freezeProfits, setProfitWait } from "./profits.ts";
 import { type Account, type Contract, MODE, type Trigger } from "./records.ts";
+import { repayFromFund } from "./repayments.ts";
 import type { Store } from "./store.ts";
 import { type FundSale, planFundSale, planTakeover, sellFromFund, type Takeover, takeOver } from "./takeovers.ts";
 import { cancelTrigger, placeTrigger } from "./triggers.ts";
@@ -83,6 +84,7 @@ function venueRules(store: Store) {
     openContract: (input) => asVenue(() => openContract(store, input)),
     setTerms: ({ market, ...terms }) => asVenue(() => onto(contractOf(store, market), (contract) => setTerms(store, contract, terms))),
     settleContract: ({ market }) => asVenue(() => onto(contractOf(store, market), (contract) => settleContract(store, contract))),
+    repayFromFund: (input) => asVenue(() => onto(contractOf(store, input.market), (contract) => repayFromFund(store, contract, input))),
     setProfitWait: ({ seconds }) => asVenue(() => setProfitWait(store, seconds)),
     setFeeTier: (tier) => asVenue(() => setFeeTier(store, tier)),
     removeFeeTier: ({ fromUnits }) => asVenue(() => removeFeeTier(store, fromUnits)),

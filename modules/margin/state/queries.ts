@@ -17,6 +17,7 @@ import { leastHealthyOf } from "./liquidation.ts";
 import { PPM } from "./numbers.ts";
 import { releasesOf } from "./profits.ts";
 import { type Account, type Contract, MODE, type Position, type Trigger } from "./records.ts";
+import { repayableOf } from "./repayments.ts";
 import type { AccountKey, Store } from "./store.ts";
 import * as valuation from "./valuation.ts";
 
@@ -40,6 +41,10 @@ export function createQueries(store: Store): Queries {
       if (account === undefined) return undefined;
       const amounts = { withdrawable: withdrawableOf(store, account), releases: releasesOf(store, account) };
       return { asset: account.pool.asset, ...amounts, ...profitTermsView(store) };
+    }),
+    repayable: synced(({ market }) => {
+      const contract = store.contract(market);
+      return contract && { grains: repayableOf(store, contract) };
     }),
     profitTerms: synced(() => profitTermsView(store)),
     feeTiers: synced(({ owner, subaccount }) => {

@@ -16,6 +16,7 @@ import type { Account, Trigger } from "./records.ts";
 
 type SettingsRow = ValuesOf<typeof margin.tables.settings.value>;
 export type Settings = Omit<SettingsRow, "tiers">;
+type FundState = ValuesOf<typeof margin.tables.fundStates.value>;
 type TriggerRow = ValuesOf<typeof margin.tables.triggers.value>;
 
 export const DEFAULT_SETTINGS: Settings = { waitSeconds: PROFIT_WAIT_SECONDS.default, frozenUntilMs: 0 };
@@ -106,14 +107,23 @@ export class SideTables {
     this.saveAccount(fund);
   }
 
+  fundState(fund: Account): FundState {
+    return this.tables.fundStates.get(this.store.keys.of(fund)) ?? { agedNotional: 0, repaid: 0, repaidUntilMs: 0 };
+  }
+
+  changeFund(fund: Account, changed: Partial<FundState>): void {
+    const row = { ...this.fundState(fund), ...changed };
+    if (row.agedNotional + row.repaid === 0) this.tables.fundStates.delete(this.store.keys.of(fund));
+    else this.tables.fundStates.put(this.store.keys.of(fund), row);
+  }
+
   /** Writes an account's pending profit, or a fund's aged notional. */
   protected saveAccount(account: Account): void {
-    const { pendingProfits, fundStates } = this.tables;
+    const { pendingProfits } = this.tables;
     const { keys } = this.store;
     this.store.editAccount(account);
     if (account.isFund) {
-      if (account.agedNotional === 0) fundStates.delete(keys.of(account));
-      else fundStates.put(keys.of(account), account);
+      this.changeFund(account, { agedNotional: account.agedNotional });
     } else if (account.pendingProfit === 0) {
       const entry = pendingProfits.find(keys.below(account, 0), 0);
       if (entry !== 0) pendingProfits.remove(entry);

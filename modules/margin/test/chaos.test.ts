@@ -36,11 +36,14 @@ async function recordedPrices() {
 
 t.test("MC1, MC4, MC5: margin_crash, with the prices of 10 October 2025 where they are present", async (t) => {
   const { scenario } = findScenario("margin_crash");
-  const prices = (await recordedPrices()) ?? scenario.modules.prices;
-  const { violation, totals } = run({ ...scenario, modules: { ...scenario.modules, prices } });
-  t.comment(JSON.stringify({ prices, totals }));
-  t.equal(violation, undefined);
-  t.ok(totals.bankrupt > 0 && totals.deleveraged > 0, "the crash reaches the funds and the other side");
+  const prices = await recordedPrices();
+  // At 80 times its speed the recorded fall is a far jump, which waits from revision 2 on (X281).
+  const recorded = prices === undefined ? [] : [{ ...scenario, revision: 1, modules: { ...scenario.modules, prices } }];
+  for (const { violation, totals } of [scenario, ...recorded].map(run)) {
+    t.comment(JSON.stringify(totals));
+    t.equal(violation, undefined);
+    t.ok(totals.bankrupt > 0 && totals.deleveraged > 0, "the crash reaches the funds and the other side");
+  }
 });
 
 t.test("UP11: margin_upgrade activates all four modules with one plan, and accounts are liquidated afterwards", async (t) => {
@@ -50,8 +53,8 @@ t.test("UP11: margin_upgrade activates all four modules with one plan, and accou
   t.same(active, [
     ["markets", 2, true],
     ["venue", 1, true],
-    ["oracles", 1, true],
-    ["margin", 1, true],
+    ["oracles", 2, true],
+    ["margin", 2, true],
   ]);
   t.ok(totals.liquidated + totals.takenOver > 0);
 });

@@ -67,6 +67,22 @@ export const marginFillsRoute = defineRoute({
   errors,
 });
 
+export const allFillsRoute = defineRoute({
+  method: "GET",
+  path: "/v1/margin/fills",
+  summary: "Every change of any margin account's positions, the newest first",
+  parameters: { before: historyParameters.before, count: historyParameters.count },
+  advice: "for example /v1/margin/fills?before=1200.0&count=20",
+  response: t
+    .object({
+      ...historyFields,
+      fromHeight: height.describe("this node has everything from this height on"),
+      fills: t.list(marginFill, HISTORY_PAGE_MAX),
+    })
+    .named("AllMarginFills"),
+  errors,
+});
+
 const ratePpb = signedCount.describe("what longs paid in this hour, in billionths of their value; negative: shorts paid");
 
 const payment = t.object({

@@ -10,6 +10,8 @@ const reporter = t.object({ reporter: t.account, price: t.u64, timeMs: t.u64 });
 const index = { status: t.string, counted: t.u8, price: t.u64, validMs: t.u64, median: t.u64 };
 const feed = t.object({ feed: t.u32, symbol: t.string, decimals: t.u8, jumpPpm: t.u32, ...index, reporters: t.list(reporter, 16) });
 const output = t.object({ timeMs: t.u64, feeds: t.list(feed, 256) });
+const doubt = t.object({ feed: t.u32, waitedSeconds: t.u32, heldSeconds: t.u32 });
+const doubtedOutput = t.object({ feeds: t.list(doubt, 256) });
 
 type Feed = Infer<typeof feed>;
 
@@ -18,6 +20,7 @@ const ageText = (atMs: number, timeMs: number): string => (atMs === 0 ? "–" : 
 
 export function Page({ node, route }: PageProps) {
   const read = useQuery(node, "oracles/queries/feeds", output.read);
+  const doubts = useQuery(node, "oracles/queries/doubted", doubtedOutput.read)?.feeds ?? [];
   const { feeds = [], timeMs = 0 } = read ?? {};
   const chosen = feeds.find((each) => `${each.feed}` === route.name) ?? feeds[0];
   const lack = read === undefined ? "Loading…" : read === null ? "The node does not respond." : "The chain has no feeds.";
@@ -30,7 +33,7 @@ export function Page({ node, route }: PageProps) {
         ) : (
           <Table
             heads={["Feed", "Index", "Status", "Age", "Reporters", "Jump limit"]}
-            rows={feeds.map((each) => cellsOf(feedRowOf(each, timeMs)))}
+            rows={feeds.map((each) => cellsOf(feedRowOf(each, timeMs, doubts)))}
           />
         )}
       </section>
@@ -54,11 +57,14 @@ interface Row {
   readonly cells: readonly string[];
 }
 
-function feedRowOf(of: Feed, timeMs: number): Row {
+function feedRowOf(of: Feed, timeMs: number, doubts: readonly Infer<typeof doubt>[]): Row {
+  const { waitedSeconds = 0, heldSeconds = 0 } = doubts.find((each) => each.feed === of.feed) ?? {};
+  const waited = waitedSeconds === 0 ? "" : `, far jump has waited ${spanText(1_000 * waitedSeconds)}`;
+  const held = heldSeconds === 0 ? "" : `, held for ${spanText(1_000 * heldSeconds)}`;
   const status = of.status === "jumping" ? `jumping to ${priceText(of.median, of)}` : of.status;
   const cells = [
     priceText(of.price, of),
-    status,
+    status + waited + held,
     ageText(of.validMs, timeMs),
     `${of.counted} of ${of.reporters.length}`,
     `${of.jumpPpm / 1e4} %`,

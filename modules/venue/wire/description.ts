@@ -7,6 +7,7 @@ import type { Admission } from "../../../types/markets/markets.ts";
 import type { ModuleApi, Values } from "../../../types/modules/declaration.ts";
 import { type Announced, decodeKeys, isVenueSlot, type VenueOperation, venueOperationOf } from "../../../types/venue/announcement.ts";
 import { type Call, meaningOf } from "../../margin/earlier/wire.ts";
+import { decodePayments, type Payment } from "../../margin/wire/repayments.ts";
 
 interface Named {
   readonly symbol: string;
@@ -50,8 +51,24 @@ export function describeAnnouncement(announced: Announced, names: ChainNames): D
 function describeCall(operation: string, values: Values, names: ChainNames): Description {
   const duration = DURATION_NAMES[operation];
   if (duration !== undefined) return { operation, terms: { [duration]: `${values.seconds} s` } };
+  const payments = operation === "margin.repayFromFund" ? decodePayments(values.payments as Uint8Array) : undefined;
+  if (payments !== undefined) return { operation, terms: repaymentTermsOf(values, payments, names) };
   const terms = Object.keys(values).flatMap((field) => (field === "sizeDecimals" ? [] : [termOf(field, values, names)]));
   return { operation, terms: Object.fromEntries(terms) };
+}
+
+/** X283: the keys and the guardian must see who gets what. */
+function repaymentTermsOf({ market, asset }: Values, payments: readonly Payment[], names: ChainNames): Description["terms"] {
+  const named = names.asset(asset as number);
+  const admitted = names.admissions.find((each) => each.asset === asset);
+  const money = (grains: bigint): string =>
+    named && admitted ? `${stepsText(grains, grainOf({ ...named, ...admitted }))} ${named.symbol}` : `${grains} grains of asset ${asset}`;
+  const lines = payments.map(({ owner, subaccount, grains }, at) => [
+    `payment${at + 1}`,
+    `${money(BigInt(grains))} to ${owner}/${subaccount}`,
+  ]);
+  const total = money(payments.reduce((sum, { grains }) => sum + BigInt(grains), 0n));
+  return { market: marketText(market as number, names), total, ...Object.fromEntries(lines) };
 }
 
 /** The admissions among these announcements, which later ones may rely on. */

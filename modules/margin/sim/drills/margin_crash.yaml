@@ -9,9 +9,9 @@ markets: { perSecond: 0 }
 modules:
   perSecond: 0
   genesis: [{ name: venue }, { name: oracles }, { name: margin }]
-  # The prices are made up, in the shape of 10 October 2025: a slide, a fall to half, and a partial rebound. For recorded ones, run
+  # The prices are made up, in the shape of 10 October 2025: a slide, a gap of 20 %, and a partial rebound. For recorded ones, run
   # sealstone testnet --workload margin:perps=2 --workload oracles:prices=FILE --kill-one --duration 40
-  prices: [100, 100, 99, 96, 93, 90, 86, 75, 62, 52, 52, 54, 60, 68, 75]
+  prices: [100, 100, 99, 96, 93, 90, 86, 86, 69, 69, 69, 69, 72, 75, 75]
 workload: { clients: 1, perSecond: 1 }
 faults:
   - { type: kill, validator: 1, at: 6s, for: 5s }

@@ -51,7 +51,7 @@ export const weightOf = (contract: Contract): bigint =>
   isOption(contract)
     ? max(divideUp(lotNotionalOf(contract), 8n), min(contract.mark, forwardOf(contract)) * contract.tickValue)
     : lotValueOf(contract);
-const openInterestValueOf = (contract: Contract, longsOf = OPEN): bigint =>
+export const openInterestValueOf = (contract: Contract, longsOf = OPEN): bigint =>
   sum(sharersOf(contract) ?? [contract], (each) => longsOf(each) * weightOf(each));
 /** What the open interest leaves of the cap. */
 export const roomOf = (contract: Contract): bigint => BigInt(contract.terms.capUnits) * contract.pool.unit - openInterestValueOf(contract);

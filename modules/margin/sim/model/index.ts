@@ -15,6 +15,7 @@ import { liquidationRules } from "./liquidation.ts";
 import { beginBlock } from "./marks.ts";
 import { orderRules } from "./orders.ts";
 import { freezeProfits, setProfitWait } from "./profits.ts";
+import { repayFromFund } from "./repayments.ts";
 import { narrowed } from "./rows.ts";
 import { type Context, type Input, type KernelContext, type Model, type Result, Store } from "./store.ts";
 import { endBlock } from "./triggers.ts";
@@ -41,6 +42,7 @@ const OPERATIONS: { readonly [N in Name]: (model: Model, input: Input<N>) => Res
   lowerCap: venue.lowerCap,
   settleContract: venue.settleContract,
   collectFees: venue.collectFees,
+  repayFromFund,
   setProfitWait,
   freezeProfits,
   setFeeTier: venue.setFeeTier,
@@ -86,6 +88,7 @@ export function createMarginModel(limits: MarginLimits, reach: (name: string) =>
     return {
       operations: Object.fromEntries(names.map((name) => [name, handlerOf(name)])) as Handlers<typeof margin>["operations"],
       queries: {
+        repayable: unanswered,
         contracts: unanswered,
         health: unanswered,
         withdrawals: unanswered,

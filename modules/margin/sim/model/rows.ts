@@ -54,8 +54,8 @@ export function rowsOf(store: Store): Readonly<Record<keyof typeof margin.tables
         : [{ waitSeconds: waitOf(store), frozenUntilMs: store.frozenUntilMs ?? 0, tiers }],
     pendingProfits: migrated.filter((each) => each.pendingProfit > 0n).map(({ id, pendingProfit }) => ({ ...id, grains: pendingProfit })),
     contractStates: contracts.flatMap(({ market, state }) => (state === undefined ? [] : { market, ...state })),
-    fundStates: migrated.filter((each) => each.agedNotional > 0n).map(({ id, agedNotional }) => ({ ...id, agedNotional })),
     triggerOptions: triggers.filter((each) => hasOptions(each) && !isPacked(store, each)),
+    fundStates: accounts.map((each) => fundStateOf(store, each)).filter(({ agedNotional, repaid }) => agedNotional + repaid > 0n),
   };
   if (store.version === 1) packTables(store, rows);
   for (const table of Object.values<Values[]>(rows)) for (const row of table) narrowed(row);
@@ -66,6 +66,11 @@ export function rowsOf(store: Store): Readonly<Record<keyof typeof margin.tables
 export function narrowed(fields: Record<string, unknown>): Values {
   for (const name in fields) if (typeof fields[name] === "bigint" && name !== "fundingSum") fields[name] = Number(fields[name]);
   return fields;
+}
+
+function fundStateOf(store: Store, account: Account) {
+  const { id, agedNotional, repayments = { repaid: 0n, repaidUntilMs: 0 } } = account;
+  return { ...id, agedNotional: isPacked(store, account) ? 0n : agedNotional, ...repayments };
 }
 
 function positionRowOf({ contract, size, cost, buys, sells, reducers, fundingSum, fundingPaid }: Position): Values {

@@ -158,6 +158,8 @@ export interface Account {
   readonly selectedSecond: number;
   readonly pendingProfit: bigint;
   readonly agedNotional: bigint;
+  /** X283: what a fund has repaid in its last week of repayments. */
+  readonly repayments?: { readonly repaid: bigint; readonly repaidUntilMs: number };
   /** X241: its row still has an encoding of version 1. */
   readonly isUnmigrated?: boolean;
   readonly isCalled: boolean;

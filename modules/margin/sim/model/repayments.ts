@@ -1,0 +1,40 @@
+/** The model of repayments from an insurance fund (X283). */
+
+import { decodePayments } from "../../wire/repayments.ts";
+import { divideUp, equityOf, MILLION, notionalOf, openInterestValueOf, sum } from "./amounts.ts";
+import { credit } from "./changes.ts";
+import type { Input, Model, Result } from "./store.ts";
+
+export function repayFromFund(model: Model, { market, asset, payments }: Input<"repayFromFund">): Result {
+  const { store, context } = model;
+  if (!context.venue.isApproved()) return "notApproved";
+  const contract = store.contractOf(market);
+  if (contract === undefined) return "contractNotFound";
+  const { fund, pool } = contract;
+  if (pool.asset !== asset) return "wrongAsset";
+  const listed = decodePayments(payments);
+  if (listed === undefined) return "badAmount";
+  if (contract.status !== "live") return "contractNotActive";
+  const traders = store.accounts.filter((account) => account.pool === pool && account.mode !== "fund");
+  const paid = listed.flatMap(({ owner, subaccount, grains }) =>
+    traders.filter(({ id }) => id.owner === owner && id.subaccount === subaccount).map((account) => ({ account, grains: BigInt(grains) })),
+  );
+  if (paid.length === 0) return "noMarginAccount";
+
+  const { timeMs } = context.block;
+  const week =
+    fund.repayments && fund.repayments.repaidUntilMs > timeMs ? fund.repayments : { repaid: 0n, repaidUntilMs: timeMs + 604_800_000 };
+  const total = sum(paid, ({ grains }) => grains);
+  const left = equityOf(fund) - total;
+  const rate = BigInt(contract.terms.initialPpm);
+  const needed = divideUp(openInterestValueOf(contract) * rate, 5n * MILLION) + divideUp(notionalOf(fund.positions) * rate, MILLION);
+  if (left < needed || left < week.repaid + total) return "repaymentTooHigh";
+  store.set(fund, { repayments: { ...week, repaid: week.repaid + total } });
+  store.set(contract, { floor: (contract.floor * left) / (left + total) });
+  credit(model, fund, -total);
+  for (const { account, grains } of paid) {
+    credit(model, account, grains);
+    context.emit.repaid({ ...account.id, market, grains });
+  }
+  return "ok";
+}

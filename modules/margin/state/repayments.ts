@@ -1,0 +1,57 @@
+/** X283: the venue repays losses from an insurance fund, up to half of it in a week, and never what open positions need. */
+
+import type { ValuesOf } from "../../../ledger/modules/interface.ts";
+import type { margin } from "../api.ts";
+import { decodePayments, REPAYMENT_PERIOD_MS } from "../wire/repayments.ts";
+import { addCash } from "./bookings.ts";
+import type { Outcome } from "./context.ts";
+import { mulDivFloor, rateCeil } from "./numbers.ts";
+import { type Account, type Contract, STATUS } from "./records.ts";
+import type { Store } from "./store.ts";
+import { equityOf, openInterestValueOf } from "./valuation.ts";
+
+export function repayFromFund(store: Store, contract: Contract, input: ValuesOf<typeof margin.operations.repayFromFund>): Outcome {
+  const { markets, emit } = store.context;
+  if (input.asset !== contract.pool.asset) return "wrongAsset";
+  const listed = decodePayments(input.payments);
+  if (listed === undefined) return "badAmount";
+  if (contract.status !== STATUS.live) return "contractNotActive";
+  // One owner who closes an account must not make the others wait for a new announcement.
+  const payments = listed.flatMap((payment) => {
+    const account = store.accounts[markets.subaccountOf(payment.owner, payment.subaccount)];
+    return account?.pool === contract.pool && !account.isFund ? [{ account, payment }] : [];
+  });
+  if (payments.length === 0) return "noMarginAccount";
+  const total = payments.reduce((sum, { payment }) => sum + payment.grains, 0);
+  if (total > repayableOf(store, contract)) return "repaymentTooHigh";
+
+  const fund = store.fundOf(contract);
+  const { repaid, repaidUntilMs } = periodOf(store, fund);
+  store.sideTables.changeFund(fund, { repaid: repaid + total, repaidUntilMs });
+  store.editContract(contract);
+  contract.floor = mulDivFloor(contract.floor, equityOf(fund) - total, equityOf(fund));
+  addCash(store, fund, -total);
+  for (const { account, payment } of payments) {
+    addCash(store, account, payment.grains);
+    emit.repaid({ ...payment, market: contract.market });
+  }
+  return "ok";
+}
+
+/** The most that the contract's fund can repay now. */
+export function repayableOf(store: Store, contract: Contract): number {
+  const fund = store.fundOf(contract);
+  const equity = equityOf(fund);
+  const { initialPpm } = contract.listing;
+  const forTraders = Math.ceil(rateCeil(openInterestValueOf(contract, contract.longs), initialPpm) / 5);
+  const ownNotional = fund.positions.reduce((sum, position) => sum + Math.abs(position.size) * position.contract.notional, 0);
+  const withinCap = Math.floor((equity - periodOf(store, fund).repaid) / 2);
+  return Math.max(0, Math.min(withinCap, equity - forTraders - rateCeil(ownNotional, initialPpm)));
+}
+
+/** The running period of repayments, or the one that a repayment would begin. */
+function periodOf({ context, sideTables }: Store, fund: Account): Readonly<Record<"repaid" | "repaidUntilMs", number>> {
+  const { timeMs } = context.block;
+  const stored = sideTables.fundState(fund);
+  return timeMs < stored.repaidUntilMs ? stored : { repaid: 0, repaidUntilMs: timeMs + REPAYMENT_PERIOD_MS };
+}
