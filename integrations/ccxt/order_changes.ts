@@ -9,7 +9,16 @@ import type { SubaccountId } from "../../types/markets/markets.ts";
 import { chainIdOf } from "../orders/ids.ts";
 import type { Found } from "../orders/lookup.ts";
 import { type KnownOrder, type Sending, withSubaccount } from "../orders/sent_orders.ts";
-import { isShrinking, placeOperationOf, replaceOperationsOf, sealingOf, shrinkOperationOf, type Terms } from "../orders/terms.ts";
+import {
+  isShrinking,
+  moveExitsOperationOf,
+  type Operations,
+  placeOperationOf,
+  replaceOperationsOf,
+  sealingOf,
+  shrinkOperationOf,
+  type Terms,
+} from "../orders/terms.ts";
 import { requireOpen } from "./cancels.ts";
 import { type Connection, typeOf } from "./connection.ts";
 import { Refusal } from "./errors.ts";
@@ -120,7 +129,11 @@ export async function editOrder(
       ...Object.fromEntries(Object.entries(params).filter(([, each]) => isGiven(each))),
     },
   });
-  const order = await prepare(connection, { market, account: old.account, request });
+  const [prepared, hasExits] = await Promise.all([
+    prepare(connection, { market, account: old.account, request }),
+    market.isContract && !named.isTrigger && isEntry(connection, old),
+  ]);
+  const order = withOptionsOf(old, prepared, { isResized: amount !== undefined });
   const open = { ...withSubaccount(old), size: openSize ?? 0 };
   const keepsId = order.clientId === undefined || chainIdOf(order.clientId, named) === named.id;
   if (keepsId && isShrinking(open, withSubaccount(order)) && (await connection.rules()).shrinking) {
@@ -133,8 +146,24 @@ export async function editOrder(
     });
     return orderOf(connection, named.isTrigger ? { ...found, terms: named } : found);
   }
-  const operations = replaceOperationsOf(open, withSubaccount(order));
+  const operations: Operations = [
+    ...replaceOperationsOf(open, withSubaccount(order)),
+    ...(hasExits ? [moveExitsOperationOf(open, order.id)] : []),
+  ];
   return orderOf(connection, await send(connection, { ...placingOf(order), operations, isSameId: idTextOf(order) === idTextOf(old) }));
+}
+
+/** Whether another program has placed the order as the entry of a bracket. */
+async function isEntry({ lookup }: Connection, { account, id }: KnownOrder): Promise<boolean> {
+  return (await lookup.health(account))?.triggers.some(({ isExit, entryId = 0 }) => isExit && entryId === id) === true;
+}
+
+/** An edited trigger stays persistent and in its bracket. It follows its position until it gets an amount. */
+function withOptionsOf(old: KnownOrder, next: Prepared, { isResized }: { readonly isResized: boolean }): Prepared {
+  if (next.trigger === undefined || !next.isReduceOnly) return next;
+  const followsPosition = next.followsPosition ?? (old.followsPosition && !isResized);
+  const persists = next.persists || (old.persists && next.mode !== "limit");
+  return { ...next, persists, followsPosition, entryId: followsPosition ? undefined : old.entryId };
 }
 
 /** X70: a node of an earlier release does not report the flag, but a position's `buys` and `sells` count only the orders without it. A
@@ -170,6 +199,8 @@ async function prepare(connection: Connection, placing: Placing): Promise<Prepar
   if (!market.isContract && (request.trigger !== undefined || request.isReduceOnly))
     throw new Refusal("NotSupported", "has trigger prices and `reduceOnly` only for perpetuals.");
   if (market.isContract && request.mode === "fillOrKill") throw new Refusal("InvalidOrder", "has no FOK for perpetuals. Use IOC.");
+  if (request.followsPosition && (request.trigger === undefined || !request.isReduceOnly))
+    throw new Refusal("InvalidOrder", "needs a reduce-only order with a trigger price for `followsPosition`.");
   try {
     const { trigger } = request;
     return await (trigger === undefined ? prepareOrder(connection, placing) : prepareTrigger(connection, placing, trigger));
@@ -223,15 +254,18 @@ async function prepareTrigger(connection: Connection, placing: Placing, { kind }
     throw new Refusal("OrderImmediatelyFillable", `the mark, ${formatPrice(market, stored.mark)}, has already reached ${triggerPrice}.`);
   const limit = price ?? (slippagePpm === undefined ? undefined : formatPrice(market, priceBeyond(side, ticks, slippagePpm)));
   const fields = triggerOf(market, { kind, side, size, triggerPrice, limit, reduceOnly }, { position: 0, mark: stored.mark });
-  const rules = request.mode === "limit" ? await connection.rules() : undefined;
-  const mode = rules?.restingTriggers ? "limit" : "immediateOrCancel";
+  const marginVersion = await connection.margin.version();
+  if (request.followsPosition && marginVersion < 2) throw new Refusal("NotSupported", "has `followsPosition` from version 2 of margin on.");
+  const mode = request.mode === "limit" && (await connection.rules()).restingTriggers ? "limit" : "immediateOrCancel";
   return {
     ...commonTermsOf(placing),
     mode,
     price: fields.limit,
     size: fields.size,
     trigger: { kind, price: ticks },
-    marginVersion: rules?.marginVersion,
+    persists: marginVersion > 1 && reduceOnly && request.type === "market",
+    followsPosition: request.followsPosition,
+    marginVersion,
   };
 }
 

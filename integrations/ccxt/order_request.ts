@@ -30,6 +30,7 @@ export interface OrderRequest extends Pick<Terms, "side" | "isReduceOnly"> {
   /** Undefined for a market order. */
   readonly price: Decimal | undefined;
   readonly slippagePpm: number | undefined;
+  readonly followsPosition: boolean | undefined;
   readonly trigger: { readonly kind: "stop" | "takeProfit"; readonly price: Decimal } | undefined;
 }
 
@@ -41,7 +42,17 @@ export const TIME_IN_FORCE: Readonly<Record<OrderMode, string>> = {
 };
 export const TRIGGER_PRICES = ["triggerPrice", "stopPrice", "stopLossPrice", "takeProfitPrice"];
 
-const PARAMS = [...TRIGGER_PRICES, "triggerDirection", "timeInForce", "postOnly", "reduceOnly", "clientOrderId", "slippage", "subaccount"];
+const PARAMS = [
+  ...TRIGGER_PRICES,
+  "triggerDirection",
+  "timeInForce",
+  "postOnly",
+  "reduceOnly",
+  "followsPosition",
+  "clientOrderId",
+  "slippage",
+  "subaccount",
+];
 const TRIGGER_PREFIX = "trigger-";
 
 export const isGiven = (value: unknown): boolean => value !== undefined && value !== null;
@@ -68,6 +79,7 @@ export function readOrder({ type: givenType, side: givenSide, amount, price, par
     slippagePpm: slippage === undefined ? undefined : Math.round(slippage * 1_000_000),
     trigger,
     isReduceOnly: flagOf(params.reduceOnly as boolean | undefined, "reduceOnly") ?? isClosing,
+    followsPosition: flagOf(params.followsPosition as boolean | undefined, "followsPosition"),
     clientOrderId: clientOrderIdIn(params),
   };
 }

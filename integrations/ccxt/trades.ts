@@ -60,11 +60,11 @@ function sidesOf(fill: Fill, accounts: readonly SubaccountId[]): OwnFill[] {
 async function ownTradeOf(connection: Connection, { fill, side, account }: OwnFill): Promise<Structure> {
   const market = await connection.marketAt(fill.market);
   const { id, fee } = side === "buy" ? fill.buyer : fill.seller;
-  const fired = originOfOrderId(id) === "trigger" ? await connection.lookup.triggerOf(account, id, fill.timeMs) : undefined;
+  const triggerId = originOfOrderId(id) === "trigger" ? await connection.lookup.triggerIdOf(account, id, fill.timeMs) : undefined;
   const fields = {
     // In an auction both sides of a trade may be the bot's.
     id: `${fill.height}.${fill.index}-${side}`,
-    order: idTextOf({ isTrigger: fired !== undefined, id: fired?.id ?? id }),
+    order: idTextOf({ isTrigger: triggerId !== undefined, id: triggerId ?? id }),
     side,
     takerOrMaker: fill.taker === side || fill.taker === "both" ? "taker" : "maker",
     fee: { currency: market.quote.symbol, cost: formatGrains(market.quote, fee) },

@@ -7,7 +7,7 @@ import { priceOf, sizeOf } from "./numbers.ts";
 
 /** An order of the gateway, of another program, or of the chain. */
 export interface ShownOrder extends Pick<Order<unknown>, "id" | "clientId" | "state" | "why" | "filledLots" | "createdMs" | "updatedMs"> {
-  readonly terms: Terms & Pick<Placement, "firedId">;
+  readonly terms: Terms & Pick<Placement, "firedId" | "hasFired">;
 }
 
 /** A reduce-only trigger of this size closes whatever the position is when it fires. Clients give and see 0. */
@@ -20,6 +20,7 @@ const CANCELS: Readonly<Record<string, string>> = {
   marketClosed: "delistedCanceled",
   settled: "delistedCanceled",
   positionClosed: "reduceOnlyCanceled",
+  siblingFilled: "siblingFilledCanceled",
   wouldTake: "badAloPxRejected",
 };
 const REJECTIONS: Readonly<Record<string, string>> = {
@@ -75,7 +76,7 @@ function orderViewOf(market: Listed, { id, clientId, terms, filledLots, createdM
 /** HG8: an undecided order is open. */
 function statusOf({ isContract }: Listed, order: ShownOrder): string {
   const { state, why = "", terms, filledLots } = order;
-  if (isLive(order)) return terms.firedId === undefined ? "open" : "triggered";
+  if (isLive(order)) return terms.firedId === undefined && !terms.hasFired ? "open" : "triggered";
   if (state === "filled") return "filled";
   // HG12: this reason also ends a spot order whose rest is too small, and a reduce-only order with nothing to reduce.
   if (why === "money") return isContract && !terms.isReduceOnly ? "marginCanceled" : "canceled";

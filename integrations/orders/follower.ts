@@ -37,6 +37,8 @@ export class Follower<Data> {
   /** The last block that is applied. */
   height: number;
   #nextBlock = Promise.withResolvers<void>();
+  /** The last block whose events are applied. `height` follows once the ends of its triggers are too. */
+  #eventsHeight = 0;
   #isFailureLogged = false;
 
   constructor(options: FollowerOptions<Data>) {
@@ -48,6 +50,7 @@ export class Follower<Data> {
   async follow(): Promise<void> {
     const { venue, store, fail, signal } = this.#options;
     this.height = store.counters.height;
+    this.#eventsHeight = this.height;
     this.#pollTriggers().catch(fail);
     let events: MarketChange[] = [];
     let applying = Promise.resolve();
@@ -70,7 +73,7 @@ export class Follower<Data> {
   }
 
   /** Applies the ends of triggers, at least those up to this height. It waits out a node that does not answer. */
-  async readTriggers(height: number): Promise<void> {
+  async readTriggers(height: number, { findsOrderIds = false } = {}): Promise<void> {
     const { orders, log, signal } = this.#options;
     for (let pauseMs = INDEX_PAUSE_MS; ; pauseMs = Math.min(2 * pauseMs, TRIGGER_POLL_MS)) {
       try {
@@ -78,9 +81,10 @@ export class Follower<Data> {
           orders.triggers,
           (order) => (order.placement ?? order.request?.signed?.placement)?.subaccount ?? 0,
         );
+        const needed = findsOrderIds ? Math.max(height, await this.#readOrderIds(bySubaccount)) : height;
         const heights = await Promise.all([...bySubaccount].map(([subaccount, own]) => this.#readEnds(subaccount, own)));
         this.#isFailureLogged = false;
-        if (heights.every((toHeight) => toHeight >= height)) return;
+        if (heights.every((toHeight) => toHeight >= needed)) return;
       } catch (error) {
         if (!(error instanceof ClientError)) throw error;
         if (!this.#isFailureLogged) log(`the history of triggers cannot be read, and is asked for again: ${error.message}`);
@@ -95,7 +99,8 @@ export class Follower<Data> {
     const { store, orders, commit, signal } = this.#options;
     if (signal.aborted) return;
     const isUnknown = ({ id }: { readonly id: number }): boolean => originOfOrderId(id) === "trigger" && orders.ofChainId(id) === undefined;
-    if (orders.triggers.size > 0 && events.some((event) => orders.stepsOf(event).some(isUnknown))) await this.readTriggers(height);
+    const steps = orders.triggers.size > 0 ? events.flatMap((event) => orders.stepsOf(event)) : [];
+    if (steps.some(isUnknown)) await this.readTriggers(height, { findsOrderIds: true });
     const reductionEnds = new Map<MarketChange, ReductionEnd | undefined>();
     for (const event of events)
       if (event.type === "gone" && event.why === "money") reductionEnds.set(event, await this.#reductionEndOf(event));
@@ -104,6 +109,8 @@ export class Follower<Data> {
         orders.applyBlock(events, reductionEnds);
         store.counters.height = height;
       });
+    this.#eventsHeight = height;
+    if (steps.some(({ id }) => orders.persistentOf(id) !== undefined)) await this.readTriggers(height);
     this.height = height;
     this.#nextBlock.resolve();
     this.#nextBlock = Promise.withResolvers();
@@ -133,6 +140,30 @@ export class Follower<Data> {
     }
   }
 
+  /** OM11: notes the ids under which the persistent triggers trade. Returns a height by which those that it misses have ended. */
+  async #readOrderIds(bySubaccount: ReadonlyMap<number, readonly Order<Data>[]>): Promise<number> {
+    const { venue } = this.#options;
+    let isMissing = false;
+    for (const [subaccount, own] of bySubaccount) {
+      const versions = own.flatMap((order) =>
+        [order.placement, order.request?.signed?.placement].flatMap((each) => (each?.persists ? { order, id: each.id } : [])),
+      );
+      const waiting = versions.length === 0 ? [] : await venue.waitingTriggers(subaccount);
+      for (const { order, id } of versions) {
+        const orderId = waiting.find((each) => each.id === id)?.orderId;
+        if (orderId === undefined) isMissing = true;
+        else this.#noteOrderId(order, orderId);
+      }
+    }
+    return isMissing ? venue.height() : 0;
+  }
+
+  #noteOrderId(order: Order<Data>, orderId: number): void {
+    const { store, orders, commit, signal } = this.#options;
+    signal.throwIfAborted();
+    if (orders.ofChainId(orderId) === undefined) commit(() => store.noteChainId(orderId, order));
+  }
+
   /** Returns the height up to which the index is read. */
   async #readEnds(subaccount: number, own: readonly Order<Data>[]): Promise<number> {
     const { venue, commit } = this.#options;
@@ -144,6 +175,7 @@ export class Follower<Data> {
         version && isWaitingTrigger(version) ? ends.find(({ id, market }) => id === version.id && market === version.market) : undefined;
       const signed = order.request?.signed?.placement;
       const [ofSigned, ofAccepted] = [endOf(signed), endOf(order.placement)];
+      for (const each of [ofSigned, ofAccepted]) if (each?.terms?.persists && each.orderId !== null) this.#noteOrderId(order, each.orderId);
       // OM5: while a replacement is under way, a cancel may be its first half.
       const isReplaced = signed !== undefined && ofAccepted?.why === "cancelled";
       const end = ofSigned ?? (isReplaced ? undefined : ofAccepted);
@@ -157,6 +189,8 @@ export class Follower<Data> {
     const { orders } = this.#options;
     if (!orders.triggers.has(order)) return;
     if (isSigned) orders.accept(order, end.terms?.placedMs ?? end.timeMs);
-    orders.applyTriggerEnd(order, end);
+    // OM11, OM12: its own fills and those of its sibling come first.
+    const followsFills = order.placement?.persists || (order.placement?.entryId !== undefined && end.why !== "fired");
+    if (!followsFills || end.height <= this.#eventsHeight) orders.applyTriggerEnd(order, end);
   }
 }

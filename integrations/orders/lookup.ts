@@ -8,8 +8,9 @@ import { ClientError } from "../../client/modules/errors.ts";
 import { MarginContext } from "../../modules/margin/client/context.ts";
 import type { Output } from "../../modules/margin/client/views.ts";
 import { marginFillsRoute, triggerHistoryRoute } from "../../modules/margin/wire/history_routes.ts";
-import { HISTORY_PAGE_MAX, originOfOrderId } from "../../types/markets/history_routes.ts";
+import { HISTORY_PAGE_MAX, originOfOrderId, TRIGGERED_ORDER_ID_FIRST } from "../../types/markets/history_routes.ts";
 import type { SubaccountId } from "../../types/markets/markets.ts";
+import { sumAttempts } from "./attempts.ts";
 import type { State } from "./order.ts";
 import type { KnownOrder, OrderName, SentOrders } from "./sent_orders.ts";
 import { findEndEvent, findPlacedTerms, sumFiredFills, type TriggerEnd } from "./trigger_events.ts";
@@ -30,7 +31,8 @@ export interface LookupOptions {
 }
 
 type Resting = SubaccountAnswer["orders"][number];
-type TriggerTerms = Omit<Output<"health">["triggers"][number], "market" | "id">;
+type Waiting = Output<"health">["triggers"][number];
+type TriggerTerms = Omit<Waiting, "market" | "id">;
 
 const INDEX_POLLING = { countMax: 40, pauseMs: 50 };
 const TRIGGER_PAGES_MAX = 10;
@@ -67,11 +69,12 @@ export class Lookup {
     const { hasTriggers, isWanted } = wanted;
     const pending = await this.sent.settle(account, isWanted, this.#settleMs);
     const [held, health] = await Promise.all([this.#margin.subaccount(account), hasTriggers ? this.health(account) : undefined]);
-    const resting = (held?.orders ?? []).filter(({ market }) => isWanted({ market, isTrigger: false }));
     const triggers = (health?.triggers ?? []).filter(({ market }) => isWanted({ market, isTrigger: true }));
+    const isAttempt = (id: number): boolean => triggers.some(({ orderId }) => orderId === id);
+    const resting = (held?.orders ?? []).filter(({ id, market }) => isWanted({ market, isTrigger: false }) && !isAttempt(id));
     const open = [
       ...(await Promise.all(resting.map((order) => this.#foundOfResting(account, order)))),
-      ...triggers.map((trigger): Found => ({ terms: this.#termsOfTrigger(account, trigger), state: "open" })),
+      ...(await Promise.all(triggers.map((trigger) => this.#foundOfWaiting(account, trigger)))),
     ];
     const isListed = ({ id, isTrigger }: OrderName): boolean => open.some(({ terms }) => terms.id === id && terms.isTrigger === isTrigger);
     return [...open, ...pending.flatMap((terms): Found[] => (isListed(terms) ? [] : [{ terms, state: "pending" }]))];
@@ -96,6 +99,15 @@ export class Lookup {
   /** The trigger that has sent this order, at `toMs` or earlier. */
   triggerOf(account: SubaccountId, firedId: number, toMs?: number): Promise<TriggerEnd | undefined> {
     return this.#endedTrigger(account, ({ orderId }) => orderId === firedId, toMs);
+  }
+
+  /** The id of the trigger whose order has traded at this time. A persistent one may still wait, or have ended later. */
+  async triggerIdOf(account: SubaccountId, firedId: number, timeMs: number): Promise<number | undefined> {
+    const trigger =
+      (await this.triggerOf(account, firedId, timeMs)) ??
+      (await this.health(account))?.triggers.find(({ orderId }) => orderId === firedId) ??
+      (await this.triggerOf(account, firedId));
+    return trigger?.id;
   }
 
   /** The newest that fits among the subaccount's last 2,000 triggers that have ended up to `toMs`. The events stand in for a
@@ -124,12 +136,35 @@ export class Lookup {
     if (known === undefined || orderId === null) return known && { terms: known, state: "canceled", why };
     const terms = { ...known, firedId: orderId };
     if (end.sequence !== undefined) return this.#foundOfFills(terms, end.height);
+    if (known.persists) return this.#foundOfPersistent(known, { ...end, orderId }, placed?.placedMs);
     const outcome = await this.#statusOf({ account, id: orderId }, Math.max(minHeight, end.height));
     if (outcome === undefined) throw notIndexed(terms);
     if (outcome.status === "open") return { terms, state: "open", why: "fired", outcome };
     // X70: the chain cuts a reduce-only order when it accepts it, but the order of a trigger only as it trades.
     const isCut = outcome.status === "gone" && outcome.filledSize > 0 && terms.isReduceOnly && (await this.#hasClosed(terms, outcome));
     return isCut ? { terms, state: "filled", outcome: { ...outcome, openSize: 0 } } : foundOf(terms, outcome);
+  }
+
+  async #foundOfWaiting(account: SubaccountId, trigger: Waiting): Promise<Found> {
+    const { id, orderId, hasFired, size: openSize } = trigger;
+    const terms = this.#termsOfTrigger(account, trigger);
+    if (orderId === undefined || hasFired !== true) return { terms, state: "open" };
+    const placed = await findPlacedTerms(this.#margin, account, { id, height: 0, sequence: orderId - TRIGGERED_ORDER_ID_FIRST });
+    const sums = await sumAttempts(this.client, terms, { orderId, fromMs: placed?.placedMs, toMs: undefined });
+    return { terms, state: "open", outcome: { ...sums, openSize } };
+  }
+
+  /** OM11: a persistent trigger ends as `fired` only when it has filled. */
+  async #foundOfPersistent(known: KnownOrder, end: TriggerEnd & { readonly orderId: number }, fromMs: number | undefined): Promise<Found> {
+    const { why, orderId, height } = end;
+    const last = await this.#statusOf({ account: known.account, id: orderId }, why === "fired" ? height : 0);
+    if (last === undefined && why === "fired") throw notIndexed(known);
+    if (last === undefined) return { terms: known, state: "canceled", why };
+    const terms = { ...known, firedId: orderId };
+    const isWhole = last.filledSize === known.size && !known.followsPosition;
+    const sums = isWhole ? last : await sumAttempts(this.client, known, { orderId, fromMs, toMs: last.timeMs });
+    if (why === "fired") return { terms, state: "filled", outcome: { ...sums, openSize: 0 } };
+    return { terms, state: "canceled", why, outcome: { ...sums, openSize: Math.max(0, (known.size ?? 0) - sums.filledSize) } };
   }
 
   /** For a trigger that fired at `height`, whose order the node has not indexed. */
@@ -157,7 +192,7 @@ export class Lookup {
     const { account, id } = name;
     const health = await this.health(account);
     const waiting = health?.triggers.find((each) => each.id === id);
-    if (waiting !== undefined) return { terms: this.#termsOfTrigger(account, waiting), state: "open" };
+    if (waiting !== undefined) return this.#foundOfWaiting(account, waiting);
     const known = this.sent.known(name);
     if (health === undefined && known === undefined) return undefined;
     const read = () => this.#endedTrigger(account, (end) => end.id === id && end.height >= (known?.height ?? 0));
@@ -216,7 +251,7 @@ export class Lookup {
   }
 
   #termsOfTrigger(account: SubaccountId, stored: TriggerTerms & Pick<KnownOrder, "id" | "market">): KnownOrder {
-    const { id, market, side, kind, triggerPrice, limit: price, size, isReduceOnly, rests } = stored;
+    const { id, market, side, kind, triggerPrice, limit: price, size, isReduceOnly, rests, persists, followsPosition } = stored;
     const name = { account, isTrigger: true, id };
     const trigger = { kind, price: triggerPrice };
     const mode = rests ? "limit" : "immediateOrCancel";
@@ -231,6 +266,9 @@ export class Lookup {
       isReduceOnly,
       mode,
       trigger,
+      persists,
+      followsPosition,
+      entryId: stored.isExit ? (stored.entryId ?? 0) : undefined,
     };
   }
 }

@@ -9,22 +9,11 @@ import type { Receipt } from "../../client/modules/interface.ts";
 import { assert } from "../../types/assert.ts";
 import { fromHex, toHex } from "../../types/bytes.ts";
 import { Follower } from "./follower.ts";
-import { chainIdOfSerial } from "./ids.ts";
 import { isLive, type Order, type Refusal, type Request } from "./order.ts";
 import { Orders, type OrdersOptions } from "./orders.ts";
 import { outcomeOf } from "./outcome.ts";
-import {
-  cancelOperationOf,
-  isShrinking,
-  isWaitingTrigger,
-  type Operations,
-  type Placement,
-  placeOperationOf,
-  replaceOperationsOf,
-  sealingOf,
-  shrinkOperationOf,
-  type Terms,
-} from "./terms.ts";
+import { type Plan, plansOf } from "./plans.ts";
+import { cancelOperationOf, isWaitingTrigger, type Operations, type Placement, sealingOf, type Terms } from "./terms.ts";
 import type { Venue } from "./venue.ts";
 
 export interface ManagerOptions<Data> extends Pick<OrdersOptions<Data>, "store" | "liveMax" | "onUpdate"> {
@@ -64,16 +53,10 @@ interface Placing<Data> {
   readonly request: Request<Data>;
 }
 
-interface Plan {
-  readonly placement: Placement;
-  readonly operations: Operations;
-  readonly isInPlace: boolean;
-}
-
 export class OrderManager<Data> {
   readonly orders: Orders<Data>;
   readonly #options: ManagerOptions<Data>;
-  #marginVersion: number | undefined;
+  #marginVersion = 1;
   readonly #follower: Follower<Data>;
   /** By the order's id. */
   readonly #placing = new Set<number>();
@@ -109,7 +92,7 @@ export class OrderManager<Data> {
     const { venue, store } = this.#options;
     // OM8: the rules are remembered, so that no order waits for them.
     const [height, rules] = await Promise.all([venue.height(), venue.rules()]);
-    this.#marginVersion = rules.marginVersion;
+    this.#marginVersion = rules.marginVersion ?? 1;
     // Without orders there is nothing to catch up on, and the node may have pruned the blocks since.
     if (this.orders.live.size === 0) await this.#commit(() => Object.assign(store.counters, { height }));
     this.#startHeight = height;
@@ -241,7 +224,7 @@ export class OrderManager<Data> {
     const trigger = all.map(({ request }) => request.signed?.placement).find((each) => each !== undefined && isWaitingTrigger(each));
     while (trigger !== undefined) {
       try {
-        if ((await venue.waitingTriggers(trigger.subaccount)).includes(trigger.id)) return true;
+        if ((await venue.waitingTriggers(trigger.subaccount)).some(({ id }) => id === trigger.id)) return true;
         // This accepts one that has ended already.
         await this.#follower.readTriggers(await venue.height());
         return false;
@@ -255,11 +238,13 @@ export class OrderManager<Data> {
   }
 
   async #signAndSend(all: readonly Placing<Data>[]): Promise<Receipt> {
-    const { venue, prepare, signal } = this.#options;
+    const { venue, store, prepare, signal } = this.#options;
     const terms = await Promise.all(all.map(({ order, request }) => request.terms ?? prepare?.(order, request)));
     const canShrink = all.some(({ request }) => request.type === "replace") && (await venue.rules()).shrinking;
     all.forEach(requireWanted);
-    const plans = all.map((each, at) => ({ ...each, ...this.#planOf(each.order, terms[at], { canShrink }) }));
+    const orders = all.map(({ order }) => order);
+    const planning = { canShrink, marginVersion: this.#marginVersion, nextId: () => store.nextId() };
+    const plans = plansOf(orders, terms, planning).map((plan, at) => ({ ...(all[at] as Placing<Data>), ...plan }));
     const { height } = this.#follower;
     const onSigned = ({ bytes }: { readonly bytes: Uint8Array }): Promise<void> => {
       // A slow node may have taken long over the draft.
@@ -276,29 +261,16 @@ export class OrderManager<Data> {
     return this.#venueOf((plans[0] as Plan).placement).send(operations, { sealed, prove: false, onSigned, signal });
   }
 
-  /** The counter of ids is stored with the signed bytes. */
-  #planOf(
-    { placement: accepted, filledLots }: Order<Data>,
-    terms: Terms | undefined,
-    { canShrink }: { readonly canShrink: boolean },
-  ): Plan {
-    assert(terms !== undefined, "a request has terms, or the manager has `prepare`");
-    const size = terms.size - filledLots;
-    if (size <= 0) throw notSent("other", "The size must exceed what is filled.");
-    const old = accepted && { ...accepted, size: accepted.size - filledLots };
-    if (old !== undefined && canShrink && isShrinking(old, { ...terms, size }))
-      return { placement: { ...old, size: terms.size }, operations: [shrinkOperationOf(old, size)], isInPlace: true };
-    const id = chainIdOfSerial(this.#options.store.nextId(), { isTrigger: terms.trigger !== undefined });
-    const placement = { ...terms, id, firedId: undefined };
-    const rest = { ...placement, size, marginVersion: this.#marginVersion };
-    return { placement, operations: old === undefined ? [placeOperationOf(rest)] : replaceOperationsOf(old, rest), isInPlace: false };
-  }
-
   /** A cancel can safely be signed twice, so its bytes are not stored. */
   async #cancel(cancels: readonly Cancel<Data>[]): Promise<void> {
     const { log, signal } = this.#options;
     const asked = new Set(cancels.map(({ order }) => order.request));
-    const { placement: first } = cancels[0] as Cancel<Data>;
+    const { order: firstOrder, placement: first } = cancels[0] as Cancel<Data>;
+    if (firstOrder.mustCancel && first.entryId !== undefined && isWaitingTrigger(first)) {
+      // OM12: the chain has usually ended the exit itself, and a cancel that fails costs a fee.
+      await this.#follower.readTriggers(this.#follower.height);
+      if (!isLive(firstOrder)) return;
+    }
     const operations = cancels.map(({ placement }) => cancelOperationOf(placement));
     const failure = await this.#sendUrgent(first.subaccount, operations);
     if (isWaitingTrigger(first)) await this.#follower.readTriggers(this.#follower.height);

@@ -7,7 +7,7 @@ import type { Placement, Terms } from "./terms.ts";
 export type State = "pending" | "open" | "filled" | "canceled" | "expired" | "rejected";
 
 /** Why an order or a trigger has ended unfilled. */
-export type EndReason = GoneReason | "positionClosed" | "settled" | "displaced";
+export type EndReason = GoneReason | "positionClosed" | "settled" | "displaced" | "siblingFilled";
 
 /** What a client asks for. */
 export interface Asked<Data> {
@@ -54,6 +54,9 @@ export interface Order<Data> {
   mustCancel?: true;
   /** OM6: of an entry, the ids of its take-profit order and its stop. */
   readonly exitIds?: readonly number[];
+  /** OM12: of an exit, the id of the other one, and whether that has filled. */
+  readonly siblingId?: number;
+  isSiblingFilled?: true;
   /** OM6: of a trigger that waits, a height up to which it has not ended. */
   waitedHeight?: number;
 }

@@ -2,6 +2,7 @@
 
 import type { MarketChange } from "../../client/market_answers.ts";
 import type { EndedTrigger } from "../../modules/margin/wire/history_routes.ts";
+import { originOfOrderId } from "../../types/markets/history_routes.ts";
 import type { Side } from "../../types/markets/markets.ts";
 import {
   type Asked,
@@ -9,6 +10,7 @@ import {
   type EndReason,
   isLive,
   type Order,
+  openLotsOf,
   type Refusal,
   type Request,
   TOO_LATE,
@@ -42,6 +44,8 @@ interface Step {
   readonly event: Exclude<MarketChange, { readonly type: "market" }>;
   readonly side: Side;
 }
+
+type Links = Pick<Order<unknown>, "exitIds" | "siblingId">;
 
 const DUPLICATE: Refusal = { reason: "duplicate", text: "This client id was used before." };
 
@@ -83,6 +87,12 @@ export class Orders<Data> {
     return order && (this.live.get(order.id) ?? order);
   }
 
+  /** OM11: the live order of which a version is the persistent trigger that sends orders with this id. */
+  persistentOf(chainId: number): Order<Data> | undefined {
+    const order = originOfOrderId(chainId) === "trigger" && !this.#byChainId.has(chainId) ? this.ofChainId(chainId) : undefined;
+    return order !== undefined && isLive(order) ? order : undefined;
+  }
+
   place(asked: Asked<Data>): Submitted<Data> {
     return this.placeBracket(asked, [])[0] as Submitted<Data>;
   }
@@ -94,7 +104,7 @@ export class Orders<Data> {
     if (order !== undefined) return all.map(() => ({ order, result: Promise.resolve(DUPLICATE) }));
     return this.#store.write(() => {
       const ids = all.map(() => this.#store.nextId());
-      const placed = all.map((asked, at) => this.#add(asked, ids[at] as number, at === 0 ? ids.slice(1) : []));
+      const placed = all.map((asked, at) => this.#add(asked, ids[at] as number, linksOf(ids, at)));
       const { liveMax } = this.#options;
       const full = { reason: "tooManyOrders", text: `The gateway holds at most ${liveMax} orders that are open or pending.` };
       if (this.live.size > liveMax) for (const each of placed) this.refuse(each.order, full);
@@ -131,6 +141,8 @@ export class Orders<Data> {
       if (order !== undefined && signed?.id === id && signed.id !== order.placement?.id) this.accept(order, event.timeMs);
     }
     for (const step of steps) {
+      const persistent = this.persistentOf(step.id);
+      if (persistent !== undefined) this.#applyAttempt(persistent, step);
       const order = this.#byChainId.get(step.id);
       if (order?.placement === undefined || chainIdOf(order.placement) !== step.id) continue;
       const end = reductionEnds.get(step.event);
@@ -143,6 +155,7 @@ export class Orders<Data> {
   /** OM6: the order's accepted trigger has fired or ended. */
   applyTriggerEnd(order: Order<Data>, { why, orderId, timeMs }: EndedTrigger): void {
     if (why !== "fired") return this.#end(order, why, timeMs);
+    if (order.placement?.persists) return this.#cutToFills(order, order.placement, timeMs);
     order.placement = { ...(order.placement as Placement), firedId: orderId ?? undefined };
     if (orderId !== null) this.#store.noteChainId(orderId, order);
     this.#report(order, { type: "triggered" }, timeMs);
@@ -157,6 +170,11 @@ export class Orders<Data> {
     Object.assign(order, { request: order.cancelRequest, cancelRequest: undefined });
     if (placement.trigger === undefined) this.#store.noteChainId(placement.id, order);
     else order.waitedHeight = height;
+    for (const exit of this.#exitsOf(order)) {
+      if (exit.placement?.entryId === undefined) continue;
+      exit.placement = { ...exit.placement, entryId: placement.id };
+      this.save(exit);
+    }
     this.#report(order, { type: "accepted", request, previous: { clientId, data } }, timeMs);
     this.#waiting.get(request)?.(undefined);
   }
@@ -187,12 +205,11 @@ export class Orders<Data> {
     });
   }
 
-  #add(asked: Asked<Data>, id: number, exitIds: readonly number[]): Submitted<Data> {
+  #add(asked: Asked<Data>, id: number, links: Links): Submitted<Data> {
     const request = requestOf("place", asked);
     const { clientId, data, sentMs } = request;
     const sums = { filledLots: 0, filledValue: 0, fees: 0 };
-    const bracket = exitIds.length > 0 && { exitIds };
-    const order: Order<Data> = { id, clientId, data, state: "pending", ...sums, createdMs: sentMs, updatedMs: sentMs, request, ...bracket };
+    const order: Order<Data> = { id, clientId, data, state: "pending", ...sums, createdMs: sentMs, updatedMs: sentMs, request, ...links };
     this.save(order);
     if (clientId !== undefined) this.#store.name(clientId, order);
     return { order, result: this.#resultOf(request) };
@@ -226,14 +243,30 @@ export class Orders<Data> {
       order.placement = { ...before, size, price };
       this.#report(order, { type: "restated", before }, timeMs);
     }
-    if (event.type !== "fill" || party === undefined) return;
+    this.#applyFill(order, { event, side });
+  }
+
+  /** The orders of a persistent trigger come and go, so only their fills count (OM11). */
+  #applyAttempt(order: Order<Data>, step: Step): void {
+    const { timeMs } = step.event;
+    if (order.placement === undefined) this.accept(order, timeMs);
+    if (order.placement?.persists && !order.placement.hasFired) {
+      order.placement = { ...order.placement, hasFired: true };
+      this.#report(order, { type: "triggered" }, timeMs);
+    }
+    this.#applyFill(order, step);
+  }
+
+  #applyFill(order: Order<Data>, { event, side }: Omit<Step, "id">): void {
+    if (event.type !== "fill") return;
+    const party = event[side === "buy" ? "buyer" : "seller"];
     order.filledLots += event.size;
     order.filledValue += event.size * event.price;
     order.fees += party.fee;
-    if (party.left === 0) order.state = "filled";
+    if (openLotsOf(order) <= 0) order.state = "filled";
     const isTaker = event.taker === side || event.taker === "both";
     const fill = { height: event.height, index: event.index, price: event.price, size: event.size, fee: party.fee, isTaker };
-    this.#report(order, { type: "fill", fill }, timeMs);
+    this.#report(order, { type: "fill", fill }, event.timeMs);
   }
 
   /** A reduce-only order that has closed its position counts as filled, with the size that it has traded (OM10). */
@@ -242,13 +275,27 @@ export class Orders<Data> {
     this.#report(order, { type: "restated", before }, timeMs);
   }
 
-  #end(order: Order<Data>, why: EndReason, timeMs: number): void {
+  #end(order: Order<Data>, reason: EndReason, timeMs: number): void {
+    const why = reason === "cancelled" && order.isSiblingFilled && order.request?.type !== "cancel" ? "siblingFilled" : reason;
     Object.assign(order, { state: why === "time" ? "expired" : "canceled", why });
     const request = order.request?.type === "cancel" && order.state === "canceled" ? order.request : undefined;
     if (request !== undefined) Object.assign(order, { clientId: request.clientId ?? order.clientId, request: undefined });
     this.#report(order, { type: "ended", why, request }, timeMs);
     if (request !== undefined) this.#waiting.get(request)?.(undefined);
-    if (order.filledLots === 0) this.abandon((order.exitIds ?? []).flatMap((id) => this.live.get(id) ?? []));
+    if (order.filledLots === 0) this.abandon(this.#exitsOf(order));
+  }
+
+  #exitsOf({ exitIds = [] }: Order<Data>): Order<Data>[] {
+    return exitIds.flatMap((id) => this.live.get(id) ?? []);
+  }
+
+  /** OM12: a sibling that is larger still protects the rest. */
+  #endSibling({ siblingId, filledLots }: Order<Data>): void {
+    const sibling = siblingId === undefined ? undefined : this.live.get(siblingId);
+    if (sibling === undefined) return;
+    sibling.isSiblingFilled = true;
+    if (openLotsOf(sibling) <= filledLots) sibling.mustCancel = true;
+    this.save(sibling);
   }
 
   /** Reports and stores a change. If the order has ended, what waited for it is too late. */
@@ -256,6 +303,7 @@ export class Orders<Data> {
     const { onUpdate } = this.#options;
     order.updatedMs = timeMs;
     onUpdate({ ...change, order, timeMs });
+    if (order.state === "filled") this.#endSibling(order);
     if (!isLive(order)) {
       const late = [order.request, order.cancelRequest].flatMap((request) => request ?? []);
       Object.assign(order, { request: undefined, cancelRequest: undefined });
@@ -291,6 +339,12 @@ export class Orders<Data> {
     this.due[isLive(order) && (order.request !== undefined || order.mustCancel) ? "add" : "delete"](order);
     this.triggers[versions.some(isWaitingTrigger) ? "add" : "delete"](order);
   }
+}
+
+/** `ids` are those of an entry and its exits. */
+function linksOf(ids: readonly number[], at: number): Links {
+  if (at === 0) return ids.length > 1 ? { exitIds: ids.slice(1) } : {};
+  return ids.length === 3 ? { siblingId: ids[3 - at] as number } : {};
 }
 
 /** The id in the markets' events. A trigger that waits has none. */

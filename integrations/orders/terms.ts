@@ -22,6 +22,10 @@ export interface Terms {
   readonly isReduceOnly: boolean;
   readonly tillMs?: number | undefined;
   readonly trigger?: { readonly kind: "stop" | "takeProfit"; readonly price: number } | undefined;
+  /** The options of a trigger that need version 2 of margin. `entryId` makes it an exit of the order with that id on the chain. */
+  readonly persists?: boolean | undefined;
+  readonly followsPosition?: boolean | undefined;
+  readonly entryId?: number | undefined;
   readonly marginVersion?: Rules["marginVersion"];
 }
 
@@ -31,6 +35,8 @@ export interface Placement extends Terms {
   readonly id: number;
   /** X70: the id of the order that a trigger has sent. */
   readonly firedId?: number | undefined;
+  /** OM11: a persistent trigger has this in place of `firedId`, since it stays a trigger. */
+  readonly hasFired?: true;
 }
 
 /** What a cancel needs to know of a placement. */
@@ -44,7 +50,7 @@ export interface Rules {
   readonly timer: boolean;
   /** An order can be made smaller without losing its place in the queue. */
   readonly shrinking: boolean;
-  /** The version of margin, which decides the form of a stop-limit. Every chain accepts that of version 1, the default. */
+  /** The version of margin, which decides the options of a trigger. Every chain accepts that of version 1, the default. */
   readonly marginVersion?: number | undefined;
 }
 
@@ -59,8 +65,16 @@ export function placeOperationOf(placement: Placement): Operations[number] {
   const common = { market, subaccount, id, side, size };
   if (trigger === undefined) return placeOrder({ ...common, price, mode, tillMs, ...(isReduceOnly && { isReduceOnly }) });
   const fields = { ...common, kind: trigger.kind, isReduceOnly, triggerPrice: trigger.price, limit: price, rests: mode === "limit" };
-  return { api: margin, ...triggerCallOf(fields, placement.marginVersion ?? 1) };
+  const { persists, followsPosition, entryId, marginVersion = 1 } = placement;
+  return { api: margin, ...triggerCallOf({ ...fields, persists, followsPosition, entryId, isExit: entryId !== undefined }, marginVersion) };
 }
+
+/** X265: it goes with the replacement of an entry, whose exits would end otherwise. */
+export const moveExitsOperationOf = ({ market, subaccount, id }: Cancellable, newEntryId: number): Operations[number] => ({
+  api: margin,
+  name: "moveExits",
+  input: { market, subaccount, entryId: id, newEntryId },
+});
 
 /** With `openSize`, the cancel of an order fails if another size is open (X16). */
 export function cancelOperationOf(placement: Cancellable, openSize?: number): Operations[number] {

@@ -51,7 +51,11 @@ export async function findEndEvent({ module }: MarginContext, account: Subaccoun
 }
 
 /** A history lacks terms only if it began after the placement, which then lies in an earlier block than the end. */
-export async function findPlacedTerms(context: MarginContext, account: SubaccountId, end: TriggerEnd): Promise<EndedTrigger["terms"]> {
+export async function findPlacedTerms(
+  context: MarginContext,
+  account: SubaccountId,
+  end: Pick<TriggerEnd, "id" | "height" | "sequence">,
+): Promise<EndedTrigger["terms"]> {
   for await (const { height, timeMs, fields } of eventsOf(context.module.events.triggerPlaced, account)) {
     const { id, sequence } = fields;
     const isMeant = end.sequence === undefined ? id === end.id && height < end.height : sequence === end.sequence;

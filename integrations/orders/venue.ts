@@ -33,8 +33,8 @@ export interface Venue extends Pick<Client, "send" | "resume" | "watch"> {
   bestPrices(market: number): Promise<Pick<BookAnswer, "bids" | "asks">>;
   /** X10: undefined unless the signer is an agent now. */
   served(): Promise<SubaccountId | undefined>;
-  /** The ids of a subaccount's triggers that wait. */
-  waitingTriggers(subaccount: number): Promise<readonly number[]>;
+  /** A subaccount's triggers that wait. A persistent one has the id of its orders. */
+  waitingTriggers(subaccount: number): Promise<readonly { readonly id: number; readonly orderId?: number | undefined }[]>;
   /** Its triggers that have fired or ended above a height, the newest first. The list is complete up to `toHeight`. */
   endedTriggers(subaccount: number, aboveHeight: number): Promise<{ readonly ends: readonly EndedTrigger[]; readonly toHeight: number }>;
   /** The last changes of a position up to a time, the newest first. */
@@ -82,7 +82,7 @@ export async function connectVenue(client: Client): Promise<Venue> {
     rules: rulesOf(context),
     market: (name) => context.market(name),
     bestPrices: (market) => client.read((rpc) => rpc.book({ market, depth: 1 })),
-    waitingTriggers: async (subaccount) => (await margin.health({ owner, subaccount }))?.triggers.map(({ id }) => id) ?? [],
+    waitingTriggers: async (subaccount) => (await margin.health({ owner, subaccount }))?.triggers ?? [],
     async endedTriggers(subaccount, aboveHeight) {
       const ends: EndedTrigger[] = [];
       const read = (before?: string) =>

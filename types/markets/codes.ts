@@ -102,7 +102,8 @@ export const MARKET_CODE_DESCRIPTIONS: Readonly<Record<MarketCodeName, CodeDescr
   marketsHoldTooMuch: describe("The markets would hold 2^52 grains of the asset.", "Deposit less."),
   tooManyOrders: describe(
     "The subaccount has as many open orders as it may.",
-    "Cancel one, or use another subaccount. A margin account needs about 5 dollars of equity for each, so a deposit may help.",
+    "Cancel one, or use another subaccount. A margin account needs about 5 dollars of equity for each, so a deposit may help. " +
+      "A position has at most 8 resting reduce-only orders.",
   ),
   tooManyAgents: describe("The subaccount has as many agents as it may.", "End the rights of one first."),
   noRoom: describe("The chain's table for this kind of record is full.", "Try again later."),

@@ -10,6 +10,7 @@ import { ClientError, checkKeys, inputError } from "../../../client/modules/erro
 import type { OperationOptions, ProvableReceipt } from "../../../client/modules/interface.ts";
 import { parsePercent } from "../../../client/units.ts";
 import { ORDER_ID_MAX, type Side } from "../../../types/markets/markets.ts";
+import { triggerForVersion } from "./calls.ts";
 import { flagOf, type MarginContext, type OfAnyAccount } from "./context.ts";
 import { feeTiersOf } from "./fees.ts";
 import { type MarginOrder, type MarginOrderResult, ORDER_KEYS, place } from "./orders.ts";
@@ -19,7 +20,7 @@ import { type MarginAccountId, type Output, type TriggerView, triggerViewOf } fr
 
 export interface PerpetualOrder extends Omit<MarginOrder, "size">, Sizing, BracketTerms {}
 
-/** `triggers` is present if the order has a bracket. It is empty if the client has cancelled that, because nothing was filled. */
+/** `triggers` is present if the order has a bracket. It is empty if that has ended, because nothing was filled. */
 export type PerpetualOrderResult = MarginOrderResult & { readonly triggers?: readonly TriggerView[] };
 
 export interface PreviewRequest extends OfAnyAccount, Sizing, Pick<MarginOrder, "price" | "slippage" | "reduceOnly"> {
@@ -57,15 +58,16 @@ export async function placePerpetual(context: MarginContext, side: Side, request
   if (!hasBracket) return place(context, side, { ...order, size });
   checkEntry(state, { side, reduceOnly: order.reduceOnly });
   const prices = { takeProfit: optionalDecimalOf(takeProfit, "takeProfit"), stopLoss: optionalDecimalOf(stopLoss, "stopLoss") };
+  const version = await context.version();
+  const placeTrigger = context.triggerPlacer(version);
   let triggers: readonly Trigger[] = [];
   const result = await place(context, side, { ...order, size }, undefined, (placing, { id, lots, ticks }) => {
     const entry = { id, side, lots, ticks: order.price === undefined ? undefined : ticks };
-    triggers = asInput(() => bracketOf(market, entry, prices, state.contract.mark));
-    return [placing, ...triggers.map((each) => context.module.operations.placeTrigger({ ...each, subaccount: account.subaccount }))];
+    triggers = asInput(() => bracketOf(market, entry, prices, state.contract.mark)).map((each) => triggerForVersion(each, version));
+    return [placing, ...triggers.map((each) => placeTrigger({ ...each, subaccount: account.subaccount }))];
   });
   const isUnfilled = result.status === "gone" && result.averagePrice === undefined;
-  // The order is placed, so a failure here must not look like an order that failed.
-  const isCancelled = isUnfilled && (await succeeds(cancelTriggers(context, { account, triggers }, request)));
+  const isCancelled = isUnfilled && (await endBracket(context, { account, triggers }, request));
   return { ...result, triggers: isCancelled ? [] : triggers.map((each) => triggerViewOf(market, each)) };
 }
 
@@ -102,7 +104,7 @@ export async function amendPerpetual(context: MarginContext, request: Amendment)
   const { subaccount } = account;
   const { operations } = context.module;
   const bracket = bracketIn((await context.funded(account)).triggers, old);
-  const placeTrigger = await context.triggerPlacer(bracket);
+  const placeTrigger = context.triggerPlacer(bracket.length > 0 ? await context.version() : 1);
   let triggers = bracket;
   function resize(lots: number) {
     triggers = bracket.map((each) => ({ ...each, size: Math.max(lots, each.size - old.size + lots) }));
@@ -120,7 +122,7 @@ export async function amendPerpetual(context: MarginContext, request: Amendment)
   if (bracket.length === 0) return result;
   const unfilled = result.status === "gone" ? result.remaining : undefined;
   const isUnfilled = triggers.every(({ size }) => formatSize(market, size) === unfilled);
-  const isCancelled = isUnfilled && (await succeeds(cancelTriggers(context, { account, triggers }, request)));
+  const isCancelled = isUnfilled && (await endBracket(context, { account, triggers }, request));
   return { ...result, triggers: isCancelled ? [] : triggers.map((each) => triggerViewOf(market, each)) };
 }
 
@@ -163,15 +165,15 @@ const bracketIn = (triggers: readonly Trigger[], { id, market, side }: Entry): r
       id < ORDER_ID_MAX && bracketIdsOf(id)[each.kind] === each.id && each.market === market && each.side !== side && each.isReduceOnly,
   );
 
-/** The open orders with a bracket that this request cancels. Undefined if there is none. */
+/** The open orders that this request cancels, and whose bracket the chain does not know. Undefined if there is none. */
 async function findEntries(context: MarginContext, { id, market: name, subaccount }: CancelRequest) {
   const account = await context.accountOf({ subaccount });
   const { triggers = [] } = (await context.health(account)) ?? {};
-  if (!triggers.some((each) => each.id >= BRACKET_ID_FIRST)) return undefined;
+  if (!triggers.some((each) => each.id >= BRACKET_ID_FIRST && each.isExit !== true)) return undefined;
   const market = name === undefined ? undefined : (await context.market(name)).market;
   const { orders = [] } = (await context.subaccount({ owner: account.owner, number: account.subaccount })) ?? {};
   const cancelled = orders.filter((each) => each.id === (id ?? each.id) && each.market === (market ?? each.market));
-  const entries = cancelled.filter((each) => bracketIn(triggers, each).length > 0);
+  const entries = cancelled.filter((each) => bracketIn(triggers, each).some(({ isExit }) => isExit !== true));
   return entries.length === 0 ? undefined : { account, entries };
 }
 
@@ -184,8 +186,11 @@ function cancelTriggers(
   return context.send(operations, { prove, signal, feeCap });
 }
 
-const succeeds = (sending: Promise<unknown>): Promise<boolean> =>
-  sending.then(
+/** Whether the bracket of an unfilled entry has ended. The chain ends the exits that it knows (X264). The order is placed, so a failure
+ *  here must not look like an order that failed. */
+const endBracket = async (...[context, bracket, options]: Parameters<typeof cancelTriggers>): Promise<boolean> =>
+  bracket.triggers.every(({ isExit }) => isExit) ||
+  cancelTriggers(context, bracket, options).then(
     () => true,
     (error: unknown) => (error instanceof ClientError ? false : Promise.reject(error)),
   );

@@ -14,7 +14,6 @@ import { MARKET_CODES } from "../../../types/markets/codes.ts";
 import type { SubaccountId } from "../../../types/markets/markets.ts";
 import { margin as api } from "../api.ts";
 import { type Call, callForVersion } from "../earlier/wire.ts";
-import { hasOptions, type SomeTriggerOptions } from "../wire/trigger_options.ts";
 import { type TriggerPlacement, triggerCallOf } from "./calls.ts";
 import { MARGIN_SUBACCOUNT } from "./terms.ts";
 import type { MarginAccountId, Output, StoredContract } from "./views.ts";
@@ -88,9 +87,8 @@ export class MarginContext extends MarketsContext {
     return this.#operationOf(callForVersion(call, await this.version()));
   }
 
-  /** Returns what builds the operations for triggers like these. Only options make it ask for the version. */
-  async triggerPlacer(triggers: readonly SomeTriggerOptions[]): Promise<(trigger: TriggerPlacement) => ModuleOperation> {
-    const version = triggers.some(hasOptions) ? await this.version() : api.version;
+  /** Returns what builds the operations that place triggers on a chain with this version. */
+  triggerPlacer(version: number): (trigger: TriggerPlacement) => ModuleOperation {
     return (trigger) => this.#operationOf(triggerCallOf(trigger, version));
   }
 

@@ -5,7 +5,7 @@ import { valueOfLots } from "../../../client/markets/history_views.ts";
 import { formatUnits } from "../../../client/units.ts";
 import type { Side } from "../../../types/markets/markets.ts";
 import type { ContractHour, EndedTrigger, FillKind, FundingPayment, MarginFill } from "../wire/history_routes.ts";
-import type { TriggerView } from "./views.ts";
+import { optionsViewOf, type TriggerView } from "./views.ts";
 
 type OfContract = Pick<TriggerView, "market" | "symbol">;
 
@@ -45,7 +45,7 @@ export interface PastTriggerView extends OfContract {
   readonly id: number;
   readonly why: EndedTrigger["why"];
   readonly timeMs: number;
-  /** The id under which `orderHistory` and `fillHistory` list the order of a trigger that has fired. */
+  /** The id under which `orderHistory` and `fillHistory` list its orders. A persistent trigger has one however it ended. */
   readonly orderId: number | undefined;
   /** Undefined if the node did not see its placement. */
   readonly terms: (Omit<TriggerView, "market" | "symbol" | "id"> & { readonly placedMs: number }) | undefined;
@@ -111,7 +111,7 @@ export function pastTriggerViewOf(market: MarketInfo, { id, why, timeMs, orderId
     triggerPrice: formatPrice(market, terms.triggerPrice),
     limit: formatPrice(market, terms.limit),
     reduceOnly: terms.isReduceOnly,
-    ...(terms.rests === true && { rests: true as const }),
+    ...optionsViewOf(terms),
   };
   return { market: market.market, symbol: market.symbol, id, why, timeMs, orderId: orderId ?? undefined, terms: shown ?? undefined };
 }

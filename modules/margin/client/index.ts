@@ -48,7 +48,7 @@ export interface MarginClient extends ContractsClient, ProfitsClient, Repayments
   /** The size, fee, margin, leverage and liquidation price that an order would lead to. It sends nothing. */
   preview(order: brackets.PreviewRequest): Promise<PositionPreview>;
   /** Places an order, and returns what became of it in its block. With `takeProfit` or `stopLoss`, the same transaction places reduce-only
-   *  triggers of the order's size. They are cancelled again if the order ends in its block without a fill. */
+   *  triggers of the order's size. They cancel each other, and end if the order ends without a fill. */
   buy(order: brackets.PerpetualOrder): Promise<brackets.PerpetualOrderResult>;
   sell(order: brackets.PerpetualOrder): Promise<brackets.PerpetualOrderResult>;
   /** Changes the price or the size of an open order. Its take-profit and stop-loss follow the size. A smaller size alone keeps its place. */

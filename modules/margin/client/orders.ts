@@ -14,6 +14,7 @@ import { parsePercent } from "../../../client/units.ts";
 import { ORDER_ID_MAX, type Side } from "../../../types/markets/markets.ts";
 import { WHOLE_SHARE_PPM } from "../wire/contracts.ts";
 import { keysOf, type MarginRequest } from "./accounts.ts";
+import { triggerForVersion } from "./calls.ts";
 import { flagOf, type MarginContext, type OfMarginAccount, subaccountOf } from "./context.ts";
 import { BRACKET_ID_FIRST, type TriggerTerms, termsFor, triggerOf } from "./terms.ts";
 import { type TriggerView, triggerViewOf } from "./views.ts";
@@ -103,9 +104,35 @@ export async function close(context: MarginContext, request: Closing): Promise<M
 }
 
 export async function trigger(context: MarginContext, request: TriggerRequest): Promise<TriggerView & { readonly receipt: Receipt }> {
-  const keys = keysOf("market", "kind", "triggerPrice", "side", "size", "limit", "reduceOnly", "rests", "id");
+  const keys = keysOf(
+    "market",
+    "kind",
+    "triggerPrice",
+    "side",
+    "size",
+    "limit",
+    "reduceOnly",
+    "rests",
+    "persists",
+    "followsPosition",
+    "id",
+  );
   checkKeys(request, keys, 'trigger({ market: "BTC-PERP", kind: "stop", triggerPrice: "95000" })');
-  const { market: name, kind, triggerPrice, side, size, limit, reduceOnly, rests, id: chosen, subaccount, ...how } = request;
+  const {
+    market: name,
+    kind,
+    triggerPrice,
+    side,
+    size,
+    limit,
+    reduceOnly,
+    rests,
+    persists,
+    followsPosition,
+    id: chosen,
+    subaccount,
+    ...how
+  } = request;
   const terms = {
     kind,
     side,
@@ -114,19 +141,34 @@ export async function trigger(context: MarginContext, request: TriggerRequest): 
     limit: limit === undefined ? undefined : decimalOf(limit, "limit"),
     reduceOnly: flagOf(reduceOnly, "reduceOnly"),
     rests: flagOf(rests, "rests"),
+    persists: flagOf(persists, "persists"),
+    followsPosition: flagOf(followsPosition, "followsPosition"),
   };
+  const version = await context.version();
+  checkOptions(terms, version);
   if (rests === true) await requireFeature(context, "restingTriggers", "A trigger whose remainder rests");
   const [{ market, stored }, account] = await Promise.all([context.contract(name), context.accountOf({ subaccount })]);
   const { positions, triggers } = await context.funded(account);
   const position = positions.find((each) => each.market === market.market)?.size ?? 0;
-  const fields = asInput(() => triggerOf(market, terms, { position, mark: stored.mark }));
+  if (followsPosition === true && size !== undefined && position !== 0)
+    throw inputError("A trigger that follows its position takes no size.");
+  const asked = asInput(() => triggerOf(market, terms, { position, mark: stored.mark }));
+  const fields = triggerForVersion({ ...asked, ...(persists === false && { persists }) }, version);
   checkTrigger(fields, position);
   if (chosen === undefined)
     lastTriggerId = Math.max(lastTriggerId, ...triggers.map(({ id }) => id).filter((id) => id < BRACKET_ID_FIRST)) + 1;
   const id = wholeNumberOf(chosen ?? lastTriggerId, "id", 2 ** 32);
-  const placeTrigger = await context.triggerPlacer([fields]);
+  const placeTrigger = context.triggerPlacer(version);
   const receipt = await context.send([placeTrigger({ ...fields, id, subaccount: account.subaccount })], how);
   return { ...triggerViewOf(market, { ...fields, id }), receipt };
+}
+
+function checkOptions({ reduceOnly, rests, persists, followsPosition }: TriggerTerms, version: number): void {
+  if (persists !== true && followsPosition !== true) return;
+  const what = persists === true ? "persists" : "follows its position";
+  if (reduceOnly === false) throw inputError(`A trigger that ${what} must be reduce-only.`);
+  if (persists === true && rests === true) throw inputError("A trigger either persists or rests in the book. Choose one.");
+  if (version === 1) throw inputError(`A trigger that ${what} needs version 2 of margin, and this chain has version 1.`);
 }
 
 /** The chain would accept these, and the trader would rely on a trigger that does not trade. */

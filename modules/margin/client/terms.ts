@@ -8,7 +8,7 @@ import { chosenOptionsOf } from "../wire/trigger_options.ts";
 
 /** Subaccount 0 is left to spot orders, which a margin account cannot place (X30). */
 export const MARGIN_SUBACCOUNT = 1;
-/** Wider than that of a market order, because a stop fires when the price moves fast, and fires only once. */
+/** Wider than that of a market order, because a stop fires when the price moves fast. */
 export const TRIGGER_SLIPPAGE_PPM = 50_000;
 
 /** X70: a reduce-only order has no least value, so that any position can be closed. */
@@ -26,8 +26,13 @@ export interface TriggerTerms {
   readonly limit?: string | undefined;
   /** False lets it open or reverse a position. Default: true. */
   readonly reduceOnly?: boolean | undefined;
-  /** True makes it a stop-limit order: what does not trade at once rests in the book at `limit`. By default that is cancelled. */
+  /** True makes it a stop-limit order: what does not trade at once rests in the book at `limit`. */
   readonly rests?: boolean | undefined;
+  /** Whether it stays until it has filled, is cancelled, or its position is gone. Otherwise it fires once. Default: true if it is
+   *  reduce-only and does not rest, and the chain has version 2 of margin. */
+  readonly persists?: boolean | undefined;
+  /** True closes the whole position, whatever its size is by then. It needs version 2 of margin. */
+  readonly followsPosition?: boolean | undefined;
 }
 
 /** The fields of a trigger. `position` is in lots, negative if short, and `mark` in ticks. */
@@ -64,7 +69,7 @@ export function bracketIdsOf(entryId: number): Readonly<Record<TriggerTerms["kin
   return { stop, takeProfit: stop + 1 };
 }
 
-/** The fields of the `placeTrigger`s that go with an entry. `ticks` is its limit, and undefined for a market order. */
+/** The fields of the exits that go with an entry. `ticks` is its limit, and undefined for a market order. */
 export function bracketOf(
   market: MarketInfo,
   { id, side, lots, ticks }: { readonly id: number; readonly side: Side; readonly lots: number; readonly ticks?: number | undefined },
@@ -77,7 +82,7 @@ export function bracketOf(
     if (triggerPrice === undefined) return [];
     const fields = triggerOf(market, { kind, triggerPrice }, { position, mark });
     if (ticks !== undefined) checkStopLoss(market, fields, ticks);
-    return { ...fields, id: bracketIdsOf(id)[kind] };
+    return { ...fields, id: bracketIdsOf(id)[kind], isExit: true, entryId: id };
   });
 }
 

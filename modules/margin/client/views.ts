@@ -16,6 +16,7 @@ import type { Side } from "../../../types/markets/markets.ts";
 import type { InferShape } from "../../../types/schema/index.ts";
 import type { margin } from "../api.ts";
 import { DISTANCE_BANDS_PPM } from "../wire/contracts.ts";
+import type { SomeTriggerOptions } from "../wire/trigger_options.ts";
 
 export type Output<Name extends keyof typeof margin.queries> = InferShape<(typeof margin.queries)[Name]["output"]>;
 export type StoredContract = Output<"contracts">["contracts"][number];
@@ -76,6 +77,12 @@ export interface TriggerView extends OfContract, Readonly<Record<"size" | "trigg
   readonly kind: "stop" | "takeProfit";
   readonly side: Side;
   readonly reduceOnly: boolean;
+  /** Present if it stays until it has filled. Its fills lower `size`. */
+  readonly persists?: true;
+  /** Present if it closes the whole position. */
+  readonly followsPosition?: true;
+  /** Of an exit of a bracket: the id of the entry order. */
+  readonly entryId?: number;
   /** Present if what does not trade at once rests in the book. */
   readonly rests?: true;
 }
@@ -174,6 +181,13 @@ function positionViewOf(market: MarketInfo, position: StoredHealth["positions"][
   };
 }
 
+export const optionsViewOf = ({ rests, persists, followsPosition, isExit, entryId = 0 }: SomeTriggerOptions) => ({
+  ...(rests === true && { rests }),
+  ...(persists === true && { persists }),
+  ...(followsPosition === true && { followsPosition }),
+  ...(isExit === true && { entryId }),
+});
+
 export function triggerViewOf(market: MarketInfo, trigger: StoredHealth["triggers"][number]): TriggerView {
   const { id, kind, side, isReduceOnly: reduceOnly } = trigger;
   const prices = { triggerPrice: formatPrice(market, trigger.triggerPrice), limit: formatPrice(market, trigger.limit) };
@@ -185,7 +199,7 @@ export function triggerViewOf(market: MarketInfo, trigger: StoredHealth["trigger
     size: formatSize(market, trigger.size),
     ...prices,
     reduceOnly,
-    ...(trigger.rests === true && { rests: true }),
+    ...optionsViewOf(trigger),
   };
 }
 

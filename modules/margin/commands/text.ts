@@ -55,9 +55,10 @@ export function describeProven({ symbol, side, size, entryPrice, height, timeMs 
   return `${symbol}: ${position}, proven at height ${height}, ${timeOf(timeMs)}`;
 }
 
-export function describeTrigger({ id, kind, side, size, symbol, triggerPrice, limit, reduceOnly, rests }: TriggerView): string {
+export function describeTrigger(trigger: TriggerView): string {
+  const { id, kind, side, size, symbol, triggerPrice, limit, reduceOnly, rests, followsPosition } = trigger;
   const terms = `when the mark reaches ${triggerPrice}, limit ${limit}${rests === true ? ", rests" : ""}${reduceOnly ? ", reduce-only" : ""}`;
-  return `${TRIGGER_WORDS[kind]} ${id}: ${side} ${size} ${symbol} ${terms}`;
+  return `${TRIGGER_WORDS[kind]} ${id}: ${side} ${size} ${symbol} ${terms}${followsPosition === true ? ", follows the position" : ""}`;
 }
 
 export function describePreview({ base, quote }: MarketInfo, preview: PositionPreview): string {

@@ -93,10 +93,25 @@ const trigger = (kind: "stop" | "takeProfit", help: { readonly about: string; re
       "--side <side>": oneOf("buy or sell; default: the side that closes the position", ["buy", "sell"]),
       "--limit <price>": "the worst price at which it trades; default: 5% beyond the trigger price",
       "--rest": "a stop-limit order: what does not trade at once rests in the book at the limit",
+      "--follow": "close the whole position, whatever its size is by then",
+      "--once": "fire once, even if nothing fills; by default a reduce-only trigger stays until it has filled",
       "--no-reduce-only": "let it open or reverse a position",
     },
-    run: (client, { subaccount, market, price, side, size, limit, reduceOnly, rest }) =>
-      client.trigger({ subaccount, market, kind, triggerPrice: price, side, size, limit, reduceOnly, rests: rest, prove: false }),
+    run: (client, { subaccount, market, price, side, size, limit, reduceOnly, rest, follow, once }) =>
+      client.trigger({
+        subaccount,
+        market,
+        kind,
+        triggerPrice: price,
+        side,
+        size,
+        limit,
+        reduceOnly,
+        rests: rest,
+        followsPosition: follow,
+        persists: once === true ? false : undefined,
+        prove: false,
+      }),
     text: (placed) => describeTrigger(placed),
   });
 

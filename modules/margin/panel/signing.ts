@@ -14,8 +14,7 @@ import { modulesRoute } from "../../../types/rpc/module_routes.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { type Advice, describe } from "../../markets/panel/trading.ts";
 import { margin } from "../api.ts";
-import { triggerCallOf } from "../client/calls.ts";
-import { hasOptions } from "../wire/trigger_options.ts";
+import { triggerCallOf, triggerForVersion } from "../client/calls.ts";
 import type { Act, Sent, SignedTask, Step } from "./tasks.ts";
 
 interface Sender {
@@ -74,6 +73,7 @@ export async function supportedBy(rpc: Rpc, groups: readonly (readonly Step[])[]
 export async function trade(sender: Sender, groups: readonly (readonly Step[])[]): Promise<Sent> {
   const { rpc, trader, owner, subaccount } = sender;
   const version = await versionFor(rpc, groups.flat());
+  if (version === undefined) return { isDone: false, text: "The node did not respond, so nothing was sent. Try again." };
   const result = await trader.send(groups.flatMap((steps) => linked(steps.flatMap((step) => operationsOf(step, { subaccount, version })))));
   const done = describe(result, subaccount === 0 ? {} : MARGIN_HINTS);
   const steps = groups.flat();
@@ -81,9 +81,11 @@ export async function trade(sender: Sender, groups: readonly (readonly Step[])[]
   const order = steps.find((step) => step.type === "place")?.order;
   if (!done.isDone || order === undefined || result.type !== "executed") return done;
   const sent = { ...done, order: { market: order.market, subaccount, id: order.id } };
-  // A larger trigger also protects what the order had filled before it was amended.
+  // A larger trigger also protects what the order had filled before it was amended. The chain ends the exits that it knows (X264).
   const bracket = steps.flatMap((step) =>
-    step.type === "placeTrigger" && step.trigger.size === order.size ? [[{ ...step, type: "cancelTrigger" } as const]] : [],
+    step.type === "placeTrigger" && step.trigger.size === order.size && !triggerForVersion(step.trigger, version).isExit
+      ? [[{ ...step, type: "cancelTrigger" } as const]]
+      : [],
   );
   if (bracket.length === 0) return sent;
   // An entry that ends without a fill would leave its take-profit and stop-loss behind, to close some later position.
@@ -93,11 +95,11 @@ export async function trade(sender: Sender, groups: readonly (readonly Step[])[]
   return { isDone: false, text: "The order was not filled, but its take-profit and stop-loss remain. Cancel them under Open orders." };
 }
 
-/** The version of margin, if a step depends on it. Every chain accepts the forms of version 1. */
-async function versionFor(rpc: Rpc, steps: readonly Step[]): Promise<number> {
-  if (!steps.some((step) => step.type === "placeTrigger" && hasOptions(step.trigger))) return 1;
+/** The version of margin, if a step depends on it. Undefined if the node does not say, since a guess could place a weaker stop. */
+async function versionFor(rpc: Rpc, steps: readonly Step[]): Promise<number | undefined> {
+  if (!steps.some((step) => step.type === "placeTrigger")) return 1;
   const list = await rpc.call(modulesRoute, {}, {});
-  return (list.ok ? list.value.modules.find(({ id }) => id === margin.id)?.version : undefined) ?? 1;
+  return list.ok ? (list.value.modules.find(({ id }) => id === margin.id)?.version ?? 1) : undefined;
 }
 
 function operationsOf(step: Step, { subaccount, version }: Readonly<Record<"subaccount" | "version", number>>): readonly Operation[] {
@@ -111,7 +113,7 @@ function operationsOf(step: Step, { subaccount, version }: Readonly<Record<"suba
     case "cancelAll":
       return [cancelAllOrders({ subaccount })];
     case "placeTrigger": {
-      const { name, input } = triggerCallOf({ ...step.trigger, subaccount }, version);
+      const { name, input } = triggerCallOf({ ...triggerForVersion(step.trigger, version), subaccount }, version);
       return marginOperation(name, input);
     }
     case "cancelTrigger":

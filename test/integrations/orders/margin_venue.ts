@@ -23,8 +23,8 @@ export class MarginVenue {
   #events = [];
   #changed = Promise.withResolvers<void>();
 
-  constructor(t) {
-    Object.assign(this, indexedFixture(t));
+  constructor(t, { version = 1, revision = 1 } = {}) {
+    Object.assign(this, indexedFixture(t, { version, revision }), { version });
     t.teardown(() => this.node.stop());
     const { ledger } = this.fixture;
     const { execute } = ledger;
@@ -53,8 +53,8 @@ export class MarginVenue {
   }
 
   height = async () => this.fixture.ledger.height;
-  rules = async () => ({ restingTriggers: true, timer: true, shrinking: true });
-  waitingTriggers = async () => this.fixture.health("alice").triggers.map(({ id }) => id);
+  rules = async () => ({ restingTriggers: true, timer: true, shrinking: true, marginVersion: this.version });
+  waitingTriggers = async () => this.fixture.health("alice").triggers;
 
   async endedTriggers(subaccount, aboveHeight) {
     const { triggers, toHeight } = await this.node.get(triggerHistoryRoute, { id: this.owner, subaccount });

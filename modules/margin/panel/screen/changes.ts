@@ -61,7 +61,11 @@ export function protectingOf(
     const [old] = protectionOf(health, position, kind);
     const cancel: Step[] = old === undefined ? [] : [{ type: "cancelTrigger", trigger: old }];
     if (prices[kind].trim() === "") return cancel;
-    const fields = triggerOf(market, { kind, triggerPrice: prices[kind] }, { position: position.size, mark: position.mark });
+    const fields = triggerOf(
+      market,
+      { kind, triggerPrice: prices[kind], followsPosition: true },
+      { position: position.size, mark: position.mark },
+    );
     if (old?.triggerPrice === fields.triggerPrice && old.size >= fields.size) return [];
     return [...cancel, { type: "placeTrigger", trigger: { ...fields, id: freeTriggerIds(health)[at] as number } }];
   });
@@ -75,10 +79,11 @@ function bracketIn(health: Health | undefined, { id, market, side }: OpenOrder):
   );
 }
 
-/** An order without fills takes its bracket with it. X16: if it fills on the way, nothing is cancelled, so the position keeps its stop. */
+/** An order without fills takes its bracket with it. X16: if it fills on the way, nothing is cancelled, so the position keeps its stop.
+ *  The chain itself ends the exits that it knows (X264). */
 export function cancellingOf(order: OpenOrder, health: Health | undefined): readonly Step[] {
   const { market, id, size } = order;
-  const unneeded = bracketIn(health, order).filter((trigger) => trigger.size === size);
+  const unneeded = bracketIn(health, order).filter((trigger) => trigger.size === size && trigger.isExit !== true);
   const cancel: Step = { type: "cancel", order: { market, id, openSize: unneeded.length > 0 ? size : 0 } };
   return [cancel, ...unneeded.map((trigger): Step => ({ type: "cancelTrigger", trigger }))];
 }
@@ -103,7 +108,7 @@ export function amendingOf(market: MarketInfo, order: OpenOrder, change: Amendme
   return [{ type: "cancel", order: old }, { type: "place", order: next }, ...resized];
 }
 
-/** The limit keeps its distance from the trigger price. */
+/** The limit keeps its distance from the trigger price. With a new size it no longer follows its position. */
 export function amendingTriggerOf(market: MarketInfo, old: Trigger, change: Amendment, mark: number): readonly Step[] {
   const ticks = parsePrice(market, change.price);
   const lots = parseSize(market, change.size);
@@ -112,6 +117,9 @@ export function amendingTriggerOf(market: MarketInfo, old: Trigger, change: Amen
   const terms = { kind: old.kind, side: old.side, size: formatSize(market, lots), reduceOnly: old.isReduceOnly, ...prices };
   return [
     { type: "cancelTrigger", trigger: old },
-    { type: "placeTrigger", trigger: { ...old, ...checkedTriggerOf(market, terms, mark) } },
+    {
+      type: "placeTrigger",
+      trigger: { ...old, ...checkedTriggerOf(market, terms, mark), ...(old.followsPosition && { followsPosition: lots === old.size }) },
+    },
   ];
 }

@@ -82,7 +82,7 @@ function ofTrigger({ contracts }: OrdersProps, trigger: Trigger, market: MarketI
     ...trigger,
     key: `trigger ${id}`,
     market,
-    type: `${TRIGGER_WORDS[kind]}${trigger.rests ? " limit" : ""}${isReduceOnly ? ", reduce only" : ""}`,
+    type: `${TRIGGER_WORDS[kind]}${trigger.rests ? " limit" : ""}${isReduceOnly ? ", reduce only" : ""}${trigger.followsPosition ? ", whole position" : ""}`,
     price: triggerPrice,
     condition: `Mark ${(kind === "stop") === (side === "sell") ? "≤" : "≥"} ${priceText(market, triggerPrice)}`,
     placedMs: null,

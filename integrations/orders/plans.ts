@@ -1,0 +1,59 @@
+/** Chooses the id and the operations for a request that places or amends an order (OM5, OM11, OM12). */
+
+import { notSent } from "../../client/markets/orders.ts";
+import { assert } from "../../types/assert.ts";
+import { chainIdOfSerial } from "./ids.ts";
+import type { Order } from "./order.ts";
+import {
+  isShrinking,
+  moveExitsOperationOf,
+  type Operations,
+  type Placement,
+  placeOperationOf,
+  replaceOperationsOf,
+  shrinkOperationOf,
+  type Terms,
+} from "./terms.ts";
+
+export interface Plan {
+  readonly placement: Placement;
+  readonly operations: Operations;
+  readonly isInPlace: boolean;
+}
+
+interface Planning {
+  readonly canShrink: boolean;
+  readonly marginVersion: number;
+  /** The counter of ids, which is stored with the signed bytes. */
+  nextId(): number;
+}
+
+/** The orders are a single one, or a new entry and its exits. Throws ClientError "notSent". */
+export function plansOf(orders: readonly Order<unknown>[], terms: readonly (Terms | undefined)[], planning: Planning): readonly Plan[] {
+  // The chain links one exit of each kind.
+  const isLinked = terms[1]?.trigger?.kind !== terms[2]?.trigger?.kind;
+  const plans: Plan[] = [];
+  for (const [at, order] of orders.entries()) {
+    const own = terms[at];
+    assert(own !== undefined, "a request has terms, or the manager has `prepare`");
+    const entryId = isLinked ? plans[0]?.placement.id : order.placement?.entryId;
+    const hasOptions = planning.marginVersion > 1 && own.trigger !== undefined && own.isReduceOnly;
+    plans.push(planOf(order, hasOptions ? { ...own, persists: own.mode !== "limit", entryId } : own, planning));
+  }
+  return plans;
+}
+
+function planOf({ placement: accepted, filledLots, exitIds }: Order<unknown>, terms: Terms, planning: Planning): Plan {
+  const { canShrink, marginVersion } = planning;
+  const size = terms.size - filledLots;
+  if (size <= 0) throw notSent("other", "The size must exceed what is filled.");
+  const old = accepted && { ...accepted, size: accepted.size - filledLots };
+  if (old !== undefined && canShrink && isShrinking(old, { ...terms, size }))
+    return { placement: { ...old, size: terms.size }, operations: [shrinkOperationOf(old, size)], isInPlace: true };
+  const id = chainIdOfSerial(planning.nextId(), { isTrigger: terms.trigger !== undefined });
+  const placement = { ...terms, id, firedId: undefined };
+  const rest = { ...placement, size, marginVersion };
+  if (old === undefined) return { placement, operations: [placeOperationOf(rest)], isInPlace: false };
+  const moving = exitIds !== undefined && marginVersion > 1 ? [moveExitsOperationOf(old, id)] : [];
+  return { placement, operations: [...replaceOperationsOf(old, rest), ...moving], isInPlace: false };
+}

@@ -1,0 +1,91 @@
+/** Persistent stops and brackets through the order layer, on the real ledger. The marks begin at 10,000 ticks. */
+
+import t from "tap";
+import { BTC, order } from "../../../modules/margin/test/margin_fixture.ts";
+import { until } from "../fix/ledger_venue.ts";
+import { BUY, MarginVenue, startManager } from "./margin_venue.ts";
+
+const EXIT = { ...BUY, side: "sell", mode: "immediateOrCancel", isReduceOnly: true };
+const STOP = { terms: { ...EXIT, price: 9_700, trigger: { kind: "stop", price: 9_800 } }, data: "stop" };
+const PROFIT = { terms: { ...EXIT, price: 10_100, trigger: { kind: "takeProfit", price: 10_200 } }, data: "profit" };
+
+const bid = (size: number, price: number) => ["carol", order("buy", size, price, { mode: "postOnly" })] as const;
+
+/** Alice is long 100 lots. */
+async function startLong(t, version = 2) {
+  const venue = new MarginVenue(t, { version, revision: version });
+  venue.fixture.trade("alice", "bob", 100);
+  return { venue, fixture: venue.fixture, ...(await startManager(t, venue)) };
+}
+
+async function placeBracket(orders) {
+  const all = orders.placeBracket({ terms: BUY, data: "entry" }, [STOP, PROFIT]);
+  await Promise.all(all.map(({ result }) => result));
+  return all.map((each) => each.order);
+}
+
+for (const size of [100, 2 ** 32 - 1])
+  t.test(`OM11: a stop of ${size} lots stays open through a gap and a restart, and adds up its fills`, async (t) => {
+    const { venue, fixture, manager, orders, updates, store, crash } = await startLong(t);
+    const { order: stop, result } = orders.place({ ...STOP, terms: { ...STOP.terms, size } });
+    await result;
+    fixture.second({ [BTC]: 9_750 }, [bid(30, 9_750)]);
+    await manager.reach(fixture.ledger.height);
+    t.same([stop.state, stop.filledLots, updates], ["open", 30, ["stop accepted", "stop triggered", "stop fill"]]);
+    await store.committed();
+    crash();
+    for (const lots of [20, 500]) {
+      fixture.must(bid(lots, 9_700));
+      fixture.second();
+    }
+    const next = await startManager(t, venue);
+    await next.manager.reach(fixture.ledger.height);
+    t.hasStrict(next.orders.get(stop.id), { state: "filled", filledLots: 100, filledValue: 30 * 9_750 + 70 * 9_700 });
+    next.crash();
+  });
+
+t.test("OM11: a stop that has fired is still cancelled as a trigger", async (t) => {
+  const { fixture, orders, crash } = await startLong(t);
+  const { order: stop, result } = orders.place(STOP);
+  await result;
+  fixture.second({ [BTC]: 9_750 }, [bid(30, 9_750)]);
+  t.equal(await orders.cancel(stop, { data: "" }).result, undefined);
+  t.same([stop.state, stop.filledLots, fixture.health("alice").triggers], ["canceled", 30, []]);
+  crash();
+});
+
+for (const version of [1, 2])
+  t.test(`OM12: on version ${version}, an amended bracket's take-profit ends its stop`, async (t) => {
+    const { venue, fixture, orders, crash } = await startLong(t, version);
+    const [entry, stop, profit] = await placeBracket(orders);
+    t.equal(await orders.replace(entry, { terms: { ...BUY, price: 9_950 }, data: "entry" }).result, undefined);
+    t.equal(await orders.replace(stop, { ...STOP, terms: { ...STOP.terms, price: 9_600 } }).result, undefined);
+    fixture.must(["bob", order("sell", 100, 9_950)]);
+    fixture.second({ [BTC]: 10_200 }, [bid(500, 10_200)]);
+    await until(() => orders.live.size === 0);
+    t.same([profit.state, stop.why, fixture.sizeOf("alice"), fixture.health("alice").triggers], ["filled", "siblingFilled", 100, []]);
+    t.equal(venue.signed.length, version === 1 ? 4 : 3, "only version 1 needs a cancel");
+    crash();
+  });
+
+t.test("OM12: the chain ends the exits of an unfilled entry", async (t) => {
+  const { venue, fixture, orders, crash } = await startLong(t);
+  const [entry] = await placeBracket(orders);
+  orders.cancel(entry, { data: "" });
+  await until(() => orders.live.size === 0);
+  t.same([fixture.health("alice").triggers, venue.signed.length], [[], 2]);
+  crash();
+});
+
+t.test("OM10, X260, X261: a close passes a ladder of eight, which ends with the position", async (t) => {
+  const { fixture, orders, crash } = await startLong(t);
+  const ladder = Array.from({ length: 8 }, () => orders.place({ terms: { ...EXIT, mode: "limit", price: 10_500, size: 10 }, data: "" }));
+  await Promise.all(ladder.map(({ result }) => result));
+  fixture.must(bid(100, 9_900));
+  t.equal(await orders.place({ terms: EXIT, data: "close" }).result, undefined);
+  t.same(
+    ladder.map((each) => each.order.why),
+    Array(8).fill("positionClosed"),
+  );
+  crash();
+});
