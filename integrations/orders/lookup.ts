@@ -146,10 +146,10 @@ export class Lookup {
   }
 
   async #foundOfWaiting(account: SubaccountId, trigger: Waiting): Promise<Found> {
-    const { id, orderId, hasFired, size: openSize } = trigger;
+    const { orderId, hasFired, size: openSize } = trigger;
     const terms = this.#termsOfTrigger(account, trigger);
     if (orderId === undefined || hasFired !== true) return { terms, state: "open" };
-    const placed = await findPlacedTerms(this.#margin, account, { id, height: 0, sequence: orderId - TRIGGERED_ORDER_ID_FIRST });
+    const placed = await findPlacedTerms(this.#margin, account, { sequence: orderId - TRIGGERED_ORDER_ID_FIRST });
     const sums = await sumAttempts(this.client, terms, { orderId, fromMs: placed?.placedMs, toMs: undefined });
     return { terms, state: "open", outcome: { ...sums, openSize } };
   }

@@ -54,11 +54,11 @@ export async function findEndEvent({ module }: MarginContext, account: Subaccoun
 export async function findPlacedTerms(
   context: MarginContext,
   account: SubaccountId,
-  end: Pick<TriggerEnd, "id" | "height" | "sequence">,
+  end: TriggerEnd | { readonly sequence: number },
 ): Promise<EndedTrigger["terms"]> {
   for await (const { height, timeMs, fields } of eventsOf(context.module.events.triggerPlaced, account)) {
     const { id, sequence } = fields;
-    const isMeant = end.sequence === undefined ? id === end.id && height < end.height : sequence === end.sequence;
+    const isMeant = "id" in end && end.sequence === undefined ? id === end.id && height < end.height : sequence === end.sequence;
     if (isMeant) return { placedMs: timeMs, ...placedTermsOf(fields, await findOptions(context, account, sequence)) };
   }
   return null;

@@ -136,8 +136,14 @@ const ENTRY = { market: 2, id: 7, side: "buy", price: 9_000, size: 1_000, tillMs
 const answering = (value: object) => async () => ({ ok: true, value });
 
 /** Returns the operations of each transaction. Every order ends without a fill. */
-async function sentFor(steps, { revision = 1, version = 2 } = {}) {
-  const rpc = { status: answering({ revision }), catalog: answering({ version }), order: answering({ status: "gone", filledSize: 0 }) };
+async function sentFor(steps, { revision = 1, version = 2, marginVersion = 1 } = {}) {
+  const call = answering({ modules: [{ id: 7, version: marginVersion }] });
+  const rpc = {
+    call,
+    status: answering({ revision }),
+    catalog: answering({ version }),
+    order: answering({ status: "gone", filledSize: 0 }),
+  };
   const sent = [];
   async function send(operations) {
     sent.push(operations.map((each) => decodeMarketOperation(each)));
@@ -165,6 +171,13 @@ t.test("X16: an amended order that ends unfilled leaves the stop of what it had 
   const amend = (size: number) => amendingOf(perpetual, ENTRY, { price: "101", size: "2" }, { triggers: [{ ...stop, size }] });
   t.equal((await sentFor(amend(1_500))).length, 1);
   t.equal((await sentFor(amend(1_000))).length, 2, "without a fill the stop is cancelled");
+  const linked = amendingOf(
+    perpetual,
+    ENTRY,
+    { price: "101", size: "2" },
+    { triggers: [{ ...stop, size: 1_000, isExit: true, entryId: 7 }] },
+  );
+  t.equal((await sentFor(linked, { marginVersion: 2 })).length, 1, "X264: the chain ends an exit itself");
 });
 
 t.test("csvOf: numbers are exact, text stays text, and no entry is left out", async (t) => {

@@ -48,9 +48,11 @@ class NamedFixture extends MarginFixture {
   }
 }
 
-export function openVenue(t: Test, { revision = 0 } = {}) {
+/** `version` is that of margin. */
+export function openVenue(t: Test, { revision = 0, version = 1 } = {}) {
   const fixture = new NamedFixture({
     revision,
+    version,
     fees: { takerPpm: 500, makerPpm: 100 },
     later: [{ state: optionsState, parameters: PARAMETERS }],
   });

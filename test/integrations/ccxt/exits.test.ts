@@ -1,0 +1,74 @@
+/** Persistent stops and brackets through the SDK and CCXT, against a node in this process. The mark begins at 100. */
+
+import t, { type Test } from "tap";
+import { BTC } from "../../../modules/margin/test/margin_fixture.ts";
+import { skipWithout } from "../../support/peers.ts";
+import { FAST, openVenue } from "./local_venue.ts";
+
+t.setTimeout(120_000);
+
+const PERP = "BTC/USD:USD";
+const OWN = { market: "BTC-PERP", sealed: false, ...FAST };
+const BRACKET = { ...OWN, size: "2", price: "99", takeProfit: "102", stopLoss: "97" };
+
+/** The trader is long 5. */
+async function openLong(t: Test, version = 2) {
+  const venue = openVenue(t, { revision: version, version });
+  const [maker, perps] = [1, 2].map((index) => venue.clientOf(index).margin);
+  for (const each of [maker, perps]) await each.deposit({ amount: "1000", ...FAST });
+  await maker.sell({ ...OWN, size: "5", price: "100" });
+  await perps.buy({ ...OWN, size: "5" });
+  const openBot = async () => new (await import("../../../scripts/entries/ccxt.ts")).sealstone(venue.configOf(2));
+  const sizes = async () => (await perps.health()).triggers.map(({ size }) => Number(size));
+  return { ...venue, maker, perps, openBot, sizes };
+}
+
+for (const version of [1, 2])
+  t.test(`X235, X262, X263: the SDK's brackets and stops on version ${version}`, async (t) => {
+    const { fixture, perps, sizes } = await openLong(t, version);
+    t.same([(await perps.buy({ ...BRACKET, mode: "immediateOrCancel" })).triggers, await sizes()], [[], []]);
+    const { id } = await perps.buy(BRACKET);
+    await perps.amend({ id, size: "3", sealed: false, ...FAST });
+    t.same(await sizes(), [3, 3]);
+    await perps.cancel({ id, ...FAST });
+    t.same(await sizes(), []);
+    const stop = { ...OWN, kind: "stop", triggerPrice: "99" };
+    await perps.trigger({ ...stop, size: "1" });
+    await perps.trigger({ ...stop, size: "2", persists: false });
+    const following = perps.trigger({ ...stop, followsPosition: true });
+    if (version === 1) await t.rejects(following, /needs version 2 of margin/);
+    else t.hasStrict(await following, { persists: true, followsPosition: true });
+    fixture.second({ [BTC]: 9_850 });
+    t.same(await sizes(), version === 1 ? [] : [1, 5]);
+  });
+
+t.test("OM11: CCXT shows the attempts of a stop as one order", { skip: skipWithout("ccxt") }, async (t) => {
+  const { fixture, maker, openBot } = await openLong(t);
+  const bot = await openBot();
+  async function bid(size: string, price: string): Promise<void> {
+    await maker.buy({ ...OWN, size, price });
+    fixture.second({ [BTC]: 9_850 });
+  }
+  const { id } = await bot.createStopLossOrder(PERP, "market", "sell", 2, undefined, 99);
+  await bid("1", "98");
+  t.hasStrict(await bot.fetchOpenOrders(PERP), [{ id, status: "open", amount: 2, filled: 1, remaining: 1 }]);
+  t.hasStrict(await bot.fetchMyTrades(PERP, undefined, 1), [{ order: id }]);
+  await bid("1", "97");
+  t.hasStrict(await (await openBot()).fetchOrder(id), { status: "closed", amount: 2, filled: 2, average: 97.5 });
+  t.hasStrict(await bot.fetchMyTrades(PERP, undefined, 2), [{ order: id }, { order: id }]);
+  fixture.second({ [BTC]: 10_000 });
+  const next = await bot.createStopLossOrder(PERP, "market", "sell", 1, undefined, 99, { followsPosition: true });
+  await bid("2", "98");
+  t.hasStrict(await bot.cancelOrder(next.id, PERP), { status: "canceled", filled: 2 });
+});
+
+t.test("X265: an entry and an exit that CCXT edits stay a bracket", { skip: skipWithout("ccxt") }, async (t) => {
+  const { perps, openBot, sizes } = await openLong(t);
+  const bot = await openBot();
+  const { id, triggers } = await perps.buy(BRACKET);
+  const edited = await bot.editOrder(String(id), PERP, "limit", "buy", 2, 98.5);
+  await bot.editOrder(`trigger-${triggers[1].id}`, PERP, "market", "sell", undefined, undefined, { triggerPrice: 96 });
+  t.same(await sizes(), [2, 2]);
+  await bot.cancelOrder(edited.id, PERP);
+  t.same(await sizes(), []);
+});
