@@ -4,7 +4,7 @@ import type { ValuesOf } from "../../../ledger/modules/interface.ts";
 import { ORDER_ID_MAX } from "../../../types/markets/markets.ts";
 import { ORDER_FLAGS, SEND_TO_REST, type SendOrder } from "../../markets/state/service.ts";
 import type { margin } from "../api.ts";
-import { POSITION_UNITS_MIN, PRICE_MAX } from "../limits.ts";
+import { POSITION_UNITS_MIN, POSITION_WORK, PRICE_MAX } from "../limits.ts";
 import { hasOptions } from "../wire/trigger_options.ts";
 import { endTrigger, shrinkTrigger } from "./bookings.ts";
 import type { Outcome } from "./context.ts";
@@ -106,6 +106,7 @@ export function fireTrigger(store: Store, { slot, sequence }: Trigger, send: Sen
   if (trigger === undefined) return;
   const size = firedLotsOf(store.accounts[slot] as Account, trigger);
   if (size === 0) return shrinkTrigger(store, trigger, { size: trigger.pendingSize }, "positionClosed");
+  if (trigger.firedSecond > 0) store.context.work.block.count(POSITION_WORK);
   if (trigger.persists) store.changeTrigger(trigger, { firedSecond: secondOf(store) });
   else endTrigger(store, trigger, "fired");
   const flags = (trigger.side === "sell" ? ORDER_FLAGS.sell : 0) | (trigger.isReduceOnly ? ORDER_FLAGS.reduceOnly : 0);

@@ -4,14 +4,12 @@
 import t from "tap";
 import { implement } from "../../../ledger/modules/interface.ts";
 import { BLOCK_TOTAL_WORK, CLOSING_WORK_MIN, gasSlot } from "../../../types/fees/work.ts";
-import { decodeMarketEvents } from "../../../types/markets/market_event.ts";
-import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
-import { encodeContent } from "../../../types/sealing/envelope.ts";
 import { shards } from "../../../types/shards/shards.ts";
 import { OptionsFixture } from "../../options/test/options_fixture.ts";
 import { state as shardsState } from "../../shards/state/index.ts";
 import { BTC, COIN, ETH, idOf, MarginFixture, type Outcome, order, type Plan, START_PRICE, slotsOf, USD } from "../sim/fixture.ts";
+import { runSealed } from "./sealed_block.ts";
 
 const times = <T>(length: number, make: (at: number) => T): T[] => Array.from({ length }, (_, at) => make(at));
 const fillsOf = ({ marketEvents }: Outcome): number => marketEvents.filter(({ type }) => type === "fill").length;
@@ -137,19 +135,6 @@ t.test("X144: an auction ends the further orders of large accounts, and keeps fi
   );
   t.equal(fillsOf(outcome), 7);
 });
-
-/** Runs a block whose lane has one sealed transaction for each plan, and returns the takers of its fills. */
-function runSealed(fixture: MarginFixture, plans: readonly Plan[]): string[] {
-  const block = fixture.block(plans);
-  const transactions = block.transactions.map((transaction) => {
-    const { sender, nonce, expiryHeight, operationCount } = transaction;
-    const terms = { chainId: fixture.ledger.chainId, sender, nonce, expiryHeight, gasLimit: operationCount, fee: 0 };
-    return { ...transaction, sealed: { ...terms, suite: 1, keyId: "5a".repeat(32), sizeClass: 1, sealed: new Uint8Array() } };
-  });
-  const opened = plans.map(([, ...orders]) => ({ ok: true, message: encodeContent({ operations: orders.map(encodeMarketOperation) }) }));
-  const { events } = fixture.ledger.execute({ ...block, transactions, opened });
-  return decodeMarketEvents(events.bytes).flatMap((event) => (event.type === "fill" ? [event.taker] : []));
-}
 
 t.test("X132: a large account's trades at the midpoint use the allowance for weights, and then capacity", async (t) => {
   const meet = (revision: number, buyer: string) => {

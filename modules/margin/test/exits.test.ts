@@ -6,6 +6,7 @@ import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { marketsOf } from "../../markets/state/index.ts";
 import { BTC, type FixtureOptions, idOf, MarginFixture, op, order } from "../sim/fixture.ts";
 import { NO_TRIGGER_OPTIONS } from "../wire/trigger_options.ts";
+import { runSealed } from "./sealed_block.ts";
 
 const ENTRY = 1_000_000;
 const STOP = {
@@ -66,6 +67,24 @@ t.test("X260: a new reduce-only order does not reach a position that is opened a
   fixture.must(bid(1_000, 9_990), ["bob", order("sell", 300, 10_010)]);
   fixture.must(["alice", close(), order("buy", 300, 10_010), reducing()]);
   t.same([fixture.sizeOf("alice"), ordersOf(fixture)], [300, []]);
+});
+
+t.test("X260: a close at the midpoint ends a later sealed close, and the others still trade", async (t) => {
+  const fixture = longFixture({ chain: { sealingSuite: 1 } }).open("dave", 5_000);
+  fixture.must(bid(5_000, 9_990), ["carol", order("sell", 5_000, 10_010)]);
+  const takers = runSealed(fixture, [
+    ["alice", close(), close()],
+    ["dave", order("sell", 300, 9_900)],
+    ["bob", order("buy", 1_300, 10_100)],
+  ]);
+  t.same([takers, fixture.sizeOf("alice"), fixture.sizeOf("dave")], [["both", "both"], 0, -300]);
+});
+
+t.test("X260: deleveraging ends the reduce-only orders of the position that it closes", async (t) => {
+  const fixture = longFixture({}, 102);
+  fixture.must(["bob", order("buy", 100, 7_000, { isReduceOnly: true }), order("buy", 200, 7_000)]);
+  for (const price of [9_600, 9_200, 8_800, 8_500]) fixture.second({ [BTC]: price });
+  t.same([fixture.sizeOf("bob"), ordersOf(fixture, "bob")], [0, [200]]);
 });
 
 t.test("X260: a takeover that closes the taker's position ends its reduce-only orders", async (t) => {
