@@ -3,11 +3,12 @@
 import { succeeded } from "../../../node/cli/client.ts";
 import * as changes from "../../../node/cli/venue_changes.ts";
 import { formatPercent } from "../../../types/assets/units.ts";
+import { bytesEqual } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { FeeLevel } from "../../../types/markets/markets.ts";
 import { revision } from "../../../types/modules/revision.ts";
 import { changesOf, LATEST_REVISION } from "../../../types/revisions.ts";
-import { announcementOf } from "../../../types/venue/announcement.ts";
+import { type Announced, announcementOf } from "../../../types/venue/announcement.ts";
 import { margin } from "../api.ts";
 import { volumeOf } from "../client/fees.ts";
 import { type Call, callForVersion } from "../earlier/wire.ts";
@@ -28,16 +29,12 @@ export async function compareTiers(chain: changes.RunningChain, wanted: readonly
   const keyOf = ({ fromUnits }: FeeLevel): string => `perpetuals.feeTiers.${volumeOf(quote, fromUnits)}`;
   const asset = quote.isNamed ? quote.symbol : `${quote.asset}`;
   const wordsOf = (verb: string, { fromUnits }: FeeLevel) => ["perp", "contract", verb, volumeOf(quote, fromUnits), "--asset", asset];
-  const announce = (call: Call) => {
-    const { name, input } = callForVersion(call, changes.versionOf(chain, margin));
-    return announcementOf(margin, name, input);
-  };
   const removed = present
     .filter((tier) => !wanted.some(({ fromUnits }) => fromUnits === tier.fromUnits))
     .map((tier): changes.Difference => {
       const remedy = changes.announcing(
         wordsOf("remove-tier", tier),
-        announce({ name: "removeFeeTier", input: { fromUnits: tier.fromUnits } }),
+        announcementFor(chain, { name: "removeFeeTier", input: { fromUnits: tier.fromUnits } }),
       );
       return { sign: "-", key: keyOf(tier), text: textOf(tier), remedy };
     });
@@ -45,7 +42,10 @@ export async function compareTiers(chain: changes.RunningChain, wanted: readonly
   const set = wanted.flatMap((tier): changes.Difference[] => {
     const own = present.find(({ fromUnits }) => fromUnits === tier.fromUnits);
     const fees = ["--taker-fee", formatPercent(tier.takerPpm), `--maker-fee=${formatPercent(tier.makerPpm)}`];
-    const remedy = changes.announcing([...wordsOf("set-tier", tier), ...fees], announce({ name: "setFeeTier", input: tierFieldsOf(tier) }));
+    const remedy = changes.announcing(
+      [...wordsOf("set-tier", tier), ...fees],
+      announcementFor(chain, { name: "setFeeTier", input: tierFieldsOf(tier) }),
+    );
     if (own !== undefined)
       return changes.changedOf("perpetuals.feeTiers", { [volumeOf(quote, tier.fromUnits)]: [textOf(own), textOf(tier)] }, remedy);
     return [
@@ -58,4 +58,17 @@ export async function compareTiers(chain: changes.RunningChain, wanted: readonly
     ];
   });
   return [...removed, ...set];
+}
+
+/** The call in the form of the chain's version, unless it still waits in the form of version 1 (X240). */
+function announcementFor(chain: changes.RunningChain, call: Call): Announced {
+  const formOf = (version: number): Announced => {
+    const { name, input } = callForVersion(call, version);
+    return announcementOf(margin, name, input);
+  };
+  const first = formOf(1);
+  const isWaiting = chain.announced.some(
+    ({ module, operation, payload }) => module === first.module && operation === first.operation && bytesEqual(payload, first.payload),
+  );
+  return isWaiting ? first : formOf(changes.versionOf(chain, margin));
 }
