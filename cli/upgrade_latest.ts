@@ -11,7 +11,7 @@ import type { ModulesResponse } from "../types/rpc/module_routes.ts";
 import { checkPlan, findObstacle } from "./upgrade_check.ts";
 import { findModule, HEIGHT_DEFAULT, heightOf } from "./upgrade_draft.ts";
 import { planFileText, writeNewFile } from "./upgrade_files.ts";
-import { cautionsOf, type Modules, type Raise, raisesOf, raisesText } from "./upgrade_raises.ts";
+import { cautionsOf, findPendingConflict, leftBehindOf, type Modules, type Raise, raisesOf, raisesText } from "./upgrade_raises.ts";
 import { trialText } from "./upgrade_text.ts";
 
 export interface LatestOptions extends NodeChoice, JsonChoice {
@@ -37,6 +37,9 @@ export async function planLatest(names: readonly string[], chain: Chain, options
   }
   const raises = all.filter(({ name }) => names.length === 0 || names.includes(name));
   if (raises.length === 0) return printResult({ isLatest: true, raises, planFile: null }, { json, text: UP_TO_DATE });
+  const height = heightOf(options.height ?? HEIGHT_DEFAULT, list);
+  const conflict = findPendingConflict(raises, list, height);
+  if (conflict !== undefined) throw usageFailure(conflict);
 
   const entries = await Promise.all(raises.map((raise) => entryOf(raise, chain, options)));
   const { planned, mistakes } = encodeModules(entries, { modules, names: NO_NAMES });
@@ -46,14 +49,14 @@ export async function planLatest(names: readonly string[], chain: Chain, options
     const name = entries[Number(index)]?.name;
     throw usageFailure(`${name} cannot keep its ${path.join(".")} (${mistake.message}); upgrade it first: sealstone upgrade plan ${name}`);
   }
-  const head = { name: "latest", sequence: list.nextSequence, height: heightOf(options.height ?? HEIGHT_DEFAULT, list) };
+  const head = { name: "latest", sequence: list.nextSequence, height };
   const check = await checkPlan({ plan: { ...head, modules: planned }, signatures: [] }, options);
   const obstacle = findObstacle(check);
   if (obstacle !== undefined) throw usageFailure(`the chain would not activate the plan: ${obstacle}`);
 
   const plan = { chainId: list.chainId, ...head, modules: entries };
   if (out !== undefined) writeNewFile(out, planFileText(plan));
-  const cautions = cautionsOf(raises, list);
+  const cautions = [...leftBehindOf(raises, all), ...cautionsOf(raises, list)];
   const ending =
     out === undefined
       ? "Nothing was written. To write the plan, add: --out plan.json"

@@ -4,6 +4,7 @@ import { declarationHashOf } from "../crypto/table_proof.ts";
 import { withAllVersions } from "../ledger/upgrades/known_modules.ts";
 import type { ModuleCommands } from "../node/cli/commands.ts";
 import type { PlannableModule } from "../node/config/named_modules.ts";
+import { VERSIONS_ADVICE } from "../node/operator/revision_text.ts";
 import type { ModuleApi } from "../types/modules/declaration.ts";
 import { RAISE_HEIGHTS_APART, REVISION_MODULES, revision } from "../types/modules/revision.ts";
 import { openAt } from "../types/revisions.ts";
@@ -21,6 +22,13 @@ export interface Raise {
   readonly changes: readonly string[];
 }
 
+/** The versions that do more than append, with their sections of the upgrade guide. */
+const CHANGED_RULES: Readonly<Record<string, string>> = {
+  "markets 2": "Markets, version 2",
+  "validity 2": "Private transfers, version 1",
+  "hidden 2": "From 0.3.0",
+};
+
 /** In the order of the module list. An application that has taken the id or the name of a built-in module is not mistaken for it. */
 export function raisesOf(list: Listed, modules: Modules): readonly Raise[] {
   const known = withAllVersions(modules).map(({ api }) => api);
@@ -36,7 +44,7 @@ export function raisesOf(list: Listed, modules: Modules): readonly Raise[] {
     const changes =
       isRevision || present === undefined
         ? fixesOf(version, ["kernel", ...running.map((each) => each.name)])
-        : additionsOf({ present, next });
+        : [...changedRulesOf(next), ...additionsOf({ present, next })];
     return { name, from, to: version, latest: Math.max(...versions.map((each) => each.version)), changes };
   });
 }
@@ -67,6 +75,31 @@ export function cautionsOf(raises: readonly Raise[], { plan }: Listed): readonly
   }
   if (plan !== null) cautions.push(`This plan replaces the pending plan ${JSON.stringify(plan.name)} for height ${plan.height}.`);
   return cautions;
+}
+
+/** The caution for a plan that raises the revision without some of `all` raises. Empty for any other plan. */
+export function leftBehindOf(planned: readonly { readonly name: string }[], all: readonly Raise[]): readonly string[] {
+  const names = planned.map(({ name }) => name);
+  const left = all.flatMap(({ name }) => (names.includes(name) ? [] : name));
+  if (!names.includes(revision.name) || left.length === 0) return [];
+  return [`This plan leaves ${left.join(", ")} behind. ${VERSIONS_ADVICE}`];
+}
+
+/** Why a plan for `height` must not repeat the present parameters. It stays valid if the pending plan runs while it is being signed,
+ *  and would then apply them again, such as reporters that have been replaced. */
+export function findPendingConflict(raises: readonly Raise[], { plan }: Listed, height: number): string | undefined {
+  if (plan === null || height <= plan.height) return undefined;
+  const shared = raises.flatMap(({ name }) => (plan.modules.some((each) => each.name === name) ? name : []));
+  if (shared.length === 0) return undefined;
+  return (
+    `the pending plan ${JSON.stringify(plan.name)} also names ${shared.join(", ")}, and this one could put old parameters back after it; ` +
+    `wait for height ${plan.height}, or first cancel it by a plan with "modules": []`
+  );
+}
+
+function changedRulesOf({ name, version }: ModuleApi): readonly string[] {
+  const section = CHANGED_RULES[`${name} ${version}`];
+  return section === undefined ? [] : [`changes rules: see "${section}" in the manual's page "Upgrading to a new release"`];
 }
 
 function fixesOf(raisedTo: number, modules: readonly string[]): readonly string[] {

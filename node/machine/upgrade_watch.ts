@@ -6,7 +6,7 @@ import { REVISION_MODULES } from "../../types/modules/revision.ts";
 import { CommandFailure } from "../command/failure.ts";
 import type { ExecutionListener } from "../modules/service.ts";
 import type { Logger } from "../operator/logger.ts";
-import { describeOlderRevision, runningModulesOf } from "../operator/revision_text.ts";
+import { describeOlderRevision, outdatedModulesOf, runningModulesOf, VERSIONS_ADVICE } from "../operator/revision_text.ts";
 import type { NodeApplication } from "./application.ts";
 
 /** Any sender can make a faulty handler fail, so each handler gets one line in this much block time. */
@@ -38,11 +38,14 @@ export function warnOfOlderRevision(
 ): void {
   const withoutLedger = application.query("fastFromHeight") === undefined ? [] : ["fastFinality"];
   const older = describeOlderRevision(revision(), ledger === undefined ? withoutLedger : runningModulesOf(ledger.modules));
-  if (older === undefined) return;
+  const outdated = ledger === undefined ? [] : outdatedModulesOf(ledger.modules);
+  const command = `sealstone upgrade plan ${outdated.length === 0 ? "revision" : "--latest"}`;
   // RV1: the null application executes no plans, and a user's application may have replaced the module.
   const canRaise = ledger?.modules.known.some((api) => REVISION_MODULES.includes(api)) === true;
-  const advice = canRaise ? "To raise it, run: sealstone upgrade plan revision" : "Only a new chain can raise it.";
-  log.warn({ revision: revision() }, `at height ${application.height} this chain ${older} ${advice}`);
+  const advice = canRaise ? `To raise it, run: ${command}` : "Only a new chain can raise it.";
+  const chain = `at height ${application.height} this chain`;
+  if (older !== undefined) log.warn({ revision: revision() }, `${chain} ${older} ${advice}`);
+  if (outdated.length > 0) log.warn({ modules: outdated }, `${chain} runs earlier versions of ${outdated.join(", ")}. ${VERSIONS_ADVICE}`);
 }
 
 export function createFailureLog(log: Pick<Logger, "warn">): ExecutionListener {
