@@ -96,8 +96,8 @@ export const PRICE_MAX = 2 ** 30;
 /** GW4: the work of ending an old order, with its event and its part of the state root. */
 export const ORDER_END_WORK = 8;
 /** X253: what the block is charged beside the gas for a new order or a side of a quote, and for a trade that a fill listener checks. */
-export const NEW_ORDER_WORK = 12;
-export const LISTENER_WORK = 12;
+export const NEW_ORDER_WORK = 20;
+export const LISTENER_WORK = { spot: 60, contract: 24 } as const;
 /** X254: a halt of at least HALT_MS is followed by a grace period. */
 export const HALT_MS = 30_000;
 export const SPOT_GRACE_MS = 60_000;

@@ -3,6 +3,9 @@
 
 import { builderRegister, transfer } from "../../client/operations.ts";
 import { state as builders } from "../../modules/builders/state/index.ts";
+import { state as guardsState } from "../../modules/guards/state/index.ts";
+import { about } from "../../modules/guards/test/guards_fixture.ts";
+import { DEFAULT_GUARD_PARAMETERS } from "../../modules/guards/wire/limits.ts";
 import {
   BTC,
   COIN,
@@ -41,6 +44,7 @@ interface Setting {
 
 const ORDERS = 2_000;
 const SLOTS = 1_000;
+const GUARDS = [{ state: guardsState, parameters: DEFAULT_GUARD_PARAMETERS }];
 
 const fixtureOf = ({ hasher }: Setting, options: FixtureOptions): MarginFixture =>
   new MarginFixture({
@@ -72,7 +76,7 @@ const slowestOf = (blocks: readonly Timed[]): Timed =>
 /** Each slot is an order in a contract from another account. */
 function contractOrders(setting: Setting): void {
   const traders = range(130).map((index) => `trader ${index}`);
-  const fixture = fixtureOf(setting, { traders });
+  const fixture = fixtureOf(setting, { traders, later: GUARDS });
   execute(
     fixture,
     traders.flatMap((name) => range(4).map((part): Plan => [name, ...range(250).flatMap((at) => opening(250 * part + at, 500))])),
@@ -87,6 +91,29 @@ function contractOrders(setting: Setting): void {
   setting.report("takers of three orders each", timeBlock(fixture, fromOthers(takers(60))));
   setting.report("takers and a full lane", timeBlock(fixture, fromOthers(takers(60)), { suite: setting.suite }));
   setting.report("quotes", slowestOf(range(2).map((round) => timeBlock(fixture, quotesOf(traders, ETH, round)))));
+}
+
+/** A seller meets `count` bids that their loss limits refuse, and full blocks add more of them (X250 to X252). */
+function wall(setting: Setting): void {
+  const traders = range(130).map((index) => `trader ${index}`);
+  const fixture = fixtureOf(setting, { traders, later: GUARDS }).open("alice", 1_000);
+  const limited = (name: string, subaccount: number) => [
+    ...opening(subaccount, 5_000),
+    about("setLimits", name, { subaccount, lossUnits: 1 }),
+  ];
+  execute(
+    fixture,
+    traders.map((name): Plan => [name, ...range(100).flatMap((subaccount) => limited(name, subaccount))]),
+  );
+  const bids = (at: number): Plan => [
+    traders[at % traders.length] as string,
+    ...range(SLOTS).map((each) => order("buy", 20, 11_000 + each, { subaccount: each % 100, mode: "postOnly" })),
+  ];
+  execute(fixture, range(Math.floor(setting.count / SLOTS)).map(bids));
+  const sale: Plan = ["alice", order("sell", 20, START_PRICE)];
+  setting.report("a taker and a full block", timeBlock(fixture, [sale, ...fullOf(SLOTS, bids).slice(1)]));
+  setting.report("its auction and a full block", timeBlock(fixture, fullOf(SLOTS, bids)));
+  setting.report("its auction alone", timeBlock(fixture, []));
 }
 
 /** Each slot changes both sides of another subaccount's quote, over thousands of prices. */
@@ -110,7 +137,7 @@ function quotesOf(traders: readonly string[], market: number, round: number): Pl
 /** Each slot is a spot order from another subaccount. */
 function spotOrders(setting: Setting): void {
   const traders = range(130).map((index) => `trader ${index}`);
-  const fixture = fixtureOf(setting, { traders });
+  const fixture = fixtureOf(setting, { traders, later: GUARDS });
   const funding = (subaccount: number) =>
     [
       { type: "subaccountOpen", subaccount },
@@ -320,6 +347,7 @@ function watched(setting: Setting): void {
 const CASES = {
   spotOrders,
   contractOrders,
+  wall,
   auction,
   bankruptcies: (setting: Setting) => crash(setting, { hasWhale: false }),
   deleveraging: (setting: Setting) => crash(setting, { hasWhale: true }),

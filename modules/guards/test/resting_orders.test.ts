@@ -20,7 +20,7 @@ t.test("X253: the block is charged for each order, for both sides of a quote, an
   });
   t.same(
     after.map((work, at) => work - (before[at] ?? 0)),
-    [12, 24, 36],
+    [20, 40, 140],
   );
 });
 

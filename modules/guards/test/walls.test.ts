@@ -148,3 +148,14 @@ t.test("X252: a wall in another market takes no removals from a due auction", as
     3,
   );
 });
+
+t.test("X250: beyond the removals, the reduce-only orders that end with a position add to the weight of its trade", async (t) => {
+  const sizes = [5, 6].map((count) => {
+    const world = openWorld({ marketLimits: { endsMax: 1, marketTradesMax: 2 } });
+    world.must(["alice", order("sell", 1_000, 10_001), ...times(count, () => order("sell", 10, 10_500, { isReduceOnly: true }))]);
+    world.must(["carol", order("sell", 20, 10_000), order("sell", 20, 10_002)]);
+    world.must(["bob", order("buy", 1_040, 10_002)]);
+    return world.sizeOf("bob");
+  });
+  t.same(sizes, [1_040, 1_020]);
+});

@@ -26,7 +26,9 @@ export function createClearing(store: Store): Clearing {
     const account = accountAt(slot);
     const before = account.positions.length;
     const position = store.openPosition(account, contract);
-    store.context.work.block.count(OPEN_LOTS_WORK + NEW_POSITION_WORK * (account.positions.length - before));
+    // X250: the work of a removal includes this.
+    const isRemoval = orders < 0 && store.context.changes.prepaidRemovals && store.context.markets.isMatching;
+    if (!isRemoval) store.context.work.block.count(OPEN_LOTS_WORK + NEW_POSITION_WORK * (account.positions.length - before));
     addOpen(position, flags, lots, orders);
     store.removeIfEmpty(position);
     store.flush();

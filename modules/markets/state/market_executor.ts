@@ -123,7 +123,7 @@ export class MarketExecutor implements OperationHandler {
     const orderWork = this.#state.changes.pricedOrders ? NEW_ORDER_WORK : 0;
     if (kind === KINDS.quote) return 2 * orderWork;
     const isTaker = ((words[at + FIELD.options] as number) & ORDER_OPTIONS.postOnly) === 0;
-    return orderWork + (isTaker ? SPOT_TRADE_WORK + this.#state.listenerWork : 0);
+    return orderWork + (isTaker ? SPOT_TRADE_WORK + this.#state.listenerWorkIn(words[at + subject] as number) : 0);
   }
 
   /** Executes the operation on the hub, or checks the sender's rights and forwards it to its market's shard (SH2). */

@@ -50,7 +50,7 @@ export class MarketRunner {
     const { limits, budget } = this.#state;
     const { capacity } = this.#step;
     capacity.beginMarket(limits, { work: budget.left, isContract: this.#state.isContract(market) });
-    capacity.tradeWork += this.#state.listenerWork;
+    capacity.tradeWork += this.#state.listenerWorkIn(market);
     const before = capacity.allWork;
     this.#runChecked(market, newOrders);
     // X140: a step that is taken back has taken its time too.

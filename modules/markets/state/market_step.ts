@@ -208,6 +208,7 @@ export class MarketStep {
     for (const order of reduceOnlyOrdersOf(this.state, subaccount, this.market)) {
       if (isWithin(this.isSell(order), price, this.priceOf(order))) this.listener.isAuctionFirm = false;
       this.cancel(order, GONE_REASONS.money);
+      if (!this.capacity.useRemoval()) this.#trade.weight++;
     }
   }
 

@@ -153,9 +153,10 @@ export class MarketsState {
     return this.version > 1 && this.changes.reductionsKeepPriority;
   }
 
-  /** X253: what the fill listener adds to the work of a trade. */
-  get listenerWork(): number {
-    return this.listener !== undefined && this.changes.pricedOrders ? LISTENER_WORK : 0;
+  /** X253: what the fill listener adds to the work of a trade. The number may be that of no market. */
+  listenerWorkIn(market: number): number {
+    if (this.listener === undefined || !this.changes.pricedOrders || market === 0 || market > this.markets.count) return 0;
+    return this.isContract(market) ? LISTENER_WORK.contract : LISTENER_WORK.spot;
   }
 
   /** X236: whether `cancel` may name this id. */

@@ -200,6 +200,10 @@ export class ModuleService implements MarketsService {
     return this.#changeClaim(subaccount, { from: this.#id, to: 0 });
   }
 
+  get isMatching(): boolean {
+    return this.#state.isMatching;
+  }
+
   openOrderCount(subaccount: number): number {
     this.#frame.spend(1);
     return this.#state.orders.lists.countOf(subaccount);

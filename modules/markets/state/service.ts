@@ -273,6 +273,8 @@ export interface MarketsService {
   readonly parameters: MarketParameters;
   /** The slot of the venue's subaccount 0. */
   readonly venueSubaccount: number;
+  /** Whether the markets of this block have begun to trade. */
+  readonly isMatching: boolean;
   asset(asset: number): MarketAsset | undefined;
   market(market: number): Market | undefined;
 
