@@ -60,9 +60,19 @@ export const margin = defineModule({
   added: {
     2: {
       tables: ["settings", "pendingProfits", "fundStates", "triggerOptions", "contractStates"],
-      operations: ["setProfitWait", "freezeProfits", "setFeeTier", "removeFeeTier", "placeTriggerOrder", "moveExits", "repayFromFund"],
-      events: ["profitWaitSet", "profitsFrozen", "feeTierSet", "feeTierRemoved", "triggerOptionsSet", "repaid"],
-      errors: ["revisionTooLow", "repaymentTooHigh"],
+      operations: [
+        "setProfitWait",
+        "freezeProfits",
+        "setFeeTier",
+        "removeFeeTier",
+        "placeTriggerOrder",
+        "moveExits",
+        "repayFromFund",
+        "setTick",
+        "settleAt",
+      ],
+      events: ["profitWaitSet", "profitsFrozen", "feeTierSet", "feeTierRemoved", "triggerOptionsSet", "repaid", "tickSet"],
+      errors: ["revisionTooLow", "repaymentTooHigh", "badTick", "badPrice"],
     },
   },
   maturity: "beta",
@@ -93,6 +103,8 @@ export const margin = defineModule({
     placeTriggerOrder: 64,
     moveExits: 32,
     repayFromFund: 512,
+    setTick: 512,
+    settleAt: 128,
   },
   needs: [markets, venue, oracles],
   /** What the plan itself lists: contracts (`formatContractList`) and fee tiers (`formatTiers`), and the fees of those contracts. */
@@ -227,6 +239,10 @@ export const margin = defineModule({
     /** Gives the exits of the order `entryId`, if it has any, to the order that replaces it in the same transaction. */
     moveExits: { subaccount: t.u16, market: t.u32, entryId: t.u64, newEntryId: t.u64 },
     repayFromFund: { market: t.u32, asset: t.u32, payments: t.bytes(PAYMENT_BYTES * PAYMENTS_MAX) },
+    /** Moves the contract to a new market, with a tick of `tick` · 10^-`priceDecimals` and the same or a larger lot. */
+    setTick: { market: t.u32, tick: t.u64, lot: t.u64, priceDecimals: t.u8, sizeDecimals: t.u8 },
+    /** `settleContract` at `price` · 10^-`priceDecimals`. */
+    settleAt: { market: t.u32, price: t.u64, priceDecimals: t.u8 },
   },
   events: {
     contractOpened: { market, ...listing, tickValue: t.u64, ...terms },
@@ -267,6 +283,8 @@ export const margin = defineModule({
     /** Follows the `triggerPlaced` of a trigger that has options. */
     triggerOptionsSet: { ...subject, id: t.u32, sequence: t.u64, ...triggerOptions },
     repaid: { ...subject, market, grains: t.u64 },
+    /** `lot` and `sizeDecimals` are those of the old market, for readers of its history. */
+    tickSet: { market, successor: t.indexed(t.u32), lot: t.u64, sizeDecimals: t.u8 },
   },
   queries: {
     contracts: { input: {}, output: contractsOutput },
@@ -342,5 +360,9 @@ export const margin = defineModule({
     notHalted: "Halt the market before it is settled.",
     revisionTooLow: "This chain's revision lacks the rule. Raise the revision first.",
     repaymentTooHigh: "A fund repays at most half of its equity in 7 days, and keeps what open positions need. Repay less, or add to it.",
+    badTick:
+      "Give another tick that fits the feed's decimals and the mark, and the same lot or a multiple that is worth at most 10 units. " +
+      "Their product must be a whole number of grains.",
+    badPrice: "Give a whole number of ticks within the marks of the last hour before the halt and the hour before that.",
   },
 });

@@ -45,14 +45,14 @@ export const oracles = defineModule({
   version: 2,
   added: {
     2: {
-      tables: ["farJumps"],
-      operations: ["holdFeed"],
-      events: ["farJumpBegan", "feedHeld"],
-      errors: ["notGuardian", "revisionTooLow", "badHold"],
+      tables: ["farJumps", "renumberings"],
+      operations: ["holdFeed", "setDecimals"],
+      events: ["farJumpBegan", "feedHeld", "feedReplaced"],
+      errors: ["notGuardian", "revisionTooLow", "badHold", "badDecimals"],
     },
   },
   maturity: "beta",
-  gas: { report: 32, setFeed: 256, holdFeed: 16 },
+  gas: { report: 32, setFeed: 256, holdFeed: 64, setDecimals: 256 },
   needs: [venue],
   /** The feeds that the plan itself sets, as in "BTC/USD:2,ETH/USD:2:10%", and the reporters of all of them. */
   parameters: { reporters, feeds: t.text(feeds.FEED_LIST_BYTES_MAX) },
@@ -67,13 +67,25 @@ export const oracles = defineModule({
     /** X88: the highest jump limit that each market on a feed can bear. */
     bounds: { key: { feed: t.u32, market: t.u32 }, value: { jumpPpm: t.u32 }, depth: 13, ordered: true },
     farJumps: { key: { feed: t.u32 }, value: farJump, depth: 9, ordered: true },
+    /** For each number of a symbol that has several: the one before it or 0, and the present one (X276). */
+    renumberings: { key: { feed: t.u32 }, value: { previous: t.u32, latest: t.u32 }, depth: 9, ordered: true },
   },
-  rows: { terms: "operator", numbers: "operator", indices: "operator", reports: "operator", bounds: "operator", farJumps: "operator" },
+  rows: {
+    terms: "operator",
+    numbers: "operator",
+    indices: "operator",
+    reports: "operator",
+    bounds: "operator",
+    farJumps: "operator",
+    renumberings: "operator",
+  },
   operations: {
     report: { timeMs: t.u64, prices: t.bytes(feeds.PRICE_ENTRY_BYTES * feeds.REPORT_PRICES_MAX) },
     setFeed: { ...terms, reporters },
     /** 0 seconds end a hold. */
     holdFeed: { feed: t.u32, seconds: t.u32 },
+    /** Gives the symbol a new number with these decimals. */
+    setDecimals: { symbol, decimals: t.u8 },
   },
   events: {
     feedSet: { feed: t.indexed(t.u32), ...terms, reporters },
@@ -81,6 +93,7 @@ export const oracles = defineModule({
     outlier: { feed: t.indexed(t.u32), reporter: t.indexed(t.account), price: t.u64, median: t.u64 },
     farJumpBegan: { feed: t.indexed(t.u32), price: t.u64, reference: t.u64, median: t.u64 },
     feedHeld: { feed: t.indexed(t.u32), untilMs: t.u64 },
+    feedReplaced: { feed: t.indexed(t.u32), latest: t.u32 },
   },
   queries: {
     feeds: { input: {}, output: { timeMs: t.u64, feeds: t.list(t.object(feed), feeds.FEEDS_MAX) } },
@@ -96,12 +109,14 @@ export const oracles = defineModule({
     badFeedSymbol: `Use ${feeds.FEED_SYMBOL_RULE}.`,
     badTerms: `Use at most ${feeds.FEED_DECIMALS_MAX} decimals, and a jump limit from 0.1% and below 100%.`,
     badReporters: `Name ${feeds.REPORTERS_MIN} to ${feeds.REPORTERS_MAX} different reporters.`,
-    decimalsFixed: "The decimals of a feed never change. Give those that it has.",
-    tooManyFeeds: `A chain has at most ${feeds.FEEDS_MAX} feeds.`,
+    decimalsFixed: "Give the decimals that the feed has. Only `setDecimals` changes them.",
+    tooManyFeeds: `A chain has at most ${feeds.FEEDS_MAX} feeds. Each change of decimals counts as one, and a symbol has at most 7 changes.`,
     notApproved: "Announce this operation with the venue's keys. It runs by itself after the delay.",
     jumpTooHigh: "The jump limit cannot exceed the initial rate of a contract on this feed. Raise that rate first.",
     notGuardian: "Only the venue's guardian may hold a feed.",
     revisionTooLow: "This chain's revision lacks the rule. Raise the revision first.",
     badHold: "Name a feed that exists, and a time of at most 3 days.",
+    badDecimals:
+      "Name a feed that exists, and other decimals, up to 18. Its index must stay below 2^48 steps, and keep 6 digits if it loses any.",
   },
 });

@@ -102,7 +102,7 @@ t.test("UP15: what a running chain cannot change is named, and gets no command",
     ["[1000 USD]", "[2000 USD]"],
     ["ETH/USD: { tick: 0.01 }", "ETH/USD: { tick: 0.1 }"],
     ["  minimumOrders", "  priceBand: 3%\n  minimumOrders"],
-    ["tick: 0.5", "tick: 1"],
+    ["tick: 0.5", "tick: 0.5, lot: 1"],
     ["guards: { pause: 15m }", ""],
   );
   const { json } = await compare();
@@ -113,7 +113,7 @@ t.test("UP15: what a running chain cannot change is named, and gets no command",
     "fixed ~ spot.priceBand",
     "fixed ~ spot.markets.ETH/USD.tick",
     "fixed ~ assets.ETH.decimals",
-    "fixed ~ perpetuals.contracts.BTC/USD.tick",
+    "fixed ~ perpetuals.contracts.BTC/USD.lot",
     "fixed - modules.guards",
   ]);
   t.strictSame(json.commands, []);

@@ -158,7 +158,7 @@ async function setCollateral(context: LendingContext, terms: CollateralTerms): P
   const feed = await context.client.use(oracles).oracles.feed(symbol ?? known ?? `${spot.base.symbol}/${spot.quote.symbol}`);
   if (known !== undefined && known !== feed.symbol) throw inputError(`${spot.base.symbol} follows the feed ${known}, which never changes.`);
   const haircutPpm = asInput(() => parsePercent(String(haircut), "the haircut"));
-  const { jumpLimit = "0%" } = (await context.client.use(oracles).oracles.list()).find((each) => each.feed === feed.feed) ?? {};
+  const { jumpLimit = "0%" } = (await context.client.use(oracles).oracles.list()).find((each) => each.symbol === feed.symbol) ?? {};
   const least = Math.max(bounds.HAIRCUT_PPM_MIN, parsePercent(jumpLimit, "the jump limit"));
   if (haircutPpm < least || haircutPpm > bounds.HAIRCUT_PPM_MAX)
     throw inputError(`The haircut must be from ${formatPercent(least)} to ${formatPercent(bounds.HAIRCUT_PPM_MAX)}.`);

@@ -8,7 +8,7 @@ import { announcementOf } from "../../../types/venue/announcement.ts";
 import { lending } from "../api.ts";
 import { parseCollateralList } from "../wire/terms.ts";
 
-type Terms = Readonly<Record<"market" | "feed" | "haircutPpm" | "capUnits", number>>;
+type Terms = Readonly<Record<"market" | "feed" | "haircutPpm" | "capUnits", number>> & { readonly symbol?: string };
 
 export const compare: changes.Compare = async (context) => {
   const { module, chain, version } = context;
@@ -26,7 +26,11 @@ export const compare: changes.Compare = async (context) => {
     if (before.feed !== feed)
       return changes.changedOf(after.key, { feed: [before.feed, feed] }, changes.fixed("collateral keeps its feed"));
     const caution = terms.capUnits > found.capUnits ? changes.RAISED_CAP : undefined;
-    const pairs = { haircut: [before.haircut, after.haircut], cap: [before.cap, after.cap] } as const;
+    const pairs = {
+      feed: [`number ${found.feed}`, `number ${terms.feed}`],
+      haircut: [before.haircut, after.haircut],
+      cap: [before.cap, after.cap],
+    } as const;
     return changes.changedOf(after.key, pairs, remedy).map((each) => ({ ...each, caution }));
   });
   const removed = present
@@ -36,9 +40,9 @@ export const compare: changes.Compare = async (context) => {
   return { differences: [...own.differences, ...listed, ...removed], planned: own.planned && { ...own.planned, collateral: [] } };
 };
 
-function describe({ catalog, names }: changes.RunningChain, { market, feed: number, haircutPpm, capUnits }: Terms) {
+function describe({ catalog, names }: changes.RunningChain, { market, feed: number, haircutPpm, capUnits, symbol }: Terms) {
   const spot = catalog.markets.find((each) => each.market === market);
-  const feed = names.feeds?.find((each) => each.feed === number)?.symbol ?? "";
+  const feed = symbol ?? names.feeds?.find((each) => each.feed === number)?.symbol ?? "";
   const haircut = formatPercent(haircutPpm);
   const cap = spot === undefined ? `${capUnits}` : formatGrains(spot.quote, BigInt(capUnits) * BigInt(spot.quote.unit));
   const words = ["lend", "collateral", "set", `${market}`, "--feed", feed, "--haircut", haircut, "--cap", cap];

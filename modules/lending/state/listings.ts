@@ -71,7 +71,9 @@ export function setCollateral(parts: Parts, { market, ...terms }: Input<"setColl
   const jumpPpm = oracles.feed(feed)?.jumpPpm;
   if (jumpPpm === undefined) return "feedNotFound";
   const spot = markets.market(market);
-  if (spot === undefined || spot.base === spot.quote || (parts.listings.get(market)?.record.feed ?? feed) !== feed) return "badListing";
+  // X276: collateral keeps its symbol, but can follow it to other decimals.
+  const feedBefore = parts.listings.get(market)?.record.feed ?? feed;
+  if (spot === undefined || spot.base === spot.quote || !oracles.numbersOf(feed).includes(feedBefore)) return "badListing";
   const others = listingsOf(parts).filter((other) => other.spot.quote === spot.quote && other.spot.market !== market);
   const unit = markets.asset(spot.quote)?.unit ?? 0;
   if (unit === 0 || others.some((other) => other.spot.base === spot.base)) return "badListing";
@@ -83,6 +85,7 @@ export function setCollateral(parts: Parts, { market, ...terms }: Input<"setColl
   const listing = parts.listings.get(market) ?? addListing(parts, spot, terms);
   if (listing === undefined) return "noRoom";
   changeListing(parts, listing, terms);
+  if (feedBefore !== feed) oracles.boundJumps({ feed: feedBefore, market }, undefined);
   oracles.boundJumps({ feed, market }, haircutPpm);
   emit.collateralSet({ market, ...terms });
   return "ok";

@@ -5,13 +5,14 @@ import t from "tap";
 import { createLedger } from "../../../ledger/ledger.ts";
 import { pairHasher } from "../../../simulator/cluster/pair_hasher.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
-import { activeOf, DOLLAR, ETH, order, slotsOf } from "../../margin/sim/fixture.ts";
+import { activeOf, DOLLAR, ETH, op, order, SPOT, slotsOf } from "../../margin/sim/fixture.ts";
 import { state as margin } from "../../margin/state/index.ts";
 import { state as markets } from "../../markets/state/index.ts";
 import { oracles } from "../../oracles/api.ts";
 import { model } from "../../oracles/sim/model.ts";
 import { REVISION_STATES } from "../../revision/state/index.ts";
 import { state as venue } from "../../venue/state/index.ts";
+import { lending as api } from "../api.ts";
 import { LendingFixture, post, supply, withdraw } from "../sim/fixture.ts";
 import { state as lending } from "../state/index.ts";
 
@@ -121,4 +122,22 @@ t.test("X280, X281, X282: random prices, gaps and holds give the model's roots",
     return waited();
   });
   t.ok(waits.filter((seconds) => seconds > 0).length > 10 && waits.filter((seconds) => seconds === 0).length > 10);
+});
+
+t.test("X276: new decimals change no value, collateral can follow them, and a far jump and a hold cover both numbers", async (t) => {
+  const { chain, report, equities } = openVenue();
+  const { tables } = activeOf(chain.ledger, oracles);
+  const before = equities();
+  report(1, 2);
+  chain.must(["venue", slotsOf(oracles, "setDecimals", { symbol: "ETH/USD", decimals: 4 })], ["guardian", hold(600, 3)]);
+  t.equal(tables.farJumps.get({ feed }).heldUntilMs, chain.timeMs + 600_000);
+  report(1, 4);
+  t.match(tables.indices.get({ feed: 3 }), { status: "jumping", price: 1_000_000 }, "although no market uses the new number yet");
+  const [terms] = activeOf(chain.ledger, api).query("collateral", {}).output.assets;
+  const follow = (number) => chain.send("venue", slotsOf(api, "setCollateral", { ...terms, feed: number }));
+  t.same([follow(1), follow(3)], ["badListing", "ok"]);
+  t.equal(tables.bounds.get({ feed, market: SPOT }), undefined);
+  chain.must(["venue", op("setTick", { market: ETH, tick: 1, priceDecimals: 3, lot: 1, sizeDecimals: 2 })]);
+  t.equal(report(10_000, 3), "valid 10000");
+  t.same(equities(), before);
 });

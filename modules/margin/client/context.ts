@@ -104,7 +104,11 @@ export class MarginContext extends MarketsContext {
     const [market, contracts] = await Promise.all([this.market(name), this.contracts()]);
     const stored = contracts.find((each) => each.market === market.market);
     if (stored !== undefined) return { market, stored };
-    this.forgetCatalog();
+    // X274: after a change of tick the symbol names another market.
+    const { markets } = await this.readCatalog();
+    const successor = markets.find((each) => each.symbol === `${name}`.trim().toUpperCase() && each.quote.asset === market.quote.asset);
+    const moved = contracts.find((each) => each.market === successor?.market);
+    if (successor !== undefined && moved !== undefined) return { market: successor, stored: moved };
     throw inputError(`${market.symbol} has been settled.`);
   }
 

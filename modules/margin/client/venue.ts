@@ -9,6 +9,7 @@ import { digitsOf, formatPercent, InputError, parseCount, parseDecimal, parsePer
 import { grainOf } from "../../../types/markets/listing.ts";
 import { type FeedView, oracles } from "../../oracles/client/index.ts";
 import { type Governed, govern } from "../../venue/client/govern.ts";
+import { readState, viewOf } from "../../venue/client/views.ts";
 import {
   CAP_UNITS_DEFAULT,
   DEFAULT_CONTRACT_FEES,
@@ -20,6 +21,7 @@ import {
 } from "../wire/contracts.ts";
 import { parseMakerFee } from "../wire/fee_tiers.ts";
 import { grainsOf, grainsOrZeroOf, type MarginContext } from "./context.ts";
+import { settlementOf, tickChangeOf } from "./delisting.ts";
 import { proveListing, READ } from "./reads.ts";
 import type { StoredContract } from "./views.ts";
 
@@ -48,12 +50,15 @@ export interface NewContract extends ContractTerms, OperationOptions {
 type OfContract<Fields = unknown> = Fields & { readonly market: MarketName } & OperationOptions;
 
 export interface ContractsClient {
-  /** For a key of the venue: lists a perpetual. Like the next two it is announced, unless this key alone may act at once. */
+  /** For a key of the venue: lists a perpetual. Like the next three it is announced, unless this key alone may act at once. */
   openContract(contract: NewContract): Promise<Governed>;
   /** Terms that are left out stay as they are now, by proof. */
   setTerms(change: OfContract<ContractTerms>): Promise<Governed>;
-  /** Closes all positions of a halted contract at its last mark, and then its market. */
-  settleContract(contract: OfContract): Promise<Governed>;
+  /** Closes all positions of a halted contract at `price` or else its last mark, and then its market. The price must lie within the
+   *  contract's `settlementRange`. */
+  settleContract(contract: OfContract<{ readonly price?: string | undefined }>): Promise<Governed>;
+  /** Moves positions and triggers to a new market number with this tick, and ends the orders. `lot` can grow to a multiple. */
+  setTick(change: OfContract<{ readonly tick: string; readonly lot?: string | undefined }>): Promise<Governed>;
   /** For the guardian: lowers the cap on open interest at once. */
   lowerCap(change: OfContract<{ readonly cap: string }>): Promise<Receipt>;
   /** For anybody: pays into a contract's insurance fund. It cannot be taken back. */
@@ -89,11 +94,13 @@ export function contractsClientOf(context: MarginContext): ContractsClient {
       return govern(context.client, operations.setTerms({ market: market.market, ...terms }), how);
     },
     async settleContract(request) {
-      checkKeys(request, ["market", ...SEND_KEYS], 'settleContract({ market: "BTC-PERP" })');
-      const { market: name, ...how } = request;
-      const { market } = await context.contract(name);
-      return govern(context.client, operations.settleContract({ market: market.market }), how);
+      checkKeys(request, ["market", "price", ...SEND_KEYS], 'settleContract({ market: "BTC-PERP" })');
+      const { market: name, price, ...how } = request;
+      const contract = await context.contract(name);
+      if (price === undefined) return govern(context.client, operations.settleContract({ market: contract.market.market }), how);
+      return govern(context.client, operations.settleAt(asInput(() => settlementOf(contract, decimalOf(price, "price")))), how);
     },
+    setTick: (request) => setTick(context, request),
     async lowerCap(request) {
       checkKeys(request, ["market", "cap", ...SEND_KEYS], 'lowerCap({ market: "BTC-PERP", cap: "1000000" })');
       const { market: name, cap, ...how } = request;
@@ -127,7 +134,7 @@ async function openContract(context: MarginContext, request: NewContract): Promi
   const others = await context.contracts();
   const feed = await feedOf(context, symbol);
   const quote = await context.lookUp((catalog) => findTradedAsset(catalog, asset ?? feed.symbol.split("/")[1] ?? ""));
-  if (others.some((each) => each.feed === feed.feed && each.asset === quote.asset))
+  if (others.some((each) => each.symbol === feed.symbol && each.asset === quote.asset))
     throw inputError(`${feed.symbol} has a perpetual in ${quote.symbol} already. To replace it, settle it first.`);
   const fields = asInput(() => ({
     ...listingOf(steps, { quote, feed }),
@@ -136,10 +143,40 @@ async function openContract(context: MarginContext, request: NewContract): Promi
   return govern(context.client, context.module.operations.openContract(fields), how);
 }
 
+async function setTick(context: MarginContext, request: Parameters<ContractsClient["setTick"]>[0]): Promise<Governed> {
+  checkKeys(request, ["market", "tick", "lot", ...SEND_KEYS], 'setTick({ market: "BTC-PERP", tick: "0.1" })');
+  const { market: name, tick, lot, ...how } = request;
+  const { markets } = await context.readCatalog();
+  const { market, stored } = await context.contract(name);
+  if (markets.some(({ series }) => series?.perpetual === market.market))
+    throw inputError(`${market.symbol} has futures or options, which share its tick. Let them expire, or settle them first.`);
+  const input = asInput(() =>
+    tickChangeOf({ market, stored }, { tick: decimalOf(tick, "tick"), lot: decimalOf(lot ?? market.lotSize, "lot") }),
+  );
+  if (!(await willHaveDecimals(context, stored.symbol, input.priceDecimals)))
+    throw inputError(
+      `The feed is too coarse for this tick. Run \`sealstone feed decimals ${stored.symbol} ${input.priceDecimals}\` first.`,
+    );
+  const governed = await govern(context.client, context.module.operations.setTick(input), how);
+  context.forgetCatalog();
+  return governed;
+}
+
+/** An announced change counts, so that decimals and tick need only one delay together. */
+async function willHaveDecimals(context: MarginContext, symbol: string, decimals: number): Promise<boolean> {
+  if ((await feedOf(context, symbol)).decimals >= decimals) return true;
+  const { announcements } = await viewOf(context.client, await readState(context.client));
+  return announcements.some(
+    ({ operation, terms }) => operation === "oracles.setDecimals" && terms.symbol === symbol && Number(terms.decimals) >= decimals,
+  );
+}
+
 async function feedOf({ client }: MarginContext, symbol: string): Promise<FeedView> {
   const feeds = client.use(oracles).oracles;
+  // The list comes first, since it ends the caching of a number that was replaced.
+  const all = await feeds.list();
   const proven = await feeds.feed(symbol);
-  const listed = (await feeds.list()).find(({ feed }) => feed === proven.feed);
+  const listed = all.find((each) => each.symbol === proven.symbol);
   if (listed === undefined) throw inputError(`The node does not list the feed ${proven.symbol}. Use another node.`);
   return { ...listed, ...proven };
 }

@@ -41,6 +41,8 @@ export interface ContractView extends OfContract, Readonly<Record<"base" | "quot
   readonly status: "live" | "auctions" | "stale" | "grace" | "halted" | "settling";
   /** Present while one tick is more than a tenth of the maintenance rate. Orders may then only reduce positions. */
   readonly isTickTooCoarse?: true;
+  /** Present while it is halted: the prices at which the venue can settle it. */
+  readonly settlementRange?: Readonly<Record<"low" | "high", string>>;
   /** When "auctions" or "grace" ends. */
   readonly untilMs: number | undefined;
   /** Undefined before the first valid index. */
@@ -147,6 +149,9 @@ export function contractViewOf(market: MarketInfo, contract: StoredContract): Co
     quote: quote.symbol,
     status,
     ...(contract.isTickTooCoarse === true && { isTickTooCoarse: true }),
+    ...(contract.settlementRange && {
+      settlementRange: { low: formatPrice(market, contract.settlementRange.low), high: formatPrice(market, contract.settlementRange.high) },
+    }),
     untilMs: status === "grace" ? graceUntilMs : status === "auctions" ? breakerUntilMs : undefined,
     mark: priceIn(market, mark),
     fundingRate: formatPercent(contract.fundingPpm),

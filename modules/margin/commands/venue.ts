@@ -48,11 +48,22 @@ export const CONTRACT_COMMANDS: CommandTable = {
     run: (client, { market, ...terms }) => client.setTerms({ market, ...termsIn(terms) }),
     text: (result, { market }) => governedText(result, ["changed", "a change of"], `the terms of ${market}`),
   }),
+  "perp contract tick": send({
+    about: "change a contract's tick, or announce that; positions and stops stay, and orders end",
+    input: {
+      ...MARKET,
+      "<tick>": "the new step of prices",
+      "--lot <size>": "a multiple of the present lot, if the tick needs a larger one",
+    },
+    examples: ["perp contract tick BTC-PERP 0.1 --from 0"],
+    run: (client, { market, tick, lot }) => client.setTick({ market, tick, lot, prove: false }),
+    text: (result, { market, tick }) => governedText(result, ["changed", "a change of"], `the tick of ${market} to ${tick}`),
+  }),
   "perp contract settle": send({
-    about: "close all positions of a halted contract at its last mark, or announce that",
-    input: MARKET,
-    examples: ["perp contract settle SOL-PERP --from 0"],
-    run: (client, { market }) => client.settleContract({ market, prove: false }),
+    about: "close all positions of a halted contract at one price, or announce that",
+    input: { ...MARKET, "--price <price>": "within the marks of the hour of the halt and the hour before; default: the last mark" },
+    examples: ["perp contract settle SOL-PERP --from 0", "perp contract settle SOL-PERP --price 142.5 --from 0"],
+    run: (client, { market, price }) => client.settleContract({ market, price, prove: false }),
     text: (result, { market }) => governedText(result, ["began to settle", "the settlement of"], market),
   }),
   "perp contract lower-cap": send({

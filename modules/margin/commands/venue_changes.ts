@@ -8,6 +8,7 @@ import { reopeningOf, settingState } from "../../markets/commands/venue_changes.
 import { oracles } from "../../oracles/api.ts";
 import { contractsOf, feedsOf } from "../../oracles/commands/venue_changes.ts";
 import { margin } from "../api.ts";
+import { settingTick, settling } from "./delisting_changes.ts";
 import { compareTiers } from "./tier_changes.ts";
 import type { PerpetualsDetails } from "./venue_section.ts";
 
@@ -16,10 +17,12 @@ type Present = Awaited<ReturnType<typeof contractsOf>>[number];
 type Feed = Awaited<ReturnType<typeof feedsOf>>[number];
 type Terms = Pick<Wanted, "initialPpm" | "capUnits" | "takerPpm" | "makerPpm" | "rebatePpm">;
 
+const REPLACE = changes.fixed("to replace the contract, take it out of the file, apply that, and then add it again");
+const NEW_MARKET = "A new tick ends all orders of the contract, and gives it a new market number.";
 const JUMP_FIRST = changes.later("the jump limit of its feed must fall first");
 
 export const compare: changes.Compare = async ({ module, chain, version }) => {
-  const { contracts, fees, tiers } = module.details as PerpetualsDetails;
+  const { contracts, settlements, fees, tiers } = module.details as PerpetualsDetails;
   const [present, feeds] = await Promise.all([contractsOf(chain), feedsOf(chain)]);
   const isOf = (wanted: Pick<Wanted, "feed" | "asset">, each: Present): boolean =>
     each.symbol === wanted.feed && each.asset === wanted.asset;
@@ -30,8 +33,8 @@ export const compare: changes.Compare = async ({ module, chain, version }) => {
     const key = `perpetuals.contracts.${symbol}`;
     const feed = feeds.find((each) => each.symbol === symbol);
     const quote = chain.catalog.traded.find((each) => each.asset === asset);
-    const own = present.find((each) => isOf(wanted, each));
-    if (own !== undefined) return compareContract(wanted, { own, market: marketOf(chain, own), feed, key });
+    const own = present.findLast((each) => isOf(wanted, each));
+    if (own !== undefined) return compareContract(wanted, { own, chain, feed, key });
     const initialMargin = formatPercent(initialPpm);
     const added = (remedy: changes.Remedy) => [
       { sign: "+" as const, key, text: `tick ${tick}, lot ${lot}, initial margin ${initialMargin}`, remedy },
@@ -45,7 +48,7 @@ export const compare: changes.Compare = async ({ module, chain, version }) => {
   });
   const removed = present
     .filter((each) => !contracts.some((wanted) => isOf(wanted, each)))
-    .map((each) => removalOf(each, marketOf(chain, each)));
+    .map((each) => removalOf(each, marketOf(chain, each), settlements.get(each.symbol)));
   const [taker, maker, rebate] = [fees.takerPpm, fees.makerPpm, fees.rebatePpm].map(formatPercent);
   return {
     differences: [...listed, ...removed, ...(await compareTiers(chain, tiers))],
@@ -102,11 +105,12 @@ function compareContract(
   wanted: Wanted,
   {
     own,
-    market,
+    chain,
     feed,
     key,
-  }: { readonly own: Present; readonly market: MarketInfo | undefined; readonly feed: Feed | undefined; readonly key: string },
+  }: { readonly own: Present; readonly chain: changes.RunningChain; readonly feed: Feed | undefined; readonly key: string },
 ): changes.Difference[] {
+  const market = marketOf(chain, own);
   if (market === undefined || own.status === "settling")
     return [{ sign: "+", key, text: "a new contract", remedy: changes.later("the present one must be settled first") }];
   const sizes = {
@@ -121,24 +125,25 @@ function compareContract(
   const words = ["perp", "contract", "set", `${own.market}`, ...flagsOf(wanted, market.quote)];
   const setting = changes.announcing(words, announcementOf(margin, "setTerms", { market: own.market, ...termsOf(wanted) }));
   const caution = wanted.capUnits > own.capUnits ? changes.RAISED_CAP : undefined;
-  return [
-    ...changes.changedOf(key, sizes, changes.fixed("to replace the contract, take it out of the file, apply that, and then add it again")),
+  const others = [
     ...changes.changedOf(key, pairs, (feed?.jumpPpm ?? 0) > wanted.initialPpm ? JUMP_FIRST : setting).map((each) => ({ ...each, caution })),
     ...reopeningOf(market, key),
   ];
+  if (sizes.tick[0] === wanted.tick) return [...changes.changedOf(key, sizes, REPLACE), ...others];
+  const ticking = settingTick(chain, { market, stored: own }, { ...wanted, feedDecimals: feed?.decimals ?? 0 });
+  // The other announcements name the market's number, which a new tick replaces.
+  const remedy = others.length > 0 && ticking.type !== "fixed" ? changes.later("its other changes must run first") : ticking;
+  return [...changes.changedOf(key, sizes, remedy).map((each) => ({ ...each, caution: NEW_MARKET })), ...others];
 }
 
 /** A contract is halted, and then settled. */
-function removalOf(own: Present, market: MarketInfo | undefined): changes.Difference {
+function removalOf(own: Present, market: MarketInfo | undefined, price: string | undefined): changes.Difference {
   const key = `perpetuals.contracts.${own.symbol}`;
   if (own.status === "settling")
     return { sign: "-", key, text: "is being settled", remedy: { type: "underWay", why: "its positions are being closed" } };
-  const caution = "Settling closes all positions in it at the last mark.";
+  const caution = `Settling closes all positions in it at ${price ?? "the last mark"}.`;
   if (market?.state !== "cancelsOnly")
     return { sign: "-", key, text: "becomes cancel-only, and is then settled", remedy: settingState(own, "cancelsOnly"), caution };
-  const remedy = changes.announcing(
-    ["perp", "contract", "settle", `${own.market}`],
-    announcementOf(margin, "settleContract", { market: own.market }),
-  );
+  const remedy = settling({ market, stored: own }, price);
   return { sign: "-", key, text: "is settled", remedy, caution };
 }

@@ -17,6 +17,8 @@ import { FEE_TIERS_MAX, formatTiers } from "../wire/fee_tiers.ts";
 export interface PerpetualsDetails {
   /** In a genesis their markets' numbers follow those of the spot markets, in this order. */
   readonly contracts: readonly Required<bounds.ListedContract>[];
+  /** By feed, the prices of contracts that are to be delisted. They are not among `contracts`. */
+  readonly settlements: ReadonlyMap<string, string>;
   /** Of all contracts. */
   readonly fees: Readonly<Record<"takerPpm" | "makerPpm" | "rebatePpm", number>>;
   /** X239: by ascending volume. */
@@ -28,10 +30,12 @@ const STEPS_END = 2 ** 48;
 const DEFAULT_DIGITS = { tickValue: 5, lot: 3 } as const;
 
 const contract = field.keys({
-  tick: field.decimal.optional().describe("The step of prices. It never changes. By default the last decimal of the feed."),
+  tick: field.decimal.optional().describe("The step of prices. By default the last decimal of the feed."),
   lot: field.decimal
     .optional()
-    .describe("The step of sizes. It never changes. By default 0.001, or more for a feed with over two decimals."),
+    .describe(
+      "The step of sizes. It can only grow, together with a change of the tick. By default 0.001, or more for a feed with over two decimals.",
+    ),
   initialMargin: field
     .percent(bounds.INITIAL_PPM_MIN, bounds.INITIAL_PPM_MAX)
     .prefault(formatPercent(bounds.INITIAL_PPM_DEFAULT))
@@ -39,6 +43,7 @@ const contract = field.keys({
   openInterestCap: field.amount
     .optional()
     .describe("The most that all long positions may be worth. By default 10,000,000 in the fee asset's worth."),
+  settleAt: field.decimal.optional().describe("Delists the contract at this price, which must lie within its marks before the halt."),
   asset: field.symbol.optional().describe("The asset of margin and profit. By default the one after the slash."),
 });
 
@@ -94,7 +99,11 @@ perpetuals:
     if (-makerFee > takerFee) refuse(["makerFee"], "the taker fee must cover the rebate");
     const fees = { takerPpm: takerFee, makerPpm: Math.max(0, makerFee), rebatePpm: Math.max(0, -makerFee) };
     const capGrains = new Map<number, bigint>();
-    const contracts = given.contracts.map(([feed, terms]) =>
+    const settlements = new Map(
+      given.contracts.flatMap(([feed, { settleAt }]) => (settleAt === undefined ? [] : [[feed, settleAt] as const])),
+    );
+    const kept = given.contracts.filter(([feed]) => !settlements.has(feed));
+    const contracts = kept.map(([feed, terms]) =>
       at(["contracts", feed], () => {
         const { listed, unitGrains } = contractOf(feed, terms, scope);
         if (4 * Math.max(takerFee, makerFee) > listed.initialPpm)
@@ -115,7 +124,7 @@ perpetuals:
       );
     }
     at(["contracts"], () => bounds.parseContractList(list));
-    const details: PerpetualsDetails = { contracts, fees, tiers };
+    const details: PerpetualsDetails = { contracts, settlements, fees, tiers };
     return { details, parameters: plannedModuleOf(margin, { contracts: list, ...fees }).parameters };
   },
 });

@@ -18,6 +18,7 @@ import type { FeedPrice } from "../../oracles/wire/feeds.ts";
 import { margin } from "../api.ts";
 import { MARGIN_LIMITS, type MarginLimits } from "../limits.ts";
 import { type BlockPlan, Chain, type ChainSetting, type Sending, VENUE } from "./chain.ts";
+import { randomDelisting } from "./random_delistings.ts";
 import { AGENT, randomSending, SUBACCOUNTS, TRADERS } from "./random_operations.ts";
 import { RandomPrices } from "./random_prices.ts";
 import { type LaterModel, MarginTestOracle } from "./test_oracle.ts";
@@ -94,6 +95,9 @@ export function compareMargin(given: {
 /** Of five seeds, one keeps version 1 of margin, two raise it in the middle of the run, and two begin with the latest. */
 const VERSIONS = ["first", "raised", "latest", "raised", "latest"] as const;
 
+/** These seeds also change ticks and name settlement prices, and have a lot that is small enough to grow. */
+const hasDelistings = (seed: number): boolean => seed % 10 === 4;
+
 function settingOf(seed: number): Required<Omit<ChainSetting, "later">> {
   const [first, second] = seed % 2 === 0 ? [2, 1] : [1, 2];
   return {
@@ -104,7 +108,7 @@ function settingOf(seed: number): Required<Omit<ChainSetting, "later">> {
     ],
     feeds: "A/USD:2,B/USD:2,C/USD:2,D/USD:2:13%",
     contracts: [
-      { feed: "A/USD", asset: first, lot: "0.1", tick: "0.01", initialPpm: 50_000, capUnits: 2_000_000 },
+      { feed: "A/USD", asset: first, lot: hasDelistings(seed) ? "0.001" : "0.1", tick: "0.01", initialPpm: 50_000, capUnits: 2_000_000 },
       { feed: "B/USD", asset: first, lot: "0.30", tick: "0.01", initialPpm: 100_000, capUnits: 2_000_000 },
       { feed: "C/USD", asset: first, lot: "1", tick: "0.05", initialPpm: 70_001, capUnits: 40_000 },
       { feed: "A/USD", asset: second, lot: "0.1", tick: "0.02", initialPpm: 100_000, capUnits: 1_000_000 },
@@ -139,6 +143,7 @@ class ComparedRun {
   readonly #prices: RandomPrices;
   readonly #later: LaterRun | undefined;
   readonly #raisingBlock: number | undefined;
+  readonly #hasDelistings: boolean;
   #gapMs = 1_000;
   blocks = 0;
   operations = 0;
@@ -148,6 +153,7 @@ class ComparedRun {
     const setting = settingOf(seed);
     this.#chain = new Chain({ ...setting, later: later === undefined ? [] : [later] });
     this.#later = later;
+    this.#hasDelistings = hasDelistings(seed);
     this.#raisingBlock = VERSIONS[seed % 5] === "raised" ? 50 + (seed % 23) : undefined;
     this.#testOracle = new MarginTestOracle((...models) => this.#chain.openTwin(...models), setting.limits, later?.model);
     this.#stream = createStream(seed, "margin");
@@ -170,7 +176,9 @@ class ComparedRun {
     const reports = [...chain.reports(prices, aheadMs), ...(this.#later?.reports(prices, chain.timeMs + aheadMs) ?? [])];
     const plan = this.blocks === 0 ? { afterMs, open: openingOf() } : this.#randomPlan(afterMs);
     const raising = this.blocks === this.#raisingBlock ? [chain.raising()] : [];
-    const block = chain.blockOf({ ...plan, open: [...(plan.open ?? []), ...reports, ...raising] });
+    const delistings =
+      this.#hasDelistings && this.blocks > 0 && stream.chance(0.25) ? [randomDelisting(stream, this.#testOracle.store)] : [];
+    const block = chain.blockOf({ ...plan, open: [...(plan.open ?? []), ...delistings, ...reports, ...raising] });
     if (stream.chance(0.05)) this.#dryRun(block);
     const result = chain.execute(block);
     const difference = this.#testOracle.follow(chain.ledger, block, result);

@@ -78,8 +78,25 @@ function* listAndSettle(context: ScriptContext): Script {
   yield* takeLosers(context, market);
   const payments = encodePayments([{ owner: context.actors[0].account, subaccount: 3, grains: 1_000 * UNIT }]);
   if (hasVersion2(context.ledger())) yield* asVenue(context, announcementOf(margin, "repayFromFund", { market, asset, payments }));
-  yield send(guardianOf(context), slotsOf(margin, "lowerCap", { market, capUnits: 1_000 }), slotsOf(venue, "halt", { market }));
-  yield* asVenue(context, announcementOf(margin, "settleContract", { market }));
+  yield send(guardianOf(context), slotsOf(margin, "lowerCap", { market, capUnits: 1_000 }));
+  if (hasVersion2(context.ledger())) {
+    yield* changeTickAndSettle(context, market);
+    yield* asVenue(context, announcementOf(margin, "openContract", { ...listing, ...terms }));
+  }
+  const last = { market: yield* waitFor((ledger) => contractOf(ledger, feed)) };
+  yield send(guardianOf(context), slotsOf(venue, "halt", last));
+  yield* asVenue(context, announcementOf(margin, "settleContract", last));
+}
+
+function* changeTickAndSettle(context: ScriptContext, old: number): Script {
+  const listings = () => rowsOf(context.ledger(), margin, "listings");
+  const fund = listings().find((row) => row.market === old)?.fund;
+  yield* asVenue(context, announcementOf(margin, "setTick", { market: old, tick: 2, priceDecimals: 0, lot: 1, sizeDecimals: 0 }));
+  const { market } = yield* waitFor(() => listings().find((row) => row.fund === fund && row.market !== old));
+  const { low } = yield* waitFor((ledger) => rowsOf(ledger, margin, "contractStates").find((row) => row.market === market && row.low > 0));
+  yield send(guardianOf(context), slotsOf(venue, "halt", { market }));
+  yield* asVenue(context, announcementOf(margin, "settleAt", { market, price: 2 * low, priceDecimals: 0 }));
+  yield* waitFor(() => listings().every((row) => row.fund !== fund));
 }
 
 /** The price halves, and nobody bids. One long position passes to the fund (X45). The other is left with a fraction of its maintenance

@@ -12,7 +12,7 @@ import { mulDivFloor } from "./numbers.ts";
 import { equityBesideOrders } from "./order_count.ts";
 import type { Pool } from "./pool.ts";
 import { checkLoss } from "./profits.ts";
-import { type Account, MODE, STATUS } from "./records.ts";
+import { type Account, type Contract, MODE, STATUS } from "./records.ts";
 import type { Store } from "./store.ts";
 import { debtOf, equityOf, grossValueOf, positionsInitialOf } from "./valuation.ts";
 
@@ -132,7 +132,11 @@ export function findWithdrawalError(store: Store, account: Account, grains: numb
 }
 
 export const hasUnknownMark = ({ positions }: Account): boolean =>
-  positions.some(({ size, contract }) => size !== 0 && (contract.status === STATUS.stale || contract.status === STATUS.grace));
+  positions.some(({ size, contract }) => size !== 0 && awaitsMark(contract));
+
+/** A settling contract does so before its final mark, and if its positions go on in a successor (X274, X275). */
+const awaitsMark = ({ status, state }: Contract): boolean =>
+  status === STATUS.stale || status === STATUS.grace || state.finalMark !== 0 || state.successor !== 0;
 
 /** Takes cash out of an account. One with collateral borrows what it lacks (X39). */
 export function takeOut(store: Store, account: Account, grains: number): void {

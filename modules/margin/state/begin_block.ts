@@ -1,21 +1,22 @@
 /** What runs before the transactions of every block: new marks (X41), settlement (X29), and collateral calls (X52). */
 
 import { CALL_WORK, POSITION_WORK } from "../limits.ts";
-import { changePosition, endTrigger } from "./bookings.ts";
+import { endTrigger } from "./bookings.ts";
 import { checkStep } from "./clearing.ts";
-import { emitCalled, emitClosed } from "./events.ts";
+import { emitCalled } from "./events.ts";
 import { oldestOf } from "./exits.ts";
 import { advanceSecond } from "./marks.ts";
 import { holdersWorkOf, rankingWorkOf } from "./passes.ts";
 import { type Contract, type Position, STATUS } from "./records.ts";
 import type { Store } from "./store.ts";
+import { moveToSuccessor, settleLots } from "./succession.ts";
 import { equityOf, holdersOf, maintenanceOf } from "./valuation.ts";
 
 export function beginBlock(store: Store): void {
   advanceSecond(store);
   // X131: the other half is for calls and liquidations.
   let budget = closableOf(store.context.work.left / 2, store.limits.settledMax);
-  for (const contract of store.contracts.filter(({ status }) => status === STATUS.settling)) {
+  for (const contract of store.contracts.filter(({ status, state }) => status === STATUS.settling && state.finalMark === 0)) {
     store.flush();
     // X92: a failure here must not take the marks of the other contracts back.
     store.context.attempt(() => {
@@ -38,15 +39,7 @@ function settle(store: Store, contract: Contract, budget: number): number {
   const { mark } = contract.price;
   const fund = store.fundOf(contract);
   store.context.work.block.count(holdersWorkOf(contract));
-  const holders = store.accountsAt(holdersOf(contract, ({ account }) => account !== fund).subarray(0, budget));
-  for (const account of holders) {
-    const { size } = account.positionIn(contract) as Position;
-    changePosition(store, account, contract, -size, mark);
-    changePosition(store, fund, contract, size, mark);
-    emitClosed(store, account, { why: "settled", market, lots: -size, price: mark, grains: 0 });
-  }
-  const triggers = holders.length < budget ? oldestOf([...contract.triggers], budget - holders.length) : [];
-  for (const trigger of triggers) endTrigger(store, trigger, "settled");
+  const used = (contract.state.successor === 0 ? closeHolders : moveToSuccessor)(store, contract, budget);
   if (contract.holders.size === 1 && contract.triggers.size === 0) {
     store.removePosition(fund.positionIn(contract) as Position);
     store.removeContract(contract);
@@ -54,7 +47,15 @@ function settle(store: Store, contract: Contract, budget: number): number {
     store.context.markets.closeContract(market);
     store.context.emit.contractSettled({ market, mark });
   }
-  store.context.work.charge(POSITION_WORK * (holders.length + triggers.length));
+  store.context.work.charge(POSITION_WORK * used);
+  return Math.min(budget, used);
+}
+
+function closeHolders(store: Store, contract: Contract, budget: number): number {
+  const holders = store.accountsAt(holdersOf(contract, ({ account }) => !account.isFund).subarray(0, budget));
+  for (const account of holders) settleLots(store, account, contract, (account.positionIn(contract) as Position).size);
+  const triggers = holders.length < budget ? oldestOf([...contract.triggers], budget - holders.length) : [];
+  for (const trigger of triggers) endTrigger(store, trigger, "settled");
   return holders.length + triggers.length;
 }
 

@@ -55,12 +55,18 @@ export class Journal implements BookingJournal, Undoable {
     if (booking !== undefined) booking.profit += Math.sign(size) * cost;
   }
 
-  /** This and the next two amend the last bookings, so they belong in the undo scope of those. */
+  /** This and the next three amend the last bookings, so they belong in the undo scope of those. */
   describe(account: Account, kind: FillKind, fee = 0): void {
     const booking = this.#lastOf(account);
     if (booking === undefined) return;
     booking.kind = kind;
     booking.fee = fee;
+  }
+
+  /** The account's last booking closed a position that goes on in another market, with its cost (X274). */
+  leaveUnrealised(account: Account): void {
+    const booking = this.#lastOf(account);
+    if (booking !== undefined) booking.profit = 0;
   }
 
   /** Equity that came with the account's last booking. */

@@ -2,16 +2,14 @@
 
 import type { ValuesOf } from "../../../ledger/modules/interface.ts";
 import { parseDecimal, parseSteps, stepOfDecimals } from "../../../types/assets/units.ts";
-import { GONE_REASONS } from "../../../types/markets/market_event.ts";
-import { MARKET_STATES } from "../../../types/markets/markets.ts";
 import type { margin } from "../api.ts";
 import { CAPS_MAX, FUNDS_MAX, HELD_MAX, LOT_VALUE_MAX } from "../limits.ts";
 import * as bounds from "../wire/contracts.ts";
 import { addCash, amountOf, changeHeld } from "./bookings.ts";
 import type { Outcome } from "./context.ts";
-import { floorOf, setStatus } from "./marks.ts";
+import { floorOf } from "./marks.ts";
 import type { Pool } from "./pool.ts";
-import { type Account, type Contract, MODE, STATUS } from "./records.ts";
+import { type Account, type Contract, MODE } from "./records.ts";
 import type { Store } from "./store.ts";
 import { rateCapUnitsOf } from "./valuation.ts";
 
@@ -43,25 +41,35 @@ export function openListed(store: Store): void {
 }
 
 export function openContract(store: Store, opening: Opening): Outcome {
-  const { markets, oracles, tables, emit } = store.context;
-  const { feed, asset, lot } = opening;
+  const { oracles } = store.context;
+  const { feed, asset } = opening;
   if (oracles.feed(feed) === undefined) return "feedNotFound";
   const tickValue = tickValueOf(store, opening);
   if (tickValue === undefined) return "badListing";
-  if (store.contracts.some(({ listing }) => listing.feed === feed && listing.asset === asset)) return "contractExists";
+  const feeds = oracles.numbersOf(feed);
+  if (store.contracts.some(({ listing }) => feeds.includes(listing.feed) && listing.asset === asset)) return "contractExists";
   if (!areTermsValid(store, opening)) return "badTerms";
-  const fund = tables.funds.get({ feed, asset })?.subaccount ?? tables.funds.count + 1;
-  if (store.contracts.length >= store.limits.contractsMax || fund > FUNDS_MAX) return "noRoom";
+  return addContract(store, opening, tickValue) === undefined ? "noRoom" : "ok";
+}
+
+/** Opens the market of a valid listing. Undefined if the chain has no room for it. */
+export function addContract(store: Store, opening: Opening, tickValue: number): Contract | undefined {
+  const { markets, oracles, tables, emit } = store.context;
+  const { feed, asset, lot } = opening;
+  // X276: a fund stays under the first number of its feed.
+  const [firstFeed = feed] = oracles.numbersOf(feed);
+  const fund = tables.funds.get({ feed: firstFeed, asset })?.subaccount ?? tables.funds.count + 1;
+  if (store.contracts.length >= store.limits.contractsMax || fund > FUNDS_MAX) return undefined;
   const market = markets.openContract({ quote: asset, lot, tickValue });
-  const account = market < 0 ? undefined : openFund(store, store.openPool(asset), { feed, subaccount: fund });
-  if (account === undefined) return "noRoom";
+  const account = market < 0 ? undefined : openFund(store, store.openPool(asset), { feed: firstFeed, subaccount: fund });
+  if (account === undefined) return undefined;
   const contract = store.putListing(market, { ...opening, tickValue, fund });
   oracles.boundJumps({ feed, market }, opening.initialPpm);
   store.openPosition(account, contract);
   store.editContract(contract);
   contract.floor = floorOf(account.cash);
   emit.contractOpened({ ...opening, market, tickValue });
-  return "ok";
+  return contract;
 }
 
 export function setTerms(store: Store, contract: Contract, terms: Terms): Outcome {
@@ -88,15 +96,6 @@ export function lowerCap(store: Store, contract: Contract, capUnits: number): Ou
   }
   if (changes.loweredCapKeepsRate) store.changeState(contract, { rateCapUnits: rateCapUnitsOf(contract) });
   return putTerms(store, market, { ...listing, capUnits });
-}
-
-export function settleContract(store: Store, contract: Contract): Outcome {
-  const { markets } = store.context;
-  if (contract.status === STATUS.settling || store.series.of(contract).length > 0) return "contractNotActive";
-  if (markets.stateOf(contract.market) !== MARKET_STATES.cancelsOnly) return "notHalted";
-  markets.endMarketOrders(contract.market, GONE_REASONS.marketClosed);
-  setStatus(store, contract, STATUS.settling);
-  return "ok";
 }
 
 export function giveToFund(store: Store, contract: Contract, grains: number): Outcome {
@@ -137,7 +136,7 @@ function putTerms(store: Store, market: number, listing: Contract["listing"]): O
 }
 
 /** The scaled base units that one lot is worth at one tick. Undefined unless they are a whole number in range. */
-function tickValueOf({ context }: Store, { feed, asset, lot, tick, sizeDecimals }: Opening): number | undefined {
+export function tickValueOf({ context }: Store, { feed, asset, lot, tick, sizeDecimals }: Opening): number | undefined {
   const quote = context.markets.asset(asset);
   if (quote === undefined || quote.unit === 0 || sizeDecimals > bounds.SIZE_DECIMALS_MAX) return undefined;
   if (!(lot < 2 ** 48 && tick < 2 ** 48)) return undefined;
@@ -158,7 +157,8 @@ function areTermsValid({ context, contracts }: Store, terms: Terms & Pick<Openin
     (makerPpm > 0 && rebatePpm > 0)
   )
     return false;
-  const others = contracts.filter(({ listing }) => listing.asset === asset && listing.feed !== feed);
+  const feeds = context.oracles.numbersOf(feed);
+  const others = contracts.filter(({ listing }) => listing.asset === asset && !feeds.includes(listing.feed));
   const capUnits = others.reduce((sum, { listing }) => sum + listing.capUnits, terms.capUnits);
   return capUnits * (context.markets.asset(asset)?.unit ?? 0) <= CAPS_MAX;
 }

@@ -6,6 +6,7 @@ import { EXPOSURE_MAX, GAP_MS, GRACE_MS, LOT_VALUE_MAX, MARK_MAX } from "../limi
 import { changePosition } from "./bookings.ts";
 import { advanceBreaker, tripBreaker } from "./breaker.ts";
 import { checkStep } from "./clearing.ts";
+import { finalMovesOf, HOUR_MS, noteMark } from "./final_marks.ts";
 import { fundingPpmOf, priceAfter } from "./funding.ts";
 import { ImpactReading } from "./impact.ts";
 import { absorbLosses } from "./losses.ts";
@@ -18,7 +19,6 @@ import { type Account, type Contract, type Price, STATUS } from "./records.ts";
 import type { Store } from "./store.ts";
 import { equityOf } from "./valuation.ts";
 
-const HOUR_MS = 3_600_000;
 const CANNOT_WAIT = { cannotWait: true } as const;
 
 interface Move {
@@ -46,8 +46,10 @@ export function advanceSecond(store: Store): void {
   const marks = validMarksOf(store, contracts);
   const impact = new ImpactReading(store);
   const moves = contracts.flatMap((contract) => moveOf(store, contract, { mark: marks.get(contract), lastMs, impact }) ?? []);
-  const together = tryMoves(store, moves);
-  const results = new Map(moves.map((move) => [move.contract, together === "failed" ? tryMoves(store, [move]) : together]));
+  const allMoves = [...moves, ...finalMovesOf(store).map((move) => ({ ...move, fundingPpm: 0 }))];
+  const together = tryMoves(store, allMoves);
+  const results = new Map(allMoves.map((move) => [move.contract, together === "failed" ? tryMoves(store, [move]) : together]));
+  for (const [contract, result] of results) if (result === "moved") noteMark(store, contract);
   // X143: an auction that has taken the work of the marks would otherwise end all orders that open a position.
   const keepsStatus = together === "deferred" && !clock.isWaiting && moves.length > 0;
   for (const contract of contracts) {
@@ -85,10 +87,16 @@ function validMarksOf({ context, contracts: all }: Store, contracts: readonly Co
     const mark = context.oracles.isValid(feed) ? Math.floor((context.oracles.price(feed) + Math.floor(tick / 2)) / tick) : 0;
     if (mark >= 1 && mark < MARK_MAX && mark * tickValue < LOT_VALUE_MAX) marks.set(contract, mark);
   }
+  // X274: a successor keeps its first mark until all positions have arrived.
+  const successors = new Set(all.map(({ state }) => state.successor));
+  for (const contract of contracts) if (successors.has(contract.market)) marks.delete(contract);
   const exposures = new Map<Pool, number>();
   for (const contract of all) {
     const { pool, longs, price, listing } = contract;
-    exposures.set(pool, (exposures.get(pool) ?? 0) + longs * Math.max(price.mark, marks.get(contract) ?? 0) * listing.tickValue);
+    exposures.set(
+      pool,
+      (exposures.get(pool) ?? 0) + longs * Math.max(price.mark, marks.get(contract) ?? contract.state.finalMark) * listing.tickValue,
+    );
   }
   for (const [contract, mark] of marks) {
     if (mark > contract.price.mark && (exposures.get(contract.pool) as number) > EXPOSURE_MAX) marks.delete(contract);

@@ -11,9 +11,10 @@ import { WHOLE_SHARE_PPM } from "../wire/contracts.ts";
 import { NO_TRIGGER_OPTIONS } from "../wire/trigger_options.ts";
 import { closeAccount, deposit, move, ownSlotOf, setBackstop, setMode, setTopUp, withdraw } from "./accounts.ts";
 import type { MarginError, Outcome } from "./context.ts";
+import { setTick, settleAt, settleContract } from "./delisting.ts";
 import { moveExits } from "./exits.ts";
 import { removeFeeTier, setFeeTier } from "./fee_tiers.ts";
-import { collectFees, giveToFund, lowerCap, openContract, setTerms, settleContract } from "./listing.ts";
+import { collectFees, giveToFund, lowerCap, openContract, setTerms } from "./listing.ts";
 import { freezeProfits, setProfitWait } from "./profits.ts";
 import { type Account, type Contract, MODE, type Trigger } from "./records.ts";
 import { repayFromFund } from "./repayments.ts";
@@ -85,6 +86,8 @@ function venueRules(store: Store) {
     setTerms: ({ market, ...terms }) => asVenue(() => onto(contractOf(store, market), (contract) => setTerms(store, contract, terms))),
     settleContract: ({ market }) => asVenue(() => onto(contractOf(store, market), (contract) => settleContract(store, contract))),
     repayFromFund: (input) => asVenue(() => onto(contractOf(store, input.market), (contract) => repayFromFund(store, contract, input))),
+    settleAt: (input) => asVenue(() => onto(contractOf(store, input.market), (contract) => settleAt(store, contract, input))),
+    setTick: (input) => asVenue(() => onto(contractOf(store, input.market), (contract) => setTick(store, contract, input))),
     setProfitWait: ({ seconds }) => asVenue(() => setProfitWait(store, seconds)),
     setFeeTier: (tier) => asVenue(() => setFeeTier(store, tier)),
     removeFeeTier: ({ fromUnits }) => asVenue(() => removeFeeTier(store, fromUnits)),

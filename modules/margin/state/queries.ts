@@ -88,6 +88,7 @@ function contractView(store: Store, contract: Contract): Output<"contracts">["co
   const { markets, oracles } = store.context;
   const { market, price, longs, fundingPpm, graceUntilMs, breakerUntilMs, maintenancePpm, floor } = contract;
   const { fund: subaccount, ...listing } = contract.listing;
+  const { low, high } = contract.state;
   const feed = oracles.feed(listing.feed);
   const fund = store.fundOf(contract);
   return {
@@ -100,6 +101,7 @@ function contractView(store: Store, contract: Contract): Output<"contracts">["co
     status: CONTRACT_STATUSES[contract.status] as (typeof CONTRACT_STATUSES)[number],
     isHalted: markets.stateOf(market) !== MARKET_STATES.open,
     ...(valuation.isTickTooCoarse(contract, store.context.changes) && { isTickTooCoarse: true }),
+    ...(high !== 0 && markets.stateOf(market) === MARKET_STATES.cancelsOnly && { settlementRange: { low, high } }),
     mark: price.mark,
     openInterest: longs,
     openInterestMax: valuation.capLotsOf(contract),

@@ -174,7 +174,7 @@ function findTakerError(store: Store, taker: Account, legs: readonly Leg[], gain
   return store.findRoomError(taker, opened) ?? (eligibleEquityOf(taker) + gain < initial ? "marginTooLow" : undefined);
 }
 
-function emitTaken(store: Store, { taker, contract, lots, price }: Omit<FundSale, "value">): void {
+export function emitTaken(store: Store, { taker, contract, lots, price }: Omit<FundSale, "value">): void {
   const side = lots < 0 ? "sell" : "buy";
   store.journal.describe(taker, "taken");
   store.context.emit.positionTaken({ ...store.keyOf(taker), side, market: contract.market, size: Math.abs(lots), price });

@@ -4,13 +4,14 @@ import t from "tap";
 import { MIDDLE_TURNS, revisionOfTurn } from "../../../simulator/scenario/revision_turns.ts";
 import { margin } from "../api.ts";
 import { compareMargin } from "../sim/comparison.ts";
-import { BRANCHES, BRANCHES_OF_TURNS, BRANCHES_OF_VERSIONS } from "../sim/model/branches.ts";
+import { BRANCHES, BRANCHES_OF_DELISTING, BRANCHES_OF_TURNS, BRANCHES_OF_VERSIONS } from "../sim/model/branches.ts";
 
 /** The first three have small amounts, amounts near the bounds, and narrow limits. The others run only while something is not reached. */
 const SEEDS = [5, 2, 6, 1, 3, 7, 8, 9];
 
 /** These seeds have revision 0. versions.test.ts has the error. */
 const OF_REVISION_1 = ["setProfitWait", "freezeProfits", "setFeeTier", "removeFeeTier"];
+const OF_DELISTING = ["setTick", "settleAt", "badTick", "badPrice"];
 
 function missedBy(reached: ReadonlySet<string>): readonly string[] {
   const results = [...reached].map((name) => name.split(": ")[1]);
@@ -18,7 +19,7 @@ function missedBy(reached: ReadonlySet<string>): readonly string[] {
     ...BRANCHES.filter((branch) => !reached.has(branch)),
     ...Object.keys(margin.operations).filter((name) => !reached.has(`${name}: ok`)),
     ...Object.keys(margin.errors).filter((name) => !results.includes(name)),
-  ].filter((name) => !OF_REVISION_1.includes(name) && name !== "revisionTooLow" && name !== "moveExits");
+  ].filter((name) => !OF_DELISTING.includes(name) && !OF_REVISION_1.includes(name) && name !== "revisionTooLow" && name !== "moveExits");
 }
 
 t.test("X29 to X32, X35 to X37, X41 to X46, MC1, MC4, MC5: compareMargin: module and model are equal in every branch", async (t) => {
@@ -56,6 +57,16 @@ t.test("X240, X241: compareMargin: module and model are equal in version 1, in v
   for (const seed of [30, 39, 36, 15, 18, 33, 31, 32, 34, 35, 37, 38]) {
     if (missed.size === 0) break;
     const { difference, reached } = compareMargin({ seed, operations: 7_000 });
+    t.equal(difference, undefined, `seed ${seed}`);
+    for (const name of reached.keys()) missed.delete(name);
+  }
+  t.same([...missed], []);
+});
+
+t.test("X274, X275: compareMargin: module and model are equal through changes of tick and named settlement prices", async (t) => {
+  const missed = new Set<string>([...BRANCHES_OF_DELISTING, "setTick: badTick", "settleAt: ok", "settleAt: badPrice"]);
+  for (const seed of [14, 24, 54]) {
+    const { difference, reached } = compareMargin({ seed, operations: 6_000 });
     t.equal(difference, undefined, `seed ${seed}`);
     for (const name of reached.keys()) missed.delete(name);
   }

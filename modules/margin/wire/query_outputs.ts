@@ -75,6 +75,8 @@ const contractView = {
   isHalted: t.bool,
   /** X272: orders may only reduce positions. It is absent otherwise. */
   isTickTooCoarse: t.optional(t.bool),
+  /** X275: the prices that `settleAt` accepts. Only a halted contract has them. */
+  settlementRange: t.optional(t.object({ low: t.u32, high: t.u32 })),
   /** 0 before the first valid index. */
   mark: t.u32,
   openInterest: t.u32,

@@ -59,7 +59,13 @@ export function deleteReports(parts: Parts, { feed, expiryMs }: FeedExpiry): voi
 /** The surfaces of the sender's report that would be stored, or why there are none. It only reads. */
 function newSurfacesOf(parts: Parts, surfaces: readonly Surface[], timeMs: number): readonly Surface[] | "notReporter" | "notNewer" {
   const { tables, oracles, sender } = parts.context;
-  const own = surfaces.filter((surface) => oracles.isReporter(surface.feed, sender.words) && isListed(parts, surface));
+  const own = surfaces
+    .filter(({ feed }) => oracles.isReporter(feed, sender.words))
+    // X276: reporter and perpetual may know the feed by different numbers.
+    .flatMap(({ feed: from, ...surface }) =>
+      oracles.numbersOf(from).map((to) => ({ ...surface, feed: to, forward: oracles.convert(surface.forward, { from, to }) })),
+    )
+    .filter((surface) => isListed(parts, surface));
   const newer = own.filter(({ feed, expiryMs }) => timeMs > (tables.reports.get({ feed, expiryMs, reporter: sender.id })?.timeMs ?? 0));
   if (newer.length > 0) return newer;
   return own.length > 0 ? "notNewer" : "notReporter";

@@ -23,7 +23,7 @@ export function setFeedInputOf(change: FeedChange, present?: Readonly<Record<"de
   if (decimals === undefined) throw inputError(`${symbol} is a new feed, so it needs decimals.`);
   if (!Array.isArray(ids)) throw inputError("`reporters` must list all reporters of the feed, also those that stay.");
   if (present !== undefined && decimals !== present.decimals)
-    throw inputError(`${symbol} has ${present.decimals} decimals, and they never change.`);
+    throw inputError(`${symbol} has ${present.decimals} decimals. Change them with \`sealstone feed decimals\`.`);
   const jumpPpm =
     jumpLimit === undefined ? (present?.jumpPpm ?? feeds.JUMP_PPM_DEFAULT) : asInput(() => parsePercent(jumpLimit, "the jump limit"));
   if (decimals >>> 0 !== decimals || decimals > feeds.FEED_DECIMALS_MAX || jumpPpm < feeds.JUMP_PPM_MIN)
@@ -31,4 +31,18 @@ export function setFeedInputOf(change: FeedChange, present?: Readonly<Record<"de
   const reporters = feeds.encodeReporters(ids.map((id: string) => idOf(id, "reporters")));
   if (feeds.decodeReporters(reporters) === undefined) throw inputError(oracles.errors.badReporters.advice);
   return { symbol, decimals, jumpPpm, reporters };
+}
+
+/** Throws ClientError "badInput" unless the feed can get these decimals now (X276). */
+export function checkDecimals(
+  present: { readonly symbol: string; readonly decimals: number; readonly price: number },
+  decimals: number,
+): void {
+  const { symbol, price } = present;
+  if (decimals >>> 0 !== decimals || decimals > feeds.FEED_DECIMALS_MAX) throw inputError(`Give 0 to ${feeds.FEED_DECIMALS_MAX} decimals.`);
+  if (decimals === present.decimals) throw inputError(`${symbol} has ${decimals} decimals already.`);
+  if (feeds.canShiftPrice(price, decimals - present.decimals)) return;
+  throw inputError(
+    `With ${decimals} decimals the index of ${symbol} would have ${decimals < present.decimals ? "fewer than 6 digits" : "2^48 steps or more"}.`,
+  );
 }

@@ -2,7 +2,7 @@
 
 import { asInput } from "../../../client/modules/assets.ts";
 import type { Client, ClientExtension } from "../../../client/modules/client.ts";
-import { checkKeys, inputError, orThrow, show } from "../../../client/modules/errors.ts";
+import { ClientError, checkKeys, inputError, orThrow, show } from "../../../client/modules/errors.ts";
 import type { ModuleClient, OperationOptions, ReadOptions, Receipt } from "../../../client/modules/interface.ts";
 import { type Decimal, formatPercent, formatSteps, parseCount, stepOfDecimals } from "../../../types/assets/units.ts";
 import type { AccountId, Height } from "../../../types/ids.ts";
@@ -11,9 +11,9 @@ import type { InferShape } from "../../../types/schema/index.ts";
 import { type Governed, govern } from "../../venue/client/govern.ts";
 import { oracles as api } from "../api.ts";
 import { encodePrices, FAR_JUMP, FEED_SYMBOL_RULE, HOLD_SECONDS_MAX, isFeedSymbol, PRICE_LIMIT, splitPrices } from "../wire/feeds.ts";
-import { type FeedChange, setFeedInputOf } from "./feed_change.ts";
+import { checkDecimals, type FeedChange, setFeedInputOf } from "./feed_change.ts";
 
-/** What never changes about a feed. */
+/** A number keeps its symbol and decimals for ever. A change of decimals gives the symbol a further number. */
 export interface FeedInfo {
   readonly feed: number;
   readonly symbol: string;
@@ -61,6 +61,8 @@ export interface OraclesClient {
   ): Promise<Receipt>;
   /** For a key of the venue: opens a feed or changes one. That is announced, unless this key alone may act at once. */
   setFeed(change: FeedChange, options?: OperationOptions): Promise<Governed>;
+  /** For a key of the venue: changes a feed's decimals, or announces that. Contracts, collateral and reporters keep working. */
+  setDecimals(change: { readonly symbol: string; readonly decimals: number }, options?: OperationOptions): Promise<Governed>;
   /** For the guardian: no far jump becomes the feed's index for so long, at most 3 days. 0 ends a hold. */
   hold(hold: { readonly symbol: string; readonly seconds: number }, options?: OperationOptions): Promise<Receipt>;
 }
@@ -69,6 +71,9 @@ type Raw = ModuleClient<typeof api>;
 type StoredFeed = InferShape<typeof api.queries.feeds.output>["feeds"][number];
 type StoredIndex = Pick<StoredFeed, "status" | "price" | "validMs" | "median" | "counted">;
 
+type KnownFeeds = Map<string, { readonly info: FeedInfo; askedMs: number }>;
+
+const FEED_CACHE_MS = 60_000;
 const FEEDS = { what: "The feeds could not be read" } as const;
 
 /** The extension for price feeds: `createClient(options).use(oracles)`. */
@@ -76,16 +81,15 @@ export const oracles: ClientExtension<"oracles", OraclesClient> = {
   name: "oracles",
   extend(client) {
     const raw = client.use(api).oracles;
-    const known = new Map<string, FeedInfo>();
-    async function feed(given: string): Promise<FeedInfo> {
-      const symbol = symbolOf(given);
-      const info = known.get(symbol) ?? (await proveFeed(raw, symbol));
-      known.set(symbol, info);
-      return info;
-    }
+    const known: KnownFeeds = new Map();
+    const feed = (symbol: string): Promise<FeedInfo> => cachedFeed(raw, known, symbol);
     return {
       feed,
-      list: (options) => list(raw, options),
+      async list(options) {
+        const feeds = await list(raw, options);
+        for (const each of feeds) if (each.feed > (known.get(each.symbol)?.info.feed ?? Infinity)) known.delete(each.symbol);
+        return feeds;
+      },
       async index(symbol, { prove = true, ...options } = {}) {
         if (!prove) {
           const { value, height } = orThrow(await raw.feed({ symbol: symbolOf(symbol) }, options), FEEDS);
@@ -96,6 +100,14 @@ export const oracles: ClientExtension<"oracles", OraclesClient> = {
         return value === undefined ? throwUnknown(raw, info.symbol) : indexViewOf(info, value, { height, timeMs: header.timeMs });
       },
       report: (prices, options) => report({ client, raw, feed }, prices, options),
+      async setDecimals(change, options = {}) {
+        checkKeys(change, ["symbol", "decimals"], 'setDecimals({ symbol: "BTC/USD", decimals: 4 })');
+        const symbol = symbolOf(change.symbol);
+        checkDecimals(orThrow(await raw.feed({ symbol }), FEEDS).value ?? (await throwUnknown(raw, symbol)), change.decimals);
+        const governed = await govern(client, raw.operations.setDecimals({ symbol, decimals: change.decimals }), options);
+        known.delete(symbol);
+        return governed;
+      },
       async hold(hold, options = {}) {
         checkKeys(hold, ["symbol", "seconds"], 'hold({ symbol: "BTC/USD", seconds: 3600 })');
         const { symbol, seconds } = hold;
@@ -165,6 +177,23 @@ async function proveTerms(raw: Raw, symbol: string, options?: ReadOptions) {
   const { value: number, height } = orThrow(await raw.numbers.prove({ symbol }, options), FEEDS);
   const terms = number && orThrow(await raw.terms.prove(number, { minHeight: height }), FEEDS).value;
   return number && terms && { ...number, ...terms };
+}
+
+/** One call a minute proves the feed again, to follow a change of decimals. An earlier number stays valid (X276), so that may fail. */
+async function cachedFeed(raw: Raw, known: KnownFeeds, given: string): Promise<FeedInfo> {
+  const symbol = symbolOf(given);
+  const cached = known.get(symbol);
+  const askedMs = Date.now();
+  if (cached !== undefined && askedMs - cached.askedMs < FEED_CACHE_MS) return cached.info;
+  if (cached !== undefined) cached.askedMs = askedMs;
+  try {
+    const info = await proveFeed(raw, symbol);
+    known.set(symbol, { info, askedMs });
+    return info;
+  } catch (error) {
+    if (cached === undefined || !(error instanceof ClientError)) throw error;
+    return cached.info;
+  }
 }
 
 async function proveFeed(raw: Raw, symbol: string): Promise<FeedInfo> {

@@ -48,7 +48,17 @@ export async function connect(choice: ChainChoice, connecting: Connecting) {
   log(`reporting ${symbols.join(", ")} as ${account.id}`);
   const decimals = new Map(feeds.map((each) => [each.symbol, each.decimals]));
   const withOptions = new Map([...decimals].filter(([symbol]) => optionSymbols.includes(symbol)));
-  return { oracles: withFailover(client, nodes), decimals, surfaces: { options, decimals: withOptions } };
+  const sender = withFailover(client, nodes);
+  /** Follows a change of decimals (X276). */
+  async function refresh(): Promise<void> {
+    for (const feed of await Promise.all(symbols.map((symbol) => client.feed(symbol)))) {
+      decimals.set(feed.symbol, feed.decimals);
+      if (withOptions.has(feed.symbol)) withOptions.set(feed.symbol, feed.decimals);
+    }
+  }
+  // The refresh begins first, so that it is the call that waits for the proofs.
+  const report: OraclesClient["report"] = async (...given) => (await Promise.all([refresh(), sender.report(...given)]))[1];
+  return { oracles: { report }, decimals, surfaces: { options, decimals: withOptions } };
 }
 
 const nodesOf = (client: Client): Nodes => client.use({ name: "nodes", extend: (_, { nodes }) => nodes }).nodes;

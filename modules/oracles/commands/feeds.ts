@@ -27,7 +27,7 @@ async function show(symbol: string | undefined, options: Options): Promise<void>
   }
   const index = await client.index(symbol, { prove: options.prove === true });
   if (options.prove === true) return print(index, `${headlineOf(index)}, proven at block ${index.height}`);
-  const feed = (await client.list()).find((each) => each.feed === index.feed);
+  const feed = (await client.list()).find((each) => each.symbol === index.symbol);
   const rows = (feed?.reporters ?? []).map(({ reporter, price, timeMs }) => [reporter, price ?? "-", ageOf(timeMs, feed ?? index)]);
   print(feed, `${headlineOf(feed ?? index)}\n${formatTable([["reporter", "price", "age"], ...rows], { right: [1, 2] })}`);
 }

@@ -2,6 +2,7 @@
 
 import type { ModuleCommands } from "../../../node/cli/commands.ts";
 import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
+import { addFeedDecimals } from "./feed_decimals.ts";
 import { addFeedHold } from "./feed_hold.ts";
 import { addFeedSet } from "./feed_set.ts";
 import { addFeeds } from "./feeds.ts";
@@ -15,6 +16,7 @@ export const commands: ModuleCommands = {
     const feed = program.command("feed").description("list, open and change price feeds, and report prices").helpGroup(HELP_GROUPS.venue);
     addFeeds(feed);
     addFeedSet(feed);
+    addFeedDecimals(feed);
     addFeedHold(feed);
     addReporter(feed, ending);
   },
@@ -26,6 +28,7 @@ export const commands: ModuleCommands = {
       "feed set XAU/USD --decimals 2 --reporters 1,2,3,4 --from 0",
       "feed set BTC/USD --reporters A,B,C,D --jump-limit 10% --seed-file venue.seed",
     ],
+    "feed decimals": ["feed decimals BTC/USD 4 --from 0"],
     "feed hold": ["feed hold BTC/USD 3d --seed-file guardian.seed"],
     "feed report": [
       "feed report sources.json --check",

@@ -6,7 +6,7 @@ import { formatPercent } from "../../../types/assets/units.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
 import { margin } from "../../margin/api.ts";
 import { oracles } from "../api.ts";
-import { encodeReporters } from "../wire/feeds.ts";
+import { canShiftPrice, encodeReporters } from "../wire/feeds.ts";
 import type { FeedsDetails } from "./venue_section.ts";
 
 export async function feedsOf(chain: changes.RunningChain) {
@@ -29,7 +29,7 @@ export const compare: changes.Compare = async ({ venue, module, chain, version }
     const words = ["feed", "set", symbol, "--decimals", `${terms.decimals}`, "--jump-limit", jumpLimit, "--reporters", reporters.join(",")];
     const setting = version === 0 ? changes.BY_PLAN : changes.announcing(words, announcementOf(oracles, "setFeed", terms));
     if (feed === undefined) return [{ sign: "+", key, text: `${decimals} decimals, jump limit ${jumpLimit}`, remedy: setting }];
-    const isAbove = contracts.some((each) => each.feed === feed.feed && each.initialPpm < jumpPpm);
+    const isAbove = contracts.some((each) => each.symbol === symbol && each.initialPpm < jumpPpm);
     const pairs = {
       jumpLimit: [formatPercent(feed.jumpPpm), jumpLimit],
       reporters: [feed.reporters.map(({ reporter }) => reporter), reporters].map((ids) => changes.accountsText(venue, ids)) as [
@@ -37,10 +37,10 @@ export const compare: changes.Compare = async ({ venue, module, chain, version }
         string,
       ],
     } as const;
-    return [
-      ...changes.changedOf(key, { decimals: [`${feed.decimals}`, `${decimals}`] }, changes.fixed("a feed keeps its decimals")),
-      ...changes.changedOf(key, pairs, isAbove ? changes.later("the initial margin of its contracts must rise first") : setting),
-    ];
+    const changed = changes.changedOf(key, pairs, isAbove ? changes.later("the initial margin of its contracts must rise first") : setting);
+    // An announced `setFeed` names the present decimals, and would fail after their change.
+    const shifting = changed.length > 0 ? changes.later("its other changes must run first") : settingDecimals(feed, { decimals, version });
+    return [...changes.changedOf(key, { decimals: [`${feed.decimals}`, `${decimals}`] }, shifting), ...changed];
   });
   const remedy = changes.fixed("a feed is never deleted; it goes stale when its reporters stop");
   const others = present.filter(({ symbol }) => !feeds.some((each) => each.symbol === symbol));
@@ -51,3 +51,12 @@ export const compare: changes.Compare = async ({ venue, module, chain, version }
   };
   return { differences: [...listed, ...removed], planned: version === 0 ? planned : undefined };
 };
+
+function settingDecimals(
+  { symbol, price, decimals: before }: Awaited<ReturnType<typeof feedsOf>>[number],
+  { decimals, version }: Readonly<Record<"decimals" | "version", number>>,
+): changes.Remedy {
+  if (version === 1) return changes.fixed('a feed keeps its decimals until "upgrade plan --latest" has raised the oracles');
+  if (!canShiftPrice(price, decimals - before)) return changes.fixed("its index would have fewer than 6 digits, or 2^48 steps");
+  return changes.announcing(["feed", "decimals", symbol, `${decimals}`], announcementOf(oracles, "setDecimals", { symbol, decimals }));
+}

@@ -24,7 +24,7 @@ export interface FeedsDetails {
 }
 
 const feed = field.keys({
-  decimals: field.whole(0, limits.FEED_DECIMALS_MAX).prefault(2).describe("The decimals of the index. They never change."),
+  decimals: field.whole(0, limits.FEED_DECIMALS_MAX).prefault(2).describe("The decimals of the index."),
   jumpLimit: field
     .percent(limits.JUMP_PPM_MIN, limits.JUMP_PPM_MAX)
     .prefault(formatPercent(limits.JUMP_PPM_DEFAULT))

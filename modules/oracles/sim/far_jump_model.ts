@@ -2,6 +2,7 @@
 
 import type { ModuleContext } from "../../../ledger/modules/interface.ts";
 import type { oracles } from "../api.ts";
+import { numbersOf } from "./decimals_model.ts";
 
 type Context = ModuleContext<typeof oracles>;
 type Second = Readonly<Record<"feed" | "median" | "price" | "validMs" | "jumpPpm", number>> & { readonly passesJumpLimit: boolean };
@@ -18,7 +19,9 @@ export function waitsAsFarJump(context: Context, { feed, median, price, validMs,
   const { tables, block, emit, api, changes } = context;
   if (api.version === 1 || !changes.farJumpsWait) return false;
   const before = rowOf(context, feed);
-  const rates = tables.bounds.list({ limit: 1_000 }).entries.flatMap(({ key, value }) => (key.feed === feed ? [value.jumpPpm] : []));
+  const rates = tables.bounds
+    .list({ limit: 1_000 })
+    .entries.flatMap(({ key, value }) => (numbersOf(context, feed).includes(key.feed) ? [value.jumpPpm] : []));
   const differs = (other: number, times: number): boolean => {
     const factor = MILLION + BigInt(times * Math.max(50_000, Math.min(...rates)));
     return BigInt(median) * MILLION > BigInt(other) * factor || BigInt(other) * MILLION > BigInt(median) * factor;
@@ -48,7 +51,7 @@ export function holdFeed(context: Context, { feed, seconds }: Readonly<Record<"f
   if (!changes.farJumpsWait) return "revisionTooLow";
   if (!tables.terms.has({ feed }) || seconds > 3 * 86_400) return "badHold";
   const untilMs = block.timeMs + 1_000 * seconds;
-  tables.farJumps.put({ feed }, { ...rowOf(context, feed), heldUntilMs: untilMs });
+  for (const each of numbersOf(context, feed)) tables.farJumps.put({ feed: each }, { ...rowOf(context, each), heldUntilMs: untilMs });
   emit.feedHeld({ feed, untilMs });
   return "ok";
 }

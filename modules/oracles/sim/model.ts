@@ -7,6 +7,7 @@ import { toHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { oracles } from "../api.ts";
 import { parseFeedList } from "../wire/feeds.ts";
+import { convert, latestOf, numbersOf, setDecimals } from "./decimals_model.ts";
 import { holdFeed, waitsAsFarJump } from "./far_jump_model.ts";
 
 type Context = ModuleContext<typeof oracles> & { readonly venue: { isApproved(): boolean; isGuardian(): boolean } };
@@ -20,15 +21,20 @@ export const model = implement(oracles, (context: Context) => {
   const describeAll = () =>
     feeds().flatMap((terms) => {
       const index = tables.indices.get({ feed: terms.feed });
-      return index === undefined ? [] : [{ ...terms, ...index, reporters: reportsOf(context, terms.feed) }];
+      return index === undefined || latestOf(context, terms.feed) !== terms.feed
+        ? []
+        : [{ ...terms, ...index, reporters: reportsOf(context, terms.feed) }];
     });
   return {
     work: { beginBlock: 2 ** 24, operation: 2 ** 24, query: 2 ** 24 },
     service: {
       feed: (feed: number) => tables.terms.get({ feed }),
-      feedOf: (symbol: string) => feeds().find((each) => each.symbol === symbol)?.feed ?? 0,
+      feedOf: (symbol: string) => feeds().findLast((each) => each.symbol === symbol)?.feed ?? 0,
+      numbersOf: (feed: number) => numbersOf(context, feed),
+      convert: (price: number, numbers: { from: number; to: number }) => convert(context, price, numbers),
       reportersOf: (feed: number) => reportsOf(context, feed).map(({ reporter }) => reporter),
-      isReporter: (feed: number, account: Uint32Array) => tables.reports.has({ feed, reporter: idText<AccountId>(account, 0) }),
+      isReporter: (feed: number, account: Uint32Array) =>
+        tables.reports.has({ feed: latestOf(context, feed), reporter: idText<AccountId>(account, 0) }),
       boundJumps: (key: { feed: number; market: number }, jumpPpm?: number) =>
         jumpPpm === undefined ? tables.bounds.delete(key) : tables.bounds.put(key, { jumpPpm }),
       price: (feed: number) => tables.indices.get({ feed })?.price ?? 0,
@@ -51,6 +57,9 @@ export const model = implement(oracles, (context: Context) => {
     operations: {
       report: decoded(context, "report", (input) => report(context, input)),
       setFeed: decoded(context, "setFeed", (change) => setFeed(context, change, { isApproved: venue.isApproved() })),
+      setDecimals: decoded(context, "setDecimals", (change) =>
+        venue.isApproved() ? setDecimals(context, change, (feed) => reportsOf(context, feed)) : "notApproved",
+      ),
       holdFeed: decoded(context, "holdFeed", (hold) => (venue.isGuardian() ? holdFeed(context, hold) : "notGuardian")),
     },
     queries: {
@@ -66,14 +75,16 @@ export const model = implement(oracles, (context: Context) => {
   };
 });
 
-function reportsOf({ tables }: Context, feed: number) {
+function reportsOf(context: Context, to: number) {
+  const { tables } = context;
+  const feed = latestOf(context, to);
   const found = [];
   for (let cursor: string | undefined, isFirst = true; isFirst || cursor !== undefined; isFirst = false) {
     const page = tables.reports.list({ ...ALL, cursor });
     for (const { key, value } of page.entries) if (key.feed === feed) found.push({ reporter: key.reporter, ...value });
     cursor = page.cursor;
   }
-  return found;
+  return found.map((each) => ({ ...each, price: convert(context, each.price, { from: feed, to }) }));
 }
 
 const chunksOf = (bytes: Uint8Array, size: number): readonly Uint8Array[] =>
@@ -88,18 +99,20 @@ function setFeed(context: Context, change: Change, { isApproved }: { readonly is
   const halves = symbol.split("/");
   const ids = chunksOf(change.reporters, 32).map((piece) => toHex<AccountId>(piece));
   const all = tables.terms.list(ALL).entries;
-  const known = all.find(({ value }) => value.symbol === symbol);
+  const own = all.filter(({ value }) => value.symbol === symbol);
+  const known = own.at(-1);
   if (halves.length !== 2 || halves.some((half) => half === "" || half.length > 12 || /[^0-9A-Z]/.test(half))) return "badFeedSymbol";
   if (decimals > 18 || jumpPpm < 1_000 || jumpPpm >= 1_000_000) return "badTerms";
   if (ids.length < 4 || ids.some((id, at) => id.length !== 64 || ids.indexOf(id) !== at)) return "badReporters";
   if (known !== undefined && known.value.decimals !== decimals) return "decimalsFixed";
-  const bounds = tables.bounds.list(ALL).entries.filter(({ key }) => key.feed === known?.key.feed);
+  const bounds = tables.bounds.list(ALL).entries.filter(({ key }) => own.some((each) => each.key.feed === key.feed));
   if (jumpPpm > Math.min(...bounds.map(({ value }) => value.jumpPpm))) return "jumpTooHigh";
   if (known === undefined && all.length === 256) return "tooManyFeeds";
   if (!isApproved) return "notApproved";
   const feed = known?.key.feed ?? all.length + 1;
   tables.numbers.put({ symbol }, { feed });
   tables.terms.put({ feed }, { symbol, decimals, jumpPpm });
+  for (const { key, value } of own.slice(0, -1)) tables.terms.put(key, { ...value, jumpPpm });
   if (known === undefined)
     tables.indices.put({ feed }, { status: "stale", counted: 0, price: 0, validMs: 0, median: 0, reportedMs: 0, jumpSecond: 0 });
   const before = reportsOf(context, feed).map(({ reporter }) => reporter);
@@ -121,7 +134,9 @@ function report(context: Context, { timeMs, prices }: ValuesOf<typeof oracles.op
   if (timeMs < block.timeMs - 5_000 || timeMs > block.timeMs + 5_000) return "reportTime";
   const own = entries.flatMap((entry) => {
     const stored = reportsOf(context, entry.feed).find(({ reporter }) => reporter === sender.id);
-    return stored === undefined ? [] : [{ ...entry, isNewer: timeMs > stored.timeMs }];
+    const feed = latestOf(context, entry.feed);
+    const price = convert(context, entry.price, { from: entry.feed, to: feed });
+    return stored === undefined ? [] : [{ feed, price, isNewer: timeMs > stored.timeMs }];
   });
   for (const { feed, price, isNewer } of own) if (isNewer) tables.reports.put({ feed, reporter: sender.id }, { price, timeMs });
   return own.length === 0 ? "notReporter" : own.some(({ isNewer }) => isNewer) ? "ok" : "notNewer";
@@ -159,6 +174,7 @@ function advance(context: Context, { feed, jumpPpm }: { readonly feed: number; r
   const jumpSecond = side === 0 && last.status === "jumping" ? last.jumpSecond : began;
   const held = status === "valid" ? { price: median, validMs: block.timeMs, jumpSecond: 0 } : { ...last, jumpSecond };
   tables.indices.put({ feed }, { ...held, status, counted, median, reportedMs });
-  for (const { reporter, price } of counting) if (sideOf(price, median, 50_000) !== 0) emit.outlier({ feed, reporter, price, median });
+  for (const { reporter, price } of latestOf(context, feed) === feed ? counting : [])
+    if (sideOf(price, median, 50_000) !== 0) emit.outlier({ feed, reporter, price, median });
   emit.indexed({ feed, status, counted, median, reportedMs });
 }

@@ -1,4 +1,4 @@
-/** CM6: the venue adds a feed, for which nobody reports, and the guardian holds another for a moment. */
+/** CM6: the venue adds a feed and changes its decimals, and the guardian holds another for a moment. */
 
 import { type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
 import { rowsOf } from "../../../simulator/modules/reading.ts";
@@ -20,4 +20,6 @@ export function scripts(context: ScriptContext): readonly Script[] {
 function* hold(context: ScriptContext): Script {
   const { feed } = yield* waitFor((ledger) => rowsOf(ledger, oracles, "farJumps")[0]);
   yield send(guardianOf(context), slotsOf(oracles, "holdFeed", { feed, seconds: 2 }));
+  yield* waitFor((ledger) => rowsOf(ledger, oracles, "terms").some(({ symbol }) => symbol === SCRIPTED_FEED));
+  yield* asVenue(context, announcementOf(oracles, "setDecimals", { symbol: SCRIPTED_FEED, decimals: 3 }));
 }

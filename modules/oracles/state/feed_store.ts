@@ -6,6 +6,7 @@ import type { AccountId } from "../../../types/ids.ts";
 import { oracles } from "../api.ts";
 import * as limits from "../wire/feeds.ts";
 import { applyFarJumpRule, type FarJump, firstFarJumpOf } from "./far_jumps.ts";
+import { convertPrice, latestOf, numbersOf } from "./feed_numbers.ts";
 import { type Index, isCounting, isOutlier, NO_INDEX, nextIndex, type Report } from "./median.ts";
 
 type Context = ModuleContext<typeof oracles>;
@@ -37,6 +38,8 @@ export function setFeed(context: Context, change: FeedChange): void {
   const feed = tables.numbers.get({ symbol })?.feed ?? tables.terms.count + 1;
   tables.numbers.put({ symbol }, { feed });
   tables.terms.put({ feed }, { symbol, decimals, jumpPpm });
+  for (const earlier of numbersOf(tables, feed).slice(0, -1))
+    tables.terms.put({ feed: earlier }, { symbol, decimals, ...tables.terms.get({ feed: earlier }), jumpPpm });
   if (!tables.indices.has({ feed })) tables.indices.put({ feed }, NO_INDEX);
   for (const { reporter } of reportsOf(context, feed)) if (!reporters.includes(reporter)) tables.reports.delete({ feed, reporter });
   for (const reporter of reporters) {
@@ -45,10 +48,13 @@ export function setFeed(context: Context, change: FeedChange): void {
   emit.feedSet({ feed, ...change });
 }
 
-/** By ascending id of the reporter. */
+/** By ascending id of the reporter, in the decimals of this number. */
 export function reportsOf({ tables }: Context, feed: number): readonly (Report & { readonly reporter: AccountId })[] {
-  const { entries } = tables.reports.list({ limit: limits.REPORTERS_MAX, from: { feed, reporter: LOWEST_ID } });
-  return entries.filter(({ key }) => key.feed === feed).map(({ key, value }) => ({ reporter: key.reporter, ...value }));
+  const from = latestOf(tables, feed);
+  const { entries } = tables.reports.list({ limit: limits.REPORTERS_MAX, from: { feed: from, reporter: LOWEST_ID } });
+  return entries
+    .filter(({ key }) => key.feed === from)
+    .map(({ key, value }) => ({ reporter: key.reporter, ...value, price: convertPrice(tables, value.price, { from, to: feed }) }));
 }
 
 /** X48: the prices of the sender's report that would be stored, or why there are none. It only reads. */
@@ -59,7 +65,7 @@ export function newPricesOf(
   // Anybody can make a node ask this without a signature (MK20), so it decodes no entry.
   reportKey.set(sender.words, 1);
   const stored = prices.map(({ feed }) => {
-    reportKey[0] = feed;
+    reportKey[0] = latestOf(tables, feed);
     const slot = tables.reports.find(reportKey, 0);
     return slot === 0 ? undefined : tables.reports.word(slot, TIME_WORD) + tables.reports.word(slot, TIME_WORD + 1) * 2 ** 32;
   });
@@ -80,7 +86,7 @@ export function computeIndex(context: Context, feed: number): void {
   const staysStale = status === "stale" && last.status === "stale";
   if (!staysStale || counted !== last.counted) tables.indices.put({ feed }, index);
   if (staysStale) return;
-  for (const report of status === "stale" ? [] : reports) {
+  for (const report of status === "stale" || latestOf(tables, feed) !== feed ? [] : reports) {
     const { reporter, price } = report;
     if (isCounting(report, timeMs) && isOutlier({ price, median })) emit.outlier({ feed, reporter, price, median });
   }
@@ -90,10 +96,13 @@ export function computeIndex(context: Context, feed: number): void {
 /** X282: until the hold ends, no far jump is confirmed and the reference stays. */
 export function holdFeed({ tables, block, changes, emit }: Context, { feed, seconds }: ValuesOf<typeof oracles.operations.holdFeed>) {
   if (!changes.farJumpsWait) return "revisionTooLow";
-  const index = tables.indices.get({ feed });
-  if (index === undefined || seconds > limits.HOLD_SECONDS_MAX) return "badHold";
+  if (!tables.indices.has({ feed }) || seconds > limits.HOLD_SECONDS_MAX) return "badHold";
   const untilMs = block.timeMs + 1_000 * seconds;
-  tables.farJumps.put({ feed }, { ...(tables.farJumps.get({ feed }) ?? firstFarJumpOf(index.price)), heldUntilMs: untilMs });
+  for (const key of numbersOf(tables, feed).map((each) => ({ feed: each })))
+    tables.farJumps.put(key, {
+      ...(tables.farJumps.get(key) ?? firstFarJumpOf(tables.indices.get(key)?.price ?? 0)),
+      heldUntilMs: untilMs,
+    });
   emit.feedHeld({ feed, untilMs });
   return "ok";
 }
@@ -120,8 +129,12 @@ function lowestBoundOf({ tables }: Context, feed: number): number | undefined {
   return bounds.length === 0 ? undefined : Math.min(...bounds);
 }
 
-/** The initial rates and haircuts of the markets on a feed. */
-function* boundsOf({ bounds }: Context["tables"], feed: number): Generator<number> {
+/** The initial rates and haircuts of the markets on a feed, under any of its numbers. */
+function* boundsOf(tables: Context["tables"], feed: number): Generator<number> {
+  for (const number of numbersOf(tables, feed)) yield* boundsUnder(tables, number);
+}
+
+function* boundsUnder({ bounds }: Context["tables"], feed: number): Generator<number> {
   const key = Uint32Array.of(feed, 0);
   for (let slot = bounds.seek(key, 0); slot !== 0; slot = bounds.next(slot)) {
     bounds.readKey(slot, key, 0);

@@ -5,6 +5,8 @@ import { decoded, implement, type ModuleContext } from "../../../ledger/modules/
 import type { VenueService } from "../../venue/state/service.ts";
 import { oracles } from "../api.ts";
 import { decodePrices, FEEDS_MAX, isFeedSymbol, parseFeedList, REPORT_AGE_MS_MAX } from "../wire/feeds.ts";
+import { setDecimals } from "./decimals.ts";
+import { convertPrice, latestOf, numbersOf } from "./feed_numbers.ts";
 import { computeIndex, findChangeError, holdFeed, newPricesOf, reportsOf, setFeed } from "./feed_store.ts";
 import { secondOf } from "./median.ts";
 import type { OracleService } from "./service.ts";
@@ -13,11 +15,6 @@ type Context = ModuleContext<typeof oracles> & { readonly venue: VenueService };
 
 export const state = implement(oracles, (context: Context) => {
   const { tables, parameters, block, sender, venue } = context;
-
-  function describe(feed: number) {
-    const [terms, index] = [tables.terms.get({ feed }), tables.indices.get({ feed })];
-    return terms && index && { feed, ...terms, ...index, reporters: reportsOf(context, feed) };
-  }
 
   return {
     service: serviceOf(context),
@@ -42,7 +39,10 @@ export const state = implement(oracles, (context: Context) => {
         if (Math.abs(timeMs - block.timeMs) > REPORT_AGE_MS_MAX) return "reportTime";
         const newer = newPricesOf(context, { timeMs, prices });
         if (typeof newer === "string") return newer;
-        for (const { feed, price } of newer) tables.reports.put({ feed, reporter: sender.id }, { price, timeMs });
+        for (const { feed: from, price } of newer) {
+          const to = latestOf(tables, from);
+          tables.reports.put({ feed: to, reporter: sender.id }, { price: convertPrice(tables, price, { from, to }), timeMs });
+        }
         return "ok";
       }),
       setFeed: decoded(context, "setFeed", (change) => {
@@ -52,6 +52,7 @@ export const state = implement(oracles, (context: Context) => {
         setFeed(context, change);
         return "ok";
       }),
+      setDecimals: decoded(context, "setDecimals", (change) => (venue.isApproved() ? setDecimals(context, change) : "notApproved")),
       holdFeed: decoded(context, "holdFeed", (hold) => (venue.isGuardian() ? holdFeed(context, hold) : "notGuardian")),
     },
     urgent: {
@@ -71,14 +72,26 @@ export const state = implement(oracles, (context: Context) => {
           return waitedSeconds + heldSeconds === 0 ? [] : [{ ...key, waitedSeconds, heldSeconds }];
         }),
       }),
-      feeds: () => ({ timeMs: block.timeMs, feeds: Array.from({ length: tables.terms.count }, (_, at) => describe(at + 1) ?? []).flat() }),
+      feeds: () => ({
+        timeMs: block.timeMs,
+        feeds: Array.from({ length: tables.terms.count }, (_, at) => describe(context, at + 1) ?? []).flat(),
+      }),
       feed({ symbol }) {
-        const described = describe(tables.numbers.get({ symbol })?.feed ?? 0);
+        const described = describe(context, tables.numbers.get({ symbol })?.feed ?? 0);
         return described && { timeMs: block.timeMs, ...described };
       },
     },
   };
 });
+
+/** Undefined for a number that is not the present one of a symbol. */
+function describe(context: Context, feed: number) {
+  const { tables } = context;
+  if (latestOf(tables, feed) !== feed) return undefined;
+  const terms = tables.terms.get({ feed });
+  const index = tables.indices.get({ feed });
+  return terms && index && { feed, ...terms, ...index, reporters: reportsOf(context, feed) };
+}
 
 function serviceOf(context: Context): OracleService {
   const { terms, numbers, indices, bounds, reports } = context.tables;
@@ -95,8 +108,10 @@ function serviceOf(context: Context): OracleService {
   return {
     feed: (feed) => terms.get({ feed }),
     feedOf: (symbol) => (isFeedSymbol(symbol) ? (numbers.get({ symbol })?.feed ?? 0) : 0),
+    numbersOf: (feed) => numbersOf(context.tables, feed),
+    convert: (price, numbers) => convertPrice(context.tables, price, numbers),
     reportersOf: (feed) => reportsOf(context, feed).map(({ reporter }) => reporter),
-    isReporter: (feed, account) => reports.find(Uint32Array.of(feed, ...account), 0) !== 0,
+    isReporter: (feed, account) => reports.find(Uint32Array.of(latestOf(context.tables, feed), ...account), 0) !== 0,
     boundJumps(key, jumpPpm) {
       if (jumpPpm === undefined) bounds.delete(key);
       else bounds.put(key, { jumpPpm });

@@ -15,8 +15,12 @@ export interface FeedTerms {
 /** Feeds are numbered from 1 and never removed. The last three methods cost at most 3 units of work (MK7) and allocate nothing. */
 export interface OracleService {
   feed(feed: number): FeedTerms | undefined;
-  /** The number of the feed with this symbol, or 0. */
+  /** The present number of the feed with this symbol, or 0. */
   feedOf(symbol: string): number;
+  /** All numbers of this feed's symbol, the oldest first. Each change of decimals adds one, and all keep an index (X276). */
+  numbersOf(feed: number): readonly number[];
+  /** A price under another number of the same symbol, or 0 if it is out of range there. */
+  convert(price: number, numbers: Readonly<Record<"from" | "to", number>>): number;
   /** By ascending id. */
   reportersOf(feed: number): readonly AccountId[];
   /** `account` is an id as eight words. */

@@ -44,6 +44,21 @@ export interface ListedFeed {
   readonly jumpPpm: number;
 }
 
+/** X276: the numbers of one symbol, each of which has its index computed every second. */
+export const SYMBOL_NUMBERS_MAX = 8;
+/** X276: fewer decimals must leave the index at least so many steps. */
+const ROUNDED_PRICE_MIN = 100_000;
+
+/** The price with `shift` more decimals, rounded to the nearest step. It is 0, which means no price, if that is out of range. */
+export function shiftPrice(price: number, shift: number): number {
+  const power = 10n ** BigInt(Math.abs(shift));
+  const shifted = Number(shift >= 0 ? BigInt(price) * power : (BigInt(price) + power / 2n) / power);
+  return shifted < PRICE_LIMIT ? shifted : 0;
+}
+
+export const canShiftPrice = (price: number, shift: number): boolean =>
+  price === 0 || shiftPrice(price, shift) >= (shift < 0 ? ROUNDED_PRICE_MIN : 1);
+
 /** The field `prices` of a report: for each feed, by ascending number, that number (2 bytes) and the price (6 bytes). */
 export function encodePrices(prices: readonly FeedPrice[]): Uint8Array {
   const bytes = new Uint8Array(PRICE_ENTRY_BYTES * prices.length);

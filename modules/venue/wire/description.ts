@@ -53,7 +53,9 @@ function describeCall(operation: string, values: Values, names: ChainNames): Des
   if (duration !== undefined) return { operation, terms: { [duration]: `${values.seconds} s` } };
   const payments = operation === "margin.repayFromFund" ? decodePayments(values.payments as Uint8Array) : undefined;
   if (payments !== undefined) return { operation, terms: repaymentTermsOf(values, payments, names) };
-  const terms = Object.keys(values).flatMap((field) => (field === "sizeDecimals" ? [] : [termOf(field, values, names)]));
+  const terms = Object.keys(values).flatMap((field) =>
+    field === "sizeDecimals" || field === "priceDecimals" ? [] : [termOf(field, values, names)],
+  );
   return { operation, terms: Object.fromEntries(terms) };
 }
 
@@ -118,7 +120,8 @@ function termOf(field: string, values: Values, names: ChainNames): readonly [str
     return [field, isAccounts ? decodeKeys(value).join(" ") : toHex(value)];
   }
   if (typeof value !== "number") return [field, String(value)];
-  const { feed, sizeDecimals } = values;
+  const { feed, sizeDecimals, priceDecimals } = values;
+  if ((field === "tick" || field === "price") && typeof priceDecimals === "number") return [field, formatUnits(value, priceDecimals)];
   const prices = typeof feed === "number" ? names.feed(feed) : undefined;
   if (field.endsWith("Ppm")) return [field.slice(0, -3), formatPercent(value)];
   if (field === "market") return [field, marketText(value, names)];

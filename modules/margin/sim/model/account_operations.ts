@@ -61,7 +61,10 @@ export function deposit(model: Model, { subaccount, asset, grains }: Input<"depo
 }
 
 export const holdsUnpriced = ({ positions }: Account): boolean =>
-  positions.some(({ size, contract: { status } }) => size !== 0n && (status === "stale" || status === "grace"));
+  positions.some(
+    ({ size, contract: { status, state } }) =>
+      size !== 0n && (status === "stale" || status === "grace" || state?.finalMark || state?.successor),
+  );
 
 export function findOutflowError(model: Model, account: Account, grains: bigint): Refusal | undefined {
   if (grains === 0n) return "badAmount";

@@ -123,6 +123,15 @@ export const BRANCHES_OF_EXITS = [
   "X264 sibling trades",
 ] as const;
 
+/** Those of a change of tick and of a named settlement price. */
+export const BRANCHES_OF_DELISTING = ["X274 odd lots close", "X274 position moves", "X274 trigger moves", "X275 final mark"] as const;
+
 export type Branch =
   | (typeof BRANCHES_OF_EXITS)[number]
-  | (typeof BRANCHES_OF_VERSIONS | typeof BRANCHES | typeof SERIES_BRANCHES | typeof BRANCHES_OF_TURNS)[number];
+  | (
+      | typeof BRANCHES_OF_DELISTING
+      | typeof BRANCHES_OF_VERSIONS
+      | typeof BRANCHES
+      | typeof SERIES_BRANCHES
+      | typeof BRANCHES_OF_TURNS
+    )[number];

@@ -11,6 +11,7 @@ import * as own from "./account_operations.ts";
 import * as agent from "./agent_operations.ts";
 import { bandPpmOf } from "./amounts.ts";
 import type { Branch } from "./branches.ts";
+import { setTick, settleContract } from "./delisting.ts";
 import { liquidationRules } from "./liquidation.ts";
 import { beginBlock } from "./marks.ts";
 import { orderRules } from "./orders.ts";
@@ -40,7 +41,9 @@ const OPERATIONS: { readonly [N in Name]: (model: Model, input: Input<N>) => Res
   openContract: venue.openContract,
   setTerms: venue.setTerms,
   lowerCap: venue.lowerCap,
-  settleContract: venue.settleContract,
+  settleContract,
+  settleAt: settleContract,
+  setTick,
   collectFees: venue.collectFees,
   repayFromFund,
   setProfitWait,

@@ -17,6 +17,7 @@ import {
   sum,
 } from "./amounts.ts";
 import { change, endOrders, endTrigger, passToFund } from "./changes.ts";
+import { finalMarkOf, isSuccessor, moveAccounts, noteMark } from "./delisting.ts";
 import { premiumTicksOf, type Reading } from "./impact.ts";
 import { type Move, moveMarks } from "./losses.ts";
 import { runCheckpoints } from "./profits.ts";
@@ -30,7 +31,15 @@ export function beginBlock(model: Model): void {
   const second = Math.floor(model.context.block.timeMs / 1_000);
   if (second > store.second || store.isWaiting) beginSecond(model, second);
   let budget = model.limits.settledMax;
-  for (const contract of store.contracts) if (contract.status === "settling") budget = settle(model, contract, budget);
+  for (const contract of store.contracts) {
+    if (contract.status !== "settling" || finalMarkOf(contract) !== 0n) continue;
+    if (!contract.state?.successor) budget = settle(model, contract, budget);
+    else if (!hasOrdersIn(model, contract)) {
+      budget = moveAccounts(model, contract, budget);
+      // Without a budget this only removes a contract that is empty.
+      settle(model, contract, 0);
+    }
+  }
   updateCalls(model);
 }
 
@@ -54,7 +63,10 @@ function beginSecond(model: Model, second: number): void {
     }
     moves.set(contract, moveOf(model, contract, { mark, reading }, contract.status === "live" ? Math.min(30, second - store.second) : 1));
   }
+  for (const contract of store.contracts.filter((each) => finalMarkOf(each) !== 0n))
+    moves.set(contract, { mark: finalMarkOf(contract), fundingSum: contract.fundingSum, fundingPpm: 0n });
   const hasMoved = moveMarks(model, moves);
+  for (const contract of hasMoved ? moves.keys() : []) noteMark(model, contract);
   settleDailyFunding(model, second);
   store.set(store, { second, isWaiting: !hasMoved });
   for (const contract of contracts) {
@@ -124,14 +136,14 @@ function validMarksOf(model: Model, contracts: readonly Contract[]): ReadonlyMap
   for (const contract of contracts) {
     const feed = contract.listing.feed;
     const tick = BigInt(contract.listing.tick);
-    if (!context.oracles.isValid(feed)) continue;
+    if (!context.oracles.isValid(feed) || isSuccessor(model, contract)) continue;
     const mark = (BigInt(context.oracles.price(feed)) + tick / 2n) / tick;
     if (mark >= 1n && mark < 2n ** 29n && mark * contract.tickValue < 2n ** 40n) marks.set(contract, mark);
     else model.reach("X90 mark out of range");
   }
   for (const pool of store.pools) {
     const own = store.contracts.filter((contract) => contract.pool === pool);
-    if (sum(own, (each) => each.longs * max(each.mark, marks.get(each) ?? 0n) * each.tickValue) <= 3n * 2n ** 50n) continue;
+    if (sum(own, (each) => each.longs * max(each.mark, marks.get(each) ?? finalMarkOf(each)) * each.tickValue) <= 3n * 2n ** 50n) continue;
     model.reach("X90 open interest out of range");
     for (const contract of own) if ((marks.get(contract) ?? 0n) > contract.mark) marks.delete(contract);
   }
@@ -210,7 +222,7 @@ function settle(model: Model, contract: Contract, budget: number): number {
     model.reach("X132 settling waits for orders");
     return left - triggers.length;
   }
-  store.set(fund, { positions: [] });
+  store.set(fund, { positions: fund.positions.filter((each) => each.contract !== contract) });
   store.set(store, { contracts: store.contracts.filter((each) => each !== contract) });
   context.oracles.boundJumps({ feed: contract.listing.feed, market }, undefined);
   context.markets.closeContract(market);

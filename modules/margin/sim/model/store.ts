@@ -111,6 +111,8 @@ export interface Contract extends Prices {
   readonly terms: Terms;
   /** Of a perpetual, once something has set a field. */
   readonly state?: ContractState;
+  /** X275: the marks that bound a settlement price. */
+  readonly tradedMarks?: readonly { readonly hour: number; readonly mark: bigint }[];
   readonly tickValue: bigint;
   readonly pool: Pool;
   readonly fund: Account;

@@ -1,7 +1,5 @@
 /** The model's operations on contracts and funds: listing, terms and settling (X29, X36, X90), gifts (X45) and the venue's fees (X91). */
 
-import { GONE_REASONS } from "../../../../types/markets/market_event.ts";
-import { MARKET_STATES } from "../../../../types/markets/markets.ts";
 import { parseContractList } from "../../wire/contracts.ts";
 import { parseTiers, tierFieldsOf } from "../../wire/fee_tiers.ts";
 import { addAccount } from "./account_operations.ts";
@@ -35,19 +33,19 @@ function digitsOf(text: string): { readonly digits: bigint; readonly decimals: n
 }
 
 /** The value times a power of ten, or 0 unless that is a whole number. */
-function scale(value: bigint, exponent: number): bigint {
+export function scale(value: bigint, exponent: number): bigint {
   const power = 10n ** BigInt(Math.abs(exponent));
   return exponent >= 0 ? value * power : value % power === 0n ? value / power : 0n;
 }
 
-const isListed = ({ store }: Model, { feed, asset }: { readonly feed: number; readonly asset: number }): boolean =>
-  store.contracts.some(({ listing }) => listing.feed === feed && listing.asset === asset);
+const isListed = ({ store, context }: Model, { feed, asset }: { readonly feed: number; readonly asset: number }): boolean =>
+  store.contracts.some(({ listing }) => context.oracles.numbersOf(feed).includes(listing.feed) && listing.asset === asset);
 
 export const openContract = (model: Model, input: Input<"openContract">): Result =>
   model.context.venue.isApproved() ? list(model, input) : "notApproved";
 
 function list(model: Model, { feed, asset, lot, sizeDecimals, tick, ...terms }: Input<"openContract">): Result {
-  const { store, context, limits } = model;
+  const { store, context } = model;
   const source = context.oracles.feed(feed);
   const quote = context.markets.asset(asset);
   if (source === undefined) return "feedNotFound";
@@ -61,10 +59,19 @@ function list(model: Model, { feed, asset, lot, sizeDecimals, tick, ...terms }: 
   const pool = store.pools.find((each) => each.asset === asset) ?? addPool(model, quote);
   const listing = { feed, asset, lot, sizeDecimals, tick };
   if (!areTermsValid(model, { listing, pool }, terms)) return "badTerms";
+  return addContract(model, { listing, terms, tickValue, pool });
+}
+
+export function addContract(
+  model: Model,
+  { listing, terms, tickValue, pool }: Pick<Contract, "listing" | "terms" | "tickValue" | "pool">,
+): Result {
+  const { store, context, limits } = model;
+  const { feed, asset, lot } = listing;
   if (store.contracts.length >= limits.contractsMax) return "noRoom";
   const market = context.markets.openContract({ quote: asset, lot, tickValue: Number(tickValue) });
   if (market < 0) return "noRoom";
-  const fund = fundOf(model, feed, pool);
+  const fund = fundOf(model, Math.min(...context.oracles.numbersOf(feed)), pool);
   const amounts = { mark: 0n, fundingSum: 0n, fundingPpm: 0n, dust: 0n, longs: 0n, forcedLots: 0n, floor: (3n * fund.cash) / 4n };
   const times = { validMs: 0, graceUntilMs: 0, breakerUntilMs: 0 };
   const contract: Contract = { market, listing, terms, tickValue, pool, fund, status: "stale", ...amounts, ...times };
@@ -98,7 +105,9 @@ function fundOf(model: Model, feed: number, pool: Pool): Account {
 
 function areTermsValid({ store, context }: Model, { listing, pool }: Pick<Contract, "listing" | "pool">, terms: Terms): boolean {
   const { initialPpm, capUnits, takerPpm, makerPpm, rebatePpm } = terms;
-  const others = store.contracts.filter((each) => each.pool === pool && each.listing !== listing);
+  const others = store.contracts.filter(
+    (each) => each.pool === pool && !context.oracles.numbersOf(listing.feed).includes(each.listing.feed),
+  );
   const caps = (BigInt(capUnits) + sum(others, (each) => BigInt(each.terms.capUnits))) * pool.unit;
   const isRateValid = initialPpm >= Math.max(10_000, context.oracles.feed(listing.feed)?.jumpPpm ?? 0) && initialPpm <= 500_000;
   const areFeesValid =
@@ -162,18 +171,6 @@ export function lowerCap(model: Model, { market, capUnits }: Input<"lowerCap">):
   if (model.context.changes.loweredCapKeepsRate && !contract.state?.rateCapUnits)
     setState(model, contract, { rateCapUnits: contract.terms.capUnits });
   return putTerms(model, contract, { ...contract.terms, capUnits });
-}
-
-export function settleContract({ store, context }: Model, { market }: Input<"settleContract">): Result {
-  if (!context.venue.isApproved()) return "notApproved";
-  const contract = store.contractOf(market);
-  if (contract === undefined) return "contractNotFound";
-  if (contract.status === "settling" || store.series.some(({ series }) => series?.perpetual === contract)) return "contractNotActive";
-  if (context.markets.stateOf(market) !== MARKET_STATES.cancelsOnly) return "notHalted";
-  context.markets.endMarketOrders(market, GONE_REASONS.marketClosed);
-  store.set(contract, { status: "settling", fundingPpm: 0n });
-  context.emit.statusChanged({ market, status: "settling", mark: Number(contract.mark) });
-  return "ok";
 }
 
 export function giveToFund(model: Model, { market, grains }: Input<"giveToFund">): Result {

@@ -67,7 +67,13 @@ export function report(model: Model, { timeMs, surfaces: bytes }: Input<"report"
   const surfaces = decodeSurfaces(bytes);
   if (surfaces === undefined) return "badSurfaces";
   if (Math.abs(timeMs - context.block.timeMs) > 5_000) return "reportTime";
+  const under = (feed: number, surface: (typeof surfaces)[number]) => ({
+    ...surface,
+    feed,
+    forward: context.oracles.convert(surface.forward, { from: surface.feed, to: feed }),
+  });
   const reports = surfaces
+    .flatMap((surface) => context.oracles.numbersOf(surface.feed).map((feed) => under(feed, surface)))
     .filter((surface) => context.oracles.reportersOf(surface.feed).includes(reporter) && isListed(model, surface))
     .map((surface) => ({ ...surface, reporter, timeMs }));
   if (reports.length === 0) return "notReporter";
