@@ -32,7 +32,7 @@ export const custody = defineModule({
   added: {
     2: {
       parameters: ["token", "withdrawalFeeMax"],
-      tables: ["controls", "journal", "held", "voids", "ballots", "exits"],
+      tables: ["controls", "journal", "held", "voids", "ballots", "exits", "undone"],
       operations: [
         "withdrawWithin",
         "cancel",
@@ -47,6 +47,7 @@ export const custody = defineModule({
         "recover",
         "reopen",
         "repay",
+        "confirm",
       ],
       events: [
         "refunded",
@@ -103,6 +104,7 @@ export const custody = defineModule({
     recover: 1_024,
     reopen: 256,
     repay: 32,
+    confirm: 32,
   },
   /** CU13: a plan whose `repair` is one above `repairs` takes the log back to `repairCount`, where its hash is `repairHash`. */
   parameters: { ...terms, repair: t.u32, repairCount: t.u64, repairHash: t.hash, ...moreTerms },
@@ -150,6 +152,8 @@ export const custody = defineModule({
     ballots: { key: { witness: t.account }, value: { quote: t.u128, quotedAtMs: t.u64, ...approval }, depth: 9 },
     /** CU18: where a wind-down pays an account's money. */
     exits: { key: { account: t.account }, value: { address }, ordered: true },
+    /** CU25: the hash before each entry that the last repair has undone. While the log has one of them, that entry can become true. */
+    undone: { key: { logHash: t.hash }, value: {}, depth: 20 },
   },
   rows: {
     votes: "operator",
@@ -162,6 +166,7 @@ export const custody = defineModule({
     voids: { deposit: true },
     ballots: "operator",
     exits: { deposit: true },
+    undone: "operator",
   },
   operations: {
     /** The entries that follow the contract's log at `count`, where its hash is `logHash`: `encodeEntries`. */
@@ -197,6 +202,8 @@ export const custody = defineModule({
     reopen: {},
     /** Burns what the sender owes, as far as its balance goes. */
     repay: {},
+    /** The fee account puts into force the list that a quorum has approved. */
+    confirm: approval,
   },
   events: {
     /** `repaid` of the amount went to what the account owed. A `credited` follows unless the rest waits or is 0. */
@@ -273,7 +280,7 @@ export const custody = defineModule({
     feeAboveMax: "The withdrawal fee has risen above what you have allowed. Read it again, and withdraw if you agree.",
     underRepair: "The venue is repairing its books. Your money stays in your account; withdraw when the repair has ended.",
     accountOwes: "This account owes money since a repair. Repay it first.",
-    notOwner: "Only the account that has made a withdrawal can cancel it, and only the fee account can reclaim.",
+    notOwner: "Only the account that has made a withdrawal can cancel it, and only the fee account can reclaim, or apply a repair.",
     cannotVoid: "This contract cannot void a withdrawal. Cancel it once the venue has moved to the second contract.",
     creditsStopped: "A witness or the guardian has stopped credits. Wait until it resumes them, or for the repair.",
     mayNotStop: "Only the guardian can stop credits, or a witness once in a round.",
@@ -281,7 +288,7 @@ export const custody = defineModule({
     noReserve: "Nothing has been covered or collected beyond the deficit.",
     noRepair: "No repair is under way. An upgrade plan begins one.",
     staleList: "The list does not fit the present state of the repair. Draft it again.",
-    wrongStep: "Have a quorum of witnesses approve a list. Then send its steps in order, and `reopen` last.",
+    wrongStep: "Have a quorum of witnesses approve a list. Then confirm it, send its steps in order, and `reopen` last.",
     deficitLeft: "The deficit is above what the approved list allows. Cover it, or draft another list.",
     nothingOwed: "This account owes nothing, or has no balance to repay it from.",
   },

@@ -98,3 +98,8 @@ export function evmErrorOf(error: unknown): EvmError {
   const [, known = "unanswered", meaning = "The EVM node failed"] = BY_MESSAGE.find(([pattern]) => pattern.test(text)) ?? [];
   return new EvmError(known, `${meaning}: ${text}`);
 }
+
+/** A chain whose fees are in the custody's asset has no money for a plan before its first credit. */
+export const NEEDS_VERSION_2 =
+  'The second contract needs version 2 of the module. Give custody "version": 2 in a genesis template, ' +
+  "or run `sealstone upgrade plan custody --latest` on a chain that can pay fees.";

@@ -68,7 +68,7 @@ export interface CustodyClient {
   repay(options?: OperationOptions): Promise<Receipt>;
   /** For a witness: votes for the list that `sealstone custody repair draft` has written. The first vote is free. */
   approveRepair(list: RepairList, options?: WitnessOptions): Promise<WitnessOutcome>;
-  /** Sends the remaining steps of an approved list, and reopens withdrawals if the deficit allows. Anybody may call it, and repeat it. */
+  /** For the fee account: confirms an approved list, sends its remaining steps, and reopens withdrawals if the deficit allows. */
   applyRepair(list: RepairList, options?: OperationOptions): Promise<RepairOutcome>;
 }
 

@@ -41,10 +41,12 @@ export async function applyRepair(context: CustodyContext, list: RepairList, giv
   const { client, raw } = context;
   const { signal } = given;
   const options = { sealed: false, ...given };
-  const { linked } = await linkOnChain(context, list);
+  const { approval, linked } = await linkOnChain(context, list);
   let { state } = await standingOf(context, signal);
+  if (state.isUnderRepair && state.progress === list.progress)
+    state = await stateOf(context, { signal, minHeight: (await client.send([raw.operations.confirm(approval)], options)).height });
   const remaining = state.isUnderRepair ? remainingOf(state, list, linked) : [];
-  if (remaining === undefined) throw refusal(state.progress === list.progress ? "wrongStep" : "staleList");
+  if (remaining === undefined) throw refusal("staleList");
   if (remaining.length > 0) for (const key of list.openings) await ensureOpen(context, key, options);
   for (let at = 0; at < remaining.length; at += STEPS_IN_TRANSACTION) {
     const operations = remaining.slice(at, at + STEPS_IN_TRANSACTION).map((step) => raw.operations.recover(step));
@@ -61,7 +63,7 @@ async function linkOnChain({ client }: CustodyContext, list: RepairList): Promis
   return linkSteps(list);
 }
 
-/** Undefined unless this is the list that the witnesses have approved last. */
+/** Undefined unless this is the list that the venue has confirmed last. */
 function remainingOf(state: CustodyState, list: RepairList, linked: readonly RecoveryStep[]): readonly RecoveryStep[] | undefined {
   const done = state.progress - list.progress - 1;
   if (!state.isApproved || done < 0 || done > linked.length) return undefined;

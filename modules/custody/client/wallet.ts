@@ -18,8 +18,14 @@ import {
   requireChain,
   wordsOf,
 } from "./contract.ts";
-import { EvmError, REFUSALS } from "./evm_error.ts";
+import { EvmError, NEEDS_VERSION_2, REFUSALS } from "./evm_error.ts";
 import { switchWallet } from "./wallet_chains.ts";
+
+/** What a wallet needs of `client.custody.terms()`. */
+interface WalletTerms extends ContractLocation {
+  /** Of the module. With it, the wallet refuses a deposit that the chain would not credit. */
+  readonly version?: number | undefined;
+}
 
 /** A deposit into a Sealstone account. */
 export interface WalletDeposit {
@@ -74,7 +80,7 @@ const MINED_MS_MAX = 30 * 60_000;
 const SPREAD_MS_MAX = 60_000;
 
 /** Deposits into a venue's custody contract with a wallet, and reads the stages of deposits and withdrawals. */
-export function custodyWallet(provider: EvmProvider, location: ContractLocation): CustodyWallet {
+export function custodyWallet(provider: EvmProvider, location: WalletTerms): CustodyWallet {
   const reader = readContract(provider, location);
   const contract = addressOf(location.contract, "The contract");
   const chainId = `0x${location.evmChainId.toString(16)}`;
@@ -92,7 +98,8 @@ export function custodyWallet(provider: EvmProvider, location: ContractLocation)
     const [from, account] = [addressOf(given.from, "The sender"), bytes32Of(given.account, "The account")];
     if (KEYLESS.test(account)) throw new EvmError("badInput", REFUSALS.BadAccount);
     if (typeof amount !== "bigint") throw new EvmError("badInput", "The amount must be a bigint of the token's smallest units.");
-    const { token, decimals, depositMin, isPaused, phase } = await terms();
+    const { token, decimals, depositMin, isPaused, phase, version } = await terms();
+    if (version > (location.version ?? version)) throw new EvmError("badInput", `Nothing was sent. ${NEEDS_VERSION_2}`);
     if (!isOperating({ phase })) throw new EvmError("paused", REFUSALS.IsClosed);
     if (isPaused) throw new EvmError("paused", REFUSALS.IsPaused);
     if (amount < depositMin) throw new EvmError("belowMinimum", `The minimum deposit is ${formatUnits(depositMin, decimals)}.`);

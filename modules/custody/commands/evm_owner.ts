@@ -9,6 +9,7 @@ import { print } from "../../../node/cli/trading.ts";
 import { CommandFailure, messageOf, usageFailure } from "../../../node/command/failure.ts";
 import { formatTable, type JsonChoice } from "../../../node/command/result.ts";
 import { ask, decimalsOf } from "../client/contract.ts";
+import { NEEDS_VERSION_2 } from "../client/evm_error.ts";
 import { checksummed } from "../crypto/address.ts";
 import { ownerCalls } from "./evm/calls.ts";
 import { compilerInputOf } from "./evm/compile.ts";
@@ -68,6 +69,7 @@ export const OWNER_COMMANDS: CommandTable = {
           exitDelayMs: input.exitDelay,
           onSent: (hash) => warn(`Sent ${hash}.`),
         });
+        warn(NEEDS_VERSION_2);
         const result = { evmChainId, contract: checksummed(contract), decimals, token: checksummed(input.token) };
         print(input, result, formatTable(Object.entries(result).map(([name, value]) => [`${name}:`, `${value}`])));
       })(),

@@ -111,6 +111,7 @@ export const section = defineSection({
   },
 });
 
+/** CU84: watchers run apart from the witnesses. */
 const SHARED_HOSTS =
   "Warning: the watchers share the witnesses' hosts, so one break-in can take both. Before real money, set custody.watcherHosts.";
 

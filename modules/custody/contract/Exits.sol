@@ -10,7 +10,7 @@ import {Log} from "./Log.sol";
 
 /// The start of every custody contract's summary.
 interface Predecessor {
-    function summary() external view returns (Log.Seen memory, IERC20 token);
+    function summary() external view returns (Log.Seen memory, IERC20 token, address owner);
 }
 
 /// The two ways in which all funds leave: a move to a successor, and a wind-down.
@@ -93,7 +93,7 @@ abstract contract Exits is Log, ReentrancyGuard {
         if (predecessor == address(0)) {
             phase = Phase.Open;
         } else {
-            (, IERC20 held) = Predecessor(predecessor).summary();
+            (, IERC20 held,) = Predecessor(predecessor).summary();
             if (held != token_) revert BadSuccessor();
         }
     }
@@ -104,8 +104,11 @@ abstract contract Exits is Log, ReentrancyGuard {
         (,,, Entry[] memory page) = Log(predecessor).entries(entry - 1, 1);
         if (page.length == 0 || page[0].subject != moveIdOf(address(this))) revert OtherLog();
         if (page[0].kind != MOVE && page[0].kind != FIRST_CONTRACT_PAYMENT) revert OtherLog();
-        // The first contract logs no recipient, so stolen keys could forge its entry.
-        if (page[0].kind != MOVE && msg.sender != owner) revert NotOwner();
+        // The first contract logs no recipient, so stolen keys could forge its entry. Its owner
+        // may confirm it too, or a mistyped owner of this contract would lock all funds in.
+        (,, address earlierOwner) = Predecessor(predecessor).summary();
+        bool isOwner = msg.sender == owner || msg.sender == earlierOwner;
+        if (page[0].kind != MOVE && !isOwner) revert NotOwner();
         firstCount = entry;
         firstHash = page[0].logHash;
         booked = uint128(Math.min(uint96(page[0].value), balance()));

@@ -211,6 +211,14 @@ export class CustodyFixture {
     assert(!this.hasDiverged, "CU13: a repair leaves a true log");
   }
 
+  /** CU25: applies the true entries. If records are held and the undone entries could still follow, the venue makes a deposit. */
+  separateLogs(): void {
+    this.catchUp();
+    const { logHash, heldCount } = this.state;
+    if (heldCount > 0 && rowsOf(this.chain.ledger, custody, "undone").some((row) => row.logHash === logHash))
+      this.deposit(VENUE, 5n * DOLLAR);
+  }
+
   /** `custody repair draft`. */
   draft({ before = this.chain.ledgerAt(this.state.sinceHeight - 1), ...choices }: Choices = {}): Draft {
     return draftRepair({ before, now: this.chain.ledger, prices: [], ...choices });
@@ -225,6 +233,7 @@ export class CustodyFixture {
   /** Approves the list, and does what `custody repair apply` does. `meanwhile` runs before each step. Returns the result of `reopen`. */
   apply(list: RepairList, meanwhile?: () => void): string {
     this.approve(list);
+    this.send(VENUE, "confirm", linkSteps(list).approval);
     for (const key of list.openings) this.chain.send(VENUE, [operation("openAccount", key)]);
     for (const step of linkSteps(list).linked) {
       meanwhile?.();
@@ -246,7 +255,7 @@ export class CustodyFixture {
     this.beginRepair();
     if (this.version === 1) this.#madeAt.clear();
     else {
-      this.catchUp();
+      this.separateLogs();
       this.apply(this.draft().list);
     }
     this.cover();

@@ -56,6 +56,7 @@ function operationsOf(books: ModelBooks): Handlers<typeof custody>["operations"]
     cover: by("cover", repairs.cover),
     reclaim: by("reclaim", repairs.reclaim),
     approve: by("approve", repairs.approve),
+    confirm: by("confirm", repairs.confirm),
     recover: by("recover", repairs.recover),
     reopen: by("reopen", repairs.reopen),
     repay: by("repay", () => repairs.collect(books, context.sender.id)),

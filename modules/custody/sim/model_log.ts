@@ -138,7 +138,7 @@ function forget({ tables }: ModelBooks, entry: number): void {
 
 function repair(books: ModelBooks): void {
   const { parameters, emit, block, chainId } = books.context;
-  const { withdrawals, held, voids } = books.tables;
+  const { withdrawals, held, voids, undone } = books.tables;
   const head = { count: parameters.repairCount, logHash: parameters.repairHash };
   const { controls, log } = books;
   function setAside(id: string, record: WithdrawalRecord): void {
@@ -147,6 +147,11 @@ function repair(books: ModelBooks): void {
       for (const table of [withdrawals, voids]) table.delete({ id });
       held.put({ id }, record);
     }
+  }
+  if (!books.isFirstVersion) {
+    for (const row of controls.isUnderRepair || held.count > 0 ? [] : rowsOf(undone)) undone.delete(row);
+    const later = Array.from({ length: log.count - head.count }, (_, at) => keptAt(books, log.count - at) as AppliedEntry);
+    for (const [at, { entryHash }] of later.entries()) undone.put({ logHash: at === 0 ? head.logHash : entryHash }, {});
   }
   for (const record of rowsOf(withdrawals)) if (record.count > head.count) setAside(record.id, record);
   let sinceHeight = controls.isUnderRepair ? controls.sinceHeight : block.height;

@@ -65,9 +65,11 @@ export function resume(books: ModelBooks) {
   return "ok";
 }
 
-export function approvalError(books: ModelBooks, input: Input<"approve">) {
+export const approvalError = (books: ModelBooks, input: Input<"approve">) => (books.position < 0 ? "notWitness" : listError(books, input));
+const isVenue = ({ context }: ModelBooks): boolean => context.sender.id === context.parameters.feeAccount;
+
+function listError(books: ModelBooks, input: Input<"approve">) {
   const { isUnderRepair, progress, unbacked } = books.controls;
-  if (books.position < 0) return "notWitness";
   if (!isUnderRepair) return "noRepair";
   if (books.isStopped) return "creditsStopped";
   return input.progress !== progress || input.unbacked > books.log.deposited - unbacked ? "staleList" : undefined;
@@ -77,8 +79,15 @@ export function approve(books: ModelBooks, input: Input<"approve">) {
   const error = approvalError(books, input);
   if (error !== undefined) return error;
   books.tables.ballots.put({ witness: books.context.sender.id }, { ...ballotOf(books), ...input });
+  return "ok";
+}
+
+export function confirm(books: ModelBooks, input: Input<"confirm">) {
+  const error = isVenue(books) ? listError(books, input) : "notOwner";
+  if (error !== undefined) return error;
   const textOf = (each: Input<"approve">): string => toHex(encodePayload(custody.operations.approve, each));
-  if (3 * rowsOf(books.tables.ballots).filter((each) => textOf(each) === textOf(input)).length <= 2 * books.witnesses.length) return "ok";
+  if (3 * rowsOf(books.tables.ballots).filter((each) => textOf(each) === textOf(input)).length <= 2 * books.witnesses.length)
+    return "wrongStep";
   books.set({ progress: input.progress + 1, isApproved: true, nextStep: input.firstStep, deficitMax: input.deficitMax });
   books.add({ unbacked: input.unbacked });
   books.context.emit.approved(input);
@@ -88,6 +97,7 @@ export function approve(books: ModelBooks, input: Input<"approve">) {
 export function recover(books: ModelBooks, step: Input<"recover">) {
   const { issuing, sender, emit } = books.context;
   const { action, account, id, slots } = step;
+  if (!isVenue(books)) return "notOwner";
   if (!books.controls.isUnderRepair) return "noRepair";
   if (books.isStopped) return "creditsStopped";
   const lengths = action === "run" ? [64, 128, 192, 256] : [0];
@@ -96,7 +106,10 @@ export function recover(books: ModelBooks, step: Input<"recover">) {
   const owed = books.tables.credits.get({ account })?.owed ?? 0n;
   const record = books.tables.held.get({ id });
   if (action === "run" && owed > 0n) emit.ran({ account, code: issuing.runAs(account, slots) });
-  if (action === "refund" && owed > 0n && record?.account === account && isUnpayable(books, record)) books.refund(id, record, "repair");
+  const isDecided =
+    (record?.count ?? 0) <= books.log.count || rowsOf(books.tables.undone).every((row) => row.logHash !== books.log.logHash);
+  if (action === "refund" && owed > 0n && record?.account === account && isDecided && isUnpayable(books, record))
+    books.refund(id, record, "repair");
   if (action === "charge" || action === "forgive") {
     const name = action === "charge" ? "charged" : "forgiven";
     const amount = action === "forgive" && step.amount > owed ? owed : step.amount;
@@ -171,7 +184,8 @@ export function admit(books: ModelBooks, operation: PendingOperation): boolean {
   const { issuing, sender } = books.context;
   const { isRestricted, isUnderRepair } = books.controls;
   const { name, isUrgent } = issuing.describe(operation);
-  const isExempt = isUrgent || /^(custody|venue)\./.test(name) || operation.kind === OPERATION_KINDS.openAccount;
+  if (name === "margin.takeOver") return !isRestricted || issuing.isRunningAs || books.due(sender.id) >= 0n;
+  const isExempt = isUrgent || /^(custody\.|venue\.|margin\.settleContract$)/.test(name) || operation.kind === OPERATION_KINDS.openAccount;
   if (!isRestricted || isExempt || issuing.isRunningAs || hasNoKey(sender.id)) return true;
   if (isUnderRepair && books.deficit > 0n) return issuing.isGuardian();
   const bringsMoneyBack = operation.kind === MARKET_OPERATION_KINDS.withdraw || name === "margin.withdraw" || name === "lending.redeem";

@@ -5,6 +5,7 @@ import type { Stream } from "../../../simulator/trace/streams.ts";
 import { operation } from "../../../simulator/workload/sending.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { lending } from "../../lending/api.ts";
+import { linkSteps } from "../crypto/hashes.ts";
 import { type LogEntry, ZERO_ADDRESS } from "../wire/log.ts";
 import type { Witness } from "../wire/terms.ts";
 import { DOLLAR, FEE_ASSET, idOf } from "./chain.ts";
@@ -90,6 +91,18 @@ export class Actors {
     const kind = address !== undefined && this.#stream.chance(0.5) ? "void" : "payment";
     if (record !== undefined) entries.push({ kind, subject: record.id, amount: record.amount, address });
     exchange.mislead(entries, witnesses);
+  }
+
+  /** Stolen keys approve an empty list that allows any deficit. */
+  reopenEarly(): void {
+    const exchange = this.#exchange;
+    const { chainId, progress } = exchange.state;
+    const list = { chainId, progress, deficitMax: 2n ** 100n, unbacked: 0n, openings: [], steps: [] };
+    exchange.approve(list, this.stolen);
+    for (const account of THIEVES) {
+      exchange.send(account, "confirm", linkSteps(list).approval);
+      exchange.send(account, "reopen", {});
+    }
   }
 
   withdraw(account: AccountId, amount: bigint, to = addressNamed(account)): void {

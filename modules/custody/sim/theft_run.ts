@@ -99,11 +99,14 @@ class Theft {
     else contract.setWitnesses(addressesOf(witnesses));
     this.#act(3);
     assert(exchange.state.count === count, "CU21: nothing is credited after a stop");
-    exchange.beginRepair({ witnesses });
-    exchange.catchUp();
+    // The operators may first take stolen keys for a lying provider.
+    exchange.beginRepair();
+    this.#actors.reopenEarly();
+    exchange.plan({ witnesses });
+    exchange.separateLogs();
   }
 
-  /** Applies several lists. The venue then covers all of the deficit but what is held. */
+  /** Applies several lists. The venue then covers all of the deficit but what is safely held. */
   #takeBack(): void {
     const exchange = this.#exchange;
     const suspects = this.#stream.pick([[], THIEVES]);
@@ -114,7 +117,8 @@ class Theft {
       exchange.pass(0);
       if (held === 0n) break;
     }
-    const deficitAllowed = exchange.state.owed;
+    const last = exchange.state.isUnderRepair ? exchange.draft({ before, prices: [COIN_PRICE], suspects }) : undefined;
+    const deficitAllowed = last === undefined ? 0n : last.held - last.atRisk;
     if (exchange.state.isUnderRepair) exchange.apply(exchange.draft({ before, prices: [COIN_PRICE], suspects, deficitAllowed }).list);
     exchange.cover(deficitAllowed);
     if (exchange.state.isUnderRepair) assert(exchange.reopen() === "ok", "CU26: a repair ends once its deficit is covered");

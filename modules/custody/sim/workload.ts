@@ -14,7 +14,7 @@ import { FREE_NONCE_MIN } from "../../../types/sealing/key_holder.ts";
 import { custody } from "../api.ts";
 import { firstLogHashOf, linkSteps } from "../crypto/hashes.ts";
 import type { CustodySettings } from "../wire/parameters.ts";
-import { addressBytesOf, type EvmAddress, type Witness } from "../wire/terms.ts";
+import { addressBytesOf, type EvmAddress, quorumOf, type Witness } from "../wire/terms.ts";
 import { approvalSequenceOf } from "../wire/votes.ts";
 import { ContractModel, sumOf } from "./contract.ts";
 import { messageOf, openOf, stateOf, voidsOf } from "./reads.ts";
@@ -72,8 +72,11 @@ class Participants {
     const steps = [{ action: "charge", account: debtor.account, amount: DEBT, id: ZERO_HASH, slots: new Uint8Array(0) }] as const;
     this.#repair = linkSteps({ chainId: ZERO_HASH, progress: 1, deficitMax: 0n, unbacked: 0n, openings: [], steps });
     this.#repeat((ledger, atUs) => {
-      const slots = [...this.#repair.linked.flatMap((step) => slotsOf(custody, "recover", step)), ...slotsOf(custody, "reopen", {})];
-      if (stateOf(ledger)?.isUnderRepair && stateOf(ledger)?.isApproved) this.#send(venue, { slots, nonce: undefined }, atUs);
+      const { approval, linked } = this.#repair;
+      const recoveries = linked.flatMap((step) => slotsOf(custody, "recover", step));
+      const slots = [...slotsOf(custody, "confirm", approval), ...recoveries, ...slotsOf(custody, "reopen", {})];
+      if (stateOf(ledger)?.isUnderRepair && rowsOf(ledger, custody, "ballots").length >= quorumOf(witnesses.length))
+        this.#send(venue, { slots, nonce: undefined }, atUs);
     });
     this.#repeat((ledger) => this.#evmBlock(ledger, customers));
     for (const [index, actor] of witnesses.entries()) this.#repeat((ledger, atUs) => this.#witness(ledger, actor, index === liar, atUs));

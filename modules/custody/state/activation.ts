@@ -7,7 +7,7 @@ import { bytesEqual } from "../../../types/bytes.ts";
 import { ZERO_HASH } from "../../../types/ids.ts";
 import { firstLogHashOf } from "../crypto/hashes.ts";
 import { renewFalseRecords } from "../earlier/version_1.ts";
-import { moveIdOf } from "../wire/log.ts";
+import { type LogHead, moveIdOf } from "../wire/log.ts";
 import { addressOf, ENTRIES_KEPT, NOBODY } from "../wire/terms.ts";
 import { type Books, booksOf, type CustodyContext, isVersion1, store } from "./context.ts";
 import { undoEntry } from "./entries.ts";
@@ -72,10 +72,25 @@ function repair(context: CustodyContext, books: Books): void {
   if (known !== undefined && known !== head.logHash)
     throw new TypeError(`the log has another hash at ${head.count}; name the last count at which it agrees with the contract`);
   if (isVersion1(context)) renewFalseRecords(tables, head);
-  else hold(context, books, head.count);
+  else {
+    noteUndone(context, books, head);
+    hold(context, books, head.count);
+  }
   for (let entry = books.count; entry > Math.max(head.count, books.count - ENTRIES_KEPT); entry--) undoEntry(context, books, entry, head);
   emit.repaired({ repair: parameters.repair, ...head, undone: books.count - head.count });
   Object.assign(books, head, { repairs: parameters.repair });
+}
+
+/** CU25: keeps the hash before each entry that is undone. A second plan during a repair adds to those of the first. */
+function noteUndone(context: CustodyContext, books: Books, head: LogHead): void {
+  const { undone } = context.tables;
+  if (!books.isUnderRepair && context.tables.held.count === 0) for (const row of rowsOf(undone)) undone.delete(row);
+  if (head.count < books.count) undone.put({ logHash: head.logHash }, {});
+  for (let entry = books.count - 1; entry > head.count; entry--) {
+    const applied = appliedAt(context, entry);
+    if (applied === undefined) return;
+    undone.put({ logHash: applied.entryHash }, {});
+  }
 }
 
 /** CU23: holds the records that were made after the last true entry, and notes since when money may be false. */

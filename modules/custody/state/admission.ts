@@ -24,7 +24,9 @@ export function admissionOf(context: CustodyContext): (operation: PendingOperati
     if (!isRestricted() || issuing.isRunningAs) return true;
     if (module === custody.id || module === venue.id || kind === OPERATION_KINDS.openAccount) return true;
     const { name, isUrgent } = issuing.describe(operation);
-    if (isUrgent || isReserved(sender.id)) return true;
+    // A takeover can have priority, but opens a position. Only the venue can settle a contract, which closes those of debtors.
+    if (name === "margin.takeOver" && dueTo(context, sender.id) < 0n) return false;
+    if (isUrgent || name === "margin.settleContract" || isReserved(sender.id)) return true;
     const books = booksOf(context);
     if (books.isUnderRepair && deficitOf(books) > 0n) return issuing.isGuardian();
     return dueTo(context, sender.id) >= 0n || kind === MARKET_OPERATION_KINDS.withdraw || WITHDRAWALS.includes(name);

@@ -7,7 +7,8 @@ import { QUOTE_INTERVAL_MS, quorumOf } from "../wire/terms.ts";
 import { approvalSequenceOf, isSameApproval, quoteSequenceOf } from "../wire/votes.ts";
 import { booksOf, type CustodyContext, positionOf, store } from "./context.ts";
 
-type ApprovalError = "notWitness" | "noRepair" | "creditsStopped" | "staleList";
+type ListError = "noRepair" | "creditsStopped" | "staleList";
+type ApprovalError = "notWitness" | ListError;
 
 const BLANK = { quote: 0n, quotedAtMs: 0, progress: 0, firstStep: ZERO_HASH, deficitMax: 0n, unbacked: 0n };
 
@@ -34,12 +35,21 @@ export function freeQuote(context: CustodyContext): number | undefined {
 }
 
 export function approve(context: CustodyContext, approval: Approval): "ok" | ApprovalError {
-  const { tables, sender, witnesses, emit } = context;
+  const { tables, sender } = context;
   const error = findApprovalError(context, approval);
   if (error !== undefined) return error;
   tables.ballots.put({ witness: sender.id }, { ...ballotOf(context, sender.id), ...approval });
+  return "ok";
+}
+
+/** CU25: a list needs the venue too. Stolen keys could otherwise forgive the thief, whose withdrawals every watcher would then clear. */
+export function confirm(context: CustodyContext, approval: Approval): "ok" | "notOwner" | "wrongStep" | ListError {
+  const { sender, parameters, witnesses, emit } = context;
+  if (sender.id !== parameters.feeAccount) return "notOwner";
+  const error = findListError(context, approval);
+  if (error !== undefined) return error;
   const agreeing = witnesses.filter(({ account }) => isSameApproval(ballotOf(context, account), approval));
-  if (agreeing.length < quorumOf(witnesses.length)) return "ok";
+  if (agreeing.length < quorumOf(witnesses.length)) return "wrongStep";
   const books = booksOf(context);
   books.progress++;
   books.isApproved = true;
@@ -57,8 +67,10 @@ export function freeApproval(context: CustodyContext, approval: Approval): numbe
   return ballotOf(context, context.sender.id).progress === approval.progress ? undefined : approvalSequenceOf(approval.progress);
 }
 
-function findApprovalError(context: CustodyContext, { progress, unbacked }: Approval): ApprovalError | undefined {
-  if (positionOf(context, context.sender.id) < 0) return "notWitness";
+const findApprovalError = (context: CustodyContext, approval: Approval): ApprovalError | undefined =>
+  positionOf(context, context.sender.id) < 0 ? "notWitness" : findListError(context, approval);
+
+function findListError(context: CustodyContext, { progress, unbacked }: Approval): ListError | undefined {
   const books = booksOf(context);
   if (!books.isUnderRepair) return "noRepair";
   if (isStopped(books)) return "creditsStopped";

@@ -9,7 +9,7 @@ import { findParametersError } from "../wire/parameters.ts";
 import { decodeWitnesses } from "../wire/terms.ts";
 import { activate } from "./activation.ts";
 import { admissionOf } from "./admission.ts";
-import { approve, freeApproval, freeQuote, quoteFee } from "./ballots.ts";
+import { approve, confirm, freeApproval, freeQuote, quoteFee } from "./ballots.ts";
 import { booksOf, type CustodyContext, isVersion1, type KernelContext, store } from "./context.ts";
 import { credit, dueTo } from "./credits.ts";
 import { queriesOf } from "./queries.ts";
@@ -52,6 +52,7 @@ function create(kernel: KernelContext): Handlers<typeof custody> {
       recover: decoded(context, "recover", (input) => recover(context, input)),
       reopen: decoded(context, "reopen", () => reopen(context)),
       repay: decoded(context, "repay", () => repay(context)),
+      confirm: decoded(context, "confirm", (input) => confirm(context, input)),
     },
     free: {
       report: (input) => freeReport(context, input),

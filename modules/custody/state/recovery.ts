@@ -14,9 +14,11 @@ import { credit, dueTo, setDue } from "./credits.ts";
 import { appliedAt } from "./journal.ts";
 import { refund } from "./records.ts";
 
-export function recover(context: CustodyContext, step: RecoveryStep): "ok" | "noRepair" | "creditsStopped" | "wrongStep" {
+export function recover(context: CustodyContext, step: RecoveryStep): "ok" | "notOwner" | "noRepair" | "creditsStopped" | "wrongStep" {
   const { sender, issuing, emit } = context;
   const { account, slots } = step;
+  // A debtor would send a step at a moment at which its operation fails.
+  if (sender.id !== context.parameters.feeAccount) return "notOwner";
   const before = booksOf(context);
   if (!before.isUnderRepair) return "noRepair";
   if (isStopped(before)) return "creditsStopped";
@@ -105,7 +107,7 @@ function book(context: CustodyContext, books: Books, { action, account, amount, 
     }
     case "refund": {
       const record = tables.held.get({ id });
-      if (due < 0n && record?.account === account && !isPayable(context, books, record))
+      if (due < 0n && record?.account === account && !isPayable(context, books, record) && !mayBecomePayable(context, books, record))
         refund(context, books, { id, ...record }, "repair");
       break;
     }
@@ -120,6 +122,10 @@ function book(context: CustodyContext, books: Books, { action, account, amount, 
 function isPayable(context: CustodyContext, books: Books, { count, logHash }: LogHead): boolean {
   return count >= books.movedAt && count <= books.count && (appliedAt(context, count)?.entryHash ?? logHash) === logHash;
 }
+
+/** CU25: until the true log differs from the undone one, a thief can make the false deposits for real, and use its old signatures. */
+const mayBecomePayable = ({ tables }: CustodyContext, books: Books, { count }: LogHead): boolean =>
+  count > books.count && tables.undone.has({ logHash: books.logHash });
 
 /** Burns what the account owes, as far as its balance goes. Returns false if that is nothing. */
 function collect(context: CustodyContext, books: Books, account: AccountId): boolean {

@@ -219,3 +219,13 @@ t.test("CU5: a genesis with unbacked balances, other decimals or bad parameters 
   ])
     t.throws(() => open(settings), message);
 });
+
+t.test("version 1 credits no deposit of the second contract, and a new genesis in version 2 credits and pays it", async (t) => {
+  const stuck = new CustodyFixture({ version: 1, contractVersion: 2 });
+  stuck.deposit(ANN, 100n * DOLLAR);
+  t.equal(stuck.state.count, 0);
+  const fixture = new CustodyFixture();
+  fixture.contract = stuck.contract;
+  fixture.catchUp();
+  t.same([fixture.withdraw(ANN, 98n * DOLLAR), fixture.relay()], ["ok", ["ok"]]);
+});

@@ -3,6 +3,7 @@
 import t from "tap";
 import { claimCall, claimStatus, sendClaim, windDownOf } from "../client/claims.ts";
 import { ask } from "../client/contract.ts";
+import { custodyWallet } from "../client/wallet.ts";
 import { encodeCall, ownerCalls, payCall, voidCall } from "../commands/evm/calls.ts";
 import { nextMoveStep } from "../commands/evm/moving.ts";
 import { addressOfSigner } from "../commands/evm/signer.ts";
@@ -176,6 +177,26 @@ t.test("CU67: a forged payment with the id of a move opens no successor", { skip
   await old.advance(TERMS.payDelayMs);
   t.same([await pay(old, forged), await next.send(next.relayer, ownerCalls.takeOver(2))], ["ok", "NotOwner"]);
   await t.rejects(nextMoveStep(old.evm, { ...old.deployment, successor: next.contract }), /Deploy another successor/);
+});
+
+t.test("CU66: the first contract's owner opens a successor whose own owner cannot sign", { skip }, async (t) => {
+  const old = await deploy(anvil, { version: 1 });
+  await old.deposit(ACCOUNT, 600n * USD);
+  const next = await deploy({ ...anvil, wallets: anvil.wallets.with(1, { address: THIRD }) }, { predecessor: old });
+  const move = { ...(await recordOf(old, 1, 600n)), id: moveIdOf(next.contract), to: next.contract };
+  await old.request(move);
+  await old.advance(TERMS.payDelayMs);
+  t.same([await pay(old, move), await next.send(old.owner, ownerCalls.takeOver(2))], ["ok", "ok"]);
+  t.equal(await next.request(await recordOf(next, 2)), "ok");
+});
+
+t.test("custodyWallet: it sends no deposit that version 1 of the module would not credit", { skip }, async (t) => {
+  const depositAt = ({ evm, deployment, customer: from }: EvmFixture) =>
+    custodyWallet(evm, { ...deployment, version: 1 }).deposit({ from, account: ACCOUNT, amount: 5n * USD });
+  const second = await deploy(anvil);
+  await t.rejects(depositAt(second), /needs version 2/);
+  t.equal((await second.reader.summary()).balance, 0n);
+  t.match(await depositAt(await deploy(anvil, { version: 1 })), { entry: 1 });
 });
 
 t.test("CU68: a wind-down names the present log and freezes it, until it is withdrawn", { skip }, async (t) => {

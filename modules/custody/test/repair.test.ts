@@ -5,12 +5,16 @@ import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { operation } from "../../../simulator/workload/sending.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
+import { announcementOf } from "../../../types/venue/announcement.ts";
+import { venue } from "../../../types/venue/venue.ts";
+import { margin } from "../../margin/api.ts";
 import { custody } from "../api.ts";
 import { pricesOf, unpricedOf } from "../commands/repair/prices.ts";
+import { draftWindDown } from "../commands/wind_down/draft.ts";
 import { linkSteps } from "../crypto/hashes.ts";
 import { DOLLAR, FEE_ASSET } from "../sim/chain.ts";
 import { COIN, COIN_PRICE, Exchange, FAIR_PRICE, GUARDIAN, PERPETUAL, SPOT } from "../sim/exchange.ts";
-import { VENUE, witnessNamed } from "../sim/fixture.ts";
+import { addressNamed, VENUE, witnessNamed } from "../sim/fixture.ts";
 import { THIEF, THIEVES } from "../sim/theft_actors.ts";
 import { uncoveredOf } from "../wire/books.ts";
 import { NOBODY } from "../wire/terms.ts";
@@ -33,6 +37,7 @@ t.test("CU23, CU26: a false billion pays the thief nothing, also on the first co
     fixture.withdraw(ANN, 90n * DOLLAR);
     fixture.beginRepair();
     t.same([fixture.relay(), fixture.withdraw(ANN, DOLLAR), fixture.reopen()], [[], "underRepair", "wrongStep"]);
+    fixture.separateLogs();
     const { list, loss } = fixture.draft();
     t.equal(fixture.apply(list), "deficitLeft");
     t.same([fixture.cover(), dollars(loss)], [loss, 1], "the venue gives back the thief's fee");
@@ -107,13 +112,18 @@ t.test("CU24: money in a position stays held: neither the debtor nor its agent m
   exchange.chain.restart();
   const cancelAll = { type: "cancelAll", subaccount: SPOT, market: SPOT, sides: "both" };
   t.same([exchange.place(ANN, bid), exchange.inMarkets(ANN, cancelAll), exchange.transfer(GUARDIAN, ANN, 1n)], ["vetoed", "ok", "ok"]);
-  const { held, loss } = exchange.draft();
-  t.equal(exchange.apply(exchange.draft({ deficitAllowed: held + loss }).list), "ok");
+  const { list, held, loss } = exchange.draft();
+  t.equal(exchange.apply({ ...list, deficitMax: held + loss }), "ok");
   t.ok(held > 100n * DOLLAR && exchange.state.owed === held);
   t.equal(exchange.transfer(ANN, THIEF, held + 9n * DOLLAR), "ok");
   t.same(
     [exchange.transfer(THIEF, ANN, 1n), exchange.place(THIEF, bid), exchange.withdraw(THIEF, 1n)],
     ["vetoed", "vetoed", "accountOwes"],
+  );
+  const takeOver = slotsOf(margin, "takeOver", { subaccount: PERPETUAL, target: PERPETUAL, owner: ACCOMPLICE, sharePpm: 1 });
+  t.same(
+    [THIEF, ANN].map((account) => exchange.chain.send(account, takeOver)),
+    ["vetoed", "notOpenToTakeover"],
   );
   t.not(exchange.place(ACCOMPLICE, bid), "ok");
   t.equal(exchange.inMarkets(THIEF, { type: "withdraw", subaccount: SPOT, asset: COIN, grains: 1 }), "ok");
@@ -123,7 +133,7 @@ t.test("CU24: money in a position stays held: neither the debtor nor its agent m
   );
 });
 
-t.test("CU25, MK79: only the next step of a list that a quorum has approved runs, and only during a repair", async (t) => {
+t.test("CU25, MK79: only the next step of a list of a quorum and the venue runs, and only during a repair", async (t) => {
   const fixture = fundedFixture();
   const steps = [stepOf("charge", ANN, { amount: DOLLAR }), stepOf("charge", ANN, { amount: 2n * DOLLAR })];
   const listNow = () => ({ progress: fixture.state.progress, deficitMax: 0n, unbacked: 0n, openings: [], steps });
@@ -136,8 +146,12 @@ t.test("CU25, MK79: only the next step of a list that a quorum has approved runs
   const list = listNow();
   t.same(fixture.approve(list, [W1, W2, W2]), ["ok", "ok", "feeTooLow"]);
   fixture.approve({ ...list, deficitMax: 1n }, [W3]);
-  t.equal(recover(first), "wrongStep");
+  const confirm = (sender, change) => fixture.send(sender, "confirm", { ...linkSteps(list).approval, ...change });
+  t.same([confirm(VENUE), recover(first)], ["wrongStep", "wrongStep"]);
   fixture.approve(list, [W4]);
+  t.same([recover(first), fixture.reopen(), confirm(W1.account)], ["wrongStep", "wrongStep", "notOwner"], "a quorum alone can do nothing");
+  t.same([confirm(VENUE, { deficitMax: 1n }), confirm(VENUE), confirm(VENUE)], ["wrongStep", "ok", "staleList"]);
+  t.equal(fixture.send(ANN, "recover", first), "notOwner");
   t.same([second, { ...first, amount: 9n }, first, first].map(recover), ["wrongStep", "wrongStep", "ok", "wrongStep"]);
   t.same([approve(list), fixture.reopen(), dollars(fixture.chain.balanceOf(ANN))], ["staleList", "wrongStep", 99]);
   fixture.chain.send(W4.account, slotsOf(custody, "stop", {}), free(stopSequenceOf(fixture.state.round)));
@@ -186,4 +200,56 @@ t.test("CU28: a successor chain pays a lost withdrawal no second time, even if i
   fixture.apply(draft.list);
   t.same([dollars(fixture.cover()), fixture.reopen(), fixture.withdraw(ANN, DOLLAR)], [0, "ok", "ok"]);
   fixture.check();
+});
+
+t.test("CU25: no record is refunded while the thief can still make its false deposits true, and have it paid", async (t) => {
+  const fixture = fundedFixture();
+  const address = addressNamed("thief");
+  const entry = { ...depositOf(THIEF, 50n * DOLLAR), address };
+  fixture.mislead([entry, entry]);
+  fixture.withdraw(THIEF, 90n * DOLLAR);
+  fixture.sign();
+  const [record] = fixture.open;
+  fixture.beginRepair();
+  for (const made of [0, 1]) {
+    t.throws(() => fixture.draft(), /could still become true/);
+    const steps = [stepOf("refund", THIEF, { id: record.id })];
+    fixture.apply({ progress: fixture.state.progress, deficitMax: 0n, unbacked: 0n, openings: [], steps });
+    t.equal(fixture.state.heldCount, 1, `after ${made} true deposits`);
+    fixture.contract.deposit(THIEF, entry.amount, address);
+    fixture.catchUp();
+  }
+  t.same([fixture.request(record), fixture.pay(record.id)], ["ok", "ok"]);
+  fixture.catchUp();
+  t.same([fixture.apply(fixture.draft().list), fixture.state.alarms], ["ok", 0]);
+  fixture.check();
+});
+
+t.test("CU27: false money in opposite positions is allowed as no deficit, and is collected once the contract is settled", async (t) => {
+  const input = { market: PERPETUAL };
+  const announced = slotsOf(venue, "announce", announcementOf(margin, "settleContract", input));
+  for (const settle of [slotsOf(margin, "settleContract", input), announced]) {
+    const exchange = new Exchange([THIEF, ACCOMPLICE]);
+    exchange.mislead([THIEF, ACCOMPLICE].map((account) => depositOf(account, 5_000n * DOLLAR)));
+    for (const account of [THIEF, ACCOMPLICE]) exchange.fund(account, PERPETUAL, 5_000n * DOLLAR);
+    t.ok(exchange.trade({ market: PERPETUAL, buyer: THIEF, seller: ACCOMPLICE, size: 45_000, price: FAIR_PRICE }));
+    exchange.haltMarkets();
+    exchange.beginRepair();
+    const { held, atRisk } = exchange.draft();
+    t.ok(held > 1_000n * DOLLAR && atRisk === held);
+    t.throws(() => exchange.draft({ deficitAllowed: held }), /settle those contracts/);
+    t.equal(exchange.chain.send(VENUE, settle), "ok");
+    for (const ms of [1_000, 1_000]) exchange.pass(ms);
+    exchange.apply(exchange.draft().list);
+    t.same([exchange.state.owed, dollars(exchange.cover())], [0n, 0]);
+  }
+});
+
+t.test("CU72: a wind-down during a repair needs a height, since the last state has false money", async (t) => {
+  const fixture = fundedFixture();
+  fixture.mislead([depositOf(THIEF, BILLION)]);
+  fixture.beginRepair();
+  const evm = { request: () => Promise.reject(new Error("the contract was asked")) };
+  await t.rejects(draftWindDown(fixture.chain.ledger, evm), new RegExp(`--height ${fixture.state.sinceHeight - 1},`));
+  await t.rejects(draftWindDown(fixture.chain.ledger, evm, { isHeightChosen: true }), /the contract was asked/);
 });

@@ -24,7 +24,7 @@ const pathOf = (name) => join(venue, "..", name);
 const { directory, chainId } = await initNetwork(pathOf("net"), { venue });
 const [config, passphrase] = ["config.json", "passphrase"].map((file) => join(directory, "127.0.0.1", "v0", file));
 addToJson(config, { listen: ["/ip4/127.0.0.1/tcp/0"], announce: [], rpc: { port: 0 } });
-const [ANN, THIEF] = ["a1", "b2"].map((byte) => folder.write(`${byte}.seed`, byte.repeat(32)));
+const [ANN, THIEF, VENUE] = ["a1", "b2", "c3"].map((byte) => folder.write(`${byte}.seed`, byte.repeat(32)));
 const WITNESS = join(directory, "witness-1", "account.seed");
 const contract = new ContractModel(DEPLOYMENT, [ADDRESS], { version: 2 });
 
@@ -68,24 +68,35 @@ t.test("CU21, CU23 to CU27: stop, plan, draft, approve, apply and cover", async 
   await t.rejects(run("custody", "stop", ...by(ANN)), /Only the guardian/);
   t.same((await run("custody", "stop", ...by(WITNESS))).stoppedBy, [as(WITNESS).account]);
   await t.rejects(report(contract.log), { reason: "creditsStopped" });
-  await plan({ repair: 1, repairCount: 1, repairHash: contract.hashes[1], token: TOKEN, withdrawalFeeMax: "5 USD" });
+  const earlierVenue = (await as(ANN).custody.status()).feeAccount;
+  await plan({
+    repair: 1,
+    repairCount: 1,
+    repairHash: contract.hashes[1],
+    feeAccount: as(VENUE).account,
+    token: TOKEN,
+    withdrawalFeeMax: "5 USD",
+  });
   await until("the repair has begun", async () => (await as(ANN).custody.status()).isUnderRepair);
   t.equal(await stageOf(ANN), "held");
+  contract.deposit(as(VENUE).account, 5_000_000n);
+  await report();
 
   await node.stop();
   const list = pathOf("list.json");
   const draft = (...more) => run("custody", "repair", "draft", "--config", config, "--out", list, ...more);
   await t.rejects(draft("--prices", "ETH"), /takes pairs/);
   await t.rejects(draft("--prices", "usd = 1"), /has a price already/);
-  const { deficit, loss, charges } = await draft();
+  const { deficit, loss, charges } = await draft("--spare", earlierVenue);
   t.same([deficit, Math.round(loss), charges.map(({ account }) => account)], ["5000", 1, [as(THIEF).account]]);
   writeFileSync(list, `\ufeff${readFileSync(list, "utf8")}`, "utf16le");
 
   node = await start();
-  const apply = () => run("custody", "repair", "apply", list, ...by(ANN));
+  const apply = () => run("custody", "repair", "apply", list, ...by(VENUE));
   await t.rejects(apply(), /quorum of witnesses approve/);
   await t.rejects(run("custody", "repair", "approve", config, ...by(WITNESS)), /is not a list/);
   for (const outcome of ["sent", "known"]) t.match(await run("custody", "repair", "approve", list, ...by(WITNESS)), { outcome });
+  await t.rejects(run("custody", "repair", "apply", list, ...by(ANN)), /only the fee account/);
   t.match(await apply(), { isUnderRepair: true, deficit: { text: `${loss} USD` } });
   t.equal((await run("custody", "cover", loss, ...by(ANN))).deficit.text, "0 USD");
   t.equal((await apply()).isUnderRepair, false);
@@ -105,7 +116,7 @@ t.test("CU16, CU18, CU19: a customer cancels, names an exit, and limits its fee"
   const [{ signatures }] = await Array.fromAsync(witness.voids());
   t.equal(contract.void(id, [Buffer.from(signatures[0].signature.slice(2), "hex")]), "ok");
   await report();
-  t.same([await stageOf(ANN), await ann.logHashAt(2)], ["refunded", contract.hashes[2]]);
+  t.same([await stageOf(ANN), await ann.logHashAt(3)], ["refunded", contract.hashes[3]]);
 
   t.same([await witness.quoteFee(3_000_000n), await witness.quoteFee(4_000_000n)], ["sent", "known"]);
   await run("custody", "set-exit", WALLET, ...by(ANN));

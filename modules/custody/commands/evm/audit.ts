@@ -3,7 +3,7 @@
 import { formatUnits } from "../../../../types/assets/units.ts";
 import type { ContractLocation, ContractReader, ContractSettings, ContractSummary, EvmProvider } from "../../client/contract.ts";
 import { decimalsOf, isOperating, PAGE_MAX, readContract } from "../../client/contract.ts";
-import { EvmError } from "../../client/evm_error.ts";
+import { EvmError, NEEDS_VERSION_2 } from "../../client/evm_error.ts";
 import type { CustodyClient } from "../../client/index.ts";
 import type { CustodyStatus } from "../../client/reads.ts";
 import { firstLogHashOf } from "../../crypto/hashes.ts";
@@ -62,7 +62,7 @@ export async function auditCustody(sources: Sources): Promise<CustodyAudit> {
   const decimals = await decimalsOf(evm, summary.token);
   const addresses = chain.witnesses.map(({ address }) => address).sort();
   const settings = [
-    summary.version > chain.version && "The second contract needs version 2 of the module.",
+    summary.version > chain.version && NEEDS_VERSION_2,
     (chain.token ?? summary.token) !== summary.token &&
       `The contract holds ${summary.token}, and the module names the token ${chain.token}.`,
     addresses.join() !== roles.witnesses.join() && "The contract and the module have different witnesses.",

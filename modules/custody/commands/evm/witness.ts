@@ -3,7 +3,7 @@
 
 import { pause } from "../../../../node/command/pause.ts";
 import { type ContractReader, decimalsOf, type EvmProvider, type LogPage, readContract } from "../../client/contract.ts";
-import { EvmError } from "../../client/evm_error.ts";
+import { EvmError, NEEDS_VERSION_2 } from "../../client/evm_error.ts";
 import type { WithdrawalSignatures } from "../../client/reads.ts";
 import { logHashesOf } from "../../crypto/hashes.ts";
 import type { Readings } from "../../node/service_metrics.ts";
@@ -81,8 +81,7 @@ function reportTask({ custody, evm, log }: WitnessServiceOptions, { locate, prov
       if (entries.length === 0) return;
       if (logHashesOf(logHash, entries).at(-1) !== entries.at(-1)?.logHash)
         throw new EvmError("unanswered", "The EVM node sent entries that do not match their hashes.");
-      if (version === 1 && entries.some(({ address }) => address !== undefined))
-        throw new EvmError("badInput", "The second contract needs version 2 of the module: `sealstone upgrade plan custody --latest`.");
+      if (version === 1 && entries.some(({ address }) => address !== undefined)) throw new EvmError("badInput", NEEDS_VERSION_2);
       const outcome = await custody.report({ count, logHash, entries }, { signal });
       if (outcome !== "known") log(`reported the entries ${count + 1} to ${count + entries.length}`);
       if (entries.length < REPORT_ENTRIES_MAX) return;

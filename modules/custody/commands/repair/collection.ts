@@ -1,6 +1,7 @@
 /** CU27: the steps that collect a charge, wherever the account keeps its money. Each is an operation that the account could send itself,
  *  so every module's own checks apply, and no position loses its margin. */
 
+import { InputError } from "../../../../types/assets/units.ts";
 import { concatBytes } from "../../../../types/bytes.ts";
 import { type AccountId, ZERO_HASH } from "../../../../types/ids.ts";
 import { encodeMarketOperation, type MarketOperation } from "../../../../types/markets/market_operation.ts";
@@ -31,6 +32,7 @@ const BLANK_STEP = { amount: 0n, id: ZERO_HASH, slots: new Uint8Array(0) };
 const BLANK_SLOT = { flags: 0, index: 0, asset: 0, reference: 0 };
 /** Marks move between a draft and its steps, so an account with positions is asked for a little less than it could withdraw. */
 const WITHDRAWN_PERCENT = 95n;
+const UNDECIDED = "the false entries could still become true; make any deposit or `custody owner cover`, and draft once it is applied";
 
 export class Collection {
   readonly steps: ListedStep[] = [];
@@ -60,8 +62,9 @@ export class Collection {
     if (charge >= owed) this.#step({ action: "charge", account, amount: charge - owed });
     else this.#step({ action: "forgive", account, amount: owed - charge });
     let short = charge - waiting - (this.#balanceOf(account, asset) ?? 0n);
-    for (const { id, amount } of this.#rows.held.get(account) ?? []) {
+    for (const { id, amount, count } of this.#rows.held.get(account) ?? []) {
       if (short <= 0n) break;
+      if (count > this.#state.count && this.#rows.undone.has(this.#state.logHash)) throw new InputError(UNDECIDED);
       this.#step({ action: "refund", account, id });
       short -= amount;
     }
@@ -181,6 +184,7 @@ function rowsByAccountOf(ledger: ReadLedger, markets: MarketsReader | undefined)
   const held = rowsIn(ledger, custody, "held").filter(({ logHash }) => !trueHashes.has(logHash));
   return {
     credits: new Map(rowsIn(ledger, custody, "credits").map((row) => [row.account, row])),
+    undone: new Set(rowsIn(ledger, custody, "undone").map(({ logHash }) => logHash)),
     held: Map.groupBy(held, ({ account }) => account),
     subaccounts: Map.groupBy(subaccounts, ({ owner }) => owner),
     lent: Map.groupBy(rowsIn(ledger, lending, "shares"), ({ owner }) => owner),

@@ -1,6 +1,6 @@
 /** CU27: who is charged what in a repair. The same two states and choices give the same list, so each witness can check it. */
 
-import { InputError } from "../../../../types/assets/units.ts";
+import { formatUnits, InputError } from "../../../../types/assets/units.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import { custody } from "../../api.ts";
 import { deficitOf, isReserved, positivePartOf, smallerOf } from "../../wire/books.ts";
@@ -8,6 +8,7 @@ import type { RepairList } from "../../wire/repair_list.ts";
 import { ENTRIES_KEPT } from "../../wire/terms.ts";
 import { rowsIn } from "../wind_down/tables.ts";
 import { Collection, type Expected } from "./collection.ts";
+import { exposedAccountsOf } from "./exposure.ts";
 import { type Comparison, gainsOf, overviewOf } from "./gains.ts";
 
 export interface DraftInput extends Comparison {
@@ -31,6 +32,8 @@ export interface Draft extends Expected {
   /** By account. */
   readonly charges: readonly Charge[];
   readonly deficit: bigint;
+  /** The part of `held` that its debtors can still lose to others. */
+  readonly atRisk: bigint;
   readonly loss: bigint;
 }
 
@@ -57,7 +60,14 @@ export function draftRepair(input: DraftInput): Draft {
   const { steps, openings } = collection;
   const list = { chainId: state.chainId, progress: state.progress, deficitMax: deficitAllowed + destroyed, unbacked, openings, steps };
   const loss = positivePartOf(deficit - sumOf("amount"));
-  return { list, charges, deficit, burnt: sumOf("burnt"), inAssets: sumOf("inAssets"), held: sumOf("held"), loss };
+  const exposed = exposedAccountsOf(now, state.asset);
+  const atRisk = charges.reduce((sum, { account, held }) => (exposed.has(account) ? sum + held : sum), 0n);
+  const allowedMax = loss + sumOf("held") - atRisk;
+  if (atRisk > 0n && deficitAllowed > allowedMax) {
+    const advice = `settle those contracts, or allow at most ${formatUnits(allowedMax, state.decimals)} and cover the rest`;
+    throw new InputError(`debtors can lose held money by positions, vaults, channels, offers or pending transfers; ${advice}`);
+  }
+  return { list, charges, deficit, atRisk, burnt: sumOf("burnt"), inAssets: sumOf("inAssets"), held: sumOf("held"), loss };
 }
 
 function checkStates({ before, now }: Comparison): void {

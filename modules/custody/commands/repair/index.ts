@@ -66,12 +66,12 @@ export const repairCommands = (modules: readonly NodeModuleEntry[]): CommandTabl
       print(
         input,
         { outcome, list: firstStep },
-        `Approved the list ${firstStep}. Once a quorum has, run \`sealstone custody repair apply\`.`,
+        `Approved the list ${firstStep}. Once a quorum has, the venue runs \`sealstone custody repair apply\`.`,
       );
     },
   }),
   "custody repair apply": command({
-    about: "carry out an approved list, and reopen withdrawals if the deficit allows; it may be repeated",
+    about: "for the fee account: carry out an approved list, and reopen withdrawals if the deficit allows; it may be repeated",
     input: LIST,
     examples: ["custody repair apply list.json --seed-file venue.seed"],
     async run(input) {
@@ -113,7 +113,7 @@ function report(
   { decimals, ...heights }: Readonly<Record<"since" | "height" | "decimals", number>>,
 ): void {
   const shown = (units: bigint): string => formatUnits(units, decimals);
-  const sums = (["deficit", "burnt", "inAssets", "held", "loss"] as const).map((name) => [name, shown(drafted[name])]);
+  const sums = (["deficit", "burnt", "inAssets", "held", "atRisk", "loss"] as const).map((name) => [name, shown(drafted[name])]);
   const summary = { ...heights, list: linkSteps(drafted.list).approval.firstStep, ...Object.fromEntries(sums) };
   const charges = drafted.charges
     .toSorted((left, right) => Number(right.amount - left.amount))

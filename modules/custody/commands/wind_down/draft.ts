@@ -6,6 +6,7 @@ import { windDownOf } from "../../client/claims.ts";
 import { type ContractReader, type EvmProvider, PAGE_MAX, readContract } from "../../client/contract.ts";
 import { EvmError } from "../../client/evm_error.ts";
 import { logHashesOf } from "../../crypto/hashes.ts";
+import { deficitOf } from "../../wire/books.ts";
 import type { LogEntry, LogHead } from "../../wire/log.ts";
 import { addressOf, type EvmAddress } from "../../wire/terms.ts";
 import { computeClaims, type Withdrawn } from "./claims.ts";
@@ -14,6 +15,8 @@ import { type ReadLedger, rowsIn } from "./tables.ts";
 export interface DraftOptions {
   /** Default: the module's. */
   readonly contract?: EvmAddress | undefined;
+  /** The operator has named the ledger's height, so it is used even if it may have false money. */
+  readonly isHeightChosen?: boolean | undefined;
   readonly laterWithdrawals?: readonly Withdrawn[] | undefined;
 }
 
@@ -22,6 +25,12 @@ export async function draftWindDown(ledger: ReadLedger & Pick<Ledger, "height" |
   const [terms] = rowsIn(ledger, custody, "terms");
   const [applied] = rowsIn(ledger, custody, "log");
   if (terms === undefined || applied === undefined) throw new EvmError("badInput", `The chain has no custody at height ${ledger.height}.`);
+  const [controls] = rowsIn(ledger, custody, "controls");
+  // A repair makes the logs agree at once, and takes the false money back only later.
+  if (controls?.isUnderRepair && deficitOf({ ...applied, ...controls }) > 0n && !options.isHeightChosen) {
+    const height = controls.sinceHeight > 0 ? `--height ${controls.sinceHeight - 1}, which is` : "a --height";
+    throw new EvmError("badInput", `A repair is under way, so false money would become claims. Give ${height} before the false entry.`);
+  }
   const { asset, decimals, evmChainId } = terms;
   const { contract = addressOf(terms.contract), laterWithdrawals = [] } = options;
   const reader = readContract(evm, { evmChainId, contract });

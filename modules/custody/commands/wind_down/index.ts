@@ -75,7 +75,8 @@ async function windDown(input: InputOf<typeof WIND_DOWN>, modules: readonly Node
   const { ledgerAt } = await import("./stored_ledger.ts");
   const laterWithdrawals: Withdrawn[] = [];
   const ledger = await ledgerAt(input.config, modules, input.height, (result) => laterWithdrawals.push(...withdrawalsIn(result)));
-  const { file, summary, unexplained, uncollected } = await draftWindDown(ledger, evm, { contract: input.contract, laterWithdrawals });
+  const options = { contract: input.contract, isHeightChosen: input.height !== undefined, laterWithdrawals };
+  const { file, summary, unexplained, uncollected } = await draftWindDown(ledger, evm, options);
   const shown = (units: bigint): string => formatUnits(units, file.decimals);
   if (input.out !== undefined)
     await writeFile(input.out, formatWindDown(file), { flag: "wx" }).catch((cause: unknown) => {
