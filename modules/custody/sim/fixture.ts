@@ -225,7 +225,10 @@ export class CustodyFixture {
   }
 
   /** `custody repair approve` by a quorum, for free. */
-  approve(list: RepairList, witnesses = this.settings.witnesses.slice(0, quorumOf(this.settings.witnesses.length))): readonly string[] {
+  approve(
+    list: RepairList,
+    witnesses: readonly Witness[] = this.settings.witnesses.slice(0, quorumOf(this.settings.witnesses.length)),
+  ): readonly string[] {
     const slots = slotsOf(custody, "approve", linkSteps(list).approval);
     return witnesses.map(({ account }) => this.chain.send(account, slots, FREE_NONCE_MIN + approvalSequenceOf(list.progress)));
   }

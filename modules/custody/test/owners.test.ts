@@ -7,7 +7,7 @@ import { BOB, FEE_ASSET as BOND_ASSET } from "../../../test/ledger/ledger_fixtur
 import { revision } from "../../../types/modules/revision.ts";
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { MEMBER_BOND_ACCOUNT } from "../../../types/transactions/transaction.ts";
-import { BOND_MIN, builderFixture } from "../../builders/test/builder_fixture.ts";
+import { builderFixture, register } from "../../builders/test/builder_fixture.ts";
 import { TERMS as CHANNEL, openLedger, RECORD_DEPOSIT } from "../../channels/sim/ledger_chain.ts";
 import { idOf } from "../../margin/sim/fixture.ts";
 import { MemberChain, idOf as memberOf } from "../../members/test/member_chain.ts";
@@ -28,7 +28,7 @@ function lockedOf(ledger, accounts, asset = FEE_ASSET) {
 }
 
 t.test("CU71: a builder's bond is its own, and not its fee recipient's", async (t) => {
-  t.same(lockedOf(builderFixture().ledger, [BOB], BOND_ASSET), [BOND_MIN]);
+  t.same(lockedOf(builderFixture().ledger, [BOB], BOND_ASSET), [register().amount]);
 });
 
 t.test("CU71: a member's bond is its owner's, also while it unbonds", async (t) => {
