@@ -23,10 +23,8 @@ export async function readAccount(seedFile: string | undefined): Promise<Account
   return account;
 }
 
-/** The seed of that account, for a command that signs too often for the SDK's portable code. */
-export const readSeed = async (seedFile: string | undefined): Promise<Uint8Array> => (await readKey(seedFile)).seed;
-
-async function readKey(seedFile: string | undefined): Promise<RecoveryKey> {
+/** The key of that account, for a command that signs too often for the SDK's portable code. */
+export async function readKey(seedFile: string | undefined): Promise<RecoveryKey> {
   const text = seedFile === undefined ? process.env.SEALSTONE_SEED : await readTextFile(seedFile, "seed");
   if (text === undefined)
     throw usageFailure("whose account? Name its file with --seed-file, or set SEALSTONE_SEED; on a testnet, --from 0 will do");

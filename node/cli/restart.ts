@@ -10,7 +10,8 @@ import { RENEWAL_MS } from "../../client/validator_sets.ts";
 import { messageOf, systemCodeOf, usageFailure } from "../command/failure.ts";
 import { pause } from "../command/pause.ts";
 import { readTextFile } from "../config/text_file.ts";
-import type { TrustChoice } from "./client.ts";
+import { printable, type TrustChoice } from "./client.ts";
+import { warn } from "./outcome.ts";
 
 interface Waiting {
   readonly log: (line: string) => void;
@@ -26,7 +27,7 @@ const SAVE_RETRY_MS = 60_000;
 /** What a node causes while it catches up. */
 const STARTING = ["behind", "stale", "notCertified", "wrongEpoch", "generating", "replacedKey", "replacedValidators"];
 
-/** For a program that stores nothing. Unless it is given a checkpoint, it follows the validator sets from genesis. */
+/** For a program that stores no checkpoint. Unless it is given one, it follows the validator sets from genesis. */
 export const withLastingTrust = <Choice extends TrustChoice>(choice: Choice): Choice => ({
   ...choice,
   checkpoint: choice.checkpoint ?? "genesis",
@@ -49,6 +50,10 @@ export async function whenNodeIsUp<Value>(start: () => Promise<Value>, waiting: 
     }
   }
 }
+
+/** `whenNodeIsUp` for a command that logs to stderr. */
+export const startWhenUp = <Value>(start: () => Promise<Value>, signal?: AbortSignal): Promise<Value> =>
+  whenNodeIsUp(start, { log: (line) => warn(printable(line)), signal });
 
 /** The stored checkpoint replaces the `--checkpoint` that it follows from. Any other one wins, so an operator can always set a new one. */
 export async function withStoredCheckpoint<Choice extends StoringChoice>(choice: Choice): Promise<Choice> {

@@ -6,6 +6,7 @@ import type { Asset, ChannelStore } from "../../../client/index.ts";
 import { describeUnits } from "../../../client/modules/assets.ts";
 import { clientOf, printable } from "../../../node/cli/client.ts";
 import { warn } from "../../../node/cli/outcome.ts";
+import { startWhenUp, withLastingTrust } from "../../../node/cli/restart.ts";
 import { readSigner, resolveAccount } from "../../../node/cli/testnet_account.ts";
 import { CommandFailure, messageOf, systemCodeOf, usageFailure } from "../../../node/command/failure.ts";
 import { integerOf } from "../../../node/command/options.ts";
@@ -73,12 +74,12 @@ function runService(verb: string, choice: ServiceChoice, start: (settings: Servi
   const channelsMax = integerOf(choice.channelsMax, { name: "--channels-max", min: 1, max: CHANNELS_MAX, fallback: CHANNELS_MAX_DEFAULT });
   disableDebuggerSignal();
   return usingStore(choice, { creates: true }, async (store: ChannelStore) => {
-    const client = clientOf({ ...choice, others }, await readSigner(choice));
+    const client = clientOf({ ...withLastingTrust(choice), others }, await readSigner(choice));
     const accounts = choice.account && (await Promise.all(choice.account.map((each) => resolveAccount(each, { name: "--account", node }))));
     const failed = (what: string) => (error: unknown) => {
       throw systemCodeOf(error) === undefined ? error : new CommandFailure("environment", `${what}: ${messageOf(error)}`);
     };
-    const service = await start({ client, store, host, port, accounts, channelsMax }).catch(failed("it cannot start"));
+    const service = await startWhenUp(() => start({ client, store, host, port, accounts, channelsMax })).catch(failed("it cannot start"));
     const { url } = service;
     const started = choice.json === true ? JSON.stringify({ type: "listening", url }) : `${verb} channels at ${url} as ${client.account}`;
     const stop = (): void => void service.stop().catch(() => undefined);

@@ -3,6 +3,7 @@
 import process from "node:process";
 import type { WatchedEvent } from "../../../client/index.ts";
 import { clientOf, printable } from "../../../node/cli/client.ts";
+import { startWhenUp } from "../../../node/cli/restart.ts";
 import { durationOf } from "../../../node/command/duration.ts";
 import { integerOf } from "../../../node/command/options.ts";
 import type { Alarm } from "../detector/detector.ts";
@@ -19,7 +20,8 @@ export async function surveilNode(options: SurveilOptions): Promise<void> {
   const from = since === undefined ? undefined : integerOf(since, { name: "--since", min: 1, max: Number.MAX_SAFE_INTEGER, fallback: 1 });
   const surveillance = new Surveillance({ ...trainingOf(options), learnMs, windowMs });
   const client = clientOf(options);
-  await client.read((rpc) => rpc.status());
+  const connect = () => client.read((rpc) => rpc.status());
+  await (duration === undefined ? startWhenUp(connect) : connect());
   const stopping = new AbortController();
   const stop = (): void => stopping.abort();
   const timer = durationMs === undefined ? undefined : setTimeout(stop, durationMs);

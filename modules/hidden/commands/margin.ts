@@ -6,6 +6,7 @@ import type { Command } from "commander";
 import type { HiddenKeeperEvent, HiddenLimit, HiddenOffer } from "../../../client/index.ts";
 import { printable } from "../../../node/cli/client.ts";
 import { warn } from "../../../node/cli/outcome.ts";
+import { startWhenUp, withLastingTrust } from "../../../node/cli/restart.ts";
 import { printReceipt } from "../../../node/cli/sending.ts";
 import { resolveAccount } from "../../../node/cli/testnet_account.ts";
 import { print } from "../../../node/cli/trading.ts";
@@ -101,7 +102,7 @@ async function keep(pool: string, options: Options & { readonly take?: true; rea
   const { take, once, rate, advanceMax, json } = options;
   if (once === true && take === true) throw usageFailure("--take goes without --once");
   if (advanceMax !== undefined && take !== true) throw usageFailure("--advance-max goes with --take");
-  const wallet = await walletOf(options);
+  const wallet = await walletOf(withLastingTrust(options));
   if (once === true) {
     const renewed = await explained(wallet.renew({ pool, rate, prove: false }));
     return printReceipt(renewed, `renewed the band at ${renewed.rate}`, options, { rate: renewed.rate });
@@ -116,7 +117,7 @@ async function keep(pool: string, options: Options & { readonly take?: true; rea
   process.once("SIGINT", stop).once("SIGTERM", stop);
   try {
     if (json !== true) process.stdout.write(`Watching pool ${pool}\n`);
-    await explained(wallet.keep({ pool, take, rate, advanceMax, onEvent, signal: ending.signal }));
+    await explained(startWhenUp(() => wallet.keep({ pool, take, rate, advanceMax, onEvent, signal: ending.signal }), ending.signal));
     if (!ending.signal.aborted && json !== true) process.stdout.write("The pool is retired, and only pays out.\n");
   } finally {
     process.off("SIGINT", stop).off("SIGTERM", stop);

@@ -7,6 +7,7 @@ import { ClientError } from "../../../client/modules/errors.ts";
 import { rent } from "../../../client/rent/index.ts";
 import { clientOf, orFail, printable, sent, type TrustChoice } from "../../../node/cli/client.ts";
 import { warn } from "../../../node/cli/outcome.ts";
+import { startWhenUp, withLastingTrust } from "../../../node/cli/restart.ts";
 import { readSigner, type SignerChoice } from "../../../node/cli/testnet_account.ts";
 import { integerOf } from "../../../node/command/options.ts";
 import type { JsonChoice } from "../../../node/command/result.ts";
@@ -44,12 +45,12 @@ async function keep(options: Options): Promise<void> {
   let memory = await readMemory(options.memory);
   disableDebuggerSignal();
   const signer = isDryRun ? undefined : await readSigner(options);
-  const client = clientOf(options, signer).use(rent).rent;
-  const { dayMs } = await orFail(client.status());
+  const isOnce = isDryRun || options.once === true;
+  const client = clientOf(withLastingTrust(options), signer).use(rent).rent;
+  const { dayMs } = await orFail(isOnce ? client.status() : startWhenUp(() => client.status()));
   const stopping = new AbortController();
   const { signal } = stopping;
   const stop = (): void => stopping.abort();
-  const isOnce = isDryRun || options.once === true;
   if (!isOnce) process.once("SIGINT", stop).once("SIGTERM", stop);
   try {
     while (!signal.aborted) {

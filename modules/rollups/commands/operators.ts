@@ -4,11 +4,12 @@ import { writeFileSync } from "node:fs";
 import process from "node:process";
 import { type Command, Option } from "commander";
 import { testnetSeed } from "../../../client/testnet.ts";
-import { readSeed } from "../../../node/cli/account.ts";
+import { readKey } from "../../../node/cli/account.ts";
 import { clientOf, orFail, printable, withTrustOptions } from "../../../node/cli/client.ts";
 import { feeCapOf } from "../../../node/cli/fee_offer.ts";
 import { baseUrlOf, checkpointOf } from "../../../node/cli/node_option.ts";
 import { warn } from "../../../node/cli/outcome.ts";
+import { startWhenUp, withLastingTrust } from "../../../node/cli/restart.ts";
 import { readSigner } from "../../../node/cli/testnet_account.ts";
 import { durationOf } from "../../../node/command/duration.ts";
 import { CommandFailure, usageFailure } from "../../../node/command/failure.ts";
@@ -77,9 +78,9 @@ async function replicaOptionsOf(text: string, choice: ReplicaChoice, role: strin
     rollup,
     url: [choice.node, ...(choice.alsoNode ?? [])].map((url) => baseUrlOf(url)),
     chainId: choice.chain,
-    checkpoint: checkpointOf(choice),
+    checkpoint: checkpointOf(withLastingTrust(choice)),
     feeCap: feeCapOf(),
-    seed: choice.from === undefined ? await readSeed(choice.seedFile) : testnetSeed(Number(choice.from)),
+    ...(choice.from === undefined ? await readKey(choice.seedFile) : { seed: testnetSeed(Number(choice.from)) }),
     directory: choice.data ?? `rollup-${rollup}-${role}`,
     importFile: choice.import,
     onEvent: (event) => print(event, choice),
@@ -96,14 +97,14 @@ async function sequence(
   const port = integerOf(choice.port, { name: "--port", min: 0, max: 65_535, fallback: PORT });
   const batchMs = durationOf(choice.batchWait ?? "250ms", { name: "--batch-wait", plainUnit: "s", minMs: 0, maxMs: 600_000 });
   const options = { claims: claimsOf(choice, 4), host: choice.host, port, batchMs, ...(await replicaOptionsOf(text, choice, "sequencer")) };
-  const service = await orFail(startSequencer(options));
+  const service = await orFail(startWhenUp(() => startSequencer(options)));
   say({ type: "ready", url: service.url }, `Sequencing rollup ${options.rollup} at ${service.url}`, choice);
   await untilSignal(service, choice);
 }
 
 async function verify(text: string, choice: ReplicaChoice): Promise<void> {
   const options = { claims: claimsOf(choice, 0), ...(await replicaOptionsOf(text, choice, "verifier")) };
-  const service = await orFail(startVerifier(options));
+  const service = await orFail(startWhenUp(() => startVerifier(options)));
   say({ type: "ready" }, `Verifying rollup ${options.rollup}`, choice);
   await untilSignal(service, choice);
 }
@@ -120,7 +121,8 @@ async function untilSignal(service: RollupService, { supervised }: ReplicaChoice
 
 async function exit(text: string, method: string | undefined, words: readonly string[], choice: ReplicaChoice & CallChoice): Promise<void> {
   const options = await replicaOptionsOf(text, choice, "exit");
-  const methods = method === undefined ? "" : methodsOf((await orFail(loadRollup(clientOf(choice), options.rollup))).program);
+  const methods =
+    method === undefined ? "" : methodsOf((await orFail(loadRollup(clientOf(withLastingTrust(choice)), options.rollup))).program);
   const args = method === undefined ? undefined : await argumentsOf({ methods, method, words }, choice);
   const ending = new AbortController();
   const next = `go on with: sealstone rollup exit ${options.rollup}. A claim of yours is undefended until then`;

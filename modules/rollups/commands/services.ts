@@ -17,7 +17,7 @@ import { useNativeBytes } from "../../../node/machine/native_bytes.ts";
 import { startRpcServer } from "../../../node/rpc/http/server.ts";
 import { createRealFiles } from "../../../storage/files/real_files.ts";
 import { plainBytes, toHex } from "../../../types/bytes.ts";
-import type { ChainId } from "../../../types/ids.ts";
+import type { AccountId, ChainId } from "../../../types/ids.ts";
 import { checkStackRoom } from "../../programs/vm/index.ts";
 import { proveFreeLeaves } from "../client/bounds.ts";
 import { INBOX_FUEL } from "../client/connection.ts";
@@ -38,6 +38,8 @@ export interface ReplicaOptions extends Pick<ClientOptions, "url" | "chainId" | 
   readonly rollup: number;
   /** The 32-byte seed of the account that pays fees, bonds and stakes. */
   readonly seed: Uint8Array;
+  /** That account's id, if it has changed its key. A sequencer needs its first key. */
+  readonly account?: string | undefined;
   /** For its files. One process at a time can use it. */
   readonly directory: string;
   /** A file of `sealstone rollup export`, for a start after the nodes have pruned the first batches. It is verified. */
@@ -78,7 +80,7 @@ export interface RollupService {
   stop(): Promise<void>;
 }
 
-const KEYS = ["url", "chainId", "checkpoint", "feeCap", "fetch", "rollup", "seed", "directory", "importFile", "onEvent"];
+const KEYS = ["url", "chainId", "checkpoint", "feeCap", "fetch", "rollup", "seed", "account", "directory", "importFile", "onEvent"];
 const CONNECTIONS_MAX = 512;
 /** OR34: a node of a tree takes about 265 bytes, and each of the two kinds of saved trees gets a fifth of the heap. */
 const HEAP_BYTES_PER_NODE = 5 * 265;
@@ -106,6 +108,7 @@ async function checkFunds({ chain, record, report }: OpenReplica): Promise<numbe
 /** Resolves when it listens. */
 export async function startSequencer(options: SequencerOptions): Promise<RollupService & { readonly url: string }> {
   checkKeys(options, [...KEYS, "claims", "host", "port", "batchMs"], "startSequencer({ rollup, seed, directory })");
+  if (options.account !== undefined) throw inputError("A sequencer signs receipts with its first key, so it cannot use a changed one.");
   const { claims: claimsMax = 4, host = "127.0.0.1", port = 0, batchMs = 250 } = options;
   const parts = await openReplica(options);
   const { follower, record, ending } = parts;
@@ -162,7 +165,8 @@ export async function openReplica(options: ReplicaOptions) {
   const { seed, directory, importFile, onEvent: report = () => undefined, feeCap, fetch } = options;
   if (!(seed instanceof Uint8Array) || seed.length !== 32) throw inputError("`seed` is the 32 bytes of an account's seed.");
   const [rollup, sign, urls] = [numberOf(options.rollup), createEd25519Signer(seed), [options.url ?? DEFAULT_URL].flat()];
-  const shared = { account: { id: toHex(ed25519PublicKeyOf(seed)), sign }, bls: (await loadBlsBackend()).suite, feeCap, fetch };
+  const signingKey = toHex<AccountId>(ed25519PublicKeyOf(seed));
+  const shared = { account: { id: options.account ?? signingKey, signingKey, sign }, bls: (await loadBlsBackend()).suite, feeCap, fetch };
   const client: Client = createClient({ ...shared, url: urls, chainId: options.chainId, checkpoint: options.checkpoint });
   const [{ chainId }, { record, program }] = [await client.chain(), await loadRollup(client, rollup)];
   const checkpoint = options.checkpoint ?? (options.chainId === undefined ? "genesis" : undefined);

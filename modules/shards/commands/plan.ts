@@ -4,6 +4,7 @@ import process from "node:process";
 import type { Command } from "commander";
 import { clientOf, orFail, printable, sent } from "../../../node/cli/client.ts";
 import { warn } from "../../../node/cli/outcome.ts";
+import { startWhenUp, withLastingTrust } from "../../../node/cli/restart.ts";
 import { type SendOptions, withSigner } from "../../../node/cli/sending.ts";
 import { readSigner } from "../../../node/cli/testnet_account.ts";
 import { durationOf, formatDuration } from "../../../node/command/duration.ts";
@@ -46,8 +47,8 @@ async function plan(options: Options): Promise<void> {
   const gasTarget = integerOf(options.gasTarget, { name: "--gas-target", min: 1, max: 2 ** 32 - 1, fallback: 0 }) || undefined;
   const isDryRun = options.dryRun === true;
   disableDebuggerSignal();
-  const client = clientOf(options, isDryRun ? undefined : await readSigner(options));
-  const { count, planner, mayMove } = await orFail(standingOf(client));
+  const client = clientOf(withLastingTrust(options), isDryRun ? undefined : await readSigner(options));
+  const { count, planner, mayMove } = await orFail(startWhenUp(() => standingOf(client)));
   if (!isDryRun && !mayMove) throw usageFailure(`this key may not move markets; use that of the venue, or of the planner ${planner}`);
   const stopping = new AbortController();
   const stop = (): void => stopping.abort();

@@ -6,6 +6,7 @@ import { clientOf, orFail, type TrustChoice, withTrustOptions } from "../../../n
 import type { Ending } from "../../../node/cli/commands.ts";
 import { baseUrlOf } from "../../../node/cli/node_option.ts";
 import { warn } from "../../../node/cli/outcome.ts";
+import { withLastingTrust } from "../../../node/cli/restart.ts";
 import { readSigner, resolveAccount } from "../../../node/cli/testnet_account.ts";
 import { durationOf } from "../../../node/command/duration.ts";
 import { EXIT_CODES, escapeControls, usageFailure } from "../../../node/command/failure.ts";
@@ -114,7 +115,8 @@ async function reportsOf(
   const float = options.float && (await resolveAccount(options.float, { name: "--float", node }));
   const from = seedFile === undefined && options.float !== float && /^\d{1,9}$/.test(options.float ?? "") ? options.float : undefined;
   if (options.repair) disableDebuggerSignal();
-  const client = clientOf(options, options.repair && (await readSigner({ node, seedFile, from })));
+  const trusting = (choice: TrustChoice): TrustChoice => (options.watch ? withLastingTrust(choice) : choice);
+  const client = clientOf(trusting(options), options.repair && (await readSigner({ node, seedFile, from })));
   const onRepair = ({ reference, to, nonce }: { reference: number; to: string; nonce: number }): void =>
     warn(`repairing reference ${reference} to ${to} with nonce ${nonce}`);
   const repair = dailyLimit === undefined ? undefined : { dailyLimit, journal, onRepair };
@@ -123,7 +125,7 @@ async function reportsOf(
     ...flags,
     ...how,
     account,
-    peer: peerUrl === undefined ? undefined : clientOf({ node: peerUrl, chain: options.peerChain }),
+    peer: peerUrl === undefined ? undefined : clientOf(trusting({ node: peerUrl, chain: options.peerChain })),
     asset,
     with: options.with,
     fees,

@@ -3,6 +3,7 @@
 import process from "node:process";
 import type { Command } from "commander";
 import { printable, sent } from "../../../node/cli/client.ts";
+import { startWhenUp, withLastingTrust } from "../../../node/cli/restart.ts";
 import { durationOf } from "../../../node/command/duration.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import { integerOf } from "../../../node/command/options.ts";
@@ -45,7 +46,7 @@ async function operate(asset: string | undefined, options: OperateOptions): Prom
     import("../node/kimchi/library.ts"),
   ]);
   requireLibrary();
-  const [choice, client] = [choiceOf(asset, options), await signerOf(options)];
+  const [choice, client] = [choiceOf(asset, options), await signerOf(withLastingTrust(options))];
   const onEvent = (event: Event): void => void process.stdout.write(`${options.json === true ? JSON.stringify(event) : textOf(event)}\n`);
   const stopping = new AbortController();
   const undo: (() => unknown)[] = [];
@@ -54,7 +55,7 @@ async function operate(asset: string | undefined, options: OperateOptions): Prom
   try {
     const store = openOperatorStore(options.data);
     undo.push(() => store.close());
-    const operator: Operator = await sent(client.operate({ ...choice, store }));
+    const operator: Operator = await sent(startWhenUp(() => client.operate({ ...choice, store }), stopping.signal));
     const server = await serveWallets(operator.fetch, { host, port });
     const prover = startProver(operator.shape, { version: operator.version });
     undo.push(() => server.stop(), prover.stop);
