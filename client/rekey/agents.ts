@@ -2,13 +2,28 @@
 
 import type { AccountId } from "../../types/ids.ts";
 import { agentsRoute } from "../../types/markets/history_routes.ts";
-import { setAgent } from "../market_operations.ts";
+import type { Operation } from "../../types/transactions/transaction.ts";
+import { serve, setAgent } from "../market_operations.ts";
 import { orUndefined } from "../markets/context.ts";
 import type { Client } from "../modules/client.ts";
 import { ClientError, inputError } from "../modules/errors.ts";
 import type { ReadOptions } from "../modules/interface.ts";
 
 const AGENTS_PER_TRANSACTION = 256;
+/** All that the site's two subaccounts can have. */
+const AGENTS_PER_CHANGE = 32;
+
+/** Operations that end the account's first agents, and its own service. */
+export async function revocationsOf(client: Client, id: AccountId, options: ReadOptions) {
+  const agents = (await agentsOf(client, id, options)).slice(0, AGENTS_PER_CHANGE);
+  return { agents: agents.map(({ key }) => key), operations: [...agents.map(revocationOf), ...(await leavingOf(client, id, options))] };
+}
+
+/** X10: the orders of an account that serves somebody concern that one's subaccount. Empty if it serves nobody. */
+export async function leavingOf(client: Client, id: AccountId, options: ReadOptions): Promise<readonly Operation[]> {
+  const service = await client.read(async (rpc) => orUndefined(await rpc.agent(id)), options);
+  return service === undefined ? [] : [serve(undefined)];
+}
 
 /** Returns their ids, once a node lists no other. Throws ClientError. */
 export async function endAgents(client: Client, options: ReadOptions = {}): Promise<readonly AccountId[]> {
@@ -18,11 +33,10 @@ export async function endAgents(client: Client, options: ReadOptions = {}): Prom
   const ended = new Set<AccountId>();
   for (;;) {
     const reading = ended.size === 0 ? options : { signal };
-    const listed = await client.read(async (rpc) => orUndefined(await rpc.call(agentsRoute, { id })), reading);
-    const agents = listed?.agents.slice(0, AGENTS_PER_TRANSACTION) ?? [];
+    const agents = (await agentsOf(client, id, reading)).slice(0, AGENTS_PER_TRANSACTION);
     if (agents.length === 0) return [...ended];
     if (agents.some(({ key }) => ended.has(key))) throw remainingError();
-    const operations = agents.map(({ key, subaccount }) => setAgent({ subaccount, key, rights: "none" }));
+    const operations = agents.map(revocationOf);
     // An agent that leaves meanwhile fails its operation. That must not save the others.
     await client.send(operations, { atomic: false, sealed: false, signal }).catch((error: unknown) => {
       const hasLeft = error instanceof ClientError && error.reason === "notServing";
@@ -32,6 +46,12 @@ export async function endAgents(client: Client, options: ReadOptions = {}): Prom
     if (ended.size >= AGENTS_MAX) throw remainingError();
   }
 }
+
+const agentsOf = async (client: Client, id: AccountId, options: ReadOptions) =>
+  (await client.read(async (rpc) => orUndefined(await rpc.call(agentsRoute, { id })), options))?.agents ?? [];
+
+const revocationOf = ({ key, subaccount }: { readonly key: AccountId; readonly subaccount: number }): Operation =>
+  setAgent({ subaccount, key, rights: "none" });
 
 /** It bounds the fees that a node can cause by listing agents without end. */
 const AGENTS_MAX = 4_096;

@@ -5,11 +5,11 @@ import "../codecs.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { rekey as api, keyChangeSigningBytes } from "../../types/modules/rekey.ts";
 import { type Client, type ClientExtension, createClient } from "../modules/client.ts";
-import { checkKeys, inputError, orThrow } from "../modules/errors.ts";
+import { ClientError, checkKeys, inputError, orThrow } from "../modules/errors.ts";
 import type { OperationOptions, ReadOptions } from "../modules/interface.ts";
 import { accountOf, idOf, type Session, signerOf } from "../modules/session.ts";
 import { type Signer, signatureOf } from "../signer.ts";
-import { endAgents } from "./agents.ts";
+import { endAgents, leavingOf, revocationsOf } from "./agents.ts";
 
 /** Each key is given like `account` of `createClient`. */
 export interface KeyChangeRequest {
@@ -17,6 +17,8 @@ export interface KeyChangeRequest {
   readonly to: Signer | Uint8Array | string;
   /** Needed if guards protect the account. */
   readonly secondKey?: Signer | Uint8Array | string | undefined;
+  /** The second key sends the change and pays for it. A thief cannot prevent that by emptying the main account. */
+  readonly secondKeyPays?: boolean | undefined;
 }
 
 /** An account's id, and the public key that signs for it. */
@@ -34,8 +36,8 @@ export interface ChangedKey extends AccountKey {
 
 /** The methods of `client.rekey`. */
 export interface RekeyClient {
-  /** Gives the account a new key, and then ends all its agents. Its id and all that it has stay. After an error, call it again with the
-   *  same key: it sends only what is missing. */
+  /** Gives the account a new key, and ends all its agents. Its id and all that it has stay. After an error, call it again with the
+   *  same key: it sends only what is missing. After the reason "agentsRemain" the key has already changed. */
   change(request: KeyChangeRequest, options?: OperationOptions): Promise<ChangedKey>;
   /** Ends the rights of all agents that a node lists, and returns their ids. It also works on a chain without the module. */
   endAgents(options?: ReadOptions): Promise<readonly AccountId[]>;
@@ -61,7 +63,8 @@ export const rekey: ClientExtension<"rekey", RekeyClient> = {
       },
       async accountOf(given, options) {
         const key = idOf(given, "key");
-        return { key, account: key, isRetired: false, ...orThrow(await raw.keys.prove({ key }, options), UNREAD).value };
+        const { account = key, isRetired = false } = orThrow(await raw.keys.prove({ key }, options), UNREAD).value ?? {};
+        return { key, account, isRetired };
       },
     };
   },
@@ -72,16 +75,20 @@ async function change(
   request: KeyChangeRequest,
   options: OperationOptions = {},
 ): Promise<ChangedKey> {
-  checkKeys(request, ["to", "secondKey"], "change({ to: newSeed })");
+  checkKeys(request, ["to", "secondKey", "secondKeyPays"], "change({ to: newSeed })");
   const { signal } = options;
   const account = accountOf(session, undefined);
   const next = signerOf(request.to);
   const secondKey = signerOf(request.secondKey);
   if (next === undefined) throw inputError("Give the new key as `to`.");
+  if (request.secondKeyPays === true && secondKey === undefined) throw inputError("Give the second key that is to pay.");
+  const payer = request.secondKeyPays === true ? secondKey : undefined;
   const key = next.signingKey ?? next.id;
   if (key === (session.signer?.signingKey ?? account)) throw inputError("That is the key that you sign with. Take a new one.");
   const raw = client.use(api).rekey;
   const { chainId } = await client.chain();
+  const { checkpoint = session.options.chainId === undefined ? "genesis" : undefined } = session.options;
+  const clientFor = (signer: Signer) => createClient({ ...session.options, chainId, checkpoint, account: signer });
 
   async function send(signer: Signer) {
     // AK3: nobody could reach that money afterwards.
@@ -89,15 +96,39 @@ async function change(
     if (units !== 0n || cold !== undefined) throw inputError(api.errors.keyInUse.advice);
     const message = new Uint8Array(keyChangeSigningBytes({ chainId, account, key }));
     const consent = new Uint8Array(await signatureOf(signer, message));
-    const approval = secondKey === undefined ? new Uint8Array(0) : new Uint8Array(await signatureOf(secondKey, message));
-    return client.send([raw.operations.change({ key, consent, approval })], options);
+    const approver = payer === undefined ? secondKey : session.signer;
+    const approval = approver === undefined ? new Uint8Array(0) : new Uint8Array(await signatureOf(approver, message));
+    const operation = raw.operations.change({ account, key, consent, approval });
+    if (payer !== undefined) return { height: (await clientFor(payer).send([operation], options)).height, agents: [] };
+    const { agents, operations } = await revocationsOf(client, account, { signal });
+    try {
+      return { height: (await client.send([operation, ...operations], options)).height, agents };
+    } catch (error) {
+      // AK6: an agent that leaves meanwhile fails its revocation. That must not save the old key.
+      const mayRepeat = error instanceof ClientError && error.mayHappenUntil === "never" && !Object.hasOwn(api.errors, error.reason);
+      if (!mayRepeat || operations.length === 0) throw error;
+      return { height: (await client.send([operation], options)).height, agents: [] };
+    }
   }
 
   const before = orThrow(await raw.accounts.prove({ account }, { signal }), UNREAD);
-  const { height } = before.value?.key === key ? before : await send(next);
+  const { height, agents } = before.value?.key === key ? { height: before.height, agents: [] } : await send(next);
   const signer = { ...next, id: account, signingKey: key };
-  const { checkpoint = session.options.chainId === undefined ? "genesis" : undefined } = session.options;
-  const successor = createClient({ ...session.options, chainId, checkpoint, account: signer });
-  // AK6: only now is the list final, since the old key can add no agent.
-  return { account, key, signer, endedAgents: await endAgents(successor, { minHeight: height, signal }) };
+  const others = await endRemaining(clientFor(signer), { minHeight: height, signal });
+  return { account, key, signer, endedAgents: [...agents, ...others] };
+}
+
+/** AK6: only after the change is the list final, since the old key can add no agent. */
+async function endRemaining(client: Client & { readonly account: AccountId }, options: ReadOptions): Promise<readonly AccountId[]> {
+  try {
+    const agents = await endAgents(client, options);
+    const leaving = await leavingOf(client, client.account, options);
+    if (leaving.length > 0) await client.send(leaving, { sealed: false, signal: options.signal });
+    return agents;
+  } catch (error) {
+    if (!(error instanceof ClientError)) throw error;
+    const advice = "Keep the new key, see that the main account can pay fees, and repeat the change with the same keys.";
+    const message = `The account has its new key, but agents may remain (${error.reason}). ${advice}`;
+    throw new ClientError(message, { type: "read", reason: "agentsRemain", advice, cause: error });
+  }
 }

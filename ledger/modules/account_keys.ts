@@ -3,16 +3,18 @@
 
 import type { AccountId } from "../../types/ids.ts";
 import { rekey } from "../../types/modules/rekey.ts";
-import { copyWords } from "../bank/amounts.ts";
+import { copyWords, readInteger } from "../bank/amounts.ts";
 import type { LedgerState } from "../ledger_state.ts";
 import { ID_WORDS, idWords } from "../tables/record_layout.ts";
 import type { ResolveKey } from "../transactions/transaction_reader.ts";
 import type { DeclaredModules } from "./callbacks.ts";
 import type { StoredModule } from "./module_tree.ts";
 
-/** The callbacks `secondKeys` of a module that protects an account against its own key. They must not write. */
+/** The callbacks `secondKeys` of a module that protects an account against its own key. */
 export interface SecondKeys {
   secondKeyOf(account: AccountId): AccountId | undefined;
+  /** Removes a change of the protection that is not due yet. */
+  strikeWaitingChange(account: AccountId): void;
 }
 
 /** `senders` of the context of `rekey`. */
@@ -23,6 +25,7 @@ export interface SenderAccess extends SecondKeys {
 export const senderAccessOf = ({ state, runtime }: { readonly state: LedgerState; readonly runtime: DeclaredModules }): SenderAccess => ({
   hasNonceWindow: (id) => state.nonces.find(idWords(id)) !== 0,
   secondKeyOf: (account) => runtime.calleeOf<SecondKeys>("secondKeys")?.callbacks.secondKeyOf(account),
+  strikeWaitingChange: (account) => runtime.calleeOf<SecondKeys>("secondKeys")?.callbacks.strikeWaitingChange(account),
 });
 
 /** Undefined on a chain without the module. It reads the table itself, so rollbacks and restores need no care. */
@@ -33,12 +36,12 @@ export function keyResolverOf(active: readonly { readonly stored: StoredModule }
   const key = new Uint32Array(ID_WORDS);
   const row = new Uint32Array(rekey.tables.keys.value.words);
   return (words, at) => {
-    if (keys.count === 0) return "current";
+    if (keys.count === 0) return undefined;
     copyWords(key, 0, words, at, ID_WORDS);
     const slot = keys.find(key);
-    if (slot === 0) return "current";
+    if (slot === 0) return undefined;
     keys.readValue(slot, row, 0);
     copyWords(words, at, row, 0, ID_WORDS);
-    return row[ID_WORDS] === 0 ? "current" : "retired";
+    return row[ID_WORDS] === 0 ? undefined : readInteger(row, ID_WORDS + 1);
   };
 }

@@ -122,8 +122,8 @@ export class TransactionExecutor {
 
   #checkLoaded(reservedFees: bigint, rule: OfferRule): CheckResult {
     const { meter } = this;
+    if (this.#reader.isKeyRetired) return KEY_RETIRED;
     let code = this.#validateEnvelope(this.#state.meta.height + 1, rule);
-    if (code === "unknownSender" && this.#reader.isKeyRetired) return KEY_RETIRED;
     const refusal = code === "ok" || code === "feeTooLow" ? meter.refusalOf(code, this.#gas) : undefined;
     if (refusal !== undefined) return { ok: false, refusal };
     if (code === "ok") {
@@ -266,7 +266,7 @@ export class TransactionExecutor {
     if (payee !== this.#feeSlot) this.#burn();
     const isExact = this.#moveFee(payee, this.#fee);
     assert(isExact, "L7: a fee in range does not carry");
-    return "ok";
+    return this.#reader.isKeyRetired && !this.#reader.isSealed ? "senderClosed" : "ok";
   }
 
   /** L15: runs the content of a sealed transaction that was charged, or says why it has none. `gasMax` is its share of the lane (GW7). */
@@ -310,7 +310,7 @@ export class TransactionExecutor {
     if (reader.expiryHeight < height) return "expired";
     const fee = this.meter.feeOf(this.#gas, rule);
     if (reader.feeMax < fee) return "feeTooLow";
-    if (reader.isKeyRetired) return "unknownSender";
+    if (reader.isKeyRetired && this.#context.timeMs >= reader.keyPaysUntilMs) return "unknownSender";
     this.#fee.fill(0);
     writeInteger(this.#fee, 0, reader.isSealed ? reader.feeMax : fee);
     copyWords(this.#key, ACCOUNT.id, reader.words, PAYLOAD.sender, ID_WORDS);

@@ -23,8 +23,8 @@ export interface FeeEnvelope {
   readonly feeMax: bigint;
 }
 
-/** AK1: replaces the public key at word `at` by the id of its account. */
-export type ResolveKey = (words: Uint32Array, at: number) => "current" | "retired";
+/** AK1: replaces the public key at word `at` by the id of its account. Returns `paysUntilMs` if the key is retired. */
+export type ResolveKey = (words: Uint32Array, at: number) => number | undefined;
 
 export class TransactionReader {
   readonly words = new Uint32Array(PAYLOAD.operations + TRANSACTION_OPERATIONS_MAX * OPERATION.words);
@@ -40,6 +40,8 @@ export class TransactionReader {
   resolveKey: ResolveKey | undefined;
   /** AK1: the sender has replaced the key that signed this transaction. */
   isKeyRetired = false;
+  /** AK8: before this time the retired key still pays its fees. */
+  keyPaysUntilMs = 0;
   #hash: TransactionHash | undefined;
   #hashes: HashColumn | undefined;
   #position = 0;
@@ -168,6 +170,8 @@ export class TransactionReader {
   }
 
   #resolveSender(): void {
-    this.isKeyRetired = this.resolveKey?.(this.words, PAYLOAD.sender) === "retired";
+    const paysUntilMs = this.resolveKey?.(this.words, PAYLOAD.sender);
+    this.isKeyRetired = paysUntilMs !== undefined;
+    if (paysUntilMs !== undefined) this.keyPaysUntilMs = paysUntilMs;
   }
 }

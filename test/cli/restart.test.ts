@@ -1,12 +1,13 @@
 /** CL41: the programs beside a chain, as processes. They start before their node, on a chain with members that is eleven days old. */
 
 import { spawn } from "node:child_process";
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import t from "tap";
 import { initNetwork } from "../../cli/network_init.ts";
 import { accountFromSeed, bridges, createGateway, oracles, renewCheckpoint } from "../../client/index.ts";
+import { checkIsAccount } from "../../client/rekey/deposits.ts";
 import { MODULES } from "../../modules/index.ts";
 import { clientOf } from "../../node/cli/client.ts";
 import { storeCheckpoint, withStoredCheckpoint } from "../../node/cli/restart.ts";
@@ -29,7 +30,7 @@ keys: { delay: 0s }
 accounts: { trader: { id: "${accountFromSeed(SEED).id}", balances: [100000 USD] } }
 feeds: { prices: { BTC/USD: } }
 perpetuals: { contracts: { BTC/USD: } }
-modules: { members: { epochMin: 1h }, bridges: {} }
+modules: { members: { epochMin: 1h }, bridges: {}, channels: {}, rent: {} }
 `,
   "trader.seed": toHex(SEED),
   "prices.csv": "time,price\n0,60000\n",
@@ -101,7 +102,9 @@ t.test("CL41: a stored checkpoint replaces only the one that it follows from, on
   await t.rejects(chosen({}), /is damaged/);
 });
 
-t.test("CL41: a reporter, a bridge's relayer and the gateways wait for their node, and then work without a new checkpoint", async (t) => {
+t.test("AK9: a chain without key changes takes a deposit for any id", (t) => t.resolves(checkIsAccount(venue, venue.account)));
+
+t.test("CL41: a reporter, a relayer, keepers and gateways wait for their node, and then work without a new checkpoint", async (t) => {
   const trader = ["--seed-file", join(folder, "trader.seed")];
   const bot = join(folder, "bot");
   t.match(await runSealstone("hyperliquid", "setup", ...trader, "--data", bot, "--port", `${botPort}`, "--node", url, "--json"), {
@@ -125,12 +128,18 @@ t.test("CL41: a reporter, a bridge's relayer and the gateways wait for their nod
   }));
   const key = join(directory, "reporter-1", "account.seed");
   const reporter = startProgram(t, ["feed", "report", join(folder, "sources.json"), "--seed-file", key, "--chain", chainId]);
-  for (const prints of [reporter, ...started.map((each) => each.prints)]) await prints("waiting for the node");
+  const pinned = [...trader, "--chain", chainId];
+  const tower = startProgram(t, ["channel", "watch", ...pinned, "--port", "0", "--store", join(folder, "tower.sqlite")]);
+  const memory = join(folder, "keeper.json");
+  const keeper = startProgram(t, ["rent", "cold", "keep", ...pinned, "--memory", memory]);
+  for (const prints of [reporter, tower, keeper, ...started.map((each) => each.prints)]) await prints("waiting for the node");
   const relayer = startProgram(t, ["bridge", "relay", ...trader, "--chain", peer.chainId, "--chain", chainId, "--node", peer.url]);
   await relayer("bridges on the second chain");
 
   await startNode();
   for (const end of ["first", "second"]) await relayer(`link on the ${end} chain: relayed`);
+  await tower("Watching channels");
+  await until("the keeper has ended a round", async () => existsSync(memory));
   await reporter("reporting BTC/USD");
   const feeds = clientOf({ node: url }).use(oracles).oracles;
   await until("a report is accepted", async () => (await feeds.list())[0].reporters.some(({ price }) => Number(price) === 60_000));

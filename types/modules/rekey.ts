@@ -12,14 +12,15 @@ export const rekey = defineModule({
   maturity: "beta",
   gas: { change: 128 },
   tables: {
-    /** Every key that an account with a changed key has ever had, its first one included. */
-    keys: { key: { key: t.account }, value: { account: t.account, isRetired: t.bool }, ordered: true },
+    /** Every key that an account with a changed key has ever had, its first one included. `paysUntilMs` is 0 but for AK8. */
+    keys: { key: { key: t.account }, value: { account: t.account, isRetired: t.bool, paysUntilMs: t.u64 }, ordered: true },
     /** The present key of each such account. */
     accounts: { key: { account: t.account }, value: { key: t.account }, ordered: true },
   },
   rows: { keys: { deposit: true }, accounts: { follows: "keys" } },
-  /** Both are signatures of `keyChangeSigningBytes`: `consent` by the new key, and `approval` by the account's second key if it has one. */
-  operations: { change: { key: t.account, consent: t.bytes(64), approval: t.bytes(64) } },
+  /** Both are signatures of `keyChangeSigningBytes`: `consent` by the new key, and `approval` by the account's second key if it has one.
+   *  If the second key sends the change, the account's key approves. */
+  operations: { change: { account: t.account, key: t.account, consent: t.bytes(64), approval: t.bytes(64) } },
   events: { changed: { account: t.indexed(t.account), key: t.indexed(t.account) } },
   errors: {
     keylessSender: "The account of a program, a module or another chain has no key to change.",

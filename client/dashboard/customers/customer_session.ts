@@ -10,7 +10,7 @@ import { chainTasksOf } from "./chain_tasks.ts";
 import type { Connection } from "./connection.ts";
 import { LoginError, messageOf } from "./login_error.ts";
 import { type Asking, createPrompts, type Prompt } from "./prompts.ts";
-import { firstSecret, type LoginChoice, nextSecret, type Prompting, type Secret, seedAgain } from "./secrets.ts";
+import { checkLogin, firstSecret, type LoginChoice, nextSecret, type Prompting, type Secret, seedAgain } from "./secrets.ts";
 import { createAgents, shareLogin } from "./shared_login.ts";
 import type { Login } from "./stored_login.ts";
 
@@ -28,6 +28,8 @@ export interface CustomerSession extends Session {
   /** `asOwner` without renewing the agents afterwards. */
   withSeed<Result extends Done>(purpose: string, use: (seed: string) => Promise<Result>): Promise<Result | Done>;
   note(fields: Partial<Pick<Login, "mustSaveSeed" | "payer">>): Promise<void>;
+  /** LG9: throws LoginError unless the login's key still signs for its account. */
+  check(of: Login): Promise<void>;
   logOut(): Promise<void>;
   /** LG5: ends the rights of all agents with one prompt, and logs out. */
   endAllSessions(of: Login): Promise<Done>;
@@ -151,6 +153,7 @@ export async function openSession(venue: VenueJson, connection: Store<Connection
     revive: () => withLogin("Bring your money back", (_, seed) => inTurn(() => chain.revive(seed))),
     withSeed: (purpose, use) => withLogin(purpose, (_, seed) => chain.revive(seed).then(() => use(seed))),
     note: async (fields) => login.value && amend(login.value, fields),
+    check: (of) => checkLogin(of, chain),
     endAllSessions: (of) => withLogin("End all sessions", endAll, of),
     chooseKey: (of, choice) =>
       ask({ purpose: "Make the new key", text: "" }, (asking) => nextSecret(choice, of.account, promptingOf(asking))),

@@ -52,6 +52,16 @@ export async function nextSecret(choice: LoginChoice, account: AccountId, prompt
   return { account, signingKey, seed: formatRecoveryKey({ seed, account }), method, mustSaveSeed: false };
 }
 
+/** LG9: another device may have moved this account away from the login's key, or another account to it. Throws LoginError. */
+export async function checkLogin(
+  { account, signingKey = account }: Login,
+  { accountOfKey }: Pick<Prompting, "accountOfKey">,
+): Promise<void> {
+  const found = await accountOfKey?.(signingKey);
+  if (found !== undefined && (found.isRetired || found.account !== account))
+    throw new LoginError("Your account's key has changed since this login, so nothing was sent. Log out, and log in again.");
+}
+
 /** One prompt. Throws LoginError. */
 export async function seedAgain({ account, signingKey = account, method }: Login, prompting: Prompting): Promise<string> {
   const seed = await seedOf(method, prompting);

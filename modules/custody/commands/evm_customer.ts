@@ -3,6 +3,7 @@
 import { setTimeout as wait } from "node:timers/promises";
 import type { Client } from "../../../client/modules/client.ts";
 import { ClientError } from "../../../client/modules/errors.ts";
+import { checkIsAccount } from "../../../client/rekey/deposits.ts";
 import { clientOf, sent } from "../../../node/cli/client.ts";
 import { KEY, required } from "../../../node/cli/command_input.ts";
 import { command } from "../../../node/cli/command_table.ts";
@@ -39,6 +40,7 @@ export const CUSTOMER_COMMANDS: CommandTable = {
         const own = clientOf(input, input.to === undefined ? await readSigner(input) : undefined);
         const client = own.use(custody).custody;
         const terms = await client.terms();
+        await checkIsAccount(own, account);
         const wallet = custodyWallet(withEvmSigner(evm, signer), terms);
         const { decimals } = await wallet.terms();
         if (decimals !== terms.decimals)

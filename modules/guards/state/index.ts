@@ -32,7 +32,10 @@ const handlersOf = (context: GuardsContext): Handlers<typeof guards> => ({
   callbacks: {
     fillListener: new GuardsListener(context),
     pins: { accountPin: () => context.keyPins.isPinned } satisfies Pins,
-    secondKeys: { secondKeyOf: (owner) => protectionOf(context, owner)?.secondKey } satisfies SecondKeys,
+    secondKeys: {
+      secondKeyOf: (owner) => protectionOf(context, owner)?.secondKey,
+      strikeWaitingChange: (owner) => void strikeChange(context, { owner }),
+    } satisfies SecondKeys,
   },
   rebuild: () => context.keyPins.rebuild(),
   activate() {

@@ -2,11 +2,10 @@
 
 import type { Node } from "../../../client/dashboard/proof/worker.ts";
 import type { Done } from "../../../client/dashboard/session.ts";
-import { accountFromSeed } from "../../../client/keys.ts";
+import { accountOfRecoveryKey, parseRecoveryKey } from "../../../client/keys.ts";
 import { openSubaccount } from "../../../client/market_operations.ts";
 import { linked } from "../../../client/operations.ts";
 import { createTrader } from "../../../client/trader.ts";
-import { fromHex } from "../../../types/bytes.ts";
 import type { Layout, Values } from "../../../types/modules/declaration.ts";
 import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
 import { margin } from "../../margin/api.ts";
@@ -27,7 +26,7 @@ export interface LendingTask extends LendingAct {
 const HINTS = { subaccountNotFound: "Post collateral first.", noMarginAccount: "Post collateral first." };
 
 export async function perform({ seed, name, fields }: LendingTask, { rpc, chainId }: Pick<Node, "rpc" | "chainId">): Promise<Done> {
-  const account = accountFromSeed(fromHex(seed));
+  const account = accountOfRecoveryKey(parseRecoveryKey(seed));
   if (account === undefined) return { isDone: false, text: "A seed has 64 hex digits." };
   const api = name === "deposit" || name === "withdraw" ? margin : lending;
   const layout = (api.operations as Readonly<Record<string, Layout>>)[name] as Layout;

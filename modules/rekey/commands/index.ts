@@ -1,9 +1,9 @@
-/** `sealstone rekey change`, `show` and `end-agents`. */
+/** `sealstone rekey change`, `show` and `end-agents` (AK6). */
 
 import { existsSync, writeFileSync } from "node:fs";
-import { type Account, type AccountId, formatRecoveryKey, generateSeed, rekey } from "../../../client/index.ts";
+import { type Account, type AccountId, ClientError, formatRecoveryKey, generateSeed, rekey } from "../../../client/index.ts";
 import { readAccount } from "../../../node/cli/account.ts";
-import { clientOf } from "../../../node/cli/client.ts";
+import { clientOf, printable } from "../../../node/cli/client.ts";
 import { ACCOUNT, KEY, required } from "../../../node/cli/command_input.ts";
 import { command, commandsOf } from "../../../node/cli/command_table.ts";
 import type { ModuleCommands } from "../../../node/cli/commands.ts";
@@ -22,6 +22,7 @@ export const commands: ModuleCommands = {
       input: {
         "--out <file>": required("the file for the new key, which --seed-file takes from then on"),
         "--second-key-file <file>": "the account's second key, if guards protect it",
+        "--second-key-pays": "the second key sends the change, for an account that a thief keeps empty",
         ...KEY,
       },
       examples: ["rekey change --seed-file alice.seed --out alice-2.seed"],
@@ -31,7 +32,8 @@ export const commands: ModuleCommands = {
         const client = clientOf(input, signer).use(rekey).rekey;
         // On a chain without the module this fails before a file is written.
         await client.keyOf();
-        const { account, key, endedAgents } = await client.change({ to: await newKeyIn(input.out, signer.id), secondKey });
+        const to = await newKeyIn(input.out, signer.id);
+        const { account, key, endedAgents } = await client.change({ to, secondKey, secondKeyPays: input.secondKeyPays }).catch(explain);
         const text = `The account ${account} now has the key in ${input.out}. Back that file up. Agents ended: ${endedAgents.length}.`;
         const advice = "If somebody else had the old key, check your open orders, your withdrawals and your exit address.";
         print(input, { account, key, seedFile: input.out, endedAgents }, `${text}\n${advice}`);
@@ -56,7 +58,11 @@ export const commands: ModuleCommands = {
   },
 };
 
-/** The key is on disk before the chain learns of it. The file of an interrupted run is used again. */
+function explain(error: unknown): never {
+  throw error instanceof ClientError && error.reason === "agentsRemain" ? usageFailure(printable(error.message)) : error;
+}
+
+/** AK7: the recovery key is on disk before the chain learns of it. The file of an interrupted run is used again. */
 async function newKeyIn(file: string, account: AccountId): Promise<Account> {
   const text = `${formatRecoveryKey({ seed: generateSeed(), account })}\n`;
   try {

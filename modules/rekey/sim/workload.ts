@@ -26,7 +26,12 @@ export function startKeyWorkload(context: WorkloadContext): ModuleWorkload {
     const present = keys.at(-1) as Actor;
     const fresh = actorOf(context.ed25519, stream.bytes(32));
     const changeTo = ({ account: key, sign }: Actor, { account } = owner) =>
-      slotsOf(rekey, "change", { key, consent: sign(keyChangeSigningBytes({ chainId, account, key })), approval: new Uint8Array(0) });
+      slotsOf(rekey, "change", {
+        account: owner.account,
+        key,
+        consent: sign(keyChangeSigningBytes({ chainId, account, key })),
+        approval: new Uint8Array(0),
+      });
     const isChange = stream.chance(0.4);
     const others = [
       () => [pay(bystander)],

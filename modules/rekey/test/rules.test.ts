@@ -2,7 +2,7 @@
 
 import t from "tap";
 import { accountFromSeed, accountOfRecoveryKey, formatRecoveryKey, parseRecoveryKey } from "../../../client/keys.ts";
-import { linked, openAccount, transfer } from "../../../client/operations.ts";
+import { closeAccount, linked, openAccount, transfer } from "../../../client/operations.ts";
 import { implement } from "../../../ledger/modules/interface.ts";
 import { OPERATIONS_AT } from "../../../ledger/transactions/transaction_bytes.ts";
 import { query } from "../../../simulator/modules/reading.ts";
@@ -11,7 +11,8 @@ import { defineModule } from "../../../types/modules/declaration.ts";
 import { localErrorsOf } from "../../../types/modules/result_codes.ts";
 import { encodeContent } from "../../../types/sealing/envelope.ts";
 import { FREE_NONCE_MIN } from "../../../types/sealing/key_holder.ts";
-import { GuardsFixture, protecting } from "../../guards/test/guards_fixture.ts";
+import { guards } from "../../guards/api.ts";
+import { about, GuardsFixture, protecting } from "../../guards/test/guards_fixture.ts";
 import { margin } from "../../margin/api.ts";
 import { DOLLAR, idOf, op, order, slotsOf, USD } from "../../margin/test/margin_fixture.ts";
 import { keyChangeSigningBytes, rekey } from "../api.ts";
@@ -25,7 +26,12 @@ const encode = (payload) =>
 
 function changeOf(chainId, account, to, secondKey) {
   const message = keyChangeSigningBytes({ chainId, account, key: to.id });
-  return slotsOf(rekey, "change", { key: to.id, consent: to.sign(message), approval: secondKey?.sign(message) ?? new Uint8Array(0) });
+  return slotsOf(rekey, "change", {
+    account,
+    key: to.id,
+    consent: to.sign(message),
+    approval: secondKey?.sign(message) ?? new Uint8Array(0),
+  });
 }
 
 /** `ping` is free for alice, and `call` tries to give bob a key. */
@@ -43,23 +49,29 @@ const probeState = implement(probe, ({ sender, remote, chainId }) => ({
   },
 }));
 
-function openChain(prepare) {
+function openChain(prepare, chain) {
   const later = [state, { ...probeState, actsForPeers: true }].map((each) => ({ state: each, parameters: {} }));
-  const fixture = new GuardsFixture({ later }).open("alice", 50_000).open("bob", 50_000);
+  const fixture = new GuardsFixture({ later, chain }).open("alice", 50_000).open("bob", 50_000);
   prepare?.(fixture);
   const { ledger } = fixture;
   const { chainId } = ledger;
   let nonce = 100;
   /** One block of `[key, operations, envelope]`. Returns the first result of each. */
-  function run(sendings, { isSealed = false } = {}) {
+  function run(sendings, { isSealed = false, afterMs = 1 } = {}) {
     const transactions = sendings.map(([sender, operations, envelope]) => {
       const { transaction } = ledger.parse(encode({ chainId, sender, nonce: nonce++, feeMax: 10_000n, operations, ...envelope }));
       return isSealed ? { ...transaction, sealed: { ...transaction, chainId, fee: 10_000 } } : transaction;
     });
     const opened = isSealed ? sendings.map(([, operations]) => ({ ok: true, message: encodeContent({ operations }) })) : [];
-    const { receipts } = ledger.execute({ height: ledger.height + 1, timeMs: ledger.query("timeMs") + 1, rules: 2, transactions, opened });
+    const { receipts } = ledger.execute({
+      height: ledger.height + 1,
+      timeMs: ledger.query("timeMs") + afterMs,
+      rules: 2,
+      transactions,
+      opened,
+    });
     return Array.from(receipts, ({ code, operationCodes: [own = code] }, at) => {
-      return localErrorsOf(sendings[at][1], [own], [rekey, margin])[0]?.name ?? ledger.describeCode(own);
+      return localErrorsOf(sendings[at][1], [own], [rekey, margin, guards])[0]?.name ?? ledger.describeCode(own);
     });
   }
   const send = (...sending) => run([sending])[0];
@@ -96,10 +108,13 @@ t.test("AK1: a change holds within its block and its sealed lane, unless it is r
 });
 
 t.test("AK2, AK3, AK5: a key must consent and be new, a gift does not spoil it, and a call changes none", async (t) => {
-  const { send, change } = openChain();
+  const { ledger, send, change } = openChain();
   send(alice, slotsOf(probe, "call", {}));
   t.same(callCodes, [rekey.errors.keylessSender.code]);
-  t.same([send(alice, change(bob, first)), send(alice, changeOf(bob, alice, first))], ["noConsent", "noConsent"]);
+  const consent = first.sign(keyChangeSigningBytes({ chainId: ledger.chainId, account: bob, key: first.id }));
+  const meantForBob = slotsOf(rekey, "change", { account: alice, key: first.id, consent, approval: new Uint8Array(0) });
+  t.equal(send(alice, change(bob, first)), "noApproval");
+  t.same([send(alice, meantForBob), send(alice, changeOf(bob, alice, first))], ["noConsent", "noConsent"]);
   for (const { id } of [first, second]) t.equal(send(bob, [openAccount({ account: id, asset: USD }), pay(id, 100_000n)]), "ok");
   t.same([send(second.id, [pay()]), send(alice, change(alice, second))], ["ok", "keyInUse"]);
   t.same([send(alice, change(alice, first)), send(bob, change(bob, first))], ["ok", "keyInUse"]);
@@ -115,6 +130,48 @@ t.test("AK4: the second key's present key must approve, and the daily limit stay
   send(bob, [openAccount({ account: second.id, asset: USD }), pay(second.id, 100_000n)]);
   t.equal(send(second.id, change(second.id, third)), "ok");
   t.same([send(first.id, change(alice, fourth, second)), send(first.id, change(alice, fourth, third))], ["noApproval", "ok"]);
+});
+
+t.test("AK4: the second key is not the new key, and a thief's waiting terms never hold", async (t) => {
+  const { run, send, change } = openChain((fixture) => fixture.must(["alice", protecting(1_000, { secondKey: second.id })]));
+  t.equal(send(alice, protecting(1_000, { secondKey: bob, safeAccount: bob })), "ok");
+  t.same([send(alice, change(alice, second, second)), send(alice, change(alice, first, second))], ["keyInUse", "ok"]);
+  t.same(run([[bob, about("rescue", "alice", { asset: USD, grains: 50_000 * DOLLAR })]], { afterMs: 49 * 3_600_000 }), ["notSecondKey"]);
+});
+
+/** Alice signs with `first`, and bob is her second key. */
+function openGuarded() {
+  const chain = openChain(undefined, { feePerTransaction: 10 });
+  chain.run([
+    [alice, chain.change(alice, first)],
+    [first.id, protecting(1_000, { secondKey: bob })],
+  ]);
+  return chain;
+}
+
+t.test("AK8: the second key changes the key of a closed account, if the present key approves", async (t) => {
+  const { send, change } = openGuarded();
+  t.equal(send(first.id, [closeAccount({ asset: USD, to: carol })]), "ok");
+  t.same([send(carol, change(alice, second, first)), send(bob, change(alice, second, second))], ["noApproval", "noApproval"]);
+  t.equal(send(bob, [...change(alice, second, first), openAccount({ account: alice, asset: USD }), pay(alice, 100_000n)]), "ok");
+  t.equal(send(second.id, op("withdraw", { grains: DOLLAR })), "ok");
+});
+
+t.test("AK8: for ten seconds the old key pays for its place in a block, and is neither run nor admitted", async (t) => {
+  const { ledger, run, send, change } = openGuarded();
+  t.equal(send(bob, change(alice, second, first)), "ok");
+  const balances = () => [alice, carol].map((account) => ledger.query("feeBalance", account));
+  function theft(how) {
+    const [own, thief] = balances();
+    return [...run([[first.id, [pay()]]], how), balances()[0] < own, balances()[1] - thief];
+  }
+  const { transaction } = ledger.parse(
+    encode({ chainId: ledger.chainId, sender: first.id, nonce: 200, feeMax: 10_000n, operations: [pay()] }),
+  );
+  t.match(ledger.check(transaction, 0n, "ordered"), { refusal: { code: "keyRetired" } });
+  t.same(theft({ isSealed: true }), ["senderClosed", true, 0n]);
+  t.same(theft({ afterMs: 9_998 }), ["senderClosed", true, 0n]);
+  t.same(theft({ afterMs: 1 }), ["unknownSender", false, 0n]);
 });
 
 t.test("AK7: a recovery key names its account, in any spelling", async (t) => {

@@ -3,14 +3,19 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
-import { accountFromSeed, generateSeed, serve, setAgent } from "../../../client/index.ts";
+import { checkLogin } from "../../../client/dashboard/customers/secrets.ts";
+import { accountFromSeed, closeAccount, generateSeed, privateTransfers, rollup, serve, setAgent } from "../../../client/index.ts";
+import { checkIsAccount } from "../../../client/rekey/deposits.ts";
 import { startSiteChain } from "../../../test/client/dashboard/site_chain.ts";
 import { until } from "../../../test/released/local_nodes.ts";
 import { runSealstone } from "../../../test/support/run_sealstone.ts";
+import { protecting } from "../../guards/test/guards_fixture.ts";
 
 t.setTimeout(400_000);
 
-const { url, directory, clientOf, deposit, newCustomer } = await startSiteChain(t);
+const MORE = "feeds: { prices: { BTC/USD: } }\nperpetuals: { contracts: { BTC/USD: } }\nguards: {}\n";
+const { url, directory, clientOf, deposit, newCustomer } = await startSiteChain(t, { more: MORE });
+const CHANGE_SLOTS = 4;
 const ORDER = { market: "ETH/USD", size: "0.1", price: "3000" };
 
 t.test("AK1, AK6: orders, open withdrawals and late deposits go with the account, and the old key and its agent are out", async (t) => {
@@ -41,6 +46,55 @@ t.test("AK1, AK6: orders, open withdrawals and late deposits go with the account
   const listed = async () => (await owner.read((rpc) => rpc.history({ account }))).transactions.find((each) => each.hash === hash);
   await until("the history has it", async () => (await listed()) !== undefined);
   t.match(await listed(), { sender: account, operations: [{ account: agent.account }] });
+});
+
+/** An account to which a thief has given an agent, and which it has made its own agent. */
+async function newVictim() {
+  const { client: old, seed } = await newCustomer();
+  const { client: thief } = await newCustomer();
+  await Promise.all([old, thief].map(({ markets }) => markets.deposit({ amount: "900", asset: "USD" })));
+  await thief.send([serve({ owner: old.account })]);
+  await old.send([setAgent({ key: thief.account, rights: "trade" }), serve({ owner: thief.account })]);
+  return { old, seed, thief };
+}
+
+t.test("AK6: the first transaction alone ends the agents and the account's own service", async (t) => {
+  const { old, thief } = await newVictim();
+  const signed = [];
+  const { signer } = await old.rekey.change({ to: generateSeed() }, { onSigned: (transaction) => signed.push(transaction) });
+  t.equal((await thief.resume(signed[0])).status.operationCodes.length, CHANGE_SLOTS + 2);
+  await t.rejects(thief.markets.buy(ORDER), { reason: "noRight" });
+  await t.resolves(clientOf(signer).markets.buy(ORDER));
+});
+
+t.test("AK6, AK9: an agent that leaves does not stop the change, and no deposit goes where the new key cannot spend", async (t) => {
+  const { old, thief } = await newVictim();
+  let leaving: Promise<unknown> | undefined;
+  const { signer, key } = await old.rekey.change({ to: generateSeed() }, { onSigned: () => (leaving ??= thief.send([serve(undefined)])) });
+  const owner = clientOf(signer).use(rollup).use(privateTransfers);
+  await t.resolves(owner.markets.buy(ORDER));
+  for (const { account } of [old, thief]) await t.resolves(checkIsAccount(owner, account));
+  await t.rejects(checkIsAccount(owner, key), /only a key of the account/);
+  await t.rejects(owner.rollup.connect(1).deposit("1 USD"), /old key/);
+  await t.rejects(owner.private.deposit({ amount: "1", asset: "USD" }), /old key/);
+  const chain = { accountOfKey: owner.rekey.accountOf };
+  await t.resolves(checkLogin({ account: old.account, signingKey: key }, chain));
+  for (const account of [old.account, key]) await t.rejects(checkLogin({ account }, chain), /key has changed/);
+});
+
+t.test("AK8: the second key pays for an account that the thief has closed, and a repeat ends the agents", async (t) => {
+  const { old, seed, thief } = await newVictim();
+  const second = await newCustomer();
+  for (const { account } of [second.client, thief]) await old.send(protecting(1, { secondKey: account, daily: new Uint8Array(0) }));
+  await old.send([closeAccount({ asset: 1, to: thief.account })]);
+  const [own, other, out] = ["own", "second", "out"].map((name) => join(directory, `${name}.seed`));
+  writeFileSync(own, seed);
+  writeFileSync(other, second.seed);
+  const keys = ["--seed-file", own, "--second-key-file", other, "--second-key-pays", "--out", out];
+  const change = () => runSealstone("rekey", "change", ...keys, "--node", url, "--json");
+  t.match(await change(), { code: 1, stderr: /has its new key, but agents may remain/ });
+  await deposit(old.account);
+  t.match(await change(), { code: 0, json: { endedAgents: [thief.account] } });
 });
 
 t.test("AK7: the command writes a key that other commands take, can be repeated, and overwrites no file", async (t) => {

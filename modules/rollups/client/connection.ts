@@ -6,6 +6,7 @@ import { fail } from "../../../client/modules/failures.ts";
 import type { ModuleClient, OperationOptions, Receipt } from "../../../client/modules/interface.ts";
 import { createLimiter } from "../../../client/modules/limiter.ts";
 import { idOf, type Session } from "../../../client/modules/session.ts";
+import { checkHasFirstKey } from "../../../client/rekey/deposits.ts";
 import { verifyEd25519 } from "../../../crypto/ed25519_noble.ts";
 import { fromHex } from "../../../types/bytes.ts";
 import type { AccountId, ChainId } from "../../../types/ids.ts";
@@ -122,6 +123,7 @@ export class Connection implements Rollup {
   }
 
   async deposit(text: string, { method = "deposit", args, ...options }: Parameters<Rollup["deposit"]>[1] = {}): Promise<Receipt> {
+    checkHasFirstKey(this.#signer);
     const payment = await amountOf(this.#client, text);
     if (payment.amount === 0n) throw inputError("A deposit is more than 0.");
     return this.#queue({ ...payment, method, args }, options);

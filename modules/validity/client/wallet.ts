@@ -5,6 +5,7 @@ import { describeUnits } from "../../../client/modules/assets.ts";
 import { ClientError, checkKeys, inputError, orThrow, show } from "../../../client/modules/errors.ts";
 import type { Receipt } from "../../../client/modules/interface.ts";
 import { idOf } from "../../../client/modules/session.ts";
+import { checkHasFirstKey } from "../../../client/rekey/deposits.ts";
 import { blindingOf, tagOf, unmaskBalance } from "../crypto/accounts.ts";
 import { fitsBatch } from "../crypto/transfer_batches.ts";
 import { hexOfElement, numberOfBytes, ZERO_HEX } from "../wire/elements.ts";
@@ -86,6 +87,7 @@ export function balanceOf({ rollup, scope, units, record, height }: OwnAccount):
 
 export async function deposit(context: Context, request: OperatorChoice & { readonly amount: string | bigint }): Promise<PrivateDeposit> {
   checkKeys(request, [...OPERATOR_KEYS, "amount"], 'deposit({ amount: "100", asset: "USD" })');
+  checkHasFirstKey(signerOf(context));
   const [{ client }, { signal }] = [context, request];
   const found = await findRollup(context, request);
   const [{ rollup }, raw, amount] = [found, rawOf(context, found), unitsOf(found, request.amount)];

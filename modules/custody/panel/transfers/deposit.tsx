@@ -68,6 +68,7 @@ function DepositForm({ context, payer }: { readonly context: TransfersContext; r
   async function deposit(): Promise<Done> {
     const amount = unitsOf(asset, text);
     setStep(`Confirm in ${wallet.name}…`);
+    await session.check(login);
     await connectedWallet({ type: "wallet", rdns: wallet.rdns, name: wallet.name, address });
     const contract = custodyWallet(wallet.provider, terms);
     await contract.switchChain();

@@ -13,7 +13,7 @@ import type { Exit, ExitTask, SetExitTask } from "./tasks.ts";
 
 const EVERY_MS = 8_000;
 
-/** An account without an exit address gets its wallet's. A move replaces it, since the old wallet or key may be a thief's. */
+/** LG11: an account without an exit address gets its wallet's. A move replaces it, since the old wallet or key may be a thief's. */
 export const keepExitAddress: OwnerUpkeep = async ({ venue, node, login: { method, payer }, seed, hasMoved }) => {
   if (venue.custody === undefined) return { isDone: true, text: "" };
   const task: SetExitTask = { type: "setExit", seed, address: method.type === "wallet" ? method.address : payer, mayReplace: hasMoved };
