@@ -50,7 +50,7 @@ export interface Mutant extends Edit {
   readonly needs?: string;
   /** The corpus scenario, or the case of `named_cases.ts`, written for this bug. It runs first. */
   readonly scenario?: string;
-  /** For code that no simulated cluster runs, such as the store on disk: the test file that has to fail. Nothing else is run. */
+  /** The test file that has to fail, where no simulated cluster runs the code or only rare timing exposes the bug. Nothing else is run. */
   readonly test?: string;
   readonly failure?: FailureNumber;
   readonly also?: readonly Edit[];

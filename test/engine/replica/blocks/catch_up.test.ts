@@ -7,7 +7,7 @@ import { validatePage } from "../../../../engine/replica/blocks/header_flow.ts";
 import type { Block, BlockHeader } from "../../../../types/blocks/block.ts";
 import { type BlockHash, type Height, TimestampMs, ZERO_HASH } from "../../../../types/ids.ts";
 import type { SyncResponse } from "../../../../types/sync/sync.ts";
-import type { SyncRequest } from "../../../../types/sync/sync_request.ts";
+import { Signers } from "../../../../types/votes/validator_set.ts";
 import { payloadOf } from "../../../support/chain.ts";
 import { type Cluster, type ClusterNode, createCluster, disagreements, finalityOf } from "../../../support/cluster.ts";
 import { headerOver } from "../../../support/consensus_fixture.ts";
@@ -37,7 +37,7 @@ t.test("validatePage: failure 7, a page is a chain that ends with the header ask
   for (const [name, page] of bad) t.equal(validatePage(page, last), undefined, name);
 });
 
-type Lie = (response: SyncResponse, request: SyncRequest) => SyncResponse | undefined;
+type Lie = (response: SyncResponse, cluster: Cluster) => SyncResponse | undefined;
 
 /** Validator 0 was away; whatever it asks is answered by validator 3 as `lie` has it, with the truth where it says undefined, or by others from the
  *  third time on that nothing came of it. */
@@ -55,7 +55,7 @@ function returning(seed: number, lie: Lie): { readonly cluster: Cluster; readonl
     if (node !== away || effect.type !== "request" || lies >= 3) return false;
     const { request, requestId } = effect;
     const truth = cluster.answerOf(liar, request);
-    const response = lie(truth, request);
+    const response = lie(truth, cluster);
     if (response === undefined) return false;
     lies++;
     cluster.after(1, () => cluster.inject(away, { type: "response", requestId, from: liar.peer, response }));
@@ -102,6 +102,16 @@ const LIES: readonly (readonly [string, Lie])[] = [
     "blocks that were not asked for",
     (response) =>
       response.type === "blocks" && response.blocks.length > 1 ? { ...response, blocks: response.blocks.toReversed() } : undefined,
+  ],
+  [
+    "a valid QC in place of the CC",
+    (response, cluster) => {
+      if (response.type !== "headers" || response.certificate === undefined) return undefined;
+      const ballot = { ...response.certificate.ballot, kind: "vote" } as const;
+      const voters = cluster.nodes.slice(1);
+      const signature = cluster.fixture.bls.aggregate(voters.map((voter) => cluster.signVote(voter, ballot).signature)) as Uint8Array;
+      return { ...response, certificate: { ballot, signers: Signers.of(voters.map(({ index }) => index)), signature } };
+    },
   ],
 ];
 
