@@ -225,6 +225,7 @@ const TRANSACTION_ROWS: readonly TransactionRow[] = [
   { code: "ok", when: "all is well", usesNonce: true },
   { code: "wrongChain", when: "signed for another chain", overrides: { chainId: foreign }, usesNonce: false },
   { code: "expired", when: "the expiry height has passed", overrides: { expiryHeight: past }, usesNonce: false },
+  { code: "ok", when: "the block is at the expiry height", overrides: { expiryHeight: Height.of(1) }, usesNonce: true },
   { code: "feeTooLow", when: "feeMax is one below the fee", overrides: { feeMax: 12n }, usesNonce: false },
   { code: "ok", when: "feeMax is the fee", overrides: { feeMax: 13n }, usesNonce: true },
   { code: "unknownSender", when: "the sender has no fee account", sender: stranger, usesNonce: false },

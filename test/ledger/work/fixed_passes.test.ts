@@ -4,7 +4,7 @@ import t from "tap";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { idOf, MemberChain } from "../../../modules/members/test/member_chain.ts";
 import { statements } from "../../../modules/statements/api.ts";
-import { gasSlot } from "../../../types/fees/work.ts";
+import { gasSlot, MOVEMENT_WORK, STATEMENT_WORK } from "../../../types/fees/work.ts";
 import { ACCOUNT_KEY } from "../../../types/rent/leaf.ts";
 import { rent } from "../../../types/rent/rent.ts";
 import { buildTransaction } from "../../../types/transactions/transaction.ts";
@@ -43,6 +43,19 @@ t.test("GW4, GW10: the recorded movements of fees take from the block's work", a
     const large = [60_000, 60_000, 42_830].map((gas) => fixture.transaction([...burn(0), gasSlot(gas)], BOB));
     t.equal(fixture.resultsOf([...small, ...large]).at(-1), result);
   }
+});
+
+t.test("GW4, GW13: a watched sender's fee counts for the block as a movement and as a statement", async (t) => {
+  const [unwatched, watched] = [false, true].map((isWatched) => {
+    const fixture = new WorkFixture({ planned: [plannedModuleOf(statements, { watchDeposit: 0n })] });
+    if (isWatched) fixture.resultOf(call(statements, "watch", { asset: FEE_ASSET }));
+    function workOf(count: number): number {
+      fixture.execute(times(count, () => fixture.transaction([gasSlot(1)])));
+      return fixture.work.total;
+    }
+    return workOf(2) - workOf(1);
+  });
+  t.equal(watched - unwatched, MOVEMENT_WORK + STATEMENT_WORK);
 });
 
 t.test("CS2: an eviction is charged for each listed account and each pinned id, also if it evicts nothing", async (t) => {

@@ -12,13 +12,14 @@ import * as figures from "../../../types/fees/work.ts";
 import { BUNDLE_TRANSACTIONS_MAX, SEALED_LANE_BYTES_MAX } from "../../../types/limits.ts";
 import { MARKET_OPERATION_KINDS } from "../../../types/markets/market_operation.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
+import { revisionModuleOf } from "../../../types/modules/revision.ts";
 import { TRANSACTION_CODES } from "../../../types/transactions/result_codes.ts";
 import { OPERATION_KINDS } from "../../../types/transactions/transaction.ts";
 import { MODULES } from "../../support/modules.ts";
 import { builtBy, register } from "../bundle_fixture.ts";
 import { BOB, FEE_ASSET, operation, transfer } from "../ledger_fixture.ts";
 import { linkedToNext } from "../modules/module_fixture.ts";
-import { burn, feeOf, REVISION, run, WorkFixture } from "./work_fixture.ts";
+import { burn, feeOf, run, WorkFixture } from "./work_fixture.ts";
 
 const { gasSlot } = figures;
 const PLAIN = run("plain");
@@ -50,7 +51,7 @@ t.test("GW1: a lower offer is refused with the gas and its cost, which is no pee
 t.test("GW1: for 128 blocks after the raise, execution takes an offer for the slots, also after a restore", async (t) => {
   for (const planned of [[], [feesWith("")]]) {
     const fixture = new WorkFixture({ isPriced: false, planned });
-    t.ok(fixture.upgrade(REVISION));
+    t.ok(fixture.upgrade(plannedModuleOf(revisionModuleOf(1), { recordDeposit: 0n, recordsMax: 2 ** 25 })));
     const from = fixture.ledger.height;
     t.match(fixture.ledger.check(fixture.offering(feeOf(1), PLAIN)), { ok: false }, "admission does not");
     t.same(fixture.charge(fixture.sealed(feeOf(1), PLAIN)), ["ok", feeOf(1)]);

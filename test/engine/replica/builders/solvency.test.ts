@@ -1,0 +1,25 @@
+/** What a leader assumes about the spending of blocks that it has not executed yet (M6). */
+
+import t from "tap";
+import { createSolvency } from "../../../../engine/replica/builders/promises.ts";
+import { ZERO_HASH } from "../../../../types/ids.ts";
+import { ALICE, BOB, LedgerFixture, transfer } from "../../../ledger/ledger_fixture.ts";
+import { hashNamed } from "../../../support/named_hash.ts";
+
+const bodyThatIs = (state: string) => ({ state, transactions: { accountable: () => [] }, proposal: { header: { parentHash: ZERO_HASH } } });
+
+t.test("M6: behind a block that the leader has not read in full, a sender gets one transaction into the block", async (t) => {
+  for (const [body, second] of [
+    [bodyThatIs("valid"), "pays"],
+    [bodyThatIs("incomplete"), "unclear"],
+    [undefined, "unclear"],
+  ]) {
+    const fixture = new LedgerFixture();
+    const parentHash = hashNamed("parent");
+    const blocks = { execution: { final: { blockHash: ZERO_HASH } }, bodies: new Map([[parentHash, body]]) };
+    const context = { application: fixture.ledger, urgent: { isProtected: () => false }, blocks };
+    const solvency = createSolvency(context, { parentHash, lane: [] });
+    const check = () => solvency.check(fixture.parse(fixture.payload(ALICE, [transfer(BOB, 1n)])));
+    t.same([check(), check()], ["pays", second], body?.state ?? "missing");
+  }
+});
