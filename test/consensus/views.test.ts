@@ -138,6 +138,28 @@ t.test("R2: a proposal by another than the view's leader is dropped before any s
   t.same(signed(driver.propose(first)), ["vote 1"]);
 });
 
+t.test("R2: a lost view pauses its leader once the parent names it as executed, whatever our own final head is", async (t) => {
+  /** Validator 1 loses view 1, and view 5 is its next slot. */
+  function leaderOfFifth({ executedHeight, finalHeight }) {
+    const driver = createDriver({ isObserver: true });
+    const skipping = headerOver(undefined, 2, COUNT);
+    const child = headerOver(skipping, 3, COUNT);
+    const parent = headerOver(child, 4, { ...COUNT, change: { executedHeight } });
+    driver.certify(timeoutOf(1));
+    driver.propose(skipping, { justification: { timeoutCertificates: [driver.fixture.certificate(timeoutOf(1), [1, 2, 3])] } });
+    driver.propose(child, { justification: { parentCertificate: quorumOf(driver.fixture, skipping) } });
+    if (finalHeight === 1) driver.certify(payloadOf("commit", skipping));
+    driver.propose(parent, { justification: { parentCertificate: quorumOf(driver.fixture, child) } });
+    driver.certify(payloadOf("vote", parent));
+    t.match(driver.core.status, { view: 5, finalHeight });
+    return driver.core.status.leader;
+  }
+  for (const finalHeight of [0, 1]) {
+    t.equal(leaderOfFifth({ executedHeight: 0, finalHeight }), 1);
+    t.equal(leaderOfFifth({ executedHeight: 1, finalHeight }), 2);
+  }
+});
+
 t.test("R2: a leader may skip views only with their TCs; missing older ones are fetched", async (t) => {
   const header = headerOver(undefined, 20, COUNT);
   const driver = createDriver({ self: 1 });
