@@ -2,6 +2,7 @@
 
 import t from "tap";
 import { backedOffDeltaMs, deltaMsOf, measureDelay, NO_ESTIMATE } from "../../consensus/delay_estimate.ts";
+import { BUDGET_ROUNDS } from "../../consensus/leader_times.ts";
 import { createPacemaker, RESEND_BACK_OFF_MAX } from "../../consensus/pacemaker.ts";
 import { RESENT_COMMITS_MAX } from "../../consensus/resend.ts";
 import { hashHeader } from "../../crypto/hashes.ts";
@@ -340,4 +341,24 @@ t.test("R2: executedHeight never falls, and lags by more than its bound only in 
     const effects = driver.propose(over(executedHeight, hashes), { justification, transactionHashes: hashes });
     t.same(signed(effects), outcome, name);
   }
+});
+
+t.test("LT3: once a slow leader has used up its budget, we time out on entering its views, until the next period", async (t) => {
+  const driver = createDriver();
+  driver.step({ type: "work", isAvailable: true });
+  const periodViews = BUDGET_ROUNDS * WEIGHTS.length;
+  const skipped: number[] = [];
+  let parent: BlockHeader | undefined;
+  for (let view = 1; view <= periodViews + 4; view++) {
+    const header = headerOver(parent, view, COUNT);
+    const justification = { parentCertificate: parent && quorumOf(driver.fixture, parent) };
+    driver.advance(header.proposer === 1 ? 2 * CONFIG.deltaMsMin - 1 : 10);
+    driver.propose(header, { justification, ...(header.proposer === 0 && { from: SELF }) });
+    if (signed(driver.certify(payloadOf("vote", header))).includes(`timeout ${view + 1}`)) skipped.push(view + 1);
+    driver.certify(payloadOf("commit", header));
+    parent = header;
+  }
+  t.same([...new Set(skipped.map((view) => view % 4))], [1], "only the slow leader is skipped");
+  t.ok(skipped[0] > 4 * 4, "its first turns are within the budget");
+  t.equal(skipped.at(-1), periodViews - 3);
 });
