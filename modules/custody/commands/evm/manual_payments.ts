@@ -32,6 +32,9 @@ export async function returnPaymentOf(
   // A predecessor passes its surplus on, unless it is the first contract.
   const earlier = predecessor && (await readContract(evm, { ...deployment, contract: predecessor }).summary());
   const receivers = [deployment.contract, earlier?.version === 2 ? predecessor : undefined];
+  // A successor does not know which ids its predecessor has paid.
+  const before = predecessor && (await readContract(evm, { ...deployment, contract: predecessor }).withdrawalStage(returnIdOf(hash)));
+  if (before?.stage === "paid") throw new EvmError("badInput", `The contract ${predecessor} has returned this transfer already.`);
   const transfers = logs.flatMap(({ address, topics = [], data }) => {
     if (address?.toLowerCase() !== token || topics[0] !== TRANSFER_TOPIC || !receivers.includes(wordsOf(topics[2]).address(0))) return [];
     const from = wordsOf(topics[1]).address(0);

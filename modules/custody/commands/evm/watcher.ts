@@ -50,7 +50,7 @@ function watchTask(options: WatcherOptions, shared: Shared) {
   const isMove = ({ id, to }: PendingRequest): boolean => to === options.successor?.toLowerCase() && id === moveIdOf(to);
   let watched: readonly Watched[] = [];
   let returnIds = new Set<string>();
-  /** CU41: the last pass has had a pause mined. */
+  /** CU41: the last pass has had a pause mined, or a void has forestalled it. */
   let hasSentPause = false;
 
   return async (signal: AbortSignal): Promise<void> => {
@@ -87,6 +87,8 @@ function watchTask(options: WatcherOptions, shared: Shared) {
     else {
       const { id } = overdue.request;
       const [error] = await sender.send(deployment, [pauseCall(hasSentPause ? "0" : id)], signal);
+      // CU41: stolen keys can void the named request at once, and then the pause already fails at its estimate.
+      if (error !== undefined && (await reader.withdrawalStage(id)).stage === "voided") hasSentPause = true;
       const why = overdue.verdict === "forged" ? "the chain has none that matches" : "the node is down or behind";
       if (error === undefined) log(`sent a pause: no record is proven for the request ${id}; ${why}`);
       else if (error.code !== "paused") throw error;
