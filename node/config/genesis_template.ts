@@ -4,6 +4,7 @@ import * as z from "zod";
 import { areParametersOfOneFormat, type ChainParameters, FIRST_RULES_PARAMETERS } from "../../types/genesis.ts";
 import { GENESIS_ASSETS_MAX } from "../../types/limits.ts";
 import { DEFAULT_MEMBERS_PARAMETERS, type MembersParameters } from "../../types/members/members.ts";
+import { baseVersionOf } from "../../types/modules/base_version.ts";
 import { isRecord } from "../../types/modules/declaration_check.ts";
 import { FIRST_RULES } from "../../types/protocol_rules.ts";
 import { usageFailure } from "../command/failure.ts";
@@ -101,7 +102,11 @@ export async function readTemplate(
   for (const { name } of entries.filter(({ version }) => version === undefined)) {
     const latest = modules.findLast(({ api }) => api.name === name)?.api;
     const version = template.plan?.modules.find(({ id }) => id === latest?.id)?.version;
-    if (latest === undefined || version === undefined || version >= latest.version) continue;
+    if (latest === undefined || version === undefined) continue;
+    const base = baseVersionOf(latest);
+    if (!isLatest && version > base)
+      warn(`template ${path}: ${name} begins in version ${version}. To repeat a genesis of release 0.4.0, give it "version": ${base}.`);
+    if (version >= latest.version) continue;
     warn(`template ${path}: ${name} begins in version ${version}. Give it "version": ${latest.version}, unless the chain id must stay.`);
   }
   const { timeMs = 0 } = template;

@@ -8,6 +8,8 @@ import { findNamed, type PlanNames } from "./plan_names.ts";
 
 /** What a module adds to the readable forms that follow from the names and types of its parameters. */
 export interface PlanForm<V = Values> {
+  /** UP17: for a template that names no version, if that of release 0.4.0 would not work. */
+  readonly templateVersion?: number;
   readonly fields?: Readonly<Record<string, ReadableField>>;
   /** For parameters without a readable form that a draft leaves to the operators. */
   readonly examples?: Readonly<Record<string, unknown>>;

@@ -22,7 +22,9 @@ export const templateModules = z
       name: z.string({ error: "must be the name of a module" }).describe("The module's name, as `sealstone module list` shows it."),
       version: integer(0xffff, "the version that is to run")
         .optional()
-        .describe("By default the latest for `network init`, and that of release 0.4.0 for `genesis`, so that the chain id stays."),
+        .describe(
+          "By default the latest for `network init`, and that of release 0.4.0 for `genesis`, so that the chain id stays. Custody gets 2.",
+        ),
       parameters: z.unknown().optional().describe("As in an upgrade plan. Those that have a default may be left out."),
     }),
     { error: listError },
@@ -51,8 +53,9 @@ export function withNamedModules<C extends Chain>(
   const moduleOf = (name: string) => modules.findLast(({ api }) => api.name === name);
   const defaultsOf = ({ name }: ModuleApi) => defaultParametersOf(moduleOf(name) ?? {}, planTermsOf(chain));
   const versioned = entries.map((entry) => {
-    const api = moduleOf(entry.name)?.api;
-    return { ...entry, version: entry.version ?? (api === undefined || isLatest ? undefined : baseVersionOf(api)) };
+    const { api, planForm } = moduleOf(entry.name) ?? {};
+    const implied = api === undefined || isLatest ? undefined : (planForm?.templateVersion ?? baseVersionOf(api));
+    return { ...entry, version: entry.version ?? implied };
   });
   const { planned, mistakes } = encodeModules(versioned, { modules, names: { ...namesOfGenesis(chain), feeds: [] }, defaultsOf });
   const present = new Set([

@@ -69,7 +69,7 @@ export const OWNER_COMMANDS: CommandTable = {
           exitDelayMs: input.exitDelay,
           onSent: (hash) => warn(`Sent ${hash}.`),
         });
-        warn(NEEDS_VERSION_2);
+        if (input.predecessor !== undefined) warn(NEEDS_VERSION_2);
         const result = { evmChainId, contract: checksummed(contract), decimals, token: checksummed(input.token) };
         print(input, result, formatTable(Object.entries(result).map(([name, value]) => [`${name}:`, `${value}`])));
       })(),

@@ -37,6 +37,8 @@ export const planForm: PlanForm<CustodyParameters> = {
       schemaOf: () => z.string().transform((text) => text.trim().slice(2).toLowerCase()),
     },
   },
+  // Version 1 cannot read the contract that `custody deploy` deploys.
+  templateVersion: 2,
   examples: { decimals: 6, evmChainId: 1 },
   check(values) {
     const error = findParametersError(values);

@@ -7,12 +7,16 @@ import t from "tap";
 import { parse, parseAllDocuments } from "yaml";
 import { initNetwork } from "../../../cli/network_init.ts";
 import { describeNetwork } from "../../../cli/network_text.ts";
+import { plannedVersionOf } from "../../../cli/upgrade_draft.ts";
 import { readGenesis } from "../../../node/config/genesis_file.ts";
+import { readTemplate } from "../../../node/config/genesis_template.ts";
 import { idOf, ledgerOf, venueOf } from "../../../test/node/venue_file/support.ts";
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
+import { MODULES } from "../../index.ts";
 import { custody } from "../api.ts";
 import { compare } from "../commands/venue_changes.ts";
 import { stateOf } from "../sim/reads.ts";
+import { ANN, fundedFixture } from "./support.ts";
 
 t.setTimeout(240_000);
 
@@ -168,6 +172,17 @@ t.test("UP8, UP13: a template names the module in readable values, and gets no m
   const genesis = await readGenesis(join(network.directory, "127.0.0.1", "genesis.json"));
   t.same([genesis.balances, network.account], [[], null]);
   t.match(custody.parameters.decode(genesis.plan.modules.at(-1).parameters, 0), { withdrawalFee: 500_000n, repair: 0 });
+  const file = join(base, "unversioned.json");
+  const warnings = [];
+  async function versionIn(text) {
+    writeFileSync(file, text);
+    return (await readTemplate(file, (warning) => warnings.push(warning), { modules: MODULES })).plan.modules.at(-1).version;
+  }
+  t.same([await versionIn(templateOf({})), plannedVersionOf(custody, 0)], [2, 2], "UP17: `genesis` and a plan fit a new contract");
+  t.match(warnings, [/genesis of release 0.4.0, give it "version": 1/]);
+  t.equal(await versionIn(templateOf({}).replace('"name":', '"version":1,"name":')), 1);
+  const unrevised = fundedFixture({ revision: 0 });
+  t.same([unrevised.withdraw(ANN, 1n), unrevised.relay()], ["ok", ["ok"]], "version 2 works at a template's revision");
   await t.rejects(init("template", templateOf({ witnesses: [] })), /"witnesses" must name 1 to 16/);
   await t.rejects(init("template", templateOf({ contract: "0x12" })), /contract: .*40 hex digits/);
 });
