@@ -37,7 +37,8 @@ export interface ChangedKey extends AccountKey {
 /** The methods of `client.rekey`. */
 export interface RekeyClient {
   /** Gives the account a new key, and ends all its agents. Its id and all that it has stay. After an error, call it again with the
-   *  same key: it sends only what is missing. After the reason "agentsRemain" the key has already changed. */
+   *  same key: it sends only what is missing. After the reason "agentsRemain" the key has already changed.
+   *  The chain removes the exit address of custody, so set that again with the new key. */
   change(request: KeyChangeRequest, options?: OperationOptions): Promise<ChangedKey>;
   /** Ends the rights of all agents that a node lists, and returns their ids. It also works on a chain without the module. */
   endAgents(options?: ReadOptions): Promise<readonly AccountId[]>;

@@ -9,6 +9,8 @@ export interface Taking {
   readonly account: string;
   readonly asset: number;
   readonly amount: bigint;
+  /** MK79: it was taken out of the account instead. */
+  readonly isSeizure?: boolean;
 }
 
 export class Intake implements Undoable {
@@ -25,6 +27,11 @@ export class Intake implements Undoable {
   add(slot: number, amount: Uint32Array, at: number): void {
     const account = idText(this.#accounts.words(slot), recordOffset(slot) + ACCOUNT.id);
     this.#takings.push({ account, asset: this.#accounts.word(slot, ACCOUNT.asset), amount: readAmount(amount, at) });
+    this.#undo.saveAction(this, 0, 0);
+  }
+
+  addSeizure(seizure: Taking): void {
+    this.#takings.push({ ...seizure, isSeizure: true });
     this.#undo.saveAction(this, 0, 0);
   }
 

@@ -17,8 +17,13 @@ export interface SecondKeys {
   strikeWaitingChange(account: AccountId): void;
 }
 
+/** The callbacks `keyChanges` of a module with a setting that must not outlive a stolen key (AK10). */
+export interface KeyChanges {
+  onKeyChange(account: AccountId): void;
+}
+
 /** `senders` of the context of `rekey`. */
-export interface SenderAccess extends SecondKeys {
+export interface SenderAccess extends SecondKeys, KeyChanges {
   hasNonceWindow(id: AccountId): boolean;
 }
 
@@ -26,6 +31,9 @@ export const senderAccessOf = ({ state, runtime }: { readonly state: LedgerState
   hasNonceWindow: (id) => state.nonces.find(idWords(id)) !== 0,
   secondKeyOf: (account) => runtime.calleeOf<SecondKeys>("secondKeys")?.callbacks.secondKeyOf(account),
   strikeWaitingChange: (account) => runtime.calleeOf<SecondKeys>("secondKeys")?.callbacks.strikeWaitingChange(account),
+  onKeyChange(account) {
+    for (const { callbacks } of runtime.calleesOf<KeyChanges>("keyChanges")) callbacks.onKeyChange(account);
+  },
 });
 
 /** Undefined on a chain without the module. It reads the table itself, so rollbacks and restores need no care. */

@@ -58,7 +58,7 @@ export class Audit {
     for (const module of state.modules) {
       const book = this.#books.get(module.account) ?? { positions: new Map(), blocksToSkip: 0 };
       this.#books.set(module.account, book);
-      for (const { account, asset, amount } of state.takings) if (account === module.account) positionIn(book, asset).taken += amount;
+      for (const taking of state.takings) if (taking.account === module.account) note(positionIn(book, taking.asset), taking);
       const detail = findBrokenInvariant(module, state) ?? (book.blocksToSkip-- > 0 ? undefined : this.#compare(module, book, state));
       if (detail !== undefined) violation ??= { invariant: module.invariants === undefined ? "conservation" : "application", detail };
     }
@@ -90,6 +90,11 @@ export class Audit {
     }
     return error;
   }
+}
+
+function note(position: Position, { amount, isSeizure }: Taking): void {
+  if (isSeizure === true) position.surplus = position.surplus > amount ? position.surplus - amount : 0n;
+  else position.taken += amount;
 }
 
 function describeChange(growth: bigint, giftsMax: bigint): string | undefined {

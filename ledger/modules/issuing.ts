@@ -3,6 +3,24 @@
 import type { AccountId } from "../../types/ids.ts";
 import type { PendingOperation } from "./interface.ts";
 
+/** MK79: the callbacks `dailyLimits` of a module that limits what leaves a subaccount. */
+export interface DailyLimits {
+  without<Result>(run: () => Result): Result;
+}
+
+/** `fund` is the number of an insurance fund's subaccount. */
+export interface FundDebit {
+  readonly fund: number;
+  readonly asset: number;
+  readonly amount: bigint;
+}
+
+/** MK79: the callbacks `insuranceFunds`. */
+export interface InsuranceFunds {
+  /** Pays at most the amount, and returns what it has paid. */
+  pay(to: AccountId, debit: FundDebit): bigint;
+}
+
 /** `issuing` of that module's context. Nothing here counts work. */
 export interface IssuingAccess {
   /** MK29: registers an asset whose issuer is the module's account. Returns false if the number is taken or a table is full. */
@@ -12,6 +30,8 @@ export interface IssuingAccess {
   openWith(payment: { readonly to: AccountId; readonly amount: bigint }): bigint | undefined;
   /** MK79: moves the amount of the module's own asset from an account to the module's. Returns false if it cannot. */
   seize(debt: { readonly from: AccountId; readonly asset: number; readonly amount: bigint }): boolean;
+  /** MK79: the same from an insurance fund, as far as its equity goes. Returns what has moved. */
+  seizeFromFund(debit: FundDebit): bigint;
   /** MK79: runs slots as another sender, by the rules of a call (MK30). Returns the result code. */
   runAs(sender: AccountId, slots: Uint8Array): number;
   /** Whether `runAs` is running. */

@@ -10,7 +10,7 @@ import { accountKey } from "../genesis_state.ts";
 import type { LedgerState } from "../ledger_state.ts";
 import type { Dispatch } from "./dispatch.ts";
 import type { PendingOperation } from "./interface.ts";
-import type { IssuingAccess } from "./issuing.ts";
+import type { DailyLimits, InsuranceFunds, IssuingAccess } from "./issuing.ts";
 import { remoteAccessOf } from "./remote_access.ts";
 import type { ModuleRuntime } from "./runtime.ts";
 
@@ -57,16 +57,22 @@ export function issuingAccessOf(id: number, parts: Parts): IssuingAccess {
     return isPaid ? deposit + (runtime.tenancy?.openingRent ?? 0n) : undefined;
   };
 
+  const seize: IssuingAccess["seize"] = ({ from, asset, amount }) => {
+    const isMoved = move({ payer: slotOf(from, asset), payee: slotOf(moduleAccountOf(id), asset) }, amount);
+    if (isMoved) accounts.intake?.addSeizure({ account: from, asset, amount });
+    return isMoved;
+  };
+
   return {
     issue,
     openWith: (payment) => write(runtime, () => openWith(payment)),
-    seize: ({ from, asset, amount }) =>
-      from !== moduleAccountOf(id) &&
-      write(runtime, () => move({ payer: slotOf(from, asset), payee: slotOf(moduleAccountOf(id), asset) }, amount)),
+    seize: (debt) => debt.from !== moduleAccountOf(id) && write(runtime, () => seize(debt)),
+    seizeFromFund: (debit) => runtime.calleeOf<InsuranceFunds>("insuranceFunds")?.callbacks.pay(moduleAccountOf(id), debit) ?? 0n,
     runAs(sender, slots) {
       isRunningAs = true;
       try {
-        return call({ sender, nonce: 0, slots }).code;
+        const run = (): number => call({ sender, nonce: 0, slots }).code;
+        return runtime.calleeOf<DailyLimits>("dailyLimits")?.callbacks.without(run) ?? run();
       } finally {
         isRunningAs = false;
         // The markets remember the subaccount of the last sender.

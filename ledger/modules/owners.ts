@@ -3,6 +3,7 @@
 import { assert } from "../../types/assert.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { moduleAccountOf } from "../../types/modules/table_layout.ts";
+import { STORAGE_DEPOSIT_ACCOUNT } from "../../types/transactions/transaction.ts";
 import { readAmount, readInteger } from "../bank/amounts.ts";
 import type { BlockExecutor } from "../block_executor.ts";
 import type { LedgerState } from "../ledger_state.ts";
@@ -17,6 +18,11 @@ export interface AssetOwners {
   readonly balances: readonly Holder[];
   /** By a module's account, the owners that it names. */
   readonly inModules: ReadonlyMap<AccountId, readonly Holder[]>;
+  /** By a module's account, its liabilities, or undefined if it does not say. For the deposit account it is an upper bound, without the
+   *  deposits of subaccounts and cold accounts. */
+  readonly owed: ReadonlyMap<AccountId, bigint | undefined>;
+  /** What each subaccount may have in the deposit account. */
+  readonly subaccountDeposit: bigint;
 }
 
 /** L8: the first three fields name the transfer. */
@@ -31,22 +37,33 @@ const READING = { module: "kernel", name: "owners", access: "read", workMax: Num
 const ALL = { from: "0".repeat(64) as AccountId, limit: Number.MAX_SAFE_INTEGER, accountsMax: Number.MAX_SAFE_INTEGER };
 
 export function listOwners(state: LedgerState, { runtime, dispatch }: BlockExecutor, asset: number): AssetOwners {
-  const { feeAsset } = state.options.genesis.parameters;
+  const { feeAsset, accountDeposit, assetDeposit } = state.options.genesis.parameters;
   const inModules = new Map<AccountId, readonly Holder[]>();
   const ownersIn = (funds: Funds | undefined): readonly Holder[] =>
     funds?.ownersOf?.(asset) ??
     [...(funds?.liabilities() ?? [])].flatMap(({ owner, amount, asset: held = feeAsset }) =>
       held === asset && isAccount(owner) && amount > 0n ? [{ account: owner, amount }] : [],
     );
+  const deposits = 2n * accountDeposit * BigInt(state.accounts.table.count) + assetDeposit * BigInt(state.assets.table.count);
+  const owed = new Map<AccountId, bigint | undefined>(asset === feeAsset ? [[STORAGE_DEPOSIT_ACCOUNT, deposits]] : []);
+  function add(account: AccountId, funds: Funds | undefined): void {
+    inModules.set(account, ownersIn(funds));
+    const all = funds === undefined ? [] : funds.liabilities();
+    owed.set(account, all && [...all].reduce((sum, each) => ((each.asset ?? feeAsset) === asset ? sum + each.amount : sum), 0n));
+  }
   function run(): void {
-    for (const { reservedAccount, funds } of dispatch.hooks)
-      if (reservedAccount !== undefined) inModules.set(reservedAccount, ownersIn(funds));
-    for (const { stored, funds } of runtime.instances) inModules.set(moduleAccountOf(stored.api.id), ownersIn(funds));
+    for (const { reservedAccount, funds } of dispatch.hooks) if (reservedAccount !== undefined) add(reservedAccount, funds);
+    for (const { stored, funds } of runtime.instances) add(moduleAccountOf(stored.api.id), funds);
   }
   runtime.setBlock(state.meta);
   runtime.frame.call({ ...READING, run }, undefined, undefined);
   assert(runtime.frame.code === 0, `each module lists its liabilities: ${runtime.frame.stack}`);
-  return { balances: pageOfHolders(state.accounts, asset, ALL).holders, inModules };
+  return {
+    balances: pageOfHolders(state.accounts, asset, ALL).holders,
+    inModules,
+    owed,
+    subaccountDeposit: asset === feeAsset ? accountDeposit : 0n,
+  };
 }
 
 /** An application may yield whole rows, in which `owner` is something else. */

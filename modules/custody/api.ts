@@ -189,9 +189,10 @@ export const custody = defineModule({
     /** Mints for the fee account what has been covered or collected beyond the deficit. */
     reclaim: {},
     approve: approval,
-    /** A step of the approved list. `charge` and `forgive` use `amount`, `refund` uses `id`, and `run` uses `slots`. */
+    /** A step of the approved list. `refund` uses `id`, and all others `amount`. `run` also uses `slots`, and `burnFund` uses `fund`. */
     recover: {
-      action: t.enum("charge", "forgive", "refund", "run"),
+      action: t.enum("charge", "forgive", "refund", "run", "burn", "burnFund"),
+      fund: t.u16,
       account: t.account,
       amount: t.u128,
       id: t.hash,

@@ -34,6 +34,7 @@ const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
   "margin/client/losses.ts": ["lending"],
   // A repair collects from margin accounts and lenders.
   "custody/commands/repair/collection.ts": ["margin", "lending"],
+  "custody/commands/repair/unowned.ts": ["margin"],
   "custody/commands/repair/exposure.ts": ["margin", "options", "channels", "settlement"],
   // Both ends of a bridge are books to compare.
   "statements/commands/agent/bridge.ts": ["bridges"],
@@ -44,7 +45,7 @@ const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
   "members/": ["compat"],
   // Simulations build whole chains, or account for what other modules do on them.
   "margin/sim/": ["builders", "options", "lending", "guards", "revision"],
-  "custody/sim/": ["rent", "revision", "markets", "venue", "oracles", "margin", "lending"],
+  "custody/sim/": ["rent", "revision", "markets", "venue", "oracles", "margin", "lending", "guards"],
   "hidden/sim/": ["revision"],
   "guards/sim/": ["bridges", "programs"],
   "fees/sim/": ["markets", "rent"],

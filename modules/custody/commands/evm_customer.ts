@@ -58,6 +58,8 @@ export const CUSTOMER_COMMANDS: CommandTable = {
         const { text } = amountOf(terms, mined.amount);
         const next = input.wait === true ? "The chain has applied it." : "It is credited once the EVM chain has finalized it.";
         const exitAddress = own.account === undefined || terms.version < 2 ? undefined : await keepExitAddress(own, signer.address);
+        if (own.account === undefined && terms.version >= 2)
+          warn("A deposit with --to sets no exit address. The account does that by `sealstone custody set-exit`.");
         print(
           input,
           { ...mined, entry, ...(exitAddress && { exitAddress }) },
@@ -90,16 +92,20 @@ export const CUSTOMER_COMMANDS: CommandTable = {
 /** CU18: returns the account's exit address. The deposit has happened, so a failure here is only a warning. */
 async function keepExitAddress(own: Client, wallet: string): Promise<string | undefined> {
   const client = own.use(custody).custody;
+  function advise(why: string): undefined {
+    warn(`The exit address is not set yet (${why}), so a wind-down would pay the venue's owner instead of you.`);
+    warn(`Once the deposit is credited, run this with the account's key: sealstone custody set-exit ${wallet}`);
+  }
   try {
     const present = await client.exit();
     if (present !== undefined) return present;
+    if (!(await own.balance()).isOpen) return advise("the account is not open");
     await client.setExit(wallet);
     warn(`The account's exit address is now ${wallet}.`);
     return wallet.toLowerCase();
   } catch (error) {
     if (!(error instanceof ClientError)) throw error;
-    warn(`The exit address is not set yet (${error.reason}). Once the deposit is credited, run: sealstone custody set-exit ${wallet}`);
-    return undefined;
+    return advise(error.reason);
   }
 }
 

@@ -13,6 +13,9 @@ import { DEFAULT_MARKET_FIGURES, type MarketsReader } from "../../../types/marke
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { encodeKeys } from "../../../types/venue/announcement.ts";
 import { venue } from "../../../types/venue/venue.ts";
+import { guards } from "../../guards/api.ts";
+import { state as guardsState } from "../../guards/state/index.ts";
+import { DEFAULT_GUARD_PARAMETERS } from "../../guards/wire/limits.ts";
 import { lending } from "../../lending/api.ts";
 import { state as lendingState } from "../../lending/state/index.ts";
 import { formatCollateralList } from "../../lending/wire/terms.ts";
@@ -52,8 +55,8 @@ export class Exchange extends CustodyFixture {
   #lastOrder = 0;
 
   /** Each trader deposits 3,000 dollars, and puts a third into each subaccount. */
-  constructor(traders: readonly AccountId[], options: FixtureOptions = {}) {
-    super({ ...venueOf(traders), ...options });
+  constructor(traders: readonly AccountId[], { hasGuards = false, ...options }: FixtureOptions & { readonly hasGuards?: boolean } = {}) {
+    super({ ...(hasGuards ? withGuards(venueOf(traders)) : venueOf(traders)), ...options });
     for (const account of [VENUE, GUARDIAN, ...REPORTERS]) this.contract.deposit(account, 100n * DOLLAR);
     for (const account of traders) this.contract.deposit(account, 3_000n * DOLLAR);
     this.catchUp();
@@ -128,6 +131,12 @@ export class Exchange extends CustodyFixture {
     if (grains > 0) chain.send(owner, slotsOf(margin, "withdraw", { subaccount: PERPETUAL, grains }));
   }
 }
+
+const withGuards = ({ states = [], others = [], ...rest }: FixtureOptions): FixtureOptions => ({
+  ...rest,
+  states: [...states, guardsState],
+  others: [...others, plannedModuleOf(guards, DEFAULT_GUARD_PARAMETERS)],
+});
 
 function venueOf(traders: readonly AccountId[]): FixtureOptions {
   const markets = { venue: VENUE, subaccountFee: 1n, ...DEFAULT_MARKET_FIGURES };

@@ -4,6 +4,7 @@
 import { decoded, type Handlers, implement, type ModuleState, type PendingOperation } from "../../../ledger/modules/interface.ts";
 import { idText } from "../../../ledger/tables/record_layout.ts";
 import { asciiBytes, fromHex, toHex } from "../../../types/bytes.ts";
+import type { AccountId } from "../../../types/ids.ts";
 import { custody } from "../api.ts";
 import { type Context, chunksOf, hash, type Input, ModelBooks, word } from "./model_books.ts";
 import { activate, freeReport, report } from "./model_log.ts";
@@ -27,7 +28,15 @@ export const model: ModuleState = {
       // Execution asks only which operations have this hook, for their fee.
       urgent: { report: nothing, sign: nothing, stop: nothing },
       queries: { status: nothing, withdrawal: nothing, open: nothing, overview: nothing, voiding: nothing },
-      callbacks: { pins: { isOwnerPinned: (words: Uint32Array, at: number) => pinned.includes(idText(words, at)) } },
+      callbacks: {
+        keyChanges: {
+          onKeyChange(account: AccountId) {
+            if (!books.isFirstVersion && books.tables.exits.delete({ account }))
+              context.emit.exitSet({ account, address: new Uint8Array(0) });
+          },
+        },
+        pins: { isOwnerPinned: (words: Uint32Array, at: number) => pinned.includes(idText(words, at)) },
+      },
     };
   }),
   issuesAsset: true,

@@ -2,6 +2,7 @@
 
 import { rowsOf } from "../../../ledger/modules/funds.ts";
 import type { PendingOperation } from "../../../ledger/modules/interface.ts";
+import { idText } from "../../../ledger/tables/record_layout.ts";
 import { asciiBytes, toHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { MARKET_OPERATION_KINDS } from "../../../types/markets/market_operation.ts";
@@ -105,14 +106,20 @@ export function recover(books: ModelBooks, step: Input<"recover">) {
   if (!isNext || sender.isInCall || !lengths.includes(slots.length)) return "wrongStep";
   const owed = books.tables.credits.get({ account })?.owed ?? 0n;
   const record = books.tables.held.get({ id });
-  if (action === "run" && owed > 0n) emit.ran({ account, code: issuing.runAs(account, slots) });
+  let isHandedOver = false;
+  if (action === "run" && owed > 0n) {
+    const code = issuing.runAs(account, slots);
+    emit.ran({ account, code });
+    isHandedOver = code === 0 && step.amount > 0n;
+  }
+  if (action.startsWith("burn") && hasNoKey(account)) burn(books, step);
   const isDecided =
     (record?.count ?? 0) <= books.log.count || rowsOf(books.tables.undone).every((row) => row.logHash !== books.log.logHash);
   if (action === "refund" && owed > 0n && record?.account === account && isDecided && isUnpayable(books, record))
     books.refund(id, record, "repair");
-  if (action === "charge" || action === "forgive") {
+  if (action === "charge" || action === "forgive" || isHandedOver) {
     const name = action === "charge" ? "charged" : "forgiven";
-    const amount = action === "forgive" && step.amount > owed ? owed : step.amount;
+    const amount = name === "forgiven" && step.amount > owed ? owed : step.amount;
     books.add({ [name]: amount });
     books.setDue(account, books.due(account) + (action === "charge" ? -amount : amount));
     emit[name]({ account, amount });
@@ -120,6 +127,15 @@ export function recover(books: ModelBooks, step: Input<"recover">) {
   collect(books, account);
   books.set({ nextStep: step.nextStep, progress: books.controls.progress + 1 });
   return "ok";
+}
+
+function burn(books: ModelBooks, step: Input<"recover">): void {
+  const { issuing, parameters, emit } = books.context;
+  const debit = { ...step, from: step.account, asset: parameters.asset };
+  if (step.action === "burn" && !issuing.seize(debit)) return;
+  const amount = step.action === "burn" ? step.amount : issuing.seizeFromFund(debit);
+  books.add({ issued: -amount, burnt: amount });
+  emit.covered({ by: step.account, amount });
 }
 
 export function reopen(books: ModelBooks) {
@@ -187,6 +203,7 @@ export function admit(books: ModelBooks, operation: PendingOperation): boolean {
   if (name === "margin.takeOver") return !isRestricted || issuing.isRunningAs || books.due(sender.id) >= 0n;
   const isExempt = isUrgent || /^(custody\.|venue\.|margin\.settleContract$)/.test(name) || operation.kind === OPERATION_KINDS.openAccount;
   if (!isRestricted || isExempt || issuing.isRunningAs || hasNoKey(sender.id)) return true;
+  if (name === "guards.rescue" && books.due(idText(operation.words, operation.at)) < 0n) return false;
   if (isUnderRepair && books.deficit > 0n) return issuing.isGuardian();
   const bringsMoneyBack = operation.kind === MARKET_OPERATION_KINDS.withdraw || name === "margin.withdraw" || name === "lending.redeem";
   return bringsMoneyBack || books.due(sender.id) >= 0n;

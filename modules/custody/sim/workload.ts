@@ -69,7 +69,7 @@ class Participants {
     const { witnesses, liar, customers, venue, debtor } = castOf(context);
     this.#context = context;
     this.#clients = clientsOf(context, custody, { neverExpires: true });
-    const steps = [{ action: "charge", account: debtor.account, amount: DEBT, id: ZERO_HASH, slots: new Uint8Array(0) }] as const;
+    const steps = [{ action: "charge", account: debtor.account, fund: 0, amount: DEBT, id: ZERO_HASH, slots: new Uint8Array(0) }] as const;
     this.#repair = linkSteps({ chainId: ZERO_HASH, progress: 1, deficitMax: 0n, unbacked: 0n, openings: [], steps });
     this.#repeat((ledger, atUs) => {
       const { approval, linked } = this.#repair;

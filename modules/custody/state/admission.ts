@@ -1,6 +1,7 @@
 /** CU24: which operations of the chain run while false money is on it. A thief that could move money would outrun every list. */
 
 import type { PendingOperation } from "../../../ledger/modules/interface.ts";
+import { idText } from "../../../ledger/tables/record_layout.ts";
 import { MARKET_OPERATION_KINDS } from "../../../types/markets/market_operation.ts";
 import { OPERATION_KINDS } from "../../../types/transactions/transaction.ts";
 import { venue } from "../../../types/venue/venue.ts";
@@ -26,6 +27,8 @@ export function admissionOf(context: CustodyContext): (operation: PendingOperati
     const { name, isUrgent } = issuing.describe(operation);
     // A takeover can have priority, but opens a position. Only the venue can settle a contract, which closes those of debtors.
     if (name === "margin.takeOver" && dueTo(context, sender.id) < 0n) return false;
+    // The second key sends it, and its payload begins with the owner whose money leaves.
+    if (name === "guards.rescue" && dueTo(context, idText(operation.words, operation.at)) < 0n) return false;
     if (isUrgent || name === "margin.settleContract" || isReserved(sender.id)) return true;
     const books = booksOf(context);
     if (books.isUnderRepair && deficitOf(books) > 0n) return issuing.isGuardian();

@@ -1,5 +1,6 @@
 /** The handlers of custody. CU5: rent evicts neither a witness nor the account that gets the fees. */
 
+import type { KeyChanges } from "../../../ledger/modules/account_keys.ts";
 import { decoded, decodedPriority, type Handlers, implement, type ModuleState } from "../../../ledger/modules/interface.ts";
 import type { Pins } from "../../../ledger/modules/kernel_access.ts";
 import { idText, idWords } from "../../../ledger/tables/record_layout.ts";
@@ -17,7 +18,7 @@ import { cover, reclaim, recover, reopen, repay } from "./recovery.ts";
 import { freeReport, report } from "./reports.ts";
 import { freeResume, freeStop, mayStop, resume, stop } from "./stops.ts";
 import { cancel, freeVoid, signVoid } from "./voids.ts";
-import { freeSignature, setExit, sign, withdraw } from "./withdrawals.ts";
+import { freeSignature, removeExit, setExit, sign, withdraw } from "./withdrawals.ts";
 
 export const state: ModuleState = { ...implement(custody, create), issuesAsset: true };
 
@@ -65,7 +66,10 @@ function create(kernel: KernelContext): Handlers<typeof custody> {
     },
     urgent: priorityOf(context),
     queries: queriesOf(context),
-    callbacks: { pins: pinsOf([parameters.feeAccount, ...context.witnesses.map(({ account }) => account)]) },
+    callbacks: {
+      keyChanges: { onKeyChange: (account) => removeExit(context, account) } satisfies KeyChanges,
+      pins: pinsOf([parameters.feeAccount, ...context.witnesses.map(({ account }) => account)]),
+    },
     funds: { liabilities: () => [{ asset: parameters.asset, amount: -booksOf(context).issued }] },
   };
 }

@@ -25,10 +25,12 @@ export function recover(context: CustodyContext, step: RecoveryStep): "ok" | "no
   if (stepHashOf(step) !== before.nextStep || sender.isInCall) return "wrongStep";
   if (slots.length % OPERATION_BYTES !== 0 || slots.length > 0 !== (step.action === "run")) return "wrongStep";
   // The list goes on if the operation fails, or one account could hold up all others.
-  if (step.action === "run" && dueTo(context, account) < 0n) emit.ran({ account, code: issuing.runAs(account, slots) });
+  const code = step.action === "run" && dueTo(context, account) < 0n ? issuing.runAs(account, slots) : undefined;
+  if (code !== undefined) emit.ran({ account, code });
   // That operation may have changed the books.
   const books = booksOf(context);
-  book(context, books, step);
+  // An asset pays off a debt only if it has really been handed over.
+  book(context, books, code === 0 && step.amount > 0n ? { ...step, action: "forgive" } : step);
   collect(context, books, account);
   books.nextStep = step.nextStep;
   books.progress++;
@@ -89,7 +91,8 @@ export function reclaim(context: CustodyContext): "ok" | "notOwner" | "underRepa
   return "ok";
 }
 
-function book(context: CustodyContext, books: Books, { action, account, amount, id }: RecoveryStep): void {
+function book(context: CustodyContext, books: Books, step: RecoveryStep): void {
+  const { action, account, amount, id } = step;
   const { tables, emit } = context;
   const due = dueTo(context, account);
   switch (action) {
@@ -111,11 +114,27 @@ function book(context: CustodyContext, books: Books, { action, account, amount, 
         refund(context, books, { id, ...record }, "repair");
       break;
     }
+    case "burn":
+    case "burnFund":
+      burn(context, books, step);
+      break;
     case "run":
       break;
     default:
       unreachable(action);
   }
+}
+
+/** CU25: false money that has no owner who could be charged. */
+function burn({ issuing, parameters: { asset }, emit }: CustodyContext, books: Books, step: RecoveryStep): void {
+  const { action, account, fund } = step;
+  if (!isReserved(account)) return;
+  let { amount } = step;
+  if (action === "burnFund") amount = issuing.seizeFromFund({ fund, asset, amount });
+  else if (!issuing.seize({ from: account, asset, amount })) return;
+  books.issued -= amount;
+  books.burnt += amount;
+  emit.covered({ by: account, amount });
 }
 
 /** CU8: whether the contract would take signatures of a record with this count and hash. An entry that is too old to be kept is true. */

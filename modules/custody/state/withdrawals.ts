@@ -2,6 +2,7 @@
 
 import type { ValuesOf } from "../../../ledger/modules/interface.ts";
 import { bytesEqual } from "../../../types/bytes.ts";
+import type { AccountId } from "../../../types/ids.ts";
 import type { custody, SignedRecord, WithdrawalRecord } from "../api.ts";
 import { withdrawalIdOf } from "../crypto/hashes.ts";
 import { presentFeeOf } from "../wire/books.ts";
@@ -49,6 +50,13 @@ export function setExit(context: CustodyContext, address: Uint8Array): "ok" | "b
   else return "badAddress";
   context.emit.exitSet({ account, address });
   return "ok";
+}
+
+/** AK10: a thief may have chosen the address, and can do so again until the very moment of the change. */
+export function removeExit({ tables, emit }: CustodyContext, account: AccountId): void {
+  if (!tables.exits.has({ account })) return;
+  tables.exits.delete({ account });
+  emit.exitSet({ account, address: new Uint8Array(0) });
 }
 
 const isRecipient = ({ parameters }: CustodyContext, to: Uint8Array): boolean =>

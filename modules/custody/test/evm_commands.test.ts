@@ -81,6 +81,14 @@ t.test(
     await logged("reported the entries 2 to 2");
     t.equal(await side.wallet.balanceOf(B), 40n * USD);
     t.match(await client.custody.status(), { count: 2, openCount: 0, supply: { text: "60 USD" } });
+    writeFileSync(own("new.seed"), keyOf(9));
+    writeFileSync(own("wallet.key"), anvil.wallets[0].privateKey);
+    const keys = ["--seed-file", own("new.seed"), "--evm-key-file", own("wallet.key")];
+    t.match(
+      await runSealstone("custody", "deposit", "10", ...keys, "--evm-url", anvil.url, "--node", url, "--json"),
+      { code: 0, stderr: /not set yet \(the account is not open\).*sealstone custody set-exit 0x/s },
+      "CU18: a first deposit without --wait names the command that is still due",
+    );
   },
 );
 

@@ -27,7 +27,7 @@ const [, ACCOMPLICE] = THIEVES;
 const BILLION = 1_000_000_000n * DOLLAR;
 const dollars = (units) => Math.round(Number(units) / 1e6);
 const chargesOf = ({ charges }, accounts) => accounts.map((id) => dollars(charges.find(({ account }) => account === id)?.amount ?? 0n));
-const stepOf = (action, account, more) => ({ action, account, amount: 0n, id: NOBODY, slots: new Uint8Array(0), ...more });
+const stepOf = (action, account, more) => ({ action, account, fund: 0, amount: 0n, id: NOBODY, slots: new Uint8Array(0), ...more });
 
 t.test("CU23, CU26: a false billion pays the thief nothing, also on the first contract, and an honest withdrawal only waits", async (t) => {
   for (const contractVersion of [1, 2]) {
@@ -176,8 +176,7 @@ t.test("CU24, CU27: a plan cannot drop the restriction, and false money that the
   fixture.chain.send(THIEF, [operation("transfer", { account: moduleAccountOf(custody.id), asset: FEE_ASSET, amount: BILLION / 2n })]);
   fixture.beginRepair();
   t.match(fixture.plan({ repair: undefined }), /"repair" must stay 1/);
-  fixture.apply(fixture.draft().list);
-  t.same([dollars(fixture.cover()), fixture.reopen(), fixture.plan({ repair: undefined })], [0, "ok", undefined]);
+  t.same([fixture.apply(fixture.draft().list), fixture.cover(), fixture.plan({ repair: undefined })], ["ok", 0n, undefined]);
   fixture.check();
 });
 
@@ -197,8 +196,7 @@ t.test("CU28: a successor chain pays a lost withdrawal no second time, even if i
   t.throws(() => fixture.draft({ payees: new Map([[4, THIEF]]) }), /entry 4 is no payment/);
   const draft = fixture.draft({ payees: new Map([[5, THIEF]]) });
   t.same(chargesOf(draft, [THIEF, ACCOMPLICE, ANN]), [30, 60, 0]);
-  fixture.apply(draft.list);
-  t.same([dollars(fixture.cover()), fixture.reopen(), fixture.withdraw(ANN, DOLLAR)], [0, "ok", "ok"]);
+  t.same([fixture.apply(draft.list), fixture.cover(), fixture.withdraw(ANN, DOLLAR)], ["ok", 0n, "ok"]);
   fixture.check();
 });
 

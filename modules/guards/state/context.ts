@@ -9,7 +9,11 @@ import type { guards } from "../api.ts";
 import type { KeyPins } from "./key_pins.ts";
 
 export type Given = ModuleContext<typeof guards> & { readonly markets: MarketsService; readonly margin: MarginService };
-export type GuardsContext = Given & { readonly keyPins: KeyPins };
+export type GuardsContext = Given & {
+  readonly keyPins: KeyPins;
+  /** MK79: true only while a repair runs an operation as a debtor. */
+  isCollecting: boolean;
+};
 
 /** What the parts that are notified of fills share. They reach tables, events and services only through `framed` (X120). */
 export interface Step {

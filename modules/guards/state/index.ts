@@ -2,6 +2,7 @@
 
 import type { SecondKeys } from "../../../ledger/modules/account_keys.ts";
 import { decoded, decodedPriority, type Handlers, implement } from "../../../ledger/modules/interface.ts";
+import type { DailyLimits } from "../../../ledger/modules/issuing.ts";
 import type { Pins } from "../../../ledger/modules/kernel_access.ts";
 import { guards } from "../api.ts";
 import { MEASURE_SECONDS_MAX } from "../wire/limits.ts";
@@ -9,13 +10,13 @@ import type { Given, GuardsContext } from "./context.ts";
 import { KeyPins } from "./key_pins.ts";
 import { GuardsListener } from "./listener.ts";
 import { beginBlock, pause, pausePriorityOf, resume, setLimits } from "./pauses.ts";
-import { findStrikeError, lift, protect, protectionOf, rescue, strikeChange } from "./protection.ts";
+import { findStrikeError, lift, protect, protectionOf, rescue, strikeChange, withoutLimits } from "./protection.ts";
 import { createQueries } from "./queries.ts";
 
 /** Ending an order calls margin, whose work differs between nodes. The limits of the markets and of this module bound it instead. */
 const UNREACHED = Number.MAX_SAFE_INTEGER;
 
-export const state = implement(guards, (given: Given) => handlersOf({ ...given, keyPins: new KeyPins(given) }));
+export const state = implement(guards, (given: Given) => handlersOf({ ...given, keyPins: new KeyPins(given), isCollecting: false }));
 
 const handlersOf = (context: GuardsContext): Handlers<typeof guards> => ({
   operations: {
@@ -32,6 +33,7 @@ const handlersOf = (context: GuardsContext): Handlers<typeof guards> => ({
   callbacks: {
     fillListener: new GuardsListener(context),
     pins: { accountPin: () => context.keyPins.isPinned } satisfies Pins,
+    dailyLimits: { without: (run) => withoutLimits(context, run) } satisfies DailyLimits,
     secondKeys: {
       secondKeyOf: (owner) => protectionOf(context, owner)?.secondKey,
       strikeWaitingChange: (owner) => void strikeChange(context, { owner }),

@@ -33,7 +33,7 @@ export function countOutflow(
   context: GuardsContext,
   { slot, asset, grains, isForced }: { readonly slot: number; readonly asset: number; readonly grains: number; readonly isForced: boolean },
 ): boolean {
-  if (context.tables.protections.count === 0) return true;
+  if (context.tables.protections.count === 0 || context.isCollecting) return true;
   const { owner } = idAt(context, slot);
   const terms = protectionOf(context, owner);
   if (terms === undefined) return true;
@@ -42,6 +42,16 @@ export function countOutflow(
   if (grains > left && !isForced) return false;
   setLeft(context, owner, terms, { asset, grains: Math.max(0, left - grains) });
   return true;
+}
+
+/** MK79: a thief would otherwise keep false money behind a limit of 0. */
+export function withoutLimits<Result>(context: GuardsContext, run: () => Result): Result {
+  context.isCollecting = true;
+  try {
+    return run();
+  } finally {
+    context.isCollecting = false;
+  }
 }
 
 export function protect(context: GuardsContext, terms: Input<"protect">): Outcome {

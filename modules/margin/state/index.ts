@@ -10,6 +10,7 @@ import { createClearing } from "./clearing.ts";
 import type { MarginContext } from "./context.ts";
 import { cutExitsOfEndedEntries } from "./exits.ts";
 import { setListedTiers } from "./fee_tiers.ts";
+import { insuranceFundsOf } from "./fund_seizure.ts";
 import { fundsOf } from "./funds.ts";
 import { openListed } from "./listing.ts";
 import { createOperations, createPriorityReader } from "./operations.ts";
@@ -44,7 +45,7 @@ export function marginWithLimits(limits: MarginLimits): ModuleState {
       operations: createOperations(store),
       urgent: createPriorityReader(store),
       queries: createQueries(store),
-      callbacks: { clearing: createClearing(store) },
+      callbacks: { clearing: createClearing(store), insuranceFunds: insuranceFundsOf(store) },
       service: { store } satisfies MarginService,
       reader: store.journal,
       fullness: { accounts: () => ({ used: context.tables.accounts.count, max: limits.accountsMax }) },

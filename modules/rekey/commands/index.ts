@@ -35,7 +35,9 @@ export const commands: ModuleCommands = {
         const to = await newKeyIn(input.out, signer.id);
         const { account, key, endedAgents } = await client.change({ to, secondKey, secondKeyPays: input.secondKeyPays }).catch(explain);
         const text = `The account ${account} now has the key in ${input.out}. Back that file up. Agents ended: ${endedAgents.length}.`;
-        const advice = "If somebody else had the old key, check your open orders, your withdrawals and your exit address.";
+        const advice =
+          "A change removes the exit address. If the chain has custody, set it again with `sealstone custody set-exit`.\n" +
+          "If somebody else had the old key, check your open orders and your withdrawals.";
         print(input, { account, key, seedFile: input.out, endedAgents }, `${text}\n${advice}`);
       },
     }),

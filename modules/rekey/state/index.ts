@@ -34,6 +34,7 @@ const handlers = implement(rekey, (context: ModuleContext<typeof rekey> & { read
         tables.keys.put({ key: keyOf(account) }, { account, isRetired: true, paysUntilMs: isOwn ? 0 : block.timeMs + RETIRED_PAYS_MS });
         tables.keys.put({ key }, { account, isRetired: false, paysUntilMs: 0 });
         tables.accounts.put({ account }, { key });
+        senders.onKeyChange(account);
         emit.changed({ account, key });
         return "ok";
       }),

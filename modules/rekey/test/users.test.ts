@@ -55,6 +55,7 @@ async function newVictim() {
   await Promise.all([old, thief].map(({ markets }) => markets.deposit({ amount: "900", asset: "USD" })));
   await thief.send([serve({ owner: old.account })]);
   await old.send([setAgent({ key: thief.account, rights: "trade" }), serve({ owner: thief.account })]);
+  await old.custody.setExit(`0x${"3".repeat(40)}`);
   return { old, seed, thief };
 }
 
@@ -63,6 +64,7 @@ t.test("AK6: the first transaction alone ends the agents and the account's own s
   const signed = [];
   const { signer } = await old.rekey.change({ to: generateSeed() }, { onSigned: (transaction) => signed.push(transaction) });
   t.equal((await thief.resume(signed[0])).status.operationCodes.length, CHANGE_SLOTS + 2);
+  t.equal(await old.custody.exit(), undefined, "AK10: the thief's exit address is gone");
   await t.rejects(thief.markets.buy(ORDER), { reason: "noRight" });
   await t.resolves(clientOf(signer).markets.buy(ORDER));
 });
@@ -94,6 +96,7 @@ t.test("AK8: the second key pays for an account that the thief has closed, and a
   const change = () => runSealstone("rekey", "change", ...keys, "--node", url, "--json");
   t.match(await change(), { code: 1, stderr: /has its new key, but agents may remain/ });
   await deposit(old.account);
+  await until("AK10: the exit address is gone", async () => (await old.custody.exit()) === undefined);
   t.match(await change(), { code: 0, json: { endedAgents: [thief.account] } });
 });
 

@@ -28,7 +28,7 @@ export interface Expected {
   readonly held: bigint;
 }
 
-const BLANK_STEP = { amount: 0n, id: ZERO_HASH, slots: new Uint8Array(0) };
+export const BLANK_STEP = { fund: 0, amount: 0n, id: ZERO_HASH, slots: new Uint8Array(0) };
 const BLANK_SLOT = { flags: 0, index: 0, asset: 0, reference: 0 };
 /** Marks move between a draft and its steps, so an account with positions is asked for a little less than it could withdraw. */
 const WITHDRAWN_PERCENT = 95n;
@@ -77,7 +77,6 @@ export class Collection {
     short = positivePartOf(short - this.#fromMargin(account, withFees()));
     let inAssets = 0n;
     for (const price of this.#prices) inAssets += this.#handOver(account, price, short - inAssets);
-    if (inAssets > 0n) this.#step({ action: "forgive", account, amount: inAssets });
     if (short > inAssets) this.#hold(account);
     return { burnt: charge - short, inAssets, held: short - inAssets };
   }
@@ -123,8 +122,9 @@ export class Collection {
     const amount = smallerOf(amountMax, balance + this.#fromSpot(account, asset, amountMax - balance));
     if (amount <= 0n) return 0n;
     this.#open(feeAccount, asset);
-    this.#run(account, [{ ...BLANK_SLOT, kind: OPERATION_KINDS.transfer, account: feeAccount, asset, amount }]);
-    return (amount * value + per - 1n) / per;
+    const worth = (amount * value + per - 1n) / per;
+    this.#run(account, [{ ...BLANK_SLOT, kind: OPERATION_KINDS.transfer, account: feeAccount, asset, amount }], worth);
+    return worth;
   }
 
   /** Ends what could move a debtor's money without an operation of its own, and frees money for the next list. */
@@ -147,10 +147,15 @@ export class Collection {
     this.#run(account, [encodeMarketOperation(operation)]);
   }
 
-  #run(account: AccountId, operation: readonly Operation[]): void {
+  #run(account: AccountId, operation: readonly Operation[], forgiven = 0n): void {
     // MK30: the sender of a call needs an account in the fee asset.
     this.#open(account, this.#state.feeAsset);
-    this.#step({ action: "run", account, slots: concatBytes(operation.map((slot) => operationType.serialize(operationToSsz(slot)))) });
+    this.#step({
+      action: "run",
+      account,
+      amount: forgiven,
+      slots: concatBytes(operation.map((slot) => operationType.serialize(operationToSsz(slot)))),
+    });
   }
 
   #step(step: Pick<ListedStep, "action" | "account"> & Partial<ListedStep>): void {

@@ -10,6 +10,7 @@ import { rowsIn } from "../wind_down/tables.ts";
 import { Collection, type Expected } from "./collection.ts";
 import { exposedAccountsOf } from "./exposure.ts";
 import { type Comparison, gainsOf, overviewOf } from "./gains.ts";
+import { burnsOf } from "./unowned.ts";
 
 export interface DraftInput extends Comparison {
   /** Their whole gain is taken before that of others. */
@@ -57,9 +58,12 @@ export function draftRepair(input: DraftInput): Draft {
   // Money that was transferred to the module's account still counts as issued, and nobody can withdraw it.
   const destroyed = state.issued - state.supply;
   const deficit = positivePartOf(deficitOf(state) + unbacked - destroyed);
-  const { steps, openings } = collection;
+  const burns = burnsOf(input, gains, falseMoney - sumOf("amount"));
+  const unowned = burns.reduce((sum, { amount }) => sum + amount, 0n);
+  const steps = [...collection.steps, ...burns];
+  const { openings } = collection;
   const list = { chainId: state.chainId, progress: state.progress, deficitMax: deficitAllowed + destroyed, unbacked, openings, steps };
-  const loss = positivePartOf(deficit - sumOf("amount"));
+  const loss = positivePartOf(deficit - sumOf("amount") - unowned);
   const exposed = exposedAccountsOf(now, state.asset);
   const atRisk = charges.reduce((sum, { account, held }) => (exposed.has(account) ? sum + held : sum), 0n);
   const allowedMax = loss + sumOf("held") - atRisk;
@@ -67,7 +71,7 @@ export function draftRepair(input: DraftInput): Draft {
     const advice = `settle those contracts, or allow at most ${formatUnits(allowedMax, state.decimals)} and cover the rest`;
     throw new InputError(`debtors can lose held money by positions, vaults, channels, offers or pending transfers; ${advice}`);
   }
-  return { list, charges, deficit, atRisk, burnt: sumOf("burnt"), inAssets: sumOf("inAssets"), held: sumOf("held"), loss };
+  return { list, charges, deficit, atRisk, burnt: sumOf("burnt") + unowned, inAssets: sumOf("inAssets"), held: sumOf("held"), loss };
 }
 
 function checkStates({ before, now }: Comparison): void {

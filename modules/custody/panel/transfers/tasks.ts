@@ -109,8 +109,8 @@ async function cancel({ seed, id }: CancelTask, node: Node): Promise<Done> {
 async function setExit({ seed, address, mayReplace }: SetExitTask, node: Node): Promise<Done> {
   const client = custodyOf(node, seed);
   const [{ version }, present] = await Promise.all([client.terms(), client.exit()]);
-  if (version < 2 || present === address?.toLowerCase() || (present !== undefined && !mayReplace)) return { isDone: true, text: "" };
-  await client.setExit(address);
+  if (version < 2 || (!mayReplace && (present !== undefined || address === undefined))) return { isDone: true, text: "" };
+  if (present !== address?.toLowerCase()) await client.setExit(address);
   const text = address === undefined ? "Set a new exit address under Transfers." : `Your exit address is now ${checksummed(address)}.`;
   return { isDone: true, text };
 }

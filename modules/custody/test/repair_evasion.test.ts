@@ -1,0 +1,101 @@
+/** A thief puts false money where a repair might not reach it: behind guards, into an insurance fund, or into accounts without a key. */
+
+import t from "tap";
+import { query } from "../../../simulator/modules/reading.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
+import { MARKETS_ACCOUNT } from "../../../types/markets/markets.ts";
+import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
+import { FEE_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT } from "../../../types/transactions/transaction.ts";
+import { guards } from "../../guards/api.ts";
+import { margin } from "../../margin/api.ts";
+import { BLANK_STEP } from "../commands/repair/collection.ts";
+import { burnsOf } from "../commands/repair/unowned.ts";
+import { DOLLAR, FEE_ASSET } from "../sim/chain.ts";
+import { COIN, COIN_PRICE, COINS, Exchange, FAIR_PRICE, PERPETUAL, SPOT } from "../sim/exchange.ts";
+import { VENUE } from "../sim/fixture.ts";
+import { THIEF } from "../sim/theft_actors.ts";
+import { uncoveredOf } from "../wire/books.ts";
+import { ANN, BOB, depositOf } from "./support.ts";
+
+t.setTimeout(240_000);
+
+const MILLION = 1_000_000n * DOLLAR;
+const MARGIN_ACCOUNT = moduleAccountOf(margin.id);
+const LIMIT_OF_ZERO = slotsOf(guards, "protect", { secondKey: BOB, safeAccount: BOB, daily: new Uint8Array(0) });
+const dollars = (units) => Math.round(Number(units) / 1e6);
+
+/** A repair has begun. Of 3,000 false dollars, the thief has 900 in coins and the rest in subaccounts, all behind a daily limit of 0. */
+function guardedTheft() {
+  const exchange = new Exchange([ANN, BOB, THIEF], { hasGuards: true });
+  exchange.gather(THIEF);
+  exchange.transfer(THIEF, BOB, exchange.chain.balanceOf(THIEF) - DOLLAR / 10n);
+  exchange.inMarkets(THIEF, { type: "deposit", subaccount: SPOT, asset: COIN, grains: Number(COINS) });
+  exchange.mislead([depositOf(THIEF, 3_000n * DOLLAR)]);
+  for (const subaccount of [SPOT, PERPETUAL]) exchange.fund(THIEF, subaccount, 1_500n * DOLLAR);
+  exchange.trade({ market: SPOT, buyer: THIEF, seller: ANN, size: 900, price: FAIR_PRICE });
+  for (const owner of [THIEF, ANN]) exchange.chain.send(owner, LIMIT_OF_ZERO);
+  exchange.beginRepair();
+  return exchange;
+}
+
+t.test("MK79: no daily limit holds a list back, and the limits hold again afterwards", async (t) => {
+  const exchange = guardedTheft();
+  exchange.apply(exchange.draft({ prices: [COIN_PRICE] }).list);
+  const coins = exchange.chain.balanceOf(VENUE, COIN) * COIN_PRICE.value;
+  t.same([exchange.state.owed, coins, exchange.cover()].map(dollars), [0, 900, 900]);
+  t.equal(exchange.reopen(), "ok");
+  t.equal(exchange.inMarkets(ANN, { type: "withdraw", subaccount: SPOT, asset: FEE_ASSET, grains: 1 }), "withdrawalLimit");
+});
+
+t.test("CU24, CU25: coins that are not handed over pay no debt, and the debtor's second key cannot rescue them", async (t) => {
+  const exchange = guardedTheft();
+  const { list } = exchange.draft({ prices: [COIN_PRICE] });
+  // The venue has no account for the coins, so their transfer fails.
+  t.equal(exchange.apply({ ...list, openings: [], deficitMax: MILLION }), "ok");
+  t.equal(dollars(exchange.state.owed), 900);
+  const rescue = (owner) => exchange.chain.send(BOB, slotsOf(guards, "rescue", { owner, subaccount: SPOT, asset: COIN, grains: 1 }));
+  t.same([THIEF, ANN].map(rescue), ["vetoed", "ok"]);
+});
+
+t.test("CU27: false millions in a fund and in accounts without a key are burnt, and the fund keeps its own money", async (t) => {
+  const exchange = new Exchange([ANN, THIEF]);
+  const { chain } = exchange;
+  const give = (from, amount) => chain.send(from, slotsOf(margin, "giveToFund", { market: PERPETUAL, grains: Number(amount) }));
+  give(ANN, 400n * DOLLAR);
+  exchange.mislead([depositOf(THIEF, 5n * MILLION)]);
+  t.equal(give(THIEF, MILLION), "ok");
+  for (const to of [MARGIN_ACCOUNT, MARKETS_ACCOUNT, FEE_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT])
+    t.equal(exchange.transfer(THIEF, to, MILLION), "ok");
+  exchange.haltMarkets();
+  exchange.beginRepair();
+  const states = { before: chain.ledgerAt(exchange.state.sinceHeight - 1), now: chain.ledger };
+  const unbounded = burnsOf(states, new Map([[MARGIN_ACCOUNT, 9n * MILLION]]), 9n * MILLION);
+  t.same(
+    unbounded.map(({ amount }) => amount),
+    [MILLION, MILLION],
+    "neither traders' money nor the fund's earlier equity is in reach",
+  );
+  const { list, burnt, loss } = exchange.draft();
+  exchange.apply(list);
+  t.same([dollars(burnt), dollars(loss), uncoveredOf(exchange.state)], [5_000_000, 0, loss]);
+  chain.restart();
+  const [{ fund }] = query(chain.ledger, margin, "contracts", {}).contracts;
+  t.same([fund.equity, fund.floor].map(dollars), [400, 300]);
+  exchange.cover();
+  exchange.reopen();
+  exchange.gather(ANN);
+  t.same([exchange.withdraw(ANN, 2_598n * DOLLAR), exchange.relay()], ["ok", ["ok"]]);
+  exchange.check();
+});
+
+t.test("CU25, MK51: a burn takes nothing from a customer or an empty fund, and the audit notices one beyond a surplus", async (t) => {
+  const exchange = new Exchange([ANN]);
+  exchange.mislead([depositOf(THIEF, MILLION)]);
+  exchange.beginRepair();
+  const [{ fund }] = query(exchange.chain.ledger, margin, "contracts", {}).contracts;
+  const apply = (step) => exchange.apply({ ...exchange.draft().list, steps: [{ ...BLANK_STEP, amount: DOLLAR, ...step }] });
+  apply({ action: "burn", account: ANN });
+  for (const number of [fund.subaccount, 999]) apply({ action: "burnFund", account: MARGIN_ACCOUNT, fund: number });
+  t.equal(exchange.state.burnt, 0n);
+  t.throws(() => apply({ action: "burn", account: MARGIN_ACCOUNT }), /MK51/);
+});
