@@ -68,17 +68,24 @@ const withoutDescriptions = {
   },
 };
 
-/** The page takes the hints of margin's errors from the node, and has the other two declarations only because margin's names them. A
+/** The page takes the hints of margin's errors from the node, and sends no operation of the other three modules. A
  *  declaration's hash does not cover the hints. */
 const withoutHints = {
   name: "without-advice",
   enforce: "pre",
   transform(code, id) {
-    if (!/\/(types\/venue\/venue|modules\/(oracles|margin)\/api)\.ts$/.test(id)) return undefined;
+    if (!/\/(types\/venue\/venue|modules\/(oracles|options|margin)\/api)\.ts$/.test(id)) return undefined;
     return code.replace(/^ {2}errors: \{\n( {4}.*\n)+/m, (errors) =>
       errors.replace(/^( {4}\w+):\s+["`](.*\+\n)*.*["`],$/gm, '$1: "Not shown.",'),
     );
   },
+};
+
+/** Only nodes and commands say what stays open at an earlier revision. */
+const withoutRevisionWarnings = {
+  name: "without-revision-warnings",
+  enforce: "pre",
+  transform: (code, id) => (id.endsWith("/types/revisions.ts") ? code.replace(/^ {4}(modules|without):.*\n( {6}.*\n)*/gm, "") : undefined),
 };
 
 /** Asserts at the top level of a file compare constants. Every node and test runs them, and in the page they would only keep unused codecs. */
@@ -96,6 +103,8 @@ const withoutUnusedMethods = {
   transform(code, id) {
     if (id.endsWith("/modules/hidden/client/index.ts"))
       return code.replace(/^ {6}(show|accountDeposit|close|offer|deal|keep|open): .*\n/gm, "");
+    if (id.endsWith("/modules/oracles/client/index.ts"))
+      return code.replace(/^ {6}(report: .*\n|async (setDecimals|hold|setFeed)\(.*\n( {7}.*\n)+ {6}\},\n)/gm, "");
     if (!id.endsWith("/client/modules/client.ts")) return undefined;
     return code.replace(/^ {4}(pay|balance|deposits|watch|faucet): .*\n/gm, "").replace("options.joinOrders === true", "false");
   },
@@ -122,7 +131,7 @@ function firstLoadChunkOf(id, context, folder) {
 /** Small files that the trading pages and the worker's signing code both load. They compress better together. */
 const TRADING_TERMS = {
   name: "trading-terms",
-  test: /\/(client\/market_preview|margin\/client\/(terms|views)|margin\/wire\/(contracts|fee_tiers|query_outputs))\.ts$/,
+  test: /\/(client\/market_preview|margin\/client\/(terms|views)|margin\/wire\/(contracts|fee_tiers|query_outputs|trigger_options))\.ts$/,
 };
 
 /** `folder` has the page's `main.ts` and `worker.ts`, and is relative to this file. */
@@ -135,6 +144,7 @@ export const settingsOf = ({ folder, plugins }) => ({
     withoutChartLogo,
     withoutDescriptions,
     withoutHints,
+    withoutRevisionWarnings,
     withoutConstantChecks,
     ...plugins,
   ],
