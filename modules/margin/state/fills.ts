@@ -152,6 +152,7 @@ export class Fills {
     trade.hasSellerClosed = hasStaleOrders(store, seller.account, contract, -size);
     trade.buyerFee = buyer.fee;
     trade.sellerFee = seller.fee;
+    // X257: the fee is a share of the forward, so a higher premium must buy no more volume.
     if (contract.isOption && store.context.changes.volumeUpToForward) trade.volumePrice = Math.min(price, contract.forward);
     const fees = buyer.fee + seller.fee;
     const isForced = buyer.isForced || seller.isForced;

@@ -62,7 +62,7 @@ export class ImpactReading {
     return walk.ticks;
   }
 
-  /** Counts the rested lots of an order that could trade at its present price. */
+  /** Counts the rested lots of an order that could trade at its present price. Under X256 the markets may report none. */
   #check(walk: Walk, order: RestingOrder): void {
     const { contract, counted, refused, failed } = walk;
     const { subaccount, flags, price, rested } = order;

@@ -25,6 +25,8 @@ t.test("X238, SH5: a reduced order keeps its place on a shard, and after a move"
   fixture.must(["ann", cancelOrder({ market: 1, id: 1, keptSize: 4 })]);
   t.match(fixture.events, [{ type: "rested", id: 1, size: 4, isReduced: true }]);
   fixture.moveNow(1, 0);
+  // A minute without a block counts as a halt, so the market's grace has to pass (X254).
+  for (let block = 0; block < 3; block++) fixture.block([], { afterMs: 20_000 });
   fixture.must(["cat", buy(1, 3, { size: 5 })]);
   t.match(fixture.events, [
     { size: 4, seller: { id: 1 } },
