@@ -50,7 +50,9 @@ async function main(args: readonly string[]): Promise<number> {
   const { profit } = parsed.options;
   if (profit !== undefined) {
     const { tradingTarget } = await import("../modules/margin/sim/profit/target.ts");
-    return (await import("../simulator/profit/command.ts")).runProfit({ ...parsed.options, profit }, tradingTarget);
+    const { crashTarget } = await import("../modules/margin/sim/harm/target.ts");
+    const targetsAt = (revision: number) => [tradingTarget(revision), crashTarget(revision)];
+    return (await import("../simulator/profit/command.ts")).runProfit({ ...parsed.options, profit }, targetsAt);
   }
   const options = { ...parsed.options, ...(await loadChoice(MODULES, parsed.options)) };
   const say = (text: string): boolean => (options.json ? process.stderr : process.stdout).write(`${text}\n`);

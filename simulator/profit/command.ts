@@ -17,7 +17,11 @@ import type { Evaluation, Goal, SearchTarget } from "./target.ts";
 type Options = SimulateOptions & { readonly profit: ProfitOptions };
 type Say = (text: string) => void;
 
-interface Tally extends Goal {
+interface TargetGoal extends Goal {
+  readonly target: SearchTarget;
+}
+
+interface Tally extends TargetGoal {
   runs: number;
   readonly violatingSeeds: number[];
   best: (Attempt<unknown> & { readonly seed: number }) | undefined;
@@ -26,15 +30,16 @@ interface Tally extends Goal {
 const PROGRESS_EVERY_MS = 60_000;
 const planFile = z.strictObject({ goal: z.string(), revision: z.int().min(0).max(LATEST_REVISION), steps: z.array(z.unknown()).max(256) });
 
-/** `tradingAt` gives the target of the trading modules at a revision. Returns the exit code. */
-export async function runProfit(options: Options, tradingAt: (revision: number) => SearchTarget): Promise<number> {
+/** `tradingAt` gives the targets of the trading modules at a revision. Returns the exit code. */
+export async function runProfit(options: Options, tradingAt: (revision: number) => readonly SearchTarget[]): Promise<number> {
   const { applicationFile, profit } = options;
   const say: Say = (text) => void (options.json ? process.stderr : process.stdout).write(`${text}\n`);
   const saved = profit.replayFile === undefined ? undefined : readPlan(profit.replayFile);
   const revision = profit.revision ?? saved?.revision ?? LATEST_REVISION;
-  const target = applicationFile === undefined ? tradingAt(revision) : await applicationTarget(applicationFile);
-  if (saved === undefined) return search(target, { ...options, revision }, say);
-  const { name: goal } = goalOf(target, saved.goal);
+  const targets = applicationFile === undefined ? tradingAt(revision) : [await applicationTarget(applicationFile)];
+  const goals = targets.flatMap((target) => target.goals.map((goal) => ({ ...goal, target })));
+  if (saved === undefined) return search(goals, { ...options, revision }, say);
+  const { name: goal, target } = goalOf(goals, saved.goal);
   for (const [at, step] of saved.steps.entries()) {
     const mistake = target.mistakeOf(step);
     if (mistake !== undefined) throw new CommandFailure("usage", `${profit.replayFile}, step ${at + 1}: ${mistake}`);
@@ -45,9 +50,9 @@ export async function runProfit(options: Options, tradingAt: (revision: number) 
   return attempt.isViolation ? EXIT_CODES.safety : EXIT_CODES.ok;
 }
 
-function search(target: SearchTarget, options: Options & { readonly revision: number }, say: Say): number {
+function search(known: readonly TargetGoal[], options: Options & { readonly revision: number }, say: Say): number {
   const { first, last, lastsMs, revision, profit } = options;
-  const goals = profit.goals?.map((name) => goalOf(target, name)) ?? target.goals;
+  const goals = profit.goals?.map((name) => goalOf(known, name)) ?? known;
   const tallies = goals.map((goal): Tally => ({ ...goal, runs: 0, violatingSeeds: [], best: undefined }));
   const steps = new Map<string, { sent: number; accepted: number }>();
   function observe({ results }: Evaluation): void {
@@ -62,14 +67,14 @@ function search(target: SearchTarget, options: Options & { readonly revision: nu
   const open = (): Tally[] => tallies.filter(({ violatingSeeds }) => options.keepGoing || violatingSeeds.length === 0);
   for (; open().length > 0 && (lastsMs === undefined ? seed <= last : seed === first || processorMs() - startMs < lastsMs); seed++) {
     for (const tally of open()) {
-      const { best, runs } = climb(target, { goal: tally.name, seed, runsMax: profit.runsMax, observe });
+      const { best, runs } = climb(tally.target, { goal: tally.name, seed, runsMax: profit.runsMax, observe });
       tally.runs += runs;
       if (tally.best === undefined || isWorse(best, tally.best)) tally.best = { ...best, seed };
       if (!best.isViolation) continue;
       tally.violatingSeeds.push(seed);
       const file = `profit-${tally.name}-${seed}.json`;
       writePlan(file, { goal: tally.name, revision, steps: [...best.plan] });
-      say(describeAttempt(target, `Seed ${seed} violates ${tally.name}`, best));
+      say(describeAttempt(tally.target, `Seed ${seed} violates ${tally.name}`, best));
       say(`  replay: ${["sealstone simulate --profit", ...moduleArguments(options), `--replay ${file}`].join(" ")}\n`);
     }
     if (processorMs() - saidMs < PROGRESS_EVERY_MS) continue;
@@ -83,7 +88,8 @@ function search(target: SearchTarget, options: Options & { readonly revision: nu
   const violated = tallies.filter(({ violatingSeeds }) => violatingSeeds.length > 0).length;
   const done = `${runs} plans of seeds ${first} to ${seed - 1} in ${processorSeconds} s of processor time`;
   say(`${tallies.length - violated} held, ${violated} violated; ${done}. The next seed is ${seed}.`);
-  const summary = { type: "profit", revision, runs, processorSeconds, nextSeed: seed, steps: Object.fromEntries(tried), goals: tallies };
+  const results = tallies.map(({ target: _, ...tally }) => tally);
+  const summary = { type: "profit", revision, runs, processorSeconds, nextSeed: seed, steps: Object.fromEntries(tried), goals: results };
   if (options.json) process.stdout.write(`${JSON.stringify(summary)}\n`);
   return violated === 0 ? EXIT_CODES.ok : EXIT_CODES.safety;
 }
@@ -91,7 +97,7 @@ function search(target: SearchTarget, options: Options & { readonly revision: nu
 const isWorse = (one: Evaluation, other: Evaluation): boolean =>
   one.isViolation === other.isViolation ? one.score > other.score : one.isViolation;
 
-function goalOf({ goals }: SearchTarget, wanted: string): Goal {
+function goalOf(goals: readonly TargetGoal[], wanted: string): TargetGoal {
   const [goal, names] = [goals.find(({ name }) => name === wanted), goals.map(({ name }) => name)];
   if (goal !== undefined) return goal;
   throw new CommandFailure("usage", `the goal must be one of ${names.join(", ")}, not "${wanted}"${meantHint(wanted, names)}`);

@@ -18,7 +18,12 @@ const RUNS_MAX = 1_000_000;
 
 export const PROFIT_OPTIONS = {
   profit: { type: "boolean", about: "search for trades that gain at others' cost or shut them out, or for an application's highest score" },
-  goal: { type: "string", value: "NAME[,NAME]", about: "with --profit: gain, jump, margin, deposit, order, withdrawal or funding (all)" },
+  goal: {
+    type: "string",
+    value: "NAME[,NAME]",
+    about:
+      "with --profit: gain, jump, margin, deposit, order, withdrawal, funding, budget, exit, liquidation, premium, close, harm or collapse (all)",
+  },
   replay: { type: "string", value: "FILE", about: "with --profit: run the steps that a search has written" },
 } as const;
 

@@ -74,6 +74,10 @@ export interface FixtureOptions {
   readonly hasContracts?: boolean;
   /** Of both perpetuals. */
   readonly terms?: Partial<ListedContract>;
+  /** Of the second perpetual alone. */
+  readonly secondTerms?: Partial<ListedContract>;
+  /** The symbols of further feeds, which have no contract. */
+  readonly moreFeeds?: readonly string[];
   /** X87: of both feeds; 10% unless given. */
   readonly jump?: string;
   /** None unless given. */
@@ -304,11 +308,14 @@ function genesisOf(options: FixtureOptions): Genesis {
   const { hasContracts = true, terms, fees, signers, jump = "10%", traders = [], later = [], accountDeposit = 0n, chain } = options;
   const markets = { venue: idOf("venue"), subaccountFee: 1n, ...DEFAULT_MARKET_FIGURES };
   const feeds = hasContracts ? ["BTC/USD", "ETH/USD"] : [];
-  const contracts = formatContractList(feeds.map((feed) => ({ feed, asset: USD, lot: "0.01", tick: "0.01", ...terms })));
+  const contracts = formatContractList(
+    feeds.map((feed, at) => ({ feed, asset: USD, lot: "0.01", tick: "0.01", ...terms, ...(at === 1 && options.secondTerms) })),
+  );
+  const feedList = ["BTC/USD", "ETH/USD", ...(options.moreFeeds ?? [])].map((symbol) => `${symbol}:2:${jump}`).join();
   const modules = [
     plannedMarketsOf(markets),
     plannedModuleOf(venue, { keys: encodeKeys([markets.venue]), threshold: 1, guardian: idOf("guardian"), delayMs: 0, ...signers }),
-    plannedModuleOf(oracles, { reporters: encodeReporters(REPORTERS.map(idOf)), feeds: `BTC/USD:2:${jump},ETH/USD:2:${jump}` }),
+    plannedModuleOf(oracles, { reporters: encodeReporters(REPORTERS.map(idOf)), feeds: feedList }),
     plannedModuleOf(atVersion(margin, options.version ?? margin.version), { contracts, takerPpm: 0, makerPpm: 0, rebatePpm: 0, ...fees }),
     ...later.flatMap(({ state, parameters }) => (parameters === undefined ? [] : [plannedModuleOf(state.api, parameters)])),
   ];

@@ -19,7 +19,7 @@ import { DEFAULT_GUARD_PARAMETERS } from "../../../guards/wire/limits.ts";
 import { state as lendingState } from "../../../lending/state/index.ts";
 import { state as optionsState } from "../../../options/state/index.ts";
 import { DEFAULT_CONTRACT_FEES } from "../../wire/contracts.ts";
-import { activeOf, idOf, MarginFixture, type Plan, SPOT } from "../fixture.ts";
+import { activeOf, type FixtureOptions, idOf, MarginFixture, type Plan, SPOT } from "../fixture.ts";
 
 export const JUMP_PERCENT = 5;
 
@@ -29,6 +29,8 @@ export interface Block {
   readonly marketEvents: readonly MarketEvent[];
   readonly result: ExecutionResult;
 }
+
+type ChainOptions = FixtureOptions & { readonly collateralFeed?: string };
 
 const NO_SIGNATURE = new Uint8Array(64);
 const NEVER = Height.of(2 ** 40);
@@ -42,14 +44,14 @@ export class SearchChain {
   #isHashing = true;
   #saved: { readonly snapshot: StateSnapshot; readonly timeMs: number; readonly nonces: ReadonlyMap<string, number> } | undefined;
 
-  constructor(revision: number, traders: readonly string[]) {
+  constructor(revision: number, traders: readonly string[], { collateralFeed = "BTC/USD", ...more }: ChainOptions = {}) {
     const later = [
       { state: optionsState, parameters: { windowSeconds: 1_800, restSeconds: 3_600 } },
-      { state: lendingState, parameters: { collateral: `BTC/USD:${SPOT}:20%:1000000`, periodSeconds: 60 } },
+      { state: lendingState, parameters: { collateral: `${collateralFeed}:${SPOT}:20%:1000000`, periodSeconds: 60 } },
       { state: guardsState, parameters: DEFAULT_GUARD_PARAMETERS },
     ];
     const hashPairs = (input: Uint8Array, output: Uint8Array): void => (this.#isHashing ? pairHasher.hashPairs(input, output) : undefined);
-    const terms = { jump: `${JUMP_PERCENT}%`, fees: DEFAULT_CONTRACT_FEES };
+    const terms = { jump: `${JUMP_PERCENT}%`, fees: DEFAULT_CONTRACT_FEES, ...more };
     const fixture = new MarginFixture({ ...terms, revision, traders, later, isAudited: false, hasher: { name: "switched", hashPairs } });
     this.ledger = fixture.ledger;
     this.timeMs = fixture.timeMs;

@@ -23,7 +23,7 @@ const contract = { kind: z.enum(CONTRACT_KINDS), strike: z.number().min(10).max(
 /** `atTouch` is post-only, one tick before the makers' opposite price in the perpetual. */
 const mode = z.enum(["atTouch", "postOnly", "limit", "immediateOrCancel"]);
 
-const stepOf = <Move extends string, Shape extends z.ZodRawShape>(move: Move, shape: Shape) =>
+export const stepOf = <Move extends string, Shape extends z.ZodRawShape>(move: Move, shape: Shape) =>
   z.strictObject({ move: z.literal(move), ...shape });
 
 export const stepSchema = z.discriminatedUnion("move", [
@@ -52,8 +52,9 @@ export type Step = Readonly<z.infer<typeof stepSchema>>;
 export type StepOf<Move extends Step["move"]> = Extract<Step, { readonly move: Move }>;
 export type Contract = Pick<StepOf<"cross">, keyof typeof contract>;
 
-export const figure = (value: number): string => (Math.round(value) + 0).toLocaleString("en");
-const signed = (percent: number): string => `${percent > 0 ? "+" : ""}${percent} %`;
+const FIGURES = new Intl.NumberFormat("en");
+export const figure = (value: number): string => FIGURES.format(Math.round(value) + 0);
+export const signed = (percent: number): string => `${percent > 0 ? "+" : ""}${percent} %`;
 const priceOf = (percent: number): string => (percent === 0 ? "at the mark" : `at the mark ${signed(percent)}`);
 
 function nameOf({ kind, strike, hours }: Contract): string {

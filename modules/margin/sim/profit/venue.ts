@@ -303,7 +303,7 @@ export const opening = (name: string, dollars: number, subaccount = 0): Plan => 
   op("deposit", { subaccount, asset: USD, grains: dollars * DOLLAR }),
 ];
 
-function assertAccepted(block: Block): Block {
+export function assertAccepted(block: Block): Block {
   assert(
     block.codes.every((code) => code === "ok"),
     `the venue opens: ${block.codes}`,
