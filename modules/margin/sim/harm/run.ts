@@ -33,7 +33,7 @@ const ORDERLY_STEP = START_PRICE / 100;
 const ORDERLY_RANGE = START_PRICE / 10;
 /** Longer than the wait of a far jump and its grace period. */
 const RECOVERY_MS_MAX = 420_000;
-const RECOVERY_BLOCK_MS = 4_000;
+const GRACE_BLOCK_MS = 4_000;
 const DONE: Outcome = { isAccepted: true, text: "done" };
 
 export class Run {
@@ -190,7 +190,7 @@ export class Run {
     return { isAccepted: true, text: (venue.prices[feed] / 100).toFixed(2) };
   }
 
-  /** Lets time pass until all indices count. After the first seconds there are only a few blocks, with nothing but reports. */
+  /** Lets time pass until all indices count. After the first seconds there are fewer blocks, and the group sends nothing. */
   #recover(): void {
     const { venue } = this;
     const isValid = (): boolean =>
@@ -198,10 +198,12 @@ export class Run {
       venue.chain.query(lending, "collateral", {}).assets.every(({ isLive }) => isLive);
     for (let left = 4 * PHASES.length; left > 0 && !isValid(); left--) this.block();
     for (const endMs = this.#secondMs + RECOVERY_MS_MAX; this.#secondMs < endMs && !isValid(); ) {
-      const isFirst = this.#secondMs + RECOVERY_MS_MAX === endMs;
-      this.#secondMs += isFirst ? 1_000 : RECOVERY_BLOCK_MS;
+      // A far jump counts only the seconds that have a block.
+      const isInGrace = venue.contracts.some(({ status }) => status === "grace");
+      this.#secondMs += isInGrace ? GRACE_BLOCK_MS : 1_000;
       this.#phase = 1;
-      this.#execute([...venue.quotes({ refills: true }), ...venue.reports(this.#secondMs)], this.#secondMs);
+      const reports = isInGrace || this.#secondMs % 3_000 === 0 ? venue.reports(this.#secondMs) : [];
+      this.#execute([...(isInGrace ? venue.quotes({ refills: true }) : []), ...reports], this.#secondMs);
     }
   }
 }

@@ -57,7 +57,7 @@ const GOALS: readonly CrashGoal[] = [
   {
     name: "premium",
     about: "funding follows only orders that could trade for the whole second",
-    outline: { first: ["book", "orders"], common: ["orders", "lossLimit", "lossLimit"], last: [] },
+    outline: { first: ["book", "orders"], common: ["orders", "lossLimit", "lossLimit", "lossLimit", "lossLimit"], last: [] },
     check: checkPremium,
   },
   {

@@ -136,7 +136,7 @@ export class Venue {
   stop(fields: Stop): Plan[1] {
     const trigger = { ...fields, id: ++this.#lastId, kind: "stop", isReduceOnly: true } as const;
     if (this.#version === 1) return op("placeTrigger", trigger);
-    return slotsOf(margin, "placeTriggerOrder", { ...trigger, ...NO_TRIGGER_OPTIONS, persists: true });
+    return op("placeTriggerOrder", { ...trigger, ...NO_TRIGGER_OPTIONS, persists: true });
   }
 
   /** The maker's prices, which lie around the last reported price. */

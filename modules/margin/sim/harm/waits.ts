@@ -72,7 +72,7 @@ export class Waits {
     const healths = group.map(({ name, subaccount }) => venue.health(name, subaccount));
     const ahead = {
       stop: sum(healths, ({ triggers }) => triggers.length) / MARGIN_BUDGETS.firedMax,
-      liquidation: healths.filter(({ equity, maintenance }) => equity < maintenance).length / MARGIN_BUDGETS.forcedMax,
+      liquidation: healths.filter(({ equity, maintenance }) => equity < maintenance).length / (MARGIN_BUDGETS.forcedMax / 2),
       close: 0,
     };
     return { ...wait, blocksMax: 2 * PHASES.length + Math.ceil(ahead[wait.kind]), blocks: 0, isTried: false, failures: 0, trades: 0 };

@@ -1,0 +1,79 @@
+/** Each invariant of the search for harm on written plans: it fails at revision 1, and holds under the present rules. The search itself
+ *  never sees these plans. */
+
+import t from "tap";
+import { LATEST_REVISION } from "../../../types/revisions.ts";
+import type { Step, StepOf } from "../sim/harm/steps.ts";
+import { crashTarget } from "../sim/harm/target.ts";
+
+const old = crashTarget(1);
+const present = crashTarget(LATEST_REVISION);
+
+const builderOf =
+  <Move extends Step["move"]>(move: Move, usual: Omit<StepOf<Move>, "move">) =>
+  (fields: Partial<StepOf<Move>> = {}) =>
+    ({ move, ...usual, ...fields }) as StepOf<Move>;
+const LONG = { who: "medium", market: "coin", side: "buy", worse: 0 } as const;
+const trader = builderOf("trader", { side: "buy", coin: 500_000, token: 0, leverage: 9.7, stop: 0, resting: 0, restingKind: "exits" });
+const position = builderOf("position", { ...LONG, leverage: 5 });
+const orders = builderOf("orders", { ...LONG, mode: "atTouch", isReduceOnly: false, count: 168, each: 12, lifeMs: 0, when: "once" });
+const lossLimit = builderOf("lossLimit", { who: "medium", limit: 1, when: "once" });
+const price = builderOf("price", { feed: "coin", percent: -6, seconds: 2, isAwaited: true });
+const book = builderOf("book", { market: "coin", depth: 2_000_000, spread: 1 });
+const auctions = builderOf("auctions", { market: "coin", batchSeconds: 1 });
+const close = builderOf("close", { cancelsFirst: false });
+const stops = builderOf("stops", { ...LONG, count: 32, distance: 0.5, when: "once" });
+
+const FLOOD = [
+  position({ who: "small" }),
+  auctions(),
+  orders({ who: "small", mode: "limit", isReduceOnly: true, each: 500, worse: 9, when: "always" }),
+];
+const WALL = [trader({ stop: 1 }), position({ worse: 0.4 }), lossLimit(), orders()];
+const TOGGLE = [book(), orders({ count: 1, each: 10_000 }), lossLimit({ when: "first" }), lossLimit({ limit: 1_000_000, when: "last" })];
+const COARSE = [
+  price({ feed: "token", percent: -98.7, seconds: 1 }),
+  position({ who: "large", market: "token", leverage: 9.7 }),
+  { move: "wait", blocks: 18 },
+  price({ feed: "token", percent: -2 }),
+] as const;
+
+const FAULTS: readonly (readonly [title: string, goal: string, plan: readonly Step[], atRevision1: RegExp])[] = [
+  ["X292: failing reduce-only orders bring what they use", "budget", FLOOD, /an auction in the coin runs out/],
+  ["X293: an auction ends in a flood of orders", "exit", FLOOD, /auction in the coin is unfinished/],
+  ["X293: a stop gets through orders that cannot trade", "exit", [...WALL, price({ percent: -2 })], /the stop of trader 1 misses/],
+  ["X293: a stop outlasts a thin book", "exit", [trader({ stop: 1 }), book({ depth: 20_000 }), price({ percent: -2 })], /the stop/],
+  ["X294: slices do not add up in an auction", "liquidation", [trader(), auctions({ batchSeconds: 5 }), price()], /a liquidation closes/],
+  ["X294: an empty book shields nothing", "liquidation", [trader({ token: 20_000 }), book({ depth: 0 }), price()], /token gets no order/],
+  ["X295: a switched loss limit sets no funding", "premium", TOGGLE, /premium of 4,900 ppm.* get 0$/],
+  ["X296: a ladder of exits leaves room for a close", "close", [trader({ resting: 20 }), close()], /tooManyOrders/],
+  ["X296: a close gets through orders that cannot trade", "close", [...WALL, close()], /ends with room/],
+  ["X297: such orders do little harm", "harm", [...WALL, price({ percent: -10 })], /loses \d\d,\d{3} /],
+  ["X298: a coarse tick pays nothing", "collapse", COARSE, /takes \d\d,\d{3} .* may take 0;/],
+];
+
+for (const [title, goal, plan, summary] of FAULTS) {
+  t.test(`${title}, from revision 2 on`, async (t) => {
+    const before = old.evaluate(goal, plan);
+    t.match(before, { isViolation: true, summary }, before.summary);
+    const now = present.evaluate(goal, plan);
+    t.equal(now.isViolation, false, now.summary);
+  });
+}
+
+t.test("X293: 32 older stops that cannot fill delay another by 32 / 4 blocks", async (t) => {
+  const plan = [position(), stops(), trader({ stop: 1 }), price({ percent: -2 })];
+  t.match(present.evaluate("exit", plan), { isViolation: false, summary: /for 8 blocks, and may for 14/ });
+});
+
+t.test("X298: a loan before a depeg takes from the lenders within the bound, and one after it takes nothing", async (t) => {
+  const loan = [
+    { move: "post", who: "large", dollars: 500_000 },
+    { move: "withdraw", who: "large", when: "once" },
+  ] as const;
+  const depeg = price({ feed: "peg", percent: -60, seconds: 1, isAwaited: false });
+  const counted = price({ feed: "peg", percent: 0 });
+  const early = present.evaluate("collapse", [...loan, depeg, counted]);
+  t.match(early, { isViolation: false, summary: /takes \d+,\d{3} .* may take 300,000/ }, early.summary);
+  t.match(present.evaluate("collapse", [depeg, ...loan, counted]), { score: 0 });
+});
