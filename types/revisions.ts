@@ -274,6 +274,11 @@ export const CHANGES = {
     modules: ["margin"],
     without: "A large position without buyers keeps an account's other positions from being liquidated, until it is bankrupt.",
   },
+  everyAccountLiquidates: {
+    revision: 2,
+    modules: ["margin"],
+    without: "Thousands of tiny accounts in a contract without buyers keep all healthier accounts from being liquidated.",
+  },
   coarseTicksOnlyReduce: {
     revision: 2,
     modules: ["margin"],

@@ -34,6 +34,10 @@ import {
   valuationWorkOf,
 } from "./valuation.ts";
 
+const HEALTH_KEYS = 1_024 * SLOTS;
+/** X299: longer waits count as equal. */
+const TURN_SECONDS_MAX = 3_600;
+
 /** By market: the slots of the accounts that get a liquidation order in this block. */
 export type LiquidationQueues = ReadonlyMap<number, readonly number[]>;
 
@@ -87,13 +91,15 @@ function* selectionOrder(store: Store, second: number): Generator<Account> {
   const isWaiting = (slot: number): boolean => watch.selectedSecondAt(slot) !== second;
   if (!changes.liquidationTurns) return yield* leastHealthyOf(store, limits.forcedMax, isWaiting).accounts;
   const large: Account[] = [];
-  const { accounts: small } = leastHealthyOf(store, limits.forcedMax, (slot) => {
+  const keys = healthKeysOf(store, (slot) => {
     if (!isWaiting(slot)) return false;
     const account = accounts[slot] as Account;
     if (!isLarge(account)) return true;
     if (watch.hasActiveLots(slot)) large.push(account);
     return false;
   });
+  const isCrowded = changes.everyAccountLiquidates && keys.length > limits.forcedMax;
+  const small = accountsOf(store, isCrowded ? withTurns(store, keys, second) : smallest(keys, limits.forcedMax));
   const rankAt = ({ slot }: Account): number => healthRankOf(watch.equityAt(slot), watch.maintenanceAt(slot));
   large.sort((left, right) => left.selectedSecond - right.selectedSecond || rankAt(left) - rankAt(right) || left.slot - right.slot);
   large.splice(limits.forcedMax);
@@ -107,6 +113,26 @@ function* selectionOrder(store: Store, second: number): Generator<Account> {
 /** Of the accounts below maintenance margin that have lots in an active contract and that `isIncluded` accepts: how many there are, and the
  *  first `count` by health and slot. */
 export function leastHealthyOf(store: Store, count: number, isIncluded: (slot: number) => boolean): { total: number; accounts: Account[] } {
+  const keys = healthKeysOf(store, isIncluded);
+  return { total: keys.length, accounts: accountsOf(store, smallest(keys, count)) };
+}
+
+/** X299: half of the places go by health, and the others to the accounts that have waited longest. Otherwise enough weak accounts
+ *  without buyers would take all places in every second. */
+function withTurns({ watch, limits }: Store, keys: Float64Array, second: number): Float64Array {
+  const weakest = smallest(keys, Math.floor(limits.forcedMax / 2));
+  const last = weakest.at(-1) ?? 0;
+  const recencyOf = (key: number): number => Math.max(0, watch.selectedSecondAt(key % SLOTS) - second + TURN_SECONDS_MAX);
+  const turns = new Float64Array(keys.length - weakest.length);
+  let count = 0;
+  for (const key of keys) if (key > last) turns[count++] = recencyOf(key) * HEALTH_KEYS + key;
+  return Float64Array.of(...weakest, ...smallest(turns, limits.forcedMax - weakest.length));
+}
+
+const accountsOf = (store: Store, keys: Float64Array): Account[] => store.accountsAt(keys.map((key) => key % SLOTS));
+
+/** For each account of `leastHealthyOf`, a number below HEALTH_KEYS that sorts by health and slot. */
+function healthKeysOf(store: Store, isIncluded: (slot: number) => boolean): Float64Array {
   const { watch } = store;
   watch.refresh();
   const slots = watch.belowMaintenance.slots();
@@ -117,7 +143,7 @@ export function leastHealthyOf(store: Store, count: number, isIncluded: (slot: n
     if (isIncluded(slot) && watch.hasActiveLots(slot))
       keys[total++] = healthRankOf(watch.equityAt(slot), watch.maintenanceAt(slot)) * SLOTS + slot;
   }
-  return { total, accounts: store.accountsAt(smallest(keys.subarray(0, total), count).map((key) => key % SLOTS)) };
+  return keys.subarray(0, total);
 }
 
 /** Sends a reduce-only, immediate-or-cancel order, unless the account has recovered. Its limit is the discount from the mark, but never

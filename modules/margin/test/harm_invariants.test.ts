@@ -31,6 +31,11 @@ const FLOOD = [
 ];
 const WALL = [trader({ stop: 1 }), position({ worse: 0.4 }), lossLimit(), orders()];
 const TOGGLE = [book(), orders({ count: 1, each: 10_000 }), lossLimit({ when: "first" }), lossLimit({ limit: 1_000_000, when: "last" })];
+const CROWD = [
+  position({ who: "small", market: "token", leverage: 9.7 }),
+  book({ market: "token", depth: 0 }),
+  price({ feed: "token", percent: -6.8 }),
+];
 const COARSE = [
   price({ feed: "token", percent: -98.7, seconds: 1 }),
   position({ who: "large", market: "token", leverage: 9.7 }),
@@ -45,6 +50,7 @@ const FAULTS: readonly (readonly [title: string, goal: string, plan: readonly St
   ["X293: a stop outlasts a thin book", "exit", [trader({ stop: 1 }), book({ depth: 20_000 }), price({ percent: -2 })], /the stop/],
   ["X294: slices do not add up in an auction", "liquidation", [trader(), auctions({ batchSeconds: 5 }), price()], /a liquidation closes/],
   ["X294: an empty book shields nothing", "liquidation", [trader({ token: 20_000 }), book({ depth: 0 }), price()], /token gets no order/],
+  ["X299: weaker accounts without buyers shield nobody", "liquidation", [...CROWD, trader(), price()], /coin gets no order/],
   ["X295: a switched loss limit sets no funding", "premium", TOGGLE, /premium of 4,900 ppm.* get 0$/],
   ["X296: a ladder of exits leaves room for a close", "close", [trader({ resting: 20 }), close()], /tooManyOrders/],
   ["X296: a close gets through orders that cannot trade", "close", [...WALL, close()], /ends with room/],

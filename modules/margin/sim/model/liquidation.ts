@@ -84,7 +84,12 @@ function selectForLiquidation(model: Model): readonly Queued[] {
   const waiting = due.map(({ account }) => account);
 
   const large = waiting.filter(isLarge).sort((left, right) => left.selectedSecond - right.selectedSecond);
-  const groups = changes.liquidationTurns ? [large, waiting.filter((account) => !isLarge(account))] : [waiting];
+  const small = waiting.filter((account) => !isLarge(account));
+  if (changes.everyAccountLiquidates && small.length > limits.forcedMax) {
+    const waitOf = ({ selectedSecond }: Account): number => Math.min(3_600, second - selectedSecond);
+    small.push(...small.splice(Math.floor(limits.forcedMax / 2)).sort((left, right) => waitOf(right) - waitOf(left)));
+  }
+  const groups = changes.liquidationTurns ? [large, small] : [waiting];
   for (const account of groups.flatMap((group) => group.slice(0, limits.forcedMax))) {
     const hasSeries = amounts.rulesOf(account) !== undefined;
     const isOverdue = changes.overdueTakeovers && hasSeries && account.selectedSecond + 30 >= second;
