@@ -45,7 +45,7 @@ const COARSE = [
 
 const FAULTS: readonly (readonly [title: string, goal: string, plan: readonly Step[], atRevision1: RegExp])[] = [
   ["X292: failing reduce-only orders bring what they use", "budget", FLOOD, /an auction in the coin runs out/],
-  ["X293: an auction ends in a flood of orders", "exit", FLOOD, /auction in the coin is unfinished/],
+  ["X293: an auction ends in a flood of orders", "auction", FLOOD, /auction in the coin is unfinished/],
   ["X293: a stop gets through orders that cannot trade", "exit", [...WALL, price({ percent: -2 })], /the stop of trader 1 misses/],
   ["X293: a stop outlasts a thin book", "exit", [trader({ stop: 1 }), book({ depth: 20_000 }), price({ percent: -2 })], /the stop/],
   ["X294: slices do not add up in an auction", "liquidation", [trader(), auctions({ batchSeconds: 5 }), price()], /a liquidation closes/],

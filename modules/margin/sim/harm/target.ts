@@ -3,6 +3,7 @@
 import { z } from "zod";
 import type { Goal, SearchTarget } from "../../../../simulator/profit/target.ts";
 import { assert } from "../../../../types/assert.ts";
+import { AuctionCheck } from "./auctions.ts";
 import { BudgetCheck } from "./budget.ts";
 import type { Check, Finding } from "./check.ts";
 import { CloseCheck } from "./closes.ts";
@@ -43,9 +44,15 @@ const GOALS: readonly CrashGoal[] = [
     check: inEveryBlock(BudgetCheck),
   },
   {
+    name: "auction",
+    about: "every auction ends",
+    outline: { first: ["position", "auctions"], common: TRADING, last: [] },
+    check: inEveryBlock(AuctionCheck),
+  },
+  {
     name: "exit",
-    about: "stops, liquidations and closes reach a funded order, and every auction ends",
-    outline: { first: ["trader", "position"], common: TRADING, last: ["price"] },
+    about: "stops, liquidations and closes reach a funded order",
+    outline: { first: ["trader", "position"], common: ["position", "orders", "orders", "lossLimit"], last: ["price"] },
     check: inEveryBlock(ExitCheck),
   },
   {
