@@ -72,6 +72,11 @@ t.test("X293: 32 older stops that cannot fill delay another by 32 / 4 blocks", a
   t.match(present.evaluate("exit", plan), { isViolation: false, summary: /for 8 blocks, and may for 14/ });
 });
 
+t.test("X295: a bid that can trade sets funding, and a taker earns its premium", async (t) => {
+  const plan = [book(), orders({ count: 1, each: 10_000 })];
+  t.match(present.evaluate("premium", plan), { isViolation: false, summary: /premium of 4,900 ppm.* get 4,900$/ });
+});
+
 t.test("X298: a loan before a depeg takes from the lenders within the bound, and one after it takes nothing", async (t) => {
   const loan = [
     { move: "post", who: "large", dollars: 500_000 },
