@@ -6,6 +6,8 @@ import { t } from "../../../types/schema/index.ts";
 import { assemble } from "../vm/assembler.ts";
 
 const [STEP_BYTES, DATA_AT, RESULT_BYTES, RESULTS_AT, KEY_AT] = [128, 16, 80, 8_192, 16_384];
+/** The most bytes that a step passes to the host. */
+export const STEP_DATA_BYTES_MAX = STEP_BYTES - DATA_AT;
 /** The first byte of the keys of the four storage slots that hold the timer's steps. */
 const TIMER_KEY = 200;
 

@@ -26,7 +26,7 @@ import { codeHashOf, programIdOf } from "../crypto/program_ids.ts";
 import { exampleCode } from "../examples/index.ts";
 import { BOMBS, ENDLESS, mutantOf } from "../sim/hostile.ts";
 import { callOf, creationOf, installOf, uploadsOf } from "../sim/operations.ts";
-import { resultsOf, scriptCode, steps } from "../sim/script.ts";
+import { resultsOf, STEP_DATA_BYTES_MAX, scriptCode, steps } from "../sim/script.ts";
 import { assemble } from "../vm/assembler.ts";
 import { eventsOf, GAS_PRICE, ID, PARAMETERS, ProgramsFixture, SCRIPT, scripted } from "./fixture.ts";
 
@@ -351,7 +351,7 @@ t.test("VM14: no arguments of query and operate, and no caller of a view, make t
     return stream.pick([
       steps.query(stream.between(0, 7), sparse(stream.pick([0, 2, 4, 6, 100]))),
       steps.operate(0, new Uint8Array(64).with(0, stream.between(30, 46)).with(stream.between(1, 63), stream.pick([0, 1, 255]))),
-      steps.operate(256 * margin.id + number, sparse(stream.pick([0, bytes, bytes, 100]))),
+      steps.operate(256 * margin.id + number, sparse(Math.min(stream.pick([0, bytes, bytes, 100]), STEP_DATA_BYTES_MAX))),
       steps.transfer(stream.pick([ID, FEE_ACCOUNT, MARKETS_ACCOUNT]), stream.between(0, 3), stream.pick([1n, 2n ** 128n - 1n])),
     ]);
   };
