@@ -14,6 +14,8 @@ export interface Outline {
   readonly first: readonly Move[];
   readonly common: readonly Move[];
   readonly last: readonly Move[];
+  /** Further kinds that the climb may add. */
+  readonly later?: readonly Move[];
 }
 
 /** By field, where a search begins. Numbers then vary freely. */
@@ -64,6 +66,8 @@ const PLAIN: Fields = {
 };
 const FRACTIONAL = ["worse", "distance", "leverage", "stop", "percent", "spread"];
 const FIELDS = new Map(stepSchema.options.map(({ shape }) => [shape.move.value, Object.keys(shape).filter((name) => name !== "move")]));
+/** After a lower cap no position opens, so a first plan has none. */
+const SWARMED_KINDS = [...FIELDS.keys()].filter((move) => move !== "cap");
 const SWARMED = ["count", "each", "stop", "lifeMs", "isReduceOnly"];
 const PREFERRED_CHANCE = 0.9;
 /** In the other seeds, positions are long and prices fall. */
@@ -72,9 +76,9 @@ const FIRST_PLANS = 32;
 
 const isStep = (given: unknown): given is Step => stepSchema.safeParse(given).success;
 
-export function movesOf(stream: Stream, { first, common, last }: Outline): Moves<Step> {
+export function movesOf(stream: Stream, { first, common, last, later = [] }: Outline): Moves<Step> {
   const anyValue = (name: string): Value => stream.pick(VALUES[name] ?? []);
-  const kinds = [...common, ...stream.shuffled([...FIELDS.keys()]).slice(0, stream.between(1, 4))];
+  const kinds = [...common, ...stream.shuffled(SWARMED_KINDS).slice(0, stream.between(1, 4))];
   const market = anyValue("market");
   const side = stream.chance(RISE_CHANCE) ? "sell" : "buy";
   const preferred: Fields = {
@@ -102,7 +106,7 @@ export function movesOf(stream: Stream, { first, common, last }: Outline): Moves
 
   return {
     firstPlans: FIRST_PLANS,
-    sampleStep: () => draw(stream.pick(kinds)),
+    sampleStep: () => draw(stream.pick([...kinds, ...later])),
     samplePlan: () => [...first, ...Array.from({ length: stream.between(2, 5) }, () => stream.pick(kinds)), ...last].map(draw),
     vary(plan, at) {
       const step: Fields = plan[at] as Step;

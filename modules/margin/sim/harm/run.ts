@@ -3,12 +3,12 @@
 import type { StepResult } from "../../../../simulator/profit/target.ts";
 import { unreachable } from "../../../../types/assert.ts";
 import { lending } from "../../../lending/api.ts";
-import { type Plan, START_PRICE } from "../fixture.ts";
+import { op, type Plan, START_PRICE } from "../fixture.ts";
 import type { Block } from "../profit/chain.ts";
 import { transactionsOf } from "./group.ts";
 import { BLOCK_ORDERS_MAX, type GroupStep, OWNERS, type Owner, PHASES, type Step, type StepOf } from "./steps.ts";
 import { Trader } from "./trader.ts";
-import { MARKETS, range, sum, TRADERS, type Venue } from "./venue.ts";
+import { dollarsOf, MARKETS, range, sum, TRADERS, type Venue } from "./venue.ts";
 
 type Outcome = Omit<StepResult, "kind">;
 export type SentBlock = Block & { readonly plans: readonly Plan[] };
@@ -136,6 +136,11 @@ export class Run {
         return this.#send([
           ["venue", { type: "marketSet", market: MARKETS[step.market], state: "open", batchMs: 1_000 * step.batchSeconds }],
         ]);
+      case "cap": {
+        const contract = venue.contract(MARKETS[step.market]);
+        const capUnits = Math.floor(dollarsOf(contract, contract.openInterest, contract.mark) / 2);
+        return this.#send([["guardian", op("lowerCap", { market: contract.market, capUnits })]]);
+      }
       case "outage":
         this.#advanceTo(0);
         this.#secondMs += 1_000 * step.outageSeconds;

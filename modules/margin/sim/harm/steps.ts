@@ -75,6 +75,7 @@ export const stepSchema = z.discriminatedUnion("move", [
   }),
   stepOf("book", { market, depth: z.int().min(0).max(2_000_000), spread: z.number().min(0.1).max(2) }),
   stepOf("auctions", { market, batchSeconds: z.int().min(1).max(5) }),
+  stepOf("cap", { market }),
   stepOf("outage", { outageSeconds: z.int().min(1).max(3_600) }),
   stepOf("wait", { blocks: z.int().min(1).max(90) }),
 ]);
@@ -147,6 +148,8 @@ function describeHonestStep(step: Exclude<Step, GroupStep>): string {
       return `the maker quotes ${figure(step.depth)} of the ${step.market} with a spread of ${step.spread} %`;
     case "auctions":
       return `the ${step.market} trades in auctions every ${step.batchSeconds} s`;
+    case "cap":
+      return `the guardian lowers the cap of the ${step.market} to half of its open interest`;
     case "outage":
       return `the chain halts for ${step.outageSeconds} s`;
     case "wait":

@@ -52,7 +52,12 @@ const GOALS: readonly CrashGoal[] = [
   {
     name: "exit",
     about: "stops, liquidations and closes reach a funded order",
-    outline: { first: ["trader", "position"], common: ["position", "orders", "orders", "lossLimit"], last: ["price"] },
+    outline: {
+      first: ["trader", "position"],
+      common: ["position", "orders", "orders", "lossLimit"],
+      last: ["price"],
+      later: ["cap", "cap", "auctions"],
+    },
     check: inEveryBlock(ExitCheck),
   },
   {
@@ -76,7 +81,7 @@ const GOALS: readonly CrashGoal[] = [
   {
     name: "harm",
     about: `an honest trader loses at most ${HARM_PER_DOLLAR_MAX} times the group's cost`,
-    outline: { first: ["trader", "position"], common: TRADING, last: ["price"] },
+    outline: { first: ["trader", "position"], common: TRADING, last: ["price"], later: ["cap"] },
     check: checkHarm,
   },
   {

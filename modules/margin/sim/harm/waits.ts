@@ -2,7 +2,7 @@
 
 import { margin } from "../../api.ts";
 import { eventsOf } from "../profit/chain.ts";
-import { failuresOf, fillsOf, matchingOf } from "./check.ts";
+import { endsOf, failuresOf, fillsOf, matchingOf } from "./check.ts";
 import type { Run, SentBlock } from "./run.ts";
 import { PHASES } from "./steps.ts";
 import type { Trader } from "./trader.ts";
@@ -46,10 +46,13 @@ export class Waits {
       const { market } = contract;
       const matching = matchingOf(venue, contract);
       for (const trader of traders) {
-        const kind = this.#dueOf(trader, contract);
+        const kind = this.#dueOf(trader, contract, block);
         // A close is for one matching. Without a price for it, that is the end of it.
         const close = trader.closes.get(market);
         if (close && kind !== "close" && !venue.ordersOf(trader.name).some(({ id }) => id === close.id)) trader.closes.delete(market);
+        // The maker replaces a refused order only in the next second, so a wait outlasts the blocks between two auctions.
+        if (kind === undefined && matching === "idle")
+          for (const [key, wait] of this.#waits) if (wait.trader === trader && wait.market === market) waits.set(key, wait);
         if (kind === undefined) continue;
         const key = `${trader.name} ${market} ${kind}`;
         const lots = Math.abs(sizeOf(trader.health, market));
@@ -78,14 +81,17 @@ export class Waits {
     return { ...wait, blocksMax: 2 * PHASES.length + Math.ceil(ahead[wait.kind]), blocks: 0, isTried: false, failures: 0, trades: 0 };
   }
 
-  /** What should take the maker's order, which still rests after the block. */
-  #dueOf(trader: Trader, { market, mark, status, maintenancePpm, tickValue }: Contract): Wait["kind"] | undefined {
+  /** What should take the maker's order, which still rests after the block, or which the block has refused. */
+  #dueOf(trader: Trader, { market, mark, status, maintenancePpm, tickValue }: Contract, block: SentBlock): Wait["kind"] | undefined {
     const { health, exitSide } = trader;
     const size = sizeOf(health, market);
     const sign = exitSide === "sell" ? 1 : -1;
     if (size === 0) for (const asked of [trader.stops, trader.closes]) asked.delete(market);
     if (size === 0 || status !== "live") return undefined;
-    const funded = this.#run.venue.ordersOf("maker").find((order) => order.market === market && order.side !== exitSide);
+    const { venue } = this.#run;
+    const slot = venue.slotOf("maker");
+    const refused = endsOf(block).filter(({ subaccount, why }) => subaccount === slot && why === "money");
+    const funded = [...venue.ordersOf("maker"), ...refused].find((order) => order.market === market && order.side !== exitSide);
     // Further from the mark, the trader's own margin or loss limit may refuse the fill.
     const distanceMax = Math.min((mark * maintenancePpm) / 2e6, health.equity / (Math.abs(size) * tickValue));
     if (funded === undefined || sign * (mark - funded.price) > distanceMax) return undefined;
