@@ -7,11 +7,15 @@ import { defineModule } from "../../../types/modules/declaration.ts";
 import { atVersion } from "../../../types/modules/versions.ts";
 import { REVISIONS } from "../../../types/revisions.ts";
 import { BTC, COIN, DOLLAR, ETH, USD } from "../../margin/sim/fixture.ts";
+import { GRACE_MS } from "../../margin/state/service.ts";
+import { FAR_JUMP } from "../../oracles/wire/feeds.ts";
 import { lending } from "../api.ts";
 import { type eventsOf, LendingFixture, op, post, supply, withdraw } from "../sim/fixture.ts";
 
 const PARAMETERS = { collateral: "ETH/USD:1:20%:100000", periodSeconds: 5 };
 const named = (events: ReturnType<typeof eventsOf>, name: string) => events.filter((event) => event.name === name);
+/** X281: for how many seconds a fall of 90% waits before it lowers the collateral, with the grace period of X42. */
+const waitSecondsOf = (revision: number): number => (revision < 2 ? 0 : FAR_JUMP.waitSeconds + GRACE_MS / 1_000);
 
 t.test("X164: a stranger who posts up to the cap freezes no value, and the rise beyond the cap backs no loan", async (t) => {
   for (const [revision, equity] of [
@@ -44,6 +48,8 @@ t.test("X165: a pool below zero has an event in every period, also without fees"
     fixture.borrow("alice", { lots: 2_000 }).trade("carol", "alice", 8_000);
     fixture.second({ [BTC]: 10_900 });
     t.same(named(fixture.seconds(5), "shortfallCovered"), []);
+    fixture.seconds(waitSecondsOf(revision), { [ETH]: 1_000 });
+    t.ok(fixture.pool.value > 0, "a price that still waits costs the pool nothing");
     fixture.seconds(5, { [ETH]: 1_000 });
     t.ok(fixture.pool.value < 0);
     const event = { name: "shortfallCovered", asset: USD, grains: 0 };
@@ -59,7 +65,7 @@ t.test("X165: from version 2 a pool below zero reports its deficit, and the rais
     fixture.must(["erin", supply(100)]);
     fixture.borrow("alice", { lots: 2_000 }).trade("carol", "alice", 8_000);
     fixture.second({ [BTC]: 10_900 });
-    t.same(named(fixture.seconds(10, { [ETH]: 1_000 }), "poolBelowZero"), []);
+    t.same(named(fixture.seconds(waitSecondsOf(revision) + 10, { [ETH]: 1_000 }), "poolBelowZero"), []);
     const before = fixture.pool;
     fixture.upgrade(plannedModuleOf(lending, PARAMETERS));
     t.same(fixture.pool, before);
