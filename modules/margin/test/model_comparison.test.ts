@@ -7,7 +7,7 @@ import { compareMargin } from "../sim/comparison.ts";
 import { BRANCHES, BRANCHES_OF_DELISTING, BRANCHES_OF_TURNS, BRANCHES_OF_VERSIONS } from "../sim/model/branches.ts";
 
 /** The first three have small amounts, amounts near the bounds, and narrow limits. The others run only while something is not reached. */
-const SEEDS = [5, 2, 6, 1, 3, 7, 8, 9];
+const SEEDS = [5, 2, 6, 0, 1, 3, 7, 8, 9];
 
 /** These seeds have revision 0. versions.test.ts has the error. */
 const OF_REVISION_1 = ["setProfitWait", "freezeProfits", "setFeeTier", "removeFeeTier"];
@@ -37,7 +37,7 @@ t.test(
   "X131, X132, X160 to X163: compareMargin: module and model are equal at the latest revision, with budgets of one account and two orders",
   async (t) => {
     const missed = new Set<string>(BRANCHES_OF_TURNS);
-    for (const seed of [12, 13, 18, 33]) {
+    for (const seed of [12, 15, 57, 33]) {
       const { difference, reached } = compareMargin({ seed, operations: 5_000 });
       t.equal(difference, undefined, `seed ${seed}`);
       t.ok(reached.has("X45 one fund"), "accounts pass to the fund");
@@ -46,6 +46,10 @@ t.test(
     t.same([...missed], [], "every kind of work waits for a later block");
   },
 );
+
+t.test("X241: compareMargin: module and model are equal at the latest revision when a plan raises the version", async (t) => {
+  for (const seed of [13, 18]) t.equal(compareMargin({ seed, operations: 5_000 }).difference, undefined, `seed ${seed}`);
+});
 
 t.test("SC11: module and model are equal at each revision between 0 and the latest", async (t) => {
   for (const turn of MIDDLE_TURNS)
