@@ -5,6 +5,7 @@ import { join } from "node:path";
 import t from "tap";
 import { initNetwork } from "../../../cli/network_init.ts";
 import { custody } from "../../../client/index.ts";
+import { blocksOf } from "../../../scripts/docs/blocks.ts";
 import { createFolder } from "../../../test/applications/folder.ts";
 import { addToJson, jsonOf, startLocal, until } from "../../../test/released/local_nodes.ts";
 import { createNativeClient } from "../../../test/support/native_client.ts";
@@ -46,6 +47,15 @@ async function run(...words) {
   return json;
 }
 
+const PAGE_LINES = blocksOf("docs/venue/custody-recovery.md").flatMap(({ text }) => text.replaceAll("\\\n", " ").split("\n"));
+
+/** Runs the page's command that begins with these words, with `values` in place of its examples. */
+function runOfPage(command, values) {
+  const line = PAGE_LINES.find((each) => each.startsWith(`npx sealstone custody ${command} `));
+  const words = line.split("#")[0].trim().split(/ +/).slice(2);
+  return run(...words.map((word) => values[word] ?? word), "--node", node.rpcUrl);
+}
+
 async function report(entries) {
   const { count, logHash } = await as(ANN).custody.status();
   await as(WITNESS).custody.report({ count, logHash, entries: entries ?? contract.log.slice(count) });
@@ -66,7 +76,7 @@ t.test("CU21, CU23 to CU27: stop, plan, draft, approve, apply and cover", async 
   await report([{ kind: "deposit", subject: as(THIEF).account, amount: 5_000_000_000n, address: WALLET }]);
   for (const seedFile of [THIEF, ANN]) await as(seedFile).custody.withdraw({ to: WALLET, amount: "50" });
   await t.rejects(run("custody", "stop", ...by(ANN)), /Only the guardian/);
-  t.same((await run("custody", "stop", ...by(WITNESS))).stoppedBy, [as(WITNESS).account]);
+  t.same((await runOfPage("stop", { "guardian.seed": WITNESS })).stoppedBy, [as(WITNESS).account]);
   await t.rejects(report(contract.log), { reason: "creditsStopped" });
   const earlierVenue = (await as(ANN).custody.status()).feeAccount;
   await plan({
@@ -92,13 +102,14 @@ t.test("CU21, CU23 to CU27: stop, plan, draft, approve, apply and cover", async 
   writeFileSync(list, `\ufeff${readFileSync(list, "utf8")}`, "utf16le");
 
   node = await start();
-  const apply = () => run("custody", "repair", "apply", list, ...by(VENUE));
+  const apply = () => runOfPage("repair apply", { "list.json": list, "venue.seed": VENUE });
   await t.rejects(apply(), /quorum of witnesses approve/);
   await t.rejects(run("custody", "repair", "approve", config, ...by(WITNESS)), /is not a list/);
-  for (const outcome of ["sent", "known"]) t.match(await run("custody", "repair", "approve", list, ...by(WITNESS)), { outcome });
+  for (const outcome of ["sent", "known"])
+    t.match(await runOfPage("repair approve", { "list.json": list, "witness-1/account.seed": WITNESS }), { outcome });
   await t.rejects(run("custody", "repair", "apply", list, ...by(ANN)), /only the fee account/);
   t.match(await apply(), { isUnderRepair: true, deficit: { text: `${loss} USD` } });
-  t.equal((await run("custody", "cover", loss, ...by(ANN))).deficit.text, "0 USD");
+  t.equal((await runOfPage("cover", { 600: loss, "venue.seed": ANN })).deficit.text, "0 USD");
   t.equal((await apply()).isUnderRepair, false);
   t.same([await stageOf(THIEF), await stageOf(ANN)], ["refunded", "signing"]);
   t.equal((await as(ANN).custody.status()).liabilities.units, contract.balance);
