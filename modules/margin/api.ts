@@ -27,7 +27,7 @@ import {
   triggerProgress,
   withdrawalsOutput,
 } from "./wire/query_outputs.ts";
-import { PAYMENT_BYTES, PAYMENTS_MAX } from "./wire/repayments.ts";
+import { PAID_LISTS_BYTES, PAYMENT_BYTES, PAYMENTS_MAX } from "./wire/repayments.ts";
 
 export { ACCOUNT_MODES, CONTRACT_STATUSES } from "./wire/query_outputs.ts";
 
@@ -71,8 +71,17 @@ export const margin = defineModule({
         "setTick",
         "settleAt",
       ],
-      events: ["profitWaitSet", "profitsFrozen", "feeTierSet", "feeTierRemoved", "triggerOptionsSet", "repaid", "tickSet"],
-      errors: ["revisionTooLow", "repaymentTooHigh", "badTick", "badPrice"],
+      events: [
+        "profitWaitSet",
+        "profitsFrozen",
+        "feeTierSet",
+        "feeTierRemoved",
+        "triggerOptionsSet",
+        "repaid",
+        "tickSet",
+        "triggerRetried",
+      ],
+      errors: ["revisionTooLow", "repaymentTooHigh", "badTick", "badPrice", "alreadyRepaid"],
     },
   },
   maturity: "beta",
@@ -187,8 +196,12 @@ export const margin = defineModule({
     /** The profit that an account's next checkpoint releases (X160). An account without any has no row. */
     pendingProfits: { key: id, value: { grains: t.u64 }, depth: 21 },
     /** The notional that an insurance fund has had on offer long enough for its whole discount (X154), and what it has repaid in the
-     *  week that ends at `repaidUntilMs` (X283). A fund without either has no row. */
-    fundStates: { key: { subaccount: t.u16 }, value: { agedNotional: t.u64, repaid: t.u64, repaidUntilMs: t.u64 }, depth: 16 },
+     *  week that ends at `repaidUntilMs` with the digests of its last lists (X283). A fund without either has no row. */
+    fundStates: {
+      key: { subaccount: t.u16 },
+      value: { agedNotional: t.u64, repaid: t.u64, repaidUntilMs: t.u64, paidLists: t.bytes(PAID_LISTS_BYTES) },
+      depth: 16,
+    },
     /** A trigger has a row here unless all its options are off. */
     triggerOptions: { key: { ...id, id: t.u32 }, value: { ...triggerOptions, ...triggerProgress }, depth: 19, ordered: true },
     /** What a contract has beside its listing and its mark. Without a row, all fields are 0. */
@@ -285,6 +298,8 @@ export const margin = defineModule({
     repaid: { ...subject, market, grains: t.u64 },
     /** `lot` and `sizeDecimals` are those of the old market, for readers of its history. */
     tickSet: { market, successor: t.indexed(t.u32), lot: t.u64, sizeDecimals: t.u8 },
+    /** A persistent trigger has sent a further order, and paid this fee to the fund (X262). */
+    triggerRetried: { ...subject, market, id: t.u32, grains: t.u64 },
   },
   queries: {
     contracts: { input: {}, output: contractsOutput },
@@ -364,5 +379,6 @@ export const margin = defineModule({
       "Give another tick that fits the feed's decimals and the mark, and the same lot or a multiple that is worth at most 10 units. " +
       "Their product must be a whole number of grains.",
     badPrice: "Give a whole number of ticks within the marks of the last hour before the halt and the hour before that.",
+    alreadyRepaid: "This fund has already paid exactly this list. To pay it again on purpose, change an amount.",
   },
 });

@@ -111,6 +111,11 @@ export const OVERDUE_EXTRA_PPM = 20_000;
 /** X162: the work of checking whether an order could trade, beside its account's valuation. */
 export const IMPACT_CHECK_WORK = 8;
 
+/** X259: an order surely trades with so many times its initial margin to spare: for that margin, a price at the band, and the fee. */
+export const EXPOSED_MARGINS = 3;
+/** X262: so many retries of a trigger cost one unit. */
+export const RETRIES_PER_UNIT = 10_000;
+
 /** X160: the loss checks of an account in one waiting time. */
 export const LOSS_CHECKS_PER_WAIT = 4;
 /** X160: so many consecutive slots have their checkpoints together, because neighbouring rows share most hashes of the state root. */

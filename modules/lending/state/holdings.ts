@@ -96,6 +96,7 @@ export function post(parts: Parts, { subaccount, market, lots }: Input<"post">):
   if (lotsOf(account, listing) === 0 && holdingsOf(account).length >= HOLDINGS_MAX) return "tooManyAssets";
   const paidIn = lots * listing.lotValue;
   if (isNew && paidIn < COLLATERAL_UNITS_MIN * account.pool.unit) return "collateralTooSmall";
+  margin.checkExposure(store, account);
   context.bank.take(amount);
   addLots(parts, account, listing, { lots, paidIn });
   margin.addPaidIn(account, paidIn);

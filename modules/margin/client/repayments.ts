@@ -70,5 +70,6 @@ async function paymentsOf(context: MarginContext, given: Repayment["payments"], 
     // The chain would skip it.
     if ((await context.health(id))?.asset !== quote.asset) throw inputError(`There is no margin account in ${quote.symbol} at ${name}.`);
   }
-  return [...payments.values()];
+  // The chain knows a list that it has paid by its bytes, so the order of the rows must not matter.
+  return [...payments.keys()].sort().map((name) => payments.get(name) as Payment);
 }

@@ -242,14 +242,14 @@ function marketSet({ stream, market }: Sampler): readonly Operation[] {
 const settle = ({ market, store }: Sampler) =>
   call("settleContract", { market: store.contracts.filter(({ status }) => status !== "settling").length > 3 ? market : 0 });
 
-/** A gift to each fund in turn, and a repayment around the cap of X283. */
+/** A gift to each fund in turn, and a repayment around the cap of X283, which is sent twice. */
 function repay(draw: Sampler): readonly Operation[] {
   const { stream, store } = draw;
   return store.contracts.flatMap(({ market, fund, pool }) => {
     const grains = Number(around(draw, (amounts.equityOf(fund) + pool.unit) / stream.pick([2n, 20n])));
     const payments = encodePayments([{ ...stream.pick(store.accounts.filter((each) => each.pool === pool)).id, grains }]);
     const repayment = call("repayFromFund", { market, asset: rarely(draw, pool.asset, 3), payments });
-    return [...call("giveToFund", { market, grains: pool.unit }), ...repayment];
+    return [...call("giveToFund", { market, grains: pool.unit }), ...repayment, ...repayment];
   });
 }
 

@@ -7,6 +7,7 @@ import { offersOf, offersWorkOf, strengthOf, strengthUnitsOf } from "./backstops
 import { addCash, addPaidIn, amountOf, changeHeld, payIn } from "./bookings.ts";
 import { collateralValueOf, ineligibleValueOf } from "./collateral.ts";
 import type { MarginError, Outcome } from "./context.ts";
+import { checkExposure } from "./exposure.ts";
 import { isDepositValid } from "./listing.ts";
 import { mulDivFloor } from "./numbers.ts";
 import { equityBesideOrders } from "./order_count.ts";
@@ -26,6 +27,7 @@ export function deposit(store: Store, input: { readonly subaccount: number; read
   const account = openAccount(store, subaccount, pool);
   if (typeof account === "string") return account;
   bank.take(amountOf(pool, grains));
+  checkExposure(store, account);
   payIn(store, account, grains);
   emit.deposited({ owner: sender.id, subaccount, asset, grains });
   return "ok";
@@ -58,6 +60,7 @@ export function move(store: Store, account: Account, { to, grains }: { readonly 
   if (typeof target === "string") return target;
   store.context.markets.countOutflow(account.slot, account.pool.asset, grains);
   const own = Math.min(grains, account.paidIn);
+  checkExposure(store, target);
   addCash(store, target, grains);
   account.paidIn -= own;
   takeOut(store, account, grains);

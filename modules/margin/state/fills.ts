@@ -7,7 +7,9 @@ import { CANCEL, isUnreserved, ORDER_FLAGS, type Trade } from "../../markets/sta
 import { ratesAt } from "../wire/fee_tiers.ts";
 import { addCash, changePosition } from "./bookings.ts";
 import { type Collateral, collateralValueOf, debtInitialMargin, ineligibleValueOf } from "./collateral.ts";
+import { doubtfulLossOf } from "./doubtful_loss.ts";
 import { bookEntryFill, bookTriggerFill } from "./exits.ts";
+import { checkExposure } from "./exposure.ts";
 import { isProductBelow, mulDivFloor, PPM } from "./numbers.ts";
 import { addOpen, hasStaleOrders } from "./orders.ts";
 import { checkLossAt } from "./profits.ts";
@@ -43,6 +45,7 @@ class Side {
   /** The size of its position before the trade. */
   held = 0;
   equity = 0;
+  doubtfulLoss = 0;
   fee = 0;
   takerPpm = 0;
   /** Negative for a rebate. */
@@ -67,13 +70,14 @@ class Side {
     return this.isSell ? CANCEL.seller : CANCEL.buyer;
   }
 
-  load(account: Account, contract: Contract, flags: number): void {
+  load(store: Store, account: Account, contract: Contract, flags: number): void {
     const position = account.positionIn(contract);
     this.account = account;
     this.flags = flags;
     this.hasPosition = position !== undefined;
     this.held = position?.size ?? 0;
     this.equity = equityOf(account);
+    this.doubtfulLoss = doubtfulLossOf(store, account);
     this.takerPpm = contract.listing.takerPpm;
     this.makerPpm = contract.listing.makerPpm - contract.listing.rebatePpm;
   }
@@ -167,7 +171,7 @@ export class Fills {
   /** X71: how many of these lots could trade at this price in an auction. */
   covered(account: Account, contract: Contract, flags: number, price: number, wanted: number): number {
     const side = (flags & ORDER_FLAGS.sell) !== 0 ? this.#seller : this.#buyer;
-    side.load(account, contract, flags);
+    side.load(this.#store, account, contract, flags);
     const size = this.#cut(side, contract, wanted);
     if (size === 0 || side.isForced) return neededLots(side, contract, size, price);
     if (size > lotsMaxOf(contract) + side.reducible) return 0;
@@ -182,8 +186,8 @@ export class Fills {
     const { taker } = trade;
     this.#buyer.isAuction = taker !== EVENT_TAKERS.buy && taker !== EVENT_TAKERS.sell && taker !== EVENT_TAKERS.both;
     this.#seller.isAuction = this.#buyer.isAuction;
-    this.#buyer.load(accounts[trade.buyer] as Account, contract, trade.buyerFlags);
-    this.#seller.load(accounts[trade.seller] as Account, contract, trade.sellerFlags);
+    this.#buyer.load(this.#store, accounts[trade.buyer] as Account, contract, trade.buyerFlags);
+    this.#seller.load(this.#store, accounts[trade.seller] as Account, contract, trade.sellerFlags);
     if (this.tiers.length > 0) {
       this.#buyer.applyTiers(contract, this.tiers, trade.buyerVolume);
       this.#seller.applyTiers(contract, this.tiers, trade.sellerVolume);
@@ -221,6 +225,8 @@ export class Fills {
   #book(side: Side, contract: Contract, { size, price, buyerId, sellerId }: Trade, open: number): void {
     const store = this.#store;
     const { account, flags } = side;
+    if (side.changes.exposedFunding && (open > size || store.context.markets.openOrderCount(account.slot) > 1))
+      checkExposure(store, account);
     if (!isUnreserved(flags)) addOpen(store.openPosition(account, contract), flags, -size, open === size ? -1 : 0);
     const fill = account.triggers.length === 0 ? undefined : { account, contract, orderId: side.isSell ? sellerId : buyerId, size };
     if (fill !== undefined && (flags & ORDER_FLAGS.triggered) !== 0) bookTriggerFill(store, fill);
@@ -280,6 +286,7 @@ function passesMarginTest(side: Side, contract: Contract, size: number, price: n
     equity = equityBesideDebt(side, account.collateral, equity);
     if (equity < 0) return false;
   }
+  if (size > side.reducible) equity -= side.doubtfulLoss;
   const rules = contract.rules ?? account.rules;
   if (rules !== undefined && !account.isFund) {
     const { isForced, isAuction } = side;

@@ -36,7 +36,7 @@ export function acceptedLots(store: Store, account: Account, contract: Contract,
   const held = position?.size ?? 0;
   if ((flags & ORDER_FLAGS.reduceOnly) !== 0) {
     const places = store.limits.reducersMax * (isClosing(flags) && store.context.changes.roomToClose ? 2 : 1);
-    if ((position?.reducers ?? 0) >= places) return -MARKET_CODES.tooManyOrders;
+    if ((position?.reducers ?? 0) >= places && replaced === 0) return -MARKET_CODES.tooManyOrders;
     return Math.min(size, reducibleOf(held, isSell));
   }
   if (position === undefined && store.findRoomError(account, 1) !== undefined) {

@@ -1,8 +1,9 @@
 /** X283: the venue repays losses from an insurance fund, up to half of it in a week, and never what open positions need. */
 
+import { sha256 } from "../../../crypto/hashes.ts";
 import type { ValuesOf } from "../../../ledger/modules/interface.ts";
 import type { margin } from "../api.ts";
-import { decodePayments, REPAYMENT_PERIOD_MS } from "../wire/repayments.ts";
+import { decodePayments, LIST_DIGEST_BYTES, PAID_LISTS_BYTES, REPAYMENT_PERIOD_MS } from "../wire/repayments.ts";
 import { addCash } from "./bookings.ts";
 import type { Outcome } from "./context.ts";
 import { mulDivFloor, rateCeil } from "./numbers.ts";
@@ -26,8 +27,13 @@ export function repayFromFund(store: Store, contract: Contract, input: ValuesOf<
   if (total > repayableOf(store, contract)) return "repaymentTooHigh";
 
   const fund = store.fundOf(contract);
+  const digest = sha256(input.payments).subarray(0, LIST_DIGEST_BYTES);
+  const paid = store.sideTables.fundState(fund).paidLists;
+  for (let at = 0; at < paid.length; at += LIST_DIGEST_BYTES)
+    if (digest.every((byte, index) => byte === paid[at + index])) return "alreadyRepaid";
+  const paidLists = Uint8Array.of(...paid, ...digest).slice(-PAID_LISTS_BYTES);
   const { repaid, repaidUntilMs } = periodOf(store, fund);
-  store.sideTables.changeFund(fund, { repaid: repaid + total, repaidUntilMs });
+  store.sideTables.changeFund(fund, { repaid: repaid + total, repaidUntilMs, paidLists });
   store.editContract(contract);
   contract.floor = mulDivFloor(contract.floor, equityOf(fund) - total, equityOf(fund));
   addCash(store, fund, -total);

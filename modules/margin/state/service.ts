@@ -28,6 +28,7 @@ export { addCash, addPaidIn, amountOf, changeHeld, changePosition, endTrigger } 
 export { checkStep } from "./clearing.ts";
 export * from "./collateral.ts";
 export { emitClosed } from "./events.ts";
+export { checkExposure } from "./exposure.ts";
 export { isDepositValid, openFund } from "./listing.ts";
 export { isProductBelow, mulDivFloor, PPM, rateCeil } from "./numbers.ts";
 export { endOrders } from "./orders.ts";

@@ -108,7 +108,9 @@ export class SideTables {
   }
 
   fundState(fund: Account): FundState {
-    return this.tables.fundStates.get(this.store.keys.of(fund)) ?? { agedNotional: 0, repaid: 0, repaidUntilMs: 0 };
+    return (
+      this.tables.fundStates.get(this.store.keys.of(fund)) ?? { agedNotional: 0, repaid: 0, repaidUntilMs: 0, paidLists: new Uint8Array(0) }
+    );
   }
 
   changeFund(fund: Account, changed: Partial<FundState>): void {

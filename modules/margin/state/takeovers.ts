@@ -6,7 +6,9 @@ import { WHOLE_SHARE_PPM } from "../wire/contracts.ts";
 import { addCash, changePosition } from "./bookings.ts";
 import { debtInitialMargin } from "./collateral.ts";
 import type { MarginError } from "./context.ts";
+import { doubtfulLossOf } from "./doubtful_loss.ts";
 import { emitClosed } from "./events.ts";
+import { checkExposure } from "./exposure.ts";
 import { mulDivFloor, PPM } from "./numbers.ts";
 import { endStaleOrders } from "./orders.ts";
 import { checkLoss } from "./profits.ts";
@@ -80,6 +82,7 @@ export function planTakeover(
 }
 
 export function takeOver(store: Store, { taker, account, legs, value, equity }: Takeover): void {
+  checkExposure(store, taker);
   for (const { contract, lots } of legs) {
     const { mark } = contract.price;
     changePosition(store, account, contract, -lots, mark);
@@ -145,6 +148,7 @@ export function planFundSale(store: Store, taker: Account, contract: Contract, s
 
 export function sellFromFund(store: Store, sale: FundSale): void {
   const { taker, contract, lots, price } = sale;
+  checkExposure(store, taker);
   changePosition(store, store.fundOf(contract), contract, -lots, price);
   changePosition(store, taker, contract, lots, price);
   emitTaken(store, sale);
@@ -157,10 +161,11 @@ export const isPaused = ({ context }: Store, { slot }: Account): boolean => cont
 /** A taker must not be paused, and needs room and initial margin for the legs. `gain` is the equity that comes with the legs. */
 function findTakerError(store: Store, taker: Account, legs: readonly Leg[], gain: number): MarginError | undefined {
   if (isPaused(store, taker)) return "noRight";
+  const equity = eligibleEquityOf(taker) - doubtfulLossOf(store, taker);
   const rules = taker.rules ?? legs.find(({ contract }) => contract.rules !== undefined)?.contract.rules;
   if (rules !== undefined) {
     const opened = legs.filter(({ contract }) => taker.positionIn(contract) === undefined).length;
-    const isCovered = eligibleEquityOf(taker) + gain >= rules.initialOf(taker, legs, "withOrders") + debtInitialMargin(debtOf(taker));
+    const isCovered = equity + gain >= rules.initialOf(taker, legs, "withOrders") + debtInitialMargin(debtOf(taker));
     return store.findRoomError(taker, opened) ?? rules.findPortfolioError(taker) ?? (isCovered ? undefined : "marginTooLow");
   }
   let initial = initialOf(taker);
@@ -171,7 +176,7 @@ function findTakerError(store: Store, taker: Account, legs: readonly Leg[], gain
     else initial -= initialMargin(contract, worstCaseLots(position));
     initial += initialMargin(contract, position === undefined ? Math.abs(lots) : worstCaseLots(position, lots));
   }
-  return store.findRoomError(taker, opened) ?? (eligibleEquityOf(taker) + gain < initial ? "marginTooLow" : undefined);
+  return store.findRoomError(taker, opened) ?? (equity + gain < initial ? "marginTooLow" : undefined);
 }
 
 export function emitTaken(store: Store, { taker, contract, lots, price }: Omit<FundSale, "value">): void {

@@ -4,9 +4,9 @@ import type { ValuesOf } from "../../../ledger/modules/interface.ts";
 import { ORDER_ID_MAX } from "../../../types/markets/markets.ts";
 import { ORDER_FLAGS, SEND_TO_REST, type SendOrder } from "../../markets/state/service.ts";
 import type { margin } from "../api.ts";
-import { POSITION_UNITS_MIN, POSITION_WORK, PRICE_MAX } from "../limits.ts";
+import { POSITION_UNITS_MIN, POSITION_WORK, PRICE_MAX, RETRIES_PER_UNIT } from "../limits.ts";
 import { hasOptions } from "../wire/trigger_options.ts";
-import { endTrigger, shrinkTrigger } from "./bookings.ts";
+import { addCash, endTrigger, shrinkTrigger } from "./bookings.ts";
 import type { Outcome } from "./context.ts";
 import { entryLotsOf, exitsOf, orderIdOf, reducibleBy } from "./exits.ts";
 import { acceptedLots } from "./orders.ts";
@@ -86,6 +86,10 @@ export function selectTriggers(store: Store): ReadonlyMap<number, readonly Trigg
   const due = reached.filter((trigger) => trigger.size > trigger.pendingSize && (trigger.firedSecond === 0 || mayRetry(store, trigger)));
   // X262: retries go last and take turns, so triggers that never fill keep no other from firing.
   due.sort((left, right) => left.firedSecond - right.firedSecond || left.sequence - right.sequence);
+  // Retries keep up to half of the places, or a stream of new triggers could hold them off for ever.
+  const firsts = due.filter(({ firedSecond }) => firedSecond === 0).length;
+  const firstsMax = store.limits.firedMax - Math.min(due.length - firsts, store.limits.firedMax >> 1);
+  due.splice(firstsMax, Math.max(0, firsts - firstsMax));
   return Map.groupBy(due.slice(0, store.limits.firedMax), ({ market }) => market);
 }
 
@@ -106,7 +110,7 @@ export function fireTrigger(store: Store, { slot, sequence }: Trigger, send: Sen
   if (trigger === undefined) return;
   const size = firedLotsOf(store.accounts[slot] as Account, trigger);
   if (size === 0) return shrinkTrigger(store, trigger, { size: trigger.pendingSize }, "positionClosed");
-  if (trigger.firedSecond > 0) store.context.work.block.count(POSITION_WORK);
+  if (trigger.firedSecond > 0) chargeRetry(store, trigger);
   if (trigger.persists) store.changeTrigger(trigger, { firedSecond: secondOf(store) });
   else endTrigger(store, trigger, "fired");
   const flags = (trigger.side === "sell" ? ORDER_FLAGS.sell : 0) | (trigger.isReduceOnly ? ORDER_FLAGS.reduceOnly : 0);
@@ -114,6 +118,16 @@ export function fireTrigger(store: Store, { slot, sequence }: Trigger, send: Sen
   const lots = rests ? restingLotsOf(store, { ...trigger, size }, flags) : 0;
   const replacedId = siblingSequence === 0 ? undefined : TRIGGER_ID_FIRST + siblingSequence;
   send(slot, lots > 0 ? flags | SEND_TO_REST : flags, limit, lots > 0 ? lots : size, TRIGGER_ID_FIRST + sequence, replacedId);
+}
+
+/** X262: the gas of a trigger has paid for one order. Equity never falls below 0 for the fee of a further one. */
+function chargeRetry(store: Store, { slot, market, id }: Trigger): void {
+  const account = store.accounts[slot] as Account;
+  const grains = Math.min(Math.ceil(account.pool.unit / RETRIES_PER_UNIT), equityOf(account));
+  addCash(store, account, -grains);
+  addCash(store, store.fundOf(store.contract(market) as Contract), grains);
+  store.context.work.block.count(POSITION_WORK);
+  store.context.emit.triggerRetried({ ...store.keyOf(account), market, id, grains });
 }
 
 function firedLotsOf(account: Account, trigger: Trigger): number {

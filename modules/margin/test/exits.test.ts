@@ -113,6 +113,38 @@ t.test("X261: a trader's own orders do not keep it from closing", async (t) => {
   }
 });
 
+t.test("X261: a close beyond the last place replaces the close with the tightest limit", async (t) => {
+  const fixture = longFixture();
+  const tight = [1, 2, 3, 4, 5, 6, 7, 8].map((size) => ({ ...close(size), price: 10_100 + size }));
+  fixture.must(["venue", { type: "marketSet", market: BTC, state: "open", batchMs: 500 }], bid(1_000, 9_990));
+  fixture.must(["alice", ...tight.map(() => reducing()), ...tight, close(600)]);
+  fixture.addTwin();
+  t.equal(fixture.send("alice", { ...close(), side: "buy" }), "freeTooLow");
+  fixture.must(["alice", close(400)]);
+  t.same(
+    ordersOf(fixture)
+      .filter((size) => size < 100)
+      .sort(),
+    [1, 2, 3, 4, 5, 6],
+  );
+  fixture.second();
+  t.same([fixture.sizeOf("alice"), ordersOf(fixture)], [0, []]);
+});
+
+t.test("X262: a retry pays its fee, and first firings leave it half of the places", async (t) => {
+  const fixture = longFixture({ limits: { firedMax: 2 } });
+  fixture.must(["alice", stop({ size: 500 }), ...[2, 3].map((id) => stop({ id, triggerPrice: 9_720, size: 10 }))]);
+  fixture.second({ [BTC]: 9_750 });
+  fixture.must(bid(1_000, 9_700));
+  const { events } = fixture.second({ [BTC]: 9_710 });
+  t.same(sizesOf(fixture), [490, 10]);
+  t.match(
+    events.filter(({ name }) => name === "triggerRetried"),
+    [{ id: 1, grains: 100 }],
+  );
+  t.equal(fixture.contract().fund.equity, 100);
+});
+
 t.test("X262: a stop outlasts a gap, sends nothing meanwhile, and sells exactly its size", async (t) => {
   const fixture = longFixture();
   fixture.must(["alice", stop({ size: 800 })], bid(5_000, 9_500));

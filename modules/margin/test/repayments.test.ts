@@ -35,6 +35,16 @@ t.test("X283: a fund repays half of itself in a week, its floor follows, and the
   t.equal(chain.query("repayable", { market: BTC }).grains, 2_500 * DOLLAR);
 });
 
+t.test("X283: a list is paid once, also after other lists, a restart and a week", async (t) => {
+  const chain = openVenue();
+  chain.must(["venue", repay(to("alice", 5)), repay(to("alice", 7))]);
+  chain.addTwin();
+  chain.run([], 8 * 86_400_000);
+  chain.second();
+  t.same(chain.run([9, 5, 7].map((dollars) => ["venue", repay(to("alice", dollars))])).codes, ["ok", "alreadyRepaid", "alreadyRepaid"]);
+  t.equal(chain.health("alice").equity, 121 * DOLLAR);
+});
+
 t.test("X283: a fund keeps a fifth of the initial rate on open interest", async (t) => {
   const chain = openVenue();
   chain.open("bob", 50_000).open("carol", 50_000).trade("bob", "carol", 400_000);

@@ -7,6 +7,9 @@ import type { AccountId } from "../../../types/ids.ts";
 export const PAYMENTS_MAX = 24;
 /** The owner (32 bytes), the subaccount (2) and the amount (8), little-endian. */
 export const PAYMENT_BYTES = 42;
+/** A fund remembers its last 128 lists, by the first bytes of their SHA-256. */
+export const LIST_DIGEST_BYTES = 8;
+export const PAID_LISTS_BYTES = 128 * LIST_DIGEST_BYTES;
 export const REPAYMENT_PERIOD_MS = 7 * 86_400_000;
 
 export interface Payment {

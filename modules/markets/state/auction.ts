@@ -96,7 +96,7 @@ export class MarketAuction {
   }
 
   /** Returns false if a trade found no capacity. */
-  #tradeAt(price: number): boolean {
+  #tradeAt(found: number): boolean {
     const step = this.#step;
     const { book, market } = step;
     step.capacity.marketTrades = step.state.limits.auctionTradesMax;
@@ -108,7 +108,9 @@ export class MarketAuction {
     for (;;) {
       const bid = book.best(market, false);
       const ask = book.best(market, true);
-      if (bid < price || ask === 0 || ask > price) break;
+      const price = ask === 0 ? 0 : this.#priceBetween({ bid, ask }, found);
+      if (price === 0) break;
+      step.listener.isAuctionFirm &&= price === found;
       if (!step.hasFreeTrades || step.capacity.work <= 0) this.#freeTradesLeft = 0;
       hasCapacity = this.#freeTradesLeft > 0 || step.capacity.tradesLeft > 0;
       if (!hasCapacity) break;
@@ -135,6 +137,14 @@ export class MarketAuction {
       if (order !== 0 && (step.flagsOf(order) & ORDER_OPTIONS.immediateOrCancel) === 0) step.endIfDust(order);
     }
     return hasCapacity;
+  }
+
+  /** 0 if the best orders do not trade. X258: orders that have set the price and then failed must not keep the others apart. */
+  #priceBetween({ bid, ask }: Readonly<Record<"bid" | "ask", number>>, found: number): number {
+    if (ask <= found && found <= bid) return found;
+    const { clearing, state, band } = this.#step;
+    if (clearing === undefined || !state.changes.prepaidRemovals) return 0;
+    return Math.max(ask, band.low) > Math.min(bid, band.high) ? 0 : Math.min(Math.max(band.reference, ask), bid);
   }
 
   #endIfIneligible(order: number): boolean {

@@ -292,8 +292,11 @@ export class MarketStep {
     const allowed = clearing.mayFill(trade);
     assert(Number.isInteger(allowed) && allowed !== 0 && allowed >= CANCEL.both && allowed <= trade.size, "X84: mayFill answers in range");
     if (allowed < 0) {
-      if (allowed !== CANCEL.seller) this.cancel(buyer, GONE_REASONS.money);
-      if (allowed !== CANCEL.buyer) this.cancel(seller, GONE_REASONS.money);
+      // X258: of two orders that only fail together, the one further beyond the mark counts as the taker.
+      const further = this.priceOf(buyer) + this.priceOf(seller) > 2 * this.band.reference ? CANCEL.buyer : CANCEL.seller;
+      const ended = allowed === CANCEL.both && taker === "auction" && this.state.changes.prepaidRemovals ? further : allowed;
+      if (ended !== CANCEL.seller) this.cancel(buyer, GONE_REASONS.money);
+      if (ended !== CANCEL.buyer) this.cancel(seller, GONE_REASONS.money);
       return false;
     }
     trade.size = allowed;

@@ -21,6 +21,7 @@ import {
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { OPERATION_CODES } from "../../../types/transactions/result_codes.ts";
 import { GRAINS_MAX } from "../limits.ts";
+import { interruptExposure } from "./exposure.ts";
 import { FEE_PERIOD_MS } from "./fee_schedule.ts";
 import { endSale, openSaleSize, sendSale } from "./forced_sale.ts";
 import { createGuarding } from "./guarded.ts";
@@ -240,6 +241,11 @@ export class ModuleService implements MarketsService {
   endReduceOnly(subaccount: number, market: number, isSell: boolean): void {
     this.#beforeChange(1);
     endReduceOnly(this.#state, subaccount, this.#own(market), isSell);
+  }
+
+  interruptExposure(subaccount: number): void {
+    this.#beforeWrite(1);
+    if (this.#isOpen(subaccount)) interruptExposure(this.#state, subaccount, this.#parts.declared.block.timeMs);
   }
 
   cancelOrder(subaccount: number, market: number, id: number): void {

@@ -21,6 +21,7 @@ import { OrderTerms } from "./order_terms.ts";
 import type { MarketParty } from "./party.ts";
 import { QuoteLayers } from "./quote_layers.ts";
 import { quoteNumberMax } from "./quote_numbers.ts";
+import { tightestCloseOf } from "./reduce_only.ts";
 import { isClosing, ORDER_FLAGS } from "./service.ts";
 import { NEVER_RESTS } from "./trading.ts";
 
@@ -99,11 +100,14 @@ export class OrderExecutor {
     const price = terms.clamp(options, limit);
     const unfit = terms.isTooSmall(options, price, size) ? CODES.orderTooSmall : terms.validateBounds(options, price, size);
     if (unfit !== ok) return unfit;
-    const covered = this.#coveredLotsOrNegatedCode(options, price, size);
+    let covered = this.#coveredLotsOrNegatedCode(options, price, size, 0);
+    const replaced = closes && covered === -CODES.tooManyOrders ? tightestCloseOf(this.#state, terms.subaccount, terms.market) : 0;
+    if (replaced !== 0) covered = this.#coveredLotsOrNegatedCode(options, price, size, orders.records.get(replaced, ORDER.size));
     if (covered <= 0) return covered === 0 ? CODES.freeTooLow : -covered;
     const neverRests = (mode & NEVER_RESTS) !== 0;
     const full = closes ? terms.validateClosingCapacity() : terms.validateCapacity(1, version === 1 || !neverRests || terms.isInAuction);
     if (full !== ok) return full;
+    if (replaced !== 0) orders.end(replaced, GONE_REASONS.cancelled);
     const flags = neverRests && price !== limit ? options | ORDER_FLAG_CLAMPED : options;
     const slot = terms.addOrder({ id, flags, price, size: covered, tillMs, status: isMaker ? STATUS.newMaker : STATUS.newTaker });
     if (!isMaker) this.#state.arrivals.add(slot, this.#reader.isSealed);
@@ -111,11 +115,11 @@ export class OrderExecutor {
   }
 
   /** The lots with which a new order is accepted: all, fewer if it is reduce-only, or 0. Below 0 it is minus the clearing's code. */
-  #coveredLotsOrNegatedCode(flags: number, price: number, size: number): number {
+  #coveredLotsOrNegatedCode(flags: number, price: number, size: number, replaced: number): number {
     const { orders, holdings } = this.#state;
     const { clearing, subaccount, market, base, quote } = this.#terms;
     if (clearing !== undefined) {
-      const lots = Math.min(size, clearing.accept(subaccount, market, flags, price, size, 0));
+      const lots = Math.min(size, clearing.accept(subaccount, market, flags, price, size, replaced));
       return lots > 0 && lots < size && (flags & ORDER_FLAGS.reduceOnly) === 0 ? 0 : lots;
     }
     const paying = (flags & ORDER_OPTIONS.sell) !== 0 ? base : quote;

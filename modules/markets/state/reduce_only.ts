@@ -5,7 +5,7 @@ import { CANCEL_SIDES } from "../../../types/markets/market_operation.ts";
 import { ORDER_END_WORK, SCAN_WORK } from "../limits.ts";
 import { ORDER } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";
-import { isUnreserved, ORDER_FLAGS } from "./service.ts";
+import { isClosing, isUnreserved, ORDER_FLAGS } from "./service.ts";
 
 /** The slots of a subaccount's reduce-only orders in a market, without liquidation orders and those of triggers that cannot rest. */
 export function reduceOnlyOrdersOf({ orders: { lists, records }, budget }: MarketsState, subaccount: number, market: number): number[] {
@@ -25,4 +25,14 @@ export function endReduceOnly(state: MarketsState, subaccount: number, market: n
     for (const order of found) state.orders.end(order, GONE_REASONS.money);
     state.budget.count(ORDER_END_WORK * found.length);
   } else state.massCancels.endOrDefer(subaccount, { market, sides: CANCEL_SIDES[isSell ? "sell" : "buy"] }, GONE_REASONS.money);
+}
+
+/** X261: the closing order that gives way to a new one, or 0. It has the tightest limit, and then the lowest id. */
+export function tightestCloseOf(state: MarketsState, subaccount: number, market: number): number {
+  const { records } = state.orders;
+  const reachOf = (order: number): number =>
+    ((records.get(order, ORDER.flags) & ORDER_FLAGS.sell) === 0 ? 1 : -1) * records.get(order, ORDER.price);
+  const idOf = (order: number): number => records.getInteger(order, ORDER.id);
+  const closes = reduceOnlyOrdersOf(state, subaccount, market).filter((order) => isClosing(records.get(order, ORDER.flags)));
+  return closes.sort((left, right) => reachOf(left) - reachOf(right) || idOf(left) - idOf(right))[0] ?? 0;
 }

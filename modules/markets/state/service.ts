@@ -88,8 +88,8 @@ export type SendOrder = (subaccount: number, flags: number, limit: number, size:
  *  that was accepted, the lots of `reserve` equal those of `fill` and `release` together once it has ended. */
 export interface Clearing {
   /** How many of these lots may be accepted, or minus a code of MARKET_CODES that refuses the operation. It must not write. `replaced` is
-   *  the open size of the quote's side that this one replaces, which is still reserved. A quote and a reduce-only order are reduced to the
-   *  result. Any other order is refused with `freeTooLow` unless all of it is accepted. */
+   *  the open size of the quote's side or closing order that this one replaces, which is still reserved. A quote and a reduce-only order
+   *  are reduced to the result. Any other order is refused with `freeTooLow` unless all of it is accepted. */
   accept(subaccount: number, market: number, flags: number, price: number, size: number, replaced: number): number;
   /** An order was accepted, or has grown. `isNew`: it had no open lots before. It must not fail. */
   reserve(subaccount: number, market: number, flags: number, size: number, isNew: boolean): void;
@@ -332,6 +332,8 @@ export interface MarketsService {
   endOrders(subaccount: number, market: number, reason: number): void;
   /** X260: ends such a subaccount's reduce-only orders in a market. Beyond the same budget, all its orders on their side end. */
   endReduceOnly(subaccount: number, market: number, isSell: boolean): void;
+  /** X256: for a minute, no order of the subaccount counts as rested. */
+  interruptExposure(subaccount: number): void;
   /** Cancels the order with this id in one of the caller's markets, if it is open. */
   cancelOrder(subaccount: number, market: number, id: number): void;
   /** Ends all orders of one of the caller's markets, within the same budget. */

@@ -39,6 +39,7 @@ export const model = implement(oracles, (context: Context) => {
         jumpPpm === undefined ? tables.bounds.delete(key) : tables.bounds.put(key, { jumpPpm }),
       price: (feed: number) => tables.indices.get({ feed })?.price ?? 0,
       isValid: (feed: number) => tables.indices.get({ feed })?.status === "valid",
+      latestPrice: (feed: number) => tables.farJumps.get({ feed })?.farMedian || (tables.indices.get({ feed })?.price ?? 0),
       validMs: (feed: number) => tables.indices.get({ feed })?.validMs ?? 0,
     },
     activate() {

@@ -94,7 +94,7 @@ function describe(context: Context, feed: number) {
 }
 
 function serviceOf(context: Context): OracleService {
-  const { terms, numbers, indices, bounds, reports } = context.tables;
+  const { terms, numbers, indices, bounds, reports, farJumps } = context.tables;
   const { offsets, fields } = oracles.tables.indices.value;
   const valid = new Uint8Array(1);
   fields.status.encode("valid", valid, 0);
@@ -117,6 +117,13 @@ function serviceOf(context: Context): OracleService {
       else bounds.put(key, { jumpPpm });
     },
     price: (feed) => readU64(slotOf(feed), offsets.price),
+    latestPrice(feed) {
+      key[0] = feed;
+      const slot = farJumps.find(key, 0);
+      const at = oracles.tables.farJumps.value.offsets.farMedian / 4;
+      const median = slot === 0 ? 0 : farJumps.word(slot, at) + farJumps.word(slot, at + 1) * 2 ** 32;
+      return median || readU64(slotOf(feed), offsets.price);
+    },
     validMs: (feed) => readU64(slotOf(feed), offsets.validMs),
     isValid(feed) {
       const slot = slotOf(feed);

@@ -12,7 +12,8 @@ export interface FeedTerms {
   readonly jumpPpm: number;
 }
 
-/** Feeds are numbered from 1 and never removed. The last three methods cost at most 3 units of work (MK7) and allocate nothing. */
+/** Feeds are numbered from 1 and never removed. The methods `price`, `isValid` and `validMs` cost at most 3 units of work (MK7) and
+ *  allocate nothing. */
 export interface OracleService {
   feed(feed: number): FeedTerms | undefined;
   /** The present number of the feed with this symbol, or 0. */
@@ -29,6 +30,8 @@ export interface OracleService {
   boundJumps(key: { readonly feed: number; readonly market: number }, jumpPpm: number | undefined): void;
   /** The last valid index, below 2^48. It is 0 if there has been none, or if the feed does not exist. */
   price(feed: number): number;
+  /** The median of a far jump that waits (X281), or else `price`. */
+  latestPrice(feed: number): number;
   /** Is `price` the index of the current second? */
   isValid(feed: number): boolean;
   /** The time of the block that computed `price`, or 0. */

@@ -4,6 +4,7 @@ import { besideOrders, descending, mayHold, min, spareOf } from "./amounts.ts";
 import { addHeld, allowanceOf, HELD_END, moveCash, payIn } from "./changes.ts";
 import { strengthOf } from "./liquidation.ts";
 import { noteLoss } from "./profits.ts";
+import { checkExposure } from "./spare_margin.ts";
 import type { Account, Input, Model, Pool, Result } from "./store.ts";
 
 type Refusal = Exclude<Result, "ok">;
@@ -55,6 +56,7 @@ export function deposit(model: Model, { subaccount, asset, grains }: Input<"depo
   const account = open(model, subaccount, pool);
   if (typeof account === "string") return account;
   model.context.bank.take({ asset, amount: grains * pool.grain });
+  checkExposure(model, account);
   payIn(model, account, grains);
   model.context.emit.deposited({ ...account.id, asset, grains });
   return "ok";
@@ -97,6 +99,7 @@ export function move(model: Model, from: Account, { subaccount, to: number, grai
   const to = findOutflowError(model, from, grains) ?? open(model, number, from.pool);
   if (typeof to === "string") return to;
   const own = min(grains, from.paidIn);
+  checkExposure(model, to);
   moveCash(model, { from, to }, grains);
   model.store.set(from, { paidIn: from.paidIn - own });
   model.store.set(to, { paidIn: min(2n ** 52n, to.paidIn + own) });

@@ -7,6 +7,7 @@ import * as amounts from "./amounts.ts";
 import { equityOf, initialMargin, MILLION, maintenanceOf, max, min, positionOf, reducibleOf, sum, worstCaseLots } from "./amounts.ts";
 import { change, credit, endsReducers, putPosition } from "./changes.ts";
 import { noteLoss } from "./profits.ts";
+import { checkExposure, doubtfulLossOf } from "./spare_margin.ts";
 import type { Account, Contract, Model, Position, SeriesRules } from "./store.ts";
 import { afterFill, beforeFill } from "./triggers.ts";
 
@@ -80,7 +81,7 @@ function accept(model: Model, party: Party, { size, replaced }: { readonly size:
   if (contract.pool !== account.pool) return -MARKET_CODES.freeTooLow;
   if (has(party, "reduceOnly")) {
     const reserve = model.context.changes.roomToClose && has(party, "immediateOrCancel") ? limits.reducersMax : 0;
-    if (party.position.reducers < limits.reducersMax + reserve) return Math.min(size, Number(reducible(party)));
+    if (replaced > 0 || party.position.reducers < limits.reducersMax + reserve) return Math.min(size, Number(reducible(party)));
     model.reach("X70 too many reduce-only orders");
     return -MARKET_CODES.tooManyOrders;
   }
@@ -175,7 +176,8 @@ function stands(model: Model, party: Party, fill: Fill, { fee, longs, isAuction 
   if (has(party, "forced") && rules?.isAlone(account, contract) !== false) return equity >= 0n;
   const after = amounts.withLots(account, contract, direction * fill.size);
   const initial = amounts.initialOf(amounts.withoutOrders(after), (each) => (each === contract ? longs : each.longs));
-  if (!has(party, "forced") && equity >= initial) return true;
+  const doubtful = fill.size > reducible(party) ? doubtfulLossOf(model, account) : 0n;
+  if (!has(party, "forced") && equity >= initial + doubtful) return true;
   const isReducing = fill.size <= reducible(party) && equity >= 0n;
   if (isReducing && maintenanceOf(after) > maintenanceOf(account)) {
     model.reach("X97 a reduction would raise the margin");
@@ -257,6 +259,7 @@ function fill(model: Model, trade: Trade, parties: readonly [Party, Party]): voi
   const equities = parties.map((party) => equityAfter(party, { size, price }));
   for (const [party, fee, open] of [[buyer, buyerFee, trade.buyerOpen] as const, [seller, sellerFee, trade.sellerOpen] as const]) {
     const filled = { market: trade.market, id: party === buyer ? trade.buyerId : trade.sellerId, size: trade.size };
+    if (open !== trade.size || model.context.markets.openOrderCount(party.account.slot) > 1) checkExposure(model, party.account);
     beforeFill(model, party.account, filled);
     change(model, party.account, contract, { lots: party.direction * size, price });
     addOpen(model, party, -size, open === trade.size ? -1 : 0);

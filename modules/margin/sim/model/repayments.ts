@@ -1,5 +1,6 @@
 /** The model of repayments from an insurance fund (X283). */
 
+import { sha256 } from "../../../../crypto/hashes.ts";
 import { decodePayments } from "../../wire/repayments.ts";
 import { divideUp, equityOf, MILLION, notionalOf, openInterestValueOf, sum } from "./amounts.ts";
 import { credit } from "./changes.ts";
@@ -29,7 +30,10 @@ export function repayFromFund(model: Model, { market, asset, payments }: Input<"
   const rate = BigInt(contract.terms.initialPpm);
   const needed = divideUp(openInterestValueOf(contract) * rate, 5n * MILLION) + divideUp(notionalOf(fund.positions) * rate, MILLION);
   if (left < needed || left < week.repaid + total) return "repaymentTooHigh";
-  store.set(fund, { repayments: { ...week, repaid: week.repaid + total } });
+  const digest = [...sha256(payments)].slice(0, 8);
+  const { paidLists = [] } = fund;
+  if (paidLists.some((each) => each.join() === digest.join())) return "alreadyRepaid";
+  store.set(fund, { paidLists: [...paidLists.slice(-127), digest], repayments: { ...week, repaid: week.repaid + total } });
   store.set(contract, { floor: (contract.floor * left) / (left + total) });
   credit(model, fund, -total);
   for (const { account, grains } of paid) {

@@ -70,7 +70,12 @@ export function narrowed(fields: Record<string, unknown>): Values {
 
 function fundStateOf(store: Store, account: Account) {
   const { id, agedNotional, repayments = { repaid: 0n, repaidUntilMs: 0 } } = account;
-  return { ...id, agedNotional: isPacked(store, account) ? 0n : agedNotional, ...repayments };
+  return {
+    ...id,
+    agedNotional: isPacked(store, account) ? 0n : agedNotional,
+    ...repayments,
+    paidLists: Uint8Array.from(account.paidLists?.flat() ?? []),
+  };
 }
 
 function positionRowOf({ contract, size, cost, buys, sells, reducers, fundingSum, fundingPaid }: Position): Values {

@@ -162,6 +162,7 @@ export interface Account {
   readonly agedNotional: bigint;
   /** X283: what a fund has repaid in its last week of repayments. */
   readonly repayments?: { readonly repaid: bigint; readonly repaidUntilMs: number };
+  readonly paidLists?: readonly (readonly number[])[];
   /** X241: its row still has an encoding of version 1. */
   readonly isUnmigrated?: boolean;
   readonly isCalled: boolean;

@@ -4,6 +4,7 @@ import * as amounts from "./amounts.ts";
 import { abs, equityOf, MILLION, maintenanceOf, min, positionOf, sum, withLots } from "./amounts.ts";
 import { change, endReducers, moveCash, reportClosed, sideOf } from "./changes.ts";
 import { noteLoss } from "./profits.ts";
+import { checkExposure, doubtfulLossOf } from "./spare_margin.ts";
 import type { Account, Contract, Model, Result } from "./store.ts";
 
 /** The value at the marks that was taken, or why nothing was. */
@@ -45,6 +46,7 @@ export function takeOver(
   const equity = isOpenToTakeover(model, target) ? (equityOf(target) * relief) / maintenanceOf(target) : (2n * relief) / 3n;
   const refusal = findRefusal(model, taker, parts, equity);
   if (refusal !== undefined) return refusal;
+  checkExposure(model, taker);
   model.reach(share < MILLION ? "X44 a share" : "X44 everything");
   if (parts.some(({ contract }) => contract.series !== undefined)) model.reach("X98 series taken over");
   for (const part of parts) {
@@ -92,6 +94,7 @@ export function takeFromFund(model: Model, taker: Account, contract: Contract, w
   if (refusal !== undefined) return refusal;
   if (contract.series !== undefined) model.reach("X99 fund sells a series");
   const price = contract.mark - direction * discount;
+  checkExposure(model, taker);
   change(model, contract.fund, contract, { lots: -part.lots, price });
   change(model, taker, contract, { lots: part.lots, price });
   reportTaken(model, taker, part, price);
@@ -104,9 +107,8 @@ function findRefusal(model: Model, taker: Account, parts: readonly Part[], gain:
   const added = after.positions.length - taker.positions.length;
   if (added > 0 && !amounts.mayHold(model, taker, added)) return "tooManyPositions";
   if (added > 0 && model.store.positionCount + added > model.limits.positionsMax) return "noRoom";
-  return (
-    amounts.rulesOf(after)?.findPortfolioError(taker) ?? (equityOf(taker) + gain < amounts.initialOf(after) ? "marginTooLow" : undefined)
-  );
+  const needed = amounts.initialOf(after) + doubtfulLossOf(model, taker);
+  return amounts.rulesOf(after)?.findPortfolioError(taker) ?? (equityOf(taker) + gain < needed ? "marginTooLow" : undefined);
 }
 
 function reportTaken({ context }: Model, { id }: Account, { contract, lots }: Part, price: bigint): void {

@@ -2,8 +2,8 @@
 
 import { SENT_ORDER_ID_FIRST } from "../../../../types/markets/markets.ts";
 import { type Clearing, ORDER_FLAGS, SEND_TO_REST, type SendOrder } from "../../../markets/state/service.ts";
-import { isActive, positionOf, reducibleOf } from "./amounts.ts";
-import { endTrigger, resizeTrigger } from "./changes.ts";
+import { divideUp, equityOf, isActive, min, positionOf, reducibleOf } from "./amounts.ts";
+import { endTrigger, moveCash, resizeTrigger } from "./changes.ts";
 import type { Account, Contract, Model, Trigger } from "./store.ts";
 
 export interface Held {
@@ -35,10 +35,11 @@ export function entryLotsOf({ context }: Model, { slot }: Account, exit: Pick<Tr
 export function selectTriggers(model: Model): readonly Held[] {
   const due = heldBy(model, model.store.accounts).filter((each) => isDue(model, each));
   if (due.length > model.limits.firedMax) model.reach("X70 triggers wait");
-  return due
-    .sort(byAge)
-    .sort((left, right) => left.trigger.firedSecond - right.trigger.firedSecond)
-    .slice(0, model.limits.firedMax);
+  const { firedMax } = model.limits;
+  due.sort(byAge).sort((left, right) => left.trigger.firedSecond - right.trigger.firedSecond);
+  const firsts = due.filter(({ trigger }) => trigger.firedSecond === 0);
+  const retries = due.slice(firsts.length).slice(0, Math.max(Math.floor(firedMax / 2), firedMax - firsts.length));
+  return [...firsts.slice(0, firedMax - retries.length), ...retries];
 }
 
 function isDue(model: Model, { account, contract, trigger }: Held): boolean {
@@ -58,7 +59,12 @@ export function fire(model: Model, held: Held, { accept, send }: Pick<Clearing, 
   const wanted = trigger.followsPosition ? positionLotsOf(held) : coveredOf(trigger);
   const size = persists ? Math.min(wanted, positionLotsOf(held)) : wanted;
   if (size === 0) return resizeTrigger(model, account, trigger, { covered: 0, why: "positionClosed" });
-  if (trigger.firedSecond > 0) model.reach("X262 fires again");
+  if (trigger.firedSecond > 0) {
+    model.reach("X262 fires again");
+    const grains = min(divideUp(account.pool.unit, 10_000n), equityOf(account));
+    moveCash(model, { from: account, to: held.contract.fund }, grains);
+    model.context.emit.triggerRetried({ ...account.id, market, id: trigger.id, grains });
+  }
   if (persists) model.store.set(trigger, { firedSecond: secondOf(model) });
   else endTrigger(model, account, trigger, "fired");
   const flags = (trigger.side === "sell" ? ORDER_FLAGS.sell : 0) | (trigger.isReduceOnly ? ORDER_FLAGS.reduceOnly : 0);
