@@ -43,11 +43,21 @@ const COARSE = [
   price({ feed: "token", percent: -2 }),
 ] as const;
 
+const AT_CAP = [
+  trader(),
+  { move: "cap", market: "coin" },
+  auctions(),
+  orders({ side: "sell", worse: 9, mode: "limit", count: 1, each: 15, when: "always" }),
+  price(),
+  { move: "wait", blocks: 9 },
+] as const;
+
 const FAULTS: readonly (readonly [title: string, goal: string, plan: readonly Step[], atRevision1: RegExp])[] = [
   ["X292: failing reduce-only orders bring what they use", "budget", FLOOD, /an auction in the coin runs out/],
   ["X293: an auction ends in a flood of orders", "auction", FLOOD, /auction in the coin is unfinished/],
   ["X293: a stop gets through orders that cannot trade", "exit", [...WALL, price({ percent: -2 })], /the stop of trader 1 misses/],
   ["X293: a stop outlasts a thin book", "exit", [trader({ stop: 1 }), book({ depth: 20_000 }), price({ percent: -2 })], /the stop/],
+  ["X258: a small order at the cap holds off no liquidation", "exit", AT_CAP, /liquidation of trader 1 misses/],
   ["X294: slices do not add up in an auction", "liquidation", [trader(), auctions({ batchSeconds: 5 }), price()], /a liquidation closes/],
   ["X294: an empty book shields nothing", "liquidation", [trader({ token: 20_000 }), book({ depth: 0 }), price()], /token gets no order/],
   ["X299: weaker accounts without buyers shield nobody", "liquidation", [...CROWD, trader(), price()], /coin gets no order/],

@@ -60,7 +60,9 @@ export class Waits {
         const wait = earlier && lots > (1 - PROGRESS_SHARE) * earlier.lots ? earlier : this.#begin({ kind, trader, market, lots });
         const owner = venue.chain.idOf(trader.name);
         wait.isTried ||= eventsOf(block, margin, "liquidating").some((event) => event.owner === owner && event.market === market);
-        wait.blocks += Number(matching === "matched");
+        // X262: first firings and retries have half of the places each.
+        const isShared = kind === "stop" && eventsOf(block, margin, "triggerRetried").length >= MARGIN_BUDGETS.firedMax / 2;
+        if (matching === "matched") wait.blocks += isShared ? 0.5 : 1;
         wait.failures += failuresOf(block);
         wait.trades += fillsOf(block).length;
         waits.set(key, wait);
