@@ -102,9 +102,9 @@ const withoutUnusedMethods = {
   enforce: "pre",
   transform(code, id) {
     if (id.endsWith("/modules/hidden/client/index.ts"))
-      return code.replace(/^ {6}(show|accountDeposit|close|offer|deal|keep|open): .*\n/gm, "");
-    if (id.endsWith("/modules/margin/client/context.ts"))
-      return code.replace(/^ {2}(version|async operation|triggerPlacer|#operationOf)\(.*\n( {3}.*\n)+ {2}\}\n/gm, "");
+      return code
+        .replace(/^ {6}(show|accountDeposit|close|offer|deal|keep|open): .*\n/gm, "")
+        .replace(/^ {6}(async )?retire\b.*\n( {7}.*\n)+ {6}\},\n/m, "");
     if (!id.endsWith("/client/modules/client.ts")) return undefined;
     return code.replace(/^ {4}(pay|balance|deposits|watch|faucet): .*\n/gm, "").replace("options.joinOrders === true", "false");
   },
