@@ -1,5 +1,6 @@
 /** L5: one row for each result code, with the smallest set-up that produces it, and rows in which several conditions fail at once.
- *  Every row also runs through the model, so the two must agree on the code and on the root. */
+ *  Every row also runs through the model, so the two must agree on the code and on the root.
+ *  The rows include the refusals of linked chains (L6) and of pending transfers (L8). */
 
 import t from "tap";
 import { BUILDER_ROWS } from "../../modules/builders/test/builder_rows.ts";

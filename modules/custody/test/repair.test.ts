@@ -95,7 +95,7 @@ t.test("CU27: the manual's example: a fair seller keeps its dollars, and the coi
   t.same([draft.inAssets, exchange.chain.balanceOf(VENUE, COIN) * COIN_PRICE.value].map(dollars), [599, 599]);
 });
 
-t.test("CU24: money in a position stays held: neither the debtor nor its agent moves it until the debt is repaid", async (t) => {
+t.test("CU6, CU24: money in a position stays held: neither the debtor nor its agent moves it until the debt is repaid", async (t) => {
   const exchange = new Exchange([ANN, THIEF, ACCOMPLICE]);
   const bid = { market: PERPETUAL, side: "buy", mode: "postOnly", size: 100, price: FAIR_PRICE - 100 };
   exchange.deposit(ANN, 100_000n * DOLLAR);

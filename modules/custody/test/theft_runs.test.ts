@@ -8,7 +8,7 @@ t.setTimeout(1_800_000);
 
 const given = process.argv.slice(2).map(Number).filter(Number.isInteger);
 
-t.test("CU29: after a theft, every honest customer gets its money out, less at most its gain since the false entry", async (t) => {
+t.test("CU27, CU29: after a theft, every honest customer gets its money out, less at most its gain since the false entry", async (t) => {
   const events = new Set<string>();
   for (const seed of given.length > 0 ? given : [1, 2, 3, 4, 5, 8]) {
     t.doesNotThrow(() => {

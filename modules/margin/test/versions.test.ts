@@ -84,7 +84,7 @@ t.test("X240: an old encoding has the effect, the event and the description of i
   }
 });
 
-t.test("X64, X240: the new operations need their sender, version 2 and revision 1", async (t) => {
+t.test("X64, X239, X240: the new operations need their sender, version 2 and revision 1", async (t) => {
   const codesOf = (options, other?) => {
     const fixture = new MarginFixture(options).open("alice", 1_000);
     return CALLS.map(([sender, call]) => fixture.send(other ?? sender, op(...call)));

@@ -69,7 +69,7 @@ t.test("AK6: the first transaction alone ends the agents and the account's own s
   await t.resolves(clientOf(signer).markets.buy(ORDER));
 });
 
-t.test("AK6, AK9: an agent that leaves does not stop the change, and no deposit goes where the new key cannot spend", async (t) => {
+t.test("AK6, AK9, LG9: an agent that leaves does not stop the change, and no deposit goes where the new key cannot spend", async (t) => {
   const { old, thief } = await newVictim();
   let leaving: Promise<unknown> | undefined;
   const { signer, key } = await old.rekey.change({ to: generateSeed() }, { onSigned: () => (leaving ??= thief.send([serve(undefined)])) });

@@ -55,7 +55,7 @@ t.test("OM11: a stop that has fired is still cancelled as a trigger", async (t) 
 });
 
 for (const version of [1, 2])
-  t.test(`OM12: on version ${version}, an amended bracket's take-profit ends its stop`, async (t) => {
+  t.test(`OM12, X265: on version ${version}, an amended bracket's take-profit ends its stop`, async (t) => {
     const { venue, fixture, orders, crash } = await startLong(t, version);
     const [entry, stop, profit] = await placeBracket(orders);
     t.equal(await orders.replace(entry, { terms: { ...BUY, price: 9_950 }, data: "entry" }).result, undefined);

@@ -116,7 +116,7 @@ const LIES: readonly (readonly [string, Lie])[] = [
 ];
 
 for (const [index, [name, lie]] of LIES.entries()) {
-  t.test(`failure 7: ${name}, the sender is blamed and others are asked`, async (t) => {
+  t.test(`R7, failure 7: ${name}, the sender is blamed and others are asked`, async (t) => {
     const { cluster, away, lies } = returning(60 + index, lie);
     catchesUp(t, cluster);
     t.ok(lies() > 0);

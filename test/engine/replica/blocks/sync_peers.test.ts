@@ -47,7 +47,7 @@ t.test("createSyncPeers: more than a third claims more than we have, or fewer, w
   t.equal(peersWith([]).isPassed(Height.of(100)), false);
 });
 
-t.test("createSyncPeers: a third claims a huge height and never answers, the others are asked first from then on", async (t) => {
+t.test("R7: createSyncPeers: a third claims a huge height and never answers, the others are asked first from then on", async (t) => {
   const peers = peersWith([2 ** 40, 2 ** 40, 2 ** 40, 100, 100, 100, 100, 100, 100]);
   const liars = new Set([peer(0), peer(1), peer(2)]);
   let nowMs = 0;
