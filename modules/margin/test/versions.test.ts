@@ -7,7 +7,7 @@ import { announcementOf } from "../../../types/venue/announcement.ts";
 import { describeAnnouncement } from "../../venue/wire/description.ts";
 import { margin } from "../api.ts";
 import { callForVersion } from "../earlier/wire.ts";
-import { MARGIN_LIMITS } from "../limits.ts";
+import { GRACE_MS, MARGIN_LIMITS } from "../limits.ts";
 import { BTC, DOLLAR, ETH, idOf, latestMarginOf, MarginFixture, op, order, signedPlanOf, TRADERS } from "../sim/fixture.ts";
 import { marginWithLimits } from "../state/index.ts";
 import { NO_TRIGGER_OPTIONS } from "../wire/trigger_options.ts";
@@ -146,7 +146,12 @@ t.test(
       t.same(viewOf(raised), viewOf(latest));
     }
     t.same(moved, ["1 0 0", "1 1 0", "1 2 0", "1 3 0", "1 3 1", "1 3 2", "1 3 2"]);
-    t.same(tablesOf(raised), tablesOf(latest));
+    t.same(tablesOf(raised), { ...tablesOf(latest), contractStates: [] }, "X275: version 1 has recorded no settlement range");
+    for (const fixture of [raised, latest]) {
+      fixture.run([], 2 * HOUR_MS);
+      for (let second = 0; second < GRACE_MS / 1_000 + 2; second++) fixture.second();
+    }
+    t.same(tablesOf(raised), tablesOf(latest), "two hours later the ranges are equal too");
   },
 );
 
