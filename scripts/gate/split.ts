@@ -69,6 +69,8 @@ export const BATCH_STARTS: readonly string[] = [
 export const ALONE: readonly string[] = [
   // The SDK remembers the nonces that it has handed out.
   "test/client/rpc.test.ts",
+  // It measures the memory of its process, in which the buffers of earlier files would be freed at any time.
+  "test/p2p/young_garbage.test.ts",
 ];
 
 export const hasPrefix = (file: string, prefixes: readonly string[]): boolean => prefixes.some((prefix) => file.startsWith(prefix));

@@ -19,7 +19,7 @@ t.test("createGarbageCount: one collection for each 8 MiB of responses, and one 
 
 t.test("createGarbageCount: buffers that nobody holds are freed, and no later context has a `gc`", async (t) => {
   const noteMoved = createGarbageCount();
-  noteMoved(8 * MIB);
+  for (const bytes of [8 * MIB, 8 * MIB]) noteMoved(bytes);
   const before = getHeapStatistics().external_memory;
   const held = Array.from({ length: 256 }, () => new Uint8Array(MIB / 16));
   t.ok(getHeapStatistics().external_memory - before > 8 * MIB);
