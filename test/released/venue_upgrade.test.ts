@@ -57,9 +57,13 @@ async function openVenue(t) {
   const programs = Object.fromEntries(PROGRAMS.map((name) => [name, clientOf(releasedSdk, name)]));
   const feed = { price: "60500", isOn: true };
   const reporting = REPORTERS.map(async (name) => {
-    // A report may be late while a validator restarts.
-    for (; feed.isOn; await sleep(1_000))
-      await programs[name].oracles.report({ "BTC/USD": feed.price }, { prove: false }).catch(() => undefined);
+    // A report may be late or lost while a validator restarts. The next one does not wait for it, or the index would go stale.
+    const reports = [];
+    for (; feed.isOn; await sleep(1_500)) {
+      const signal = AbortSignal.timeout(5_000);
+      reports.push(programs[name].oracles.report({ "BTC/USD": feed.price }, { prove: false, signal }).catch(() => undefined));
+    }
+    await Promise.all(reports);
   });
   t.teardown(() => {
     feed.isOn = false;
