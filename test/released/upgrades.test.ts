@@ -32,7 +32,10 @@ const [MARKETS_PLAN, MEMBERS_PLAN, BUILDERS_PLAN] = JSON.parse(BUILT_IN).map((mo
   JSON.stringify({ name: module.name, modules: [module] }),
 );
 const FAST_PLAN = JSON.stringify({ name: "fast", modules: [{ name: "fastFinality", version: 1 }] });
-const [SIGNING, SUBMITTING] = textsOf("sh").map((block) => block.replaceAll("npx ", "").trim().split("\n"));
+const SHELL_BLOCKS = textsOf("sh").map((block) => block.replaceAll("npx ", "").trim().split("\n"));
+const blockWith = (command: string) => SHELL_BLOCKS.find((lines) => lines.some((line) => line.includes(command)));
+const SIGNING = blockWith("upgrade sign");
+const SUBMITTING = blockWith("upgrade submit");
 /** Enough blocks to sign and submit, also on the one chain that makes a block every 10 ms. */
 const leadOf = (heartbeatMs: number): number => (heartbeatMs < 1_000 ? 400 : 24);
 const BASE = 77;
