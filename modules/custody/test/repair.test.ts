@@ -95,6 +95,16 @@ t.test("CU27: the manual's example: a fair seller keeps its dollars, and the coi
   t.same([draft.inAssets, exchange.chain.balanceOf(VENUE, COIN) * COIN_PRICE.value].map(dollars), [599, 599]);
 });
 
+t.test("CU27, CU29: false money that is free in a margin account is collected, and costs the venue nothing", async (t) => {
+  const exchange = new Exchange([THIEF]);
+  exchange.mislead([depositOf(THIEF, 50_000n * DOLLAR)]);
+  exchange.fund(THIEF, PERPETUAL, 50_000n * DOLLAR);
+  exchange.beginRepair();
+  const { list, held, inAssets } = exchange.draft();
+  t.same({ held, inAssets }, { held: 0n, inAssets: 0n });
+  t.same([exchange.apply(list), exchange.state.owed, dollars(exchange.cover())], ["ok", 0n, 0]);
+});
+
 t.test("CU6, CU24: money in a position stays held: neither the debtor nor its agent moves it until the debt is repaid", async (t) => {
   const exchange = new Exchange([ANN, THIEF, ACCOMPLICE]);
   const bid = { market: PERPETUAL, side: "buy", mode: "postOnly", size: 100, price: FAIR_PRICE - 100 };
