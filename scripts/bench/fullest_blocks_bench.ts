@@ -1,5 +1,5 @@
 /** GW13: the fullest blocks, in CPU time with signatures and decrypting, beside their counted work. At capacity, `count` is 1,000,000.
- *  Run: node scripts/bench/fullest_blocks_bench.ts [count] [case …] */
+ *  Run: node --max-semi-space-size=8 scripts/bench/fullest_blocks_bench.ts [count] [case …] */
 
 import { builderRegister, transfer } from "../../client/operations.ts";
 import { state as builders } from "../../modules/builders/state/index.ts";
@@ -26,7 +26,9 @@ import { OptionsFixture } from "../../modules/options/test/options_fixture.ts";
 import { state as shardsState } from "../../modules/shards/state/index.ts";
 import { statements } from "../../modules/statements/api.ts";
 import { state as statementsState } from "../../modules/statements/state/index.ts";
+import { useNativeBytes } from "../../node/machine/native_bytes.ts";
 import { loadSealingBackend } from "../../node/machine/sealing_backend.ts";
+import { tuneHeap } from "../../node/operator/heap.ts";
 import { gasSlot } from "../../types/fees/work.ts";
 import { LATEST_REVISION } from "../../types/revisions.ts";
 import type { SealingBackend } from "../../types/sealing/sealing.ts";
@@ -359,6 +361,9 @@ const CASES = {
 if (import.meta.main) {
   const [count = "100000", ...names] = process.argv.slice(2);
   const parts = { count: Number(count), hasher: await loadHasher(), suite: await loadSealingBackend() };
+  // Hashes and collects garbage as a validator does.
+  useNativeBytes();
+  tuneHeap();
   for (const [name, measure] of Object.entries(CASES)) {
     const report: Setting["report"] = (what, timed) => void process.stdout.write(`${name}, ${what}: ${JSON.stringify(timed)}\n`);
     if (names.length === 0 || names.includes(name)) measure({ ...parts, report });

@@ -33,6 +33,9 @@ const MARK = wordsOf(margin.tables.marks.value);
 const ACCOUNT = wordsOf(margin.tables.accounts.value);
 const POSITION = wordsOf(margin.tables.positions.value);
 const NONE: readonly never[] = [];
+/** The first value of a field that fills write doubles to; the constructor then sets it to 0. If it began as a small integer, V8 would
+ *  convert every existing object at its next use, and compile the code that reads it again. */
+const DOUBLE = Number.NaN;
 
 /** A contract: its entry of `marks`, with its listing. */
 export class Contract implements Row {
@@ -159,8 +162,8 @@ export class Account implements Row {
   triggers: readonly Trigger[] = NONE;
   entry = 0;
   isPending = false;
-  cash = 0;
-  savedCash = 0;
+  cash = DOUBLE;
+  savedCash = DOUBLE;
   /** What it may withdraw without waiting (X160). */
   paidIn = 0;
   topUpLimit = 0;
@@ -183,6 +186,8 @@ export class Account implements Row {
   constructor(slot: number, pool: Pool) {
     this.slot = slot;
     this.pool = pool;
+    this.cash = 0;
+    this.savedCash = 0;
   }
 
   get isPortfolio(): boolean {
@@ -241,7 +246,7 @@ export class Position implements Row {
   /** Negative if short. */
   size = 0;
   /** The contract's funding sum at the last change of the size. */
-  whole = 0;
+  whole = DOUBLE;
   fraction = 0;
   cost = 0;
   buys = 0;
@@ -254,6 +259,7 @@ export class Position implements Row {
   constructor(account: Account, contract: Contract) {
     this.account = account;
     this.contract = contract;
+    this.whole = 0;
   }
 
   get hasOrders(): boolean {
