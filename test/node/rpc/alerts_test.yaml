@@ -199,7 +199,8 @@ tests:
       - { series: 'sealstone_feed_held_seconds{feed="ETH/USD"}', values: 3600-60x10 }
     promql_expr_test:
       - expr: count by (alertname, feed) (ALERTS{alertstate="firing"})
-        eval_time: 10m
+        # The first evaluation after the sample at 10m.
+        eval_time: 10m2s
         exp_samples:
           - { labels: '{alertname="FarJump",feed="BTC/USD"}', value: 1 }
           - { labels: '{alertname="FeedHeld",feed="ETH/USD"}', value: 1 }

@@ -97,8 +97,8 @@ t.test("X8: GET /metrics and /v1/status: name a validator with other markets", a
 });
 
 t.test("alerts and board: query only metrics that a node exports", async (t) => {
-  // The metrics of margin and lending have no samples on a chain without them, but they are declared.
-  const reported = new Set((await scrape({ usage: USAGE })).match(/^[a-z_\d]+|(?<=^# TYPE )sealstone_(margin|lending)_\w+/gm));
+  // The metrics of feeds, margin and lending have no samples on a chain without them, but they are declared.
+  const reported = new Set((await scrape({ usage: USAGE })).match(/^[a-z_\d]+|(?<=^# TYPE )sealstone_(feed|margin|lending)_\w+/gm));
   // On chains with sealed transactions.
   reported.add("sealstone_unopened_blocks");
   // With a remote signer.
@@ -128,7 +128,7 @@ t.test("alerts and board: each rule is tested, cited headings exist, and rates f
 t.test("promtool: finds nothing wrong", { skip: hasPromtool ? false : "promtool is not installed" }, async (t) => {
   const text = (await scrape({ usage: USAGE })).replace(/^(# (HELP|TYPE) )?(nodejs|process)_.*\n/gm, "");
   t.equal(execFileSync("promtool", ["check", "metrics"], { input: text, encoding: "utf8" }), "");
-  t.match(execFileSync("promtool", ["check", "rules", join(OPERATE, "alerts.yaml")], { encoding: "utf8" }), /SUCCESS: 24 rules found/);
+  t.match(execFileSync("promtool", ["check", "rules", join(OPERATE, "alerts.yaml")], { encoding: "utf8" }), /SUCCESS: 27 rules found/);
   const tested = spawnSync("promtool", ["test", "rules", join(import.meta.dirname, "alerts_test.yaml")], { encoding: "utf8" });
   t.equal(tested.status, 0, `the alerts fire when they should ${tested.stderr}`);
 });
