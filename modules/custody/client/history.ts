@@ -116,10 +116,11 @@ async function stageOf(
     const signers = value?.signers.toString(2).replaceAll("0", "").length ?? 0;
     return value?.isCancelled === true || signers >= quorum ? "voiding" : usual;
   }
-  if (orThrow(await raw.held.get({ id }, options), UNREAD).value !== undefined) return "held";
+  const { value: held, height: minHeight } = orThrow(await raw.held.get({ id }, options), UNREAD);
+  if (held !== undefined) return "held";
   // A repair may have undone the earlier of the two.
-  const [refund] = orThrow(await raw.events.refunded({ where: { id }, count: 1 }, options), UNREAD).value.events;
-  const [payment] = orThrow(await raw.events.paid({ where: { id }, count: 1 }, options), UNREAD).value.events;
+  const [refund] = orThrow(await raw.events.refunded({ where: { id }, count: 1 }, { ...options, minHeight }), UNREAD).value.events;
+  const [payment] = orThrow(await raw.events.paid({ where: { id }, count: 1 }, { ...options, minHeight }), UNREAD).value.events;
   if (refund !== undefined && (payment === undefined || isAfter(refund, payment))) return "refunded";
   // Without either event, it was released between these reads.
   return payment === undefined ? "signing" : "paid";

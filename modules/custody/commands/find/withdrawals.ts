@@ -33,7 +33,10 @@ const REFUNDS = {
 export async function findWithdrawals(search: Search, { matches, ...filter }: Wanted): Promise<readonly FoundTransfer[]> {
   const { raw, custody, status } = search;
   const byId = new Map<string, Withdrawal>();
-  for await (const { events } of pagesOf(search, async (page) => orThrow(await raw.events.withdrawn({ ...filter, ...page }), UNREAD).value))
+  for await (const { events } of pagesOf(
+    search,
+    async (page) => orThrow(await raw.events.withdrawn({ ...filter, ...page }, { minHeight: status.height }), UNREAD).value,
+  ))
     for (const { fields, transaction } of events) {
       const withdrawal = { ...fields, to: addressOf(fields.to), transaction };
       if (matches(withdrawal)) byId.set(withdrawal.id, withdrawal);
@@ -53,10 +56,11 @@ export const withdrawalById = (search: Search, id: string): Promise<readonly Fou
 
 async function closedStanding({ raw, status, reader }: Search, id: string): Promise<Standing> {
   if (status.version > 1) {
-    if (orThrow(await raw.held.get({ id }), UNREAD).value !== undefined)
-      return standing("held", "venue", "It waits for the end of a repair.");
-    const [refund] = orThrow(await raw.events.refunded({ where: { id }, count: 1 }), UNREAD).value.events;
-    const [payment] = orThrow(await raw.events.paid({ where: { id }, count: 1 }), UNREAD).value.events;
+    const { value: held, height: minHeight } = orThrow(await raw.held.get({ id }), UNREAD);
+    if (held !== undefined) return standing("held", "venue", "It waits for the end of a repair.");
+    // A node writes a block's events after its state has dropped the record.
+    const [refund] = orThrow(await raw.events.refunded({ where: { id }, count: 1 }, { minHeight }), UNREAD).value.events;
+    const [payment] = orThrow(await raw.events.paid({ where: { id }, count: 1 }, { minHeight }), UNREAD).value.events;
     // A repair may have undone the earlier of the two.
     if (refund !== undefined && refund.height > (payment?.height ?? 0))
       return standing("refunded", "nobody", `${REFUNDS[refund.fields.why]}, and the account was refunded in block ${refund.height}.`);
