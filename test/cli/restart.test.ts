@@ -8,11 +8,14 @@ import t from "tap";
 import { initNetwork } from "../../cli/network_init.ts";
 import { accountFromSeed, bridges, createGateway, oracles, renewCheckpoint } from "../../client/index.ts";
 import { checkIsAccount } from "../../client/rekey/deposits.ts";
+import { createSocketLink } from "../../modules/channels/client/socket_link.ts";
 import { MODULES } from "../../modules/index.ts";
 import { clientOf } from "../../node/cli/client.ts";
 import { storeCheckpoint, withStoredCheckpoint } from "../../node/cli/restart.ts";
 import { findPeerFolder } from "../../node/command/peers.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
+import { MUTANT_VARIABLE } from "../../simulator/mutants/apply.ts";
+import { PRELOAD } from "../../simulator/mutants/test_run.ts";
 import { chooseFreePorts } from "../../testnet/ports.ts";
 import { toHex } from "../../types/bytes.ts";
 import { addToJson, jsonOf, startLocal, until } from "../released/local_nodes.ts";
@@ -58,7 +61,7 @@ async function startOldChain(name: string, port: number) {
   return { directory, chainId, url, node, startNode, venue: createNativeClient({ url, account, deadlineMs: 120_000 }).use(bridges) };
 }
 
-const [homePort, peerPort, botPort] = await chooseFreePorts(3);
+const [homePort, peerPort, botPort, towerPort] = await chooseFreePorts(4);
 const { directory, chainId, url, node, startNode, venue } = await startOldChain("home", homePort);
 const { epoch, validatorSetHash } = await jsonOf(node, "members");
 const dated = (days: number) => ({ epoch, validatorSetHash, timeMs: now() - days * DAY_MS });
@@ -67,7 +70,10 @@ const flagOf = (days: number) => Object.values(dated(days)).join(":");
 /** Returns a function that waits for a text in the program's output. */
 function startProgram(t, words: readonly string[]) {
   const line = commandLineOf(OWN_RUNTIME, "scripts/sealstone.ts", [...words, "--node", url]);
-  const child = spawn(line.command, line.args, {
+  // A planted bug must be in the program's own process, which then runs from the sources.
+  const preload = OWN_RUNTIME === "deno" ? ["run", "-A", "--preload", PRELOAD] : ["--import", PRELOAD];
+  const args = process.env[MUTANT_VARIABLE] ? [...preload, "scripts/programs/sealstone.ts", ...words, "--node", url] : line.args;
+  const child = spawn(line.command, args, {
     cwd: PROJECT_ROOT,
     env: { ...process.env, ...line.env },
     stdio: ["ignore", "pipe", "pipe"],
@@ -129,7 +135,7 @@ t.test("CL41: a reporter, a relayer, keepers and gateways wait for their node, a
   const key = join(directory, "reporter-1", "account.seed");
   const reporter = startProgram(t, ["feed", "report", join(folder, "sources.json"), "--seed-file", key, "--chain", chainId]);
   const pinned = [...trader, "--chain", chainId];
-  const tower = startProgram(t, ["channel", "watch", ...pinned, "--port", "0", "--store", join(folder, "tower.sqlite")]);
+  const tower = startProgram(t, ["channel", "watch", ...pinned, "--port", `${towerPort}`, "--store", join(folder, "tower.sqlite")]);
   const memory = join(folder, "keeper.json");
   const keeper = startProgram(t, ["rent", "cold", "keep", ...pinned, "--memory", memory]);
   for (const prints of [reporter, tower, keeper, ...started.map((each) => each.prints)]) await prints("waiting for the node");
@@ -139,6 +145,11 @@ t.test("CL41: a reporter, a relayer, keepers and gateways wait for their node, a
   await startNode();
   for (const end of ["first", "second"]) await relayer(`link on the ${end} chain: relayed`);
   await tower("Watching channels");
+  const signatures = { clientSignature: "00".repeat(64), providerSignature: "00".repeat(64) };
+  const link = createSocketLink(`ws://127.0.0.1:${towerPort}`);
+  const response = await link.request({ type: "watch", channel: 1, version: 2, hash: chainId, isFinal: false, ...signatures }, 120_000);
+  link.close();
+  t.match(JSON.stringify(response), /notSeen/, "the tower has proven that there is no such channel");
   await until("the keeper has ended a round", async () => existsSync(memory));
   await reporter("reporting BTC/USD");
   const feeds = clientOf({ node: url }).use(oracles).oracles;
