@@ -30,6 +30,7 @@ const handlers = implement(rekey, (context: ModuleContext<typeof rekey> & { read
         if (!isOwn && sender.id !== secondKey) return "noApproval";
         const approver = isOwn ? secondKey : account;
         if (approver !== undefined && !isSignedBy(keyOf(approver), approval)) return "noApproval";
+        // AK4, AK10: what a thief has set up for the account must not outlive its key.
         senders.strikeWaitingChange(account);
         tables.keys.put({ key: keyOf(account) }, { account, isRetired: true, paysUntilMs: isOwn ? 0 : block.timeMs + RETIRED_PAYS_MS });
         tables.keys.put({ key }, { account, isRetired: false, paysUntilMs: 0 });
