@@ -76,8 +76,8 @@ export function listChecks(deno: Runtime | undefined): Check[] {
     ...simulations(tool),
     ...mutantSlices(tool).map(long),
     ...packageChecks(tool).map(long),
-    tsc("tsc consensus, engine, ledger and types", PURE_PROJECT),
-    ...nestedProjects().map((folder) => tsc(`tsc ${folder}`, folder)),
+    long(tsc("tsc consensus, engine, ledger and types", PURE_PROJECT)),
+    ...nestedProjects().map((folder) => long(tsc(`tsc ${folder}`, folder))),
   ];
   if (deno !== undefined) {
     const command = deno.executable;
@@ -108,7 +108,6 @@ function simulations(tool: MakeCheck): Check[] {
   const quick = [
     tool("simulate seeds 1 to 20", "simulate", "scripts/simulate.ts", "--seeds", "1..20"),
     tool("simulate seeds 1 to 10 with fast finality", "simulate", "scripts/simulate.ts", "--finality", "fast", "--seeds", "1..10"),
-    combined("one seed on one ledger", "--no-consensus", "--seed", "3"),
     tool("chaos, a partition of real processes", "simulate", "scripts/chaos.ts", "--scenario", "halves"),
   ];
   const scenarios = LONG_SCENARIOS.flatMap((name) => ["--scenario", name]);
@@ -129,6 +128,7 @@ function simulations(tool: MakeCheck): Check[] {
       "5",
     ),
     tool("simulate 4 seeds with real signatures and sealing", "simulate", "scripts/simulate.ts", "--seeds", "5..8", "--bls"),
+    combined("one seed on one ledger", "--no-consensus", "--seed", "3"),
     combined("every operation", "--no-consensus", "--every-operation", "--seeds", COVERING_SEEDS),
     combined("one seed on a cluster", "--seed", "3"),
     tool("simulate costs of operations and tables", "simulate", "scripts/simulate.ts", "--costs"),
