@@ -17,10 +17,11 @@ import { writeApplicationFile } from "./directory.ts";
 import { hasModules } from "./launcher_program.ts";
 import type { TestnetModule } from "./module_testnet.ts";
 import { activationPlanOf, type GivenParameters, withPlanned } from "./modules/activation.ts";
-import type { ApplicationName, NetworkFiles, NetworkPlan, Route } from "./network_files.ts";
+import type { ApplicationName, NetworkFiles, NetworkPlan } from "./network_files.ts";
 import { parametersFor, TESTNET_PASSPHRASE } from "./parameters.ts";
 import { inputOf, type Layout, planOf } from "./process_plans.ts";
 import { createSupervisor, ProcessEnded, type ProcessExit, type ProcessPlan, type ReadyLine } from "./processes.ts";
+import type { Route } from "./proxy/connections.ts";
 import type { SignaturesChoice } from "./signatures_option.ts";
 
 export interface ServingValidator {

@@ -38,6 +38,8 @@ export interface EmbeddedOptions {
   readonly clusters?: number | undefined;
   /** Closes the validators, and gives each a full node. `status().guests` has their RPC URLs. */
   readonly closed?: boolean | undefined;
+  /** Places the validators in these regions in turn, with the delays between them, such as "eu,us,asia". */
+  readonly regions?: string | undefined;
   /** The number of registered builders. Defaults to 0. */
   readonly builders?: number | undefined;
   /** Transactions per second that the testnet itself submits. Defaults to 0. */

@@ -51,7 +51,12 @@ const REQUEST_DEADLINE_MS = 5_000;
 export async function openNetworkFiles(
   directory: string,
   kept: KeptNetwork,
-  { takesBids, signatures, ...chosen }: SignaturesChoice & FinalityChoice & RevisionChoice & { readonly takesBids: boolean },
+  {
+    takesBids,
+    signatures,
+    route,
+    ...chosen
+  }: SignaturesChoice & FinalityChoice & RevisionChoice & Pick<NetworkFiles, "takesBids" | "route">,
 ): Promise<NetworkFiles> {
   const accountsPath = join(directory, "accounts.json");
   const indices = (count: number): readonly number[] => Array.from({ length: count }, (_, index) => index);
@@ -75,7 +80,7 @@ export async function openNetworkFiles(
   }
   const validators = indices(kept.validators).map((index) => validatorFilesOf(directory, index));
   const namedPorts = await namedPortsOf({ genesis, validators });
-  const files = { directory, genesis, accounts, issuer, accountsPath, validators, builders, takesBids, signatures, namedPorts };
+  const files = { directory, genesis, accounts, issuer, accountsPath, validators, builders, takesBids, signatures, route, namedPorts };
   await writeConfigurations(files);
   return files;
 }

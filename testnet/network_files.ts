@@ -34,6 +34,7 @@ import type { SealingBackend } from "../types/sealing/sealing.ts";
 import { createDevAccounts, createDevSeeds, DEV_EXTRA_ASSETS, DEV_GENESIS_TIME_MS, withTestnetSymbols } from "./dev_chain.ts";
 import { FEE_ASSET, PREFUNDED_AMOUNT, TESTNET_PASSPHRASE } from "./parameters.ts";
 import { canBind, chooseFreePorts } from "./ports.ts";
+import type { Route } from "./proxy/connections.ts";
 import type { SignaturesChoice } from "./signatures_option.ts";
 import { writeRoster } from "./trace/roster.ts";
 import { FIRST_NONCE, type FundedAccount } from "./transactions.ts";
@@ -71,9 +72,6 @@ export interface NetworkFiles extends SignaturesChoice {
   /** For a resumed network: the result of `namedPortsOf` before this run wrote anything. */
   readonly namedPorts?: readonly (number | undefined)[];
 }
-
-/** Returns the port at which `from` reaches `to`, which itself listens on `port`. */
-export type Route = (pair: { readonly from: number; readonly to: number }, port: number) => Promise<number>;
 
 /** A chain that the caller defines, with its own accounts. The testnet's accounts own nothing on it. */
 export interface GivenChain extends FinalityChoice, RevisionChoice {

@@ -16,9 +16,10 @@ import { planWorkload, WORKLOAD_OPTION, type Workload } from "./modules/workload
 import { moduleOptionsOf, namingKeys } from "./modules/workload_keys.ts";
 import type { ApplicationName } from "./network_files.ts";
 import { RECEIPTS_OPTIONS, receiptsOf } from "./receipts_option.ts";
+import { REGIONS_OPTION, type RegionsChoice, regionsOf } from "./regions.ts";
 import { SIGNATURES_OPTION, type SignaturesChoice, signaturesOf } from "./signatures_option.ts";
 
-export interface TestnetOptions extends SignaturesChoice, FinalityChoice, RevisionChoice, ClustersChoice {
+export interface TestnetOptions extends SignaturesChoice, FinalityChoice, RevisionChoice, ClustersChoice, RegionsChoice {
   readonly validators: number;
   /** Transactions per second that are submitted; 0: none. */
   readonly load: number;
@@ -85,6 +86,7 @@ export const HELP_OPTIONS = {
 const WORKLOAD_OPTIONS = {
   validators: { type: "string", value: "N", about: `the number of validators, 1 to ${TESTNET_VALIDATORS_MAX} (default: 4)` },
   ...CLUSTERS_OPTION,
+  ...REGIONS_OPTION,
   load: { type: "string", value: "N", about: "transfers per second (default: 20, or 0 with a workload)" },
   sealed: {
     type: "string",
@@ -167,13 +169,15 @@ function optionsOf(values: Values, ownRuntime: "node" | "deno", modules: readonl
   const workload = planWorkload(modules, values, { application, kept, ...clusters });
   const load = integerOf(values.load, { name: "--load", min: 0, max: LOAD_MAX, fallback: workload.modulePlans.length === 0 ? 20 : 0 });
   const builders = integerOf(values.builders, { name: "--builders", min: 0, max: BUILDERS_MAX, fallback: kept?.builders ?? 0 });
+  const validators = integerOf(values.validators, {
+    name: "--validators",
+    min: 1,
+    max: TESTNET_VALIDATORS_MAX,
+    fallback: kept?.validators ?? 4,
+  });
   const options: TestnetOptions = {
-    validators: integerOf(values.validators, {
-      name: "--validators",
-      min: 1,
-      max: TESTNET_VALIDATORS_MAX,
-      fallback: kept?.validators ?? 4,
-    }),
+    validators,
+    ...regionsOf(values, validators),
     load,
     sealed: integerOf(values.sealed, { name: "--sealed", min: 0, max: SEALED_MAX, fallback: 0 }),
     builders,

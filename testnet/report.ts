@@ -9,6 +9,7 @@ import { describeWorkload } from "./modules/workload.ts";
 import type { NetworkFiles } from "./network_files.ts";
 import type { TestnetOptions } from "./options.ts";
 import { FEE_ASSET, PREFUNDED_AMOUNT, TESTNET_PASSPHRASE } from "./parameters.ts";
+import { describeRegions } from "./regions.ts";
 
 interface ReportContext {
   readonly options: TestnetOptions;
@@ -29,6 +30,7 @@ export function announceStart({ options, output }: ReportContext): void {
   const load = options.sealed === 0 ? open : `${open} and ${options.sealed} sealed ones/s`;
   const application = options.applicationFile ?? options.application;
   output.say(`starting ${options.validators} validators on ${options.runtime}, application ${application}, ${load}, ${until}`);
+  if (options.regions !== undefined) output.say(describeRegions(options.regions, options.validators));
   if (options.workload !== undefined) output.say(describeWorkload(options.workload).join("\n"));
   output.event({ type: "start", ...options, durationMs: options.durationMs ?? null, dataDirectory: options.dataDirectory ?? null });
 }

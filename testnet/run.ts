@@ -21,6 +21,8 @@ import { requireAgreement } from "./observed_agreement.ts";
 import type { TestnetOptions } from "./options.ts";
 import { accountRangesOf } from "./parameters.ts";
 import { ProcessEnded } from "./processes.ts";
+import { type Connections, createConnections } from "./proxy/connections.ts";
+import { topologyOf } from "./regions.ts";
 import { requireNoneRepeated } from "./repeated.ts";
 import { announceCluster, announceDashboard, announceEnd, announceStart } from "./report.ts";
 import { createRpcClient, type RpcClient } from "./rpc_client.ts";
@@ -51,6 +53,7 @@ export interface RunContext {
 interface Parts {
   directory: RunDirectory | undefined;
   cluster: Cluster | undefined;
+  relay?: Connections;
   client: RpcClient;
   dashboard: Dashboard | undefined;
   /** Accounts that the dashboard lends to its users. */
@@ -127,6 +130,7 @@ async function runToEnd(context: RunContext, parts: Parts): Promise<number> {
   parts.client.close();
   parts.dashboard?.close();
   await parts.cluster?.stop();
+  parts.relay?.close();
   if (!options.keep) parts.directory?.remove();
   const builders = parts.builders === undefined ? undefined : { ...parts.builders, bundles: parts.builders.traffic.counters };
   const summary = summaryOf({
@@ -165,7 +169,9 @@ async function perform(context: RunContext, parts: Parts): Promise<void> {
   announceDashboard(context.output, parts.dashboard.address);
   announceStart(context);
   parts.directory = prepareDirectory(options.dataDirectory);
+  if (options.regions !== undefined) parts.relay = createConnections(context.nowMs, topologyOf(options.regions, options.validators));
   const cluster = createCluster({
+    route: parts.relay?.route,
     directory: parts.directory,
     validators: options.validators,
     builders: options.builders,

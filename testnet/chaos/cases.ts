@@ -13,6 +13,7 @@ import { mapClusters } from "../../simulator/scenario/clusters.ts";
 import { withFastFinality } from "../../simulator/scenario/finality.ts";
 import { findScenario, purposeIn } from "../../simulator/scenario/library.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
+import { topologyOf } from "../regions.ts";
 import type { ChaosRunOptions } from "./options.ts";
 import { type PlanResult, planProcesses } from "./plan.ts";
 import { PROCESS_SCENARIOS } from "./process_scenarios/all.ts";
@@ -60,10 +61,11 @@ export function readScenario(name: string, modules: readonly SimulatedModule[]):
 }
 
 /** Undefined if no process scenario has this name. */
-function scriptedCase(name: string, options: ChaosRunOptions, known: readonly ProcessScenario[]): ProcessScenarioCase | undefined {
+function scriptedCase(name: string, options: ChaosRunOptions, known: readonly ProcessScenario[]): Case | undefined {
   const scripted = known.find((each) => each.name === name.replaceAll("-", "_"));
   if (scripted === undefined) return undefined;
   const { driver, checkout } = options;
+  if (driver === "simulated" && scripted.simulatedAs !== undefined) return { ...readCase(scripted.simulatedAs, options), name };
   if (driver === "simulated") throw new CommandFailure("usage", `${name} is about real processes: leave out --driver simulated`);
   if (scripted.takesCheckout && checkout === undefined) {
     throw new CommandFailure("usage", `${name} needs a checkout of the older release, with its packages installed: --from DIR`);
@@ -109,8 +111,10 @@ function soakCase(options: ChaosRunOptions, { lastsMs, validators }: NonNullable
   };
 }
 
-function withOptions(scenario: Scenario, options: ChaosRunOptions): Scenario {
-  const { revision } = options;
+function withOptions(given: Scenario, options: ChaosRunOptions): Scenario {
+  const { revision, regions } = options;
+  const scenario =
+    regions === undefined ? given : mapClusters(given, (plan) => ({ ...plan, topology: topologyOf(regions, plan.weights.length) }));
   const chosen = withChosen(revision === undefined ? scenario : mapClusters(scenario, (plan) => ({ ...plan, revision })), options);
   return options.finality === "fast" ? withFastFinality(chosen) : chosen;
 }
@@ -129,5 +133,6 @@ function commandOf(words: readonly string[], seed: number | undefined, options: 
   const own = driver === "simulated" ? ["--driver simulated"] : runtime === OWN_RUNTIME ? [] : [`--runtime ${runtime}`];
   if (options.finality === "fast") own.push("--finality fast");
   if (options.revision !== undefined) own.push(`--revision ${options.revision}`);
+  if (options.regions !== undefined) own.push(`--regions ${options.regions.join(",")}`);
   return ["npm run chaos --", ...words, ...moduleArguments(options), ...own, ...(seed === undefined ? [] : [`--seed ${seed}`])].join(" ");
 }

@@ -13,11 +13,12 @@ import type { LoadedChoice } from "../../simulator/modules/choice.ts";
 import { MODULE_OPTIONS, type ModuleOptions, moduleOptionsOf } from "../../simulator/modules/choice_options.ts";
 import { hasModules } from "../launcher_program.ts";
 import type { TestnetModule } from "../module_testnet.ts";
+import { REGIONS_OPTION, type RegionsChoice, regionsOf } from "../regions.ts";
 
 export const DRIVERS = ["process", "simulated"] as const;
 export type DriverName = (typeof DRIVERS)[number];
 
-export interface ChaosOptions extends ModuleOptions, FinalityChoice, RevisionChoice {
+export interface ChaosOptions extends ModuleOptions, FinalityChoice, RevisionChoice, RegionsChoice {
   /** Names or files. */
   readonly scenarios: readonly string[];
   /** Undefined if each scenario runs once, on its own cluster. */
@@ -75,6 +76,7 @@ export const CHAOS_OPTIONS = {
     about: "run real validators on this machine, or simulated ones in simulated time (process)",
   },
   ...MODULE_OPTIONS,
+  ...REGIONS_OPTION,
   finality: { ...FINALITY_OPTION.finality, about: "fast switches fast finality on in every scenario (standard: as the scenario says)" },
   revision: { ...REVISION_OPTION.revision, about: "the revision that every chain begins with (as the scenario says, or else the latest)" },
   from: { type: "string", value: "DIR", about: "for release_upgrade: a checkout of the older release, with its packages installed" },
@@ -134,6 +136,7 @@ export function parseChaosOptions(args: readonly string[], ownRuntime: "node" | 
     ...moduleOptionsOf(values),
     ...finalityChoiceOf(values),
     ...revision,
+    ...regionsOf(values),
     junitFile: values.junit,
     reportFile: values.report,
   };

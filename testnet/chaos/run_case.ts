@@ -18,6 +18,7 @@ import { labelled, splitOutput } from "../clusters/output.ts";
 import { type Finding, gravestFirst } from "../control/conclusion.ts";
 import type { LiveStatus } from "../control/status.ts";
 import { planModules } from "../module_testnet.ts";
+import { topologyOf } from "../regions.ts";
 import type { Case, ScenarioCase } from "./cases.ts";
 import { renderLiveView } from "./live_view.ts";
 import type { ChaosRunOptions } from "./options.ts";
@@ -163,12 +164,13 @@ function checkedIn(each: Case): readonly string[] {
 async function runReal(
   each: Case,
   run: Omit<ProcessRunOptions, "plan"> & LoadedChoice,
-  { loadTestnetModules, finality, revision }: ChaosRunOptions,
+  { loadTestnetModules, finality, revision, regions }: ChaosRunOptions,
 ): Promise<readonly Finding[]> {
   if (each.type === "story") {
     const { scripted, checkout } = each;
     const { validators } = scripted;
-    const { chaos, tell } = scripted.prepare(checkout);
+    const { chaos: own, tell } = scripted.prepare(checkout);
+    const chaos = regions === undefined ? own : { ...own, distances: topologyOf(regions, validators) };
     const common = { onLook: undefined, ...run, validators, chaos, tell, finality, revision };
     if (scripted.traffic !== undefined) {
       const modules = (await loadTestnetModules?.()) ?? [];

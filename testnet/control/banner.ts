@@ -3,6 +3,7 @@
 import { TESTNET_ACCOUNTS } from "../../client/testnet.ts";
 import { formatTable } from "../../node/command/result.ts";
 import type { AccountId, ChainId } from "../../types/ids.ts";
+import { describeRegions } from "../regions.ts";
 import { describeStatus, type LiveStatus } from "./status.ts";
 
 export interface TestnetAccess {
@@ -44,6 +45,7 @@ export type ShownCluster = LiveStatus & { readonly ended?: readonly string[] } &
 export function describeClusters(clusters: readonly ShownCluster[]): string {
   const parts = clusters.flatMap((cluster, index) => [
     `${clusters.length === 1 ? "" : `Cluster ${index}\n`}${describeStatus(cluster)}`,
+    ...(cluster.regions === undefined ? [] : [describeRegions(cluster.regions, cluster.validators.length)]),
     ...(cluster.ended ?? []),
     ...(cluster.url === undefined ? [] : [describeAccess(index === clusters.length - 1 ? cluster : { ...cluster, accounts: [] })]),
     ...(cluster.url === undefined || cluster.custody === undefined ? [] : [describeCustody(cluster.custody)]),

@@ -19,6 +19,7 @@ import { createFaucet, type Faucet } from "../faucet.ts";
 import type { TestnetModule } from "../module_testnet.ts";
 import type { NetworkFiles } from "../network_files.ts";
 import { TESTNET_VALIDATORS_MAX } from "../options.ts";
+import { requireValidators } from "../regions.ts";
 import { runningMs } from "../running_time.ts";
 import type { FundedAccount } from "../transactions.ts";
 import { ACCOUNTS_SHOWN, type TestnetAccess } from "./banner.ts";
@@ -114,11 +115,12 @@ export async function hostTestnet(plan: HostPlan, { isPublished, ...options }: H
 }
 
 /** Throws CommandFailure, and has then removed the testnet's directory (TN25). */
-async function venueOf({ name, venue, validators: given, modulePlans: plans }: HostPlan, modules: readonly TestnetModule[]) {
+async function venueOf({ name, venue, validators: given, modulePlans: plans, regions = [] }: HostPlan, modules: readonly TestnetModule[]) {
   if (venue === undefined) return {};
   try {
     const testnetVenue = await (await import("../venue/testnet_venue.ts")).readTestnetVenue(venue.file, modules);
     const validators = venue.hasValidators ? given : testnetVenue.validators;
+    requireValidators(regions, validators);
     const modulePlans = [...plans, ...testnetVenue.plans.filter((own) => plans.every((each) => each.name !== own.name))];
     if (validators <= TESTNET_VALIDATORS_MAX) return { testnetVenue, validators, modulePlans };
     throw new CommandFailure(

@@ -27,6 +27,7 @@ import { createMonitor, describeWaiting, type Monitor } from "../monitor.ts";
 import type { ApplicationName, GivenChain, NetworkFiles } from "../network_files.ts";
 import { describeExit, type ProcessExit } from "../processes.ts";
 import { createConnections } from "../proxy/connections.ts";
+import { type RegionsChoice, type RegionsTopology, topologyOf } from "../regions.ts";
 import { createRpcClient } from "../rpc_client.ts";
 import { runningMs } from "../running_time.ts";
 import type { SignaturesChoice } from "../signatures_option.ts";
@@ -45,7 +46,7 @@ import { performProcessAct } from "./process_acts.ts";
 import type { LiveStatus, ValidatorState } from "./status.ts";
 import { storeOf } from "./store_faults.ts";
 
-export interface LiveOptions extends LiveModulesOptions, SignaturesChoice, SignersChoice, FinalityChoice, RevisionChoice {
+export interface LiveOptions extends LiveModulesOptions, SignaturesChoice, SignersChoice, FinalityChoice, RevisionChoice, RegionsChoice {
   readonly name: string;
   readonly directory: string;
   readonly application: ApplicationName;
@@ -88,6 +89,8 @@ export interface ChaosRun extends SignersChoice {
   readonly seed: number;
   /** Routes the connections between validators through a relay, so that they can be reset or frozen. */
   readonly breaksConnections?: true;
+  /** The relay delays all connections by these. */
+  readonly distances?: RegionsTopology;
   /** Makes a network that older releases can join. Returns the checkout that a validator runs from, or undefined for this one. */
   readonly checkoutOf?: (validator: number) => string | undefined;
   /** Faults that are active from the start. */
@@ -145,7 +148,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   let networkFiles: NetworkFiles | undefined;
   const shutdown = new AbortController();
   const modules = createLiveModules(options, LIVE_LOAD_MAX);
-  const connections = chaos === undefined || chaos.breaksConnections === true ? createConnections(nowMs) : undefined;
+  const { connections, guestRoute } = relayOf(options);
   const onTakeover = (validator: number): void => {
     monitor.restarted(validator);
     load?.resubmit(validator);
@@ -154,7 +157,8 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   const topology = { validators: count, builders, takesBids: builders > 0, more: signers, route: connections?.route };
   const processOptions = processOptionsOf(options, directory.path);
   const cluster: Cluster = createCluster({ directory, ...topology, ...modules.genesis, ...processOptions, onReady, onCrash });
-  const guests = createGuests({ directory: directory.path, validators: count, control, client, onProcess, ...launchOf(options, modules) });
+  const launch = launchOf(options, modules);
+  const guests = createGuests({ directory: directory.path, validators: count, control, client, onProcess, route: guestRoute, ...launch });
   const monitor: Monitor = createMonitor({ client, validators: count, targets: () => cluster.serving(), nowMs });
   const observed = { cluster, monitor, states, faults, connections, weights: () => weightsOf(chaos), loadPerSecond: () => loadPerSecond };
   const { look, watch, finalHeight, isHealthy } = createObserver(options, { ...observed, signers });
@@ -237,6 +241,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
         const status = await look();
         return {
           ...status,
+          ...(options.regions && { regions: options.regions }),
           guests: await guests.look(),
           ended: [...ends].filter(([index]) => states[index] === "ended").map(([, exit]) => describeExit(exit)),
         };
@@ -331,6 +336,14 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
       cluster.killAllNow();
     },
   };
+}
+
+/** Connections that are neither delayed nor broken stay direct, which saves processor time. */
+function relayOf({ chaos, regions, validators }: LiveOptions) {
+  const distances = regions === undefined ? chaos?.distances : topologyOf(regions, validators);
+  const isRelayed = chaos === undefined || chaos.breaksConnections === true || distances !== undefined;
+  const connections = isRelayed ? createConnections(nowMs, distances) : undefined;
+  return { connections, guestRoute: distances && connections?.route };
 }
 
 const launchOf = ({ runtime, applicationFile }: LiveOptions, { genesis }: LiveModules) => ({

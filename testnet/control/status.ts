@@ -24,6 +24,8 @@ export interface ValidatorRow {
 }
 
 export interface LiveStatus {
+  /** With `--regions`: the validators take these in turn. */
+  readonly regions?: readonly string[];
   readonly name: string;
   /** Whether a block was finalized recently and all validators agree. */
   readonly isFinal: boolean;

@@ -14,6 +14,7 @@ import { type PlannedWorkload, planWorkload, WORKLOAD_OPTION } from "../modules/
 import { moduleOptionsOf } from "../modules/workload_keys.ts";
 import { BUILDERS_MAX, TESTNET_VALIDATORS_MAX } from "../options.ts";
 import { RECEIPTS_OPTIONS, receiptsOf } from "../receipts_option.ts";
+import { REGIONS_OPTION, type RegionsChoice, regionsOf } from "../regions.ts";
 import { SIGNATURES_OPTION, type SignaturesChoice, signaturesOf } from "../signatures_option.ts";
 import { SIGNERS_OPTIONS, type SignersChoice, signersOf } from "../signers/options.ts";
 import { VENUE_OPTION, type VenueChoice, venueChoiceOf } from "../venue/option.ts";
@@ -28,6 +29,7 @@ export interface HostPlan
     RevisionChoice,
     ClustersChoice,
     ClosedChoice,
+    RegionsChoice,
     PlannedWorkload,
     VenueChoice {
   readonly name: string;
@@ -62,6 +64,7 @@ export const UP_OPTIONS = {
   validators: { type: "string", value: "N", about: `the number of validators, 1 to ${TESTNET_VALIDATORS_MAX} (default: 4)` },
   ...CLUSTERS_OPTION,
   ...CLOSED_OPTION,
+  ...REGIONS_OPTION,
   builders: {
     type: "string",
     value: "N",
@@ -105,6 +108,7 @@ export function hostPlanOf(values: OptionValues<typeof UP_OPTIONS>, modules: rea
   const builders = integerOf(values.builders, { name: "--builders", min: 0, max: BUILDERS_MAX, fallback: 0 });
   if (builders > 0 && choice.application === "null")
     throw usageFailure("--builders needs --application ledger: the null application has no bonds to bid with");
+  const validators = integerOf(values.validators, { name: "--validators", min: 1, max: TESTNET_VALIDATORS_MAX, fallback: 4 });
   const isPlain =
     workload.modulePlans.length === 0 && (values.module ?? values.venue) === undefined && choice.applicationFile === undefined;
   return {
@@ -114,7 +118,8 @@ export function hostPlanOf(values: OptionValues<typeof UP_OPTIONS>, modules: rea
     ...closedOf(values),
     name: values.name ?? DEFAULT_NAME,
     port: values.port === undefined ? undefined : integerOf(values.port, { name: "--port", min: 0, max: portMax, fallback: 0 }),
-    validators: integerOf(values.validators, { name: "--validators", min: 1, max: TESTNET_VALIDATORS_MAX, fallback: 4 }),
+    validators,
+    ...regionsOf(values, values.venue === undefined ? validators : undefined),
     builders,
     load: integerOf(values.load, { name: "--load", min: 0, max: LIVE_LOAD_MAX, fallback: isPlain ? DEFAULT_LOAD : 0 }),
     runtime: choiceOf(values.runtime, { name: "--runtime", allowed: ["node", "deno", "mixed"], fallback: OWN_RUNTIME }),

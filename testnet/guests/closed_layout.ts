@@ -5,8 +5,8 @@ import { writeFile } from "node:fs/promises";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { HISTORY_GB_DEFAULT } from "../../node/config/config.ts";
-import { listedBy } from "../closed_option.ts";
 import { chooseFreePorts } from "../ports.ts";
+import { listedFullNodes, type Reach } from "./guest_routes.ts";
 
 export interface ClosedLayout {
   /** Where the full nodes are to listen, one for each validator. */
@@ -20,6 +20,7 @@ export async function closeNodes(network: {
   readonly directory: string;
   readonly validators: number;
   readonly builders: number;
+  readonly reach: Reach;
 }): Promise<ClosedLayout> {
   const ports = await chooseFreePorts(network.validators);
   const holders = ports.map((port) =>
@@ -29,10 +30,11 @@ export async function closeNodes(network: {
   );
   await Promise.all(holders.map((holder) => once(holder, "listening")));
   const addresses = ports.map((port) => `/ip4/127.0.0.1/tcp/${port}`);
-  const close = (prefix: string, count: number): readonly Promise<void>[] =>
-    Array.from({ length: count }, (_, index) => {
-      const config = { closed: { ownNodes: listedBy(index, addresses) }, history: HISTORY_GB_DEFAULT };
-      return writeFile(join(network.directory, `${prefix}${index}`, "config.json"), JSON.stringify(config));
+  const close = (kind: "v" | "b", count: number): readonly Promise<void>[] =>
+    Array.from({ length: count }, async (_, index) => {
+      const ownNodes = await listedFullNodes({ kind, position: index }, addresses, network.reach);
+      const config = { closed: { ownNodes }, history: HISTORY_GB_DEFAULT };
+      return writeFile(join(network.directory, `${kind}${index}`, "config.json"), JSON.stringify(config));
     });
   // A builder is admitted only once it is registered, and follows the chain through the full nodes until then.
   await Promise.all([...close("v", network.validators), ...close("b", network.builders)]);

@@ -24,10 +24,13 @@ export interface GuestPlan {
   readonly listen?: string | undefined;
   /** The addresses of full nodes, which it lists in place of closed validators. */
   readonly fullNodes?: readonly string[] | undefined;
+  /** Where it reaches a validator that listens on `address`. Default: there. */
+  readonly addressOf?: (validator: number, address: string) => Promise<string>;
 }
 
 /** Returns the path of its configuration. */
-export async function writeGuestFiles({ directory, validators, name, twinOf, listen, fullNodes }: GuestPlan): Promise<string> {
+export async function writeGuestFiles(plan: GuestPlan): Promise<string> {
+  const { directory, name, twinOf, listen, fullNodes } = plan;
   const own = join(directory, name);
   await mkdir(join(own, "data"), { recursive: true, mode: 0o700 });
   const keyFile = join(own, "keys.json");
@@ -40,7 +43,7 @@ export async function writeGuestFiles({ directory, validators, name, twinOf, lis
     dataDirectory: "data",
     observer: twinOf === undefined,
     listen: [listen ?? `/ip4/127.0.0.1/tcp/${port}`],
-    peers: fullNodes?.map((address) => ({ addresses: [address] })) ?? (await peersOf(directory, validators, twinOf)),
+    peers: fullNodes?.map((address) => ({ addresses: [address] })) ?? (await peersOf(plan)),
     rpc: { host: "127.0.0.1", port: listen === undefined ? (rpcPort ?? 0) : 0 },
     history: HISTORY_GB_DEFAULT,
   };
@@ -57,12 +60,12 @@ async function writeNewKeys(file: string): Promise<void> {
 }
 
 /** Where the validators listen, as their own configurations say. */
-function peersOf(directory: string, validators: number, except: number | undefined): Promise<NonNullable<ConfigFile["peers"]>> {
-  const others = Array.from({ length: validators }, (_, validator) => validator).filter((validator) => validator !== except);
+function peersOf({ directory, validators, twinOf, addressOf }: GuestPlan): Promise<NonNullable<ConfigFile["peers"]>> {
+  const others = Array.from({ length: validators }, (_, validator) => validator).filter((validator) => validator !== twinOf);
   return Promise.all(
     others.map(async (validator) => {
       const { listen } = await readJsonFile(join(directory, `v${validator}`, "config.json"), "configuration", listenSchema);
-      return { validator, addresses: listen };
+      return { validator, addresses: await Promise.all(listen.map(async (address) => addressOf?.(validator, address) ?? address)) };
     }),
   );
 }

@@ -5,15 +5,16 @@ import process from "node:process";
 import { CommandFailure } from "../../node/command/failure.ts";
 import { commandLineOf, PROJECT_ROOT, type RuntimeName } from "../../node/command/runtimes.ts";
 import { applicationArguments } from "../../node/modules/application_option.ts";
-import { listedBy } from "../closed_option.ts";
 import { TOKEN_VARIABLE } from "../control/token.ts";
 import { launcherOf } from "../launcher_program.ts";
 import { TESTNET_PASSPHRASE } from "../parameters.ts";
 import { createSupervisor, describeExit, ProcessEnded, type Supervisor } from "../processes.ts";
+import type { Route } from "../proxy/connections.ts";
 import type { RpcClient } from "../rpc_client.ts";
 import { fetchStatus } from "../rpc_shapes.ts";
 import { closeNodes } from "./closed_layout.ts";
 import { writeGuestFiles } from "./guest_files.ts";
+import { listedFullNodes, reachOf } from "./guest_routes.ts";
 
 export interface GuestRow {
   /** f0, f1, …: full nodes. t0, t1, …: a second process with a validator's key. */
@@ -66,9 +67,11 @@ export function createGuests(options: {
   readonly launcherArguments?: readonly string[] | undefined;
   readonly control: { readonly socket: string; readonly token: string };
   readonly client: RpcClient;
+  readonly route?: Route | undefined;
   readonly onProcess: (pid: number) => void;
 }): Guests {
   const { directory, validators, control } = options;
+  const reach = reachOf(options.route);
   const guests: Guest[] = [];
   let isStopped = false;
   const counts = { f: 0, t: 0 };
@@ -80,9 +83,11 @@ export function createGuests(options: {
     const name = `${kind}${position}`;
     const own = kind === "f" ? ownAddresses : undefined;
     const listen = own?.[position];
-    const fullNodes = own && listedBy(position, own).filter((address) => address !== listen);
+    const from = { kind, position: twinOf ?? position };
+    const fullNodes = own && (await listedFullNodes(from, own, reach));
+    const addressOf = (validator: number, address: string) => reach({ from, to: { kind: "v", position: validator } }, address);
     const end = Promise.withResolvers<TwinEnd>();
-    const config = writeGuestFiles({ directory, validators, name, twinOf, listen, fullNodes });
+    const config = writeGuestFiles({ directory, validators, name, twinOf, listen, fullNodes, addressOf });
     const commandLine = commandLineOf(options.runtime, launcherOf(), ["--control", control.socket, ...(options.launcherArguments ?? [])]);
     const plan = { index: ONLY, name, runtime: options.runtime, commandLine, input: "", logPath: join(directory, name, "log") };
     const input = JSON.stringify(["--config", await config, ...applicationArguments(options.applicationFile)]);
@@ -122,7 +127,7 @@ export function createGuests(options: {
   return {
     addFullNode: async () => look(await start("f", undefined)),
     async startClosed(builders, startNodes) {
-      const { addresses, release } = await closeNodes({ directory, validators, builders });
+      const { addresses, release } = await closeNodes({ directory, validators, builders, reach });
       const result = await startNodes().finally(release);
       ownAddresses = addresses;
       await Promise.all(addresses.map(() => start("f", undefined)));

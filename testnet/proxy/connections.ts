@@ -3,12 +3,16 @@
 import { Worker } from "node:worker_threads";
 import type { ConnectionCommand } from "../control/commands.ts";
 import type { ActiveFault } from "../faults/port.ts";
+import { oneWayMsOf, type RegionsTopology } from "../regions.ts";
 import type { Pair } from "./relay.ts";
 import type { RelayOrder, RelayResponse } from "./relay_worker.ts";
 
+/** Returns the port at which `from` reaches `to`, which itself listens on `port`. `beside` names the validators in whose regions the two
+ *  run, and defaults to `pair`. */
+export type Route = (pair: Pair, port: number, beside?: Pair) => Promise<number>;
+
 export interface Connections {
-  /** The port where `from` reaches `to`, which listens on `port` itself. */
-  route(pair: Pair, port: number): Promise<number>;
+  readonly route: Route;
   /** Returns a description of the effect. */
   perform(command: ConnectionCommand): string;
   /** Thaws all frozen connections and returns their labels. */
@@ -27,7 +31,8 @@ interface Stall {
   readonly pairs: readonly Pair[];
 }
 
-export function createConnections(nowMs: () => number): Connections {
+/** TN46: the delays of `topology` are no fault, so they outlast `heal`. */
+export function createConnections(nowMs: () => number, topology?: RegionsTopology): Connections {
   // The flags of a program that embeds the testnet are not for this thread: with --input-type it would not start.
   const worker = new Worker(new URL("./relay_worker.ts", import.meta.url), { execArgv: [], env: {} });
   // It never keeps the process from ending.
@@ -43,11 +48,16 @@ export function createConnections(nowMs: () => number): Connections {
   const reportStalls = (): void => order({ type: "stall", pairs: [...stalls.values()].flatMap(({ pairs }) => pairs) });
 
   return {
-    route(pair, port) {
+    route(pair, port, { from, to } = pair) {
+      const distance = topology && {
+        outMs: oneWayMsOf(topology, { from, to }),
+        backMs: oneWayMsOf(topology, { from: to, to: from }),
+        jitter: topology.jitter,
+      };
       const id = nextId++;
       return new Promise((resolve) => {
         routes.set(id, resolve);
-        order({ type: "route", id, pair, port });
+        order({ type: "route", id, pair, port, distance });
       });
     },
     perform({ act, label, ways }) {

@@ -1,7 +1,8 @@
 /** Relays the connections between validators through loopback ports, one for each dialer and target. So a connection can be reset, left
- *  half-open or frozen, which faults at the message port cannot do. */
+ *  half-open, frozen or delayed from its first byte on, which faults at the message port cannot do. */
 
 import { createServer, type Server, Socket } from "node:net";
+import { type Clock, type DelayLine, type Distance, NO_DISTANCE, openLines } from "./delay_line.ts";
 
 /** `from` dials `to`. */
 export interface Pair {
@@ -11,7 +12,7 @@ export interface Pair {
 
 export interface Relay {
   /** The port where `from` reaches `to`, which itself listens on `port`. A later call redirects it to the new port. */
-  route(pair: Pair, port: number): Promise<number>;
+  route(pair: Pair, port: number, distance?: Distance): Promise<number>;
   /** Resets every connection between the two, whoever dialed. Both ends notice. */
   reset(pair: Pair): void;
   /** Ends every connection between the two for `from` only. `to` does not notice, and whatever it sends is lost. */
@@ -25,50 +26,58 @@ interface Connection extends Pair {
   /** The dialer's socket, and the target's. */
   readonly near: Socket;
   readonly far: Socket;
+  readonly out: DelayLine;
+  readonly back: DelayLine;
   isOrphan: boolean;
 }
 
 const HOST = "127.0.0.1";
 
-export function createRelay(): Relay {
+export function createRelay(clock?: Clock): Relay {
   const routes = new Map<string, { readonly server: Server; readonly own: number; port: number }>();
   const connections = new Set<Connection>();
   let stalled: ReadonlySet<string> = new Set();
 
-  function accept(pair: Pair, near: Socket): void {
+  function accept(pair: Pair, near: Socket, distance: Distance): void {
     const port = routes.get(keyOf(pair))?.port;
     if (port === undefined) return void near.destroy();
     const far = new Socket({ allowHalfOpen: true });
-    const connection: Connection = { ...pair, near, far, isOrphan: false };
+    const connection: Connection = { ...pair, near, far, ...openLines(distance, clock), isOrphan: false };
     connections.add(connection);
     far.connect({ port, host: HOST });
-    for (const [socket, other] of [
-      [near, far],
-      [far, near],
+    for (const [socket, other, line] of [
+      [near, far, connection.out],
+      [far, near, connection.back],
     ] as const) {
       socket.setNoDelay(true);
       socket.on("data", (chunk: Buffer) => {
-        if (!connection.isOrphan && !other.write(chunk)) socket.pause();
+        if (connection.isOrphan) return;
+        line.carry(chunk.length, () => {
+          if (connection.isOrphan) return;
+          if (other.writable) other.write(chunk);
+          flow(connection);
+        });
+        if (line.isFull) socket.pause();
       });
       socket.on("drain", () => flow(connection));
-      socket.on("end", () => (connection.isOrphan ? socket.end() : other.end()));
+      socket.on("end", () => (connection.isOrphan ? socket.end() : line.carry(0, () => other.end())));
       // "close" follows, and ends the other side the same way.
       socket.on("error", () => undefined);
       socket.on("close", (hadError) => {
-        if (!connection.isOrphan) end(other, hadError);
+        if (!connection.isOrphan) line.carry(0, () => end(other, hadError));
         if (near.destroyed && far.destroyed) connections.delete(connection);
       });
     }
     flow(connection);
   }
 
-  /** Reads from each end unless it is stalled, or the other end is full. */
-  function flow({ from, to, near, far }: Connection): void {
-    for (const [socket, other, way] of [
-      [near, far, { from, to }],
-      [far, near, { from: to, to: from }],
+  /** Reads from each end unless it is stalled, or its line or the other end is full. */
+  function flow({ from, to, near, far, out, back }: Connection): void {
+    for (const [socket, other, line, way] of [
+      [near, far, out, { from, to }],
+      [far, near, back, { from: to, to: from }],
     ] as const) {
-      if (stalled.has(keyOf(way)) || other.writableNeedDrain) socket.pause();
+      if (stalled.has(keyOf(way)) || line.isFull || other.writableNeedDrain) socket.pause();
       else socket.resume();
     }
   }
@@ -77,13 +86,13 @@ export function createRelay(): Relay {
     [...connections].filter((each) => (each.from === from && each.to === to) || (each.from === to && each.to === from));
 
   return {
-    async route(pair, port) {
+    async route(pair, port, distance = NO_DISTANCE) {
       const known = routes.get(keyOf(pair));
       if (known !== undefined) {
         known.port = port;
         return known.own;
       }
-      const server = createServer({ allowHalfOpen: true }, (socket) => accept(pair, socket));
+      const server = createServer({ allowHalfOpen: true }, (socket) => accept(pair, socket, distance));
       await new Promise<void>((resolve, reject) => {
         server.once("error", reject);
         server.listen({ port: 0, host: HOST }, resolve);

@@ -64,7 +64,9 @@ const firstNodesOf = ({ validators, builders }: NetworkFiles): readonly Process[
   [...validators, ...builders].map(({ configPath }, index) => ({ index, folder: dirname(configPath) }));
 
 const routed = async ({ route }: NetworkFiles, { from, to }: { readonly from: Process; readonly to: Process }, port: number) =>
-  route === undefined ? port : route({ from: from.index, to: to.index }, port);
+  route === undefined
+    ? port
+    : route({ from: from.index, to: to.index }, port, { from: from.beside ?? from.index, to: to.beside ?? to.index });
 
 const addressOf = (port: number): string => `/ip4/${HOST}/tcp/${port}`;
 const portOf = ({ listen }: ConfigFile): number => Number(listen[0]?.split("/")[4]);

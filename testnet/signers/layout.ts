@@ -9,6 +9,8 @@ export interface Process {
   /** Its number at the supervisor and at the relay. Node a has its validator's index. */
   readonly index: number;
   readonly folder: string;
+  /** The validator in whose region it runs, if that is not `index`. */
+  readonly beside?: number;
 }
 
 export interface SignerNode extends Process {
@@ -30,8 +32,12 @@ export function layoutOf(
   let next = validators + builders;
   return (plan.validators ?? [...Array(validators).keys()]).map((validator) => {
     const first = { index: validator, name: "a", folder: join(directory, `v${validator}`) };
-    const signer = { index: next++, folder: join(directory, `s${validator}`) };
-    return { validator, signer, nodes: plan.hasStandby ? [first, { index: next++, name: "b", folder: `${first.folder}b` }] : [first] };
+    const signer = { index: next++, beside: validator, folder: join(directory, `s${validator}`) };
+    return {
+      validator,
+      signer,
+      nodes: plan.hasStandby ? [first, { index: next++, beside: validator, name: "b", folder: `${first.folder}b` }] : [first],
+    };
   });
 }
 

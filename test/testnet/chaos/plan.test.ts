@@ -2,9 +2,10 @@
 
 import t from "tap";
 import { on, scenario } from "../../../simulator/scenario/build.ts";
-import { DEFAULT_SEALING } from "../../../simulator/scenario/defaults.ts";
+import { DEFAULT_MEMBERS, DEFAULT_SEALING } from "../../../simulator/scenario/defaults.ts";
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";
 import { SMALL_MATRIX } from "../../../simulator/scenario/small_matrix.ts";
+import { topologyPart } from "../../../testnet/chaos/parts/topology.ts";
 import { type ProcessPlan, planProcesses } from "../../../testnet/chaos/plan.ts";
 import { checkCommand } from "../../../testnet/control/commands.ts";
 import { findScenario, modules } from "../../support/simulator.ts";
@@ -75,7 +76,12 @@ t.test("planProcesses: the chain has the scenario's weights, and its clients own
 
 t.test("planProcesses: regions, half the round trip each way and the jitter on top", async (t) => {
   const regions = ["north", "west", "east", "far"];
-  const { begin: topology } = planOf(quiet({ topology: { type: "regions", regions, matrix: SMALL_MATRIX, jitter: 0.5 } })).chaos;
+  const distant = quiet({ topology: { type: "regions", regions, matrix: SMALL_MATRIX, jitter: 0.5 } });
+  const { begin, distances } = planOf(distant).chaos;
+  t.strictSame({ begin, distances }, { begin: [], distances: distant.topology }, "the relay delays, and nothing is delayed twice");
+  const withMembers = { ...distant, members: { ...DEFAULT_MEMBERS, seats: 4 } };
+  t.strictSame(topologyPart.chaos?.(withMembers), {});
+  const topology = topologyPart.setup?.(withMembers) ?? [];
   t.equal(topology.length, 4);
   t.match(topology[0], { slot: "topology from 0", actions: [{ from: [0], to: [1], extraDelayMs: [12, 18] }, { to: [2] }, { to: [3] }] });
   for (const command of topology) t.same(checkCommand(command, 4), command);

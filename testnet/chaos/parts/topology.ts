@@ -1,14 +1,24 @@
-/** The delays between validators of a scenario, as faults of links that last for the whole run. */
+/** The delays between validators of a scenario. The relay applies those of regions (TN46). Others are faults of links that last for the
+ *  whole run. */
 
-import type { Topology } from "../../../simulator/scenario/manifest.ts";
+import type { Scenario, Topology } from "../../../simulator/scenario/manifest.ts";
 import type { FaultCommand } from "../../control/commands.ts";
 import type { LinkFault } from "../../faults/port.ts";
+import { oneWayMsOf, type RegionsTopology } from "../../regions.ts";
 import type { ScenarioPart } from "./part.ts";
 
 export const topologyPart: ScenarioPart = {
   obstacles: () => [],
-  setup: ({ topology, weights }) => commandsOf(topology, weights.length),
+  chaos(scenario) {
+    const distances = relayedOf(scenario);
+    return distances === undefined ? {} : { distances };
+  },
+  setup: (scenario) => (relayedOf(scenario) === undefined ? commandsOf(scenario.topology, scenario.weights.length) : []),
 };
+
+/** Members dial the addresses that the chain records, which do not lead through the relay. */
+const relayedOf = ({ topology, members }: Scenario): RegionsTopology | undefined =>
+  topology.type === "regions" && members === undefined ? topology : undefined;
 
 function commandsOf(topology: Topology, count: number): readonly FaultCommand[] {
   const all = Array.from({ length: count }, (_, index) => index);
@@ -19,11 +29,10 @@ function commandsOf(topology: Topology, count: number): readonly FaultCommand[] 
     return { type: "fault", slot: `topology ${name}`, label: `distance ${name}`, actions };
   };
   if (topology.type === "uniform") return [command("of all", [link(all, all, topology.delayMs)])];
-  const { regions, matrix, jitter } = topology;
+  const { jitter } = topology;
   return all.map((from) => {
-    const row = matrix.roundTripMs[matrix.regions.indexOf(regions[from] ?? "")] ?? [];
     const actions = all.flatMap((to) => {
-      const oneWayMs = (row[matrix.regions.indexOf(regions[to] ?? "")] ?? 0) / 2;
+      const oneWayMs = oneWayMsOf(topology, { from, to });
       return from === to ? [] : [link([from], [to], [microseconds(oneWayMs), microseconds(oneWayMs * (1 + jitter))])];
     });
     return command(`from ${from}`, actions);

@@ -12,6 +12,8 @@ export interface ProcessScenario {
   /** What it demonstrates, like the opening comment of a scenario file. */
   readonly purpose: string;
   readonly validators: number;
+  /** The scenario file with the same fault and checks, which `--driver simulated` runs in its place. */
+  readonly simulatedAs?: string | undefined;
   /** Takes a checkout of an older release, `--from DIR`. */
   readonly takesCheckout: boolean;
   /** Runs on a testnet with this module active, whose load the script sets. It gets only the checks of a run with older releases. */

@@ -9,10 +9,11 @@ const LOAD = 10;
 const scenarioOf = (
   name: string,
   purpose: string,
-  { script, leaseMs }: { readonly script: Script; readonly leaseMs?: number },
+  { script, leaseMs, simulatedAs }: { readonly script: Script; readonly leaseMs?: number; readonly simulatedAs?: string },
 ): ProcessScenario => ({
   name,
   purpose,
+  simulatedAs,
   validators: 4,
   takesCheckout: false,
   // The simulator's checkers assume one node for each validator, so the script reads the trace events itself.
@@ -30,6 +31,7 @@ export const STANDBY_SCENARIOS: readonly ProcessScenario[] = [
     "The active node is killed while another validator is down. Its standby votes within 5 s, and decrypts.",
     {
       script: "killActive",
+      simulatedAs: "signer_active_killed",
     },
   ),
   scenarioOf("standby_after_freeze", "The active node is frozen, and wakes up after its standby has taken over. It becomes the standby.", {
