@@ -5,6 +5,7 @@ export interface MemoryTrend {
   readonly series: readonly { readonly atMs: number; readonly bytes: number }[];
   /** From the third to the last quarter of the time since the process started. Null if that was under five minutes. */
   readonly growthPerHour: number | null;
+  /** Null if the run was too short to tell. */
   readonly trend: "flat" | "growing" | null;
 }
 
@@ -20,11 +21,14 @@ interface Reading {
   readonly bytes: number;
 }
 
+const TREND_WORDS = { flat: "flat", growing: "GROWING" } as const;
 const READINGS_MAX = 2_048;
 const SERIES_LENGTH = 12;
 /** Until then, compiled code and caches hide any leak. */
 const TREND_MS_MIN = 300_000;
-const FLAT_GROWTH_MAX = 0.05;
+/** As shares of the memory: growth within a quarter of the run, and change in an hour. */
+const GROWTH_MIN = 0.05;
+const FLAT_PER_HOUR_MAX = 0.05;
 
 export function createMemoryHistory(): MemoryHistory {
   let readings: Reading[] = [];
@@ -48,7 +52,8 @@ export function createMemoryHistory(): MemoryHistory {
       if (third === undefined || last === undefined || spanOf(life) < TREND_MS_MIN) return { series, growthPerHour: null, trend: null };
       const growth = last.bytes - third.bytes;
       const growthPerHour = Math.round((growth * 3_600_000) / (last.atMs - third.atMs));
-      return { series, growthPerHour, trend: growth > FLAT_GROWTH_MAX * third.bytes ? "growing" : "flat" };
+      if (growth > GROWTH_MIN * third.bytes) return { series, growthPerHour, trend: "growing" };
+      return { series, growthPerHour, trend: Math.abs(growthPerHour) <= FLAT_PER_HOUR_MAX * third.bytes ? "flat" : null };
     },
   };
 }
@@ -58,7 +63,7 @@ export function describeMemory({ series, growthPerHour, trend }: MemoryTrend): s
   const verdict =
     growthPerHour === null
       ? `no trend before ${TREND_MS_MIN / 60_000} minutes`
-      : `${trend === "flat" ? "flat" : "GROWING"} (${megabytes(growthPerHour)} MB an hour at the end)`;
+      : `${trend === null ? "too short to tell" : TREND_WORDS[trend]} (${megabytes(growthPerHour)} MB an hour at the end)`;
   return `${series.map(({ bytes }) => megabytes(bytes)).join(" ")} MB; ${verdict}`;
 }
 

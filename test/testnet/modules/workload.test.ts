@@ -81,6 +81,7 @@ t.test("TN39: warm-up and a sawtooth are flat, a leak grows, and a restart begin
     { trend: "flat", series: { length: 12 } },
   );
   t.match(describeMemory(trendOf((minute) => 200 + 2 * minute)), /^205 215 .* 315 MB; GROWING \(120 MB an hour/);
+  t.match(describeMemory(trendOf((minute) => 200 + 4 * minute, 52)), /too short to tell \(2[34]\d MB an hour/);
   const afterRestart = (minute: number): number => (minute < 45 ? 200 : 300);
   t.same([trendOf(afterRestart).trend, trendOf(afterRestart, 45).trend, trendOf(afterRestart, 56).trend], ["growing", "flat", null]);
 });
