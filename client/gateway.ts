@@ -44,9 +44,11 @@ export interface GatewayOptions {
 }
 
 export interface Gateway {
-  readonly fetch: (request: Request) => Promise<Response>;
-  /** Passes on an order link that a server has upgraded itself, as on Node. `address` is the request's URL. */
-  readonly passLink: (socket: ClientSocket, address: string) => void;
+  /** `info` is what `Deno.serve` passes, with the client's IP address. */
+  readonly fetch: (request: Request, info?: unknown) => Promise<Response>;
+  /** Passes on an order link that a server has upgraded itself, as on Node. `address` is the request's URL. With `clientIp`, one
+   *  client cannot hold all links. */
+  readonly passLink: (socket: ClientSocket, address: string, clientIp?: string) => void;
 }
 
 type Sent = Pick<HttpRequest, "body" | "signal">;
@@ -136,14 +138,14 @@ export function createGateway(options: GatewayOptions): Gateway {
 
   return {
     passLink: links.pass,
-    async fetch(request) {
+    async fetch(request, info = undefined) {
       const { method, signal } = request;
       // Deno builds the URL from the Host header without checking it.
       const url = httpUrlOf(request.url);
       if (url === undefined) return answerOf(400, { error: { code: "badRequest", message: "the request's host or path is invalid" } });
       if (method === "OPTIONS")
         return new Response(null, { status: 204, headers: { ...HEADERS, "access-control-allow-headers": "content-type" } });
-      const upgraded = method === "GET" && url.pathname === orderLinkRoute.path ? links.upgrade(request) : undefined;
+      const upgraded = method === "GET" && url.pathname === orderLinkRoute.path ? links.upgrade(request, info) : undefined;
       if (upgraded !== undefined) return upgraded;
       if (method === "GET" && (isRead(url) || isModuleRead(url, modules))) return firstGood(url, { body: undefined, signal });
       if (method !== "POST" || !SUBMISSIONS.includes(url.pathname))

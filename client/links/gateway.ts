@@ -1,5 +1,6 @@
 /** OL13: a gateway passes an order link on to one of its nodes, unread. It proves nothing on it. */
 
+import { AddressShares, addressOfHost } from "../../types/collections/address_shares.ts";
 import { LINK_CLOSE_CODES, LINK_MESSAGE_BYTES_MAX } from "../../types/rpc/order_link.ts";
 import { socketUrlOf } from "./send.ts";
 
@@ -15,10 +16,11 @@ export interface ClientSocket {
 }
 
 export interface LinkRelay {
-  /** Takes a client's open socket. `address` is the URL or path that the client has asked for. */
-  pass(client: ClientSocket, address: string): void;
-  /** Undefined if the request is no upgrade, or this runtime cannot upgrade within a `fetch` handler. */
-  upgrade(request: Request): Response | undefined;
+  /** Takes a client's open socket. `address` is the URL or path that the client has asked for, and `clientIp` its IP address. */
+  pass(client: ClientSocket, address: string, clientIp?: string): void;
+  /** Undefined if the request is no upgrade, or this runtime cannot upgrade within a `fetch` handler. `info` is that handler's second
+   *  argument. */
+  upgrade(request: Request, info?: unknown): Response | undefined;
 }
 
 export const GATEWAY_LINKS_MAX = 512;
@@ -34,24 +36,28 @@ interface Runtime {
 }
 
 /** `deadlineMs`: for each node's first message. */
-export function createLinkRelay(nodes: readonly string[], deadlineMs: number): LinkRelay {
+export function createLinkRelay(nodes: readonly string[], deadlineMs: number, linksMax = GATEWAY_LINKS_MAX): LinkRelay {
   const urls = nodes.flatMap((node) => socketUrlOf(node) ?? []);
-  let [count, turn] = [0, 0];
+  /** Holds the function that ends each link. */
+  const shares = new AddressShares<() => void>();
+  let turn = 0;
 
-  function pass(client: ClientSocket, address: string): void {
+  function pass(client: ClientSocket, address: string, clientIp = ""): void {
+    const source = addressOfHost(clientIp);
+    if (shares.size >= linksMax) shares.replaceableBy(source)?.();
     const query = /\?.*/s.exec(address)?.[0] ?? "";
     // Links begin at the nodes in turn, so a client that comes again gets another one.
     const first = turn++ % Math.max(1, urls.length);
-    const untried = count < GATEWAY_LINKS_MAX ? [...urls.slice(first), ...urls.slice(0, first)] : [];
+    const untried = shares.size < linksMax ? [...urls.slice(first), ...urls.slice(0, first)] : [];
     let node: WebSocket | undefined;
     let deadline: ReturnType<typeof setTimeout> | undefined;
     let [isGreeted, isEnded] = [false, false];
-    count += 1;
+    shares.add(end, source);
 
     function end(code: number = LINK_CLOSE_CODES.tryAgainLater): void {
       if (isEnded) return;
       isEnded = true;
-      count -= 1;
+      shares.delete(end);
       clearTimeout(deadline);
       node?.close();
       if (client.readyState <= OPEN) client.close(PRIVATE_CODES + code);
@@ -86,6 +92,7 @@ export function createLinkRelay(nodes: readonly string[], deadlineMs: number): L
     client.addEventListener("close", () => end());
     client.addEventListener("error", () => end());
     client.addEventListener("message", ({ data }) => {
+      shares.noteUsed(end);
       const isTooLong = data instanceof ArrayBuffer && data.byteLength > LINK_MESSAGE_BYTES_MAX;
       if (node === undefined || !isGreeted || isTooLong) end(LINK_CLOSE_CODES.malformed);
       else if (!isEnded) forward(data, node);
@@ -93,22 +100,24 @@ export function createLinkRelay(nodes: readonly string[], deadlineMs: number): L
     tryNext();
   }
 
-  return { pass, upgrade: (request) => (urls.length === 0 ? undefined : upgrade(request, pass)) };
+  return { pass, upgrade: (request, info) => (urls.length === 0 ? undefined : upgrade(request, info, pass)) };
 }
 
-function upgrade(request: Request, pass: LinkRelay["pass"]): Response | undefined {
+function upgrade(request: Request, info: unknown, pass: LinkRelay["pass"]): Response | undefined {
   if (request.headers.get("upgrade")?.toLowerCase() !== "websocket") return undefined;
   const { Deno, WebSocketPair } = globalThis as unknown as Runtime;
   const { url } = request;
   if (WebSocketPair !== undefined) {
     const { 0: webSocket, 1: client } = new WebSocketPair();
     client.accept();
-    pass(client, url);
+    // Cloudflare sets this header. Anywhere else a client could.
+    pass(client, url, request.headers.get("cf-connecting-ip") ?? undefined);
     return new Response(null, { status: 101, webSocket } as ResponseInit);
   }
   try {
+    const clientIp = (info as { readonly remoteAddr?: { readonly hostname?: string } } | undefined)?.remoteAddr?.hostname;
     const upgraded = Deno?.upgradeWebSocket(request);
-    upgraded?.socket.addEventListener("open" as "close", () => pass(upgraded.socket, url));
+    upgraded?.socket.addEventListener("open" as "close", () => pass(upgraded.socket, url, clientIp));
     return upgraded?.response;
   } catch {
     // The handshake is incomplete, or the request did not come from Deno's own server.

@@ -3,6 +3,7 @@
  *  followers, each write carries more blocks. */
 
 import { nextTick } from "node:process";
+import { AddressShares } from "../../types/collections/address_shares.ts";
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import { Height } from "../../types/ids.ts";
 import type { ChainEvent, EventFilter, EventSource } from "./source.ts";
@@ -20,7 +21,7 @@ export interface Connection {
   write(bytes: Uint8Array): void;
   /** Sends a keep-alive after a quiet period. `upTo` is as in `Format`. */
   keepAlive(upTo: Height): void;
-  /** Disconnects a follower that is too slow, or whose next height is no longer held. It may reconnect. */
+  /** Disconnects a follower that is too slow or replaced, or whose next height is no longer held. It may reconnect. */
   end(): void;
 }
 
@@ -31,10 +32,14 @@ export interface Follower {
   readonly isHeld?: ((height: Height) => boolean) | undefined;
   readonly format: Format;
   readonly connection: Connection;
+  /** The client's address (Z3). */
+  readonly address: string;
 }
 
 export interface Followers {
   readonly count: number;
+  /** Whether a place is free, or `add` can replace a follower of another address. */
+  hasRoomFor(address: string): boolean;
   add(follower: Follower): Following;
 }
 
@@ -76,9 +81,11 @@ interface Write {
 
 export function createFollowers(options: {
   readonly source: EventSource;
+  readonly followersMax: number;
   readonly heights: () => { readonly executedHeight: Height; readonly oldestHeight: Height };
 }): Followers {
-  const { source, heights } = options;
+  const { source, heights, followersMax } = options;
+  const shares = new AddressShares<Subscription>();
   const subscriptions = new Set<Subscription>();
   const writes = createBoundedMap<string, Write>(WRITES_KEPT);
   /** The followers still to be served in this round. */
@@ -137,6 +144,7 @@ export function createFollowers(options: {
   }
 
   function leave(subscription: Subscription, how: "left" | "ended"): void {
+    shares.delete(subscription);
     if (subscriptions.delete(subscription) && how === "ended") subscription.connection.end();
   }
 
@@ -180,9 +188,13 @@ export function createFollowers(options: {
     get count() {
       return subscriptions.size;
     },
+    hasRoomFor: (address) => shares.size < followersMax || shares.replaceableBy(address) !== undefined,
     add(follower) {
+      const replaced = shares.size >= followersMax ? shares.replaceableBy(follower.address) : undefined;
+      if (replaced !== undefined) leave(replaced, "ended");
       const subscription: Subscription = { ...follower, next: follower.from, writtenMs: performance.now() };
       subscriptions.add(subscription);
+      shares.add(subscription, follower.address);
       const wake = (): void => {
         if (subscription.next > heights().executedHeight) return;
         lastRound = { ...lastRound, height: -1 };

@@ -40,7 +40,7 @@ export function followSocket(socket: WebSocket, join: (connection: Connection) =
       socket.ping();
       write(encoder.encode(`[${markOf(upTo)}]`));
     },
-    end: () => socket.close(CLOSE_CODES.tryAgainLater, "too slow, or the next height is no longer held: come again"),
+    end: () => socket.close(CLOSE_CODES.tryAgainLater, "too slow, the node is full, or the next height is no longer held: come again"),
   });
   socket.on("pong", () => {
     isAlive = true;

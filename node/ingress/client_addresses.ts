@@ -4,6 +4,7 @@
  *  W12 invalid and unpaid work suspends the lane's trust in addresses that have not paid. W13 an address counts against another for no
  *  more than that one has itself. */
 
+import { addressOfHost } from "../../types/collections/address_shares.ts";
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 
 /** W12. Work in its checks is backlog only for addresses of the same rank or a later one. */
@@ -24,17 +25,10 @@ const SUSPECT_WORK = 64;
 const CREDIT_MAX = 16_384;
 /** The size of each table of addresses. W13 is not applied to more than this many at once, which bounds its cost for a request. */
 export const ADDRESSES_MAX = 4_096;
-const IPV6_GROUPS = 8;
-const IPV6_NETWORK_GROUPS = 4;
 
-/** The address of a connection, which is given as "host port". An IPv6 host counts as its /64, since one client usually has all of it. */
+/** The address of a connection, which is given as "host port". */
 export function addressOf(connection: string): string {
-  const host = connection.slice(0, Math.max(0, connection.lastIndexOf(" ")));
-  if (host.includes(".")) return host.slice(host.lastIndexOf(":") + 1);
-  if (!host.includes(":")) return host;
-  const [head = [], tail = []] = host.split("::").map((part) => part.split(":").filter((group) => group !== ""));
-  const zeros = new Array<string>(Math.max(0, IPV6_GROUPS - head.length - tail.length)).fill("0");
-  return [...head, ...zeros, ...tail].slice(0, IPV6_NETWORK_GROUPS).join(":");
+  return addressOfHost(connection.slice(0, Math.max(0, connection.lastIndexOf(" "))));
 }
 
 export class ClientAddresses {

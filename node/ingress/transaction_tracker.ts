@@ -5,6 +5,7 @@
 
 import type { ExecutedBlock } from "../../engine/replica/interface.ts";
 import type { Refusal } from "../../types/application.ts";
+import { AddressShares } from "../../types/collections/address_shares.ts";
 import { columnOf, type HashColumn } from "../../types/collections/hash_column.ts";
 import { HashMap } from "../../types/collections/hash_map.ts";
 import type { Sequence } from "../../types/collections/sequence.ts";
@@ -18,6 +19,13 @@ export interface TransactionTrackerLimits {
   readonly droppedMax: number;
   /** The maximum number of concurrent waits for finality. */
   readonly waitersMax: number;
+}
+
+export interface WaitOptions {
+  readonly waitMs: number;
+  readonly signal: AbortSignal;
+  /** Z3: the client's address. At the limit, a wait of the address that has the most ends early. */
+  readonly address: string;
 }
 
 export interface Arrival {
@@ -47,7 +55,7 @@ export interface TransactionTracker {
   acceptedAtMs(hash: TransactionHash): number | undefined;
   droppedBecause(hash: TransactionHash): Refusal | undefined;
   /** Resolves when the transaction is final or dropped, after `waitMs`, or on abort; undefined when too many wait. */
-  wait(hash: TransactionHash, options: { readonly waitMs: number; readonly signal: AbortSignal }): Promise<void> | undefined;
+  wait(hash: TransactionHash, options: WaitOptions): Promise<void> | undefined;
   /** The latency of open transactions. */
   readonly finality: HistogramSnapshot;
   readonly sealedFinality: HistogramSnapshot;
@@ -62,26 +70,30 @@ export function createTransactionTracker(limits: TransactionTrackerLimits): Tran
   const dropped = new HashMap<Refusal>(limits.droppedMax);
   const waiters = new Map<TransactionHash, Set<() => void>>();
   const histograms = { open: createHistogram(), sealed: createHistogram() };
-  let waiterCount = 0;
+  const shares = new AddressShares<() => void>();
 
   function release(hash: TransactionHash): void {
     const group = waiters.get(hash);
     if (group !== undefined) for (const finish of [...group]) finish();
   }
 
-  function wait(hash: TransactionHash, options: { readonly waitMs: number; readonly signal: AbortSignal }): Promise<void> | undefined {
-    if (waiterCount >= limits.waitersMax) return undefined;
-    waiterCount += 1;
+  function wait(hash: TransactionHash, options: WaitOptions): Promise<void> | undefined {
+    if (shares.size >= limits.waitersMax) {
+      const finishOther = shares.replaceableBy(options.address);
+      if (finishOther === undefined) return undefined;
+      finishOther();
+    }
     return new Promise((resolve) => {
       const finish = (): void => {
         const group = waiters.get(hash);
         if (group?.delete(finish) !== true) return;
         if (group.size === 0) waiters.delete(hash);
-        waiterCount -= 1;
+        shares.delete(finish);
         clearTimeout(deadline);
         options.signal.removeEventListener("abort", finish);
         resolve();
       };
+      shares.add(finish, options.address);
       const deadline = setTimeout(finish, options.waitMs);
       const group = waiters.get(hash) ?? new Set();
       waiters.set(hash, group.add(finish));

@@ -13,7 +13,10 @@ export interface OrderLinkHost {
   readonly open: { readonly count: number; readonly outcomes: Readonly<Record<string, number>> };
   /** How many links have ended, by reason. */
   readonly ends: ReadonlyMap<string, number>;
-  add(socket: WebSocket, request: LinkRequest): void;
+  /** Z3: whether a place is free, or this client may replace a link of another address. */
+  hasRoomFor(connection: string, linksMax: number): boolean;
+  /** Ends the replaced link, or the new one if its place has been taken meanwhile. */
+  add(socket: WebSocket, request: LinkRequest, linksMax: number): void;
 }
 
 export interface LinkRequest {

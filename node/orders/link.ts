@@ -14,8 +14,9 @@ import {
 } from "../../types/rpc/order_link.ts";
 import type { OrderLinkLimits } from "./limits.ts";
 
-/** client: it closed the link, or broke the WebSocket protocol. slow: it did not read. behind: its next events are no longer held. */
-export const END_REASONS = ["client", "malformed", "slow", "silent", "behind"] as const;
+/** client: it closed the link, or broke the WebSocket protocol. slow: it did not read. behind: its next events are no longer held.
+ *  replaced: another address got its place at the limit. */
+export const END_REASONS = ["client", "malformed", "slow", "silent", "behind", "replaced"] as const;
 export type EndReason = (typeof END_REASONS)[number];
 
 export interface LinkOwner {
@@ -35,6 +36,7 @@ const BUFFER_BYTES_MIN = 2_048;
 const MESSAGE_BYTES = 32 * 1024;
 const CLOSE_MESSAGES: Partial<Record<EndReason, readonly [code: number, text: string]>> = {
   malformed: [LINK_CLOSE_CODES.malformed, `send binary messages of 1 to ${LINK_MESSAGE_RECORDS_MAX} transaction records`],
+  replaced: [LINK_CLOSE_CODES.tryAgainLater, "this node is full, and your address has the most links: use fewer, or another node"],
   behind: [LINK_CLOSE_CODES.tryAgainLater, "the events of the next height are no longer held: ask another node"],
 };
 

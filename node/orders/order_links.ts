@@ -4,6 +4,7 @@
 import type { WebSocket } from "ws";
 import { hashTransaction } from "../../crypto/hashes.ts";
 import type { Refusal } from "../../types/application.ts";
+import { AddressShares } from "../../types/collections/address_shares.ts";
 import { Height } from "../../types/ids.ts";
 import { ALWAYS_READ_BYTES_MAX } from "../../types/rpc/transactions.ts";
 import { addressOf } from "../ingress/client_addresses.ts";
@@ -44,6 +45,7 @@ export class OrderLinks implements OrderLinkHost, OutcomeListener {
   readonly ends = new Map<EndReason, number>(END_REASONS.map((reason) => [reason, 0]));
   readonly #core: LinkCore;
   readonly #clients = new Map<Link, Client>();
+  readonly #shares = new AddressShares<Link>();
   readonly #feeds: EventFeeds = createEventFeeds(() => this.#height);
   readonly #prices: PriceFeed;
   readonly #written = new Set<Link>();
@@ -80,9 +82,17 @@ export class OrderLinks implements OrderLinkHost, OutcomeListener {
     return this.#owner.unsentBytes;
   }
 
-  add(socket: WebSocket, request: LinkRequest): void {
+  hasRoomFor(connection: string, linksMax: number): boolean {
+    return this.count < linksMax || this.#shares.replaceableBy(addressOf(connection)) !== undefined;
+  }
+
+  add(socket: WebSocket, request: LinkRequest, linksMax: number): void {
     const link = new Link(socket, this.#owner);
-    this.#clients.set(link, { ...request, address: addressOf(request.connection), nextNumber: 0 });
+    const address = addressOf(request.connection);
+    if (this.count >= linksMax) (this.#shares.replaceableBy(address) ?? link).end("replaced");
+    if (link.isEnded) return;
+    this.#shares.add(link, address);
+    this.#clients.set(link, { ...request, address, nextNumber: 0 });
     this.#keepAlive ??= setInterval(() => this.#ping(), this.limits.keepAliveMs);
     writeHello(link, { chainId: this.#core.chainId, height: this.#height, openMax: this.limits.openMax });
     if (request.feeQuote !== undefined) this.#prices.add(link, request.feeQuote);
@@ -112,6 +122,7 @@ export class OrderLinks implements OrderLinkHost, OutcomeListener {
   #gather(link: Link, transactions: readonly Uint8Array[]): void {
     const client = this.#clients.get(link) as Client;
     const { connection, address } = client;
+    this.#shares.noteUsed(link);
     // W2: a large message is refused unread, like a large request.
     const isLarge = transactions.reduce((sum, { length }) => sum + length, 0) > ALWAYS_READ_BYTES_MAX;
     const closed = isLarge ? this.#core.closedTo(connection) : undefined;
@@ -169,6 +180,7 @@ export class OrderLinks implements OrderLinkHost, OutcomeListener {
 
   #forget(link: Link, reason: EndReason): void {
     this.#clients.delete(link);
+    this.#shares.delete(link);
     this.#feeds.remove(link);
     this.#prices.remove(link);
     this.open.forget(link);

@@ -24,6 +24,7 @@ import type { ReadContents } from "../history/contents.ts";
 import type { HistoryIndexer } from "../history/indexer.ts";
 import type { SubmitResult } from "../ingress/refusals.ts";
 import type { SignatureWorkers } from "../ingress/signature_workers.ts";
+import type { WaitOptions } from "../ingress/transaction_tracker.ts";
 import type { RemoteSigner } from "../lease/interface.ts";
 import type { EpochsCore } from "../machine/epochs.ts";
 import type { MeterReadings } from "../machine/meters.ts";
@@ -89,7 +90,7 @@ export interface NodeCore {
   acceptedAtMs(hash: TransactionHash): number | undefined;
   readonly sealedTimesOf: SealedProgress["timesOf"];
   /** Resolves when the transaction is final here, or after `waitMs`, or on abort; undefined when too many wait already. */
-  waitForFinal(hash: TransactionHash, options: { readonly waitMs: number; readonly signal: AbortSignal }): Promise<void> | undefined;
+  waitForFinal(hash: TransactionHash, options: WaitOptions): Promise<void> | undefined;
   /** OL1. Undefined where the application is no ledger. */
   readonly orderLinks: OrderLinkHost | undefined;
   readonly proofs: Proofs;

@@ -53,7 +53,7 @@ t.test("createHistogram: values beyond both ends, land in the first and last buc
 
 t.test("createTransactionTracker: accepted then final, the latency is recorded once and waits end", async (t) => {
   const tracker = createTransactionTracker({ acceptedMax: 10, droppedMax: 10, waitersMax: 2 });
-  const waiting = tracker.wait(hash("a"), { waitMs: 60_000, signal: never });
+  const waiting = tracker.wait(hash("a"), { address: "", waitMs: 60_000, signal: never });
   tracker.noteAccepted(hash("a"), { atMs: 100, isSealed: false });
   tracker.noteFinal([hash("a"), hash("other")], 110);
   tracker.noteFinal([hash("a")], 500);
@@ -65,18 +65,18 @@ t.test("createTransactionTracker: accepted then final, the latency is recorded o
 t.test("createTransactionTracker: too many waits, undefined; abort, deadline and drop each end one", async (t) => {
   const tracker = createTransactionTracker({ acceptedMax: 10, droppedMax: 10, waitersMax: 2 });
   const controller = new AbortController();
-  const first = tracker.wait(hash("a"), { waitMs: 60_000, signal: controller.signal });
-  const second = tracker.wait(hash("a"), { waitMs: 1, signal: never });
-  t.equal(tracker.wait(hash("b"), { waitMs: 1, signal: never }), undefined);
+  const first = tracker.wait(hash("a"), { address: "", waitMs: 60_000, signal: controller.signal });
+  const second = tracker.wait(hash("a"), { address: "", waitMs: 1, signal: never });
+  t.equal(tracker.wait(hash("b"), { address: "", waitMs: 1, signal: never }), undefined);
   controller.abort();
   await Promise.all([first, second]);
-  const third = tracker.wait(hash("c"), { waitMs: 60_000, signal: never });
+  const third = tracker.wait(hash("c"), { address: "", waitMs: 60_000, signal: never });
   const refusal = { code: "expired", canRetry: false, advice: "sign again" };
   tracker.noteDropped(hash("c"), refusal);
   await third;
   t.same(tracker.droppedBecause(hash("c")), refusal);
-  await tracker.wait(hash("d"), { waitMs: 60_000, signal: AbortSignal.abort() });
-  t.ok(tracker.wait(hash("e"), { waitMs: 1, signal: never }), "all places are free again");
+  await tracker.wait(hash("d"), { address: "", waitMs: 60_000, signal: AbortSignal.abort() });
+  t.ok(tracker.wait(hash("e"), { address: "", waitMs: 1, signal: never }), "all places are free again");
   tracker.stop();
 });
 

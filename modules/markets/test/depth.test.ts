@@ -69,11 +69,14 @@ t.test("X61: DepthLog: forgets the oldest blocks, and knows none across a block 
 
 t.test("X61: createFollowers: a follower whose next height is forgotten is disconnected, and skips nothing", async (t) => {
   const followers = createFollowers({
+    followersMax: 1_024,
     source: { eventsAt: () => t.fail("read") },
     heights: () => ({ executedHeight: 9, oldestHeight: 1 }),
   });
   const filter = { types: ["depth"], filters: [] };
-  await new Promise((end) => followers.add({ from: 3, filter, isHeld: (height) => height >= 4, connection: { isReady: true, end } }));
+  await new Promise((end) =>
+    followers.add({ address: "", from: 3, filter, isHeld: (height) => height >= 4, connection: { isReady: true, end } }),
+  );
   t.equal(followers.count, 0);
 });
 

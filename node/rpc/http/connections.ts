@@ -1,36 +1,55 @@
-/** Bounds the connections of the RPC's server (Z3). At the limit a new connection replaces the one that has waited longest for a request. */
+/** Bounds the connections of the RPC's server (Z3). At the limit a new connection replaces the one that has waited longest for a request,
+ *  unless one address holds too many. */
 
 import type { Server } from "node:http";
 import type { Socket } from "node:net";
+import { AddressShares, addressOfHost } from "../../../types/collections/address_shares.ts";
 
 export interface Connections {
-  /** Marks a connection that carries a WebSocket: it is never replaced. */
+  /** Marks a connection that carries a WebSocket: it never counts as idle. */
   keep(socket: Socket): void;
   /** Unlike the server's own method, this also closes connections that have asked for an upgrade. */
   closeAll(): void;
 }
 
+/** An address with more than this share of the connections makes room before any other does. */
+const HEAVY_SHARE = 1 / 8;
+
 export function limitConnections(server: Server, connectionsMax: number): Connections {
   const open = new Set<Socket>();
+  const shares = new AddressShares<Socket>();
   /** Connections without a request under way, oldest first. */
   const idle = new Set<Socket>();
 
   function close(socket: Socket): void {
     open.delete(socket);
+    shares.delete(socket);
     idle.delete(socket);
     socket.destroy();
   }
 
+  /** Undefined if the new connection is to be refused. */
+  function replacedBy(address: string): Socket | undefined {
+    const { largest } = shares;
+    const among = largest.size > HEAVY_SHARE * connectionsMax ? largest : open;
+    for (const socket of idle) if (among.has(socket)) return socket;
+    return shares.replaceableBy(address);
+  }
+
   server.on("connection", (socket: Socket) => {
+    const address = addressOfHost(socket.remoteAddress ?? "");
+    const replaced = open.size >= connectionsMax ? (replacedBy(address) ?? socket) : undefined;
+    shares.add(socket, address);
     open.add(socket);
     idle.add(socket);
     const onEnd = (): void => close(socket);
     // node:http forgets a connection that asks for an upgrade: after a refusal it would stay until the client closes it.
     socket.once("finish", onEnd).once("close", onEnd).on("error", onEnd);
-    if (open.size > connectionsMax) close(idle.values().next().value ?? socket);
+    if (replaced !== undefined) close(replaced);
   });
   server.prependListener("request", ({ socket }, response) => {
     idle.delete(socket);
+    shares.noteUsed(socket);
     response.on("finish", () => {
       if (open.has(socket)) idle.add(socket);
     });

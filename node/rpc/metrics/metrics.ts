@@ -71,7 +71,9 @@ function addOrderLinkMetrics({ gauge, counter }: MetricKinds, { orderLinks: link
   const outcomes = (): Reading => Object.entries(links.open.outcomes).map(([outcome, count]) => [{ outcome }, count]);
   counter("order_link_transactions", "Transactions of order links, by outcome: executed, refused or dropped.", outcomes, ["outcome"]);
   const ends = (): Reading => [...links.ends].map(([reason, count]) => [{ reason }, count]);
-  counter("order_link_ends", "Order links that have ended, by reason: client, malformed, slow, silent or behind.", ends, ["reason"]);
+  counter("order_link_ends", "Order links that have ended, by reason: client, malformed, slow, silent, behind or replaced.", ends, [
+    "reason",
+  ]);
 }
 
 function addBidMetrics({ counter, histogram }: MetricKinds, core: NodeCore): void {

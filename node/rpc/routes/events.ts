@@ -10,10 +10,12 @@ import { type Connection, createFollowers, type Follower, type Following, type F
 import { followSocket, SOCKET_FORMAT } from "../../events/socket.ts";
 import { CHAIN_EVENT_TYPES, createEventSource } from "../../events/source.ts";
 import { openStream, STREAM_FORMAT } from "../../events/stream.ts";
+import { addressOf } from "../../ingress/client_addresses.ts";
 import type { HostedModule } from "../../modules/interface.ts";
 import type { NodeCore } from "../core.ts";
 import { badRequest, busy, failureResponse, notFound, pruned } from "../http/errors.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";
+import { connectionOf } from "./transactions.ts";
 
 /** The limit for event streams and WebSockets together. */
 export const FOLLOWERS_MAX = 1_024;
@@ -45,27 +47,28 @@ type Beginning = Pick<Follower, "from" | "filter" | "isHeld">;
 
 export function serveEvents(core: NodeCore, modules: readonly HostedModule[], followersMax: number): ServedRoute {
   const heights = () => ({ executedHeight: core.replica.provenHeight, oldestHeight: core.oldestHeight });
-  const followers = createFollowers({ source: createEventSource(core, modules), heights });
+  const followers = createFollowers({ source: createEventSource(core, modules), heights, followersMax });
   // SP14: events are made from stored blocks, and carry their certificates.
   core.proofs.checkEachWhile(() => followers.count > 0);
   const joinWith =
-    (format: Format, beginning: Beginning) =>
+    (format: Format, beginning: Beginning, address: string) =>
     (connection: Connection): Following =>
-      followers.add({ ...beginning, format, connection });
+      followers.add({ ...beginning, format, connection, address });
 
   return serve(routeFor(modules), async (query, context, next) => {
     const beginning = beginningOf(query, context.req.header("last-event-id"), { core, modules });
     if (beginning instanceof Response) return beginning;
-    if (followers.count >= followersMax) return failureResponse(busy(`${followersMax} programs follow this node already`));
+    const address = addressOf(connectionOf(context));
+    if (!followers.hasRoomFor(address)) return failureResponse(busy(`${followersMax} programs follow this node already`));
     // Nobody would read this stream, and it would count as a follower.
     if (context.req.method === "HEAD") return new Response(null, { headers: { ...STREAM_HEADERS } });
     if (context.req.header("upgrade")?.toLowerCase() === "websocket") {
       // Only a request that the server did not take for an upgrade has a response object.
       if ((context.env as Partial<HttpBindings> | undefined)?.outgoing !== undefined) return failureResponse(NO_UPGRADE);
-      const join = joinWith(SOCKET_FORMAT, beginning);
+      const join = joinWith(SOCKET_FORMAT, beginning, address);
       return (await upgradeWebSocket(() => ({ onOpen: (_, { raw }) => followSocket(raw as WebSocket, join) }))(context, next)) as Response;
     }
-    return new Response(openStream(joinWith(STREAM_FORMAT, beginning)), { headers: { ...STREAM_HEADERS } });
+    return new Response(openStream(joinWith(STREAM_FORMAT, beginning, address)), { headers: { ...STREAM_HEADERS } });
   });
 }
 

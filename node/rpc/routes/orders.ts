@@ -29,17 +29,21 @@ export function serveOrders(core: NodeCore, modules: readonly HostedModule[], co
     const feed = account && feedOf(modules, { account, from });
     if (feed instanceof Response) return feed;
     const linksMax = Math.min(links.limits.linksMax, Math.floor(connectionsMax / 4));
-    if (links.count >= linksMax) return failureResponse(busy(`${linksMax} order links are open already`));
+    const connection = connectionOf(context);
+    if (!links.hasRoomFor(connection, linksMax)) return failureResponse(busy(`${linksMax} order links are open already`));
     // Only a request that the server did not take for an upgrade has a response object.
     const isPlain = (context.env as Partial<HttpBindings> | undefined)?.outgoing !== undefined;
     if (isPlain || context.req.header("upgrade")?.toLowerCase() !== "websocket") return failureResponse(NO_UPGRADE);
     const request = {
-      connection: connectionOf(context),
+      connection,
       wantsAcks: acks === 1,
       feed: feed && { ...feed, wantsEachHeight: heights === 1 },
       feeQuote: prices === 1 ? feeQuote : undefined,
     };
-    return (await upgradeWebSocket(() => ({ onOpen: (_, { raw }) => links.add(raw as WebSocket, request) }))(context, next)) as Response;
+    return (await upgradeWebSocket(() => ({ onOpen: (_, { raw }) => links.add(raw as WebSocket, request, linksMax) }))(
+      context,
+      next,
+    )) as Response;
   });
 }
 

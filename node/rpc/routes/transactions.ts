@@ -9,6 +9,7 @@ import { FRAME_BYTES_MAX, TRANSACTION_BYTES_MAX } from "../../../types/limits.ts
 import { transactionBatchCodec } from "../../../types/message.ts";
 import type { ResponseOf } from "../../../types/rpc/route.ts";
 import { ALWAYS_READ_BYTES_MAX, submitBatchRoute, submitRoute, transactionRoute } from "../../../types/rpc/transactions.ts";
+import { addressOf } from "../../ingress/client_addresses.ts";
 import { BatchResults } from "../../ingress/client_batches.ts";
 import type { SubmitResult } from "../../ingress/refusals.ts";
 import type { NodeCore, TransactionStatus } from "../core.ts";
@@ -55,7 +56,7 @@ export const transactionRoutes = (core: NodeCore): ServedRoute[] => [
 
   serve(transactionRoute, async ({ hash, waitMs }, context) => {
     if (waitMs > 0 && core.transaction(hash).status !== "final") {
-      const waiting = core.waitForFinal(hash, { waitMs, signal: context.req.raw.signal });
+      const waiting = core.waitForFinal(hash, { waitMs, signal: context.req.raw.signal, address: addressOf(connectionOf(context)) });
       if (waiting === undefined) return failureResponse(busy("too many requests wait for transactions already"));
       await waiting;
     }

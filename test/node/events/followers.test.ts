@@ -8,6 +8,7 @@ import { Height } from "../../../types/ids.ts";
 t.test("createFollowers: writes that cost nothing until the turn ends, only a few are made in each turn, and all are served", async (t) => {
   const [first, count] = [Height.of(1), 300];
   const followers = createFollowers({
+    followersMax: 1_024,
     source: { eventsAt: (height) => [{ type: "block", height, json: "{}" }] },
     heights: () => ({ executedHeight: first, oldestHeight: first }),
   });
@@ -23,7 +24,7 @@ t.test("createFollowers: writes that cost nothing until the turn ends, only a fe
         if (served.add(follower).size === count) resolve();
       };
       const connection = { isReady: true, write, keepAlive: () => undefined, end: () => t.fail("nobody is ended") };
-      t.teardown(followers.add({ from: first, filter, format: STREAM_FORMAT, connection }).leave);
+      t.teardown(followers.add({ address: "", from: first, filter, format: STREAM_FORMAT, connection }).leave);
     }
   });
   t.ok(inTurnMax <= 32, `${inTurnMax} writes in one turn`);
@@ -35,13 +36,14 @@ t.test("createFollowers: a follower of a halted chain is served even if every st
   t.teardown(() => Reflect.deleteProperty(performance, "now"));
   const first = Height.of(1);
   const followers = createFollowers({
+    followersMax: 1_024,
     source: { eventsAt: (height) => [{ type: "block", height, json: "{}" }] },
     heights: () => ({ executedHeight: first, oldestHeight: first }),
   });
   const filter = { types: ["block"], account: undefined, filters: [], after: undefined } as const;
   const sent = await new Promise((resolve) => {
     const connection = { isReady: true, write: () => resolve("events"), keepAlive: () => resolve("nothing"), end: () => resolve("end") };
-    t.teardown(followers.add({ from: first, filter, format: STREAM_FORMAT, connection }).leave);
+    t.teardown(followers.add({ address: "", from: first, filter, format: STREAM_FORMAT, connection }).leave);
   });
   t.equal(sent, "events");
 });
