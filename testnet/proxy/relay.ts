@@ -133,8 +133,8 @@ export function createRelay(clock?: Clock): Relay {
 
 const keyOf = ({ from, to }: Pair): string => `${from}>${to}`;
 
-/** With `isReset` the peer sees a reset rather than an orderly close. */
+/** With `isReset` the peer sees a reset rather than an orderly close, which follows the data that is still unsent. */
 function end(socket: Socket, isReset: boolean): void {
   if (isReset) socket.resetAndDestroy();
-  else socket.destroy();
+  else socket.end(() => socket.destroy());
 }

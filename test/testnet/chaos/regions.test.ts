@@ -1,0 +1,23 @@
+/** Chaos scenarios in three regions. They run in simulated time, so the machine's load changes no verdict. */
+
+import t from "tap";
+import { MODULES } from "../../../modules/index.ts";
+import { loadModules } from "../../../simulator/module_sim.ts";
+import { runScenario } from "../../../simulator/run.ts";
+import { readCases } from "../../../testnet/chaos/cases.ts";
+import { parseChaosOptions } from "../../../testnet/chaos/options.ts";
+
+t.setTimeout(900_000);
+
+const modules = await loadModules(MODULES);
+const CHECKS = { standby_takes_over: { signers: { expectTakeover: true } }, slow_leader_and_squatter: { expectSpeed: Object } };
+
+for (const [name, check] of Object.entries(CHECKS)) {
+  t.test(`TN46: ${name} passes in three regions`, { timeout: 900_000 }, async (t) => {
+    const { options } = parseChaosOptions(["--scenario", name, "--regions", "eu,us,asia", "--driver", "simulated"], "node");
+    const [{ scenario, replayCommand }] = readCases({ ...options, modules, chosen: [] });
+    t.match(scenario, { ...check, topology: { regions: ["eu", "us", "asia", "eu"] } });
+    t.match(replayCommand, "--regions eu,us,asia");
+    t.equal(runScenario(scenario, { modules }).violation, undefined);
+  });
+}
