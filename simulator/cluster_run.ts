@@ -3,7 +3,9 @@
 import { createCheckers } from "./checks/all.ts";
 import type { Checker, Violation } from "./checks/checker.ts";
 import { createDispatcher } from "./checks/dispatcher.ts";
+import { createPremisesChecker } from "./checks/premises.ts";
 import { isQuorumOf } from "./checks/quorum.ts";
+import { withSecondNodes } from "./checks/signers.ts";
 import { exceptWrongResults } from "./checks/wrong_results.ts";
 import { type BuilderDesk, createBuilderDesk } from "./cluster/builder_desk.ts";
 import type { ByzantineAct } from "./cluster/byzantine_nodes.ts";
@@ -111,6 +113,7 @@ export class ClusterRun {
     this.#searchers = createSearchers({ scenario, chainId, ed25519, modules });
     const keygen = followsKeygen(scenario, modules) ? fixture.createKeygen(undefined) : undefined;
     this.#checkers = [
+      withSecondNodes(createPremisesChecker(checked, scenario), scenario),
       ...createCheckers({ cluster: checked, scenario }),
       ...createAuditor({ cluster: checked, scenario, genesis, chainId, modules, truths, keygen, tally: options.tally }).map((checker) =>
         exceptWrongResults(checker, scenario),

@@ -17,6 +17,7 @@ export const INVARIANTS = [
   "oneVerdict",
   "stateRoots",
   "signedOnce",
+  "premises",
   "recordBeforeSignature",
   "heardFirst",
   "noHonestAccused",

@@ -45,6 +45,10 @@ const WORDS: Readonly<Record<string, InvariantWords>> = {
   },
   validity: { holds: "Honest validators vote only for valid blocks.", broken: "An honest validator voted for an invalid block" },
   signedOnce: { holds: "No honest validator ever double-signs, even across restarts.", broken: "An honest validator double-signed" },
+  premises: {
+    holds: "All that honest validators sign meets the premises of the safety proof.",
+    broken: "An honest validator broke a rule that the safety proof assumes",
+  },
   recordBeforeSignature: {
     holds: "An honest validator syncs each vote to disk before it sends the signature.",
     broken: "An honest validator sent a signature before its record was on disk",
