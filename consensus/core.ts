@@ -18,7 +18,7 @@ import { onAncestors, onBodyChecked, onBodyRefused, onFetchedBlock, onProposal, 
 import { createMachine, start } from "./recovery.ts";
 import { askWhenDue, isAnythingPending, repeatAll } from "./resend.ts";
 import { castCommitVotes, castTimeout, castVoteForProposal, lookAgainMs, onBuilt, startBuild } from "./signing.ts";
-import { castSkip } from "./skip_flow.ts";
+import { castSkip, castSkipWithoutRejection } from "./skip_flow.ts";
 import { statusOf } from "./status.ts";
 import { onVote } from "./vote_flow.ts";
 
@@ -160,6 +160,7 @@ function decide(machine: Machine): void {
   if (machine.shouldTimeOut) castTimeout(machine);
   const keepableAtMs = castKeeps(machine);
   castSkip(machine);
+  castSkipWithoutRejection(machine);
   const votableAtMs = castVoteForProposal(machine);
   const dueAtMs = startBuild(machine);
   for (const atMs of [keepableAtMs, votableAtMs, dueAtMs]) if (atMs !== undefined) armTimer(machine, "propose", atMs);

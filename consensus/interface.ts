@@ -140,6 +140,8 @@ export interface ConsensusConfig {
 /** What storage gave back (R9). `headers` are the stored blocks above the final head, any order. */
 export interface RecoveredConsensus {
   readonly records: readonly SafetyRecord[];
+  /** RS10: a remote signer's records. They bind us like our own, but a faulty node may have made them, so they prove no view. */
+  readonly inherited?: readonly SafetyRecord[];
   readonly finalHead: FinalHead;
   /** CC or FC of the final head; undefined at genesis. */
   readonly finalCertificate: Certificate | undefined;

@@ -18,13 +18,13 @@ import { confirmSlot, hasFastVote } from "./vote_flow.ts";
 export function castKeeps(machine: Machine): number | undefined {
   if (!machine.records.get(machine.view).hasTimedOut || !canSign(machine) || machine.options.fastFromHeight?.() === undefined)
     return undefined;
-  machine.keeping ??= { kept: new Map(), asked: new Map(), hasOwnNoFcProof: false };
-  const { keeping } = machine;
+  const keeping = keepingOf(machine);
   // The keep for our own block left when we gave up (FF4).
   const own = fastVoteOf(machine.records.get(machine.view));
   let againMs: number | undefined;
   for (const voted of machine.votes.ballots("fastVote", machine.view)) {
-    if (voted.blockHash === own?.blockHash || keeping.kept.has(voted.blockHash) || !hasFastVote(machine, voted)) continue;
+    const isOwn = voted.blockHash === own?.blockHash && voted.height === own.height;
+    if (isOwn || keeping.kept.has(voted.blockHash) || !hasFastVote(machine, voted)) continue;
     const block = machine.tree.get(voted.blockHash);
     // Without a validation result, transactions may be missing.
     const isLacking = block === undefined || block.body === "asked";
@@ -32,6 +32,12 @@ export function castKeeps(machine: Machine): number | undefined {
     if (atMs !== undefined) againMs = Math.min(atMs, againMs ?? atMs);
   }
   return againMs;
+}
+
+/** Call it only once we have given the view up. */
+export function keepingOf(machine: Machine): Keeping {
+  machine.keeping ??= { kept: new Map(), asked: new Map(), hasOwnNoFcProof: false };
+  return machine.keeping;
 }
 
 /** FF7: asks the senders of the view's vote payloads in turn, starting with those that name the block. Any of them may lie, and we may have

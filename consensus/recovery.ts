@@ -38,6 +38,9 @@ export function createMachine(options: ConsensusOptions): Machine {
   const certificates = recoverCertificates(records.all(), options);
   const { finalCertificate } = recovered;
   const view = recoverView(records.all(), recovered);
+  // RS10: these come after the view is chosen, since the chain may never have reached theirs.
+  for (const record of recovered.inherited ?? [])
+    if (record.epoch === domain.epoch && record.view > finalHead.view) records.add(record.view, record);
   const held = heldCertificates(certificates, finalCertificate);
   const lastSigned = new Map<ValidatorIndex, Certificate>();
   for (const certificate of held) noteSigners(lastSigned, certificate);

@@ -1,11 +1,12 @@
 /** Ends a view whose fast block has turned out invalid, after its voters were restarted with other software. They may never time out,
- *  and nobody else keeps the block. FF16 each validator says that it rejects the block; FF17 a quorum of skips then counts as the TC. */
+ *  and nobody else keeps the block. FF16 each validator says that it rejects the block; FF17 a quorum of skips then counts as the TC.
+ *  FF18 skips also end a view in which a faulty node has had its remote signer record a fast vote that nobody can keep. */
 
 import { ValidatorIndex } from "../types/ids.ts";
 import { thresholdsOf } from "../types/votes/fast_finality.ts";
 import { rejectionPayload, skipPayload } from "../types/votes/skip.ts";
 import type { VotePayload } from "../types/votes/vote.ts";
-import { castKeep, opponentsOf, persistNoFcProof } from "./keep_flow.ts";
+import { castKeep, keepingOf, opponentsOf, persistNoFcProof } from "./keep_flow.ts";
 import { canSign, type Machine, weightOf } from "./machine.ts";
 import { fastVoteOf } from "./safety_rules.ts";
 import { confirmSlot } from "./vote_flow.ts";
@@ -26,6 +27,23 @@ export function castSkip(machine: Machine): void {
   if (machine.options.changesAt?.(machine.tree.root.executedHeight).skipsWithoutAll !== true) return;
   keeping.hasOwnNoFcProof ||= persistNoFcProof(machine);
   if (own === undefined || keeping.hasOwnNoFcProof) castKeep(machine, keeping, skip);
+}
+
+/** FF18: the heir of a fast vote begins, and those that have timed out join. A signer cannot tell whether fast finality is on, so this
+ *  also applies where it is off. */
+export function castSkipWithoutRejection(machine: Machine): void {
+  const { options, view } = machine;
+  const { hasTimedOut, isVoteFast } = machine.records.get(view);
+  if (!hasTimedOut || !canSign(machine)) return;
+  const skip = skipPayload(machine);
+  const hasReason = isVoteFast
+    ? options.recovered.inherited?.some((record) => record.view === view && record.isVoteFast)
+    : machine.votes.slotsFor(skip).length > 0;
+  if (!hasReason || !options.changesAt?.(machine.tree.root.executedHeight).skipsWithoutAll) return;
+  const keeping = keepingOf(machine);
+  if (keeping.kept.has(skip.blockHash)) return;
+  keeping.hasOwnNoFcProof ||= persistNoFcProof(machine);
+  if (!isVoteFast || keeping.hasOwnNoFcProof) castKeep(machine, keeping, skip);
 }
 
 /** The validators whose rejection of the current view we hold. */

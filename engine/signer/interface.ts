@@ -72,6 +72,12 @@ export interface SignerOptions {
   readonly bls: BlsBackend;
   /** Parses a blob's announcement, and returns what its receipt signs. It is an argument, since the engine imports no module. */
   readonly blobBytesOf?: ((announcement: Uint8Array) => Uint8Array | undefined) | undefined;
+  /** RS16. Nodes of release 0.4.0 show too few certificates for it. */
+  readonly requiresProofs?: boolean;
+  /** RS16: the operator says that the chain has no fast finality. */
+  readonly refusesFastVotes?: boolean;
+  /** RS17: the time of day, which bounds the sequence of an address record. */
+  readonly wallMs: () => number;
   /** The names of the nodes. */
   readonly nodes: readonly string[];
   readonly leaseMs: number;

@@ -14,6 +14,7 @@ import { addressSigningBytes, builderHandshakeSigningBytes, handshakeSigningByte
 import type { BallotRequest, LinkRequest, MessageRequest, SignRefusal, SignRequest, SignResult } from "../../types/signer/messages.ts";
 import { signingMessageOf, type TransactionPayload, transactionPayloadCodec } from "../../types/transactions/transaction.ts";
 import { domainOf, proposalSigningBytes, voteSigningBytes } from "../../types/votes/signing.ts";
+import { isListTooEarly, isSequenceTooHigh, refusalOfNewBallot } from "./bounds.ts";
 import { entryOf, ownIndexOf } from "./chain.ts";
 import type { SignerChange, SignerOptions, SignerState } from "./interface.ts";
 import { isWellFormed, recordToSignIn, recordWithProposal, recordWithVote } from "./rules.ts";
@@ -54,6 +55,8 @@ function answerBallot(request: BallotRequest, state: SignerState, options: Signe
   if (self === undefined || (request.kind === "proposal" && request.header.proposer !== self)) return refused("notInSet");
   const after = request.kind === "vote" ? recordWithVote(before, request.ballot) : recordWithProposal(before, hashHeader(request.header));
   if (after === undefined) return refused("conflict");
+  const refusal = after === before ? undefined : refusalOfNewBallot(request, state.position, options);
+  if (refusal !== undefined) return refused(refusal);
   const domain = domainOf(options.chainId, state.position.validators);
   const signature =
     request.kind === "vote"
@@ -63,11 +66,13 @@ function answerBallot(request: BallotRequest, state: SignerState, options: Signe
   return { result: { ok: true, signature }, change: after === before ? undefined : { type: "record", record } };
 }
 
-function messageBytesOf(request: MessageRequest, state: SignerState, { chainId, own }: SignerOptions): Uint8Array | SignRefusal {
+function messageBytesOf(request: MessageRequest, state: SignerState, options: SignerOptions): Uint8Array | SignRefusal {
+  const { chainId, own } = options;
   switch (request.kind) {
     case "list":
       if (request.list.epoch !== epochOf(state)) return "wrongEpoch";
       if (request.list.validator !== ownIndexOf(state.position, own)) return "notInSet";
+      if (isListTooEarly(request.list.view, state.position, options)) return "beyondWindow";
       return listSigningBytes(domainOf(chainId, state.position.validators), request.list);
     case "keygen":
       if (request.message.chainId !== chainId) return "malformed";
@@ -96,7 +101,9 @@ function isDuty({ nonce, feeMax, operations }: TransactionPayload): boolean {
   return long?.module === DUTY_OPERATIONS.module && DUTY_OPERATIONS.operations.includes(long.operation);
 }
 
-function linkBytesOf(request: LinkRequest, { chainId, genesis, own }: SignerOptions): Uint8Array | SignRefusal {
+function linkBytesOf(request: LinkRequest, options: SignerOptions): Uint8Array | SignRefusal {
+  const { chainId, genesis, own } = options;
+  if (request.kind === "addresses" && isSequenceTooHigh(request.sequence, options)) return "beyondWindow";
   const domain = domainOf(chainId, genesis);
   if (request.kind === "handshake" && request.form === "account") {
     return builderHandshakeSigningBytes({ ...request, ...domain, builder: own.ed25519PublicKey as AccountId });

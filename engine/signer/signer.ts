@@ -83,6 +83,8 @@ class Signer implements SignerMachine {
         break;
       }
       case "stop":
+        // RS18: only the signer knows that a record was lost, and such a stop cannot be dismissed.
+        if (message.stop.kind === "store") break;
         if (hasLease && position.stop === undefined) this.#record({ type: "position", position: { ...position, stop: message.stop } });
         break;
       case "release":

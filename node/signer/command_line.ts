@@ -89,12 +89,25 @@ async function perform(
     case "reset":
       return upkeep.resetSigner(common);
     case "resume":
-      return upkeep.resumeSigner({
-        ...common,
-        epoch: Epoch.of(numberOf(values.epoch, "--epoch")),
-        view: View.of(numberOf(values.view, "--view")),
-      });
+      return resume(values, common);
   }
+}
+
+async function resume(values: Values, common: Parameters<typeof perform>[2]): Promise<Outcome> {
+  const { dismissStop, readChainPosition, resumeSigner } = await import("./resume.ts");
+  const urls = values.node ?? [];
+  const isTyped = values.epoch !== undefined || values.view !== undefined;
+  const isCorrection = values.correct === true;
+  if (values["false-stop"] === true) {
+    if (isTyped || urls.length > 0 || isCorrection) throw usageFailure("--false-stop does not go with a position or --correct");
+    return dismissStop(common);
+  }
+  if (isTyped && urls.length > 0) throw usageFailure("give either --node, or --epoch and --view");
+  const position =
+    urls.length > 0
+      ? await readChainPosition(common, urls)
+      : { epoch: Epoch.of(numberOf(values.epoch, "--epoch")), view: View.of(numberOf(values.view, "--view")) };
+  return resumeSigner({ ...common, ...position, isCorrection });
 }
 
 const numberOf = (text: string | undefined, name: string): number =>

@@ -20,6 +20,7 @@ export const HOST_PORT_RULE = 'must be a host and a port, such as "10.0.0.5:4100
 
 const text = (error: string, isValid: (value: string) => boolean) => z.string({ error }).refine(isValid, { error });
 const path = text("must be a path", (value) => value !== "");
+const flag = z.boolean({ error: "must be true or false" });
 const leaseError = { error: "must be a whole number from 1000 to 60000" };
 
 const node = z.strictObject({
@@ -34,6 +35,8 @@ const signerSchema = z.strictObject({
   listen: text(HOST_PORT_RULE, (address) => parseHostPort(address) !== undefined),
   counterFile: path.optional(),
   leaseMs: z.int(leaseError).min(1_000, leaseError).max(60_000, leaseError).default(SIGNER_LEASE_MS),
+  requireProofs: flag.default(false),
+  fastVotes: flag.default(true),
   nodes: z
     .array(node, { error: 'must be a list of { "name", "key" }' })
     .max(SIGNER_NODES_MAX, { error: "must list at most two nodes: the active one and its standby" })

@@ -12,6 +12,7 @@ import { newSignerMark } from "../../storage/files/identity_file.ts";
 import type { Store } from "../../storage/interface.ts";
 import { changeSignerMark } from "../../storage/signer_mark.ts";
 import { bytesEqual, fromHex, toHex } from "../../types/bytes.ts";
+import { View } from "../../types/ids.ts";
 import type { SafetyRecord } from "../../types/votes/safety_record.ts";
 import { domainOf } from "../../types/votes/signing.ts";
 import { CommandFailure, usageFailure } from "../command/failure.ts";
@@ -42,7 +43,10 @@ export async function exportValidator(given: ExportOptions): Promise<Outcome> {
     const { record } = readRecord(place);
     if (record.phase !== "retired") requireExportable(record, folder);
     if (configFile === undefined) {
-      if (record.phase === "active") retire(place, { ...given, exportMark: "" });
+      if (record.phase === "active") {
+        await requireNothingAhead(record, View.ZERO);
+        retire(place, { ...given, exportMark: "" });
+      }
       const next = "move the folder to the node's host, keep no copy here, and run this command there with --config";
       return { result: { folder, phase: "retired" }, text: `The signer is retired, and never signs again.\nNext: ${next}.` };
     }
@@ -63,6 +67,18 @@ function requireExportable(record: SignerRecord, folder: string): void {
   // R17 resumes one view above the present one, and a lost record may have covered the whole window of RS4.
   if (record.state.position.stop?.kind === "store")
     throw new CommandFailure("safety", `the record in ${folder} replaces a lost one and is stopped; run \`sealstone signer resume\` first`);
+}
+
+/** A node with local keys starts in the highest view on record (R9), and would wait there for a chain that waits for it. */
+async function requireNothingAhead({ chainId, state }: SignerRecord, finalView: View): Promise<void> {
+  const { anchor, validators } = state.position;
+  const last = state.records.at(-1);
+  if (last === undefined || last.view <= Math.max(anchor, finalView) + 1) return;
+  const { admittedBy, view } = last;
+  const context = { domain: domainOf(chainId, validators), validators, bls: (await loadBlsBackend()).suite };
+  if (admittedBy?.ballot.view === view - 1 && isCertificateValid(admittedBy, context)) return;
+  const advice = "run the signer with a sound node until the chain is past that view, then export again";
+  throw new CommandFailure("safety", `a node has had view ${view} signed, and nothing proves that the chain has reached it; ${advice}`);
 }
 
 /** True if an earlier run has come as far as step 4. */
@@ -94,6 +110,7 @@ async function moveToNode(
   const identity = { chainId: record.chainId, validatorKey: record.validatorKey };
   await withStore(config, { files, identity, hasRemoteSigner: true }, async (store) => {
     const records = await recordsFor(store, record);
+    if (record.phase === "active") await requireNothingAhead(record, positionOfStore(store, record.genesis.set.epoch).finalView);
     if (record.exportMark === "") {
       const exportMark = newSignerMark();
       changeSignerMark(files, dataDirectory, { signerMark: exportMark });

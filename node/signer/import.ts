@@ -103,7 +103,7 @@ async function writeAndMark(given: ImportOptions, config: NodeConfig, earlier: S
     writeFolder(files, folder, {
       genesis,
       keyFile,
-      config: { passphraseEnv, listen, counterFile, nodes: [{ name: "primary", key: node.key }] },
+      config: { passphraseEnv, listen, counterFile, requireProofs: true, nodes: [{ name: "primary", key: node.key }] },
     });
     writeFileNow(files, nodeKeyFile, node.text);
     RecordFile.create({ files, folder, counterFile: undefined }, { ...record, phase: "pending", state }).close();

@@ -87,13 +87,16 @@ export const SIGNER_COMMANDS = {
   },
   resume: {
     summary: "let a stopped signer sign again",
-    usage: "FOLDER --epoch E --view V",
+    usage: "FOLDER (--node URL | --epoch E --view V | --false-stop)",
     about:
       "Let a stopped signer sign again, from 67 views above the given one. First end every other user of the key, and the signer's process. Then read the position from nodes that you trust, never from this signer's own.",
     example: "/srv/signer --epoch 12 --view 480211",
     options: {
       epoch: { type: "string", value: "E", about: "the chain's present epoch" },
       view: { type: "string", value: "V", about: "the chain's present view" },
+      node: { type: "string", multiple: true, value: "URL", about: "read the position from this trusted node; of several, the highest" },
+      correct: { type: "boolean", about: "replace the position of an earlier resume, which was mistyped" },
+      "false-stop": { type: "boolean", about: "sign again at once; only if a hostile node invented the stop, and the record is complete" },
       ...COUNTER,
       ...FORMAT,
     },

@@ -87,6 +87,7 @@ async function serve({ folder, config, passphrase, blobBytesOf, log }: StartOpti
       `the record in ${folder} is that of key ${validatorKey}, and ${config.keyFile} holds another; put the right key file there`,
     );
   if (config.counterFile === undefined) warn('signer.json names no "counterFile", so an old copy of this folder would go unnoticed');
+  if (!config.requireProofs) warn(WITHOUT_PROOFS);
   if (state.position.stop !== undefined) warn(STOPPED);
   const machine = createSignerMachine({
     chainId,
@@ -98,6 +99,9 @@ async function serve({ folder, config, passphrase, blobBytesOf, log }: StartOpti
     blobBytesOf: (announcement) => blobBytesOf?.(chainId, announcement),
     nodes: config.nodes.map(({ name }) => name),
     leaseMs: config.leaseMs,
+    requiresProofs: config.requireProofs,
+    refusesFastVotes: !config.fastVotes,
+    wallMs: Date.now,
     state,
   });
   const address = parseHostPort(config.listen);
@@ -126,3 +130,5 @@ async function serve({ folder, config, passphrase, blobBytesOf, log }: StartOpti
 }
 
 const STOPPED = "signs no votes or proposals until `sealstone signer resume`, or until `sealstone validator rotate` names its store id";
+const WITHOUT_PROOFS =
+  'a faulty node could block this validator for good; set "requireProofs": true in signer.json once its nodes run this release';

@@ -1,10 +1,9 @@
-/** The commands that work on a signer's folder alone: `status`, `init`, `add-node`, `reset` (RS5) and `resume` (RS6). */
+/** The commands that work on a signer's folder alone: `status`, `init`, `add-node` and `reset` (RS5). */
 
 import { join } from "node:path";
-import { epochOf, resumedState } from "../../engine/signer/state.ts";
+import { epochOf } from "../../engine/signer/state.ts";
 import type { Files } from "../../storage/files/files.ts";
 import { toHex } from "../../types/bytes.ts";
-import type { Epoch, View } from "../../types/ids.ts";
 import type { SigningStop } from "../../types/votes/signing_stop.ts";
 import { usageFailure } from "../command/failure.ts";
 import { formatTable } from "../command/result.ts";
@@ -18,7 +17,6 @@ import { NODE_NAME, NODE_NAME_RULE, readLinkKeys, readSignerConfig, SIGNER_FILES
 import { editJsonFile } from "./edit_json.ts";
 import { costOfKeyFile, newNodeKeyFile, newRecord, requireNoRecord, validatorKeyOf, writeFileNow, writeFolder } from "./folder.ts";
 import { RecordFile, readRecord, withFolderLocked } from "./record.ts";
-import { requireActive } from "./start.ts";
 
 export interface FolderCommand {
   readonly files: Files;
@@ -85,7 +83,7 @@ export async function initSigner(
     const used = [join(folder, SIGNER_FILES.config), counterFile].find((path) => path !== undefined && files.exists(path));
     if (used !== undefined)
       throw usageFailure(`${used} exists, so there was a signer already; if its record is lost, run \`sealstone signer reset\``);
-    const signerKey = writeFolder(files, folder, { genesis, config: { listen, counterFile, nodes: [] } });
+    const signerKey = writeFolder(files, folder, { genesis, config: { listen, counterFile, requireProofs: true, nodes: [] } });
     RecordFile.create(given, record).close();
     const { store } = record.state.position;
     const lines = [
@@ -132,34 +130,6 @@ export async function resetSigner({ files, folder, passphraseFile, warn }: Folde
   await withFolderLocked(place, async () => RecordFile.create(place, record).close());
   const { store } = record.state.position;
   return { result: { store }, text: `The signer has a new, stopped record. Its store id is ${store}.\n${HOW_TO_RESUME}` };
-}
-
-/** Ends the signing stop. The operator gives the chain's present epoch and view (RS6). */
-export async function resumeSigner(
-  given: FolderCommand & { readonly epoch: Epoch; readonly view: View; readonly acceptMissingCounter: boolean },
-): Promise<Outcome> {
-  const { files, folder, warn } = given;
-  const place = { files, folder, counterFile: (await readSignerConfig(folder, warn)).counterFile };
-  return withFolderLocked(place, async () => {
-    const { record } = readRecord(place);
-    const { stop, anchor } = record.state.position;
-    requireActive(record, folder);
-    if (stop === undefined) throw usageFailure(`the signer in ${folder} is not stopped; nothing was changed`);
-    if (given.epoch < epochOf(record.state) || given.view < anchor) {
-      const known = `the signer has proof of epoch ${epochOf(record.state)} and view ${anchor}`;
-      throw usageFailure(`that position is old: ${known}; read the present one from nodes that you trust`);
-    }
-    const state = resumedState(record.state, given);
-    const file = RecordFile.open(place, given);
-    try {
-      file.replace({ state });
-    } finally {
-      file.close();
-    }
-    const { resumedAbove } = state.position;
-    const text = `The signer will sign again from epoch ${resumedAbove?.epoch} on, above view ${resumedAbove?.view}. Start it now.`;
-    return { result: { resumedAbove }, text };
-  });
 }
 
 function describeStop(stop: SigningStop | undefined): string | undefined {

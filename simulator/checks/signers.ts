@@ -6,7 +6,7 @@ import { namesBlock } from "../../types/votes/skip.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import { hasSigner, validatorOfNode } from "../scenario/signer_plan.ts";
 import type { TraceEvent, TraceEventOf } from "../trace/events.ts";
-import type { SignedPayload } from "../trace/signer_events.ts";
+import type { SignedPayload, SignerEvent } from "../trace/signer_events.ts";
 import { areEvidence } from "../trace/vote_kinds.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { brief, reporterOf } from "./violations.ts";
@@ -48,8 +48,7 @@ export function createSignersChecker(scenario: Scenario): Checker {
 
   function onReleased(
     { atUs, validator, node }: TraceEventOf<"signer">,
-    payload: SignedPayload,
-    isRecorded: boolean,
+    { payload, isRecorded, isHostile }: Extract<SignerEvent, { type: "released" }>,
   ): Violation | undefined {
     const key = `${validator} ${payload.epoch} ${payload.view}`;
     const earlier = released.get(key) ?? [];
@@ -59,13 +58,13 @@ export function createSignersChecker(scenario: Scenario): Checker {
     if (!isRecorded) return reportUnrecorded(atUs, [validator], `${what} that is not on its disk.`);
     if (earlier.some((each) => each.kind === payload.kind && each.blockHash === payload.blockHash)) return undefined;
     released.set(key, [...earlier, payload]);
-    const isUnstored = payload.kind === "fastVote" && !stored.has(`${node} ${payload.blockHash}`);
+    const isUnstored = !isHostile && payload.kind === "fastVote" && !stored.has(`${node} ${payload.blockHash}`);
     return isUnstored ? reportInvalid(atUs, [validator], `${what} before node ${node} had stored that block.`) : undefined;
   }
 
   function onSigner(event: TraceEventOf<"signer">): Violation | undefined {
     const { atUs, validator, node, what } = event;
-    if (what.type === "released") return onReleased(event, what.payload, what.isRecorded);
+    if (what.type === "released") return onReleased(event, what);
     if (what.type === "stopped") return reportStall(atUs, [validator], `The signer of validator ${validator} has stopped signing.`);
     if (what.type !== "refused" || what.refusal === "noLease") return undefined;
     return reportStall(atUs, [validator], `Node ${node} asked its signer for ${nameOf(what.payload)}, and was refused: ${what.refusal}.`);

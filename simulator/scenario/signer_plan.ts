@@ -2,7 +2,8 @@
 
 /** kill, freeze: the active node. isolate: it reaches nobody. partition: it reaches only its signer. splitBrain: its reports are lost, and
  *  it goes on as the validator whatever the signer says. killSigner: between the next write and its answers. signerPowerCut: during the
- *  next write, which is lost. conflicts: the active node also asks for signatures that would be evidence. handover: RS14. */
+ *  next write, which is lost. conflicts: the active node also asks for signatures that would be evidence. handover: RS14.
+ *  hostile: the active node asks for votes and proposals that no honest one would, and is then shut out (RS16). */
 export const SIGNER_FAULTS = [
   "kill",
   "freeze",
@@ -13,6 +14,7 @@ export const SIGNER_FAULTS = [
   "signerPowerCut",
   "conflicts",
   "handover",
+  "hostile",
 ] as const;
 export type SignerFaultType = (typeof SIGNER_FAULTS)[number];
 

@@ -78,6 +78,17 @@ function apply(
     case "conflicts":
       signer.isHolderHostile = true;
       return () => Object.assign(signer, { isHolderHostile: false });
+    case "hostile": {
+      const lease = active.client?.lease;
+      if (lease === undefined || process?.state !== "up") return () => undefined;
+      signer.takeInventedRequests({ node, lease });
+      signer.cutOff.add(node);
+      cluster.stopValidator(node, { why: "crash", unsynced: "lost" });
+      return () => {
+        signer.cutOff.delete(node);
+        cluster.startValidator(node);
+      };
+    }
     case "handover": {
       const command = signer.connect(node, () => undefined);
       command?.send({ type: "handover" });

@@ -12,6 +12,7 @@ import type { Host } from "../cluster/host.ts";
 import type { SignedPayload, SignerEvent } from "../trace/signer_events.ts";
 import { createStream, type Stream } from "../trace/streams.ts";
 import { createHostileNode, FIRST_HOSTILE_ID, type HostileNode } from "./hostile_node.ts";
+import { canSkipFastVoteOf } from "./invented_requests.ts";
 
 const TICK_US = 50_000;
 const DELAY_US: readonly [number, number] = [50, 1_000];
@@ -81,6 +82,8 @@ export class SimulatedSigner {
       bls,
       nodes: this.#nodes.map(String),
       leaseMs: SIGNER_LEASE_MS,
+      requiresProofs: true,
+      wallMs: () => this.#host.scheduler.nowUs / 1_000,
       state: this.#disk,
     });
   }
@@ -98,6 +101,14 @@ export class SimulatedSigner {
           if (this.#connections.delete(id)) this.#step({ type: "closed", connection: id });
         }),
     };
+  }
+
+  /** The fault `hostile`: the last requests of the holder. */
+  takeInventedRequests({ node, lease }: { readonly node: number; readonly lease: number }): void {
+    const connection = [...this.#connections.values()].findLast((each) => each.node === node);
+    if (connection === undefined) return;
+    const hasFastVotes = canSkipFastVoteOf(this.#host.fixture, this.#validator);
+    for (const message of this.#hostile.invent({ lease, hasFastVotes })) this.#receive(connection, message);
   }
 
   #carry(connection: Connection, to: "signer" | "node", deliver: () => void): void {
@@ -180,7 +191,7 @@ export class SimulatedSigner {
     connection.ballots.delete(id);
     const payload = payloadOf(asked.request);
     const isHostile = id >= FIRST_HOSTILE_ID;
-    if (result.ok) this.#emit(connection.node, { type: "released", payload, isRecorded: this.#isRecorded(payload) });
+    if (result.ok) this.#emit(connection.node, { type: "released", payload, isRecorded: this.#isRecorded(payload), isHostile });
     else if (!isHostile) this.#emit(connection.node, { type: "refused", payload, refusal: result.refusal });
     if (!result.ok || isHostile) return;
     this.#hostile.noteSigned(asked.request);

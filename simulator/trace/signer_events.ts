@@ -7,8 +7,8 @@ import type { SignerFaultType } from "../scenario/signer_plan.ts";
 export type SignedPayload = Omit<VotePayload, "kind"> & { readonly kind: VoteKind | "proposal" };
 
 export type SignerEvent =
-  /** A signature leaves the signer. `isRecorded`: its disk covers it. */
-  | { readonly type: "released"; readonly payload: SignedPayload; readonly isRecorded: boolean }
+  /** A signature leaves the signer. `isRecorded`: its disk covers it. `isHostile`: no replica has asked for it. */
+  | { readonly type: "released"; readonly payload: SignedPayload; readonly isRecorded: boolean; readonly isHostile?: boolean }
   /** The signer refuses what the node's replica has asked for. */
   | { readonly type: "refused"; readonly payload: SignedPayload; readonly refusal: SignRefusal }
   /** RS6: the signer has recorded a signing stop. */

@@ -16,9 +16,11 @@ import type { Certificate, VotePayload } from "../votes/vote.ts";
 
 /** RS4: the signer signs up to so many views above the highest certificate that it has verified. */
 export const SIGNER_VIEWS_AHEAD = 64;
+/** RS16: with `requireProofs`, it records nothing new above this many. */
+export const SIGNER_UNPROVEN_VIEWS = 4;
 /** RS4: its floor is so many views below the highest CC or FC. */
 export const SIGNER_VIEWS_KEPT = 256;
-/** RS4: the holder shows its newest certificates at this interval. */
+/** RS4: the holder shows its newest CC or FC at this interval. */
 export const SIGNER_SHOW_VIEWS = 16;
 /** Views with a record. Only a chain that certifies so many views without finalizing any gets there. */
 export const SIGNER_RECORDS_MAX = 2 ** 18;

@@ -21,6 +21,8 @@ export interface Lease {
   provenIn: Epoch | undefined;
   /** RS4: the signer's anchor is at least this. */
   anchor: View;
+  /** The view of the last CC or FC that was shown to the signer. */
+  shownFinalView: View;
   /** Requests of `signMessage` that wait for their answer, by subject. */
   readonly pending: Map<string, { readonly id: number; readonly onAnswer: (signature: Uint8Array | undefined) => void }>;
   nextId: number;
@@ -38,6 +40,7 @@ export function createLease(identity: Pick<Lease, "self" | "own">): Lease {
     taken: undefined,
     provenIn: undefined,
     anchor: View.ZERO,
+    shownFinalView: View.ZERO,
     pending: new Map(),
     nextId: 1,
     heldBack: [],

@@ -3,10 +3,9 @@
 
 import type { ConsensusEffect } from "../../../consensus/interface.ts";
 import type { BoundaryProof } from "../../../types/blocks/boundary.ts";
-import type { View } from "../../../types/ids.ts";
-import { type MessageRequest, SIGNER_SHOW_VIEWS, SIGNER_VIEWS_AHEAD } from "../../../types/signer/messages.ts";
+import { type MessageRequest, SIGNER_SHOW_VIEWS, SIGNER_UNPROVEN_VIEWS, SIGNER_VIEWS_AHEAD } from "../../../types/signer/messages.ts";
 import { namesBlock } from "../../../types/votes/skip.ts";
-import type { VotePayload } from "../../../types/votes/vote.ts";
+import type { Certificate, VotePayload } from "../../../types/votes/vote.ts";
 import { type Context, sendRequest } from "../context.ts";
 import { type CastVote, isHolder, type Lease } from "./lease.ts";
 
@@ -21,8 +20,10 @@ export interface MessageToSign {
   readonly onAnswer: (signature: Uint8Array | undefined) => void;
 }
 
-export function requestSignature({ lease, outbox }: Context, { subject, request, onAnswer }: MessageToSign): void {
+export function requestSignature(context: Context, { subject, request, onAnswer }: MessageToSign): void {
+  const { lease, outbox } = context;
   if (lease === undefined || !isHolder(lease) || lease.pending.has(subject) || lease.pending.size >= PENDING_MAX) return;
+  if (request.kind === "list") raiseAnchor(context, lease, request.list.view - SIGNER_VIEWS_AHEAD);
   const id = lease.nextId++;
   lease.pending.set(subject, { id, onAnswer });
   outbox.effects.push({ type: "signMessage", id, request });
@@ -40,7 +41,9 @@ export function requestVote(context: Context, lease: Lease, cast: CastVote): voi
   if (!isHolder(lease)) return;
   const { ballot, isResend } = cast;
   if (lacksBlock(context, ballot)) return holdBack(context, lease, cast);
-  showIfBeyondWindow(context, lease, ballot.view);
+  // A recorded commit vote may be another node's invention. Consensus fetches the block of a real QC, and then repeats the vote.
+  if (ballot.kind === "commit" && isResend && !hasStoredBlock(context, ballot)) return;
+  raiseAnchor(context, lease, ballot.kind === "commit" ? ballot.view : ballot.view - SIGNER_UNPROVEN_VIEWS);
   // A recorded fast vote forbids the timeout (FF4). If its block were lost in a power cut, the view could never end.
   const awaitsWrite = ballot.kind === "fastVote" && !isResend;
   const admittedBy = context.consensus.admittedTo(ballot.view);
@@ -50,7 +53,7 @@ export function requestVote(context: Context, lease: Lease, cast: CastVote): voi
 export function requestProposal(context: Context, lease: Lease, cast: Extract<ConsensusEffect, { type: "castProposal" }>): void {
   if (!isHolder(lease)) return;
   const { view } = cast.header;
-  showIfBeyondWindow(context, lease, view);
+  raiseAnchor(context, lease, view - SIGNER_UNPROVEN_VIEWS);
   context.outbox.effects.push({ ...cast, type: "signProposal", admittedBy: context.consensus.admittedTo(view) });
 }
 
@@ -63,8 +66,13 @@ export function advanceRequests(context: Context, lease: Lease): void {
     for (const cast of current) if (!lease.heldBack.includes(cast)) requestVote(context, lease, { ...cast, isResend: true });
   }
   // Behind a vote, the signer verifies the certificates while the others' votes are on their way.
-  if (consensus.view > lease.anchor + SIGNER_SHOW_VIEWS && outbox.effects.some(({ type }) => type === "signVote"))
-    showCertificates(context, lease);
+  if (!outbox.effects.some(({ type }) => type === "signVote")) return;
+  const { finalCertificate } = consensus;
+  if (finalCertificate !== undefined && finalCertificate.ballot.view >= lease.shownFinalView + SIGNER_SHOW_VIEWS) {
+    lease.shownFinalView = finalCertificate.ballot.view;
+    showCertificate(context, lease, finalCertificate);
+  }
+  raiseAnchor(context, lease, consensus.view + 1 - SIGNER_UNPROVEN_VIEWS);
 }
 
 /** Call it before anything is requested in the next epoch. */
@@ -75,22 +83,26 @@ export function showBoundary({ lease, outbox }: Context, proof: BoundaryProof): 
   outbox.effects.push({ type: "showSigner", proof: { type: "boundary", proof } });
 }
 
-function showIfBeyondWindow(context: Context, lease: Lease, view: View): void {
-  if (view > lease.anchor + SIGNER_VIEWS_AHEAD) showCertificates(context, lease);
+/** RS16: shows the entry certificate of our view, unless the signer's anchor is at `viewMin` already. */
+function raiseAnchor(context: Context, lease: Lease, viewMin: number): void {
+  const certificate = context.consensus.admittedTo(context.consensus.view);
+  if (lease.anchor < viewMin && certificate !== undefined) showCertificate(context, lease, certificate);
 }
 
-/** The last CC or FC raises the signer's floor, and the certificate of our view its anchor. */
-function showCertificates({ consensus, outbox }: Context, lease: Lease): void {
-  for (const certificate of new Set([consensus.finalCertificate, consensus.admittedTo(consensus.view)])) {
-    if (certificate === undefined) continue;
-    outbox.effects.push({ type: "showSigner", proof: { type: "certificate", certificate } });
-    if (certificate.ballot.view > lease.anchor) lease.anchor = certificate.ballot.view;
-  }
+function showCertificate({ outbox }: Context, lease: Lease, certificate: Certificate): void {
+  outbox.effects.push({ type: "showSigner", proof: { type: "certificate", certificate } });
+  if (certificate.ballot.view > lease.anchor) lease.anchor = certificate.ballot.view;
 }
 
 /** A commit vote follows a QC, so a quorum has its block. */
-const lacksBlock = ({ blocks }: Context, ballot: VotePayload): boolean =>
-  ballot.kind !== "commit" && namesBlock(ballot) && blocks.bodies.get(ballot.blockHash)?.isStored !== true;
+const lacksBlock = (context: Context, ballot: VotePayload): boolean =>
+  ballot.kind !== "commit" && namesBlock(ballot) && !hasStoredBlock(context, ballot);
+
+/** Another node may have had a real hash signed with a wrong view or height. */
+function hasStoredBlock({ blocks }: Context, { blockHash, view, height }: VotePayload): boolean {
+  const body = blocks.bodies.get(blockHash);
+  return body?.isStored === true && body.proposal.header.view === view && body.proposal.header.height === height;
+}
 
 /** Consensus repeats the vote while the view lasts, and each repetition asks another peer for the block. */
 function holdBack(context: Context, lease: Lease, cast: CastVote): void {

@@ -142,8 +142,8 @@ function recoveredOf(known: KnownChain, grant: Grant | undefined): RecoveredCons
   // A start takes a block that a record names for valid, and RS10 trusts no validation result of the other node.
   const named = new Set(signed.flatMap(({ votedHash, committedHash }) => [votedHash, committedHash]));
   const proposals = known.blocks.filter(({ blockHash, isValid }) => isValid || !named.has(blockHash)).map(({ proposal }) => proposal);
-  const records = [...signed, ...known.entries.map(entryRecordOf)];
-  return { finalHead, finalCertificate, recentFinalHeaders, proposals, records, stop: grant?.stop };
+  const records = known.entries.map(entryRecordOf);
+  return { finalHead, finalCertificate, recentFinalHeaders, proposals, records, inherited: signed, stop: grant?.stop };
 }
 
 const entryRecordOf = (admittedBy: Certificate): SafetyRecord => ({

@@ -95,6 +95,7 @@ export const optionsOf = (state: SignerState, change: Partial<SignerOptions> = {
   signBls: (message) => bls.sign(KEYS[0].bls, message),
   nodes: ["first", "second"],
   leaseMs: 1_500,
+  wallMs: () => 1_700_000_000_000,
   state,
   ...change,
 });

@@ -10,7 +10,8 @@ import { importValidator } from "../../../node/signer/import.ts";
 import { readJournal } from "../../../node/signer/journal.ts";
 import { readNodeKeyFile } from "../../../node/signer/node_keys.ts";
 import { RecordFile, readRecord } from "../../../node/signer/record.ts";
-import { resetSigner, resumeSigner } from "../../../node/signer/upkeep.ts";
+import { resumeSigner } from "../../../node/signer/resume.ts";
+import { resetSigner } from "../../../node/signer/upkeep.ts";
 import { copyStore, restoreStore } from "../../../storage/copying.ts";
 import { openFileStore } from "../../../storage/file_store.ts";
 import { hookFiles, trackFiles } from "../../../storage/files/files.ts";
@@ -117,7 +118,7 @@ t.test("RS15: after a crash at any write at most one side signs, and the repeate
   const signed = [committedRecord(3), votedRecord(4)];
   node.record([
     ...signed.map((record) => ({ type: "record", record })),
-    { type: "position", position: { ...node.state().position, stop } },
+    { type: "position", position: { ...node.state().position, stop, anchor: 7 } },
   ]);
   await crashAtEachWrite(t, node, node.export, async (when) => {
     const found = await node.withStore((store) => [store.id(), store.recovered.records, store.recovered.stop]);

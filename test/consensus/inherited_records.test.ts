@@ -1,0 +1,56 @@
+/** RS10, FF18: one hand-fed core that starts with the records of a remote signer. */
+
+import t from "tap";
+import { emptySafetyRecord } from "../../types/votes/safety_record.ts";
+import { isSkip, skipPayload } from "../../types/votes/skip.ts";
+import { payloadOf, timeoutOf } from "../support/consensus_fixture.ts";
+import { feedBack, of } from "../support/core_driver.ts";
+import { A, fastDriver, SEVEN } from "./fast_support.ts";
+
+const FAST_A = payloadOf("fastVote", A);
+const INVENTED = { ...emptySafetyRecord(0, 1), votedHash: "cd".repeat(32), votedHeight: 1, isVoteFast: true };
+const ballotsOf = ({ effects }) => of(effects, "castVote").flatMap(({ ballot, isResend }) => (isResend ? [] : ballot));
+
+t.test("RS10: an inherited record does not choose the view, and binds in its own", async (t) => {
+  const votesWith = (view: number) => {
+    const driver = fastDriver({ recovered: { inherited: [{ ...emptySafetyRecord(0, view), hasTimedOut: true }] } });
+    driver.offer(A);
+    return ballotsOf(driver);
+  };
+  t.same([votesWith(20), votesWith(1)], [[FAST_A], []]);
+});
+
+t.test("FF18: the heir of a fast vote skips only with a stored no-FC proof, from revision 1 on", async (t) => {
+  const cases = [
+    ["four of seven", { weights: SEVEN }, [3, 4, 5, 6], 1],
+    ["three of seven", { weights: SEVEN }, [4, 5, 6], 0],
+    ["two of four", {}, [2, 3], 0],
+    ["revision 0", { weights: SEVEN, revision: 0 }, [3, 4, 5, 6], 0],
+    ["its own vote", { weights: SEVEN, recovered: { records: [INVENTED] } }, [3, 4, 5, 6], 0],
+  ];
+  for (const [name, options, timeouts, count] of cases) {
+    const driver = fastDriver({ recovered: { inherited: [INVENTED] }, ...options });
+    driver.giveUp();
+    for (const validator of timeouts) feedBack(driver, driver.vote(validator, timeoutOf(1)), 0);
+    t.same([ballotsOf(driver).filter(isSkip).length, of(driver.effects, "persistBeaten").length], [count, count], name);
+  }
+});
+
+t.test("FF18: another validator joins a skip only after its own timeout", async (t) => {
+  const [waiting, timedOut, voter] = Array.from({ length: 3 }, () => fastDriver());
+  voter.offer(A);
+  for (const driver of [timedOut, voter]) driver.giveUp();
+  const joins = (driver) => {
+    driver.vote(3, skipPayload(FAST_A));
+    return ballotsOf(driver).some(isSkip);
+  };
+  t.same([waiting, timedOut, voter].map(joins), [false, true, false]);
+});
+
+t.test("FF6: an inherited fast vote with a wrong height does not prevent the keep of its block", async (t) => {
+  const driver = fastDriver({ recovered: { inherited: [{ ...INVENTED, votedHash: FAST_A.blockHash, votedHeight: 9 }] } });
+  driver.offer(A);
+  driver.giveUp();
+  driver.vote(2, FAST_A);
+  t.same(ballotsOf(driver).at(-1), { ...FAST_A, kind: "keep" });
+});

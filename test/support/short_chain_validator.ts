@@ -1,0 +1,13 @@
+/** A validator process that offers and loads snapshots after a few blocks: `short_chain_validator.ts CONFIG PASSPHRASE_FILE`. */
+
+import process from "node:process";
+import { runValidator } from "../../node/operator/validator_process.ts";
+import { withDistances } from "../../testnet/state_sync_distances.ts";
+import { MODULES } from "./modules.ts";
+
+const [configFile, passphraseFile] = process.argv.slice(2);
+const parts = withDistances({}, { commonHeightsApart: 16, joiningLead: 24, farBlocksMs: 600_000 });
+
+process.exit(
+  await runValidator({ modules: MODULES, configFile, passphraseFile, acceptMissingCounter: false, resumeSigning: false, parts }),
+);
