@@ -81,9 +81,13 @@ export class EventLog implements Undoable {
 /** The root over the events of one module in one block. */
 export function rootOfEvents(events: readonly ModuleEvent[], hasher: PairHasher): Uint8Array {
   const pairs = new Uint8Array(64 * events.length);
+  // One buffer serves all events, since allocating one costs half as much as hashing it.
+  const message = new Uint8Array(1 + events.reduce((longest, { payload }) => Math.max(longest, payload.length), 0));
   for (const [index, { event, transaction, payload }] of events.entries()) {
     if (transaction !== undefined) writeHex(transaction, pairs, 64 * index);
-    pairs.set(sha256(concatBytes([Uint8Array.of(event), payload])), 64 * index + 32);
+    message[0] = event;
+    message.set(payload, 1);
+    pairs.set(sha256(message.subarray(0, 1 + payload.length)), 64 * index + 32);
   }
   return rootOfPairs(pairs, { depth: EVENTS_DEPTH, hasher });
 }

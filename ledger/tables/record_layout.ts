@@ -81,7 +81,7 @@ assert(probe[0] === 1, "the platform is little-endian, as the records are");
 
 /** The id whose words begin here. */
 export function idText<T extends string>(words: Uint32Array, at: number): T {
-  return hashFromBytes<T>(new Uint8Array(words.slice(at, at + ID_WORDS).buffer));
+  return hashFromBytes<T>(new Uint8Array(words.buffer, words.byteOffset + 4 * at, 4 * ID_WORDS));
 }
 
 /** 32 bytes of an id as words. */

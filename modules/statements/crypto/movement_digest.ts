@@ -10,5 +10,7 @@ const { moved } = statements.events;
 export function digestOfMovement(fields: Moved): string {
   const payload = new Uint8Array(moved.bytes);
   moved.encode(fields, payload, 0);
-  return toHex(sha256(payload));
+  return digestOfPayload(payload);
 }
+
+export const digestOfPayload = (payload: Uint8Array): string => toHex(sha256(payload));

@@ -6,10 +6,14 @@ import { decoded, type Handlers, implement, type ModuleContext, type ModuleState
 import type { WatchAccess } from "../../../ledger/modules/watch_access.ts";
 import type { Writable } from "../../../types/writable.ts";
 import { type Head, LISTED_MAX, statements, ZERO_HASH } from "../api.ts";
-import { digestOfMovement } from "../crypto/movement_digest.ts";
+import { digestOfPayload } from "../crypto/movement_digest.ts";
 import { fundsOf } from "./funds.ts";
 
 type Context = ModuleContext<typeof statements> & { readonly watching: WatchAccess };
+
+/** A movement is encoded here once, for both its event and its digest. */
+const movedWords = new Uint32Array(statements.events.moved.words);
+const movedPayload = new Uint8Array(movedWords.buffer, 0, statements.events.moved.bytes);
 
 export const state: ModuleState = { ...implement(statements, create), recordsMovements: true };
 
@@ -72,7 +76,7 @@ function appendAll(context: Context, movements: readonly Movement[]): void {
   for (const { key, head } of heads.values()) watched.put(key, head);
 }
 
-function append({ block, emit }: Context, head: Writable<Head>, movement: Movement): void {
+function append({ block, emitWords }: Context, head: Writable<Head>, movement: Movement): void {
   const { account, asset, counterparty, isCredit, amount, kind, reference, transaction = ZERO_HASH } = movement;
   const { height, timeMs } = block;
   const { digest: previous, lastMs: previousMs } = head;
@@ -92,11 +96,12 @@ function append({ block, emit }: Context, head: Writable<Head>, movement: Moveme
     previous,
     previousMs,
   };
-  emit.moved(event);
+  statements.events.moved.encode(event, movedPayload, 0);
+  emitWords.moved(movedWords, 0);
   if (isCredit) head.credits += amount;
   else head.debits += amount;
   head.lastMs = timeMs;
-  head.digest = digestOfMovement(event);
+  head.digest = digestOfPayload(movedPayload);
 }
 
 function endWatching({ tables, watching, emit }: Context): void {
