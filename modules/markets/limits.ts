@@ -88,6 +88,9 @@ const [assets, markets, subaccounts, holdings, orders, agents] = FIELD_DEPTHS.ma
  *  has capacity for all senders. */
 export const MARKET_DEPTHS = { assets, markets, subaccounts, holdings, orders, agents } as const;
 
+/** X261: the tree keeps its last slots for the orders that one block adds and ends. */
+export const WAITING_ORDERS_MAX = 2 ** orders - 2 ** 19;
+
 /** X1: balances and sums in scaled base units stay below this, so they are exact in a double, also when a rate in millionths is applied
  *  (X3). */
 export const GRAINS_MAX = 2 ** 52;

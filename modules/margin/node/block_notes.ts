@@ -120,19 +120,21 @@ class Sampler {
   }
 }
 
-/** The bookings that changed a position. The fills of a market are booked in the order of their events, the buyer first. */
+/** The bookings that changed a position. The fills of each side of a market are booked in the order of their events. */
 export function* fillsOf({ bookings, accounts, marketEvents }: MarginBlock) {
+  const queueOf = (market: number, side: "buy" | "sell"): number => (side === "buy" ? market : -market);
   const sides = eventsOfType(marketEvents ?? new Uint8Array(0), "fill").flatMap(({ event, index }) =>
     event.type !== "fill"
       ? []
       : (["buy", "sell"] as const).map((side) => {
           const { subaccount: slot, id } = side === "buy" ? event.buyer : event.seller;
-          return { market: event.market, slot, id, role: roleOf(side, event.taker), event: index };
+          return { queue: queueOf(event.market, side), slot, id, role: roleOf(side, event.taker), event: index };
         }),
   );
-  const queues = new Map([...Map.groupBy(sides, ({ market }) => market)].map(([market, own]) => [market, own.values()]));
+  const queues = new Map([...Map.groupBy(sides, ({ queue }) => queue)].map(([queue, own]) => [queue, own.values()]));
   for (const [index, booking] of bookings.entries()) {
-    const next = booking.kind === "trade" ? queues.get(booking.market)?.next().value : undefined;
+    const next =
+      booking.kind === "trade" ? queues.get(queueOf(booking.market, booking.lots > 0 ? "buy" : "sell"))?.next().value : undefined;
     const { id = null, role = null, event = null } = next?.slot === booking.slot ? next : {};
     const origin = id === null ? "order" : originOfOrderId(id);
     const kind: MarginFill["kind"] = origin === "trigger" || origin === "liquidation" ? origin : booking.kind;

@@ -10,7 +10,7 @@ import { acceptedLots, addOpen, refusalOf } from "./orders.ts";
 import { type Account, type Contract, STATUS, type Trigger } from "./records.ts";
 import type { Store } from "./store.ts";
 import { fireTrigger, selectTriggers } from "./triggers.ts";
-import { bandPpmOf, equityOf, valuationWorkOf } from "./valuation.ts";
+import { bandPpmOf, capLotsOf, equityOf, initialPpmAt, valuationWorkOf } from "./valuation.ts";
 
 export function createClearing(store: Store): Clearing {
   const fills = new Fills(store);
@@ -64,10 +64,18 @@ export function createClearing(store: Store): Clearing {
     reference: (market) => listed(market)?.price.mark ?? 0,
     bandPpm: (market) => (listed(market) === undefined ? 0 : bandPpmOf(contractOf(market))),
     isTrading: (market) => listed(market)?.status !== STATUS.grace,
+    isNearCap: (market, lots) => isNearCap(contractOf(market), lots),
     check: (market) => listed(market) === undefined || isSound(store, [contractOf(market)]),
     countsVolume: () => fills.tiers.length > 0,
     ...createSenders(store, fills),
   };
+}
+
+/** X258: a series keeps its single price, since its mark is only a model's estimate. */
+function isNearCap(contract: Contract, lots: number): boolean {
+  if (contract.rules !== undefined) return false;
+  const longs = contract.longs + lots;
+  return longs > capLotsOf(contract) || initialPpmAt(contract, longs) > contract.listing.initialPpm;
 }
 
 /** X132: an order computes the account's margin when it is accepted, and a taker's trade computes that of both sides again. Its one gas covers that only for a

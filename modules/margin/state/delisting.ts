@@ -5,8 +5,8 @@ import type { ValuesOf } from "../../../ledger/modules/interface.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { MARKET_STATES } from "../../../types/markets/markets.ts";
 import type { margin } from "../api.ts";
-import { EXPOSURE_MAX } from "../limits.ts";
-import { planTickChange, shiftExactly } from "../wire/tick_change.ts";
+import { EXPOSURE_MAX, LOT_VALUE_MAX, MARK_MAX } from "../limits.ts";
+import { lotFactorOf, planTickChange, shiftExactly } from "../wire/tick_change.ts";
 import type { MarginError, Outcome } from "./context.ts";
 import { addContract, tickValueOf } from "./listing.ts";
 import { setStatus } from "./marks.ts";
@@ -51,16 +51,28 @@ export function setTick(store: Store, contract: Contract, { tick, priceDecimals,
   return beginSettling(store, contract, plan.oldMark);
 }
 
-/** A change of tick must not end a halt, a grace period, auctions or the fund's floor. `to` is being edited. */
+/** A change of tick must not end a halt, a grace period, auctions, the settlement range or the fund's floor. `to` is being edited. */
 function inherit(store: Store, { from, to }: Readonly<Record<"from" | "to", Contract>>): void {
-  const { markets } = store.context;
+  const { markets, block } = store.context;
   to.floor = from.floor;
   to.validMs = from.validMs;
-  to.graceUntilMs = from.graceUntilMs;
+  // The end of a grace period trips the breaker, so makers can fill the new book before anything trades.
+  to.graceUntilMs = Math.max(from.graceUntilMs, from.longs > 0 ? block.timeMs : 0);
   to.breakerUntilMs = from.breakerUntilMs;
-  store.changeState(to, { rateCapUnits: from.state.rateCapUnits });
+  store.changeState(to, { rateCapUnits: from.state.rateCapUnits, ...convertRange({ from, to }) });
   markets.setState(to.market, markets.stateOf(from.market));
   if (markets.batchMsOf(from.market) !== 0) markets.setAuction(to.market, markets.batchMsOf(from.market));
+}
+
+/** The settlement range in the successor's ticks, rounded like a mark and within X90. */
+function convertRange({ from, to }: Readonly<Record<"from" | "to", Contract>>): Partial<Contract["state"]> {
+  const { hour, hourLow, hourHigh, low, high } = from.state;
+  if (high === 0) return {};
+  const oldTick = BigInt(from.listing.tickValue) * BigInt(lotFactorOf({ from: from.listing, to: to.listing }));
+  const newTick = BigInt(to.listing.tickValue);
+  const markMax = Math.min(MARK_MAX, Math.ceil(LOT_VALUE_MAX / to.listing.tickValue)) - 1;
+  const convert = (mark: number): number => Math.max(1, Math.min(markMax, Number((BigInt(mark) * oldTick + newTick / 2n) / newTick)));
+  return { hour, hourLow: convert(hourLow), hourHigh: convert(hourHigh), low: convert(low), high: convert(high) };
 }
 
 const canEnd = ({ series, contracts }: Store, contract: Contract): boolean =>

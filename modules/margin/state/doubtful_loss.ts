@@ -1,7 +1,11 @@
 /** X285: while a mark stands still, what a position would lose at the price that waits backs no new position. */
 
-import { type Account, STATUS } from "./records.ts";
+import { type Account, type Contract, STATUS } from "./records.ts";
 import type { Store } from "./store.ts";
+
+/** Whether a far jump of the contract's index waits (X281). */
+export const isFarJumpWaiting = ({ context: { oracles } }: Store, { perpetual: { status, listing } }: Contract): boolean =>
+  status !== STATUS.live && oracles.latestPrice(listing.feed) !== oracles.price(listing.feed);
 
 /** Gains do not count, since either price may be the wrong one. An option moves by at most as much as its underlying. */
 export function doubtfulLossOf({ context: { changes, oracles } }: Store, { positions }: Account): number {

@@ -7,7 +7,7 @@ import { CANCEL, isUnreserved, ORDER_FLAGS, type Trade } from "../../markets/sta
 import { ratesAt } from "../wire/fee_tiers.ts";
 import { addCash, changePosition } from "./bookings.ts";
 import { type Collateral, collateralValueOf, debtInitialMargin, ineligibleValueOf } from "./collateral.ts";
-import { doubtfulLossOf } from "./doubtful_loss.ts";
+import { doubtfulLossOf, isFarJumpWaiting } from "./doubtful_loss.ts";
 import { bookEntryFill, bookTriggerFill } from "./exits.ts";
 import { checkExposure } from "./exposure.ts";
 import { isProductBelow, mulDivFloor, PPM } from "./numbers.ts";
@@ -150,10 +150,13 @@ export class Fills {
     const seller = this.#seller;
     this.#setFees(contract, size, price, trade.taker);
     if (trade.isUnrewarded) this.#dropRebates();
+    // X260: a trade of an account with itself must not take its position through 0, which would end its stops.
+    const sellsFirst = buyer.account === seller.account && buyer.held < 0 && buyer.changes.reduceOnlyEnds;
+    if (sellsFirst) this.#book(seller, contract, trade, trade.sellerOpen);
     this.#book(buyer, contract, trade, trade.buyerOpen);
     trade.hasBuyerClosed = hasStaleOrders(store, buyer.account, contract, size);
-    this.#book(seller, contract, trade, trade.sellerOpen);
-    trade.hasSellerClosed = hasStaleOrders(store, seller.account, contract, -size);
+    if (!sellsFirst) this.#book(seller, contract, trade, trade.sellerOpen);
+    trade.hasSellerClosed = !sellsFirst && hasStaleOrders(store, seller.account, contract, -size);
     trade.buyerFee = buyer.fee;
     trade.sellerFee = seller.fee;
     // X257: the fee is a share of the forward, so a higher premium must buy no more volume.
@@ -199,6 +202,8 @@ export class Fills {
   #cut(side: Side, contract: Contract, size: number): number {
     const { account } = side;
     if (side.isForced && account.mode !== MODE.fund && side.equity >= maintenanceOf(account)) return 0;
+    // X286: it was sent before the wait began.
+    if (side.isForced && isFarJumpWaiting(this.#store, contract)) return 0;
     if ((side.flags & ONLY_REDUCES) !== 0 || onlyReduces(contract, side.changes)) return Math.min(size, side.reducible);
     if (side.hasPosition) return size;
     // Only a triggered order comes without a position. Its counterparty may need one too.

@@ -93,10 +93,14 @@ export function endOrders(store: Store, { slot }: Account): void {
   markets.endOrders(slot, ALL_MARKETS, GONE_REASONS.money);
 }
 
-/** X260: whether a position that has just changed by `lots` has reduce-only orders that belong to an earlier position. */
+/** X260: whether a position that has just changed by `lots` may have reduce-only orders that belong to an earlier position. */
 export function hasStaleOrders({ context }: Store, account: Account, contract: Contract, lots: number): boolean {
   const position = account.positionIn(contract);
-  return position !== undefined && position.reducers > 0 && position.size * (position.size - lots) <= 0 && context.changes.reduceOnlyEnds;
+  const size = position?.size ?? 0;
+  if (size * (size - lots) > 0 || !context.changes.reduceOnlyEnds) return false;
+  if (position !== undefined && position.reducers > 0) return true;
+  // A position does not count the order of a fired stop, which can only wait in an auction.
+  return context.markets.isInAuction(contract.market) && context.markets.openOrderCount(account.slot) > 0;
 }
 
 /** Ends such orders after a change outside the book. It may flush the store. */

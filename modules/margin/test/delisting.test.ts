@@ -1,8 +1,11 @@
 /** A change of tick (X274), a named settlement price (X275) and a change of decimals (X276), with open positions. */
 
 import t from "tap";
+import { announcementOf } from "../../../types/venue/announcement.ts";
 import { oracles } from "../../oracles/api.ts";
 import { encodePrices } from "../../oracles/wire/feeds.ts";
+import { describeAnnouncement } from "../../venue/wire/description.ts";
+import { margin } from "../api.ts";
 import { BTC, DOLLAR, ETH, type FixtureOptions, MarginFixture, op, order, type Plan, REPORTERS, slotsOf, USD } from "./margin_fixture.ts";
 
 const NEXT = ETH + 1;
@@ -66,8 +69,11 @@ t.test("X274, X276: with more decimals and a finer tick, equity, entry price and
   t.equal(fixture.contract(NEXT).mark, 102_000, "reports in the old decimals still count");
 
   const report = slotsOf(oracles, "report", { timeMs: fixture.timeMs + 1, prices: encodePrices([{ feed: 3, price: 9_802_900 }]) });
-  fixture.must(...REPORTERS.map((name): Plan => [name, report]), ["bob", order("buy", 10_005, 98_001, { market: NEXT })]);
+  fixture.must(...REPORTERS.map((name): Plan => [name, report]));
   fixture.run([], 1_000);
+  t.same(fixture.health("alice").triggers, [], "the stop has fired before a maker is back");
+  fixture.must(["bob", order("buy", 10_005, 98_001, { market: NEXT })]);
+  fixture.run([], 4_000);
   t.match(fixture.contract(NEXT), { mark: 98_029, openInterest: 0 }, "the stop has closed the position");
   const listing = {
     feed: 1,
@@ -95,6 +101,8 @@ t.test("X274: a coarser tick moves positions at the nearest common price, and ke
   fixture.second({ [BTC]: 10_500 });
   t.match(fixture.contract(NEXT), { mark: 2_020, isHalted: true }, "the index waits for the move");
   t.match(fixture.health("alice"), { equity: before - 2_001_000, triggers: [{ triggerPrice: 1_960, limit: 1_941 }] });
+  t.same(fixture.contract(NEXT).settlementRange, { low: 2_000, high: 2_020 });
+  t.equal(fixture.send("venue", op("settleAt", { market: NEXT, price: 10_050, priceDecimals: 2 })), "ok");
 });
 
 t.test("X274: a larger lot closes the odd lots at the mark", async (t) => {
@@ -143,4 +151,21 @@ t.test("X275, MC5: an account that the price bankrupts ends with 0, and the fund
   fixture.second();
   t.equal(fixture.health("carol").equity, 0);
   t.match(fixture.query("totals", {}).assets, [{ bankrupt: 1, fundPaid: 300 * DOLLAR, deleveraged: 0 }]);
+});
+
+t.test("X274 to X276: the announcements read in symbols and decimals", async (t) => {
+  const names = { apis: [margin, oracles], market: () => "BTC-PERP" };
+  const announced = [
+    announcementOf(margin, "setTick", { market: BTC, tick: 5, priceDecimals: 3, lot: 1, sizeDecimals: 2 }),
+    announcementOf(margin, "settleAt", { market: BTC, price: 1_005, priceDecimals: 1 }),
+    announcementOf(oracles, "setDecimals", { symbol: "BTC/USD", decimals: 5 }),
+  ];
+  t.strictSame(
+    announced.map((each) => describeAnnouncement(each, names).terms),
+    [
+      { market: "BTC-PERP", tick: "0.005", lot: "0.01" },
+      { market: "BTC-PERP", price: "100.5" },
+      { symbol: "BTC/USD", decimals: "5" },
+    ],
+  );
 });

@@ -219,3 +219,15 @@ t.test("X233, X234: after state sync and after pruning, a node has whole hours a
   t.same([pruned.fills.knownFromMs, history.timeAt(19), pruned.hours], [history.timeAt(20), undefined, whole.hours]);
   for (const each of [node, synced]) each.stop();
 });
+
+t.test("X233, X260: the fills of a short that trades with itself name their own orders", async (t) => {
+  const { fixture, node } = indexedFixture(t, { revision: 2 });
+  fixture.open("alice", 5_000).open("bob", 5_000).trade("alice", "bob", 1_000);
+  fixture.must(["venue", { type: "marketSet", market: BTC, state: "open", batchMs: 500 }]);
+  fixture.second({}, [["bob", order("buy", 100, 10_000, { id: 901 }), order("sell", 100, 10_000, { id: 902 })]]);
+  t.match(await node.list(marginFillsRoute, "fills", of("bob")), [
+    { side: "buy", id: 901 },
+    { side: "sell", id: 902 },
+  ]);
+  node.stop();
+});

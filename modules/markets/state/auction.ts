@@ -9,6 +9,7 @@ import { auctionWorkOf } from "./auction_work.ts";
 import { sortInOrderOfEntry } from "./entry_order.ts";
 import { MARKET, ORDER } from "./market_layout.ts";
 import type { MarketStep } from "./market_step.ts";
+import { exclusionsOf, type WhyExcluded } from "./own_closes.ts";
 import { tradeOrRemove, useRemoval } from "./removals.ts";
 import { addSent } from "./sent_orders.ts";
 import { ORDER_FLAGS, type SendOrder } from "./service.ts";
@@ -49,11 +50,12 @@ export class MarketAuction {
     // X141: it is still due in the next block, which reserves its work.
     if (reserved === 0 && auctionWorkOf(step.state, market) > Math.max(0, step.capacity.work)) return;
     const workBefore = step.capacity.work;
-    const price = findAuctionPrice(step);
+    const whyExcluded = exclusionsOf(step, this.#waitingOrders());
+    const price = findAuctionPrice(step, whyExcluded);
     step.capacity.work = Math.min(workBefore, step.capacity.work + reserved);
     // X132: an auction that runs out of capacity is still due in the next block.
     if (price === undefined) return;
-    if (price !== 0 && !this.#tradeAt(price)) return;
+    if (price !== 0 && !this.#tradeAt(price, whyExcluded)) return;
     if (!this.#endLeftovers()) return;
     const batchMs = markets.get(market, MARKET.batchMs);
     if (batchMs !== 0) return markets.setInteger(market, MARKET.auctionAtMs, timeMs + batchMs);
@@ -96,7 +98,7 @@ export class MarketAuction {
   }
 
   /** Returns false if a trade found no capacity. */
-  #tradeAt(found: number): boolean {
+  #tradeAt(found: number, whyExcluded: WhyExcluded): boolean {
     const step = this.#step;
     const { book, market } = step;
     step.capacity.marketTrades = step.state.limits.auctionTradesMax;
@@ -117,7 +119,8 @@ export class MarketAuction {
       const buyer = book.first(market, false, bid);
       const seller = book.first(market, true, ask);
       // Once a clearing has cancelled an order, trading goes beyond the orders that the search for the price has seen.
-      const hasIneligible = step.clearing !== undefined && (this.#endIfIneligible(buyer) || this.#endIfIneligible(seller));
+      const hasIneligible =
+        step.clearing !== undefined && (this.#endFor(buyer, whyExcluded(buyer)) || this.#endFor(seller, whyExcluded(seller)));
       refusal = hasIneligible ? 1 : tradeOrRemove(step, { buyer, seller, price, taker: "auction" }, refusal);
       if (refusal !== 0) {
         step.listener.isAuctionFirm = false;
@@ -147,10 +150,18 @@ export class MarketAuction {
     return Math.max(ask, band.low) > Math.min(bid, band.high) ? 0 : Math.min(Math.max(band.reference, ask), bid);
   }
 
-  #endIfIneligible(order: number): boolean {
-    const reason = this.#step.whyIneligible(order);
+  #endFor(order: number, reason: number | undefined): boolean {
     if (reason !== undefined) this.#step.cancel(order, reason);
     return reason !== undefined;
+  }
+
+  *#waitingOrders(): Generator<number> {
+    const step = this.#step;
+    const { records } = step.state.orders;
+    for (const order of this.#waiting.get(step.market) ?? []) {
+      const isOurs = order < records.table.count && step.isResting(order) && records.get(order, ORDER.market) === step.market;
+      if (isOurs && (step.flagsOf(order) & ORDER_OPTIONS.immediateOrCancel) !== 0) yield order;
+    }
   }
 
   /** Ends the orders that were for one auction, and those that cross beyond the band, which would keep the book crossed. Returns
@@ -158,10 +169,7 @@ export class MarketAuction {
   #endLeftovers(): boolean {
     const step = this.#step;
     const { book, market, band } = step;
-    const { records } = step.state.orders;
-    for (const order of Uint32Array.from(this.#waiting.get(market) ?? []).sort()) {
-      const isOurs = order < records.table.count && step.isResting(order) && records.get(order, ORDER.market) === market;
-      if (!isOurs || (step.flagsOf(order) & ORDER_OPTIONS.immediateOrCancel) === 0) continue;
+    for (const order of Uint32Array.from(this.#waitingOrders()).sort()) {
       if (!step.capacity.useRemoval()) return false;
       step.cancel(order, GONE_REASONS.unfilled);
     }

@@ -7,6 +7,7 @@ import { TIGHTENING_HALVINGS_MAX } from "../limits.ts";
 import { orderWorkOf } from "./auction_work.ts";
 import { ORDER, ORDER_FLAG_TIGHTENED } from "./market_layout.ts";
 import { isWithin, type MarketStep } from "./market_step.ts";
+import type { WhyExcluded } from "./own_closes.ts";
 import { ORDER_FLAGS } from "./service.ts";
 
 /** Prices that have the same surplus. It is empty if `from` is above `to`. */
@@ -17,10 +18,10 @@ interface Range {
 }
 
 /** Returns 0 if nothing can trade within the band, and undefined if the block has no capacity to cancel all that cannot trade (X132). */
-export function findAuctionPrice(step: MarketStep): number | undefined {
+export function findAuctionPrice(step: MarketStep, whyExcluded: WhyExcluded): number | undefined {
   const { low, high, reference } = step.band;
-  const buys = new Walk(step, false);
-  const sells = new Walk(step, true);
+  const buys = new Walk(step, false, whyExcluded);
+  const sells = new Walk(step, true, whyExcluded);
   let volume = 0;
   let from = 0;
   let to = 0;
@@ -35,6 +36,8 @@ export function findAuctionPrice(step: MarketStep): number | undefined {
   step.capacity.work -= Math.ceil(orderWorkOf(step.state, step.market) * (buys.orders + sells.orders)) + buys.weight + sells.weight;
   if (buys.isCutShort || sells.isCutShort) return undefined;
   if (volume === 0) return 0;
+  // X258: orders that may fail at their trade must not set a price for the others.
+  if (step.state.changes.prepaidRemovals && step.clearing?.isNearCap?.(step.market, volume) === true) return reference;
   // Every price in `from` to `to` has that volume. The surplus is 0 between the best orders that are left, and grows towards each side.
   const ranges = [{ from: Math.max(from, buys.limit + 1), to: sells.limit === 0 ? to : Math.min(to, sells.limit - 1), surplus: 0 }];
   if (buys.limit >= from) {
@@ -83,14 +86,16 @@ class Walk {
   weight = 0;
   readonly #step: MarketStep;
   readonly #isSell: boolean;
+  readonly #whyExcluded: WhyExcluded;
   /** By subaccount, the lots of its orders so far, where a clearing or a listener needs them. */
   readonly #lots = new Map<number, number>();
   #order = 0;
 
-  constructor(step: MarketStep, isSell: boolean) {
+  constructor(step: MarketStep, isSell: boolean, whyExcluded: WhyExcluded) {
     const { book, market } = step;
     this.#step = step;
     this.#isSell = isSell;
+    this.#whyExcluded = whyExcluded;
     const best = book.best(market, isSell);
     this.#arriveAt(best === 0 ? 0 : book.first(market, isSell, best));
   }
@@ -108,7 +113,7 @@ class Walk {
     let order = first;
     while (order !== 0) {
       const weightBefore = this.weight;
-      const reason = step.whyIneligible(order) ?? this.#screen(order);
+      const reason = this.#whyExcluded(order) ?? this.#screen(order);
       if (reason === undefined) break;
       const failing = order;
       const isAboutPrice = reason === GONE_REASONS.money || reason === GONE_REASONS.lossLimit;

@@ -70,6 +70,7 @@ function framed(callee: Callee<Clearing>): Clearing {
     countsVolume: () => callee.run(() => own.countsVolume?.() ?? false),
     reference: (market) => callee.run(() => own.reference(market)),
     bandPpm: (market) => callee.run(() => own.bandPpm(market)),
+    isNearCap: (market, lots) => callee.run(() => own.isNearCap?.(market, lots) === true),
     isTrading: (market) => callee.run(() => own.isTrading(market)),
     beforeTrading: () => callee.run(() => own.beforeTrading()),
     forcedOrders: (market, send) => callee.run(() => own.forcedOrders(market, send)),

@@ -46,6 +46,8 @@ export class MarketStep {
   market = 0;
   clearing: Clearing | undefined;
   readonly listener = new StepListener();
+  /** X260: the subaccounts whose reduce-only orders this step has ended. A position may change sides in every trade. */
+  readonly withoutReduceOnly = new Set<number>();
   readonly #prices = new TradedPrices();
   readonly #assetKey = new Uint32Array(MARKET_ASSET.keyWords);
   readonly #trade = createTrade();
@@ -88,6 +90,7 @@ export class MarketStep {
     this.#countsVolume = this.clearing?.countsVolume?.() === true;
     this.#earned = 0;
     this.#prices.clear();
+    if (this.withoutReduceOnly.size > 0) this.withoutReduceOnly.clear();
     const asset = markets.get(market, MARKET.quote);
     const isContract = this.clearing !== undefined;
     this.listener.begin(this.state.listener, { market, isContract, asset, unit: this.#unit, tickValue: this.#tickValue });
@@ -205,6 +208,8 @@ export class MarketStep {
 
   /** X260: an auction that loses an order within its price trades beyond those that the listener has allowed. */
   #endReduceOnly(subaccount: number, price: number): void {
+    if (this.withoutReduceOnly.has(subaccount)) return;
+    this.withoutReduceOnly.add(subaccount);
     for (const order of reduceOnlyOrdersOf(this.state, subaccount, this.market)) {
       if (isWithin(this.isSell(order), price, this.priceOf(order))) this.listener.isAuctionFirm = false;
       this.cancel(order, GONE_REASONS.money);

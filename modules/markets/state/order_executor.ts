@@ -101,7 +101,8 @@ export class OrderExecutor {
     const unfit = terms.isTooSmall(options, price, size) ? CODES.orderTooSmall : terms.validateBounds(options, price, size);
     if (unfit !== ok) return unfit;
     let covered = this.#coveredLotsOrNegatedCode(options, price, size, 0);
-    const replaced = closes && covered === -CODES.tooManyOrders ? tightestCloseOf(this.#state, terms.subaccount, terms.market) : 0;
+    const replaces = closes && (covered === -CODES.tooManyOrders || terms.isFullForCloses);
+    const replaced = replaces ? tightestCloseOf(this.#state, terms.subaccount, terms.market) : 0;
     if (replaced !== 0) covered = this.#coveredLotsOrNegatedCode(options, price, size, orders.records.get(replaced, ORDER.size));
     if (covered <= 0) return covered === 0 ? CODES.freeTooLow : -covered;
     const neverRests = (mode & NEVER_RESTS) !== 0;

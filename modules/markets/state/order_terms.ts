@@ -5,7 +5,7 @@ import { recordOffset } from "../../../ledger/tables/record_table.ts";
 import { MARKET_CODES as CODES } from "../../../types/markets/codes.ts";
 import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
 import { OPERATION_CODES } from "../../../types/transactions/result_codes.ts";
-import { GRAINS_MAX } from "../limits.ts";
+import { GRAINS_MAX, WAITING_ORDERS_MAX } from "../limits.ts";
 import { MARKET, MARKET_ASSET, ORDER, ORDER_FLAG_QUOTE, SUBACCOUNT } from "./market_layout.ts";
 import { isInAuction } from "./market_mode.ts";
 import type { MarketsState } from "./markets_state.ts";
@@ -80,10 +80,14 @@ export class OrderTerms {
     return hasCapacity ? ok : CODES.noRoom;
   }
 
-  /** X261: the clearing bounds a subaccount's closing orders, and those that wait for auctions have a reserve in the table. */
+  /** X261: whether a position has only one place for a closing order. */
+  get isFullForCloses(): boolean {
+    return this.isInAuction && this.#state.orders.records.count >= this.#state.limits.ordersMax;
+  }
+
+  /** X261: a full table and a closing order for every position stay below this bound. */
   validateClosingCapacity(): number {
-    const { orders, limits } = this.#state;
-    return this.isInAuction && orders.records.count >= 2 * limits.ordersMax ? CODES.noRoom : ok;
+    return this.isInAuction && this.#state.orders.records.count >= WAITING_ORDERS_MAX ? CODES.noRoom : ok;
   }
 
   /** Stores an accepted order, opens the holdings that it needs, and returns its slot. */

@@ -36,6 +36,7 @@ export function addSent(step: MarketStep, sent: Sent): number {
   if (step.listener.isOn && (flags & ORDER_FLAGS.forced) === 0)
     for (const word of [ORDER.reference, ORDER.bookReference]) orders.records.set(order, word, band.reference);
   if (step.state.changes.prepaidRemovals) bringRemovals(step, order);
+  step.withoutReduceOnly.delete(subaccount);
   return order;
 }
 

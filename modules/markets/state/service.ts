@@ -111,6 +111,8 @@ export interface Clearing {
   bandPpm(market: number): number;
   /** False: orders are accepted and wait as for an auction, but nothing trades in this block. */
   isTrading(market: number): boolean;
+  /** X258: whether so many more lots of open interest could make orders fail that `covered` has passed. */
+  isNearCap?(market: number, lots: number): boolean;
   /** Runs once in a block, after the transactions and before any market trades. It may still end orders and set states. */
   beforeTrading(): void;
   /** Run in every block in which the market trades: after the new makers, and between the sealed and the unencrypted takers. */

@@ -5,6 +5,7 @@ import { MARKET_CODES } from "../../../types/markets/codes.ts";
 import type { Account, Fill, Order, Pool } from "../../margin/state/service.ts";
 import {
   addCash,
+  checkExposure,
   checkLoss,
   findWithdrawalError,
   mulDivFloor,
@@ -93,6 +94,7 @@ export function leaveVault(parts: Parts, { subaccount, vault, shares }: Input<"l
   const shareValueOf = (count: number): number => mulDivFloor(count, found.account.cash, found.terms.shares);
   if (shares === 0 || kept < 0 || (kept > 0 && shareValueOf(kept) < VAULT_UNITS_MIN * found.account.pool.unit)) return "badAmount";
   const grains = shareValueOf(shares);
+  checkExposure(parts.store, found.own);
   changeShares(parts, found, found.own, { grains: -grains, shares: -shares });
   emit.vaultLeft({ vault, owner: sender.id, subaccount, grains, shares });
   return "ok";

@@ -85,3 +85,13 @@ t.test("X100: a shareholder keeps 10 units or nothing, so an entry in the table 
   );
   t.same([codes, vaultOf(fixture).held], [["badAmount", "badAmount", "ok", "badAmount", "ok"], 0]);
 });
+
+t.test("X259: a bid whose margin has just come back from a vault does not set funding", async (t) => {
+  const fixture = new OptionsFixture({ revision: 2 }).open("alice", 10_000).open("bob", 2_500);
+  const open = optionsOp("openVault", { subaccount: 1, from: 0, perpetual: BTC, tenorDays: 7, grains: 1_100 * DOLLAR });
+  fixture.must(["alice", { type: "subaccountOpen", subaccount: 1 }, open], ["bob", order("buy", 10_000, 10_050)]);
+  const rates = [1, 2].map(() => fixture.second() && fixture.contract().fundingPpm);
+  fixture.must(["bob", join(1_490 * DOLLAR), leave(1_490 * DOLLAR)]);
+  fixture.second();
+  t.same([rates[1], fixture.contract().fundingPpm], [4_500, 100]);
+});

@@ -116,7 +116,8 @@ interface Resized {
 export function endsReducers(model: Model, account: Account, contract: Contract, lots: bigint): boolean {
   const { size, reducers } = positionOf(account, contract);
   const isSamePosition = size > 0n ? size > lots : size < 0n && size < lots;
-  if (!model.context.changes.reduceOnlyEnds || reducers === 0 || isSamePosition) return false;
+  if (!model.context.changes.reduceOnlyEnds || isSamePosition) return false;
+  if (reducers === 0) return model.context.markets.isInAuction(contract.market) && model.context.markets.openOrderCount(account.slot) > 0;
   model.reach("X260 orders end with their position");
   return true;
 }

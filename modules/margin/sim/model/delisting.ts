@@ -77,6 +77,11 @@ export function setTick(model: Model, { market, tick, priceDecimals, lot, sizeDe
   const next = store.contracts.at(-1) as Contract;
   const { floor, validMs, graceUntilMs, breakerUntilMs, state } = old;
   store.set(next, { mark, floor, validMs, graceUntilMs, breakerUntilMs });
+  if (old.longs > 0n && graceUntilMs < context.block.timeMs) store.set(next, { graceUntilMs: context.block.timeMs });
+  const nearest = (ticks: bigint): bigint =>
+    max(1n, min((2n * ticks * before + after) / (2n * after), 2n ** 29n - 1n, (2n ** 40n - 1n) / tickValue));
+  const tradedMarks = (old.tradedMarks ?? []).map((each) => ({ ...each, mark: nearest(each.mark) }));
+  setRange(model, next, tradedMarks);
   if (state?.rateCapUnits) setState(model, next, { rateCapUnits: state.rateCapUnits });
   context.markets.setState(next.market, context.markets.stateOf(market));
   if (context.markets.batchMsOf(market) > 0) context.markets.setAuction(next.market, context.markets.batchMsOf(market));
@@ -96,18 +101,23 @@ export function noteMark(model: Model, contract: Contract): void {
     for (const next of store.contracts) if (next.market === contract.state?.successor) store.set(next, { floor: contract.floor });
   } else if (store.version > 1 && context.markets.stateOf(contract.market) !== MARKET_STATES.cancelsOnly) {
     const hour = Math.floor(context.block.timeMs / 3_600_000);
-    const tradedMarks = [...(contract.tradedMarks ?? []).filter((each) => each.hour >= hour - 1), { hour, mark: contract.mark }];
-    const all = tradedMarks.map(({ mark }) => Number(mark));
-    const late = all.slice(tradedMarks.findIndex((each) => each.hour === hour));
-    store.set(contract, { tradedMarks });
-    setState(model, contract, {
-      hour,
-      hourLow: Math.min(...late),
-      hourHigh: Math.max(...late),
-      low: Math.min(...all),
-      high: Math.max(...all),
-    });
+    setRange(model, contract, [...(contract.tradedMarks ?? []).filter((each) => each.hour >= hour - 1), { hour, mark: contract.mark }]);
   }
+}
+
+function setRange(model: Model, contract: Contract, tradedMarks: NonNullable<Contract["tradedMarks"]>): void {
+  const hour = tradedMarks.at(-1)?.hour;
+  if (hour === undefined) return;
+  const all = tradedMarks.map(({ mark }) => Number(mark));
+  const late = all.slice(tradedMarks.findIndex((each) => each.hour === hour));
+  model.store.set(contract, { tradedMarks });
+  setState(model, contract, {
+    hour,
+    hourLow: Math.min(...late),
+    hourHigh: Math.max(...late),
+    low: Math.min(...all),
+    high: Math.max(...all),
+  });
 }
 
 /** Returns what is left of the budget. */

@@ -110,8 +110,9 @@ function passToFunds(model: Model, account: Account, next: PricesOf): void {
 
 const lossOf = (position: Position, next: PricesOf): bigint =>
   max(0n, positionValueOf(position) - positionValueOf(position, next(position.contract)));
+/** A settling perpetual can still move to its final mark (X275). */
 const atRiskOf = ({ positions }: Account): readonly Position[] =>
-  positions.filter(({ size, contract }) => size !== 0n && contract.status !== "settling");
+  positions.filter(({ size, contract }) => size !== 0n && (contract.status !== "settling" || contract.series === undefined));
 
 /** X99: what the fund has above its floor goes with its positions in proportion to their losses. */
 function deleverageFund(model: Model, perpetual: Contract, next: PricesOf, cuts: Cuts): void {

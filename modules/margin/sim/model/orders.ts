@@ -42,7 +42,7 @@ const isNew = ({ account, position }: Party): boolean => !account.positions.incl
 const rulesOf = ({ account, contract }: Party): SeriesRules | undefined => contract.series?.rules ?? amounts.rulesOf(account);
 const onlyReduces = (party: Party): boolean => has(party, "reduceOnly") || has(party, "forced") || !party.mayGrow;
 
-export function orderRules(model: Model): Pick<Clearing, "accept" | "reserve" | "release" | "mayFill" | "fill" | "covered"> {
+export function orderRules(model: Model): Pick<Clearing, "accept" | "reserve" | "release" | "mayFill" | "fill" | "covered" | "isNearCap"> {
   const partiesOf = ({ market, buyer, buyerFlags, buyerVolume, seller, sellerFlags, sellerVolume }: Trade): readonly [Party, Party] => [
     partyOf(model, buyer, market, buyerFlags, buyerVolume),
     partyOf(model, seller, market, sellerFlags, sellerVolume),
@@ -58,6 +58,14 @@ export function orderRules(model: Model): Pick<Clearing, "accept" | "reserve" | 
     },
     reserve: (slot, market, flags, size, isFirst) => addOpen(model, partyOf(model, slot, market, flags), BigInt(size), isFirst ? 1 : 0),
     release: (slot, market, flags, size, isLast) => addOpen(model, partyOf(model, slot, market, flags), -BigInt(size), isLast ? -1 : 0),
+    isNearCap(market, lots) {
+      const contract = model.store.clearedOf(market) as Contract;
+      const after = { ...contract, longs: contract.longs + BigInt(lots) };
+      return (
+        contract.series === undefined &&
+        (after.longs > amounts.capLotsOf(after) || amounts.initialRateOf(after) > contract.terms.initialPpm)
+      );
+    },
     mayFill: (trade) => mayFill(model, trade, partiesOf(trade)),
     fill: (trade) => fill(model, trade, partiesOf(trade)),
     covered: (slot, market, flags, price, size) =>
@@ -145,6 +153,8 @@ function addOpen(model: Model, party: Party, lots: bigint, orders: number): void
 function isBarred(model: Model, party: Party): boolean {
   const { account } = party;
   if (onlyReduces(party) && reducible(party) === 0n) return true;
+  const { feed } = (party.contract.series?.perpetual ?? party.contract).listing;
+  if (has(party, "forced") && model.context.oracles.latestPrice(feed) !== model.context.oracles.price(feed)) return true;
   if (has(party, "forced") && account.mode !== "fund" && !amounts.isBelowMaintenance(account)) {
     model.reach("X43 stops at h = 1");
     return true;
@@ -257,7 +267,9 @@ function fill(model: Model, trade: Trade, parties: readonly [Party, Party]): voi
   const price = BigInt(trade.price);
   const [buyerFee, sellerFee] = feesOf(parties, { size, price }, trade.taker);
   const equities = parties.map((party) => equityAfter(party, { size, price }));
-  for (const [party, fee, open] of [[buyer, buyerFee, trade.buyerOpen] as const, [seller, sellerFee, trade.sellerOpen] as const]) {
+  const sides = [[buyer, buyerFee, trade.buyerOpen] as const, [seller, sellerFee, trade.sellerOpen] as const];
+  if (model.context.changes.reduceOnlyEnds && buyer.account === seller.account && reducible(buyer) > 0n) sides.reverse();
+  for (const [party, fee, open] of sides) {
     const filled = { market: trade.market, id: party === buyer ? trade.buyerId : trade.sellerId, size: trade.size };
     if (open !== trade.size || model.context.markets.openOrderCount(party.account.slot) > 1) checkExposure(model, party.account);
     beforeFill(model, party.account, filled);

@@ -5,6 +5,7 @@ import { findOutflowError, open } from "../../../margin/sim/model/account_operat
 import { divideUp, forwardOf, sum } from "../../../margin/sim/model/amounts.ts";
 import { moveCash } from "../../../margin/sim/model/changes.ts";
 import { noteLoss } from "../../../margin/sim/model/profits.ts";
+import { checkExposure } from "../../../margin/sim/model/spare_margin.ts";
 import type { Account, Contract, Pool, Position } from "../../../margin/sim/model/store.ts";
 import { type Input, intrinsicOf, type Model, type Result, termsOf, type Vault } from "./store.ts";
 
@@ -132,6 +133,7 @@ function whileIdle(model: Model, input: Record<"subaccount" | "vault", number>, 
 /** Both amounts are negative where the account leaves. */
 function trade({ margin, context }: Model, vault: Vault, own: Account, { grains, shares }: Record<"grains" | "shares", bigint>): Result {
   const held = new Map(vault.holders).set(own.id.owner, (vault.holders.get(own.id.owner) ?? 0n) + shares);
+  if (shares < 0n) checkExposure(margin, own);
   moveCash(margin, { from: own, to: vault.account }, grains);
   noteLoss(margin, own);
   margin.store.set(vault, { shares: vault.shares + shares, holders: new Map([...held].filter(([, count]) => count > 0n)) });
