@@ -23,6 +23,8 @@ export function absorbCertificate(
   const { ballot } = certificate;
   // A certificate of an old epoch is ignored, and its sender is not blamed (R13).
   if (ballot.epoch !== machine.epoch) return "invalid";
+  if (source.from.type === "validator")
+    machine.pacemaker.noteForwarded({ view: ballot.view, sender: source.from.validator }, machine.nowMs);
   // One certificate per vote payload is enough, unless a second one shows a signature of ours that we did not record (R17).
   if (isForeignIn(machine, certificate) && !showsOwnSignature(machine, certificate, source.from)) return "invalid";
   const compared = machine.certificates.compare(certificate);

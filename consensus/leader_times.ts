@@ -2,6 +2,7 @@
  *  (LT3) and the deadlines of its views (LT4). The views of less than a third of the weight never lift Δ above all other estimates.
  *  All of it is local and decides only when we time out, so validators need not agree on it, and it is not stored. */
 
+import { plannedRoundTripMs } from "./distance.ts";
 import { assert } from "../types/assert.ts";
 import { ValidatorIndex, type View } from "../types/ids.ts";
 import { backedOffDeltaMs, type DelayBounds, type DelayEstimate, deltaMsOf, measureDelay, NO_ESTIMATE } from "./delay_estimate.ts";
@@ -14,9 +15,13 @@ const ALLOWANCE_DELTAS = 1 / 3;
 /** LT3: a view that ends in a KC uses at least this part of the budget, however short it was. */
 const KEPT_VIEW_COST = 1 / 4;
 /** Parts of the total weight, as divisors. */
-const [THIRD, HALF] = [3, 2];
+const THIRD = 3;
+const HALF = 2;
+const TWO_THIRDS = 3 / 2;
 const PROPOSAL_DELTAS = 2;
 const VIEW_DELTAS = 3;
+/** LT4: a leader's view takes one round trip, and another if it has to fetch what its predecessor has withheld. */
+const VIEW_ROUND_TRIPS = 2;
 
 /** The terms of one view, fixed on entry. Waits count from when its proposal is due. */
 export interface Turn {
@@ -29,7 +34,7 @@ export interface Turn {
   readonly chargedMsMax: number;
   /** The leader has used up its budget: we time out on entry. */
   readonly isSkipped: boolean;
-  /** The mean delay that more than a third of the weight reaches. Only time beyond it is charged. */
+  /** The usual delay U of LT3. Only time beyond it is charged. */
   readonly usualMs: number;
   readonly budgetMs: number;
 }
@@ -52,7 +57,9 @@ interface Leader {
   wasSlow: boolean;
   hasLost: boolean;
   /** The latest turn that we waited for, if that was lost and no proposal has come for it. */
-  missed: { readonly turn: Turn; readonly sinceMs: number } | undefined;
+  missed: { readonly turn: Turn; readonly sinceMs: number; readonly endMs: number } | undefined;
+  /** From the end of its last missed turn until it showed that it had left that view too. Undefined while it has not. */
+  roundTripMs: number | undefined;
 }
 
 export class LeaderTimes {
@@ -76,6 +83,7 @@ export class LeaderTimes {
       wasSlow: false,
       hasLost: false,
       missed: undefined,
+      roundTripMs: undefined,
     }));
     this.#totalWeight = sum(weights);
     // Turns ignore weight, so light validators can hold more than a third of them. Together they get the budget of a third.
@@ -87,16 +95,16 @@ export class LeaderTimes {
     const bounds = this.#bounds;
     const backedOffMs = (estimate: DelayEstimate): number => backedOffDeltaMs(deltaMsOf(estimate, bounds), this.#doublings, bounds);
     const deltaMs = this.#reachedBy(THIRD, backedOffMs);
-    const usualMs = this.#reachedBy(THIRD, (estimate) => estimate.meanMs ?? deltaMsOf(estimate, bounds));
+    const usualMs = this.#usualMs();
     // Not Δ: a faulty leader's own estimate and one delayed view of an honest leader are enough to raise that.
     const medianMs = Math.max(2 * bounds.deltaMsMin, this.#reachedBy(HALF, backedOffMs));
     const budgetMs = this.#budgetRounds * Math.max(usualMs, ALLOWANCE_DELTAS * medianMs);
     this.#budgetMs = budgetMs;
     const record = this.#leaders[leader] as Leader;
-    const { estimate, missed } = record;
+    const { estimate, missed, roundTripMs = 0 } = record;
     const spent = this.#spentBy(record);
     const estimateMs = estimate.meanMs === undefined ? 0 : deltaMsOf(estimate, bounds);
-    const ownMs = missed === undefined ? estimateMs : 0;
+    const ownMs = Math.max(missed === undefined ? estimateMs : 0, VIEW_ROUND_TRIPS * roundTripMs);
     const leftMs = Math.floor(usualMs + (1 - spent) * budgetMs);
     const isSkipped = spent >= 1 && this.#doublings === 0;
     // LT3: the view that uses up a budget ends with it.
@@ -128,7 +136,11 @@ export class LeaderTimes {
     leader.hasLost = isLost;
     leader.spentMs += costMs;
     leader.spentPart += costMs / turn.budgetMs;
-    if (!turn.isSkipped) leader.missed = isLost && !hasProposal ? { turn, sinceMs } : undefined;
+    if (!turn.isSkipped) {
+      leader.missed = isLost && !hasProposal ? { turn, sinceMs, endMs: nowMs } : undefined;
+      // A view with a proposal takes at least a round trip, so it corrects a measurement that included an outage.
+      leader.roundTripMs = leader.missed === undefined ? Math.min(leader.roundTripMs ?? 0, tookMs) : undefined;
+    }
     if (hasProposal) this.#measure(turn, { tookMs, isLost });
     if (isLost) this.#losers.add(leader);
     else this.#losers.clear();
@@ -143,6 +155,13 @@ export class LeaderTimes {
     const { turn, sinceMs } = leader.missed;
     leader.missed = undefined;
     this.#measure(turn, { tookMs: nowMs - sinceMs, isLost: true });
+  }
+
+  /** LT4: a leader that loses its view while it fetches never proposes. But it forwards the certificate that ended the view (R3), which
+   *  shows that it is up, and how far away. */
+  noteForwarded({ view, sender }: { readonly view: View; readonly sender: ValidatorIndex }, nowMs: number): void {
+    const leader = this.#leaders[sender];
+    if (leader?.missed?.turn.view === view) leader.roundTripMs ??= nowMs - leader.missed.endMs;
   }
 
   get status(): readonly LeaderStatus[] {
@@ -162,6 +181,12 @@ export class LeaderTimes {
     // A first turn also includes the start of processes and links.
     const sampleMsMax = meanMs === undefined ? Math.max(turn.deltaMs, deltaMsOf(NO_ESTIMATE, this.#bounds)) : turn.quorumWaitMs;
     leader.estimate = measureDelay(leader.estimate, Math.min(tookMs, sampleMsMax), this.#bounds);
+  }
+
+  /** LT6: faulty leaders can add a round trip to the views of their successors, which must not raise their own budgets. */
+  #usualMs(): number {
+    const meanMsOf = (estimate: DelayEstimate): number => estimate.meanMs ?? deltaMsOf(estimate, this.#bounds);
+    return Math.max(this.#reachedBy(TWO_THIRDS, meanMsOf), this.#reachedBy(THIRD, meanMsOf) - plannedRoundTripMs(this.#bounds.deltaMsMin));
   }
 
   /** The used part of a budget, by the measure that favours the leader. So it does not pay for a network that has changed its speed. */
@@ -190,7 +215,7 @@ export class LeaderTimes {
       weight += leader.weight;
       return this.#isOver(part, weight);
     });
-    assert(reached !== undefined, "all validators together have more than half of the weight");
+    assert(reached !== undefined, "all validators together have more than any part of the weight");
     return reached.ms;
   }
 

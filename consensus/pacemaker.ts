@@ -35,6 +35,8 @@ export interface Pacemaker {
   noteProposal(nowMs: number): void;
   /** A validator has sent us its own proposal for a view that we have left. */
   noteLateProposal: LeaderTimes["noteLateProposal"];
+  /** A validator has sent us a certificate over its own link. */
+  noteForwarded: LeaderTimes["noteForwarded"];
   /** A block was certified or finalized: restarts the heartbeat and the resend interval. */
   noteProgress(nowMs: number): void;
   /** The kind of a new highest QC. */
@@ -114,6 +116,10 @@ class ViewPacemaker implements Pacemaker {
 
   noteLateProposal(...late: Parameters<Pacemaker["noteLateProposal"]>): void {
     this.#times.noteLateProposal(...late);
+  }
+
+  noteForwarded(...forwarded: Parameters<Pacemaker["noteForwarded"]>): void {
+    this.#times.noteForwarded(...forwarded);
   }
 
   noteProgress(nowMs: number): void {

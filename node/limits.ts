@@ -1,5 +1,6 @@
 /** All limits and intervals of a node. `node/DESIGN.md` says what happens when each queue is full. */
 
+import { pushedTransactionsMaxFor } from "../consensus/distance.ts";
 import type { ReplicaConfig } from "../engine/replica/config.ts";
 import type { SealingConfig } from "../engine/replica/sealing/sealing.ts";
 import { NETWORK_LIMITS } from "../p2p/limits.ts";
@@ -156,6 +157,7 @@ export function replicaConfig(
     pool: { countMax: 65_536, bytesMax: 32 * MIB, senderCountMax: 4_096 },
     blockBytesMax: 4 * MIB,
     blockTransactionsMax: Math.min(8_192, BLOCK_TRANSACTIONS_MAX),
+    pushedTransactionsMax: pushedTransactionsMaxFor(deltaMsMin),
     snapshotBlocks: distances.snapshotBlocks,
     requestDeadlineMs: 5_000,
     syncDelayMs: 500,

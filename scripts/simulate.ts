@@ -21,6 +21,7 @@ import { renderJunit } from "../simulator/report/junit.ts";
 import { runScenario, ScenarioError } from "../simulator/run.ts";
 import { clustersOf } from "../simulator/scenario/clusters.ts";
 import { describeScenario } from "../simulator/scenario/describe.ts";
+import { seedWithDistance } from "../simulator/scenario/distance.ts";
 import { expandEpochSeed, expandSeed } from "../simulator/scenario/expand.ts";
 import { seedWithSigners } from "../simulator/scenario/expand_signers.ts";
 import { seedWithFastFinality, withFastFinality } from "../simulator/scenario/finality.ts";
@@ -132,7 +133,7 @@ function* casesOf(options: SimulateOptions, startedMs: number): Generator<SweepC
       yield { name: scenario.name, seed, scenario: signed(isFast ? withFastFinality(scenario) : scenario) };
       continue;
     }
-    const scenario = seedWithChosen(options.epochs ? expandEpochSeed(seed) : expandSeed(seed), options);
+    const scenario = seedWithChosen(seedWithDistance(options.epochs ? expandEpochSeed(seed) : expandSeed(seed)), options);
     yield {
       name: scenario.name,
       seed,

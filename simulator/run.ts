@@ -4,6 +4,7 @@
 
 import { sha256 } from "../crypto/hashes.ts";
 import { asciiBytes, toHex } from "../types/bytes.ts";
+import { createBoundedMap } from "../types/collections/bounded_map.ts";
 import type { Violation } from "./checks/checker.ts";
 import { decisiveOf } from "./checks/expectation.ts";
 import type { ByzantineAct } from "./cluster/byzantine_nodes.ts";
@@ -17,7 +18,8 @@ import { probeApplications } from "./modules/probe.ts";
 import type { Tally } from "./modules/tally.ts";
 import { clustersOf } from "./scenario/clusters.ts";
 import type { Scenario } from "./scenario/manifest.ts";
-import { baselineOf, compareSpeed, findSpeedViolation, type SpeedComparison } from "./speed/comparison.ts";
+import { baselineOf, compareSpeed, distantBaselineOf, findSpeedViolation, type SpeedComparison } from "./speed/comparison.ts";
+import { createLeaderCounter, leastShareOf } from "./speed/leader_shares.ts";
 import { createSpeedMeter, type Speed } from "./speed/meter.ts";
 import { mergeCoverage } from "./trace/coverage.ts";
 import type { Observer, TraceEvent } from "./trace/events.ts";
@@ -73,32 +75,42 @@ export function runScenario(scenario: Scenario, options: RunOptions): RunResult 
 interface Measured {
   readonly result: RunResult;
   readonly speed: Speed;
+  readonly blocksByLeader: readonly number[];
 }
 
-/** The last baseline, since a search or a shrinker needs the same one for run after run. */
-let lastBaseline: (Measured & { readonly key: string; readonly modules: RunOptions["modules"] }) | undefined;
+const BASELINES_MAX = 256;
+/** A search or a shrinker needs the same few baselines for run after run. */
+const baselines = createBoundedMap<string, Measured & Pick<RunOptions, "modules">>(BASELINES_MAX);
 
-/** UA1. Observers and scripts see only the run under attack. */
+/** UA1, UA10. Observers and scripts see only the run under attack. */
 function runBesideBaseline(scenario: Scenario, options: RunOptions): RunResult {
-  const { result, speed: attacked } = measure(scenario, options);
+  const { result, speed: attacked, blocksByLeader } = measure(scenario, options);
   if (result.violation !== undefined) return result;
-  const { modules, signatures = "fast" } = options;
-  const calm = baselineOf(scenario);
-  const key = `${signatures} ${JSON.stringify(calm)}`;
-  if (lastBaseline?.key !== key || lastBaseline.modules !== modules)
-    lastBaseline = { key, modules, ...measure(calm, { modules, signatures }) };
+  const calm = measureBaseline(baselineOf(scenario), options);
+  const distant = measureBaseline(distantBaselineOf(scenario) ?? baselineOf(scenario), options);
   const failed = (violation: Violation): RunResult => ({ ...result, verdict: "violation", violation, violations: [violation] });
-  const ofBaseline = lastBaseline.result.violation;
+  const ofBaseline = calm.result.violation ?? distant.result.violation;
   if (ofBaseline !== undefined) return failed({ ...ofBaseline, detail: `In the run without the attack: ${ofBaseline.detail}` });
-  const speed = compareSpeed({ attacked, baseline: lastBaseline.speed });
+  const leader = leastShareOf(scenario, { attacked: blocksByLeader, calm: calm.blocksByLeader });
+  const speed = compareSpeed({ attacked, baseline: distant.speed, leader });
   const violation = findSpeedViolation(speed, scenario.phases.faultsMs * 1_000);
   return { ...(violation === undefined ? result : failed(violation)), speed };
 }
 
+function measureBaseline(scenario: Scenario, { modules, signatures = "fast" }: RunOptions): Measured {
+  const key = `${signatures} ${JSON.stringify(scenario)}`;
+  const known = baselines.get(key);
+  if (known?.modules === modules) return known;
+  const measured = { modules, ...measure(scenario, { modules, signatures }) };
+  baselines.set(key, measured);
+  return measured;
+}
+
 function measure(scenario: Scenario, options: RunOptions): Measured {
   const meter = createSpeedMeter(scenario);
-  const result = new Run(scenario, { ...options, observers: [meter.observe, ...(options.observers ?? [])] }).finish();
-  return { result, speed: meter.read() };
+  const leaders = createLeaderCounter(scenario);
+  const result = new Run(scenario, { ...options, observers: [meter.observe, leaders.observe, ...(options.observers ?? [])] }).finish();
+  return { result, speed: meter.read(), blocksByLeader: leaders.blocks };
 }
 
 /** The result of a run that failed before its cluster produced any trace event. */

@@ -229,6 +229,11 @@ export const CHANGES = {
     modules: ["guards"],
     without: "With the guards and a maker rebate, two accounts that wash trade can halt a contract market for a few dozen dollars.",
   },
+  answeredAbsence: {
+    revision: 2,
+    modules: ["members"],
+    without: "One faulty validator can get an honest, distant one removed from the set as absent.",
+  },
   pricedOrders: {
     revision: 2,
     modules: ["markets"],

@@ -12,6 +12,8 @@ export interface ReplicaConfig {
   /** What our own proposals may hold; never above the protocol's limits. */
   readonly blockBytesMax: number;
   readonly blockTransactionsMax: number;
+  /** LT7: our blocks of at most this many transactions are published whole. Default: 0. */
+  readonly pushedTransactionsMax?: number | undefined;
   readonly snapshotBlocks: number;
   readonly requestDeadlineMs: number;
   /** Catch-up starts when a peer is still ahead after this long. */

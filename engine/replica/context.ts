@@ -3,6 +3,7 @@
 
 import type { Consensus, ConsensusInput, ConsensusTimer, RecoveredConsensus } from "../../consensus/interface.ts";
 import type { Application } from "../../types/application.ts";
+import type { VerifyEd25519 } from "../../types/backends.ts";
 import type { Block } from "../../types/blocks/block.ts";
 import type { BlockHash, Height, MonotonicMs, TimestampMs, TransactionHash, View } from "../../types/ids.ts";
 import { BLOCK_TIME_DRIFT_MS_MAX } from "../../types/limits.ts";
@@ -57,6 +58,7 @@ export interface Context {
   /** RS10, RS11: makes the context of another role in the current epoch. */
   readonly epochContextOf: (membership: EpochMembership, recovered: RecoveredConsensus) => EpochContext;
   readonly config: ReplicaConfig;
+  readonly verifyEd25519: VerifyEd25519;
   /** It follows the chain and never signs. */
   readonly isObserver: boolean;
   readonly application: Application;

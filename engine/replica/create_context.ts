@@ -104,6 +104,7 @@ function assemble(options: ReplicaOptions, given: Pick<Context, "feed" | "lease"
   const context: Context = {
     epochContext,
     config,
+    verifyEd25519: options.verifyEd25519,
     isObserver: epochContext.self === undefined,
     consensus: epochContext.consensus,
     epochs,

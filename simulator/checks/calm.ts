@@ -22,7 +22,10 @@ function touchesBuildersAlone({ action }: Fault, validators: number): boolean {
 
 const CONTRARY: readonly WorkloadKind[] = ["invalid", "duplicate", "replay"];
 
-export function createCalmChecker({ honest }: Pick<CheckedCluster, "honest">, scenario: Pick<Scenario, "sealing">): Checker {
+export function createCalmChecker({ honest }: Pick<CheckedCluster, "honest">, scenario: Partial<Pick<Scenario, "sealing" | "topology">>): Checker {
+  const { topology } = scenario;
+  // SIM11: close validators begin without the distant ones, which get as long to catch up as they took to connect.
+  const connectedUs = topology?.type === "regions" ? 2 * (topology.connectRoundTrips ?? 0) * 2_000 * longestDelayMs(topology) : 0;
   let isUnderWay = false;
   const keyless = new Set(scenario.sealing === undefined ? [] : honest);
   return {
@@ -30,7 +33,7 @@ export function createCalmChecker({ honest }: Pick<CheckedCluster, "honest">, sc
     interests: ["finalized", "keyLive", "signedVote"],
     observe(event) {
       if (event.type === "keyLive") keyless.delete(event.validator);
-      if (event.type === "finalized" && keyless.size === 0) isUnderWay = true;
+      if (event.type === "finalized" && keyless.size === 0 && event.atUs >= connectedUs) isUnderWay = true;
       if (event.type !== "signedVote" || !isUnderWay || !isGivingUp(event.vote.ballot.kind) || !honest.has(event.validator))
         return undefined;
       const detail = `Validator ${event.validator} gave view ${event.vote.ballot.view} up, although nothing is wrong and all messages come in time.`;

@@ -17,6 +17,7 @@ import { createStream } from "../trace/streams.ts";
 import { type ByzantineAct, createByzantineNodes } from "./byzantine_nodes.ts";
 import { checkpointFor } from "./checkpoints.ts";
 import type { Fixture } from "./fixture.ts";
+import { Handshakes } from "./handshakes.ts";
 import type { Hooks } from "./hooks.ts";
 import type { Host } from "./host.ts";
 import { reportLinks } from "./link_reports.ts";
@@ -84,6 +85,7 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
   /** Grows whenever what is in flight on a link is lost. */
   const epochs = new Uint32Array(nodeCount * nodeCount);
   const isUp = new Uint8Array(nodeCount * nodeCount);
+  const handshakes = new Handshakes(network, scheduler, refreshLinks);
   const isLinked = (from: number, to: number): boolean => isUp[from * nodeCount + to] === 1;
   const peers = createPeers(scenario, { isSigning: (node) => nodes[node]?.isSigning === true, isUp: isLinked, pairs: () => pairs });
 
@@ -105,10 +107,11 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
     const link = from * nodeCount + to;
     const nth = nextSequence(link, kind, view);
     const { nowUs: atUs } = scheduler;
-    const delays = network.delays({ from, to, kind, view, nth, bytes: sizeOf(original) }, atUs);
+    const delays = handshakes.isUnderWay(from, to) ? [] : network.delays({ from, to, kind, view, nth, bytes: sizeOf(original) }, atUs);
     const delaysUs = extraDelayUs === 0 ? delays : delays.map((delay) => delay + extraDelayUs);
     const message = fixture.tier === "bls" ? throughCodec(original) : original;
-    if (network.wasShaped) emit({ type: "sent", atUs, from, to, kind, view, nth, message, delaysUs, isShaped: true });
+    if (network.wasShaped && !handshakes.isUnderWay(from, to))
+      emit({ type: "sent", atUs, from, to, kind, view, nth, message, delaysUs, isShaped: true });
     else emit({ type: "sent", atUs, from, to, kind, view, nth, message, delaysUs });
     const epoch = epochs[link] as number;
     const { life } = nodes[to] as SimulatedValidator;
@@ -133,7 +136,8 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
     onSave: (validator, durable, edge) => cluster.onSave(validator, durable, edge),
     ...peers,
   };
-  const reconnect = (node: number): void => cluster.resetLinks([node], [...nodes.keys()]);
+  // A standby has its connections before it takes over.
+  const reconnect = (node: number): void => renewLinks([node], [...nodes.keys()]);
   const pairs: Pairs | undefined = scenario.signers && new Pairs({ host, nodeAt: (node) => nodes[node] as SimulatedValidator, reconnect });
 
   const byzantineNodes = createByzantineNodes({ host, isUp: (node) => nodes[node]?.state === "up", onActs: options.onActs });
@@ -145,13 +149,28 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
   function refreshLinks(): void {
     for (let left = 0; left < nodeCount; left++) {
       for (let right = left + 1; right < nodeCount; right++) {
-        const isOpen = isRunning(left) && isRunning(right) && network.isOpen(left, right) && network.isOpen(right, left);
+        const canConnect = isRunning(left) && isRunning(right) && network.isOpen(left, right) && network.isOpen(right, left);
+        if (canConnect) handshakes.open(left, right);
+        else handshakes.close(left, right);
+        const isOpen = canConnect && !handshakes.isUnderWay(left, right);
         if (isOpen === (isUp[left * nodeCount + right] === 1)) continue;
         isUp[left * nodeCount + right] = isUp[right * nodeCount + left] = isOpen ? 1 : 0;
         if (isOpen) bringUp(left, right);
         else takeDown(left, right);
       }
     }
+  }
+
+  function renewLinks(from: readonly number[], to: readonly number[]): void {
+    for (const left of from) {
+      for (const right of to) {
+        for (const link of [left * nodeCount + right, right * nodeCount + left]) {
+          epochs[link] = (epochs[link] as number) + 1;
+          isUp[link] = 0;
+        }
+      }
+    }
+    refreshLinks();
   }
 
   function bringUp(left: number, right: number): void {
@@ -196,15 +215,8 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
       refreshLinks();
     },
     resetLinks(from, to) {
-      for (const left of from) {
-        for (const right of to) {
-          for (const link of [left * nodeCount + right, right * nodeCount + left]) {
-            epochs[link] = (epochs[link] as number) + 1;
-            isUp[link] = 0;
-          }
-        }
-      }
-      refreshLinks();
+      for (const left of from) for (const right of to) handshakes.close(left, right);
+      renewLinks(from, to);
     },
     refreshLinks,
   };
@@ -271,6 +283,7 @@ export function replicaConfigOf({ protocol }: Scenario): ReplicaConfig {
     pool: { countMax: protocol.poolTransactionsMax, bytesMax: 4 * 1024 * 1024, senderCountMax: 256 },
     blockBytesMax: 1024 * 1024,
     blockTransactionsMax: Math.min(protocol.blockTransactionsMax, BLOCK_TRANSACTIONS_MAX),
+    pushedTransactionsMax: protocol.pushedTransactionsMax,
     snapshotBlocks: protocol.snapshotBlocks,
     requestDeadlineMs: 2_000,
     syncDelayMs: 500,

@@ -26,6 +26,8 @@ export interface SimulatedNetwork {
   readonly wasShaped: boolean;
   /** Whether `from` can reach `to`, given partitions, cuts and stalls. */
   isOpen(from: number, to: number): boolean;
+  /** SIM11: how long it takes to open a connection between two nodes. */
+  connectUs(from: number, to: number): number;
   begin(index: number, action: NetworkAction): void;
   end(index: number): void;
   /** From now on faults spare the links among these validators. */
@@ -121,6 +123,10 @@ export function createSimulatedNetwork(options: {
     delays,
     isOpen: (from, to) =>
       spared[from * count + to] === 1 || ((blocked[from * count + to] as number) === 0 && (stalled[from * count + to] as number) === 0),
+    connectUs(from, to) {
+      if (topology.type === "uniform") return 0;
+      return (topology.connectRoundTrips ?? 0) * (between(topology, from, to)[0] + between(topology, to, from)[0]);
+    },
     begin(index, action) {
       actions.set(index, action);
       if (action.type === "link" || action.type === "bandwidth") shaping.push({ index, action, streams: new Map(), freeAtUs: new Map() });

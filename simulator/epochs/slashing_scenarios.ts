@@ -264,7 +264,7 @@ export const SLASHING_SCENARIOS: readonly EpochScenario[] = [
     nodes: 5,
     epochs: 2,
     transferMs: 200,
-    parameters: { absenceHeights: ABSENCE_HEIGHTS, absentMs: 1_000 },
+    parameters: { absenceHeights: ABSENCE_HEIGHTS, answerMs: 300, absentMs: 1_000 },
     play: scripted(absentReturns),
   },
 ];

@@ -9,6 +9,7 @@ import type { SimulatedModule } from "../module_sim.ts";
 import { seedWithChosen } from "../modules/choice.ts";
 import { runScenario } from "../run.ts";
 import { listCorpus, readCorpusScenario } from "../scenario/corpus.ts";
+import { seedWithDistance } from "../scenario/distance.ts";
 import { expandSeed } from "../scenario/expand.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import { seedWithRevision } from "../scenario/revision.ts";
@@ -43,7 +44,7 @@ export function caseAt(index: number, source: string | undefined, modules: reado
   if (source !== undefined) {
     const seed = index + 1;
     const name = { index, name: `${source} seed ${seed}`, replay: ["scripts/simulate.ts", "--module", source, "--seed", String(seed)] };
-    return clusterCase(name, seedWithRevision(seedWithChosen(expandSeed(seed), { modules, chosen: [source] }), modules));
+    return clusterCase(name, seedWithRevision(seedWithChosen(seedWithDistance(expandSeed(seed)), { modules, chosen: [source] }), modules));
   }
   const named = index < 0 ? NAMED_CASES.at(index) : undefined;
   if (named !== undefined)
@@ -57,7 +58,7 @@ export function caseAt(index: number, source: string | undefined, modules: reado
   const seed = index - corpus.length + 1;
   return clusterCase(
     { index, name: `seed ${seed}`, replay: ["scripts/simulate.ts", "--seed", String(seed)] },
-    seedWithRevision(expandSeed(seed), modules),
+    seedWithRevision(seedWithDistance(expandSeed(seed)), modules),
   );
 }
 

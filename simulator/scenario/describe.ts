@@ -112,8 +112,9 @@ function builderText({ strategy, bond, bundlesPerSecond, buildMs, chance }: Buil
 
 function topologyText(topology: Topology): string {
   if (topology.type === "uniform") return `uniform:${topology.delayMs.join("-")}ms`;
-  const { regions, matrix, jitter } = topology;
-  return `regions:${regions.join(",")}:matrix${matrix.regions.length}:jitter${jitter}`;
+  const { regions, matrix, jitter, connectRoundTrips } = topology;
+  const connect = connectRoundTrips === undefined ? "" : `:connect${connectRoundTrips}x${Math.max(...matrix.roundTripMs.flat())}ms`;
+  return `regions:${regions.join(",")}:matrix${matrix.regions.length}:jitter${jitter}${connect}`;
 }
 
 function triggerText(when: Trigger): string {

@@ -6,10 +6,12 @@ import type { MessageKind } from "./message_kinds.ts";
 import type { ScheduleRule } from "./schedule.ts";
 import type { SignersPlan } from "./signer_plan.ts";
 import type { StrategyName } from "./strategies.ts";
+import type { Topology } from "./topology.ts";
 
 export * from "./message_kinds.ts";
 export type { ScheduleRule } from "./schedule.ts";
 export * from "./strategies.ts";
+export type { LatencyMatrix, Topology } from "./topology.ts";
 
 export interface Scenario {
   readonly version: 1;
@@ -85,17 +87,6 @@ export interface RelayerPlan {
   readonly down?: { readonly atMs: number; readonly forMs: number };
 }
 
-/** One-way delays. In `regions`, half the round trip between the validators' regions, plus up to `jitter` of it. */
-export type Topology =
-  | { readonly type: "uniform"; readonly delayMs: readonly [number, number] }
-  | { readonly type: "regions"; readonly regions: readonly string[]; readonly matrix: LatencyMatrix; readonly jitter: number };
-
-export interface LatencyMatrix {
-  readonly regions: readonly string[];
-  /** Row: from; column: to; same order as `regions`. */
-  readonly roundTripMs: readonly (readonly number[])[];
-}
-
 export interface Protocol {
   readonly deltaMsMin: number;
   readonly deltaMsMax: number;
@@ -124,6 +115,8 @@ export interface Protocol {
   readonly checkpointDepth?: number | undefined;
   /** SP14: commit votes are checked when the chain has paused for this long. If omitted, they are checked before a block is final. */
   readonly proofDelayMs?: number | undefined;
+  /** LT7: leaders publish the transactions of blocks up to this size. */
+  readonly pushedTransactionsMax?: number | undefined;
   /** SP11: this many validators, counted from the first, share signature checks. If omitted, none does. */
   readonly sharedChecks?: number | undefined;
   /** SP12: the signatures that each of them samples. Defaults to the rate of real nodes, which samples all that a run sends. */

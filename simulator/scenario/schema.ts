@@ -160,6 +160,7 @@ const protocolSchema = strict({
   proofDelayMs: wholeDuration(0, 30_000)
     .optional()
     .describe("Commit votes make a block final unchecked, and are checked after a pause of this length. Default: they are checked first."),
+  pushedTransactionsMax: integer(0, 4_096).optional().describe("Leaders publish the transactions of blocks up to this size. Default: 0."),
   sharedChecks: integer(0, 64).optional().describe("This many validators, counted from the first, share signature checks. Default: 0."),
   samplesPerSecond: integer(0, 1_000_000).optional().describe("The signatures that each of them checks at random. Default: 500."),
 });
@@ -238,6 +239,7 @@ const membersSchema = strict({
     epochMsMin: wholeDuration(1, PHASE_MS_MAX).optional(),
     answerMs: wholeDuration(1, PHASE_MS_MAX).optional(),
     absentMs: wholeDuration(1, PHASE_MS_MAX).optional(),
+    absenceHeights: integer(1, 1_000_000).optional(),
     epochRules2FromHeight: integer(1, 1_000_000).optional(),
   })
     .transform((given) => ({ ...DEFAULT_MEMBERS, ...definedOf(given) }))
@@ -294,6 +296,7 @@ function topologySchema(readText: TextReader) {
       regions: listOf(text(64), { what: "one region per validator", max: VALIDATORS_MAX }),
       matrix,
       jitter: real(0, 100).default(0),
+      connectRoundTrips: integer(0, 64).exactOptional().describe("What opening a simulated connection takes. Default: 0."),
     }),
   ]);
 }

@@ -74,8 +74,8 @@ function clusterOf(scenario: ClusterPlan): Plain {
 
 function topologyOf(topology: Topology): Plain {
   if (topology.type === "uniform") return { ...topology };
-  const { type, regions, matrix, jitter } = topology;
-  return defined({ type, regions, matrix: matrixOf(matrix), jitter: unless(jitter, 0) });
+  const { type, regions, matrix, jitter, connectRoundTrips } = topology;
+  return defined({ type, regions, matrix: matrixOf(matrix), jitter: unless(jitter, 0), connectRoundTrips });
 }
 
 function matrixOf({ regions, roundTripMs }: LatencyMatrix): unknown {

@@ -1,5 +1,6 @@
 /** UA6: draws, varies and simplifies the attack of a scenario. Its Byzantine validators always weigh less than a third. */
 
+import { sampleDistance } from "../scenario/distance.ts";
 import { hasFastFinality } from "../scenario/finality.ts";
 import { createLossBudget } from "../scenario/loss_budget.ts";
 import {
@@ -17,8 +18,8 @@ import {
 } from "../scenario/manifest.ts";
 import { createStream, type Stream } from "../trace/streams.ts";
 import { baselineOf } from "./comparison.ts";
-import { CONDITIONS, sampleRule, varyRule, withoutCondition } from "./sample_rule.ts";
-import { scenarioOfSetup } from "./setup.ts";
+import { CONDITIONS, sampleRule, sampleWithholding, varyRule, withoutCondition } from "./sample_rule.ts";
+import { atDistance, scenarioOfSetup } from "./setup.ts";
 
 export const HOSTILE_BUILDERS = BUILDER_STRATEGIES.filter((name) => name !== "plain" && name !== "aggressive");
 
@@ -31,6 +32,8 @@ interface Behaviour {
 /** A block takes about one transaction of each account, so a squatter pays for far less than a tenth of the capacity. */
 const SQUATTER_ACCOUNTS = [2, 3, 4];
 const SQUATTER_PER_SECOND = 1_000;
+const DISTANT_CHANCE = 0.75;
+const WITHHOLDING_CHANCE = 0.4;
 const RULES_MAX = 6;
 const STRATEGIES_MAX = 3;
 
@@ -38,7 +41,10 @@ const STRATEGIES_MAX = 3;
 export function expandAttackSeed(seed: number, finality: "standard" | "fast"): Scenario {
   const stream = createStream(seed, "expand/attacks");
   const setup = { seed, finality, validators: stream.pick([4, 4, 7]), hasSealing: stream.chance(0.3), hasBuilders: stream.chance(0.2) };
-  return { ...sampleAttack(scenarioOfSetup(setup), stream), name: `attack seed ${seed}` };
+  const near = scenarioOfSetup(setup);
+  const distances = createStream(seed, "expand/attacks/distance");
+  const chain = distances.chance(DISTANT_CHANCE) ? atDistance(near, sampleDistance(distances)) : near;
+  return { ...sampleAttack(chain, stream), name: `attack seed ${seed}` };
 }
 
 /** Replaces the scenario's attack with a random one, in which all Byzantine validators do the same. */
@@ -48,6 +54,7 @@ export function sampleAttack(given: Scenario, stream: Stream): Scenario {
   const validators = stream.shuffled([...calm.weights.keys()]).filter((validator) => budget.take(validator));
   const roles = stream.chance(0.4) ? [{ strategy: stream.pick(strategiesFor(calm)), chance: 1 }] : [];
   const rules = Array.from({ length: stream.between(1 - roles.length, 2) }, () => sampleRule(calm, stream));
+  if (calm.topology.type === "regions" && stream.chance(WITHHOLDING_CHANCE)) rules.push(sampleWithholding(calm, validators, stream));
   const attacked = withBehaviour(calm, validators, { roles, rules });
   return stream.chance(0.25) ? varyOutsiders(attacked, stream) : attacked;
 }

@@ -14,7 +14,7 @@ import { exitCodeOf, runOrCrash } from "../sweep.ts";
 import { describeSpeed } from "./comparison.ts";
 import type { SpeedOptions } from "./options.ts";
 import { searchAttacks } from "./search.ts";
-import { scenarioOfSetup, withSpeedExpected } from "./setup.ts";
+import { distantChains, scenarioOfSetup, withSpeedExpected } from "./setup.ts";
 import { measureStrategies, renderStrategyTable, strategyCases } from "./strategy_table.ts";
 
 type Options = SimulateOptions & LoadedChoice & { readonly speed: SpeedOptions };
@@ -29,8 +29,12 @@ export function runSearch(options: Options, given: Scenario | undefined): number
   const [mistake] = speedMistakes(chain);
   if (mistake !== undefined) throw new CommandFailure("usage", `--search ${mistake.message}`);
   const startMs = processorMs();
-  const { worst, runs } = searchAttacks(finality === "fast" ? withFastFinality(chain) : chain, {
+  const near = finality === "fast" ? withFastFinality(chain) : chain;
+  const distant = given !== undefined || speed.topologies === "near" ? [] : distantChains(near);
+  const [start = near, ...otherChains] = speed.topologies === "distant" ? distant : [near, ...distant];
+  const { worst, runs } = searchAttacks(start, {
     seed,
+    otherChains,
     run: (scenario) => runOrCrash(scenario, options),
     spentShare: (count) => Math.max(count / (speed.runs ?? Number.POSITIVE_INFINITY), (processorMs() - startMs) / lastsMs),
     onWorse: ({ result }, count) => say(`run ${count}: ${describeResult(result)}`),

@@ -2,6 +2,7 @@
 
 import type { Violation } from "../checks/checker.ts";
 import type { Scenario } from "../scenario/manifest.ts";
+import type { LeaderShare } from "./leader_shares.ts";
 import type { Speed } from "./meter.ts";
 
 export interface SpeedComparison {
@@ -9,6 +10,8 @@ export interface SpeedComparison {
   readonly baseline: Speed;
   /** Each figure of the attacked run divided by the baseline's; 1 where the baseline has nothing to compare with. */
   readonly ratios: SpeedRatios;
+  /** UA9: the honest leader that has lost most. Only simulated runs measure it. */
+  readonly leader?: LeaderShare | undefined;
   /** The greatest of the ratios' shares of their limits: 0.5 for a run as fast as its baseline, above 1 for a violation. */
   readonly severity: number;
 }
@@ -23,6 +26,8 @@ export interface SpeedRatios {
 
 const SPEED_LIMITS: SpeedRatios = { blocks: 0.5, transactions: 0.5, median: 3, admitted: 0.9 };
 
+const LEADER_SHARE_MIN = 0.5;
+
 /** Keeps the severity of a halted chain finite. */
 const RATIO_MIN = 0.001;
 
@@ -36,7 +41,23 @@ export function baselineOf(scenario: Scenario): Scenario {
   return { ...scenario, name: "baseline", byzantine: [], workload, ...(builders && { builders }) };
 }
 
-export function compareSpeed({ attacked, baseline }: Pick<SpeedComparison, "attacked" | "baseline">): SpeedComparison {
+/** UA10: the baseline in which the attackers are honest, but as far from everybody as the two farthest validators are from each other.
+ *  Undefined if they are that far already. */
+export function distantBaselineOf(scenario: Scenario): Scenario | undefined {
+  const { topology, byzantine } = scenario;
+  if (topology.type === "uniform") return undefined;
+  const { matrix } = topology;
+  const sites = topology.regions.map((region) => matrix.regions.indexOf(region));
+  const given = sites.map((from) => sites.map((to) => matrix.roundTripMs[from]?.[to] ?? 0));
+  const longestMs = Math.max(...given.flat());
+  const moved = new Set(byzantine.map(({ validator }) => validator));
+  const roundTripMs = given.map((row, from) => row.map((ms, to) => (from !== to && (moved.has(from) || moved.has(to)) ? longestMs : ms)));
+  if (roundTripMs.join() === given.join()) return undefined;
+  const regions = sites.map((_, validator) => `site${validator}`);
+  return { ...baselineOf(scenario), topology: { ...topology, regions, matrix: { regions, roundTripMs } } };
+}
+
+export function compareSpeed({ attacked, baseline, leader }: Pick<SpeedComparison, "attacked" | "baseline" | "leader">): SpeedComparison {
   const ratioOf = (figure: keyof Speed): number => {
     const [under, usual] = [attacked[figure], baseline[figure]];
     return under === undefined || usual === undefined || usual === 0 ? 1 : under / usual;
@@ -51,21 +72,23 @@ export function compareSpeed({ attacked, baseline }: Pick<SpeedComparison, "atta
   const severity = Math.max(
     SPEED_LIMITS.blocks / Math.max(RATIO_MIN, ratios.blocks),
     SPEED_LIMITS.transactions / Math.max(RATIO_MIN, ratios.transactions),
+    LEADER_SHARE_MIN / Math.max(RATIO_MIN, leader?.ratio ?? 1),
     ratios.median / SPEED_LIMITS.median,
     (1 - ratios.admitted) / (1 - SPEED_LIMITS.admitted),
   );
-  return { attacked, baseline, ratios, severity };
+  return { attacked, baseline, ratios, severity, ...(leader && { leader }) };
 }
 
 /** UA3. `atUs` is the end of the measurement. */
 export function findSpeedViolation(comparison: SpeedComparison, atUs: number): Violation | undefined {
-  const { ratios, baseline } = comparison;
+  const { ratios, baseline, leader } = comparison;
   const missed = [
     baseline.blocksPerSecond === 0 && "the run without it made no block to compare with",
     ratios.blocks < SPEED_LIMITS.blocks && "blocks fell below half",
     ratios.transactions < SPEED_LIMITS.transactions && "honest transactions fell below half",
     ratios.median > SPEED_LIMITS.median && "the median latency more than tripled",
     ratios.admitted < SPEED_LIMITS.admitted && "less than 90 % of honest transactions were admitted",
+    leader !== undefined && leader.ratio < LEADER_SHARE_MIN && `honest validator ${leader.validator} kept less than half of its share`,
   ].filter((text) => text !== false);
   if (missed.length === 0) return undefined;
   const detail = `Under attack, ${missed.join(", and ")}: ${describeSpeed(comparison)}.`;
@@ -73,7 +96,7 @@ export function findSpeedViolation(comparison: SpeedComparison, atUs: number): V
 }
 
 /** For example `blocks 0.80 (32.0 of 40.0 a second), transactions 1.00 (…), median 1.50 (75 against 50 ms), admitted 1.00`. */
-export function describeSpeed({ attacked, baseline, ratios }: SpeedComparison): string {
+export function describeSpeed({ attacked, baseline, ratios, leader }: SpeedComparison): string {
   const rate = (figure: "blocksPerSecond" | "transactionsPerSecond"): string =>
     `${attacked[figure].toFixed(1)} of ${baseline[figure].toFixed(1)} a second`;
   const medians = (["openMedianMs", "sealedMedianMs"] as const).flatMap((figure) => {
@@ -86,5 +109,6 @@ export function describeSpeed({ attacked, baseline, ratios }: SpeedComparison): 
     `transactions ${ratios.transactions.toFixed(2)} (${rate("transactionsPerSecond")})`,
     `median ${ratios.median.toFixed(2)} (${medians.join(", ") || "no transactions"})`,
     `admitted ${ratios.admitted.toFixed(2)}`,
+    ...(leader === undefined ? [] : [`share of leader ${leader.validator} ${leader.ratio.toFixed(2)}`]),
   ].join(", ");
 }

@@ -24,6 +24,12 @@ export function sampleRule(scenario: Scenario, stream: Stream): ScheduleRule {
   return rule;
 }
 
+/** UA6: keeps blocks, and perhaps more, from those who lead after `validators`. At a distance each fetch costs them a round trip. */
+export function sampleWithholding({ weights }: Scenario, validators: readonly number[], stream: Stream): ScheduleRule {
+  const others = (["response", "transactions", "vote"] as const).filter(() => stream.chance(0.5));
+  return { action: "withhold", kinds: ["proposal", ...others], peers: validators.map((validator) => (validator + 1) % weights.length) };
+}
+
 /** Changes one thing: the span by a little, the action, or one condition. */
 export function varyRule(rule: ScheduleRule, scenario: Scenario, stream: Stream): ScheduleRule {
   const { action: _, deltas, deadlines, ms = 0, copies: __, ...conditions } = rule;

@@ -16,6 +16,8 @@ export interface Attempt {
 
 export interface SearchOptions {
   readonly seed: number;
+  /** UA10: further chains, among which each new attack draws its own. */
+  readonly otherChains?: readonly Scenario[];
   run(scenario: Scenario): RunResult;
   /** The share of the budget that is used after so many runs; 1 or more ends the search. */
   spentShare(runs: number): number;
@@ -45,6 +47,8 @@ const SKIPPED_MAX = 1_000;
 /** `start` has `expectSpeed`. Its own attack, if it has one, is tried first. */
 export function searchAttacks(start: Scenario, options: SearchOptions): SearchResult {
   const stream = createStream(options.seed, "search");
+  const chains = [start, ...(options.otherChains ?? [])];
+  const chainStream = createStream(options.seed, "search/chains");
   const known = new Map<string, Attempt>();
   const spent = (): number => options.spentShare(known.size);
 
@@ -60,7 +64,7 @@ export function searchAttacks(start: Scenario, options: SearchOptions): SearchRe
   for (let skipped = 0; spent() < CLIMBING_SHARE && Number.isFinite(worst.severity) && skipped < SKIPPED_MAX; skipped++) {
     const parent = kept[stream.chance(WORST_CHANCE) ? 0 : stream.below(kept.length)] ?? worst;
     const isDrawn = spent() < DRAWING_SHARE || stream.chance(RESTART_CHANCE);
-    const scenario = isDrawn ? sampleAttack(start, stream) : varyAttack(parent.scenario, stream);
+    const scenario = isDrawn ? sampleAttack(chainStream.pick(chains), stream) : varyAttack(parent.scenario, stream);
     if (known.has(JSON.stringify(scenario)) || scenarioMistakes(scenario).length > 0) continue;
     skipped = 0;
     const next = attempt(scenario);

@@ -1,10 +1,14 @@
 /** The healthy chains that attacks are measured on: a node's default timeouts, and about two transactions for each block (UA3). */
 
+import { deltaMsMinFor, pushedTransactionsMaxFor } from "../../consensus/distance.ts";
+import { BUDGET_ROUNDS } from "../../consensus/leader_times.ts";
 import { assert } from "../../types/assert.ts";
 import { DEFAULT_SPEED_FROM_MS } from "../scenario/defaults.ts";
+import { DISTANT_MS_MAX, type Distance, SHAPES, sampleRoundTripMs, topologyAt } from "../scenario/distance.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import { mistakesText } from "../scenario/read.ts";
 import { parseScenario } from "../scenario/schema.ts";
+import { createStream } from "../trace/streams.ts";
 
 export interface Setup {
   readonly seed: number;
@@ -18,6 +22,9 @@ export interface Setup {
 }
 
 const MEASURED_MS = 5_000;
+/** The views of the default chain take about this long. */
+const NEAR_VIEW_MS = 38;
+const MEASURED_PERIODS = 3;
 /** A test holds these to the defaults of a node. */
 export const NODE_TIMEOUTS = { deltaMsMin: 50, deltaMsMax: 10_000, heartbeatMs: 1_000, resendMs: 500 } as const;
 
@@ -36,6 +43,35 @@ export function scenarioOfSetup({ seed, validators, finality, hasSealing, hasBui
   });
   assert(parsed.ok, `a setup is a valid scenario: ${parsed.ok ? "" : mistakesText(parsed.mistakes)}`);
   return withSpeedExpected(parsed.scenario);
+}
+
+/** UA10: the chain of a setup at a distance, with the settings that a node has there (LT6). Load and length follow the longer views. */
+export function atDistance(chain: Scenario, distance: Distance): Scenario {
+  const { seed, weights, protocol, workload, sealing, phases } = chain;
+  const deltaMsMin = deltaMsMinFor(distance.roundTripMs);
+  const resendMs = Math.max(protocol.resendMs, 4 * deltaMsMin);
+  const viewMs = distance.roundTripMs + protocol.proposeDelayMs;
+  const periodMs = BUDGET_ROUNDS * weights.length * viewMs;
+  // The first samples include the opening of connections, and take a period to fade.
+  const fromMs = DEFAULT_SPEED_FROM_MS + periodMs;
+  const slowed = (perSecond: number): number => Math.ceil(perSecond * Math.min(1, (1.5 * NEAR_VIEW_MS) / viewMs));
+  return {
+    ...chain,
+    topology: topologyAt(distance, { seed, validators: weights.length }),
+    protocol: { ...protocol, deltaMsMin, resendMs, pushedTransactionsMax: pushedTransactionsMaxFor(deltaMsMin) },
+    workload: { ...workload, perSecond: slowed(workload.perSecond) },
+    ...(sealing && { sealing: { ...sealing, perSecond: slowed(sealing.perSecond) } }),
+    phases: { ...phases, faultsMs: fromMs + MEASURED_PERIODS * periodMs },
+    expectSpeed: { fromMs },
+  };
+}
+
+/** UA10: each shape at the longest round trip, and at a drawn one. They are few, because each needs baselines of its own. */
+export function distantChains(chain: Scenario): readonly Scenario[] {
+  const stream = createStream(chain.seed, "search/distance");
+  return SHAPES.flatMap((shape) =>
+    [DISTANT_MS_MAX, sampleRoundTripMs(stream)].map((roundTripMs) => atDistance(chain, { shape, roundTripMs })),
+  );
 }
 
 /** A scenario without `expectSpeed` gets the default, and a fault phase that is long enough for it. */

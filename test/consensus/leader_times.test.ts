@@ -11,8 +11,8 @@ const [USUAL_MS, HOP_MS, PROPOSE_DELAY_MS] = [6, 3, 15];
 const equal = (count) => Array.from({ length: count }, () => 1);
 
 /** `endOf(turn)` returns how a view ends. A leader that needs longer than its wait loses the view, and its proposal comes late. */
-function modelOf(weights) {
-  const times = new LeaderTimes(weights, BOUNDS);
+function modelOf(weights, bounds = BOUNDS) {
+  const times = new LeaderTimes(weights, bounds);
   let view = 0;
   function play(rounds, endOf) {
     return Array.from({ length: rounds * weights.length }, () => {
@@ -164,6 +164,26 @@ t.test("LT4: a distant leader gets longer waits, and loses them when it is down"
   t.same([far.by, far.deltaMs], ["QC", 50]);
   const down = play(2, ({ leader }) => (leader === 3 ? { ms: 1e6, hasProposal: false } : { ms: USUAL_MS })).at(-1);
   t.equal(down.proposalWaitMs, 100);
+});
+
+t.test("LT4: a leader that forwards the TC of its missed view gets four round trips, within its budget, until it is down", async (t) => {
+  for (const [roundTripMs, waitMs] of [
+    [10, 100],
+    [80, 320],
+    [9_000, 442],
+  ]) {
+    const { times, play } = warmModelOf(equal(4));
+    const miss = () => play(1, ({ leader }) => (leader === 3 ? { ms: 1e6, hasProposal: false } : { ms: USUAL_MS })).at(-1);
+    const { view, nowMs } = miss();
+    times.noteForwarded({ view: view - 1, sender: 3 }, nowMs);
+    times.noteForwarded({ view, sender: 3 }, nowMs + roundTripMs);
+    t.same([miss().proposalWaitMs, miss().proposalWaitMs], [waitMs, 100]);
+  }
+});
+
+t.test("LT6: a leader that adds a round trip to its successor's views does not raise the usual delay", async (t) => {
+  const { play } = modelOf(equal(4), { ...BOUNDS, deltaMsMin: 600 });
+  t.match(play(BUDGET_ROUNDS, ({ leader }) => ({ ms: leader < 2 ? 600 : 300 })).at(-1), { usualMs: 300, budgetMs: 6_400 });
 });
 
 t.test("LT3, LT4: a validator that moves far away is named, keeps making blocks, and gets all turns back", async (t) => {

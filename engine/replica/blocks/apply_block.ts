@@ -143,7 +143,8 @@ export function applyToEpochs(
   if (epochs === undefined || isBeforeMembers(application, header.height)) return undefined;
   const before = epochs.validators;
   const { view, parentView, proposer } = header;
-  const { verdicts, seated } = epochs.apply({ header, answers, members: application.query("candidates").all });
+  const isAnswerAwaited = application.query("changesAt", application.height).answeredAbsence;
+  const { verdicts, seated } = epochs.apply({ header, answers, members: application.query("candidates").all, isAnswerAwaited });
   return {
     verdicts: verdicts.map((isCounted) => (isCounted ? "counted" : "ignored")),
     update: {

@@ -22,6 +22,7 @@ import { type Pooled, selectOpen } from "../../mempool/selection.ts";
 import { KEYGEN_BLOCK_MESSAGES_MAX } from "../../sealing/keygen/interface.ts";
 import { Contents } from "../blocks/contents.ts";
 import { findListed, isBranchKnown } from "../blocks/held.ts";
+import { pushContents } from "../blocks/push.ts";
 import type { Context } from "../context.ts";
 import { isTooEarly } from "../epochs/before_members.ts";
 import { endAbove, endOfBlock } from "../epochs/epoch_end.ts";
@@ -96,6 +97,7 @@ export function buildBlock(context: Context, effect: BuildEffect, author: Author
     bidHash: bidHashOf(bid),
     bundleCount: hasBundle(bid) ? 1 : 0,
   };
+  pushContents(context, transactions);
   context.blocks.transactionCache.keepDraft(transactions);
   context.feed({ type: "built", view: effect.view, header, transactionHashes, lists: lane.lists, bid });
 }

@@ -29,6 +29,8 @@ export interface EpochBlock {
   readonly answers: readonly SignedReadinessProof[];
   /** As they were before the block. */
   readonly members: readonly Member[];
+  /** E23: whether `answeredAbsence` was in force in the block before. */
+  readonly isAnswerAwaited?: boolean;
 }
 
 export interface EpochMachine {
@@ -189,7 +191,7 @@ export function createEpochMachine(options: {
   }
 
   /** E1: selects the next validator set if a change is requested and due. */
-  function selectSetIfDue({ header: { timeMs }, members }: EpochBlock, observed: Readiness | undefined): void {
+  function selectSetIfDue({ header: { timeMs }, members, isAnswerAwaited }: EpochBlock, observed: Readiness | undefined): void {
     if (state.selection !== undefined || timeMs < state.retryMs) return;
     const choose = timeMs < state.startMs + parameters().epochMsMin ? chooseValidatorsEarly : chooseValidators;
     const { set, absent, rules2 } = state;
@@ -201,6 +203,7 @@ export function createEpochMachine(options: {
       parameters: parameters(),
       isRequeuing: rules2 !== undefined,
       observed,
+      isAnswerAwaited,
       isEndDue: rules2 !== undefined && rules2.keyHolders === undefined,
     });
     if (chosen === undefined) return;

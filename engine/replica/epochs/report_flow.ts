@@ -19,12 +19,13 @@ import {
 import { ANY_STORE, MEMBERS_MAX } from "../../../types/members/members.ts";
 import { type Evidence, offenceOf } from "../../../types/votes/evidence.ts";
 import { domainOf } from "../../../types/votes/signing.ts";
-import type { ValidatorSet } from "../../../types/votes/validator_set.ts";
+import { memberBindingOf, type ValidatorSet } from "../../../types/votes/validator_set.ts";
 import type { Carried } from "../blocks/pending_work.ts";
 import { armTimer, type Context } from "../context.ts";
 import { requestSignature } from "../lease/requests.ts";
 import { isBeforeMembers, refusalBeforeMembers } from "./before_members.ts";
-import type { CryptoBackends, Reports } from "./epochs.ts";
+import type { CryptoBackends, Epochs, Reports } from "./epochs.ts";
+import { hasLinkedQuorum } from "./linked_quorum.ts";
 
 const NOT_TAKEN: Refusal = {
   code: "reportVoid",
@@ -94,11 +95,25 @@ export function advanceReports(context: Context, { isInStep }: { readonly isInSt
   if (context.lease !== undefined && own === undefined) return;
   for (const violationReport of reports.found.values()) send(context, violationReport);
   reports.found.clear();
+  if (isInStep) answerAbsence(context, epochs);
   const member = application
     .query("candidates")
     .all.find(({ keys, absentMs }) => absentMs > 0 && keys.ed25519PublicKey === own?.ed25519PublicKey);
   if (member === undefined || member.isSeated || !isInStep || context.consensus.status.hasStoppedSigning) return;
   if (member.store === ANY_STORE || member.store === own?.store) send(context, { type: "back", absentMs: member.absentMs });
+}
+
+/** E23: a validator can lose all its turns through the fault of others. It stays in the set by reporting back, if it can vote. */
+function answerAbsence(context: Context, { linked }: Epochs): void {
+  const { application, epochContext } = context;
+  const { validators } = epochContext.validators.set;
+  const own = epochContext.self === undefined ? undefined : validators[epochContext.self];
+  if (own === undefined) return;
+  const member = application.query("candidates").all.find(({ id, absentMs }) => absentMs > 0 && id === memberBindingOf(own).member);
+  if (member === undefined || !application.query("changesAt", application.height).answeredAbsence) return;
+  const { waitingFor } = context.consensus.status;
+  if (waitingFor === "stopped" || waitingFor === "start") return;
+  if (hasLinkedQuorum(validators, { ownKey: own.ed25519PublicKey, linked })) send(context, { type: "back", absentMs: member.absentMs });
 }
 
 function send(context: Context, content: ReportContent): void {

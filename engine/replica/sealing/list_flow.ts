@@ -11,6 +11,7 @@ import type { Sender } from "../../../types/sender.ts";
 import type { SealedAdmission } from "../../mempool/sealed_pool.ts";
 import { leaderWaitMs } from "../blocks/hedges.ts";
 import { findListed } from "../blocks/held.ts";
+import { pushEntries } from "../blocks/push.ts";
 import { armBodyGrace, armTimer, type Context, penalizePeer, sendRequest } from "../context.ts";
 import { requestSignature } from "../lease/requests.ts";
 import { type AskedEntries, keyIdAt, NO_KEY, type Sealing } from "./sealing.ts";
@@ -150,6 +151,7 @@ function sendList(context: Context, view: View): void {
   const list = { epoch: domain.epoch, view, sequence: sealing.listSequence, validator: self, entries };
   const sent = { view, leader, changes: changesOf(sealing), atMs: nowMs };
   sealing.sentList = sent;
+  if (leader !== self) pushEntries(context, sealing, list);
   if (sign !== undefined) return deliverList(context, sealing, { leader, list: signList({ domain, list, sign }) });
   requestSignature(context, {
     subject: subjectOfLast(sealing),

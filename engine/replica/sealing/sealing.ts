@@ -80,6 +80,8 @@ export interface Sealing extends SealingOptions {
   listSequence: number;
   /** The list that we sent last. */
   sentList: { readonly view: View; readonly leader: ValidatorIndex; readonly changes: number; readonly atMs: number } | undefined;
+  /** LT7: what we have published with our lists for one view. */
+  pushed: { readonly view: View; readonly ids: Set<string>; bytes: number } | undefined;
   /** The highest view of which a proposal was seen: lists for it come too late. */
   proposedView: View;
   /** Our own build, while too few lists are here. */
@@ -170,6 +172,7 @@ function activePartOf(
       return key !== undefined && verifyEd25519(fromHex(key), listSigningBytes(domain, list), list.signature);
     },
     sentList: undefined,
+    pushed: undefined,
     proposedView: View.ZERO,
     waitingBuild: undefined,
   } satisfies Partial<Sealing>;

@@ -44,6 +44,8 @@ const SEALED_HEIGHTS = 16;
 
 export class EpochModel {
   present: ValidatorSetContext;
+  /** E23: set from the block after the one that brought `answeredAbsence`. */
+  awaitsAnswers = false;
   readonly #parameters: MembersParameters;
   readonly #keygen: Keygen | undefined;
   readonly #custody: Custody | undefined;
@@ -245,7 +247,7 @@ export class EpochModel {
     if (mayCome && isTrusted && (!isSeated || missingFrom([seat], present).length > 0)) return { member, turn: [2, queuedMs], seat };
     if (!isSeated) return undefined;
     if (convictedMs > 0) return { member, turn: [0, convictedMs], seat: undefined };
-    const sinceMs = goingMs ?? absentMs;
+    const sinceMs = goingMs ?? (this.awaitsAnswers && nowMs - absentMs < this.#parameters.answerMs ? 0 : absentMs);
     return sinceMs === 0 ? undefined : { member, turn: [1, sinceMs], seat: undefined, isAbsence: goingMs === undefined };
   }
 }

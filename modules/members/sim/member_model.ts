@@ -112,11 +112,13 @@ export class MemberModel {
     return OP.ok;
   }
 
-  /** Takes a report and returns whether it counts. */
-  report({ key, content }: Report): boolean {
+  /** Takes a report and returns whether it counts. The validators in `answering` may report back at once. */
+  report({ key, content }: Report, answering: readonly Validator[]): boolean {
     if (content.type === "accusation") return this.#slash(content);
-    const row = this.#rows.find(({ keys }) => keys.ed25519PublicKey === key);
-    const isBack = row?.isSeated === false && row.absentMs === content.absentMs && this.#nowMs - row.absentMs >= this.#parameters.absentMs;
+    const active = answering.find(({ ed25519PublicKey }) => ed25519PublicKey === key);
+    const row = active ? this.#row(memberBindingOf(active).member) : this.#rows.find(({ keys }) => keys.ed25519PublicKey === key);
+    const hasWaited = row?.isSeated === false && this.#nowMs - row.absentMs >= this.#parameters.absentMs;
+    const isBack = row?.absentMs === content.absentMs && (active !== undefined || hasWaited);
     if (isBack) Object.assign(row, PRESENT);
     return isBack;
   }

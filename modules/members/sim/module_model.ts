@@ -19,7 +19,7 @@ import { REPORT_CODES } from "../codes.ts";
 import { EpochModel } from "./epoch_model.ts";
 import { MemberModel } from "./member_model.ts";
 
-export function createMembersModel({ genesis, run }: ModelContext): ModuleModel | undefined {
+export function createMembersModel({ genesis, run, kernel }: ModelContext): ModuleModel | undefined {
   const plan = run?.scenario.members;
   if (run === undefined || plan === undefined) return undefined;
   const { cluster, keygen } = run;
@@ -56,9 +56,11 @@ export function createMembersModel({ genesis, run }: ModelContext): ModuleModel 
       epochs.take(header, members.table.members);
       const seats = { before, after: epochs.present, waiting: epochs.waiting };
       members.begin(header, seats);
+      epochs.awaitsAnswers = kernel().changes().answeredAbsence;
+      const answering = epochs.awaitsAnswers ? before.set.validators : [];
       for (const [at, { bytes }] of transactions.entries()) {
         const report = bytes[0] === TRANSACTION_KINDS.report ? reportCodec.decode(bytes) : undefined;
-        if (report?.ok === true) free(at, members.report(report.value) ? TRANSACTION_CODES.ok : REPORT_CODES.reportVoid);
+        if (report?.ok === true) free(at, members.report(report.value, answering) ? TRANSACTION_CODES.ok : REPORT_CODES.reportVoid);
         const signed = bytes[0] === TRANSACTION_KINDS.member ? signedMemberRequestCodec.decode(bytes) : undefined;
         if (signed?.ok !== true || receipts[at]?.operationCodes.length !== 1) continue;
         const code = members.request(signed.value.request);

@@ -64,7 +64,8 @@ function hooksOf(
     };
   }
   assert(backends !== undefined, "E13: a ledger with members is given the suites that check their keys");
-  const members = createMembers({ ledger, store, genesis, rules: { ...backends, chainId, parameters: store.activation.parameters } });
+  const rules = { ...backends, chainId, parameters: store.activation.parameters, changes: () => ledger.changes };
+  const members = createMembers({ ledger, store, genesis, rules });
   return {
     reservedAccount: MEMBER_BOND_ACCOUNT,
     funds: fundsOf(store),

@@ -11,6 +11,7 @@ import type { AccountId, ChainId } from "../../../types/ids.ts";
 import type { Report, ViolationReport } from "../../../types/members/member_report.ts";
 import type { LiableSet } from "../../../types/members/member_table.ts";
 import { type Member, type MembersParameters, type SigningKeys, sharesKey } from "../../../types/members/members.ts";
+import type { Changes } from "../../../types/revisions.ts";
 import { offenceOf } from "../../../types/votes/evidence.ts";
 import { domainOf } from "../../../types/votes/signing.ts";
 import { memberBindingOf, type Validator, type ValidatorSetContext } from "../../../types/votes/validator_set.ts";
@@ -25,6 +26,7 @@ export const PRESENT = { lostTurns: 0, lostHeight: 0, absentMs: 0 } as const;
 export interface MemberRules extends CryptoBackends {
   readonly chainId: ChainId;
   readonly parameters: MembersParameters;
+  readonly changes: () => Changes;
 }
 
 interface CheckedBlock {
@@ -83,10 +85,19 @@ export class MemberSlashing {
   }
 
   #returning({ key, content }: Report, timeMs: number): Member | undefined {
-    if (content.type !== "back" || timeMs < content.absentMs + this.#rules.parameters.absentMs) return undefined;
+    if (content.type !== "back") return undefined;
+    const active = this.#rules.changes().answeredAbsence ? this.#activeMemberOf(key) : undefined;
+    if (active?.absentMs === content.absentMs) return active;
+    if (timeMs < content.absentMs + this.#rules.parameters.absentMs) return undefined;
     return this.#store.all.find(
       ({ keys, isSeated, absentMs }) => keys.ed25519PublicKey === key && !isSeated && absentMs === content.absentMs,
     );
+  }
+
+  /** By the key in the validator set, since the table already has the new key of a member that waits for its rotation. */
+  #activeMemberOf(key: string): Member | undefined {
+    const validator = this.#store.validators?.validators.find(({ ed25519PublicKey }) => ed25519PublicKey === key);
+    return validator && this.#store.get(memberBindingOf(validator).member);
   }
 
   #chargeOf({ evidence, set }: ViolationReport, timeMs: number): Charge | undefined {

@@ -21,7 +21,7 @@ const HASH_WORDS = 8;
 
 export class MemberStore implements CandidateTable {
   activation: EpochActivation | undefined;
-  /** The engine keeps the set under the root. This copy is for those who sign upgrade plans (UP3). */
+  /** The engine keeps the set under the root. This copy is for those who sign upgrade plans (UP3) or answer an absence (E23). */
   validators: ValidatorSet | undefined;
   readonly #meta: MetaRecord;
   #byId = new Map<AccountId, Member>();

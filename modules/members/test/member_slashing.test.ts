@@ -130,6 +130,21 @@ t.test("E23: absent after 8 lost turns and absenceHeights, never by time; back b
   t.match(chain.member(3), { absentMs: 0, lostTurns: 0, isAdmitted: true });
 });
 
+t.test("E23: from revision 2 on, an active member reports back at once, by the key that it has in the set", async (t) => {
+  for (const [revision, result] of [
+    [1, "reportVoid"],
+    [2, "ok"],
+  ] as const) {
+    const chain = new MemberChain({ revision });
+    chain.block([], { lostViews: 39 });
+    for (let count = 0; count < FIGURES.absenceHeights; count++) chain.block([]);
+    const back = { type: "back", absentMs: chain.member(3)?.absentMs ?? 0 } as const;
+    t.equal(chain.askWithKey("rotate", { owner: 3, key: 9 }), "ok");
+    t.same([chain.report(9, back), chain.report(3, { ...back, absentMs: 1 })], ["reportVoid", "reportVoid"]);
+    t.same([chain.report(3, back), chain.report(3, back)], [result, "reportVoid"]);
+  }
+});
+
 t.test("E21: areMessagesFew: a block holds at most four reports", async (t) => {
   const blockOf = (count: number) => new Array<ParsedTransaction>(count).fill({ evidence: reports[0] } as ParsedTransaction);
   t.same([4, 5].map(blockOf).map(areMessagesFew), [true, false]);

@@ -18,6 +18,7 @@ export const protocolPart: ScenarioPart = {
       "newRulesFromHeight",
       "checkpointDepth",
       "proofDelayMs",
+      "pushedTransactionsMax",
       "sharedChecks",
       "samplesPerSecond",
     ] as const;

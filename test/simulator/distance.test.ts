@@ -1,0 +1,89 @@
+/** Withheld blocks and transactions among distant validators, and how the simulator draws and compares such chains. */
+
+import t from "tap";
+import { parse } from "yaml";
+import { parseSimulateOptions } from "../../simulator/options.ts";
+import { runScenario } from "../../simulator/run.ts";
+import { seedWithDistance } from "../../simulator/scenario/distance.ts";
+import { expandEpochSeed, expandSeed } from "../../simulator/scenario/expand.ts";
+import { parseScenario } from "../../simulator/scenario/schema.ts";
+import { writeScenario } from "../../simulator/scenario/write.ts";
+import { compareSpeed, distantBaselineOf, findSpeedViolation } from "../../simulator/speed/comparison.ts";
+import { leastShareOf } from "../../simulator/speed/leader_shares.ts";
+import { atDistance, scenarioOfSetup } from "../../simulator/speed/setup.ts";
+
+t.setTimeout(600_000);
+
+/** Validator 3 withholds. With one distant validator, that is validator 0. */
+function attacked(shape, rules, { hasSealing = false, faultsMs = 6_000 } = {}) {
+  const near = scenarioOfSetup({ seed: 1, validators: 4, finality: "standard", hasSealing, hasBuilders: false });
+  const { expectSpeed: _, ...chain } = atDistance(near, { shape, roundTripMs: 200 });
+  const byzantine = [{ validator: 3, strategy: "scheduled", chance: 1, schedule: rules.map((rule) => ({ action: "withhold", ...rule })) }];
+  return { ...chain, byzantine, application: hasSealing ? "ledger" : "null", phases: { ...chain.phases, faultsMs } };
+}
+
+function eventsOf(scenario, type) {
+  const events = [];
+  const { violation } = runScenario(scenario, { modules: [], observers: [(event) => event.type === type && events.push(event)] });
+  if (violation !== undefined) throw new Error(violation.detail);
+  return events;
+}
+
+const NO_BLOCKS = [{ kinds: ["proposal"], peers: [0] }];
+
+t.test("LT6, UA9: with settings for its distance, a leader that has to fetch each parent keeps half of its share", async (t) => {
+  const scenario = { ...attacked("oneDistant", NO_BLOCKS, { faultsMs: 18_000 }), expectSpeed: { fromMs: 4_000 } };
+  const { violation, speed } = runScenario(scenario, { modules: [] });
+  t.same([violation, speed.leader.validator], [undefined, 0]);
+});
+
+t.test("LT4: with settings for a local network, that leader still makes blocks", async (t) => {
+  const scenario = attacked("oneDistant", NO_BLOCKS, { faultsMs: 14_000 });
+  const protocol = { ...scenario.protocol, deltaMsMin: 50, pushedTransactionsMax: 0 };
+  const blocks = eventsOf({ ...scenario, protocol }, "finalized").flatMap(({ blocks }) => blocks);
+  t.ok(blocks.some(({ header }) => header.proposer === 0));
+});
+
+t.test("LT7: transactions that only one validator was given cost no view a second round trip", async (t) => {
+  const rules = [{ kinds: ["transactions"], peers: [0, 2], as: "follower" }, { kinds: ["list", "vote"] }];
+  const entries = eventsOf(attacked("allApart", rules, { hasSealing: true, faultsMs: 14_000 }), "enteredView").filter(
+    ({ validator, atUs }) => validator === 1 && atUs > 6_000_000 && atUs < 14_000_000,
+  );
+  const viewsMs = entries.slice(1).map(({ atUs }, before) => (atUs - entries[before].atUs) / 1_000);
+  t.ok(viewsMs.length > 20);
+  t.same(
+    viewsMs.filter((ms) => ms > 350),
+    [],
+  );
+});
+
+t.test("SIM11: a connection carries nothing for eight round trips, also after a reset", async (t) => {
+  const { faults } = parseScenario({ version: 1, faults: [{ type: "reset", from: 0, to: 1, at: 3_000 }] }).scenario;
+  const times = eventsOf({ ...attacked("allApart", NO_BLOCKS), faults }, "delivered")
+    .filter(({ from, to }) => from === 0 && to === 1)
+    .map(({ atUs }) => Math.floor(atUs / 100_000) * 100);
+  t.same([times[0], times.find((ms) => ms >= 3_000)], [1_700, 4_700]);
+});
+
+t.test("UA9: half of a share passes and less fails; Byzantine leaders and those with few blocks are not compared", async (t) => {
+  const speed = { blocksPerSecond: 1, transactionsPerSecond: 1 };
+  function violationOf(blocks) {
+    const leader = leastShareOf({ byzantine: [{ validator: 3 }] }, { attacked: [blocks, 50 - blocks, 0, 0], calm: [40, 30, 4, 26] });
+    return findSpeedViolation(compareSpeed({ attacked: speed, baseline: speed, leader }), 0);
+  }
+  t.equal(violationOf(10), undefined);
+  t.match(violationOf(9), { detail: /honest validator 0 kept less than half of its share/ });
+});
+
+t.test("UA10: the baseline moves only the attackers, and no further than the longest round trip", async (t) => {
+  t.same(distantBaselineOf(attacked("oneDistant", NO_BLOCKS)).topology.matrix.roundTripMs[1], [200, 2, 2, 200]);
+  t.equal(distantBaselineOf(attacked("allApart", NO_BLOCKS)), undefined);
+  t.throws(() => parseSimulateOptions(["--search", "--topologies", "far"]), /takes all, near or distant/);
+});
+
+t.test("SC14: the first 50 seeds stay, later ones are moved apart, and their files read back", async (t) => {
+  const drawn = Array.from({ length: 100 }, (_, seed) => (seed % 2 === 0 ? expandSeed : expandEpochSeed)(seed));
+  const moved = drawn.map(seedWithDistance).filter((scenario) => !drawn.includes(scenario));
+  t.ok(moved.length >= 8 && moved.every(({ seed }) => seed > 50));
+  for (const scenario of moved) t.same(parseScenario(parse(writeScenario(scenario))), { ok: true, scenario });
+});
