@@ -29,6 +29,10 @@ export function addNetwork(program: Command): void {
         "a venue.yaml, as `sealstone init --venue` writes it; --name, --hosts and --validators override it",
       ).conflicts("template"),
     )
+    .option(
+      "--round-trip <T>",
+      "the longest round trip between two validators, such as 230ms; sets the timeouts that suit it (default: up to 25ms)",
+    )
     .option("--application <FILE>", "the code of your own application, which the chain runs from its first block")
     .addOption(new Option("--deploy <ENGINE>", "also write the files of systemd, Docker Compose or Kubernetes").choices(ENGINE_NAMES))
     .action(async (directory: string, options: InitOptions) => (await import("./network_init.ts")).runNetworkInit(directory, options));

@@ -36,6 +36,7 @@ import { isModuleAccountId } from "../types/modules/table_layout.ts";
 import { LATEST_REVISION } from "../types/revisions.ts";
 import { SEALING_SUITES } from "../types/sealing/sealing.ts";
 import { describeNetwork, type NetworkSummary, type NewAccount } from "./network_text.ts";
+import { roundTripMsOf, withRoundTrip } from "./network_timing.ts";
 import { type FoundedVenue, foundVenue } from "./network_venue.ts";
 
 export interface InitOptions extends JsonChoice, Omit<OptionValues<typeof TARGET_OPTIONS>, "rpc-port" | "full-hosts"> {
@@ -47,6 +48,7 @@ export interface InitOptions extends JsonChoice, Omit<OptionValues<typeof TARGET
   readonly application?: string;
   readonly finality?: string;
   readonly revision?: string;
+  readonly roundTrip?: string;
   readonly deploy?: EngineName;
 }
 
@@ -63,6 +65,7 @@ export async function runNetworkInit(directory: string, options: InitOptions): P
 export async function initNetwork(directory: string, options: InitOptions): Promise<NetworkSummary> {
   const { application: applicationFile } = options;
   if (options.deploy !== undefined && applicationFile !== undefined) throw usageFailure(APPLICATION_NOT_COPIED);
+  const roundTripMs = roundTripMsOf(options.roundTrip);
   const chosen = { ...finalityChoiceOf(options), ...revisionChoiceOf(options) };
   // A file that gives parameters to the module `revision` gives them to the chosen one.
   const later: readonly unknown[] = REVISION_MODULES.slice(chosen.revision || LATEST_REVISION);
@@ -77,7 +80,7 @@ export async function initNetwork(directory: string, options: InitOptions): Prom
     genesisOf: (validators) =>
       createGenesis({
         name,
-        template: chain.templateOf(validators),
+        template: withRoundTrip(chain.templateOf(validators), roundTripMs),
         validators,
         modules,
         applicationFile,
@@ -97,6 +100,7 @@ export async function initNetwork(directory: string, options: InitOptions): Prom
     directory: written.directory,
     application: genesis.application,
     sealing: genesis.parameters.sealingSuite !== SEALING_SUITES.none,
+    deltaMsMin: genesis.parameters.deltaMsMin,
     validators: written.validators,
     ...(fullNodes.length > 0 && { fullNodes }),
     ...chain.summary,

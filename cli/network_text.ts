@@ -11,6 +11,7 @@ import { nameOfValidator } from "../testnet/export/parts.ts";
 import { folderOf, isLoopback, type PlacedValidator } from "../testnet/export/placement.ts";
 import { validatorFor } from "../testnet/export/programs.ts";
 import type { AccountId, ChainId } from "../types/ids.ts";
+import { describeTiming } from "./network_timing.ts";
 
 export interface NewAccount {
   readonly id: AccountId;
@@ -24,6 +25,7 @@ export interface NetworkSummary {
   readonly directory: string;
   readonly application: string;
   readonly sealing: boolean;
+  readonly deltaMsMin: number;
   readonly validators: readonly PlacedValidator[];
   /** Only with `--closed`, or with programs on hosts of their own. */
   readonly fullNodes?: readonly PlacedValidator[];
@@ -86,6 +88,7 @@ export function describeNetwork(network: NetworkSummary, given: Given): string {
     tableOf("Validator", validators),
     ...(network.fullNodes === undefined ? [] : [tableOf("Full node", network.fullNodes)]),
     ...(venue === undefined ? [] : [formatTable([["Account", "Key"], ...keyRows])]),
+    describeTiming(network.deltaMsMin),
     "Next:",
     ...steps.map((step, index) => `${index + 1}. ${step}`),
   ].join("\n\n");

@@ -22,6 +22,7 @@ import { parametersFor, TESTNET_PASSPHRASE } from "./parameters.ts";
 import { inputOf, type Layout, planOf } from "./process_plans.ts";
 import { createSupervisor, ProcessEnded, type ProcessExit, type ProcessPlan, type ReadyLine } from "./processes.ts";
 import type { Route } from "./proxy/connections.ts";
+import { longestRoundTripMsOf, type RegionsChoice, timingFor } from "./regions.ts";
 import type { SignaturesChoice } from "./signatures_option.ts";
 
 export interface ServingValidator {
@@ -78,7 +79,7 @@ export interface MoreProcesses {
 
 export type ChainTiming = Pick<ChainParameters, "deltaMsMin" | "deltaMsMax" | "heartbeatMs">;
 
-export interface ClusterOptions extends Layout, SignaturesChoice, FinalityChoice, RevisionChoice {
+export interface ClusterOptions extends Layout, SignaturesChoice, FinalityChoice, RevisionChoice, RegionsChoice {
   readonly builders: number;
   /** Whether the validators accept bids. */
   readonly takesBids: boolean;
@@ -181,6 +182,7 @@ export function createCluster(options: ClusterOptions): Cluster {
     const [{ suite: bls }, sealing] = await Promise.all([loadBlsBackend(), loadSealingBackend()]);
     const { validators, builders: builderCount, takesBids, application, accounts } = options;
     const checkout = options.checkoutOf?.(0);
+    const parameters = { ...parametersFor(application, builderCount), ...options.timing };
     const files = await writeNetworkFiles({
       directory: path,
       validators,
@@ -197,8 +199,8 @@ export function createCluster(options: ClusterOptions): Cluster {
       forecastStepMs: options.forecastStepMs,
       shardWorkers: options.shardWorkers,
       parameters: {
-        ...parametersFor(application, builderCount),
-        ...options.timing,
+        ...parameters,
+        ...(options.regions && timingFor(parameters, longestRoundTripMsOf(options.regions))),
         // The checkout may be of release 0.1.0, which knows only these rules.
         ...(checkout === undefined || hasModules(checkout) ? {} : (await import("../types/genesis.ts")).FIRST_RULES_PARAMETERS),
       },

@@ -1,7 +1,9 @@
 /** TN46: the option `--regions` of `testnet`, `testnet up` and `chaos`, and the round trips between its regions. */
 
+import { deltaMsMinFor } from "../consensus/distance.ts";
 import { usageFailure } from "../node/command/failure.ts";
 import type { LatencyMatrix, Topology } from "../simulator/scenario/manifest.ts";
+import type { ChainParameters } from "../types/genesis.ts";
 
 export type RegionsTopology = Extract<Topology, { readonly type: "regions" }>;
 
@@ -67,8 +69,19 @@ export function oneWayMsOf({ regions, matrix }: RegionsTopology, { from, to }: {
   return (matrix.roundTripMs[indexOf(from)]?.[indexOf(to)] ?? 0) / 2;
 }
 
+type Deltas = Pick<ChainParameters, "deltaMsMin" | "deltaMsMax">;
+
+/** Raises the bounds of Δ to what LT6 advises for this round trip. It lowers neither. */
+export function timingFor(given: Deltas, roundTripMs: number): Deltas {
+  const deltaMsMin = Math.max(given.deltaMsMin, deltaMsMinFor(roundTripMs));
+  return { deltaMsMin, deltaMsMax: Math.max(given.deltaMsMax, deltaMsMin) };
+}
+
+export const longestRoundTripMsOf = (regions: readonly string[]): number =>
+  Math.max(...topologyOf(regions, regions.length).matrix.roundTripMs.flat());
+
 export function describeRegions(names: readonly string[], validators: number): string {
   const { regions, matrix } = topologyOf(names, validators);
   const placed = matrix.regions.map((name) => `${name} (${regions.flatMap((own, index) => (own === name ? index : [])).join(", ")})`);
-  return `Validators in ${placed.join(", ")}, with round trips of up to ${Math.max(...matrix.roundTripMs.flat())} ms`;
+  return `Validators in ${placed.join(", ")}, with round trips of up to ${longestRoundTripMsOf(names)} ms`;
 }

@@ -171,6 +171,7 @@ async function perform(context: RunContext, parts: Parts): Promise<void> {
   parts.directory = prepareDirectory(options.dataDirectory);
   if (options.regions !== undefined) parts.relay = createConnections(context.nowMs, topologyOf(options.regions, options.validators));
   const cluster = createCluster({
+    regions: options.regions,
     route: parts.relay?.route,
     directory: parts.directory,
     validators: options.validators,

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import process from "node:process";
 import t from "tap";
 import { type InitOptions, initNetwork } from "../../cli/network_init.ts";
+import { describeNetwork } from "../../cli/network_text.ts";
 import { runProgram } from "../../cli/program.ts";
 import { readConfig } from "../../node/config/config.ts";
 import { readGenesis } from "../../node/config/genesis_file.ts";
@@ -159,4 +160,20 @@ t.test("PX1: validators 0 and 2 list only validator 1, --check warns, and the ch
   t.match(await sealstone("upgrade", "show", ...node), { code: 0, text: /needs sequence \d.*No plan is pending\.\n$/s });
   t.match(await sealstone("checkpoint", ...node), { code: 0, text: /\n"checkpoint": \{\n {2}"height": \d+/ });
   t.match(await sealstone("store", "info", fileOf(0, "data")), { code: 0, text: /\nBlocks +1 to \d+/ });
+});
+
+t.test("network init: --round-trip raises the timing in genesis, and the text names the distance that it suits", async (t) => {
+  const cases = [
+    [undefined, {}, [50, 10_000], /up to 25 ms.*230ms sets 460/s],
+    ["0.23s", {}, [460, 10_000], /up to 230 ms/],
+    ["300", { deltaMsMax: 500 }, [600, 600], /up to 300 ms/],
+    ["90ms", { deltaMsMin: 800 }, [800, 10_000], /up to 400 ms/],
+  ] as const;
+  for (const [roundTrip, parameters, expected, text] of cases) {
+    const network = await init({ validators: "1", roundTrip }, { parameters });
+    const { deltaMsMin, deltaMsMax } = (await readGenesis(network.path("127.0.0.1", "genesis.json"))).parameters;
+    t.strictSame([deltaMsMin, deltaMsMax], expected);
+    t.match(describeNetwork(network, network), text);
+  }
+  for (const roundTrip of ["", "far", "-1", "230s"]) await t.rejects(init({ roundTrip }), /--round-trip must be/);
 });

@@ -13,7 +13,8 @@ import { mapClusters } from "../../simulator/scenario/clusters.ts";
 import { withFastFinality } from "../../simulator/scenario/finality.ts";
 import { findScenario, purposeIn } from "../../simulator/scenario/library.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
-import { topologyOf } from "../regions.ts";
+import { requireValidators } from "../regions.ts";
+import { inRegions } from "./in_regions.ts";
 import type { ChaosRunOptions } from "./options.ts";
 import { type PlanResult, planProcesses } from "./plan.ts";
 import { PROCESS_SCENARIOS } from "./process_scenarios/all.ts";
@@ -67,6 +68,7 @@ function scriptedCase(name: string, options: ChaosRunOptions, known: readonly Pr
   const { driver, checkout } = options;
   if (driver === "simulated" && scripted.simulatedAs !== undefined) return { ...readCase(scripted.simulatedAs, options), name };
   if (driver === "simulated") throw new CommandFailure("usage", `${name} is about real processes: leave out --driver simulated`);
+  requireValidators(options.regions ?? [], scripted.validators);
   if (scripted.takesCheckout && checkout === undefined) {
     throw new CommandFailure("usage", `${name} needs a checkout of the older release, with its packages installed: --from DIR`);
   }
@@ -112,9 +114,8 @@ function soakCase(options: ChaosRunOptions, { lastsMs, validators }: NonNullable
 }
 
 function withOptions(given: Scenario, options: ChaosRunOptions): Scenario {
-  const { revision, regions } = options;
-  const scenario =
-    regions === undefined ? given : mapClusters(given, (plan) => ({ ...plan, topology: topologyOf(regions, plan.weights.length) }));
+  const { revision } = options;
+  const scenario = inRegions(given, options);
   const chosen = withChosen(revision === undefined ? scenario : mapClusters(scenario, (plan) => ({ ...plan, revision })), options);
   return options.finality === "fast" ? withFastFinality(chosen) : chosen;
 }

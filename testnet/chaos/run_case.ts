@@ -18,7 +18,6 @@ import { labelled, splitOutput } from "../clusters/output.ts";
 import { type Finding, gravestFirst } from "../control/conclusion.ts";
 import type { LiveStatus } from "../control/status.ts";
 import { planModules } from "../module_testnet.ts";
-import { topologyOf } from "../regions.ts";
 import type { Case, ScenarioCase } from "./cases.ts";
 import { renderLiveView } from "./live_view.ts";
 import type { ChaosRunOptions } from "./options.ts";
@@ -169,9 +168,8 @@ async function runReal(
   if (each.type === "story") {
     const { scripted, checkout } = each;
     const { validators } = scripted;
-    const { chaos: own, tell } = scripted.prepare(checkout);
-    const chaos = regions === undefined ? own : { ...own, distances: topologyOf(regions, validators) };
-    const common = { onLook: undefined, ...run, validators, chaos, tell, finality, revision };
+    const { chaos, tell } = scripted.prepare(checkout);
+    const common = { onLook: undefined, ...run, validators, chaos, tell, finality, revision, regions };
     if (scripted.traffic !== undefined) {
       const modules = (await loadTestnetModules?.()) ?? [];
       const modulePlans = planModules(modules, scripted.traffic, { application: "ledger", kept: undefined });

@@ -379,6 +379,7 @@ function processOptionsOf(options: LiveOptions, directory: string) {
     signatures,
     finality,
     revision,
+    regions: options.regions,
     devName: isDevChain === true ? name : undefined,
     ...(options.chaos && clusterPartsOf(options.chaos, directory)),
   };

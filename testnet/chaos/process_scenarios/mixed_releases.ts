@@ -11,11 +11,12 @@ import { claimDirectory, testnetDirectoryOf } from "../../control/directories.ts
 import { keepTestnet } from "../../control/keeper.ts";
 import type { ChaosRun, LiveOptions } from "../../control/live_testnet.ts";
 import type { TestnetModule } from "../../module_testnet.ts";
+import type { RegionsChoice } from "../../regions.ts";
 import { untilAborted } from "../waiting.ts";
 import type { ProcessScenario } from "./scenario.ts";
 import { describeScenario, stageOf } from "./stage.ts";
 
-export interface MixedReleasesOptions extends FinalityChoice, RevisionChoice {
+export interface MixedReleasesOptions extends FinalityChoice, RevisionChoice, RegionsChoice {
   readonly chaos: Partial<ChaosRun> | undefined;
   readonly tell: ReturnType<ProcessScenario["prepare"]>["tell"];
   /** Other terminals find the testnet under this name. */
@@ -49,6 +50,7 @@ export async function runMixedReleases(options: MixedReleasesOptions): Promise<r
     ...options.traffic,
     finality: options.finality,
     revision: options.revision,
+    regions: options.regions,
     chaos: { timing: TIMING, late: [], begin: [], seed: 0, ...chaos },
     onProgress: (text) => output.live(text),
     onDown: () => down.abort(new CommandFailure("usage", `${name} was stopped before the verdict`)),

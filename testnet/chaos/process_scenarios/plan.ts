@@ -6,12 +6,14 @@ import { type LoadedChoice, withChosen } from "../../../simulator/modules/choice
 import { scenario } from "../../../simulator/scenario/build.ts";
 import { assert } from "../../../types/assert.ts";
 import type { ChaosRun } from "../../control/live_testnet.ts";
+import type { RegionsChoice } from "../../regions.ts";
+import { inRegions } from "../in_regions.ts";
 import { type ProcessPlan, planProcesses } from "../plan.ts";
 import type { ProcessScenario } from "./scenario.ts";
 
 export function planProcessScenario(
   { name, validators }: Pick<ProcessScenario, "name" | "validators">,
-  choice: LoadedChoice & FinalityChoice & RevisionChoice,
+  choice: LoadedChoice & FinalityChoice & RevisionChoice & RegionsChoice,
   chaos: Partial<ChaosRun> = {},
 ): ProcessPlan {
   const plain = scenario(name, {
@@ -22,7 +24,7 @@ export function planProcessScenario(
     workload: { perSecond: 20, mix: { transfer: 1 } },
     phases: { settleMsMax: 60_000 },
   }).build();
-  const planned = planProcesses(withChosen(plain, choice), choice.modules);
+  const planned = planProcesses(withChosen(inRegions(plain, choice), choice), choice.modules);
   assert(planned.ok, "real processes can do without faults");
   return { ...planned.plan, chaos: { ...planned.plan.chaos, ...chaos } };
 }
