@@ -60,10 +60,11 @@ export function orderRules(model: Model): Pick<Clearing, "accept" | "reserve" | 
     release: (slot, market, flags, size, isLast) => addOpen(model, partyOf(model, slot, market, flags), -BigInt(size), isLast ? -1 : 0),
     isNearCap(market, lots) {
       const contract = model.store.clearedOf(market) as Contract;
-      const after = { ...contract, longs: contract.longs + BigInt(lots) };
+      const longs = contract.longs + BigInt(lots);
       return (
         contract.series === undefined &&
-        (after.longs > amounts.capLotsOf(after) || amounts.initialRateOf(after) > contract.terms.initialPpm)
+        (longs > amounts.capLotsOf(contract) ||
+          amounts.initialRateOf(contract, (each) => (each === contract ? longs : each.longs)) > contract.terms.initialPpm)
       );
     },
     mayFill: (trade) => mayFill(model, trade, partiesOf(trade)),
