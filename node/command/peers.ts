@@ -15,7 +15,7 @@ export interface Peer {
   readonly version: string;
   /** Completes "needed for". */
   readonly use: string;
-  /** Results that nodes must agree on, or a contract's bytecode, depend on the version, so no other one is loaded. */
+  /** Results that nodes must agree on, a contract's bytecode or a solver's search depend on the version, so no other one is loaded. */
   readonly isExact?: true;
   /** The id of the module whose nodes need it. */
   readonly moduleId?: number;
@@ -45,6 +45,7 @@ export const PEERS: readonly Peer[] = [
   { name: "solc", version: "0.8.39", use: "compiling the custody contract", isExact: true },
   { name: "@openzeppelin/contracts", version: "5.7.0", use: "compiling the custody contract", isExact: true },
   { name: "@foundry-rs/anvil", version: "1.7.1", use: "a testnet with custody" },
+  { name: "z3-solver", version: "5.5.0", use: "checking the safety proof", isExact: true },
 ];
 
 export const PEERS_VARIABLE = "SEALSTONE_PEERS";

@@ -8,6 +8,7 @@ import { OWN_RUNTIME, PROJECT_ROOT, type Runtime, scriptArgs } from "../../node/
 import { CANARY } from "../../simulator/mutants/canary.ts";
 import { hasBlocksToRun, manualPages, readPage } from "../docs/blocks.ts";
 import type { Gate } from "./durations.ts";
+import { hasPeerInLongGate } from "./environment.ts";
 import { findNpm } from "./npm.ts";
 
 export type CheckGroup = "lint" | "tidy" | "types" | "simulate" | "mutants" | "package";
@@ -74,6 +75,8 @@ export function listChecks(deno: Runtime | undefined): Check[] {
     tool("the manual: reference, code blocks and sidebar", "tidy", "scripts/docs.ts", "check"),
     tsc("tsc", "."),
     ...simulations(tool),
+    // Without the solver, test/consensus/proof.test.ts reports the skip.
+    ...(hasPeerInLongGate("z3-solver") ? [long(tool("the safety proof", "simulate", "scripts/prove.ts"))] : []),
     ...mutantSlices(tool).map(long),
     ...packageChecks(tool).map(long),
     long(tsc("tsc consensus, engine, ledger and types", PURE_PROJECT)),

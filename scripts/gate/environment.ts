@@ -1,6 +1,7 @@
 /** The environment of every process that the gate starts: no colours, no network lookups, and a compile cache. tap's timeout per test, in
  *  seconds, is too short for a busy machine, which relies on the deadline of the file. */
 
+import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import { delimiter, join } from "node:path";
 import process from "node:process";
@@ -25,6 +26,8 @@ const PROGRAMS = [
   join(INSTALLED, "sealstone-workerd", "node_modules", ".bin"),
   join(homedir(), ".cargo", "bin"),
 ];
+
+export const hasPeerInLongGate = (name: string): boolean => existsSync(join(PEERS, name));
 
 /** Long tasks find what .ci/run has installed. Quick ones never find its peers, since some test what users see without them. */
 export function environmentOf({ hasPeers }: { readonly hasPeers: boolean }): Readonly<Record<string, string | undefined>> {

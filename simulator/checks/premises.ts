@@ -86,5 +86,5 @@ export function createPremisesChecker(cluster: CheckedCluster, scenario: Pick<Sc
 /** A validator is faulty from an undetectable rollback on, and once a hostile node uses its signer. */
 function newlyFaultyOf(event: TraceEvent): number | undefined {
   if (event.type !== "signer") return rolledBackBy(event)?.validator;
-  return event.what.type === "fault" && (event.what.fault as string) === "hostile" ? event.validator : undefined;
+  return event.what.type === "fault" && event.what.fault === "hostile" ? event.validator : undefined;
 }

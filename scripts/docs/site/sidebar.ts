@@ -74,7 +74,7 @@ export const CHAPTERS: readonly Chapter[] = [
     ],
   },
   { title: "Protocol", pages: inFolder("protocol", "consensus ledger sealing network storage") },
-  { title: "Design", pages: ["docs/ARCHITECTURE.md", "docs/design/decisions.md", "docs/design/speed.md"] },
+  { title: "Design", pages: ["docs/ARCHITECTURE.md", "docs/design/decisions.md", "docs/design/proof.md", "docs/design/speed.md"] },
   { title: "Project", pages: ["CONTRIBUTING.md", "CHANGELOG.md"] },
 ];
 

@@ -1,0 +1,205 @@
+/** The terms of the proof, in SMT-LIB. Safety depends on what was ever signed and not on the order of events, so a history is only a
+ *  set of signers for each vote payload. Faulty validators may be in any of these sets.
+ *
+ *  A Node is a validator, and a Group is a set of them. A Block is what a vote names: epoch, view, height and hash. An Epoch is a number
+ *  with a validator set that genesis or a chain of boundary proofs names. That no two epochs share a number is proved, not assumed. */
+
+/** Uninterpreted in lemmas. examples.ts defines them for four validators. */
+export const GROUP_TERMS = `
+  (declare-sort Node 0) (declare-sort Group 0) (declare-sort Block 0) (declare-sort Epoch 0)
+  (declare-fun in (Node Group) Bool)
+  (declare-fun both (Group Group) Group)
+  (declare-fun either (Group Group) Group)
+  (declare-fun members (Epoch) Group)
+  (declare-fun weight (Epoch Group) Int)
+  (declare-fun lightest (Epoch) Int)`;
+
+/** `named` is the closing block that a tail block names, and `next` the epoch that a closing block names. Every block is its own
+ *  ancestor. `head` is the highest block that a CC or FC makes final (E6). */
+export const HISTORY_TERMS = `
+  (define-sort View () Int)
+  (declare-const genesis Block)
+  (declare-fun number (Epoch) Int)
+  (declare-fun honest (Epoch) Group)
+  (declare-fun epoch (Block) Epoch)
+  (declare-fun view (Block) View)
+  (declare-fun parent (Block) Block)
+  (declare-fun proposer (Block) Node)
+  (declare-fun isAncestor (Block Block) Bool)
+  (declare-fun isClosing (Block) Bool)
+  (declare-fun isTail (Block) Bool)
+  (declare-fun named (Block) Block)
+  (declare-fun next (Block) Epoch)
+
+  (declare-fun isSigned (Block) Bool)
+  (declare-fun prepareVotes (Block) Group)
+  (declare-fun fastVotes (Block) Group)
+  (declare-fun commits (Block) Group)
+  (declare-fun keeps (Block) Group)
+  (declare-fun foundInvalid (Block) Group)
+  (declare-fun timeouts (Epoch View) Group)
+  (declare-fun rejections (Epoch View) Group)
+  (declare-fun skips (Epoch View) Group)
+
+  (define-fun W ((e Epoch)) Int (weight e (members e)))
+  (declare-fun f (Epoch) Int)
+  (declare-fun p (Epoch) Int)
+  (define-fun isQuorum ((e Epoch) (s Group)) Bool (>= (weight e s) (- (W e) (f e))))
+
+  (define-fun isHonest ((n Node) (b Block)) Bool (in n (honest (epoch b))))
+  (define-fun sameView ((a Block) (b Block)) Bool (and (= (epoch a) (epoch b)) (= (view a) (view b))))
+  (define-fun compete ((a Block) (b Block)) Bool (and (sameView a b) (distinct a b)))
+  (define-fun proposed ((n Node) (b Block)) Bool (and (isSigned b) (= n (proposer b))))
+  (define-fun voted ((n Node) (b Block)) Bool (or (in n (prepareVotes b)) (in n (fastVotes b))))
+  (define-fun timedOut ((n Node) (b Block)) Bool (in n (timeouts (epoch b) (view b))))
+  (define-fun rejected ((n Node) (b Block)) Bool (in n (rejections (epoch b) (view b))))
+  (define-fun skipped ((n Node) (b Block)) Bool (in n (skips (epoch b) (view b))))
+
+  (define-fun QC ((b Block)) Bool (or (isQuorum (epoch b) (prepareVotes b)) (isQuorum (epoch b) (fastVotes b))))
+  (define-fun CC ((b Block)) Bool (isQuorum (epoch b) (commits b)))
+  (define-fun KC ((b Block)) Bool (isQuorum (epoch b) (keeps b)))
+  (define-fun FC ((b Block)) Bool (>= (weight (epoch b) (fastVotes b)) (- (W (epoch b)) (p (epoch b)))))
+
+  (define-fun isFirst ((b Block)) Bool (or (= (parent b) genesis) (distinct (epoch (parent b)) (epoch b))))
+  (define-fun endsEpoch ((b Block)) Bool (or (isClosing b) (isTail b)))
+  (define-fun head ((b Block)) Block (ite (isTail b) (named b) b))`;
+
+/** True of all finite sets with positive weights, and of all trees. `thresholds` defines f and p as the specification does. */
+export const AXIOMS = {
+  intersection: "(forall ((n Node) (s Group) (t Group)) (= (in n (both s t)) (and (in n s) (in n t))))",
+  union: "(forall ((n Node) (s Group) (t Group)) (= (in n (either s t)) (or (in n s) (in n t))))",
+  weightsAdd: `(forall ((e Epoch) (s Group) (t Group))
+    (= (+ (weight e (both s t)) (weight e (either s t))) (+ (weight e s) (weight e t))))`,
+  weightBounds: "(forall ((e Epoch) (s Group)) (and (<= 0 (weight e s) (W e)) (<= 1 (lightest e) (W e))))",
+  weightNeedsMember: "(forall ((e Epoch) (s Group)) (=> (> (weight e s) 0) (exists ((n Node)) (in n s))))",
+  memberHasWeight: "(forall ((e Epoch) (s Group) (n Node)) (=> (in n s) (in n (members e)) (>= (weight e s) (lightest e))))",
+  subset: `(forall ((e Epoch) (s Group) (t Group))
+    (=> (forall ((n Node)) (=> (in n s) (in n (members e)) (in n t))) (<= (weight e s) (weight e t))))`,
+  properSubset: `(forall ((e Epoch) (s Group) (t Group) (m Node))
+    (=> (forall ((n Node)) (=> (in n s) (in n t))) (in m t) (in m (members e)) (not (in m s))
+        (<= (+ (weight e s) (lightest e)) (weight e t))))`,
+  thresholds: `(forall ((e Epoch)) (and
+    (= (f e) (div (- (W e) 1) 3))
+    (let ((most (+ (lightest e) (ite (= (mod (W e) 3) 0) 1 0)))) (= (p e) (ite (< (f e) most) (f e) most)))))`,
+  naturalViews: "(forall ((b Block)) (>= (view b) 0))",
+  naturalEpochs: "(and (= (number (epoch genesis)) 0) (forall ((e Epoch)) (>= (number e) 0)))",
+  ancestry: `(and
+    (forall ((b Block)) (isAncestor b b))
+    (forall ((b Block)) (isAncestor (parent b) b))
+    (forall ((a Block) (b Block) (c Block)) (=> (isAncestor a b) (isAncestor b c) (isAncestor a c))))`,
+  oneParent: `(forall ((a Block) (b Block) (c Block))
+    (=> (isAncestor a c) (isAncestor b c) (or (isAncestor a b) (isAncestor b a))))`,
+} as const;
+
+/** A predicate, or the group of all `n` that meet a condition. It uses only the definitions above it. A lemma sees what a term means only
+ *  if it lists that term, which keeps the solver's search small. */
+export type Definition = { readonly of: string } & ({ readonly means: string } | { readonly holds: string });
+
+export const DEFINITIONS = {
+  /** In every epoch, faulty validators have less than a third of the weight. */
+  fewFaulty: { of: "", means: "(forall ((e Epoch)) (isQuorum e (honest e)))" },
+  /** In every epoch, faulty validators have at most two thirds of the weight. */
+  noFaultyQuorum: { of: "", means: "(forall ((e Epoch)) (> (weight e (honest e)) (f e)))" },
+
+  TC: { of: "(e Epoch) (v View)", means: "(or (isQuorum e (timeouts e v)) (isQuorum e (skips e v)))" },
+  certified: { of: "(b Block)", means: "(or (QC b) (KC b))" },
+  decided: { of: "(b Block)", means: "(or (CC b) (FC b))" },
+  /** What is final under R7, FF3 and E6, whether or not anybody has collected the certificate. */
+  final: { of: "(b Block)", means: "(exists ((d Block)) (and (decided d) (isAncestor b (head d))))" },
+  fork: { of: "", means: "(exists ((a Block) (b Block)) (and (final a) (final b) (not (isAncestor a b)) (not (isAncestor b a))))" },
+
+  /** Those who have voted against a block. */
+  dissenters: { of: "(b Block)", holds: "(or (timedOut n b) (exists ((a Block)) (and (compete a b) (in n (fastVotes a)))))" },
+  /** Those who count in a no-FC proof (FF5). */
+  opponents: {
+    of: "(b Block)",
+    holds: "(or (in n (dissenters b)) (exists ((a Block)) (and (compete a b) (proposed n a) (proposed n b))))",
+  },
+  noFC: { of: "(b Block)", means: "(> (weight (epoch b) (opponents b)) (+ (f (epoch b)) (p (epoch b))))" },
+  unanimous: {
+    of: "(b Block)",
+    means: `(and (forall ((n Node)) (=> (in n (members (epoch b))) (rejected n b)))
+                 (> (weight (epoch b) (dissenters b)) (p (epoch b))))`,
+  },
+
+  hasCertifiedParent: { of: "(b Block)", means: "(and (< (view (parent b)) (view b)) (or (isFirst b) (certified (parent b))))" },
+  skipsOnlyTCs: { of: "(b Block)", means: "(forall ((v View)) (=> (< (view (parent b)) v (view b)) (TC (epoch b) v)))" },
+  fitsEpochEnd: {
+    of: "(b Block)",
+    means: `(and (= (isTail b) (and (not (isFirst b)) (endsEpoch (parent b))))
+                 (=> (isTail b) (= (named b) (head (parent b)))))`,
+  },
+  /** The block is genesis, or has a boundary proof (E7) that names the epoch. */
+  isBase: {
+    of: "(b Block) (e Epoch)",
+    means: `(or (and (= b genesis) (= e (epoch genesis)))
+      (exists ((d Block)) (and (decided d) (endsEpoch d) (= b (head d)) (= e (next b)) (= (number e) (+ (number (epoch d)) 1)))))`,
+  },
+  hasOneBase: { of: "(e Epoch)", means: "(forall ((a Block) (b Block)) (=> (isBase a e) (isBase b e) (= a b)))" },
+
+  /** A later leader could avoid this block. */
+  contested: { of: "(b Block)", means: "(or (TC (epoch b) (view b)) (exists ((a Block)) (and (compete a b) (certified a))))" },
+  noContest: { of: "", means: "(forall ((b Block)) (=> (decided b) (not (contested b))))" },
+
+  /** Those who have signed a pair of R12 or FF11 in the epoch. */
+  offenders: {
+    of: "(e Epoch)",
+    holds: `(exists ((a Block) (b Block)) (and (= (epoch b) e) (sameView a b) (or
+      (and (distinct a b) (proposed n a) (proposed n b))
+      (and (distinct a b) (voted n a) (voted n b))
+      (and (distinct a b) (in n (commits a)) (in n (commits b)))
+      (and (in n (commits b)) (or (timedOut n b) (in n (keeps a)) (rejected n b) (skipped n b)))
+      (and (in n (fastVotes b)) (timedOut n b)))))`,
+  },
+  /** Evidence exists against at least a third of the weight. */
+  convictsThird: { of: "(e Epoch)", means: "(>= (* 3 (weight e (offenders e))) (W e))" },
+  /** Fast voters of a block that have also kept another block or signed a skip. That alone is no evidence. */
+  retractors: {
+    of: "(b Block)",
+    holds: "(and (in n (fastVotes b)) (or (skipped n b) (exists ((a Block)) (and (compete a b) (in n (keeps a))))))",
+  },
+  /** At least a third of the weight has retracted from a block that has an FC and no no-FC proof. */
+  retracted: { of: "(b Block)", means: "(and (FC b) (not (noFC b)) (>= (* 3 (weight (epoch b) (retractors b))) (W (epoch b))))" },
+  /** The unanimous case of FF17 meets an FC: all have rejected the view, honest validators with more than a third of the weight have
+   *  changed their validation result, and a signer of the FC has equivocated. */
+  exception: {
+    of: "(b Block)",
+    means: `(and (FC b) (unanimous b)
+      (> (* 3 (weight (epoch b) (both (both (honest (epoch b)) (fastVotes b)) (foundInvalid b)))) (W (epoch b)))
+      (exists ((n Node)) (and (in n (fastVotes b)) (in n (offenders (epoch b))))))`,
+  },
+
+  hasHonestFastVote: { of: "(b Block)", means: "(exists ((n Node)) (and (isHonest n b) (in n (fastVotes b))))" },
+  /** The opponents that honest validators can show each other, however silent the faulty ones are. */
+  shownOpponents: {
+    of: "(b Block)",
+    holds: `(or (and (isHonest n b) (in n (dissenters b)))
+      (exists ((a Block)) (and (compete a b) (hasHonestFastVote a) (proposed n a) (proposed n b))))`,
+  },
+  shownNoFC: { of: "(b Block)", means: "(> (weight (epoch b) (shownOpponents b)) (+ (f (epoch b)) (p (epoch b))))" },
+  /** Every honest validator has given the view up (FF4). */
+  allGaveUp: {
+    of: "(e Epoch) (v View)",
+    means: `(forall ((n Node)) (=> (in n (honest e))
+      (or (in n (timeouts e v)) (exists ((b Block)) (and (= (epoch b) e) (= (view b) v) (in n (fastVotes b)))))))`,
+  },
+  /** One member has proposed all blocks of the view that have an honest fast vote (FF1). */
+  oneFastProposer: {
+    of: "(e Epoch) (v View)",
+    means: `(exists ((n Node)) (and (in n (members e))
+      (forall ((b Block)) (=> (= (epoch b) e) (= (view b) v) (hasHonestFastVote b) (proposed n b)))))`,
+  },
+  /** Honest validators have fetched each other's blocks (FF7), found them valid (FF13), and kept what FF6 allows. */
+  allKept: {
+    of: "(e Epoch) (v View)",
+    means: `(forall ((n Node) (b Block)) (=> (in n (honest e)) (= (epoch b) e) (= (view b) v) (hasHonestFastVote b)
+      (forall ((a Block)) (=> (compete a b) (in n (fastVotes a)) (shownNoFC a)))
+      (in n (keeps b))))`,
+  },
+  /** All honest validators have signed the same timeout or keep vote, so they have a TC or KC without any faulty one. */
+  viewEnds: {
+    of: "(e Epoch) (v View)",
+    means: `(or (forall ((n Node)) (=> (in n (honest e)) (in n (timeouts e v))))
+      (exists ((b Block)) (and (= (epoch b) e) (= (view b) v) (forall ((n Node)) (=> (in n (honest e)) (in n (keeps b)))))))`,
+  },
+} as const satisfies Record<string, Definition>;
