@@ -18,6 +18,7 @@ import type { FeedPrice } from "../../oracles/wire/feeds.ts";
 import { margin } from "../api.ts";
 import { MARGIN_LIMITS, type MarginLimits } from "../limits.ts";
 import { type BlockPlan, Chain, type ChainSetting, type Sending, VENUE } from "./chain.ts";
+import { Outcomes } from "./outcomes/index.ts";
 import { randomDelisting } from "./random_delistings.ts";
 import { AGENT, randomSending, SUBACCOUNTS, TRADERS } from "./random_operations.ts";
 import { RandomPrices } from "./random_prices.ts";
@@ -139,6 +140,7 @@ function openingOf(): readonly Sending[] {
 class ComparedRun {
   readonly #chain: Chain;
   readonly #testOracle: MarginTestOracle;
+  readonly #outcomes: Outcomes;
   readonly #stream: Stream;
   readonly #prices: RandomPrices;
   readonly #later: LaterRun | undefined;
@@ -156,6 +158,9 @@ class ComparedRun {
     this.#hasDelistings = hasDelistings(seed);
     this.#raisingBlock = VERSIONS[seed % 5] === "raised" ? 50 + (seed % 23) : undefined;
     this.#testOracle = new MarginTestOracle((...models) => this.#chain.openTwin(...models), setting.limits, later?.model);
+    const { reached } = this.#testOracle;
+    const reach = (name: string): void => void reached.set(name, (reached.get(name) ?? 0) + 1);
+    this.#outcomes = new Outcomes({ limits: setting.limits, marketLimits: setting.marketLimits, hasSpareWork: true, reach });
     this.#stream = createStream(seed, "margin");
     this.#prices = new RandomPrices(createStream(seed, "margin prices"));
   }
@@ -181,7 +186,8 @@ class ComparedRun {
     const block = chain.blockOf({ ...plan, open: [...(plan.open ?? []), ...delistings, ...reports, ...raising] });
     if (stream.chance(0.05)) this.#dryRun(block);
     const result = chain.execute(block);
-    const difference = this.#testOracle.follow(chain.ledger, block, result);
+    const difference =
+      this.#outcomes.follow({ ledger: chain.ledger, block, result }) ?? this.#testOracle.follow(chain.ledger, block, result);
     const isLost = difference === undefined && stream.chance(0.01) && !chain.restore();
     this.blocks += 1;
     if (difference !== undefined || isLost) this.difference = `block ${block.height}: ${difference ?? "the snapshot does not restore"}`;

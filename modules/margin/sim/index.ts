@@ -2,8 +2,10 @@
 
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import type { MutationCase } from "../../../simulator/mutants/protocol.ts";
+import type { TestOracle, TestOracleContext } from "../../../simulator/workload/module_model.ts";
 import { MARGIN_LIMITS } from "../limits.ts";
 import { compareMargin } from "./comparison.ts";
+import { Outcomes } from "./outcomes/index.ts";
 import { scripts } from "./scripts.ts";
 import { createInvariantOracle, MarginTestOracle, USERS_OF_STORE } from "./test_oracle.ts";
 import { marginGenesis, PARAMETERS, startMarginWorkload } from "./workload.ts";
@@ -15,17 +17,23 @@ export const sim: ModuleSim = {
   genesis: marginGenesis,
   startWorkload: startMarginWorkload,
   createTestOracle(context) {
-    const { ledger, openLedger, used } = context;
-    // The options module cannot run on the model's store. Its own test oracle has both models.
-    if (used.includes("options")) return undefined;
-    if (USERS_OF_STORE.some((name) => used.includes(name))) return createInvariantOracle(context);
-    const testOracle = new MarginTestOracle(openLedger, MARGIN_LIMITS);
-    return { follow: (block, result) => testOracle.follow(ledger, block, result) };
+    const model = createModelOracle(context);
+    const outcomes = new Outcomes();
+    return { follow: (block, result) => model?.follow(block, result) ?? outcomes.follow({ ledger: context.ledger, block, result }) };
   },
   directory: import.meta.dirname,
   scripts,
   mutationCase,
 };
+
+function createModelOracle(context: TestOracleContext): TestOracle | undefined {
+  const { ledger, openLedger, used } = context;
+  // The options module cannot run on the model's store. Its own test oracle has both models.
+  if (used.includes("options")) return undefined;
+  if (USERS_OF_STORE.some((name) => used.includes(name))) return createInvariantOracle(context);
+  const testOracle = new MarginTestOracle(openLedger, MARGIN_LIMITS);
+  return { follow: (block, result) => testOracle.follow(ledger, block, result) };
+}
 
 function mutationCase(index: number): MutationCase {
   const seed = index + 1;

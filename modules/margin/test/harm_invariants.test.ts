@@ -3,26 +3,12 @@
 
 import t from "tap";
 import { LATEST_REVISION } from "../../../types/revisions.ts";
-import type { Step, StepOf } from "../sim/harm/steps.ts";
+import type { Step } from "../sim/harm/steps.ts";
 import { crashTarget } from "../sim/harm/target.ts";
+import { auctions, book, close, lossLimit, orders, position, price, stops, trader } from "./harm_steps.ts";
 
 const old = crashTarget(1);
 const present = crashTarget(LATEST_REVISION);
-
-const builderOf =
-  <Move extends Step["move"]>(move: Move, usual: Omit<StepOf<Move>, "move">) =>
-  (fields: Partial<StepOf<Move>> = {}) =>
-    ({ move, ...usual, ...fields }) as StepOf<Move>;
-const LONG = { who: "medium", market: "coin", side: "buy", worse: 0 } as const;
-const trader = builderOf("trader", { side: "buy", coin: 500_000, token: 0, leverage: 9.7, stop: 0, resting: 0, restingKind: "exits" });
-const position = builderOf("position", { ...LONG, leverage: 5 });
-const orders = builderOf("orders", { ...LONG, mode: "atTouch", isReduceOnly: false, count: 168, each: 12, lifeMs: 0, when: "once" });
-const lossLimit = builderOf("lossLimit", { who: "medium", limit: 1, when: "once" });
-const price = builderOf("price", { feed: "coin", percent: -6, seconds: 2, isAwaited: true });
-const book = builderOf("book", { market: "coin", depth: 2_000_000, spread: 1 });
-const auctions = builderOf("auctions", { market: "coin", batchSeconds: 1 });
-const close = builderOf("close", { cancelsFirst: false });
-const stops = builderOf("stops", { ...LONG, count: 32, distance: 0.5, when: "once" });
 
 const FLOOD = [
   position({ who: "small" }),
@@ -80,6 +66,13 @@ for (const [title, goal, plan, summary] of FAULTS) {
 t.test("X293: 32 older stops that cannot fill delay another by 32 / 4 blocks", async (t) => {
   const plan = [position(), stops(), trader({ stop: 1 }), price({ percent: -2 })];
   t.match(present.evaluate("exit", plan), { isViolation: false, summary: /for 8 blocks, and may for 14/ });
+});
+
+t.test("X297: bids that use up an auction's trades count with the fees and the lots of a real block", async (t) => {
+  const victim = trader({ coin: 0, token: 500_000, leverage: 9, stop: 1 });
+  const bids = orders({ who: "small", market: "token", mode: "limit", count: 129 });
+  const plan = [victim, bids, auctions({ market: "token", batchSeconds: 5 }), price({ feed: "token", percent: -10 })];
+  t.match(present.evaluate("harm", plan), { isViolation: false, summary: /loses 9,\d{3} for 90\.\d\d spent/ });
 });
 
 t.test("X295: a bid that can trade sets funding, and a taker earns its premium", async (t) => {

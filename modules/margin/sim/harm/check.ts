@@ -1,7 +1,6 @@
 /** What the checks of X292 to X296 share. They read receipts, events, books and accounts, and call no rule. */
 
 import type { FillEvent, GoneEvent } from "../../../../types/markets/market_event.ts";
-import { SENT_ORDER_ID_FIRST } from "../../../../types/markets/markets.ts";
 import type { Block } from "../profit/chain.ts";
 import type { Observer, Run, SentBlock } from "./run.ts";
 import { type Contract, MARKETS, type Venue } from "./venue.ts";
@@ -44,7 +43,6 @@ export function matchingOf({ markets, chain }: Venue, { market, status }: Contra
 export const nameOf = (market: number): string => (market === MARKETS.coin ? "the coin" : "the token");
 export const fillsOf = ({ marketEvents }: Block): readonly FillEvent[] => marketEvents.filter((event) => event.type === "fill");
 export const endsOf = ({ marketEvents }: Block): readonly GoneEvent[] => marketEvents.filter((event) => event.type === "gone");
-export const isLiquidationId = (id: number, market: number): boolean => id === SENT_ORDER_ID_FIRST + market;
 
 /** The orders that matching has met, and that could not trade. */
 export const failuresOf = (block: Block): number =>

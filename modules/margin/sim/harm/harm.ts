@@ -6,7 +6,7 @@ import { type Finding, fillsOf } from "./check.ts";
 import { ExitCheck } from "./exits.ts";
 import { type Observer, Run, type SentBlock } from "./run.ts";
 import { OWNERS, type Step } from "./steps.ts";
-import { dollarsOf, SCALE, sum, type Venue } from "./venue.ts";
+import { dollarsOf, MARKET_BUDGETS, SCALE, sum, type Venue } from "./venue.ts";
 
 export const HARM_PER_DOLLAR_MAX = 100;
 /** An order at the floor price of gas. */
@@ -25,7 +25,8 @@ export function checkHarm(venue: Venue, plan: readonly Step[]): Finding & Pick<R
     const differences = [...attacked.lots].map(([second, lots]) => (lots[at] ?? 0) - (calm.lots.get(second)?.[at] ?? lots[at] ?? 0));
     // A trader that got another position, or an earlier exit, has taken another bet.
     const isOtherBet = attacked.opened[at] !== calm.opened[at] || (differences.find((lots) => lots !== 0) ?? 0) < 0;
-    return isOtherBet ? 0 : (calm.equities[at] ?? 0) - equity;
+    const hinderedShare = Math.max(0, 1 - (attacked.copiedLots[at] ?? 0) / (attacked.opened[at] || 1));
+    return isOtherBet ? 0 : hinderedShare * ((calm.equities[at] ?? 0) - equity);
   });
   const harm = Math.max(0, ...harms);
   const cost = Math.max(COST_MIN, spent + CAPITAL_RATE * capital);
@@ -39,12 +40,13 @@ export function checkHarm(venue: Venue, plan: readonly Step[]): Finding & Pick<R
 function measure(run: Run) {
   const meter = new Meter(run);
   const { traders, results } = run.play(TAIL_SECONDS, meter);
-  const { spent, capital, lots, opened, exits } = meter;
+  const { spent, capital, lots, opened, copiedLots, exits } = meter;
   return {
     spent,
     capital,
     lots,
     opened,
+    copiedLots,
     results,
     hindrance: exits.worst.score,
     equities: traders.map(({ health }) => health.equity / DOLLAR),
@@ -58,6 +60,8 @@ class Meter implements Observer {
   readonly lots = new Map<number, readonly number[]>();
   /** The most lots that each has had. */
   opened: readonly number[] = [];
+  /** The further lots that each would have closed against the group, had the group used up the trades of a real block. */
+  readonly copiedLots: number[] = [];
   readonly exits: ExitCheck;
   readonly #run: Run;
   #fees = 0;
@@ -83,11 +87,20 @@ class Meter implements Observer {
     const lots = traders.map(({ positions }) => sum(positions, ({ size }) => Math.abs(size)));
     this.lots.set(Math.floor(venue.chain.timeMs / 1_000), lots);
     this.opened = lots.map((each, at) => Math.max(each, this.opened[at] ?? 0));
-    for (const { market, buyer, seller, size, price } of fillsOf(block)) {
+    const fills = fillsOf(block);
+    // To use up a real block's trades, each of these needs so many more of the least size.
+    const copies = fills.length >= MARKET_BUDGETS.marketTradesMax ? SCALE - 1 : 0;
+    for (const { market, buyer, seller, size, price } of fills) {
       for (const party of [buyer, seller]) {
         if (market === SPOT || !group.some(({ slot }) => slot === party.subaccount)) continue;
         const contract = venue.contract(market);
-        this.#fees += party.fee / DOLLAR;
+        const leastShare = Math.min(1, venue.markets.parameters.orderUnitsMin / dollarsOf(contract, size, price));
+        this.#fees += ((1 + copies * leastShare) * party.fee) / DOLLAR;
+        const other = party === buyer ? seller : buyer;
+        const at = traders.findIndex(
+          ({ name, exitSide }) => venue.slotOf(name) === other.subaccount && (exitSide === "sell") === (other === seller),
+        );
+        if (at >= 0) this.copiedLots[at] = (this.copiedLots[at] ?? 0) + copies * leastShare * size;
         this.#slippage += dollarsOf(contract, party === buyer ? size : -size, price - contract.mark);
       }
     }

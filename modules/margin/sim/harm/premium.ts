@@ -1,15 +1,12 @@
 /** X295: a taker could have earned the premium that sets the funding rate, in each block of the second before. */
 
+import { BASE_PPM, CLAMP_PPM, IMPACT_DOLLARS } from "../outcomes/prices.ts";
 import { figure } from "../profit/steps.ts";
 import { type Finding, fillsOf, nameOf } from "./check.ts";
 import { Run } from "./run.ts";
 import { PHASES, type Step } from "./steps.ts";
 import { type Contract, lotsOf, sum, type Venue } from "./venue.ts";
 
-/** X32: the rate without a premium, how far any other rate lies within its premium, and the size whose price counts. */
-const BASE_PPM = 100;
-const CLAMP_PPM = 500;
-const IMPACT_DOLLARS = 10_000;
 /** Rounding of lots, and a remainder below the least order. */
 const TOLERANCE = 0.02;
 const REST_SECONDS = 1;

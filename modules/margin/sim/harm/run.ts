@@ -4,6 +4,7 @@ import type { StepResult } from "../../../../simulator/profit/target.ts";
 import { unreachable } from "../../../../types/assert.ts";
 import { lending } from "../../../lending/api.ts";
 import { op, type Plan, START_PRICE } from "../fixture.ts";
+import type { Outcomes } from "../outcomes/index.ts";
 import type { Block } from "../profit/chain.ts";
 import { transactionsOf } from "./group.ts";
 import { BLOCK_ORDERS_MAX, type GroupStep, OWNERS, type Owner, PHASES, type Step, type StepOf } from "./steps.ts";
@@ -24,6 +25,7 @@ export interface RunOptions {
   readonly isWithoutGroup?: boolean;
   /** X297: prices move by at most 1 % a second, and stay within a range of 10 %. */
   readonly isOrderly?: boolean;
+  readonly outcomes?: Outcomes;
 }
 
 const BLOCK_MS = 333;
@@ -42,6 +44,8 @@ export class Run {
   /** The subaccounts of the owners that the plan names. */
   readonly group: readonly { readonly name: Owner; readonly subaccount: number; readonly slot: number }[];
   readonly results: StepResult[] = [];
+  /** The first that `outcomes` has found. */
+  violation: string | undefined;
   readonly #plan: readonly Step[];
   readonly #options: RunOptions;
   readonly #repeated: Extract<GroupStep, { readonly when: string }>[] = [];
@@ -100,6 +104,7 @@ export class Run {
   #execute(plans: readonly Plan[], timeMs: number): SentBlock {
     const block = { ...this.venue.chain.execute(plans, timeMs), plans };
     this.#isQuiet = block.marketEvents.length === 0;
+    this.violation ??= this.#options.outcomes?.follow({ ...block, ledger: this.venue.chain.ledger });
     this.#observer?.afterBlock(block);
     return block;
   }

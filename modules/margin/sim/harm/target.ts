@@ -3,6 +3,7 @@
 import { z } from "zod";
 import type { Goal, SearchTarget } from "../../../../simulator/profit/target.ts";
 import { assert } from "../../../../types/assert.ts";
+import { Outcomes } from "../outcomes/index.ts";
 import { AuctionCheck } from "./auctions.ts";
 import { BudgetCheck } from "./budget.ts";
 import type { Check, Finding } from "./check.ts";
@@ -15,7 +16,7 @@ import { movesOf, type Outline, simplerSteps } from "./moves.ts";
 import { checkPremium } from "./premium.ts";
 import { Run } from "./run.ts";
 import { describeStep, type Step, stepSchema } from "./steps.ts";
-import { Venue } from "./venue.ts";
+import { SCALED_SETTING, Venue } from "./venue.ts";
 
 interface CrashGoal extends Goal {
   readonly outline: Outline;
@@ -28,10 +29,10 @@ const TAIL_SECONDS = 6;
 const inEveryBlock =
   (Kind: new (run: Run) => Check): CrashGoal["check"] =>
   (venue, plan) => {
-    const run = new Run(venue, plan);
+    const run = new Run(venue, plan, { outcomes: new Outcomes(SCALED_SETTING) });
     const check = new Kind(run);
-    const { results } = run.play(TAIL_SECONDS, check);
-    return { ...check.worst, results };
+    const { results, violation } = run.play(TAIL_SECONDS, check);
+    return violation === undefined || check.worst.score > 1 ? { ...check.worst, results } : { score: 2, summary: violation, results };
   };
 
 const TRADING = ["position", "orders", "orders", "lossLimit", "auctions"] as const;

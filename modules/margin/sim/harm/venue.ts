@@ -40,6 +40,11 @@ export const MARKET_BUDGETS = scaled(MARKET_LIMITS, [
   "expiriesMax",
 ]);
 export const MARGIN_BUDGETS = scaled(MARGIN_LIMITS, ["firedMax", "forcedMax", "impactSharedWork", "triggersMax"]);
+export const SCALED_SETTING = {
+  limits: { ...MARGIN_LIMITS, ...MARGIN_BUDGETS },
+  marketLimits: { ...MARKET_LIMITS, ...MARKET_BUDGETS },
+  hasSpareWork: true,
+};
 
 export const MARKETS = { coin: BTC, token: ETH } as const;
 export const MARKET_NAMES = ["coin", "token"] as const;

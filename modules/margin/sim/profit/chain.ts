@@ -4,7 +4,7 @@
 import type { Ledger } from "../../../../ledger/ledger.ts";
 import { pairHasher } from "../../../../simulator/cluster/pair_hasher.ts";
 import { encodeTransaction } from "../../../../simulator/workload/transaction_bytes.ts";
-import type { ExecutionResult, ParsedTransaction, StateSnapshot } from "../../../../types/application.ts";
+import type { ExecutableBlock, ExecutionResult, ParsedTransaction, StateSnapshot } from "../../../../types/application.ts";
 import { assert } from "../../../../types/assert.ts";
 import { type AccountId, Height, TimestampMs } from "../../../../types/ids.ts";
 import { decodeMarketEvents, type MarketEvent } from "../../../../types/markets/market_event.ts";
@@ -27,6 +27,7 @@ export interface Block {
   /** For each transaction, "ok" or the name of its first error. */
   readonly codes: readonly string[];
   readonly marketEvents: readonly MarketEvent[];
+  readonly block: ExecutableBlock;
   readonly result: ExecutionResult;
 }
 
@@ -95,7 +96,8 @@ export class SearchChain {
       return { hash: NO_HASH, bytes, sender, nonce, expiryHeight: NEVER, operationCount: operations.length };
     });
     const height = Height.next(ledger.height);
-    const result = ledger.execute({ height, timeMs: TimestampMs.of(timeMs), rules: LATEST_RULES, transactions, opened: [] });
+    const block = { height, timeMs: TimestampMs.of(timeMs), rules: LATEST_RULES, transactions, opened: [] };
+    const result = ledger.execute(block);
     const [failure] = result.moduleFailures ?? [];
     if (failure !== undefined) throw new Error(`${failure.module}.${failure.handler} failed: ${failure.message}`);
     const codes = result.receipts.map(({ code, operationCodes }, index) => {
@@ -104,7 +106,7 @@ export class SearchChain {
       const apis = ledger.modules.active.map(({ api }) => api);
       return localErrorsOf(slots[index] ?? [], [...operationCodes], apis)[at]?.name ?? ledger.describeCode(operationCodes[at] ?? code);
     });
-    return { codes, marketEvents: decodeMarketEvents(result.events?.bytes ?? new Uint8Array()) ?? [], result };
+    return { codes, marketEvents: decodeMarketEvents(result.events?.bytes ?? new Uint8Array()) ?? [], block, result };
   }
 
   query<Api extends ModuleApi, Name extends keyof Api["queries"] & string>(
