@@ -96,18 +96,25 @@ export async function cancel(
 ): Promise<readonly Status[]> {
   const entries = names.map(({ asset, oid }) => ({ oid, market: run.listing.ofAsset(asset) }));
   let foreign: Promise<readonly ForeignOrder[]> | undefined;
+  const cancelling = new Map<ForeignOrder, Promise<unknown>>();
+  function cancelOnce(order: ForeignOrder): Promise<unknown> {
+    const result = cancelling.get(order) ?? cancelForeign(run, order);
+    cancelling.set(order, result);
+    return result;
+  }
   async function resultOf(market: Listed, oid: number | string): Promise<Refusal | undefined> {
     const order = findOwn(run, market, oid);
     if (order !== undefined) return cancelOwn(run, order);
     if (typeof oid === "string") return { reason: "orderNotFound", text: "" };
     foreign ??= listForeign(run);
-    const found = (await foreign).find((each) => oidOf(each) === oid && each.market === market.market);
+    const inMarket = (await foreign).filter((each) => each.market === market.market);
+    const found = inMarket.find((each) => oidOf(each) === oid);
     if (found === undefined) return { reason: "orderNotFound", text: "" };
-    const { id, isTrigger, account } = found;
-    // Only the id of a trigger matters to its cancel.
-    const trigger = isTrigger ? ({ kind: "stop", price: 0 } as const) : undefined;
-    const operation = cancelOperationOf({ market: market.market, subaccount: account.number, id, trigger });
-    await run.venueOf(account.number).send([operation], { prove: false, urgent: true, signal: run.signal });
+    // X264: an entry ends with its exits, whose own cancels would then fail. So the action's triggers go first.
+    const isNamed = (each: ForeignOrder): boolean =>
+      entries.some((entry) => entry.market.market === each.market && entry.oid === oidOf(each));
+    await Promise.allSettled(inMarket.filter((each) => each.isTrigger && isNamed(each)).map(cancelOnce));
+    await cancelOnce(found);
     return undefined;
   }
   return Promise.all(
@@ -116,6 +123,13 @@ export async function cancel(
       return refusal === undefined ? "success" : { error: errorTextOf(market, refusal) };
     }),
   );
+}
+
+function cancelForeign({ venueOf, signal }: Run, { id, isTrigger, account, market }: ForeignOrder): Promise<unknown> {
+  // Only the id of a trigger matters to its cancel.
+  const trigger = isTrigger ? ({ kind: "stop", price: 0 } as const) : undefined;
+  const operation = cancelOperationOf({ market, subaccount: account.number, id, trigger });
+  return venueOf(account.number).send([operation], { prove: false, urgent: true, signal });
 }
 
 /** A cancel waits for a change that is under way, however long that takes, since the client wants the order gone. */
