@@ -1,6 +1,6 @@
 /** Runs a job, and reports one outcome for each of its tasks, whatever happens to the process. Nothing is tried twice. */
 
-import { relative } from "node:path";
+import { join, relative } from "node:path";
 import { PROJECT_ROOT, type Runtime, type RuntimeName, scriptArgs } from "../../node/command/runtimes.ts";
 import { BATCH_VARIABLE, LEAK_EXIT_CODE, splitBatch } from "./batch_output.ts";
 import { type Check, LARGE_HEAP_FLAGS } from "./checks.ts";
@@ -43,8 +43,10 @@ const LARGE_HEAP_FILES = /\/(cluster|model|model_comparison|simulation|nasdaq)\.
 export async function runJob({ work, hasPeers, seconds }: Job, { endMs, report: onOutcome, signal }: JobRun): Promise<void> {
   if (signal.aborted) return;
   const report = (outcome: Outcome): void => (signal.aborted ? undefined : onOutcome(outcome));
+  // tap names a test's folder after its file, which may run on both runtimes at once.
+  const tapRoot = work.type !== "check" && work.runtime.name === "deno" ? join(PROJECT_ROOT, ".tap", "deno") : undefined;
   const start = (command: string, args: readonly string[], deadlineMs: number, batch?: readonly string[]): Promise<ProcessResult> => {
-    const env = { ...environmentOf({ hasPeers }), [BATCH_VARIABLE]: batch?.join("\n") };
+    const env = { ...environmentOf({ hasPeers }), TAP_CWD: tapRoot, [BATCH_VARIABLE]: batch?.join("\n") };
     return runProcess({ command, args, cwd: PROJECT_ROOT, env, deadlineMs: Math.max(0, Math.min(deadlineMs, endMs - performance.now())) });
   };
   if (work.type === "check") return report(outcomeOfCheck(work.check, await start(work.check.command, work.check.args, CHECK_DEADLINE_MS)));

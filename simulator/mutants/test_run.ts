@@ -2,6 +2,8 @@
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
+import { mkdir, mkdtemp, rm } from "node:fs/promises";
+import { join } from "node:path";
 import process from "node:process";
 import { createInterface } from "node:readline";
 import { OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
@@ -9,6 +11,8 @@ import { MUTANT_VARIABLE } from "./apply.ts";
 import type { Mutant } from "./mutant.ts";
 
 export const PRELOAD = "./simulator/mutants/preload.ts";
+/** tap names a test's folder after its file, and empties it. Runs of one file can overlap, so each gets its own root in here. */
+const TAP_ROOTS = join(PROJECT_ROOT, ".tap");
 const RUN_MS_MAX = 600_000;
 
 interface Runs {
@@ -35,9 +39,11 @@ async function runTest(test: string, mutant: Mutant | undefined, running: Set<Ch
   const isDeno = OWN_RUNTIME === "deno";
   const flags = isDeno ? ["run", "-A", "--preload", "./test/support/deno_tap.ts"] : [];
   const planting = mutant === undefined ? [] : [isDeno ? "--preload" : "--import", PRELOAD];
+  await mkdir(TAP_ROOTS, { recursive: true });
+  const root = await mkdtemp(join(TAP_ROOTS, "m"));
   const child = spawn(process.execPath, [...flags, ...planting, test], {
     cwd: PROJECT_ROOT,
-    env: { ...process.env, [MUTANT_VARIABLE]: mutant?.name ?? "", TAP_BAIL: "1" },
+    env: { ...process.env, [MUTANT_VARIABLE]: mutant?.name ?? "", TAP_BAIL: "1", TAP_CWD: root },
     stdio: ["ignore", "pipe", "ignore"],
     timeout: RUN_MS_MAX,
   });
@@ -48,5 +54,6 @@ async function runTest(test: string, mutant: Mutant | undefined, running: Set<Ch
   });
   await once(child, "close");
   running.delete(child);
+  await rm(root, { recursive: true, force: true, maxRetries: 10 });
   return { code: child.exitCode, failed: failures[0] };
 }
