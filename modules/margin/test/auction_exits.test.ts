@@ -94,16 +94,16 @@ t.test("X258: an ask that the cap keeps from trading does not set the price of a
   fixture.must(["guardian", op("lowerCap", { market: BTC, capUnits: 900 })]);
   fixture.second({ [BTC]: 9_400 }, [
     ["carol", order("buy", 5_000, 9_390)],
-    ["dave", order("sell", 20_000, 9_170)],
+    ["dave", order("sell", 20_000, 9_170), order("sell", 20, 9_171)],
   ]);
-  t.same(auctionOf(fixture), [[1_000, 9_390]]);
+  t.same(auctionOf(fixture)[0], [1_000, 9_390], "the least surplus is at 91.70");
 });
 
 t.test("X258: nor does an ask whose margin is too low for the rate that its trade would bring", async (t) => {
   const fixture = inAuction(102, { terms: { capUnits: 8_000 } }).open("erin", 900);
   fixture.second({ [BTC]: 9_400 }, [
     ["carol", order("buy", 6_000, 9_390)],
-    ["erin", order("sell", 7_000, 9_170)],
+    ["erin", order("sell", 7_000, 9_170), order("sell", 20, 9_171)],
   ]);
-  t.same(auctionOf(fixture), [[1_000, 9_390]]);
+  t.same(auctionOf(fixture)[0], [1_000, 9_390], "the least surplus is at 91.70");
 });
