@@ -121,6 +121,8 @@ export interface Network {
   readonly addresses: readonly string[];
   readonly peers: readonly PeerInfo[];
   readonly unreachable: readonly UnreachablePeer[];
+  /** RS13: when bytes last arrived on a present link with a validator, by the clock `nowMs`. Negative infinity without such a link. */
+  readonly validatorSeenMs: number;
   /** Undefined for a node that admits everybody. */
   readonly closed?: ClosedStatus | undefined;
   /** Queues `message` for every direct link that carries its kind; a proposal leaves at once (V9), other frames at the turn's end. */

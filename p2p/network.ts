@@ -36,23 +36,27 @@ import { createExchanges, type Exchanges } from "./requests/exchanges.ts";
 import { createInquiries, type Inquiries } from "./requests/inquiries.ts";
 import { createRequests, type Requests } from "./requests/requests.ts";
 import { assertOptions, gossipHandlersOf } from "./setup.ts";
-import { createHost, type Host, stopHost } from "./transport/host.ts";
+import type { WarmHost } from "./standby/warm_host.ts";
+import { createHost, type Host, startHost, stopHost } from "./transport/host.ts";
 import { corkSocketPerTurn, frameCountOf } from "./transport/internals.ts";
-import { HANDSHAKE_PROTOCOL, LINK_PROTOCOLS, lengthPrefixed, REQUEST_PROTOCOLS, SESSION_BYTES, SOURCES_PROTOCOL } from "./wire.ts";
+import { LINK_PROTOCOLS, lengthPrefixed, REQUEST_PROTOCOLS, SESSION_BYTES, SOURCES_PROTOCOL } from "./wire.ts";
 
 const TICK_MS = 250;
 
 /** Starts the network: when the promise resolves it listens, and dials its peers for as long as it runs.
- *  Rejects with a NetworkError of code `start`, for example when an address is taken. */
-export async function createNetwork(options: NetworkOptions): Promise<Network> {
+ *  Rejects with a NetworkError of code `start`, for example when an address is taken. It takes `warm` over in either case (SB1). */
+export async function createNetwork(options: NetworkOptions & { readonly warm?: WarmHost | undefined }): Promise<Network> {
+  const { warm } = options;
   assertOptions(options);
   const scores = createScoreTable(options.limits);
+  const isBanned = (peer: PeerKey): boolean => scores.isBanned(peer, options.nowMs());
   try {
-    const host = await createHost(options, (peer) => scores.isBanned(peer, options.nowMs()));
+    const host = warm?.takeHost(isBanned) ?? (await createHost(options, isBanned));
     const network = new LibP2pNetwork({ options, host, scores });
-    await network.start();
+    await network.start(warm);
     return network;
   } catch (error) {
+    await warm?.stop();
     throw new NetworkError({ code: "start", detail: `the network could not start: ${describeError(error)}`, cause: error });
   }
 }
@@ -129,6 +133,7 @@ class LibP2pNetwork implements Network {
       host,
       session: options.randomBytes(SESSION_BYTES),
       ...admission,
+      peers: this.#peers,
       register: (connection, identity) => this.#register(connection, identity),
       onTwoNodes: (validator, address) => this.#onTwoNodes(validator, address),
       onRefused: (peer, detail) => this.#report("peerRefused", detail, peer),
@@ -168,10 +173,13 @@ class LibP2pNetwork implements Network {
     return this.#dialer.unreachable;
   }
 
-  async start(): Promise<void> {
+  get validatorSeenMs(): number {
+    return Math.max(...[...this.#peers.all].flatMap(({ link, linkRole }) => (linkRole === "peerValidator" && link ? link.lastSeenMs : [])));
+  }
+
+  async start(warm: WarmHost | undefined): Promise<void> {
     const host = this.#host;
     // libp2p's limits are set just above ours, so that our refusals, which give a reason, come first.
-    await host.handle(HANDSHAKE_PROTOCOL, (stream, connection) => this.#sessions.serve(stream, connection), { maxInboundStreams: 1 });
     await host.handle([...this.#inquiries.protocols], this.#inquiries.serve, { maxInboundStreams: 1 });
     await this.#exchanges.listen(host);
     await host.handle(SOURCES_PROTOCOL, this.#sources.serve, { maxInboundStreams: 1 });
@@ -179,9 +187,9 @@ class LibP2pNetwork implements Network {
     await host.handle([...REQUEST_PROTOCOLS], (stream, connection) => this.#requests.serve(stream, connection), {
       maxInboundStreams: this.#options.limits.requestsInPerPeerMax + 1,
     });
-    host.addEventListener("connection:open", ({ detail }) => this.#sessions.onOpen(detail));
+    await this.#sessions.start(warm);
     host.addEventListener("connection:close", ({ detail }) => this.#onConnectionClosed(detail));
-    await host.start();
+    await startHost(host, this.#options);
     await this.#addresses.start();
     this.#gossip.start();
     this.#dialer.start();
@@ -366,6 +374,7 @@ class LibP2pNetwork implements Network {
       else if (frames !== undefined && Math.max(frames.sent, frames.received) > limits.connectionFramesMax) this.#renew(peer);
       else if (this.#gossip.keepStreams(peer, nowMs) > limits.gossipStreamMissingMs) this.#drop(peer, "gossip stream is missing");
     }
+    if (this.#sessions.hasWarmConnections || this.#options.signRemotely !== undefined) this.#peers.pingQuietLinks();
     const unsent = this.#batcher.takeDropped();
     if (unsent > 0) this.#report("frameDropped", `${unsent} transactions: peers are slow`, undefined);
     this.#links.tick(nowMs);

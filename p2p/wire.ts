@@ -46,6 +46,8 @@ export const LINK_PROTOCOLS: readonly string[] = [...VALIDATOR_PROTOCOLS, BATCH_
 export const ADDRESSES_PROTOCOL = "/sealstone/addresses/1";
 /** A full node's bitfield of the validators that it is connected with (peers/sources.ts). Releases before 0.3 refuse it. */
 export const SOURCES_PROTOCOL = "/sealstone/sources/1";
+/** SB2: an empty stream that asks a validator to keep a connection without a handshake. Releases up to 0.4 refuse it. */
+export const STANDBY_PROTOCOL = "/sealstone/standby/1";
 export const SYNC_PROTOCOL = "/sealstone/sync/1";
 /** Requests that nodes of release 35ac78c do not know (`CHAIN_REQUESTS`): they refuse the protocol, and nobody is blamed. */
 export const CHAIN_PROTOCOL = "/sealstone/chain/1";

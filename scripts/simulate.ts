@@ -24,6 +24,7 @@ import { describeScenario } from "../simulator/scenario/describe.ts";
 import { seedWithDistance } from "../simulator/scenario/distance.ts";
 import { expandEpochSeed, expandSeed } from "../simulator/scenario/expand.ts";
 import { seedWithSigners } from "../simulator/scenario/expand_signers.ts";
+import { expandTakeoverSeed, isTakeoverSeed } from "../simulator/scenario/expand_takeover.ts";
 import { seedWithFastFinality, withFastFinality } from "../simulator/scenario/finality.ts";
 import { findScenario } from "../simulator/scenario/library.ts";
 import { seedWithRevision } from "../simulator/scenario/revision.ts";
@@ -131,6 +132,11 @@ function* casesOf(options: SimulateOptions, startedMs: number): Generator<SweepC
     if (options.combined) {
       const scenario = withChosen(expandCombinedSeed(seed, options), options);
       yield { name: scenario.name, seed, scenario: signed(isFast ? withFastFinality(scenario) : scenario) };
+      continue;
+    }
+    if (options.signers && !options.epochs && isTakeoverSeed(seed)) {
+      const scenario = withChosen(expandTakeoverSeed(seed), options);
+      yield { name: scenario.name, seed, scenario: isFast ? withFastFinality(scenario) : scenario };
       continue;
     }
     const scenario = seedWithChosen(seedWithDistance(options.epochs ? expandEpochSeed(seed) : expandSeed(seed)), options);

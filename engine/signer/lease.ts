@@ -1,4 +1,4 @@
-/** Which node works. RS12 one holder. RS13 a holder that is cut off from its peers is replaced. RS14 handover. The lease decides nothing
+/** Which node works. RS12 one holder. RS13 a holder that cannot vote is replaced. RS14 handover. The lease decides nothing
  *  about safety, so it may rest on clocks and on what nodes say, and none of it is stored. */
 
 import type { Epoch } from "../../types/ids.ts";
@@ -6,6 +6,9 @@ import type { HandoverOutcome, NodeReport } from "../../types/signer/messages.ts
 
 /** RS13: the time for a new holder's links to come up. */
 const LEASE_GRACE_MS = 5_000;
+/** RS13: each replacement doubles that time, up to 80 s, until a holder has been without a fault for `STEADY_MS`. */
+const GRACE_DOUBLINGS_MAX = 4;
+const STEADY_MS = 60_000;
 const NO_QUORUM_MS = 10_000;
 /** RS13, RS14: a standby within so many blocks is in step. The two reports are up to 250 ms apart. */
 const IN_STEP_BLOCKS = 64;
@@ -23,6 +26,8 @@ export interface Holder {
   readonly node: LinkedNode;
   readonly lease: number;
   readonly sinceMs: number;
+  /** When it last could not vote, or else got the lease. */
+  faultMs: number;
   behindSinceMs: number | undefined;
   noQuorumSinceMs: number | undefined;
 }
@@ -33,6 +38,8 @@ export interface Lease {
   readonly nodes: (LinkedNode | undefined)[];
   holder: Holder | undefined;
   lastNumber: number;
+  /** RS13: the holders in a row that were replaced because they could not vote. */
+  replacements: number;
   /** `connection` is that of the command that waits. */
   handover: { readonly connection: number; readonly to: number; readonly untilMs: number } | undefined;
 }
@@ -52,16 +59,21 @@ export function endLease(lease: Lease): void {
   lease.holder = undefined;
 }
 
-/** RS12, RS13: true if the holder is silent, or is cut off or cannot work while a standby can. */
+/** RS12, RS13: true if the holder is silent, or cannot vote while a standby can work. The caller must then end the lease. */
 export function isLeaseOver(lease: Lease, holder: Holder, nowMs: number): boolean {
   const own = reportOf(lease, holder.node, nowMs);
   if (own === undefined) return true;
   const standby = bestNode(lease, { nowMs, except: holder.node });
   const isBehind = standby !== undefined && standby.report.finalHeight > own.finalHeight;
   holder.behindSinceMs = isBehind ? (holder.behindSinceMs ?? nowMs) : undefined;
-  if (standby === undefined || nowMs - holder.sinceMs < LEASE_GRACE_MS) return false;
-  if (!own.canWork && isInStep(standby.report, own.finalHeight)) return true;
-  return nowMs - (holder.behindSinceMs ?? nowMs) >= lease.leaseMs || nowMs - (holder.noQuorumSinceMs ?? nowMs) >= NO_QUORUM_MS;
+  const isCutOff = nowMs - (holder.behindSinceMs ?? nowMs) >= lease.leaseMs || nowMs - (holder.noQuorumSinceMs ?? nowMs) >= NO_QUORUM_MS;
+  if (isCutOff || !own.canWork) holder.faultMs = nowMs;
+  if (nowMs - holder.faultMs >= STEADY_MS) lease.replacements = 0;
+  const graceMs = LEASE_GRACE_MS * 2 ** Math.min(lease.replacements, GRACE_DOUBLINGS_MAX);
+  if (standby === undefined || nowMs - holder.sinceMs < graceMs) return false;
+  const isReplaced = isCutOff || (!own.canWork && isInStep(standby.report, own.finalHeight));
+  if (isReplaced) lease.replacements += 1;
+  return isReplaced;
 }
 
 /** RS12: makes the best node the holder. One that is in a later epoch than `epoch` has to show the proofs first. */
@@ -69,7 +81,14 @@ export function grantLease(lease: Lease, { epoch, nowMs }: { readonly epoch: Epo
   const chosen = workingNodes(lease, nowMs).find(({ node }) => node.index === lease.handover?.to) ?? bestNode(lease, { nowMs });
   if (chosen === undefined || chosen.report.epoch > epoch) return undefined;
   lease.lastNumber += 1;
-  lease.holder = { node: chosen.node, lease: lease.lastNumber, sinceMs: nowMs, behindSinceMs: undefined, noQuorumSinceMs: undefined };
+  lease.holder = {
+    node: chosen.node,
+    lease: lease.lastNumber,
+    sinceMs: nowMs,
+    faultMs: nowMs,
+    behindSinceMs: undefined,
+    noQuorumSinceMs: undefined,
+  };
   return lease.holder;
 }
 

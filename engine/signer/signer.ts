@@ -34,7 +34,7 @@ class Signer implements SignerMachine {
     this.#options = options;
     this.#state = options.state;
     this.#newest = nodes.map(() => -1);
-    this.#lease = { leaseMs, nodes: nodes.map(() => undefined), holder: undefined, lastNumber: 0, handover: undefined };
+    this.#lease = { leaseMs, nodes: nodes.map(() => undefined), holder: undefined, lastNumber: 0, replacements: 0, handover: undefined };
   }
 
   step(input: SignerInput, nowMs: number): SignerStep {

@@ -35,6 +35,8 @@ export interface LeaseNode {
   readonly broadcast: (message: Message) => void;
   /** Opens the network again in the role of `isActive`. Resolves when the old links are closed, and never rejects. */
   readonly changeRole: () => Promise<void>;
+  /** RS13: sees each step of the replica. */
+  readonly onStep?: RemoteSigner["onStep"];
   readonly report: () => NodeReport;
   readonly boundary: (epoch: Epoch) => BoundaryProof | undefined;
 }

@@ -1,4 +1,4 @@
-/** Connects a replica to its signer's client. RS10, RS11: grants and losses become inputs, and the replica decides when the role changes.
+/** Connects a replica to its signer's client. RS10, RS11: grants and losses become inputs, and the replica decides when the node becomes active.
  *  RS14: in a handover the links are closed before the lease is released. */
 
 import type { StoreId } from "../../types/ids.ts";
@@ -71,6 +71,8 @@ class LeaseHolder implements RemoteSigner {
         this.#setGrant(undefined);
         log.warn({ reason }, "lost the signer's lease");
         node.submit({ type: "leaseLost" });
+        // RS11: the replica may hang in a write, and peers refuse the standby for as long as our links answer pings.
+        if (this.#isActive) this.#changeRole(false);
       },
       onReleaseAsked: () => node.submit({ type: "releaseAsked" }),
     });
@@ -78,6 +80,7 @@ class LeaseHolder implements RemoteSigner {
   }
 
   readonly onStep: RemoteSigner["onStep"] = (input, effects) => {
+    this.#link?.node.onStep?.(input, effects);
     if (input.type === "leaseGranted" && input.grant === this.#grant && this.#link !== undefined)
       this.#requests = createLeaseRequests(this.#link.client, this.#link.node);
     for (const effect of effects) {
@@ -91,7 +94,7 @@ class LeaseHolder implements RemoteSigner {
 
   perform(effect: SignerEffect): void {
     if (effect.type === "signVote" || effect.type === "signProposal") this.#requests?.onWritten(effect);
-    else if (effect.type === "roleChanged") this.#changeRole(effect.isActive);
+    else if (effect.type === "roleChanged" && effect.isActive !== this.#isActive) this.#changeRole(effect.isActive);
     else if (effect.type === "releaseLease") void this.#linksClosed.then(() => this.#release());
   }
 

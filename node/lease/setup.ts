@@ -1,13 +1,15 @@
-/** Connects a node's parts to its remote signer, and says what the node reports to it (RS12). */
+/** Connects a node's parts to its remote signer, and says what the node reports to it (RS12, RS13). */
 
 import { hasLinkedQuorum } from "../../engine/replica/epochs/linked_quorum.ts";
-import type { NodeReport } from "../../types/signer/messages.ts";
+import { type VoteObstacle, VoteWatch } from "../../engine/replica/lease/vote_watch.ts";
+import { type NodeReport, SIGNER_LEASE_MS } from "../../types/signer/messages.ts";
 import type { InputQueue } from "../driver/input_queue.ts";
 import type { LatestMessages } from "../driver/latest_messages.ts";
 import type { Machine } from "../machine/machine.ts";
 import { reportLinks } from "../network/linked_validators.ts";
 import type { RenewableNetwork } from "../network/renewable_network.ts";
-import { currentValidators, vouchedHeightOf } from "../network/validator_links.ts";
+import { currentValidators, vouchedHeightOf, weightsOfLinks } from "../network/validator_links.ts";
+import type { Logger } from "../operator/logger.ts";
 import type { Shutdown } from "../shutdown.ts";
 import type { NodeStateSync } from "../state_sync/state_sync.ts";
 
@@ -16,6 +18,7 @@ interface NodeParts {
   readonly inputs: InputQueue;
   readonly latest: LatestMessages;
   readonly shutdown: Shutdown;
+  readonly log: Pick<Logger, "warn">;
 }
 
 interface NetworkParts {
@@ -26,10 +29,20 @@ interface NetworkParts {
 /** A node that lacks more final blocks than this would hold the lease for long without voting. */
 const BEHIND_MAX = 256;
 
+const OBSTACLE_MESSAGES: Readonly<Record<VoteObstacle, string>> = {
+  noSteps: "a write to its data directory does not end; check the disk",
+  noPeers: "it hears no other validator; check its network",
+  missedProposals: "proposals arrive and get no vote; check its clock and its load",
+  noVotes: "it has signed in no new view for a while; `sealstone why` says what the chain waits for",
+};
+
 export function connectRemoteSigner(base: NodeParts, parts: NetworkParts): void {
   const { machine, inputs, latest, shutdown } = base;
   const { network } = parts;
+  const watch = new VoteWatch();
+  let logged: VoteObstacle | undefined;
   machine.remoteSigner?.connect({
+    onStep: (input, effects) => watch.noteStep(input, effects, performance.now()),
     submit: inputs.submit,
     broadcast(message) {
       latest.note(message);
@@ -42,8 +55,30 @@ export function connectRemoteSigner(base: NodeParts, parts: NetworkParts): void 
         network.renew(resolve).then(() => reportLinks(base, network), shutdown.end);
       });
     },
-    report: () => reportOf(machine, parts),
+    report() {
+      const obstacle = obstacleOf(watch, base, network);
+      if (obstacle !== undefined && obstacle !== logged)
+        base.log.warn({ obstacle }, `this node cannot vote: ${OBSTACLE_MESSAGES[obstacle]}`);
+      logged = obstacle;
+      const report = reportOf(machine, parts);
+      return { ...report, canWork: report.canWork && obstacle === undefined };
+    },
     boundary: (epoch) => machine.store.boundary(epoch),
+  });
+}
+
+function obstacleOf(watch: VoteWatch, { machine, inputs }: NodeParts, network: RenewableNetwork): VoteObstacle | undefined {
+  const connection = machine.remoteSigner?.connection;
+  const leaseMs = connection === undefined || connection.type === "unreachable" ? SIGNER_LEASE_MS : connection.status.leaseMs;
+  const nowMs = performance.now();
+  return watch.sample({
+    nowMs,
+    leaseMs,
+    status: machine.replica.status,
+    hasWaitingInputs: inputs.length > 0,
+    weights: weightsOfLinks(machine),
+    // SB3: on an idle chain, a link is quiet for up to half a second and a round trip.
+    hearsValidator: nowMs - network.validatorSeenMs < Math.max(leaseMs, SIGNER_LEASE_MS),
   });
 }
 

@@ -6,6 +6,7 @@ import { memberBindingOf } from "../../engine/replica/epochs/choose_set.ts";
 import type { Network, PeerAddresses } from "../../p2p/interface.ts";
 import { NETWORK_LIMITS } from "../../p2p/limits.ts";
 import { createNetwork } from "../../p2p/network.ts";
+import type { NetworkOptions } from "../../p2p/options.ts";
 import { type AccountId, ValidatorIndex } from "../../types/ids.ts";
 import { createBuilderCheck } from "../builder/setup.ts";
 import { CommandFailure, messageOf } from "../command/failure.ts";
@@ -21,6 +22,7 @@ import { crowdedLimits } from "./crowding.ts";
 import { withKeptPorts } from "./kept_ports.ts";
 import { ownStatusOf } from "./own_status.ts";
 import { openRenewable, type RenewableNetwork } from "./renewable_network.ts";
+import { StandbyConnections } from "./standby.ts";
 import { nameOfLink } from "./validator_links.ts";
 
 interface NetworkParts {
@@ -31,7 +33,10 @@ interface NetworkParts {
 }
 
 /** Listens and dials when the promise resolves. Throws CommandFailure "environment" when an address cannot be listened on. */
-export const startNetwork = (parts: NetworkParts): Promise<RenewableNetwork> => openRenewable((before) => openNetwork(parts, before));
+export function startNetwork(parts: NetworkParts): Promise<RenewableNetwork> {
+  const standby = new StandbyConnections();
+  return openRenewable((before) => openNetwork(parts, before, standby), standby);
+}
 
 /** RS10: the time in which a new holder of the lease has to vote, and the part of it that closing its old connections may take. */
 const TAKEOVER_MS = 5_000;
@@ -106,7 +111,7 @@ const namedPeer = (peer: PeerConfig): PeerAddresses => ({
 });
 
 /** `before`: the addresses of the network that this one replaces. */
-async function openNetwork(parts: NetworkParts, before: readonly string[]): Promise<Network> {
+async function openNetwork(parts: NetworkParts, before: readonly string[], standby: StandbyConnections): Promise<Network> {
   const { config, machine, arrivals, open = createNetwork } = parts;
   const { identity, validators, application, remoteSigner } = machine;
   const epochs = followedEpochsOf(config, machine);
@@ -121,7 +126,7 @@ async function openNetwork(parts: NetworkParts, before: readonly string[]): Prom
   const { inboundSocketsMax } = socketBudget(config.listen);
   const batchWaitMs = genesis.parameters.deltaMsMin / 2;
   try {
-    return await open({
+    const options: NetworkOptions = {
       chainId,
       validators,
       ...(epochs === undefined ? {} : { numbers: epochs.links, nameOf: (link) => nameOfLink(epochs, link) }),
@@ -153,8 +158,12 @@ async function openNetwork(parts: NetworkParts, before: readonly string[]): Prom
       randomBytes,
       nowMs: () => performance.now(),
       isLocalCluster: isLocal(config),
-    });
+    };
+    if (self !== undefined) return await open({ ...options, warm: standby.take() });
+    if (remoteSigner !== undefined) await standby.open({ ...options, self: number, nodeSeed: identity.nodeSeed });
+    return await open(options);
   } catch (cause) {
+    await standby.stop();
     if (cause instanceof CommandFailure) throw cause;
     const where = config.listen.join(", ");
     throw new CommandFailure(

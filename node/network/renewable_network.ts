@@ -14,8 +14,11 @@ export interface RenewableNetwork extends Network {
 const OPEN_ATTEMPTS = 10;
 const OPEN_PAUSE_MS = 200;
 
-/** `open` gets the addresses of the network that it replaces. */
-export async function openRenewable(open: (before: readonly string[]) => Promise<Network>): Promise<RenewableNetwork> {
+/** `open` gets the addresses of the network that it replaces. `beside` outlives a renewal, and is renumbered and stopped with the network. */
+export async function openRenewable(
+  open: (before: readonly string[]) => Promise<Network>,
+  beside?: Pick<Network, "renumber" | "stop">,
+): Promise<RenewableNetwork> {
   let current = await open([]);
   let renewal: Promise<void> = Promise.resolve();
   /** The `onClosed` of each call whose renewal has not begun. */
@@ -52,6 +55,9 @@ export async function openRenewable(open: (before: readonly string[]) => Promise
     get unreachable() {
       return current.unreachable;
     },
+    get validatorSeenMs() {
+      return current.validatorSeenMs;
+    },
     get closed() {
       return current.closed;
     },
@@ -61,7 +67,10 @@ export async function openRenewable(open: (before: readonly string[]) => Promise
     request: (peer, request, options) => current.request(peer, request, options),
     exchange: (...request) => current.exchange(...request),
     penalize: (sender, reason) => current.penalize(sender, reason),
-    renumber: (peers) => current.renumber(peers),
+    renumber(peers) {
+      current.renumber(peers);
+      beside?.renumber(peers);
+    },
     renew(onClosed) {
       waiting.push(onClosed);
       if (waiting.length === 1) renewal = renewal.then(replace);
@@ -70,7 +79,7 @@ export async function openRenewable(open: (before: readonly string[]) => Promise
     async stop() {
       isStopped = true;
       await renewal.catch(() => undefined);
-      await current.stop();
+      await Promise.all([current.stop(), beside?.stop()]);
     },
   };
 }

@@ -38,7 +38,7 @@ interface Target {
 
 /** Failed dials of one peer are reported when they start and then this often. */
 const REPORT_MS = 10_000;
-/** RS10: peers replace the link of a frozen node at our first dial after `takeoverMs`, and a back-off would miss that moment by seconds. */
+/** RS10: peers of release 0.4 replace the link of a frozen node at our first dial after `takeoverMs`, which a back-off would miss. */
 const HURRIED_RETRY_MS = 100;
 
 export function createDialer(options: {

@@ -68,6 +68,8 @@ export interface HandshakeContext {
   readonly randomBytes: (length: number) => Uint8Array;
   /** CN1: may a dialer that claims this identity go on? Asked before we sign. Default: yes. */
   readonly screen?: (claimed: ProvenIdentity) => HandshakeRefusal | undefined;
+  /** SB3: a listener waits here, before `check`, until it knows whether another process with the proven key is alive. */
+  readonly awaitChallenge?: (identity: ProvenIdentity) => Promise<void>;
   /** May the proven peer have this connection? Called after its proof is verified, and checked again at registration. */
   readonly check: (identity: ProvenIdentity) => HandshakeRefusal | undefined;
 }
@@ -149,8 +151,8 @@ const send = (stream: Stream, message: HandshakeMessage, signal: AbortSignal): P
 const ours = (refusal: HandshakeRefusal): HandshakeOutcome => ({ ok: false, refusal, isOurs: true });
 const theirs = (refusal: HandshakeRefusal): HandshakeOutcome => ({ ok: false, refusal, isOurs: false });
 
-/** Validates the peer's hello and proof, then checks whether it may have the connection. */
-function validateAll(
+/** Validates the peer's hello and proof. */
+function validateProof(
   context: HandshakeContext,
   sides: { readonly own: Hello; readonly remote: Hello; readonly signature: Uint8Array | undefined },
 ): HandshakeRefusal | ProvenIdentity {
@@ -158,8 +160,7 @@ function validateAll(
   if (refusal !== undefined) return refusal;
   if (bytesEqual(sides.own.challenge, sides.remote.challenge)) return "wrongProof";
   if (!isProofValid(context, sides)) return "wrongProof";
-  const identity = identityOf(context, sides.remote);
-  return context.check(identity) ?? identity;
+  return identityOf(context, sides.remote);
 }
 
 function identityOf({ validators, numbers }: HandshakeContext, { validator, builder, session }: Hello): ProvenIdentity {
@@ -179,7 +180,8 @@ export async function shakeHandsAsDialer(stream: Stream, context: HandshakeConte
   if (reply === undefined) return ours("malformed");
   if (reply.verdict !== "accepted") return theirs(reply.verdict);
   if (reply.hello === undefined) return ours("malformed");
-  const validated = validateAll(context, { own, remote: reply.hello, signature: reply.signature });
+  const proven = validateProof(context, { own, remote: reply.hello, signature: reply.signature });
+  const validated = typeof proven === "string" ? proven : (context.check(proven) ?? proven);
   if (typeof validated === "string") {
     await send(stream, { verdict: validated, hello: undefined, signature: undefined }, signal);
     return ours(validated);
@@ -204,8 +206,11 @@ export async function shakeHandsAsListener(stream: Stream, context: HandshakeCon
   const proof = await receive(reader, signal);
   if (proof === undefined || proof.hello !== undefined) return ours("malformed");
   if (proof.verdict !== "accepted") return theirs(proof.verdict);
-  const validated = validateAll(context, { own, remote: first.hello, signature: proof.signature });
-  return typeof validated === "string" ? ours(validated) : { ok: true, identity: validated };
+  const proven = validateProof(context, { own, remote: first.hello, signature: proof.signature });
+  if (typeof proven === "string") return ours(proven);
+  await context.awaitChallenge?.(proven);
+  const refusal = context.check(proven);
+  return refusal === undefined ? { ok: true, identity: proven } : ours(refusal);
 }
 
 export async function sendResult(stream: Stream, verdict: HandshakeMessage["verdict"], signal: AbortSignal): Promise<void> {

@@ -3,7 +3,7 @@
  *  Two connections of one validator:
  *  - From one process: the connection that the lower validator index dialed stays while it is alive. The process may have lost it without
  *  our noticing, so it is pinged as below. Of two connections dialed by the same side, the newer stays.
- *  - From two processes: the linked one stays while it is alive. It is pinged, and the new one retries. If the ping is answered, two
+ *  - From two processes: the linked one stays while it is alive. It is pinged, and the new one waits (SB3). If the ping is answered, two
  *  processes run with one key (`twoNodesOneKey`). If it is not answered within `takeoverMs`, the first died silently and the new one
  *  replaces it. A process that exits normally closes its connection and is replaced at once.
  *  So at most one of two processes with the same key has links with a quorum, and neither signs before a quorum has answered it (R16).
@@ -19,6 +19,7 @@ import type { NetworkLimits } from "../limits.ts";
 import type { DirectLink } from "../links/direct_link.ts";
 import type { LinkRole } from "../links/link_roles.ts";
 import { createRateLimiter, type RateLimiter } from "../rate_limiter.ts";
+import { createFreshProofs } from "../standby/fresh_proofs.ts";
 import type { HandshakeRefusal } from "../wire.ts";
 import type { ProvenIdentity } from "./handshake.ts";
 
@@ -65,6 +66,8 @@ export interface Peer {
   activity: { readonly frames: number; readonly atMs: number; readonly silentMs: number };
   /** Since when another connection has been trying to replace this one. */
   challengedMs: number | undefined;
+  /** SB3: when its link was last pinged for being quiet. */
+  probedMs: number | undefined;
 }
 
 export interface Candidate {
@@ -82,6 +85,10 @@ export interface PeerTable {
   ofValidator(validator: ValidatorIndex): Peer | undefined;
   /** Returns why `candidate` is refused. If undefined, it is admitted and replaces any peer that holds its slot. */
   check(candidate: Candidate): HandshakeRefusal | undefined;
+  /** SB3: pings another process that is linked with this identity's key. True until that has answered, is gone, or counts as dead. */
+  isChallengeOpen(identity: ProvenIdentity): boolean;
+  /** SB3: pings the validators that have just become quiet, so that a challenge finds most of `takeoverMs` already spent. */
+  pingQuietLinks(): void;
   /** Returns the peers that it displaces, already removed. */
   add(peer: Peer): readonly Peer[];
   /** Does nothing if another connection has replaced the peer. */
@@ -133,11 +140,19 @@ export function createPeer(options: {
     gossipMissingSinceMs: undefined,
     activity: { frames: 0, atMs: nowMs, silentMs: 0 },
     challengedMs: undefined,
+    probedMs: undefined,
   };
 }
 
 /** A challenge expires if the challenger does not return within this multiple of `takeoverMs`. */
 const CHALLENGE_LASTS = 4;
+/** SB4: each of its two waits is this multiple of `takeoverMs`. */
+const FRESH_PROOF_WAITS = 5;
+const QUIET_MS = 250;
+
+/** The time of the ping for being quiet, if nothing at all has arrived since. */
+const unansweredProbeMs = ({ probedMs, link }: Peer): number | undefined =>
+  probedMs !== undefined && link !== undefined && probedMs > link.lastSeenMs ? probedMs : undefined;
 
 export function createPeerTable(options: {
   readonly self: ValidatorIndex | undefined;
@@ -148,6 +163,7 @@ export function createPeerTable(options: {
   const { limits } = options;
   const byKey = new Map<PeerKey, Peer>();
   const byValidator = new Map<ValidatorIndex, Peer>();
+  const freshProofs = createFreshProofs({ waitMs: FRESH_PROOF_WAITS * limits.takeoverMs, nowMs: options.nowMs });
 
   function strangerCount(): number {
     let count = 0;
@@ -179,23 +195,33 @@ export function createPeerTable(options: {
     if (validator === undefined) return validateFullNode(candidate);
     if (validator === options.self) return "twoNodesOneKey";
     const holder = byValidator.get(validator);
-    if (holder === undefined || holder.connection.status !== "open") return undefined;
-    return holder.identity.session === session ? validateSameProcess(holder, candidate, validator) : validateOtherProcess(holder);
+    if (holder === undefined || holder.connection.status !== "open")
+      return freshProofs.isKeptFrom(validator, session) ? "duplicate" : undefined;
+    if (holder.identity.session === session) return validateSameProcess(holder, candidate, validator);
+    const refusal = validateOtherProcess(holder);
+    if (refusal === "twoNodesOneKey" && freshProofs.noteRefusal(validator, { holder: holder.identity.session, challenger: session }))
+      holder.connection.abort(new Error("it has to prove the validator's key again"));
+    return refusal;
   }
 
-  /** Is the connected process alive? It is sent one ping, and the challenger has to retry. */
-  function challenge(holder: Peer): "answered" | "silent" | "open" {
+  /** Is the connected process alive? It is sent one ping. */
+  function challengeState(holder: Peer): "answered" | "silent" | "open" {
     // Whole milliseconds, as pings count them.
     const atMs = Math.trunc(options.nowMs());
     if (holder.challengedMs === undefined || atMs - holder.challengedMs > CHALLENGE_LASTS * limits.takeoverMs) {
       holder.challengedMs = atMs;
       holder.link?.queuePing();
     }
-    if ((holder.link?.answeredMs ?? 0) >= holder.challengedMs) {
-      holder.challengedMs = undefined;
-      return "answered";
-    }
-    return atMs - holder.challengedMs >= limits.takeoverMs ? "silent" : "open";
+    if ((holder.link?.answeredMs ?? 0) >= holder.challengedMs) return "answered";
+    const pingedMs = Math.min(holder.challengedMs, unansweredProbeMs(holder) ?? atMs);
+    return atMs - pingedMs >= limits.takeoverMs ? "silent" : "open";
+  }
+
+  /** An answer refuses one challenger. The next one causes a new ping. */
+  function challenge(holder: Peer): ReturnType<typeof challengeState> {
+    const state = challengeState(holder);
+    if (state === "answered") holder.challengedMs = undefined;
+    return state;
   }
 
   function validateOtherProcess(holder: Peer): HandshakeRefusal | undefined {
@@ -232,6 +258,18 @@ export function createPeerTable(options: {
     get: (key) => byKey.get(key),
     ofValidator: (validator) => byValidator.get(validator),
     check,
+    isChallengeOpen({ validator, session }) {
+      const holder = validator === undefined ? undefined : byValidator.get(validator);
+      return holder?.connection.status === "open" && holder.identity.session !== session && challengeState(holder) === "open";
+    },
+    pingQuietLinks() {
+      const atMs = options.nowMs();
+      for (const peer of byValidator.values()) {
+        if (peer.link?.isUp !== true || atMs - peer.link.lastSeenMs < QUIET_MS || unansweredProbeMs(peer) !== undefined) continue;
+        peer.probedMs = atMs;
+        peer.link.queuePing();
+      }
+    },
     add(peer) {
       const gone: Peer[] = [];
       const { validator } = peer.identity;

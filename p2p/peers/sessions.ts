@@ -1,6 +1,7 @@
 /** Turns connections into peers: runs the handshake on every connection, registers those that pass, and closes the others within a
- *  deadline. */
+ *  deadline. Only a standby's connection may put its handshake off (SB2). */
 
+import { setTimeout as pause } from "node:timers/promises";
 import type { Connection, PeerId, Stream } from "@libp2p/interface";
 import type { Multiaddr } from "@multiformats/multiaddr";
 import type { ValidatorIndex } from "../../types/ids.ts";
@@ -8,9 +9,11 @@ import type { PeerKey, PenaltyReason } from "../../types/sender.ts";
 import { describeError } from "../errors.ts";
 import type { NetworkOptions } from "../options.ts";
 import { createDeadline, endStream } from "../requests/stream_io.ts";
+import type { WarmHost } from "../standby/warm_host.ts";
+import { createWarmSlots } from "../standby/warm_slots.ts";
 import type { Host } from "../transport/host.ts";
 import { allowValidatorRate } from "../transport/muxer_bounds.ts";
-import { HANDSHAKE_PROTOCOL, type HandshakeRefusal } from "../wire.ts";
+import { HANDSHAKE_PROTOCOL, type HandshakeRefusal, STANDBY_PROTOCOL } from "../wire.ts";
 import type { DialResult } from "./dialer.ts";
 import {
   type HandshakeContext,
@@ -21,14 +24,14 @@ import {
   shakeHandsAsDialer,
   shakeHandsAsListener,
 } from "./handshake.ts";
-import type { Candidate, Peer } from "./peer_table.ts";
+import type { Candidate, Peer, PeerTable } from "./peer_table.ts";
 
 export interface Sessions {
-  /** Every new connection, in either direction. */
-  onOpen(connection: Connection): void;
+  /** Call it before the host listens. The first dial of each validator uses its connection of `warm` (SB1). */
+  start(warm: WarmHost | undefined): Promise<void>;
+  /** SB2: whether some standby has a connection with us. */
+  readonly hasWarmConnections: boolean;
   onClose(connection: Connection): void;
-  /** libp2p's handler of inbound handshake streams. Never rejects. */
-  serve(stream: Stream, connection: Connection): Promise<void>;
   /** Dials and runs the handshake. `expected` is the validator that must respond; undefined accepts any peer. `onAnswer` learns
    *  who is at that address, before the handshake. */
   dial(address: Multiaddr, expected: ValidatorIndex | undefined, onAnswer?: (peer: PeerKey) => void): Promise<DialResult>;
@@ -45,6 +48,7 @@ interface Pending {
 }
 
 const END_MS = 1_000;
+const CHALLENGE_POLL_MS = 25;
 /** RS8: a listener signs before the dialer has proved anything, so strangers get only this part of a remote signer's queue. */
 const INBOUND_PROOFS_MAX = 32;
 
@@ -62,6 +66,7 @@ export function createSessions(options: {
   readonly network: NetworkOptions;
   readonly host: Host;
   readonly session: Uint8Array;
+  readonly peers: Pick<PeerTable, "ofValidator" | "isChallengeOpen">;
   /** Checks a claimed identity. */
   readonly screen: (candidate: Candidate) => HandshakeRefusal | undefined;
   /** Checks for duplicates, bans and capacity. */
@@ -81,6 +86,26 @@ export function createSessions(options: {
   const holders = new WeakMap<Connection, string>();
   const ownNodeKey = ed25519KeyOf(host.peerId);
   const signForStrangers = network.signRemotely && withBudget(network.signRemotely);
+  const warmSlots = createWarmSlots(network.limits);
+  /** Inbound connections whose handshake has begun. */
+  const served = new WeakSet<Connection>();
+  let warmHost: WarmHost | undefined;
+
+  async function start(warm: WarmHost | undefined): Promise<void> {
+    warmHost = warm;
+    await host.handle(HANDSHAKE_PROTOCOL, serve, { maxInboundStreams: 1 });
+    if (network.self !== undefined) await host.handle(STANDBY_PROTOCOL, keepWarm, { maxInboundStreams: 2 });
+    for (const connection of host.getConnections()) onOpen(connection);
+    host.addEventListener("connection:open", ({ detail }) => onOpen(detail));
+  }
+
+  /** SB2: the connection stops being pending, so that no stream can wait for its handshake without a deadline. */
+  async function keepWarm(stream: Stream, connection: Connection): Promise<void> {
+    const isFirst = connection.direction === "inbound" && pending.has(connection.id) && !served.has(connection);
+    if (isFirst) settle(connection, undefined);
+    if (isFirst || warmSlots.has(connection)) warmSlots.keep(connection);
+    await endStream(stream, network.limits.handshakeDeadlineMs);
+  }
 
   function onOpen(connection: Connection): void {
     const { promise, resolve } = Promise.withResolvers<Peer | undefined>();
@@ -119,6 +144,9 @@ export function createSessions(options: {
       ownNodeKey,
       remoteNodeKey,
       screen: (claimed) => options.screen(candidateOf(connection, claimed)),
+      async awaitChallenge(identity) {
+        while (pending.has(connection.id) && options.peers.isChallengeOpen(identity)) await pause(CHALLENGE_POLL_MS);
+      },
       check(identity) {
         if (expected !== undefined && identity.validator !== expected) return "unexpectedValidator";
         const refusal = options.check(candidateOf(connection, identity));
@@ -150,7 +178,10 @@ export function createSessions(options: {
     if (outcome.isOurs && outcome.refusal === "malformed") options.penalize(key, "malformedMessage");
   }
 
+  /** libp2p's handler of inbound handshake streams. Never rejects. */
   async function serve(stream: Stream, connection: Connection): Promise<void> {
+    served.add(connection);
+    if (warmSlots.release(connection)) onOpen(connection);
     const context = contextOf(connection, undefined);
     if (context === undefined || !pending.has(connection.id)) {
       stream.abort(new Error("no handshake is due on this connection"));
@@ -184,9 +215,12 @@ export function createSessions(options: {
     const deadline = createDeadline(network.limits.dialDeadlineMs, "dial");
     let connection: Connection | undefined;
     try {
-      connection = await host.dial(address, { signal: deadline.signal });
+      connection = await connect(address, expected, deadline.signal);
       onAnswer?.(connection.remotePeer.toString() as PeerKey);
       if (registered.has(connection)) return { ok: true };
+      // A handshake now could replace the link that came up meanwhile, and cost it two more round trips.
+      if (expected !== undefined && options.peers.ofValidator(expected)?.connection.status === "open")
+        throw new Error("it has dialed us meanwhile");
       return await shakeHandsOn(connection, expected, deadline.signal);
     } catch (error) {
       const reason = deadline.signal.aborted ? deadline.signal.reason : error;
@@ -195,6 +229,13 @@ export function createSessions(options: {
     } finally {
       deadline.clear();
     }
+  }
+
+  async function connect(address: Multiaddr, expected: ValidatorIndex | undefined, signal: AbortSignal): Promise<Connection> {
+    const warm = expected === undefined ? undefined : warmHost?.takeConnection(expected);
+    const connection = warm ?? (await host.dial(address, { signal }));
+    // For an address with a peer id, libp2p returns any connection with that peer. A standby's own must stay for its handshake.
+    return warmSlots.has(connection) ? host.dial(address, { signal, force: true }) : connection;
   }
 
   async function shakeHandsOn(connection: Connection, expected: ValidatorIndex | undefined, signal: AbortSignal): Promise<DialResult> {
@@ -218,9 +259,14 @@ export function createSessions(options: {
   }
 
   return {
-    onOpen,
-    onClose: (connection) => settle(connection, undefined),
-    serve,
+    start,
+    get hasWarmConnections() {
+      return warmSlots.count > 0;
+    },
+    onClose(connection) {
+      warmSlots.release(connection);
+      settle(connection, undefined);
+    },
     dial,
     async peerOf(connection) {
       return registered.get(connection) ?? (await pending.get(connection.id)?.settled);
@@ -231,6 +277,7 @@ export function createSessions(options: {
         resolve(undefined);
       }
       pending.clear();
+      warmSlots.stop();
     },
   };
 }

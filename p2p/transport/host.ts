@@ -8,6 +8,7 @@ import { identify } from "@libp2p/identify";
 import type { ComponentLogger, Libp2p, Logger } from "@libp2p/interface";
 import { tcp } from "@libp2p/tcp";
 import { yamux } from "@libp2p/yamux";
+import { type Multiaddr, multiaddr } from "@multiformats/multiaddr";
 import { createLibp2p, type Libp2pOptions } from "libp2p";
 import { ed25519PublicKeyOf } from "../../crypto/ed25519_sodium.ts";
 import { asciiBytes, concatBytes } from "../../types/bytes.ts";
@@ -21,9 +22,14 @@ import { boundedMuxer } from "./muxer_bounds.ts";
 import { AGENTS, createAddressFilter, watchAgents } from "./private_addresses.ts";
 import { gateUnfinished } from "./unfinished_sockets.ts";
 
+interface Listener {
+  listen(addresses: Multiaddr[]): Promise<void>;
+}
+
 export interface HostServices extends Record<string, unknown> {
   readonly identify: unknown;
   readonly gossip: GossipSub;
+  readonly listener: Listener;
 }
 
 export interface Host extends Libp2p<HostServices> {
@@ -32,7 +38,10 @@ export interface Host extends Libp2p<HostServices> {
 }
 
 /** Makes the node without starting it, so that handlers are in place before the first connection. */
-export async function createHost(options: NetworkOptions, isBanned: (peer: PeerKey) => boolean): Promise<Host> {
+export async function createHost(
+  options: NetworkOptions & { readonly listensLater?: true },
+  isBanned: (peer: PeerKey) => boolean,
+): Promise<Host> {
   const { limits } = options;
   const isClosed = options.closed !== undefined;
   const filter = createAddressFilter({ isClosed });
@@ -42,7 +51,11 @@ export async function createHost(options: NetworkOptions, isBanned: (peer: PeerK
     // Passes the public key too: the library would take as long as a hundred signatures to derive it.
     privateKey: privateKeyFromRaw(concatBytes([options.nodeSeed, ed25519PublicKeyOf(options.nodeSeed)])),
     ...(isLibraryLogWanted() ? {} : { logger: SILENT }),
-    addresses: { listen: [...options.listen], announce: [...options.announce], announceFilter: filter.announce },
+    addresses: {
+      listen: options.listensLater ? [] : [...options.listen],
+      announce: [...options.announce],
+      announceFilter: filter.announce,
+    },
     transports: [
       tcp({ outboundSocketInactivityTimeout: 0, inboundSocketInactivityTimeout: 0, maxConnections: limits.inboundSocketsMax }),
       ...(await webSocketTransports(options)),
@@ -67,12 +80,23 @@ export async function createHost(options: NetworkOptions, isBanned: (peer: PeerK
       denyDialMultiaddr: () => false,
     },
     nodeInfo: { userAgent: isClosed ? AGENTS.closed : AGENTS.open },
-    services: { identify: identify(), gossip: gossipService(options) },
+    services: { identify: identify(), gossip: gossipService(options), listener: listenerService },
   };
   const host = await createLibp2p(settings);
   watchAgents(host);
   return Object.assign(host, { ownAddresses: () => filter.ownOf(host) });
 }
+
+/** SB1: a standby's host runs already, and only begins to listen. */
+export async function startHost(host: Host, { listen }: Pick<NetworkOptions, "listen">): Promise<void> {
+  if (host.status === "started") await host.services.listener.listen(listen.map((address) => multiaddr(address)));
+  else await host.start();
+}
+
+/** libp2p gives its transport manager only to services. */
+const listenerService = ({ transportManager }: { readonly transportManager: Listener }): Listener => ({
+  listen: (addresses) => transportManager.listen(addresses),
+});
 
 /** A frozen peer never confirms the end of its connection, so without `stopMsMax` it costs the whole deadline. */
 export async function stopHost(host: Host, { stopMsMax }: Pick<NetworkOptions, "stopMsMax">): Promise<void> {

@@ -1,6 +1,7 @@
 /** SIM10: validators with a remote signer and two nodes. The second nodes are numbered after the builders. */
 
-/** kill, freeze: the active node. isolate: it reaches nobody. partition: it reaches only its signer. splitBrain: its reports are lost, and
+/** kill, freeze: the active node. isolate: it reaches nobody. partition: it reaches only its signer. hungDisk: its next write does not end.
+ *  wrongClock: its wall clock is a minute behind. stuckWorkers: it gets no transactions from peers. splitBrain: its reports are lost, and
  *  it goes on as the validator whatever the signer says. killSigner: between the next write and its answers. signerPowerCut: during the
  *  next write, which is lost. conflicts: the active node also asks for signatures that would be evidence. handover: RS14.
  *  hostile: the active node asks for votes and proposals that no honest one would, and is then shut out (RS16). */
@@ -9,6 +10,9 @@ export const SIGNER_FAULTS = [
   "freeze",
   "isolate",
   "partition",
+  "hungDisk",
+  "wrongClock",
+  "stuckWorkers",
   "splitBrain",
   "killSigner",
   "signerPowerCut",
@@ -17,6 +21,20 @@ export const SIGNER_FAULTS = [
   "hostile",
 ] as const;
 export type SignerFaultType = (typeof SIGNER_FAULTS)[number];
+
+/** RS13: the faults that move the lease, and the time until the other node votes, at round trips of up to 300 ms. A wrong clock and
+ *  stuck workers show only after several views, each of which may have to time out. */
+export const TAKEOVER_MS_MAX: Readonly<Partial<Record<SignerFaultType, number>>> = {
+  kill: 5_000,
+  freeze: 5_000,
+  isolate: 5_000,
+  partition: 5_000,
+  hungDisk: 5_000,
+  splitBrain: 5_000,
+  handover: 5_000,
+  wrongClock: 15_000,
+  stuckWorkers: 15_000,
+};
 
 export interface SignerFault {
   readonly type: SignerFaultType;
@@ -29,7 +47,7 @@ export interface SignerFault {
 export interface SignersPlan {
   readonly validators: readonly number[];
   readonly faults: readonly SignerFault[];
-  /** The run fails unless the other node works within 5 s of each fault of the active one, and a handover loses at most one view. */
+  /** The run fails unless the other node works in time after each fault of the active one, and a handover loses at most one view. */
   readonly expectTakeover?: boolean;
 }
 

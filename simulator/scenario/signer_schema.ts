@@ -13,7 +13,7 @@ const time = duration(PHASE_MS_MAX);
 
 const faultSchema = renamed(
   {
-    type: oneOf(SIGNER_FAULTS).describe("kill, freeze, isolate, partition, splitBrain and conflicts concern the node that is active then."),
+    type: oneOf(SIGNER_FAULTS).describe("All but killSigner and signerPowerCut concern the node that is active then."),
     validator: validatorIndex,
     at: time,
     for: time.optional().describe("Default: until the fault phase ends."),
@@ -29,5 +29,7 @@ export const signersSchema: z.ZodType<SignersPlan> = strict({
   expectTakeover: z
     .boolean({ error: "must be true or false" })
     .exactOptional()
-    .describe("The other node must vote and decrypt within 5s of each fault of the active one, and a handover may lose one view."),
+    .describe(
+      "The other node must vote and decrypt within 5s of each fault of the active one (15s after wrongClock and stuckWorkers), and a handover may lose one view.",
+    ),
 });

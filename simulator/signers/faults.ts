@@ -3,8 +3,11 @@
 
 import { assert, unreachable } from "../../types/assert.ts";
 import type { SimulatedCluster } from "../cluster/cluster.ts";
+import type { FaultAction } from "../scenario/manifest.ts";
 import type { SignerFault } from "../scenario/signer_plan.ts";
 import type { Pair, PairNode } from "./pairs.ts";
+
+const CLOCK_OFFSET_MS = -60_000;
 
 /** Returns the function that ends all faults, and prevents those still to come. */
 export function beginSignerFaults(cluster: SimulatedCluster): () => void {
@@ -35,11 +38,21 @@ export function beginSignerFaults(cluster: SimulatedCluster): () => void {
 /** Returns what ends the fault. */
 function apply(
   cluster: SimulatedCluster,
-  { type, atMs }: SignerFault,
+  { type, atMs, forMs = Number.POSITIVE_INFINITY }: SignerFault,
   { pair: { signer }, active, id }: { readonly pair: Pair; readonly active: PairNode; readonly id: number },
 ): () => void {
   const { node } = active;
   const process = cluster.nodes[node];
+  const { phases, protocol } = cluster.fixture.scenario;
+  /** Checkers allow for the ordinary faults that they see: the auditor expects no responses from a paused node, for one. */
+  function announced(action: FaultAction, end: () => void): () => void {
+    const event = { type: "fault", index: id, fault: { when: { on: "time", atMs }, action } } as const;
+    cluster.emit({ ...event, atUs: cluster.scheduler.nowUs, edge: "begin" });
+    return () => {
+      end();
+      cluster.emit({ ...event, atUs: cluster.scheduler.nowUs, edge: "end" });
+    };
+  }
   switch (type) {
     case "kill": {
       // A node that another fault keeps down is left to that fault.
@@ -47,17 +60,21 @@ function apply(
       if (wasRunning) cluster.stopValidator(node, { why: "crash", unsynced: "lost" });
       return () => wasRunning && cluster.startValidator(node);
     }
-    case "freeze": {
-      // The auditor expects no responses from a node that a fault has paused.
-      const fault = { when: { on: "time", atMs }, action: { type: "pause", validator: node } } as const;
-      const emit = (edge: "begin" | "end"): void => cluster.emit({ type: "fault", atUs: cluster.scheduler.nowUs, index: id, fault, edge });
-      emit("begin");
+    case "freeze":
       process?.pause();
-      return () => {
-        process?.resume();
-        emit("end");
-      };
+      return announced({ type: "pause", validator: node }, () => process?.resume());
+    case "hungDisk": {
+      const hangMs = Math.min(forMs, phases.faultsMs - atMs);
+      const syncMs = [hangMs, hangMs] as const;
+      process?.setDisk({ syncMs });
+      return announced({ type: "slowDisk", validator: node, syncMs }, () => process?.setDisk({ syncMs: protocol.syncMs }));
     }
+    case "wrongClock":
+      process?.clock.skew(CLOCK_OFFSET_MS);
+      return announced({ type: "clockSkew", validator: node, offsetMs: CLOCK_OFFSET_MS }, () => process?.clock.skew(0));
+    case "stuckWorkers":
+      active.hasStuckWorkers = true;
+      return () => Object.assign(active, { hasStuckWorkers: false });
     case "isolate":
     case "partition":
       if (type === "isolate") signer.cutOff.add(node);

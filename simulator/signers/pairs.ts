@@ -1,9 +1,12 @@
 /** SIM10: a validator's signer and its two nodes. Decides which node has the validator's links, and routes messages accordingly. A node
  *  without them is a full node (RS9). */
 
+import { VoteWatch } from "../../engine/replica/lease/vote_watch.ts";
+import { SIGNER_LEASE_MS } from "../../types/signer/messages.ts";
 import { isQuorum } from "../../types/votes/validator_set.ts";
 import type { Host, RemoteParts, RemoteSigning } from "../cluster/host.ts";
 import type { SimulatedValidator } from "../cluster/simulated_validator.ts";
+import type { Topology } from "../scenario/manifest.ts";
 import { nodesOfValidator, validatorOfNode } from "../scenario/signer_plan.ts";
 import type { TraceEvent, WireMessage } from "../trace/events.ts";
 import { createStream } from "../trace/streams.ts";
@@ -11,8 +14,12 @@ import { createRemoteSigning } from "./remote_signing.ts";
 import { SimulatedClient } from "./signer_client.ts";
 import { SimulatedSigner } from "./signer_process.ts";
 
-/** `takeoverMs` in p2p/limits.ts: so long peers keep a link that they have not seen closed. */
+/** `takeoverMs` in p2p/limits.ts: so long peers wait for the answer to a ping. */
 const TAKEOVER_US = 2_000_000;
+/** SB3: peers ping a quiet link after at most this time. */
+const QUIET_US = 500_000;
+/** SB1: round trips for TCP, the encryption and the multiplexer; then until a peer has our proof; then until it can use the link. */
+const ROUND_TRIPS = { connect: 4, prove: 2.5, link: 1 } as const;
 const REDIAL_US = 100_000;
 /** The time to open the network again. */
 const REOPEN_US: readonly [number, number] = [20_000, 300_000];
@@ -26,10 +33,20 @@ export interface PairNode {
   hasLinks: boolean;
   /** The fault `splitBrain`. */
   isDeaf: boolean;
+  /** The fault `stuckWorkers`. */
+  hasStuckWorkers: boolean;
+  /** Its network is being opened again, so it sends and receives nothing. */
+  isDialing: boolean;
+  /** SB1: since when it has been connecting as a standby. */
+  standbySinceUs: number;
+  /** When it last had a working link with another validator. */
+  heardUs: number;
   /** Counts its changes of role, so that an attempt to link ends with its role. */
   changes: number;
   client: SimulatedClient | undefined;
 }
+
+const STOPPED = { isActive: false, hasLinks: false, isDeaf: false, hasStuckWorkers: false, isDialing: false, client: undefined } as const;
 
 export interface Pair {
   readonly validator: number;
@@ -51,14 +68,17 @@ export class Pairs {
   readonly #pairs = new Map<number, Pair>();
   readonly #byNode = new Map<number, { readonly pair: Pair; readonly own: PairNode }>();
   readonly #stream;
+  /** Every dial pays the longest one of the topology. */
+  readonly #roundTripUs: number;
 
   constructor(parts: PairsParts) {
     const { scenario } = parts.host.fixture;
     this.#parts = parts;
     this.#stream = createStream(scenario.seed, "pairs");
+    this.#roundTripUs = 1_000 * longestRoundTripMs(scenario.topology);
     for (const validator of scenario.signers?.validators ?? []) {
       const numbers = nodesOfValidator(scenario, validator);
-      const nodes = numbers.map((node) => ({ node, isActive: false, hasLinks: false, isDeaf: false, changes: 0, client: undefined }));
+      const nodes = numbers.map((node) => ({ node, ...STOPPED, standbySinceUs: 0, heardUs: 0, changes: 0 }));
       const pair = { validator, signer: new SimulatedSigner(parts.host, { validator, nodes: numbers }), nodes, hasStaleLinks: false };
       this.#pairs.set(validator, pair);
       for (const own of nodes) this.#byNode.set(own.node, { pair, own });
@@ -76,8 +96,10 @@ export class Pairs {
 
   /** The nodes that get a message. One for validators only goes to whichever node has that validator's links. */
   receiversOf(message: WireMessage, { from, to }: { readonly from: number; readonly to: number }): readonly number[] {
-    if (PUBLIC.includes(message.type)) return [to];
-    const [sender, receiver] = [this.#byNode.get(from), this.#byNode.get(to)];
+    const sender = this.#byNode.get(from);
+    const receiver = this.#byNode.get(to);
+    if (sender?.own.isDialing === true || (receiver?.own.hasStuckWorkers === true && needsWorkers(message))) return [];
+    if (PUBLIC.includes(message.type)) return receiver?.own.isDialing === true ? [] : [to];
     const nodes = to === receiver?.pair.validator ? receiver.pair.nodes : receiver && [receiver.own];
     if (message.type === "boundary") return nodes?.map(({ node }) => node).filter((node) => node !== from) ?? [to];
     if (sender !== undefined && (!sender.own.hasLinks || sender.pair === receiver?.pair)) return [];
@@ -91,18 +113,33 @@ export class Pairs {
     const found = this.#byNode.get(node);
     if (found === undefined || !nodeAt(node).isSigning) return undefined;
     const { pair, own } = found;
+    const watch = new VoteWatch();
+    const nowMs = (): number => host.scheduler.nowUs / 1_000;
+    own.standbySinceUs = host.scheduler.nowUs;
     const client = new SimulatedClient({
       ...parts,
+      input: (input) => {
+        parts.input(input);
+        if (input.type === "leaseLost" && nodeAt(node).state === "up") this.#onRole(pair, own, { isActive: false });
+      },
       signer: pair.signer,
-      nowMs: () => host.scheduler.nowUs / 1_000,
+      nowMs,
       isDeaf: () => own.isDeaf,
       report: () => {
         const { epoch, finalHeight, isCatchingUp, hasDiverged } = replica.status;
-        return { epoch, finalHeight, hasQuorum: this.#hasQuorum(parts, pair.validator), canWork: !isCatchingUp && !hasDiverged };
+        const canWork = this.#canVote(parts, own, watch) && !isCatchingUp && !hasDiverged;
+        return { epoch, finalHeight, hasQuorum: this.#hasQuorum(parts, pair.validator), canWork };
       },
     });
     own.client = client;
-    return createRemoteSigning(parts, { client, onRole: (isActive) => this.#onRole(pair, own, { isActive }) });
+    const signing = createRemoteSigning(parts, { client, onRole: (isActive) => this.#onRole(pair, own, { isActive }) });
+    return {
+      ...signing,
+      afterStep(input, effects) {
+        watch.noteStep(input, effects, nowMs());
+        signing.afterStep(input, effects);
+      },
+    };
   }
 
   /** A process that ends closes its links and its connection to the signer. */
@@ -110,7 +147,25 @@ export class Pairs {
     const own = event.type === "stopped" || event.type === "halted" ? this.#byNode.get(event.validator)?.own : undefined;
     if (own === undefined) return;
     own.client?.close();
-    Object.assign(own, { isActive: false, hasLinks: false, isDeaf: false, changes: own.changes + 1, client: undefined });
+    Object.assign(own, { ...STOPPED, changes: own.changes + 1 });
+  }
+
+  /** RS13, as node/lease/setup.ts. */
+  #canVote({ node, replica }: RemoteParts, own: PairNode, watch: VoteWatch): boolean {
+    const { host, nodeAt } = this.#parts;
+    const { nowUs } = host.scheduler;
+    const isHeard = (other: number): boolean => this.linkOf(other) !== undefined && nodeAt(other).state === "up";
+    if (own.hasLinks && host.linked(node).some(isHeard)) own.heardUs = nowUs + this.#roundTripUs / 2;
+    const { validators } = replica.checkingContext.set;
+    const obstacle = watch.sample({
+      nowMs: nowUs / 1_000,
+      leaseMs: SIGNER_LEASE_MS,
+      status: replica.status,
+      hasWaitingInputs: nodeAt(node).inputQueueLength > 0,
+      weights: host.fixture.storeKeys.map((key) => validators.find(({ ed25519PublicKey }) => ed25519PublicKey === key)?.weight ?? 0),
+      hearsValidator: nowUs - own.heardUs < SIGNER_LEASE_MS * 1_000,
+    });
+    return obstacle === undefined;
   }
 
   #hasQuorum({ node, replica }: RemoteParts, validator: number): boolean {
@@ -122,15 +177,21 @@ export class Pairs {
   }
 
   #onRole(pair: Pair, own: PairNode, { isActive }: { readonly isActive: boolean }): void {
+    if (isActive === own.isActive) return;
     const { host, reconnect, nodeAt } = this.#parts;
     const { scheduler } = host;
     const { node } = own;
     host.emit({ type: "signer", atUs: scheduler.nowUs, validator: pair.validator, node, what: { type: "role", isActive } });
     pair.hasStaleLinks ||= own.hasLinks && host.linked(node).length === 0;
-    Object.assign(own, { isActive, hasLinks: false, changes: own.changes + 1 });
+    Object.assign(own, { isActive, hasLinks: false, isDialing: true, changes: own.changes + 1 });
     const { changes } = own;
-    const reopenUs = this.#stream.between(...REOPEN_US);
-    const replacesUs = scheduler.nowUs + reopenUs + TAKEOVER_US;
+    const openedUs = scheduler.nowUs + this.#stream.between(...REOPEN_US);
+    if (!isActive) own.standbySinceUs = openedUs;
+    const provenUs =
+      Math.max(openedUs, own.standbySinceUs + ROUND_TRIPS.connect * this.#roundTripUs) + ROUND_TRIPS.prove * this.#roundTripUs;
+    const linkUs = ROUND_TRIPS.link * this.#roundTripUs;
+    const quietUs = Math.max(own.standbySinceUs, ...pair.nodes.map(({ heardUs }) => heardUs));
+    const replacesUs = Math.min(provenUs, quietUs + QUIET_US) + TAKEOVER_US + linkUs;
     const dial = (): void => {
       if (own.changes !== changes) return;
       const isTaken = pair.hasStaleLinks || pair.nodes.some(({ hasLinks }) => hasLinks);
@@ -140,8 +201,20 @@ export class Pairs {
         for (const each of pair.nodes) each.hasLinks = each === own || (each.hasLinks && each.isDeaf);
         pair.hasStaleLinks = false;
       }
+      own.isDialing = false;
       reconnect(node);
     };
-    scheduler.after(reopenUs, dial);
+    scheduler.after(Math.round(provenUs + linkUs - scheduler.nowUs), dial);
   }
+}
+
+/** Whether the message brings transactions, whose signatures a node's workers check. */
+const needsWorkers = (message: WireMessage): boolean =>
+  message.type === "transactions" || (message.type === "response" && ["transactions", "block"].includes(message.response.type));
+
+function longestRoundTripMs(topology: Topology): number {
+  if (topology.type === "uniform") return topology.delayMs[0] + topology.delayMs[1];
+  const { regions, roundTripMs } = topology.matrix;
+  const used = topology.regions.map((region) => regions.indexOf(region));
+  return Math.max(...used.flatMap((from) => used.map((to) => roundTripMs[from]?.[to] ?? 0)));
 }

@@ -119,6 +119,9 @@ function faultyRequests(
     get unreachable() {
       return network.unreachable;
     },
+    get validatorSeenMs() {
+      return network.validatorSeenMs;
+    },
     get closed() {
       return network.closed;
     },

@@ -1,4 +1,4 @@
-# The active node still reaches its signer, but no peer. It falls behind the standby, which gets the lease.
+# The active node still reaches its signer, but no peer. The chain goes on without it, and the standby gets the lease.
 # Covers: RS13
 # yaml-language-server: $schema=../scenario.schema.json
 version: 1

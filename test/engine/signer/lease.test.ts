@@ -31,6 +31,18 @@ t.test("RS12, RS13: when the standby takes over", async (t) => {
   for (const [name, reportsAt, expected] of cases) t.equal(msUntilTakeover(holding(), reportsAt), expected, name);
 });
 
+t.test("RS13: while no holder can vote, each keeps the lease twice as long, until one has worked for a minute", async (t) => {
+  const signer = holding();
+  const movedS: number[] = [];
+  for (let second = 1; second <= 340; second++) {
+    signer.nowMs = second * 1_000;
+    const holder = movedS.length % 2;
+    const sent = [...signer.report(1 - holder), ...signer.report(holder, { canWork: second > 240 && second < 305 })];
+    if (sent.some(({ type }) => type === "granted")) movedS.push(second);
+  }
+  t.same(movedS, [5, 15, 35, 75, 155, 235, 305, 315, 335]);
+});
+
 t.test("RS10, RS12: the next grant has a higher number and all records, and the old lease signs nothing", async (t) => {
   const signer = holding();
   signer.ask(vote("vote", 7));

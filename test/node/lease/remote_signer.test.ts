@@ -13,6 +13,7 @@ const vote = (view: number, more = {}) => ({ type: "signVote", ballot: { kind: "
 function fixture() {
   const [calls, sent, inputs, answers] = [[], [], [], []];
   const linksClosed = Promise.withResolvers();
+  const roles = [];
   let events: SignerClientOptions;
   const client = {
     sign(request) {
@@ -30,7 +31,10 @@ function fixture() {
   signer.connect({
     submit: (input) => inputs.push(input),
     broadcast: ({ vote }) => sent.push([vote.ballot.view, vote.validator]),
-    changeRole: () => linksClosed.promise,
+    changeRole() {
+      roles.push(signer.isActive);
+      return linksClosed.promise;
+    },
   });
   const step = (...effects) => signer.onStep({ type: "timer" }, effects);
   const grant = (): void => events.onGranted({ lease: 1 });
@@ -41,7 +45,7 @@ function fixture() {
   }
   grant();
   take();
-  return { signer, calls, sent, inputs, events, linksClosed, step, grant, take, answer };
+  return { signer, calls, sent, inputs, events, roles, linksClosed, step, grant, take, answer };
 }
 
 t.test("RS8: a request leaves before the write, and its vote after both the write and the answer, in order", async (t) => {
@@ -95,8 +99,18 @@ t.test("RS11: nothing of a lost lease is released, and its core cannot use the n
   t.same(calls, [1, 3]);
 });
 
+t.test("RS11: a node that loses the lease drops its links without a step of the replica, and only once", async (t) => {
+  const { signer, events, roles } = fixture();
+  signer.perform({ type: "roleChanged", isActive: true });
+  events.onLost("the signer took it back");
+  t.same(roles, [true, false]);
+  signer.perform({ type: "roleChanged", isActive: false });
+  t.same(roles, [true, false]);
+});
+
 t.test("RS14: the lease is released only when the links are closed; RS9: a node that is not active signs no handshake", async (t) => {
   const { signer, calls, linksClosed, step } = fixture();
+  signer.perform({ type: "roleChanged", isActive: true });
   const effects = [{ type: "roleChanged", isActive: false }, { type: "releaseLease" }];
   step(...effects);
   for (const effect of effects) signer.perform(effect);

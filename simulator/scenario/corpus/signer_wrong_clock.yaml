@@ -1,0 +1,19 @@
+# The active node's clock falls behind, so it votes only for its own blocks, at round trips of 300 ms.
+# Covers: RS13
+# yaml-language-server: $schema=../scenario.schema.json
+version: 1
+name: signer_wrong_clock
+seed: 5722
+validators: 4
+topology: { type: uniform, delayMs: [148, 150] }
+protocol: { deltaMsMin: 600, deltaMsMax: 10s, heartbeatMs: 1s, resendMs: 2400 }
+workload: { perSecond: 2, mix: { transfer: 1 } }
+signers:
+  validators: [0]
+  expectTakeover: true
+  faults:
+    - { type: wrongClock, validator: 0, at: 9s }
+faults:
+  - { type: kill, validator: 3, at: 6s }
+phases: { faultsMs: 24.1s, settleMsMax: 90s }
+expect: pass
