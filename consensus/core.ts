@@ -20,6 +20,7 @@ import { askWhenDue, isAnythingPending, repeatAll } from "./resend.ts";
 import { castCommitVotes, castTimeout, castVoteForProposal, lookAgainMs, onBuilt, startBuild } from "./signing.ts";
 import { castSkip, castSkipWithoutRejection } from "./skip_flow.ts";
 import { statusOf } from "./status.ts";
+import { hasTakenOverLostView } from "./takeover.ts";
 import { onVote } from "./vote_flow.ts";
 
 export function createConsensus(options: ConsensusOptions): Consensus {
@@ -157,6 +158,7 @@ function decide(machine: Machine): void {
   endDoubleSignCheck(machine);
   castCommitVotes(machine);
   if (isBeforeGenesis(machine)) return;
+  if (hasTakenOverLostView(machine)) castTimeout(machine);
   if (machine.shouldTimeOut) castTimeout(machine);
   const keepableAtMs = castKeeps(machine);
   castSkip(machine);

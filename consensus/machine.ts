@@ -106,6 +106,8 @@ export interface Machine {
   resumption: { aboveView: View | undefined } | undefined;
   /** R5: time out of this view at once. */
   shouldTimeOut: boolean;
+  /** R5: this core was made for a remote signer's lease, and has not voted for a block yet. */
+  isTakingOver: boolean;
   keeping: Keeping | undefined;
   /** The build under way: view and parent. */
   building: { readonly view: View; readonly parentHash: BlockHash } | undefined;

@@ -30,10 +30,10 @@ import { createVoteCollector } from "./vote_collector.ts";
 export function createMachine(options: ConsensusOptions): Machine {
   const { recovered, domain, validators, self, start = GENESIS_START } = options;
   const { finalHead } = recovered;
-  const count = validators.set.validators.length;
-  assert(count <= VALIDATORS_MAX && validators.totalWeight > 0, "the validator set is within its bounds");
+  const weights = validators.set.validators.map(({ weight }) => weight);
+  assert(weights.length <= VALIDATORS_MAX && validators.totalWeight > 0, "the validator set is within its bounds");
   assert(validators.set.epoch === domain.epoch, "R13: the validator set is of the signing epoch");
-  assert(self === undefined || self < count, "we are a member of the set, or an observer");
+  assert(self === undefined || self < weights.length, "we are a member of the set, or an observer");
   const records = createRecords({ epoch: domain.epoch, finalView: finalHead.view, recovered: recovered.records });
   const certificates = recoverCertificates(records.all(), options);
   const { finalCertificate } = recovered;
@@ -56,10 +56,7 @@ export function createMachine(options: ConsensusOptions): Machine {
     certificates,
     votes: createVoteCollector(options),
     earlyKeeps: new Map(),
-    pacemaker: createPacemaker(
-      options.config,
-      validators.set.validators.map(({ weight }) => weight),
-    ),
+    pacemaker: createPacemaker(options.config, weights),
     seen: createSeenProposals(),
     finalBlocks: scheduleBlocks(recovered, start),
     pendingCommits: new Set(
@@ -86,6 +83,7 @@ export function createMachine(options: ConsensusOptions): Machine {
     stop: recovered.stop ?? foreign,
     resumption: options.resumesSigning === true ? { aboveView: undefined } : undefined,
     shouldTimeOut: false,
+    isTakingOver: recovered.inherited !== undefined,
     keeping: undefined,
     building: undefined,
     timeoutsAsked: undefined,

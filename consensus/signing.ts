@@ -60,6 +60,7 @@ export function castVoteForProposal(machine: Machine): number | undefined {
   const earlyMs = earlyByMs(header, parentOf(machine, block), machine.wallMs);
   if (earlyMs > 0) return lookAgainMs(machine, earlyMs);
   if (isRaiseRefused(machine, block)) return undefined;
+  machine.isTakingOver = false;
   const isFast = isFastBlock(machine, header, parentOf(machine, block));
   persist(machine, header.view, { votedHash: block.blockHash, votedHeight: header.height, ...(isFast && { isVoteFast: true }) });
   cast(machine, {

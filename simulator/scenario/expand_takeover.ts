@@ -1,6 +1,7 @@
 /** SC12: the seeds that time a takeover. No bound holds among the random faults of an ordinary seed, so these have one fault of the
  *  active node on a chain that is otherwise calm, at a random distance and with the timing that suits it. */
 
+import { deltaMsMinFor } from "../../consensus/distance.ts";
 import { assert } from "../../types/assert.ts";
 import { createStream } from "../trace/streams.ts";
 import type { Scenario } from "./manifest.ts";
@@ -23,7 +24,7 @@ export function expandTakeoverSeed(seed: number): Scenario {
   const at = stream.between(...FAULT_AT_MS);
   // The views that a dead leader loses would count against a handover.
   const isNeeded = type !== "handover" && stream.chance(0.5);
-  const deltaMsMin = Math.max(100, 2 * roundTripMs);
+  const deltaMsMin = deltaMsMinFor(roundTripMs);
   const parsed = parseScenario({
     version: 1,
     name: `takeover_${seed}`,

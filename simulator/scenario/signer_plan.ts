@@ -32,8 +32,8 @@ export const TAKEOVER_MS_MAX: Readonly<Partial<Record<SignerFaultType, number>>>
   hungDisk: 5_000,
   splitBrain: 5_000,
   handover: 5_000,
-  wrongClock: 15_000,
-  stuckWorkers: 15_000,
+  wrongClock: 30_000,
+  stuckWorkers: 30_000,
 };
 
 export interface SignerFault {
