@@ -47,24 +47,29 @@ export function scenarioOfSetup({ seed, validators, finality, hasSealing, hasBui
 
 /** UA10: the chain of a setup at a distance, with the settings that a node has there (LT6). Load and length follow the longer views. */
 export function atDistance(chain: Scenario, distance: Distance): Scenario {
-  const { seed, weights, protocol, workload, sealing, phases } = chain;
+  const { seed, weights, protocol, workload, sealing, builders, phases } = chain;
   const deltaMsMin = deltaMsMinFor(distance.roundTripMs);
   const resendMs = Math.max(protocol.resendMs, 4 * deltaMsMin);
   const viewMs = distance.roundTripMs + protocol.proposeDelayMs;
   const periodMs = BUDGET_ROUNDS * weights.length * viewMs;
   // The first samples include the opening of connections, and take a period to fade.
   const fromMs = DEFAULT_SPEED_FROM_MS + periodMs;
-  const slowed = (perSecond: number): number => Math.ceil(perSecond * Math.min(1, (1.5 * NEAR_VIEW_MS) / viewMs));
+  const slowed = (perSecond: number): number => rateAt(perSecond, { viewMs });
   return {
     ...chain,
     topology: topologyAt(distance, { seed, validators: weights.length }),
     protocol: { ...protocol, deltaMsMin, resendMs, pushedTransactionsMax: pushedTransactionsMaxFor(deltaMsMin) },
     workload: { ...workload, perSecond: slowed(workload.perSecond) },
     ...(sealing && { sealing: { ...sealing, perSecond: slowed(sealing.perSecond) } }),
+    ...(builders && { builders: builders.map((builder) => ({ ...builder, bundlesPerSecond: slowed(builder.bundlesPerSecond) })) }),
     phases: { ...phases, faultsMs: fromMs + MEASURED_PERIODS * periodMs },
     expectSpeed: { fromMs },
   };
 }
+
+/** Lowers a rate of the default chain so that a long view gets at most one and a half times its load. */
+export const rateAt = (perSecond: number, { viewMs }: { readonly viewMs: number }): number =>
+  Math.ceil(perSecond * Math.min(1, (1.5 * NEAR_VIEW_MS) / viewMs));
 
 /** UA10: each shape at the longest round trip, and at a drawn one. They are few, because each needs baselines of its own. */
 export function distantChains(chain: Scenario): readonly Scenario[] {

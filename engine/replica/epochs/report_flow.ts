@@ -2,6 +2,7 @@
  *  so they wait with the readiness proofs: only those that would count, one per key. Verifying evidence is costly, so it is accepted only
  *  from validators, and not from one that sent invalid evidence in this epoch. */
 
+import { aheadByMs } from "../../../consensus/proposal_check.ts";
 import { validateEvidence } from "../../../crypto/evidence.ts";
 import { validatorSetContext } from "../../../crypto/hashes.ts";
 import type { ParsedTransaction, Refusal } from "../../../types/application.ts";
@@ -113,6 +114,9 @@ function answerAbsence(context: Context, { linked }: Epochs): void {
   if (member === undefined || !application.query("changesAt", application.height).answeredAbsence) return;
   const { waitingFor } = context.consensus.status;
   if (waitingFor === "stopped" || waitingFor === "start") return;
+  // R14: with a clock so far behind, we vote for no block.
+  const { finalHeader } = context.blocks;
+  if (finalHeader !== undefined && aheadByMs(finalHeader.timeMs, context.wallMs) > 0) return;
   if (hasLinkedQuorum(validators, { ownKey: own.ed25519PublicKey, linked })) send(context, { type: "back", absentMs: member.absentMs });
 }
 
