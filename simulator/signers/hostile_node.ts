@@ -6,7 +6,7 @@ import type { BallotRequest, ChainProof, ToSigner } from "../../types/signer/mes
 import { timeoutPayload, VOTE_KINDS } from "../../types/votes/vote.ts";
 import type { Stream } from "../trace/streams.ts";
 import { areEvidence } from "../trace/vote_kinds.ts";
-import { inventRequests } from "./invented_requests.ts";
+import { type Invention, inventRequests } from "./invented_requests.ts";
 
 /** The node's own client ignores the answers to these ids. */
 export const FIRST_HOSTILE_ID = 2 ** 40;
@@ -18,7 +18,7 @@ export interface HostileNode {
   noteProof(proof: ChainProof): void;
   attack(lease: number): readonly ToSigner[];
   /** Requests that are no evidence, and are meant to block the next holder. */
-  invent(how: { readonly lease: number; readonly hasFastVotes: boolean }): readonly ToSigner[];
+  invent(lease: number, how: Invention): readonly ToSigner[];
 }
 
 export function createHostileNode(stream: Stream): HostileNode {
@@ -28,8 +28,7 @@ export function createHostileNode(stream: Stream): HostileNode {
   return {
     noteSigned: (request) => void signed.push(request),
     noteProof: (proof) => void proofs.push(proof),
-    invent: ({ lease, hasFastVotes }) =>
-      inventRequests(stream, { signed, hasFastVotes }).map((request) => ({ type: "sign", id: id++, lease, request })),
+    invent: (lease, how) => inventRequests(stream, signed, how).map((request) => ({ type: "sign", id: id++, lease, request })),
     attack(lease) {
       const shown: readonly ToSigner[] = proofs.length === 0 ? [] : [{ type: "show", proof: stream.pick(proofs) }];
       const requests = [...signed.slice(-1), stream.pick(signed)].flatMap(conflictsOf);

@@ -8,13 +8,21 @@ import { timeoutPayload, VOTE_KINDS } from "../../types/votes/vote.ts";
 import type { Host } from "../cluster/host.ts";
 import type { Stream } from "../trace/streams.ts";
 
+const FIRST_VIEWS = 3;
 const REQUESTS_MAX = 16;
 const INVENTED_HASH = "cd".repeat(32) as BlockHash;
+
+export interface Invention {
+  readonly hasFastVotes: boolean;
+  /** Chooses the kind of vote that is asked for first, in each near view. So five seeds in a row try all kinds, whatever the timing. */
+  readonly seed: number;
+}
 
 /** `signed`: what the validator has signed so far, which the requests imitate. */
 export function inventRequests(
   stream: Stream,
-  { signed, hasFastVotes }: { readonly signed: readonly BallotRequest[]; readonly hasFastVotes: boolean },
+  signed: readonly BallotRequest[],
+  { hasFastVotes, seed }: Invention,
 ): readonly BallotRequest[] {
   const vote = signed.findLast((request) => request.kind === "vote");
   const proposal = signed.findLast((request) => request.kind === "proposal");
@@ -22,13 +30,15 @@ export function inventRequests(
   const { ballot, admittedBy: entry } = vote;
   const { epoch } = ballot;
   const kinds = VOTE_KINDS.filter((kind) => hasFastVotes || kind !== "fastVote");
-  return Array.from({ length: stream.between(1, REQUESTS_MAX) }, (): BallotRequest => {
-    const ahead = stream.between(0, stream.chance(0.8) ? SIGNER_UNPROVEN_VIEWS : SIGNER_VIEWS_AHEAD);
+  return Array.from({ length: stream.between(FIRST_VIEWS, REQUESTS_MAX) }, (_, index): BallotRequest => {
+    const firstKind = index < FIRST_VIEWS ? kinds[seed % kinds.length] : undefined;
+    const ahead = firstKind ? index : stream.between(0, stream.chance(0.8) ? SIGNER_UNPROVEN_VIEWS : SIGNER_VIEWS_AHEAD);
     const view = View.of(ballot.view + ahead);
     const forged = entry && { ...entry, ballot: { ...entry.ballot, view: View.previous(view) } };
     const admittedBy = [undefined, entry, forged][stream.below(3)];
-    if (proposal !== undefined && stream.chance(0.15)) return { kind: "proposal", header: { ...proposal.header, epoch, view }, admittedBy };
-    const kind = stream.pick(kinds);
+    if (!firstKind && proposal !== undefined && stream.chance(0.15))
+      return { kind: "proposal", header: { ...proposal.header, epoch, view }, admittedBy };
+    const kind = firstKind ?? stream.pick(kinds);
     if (kind === "timeout") return { kind: "vote", ballot: timeoutPayload(epoch, view), admittedBy };
     const blockHash = stream.pick([INVENTED_HASH, ballot.blockHash]);
     return { kind: "vote", ballot: { kind, epoch, view, height: Height.next(ballot.height), blockHash }, admittedBy };

@@ -107,8 +107,9 @@ export class SimulatedSigner {
   takeInventedRequests({ node, lease }: { readonly node: number; readonly lease: number }): void {
     const connection = [...this.#connections.values()].findLast((each) => each.node === node);
     if (connection === undefined) return;
-    const hasFastVotes = canSkipFastVoteOf(this.#host.fixture, this.#validator);
-    for (const message of this.#hostile.invent({ lease, hasFastVotes })) this.#receive(connection, message);
+    const { fixture } = this.#host;
+    const how = { hasFastVotes: canSkipFastVoteOf(fixture, this.#validator), seed: fixture.scenario.seed };
+    for (const message of this.#hostile.invent(lease, how)) this.#receive(connection, message);
   }
 
   #carry(connection: Connection, to: "signer" | "node", deliver: () => void): void {

@@ -16,7 +16,7 @@ const CASES = [
 for (const { name, down, ...chain } of CASES) {
   t.test(`RS10, RS16, FF18: ${name}: the standby works once the hostile node is shut out`, async (t) => {
     const invented = new Set<string>();
-    for (const seed of [1, 2, 3, 4]) {
+    for (const seed of [1, 2, 3, 4, 5]) {
       const { scenario } = parseScenario({
         version: 1,
         seed,
