@@ -2,7 +2,8 @@
 
 /** The default `deltaMsMin` suits round trips up to half of it. */
 const NEAR_DELTA_MS_MIN = 50;
-const DISTANT_DELTA_MS_MIN = 100;
+/** Above 100 ms, which is a usual choice for close validators on slow machines. */
+const DISTANT_DELTA_MS_MIN = 120;
 /** A leader verifies each of them first, which takes about 15 ms for all. */
 const PUSHED_TRANSACTIONS_MAX = 256;
 
