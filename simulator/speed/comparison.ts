@@ -41,8 +41,8 @@ export function baselineOf(scenario: Scenario): Scenario {
   return { ...scenario, name: "baseline", byzantine: [], workload, ...(builders && { builders }) };
 }
 
-/** UA10: the baseline in which the attackers are honest, but as far from everybody as the two farthest validators are from each other.
- *  Undefined if they are that far already. */
+/** UA10: the baseline in which the attackers only lend the chain no speed: they are the longest round trip away from everybody, and
+ *  send no prepare votes. Undefined if they are that far already. */
 export function distantBaselineOf(scenario: Scenario): Scenario | undefined {
   const { topology, byzantine } = scenario;
   if (topology.type === "uniform") return undefined;
@@ -54,7 +54,9 @@ export function distantBaselineOf(scenario: Scenario): Scenario | undefined {
   const roundTripMs = given.map((row, from) => row.map((ms, to) => (from !== to && (moved.has(from) || moved.has(to)) ? longestMs : ms)));
   if (roundTripMs.join() === given.join()) return undefined;
   const regions = sites.map((_, validator) => `site${validator}`);
-  return { ...baselineOf(scenario), topology: { ...topology, regions, matrix: { regions, roundTripMs } } };
+  const schedule = [{ action: "withhold", kinds: ["vote"] }] as const;
+  const silent = [...moved].map((validator) => ({ validator, strategy: "scheduled", chance: 1, schedule }) as const);
+  return { ...baselineOf(scenario), byzantine: silent, topology: { ...topology, regions, matrix: { regions, roundTripMs } } };
 }
 
 export function compareSpeed({ attacked, baseline, leader }: Pick<SpeedComparison, "attacked" | "baseline" | "leader">): SpeedComparison {

@@ -54,6 +54,8 @@ export function atDistance(chain: Scenario, distance: Distance): Scenario {
   const periodMs = BUDGET_ROUNDS * weights.length * viewMs;
   // The first samples include the opening of connections, and take a period to fade.
   const fromMs = DEFAULT_SPEED_FROM_MS + periodMs;
+  // A squatter's backlog takes as many blocks to drain at any distance.
+  const settleMsMax = Math.ceil((phases.settleMsMax * viewMs) / NEAR_VIEW_MS);
   const slowed = (perSecond: number): number => rateAt(perSecond, { viewMs });
   return {
     ...chain,
@@ -62,7 +64,7 @@ export function atDistance(chain: Scenario, distance: Distance): Scenario {
     workload: { ...workload, perSecond: slowed(workload.perSecond) },
     ...(sealing && { sealing: { ...sealing, perSecond: slowed(sealing.perSecond) } }),
     ...(builders && { builders: builders.map((builder) => ({ ...builder, bundlesPerSecond: slowed(builder.bundlesPerSecond) })) }),
-    phases: { ...phases, faultsMs: fromMs + MEASURED_PERIODS * periodMs },
+    phases: { ...phases, faultsMs: fromMs + MEASURED_PERIODS * periodMs, settleMsMax },
     expectSpeed: { fromMs },
   };
 }
