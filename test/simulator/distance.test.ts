@@ -31,17 +31,19 @@ function eventsOf(scenario, type) {
 
 const NO_BLOCKS = [{ kinds: ["proposal"], peers: [0] }];
 
-t.test("LT6, UA9: with settings for its distance, a leader that has to fetch each parent keeps half of its share", async (t) => {
-  const scenario = { ...attacked("oneDistant", NO_BLOCKS, { faultsMs: 18_000 }), expectSpeed: { fromMs: 4_000 } };
-  const { violation, speed } = runScenario(scenario, { modules: [] });
+t.test("LT4, UA9: a leader whose fetch of each parent takes longer than 2Δ keeps half of its share", async (t) => {
+  const scenario = attacked("oneDistant", NO_BLOCKS, { faultsMs: 18_000 });
+  const protocol = { ...scenario.protocol, deltaMsMin: 120, resendMs: 500 };
+  const { violation, speed } = runScenario({ ...scenario, protocol, expectSpeed: { fromMs: 4_000 } }, { modules: [] });
   t.same([violation, speed.leader.validator], [undefined, 0]);
 });
 
-t.test("LT4: with settings for a local network, that leader still makes blocks", async (t) => {
-  const scenario = attacked("oneDistant", NO_BLOCKS, { faultsMs: 14_000 });
-  const protocol = { ...scenario.protocol, deltaMsMin: 50, pushedTransactionsMax: 0 };
-  const blocks = eventsOf({ ...scenario, protocol }, "finalized").flatMap(({ blocks }) => blocks);
-  t.ok(blocks.some(({ header }) => header.proposer === 0));
+t.test("LT6: with settings for its distance, that leader keeps half of all its turns", async (t) => {
+  const blocks = eventsOf(attacked("oneDistant", NO_BLOCKS, { faultsMs: 14_000 }), "finalized")
+    .filter(({ validator, atUs }) => validator === 1 && atUs > 4_000_000)
+    .flatMap(({ blocks }) => blocks);
+  const own = blocks.filter(({ header }) => header.proposer === 0);
+  t.ok(own.length > blocks.length / 8, `${own.length} of ${blocks.length} blocks`);
 });
 
 t.test("LT7: transactions that only one validator was given cost no view a second round trip", async (t) => {
