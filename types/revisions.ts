@@ -299,6 +299,21 @@ export const CHANGES = {
     modules: ["margin"],
     without: "A reduce-only order outlives its position, and can sell a later one.",
   },
+  midpointBeatsBook: {
+    revision: 2,
+    modules: ["markets"],
+    without: "An order that cannot trade can move the midpoint, so that a sealed order pays more than the book would charge.",
+  },
+  screenedLiquidations: {
+    revision: 2,
+    modules: ["margin"],
+    without: "A liquidation order that cannot trade at its limit can set an auction's price for everybody else.",
+  },
+  uncrossedLadders: {
+    revision: 2,
+    modules: ["hidden"],
+    without: "While a spot market is in auction, an order that never trades can move a hidden pool's prices far from the market.",
+  },
   roomToClose: {
     revision: 2,
     modules: ["margin"],

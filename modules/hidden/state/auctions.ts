@@ -163,9 +163,13 @@ export function resultsIn({ tables }: HiddenContext, pool: number): ReturnType<H
 function beginAuction(context: HiddenContext, number: number): void {
   const { tables, block } = context;
   const pool: PoolRecord = entryOf(tables.pools, { pool: number });
+  if (!pool.hasIndex && context.changes.uncrossedLadders && isCrossed(context, pool.market)) return;
   const mid = pool.hasIndex ? indexOf(context, number, pool) : midOf(context, pool.market);
   if (mid === undefined || !isLotInRange(mid * pool.tickValue)) return;
   tables.pools.put({ pool: number }, { ...pool, auctions: pool.auctions + 1 });
   const empty = { orders: 0, isClosed: false, request: 0 };
   tables.auctions.put({ pool: number }, { number: pool.auctions + 1, mid, closesAtMs: block.timeMs + pool.collectMs, ...empty });
 }
+
+/** HO5: orders that wait for a public auction can have any price, and be cancelled before it. */
+const isCrossed = ({ markets }: HiddenContext, market: number): boolean => markets.best(market, false) >= markets.best(market, true);

@@ -6,7 +6,7 @@ import { Height } from "../../../types/ids.ts";
 import { tableLayoutOf } from "../../../types/modules/table_layout.ts";
 import { FREE_NONCE_MIN } from "../../../types/sealing/key_holder.ts";
 import { buildTransaction } from "../../../types/transactions/transaction.ts";
-import { BTC, COIN, DOLLAR, idOf, SPOT, USD } from "../../margin/sim/fixture.ts";
+import { BTC, COIN, DOLLAR, idOf, order as publicOrder, SPOT, USD } from "../../margin/sim/fixture.ts";
 import { balanceOf } from "../../margin/sim/invariants.ts";
 import { hidden } from "../api.ts";
 import { encodeScalar } from "../crypto/scalars.ts";
@@ -241,4 +241,23 @@ t.test("HO1: a plan activates the module on a running chain, and its pools wait 
     ["auction", "margin"],
   );
   t.equal(fixture.send(NAMES[0], ["deposit", fixture.owner(NAMES[0], pool).deposit("cash", 1)]), "ok");
+});
+
+t.test("HO5: a bid that crosses the public book and is cancelled before its auction moves no ladder", async (t) => {
+  const mids = [1, 2].map((revision) => {
+    const fixture = new HiddenFixture({ revision });
+    const bid = publicOrder("buy", 10, 12_000, { market: SPOT });
+    fixture.run([["venue", { type: "marketSet", market: SPOT, state: "open", batchMs: 5 * COLLECT_MS }]]);
+    fixture.run([["maker", bid]], { afterMs: COLLECT_MS });
+    fixture.run([["maker", { type: "cancel", subaccount: 0, market: SPOT, id: bid.id }]]);
+    return fixture.tables.auctions.get({ pool })?.mid;
+  });
+  t.same(mids, [11_005, 10_000]);
+});
+
+t.test("HO5: a bid of ten dollars that lives for one block moves the mid within the spread", async (t) => {
+  const fixture = new HiddenFixture({ revision: 2 });
+  const tillMs = fixture.chain.timeMs + COLLECT_MS + 1;
+  fixture.run([["maker", publicOrder("buy", 10, 10_008, { market: SPOT, tillMs })]], { afterMs: COLLECT_MS });
+  t.equal(fixture.tables.auctions.get({ pool })?.mid, 10_009);
 });

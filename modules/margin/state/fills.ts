@@ -175,8 +175,8 @@ export class Fills {
   covered(account: Account, contract: Contract, flags: number, price: number, wanted: number): number {
     const side = (flags & ORDER_FLAGS.sell) !== 0 ? this.#seller : this.#buyer;
     side.load(this.#store, account, contract, flags);
-    const size = this.#cut(side, contract, wanted);
-    if (size === 0 || side.isForced) return neededLots(side, contract, size, price);
+    const size = neededLots(side, contract, this.#cut(side, contract, wanted), price);
+    if (size === 0 || (side.isForced && !side.changes.screenedLiquidations)) return size;
     if (size > lotsMaxOf(contract) + side.reducible) return 0;
     side.fee = feeOf(side, contract, size, price, AUCTION);
     side.isAuction = true;

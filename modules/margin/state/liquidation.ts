@@ -10,6 +10,7 @@
  *  Top-ups and the last two stages come before new marks take effect (losses.ts), so no equity is ever negative. Accounts are selected
  *  for liquidation after the block's transactions, so a deposit can still save one. Their orders trade before all other takers. */
 
+import { WEIGHT_WORK } from "../../markets/limits.ts";
 import { ORDER_FLAGS, type SendOrder } from "../../markets/state/service.ts";
 import { LIQUIDATION_WORK, OVERDUE_SECONDS } from "../limits.ts";
 import { Backstops } from "./backstops.ts";
@@ -47,9 +48,11 @@ export function selectForLiquidation(store: Store): LiquidationQueues {
   const { work, changes } = store.context;
   const second = Math.floor(store.context.block.timeMs / 1_000);
   const queues = new Map<number, number[]>();
-  const enqueue = ({ market }: Contract, { slot }: Account): void => {
+  const enqueue = ({ market }: Contract, account: Account): void => {
+    // X250: an auction may search for a tighter limit, as for any reduce-only order.
+    if (changes.screenedLiquidations) work.block.count(WEIGHT_WORK * (valuationWorkOf(account) - 1));
     if (!queues.has(market)) queues.set(market, []);
-    queues.get(market)?.push(slot);
+    queues.get(market)?.push(account.slot);
   };
   let backstops: Backstops | undefined;
   const select = (account: Account): Backstops => {

@@ -78,7 +78,7 @@ for (const [title, reaches, plan] of PLANS) {
   });
 }
 
-t.test("X314: a far ask lifts the midpoint to 104, and a small buyer still gets the ask at 101", async (t) => {
+t.test("X314: a far ask lifts the midpoint to 104, and a buyer of 3 still gets the book's mean of 103.67", async (t) => {
   const people = ["maker", "small", "large", "seller"].map(personOf);
   const chain = new Chain({
     people,
@@ -103,7 +103,7 @@ t.test("X314: a far ask lifts the midpoint to 104, and a small buyer still gets 
   const plans: readonly Omit<BlockPlan, "afterMs">[] = [
     { open: people.map((sender) => ({ sender, operations })) },
     { open: [order("maker", 20, 99), order("maker", -2, 101), order("maker", -20, 109)] },
-    { sealed: [order("small", 1, 109), order("large", 10, 109), order("seller", -10, 99)] },
+    { sealed: [order("small", 3, 109), order("large", 10, 109), order("seller", -10, 99)] },
   ];
   for (const plan of plans) {
     const reports = chain.reports([{ feed: 1, price: 10_000 }], 1_000);

@@ -40,8 +40,24 @@ function meetAtMidpoint(takers: readonly ModelOrder[], step: ModelStep): void {
   const price = (bid + ask) / 2n;
   const betterFor = ({ side }: ModelOrder): bigint =>
     sizeOf(step.queue(otherSide(side)).filter((order) => order.price !== price && allows(order, price)));
-  const willing = candidates.filter((order) => allows(order, price) && order.size > betterFor(order));
+  const prefersBook = (order: ModelOrder): boolean => {
+    if (!step.model.changes.midpointBeatsBook) return order.size <= betterFor(order);
+    return order.side === "buy" ? valueInBook(order, ask, step) < price * order.size : valueInBook(order, bid, step) > price * order.size;
+  };
+  const willing = candidates.filter((order) => allows(order, price) && !prefersBook(order));
   pairAtMidpoint(willing, step, { price, needsCapacity: false });
+}
+
+/** The sum of the prices of a taker's lots in the book, if none were worse than `edge`. */
+function valueInBook({ side, size }: ModelOrder, edge: bigint, step: ModelStep): bigint {
+  let missing = size;
+  let value = 0n;
+  for (const order of step.queue(otherSide(side)).filter((each) => allows(each, edge))) {
+    const lots = least(missing, order.size);
+    value += lots * order.price;
+    missing -= lots;
+  }
+  return value + missing * edge;
 }
 
 /** The price at which a side of the book adds up to `size`. */

@@ -2,6 +2,7 @@
 
 import type { NodeList } from "../../../ledger/tables/hash_batch.ts";
 import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
+import { lotsBetterThan } from "../earlier/midpoint.ts";
 import { isWithin, type MarketStep } from "./market_step.ts";
 import type { OrderBook } from "./order_book.ts";
 
@@ -39,7 +40,9 @@ export function findMidpoint(step: MarketStep, sealed: NodeList): Midpoint | und
   if (low === 0 || high - low < 2) return undefined;
   const price = Math.floor((low + high) / 2);
   const takingPart = (positions: readonly number[], isSell: boolean): readonly number[] => {
-    const better = lotsBetterThan(step, !isSell, price);
+    const better = step.state.changes.midpointBeatsBook
+      ? lotsBetterOnAverage(step, { isSell: !isSell, midpoint: price, edge: isSell ? low : high })
+      : lotsBetterThan(step, !isSell, price);
     return positions.filter((index) => {
       const order = sealed.items[index] as number;
       return isWithin(isSell, price, step.priceOf(order)) && step.sizeOf(order) > better;
@@ -67,11 +70,21 @@ function priceReaching({ book, market, state }: MarketStep, isSell: boolean, siz
   return 0;
 }
 
-/** The lots of a side at prices that a taker prefers to the midpoint. They lie within the levels that gave the midpoint. */
-function lotsBetterThan({ book, market }: MarketStep, isSell: boolean, midpoint: number): number {
+/** The greatest size whose mean price on this side of the book is better for a taker than the midpoint. `edge` is the side's price that
+ *  gave the midpoint. It counts as unlimited, so no further level is read. */
+function lotsBetterOnAverage(
+  { book, market }: MarketStep,
+  { isSell, midpoint, edge }: { readonly isSell: boolean; readonly midpoint: number; readonly edge: number },
+): number {
   let lots = 0;
-  for (let price = book.best(market, isSell); isSell ? price < midpoint : price > midpoint; price = book.worse(market, isSell, price)) {
-    lots += book.totalAt(market, isSell, price).size;
+  let saved = 0n;
+  for (let price = book.best(market, isSell); ; price = book.worse(market, isSell, price)) {
+    const excess = BigInt(isSell ? price - midpoint : midpoint - price);
+    if (lots === 0 && excess >= 0n) return 0;
+    const { size } = book.totalAt(market, isSell, price);
+    const left = saved - excess * BigInt(size);
+    if (price === edge || left <= 0n) return lots + Number((saved - 1n) / excess);
+    lots += size;
+    saved = left;
   }
-  return lots;
 }

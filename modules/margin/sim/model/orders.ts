@@ -303,7 +303,7 @@ function fill(model: Model, trade: Trade, parties: readonly [Party, Party]): voi
 function covered(model: Model, party: Party, { size: asked, price }: Fill): bigint {
   if (isBarred(model, party)) return 0n;
   const size = onlyReduces(party) ? min(asked, closable(model, party, price)) : asked;
-  if (has(party, "forced")) return size;
+  if (has(party, "forced") && (size === 0n || !model.context.changes.screenedLiquidations)) return size;
   const { contract } = party;
   const terms = { fee: feeOf(party, { size, price }, "auction"), longs: contract.longs, isAuction: true };
   if (size <= amounts.lotsMaxOf(contract) + reducible(party) && stands(model, party, { size, price }, terms)) return size;

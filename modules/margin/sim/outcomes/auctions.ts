@@ -32,7 +32,7 @@ export function auctionPrices({ reach }: Setting): OutcomeCheck {
 const describeFill = ({ market, size, price }: FillEvent): string => `the auction of market ${market} trades ${size} lots at ${price}`;
 
 /** `book` is that before the first trade, which is the event `at`. No event tells whether an order that ended just before it failed in
- *  the screening or at its trade. Such an order may have led to the mark, but only a stop or a liquidation to another price. */
+ *  the screening or at its trade. Such an order may have led to the mark, but to no other price. */
 function possiblePrices({ book: after, events, contract, conditions }: Step, book: Book, at: number): number[] {
   const sizes = screenedSizes(after, events.slice(at));
   const offers: Offer[] = book.orders.map((order) => ({ ...order, size: sizes.get(keyOf(order)) ?? order.size }));
@@ -41,14 +41,12 @@ function possiblePrices({ book: after, events, contract, conditions }: Step, boo
   const traded = totalSize(events.filter((event) => event.type === "fill"));
   const { price, volume } = clear(offers, conditions);
   if (openInterest - traded + volume > openInterestMax) return [mark];
-  const prices = [price];
   for (const event of events.slice(0, at).reverse()) {
     if (event.type !== "gone") break;
     offers.push(event);
-    if (event.why === "money" && isSent(event)) prices.push(clear(offers, conditions).price);
   }
   const mayRaiseRate = 2 * (openInterest + traded + clear(offers, conditions).volume) >= openInterestMax;
-  return mayRaiseRate ? [...prices, mark] : prices;
+  return mayRaiseRate ? [price, mark] : [price];
 }
 
 /** Screening cuts a reduce-only order without an event, so its size is the next one that is seen. */

@@ -3,7 +3,7 @@
 import { rowsOf } from "../../../../simulator/modules/reading.ts";
 import type { Side } from "../../../../types/markets/markets.ts";
 import { oracles } from "../../../oracles/api.ts";
-import { type Book, describeOrder, keyOf, signOf, totalSize } from "./book.ts";
+import { type Book, describeOrder, keyOf, signOf } from "./book.ts";
 import type { OutcomeCheck, Perpetual, Setting } from "./observed.ts";
 
 /** X32: the rate without a premium, how far any other rate lies within its premium, and the size whose price counts. */
@@ -60,7 +60,7 @@ function offeredPpm({ book, unit, contract: { mark, tickValue } }: Perpetual, si
   return Math.ceil((1e6 * ticks) / (lots * mark));
 }
 
-/** Whatever has set the midpoint, nobody trades there whom the book alone would have filled at better prices. */
+/** Whatever has set the midpoint, nobody trades there whom the book alone would have filled at a better mean price. */
 export function midpoints({ reach }: Setting): OutcomeCheck {
   return function* ({ steps }) {
     const seen = new Set<string>();
@@ -71,9 +71,15 @@ export function midpoints({ reach }: Setting): OutcomeCheck {
         for (const party of [event.buyer, event.seller].filter((each) => !seen.has(keyOf(each)))) {
           seen.add(keyOf(party));
           const side = party === event.buyer ? "sell" : "buy";
-          const better = totalSize(book.side(side).filter(({ price }) => signOf(side) * (price - event.price) > 0));
-          if (better >= event.size + party.left)
-            yield `${describeOrder(party)} trades at a midpoint of ${event.price}, although ${better} lots rest at better prices`;
+          let missing = event.size + party.left;
+          let saved = 0;
+          for (const { price, size } of book.side(side)) {
+            const lots = Math.min(size, missing);
+            saved += lots * signOf(side) * (price - event.price);
+            missing -= lots;
+          }
+          if (missing === 0 && saved > 0)
+            yield `${describeOrder(party)} trades at a midpoint of ${event.price}, although the book would save it ${saved} ticks`;
         }
       }
     }
