@@ -106,11 +106,17 @@ t.test("X270, X316: a liquidation whose equity went in another market sets no pr
   fixture.must(["venue", { type: "marketSet", market: BTC, state: "open", auctionAtMs: fixture.timeMs + 2_500 }]);
   fixture.must(["bob", order("buy", 1_000, 8_950, { market: ETH }), order("buy", 100, 8_000)]);
   fixture.second({ [BTC]: 9_150, [ETH]: 9_150 });
-  fixture.second({}, [
+  // The markets take turns, and BTC has to be matched before ETH.
+  fixture.run();
+  const { events } = fixture.second({}, [
     ["carol", order("buy", 1_000, 9_140)],
     ["dave", order("sell", 1_000, 8_960)],
   ]);
   t.same([fixture.sizeOf("alice"), fixture.sizeOf("alice", ETH)], [1_000, 0]);
+  t.has(
+    events.find(({ name }) => name === "liquidating"),
+    { market: BTC, limit: 8_922 },
+  );
   const outcomes = new Outcomes();
   for (const afterMs of [1, 600]) {
     const block = fixture.block([], afterMs);

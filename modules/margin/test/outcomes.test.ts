@@ -113,7 +113,7 @@ t.test("X314: a far ask lifts the midpoint to 104, and a buyer of 3 still gets t
   t.ok(reached.has("X314 midpoint"));
 });
 
-t.test("X310 to X316: random steps violate nothing, and reach the rare cases", async (t) => {
+t.test("X310, X311, X312, X313, X314, X315, X316: random steps violate nothing, and reach the rare cases", async (t) => {
   const missed = new Set(CASES);
   for (let seed = 1; seed <= SEEDS; seed++) {
     const { violation, reached } = follow(crowdedPlanOf(seed));
