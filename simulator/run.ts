@@ -92,7 +92,7 @@ function runBesideBaseline(scenario: Scenario, options: RunOptions): RunResult {
   const ofBaseline = calm.result.violation ?? distant.result.violation;
   if (ofBaseline !== undefined) return failed({ ...ofBaseline, detail: `In the run without the attack: ${ofBaseline.detail}` });
   const leader = leastShareOf(scenario, { attacked: blocksByLeader, calm: calm.blocksByLeader });
-  const speed = compareSpeed({ attacked, baseline: distant.speed, leader });
+  const speed = { ...compareSpeed({ attacked, baseline: distant.speed, leader }), ...(distant !== calm && { calm: calm.speed }) };
   const violation = findSpeedViolation(speed, scenario.phases.faultsMs * 1_000);
   return { ...(violation === undefined ? result : failed(violation)), speed };
 }

@@ -136,7 +136,6 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
     onSave: (validator, durable, edge) => cluster.onSave(validator, durable, edge),
     ...peers,
   };
-  // A standby has its connections before it takes over.
   const reconnect = (node: number): void => renewLinks([node], [...nodes.keys()]);
   const pairs: Pairs | undefined = scenario.signers && new Pairs({ host, nodeAt: (node) => nodes[node] as SimulatedValidator, reconnect });
 
@@ -145,8 +144,8 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
 
   const isRunning = (index: number): boolean => nodes[index]?.state === "up" || nodes[index]?.state === "paused";
 
-  /** A link comes up when both ends run and can reach each other, and goes down when one of them stops. */
   function refreshLinks(): void {
+    // A link comes up when both ends run and can reach each other, and goes down when one of them stops.
     for (let left = 0; left < nodeCount; left++) {
       for (let right = left + 1; right < nodeCount; right++) {
         const canConnect = isRunning(left) && isRunning(right) && network.isOpen(left, right) && network.isOpen(right, left);
@@ -162,6 +161,7 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
   }
 
   function renewLinks(from: readonly number[], to: readonly number[]): void {
+    // This takes no handshake, since a standby has its connections before it takes over.
     for (const left of from) {
       for (const right of to) {
         for (const link of [left * nodeCount + right, right * nodeCount + left]) {

@@ -12,6 +12,8 @@ export interface SpeedComparison {
   readonly ratios: SpeedRatios;
   /** UA9: the honest leader that has lost most. Only simulated runs measure it. */
   readonly leader?: LeaderShare | undefined;
+  /** UA10: the speed without any attacker, where that is not the baseline. No limit applies to it. */
+  readonly calm?: Speed;
   /** The greatest of the ratios' shares of their limits: 0.5 for a run as fast as its baseline, above 1 for a violation. */
   readonly severity: number;
 }
@@ -98,7 +100,7 @@ export function findSpeedViolation(comparison: SpeedComparison, atUs: number): V
 }
 
 /** For example `blocks 0.80 (32.0 of 40.0 a second), transactions 1.00 (…), median 1.50 (75 against 50 ms), admitted 1.00`. */
-export function describeSpeed({ attacked, baseline, ratios, leader }: SpeedComparison): string {
+export function describeSpeed({ attacked, baseline, ratios, leader, calm }: SpeedComparison): string {
   const rate = (figure: "blocksPerSecond" | "transactionsPerSecond"): string =>
     `${attacked[figure].toFixed(1)} of ${baseline[figure].toFixed(1)} a second`;
   const medians = (["openMedianMs", "sealedMedianMs"] as const).flatMap((figure) => {
@@ -112,5 +114,6 @@ export function describeSpeed({ attacked, baseline, ratios, leader }: SpeedCompa
     `median ${ratios.median.toFixed(2)} (${medians.join(", ") || "no transactions"})`,
     `admitted ${ratios.admitted.toFixed(2)}`,
     ...(leader === undefined ? [] : [`share of leader ${leader.validator} ${leader.ratio.toFixed(2)}`]),
+    ...(calm === undefined ? [] : [`blocks against a healthy chain ${(attacked.blocksPerSecond / calm.blocksPerSecond).toFixed(2)}`]),
   ].join(", ");
 }
