@@ -12,7 +12,7 @@ export interface Connections {
   closeAll(): void;
 }
 
-/** An address with more than this share of the connections makes room before any other does. */
+/** An address with more than this share of the connections makes room before any other does. So do idle ones, if they are as many. */
 const HEAVY_SHARE = 1 / 8;
 
 export function limitConnections(server: Server, connectionsMax: number): Connections {
@@ -33,7 +33,8 @@ export function limitConnections(server: Server, connectionsMax: number): Connec
     const { largest } = shares;
     const among = largest.size > HEAVY_SHARE * connectionsMax ? largest : open;
     for (const socket of idle) if (among.has(socket)) return socket;
-    return shares.replaceableBy(address);
+    // A proxy may have a request under way on all of its connections, and must not lose them to others' idle ones.
+    return idle.size > HEAVY_SHARE * connectionsMax ? idle.values().next().value : shares.replaceableBy(address);
   }
 
   server.on("connection", (socket: Socket) => {

@@ -87,7 +87,7 @@ t.test("Z3: at the limit of waits for finality, another address ends the oldest 
   t.equal((await Promise.all(waits)).map(({ status }) => status).join(), "200,200,503,200,503");
 });
 
-t.test("Z3: one address has a request under way on every connection, others get in and stay", async (t) => {
+function serverOfSixteen() {
   const server = new EventEmitter();
   limitConnections(server, 16);
   const closed: string[] = [];
@@ -96,6 +96,19 @@ t.test("Z3: one address has a request under way on every connection, others get 
     server.emit("connection", socket);
     return socket;
   }
+  return { server, closed, connect };
+}
+
+t.test("Z3: others' idle connections neither end a proxy's requests nor keep it out", async (t) => {
+  const { server, closed, connect } = serverOfSixteen();
+  for (let index = 0; index < 8; index++) server.emit("request", { socket: connect(FIRST, "proxy") }, new EventEmitter());
+  for (let index = 0; index < 10; index++) connect(`127.0.1.${index}`, `idle ${index}`);
+  connect(FIRST, "proxy");
+  t.strictSame(closed, ["idle 0", "idle 1", "idle 2"]);
+});
+
+t.test("Z3: one address has a request under way on every connection, others get in and stay", async (t) => {
+  const { server, closed, connect } = serverOfSixteen();
   for (let index = 0; index < 16; index++) server.emit("request", { socket: connect(FIRST, `slow ${index}`) }, new EventEmitter());
   connect(SECOND, "other");
   connect(SECOND, "another");
