@@ -133,6 +133,8 @@ export interface ConsensusConfig {
   readonly resendMs: number;
   /** R15: from this height on we propose and vote for blocks that raise the rules to 2; undefined: we leave them as they are. */
   readonly newRulesFromHeight?: Height | undefined;
+  /** FF19: the operator says that a hostile node had our remote signer when the chain halted in this view. */
+  readonly disownedView?: number | undefined;
   /** E26: the distance between the heights at which every node takes a snapshot. */
   readonly commonHeightsApart: number;
 }

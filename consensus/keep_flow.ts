@@ -3,12 +3,14 @@
 
 import { hasWeightToBeat, isAgainst, isHeaderSigned } from "../crypto/evidence.ts";
 import type { BlockHash, ValidatorIndex } from "../types/ids.ts";
+import { SIGNER_UNPROVEN_VIEWS } from "../types/signer/messages.ts";
 import type { SignedHeader } from "../types/votes/evidence.ts";
+import { thresholdsOf } from "../types/votes/fast_finality.ts";
 import type { NoFcProof } from "../types/votes/no_fc_proof.ts";
 import type { SignedVote, VotePayload } from "../types/votes/vote.ts";
 import type { TreeBlock } from "./block_tree.ts";
 import { mayBeFast } from "./fast_blocks.ts";
-import { canSign, emit, type Keeping, type Machine } from "./machine.ts";
+import { canSign, emit, type Keeping, type Machine, weightOf } from "./machine.ts";
 import { earlyByMs } from "./proposal_check.ts";
 import { fastVoteOf, validateKeep } from "./safety_rules.ts";
 import { cast, signingState } from "./signing.ts";
@@ -73,7 +75,8 @@ function keepIfValid(
   if (waitMs > 0) return machine.nowMs + waitMs;
   keeping.hasOwnNoFcProof ||= persistNoFcProof(machine);
   const { blockHash } = block;
-  if (!validateKeep(signingState(machine, machine.view), { blockHash, hasOwnNoFcProof: keeping.hasOwnNoFcProof }).ok) return undefined;
+  const hasOwnNoFcProof = keeping.hasOwnNoFcProof || isFastVoteDisowned(machine);
+  if (!validateKeep(signingState(machine, machine.view), { blockHash, hasOwnNoFcProof }).ok) return undefined;
   castKeep(machine, keeping, { ...voted, kind: "keep" });
   return undefined;
 }
@@ -91,6 +94,25 @@ export function opponentsOf(machine: Machine, ballot: VotePayload): ReadonlyMap<
     if (isAgainst(slot.vote.ballot, ballot) && confirmSlot(machine, slot)) against.set(slot.vote.validator, slot.vote);
   }
   return against;
+}
+
+/** More than p have voted against the block of this fast vote, so an FC of it needs an equivocation by one of them. */
+export function isOpposedBeyondSlack(machine: Machine, ballot: VotePayload): boolean {
+  return weightOf(machine, opponentsOf(machine, ballot).keys()) > thresholdsOf(machine.options.validators).slack;
+}
+
+/** RS10: our fast vote of the current view, if it came with a remote signer's grant. */
+export function inheritedFastVoteOf({ options, view }: Machine): VotePayload | undefined {
+  const record = options.recovered.inherited?.find((each) => each.view === view);
+  return record && fastVoteOf(record);
+}
+
+/** FF19: stands for a no-FC proof. By the operator's word this validator is one of the faulty ones here, so no FC relies on it. */
+export function isFastVoteDisowned(machine: Machine): boolean {
+  const { disownedView } = machine.options.config;
+  if (disownedView === undefined || machine.view < disownedView || machine.view > disownedView + SIGNER_UNPROVEN_VIEWS) return false;
+  const ballot = inheritedFastVoteOf(machine);
+  return ballot !== undefined && isOpposedBeyondSlack(machine, ballot);
 }
 
 /** FF5: returns false unless verified signatures beat the block of our fast vote. */

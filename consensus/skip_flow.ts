@@ -3,11 +3,10 @@
  *  FF18 skips also end a view in which a faulty node has had its remote signer record a fast vote that nobody can keep. */
 
 import { ValidatorIndex } from "../types/ids.ts";
-import { thresholdsOf } from "../types/votes/fast_finality.ts";
 import { rejectionPayload, skipPayload } from "../types/votes/skip.ts";
 import type { VotePayload } from "../types/votes/vote.ts";
-import { castKeep, keepingOf, opponentsOf, persistNoFcProof } from "./keep_flow.ts";
-import { canSign, type Machine, weightOf } from "./machine.ts";
+import { castKeep, inheritedFastVoteOf, isFastVoteDisowned, isOpposedBeyondSlack, keepingOf, persistNoFcProof } from "./keep_flow.ts";
+import { canSign, type Machine } from "./machine.ts";
 import { fastVoteOf } from "./safety_rules.ts";
 import { confirmSlot } from "./vote_flow.ts";
 
@@ -36,14 +35,12 @@ export function castSkipWithoutRejection(machine: Machine): void {
   const { hasTimedOut, isVoteFast } = machine.records.get(view);
   if (!hasTimedOut || !canSign(machine)) return;
   const skip = skipPayload(machine);
-  const hasReason = isVoteFast
-    ? options.recovered.inherited?.some((record) => record.view === view && record.isVoteFast)
-    : machine.votes.slotsFor(skip).length > 0;
+  const hasReason = isVoteFast ? inheritedFastVoteOf(machine) !== undefined : machine.votes.slotsFor(skip).length > 0;
   if (!hasReason || !options.changesAt?.(machine.tree.root.executedHeight).skipsWithoutAll) return;
   const keeping = keepingOf(machine);
   if (keeping.kept.has(skip.blockHash)) return;
   keeping.hasOwnNoFcProof ||= persistNoFcProof(machine);
-  if (!isVoteFast || keeping.hasOwnNoFcProof) castKeep(machine, keeping, skip);
+  if (!isVoteFast || keeping.hasOwnNoFcProof || isFastVoteDisowned(machine)) castKeep(machine, keeping, skip);
 }
 
 /** The validators whose rejection of the current view we hold. */
@@ -70,5 +67,5 @@ function isSkipAllowedByAll(machine: Machine, own: VotePayload | undefined): boo
   if (rejecters.length < validators.set.validators.length) return false;
   const slots = rejecters.flatMap((validator) => machine.votes.slotsFor(rejectionPayload(machine, validator)));
   if (!slots.every((slot) => confirmSlot(machine, slot))) return false;
-  return own === undefined || weightOf(machine, opponentsOf(machine, own).keys()) > thresholdsOf(validators).slack;
+  return own === undefined || isOpposedBeyondSlack(machine, own);
 }

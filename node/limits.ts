@@ -125,7 +125,7 @@ export const HEIGHT_DISTANCES: HeightDistances = {
 /** The replica's local settings, on which nodes need not agree. Times in ms, sizes in bytes. */
 export function replicaConfig(
   parameters: ChainParameters,
-  chosen: Pick<NodeConfig, "bids" | "newRulesFromHeight" | "returnedLanes" | "checkpoint">,
+  chosen: Pick<NodeConfig, "bids" | "newRulesFromHeight" | "returnedLanes" | "checkpoint" | "signer">,
   {
     pacing,
     unproven,
@@ -145,6 +145,7 @@ export function replicaConfig(
       deltaMsMax,
       heartbeatMs,
       newRulesFromHeight,
+      disownedView: chosen.signer?.disownedView,
       resendMs: Math.max(500, 4 * deltaMsMin),
       get proposeDelayMs() {
         return pacing.delayMs;

@@ -28,7 +28,7 @@ export interface NodeConfig {
   readonly keyFile: string;
   readonly passphraseEnv: string;
   /** RS7: the remote signer that has the validator's keys. `keyFile` is then a node's key file. Left out: the keys are local. */
-  readonly signer?: { readonly address: string; readonly key: string } | undefined;
+  readonly signer?: { readonly address: string; readonly key: string; readonly disownedView?: number | undefined } | undefined;
   readonly dataDirectory: string;
   /** A second copy of the store's counter, outside the data directory. It reveals a rollback of the whole directory. */
   readonly counterFile: string | undefined;
@@ -170,6 +170,9 @@ const signer = strict({
     .regex(/^[0-9a-f]{64}$/i, signerKeyError)
     .toLowerCase()
     .describe("The public key of the signer's connections, in hex."),
+  disownedView: integer(1, Number.MAX_SAFE_INTEGER)
+    .optional()
+    .describe("Only after a hostile node was shut out: the view in which its fast vote halts the chain. Never set it after a crash."),
 });
 
 export const configSchema = strict({

@@ -54,3 +54,31 @@ t.test("FF6: an inherited fast vote with a wrong height does not prevent the kee
   driver.vote(2, FAST_A);
   t.same(ballotsOf(driver).at(-1), { ...FAST_A, kind: "keep" });
 });
+
+t.test("FF19: a disowned fast vote is skipped in five views only, if it is inherited and more than p oppose it", async (t) => {
+  const record = { ...INVENTED, view: 6 };
+  const heir = { records: [emptySafetyRecord(0, 6)], inherited: [record] };
+  function skips(disownedView: number | undefined, timeouts = [2, 3], recovered: object = heir): boolean {
+    const driver = fastDriver({ recovered, config: { disownedView } });
+    driver.giveUp();
+    for (const validator of timeouts) driver.vote(validator, timeoutOf(6));
+    return ballotsOf(driver).some(isSkip);
+  }
+  t.same(
+    [undefined, 1, 2, 6, 7].filter((view) => skips(view)),
+    [2, 6],
+  );
+  t.same([skips(6, [2]), skips(6, [2, 3], { records: [record] })], [false, false]);
+});
+
+t.test("FF19: after a disowned fast vote, the block of the others is kept", async (t) => {
+  function keeps(disownedView: number | undefined, recovered: object): boolean {
+    const driver = fastDriver({ recovered, config: { disownedView } });
+    driver.offer(A);
+    driver.giveUp();
+    for (const validator of [1, 2]) driver.vote(validator, FAST_A);
+    return ballotsOf(driver).some(({ kind, blockHash }) => kind === "keep" && blockHash === FAST_A.blockHash);
+  }
+  const heir = { inherited: [INVENTED] };
+  t.same([keeps(1, heir), keeps(undefined, heir), keeps(1, { records: [INVENTED] })], [true, false, false]);
+});
