@@ -2,6 +2,7 @@
  *  an inclusion list its first entries. Otherwise a faulty validator could add a round trip to every view, by giving a transaction to only
  *  one of the others. */
 
+import type { ParsedTransaction } from "../../../types/application.ts";
 import type { InclusionList } from "../../../types/sealing/inclusion_list.ts";
 import { createPlainFields } from "../../../types/transactions/plain.ts";
 import type { Context } from "../context.ts";
@@ -14,7 +15,9 @@ const PUSHED_BYTES_MAX = 128 * 1024;
 export function pushContents(context: Context, contents: Contents): void {
   const { pushedTransactionsMax = 0 } = context.config;
   if (contents.length > pushedTransactionsMax || contents.bytes > PUSHED_BYTES_MAX) return;
-  const transactions = contents.encoded("copied").filter((bytes) => mayPublish(context, bytes));
+  const transactions = contents
+    .encoded("copied")
+    .filter((bytes, position) => isAdmitted(context, contents.objectAt(position)) && mayPublish(context, bytes));
   if (transactions.length > 0) context.outbox.effects.push({ type: "gossipTransactions", transactions });
 }
 
@@ -37,6 +40,13 @@ export function pushEntries(
     transactions.push(bytes);
   }
   if (transactions.length > 0) outbox.effects.push({ type: "gossipTransactions", transactions });
+}
+
+/** A list can name a sealed transaction that we know only from a faulty leader's block, where no rule of the pool applies. Peers would
+ *  penalize us for one that pays no fee, for example. */
+function isAdmitted({ sealing }: Context, transaction: ParsedTransaction | undefined): boolean {
+  if (transaction?.sealed === undefined) return true;
+  return (sealing?.pool.get(transaction.hash) ?? sealing?.listed.get(transaction.hash)) !== undefined;
 }
 
 /** SP11: a plain transaction may be merely attested, and we answer for what we send. */
