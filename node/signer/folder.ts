@@ -39,6 +39,7 @@ export async function createSignerFolder(given: {
   readonly cost?: number;
   readonly listen: string;
   readonly leaseMs?: number | undefined;
+  readonly requireProofs?: boolean;
   readonly nodes: readonly { readonly name: string; readonly keyFile: string }[];
 }): Promise<{ readonly signerKey: string }> {
   const { folder, keys, passphrase, listen, leaseMs, cost = KEY_FILE_COST_DEFAULT } = given;
@@ -55,7 +56,7 @@ export async function createSignerFolder(given: {
   const signerKey = writeFolder(files, folder, {
     genesis: await readBytes(given.genesis, "genesis"),
     keyFile,
-    config: { listen, leaseMs, nodes },
+    config: { listen, leaseMs, requireProofs: given.requireProofs, nodes },
   });
   RecordFile.create({ files, folder, counterFile: undefined }, record).close();
   return { signerKey };

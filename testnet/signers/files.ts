@@ -32,6 +32,7 @@ export async function moveToSigners(files: NetworkFiles, layout: readonly Signed
       cost: KEY_FILE_COST_MIN,
       listen: `${HOST}:${port}`,
       leaseMs,
+      requireProofs: true,
       nodes: nodes.map(({ name, folder }) => ({ name, keyFile: join(folder, NODE_KEY_FILE) })),
     });
     const config = await readConfigOf(first);
