@@ -5,6 +5,7 @@ import { type VoteObstacle, VoteWatch } from "../../engine/replica/lease/vote_wa
 import { type NodeReport, SIGNER_LEASE_MS } from "../../types/signer/messages.ts";
 import type { InputQueue } from "../driver/input_queue.ts";
 import type { LatestMessages } from "../driver/latest_messages.ts";
+import type { SignatureWorkers } from "../ingress/signature_workers.ts";
 import type { Machine } from "../machine/machine.ts";
 import { reportLinks } from "../network/linked_validators.ts";
 import type { RenewableNetwork } from "../network/renewable_network.ts";
@@ -23,6 +24,7 @@ interface NodeParts {
 
 interface NetworkParts {
   readonly network: RenewableNetwork;
+  readonly workers: Pick<SignatureWorkers, "silentMs">;
   readonly stateSync: Pick<NodeStateSync, "progress">;
 }
 
@@ -31,6 +33,8 @@ const BEHIND_MAX = 256;
 
 const OBSTACLE_MESSAGES: Readonly<Record<VoteObstacle, string>> = {
   noSteps: "a write to its data directory does not end; check the disk",
+  stuckWorkers: "a signature worker gives no results; check its load and its memory",
+  clockSetBack: "its clock was set back, so proposals seem to come from the future; check its time service",
   noPeers: "it hears no other validator; check its network",
   missedProposals: "proposals arrive and get no vote; check its clock and its load",
   noVotes: "it has signed in no new view for a while; `sealstone why` says what the chain waits for",
@@ -56,7 +60,7 @@ export function connectRemoteSigner(base: NodeParts, parts: NetworkParts): void 
       });
     },
     report() {
-      const obstacle = obstacleOf(watch, base, network);
+      const obstacle = obstacleOf(watch, base, parts);
       if (obstacle !== undefined && obstacle !== logged)
         base.log.warn({ obstacle }, `this node cannot vote: ${OBSTACLE_MESSAGES[obstacle]}`);
       logged = obstacle;
@@ -67,13 +71,15 @@ export function connectRemoteSigner(base: NodeParts, parts: NetworkParts): void 
   });
 }
 
-function obstacleOf(watch: VoteWatch, { machine, inputs }: NodeParts, network: RenewableNetwork): VoteObstacle | undefined {
+function obstacleOf(watch: VoteWatch, { machine, inputs }: NodeParts, { network, workers }: NetworkParts): VoteObstacle | undefined {
   const connection = machine.remoteSigner?.connection;
   const leaseMs = connection === undefined || connection.type === "unreachable" ? SIGNER_LEASE_MS : connection.status.leaseMs;
   const nowMs = performance.now();
   return watch.sample({
     nowMs,
+    wallMs: Date.now(),
     leaseMs,
+    workerSilentMs: workers.silentMs(),
     status: machine.replica.status,
     hasWaitingInputs: inputs.length > 0,
     weights: weightsOfLinks(machine),

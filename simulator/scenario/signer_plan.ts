@@ -22,8 +22,8 @@ export const SIGNER_FAULTS = [
 ] as const;
 export type SignerFaultType = (typeof SIGNER_FAULTS)[number];
 
-/** RS13: the faults that move the lease, and the time until the other node votes, at round trips of up to 300 ms. A wrong clock and
- *  stuck workers show only after several views, each of which may have to time out. */
+/** RS13: the faults that move the lease, and the time until the other node votes, at round trips of up to 300 ms. A node with a
+ *  wrong clock or stuck workers may still give a view up, and the next leader may be down, so two views can have to time out. */
 export const TAKEOVER_MS_MAX: Readonly<Partial<Record<SignerFaultType, number>>> = {
   kill: 5_000,
   freeze: 5_000,
@@ -32,8 +32,8 @@ export const TAKEOVER_MS_MAX: Readonly<Partial<Record<SignerFaultType, number>>>
   hungDisk: 5_000,
   splitBrain: 5_000,
   handover: 5_000,
-  wrongClock: 30_000,
-  stuckWorkers: 30_000,
+  wrongClock: 10_000,
+  stuckWorkers: 10_000,
 };
 
 export interface SignerFault {

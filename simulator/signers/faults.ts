@@ -73,8 +73,8 @@ function apply(
       process?.clock.skew(CLOCK_OFFSET_MS);
       return announced({ type: "clockSkew", validator: node, offsetMs: CLOCK_OFFSET_MS }, () => process?.clock.skew(0));
     case "stuckWorkers":
-      active.hasStuckWorkers = true;
-      return () => Object.assign(active, { hasStuckWorkers: false });
+      active.stuckWorkers = {};
+      return () => Object.assign(active, { stuckWorkers: undefined });
     case "isolate":
     case "partition":
       if (type === "isolate") signer.cutOff.add(node);

@@ -33,8 +33,8 @@ export interface PairNode {
   hasLinks: boolean;
   /** The fault `splitBrain`. */
   isDeaf: boolean;
-  /** The fault `stuckWorkers`. */
-  hasStuckWorkers: boolean;
+  /** The fault `stuckWorkers`, with the time at which they first got something to check. */
+  stuckWorkers: { sinceUs?: number } | undefined;
   /** Its network is being opened again, so it sends and receives nothing. */
   isDialing: boolean;
   /** SB1: since when it has been connecting as a standby. */
@@ -46,7 +46,7 @@ export interface PairNode {
   client: SimulatedClient | undefined;
 }
 
-const STOPPED = { isActive: false, hasLinks: false, isDeaf: false, hasStuckWorkers: false, isDialing: false, client: undefined } as const;
+const STOPPED = { isActive: false, hasLinks: false, isDeaf: false, stuckWorkers: undefined, isDialing: false, client: undefined } as const;
 
 export interface Pair {
   readonly validator: number;
@@ -98,7 +98,11 @@ export class Pairs {
   receiversOf(message: WireMessage, { from, to }: { readonly from: number; readonly to: number }): readonly number[] {
     const sender = this.#byNode.get(from);
     const receiver = this.#byNode.get(to);
-    if (sender?.own.isDialing === true || (receiver?.own.hasStuckWorkers === true && needsWorkers(message))) return [];
+    if (sender?.own.isDialing === true) return [];
+    if (receiver?.own.stuckWorkers !== undefined && needsWorkers(message)) {
+      receiver.own.stuckWorkers.sinceUs ??= this.#parts.host.scheduler.nowUs + this.#roundTripUs / 2;
+      return [];
+    }
     if (PUBLIC.includes(message.type)) return receiver?.own.isDialing === true ? [] : [to];
     const nodes = to === receiver?.pair.validator ? receiver.pair.nodes : receiver && [receiver.own];
     if (message.type === "boundary") return nodes?.map(({ node }) => node).filter((node) => node !== from) ?? [to];
@@ -159,7 +163,9 @@ export class Pairs {
     const { validators } = replica.checkingContext.set;
     const obstacle = watch.sample({
       nowMs: nowUs / 1_000,
+      wallMs: nodeAt(node).clock.now().wallMs,
       leaseMs: SIGNER_LEASE_MS,
+      workerSilentMs: (nowUs - (own.stuckWorkers?.sinceUs ?? nowUs)) / 1_000,
       status: replica.status,
       hasWaitingInputs: nodeAt(node).inputQueueLength > 0,
       weights: host.fixture.storeKeys.map((key) => validators.find(({ ed25519PublicKey }) => ed25519PublicKey === key)?.weight ?? 0),

@@ -2,6 +2,7 @@
  *  outside the driver's loop, which may be what hangs. Pure: the caller passes the time. */
 
 import type { ValidatorIndex } from "../../../types/ids.ts";
+import { BLOCK_TIME_DRIFT_MS_MAX } from "../../../types/limits.ts";
 import type { ReplicaEffect, ReplicaInput, ReplicaStatus } from "../interface.ts";
 
 /** The limit where nothing shows that the fault is this node's. It is also a new holder's time to link with its peers. */
@@ -11,11 +12,14 @@ const NO_VOTE_DELTAS = 4;
 
 /** noSteps: inputs wait, as behind a write that hangs. noPeers: no validator is heard. missedProposals: proposals arrive and get no
  *  vote. noVotes: none of these, so the chain may be halted for another reason. */
-export type VoteObstacle = "noSteps" | "noPeers" | "missedProposals" | "noVotes";
+export type VoteObstacle = "noSteps" | "stuckWorkers" | "clockSetBack" | "noPeers" | "missedProposals" | "noVotes";
 
 export interface VoteSample {
   readonly nowMs: number;
+  readonly wallMs: number;
   readonly leaseMs: number;
+  /** How long a signature worker has had checks and given no result. */
+  readonly workerSilentMs: number;
   readonly status: Pick<ReplicaStatus, "lease" | "waitingFor" | "deltaMs">;
   readonly hasWaitingInputs: boolean;
   /** The weights of the present set, ours included, by the numbers that senders have. */
@@ -33,6 +37,10 @@ export class VoteWatch {
   #grantedMs: number | undefined;
   /** The last time at which we signed in a new view, or owed nothing. */
   #settledMs = 0;
+  /** The wall clock minus the monotonic one, at the last sample. */
+  #clockOffsetMs: number | undefined;
+  /** When the wall clock was set back by more than R14 allows for, until our next vote for another leader's block. */
+  #setBackMs: number | undefined;
   #signedView = -1;
   #votedView = -1;
   #proposedView = -1;
@@ -56,9 +64,13 @@ export class VoteWatch {
   /** Call it for each report. Undefined if the node can vote, or owes no vote. */
   sample(sample: VoteSample): VoteObstacle | undefined {
     const { nowMs, leaseMs, status, weights } = sample;
+    const offsetMs = sample.wallMs - nowMs;
+    if (offsetMs < (this.#clockOffsetMs ?? offsetMs) - BLOCK_TIME_DRIFT_MS_MAX) this.#setBackMs ??= nowMs;
+    this.#clockOffsetMs = offsetMs;
     const isStuck = this.#hadWaitingInputs && sample.hasWaitingInputs && nowMs - this.#steppedMs >= leaseMs;
     this.#hadWaitingInputs = sample.hasWaitingInputs;
     if (isStuck) return "noSteps";
+    if (sample.workerSilentMs >= leaseMs) return "stuckWorkers";
     // RS6: a stop is the signer's, so the standby could not sign either.
     const isVoter = status.lease === "active" && this.#isInSet && status.waitingFor !== "stopped";
     const isDue = isVoter ? status.waitingFor !== "idle" && status.waitingFor !== "genesisTime" : status.lease === "waiting";
@@ -66,6 +78,7 @@ export class VoteWatch {
     if (isVoter && (this.#grantedMs === undefined || nowMs - this.#grantedMs >= NO_VOTE_MS)) {
       // One of two validators cannot tell which of them is cut off.
       if (!sample.hearsValidator && weights.filter((weight) => weight > 0).length > 2) return "noPeers";
+      if (this.#missed.size > 0 && nowMs - (this.#setBackMs ?? nowMs) >= leaseMs) return "clockSetBack";
       if (this.#hasMissedHonestProposal(sample)) return "missedProposals";
     }
     return nowMs - this.#settledMs >= Math.max(NO_VOTE_MS, NO_VOTE_DELTAS * status.deltaMs, leaseMs) ? "noVotes" : undefined;
@@ -96,6 +109,7 @@ export class VoteWatch {
     // A node with a wrong clock or stuck workers still votes for its own blocks.
     if (view === this.#proposedView) return;
     this.#grantedMs = undefined;
+    this.#setBackMs = undefined;
     this.#missed.clear();
   }
 }

@@ -15,5 +15,5 @@ signers:
     - { type: wrongClock, validator: 0, at: 9s }
 faults:
   - { type: kill, validator: 3, at: 6s }
-phases: { faultsMs: 39.1s, settleMsMax: 90s }
+phases: { faultsMs: 19.1s, settleMsMax: 90s }
 expect: pass

@@ -229,15 +229,28 @@ t.test("createSignatureWorkers: the process stands still for longer than a batch
   t.same(events, ["started"]);
 });
 
-for (const [name, query, batchDeadlineMs] of [
-  ["dies", "", 5_000],
-  ["hangs", "?hang", 200],
+t.test("RS13: a thread that hangs is silent ever longer, and one without checks is not", async (t) => {
+  const { workers, events } = start(t, {
+    workerFile: new URL("hanging_signature_worker.ts", BROKEN_WORKER_FILE),
+    batchDeadlineMs: 600_000,
+  });
+  const pause = () => new Promise((resolve) => setTimeout(resolve, 5));
+  await verdicts(workers, MANY);
+  while (!events.includes("started")) await pause();
+  t.equal(workers.silentMs(), 0);
+  workers.verify(MANY, () => t.fail("it has results"));
+  while (workers.silentMs() < 20 && !events.includes("died")) await pause();
+  t.same(events, ["started"]);
+});
+
+for (const [name, file, batchDeadlineMs] of [
+  ["dies", "broken_signature_worker.ts", 5_000],
+  ["hangs", "hanging_signature_worker.ts", 200],
 ] as const) {
   t.test(
     `createSignatureWorkers: a thread that ${name}, its batch is checked on the main thread and the thread is restarted`,
     async (t) => {
-      const workerFile = new URL(BROKEN_WORKER_FILE);
-      workerFile.search = query;
+      const workerFile = new URL(file, BROKEN_WORKER_FILE);
       const { workers, events } = start(t, { workerFile, batchDeadlineMs });
       await warm(workers, events);
       t.same(await verdicts(workers, [forged(2), ...MANY]), [false, ...MANY.map(() => true)]);

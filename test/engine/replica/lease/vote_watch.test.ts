@@ -13,11 +13,11 @@ const proposal = (validator: number, view: number, type = "validator") => ({
 const leads = (view: number) => [{ type: "signProposal", header: { view } }, signs("vote", view)];
 
 /** A holder votes at time 0. Then `stepAt` gives a step for each view of 250 ms. Returns the first obstacle and its time. */
-function firstObstacle({ stepAt = () => undefined, status = {}, hasVoted = true, isInSet = true, ...sample }) {
+function firstObstacle({ stepAt = () => undefined, status = {}, hasVoted = true, isInSet = true, setBackMs = 0, ...sample }) {
   const watch = new VoteWatch();
   watch.noteStep({ type: "leaseGranted" }, [{ type: "epochBegan", self: isInSet ? 0 : undefined }], 0);
   if (hasVoted) watch.noteStep(TIMER, [signs("vote", 0)], 0);
-  const usual = { leaseMs: 1_500, hasWaitingInputs: false, hearsValidator: true, weights: [1, 1, 1, 1] };
+  const usual = { leaseMs: 1_500, workerSilentMs: 1_499, hasWaitingInputs: false, hearsValidator: true, weights: [1, 1, 1, 1] };
   for (let view = 1; view <= 200; view++) {
     const nowMs = 250 * view;
     const step = stepAt(view);
@@ -26,6 +26,7 @@ function firstObstacle({ stepAt = () => undefined, status = {}, hasVoted = true,
       ...usual,
       ...sample,
       nowMs,
+      wallMs: nowMs < 1_000 ? nowMs : nowMs - setBackMs,
       status: { lease: "active", waitingFor: "votes", deltaMs: 100, ...status },
     });
     if (obstacle !== undefined) return `${obstacle} ${nowMs}`;
@@ -37,6 +38,8 @@ t.test("RS13: a node that cannot vote says so", async (t) => {
   const cases = [
     ["a write hangs", { hasWaitingInputs: true }, "noSteps 1500"],
     ["a standby's write hangs", { hasWaitingInputs: true, status: { lease: "none" } }, "noSteps 1500"],
+    ["a worker hangs", { workerSilentMs: 1_500 }, "stuckWorkers 250"],
+    ["its clock is set back", { setBackMs: 2_001, stepAt: (view) => [proposal(1, view), []] }, "clockSetBack 2500"],
     ["it hears nobody", { hearsValidator: false }, "noPeers 250"],
     ["a new holder never links", { hearsValidator: false, hasVoted: false }, "noPeers 10000"],
     ["one of two hears nobody", { hearsValidator: false, weights: [1, 0, 1] }, "noVotes 10000"],
@@ -56,6 +59,7 @@ t.test("RS13: a node that cannot vote says so", async (t) => {
 t.test("RS13: a node that votes, or owes no vote, reports nothing", async (t) => {
   const cases = [
     ["it is busy", { hasWaitingInputs: true, stepAt: (view) => [proposal(1 + (view % 3), view), [signs("fastVote", view)]] }],
+    ["its clock is corrected", { setBackMs: 9_000, stepAt: (view) => [proposal(1, view), view % 2 ? [signs("vote", view)] : []] }],
     ["it is the only validator", { weights: [1], hearsValidator: false, stepAt: (view) => [TIMER, leads(view)] }],
     ["a faulty leader's proposals get no vote", { stepAt: (view) => [proposal(1, view), [signs("timeout", view)]] }],
     ["strangers send proposals", { stepAt: (view) => [proposal(view % 4, view, "relay"), [signs("timeout", view)]] }],
