@@ -2,10 +2,10 @@
  *  (LT3) and the deadlines of its views (LT4). The views of less than a third of the weight never lift Δ above all other estimates.
  *  All of it is local and decides only when we time out, so validators need not agree on it, and it is not stored. */
 
-import { plannedRoundTripMs } from "./distance.ts";
 import { assert } from "../types/assert.ts";
 import { ValidatorIndex, type View } from "../types/ids.ts";
 import { backedOffDeltaMs, type DelayBounds, type DelayEstimate, deltaMsOf, measureDelay, NO_ESTIMATE } from "./delay_estimate.ts";
+import { plannedRoundTripMs } from "./distance.ts";
 import type { LeaderStatus } from "./interface.ts";
 
 /** LT3: budgets are renewed after this many rotations. The view number decides, so all validators renew them together. */

@@ -22,7 +22,10 @@ function touchesBuildersAlone({ action }: Fault, validators: number): boolean {
 
 const CONTRARY: readonly WorkloadKind[] = ["invalid", "duplicate", "replay"];
 
-export function createCalmChecker({ honest }: Pick<CheckedCluster, "honest">, scenario: Partial<Pick<Scenario, "sealing" | "topology">>): Checker {
+export function createCalmChecker(
+  { honest }: Pick<CheckedCluster, "honest">,
+  scenario: Partial<Pick<Scenario, "sealing" | "topology">>,
+): Checker {
   const { topology } = scenario;
   // SIM11: close validators begin without the distant ones, which get as long to catch up as they took to connect.
   const connectedUs = topology?.type === "regions" ? 2 * (topology.connectRoundTrips ?? 0) * 2_000 * longestDelayMs(topology) : 0;

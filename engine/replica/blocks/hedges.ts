@@ -44,7 +44,8 @@ export function endHedge(context: Context, request: SyncRequest): void {
 }
 
 /** LT5: how long a leader that cannot build waits for one peer. It grows with the load, and not with the distance. */
-export const leaderWaitMs = ({ config, consensus }: Context): number => Math.max(config.bodyGraceMs, (consensus.usualDelayMs - plannedRoundTripMs(config.consensus.deltaMsMin)) / 2);
+export const leaderWaitMs = ({ config, consensus }: Context): number =>
+  Math.max(config.bodyGraceMs, (consensus.usualDelayMs - plannedRoundTripMs(config.consensus.deltaMsMin)) / 2);
 
 /** Call it when a view begins. */
 export function noteLeader(context: Context, leader: ValidatorIndex): void {
