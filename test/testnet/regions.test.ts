@@ -7,7 +7,7 @@ import t, { type Test } from "tap";
 import { listedFullNodes, reachOf } from "../../testnet/guests/guest_routes.ts";
 import { parseOptions } from "../../testnet/options.ts";
 import { openLines, WINDOW_BYTES } from "../../testnet/proxy/delay_line.ts";
-import { createRelay } from "../../testnet/proxy/relay.ts";
+import { closeSocket, createRelay } from "../../testnet/proxy/relay.ts";
 import { describeRegions, oneWayMsOf, topologyOf } from "../../testnet/regions.ts";
 import { layoutOf } from "../../testnet/signers/layout.ts";
 
@@ -79,4 +79,15 @@ t.test("TN46: --regions takes any case, and refuses unknown regions and those wi
   t.strictSame(parse("EU, us,asia").options.regions, REGIONS);
   for (const list of ["", "eu,", "mars"]) t.throws(() => parse(list), /is none of eu, us, asia, sa, au/);
   t.throws(() => parse("eu,us,asia,sa,au"), /5 regions, more than the validators \(4\)/);
+});
+
+t.test("TN46: a reset that arrives together with the end closes the socket", async (t) => {
+  const server = createServer((peer) => peer.on("error", () => undefined).resume()).listen(0, "127.0.0.1");
+  t.teardown(() => void server.close());
+  await once(server, "listening");
+  const socket = connect(server.address().port, "127.0.0.1");
+  await once(socket, "connect");
+  closeSocket(socket, false);
+  closeSocket(socket, true);
+  t.same(await once(socket, "close"), [false]);
 });

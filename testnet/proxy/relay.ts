@@ -64,7 +64,7 @@ export function createRelay(clock?: Clock): Relay {
       // "close" follows, and ends the other side the same way.
       socket.on("error", () => undefined);
       socket.on("close", (hadError) => {
-        if (!connection.isOrphan) line.carry(0, () => end(other, hadError));
+        if (!connection.isOrphan) line.carry(0, () => closeSocket(other, hadError));
         if (near.destroyed && far.destroyed) connections.delete(connection);
       });
     }
@@ -104,8 +104,8 @@ export function createRelay(clock?: Clock): Relay {
     },
     reset(pair) {
       for (const { near, far } of between(pair)) {
-        end(near, true);
-        end(far, true);
+        closeSocket(near, true);
+        closeSocket(far, true);
       }
     },
     halfOpen(pair) {
@@ -113,7 +113,7 @@ export function createRelay(clock?: Clock): Relay {
         if (connection.isOrphan) continue;
         connection.isOrphan = true;
         const [gone, left] = connection.from === pair.from ? [connection.near, connection.far] : [connection.far, connection.near];
-        end(gone, true);
+        closeSocket(gone, true);
         left.resume();
       }
     },
@@ -134,7 +134,9 @@ export function createRelay(clock?: Clock): Relay {
 const keyOf = ({ from, to }: Pair): string => `${from}>${to}`;
 
 /** With `isReset` the peer sees a reset rather than an orderly close, which follows the data that is still unsent. */
-function end(socket: Socket, isReset: boolean): void {
-  if (isReset) socket.resetAndDestroy();
-  else socket.end(() => socket.destroy());
+export function closeSocket(socket: Socket, isReset: boolean): void {
+  if (!isReset) socket.end(() => socket.destroy());
+  // Node cannot reset a socket during its shutdown. It would never close it, and the thread could not end.
+  else if (socket.writableEnded && !socket.writableFinished) socket.destroy();
+  else socket.resetAndDestroy();
 }
