@@ -20,3 +20,6 @@ export const plannedRoundTripMs = (deltaMsMin: number): number => (deltaMsMin >=
 export function pushedTransactionsMaxFor(deltaMsMin: number): number {
   return plannedRoundTripMs(deltaMsMin) > 0 ? PUSHED_TRANSACTIONS_MAX : 0;
 }
+
+/** How often a node repeats what its peers may have missed. */
+export const resendMsFor = (deltaMsMin: number): number => Math.max(500, 4 * deltaMsMin);

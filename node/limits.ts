@@ -1,6 +1,6 @@
 /** All limits and intervals of a node. `node/DESIGN.md` says what happens when each queue is full. */
 
-import { pushedTransactionsMaxFor } from "../consensus/distance.ts";
+import { pushedTransactionsMaxFor, resendMsFor } from "../consensus/distance.ts";
 import type { ReplicaConfig } from "../engine/replica/config.ts";
 import type { SealingConfig } from "../engine/replica/sealing/sealing.ts";
 import { NETWORK_LIMITS } from "../p2p/limits.ts";
@@ -146,7 +146,7 @@ export function replicaConfig(
       heartbeatMs,
       newRulesFromHeight,
       disownedView: chosen.signer?.disownedView,
-      resendMs: Math.max(500, 4 * deltaMsMin),
+      resendMs: resendMsFor(deltaMsMin),
       get proposeDelayMs() {
         return pacing.delayMs;
       },

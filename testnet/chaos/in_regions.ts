@@ -1,6 +1,6 @@
 /** TN46: moves a scenario into the regions of `--regions`, with the timing that an operator would choose there. */
 
-import { pushedTransactionsMaxFor } from "../../consensus/distance.ts";
+import { pushedTransactionsMaxFor, resendMsFor } from "../../consensus/distance.ts";
 import { mapClusters } from "../../simulator/scenario/clusters.ts";
 import { CONNECT_ROUND_TRIPS } from "../../simulator/scenario/distance.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
@@ -13,7 +13,7 @@ export function inRegions(scenario: Scenario, { regions }: RegionsChoice): Scena
   return mapClusters(scenario, (plan) => {
     const timing = timingFor(plan.protocol, roundTripMs);
     // A real node derives these two from `deltaMsMin`.
-    const resendMs = Math.max(plan.protocol.resendMs, 4 * timing.deltaMsMin);
+    const resendMs = Math.max(plan.protocol.resendMs, resendMsFor(timing.deltaMsMin));
     const pushedTransactionsMax = pushedTransactionsMaxFor(timing.deltaMsMin);
     return {
       ...plan,

@@ -6,6 +6,7 @@ import { loadModules } from "../../../simulator/module_sim.ts";
 import { runScenario } from "../../../simulator/run.ts";
 import { readCases } from "../../../testnet/chaos/cases.ts";
 import { parseChaosOptions } from "../../../testnet/chaos/options.ts";
+import { protocolPart } from "../../../testnet/chaos/parts/protocol.ts";
 
 t.setTimeout(900_000);
 
@@ -21,3 +22,10 @@ for (const [name, check] of Object.entries(CHECKS)) {
     t.equal(runScenario(scenario, { modules }).violation, undefined);
   });
 }
+
+t.test("TN46: real processes accept the timing of three regions, which is their own", async (t) => {
+  const { options } = parseChaosOptions(["--scenario", "slow_leader_and_squatter", "--regions", "eu,us,asia"], "node");
+  const [{ scenario }] = readCases({ ...options, modules, chosen: [] });
+  t.same(protocolPart.obstacles(scenario), []);
+  t.match(protocolPart.obstacles({ ...scenario, protocol: { ...scenario.protocol, resendMs: 900 } }), [/^protocol: resendMs: /]);
+});

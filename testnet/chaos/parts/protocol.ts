@@ -1,5 +1,6 @@
 /** Only the protocol settings that genesis holds apply, and the distances of state sync. The others describe simulated nodes. */
 
+import { pushedTransactionsMaxFor, resendMsFor } from "../../../consensus/distance.ts";
 import { DEFAULT_PROTOCOL } from "../../../simulator/scenario/defaults.ts";
 import type { Protocol } from "../../../simulator/scenario/manifest.ts";
 import { obstacleIf, type ScenarioPart } from "./part.ts";
@@ -22,7 +23,11 @@ export const protocolPart: ScenarioPart = {
       "sharedChecks",
       "samplesPerSecond",
     ] as const;
-    const only = [...changed, ...optional.filter((name) => protocol[name] !== undefined)];
+    const ofRealNodes: Partial<Protocol> = {
+      resendMs: resendMsFor(protocol.deltaMsMin),
+      pushedTransactionsMax: pushedTransactionsMaxFor(protocol.deltaMsMin),
+    };
+    const only = [...changed, ...optional].filter((name) => protocol[name] !== undefined && protocol[name] !== ofRealNodes[name]);
     return obstacleIf(only.length > 0, `protocol: ${only.join(", ")}: real nodes have their own; leave that out`);
   },
   chaos: ({ protocol: { commonHeightsApart, joiningLead, prunes } }) =>
