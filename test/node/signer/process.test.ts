@@ -34,8 +34,9 @@ t.test("RS1, RS5: a new signer signs a vote and a blob's receipt, and does not s
     const { signature } = await client.sign({ kind: "blob", announcement: encodeAnnouncement(blob) });
     t.ok(bls.verify(VALIDATOR.blsPublicKey, blobSigningBytes(CHAIN_ID, blob), signature));
     t.match(await client.sign({ kind: "blob", announcement: fromHex(A) }), { refusal: "malformed" });
-    t.ok((await client.sign(vote("vote", 7))).ok);
-    t.match(await resultOf("status", folder), { store, signedView: 7, phase: "active", nodes: [{ name: "first" }] });
+    t.ok((await client.sign(vote("vote", 3))).ok);
+    t.match(await resultOf("status", folder), { store, signedView: 3, phase: "active", nodes: [{ name: "first" }] });
+    t.match(await client.sign(vote("vote", 7)), { refusal: "beyondWindow" }, "RS16: a new signer requires proofs");
     stop();
   });
   t.match(ended, { code: 0, errors: /granted the lease/ });
