@@ -314,6 +314,11 @@ export const CHANGES = {
     modules: ["hidden"],
     without: "While a spot market is in auction, an order that never trades can move a hidden pool's prices far from the market.",
   },
+  placesForLargeStops: {
+    revision: 2,
+    modules: ["margin"],
+    without: "Thousands of stops that close little or nothing can delay the stop of a large position by seconds.",
+  },
   roomToClose: {
     revision: 2,
     modules: ["margin"],

@@ -19,6 +19,8 @@ export interface MarginLimits {
   readonly reducersMax: number;
   /** In one block: triggers that fire (X70), accounts to liquidate (X43), calls that begin or end (X52), and what X29 settles. */
   readonly firedMax: number;
+  /** X317: further triggers in a block, chosen by the value that they close. */
+  readonly largeFiredMax: number;
   readonly forcedMax: number;
   readonly callsMax: number;
   readonly settledMax: number;
@@ -54,6 +56,7 @@ export const MARGIN_LIMITS: MarginLimits = {
   accountTriggersMax: TRIGGERS_MAX,
   reducersMax: 8,
   firedMax: 1_024,
+  largeFiredMax: 256,
   forcedMax: 1_024,
   callsMax: 1_024,
   settledMax: 8_192,

@@ -62,6 +62,7 @@ const NARROW_LIMITS: MarginLimits = {
   accountTriggersMax: 3,
   reducersMax: 1,
   firedMax: 1,
+  largeFiredMax: 1,
   forcedMax: 1,
   callsMax: 1,
   settledMax: 3,

@@ -20,6 +20,7 @@ const TRIGGER_ID_FIRST = 2 ** 32;
 const UNCOVERED_WORK = 256;
 /** X236: of the margin check of a stop-limit that fires, for each unit of its account's valuation. */
 const RESTING_WORK = 10;
+const TRIGGERS_RANKED_PER_WORK = 2;
 
 type Placement = ValuesOf<typeof margin.operations.placeTriggerOrder>;
 
@@ -89,8 +90,28 @@ export function selectTriggers(store: Store): ReadonlyMap<number, readonly Trigg
   // Retries keep up to half of the places, or a stream of new triggers could hold them off for ever.
   const firsts = due.filter(({ firedSecond }) => firedSecond === 0).length;
   const firstsMax = store.limits.firedMax - Math.min(due.length - firsts, store.limits.firedMax >> 1);
-  due.splice(firstsMax, Math.max(0, firsts - firstsMax));
-  return Map.groupBy(due.slice(0, store.limits.firedMax), ({ market }) => market);
+  const waiting = due.splice(firstsMax, Math.max(0, firsts - firstsMax)).concat(due.splice(store.limits.firedMax));
+  const largest = store.context.changes.placesForLargeStops ? largestOf(store, waiting) : [];
+  return Map.groupBy([...due, ...largest], ({ market }) => market);
+}
+
+/** X317: the waiting triggers that close the most value. Of equal ones, those further ahead in the queue. */
+function largestOf(store: Store, waiting: readonly Trigger[]): Trigger[] {
+  const { largeFiredMax } = store.limits;
+  if (waiting.length === 0) return [];
+  store.context.work.block.count(Math.floor(waiting.length / TRIGGERS_RANKED_PER_WORK));
+  const values = Float64Array.from(waiting, (trigger) => closedUnitsOf(store, trigger));
+  const least = values.toSorted()[Math.max(0, values.length - largeFiredMax)] ?? Number.POSITIVE_INFINITY;
+  const above = waiting.filter((_, at) => (values[at] as number) > least);
+  const equal = least === 0 ? [] : waiting.filter((_, at) => values[at] === least);
+  const chosen = new Set(above.concat(equal).slice(0, largeFiredMax));
+  return waiting.filter((trigger) => chosen.has(trigger));
+}
+
+function closedUnitsOf(store: Store, trigger: Trigger): number {
+  const account = store.accounts[trigger.slot] as Account;
+  const lots = Math.min(firedLotsOf(account, trigger), reducibleBy(account, trigger));
+  return Math.floor((lots * (store.contract(trigger.market) as Contract).price.lotValue) / account.pool.unit);
 }
 
 /** X262: once in a second, if an order rests within its limit and its own last order has ended. */

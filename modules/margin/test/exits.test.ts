@@ -132,7 +132,7 @@ t.test("X261: a close beyond the last place replaces the close with the tightest
 });
 
 t.test("X262: a retry pays its fee, and first firings leave it half of the places", async (t) => {
-  const fixture = longFixture({ limits: { firedMax: 2 } });
+  const fixture = longFixture({ limits: { firedMax: 2, largeFiredMax: 0 } });
   fixture.must(["alice", stop({ size: 500 }), ...[2, 3].map((id) => stop({ id, triggerPrice: 9_720, size: 10 }))]);
   fixture.second({ [BTC]: 9_750 });
   fixture.must(bid(1_000, 9_700));
@@ -162,7 +162,7 @@ t.test("X262: a stop outlasts a gap, sends nothing meanwhile, and sells exactly 
 });
 
 t.test("X262: a first firing goes before an older trigger's retry", async (t) => {
-  const fixture = longFixture({ limits: { firedMax: 1 } });
+  const fixture = longFixture({ limits: { firedMax: 1, largeFiredMax: 0 } });
   fixture.must(["alice", stop(), stop({ id: 2, triggerPrice: 9_720, size: 200 })]);
   fixture.second({ [BTC]: 9_750 });
   fixture.must(bid(200, 9_700));

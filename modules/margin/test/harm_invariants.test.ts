@@ -38,6 +38,8 @@ const AT_CAP = [
   { move: "wait", blocks: 9 },
 ] as const;
 
+const QUEUE = [stops({ who: "medium", distance: 2, worse: 0 }), trader({ leverage: 0.3, stop: 3 }), price({ percent: -15.2 })];
+
 const FAULTS: readonly (readonly [title: string, goal: string, plan: readonly Step[], atRevision1: RegExp])[] = [
   ["X292: failing reduce-only orders bring what they use", "budget", FLOOD, /an auction in the coin runs out/],
   ["X293: an auction ends in a flood of orders", "auction", FLOOD, /auction in the coin is unfinished/],
@@ -51,6 +53,7 @@ const FAULTS: readonly (readonly [title: string, goal: string, plan: readonly St
   ["X296: a ladder of exits leaves room for a close", "close", [trader({ resting: 20 }), close()], /tooManyOrders/],
   ["X296: a close gets through orders that cannot trade", "close", [...WALL, close()], /ends with room/],
   ["X297: such orders do little harm", "harm", [...WALL, price({ percent: -10 })], /loses \d\d,\d{3} /],
+  ["X317: thousands of small stops do not delay a large one", "harm", QUEUE, /loses [\d,]{5,} /],
   ["X298: a coarse tick pays nothing", "collapse", COARSE, /takes \d\d,\d{3} .* may take 0;/],
 ];
 
@@ -63,9 +66,10 @@ for (const [title, goal, plan, summary] of FAULTS) {
   });
 }
 
-t.test("X293: 32 older stops that cannot fill delay another by 32 / 4 blocks", async (t) => {
+t.test("X293: 32 older stops that cannot fill delay another by 32 / 4 blocks, unless X317 lets it pass", async (t) => {
   const plan = [position(), stops(), trader({ stop: 1 }), price({ percent: -2 })];
-  t.match(present.evaluate("exit", plan), { isViolation: false, summary: /for 8 blocks, and may for 14/ });
+  t.match(old.evaluate("exit", plan), { isViolation: false, summary: /for 8 blocks, and may for 14/ });
+  t.notMatch(present.evaluate("exit", plan).summary, /misses/);
 });
 
 t.test("X297: bids that use up an auction's trades count with the fees and the lots of a real block", async (t) => {

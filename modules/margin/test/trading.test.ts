@@ -228,7 +228,7 @@ t.test("X70: a reduce-only order needs no margin and is cut to the position, als
 });
 
 t.test("X70: triggers fire on the mark, the oldest first, and a reduce-only one ends with its position", async (t) => {
-  const fixture = twoTraders({ limits: { firedMax: 1 } });
+  const fixture = twoTraders({ limits: { firedMax: 1, largeFiredMax: 0 } });
   const trigger = (id: number, kind, triggerPrice: number, fields = {}) =>
     op("placeTrigger", { id, market: BTC, side: "sell", kind, triggerPrice, limit: 9_000, size: 600, isReduceOnly: true, ...fields });
   fixture.trade("alice", "bob", 1_000);

@@ -117,6 +117,7 @@ export const BRANCHES_OF_VERSIONS = [
 export const BRANCHES_OF_EXITS = [
   "X260 orders end with their position",
   "X262 fires again",
+  "X317 large stop passes",
   "X262 trades",
   "X264 entry ends",
   "X264 entry trades",

@@ -2,7 +2,7 @@
 
 import { SENT_ORDER_ID_FIRST } from "../../../../types/markets/markets.ts";
 import { type Clearing, ORDER_FLAGS, SEND_TO_REST, type SendOrder } from "../../../markets/state/service.ts";
-import { divideUp, equityOf, isActive, min, positionOf, reducibleOf } from "./amounts.ts";
+import { divideUp, equityOf, isActive, lotValueOf, min, positionOf, reducibleOf } from "./amounts.ts";
 import { endTrigger, moveCash, resizeTrigger } from "./changes.ts";
 import type { Account, Contract, Model, Trigger } from "./store.ts";
 
@@ -39,7 +39,17 @@ export function selectTriggers(model: Model): readonly Held[] {
   due.sort(byAge).sort((left, right) => left.trigger.firedSecond - right.trigger.firedSecond);
   const firsts = due.filter(({ trigger }) => trigger.firedSecond === 0);
   const retries = due.slice(firsts.length).slice(0, Math.max(Math.floor(firedMax / 2), firedMax - firsts.length));
-  return [...firsts.slice(0, firedMax - retries.length), ...retries];
+  const queued = [...firsts.slice(0, firedMax - retries.length), ...retries];
+  if (!model.context.changes.placesForLargeStops) return queued;
+  const waiting = due.filter((each) => !queued.includes(each) && closedUnitsOf(each) > 0);
+  const largest = waiting.toSorted((left, right) => closedUnitsOf(right) - closedUnitsOf(left)).slice(0, model.limits.largeFiredMax);
+  if (largest.length > 0) model.reach("X317 large stop passes");
+  return [...queued, ...waiting.filter((each) => largest.includes(each))];
+}
+
+function closedUnitsOf(held: Held): number {
+  const lots = Math.min(positionLotsOf(held), held.trigger.followsPosition ? Number.POSITIVE_INFINITY : coveredOf(held.trigger));
+  return Number((BigInt(lots) * lotValueOf(held.contract)) / held.account.pool.unit);
 }
 
 function isDue(model: Model, { account, contract, trigger }: Held): boolean {
