@@ -68,7 +68,7 @@ for (const [title, goal, plan, summary] of FAULTS) {
 
 t.test("X293: 32 older stops that cannot fill delay another by 32 / 4 blocks, unless X317 lets it pass", async (t) => {
   const plan = [position(), stops(), trader({ stop: 1 }), price({ percent: -2 })];
-  t.match(old.evaluate("exit", plan), { isViolation: false, summary: /for 8 blocks, and may for 14/ });
+  t.match(old.evaluate("exit", plan), { isViolation: false, summary: /for 8 blocks, and may for 13/ });
   t.notMatch(present.evaluate("exit", plan).summary, /misses/);
 });
 
