@@ -36,7 +36,7 @@ import { isModuleAccountId } from "../types/modules/table_layout.ts";
 import { LATEST_REVISION } from "../types/revisions.ts";
 import { SEALING_SUITES } from "../types/sealing/sealing.ts";
 import { describeNetwork, type NetworkSummary, type NewAccount } from "./network_text.ts";
-import { roundTripMsOf, withRoundTrip } from "./network_timing.ts";
+import { roundTripMsOf } from "./network_timing.ts";
 import { type FoundedVenue, foundVenue } from "./network_venue.ts";
 
 export interface InitOptions extends JsonChoice, Omit<OptionValues<typeof TARGET_OPTIONS>, "rpc-port" | "full-hosts"> {
@@ -80,13 +80,14 @@ export async function initNetwork(directory: string, options: InitOptions): Prom
     genesisOf: (validators) =>
       createGenesis({
         name,
-        template: withRoundTrip(chain.templateOf(validators), roundTripMs),
+        template: chain.templateOf(validators),
         validators,
         modules,
         applicationFile,
         ...chosen,
         defaultRevision: LATEST_REVISION,
       }),
+    roundTripMs,
     accountFiles: chain.files,
     ...founded?.deployed,
     origins: founded?.venue.site.url === undefined ? undefined : [founded.venue.site.url],
@@ -100,7 +101,7 @@ export async function initNetwork(directory: string, options: InitOptions): Prom
     directory: written.directory,
     application: genesis.application,
     sealing: genesis.parameters.sealingSuite !== SEALING_SUITES.none,
-    deltaMsMin: genesis.parameters.deltaMsMin,
+    roundTripMs: roundTripMs ?? 0,
     validators: written.validators,
     ...(fullNodes.length > 0 && { fullNodes }),
     ...chain.summary,

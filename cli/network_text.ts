@@ -25,7 +25,7 @@ export interface NetworkSummary {
   readonly directory: string;
   readonly application: string;
   readonly sealing: boolean;
-  readonly deltaMsMin: number;
+  readonly roundTripMs: number;
   readonly validators: readonly PlacedValidator[];
   /** Only with `--closed`, or with programs on hosts of their own. */
   readonly fullNodes?: readonly PlacedValidator[];
@@ -88,7 +88,7 @@ export function describeNetwork(network: NetworkSummary, given: Given): string {
     tableOf("Validator", validators),
     ...(network.fullNodes === undefined ? [] : [tableOf("Full node", network.fullNodes)]),
     ...(venue === undefined ? [] : [formatTable([["Account", "Key"], ...keyRows])]),
-    describeTiming(network.deltaMsMin),
+    describeTiming(network.roundTripMs),
     "Next:",
     ...steps.map((step, index) => `${index + 1}. ${step}`),
   ].join("\n\n");

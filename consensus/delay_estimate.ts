@@ -1,15 +1,12 @@
 /** The delay of one leader's views: the time from when a proposal was due (or seen, if earlier) to its QC. Smoothed mean plus four
  *  deviations (Jacobson and Karels 1988, RFC 6298), within configured bounds. `leader_times.ts` makes Δ of all leaders' estimates (LT1). */
 
+import { type DelayBounds, leastDeltaMsOf } from "./distance.ts";
+
 export interface DelayEstimate {
   /** Undefined until something was measured. */
   readonly meanMs: number | undefined;
   readonly deviationMs: number;
-}
-
-export interface DelayBounds {
-  readonly deltaMsMin: number;
-  readonly deltaMsMax: number;
 }
 
 export const NO_ESTIMATE: DelayEstimate = { meanMs: undefined, deviationMs: 0 };
@@ -32,9 +29,9 @@ export function measureDelay(estimate: DelayEstimate, sampleMs: number, bounds: 
 
 /** Δ in whole ms, without back-off. */
 export function deltaMsOf(estimate: DelayEstimate, bounds: DelayBounds): number {
-  const { deltaMsMin, deltaMsMax } = bounds;
-  const wanted = estimate.meanMs === undefined ? INITIAL_DELTA_FACTOR * deltaMsMin : estimate.meanMs + 4 * estimate.deviationMs;
-  return Math.min(deltaMsMax, Math.max(deltaMsMin, Math.ceil(wanted)));
+  const leastMs = leastDeltaMsOf(bounds);
+  const wanted = estimate.meanMs === undefined ? INITIAL_DELTA_FACTOR * leastMs : estimate.meanMs + 4 * estimate.deviationMs;
+  return Math.min(bounds.deltaMsMax, Math.max(leastMs, Math.ceil(wanted)));
 }
 
 /** LT2: Δ doubled so many times, up to its upper bound: long outages make views longer, never endless. */

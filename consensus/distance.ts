@@ -1,25 +1,26 @@
-/** LT6: the settings that suit the distance between validators. */
+/** LT6: what follows from a node's setting `roundTripMs`, the longest round trip between two validators. */
 
-/** The default `deltaMsMin` suits round trips up to half of it. */
-const NEAR_DELTA_MS_MIN = 50;
-/** Above 100 ms, which is a usual choice for close validators on slow machines. */
-const DISTANT_DELTA_MS_MIN = 120;
+export interface DelayBounds {
+  readonly deltaMsMin: number;
+  readonly deltaMsMax: number;
+  readonly roundTripMs?: number | undefined;
+}
+
+export const PLANNED_ROUND_TRIP_MS_MAX = 2_000;
+/** Validators this close need no setting. */
+export const NEAR_ROUND_TRIP_MS = 25;
 /** A leader verifies each of them first, which takes about 15 ms for all. */
 const PUSHED_TRANSACTIONS_MAX = 256;
 
-/** The `deltaMsMin` for a chain whose longest round trip between two validators is this long. */
-export function deltaMsMinFor(roundTripMs: number): number {
-  const wantedMs = Math.ceil(2 * roundTripMs);
-  return wantedMs <= NEAR_DELTA_MS_MIN ? NEAR_DELTA_MS_MIN : Math.max(DISTANT_DELTA_MS_MIN, wantedMs);
+/** The least Δ of a node: two round trips, within the bounds of genesis. */
+export function leastDeltaMsOf({ deltaMsMin, deltaMsMax, roundTripMs = 0 }: DelayBounds): number {
+  return Math.min(deltaMsMax, Math.max(deltaMsMin, 2 * roundTripMs));
 }
 
-/** The round trip that this `deltaMsMin` was chosen for; 0 on a chain of close validators. */
-export const plannedRoundTripMs = (deltaMsMin: number): number => (deltaMsMin >= DISTANT_DELTA_MS_MIN ? deltaMsMin / 2 : 0);
-
 /** LT7: the largest block whose transactions a leader sends with its proposal. Among close validators a fetch costs less. */
-export function pushedTransactionsMaxFor(deltaMsMin: number): number {
-  return plannedRoundTripMs(deltaMsMin) > 0 ? PUSHED_TRANSACTIONS_MAX : 0;
+export function pushedTransactionsMaxFor({ roundTripMs = 0 }: DelayBounds): number {
+  return roundTripMs > NEAR_ROUND_TRIP_MS ? PUSHED_TRANSACTIONS_MAX : 0;
 }
 
 /** How often a node repeats what its peers may have missed. */
-export const resendMsFor = (deltaMsMin: number): number => Math.max(500, 4 * deltaMsMin);
+export const resendMsFor = (bounds: DelayBounds): number => Math.max(500, 4 * leastDeltaMsOf(bounds));

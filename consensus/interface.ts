@@ -122,6 +122,8 @@ export type ConsensusEffect =
 export interface ConsensusConfig {
   readonly deltaMsMin: number;
   readonly deltaMsMax: number;
+  /** LT6: the longest round trip between two validators, as our operator states it. Default: 0. */
+  readonly roundTripMs?: number | undefined;
   readonly heartbeatMs: number;
   /** A leader waits this long after entering a view before it proposes, so that blocks fill under load; 0 proposes at once. Read when a view
    *  begins: a driver may change it from view to view. */

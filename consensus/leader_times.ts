@@ -4,13 +4,13 @@
 
 import { assert } from "../types/assert.ts";
 import { ValidatorIndex, type View } from "../types/ids.ts";
-import { backedOffDeltaMs, type DelayBounds, type DelayEstimate, deltaMsOf, measureDelay, NO_ESTIMATE } from "./delay_estimate.ts";
-import { plannedRoundTripMs } from "./distance.ts";
+import { backedOffDeltaMs, type DelayEstimate, deltaMsOf, measureDelay, NO_ESTIMATE } from "./delay_estimate.ts";
+import { type DelayBounds, leastDeltaMsOf } from "./distance.ts";
 import type { LeaderStatus } from "./interface.ts";
 
 /** LT3: budgets are renewed after this many rotations. The view number decides, so all validators renew them together. */
 export const BUDGET_ROUNDS = 16;
-/** LT3: each rotation adds at least this part of the median estimate, or of twice `deltaMsMin`, to a budget. */
+/** LT3: each rotation adds at least this part of the median estimate, or of twice the least Δ, to a budget. */
 const ALLOWANCE_DELTAS = 1 / 3;
 /** LT3: a view that ends in a KC uses at least this part of the budget, however short it was. */
 const KEPT_VIEW_COST = 1 / 4;
@@ -97,7 +97,7 @@ export class LeaderTimes {
     const deltaMs = this.#reachedBy(THIRD, backedOffMs);
     const usualMs = this.#usualMs();
     // Not Δ: a faulty leader's own estimate and one delayed view of an honest leader are enough to raise that.
-    const medianMs = Math.max(2 * bounds.deltaMsMin, this.#reachedBy(HALF, backedOffMs));
+    const medianMs = Math.max(2 * leastDeltaMsOf(bounds), this.#reachedBy(HALF, backedOffMs));
     const budgetMs = this.#budgetRounds * Math.max(usualMs, ALLOWANCE_DELTAS * medianMs);
     this.#budgetMs = budgetMs;
     const record = this.#leaders[leader] as Leader;
@@ -186,7 +186,7 @@ export class LeaderTimes {
   /** LT6: faulty leaders can add a round trip to the views of their successors, which must not raise their own budgets. */
   #usualMs(): number {
     const meanMsOf = (estimate: DelayEstimate): number => estimate.meanMs ?? deltaMsOf(estimate, this.#bounds);
-    return Math.max(this.#reachedBy(TWO_THIRDS, meanMsOf), this.#reachedBy(THIRD, meanMsOf) - plannedRoundTripMs(this.#bounds.deltaMsMin));
+    return Math.max(this.#reachedBy(TWO_THIRDS, meanMsOf), this.#reachedBy(THIRD, meanMsOf) - (this.#bounds.roundTripMs ?? 0));
   }
 
   /** The used part of a budget, by the measure that favours the leader. So it does not pay for a network that has changed its speed. */

@@ -1,5 +1,5 @@
 /** R5, reason 7. A node that has just got a remote signer's lease (RS10) has measured no leader, and its waits begin anew. If the
- *  leader is down and the TC needs this validator, the chain would wait 8 × `deltaMsMin` in a view that the others have given up. */
+ *  leader is down and the TC needs this validator, the chain would wait 8 × the least Δ in a view that the others have given up. */
 
 import { timeoutPayload } from "../types/votes/vote.ts";
 import { canSign, type Machine, weightOf } from "./machine.ts";

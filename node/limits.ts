@@ -125,7 +125,7 @@ export const HEIGHT_DISTANCES: HeightDistances = {
 /** The replica's local settings, on which nodes need not agree. Times in ms, sizes in bytes. */
 export function replicaConfig(
   parameters: ChainParameters,
-  chosen: Pick<NodeConfig, "bids" | "newRulesFromHeight" | "returnedLanes" | "checkpoint" | "signer">,
+  chosen: Pick<NodeConfig, "bids" | "newRulesFromHeight" | "returnedLanes" | "checkpoint" | "signer" | "roundTripMs">,
   {
     pacing,
     unproven,
@@ -139,14 +139,14 @@ export function replicaConfig(
   const { bids, returnedLanes: returned } = chosen;
   const newRulesFromHeight = chosen.newRulesFromHeight === undefined ? undefined : Height.of(chosen.newRulesFromHeight);
   const { deltaMsMin, deltaMsMax, heartbeatMs } = parameters;
+  const bounds = { deltaMsMin, deltaMsMax, roundTripMs: chosen.roundTripMs };
   return {
     consensus: {
-      deltaMsMin,
-      deltaMsMax,
+      ...bounds,
       heartbeatMs,
       newRulesFromHeight,
       disownedView: chosen.signer?.disownedView,
-      resendMs: resendMsFor(deltaMsMin),
+      resendMs: resendMsFor(bounds),
       get proposeDelayMs() {
         return pacing.delayMs;
       },
@@ -158,7 +158,7 @@ export function replicaConfig(
     pool: { countMax: 65_536, bytesMax: 32 * MIB, senderCountMax: 4_096 },
     blockBytesMax: 4 * MIB,
     blockTransactionsMax: Math.min(8_192, BLOCK_TRANSACTIONS_MAX),
-    pushedTransactionsMax: pushedTransactionsMaxFor(deltaMsMin),
+    pushedTransactionsMax: pushedTransactionsMaxFor(bounds),
     snapshotBlocks: distances.snapshotBlocks,
     requestDeadlineMs: 5_000,
     syncDelayMs: 500,

@@ -22,7 +22,7 @@ import { parametersFor, TESTNET_PASSPHRASE } from "./parameters.ts";
 import { inputOf, type Layout, planOf } from "./process_plans.ts";
 import { createSupervisor, ProcessEnded, type ProcessExit, type ProcessPlan, type ReadyLine } from "./processes.ts";
 import type { Route } from "./proxy/connections.ts";
-import { longestRoundTripMsOf, type RegionsChoice, timingFor } from "./regions.ts";
+import { longestRoundTripMsOf, type RegionsChoice } from "./regions.ts";
 import type { SignaturesChoice } from "./signatures_option.ts";
 
 export interface ServingValidator {
@@ -77,7 +77,10 @@ export interface MoreProcesses {
   frontOf(validator: number): number;
 }
 
-export type ChainTiming = Pick<ChainParameters, "deltaMsMin" | "deltaMsMax" | "heartbeatMs">;
+export type ChainTiming = Pick<ChainParameters, "deltaMsMin" | "deltaMsMax" | "heartbeatMs"> & {
+  /** A setting of the nodes (LT6). */
+  readonly roundTripMs?: number | undefined;
+};
 
 export interface ClusterOptions extends Layout, SignaturesChoice, FinalityChoice, RevisionChoice, RegionsChoice {
   readonly builders: number;
@@ -169,10 +172,11 @@ export function createCluster(options: ClusterOptions): Cluster {
   async function start(): Promise<NetworkFiles> {
     const { path, kept } = options.directory;
     const plan = (operator?: AccountId) => applicationPlanOf(options, operator);
+    const roundTripMs = options.regions === undefined ? options.timing?.roundTripMs : longestRoundTripMsOf(options.regions);
     if (kept !== undefined) {
       await plan();
       const { openNetworkFiles } = await import("./kept_network.ts");
-      return startOn(await openNetworkFiles(path, kept, options));
+      return startOn(await openNetworkFiles(path, kept, { ...options, roundTripMs }));
     }
     const [{ loadBlsBackend }, { loadSealingBackend }, { writeNetworkFiles }] = await Promise.all([
       import("../node/machine/bls_backend.ts"),
@@ -197,10 +201,10 @@ export function createCluster(options: ClusterOptions): Cluster {
       receipts: options.receipts,
       extraAssets: options.extraAssets,
       forecastStepMs: options.forecastStepMs,
+      roundTripMs,
       shardWorkers: options.shardWorkers,
       parameters: {
         ...parameters,
-        ...(options.regions && timingFor(parameters, longestRoundTripMsOf(options.regions))),
         // The checkout may be of release 0.1.0, which knows only these rules.
         ...(checkout === undefined || hasModules(checkout) ? {} : (await import("../types/genesis.ts")).FIRST_RULES_PARAMETERS),
       },

@@ -55,8 +55,12 @@ export async function openNetworkFiles(
     takesBids,
     signatures,
     route,
+    roundTripMs,
     ...chosen
-  }: SignaturesChoice & FinalityChoice & RevisionChoice & Pick<NetworkFiles, "takesBids" | "route">,
+  }: SignaturesChoice &
+    FinalityChoice &
+    RevisionChoice &
+    Pick<NetworkFiles, "takesBids" | "route"> & { readonly roundTripMs?: number | undefined },
 ): Promise<NetworkFiles> {
   const accountsPath = join(directory, "accounts.json");
   const indices = (count: number): readonly number[] => Array.from({ length: count }, (_, index) => index);
@@ -81,7 +85,7 @@ export async function openNetworkFiles(
   const validators = indices(kept.validators).map((index) => validatorFilesOf(directory, index));
   const namedPorts = await namedPortsOf({ genesis, validators });
   const files = { directory, genesis, accounts, issuer, accountsPath, validators, builders, takesBids, signatures, route, namedPorts };
-  await writeConfigurations(files);
+  await writeConfigurations({ ...files, roundTripMs });
   return files;
 }
 

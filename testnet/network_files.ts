@@ -132,6 +132,7 @@ export interface NetworkPlan extends SignaturesChoice, FinalityChoice, RevisionC
   /** Assets after the fee asset, which the last `owners` accounts own. */
   readonly extraAssets?: { readonly count: number; readonly owners: number } | undefined;
   readonly forecastStepMs?: number | undefined;
+  readonly roundTripMs?: number | undefined;
   /** The nodes take these in turn. */
   readonly shardWorkers?: readonly number[] | undefined;
   readonly parameters: ChainParameters;
@@ -199,18 +200,20 @@ export async function writeNetworkFiles(plan: NetworkPlan): Promise<NetworkFiles
     route,
     isForOlderNodes,
   };
-  await writeConfigurations({ ...files, forecastStepMs: plan.forecastStepMs, shardWorkers: plan.shardWorkers });
+  await writeConfigurations({
+    ...files,
+    forecastStepMs: plan.forecastStepMs,
+    shardWorkers: plan.shardWorkers,
+    roundTripMs: plan.roundTripMs,
+  });
   return files;
 }
 
 /** Picks free ports and rewrites every configuration. It is called again if a port was taken in the meantime. TN18 A chain with members
  *  records its validators' addresses, so there a node keeps its peer port unless that is taken. */
 export async function writeConfigurations(
-  files: Pick<NetworkFiles, "directory" | "validators" | "builders" | "takesBids" | "signatures" | "route" | "isForOlderNodes"> & {
-    readonly genesis?: Genesis;
-    readonly forecastStepMs?: number | undefined;
-    readonly shardWorkers?: readonly number[] | undefined;
-  },
+  files: Pick<NetworkFiles, "directory" | "validators" | "builders" | "takesBids" | "signatures" | "route" | "isForOlderNodes"> &
+    Pick<NetworkPlan, "roundTripMs" | "forecastStepMs" | "shardWorkers"> & { readonly genesis?: Genesis },
 ): Promise<void> {
   const count = files.validators.length;
   const nodes = [...files.validators, ...files.builders];
@@ -243,6 +246,7 @@ export async function writeConfigurations(
         ...found,
         listen: [addressOf(ports[node])],
         ...(files.forecastStepMs && { forecastStepMs: files.forecastStepMs }),
+        ...(files.roundTripMs !== undefined && files.isForOlderNodes !== true && { roundTripMs: files.roundTripMs }),
         ...(files.shardWorkers && { shardWorkers: files.shardWorkers[node % files.shardWorkers.length] }),
         peers: await Promise.all(peers),
         rpc: { ...(files.isForOlderNodes === true ? {} : { origins: ["*"] }), ...found?.rpc, host: "127.0.0.1", port },

@@ -1,9 +1,7 @@
 /** TN46: the option `--regions` of `testnet`, `testnet up` and `chaos`, and the round trips between its regions. */
 
-import { deltaMsMinFor } from "../consensus/distance.ts";
 import { usageFailure } from "../node/command/failure.ts";
 import type { LatencyMatrix, Topology } from "../simulator/scenario/manifest.ts";
-import type { ChainParameters } from "../types/genesis.ts";
 
 export type RegionsTopology = Extract<Topology, { readonly type: "regions" }>;
 
@@ -67,14 +65,6 @@ export function topologyOf(regions: readonly string[], validators: number): Regi
 export function oneWayMsOf({ regions, matrix }: RegionsTopology, { from, to }: { readonly from: number; readonly to: number }): number {
   const indexOf = (node: number): number => matrix.regions.indexOf(regions[node % regions.length] ?? "");
   return (matrix.roundTripMs[indexOf(from)]?.[indexOf(to)] ?? 0) / 2;
-}
-
-type Deltas = Pick<ChainParameters, "deltaMsMin" | "deltaMsMax">;
-
-/** Raises the bounds of Δ to what LT6 advises for this round trip. It lowers neither. */
-export function timingFor(given: Deltas, roundTripMs: number): Deltas {
-  const deltaMsMin = Math.max(given.deltaMsMin, deltaMsMinFor(roundTripMs));
-  return { deltaMsMin, deltaMsMax: Math.max(given.deltaMsMax, deltaMsMin) };
 }
 
 export const longestRoundTripMsOf = (regions: readonly string[]): number =>

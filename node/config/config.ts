@@ -3,6 +3,7 @@
  *  line. */
 
 import * as z from "zod";
+import { PLANNED_ROUND_TRIP_MS_MAX } from "../../consensus/distance.ts";
 import { STRATEGIES, type StrategyName } from "../../engine/builder/strategies.ts";
 import type { Checkpoint } from "../../engine/replica/state_sync/interface.ts";
 import type { Activation } from "../../ledger/modules/legacy.ts";
@@ -53,6 +54,8 @@ export interface NodeConfig {
   /** The minimum time from the start of a view to our proposal, so that blocks fill under load. Undefined: derived from the measured cost
    *  of views (V1). */
   readonly proposeDelayMs: number | undefined;
+  /** LT6: the longest round trip between two validators. */
+  readonly roundTripMs?: number | undefined;
   /** R15: from this height on, this validator supports switching the chain to rules 2. Undefined: it does not. */
   readonly newRulesFromHeight: number | undefined;
   /** SL6: heights whose sealed transactions can never be decrypted, and are returned unopened. All nodes of the chain must agree on this. */
@@ -260,6 +263,9 @@ export const configSchema = strict({
   proposeDelayMs: integer(0, 10_000)
     .optional()
     .describe("The minimum time from the start of a view to this validator's proposal. By default it follows the measured cost of views."),
+  roundTripMs: integer(0, PLANNED_ROUND_TRIP_MS_MAX)
+    .optional()
+    .describe("The longest round trip between two validators, which timeouts then allow for. Above 25 ms, set it on every validator."),
   newRulesFromHeight: integer(1, Number.MAX_SAFE_INTEGER)
     .optional()
     .describe("From this height on, this validator supports switching a chain from protocol rules 1 to rules 2."),

@@ -1,6 +1,7 @@
 /** The network of one node, from its configuration and keys. */
 
 import { randomBytes } from "node:crypto";
+import { leastDeltaMsOf } from "../../consensus/distance.ts";
 import { signEd25519, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { memberBindingOf } from "../../engine/replica/epochs/choose_set.ts";
 import type { Network, PeerAddresses } from "../../p2p/interface.ts";
@@ -124,7 +125,7 @@ async function openNetwork(parts: NetworkParts, before: readonly string[], stand
   const hasClaim = self !== undefined || builder !== undefined;
   const peers = peersOf(config, machine);
   const { inboundSocketsMax } = socketBudget(config.listen);
-  const batchWaitMs = genesis.parameters.deltaMsMin / 2;
+  const batchWaitMs = leastDeltaMsOf({ ...genesis.parameters, roundTripMs: config.roundTripMs }) / 2;
   try {
     const options: NetworkOptions = {
       chainId,

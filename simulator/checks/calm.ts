@@ -2,6 +2,7 @@
  *  timer must not cause a timeout, failure 8). With sealing, this holds once all validators have a key, because a DKG message sent before
  *  its receivers started stays in its sender's mempool until it is resent. */
 
+import { leastDeltaMsOf } from "../../consensus/distance.ts";
 import type { Fault, Scenario, WorkloadKind } from "../scenario/manifest.ts";
 import { isGivingUp } from "../trace/vote_kinds.ts";
 import type { CheckedCluster, Checker } from "./checker.ts";
@@ -56,6 +57,6 @@ export function isCalm({ faults, byzantine, topology, protocol, workload, weight
     isOrderly &&
     faults.every((fault) => touchesBuildersAlone(fault, weights.length)) &&
     byzantine.length === 0 &&
-    protocol.deltaMsMin >= MARGIN * hopMs + BODY_GRACE_MS
+    leastDeltaMsOf(protocol) >= MARGIN * hopMs + BODY_GRACE_MS
   );
 }

@@ -1,6 +1,7 @@
 /** A simulated cluster: validators, their links, and the trace events emitted to observers. faults.ts injects the faults and run.ts drives
  *  the phases. */
 
+import { pushedTransactionsMaxFor } from "../../consensus/distance.ts";
 import type { ReplicaConfig } from "../../engine/replica/config.ts";
 import type { Durable, ReplicaInput } from "../../engine/replica/interface.ts";
 import type { ParseResult } from "../../types/application.ts";
@@ -273,6 +274,7 @@ export function replicaConfigOf({ protocol }: Scenario): ReplicaConfig {
     consensus: {
       deltaMsMin,
       deltaMsMax,
+      roundTripMs: protocol.roundTripMs,
       heartbeatMs,
       proposeDelayMs,
       resendMs,
@@ -283,7 +285,7 @@ export function replicaConfigOf({ protocol }: Scenario): ReplicaConfig {
     pool: { countMax: protocol.poolTransactionsMax, bytesMax: 4 * 1024 * 1024, senderCountMax: 256 },
     blockBytesMax: 1024 * 1024,
     blockTransactionsMax: Math.min(protocol.blockTransactionsMax, BLOCK_TRANSACTIONS_MAX),
-    pushedTransactionsMax: protocol.pushedTransactionsMax,
+    pushedTransactionsMax: pushedTransactionsMaxFor(protocol),
     snapshotBlocks: protocol.snapshotBlocks,
     requestDeadlineMs: 2_000,
     syncDelayMs: 500,

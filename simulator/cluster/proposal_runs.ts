@@ -1,6 +1,7 @@
 /** SP6 in the simulator: the shipped code of p2p/links/proposal_runs.ts between simulated validators. A proposal with runs stays a proposal
  *  for faults and checkers, but its receiver reads nothing of it except the frame of runs. */
 
+import { leastDeltaMsOf } from "../../consensus/distance.ts";
 import { hashEach } from "../../crypto/hashes.ts";
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import { NETWORK_LIMITS } from "../../p2p/limits.ts";
@@ -36,7 +37,7 @@ export function createSimulatedRuns(parts: {
   const { weights, protocol } = host.fixture.scenario;
   const onMalformed = (from: number): void => parts.penalize(host.senderOf(from, index), "malformedMessage");
   const runs = createProposalRuns({
-    limits: { ...NETWORK_LIMITS, batchWaitMs: protocol.deltaMsMin / 2 },
+    limits: { ...NETWORK_LIMITS, batchWaitMs: leastDeltaMsOf(protocol) / 2 },
     nowMs: () => host.scheduler.nowUs / 1_000,
     after: parts.after,
     ask: (to, frame) => send(to, { type: "bytes", frame }),

@@ -1,6 +1,5 @@
 /** SC14: topologies with round trips of up to 300 ms. They come from a random stream of their own, so they change no other draw. */
 
-import { pushedTransactionsMaxFor } from "../../consensus/distance.ts";
 import { createStream, type Stream } from "../trace/streams.ts";
 import type { Scenario, Topology } from "./manifest.ts";
 
@@ -39,7 +38,7 @@ export function topologyAt(
   return { type: "regions", regions, matrix, jitter: JITTER, connectRoundTrips: CONNECT_ROUND_TRIPS };
 }
 
-/** Moves the validators of some seeds apart. `deltaMsMin` stays, so many of these chains have settings that do not suit them (LT6). */
+/** Moves the validators of some seeds apart. On half of these chains the nodes lack the setting for that distance (LT6). */
 export function seedWithDistance(scenario: Scenario): Scenario {
   const { seed, weights, protocol, members } = scenario;
   const stream = createStream(seed, "expand/distance");
@@ -55,7 +54,7 @@ export function seedWithDistance(scenario: Scenario): Scenario {
       ...protocol,
       deltaMsMax: Math.max(protocol.deltaMsMax, 3 * roundTripMs),
       resendMs: Math.max(protocol.resendMs, 2 * roundTripMs),
-      pushedTransactionsMax: pushedTransactionsMaxFor(protocol.deltaMsMin),
+      ...(stream.chance(0.5) && { roundTripMs }),
     },
     ...(members && { members: { ...members, parameters: { ...members.parameters, answerMs } } }),
   };

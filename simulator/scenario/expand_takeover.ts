@@ -1,7 +1,7 @@
 /** SC12: the seeds that time a takeover. No bound holds among the random faults of an ordinary seed, so these have one fault of the
  *  active node on a chain that is otherwise calm, at a random distance and with the timing that suits it. */
 
-import { deltaMsMinFor } from "../../consensus/distance.ts";
+import { resendMsFor } from "../../consensus/distance.ts";
 import { assert } from "../../types/assert.ts";
 import { createStream } from "../trace/streams.ts";
 import type { Scenario } from "./manifest.ts";
@@ -24,12 +24,12 @@ export function expandTakeoverSeed(seed: number): Scenario {
   const at = stream.between(...FAULT_AT_MS);
   // The views that a dead leader loses would count against a handover.
   const isNeeded = type !== "handover" && stream.chance(0.5);
-  const deltaMsMin = deltaMsMinFor(roundTripMs);
+  const bounds = { deltaMsMin: 50, deltaMsMax: 10_000, roundTripMs };
   const parsed = parseScenario({
     version: 1,
     name: `takeover_${seed}`,
     seed,
-    protocol: { deltaMsMin, deltaMsMax: 10_000, heartbeatMs: 1_000, resendMs: 4 * deltaMsMin },
+    protocol: { ...bounds, heartbeatMs: 1_000, resendMs: resendMsFor(bounds) },
     // A node with stuck workers still votes for empty blocks.
     workload: { perSecond: type === "stuckWorkers" ? 30 : 4, mix: { transfer: 1 } },
     signers: { validators: [validator], expectTakeover: true, faults: [{ type, validator, at }] },

@@ -115,8 +115,8 @@ export interface Protocol {
   readonly checkpointDepth?: number | undefined;
   /** SP14: commit votes are checked when the chain has paused for this long. If omitted, they are checked before a block is final. */
   readonly proofDelayMs?: number | undefined;
-  /** LT7: leaders publish the transactions of blocks up to this size. */
-  readonly pushedTransactionsMax?: number | undefined;
+  /** LT6: the nodes' setting of this name. */
+  readonly roundTripMs?: number | undefined;
   /** SP11: this many validators, counted from the first, share signature checks. If omitted, none does. */
   readonly sharedChecks?: number | undefined;
   /** SP12: the signatures that each of them samples. Defaults to the rate of real nodes, which samples all that a run sends. */

@@ -2,6 +2,7 @@
  *  path and what is allowed there. check.ts does the cross-field validation. */
 
 import * as z from "zod";
+import { PLANNED_ROUND_TRIP_MS_MAX } from "../../consensus/distance.ts";
 import { pathText } from "../../node/config/json_file.ts";
 import { RANGE_BYTES_MAX } from "../../types/limits.ts";
 import { LATEST_REVISION } from "../../types/revisions.ts";
@@ -160,7 +161,9 @@ const protocolSchema = strict({
   proofDelayMs: wholeDuration(0, 30_000)
     .optional()
     .describe("Commit votes make a block final unchecked, and are checked after a pause of this length. Default: they are checked first."),
-  pushedTransactionsMax: integer(0, 4_096).optional().describe("Leaders publish the transactions of blocks up to this size. Default: 0."),
+  roundTripMs: wholeDuration(0, PLANNED_ROUND_TRIP_MS_MAX)
+    .optional()
+    .describe("The longest round trip that the nodes allow for. Default: 0."),
   sharedChecks: integer(0, 64).optional().describe("This many validators, counted from the first, share signature checks. Default: 0."),
   samplesPerSecond: integer(0, 1_000_000).optional().describe("The signatures that each of them checks at random. Default: 500."),
 });
@@ -313,7 +316,9 @@ function clusterShape(readText: TextReader) {
       .describe("The network delay between validators. Default: 5ms to 15ms."),
     protocol: protocolSchema
       .default({})
-      .describe("Timeouts and limits. Real processes take only deltaMsMin, deltaMsMax, heartbeatMs and the keys of state sync."),
+      .describe(
+        "Timeouts and limits. Real processes take only deltaMsMin, deltaMsMax, heartbeatMs, roundTripMs and the keys of state sync.",
+      ),
     application: z
       .enum(["ledger", "null"], { error: 'must be ledger or "null", the latter in quotes' })
       .default("ledger")

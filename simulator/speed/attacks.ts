@@ -1,6 +1,5 @@
 /** UA6: draws, varies and simplifies the attack of a scenario. Its Byzantine validators always weigh less than a third. */
 
-import { plannedRoundTripMs } from "../../consensus/distance.ts";
 import { sampleDistance } from "../scenario/distance.ts";
 import { hasFastFinality } from "../scenario/finality.ts";
 import { createLossBudget } from "../scenario/loss_budget.ts";
@@ -102,7 +101,7 @@ export function withHostileBuilder(scenario: Scenario, strategy: BuilderStrategy
 
 export function withSquatter(scenario: Scenario, accounts: number): Scenario {
   if (scenario.application !== "ledger") return scenario;
-  const perSecond = rateAt(SQUATTER_PER_SECOND, { viewMs: plannedRoundTripMs(scenario.protocol.deltaMsMin) });
+  const perSecond = rateAt(SQUATTER_PER_SECOND, { viewMs: scenario.protocol.roundTripMs ?? 0 });
   return { ...scenario, workload: { ...scenario.workload, squatter: { accounts, perSecond } } };
 }
 

@@ -1,6 +1,6 @@
 /** The healthy chains that attacks are measured on: a node's default timeouts, and about two transactions for each block (UA3). */
 
-import { deltaMsMinFor, pushedTransactionsMaxFor } from "../../consensus/distance.ts";
+import { resendMsFor } from "../../consensus/distance.ts";
 import { BUDGET_ROUNDS } from "../../consensus/leader_times.ts";
 import { assert } from "../../types/assert.ts";
 import { DEFAULT_SPEED_FROM_MS } from "../scenario/defaults.ts";
@@ -45,12 +45,12 @@ export function scenarioOfSetup({ seed, validators, finality, hasSealing, hasBui
   return withSpeedExpected(parsed.scenario);
 }
 
-/** UA10: the chain of a setup at a distance, with the settings that a node has there (LT6). Load and length follow the longer views. */
+/** UA10: the chain of a setup at a distance, with the same genesis and the nodes' setting (LT6). Load and length follow the longer views. */
 export function atDistance(chain: Scenario, distance: Distance): Scenario {
   const { seed, weights, protocol, workload, sealing, builders, phases } = chain;
-  const deltaMsMin = deltaMsMinFor(distance.roundTripMs);
-  const resendMs = Math.max(protocol.resendMs, 4 * deltaMsMin);
-  const viewMs = distance.roundTripMs + protocol.proposeDelayMs;
+  const { roundTripMs } = distance;
+  const resendMs = Math.max(protocol.resendMs, resendMsFor({ ...protocol, roundTripMs }));
+  const viewMs = roundTripMs + protocol.proposeDelayMs;
   const periodMs = BUDGET_ROUNDS * weights.length * viewMs;
   // The first samples include the opening of connections, and take a period to fade.
   const fromMs = DEFAULT_SPEED_FROM_MS + periodMs;
@@ -60,7 +60,7 @@ export function atDistance(chain: Scenario, distance: Distance): Scenario {
   return {
     ...chain,
     topology: topologyAt(distance, { seed, validators: weights.length }),
-    protocol: { ...protocol, deltaMsMin, resendMs, pushedTransactionsMax: pushedTransactionsMaxFor(deltaMsMin) },
+    protocol: { ...protocol, roundTripMs, resendMs },
     workload: { ...workload, perSecond: slowed(workload.perSecond) },
     ...(sealing && { sealing: { ...sealing, perSecond: slowed(sealing.perSecond) } }),
     ...(builders && { builders: builders.map((builder) => ({ ...builder, bundlesPerSecond: slowed(builder.bundlesPerSecond) })) }),

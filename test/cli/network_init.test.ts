@@ -162,17 +162,17 @@ t.test("PX1: validators 0 and 2 list only validator 1, --check warns, and the ch
   t.match(await sealstone("store", "info", fileOf(0, "data")), { code: 0, text: /\nBlocks +1 to \d+/ });
 });
 
-t.test("network init: --round-trip raises the timing in genesis, and the text names the distance that it suits", async (t) => {
+t.test("network init: --round-trip goes into the configurations and not into genesis, and the text names it", async (t) => {
   const cases = [
-    [undefined, {}, [50, 10_000], /up to 25 ms.*230ms sets 460/s],
-    ["0.23s", {}, [460, 10_000], /up to 230 ms/],
-    ["300", { deltaMsMax: 500 }, [600, 600], /up to 300 ms/],
-    ["90ms", { deltaMsMin: 800 }, [800, 10_000], /up to 400 ms/],
+    [undefined, undefined, /up to 25 ms.*set roundTripMs/s],
+    ["0.23s", 230, /up to 230 ms/],
+    ["300", 300, /up to 300 ms/],
   ] as const;
-  for (const [roundTrip, parameters, expected, text] of cases) {
-    const network = await init({ validators: "1", roundTrip }, { parameters });
-    const { deltaMsMin, deltaMsMax } = (await readGenesis(network.path("127.0.0.1", "genesis.json"))).parameters;
-    t.strictSame([deltaMsMin, deltaMsMax], expected);
+  for (const [roundTrip, expected, text] of cases) {
+    const network = await init({ validators: "1", roundTrip });
+    const { deltaMsMin } = (await readGenesis(network.path("127.0.0.1", "genesis.json"))).parameters;
+    const { roundTripMs } = await readConfig(network.path("127.0.0.1", "v0", "config.json"));
+    t.strictSame([deltaMsMin, roundTripMs], [50, expected]);
     t.match(describeNetwork(network, network), text);
   }
   for (const roundTrip of ["", "far", "-1", "230s"]) await t.rejects(init({ roundTrip }), /--round-trip must be/);

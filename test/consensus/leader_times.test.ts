@@ -182,8 +182,13 @@ t.test("LT4: a leader that forwards the TC of its missed view gets four round tr
 });
 
 t.test("LT6: a leader that adds a round trip to its successor's views does not raise the usual delay", async (t) => {
-  const { play } = modelOf(equal(4), { ...BOUNDS, deltaMsMin: 600 });
+  const { play } = modelOf(equal(4), { ...BOUNDS, roundTripMs: 300 });
   t.match(play(BUDGET_ROUNDS, ({ leader }) => ({ ms: leader < 2 ? 600 : 300 })).at(-1), { usualMs: 300, budgetMs: 6_400 });
+});
+
+t.test("LT6: a large deltaMsMin states no distance", async (t) => {
+  const { play } = modelOf(equal(4), { ...BOUNDS, deltaMsMin: 600 });
+  t.equal(play(BUDGET_ROUNDS, ({ leader }) => ({ ms: leader < 2 ? 600 : 300 })).at(-1).usualMs, 600);
 });
 
 t.test("LT3, LT4: a validator that moves far away is named, keeps making blocks, and gets all turns back", async (t) => {

@@ -15,9 +15,9 @@ import { atDistance, scenarioOfSetup } from "../../simulator/speed/setup.ts";
 t.setTimeout(600_000);
 
 /** Validator 3 withholds. With one distant validator, that is validator 0. */
-function attacked(shape, rules, { hasSealing = false, faultsMs = 6_000 } = {}) {
+function attacked(shape, rules, { hasSealing = false, faultsMs = 6_000, roundTripMs = 200 } = {}) {
   const near = scenarioOfSetup({ seed: 1, validators: 4, finality: "standard", hasSealing, hasBuilders: false });
-  const { expectSpeed: _, ...chain } = atDistance(near, { shape, roundTripMs: 200 });
+  const { expectSpeed: _, ...chain } = atDistance(near, { shape, roundTripMs });
   const byzantine = [{ validator: 3, strategy: "scheduled", chance: 1, schedule: rules.map((rule) => ({ action: "withhold", ...rule })) }];
   return { ...chain, byzantine, application: hasSealing ? "ledger" : "null", phases: { ...chain.phases, faultsMs } };
 }
@@ -33,9 +33,15 @@ const NO_BLOCKS = [{ kinds: ["proposal"], peers: [0] }];
 
 t.test("LT4, UA9: a leader whose fetch of each parent takes longer than 2Δ keeps half of its share", async (t) => {
   const scenario = attacked("oneDistant", NO_BLOCKS, { faultsMs: 18_000 });
-  const protocol = { ...scenario.protocol, deltaMsMin: 120, resendMs: 500 };
+  const protocol = { ...scenario.protocol, roundTripMs: 60, resendMs: 500 };
   const { violation, speed } = runScenario({ ...scenario, protocol, expectSpeed: { fromMs: 4_000 } }, { modules: [] });
   t.same([violation, speed.leader.validator], [undefined, 0]);
+});
+
+t.test("LT6, UA9: at 300 ms it keeps half of its share on a chain with the default deltaMsMin", async (t) => {
+  const scenario = attacked("oneDistant", NO_BLOCKS, { faultsMs: 26_000, roundTripMs: 300 });
+  const { violation, speed } = runScenario({ ...scenario, expectSpeed: { fromMs: 6_000 } }, { modules: [] });
+  t.same([scenario.protocol.deltaMsMin, violation, speed.leader.validator], [50, undefined, 0]);
 });
 
 t.test("LT6: with settings for its distance, that leader keeps half of all its turns", async (t) => {

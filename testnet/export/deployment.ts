@@ -49,6 +49,7 @@ export interface NewNetwork {
   readonly peers?: readonly string[];
   /** The web pages that may use the nodes. */
   readonly origins?: readonly string[] | undefined;
+  readonly roundTripMs?: number | undefined;
   /** Each runs between cluster 0 and the cluster `peer`. */
   readonly services?: readonly (Omit<PlacedService, "nodes"> & { readonly peer: number })[];
 }
@@ -109,6 +110,7 @@ export async function writeDeployment(target: Target & SignaturesChoice, network
     usesIpv6: target.usesIpv6 || programNodes.some(({ host }) => isIPv6(host)),
     signatures: target.signatures,
     origins: network.origins,
+    roundTripMs: network.roundTripMs,
   });
   try {
     mkdirSync(directory, { recursive: true, mode: 0o700 });

@@ -28,6 +28,7 @@ export interface NetworkParts extends SignaturesChoice {
   readonly peers?: readonly string[] | undefined;
   /** The web pages that may use the nodes. */
   readonly origins?: readonly string[] | undefined;
+  readonly roundTripMs?: number | undefined;
 }
 
 /** A command of `sealstone` that runs beside a validator, such as a price reporter or a witness. It keeps no data. */
@@ -91,6 +92,7 @@ export function configurationOf(own: PlacedValidator, parts: NetworkParts, setti
     ...connectionsOf(own, parts, reach),
     rpc: { host: rpcHost, port: own.rpcPort, origins: parts.origins && [...parts.origins] },
     history: historyGb,
+    roundTripMs: parts.roundTripMs,
     signatures: own.isFullNode ? undefined : parts.signatures,
   };
   return jsonText(config);

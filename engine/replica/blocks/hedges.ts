@@ -2,7 +2,6 @@
  *  the chain may need our vote meanwhile. So what we lack near the tip is requested again after Δ/2, while the first request stays open.
  *  LT5: the view of an honest leader does not wait for that, since its delay is a sample for Δ. */
 
-import { plannedRoundTripMs } from "../../../consensus/distance.ts";
 import type { BlockHash, ValidatorIndex, View } from "../../../types/ids.ts";
 import type { PeerKey } from "../../../types/sender.ts";
 import type { SyncRequest } from "../../../types/sync/sync_request.ts";
@@ -45,7 +44,7 @@ export function endHedge(context: Context, request: SyncRequest): void {
 
 /** LT5: how long a leader that cannot build waits for one peer. It grows with the load, and not with the distance. */
 export const leaderWaitMs = ({ config, consensus }: Context): number =>
-  Math.max(config.bodyGraceMs, (consensus.usualDelayMs - plannedRoundTripMs(config.consensus.deltaMsMin)) / 2);
+  Math.max(config.bodyGraceMs, (consensus.usualDelayMs - (config.consensus.roundTripMs ?? 0)) / 2);
 
 /** Call it when a view begins. */
 export function noteLeader(context: Context, leader: ValidatorIndex): void {

@@ -1,13 +1,14 @@
 /** M9: work starts our view timer, but the leader may lack it, and then has no reason to propose. So while a proposal is late, one
  *  waiting transaction is published, whoever brought it. At most one leaves in a view. */
 
+import { leastDeltaMsOf } from "../../../consensus/distance.ts";
 import type { ParsedTransaction } from "../../../types/application.ts";
 import type { VerifyEd25519 } from "../../../types/backends.ts";
 import { Height, View } from "../../../types/ids.ts";
 import { selectOpen } from "../../mempool/selection.ts";
 import { armTimer, type Context } from "../context.ts";
 
-/** The wait is Δ/2, and at most this many times `deltaMsMin`. The leader's delay is a sample for Δ, so without a fixed bound a peer
+/** The wait is Δ/2, and at most this many times the least Δ. The leader's delay is a sample for Δ, so without a fixed bound a peer
  *  could raise Δ view after view. */
 const WAIT_DELTAS_MIN_MAX = 4;
 
@@ -30,8 +31,8 @@ export class WorkRelay {
       this.#dueMs = undefined;
       return;
     }
-    const { proposeDelayMs, deltaMsMin } = config.consensus;
-    this.#dueMs ??= nowMs + proposeDelayMs + Math.min(consensus.deltaMs / 2, WAIT_DELTAS_MIN_MAX * deltaMsMin);
+    const { proposeDelayMs } = config.consensus;
+    this.#dueMs ??= nowMs + proposeDelayMs + Math.min(consensus.deltaMs / 2, WAIT_DELTAS_MIN_MAX * leastDeltaMsOf(config.consensus));
     if (nowMs < this.#dueMs) return armTimer(context, "relay", Math.ceil(this.#dueMs - nowMs));
     this.#dueMs = Number.POSITIVE_INFINITY;
     const transaction = this.#firstWaiting(context);

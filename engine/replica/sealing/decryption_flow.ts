@@ -3,6 +3,7 @@
  *  be opened, because too few key shares exist, are executed unopened if all operators configure the same unexecuted heights. Their shares
  *  are not released. */
 
+import { leastDeltaMsOf } from "../../../consensus/distance.ts";
 import { assert, unreachable } from "../../../types/assert.ts";
 import { type Bid, bundleLabelOf, hasBundle } from "../../../types/blocks/bid.ts";
 import { type BlockHeader, decryptionCountOf } from "../../../types/blocks/block.ts";
@@ -100,7 +101,7 @@ export function openFinalBlock(
   const secretShare = sealing.self === undefined ? undefined : sealing.keygen.secretShare;
   carryOut(context, sealing, block, sealing.openings.release({ blockHash, secretShare }));
   // O6: shares and seeds take two hops, like a proposal and its votes.
-  const seedsWithinMs = Math.max(context.config.consensus.deltaMsMin, 2 * context.consensus.usualDelayMs);
+  const seedsWithinMs = Math.max(leastDeltaMsOf(context.config.consensus), 2 * context.consensus.usualDelayMs);
   carryOut(context, sealing, block, sealing.openings.finalize({ blockHash, nowMs, seedsWithinMs }));
   const opened = sealing.openings.resultsOf(blockHash);
   const openings = sealing.openings.openingsOf(blockHash);

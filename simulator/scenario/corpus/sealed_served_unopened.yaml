@@ -3,7 +3,7 @@
 # yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: sealed_served_unopened
-seed: 14
+seed: 13
 validators: 4
 topology: { type: uniform, delayMs: [40, 120] }
 protocol: { deltaMsMin: 200, deltaMsMax: 600, heartbeatMs: 300 }

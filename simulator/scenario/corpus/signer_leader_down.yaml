@@ -6,7 +6,7 @@ name: signer_leader_down
 seed: 5725
 validators: 4
 topology: { type: uniform, delayMs: [148, 150] }
-protocol: { deltaMsMin: 600, deltaMsMax: 10s, heartbeatMs: 1s, resendMs: 2400 }
+protocol: { roundTripMs: 300, deltaMsMax: 10s, heartbeatMs: 1s, resendMs: 2400 }
 workload: { perSecond: 4, mix: { transfer: 1 } }
 signers:
   validators: [0]

@@ -17,7 +17,7 @@ for (const [name, check] of Object.entries(CHECKS)) {
   t.test(`TN46: ${name} passes in three regions`, { timeout: 900_000 }, async (t) => {
     const { options } = parseChaosOptions(["--scenario", name, "--regions", "eu,us,asia", "--driver", "simulated"], "node");
     const [{ scenario, replayCommand }] = readCases({ ...options, modules, chosen: [] });
-    t.match(scenario, { ...check, protocol: { deltaMsMin: 460 }, topology: { regions: ["eu", "us", "asia", "eu"] } });
+    t.match(scenario, { ...check, protocol: { roundTripMs: 230 }, topology: { regions: ["eu", "us", "asia", "eu"] } });
     t.match(replayCommand, "--regions eu,us,asia");
     t.equal(runScenario(scenario, { modules }).violation, undefined);
   });

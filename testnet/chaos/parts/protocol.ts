@@ -1,6 +1,6 @@
-/** Only the protocol settings that genesis holds apply, and the distances of state sync. The others describe simulated nodes. */
+/** Only the protocol settings that genesis holds apply, `roundTripMs`, and the distances of state sync. The others are simulated. */
 
-import { pushedTransactionsMaxFor, resendMsFor } from "../../../consensus/distance.ts";
+import { resendMsFor } from "../../../consensus/distance.ts";
 import { DEFAULT_PROTOCOL } from "../../../simulator/scenario/defaults.ts";
 import type { Protocol } from "../../../simulator/scenario/manifest.ts";
 import { obstacleIf, type ScenarioPart } from "./part.ts";
@@ -19,14 +19,10 @@ export const protocolPart: ScenarioPart = {
       "newRulesFromHeight",
       "checkpointDepth",
       "proofDelayMs",
-      "pushedTransactionsMax",
       "sharedChecks",
       "samplesPerSecond",
     ] as const;
-    const ofRealNodes: Partial<Protocol> = {
-      resendMs: resendMsFor(protocol.deltaMsMin),
-      pushedTransactionsMax: pushedTransactionsMaxFor(protocol.deltaMsMin),
-    };
+    const ofRealNodes: Partial<Protocol> = { resendMs: resendMsFor(protocol) };
     const only = [...changed, ...optional].filter((name) => protocol[name] !== undefined && protocol[name] !== ofRealNodes[name]);
     return obstacleIf(only.length > 0, `protocol: ${only.join(", ")}: real nodes have their own; leave that out`);
   },
