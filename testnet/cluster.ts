@@ -8,6 +8,7 @@ import { CommandFailure } from "../node/command/failure.ts";
 import type { FinalityChoice } from "../node/command/finality_option.ts";
 import type { RevisionChoice } from "../node/command/revision_option.ts";
 import { PROJECT_ROOT, type RuntimeName, runtimeOf } from "../node/command/runtimes.ts";
+import { CORES_VARIABLE, ownCores } from "../node/threads/count.ts";
 import { isQuorumOf } from "../simulator/checks/quorum.ts";
 import type { ChainParameters } from "../types/genesis.ts";
 import type { AccountId } from "../types/ids.ts";
@@ -133,7 +134,7 @@ export function createCluster(options: ClusterOptions): Cluster {
   const supervisor = createSupervisor({
     plans: [...plans, ...(options.more?.plansOf((validator, folder) => planOf(options, validator, folder)) ?? [])],
     cwd: PROJECT_ROOT,
-    env: { ...inheritedEnvironment(), SEALSTONE_PASSPHRASE: TESTNET_PASSPHRASE, ...tokenOf(options) },
+    env: { ...inheritedEnvironment(plans.length), SEALSTONE_PASSPHRASE: TESTNET_PASSPHRASE, ...tokenOf(options) },
     onCrash: (exit) => {
       ready.delete(exit.index);
       options.onCrash(exit);
@@ -314,9 +315,11 @@ async function applicationPlanOf(options: ClusterOptions, operator?: AccountId):
   return hasParameters ? withPlanned(ofModules, loaded.api, parameters ?? {}) : genesisPlanOf(loaded, ofModules);
 }
 
-/** `--input-type` describes the entry of the program that embeds the testnet, and Node starts no file with it. */
-function inheritedEnvironment(): Readonly<Record<string, string | undefined>> {
+/** TH1: the nodes share the cores, unless the variable says how many each has.
+ *  `--input-type` describes the entry of the program that embeds the testnet, and Node starts no file with it. */
+function inheritedEnvironment(nodeCount: number): Readonly<Record<string, string | undefined>> {
   const { NODE_OPTIONS: flags, ...others } = process.env;
+  others[CORES_VARIABLE] ||= String(Math.max(1, Math.floor(ownCores() / nodeCount)));
   return flags === undefined ? others : { ...others, NODE_OPTIONS: flags.replace(/--input-type[= ]\S+/g, "") };
 }
 

@@ -18,6 +18,7 @@ export const PREBUILT_PROGRAMS = [
   "scripts/programs/sealstone.ts",
   "scripts/programs/launcher.ts",
   "scripts/programs/host.ts",
+  "scripts/programs/node_thread.ts",
   "node/ingress/signature_worker.ts",
 ] as const;
 
@@ -25,6 +26,8 @@ export type PrebuiltProgram = (typeof PREBUILT_PROGRAMS)[number];
 
 /** It has a build of its own. In the common one it would link hundreds of chunks, which took a third of its start. */
 export const NODE_PROGRAM: PrebuiltProgram = "scripts/programs/validator_node.ts";
+/** The program of a node's threads has one too. */
+export const THREAD_PROGRAM: PrebuiltProgram = "scripts/programs/node_thread.ts";
 
 /** These folders hold all project code that a prebuilt program imports. */
 export const PREBUILT_FOLDERS: readonly string[] = [

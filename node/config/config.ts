@@ -80,6 +80,8 @@ export interface NodeConfig {
   readonly bids: boolean;
   /** Makes this node a builder that bids with the key file's account. Undefined for other nodes. */
   readonly builder: BuilderConfig | undefined;
+  /** TH1: threads beside the main one and the verifiers; left out: chosen from the number of cores. */
+  readonly threads?: number | undefined;
   /** Threads that check transaction signatures; undefined: chosen from the number of cores. */
   readonly signatureWorkers: number | undefined;
   /** ET1: whether those threads keep tables for busy keys; left out: they do. */
@@ -316,9 +318,12 @@ export const configSchema = strict({
     .default(true)
     .describe("Accepts builders' bids for the blocks that this validator proposes."),
   builder: builder.optional().describe("Makes this node a builder, which bids with the key file's account."),
+  threads: integer(0, 3)
+    .optional()
+    .describe("Threads for the ledger, history and admission, in this order. The default is 3 from four cores on, 1 on three, else 0."),
   signatureWorkers: integer(0, 64)
     .optional()
-    .describe("Threads that verify transaction signatures. With 0 the main thread does. The default is half the cores, from 1 to 4."),
+    .describe("Threads that verify transaction signatures. With 0 the main thread does. The default is half the cores, from 1 to 8."),
   signatureTables: z
     .boolean({ error: "must be true or false" })
     .optional()

@@ -1,6 +1,5 @@
 /** Assembles a node's transaction ingress, and the worker threads that verify signatures and seals for it. */
 
-import { availableParallelism } from "node:os";
 import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import type { SharedChecks } from "../../engine/mempool/shared_checks.ts";
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
@@ -22,6 +21,7 @@ import type { SyncClient } from "../network/sync_client.ts";
 import { currentValidators } from "../network/validator_links.ts";
 import type { Logger } from "../operator/logger.ts";
 import { whyNotFinalAt } from "../rpc/diagnostics/why_not_final.ts";
+import { defaultVerifiers, ownCores } from "../threads/count.ts";
 import { type AdmissionControl, type AdmissionControlOptions, type AdmissionLimits, createAdmissionControl } from "./admission_control.ts";
 import { createBatchIngress } from "./batch_ingress.ts";
 import { type ClientBatches, createClientBatches } from "./client_batches.ts";
@@ -38,7 +38,7 @@ import { weightShareOf } from "./work_rate.ts";
 export function startSignatureWorkers(config: NodeConfig, identity: NodeIdentity, log: Logger): SignatureWorkers {
   return createSignatureWorkers({
     ...SIGNATURE_QUEUE_LIMITS,
-    count: config.signatureWorkers ?? defaultSignatureWorkers(),
+    count: config.signatureWorkers ?? defaultVerifiers(ownCores()),
     hasTables: config.signatureTables ?? true,
     verifyEd25519,
     checkSeal: identity.sealing?.suite.check,
@@ -50,11 +50,6 @@ export function startSignatureWorkers(config: NodeConfig, identity: NodeIdentity
       else log.debug(detail);
     },
   });
-}
-
-/** One thread on small machines; otherwise half of the cores, at most four: consensus and the network need the rest. */
-function defaultSignatureWorkers(): number {
-  return Math.min(4, Math.max(1, Math.floor(availableParallelism() / 2)));
 }
 
 const openLimitsOf = ({ application }: Pick<Machine, "application">): AdmissionLimits =>

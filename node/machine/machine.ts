@@ -35,6 +35,7 @@ import { requireUnopened } from "../operator/returned_lanes.ts";
 import { inactiveMessage } from "../rpc/diagnostics/inactive_message.ts";
 import { stopMessage } from "../rpc/diagnostics/stop_message.ts";
 import type { Cleanup } from "../shutdown.ts";
+import { createThreads, type Threads } from "../threads/threads.ts";
 import { type ApplicationChain, chainOf, createApplication, type NodeApplication } from "./application.ts";
 import { createNodeEpochs, type NodeEpochs, startEpochMachine } from "./epochs.ts";
 import { createMeters, type Meters } from "./meters.ts";
@@ -57,12 +58,17 @@ export interface MachineOptions {
   readonly distances?: HeightDistances;
   /** Default: `createNetwork` of `p2p/`. */
   readonly openNetwork?: typeof createNetwork;
+  /** A file that calls `runThread`. Default: that of the release. */
+  readonly threadProgram?: URL;
   /** Wraps the function that performs the replica's effects. */
   readonly wrapPerform?: (perform: DriverOptions["perform"]) => DriverOptions["perform"];
 }
 
 /** The production parts that a process may replace. */
-export type ReplaceableParts = Pick<MachineOptions, "openStore" | "wrapMachine" | "openNetwork" | "wrapPerform" | "distances">;
+export type ReplaceableParts = Pick<
+  MachineOptions,
+  "openStore" | "wrapMachine" | "openNetwork" | "wrapPerform" | "distances" | "threadProgram"
+>;
 
 export interface Machine {
   readonly identity: NodeIdentity;
@@ -87,6 +93,7 @@ export interface Machine {
   /** Undefined if all shards run on the main thread. */
   readonly shardWorkers: ShardWorkers | undefined;
   readonly proofVerifiers: NodeVerifiers;
+  readonly threads: Threads;
 }
 
 export async function buildMachine(config: NodeConfig, options: MachineOptions, cleanups: Cleanup[]): Promise<Machine> {
@@ -207,6 +214,7 @@ async function startApplication(
   { config, identity, options }: { readonly config: NodeConfig; readonly identity: NodeIdentity; readonly options: MachineOptions },
   cleanups: Cleanup[],
 ) {
+  const threads = createThreads({ count: config.threads, modules: options.modules, log: options.log, program: options.threadProgram });
   const parts = await loadNodeParts(options.modules);
   const shardWorkers = await startShardWorkers(parts, config.shardWorkers ?? 0, cleanups);
   const proofVerifiers = createVerifiers(parts);
@@ -216,7 +224,7 @@ async function startApplication(
   const startDue = (): void => application.ledger && proofVerifiers.startDue(application.ledger.modules);
   startDue();
   application.listen({ onExecuted: startDue });
-  return { parts, chain, application, shardWorkers, proofVerifiers };
+  return { parts, chain, application, shardWorkers, proofVerifiers, threads };
 }
 
 /** SH3: they start before the ledger, which may need them for its genesis. */

@@ -21,6 +21,8 @@ import { isApplicationFile } from "./application_option.ts";
 
 export interface ApplicationEntry {
   readonly api: ModuleApi;
+  /** Absolute. */
+  readonly file: string;
   /** Undefined for a file that exports `states`. */
   readonly application: DefinedApplication | undefined;
   readonly isPrivileged?: boolean | undefined;
@@ -28,8 +30,6 @@ export interface ApplicationEntry {
 }
 
 export interface LoadedApplication extends ApplicationEntry {
-  /** Absolute. */
-  readonly file: string;
   /** The entries of all its versions, oldest first; the last one is this one. */
   readonly versions: readonly ApplicationEntry[];
   /** All that the file exports. */
@@ -60,14 +60,14 @@ export async function loadApplication(path: string, { copy }: { readonly copy?: 
   };
   const entryOf = (given: ModuleState, application?: DefinedApplication): ApplicationEntry => {
     const api = rebuild(given.api);
-    return { api, application, isPrivileged: given.isPrivileged, state: () => Promise.resolve({ state: { ...given, api } }) };
+    return { api, file, application, isPrivileged: given.isPrivileged, state: () => Promise.resolve({ state: { ...given, api } }) };
   };
   const { application = exports.default, states } = exports;
   const versions = isApplication(application)
     ? versionsOf(application).map((version) => entryOf(applicationState(version, version.handlers), version))
     : statesOf(states).map((state) => entryOf(state));
   const newest = versions.at(-1);
-  if (newest !== undefined) return { ...newest, file, versions, exports };
+  if (newest !== undefined) return { ...newest, versions, exports };
   const found = Object.keys(exports).length === 0 ? "nothing" : Object.keys(exports).join(", ");
   throw fail(`it exports no application (it exports ${found}); write: export const application = defineApplication({ … })`);
 }

@@ -9,6 +9,8 @@ export interface NodeModuleEntry {
   readonly state: () => Promise<{ readonly state: ModuleState }>;
   /** As in its state. State sync needs it to check a snapshot's manifest before the state is loaded. */
   readonly isPrivileged?: boolean | undefined;
+  /** For the operator's application: the absolute path from which a thread loads it again. */
+  readonly file?: string;
   readonly node?: () => Promise<{ readonly node: NodeModule }>;
 }
 

@@ -30,6 +30,7 @@ import type { EpochsCore } from "../machine/epochs.ts";
 import type { MeterReadings } from "../machine/meters.ts";
 import type { UnreachableValidator } from "../network/validator_links.ts";
 import type { OrderLinkHost } from "../orders/interface.ts";
+import type { Threads } from "../threads/threads.ts";
 import type { BlockSummary } from "./readers/block_summaries.ts";
 import type { CommitCertificates } from "./readers/commit_certificates.ts";
 import type { DiskUsage } from "./readers/disk_usage.ts";
@@ -132,6 +133,7 @@ export interface NodeCore {
   readonly sharedChecks: Pick<SharedChecks, "isTrusting" | "checked" | "attested" | "attestationCount"> | undefined;
   /** ET5: undefined if this node is configured without tables for busy keys. */
   readonly signatureTables?: SignatureWorkers["tables"];
+  readonly threads?: Pick<Threads, "busySeconds"> | undefined;
   readonly replica: ReplicaStatus;
   /** Undefined with local keys. */
   readonly remoteSigner?: Pick<RemoteSigner, "connection"> | undefined;

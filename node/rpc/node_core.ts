@@ -65,6 +65,7 @@ interface NodeParts {
   readonly history: HistoryIndexer | undefined;
   readonly builder: BuilderCore | undefined;
   readonly sharedChecks: NodeCore["sharedChecks"];
+  readonly threads?: NodeCore["threads"];
   readonly signatureTables: NodeCore["signatureTables"];
   readonly stateSync: { readonly progress: StateSyncProgress };
 }
@@ -73,7 +74,7 @@ export function createNodeCore(parts: NodeParts): NodeCore {
   const core = coreWithoutLinks(parts);
   const orderLinks = parts.application.ledger && new OrderLinks(core, ORDER_LINK_LIMITS);
   parts.tracker.listener = orderLinks;
-  return Object.assign(core, { orderLinks, network: parts.network });
+  return Object.assign(core, { orderLinks, network: parts.network, threads: parts.threads });
 }
 
 function coreWithoutLinks(parts: NodeParts): Omit<NodeCore, "orderLinks"> {

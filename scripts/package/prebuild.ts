@@ -28,6 +28,7 @@ import {
   PREBUILT_PROGRAMS,
   type PrebuiltProgram,
   prebuildDirectory,
+  THREAD_PROGRAM,
 } from "../../node/command/prebuild.ts";
 import { assert } from "../../types/assert.ts";
 
@@ -48,6 +49,8 @@ const LAZY_PARTS = [
   /[\\/](modules[\\/](?!markets|members|builders)\w+[\\/]state[\\/]index|operator[\\/]successor|metrics[\\/]metrics)\.ts$/,
   /[\\/]node[\\/](signer[\\/]node_keys|lease[\\/](remote_signer|setup)|operator[\\/]handover)\.ts$/,
 ];
+
+const isOfNode = (program: PrebuiltProgram): boolean => program === NODE_PROGRAM || program === THREAD_PROGRAM;
 
 function forNodeProgram(source: string, path: string): string {
   const isLazy = LAZY_PARTS.some((part) => part.test(path));
@@ -114,18 +117,19 @@ export async function makePrebuild(place: string, isCurrent: () => boolean): Pro
         banner: { js: REQUIRE },
         plugins,
         // A node keeps its source in memory, at two bytes a character if one comment is not ASCII. Names stay, for stack traces.
-        ...(programs.includes(NODE_PROGRAM) && { minifyWhitespace: true, lineLimit: 200, legalComments: "none" as const }),
+        ...(programs.some(isOfNode) && { minifyWhitespace: true, lineLimit: 200, legalComments: "none" as const }),
       });
-    const others = PREBUILT_PROGRAMS.filter((program) => program !== NODE_PROGRAM);
+    const others = PREBUILT_PROGRAMS.filter((program) => !isOfNode(program));
     const built = [
       await bundle(others, [sourcesWith((source) => source)]),
       await bundle([NODE_PROGRAM], [sourcesWith(forNodeProgram), WITHOUT_SIMULATION_AND_COMMANDS]),
+      await bundle([THREAD_PROGRAM], [sourcesWith((source) => source), WITHOUT_SIMULATION_AND_COMMANDS]),
     ];
     for (const input of built.flatMap(({ metafile }) => Object.keys(metafile.inputs))) {
       const isNamed = input.includes("node_modules/") || (PREBUILT_FOLDERS.includes(input.split("/")[0] ?? "") && isPrebuildSource(input));
       assert(isNamed, `a change of ${input} changes the name of the prebuild`);
     }
-    for (const input of Object.keys(built[1]?.metafile.inputs ?? {}))
+    for (const input of built.slice(1).flatMap(({ metafile }) => Object.keys(metafile.inputs)))
       assert(input.includes("node_modules/") || isNodeSource(input), `a change of ${input} changes the first half of the name`);
     // The user who installs is often not the one who runs it.
     chmodSync(beside, statSync(dirname(place)).mode);

@@ -33,6 +33,7 @@ export function createRegistry(core: NodeCore, modules: readonly HostedModule[])
   addBidMetrics(kinds, core);
   addSharedCheckMetrics(kinds, core);
   addSignatureTableMetrics(kinds, core);
+  addThreadMetrics(kinds, core);
   addSignerMetrics(kinds, core);
   addOrderLinkMetrics(kinds, core);
   addStorageMetrics(kinds, core);
@@ -162,6 +163,11 @@ function addSharedCheckMetrics({ gauge, counter }: MetricKinds, { sharedChecks }
   counter("shared_attested_signatures", "With shared checks: signatures that were taken on attestations.", () => sharedChecks.attested);
   counter("shared_attestations", "With shared checks: attestations that other validators sent.", () => sharedChecks.attestationCount);
   gauge("shared_forgery_found", "With shared checks: 1 from a forgery until the operator's reset.", () => Number(!sharedChecks.isTrusting));
+}
+
+function addThreadMetrics({ counter }: MetricKinds, { threads }: NodeCore): void {
+  const byThread = (): Reading => threads?.busySeconds().map(([thread, seconds]) => [{ thread }, seconds]);
+  counter("thread_busy_seconds", "Processor time of each thread. At a rate near 1, that thread limits the node.", byThread, ["thread"]);
 }
 
 function addSignatureTableMetrics({ gauge, counter }: MetricKinds, { signatureTables: tables }: NodeCore): void {

@@ -13,6 +13,7 @@ t.test("Dockerfile.dockerignore: lets in every source that a validator, its thre
   const allowed = lines.filter((line) => line.startsWith("!")).map((line) => line.slice(1));
   const loaded = [
     "scripts/validator.ts",
+    "scripts/programs/node_thread.ts",
     "node/ingress/signature_worker.ts",
     "modules/shards/node/threads/worker.ts",
     "scripts/sealstone.ts",
