@@ -35,7 +35,7 @@ import type { PairHasher } from "./tables/pair_hasher.ts";
 import { wasmPairHasher } from "./tables/pair_hasher_wasm.ts";
 import { parseSealedTransaction } from "./transactions/sealed_bytes.ts";
 import { parseTransaction, readOpen, signatureOfOpen } from "./transactions/transaction_bytes.ts";
-import { feeOfOpen, openHidesSpending, spendingOfOpen } from "./transactions/transaction_cost.ts";
+import { feeOfOpen, gasCounterOf, openHidesSpending, spendingOfOpen } from "./transactions/transaction_cost.ts";
 import { type PlanTrial, tryPlan } from "./upgrades/plan_trial.ts";
 
 export interface LedgerOptions {
@@ -135,6 +135,7 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
       priorityClaims: (bytes, start, end) => executor.priority.claimsOf(bytes, start, end),
       hookSignatureCount: () => executor.priority.signatureCount,
     },
+    gasCounterOf,
     query: createQuery(() => executor.dispatch.queries, reads),
     execute(block) {
       const result = executor.execute(block);

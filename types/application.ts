@@ -5,6 +5,7 @@ import type { BlockHeader } from "./blocks/block.ts";
 import type { Builder, BuiltBlock } from "./blocks/builder.ts";
 import type { Brand } from "./brand.ts";
 import type { HashedSequence } from "./collections/hash_column.ts";
+import type { GasTerms } from "./fees/gas.ts";
 import type { AccountId, ChainId, Epoch, Height, StateRoot, TimestampMs, TransactionHash } from "./ids.ts";
 import type { Report } from "./members/member_report.ts";
 import type { SignedReadinessProof } from "./members/member_request.ts";
@@ -220,6 +221,8 @@ export interface GasCounter {
   (transaction: ParsedTransaction): number;
   /** GW6: the same for a plain transaction where it lies. */
   readonly inPlace?: ((bytes: Uint8Array, start: number, end: number) => number) | undefined;
+  /** `gasCounterOf` of the application makes the same counter of them. */
+  readonly terms: GasTerms;
 }
 
 /** What groups would do if they ran now, one after the other. */
@@ -298,6 +301,7 @@ export interface Queries {
   gasCounter(): GasCounter | undefined;
   /** The account's bond and terms as a bidder for blocks. Undefined: it is not registered. */
   bidder(account: AccountId): Builder | undefined;
+  bidders(): readonly AccountId[];
   /** The smallest bond with which an account may bid. It is 0 while the chain takes no bids. */
   bidderBondMin(): bigint;
   /** Runs the groups on the current state and rolls everything back. */
@@ -328,6 +332,7 @@ export const EMPTY_QUERIES: Queries = {
   leaderWork: () => Number.POSITIVE_INFINITY,
   gasCounter: () => undefined,
   bidder: () => undefined,
+  bidders: () => [],
   bidderBondMin: () => 0n,
   dryRun: () => [],
   candidates: () => NO_CANDIDATES,
@@ -369,6 +374,8 @@ export interface Application {
   check(transaction: ParsedTransaction, promised?: bigint, rule?: OfferRule): CheckResult;
   /** SP2: the same for transactions that are not parsed. Without it, every transaction is an object. */
   readonly plain?: PlainReader | undefined;
+  /** Needed if the query `gasCounter` can give one. */
+  readonly gasCounterOf?: ((terms: GasTerms) => GasCounter | undefined) | undefined;
   /** Answers from the state after `height`, and leaves that state as it is. */
   readonly query: Query<Queries>;
   /** Executes the next height. Asserts that `block.height` follows `height`. */

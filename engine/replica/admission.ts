@@ -14,7 +14,7 @@ import { offerToBodies } from "./blocks/body_flow.ts";
 import { drainFinalQueue } from "./blocks/final_flow.ts";
 import { REPUBLISH_BYTES_MAX, REPUBLISH_TRANSACTIONS_MAX } from "./blocks/republish.ts";
 import { orderedPayable, sealedPayable } from "./builders/promises.ts";
-import { armTimer, type Context } from "./context.ts";
+import { armTimer, type Context, keyHeightOf } from "./context.ts";
 import { refusalBeforeMembers } from "./epochs/before_members.ts";
 import { admitReadinessProof } from "./epochs/readiness_flow.ts";
 import { admitReport } from "./epochs/report_flow.ts";
@@ -125,7 +125,7 @@ function admissionOf(context: Context): SealedAdmission | undefined {
   } = context;
   const { height } = execution.final;
   if (sealing === undefined) return undefined;
-  return { height: Height.next(height), keyId: keyIdAt(sealing, height), checkPayable: sealedPayable(context) };
+  return { height: Height.next(height), keyId: keyIdAt(sealing, keyHeightOf(context)), checkPayable: sealedPayable(context) };
 }
 
 export function refusalOf(context: Context, transaction: ParsedTransaction): Refusal | undefined {

@@ -2,9 +2,10 @@
  *  consensus core; they `feed` it, and the replica drains the queue in order. */
 
 import type { Consensus, ConsensusInput, ConsensusTimer, RecoveredConsensus } from "../../consensus/interface.ts";
-import type { Application } from "../../types/application.ts";
+import type { ApplicationView } from "../../types/application_view.ts";
 import type { VerifyEd25519 } from "../../types/backends.ts";
 import type { Block } from "../../types/blocks/block.ts";
+import { isClosing } from "../../types/blocks/block.ts";
 import type { BlockHash, Height, MonotonicMs, TimestampMs, TransactionHash, View } from "../../types/ids.ts";
 import { BLOCK_TIME_DRIFT_MS_MAX } from "../../types/limits.ts";
 import type { PeerKey, PenaltyReason } from "../../types/sender.ts";
@@ -26,6 +27,7 @@ import type { EpochContext, EpochMembership } from "./epoch_context.ts";
 import type { Epochs } from "./epochs/epochs.ts";
 import type { ReplicaTimer } from "./interface.ts";
 import type { Lease } from "./lease/lease.ts";
+import type { LedgerClient } from "./ledger/client.ts";
 import type { Outbox } from "./outbox.ts";
 import type { Sealing } from "./sealing/sealing.ts";
 
@@ -61,7 +63,9 @@ export interface Context {
   readonly verifyEd25519: VerifyEd25519;
   /** It follows the chain and never signs. */
   readonly isObserver: boolean;
-  readonly application: Application;
+  /** The state after the last executed block, as far as the ledger reports it (EL2). */
+  readonly application: ApplicationView;
+  readonly ledger: LedgerClient;
   readonly parse: ParseTransaction;
   readonly plain: PlainReader;
   /** Undefined on a chain without sealed transactions. */
@@ -111,6 +115,13 @@ export function finalHeadOf({ blocks: { finalQueue, execution } }: Context): Fin
   const last = finalQueue.at(-1);
   return last === undefined ? execution.proven : { height: last.header.height, blockHash: last.blockHash, view: last.header.view };
 }
+
+/** EL4: true while the ledger has a closing block. The epoch machine and the sealing key are then of the next epoch, and all else is not. */
+export const isEpochClosing = ({ blocks: { execution } }: Context): boolean =>
+  execution.running !== undefined && isClosing(execution.running.header);
+
+/** EL4: the last height that the DKG has taken. Its key is the one to seal to. */
+export const keyHeightOf = ({ blocks: { execution } }: Context): Height => (execution.running?.header ?? execution.final).height;
 
 /** E25: below the checkpoint a certificate alone proves nothing. */
 export const isBelowCheckpoint = (context: Context): boolean => context.blocks.checkpoint.isAbove(finalHeadOf(context).height);

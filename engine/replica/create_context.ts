@@ -1,7 +1,7 @@
 /** Assembles the replica's components from recovered state. */
 
 import type { ConsensusInput, RecoveredConsensus } from "../../consensus/interface.ts";
-import type { Application } from "../../types/application.ts";
+import type { ApplicationView } from "../../types/application_view.ts";
 import { assert } from "../../types/assert.ts";
 import type { BlsBackend, VerifyEd25519 } from "../../types/backends.ts";
 import type { AccountId } from "../../types/ids.ts";
@@ -34,6 +34,7 @@ import { createEpochContext, type EpochContext, type EpochMembership } from "./e
 import { createEpochs, type EpochOptions, type Epochs, isNewlyNamed, membershipOf } from "./epochs/epochs.ts";
 import { createReports } from "./epochs/report_flow.ts";
 import { createLease } from "./lease/lease.ts";
+import type { LedgerClient } from "./ledger/client.ts";
 import { createOutbox } from "./outbox.ts";
 import { createSealing, type Sealing, type SealingOptions } from "./sealing/sealing.ts";
 
@@ -45,7 +46,7 @@ export interface ReplicaOptions {
   readonly bls: BlsBackend;
   readonly verifyEd25519: VerifyEd25519;
   /** Its state is at the final head, as `recoverReplica` leaves it. */
-  readonly application: Application;
+  readonly ledger: LedgerClient;
   /** Undefined on a chain without sealed transactions. */
   readonly sealing: SealingOptions | undefined;
   /** Set if the validator set can change, now or after an upgrade plan. The fields above describe the first epoch, this one the current epoch. */
@@ -73,7 +74,8 @@ export function createContext(options: ReplicaOptions, feed: (input: ConsensusIn
 }
 
 function assemble(options: ReplicaOptions, given: Pick<Context, "feed" | "lease">): Context {
-  const { application, recovered } = options;
+  const { ledger, recovered } = options;
+  const application = ledger.view;
   /** R17: the operator's confirmation covers one start. A later stop lasts until the chain names this store (E24). */
   const nextEpochContext: Epochs["contextOf"] = (membership, before) =>
     createEpochContext(
@@ -112,6 +114,7 @@ function assemble(options: ReplicaOptions, given: Pick<Context, "feed" | "lease"
     isFinalityProven: (certificate) => context.epochContext.isFinalityProven(certificate),
     isJustified: (block) => context.epochContext.isJustified(block),
     application,
+    ledger,
     parse,
     plain: plainReaderOf(application),
     pool,
@@ -140,7 +143,7 @@ function assemble(options: ReplicaOptions, given: Pick<Context, "feed" | "lease"
 }
 
 function createPools(
-  application: Application,
+  application: ApplicationView,
   sealedPool: () => SealedPool | undefined,
   options: Omit<BatchPoolOptions, "pool">,
 ): Pick<Context, "pool" | "batches" | "urgent"> {
@@ -158,7 +161,7 @@ function firstMembershipOf({ epochs, domain, validators, self }: ReplicaOptions)
 }
 
 function createBlocks(
-  { application, recovered, verifyEd25519, validators }: ReplicaOptions,
+  { ledger, recovered, verifyEd25519, validators }: ReplicaOptions,
   {
     epochContext,
     epochs,
@@ -170,6 +173,7 @@ function createBlocks(
   }: Pick<Context, "epochContext" | "epochs" | "parse" | "pool" | "batches" | "sealing"> & Pick<Blocks, "bodies">,
 ): Blocks {
   const { config } = epochContext;
+  const application = ledger.view;
   const { finalHead, recentFinalHeaders } = recovered.consensus;
   return {
     bodies,
@@ -185,6 +189,7 @@ function createBlocks(
         verifyEd25519: verifyEd25519,
         validators: validators.set,
       },
+      ledger,
       final: finalHead,
       roots: recovered.roots,
       snapshotBlocks: config.snapshotBlocks,

@@ -5,7 +5,7 @@ import { isBlockJustified, isFinalityProven } from "../../consensus/certificate_
 import { createConsensus } from "../../consensus/core.ts";
 import type { EpochStart } from "../../consensus/epoch_start.ts";
 import type { Consensus, RecoveredConsensus } from "../../consensus/interface.ts";
-import type { Application } from "../../types/application.ts";
+import type { ApplicationView } from "../../types/application_view.ts";
 import type { BlsBackend, VerifyEd25519 } from "../../types/backends.ts";
 import type { Block } from "../../types/blocks/block.ts";
 import type { ValidatorIndex } from "../../types/ids.ts";
@@ -36,7 +36,7 @@ export function createEpochContext(
     readonly bls: BlsBackend;
     readonly verifyEd25519: VerifyEd25519;
     readonly config: ReplicaConfig;
-    readonly application: Pick<Application, "query">;
+    readonly ledger: { readonly view: ApplicationView };
     readonly resumesSigning?: boolean;
   },
   membership: EpochMembership,
@@ -53,8 +53,8 @@ export function createEpochContext(
       config: config.consensus,
       recovered: membership.start === undefined ? recovered : ofEpoch(recovered, membership.domain),
       resumesSigning: parts.resumesSigning,
-      fastFromHeight: () => parts.application.query("fastFromHeight"),
-      changesAt: (height) => parts.application.query("changesAt", height),
+      fastFromHeight: () => parts.ledger.view.query("fastFromHeight"),
+      changesAt: (height) => parts.ledger.view.query("changesAt", height),
     }),
     isFinalityProven: (certificate) => isFinalityProven(certificate, context),
     isJustified: (block) => isBlockJustified(block, context),

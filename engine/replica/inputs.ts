@@ -5,7 +5,7 @@ import { acceptTransactions, republish } from "./admission.ts";
 import { acceptBatch } from "./batch_admission.ts";
 import { fetchMissing } from "./blocks/body_flow.ts";
 import { considerCatchUp, onSyncTimer } from "./blocks/catch_up.ts";
-import { drainFinalQueue } from "./blocks/final_flow.ts";
+import { drainFinalQueue, resumeExecution } from "./blocks/final_flow.ts";
 import { noteProposer, sendDueCopies } from "./blocks/hedges.ts";
 import { acceptResponse, failRequest } from "./blocks/responses.ts";
 import { acceptBid } from "./builders/bid_flow.ts";
@@ -57,8 +57,11 @@ function accept(context: Context, input: ReplicaInput): void {
     case "prove":
       return context.feed(input);
     case "proofsVerified":
-      context.blocks.awaitingResult = undefined;
-      return drainFinalQueue(context);
+      context.blocks.execution.running?.job.noteProofsVerified();
+      return resumeExecution(context);
+    case "ledger":
+      context.ledger.receive(input.reply);
+      return resumeExecution(context);
     case "signedVote":
       return isStale(context) ? undefined : context.feed({ type: "vote", from: { type: "self" }, vote: input.vote });
     case "signedProposal":

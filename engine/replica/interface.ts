@@ -46,6 +46,7 @@ import type { OpenWaiting } from "../mempool/waiting.ts";
 import type { DecryptionStatus } from "../sealing/decryption/interface.ts";
 import type { KeygenStatus, LiveSealingKey } from "../sealing/keygen/interface.ts";
 import type { LeaseEffect, LeaseInput, LeaseStatus, RemoteBallot } from "./lease/interface.ts";
+import type { LedgerReply } from "./ledger/messages.ts";
 
 export type { BuildingMaterial, BundleGroup, Opportunity } from "../../types/blocks/building.ts";
 
@@ -96,6 +97,7 @@ export type ReplicaInput =
   | { readonly type: "prove" }
   /** MK45: a validation result that the application has waited for is there. */
   | { readonly type: "proofsVerified" }
+  | { readonly type: "ledger"; readonly reply: LedgerReply }
   /** E2: the Ed25519 public keys of all validators, present or next, with which a direct link works now. */
   | { readonly type: "validatorLinks"; readonly keys: readonly string[] }
   | { readonly type: "timer"; readonly timer: ReplicaTimer }

@@ -11,7 +11,7 @@ import type { SyncRequest } from "../../types/sync/sync_request.ts";
 import { blockOf } from "./blocks/bodies.ts";
 import { LEAD_AT_ONCE } from "./blocks/catch_up.ts";
 import { findListed } from "./blocks/held.ts";
-import { type Context, isPassedByClaims, isRequested } from "./context.ts";
+import { type Context, isPassedByClaims, isRequested, keyHeightOf } from "./context.ts";
 import type { ReplicaStatus, SealingStatus } from "./interface.ts";
 import { leaseStatusOf } from "./lease/lease.ts";
 import { keyIdAt } from "./sealing/sealing.ts";
@@ -83,11 +83,12 @@ function waitingForOf(
   return isUnopened ? "openings" : waitingFor;
 }
 
-function sealingStatusOf({ sealing, blocks: { execution } }: Context): SealingStatus | undefined {
+function sealingStatusOf(context: Context): SealingStatus | undefined {
+  const { sealing } = context;
   if (sealing === undefined) return undefined;
   return {
     keygen: sealing.keygen.status,
-    keyId: keyIdAt(sealing, execution.final.height),
+    keyId: keyIdAt(sealing, keyHeightOf(context)),
     waiting: sealing.pool.count,
     waitingBytes: sealing.pool.bytes,
     lists: sealing.inclusion.count,

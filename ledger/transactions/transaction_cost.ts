@@ -2,6 +2,7 @@
  *  balance. */
 
 import { type GasCounter, NO_FEES, type ParsedTransaction, TRANSACTION_KINDS, type TransactionFees } from "../../types/application.ts";
+import type { GasTerms } from "../../types/fees/gas.ts";
 import { gasOfSlots, type Weights } from "../../types/fees/gas.ts";
 import { TRANSACTION_GAS } from "../../types/fees/work.ts";
 import type { Genesis } from "../../types/genesis.ts";
@@ -59,11 +60,11 @@ export function feeOfOpen(bytes: Uint8Array, start: number, end: number, terms: 
 }
 
 /** FE13, GW6, GW7: undefined without weights. */
-export function gasCounterOf({ weights, isPriced }: FeeMeter): GasCounter | undefined {
+export function gasCounterOf({ weights, isPriced }: GasTerms): GasCounter | undefined {
   if (weights.isFlat) return undefined;
   const each = isPriced ? TRANSACTION_GAS : 0;
   const inPlace = (bytes: Uint8Array, start: number, end: number): number => each + gasOfSlots(bytes, start + OPERATIONS_AT, end, weights);
-  return Object.assign((transaction: ParsedTransaction) => each + gasOf(transaction, weights), { inPlace });
+  return Object.assign((transaction: ParsedTransaction) => each + gasOf(transaction, weights), { inPlace, terms: { weights, isPriced } });
 }
 
 /** FE13: a transaction of a module's own kind has no slots, and a sealed one hides them. */

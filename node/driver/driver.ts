@@ -50,7 +50,7 @@ export interface DriverStatistics {
 }
 
 /** The number of rounds in which signed messages are fed back before the driver yields to the event loop. */
-const FEEDBACK_ROUNDS_MAX = 16;
+export const FEEDBACK_ROUNDS_MAX = 16;
 
 interface Waiting {
   readonly durables: Durable[];

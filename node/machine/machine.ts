@@ -4,6 +4,9 @@ import { signEd25519, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { validatorSetContext } from "../../crypto/hashes.ts";
 import type { EpochMachine } from "../../engine/replica/epochs/epoch_machine.ts";
 import type { Replica } from "../../engine/replica/interface.ts";
+import { LedgerClient } from "../../engine/replica/ledger/client.ts";
+import { LedgerServer } from "../../engine/replica/ledger/server.ts";
+import { createLedgerView } from "../../engine/replica/ledger/view.ts";
 import { createReplica } from "../../engine/replica/replica.ts";
 import type { SealingOptions } from "../../engine/replica/sealing/sealing.ts";
 import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
@@ -39,7 +42,7 @@ import { createThreads, type Threads } from "../threads/threads.ts";
 import { type ApplicationChain, chainOf, createApplication, type NodeApplication } from "./application.ts";
 import { createNodeEpochs, type NodeEpochs, startEpochMachine } from "./epochs.ts";
 import { createMeters, type Meters } from "./meters.ts";
-import { type OpenStore, openStoreAt, recoverFromStore } from "./recovery_start.ts";
+import { type OpenStore, openStoreAt, recoverFromStore, replayingWith } from "./recovery_start.ts";
 import { createSealingOptions } from "./sealing_setup.ts";
 import { createFailureLog } from "./upgrade_watch.ts";
 
@@ -123,13 +126,14 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
   });
   const pacing = pacingOf({ config, identity, application, sealing }, () => replica.deltaMs);
   const unproven = createUnprovenBlocks(PROOF_LIMITS, application.isCertifiedStale);
+  const server = new LedgerServer(application.application, sealing?.suite);
   const replica: Replica = createReplica({
     domain,
     validators,
     self,
     bls,
     verifyEd25519,
-    application: application.application,
+    ledger: new LedgerClient(createLedgerView(application.application, server.firstUpdate()), server.respond),
     sealing,
     epochs,
     config: replicaConfig(genesis.parameters, config, { pacing, unproven, distances }),
@@ -276,7 +280,7 @@ async function recover(
   const recovered = await recoverFromStore({
     store,
     application: application.application,
-    loadDue: application.gate.loadDue,
+    ask: replayingWith(new LedgerServer(application.application), application.gate),
     sealing,
     epochs,
     verifyEd25519,

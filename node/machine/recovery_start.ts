@@ -12,8 +12,11 @@ import {
   recoverySteps,
 } from "../../engine/replica/blocks/recovery.ts";
 import type { OperationEntry } from "../../engine/replica/interface.ts";
+import type { LedgerReply, LedgerRequest } from "../../engine/replica/ledger/messages.ts";
+import { LedgerServer } from "../../engine/replica/ledger/server.ts";
 import type { Files } from "../../storage/files/files.ts";
 import type { Store, StoreIdentity } from "../../storage/interface.ts";
+import type { Application } from "../../types/application.ts";
 import { Height } from "../../types/ids.ts";
 import { EXECUTION_LAG_MAX } from "../../types/limits.ts";
 import { CommandFailure } from "../command/failure.ts";
@@ -50,11 +53,11 @@ interface ReplayOptions extends Omit<RecoveryOptions, "source"> {
 }
 
 interface StoreRecoveryOptions extends ReplayOptions {
+  /** Resolves when `application` shows the state after the request. */
+  readonly ask: (request: LedgerRequest) => Promise<LedgerReply>;
   readonly store: Store;
   readonly directory: string;
   readonly log: Logger;
-  /** NM10: awaited before the snapshot and before each block. */
-  readonly loadDue?: ModuleGate["loadDue"];
 }
 
 export async function recoverFromStore(options: StoreRecoveryOptions): Promise<RecoveredReplica> {
@@ -63,7 +66,7 @@ export async function recoverFromStore(options: StoreRecoveryOptions): Promise<R
   for (const repair of store.recovered.repairs) log.warn({ repair }, "store repaired");
   const { snapshot } = store.recovered;
   const startedMs = performance.now();
-  const result = await replayLoading(options);
+  const result = await replay(options);
   if (!result.ok) throw new CommandFailure("safety", `store ${directory}: ${failureText(result.failure)}`);
   const { replaced, derived } = result;
   if (replaced.length > 0) {
@@ -97,22 +100,30 @@ export function chooseSnapshot(store: Pick<Store, "recovered" | "blockAt" | "rec
 
 /** The synchronous, read-only part of recovery: replays the store's final blocks. `derived` holds the operations that the log lacks,
  *  which must be saved before the replica starts. */
-export function replayStore(options: ReplayOptions): { readonly result: RecoveryResult; readonly derived: readonly OperationEntry[] } {
-  const result = recoverReplica(withSource(options));
+export function replayStore(options: ReplayOptions & { readonly application: Application }): {
+  readonly result: RecoveryResult;
+  readonly derived: readonly OperationEntry[];
+} {
+  const result = recoverReplica(withSource(options), new LedgerServer(options.application).respond);
   return { result, derived: result.ok ? result.derived : [] };
 }
 
-async function replayLoading(options: StoreRecoveryOptions): Promise<RecoveryResult> {
-  const { store, loadDue } = options;
-  await loadDue?.(store.recovered.snapshot?.manifest);
+async function replay(options: StoreRecoveryOptions): Promise<RecoveryResult> {
   const steps = recoverySteps(withSource(options));
-  for (;;) {
-    const step = steps.next();
-    const loading = loadDue?.();
-    if (loading !== undefined) await loading;
-    if (step.done === true) return step.value;
-  }
+  let step = steps.next();
+  while (step.done !== true) step = steps.next(await options.ask(step.value));
+  return step.value;
 }
+
+/** The ledger's side of a replay. NM10: it loads the modules of the snapshot, and those of each plan. */
+export const replayingWith =
+  ({ respond }: LedgerServer, { loadDue }: Pick<ModuleGate, "loadDue">): StoreRecoveryOptions["ask"] =>
+  async (request) => {
+    await loadDue(request.type === "restore" ? request.snapshot.manifest : undefined);
+    const reply = respond(request);
+    await loadDue();
+    return reply;
+  };
 
 const withSource = ({ store, ...rest }: ReplayOptions): RecoveryOptions => ({
   ...rest,

@@ -4,6 +4,7 @@
 
 import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf, validatorSetContext } from "../../crypto/hashes.ts";
+import { LedgerServer } from "../../engine/replica/ledger/server.ts";
 import type { Inheritance } from "../../ledger/modules/hooks.ts";
 import { successorOfLedger } from "../../ledger/successor.ts";
 import { openFileStore } from "../../storage/file_store.ts";
@@ -20,7 +21,7 @@ import { readGenesis } from "../config/genesis_file.ts";
 import { openFailure } from "../driver/store_errors.ts";
 import { type ApplicationChain, chainOf, createApplication, type NodeApplication } from "../machine/application.ts";
 import { startEpochMachine } from "../machine/epochs.ts";
-import { recoverFromStore } from "../machine/recovery_start.ts";
+import { recoverFromStore, replayingWith } from "../machine/recovery_start.ts";
 import { loadSealingBackend } from "../machine/sealing_backend.ts";
 import { createSealingOptions, takesSealed } from "../machine/sealing_setup.ts";
 import type { NodeModuleEntry } from "../modules/entry.ts";
@@ -99,7 +100,7 @@ export async function replay(
   const suite = takesSealed(genesis) ? await loadSealingBackend() : undefined;
   const sealing = suite && createSealingOptions({ ...observer, sealing: { suite, secretKey: undefined } });
   await recoverFromStore({
-    loadDue: created.gate.loadDue,
+    ask: replayingWith(new LedgerServer(application), created.gate),
     store,
     application,
     verifyEd25519,

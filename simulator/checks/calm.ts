@@ -52,7 +52,7 @@ export function createCalmChecker(
 export function isCalm({ faults, byzantine, topology, protocol, workload, weights }: Scenario): boolean {
   const { clients, mix } = workload;
   const isOrderly = clients === 0 || CONTRARY.every((kind) => mix[kind] === 0);
-  const hopMs = longestDelayMs(topology) + protocol.syncMs[1];
+  const hopMs = longestDelayMs(topology) + protocol.syncMs[1] + (protocol.ledgerMs?.[1] ?? 0);
   return (
     isOrderly &&
     faults.every((fault) => touchesBuildersAlone(fault, weights.length)) &&

@@ -3,6 +3,9 @@
 import type { ReplicaConfig } from "../../engine/replica/config.ts";
 import { storedViolationReports } from "../../engine/replica/epochs/report_flow.ts";
 import type { Durable, Replica } from "../../engine/replica/interface.ts";
+import { LedgerClient } from "../../engine/replica/ledger/client.ts";
+import { LedgerServer } from "../../engine/replica/ledger/server.ts";
+import { createLedgerView } from "../../engine/replica/ledger/view.ts";
 import { createReplica } from "../../engine/replica/replica.ts";
 import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
 import { chooseSnapshot, replayStore } from "../../node/machine/recovery_start.ts";
@@ -16,6 +19,7 @@ import { blocksKeptOf } from "../scenario/pruning.ts";
 import { hasSigner } from "../scenario/signer_plan.ts";
 import { createSimulatedDisk, type SimulatedDisk } from "./disk.ts";
 import { type Fixture, GENESIS_TIME_MS } from "./fixture.ts";
+import type { ConnectLedger } from "./ledger_thread.ts";
 import type { VerifyLater } from "./proof_verifiers.ts";
 
 export type Assembly =
@@ -42,8 +46,7 @@ export function emptyDisk({ chainId, storeKeys }: Pick<Fixture, "chainId" | "sto
   return createSimulatedDisk({ chainId, validatorKey });
 }
 
-/** Opens the disk and replays what it holds. `self`: undefined for an observer. */
-export function assemble(parts: {
+interface AssemblyParts {
   readonly fixture: Fixture;
   readonly disk: SimulatedDisk;
   readonly self: ValidatorIndex | undefined;
@@ -53,7 +56,11 @@ export function assemble(parts: {
   /** R17: the operator asks at this start to resume signing. */
   readonly resumesSigning?: boolean;
   readonly verifyLater?: VerifyLater;
-}): Assembly {
+  readonly connectLedger?: ConnectLedger;
+}
+
+/** Opens the disk and replays what it holds. `self`: undefined for an observer. */
+export function assemble(parts: AssemblyParts): Assembly {
   const { fixture, disk, self, config, cheat } = parts;
   const opened = disk.open();
   if (!opened.ok) return opened;
@@ -95,13 +102,15 @@ export function assemble(parts: {
     disk.begin(rewritten);
     disk.commit();
   }
+  const server = new LedgerServer(application, sealing?.suite);
+  const port = parts.connectLedger?.(server, application) ?? server.respond;
   const replica = createReplica({
     domain: fixture.domain,
     validators: fixture.validators,
     self,
     bls: fixture.bls,
     verifyEd25519: fixture.ed25519.verify,
-    application,
+    ledger: new LedgerClient(createLedgerView(application, server.firstUpdate()), port),
     sealing,
     epochs: epochs && { ...epochs, violationReports: storedViolationReports(store, fixture.validators.set) },
     config,

@@ -125,6 +125,8 @@ export function createBuilderDesk(parts: {
     const material = opportunity === undefined ? undefined : node?.replica?.materialFor(account, opportunity);
     const application = node?.application;
     if (opportunity === undefined || node === undefined || material === undefined || application?.takesBids !== true) return;
+    // EL4: the ledger may have executed this height before the replica knows.
+    if (opportunity.height <= application.height) return;
     const simulate = (simulation: Simulation) => application.query("dryRun", simulation);
     const request = { opportunity, material, simulate, nowMs: node.clock.now().wallMs, randomness: stream.bytes(RANDOMNESS_BYTES) };
     offer(opportunity, shipped?.consider(request));

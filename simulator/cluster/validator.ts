@@ -5,6 +5,7 @@
 
 import type { Durable, Replica, ReplicaEffect, ReplicaInput, ReplicaTimer } from "../../engine/replica/interface.ts";
 import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
+import { FEEDBACK_ROUNDS_MAX } from "../../node/driver/driver.ts";
 import { mergeDurable } from "../../node/driver/durable_batch.ts";
 import type { InputQueue, QueuedInput } from "../../node/driver/input_queue.ts";
 import { createLatestMessages } from "../../node/driver/latest_messages.ts";
@@ -22,6 +23,7 @@ import type { SimulatedDisk } from "./disk.ts";
 import { createEffects, type Effects, isForBuilders } from "./effects.ts";
 import type { Host } from "./host.ts";
 import { createKeyUpdates } from "./key_updates.ts";
+import { ledgerThreadOf } from "./ledger_thread.ts";
 import { returnLentBytes } from "./lent_bytes.ts";
 import { createLocalClock, type LocalClock } from "./local_clock.ts";
 import { verifyLaterOf } from "./proof_verifiers.ts";
@@ -32,12 +34,7 @@ import { createTimerTickets } from "./timer_tickets.ts";
 import { createWatchedQueue } from "./watched_queue.ts";
 import { kindOf } from "./wire.ts";
 
-export function createSimulatedValidator(options: ValidatorOptions): SimulatedValidator {
-  return new Validator(options);
-}
-
-/** Limit on rounds of feeding back signed messages before yielding, as in node/driver/driver.ts. */
-const FEEDBACK_ROUNDS_MAX = 16;
+export const createSimulatedValidator = (options: ValidatorOptions): SimulatedValidator => new Validator(options);
 
 class Validator implements SimulatedValidator {
   readonly index: ValidatorIndex;
@@ -113,7 +110,9 @@ class Validator implements SimulatedValidator {
     const self = isSigning ? (validatorOfNode(this.#host.fixture.scenario, validator) as ValidatorIndex) : undefined;
     const cheat = this.#byzantine?.keygenCheat();
     const verifyLater = verifyLaterOf(this, this.#host.scheduler);
-    const assembly = assemble({ fixture: this.#host.fixture, disk: this.disk, self, config: this.#options.config(), cheat, verifyLater });
+    const connectLedger = ledgerThreadOf(this, this.#host, this.#after);
+    const config = this.#options.config();
+    const assembly = assemble({ fixture: this.#host.fixture, disk: this.disk, self, config, cheat, verifyLater, connectLedger });
     if (!assembly.ok) {
       this.state = "refused";
       return this.#host.emit({ type: "refusedStart", atUs, validator, reason: assembly.reason });
@@ -217,11 +216,7 @@ class Validator implements SimulatedValidator {
       input: (input) => this.#queue.push({ input, ticket: undefined }),
       buildable: (opportunity) => this.#options.onBuildable?.(opportunity),
       send: (to, message) => this.#send(to, message),
-      after: (ms, act) =>
-        this.#inThisLife(ms, () => {
-          this.#whenRunning(() => this.#guard(act));
-          this.#pump();
-        }),
+      after: this.#after,
     });
   }
 
@@ -369,6 +364,12 @@ class Validator implements SimulatedValidator {
       this.#pump();
     });
   }
+
+  readonly #after = (ms: number, act: () => void): void =>
+    this.#inThisLife(ms, () => {
+      this.#whenRunning(() => this.#guard(act));
+      this.#pump();
+    });
 
   #inThisLife(afterMs: number, act: () => void): void {
     const { life } = this;

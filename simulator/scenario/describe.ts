@@ -38,6 +38,7 @@ export function describeScenario(scenario: Scenario): string {
     ["poolTransactionsMax", protocol.poolTransactionsMax],
     ["snapshotBlocks", protocol.snapshotBlocks],
     ["syncMs", protocol.syncMs.join("-")],
+    ...(protocol.ledgerMs === undefined ? [] : [["ledgerMs", protocol.ledgerMs.join("-")] as const]),
     ...(protocol.answerBytesMax === undefined ? [] : [["answerBytesMax", protocol.answerBytesMax] as const]),
     ...(protocol.newRulesFromHeight === undefined ? [] : [["newRulesFromHeight", protocol.newRulesFromHeight] as const]),
     ...(protocol.commonHeightsApart === undefined ? [] : [["commonHeightsApart", protocol.commonHeightsApart] as const]),

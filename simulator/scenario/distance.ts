@@ -18,7 +18,7 @@ const JITTER = 0.02;
 /** TCP, the encryption, the multiplexer, and the handshake of validators. */
 export const CONNECT_ROUND_TRIPS = 8;
 /** Tests and planted bugs rely on what the seeds up to this one do. */
-const PINNED_SEED_MAX = 50;
+export const PINNED_SEED_MAX = 50;
 const DISTANT_SEED_CHANCE = 0.3;
 
 export const sampleRoundTripMs = (stream: Stream): number => stream.between(DISTANT_MS_MIN, DISTANT_MS_MAX);

@@ -99,6 +99,8 @@ export interface Protocol {
   readonly snapshotBlocks: number;
   /** Time of one durable write, drawn uniformly. */
   readonly syncMs: readonly [number, number];
+  /** EL5: from a request to the ledger until its reply. Left out, the ledger replies within the step. */
+  readonly ledgerMs?: readonly [number, number];
   /** Size limit in bytes for the blocks of one catch-up response. Defaults to that of real nodes. A small limit makes responses end
    *  within a block. */
   readonly answerBytesMax?: number | undefined;

@@ -27,6 +27,24 @@ export interface Builder {
   readonly isActiveAt: (height: Height) => boolean;
 }
 
+/** A builder as plain data. */
+export type BuilderRecord = Omit<Builder, "isActiveAt">;
+
+export function recordOfBuilder(builder: Builder | undefined): BuilderRecord | undefined {
+  if (builder === undefined) return undefined;
+  const { bond, feeRecipient, endpoint, unbondingHeight, boxedUntil } = builder;
+  return { bond, feeRecipient, endpoint, unbondingHeight, boxedUntil };
+}
+
+/** L18: a builder whose bond is below `bondMin` may not build. */
+export function builderOfRecord(record: BuilderRecord, bondMin: bigint): Builder {
+  const { bond, boxedUntil = 0, unbondingHeight = 0 } = record;
+  return {
+    ...record,
+    isActiveAt: (height) => bond >= bondMin && height > boxedUntil && (unbondingHeight === 0 || height <= unbondingHeight + 1),
+  };
+}
+
 /** A payment out of a block's revenue: `amount` if bundle and unencrypted part credit the builder's fee recipient with `gain`, and
  *  correspondingly less if they credit less. */
 export interface BuilderShare {

@@ -32,6 +32,12 @@ export interface Weights {
   readonly transactions: Uint16Array;
 }
 
+/** What the gas of a transaction depends on. GW1: with `isPriced`, the transaction itself has gas too. */
+export interface GasTerms {
+  readonly weights: Weights;
+  readonly isPriced: boolean;
+}
+
 const OWN_TRANSACTION = 0;
 const HEAD = LONG_KINDS.head;
 const CONTINUATION = LONG_KINDS.continuation;

@@ -7,11 +7,13 @@ import type {
   BidderChange,
   EpochUpdate,
   ExecutableBlock,
+  ExecutionResult,
   GroupResult,
   ParsedTransaction,
   Receipts,
   TransactionReceipt,
 } from "../../../types/application.ts";
+import type { ApplicationView } from "../../../types/application_view.ts";
 import { assert } from "../../../types/assert.ts";
 import type { VerifyEd25519 } from "../../../types/backends.ts";
 import { type Bid, hasBundle } from "../../../types/blocks/bid.ts";
@@ -50,7 +52,7 @@ export interface ApplicableBlock {
 
 /** The dependencies of block execution. */
 export interface ExecutionParts {
-  readonly application: Application;
+  readonly application: ApplicationView;
   readonly keygen: Keygen | undefined;
   /** On a chain whose validator set can change. */
   readonly epochs?: EpochMachine | undefined;
@@ -79,7 +81,19 @@ const KEYGEN_CODES = { counted: 0, ignored: 1 } as const;
 /** True for protocol messages, which the application never sees. */
 const isMessage = ({ keygen, readinessProof }: ParsedTransaction): boolean => keygen !== undefined || readinessProof !== undefined;
 
-export function applyBlock(parts: ExecutionParts, block: ApplicableBlock): AppliedBlock {
+/** A block that the DKG and the epoch machine have taken, and that the application is to execute. */
+export interface PreparedBlock {
+  readonly executable: ExecutableBlock;
+  complete(result: ExecutionResult): AppliedBlock;
+}
+
+/** For tools that have the application on their own thread. */
+export function applyBlock(parts: ExecutionParts & { readonly application: Application }, block: ApplicableBlock): AppliedBlock {
+  const prepared = prepareBlock(parts, block);
+  return prepared.complete(parts.application.execute(prepared.executable));
+}
+
+export function prepareBlock(parts: ExecutionParts, block: ApplicableBlock): PreparedBlock {
   const { application, keygen } = parts;
   const { header, transactions, opened } = block;
   const { height, timeMs, rules } = header;
@@ -96,7 +110,7 @@ export function applyBlock(parts: ExecutionParts, block: ApplicableBlock): Appli
   const built = builtOf({ application, validators }, block, bundle);
   const order = laneOrderOf(validators, block);
   const positions = order.length + protocolMessages.length === 0 ? undefined : executedPositionsOf(transactions, order);
-  const result = application.execute({
+  const executable: ExecutableBlock = {
     height,
     timeMs,
     rules,
@@ -106,20 +120,23 @@ export function applyBlock(parts: ExecutionParts, block: ApplicableBlock): Appli
     bundle: groups,
     ...(turned === undefined ? {} : { epoch: turned.update }),
     ...keySharingOf(parts),
-  });
-  const verdicts = { keygen: [...keygenResults], epochs: [...(turned?.verdicts ?? [])] };
-  const reported = bundle === undefined ? undefined : reportGroups(bundle, result.bundle ?? []);
-  return {
-    stateRoot: result.stateRoot,
-    receipts: positions === undefined ? result.receipts : inBlockOrder(transactions, { positions, executed: result.receipts, verdicts }),
-    bundleReceipts:
-      reported === undefined ? [] : reported.flatMap(({ result: of }) => (of !== "unfit" && of.isIncluded ? of.receipts : [])),
-    bundleTransactions: groups?.flatMap((group, index) => (result.bundle?.[index]?.isIncluded === true ? group : [])) ?? [],
-    built: built && { ...built, value: result.paid ?? built.value },
-    bundle: reported,
-    changes: result.bidders ?? [],
-    isHeaderRequested: result.isHeaderRequested === true,
   };
+  const complete = (result: ExecutionResult): AppliedBlock => {
+    const verdicts = { keygen: [...keygenResults], epochs: [...(turned?.verdicts ?? [])] };
+    const reported = bundle === undefined ? undefined : reportGroups(bundle, result.bundle ?? []);
+    return {
+      stateRoot: result.stateRoot,
+      receipts: positions === undefined ? result.receipts : inBlockOrder(transactions, { positions, executed: result.receipts, verdicts }),
+      bundleReceipts:
+        reported === undefined ? [] : reported.flatMap(({ result: of }) => (of !== "unfit" && of.isIncluded ? of.receipts : [])),
+      bundleTransactions: groups?.flatMap((group, index) => (result.bundle?.[index]?.isIncluded === true ? group : [])) ?? [],
+      built: built && { ...built, value: result.paid ?? built.value },
+      bundle: reported,
+      changes: result.bidders ?? [],
+      isHeaderRequested: result.isHeaderRequested === true,
+    };
+  };
+  return { executable, complete };
 }
 
 /** MK40: after a closing block the holders are the next set. */

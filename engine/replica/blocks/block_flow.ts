@@ -31,6 +31,8 @@ type BlocksRequest = Extract<SyncRequest, { readonly type: "blocks" }>;
 export function seekBlocks(context: Context, { isLate }: { readonly isLate: boolean } = { isLate: false }): void {
   if (context.blocks.hasDiverged) return;
   const asked = new Set<BlockHash>();
+  const { running } = context.blocks.execution;
+  if (running !== undefined) asked.add(running.blockHash);
   let requests = 0;
   for (const { request } of context.requests.values()) {
     if (request.type !== "blocks") continue;
@@ -177,7 +179,7 @@ function keep(
       penalizePeer(context, from, "wrongResponse");
       return false;
     }
-    if (!waiting.has(blockHash)) continue;
+    if (!waiting.has(blockHash) || blockHash === context.blocks.execution.running?.blockHash) continue;
     served.set(blockHash, { block, openings: part, from, sinceMs: context.nowMs });
   }
   return blocks.length > 0;

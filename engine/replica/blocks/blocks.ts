@@ -35,8 +35,6 @@ export interface Blocks {
   /** Complete bodies whose validation waits for an earlier block to arrive or be executed. */
   readonly awaitingEarlier: Set<Body>;
   readonly finalQueue: QueuedFinal[];
-  /** MK45: the block that was found to lack a validation result since the last input `proofsVerified`. */
-  awaitingResult?: BlockHash | undefined;
   readonly execution: Execution;
   /** Header of the final head; undefined at genesis. */
   finalHeader: BlockHeader | undefined;

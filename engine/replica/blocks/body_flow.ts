@@ -12,7 +12,7 @@ import { BODY_REQUEST_TRANSACTIONS_MAX } from "../../../types/limits.ts";
 import type { PeerKey, Sender } from "../../../types/sender.ts";
 import { validateBid } from "../builders/bid_flow.ts";
 import { notifyBuildable } from "../builders/opportunities.ts";
-import { armBodyGrace, armTimer, type Context, isRequested, recountWork, sendRequest } from "../context.ts";
+import { armBodyGrace, armTimer, type Context, isEpochClosing, isRequested, recountWork, sendRequest } from "../context.ts";
 import { isAnyTooEarly } from "../epochs/before_members.ts";
 import { isEndRight } from "../epochs/epoch_end.ts";
 import { fitsBlockGas } from "../offer_flow.ts";
@@ -97,7 +97,7 @@ export function fetchMissing(context: Context): void {
 export function abandonBodies(context: Context, blockHashes: readonly BlockHash[]): void {
   for (const blockHash of blockHashes) {
     const body = context.blocks.bodies.get(blockHash);
-    if (body === undefined) continue;
+    if (body === undefined || blockHash === context.blocks.execution.running?.blockHash) continue;
     context.blocks.awaitingEarlier.delete(body);
     context.blocks.bodies.delete(blockHash);
     context.sealing?.lanes.forget(blockHash);
@@ -145,6 +145,7 @@ function settle(context: Context, body: Body): void {
 function validateBody(context: Context, body: Body): BodyValidationResult {
   const { header } = body.proposal;
   if (body.state === "invalid" || isAnyTooEarly(context.application, body.transactions.objects, body.proposal.header)) return "invalid";
+  if (isEpochClosing(context)) return "later";
   const root = validateRoot(context, body);
   if (root !== "valid") return root;
   if (isBranchAwaited(context, body)) return "later";

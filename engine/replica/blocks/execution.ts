@@ -1,7 +1,8 @@
-/** Executes final blocks in order and remembers recent state roots, against which header roots are validated. R7: each height exactly
+/** Has the ledger execute final blocks in order, and remembers recent state roots, against which header roots are validated. R7: each height exactly
  *  once, in order. SP14: a result is stored only with a checked CC. It never decides what is final. */
 
-import type { Application, GasCounter } from "../../../types/application.ts";
+import type { GasCounter } from "../../../types/application.ts";
+import type { ApplicationView } from "../../../types/application_view.ts";
 import { assert } from "../../../types/assert.ts";
 import type { Bid } from "../../../types/blocks/bid.ts";
 import type { BlockHeader } from "../../../types/blocks/block.ts";
@@ -14,8 +15,12 @@ import type { Certificate } from "../../../types/votes/vote.ts";
 import type { Writable } from "../../../types/writable.ts";
 import { encodeEpochPart } from "../epochs/snapshot_part.ts";
 import type { ExecutedBlock, FinalizedBlock, OperationEntry, ReplicaSnapshot } from "../interface.ts";
+import type { LedgerClient } from "../ledger/client.ts";
+import { LedgerJob } from "../ledger/job.ts";
+import { resultOfReply } from "../ledger/result.ts";
 import type { Outbox } from "../outbox.ts";
-import { type AppliedBlock, applyBlock, type ExecutionParts } from "./apply_block.ts";
+import type { PreparedBlock } from "./apply_block.ts";
+import { type AppliedBlock, type ExecutionParts, prepareBlock } from "./apply_block.ts";
 import type { BlockTransactions } from "./contents.ts";
 import { createSnapshotSchedule } from "./snapshot_schedule.ts";
 
@@ -34,7 +39,7 @@ export interface ExecutedHeight {
 }
 
 /** The application's last height. */
-export function executedHeightOf(application: Application): ExecutedHeight {
+export function executedHeightOf(application: ApplicationView): ExecutedHeight {
   return { height: application.height, root: application.root, gasCounter: application.query("gasCounter") };
 }
 
@@ -55,10 +60,18 @@ export interface Execution {
   rootAt(height: Height): StateRoot | undefined;
   /** FE13: counts gas with the weights after `height`, or with the present ones if that height is not remembered. */
   gasCounterAt(height: Height): GasCounter | undefined;
-  /** Executes the block after `final`. */
-  execute(next: ExecutableFinalBlock): { readonly executed: ExecutedBlock; readonly applied: AppliedBlock };
+  /** EL3: the block after `final`, from `begin` until `finish`. The DKG and the epoch machine have taken it already. */
+  readonly running: RunningBlock | undefined;
+  begin(next: ExecutableFinalBlock): void;
+  /** Call when the running block's job has its reply. */
+  finish(): { readonly executed: ExecutedBlock; readonly applied: AppliedBlock };
   /** The executed block after `proven` has a checked CC: its finality, result and snapshot go to `outbox`. */
   prove(proof: { readonly blockHash: BlockHash; readonly certificate: Certificate }, outbox: Outbox): FinalizedBlock;
+}
+
+export interface RunningBlock extends ExecutableFinalBlock {
+  readonly prepared: PreparedBlock;
+  readonly job: LedgerJob;
 }
 
 interface Unproven {
@@ -76,17 +89,19 @@ export interface ExecutableFinalBlock {
   /** The decryption result and its proof for each sealed transaction, then for the bundle. */
   readonly opened: readonly OpenResult[];
   readonly openings: readonly DecryptionResult[];
+  /** It came from catch-up, with its decryption results. */
+  readonly isServed?: true;
 }
 
 /** What the replica itself derives from the chain, for snapshots. */
-function derivedPartOf({ keygen, epochs, application }: ExecutionParts): Uint8Array {
-  const candidates = application.query("candidates");
-  if (epochs !== undefined && candidates.epochDigest !== undefined) return encodeEpochPart(epochs, candidates);
+function derivedPartOf({ keygen, epochs, application }: ExecutionParts, candidates: Uint8Array): Uint8Array {
+  if (epochs !== undefined && application.query("candidates").epochDigest !== undefined) return encodeEpochPart(epochs, candidates);
   return keygen?.encode() ?? NO_KEYGEN;
 }
 
 export function createExecution(options: {
   readonly parts: ExecutionParts;
+  readonly ledger: LedgerClient;
   readonly final: FinalPosition;
   /** Roots of recent heights, ascending, up to and including the application's own height. */
   readonly roots: readonly ExecutedHeight[];
@@ -107,22 +122,32 @@ export function createExecution(options: {
     else roots.delete(Height.of(Math.max(0, height - COMMON_ROOTS_KEPT * commonHeightsApart)));
   }
 
-  function execute(next: ExecutableFinalBlock): ReturnType<Execution["execute"]> {
-    const { blockHash, header } = next;
+  function begin(next: ExecutableFinalBlock): void {
+    const { header } = next;
+    assert(execution.running === undefined, "EL3: one block is with the ledger at a time");
     assert(header.height === execution.final.height + 1, "final blocks are executed in order of height");
     assert(header.parentHash === execution.final.blockHash, "a final block extends the final head");
+    const prepared = prepareBlock(parts, next);
+    const wantsSnapshot = schedule.isDueAfter(header.height, header.bodyBytes + (next.bid?.bundle.length ?? 0));
+    const job = new LedgerJob(options.ledger, { type: "execute", block: prepared.executable, wantsSnapshot });
+    execution.running = { ...next, prepared, job };
+  }
+
+  function finish(): ReturnType<Execution["finish"]> {
+    const next = execution.running;
+    assert(next?.job.reply !== undefined, "the ledger has executed the block");
+    const { blockHash, header, prepared } = next;
     const { height, view } = header;
-    const applied = applyBlock(parts, next);
+    const applied = prepared.complete(resultOfReply(next.job.reply, prepared.executable, application));
+    execution.running = undefined;
     const { stateRoot, receipts, bundleReceipts, built, bundle } = applied;
     execution.final = { height, blockHash, view };
     roots.set(height, { height, root: stateRoot, gasCounter: application.query("gasCounter") });
     if (height >= ROOTS_KEPT) forgetRoot(Height.of(height - ROOTS_KEPT));
     const operation = { height, blockHash, stateRoot, receipts, bundleReceipts, openings: next.openings };
-    let snapshot: ReplicaSnapshot | undefined;
-    if (schedule.isDueAfter(height, header.bodyBytes + (next.bid?.bundle.length ?? 0))) {
-      snapshot = { ...application.snapshot(), keygen: derivedPartOf(parts) };
-      schedule.noteTaken(snapshot.chunks.reduce((sum, { length }) => sum + length, 0));
-    }
+    const taken = next.job.reply.snapshot;
+    const snapshot = taken && { ...taken.state, keygen: derivedPartOf(parts, taken.candidates) };
+    if (snapshot !== undefined) schedule.noteTaken(snapshot.chunks.reduce((sum, { length }) => sum + length, 0));
     const executed = { blockHash, header, stateRoot, receipts, built, bundle };
     unproven.push({ executed, operation, snapshot });
     return { executed, applied };
@@ -148,7 +173,9 @@ export function createExecution(options: {
     },
     rootAt: (height) => roots.get(height)?.root,
     gasCounterAt: (height) => (roots.get(height) ?? executedHeightOf(application)).gasCounter,
-    execute,
+    running: undefined,
+    begin,
+    finish,
     prove,
   };
   return execution;

@@ -2,7 +2,8 @@
  *  clean up. R7 in order, exactly once. SP14 execution may precede the checked CC. Divergence: a certified root that differs from ours stops all signing. */
 
 import { upToClosing } from "../../../consensus/finality.ts";
-import type { ExecutableTransactions, TransactionReceipt } from "../../../types/application.ts";
+import type { TransactionReceipt } from "../../../types/application.ts";
+import { assert } from "../../../types/assert.ts";
 import { type BlockHeader, decryptionCountOf, isClosing } from "../../../types/blocks/block.ts";
 import { hashesOf } from "../../../types/collections/hash_column.ts";
 import { Height } from "../../../types/ids.ts";
@@ -56,12 +57,14 @@ function orderedOf(context: Context, { blockHash, header: { height } }: HashedHe
   return { blockHash, height, transactionHashes: context.blocks.bodies.get(blockHash)?.proposal.transactionHashes };
 }
 
-/** SP14: executes a block that is final without a checked CC. If it has to wait for anything, it takes the usual way through the queue. */
+/** SP14: executes a block that is final without a checked CC. If it has to wait for anything but its own execution, it takes the usual way
+ *  through the queue. */
 export function executeCommitted(context: Context, { blockHash, header }: HashedHeader): void {
   const { blocks, sealing, outbox } = context;
   const { execution } = blocks;
   const isNext = blocks.finalQueue.length === 0 && header.parentHash === execution.final.blockHash && !blocks.hasDiverged;
   const executed = isNext ? executeFinal(context, { blockHash, header }) : undefined;
+  if (execution.running?.blockHash === blockHash && !execution.running.job.isAwaitingProofs) return;
   if (executed === undefined) return context.feed({ type: "prove" });
   outbox.effects.push({ type: "ordered", blocks: [orderedOf(context, executed)], isUnproven: true }, { type: "executed", block: executed });
   afterExecution(context, [executed]);
@@ -69,6 +72,14 @@ export function executeCommitted(context: Context, { blockHash, header }: Hashed
   const isOtherKey = keyIdAt(sealing, header.height) !== keyIdAt(sealing, execution.proven.height);
   if (isOtherKey || execution.isSnapshotHeld) context.feed({ type: "prove" });
   advanceDuties(context);
+}
+
+/** EL3: goes on once the ledger has executed the running block. Its CC may have been checked meanwhile. */
+export function resumeExecution(context: Context): void {
+  const { execution, finalQueue } = context.blocks;
+  if (execution.running?.job.reply === undefined) return;
+  if (finalQueue.length > 0) drainFinalQueue(context);
+  else executeCommitted(context, execution.running);
 }
 
 /** Executes queued blocks as far as their bodies are held, and hands them to the store. */
@@ -111,70 +122,68 @@ export function queueProven(context: Context, proven: Proven): void {
 
 /** Returns undefined while the block has to wait. */
 function executeFinal(context: Context, next: HashedHeader): ExecutedBlock | undefined {
+  const { execution } = context.blocks;
+  if (execution.running === undefined) beginFinal(context, next);
+  const { running } = execution;
+  assert(running === undefined || running.blockHash === next.blockHash, "R8: a CC proves the block that is being executed");
+  if (running?.job.reply === undefined) return undefined;
+  const executed = finish(context, running);
+  if (running.isServed) afterServed(context, running);
+  return executed;
+}
+
+/** Hands the block to the ledger, if all of it is here. */
+function beginFinal(context: Context, next: HashedHeader): void {
   // UP7: the block waits for another release. The driver ends the process.
-  if (next.header.height === context.application.query("missingModules")?.height) return undefined;
+  if (next.header.height === context.application.query("missingModules")?.height) return;
   const served = takeServed(context, next.blockHash);
   if (served !== undefined) {
-    if (served.openings.length === decryptionCountOf(next.header)) return executeServed(context, next, served);
+    if (served.openings.length === decryptionCountOf(next.header)) return beginServed(context, next, served);
     holdServed(context, next, served);
   }
   const body = context.blocks.bodies.get(next.blockHash);
-  if (body === undefined || body.state === "incomplete") return undefined;
+  if (body === undefined || body.state === "incomplete") return;
   const isEarly = isAnyTooEarly(context.application, body.transactions.objects, next.header);
   if (body.state === "invalid" || isEarly || differsFromOurs(context, next.header)) {
     diverge(context, next.header);
-    return undefined;
+    return;
   }
   storeBody(context, body);
   const open = openFinalBlock(context, body);
-  if (open === undefined || isAwaitingProofs(context, next, body.transactions)) return undefined;
-  context.blocks.finalHeader = next.header;
+  if (open === undefined) return;
   const { bid, lists } = body.proposal;
-  return execute(context, { ...next, bid, lists, transactions: body.transactions, ...open });
+  context.blocks.execution.begin({ ...next, bid, lists, transactions: body.transactions, ...open });
 }
 
-/** MK45: the query is a dry run, and nearly every input drains the queue. So a block that waits is not tried again before a validation
- *  result. */
-function isAwaitingProofs({ application, blocks }: Context, next: HashedHeader, transactions: ExecutableTransactions): boolean {
-  if (blocks.awaitingResult === next.blockHash) return true;
-  const { height, timeMs, rules } = next.header;
-  const isAwaiting = application.query("isAwaitingProofs", { height, timeMs, rules, transactions });
-  if (isAwaiting) blocks.awaitingResult = next.blockHash;
-  return isAwaiting;
-}
-
-/** Executes a downloaded block with the decryption results that came with it. */
-function executeServed(context: Context, next: HashedHeader, served: ServedBlock): ExecutedBlock | undefined {
+/** Begins a downloaded block with the decryption results that came with it. */
+function beginServed(context: Context, next: HashedHeader, served: ServedBlock): void {
   const { block, openings, from } = served;
   const { blockHash, header } = next;
   const transactions = parseBody(context.parse, block);
   if (transactions === undefined || isAnyTooEarly(context.application, transactions, header) || differsFromOurs(context, header)) {
     diverge(context, header);
-    return undefined;
-  }
-  if (isAwaitingProofs(context, next, transactions)) {
-    context.blocks.catchUp.served.set(blockHash, served);
-    return undefined;
+    return;
   }
   const { bid, lists } = block;
   const opened = validateServedDecryptions(context, { header, bid, transactions }, openings);
   if (opened === undefined) {
     penalizePeer(context, from, "wrongResponse");
     context.blocks.syncPeers.noteFailure(from, context.nowMs);
-    return undefined;
+    return;
   }
   const ids = transactions.slice(0, header.sealedCount).map(({ hash }) => hash);
   context.sealing?.lanes.note({ blockHash, header, ids, lists });
   if (context.blocks.bodies.get(blockHash)?.isStored !== true) context.outbox.durable.blocks.push({ blockHash, block });
   // Its body no longer needs to be collected.
   if (context.blocks.bodies.get(blockHash)?.state === "incomplete") context.blocks.bodies.delete(blockHash);
-  context.blocks.finalHeader = header;
-  const executed = execute(context, { ...next, bid, lists, transactions, opened, openings });
+  context.blocks.execution.begin({ ...next, bid, lists, transactions, opened, openings, isServed: true });
+}
+
+function afterServed(context: Context, { blockHash, openings }: ExecutableFinalBlock): void {
   // Lagging peers may request these decryption results from us.
   if (openings.length > 0) context.sealing?.openings.restoreDecryptions({ blockHash, openings });
   // Consensus may be waiting to learn that the body of its root is held.
   if (blockHash === finalHeadOf(context).blockHash) context.feed({ type: "bodyChecked", blockHash, isValid: true });
-  return executed;
 }
 
 /** The peer had not opened the block either, so it waits for shares. */
@@ -191,10 +200,11 @@ function holdServed(context: Context, { blockHash }: HashedHeader, { block, from
   }
 }
 
-/** Executes a final block, and drops pooled transactions whose nonce it used. Otherwise they would look like pending work that no other
+/** Takes a final block's result, and drops pooled transactions whose nonce it used. Otherwise they would look like pending work that no other
  *  validator has, and we would time out alone. */
-function execute(context: Context, next: ExecutableFinalBlock): ExecutedBlock {
-  const { executed, applied } = context.blocks.execution.execute(next);
+function finish(context: Context, next: ExecutableFinalBlock): ExecutedBlock {
+  const { executed, applied } = context.blocks.execution.finish();
+  context.blocks.finalHeader = next.header;
   context.builders.history.execute({ ...next, changes: applied.changes });
   noteBuilt(context, executed);
   const { sealedCount, executedHeight } = next.header;

@@ -4,7 +4,8 @@
 import type { RecoveredConsensus } from "../../../consensus/interface.ts";
 import { SCHEDULE_WINDOW_BLOCKS } from "../../../consensus/leader_schedule.ts";
 import { genesisBlockHash, hashHeader, hashTransaction } from "../../../crypto/hashes.ts";
-import type { Application, ParsedTransaction } from "../../../types/application.ts";
+import type { ParsedTransaction } from "../../../types/application.ts";
+import type { ApplicationView } from "../../../types/application_view.ts";
 import { assert } from "../../../types/assert.ts";
 import type { VerifyEd25519 } from "../../../types/backends.ts";
 import { type Block, type BlockHeader, decryptionCountOf, type Proposal } from "../../../types/blocks/block.ts";
@@ -22,11 +23,13 @@ import type { Keygen } from "../../sealing/keygen/interface.ts";
 import { BUILDER_HISTORY_HEIGHTS, type ExecutedHistoryBlock } from "../builders/builder_history.ts";
 import { isAnyTooEarly } from "../epochs/before_members.ts";
 import type { EpochMachine } from "../epochs/epoch_machine.ts";
-import { restoreEpochPart } from "../epochs/snapshot_part.ts";
+import { restoreEpochMachine } from "../epochs/snapshot_part.ts";
 import type { FinalityEntry, OperationEntry, ReplicaSnapshot, StoredShares } from "../interface.ts";
+import type { LedgerReply, LedgerRequest } from "../ledger/messages.ts";
+import { resultOfReply } from "../ledger/result.ts";
 import { itemsOf, type OpenableBlock } from "../sealing/decryption_flow.ts";
 import { LANE_MEMORY_BLOCKS, type LaneBlock } from "../sealing/lanes.ts";
-import { applyBlock } from "./apply_block.ts";
+import { prepareBlock } from "./apply_block.ts";
 import type { ParseTransaction } from "./bodies.ts";
 import { COMMON_ROOTS_KEPT, type ExecutedHeight, executedHeightOf, ROOTS_KEPT } from "./execution.ts";
 import { createParser } from "./parse.ts";
@@ -86,7 +89,7 @@ export type RecoveryResult =
 
 export interface RecoveryOptions {
   readonly source: RecoverySource;
-  readonly application: Application;
+  readonly application: ApplicationView;
   /** Fresh as well; undefined on a chain without sealed transactions. */
   readonly sealing: { readonly suite: SealingBackend; readonly keygen: Keygen } | undefined;
   /** At genesis, like the application; left out if its validator set can never change. */
@@ -101,22 +104,23 @@ export interface RecoveryOptions {
   readonly recalledBlocks?: number | undefined;
 }
 
-/** Brings `application` (fresh, at genesis) to the final head and returns what `createReplica` starts from. */
-export function recoverReplica(options: RecoveryOptions): RecoveryResult {
+/** Yields each request to the ledger, and goes on with its reply once `application` shows the state after it. */
+type Steps<Result> = Generator<LedgerRequest, Result, LedgerReply>;
+
+/** Brings the ledger (fresh, at genesis) to the final head and returns what `createReplica` starts from. */
+export function recoverReplica(options: RecoveryOptions, respond: (request: LedgerRequest) => LedgerReply): RecoveryResult {
   const steps = recoverySteps(options);
-  for (;;) {
-    const step = steps.next();
-    if (step.done === true) return step.value;
-  }
+  let step = steps.next();
+  while (step.done !== true) step = steps.next(respond(step.value));
+  return step.value;
 }
 
-/** The same, with a pause before each block, in which a node can load what the block needs. */
-export function* recoverySteps(options: RecoveryOptions): Generator<undefined, RecoveryResult, undefined> {
+/** The same for a ledger that replies later. */
+export function* recoverySteps(options: RecoveryOptions): Steps<RecoveryResult> {
   const { source, application } = options;
   assert(application.height === 0, "recovery starts from an application at genesis");
   const roots: ExecutedHeight[] = [executedHeightOf(application)];
-  const isRestored = source.snapshot === undefined || (application.restore(source.snapshot) && restoreDerived(options, source.snapshot));
-  if (!isRestored && source.snapshot !== undefined) {
+  if (source.snapshot !== undefined && !(yield* restore(options, source.snapshot))) {
     return { ok: false, failure: { reason: "snapshotRefused", height: source.snapshot.height } };
   }
   const restoredHeight = application.height;
@@ -130,8 +134,7 @@ export function* recoverySteps(options: RecoveryOptions): Generator<undefined, R
     recentlyFinal: createRecentHashes(RECENTLY_FINAL_MAX),
   };
   while (application.height < finalHeight) {
-    yield;
-    const failure = replayNext(options, replayed);
+    const failure = yield* replayNext(options, replayed);
     if (failure !== undefined) return { ok: false, failure };
     roots.push(executedHeightOf(application));
   }
@@ -150,9 +153,15 @@ export function certifiedHeightOf({ finalHead, blockAt }: Pick<RecoverySource, "
   return (finalHead && blockAt(finalHead.height)?.header.executedHeight) ?? Height.ZERO;
 }
 
-function restoreDerived({ application, sealing, epochs }: RecoveryOptions, snapshot: ReplicaSnapshot): boolean {
+function* restore(options: RecoveryOptions, snapshot: ReplicaSnapshot): Steps<boolean> {
+  const reply = yield { type: "restore", snapshot };
+  return reply.type === "restored" && reply.isRestored && restoreMachines(options, snapshot);
+}
+
+/** Restores the DKG and the epoch machine, after the application's `restore` and `restoreCandidates`. */
+function restoreMachines({ application, sealing, epochs }: RecoveryOptions, snapshot: ReplicaSnapshot): boolean {
   const candidates = application.query("candidates");
-  if (epochs !== undefined && candidates.epochDigest !== undefined) return restoreEpochPart(snapshot, epochs, candidates);
+  if (epochs !== undefined && candidates.epochDigest !== undefined) return restoreEpochMachine(snapshot, epochs);
   return sealing === undefined || sealing.keygen.restore(snapshot.keygen);
 }
 
@@ -184,7 +193,7 @@ interface Replayed {
   readonly recentlyFinal: RecentHashes<TransactionHash>;
 }
 
-function replayNext(options: RecoveryOptions, replayed: Replayed): RecoveryFailure | undefined {
+function* replayNext(options: RecoveryOptions, replayed: Replayed): Steps<RecoveryFailure | undefined> {
   const { source, application, sealing } = options;
   const height = Height.next(application.height);
   const block = source.blockAt(height);
@@ -200,7 +209,10 @@ function replayNext(options: RecoveryOptions, replayed: Replayed): RecoveryFailu
   if (opened === undefined) return { reason: "openingsMissing", height };
   const { verifyEd25519, validators, epochs } = options;
   const parts = { application, keygen: sealing?.keygen, epochs, parse, verifyEd25519, validators };
-  const { stateRoot, receipts, bundleReceipts, changes } = applyBlock(parts, { header, bid, lists, transactions, opened, openings });
+  const prepared = prepareBlock(parts, { header, bid, lists, transactions, opened, openings });
+  const reply = yield { type: "replay", block: prepared.executable };
+  assert(reply.type === "executed", "a replayed block does not wait");
+  const { stateRoot, receipts, bundleReceipts, changes } = prepared.complete(resultOfReply(reply, prepared.executable, application));
   const blockHash = hashHeader(header);
   const recorded = operation?.stateRoot ?? stateRoot;
   const isOther = recorded !== stateRoot;

@@ -2,7 +2,8 @@
  *  transactions share one balance, sealed ones first, as in a block. It uses the last executed state; what sealed contents will spend is
  *  unknown until they are opened. */
 
-import type { Application, CheckResult, OfferRule, ParsedTransaction, Refusal } from "../../../types/application.ts";
+import type { CheckResult, OfferRule, ParsedTransaction, Refusal } from "../../../types/application.ts";
+import type { ApplicationView } from "../../../types/application_view.ts";
 import type { BlockHash } from "../../../types/ids.ts";
 import { claimsToBeFree, FREE_NONCE_MIN } from "../../../types/sealing/key_holder.ts";
 import type { CheckPayable, PoolFees } from "../../mempool/open_pool.ts";
@@ -23,7 +24,7 @@ const PROMISED_MAX = 1n << 127n;
 
 /** The fee policy of the open pool. Fee classes are powers of two of the required fee. */
 export function openPoolFees(
-  application: Application,
+  application: ApplicationView,
   sealedPool: () => SealedPool | undefined,
   urgent: Pick<PriorityPool, "isProtected">,
 ): PoolFees {
@@ -63,7 +64,7 @@ export function orderedPayable({ application }: Pick<Context, "application">): C
 }
 
 function besideWaiting(
-  application: Application,
+  application: ApplicationView,
   promisedElsewhere: (sender: string) => bigint,
   ruleOf: (transaction: ParsedTransaction) => OfferRule,
 ): CheckPayable {

@@ -2,12 +2,13 @@
  *  stores exactly what a node of a chain with a fixed validator set does. FF15: likewise, evidence with a fast vote or a keep
  *  is taken only once fast finality is on, since older releases cannot parse it. */
 
-import type { Application, ParsedTransaction, Refusal } from "../../../types/application.ts";
+import type { ParsedTransaction, Refusal } from "../../../types/application.ts";
+import type { ApplicationView } from "../../../types/application_view.ts";
 import type { BlockHeader } from "../../../types/blocks/block.ts";
 import { MEMBERS_OFF } from "../../../types/members/members.ts";
 import { isFastKind } from "../../../types/votes/fast_finality.ts";
 
-type Chain = Pick<Application, "query" | "height">;
+type Chain = Pick<ApplicationView, "query" | "height">;
 type BlockPosition = Pick<BlockHeader, "height" | "executedHeight">;
 
 export const MEMBERS_NOT_YET: Refusal = {

@@ -10,7 +10,7 @@
  *  who made it void (E43), and N makes a fresh sealing key when too many former holders know the current one (E44). */
 
 import { sha256, validatorSetContext } from "../../../crypto/hashes.ts";
-import type { Application } from "../../../types/application.ts";
+import type { ApplicationView } from "../../../types/application_view.ts";
 import { assert } from "../../../types/assert.ts";
 import { type BlockHeader, isClosing } from "../../../types/blocks/block.ts";
 import { type AccountId, Epoch, Height, TimestampMs, ValidatorIndex, type ValidatorSetHash } from "../../../types/ids.ts";
@@ -54,7 +54,7 @@ export interface EpochMachine {
 }
 
 /** The `parameters` of a machine that runs beside this application. */
-export const epochParametersOf = (application: Pick<Application, "query">) => (): MembersParameters => {
+export const epochParametersOf = (application: Pick<ApplicationView, "query">) => (): MembersParameters => {
   const { activation } = application.query("candidates");
   assert(activation !== undefined, "E45: the epoch machine takes no block before the chain has members");
   return activation.parameters;

@@ -11,11 +11,11 @@ import { epochStateCodec } from "./epoch_state.ts";
 
 const LENGTH_BYTES = 4;
 
-export function encodeEpochPart(machine: EpochMachine, members: CandidateTable): Uint8Array {
+export function encodeEpochPart(machine: EpochMachine, members: Uint8Array): Uint8Array {
   const state = machine.encode();
   const length = new Uint8Array(LENGTH_BYTES);
   new DataView(length.buffer).setUint32(0, state.length, true);
-  return concatBytes([length, state, members.encode()]);
+  return concatBytes([length, state, members]);
 }
 
 interface EpochPart {
@@ -38,15 +38,17 @@ export function setOfEpochPart(bytes: Uint8Array, digests: EpochDigests): Valida
   return decoded?.ok === true ? decoded.value.set : undefined;
 }
 
-/** After the application's own state was restored; false unless that state names both. */
-export function restoreEpochPart(
-  { keygen: bytes, height }: Pick<ReplicaSnapshot, "keygen" | "height">,
-  machine: EpochMachine,
-  members: CandidateTable,
-): boolean {
-  // A snapshot from before members were enabled.
-  if (members.epochDigest === undefined) return bytes.length === 0;
+/** The ledger's half, after its own state was restored. False unless that state names both parts, or is from before members. */
+export function restoreCandidates({ keygen: bytes }: { readonly keygen: Uint8Array }, members: CandidateTable): boolean {
+  if (members.epochDigest === undefined) return true;
   const part = splitEpochPart(bytes);
   if (part === undefined || !bytesEqual(sha256(part.state), members.epochDigest)) return false;
-  return machine.restore(part.state, height) && members.restore(part.members, machine.validators.set);
+  const decoded = epochStateCodec.decode(part.state);
+  return decoded.ok && members.restore(part.members, decoded.value.set);
+}
+
+/** The engine's half, after `restoreCandidates` has checked the bytes. */
+export function restoreEpochMachine({ keygen: bytes, height }: Pick<ReplicaSnapshot, "keygen" | "height">, machine: EpochMachine): boolean {
+  const part = splitEpochPart(bytes);
+  return part !== undefined && machine.restore(part.state, height);
 }

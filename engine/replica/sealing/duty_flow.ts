@@ -1,40 +1,59 @@
 /** MK42: our free transactions, such as decryption shares of hidden sums, are pooled and gossiped like a client's until they are final.
  *  None is made before the block that asks for it has a checked CC, which the same step stores at the latest. */
 
-import type { DueTransaction, KeyHolder } from "../../../types/sealing/key_holder.ts";
 import { signedTransactionCodec, transactionPayloadCodec } from "../../../types/transactions/transaction.ts";
-import { armTimer, type Context } from "../context.ts";
+import { armTimer, type Context, isEpochClosing } from "../context.ts";
 import { requestSignature } from "../lease/requests.ts";
+import type { UnsignedDuty } from "../ledger/messages.ts";
 
 /** At the start, and whenever blocks were executed or proven. */
 export function advanceDuties(context: Context): void {
-  const { sealing, application, blocks, pool } = context;
+  const { sealing, blocks, pool } = context;
   dropLateTransactions(context);
   if (sealing === undefined) return;
-  const { keygen, suite, sign, self } = sealing;
-  const { secretShare } = keygen;
-  const validator = self === undefined ? undefined : context.epochContext.validators.set.validators[self]?.ed25519PublicKey;
-  if (secretShare === undefined || validator === undefined || blocks.hasDiverged) return;
-  const holder: KeyHolder = { validator, shareOf: (points) => suite.sharePoints({ secretShare, points }) };
-  const due = application.query("dueTransactions", holder);
+  const { secretShare } = sealing.keygen;
+  const validator = holderOf(context);
+  if (secretShare === undefined || validator === undefined) return;
+  const { duties: asking } = sealing;
+  asking.isDueAgain = asking.isAsked;
+  if (asking.isAsked) return;
+  asking.isAsked = true;
   const provenHeight = blocks.execution.proven.height;
-  const transactions: Uint8Array[] = [];
-  for (const { nonce, height, make } of due) {
-    if (height > provenHeight || pool.hasNonce({ sender: validator, nonce })) continue;
-    if (sign === undefined) requestDuty(context, { nonce, make });
-    else transactions.push(...admit(context, make(sign)));
-  }
-  publish(context, transactions);
-  if (due.some(({ height }) => height > provenHeight)) context.feed({ type: "prove" });
+  const knownNonces = [...pool.noncesOf(validator), ...noncesWithSigner(context)];
+  context.ledger.ask({ type: "duties", validator, secretShare, provenHeight, knownNonces }, ({ duties, isAnyUnproven }) => {
+    asking.isAsked = false;
+    // EL4: the lease or the epoch may have ended since the request.
+    const isCurrent = holderOf(context) === validator && sealing.keygen.secretShare === secretShare;
+    if (isCurrent)
+      publish(
+        context,
+        duties.flatMap((duty) => signDuty(context, duty)),
+      );
+    if (isAnyUnproven) context.feed({ type: "prove" });
+    if (asking.isDueAgain) advanceDuties(context);
+  });
 }
 
-/** RS8: the transaction is made with a blank signature, which the signer's then replaces. */
-function requestDuty(context: Context, { nonce, make }: Pick<DueTransaction, "nonce" | "make">): void {
-  const subject = `free ${nonce}`;
-  const blank = context.lease?.pending.has(subject) === true ? undefined : make(() => new Uint8Array(64));
-  const decoded = blank && signedTransactionCodec.decode(blank);
-  if (decoded?.ok !== true) return;
+/** Our validator key. Undefined while we may send no duty. */
+function holderOf(context: Context): string | undefined {
+  const self = context.sealing?.self;
+  if (self === undefined || context.blocks.hasDiverged || isEpochClosing(context)) return undefined;
+  return context.epochContext.validators.set.validators[self]?.ed25519PublicKey;
+}
+
+const SUBJECT = "free ";
+
+const noncesWithSigner = ({ lease }: Context): readonly number[] =>
+  [...(lease?.pending.keys() ?? [])].flatMap((subject) => (subject.startsWith(SUBJECT) ? [Number(subject.slice(SUBJECT.length))] : []));
+
+/** Returns the transaction if it was pooled at once. RS8: a remote signer's signature comes later. */
+function signDuty(context: Context, { nonce, bytes, signingBytes }: UnsignedDuty): readonly Uint8Array[] {
+  const subject = `${SUBJECT}${nonce}`;
+  const decoded = signedTransactionCodec.decode(bytes);
+  if (!decoded.ok) return [];
   const { payload } = decoded.value;
+  const sign = context.sealing?.sign;
+  if (sign !== undefined) return admit(context, signedTransactionCodec.encode({ payload, signature: sign(signingBytes) }));
   requestSignature(context, {
     subject,
     request: { kind: "free", payload: transactionPayloadCodec.encode(payload) },
@@ -44,6 +63,7 @@ function requestDuty(context: Context, { nonce, make }: Pick<DueTransaction, "no
       dropLateTransactions(context);
     },
   });
+  return [];
 }
 
 /** Returns the transaction if it was pooled. */

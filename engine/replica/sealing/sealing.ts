@@ -96,6 +96,8 @@ export interface Sealing extends SealingOptions {
   decryptionDueMs: number | undefined;
   /** A block was opened in this step: final ones may be executable now. */
   isNewDecryption: boolean;
+  /** MK42: one request for our duties is with the ledger at a time. */
+  readonly duties: { isAsked: boolean; isDueAgain: boolean };
   /** A view was entered in this step. */
   isNewEntry: boolean;
   /** Key generation messages that wait in the open pool, by validator. */
@@ -135,6 +137,7 @@ export function createSealing(
     storedShares: new Map(options.shares.map(({ blockHash, shares }) => [blockHash, shares])),
     decryptionDueMs: undefined,
     isNewDecryption: false,
+    duties: { isAsked: false, isDueAgain: false },
     isNewEntry: false,
     keygenWaiting: new Map(),
     earlyMessages: new Map(),

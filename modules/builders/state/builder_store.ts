@@ -11,6 +11,7 @@ import type { Undoable, UndoLog } from "../../../ledger/tables/undo_log.ts";
 import type { BidderChange } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
 import type { Builder } from "../../../types/blocks/builder.ts";
+import { builderOfRecord } from "../../../types/blocks/builder.ts";
 import { type AccountId, Height, ZERO_HASH } from "../../../types/ids.ts";
 import { BUILDER_BOX_HEIGHTS, BUILDER_FAILURES_HEIGHTS, BUILDER_FAILURES_MAX } from "../../../types/limits.ts";
 import { FIELD_DEPTHS } from "../../../types/modules/legacy.ts";
@@ -65,11 +66,18 @@ export class BuilderStore implements Undoable {
     return this.#index.find(account);
   }
 
+  accounts(): readonly AccountId[] {
+    return this.#idsAt([BUILDER.account]);
+  }
+
   /** The ids of all builders and of their fee recipients. */
   payees(): readonly AccountId[] {
+    return this.#idsAt([BUILDER.account, BUILDER.recipient]);
+  }
+
+  #idsAt(words: readonly number[]): readonly AccountId[] {
     const slots = Array.from({ length: this.table.count - 1 }, (_, index) => index + 1).filter((slot) => !this.#isFree(slot));
-    const idAt = (slot: number, word: number): AccountId => idText(this.table.words(slot), recordOffset(slot) + word);
-    return slots.flatMap((slot) => [idAt(slot, BUILDER.account), idAt(slot, BUILDER.recipient)]);
+    return slots.flatMap((slot) => words.map((word) => idText<AccountId>(this.table.words(slot), recordOffset(slot) + word)));
   }
 
   /** Adds a record without bond and terms for an account that has none. */
@@ -252,14 +260,14 @@ function describeRecord(words: Uint32Array, bondMin: bigint): Builder {
   const unbondingHeight = readInteger(words, BUILDER.unbondingHeight);
   const boxedUntil = Height.of(readInteger(words, BUILDER.boxedUntil));
   const port = words[BUILDER.port] as number;
-  return {
+  const record = {
     bond,
     feeRecipient: idText<AccountId>(words, BUILDER.recipient),
     endpoint: port === 0 ? undefined : { address: dottedOf(words[BUILDER.ipv4] as number), port },
     unbondingHeight: unbondingHeight === 0 ? undefined : Height.of(unbondingHeight),
     boxedUntil: boxedUntil === 0 ? undefined : boxedUntil,
-    isActiveAt: (height) => bond >= bondMin && height > boxedUntil && (unbondingHeight === 0 || height <= unbondingHeight + 1),
   };
+  return builderOfRecord(record, bondMin);
 }
 
 /** The words that hold the heights of earlier failures, oldest first. The failure that suspends the builder is not stored. */

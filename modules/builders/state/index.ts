@@ -74,6 +74,7 @@ function open({ state: ledger, genesis, configured, planned }: LegacyContext<big
         setContext: (context) => executor.setContext(context),
         queries: {
           bidderBondMin: () => bondMin,
+          bidders: () => builders.accounts(),
           bidder(account) {
             const slot = builders.find(idWords(account));
             return slot === 0 ? undefined : builders.describe(slot, bondMin);

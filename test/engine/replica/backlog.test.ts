@@ -6,6 +6,7 @@ import { ALERT_EXECUTIONS, Backlog, NEXT_BLOCKS } from "../../../engine/replica/
 import { BLOCK_GAS_MAX } from "../../../types/fees/prices.ts";
 import { createBuiltCluster } from "../../support/built_cluster.ts";
 import { TEST_CONFIG } from "../../support/cluster.ts";
+import { useGasCounter } from "../../support/gas_counter.ts";
 import { operationOf } from "../../support/sealed_cluster.ts";
 
 const FUNDS = 1_000_000n;
@@ -51,7 +52,11 @@ t.test("M7: what a leader would pass over is deferred on arrival, and pipelined 
     ["nonces that the first leaves behind", ({ cluster }) => times(20, (nonce) => cluster.transfer(1, { nonce: nonce || 400 })), 19],
     ["hidden spending", (bench) => answering(bench.node, "hidesSpending", true) ?? payments(bench), 19],
     ["behind a sealed one", (bench) => [bench.cluster.seal(1), ...payments(bench)], 19],
-    ["a block's gas each", (bench) => answering(bench.node, "gasCounter", () => BLOCK_GAS_MAX) ?? afterSurvey(bench), 20 - NEXT_BLOCKS],
+    [
+      "a block's gas each",
+      (bench) => useGasCounter(bench.node.application, () => () => BLOCK_GAS_MAX) ?? afterSurvey(bench),
+      20 - NEXT_BLOCKS,
+    ],
   ];
   function afterSurvey(bench) {
     bench.cluster.run({ forMs: 4 * TEST_CONFIG.consensus.heartbeatMs + 100 });
@@ -80,11 +85,10 @@ t.test("M7: between two surveys, an execution classifies again only what it has 
   for (const each of cluster.nodes) bring(each, transactions);
   // Each transaction that is found ready is asked for its gas.
   let classifiedCount = 0;
-  const { query } = node.application;
   const { noteExecuted } = Backlog.prototype;
   const counts = [];
   const watched = new Set();
-  node.application.query = (asked, ...rest) => (asked === "gasCounter" ? () => ++classifiedCount && 0 : query(asked, ...rest));
+  useGasCounter(node.application, () => () => ++classifiedCount && 0);
   t.teardown(() => Object.assign(Backlog.prototype, { noteExecuted }));
   Backlog.prototype.noteExecuted = function () {
     classifiedCount = 0;

@@ -2,9 +2,11 @@
 
 import t from "tap";
 import { hashHeader } from "../../../crypto/hashes.ts";
+import { LedgerServer } from "../../../engine/replica/ledger/server.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
 import { MarketFixture, marketGenesis, PARAMETERS } from "../../../modules/markets/test/market_fixture.ts";
-import { recoverFromStore } from "../../../node/machine/recovery_start.ts";
+import { OPEN_GATE } from "../../../node/machine/module_gate.ts";
+import { recoverFromStore, replayingWith } from "../../../node/machine/recovery_start.ts";
 import { openFileStore } from "../../../storage/file_store.ts";
 import type { Store } from "../../../storage/interface.ts";
 import { Height, type StateRoot } from "../../../types/ids.ts";
@@ -103,6 +105,7 @@ const recorded = (store: Store): readonly (StateRoot | undefined)[] =>
 
 function recover(store: Store, application: Ledger): ReturnType<typeof recoverFromStore> {
   return recoverFromStore({
+    ask: replayingWith(new LedgerServer(application), OPEN_GATE),
     store,
     application,
     sealing: undefined,

@@ -8,7 +8,6 @@ import { chooseSnapshot, replayStore } from "../../../../node/machine/recovery_s
 import type { Fixture } from "../../../../simulator/cluster/fixture.ts";
 import { createMemoryStore } from "../../../../storage/memory_store.ts";
 import { withInstead } from "../../../../testnet/faults/instead.ts";
-import type { Application } from "../../../../types/application.ts";
 import { type Block, blockCodec, type Proposal } from "../../../../types/blocks/block.ts";
 import { BLOCK_GAS_MAX } from "../../../../types/fees/prices.ts";
 import { Height, type StateRoot, TimestampMs } from "../../../../types/ids.ts";
@@ -16,6 +15,7 @@ import { blockOf, IDENTITY, scriptedSaves, snapshotOf } from "../../../storage/f
 import { BOND, createBuiltCluster } from "../../../support/built_cluster.ts";
 import { payloadOf } from "../../../support/chain.ts";
 import { type Cluster, type ClusterNode, createCluster, finalityOf, TEST_CONFIG } from "../../../support/cluster.ts";
+import { useGasCounter } from "../../../support/gas_counter.ts";
 
 type SignProposal = Extract<ReplicaEffect, { type: "signProposal" }>;
 
@@ -56,8 +56,8 @@ const withWeights = (isHeavy: (height: number) => boolean) => (fixture: Fixture)
   createApplication() {
     const inner = fixture.createApplication();
     const counter = () => (isHeavy(inner.height) ? () => BLOCK_GAS_MAX + 1 : undefined);
-    const query = (name: "gasCounter", ...rest: []) => (name === "gasCounter" ? counter() : inner.query(name, ...rest));
-    return withInstead(inner, { query: query as Application["query"] });
+    useGasCounter(inner, counter);
+    return inner;
   },
 });
 

@@ -1,0 +1,34 @@
+/** EL3: one block on its way through the ledger. MK45: asking whether its proofs are verified is a dry run, so a block that waits is tried
+ *  again only after a validation result. */
+
+import type { LedgerClient } from "./client.ts";
+import type { ExecutedReply, ExecuteRequest } from "./messages.ts";
+
+export class LedgerJob {
+  /** Undefined until the block is executed. */
+  reply: ExecutedReply | undefined;
+  isAwaitingProofs = false;
+  readonly #ledger: LedgerClient;
+  /** A validation result has come since the last request, whose reply may not know of it. */
+  #hasNewResult = false;
+
+  constructor(ledger: LedgerClient, request: ExecuteRequest) {
+    this.#ledger = ledger;
+    this.#send(request);
+  }
+
+  noteProofsVerified(): void {
+    if (this.isAwaitingProofs) this.#send({ type: "retry" });
+    else this.#hasNewResult = true;
+  }
+
+  #send(request: ExecuteRequest | { readonly type: "retry" }): void {
+    this.isAwaitingProofs = false;
+    this.#hasNewResult = false;
+    this.#ledger.ask(request, (reply) => {
+      if (reply.type === "executed") this.reply = reply;
+      else if (this.#hasNewResult) this.#send({ type: "retry" });
+      else this.isAwaitingProofs = true;
+    });
+  }
+}

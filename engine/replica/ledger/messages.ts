@@ -1,0 +1,89 @@
+/** EL1: all that the engine and the ledger say to each other. Each request gets one reply, in order. Messages are plain data, but for a
+ *  block's transactions (packed_block.ts) and a snapshot's chunks. */
+
+import type { ExecutableBlock, ExecutionResult, StateSnapshot } from "../../../types/application.ts";
+import type { Candidates } from "../../../types/application_view.ts";
+import type { BuilderRecord } from "../../../types/blocks/builder.ts";
+import type { GasTerms } from "../../../types/fees/gas.ts";
+import type { AccountId, Height, StateRoot } from "../../../types/ids.ts";
+import type { MissingModules } from "../../../types/modules/missing_modules.ts";
+import type { Changes } from "../../../types/revisions.ts";
+import type { Outcome } from "../../../types/transactions/receipt_column.ts";
+
+export interface ExecuteRequest {
+  readonly type: "execute";
+  readonly block: ExecutableBlock;
+  readonly wantsSnapshot: boolean;
+}
+
+/** MK42: asks for the free transactions that a holder of the sealing key owes. */
+export interface DutiesRequest {
+  readonly type: "duties";
+  readonly validator: string;
+  readonly secretShare: Uint8Array;
+  readonly provenHeight: Height;
+  /** Those that are made already. */
+  readonly knownNonces: readonly number[];
+}
+
+export type LedgerRequest =
+  | ExecuteRequest
+  | DutiesRequest
+  /** MK45: tries the block again whose reply was `awaiting`. */
+  | { readonly type: "retry" }
+  /** At a start. The ledger verifies the block's proofs before it replies. */
+  | { readonly type: "replay"; readonly block: ExecutableBlock }
+  | { readonly type: "restore"; readonly snapshot: StateSnapshot & { readonly keygen: Uint8Array } };
+
+/** EL2: what the engine reads of the state, and what changes only with a block. */
+export interface LedgerSummary extends Candidates {
+  readonly height: Height;
+  readonly root: StateRoot;
+  readonly takesBids: boolean;
+  readonly bidderBondMin: bigint;
+  readonly leaderWork: number;
+  readonly gasTerms: GasTerms | undefined;
+  readonly missingModules: MissingModules | undefined;
+  readonly fastFromHeight: Height | undefined;
+  /** RV3: `latest` holds from `fromHeight` on. */
+  readonly changes: { readonly earlier: Changes; readonly latest: Changes; readonly fromHeight: number };
+}
+
+/** What differs from the last update. The first one has everything. */
+export interface LedgerUpdate {
+  readonly summary: Partial<LedgerSummary>;
+  /** Undefined: the account is no longer a bidder. */
+  readonly bidders: readonly (readonly [AccountId, BuilderRecord | undefined])[];
+}
+
+export interface ExecutedReply extends Pick<ExecutionResult, "stateRoot" | "bundle" | "paid" | "isHeaderRequested"> {
+  readonly type: "executed";
+  readonly update: LedgerUpdate;
+  /** One for each transaction of the request. */
+  readonly outcomes: readonly Outcome[];
+  /** The bidders that the block has changed, as they were before it. */
+  readonly biddersBefore: LedgerUpdate["bidders"];
+  readonly snapshot?: { readonly state: StateSnapshot; readonly candidates: Uint8Array } | undefined;
+}
+
+/** A free transaction with a blank signature. */
+export interface UnsignedDuty {
+  readonly nonce: number;
+  readonly bytes: Uint8Array;
+  readonly signingBytes: Uint8Array;
+}
+
+/** By the type of the request. */
+export interface LedgerReplies {
+  readonly execute: ExecutedReply | { readonly type: "awaiting" };
+  readonly retry: LedgerReplies["execute"];
+  readonly replay: ExecutedReply;
+  readonly restore: { readonly type: "restored"; readonly isRestored: boolean; readonly update: LedgerUpdate };
+  readonly duties: { readonly type: "duties"; readonly duties: readonly UnsignedDuty[]; readonly isAnyUnproven: boolean };
+}
+
+export type LedgerReply = LedgerReplies[keyof LedgerReplies];
+
+/** A ledger on the engine's thread returns its reply. Any other returns undefined, having copied what it needs, and its reply comes as the
+ *  input `ledger`. */
+export type LedgerPort = (request: LedgerRequest) => LedgerReply | undefined;

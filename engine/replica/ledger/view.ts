@@ -1,0 +1,69 @@
+/** EL2: the application as the engine sees it: the last summary that the ledger has sent, and the functions that need no state. */
+
+import type { Application, GasCounter } from "../../../types/application.ts";
+import type { ApplicationView, Candidates, ViewQueries } from "../../../types/application_view.ts";
+import { type BuilderRecord, builderOfRecord } from "../../../types/blocks/builder.ts";
+import type { AccountId } from "../../../types/ids.ts";
+import type { LedgerSummary, LedgerUpdate } from "./messages.ts";
+
+export interface LedgerView extends ApplicationView {
+  apply(update: LedgerUpdate): void;
+}
+
+/** `first` is a whole summary. */
+export function createLedgerView(format: Application, first: LedgerUpdate): LedgerView {
+  const bidders = new Map<AccountId, BuilderRecord>();
+  let summary = first.summary as LedgerSummary;
+  let gasCounter: GasCounter | undefined;
+
+  function apply(update: LedgerUpdate): void {
+    summary = { ...summary, ...update.summary };
+    if ("gasTerms" in update.summary) gasCounter = summary.gasTerms && format.gasCounterOf?.(summary.gasTerms);
+    for (const [account, record] of update.bidders) {
+      if (record === undefined) bidders.delete(account);
+      else bidders.set(account, record);
+    }
+  }
+
+  const queries: ViewQueries = {
+    leaderWork: () => summary.leaderWork,
+    gasCounter: () => gasCounter,
+    bidder(account) {
+      const record = bidders.get(account);
+      return record && builderOfRecord(record, summary.bidderBondMin);
+    },
+    bidderBondMin: () => summary.bidderBondMin,
+    candidates: (): Candidates => summary,
+    missingModules: () => summary.missingModules,
+    fastFromHeight: () => summary.fastFromHeight,
+    changesAt: (height) => (height < summary.changes.fromHeight ? summary.changes.earlier : summary.changes.latest),
+    fees: (transaction) => format.query("fees", transaction),
+    spending: (transaction) => format.query("spending", transaction),
+    hidesSpending: (transaction) => format.query("hidesSpending", transaction),
+    nonceWindow: () => format.query("nonceWindow"),
+    priceRises: () => format.query("priceRises"),
+  };
+
+  apply(first);
+  return {
+    name: format.name,
+    chainId: format.chainId,
+    takesSealed: format.takesSealed,
+    takesCandidates: format.takesCandidates,
+    plain: format.plain,
+    parse: (bytes) => format.parse(bytes),
+    planOf: (manifest, root) => format.planOf(manifest, root),
+    check: (...given) => format.check(...given),
+    get height() {
+      return summary.height;
+    },
+    get root() {
+      return summary.root;
+    },
+    get takesBids() {
+      return summary.takesBids;
+    },
+    query: ((name: keyof ViewQueries, input: never) => queries[name](input)) as ApplicationView["query"],
+    apply,
+  };
+}

@@ -1,0 +1,55 @@
+/** EL5: a ledger on a thread of its own, in simulated time. Its messages are packed and copied as in a node. Each takes a seeded time in
+ *  each direction, and none overtakes another. */
+
+import type { ReplicaInput } from "../../engine/replica/interface.ts";
+import type { LedgerPort, LedgerReply, LedgerRequest } from "../../engine/replica/ledger/messages.ts";
+import { packBlock, unpackBlock } from "../../engine/replica/ledger/packed_block.ts";
+import type { LedgerServer } from "../../engine/replica/ledger/server.ts";
+import type { Application } from "../../types/application.ts";
+import { createStream } from "../trace/streams.ts";
+import type { Host } from "./host.ts";
+
+/** Undefined: the ledger replies at once. */
+export type ConnectLedger = (server: LedgerServer, application: Application) => LedgerPort | undefined;
+
+interface Process {
+  readonly index: number;
+  readonly life: number;
+  input(input: ReplicaInput): void;
+}
+
+/** `after` is a timer of the node's process. */
+export function ledgerThreadOf(node: Process, { fixture }: Host, after: (ms: number, act: () => void) => void): ConnectLedger {
+  const { seed, protocol } = fixture.scenario;
+  if (protocol.ledgerMs === undefined) return () => undefined;
+  const [min, max] = protocol.ledgerMs;
+  const stream = createStream(seed, `ledger/${node.index}/${node.life}`);
+
+  /** Each timer delivers the oldest message, whichever has set it. */
+  function createQueue<Message>(deliver: (message: Message) => void): (message: Message) => void {
+    const waiting: Message[] = [];
+    return (message) => {
+      waiting.push(message);
+      after((min + stream.real() * (max - min)) / 2, () => deliver(waiting.shift() as Message));
+    };
+  }
+
+  return (server, application) => {
+    const toEngine = createQueue<LedgerReply>((reply) => node.input({ type: "ledger", reply }));
+    const toLedger = createQueue<LedgerRequest>((request) => toEngine(copyOfReply(server.respond(request))));
+    return (request) => void toLedger(copyOfRequest(request, application));
+  };
+}
+
+function copyOfRequest(request: LedgerRequest, application: Application): LedgerRequest {
+  if (request.type !== "execute") return structuredClone(request);
+  const copy = structuredClone({ ...request, block: packBlock(request.block) });
+  return { ...copy, block: unpackBlock(copy.block, application) };
+}
+
+/** A snapshot's chunks never change, and a node fetches them while it writes them. */
+function copyOfReply(reply: LedgerReply): LedgerReply {
+  if (reply.type !== "executed") return structuredClone(reply);
+  const { snapshot, ...rest } = reply;
+  return { ...structuredClone(rest), snapshot };
+}
