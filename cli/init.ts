@@ -1,7 +1,18 @@
 /** `sealstone init`: writes a project with an application, its test and a script that runs it on four validators, bots, or a venue. It replaces no file,
- *  and to an existing package.json it only adds the keys that are missing. */
+ *  and to an existing package.json or .gitignore it only adds what is missing. */
 
-import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, realpathSync, renameSync, statSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import process from "node:process";
 import { type Command, Option } from "commander";
@@ -50,7 +61,7 @@ export function addInit(program: Command): void {
         venue && (await (await import("./init_venue.ts")).venueProject(nameOf(resolve(path), "venue").slice(0, CHAIN_NAME_LENGTH_MAX)));
       const result = initProject(path, ofVenue ?? (bots && BOTS) ?? (rollup && ROLLUP) ?? APPLICATION);
       const text = `Wrote ${result.files.join(", ")} in ${result.directory}.\n\nNext:\n  ${result.next.join("\n  ")}`;
-      printResult(result, { json, text, pipe: "text" });
+      printResult(result, { json, text: [text, ofVenue?.advice ?? []].flat().join("\n\n"), pipe: "text" });
     });
 }
 
@@ -89,12 +100,21 @@ export function initProject(
     const files = Object.entries(texts).filter(([name]) => !has(name));
     mkdirSync(directory, { recursive: true });
     for (const [name, text] of files) writeFileSync(join(directory, name), text, { flag: "wx" });
+    completeIgnored(join(directory, ".gitignore"), project);
     replaceFile(manifestFile, jsonText(manifest));
     return { directory, files: [...files.map(([name]) => name), "package.json"], next: nextCommands(path, manifest, project) };
   } catch (error) {
     if (error instanceof CommandFailure || systemCodeOf(error) === undefined) throw error;
     throw new CommandFailure("environment", `${directory} cannot be used (${messageOf(error)}); name another directory`, { cause: error });
   }
+}
+
+/** A repository's own .gitignore would let the project's secrets be committed. */
+function completeIgnored(file: string, { ignored = [] }: Project): void {
+  if (!lstatSync(file).isFile()) return;
+  const lines = readFileSync(file, "utf8").split(/\r?\n/);
+  const missing = ignored.filter((line) => !lines.includes(line));
+  if (missing.length > 0) appendFileSync(file, `${lines.at(-1) === "" ? "" : "\n"}${missing.join("\n")}\n`);
 }
 
 /** A project without code needs neither ES modules nor TypeScript. */

@@ -10,6 +10,8 @@ export interface Project {
   readonly scripts: Readonly<Record<string, string>>;
   /** The scripts that the user is told to run first. */
   readonly first: readonly string[];
+  /** What it is told after those. */
+  readonly advice?: string;
   readonly readme: string;
 }
 

@@ -1,6 +1,7 @@
 /** The project that `sealstone init --venue` writes. */
 
 import { MODULES } from "../modules/index.ts";
+import { manualPath } from "../node/command/paths.ts";
 import { exampleVenue, SCHEMA_FILE } from "../node/venue_file/example.ts";
 import { venueJsonSchema } from "../node/venue_file/json_schema.ts";
 import type { Project } from "./init_projects.ts";
@@ -9,9 +10,14 @@ export async function venueProject(name: string): Promise<Project> {
   return {
     examples: {},
     texts: { "venue.yaml": await exampleVenue(name, MODULES), [SCHEMA_FILE]: await venueJsonSchema(MODULES) },
-    ignored: ["net/", "*.seed"],
+    ignored: ["net/", "keys/", ".sealstone/", "*.seed", "*.key", "*.url", "keys.json", "passphrase"],
     scripts: { testnet: "sealstone testnet up --venue venue.yaml" },
     first: ["testnet"],
+    advice: `That tries venue.yaml on a testnet. For the real network, each operator begins with:
+  npx sealstone network keys keys --operator N --host HOST --out N.json
+If you run all validators yourself:
+  npx sealstone network init net --venue venue.yaml
+The guide is ${manualPath("venue/launch.md")}.`,
     readme: `# A venue on Sealstone
 
 \`venue.yaml\` describes the whole venue. It needs Node 24.15 or later.
@@ -20,9 +26,10 @@ export async function venueProject(name: string): Promise<Project> {
 |---|---|
 | \`npm run testnet\` | runs the venue with mock prices and some traders, until \`npx sealstone testnet down\` |
 | \`npx sealstone network init net --venue venue.yaml\` | writes the keys and files of the real network into \`net/\` |
+| \`npx sealstone network keys keys --operator N --host HOST --out N.json\` | makes only your own keys, for a network of separate operators |
 | \`npx sealstone upgrade plan --venue venue.yaml\` | compares the file with the running chain |
 
-\`net/\` holds secret keys, so never commit it. The guide is
+\`net/\` and \`keys/\` hold secret keys, so never commit them. The guide is
 \`node_modules/sealstone/docs/venue/launch.md\`.
 `,
   };

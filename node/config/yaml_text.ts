@@ -25,8 +25,10 @@ export function readYaml(given: string, schema: "core" | "failsafe"): YamlText {
   const tooDeep = nestingMistakeOf(text);
   if (tooDeep !== undefined) return { ok: false, mistakes: [tooDeep] };
   const lines = new LineCounter();
-  const document = parseDocument(text, { version: "1.2", schema, uniqueKeys: true, lineCounter: lines, prettyErrors: false });
+  const document = parseDocument(text, { version: "1.2", schema, uniqueKeys: false, lineCounter: lines, prettyErrors: false });
   const problems = [...document.errors, ...document.warnings];
+  const indentation = indentationMistakeOf(text, document);
+  if (indentation !== undefined) return { ok: false, mistakes: [indentation] };
   if (problems.length > 0) {
     const mistakes = problems.map(({ pos, message }) => {
       const { line, col } = lines.linePos(pos[0]);
@@ -34,8 +36,9 @@ export function readYaml(given: string, schema: "core" | "failsafe"): YamlText {
     });
     return { ok: false, mistakes: [...leftoversOf(text), ...mistakes] };
   }
-  const ofAliases = aliasMistakesOf(document, lines);
-  if (ofAliases.length > 0) return { ok: false, mistakes: ofAliases };
+  const ofNumbers = splitNumbersOf(text, document, lines);
+  const mistakes = ofNumbers.length > 0 ? ofNumbers : keyAndAliasMistakesOf(document, lines);
+  if (mistakes.length > 0) return { ok: false, mistakes };
   function lineOf(path: readonly PropertyKey[]): number | undefined {
     const offset = offsetOf(document.contents, path);
     return offset === undefined ? undefined : lines.linePos(offset).line;
@@ -47,21 +50,54 @@ export function readYaml(given: string, schema: "core" | "failsafe"): YamlText {
   }
 }
 
-/** The library takes an alias as a second key of the same name, and turns one inside its own anchor into an endless value. */
-function aliasMistakesOf(document: Document, lines: LineCounter): readonly YamlMistake[] {
+/** One wrong indentation gives many errors, of which none names it. Tabs and other spaces may stand inside a text of several lines. */
+function indentationMistakeOf(text: string, document: Document): YamlMistake | undefined {
+  let hasIndentedKey = false;
+  visit(document, {
+    Scalar(role, { type, source = "" }) {
+      hasIndentedKey ||= role === "key" && type === "PLAIN" && /^\s/.test(source);
+    },
+  });
+  if (document.errors.length === 0 && !hasIndentedKey) return undefined;
+  const hasTabs = document.errors.some(({ code }) => code === "TAB_AS_INDENT");
+  const pattern = hasTabs ? /^ *\t\s*[^\s#]/ : /^ *[^\S \t\ufeff]/;
+  const [line, ...more] = text.split("\n").flatMap((content, index) => (pattern.test(content) ? index + 1 : []));
+  if (line === undefined) return undefined;
+  const where = more.length === 0 ? "this line is" : `this line and ${more.length} more are`;
+  return { line, message: `${where} indented with ${hasTabs ? "a tab" : "a no-break space or the like"}; YAML takes only plain spaces` };
+}
+
+/** In braces, `from: 5,000 USD` is the value 5 and a key "000 USD". */
+function splitNumbersOf(text: string, document: Document, lines: LineCounter): readonly YamlMistake[] {
+  const numbers = new Set<number>();
+  visit(document, {
+    Pair(_, { key, value }) {
+      const [start = 0] = (isScalar(key) && key.range) || [];
+      if (value === null && /^\d,\d/.test(text.slice(start - 2, start + 1))) numbers.add(lines.linePos(start).line);
+    },
+  });
+  const message = "a comma ends a value in braces; write a number without one, as in 5000000 or 0.5";
+  return [...numbers].map((line) => ({ line, message }));
+}
+
+/** The library names no repeated key, misses one that is an alias, and turns an alias inside its own anchor into an endless value. */
+function keyAndAliasMistakesOf(document: Document, lines: LineCounter): readonly YamlMistake[] {
   const mistakes: YamlMistake[] = [];
   const anchors = new Map<string, unknown>();
-  const keysByMap = new Map<unknown, Set<unknown>>();
+  const keysByMap = new Map<unknown, Map<unknown, number>>();
   visit(document, {
     Node(role, node, ancestors) {
-      const report = (message: string) => mistakes.push({ line: lines.linePos(node.range?.[0] ?? 0).line, message });
+      const { line, col: column } = lines.linePos(node.range?.[0] ?? 0);
+      const report = (message: string) => mistakes.push({ line, column, message });
       if (node.anchor !== undefined) anchors.set(node.anchor, node);
       const meant = isAlias(node) ? anchors.get(node.source) : node;
       if (isAlias(node) && ancestors.some((each) => each === meant)) report(`the alias *${node.source} stands inside its own anchor`);
       if (role !== "key" || !isScalar(meant)) return;
-      const keys = keysByMap.get(ancestors.at(-2)) ?? new Set();
-      if (keys.has(meant.value)) report("not YAML: Map keys must be unique");
-      keysByMap.set(ancestors.at(-2), keys.add(meant.value));
+      const keys = keysByMap.get(ancestors.at(-2)) ?? new Map<unknown, number>();
+      const first = keys.get(meant.value);
+      if (first !== undefined)
+        report(`the key ${JSON.stringify(meant.value)} already stands in line ${first}; merge the two, or delete one`);
+      keysByMap.set(ancestors.at(-2), keys.set(meant.value, first ?? line));
     },
   });
   return mistakes;

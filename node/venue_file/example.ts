@@ -15,6 +15,7 @@ export async function exampleVenue(name: string, entries: readonly VenueModuleEn
 #
 # A trading venue. Try it:  npx sealstone testnet up --venue venue.yaml
 # Make its real network:    npx sealstone network init net --venue venue.yaml
+# With separate operators:  see node_modules/sealstone/docs/venue/launch.md
 # Change it when it runs:   npx sealstone upgrade plan --venue venue.yaml
 #
 # Whatever you leave out has a default. An editor that reads the schema lists all keys.
@@ -53,6 +54,7 @@ accounts:
 `,
     `# Further modules, each with those parameters that are not to have the default. Among them are
 ${names}modules:
+  members: {} # lets validators join, leave and replace their keys
   # options: {}
   # statements: { watchDeposit: 1 USD }
 `,

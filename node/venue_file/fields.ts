@@ -48,10 +48,20 @@ export function scalar<T>(expected: string, forEditors: Readonly<Record<string, 
         if (!(error instanceof InputError)) throw error;
         message = error.message;
       }
-      context.addIssue({ code: "custom", message });
+      context.addIssue({ code: "custom", message: message + exponentHintOf(given) });
       return z.NEVER;
     })
     .meta({ title: expected, ...forEditors });
+}
+
+/** For a number such as 1e7: the same one as it may be written. */
+function exponentHintOf(given: unknown): string {
+  const [, whole, fraction = "", exponent] =
+    (typeof given === "string" && /^(\d{1,20})(?:\.(\d{1,20}))?e([+-]?\d{1,2})\b/i.exec(given)) || [];
+  if (whole === undefined) return "";
+  const shift = Number(exponent) - fraction.length;
+  const plain = trimZeros(formatUnits(BigInt(whole + fraction) * 10n ** BigInt(Math.max(0, shift)), Math.max(0, -shift)));
+  return `; write the number as ${plain.replace(/^\d+/, (digits) => digits.replace(/\B(?=(\d{3})+$)/g, "_"))}`;
 }
 
 export const text = scalar("a text", { type: ["string", "number", "boolean"] }, (given) => given);
@@ -124,6 +134,9 @@ export function unitsOf(given: Amount, asset: NamedAsset, bits: number): bigint 
 }
 
 export const money = scalar("a decimal and a symbol, such as 1000.5 USD", { type: "string", pattern: "^\\S+\\s+\\S+$" }, (given) => {
+  // In brackets, 1,000 USD is the two items "1" and "000 USD".
+  if (/^\d{1,3}$/.test(given))
+    throw new InputError(`must be a decimal and a symbol, not "${given}"; a comma ends an item, so write 1_000.5 USD`);
   const { decimal: digits, symbol } = amountOf(given) ?? {};
   return digits === undefined || symbol === undefined ? undefined : { decimal: digits, symbol };
 });

@@ -33,7 +33,7 @@ t.test("the customers' site", { skip }, async (t) => {
   t.teardown(() => rmSync(folder, { recursive: true, force: true }));
   const venue = join(folder, "venue.yaml");
   // A chain whose validators can change needs a checkpoint.
-  writeFileSync(venue, (await exampleVenue("example", MODULES)).replace("# options: {}", "members: {}") + SITE);
+  writeFileSync(venue, (await exampleVenue("example", MODULES)) + SITE);
   await using testnet = await startTestnet({ validators: 4, venue, custody: true });
   const { url, directory } = await serveSite(t, ["--venue", venue, "--node", testnet.url, "--nodes", testnet.urls.join()]);
   const { evmUrl, wallets } = testnet.custody;

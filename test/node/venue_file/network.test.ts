@@ -48,6 +48,7 @@ t.test("the file of init --venue gives a network with all its modules, keys and 
   const { network, path, genesis } = await init({ venue: join(project.directory, "venue.yaml") });
   t.match([genesis.name, genesis.validators.length, revisionOf(genesis)], ["my-venue", 4, LATEST_REVISION]);
   t.same(namesIn(genesis), ["markets", "symbols", "venue", "oracles", "margin", "guards", "fees", "revision", "rekey"]);
+  t.ok(genesis.members, "validators can replace their keys");
   const names = await readAccountNames(network.directory);
   for (const { name, seedFile } of network.venue.accounts) {
     t.equal(toHex(ed25519PublicKeyOf(fromHex(readFileSync(path(seedFile), "utf8").trim()))), names.get(name), name);
@@ -62,6 +63,13 @@ t.test("the file of init --venue gives a network with all its modules, keys and 
     describeNetwork(network, { directory: "net" }),
     "feed report net/reporter-2/sources.json --seed-file net/reporter-2/account.seed --node http://127.0.0.1:8081",
   );
+});
+
+t.test("init --venue keeps secrets out of Git, also where a .gitignore exists", async (t) => {
+  const directory = mkdtempSync(join(base, "repository"));
+  writeFileSync(join(directory, ".gitignore"), "own\nnet/");
+  initProject(directory, await venueProject("my-venue"));
+  t.match(readFileSync(join(directory, ".gitignore"), "utf8"), /^own\nnet\/\nkeys\/\n\.sealstone\/\n\*\.seed\n\*\.key\n\*\.url\n/);
 });
 
 t.test("the nodes admit the origin of the file's site", async (t) => {

@@ -28,7 +28,7 @@ const valuesOf = (venue, name) => {
 
 t.test("the example gives its contract, keys and reporters' file", async (t) => {
   const venue = await venueOf(EXAMPLE);
-  t.same(namesOf(venue), ["markets", "symbols", "venue", "oracles", "margin", "guards", "fees", "rekey"]);
+  t.same(namesOf(venue), ["markets", "members", "symbols", "venue", "oracles", "margin", "guards", "fees", "rekey"]);
   t.same(valuesOf(venue, "margin"), { contracts: "BTC/USD:1:0.001:0.5:10%:10000000", takerPpm: 450, makerPpm: 100, rebatePpm: 0 });
   t.same(detailsOf(venue, keys), {
     keys: [1, 2, 3].map((n) => idOf(`signer-${n}`)),
@@ -159,8 +159,8 @@ t.test("VF2: a mistake has its line, its key and a remedy", async (t) => {
   const own = (keys) => sources(`okx: BTC/USD, htx: BTC/USD, own: { ${keys} }`);
   for (const [text, message] of [
     ["", 'must have keys such as "assets"'],
-    ["name: a\nname: b", "line 2: not YAML: Map keys must be unique"],
-    ["assets:\n  &key USD: { decimals: 6 }\n  *key : { decimals: 8 }", "line 3: not YAML: Map keys must be unique"],
+    ["name: a\nname: b", 'line 2: the key "name" already stands in line 1'],
+    ["assets:\n  &key USD: { decimals: 6 }\n  *key : { decimals: 8 }", 'line 3: the key "USD" already stands in line 2'],
     ["assets: &all\n  USD: *all", "line 2: the alias *all stands inside its own anchor"],
     ["name: a\nperpetual:", 'line 2, perpetual: unknown key (did you mean "perpetuals"?)'],
     ["assets: { __proto__: {} }", "line 1, assets.__proto__: unknown key"],
@@ -214,6 +214,24 @@ t.test("VF2: a mistake has its line, its key and a remedy", async (t) => {
       (thrown) => thrown,
     );
     t.match(error, { code: "usage", message }, text);
+  }
+});
+
+t.test("VF2: a wrong indentation or spelling of a number gives one message, which names the cause", async (t) => {
+  for (const [text, message] of [
+    [EXAMPLE.replace("  reporters: 4", "\treporters: 4"), "this line is indented with a tab"],
+    ["assets:\n\tUSD:\n\t\tdecimals: 6", "line 2: this line and 1 more are indented with a tab"],
+    [EXAMPLE.replace(/^ +/gm, (spaces) => "\u00a0".repeat(spaces.length)), "indented with a no-break space"],
+    ["assets:\n\u00a0 USD: {}", "line 2: this line is indented with a no-break space"],
+    ["name: a\nperpetuals: { feeTiers: [{ from: 5,000,000,000 USD, taker: 0% }] }", "line 2: a comma ends a value in braces"],
+    ["chain: { gasFee: 0,5 }", "line 1: a comma ends a value in braces"],
+    ["accounts: { a: { balances: [1,000 USD] } }", "a comma ends an item"],
+    ["accounts: { a: { balances: [1e7 USD] } }", /write the number as 10_000_000$/],
+    ["chain: { gasFee: 2.5E-5 }", /write the number as 0\.000025$/],
+  ]) {
+    const [, ...lines] = (await venueOf(text).catch((error) => error)).message.split("\n");
+    t.match(lines[0], message);
+    t.equal(lines.length, 1, `${message}`);
   }
 });
 

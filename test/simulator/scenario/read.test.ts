@@ -184,7 +184,7 @@ const MISTAKES: readonly (readonly [string, string])[] = [
     "expect: pass needs more than two thirds",
   ],
   ["version: 1\nexpect: break", "expect: break needs Byzantine validators with at least a third of the weight: they have 0 of 4"],
-  ["version: 1\nversion: 1", "line 2, column 1: not YAML: Map keys must be unique"],
+  ["version: 1\nversion: 1", 'line 2, column 1: the key "version" already stands in line 1; merge the two, or delete one'],
   ["version: [1", "line 1, column 12: not YAML:"],
 ];
 
