@@ -26,6 +26,12 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     "network init net --venue venue.yaml",
     "network init venue --template template.json --deploy k8s",
   ],
+  "network keys": [
+    "network keys keys --operator 1 --host v1.example --roles relayer-1 --out 1.json",
+    "network keys cold --roles venue,guardian --out cold.json",
+  ],
+  "network join": ["network join net --keys keys --venue venue.yaml --genesis genesis.json operators/*.json"],
+  "network run": ["network run net"],
   pay: [
     "pay 12.50 USD --from 0 --to 1",
     "pay 12.50 USD --seed-file alice.seed --to NEW_ACCOUNT --open",

@@ -1,19 +1,22 @@
 /** `sealstone network init`: its options and help. `network_init.ts` does the work, and loads only when the command runs. */
 
 import { type Command, Option } from "commander";
+import type { Ending } from "../node/cli/commands.ts";
 import { FINALITY_OPTION } from "../node/command/finality_option.ts";
 import { HELP_GROUPS } from "../node/command/help_groups.ts";
 import { withOptions } from "../node/command/options.ts";
 import { REVISION_OPTION } from "../node/command/revision_option.ts";
 import { ENGINE_NAMES, TARGET_OPTIONS } from "../testnet/export/options.ts";
 import type { InitOptions } from "./network_init.ts";
+import { addOperatorCommands } from "./operators/commands.ts";
 
-export function addNetwork(program: Command): void {
-  const init = program
+export function addNetwork(program: Command, ending: Ending): void {
+  const network = program
     .command("network")
     .helpGroup(HELP_GROUPS.venue)
     .summary("create the keys, genesis and configurations of a new network")
-    .description("create the keys, genesis and configurations of a new network")
+    .description("create the keys, genesis and configurations of a new network");
+  const init = network
     .command("init")
     .summary("write one folder for each host")
     .description(
@@ -36,4 +39,5 @@ export function addNetwork(program: Command): void {
     .option("--application <FILE>", "the code of your own application, which the chain runs from its first block")
     .addOption(new Option("--deploy <ENGINE>", "also write the files of systemd, Docker Compose or Kubernetes").choices(ENGINE_NAMES))
     .action(async (directory: string, options: InitOptions) => (await import("./network_init.ts")).runNetworkInit(directory, options));
+  addOperatorCommands(network, ending);
 }

@@ -3,7 +3,6 @@
 import { randomBytes } from "node:crypto";
 import { ed25519PublicKeyOf } from "../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../crypto/hashes.ts";
-import { MODULES } from "../modules/index.ts";
 import { warn } from "../node/cli/outcome.ts";
 import { CommandFailure, usageFailure } from "../node/command/failure.ts";
 import { finalityChoiceOf } from "../node/command/finality_option.ts";
@@ -13,7 +12,6 @@ import { revisionChoiceOf } from "../node/command/revision_option.ts";
 import { chainName, type ValidatorJson } from "../node/config/genesis_file.ts";
 import { type GenesisTemplate, genesisTemplateSchema, readTemplate } from "../node/config/genesis_template.ts";
 import type { PlannableEntry } from "../node/config/named_modules.ts";
-import { withApplication } from "../node/modules/application_file.ts";
 import { createGenesis } from "../node/operator/new_genesis.ts";
 import { venueGenesisOf } from "../node/venue_file/genesis.ts";
 import type { Venue } from "../node/venue_file/venue.ts";
@@ -31,13 +29,12 @@ import { toHex } from "../types/bytes.ts";
 import type { AccountId } from "../types/ids.ts";
 import { markets as marketsApi } from "../types/markets/declaration.ts";
 import { isRecord } from "../types/modules/declaration_check.ts";
-import { REVISION_MODULES } from "../types/modules/revision.ts";
 import { isModuleAccountId } from "../types/modules/table_layout.ts";
 import { LATEST_REVISION } from "../types/revisions.ts";
 import { SEALING_SUITES } from "../types/sealing/sealing.ts";
 import { describeNetwork, type NetworkSummary, type NewAccount } from "./network_text.ts";
 import { roundTripMsOf } from "./network_timing.ts";
-import { type FoundedVenue, foundVenue } from "./network_venue.ts";
+import { type FoundedVenue, foundingModulesOf, foundVenue } from "./network_venue.ts";
 
 export interface InitOptions extends JsonChoice, Omit<OptionValues<typeof TARGET_OPTIONS>, "rpc-port" | "full-hosts"> {
   readonly fullHosts?: string;
@@ -67,9 +64,7 @@ export async function initNetwork(directory: string, options: InitOptions): Prom
   if (options.deploy !== undefined && applicationFile !== undefined) throw usageFailure(APPLICATION_NOT_COPIED);
   const roundTripMs = roundTripMsOf(options.roundTrip);
   const chosen = { ...finalityChoiceOf(options), ...revisionChoiceOf(options) };
-  // A file that gives parameters to the module `revision` gives them to the chosen one.
-  const later: readonly unknown[] = REVISION_MODULES.slice(chosen.revision || LATEST_REVISION);
-  const modules = (await withApplication(MODULES, applicationFile)).filter(({ api }) => !later.includes(api));
+  const modules = await foundingModulesOf(chosen.revision, applicationFile);
   const founded = options.venue === undefined ? undefined : await foundVenue(options.venue, modules);
   const target = founded === undefined ? readTarget(directory, options) : venueTarget(directory, founded.venue, options);
   const { name = founded?.venue.name ?? "sealstone" } = options;

@@ -3,7 +3,9 @@
 import { randomBytes } from "node:crypto";
 import { dirname, resolve } from "node:path";
 import { ed25519PublicKeyOf } from "../crypto/ed25519_sodium.ts";
+import { MODULES } from "../modules/index.ts";
 import { readTextFile } from "../node/config/text_file.ts";
+import { withApplication } from "../node/modules/application_file.ts";
 import { ACCOUNT_NAMES_FILE, accountNamesText } from "../node/venue_file/account_names.ts";
 import { readVenue } from "../node/venue_file/read.ts";
 import type { Venue, VenueModuleEntry, VenueProgram } from "../node/venue_file/venue.ts";
@@ -11,6 +13,8 @@ import type { NewNetwork } from "../testnet/export/deployment.ts";
 import type { NetworkProgram } from "../testnet/export/parts.ts";
 import { toHex } from "../types/bytes.ts";
 import type { AccountId, ChainId } from "../types/ids.ts";
+import { REVISION_MODULES } from "../types/modules/revision.ts";
+import { LATEST_REVISION } from "../types/revisions.ts";
 import type { VenueSummary } from "./network_text.ts";
 
 export interface FoundedVenue {
@@ -39,13 +43,9 @@ export async function foundVenue(file: string, modules: readonly VenueModuleEntr
     return { name, id, seedFile: seed === undefined ? null : seedFile };
   });
   const programs = venue.modules.flatMap((module) => module.programs ?? []);
-  for (const { account: folder, files: own, secrets = [] } of programs) {
-    for (const name of secrets) files.push({ path: `${folder}/${name}`, text: "" });
-    for (const [name, content] of Object.entries(own)) {
-      const text = "text" in content ? content.text : await readTextFile(resolve(dirname(file), content.copyOf), "the file");
-      files.push({ path: `${folder}/${name}`, text });
-    }
-  }
+  for (const program of programs)
+    for (const [name, text] of Object.entries(await programFilesOf(program, file)))
+      files.push({ path: `${program.account}/${name}`, text });
   // A program whose account has an id in the file is run by the owner of that key.
   const supervised = programs.filter(({ account, isKeyless }) => isKeyless === true || seeds.has(account));
   return {
@@ -69,7 +69,24 @@ export async function foundVenue(file: string, modules: readonly VenueModuleEntr
   };
 }
 
-const networkProgramOf = ({ account: name, isKeyless, metricsPort, argumentsIn }: VenueProgram, chainId: ChainId): NetworkProgram => ({
+/** The module list of a new chain. A file that gives parameters to the module `revision` gives them to the chosen one. */
+export async function foundingModulesOf(revision: number | undefined, applicationFile: string | undefined) {
+  const later: readonly unknown[] = REVISION_MODULES.slice(revision || LATEST_REVISION);
+  return (await withApplication(MODULES, applicationFile)).filter(({ api }) => !later.includes(api));
+}
+
+/** The texts of a program's files by their names. Its secrets are empty. */
+export async function programFilesOf({ files, secrets = [] }: VenueProgram, venueFile: string): Promise<Record<string, string>> {
+  const texts = Object.fromEntries(secrets.map((name) => [name, ""]));
+  for (const [name, content] of Object.entries(files))
+    texts[name] = "text" in content ? content.text : await readTextFile(resolve(dirname(venueFile), content.copyOf), "the file");
+  return texts;
+}
+
+export const networkProgramOf = (
+  { account: name, isKeyless, metricsPort, argumentsIn }: VenueProgram,
+  chainId: ChainId,
+): NetworkProgram => ({
   name,
   metricsPort,
   argumentsOf: ({ folder, url, listenHost }) => [

@@ -68,7 +68,7 @@ export function createProgram(ending: Ending, options: readonly OptionTable[], m
     .exitOverride()
     .showHelpAfterError("--help shows what is allowed.");
   // It comes first in its group, because it is the way in.
-  addNetwork(program);
+  addNetwork(program, ending);
   // Never run from here: `scripts/sealstone.ts` hands over first. They are named for help, suggestions and completion.
   for (const [index, { name, purpose, group, listing }] of LARGE_COMMANDS.entries()) {
     if (listing === "hidden") continue;

@@ -2,7 +2,7 @@
  *  make them equal. It sends no transaction and reads no key. */
 
 import { existsSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { MODULES } from "../../modules/index.ts";
 import type { ModuleCommands } from "../../node/cli/commands.ts";
 import { type NodeChoice, nameOf } from "../../node/cli/node_option.ts";
@@ -178,7 +178,9 @@ async function planOf(entries: readonly NamedModule[], parts: Parts): Promise<Pl
 function signingOf(file: string, parts: Parts): readonly Words[] {
   const { options, chain, folder, venue } = parts;
   const found = validatorFoldersOf(folder);
-  const folders = found.length >= chain.list.signers.length ? found : chain.list.signers.map((_, at) => found[at] ?? `v${at}`);
+  // A separate operator has only its own validator's folder.
+  const folderOf = (name: string): string => found.find((path) => basename(path) === name) ?? name;
+  const folders = found.length >= chain.list.signers.length ? found : chain.list.signers.map((_, at) => folderOf(`v${at}`));
   const signatures = folders.map((_, at) => `${file.replace(/\.json$/, "")}.v${at}.sig.json`);
   const signing = folders.map((path, at) => [
     ...["upgrade", "sign", file, "--key-file", join(path, "keys.json")],

@@ -73,7 +73,9 @@ export function seedFileOf(
   const [name = own?.name ?? id] = [...(folder?.names ?? [])].find(([, each]) => each === id) ?? [];
   // The directory still has the key that the name had at the founding.
   if (folder === undefined || (folder.names.get(name) ?? id) !== id) return `${name}.seed`;
-  return join(folder.path, own?.name === name ? own.seedFile : `accounts/${name}.seed`);
+  const inFolder = join(folder.path, own?.name === name ? own.seedFile : `accounts/${name}.seed`);
+  // A separate operator keeps the keys of its accounts out of its host's folder.
+  return [inFolder, join(folder.path, "..", "keys", `${name}.seed`)].find((path) => existsSync(path)) ?? inFolder;
 }
 
 /** The folders with a validator's key file, at the top or in a folder for each host. */

@@ -89,6 +89,12 @@ export const HANDOVER_OPTIONS = {
 export const GENESIS_OPTIONS = {
   out: { type: "string", value: "FILE", about: "the genesis file to write" },
   name: { type: "string", value: "NAME", about: "the name of the chain" },
+  venue: {
+    type: "string",
+    value: "FILE",
+    about:
+      "instead of --name and --template: a venue.yaml. It takes the public files of `sealstone network keys` in any order, and defaults to the latest revision",
+  },
   template: {
     type: "string",
     value: "FILE",
@@ -153,10 +159,13 @@ function helpText(command: string | undefined): string {
     });
   if (command === "genesis")
     return helpOf(GENESIS_OPTIONS, {
-      usage: "sealstone genesis --out FILE --name NAME (--template FILE | --from-store FILE) VALIDATOR.json...",
+      usage: "sealstone genesis --out FILE (--venue FILE | --name NAME --template FILE) [options] PUBLIC.json...",
       about:
         "Create a genesis from the public keys that `sealstone validator keygen` printed. Their order gives the validator indices. Prints the chain id, which must be the same for all operators.",
-      examples: ["sealstone genesis --name my-venue --template template.json --out genesis.json v0.json v1.json v2.json v3.json"],
+      examples: [
+        "sealstone genesis --name my-venue --template template.json --out genesis.json v0.json v1.json v2.json v3.json",
+        "sealstone genesis --venue venue.yaml --out genesis.json 1.json 2.json 3.json 4.json",
+      ],
     });
   return helpOf(RUN_OPTIONS, {
     usage: "sealstone validator --config FILE [options]",

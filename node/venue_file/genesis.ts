@@ -1,4 +1,5 @@
-/** VF5: what a venue contributes to a genesis, of a real network or of a testnet: all but the name, the time and the validators. */
+/** VF5: what a venue contributes to a genesis, of a real network or of a testnet: all but the name, the time and the validators. VF8:
+ *  it depends on its arguments alone. */
 
 import { parseUnits } from "../../types/assets/units.ts";
 import type { Genesis, GenesisBalance } from "../../types/genesis.ts";

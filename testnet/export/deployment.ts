@@ -27,7 +27,7 @@ import { plainFiles } from "./plain.ts";
 import { placeProgramNodes, placePrograms } from "./programs.ts";
 import { systemdFiles } from "./systemd.ts";
 
-const ENGINES: Readonly<Record<Target["engine"], Engine>> = {
+export const ENGINES: Readonly<Record<Target["engine"], Engine>> = {
   plain: plainFiles,
   compose: composeFiles,
   k8s: kubernetesFiles,
@@ -112,13 +112,7 @@ export async function writeDeployment(target: Target & SignaturesChoice, network
     origins: network.origins,
     roundTripMs: network.roundTripMs,
   });
-  try {
-    mkdirSync(directory, { recursive: true, mode: 0o700 });
-    for (const file of accountFiles) write(directory, { ...file, isSecret: true });
-    for (const file of files) write(directory, file);
-  } catch (cause) {
-    throw new CommandFailure("environment", `${directory} cannot be written: ${messageOf(cause)}`, { cause });
-  }
+  writeFiles(directory, [...accountFiles.map((file): ExportedFile => ({ ...file, isSecret: true })), ...files], 0o700);
   return {
     directory,
     genesis: geneses[0] as Genesis,
@@ -154,7 +148,8 @@ function fullNodePlacementOf(target: Target): readonly PlacedValidator[] {
   return placed.map((own) => ({ ...own, isFullNode: true, ...(engine === "k8s" && { host: serviceName({ ...own, isFullNode: true }) }) }));
 }
 
-function requireEmpty(directory: string): void {
+/** Throws CommandFailure. */
+export function requireEmpty(directory: string): void {
   try {
     if (readdirSync(directory).every((name) => name === LOST_AND_FOUND)) return;
   } catch (cause) {
@@ -162,6 +157,16 @@ function requireEmpty(directory: string): void {
     throw new CommandFailure(systemCodeOf(cause) === "ENOTDIR" ? "usage" : "environment", `${directory}: ${messageOf(cause)}`, { cause });
   }
   throw usageFailure(`${directory} is not empty, and keys are never overwritten; name a new directory`);
+}
+
+/** `mode` is that of a new directory. Throws CommandFailure "environment". */
+export function writeFiles(directory: string, files: readonly ExportedFile[], mode: number): void {
+  try {
+    mkdirSync(directory, { recursive: true, mode });
+    for (const file of files) write(directory, file);
+  } catch (cause) {
+    throw new CommandFailure("environment", `${directory} cannot be written: ${messageOf(cause)}`, { cause });
+  }
 }
 
 function write(directory: string, { path, text, isSecret }: ExportedFile): void {

@@ -67,10 +67,17 @@ function closedText({ fullNodes = [] }: NetworkParts): string {
 }
 
 /** The disruption budget allows as many validators to be down as the network tolerates. */
-function sharedObjects(cluster: number | undefined, { geneses, validators }: NetworkParts): readonly unknown[] {
+function sharedObjects(cluster: number | undefined, { geneses, validators, only }: NetworkParts): readonly unknown[] {
   const spare = Math.floor((validators.length / geneses.length - 1) / 3);
+  const genesis = {
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata: { name: genesisName(cluster) },
+    data: { "genesis.json": geneses[cluster ?? 0] },
+  };
+  if (only !== undefined) return [genesis, peerServiceOf(only)];
   return [
-    { apiVersion: "v1", kind: "ConfigMap", metadata: { name: genesisName(cluster) }, data: { "genesis.json": geneses[cluster ?? 0] } },
+    genesis,
     {
       apiVersion: "policy/v1",
       kind: "PodDisruptionBudget",
@@ -78,6 +85,14 @@ function sharedObjects(cluster: number | undefined, { geneses, validators }: Net
       spec: { maxUnavailable: spare, selector: { matchLabels: { [LABEL]: clusterName(cluster) } } },
     },
   ];
+}
+
+/** The other operators are outside the cluster. They get the peer port, and not the RPC. */
+function peerServiceOf(placed: PlacedValidator): unknown {
+  const name = serviceName(placed);
+  const ports = [{ name: "p2p", port: placed.port }];
+  const spec = { type: "LoadBalancer", publishNotReadyAddresses: true, selector: { [OWN_LABEL]: name }, ports };
+  return { apiVersion: "v1", kind: "Service", metadata: { name: `${name}-peers` }, spec };
 }
 
 function objectsOf(placed: PlacedValidator, parts: NetworkParts): readonly unknown[] {
@@ -202,7 +217,7 @@ interface PodCommand {
   readonly ports?: readonly unknown[];
 }
 
-const urlOf = ({ host, rpcPort }: PlacedValidator): string => `http://${host}:${rpcPort}`;
+const urlOf = (placed: PlacedValidator): string => `http://${serviceName(placed)}:${placed.rpcPort}`;
 
 function serviceCommand({ name, seed, nodes, argumentsOf }: PlacedService): PodCommand {
   return { name, args: argumentsOf({ nodes: nodes.map(urlOf), seedFile: `${SECRETS}/seed` }), secrets: { seed } };

@@ -9,6 +9,8 @@ import { addressOf, folderOf, type PlacedValidator, prefixOf } from "./placement
 
 export interface NetworkParts extends SignaturesChoice {
   readonly validators: readonly PlacedValidator[];
+  /** The one node that gets files, where separate operators run the others. */
+  readonly only?: PlacedValidator | undefined;
   /** TN45: if there are any, the validators are closed. */
   readonly fullNodes?: readonly PlacedValidator[] | undefined;
   /** The full nodes of programs that run on hosts of their own. */
@@ -111,11 +113,9 @@ function connectionsOf(own: PlacedValidator, parts: NetworkParts, reach: (other:
 
 export const isClosed = ({ fullNodes = [] }: NetworkParts): boolean => fullNodes.length > 0;
 
-export const nodesOf = ({ validators, fullNodes = [], programNodes = [] }: NetworkParts): readonly PlacedValidator[] => [
-  ...validators,
-  ...fullNodes,
-  ...programNodes,
-];
+/** The nodes that get files. */
+export const nodesOf = ({ only, validators, fullNodes = [], programNodes = [] }: NetworkParts): readonly PlacedValidator[] =>
+  only === undefined ? [...validators, ...fullNodes, ...programNodes] : [only];
 
 /** A folder for each host, with the genesis and a subfolder for each of its validators. `configOf` gives the text of a configuration. */
 export function hostFiles(parts: NetworkParts, configOf: (placed: PlacedValidator) => string): readonly ExportedFile[] {

@@ -11,6 +11,7 @@ import { formatTable, type JsonChoice } from "../../../node/command/result.ts";
 import { ask, decimalsOf } from "../client/contract.ts";
 import { NEEDS_VERSION_2 } from "../client/evm_error.ts";
 import { checksummed } from "../crypto/address.ts";
+import { addSection, contractRolesOf, readOpenVenue } from "./deploy_files.ts";
 import { ownerCalls } from "./evm/calls.ts";
 import { compilerInputOf } from "./evm/compile.ts";
 import { deployCustody } from "./evm/deploy.ts";
@@ -33,10 +34,11 @@ export const OWNER_COMMANDS: CommandTable = {
   "custody deploy": command({
     about: "compile the custody contract and deploy it; needs solc, @openzeppelin/contracts and viem",
     input: {
+      "[operators...]": "the public files from `sealstone network keys`, in place of --witnesses and --watchers",
       "--token <address>": { ...required("the ERC-20 token"), parse: address },
       "--owner <address>": { ...required("the multisig that resumes it and changes its settings; it cannot be replaced"), parse: address },
-      "--witnesses <addresses>": { ...WITNESSES, required: true },
-      "--watchers <addresses>": { ...required("the EVM addresses that may pause it, separated by commas"), parse: addresses },
+      "--witnesses <addresses>": WITNESSES,
+      "--watchers <addresses>": { about: "the EVM addresses that may pause it, separated by commas", parse: addresses },
       "--daily-limit <amount>": required(DAILY_LIMIT),
       "--deposit-min <amount>": { about: DEPOSIT_MIN, default: "5" },
       "--pay-delay <time>": { about: "from a request to its payment", parse: delay, default: "20m" },
@@ -46,6 +48,7 @@ export const OWNER_COMMANDS: CommandTable = {
         parse: delay,
       },
       "--predecessor <address>": { about: "the contract whose funds will move to this one, which stays closed until then", parse: address },
+      "--venue <file>": "a venue file, to which the section `custody` is added",
       "--input-out <file>": "write the compiler's standard JSON input there, with which a block explorer verifies the contract",
       ...EVM_KEY,
       ...EVM_NODE,
@@ -53,7 +56,10 @@ export const OWNER_COMMANDS: CommandTable = {
     examples: ["custody deploy --token T --owner O --witnesses A,B,C,D --watchers E,F --daily-limit 1000000 --evm-key-file deployer.key"],
     run: (input) =>
       failing(async () => {
-        if (input.watchers.length === 0) throw usageFailure("--watchers must name at least one address");
+        const roles = await contractRolesOf(input);
+        if (input.venue !== undefined) await readOpenVenue(input.venue, roles);
+        if (input.operators.length > 0 && roles.watcherHosts === undefined)
+          warn("Warning: a watcher shares a witness's host, so one break-in can take both. Before real money, give it a host of its own.");
         const [evm, signer, source] = [await providerOf(input), await signerOf(input), compilerInputOf("Custody.sol")];
         if (input.inputOut !== undefined) await writeFile(input.inputOut, source).catch(unwritten);
         const decimals = await decimalsOf(evm, input.token);
@@ -61,6 +67,7 @@ export const OWNER_COMMANDS: CommandTable = {
           warn("Warning: the owner is no contract on this chain. It can never be replaced, so it should be a multisig.");
         const { evmChainId, contract } = await deployCustody(withEvmSigner(evm, signer), {
           ...input,
+          ...roles,
           from: signer.address,
           dailyLimit: unitsOf(input.dailyLimit, decimals),
           depositMin: unitsOf(input.depositMin, decimals),
@@ -72,6 +79,7 @@ export const OWNER_COMMANDS: CommandTable = {
         if (input.predecessor !== undefined) warn(NEEDS_VERSION_2);
         const result = { evmChainId, contract: checksummed(contract), decimals, token: checksummed(input.token) };
         print(input, result, formatTable(Object.entries(result).map(([name, value]) => [`${name}:`, `${value}`])));
+        if (input.venue !== undefined) await addSection(input.venue, { ...result, ...roles, dailyLimit: input.dailyLimit });
       })(),
   }),
   "custody address": command({

@@ -5,6 +5,7 @@ import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
 import { CUSTOMER_COMMANDS } from "./evm_customer.ts";
 import { FUNDS_COMMANDS } from "./evm_funds.ts";
 import { OWNER_COMMANDS } from "./evm_owner.ts";
+import { rehearsal } from "./evm_rehearsal.ts";
 import { SERVICE_COMMANDS } from "./evm_services.ts";
 import { status } from "./evm_status.ts";
 import { find } from "./find/command.ts";
@@ -25,6 +26,7 @@ export const commands: ModuleCommands = {
     ...SERVICE_COMMANDS,
     ...OWNER_COMMANDS,
     ...FUNDS_COMMANDS,
+    "custody anvil": rehearsal,
   },
   tableWith: (modules) => ({ ...repairCommands(modules), ...windDownCommands(modules) }),
 };

@@ -145,6 +145,7 @@ function programsOf(
       files: {},
       secrets: [KEY_FILE, URL_FILE, ...(name === "witness" ? [SECOND_URL_FILE] : [])],
       host: name === "watcher" ? watcherHosts[index] : undefined,
+      evmAddress: name === "witness" ? witnesses[index]?.address : undefined,
       peers: ["viem"],
       metricsPort: METRICS_PORTS[name] + index + 1,
       argumentsIn: (folder, chainId) => [

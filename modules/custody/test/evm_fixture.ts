@@ -5,12 +5,12 @@ import { readPlanted } from "../../../simulator/mutants/apply.ts";
 import { ask, readContract } from "../client/contract.ts";
 import { EvmError } from "../client/evm_error.ts";
 import { custodyWallet, untilMined } from "../client/wallet.ts";
+import { ANVIL_PEER, type Anvil, startAnvil } from "../commands/evm/anvil.ts";
 import { requestCall, settingsTupleOf, voidCall } from "../commands/evm/calls.ts";
 import { compileCached, compilerInputOf } from "../commands/evm/compile.ts";
 import { deployArtifact, deployCompiled } from "../commands/evm/deploy.ts";
 import { addressOfSigner, type EvmSigner, evmSigner } from "../commands/evm/signer.ts";
 import { calldataOf } from "../crypto/abi.ts";
-import { ANVIL_PEER, type Anvil, startAnvil } from "../sim/testnet/anvil.ts";
 import { type SignedWithdrawal, typedDataOf, voidTypedDataOf } from "../wire/typed_data.ts";
 
 const missing = ["viem", "solc", "@openzeppelin/contracts", ANVIL_PEER].find((name) => findPeerFolder(name) === undefined);

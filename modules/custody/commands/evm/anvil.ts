@@ -6,8 +6,8 @@ import { dirname, join } from "node:path";
 import process from "node:process";
 import { CommandFailure } from "../../../../node/command/failure.ts";
 import type { EvmProvider } from "../../client/contract.ts";
-import { requirePeers } from "../../commands/evm/libraries.ts";
-import { evmProvider } from "../../commands/evm/provider.ts";
+import { requirePeers } from "./libraries.ts";
+import { evmProvider } from "./provider.ts";
 
 export interface Anvil {
   readonly url: string;

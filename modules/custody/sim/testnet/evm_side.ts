@@ -5,13 +5,13 @@ import { assert } from "../../../../types/assert.ts";
 import type { CustodyParameters } from "../../api.ts";
 import { ask } from "../../client/contract.ts";
 import { untilMined } from "../../client/wallet.ts";
+import type { Anvil } from "../../commands/evm/anvil.ts";
 import { encodeCall } from "../../commands/evm/calls.ts";
 import { type Artifact, compileCached, compilerInputOf } from "../../commands/evm/compile.ts";
 import { deployArtifact, deployCompiled } from "../../commands/evm/deploy.ts";
 import { calldataOf } from "../../crypto/abi.ts";
 import { checksummed } from "../../crypto/address.ts";
 import { addressOf, decodeWitnesses } from "../../wire/terms.ts";
-import type { Anvil } from "./anvil.ts";
 import { DEPLOYER, testnetSigner } from "./genesis.ts";
 
 export interface EvmSide extends CustodyAccess {

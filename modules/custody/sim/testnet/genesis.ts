@@ -11,11 +11,11 @@ import type { AccountId } from "../../../../types/ids.ts";
 import { moduleAccountOf } from "../../../../types/modules/table_layout.ts";
 import { type CustodyParameters, custody } from "../../api.ts";
 import { addressOf } from "../../client/contract.ts";
+import { ANVIL_CHAIN_ID } from "../../commands/evm/anvil.ts";
 import { loadLibrary } from "../../commands/evm/libraries.ts";
 import { addressOfSigner, type EvmSigner, evmSigner } from "../../commands/evm/signer.ts";
 import { parametersOf } from "../../wire/parameters.ts";
 import { WITNESSES_MAX } from "../../wire/terms.ts";
-import { ANVIL_CHAIN_ID } from "./anvil.ts";
 
 /** Its first transaction creates the token, and its second one the contract. */
 export const DEPLOYER = `0x${"5e".repeat(20)}`;

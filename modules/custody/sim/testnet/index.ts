@@ -3,9 +3,9 @@
 import { usageFailure } from "../../../../node/command/failure.ts";
 import { integerOf } from "../../../../node/command/options.ts";
 import type { ModuleNeeds, ModuleTestnet } from "../../../../testnet/module_testnet.ts";
+import { ANVIL_PEER } from "../../commands/evm/anvil.ts";
 import { COMPILER_PEERS } from "../../commands/evm/compile.ts";
 import { requirePeers } from "../../commands/evm/libraries.ts";
-import { ANVIL_PEER } from "./anvil.ts";
 import type { CustodySettings } from "./run.ts";
 
 const [CUSTOMERS_DEFAULT, CUSTOMERS_MAX] = [4, 64];

@@ -1,0 +1,40 @@
+/** `sealstone genesis --venue`: writes the genesis of separate operators (VF8). */
+
+import { existsSync } from "node:fs";
+import { chainIdOf } from "../../crypto/hashes.ts";
+import { EXIT_CODES, usageFailure } from "../../node/command/failure.ts";
+import { readOptionsAndWords, required } from "../../node/command/options.ts";
+import { chooseFormat, formatTable, printResult } from "../../node/command/result.ts";
+import { readGenesis, writeGenesis } from "../../node/config/genesis_file.ts";
+import { GENESIS_OPTIONS } from "../../node/operator/command_line.ts";
+import { assemble, type Founding, roleNamesOf } from "./founding.ts";
+
+/** Returns the exit code. Throws CommandFailure. */
+export async function runVenueGenesis(args: readonly string[]): Promise<number> {
+  const { values, words } = readOptionsAndWords(args, GENESIS_OPTIONS);
+  chooseFormat(values);
+  const out = required(values.out, "--out FILE");
+  const other = (["name", "template", "from-store"] as const).find((option) => values[option] !== undefined);
+  if (other !== undefined) throw usageFailure(`--venue describes the whole chain; leave --${other} out`);
+  const founding = await assemble(words, { ...values, venue: required(values.venue, "--venue FILE") });
+  const chainId = chainIdOf(founding.genesis);
+  if (existsSync(out) && (await readGenesis(out).then(chainIdOf, () => undefined)) !== chainId)
+    throw usageFailure(`${out} exists, and is not the genesis of this chain; delete it, or name another with --out`);
+  await writeGenesis(out, founding.genesis);
+  const { validators } = founding.venue;
+  const text = `${holdersText(founding)}\n\nWrote ${out} for ${validators} validators. All operators must see this chain id:\n${chainId}`;
+  printResult({ chainId, validators, out }, { json: values.json, text });
+  return EXIT_CODES.ok;
+}
+
+/** Who holds what. An operator names its own roles, so the others must see them. */
+export function holdersText({ operators, venue }: Founding): string {
+  const used = roleNamesOf(venue);
+  const rows = operators.map(({ file, node, validator, roles }) => [
+    file,
+    validator === undefined ? "none" : `v${validator.operator - 1}`,
+    node?.host ?? "none",
+    roles.flatMap(({ name }) => (used.has(name) ? name : [])).join(", "),
+  ]);
+  return formatTable([["File", "Validator", "Host", "Roles"], ...rows]);
+}

@@ -1,0 +1,97 @@
+/** The files of `custody deploy`: it reads the contract's roles from the operators' public files, and adds a section to a venue file. */
+
+import { realpath, rename, stat, writeFile } from "node:fs/promises";
+import { CommandFailure, messageOf, usageFailure } from "../../../node/command/failure.ts";
+import { readTextFile } from "../../../node/config/text_file.ts";
+import { readYaml } from "../../../node/config/yaml_text.ts";
+import { failureOf } from "../../../node/venue_file/mistakes.ts";
+import { type Operator, readOperators, rolesOf } from "../../../node/venue_file/operator_file.ts";
+import { checksummed } from "../crypto/address.ts";
+import { WITNESSES_MAX } from "../wire/terms.ts";
+
+export interface ContractRoles {
+  readonly witnesses: readonly string[];
+  readonly watchers: readonly string[];
+  readonly relayers?: number;
+  /** Only if no watcher runs beside a validator. */
+  readonly watcherHosts?: readonly string[];
+}
+
+interface RolesInput extends Partial<Pick<ContractRoles, "witnesses" | "watchers">> {
+  readonly operators: readonly string[];
+}
+
+interface Deployed extends ContractRoles {
+  readonly evmChainId: number;
+  readonly contract: string;
+  readonly token: string;
+  readonly dailyLimit: string;
+}
+
+/** Throws CommandFailure "usage". */
+export async function contractRolesOf({ operators: files, witnesses, watchers }: RolesInput): Promise<ContractRoles> {
+  if (files.length === 0) {
+    if (witnesses === undefined || watchers === undefined)
+      throw usageFailure("give --witnesses and --watchers, or the operators' public files");
+    if (watchers.length === 0) throw usageFailure("--watchers must name at least one address");
+    return { witnesses, watchers };
+  }
+  if ((witnesses ?? watchers) !== undefined)
+    throw usageFailure("the operators' files name all roles; leave --witnesses and --watchers out");
+  const operators = await readOperators(files);
+  const watching = numbered(operators, "watcher");
+  const hosts = watching.flatMap(({ holder }) => (holder.validator === undefined ? (holder.node?.host ?? []) : []));
+  return {
+    witnesses: numbered(operators, "witness").flatMap(({ evmAddress }) => evmAddress ?? []),
+    watchers: watching.flatMap(({ evmAddress }) => evmAddress ?? []),
+    relayers: numbered(operators, "relayer").length,
+    ...(hosts.length === watching.length && { watcherHosts: hosts }),
+  };
+}
+
+/** `kind-1`, `kind-2` and so on: at least one, and without a gap. */
+function numbered(operators: readonly Operator[], kind: string) {
+  const roles = rolesOf(operators);
+  const count = [...roles.values()].filter(({ name, evmAddress }) => evmAddress !== undefined && name.startsWith(`${kind}-`)).length;
+  return Array.from({ length: Math.max(1, count) }, (_, index) => {
+    const role = roles.get(`${kind}-${index + 1}`);
+    if (role !== undefined) return role;
+    throw usageFailure(`nobody holds ${kind}-${index + 1}; name its operator's file, or add it to the --roles of "sealstone network keys"`);
+  });
+}
+
+/** Returns the text of a venue file that can take the section. Call it before a deployment costs gas. Throws CommandFailure "usage". */
+export async function readOpenVenue(file: string, { witnesses }: ContractRoles): Promise<string> {
+  const text = await readTextFile(file, "the venue file");
+  const yaml = readYaml(text, "failsafe");
+  if (!yaml.ok) throw failureOf(file, yaml.mistakes);
+  const { custody, validators = 0 } = Object(yaml.value);
+  if (custody !== undefined) throw usageFailure(`${file} already has a section "custody"; delete it, or leave --venue out`);
+  if (!readYaml(`${text}\ncustody:`, "failsafe").ok) throw usageFailure(`no section can be appended to ${file}; leave --venue out`);
+  if (witnesses.length < Math.min(Number(validators), WITNESSES_MAX))
+    throw usageFailure(`${file} has ${validators} validators, but only ${witnesses.length} witnesses are given`);
+  return text;
+}
+
+/** Throws CommandFailure "environment", whose message has the section. */
+export async function addSection(file: string, deployed: Deployed): Promise<void> {
+  const { witnesses, watchers, relayers, watcherHosts } = deployed;
+  const section = [
+    "custody:",
+    ...(["evmChainId", "contract", "token", "dailyLimit"] as const).map((key) => `  ${key}: ${deployed[key]}`),
+    "  witnesses:",
+    ...witnesses.map((each) => `    - ${checksummed(each)}`),
+    ...(relayers === undefined ? [] : [`  relayers: ${relayers}`]),
+    watcherHosts === undefined ? `  watchers: ${watchers.length}` : `  watcherHosts: ${JSON.stringify(watcherHosts)}`,
+  ];
+  try {
+    const text = await readOpenVenue(file, deployed);
+    const path = await realpath(file);
+    const whole = [text.trimEnd(), "", ...section, ""].join(text.includes("\r\n") ? "\r\n" : "\n");
+    await writeFile(`${path}.new`, whole, { flag: "wx", flush: true, mode: (await stat(path)).mode & 0o777 });
+    await rename(`${path}.new`, path);
+  } catch (cause) {
+    const message = `the contract is deployed, but ${file} is unchanged (${messageOf(cause)}). Add this to it:\n${section.join("\n")}`;
+    throw new CommandFailure("environment", message, { cause });
+  }
+}
