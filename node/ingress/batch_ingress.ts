@@ -10,6 +10,7 @@ import type { SharedChecks, UncheckedBatch } from "../../engine/mempool/shared_c
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import type { ParseResult, SignatureCheck } from "../../types/application.ts";
 import type { HashColumn } from "../../types/collections/hash_column.ts";
+import type { Epoch } from "../../types/ids.ts";
 import type { PenaltyReason, Sender } from "../../types/sender.ts";
 import { type HashedTransactions, pickFrom } from "../../types/transactions/batch.ts";
 import { createPlainFields, type PlainReader } from "../../types/transactions/plain.ts";
@@ -20,7 +21,7 @@ export interface BatchIngressOptions {
   /** SP11: decides when a batch is good. Without it, every batch is checked at once. */
   readonly sharedChecks?: Pick<SharedChecks, "take"> | undefined;
   /** W7. Without it, a priority batch is checked like any other. */
-  readonly urgent?: Pick<PriorityChecks, "isBacklogged" | "track" | "passes"> | undefined;
+  readonly urgent?: Pick<PriorityChecks, "isBacklogged" | "track" | "tryFirst" | "afterUrgent"> | undefined;
   readonly parse: (bytes: Uint8Array) => ParseResult;
   readonly plain: Pick<PlainReader, "read" | "signatureOf">;
   readonly isPending: (hashes: HashColumn, position: number) => boolean;
@@ -71,25 +72,17 @@ export function createBatchIngress(options: BatchIngressOptions): FromBatch {
     return { open, checks, others: [...others.values()], hashes };
   }
 
-  return (author, transactions, done) => {
-    const sorted = sort(transactions);
-    if (sorted === undefined) {
-      options.penalize(author, "invalidTransaction");
-      return done(false);
-    }
-    const { open, checks, others, hashes } = sorted;
-    const named = { id: batchIdOf(hashes), author, hashes, signatureCount: checks.length };
-    // SP11: what is merely attested cannot gain priority, so with shared checks every validator checks a priority batch.
-    const wouldWait = checks.length > 0 && others.length === 0 && (sharedChecks !== undefined || urgent?.isBacklogged === true);
-    if (wouldWait && author.type !== "self" && urgent?.passes(author.peer, transactions, checks) === true) {
-      options.submit({ type: "batch", source: { type: "peer", sender: author }, ...open });
-      // Others may wait for our attestation.
-      sharedChecks?.take({ ...named, check: (onResult) => onResult("valid"), accept: () => undefined, drop: () => undefined });
-      return done(true);
-    }
+  function checkInTurn(author: Sender, sorted: Sorted, done: (isRight: boolean) => void): void {
+    const { open, checks, others } = sorted;
     const endTracking = urgent?.track(checks);
-    const batch: UncheckedBatch = {
-      ...named,
+    function accept(attestedIn: Epoch | undefined): void {
+      endTracking?.();
+      if (open.transactions.length > 0) options.submit({ type: "batch", source: { type: "peer", sender: author }, ...open, attestedIn });
+      const conclude = (isRight: boolean): void => done(isRight && attestedIn === undefined);
+      if (others.length === 0) conclude(true);
+      else options.fromGossip(author, others, conclude);
+    }
+    const batch: Pick<UncheckedBatch, "check" | "accept" | "drop"> = {
       check(onResult) {
         if (checks.length === 0) return onResult("valid");
         const conclude = (results: readonly { readonly isValid: boolean }[]): void => {
@@ -99,19 +92,40 @@ export function createBatchIngress(options: BatchIngressOptions): FromBatch {
         };
         if (!options.verify(checks, conclude, checkSourceOf(author))) onResult("busy");
       },
-      accept(attestedIn) {
-        endTracking?.();
-        if (open.transactions.length > 0) options.submit({ type: "batch", source: { type: "peer", sender: author }, ...open, attestedIn });
-        const conclude = (isRight: boolean): void => done(isRight && attestedIn === undefined);
-        if (others.length === 0) conclude(true);
-        else options.fromGossip(author, others, conclude);
-      },
+      accept: (attestedIn) =>
+        sharedChecks === undefined || urgent === undefined ? accept(attestedIn) : urgent.afterUrgent(() => accept(attestedIn)),
       drop() {
         endTracking?.();
         done(false);
       },
     };
     if (sharedChecks === undefined) batch.check((result) => (result === "valid" ? batch.accept() : batch.drop()));
-    else sharedChecks.take(batch);
+    else sharedChecks.take({ ...namesOf(author, sorted), ...batch });
+  }
+
+  return (author, transactions, done) => {
+    const sorted = sort(transactions);
+    if (sorted === undefined) {
+      options.penalize(author, "invalidTransaction");
+      return done(false);
+    }
+    const { open, checks, others } = sorted;
+    // SP11: what is merely attested cannot gain priority, so with shared checks every validator checks a priority batch.
+    const wouldWait = checks.length > 0 && others.length === 0 && (sharedChecks !== undefined || urgent?.isBacklogged === true);
+    if (!wouldWait || author.type === "self" || urgent === undefined) return checkInTurn(author, sorted, done);
+    urgent.tryFirst(author.peer, transactions, checks, (hasPassed) => {
+      if (!hasPassed) return checkInTurn(author, sorted, done);
+      options.submit({ type: "batch", source: { type: "peer", sender: author }, ...open });
+      // Others may wait for our attestation.
+      sharedChecks?.take({
+        ...namesOf(author, sorted),
+        check: (onResult) => onResult("valid"),
+        accept: () => undefined,
+        drop: () => undefined,
+      });
+      done(true);
+    });
   };
 }
+
+const namesOf = (author: Sender, { hashes, checks }: Sorted) => ({ id: batchIdOf(hashes), author, hashes, signatureCount: checks.length });

@@ -1,16 +1,17 @@
-/** W7: checks the signatures of priority transactions on the main thread, ahead of what waits for the workers. It knows all checks that are
+/** W7: has the workers check the signatures of priority transactions ahead of what waits for them. It knows all checks that are
  *  under way, because a transaction must not overtake an earlier one of its sender (FE6). */
 
 import { type Budget, createBudget } from "../../p2p/rate_limiter.ts";
 import type { SignatureCheck } from "../../types/application.ts";
-import type { VerifyEd25519 } from "../../types/backends.ts";
-import { bytesEqual } from "../../types/bytes.ts";
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import type { PeerKey } from "../../types/sender.ts";
 import { PRIORITY_BATCH_MAX } from "../../types/transactions/priority.ts";
+import type { CheckOutcome } from "./signature_ring.ts";
+import type { SignatureWorkers } from "./signature_workers.ts";
+import { URGENT } from "./source_windows.ts";
 
 export interface PriorityChecksOptions {
-  readonly verifyEd25519: VerifyEd25519;
+  readonly verify: SignatureWorkers["verify"];
   /** Whether a peer's transactions are a batch of priority ones. */
   readonly isPriorityBatch: (transactions: readonly Uint8Array[]) => boolean;
   /** As in `PlainReader`. */
@@ -19,18 +20,21 @@ export interface PriorityChecksOptions {
   readonly nowMs: () => number;
 }
 
-/** Behind fewer checks than this, the workers are as fast as the main thread. */
+/** Behind fewer checks than this, going first gains nothing. */
 const BACKLOG_CHECKS_MIN = 16;
-/** What one peer, and all peers that are not validators together, may have checked on the main thread. */
+/** What one peer, and all peers that are not validators together, may have checked first. */
 const CHECKS_PER_SECOND = 1_000;
 const CHECKS_BURST = 4 * PRIORITY_BATCH_MAX;
-/** A larger set shares the checks of so many validators, or its faulty third could take all of the thread's time. */
+/** A larger set shares the checks of so many validators, or its faulty third could take all of the workers' time. */
 const VALIDATOR_BUDGETS_MAX = 4;
 const PEERS_MAX = 1_024;
 
 export class PriorityChecks {
   readonly #options: PriorityChecksOptions;
-  readonly #underWay = new Set<readonly SignatureCheck[]>();
+  /** The number of ordinary checks, by signer. */
+  readonly #underWay = new Map<number, number>();
+  /** For each batch in `tryFirst`, what waits for it. */
+  readonly #followers: (() => void)[][] = [];
   readonly #budgets = createBoundedMap<PeerKey | "relays", Budget>(PEERS_MAX);
   #count = 0;
 
@@ -47,33 +51,56 @@ export class PriorityChecks {
     return this.#options.hookSignatureCount();
   }
 
-  /** The transactions of these checks are on their way to the replica until the result is called. */
+  /** The transactions of these checks are on their way to the replica until the result is called, once. */
   track(checks: readonly SignatureCheck[]): () => void {
-    this.#underWay.add(checks);
-    this.#count += checks.length;
-    return () => {
-      if (this.#underWay.delete(checks)) this.#count -= checks.length;
-    };
+    const signers = checks.map(({ publicKey }) => signerOf(publicKey));
+    this.#tally(signers, 1);
+    return () => this.#tally(signers, -1);
   }
 
   /** Whether a transaction of one of these signers is on its way. */
   isBehind(checks: readonly SignatureCheck[]): boolean {
-    const byStart = Map.groupBy(checks, ({ publicKey }) => startOf(publicKey));
-    for (const earlier of this.#underWay) {
-      for (const { publicKey } of earlier) {
-        if (byStart.get(startOf(publicKey))?.some((check) => bytesEqual(check.publicKey, publicKey)) === true) return true;
-      }
+    return checks.some(({ publicKey }) => this.#underWay.has(signerOf(publicKey)));
+  }
+
+  /** Checks ahead of all ordinary checks. `done` gets undefined if the urgent queue is full. */
+  verify(checks: readonly SignatureCheck[], done: (verdicts: readonly CheckOutcome[] | undefined) => void): void {
+    if (!this.#options.verify(checks, done, URGENT)) done(undefined);
+  }
+
+  /** `done` gets true if a peer's transactions have priority, may overtake, and are validly signed. Otherwise they take the ordinary way,
+   *  which also deals with a forgery. */
+  tryFirst(
+    peer: PeerKey | "relays",
+    transactions: readonly Uint8Array[],
+    checks: readonly SignatureCheck[],
+    done: (hasPassed: boolean) => void,
+  ): void {
+    if (!this.#mayPass(peer, transactions, checks)) return done(false);
+    const followers: (() => void)[] = [];
+    this.#followers.push(followers);
+    this.verify(checks, (verdicts) => {
+      done(verdicts?.every(({ isValid }) => isValid) === true);
+      for (const act of followers) act();
+      this.#followers.splice(this.#followers.indexOf(followers), 1);
+    });
+  }
+
+  /** FE6: calls `act` once the peers' batches that are in `tryFirst` now have ended. A batch that needs no check would overtake them. */
+  afterUrgent(act: () => void): void {
+    if (this.#followers.at(-1)?.push(act) === undefined) act();
+  }
+
+  #tally(signers: readonly number[], change: 1 | -1): void {
+    this.#count += change * signers.length;
+    for (const signer of signers) {
+      const count = (this.#underWay.get(signer) ?? 0) + change;
+      if (count === 0) this.#underWay.delete(signer);
+      else this.#underWay.set(signer, count);
     }
-    return false;
   }
 
-  isValid({ publicKey, message, signature }: SignatureCheck): boolean {
-    return this.#options.verifyEd25519(publicKey, message, signature);
-  }
-
-  /** True if a peer's transactions have priority, may overtake, and are validly signed. Otherwise they take the ordinary way, which also
-   *  deals with a forgery. */
-  passes(peer: PeerKey | "relays", transactions: readonly Uint8Array[], checks: readonly SignatureCheck[]): boolean {
+  #mayPass(peer: PeerKey | "relays", transactions: readonly Uint8Array[], checks: readonly SignatureCheck[]): boolean {
     const { isPriorityBatch, validatorCount, nowMs } = this.#options;
     const budget = this.#budgets.get(peer) ?? createBudget({ perSecond: CHECKS_PER_SECOND, burst: CHECKS_BURST, nowMs: nowMs() });
     this.#budgets.set(peer, budget);
@@ -82,8 +109,10 @@ export class PriorityChecks {
     const mayPass = isPriorityBatch(transactions) && !this.isBehind(checks);
     const weight = peer === "relays" ? 1 : Math.max(1, validatorCount() / VALIDATOR_BUDGETS_MAX);
     budget.spend(weight * (this.hookSignatureCount - before + (mayPass ? checks.length : 0)), nowMs());
-    return mayPass && checks.every((check) => this.isValid(check));
+    return mayPass;
   }
 }
 
-const startOf = (key: Uint8Array): number => (key[0] as number) | ((key[1] as number) << 8) | ((key[2] as number) << 16);
+/** The first 30 bits of a key. Choosing them gains nothing, since anybody can name any key in a forgery. */
+const signerOf = (key: Uint8Array): number =>
+  (key[0] as number) | ((key[1] as number) << 8) | ((key[2] as number) << 16) | (((key[3] as number) & 63) << 24);

@@ -11,7 +11,6 @@ import type { Height, TransactionHash } from "../../types/ids.ts";
 import { plainReaderOf } from "../../types/transactions/plain.ts";
 import { prebuiltWorker } from "../command/prebuild.ts";
 import type { NodeConfig } from "../config/config.ts";
-import type { NodeIdentity } from "../config/identity.ts";
 import { ADMISSION_LIMITS, INGRESS_LIMITS, PAYLOAD_ADMISSION_LIMITS, SEALED_ADMISSION_LIMITS, SIGNATURE_QUEUE_LIMITS } from "../limits.ts";
 import { unlessFixed } from "../machine/epochs.ts";
 import type { Machine } from "../machine/machine.ts";
@@ -21,6 +20,7 @@ import type { SyncClient } from "../network/sync_client.ts";
 import { currentValidators } from "../network/validator_links.ts";
 import type { Logger } from "../operator/logger.ts";
 import { whyNotFinalAt } from "../rpc/diagnostics/why_not_final.ts";
+import { createBusyCell } from "../threads/busy_time.ts";
 import { defaultVerifiers, ownCores } from "../threads/count.ts";
 import { type AdmissionControl, type AdmissionControlOptions, type AdmissionLimits, createAdmissionControl } from "./admission_control.ts";
 import { createBatchIngress } from "./batch_ingress.ts";
@@ -35,10 +35,18 @@ import { createTransactionIngress, type TransactionIngress } from "./transaction
 import type { TransactionTracker } from "./transaction_tracker.ts";
 import { weightShareOf } from "./work_rate.ts";
 
-export function startSignatureWorkers(config: NodeConfig, identity: NodeIdentity, log: Logger): SignatureWorkers {
+export function startSignatureWorkers(
+  config: NodeConfig,
+  { identity, threads }: Pick<Machine, "identity" | "threads">,
+  log: Logger,
+): SignatureWorkers {
+  const count = config.signatureWorkers ?? defaultVerifiers(ownCores());
+  const busyCells = Array.from({ length: count }, createBusyCell);
+  for (const [index, cell] of busyCells.entries()) threads.busyCells.set(`verifier-${index}`, cell);
   return createSignatureWorkers({
     ...SIGNATURE_QUEUE_LIMITS,
-    count: config.signatureWorkers ?? defaultVerifiers(ownCores()),
+    count,
+    busyCells,
     hasTables: config.signatureTables ?? true,
     verifyEd25519,
     checkSeal: identity.sealing?.suite.check,
@@ -86,11 +94,11 @@ export function createNodeAdmissionControl(machine: Machine, network: Network): 
   });
 }
 
-function createPriorityAdmission(machine: Machine): PriorityAdmission {
+function createPriorityAdmission(machine: Machine, workers: SignatureWorkers): PriorityAdmission {
   const { replica, application } = machine;
   const plain = plainReaderOf(application.application);
   const checks = new PriorityChecks({
-    verifyEd25519,
+    verify: workers.verify,
     isPriorityBatch: (transactions) => isPriorityBatch({ plain }, transactions),
     hookSignatureCount: () => plain.hookSignatureCount?.() ?? 0,
     validatorCount: () => validatorCountOf(machine),
@@ -125,7 +133,7 @@ export function createNodeIngress(parts: {
     peerHeight: () => highestOf(network.peers.flatMap(({ status }) => status?.finalHeight ?? [])),
     workers,
     admissionControl,
-    urgent: createPriorityAdmission(machine),
+    urgent: createPriorityAdmission(machine, workers),
     submissionOf: (transaction, connection, address) =>
       submissionOf(application.application, transaction, { connection, address, openLimits: openLimitsOf(machine) }),
     isPending: (hash) => replica.isPending(hash),

@@ -6,6 +6,9 @@ import type { Sender } from "../../types/sender.ts";
 /** A validator's peer key, or one name for all other peers, which anybody can multiply, or for a rank of clients (W12). */
 export type CheckSource = string;
 
+/** W7: the checks of priority transactions, which have no window and go ahead of all others. */
+export const URGENT: CheckSource = "urgent";
+
 /** Undefined for our own checks, which have no window. */
 export function checkSourceOf(sender: Sender): CheckSource | undefined {
   if (sender.type === "self") return undefined;
@@ -18,7 +21,7 @@ export interface Load {
   bytes: number;
 }
 
-interface Job extends Readonly<Load> {
+export interface CheckJob extends Readonly<Load> {
   readonly cost: number;
   /** Hands the job to the workers. It calls `end` once, when it has all results. */
   readonly start: (end: () => void) => void;
@@ -27,7 +30,7 @@ interface Job extends Readonly<Load> {
 /** `cost` is that of the jobs under way, and the load that of the held ones. */
 interface Window extends Load {
   cost: number;
-  readonly held: Job[];
+  readonly held: CheckJob[];
 }
 
 export class SourceWindows {
@@ -45,7 +48,7 @@ export class SourceWindows {
     return this.#windows.get(source);
   }
 
-  run(source: CheckSource, job: Job): void {
+  run(source: CheckSource, job: CheckJob): void {
     const window = this.#windows.get(source) ?? { cost: 0, count: 0, bytes: 0, held: [] };
     this.#windows.set(source, window);
     window.held.push(job);
@@ -67,7 +70,7 @@ export class SourceWindows {
     if (window.cost === 0 && window.held.length === 0) this.#windows.delete(source);
   }
 
-  #count(window: Window, { count, bytes }: Job, sign: 1 | -1): void {
+  #count(window: Window, { count, bytes }: CheckJob, sign: 1 | -1): void {
     for (const load of [window, this.held]) {
       load.count += sign * count;
       load.bytes += sign * bytes;

@@ -133,6 +133,7 @@ export interface NodeCore {
   readonly sharedChecks: Pick<SharedChecks, "isTrusting" | "checked" | "attested" | "attestationCount"> | undefined;
   /** ET5: undefined if this node is configured without tables for busy keys. */
   readonly signatureTables?: SignatureWorkers["tables"];
+  readonly checkCounts?: SignatureWorkers["counts"] | undefined;
   readonly threads?: Pick<Threads, "busySeconds"> | undefined;
   readonly replica: ReplicaStatus;
   /** Undefined with local keys. */

@@ -66,6 +66,7 @@ interface NodeParts {
   readonly builder: BuilderCore | undefined;
   readonly sharedChecks: NodeCore["sharedChecks"];
   readonly threads?: NodeCore["threads"];
+  readonly checkCounts?: NodeCore["checkCounts"];
   readonly signatureTables: NodeCore["signatureTables"];
   readonly stateSync: { readonly progress: StateSyncProgress };
 }
@@ -74,7 +75,7 @@ export function createNodeCore(parts: NodeParts): NodeCore {
   const core = coreWithoutLinks(parts);
   const orderLinks = parts.application.ledger && new OrderLinks(core, ORDER_LINK_LIMITS);
   parts.tracker.listener = orderLinks;
-  return Object.assign(core, { orderLinks, network: parts.network, threads: parts.threads });
+  return Object.assign(core, { orderLinks, network: parts.network, threads: parts.threads, checkCounts: parts.checkCounts });
 }
 
 function coreWithoutLinks(parts: NodeParts): Omit<NodeCore, "orderLinks"> {

@@ -165,7 +165,9 @@ function addSharedCheckMetrics({ gauge, counter }: MetricKinds, { sharedChecks }
   gauge("shared_forgery_found", "With shared checks: 1 from a forgery until the operator's reset.", () => Number(!sharedChecks.isTrusting));
 }
 
-function addThreadMetrics({ counter }: MetricKinds, { threads }: NodeCore): void {
+function addThreadMetrics({ counter }: MetricKinds, { threads, checkCounts }: NodeCore): void {
+  const byPlace = (): Reading => Object.entries(checkCounts ?? {}).map(([where, count]) => [{ where }, count]);
+  counter("signature_checks", "Signatures and seals of transactions that were checked: by a worker, or inline.", byPlace, ["where"]);
   const byThread = (): Reading => threads?.busySeconds().map(([thread, seconds]) => [{ thread }, seconds]);
   counter("thread_busy_seconds", "Processor time of each thread. At a rate near 1, that thread limits the node.", byThread, ["thread"]);
 }

@@ -1,6 +1,6 @@
 /** Priority transactions on their way into a node and out to its peers. A transaction is [number, sender]. Numbers from 100 have priority,
  *  and those from 200 are forged. For those from 50 to 99 a hook checks two signatures in vain. The workers respond only when the test
- *  says so. */
+ *  says so, but to urgent checks at once, unless `heldUrgent` is set. */
 
 import t from "tap";
 import { createAdmissionControl } from "../../../node/ingress/admission_control.ts";
@@ -25,13 +25,18 @@ const parse = (bytes) => ({
 const FLOOD = Array.from({ length: 20 }, (_, index) => bytesOf(index + 1));
 
 function node({ validatorCount = 4, ...change } = {}) {
-  const state = { isClosed: false, checkedHere: 0, jobs: [], arrived: [], penalties: 0, checkedByHooks: 0 };
+  const state = { isClosed: false, checkedFirst: 0, jobs: [], arrived: [], penalties: 0, checkedByHooks: 0 };
   const isPriority = ([number]) => {
     if (number >= 50 && number < 100) state.checkedByHooks += 2;
     return number >= 100;
   };
   const checks = new PriorityChecks({
-    verifyEd25519: (_, [number]) => ++state.checkedHere > 0 && number < 200,
+    verify(all, done) {
+      state.checkedFirst += all.length;
+      const respond = () => done(all.map(({ message }) => ({ isValid: message[0] < 200 })));
+      if (state.heldUrgent?.push(respond) === undefined) respond();
+      return true;
+    },
     isPriorityBatch: (transactions) => transactions.some(isPriority),
     hookSignatureCount: () => state.checkedByHooks,
     validatorCount: () => validatorCount,
@@ -76,7 +81,7 @@ t.test("W7: a forger gets one check for each request, and takes no room", async 
   const { state, codesOf } = node();
   state.isClosed = true;
   t.same(await codesOf(bytesOf(200, 7), bytesOf(201, 7), bytesOf(202, 7)), ["badSignature", "busy", "busy"]);
-  t.equal(state.checkedHere, 1);
+  t.equal(state.checkedFirst, 1);
   t.same(await codesOf(bytesOf(100, 7), bytesOf(101, 7)), ["accepted", "accepted"]);
 });
 
@@ -85,7 +90,7 @@ t.test("W7: signatures that hooks check in vain end a request's checks, and use 
   state.isClosed = true;
   const vain = Array.from({ length: 50 }, (_, index) => bytesOf(50 + index));
   t.same([new Set(await codesOf(...vain)), state.checkedByHooks], [new Set(["busy"]), 2]);
-  for (let round = 0; round < 20; round++) urgent.checks.passes("relays", vain, vain.map(signatureOf));
+  for (let round = 0; round < 20; round++) urgent.checks.tryFirst("relays", vain, vain.map(signatureOf), () => undefined);
   t.equal(state.checkedByHooks, 2 + 3 * 100, "three batches exceed the burst of 256");
 });
 
@@ -93,13 +98,13 @@ t.test("W7: copies of a transaction, which pay one fee together, get one check a
   const { state, codesOf } = node();
   state.isClosed = true;
   t.same(await codesOf(bytesOf(100, 7), bytesOf(100, 7), bytesOf(100, 7), bytesOf(101, 7)), ["accepted", "busy", "busy", "accepted"]);
-  t.equal(state.checkedHere, 2);
+  t.equal(state.checkedFirst, 2);
 });
 
 t.test("W7: a priority transaction that is final is accepted again and goes nowhere", async (t) => {
   const { state, codesOf } = node({ isFinal: () => true });
   state.isClosed = true;
-  t.same([await codesOf(bytesOf(100)), state.arrived, state.checkedHere], [["accepted"], [], 0]);
+  t.same([await codesOf(bytesOf(100)), state.arrived, state.checkedFirst], [["accepted"], [], 0]);
 });
 
 t.test("W7, FE6: a priority transaction overtakes the checks that wait, but not those of its sender", async (t) => {
@@ -116,12 +121,39 @@ t.test("W7, FE6: a priority transaction overtakes the checks that wait, but not 
   t.equal(state.penalties, 1, "a forged batch is refused as ever");
 });
 
+t.test("W7, FE6: while a priority transaction is checked, only its sender's later ones wait for it", async (t) => {
+  const { state, ingress, respond } = node();
+  state.heldUrgent = [];
+  const requests = [FLOOD, [bytesOf(100, 40), bytesOf(31, 40), bytesOf(32)], [bytesOf(33, 40)]].map((each) => ingress.fromClient(each));
+  respond();
+  state.heldUrgent.shift()();
+  respond();
+  await Promise.all(requests);
+  t.same(state.arrived.slice(FLOOD.length), [32, 100, 31, 33]);
+});
+
+t.test("W7, FE6: an attested batch waits for the priority batch before it", async (t) => {
+  const { state, batch } = node({ sharedChecks: { take: (each) => each.accept(0) } });
+  state.heldUrgent = [];
+  batch(bytesOf(100, 7));
+  batch(bytesOf(1, 7));
+  state.heldUrgent.shift()();
+  t.same(state.arrived, [100, 1]);
+});
+
+t.test("W7: a transaction that passes buys a forger one more round of nine checks", async (t) => {
+  const { state, codesOf } = node();
+  state.isClosed = true;
+  await codesOf(bytesOf(100), ...Array.from({ length: 50 }, (_, index) => bytesOf(200 + index)));
+  t.same([state.checkedFirst, state.arrived], [1 + 9, [100]]);
+});
+
 t.test("W7: without a backlog the workers check priority transactions too", async (t) => {
   const { state, batch, codesOf, respond } = node();
   const codes = codesOf(bytesOf(100));
   batch(bytesOf(101));
   respond();
-  t.same([await codes, state.arrived, state.checkedHere], [["accepted"], [100, 101], 0]);
+  t.same([await codes, state.arrived, state.checkedFirst], [["accepted"], [100, 101], 0]);
 });
 
 t.test(
@@ -137,10 +169,10 @@ t.test(
   },
 );
 
-t.test("W7: in a large set each validator gets fewer checks on the main thread, and still a whole batch", async (t) => {
+t.test("W7: in a large set each validator gets fewer urgent checks, and still a whole batch", async (t) => {
   const { state, batch } = node({ validatorCount: 128, sharedChecks: { take: () => undefined } });
   for (let count = 0; count < 4; count++) batch(...Array.from({ length: 64 }, () => bytesOf(100)));
-  t.equal(state.checkedHere, 64);
+  t.equal(state.checkedFirst, 64);
 });
 
 t.test("W8: the backlog bound falls only while a flood and priority work come together", async (t) => {

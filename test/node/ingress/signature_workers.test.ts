@@ -21,6 +21,7 @@ import {
   type SignatureWorkers,
   type SignatureWorkersOptions,
 } from "../../../node/ingress/signature_workers.ts";
+import { URGENT } from "../../../node/ingress/source_windows.ts";
 import { loadSealingBackend } from "../../../node/machine/sealing_backend.ts";
 import type { SignatureCheck } from "../../../types/application.ts";
 import { ValidatorIndex, ZERO_HASH } from "../../../types/ids.ts";
@@ -169,6 +170,21 @@ t.test("V6: few signatures while the threads are idle, no thread is started; one
   t.same(events, []);
   t.same(await verdicts(workers, [...MANY.slice(2), forged(1)]), [true, true, true, true, true, true, false]);
   while (!events.includes("started")) await new Promise((resolve) => setTimeout(resolve, 10));
+});
+
+t.test("W7: urgent checks pass a full queue, run on a thread, and end before earlier and later ordinary ones", async (t) => {
+  const { workers, events } = start(t, { checksMax: 1_000 });
+  await warm(workers, events);
+  const { inline } = workers.counts;
+  const ended: unknown[] = [];
+  const flood = verdicts(workers, new Array(1_000).fill(signed(1))).then(() => ended.push("flood"));
+  t.notOk(workers.verify(MANY, () => t.fail("was refused")));
+  t.ok(workers.verify([signed(2), forged(3)], (found) => ended.push(found), URGENT));
+  await flood;
+  t.same([ended, workers.counts.inline], [[[VALID, INVALID], "flood"], inline]);
+  workers.verify([signed(2)], () => ended.push("urgent"), URGENT);
+  await verdicts(workers, [{ ...signed(1), signature: new Uint8Array(1) }]);
+  t.equal(ended.at(-1), "urgent", "a job that needs no thread waits too");
 });
 
 t.test("V11: poll starts checks and delivers each result once, without a turn of the event loop", async (t) => {

@@ -1,0 +1,210 @@
+/** The way of our own clients' transactions to the replica, cheapest checks first: parse; skip known ones; the replica's own checks;
+ *  admission control (W1); then signature and seal. It works in slices, so that a large request never delays consensus. A client always gets
+ *  a response: accepted, or a rejection with a code.
+ *  FE6, W7: a priority transaction overtakes those of other senders, and keeps its position among those of its own. */
+
+import type { ReplicaInput } from "../../engine/replica/interface.ts";
+import type { ParsedTransaction, ParseResult, Refusal } from "../../types/application.ts";
+import type { TransactionHash } from "../../types/ids.ts";
+import type { AdmissionControl } from "./admission_control.ts";
+import { type ClientRequest, clientRequestOf } from "./client_batches.ts";
+import type { Submission } from "./client_queue.ts";
+import type { Applicant, PriorityRequest } from "./priority_admission.ts";
+import { BAD_SIGNATURE, BUSY, STOPPING, type SubmitResult } from "./refusals.ts";
+import {
+  type Candidate,
+  type Checked,
+  SLICE,
+  signaturesOf,
+  type TransactionChecks,
+  type TransactionChecksOptions,
+} from "./transaction_checks.ts";
+import type { Arrival } from "./transaction_tracker.ts";
+
+export interface ClientIngressOptions extends Pick<TransactionChecksOptions, "urgent" | "isPending" | "limits"> {
+  /** Parses a transaction of any kind. */
+  readonly parse: (bytes: Uint8Array) => ParseResult;
+  /** The rejection that the replica would give regardless of signature and seal. It is checked before either. */
+  readonly refusalOf: (transaction: ParsedTransaction) => Refusal | undefined;
+  readonly admissionControl: Pick<AdmissionControl, "admissionRequest" | "leave">;
+  /** Returns undefined if the transaction is exempt from admission control. */
+  readonly submissionOf: (transaction: ParsedTransaction, connection: string, address: string | undefined) => Submission | undefined;
+  readonly isFinal: (transaction: ParsedTransaction) => boolean;
+  readonly submit: (input: ReplicaInput) => void;
+  /** Called when the replica has accepted a client's transaction, with its arrival time on the monotonic clock. */
+  readonly onAccepted: (hash: TransactionHash, arrival: Arrival) => void;
+}
+
+export interface ClientIngress {
+  /** Returns one result per transaction, in order. Never rejects. `connection` identifies the client where transactions have no sender. */
+  fromClient(transactions: readonly Uint8Array[], connection?: string): Promise<readonly SubmitResult[]>;
+  /** Receives the replica's result for a client's transaction. */
+  onAdmitted(hash: TransactionHash, refusal: Refusal | undefined): void;
+  /** Responds to all waiting clients, because the node is stopping. */
+  stop(): void;
+}
+
+/** The results of a request so far. */
+interface OpenRequest extends ClientRequest {
+  readonly results: SubmitResult[];
+  missingCount: number;
+  readonly resolve: (results: readonly SubmitResult[]) => void;
+}
+
+/** A transaction that has been before admission control. `closed` is the refusal of that. */
+interface Entered extends Applicant {
+  readonly candidate: Candidate;
+  readonly request: OpenRequest;
+  readonly position: number;
+  readonly submission: Submission | undefined;
+  readonly closed: Refusal | undefined;
+}
+
+export function createClientIngress(options: ClientIngressOptions, checks: TransactionChecks): ClientIngress {
+  const { limits, urgent } = options;
+  /** Those that wait for the replica's result, by transaction. */
+  const admissions = new Map<TransactionHash, Entered[]>();
+  /** By sender: a transaction whose priority is undecided, and all that came after it. */
+  const lines = new Map<string, Entered[]>();
+  let admissionCount = 0;
+  let isStopped = false;
+
+  async function fromClient(encoded: readonly Uint8Array[], connection = ""): Promise<readonly SubmitResult[]> {
+    if (encoded.length === 0) return [];
+    const { promise, resolve } = Promise.withResolvers<readonly SubmitResult[]>();
+    const results = new Array<SubmitResult>(encoded.length);
+    const request = { ...clientRequestOf(options.admissionControl, connection), results, missingCount: encoded.length, resolve };
+    const priority = urgent?.request(release);
+    for (let start = 0; start < encoded.length; start += SLICE) {
+      if (start > 0) await new Promise<void>((resume) => setImmediate(resume));
+      const parsed = encoded.slice(start, start + SLICE).map((bytes) => options.parse(bytes));
+      admitSlice(parsed, start, request, priority);
+    }
+    return promise;
+  }
+
+  function admitSlice(
+    slice: readonly ParseResult[],
+    start: number,
+    request: OpenRequest,
+    priority: PriorityRequest<Entered> | undefined,
+  ): void {
+    const ready: Entered[] = [];
+    for (const [index, parsed] of slice.entries()) {
+      const entered = enter(parsed, request, start + index);
+      if (!("candidate" in entered)) {
+        respond(request, start + index, entered);
+        continue;
+      }
+      priority?.offer(entered);
+      const { sender } = entered.candidate.transaction;
+      const line = lines.get(sender);
+      if (line === undefined && entered.priority === "undecided") lines.set(sender, [entered]);
+      else (line ?? ready).push(entered);
+    }
+    dispatch(ready, request);
+    priority?.advance();
+  }
+
+  function enter(candidate: ParseResult, request: OpenRequest, position: number): Entered | SubmitResult {
+    if (!candidate.ok) return { hash: undefined, refusal: candidate.refusal };
+    const { transaction } = candidate;
+    const { hash } = transaction;
+    if (options.isPending(hash) || options.isFinal(transaction)) return { hash, refusal: undefined };
+    const refusal = options.refusalOf(transaction);
+    if (refusal !== undefined) return { hash, refusal };
+    if (isStopped) return { hash, refusal: STOPPING };
+    const submission = options.submissionOf(transaction, request.connection, request.address);
+    const closed = admissionCount >= limits.admissionsMax ? BUSY : submission && request.admissionRequest.enter(submission);
+    return { candidate, request, position, submission, closed, isRefused: closed !== undefined, priority: "ordinary" };
+  }
+
+  /** Lets the lines of these senders advance up to their next undecided transaction. */
+  function release(decided: readonly Entered[]): void {
+    const ready: Entered[] = [];
+    for (const { candidate } of decided) {
+      const line = lines.get(candidate.transaction.sender) ?? [];
+      while (line.length > 0 && line[0]?.priority !== "undecided") ready.push(line.shift() as Entered);
+      if (line.length === 0) lines.delete(candidate.transaction.sender);
+    }
+    for (let start = 0, end = 0; start < ready.length; start = end) {
+      const { request } = ready[start] as Entered;
+      while (ready[end]?.request === request) end++;
+      dispatch(ready.slice(start, end), request);
+    }
+  }
+
+  function dispatch(ready: readonly Entered[], { admissionRequest }: OpenRequest): void {
+    const ahead: Entered[] = [];
+    const queued: Entered[] = [];
+    for (const entered of ready) {
+      const { priority, closed, candidate } = entered;
+      if (priority === "forged") settle(entered, BAD_SIGNATURE);
+      else if (priority === "ordinary" && closed !== undefined) settle(entered, closed);
+      else (priority === "ordinary" || isBehind(candidate, queued) ? queued : ahead).push(entered);
+    }
+    const outcomes = ahead.map(({ candidate: { transaction } }) => ({ transaction, refusal: undefined }));
+    for (const { transaction } of outcomes) checks.verified.add(transaction.hash);
+    submit(outcomes, ahead);
+    const candidates = queued.map(({ candidate }) => candidate);
+    checks.check(candidates, (checked) => submit(checked, queued), admissionRequest.checkSource?.());
+  }
+
+  /** FE6: whether an earlier transaction of the sender has not reached the replica yet. The priority transaction then follows it through
+   *  the queue. */
+  function isBehind(urgentOne: Candidate, queued: readonly Entered[]): boolean {
+    const isSameSender = ({ candidate }: Entered): boolean => candidate.transaction.sender === urgentOne.transaction.sender;
+    return queued.some(isSameSender) || urgent?.checks.isBehind(signaturesOf([urgentOne])) === true;
+  }
+
+  function submit(checked: readonly Checked[], all: readonly Entered[]): void {
+    const valid: ParsedTransaction[] = [];
+    for (const [index, { transaction, refusal }] of checked.entries()) {
+      const entered = all[index] as Entered;
+      if (isStopped || refusal !== undefined) {
+        settle(entered, isStopped ? STOPPING : refusal);
+        continue;
+      }
+      admissionCount += 1;
+      if (admissions.get(transaction.hash)?.push(entered) !== undefined) continue;
+      admissions.set(transaction.hash, [entered]);
+      valid.push(transaction);
+    }
+    if (valid.length > 0) options.submit({ type: "transactions", source: { type: "client" }, transactions: valid });
+  }
+
+  function settle({ candidate, request, position, submission, closed, priority }: Entered, refusal: Refusal | undefined): void {
+    const { hash } = candidate.transaction;
+    if (submission !== undefined && closed === undefined)
+      // W12: a full queue of checks says nothing about the transaction.
+      options.admissionControl.leave(submission, refusal === undefined ? hash : undefined, refusal === BUSY ? undefined : refusal);
+    if (typeof priority === "object") priority.leave();
+    respond(request, position, { hash, refusal });
+  }
+
+  return {
+    fromClient,
+    onAdmitted(hash, refusal) {
+      const waiting = admissions.get(hash);
+      if (waiting === undefined) return;
+      admissions.delete(hash);
+      admissionCount -= waiting.length;
+      const { request, candidate } = waiting[0] as Entered;
+      if (refusal === undefined)
+        options.onAccepted(hash, { atMs: request.arrivedAtMs, isSealed: candidate.transaction.sealed !== undefined });
+      // "duplicate" says that the pool holds it already: for the client that is acceptance.
+      for (const entered of waiting) settle(entered, refusal?.code === "duplicate" ? undefined : refusal);
+    },
+    stop() {
+      isStopped = true;
+      for (const waiting of admissions.values()) for (const entered of waiting) settle(entered, STOPPING);
+      admissions.clear();
+      admissionCount = 0;
+    },
+  };
+}
+
+function respond(request: OpenRequest, position: number, result: SubmitResult): void {
+  request.results[position] = result;
+  if (--request.missingCount === 0) request.resolve(request.results);
+}

@@ -1,0 +1,52 @@
+/** What the queue of signature checks (signature_workers.ts) needs of the workers behind it. */
+
+import type { VerifyEd25519 } from "../../types/backends.ts";
+import type { CheckOutcome, SealedPartCheck, WorkerCheck } from "./signature_ring.ts";
+import type { Load } from "./source_windows.ts";
+import type { TableState } from "./table_state.ts";
+
+export interface VerifierPoolOptions {
+  /** Threads; 0 checks everything on the main thread. */
+  readonly count: number;
+  /** Whether the threads keep tables for busy keys (ET1 to ET5); left out: they do not. */
+  readonly hasTables?: boolean;
+  readonly batchDeadlineMs: number;
+  /** Used on the main thread while no worker is ready. */
+  readonly verifyEd25519: VerifyEd25519;
+  /** Checks seals on the main thread; undefined on a chain without sealed transactions. */
+  readonly checkSeal: ((check: SealedPartCheck) => boolean) | undefined;
+  readonly onEvent: (event: SignatureWorkerEvent) => void;
+  /** The thread's entry file. */
+  readonly workerFile: URL;
+  /** TH5: by index, where each thread notes its processor time. */
+  readonly busyCells?: readonly BigInt64Array[];
+}
+
+export interface SignatureWorkerEvent {
+  readonly code: "started" | "died" | "tablesOff";
+  readonly detail: string;
+}
+
+/** Checks since the start, by where they ran. */
+export interface CheckCounts {
+  worker: number;
+  inline: number;
+}
+
+export type Urgency = "urgent" | "ordinary";
+export type OnVerdicts = (verdicts: readonly CheckOutcome[]) => void;
+
+export interface VerifierPool {
+  /** Calls `done` once with the results, in the order of `checks`. */
+  enqueue(checks: readonly WorkerCheck[], done: OnVerdicts, urgency: Urgency): void;
+  /** V11: delivers the results that threads have ready, and starts the checks that wait, without a turn of the event loop. */
+  poll(): void;
+  /** The checks that no worker has yet. */
+  readonly waiting: Readonly<Load>;
+  readonly counts: Readonly<CheckCounts>;
+  /** RS13: the longest time for which a thread has had checks and finished none. */
+  silentMs(): number;
+  /** Undefined without tables or threads. */
+  readonly tables: Pick<TableState, "total" | "tableCount"> | undefined;
+  stop(): Promise<void>;
+}
