@@ -314,6 +314,11 @@ export const CHANGES = {
     modules: ["hidden"],
     without: "While a spot market is in auction, an order that never trades can move a hidden pool's prices far from the market.",
   },
+  exitsNearMark: {
+    revision: 2,
+    modules: ["margin"],
+    without: "In a thin auction, one small order can move the price of a whole stop or liquidation to its limit.",
+  },
   placesForLargeStops: {
     revision: 2,
     modules: ["margin"],

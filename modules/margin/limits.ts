@@ -21,6 +21,8 @@ export interface MarginLimits {
   readonly firedMax: number;
   /** X317: further triggers in a block, chosen by the value that they close. */
   readonly largeFiredMax: number;
+  /** X299: further accounts to liquidate in a block, chosen by their maintenance margin. */
+  readonly largeForcedMax: number;
   readonly forcedMax: number;
   readonly callsMax: number;
   readonly settledMax: number;
@@ -56,7 +58,8 @@ export const MARGIN_LIMITS: MarginLimits = {
   accountTriggersMax: TRIGGERS_MAX,
   reducersMax: 8,
   firedMax: 1_024,
-  largeFiredMax: 256,
+  largeFiredMax: 1_024,
+  largeForcedMax: 1_024,
   forcedMax: 1_024,
   callsMax: 1_024,
   settledMax: 8_192,

@@ -63,6 +63,7 @@ const NARROW_LIMITS: MarginLimits = {
   reducersMax: 1,
   firedMax: 1,
   largeFiredMax: 1,
+  largeForcedMax: 1,
   forcedMax: 1,
   callsMax: 1,
   settledMax: 3,

@@ -64,6 +64,7 @@ export function createClearing(store: Store): Clearing {
     reference: (market) => listed(market)?.price.mark ?? 0,
     bandPpm: (market) => (listed(market) === undefined ? 0 : bandPpmOf(contractOf(market))),
     isTrading: (market) => listed(market)?.status !== STATUS.grace,
+    isPerpetual: (market) => contractOf(market).rules === undefined,
     isNearCap: (market, lots) => isNearCap(contractOf(market), lots),
     check: (market) => listed(market) === undefined || isSound(store, [contractOf(market)]),
     countsVolume: () => fills.tiers.length > 0,
@@ -108,18 +109,19 @@ function createSenders(store: Store, fills: Fills): Pick<Clearing, "beforeTradin
   let forced: LiquidationQueues = new Map();
   let fired: ReadonlyMap<number, readonly Trigger[]> = new Map();
   return {
-    beforeTrading() {
+    beforeTrading(best) {
       fills.tiers = store.sideTables.feeTiers();
       forced = new Map();
       fired = new Map();
       store.sync();
       store.updateActivity();
-      const chosen = selectForLiquidation(store);
+      const chosen = selectForLiquidation(store, best);
       checkStep(store, "the takeovers of backstops");
       forced = chosen;
-      fired = selectTriggers(store);
+      fired = selectTriggers(store, best);
     },
     forcedOrders(market, send) {
+      fills.begunLots.clear();
       for (const slot of forced.get(market) ?? []) {
         store.sync();
         sendLiquidationOrder(store, store.cleared(market) as Contract, slot, send);

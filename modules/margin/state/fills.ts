@@ -46,6 +46,8 @@ class Side {
   held = 0;
   equity = 0;
   doubtfulLoss = 0;
+  /** X270: what its liquidation order still closes of the slices that it has begun. */
+  begunLots = 0;
   fee = 0;
   takerPpm = 0;
   /** Negative for a rebate. */
@@ -98,6 +100,8 @@ class Side {
 export class Fills {
   /** X239: set in each block, after its transactions. */
   tiers: readonly FeeLevel[] = [];
+  /** X270: `Side.begunLots` by slot. It is cleared before each market's liquidation orders. */
+  readonly begunLots = new Map<number, number>();
   readonly #store: Store;
   /** A trade of large accounts takes more of the block's room for trades (X132). */
   readonly #isWeighted: boolean;
@@ -150,6 +154,8 @@ export class Fills {
     const seller = this.#seller;
     this.#setFees(contract, size, price, trade.taker);
     if (trade.isUnrewarded) this.#dropRebates();
+    this.#noteSlices(buyer, contract, trade, trade.buyerOpen);
+    this.#noteSlices(seller, contract, trade, trade.sellerOpen);
     // X260: a trade of an account with itself must not take its position through 0, which would end its stops.
     const sellsFirst = buyer.account === seller.account && buyer.held < 0 && buyer.changes.reduceOnlyEnds;
     if (sellsFirst) this.#book(seller, contract, trade, trade.sellerOpen);
@@ -174,7 +180,7 @@ export class Fills {
   /** X71: how many of these lots could trade at this price in an auction. */
   covered(account: Account, contract: Contract, flags: number, price: number, wanted: number): number {
     const side = (flags & ORDER_FLAGS.sell) !== 0 ? this.#seller : this.#buyer;
-    side.load(this.#store, account, contract, flags);
+    this.#loadSide(side, account, contract, flags);
     const size = neededLots(side, contract, this.#cut(side, contract, wanted), price);
     if (size === 0 || (side.isForced && !side.changes.screenedLiquidations)) return size;
     if (size > lotsMaxOf(contract) + side.reducible) return 0;
@@ -189,8 +195,8 @@ export class Fills {
     const { taker } = trade;
     this.#buyer.isAuction = taker !== EVENT_TAKERS.buy && taker !== EVENT_TAKERS.sell && taker !== EVENT_TAKERS.both;
     this.#seller.isAuction = this.#buyer.isAuction;
-    this.#buyer.load(this.#store, accounts[trade.buyer] as Account, contract, trade.buyerFlags);
-    this.#seller.load(this.#store, accounts[trade.seller] as Account, contract, trade.sellerFlags);
+    this.#loadSide(this.#buyer, accounts[trade.buyer] as Account, contract, trade.buyerFlags);
+    this.#loadSide(this.#seller, accounts[trade.seller] as Account, contract, trade.sellerFlags);
     if (this.tiers.length > 0) {
       this.#buyer.applyTiers(contract, this.tiers, trade.buyerVolume);
       this.#seller.applyTiers(contract, this.tiers, trade.sellerVolume);
@@ -198,10 +204,21 @@ export class Fills {
     return contract;
   }
 
-  /** The lots that this side may trade whatever the price. A liquidation stops once h ≥ 1. */
+  #loadSide(side: Side, account: Account, contract: Contract, flags: number): void {
+    side.load(this.#store, account, contract, flags);
+    side.begunLots = side.isForced ? (this.begunLots.get(account.slot) ?? 0) : 0;
+  }
+
+  /** X270: the first fill decides for the whole order, or the sizes of other traders' orders would decide how much is closed. */
+  #noteSlices(side: Side, contract: Contract, { size, price }: Trade, open: number): void {
+    if (side.isForced && side.changes.boundedLiquidations)
+      this.begunLots.set(side.account.slot, neededLots(side, contract, Math.min(open, side.reducible), price) - size);
+  }
+
+  /** The lots that this side may trade whatever the price. A liquidation begins no slice once h ≥ 1. */
   #cut(side: Side, contract: Contract, size: number): number {
     const { account } = side;
-    if (side.isForced && account.mode !== MODE.fund && side.equity >= maintenanceOf(account)) return 0;
+    if (side.isForced && side.begunLots === 0 && account.mode !== MODE.fund && side.equity >= maintenanceOf(account)) return 0;
     // X286: it was sent before the wait began.
     if (side.isForced && isFarJumpWaiting(this.#store, contract)) return 0;
     if ((side.flags & ONLY_REDUCES) !== 0 || onlyReduces(contract, side.changes)) return Math.min(size, side.reducible);
@@ -250,6 +267,7 @@ export class Fills {
  *  at this price (X270). Other orders keep their size. */
 function neededLots(side: Side, contract: Contract, size: number, price: number): number {
   if (!side.isForced || side.account.isFund || !side.changes.boundedLiquidations) return size;
+  if (side.begunLots > 0) return Math.min(size, side.begunLots);
   const slice = liquidationSizeOf(contract, side.reducible);
   for (let lots = slice; lots < size; lots += slice) {
     const equity = side.equityAfter(contract, lots, price) - feeOf(side, contract, lots, price, AUCTION);

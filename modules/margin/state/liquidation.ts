@@ -11,7 +11,7 @@
  *  for liquidation after the block's transactions, so a deposit can still save one. Their orders trade before all other takers. */
 
 import { WEIGHT_WORK } from "../../markets/limits.ts";
-import { ORDER_FLAGS, type SendOrder } from "../../markets/state/service.ts";
+import { type BestPrice, ORDER_FLAGS, type SendOrder } from "../../markets/state/service.ts";
 import { LIQUIDATION_WORK, OVERDUE_SECONDS } from "../limits.ts";
 import { Backstops } from "./backstops.ts";
 import { emitLiquidating } from "./events.ts";
@@ -38,13 +38,16 @@ import {
 const HEALTH_KEYS = 1_024 * SLOTS;
 /** X299: longer waits count as equal. */
 const TURN_SECONDS_MAX = 3_600;
+/** X299: greater margins count as equal. */
+const RANKED_UNITS_MAX = 2 ** 26;
+const ACCOUNTS_RANKED_PER_WORK = 4;
 
 /** By market: the slots of the accounts that get a liquidation order in this block. */
 export type LiquidationQueues = ReadonlyMap<number, readonly number[]>;
 
 /** Selects the funds that hold positions and then the accounts with h < 1, each at most once a second. Backstops take what they may, and
  *  what still has to be closed is queued for the book. Call `Store.updateActivity` first. */
-export function selectForLiquidation(store: Store): LiquidationQueues {
+export function selectForLiquidation(store: Store, bestOf: BestPrice): LiquidationQueues {
   const { work, changes } = store.context;
   const second = Math.floor(store.context.block.timeMs / 1_000);
   const queues = new Map<number, number[]>();
@@ -81,7 +84,7 @@ export function selectForLiquidation(store: Store): LiquidationQueues {
     topUpLate(store, account);
     offers.takeOverAccount({ account, isOverdue });
     if (!isBelowMaintenance(account)) continue;
-    for (const contract of contractsToReduce(store, account, { isRepeated })) enqueue(contract, account);
+    for (const contract of contractsToReduce(store, account, { isRepeated, bestOf })) enqueue(contract, account);
   }
   return queues;
 }
@@ -103,6 +106,7 @@ function* selectionOrder(store: Store, second: number): Generator<Account> {
   });
   const isCrowded = changes.everyAccountLiquidates && keys.length > limits.forcedMax;
   const small = accountsOf(store, isCrowded ? withTurns(store, keys, second) : smallest(keys, limits.forcedMax));
+  const largest = isCrowded ? withMostMargin(store, keys, small) : [];
   const rankAt = ({ slot }: Account): number => healthRankOf(watch.equityAt(slot), watch.maintenanceAt(slot));
   large.sort((left, right) => left.selectedSecond - right.selectedSecond || rankAt(left) - rankAt(right) || left.slot - right.slot);
   large.splice(limits.forcedMax);
@@ -111,6 +115,18 @@ function* selectionOrder(store: Store, second: number): Generator<Account> {
   while (served < large.length && work.left >= half) yield large[served++] as Account;
   yield* small;
   yield* large.slice(served);
+  yield* largest;
+}
+
+/** X299: of the accounts that are not chosen yet, those with the most maintenance margin in whole units. A delay costs them the most. */
+function withMostMargin(store: Store, healthKeys: Float64Array, chosen: readonly Account[]): Account[] {
+  const taken = new Set(chosen.map(({ slot }) => slot));
+  const slots = healthKeys.map((key) => key % SLOTS).filter((slot) => !taken.has(slot));
+  const { watch, limits, accounts, context } = store;
+  context.work.block.count(Math.floor(slots.length / ACCOUNTS_RANKED_PER_WORK));
+  const unitsAt = (slot: number): number => Math.floor(watch.maintenanceAt(slot) / (accounts[slot] as Account).pool.unit);
+  const keys = slots.map((slot) => Math.max(0, RANKED_UNITS_MAX - unitsAt(slot)) * SLOTS + slot);
+  return accountsOf(store, smallest(keys, limits.largeForcedMax));
 }
 
 /** Of the accounts below maintenance margin that have lots in an active contract and that `isIncluded` accepts: how many there are, and the
@@ -168,12 +184,16 @@ export function sendLiquidationOrder(store: Store, contract: Contract, slot: num
 
 /** The contracts in which an account gets an order. The first is the one with the greatest weight. That one may have no buyers, so an
  *  account that is selected again also gets an order in each other one whose book has a price within the discount (X271). */
-function contractsToReduce({ context }: Store, account: Account, { isRepeated }: { readonly isRepeated: boolean }): Contract[] {
+function contractsToReduce(
+  { context }: Store,
+  account: Account,
+  { isRepeated, bestOf }: { readonly isRepeated: boolean; readonly bestOf: BestPrice },
+): Contract[] {
   const [first, ...others] = weightedPositionsOf(account).sort((left, right) => right.weight - left.weight);
   if (first === undefined) return [];
   if (!isRepeated || !context.changes.everyPositionLiquidates) return [first.contract];
   const tradable = others.filter(({ contract, size }) => {
-    const best = context.markets.best(contract.market, size < 0);
+    const best = bestOf(contract.market, size < 0);
     return best !== 0 && Math.sign(size) * (contract.price.mark - best) <= discountOf(contract);
   });
   context.work.charge(others.length + tradable.length * (LIQUIDATION_WORK + 2 * valuationWorkOf(account)));

@@ -2,7 +2,7 @@
 
 import type { ValuesOf } from "../../../ledger/modules/interface.ts";
 import { ORDER_ID_MAX } from "../../../types/markets/markets.ts";
-import { ORDER_FLAGS, SEND_TO_REST, type SendOrder } from "../../markets/state/service.ts";
+import { type BestPrice, ORDER_FLAGS, SEND_TO_REST, type SendOrder } from "../../markets/state/service.ts";
 import type { margin } from "../api.ts";
 import { POSITION_UNITS_MIN, POSITION_WORK, PRICE_MAX, RETRIES_PER_UNIT } from "../limits.ts";
 import { hasOptions } from "../wire/trigger_options.ts";
@@ -82,9 +82,11 @@ function firstUncovered(store: Store): Trigger | undefined {
 }
 
 /** By market, the triggers that fire in this block. Call `Store.updateActivity` first. */
-export function selectTriggers(store: Store): ReadonlyMap<number, readonly Trigger[]> {
+export function selectTriggers(store: Store, bestOf: BestPrice): ReadonlyMap<number, readonly Trigger[]> {
   const reached = store.contracts.flatMap((contract) => (contract.isActive ? reachedIn(contract) : []));
-  const due = reached.filter((trigger) => trigger.size > trigger.pendingSize && (trigger.firedSecond === 0 || mayRetry(store, trigger)));
+  const due = reached.filter(
+    (trigger) => trigger.size > trigger.pendingSize && (trigger.firedSecond === 0 || mayRetry(store, trigger, bestOf)),
+  );
   // X262: retries go last and take turns, so triggers that never fill keep no other from firing.
   due.sort((left, right) => left.firedSecond - right.firedSecond || left.sequence - right.sequence);
   // Retries keep up to half of the places, or a stream of new triggers could hold them off for ever.
@@ -114,12 +116,12 @@ function closedUnitsOf(store: Store, trigger: Trigger): number {
   return Math.floor((lots * (store.contract(trigger.market) as Contract).price.lotValue) / account.pool.unit);
 }
 
-/** X262: once in a second, if an order rests within its limit and its own last order has ended. */
-function mayRetry(store: Store, trigger: Trigger): boolean {
+/** X262: once in a second, if an order rests or arrives within its limit and its own last order has ended. */
+function mayRetry(store: Store, trigger: Trigger, bestOf: BestPrice): boolean {
   const { markets } = store.context;
   const { slot, market, side, limit, firedSecond } = trigger;
   if (firedSecond >= secondOf(store)) return false;
-  const best = markets.best(market, side === "buy");
+  const best = bestOf(market, side === "buy");
   return best !== 0 && (side === "sell" ? best >= limit : best <= limit) && markets.openLotsOf(slot, market, orderIdOf(trigger)) === 0;
 }
 

@@ -107,3 +107,16 @@ t.test("X258: nor does an ask whose margin is too low for the rate that its trad
   ]);
   t.same(auctionOf(fixture)[0], [1_000, 9_390], "the least surplus is at 91.70");
 });
+
+t.test("X258: neither ask sets the price of a sale that is not reduce-only", async (t) => {
+  for (const capUnits of [900, 8_000]) {
+    const fixture = inAuction(500, capUnits === 900 ? {} : { terms: { capUnits } }).open("erin", capUnits === 900 ? 50_000 : 900);
+    if (capUnits === 900) fixture.must(["guardian", op("lowerCap", { market: BTC, capUnits })]);
+    fixture.second({ [BTC]: 9_400 }, [
+      ["alice", order("sell", 1_000, 9_165)],
+      ["carol", order("buy", 6_000, 9_390)],
+      ["erin", order("sell", 7_000, 9_170), order("sell", 20, 9_171)],
+    ]);
+    t.same(auctionOf(fixture)[0], [1_000, 9_390], `with a cap of ${capUnits}`);
+  }
+});

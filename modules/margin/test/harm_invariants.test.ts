@@ -66,6 +66,55 @@ for (const [title, goal, plan, summary] of FAULTS) {
   });
 }
 
+const FALL = price({ percent: -10 });
+const STOPPED = trader({ leverage: 5, stop: 1 });
+const THIN = book({ depth: 100_000, spread: 0.1 });
+const ASK = { side: "sell", mode: "limit", count: 1, when: "always" } as const;
+
+const HARMLESS: Readonly<Record<string, readonly Step[]>> = {
+  "X270: a small ask does not cut a liquidation's slice short": [
+    trader({ side: "sell", coin: 0, token: 500_000, leverage: 9 }),
+    { move: "cap", market: "token" },
+    auctions({ market: "token" }),
+    orders({ ...ASK, market: "token", each: 10_000 }),
+    price({ feed: "token", percent: 41.2, seconds: 1, isAwaited: false }),
+  ],
+  "X318: a small ask sets no price for a stop in a thin auction": [STOPPED, THIN, auctions(), orders({ ...ASK, worse: 2 }), FALL],
+  "X262: an ask that fails at the cap hides no bid from a stop": [
+    STOPPED,
+    THIN,
+    { move: "cap", market: "coin" },
+    orders({ ...ASK, worse: 9 }),
+    FALL,
+  ],
+  "X317: small stops keep neither of two large ones from their auction": [
+    stops({ count: 8, distance: 1 }),
+    STOPPED,
+    STOPPED,
+    { move: "wait", blocks: 3 },
+    auctions(),
+    FALL,
+  ],
+  "X297: auctions keep their times in the run without the group": [
+    STOPPED,
+    { move: "wait", blocks: 1 },
+    auctions({ batchSeconds: 5 }),
+    { move: "cancel", who: "large", when: "always" },
+    { move: "wait", blocks: 43 },
+    FALL,
+  ],
+  "X299: small accounts keep no large liquidation from its auction": [
+    trader({ leverage: 9 }),
+    position({ who: "small", leverage: 9.3 }),
+    auctions(),
+    FALL,
+  ],
+};
+
+for (const [title, plan] of Object.entries(HARMLESS)) {
+  t.test(title, async (t) => t.match(present.evaluate("harm", plan), { isViolation: false, summary: /loses \d\d? for/ }));
+}
+
 t.test("X293: 32 older stops that cannot fill delay another by 32 / 4 blocks, unless X317 lets it pass", async (t) => {
   const plan = [position(), stops(), trader({ stop: 1 }), price({ percent: -2 })];
   t.match(old.evaluate("exit", plan), { isViolation: false, summary: /for 8 blocks, and may for 13/ });

@@ -19,6 +19,26 @@ t.test("X270: an auction closes the fewest slices that restore health", async (t
   t.equal(soldInAuction(1, 1_150), 10_000);
 });
 
+t.test("X270: a slice is finished although its first fill restores health, from revision 2 on", async (t) => {
+  const left = [1, 2].map((revision) => {
+    const fixture = new MarginFixture({ revision }).open("alice", 1_160).open("bob", 100_000);
+    fixture.trade("alice", "bob", 10_000);
+    fixture.must(["bob", order("buy", 300, 9_300), order("buy", 30_000, 9_290)]);
+    fixture.second({ [BTC]: 9_300 });
+    return fixture.sizeOf("alice");
+  });
+  t.same(left, [9_700, 8_000]);
+});
+
+t.test("X299: weaker accounts without buyers leave another its turn, whatever its size", async (t) => {
+  const fixture = new MarginFixture({ revision: 2, limits: { forcedMax: 1, largeForcedMax: 0 } }).open("alice", 580).open("bob", 100_000);
+  fixture.trade("alice", "bob", 5_000);
+  for (const name of ["carol", "dave"]) fixture.open(name, 1_100).trade(name, "bob", 10_000, { market: ETH });
+  fixture.must(["bob", order("buy", 5_000, 9_300)]);
+  for (let second = 0; second < 3; second++) fixture.second({ [BTC]: 9_300, [ETH]: 9_300 });
+  t.equal(fixture.sizeOf("alice"), 3_924);
+});
+
 for (const [revision, sizes] of [
   [1, [5_000, 5_000, 5_000]],
   [2, [5_000, 4_000, 4_000]],

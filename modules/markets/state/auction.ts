@@ -21,6 +21,8 @@ export class MarketAuction {
   readonly #waiting = new Map<number, Set<number>>();
   /** The trades that need no capacity: one for each order that has entered in this step. */
   #freeTradesLeft = 0;
+  /** Whether X318 holds in the running auction. */
+  #protectsExits = false;
 
   constructor(step: MarketStep) {
     this.#step = step;
@@ -106,6 +108,7 @@ export class MarketAuction {
     let lastSeller = 0;
     let refusal = 0;
     let hasCapacity = true;
+    this.#protectsExits = step.state.changes.exitsNearMark && step.clearing?.isPerpetual?.(market) === true;
     step.listener.isAuctionFirm = true;
     for (;;) {
       const bid = book.best(market, false);
@@ -144,10 +147,18 @@ export class MarketAuction {
 
   /** 0 if the best orders do not trade. X258: orders that have set the price and then failed must not keep the others apart. */
   #priceBetween({ bid, ask }: Readonly<Record<"bid" | "ask", number>>, found: number): number {
-    if (ask <= found && found <= bid) return found;
+    if (ask <= found && found <= bid && !this.#isAgainstExit({ bid, ask }, found)) return found;
     const { clearing, state, band } = this.#step;
     if (clearing === undefined || !state.changes.prepaidRemovals) return 0;
     return Math.max(ask, band.low) > Math.min(bid, band.high) ? 0 : Math.min(Math.max(band.reference, ask), bid);
+  }
+
+  /** X318: whether the price is worse than the mark for a reduce-only order that is next. One small order can set such a price. */
+  #isAgainstExit({ bid, ask }: Readonly<Record<"bid" | "ask", number>>, found: number): boolean {
+    if (!this.#protectsExits) return false;
+    const { book, market, band } = this.#step;
+    const isSell = found < band.reference;
+    return (this.#step.flagsOf(book.first(market, isSell, isSell ? ask : bid)) & ORDER_FLAGS.reduceOnly) !== 0;
   }
 
   #endFor(order: number, reason: number | undefined): boolean {

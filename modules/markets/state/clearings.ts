@@ -6,7 +6,7 @@ import { assert } from "../../../types/assert.ts";
 import { MARKET_CODES as CODES } from "../../../types/markets/codes.ts";
 import { OPERATION_CODES } from "../../../types/transactions/result_codes.ts";
 import { MARKET, SUBACCOUNT } from "./market_layout.ts";
-import type { Clearing } from "./service.ts";
+import type { BestPrice, Clearing } from "./service.ts";
 
 const NAME = "clearing";
 
@@ -45,8 +45,8 @@ export class Clearings {
   }
 
   /** X84: a clearing that fails here is rolled back, and the block goes on. */
-  beforeTrading(): void {
-    for (const callee of this.declared?.calleesOf<Clearing>(NAME) ?? []) callee.runAsHook((clearing) => clearing.beforeTrading());
+  beforeTrading(best: BestPrice): void {
+    for (const callee of this.declared?.calleesOf<Clearing>(NAME) ?? []) callee.runAsHook((clearing) => clearing.beforeTrading(best));
   }
 
   #calleeOf(id: number): Callee<Clearing> {
@@ -70,9 +70,10 @@ function framed(callee: Callee<Clearing>): Clearing {
     countsVolume: () => callee.run(() => own.countsVolume?.() ?? false),
     reference: (market) => callee.run(() => own.reference(market)),
     bandPpm: (market) => callee.run(() => own.bandPpm(market)),
+    isPerpetual: (market) => callee.run(() => own.isPerpetual?.(market) === true),
     isNearCap: (market, lots) => callee.run(() => own.isNearCap?.(market, lots) === true),
     isTrading: (market) => callee.run(() => own.isTrading(market)),
-    beforeTrading: () => callee.run(() => own.beforeTrading()),
+    beforeTrading: (best) => callee.run(() => own.beforeTrading(best)),
     forcedOrders: (market, send) => callee.run(() => own.forcedOrders(market, send)),
     triggeredOrders: (market, send) => callee.run(() => own.triggeredOrders(market, send)),
     check: (market) => callee.run(() => own.check(market)),

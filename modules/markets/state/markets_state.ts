@@ -15,6 +15,7 @@ import { type Changes, changesOf } from "../../../types/revisions.ts";
 import { LISTENER_WORK, MARKET_DEPTHS, type MarketLimits } from "../limits.ts";
 import { AgentIndex } from "./agent_index.ts";
 import { Arrivals } from "./arrivals.ts";
+import { bestPricesOf } from "./best_prices.ts";
 import { Clearings } from "./clearings.ts";
 import { deadlineOf, heightIn } from "./dead_mans_switch.ts";
 import { FeeSchedule } from "./fee_schedule.ts";
@@ -217,7 +218,7 @@ export class MarketsState {
 
   /** Runs after the last transaction of a block, before any market trades. */
   beforeTrading(): void {
-    this.clearings.beforeTrading();
+    this.clearings.beforeTrading(bestPricesOf(this.book, this.orders));
   }
 
   /** X12: a subaccount costs a refundable deposit where accounts cost one, and a fee otherwise. */

@@ -20,6 +20,9 @@ const CLOSING = ORDER_FLAGS.reduceOnly | ORDER_FLAGS.immediateOrCancel;
 /** A closing order is reduce-only and `immediateOrCancel` (X261). */
 export const isClosing = (flags: number): boolean => (flags & CLOSING) === CLOSING;
 
+/** The best price of a side, in the book before the block or among the block's new makers; 0 if there is none. */
+export type BestPrice = (market: number, isSell: boolean) => number;
+
 /** What `mayFill` returns to cancel an order. */
 export const CANCEL = { buyer: -1, seller: -2, both: -3 } as const;
 
@@ -111,10 +114,12 @@ export interface Clearing {
   bandPpm(market: number): number;
   /** False: orders are accepted and wait as for an auction, but nothing trades in this block. */
   isTrading(market: number): boolean;
+  /** X318: whether the reference is an index, and not a model's estimate. */
+  isPerpetual?(market: number): boolean;
   /** X258: whether so many more lots of open interest could make orders fail that `covered` has passed. */
   isNearCap?(market: number, lots: number): boolean;
   /** Runs once in a block, after the transactions and before any market trades. It may still end orders and set states. */
-  beforeTrading(): void;
+  beforeTrading(best: BestPrice): void;
   /** Run in every block in which the market trades: after the new makers, and between the sealed and the unencrypted takers. */
   forcedOrders(market: number, send: SendOrder): void;
   triggeredOrders(market: number, send: SendOrder): void;

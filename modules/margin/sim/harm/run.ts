@@ -98,7 +98,13 @@ export class Run {
     const quotes = venue.quotes({ refills: phase === "first" });
     const plans = [...repeated, ...quotes, ...(phase === "last" ? venue.reports(timeMs) : []), ...last];
     const isIdle = plans.length === 0 && phase !== "first" && this.#isQuiet && this.#observer?.isWaiting !== true;
-    return isIdle ? undefined : this.#execute(plans, timeMs);
+    return isIdle && !this.#isAuctionDue(timeMs) ? undefined : this.#execute(plans, timeMs);
+  }
+
+  /** Leaving out its block would shift all later auctions, and only in the run without the group. */
+  #isAuctionDue(timeMs: number): boolean {
+    const auctions = Object.values(MARKETS).flatMap((market) => this.venue.markets.conditions({ market, timeMs })?.auction ?? []);
+    return auctions.some(({ atMs }) => atMs <= timeMs);
   }
 
   #execute(plans: readonly Plan[], timeMs: number): SentBlock {

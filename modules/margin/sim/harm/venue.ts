@@ -39,7 +39,14 @@ export const MARKET_BUDGETS = scaled(MARKET_LIMITS, [
   "endsMax",
   "expiriesMax",
 ]);
-export const MARGIN_BUDGETS = scaled(MARGIN_LIMITS, ["firedMax", "largeFiredMax", "forcedMax", "impactSharedWork", "triggersMax"]);
+export const MARGIN_BUDGETS = scaled(MARGIN_LIMITS, [
+  "firedMax",
+  "largeFiredMax",
+  "forcedMax",
+  "largeForcedMax",
+  "impactSharedWork",
+  "triggersMax",
+]);
 export const SCALED_SETTING = {
   limits: { ...MARGIN_LIMITS, ...MARGIN_BUDGETS },
   marketLimits: { ...MARKET_LIMITS, ...MARKET_BUDGETS },

@@ -1,6 +1,6 @@
 /** The model's work after the transactions of a block: backstops (X44), forced orders (X43, X45) and triggers (X70). */
 
-import { type Clearing, ORDER_FLAGS, type SendOrder } from "../../../markets/state/service.ts";
+import { type BestPrice, type Clearing, ORDER_FLAGS, type SendOrder } from "../../../markets/state/service.ts";
 import * as amounts from "./amounts.ts";
 import {
   abs,
@@ -37,11 +37,12 @@ export function liquidationRules(model: Model): Pick<Clearing, "beforeTrading" |
   let forced: readonly Queued[] = [];
   let fired: readonly Held[] = [];
   return {
-    beforeTrading() {
-      forced = selectForLiquidation(model);
-      fired = selectTriggers(model);
+    beforeTrading(best) {
+      forced = selectForLiquidation(model, best);
+      fired = selectTriggers(model, best);
     },
     forcedOrders(market, send) {
+      model.store.begunLots.clear();
       for (const queued of forced) if (queued.contract.market === market) sendLiquidationOrder(model, queued, send);
     },
     triggeredOrders(market, send) {
@@ -52,7 +53,7 @@ export function liquidationRules(model: Model): Pick<Clearing, "beforeTrading" |
 }
 
 /** Returns the funds, and then the accounts, that the backstops have left for the book. */
-function selectForLiquidation(model: Model): readonly Queued[] {
+function selectForLiquidation(model: Model, bestOf: BestPrice): readonly Queued[] {
   const { store, limits } = model;
   const { changes } = model.context;
   const second = Math.floor(model.context.block.timeMs / 1_000);
@@ -90,7 +91,10 @@ function selectForLiquidation(model: Model): readonly Queued[] {
     small.push(...small.splice(Math.floor(limits.forcedMax / 2)).sort((left, right) => waitOf(right) - waitOf(left)));
   }
   const groups = changes.liquidationTurns ? [large, small] : [waiting];
-  for (const account of groups.flatMap((group) => group.slice(0, limits.forcedMax))) {
+  const unitsOf = (account: Account): bigint => min(2n ** 26n, amounts.maintenanceOf(account) / account.pool.unit);
+  const byMargin = changes.everyAccountLiquidates ? small.slice(limits.forcedMax) : [];
+  byMargin.sort((left, right) => descending(unitsOf(left), unitsOf(right)) || left.slot - right.slot);
+  for (const account of [...groups.flatMap((group) => group.slice(0, limits.forcedMax)), ...byMargin.slice(0, limits.largeForcedMax)]) {
     const hasSeries = amounts.rulesOf(account) !== undefined;
     const isOverdue = changes.overdueTakeovers && hasSeries && account.selectedSecond + 30 >= second;
     const triesAll = changes.everyPositionLiquidates && account.selectedSecond + 30 >= second;
@@ -109,7 +113,7 @@ function selectForLiquidation(model: Model): readonly Queued[] {
     if (hasSeries && isBelowMaintenance(account)) model.reach(largest ? "X98 forced order of a portfolio" : "X98 no forced order helps");
     if (largest !== undefined && isBelowMaintenance(account)) queue.push({ account, contract: largest.contract });
     for (const { contract } of triesAll && isBelowMaintenance(account) ? others : []) {
-      if (hasMarket(model, positionOf(account, contract))) queue.push({ account, contract });
+      if (hasMarket(bestOf, positionOf(account, contract))) queue.push({ account, contract });
     }
   }
   return queue;
@@ -152,8 +156,8 @@ function forcedMarginOf(account: Account, { contract, size }: Position): bigint 
 }
 
 /** X271: whether the other side of the book has a price within the discount. */
-function hasMarket({ context }: Model, { contract, size }: Position): boolean {
-  const best = BigInt(context.markets.best(contract.market, size < 0n));
+function hasMarket(bestOf: BestPrice, { contract, size }: Position): boolean {
+  const best = BigInt(bestOf(contract.market, size < 0n));
   const discount = amounts.discountOf(contract);
   return best > 0n && (size > 0n ? best >= contract.mark - discount : best <= contract.mark + discount);
 }

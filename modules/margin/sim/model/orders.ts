@@ -42,7 +42,9 @@ const isNew = ({ account, position }: Party): boolean => !account.positions.incl
 const rulesOf = ({ account, contract }: Party): SeriesRules | undefined => contract.series?.rules ?? amounts.rulesOf(account);
 const onlyReduces = (party: Party): boolean => has(party, "reduceOnly") || has(party, "forced") || !party.mayGrow;
 
-export function orderRules(model: Model): Pick<Clearing, "accept" | "reserve" | "release" | "mayFill" | "fill" | "covered" | "isNearCap"> {
+export function orderRules(
+  model: Model,
+): Pick<Clearing, "accept" | "reserve" | "release" | "mayFill" | "fill" | "covered" | "isNearCap" | "isPerpetual"> {
   const partiesOf = ({ market, buyer, buyerFlags, buyerVolume, seller, sellerFlags, sellerVolume }: Trade): readonly [Party, Party] => [
     partyOf(model, buyer, market, buyerFlags, buyerVolume),
     partyOf(model, seller, market, sellerFlags, sellerVolume),
@@ -58,6 +60,7 @@ export function orderRules(model: Model): Pick<Clearing, "accept" | "reserve" | 
     },
     reserve: (slot, market, flags, size, isFirst) => addOpen(model, partyOf(model, slot, market, flags), BigInt(size), isFirst ? 1 : 0),
     release: (slot, market, flags, size, isLast) => addOpen(model, partyOf(model, slot, market, flags), -BigInt(size), isLast ? -1 : 0),
+    isPerpetual: (market) => model.store.clearedOf(market)?.series === undefined,
     isNearCap(market, lots) {
       const contract = model.store.clearedOf(market) as Contract;
       const longs = contract.longs + BigInt(lots);
@@ -156,7 +159,7 @@ function isBarred(model: Model, party: Party): boolean {
   if (onlyReduces(party) && reducible(party) === 0n) return true;
   const { feed } = (party.contract.series?.perpetual ?? party.contract).listing;
   if (has(party, "forced") && model.context.oracles.latestPrice(feed) !== model.context.oracles.price(feed)) return true;
-  if (has(party, "forced") && account.mode !== "fund" && !amounts.isBelowMaintenance(account)) {
+  if (has(party, "forced") && account.mode !== "fund" && !amounts.isBelowMaintenance(account) && !model.store.begunLots.get(account)) {
     model.reach("X43 stops at h = 1");
     return true;
   }
@@ -171,6 +174,8 @@ function closable(model: Model, party: Party, price: bigint): bigint {
   const { account, contract, direction } = party;
   const held = reducible(party);
   if (!model.context.changes.boundedLiquidations || !has(party, "forced") || account.mode === "fund") return held;
+  const begun = model.store.begunLots.get(account) ?? 0n;
+  if (begun > 0n) return min(held, begun);
   const restores = (size: bigint): boolean =>
     equityAfter(party, { size, price }) - feeOf(party, { size, price }, "auction") >=
     maintenanceOf(amounts.withLots(account, contract, direction * size));
@@ -269,6 +274,9 @@ function fill(model: Model, trade: Trade, parties: readonly [Party, Party]): voi
   const [buyerFee, sellerFee] = feesOf(parties, { size, price }, trade.taker);
   const equities = parties.map((party) => equityAfter(party, { size, price }));
   const sides = [[buyer, buyerFee, trade.buyerOpen] as const, [seller, sellerFee, trade.sellerOpen] as const];
+  for (const [party, , open] of model.context.changes.boundedLiquidations ? sides : []) {
+    if (has(party, "forced")) store.begunLots.set(party.account, min(BigInt(open), closable(model, party, price)) - size);
+  }
   if (model.context.changes.reduceOnlyEnds && buyer.account === seller.account && reducible(buyer) > 0n) sides.reverse();
   for (const [party, fee, open] of sides) {
     const filled = { market: trade.market, id: party === buyer ? trade.buyerId : trade.sellerId, size: trade.size };

@@ -194,6 +194,8 @@ export class Store {
   readonly second: number = 0;
   readonly sequence: number = 0;
   readonly isWaiting: boolean = false;
+  /** X270: by account, the rest of the slices that it has begun in the market that is matching. */
+  readonly begunLots = new Map<Account, bigint>();
   /** X55 holds, and not X160. */
   hasAllowance = true;
   /** Random operations draw more from revision 2 on. */

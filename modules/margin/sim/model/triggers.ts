@@ -1,7 +1,7 @@
 /** The model's triggers once they are placed: firing (X70, X236), persistence (X262, X263) and brackets (X264). */
 
 import { SENT_ORDER_ID_FIRST } from "../../../../types/markets/markets.ts";
-import { type Clearing, ORDER_FLAGS, SEND_TO_REST, type SendOrder } from "../../../markets/state/service.ts";
+import { type BestPrice, type Clearing, ORDER_FLAGS, SEND_TO_REST, type SendOrder } from "../../../markets/state/service.ts";
 import { divideUp, equityOf, isActive, lotValueOf, min, positionOf, reducibleOf } from "./amounts.ts";
 import { endTrigger, moveCash, resizeTrigger } from "./changes.ts";
 import type { Account, Contract, Model, Trigger } from "./store.ts";
@@ -32,8 +32,8 @@ export function entryLotsOf({ context }: Model, { slot }: Account, exit: Pick<Tr
   return Math.max(0, (exit.side === "sell" ? 1 : -1) * context.markets.openLotsOf(slot, exit.market, exit.entryId));
 }
 
-export function selectTriggers(model: Model): readonly Held[] {
-  const due = heldBy(model, model.store.accounts).filter((each) => isDue(model, each));
+export function selectTriggers(model: Model, bestOf: BestPrice): readonly Held[] {
+  const due = heldBy(model, model.store.accounts).filter((each) => isDue(model, bestOf, each));
   if (due.length > model.limits.firedMax) model.reach("X70 triggers wait");
   const { firedMax } = model.limits;
   due.sort(byAge).sort((left, right) => left.trigger.firedSecond - right.trigger.firedSecond);
@@ -52,14 +52,14 @@ function closedUnitsOf(held: Held): number {
   return Number((BigInt(lots) * lotValueOf(held.contract)) / held.account.pool.unit);
 }
 
-function isDue(model: Model, { account, contract, trigger }: Held): boolean {
+function isDue(model: Model, bestOf: BestPrice, { account, contract, trigger }: Held): boolean {
   const { markets } = model.context;
   if (!isReached(trigger, contract) || !isActive(model, contract) || coveredOf(trigger) === 0) return false;
   if (trigger.firedSecond === 0) return true;
   if (trigger.firedSecond === secondOf(model)) return false;
   if (markets.openLotsOf(account.slot, trigger.market, orderIdOf(trigger.sequence)) !== 0) return false;
-  if (trigger.side === "sell") return markets.best(trigger.market, false) >= trigger.limit;
-  return (markets.best(trigger.market, true) || Number.POSITIVE_INFINITY) <= trigger.limit;
+  if (trigger.side === "sell") return bestOf(trigger.market, false) >= trigger.limit;
+  return (bestOf(trigger.market, true) || Number.POSITIVE_INFINITY) <= trigger.limit;
 }
 
 export function fire(model: Model, held: Held, { accept, send }: Pick<Clearing, "accept"> & { readonly send: SendOrder }): void {

@@ -2,14 +2,14 @@
 
 import type { FillEvent, GoneEvent, MarketEvent } from "../../../../types/markets/market_event.ts";
 import { type MarketConditions, ORDER_ID_MAX } from "../../../../types/markets/markets.ts";
-import { allows, type Book, describeOrder, isSent, keyOf, type Order, otherSide, totalSize } from "./book.ts";
+import { allows, type Book, describeOrder, isLiquidation, isSent, keyOf, type Order, otherSide, totalSize } from "./book.ts";
 import { isActive, type Observed, type OutcomeCheck, type Setting, type Step } from "./observed.ts";
 
 type Offer = Pick<Order, "side" | "price" | "size">;
 
 export function auctionPrices({ reach }: Setting): OutcomeCheck {
-  return function* ({ steps }) {
-    for (const step of steps) {
+  return function* (observed) {
+    for (const step of observed.steps) {
       /** The prices that the auction can have found, given its trades so far. */
       let found: readonly number[] | undefined;
       for (const { event, book, at } of step.before.book.replay(step.events)) {
@@ -20,13 +20,28 @@ export function auctionPrices({ reach }: Setting): OutcomeCheck {
         if (keyOf(bid) !== keyOf(event.buyer) || keyOf(ask) !== keyOf(event.seller)) yield `${describeFill(event)} passes a better order`;
         const nearest = Math.min(Math.max(step.conditions.reference, ask.price), bid.price);
         found ??= possiblePrices(step, book, at);
-        const expected = found.map((price) => (allows(bid, price) && allows(ask, price) ? price : nearest));
-        if (!expected.includes(event.price)) yield `${describeFill(event)}; the orders that could trade give ${expected.join(" or ")}`;
-        found = found.filter((_, index) => expected[index] === event.price);
+        const expected = found.map((price) => {
+          if (!allows(bid, price) || !allows(ask, price)) return [nearest];
+          const loser = price < step.conditions.reference ? ask : bid;
+          return reduceOnlyFlags(loser, step, observed).map((isReduceOnly) => (isReduceOnly ? nearest : price));
+        });
+        if (!expected.flat().includes(event.price))
+          yield `${describeFill(event)}; the orders that could trade give ${expected.flat().join(" or ")}`;
+        found = found.filter((_, index) => expected[index]?.includes(event.price));
         if (!found.includes(event.price)) reach("X316 second price");
       }
     }
   };
+}
+
+/** X318: whether an order is reduce-only. No event tells that of a trigger that has fired in this block, so both are possible. */
+function reduceOnlyFlags(order: Order, { before }: Step, { operations }: Observed): boolean[] {
+  if (isLiquidation(order)) return [true];
+  const placed = operations.flatMap(({ operation, subaccount, result }) =>
+    subaccount === order.subaccount && operation.type === "place" && operation.id === order.id && result === "ok" ? operation : [],
+  );
+  const terms = placed.at(-1) ?? before.book.find(order);
+  return terms === undefined && isSent(order) ? [true, false] : [terms?.isReduceOnly === true];
 }
 
 const describeFill = ({ market, size, price }: FillEvent): string => `the auction of market ${market} trades ${size} lots at ${price}`;
