@@ -12,6 +12,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   ],
   init: ["init", "init my-application", "init my-venue --venue"],
   install: ["install validity blobs", "install genesis.json plan.json", "install --check --node https://v0.example", "install pg"],
+  "account roles": ["account roles net", "account roles net --top-up --only reporter --to 1000 --seed-file treasury.seed"],
   "account create": ["account create --out alice.seed"],
   module: [
     "module list",

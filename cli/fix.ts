@@ -4,6 +4,7 @@ import type { Command } from "commander";
 import type { FixChoice } from "../integrations/fix/run.ts";
 import { withTrustOptions } from "../node/cli/client.ts";
 import type { Ending } from "../node/cli/commands.ts";
+import { metricsOption } from "../node/cli/fee_funds/watch.ts";
 import { fromOption } from "../node/cli/testnet_account.ts";
 import { EXIT_CODES } from "../node/command/failure.ts";
 
@@ -24,6 +25,7 @@ export function addFix(program: Command, ending: Ending): void {
       'when the client may start a new trading day: a time in UTC, "17:00 America/New_York", or never',
       "00:00",
     )
+    .addOption(metricsOption())
     .action(async (choice: FixChoice) => {
       // Every command loads this file, and only this one needs the gateway.
       const { runFix } = await import("../integrations/fix/run.ts");

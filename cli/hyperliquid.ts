@@ -5,6 +5,7 @@ import { clientOf } from "../node/cli/client.ts";
 import { integer, KEY, TRUST } from "../node/cli/command_input.ts";
 import { command } from "../node/cli/command_table.ts";
 import type { CommandTable } from "../node/cli/commands.ts";
+import { METRICS } from "../node/cli/fee_funds/watch.ts";
 import { printReceipt } from "../node/cli/sending.ts";
 import { readSigner } from "../node/cli/testnet_account.ts";
 
@@ -32,7 +33,7 @@ export const HYPERLIQUID_COMMANDS: CommandTable = {
   "hyperliquid serve": command({
     about: "run the gateway, with its agents' keys only; this is the default",
     isDefault: true,
-    input: { ...DATA, ...TRUST },
+    input: { ...DATA, ...TRUST, ...METRICS },
     examples: ["hyperliquid serve", "hyperliquid serve --data bot-2 --node https://rpc.example"],
     run: async (input) => (await import("../integrations/hyperliquid/run.ts")).runGateway(input),
   }),

@@ -34,6 +34,7 @@ import { addModule } from "./module.ts";
 import { addNetwork } from "./network.ts";
 import { addPay } from "./pay.ts";
 import { addQuery } from "./query.ts";
+import { addRoles } from "./roles.ts";
 import { addSite } from "./site.ts";
 import { addStore } from "./store.ts";
 import { addUpgrade } from "./upgrade.ts";
@@ -79,7 +80,7 @@ export function createProgram(ending: Ending, options: readonly OptionTable[], m
   program.commandsGroup(HELP_GROUPS.trading);
   const about = "create an account, show its balances, or get test funds";
   const account = program.command("account").summary(about).description(about);
-  for (const add of [addKeys, addBalance, addFaucet]) add(account);
+  for (const add of [addKeys, addBalance, addFaucet, addRoles]) add(account);
   for (const add of [addInit, addPay, addModule, addQuery, addWatch, addUpgrade, addWhy, addCheckpoint, addSite, addStore, addInstall])
     add(program, ending);
   for (const { table = {}, add } of modules) {

@@ -119,7 +119,7 @@ async function compareFiles(compared: readonly ModuleChanges[], { options, folde
     const remedy: Remedy = isDue ? { type: "commands", commands: [] } : later("the chain must have all that the files name first");
     const caution = isDue ? "Afterwards, copy these files to their hosts and restart their programs." : undefined;
     for (const { path, isNew } of outdated)
-      all.push({ sign: isNew ? "+" : "~", key: path, text: `follows from "${module?.key}"`, remedy, caution });
+      all.push({ sign: isNew ? "+" : "~", key: path, text: `follows from "${module?.service?.key ?? module?.key}"`, remedy, caution });
   }
   return all;
 }

@@ -5,6 +5,7 @@ import { once, setMaxListeners } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
 import { CommandFailure, messageOf } from "../../node/command/failure.ts";
+import type { FeeReserve } from "../orders/fee_reserve.ts";
 import { OrderManager } from "../orders/manager.ts";
 import type { Orders } from "../orders/orders.ts";
 import type { Terms } from "../orders/terms.ts";
@@ -22,6 +23,7 @@ import type { FixVenue } from "./venue.ts";
 
 export interface GatewayOptions {
   readonly venue: FixVenue;
+  readonly reserves?: readonly FeeReserve[];
   readonly codec: Codec;
   readonly directory: string;
   readonly host: string;
@@ -74,6 +76,7 @@ export class Gateway {
     this.#manager = new OrderManager<Data>({
       store: this.#store,
       venue,
+      reserves: options.reserves,
       liveMax: limits.liveMax,
       prepare: (order, request) => this.#prepare(order, request),
       onUpdate: (update) => this.#messages.report(update),

@@ -4,6 +4,7 @@ import { existsSync } from "node:fs";
 import { isIP } from "node:net";
 import process from "node:process";
 import { clientOf, orFail, printable, type TrustChoice } from "../../node/cli/client.ts";
+import { type MetricsChoice, watchFeeFunds } from "../../node/cli/fee_funds/watch.ts";
 import { keepCheckpoint, whenNodeIsUp, withStoredCheckpoint } from "../../node/cli/restart.ts";
 import { readSigner, type SignerChoice } from "../../node/cli/testnet_account.ts";
 import { CommandFailure, messageOf, systemCodeOf, usageFailure } from "../../node/command/failure.ts";
@@ -11,12 +12,13 @@ import { type JsonChoice, printResult } from "../../node/command/result.ts";
 import { disableDebuggerSignal } from "../../node/command/signals.ts";
 import { readTextFile } from "../../node/config/text_file.ts";
 import { isLoopback } from "../../testnet/export/placement.ts";
+import { FeeReserve } from "../orders/fee_reserve.ts";
 import { loadCodec } from "./codec.ts";
 import { Gateway, type GatewayOptions, LIMITS } from "./gateway.ts";
 import { readResetTime } from "./trading_day.ts";
 import { connectFixVenue } from "./venue.ts";
 
-export interface FixChoice extends TrustChoice, SignerChoice, JsonChoice, ListeningChoice {
+export interface FixChoice extends TrustChoice, SignerChoice, JsonChoice, ListeningChoice, MetricsChoice {
   readonly data: string;
   readonly resetTime: string;
   readonly cancelOnDisconnect?: true;
@@ -36,14 +38,27 @@ export async function runFix(choice: FixChoice): Promise<boolean> {
   const codec = await loadCodec();
   const client = clientOf(await withStoredCheckpoint(choice), await readSigner(choice));
   const cancelOnDisconnect = choice.cancelOnDisconnect === true;
+  const reserve = new FeeReserve(client, { log });
   async function start() {
     const venue = await connectFixVenue(client);
-    const gateway = new Gateway({ ...listening, venue, codec, directory: choice.data, cancelOnDisconnect, dayOf, limits: LIMITS, log });
+    await reserve.funds.refresh();
+    const gateway = new Gateway({
+      ...listening,
+      venue,
+      reserves: [reserve],
+      codec,
+      directory: choice.data,
+      cancelOnDisconnect,
+      dayOf,
+      limits: LIMITS,
+      log,
+    });
     return { venue, gateway, port: await gateway.start() };
   }
   const { promise: stopped, resolve: stop } = Promise.withResolvers<unknown>();
   // At a first start, a node that does not respond is more likely a wrong address.
   const { venue, gateway, port } = await orFail(existsSync(choice.data) ? whenNodeIsUp(start, { log }) : start());
+  using _funds = await watchFeeFunds([reserve.funds], { metrics: choice.metrics, log });
   const ending = new AbortController();
   process.once("SIGINT", stop).once("SIGTERM", stop);
   const { host, compId, clientCompId } = listening;

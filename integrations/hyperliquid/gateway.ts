@@ -8,6 +8,7 @@ import type { Client } from "../../client/modules/client.ts";
 import { ClientError } from "../../client/modules/errors.ts";
 import { addressOf } from "../../crypto/secp256k1.ts";
 import { messageOf, systemCodeOf, usageFailure } from "../../node/command/failure.ts";
+import type { FeeReserve } from "../orders/fee_reserve.ts";
 import { Lookup } from "../orders/lookup.ts";
 import { OrderManager } from "../orders/manager.ts";
 import type { Update } from "../orders/order.ts";
@@ -32,6 +33,7 @@ export interface GatewayOptions extends Account {
   readonly port: number;
   /** The agents' clients. */
   readonly clients: Readonly<Record<"spot" | "perp", Client>>;
+  readonly reserves?: readonly FeeReserve[];
   /** The number of the asset that is shown as USDC. */
   readonly quote: number;
   /** Of the bot's key. */
@@ -133,6 +135,7 @@ async function openContext(options: GatewayOptions, store: Store, { signal, fail
     store,
     venue: perp,
     venueOf,
+    reserves: options.reserves,
     liveMax: LIMITS.liveOrders,
     onUpdate,
     onCommitted,

@@ -3,12 +3,14 @@
 import process from "node:process";
 import { secp256k1PublicKeyOf } from "../../crypto/secp256k1.ts";
 import { clientOf, printable, type TrustChoice } from "../../node/cli/client.ts";
+import { type MetricsChoice, watchFeeFunds } from "../../node/cli/fee_funds/watch.ts";
 import { keepCheckpoint, whenNodeIsUp, withStoredCheckpoint } from "../../node/cli/restart.ts";
 import { readSigner, type SignerChoice } from "../../node/cli/testnet_account.ts";
 import { CommandFailure, messageOf, systemCodeOf, usageFailure } from "../../node/command/failure.ts";
 import { type JsonChoice, printResult } from "../../node/command/result.ts";
 import { disableDebuggerSignal } from "../../node/command/signals.ts";
 import { fromHex } from "../../types/bytes.ts";
+import { FeeReserve } from "../orders/fee_reserve.ts";
 import { configurationsOf, describeConfigurations } from "./configurations.ts";
 import { type Gateway, type GatewayOptions, startGateway, WAIT_MS } from "./gateway.ts";
 import { HOST } from "./listener.ts";
@@ -16,7 +18,7 @@ import { QUOTE_NAME } from "./listing.ts";
 import { agentOf, readSettings, type Settings } from "./settings.ts";
 import { type SetupChoice, setUp } from "./setup.ts";
 
-type ServeChoice = TrustChoice & JsonChoice & { readonly data: string };
+type ServeChoice = TrustChoice & JsonChoice & MetricsChoice & { readonly data: string };
 
 export async function runSetup(choice: SetupChoice & SignerChoice & JsonChoice & { readonly serve?: true }): Promise<void> {
   if (choice.serve && choice.from === undefined)
@@ -36,7 +38,11 @@ export async function runGateway(choice: ServeChoice): Promise<void> {
     throw usageFailure(`${choice.data} belongs to the chain ${settings.chain}`);
   const trust = await withStoredCheckpoint({ ...choice, chain: settings.chain });
   const clients = { spot: clientOf(trust, agentOf(settings, "spot")), perp: clientOf(trust, agentOf(settings, "perp")) };
-  const gateway = await whenNodeIsUp(() => start(settings, choice, clients), { log });
+  const remedy = `Refill this agent with "sealstone hyperliquid setup --data ${choice.data} --fee-funds AMOUNT".`;
+  const reserves = Object.values(clients).map((client) => new FeeReserve(client, { log, remedy }));
+  const gateway = await whenNodeIsUp(() => start(settings, choice, { clients, reserves }), { log });
+  const payers = reserves.map(({ funds }) => funds);
+  using _funds = await watchFeeFunds(payers, { metrics: choice.metrics, log });
   const ending = new AbortController();
   const { promise: stopped, resolve: stop } = Promise.withResolvers<unknown>();
   process.once("SIGINT", stop).once("SIGTERM", stop);
@@ -57,11 +63,16 @@ export async function runGateway(choice: ServeChoice): Promise<void> {
   }
 }
 
-async function start(settings: Settings, choice: ServeChoice, clients: GatewayOptions["clients"]): Promise<Gateway> {
+async function start(
+  settings: Settings,
+  choice: ServeChoice,
+  agents: Required<Pick<GatewayOptions, "clients" | "reserves">>,
+): Promise<Gateway> {
+  await Promise.all(agents.reserves.map(({ funds }) => funds.refresh()));
   const { owner, subaccounts, quote, port, botKey } = settings;
   const publicKey = secp256k1PublicKeyOf(fromHex(botKey));
   try {
-    return await startGateway({ directory: choice.data, owner, subaccounts, quote, port, clients, publicKey, waitMs: WAIT_MS, log });
+    return await startGateway({ directory: choice.data, owner, subaccounts, quote, port, ...agents, publicKey, waitMs: WAIT_MS, log });
   } catch (cause) {
     if (!["EADDRINUSE", "EACCES"].includes(systemCodeOf(cause) ?? "")) throw cause;
     throw new CommandFailure("environment", `port ${port} cannot be used; "sealstone hyperliquid setup --port" chooses another`, { cause });

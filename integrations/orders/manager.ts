@@ -8,6 +8,7 @@ import { ClientError } from "../../client/modules/errors.ts";
 import type { Receipt } from "../../client/modules/interface.ts";
 import { assert } from "../../types/assert.ts";
 import { fromHex, toHex } from "../../types/bytes.ts";
+import { type FeeReserve, isClosing } from "./fee_reserve.ts";
 import { Follower } from "./follower.ts";
 import { isLive, type Order, type Refusal, type Request } from "./order.ts";
 import { Orders, type OrdersOptions } from "./orders.ts";
@@ -20,6 +21,8 @@ export interface ManagerOptions<Data> extends Pick<OrdersOptions<Data>, "store" 
   readonly venue: Venue;
   /** The venue that signs for a subaccount, where agents of one owner share the manager. Default: `venue`. */
   readonly venueOf?: (subaccount: number) => Venue;
+  /** OM13: what each signing key keeps for cancels and closes. */
+  readonly reserves?: readonly FeeReserve[] | undefined;
   /** Gives the terms of a request that has none. It refuses one by throwing ClientError "notSent". */
   readonly prepare?: (order: Order<Data>, request: Request<Data>) => Promise<Terms>;
   /** Updates have become durable, or a restart would find them again (`eventsWaitMs`). */
@@ -74,6 +77,8 @@ export class OrderManager<Data> {
     this.orders = new Orders({ ...options, owner: options.venue.owner, onDue: () => this.#advanceSoon() });
     const fail = (error: unknown): void => this.#fail(error);
     this.#follower = new Follower({ ...options, orders: this.orders, fail, commit: (change) => this.#commitEvents(change) });
+    const { live, due, triggers } = this.orders;
+    for (const reserve of options.reserves ?? []) reserve.countOrders = () => ({ live: live.size, due: due.size, triggers: triggers.size });
     options.signal.addEventListener("abort", () => clearTimeout(this.#eventsTimer));
   }
 
@@ -101,8 +106,13 @@ export class OrderManager<Data> {
   }
 
   /** X18: ends all orders of the subaccount at this time of the chain, but not its waiting triggers. Undefined clears the timer. */
-  cancelAfter(subaccount: number, timeMs: number | undefined): Promise<Refusal | undefined> {
-    return this.#sendUrgent(subaccount, [cancelAfter({ subaccount, timeMs: timeMs ?? 0 })]);
+  async cancelAfter(subaccount: number, timeMs: number | undefined): Promise<Refusal | undefined> {
+    // OM13: renewals would use up the reserve, and a timer that is not renewed cancels for free.
+    const reserve = timeMs === undefined ? undefined : this.#reserveOf({ subaccount });
+    return (
+      (reserve && (await reserve.check(this.#options.signal))) ??
+      this.#sendUrgent(subaccount, [cancelAfter({ subaccount, timeMs: timeMs ?? 0 })])
+    );
   }
 
   /** OM8: the promise is that of the commit, whose failure is reported already. */
@@ -197,6 +207,10 @@ export class OrderManager<Data> {
     return this.#options.venueOf?.(subaccount) ?? this.#options.venue;
   }
 
+  #reserveOf(terms: Pick<Terms, "subaccount">): FeeReserve | undefined {
+    return this.#options.reserves?.find(({ signer }) => signer === this.#venueOf(terms).signer);
+  }
+
   /** All are placed by one transaction. */
   async #place(all: readonly Placing<Data>[]): Promise<void> {
     const { request: first } = all[0] as Placing<Data>;
@@ -241,6 +255,10 @@ export class OrderManager<Data> {
     const { venue, store, prepare, signal } = this.#options;
     const terms = await Promise.all(all.map(({ order, request }) => request.terms ?? prepare?.(order, request)));
     const canShrink = all.some(({ request }) => request.type === "replace") && (await venue.rules()).shrinking;
+    const reserve = terms[0] && this.#reserveOf(terms[0]);
+    const refusal = reserve === undefined || terms.every(isClosing) ? undefined : await reserve.check(signal);
+    if (refusal !== undefined) throw notSent(refusal.reason, refusal.text);
+    reserve?.noteSent(all.length);
     all.forEach(requireWanted);
     const orders = all.map(({ order }) => order);
     const planning = { canShrink, marginVersion: this.#marginVersion, nextId: () => store.nextId() };
@@ -290,6 +308,7 @@ export class OrderManager<Data> {
 
   #sendUrgent(subaccount: number, operations: Operations): Promise<Refusal | undefined> {
     const venue = this.#venueOf({ subaccount });
+    this.#reserveOf({ subaccount })?.noteSent(operations.length);
     const options = { prove: false, signal: this.#options.signal };
     const resume = ({ transaction }: ClientError) => venue.resume(transaction as NonNullable<typeof transaction>, options);
     return this.#resultOf(venue.send(operations, { ...options, urgent: true }), resume);

@@ -1,13 +1,13 @@
 /** The commented venue file that `sealstone init --venue` writes. Each module adds its own section. */
 
-import { knownModulesOf } from "./file_schema.ts";
+import { knownModulesOf, sectionsOf } from "./file_schema.ts";
 import type { VenueModuleEntry } from "./venue.ts";
 
 export const SCHEMA_FILE = "venue.schema.json";
 
 export async function exampleVenue(name: string, entries: readonly VenueModuleEntry[]): Promise<string> {
   const known = await knownModulesOf(entries);
-  const sections = known.flatMap(({ section }) => section?.example || []);
+  const sections = sectionsOf(known).flatMap(({ example }) => example || []);
   const others = known.flatMap(({ api, section }) => (section === undefined && api.maturity !== "experimental" ? api.name : []));
   const names = `${others.join(", ")}.`.replace(/(.{1,96})( |$)/g, "# $1\n");
   return [

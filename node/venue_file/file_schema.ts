@@ -23,8 +23,11 @@ export function knownModulesOf(entries: readonly VenueModuleEntry[]): Promise<re
   );
 }
 
+/** Each module's section, followed by that of its service. */
+export const sectionsOf = (known: readonly KnownModule[]) => known.flatMap(({ section }) => [section ?? [], section?.service ?? []].flat());
+
 export function fileSchemaOf(known: readonly KnownModule[]) {
-  const sections = known.flatMap(({ section }) => (section === undefined ? [] : [[section.key, section.schema.optional()] as const]));
+  const sections = sectionsOf(known).map(({ key, schema }) => [key, schema.optional()] as const);
   const byName = known.map(
     (module) => [module.api.name, (module.section === undefined ? parametersOf(module) : inSection(module.section)).optional()] as const,
   );

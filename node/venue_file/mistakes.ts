@@ -38,7 +38,7 @@ export function refuse(path: readonly PropertyKey[], message: string): never {
 
 const SHOWN_MAX = 8;
 
-export function failureOf(file: string, mistakes: readonly Mistake[]): CommandFailure {
+export function failureOf(file: string, mistakes: readonly Mistake[], what = "the venue file"): CommandFailure {
   const lines = mistakes
     .toSorted((left, right) => (left.line ?? 0) - (right.line ?? 0))
     .slice(0, SHOWN_MAX)
@@ -47,5 +47,5 @@ export function failureOf(file: string, mistakes: readonly Mistake[]): CommandFa
       return `  ${place.join(", ") || "(file)"}: ${message}`;
     });
   const more = mistakes.length > SHOWN_MAX ? [`  and ${mistakes.length - SHOWN_MAX} more`] : [];
-  return usageFailure([`the venue file ${file} has mistakes:`, ...lines, ...more].join("\n"));
+  return usageFailure([`${what} ${file} has mistakes:`, ...lines, ...more].join("\n"));
 }

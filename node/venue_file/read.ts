@@ -21,7 +21,15 @@ import { type CORE_SHAPE, ISSUER, VALIDATORS_DEFAULT } from "./core_schema.ts";
 import { unitsOf } from "./fields.ts";
 import { fileSchemaOf, type KnownModule, knownModulesOf } from "./file_schema.ts";
 import { at, failureOf, KeyError, refuse } from "./mistakes.ts";
-import { detailsOf, type SectionScope, type Venue, type VenueAsset, type VenueModule, type VenueModuleEntry } from "./venue.ts";
+import {
+  detailsOf,
+  type SectionScope,
+  type ServiceSection,
+  type Venue,
+  type VenueAsset,
+  type VenueModule,
+  type VenueModuleEntry,
+} from "./venue.ts";
 
 export interface VenueOptions {
   readonly modules: readonly VenueModuleEntry[];
@@ -69,7 +77,7 @@ export async function parseVenue(text: string, options: VenueOptions & { readonl
 }
 
 /** A key without a value, such as `guards:`, has all defaults. Where a number belongs it is a mistake, and never the default. */
-function withEmptyObjects(value: unknown): unknown {
+export function withEmptyObjects(value: unknown): unknown {
   if (value === null || value === "" || value === "~" || value === "null") return {};
   if (Array.isArray(value)) return value.map((item, index) => at([index], () => withEmptyObjects(item)));
   if (!isRecord(value)) return value;
@@ -113,9 +121,25 @@ function resolve(given: Given, known: readonly KnownModule[], options: VenueOpti
         ? at(["modules", api.name], () => resolveByName(module, Object(given.modules[api.name]), { known, earlier: modules, scope }))
         : at([section.key], () => section.resolve(given[section.key] ?? section.schema.parse({}), scope));
     const planned = { id: api.id, version: api.version, declaration: declarationHashOf(api), parameters: bytes };
-    modules.push({ ...result, api, key: section?.key, planned });
+    modules.push(withService({ ...result, api, key: section?.key, planned }, section?.service, { given, scope }));
   }
   return { name, validators, hosts, parameters, assets, accounts: accounts.list(scope), modules, site: given.site };
+}
+
+function withService(
+  module: VenueModule,
+  service: ServiceSection | undefined,
+  { given, scope }: { readonly given: Given; readonly scope: SectionScope },
+): VenueModule {
+  if (service === undefined || given[service.key] === undefined) return module;
+  const { key } = service;
+  const { details, programs, steps } = at([key], () => service.resolve(given[key], scope));
+  return {
+    ...module,
+    service: { key, details },
+    programs: [...(module.programs ?? []), ...programs],
+    steps: [...(module.steps ?? []), ...steps],
+  };
 }
 
 /** VF6: by symbol, the accounts of the modules that issue an asset. */
@@ -137,7 +161,8 @@ function activeOf(given: Given, known: readonly KnownModule[]): readonly KnownMo
   const names = new Set<string>();
   for (const { api, section } of known.toReversed()) {
     const isNamed = section === undefined ? Object.hasOwn(given.modules, api.name) : (section.isAlways ?? given[section.key] !== undefined);
-    if (isNamed || names.has(api.name)) for (const { name } of [api, ...api.needs]) names.add(name);
+    const hasService = section?.service !== undefined && given[section.service.key] !== undefined;
+    if (isNamed || hasService || names.has(api.name)) for (const { name } of [api, ...api.needs]) names.add(name);
   }
   return known.filter(({ api }) => names.has(api.name));
 }

@@ -41,6 +41,8 @@ export interface VenueModule extends Omit<SectionResult, "parameters"> {
   readonly key: string | undefined;
   /** Its entry in a plan. */
   readonly planned: PlannedModule;
+  /** Of its service, if the file has that section. The service's programs and steps are among the module's. */
+  readonly service?: { readonly key: string; readonly details: unknown };
 }
 
 /** The export `section` of a module: the module's own top-level key in the file. */
@@ -52,10 +54,18 @@ export interface VenueSection<Given = unknown, Details = unknown> {
   readonly isAlways?: true;
   /** Its part of the file that `sealstone init --venue` writes, with comments. */
   readonly example: string;
+  readonly service?: ServiceSection;
   /** VF6: the symbol of an asset that only the module issues. `feeAsset` is a symbol too. */
   issuedAssetOf?(given: Given, feeAsset: string): string;
   /** Throws InputError. `at` and `refuse` of mistakes.ts name the key below the section that is to blame. */
   resolve(given: Given, scope: SectionScope): SectionResult<Details>;
+}
+
+/** A further top-level key, for a program that uses the module and is no part of the chain. */
+export interface ServiceSection<Given = unknown, Details = unknown> extends Pick<VenueSection, "key" | "example"> {
+  readonly schema: z.ZodType<Given>;
+  /** Called only if the file has the key. Throws as a section does. */
+  resolve(given: Given, scope: SectionScope): Required<Pick<SectionResult<Details>, "details" | "programs" | "steps">>;
 }
 
 export interface SectionResult<Details = unknown> {

@@ -28,13 +28,14 @@ const RESULT_MS_MAX = 5_000;
 const OPERATIONS_MAX = 16;
 const OPEN = { sealed: false, prove: false } as const;
 
-/** Resolves when both have sent `deposits` and the maker's first quotes are out. Throws CommandFailure. */
+/** Resolves when both have sent `deposits` and the maker's first quotes are out. With `isQuoted`, another maker quotes these books, and
+ *  only the taker trades. Throws CommandFailure. */
 export async function startTraders(
   context: VenueContext,
-  { books, deposits }: { readonly books: readonly Book[]; readonly deposits: Operations },
+  { books, deposits, isQuoted }: { readonly books: readonly Book[]; readonly deposits: Operations; readonly isQuoted?: true },
 ): Promise<void> {
   const { maker, taker, signal } = context;
-  const [error] = (await Promise.all([maker, taker].map((trader) => sendAll(trader, deposits, signal)))).flat();
+  const [error] = (await Promise.all((isQuoted ? [taker] : [maker, taker]).map((trader) => sendAll(trader, deposits, signal)))).flat();
   if (error !== undefined) throw new CommandFailure("liveness", `the traders cannot deposit: ${error.message}`);
   // An order that the venue's terms refuse, as under a small cap, is no failure of the testnet.
   const send = (trader: Client, operations: Operations) =>
@@ -43,8 +44,10 @@ export async function startTraders(
   async function repeat(act: () => Promise<unknown>): Promise<void> {
     while (await wait(EVERY_MS, true, { signal }).catch(() => false)) await act();
   }
-  await quote();
-  context.own(repeat(quote));
+  if (!isQuoted) {
+    await quote();
+    context.own(repeat(quote));
+  }
   context.own(repeat(() => send(taker, books.map(takeOf))));
 }
 

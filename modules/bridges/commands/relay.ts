@@ -4,6 +4,7 @@ import process from "node:process";
 import type { Command } from "commander";
 import { type Client, type RelayerEvent, startRelayer } from "../../../client/index.ts";
 import { clientOf, orFail, printable } from "../../../node/cli/client.ts";
+import { type MetricsChoice, metricsOption, watchFeeFunds } from "../../../node/cli/fee_funds/watch.ts";
 import { warn } from "../../../node/cli/outcome.ts";
 import { withLastingTrust } from "../../../node/cli/restart.ts";
 import { readSigner } from "../../../node/cli/testnet_account.ts";
@@ -14,7 +15,7 @@ import type { JsonChoice } from "../../../node/command/result.ts";
 import { disableDebuggerSignal } from "../../../node/command/signals.ts";
 import { defaultNodeUrl, peerUrlsOf } from "../../../node/command/testnet_registry.ts";
 
-interface Options extends JsonChoice {
+interface Options extends JsonChoice, MetricsChoice {
   readonly node?: readonly string[];
   readonly chain?: readonly string[];
   readonly checkpoint?: readonly string[];
@@ -39,6 +40,7 @@ export function addRelay(parent: Command): void {
     )
     .option("--bridge <name>", "only this bridge; default: all between the two chains")
     .option("--delay <time>", "wait before each relay, and drop it if another relayer was faster (default: 0s)")
+    .addOption(metricsOption())
     .action(relay);
 }
 
@@ -53,6 +55,7 @@ async function relay(options: Options): Promise<void> {
   const [first, second] = urls.map(([node = "", ...others], end) =>
     clientOf(withLastingTrust({ node, others, chain: options.chain?.[end], checkpoint: options.checkpoint?.[end] }), signer),
   ) as [Client, Client];
+  using _funds = await watchFeeFunds([first, second], options);
   const run = async (): Promise<void> => {
     const relayer = startRelayer({ ends: [first, second], bridge: options.bridge, delayMs, onEvent: (event) => print(event, options) });
     if (options.json !== true) process.stdout.write(`Relaying as ${signer.id}\n`);

@@ -5,6 +5,7 @@ import type { Command } from "commander";
 import type { Asset, ChannelStore } from "../../../client/index.ts";
 import { describeUnits } from "../../../client/modules/assets.ts";
 import { clientOf, printable } from "../../../node/cli/client.ts";
+import { type MetricsChoice, metricsOption, watchFeeFunds } from "../../../node/cli/fee_funds/watch.ts";
 import { warn } from "../../../node/cli/outcome.ts";
 import { startWhenUp, withLastingTrust } from "../../../node/cli/restart.ts";
 import { readSigner, resolveAccount } from "../../../node/cli/testnet_account.ts";
@@ -18,7 +19,7 @@ import { type Choice, repeated, usingStore, withStore } from "./options.ts";
 import { type ChannelPrices, parsePrices } from "./prices.ts";
 import { type RunningService, type ServiceSettings, startProvider, startTower } from "./services.ts";
 
-interface ServiceChoice extends Choice {
+interface ServiceChoice extends Choice, MetricsChoice {
   readonly host: string;
   readonly port: string;
   readonly account?: readonly string[];
@@ -36,6 +37,7 @@ const withListener = (command: Command, port: string): Command =>
     .option("--host <address>", "listen here; there is no TLS", "127.0.0.1")
     .option("--port <port>", "0 takes a free one", port)
     .option("--account <account>", "serve only channels of this account; may be repeated (default: of all)", repeated)
+    .addOption(metricsOption())
     .option("--channels-max <count>", `serve at most so many channels (default: ${CHANNELS_MAX_DEFAULT})`);
 
 export function addServiceCommands(parent: Command): void {
@@ -80,6 +82,7 @@ function runService(verb: string, choice: ServiceChoice, start: (settings: Servi
       throw systemCodeOf(error) === undefined ? error : new CommandFailure("environment", `${what}: ${messageOf(error)}`);
     };
     const service = await startWhenUp(() => start({ client, store, host, port, accounts, channelsMax })).catch(failed("it cannot start"));
+    using _funds = await watchFeeFunds([client], choice);
     const { url } = service;
     const started = choice.json === true ? JSON.stringify({ type: "listening", url }) : `${verb} channels at ${url} as ${client.account}`;
     const stop = (): void => void service.stop().catch(() => undefined);

@@ -6,6 +6,9 @@ import { clientOf, printable, type TrustChoice } from "../../../node/cli/client.
 import { duration, integer, type Parse, required, TRUST } from "../../../node/cli/command_input.ts";
 import { command } from "../../../node/cli/command_table.ts";
 import type { CommandTable } from "../../../node/cli/commands.ts";
+import { serviceFundsOf } from "../../../node/cli/fee_funds/account.ts";
+import { FeeFunds, type ReadFunds } from "../../../node/cli/fee_funds/funds.ts";
+import { addFundsMetrics, METRICS, type MetricsChoice, watchFeeFunds } from "../../../node/cli/fee_funds/watch.ts";
 import { withLastingTrust } from "../../../node/cli/restart.ts";
 import { readSigner } from "../../../node/cli/testnet_account.ts";
 import { asUsage } from "../../../node/cli/trading.ts";
@@ -19,24 +22,12 @@ import { createWatcher } from "./evm/watcher.ts";
 import { createWitness } from "./evm/witness.ts";
 import { address, EVM_KEY, EVM_NODE, type EvmNodeChoice, failing, providerOf, secondProviderOf, signerOf, unitsOf } from "./evm_options.ts";
 
-interface Listening {
-  readonly host: string;
-  readonly port: number;
-}
-
-interface ServiceInput extends TrustChoice, EvmNodeChoice {
+interface ServiceInput extends TrustChoice, EvmNodeChoice, MetricsChoice {
   readonly evmKeyFile: string;
-  readonly metrics?: Listening;
   readonly interval?: number;
 }
 
 type Create = (options: ServiceOptions, signal: AbortSignal) => Service | Promise<Service>;
-
-const listening: Parse<Listening> = (text, { name }) => {
-  const [, host = "127.0.0.1", port] = /^(?:\[?(.+?)\]?:)?(\d{1,5})$/.exec(text) ?? [];
-  if (!(Number(port) < 65_536)) throw usageFailure(`${name} must be a port, or a host and a port such as 0.0.0.0:9470`);
-  return { host, port: Number(port) };
-};
 
 const gwei: Parse<bigint> = (text, { name }) => {
   const wei = unitsOf(text, 9);
@@ -52,7 +43,7 @@ const etherPrice: Parse<string> = (text) => {
 const SERVICE = {
   ...EVM_KEY,
   ...EVM_NODE,
-  "--metrics <[host:]port>": { about: "serve Prometheus metrics at /metrics there; the default host is 127.0.0.1", parse: listening },
+  ...METRICS,
   "--interval <time>": {
     about: `the pause between two looks at the chains (default: ${INTERVAL_MS / 1_000}s)`,
     parse: duration({ plainUnit: "s", minMs: 100, maxMs: 60_000 }),
@@ -119,12 +110,25 @@ export const SERVICE_COMMANDS: CommandTable = {
 
 const log = (line: string): void => void process.stderr.write(`${new Date().toISOString()} ${printable(line)}\n`);
 
+/** 100,000 gas at 50 gwei. */
+const ETHER_RESERVE = 0.005;
+
+/** Relayers and watchers pay on the EVM chain, and read that balance anyway. */
+function etherFundsOf({ readings }: Service, account: string): ReadFunds {
+  const fixed = { chain: "evm", account, asset: "ETH", reserve: ETHER_RESERVE, remedy: "Send ether to that address." };
+  return () => Promise.resolve(readings.ether_balance === undefined ? undefined : { ...fixed, balance: readings.ether_balance });
+}
+
 const serve = failing(async (input: ServiceInput, account: Signer | undefined, create: Create) => {
   const stopping = new AbortController();
   const { signal } = stopping;
   const [evm, signer] = [await providerOf(input, signal), await signerOf(input)];
-  const service = await create({ custody: clientOf(withLastingTrust(input), account).use(custody).custody, evm, signer, log }, signal);
-  const server = input.metrics && (await (await import("../node/service_metrics.ts")).serveMetrics(service, input.metrics));
+  const client = clientOf(withLastingTrust(input), account);
+  const service = await create({ custody: client.use(custody).custody, evm, signer, log }, signal);
+  const funds = [new FeeFunds(account === undefined ? etherFundsOf(service, signer.address) : serviceFundsOf(client), log)];
+  const { serveMetrics } = await import("../node/service_metrics.ts");
+  const server = input.metrics && (await serveMetrics(service, input.metrics, (kinds) => addFundsMetrics(kinds, funds)));
+  using _funds = await watchFeeFunds(funds, { log });
   const stop = (): void => stopping.abort();
   process.once("SIGINT", stop).once("SIGTERM", stop);
   log(`started with the EVM address ${signer.address}${server === undefined ? "" : `; metrics on port ${server.port}`}`);

@@ -1,11 +1,6 @@
 /** The Prometheus metrics of a witness, a relayer and a watcher. They are programs of their own, so each serves its own. */
 
-import { once } from "node:events";
-import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
-import { Registry } from "prom-client";
-import { CommandFailure, messageOf } from "../../../node/command/failure.ts";
-import { metricKindsOf } from "../../../node/rpc/metrics/metric_kinds.ts";
+import { type AddMetrics, type Listening, type MetricsServer, serveProgramMetrics } from "../../../node/rpc/metrics/program_server.ts";
 
 /** Gauges. Each name gets the prefix `sealstone_custody_`. */
 export const SERVICE_METRICS = {
@@ -41,24 +36,12 @@ export interface MetricsSource {
 }
 
 /** Serves `GET /metrics`. Throws CommandFailure "environment" if it cannot listen. */
-export async function serveMetrics(
-  { readings, failing }: MetricsSource,
-  { host, port }: { readonly host: string; readonly port: number },
-): Promise<{ readonly port: number; close(): void }> {
-  const registry = new Registry();
-  const { gauge } = metricKindsOf(registry);
-  for (const [name, help] of Object.entries(SERVICE_METRICS)) gauge(`custody_${name}`, help, () => readings[name as keyof Readings]);
-  const tasks = () => [...failing].map(([task, isFailing]) => [{ task }, Number(isFailing)] as const);
-  gauge("custody_task_failing", "1 if the task's last attempt has failed", tasks, ["task"]);
-  const server = createServer((request, response) => {
-    if (request.url?.split("?")[0] !== "/metrics") response.writeHead(404).end();
-    else void registry.metrics().then((text) => response.writeHead(200, { "content-type": registry.contentType }).end(text));
-  });
-  server.maxConnections = 32;
-  try {
-    await once(server.listen({ host, port }), "listening");
-  } catch (cause) {
-    throw new CommandFailure("environment", `the metrics cannot be served: ${messageOf(cause)}`, { cause });
-  }
-  return { port: (server.address() as AddressInfo).port, close: () => server.close().closeAllConnections() };
+export function serveMetrics({ readings, failing }: MetricsSource, listening: Listening, addMore?: AddMetrics): Promise<MetricsServer> {
+  return serveProgramMetrics((kinds) => {
+    const { gauge } = kinds;
+    for (const [name, help] of Object.entries(SERVICE_METRICS)) gauge(`custody_${name}`, help, () => readings[name as keyof Readings]);
+    const tasks = () => [...failing].map(([task, isFailing]) => [{ task }, Number(isFailing)] as const);
+    gauge("custody_task_failing", "1 if the task's last attempt has failed", tasks, ["task"]);
+    addMore?.(kinds);
+  }, listening);
 }

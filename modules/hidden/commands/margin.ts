@@ -5,6 +5,7 @@ import process from "node:process";
 import type { Command } from "commander";
 import type { HiddenKeeperEvent, HiddenLimit, HiddenOffer } from "../../../client/index.ts";
 import { printable } from "../../../node/cli/client.ts";
+import { type MetricsChoice, metricsOption, watchSigner } from "../../../node/cli/fee_funds/watch.ts";
 import { warn } from "../../../node/cli/outcome.ts";
 import { startWhenUp, withLastingTrust } from "../../../node/cli/restart.ts";
 import { printReceipt } from "../../../node/cli/sending.ts";
@@ -61,6 +62,7 @@ export function addMarginCommands(parent: Command): void {
     .option(...ADVANCE_MAX)
     .option("--once", "renew now, and end")
     .option(RATE[0], "renew only at 10%, 20% or 50% (default: as it is, or lower if need be, which shows that your position has lost)")
+    .addOption(metricsOption())
     .action(keep);
 }
 
@@ -98,7 +100,7 @@ async function readOffer(path: string): Promise<HiddenOffer> {
   }
 }
 
-async function keep(pool: string, options: Options & { readonly take?: true; readonly once?: true }): Promise<void> {
+async function keep(pool: string, options: Options & MetricsChoice & { readonly take?: true; readonly once?: true }): Promise<void> {
   const { take, once, rate, advanceMax, json } = options;
   if (once === true && take === true) throw usageFailure("--take goes without --once");
   if (advanceMax !== undefined && take !== true) throw usageFailure("--advance-max goes with --take");
@@ -108,6 +110,7 @@ async function keep(pool: string, options: Options & { readonly take?: true; rea
     return printReceipt(renewed, `renewed the band at ${renewed.rate}`, options, { rate: renewed.rate });
   }
   disableDebuggerSignal();
+  using _funds = await watchSigner(options);
   const ending = new AbortController();
   const stop = (): void => ending.abort();
   const onEvent = (event: HiddenKeeperEvent): void => {

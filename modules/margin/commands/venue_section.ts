@@ -13,6 +13,7 @@ import { margin } from "../api.ts";
 import { CAPS_MAX, LOT_VALUE_MAX } from "../limits.ts";
 import * as bounds from "../wire/contracts.ts";
 import { FEE_TIERS_MAX, formatTiers } from "../wire/fee_tiers.ts";
+import { makerSection } from "./maker/venue_section.ts";
 
 export interface PerpetualsDetails {
   /** In a genesis their markets' numbers follow those of the spot markets, in this order. */
@@ -77,6 +78,7 @@ const schema = field
 export const section = defineSection({
   key: "perpetuals",
   schema,
+  service: makerSection,
   example: `# Perpetual futures, each on the feed of the same name. Traders know this one as BTC-PERP.
 perpetuals:
   takerFee: 0.045%

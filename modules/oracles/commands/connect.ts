@@ -58,7 +58,7 @@ export async function connect(choice: ChainChoice, connecting: Connecting) {
   }
   // The refresh begins first, so that it is the call that waits for the proofs.
   const report: OraclesClient["report"] = async (...given) => (await Promise.all([refresh(), sender.report(...given)]))[1];
-  return { oracles: { report }, decimals, surfaces: { options, decimals: withOptions } };
+  return { payer: plain, oracles: { report }, decimals, surfaces: { options, decimals: withOptions } };
 }
 
 const nodesOf = (client: Client): Nodes => client.use({ name: "nodes", extend: (_, { nodes }) => nodes }).nodes;

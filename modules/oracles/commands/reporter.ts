@@ -4,6 +4,7 @@ import process from "node:process";
 import { type Command, Option } from "commander";
 import { orFail, printable, withTrustOptions } from "../../../node/cli/client.ts";
 import type { Ending } from "../../../node/cli/commands.ts";
+import { type MetricsChoice, metricsOption, watchFeeFunds } from "../../../node/cli/fee_funds/watch.ts";
 import { baseUrlOf } from "../../../node/cli/node_option.ts";
 import { whenNodeIsUp } from "../../../node/cli/restart.ts";
 import { fromOption } from "../../../node/cli/testnet_account.ts";
@@ -17,7 +18,7 @@ import { PRESETS } from "../node/reporter/presets.ts";
 import type { ChainChoice } from "./connect.ts";
 import type { ReportCounts, Reporting } from "./reporting.ts";
 
-type Options = ChainChoice & JsonChoice & { readonly dryRun?: true; readonly check?: true; readonly duration?: string };
+type Options = ChainChoice & JsonChoice & MetricsChoice & { readonly dryRun?: true; readonly check?: true; readonly duration?: string };
 type Run = Pick<Reporting, "config" | "signal" | "log">;
 
 const DURATION = { name: "--duration", plainUnit: "s", minMs: 1_000, maxMs: 7 * 86_400_000 } as const;
@@ -54,6 +55,7 @@ export function addReporter(parent: Command, ending: Ending): void {
     .addOption(new Option("--check", "show each source's price and age once; needs no key and sends nothing").conflicts("dryRun"))
     .option("--dry-run", "print the prices of all sources every second, and send nothing")
     .option("--duration <time>", "end after so long, such as 30s")
+    .addOption(metricsOption())
     .addHelpText("after", FILE_HELP)
     .action(async (file: string, options: Options) => {
       if (!(await run(file, options))) ending.exitCode = EXIT_CODES.liveness;
@@ -104,6 +106,7 @@ async function report(run: Run, options: Options, restartTimer: () => void): Pro
   const counts: ReportCounts = { accepted: 0, failed: 0 };
   const start = () => connect(options, { ...run, onWait: restartTimer });
   const chain = options.dryRun === true ? undefined : await orFail(options.duration === undefined ? whenNodeIsUp(start, run) : start());
+  using _funds = await watchFeeFunds(chain === undefined ? [] : [chain.payer], { metrics: options.metrics, log });
   const publish = chain === undefined ? printReadings(options, counts) : sendReports(chain, counts);
   const publishSurfaces = chain === undefined ? printSurfaces(options) : sendSurfaces(chain.surfaces, counts);
   restartTimer();

@@ -23,6 +23,9 @@ export interface FeedsDetails {
   readonly reporters: readonly { readonly name: string; readonly id: AccountId }[];
 }
 
+/** A reporter's number is added, since several may share a host. */
+const METRICS_PORT = 9_480;
+
 const feed = field.keys({
   decimals: field.whole(0, limits.FEED_DECIMALS_MAX).prefault(2).describe("The decimals of the index."),
   jumpLimit: field
@@ -86,7 +89,12 @@ feeds:
     });
     const files = feeds.length === 0 ? {} : at(["prices"], () => reporterFilesOf(given.prices, given.sourcesMin));
     const programs = reporters.map(
-      ({ name }): VenueProgram => ({ account: name, files, argumentsIn: (folder) => ["feed", "report", `${folder}/${SOURCES_FILE}`] }),
+      ({ name }, index): VenueProgram => ({
+        account: name,
+        files,
+        metricsPort: METRICS_PORT + index + 1,
+        argumentsIn: (folder) => ["feed", "report", `${folder}/${SOURCES_FILE}`],
+      }),
     );
     const details: FeedsDetails = { feeds, reporters };
     const { parameters } = plannedModuleOf(oracles, { feeds: list, reporters: limits.encodeReporters(reporters.map(({ id }) => id)) });

@@ -6,6 +6,7 @@ import type { Command } from "commander";
 import { ClientError } from "../../../client/modules/errors.ts";
 import { rent } from "../../../client/rent/index.ts";
 import { clientOf, orFail, printable, sent, type TrustChoice } from "../../../node/cli/client.ts";
+import { type MetricsChoice, metricsOption, watchFeeFunds } from "../../../node/cli/fee_funds/watch.ts";
 import { warn } from "../../../node/cli/outcome.ts";
 import { startWhenUp, withLastingTrust } from "../../../node/cli/restart.ts";
 import { readSigner, type SignerChoice } from "../../../node/cli/testnet_account.ts";
@@ -17,7 +18,7 @@ import { readMemory, writeMemory } from "./files.ts";
 import { type Round, runRound } from "./keeper/keeper.ts";
 import { withSigner } from "./owner.ts";
 
-interface Options extends TrustChoice, SignerChoice, JsonChoice {
+interface Options extends TrustChoice, SignerChoice, JsonChoice, MetricsChoice {
   readonly hot?: string;
   readonly batchMin?: string;
   readonly memory?: string;
@@ -35,6 +36,7 @@ export function addKeep(cold: Command): void {
     .option("--memory <file>", "keeps what the keeper has learned across restarts")
     .option("--once", "end after one round")
     .option("--dry-run", "say how many it would evict, and send nothing")
+    .addOption(metricsOption())
     .action((options: Options) => keep(options));
 }
 
@@ -46,8 +48,10 @@ async function keep(options: Options): Promise<void> {
   disableDebuggerSignal();
   const signer = isDryRun ? undefined : await readSigner(options);
   const isOnce = isDryRun || options.once === true;
-  const client = clientOf(withLastingTrust(options), signer).use(rent).rent;
+  const payer = clientOf(withLastingTrust(options), signer);
+  const client = payer.use(rent).rent;
   const { dayMs } = await orFail(isOnce ? client.status() : startWhenUp(() => client.status()));
+  using _funds = await watchFeeFunds([payer], options);
   const stopping = new AbortController();
   const { signal } = stopping;
   const stop = (): void => stopping.abort();

@@ -6,6 +6,7 @@ import { type Command, Option } from "commander";
 import { testnetSeed } from "../../../client/testnet.ts";
 import { readKey } from "../../../node/cli/account.ts";
 import { clientOf, orFail, printable, withTrustOptions } from "../../../node/cli/client.ts";
+import { type MetricsChoice, metricsOption, watchSigner } from "../../../node/cli/fee_funds/watch.ts";
 import { feeCapOf } from "../../../node/cli/fee_offer.ts";
 import { baseUrlOf, checkpointOf } from "../../../node/cli/node_option.ts";
 import { warn } from "../../../node/cli/outcome.ts";
@@ -24,7 +25,7 @@ import { loadRollup, methodsOf } from "./code.ts";
 import { argumentsOf, type CallChoice, type Choice, explained, fuelOf, rollupOf, withArguments, withKey, withRollup } from "./options.ts";
 import { exitRollup, type ReplicaOptions, type RollupService, startSequencer, startVerifier, withFile } from "./services.ts";
 
-interface ReplicaChoice extends Choice {
+interface ReplicaChoice extends Choice, MetricsChoice {
   readonly data?: string;
   readonly import?: string;
   readonly alsoNode?: readonly string[];
@@ -52,10 +53,12 @@ export function addOperatorCommands(group: Command): void {
     .option("--claims <count>", "how many claims it keeps open, each with a bond (default: 4)")
     // For the testnet, whose sequencer must not outlive it.
     .addOption(new Option("--supervised", "end when standard input ends").hideHelp())
+    .addOption(metricsOption())
     .action(sequence);
   withReplica(withRollup(group.command("verify")), "verifier")
     .description("replay all batches and dispute every false claim, until SIGINT or SIGTERM")
     .option("--claims <count>", "also keep so many claims open, and post overdue inbox entries (default: 0)")
+    .addOption(metricsOption())
     .action(verify);
   withReplica(
     withArguments(withRollup(group.command("exit")).argument("[method]", "the call that withdraws; without it, only collect")),
@@ -97,6 +100,7 @@ async function sequence(
   const port = integerOf(choice.port, { name: "--port", min: 0, max: 65_535, fallback: PORT });
   const batchMs = durationOf(choice.batchWait ?? "250ms", { name: "--batch-wait", plainUnit: "s", minMs: 0, maxMs: 600_000 });
   const options = { claims: claimsOf(choice, 4), host: choice.host, port, batchMs, ...(await replicaOptionsOf(text, choice, "sequencer")) };
+  using _funds = await watchSigner(choice);
   const service = await orFail(startWhenUp(() => startSequencer(options)));
   say({ type: "ready", url: service.url }, `Sequencing rollup ${options.rollup} at ${service.url}`, choice);
   await untilSignal(service, choice);
@@ -104,6 +108,7 @@ async function sequence(
 
 async function verify(text: string, choice: ReplicaChoice): Promise<void> {
   const options = { claims: claimsOf(choice, 0), ...(await replicaOptionsOf(text, choice, "verifier")) };
+  using _funds = await watchSigner(choice);
   const service = await orFail(startWhenUp(() => startVerifier(options)));
   say({ type: "ready" }, `Verifying rollup ${options.rollup}`, choice);
   await untilSignal(service, choice);

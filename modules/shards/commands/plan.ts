@@ -3,6 +3,7 @@
 import process from "node:process";
 import type { Command } from "commander";
 import { clientOf, orFail, printable, sent } from "../../../node/cli/client.ts";
+import { type MetricsChoice, metricsOption, watchFeeFunds } from "../../../node/cli/fee_funds/watch.ts";
 import { warn } from "../../../node/cli/outcome.ts";
 import { startWhenUp, withLastingTrust } from "../../../node/cli/restart.ts";
 import { type SendOptions, withSigner } from "../../../node/cli/sending.ts";
@@ -14,7 +15,7 @@ import { disableDebuggerSignal } from "../../../node/command/signals.ts";
 import { PLANNER_DEFAULTS } from "../planner/decide.ts";
 import { type PlannerOptions, runPlanner, standingOf } from "./planner.ts";
 
-interface Options extends SendOptions {
+interface Options extends SendOptions, MetricsChoice {
   readonly busy: string;
   readonly calm: string;
   readonly gasTarget?: string;
@@ -38,6 +39,7 @@ export function addPlan(shards: Command): void {
     )
     .option("--gas-target <gas>", "the gas per second of one shard (default: the gas target of the chain's fees)")
     .option("--dry-run", "say what it would move, and send nothing; needs no key")
+    .addOption(metricsOption())
     .action((options: Options) => plan(options));
 }
 
@@ -50,6 +52,7 @@ async function plan(options: Options): Promise<void> {
   const client = clientOf(withLastingTrust(options), isDryRun ? undefined : await readSigner(options));
   const { count, planner, mayMove } = await orFail(startWhenUp(() => standingOf(client)));
   if (!isDryRun && !mayMove) throw usageFailure(`this key may not move markets; use that of the venue, or of the planner ${planner}`);
+  using _funds = await watchFeeFunds([client], options);
   const stopping = new AbortController();
   const stop = (): void => stopping.abort();
   process.once("SIGINT", stop).once("SIGTERM", stop);

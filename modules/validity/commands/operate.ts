@@ -3,6 +3,7 @@
 import process from "node:process";
 import type { Command } from "commander";
 import { printable, sent } from "../../../node/cli/client.ts";
+import { type MetricsChoice, metricsOption, watchSigner } from "../../../node/cli/fee_funds/watch.ts";
 import { startWhenUp, withLastingTrust } from "../../../node/cli/restart.ts";
 import { durationOf } from "../../../node/command/duration.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
@@ -13,7 +14,7 @@ import { isSafeUrl } from "../client/operator_link.ts";
 import { EXPIRY_MARGIN_MS } from "../wire/operator.ts";
 import { ASSET, addSigned, choiceOf, type Options, signerOf } from "./options.ts";
 
-interface OperateOptions extends Options {
+interface OperateOptions extends Options, MetricsChoice {
   readonly data: string;
   readonly host: string;
   readonly port: string;
@@ -31,6 +32,7 @@ export function addOperate(parent: Command): void {
     .option("--port <number>", "0 takes a free one", "0")
     .option("--url <url>", "the https address of your proxy, which is put on the chain; default: the listening one, for this machine")
     .option("--gather <time>", "how long the first payment of a batch waits for others", "1s")
+    .addOption(metricsOption())
     .action(operate);
 }
 
@@ -48,6 +50,7 @@ async function operate(asset: string | undefined, options: OperateOptions): Prom
   requireLibrary();
   const [choice, client] = [choiceOf(asset, options), await signerOf(withLastingTrust(options))];
   const onEvent = (event: Event): void => void process.stdout.write(`${options.json === true ? JSON.stringify(event) : textOf(event)}\n`);
+  using _funds = await watchSigner(options);
   const stopping = new AbortController();
   const undo: (() => unknown)[] = [];
   const stop = (): void => stopping.abort();

@@ -62,9 +62,10 @@ export async function startPerps({ perps: count }: parameters.PerpSettings, cont
   );
   const perps = await openPerps({ senders, venue, all, feeds: feeds.feeds.slice(0, count) }, context);
   await openInterest({ senders, maker, taker, perps });
+  await traders.startVenueMaker(senders, secondMaker, perps);
   const before = { totals: await totalsOf(venue), timeMs: Date.now() };
   const fills = context.isMeasured ? watchFills(senders, venue, perps) : { count: 0, forced: [] };
-  for (const each of [maker, secondMaker]) traders.startMaker(senders, each, perps);
+  traders.startOutsideMaker(senders, maker, perps);
   traders.startTaker(senders, taker, perps);
   traders.startBackstop(senders, backstop);
   const feedOf = new Map<string, number>();

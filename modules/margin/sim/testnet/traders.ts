@@ -1,5 +1,5 @@
-/** The automatic traders of a testnet's perpetuals. Makers quote around the true price, speculators stay at the highest leverage and are
- *  liquidated by its jumps, and a backstop and a bot take their accounts over. */
+/** The automatic traders of a testnet's perpetuals. `sealstone maker` quotes around the index, and an outside firm around the true price.
+ *  Speculators stay at the highest leverage and are liquidated by its jumps, and a backstop and a bot take their accounts over. */
 
 import { placeOrder, quoteLayer } from "../../../../client/market_operations.ts";
 import type { Client } from "../../../../client/modules/client.ts";
@@ -9,9 +9,11 @@ import type { Senders } from "../../../../testnet/modules/senders.ts";
 import { FEE_ASSET } from "../../../../testnet/parameters.ts";
 import type { Operation } from "../../../../types/transactions/transaction.ts";
 import type { margin } from "../../api.ts";
+import { connectMaker } from "../../commands/maker/maker.ts";
+import { makerSettingsOf, termsOf } from "../../commands/maker/settings.ts";
 import { WHOLE_SHARE_PPM } from "../../wire/contracts.ts";
 import { ACTS_KEPT_MAX, type Act } from "./delays.ts";
-import { BACKSTOP_UNITS, QUOTE_UNITS, STAKE_UNITS, TAKE_UNITS } from "./parameters.ts";
+import { BACKSTOP_UNITS, QUOTE_UNITS, RICH_DEPOSIT_UNITS, STAKE_UNITS, TAKE_UNITS } from "./parameters.ts";
 
 export type Trader = Client & { readonly margin: ModuleClient<typeof margin> };
 
@@ -48,7 +50,25 @@ export function quotesOf(perp: Perp, units: number): readonly Operation[] {
   });
 }
 
-export function startMaker(senders: Senders, maker: Trader, perps: readonly Perp[]): void {
+/** It makes no offer as a backstop, or nothing would be left for the book and for users' bots. */
+export async function startVenueMaker(senders: Senders, client: Trader, perps: readonly Perp[]): Promise<void> {
+  const symbol = "USD";
+  const settings = makerSettingsOf({
+    capital: `${RICH_DEPOSIT_UNITS * perps.length} ${symbol}`,
+    size: QUOTE_UNITS,
+    backstop: "0%",
+    subaccount: 0,
+  });
+  const maker = await connectMaker({
+    client,
+    asset: FEE_ASSET,
+    termsIn: ({ grain }) => termsOf(settings, { symbol, grain }),
+    send: (operations) => senders.send(client, operations),
+  });
+  senders.repeat(400, () => maker.round(senders.signal));
+}
+
+export function startOutsideMaker(senders: Senders, maker: Trader, perps: readonly Perp[]): void {
   senders.repeat(400, () =>
     senders.send(
       maker,

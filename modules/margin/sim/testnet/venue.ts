@@ -1,11 +1,15 @@
-/** The perpetuals of a venue file on a testnet: traders in each. */
+/** The perpetuals of a venue file on a testnet: `sealstone maker` quotes them, and a taker trades. */
 
 import { openSubaccount } from "../../../../client/market_operations.ts";
 import { detailsOf, type Venue } from "../../../../node/venue_file/venue.ts";
 import { GRAINS_MAX, SIZES, startTraders } from "../../../../testnet/venue/traders.ts";
 import type { VenueContext, VenueWorkload } from "../../../../testnet/venue/workload.ts";
+import { formatSteps } from "../../../../types/assets/units.ts";
 import { section as spotSection } from "../../../markets/commands/venue_section.ts";
 import { margin } from "../../api.ts";
+import { connectMaker } from "../../commands/maker/maker.ts";
+import { type MakerSettings, makerSettingsOf, termsOf } from "../../commands/maker/settings.ts";
+import { makerOf } from "../../commands/maker/venue_section.ts";
 import { section } from "../../commands/venue_section.ts";
 
 export const traffic: VenueWorkload = { start: startContracts };
@@ -20,7 +24,7 @@ async function startContracts(venue: Venue, context: VenueContext): Promise<void
     return read.ok && (read.value?.contracts ?? []).every(({ status }) => status !== "stale");
   });
   // A subaccount has its margin in one asset, so the traders keep to that of the first contract.
-  const { asset, minimum = "", grain } = spot.quotes.find((quote) => quote.asset === contracts[0]?.asset) ?? {};
+  const { asset, symbol, minimum = "", grain } = spot.quotes.find((quote) => quote.asset === contracts[0]?.asset) ?? {};
   if (asset === undefined || grain === undefined) return;
   let worth = 0;
   const books = contracts.flatMap(({ feed, tick, lot, asset: own }, index) => {
@@ -35,5 +39,23 @@ async function startContracts(venue: Venue, context: VenueContext): Promise<void
     };
   });
   const grains = Math.min(GRAINS_MAX, Math.ceil((worth * Number(grain.denominator)) / Number(grain.numerator)));
-  await startTraders(context, { books, deposits: [openSubaccount(), reader.operations.deposit({ subaccount: 0, asset, grains })] });
+  const capital = formatSteps(BigInt(grains), grain);
+  const size = formatSteps(BigInt(Math.ceil(((grains / books.length) * SIZES.quote) / SIZES.funds)), grain);
+  await startMaker(venue, context, makerSettingsOf({ capital: `${capital} ${symbol}`, size, layers: 2, subaccount: 0 }));
+  const deposits = [openSubaccount(), reader.operations.deposit({ subaccount: 0, asset, grains })];
+  await startTraders(context, { books, deposits, isQuoted: true });
+}
+
+/** Runs the file's maker, or else one with `fallback`. Resolves when it has sent its first quotes. */
+async function startMaker(venue: Venue, context: VenueContext, fallback: MakerSettings): Promise<void> {
+  const { account, settings = fallback } = makerOf(venue) ?? {};
+  const client = account === undefined ? context.maker : context.clientOf(account);
+  const { decimal: amount, symbol } = settings.capital;
+  const maker = await connectMaker({ client, asset: symbol, termsIn: (asset) => termsOf(settings, asset) });
+  await maker.round(context.signal);
+  // A genesis gives it its capital only in the fee asset, and only if the file lists no balances for it.
+  if (account !== undefined && maker.last === undefined && maker.problem !== undefined)
+    await context.maker.pay({ to: client.account ?? "", amount, asset: symbol, sealed: false, prove: false });
+  await context.until("the maker's first quotes", () => maker.round(context.signal).then(() => maker.last !== undefined));
+  context.own(maker.run(context.signal));
 }

@@ -1,0 +1,119 @@
+/** Runs `sealstone account roles`. Balances are proven, and payees come from the network's directory and the genesis alone. */
+
+import { type AccountId, type Balance, type Client, openAccount, transfer } from "../client/index.ts";
+import { MarketsContext } from "../client/markets/context.ts";
+import { describeUnits } from "../client/modules/assets.ts";
+import { MODULES } from "../modules/index.ts";
+import { makerOf } from "../modules/margin/commands/maker/venue_section.ts";
+import { clientOf, printable } from "../node/cli/client.ts";
+import type { SendOptions } from "../node/cli/sending.ts";
+import { readSigner } from "../node/cli/testnet_account.ts";
+import { asUsage } from "../node/cli/trading.ts";
+import { usageFailure } from "../node/command/failure.ts";
+import { formatTable, printResult } from "../node/command/result.ts";
+import { ACCOUNT_NAMES_FILE, readAccountNames } from "../node/venue_file/account_names.ts";
+import { readVenue } from "../node/venue_file/read.ts";
+import { formatUnits, InputError, parseUnits } from "../types/assets/units.ts";
+import { meantHint } from "../types/near.ts";
+
+export interface RolesChoice extends SendOptions {
+  readonly topUp?: true;
+  readonly to: string;
+  readonly only?: string;
+  readonly venue?: string;
+}
+
+type Names = ReadonlyMap<string, AccountId>;
+
+/** What a role should have of one asset, in smallest units. */
+interface Target {
+  readonly name: string;
+  readonly account: AccountId;
+  readonly asset: number;
+  readonly units: bigint;
+}
+
+interface Role {
+  readonly name: string;
+  readonly balance: Balance;
+  readonly lacking: bigint;
+}
+
+/** Throws CommandFailure or ClientError. */
+export async function runRoles(directory: string, choice: RolesChoice): Promise<void> {
+  const names = await readAccountNames(directory);
+  const client = clientOf(choice, choice.topUp === true ? await readSigner(choice) : undefined);
+  const { assets } = await new MarketsContext(client).readCatalog();
+  const isIssuer = ({ asset, account }: Pick<Target, "asset" | "account">) =>
+    assets.some((each) => each.asset === asset && each.issuer === account);
+  const targets = chosenOf(await targetsOf(client, names, choice), choice).filter((target) => !isIssuer(target));
+  const roles = await Promise.all(
+    targets.map(async ({ name, account, asset, units }): Promise<Role> => {
+      const balance = await client.balance({ account, asset });
+      const lacking = units - balance.units - (balance.cold?.units ?? 0n);
+      return { name, balance, lacking: lacking > 0n && account !== client.account ? lacking : 0n };
+    }),
+  );
+  const due = choice.topUp === true ? roles.filter(({ lacking }) => lacking > 0n) : [];
+  for (const [asset, payees] of Map.groupBy(due, ({ balance }) => balance.asset)) {
+    const own = await client.balance({ asset });
+    const total = payees.reduce((sum, { lacking }) => sum + lacking, 0n);
+    if (own.units + (own.cold?.units ?? 0n) < total && !isIssuer(own))
+      throw usageFailure(`the roles lack ${describeUnits(total, own)}, and you have ${own.text}; nothing was paid`);
+  }
+  const operations = due.flatMap(({ balance: { account, asset, isOpen }, lacking }) => [
+    ...(isOpen ? [] : [openAccount({ account, asset })]),
+    transfer({ to: account, asset, amount: lacking }),
+  ]);
+  print(roles, due.length === 0 ? undefined : await client.send(operations, { sealed: false }), choice);
+}
+
+/** Each account once for each asset, even if it has several names. */
+async function targetsOf(client: Client, names: Names, { to, venue }: RolesChoice): Promise<readonly Target[]> {
+  const [{ genesis }, { asset, decimals = 0 }] = await Promise.all([client.chain(), client.asset()]);
+  const units = asUsage(() => parseUnits(to, decimals));
+  // Where the set can change, validators pay for their votes and key rotations.
+  const voters = genesis.members === undefined ? [] : genesis.validators;
+  const validators = voters.map(({ ed25519PublicKey }, index) => [`validator-${index}`, ed25519PublicKey as AccountId] as const);
+  const keyOf = (target: Target): string => `${target.account} ${target.asset}`;
+  const all = [...names, ...validators].map(([name, account]) => ({ name, account, asset, units }));
+  const targets = new Map(all.map((target) => [keyOf(target), target]));
+  const capital = venue === undefined ? undefined : await capitalOf(client, names, venue);
+  if (capital !== undefined) targets.set(keyOf(capital), { ...capital, units: capital.units + (targets.get(keyOf(capital))?.units ?? 0n) });
+  return [...targets.values()];
+}
+
+/** Undefined once the maker has opened its subaccount, so that a top-up never replaces a trading loss. */
+async function capitalOf(client: Client, names: Names, file: string): Promise<Target | undefined> {
+  function accountOf(name: string, given?: AccountId): AccountId {
+    const id = given ?? names.get(name);
+    if (id === undefined) throw new InputError(`${ACCOUNT_NAMES_FILE} has no account ${name}; give its id under "accounts"`);
+    return id;
+  }
+  const venue = await readVenue(file, { modules: MODULES, accountOf });
+  const maker = makerOf(venue);
+  const account = venue.accounts.find(({ name }) => name === maker?.account)?.id;
+  if (maker === undefined || account === undefined) return undefined;
+  if ((await new MarketsContext(client).subaccount({ owner: account, number: maker.settings.subaccount })) !== undefined) return undefined;
+  const { asset, decimals = 0 } = await client.asset(maker.settings.capital.symbol);
+  return { name: maker.account, account, asset, units: asUsage(() => parseUnits(maker.settings.capital.decimal, decimals)) };
+}
+
+function chosenOf(targets: readonly Target[], { only }: RolesChoice): readonly Target[] {
+  if (only === undefined) return targets;
+  const wordsOf = ({ name }: Target): readonly string[] => [name, name.replace(/-\d+$/, "")];
+  const known = new Set(targets.flatMap(wordsOf));
+  const words = only.split(",").map((word) => word.trim());
+  for (const word of words) if (!known.has(word)) throw usageFailure(`there is no role ${JSON.stringify(word)}${meantHint(word, known)}`);
+  return targets.filter((target) => wordsOf(target).some((word) => words.includes(word)));
+}
+
+function print(roles: readonly Role[], receipt: { readonly hash: string; readonly height: number } | undefined, choice: RolesChoice): void {
+  const heading = receipt === undefined ? ["Role", "Balance", "Lacks", "Account"] : ["Role", "Had", "Paid", "Account"];
+  const rows = roles.map(({ name, balance, lacking }) => [printable(name), balance.text, describeUnits(lacking, balance), balance.account]);
+  const listed = roles.map(({ name, balance: { account, symbol, amount, decimals = 0 }, lacking }) => {
+    return { name, account, asset: symbol, balance: amount, lacking: formatUnits(lacking, decimals) };
+  });
+  const text = formatTable([heading, ...rows], { right: [1, 2] }) + (receipt === undefined ? "" : `\nPaid in block ${receipt.height}.`);
+  printResult({ roles: listed, hash: receipt?.hash ?? null, height: receipt?.height ?? null }, { json: choice.json, text, pipe: "text" });
+}

@@ -1,0 +1,195 @@
+/** What the maker sends, given what the chain shows. Pure: no clock, network or memory, so a restart changes nothing (MM5).
+ *  Money is in scaled base units, prices are in ticks, sizes in lots, and shares are fractions of 1. */
+
+import { cancelAfter, cancelAllOrders, placeOrder, quoteLayer } from "../../../../client/market_operations.ts";
+import type { ModuleOperation } from "../../../../client/modules/interface.ts";
+import type { Operation } from "../../../../types/transactions/transaction.ts";
+import { margin } from "../../api.ts";
+import type { Output, StoredContract } from "../../client/views.ts";
+import { SHARE_UNITS_MIN } from "../../limits.ts";
+
+export type QuoteTerms = Readonly<Record<"spread" | "skew" | "layers" | "size" | "positionMax" | "stressMove", number>>;
+
+export interface MakerTerms {
+  readonly capital: number;
+  readonly lossLimit: number;
+  readonly backstopShare: number;
+  readonly defaults: QuoteTerms;
+  /** By feed. Empty: all perpetuals. */
+  readonly markets: ReadonlyMap<string, QuoteTerms>;
+  readonly slippage: number;
+  readonly priceAgeMsMax: number;
+  readonly cancelAfterMs: number;
+  readonly subaccount: number;
+}
+
+export interface Observation extends Output<"contracts"> {
+  readonly account: Output<"health">;
+  /** The maker's own clock. `timeMs` is that of its node's last block. */
+  readonly nowMs: number;
+  /** The asset's dollar unit, and the least value of an order. */
+  readonly unit: number;
+  readonly orderValueMin: number;
+  /** Whether the chain has the dead man's switch by time. */
+  readonly hasTimer: boolean;
+  /** False once only the reserve is left of its money for fees. */
+  readonly hasFeeFunds: boolean;
+}
+
+export type MarketState = "quoting" | "reducing" | "stale" | "halted" | "feeReserve" | "noBudget" | "unlisted";
+export type Operations = readonly (Operation | ModuleOperation)[];
+
+export interface MarketDecision {
+  readonly feed: string;
+  readonly state: MarketState;
+  /** Its value, negative if short. */
+  readonly position: number;
+  /** They go first and alone, since only then do they have priority. */
+  readonly cancels: Operations;
+  readonly operations: Operations;
+}
+
+export interface Decision extends Pick<MarketDecision, "cancels" | "operations"> {
+  readonly markets: readonly MarketDecision[];
+}
+
+interface Market {
+  readonly contract: StoredContract;
+  readonly terms: QuoteTerms;
+  readonly isQuoted: boolean;
+  readonly lotValue: number;
+  /** Its position, and the lots of its open orders. */
+  readonly held: Readonly<Record<"size" | "buys" | "sells", number>>;
+}
+
+type LimitedMarket = Market & { readonly lotsMax: number };
+
+/** An account has at most 64 positions, and a backstop needs free ones. */
+export const MARKETS_MAX = 48;
+/** The share of the loss limit that is left for fees, funding and slippage. */
+const COSTS_SHARE = 0.1;
+/** A position above its limit is reduced to this share of it, so that the next tick does not put it above again. */
+const REDUCED_SHARE = 0.75;
+
+export function decide(terms: MakerTerms, seen: Observation): Decision {
+  const { subaccount, capital, lossLimit } = terms;
+  // MM2: profits do not raise the budget.
+  const budget = Math.max(0, (1 - COSTS_SHARE) * lossLimit - Math.max(0, capital - seen.account.equity));
+  const limited = withLimits(marketsOf(terms, seen), { budget, share: 1 - terms.backstopShare });
+  const markets = limited.map((market) => decideMarket(market, terms, seen));
+  const orders = markets.flatMap(({ operations }) => operations);
+  const timer = orders.length > 0 && seen.hasTimer ? [cancelAfter({ subaccount, timeMs: seen.timeMs + terms.cancelAfterMs })] : [];
+  const offer = terms.backstopShare > 0 && seen.hasFeeFunds ? offerOf(limited, budget, seen) : 0;
+  const isOfferDue = offer !== seen.account.backstop && !isLate(terms, seen);
+  return {
+    markets,
+    cancels: markets.flatMap(({ cancels }) => cancels),
+    operations: [...timer, ...orders, ...(isOfferDue ? [offerOperation(terms, offer)] : [])],
+  };
+}
+
+/** Ends all orders and the offer, and refuses quotes that were decided up to this block time and are still on their way (MM4). */
+export const withdrawalOf = (terms: MakerTerms, timeMs: number): Operations => [
+  cancelAllOrders({ subaccount: terms.subaccount, number: 1_000 * timeMs + 1 }),
+  offerOperation(terms, 0),
+];
+
+const offerOperation = ({ subaccount }: MakerTerms, grains: number) => ({
+  api: margin,
+  name: "setBackstop",
+  input: { subaccount, grains },
+});
+const isLate = ({ priceAgeMsMax }: MakerTerms, { nowMs, timeMs }: Observation): boolean => nowMs - timeMs > priceAgeMsMax;
+const sumOf = <Item>(items: readonly Item[], pick: (item: Item) => number): number => items.reduce((sum, item) => sum + pick(item), 0);
+/** What so many lots lose in the stress move. */
+const riskOf = ({ lotValue, terms }: Market, lots: number): number => lots * lotValue * terms.stressMove;
+
+/** All perpetuals in the account's asset, since a backstop gets positions in any of them. */
+function marketsOf({ markets, defaults }: MakerTerms, { contracts, account }: Observation): readonly Market[] {
+  const own = contracts.filter(({ asset }) => asset === account.asset);
+  const wanted = own.filter(({ symbol, status }) => status !== "settling" && (markets.size === 0 || markets.has(symbol)));
+  const quoted = new Set(wanted.slice(0, MARKETS_MAX));
+  return own.map((contract) => ({
+    contract,
+    terms: markets.get(contract.symbol) ?? defaults,
+    isQuoted: quoted.has(contract),
+    lotValue: Math.max(1, contract.mark) * contract.tickValue,
+    held: account.positions.find(({ market }) => market === contract.market) ?? { size: 0, buys: 0, sells: 0 },
+  }));
+}
+
+/** MM2: the quoted markets get equal parts of their share of the budget, or less if positions above their parts use the rest and more. */
+function withLimits(markets: readonly Market[], { budget, share }: Readonly<Record<"budget" | "share", number>>): readonly LimitedMarket[] {
+  const heldRiskOf = (market: Market): number => riskOf(market, Math.abs(market.held.size));
+  const risks = markets.filter(({ isQuoted }) => isQuoted).map(heldRiskOf);
+  let left = budget - sumOf(markets, (market) => (market.isQuoted ? 0 : heldRiskOf(market)));
+  let part = (share * budget) / Math.max(1, risks.length);
+  for (const [at, risk] of risks.sort((a, b) => b - a).entries()) {
+    part = Math.max(0, Math.min(part, left / (risks.length - at)));
+    left -= Math.max(part, risk);
+  }
+  return markets.map((market) => {
+    const value = market.isQuoted ? Math.min(market.terms.positionMax, part / market.terms.stressMove) : 0;
+    return { ...market, lotsMax: Math.min(2 ** 30, Math.floor(value / market.lotValue)) };
+  });
+}
+
+function decideMarket(market: LimitedMarket, terms: MakerTerms, seen: Observation): MarketDecision {
+  const { contract, held, lotsMax } = market;
+  const where = { subaccount: terms.subaccount, market: contract.market };
+  const cancels = held.buys + held.sells > 0 ? [cancelAllOrders(where)] : [];
+  const idle = { feed: contract.symbol, position: held.size * market.lotValue, cancels, operations: [] };
+  if (!market.isQuoted && held.size === 0) return { ...idle, state: "unlisted" };
+  if (contract.isHalted || contract.status === "settling") return { ...idle, state: "halted" };
+  if (contract.status !== "live" || isLate(terms, seen)) return { ...idle, state: "stale" };
+  // MM4: an order that is delayed on its way still ends in time.
+  const tillMs = seen.timeMs + terms.cancelAfterMs;
+  if (Math.abs(held.size) > lotsMax) {
+    const side = held.size > 0 ? "sell" : "buy";
+    const price = contract.mark - Math.sign(held.size) * Math.floor(contract.mark * terms.slippage);
+    const size = Math.abs(held.size) - Math.floor(REDUCED_SHARE * lotsMax);
+    const order = placeOrder({ ...where, id: contract.market, side, price, size, isReduceOnly: true, tillMs });
+    return { ...idle, state: "reducing", cancels: [], operations: [...cancels, order] };
+  }
+  if (!seen.hasFeeFunds) return { ...idle, state: "feeReserve" };
+  const bids = ladderOf(market, "buy", seen);
+  const asks = ladderOf(market, "sell", seen);
+  if (bids.length + asks.length === 0) return { ...idle, state: "noBudget" };
+  const operations = Array.from({ length: market.terms.layers }, (_, layer) =>
+    quoteLayer({ ...where, layer, bid: bids[layer], ask: asks[layer], tillMs, number: 1_000 * seen.timeMs }),
+  );
+  return { ...idle, state: "quoting", cancels: [], operations };
+}
+
+/** MM1: the quotes of one side, the best first. There are fewer where the lots would not reach the least order in each. */
+function ladderOf({ contract, terms, held, lotsMax, lotValue }: LimitedMarket, side: "buy" | "sell", { orderValueMin }: Observation) {
+  const sign = side === "buy" ? 1 : -1;
+  const lots = replacementOf({ free: lotsMax - sign * held.size, standing: side === "buy" ? held.buys : held.sells });
+  const shift = (-terms.skew * held.size) / Math.max(1, lotsMax);
+  const prices = Array.from({ length: terms.layers }, (_, layer) => {
+    const exact = contract.mark + contract.mark * (shift - sign * terms.spread * (layer + 1) ** 2);
+    return side === "buy" ? Math.floor(exact) : Math.ceil(exact);
+  });
+  for (; prices.length > 0; prices.pop()) {
+    const size = Math.floor(Math.min(lots / prices.length, terms.size / lotValue));
+    if (size * Math.min(...prices) * contract.tickValue >= Math.max(1, orderValueMin)) return prices.map((price) => ({ price, size }));
+  }
+  return [];
+}
+
+/** MM2: what stands may be taken just before its replacement arrives, so both together must fit. */
+const replacementOf = ({ free, standing }: Readonly<Record<"free" | "standing", number>>): number =>
+  Math.max(0, Math.floor(Math.min(free / 2, free - standing)));
+
+/** MM3: the offer gets the part of the budget that positions and quotes cannot use. */
+function offerOf(markets: readonly LimitedMarket[], budget: number, { account, unit }: Observation): number {
+  if (markets.length === 0) return 0;
+  const worstLotsOf = ({ lotsMax, held }: LimitedMarket): number => Math.max(lotsMax, held.size + held.buys, held.sells - held.size);
+  const unused = budget - sumOf(markets, (market) => riskOf(market, worstLotsOf(market)));
+  const free = unused / Math.max(...markets.map(({ terms }) => terms.stressMove));
+  const standing = account.backstop;
+  // Each change costs a fee.
+  if (Math.abs(standing - free / 2) < free / 20) return standing;
+  const offer = Math.min(2 ** 50, replacementOf({ free, standing }));
+  return Math.min(offer, account.equity - account.initial) < SHARE_UNITS_MIN * unit ? 0 : offer;
+}

@@ -1,0 +1,118 @@
+/** The maker's strategy on the real ledger. A lot is worth a dollar at the first price, which is 10,000 ticks. */
+
+import t from "tap";
+import { LATEST_REVISION } from "../../../types/revisions.ts";
+import { decide, withdrawalOf } from "../commands/maker/strategy.ts";
+import { BTC, DOLLAR, ETH, idOf, MarginFixture, op, order } from "../sim/fixture.ts";
+import { encoded, observe, termsWith } from "./maker_fixture.ts";
+
+/** Alice makes markets. By default her budget is 18,000, of which each market gets 6,000. */
+function open(settings = {}, revision = LATEST_REVISION) {
+  const venue = new MarginFixture({ revision }).open("alice", 40_000).open("bob", 1_000_000);
+  const terms = termsWith({ capital: "40000 USD", positionMax: "6000", ...settings }, DOLLAR);
+  const plan = (changes = {}) => decide(terms, { ...observe(venue.ledger, idOf("alice"), DOLLAR), hasTimer: revision > 0, ...changes });
+  const send = ({ cancels, operations }) =>
+    venue.must(...[cancels, operations].filter(({ length }) => length > 0).map((each) => ["alice", encoded(each)]));
+  function round(changes = {}) {
+    const decision = plan(changes);
+    const rested = send(decision).marketEvents.filter(({ type }) => type === "rested");
+    const book = (market) => rested.filter((each) => each.market === market).sort((a, b) => a.price - b.price);
+    return {
+      states: decision.markets.map(({ state }) => state),
+      book: (market) => book(market).map(({ size, price }) => `${size}@${price}`),
+    };
+  }
+  const openLots = () => venue.health("alice").positions.reduce((sum, { buys, sells }) => sum + buys + sells, 0);
+  const sell = (size) => venue.must(["bob", order("sell", size, 9_500, { mode: "immediateOrCancel" })]);
+  return { venue, terms, plan, send, round, openLots, sell };
+}
+
+t.test("MM1: it quotes each market around its index, with that market's settings", async (t) => {
+  const { venue, round } = open({ markets: { "BTC/USD": {}, "ETH/USD": { spread: "1%", layers: 1, size: "520" } } });
+  venue.second({ [ETH]: 10_400 });
+  const { book } = round();
+  t.same(book(BTC), ["1000@9955", "1000@9980", "1000@9995", "1000@10005", "1000@10020", "1000@10045"]);
+  t.same(book(ETH), ["500@10296", "500@10504"]);
+});
+
+t.test("MM1: a long position lowers both prices, and the size of the bid", async (t) => {
+  const { round, sell } = open({ layers: 1, spread: "0.2%" });
+  round();
+  sell(3_000);
+  t.same(round().book(BTC), ["1500@9970", "4500@10010"]);
+});
+
+t.test("MM2: the position stays within its limit if each quote fills just before its replacement", async (t) => {
+  const { venue, plan, send, sell } = open();
+  for (let turn = 0; turn < 8; turn++) {
+    const decision = plan();
+    sell(50_000);
+    send(decision);
+    t.ok(venue.sizeOf("alice") <= 6_000);
+  }
+  t.ok(venue.sizeOf("alice") > 5_900, "and it uses the limit");
+});
+
+t.test("MM2, MM5: at the loss limit it only closes, whatever it has seen before", async (t) => {
+  const { venue, round, sell, openLots } = open();
+  round();
+  sell(1_000);
+  venue.must(["alice", op("withdraw", { grains: 18_001 * DOLLAR })]);
+  const { states, book } = round();
+  t.same([states, book(BTC), venue.health("alice").backstop], [["reducing", "noBudget"], ["1000@9950"], 0]);
+  venue.must(["bob", order("buy", 1_000, 10_000)]);
+  t.same([round().states, venue.sizeOf("alice"), openLots()], [["noBudget", "noBudget"], 0, 0]);
+});
+
+t.test("MM3: its offer takes a failing account over, and it sells what it gets in a market that it does not quote", async (t) => {
+  const { venue, round } = open({ markets: { "ETH/USD": {} } });
+  t.same(round().states, ["unlisted", "quoting"]);
+  t.equal(venue.health("alice").backstop, 6_000 * DOLLAR, "half of what the quotes leave");
+  venue.open("carol", 500).trade("carol", "bob", 5_000);
+  venue.second({ [BTC]: 9_200 });
+  t.same([venue.sizeOf("carol"), venue.sizeOf("alice")], [0, 5_000]);
+  t.same(round().book(BTC), ["5000@9154"]);
+});
+
+t.test("MM4: it leaves a market whose index is stale, and returns with the index", async (t) => {
+  const { venue, round, openLots } = open();
+  round();
+  while (venue.contract().status === "live") venue.second({ [BTC]: 0 });
+  t.same([round().states, openLots()], [["stale", "quoting"], 6_000]);
+  venue.second({ [BTC]: 10_000 });
+  t.same([round().states, openLots()], [["quoting", "quoting"], 12_000]);
+});
+
+t.test("MM4, FM2: it cancels if its node is behind, and at its fee reserve, where it then sends nothing", async (t) => {
+  const { venue, round, plan, openLots } = open();
+  round();
+  t.same([round({ nowMs: venue.timeMs + 5_001 }).states, openLots()], [["stale", "stale"], 0]);
+  round();
+  t.same([round({ hasFeeFunds: false }).states, openLots(), venue.health("alice").backstop], [["feeReserve", "feeReserve"], 0, 0]);
+  const { cancels, operations } = plan({ hasFeeFunds: false });
+  t.same([...cancels, ...operations], []);
+});
+
+for (const revision of [0, LATEST_REVISION])
+  t.test(
+    `MM4: after ten seconds of silence its quotes are gone, and a delayed round brings none back (revision ${revision})`,
+    async (t) => {
+      const { venue, round, plan, openLots } = open({}, revision);
+      venue.must(["alice", order("buy", 20, 9_000)]);
+      round();
+      const delayed = plan();
+      for (let second = 0; second < 9; second++) venue.second();
+      t.equal(openLots(), 12_020);
+      for (let second = 0; second < 2; second++) venue.second();
+      venue.run([["alice", encoded(delayed.operations)]]);
+      t.equal(openLots(), revision === 0 ? 20 : 0, "the switch also ends an order without an expiry");
+    },
+  );
+
+t.test("MM4: a quote that is overtaken by the maker's stop is refused", async (t) => {
+  const { venue, terms, round, plan, openLots } = open();
+  round();
+  const delayed = plan();
+  venue.must(["alice", encoded(withdrawalOf(terms, venue.timeMs))]);
+  t.same([venue.send("alice", encoded(delayed.operations)), openLots(), venue.health("alice").backstop], ["quoteTooOld", 0, 0]);
+});
