@@ -2,8 +2,10 @@
 
 import t from "tap";
 import { LATEST_REVISION } from "../../../types/revisions.ts";
-import { decide, withdrawalOf } from "../commands/maker/strategy.ts";
-import { BTC, DOLLAR, ETH, idOf, MarginFixture, op, order } from "../sim/fixture.ts";
+import { oracles } from "../../oracles/api.ts";
+import { encodePrices, encodeReporters } from "../../oracles/wire/feeds.ts";
+import { decide, MARKETS_MAX, withdrawalOf } from "../commands/maker/strategy.ts";
+import { BTC, DOLLAR, ETH, idOf, MarginFixture, op, order, REPORTERS, slotsOf, USD } from "../sim/fixture.ts";
 import { encoded, observe, termsWith } from "./maker_fixture.ts";
 
 /** Alice makes markets. By default her budget is 18,000, of which each market gets 6,000. */
@@ -33,6 +35,33 @@ t.test("MM1: it quotes each market around its index, with that market's settings
   const { book } = round();
   t.same(book(BTC), ["1000@9955", "1000@9980", "1000@9995", "1000@10005", "1000@10020", "1000@10045"]);
   t.same(book(ETH), ["500@10296", "500@10504"]);
+});
+
+t.test("MM1: one transaction quotes 48 markets, also those that are listed later", async (t) => {
+  const { venue, round } = open({ layers: 8 });
+  const feeds = Array.from({ length: MARKETS_MAX - 1 }, (_, at) => at + 3);
+  const feedTerms = { decimals: 2, jumpPpm: 50_000, reporters: encodeReporters(REPORTERS.map(idOf)) };
+  const terms = {
+    asset: USD,
+    lot: 1,
+    sizeDecimals: 2,
+    tick: 1,
+    initialPpm: 100_000,
+    capUnits: 1e6,
+    takerPpm: 0,
+    makerPpm: 0,
+    rebatePpm: 0,
+  };
+  for (const feed of feeds) {
+    venue.must(["venue", slotsOf(oracles, "setFeed", { symbol: `S${feed}/USD`, ...feedTerms }), op("openContract", { feed, ...terms })]);
+    const report = slotsOf(oracles, "report", { timeMs: venue.timeMs + 1, prices: encodePrices([{ feed, price: 10_000 }]) });
+    venue.must(...REPORTERS.map((reporter) => [reporter, report]));
+  }
+  venue.second();
+  round();
+  venue.second({ [BTC]: 10_010 });
+  t.same(round().states, [...Array(MARKETS_MAX).fill("quoting"), "unlisted"]);
+  t.equal(venue.health("alice").positions.filter(({ buys, sells }) => buys > 0 && sells > 0).length, MARKETS_MAX);
 });
 
 t.test("MM1: a long position lowers both prices, and the size of the bid", async (t) => {

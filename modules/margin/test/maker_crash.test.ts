@@ -7,7 +7,7 @@ import { openSubaccount, placeOrder } from "../../../client/market_operations.ts
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { vectorPath } from "../../../test/support/vectors.ts";
 import { LATEST_REVISION } from "../../../types/revisions.ts";
-import { decide, MARKETS_MAX } from "../commands/maker/strategy.ts";
+import { decide } from "../commands/maker/strategy.ts";
 import { Chain, personOf } from "../sim/chain.ts";
 import { readCrashPrices, readCrashSizes } from "../sim/crash_files.ts";
 import { crashMarketOf, FIRST_INDEX, UNIT } from "../sim/crash_market.ts";
@@ -35,7 +35,7 @@ function replay({ settings = {}, hasArbitrage = true, ...given }) {
   const funded = (sender, grains) => ({ sender, operations: [openSubaccount(), ...op("deposit", { asset: 1, grains })] });
   for (const sendings of [...market.opening, [funded(MAKER, terms.capital), funded(ARBITRAGEUR, 100 * terms.capital)]])
     execute(sendings, 0);
-  const outcome = { lossMax: 0, taken: 0, quotingShare: 0, openMarkets: 0 };
+  const outcome = { lossMax: 0, taken: 0, quotingShare: 0 };
   const seconds = given.prices[0].length;
   for (let second = 1; second < seconds; second++) {
     const seen = observe(chain.ledger, MAKER, UNIT);
@@ -48,7 +48,6 @@ function replay({ settings = {}, hasArbitrage = true, ...given }) {
     outcome.taken += eventsOf(execute(sendings, second)).filter(({ name, owner }) => name === "positionTaken" && owner === MAKER).length;
     outcome.lossMax = Math.max(outcome.lossMax, Math.ceil((terms.capital - seen.account.equity) / UNIT));
     outcome.quotingShare += markets.filter(({ state }) => state === "quoting").length / markets.length / (seconds - 1);
-    outcome.openMarkets = seen.account.positions.filter(({ buys, sells }) => buys > 0 && sells > 0).length;
   }
   return outcome;
 }
@@ -80,9 +79,4 @@ t.test("MM2: a fall by 95% without a buyer is within the limit, unless stressMov
   const { lossMax } = replay(fall);
   t.ok(lossMax > 10_000 && lossMax <= LOSS_LIMIT, `it lost ${lossMax}`);
   t.ok(replay({ ...fall, settings: { stressMove: "10%" } }).lossMax > LOSS_LIMIT);
-});
-
-t.test("MM1: one transaction quotes as many markets as the maker takes", async (t) => {
-  const prices = Array.from({ length: MARKETS_MAX }, () => [1, 1, 1, 1]);
-  t.equal(replay({ prices, sizes: [100], buyersShare: 0, hasArbitrage: false, settings: { layers: 8 } }).openMarkets, MARKETS_MAX);
 });

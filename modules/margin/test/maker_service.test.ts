@@ -12,6 +12,7 @@ import { accountFromSeed } from "../../../client/index.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
 import { accountNamesText } from "../../../node/venue_file/account_names.ts";
 import { parseVenue } from "../../../node/venue_file/read.ts";
+import { blocksOf } from "../../../scripts/docs/blocks.ts";
 import { fromHex } from "../../../types/bytes.ts";
 import { MODULES } from "../../index.ts";
 import { readMakerFile } from "../commands/maker/settings.ts";
@@ -148,4 +149,15 @@ t.test("MM4, MM5, FM1: it waits for its capital, quotes, and survives the loss o
   t.same(await second.end("SIGTERM"), [0, null]);
   await second.said(/Stopped with an equity of 499\d\d\S* USD\. Open positions: 1\./);
   t.same([await trader.orders({ owner }), await trader.backstops()], [[], []]);
+
+  const [show, pay] = blocksOf("docs/venue/fee-funds.md")[0]
+    .text.replaceAll(" net", ` ${folder}`)
+    .replaceAll("npx sealstone ", "")
+    .split("\n");
+  await t.rejects(
+    venue.sealstone(pay.replace("treasury.seed", write("poor.seed", idOf("venue")))),
+    /lack 3600 USD, and you have 100 USD; nothing/,
+  );
+  await venue.sealstone(pay.replace("treasury.seed", join(folder, "account.seed")));
+  t.match(await venue.sealstone(show), /\nvenue +100 USD +0 USD [\s\S]*\nreporter-1 +1000 USD +0 USD /);
 });
