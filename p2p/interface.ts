@@ -15,7 +15,7 @@ export interface Inquiry {
   readonly responseBytes: number;
   /** What this node responds. */
   readonly response: Uint8Array;
-  /** Returns undefined for a malformed response. */
+  /** Returns undefined for a malformed response. It may return a promise. */
   readonly read: (response: Uint8Array) => unknown;
 }
 

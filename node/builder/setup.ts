@@ -2,7 +2,6 @@
  *  handshakes. */
 
 import { randomBytes } from "node:crypto";
-import { signEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { BUILDER_LIMITS, createBuilder } from "../../engine/builder/builder.ts";
 import type { BlockBuilder } from "../../engine/builder/interface.ts";
 import { STRATEGIES } from "../../engine/builder/strategies.ts";
@@ -10,17 +9,17 @@ import type { Replica } from "../../engine/replica/interface.ts";
 import type { Network } from "../../p2p/interface.ts";
 import { createRateLimiter } from "../../p2p/rate_limiter.ts";
 import type { Application, ParsedTransaction, Refusal } from "../../types/application.ts";
-import { type AccountId, Height, type TimestampMs } from "../../types/ids.ts";
+import type { ApplicationView } from "../../types/application_view.ts";
+import type { Genesis } from "../../types/genesis.ts";
+import { type AccountId, Height } from "../../types/ids.ts";
 import type { TransactionCodeName } from "../../types/transactions/result_codes.ts";
-import type { SigningDomain } from "../../types/votes/signing.ts";
 import type { BuilderConfig } from "../config/config.ts";
-import type { NodeIdentity } from "../config/identity.ts";
+import { createClock, systemClockSource } from "../driver/clock.ts";
 import { type BundleIngress, createBundleIngress } from "../ingress/bundle_ingress.ts";
-import type { SignatureWorkers } from "../ingress/signature_workers.ts";
 import { BUILDER_AGENT_LIMITS } from "../limits.ts";
 import type { NodeApplication } from "../machine/application.ts";
 import { type BuilderAgent, createBuilderAgent } from "./agent.ts";
-import type { BuilderCore } from "./interface.ts";
+import type { BuilderAccess, BuilderCore } from "./interface.ts";
 import { standingOf } from "./standing.ts";
 
 export interface BuilderParts {
@@ -28,50 +27,41 @@ export interface BuilderParts {
   readonly core: BuilderCore;
 }
 
-/** Returns undefined if the node is not a builder. */
 export function createBuilderParts(options: {
-  readonly machine: {
-    readonly identity: NodeIdentity;
-    readonly domain: SigningDomain;
-    readonly application: Pick<NodeApplication, "application" | "ledger">;
-    readonly replica: Replica;
-  };
-  readonly config: BuilderConfig | undefined;
-  readonly workers: SignatureWorkers;
-  readonly network: Network;
-  readonly now: () => TimestampMs;
-}): BuilderParts | undefined {
-  const { machine, config, workers, network } = options;
-  const { identity, domain, replica } = machine;
-  const { application } = machine.application;
-  const { builder: account, keys, sealing } = identity;
-  if (account === undefined || keys === undefined || config === undefined) return undefined;
+  readonly genesis: Genesis;
+  readonly application: Pick<NodeApplication, "application" | "ledger">;
+  readonly config: BuilderConfig;
+  readonly access: BuilderAccess;
+}): BuilderParts {
+  const { genesis, config, access } = options;
+  const { application, ledger } = options.application;
+  const { account, domain, suite, sign, replica, network, verify } = access;
   const elapsedMs = (): number => performance.now();
-  const builder = createBuilder({
-    account,
-    domain,
-    suite: sealing?.suite,
-    sign: (message) => signEd25519(keys.ed25519Seed, message),
-    strategy: STRATEGIES[config.strategy],
-    limits: BUILDER_LIMITS,
-  });
+  const now = createClock(systemClockSource);
+  const builder = createBuilder({ account, domain, suite, sign, strategy: STRATEGIES[config.strategy], limits: BUILDER_LIMITS });
   const agent = createBuilderAgent({
     account,
     builder,
-    replica,
+    replica: {
+      // EL4: the ledger may have executed this height before the replica knows.
+      materialFor: (bidder, block) => (block.height > application.height ? replica.materialFor(bidder, block) : undefined),
+      opportunityAfter: (proposal, current) => replica.opportunityAfter(proposal, current),
+      get sealingKey() {
+        return replica.sealingKey;
+      },
+    },
     simulate: (simulation) => application.query("dryRun", simulation),
     send: (leader, offered) => network.send(leader, { type: "bid", ...offered }),
     acceptsBids: (leader) => network.peers.some(({ validator, isLinked }) => validator === leader && isLinked),
-    now: options.now,
+    now: () => now().wallMs,
     elapsedMs,
     randomBytes: (length) => new Uint8Array(randomBytes(length)),
     rebidMs: BUILDER_AGENT_LIMITS.rebidMs,
     bytesPerSecond: BUILDER_AGENT_LIMITS.bidBytesPerSecond,
   });
-  const ingress = startIngress({ replica, application, workers, builder, onTaken: agent.onArrival });
-  const { feeAsset: asset } = identity.genesis.parameters;
-  const isOpen = (owner: AccountId): boolean =>
-    machine.application.ledger?.query("account", { account: owner, asset }).record !== undefined;
+  const ingress = startIngress({ replica, application, verify, builder, onTaken: agent.onArrival });
+  const { feeAsset: asset } = genesis.parameters;
+  const isOpen = (owner: AccountId): boolean => ledger?.query("account", { account: owner, asset }).record !== undefined;
   const core: BuilderCore = {
     account,
     get registered() {
@@ -101,18 +91,23 @@ export function createBuilderParts(options: {
 function startIngress(parts: {
   readonly replica: Pick<Replica, "parse" | "status">;
   readonly application: Application;
-  readonly workers: SignatureWorkers;
+  readonly verify: BuilderAccess["verify"];
   readonly builder: BlockBuilder;
   readonly onTaken: () => void;
 }): BundleIngress {
-  const { replica, application, workers, builder, onTaken } = parts;
+  const { replica, application, verify, builder, onTaken } = parts;
   const elapsedMs = (): number => performance.now();
   const { bundlesPerSecond, bundlesCheckingMax } = BUILDER_AGENT_LIMITS;
   return createBundleIngress({
     parse: (bytes) => replica.parse(bytes),
     lastingRefusal: (transaction) => lastingRefusal(application, transaction),
     rules: () => replica.status.rules,
-    workers,
+    workers: {
+      verify(checks, done) {
+        verify(checks).then(done, () => done(undefined));
+        return true;
+      },
+    },
     builder,
     onTaken,
     limiter: createRateLimiter({ perSecond: bundlesPerSecond, burst: bundlesPerSecond, nowMs: elapsedMs() }),
@@ -122,7 +117,7 @@ function startIngress(parts: {
 }
 
 /** Counts the validators that accept our bids now, and all connected peers. */
-function linksOf({ peers }: Network): { readonly links: number; readonly peers: number } {
+function linksOf({ peers }: Pick<Network, "peers">): { readonly links: number; readonly peers: number } {
   return { links: peers.filter(({ validator, isLinked }) => validator !== undefined && isLinked).length, peers: peers.length };
 }
 
@@ -143,6 +138,6 @@ function registeredOf(application: Application, account: AccountId): BuilderCore
 
 /** Decides whether an account may keep a builder link with us: it may while it has a bond, even if it cannot build the next block. A
  *  suspended or unbonding builder keeps its link until the bond is gone. */
-export function createBuilderCheck(application: Pick<Application, "query">): (account: AccountId) => boolean {
+export function createBuilderCheck(application: Pick<ApplicationView, "query">): (account: AccountId) => boolean {
   return (account) => (application.query("bidder", account)?.bond ?? -1n) >= application.query("bidderBondMin");
 }

@@ -22,7 +22,7 @@ export function startPruner(options: {
   /** E21: how long evidence stays valid after its epoch. Undefined on a chain without members. */
   readonly evidenceMs: number | undefined;
   /** Other data that is pruned to the same height: the history of accounts, and the files of modules. */
-  readonly beside: readonly ({ readonly bytes: number } | undefined)[];
+  readonly beside: readonly ({ readonly bytes: number | Promise<number> } | undefined)[];
   readonly log: Pick<Logger, "info" | "warn">;
 }): Pruner {
   const { store, historyGb, beside, log } = options;
@@ -41,7 +41,8 @@ export function startPruner(options: {
   async function prune(): Promise<number> {
     try {
       if (performance.now() >= evidenceDueMs) await pruneEvidence();
-      const besideBytes = beside.reduce((sum, part) => sum + (part?.bytes ?? 0), 0);
+      let besideBytes = 0;
+      for (const part of beside) besideBytes += (await part?.bytes) ?? 0;
       const oldestHeight = await store.prune(Math.max(0, historyGb * GB - besideBytes));
       if (oldestHeight !== undefined) log.info({ oldestHeight }, "history pruned");
       return oldestHeight === undefined ? REST_MS : STEP_MS;

@@ -1,9 +1,10 @@
 /** Sets up the decoding of past transactions, and the history of accounts if the configuration enables it. */
 
+import type { SealingBackend } from "../../types/sealing/sealing.ts";
 import { messageOf } from "../command/failure.ts";
 import type { NodeConfig } from "../config/config.ts";
-import type { Machine } from "../machine/machine.ts";
-import { sealingKeyInUse } from "../machine/sealing_setup.ts";
+import type { ChainAccess } from "../ledger/interface.ts";
+import type { NodeApplication } from "../machine/application.ts";
 import { declarationsOf } from "../modules/declarations.ts";
 import type { Logger } from "../operator/logger.ts";
 import { createContents, type ReadContents, withAccounts } from "./contents.ts";
@@ -17,23 +18,19 @@ export interface NodeHistory {
 
 export function startNodeHistory(options: {
   readonly config: Pick<NodeConfig, "dataDirectory" | "rpc">;
-  readonly machine: Pick<Machine, "application" | "identity" | "keygen" | "store">;
+  readonly application: Pick<NodeApplication, "ledger">;
+  readonly access: ChainAccess;
+  readonly suite: SealingBackend | undefined;
   readonly log: Logger;
 }): NodeHistory {
-  const { config, machine, log } = options;
-  const { genesis, chainId, sealing } = machine.identity;
-  if (genesis.application !== "ledger") return { contents: undefined, indexer: undefined };
-  const decode = createContents({
-    chainId,
-    sealing: sealing && {
-      suite: sealing.suite,
-      publicKey: (keyId) => sealingKeyInUse(machine.keygen, keyId)?.publicKey ?? machine.keygen?.custody?.retiredKey(keyId),
-    },
-  });
-  const contents = withAccounts(decode, (key) => machine.application.ledger?.query("accountOfKey", key) ?? key);
+  const { config, access, suite, log } = options;
+  const { ledger } = options.application;
+  if (ledger === undefined) return { contents: undefined, indexer: undefined };
+  const decode = createContents({ chainId: ledger.chainId, sealing: suite && { suite, publicKey: access.sealingPublicKey } });
+  const contents = withAccounts(decode, (key) => ledger.query("accountOfKey", key));
   if (!config.rpc.history) return { contents, indexer: undefined };
-  const { store } = machine;
-  const declarations = () => declarationsOf(machine.application.ledger?.modules);
+  const { store } = access;
+  const declarations = () => declarationsOf(ledger.modules);
   try {
     return { contents, indexer: startHistory({ directory: config.dataDirectory, store, contents, declarations, log }) };
   } catch (error) {

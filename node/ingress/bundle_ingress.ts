@@ -10,7 +10,6 @@ import type { RateLimiter } from "../../p2p/rate_limiter.ts";
 import type { ParsedTransaction, ParseResult, Refusal, SignatureCheck } from "../../types/application.ts";
 import type { Height } from "../../types/ids.ts";
 import type { ProtocolRules } from "../../types/protocol_rules.ts";
-import type { SignatureWorkers } from "./signature_workers.ts";
 
 export interface BundleRequest {
   readonly transactions: readonly Uint8Array[];
@@ -56,7 +55,10 @@ export function createBundleIngress(options: {
   readonly parse: (bytes: Uint8Array) => ParseResult;
   /** Why the transaction can never execute, whatever precedes it and however long it waits. */
   readonly lastingRefusal: (transaction: ParsedTransaction) => Refusal | undefined;
-  readonly workers: Pick<SignatureWorkers, "verify">;
+  /** Without room, it returns false or reports no results. */
+  readonly workers: {
+    verify(checks: readonly SignatureCheck[], done: (results?: readonly { readonly isValid: boolean }[]) => void): boolean;
+  };
   /** The protocol rules of the next block. */
   readonly rules: () => ProtocolRules;
   readonly builder: Pick<BlockBuilder, "submit">;
@@ -73,6 +75,7 @@ export function createBundleIngress(options: {
   function verify(checks: readonly SignatureCheck[]): Promise<{ readonly refusal: Refusal; readonly position?: number } | undefined> {
     return new Promise((resolve) => {
       const isTaken = options.workers.verify([...checks, ...groupChecksOf(checks)], (results) => {
+        if (results === undefined) return resolve({ refusal: BUSY });
         const isValid = (index: number): boolean => results[index]?.isValid === true;
         const apart = checks.findIndex((_, index) => !isValid(index));
         const wrong = checks.findIndex((_, index) => !isValid(index) && !isValid(checks.length + index));

@@ -5,8 +5,8 @@ import type { SharedChecks } from "../../engine/mempool/shared_checks.ts";
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import { isPriorityBatch } from "../../engine/replica/priority_flow.ts";
 import type { Network } from "../../p2p/interface.ts";
-import type { Application, ParsedTransaction } from "../../types/application.ts";
-import { fees } from "../../types/fees/fees.ts";
+import type { ParsedTransaction } from "../../types/application.ts";
+import type { ApplicationView } from "../../types/application_view.ts";
 import type { Height, TransactionHash } from "../../types/ids.ts";
 import { plainReaderOf } from "../../types/transactions/plain.ts";
 import { prebuiltWorker } from "../command/prebuild.ts";
@@ -61,7 +61,7 @@ export function startSignatureWorkers(
 }
 
 const openLimitsOf = ({ application }: Pick<Machine, "application">): AdmissionLimits =>
-  application.ledger === undefined ? PAYLOAD_ADMISSION_LIMITS : ADMISSION_LIMITS;
+  application.name !== "ledger" ? PAYLOAD_ADMISSION_LIMITS : ADMISSION_LIMITS;
 
 const validatorsOf = ({ epochs, validators }: Machine) => (epochs?.machine.validators ?? validators).set.validators;
 const validatorCountOf = (machine: Machine): number => validatorsOf(machine).length;
@@ -88,7 +88,7 @@ export function createNodeAdmissionControl(machine: Machine, network: Network): 
       limits: openLimitsOf(machine),
       waiting: () => replica.waiting,
       urgentTotal: () => replica.urgentTotal,
-      expectedUrgentPerSecond: () => machine.modules.expectedUrgentPerSecond(),
+      expectedUrgentPerSecond: () => machine.ledger.host.facts.expectedUrgentPerSecond,
     }),
     sealed: admissionControlOf({ lane: "sealed", limits: SEALED_ADMISSION_LIMITS, waiting: () => replica.waitingSealed }),
   });
@@ -96,7 +96,7 @@ export function createNodeAdmissionControl(machine: Machine, network: Network): 
 
 function createPriorityAdmission(machine: Machine, workers: SignatureWorkers): PriorityAdmission {
   const { replica, application } = machine;
-  const plain = plainReaderOf(application.application);
+  const plain = plainReaderOf(application);
   const checks = new PriorityChecks({
     verify: workers.verify,
     isPriorityBatch: (transactions) => isPriorityBatch({ plain }, transactions),
@@ -127,7 +127,7 @@ export function createNodeIngress(parts: {
       return unlessFixed(machine.epochs) !== undefined || network.peers.some(({ status }) => (status?.epoch ?? 0) > machine.domain.epoch);
     },
     get canFeesChange() {
-      return application.ledger?.modules.upgrades.pending?.modules.some(({ id }) => id === fees.id) === true;
+      return machine.ledger.host.facts.canFeesChange;
     },
     finalHeight: () => replica.status.executedHeight,
     peerHeight: () => highestOf(network.peers.flatMap(({ status }) => status?.finalHeight ?? [])),
@@ -135,11 +135,11 @@ export function createNodeIngress(parts: {
     admissionControl,
     urgent: createPriorityAdmission(machine, workers),
     submissionOf: (transaction, connection, address) =>
-      submissionOf(application.application, transaction, { connection, address, openLimits: openLimitsOf(machine) }),
+      submissionOf(application, transaction, { connection, address, openLimits: openLimitsOf(machine) }),
     isPending: (hash) => replica.isPending(hash),
     sharesChecks: parts.config.signatures === "shared",
     isFinal: (transaction) =>
-      mayBeFinal(application.application, transaction) &&
+      mayBeFinal(application, transaction) &&
       (unproven.locate(transaction.hash) ?? store.locate(transaction.hash, { isLate: true })) !== undefined,
     submit,
     penalize: (sender, reason) => network.penalize(sender, reason),
@@ -156,7 +156,7 @@ export function createNodeClientBatches(parts: {
 }): ClientBatches {
   const { replica, store, unproven, application } = parts.machine;
   return createClientBatches({
-    plain: plainReaderOf(application.application),
+    plain: plainReaderOf(application),
     isKnown: (hashes, position) =>
       replica.isPendingAt(hashes, position) ||
       unproven.hasAt(hashes, position) ||
@@ -190,7 +190,7 @@ export function createNodeBatchIngress(parts: {
     sharedChecks,
     urgent: ingress.urgent?.checks,
     parse: (bytes) => machine.replica.parse(bytes),
-    plain: plainReaderOf(machine.application.application),
+    plain: plainReaderOf(machine.application),
     isPending: (hashes, position) => machine.replica.isPendingAt(hashes, position),
     verify: workers.verify,
     fromGossip: (sender, transactions, done) => void ingress.fromGossip(sender, transactions).then(done),
@@ -219,7 +219,7 @@ export function createNodeBatchIngress(parts: {
 
 /** L4: a final transaction has used its nonce, so the application rejects it, and most lookups need no disk read. A transaction without a
  *  sender has no nonce. */
-function mayBeFinal(application: Application, transaction: ParsedTransaction): boolean {
+function mayBeFinal(application: ApplicationView, transaction: ParsedTransaction): boolean {
   return transaction.sender === "" || !application.check(transaction, 0n, "ordered").ok;
 }
 

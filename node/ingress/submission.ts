@@ -1,6 +1,7 @@
 /** Describes a client's transaction to admission control: its client, its work and its offer (W1, W3, W6). */
 
-import type { Application, ParsedTransaction } from "../../types/application.ts";
+import type { ParsedTransaction } from "../../types/application.ts";
+import type { ApplicationView } from "../../types/application_view.ts";
 import { BELOW_PRICES } from "../../types/fees/refusals.ts";
 import { feeClassOf } from "../../types/sealing/envelope.ts";
 import { SEALED_ADMISSION_LIMITS } from "../limits.ts";
@@ -10,7 +11,7 @@ import { workOf } from "./pooled_backlog.ts";
 
 /** An offer above the required fee counts only as far as the sender's balance covers it. Undefined: the transaction is exempt. */
 export function submissionOf(
-  application: Pick<Application, "query" | "check">,
+  application: Pick<ApplicationView, "query" | "check">,
   transaction: ParsedTransaction,
   {
     connection,

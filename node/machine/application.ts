@@ -50,7 +50,7 @@ export interface NodeApplication {
   /** Whether a result code says that a sealed transaction paid and had no content that could run. */
   isFailedContent(code: number): boolean;
   /** Call it with executed blocks, in order. */
-  noteFinal(blocks: readonly FinalizedBlock[], nowMs: number): void;
+  noteFinal(blocks: readonly Pick<FinalizedBlock, "blockHash" | "header" | "certificate">[], nowMs: number): void;
   /** Reports each block that is executed from now on, replayed ones included. */
   listen(listener: ExecutionListener): void;
 }

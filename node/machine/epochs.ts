@@ -6,7 +6,7 @@ import type { EpochOptions, OwnKeys } from "../../engine/replica/epochs/epochs.t
 import { storedViolationReports } from "../../engine/replica/epochs/report_flow.ts";
 import type { Custody } from "../../engine/sealing/keygen/interface.ts";
 import type { Store } from "../../storage/interface.ts";
-import type { Application } from "../../types/application.ts";
+import type { ApplicationView } from "../../types/application_view.ts";
 import type { BoundaryProof } from "../../types/blocks/boundary.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { Epoch } from "../../types/ids.ts";
@@ -27,7 +27,7 @@ export interface NodeEpochs extends EpochOptions {
 export const unlessFixed = (epochs: NodeEpochs | undefined): NodeEpochs | undefined => (epochs?.isFixed ? undefined : epochs);
 
 /** Creates the epoch state machine at genesis. Undefined if the application's validator set can never change. */
-export function startEpochMachine(application: Application, genesis: Genesis, custody?: Custody): EpochMachine | undefined {
+export function startEpochMachine(application: ApplicationView, genesis: Genesis, custody?: Custody): EpochMachine | undefined {
   if (!application.takesCandidates) return undefined;
   const { epoch, validators, timeMs } = genesis;
   return createEpochMachine({ genesis: { epoch, validators }, timeMs, parameters: epochParametersOf(application), custody });
@@ -38,7 +38,7 @@ export function createNodeEpochs(
   machine: EpochMachine | undefined,
   parts: {
     readonly identity: NodeIdentity;
-    readonly application: Application;
+    readonly application: ApplicationView;
     readonly genesis: ValidatorSet;
     readonly store: Pick<Store, "boundary" | "id" | "evidence">;
     readonly remoteSigner: Pick<RemoteSigner, "store"> | undefined;

@@ -4,9 +4,6 @@ import { signEd25519, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { validatorSetContext } from "../../crypto/hashes.ts";
 import type { EpochMachine } from "../../engine/replica/epochs/epoch_machine.ts";
 import type { Replica } from "../../engine/replica/interface.ts";
-import { LedgerClient } from "../../engine/replica/ledger/client.ts";
-import { LedgerServer } from "../../engine/replica/ledger/server.ts";
-import { createLedgerView } from "../../engine/replica/ledger/view.ts";
 import { createReplica } from "../../engine/replica/replica.ts";
 import type { SealingOptions } from "../../engine/replica/sealing/sealing.ts";
 import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
@@ -14,6 +11,7 @@ import type { createNetwork } from "../../p2p/network.ts";
 import { StoreError } from "../../storage/errors.ts";
 import { createRealFiles } from "../../storage/files/real_files.ts";
 import type { Store } from "../../storage/interface.ts";
+import type { ApplicationView } from "../../types/application_view.ts";
 import { Height } from "../../types/ids.ts";
 import { domainOf, type SigningDomain } from "../../types/votes/signing.ts";
 import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
@@ -28,23 +26,20 @@ import { openFailure } from "../driver/store_errors.ts";
 import { createUnprovenBlocks, type UnprovenBlocks } from "../driver/unproven_blocks.ts";
 import { createViewPacing, type ViewPacing } from "../driver/view_pacing.ts";
 import type { RemoteSigner } from "../lease/interface.ts";
+import type { ChainAccess, ModuleProtocols, NodeLedger } from "../ledger/interface.ts";
 import { HEIGHT_DISTANCES, type HeightDistances, PROOF_LIMITS, replicaConfig } from "../limits.ts";
 import type { NodeModuleEntry } from "../modules/entry.ts";
-import { createModuleHost, loadNodeParts, type ModuleHost, type NodePart } from "../modules/host.ts";
-import type { ShardWorkers } from "../modules/interface.ts";
-import { createVerifiers, type NodeVerifiers } from "../modules/proofs/verifiers.ts";
 import type { Logger } from "../operator/logger.ts";
+import { socketBudget } from "../operator/open_files.ts";
 import { requireUnopened } from "../operator/returned_lanes.ts";
 import { inactiveMessage } from "../rpc/diagnostics/inactive_message.ts";
 import { stopMessage } from "../rpc/diagnostics/stop_message.ts";
 import type { Cleanup } from "../shutdown.ts";
 import { createThreads, type Threads } from "../threads/threads.ts";
-import { type ApplicationChain, chainOf, createApplication, type NodeApplication } from "./application.ts";
 import { createNodeEpochs, type NodeEpochs, startEpochMachine } from "./epochs.ts";
 import { createMeters, type Meters } from "./meters.ts";
-import { type OpenStore, openStoreAt, recoverFromStore, replayingWith } from "./recovery_start.ts";
-import { createSealingOptions } from "./sealing_setup.ts";
-import { createFailureLog } from "./upgrade_watch.ts";
+import { type OpenStore, openStoreAt, recoverFromStore } from "./recovery_start.ts";
+import { createSealingOptions, sealingKeyInUse } from "./sealing_setup.ts";
 
 export interface MachineOptions {
   readonly modules: readonly NodeModuleEntry[];
@@ -77,7 +72,9 @@ export interface Machine {
   readonly identity: NodeIdentity;
   readonly domain: SigningDomain;
   readonly validators: ValidatorSetContext;
-  readonly application: NodeApplication;
+  /** The state after the last block whose result the replica has taken (EL2). */
+  readonly application: ApplicationView;
+  readonly ledger: NodeLedger;
   readonly store: Store;
   readonly replica: Replica;
   /** The replica's DKG state, for reading only. Undefined on a chain without sealed transactions. */
@@ -88,14 +85,11 @@ export interface Machine {
   readonly remoteSigner: RemoteSigner | undefined;
   /** Undefined if the validator set can never change. */
   readonly epochs: NodeEpochs | undefined;
-  readonly modules: ModuleHost;
+  readonly protocols: ModuleProtocols;
   /** The driver reports the cost of views to it, and the replica delays its proposals accordingly. */
   readonly pacing: ViewPacing;
   readonly unproven: UnprovenBlocks;
   readonly meters: Meters;
-  /** Undefined if all shards run on the main thread. */
-  readonly shardWorkers: ShardWorkers | undefined;
-  readonly proofVerifiers: NodeVerifiers;
   readonly threads: Threads;
 }
 
@@ -104,36 +98,31 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
   const identity = await readIdentity(config, options.passphrase, log);
   const { genesis, chainId, bls, keys, self } = identity;
   const remoteSigner = await remoteSignerOf(identity, options);
-  const { parts, chain, application, ...threads } = await startApplication({ config, identity, options }, cleanups);
+  const threads = createThreads({ count: config.threads, modules: options.modules, log, program: options.threadProgram });
+  const ledger = await startLedger({ config, identity, options, threads }, cleanups);
+  const application = ledger.client.view;
   const meters = createMeters(() => performance.now());
   const store = await openOwnStore(config, { identity, options, meters });
   cleanups.push({ name: "store", run: () => store.close() });
   requireCheckpoint(config.checkpoint, (height) => store.finality(height)?.blockHash);
-  const modules = startModules(parts, { chain, config, identity, application, store, remoteSigner, log });
-  cleanups.push({ name: "modules", run: async () => modules.stop() });
   const validators = validatorSetContext({ epoch: genesis.epoch, validators: genesis.validators });
   const domain = domainOf(chainId, validators);
   const sealing =
     identity.sealing && createSealingOptions({ ...identity, sealing: identity.sealing, domain, ed25519Seed: keys?.ed25519Seed });
-  const epochMachine = startEpochMachine(application.application, genesis, sealing?.keygen.custody);
-  const recovered = await recover({ config, log, distances, identity, application, store, validators, sealing, epochMachine });
-  const epochs = createNodeEpochs(epochMachine, {
-    identity,
-    application: application.application,
-    genesis: validators.set,
-    store,
-    remoteSigner,
-  });
+  cleanups.push({ name: "modules", run: () => ledger.host.stopFrom("startModules") });
+  await ledger.host.startModules(chainAccessOf({ identity, store, remoteSigner, keygen: sealing?.keygen }));
+  const epochMachine = startEpochMachine(application, genesis, sealing?.keygen.custody);
+  const recovered = await recover({ config, log, distances, identity, ledger, store, validators, sealing, epochMachine });
+  const epochs = createNodeEpochs(epochMachine, { identity, application, genesis: validators.set, store, remoteSigner });
   const pacing = pacingOf({ config, identity, application, sealing }, () => replica.deltaMs);
-  const unproven = createUnprovenBlocks(PROOF_LIMITS, application.isCertifiedStale);
-  const server = new LedgerServer(application.application, sealing?.suite);
+  const unproven = createUnprovenBlocks(PROOF_LIMITS, () => ledger.host.facts.wantsEachProof);
   const replica: Replica = createReplica({
     domain,
     validators,
     self,
     bls,
     verifyEd25519,
-    ledger: new LedgerClient(createLedgerView(application.application, server.firstUpdate()), server.respond),
+    ledger: ledger.client,
     sealing,
     epochs,
     config: replicaConfig(genesis.parameters, config, { pacing, unproven, distances }),
@@ -142,8 +131,8 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
     hasRemoteSigner: remoteSigner !== undefined,
   });
   store.releaseRecovered();
-  modules.startDue();
-  startReporting({ application, meters, epochs, replica }, log);
+  const protocols = await ledger.host.endReplay();
+  reportInactivity({ application, epochs, replica }, log);
   const signer = identity.isValidator ? keys && createSigner({ ...keys, domain, self, bls, signEd25519 }) : undefined;
   return options.wrapMachine({
     identity,
@@ -155,11 +144,12 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
     signer,
     remoteSigner,
     epochs,
-    modules,
+    ledger,
+    protocols,
     pacing,
     unproven,
     meters,
-    ...threads,
+    threads,
     keygen: sealing?.keygen,
   });
 }
@@ -187,14 +177,8 @@ async function remoteSignerOf({ signerAccess }: NodeIdentity, { log, resumeSigni
   return (await import("../lease/remote_signer.ts")).createRemoteSigner(signerAccess, log);
 }
 
-/** Metering starts only after recovery, because replayed blocks would look like a burst. */
-function startReporting(
-  { application, meters, epochs, replica }: Pick<Machine, "application" | "meters" | "epochs" | "replica">,
-  log: Logger,
-): void {
-  application.listen(meters.execution);
-  application.listen(createFailureLog(log));
-  const refusal = epochs && inactiveMessage({ ...epochs, members: application.application.query("candidates").all }, replica.status);
+function reportInactivity({ application, epochs, replica }: Pick<Machine, "application" | "epochs" | "replica">, log: Logger): void {
+  const refusal = epochs && inactiveMessage({ ...epochs, members: application.query("candidates").all }, replica.status);
   if (refusal !== undefined || replica.status.hasStoppedSigning) log.error(refusal ?? stopMessage(replica.status));
 }
 
@@ -209,64 +193,40 @@ function pacingOf(
     delayMsMax: identity.genesis.parameters.deltaMsMin / 2,
     deltaMs,
     // The block that resumes the lane names the first height after the pause, so sealed transactions wait for that block too.
-    isLanePaused: () => isPausedAt(application.application.height) || isPausedAt(application.application.height - 1),
+    isLanePaused: () => isPausedAt(application.height) || isPausedAt(application.height - 1),
   });
 }
 
-/** The application at genesis, with what it runs outside the main thread. */
-async function startApplication(
-  { config, identity, options }: { readonly config: NodeConfig; readonly identity: NodeIdentity; readonly options: MachineOptions },
+async function startLedger(
+  given: Pick<Machine, "identity" | "threads"> & { readonly config: NodeConfig; readonly options: MachineOptions },
   cleanups: Cleanup[],
-) {
-  const threads = createThreads({ count: config.threads, modules: options.modules, log: options.log, program: options.threadProgram });
-  const parts = await loadNodeParts(options.modules);
-  const shardWorkers = await startShardWorkers(parts, config.shardWorkers ?? 0, cleanups);
-  const proofVerifiers = createVerifiers(parts);
-  cleanups.push({ name: "proof verifiers", run: proofVerifiers.stop });
-  const chain = { ...chainOf(identity.genesis, config, options.modules), shardThreads: shardWorkers, proofVerifiers };
-  const application = await createApplication(chain, options.log);
-  const startDue = (): void => application.ledger && proofVerifiers.startDue(application.ledger.modules);
-  startDue();
-  application.listen({ onExecuted: startDue });
-  return { parts, chain, application, shardWorkers, proofVerifiers, threads };
+): Promise<NodeLedger> {
+  const { config, identity, options, threads } = given;
+  const { genesis, bls, sealing } = identity;
+  const { modules, log } = options;
+  const connectionsMax = socketBudget(config.listen).rpcConnectionsMax;
+  const half = await import("../ledger/local.ts");
+  return half.startLedger({ config, genesis, modules, bls, suite: sealing?.suite, connectionsMax, threads, log }, cleanups);
 }
 
-/** SH3: they start before the ledger, which may need them for its genesis. */
-async function startShardWorkers(parts: readonly NodePart[], count: number, cleanups: Cleanup[]): Promise<ShardWorkers | undefined> {
-  const workers = count === 0 ? undefined : await parts.find(({ node }) => node.startShardWorkers)?.node.startShardWorkers?.(count);
-  if (workers !== undefined) cleanups.push({ name: "shard workers", run: workers.stop });
-  return workers;
-}
-
-/** The modules listen from the first replayed block on. */
-function startModules(
-  parts: readonly NodePart[],
-  given: Pick<Machine, "identity" | "application" | "store" | "remoteSigner"> & {
-    readonly chain: ApplicationChain;
-    readonly config: NodeConfig;
-    readonly log: Logger;
-  },
-): ModuleHost {
-  const { chain, config, identity, application, store, log } = given;
-  const { ledger, certified, noteProofAwaited, loadModules } = application;
-  const { genesis, chainId, switches } = chain;
-  const { dataDirectory, forecastStepMs, blobsGb, shardWorkers } = config;
+function chainAccessOf({
+  identity,
+  store,
+  remoteSigner,
+  keygen,
+}: Pick<Machine, "identity" | "store" | "remoteSigner" | "keygen">): ChainAccess {
   const { bls, keys, publicKeys } = identity;
   const signBls = keys && ((message: Uint8Array): Uint8Array => bls.sign(keys.blsSecretKey, message));
-  const own = identity.isValidator
-    ? { ed25519PublicKey: publicKeys.ed25519PublicKey, signBls, remoteSigner: given.remoteSigner }
-    : undefined;
-  const shared = { genesis, chainId, certified, store, log, dataDirectory, forecastStepMs, shardWorkers, keepsHistory: config.rpc.history };
-  const contextOf =
-    ledger && ((name: string) => ({ ...shared, noteProofAwaited, blobsGb, bls, own, ledger, loadModules, configured: switches[name] }));
-  const modules = createModuleHost(parts, contextOf);
-  application.listen(modules);
-  return modules;
+  return {
+    store,
+    own: identity.isValidator ? { ed25519PublicKey: publicKeys.ed25519PublicKey, signBls, remoteSigner } : undefined,
+    sealingPublicKey: (keyId) => sealingKeyInUse(keygen, keyId)?.publicKey ?? keygen?.custody?.retiredKey(keyId),
+  };
 }
 
 /** Brings the application and the DKG to the store's final head. */
 async function recover(
-  parts: Pick<Machine, "identity" | "application" | "store" | "validators"> & {
+  parts: Pick<Machine, "identity" | "ledger" | "store" | "validators"> & {
     readonly config: NodeConfig;
     readonly distances: HeightDistances;
     readonly log: Logger;
@@ -274,13 +234,17 @@ async function recover(
     readonly epochMachine: EpochMachine | undefined;
   },
 ): ReturnType<typeof recoverFromStore> {
-  const { config, log, identity, application, store, validators, sealing, epochMachine: epochs } = parts;
+  const { config, log, identity, ledger, store, validators, sealing, epochMachine: epochs } = parts;
   const { genesis, chainId } = identity;
   const directory = config.dataDirectory;
   const recovered = await recoverFromStore({
     store,
-    application: application.application,
-    ask: replayingWith(new LedgerServer(application.application), application.gate),
+    application: ledger.client.view,
+    async ask(request) {
+      const reply = await ledger.replay(request);
+      if ("update" in reply) ledger.client.view.apply(reply.update);
+      return reply;
+    },
     sealing,
     epochs,
     verifyEd25519,

@@ -1,7 +1,7 @@
 /** Warns the operator about declared modules: a version that an upgrade plan names and this node lacks (UP7), a revision below the
  *  latest (RV2), and handlers that have failed (MK8). */
 
-import type { Application } from "../../types/application.ts";
+import type { ApplicationView } from "../../types/application_view.ts";
 import { REVISION_MODULES } from "../../types/modules/revision.ts";
 import { CommandFailure } from "../command/failure.ts";
 import type { ExecutionListener } from "../modules/service.ts";
@@ -16,7 +16,7 @@ export const FAILURE_LOG_INTERVAL_MS = 10_000;
 export type UpgradeCheck = (executedHeight: number, end: (error: Error) => void) => void;
 
 /** Warns once for each plan that needs a missing version. Throws CommandFailure "usage" if the next block needs it already. */
-export function startUpgradeCheck(application: Pick<Application, "query" | "height">, log: Pick<Logger, "warn">): UpgradeCheck {
+export function startUpgradeCheck(application: Pick<ApplicationView, "query" | "height">, log: Pick<Logger, "warn">): UpgradeCheck {
   let warned: string | undefined;
   const check: UpgradeCheck = (executedHeight, end) => {
     const missing = application.query("missingModules");

@@ -57,7 +57,9 @@ export interface ServiceContext {
   readonly bls: BlsBackend;
   /** Undefined on a full node. */
   readonly own: OwnValidator | undefined;
-  readonly store: Pick<Store, "boundary" | "finality" | "oldestHeight" | "snapshots">;
+  readonly store: Pick<Store, "boundary" | "finality" | "oldestHeight"> & {
+    readonly snapshots: Pick<Store["snapshots"], "heights" | "at" | "part" | "parts">;
+  };
   readonly log: Pick<Logger, "info" | "warn">;
 }
 

@@ -15,7 +15,6 @@ import type { NodeConfig, PeerConfig } from "../config/config.ts";
 import { requireValidatorIndex } from "../config/peer_warnings.ts";
 import { type NodeEpochs, unlessFixed } from "../machine/epochs.ts";
 import type { Machine } from "../machine/machine.ts";
-import { exchangesOf } from "../modules/interface.ts";
 import { socketBudget } from "../operator/open_files.ts";
 import type { ArrivalHandlers } from "./arrivals.ts";
 import { closedOptionsOf } from "./closed.ts";
@@ -63,11 +62,11 @@ export function followValidators(
   if (epochs === undefined) return undefined;
   let own = ownNumberOf(epochs);
   let opened = followedEpochsOf(config, machine);
-  let members = machine.application.application.query("candidates").all;
+  let members = machine.application.query("candidates").all;
   return () => {
     // E13: a new address takes effect at once. The table is the same object until it changes.
     const before = members;
-    members = machine.application.application.query("candidates").all;
+    members = machine.application.query("candidates").all;
     if (!epochs.links.refresh() && members === before) return;
     const number = ownNumberOf(epochs);
     if (number === own && opened !== undefined) return network.renumber(peersOf(config, machine));
@@ -89,9 +88,7 @@ function peersOf(config: NodeConfig, machine: Machine): readonly PeerAddresses[]
   if (epochs === undefined) return config.peers.filter(({ validator }) => validator !== undefined || !config.observer).map(namedPeer);
   // A member publishes its address while it is a full node, whose peer id is temporary, so the id is removed. The handshake
   // authenticates the peer.
-  const reported = new Map(
-    application.application.query("candidates").all.map(({ id, address }) => [id, address.replace(/\/p2p\/[^/]*$/, "")]),
-  );
+  const reported = new Map(application.query("candidates").all.map(({ id, address }) => [id, address.replace(/\/p2p\/[^/]*$/, "")]));
   const found = new Map<ValidatorIndex, readonly string[]>();
   for (const validator of epochs.links.sets.slice(1).flatMap(({ validators }) => validators)) {
     const number = epochs.links.numberOf(validator.ed25519PublicKey);
@@ -147,12 +144,11 @@ async function openNetwork(parts: NetworkParts, before: readonly string[], stand
       contacts: config.peers.flatMap(({ validator, addresses }) => (epochs === undefined && validator !== undefined ? [] : addresses)),
       closed: closedOptionsOf(config, machine),
       exchangesAddresses: true,
-      hasFastFinality: () => application.application.query("fastFromHeight") !== undefined,
-      inquiries: machine.modules.hosted.flatMap(({ name, node, service }) => (node.inquiry ? { name, ...node.inquiry(service) } : [])),
-      exchanges: machine.modules.hosted.flatMap(exchangesOf),
+      hasFastFinality: () => application.query("fastFromHeight") !== undefined,
+      ...protocolsOf(machine),
       handlers: {
         ...arrivals,
-        isBuilder: createBuilderCheck(application.application),
+        isBuilder: createBuilderCheck(application),
         currentStatus: () => ownStatusOf(machine),
       },
       limits: { ...(isLocal(config) ? crowdedLimits(genesis.validators.length) : NETWORK_LIMITS), inboundSocketsMax, batchWaitMs },
@@ -176,6 +172,12 @@ async function openNetwork(parts: NetworkParts, before: readonly string[], stand
     );
   }
 }
+
+/** NM7: the modules' code runs beside the ledger. */
+const protocolsOf = ({ protocols, ledger: { host } }: Machine): Pick<NetworkOptions, "inquiries" | "exchanges"> => ({
+  inquiries: protocols.inquiries.map((each) => ({ ...each, read: (response) => host.readInquiry(each.name, response) })),
+  exchanges: protocols.exchanges.map((each) => ({ ...each, respond: (request) => host.respondToExchange(each.protocol, request) })),
+});
 
 /** Whether all addresses are local. Many nodes then share one IP address, so per-address limits do not apply. */
 function isLocal(config: NodeConfig): boolean {

@@ -66,7 +66,9 @@ export function createNumberBook(options: {
     const hasEnded = standing.present.epoch < machine.validators.set.epoch;
     if (!hasEnded && next === machine.next?.set) return false;
     goOn();
-    next = machine.next?.set;
+    // EL4: the closing block is not stored yet. Until then its newcomers keep their numbers as the next set.
+    const isClosing = standing.present.epoch < machine.validators.set.epoch;
+    next = isClosing ? machine.validators.set : machine.next?.set;
     const { before, present } = standing;
     numbers = assign(standing.numbers, [before, present, ...(next === undefined ? [] : [next])]);
     return true;

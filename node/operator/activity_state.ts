@@ -23,8 +23,7 @@ export function activityState(parts: {
   const { peers } = parts.network;
   const { p50Ms, p99Ms } = parts.tracker.finality;
   const { status } = replica;
-  const members =
-    epochs === undefined || epochs.isFixed ? undefined : { ...epochs, members: application.application.query("candidates").all };
+  const members = epochs === undefined || epochs.isFixed ? undefined : { ...epochs, members: application.query("candidates").all };
   const refusal = members && inactiveMessage(members, status);
   return {
     height: status.executedHeight,
@@ -57,7 +56,7 @@ export function standingOf({ keygen, epochs, application }: Pick<Machine, "keyge
       const validatorIndex = validators.findIndex((validator) => isOwnValidator(epochs.own, validator));
       return `epoch ${epoch} has ${validators.length} validators, and this node ${validatorIndex < 0 ? "is not one" : `is v${validatorIndex}`}`;
     };
-    const members = application.application.query("candidates").all;
+    const members = application.query("candidates").all;
     sentences.push(activeValidatorsOf(state.set), next && `the validators are about to change: ${activeValidatorsOf(next.set)}`);
     sentences.push(strangeKeyMessage({ members, own: epochs.own }));
   }

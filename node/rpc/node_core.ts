@@ -1,244 +1,66 @@
-/** Implements `NodeCore`, the RPC's view of the node, from the node's parts. */
+/** Implements `NodeCore`, the RPC's view of the node: what the engine's half gives (engine_core.ts), and the reads of the ledger. */
 
-import type { Replica } from "../../engine/replica/interface.ts";
-import type { StateSyncProgress } from "../../engine/replica/state_sync/interface.ts";
-import type { Network } from "../../p2p/interface.ts";
-import { receiptAt } from "../../storage/indexes/receipt_positions.ts";
-import type { Store } from "../../storage/interface.ts";
-import { NO_BID } from "../../types/blocks/bid.ts";
-import type { Height, TransactionHash } from "../../types/ids.ts";
-import { ANY_STORE } from "../../types/members/members.ts";
-import type { BuiltBlocks } from "../builder/built_blocks.ts";
 import type { BuilderCore } from "../builder/interface.ts";
-import type { NodeIdentity } from "../config/identity.ts";
-import type { UnprovenBlocks } from "../driver/unproven_blocks.ts";
-import type { ViewLog } from "../driver/view_log.ts";
-import type { ReadContents } from "../history/contents.ts";
-import type { HistoryIndexer } from "../history/indexer.ts";
-import type { AdmissionControl } from "../ingress/admission_control.ts";
-import { addressOf } from "../ingress/client_addresses.ts";
-import type { ClientBatches } from "../ingress/client_batches.ts";
-import { createClientRequests } from "../ingress/client_requests.ts";
-import type { TransactionIngress } from "../ingress/transaction_ingress.ts";
-import type { TransactionTracker } from "../ingress/transaction_tracker.ts";
+import type { NodeConfig } from "../config/config.ts";
+import type { Proofs } from "../driver/unproven_blocks.ts";
+import type { NodeHistory } from "../history/setup.ts";
 import type { NodeApplication } from "../machine/application.ts";
-import { type EpochsCore, type NodeEpochs, unlessFixed } from "../machine/epochs.ts";
 import type { MeterReadings } from "../machine/meters.ts";
-import { linkedKeysOf } from "../network/linked_validators.ts";
-import { currentValidators, peerOfValidator, unreachableValidators } from "../network/validator_links.ts";
+import type { ModuleHost } from "../modules/host.ts";
 import { ORDER_LINK_LIMITS } from "../orders/limits.ts";
 import { OrderLinks } from "../orders/order_links.ts";
-import type { NodeCore, StoredBlock, TransactionStatus, UsageCore } from "./core.ts";
+import { extend } from "../threads/stubs.ts";
+import type { NodeCore, UsageCore } from "./core.ts";
+import type { EngineCore } from "./engine_core.ts";
 import { accountResponseOf } from "./readers/account_response.ts";
-import type { RecentSummaries } from "./readers/block_summaries.ts";
-import { COMMIT_WAIT_LIMITS, createCommitCertificates } from "./readers/commit_certificates.ts";
 import { readDiskUsage, watchDiskUsage } from "./readers/disk_usage.ts";
-import { createLanePositions } from "./readers/lane_positions.ts";
-import type { SealedProgress } from "./readers/sealed_progress.ts";
-import { createSealingResponse } from "./readers/sealing_response.ts";
-import { runtimeName, softwareVersion } from "./software.ts";
 
-interface NodeParts {
-  readonly identity: NodeIdentity;
+interface LedgerParts {
+  readonly config: Pick<NodeConfig, "dataDirectory" | "rpc">;
   readonly application: NodeApplication;
-  readonly store: Store;
-  readonly unproven: UnprovenBlocks;
-  readonly replica: Replica;
-  readonly network: Network;
-  readonly ingress: TransactionIngress;
-  readonly admissionControl: Pick<AdmissionControl, "refusalFor" | "admissionRequest">;
-  readonly clientBatches: ClientBatches;
-  readonly tracker: TransactionTracker;
-  readonly sealed: SealedProgress;
-  readonly built: BuiltBlocks;
-  readonly views: ViewLog;
-  /** The kinds of files that modules keep. */
-  readonly fileKinds: readonly string[];
-  readonly isNeededByModule: () => boolean;
-  readonly epochs: NodeEpochs | undefined;
-  readonly remoteSigner: NodeCore["remoteSigner"];
-  readonly summaries: RecentSummaries;
-  readonly meters: MeterReadings;
-  readonly dataDirectory: string;
-  readonly archives?: readonly string[] | undefined;
-  readonly contents: ReadContents | undefined;
-  readonly history: HistoryIndexer | undefined;
+  readonly modules: Pick<ModuleHost, "hosted" | "isNeeded">;
+  readonly history: NodeHistory;
   readonly builder: BuilderCore | undefined;
-  readonly sharedChecks: NodeCore["sharedChecks"];
-  readonly threads?: NodeCore["threads"];
-  readonly checkCounts?: NodeCore["checkCounts"];
-  readonly signatureTables: NodeCore["signatureTables"];
-  readonly stateSync: { readonly progress: StateSyncProgress };
+  readonly meters: Pick<MeterReadings, "executions" | "results">;
+  readonly checkEachWhile: Proofs["checkEachWhile"];
 }
 
-export function createNodeCore(parts: NodeParts): NodeCore {
-  const core = coreWithoutLinks(parts);
-  const orderLinks = parts.application.ledger && new OrderLinks(core, ORDER_LINK_LIMITS);
-  parts.tracker.listener = orderLinks;
-  return Object.assign(core, { orderLinks, network: parts.network, threads: parts.threads, checkCounts: parts.checkCounts });
-}
-
-function coreWithoutLinks(parts: NodeParts): Omit<NodeCore, "orderLinks"> {
-  const { identity, application, store, replica, network, ingress, tracker, sealed } = parts;
-  return {
-    chainId: identity.chainId,
-    genesis: identity.genesis,
-    submit: createClientRequests({ batches: parts.clientBatches, ingress, admissionControl: parts.admissionControl }),
-    closedTo: (connection) => parts.admissionControl.refusalFor(addressOf(connection)),
-    urgentPastLimit: () => ingress.urgent?.pastLimitCount ?? 0,
-    transaction: createStatusReader(parts),
-    sealedTimesOf: sealed.timesOf,
-    acceptedAtMs: (hash) => tracker.acceptedAtMs(hash),
-    waitForFinal: (hash, options) => tracker.wait(hash, options),
-    views: parts.views,
-    viewsOf: (height) => parts.views.viewsOf(height),
-    stateSync: parts.stateSync,
-    ...storeReadersOf(parts),
-    revision: application.revision,
+export function createNodeCore(engine: EngineCore, parts: LedgerParts): NodeCore & { readonly orderLinks: OrderLinks | undefined } {
+  const { application, ledger, certified, revision, isFailedContent } = parts.application;
+  const core = extend(engine, {
+    revision,
     get fastFromHeight() {
-      return application.application.query("fastFromHeight");
+      return application.query("fastFromHeight");
     },
-    account: (...request) => accountOf(parts, ...request),
-    assets: (page) => application.ledger?.query("assets", page),
+    account: (query, choice) =>
+      ledger && accountResponseOf(query, { ledger, certified: certified(choice), waitingNonces: engine.waitingNoncesOf(query.account) }),
+    assets: (page) => ledger?.query("assets", page),
     get epochs() {
-      const epochs = unlessFixed(parts.epochs);
-      return epochs && epochsCoreOf(epochs, parts);
+      const { activation, all: members, convictions } = application.query("candidates");
+      const epochs = activation && engine.epochState;
+      return epochs && { ...epochs, members, convictions, boundary: engine.boundary };
     },
-    contents: parts.contents,
-    history: parts.history,
+    proofs: { whenStored: engine.whenStored, checkEachWhile: parts.checkEachWhile },
+    contents: parts.history.contents,
+    history: parts.history.indexer,
     builder: parts.builder,
-    sharedChecks: parts.sharedChecks,
-    signatureTables: parts.signatureTables,
-    declared: application.ledger?.modules,
-    describeCode: (code) => application.application.describeCode(code),
-    isFailedContent: application.isFailedContent,
-    sealing: createSealingResponse({ replica, store, suite: identity.genesis.parameters.sealingSuite }),
-    get builtBlocks() {
-      return application.application.takesBids ? parts.built.totals : undefined;
-    },
-    get replica() {
-      return replica.status;
-    },
-    remoteSigner: parts.remoteSigner,
-    archives: parts.archives,
-    get oldestHeight() {
-      return store.oldestHeight;
-    },
-    get peers() {
-      return currentValidators(parts, network.peers).peers;
-    },
-    exchanges: { ask: (...request) => network.exchange(...request), peerOf: (key) => peerOfValidator(parts, network.peers, key) },
-    isNeededByModule: parts.isNeededByModule,
-    get unreachable() {
-      return unreachableValidators(unlessFixed(parts.epochs), network.unreachable);
-    },
-    get linkedKeys() {
-      return linkedKeysOf(parts, network.peers);
-    },
-    get finality() {
-      return tracker.finality;
-    },
-    get sealedFinality() {
-      return tracker.sealedFinality;
-    },
-    get opening() {
-      return sealed.opening;
-    },
-    identity: reportedIdentity(identity, application),
-    usage: usageOf(parts),
-  };
+    declared: ledger?.modules,
+    describeCode: (code) => application.describeCode(code),
+    isFailedContent,
+    archives: parts.config.rpc.archives,
+    isNeededByModule: parts.modules.isNeeded,
+    usage: usageOf(engine, parts),
+  } satisfies Partial<NodeCore>);
+  return extend(core, { orderLinks: ledger && new OrderLinks(core, ORDER_LINK_LIMITS) });
 }
 
-function storeReadersOf({ store, unproven: proofs, summaries }: NodeParts) {
-  const certificateAt = (height: Height) => store.finality(height)?.certificate;
+function usageOf(engine: EngineCore, { config, modules, meters, application: { ledger } }: LedgerParts): UsageCore {
+  const fileKinds = modules.hosted.flatMap(({ node }) => node.fileKinds ?? []);
+  const look = () => readDiskUsage(config.dataDirectory, fileKinds);
   return {
-    proofs,
-    blockAt: (height) => blockAt(store, height),
-    commitCertificates: createCommitCertificates({ ...COMMIT_WAIT_LIMITS, certificateAt, proofs }),
-    beatenProof: (epoch, view) => store.beatenProof(epoch, view),
-    recentSummary: summaries.at,
-    heightOf: (hash) => store.heightOf(hash),
-  } satisfies Partial<NodeCore>;
-}
-
-/** The status of a transaction that the store does not have. */
-function unstoredStatus(parts: NodeParts, hash: TransactionHash): TransactionStatus {
-  const { sealed, replica, tracker } = parts;
-  const unproven = unprovenStatus(parts, hash);
-  if (unproven !== undefined) return unproven;
-  const ordered = sealed.locate(hash);
-  if (ordered !== undefined) return { status: "ordered", ...ordered };
-  if (!replica.isPending(hash)) return { status: "unknown", refusal: tracker.droppedBecause(hash) };
-  return { status: "pending", expiryHeight: replica.expiryOf(hash) };
-}
-
-/** SP14: the result of a transaction whose block is not stored as final yet. Such a block has an open lane only. */
-function unprovenStatus({ unproven, store }: NodeParts, hash: TransactionHash): TransactionStatus | undefined {
-  const found = unproven.locate(hash);
-  const receipt = found?.block.receipts.at(found.index);
-  if (found === undefined || receipt === undefined) return undefined;
-  const { index } = found;
-  const { blockHash, header } = found.block;
-  const bid = header.bidHash === NO_BID ? undefined : store.blockByHash(blockHash)?.bid;
-  const place = { lane: "open", position: index, builder: bid?.builder, paid: bid?.value ?? 0n } as const;
-  return { status: "final", height: header.height, index, place, blockHash, code: receipt.code, operationCodes: receipt.operationCodes };
-}
-
-function accountOf(
-  { application, replica }: NodeParts,
-  ...[query, choice]: Parameters<NodeCore["account"]>
-): ReturnType<NodeCore["account"]> {
-  const { ledger, certified } = application;
-  return (
-    ledger && accountResponseOf(query, { ledger, certified: certified(choice), waitingNonces: replica.waitingNoncesOf(query.account) })
-  );
-}
-
-function usageOf({ meters, dataDirectory, store, application, fileKinds }: NodeParts): UsageCore {
-  const look = () => readDiskUsage(dataDirectory, fileKinds);
-  const disk = watchDiskUsage(look, () => performance.now());
-  const { ledger } = application;
-  return { meters, disk, snapshotHeights: () => store.snapshots.heights, tableSizes: ledger && (() => ledger.query("tableSizes")) };
-}
-
-const epochsCoreOf = (
-  { machine, own }: NodeEpochs,
-  { application, store }: { readonly application: NodeApplication; readonly store: Store },
-): EpochsCore => ({
-  machine,
-  // `validator rotate` takes the id from here, so a node that has not reached its signer shows none.
-  own: own?.store === ANY_STORE ? undefined : own,
-  members: application.application.query("candidates").all,
-  convictions: application.application.query("candidates").convictions,
-  boundary: (epoch) => store.boundary(epoch),
-});
-
-function reportedIdentity({ self, genesis }: NodeIdentity, { application }: NodeApplication): NodeCore["identity"] {
-  const what = { applicationName: application.name, runtime: runtimeName(), version: softwareVersion() };
-  return { ...what, validator: self, epoch: genesis.epoch, startedAtMs: performance.now() };
-}
-
-function blockAt(store: Store, height: Height): StoredBlock | undefined {
-  if (height < store.oldestHeight) return undefined;
-  const finality = store.finality(height);
-  const block = store.blockAt(height);
-  if (finality === undefined || block === undefined) return undefined;
-  return { blockHash: finality.blockHash, block, finality, operation: store.operation(height) };
-}
-
-function createStatusReader(parts: NodeParts): NodeCore["transaction"] {
-  const { store } = parts;
-  const lanes = createLanePositions(parts.store, parts.summaries.at);
-  return (hash: TransactionHash): TransactionStatus => {
-    // The store is asked first, because the replica also keeps the bodies of the newest final blocks for a while.
-    const location = store.locate(hash);
-    const finality = location === undefined ? undefined : store.finality(location.height);
-    const operation = location === undefined ? undefined : store.operation(location.height);
-    const receipt = location === undefined || operation === undefined ? undefined : receiptAt(operation, location.index);
-    const place = location === undefined ? undefined : lanes.positionOf(location);
-    if (location === undefined || finality === undefined || receipt === undefined || place === undefined)
-      return unstoredStatus(parts, hash);
-    const { code, operationCodes } = receipt;
-    return { status: "final", ...location, place, blockHash: finality.blockHash, code, operationCodes };
+    meters: { ...engine.diskMeters, executions: meters.executions, results: meters.results },
+    disk: watchDiskUsage(look, () => performance.now()),
+    snapshotHeights: engine.snapshotHeights,
+    tableSizes: ledger && (() => ledger.query("tableSizes")),
   };
 }

@@ -52,7 +52,7 @@ export function startNodeStateSync(
     log,
     submit: inputs.submit,
     rules: {
-      planOf: application.application.planOf,
+      planOf: application.planOf,
       chainId: identity.chainId,
       bls: identity.bls,
       commonHeightsApart: distances.commonHeightsApart,

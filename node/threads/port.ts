@@ -14,6 +14,7 @@ export interface SendOptions {
 export interface Port<Out, In> {
   /** True while less than the bound waits. The next message is then taken, whatever its size. */
   readonly hasRoom: boolean;
+  readonly isClosed: boolean;
   /** Returns false, and sends nothing, if there is no room. */
   trySend(message: Out, options?: SendOptions): boolean;
   /** For messages that are bounded by other means, such as responses. Throws if there is no room. */
@@ -41,7 +42,7 @@ export interface PortEnd<Out, In> {
 }
 
 /** Without content, it says that there is room again. */
-type Envelope<Message> = readonly [bytes: number, message: Message] | readonly [];
+type Envelope<Message> = readonly [bytes: number, message: Message, sequence: number] | readonly [];
 
 interface Mailbox<Message> {
   readonly envelopes: Envelope<Message>[];
@@ -80,6 +81,10 @@ class OpenPort<Out, In> implements Port<Out, In> {
   readonly #onError: (error: unknown) => void;
   #handle: ((message: In) => void) | undefined;
   #isHandling = false;
+  #sentCount = 0;
+  #handledCount = 0;
+  /** On Deno, `poll` can get a message while an earlier one is on its way to the listener. */
+  readonly #early = new Map<number, readonly [bytes: number, message: In, sequence: number]>();
   #room: PromiseWithResolvers<void> | undefined;
 
   constructor(end: PortEnd<Out, In>, onError: (error: unknown) => void) {
@@ -87,21 +92,21 @@ class OpenPort<Out, In> implements Port<Out, In> {
     this.#onError = onError;
   }
 
-  get #isClosed(): boolean {
+  get isClosed(): boolean {
     return Atomics.load(this.#end.cells, CLOSED) === 1;
   }
 
   get hasRoom(): boolean {
     const { cells, side, bytesMax } = this.#end;
-    return Atomics.load(cells, side) < bytesMax || this.#isClosed;
+    return Atomics.load(cells, side) < bytesMax || this.isClosed;
   }
 
   trySend(message: Out, { bytes = 0, transfer }: SendOptions = {}): boolean {
-    if (this.#isClosed) return true;
+    if (this.isClosed) return true;
     if (!this.hasRoom) return false;
     const counted = MESSAGE_BYTES + Math.ceil(bytes);
     Atomics.add(this.#end.cells, this.#end.side, counted);
-    this.#post([counted, message], transfer);
+    this.#post([counted, message, this.#sentCount++], transfer);
     return true;
   }
 
@@ -122,7 +127,7 @@ class OpenPort<Out, In> implements Port<Out, In> {
     if ("inbox" in wire) wire.outbox.deliver?.();
     for (;;) {
       const waiting = Atomics.load(cells, side);
-      if (this.#isClosed) return false;
+      if (this.isClosed) return false;
       if (waiting < (goal === "room" ? bytesMax : 1)) return true;
       if ("inbox" in wire || Atomics.wait(cells, side, waiting, stalledMs) === "timed-out") return false;
     }
@@ -165,13 +170,20 @@ class OpenPort<Out, In> implements Port<Out, In> {
   }
 
   #receive(envelope: Envelope<In>): void {
-    if (envelope.length === 0 || this.#isClosed) {
+    if (envelope.length === 0 || this.isClosed) {
       this.#room?.resolve();
       this.#room = undefined;
       return;
     }
+    const early = this.#early.set(envelope[2], envelope);
+    for (let next = early.get(this.#handledCount); next !== undefined && !this.isClosed; next = early.get(this.#handledCount)) {
+      early.delete(this.#handledCount++);
+      this.#deliver(next[1], next[0]);
+    }
+  }
+
+  #deliver(message: In, bytes: number): void {
     const { cells, side, bytesMax } = this.#end;
-    const [bytes, message] = envelope;
     this.#isHandling = true;
     try {
       this.#handle?.(message);
@@ -183,6 +195,6 @@ class OpenPort<Out, In> implements Port<Out, In> {
     }
     const before = Atomics.sub(cells, 1 - side, bytes);
     Atomics.notify(cells, 1 - side);
-    if (before >= bytesMax && before - bytes < bytesMax && !this.#isClosed) this.#post([]);
+    if (before >= bytesMax && before - bytes < bytesMax && !this.isClosed) this.#post([]);
   }
 }

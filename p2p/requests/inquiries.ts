@@ -107,7 +107,7 @@ function createAsker<Answer>({ protocol, responseBytes, isLasting, read }: Quest
       stream = await connection.newStream(protocol, { signal: deadline.signal });
       const bytes = await createMessageReader(stream, responseBytes).next(deadline.signal);
       if (bytes?.length !== responseBytes) throw new Error(`the answer has ${responseBytes} bytes`);
-      asking.answer = read(bytes, nowMs() - askedMs);
+      asking.answer = await read(bytes, nowMs() - askedMs);
     } catch (error) {
       asking.isUnsupported = error instanceof Error && error.name === "UnsupportedProtocolError";
       asking.answer = undefined;

@@ -26,6 +26,7 @@ import { HISTORY_LIMITS } from "../../storage/limits.ts";
 import { deriveAccounts } from "../../testnet/network_files.ts";
 import { FEE_ASSET, TESTNET_PASSPHRASE } from "../../testnet/parameters.ts";
 import type { FundedAccount } from "../../testnet/transactions.ts";
+import type { Application } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import { type Block, type BlockHeader, PLAIN_BLOCK } from "../../types/blocks/block.ts";
 import { toHex } from "../../types/bytes.ts";
@@ -96,6 +97,11 @@ export function transactionAt(
   return made.transaction.bytes;
 }
 
+function applicationOf({ ledger: { local } }: Machine): Application {
+  assert(local !== undefined, "the ledger is on this thread");
+  return local.application.application;
+}
+
 /** Extends the first validator's store to `height`. `configFiles` are those of all validators. */
 export async function growChain(configFiles: readonly string[], size: ChainSize, height: number): Promise<void> {
   useNativeBytes();
@@ -115,7 +121,7 @@ export async function growChain(configFiles: readonly string[], size: ChainSize,
     };
     // A save has hundreds of heights, and a node syncs its logs every hundred or so.
     const openStore: typeof options.openStore = (store) => openFileStore({ ...store, limits: { framesPerLazySync: 1 } });
-    const machine = await buildMachine(config, { ...options, openStore }, cleanups);
+    const machine = await buildMachine({ ...config, threads: 0 }, { ...options, openStore }, cleanups);
     const { store } = machine;
     const blockHashAt = (at: Height) => store.finality(at)?.blockHash;
     const directory = config.dataDirectory;
@@ -127,7 +133,7 @@ export async function growChain(configFiles: readonly string[], size: ChainSize,
       noteHistory(machine, history, await saveUpTo(maker, next));
       const isLastOwn = next % HEIGHT_DISTANCES.snapshotBlocks === 0 && height - next < HEIGHT_DISTANCES.snapshotBlocks;
       if (isLastOwn || isCommon(store.finalHeight, COMMON_HEIGHTS_APART))
-        await store.saveSnapshot({ ...machine.application.application.snapshot(), keygen: NO_KEYGEN });
+        await store.saveSnapshot({ ...applicationOf(machine).snapshot(), keygen: NO_KEYGEN });
       // The index is written between saves.
       await setImmediate();
     }
@@ -174,7 +180,7 @@ const UNSIGNED = { signers: new Uint8Array(SIGNERS_BYTES), signature: new Uint8A
 
 function executeNext(maker: Maker, height: Height, parentHash: BlockHash): Executed {
   const { machine, signers, size } = maker;
-  const { application } = machine.application;
+  const application = applicationOf(machine);
   const { chainId, genesis } = machine.identity;
   const first = transactionCountAt(size, height - 1);
   const length = transactionCountAt(size, height) - first;

@@ -8,9 +8,10 @@ import { shards } from "../../types/shards/shards.ts";
 export const dyingWorkerFileOf = (directory: string): string => join(directory, "dying_worker");
 
 export function withDyingWorker(machine: Machine, directory: string): Machine {
-  const { shardWorkers } = machine;
-  const { application, ledger } = machine.application;
-  if (shardWorkers === undefined) return machine;
+  const { local } = machine.ledger;
+  if (local?.shardWorkers === undefined) return machine;
+  const { shardWorkers } = local;
+  const { application, ledger } = local.application;
   const { execute } = application;
   const file = dyingWorkerFileOf(directory);
   application.execute = (block) => {

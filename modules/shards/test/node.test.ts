@@ -101,7 +101,7 @@ t.test(
     await until("the market is back on the hub", async () => (await venue.shards.status()).markets[0].shard === 0);
 
     const held = await maker.shards.balances();
-    built[0].shardWorkers.open(1).post(new Uint8Array(0));
+    built[0].ledger.local.shardWorkers.open(1).post(new Uint8Array(0));
     t.match(await node.ended, { reason: /shard worker 1 has died/ });
     await node.stop();
     const again = await startLocal(t, configPath);

@@ -5,7 +5,7 @@ import { createEffects } from "../../../node/driver/effects.ts";
 import { passProofRequests } from "../../../node/driver/proof_requests.ts";
 import { createUnprovenBlocks } from "../../../node/driver/unproven_blocks.ts";
 import { createRpcApp } from "../../../node/rpc/app.ts";
-import { createNodeCore } from "../../../node/rpc/node_core.ts";
+import { createEngineCore } from "../../../node/rpc/engine_core.ts";
 import { NO_BID } from "../../../types/blocks/bid.ts";
 import { columnOf } from "../../../types/collections/hash_column.ts";
 import { hashNamed } from "../../support/named_hash.ts";
@@ -44,13 +44,13 @@ t.test("SP14: each block's results are reported once, at its execution", async (
 
 t.test("SP14: a transaction of an unproven block has its result", async (t) => {
   const { unproven } = connected();
-  const core = createNodeCore({
+  const core = createEngineCore({
     unproven,
     store: { locate: () => undefined },
     sealed: { locate: () => undefined },
     replica: { isPending: () => false },
     identity: { genesis: fakeCore().genesis },
-    application: { application: {} },
+    application: {},
     summaries: {},
     tracker: { droppedBecause: () => undefined },
   });

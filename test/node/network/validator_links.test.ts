@@ -42,7 +42,7 @@ function machineOf(name: string, next?: ValidatorSet) {
   const epochs = { machine, links, own: { ed25519PublicKey: keyOf(name), blsPublicKey: new Uint8Array(48), store: ANY_STORE } };
   return {
     members,
-    machine: { identity: { genesis }, epochs, application: { application: { query: () => members } } } as unknown as Machine,
+    machine: { identity: { genesis }, epochs, application: { query: () => members } } as unknown as Machine,
   };
 }
 

@@ -1,0 +1,211 @@
+/** TH7: the ledger's half of a node. It is the same code on the main thread and on its own. */
+
+import { LedgerServer } from "../../engine/replica/ledger/server.ts";
+import { assert } from "../../types/assert.ts";
+import { fees } from "../../types/fees/fees.ts";
+import type { BuilderAccess, BuilderEvents } from "../builder/interface.ts";
+import { type BuilderParts, createBuilderParts } from "../builder/setup.ts";
+import { type NodeHistory, startNodeHistory } from "../history/setup.ts";
+import type { OutcomeListener } from "../ingress/transaction_tracker.ts";
+import { type ApplicationChain, chainOf, createApplication, type NodeApplication } from "../machine/application.ts";
+import { createMeters } from "../machine/meters.ts";
+import { createFailureLog, warnOfOlderRevision } from "../machine/upgrade_watch.ts";
+import { createModuleHost, loadNodeParts, type ModuleHost, type NodePart } from "../modules/host.ts";
+import { exchangesOf, type ShardWorkers } from "../modules/interface.ts";
+import { createVerifiers } from "../modules/proofs/verifiers.ts";
+import type { OrderLinks } from "../orders/order_links.ts";
+import type { EngineCore } from "../rpc/engine_core.ts";
+import { createNodeCore } from "../rpc/node_core.ts";
+import { startRpc } from "../rpc/setup.ts";
+import { type Cleanup, runCleanups } from "../shutdown.ts";
+import type { ChainAccess, LedgerFacts, LedgerHost, LedgerOptions, ModuleProtocols } from "./interface.ts";
+
+export interface HostOptions extends LedgerOptions {
+  readonly onProofsVerified: () => void;
+  readonly beforeRequest?: () => void;
+  /** Ends the node. */
+  readonly fail: (error: unknown) => void;
+}
+
+interface Started {
+  readonly parts: readonly NodePart[];
+  readonly chain: ApplicationChain;
+  readonly application: NodeApplication;
+  readonly shardWorkers: ShardWorkers | undefined;
+}
+
+/** Resolves with the application at genesis. Whatever it starts, now or later, is added to `cleanups`. */
+export async function startLedgerHost(options: HostOptions, cleanups: Cleanup[]): Promise<Host> {
+  const { config, genesis, modules, log, fail } = options;
+  const parts = await loadNodeParts(modules);
+  const shardWorkers = await startShardWorkers(parts, config.shardWorkers ?? 0, cleanups);
+  void shardWorkers?.died.then(fail);
+  const proofVerifiers = createVerifiers(parts);
+  cleanups.push({ name: "proof verifiers", run: proofVerifiers.stop });
+  void proofVerifiers.failed.then(fail);
+  proofVerifiers.onResult(options.onProofsVerified);
+  const chain = { ...chainOf(genesis, config, modules), shardThreads: shardWorkers, proofVerifiers };
+  const application = await createApplication(chain, log);
+  const startDue = (): void => application.ledger && proofVerifiers.startDue(application.ledger.modules);
+  startDue();
+  application.listen({ onExecuted: startDue });
+  return new Host(options, { parts, chain, application, shardWorkers }, cleanups);
+}
+
+/** SH3: they start before the ledger, which may need them for its genesis. */
+async function startShardWorkers(parts: readonly NodePart[], count: number, cleanups: Cleanup[]): Promise<ShardWorkers | undefined> {
+  const workers = count === 0 ? undefined : await parts.find(({ node }) => node.startShardWorkers)?.node.startShardWorkers?.(count);
+  if (workers !== undefined) cleanups.push({ name: "shard workers", run: workers.stop });
+  return workers;
+}
+
+export class Host implements LedgerHost, LedgerFacts {
+  readonly started: Started;
+  readonly server: LedgerServer;
+  readonly builder: BuilderEvents | undefined;
+  readonly facts: LedgerFacts = this;
+  readonly outcomes: OutcomeListener = {
+    onExecuted: (blocks) => this.#orderLinks?.onExecuted(blocks),
+    onDropped: (hash, refusal) => this.#orderLinks?.onDropped(hash, refusal),
+  };
+  readonly #options: HostOptions;
+  readonly #cleanups: Cleanup[];
+  /** For each step of the start, the last cleanup before it. */
+  readonly #cleanupBefore = new Map<string, string | undefined>();
+  readonly #meters = createMeters(() => performance.now());
+  readonly #proofConditions: (() => boolean)[];
+  #running: { readonly access: ChainAccess; readonly modules: ModuleHost } | undefined;
+  #history: NodeHistory | undefined;
+  #builder: BuilderParts | undefined;
+  #orderLinks: OrderLinks | undefined;
+
+  constructor(options: HostOptions, started: Started, cleanups: Cleanup[]) {
+    this.#options = options;
+    this.started = started;
+    this.#cleanups = cleanups;
+    this.#proofConditions = [started.application.isCertifiedStale];
+    this.server = new LedgerServer(started.application.application, options.suite);
+    this.builder = options.config.builder && {
+      onProposal: (proposal) => this.#builder?.agent.onProposal(proposal),
+      onBuildable: (opportunity) => this.#builder?.agent.onBuildable(opportunity),
+      onFinal: (blocks) => this.#builder?.agent.onFinal(blocks),
+      onArrival: () => this.#builder?.agent.onArrival(),
+    };
+  }
+
+  get wantsEachProof(): boolean {
+    return this.#proofConditions.some((isWanted) => isWanted());
+  }
+
+  get canFeesChange(): boolean {
+    return this.started.application.ledger?.modules.upgrades.pending?.modules.some(({ id }) => id === fees.id) === true;
+  }
+
+  get expectedUrgentPerSecond(): number | undefined {
+    return this.#running?.modules.expectedUrgentPerSecond();
+  }
+
+  get #modules(): ModuleHost {
+    assert(this.#running !== undefined, "the modules start first");
+    return this.#running.modules;
+  }
+
+  /** The modules listen from the first replayed block on. */
+  async startModules(access: ChainAccess): Promise<void> {
+    this.#cleanupBefore.set("startModules", this.#cleanups.at(-1)?.name);
+    const { config, bls, log } = this.#options;
+    const { parts, chain, application } = this.started;
+    const { ledger, certified, noteProofAwaited, loadModules } = application;
+    const { genesis, chainId, switches } = chain;
+    const { dataDirectory, forecastStepMs, blobsGb, shardWorkers } = config;
+    const { store, own } = access;
+    const shared = {
+      genesis,
+      chainId,
+      certified,
+      store,
+      log,
+      dataDirectory,
+      forecastStepMs,
+      shardWorkers,
+      keepsHistory: config.rpc.history,
+    };
+    const contextOf =
+      ledger && ((name: string) => ({ ...shared, noteProofAwaited, blobsGb, bls, own, ledger, loadModules, configured: switches[name] }));
+    const modules = createModuleHost(parts, contextOf);
+    application.listen(modules);
+    this.#running = { access, modules };
+    this.#cleanups.push({ name: "modules", run: async () => modules.stop() });
+  }
+
+  async endReplay(): Promise<ModuleProtocols> {
+    const { log, onProofsVerified, fail } = this.#options;
+    const { application } = this.started;
+    const { hosted } = this.#modules;
+    this.#modules.startDue();
+    // Metering starts only now, because replayed blocks would look like a burst.
+    application.listen(this.#meters.execution);
+    application.listen(createFailureLog(log));
+    application.gate.follow({ onLoaded: onProofsVerified, onFailure: fail });
+    warnOfOlderRevision(application, log);
+    return {
+      inquiries: hosted.flatMap(({ name, node, service }) => (node.inquiry ? { name, ...node.inquiry(service) } : [])),
+      exchanges: hosted.flatMap(exchangesOf),
+    };
+  }
+
+  async serve(engine: EngineCore, builderAccess: BuilderAccess | undefined): Promise<string> {
+    assert(this.#running !== undefined, "the modules start first");
+    const { access, modules } = this.#running;
+    const { config, genesis, suite, log } = this.#options;
+    const { application } = this.started;
+    const history = startNodeHistory({ config, application, access, suite, log });
+    this.#history = history;
+    this.#cleanups.push({ name: "history", run: async () => history.indexer?.stop() });
+    this.#cleanupBefore.set("serve", this.#cleanups.at(-1)?.name);
+    const builder =
+      builderAccess && config.builder && createBuilderParts({ genesis, application, config: config.builder, access: builderAccess });
+    this.#builder = builder;
+    this.#cleanups.push({ name: "builder", run: () => builder?.agent.stop() });
+    const checkEachWhile = (isWanted: () => boolean): void => void this.#proofConditions.push(isWanted);
+    const core = createNodeCore(engine, {
+      config,
+      application,
+      modules,
+      history,
+      builder: builder?.core,
+      meters: this.#meters,
+      checkEachWhile,
+    });
+    this.#orderLinks = core.orderLinks;
+    const server = await startRpc({ ...this.#options, core, modules: modules.hosted });
+    this.#cleanups.push({ name: "rpc", run: () => server.stop() });
+    return server.url;
+  }
+
+  async stopFrom(step: "startModules" | "serve"): Promise<void> {
+    const before = this.#cleanupBefore.get(step);
+    if (this.#cleanupBefore.delete(step)) await runCleanups(this.#cleanups, this.#options.log, before);
+  }
+
+  async readInquiry(name: string, response: Uint8Array): Promise<unknown> {
+    const hosted = this.#modules.hosted.find((each) => each.name === name);
+    return hosted?.node.inquiry?.(hosted.service).read(response);
+  }
+
+  respondToExchange(protocol: string, request: Uint8Array): Promise<Uint8Array> {
+    const exchange = this.#modules.hosted.flatMap(exchangesOf).find((each) => each.protocol === protocol);
+    assert(exchange !== undefined, "the network has only the protocols of our modules");
+    return exchange.respond(request);
+  }
+
+  async fileBytes(): Promise<number> {
+    return this.#modules.bytes + (this.#history?.indexer?.bytes ?? 0);
+  }
+
+  onFinal(blocks: Parameters<LedgerHost["onFinal"]>[0]): void {
+    this.started.application.noteFinal(blocks, performance.now());
+    this.#history?.indexer?.noteFinal();
+    this.#modules.onFinal();
+  }
+}
