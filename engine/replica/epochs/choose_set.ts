@@ -27,8 +27,8 @@ export interface Choice {
   readonly observed?: Readiness | undefined;
   /** E44: the epoch has to end even if no validator changes. */
   readonly isEndDue?: boolean;
-  /** E23: an absent member has `answerMs` to report back before it is removed. */
-  readonly isAnswerAwaited?: boolean | undefined;
+  /** E23: an absent member gets time to report back before it is removed. `height` is the current block's. */
+  readonly answerWait?: { readonly height: number } | undefined;
   /** E43: only removes slashed members. */
   readonly isSlashedOnly?: boolean;
 }
@@ -108,7 +108,7 @@ interface Change {
   readonly apply: (chosen: readonly Validator[]) => readonly Validator[];
 }
 
-function changesOf({ present, members, nowMs, absent, parameters, isRequeuing, observed, isAnswerAwaited }: Choice): readonly Change[] {
+function changesOf({ present, members, nowMs, absent, parameters, isRequeuing, observed, answerWait }: Choice): readonly Change[] {
   const byMember = new Map(present.map((validator) => [memberBindingOf(validator).member, validator]));
   const quorum = (votes: readonly AdmissionVote[]): number | undefined => {
     const counted = votes.filter(({ member, timeMs }) => byMember.has(member) && timeMs + parameters.voiceMs > nowMs);
@@ -134,7 +134,7 @@ function changesOf({ present, members, nowMs, absent, parameters, isRequeuing, o
     const apply: Change["apply"] = (chosen) => chosen.filter((validator) => validator !== active);
     if (convictedMs > 0) return { type: "going", rank: 0, atMs: convictedMs, apply };
     if (isGoing) return { type: "going", rank: 1, atMs: leavingMs > 0 ? leavingMs : (expelledMs ?? requestedMs), apply };
-    if (isAnswerAwaited === true && nowMs < absentMs + parameters.answerMs) return undefined;
+    if (answerWait !== undefined && mayStillAnswer(member, parameters, { ...answerWait, nowMs })) return undefined;
     return absentMs > 0 ? { type: "absence", rank: 1, atMs: absentMs, apply } : undefined;
   }
   const changes = members.flatMap((member) => {
@@ -183,4 +183,14 @@ const validatorFor = ({ id, keys, store }: Member): Validator => ({ ...keys, wei
 function nameOf(validator: Validator): string {
   const { blsPublicKey, ed25519PublicKey, sealingPublicKey } = validator;
   return `${blsPublicKey.join()} ${ed25519PublicKey} ${sealingPublicKey.join()} ${memberBindingOf(validator).store}`;
+}
+
+/** E23: time alone would not do, since it also passes during a halt, when no report can be ordered. */
+function mayStillAnswer(
+  { absentMs, lostHeight }: Member,
+  { answerMs, absenceHeights }: MembersParameters,
+  { height, nowMs }: { readonly height: number; readonly nowMs: number },
+): boolean {
+  const answerHeights = Math.floor(absenceHeights / 8);
+  return nowMs < absentMs + answerMs || height < lostHeight + absenceHeights + answerHeights;
 }

@@ -191,7 +191,7 @@ export function createEpochMachine(options: {
   }
 
   /** E1: selects the next validator set if a change is requested and due. */
-  function selectSetIfDue({ header: { timeMs }, members, isAnswerAwaited }: EpochBlock, observed: Readiness | undefined): void {
+  function selectSetIfDue({ header: { height, timeMs }, members, isAnswerAwaited }: EpochBlock, observed: Readiness | undefined): void {
     if (state.selection !== undefined || timeMs < state.retryMs) return;
     const choose = timeMs < state.startMs + parameters().epochMsMin ? chooseValidatorsEarly : chooseValidators;
     const { set, absent, rules2 } = state;
@@ -203,7 +203,7 @@ export function createEpochMachine(options: {
       parameters: parameters(),
       isRequeuing: rules2 !== undefined,
       observed,
-      isAnswerAwaited,
+      answerWait: isAnswerAwaited === true ? { height } : undefined,
       isEndDue: rules2 !== undefined && rules2.keyHolders === undefined,
     });
     if (chosen === undefined) return;

@@ -44,6 +44,7 @@ const SEALED_HEIGHTS = 16;
 
 export class EpochModel {
   present: ValidatorSetContext;
+  #height = 0;
   /** E23: set from the block after the one that brought `answeredAbsence`. */
   awaitsAnswers = false;
   readonly #parameters: MembersParameters;
@@ -112,6 +113,7 @@ export class EpochModel {
   /** Called after the block's readiness proofs. `members` is the table before the block. */
   take(header: BlockHeader, members: readonly Member[]): void {
     const { height, view, timeMs } = header;
+    this.#height = height;
     if (isClosing(header) && this.#cut !== undefined) {
       this.#key?.close({
         next: this.waiting,
@@ -247,7 +249,9 @@ export class EpochModel {
     if (mayCome && isTrusted && (!isSeated || missingFrom([seat], present).length > 0)) return { member, turn: [2, queuedMs], seat };
     if (!isSeated) return undefined;
     if (convictedMs > 0) return { member, turn: [0, convictedMs], seat: undefined };
-    const sinceMs = goingMs ?? (this.awaitsAnswers && nowMs - absentMs < this.#parameters.answerMs ? 0 : absentMs);
+    const { answerMs, absenceHeights } = this.#parameters;
+    const isEarly = nowMs - absentMs < answerMs || this.#height - row.lostHeight < Math.floor((9 * absenceHeights) / 8);
+    const sinceMs = goingMs ?? (this.awaitsAnswers && isEarly ? 0 : absentMs);
     return sinceMs === 0 ? undefined : { member, turn: [1, sinceMs], seat: undefined, isAbsence: goingMs === undefined };
   }
 }

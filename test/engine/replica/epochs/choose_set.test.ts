@@ -140,3 +140,9 @@ t.test("E1, E22: chooseValidatorsEarly: only for a slashed member that can go", 
     [4, undefined, undefined],
   );
 });
+
+t.test("E23: an absent member has both time and blocks to report back, so a halt does not use its wait up", async (t) => {
+  const absent = [memberOf(5, { lostTurns: 8, lostHeight: 100, absentMs: 5_000 })];
+  const chosenAt = (height: number, nowMs: number) => choose(5, absent, { answerWait: { height }, nowMs });
+  t.same([chosenAt(11_349, 3_600_000), chosenAt(11_350, 5_999), chosenAt(11_350, 6_000)], [undefined, undefined, all(4)]);
+});
