@@ -5,13 +5,15 @@
 import { assert } from "../types/assert.ts";
 import { ValidatorIndex, type View } from "../types/ids.ts";
 import { backedOffDeltaMs, type DelayEstimate, deltaMsOf, measureDelay, NO_ESTIMATE } from "./delay_estimate.ts";
-import { type DelayBounds, leastDeltaMsOf } from "./distance.ts";
+import type { DelayBounds } from "./distance.ts";
 import type { LeaderStatus } from "./interface.ts";
 
 /** LT3: budgets are renewed after this many rotations. The view number decides, so all validators renew them together. */
 export const BUDGET_ROUNDS = 16;
-/** LT3: each rotation adds at least this part of the median estimate, or of twice the least Δ, to a budget. */
+/** LT3: each rotation adds at least this part of the median estimate, or of twice `deltaMsMin`, to a budget. */
 const ALLOWANCE_DELTAS = 1 / 3;
+/** LT6: and at least this many round trips. */
+const ALLOWANCE_ROUND_TRIPS = 4 / 3;
 /** LT3: a view that ends in a KC uses at least this part of the budget, however short it was. */
 const KEPT_VIEW_COST = 1 / 4;
 /** Parts of the total weight, as divisors. */
@@ -93,12 +95,11 @@ export class LeaderTimes {
   begin(view: View, leader: ValidatorIndex): Turn {
     this.#renewBudgets(view);
     const bounds = this.#bounds;
-    const backedOffMs = (estimate: DelayEstimate): number => backedOffDeltaMs(deltaMsOf(estimate, bounds), this.#doublings, bounds);
-    const deltaMs = this.#reachedBy(THIRD, backedOffMs);
+    const deltaMs = this.#backedOffMs(THIRD, bounds);
     const usualMs = this.#usualMs();
-    // Not Δ: a faulty leader's own estimate and one delayed view of an honest leader are enough to raise that.
-    const medianMs = Math.max(2 * leastDeltaMsOf(bounds), this.#reachedBy(HALF, backedOffMs));
-    const budgetMs = this.#budgetRounds * Math.max(usualMs, ALLOWANCE_DELTAS * medianMs);
+    const { roundTripMs: plannedMs = 0 } = bounds;
+    const allowanceMs = this.#allowanceMs();
+    const budgetMs = this.#budgetRounds * Math.max(usualMs, allowanceMs, ALLOWANCE_ROUND_TRIPS * plannedMs);
     this.#budgetMs = budgetMs;
     const record = this.#leaders[leader] as Leader;
     const { estimate, missed, roundTripMs = 0 } = record;
@@ -106,10 +107,13 @@ export class LeaderTimes {
     const estimateMs = estimate.meanMs === undefined ? 0 : deltaMsOf(estimate, bounds);
     const ownMs = Math.max(missed === undefined ? estimateMs : 0, VIEW_ROUND_TRIPS * roundTripMs);
     const leftMs = Math.floor(usualMs + (1 - spent) * budgetMs);
+    // LT6: what the round trip adds to a budget pays for more views, not for longer ones.
+    const baseBudgetMs = this.#budgetRounds * Math.max(usualMs - plannedMs, allowanceMs);
+    const ownWaitMsMax = Math.min(leftMs, Math.max(VIEW_DELTAS * deltaMs, Math.floor(usualMs + baseBudgetMs)));
     const isSkipped = spent >= 1 && this.#doublings === 0;
     // LT3: the view that uses up a budget ends with it.
     const waitMsMax = isSkipped || this.#doublings > 0 ? Number.POSITIVE_INFINITY : leftMs;
-    const waitMs = (deltas: number): number => Math.min(waitMsMax, Math.max(deltas * deltaMs, Math.min(deltas * ownMs, leftMs)));
+    const waitMs = (deltas: number): number => Math.min(waitMsMax, Math.max(deltas * deltaMs, Math.min(deltas * ownMs, ownWaitMsMax)));
     return {
       view,
       leader,
@@ -117,7 +121,7 @@ export class LeaderTimes {
       proposalWaitMs: waitMs(PROPOSAL_DELTAS),
       quorumWaitMs: waitMs(VIEW_DELTAS),
       // Validators that got its last proposal give it the longer wait of LT4, and the view may need their timeouts.
-      chargedMsMax: Math.max(waitMs(VIEW_DELTAS), Math.min(VIEW_DELTAS * estimateMs, leftMs)) + deltaMs,
+      chargedMsMax: Math.max(waitMs(VIEW_DELTAS), Math.min(VIEW_DELTAS * estimateMs, ownWaitMsMax)) + deltaMs,
       isSkipped,
       usualMs,
       budgetMs,
@@ -181,6 +185,18 @@ export class LeaderTimes {
     // A first turn also includes the start of processes and links.
     const sampleMsMax = meanMs === undefined ? Math.max(turn.deltaMs, deltaMsOf(NO_ESTIMATE, this.#bounds)) : turn.quorumWaitMs;
     leader.estimate = measureDelay(leader.estimate, Math.min(tookMs, sampleMsMax), this.#bounds);
+  }
+
+  #backedOffMs(part: number, bounds: DelayBounds): number {
+    return this.#reachedBy(part, (estimate) => backedOffDeltaMs(deltaMsOf(estimate, bounds), this.#doublings, bounds));
+  }
+
+  /** LT3: the least that a rotation adds to a budget, whatever the round trip. */
+  #allowanceMs(): number {
+    const { deltaMsMin, deltaMsMax } = this.#bounds;
+    // Not Δ: a faulty leader's own estimate and one delayed view of an honest leader are enough to raise that.
+    const medianMs = Math.max(2 * deltaMsMin, this.#backedOffMs(HALF, { deltaMsMin, deltaMsMax }));
+    return ALLOWANCE_DELTAS * medianMs;
   }
 
   /** LT6: faulty leaders can add a round trip to the views of their successors, which must not raise their own budgets. */

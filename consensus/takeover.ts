@@ -1,16 +1,39 @@
-/** R5, reason 7. A node that has just got a remote signer's lease (RS10) has measured no leader, and its waits begin anew. If the
- *  leader is down and the TC needs this validator, the chain would wait 8 × the least Δ in a view that the others have given up. */
+/** What a node with a remote signer's lease concludes from the votes of others. */
 
-import { timeoutPayload } from "../types/votes/vote.ts";
+import { timeoutPayload, type VotePayload } from "../types/votes/vote.ts";
+import type { TreeBlock } from "./block_tree.ts";
 import { canSign, type Machine, weightOf } from "./machine.ts";
 
-/** More than a third of the weight includes an honest validator. Only timeouts that came over their signer's own link count, since
- *  their signatures are not verified yet. */
+/** A faulty leader can choose a time that only just passes R14 elsewhere, so a small difference between clocks shows nothing. */
+const CLOCK_MARGIN_MS = 500;
+
+/** R5, reason 7. A node that has just got the lease (RS10) has measured no leader, and its waits begin anew. If the leader is down and
+ *  the TC needs this validator, the chain would wait 8 × the least Δ in a view that the others have given up. */
 export function hasTakenOverLostView(machine: Machine): boolean {
-  const { epoch, view, votes, options } = machine;
+  const { epoch, view } = machine;
   if (!machine.isTakingOver || !canSign(machine) || machine.tree.ofView(view).length > 0) return false;
-  const timedOut = votes
-    .slotsFor(timeoutPayload(epoch, view))
+  return hasHonestVote(machine, timeoutPayload(epoch, view));
+}
+
+/** RS13: an honest validator has voted for this block, although by our clock that is `earlyMs` too early (R14). */
+export function showsClockBehind(machine: Machine, { blockHash, proposal }: TreeBlock, earlyMs: number): boolean {
+  if (earlyMs <= CLOCK_MARGIN_MS) return false;
+  const { epoch, view, height } = proposal.header;
+  return (["vote", "fastVote"] as const).some((kind) => hasHonestVote(machine, { kind, epoch, view, height, blockHash }));
+}
+
+/** RS13: an honest validator has voted or timed out, although by our clock the chain begins only in `earlyMs`. */
+export function hasBegunWithoutUs(machine: Machine, earlyMs: number): boolean {
+  const { epoch, view, tree } = machine;
+  if (tree.ofView(view).some((block) => showsClockBehind(machine, block, earlyMs))) return true;
+  return earlyMs > CLOCK_MARGIN_MS && hasHonestVote(machine, timeoutPayload(epoch, view));
+}
+
+/** More than a third of the weight includes an honest validator. Only votes that came over their signer's own link count, since their
+ *  signatures are not verified yet. */
+function hasHonestVote(machine: Machine, ballot: VotePayload): boolean {
+  const voters = machine.votes
+    .slotsFor(ballot)
     .flatMap(({ vote, from }) => (from.type === "validator" && from.validator === vote.validator ? vote.validator : []));
-  return 3 * weightOf(machine, timedOut) > options.validators.totalWeight;
+  return 3 * weightOf(machine, voters) > machine.options.validators.totalWeight;
 }

@@ -55,6 +55,7 @@ export function statusOf(context: Context): ReplicaStatus {
     consecutiveTimeouts: status.consecutiveTimeouts,
     heardFrom: status.heardFrom,
     awaitedVotes: status.awaitedVotes,
+    isClockBehind: status.isClockBehind,
     awaitedTimeMs: status.awaitedTimeMs,
     waitingFor: waitingForOf(context, status, isCatchingUp),
     ...(context.lease === undefined ? {} : { lease: leaseStatusOf(context.lease) }),

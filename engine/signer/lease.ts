@@ -70,7 +70,9 @@ export function isLeaseOver(lease: Lease, holder: Holder, nowMs: number): boolea
   if (isCutOff || !own.canWork) holder.faultMs = nowMs;
   if (nowMs - holder.faultMs >= STEADY_MS) lease.replacements = 0;
   const graceMs = LEASE_GRACE_MS * 2 ** Math.min(lease.replacements, GRACE_DOUBLINGS_MAX);
-  if (standby === undefined || nowMs - holder.sinceMs < graceMs) return false;
+  // A later holder may only be catching up with what it has missed during the takeover.
+  const isUnfitFromStart = !own.canWork && holder.lease === 1;
+  if (standby === undefined || (nowMs - holder.sinceMs < graceMs && !isUnfitFromStart)) return false;
   const isReplaced = isCutOff || (!own.canWork && isInStep(standby.report, own.finalHeight));
   if (isReplaced) lease.replacements += 1;
   return isReplaced;

@@ -35,6 +35,7 @@ const OBSTACLE_MESSAGES: Readonly<Record<VoteObstacle, string>> = {
   noSteps: "a write to its data directory does not end; check the disk",
   stuckWorkers: "a signature worker gives no results; check its load and its memory",
   clockSetBack: "its clock was set back, so proposals seem to come from the future; check its time service",
+  clockBehind: "others vote for blocks that are too far ahead of its clock; check its time service",
   noPeers: "it hears no other validator; check its network",
   missedProposals: "proposals arrive and get no vote; check its clock and its load",
   noVotes: "it has signed in no new view for a while; `sealstone why` says what the chain waits for",

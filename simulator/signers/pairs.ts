@@ -131,7 +131,8 @@ export class Pairs {
       isDeaf: () => own.isDeaf,
       report: () => {
         const { epoch, finalHeight, isCatchingUp, hasDiverged } = replica.status;
-        const canWork = this.#canVote(parts, own, watch) && !isCatchingUp && !hasDiverged;
+        // A real holder that lacks a few blocks reports no fault, and the signer replaces one that stays behind.
+        const canWork = this.#canVote(parts, own, watch) && (own.isActive || !isCatchingUp) && !hasDiverged;
         return { epoch, finalHeight, hasQuorum: this.#hasQuorum(parts, pair.validator), canWork };
       },
     });

@@ -186,6 +186,13 @@ t.test("LT6: a leader that adds a round trip to its successor's views does not r
   t.match(play(BUDGET_ROUNDS, ({ leader }) => ({ ms: leader < 2 ? 600 : 300 })).at(-1), { usualMs: 300, budgetMs: 6_400 });
 });
 
+t.test("LT6: a leader that uses all of each wait gets no more than 3Δ from the budget for a distance", async (t) => {
+  const { play } = modelOf(equal(4), { ...BOUNDS, roundTripMs: 300 });
+  play(2 * BUDGET_ROUNDS, () => ({ ms: USUAL_MS }));
+  const turns = play(BUDGET_ROUNDS, ({ leader, proposalWaitMs }) => ({ ms: leader === 3 ? proposalWaitMs - 1 : USUAL_MS }));
+  t.equal(Math.max(...turns.map(({ proposalWaitMs }) => proposalWaitMs)), 1_125);
+});
+
 t.test("LT6: a large deltaMsMin states no distance", async (t) => {
   const { play } = modelOf(equal(4), { ...BOUNDS, deltaMsMin: 600 });
   t.equal(play(BUDGET_ROUNDS, ({ leader }) => ({ ms: leader < 2 ? 600 : 300 })).at(-1).usualMs, 600);

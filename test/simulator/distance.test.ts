@@ -33,7 +33,7 @@ const NO_BLOCKS = [{ kinds: ["proposal"], peers: [0] }];
 
 t.test("LT4, UA9: a leader whose fetch of each parent takes longer than 2Δ keeps half of its share", async (t) => {
   const scenario = attacked("oneDistant", NO_BLOCKS, { faultsMs: 18_000 });
-  const protocol = { ...scenario.protocol, roundTripMs: 60, resendMs: 500 };
+  const protocol = { ...scenario.protocol, deltaMsMin: 120, roundTripMs: 60, resendMs: 500 };
   const { violation, speed } = runScenario({ ...scenario, protocol, expectSpeed: { fromMs: 4_000 } }, { modules: [] });
   t.same([violation, speed.leader.validator], [undefined, 0]);
 });

@@ -12,7 +12,7 @@ const NO_VOTE_DELTAS = 4;
 
 /** noSteps: inputs wait, as behind a write that hangs. noPeers: no validator is heard. missedProposals: proposals arrive and get no
  *  vote. noVotes: none of these, so the chain may be halted for another reason. */
-export type VoteObstacle = "noSteps" | "stuckWorkers" | "clockSetBack" | "noPeers" | "missedProposals" | "noVotes";
+export type VoteObstacle = "noSteps" | "stuckWorkers" | "clockSetBack" | "clockBehind" | "noPeers" | "missedProposals" | "noVotes";
 
 export interface VoteSample {
   readonly nowMs: number;
@@ -20,7 +20,7 @@ export interface VoteSample {
   readonly leaseMs: number;
   /** How long a signature worker has had checks and given no result. */
   readonly workerSilentMs: number;
-  readonly status: Pick<ReplicaStatus, "lease" | "waitingFor" | "deltaMs">;
+  readonly status: Pick<ReplicaStatus, "lease" | "waitingFor" | "deltaMs" | "isClockBehind">;
   readonly hasWaitingInputs: boolean;
   /** The weights of the present set, ours included, by the numbers that senders have. */
   readonly weights: readonly number[];
@@ -75,6 +75,7 @@ export class VoteWatch {
     const isVoter = status.lease === "active" && this.#isInSet && status.waitingFor !== "stopped";
     const isDue = isVoter ? status.waitingFor !== "idle" && status.waitingFor !== "genesisTime" : status.lease === "waiting";
     if (!isDue) this.#settledMs = nowMs;
+    if (isVoter && status.isClockBehind === true) return "clockBehind";
     if (isVoter && (this.#grantedMs === undefined || nowMs - this.#grantedMs >= NO_VOTE_MS)) {
       // One of two validators cannot tell which of them is cut off.
       if (!sample.hearsValidator && weights.filter((weight) => weight > 0).length > 2) return "noPeers";

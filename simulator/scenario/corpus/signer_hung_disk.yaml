@@ -6,7 +6,7 @@ name: signer_hung_disk
 seed: 5721
 validators: 4
 topology: { type: uniform, delayMs: [148, 150] }
-protocol: { roundTripMs: 300, deltaMsMax: 10s, heartbeatMs: 1s, resendMs: 2400 }
+protocol: { roundTripMs: 300, deltaMsMax: 10s, heartbeatMs: 1s, resendMs: 1500 }
 workload: { perSecond: 4, mix: { transfer: 1 } }
 signers:
   validators: [0]

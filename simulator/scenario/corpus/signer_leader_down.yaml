@@ -3,10 +3,10 @@
 # yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: signer_leader_down
-seed: 5725
+seed: 5726
 validators: 4
 topology: { type: uniform, delayMs: [148, 150] }
-protocol: { roundTripMs: 300, deltaMsMax: 10s, heartbeatMs: 1s, resendMs: 2400 }
+protocol: { deltaMsMin: 600, roundTripMs: 300, deltaMsMax: 10s, heartbeatMs: 1s, resendMs: 2400 }
 workload: { perSecond: 4, mix: { transfer: 1 } }
 signers:
   validators: [0]

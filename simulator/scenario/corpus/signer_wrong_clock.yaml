@@ -6,7 +6,7 @@ name: signer_wrong_clock
 seed: 5722
 validators: 4
 topology: { type: uniform, delayMs: [148, 150] }
-protocol: { roundTripMs: 300, deltaMsMax: 10s, heartbeatMs: 1s, resendMs: 2400 }
+protocol: { roundTripMs: 300, deltaMsMax: 10s, heartbeatMs: 1s, resendMs: 1500 }
 workload: { perSecond: 2, mix: { transfer: 1 } }
 signers:
   validators: [0]

@@ -22,7 +22,7 @@ t.test("RS12, RS13: when the standby takes over", async (t) => {
     ["it stands below the standby from the start", () => [{}, { finalHeight: 11 }], 5_000],
     ["it stands below the standby later", (nowMs) => [{}, { finalHeight: nowMs < 8_000 ? 10 : 11 }], 9_500],
     ["it is below the standby, but moves", (nowMs) => [{ finalHeight: nowMs }, { finalHeight: nowMs + 5 }], undefined],
-    ["it catches up from far behind", (nowMs) => [{ finalHeight: nowMs, canWork: false }, { finalHeight: 90_000 }], 5_000],
+    ["it catches up from far behind", (nowMs) => [{ finalHeight: nowMs, canWork: false }, { finalHeight: 90_000 }], 250],
     ["it diverges, and the chain waits for it", (nowMs) => [{ canWork: nowMs < 8_000 }, {}], 8_000],
     ["it cannot work, and the standby is further behind", () => [{ finalHeight: 500, canWork: false }, {}], undefined],
     ["it has no quorum", () => [{ hasQuorum: false }, {}], 10_250],
@@ -40,7 +40,7 @@ t.test("RS13: while no holder can vote, each keeps the lease twice as long, unti
     const sent = [...signer.report(1 - holder), ...signer.report(holder, { canWork: second > 240 && second < 305 })];
     if (sent.some(({ type }) => type === "granted")) movedS.push(second);
   }
-  t.same(movedS, [5, 15, 35, 75, 155, 235, 305, 315, 335]);
+  t.same(movedS, [1, 11, 31, 71, 151, 231, 305, 315, 335]);
 });
 
 t.test("RS10, RS12: the next grant has a higher number and all records, and the old lease signs nothing", async (t) => {
