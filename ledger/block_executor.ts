@@ -31,6 +31,7 @@ import { Dispatch } from "./modules/dispatch.ts";
 import { dueTransactionsOf } from "./modules/free_operations.ts";
 import { LongExecutor } from "./modules/long_executor.ts";
 import { PriorityReader } from "./modules/priority.ts";
+import { listPriorityKinds } from "./modules/priority_kinds.ts";
 import { ModuleRuntime } from "./modules/runtime.ts";
 import { PAIR_BYTES, receiptPairs, rootOfPairs } from "./tables/merkle_list.ts";
 import { PENDING_STATES } from "./tables/record_layout.ts";
@@ -38,6 +39,7 @@ import { GroupExecutor } from "./transactions/group_executor.ts";
 import { NOT_RUN } from "./transactions/not_run.ts";
 import { releasePending } from "./transactions/operation_executor.ts";
 import { applyFailures } from "./transactions/routing.ts";
+import { createSenderReader } from "./transactions/sender_state.ts";
 import { type CostTerms, feesOf, gasCounterOf, hidesSpending, spendingOf } from "./transactions/transaction_cost.ts";
 import { TransactionExecutor } from "./transactions/transaction_executor.ts";
 import { TransactionReader } from "./transactions/transaction_reader.ts";
@@ -86,7 +88,10 @@ export class BlockExecutor {
     this.#groups = new GroupExecutor({ state, runtime, executor: this.transactions, feeAsset: parameters.feeAsset });
     this.#proofs = new BlockProofs(terms, runtime, this.#groups);
     dispatch.queries.fees = (transaction) => feesOf(transaction, terms);
-    dispatch.queries.priceRises = () => meter.rises;
+    // MK14: a hook may change its price with any block.
+    dispatch.queries.priceRises = () => meter.rises + (runtime.hasPriceHooks() ? state.meta.height : 0);
+    dispatch.queries.senderState = createSenderReader(terms);
+    dispatch.queries.priorityKinds = () => listPriorityKinds(runtime, dispatch);
     dispatch.queries.gasCounter = () => gasCounterOf(meter);
     dispatch.queries.leaderWork = () => this.#leaderWork;
     dispatch.queries.spending = (transaction) => spendingOf(transaction, terms);

@@ -35,7 +35,7 @@ import type { PairHasher } from "./tables/pair_hasher.ts";
 import { wasmPairHasher } from "./tables/pair_hasher_wasm.ts";
 import { parseSealedTransaction } from "./transactions/sealed_bytes.ts";
 import { parseTransaction, readOpen, signatureOfOpen } from "./transactions/transaction_bytes.ts";
-import { feeOfOpen, gasCounterOf, openHidesSpending, spendingOfOpen } from "./transactions/transaction_cost.ts";
+import { feesOfOpen, gasCounterOf, openHidesSpending, spendingOfOpen } from "./transactions/transaction_cost.ts";
 import { type PlanTrial, tryPlan } from "./upgrades/plan_trial.ts";
 
 export interface LedgerOptions {
@@ -129,7 +129,7 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
       read: readOpen,
       signatureOf: signatureOfOpen,
       check: (bytes, start, end, promised = 0n) => executor.transactions.checkOpen(bytes, start, end, promised, "present"),
-      fee: (bytes, start, end) => feeOfOpen(bytes, start, end, executor.terms),
+      fees: (bytes, start, end) => feesOfOpen(bytes, start, end, executor.terms),
       spending: (bytes, start, end) => spendingOfOpen(bytes, start, end, executor.terms),
       hidesSpending: (bytes, start, end) => openHidesSpending(bytes, start, end, executor.terms),
       priorityClaims: (bytes, start, end) => executor.priority.claimsOf(bytes, start, end),

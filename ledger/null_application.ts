@@ -16,7 +16,7 @@ import type {
   SnapshotPlan,
   StateSnapshot,
 } from "../types/application.ts";
-import { createQuery } from "../types/application.ts";
+import { createQuery, NO_FEES } from "../types/application.ts";
 import { assert } from "../types/assert.ts";
 import { asciiBytes, concatBytes, fromHex, toHex } from "../types/bytes.ts";
 import { hashesOf } from "../types/collections/hash_column.ts";
@@ -124,7 +124,7 @@ const PLAIN: PlainReader = {
   },
   signatureOf: () => undefined,
   check: () => OK,
-  fee: () => 0n,
+  fees: () => NO_FEES,
   spending: () => 0n,
   hidesSpending: () => false,
 };

@@ -20,11 +20,12 @@ import type { DueTransaction, KeyHolder, KeySharing } from "./sealing/key_holder
 import type { SignedKeygenMessage } from "./sealing/keygen.ts";
 import type { KeyId, OpenResult } from "./sealing/sealing.ts";
 import type { Chunk } from "./sync/chunk.ts";
-import type { CheckResult, Refusal, SignatureCheck } from "./transactions/checks.ts";
+import type { CheckResult, Refusal, SignatureCheck, TransactionFees } from "./transactions/checks.ts";
 import type { PlainReader, Span } from "./transactions/plain.ts";
+import type { SenderState } from "./transactions/quotes.ts";
 import type { ValidatorSet, ValidatorSetContext } from "./votes/validator_set.ts";
 
-export type { CheckResult, Refusal, SignatureCheck };
+export type { CheckResult, Refusal, SignatureCheck, TransactionFees };
 
 /** Kinds of transaction, by the first byte of their encoding: the version byte of the codec that reads the rest. */
 export const TRANSACTION_KINDS = { open: 1, sealed: 2, keygen: 3, member: 5, readinessProof: 6, report: 7, handover: 9 } as const;
@@ -270,16 +271,6 @@ export interface EpochDigests {
   readonly candidates: Uint8Array;
 }
 
-/** In the smallest unit of the fee asset. */
-export interface TransactionFees {
-  /** What is taken when it is ordered. */
-  readonly fee: bigint;
-  /** The most that its sender would pay; may be below the fee. */
-  readonly offered: bigint;
-  /** FE3: set where prices move. `fee` is then the most that may be taken, and this is the cost at the floors, by which offers rank. */
-  readonly atFloors?: bigint;
-}
-
 /** FE3: what an offer must cover. "present": the prices of the next block. "ordered": only what execution asks of a transaction that is
  *  ordered already, which is the floors for a sealed one and for one of priority kinds. With fixed fees both are the same. */
 export type OfferRule = "present" | "ordered";
@@ -293,6 +284,10 @@ export interface Queries {
   hidesSpending(transaction: ParsedTransaction): boolean;
   /** L3: once a sender has used nonce n, those up to n − this number fail without a fee. Infinity: no nonce makes another fail. */
   nonceWindow(): number;
+  /** M11: what `check` reads of a sender, or why it can send nothing. */
+  senderState(sender: string): SenderState | Refusal;
+  /** W7: the kinds of operation that can have priority, in the application's own numbers. */
+  priorityKinds(): readonly number[];
   /** FE3: a number that grows whenever a waiting offer may have ceased to cover the present prices. */
   priceRises(): number;
   /** GW17: the work of open transactions that the next blocks are likely to have room for. */
@@ -328,6 +323,8 @@ export const EMPTY_QUERIES: Queries = {
   spending: () => 0n,
   hidesSpending: () => false,
   nonceWindow: () => Number.POSITIVE_INFINITY,
+  senderState: () => ({ code: "unknownSender", canRetry: false, advice: "The application keeps no accounts." }),
+  priorityKinds: () => [],
   priceRises: () => 0,
   leaderWork: () => Number.POSITIVE_INFINITY,
   gasCounter: () => undefined,

@@ -7,7 +7,7 @@ export type Candidates = Omit<CandidateTable, "encode" | "restore">;
 /** The queries whose answers change only with a block. */
 export interface ViewQueries
   extends Pick<Queries, "leaderWork" | "gasCounter" | "bidder" | "bidderBondMin" | "missingModules" | "fastFromHeight" | "changesAt">,
-    Pick<Queries, "fees" | "spending" | "hidesSpending" | "nonceWindow" | "priceRises"> {
+    Pick<Queries, "nonceWindow" | "priceRises" | "priorityKinds"> {
   candidates(): Candidates;
 }
 
@@ -17,6 +17,6 @@ export type ApplicationFormat = Pick<
   "name" | "chainId" | "takesSealed" | "takesCandidates" | "parse" | "plain" | "planOf" | "gasCounterOf"
 >;
 
-export interface ApplicationView extends ApplicationFormat, Pick<Application, "height" | "root" | "takesBids" | "check"> {
+export interface ApplicationView extends ApplicationFormat, Pick<Application, "height" | "root" | "takesBids"> {
   readonly query: Query<ViewQueries>;
 }

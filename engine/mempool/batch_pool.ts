@@ -57,14 +57,15 @@ assert(BATCH_BYTES + BATCH_BODY_BYTES_MAX + ROW_BYTES * BATCH_TRANSACTIONS_MAX <
 assert(BATCH_BYTES + TRANSACTION_BYTES_MAX + ROW_BYTES <= RING_BYTES_MIN, "a ring holds the largest transaction");
 
 export class BatchPool {
-  readonly rows = new BatchRows();
+  readonly rows: BatchRows;
   readonly #options: BatchPoolOptions;
   readonly #authors = new Map<BatchAuthor, Author>();
   #authorCount: number;
   /** The number of the save that gets the blocks of the current steps. */
   #save = 0;
 
-  constructor(options: BatchPoolOptions) {
+  constructor(options: BatchPoolOptions, rows = new BatchRows()) {
+    this.rows = rows;
     this.#options = options;
     this.#authorCount = options.authorCount;
   }
@@ -73,11 +74,6 @@ export class BatchPool {
   get total(): Readonly<Waiting> {
     const { pool } = this.#options;
     return { count: this.rows.count + pool.count, bytes: this.rows.bytes + pool.bytes };
-  }
-
-  /** How many authors have something waiting. */
-  get waitingAuthorCount(): number {
-    return [...this.#authors.values()].filter(({ count }) => count > 0).length;
   }
 
   /** What waits of each other validator that has anything waiting. */
@@ -110,9 +106,9 @@ export class BatchPool {
   }
 
   /** M1: does the transaction fit without any eviction? */
-  hasRoomFor(bytes: Uint8Array): boolean {
+  hasRoomFor(bytes: number): boolean {
     const { pool, limits } = this.#options;
-    return this.rows.count + pool.count < limits.countMax && this.rows.bytes + pool.bytes + bytes.length <= limits.bytesMax;
+    return this.rows.count + pool.count < limits.countMax && this.rows.bytes + pool.bytes + bytes <= limits.bytesMax;
   }
 
   /** A copy of a transaction that has a row, waiting or not. */
@@ -121,8 +117,8 @@ export class BatchPool {
     return row === NO_ROW ? undefined : this.rows.copyOf(row, hash);
   }
 
-  /** Returns the positions that it did not take, ascending: they are unfit or known, conflict, or find no room. */
-  add(from: BatchAuthor, offered: OfferedBatch, nowMs: MonotonicMs): readonly number[] {
+  /** M10: copies transactions into the ring, as rows that do not wait yet. Returns the positions that are unfit or known, or find no room. */
+  hold(from: BatchAuthor, offered: OfferedBatch, nowMs: MonotonicMs, onHeld: (position: number, row: Row) => void): readonly number[] {
     const author = this.#authors.get(from) ?? {
       ring: new Ring(),
       batches: new Set(),
@@ -146,16 +142,47 @@ export class BatchPool {
         } else left.push(position);
       }
       const batch = fresh.length === 0 ? undefined : this.#begin(author, { count: fresh.length, bytes }, nowMs);
-      for (const position of fresh) if (batch === undefined || !this.#append(batch, offered, position)) left.push(position);
-      if (batch !== undefined && batch.count > 0) author.batches.add(batch);
+      for (const position of fresh) {
+        // A batch may repeat a hash of its own.
+        if (batch === undefined || this.rows.rowAt(offered.hashes, position) !== NO_ROW) left.push(position);
+        else onHeld(position, this.rows.append(batch, offered, position, offered.fieldsAt(position)));
+      }
+      if (batch !== undefined) author.batches.add(batch);
     }
     return left.sort((first, second) => first - second);
   }
 
-  /** D8: the open pool has taken a transaction that `add` left of this author's batch. It counts against the quota there too. */
+  /** Lets held rows of one author wait. Returns those that conflict or find no room, which stay held. */
+  admit(held: readonly Row[]): readonly Row[] {
+    const { rows } = this;
+    const left: Row[] = [];
+    for (let start = 0, end = 0; start < held.length; start = end) {
+      const batch = rows.batchOf(held[start] as Row);
+      let bytes = 0;
+      for (; end < held.length && rows.batchOf(held[end] as Row) === batch; end++) bytes += rows.lengthOf(held[end] as Row);
+      if (!batch.isOwn) this.#keepToQuota(batch.author as Author, { count: end - start, bytes });
+      for (let index = start; index < end; index++) {
+        const row = held[index] as Row;
+        if (this.#mayWait(row)) rows.admit(row, this.#options.pool.addedCount);
+        else left.push(row);
+      }
+    }
+    return left;
+  }
+
+  /** M13: the waiting rows of our own clients that have a sender, oldest first. */
+  ownRows(): readonly Row[] {
+    const own: Row[] = [];
+    for (const batch of this.rows.ownCount > 0 ? this.rows.waitingBatches : [])
+      if (batch.isOwn) for (const row of batch.rows) if (this.rows.isWaiting(row) && this.rows.senderOf(row) !== "") own.push(row);
+    return own;
+  }
+
+  /** D8: the open pool has taken a transaction that became no row of this author's batch. It counts against the quota there too. */
   notePooled(from: ValidatorIndex, transaction: ParsedTransaction): void {
     const author = this.#authors.get(from);
-    assert(author !== undefined, "the author has offered a batch");
+    // E8: the author may have left the set while the transaction waited for its quote.
+    if (author === undefined) return;
     this.#keepToQuota(author, { count: 1, bytes: transaction.bytes.length });
     author.pooled.add(transaction);
     author.pooledBytes += transaction.bytes.length;
@@ -182,7 +209,7 @@ export class BatchPool {
   /** Removes what was ordered; unknown hashes are ignored. */
   remove(hashes: HashColumn): void {
     const { rows } = this;
-    for (let position = 0, { length } = hashes; position < length && rows.count > 0; position++) rows.retire(rows.rowAt(hashes, position));
+    for (let position = 0, { length } = hashes; position < length; position++) rows.retire(rows.rowAt(hashes, position));
   }
 
   drop(row: Row, refusal: Refusal): void {
@@ -206,13 +233,13 @@ export class BatchPool {
 
   /** SP5: drops the oldest transactions that `check` refuses, until a few have passed. Those lead to another block and so to another call.
    *  Thus nothing that no leader would propose is left to look like work. */
-  recheck(check: (transaction: ParsedTransaction) => CheckResult): void {
+  recheck(check: (row: Row) => CheckResult): void {
     const { rows } = this;
     let passed = 0;
     for (const batch of rows.hasSenders ? rows.waitingBatches : []) {
       for (const row of batch.rows) {
-        if (!rows.isWaiting(row)) continue;
-        const checked = check(rows.transactionOf(row));
+        if (!rows.isWaiting(row) || batch.isOwn) continue;
+        const checked = check(row);
         if (!checked.ok) this.drop(row, checked.refusal);
         else if (++passed === RECHECKS_PASSED_MAX) return;
       }
@@ -255,35 +282,34 @@ export class BatchPool {
     this.#save++;
   }
 
-  /** M1, M2. A batch may repeat a hash or a nonce of its own. */
-  #append(batch: Batch, offered: OfferedBatch, position: number): boolean {
+  /** M1, M2. The same hash has the same nonce, so only a transaction without a sender is looked up by its hash. */
+  #mayWait(row: Row): boolean {
     const { pool } = this.#options;
-    const { transactions, hashes } = offered;
-    if (this.rows.rowAt(hashes, position) !== NO_ROW || !this.hasRoomFor(transactions[position] as Uint8Array)) return false;
-    const fields = offered.fieldsAt(position);
-    // The same hash has the same nonce, so only a transaction without a sender is looked up by its hash.
-    if (fields.sender !== "" && (this.hasNonce(fields) || pool.hasNonce(fields))) return false;
-    if (fields.sender === "" && pool.count > 0 && pool.has(hashes.at(position) as TransactionHash)) return false;
-    this.rows.append(batch, offered, position, fields);
-    return true;
+    const { rows } = this;
+    if (!this.hasRoomFor(rows.lengthOf(row))) return false;
+    if (rows.senderOf(row) === "") return pool.count === 0 || !pool.has(rows.hashOf(row));
+    const fields = rows.fieldsOf(row);
+    return !this.hasNonce(fields) && !pool.hasNonce(fields);
   }
 
   #isNeeded(batch: Batch): boolean {
-    return batch.count > 0 || batch.holders.length > 0 || batch.lentTo === this.#save;
+    return batch.count + batch.heldCount > 0 || batch.holders.length > 0 || batch.lentTo === this.#save;
   }
 
   /** Makes room for the transactions, and returns their empty batch. Undefined if our own ring is full. */
   #begin(author: Author, { count, bytes }: Waiting, nowMs: MonotonicMs): Batch | undefined {
     const isOwn = author === this.#authors.get("self");
-    if (!isOwn) this.#keepToQuota(author, { count, bytes });
     const size = BATCH_BYTES + ROW_BYTES * count + bytes;
     if (!this.#makeRoom(author, { size, isOwn })) return undefined;
+    const position = author.ring.take(size);
     return {
       author,
       memory: author.ring.bytes,
-      position: author.ring.take(size),
+      position,
       rows: [],
-      pooledBefore: this.#options.pool.addedCount,
+      isOwn,
+      end: position % author.ring.capacity,
+      heldCount: 0,
       holders: [],
       count: 0,
       bytes: 0,
@@ -329,7 +355,7 @@ export class BatchPool {
       else if (ring.capacity < capacityMax) ring.renew(Math.min(capacityMax, Math.max(RING_BYTES_FIRST, 2 * ring.capacity)));
       else {
         assert(oldest !== undefined, "an empty ring holds any batch");
-        if (isOwn && oldest.count > 0) return false;
+        if (isOwn && oldest.count + oldest.heldCount > 0) return false;
         this.#evict(author, oldest);
       }
     }

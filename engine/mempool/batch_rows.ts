@@ -9,6 +9,8 @@ import { HashList } from "../../types/collections/hash_list.ts";
 import type { Height, MonotonicMs, TransactionHash } from "../../types/ids.ts";
 import type { HashedTransactions } from "../../types/transactions/batch.ts";
 import type { Span } from "../../types/transactions/plain.ts";
+import { withRoom } from "./columns.ts";
+import { QuoteColumns } from "./quote.ts";
 
 export type Row = Brand<number, "Row">;
 export const NO_ROW = -1 as Row;
@@ -31,8 +33,11 @@ export interface Batch extends Waiting {
   readonly memory: Uint8Array;
   readonly position: number;
   readonly rows: Row[];
-  /** M4: how many transactions the open pool had taken when the batch came. */
-  readonly pooledBefore: number;
+  /** It is of our own clients. */
+  readonly isOwn: boolean;
+  /** Where its bytes end in `memory`. */
+  end: number;
+  heldCount: number;
   readonly holders: BatchHolder[];
   expiryHeightMin: number;
   /** The number of the last save that was given views of it. */
@@ -48,7 +53,22 @@ export function isPlain({ sealed, keygen, changesCandidates, readinessProof, evi
   return (sealed ?? keygen ?? changesCandidates ?? readinessProof ?? evidence ?? decoded) === undefined;
 }
 
+/** A sender's waiting rows: their nonces (M2), and the number and fees of those that our own clients sent (M6). */
+interface SenderRows {
+  readonly nonces: Set<number>;
+  ownCount: number;
+  promised: number;
+}
+
+/** A held row has no quote yet. Bodies may name it, but it is not proposed and is no work (M10). */
+const STATES = { retired: 0, held: 1, waiting: 2 } as const;
+const WORDS = { state: 0, offset: 1, length: 2, operationCount: 3, count: 4 } as const;
+const NUMBERS = { expiryHeight: 0, nonce: 1, pooledBefore: 2, promised: 3, mark: 4, count: 5 } as const;
+
 export class BatchRows implements Waiting {
+  readonly quotes = new QuoteColumns();
+  /** M13: the waiting rows of our own clients that have a sender. */
+  ownCount = 0;
   count = 0;
   bytes = 0;
   /** A hash's index in it is its row. */
@@ -56,21 +76,18 @@ export class BatchRows implements Waiting {
   /** The batches in which something waits, oldest first. */
   readonly waitingBatches = new Set<Batch>();
   readonly #batches: (Batch | undefined)[] = [];
-  readonly #offsets: number[] = [];
-  readonly #lengths: number[] = [];
-  readonly #expiryHeights: Height[] = [];
-  readonly #operationCounts: number[] = [];
   readonly #senders: string[] = [];
-  readonly #nonces: number[] = [];
-  readonly #isWaiting: boolean[] = [];
-  /** M2: the nonces of each sender's waiting rows. */
-  readonly #waitingNonces = new Map<string, Set<number>>();
+  /** The object that has taken a row's place in the open pool. */
+  readonly #movedTo: (ParsedTransaction | undefined)[] = [];
+  #words = new Int32Array(0);
+  #numbers = new Float64Array(0);
+  readonly #bySender = new Map<string, SenderRows>();
   readonly #oneHash = new DataView(new ArrayBuffer(32));
   readonly #oneColumn = new HashColumn(new Uint8Array(this.#oneHash.buffer));
 
   /** Does any waiting row have a sender? */
   get hasSenders(): boolean {
-    return this.#waitingNonces.size > 0;
+    return this.#bySender.size > 0;
   }
 
   rowOf(hash: TransactionHash): Row {
@@ -83,7 +100,29 @@ export class BatchRows implements Waiting {
 
   /** False for NO_ROW. */
   isWaiting(row: Row): boolean {
-    return row !== NO_ROW && (this.#isWaiting[row] as boolean);
+    return row !== NO_ROW && this.#word(row, WORDS.state) === STATES.waiting;
+  }
+
+  isHeld(row: Row): boolean {
+    return row !== NO_ROW && this.#word(row, WORDS.state) === STATES.held;
+  }
+
+  isOwn(row: Row): boolean {
+    return this.batchOf(row).isOwn;
+  }
+
+  /** M4: how many transactions the open pool had taken when the row began to wait. */
+  pooledBefore(row: Row): number {
+    return this.#number(row, NUMBERS.pooledBefore);
+  }
+
+  nonceOf(row: Row): number {
+    return this.#number(row, NUMBERS.nonce);
+  }
+
+  fieldsOf(row: Row): RowFields {
+    const operationCount = this.#word(row, WORDS.operationCount);
+    return { sender: this.senderOf(row), nonce: this.nonceOf(row), expiryHeight: this.expiryOf(row), operationCount };
   }
 
   batchOf(row: Row): Batch {
@@ -93,11 +132,11 @@ export class BatchRows implements Waiting {
   }
 
   lengthOf(row: Row): number {
-    return this.#lengths[row] as number;
+    return this.#word(row, WORDS.length);
   }
 
   expiryOf(row: Row): Height {
-    return this.#expiryHeights[row] as Height;
+    return this.#number(row, NUMBERS.expiryHeight) as Height;
   }
 
   senderOf(row: Row): string {
@@ -110,77 +149,119 @@ export class BatchRows implements Waiting {
   }
 
   noncesOf(sender: string): ReadonlySet<number> | undefined {
-    return this.#waitingNonces.get(sender);
+    return this.#bySender.get(sender)?.nonces;
+  }
+
+  ownCountOf(sender: string): number {
+    return this.#bySender.get(sender)?.ownCount ?? 0;
+  }
+
+  promisedBy(sender: string): number {
+    return this.#bySender.get(sender)?.promised ?? 0;
   }
 
   /** A view of the ring, valid until the next batch is added. */
   viewOf(row: Row): Uint8Array {
-    const offset = this.#offsets[row] as number;
+    const offset = this.#word(row, WORDS.offset);
     return this.batchOf(row).memory.subarray(offset, offset + this.lengthOf(row));
   }
 
   /** Like `viewOf`, without a view. */
   locate(row: Row, into: Span): void {
     into.bytes = this.batchOf(row).memory;
-    into.start = this.#offsets[row] as number;
+    into.start = this.#word(row, WORDS.offset);
     into.end = into.start + this.lengthOf(row);
   }
 
   /** The row as an object whose bytes are a view, like that of `viewOf`. */
-  transactionOf(row: Row, hash = this.hashOf(row)): ParsedTransaction {
-    return {
-      hash,
-      bytes: this.viewOf(row),
-      sender: this.senderOf(row),
-      nonce: this.#nonces[row] as number,
-      expiryHeight: this.expiryOf(row),
-      operationCount: this.#operationCounts[row] as number,
-    };
+  transactionOf(row: Row, hash?: TransactionHash): ParsedTransaction {
+    return this.#movedTo[row] ?? this.#objectOf(row, this.viewOf(row), hash);
   }
 
   /** The row as an object that may be kept. */
-  copyOf(row: Row, hash = this.hashOf(row)): ParsedTransaction {
-    const transaction = this.transactionOf(row, hash);
-    return { ...transaction, bytes: transaction.bytes.slice() };
+  copyOf(row: Row, hash?: TransactionHash): ParsedTransaction {
+    return this.#objectOf(row, this.viewOf(row).slice(), hash);
   }
 
-  /** Copies the transaction at `position`, which has no row, behind the others of a batch that is being filled. It waits from now on. */
-  append(batch: Batch, { transactions, hashes }: HashedTransactions, position: number, fields: RowFields): void {
+  /** Copies the transaction at `position`, which has no row, behind the others of a batch that is being filled. The row is held (M10). */
+  append(batch: Batch, { transactions, hashes }: HashedTransactions, position: number, fields: RowFields): Row {
     const { sender, nonce, expiryHeight } = fields;
     const bytes = transactions[position] as Uint8Array;
-    const offset = (batch.position % batch.memory.length) + batch.bytes;
     const row = this.hashes.insertAt(hashes, position) as Row;
-    batch.memory.set(bytes, offset);
-    batch.rows.push(row);
-    batch.expiryHeightMin = Math.min(batch.expiryHeightMin, expiryHeight);
+    this.#words = withRoom(this.#words, WORDS.count * (row + 1));
+    this.#numbers = withRoom(this.#numbers, NUMBERS.count * (row + 1));
     this.#batches[row] = batch;
-    this.#offsets[row] = offset;
-    this.#lengths[row] = bytes.length;
-    this.#expiryHeights[row] = expiryHeight;
-    this.#operationCounts[row] = fields.operationCount;
     this.#senders[row] = sender;
-    this.#nonces[row] = nonce;
-    this.#isWaiting[row] = true;
-    if (batch.count === 0) this.waitingBatches.add(batch);
-    this.#count(batch, 1, bytes.length);
-    if (sender === "") return;
-    const nonces = this.#waitingNonces.get(sender);
-    if (nonces === undefined) this.#waitingNonces.set(sender, new Set<number>().add(nonce));
-    else nonces.add(nonce);
+    this.#movedTo[row] = undefined;
+    this.#words[WORDS.count * row + WORDS.offset] = batch.end;
+    this.#words[WORDS.count * row + WORDS.length] = bytes.length;
+    this.#words[WORDS.count * row + WORDS.operationCount] = fields.operationCount;
+    this.#words[WORDS.count * row + WORDS.state] = STATES.held;
+    this.#numbers[NUMBERS.count * row + NUMBERS.expiryHeight] = expiryHeight;
+    this.#numbers[NUMBERS.count * row + NUMBERS.nonce] = nonce;
+    if (sender !== "") this.quotes.set(row, undefined);
+    batch.memory.set(bytes, batch.end);
+    batch.end += bytes.length;
+    batch.rows.push(row);
+    batch.heldCount++;
+    return row;
   }
 
-  /** The row stops waiting, for good. Does nothing for one that does not wait. */
-  retire(row: Row): void {
-    if (!this.isWaiting(row)) return;
+  /** A held row begins to wait. `pooledBefore`: how many transactions the open pool has taken so far. */
+  admit(row: Row, pooledBefore: number): void {
+    assert(this.isHeld(row), "M10: a row begins to wait once");
     const batch = this.batchOf(row);
-    this.#isWaiting[row] = false;
+    this.#words[WORDS.count * row + WORDS.state] = STATES.waiting;
+    this.#numbers[NUMBERS.count * row + NUMBERS.pooledBefore] = pooledBefore;
+    batch.heldCount--;
+    batch.expiryHeightMin = Math.min(batch.expiryHeightMin, this.expiryOf(row));
+    if (batch.count === 0) this.waitingBatches.add(batch);
+    this.#count(batch, 1, this.lengthOf(row));
+    const sender = this.senderOf(row);
+    if (sender === "") return;
+    let own = this.#bySender.get(sender);
+    if (own === undefined) {
+      own = { nonces: new Set(), ownCount: 0, promised: 0 };
+      this.#bySender.set(sender, own);
+    }
+    own.nonces.add(this.nonceOf(row));
+    if (!batch.isOwn) return;
+    this.#numbers[NUMBERS.count * row + NUMBERS.promised] = Number(this.quotes.get(row)?.fee ?? 0);
+    this.#countOwn(own, row, 1);
+  }
+
+  /** The row is neither held nor waiting from now on. Does nothing for NO_ROW. */
+  retire(row: Row): void {
+    if (row === NO_ROW) return;
+    const batch = this.batchOf(row);
+    const state = this.#word(row, WORDS.state);
+    this.#words[WORDS.count * row + WORDS.state] = STATES.retired;
+    if (state === STATES.held) batch.heldCount--;
+    if (state === STATES.retired) this.#movedTo[row] = undefined;
+    if (state !== STATES.waiting) return;
     this.#count(batch, -1, -this.lengthOf(row));
     if (batch.count === 0) this.waitingBatches.delete(batch);
     const sender = this.senderOf(row);
     if (sender === "") return;
-    const nonces = this.#waitingNonces.get(sender);
-    assert(nonces?.delete(this.#nonces[row] as number) === true, "a waiting row's nonce is known");
-    if (nonces.size === 0) this.#waitingNonces.delete(sender);
+    const own = this.#bySender.get(sender);
+    assert(own?.nonces.delete(this.nonceOf(row)) === true, "a waiting row's nonce is known");
+    if (batch.isOwn) this.#countOwn(own, row, -1);
+    if (own.nonces.size === 0) this.#bySender.delete(sender);
+  }
+
+  /** Retires the row, and returns a copy for the open pool. */
+  moveOut(row: Row): ParsedTransaction {
+    const transaction = this.copyOf(row);
+    this.retire(row);
+    this.#movedTo[row] = transaction;
+    return transaction;
+  }
+
+  /** Returns true the first time that a row gets this mark. So rows are counted once without a set. */
+  mark(row: Row, mark: number): boolean {
+    const isNew = this.#number(row, NUMBERS.mark) !== mark;
+    this.#numbers[NUMBERS.count * row + NUMBERS.mark] = mark;
+    return isNew;
   }
 
   /** Frees the batch's rows for other transactions. */
@@ -190,8 +271,30 @@ export class BatchRows implements Waiting {
     for (const row of batch.rows) {
       this.hashes.remove(row);
       this.#batches[row] = undefined;
+      this.#words[WORDS.count * row + WORDS.state] = STATES.retired;
+      if (this.#senders[row] !== "") this.quotes.set(row, undefined);
       this.#senders[row] = "";
+      this.#movedTo[row] = undefined;
     }
+  }
+
+  #word(row: Row, field: number): number {
+    return this.#words[WORDS.count * row + field] as number;
+  }
+
+  #number(row: Row, field: number): number {
+    return this.#numbers[NUMBERS.count * row + field] as number;
+  }
+
+  #objectOf(row: Row, bytes: Uint8Array, hash = this.hashOf(row)): ParsedTransaction {
+    const { sender, nonce, expiryHeight, operationCount } = this.fieldsOf(row);
+    return { hash, bytes, sender, nonce, expiryHeight, operationCount };
+  }
+
+  #countOwn(own: SenderRows, row: Row, sign: 1 | -1): void {
+    this.ownCount += sign;
+    own.ownCount += sign;
+    own.promised += sign * this.#number(row, NUMBERS.promised);
   }
 
   #count(batch: Batch, count: number, bytes: number): void {

@@ -22,6 +22,8 @@ export interface ListedStore {
   /** Keeps a transaction that our pool dropped. */
   keepDropped(transaction: ParsedTransaction, height: Height): void;
   get(id: TransactionHash): ParsedTransaction | undefined;
+  /** Does a partition hold anything of this sender? */
+  hasSender(sender: string): boolean;
   /** A block was executed; `height` is the lowest height still to be ordered. */
   advance(block: {
     readonly height: Height;
@@ -94,6 +96,7 @@ export function createListedStore(options: {
       keptCount++;
     },
     keepDropped,
+    hasSender: (sender) => takenAt.size > 0 && [...rooms.values()].some((room) => room.hasSender(sender)),
     get: (id) => takenAt.get(id)?.room.get(id) ?? dropped.peek(id)?.transaction,
     advance({ height, transactions, checkPayable }) {
       const isPast = (entry: { readonly height: Height }): boolean => entry.height + LISTED_BLOCKS_MAX < height;

@@ -128,12 +128,20 @@ export class PriorityPool {
     this.totals.admitted++;
   }
 
-  /** Forgets what has left the open pool, and demotes what would no longer have an effect. Call it after each execution. */
+  /** Forgets what has left the open pool. Call it after each execution. */
+  forgetLeft(): void {
+    for (const entry of this.#entries.values()) if (!this.#options.isPooled(entry.transaction)) this.#remove(entry);
+  }
+
+  /** Those that hold their keys. */
+  holders(): readonly ParsedTransaction[] {
+    return [...this.#entries.values()].filter(({ claims }) => claims.length > 0).map(({ transaction }) => transaction);
+  }
+
+  /** Demotes what would no longer have an effect. */
   recheck(stillHasPriority: (transaction: ParsedTransaction) => boolean): void {
-    for (const entry of this.#entries.values()) {
-      if (!this.#options.isPooled(entry.transaction)) this.#remove(entry);
-      else if (entry.claims.length > 0 && !stillHasPriority(entry.transaction)) this.#demote(entry);
-    }
+    this.forgetLeft();
+    for (const entry of this.#entries.values()) if (entry.claims.length > 0 && !stillHasPriority(entry.transaction)) this.#demote(entry);
   }
 
   /** FE6: whether it holds its keys and waits behind no ordinary transaction of its sender. */

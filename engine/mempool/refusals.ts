@@ -79,6 +79,13 @@ export const TOO_MANY_DEFERRED: Refusal = {
     "This sender has too many transactions that wait for its earlier ones, which may spend its balance, or for the gas of a block. Send the same bytes again when some of them are final, or use several accounts.",
 };
 
+/** M10: too much waits for the ledger's quotes. */
+export const NOT_QUOTED: Refusal = {
+  code: "busy",
+  canRetry: true,
+  advice: "This node's ledger has more to check than it can. Send the same bytes again in a moment.",
+};
+
 /** A refusal that names the acceptable heights. `height` is the lowest one still to be ordered. */
 export function expiredAt(height: number): Refusal {
   const { code, canRetry } = POOL_REFUSALS.expired;

@@ -1,6 +1,6 @@
 /** Chooses a block's open transactions from the open pool and the batches together.
  *  M4 They are taken in order of arrival. The one that a validator passes on to a late leader is the first of that order (M9).
- *  SP5 Each author, and the open pool as one more, first gets an equal part of the block. The rest of the block goes to what was passed over. */
+ *  SP5 Each peer, and the open pool with our own rows, first gets an equal part of the block. The rest of the block goes to what was passed over. */
 
 import type { ParsedTransaction } from "../../types/application.ts";
 import type { BatchPool } from "./batch_pool.ts";
@@ -25,7 +25,7 @@ export interface Selection extends Omit<SelectRequest, "isExcluded"> {
 export function selectOpen({ pool, batches }: { readonly pool: OpenPool; readonly batches: BatchPool }, selection: Selection): Pooled[] {
   const { bytesMax, countMax, height, isCarried, isDeferred, isWorthy, urgent = [] } = selection;
   const { rows } = batches;
-  const parts = batches.waitingAuthorCount + (pool.count > 0 ? 1 : 0);
+  const parts = batches.waitingByPeer.length + (pool.count > 0 || batches.isOwnWaiting ? 1 : 0);
   const first = new Set<Pooled>(urgent);
   const selected: Pooled[] = urgent.filter((transaction) => isWorthy(transaction));
   const passedOver: Pooled[] = [];
@@ -35,7 +35,7 @@ export function selectOpen({ pool, batches }: { readonly pool: OpenPool; readonl
 
   /** `used` is what the transaction's author has had of its part; undefined once all have had theirs. */
   function consider(pooled: Pooled, used: Waiting | undefined): void {
-    if (isFull() || (first.size > 0 && first.has(pooled)) || isDeferred?.(pooled) === true) return;
+    if (isFull() || (typeof pooled !== "number" && first.has(pooled)) || isDeferred?.(pooled) === true) return;
     if (used !== undefined && (used.count * parts >= countMax || used.bytes * parts >= bytesMax)) return void passedOver.push(pooled);
     const isRow = typeof pooled === "number";
     if ((isRow ? rows.expiryOf(pooled) : pooled.expiryHeight) < height || isCarried(pooled)) return;
@@ -56,11 +56,14 @@ export function selectOpen({ pool, batches }: { readonly pool: OpenPool; readonl
   const usedByPool = { count: 0, bytes: 0 };
   let entry = pool.oldest;
   for (const batch of rows.waitingBatches) {
-    for (; entry !== undefined && entry.arrival < batch.pooledBefore; entry = entry.next) consider(entry.transaction, usedByPool);
     if (isFull()) break;
-    const used = usedByAuthor.get(batch.author) ?? { count: 0, bytes: 0 };
+    const used = batch.isOwn ? usedByPool : (usedByAuthor.get(batch.author) ?? { count: 0, bytes: 0 });
     usedByAuthor.set(batch.author, used);
-    for (const row of batch.rows) if (rows.isWaiting(row)) consider(row, used);
+    for (const row of batch.rows) {
+      if (!rows.isWaiting(row)) continue;
+      for (; entry !== undefined && entry.arrival < rows.pooledBefore(row); entry = entry.next) consider(entry.transaction, usedByPool);
+      consider(row, used);
+    }
   }
   for (; entry !== undefined && !isFull(); entry = entry.next) consider(entry.transaction, usedByPool);
   for (const pooled of passedOver) consider(pooled, undefined);

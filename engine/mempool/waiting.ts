@@ -22,6 +22,8 @@ export interface BacklogTracker {
   readonly isAlert: boolean;
   /** Call it for each transaction that has begun to wait. */
   noteArrival(pooled: Pooled, origin: { readonly isOwn: boolean }): void;
+  /** M13: these rows wait as objects from now on. */
+  noteMoved(objects: ReadonlyMap<Pooled, Pooled>): void;
   /** Call it after execution, when the pools have lost what was executed. */
   noteExecuted(): void;
   hasTooManyDeferred(sender: string): boolean;

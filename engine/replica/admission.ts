@@ -5,21 +5,22 @@ import type { ParsedTransaction, Refusal } from "../../types/application.ts";
 import { hashesOf } from "../../types/collections/hash_column.ts";
 import { Height } from "../../types/ids.ts";
 import { claimsToBeFree } from "../../types/sealing/key_holder.ts";
-import { isPlain } from "../mempool/batch_rows.ts";
+import { isPlain, NO_ROW, type Row } from "../mempool/batch_rows.ts";
 import type { AddResult } from "../mempool/open_pool.ts";
 import type { PriorityPart } from "../mempool/priority_pool.ts";
-import { POOL_REFUSALS, TOO_MANY_DEFERRED } from "../mempool/refusals.ts";
+import { NOT_QUOTED, POOL_REFUSALS, TOO_MANY_DEFERRED } from "../mempool/refusals.ts";
 import type { SealedAdmission } from "../mempool/sealed_pool.ts";
 import { offerToBodies } from "./blocks/body_flow.ts";
 import { drainFinalQueue } from "./blocks/final_flow.ts";
 import { REPUBLISH_BYTES_MAX, REPUBLISH_TRANSACTIONS_MAX } from "./blocks/republish.ts";
 import { orderedPayable, sealedPayable } from "./builders/promises.ts";
-import { armTimer, type Context, keyHeightOf } from "./context.ts";
+import { armTimer, type Context, keyHeightOf, recountWork } from "./context.ts";
 import { refusalBeforeMembers } from "./epochs/before_members.ts";
 import { admitReadinessProof } from "./epochs/readiness_flow.ts";
 import { admitReport } from "./epochs/report_flow.ts";
 import type { ReplicaInput } from "./interface.ts";
-import { claimsOf, priorityCapacityFor } from "./priority_flow.ts";
+import { holdOwnRows, makeWayFor } from "./own_rows.ts";
+import { claimsOf, priorityCapacityFor, quoteIfNew } from "./priority_flow.ts";
 import { findKeygenError, keepIfEarly, mayCountLater, refusalOfKeygen } from "./sealing/keygen_flow.ts";
 import { keepDropped, keepListed } from "./sealing/list_flow.ts";
 import { keyIdAt } from "./sealing/sealing.ts";
@@ -27,15 +28,27 @@ import { keyIdAt } from "./sealing/sealing.ts";
 export function acceptTransactions(context: Context, { source, transactions }: Extract<ReplicaInput, { type: "transactions" }>): void {
   offerToBodies(context, transactions);
   drainFinalQueue(context);
+  context.entrance.enter(transactions, source.type === "client" ? "self" : "relayed", () => {
+    if (source.type === "client") admitOwn(context, transactions);
+    else for (const transaction of transactions) admit(context, transaction, "relayed");
+    // A block may have named them while they waited for their quotes.
+    if (transactions.some(({ hash }) => context.blocks.bodies.find(hash) !== undefined)) recountWork(context);
+  });
+}
+
+function admitOwn(context: Context, transactions: readonly ParsedTransaction[]): void {
+  const { rows } = context.batches;
+  const held = holdOwnRows(context, transactions);
   const accepted: ParsedTransaction[] = [];
   const urgent: ParsedTransaction[] = [];
   for (const transaction of transactions) {
-    const refusal = admit(context, transaction, source.type === "client" ? "self" : "relayed");
-    if (source.type !== "client") continue;
+    const row = held.get(transaction) ?? NO_ROW;
+    const refusal = admit(context, transaction, "self", row);
+    if (rows.isHeld(row)) rows.retire(row);
     context.outbox.effects.push({ type: "admitted", hash: transaction.hash, refusal });
     if (refusal !== undefined) continue;
     (context.urgent.mayOvertake(transaction) ? urgent : accepted).push(transaction);
-    context.republisher.note(transaction.hash, context.nowMs);
+    if (!rows.isWaiting(row)) context.republisher.note(transaction.hash, context.nowMs);
   }
   if (urgent.length > 0) context.outbox.effects.push({ ...gossipOf(urgent), isPriority: true });
   if (accepted.length > 0) context.outbox.effects.push(gossipOf(accepted));
@@ -62,8 +75,8 @@ export function republish(context: Context): void {
 
 export const ALREADY_FINAL: Refusal = { code: "alreadyFinal", canRetry: false, advice: "it is final; ask for its status by hash" };
 
-/** Puts a transaction into the pool of its kind, or says why not. */
-export function admit(context: Context, transaction: ParsedTransaction, part: PriorityPart = "relayed"): Refusal | undefined {
+/** Puts a quoted transaction into the pool of its kind, or says why not. M13: it may wait in its held `row` instead. */
+export function admit(context: Context, transaction: ParsedTransaction, part: PriorityPart = "relayed", row = NO_ROW): Refusal | undefined {
   if (context.blocks.recentlyFinal.has(transaction.hash)) return ALREADY_FINAL;
   const early = refusalBeforeMembers(context.application, transaction);
   if (early !== undefined) return early;
@@ -74,9 +87,9 @@ export function admit(context: Context, transaction: ParsedTransaction, part: Pr
   }
   if (transaction.evidence !== undefined) return admitReport(context, transaction, transaction.evidence);
   if (transaction.readinessProof !== undefined) return admitReadinessProof(context, transaction);
-  const added = transaction.sealed === undefined ? addOpen(context, transaction, part) : addSealed(context, transaction);
+  const added = transaction.sealed === undefined ? addOpen(context, transaction, part, row) : addSealed(context, transaction);
   if (!added.ok) return added.refusal;
-  if (claimsToBeFree(transaction)) context.freeWaiting.add(transaction.hash);
+  if (row === NO_ROW && context.quotes.find(transaction)?.isVolatile === true) context.renewal.volatile.add(transaction);
   for (const evicted of added.evicted) {
     keepDropped(context, evicted);
     context.outbox.effects.push({ type: "dropped", hash: evicted.hash, refusal: POOL_REFUSALS.evicted });
@@ -85,21 +98,33 @@ export function admit(context: Context, transaction: ParsedTransaction, part: Pr
 }
 
 /** M1 and M2 hold for the open pool and the batches together. */
-function addOpen(context: Context, transaction: ParsedTransaction, part: PriorityPart): AddResult {
+function addOpen(context: Context, transaction: ParsedTransaction, part: PriorityPart, row: Row): AddResult {
   const { pool, batches, urgent, nowMs } = context;
-  if (batches.has(transaction.hash) || pool.has(transaction.hash)) return { ok: false, refusal: POOL_REFUSALS.duplicate };
-  if (batches.hasNonce(transaction)) return { ok: false, refusal: POOL_REFUSALS.nonceConflict };
+  const isHeld = batches.rows.isHeld(row);
+  if ((!isHeld && batches.has(transaction.hash)) || pool.has(transaction.hash)) return { ok: false, refusal: POOL_REFUSALS.duplicate };
   // M5: a transaction without a sender offers nothing for which another would be evicted.
-  const isFull = transaction.sender === "" && isPlain(transaction) && !batches.hasRoomFor(transaction.bytes);
+  const isFull = transaction.sender === "" && isPlain(transaction) && !batches.hasRoomFor(transaction.bytes.length);
   if (isFull) return { ok: false, refusal: pool.refusalOf(transaction) ?? POOL_REFUSALS.poolFull };
   // A validator's batch has its own bound (D8), and its author's blocks will name what we refuse.
   if (typeof part !== "number" && isOverDeferredShare(context, transaction)) return { ok: false, refusal: TOO_MANY_DEFERRED };
-  const claims = claimsOf(context, transaction.bytes);
+  if (batches.hasNonce(transaction)) return { ok: false, refusal: POOL_REFUSALS.nonceConflict };
+  if (!isHeld && !context.quotes.hasOwn(transaction)) return { ok: false, refusal: NOT_QUOTED };
+  if (makeWayFor(context, transaction) && isHeld) return addRow(context, transaction, row);
+  const claims = claimsOf(context, transaction);
   const added =
     claims === undefined ? pool.add(transaction) : urgent.add({ transaction, part, sinceMs: nowMs }, claims, () => pool.add(transaction));
   batches.trim();
   if (added.ok) context.backlog.noteArrival(transaction, { isOwn: part === "self" });
   return added;
+}
+
+/** M13: the open pool decides, and would evict nothing for it. */
+function addRow({ pool, batches, backlog }: Context, transaction: ParsedTransaction, row: Row): AddResult {
+  const refusal = pool.refusalOf(transaction);
+  if (refusal !== undefined) return { ok: false, refusal };
+  batches.rows.admit(row, pool.addedCount);
+  backlog.noteArrival(row, { isOwn: true });
+  return { ok: true, evicted: [] };
 }
 
 /** M8. FE7 bounds those with priority, and the application the free ones (MK41). */
@@ -136,6 +161,7 @@ export function refusalOf(context: Context, transaction: ParsedTransaction): Ref
   if (transaction.sealed === undefined) return isOverDeferredShare(context, transaction) ? TOO_MANY_DEFERRED : undefined;
   const admission = admissionOf(context);
   if (context.sealing === undefined || admission === undefined) return SEALING_OFF;
+  quoteIfNew(context, transaction);
   return context.sealing.pool.refusalOf(transaction, admission);
 }
 

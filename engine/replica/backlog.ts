@@ -2,7 +2,6 @@
  *  own rules (builders/promises.ts, offer_flow.ts) at the executed state. It removes nothing, and no vote depends on it.
  *  M8: it says when a sender has more than its share of the deferred ones. */
 
-import type { ParsedTransaction } from "../../types/application.ts";
 import { Height } from "../../types/ids.ts";
 import { MEMBER_BLOCK_TRANSACTIONS_MAX } from "../../types/members/members.ts";
 import type { Waiting } from "../mempool/batch_rows.ts";
@@ -26,7 +25,7 @@ const SENDER_DEFERRED_MIN = 4;
 
 /** A deferred transaction. It may have left the pools since. */
 interface Deferred {
-  readonly pooled: Pooled;
+  pooled: Pooled;
   readonly bytes: number;
   readonly isOwn: boolean;
   /** Undefined in the open pool. */
@@ -37,14 +36,14 @@ interface Deferred {
  *  date after an execution. */
 interface Survey {
   readonly solvency: Solvency;
-  readonly takeGas: ((transaction: ParsedTransaction) => boolean) | undefined;
+  readonly takeGas: ((pooled: Pooled) => boolean) | undefined;
   readonly deferred: Waiting;
   readonly ownDeferred: Waiting;
   readonly deferredByAuthor: Map<Waiting, Waiting>;
   readonly deferredBySender: Map<string, Deferred[]>;
   /** What is not deferred. It is sorted by sender only once something is, so a calm chain does not pay for that. */
-  readonly unsorted: ParsedTransaction[];
-  readonly readyBySender: Map<string, ParsedTransaction[]>;
+  readonly unsorted: Pooled[];
+  readonly readyBySender: Map<string, Pooled[]>;
   /** It replaces `solvency` for a sender that was classified again. */
   readonly solvencyBySender: Map<string, Solvency>;
   memberCount: number;
@@ -81,6 +80,14 @@ export class Backlog implements BacklogTracker {
     if (++survey.arrivalCount > this.#context().config.pool.countMax) this.#walk();
   }
 
+  noteMoved(objects: ReadonlyMap<Pooled, Pooled>): void {
+    if (this.#survey === undefined) return;
+    const { unsorted, readyBySender, deferredBySender } = this.#survey;
+    for (const ready of [unsorted, ...readyBySender.values()])
+      for (const [index, pooled] of ready.entries()) ready[index] = objects.get(pooled) ?? pooled;
+    for (const queue of deferredBySender.values()) for (const entry of queue) entry.pooled = objects.get(entry.pooled) ?? entry.pooled;
+  }
+
   noteExecuted(): void {
     const survey = this.#survey;
     this.#calmCount++;
@@ -101,7 +108,7 @@ export class Backlog implements BacklogTracker {
     const context = this.#context();
     this.#survey = {
       solvency: solvencyAtExecuted(context),
-      takeGas: createGasBudget(context.application.query("gasCounter"), NEXT_BLOCKS),
+      takeGas: createGasBudget(context.application.query("gasCounter"), NEXT_BLOCKS, undefined, context.batches.rows),
       deferred: { count: 0, bytes: 0 },
       ownDeferred: { count: 0, bytes: 0 },
       deferredByAuthor: new Map(),
@@ -127,7 +134,11 @@ export class Backlog implements BacklogTracker {
       height: Height.ZERO,
       isCarried: () => false,
       isWorthy: (pooled) => {
-        this.#classify(survey, pooled, typeof pooled !== "number" && context.republisher.has(pooled.hash));
+        this.#classify(
+          survey,
+          pooled,
+          typeof pooled === "number" ? context.batches.rows.isOwn(pooled) : context.republisher.has(pooled.hash),
+        );
         return false;
       },
     });
@@ -152,13 +163,12 @@ export class Backlog implements BacklogTracker {
   /** Counts the transaction as ready if the next blocks can take it. */
   #take(survey: Survey, solvency: Solvency, pooled: Pooled): boolean {
     const { batches, sealing } = this.#context();
-    // The survey outlasts the step, so it keeps no view of a ring (SP7).
-    const transaction = typeof pooled === "number" ? batches.rows.copyOf(pooled) : pooled;
-    const { sender, changesCandidates } = transaction;
+    const sender = typeof pooled === "number" ? batches.rows.senderOf(pooled) : pooled.sender;
+    const changesCandidates = typeof pooled !== "number" && pooled.changesCandidates;
     if (changesCandidates && ++survey.memberCount > NEXT_BLOCKS * MEMBER_BLOCK_TRANSACTIONS_MAX) return false;
     if (sealing?.pool.hasSender(sender) === true) solvency.noteSealed(sender);
-    if (solvency.check(transaction) !== "pays" || survey.takeGas?.(transaction) === false) return false;
-    survey.unsorted.push(transaction);
+    if (solvency.check(pooled) !== "pays" || survey.takeGas?.(pooled) === false) return false;
+    survey.unsorted.push(pooled);
     return true;
   }
 
@@ -167,8 +177,9 @@ export class Backlog implements BacklogTracker {
     const context = this.#context();
     const { readyBySender } = survey;
     for (const transaction of survey.unsorted.splice(0)) {
-      const ready = readyBySender.get(transaction.sender);
-      if (ready === undefined) readyBySender.set(transaction.sender, [transaction]);
+      const sender = typeof transaction === "number" ? context.batches.rows.senderOf(transaction) : transaction.sender;
+      const ready = readyBySender.get(sender);
+      if (ready === undefined) readyBySender.set(sender, [transaction]);
       else ready.push(transaction);
     }
     const solvency = solvencyAtExecuted(context);

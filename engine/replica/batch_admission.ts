@@ -1,56 +1,129 @@
 /** SP2, SP5: admission of plain transactions that come together, from another validator or from our own clients. They are read in place
  *  and become rows. The driver has checked their signatures, or knows them to be valid. What no batch takes goes to admission.ts. */
 
-import type { Refusal } from "../../types/application.ts";
-import { toHex } from "../../types/bytes.ts";
+import type { ParsedTransaction, Refusal } from "../../types/application.ts";
+import { assert } from "../../types/assert.ts";
 import { pickFrom } from "../../types/transactions/batch.ts";
 import { createPlainFields } from "../../types/transactions/plain.ts";
+import { PRIORITY_BATCH_MAX } from "../../types/transactions/priority.ts";
 import type { BatchAuthor, OfferedBatch } from "../mempool/batch_pool.ts";
-import type { RowFields } from "../mempool/batch_rows.ts";
+import type { Batch, Row, RowFields } from "../mempool/batch_rows.ts";
+import type { Quote } from "../mempool/quote.ts";
+import type { Quotable } from "../mempool/quote_book.ts";
 import { POOL_REFUSALS } from "../mempool/refusals.ts";
+import { senderNameAt } from "../mempool/sender_names.ts";
 import { ALREADY_FINAL, admit } from "./admission.ts";
 import { offerRowsToBodies, offerToBodies } from "./blocks/body_flow.ts";
 import { drainFinalQueue } from "./blocks/final_flow.ts";
-import { armTimer, type Context } from "./context.ts";
+import { armTimer, type Context, recountWork } from "./context.ts";
 import { noteAttested } from "./epochs/attested.ts";
 import type { ReplicaInput } from "./interface.ts";
-import { priorityPositionsOf } from "./priority_flow.ts";
+import { keepOwnRowsWithin } from "./own_rows.ts";
+import { priorityRowsOf } from "./priority_flow.ts";
 
 type BatchInput = Extract<ReplicaInput, { type: "batch" }>;
 
-const SENDER_BYTES = 32;
+/** A batch on its way into the pools. */
+interface Arrival {
+  readonly input: BatchInput;
+  readonly author: BatchAuthor | undefined;
+  /** By position: what goes to the open pool. */
+  readonly objects: Map<number, ParsedTransaction>;
+  readonly refusals: Map<number, Refusal>;
+}
+
+/** The rows that a batch has got, with the position and the part of the ring of each. */
+interface Held {
+  readonly rows: Row[];
+  readonly positions: number[];
+  readonly batches: Batch[];
+}
 
 export function acceptBatch(context: Context, input: BatchInput): void {
-  const { source, transactions, hashes, attestedIn } = input;
+  const { transactions, hashes, attestedIn } = input;
+  const { batches } = context;
+  const { rows } = batches;
   if (attestedIn !== undefined && !noteAttested(context, attestedIn)) return;
   const author = authorOf(context, input);
-  const left = author === undefined ? transactions.keys() : addRows(context, author, input);
-  offerRowsToBodies(context, hashes);
-  const refusals = new Map<number, Refusal>();
-  for (const position of left) {
-    const refusal = admitAlone(context, input, position);
-    if (refusal !== undefined) refusals.set(position, refusal);
+  const arrival: Arrival = { input, author, objects: new Map(), refusals: new Map() };
+  const held: Held = { rows: [], positions: [], batches: [] };
+  const quotable: Quotable[] = [];
+  function onHeld(position: number, row: Row): void {
+    held.rows.push(row);
+    held.positions.push(position);
+    held.batches.push(rows.batchOf(row));
+    const sender = rows.senderOf(row);
+    if (sender !== "") quotable.push({ bytes: transactions[position] as Uint8Array, sender, nonce: rows.nonceOf(row) });
   }
+  const left = author === undefined ? transactions.keys() : batches.hold(author, offerOf(context, input), context.nowMs, onHeld);
+  assert(quotable.length === 0 || quotable.length === held.rows.length, "all plain transactions of an application have senders, or none");
+  // M10: no vote waits for a quote.
+  offerRowsToBodies(context, hashes);
+  for (const position of left) parseAlone(context, arrival, position);
+  const source = author ?? "relayed";
+  const claims = attestedIn === undefined && transactions.length <= PRIORITY_BATCH_MAX ? "all" : "none";
+  context.quotes.ask(quotable, { claims, source }, (quotes) => {
+    admitRows(context, arrival, held, quotes);
+    // SP11: the open pool outlasts the epoch and evicts for higher fees, so it gets only what we have checked.
+    if (attestedIn === undefined) context.entrance.enter([...arrival.objects.values()], source, () => admitObjects(context, arrival));
+  });
   // W3: the batch may complete a final block. What is reported as admitted after that would count as waiting for ever.
-  if (source.type === "client") context.outbox.effects.push({ type: "batchAdmitted", requestId: source.requestId, refusals });
   drainFinalQueue(context);
-  if (source.type === "peer" || refusals.size === transactions.length) return;
+}
+
+/** `quotes` is empty for rows without senders, and undefined if the author has too much waiting for the ledger. */
+function admitRows(context: Context, { objects }: Arrival, held: Held, quotes: readonly Quote[] | undefined): void {
+  const { batches, backlog } = context;
+  const { rows } = batches;
+  const payable: Row[] = [];
+  const hasClaims: boolean[] = [];
+  const belowPrices = new Set<Row>();
+  // The row may have been executed or evicted since.
+  const isHeld = (row: Row, index: number): boolean => rows.isHeld(row) && rows.batchOf(row) === held.batches[index];
+  held.rows.forEach((row, index) => {
+    if (!isHeld(row, index)) return;
+    const quote = quotes?.[index];
+    if (quote !== undefined) rows.quotes.set(row, quote);
+    if (quotes === undefined || quote?.refusals?.ordered !== undefined) {
+      rows.retire(row);
+      return;
+    }
+    // FE6: with priority it need offer only the floors, which the open pool decides.
+    if (quote?.refusals !== undefined) belowPrices.add(row);
+    payable.push(row);
+    if (quote !== undefined) hasClaims.push(quote.claims !== undefined);
+  });
+  const urgent = priorityRowsOf(context, payable, hasClaims);
+  const ordinary = urgent.size + belowPrices.size === 0 ? payable : payable.filter((row) => !urgent.has(row) && !belowPrices.has(row));
+  const left = batches.admit(ordinary);
+  if (rows.hasSenders && backlog.isAlert) for (const row of ordinary) if (rows.isWaiting(row)) backlog.noteArrival(row, { isOwn: false });
+  keepOwnRowsWithin(context, 0);
+  // A block has named them while they waited for their quotes.
+  if ((held.batches[0]?.holders.length ?? 0) > 0) recountWork(context);
+  if (left.length === 0 && ordinary === payable) return;
+  held.rows.forEach((row, index) => {
+    if (!isHeld(row, index)) return;
+    const transaction = rows.moveOut(row);
+    const quote = quotes?.[index];
+    if (quote !== undefined) context.quotes.set(transaction, quote);
+    objects.set(held.positions[index] as number, transaction);
+  });
+}
+
+function admitObjects(context: Context, { input, author, objects, refusals }: Arrival): void {
+  const { source, transactions, hashes } = input;
+  for (const [position, transaction] of [...objects].sort(([first], [second]) => first - second)) {
+    const refusal = admit(context, transaction, source.type === "client" ? "self" : author);
+    if (refusal !== undefined) refusals.set(position, refusal);
+    else if (source.type === "client") context.republisher.note(transaction.hash, context.nowMs);
+    else if (typeof author === "number" && !context.urgent.has(transaction.hash)) context.batches.notePooled(author, transaction);
+  }
+  if (source.type === "peer") return;
+  context.outbox.effects.push({ type: "batchAdmitted", requestId: source.requestId, refusals });
+  if (refusals.size === transactions.length) return;
   const accepted = refusals.size === 0 ? { transactions, hashes } : pickFrom(input, (position) => !refusals.has(position));
   context.outbox.effects.push({ type: "gossipTransactions", ...accepted });
   armTimer(context, "republish", context.config.republishMs);
-}
-
-/** Returns the positions that did not become rows, ascending. */
-function addRows(context: Context, author: BatchAuthor, input: BatchInput): readonly number[] {
-  const { rows } = context.batches;
-  const left = context.batches.add(author, offerOf(context, input), context.nowMs);
-  if (!rows.hasSenders || !context.backlog.isAlert) return left;
-  const isLeft = new Set(left);
-  for (const position of input.transactions.keys()) {
-    const row = rows.rowAt(input.hashes, position);
-    if (!isLeft.has(position) && rows.isWaiting(row)) context.backlog.noteArrival(row, { isOwn: false });
-  }
-  return left;
 }
 
 /** Undefined where there are no batches: at an observer, and for a peer outside the active set. */
@@ -61,26 +134,26 @@ function authorOf({ isObserver }: Context, { source }: BatchInput): BatchAuthor 
 }
 
 function offerOf(context: Context, input: BatchInput): OfferedBatch {
-  const { plain, application, blocks } = context;
-  const { source, transactions, hashes, attestedIn } = input;
-  const urgent = attestedIn === undefined ? priorityPositionsOf(context, input) : undefined;
+  const { plain, application, blocks, pool } = context;
+  const { source, transactions, hashes } = input;
   const read = createPlainFields();
   const fields = { sender: "", nonce: 0, expiryHeight: read.expiryHeight, operationCount: 0 };
   return {
     transactions,
     hashes,
     isFit(position) {
-      if (urgent?.has(position) === true) return false;
       const bytes = transactions[position] as Uint8Array;
       if (!plain.read(bytes, 0, bytes.length, read) || read.expiryHeight <= application.height) return false;
-      // M5, M6: only the open pool accounts for the senders among our own clients.
+      // M5, M6: only admission.ts accounts for the senders among our own clients.
       if (source.type === "client" && read.senderAt >= 0) return false;
-      return !blocks.recentlyFinal.hasAt(hashes, position) && plain.check(bytes, 0, bytes.length).ok;
+      const isPooled =
+        read.senderAt >= 0 && pool.count > 0 && pool.hasNonce({ sender: senderNameAt(bytes, read.senderAt), nonce: read.nonce });
+      return !blocks.recentlyFinal.hasAt(hashes, position) && !isPooled;
     },
     fieldsAt(position): RowFields {
       const bytes = transactions[position] as Uint8Array;
       plain.read(bytes, 0, bytes.length, read);
-      fields.sender = read.senderAt < 0 ? "" : toHex(bytes.subarray(read.senderAt, read.senderAt + SENDER_BYTES));
+      fields.sender = read.senderAt < 0 ? "" : senderNameAt(bytes, read.senderAt);
       fields.nonce = read.nonce;
       fields.expiryHeight = read.expiryHeight;
       fields.operationCount = read.operationCount;
@@ -89,21 +162,15 @@ function offerOf(context: Context, input: BatchInput): OfferedBatch {
   };
 }
 
-function admitAlone(context: Context, input: BatchInput, position: number): Refusal | undefined {
-  const { source, transactions, hashes, attestedIn } = input;
+/** For a transaction that has got no row. */
+function parseAlone(context: Context, { input: { transactions, hashes }, objects, refusals }: Arrival, position: number): void {
   const { rows } = context.batches;
-  if (rows.isWaiting(rows.rowAt(hashes, position))) return POOL_REFUSALS.duplicate;
-  if (context.blocks.recentlyFinal.hasAt(hashes, position)) return ALREADY_FINAL;
+  const row = rows.rowAt(hashes, position);
+  if (rows.isWaiting(row)) return void refusals.set(position, POOL_REFUSALS.duplicate);
+  if (context.blocks.recentlyFinal.hasAt(hashes, position)) return void refusals.set(position, ALREADY_FINAL);
   // The copy keeps nothing else of the batch in memory.
   const parsed = context.parse((transactions[position] as Uint8Array).slice());
-  if (!parsed.ok) return parsed.refusal;
+  if (!parsed.ok) return void refusals.set(position, parsed.refusal);
   offerToBodies(context, [parsed.transaction]);
-  // SP11: the open pool outlasts the epoch and evicts for higher fees, so it gets only what we have checked.
-  if (attestedIn !== undefined) return undefined;
-  const author = authorOf(context, input);
-  const refusal = admit(context, parsed.transaction, source.type === "client" ? "self" : author);
-  if (refusal !== undefined) return refusal;
-  if (source.type === "client") context.republisher.note(parsed.transaction.hash, context.nowMs);
-  if (typeof author === "number" && !context.urgent.has(parsed.transaction.hash)) context.batches.notePooled(author, parsed.transaction);
-  return undefined;
+  objects.set(position, parsed.transaction);
 }

@@ -9,6 +9,8 @@ import type { Checkpoint } from "./state_sync/interface.ts";
 export interface ReplicaConfig {
   readonly consensus: ConsensusConfig;
   readonly pool: OpenPoolLimits;
+  /** M13: so many of our clients' transactions must come together to become rows. Left out: OWN_ROWS_MIN. */
+  readonly ownRowsMin?: number | undefined;
   /** What our own proposals may hold; never above the protocol's limits. */
   readonly blockBytesMax: number;
   readonly blockTransactionsMax: number;

@@ -2,11 +2,12 @@
  *  consensus core; they `feed` it, and the replica drains the queue in order. */
 
 import type { Consensus, ConsensusInput, ConsensusTimer, RecoveredConsensus } from "../../consensus/interface.ts";
+import type { ParsedTransaction } from "../../types/application.ts";
 import type { ApplicationView } from "../../types/application_view.ts";
 import type { VerifyEd25519 } from "../../types/backends.ts";
 import type { Block } from "../../types/blocks/block.ts";
 import { isClosing } from "../../types/blocks/block.ts";
-import type { BlockHash, Height, MonotonicMs, TimestampMs, TransactionHash, View } from "../../types/ids.ts";
+import type { BlockHash, Height, MonotonicMs, TimestampMs, View } from "../../types/ids.ts";
 import { BLOCK_TIME_DRIFT_MS_MAX } from "../../types/limits.ts";
 import type { PeerKey, PenaltyReason } from "../../types/sender.ts";
 import type { SyncRequest } from "../../types/sync/sync_request.ts";
@@ -14,8 +15,10 @@ import type { PlainReader } from "../../types/transactions/plain.ts";
 import type { Certificate } from "../../types/votes/vote.ts";
 import type { Writable } from "../../types/writable.ts";
 import type { BatchPool } from "../mempool/batch_pool.ts";
+import type { Entrance } from "../mempool/entrance.ts";
 import type { OpenPool } from "../mempool/open_pool.ts";
 import type { PriorityPool } from "../mempool/priority_pool.ts";
+import type { QuoteBook } from "../mempool/quote_book.ts";
 import type { BacklogTracker } from "../mempool/waiting.ts";
 import type { Blocks } from "./blocks/blocks.ts";
 import type { ParseTransaction } from "./blocks/bodies.ts";
@@ -50,6 +53,17 @@ export interface Hedge {
   proposerView?: View;
 }
 
+/** M12: the state of quote_flow.ts. */
+export interface Renewal {
+  /** Pooled transactions whose quotes hold for one height. */
+  readonly volatile: Set<ParsedTransaction>;
+  priceRises: number;
+  /** From this height on, all quotes are looked at again. */
+  walkHeight: number;
+  isAsked: boolean;
+  isDueAgain: boolean;
+}
+
 export interface Context {
   /** The current epoch. `config`, `consensus` and the certificate checks belong to it: see `moveTo`. */
   readonly epochContext: EpochContext;
@@ -67,14 +81,15 @@ export interface Context {
   readonly application: ApplicationView;
   readonly ledger: LedgerClient;
   readonly parse: ParseTransaction;
-  readonly plain: PlainReader;
+  readonly plain: Pick<PlainReader, "read" | "signatureOf">;
   /** Undefined on a chain without sealed transactions. */
   readonly sealing: Sealing | undefined;
   /** Kept on every chain, since an upgrade plan may allow bids at any height. */
   readonly builders: Builders;
   readonly pool: OpenPool;
-  /** MK41: free transactions that wait in the open pool. */
-  readonly freeWaiting: Set<TransactionHash>;
+  readonly quotes: QuoteBook;
+  readonly entrance: Entrance;
+  readonly renewal: Renewal;
   readonly batches: BatchPool;
   readonly urgent: PriorityPool;
   readonly backlog: BacklogTracker;

@@ -1,17 +1,19 @@
 /** Assembles the replica's components from recovered state. */
 
 import type { ConsensusInput, RecoveredConsensus } from "../../consensus/interface.ts";
-import type { ApplicationView } from "../../types/application_view.ts";
 import { assert } from "../../types/assert.ts";
 import type { BlsBackend, VerifyEd25519 } from "../../types/backends.ts";
-import type { AccountId } from "../../types/ids.ts";
+import type { AccountId, TransactionHash } from "../../types/ids.ts";
 import { Height, MonotonicMs, TimestampMs, type ValidatorIndex, View } from "../../types/ids.ts";
 import { plainReaderOf } from "../../types/transactions/plain.ts";
 import type { SigningDomain } from "../../types/votes/signing.ts";
 import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
 import { BatchPool, type BatchPoolOptions } from "../mempool/batch_pool.ts";
+import { BatchRows } from "../mempool/batch_rows.ts";
+import { Entrance } from "../mempool/entrance.ts";
 import { createOpenPool, type OpenPool } from "../mempool/open_pool.ts";
 import { PriorityPool } from "../mempool/priority_pool.ts";
+import { QuoteBook } from "../mempool/quote_book.ts";
 import type { SealedPool } from "../mempool/sealed_pool.ts";
 import { Backlog } from "./backlog.ts";
 import type { Blocks } from "./blocks/blocks.ts";
@@ -29,7 +31,7 @@ import { createTransactionCache } from "./blocks/transaction_cache.ts";
 import { createBuilders } from "./builders/builders.ts";
 import { openPoolFees } from "./builders/promises.ts";
 import type { ReplicaConfig } from "./config.ts";
-import type { Context } from "./context.ts";
+import type { Context, Renewal } from "./context.ts";
 import { createEpochContext, type EpochContext, type EpochMembership } from "./epoch_context.ts";
 import { createEpochs, type EpochOptions, type Epochs, isNewlyNamed, membershipOf } from "./epochs/epochs.ts";
 import { createReports } from "./epochs/report_flow.ts";
@@ -89,11 +91,12 @@ function assemble(options: ReplicaOptions, given: Pick<Context, "feed" | "lease"
   const epochContext = createEpochContext(options, membership, recovered.consensus);
   const { config } = epochContext;
   const { finalHead } = recovered.consensus;
-  const { pool, batches, urgent } = createPools(application, () => sealing?.pool, {
+  const pools = createPools(options, () => sealing?.pool, {
     limits: config.pool,
     authorCount: membership.validators.set.validators.length,
     onDropped: (hash, refusal) => context.outbox.effects.push({ type: "dropped", hash, refusal }),
   });
+  const { pool, batches } = pools;
   pool.expire(Height.next(finalHead.height));
   const bodies = createBodies(batches);
   const sealing = sealingOf({ ...options, ...membership });
@@ -102,7 +105,7 @@ function assemble(options: ReplicaOptions, given: Pick<Context, "feed" | "lease"
   const builderOf = (account: AccountId) => application.query("bidder", account);
   const builders = createBuilders({ ...options, ...recovered, builderOf, head: finalHead });
   holdPending({ parse, bodies, sealing, builders }, recovered, membership.domain);
-  const blocks = createBlocks(options, { epochContext, epochs, parse, bodies, pool, batches, sealing });
+  const blocks = createBlocks(options, { epochContext, epochs, parse, bodies, sealing, ...pools });
   const context: Context = {
     epochContext,
     config,
@@ -117,10 +120,7 @@ function assemble(options: ReplicaOptions, given: Pick<Context, "feed" | "lease"
     ledger,
     parse,
     plain: plainReaderOf(application),
-    pool,
-    freeWaiting: new Set(),
-    batches,
-    urgent,
+    ...pools,
     backlog: new Backlog(() => context),
     blocks,
     sealing,
@@ -143,17 +143,24 @@ function assemble(options: ReplicaOptions, given: Pick<Context, "feed" | "lease"
 }
 
 function createPools(
-  application: ApplicationView,
+  { ledger, recovered }: ReplicaOptions,
   sealedPool: () => SealedPool | undefined,
   options: Omit<BatchPoolOptions, "pool">,
-): Pick<Context, "pool" | "batches" | "urgent"> {
+): Pick<Context, "pool" | "batches" | "urgent" | "quotes" | "entrance" | "renewal"> {
+  const rows = new BatchRows();
+  const quotes = new QuoteBook({ ask: (request, onReply) => ledger.ask(request, onReply), height: () => ledger.view.height, rows });
   const urgent = new PriorityPool({
     isPooled: (transaction) => pool.get(transaction.hash) === transaction,
     noncesOf: (sender) => [...pool.noncesOf(sender), ...(batches.rows.noncesOf(sender) ?? [])],
   });
-  const pool: OpenPool = createOpenPool(options.limits, openPoolFees(application, sealedPool, urgent));
-  const batches: BatchPool = new BatchPool({ ...options, pool });
-  return { pool, batches, urgent };
+  const pool: OpenPool = createOpenPool(options.limits, openPoolFees({ quotes, rows, urgent }, sealedPool));
+  const batches: BatchPool = new BatchPool({ ...options, pool }, rows);
+  // FE7: a peer can repeat these for free, so no module is asked about them.
+  const isKnown = ({ hash }: { readonly hash: TransactionHash }): boolean =>
+    pool.has(hash) || batches.has(hash) || sealedPool()?.has(hash) === true || recovered.recentlyFinal.has(hash);
+  const priceRises = ledger.view.query("priceRises");
+  const renewal: Renewal = { volatile: new Set(), priceRises, walkHeight: 0, isAsked: false, isDueAgain: false };
+  return { pool, batches, urgent, quotes, renewal, entrance: new Entrance(quotes, isKnown) };
 }
 
 function firstMembershipOf({ epochs, domain, validators, self }: ReplicaOptions): EpochMembership {
@@ -170,7 +177,8 @@ function createBlocks(
     pool,
     batches,
     sealing,
-  }: Pick<Context, "epochContext" | "epochs" | "parse" | "pool" | "batches" | "sealing"> & Pick<Blocks, "bodies">,
+    quotes,
+  }: Pick<Context, "quotes" | "epochContext" | "epochs" | "parse" | "pool" | "batches" | "sealing"> & Pick<Blocks, "bodies">,
 ): Blocks {
   const { config } = epochContext;
   const application = ledger.view;
@@ -190,6 +198,9 @@ function createBlocks(
         validators: validators.set,
       },
       ledger,
+      senders: quotes.senders,
+      hasWaiting: (sender) =>
+        batches.rows.noncesOf(sender) !== undefined || [pool, sealing?.pool, sealing?.listed].some((each) => each?.hasSender(sender)),
       final: finalHead,
       roots: recovered.roots,
       snapshotBlocks: config.snapshotBlocks,

@@ -14,7 +14,9 @@ import {
 } from "../../types/fees/work.ts";
 import type { Span } from "../../types/transactions/plain.ts";
 import { OPERATION_BYTES } from "../../types/transactions/transaction.ts";
+import type { BatchRows } from "../mempool/batch_rows.ts";
 import type { PriorityPool } from "../mempool/priority_pool.ts";
+import type { Pooled } from "../mempool/selection.ts";
 import type { Context } from "./context.ts";
 import { keepDropped } from "./sealing/list_flow.ts";
 
@@ -34,7 +36,7 @@ export function dropUnderpriced(context: Context): void {
   const carried = blocks.work.carriedByTip(blocks.execution.final.blockHash);
   for (const each of sealing === undefined ? [pool] : [pool, sealing.pool]) {
     for (const transaction of [...each.transactions()]) {
-      const checked = application.check(transaction, 0n, offerRuleOf(urgent, transaction));
+      const checked = context.quotes.check(transaction, 0, offerRuleOf(urgent, transaction));
       if (checked.ok || !isBelowPrices(checked.refusal)) continue;
       if (carried.has(transaction.hash)) {
         blocks.repricedAt = undefined;
@@ -48,17 +50,25 @@ export function dropUnderpriced(context: Context): void {
 }
 
 /** FE13: returns a function that takes a transaction's gas from that of `blocks` blocks, or returns false if too little is left. Undefined while
- *  the bytes of a block bound its gas. `workMax` also bounds their signatures, slots and allowances (GW10). */
+ *  the bytes of a block bound its gas. `workMax` also bounds their signatures, slots and allowances (GW10). Rows need `rows`. */
 export function createGasBudget(
   gasOf: GasCounter | undefined,
   blocks = 1,
   workMax = Number.POSITIVE_INFINITY,
-): ((transaction: ParsedTransaction) => boolean) | undefined {
+  rows?: BatchRows,
+): ((pooled: Pooled) => boolean) | undefined {
   if (gasOf === undefined) return undefined;
   let left = blocks * BLOCK_GAS_MAX;
   let workLeft = workMax;
-  return (transaction) => {
-    const gas = transaction.sealed === undefined ? gasOf(transaction) : 0;
+  const span: Span = { bytes: new Uint8Array(0), start: 0, end: 0 };
+  const gasOfPooled = (pooled: Pooled): number => {
+    if (typeof pooled !== "number") return pooled.sealed === undefined ? gasOf(pooled) : 0;
+    (rows as BatchRows).locate(pooled, span);
+    return gasOf.inPlace?.(span.bytes, span.start, span.end) ?? gasOf((rows as BatchRows).transactionOf(pooled));
+  };
+  return (pooled) => {
+    const transaction = typeof pooled === "number" ? (rows as BatchRows).fieldsOf(pooled) : pooled;
+    const gas = gasOfPooled(pooled);
     const work = WORK_PER_GAS * gas + SLOT_WORK * transaction.operationCount;
     if (gas > left) return false;
     if (work > workLeft) return false;

@@ -95,6 +95,10 @@ class Machine implements Replica {
     return this.#context.sealing?.pool ?? { count: 0, bytes: 0 };
   }
 
+  get quotes(): Replica["quotes"] {
+    return this.#context.quotes;
+  }
+
   get urgentTotal(): number {
     return this.#context.urgent.totals.admitted;
   }
@@ -110,6 +114,11 @@ class Machine implements Replica {
   readonly isPending: Replica["isPending"] = (hash) => {
     const { batches, pool, sealing } = this.#context;
     return batches.has(hash) || (pool.count > 0 && pool.has(hash)) || sealing?.pool.has(hash) === true;
+  };
+  readonly priorityKinds: Replica["priorityKinds"] = () => this.#context.application.query("priorityKinds");
+  readonly isEntering: Replica["isEntering"] = (hash) => {
+    const { batches, entrance } = this.#context;
+    return batches.rows.isHeld(batches.rows.rowOf(hash)) || entrance.find(hash) !== undefined;
   };
   readonly isPendingAt: Replica["isPendingAt"] = (hashes, position) => {
     const { batches, pool, sealing } = this.#context;

@@ -3,6 +3,7 @@
 import { LONG_KINDS, SLOT } from "../../types/modules/long_operation.ts";
 import { PRIORITY_SLOTS_MAX } from "../../types/transactions/priority.ts";
 import { OPERATION_BYTES } from "../../types/transactions/transaction.ts";
+import { OPERATIONS_AT } from "../transactions/transaction_bytes.ts";
 import type { Dispatch } from "./dispatch.ts";
 import type { ModuleRuntime } from "./runtime.ts";
 
@@ -23,4 +24,23 @@ export function hasPriorityKinds(
     if (bytes[at + SLOT.flags] !== 0) return false;
   }
   return end - start <= PRIORITY_SLOTS_MAX * OPERATION_BYTES;
+}
+
+const longKindOf = (module: number, operation: number): number => (1 << 16) | (module << 8) | operation;
+
+/** W7: the kinds as data, for a thread that has no ledger. */
+export function listPriorityKinds({ instances }: Pick<ModuleRuntime, "instances">, dispatch: Dispatch): readonly number[] {
+  const kinds: number[] = [];
+  for (let kind = 0; kind < 256; kind++) if (dispatch.operations[kind]?.urgent?.kinds.includes(kind) === true) kinds.push(kind);
+  for (const { operations, stored } of instances)
+    for (let number = 0; number < operations.length; number++)
+      if (operations[number]?.urgent !== undefined) kinds.push(longKindOf(stored.api.id, number));
+  return kinds;
+}
+
+/** Whether the first operation of an open transaction is of one of these kinds. */
+export function beginsWithKind(bytes: Uint8Array, kinds: readonly number[]): boolean {
+  const byteAt = (offset: number): number => bytes[OPERATIONS_AT + offset] ?? 0;
+  const kind = byteAt(SLOT.kind);
+  return kinds.includes(kind === LONG_KINDS.head ? longKindOf(byteAt(SLOT.module), byteAt(SLOT.operation)) : kind);
 }

@@ -345,6 +345,8 @@ export class ModuleRuntime implements DeclaredModules {
     return fee;
   }
 
+  readonly hasPriceHooks = (): boolean => this.#prices.length > 0;
+
   runHooks(name: "beginBlock" | "beforeTransactions" | "endBlock" | "afterBlock"): void {
     for (const instance of this.#instances) this.runHook(instance[name], this.environment.block);
   }

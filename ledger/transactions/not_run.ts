@@ -19,7 +19,7 @@ export const NONCE_CODES: Readonly<Record<NonceResult, TransactionCodeName>> = {
 };
 
 /** AK1: what admission says in place of `unknownSender`, after which clients would keep trying. */
-export const KEY_RETIRED: CheckResult = {
+export const KEY_RETIRED: Extract<CheckResult, { ok: false }> = {
   ok: false,
   refusal: { code: "keyRetired", canRetry: false, advice: "The account has moved to a new key. Sign with that one." },
 };

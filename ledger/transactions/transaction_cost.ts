@@ -40,23 +40,23 @@ export function feesOf(transaction: ParsedTransaction, terms: CostTerms): Transa
   const handler = terms.dispatch.transactions[bytes[0] as number];
   if (handler !== undefined && handler.envelopeOf === undefined) return NO_FEES;
   const offered = handler?.envelopeOf?.(transaction).feeMax ?? offerOf(bytes, 0);
-  const { meter } = terms;
-  const gas = gasOf(transaction, meter.weights);
+  return feesFor(terms.meter, { gas: gasOf(transaction, terms.meter.weights), operationCount, offered });
+}
+
+/** `feesOf` for an open transaction where it lies. */
+export function feesOfOpen(bytes: Uint8Array, start: number, end: number, { meter }: CostTerms): TransactionFees {
+  const gas = gasOfSlots(bytes, start + OPERATIONS_AT, end, meter.weights);
+  return feesFor(meter, { gas, operationCount: operationCountOf(end - start), offered: offerOf(bytes, start) });
+}
+
+function feesFor(
+  meter: FeeMeter,
+  { gas, operationCount, offered }: { gas: number; operationCount: number; offered: bigint },
+): TransactionFees {
   if (!meter.isOn) return { fee: BigInt(meter.fixedFee(gas, operationCount)), offered };
   meter.quoteGas(gas, operationCount, "open");
   const atFloors = BigInt(meter.floorCost);
   return meter.hasTargets ? { fee: offered, offered, atFloors } : { fee: atFloors, offered };
-}
-
-/** `fee` of `feesOf`, for an open transaction where it lies. */
-export function feeOfOpen(bytes: Uint8Array, start: number, end: number, terms: CostTerms): bigint {
-  const { meter } = terms;
-  const slots = operationCountOf(end - start);
-  if (meter.hasTargets) return offerOf(bytes, start);
-  const gas = gasOfSlots(bytes, start + OPERATIONS_AT, end, meter.weights);
-  if (!meter.isOn) return BigInt(meter.fixedFee(gas, slots));
-  meter.quoteGas(gas, slots, "open");
-  return BigInt(meter.floorCost);
 }
 
 /** FE13, GW6, GW7: undefined without weights. */
@@ -74,7 +74,15 @@ export function gasOf({ bytes, operationCount }: ParsedTransaction, weights: Wei
 }
 
 function offerOf(bytes: Uint8Array, start: number): bigint {
-  return new DataView(bytes.buffer, bytes.byteOffset + start).getBigUint64(FEE_MAX_AT, true);
+  return viewOf(bytes).getBigUint64(start + FEE_MAX_AT, true);
+}
+
+let viewed: { readonly bytes: Uint8Array; readonly view: DataView } | undefined;
+
+/** The transactions of a quote lie in one buffer, and making a view costs more than reading one of them. */
+function viewOf(bytes: Uint8Array): DataView {
+  if (viewed?.bytes !== bytes) viewed = { bytes, view: new DataView(bytes.buffer, bytes.byteOffset, bytes.length) };
+  return viewed.view;
 }
 
 /** The most that the operations take from the sender beside the fee. It is 0 for a sealed transaction, whose content is unknown, and
@@ -87,11 +95,11 @@ export function spendingOf(transaction: ParsedTransaction, terms: CostTerms): bi
 }
 
 export function spendingOfOpen(bytes: Uint8Array, start: number, end: number, terms: CostTerms): bigint {
-  const view = new DataView(bytes.buffer, bytes.byteOffset + start, end - start);
+  const view = viewOf(bytes);
   let spending = 0n;
   // Transfers below 2^32 are added up without BigInt. The sum of a transaction's is exact.
   let small = 0;
-  for (let at = OPERATIONS_AT; at < end - start; at += OPERATION_BYTES) {
+  for (let at = start + OPERATIONS_AT; at < end; at += OPERATION_BYTES) {
     if (isSmallTransfer(view, at, terms.parameters.feeAsset)) small += view.getUint32(at + AMOUNT_IN_OPERATION, true);
     else spending += spentAt(view, at, terms);
   }
@@ -107,6 +115,9 @@ export function hidesSpending({ bytes, sealed, keygen }: ParsedTransaction, term
 export function openHidesSpending(bytes: Uint8Array, start: number, end: number, { state, parameters }: CostTerms): boolean {
   const { tree, accounts } = state;
   if (hasFreeNonce(bytes, start)) return false;
+  let head = start + OPERATIONS_AT;
+  while (head < end && bytes[head + SLOT.kind] !== LONG_KINDS.head) head += OPERATION_BYTES;
+  if (head >= end) return false;
   const own = bytes.subarray(start, end);
   return tree.modules.some(({ api }) => {
     const isCalled = callsModule(own, api.id);

@@ -9,7 +9,7 @@ import type { TransactionHash } from "../../types/ids.ts";
 import type { AdmissionControl } from "./admission_control.ts";
 import { type ClientRequest, clientRequestOf } from "./client_batches.ts";
 import type { Submission } from "./client_queue.ts";
-import type { Applicant, PriorityRequest } from "./priority_admission.ts";
+import type { Applicant, PriorityRequest, Quoter } from "./priority_admission.ts";
 import { BAD_SIGNATURE, BUSY, STOPPING, type SubmitResult } from "./refusals.ts";
 import {
   type Candidate,
@@ -24,6 +24,8 @@ import type { Arrival } from "./transaction_tracker.ts";
 export interface ClientIngressOptions extends Pick<TransactionChecksOptions, "urgent" | "isPending" | "limits"> {
   /** Parses a transaction of any kind. */
   readonly parse: (bytes: Uint8Array) => ParseResult;
+  /** `refusalOf`, `submissionOf` and `isFinal` read these quotes. */
+  readonly quote?: Quoter | undefined;
   /** The rejection that the replica would give regardless of signature and seal. It is checked before either. */
   readonly refusalOf: (transaction: ParsedTransaction) => Refusal | undefined;
   readonly admissionControl: Pick<AdmissionControl, "admissionRequest" | "leave">;
@@ -60,6 +62,8 @@ interface Entered extends Applicant {
   readonly closed: Refusal | undefined;
 }
 
+const QUOTED_TOGETHER = 1_024;
+
 export function createClientIngress(options: ClientIngressOptions, checks: TransactionChecks): ClientIngress {
   const { limits, urgent } = options;
   /** Those that wait for the replica's result, by transaction. */
@@ -72,13 +76,20 @@ export function createClientIngress(options: ClientIngressOptions, checks: Trans
   async function fromClient(encoded: readonly Uint8Array[], connection = ""): Promise<readonly SubmitResult[]> {
     if (encoded.length === 0) return [];
     const { promise, resolve } = Promise.withResolvers<readonly SubmitResult[]>();
+    const arrivedAtMs = performance.now();
     const results = new Array<SubmitResult>(encoded.length);
-    const request = { ...clientRequestOf(options.admissionControl, connection), results, missingCount: encoded.length, resolve };
     const priority = urgent?.request(release);
-    for (let start = 0; start < encoded.length; start += SLICE) {
-      if (start > 0) await new Promise<void>((resume) => setImmediate(resume));
-      const parsed = encoded.slice(start, start + SLICE).map((bytes) => options.parse(bytes));
-      admitSlice(parsed, start, request, priority);
+    let request: OpenRequest | undefined;
+    for (let start = 0; start < encoded.length; start += QUOTED_TOGETHER) {
+      const parsed = encoded.slice(start, start + QUOTED_TOGETHER).map((bytes) => options.parse(bytes));
+      const quoted = options.quote?.(parsed.filter((each) => each.ok).map(({ transaction }) => transaction));
+      if (quoted !== undefined) await quoted;
+      // W1: requests that have waited for the ledger together must not all find the lane idle.
+      request ??= { ...clientRequestOf(options.admissionControl, connection), arrivedAtMs, results, missingCount: encoded.length, resolve };
+      for (let first = 0; first < parsed.length; first += SLICE) {
+        if (start + first > 0) await new Promise<void>((resume) => setImmediate(resume));
+        admitSlice(parsed.slice(first, first + SLICE), start + first, request, priority);
+      }
     }
     return promise;
   }
@@ -177,7 +188,11 @@ export function createClientIngress(options: ClientIngressOptions, checks: Trans
     const { hash } = candidate.transaction;
     if (submission !== undefined && closed === undefined)
       // W12: a full queue of checks says nothing about the transaction.
-      options.admissionControl.leave(submission, refusal === undefined ? hash : undefined, refusal === BUSY ? undefined : refusal);
+      options.admissionControl.leave(
+        submission,
+        refusal === undefined ? hash : undefined,
+        refusal?.code === BUSY.code ? undefined : refusal,
+      );
     if (typeof priority === "object") priority.leave();
     respond(request, position, { hash, refusal });
   }

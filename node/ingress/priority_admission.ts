@@ -5,6 +5,9 @@ import type { ParsedTransaction, SignatureCheck } from "../../types/application.
 import type { PriorityCapacity } from "../../types/transactions/priority.ts";
 import type { PriorityChecks } from "./priority_checks.ts";
 
+/** M10: has the ledger quote transactions whose signatures are not checked yet. Returns undefined if that is done already. */
+export type Quoter = (transactions: readonly ParsedTransaction[], source?: "relayed") => Promise<void> | undefined;
+
 /** A priority transaction with a valid signature. It takes room until `leave`. */
 export interface PriorityPass {
   leave(): void;
@@ -35,10 +38,12 @@ export class PriorityAdmission {
   /** Transactions since the start that admission control had refused. */
   pastLimitCount = 0;
   readonly #roomFor: (transaction: ParsedTransaction) => PriorityCapacity | undefined;
+  readonly #quote: Quoter | undefined;
   /** By group, by group and sender, and by sender and nonce. */
   readonly #entering = new Map<string, number>();
 
-  constructor(checks: PriorityChecks, roomFor: (transaction: ParsedTransaction) => PriorityCapacity | undefined) {
+  constructor(checks: PriorityChecks, roomFor: (transaction: ParsedTransaction) => PriorityCapacity | undefined, quote?: Quoter) {
+    this.#quote = quote;
     this.checks = checks;
     this.#roomFor = roomFor;
   }
@@ -84,6 +89,14 @@ export class PriorityAdmission {
     const advance = (): void => {
       if (isChecking || queue.length === 0) return;
       isChecking = true;
+      // The ledger has not asked the modules about those behind a costly one.
+      const unasked = costly === undefined && !hasWasted ? queue.slice(queue.length - unexaminedCount) : [];
+      const quoted = this.#quote?.(unasked.map(({ candidate }) => candidate.transaction));
+      if (quoted === undefined) checkRound();
+      else void quoted.then(checkRound);
+    };
+
+    const checkRound = (): void => {
       const { taken, checked } = takeRound();
       const signatures = checked.map(({ candidate }) => candidate.signature as SignatureCheck);
       checks.verify(signatures, (verdicts = []) => {

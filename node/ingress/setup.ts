@@ -2,13 +2,13 @@
 
 import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import type { SharedChecks } from "../../engine/mempool/shared_checks.ts";
-import type { ReplicaInput } from "../../engine/replica/interface.ts";
-import { isPriorityBatch } from "../../engine/replica/priority_flow.ts";
+import type { Replica, ReplicaInput } from "../../engine/replica/interface.ts";
+import { beginsWithKind } from "../../ledger/modules/priority_kinds.ts";
 import type { Network } from "../../p2p/interface.ts";
 import type { ParsedTransaction } from "../../types/application.ts";
-import type { ApplicationView } from "../../types/application_view.ts";
 import type { Height, TransactionHash } from "../../types/ids.ts";
 import { plainReaderOf } from "../../types/transactions/plain.ts";
+import { PRIORITY_BATCH_MAX } from "../../types/transactions/priority.ts";
 import { prebuiltWorker } from "../command/prebuild.ts";
 import type { NodeConfig } from "../config/config.ts";
 import { ADMISSION_LIMITS, INGRESS_LIMITS, PAYLOAD_ADMISSION_LIMITS, SEALED_ADMISSION_LIMITS, SIGNATURE_QUEUE_LIMITS } from "../limits.ts";
@@ -26,7 +26,7 @@ import { type AdmissionControl, type AdmissionControlOptions, type AdmissionLimi
 import { createBatchIngress } from "./batch_ingress.ts";
 import { type ClientBatches, createClientBatches } from "./client_batches.ts";
 import { joinAdmissionControls } from "./lane_admission.ts";
-import { PriorityAdmission } from "./priority_admission.ts";
+import { PriorityAdmission, type Quoter } from "./priority_admission.ts";
 import { PriorityChecks } from "./priority_checks.ts";
 import { startSharedChecks } from "./shared_checks.ts";
 import { createSignatureWorkers, SIGNATURE_WORKER_FILE, type SignatureWorkers } from "./signature_workers.ts";
@@ -95,17 +95,34 @@ export function createNodeAdmissionControl(machine: Machine, network: Network): 
 }
 
 function createPriorityAdmission(machine: Machine, workers: SignatureWorkers): PriorityAdmission {
-  const { replica, application } = machine;
-  const plain = plainReaderOf(application);
+  const { replica } = machine;
+  let hookSignatureCount = 0;
   const checks = new PriorityChecks({
     verify: workers.verify,
-    isPriorityBatch: (transactions) => isPriorityBatch({ plain }, transactions),
-    hookSignatureCount: () => plain.hookSignatureCount?.() ?? 0,
+    isPriorityBatch: (transactions) =>
+      transactions.length <= PRIORITY_BATCH_MAX && transactions.every((bytes) => beginsWithKind(bytes, replica.priorityKinds())),
+    hookSignatureCount: () => hookSignatureCount,
     validatorCount: () => validatorCountOf(machine),
     nowMs: () => performance.now(),
   });
-  return new PriorityAdmission(checks, (transaction) => replica.priorityCapacityFor(transaction));
+  const roomFor: Replica["priorityCapacityFor"] = (transaction) => {
+    hookSignatureCount += replica.quotes.find(transaction)?.hookSignatureCount ?? 0;
+    return replica.priorityCapacityFor(transaction);
+  };
+  return new PriorityAdmission(checks, roomFor, quoterOf(replica));
 }
+
+const quoterOf =
+  (replica: Replica): Quoter =>
+  (transactions, source) => {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    let isQuoted = false;
+    replica.quotes.fetch(transactions, { claims: "unverified", source: source ?? "unverified" }, () => {
+      isQuoted = true;
+      resolve();
+    });
+    return isQuoted ? undefined : promise;
+  };
 
 export function createNodeIngress(parts: {
   readonly config: Pick<NodeConfig, "signatures">;
@@ -117,9 +134,10 @@ export function createNodeIngress(parts: {
   readonly submit: (input: ReplicaInput) => void;
 }): TransactionIngress {
   const { machine, workers, network, tracker, admissionControl, submit } = parts;
-  const { replica, store, unproven, keygen, application } = machine;
+  const { replica, store, unproven, keygen } = machine;
   return createTransactionIngress({
     parse: (bytes) => replica.parse(bytes),
+    quote: quoterOf(replica),
     refusalOf: (transaction) => replica.refusalOf(transaction),
     sealingKey: (keyId) => sealingKeyInUse(keygen, keyId),
     // E45: a node that is behind may not have executed the plan that gave the chain members.
@@ -135,11 +153,11 @@ export function createNodeIngress(parts: {
     admissionControl,
     urgent: createPriorityAdmission(machine, workers),
     submissionOf: (transaction, connection, address) =>
-      submissionOf(application, transaction, { connection, address, openLimits: openLimitsOf(machine) }),
+      submissionOf(replica.quotes, transaction, { connection, address, openLimits: openLimitsOf(machine) }),
     isPending: (hash) => replica.isPending(hash),
     sharesChecks: parts.config.signatures === "shared",
     isFinal: (transaction) =>
-      mayBeFinal(application, transaction) &&
+      mayBeFinal(replica, transaction) &&
       (unproven.locate(transaction.hash) ?? store.locate(transaction.hash, { isLate: true })) !== undefined,
     submit,
     penalize: (sender, reason) => network.penalize(sender, reason),
@@ -199,7 +217,7 @@ export function createNodeBatchIngress(parts: {
   });
   const awaited = createAwaitedBatches({
     waitMsMax: machine.identity.genesis.parameters.deltaMsMin / 2,
-    isPending: (hash) => machine.replica.isPending(hash),
+    isPending: (hash) => machine.replica.isPending(hash) || machine.replica.isEntering(hash),
     submit,
     nowMs: () => performance.now(),
     sleep: (ms) => new Promise((resolve) => setTimeout(resolve, ms)),
@@ -219,8 +237,8 @@ export function createNodeBatchIngress(parts: {
 
 /** L4: a final transaction has used its nonce, so the application rejects it, and most lookups need no disk read. A transaction without a
  *  sender has no nonce. */
-function mayBeFinal(application: ApplicationView, transaction: ParsedTransaction): boolean {
-  return transaction.sender === "" || !application.check(transaction, 0n, "ordered").ok;
+function mayBeFinal({ quotes }: Replica, transaction: ParsedTransaction): boolean {
+  return transaction.sender === "" || !quotes.check(transaction, 0n, "ordered").ok;
 }
 
 const highestOf = (heights: readonly Height[]): Height | undefined =>

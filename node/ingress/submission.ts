@@ -1,7 +1,6 @@
 /** Describes a client's transaction to admission control: its client, its work and its offer (W1, W3, W6). */
 
-import type { ParsedTransaction } from "../../types/application.ts";
-import type { ApplicationView } from "../../types/application_view.ts";
+import type { Application, ParsedTransaction, TransactionFees } from "../../types/application.ts";
 import { BELOW_PRICES } from "../../types/fees/refusals.ts";
 import { feeClassOf } from "../../types/sealing/envelope.ts";
 import { SEALED_ADMISSION_LIMITS } from "../limits.ts";
@@ -11,7 +10,7 @@ import { workOf } from "./pooled_backlog.ts";
 
 /** An offer above the required fee counts only as far as the sender's balance covers it. Undefined: the transaction is exempt. */
 export function submissionOf(
-  application: Pick<ApplicationView, "query" | "check">,
+  quotes: Pick<Application, "check"> & { feesOf(transaction: ParsedTransaction): TransactionFees },
   transaction: ParsedTransaction,
   {
     connection,
@@ -24,11 +23,11 @@ export function submissionOf(
   const size = { count: 1, bytes: bytes.length };
   if (sealed !== undefined)
     return { client: sender, address, work: workOf(SEALED_ADMISSION_LIMITS, size), offer: 2 ** feeClassOf(sealed), isSealed: true };
-  const terms = application.query("fees", transaction);
+  const terms = quotes.feesOf(transaction);
   const { fee, offered, atFloors = fee } = terms;
   const mayOutbid = atFloors > 0n && offered >= 2n * atFloors;
   const mayBePricedOut = terms.atFloors !== undefined && offered >= atFloors;
-  const checked = mayOutbid || mayBePricedOut ? application.check(transaction, offered - fee) : undefined;
+  const checked = mayOutbid || mayBePricedOut ? quotes.check(transaction, offered - fee) : undefined;
   return {
     client: sender === "" ? connection : sender,
     address,

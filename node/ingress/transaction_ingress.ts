@@ -6,6 +6,7 @@
  *  dropped, since a proposed transaction that is missing is fetched by its hash. */
 
 import type { TransactionSource } from "../../engine/replica/interface.ts";
+import type { ParseResult } from "../../types/application.ts";
 import type { PenaltyReason, Sender } from "../../types/sender.ts";
 import { type ClientIngress, type ClientIngressOptions, createClientIngress } from "./client_ingress.ts";
 import { isPeersFault, type PeerCheck, type PeerContext, type PeerValidationResult, together } from "./peer_validation.ts";
@@ -48,13 +49,12 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
   let isStopped = false;
 
   /** Resolves like `fromGossip`. */
-  async function fromPeer(source: TransactionSource, encoded: readonly Uint8Array[], validate: PeerCheck): Promise<boolean> {
+  async function fromPeer(source: TransactionSource, all: readonly ParseResult[], validate: PeerCheck): Promise<boolean> {
     const outcomes: Promise<PeerValidationResult>[] = [];
-    for (let start = 0; start < encoded.length; start += SLICE) {
+    for (let start = 0; start < all.length; start += SLICE) {
       const candidates: Candidate[] = [];
       let result: PeerValidationResult = "useless";
-      for (const bytes of encoded.slice(start, start + SLICE)) {
-        const parsed = parse(bytes);
+      for (const parsed of all.slice(start, start + SLICE)) {
         const outcome = parsed.ok ? validate(parsed.transaction) : parsed.refusal;
         if (parsed.ok && outcome === undefined) candidates.push(parsed);
         else if (outcome === "known") result = together(result, "useful");
@@ -100,8 +100,15 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
     fromClient: clients.fromClient,
     urgent,
     findSeeds: createSeedFinder(workers, options.submit),
-    fromGossip(sender, encoded) {
-      return fromPeer({ type: "peer", sender }, encoded, (transaction) => {
+    async fromGossip(sender, encoded) {
+      const all = encoded.map((bytes) => parse(bytes));
+      // S2: a seal is checked only if its sender can pay.
+      const quoted = options.quote?.(
+        all.flatMap((each) => (each.ok && each.seal !== undefined ? [each.transaction] : [])),
+        "relayed",
+      );
+      if (quoted !== undefined) await quoted;
+      return fromPeer({ type: "peer", sender }, all, (transaction) => {
         const { hash } = transaction;
         // A verified transaction that is not pending was rejected by a full pool, or superseded. If it arrives again, it must reach the
         // replica.
@@ -110,7 +117,11 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
     },
     fromRequest(source, encoded) {
       // A proposal waits for these transactions, so the pool's rules do not apply.
-      void fromPeer(source, encoded, () => undefined);
+      void fromPeer(
+        source,
+        encoded.map((bytes) => parse(bytes)),
+        () => undefined,
+      );
     },
     onAdmitted: clients.onAdmitted,
     stop() {

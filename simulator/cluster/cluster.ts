@@ -282,6 +282,8 @@ export function replicaConfigOf({ protocol }: Scenario): ReplicaConfig {
       proofDelayMs: protocol.proofDelayMs,
       commonHeightsApart: protocol.commonHeightsApart ?? COMMON_HEIGHTS_APART,
     },
+    // M13: simulated clients send one transaction at a time, so runs with a ledger thread make rows of single ones.
+    ownRowsMin: protocol.ledgerMs === undefined ? undefined : 1,
     pool: { countMax: protocol.poolTransactionsMax, bytesMax: 4 * 1024 * 1024, senderCountMax: 256 },
     blockBytesMax: 1024 * 1024,
     blockTransactionsMax: Math.min(protocol.blockTransactionsMax, BLOCK_TRANSACTIONS_MAX),

@@ -195,8 +195,13 @@ export function createEffects(parts: EffectsParts): Effects {
     byzantineValidator?.submitted(transactions);
     const admissionRequest = admission?.control.admissionRequest() ?? UNCONTROLLED;
     if (!clientBatches.takes(transactions)) {
-      for (const bytes of transactions) admitAlone(bytes, { client, admissionRequest }, answer);
-      return;
+      const admitAll = (): void => {
+        for (const bytes of transactions) admitAlone(bytes, { client, admissionRequest }, answer);
+      };
+      if (admission === undefined || host.fixture.scenario.protocol.ledgerMs === undefined) return admitAll();
+      // M10: admission control reads the quotes.
+      const parsed = transactions.map(host.transactions.parse).flatMap((each) => (each.ok ? [each.transaction] : []));
+      return replica.quotes.fetch(parsed, { claims: "unverified", source: "unverified" }, () => parts.after(0, admitAll));
     }
     clientBatches.admit(transactions, { arrivedAtMs: 0, admissionRequest, connection: `${client}` }, (results) => {
       for (const { hash, refusal } of results) answer(hash, refusal);

@@ -3,6 +3,9 @@
 
 import { deepStrictEqual } from "node:assert";
 import t from "tap";
+import { BatchRows } from "../../engine/mempool/batch_rows.ts";
+import { QuoteBook } from "../../engine/mempool/quote_book.ts";
+import { quote, readSenders } from "../../engine/replica/ledger/quoting.ts";
 import { createLedgerWithLimits } from "../../ledger/ledger.ts";
 import { verifyAccountProof } from "../../ledger/proofs/account_proof.ts";
 import type { AccountId } from "../../types/ids.ts";
@@ -245,13 +248,46 @@ t.test("SP2 SP7: random blocks as rows and as objects: the same checks, costs, r
       for (const transaction of block.transactions.slice(lane.length)) {
         const { bytes, start, end } = spanOf(transaction.bytes);
         deepStrictEqual(twin.plain.check(bytes, start, end, promised), ledger.check(transaction, promised));
-        deepStrictEqual(twin.plain.fee(bytes, start, end), ledger.query("fees", transaction).fee);
+        deepStrictEqual(twin.plain.fees(bytes, start, end), ledger.query("fees", transaction));
         deepStrictEqual(twin.plain.spending(bytes, start, end), ledger.query("spending", transaction));
       }
       const expected = ledger.execute(block);
       const result = twin.execute({ ...block, transactions: asRows(block.transactions, objectsApart) });
       deepStrictEqual({ ...result, receipts: result.receipts.slice() }, expected);
       deepStrictEqual(result.events.receiptsRoot.length, 32);
+    }
+  });
+  holds(t, property, 60);
+});
+
+t.test("M11: over random blocks, an old quote and the table of senders give the ledger's own check", async (t) => {
+  const property = fc.property(blocks, (plannedBlocks) => {
+    const fixture = new LedgerFixture({ genesis: CHAINS["rules 2"] });
+    const { ledger } = fixture;
+    const book = new QuoteBook({
+      ask: (request, reply) => reply(quote(ledger, request)),
+      height: () => ledger.height,
+      rows: new BatchRows(),
+    });
+    const waiting = [];
+    function compare(transaction) {
+      const spare = ledger.query("feeBalance", transaction.sender) - ledger.query("fees", transaction).fee;
+      for (const promised of spare > 0n && spare < 2n ** 127n ? [0n, spare, spare + 1n] : [0n, 1n]) {
+        const expected = ledger.check(transaction, promised);
+        // M12: only a new quote shows that a sum has reached 2^128.
+        if (expected.refusal?.code !== "feeOverflow") deepStrictEqual(book.check(transaction, promised), expected);
+      }
+    }
+    for (const { afterMs, plans } of plannedBlocks) {
+      const payloads = plans.map((each) => payloadOf(fixture, each));
+      const arrived = payloads.map((payload) => fixture.parse(payload));
+      book.fetch(arrived, { claims: "none", source: "self" });
+      arrived.forEach(compare);
+      waiting.push(...arrived.filter((transaction) => book.check(transaction).ok));
+      const senders = book.senders.prune(ledger.height, () => true);
+      ledger.execute(fixture.block({ payloads: payloads.slice(afterMs % 3), afterMs: 100 * ledger.height + afterMs }));
+      book.senders.update(senders, readSenders(ledger, senders), ledger.height);
+      waiting.forEach(compare);
     }
   });
   holds(t, property, 60);

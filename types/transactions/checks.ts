@@ -17,3 +17,13 @@ export interface Refusal {
 }
 
 export type CheckResult = { readonly ok: true } | { readonly ok: false; readonly refusal: Refusal };
+
+/** In the smallest unit of the fee asset. */
+export interface TransactionFees {
+  /** What is taken when it is ordered. */
+  readonly fee: bigint;
+  /** The most that its sender would pay; may be below the fee. */
+  readonly offered: bigint;
+  /** FE3: set where prices move. `fee` is then the most that may be taken, and this is the cost at the floors, by which offers rank. */
+  readonly atFloors?: bigint;
+}

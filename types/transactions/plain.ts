@@ -3,7 +3,7 @@
 
 import { assert } from "../assert.ts";
 import { Height } from "../ids.ts";
-import type { CheckResult, SignatureCheck } from "./checks.ts";
+import type { CheckResult, SignatureCheck, TransactionFees } from "./checks.ts";
 import type { PriorityClaim } from "./priority.ts";
 
 export interface Span {
@@ -33,8 +33,7 @@ export interface PlainReader {
   signatureOf(bytes: Uint8Array, start: number, end: number): SignatureCheck | undefined;
   /** It does not know the transaction's hash, so it refuses nothing for having been ordered lately. */
   check(bytes: Uint8Array, start: number, end: number, promised?: bigint): CheckResult;
-  /** `fee` of the query `fees`. */
-  fee(bytes: Uint8Array, start: number, end: number): bigint;
+  fees(bytes: Uint8Array, start: number, end: number): TransactionFees;
   spending(bytes: Uint8Array, start: number, end: number): bigint;
   hidesSpending(bytes: Uint8Array, start: number, end: number): boolean;
   /** MK20: one claim for each operation of a transaction that has priority in the present state and passes `check`; otherwise undefined.
@@ -55,7 +54,7 @@ const NOTHING_PLAIN: PlainReader = {
   read: () => false,
   signatureOf: neverRead,
   check: neverRead,
-  fee: neverRead,
+  fees: neverRead,
   spending: neverRead,
   hidesSpending: neverRead,
 };

@@ -27,7 +27,8 @@ const NO_GRACE_VIEWS = 16;
 
 export function checkBody(context: Context, effect: Extract<ConsensusEffect, { type: "checkBody" }>): void {
   const { blockHash, proposal, from } = effect;
-  const find = (hash: ParsedTransaction["hash"]) => context.blocks.transactionCache.find(hash) ?? findListed(context, hash);
+  const find = (hash: ParsedTransaction["hash"]) =>
+    context.blocks.transactionCache.find(hash) ?? findListed(context, hash) ?? context.entrance.find(hash);
   noteContent(context, blockHash, proposal);
   const body = context.blocks.bodies.open({ blockHash, proposal, from, find });
   context.blocks.transactionCache.noteOpened(proposal.transactionHashes);

@@ -130,6 +130,23 @@ export class Contents extends LazySequence<ParsedTransaction> implements BatchHo
     return found;
   }
 
+  /** Undefined if the position is empty. */
+  pooledAt(position: number): Pooled | undefined {
+    const row = this.#rows[position] as Row;
+    return row === NO_ROW ? this.#objects[position] : row;
+  }
+
+  /** What is held and has a sender. It makes no objects. */
+  withSenders(): readonly Pooled[] {
+    const { rows } = this.#batches;
+    const found: Pooled[] = [];
+    for (let position = 0; position < this.length; position++) {
+      const pooled = this.pooledAt(position);
+      if (pooled !== undefined && (typeof pooled === "number" ? rows.senderOf(pooled) : pooled.sender) !== "") found.push(pooled);
+    }
+    return found;
+  }
+
   /** The encoded transactions. "lent" ones are valid until the driver has saved this step's block. */
   encoded(how: "lent" | "copied"): readonly Uint8Array[] {
     assert(this.isWhole, "only a whole body is stored or served");
@@ -165,7 +182,7 @@ export class Contents extends LazySequence<ParsedTransaction> implements BatchHo
   }
 
   protected itemAt(position: number): ParsedTransaction {
-    return this.#objects[position] ?? this.#batches.rows.transactionOf(this.#rowAt(position), this.hashes.at(position) as TransactionHash);
+    return this.#objects[position] ?? this.#batches.rows.transactionOf(this.#rowAt(position));
   }
 
   #keep(position: number, transaction: ParsedTransaction): void {

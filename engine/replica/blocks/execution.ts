@@ -13,6 +13,7 @@ import type { DecryptionResult, OpenResult } from "../../../types/sealing/sealin
 import { isCommon } from "../../../types/sync/common_heights.ts";
 import type { Certificate } from "../../../types/votes/vote.ts";
 import type { Writable } from "../../../types/writable.ts";
+import type { SenderTable } from "../../mempool/sender_table.ts";
 import { encodeEpochPart } from "../epochs/snapshot_part.ts";
 import type { ExecutedBlock, FinalizedBlock, OperationEntry, ReplicaSnapshot } from "../interface.ts";
 import type { LedgerClient } from "../ledger/client.ts";
@@ -108,6 +109,9 @@ export function createExecution(options: {
   /** A snapshot may be taken every so many heights. */
   readonly snapshotBlocks: number;
   readonly commonHeightsApart: number;
+  /** M11: each result brings it up to date. */
+  readonly senders: SenderTable;
+  readonly hasWaiting: (sender: string) => boolean;
 }): Execution {
   const { parts, commonHeightsApart } = options;
   const schedule = createSnapshotSchedule(options);
@@ -116,6 +120,8 @@ export function createExecution(options: {
   const roots = new Map(options.roots.map((executed) => [executed.height, executed]));
   roots.set(application.height, executedHeightOf(application));
   const unproven: Unproven[] = [];
+  /** Those that the running block was sent with. */
+  let senders: readonly string[] = [];
 
   function forgetRoot(height: Height): void {
     if (!isCommon(height, commonHeightsApart)) roots.delete(height);
@@ -129,7 +135,8 @@ export function createExecution(options: {
     assert(header.parentHash === execution.final.blockHash, "a final block extends the final head");
     const prepared = prepareBlock(parts, next);
     const wantsSnapshot = schedule.isDueAfter(header.height, header.bodyBytes + (next.bid?.bundle.length ?? 0));
-    const job = new LedgerJob(options.ledger, { type: "execute", block: prepared.executable, wantsSnapshot });
+    senders = options.senders.prune(execution.final.height, options.hasWaiting);
+    const job = new LedgerJob(options.ledger, { type: "execute", block: prepared.executable, wantsSnapshot, senders });
     execution.running = { ...next, prepared, job };
   }
 
@@ -137,6 +144,7 @@ export function createExecution(options: {
     const next = execution.running;
     assert(next?.job.reply !== undefined, "the ledger has executed the block");
     const { blockHash, header, prepared } = next;
+    options.senders.update(senders, next.job.reply.senders ?? [], header.height);
     const { height, view } = header;
     const applied = prepared.complete(resultOfReply(next.job.reply, prepared.executable, application));
     execution.running = undefined;

@@ -15,8 +15,8 @@ import { isAnyTooEarly } from "../epochs/before_members.ts";
 import { isEndRight, noteClosed } from "../epochs/epoch_end.ts";
 import { advanceReadinessProofs } from "../epochs/readiness_flow.ts";
 import type { ExecutedBlock, FinalizedBlock, OrderedBlock } from "../interface.ts";
-import { dropUnderpriced } from "../offer_flow.ts";
-import { claimsOf } from "../priority_flow.ts";
+import { moveDoubtfulRows } from "../own_rows.ts";
+import { renewQuotes } from "../quote_flow.ts";
 import { forgetOpened, openAhead, openFinalBlock, validateServedDecryptions } from "../sealing/decryption_flow.ts";
 import { advanceDuties } from "../sealing/duty_flow.ts";
 import { dropLateMessages, dropReplacedKey, poolEarlyMessages, submitDueMessage } from "../sealing/keygen_flow.ts";
@@ -211,24 +211,29 @@ function finish(context: Context, next: ExecutableFinalBlock): ExecutedBlock {
   // CL32: the senders of sealed transactions wait for proofs of their results.
   const isProofDue = sealedCount > 0 && context.application.query("changesAt", executedHeight).headersAfterSealed;
   if (applied.isHeaderRequested || isProofDue) context.blocks.work.requestHeader(next.header.height);
-  const { sealing, application } = context;
+  const { sealing, quotes } = context;
   sealing?.lanes.execute(next.blockHash);
   // SP7: a row that waits is in no pool (M2), so it matters only if something else of its sender does.
   const isAnyListed = sealing !== undefined && sealing.listed.count > 0;
-  const isPooled = (sender: string): boolean => isAnyListed || context.pool.hasSender(sender) || sealing?.pool.hasSender(sender) === true;
+  const senders = new Set<string>();
+  function isPooled(sender: string): boolean {
+    if (context.pool.hasSender(sender)) senders.add(sender);
+    return isAnyListed || sealing?.pool.hasSender(sender) === true;
+  }
   const transactions = [...accountableOf(next.transactions, isPooled), ...applied.bundleTransactions];
   for (const ordered of [next.transactions, applied.bundleTransactions]) context.batches.remove(hashesOf(ordered));
   context.blocks.bodies.get(next.blockHash)?.transactions.noteExecuted();
+  for (const sender of moveDoubtfulRows(context)) senders.add(sender);
   for (const pool of sealing === undefined ? [context.pool] : [context.pool, sealing.pool]) {
     for (const conflicting of pool.conflicts(transactions)) {
-      const checked = application.check(conflicting, 0n, "ordered");
+      const checked = quotes.check(conflicting, 0n, "ordered");
       if (checked.ok) continue;
       pool.remove([conflicting.hash]);
       keepDropped(context, conflicting);
       context.outbox.effects.push({ type: "dropped", hash: conflicting.hash, refusal: checked.refusal });
     }
   }
-  leavePools(context, transactions);
+  leavePools(context, transactions, senders);
   if (sealing === undefined) return executed;
   const height = Height.next(next.header.height);
   sealing.listed.advance({ height, transactions, checkPayable: orderedPayable(context) });
@@ -282,10 +287,9 @@ function afterExecution(context: Context, executed: readonly ExecutedBlock[]): v
     context.outbox.effects.push({ type: "dropped", hash: expired.hash, refusal });
   }
   context.batches.expire(height, refusal);
-  context.batches.recheck((transaction) => context.application.check(transaction));
+  context.batches.recheck((row) => context.quotes.check(row));
   context.batches.collect();
-  context.urgent.recheck(({ bytes }) => claimsOf(context, bytes) !== undefined);
-  dropUnderpriced(context);
+  renewQuotes(context);
   context.backlog.noteExecuted();
   afterSealedExecution(context, executed);
   advanceReadinessProofs(context);

@@ -63,13 +63,14 @@ const LISTS_ASKED_MAX = 3;
 
 export function createPendingWork(sources: {
   readonly bodies: Bodies;
-  readonly rows: Pick<BatchRows, "rowAt" | "isWaiting">;
+  readonly rows: BatchRows;
   readonly isPooled: (hash: TransactionHash, pool: keyof PoolCounts) => boolean;
 }): PendingWork {
   const { bodies, rows, isPooled } = sources;
   let tip: BlockHash | undefined;
   let heads: FinalHeads = { executedHeight: Height.ZERO, finalHeight: Height.ZERO };
   let underWay: UnderWay | undefined;
+  let countNumber = 0;
   let lostView = View.ZERO;
   let requestedHeight: Height | undefined;
 
@@ -109,14 +110,20 @@ export function createPendingWork(sources: {
 
   function countCarried(under: readonly Body[]): PoolCounts {
     const carried = { open: 0, sealed: 0 };
-    const hashes = joinedHashesOf(under);
-    for (let position = 0, { length, hasRepeats } = hashes; position < length; position++) {
-      if (hasRepeats && hashes.indexAt(hashes, position) !== position) continue;
-      if (rows.isWaiting(rows.rowAt(hashes, position))) {
-        carried.open++;
-        continue;
+    // A faulty leader may repeat a transaction of an earlier block.
+    const counted = new Set<TransactionHash>();
+    const mark = ++countNumber;
+    for (const { transactions } of under) {
+      for (let position = 0, { length } = transactions; position < length; position++) {
+        const pooled = transactions.pooledAt(position);
+        const row = typeof pooled === "number" ? pooled : rows.rowAt(transactions.hashes, position);
+        if (rows.isWaiting(row)) {
+          if (rows.mark(row, mark)) carried.open++;
+        } else if (pooled !== undefined && !rows.isHeld(row))
+          counted.add((typeof pooled === "number" ? rows.transactionOf(pooled) : pooled).hash);
       }
-      const hash = hashes.at(position) as TransactionHash;
+    }
+    for (const hash of counted) {
       if (isPooled(hash, "open")) carried.open++;
       else if (isPooled(hash, "sealed")) carried.sealed++;
     }

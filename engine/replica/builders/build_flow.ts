@@ -71,7 +71,7 @@ export function buildBlock(context: Context, effect: BuildEffect, author: Author
   const isPaid = (tail: readonly ParsedTransaction[]): boolean =>
     fitsBlockGas(context.blocks.execution.gasCounterAt(executed.executedHeight), tail) &&
     leavesWorkForPasses(context, tail) &&
-    isTailPaid(tail, () => createSolvency(context, { parentHash: effect.parentHash, lane: lane.transactions }));
+    isTailPaid(context, tail, () => createSolvency(context, { parentHash: effect.parentHash, lane: lane.transactions }));
   const built: BidChoice = isEmpty ? { reason: "empty" } : chooseBid(context, { ...effect, ...executed, isPaid });
   if (built.reason !== undefined) context.builders.selfBuilt[built.reason]++;
   const open = built.tail ?? (isEmpty ? [] : selectTransactions(context, { ...effect, ...executed }, lane.transactions));
@@ -212,7 +212,7 @@ function selectTransactions(
   const { application } = context;
   const isPriced = application.query("changesAt", effect.executedHeight).pricedWork;
   const workMax = isPriced ? Math.min(workBeside(lane), application.query("leaderWork")) : undefined;
-  const takeGas = createGasBudget(context.blocks.execution.gasCounterAt(effect.executedHeight), 1, workMax);
+  const takeGas = createGasBudget(context.blocks.execution.gasCounterAt(effect.executedHeight), 1, workMax, rows);
   for (const answer of answers) takeGas?.(answer);
   let keygenCount = 0;
   let memberCount = answers.length;
@@ -221,13 +221,14 @@ function selectTransactions(
   function isWorthy(pooled: Pooled): boolean {
     // A row without a sender was checked when it came, and no account can change that validation result.
     if (typeof pooled === "number" && rows.senderOf(pooled) === "") return true;
-    const transaction = typeof pooled === "number" ? rows.transactionOf(pooled) : pooled;
-    const { keygen } = transaction;
-    if (checkedCount === CHECKED_SHARE * countMax || !isDue(transaction)) return false;
-    if (transaction.changesCandidates && ++memberCount > MEMBER_BLOCK_TRANSACTIONS_MAX) return false;
+    const transaction = typeof pooled === "number" ? undefined : pooled;
+    const keygen = transaction?.keygen;
+    if (checkedCount === CHECKED_SHARE * countMax || (transaction !== undefined && !isDue(transaction))) return false;
+    if (transaction?.changesCandidates && ++memberCount > MEMBER_BLOCK_TRANSACTIONS_MAX) return false;
     checkedCount++;
-    const result = keygen === undefined ? solvency.check(transaction) : validateKeygen(context, transaction, keygen);
-    if (result === "pays") return (keygen === undefined || ++keygenCount <= KEYGEN_BLOCK_MESSAGES_MAX) && takeGas?.(transaction) !== false;
+    const result =
+      transaction === undefined || keygen === undefined ? solvency.check(pooled) : validateKeygen(context, transaction, keygen);
+    if (result === "pays") return (keygen === undefined || ++keygenCount <= KEYGEN_BLOCK_MESSAGES_MAX) && takeGas?.(pooled) !== false;
     if (result === "later" || result === "unclear") return false;
     dropped.push({ pooled, refusal: result });
     return false;
@@ -262,8 +263,9 @@ function validateKeygen(context: Context, transaction: ParsedTransaction, messag
 }
 
 /** A builder packs against its own executed state, which may be older than ours, so a small unpaid part is tolerated. */
-function isTailPaid(tail: readonly ParsedTransaction[], solvencyHere: () => Solvency): boolean {
+function isTailPaid({ quotes }: Context, tail: readonly ParsedTransaction[], solvencyHere: () => Solvency): boolean {
   if (bytesOf(tail) <= UNPAID_TAIL_BYTES_MAX) return true;
+  quotes.fetch(tail, { claims: "none", source: "pools" });
   const solvency = solvencyHere();
   let unpaidBytes = 0;
   for (const transaction of tail) {

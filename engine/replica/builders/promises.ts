@@ -3,13 +3,17 @@
  *  unknown until they are opened. */
 
 import type { CheckResult, OfferRule, ParsedTransaction, Refusal } from "../../../types/application.ts";
-import type { ApplicationView } from "../../../types/application_view.ts";
 import type { BlockHash } from "../../../types/ids.ts";
 import { claimsToBeFree, FREE_NONCE_MIN } from "../../../types/sealing/key_holder.ts";
+import { type Amount, sumOf } from "../../../types/transactions/quotes.ts";
+import type { BatchRows, RowFields } from "../../mempool/batch_rows.ts";
 import type { CheckPayable, PoolFees } from "../../mempool/open_pool.ts";
 import type { PriorityPool } from "../../mempool/priority_pool.ts";
+import type { Quote } from "../../mempool/quote.ts";
+import type { QuoteBook } from "../../mempool/quote_book.ts";
 import { POOL_REFUSALS } from "../../mempool/refusals.ts";
 import type { SealedPool } from "../../mempool/sealed_pool.ts";
+import type { Pooled } from "../../mempool/selection.ts";
 import type { Context } from "../context.ts";
 import { offerRuleOf } from "../offer_flow.ts";
 import { keepDropped } from "../sealing/list_flow.ts";
@@ -19,22 +23,19 @@ const OK: CheckResult = { ok: true };
 const KEYGEN_CLASS = Number.MAX_SAFE_INTEGER;
 /** FE6, MK41: no offer evicts a priority or a free transaction. */
 const PRIORITY_CLASS = KEYGEN_CLASS - 1;
-/** More than any balance, and well below the ledger's 128-bit limit. */
-const PROMISED_MAX = 1n << 127n;
 
 /** The fee policy of the open pool. Fee classes are powers of two of the required fee. */
 export function openPoolFees(
-  application: ApplicationView,
+  { quotes, rows, urgent }: { readonly quotes: QuoteBook; readonly rows: BatchRows; readonly urgent: Pick<PriorityPool, "isProtected"> },
   sealedPool: () => SealedPool | undefined,
-  urgent: Pick<PriorityPool, "isProtected">,
 ): PoolFees {
   return {
-    feeOf: (transaction) => application.query("fees", transaction).fee,
-    offerOf: (transaction) => application.query("fees", transaction).offered,
+    feeOf: (transaction) => BigInt(quotes.find(transaction)?.fee ?? 0),
+    offerOf: (transaction) => quotes.feesOf(transaction).offered,
     classOf(transaction, promised) {
       if (transaction.keygen !== undefined) return KEYGEN_CLASS;
       if (urgent.isProtected(transaction) || claimsToBeFree(transaction)) return PRIORITY_CLASS;
-      const fees = application.query("fees", transaction);
+      const fees = quotes.feesOf(transaction);
       const fee = fees.atFloors ?? fees.fee;
       const multiple = fee > 1n ? promised / fee : promised;
       // Most transactions offer exactly the required fee.
@@ -42,29 +43,29 @@ export function openPoolFees(
       return multiple.toString(2).length;
     },
     checkPayable: besideWaiting(
-      application,
-      (sender) => sealedPool()?.promisedBy(sender) ?? 0n,
+      quotes,
+      (sender) => (sealedPool()?.promisedBy(sender) ?? 0n) + BigInt(rows.promisedBy(sender)),
       (transaction) => offerRuleOf(urgent, transaction),
     ),
   };
 }
 
 /** Checks that a sealed transaction can be paid in addition to its sender's pooled open ones. */
-export function sealedPayable({ application, pool }: Context): CheckPayable {
+export function sealedPayable({ quotes, pool, batches }: Context): CheckPayable {
   return besideWaiting(
-    application,
-    (sender) => pool.promisedBy(sender),
+    quotes,
+    (sender) => pool.promisedBy(sender) + BigInt(batches.rows.promisedBy(sender)),
     () => "present",
   );
 }
 
 /** FE4: for what waits already, or what another validator has listed. It may be ordered whatever the prices are by now. */
-export function orderedPayable({ application }: Pick<Context, "application">): CheckPayable {
-  return (transaction, promised) => application.check(transaction, promised, "ordered");
+export function orderedPayable({ quotes }: Pick<Context, "quotes">): CheckPayable {
+  return (transaction, promised) => quotes.check(transaction, promised, "ordered");
 }
 
 function besideWaiting(
-  application: ApplicationView,
+  quotes: QuoteBook,
   promisedElsewhere: (sender: string) => bigint,
   ruleOf: (transaction: ParsedTransaction) => OfferRule,
 ): CheckPayable {
@@ -72,21 +73,20 @@ function besideWaiting(
     if (transaction.keygen !== undefined) return OK;
     const all = promised + promisedElsewhere(transaction.sender);
     const rule = ruleOf(transaction);
-    const checked = application.check(transaction, all, rule);
+    const checked = quotes.check(transaction, all, rule);
     if (checked.ok || all === 0n) return checked;
     // If the sender could pay for it alone, it may be retried once the others are final.
-    return application.check(transaction, 0n, rule).ok ? { ok: false, refusal: POOL_REFUSALS.insufficientForFee } : checked;
+    return quotes.check(transaction, 0n, rule).ok ? { ok: false, refusal: POOL_REFUSALS.insufficientForFee } : checked;
   };
 }
 
-/** Removes executed transactions from the pools, and those that their senders can no longer pay for. */
-export function leavePools(context: Context, transactions: readonly ParsedTransaction[]): void {
+/** Removes executed transactions from the pools, and those that their senders can no longer pay for. `senders` are checked too. */
+export function leavePools(context: Context, transactions: readonly ParsedTransaction[], senders: Set<string>): void {
   const { pool, sealing } = context;
   const hashes = transactions.map(({ hash }) => hash);
   pool.remove(hashes);
   sealing?.pool.remove(hashes);
-  const senders = new Set(transactions.map(({ sender }) => sender));
-  senders.delete("");
+  for (const { sender } of transactions) if (sender !== "") senders.add(sender);
   const check = orderedPayable(context);
   const dropped = [...(sealing?.pool.recheck(senders, check) ?? [])];
   const checkOpen: CheckPayable = (transaction, promised) =>
@@ -105,50 +105,46 @@ export interface Solvency {
    *  or their nonces leave its own below the window (L3), so that it would fail and pay nothing.
    *  unclear: the sender has unknown spending ahead of it and already has a transaction in this block. Unknown spending thus costs at most
    *  one unpaid transaction per sender. */
-  check(transaction: ParsedTransaction): "pays" | "later" | "unclear" | Refusal;
+  check(pooled: Pooled): "pays" | "later" | "unclear" | Refusal;
   /** Whether `check` has said later or unclear of this sender. What it has behind that transaction need not be asked about. */
   isDeferred(sender: string): boolean;
   /** A sealed transaction of this sender may run first. */
   noteSealed(sender: string): void;
 }
 
+/** What runs before a sender's next transaction. */
+interface Ahead {
+  spent: Amount;
+  highestNonce: number;
+  /** Its spending is unknown: that of a sealed transaction shows when it opens, that of a module's operation when it runs, and that of any
+   *  other with its quote. */
+  isOpaque: boolean;
+  isPlaced: boolean;
+}
+
 export function createSolvency(
   context: Context,
   block: { readonly parentHash: BlockHash; readonly lane: readonly ParsedTransaction[] },
 ): Solvency {
-  const { application } = context;
-  /** By sender, the earlier transactions that have not been added up yet. */
-  const ahead = new Map<string, ParsedTransaction[]>();
-  const spent = new Map<string, bigint>();
-  /** The senders with unknown spending: that of a sealed transaction shows when it opens, and that of a module's operation when it runs. */
-  const opaqueSenders = new Set<string>();
-  const placed = new Set<string>();
+  const { application, quotes } = context;
+  const { rows } = context.batches;
+  const bySender = new Map<string, Ahead>();
   const deferredSenders = new Set<string>();
-  const highestNonces = new Map<string, number>();
   const nonceWindow = application.query("nonceWindow");
   let isAllRead = true;
 
-  function put(transaction: ParsedTransaction): void {
-    if (transaction.sender === "") return;
-    if (transaction.sealed !== undefined) opaqueSenders.add(transaction.sender);
-    const known = ahead.get(transaction.sender);
-    if (known === undefined) ahead.set(transaction.sender, [transaction]);
-    else known.push(transaction);
+  function aheadOf(sender: string): Ahead {
+    const known = bySender.get(sender);
+    if (known !== undefined) return known;
+    const ahead = { spent: 0, highestNonce: 0, isOpaque: false, isPlaced: false };
+    bySender.set(sender, ahead);
+    return ahead;
   }
 
-  /** Most senders have one transaction in flight, so sums are computed only for the others. */
-  function spentBy(sender: string): bigint {
-    let sum = spent.get(sender) ?? 0n;
-    const waiting = ahead.get(sender);
-    if (waiting === undefined) return sum;
-    for (const each of waiting) sum += application.query("fees", each).fee + application.query("spending", each);
-    if (waiting.some((each) => application.query("hidesSpending", each))) opaqueSenders.add(sender);
-    for (const { nonce } of waiting)
-      if (nonce < FREE_NONCE_MIN && nonce > (highestNonces.get(sender) ?? 0)) highestNonces.set(sender, nonce);
-    if (sum > PROMISED_MAX) sum = PROMISED_MAX;
-    spent.set(sender, sum);
-    ahead.delete(sender);
-    return sum;
+  function put(ahead: Ahead, { nonce, sealed }: RowFields & Pick<ParsedTransaction, "sealed">, quote: Quote | undefined): void {
+    if (quote !== undefined) ahead.spent = sumOf(ahead.spent, sumOf(quote.fee, quote.spending));
+    if (quote === undefined || quote.hidesSpending || sealed !== undefined) ahead.isOpaque = true;
+    if (nonce < FREE_NONCE_MIN && nonce > ahead.highestNonce) ahead.highestNonce = nonce;
   }
 
   function defer<ValidationResult extends "later" | "unclear">(sender: string, result: ValidationResult): ValidationResult {
@@ -156,29 +152,50 @@ export function createSolvency(
     return result;
   }
 
-  for (const transaction of block.lane) put(transaction);
+  const earlier: (readonly Pooled[])[] = [block.lane];
   for (let hash = block.parentHash; hash !== context.blocks.execution.final.blockHash; ) {
     const body = context.blocks.bodies.get(hash);
     if (body === undefined || body.state === "incomplete") isAllRead = false;
     if (body === undefined) break;
-    for (const transaction of body.transactions.accountable()) put(transaction);
+    earlier.push(body.transactions.withSenders());
     hash = body.proposal.header.parentHash;
+  }
+  for (const all of earlier) {
+    const unquoted = all.filter((each): each is ParsedTransaction => typeof each !== "number" && quotes.find(each) === undefined);
+    quotes.fetch(unquoted, { claims: "none", source: "pools" });
+    for (const each of all) {
+      const fields = typeof each === "number" ? rows.fieldsOf(each) : each;
+      put(aheadOf(fields.sender), fields, quotes.find(each));
+    }
+  }
+
+  function check(pooled: Pooled): ReturnType<Solvency["check"]> {
+    const fields = typeof pooled === "number" ? rows.fieldsOf(pooled) : pooled;
+    const { sender } = fields;
+    const quote = quotes.find(pooled);
+    if (quote === undefined) return "later";
+    const ahead = aheadOf(sender);
+    const before = ahead.spent;
+    const rule = typeof pooled === "number" || quote.refusals === undefined ? "present" : offerRuleOf(context.urgent, pooled);
+    const refusal = quotes.refusalOf(fields, quote, before, rule);
+    if (refusal !== undefined)
+      return before > 0 && quotes.refusalOf(fields, quote, 0, rule) === undefined ? defer(sender, "later") : refusal;
+    if (sender === "") return "pays";
+    // M11: what was read before the last block does not know what that has spent.
+    const readHeight = quote.isVolatile ? quote.height : quotes.senders.heightOf(sender);
+    if (readHeight < application.height && !claimsToBeFree(fields)) ahead.isOpaque = true;
+    if (fields.nonce + nonceWindow <= ahead.highestNonce) return defer(sender, "later");
+    if (ahead.isPlaced && (!isAllRead || ahead.isOpaque)) return defer(sender, "unclear");
+    ahead.isPlaced = true;
+    put(ahead, fields, quote);
+    return "pays";
   }
 
   return {
-    check(transaction) {
-      const { sender } = transaction;
-      const before = spentBy(sender);
-      const rule = offerRuleOf(context.urgent, transaction);
-      const checked = application.check(transaction, before, rule);
-      if (!checked.ok) return before > 0n && application.check(transaction, 0n, rule).ok ? defer(sender, "later") : checked.refusal;
-      if (transaction.nonce + nonceWindow <= (highestNonces.get(sender) ?? 0)) return defer(sender, "later");
-      if (placed.has(sender) && (!isAllRead || opaqueSenders.has(sender))) return defer(sender, "unclear");
-      if (sender !== "") placed.add(sender);
-      put(transaction);
-      return "pays";
-    },
+    check,
     isDeferred: (sender) => deferredSenders.size > 0 && deferredSenders.has(sender),
-    noteSealed: (sender) => void opaqueSenders.add(sender),
+    noteSealed(sender) {
+      aheadOf(sender).isOpaque = true;
+    },
   };
 }

@@ -61,7 +61,7 @@ export function admitReport(context: Context, transaction: ParsedTransaction, re
   const { epochs, application, epochContext } = context;
   if (epochs?.answers.has(transaction.hash) === true) return undefined;
   if (epochs === undefined || isHeld(context, report)) return NOT_TAKEN;
-  const checked = application.check(transaction);
+  const checked = context.quotes.check(transaction);
   if (!checked.ok) return checked.refusal;
   const { key, content } = report;
   if (content.type === "accusation") {
@@ -81,8 +81,10 @@ export function admitReport(context: Context, transaction: ParsedTransaction, re
 }
 
 /** The reports for a block that we propose. */
-export function reportsFor({ epochs }: Context, carried: Carried): readonly ParsedTransaction[] {
-  const waiting = [...(epochs?.answers.values() ?? [])].filter(({ hash, evidence }) => evidence !== undefined && !carried.has(hash));
+export function reportsFor({ epochs, blocks }: Context, carried: Carried): readonly ParsedTransaction[] {
+  const waiting = [...(epochs?.answers.values() ?? [])].filter(
+    ({ hash, evidence }) => evidence !== undefined && !carried.has(hash) && !blocks.recentlyFinal.has(hash),
+  );
   return waiting.slice(0, BLOCK_REPORTS_MAX);
 }
 
@@ -90,8 +92,7 @@ export function reportsFor({ epochs }: Context, carried: Carried): readonly Pars
 export function advanceReports(context: Context, { isInStep }: { readonly isInStep: boolean }): void {
   const { epochs, application } = context;
   if (epochs === undefined || isBeforeMembers(application, application.height)) return;
-  const { answers, reports, own } = epochs;
-  for (const [hash, waiting] of answers) if (waiting.evidence !== undefined && !application.check(waiting).ok) answers.delete(hash);
+  const { reports, own } = epochs;
   // RS9: evidence waits until we hold the lease.
   if (context.lease !== undefined && own === undefined) return;
   for (const violationReport of reports.found.values()) send(context, violationReport);
@@ -138,13 +139,15 @@ function send(context: Context, content: ReportContent): void {
 }
 
 function submit(context: Context, report: Report): void {
-  const { application, outbox, republisher, nowMs, config } = context;
+  const { application, republisher, config } = context;
   const parsed = context.parse(reportCodec.encode(report));
   if (!parsed.ok || refusalBeforeMembers(application, parsed.transaction) !== undefined) return;
-  if (admitReport(context, parsed.transaction, report) !== undefined) return;
-  outbox.effects.push({ type: "gossipTransactions", transactions: [parsed.transaction.bytes] });
-  republisher.note(parsed.transaction.hash, nowMs);
-  armTimer(context, "republish", config.republishMs);
+  context.entrance.enter([parsed.transaction], "self", () => {
+    if (admitReport(context, parsed.transaction, report) !== undefined) return;
+    context.outbox.effects.push({ type: "gossipTransactions", transactions: [parsed.transaction.bytes] });
+    republisher.note(parsed.transaction.hash, context.nowMs);
+    armTimer(context, "republish", config.republishMs);
+  });
 }
 
 function isHeld({ epochs }: Context, wanted: Omit<Report, "signature">): boolean {

@@ -8,12 +8,15 @@ import type { GasTerms } from "../../../types/fees/gas.ts";
 import type { AccountId, Height, StateRoot } from "../../../types/ids.ts";
 import type { MissingModules } from "../../../types/modules/missing_modules.ts";
 import type { Changes } from "../../../types/revisions.ts";
+import type { QuoteReply, QuoteRequest, SenderStates } from "../../../types/transactions/quotes.ts";
 import type { Outcome } from "../../../types/transactions/receipt_column.ts";
 
 export interface ExecuteRequest {
   readonly type: "execute";
   readonly block: ExecutableBlock;
   readonly wantsSnapshot: boolean;
+  /** M11: the senders to read after the block. */
+  readonly senders: readonly string[];
 }
 
 /** MK42: asks for the free transactions that a holder of the sealing key owes. */
@@ -29,6 +32,7 @@ export interface DutiesRequest {
 export type LedgerRequest =
   | ExecuteRequest
   | DutiesRequest
+  | QuoteRequest
   /** MK45: tries the block again whose reply was `awaiting`. */
   | { readonly type: "retry" }
   /** At a start. The ledger verifies the block's proofs before it replies. */
@@ -42,6 +46,9 @@ export interface LedgerSummary extends Candidates {
   readonly takesBids: boolean;
   readonly bidderBondMin: bigint;
   readonly leaderWork: number;
+  readonly nonceWindow: number;
+  readonly priceRises: number;
+  readonly priorityKinds: readonly number[];
   readonly gasTerms: GasTerms | undefined;
   readonly missingModules: MissingModules | undefined;
   readonly fastFromHeight: Height | undefined;
@@ -63,6 +70,7 @@ export interface ExecutedReply extends Pick<ExecutionResult, "stateRoot" | "bund
   readonly outcomes: readonly Outcome[];
   /** The bidders that the block has changed, as they were before it. */
   readonly biddersBefore: LedgerUpdate["bidders"];
+  readonly senders?: SenderStates;
   readonly snapshot?: { readonly state: StateSnapshot; readonly candidates: Uint8Array } | undefined;
 }
 
@@ -77,6 +85,7 @@ export interface UnsignedDuty {
 export interface LedgerReplies {
   readonly execute: ExecutedReply | { readonly type: "awaiting" };
   readonly retry: LedgerReplies["execute"];
+  readonly quote: QuoteReply;
   readonly replay: ExecutedReply;
   readonly restore: { readonly type: "restored"; readonly isRestored: boolean; readonly update: LedgerUpdate };
   readonly duties: { readonly type: "duties"; readonly duties: readonly UnsignedDuty[]; readonly isAnyUnproven: boolean };

@@ -17,6 +17,7 @@ import type {
   LedgerUpdate,
   UnsignedDuty,
 } from "./messages.ts";
+import { quote, readSenders } from "./quoting.ts";
 import { Summarizer } from "./summary.ts";
 
 const BLANK_SIGNATURE = new Uint8Array(64);
@@ -56,6 +57,8 @@ export class LedgerServer {
         const isRestored = application.restore(request.snapshot) && restoreCandidates(request.snapshot, application.query("candidates"));
         return { type: "restored", isRestored, update: this.#summarizer.whole(bidders) };
       }
+      case "quote":
+        return quote(this.#application, request);
       case "duties":
         return this.#duties(request);
       default:
@@ -71,7 +74,7 @@ export class LedgerServer {
     const snapshot = request.wantsSnapshot
       ? { state: application.snapshot(), candidates: application.query("candidates").encode() }
       : undefined;
-    return { ...executed, snapshot };
+    return { ...executed, snapshot, senders: readSenders(application, request.senders) };
   }
 
   #execute(block: ExecutableBlock): ExecutedReply {

@@ -35,6 +35,7 @@ function summaryOf(application: Application, last: LedgerSummary | undefined): L
   const { height, root, takesBids } = application;
   const { activation, validators, all, convictions, epochDigest } = application.query("candidates");
   const gasTerms = application.query("gasCounter")?.terms;
+  const kinds = application.query("priorityKinds");
   return {
     height,
     root,
@@ -46,6 +47,9 @@ function summaryOf(application: Application, last: LedgerSummary | undefined): L
     epochDigest,
     bidderBondMin: application.query("bidderBondMin"),
     leaderWork: application.query("leaderWork"),
+    nonceWindow: application.query("nonceWindow"),
+    priceRises: application.query("priceRises"),
+    priorityKinds: kinds.join() === last?.priorityKinds.join() ? last.priorityKinds : kinds,
     gasTerms: gasTerms?.weights === last?.gasTerms?.weights ? last?.gasTerms : gasTerms,
     missingModules: application.query("missingModules"),
     fastFromHeight: application.query("fastFromHeight"),

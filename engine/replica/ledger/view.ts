@@ -37,11 +37,9 @@ export function createLedgerView(format: Application, first: LedgerUpdate): Ledg
     missingModules: () => summary.missingModules,
     fastFromHeight: () => summary.fastFromHeight,
     changesAt: (height) => (height < summary.changes.fromHeight ? summary.changes.earlier : summary.changes.latest),
-    fees: (transaction) => format.query("fees", transaction),
-    spending: (transaction) => format.query("spending", transaction),
-    hidesSpending: (transaction) => format.query("hidesSpending", transaction),
-    nonceWindow: () => format.query("nonceWindow"),
-    priceRises: () => format.query("priceRises"),
+    nonceWindow: () => summary.nonceWindow,
+    priceRises: () => summary.priceRises,
+    priorityKinds: () => summary.priorityKinds,
   };
 
   apply(first);
@@ -53,7 +51,6 @@ export function createLedgerView(format: Application, first: LedgerUpdate): Ledg
     plain: format.plain,
     parse: (bytes) => format.parse(bytes),
     planOf: (manifest, root) => format.planOf(manifest, root),
-    check: (...given) => format.check(...given),
     get height() {
       return summary.height;
     },

@@ -1,6 +1,7 @@
 /** MK42: our free transactions, such as decryption shares of hidden sums, are pooled and gossiped like a client's until they are final.
  *  None is made before the block that asks for it has a checked CC, which the same step stores at the latest. */
 
+import type { ParsedTransaction } from "../../../types/application.ts";
 import { signedTransactionCodec, transactionPayloadCodec } from "../../../types/transactions/transaction.ts";
 import { armTimer, type Context, isEpochClosing } from "../context.ts";
 import { requestSignature } from "../lease/requests.ts";
@@ -9,7 +10,6 @@ import type { UnsignedDuty } from "../ledger/messages.ts";
 /** At the start, and whenever blocks were executed or proven. */
 export function advanceDuties(context: Context): void {
   const { sealing, blocks, pool } = context;
-  dropLateTransactions(context);
   if (sealing === undefined) return;
   const { secretShare } = sealing.keygen;
   const validator = holderOf(context);
@@ -46,53 +46,41 @@ const SUBJECT = "free ";
 const noncesWithSigner = ({ lease }: Context): readonly number[] =>
   [...(lease?.pending.keys() ?? [])].flatMap((subject) => (subject.startsWith(SUBJECT) ? [Number(subject.slice(SUBJECT.length))] : []));
 
-/** Returns the transaction if it was pooled at once. RS8: a remote signer's signature comes later. */
+/** Returns the transaction if it was signed at once. RS8: a remote signer's signature comes later. */
 function signDuty(context: Context, { nonce, bytes, signingBytes }: UnsignedDuty): readonly Uint8Array[] {
   const subject = `${SUBJECT}${nonce}`;
   const decoded = signedTransactionCodec.decode(bytes);
   if (!decoded.ok) return [];
   const { payload } = decoded.value;
   const sign = context.sealing?.sign;
-  if (sign !== undefined) return admit(context, signedTransactionCodec.encode({ payload, signature: sign(signingBytes) }));
+  if (sign !== undefined) return [signedTransactionCodec.encode({ payload, signature: sign(signingBytes) })];
   requestSignature(context, {
     subject,
     request: { kind: "free", payload: transactionPayloadCodec.encode(payload) },
     onAnswer(signature) {
-      publish(context, admit(context, signature && signedTransactionCodec.encode({ payload, signature })));
-      // Blocks may have been executed meanwhile.
-      dropLateTransactions(context);
+      if (signature !== undefined) publish(context, [signedTransactionCodec.encode({ payload, signature })]);
     },
   });
   return [];
 }
 
-/** Returns the transaction if it was pooled. */
-function admit(context: Context, bytes: Uint8Array | undefined): readonly Uint8Array[] {
-  const parsed = bytes && context.parse(bytes);
-  if (parsed?.ok !== true) return [];
-  const { transaction } = parsed;
+/** Pools and gossips those that are still free when their quotes come. */
+function publish(context: Context, signed: readonly Uint8Array[]): void {
+  const parsed = signed.map((bytes) => context.parse(bytes)).flatMap((each) => (each.ok ? [each.transaction] : []));
+  if (parsed.length === 0) return;
+  context.entrance.enter(parsed, "self", () => {
+    const transactions = parsed.filter((transaction) => admit(context, transaction)).map(({ bytes }) => bytes);
+    if (transactions.length === 0) return;
+    context.batches.trim();
+    context.outbox.effects.push({ type: "gossipTransactions", transactions });
+    armTimer(context, "republish", context.config.republishMs);
+  });
+}
+
+function admit(context: Context, transaction: ParsedTransaction): boolean {
   const { hash } = transaction;
-  if (context.blocks.recentlyFinal.has(hash) || context.batches.has(hash) || !context.pool.add(transaction).ok) return [];
-  context.freeWaiting.add(hash);
+  if (context.blocks.recentlyFinal.has(hash) || context.batches.has(hash) || !context.pool.add(transaction).ok) return false;
+  context.renewal.volatile.add(transaction);
   context.republisher.note(hash, context.nowMs);
-  return [transaction.bytes];
-}
-
-function publish(context: Context, transactions: readonly Uint8Array[]): void {
-  if (transactions.length === 0) return;
-  context.batches.trim();
-  context.outbox.effects.push({ type: "gossipTransactions", transactions });
-  armTimer(context, "republish", context.config.republishMs);
-}
-
-/** A transaction that is no longer free would wait for ever, and look like work. */
-function dropLateTransactions({ freeWaiting, pool, application, outbox }: Context): void {
-  for (const hash of freeWaiting) {
-    const transaction = pool.get(hash);
-    const checked = transaction && application.check(transaction);
-    if (checked?.ok === true) continue;
-    freeWaiting.delete(hash);
-    pool.remove([hash]);
-    if (checked !== undefined) outbox.effects.push({ type: "dropped", hash, refusal: checked.refusal });
-  }
+  return true;
 }

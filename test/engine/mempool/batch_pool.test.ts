@@ -124,7 +124,9 @@ t.test("M3, SP5: what has expired or can no longer pay is dropped with its reaso
   bring(1, [plain(1, { expiryHeight: 4 }), plain(2, { expiryHeight: 5 }), ...unpaid, plain(3)]);
   for (const height of [5, 5, 6]) batches.expire(Height.of(height), POOL_REFUSALS.expired);
   t.same(gone(dropped), hashes(1, 2));
-  batches.recheck(({ sender }) => (sender === "poor" ? { ok: false, refusal: POOL_REFUSALS.insufficientForFee } : { ok: true }));
+  batches.recheck((row) =>
+    batches.rows.senderOf(row) === "poor" ? { ok: false, refusal: POOL_REFUSALS.insufficientForFee } : { ok: true },
+  );
   t.same(
     dropped,
     unpaid.map(({ hash }) => [hash, "insufficientForFee"]),

@@ -27,7 +27,12 @@ export function createBatches(change: Partial<OpenPoolLimits> = {}) {
       isFit: () => true,
       fieldsAt: at,
     };
-    return batches.add(author === "self" ? author : ValidatorIndex.of(author), offered, MonotonicMs.of(nowMs)).map(at);
+    const held = new Map();
+    const from = author === "self" ? author : ValidatorIndex.of(author);
+    const left = batches.hold(from, offered, MonotonicMs.of(nowMs), (position, row) => held.set(row, position));
+    const refused = batches.admit([...held.keys()].filter((row) => batches.rows.isHeld(row)));
+    for (const row of refused) batches.rows.retire(row);
+    return [...left, ...refused.map((row) => held.get(row))].sort((first, second) => first - second).map(at);
   }
   return { pool, batches, bring, dropped };
 }

@@ -38,9 +38,8 @@ function countsAfter({ cluster, node, submitAll }, transactions) {
   return { count, deferred: deferred.count, own: ownDeferred.count };
 }
 
-function answering({ application }, name, answer) {
-  const { query } = application;
-  application.query = (asked, ...rest) => (asked === name ? answer : query(asked, ...rest));
+function hideSpending({ application }) {
+  application.plain.hidesSpending = () => true;
 }
 
 t.test("M7: what a leader would pass over is deferred on arrival, and pipelined payments are not", async (t) => {
@@ -50,7 +49,7 @@ t.test("M7: what a leader would pass over is deferred on arrival, and pipelined 
     ["whole balances", ({ squat }) => times(20, (nonce) => squat(1, nonce)), 19],
     ["nonces with gaps", ({ cluster }) => times(20, (index) => cluster.transfer(1, { nonce: 10 * index })), 0],
     ["nonces that the first leaves behind", ({ cluster }) => times(20, (nonce) => cluster.transfer(1, { nonce: nonce || 400 })), 19],
-    ["hidden spending", (bench) => answering(bench.node, "hidesSpending", true) ?? payments(bench), 19],
+    ["hidden spending", (bench) => hideSpending(bench.node) ?? payments(bench), 19],
     ["behind a sealed one", (bench) => [bench.cluster.seal(1), ...payments(bench)], 19],
     [
       "a block's gas each",

@@ -1,12 +1,15 @@
 /** What a leader assumes about the spending of blocks that it has not executed yet (M6). */
 
 import t from "tap";
+import { BatchRows } from "../../../../engine/mempool/batch_rows.ts";
+import { QuoteBook } from "../../../../engine/mempool/quote_book.ts";
 import { createSolvency } from "../../../../engine/replica/builders/promises.ts";
+import { quote } from "../../../../engine/replica/ledger/quoting.ts";
 import { ZERO_HASH } from "../../../../types/ids.ts";
 import { ALICE, BOB, LedgerFixture, transfer } from "../../../ledger/ledger_fixture.ts";
 import { hashNamed } from "../../../support/named_hash.ts";
 
-const bodyThatIs = (state: string) => ({ state, transactions: { accountable: () => [] }, proposal: { header: { parentHash: ZERO_HASH } } });
+const bodyThatIs = (state: string) => ({ state, transactions: { withSenders: () => [] }, proposal: { header: { parentHash: ZERO_HASH } } });
 
 t.test("M6: behind a block that the leader has not read in full, a sender gets one transaction into the block", async (t) => {
   for (const [body, second] of [
@@ -17,9 +20,16 @@ t.test("M6: behind a block that the leader has not read in full, a sender gets o
     const fixture = new LedgerFixture();
     const parentHash = hashNamed("parent");
     const blocks = { execution: { final: { blockHash: ZERO_HASH } }, bodies: new Map([[parentHash, body]]) };
-    const context = { application: fixture.ledger, urgent: { isProtected: () => false }, blocks };
+    const rows = new BatchRows();
+    const quotes = new QuoteBook({
+      ask: (request, reply) => reply(quote(fixture.ledger, request)),
+      height: () => fixture.ledger.height,
+      rows,
+    });
+    const context = { quotes, batches: { rows }, application: fixture.ledger, urgent: { isProtected: () => false }, blocks };
     const solvency = createSolvency(context, { parentHash, lane: [] });
-    const check = () => solvency.check(fixture.parse(fixture.payload(ALICE, [transfer(BOB, 1n)])));
-    t.same([check(), check()], ["pays", second], body?.state ?? "missing");
+    const both = [1n, 2n].map((amount) => fixture.parse(fixture.payload(ALICE, [transfer(BOB, amount)])));
+    quotes.fetch(both, { claims: "none", source: "self" });
+    t.same(both.map(solvency.check), ["pays", second], body?.state ?? "missing");
   }
 });

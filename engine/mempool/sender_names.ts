@@ -1,0 +1,23 @@
+/** SP2: gives the rows of one sender the same string, so that a key is not written in hex, nor its text hashed, for each transaction. Keys
+ *  that share a slot replace each other, which costs only that work. */
+
+import { toHex } from "../../types/bytes.ts";
+
+const KEY_BYTES = 32;
+const SLOTS = 8_192;
+
+const keys = new Uint8Array(SLOTS * KEY_BYTES);
+const names = new Array<string>(SLOTS).fill("00".repeat(KEY_BYTES));
+
+/** The hex of the key at byte `at`. */
+export function senderNameAt(bytes: Uint8Array, at: number): string {
+  const slot = ((bytes[at] as number) | ((bytes[at + 1] as number) << 8)) % SLOTS;
+  let equalBytes = 0;
+  while (equalBytes < KEY_BYTES && keys[KEY_BYTES * slot + equalBytes] === bytes[at + equalBytes]) equalBytes++;
+  if (equalBytes < KEY_BYTES) {
+    const key = bytes.subarray(at, at + KEY_BYTES);
+    keys.set(key, KEY_BYTES * slot);
+    names[slot] = toHex(key);
+  }
+  return names[slot] as string;
+}

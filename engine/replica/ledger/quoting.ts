@@ -1,0 +1,74 @@
+/** M10, M11: the ledger's side of quotes. It keeps nothing and changes nothing. */
+
+import type { Application, ParsedTransaction, TransactionFees } from "../../../types/application.ts";
+import { assert } from "../../../types/assert.ts";
+import { createPlainFields, plainReaderOf } from "../../../types/transactions/plain.ts";
+import {
+  type Amount,
+  amountOf,
+  NONCE_WORDS,
+  type QuoteRefusals,
+  type QuoteReply,
+  type QuoteRequest,
+  type SenderStates,
+} from "../../../types/transactions/quotes.ts";
+
+export function quote(application: Application, request: QuoteRequest): QuoteReply {
+  const plain = plainReaderOf(application);
+  const { bytes, ends } = request.transactions;
+  const fields = createPlainFields();
+  const values: Amount[] = [];
+  const refusals: [number, QuoteRefusals][] = [];
+
+  function parse(start: number, end: number): ParsedTransaction {
+    const parsed = application.parse(bytes.subarray(start, end));
+    assert(parsed.ok, "the engine has parsed the same bytes");
+    return parsed.transaction;
+  }
+
+  function put({ fee, offered, atFloors = -1n }: TransactionFees, spending: bigint, hidesSpending: boolean): void {
+    values.push(amountOf(fee), amountOf(offered), amountOf(atFloors), amountOf(spending), hidesSpending ? 1 : 0);
+  }
+
+  for (let position = 0, start = 0; position < ends.length; start = ends[position++] as number) {
+    const end = ends[position] as number;
+    const other = plain.read(bytes, start, end, fields) ? undefined : parse(start, end);
+    if (other === undefined) put(plain.fees(bytes, start, end), plain.spending(bytes, start, end), plain.hidesSpending(bytes, start, end));
+    else put(application.query("fees", other), application.query("spending", other), application.query("hidesSpending", other));
+    const present = other === undefined ? plain.check(bytes, start, end) : application.check(other);
+    if (present.ok) continue;
+    const ordered = present.refusal.code === "feeTooLow" ? application.check(other ?? parse(start, end), 0n, "ordered") : present;
+    refusals.push([position, { present: present.refusal, ordered: ordered.ok ? undefined : ordered.refusal }]);
+  }
+  const senders = readSenders(application, request.senders);
+  return { type: "quotes", height: application.height, values, refusals, senders, ...readClaims(application, request) };
+}
+
+function readClaims(application: Application, request: QuoteRequest): Pick<QuoteReply, "claims" | "askedCount" | "hookSignatureCount"> {
+  const plain = plainReaderOf(application);
+  const { bytes, ends } = request.transactions;
+  const claims: (string | number)[] = [];
+  const before = plain.hookSignatureCount?.() ?? 0;
+  const count = request.claims === "none" ? 0 : ends.length;
+  let hookSignatureCount = 0;
+  let position = 0;
+  for (let start = 0; position < count && hookSignatureCount === 0; start = ends[position++] as number) {
+    const found = plain.priorityClaims?.(bytes, start, ends[position] as number);
+    if (found !== undefined) for (const { group, key, rank } of found) claims.push(position, group, key, rank);
+    if (request.claims === "unverified") hookSignatureCount = (plain.hookSignatureCount?.() ?? 0) - before;
+  }
+  return { claims, askedCount: position, hookSignatureCount };
+}
+
+export function readSenders(application: Application, senders: readonly string[]): SenderStates {
+  const states: SenderStates[number][] = [];
+  for (const sender of senders) {
+    const state = application.query("senderState", sender);
+    if ("code" in state) states.push(state);
+    else {
+      states.push(state.funds, state.nonceBase);
+      for (let word = 0; word < NONCE_WORDS; word++) states.push(state.usedNonces[word] as number);
+    }
+  }
+  return states;
+}

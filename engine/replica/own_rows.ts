@@ -1,0 +1,99 @@
+/** M13: our own clients' transactions wait as rows while no rule of the open pool can refuse, evict or drop them. Before one can, they move
+ *  to the open pool. So those rules have one implementation. */
+
+import type { ParsedTransaction } from "../../types/application.ts";
+import { hashesOf } from "../../types/collections/hash_column.ts";
+import { isPlain, type Row } from "../mempool/batch_rows.ts";
+import { isUsual, type Quote } from "../mempool/quote.ts";
+import type { Context } from "./context.ts";
+
+/** Fewer cost less as objects than as a batch. */
+const OWN_ROWS_MIN = 4;
+/** Rows are taken while the pools are less than a quarter full, and move once they are half full. */
+const TAKEN_PART = 1 / 4;
+const KEPT_PART = 1 / 2;
+
+/** Copies the usual ones of these quoted transactions into our ring. Returns their rows, which do not wait yet. */
+export function holdOwnRows(context: Context, all: readonly ParsedTransaction[]): ReadonlyMap<ParsedTransaction, Row> {
+  const { batches, quotes, config } = context;
+  const held = new Map<ParsedTransaction, Row>();
+  if (all.length < (config.ownRowsMin ?? OWN_ROWS_MIN) || context.isObserver || !isWithin(context, TAKEN_PART, 0)) return held;
+  // A sender's sum of fees stays an exact number.
+  const feeMax = Number.MAX_SAFE_INTEGER / config.pool.senderCountMax;
+  const usual = all.filter((transaction) => {
+    const quote = transaction.sender !== "" && isPlain(transaction) ? quotes.find(transaction) : undefined;
+    return quote !== undefined && isUsual(quote) && quote.claims === undefined && quote.fee <= feeMax;
+  });
+  const fieldsAt = (position: number): ParsedTransaction => usual[position] as ParsedTransaction;
+  const offered = { transactions: usual.map(({ bytes }) => bytes), hashes: hashesOf(usual), isFit: () => true, fieldsAt };
+  batches.hold("self", offered, context.nowMs, (position, row) => {
+    quotes.set(row, quotes.find(fieldsAt(position)) as Quote);
+    held.set(fieldsAt(position), row);
+  });
+  return held;
+}
+
+/** Call it before the open pool is asked to take a transaction. Returns whether that may wait as a row. */
+export function makeWayFor(context: Context, { sender, bytes }: ParsedTransaction): boolean {
+  const { pool, batches, config } = context;
+  if (!keepOwnRowsWithin(context, bytes.length)) return false;
+  const ownCount = batches.rows.ownCountOf(sender);
+  if (ownCount + pool.countOf(sender) < KEPT_PART * config.pool.senderCountMax) return true;
+  if (ownCount > 0) moveOwnRows(context, (each) => each === sender);
+  return false;
+}
+
+/** M5: moves all rows if the pools are filling up. Returns false then. */
+export function keepOwnRowsWithin(context: Context, addedBytes: number): boolean {
+  if (isWithin(context, KEPT_PART, addedBytes)) return true;
+  if (context.batches.rows.ownCount > 0) moveOwnRows(context, () => true);
+  return false;
+}
+
+/** M2, M6, FE3: moves the rows of senders for whom one of them no longer passes beside all that they have promised. Returns those senders. */
+export function moveDoubtfulRows(context: Context): ReadonlySet<string> {
+  const { batches, pool, sealing, quotes } = context;
+  const { rows } = batches;
+  const doubtful = new Set<string>();
+  for (const row of batches.ownRows()) {
+    const fields = rows.fieldsOf(row);
+    const { sender } = fields;
+    const quote = quotes.find(row) as Quote;
+    const beside = rows.promisedBy(sender) - Number(quote.fee);
+    const isElsewhere = pool.hasSender(sender) || sealing?.pool.hasSender(sender) === true;
+    const promised = isElsewhere ? BigInt(beside) + pool.promisedBy(sender) + (sealing?.pool.promisedBy(sender) ?? 0n) : beside;
+    if (!isUsual(quote) || quotes.refusalOf(fields, quote, promised, "present") !== undefined) doubtful.add(sender);
+  }
+  if (doubtful.size > 0) moveOwnRows(context, (sender) => doubtful.has(sender));
+  return doubtful;
+}
+
+/** What these senders have in the open pool is queued again with their rows, in the order of arrival. */
+function moveOwnRows(context: Context, isMoved: (sender: string) => boolean): void {
+  const { batches, pool, quotes, republisher, nowMs } = context;
+  const { rows } = batches;
+  const moved: ParsedTransaction[] = [];
+  const objects = new Map<Row, ParsedTransaction>();
+  let entry = pool.oldest;
+  function takePooledBefore(arrival: number): void {
+    for (; entry !== undefined && entry.arrival < arrival; entry = entry.next)
+      if (isMoved(entry.transaction.sender)) moved.push(entry.transaction);
+  }
+  for (const row of batches.ownRows()) {
+    if (!isMoved(rows.senderOf(row))) continue;
+    takePooledBefore(rows.pooledBefore(row));
+    const transaction = rows.moveOut(row);
+    quotes.set(transaction, quotes.find(row) as Quote);
+    republisher.note(transaction.hash, nowMs);
+    objects.set(row, transaction);
+    moved.push(transaction);
+  }
+  takePooledBefore(Number.POSITIVE_INFINITY);
+  pool.requeue(moved);
+  context.backlog.noteMoved(objects);
+}
+
+function isWithin({ batches, config }: Context, part: number, addedBytes: number): boolean {
+  const { count, bytes } = batches.total;
+  return count < part * config.pool.countMax && bytes + addedBytes <= part * config.pool.bytesMax;
+}

@@ -1,0 +1,63 @@
+/** M10, M11: what the ledger says about transactions and their senders, so that the pools never read its state. */
+
+import type { Height } from "../ids.ts";
+import type { Refusal } from "./checks.ts";
+import type { Packed } from "./packed.ts";
+
+/** A whole amount of the fee asset: a number where that is exact, and otherwise a bigint. The two compare exactly. */
+export type Amount = number | bigint;
+
+export function amountOf(value: bigint): Amount {
+  const rounded = Number(value);
+  return rounded <= Number.MAX_SAFE_INTEGER ? rounded : value;
+}
+
+export function sumOf(left: Amount, right: Amount): Amount {
+  if (typeof left === "number" && typeof right === "number" && left + right <= Number.MAX_SAFE_INTEGER) return left + right;
+  return BigInt(left) + BigInt(right);
+}
+
+/** L3: a sender's window has one bit for each of its 256 nonces. */
+export const NONCE_WORDS = 8;
+
+/** What `check` reads of a sender. */
+export interface SenderState {
+  /** What it can pay as fees. Infinity: the issuer of the fee asset. */
+  readonly funds: Amount;
+  readonly nonceBase: number;
+  /** Bit n mod 256 is set if nonce n of the window is used. Valid until the next query. */
+  readonly usedNonces: Int32Array;
+}
+
+/** For each sender in turn: why it can send nothing, or its funds, nonce base and NONCE_WORDS words. Flat lists cross threads quickly. */
+export type SenderStates = readonly (Amount | Refusal)[];
+
+export interface QuoteRequest {
+  readonly type: "quote";
+  readonly transactions: Packed;
+  readonly senders: readonly string[];
+  /** For which of them modules are asked (MK20). W7: "unverified" ends after the first for which a hook has checked a signature. */
+  readonly claims: "none" | "all" | "unverified";
+}
+
+/** The offsets of one transaction's values. `atFloors` is −1 with fixed fees. */
+export const QUOTE = { fee: 0, offered: 1, atFloors: 2, spending: 3, hidesSpending: 4, length: 5 } as const;
+
+/** The refusals of `check` by offer rule, with nothing promised. */
+export interface QuoteRefusals {
+  readonly present: Refusal;
+  readonly ordered: Refusal | undefined;
+}
+
+export interface QuoteReply {
+  readonly type: "quotes";
+  readonly height: Height;
+  readonly values: readonly Amount[];
+  readonly refusals: readonly (readonly [position: number, QuoteRefusals])[];
+  /** Position, group, key and rank of each claim. */
+  readonly claims: readonly (string | number)[];
+  /** Modules were asked about so many transactions, and their hooks checked `hookSignatureCount` signatures for the last of those. */
+  readonly askedCount: number;
+  readonly hookSignatureCount: number;
+  readonly senders: SenderStates;
+}
