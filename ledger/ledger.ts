@@ -3,23 +3,15 @@
  *  it gets them as a list and drives them through modules/hooks.ts (L27). The rules are in SPEC.md. */
 
 import { sha256 } from "../crypto/hashes.ts";
-import {
-  type Application,
-  createQuery,
-  type ParseResult,
-  type Queries,
-  type Query,
-  type StateSnapshot,
-  TRANSACTION_KINDS,
-} from "../types/application.ts";
+import { type Application, createQuery, type Queries, type Query, type StateSnapshot } from "../types/application.ts";
 import { fromHex, toHex } from "../types/bytes.ts";
 import type { Genesis } from "../types/genesis.ts";
 import { type ChainId, Height, type StateRoot } from "../types/ids.ts";
 import type { UpgradePlan } from "../types/modules/upgrade_plan.ts";
-import { SEALING_SUITES } from "../types/sealing/sealing.ts";
 import type { ShardThreads } from "../types/shards/port.ts";
 import { createCodeNames } from "../types/transactions/result_codes.ts";
 import { BlockExecutor } from "./block_executor.ts";
+import { createLedgerFormat } from "./format.ts";
 import { hasSystemAccounts } from "./genesis_state.ts";
 import { firstStateOf } from "./inherited_state.ts";
 import type { LedgerState } from "./ledger_state.ts";
@@ -30,12 +22,11 @@ import type { CryptoBackends, Switches } from "./modules/legacy.ts";
 import { createModulesReader } from "./modules/module_reader.ts";
 import type { ProofVerifiers } from "./modules/proofs.ts";
 import { createLedgerQueries, type LedgerQueries } from "./queries.ts";
-import { planOfManifest, restoreState, takeSnapshot } from "./snapshot.ts";
+import { restoreState, takeSnapshot } from "./snapshot.ts";
 import type { PairHasher } from "./tables/pair_hasher.ts";
 import { wasmPairHasher } from "./tables/pair_hasher_wasm.ts";
-import { parseSealedTransaction } from "./transactions/sealed_bytes.ts";
-import { parseTransaction, readOpen, signatureOfOpen } from "./transactions/transaction_bytes.ts";
-import { feesOfOpen, gasCounterOf, openHidesSpending, spendingOfOpen } from "./transactions/transaction_cost.ts";
+import { readOpen, signatureOfOpen } from "./transactions/transaction_bytes.ts";
+import { feesOfOpen, openHidesSpending, spendingOfOpen } from "./transactions/transaction_cost.ts";
 import { type PlanTrial, tryPlan } from "./upgrades/plan_trial.ts";
 
 export interface LedgerOptions {
@@ -87,13 +78,6 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
   let root = toHex<StateRoot>(state.root());
   const reads = createLedgerQueries(() => ({ state, root, meter: executor.terms.meter, executor }), parameters.feeAsset);
   let audit = options.audit?.(state, executor);
-  const takesSealed = parameters.sealingSuite !== SEALING_SUITES.none;
-
-  /** By the first byte. Key generation messages are parsed by the engine. */
-  function parse(bytes: Uint8Array): ParseResult {
-    if (bytes[0] === TRANSACTION_KINDS.sealed) return takesSealed ? parseSealedTransaction(bytes) : SEALING_OFF;
-    return executor.dispatch.transactions[bytes[0] ?? 0]?.parse(bytes) ?? parseTransaction(bytes);
-  }
 
   function restore(snapshot: StateSnapshot): boolean {
     const restored = restoreState(snapshot, stateOptions);
@@ -110,20 +94,17 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
 
   const ids = new Map(modules.map(({ api }) => [api.name, api.id]));
   return {
-    name: "ledger",
-    chainId,
+    ...createLedgerFormat(stateOptions),
     get height() {
       return Height.of(state.meta.height);
     },
     get root() {
       return root;
     },
-    takesSealed,
     get takesBids() {
       return executor.dispatch.fees !== undefined;
     },
     takesCandidates: executor.dispatch.queries.candidates !== undefined,
-    parse,
     check: (transaction, promised = 0n, rule = "present") => executor.transactions.check(transaction, promised, rule),
     plain: {
       read: readOpen,
@@ -135,7 +116,6 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
       priorityClaims: (bytes, start, end) => executor.priority.claimsOf(bytes, start, end),
       hookSignatureCount: () => executor.priority.signatureCount,
     },
-    gasCounterOf,
     query: createQuery(() => executor.dispatch.queries, reads),
     execute(block) {
       const result = executor.execute(block);
@@ -145,15 +125,9 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
     },
     describeCode: createCodeNames(modules.map(({ api }) => api)),
     snapshot: () => takeSnapshot(state, root),
-    planOf: (manifest, wanted) => planOfManifest(manifest, wanted, stateOptions),
     restore,
     tryPlan: (plan, stateMibMax) => tryPlan(plan, { snapshot: takeSnapshot(state, root), options: stateOptions, stateMibMax }),
     service: (name) => executor.dispatch.service(name) ?? executor.runtime.instanceOf(ids.get(name) ?? 0)?.reader,
     modules: createModulesReader(() => ({ state, runtime: executor.runtime, upgrades: executor.upgrades, meter: executor.terms.meter })),
   };
 }
-
-const SEALING_OFF: ParseResult = {
-  ok: false,
-  refusal: { code: "sealingOff", canRetry: false, advice: "This chain takes no sealed transactions. Send an open one." },
-};

@@ -26,6 +26,7 @@ import { expandEpochSeed, expandSeed } from "../simulator/scenario/expand.ts";
 import { seedWithSigners } from "../simulator/scenario/expand_signers.ts";
 import { expandTakeoverSeed, isTakeoverSeed } from "../simulator/scenario/expand_takeover.ts";
 import { seedWithFastFinality, withFastFinality } from "../simulator/scenario/finality.ts";
+import { seedWithLedgerDelay } from "../simulator/scenario/ledger_delay.ts";
 import { findScenario } from "../simulator/scenario/library.ts";
 import { seedWithRevision } from "../simulator/scenario/revision.ts";
 import { seedWithVersions } from "../simulator/scenario/versions.ts";
@@ -139,7 +140,10 @@ function* casesOf(options: SimulateOptions, startedMs: number): Generator<SweepC
       yield { name: scenario.name, seed, scenario: isFast ? withFastFinality(scenario) : scenario };
       continue;
     }
-    const scenario = seedWithChosen(seedWithDistance(options.epochs ? expandEpochSeed(seed) : expandSeed(seed)), options);
+    const scenario = seedWithChosen(
+      seedWithLedgerDelay(seedWithDistance(options.epochs ? expandEpochSeed(seed) : expandSeed(seed))),
+      options,
+    );
     yield {
       name: scenario.name,
       seed,

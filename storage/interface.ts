@@ -45,6 +45,16 @@ export interface StoredSnapshot {
   readonly keygenName: ChunkName;
 }
 
+/** Gives the chunks of a snapshot whose state is on another thread. */
+export interface ChunkSource {
+  read(indices: readonly number[]): Promise<readonly Uint8Array[]>;
+  /** Call it once the snapshot is written or passed over. */
+  release(): void;
+}
+
+/** With a source, its chunks give only their lengths. */
+export type TakenSnapshot = ReplicaSnapshot & { readonly source?: ChunkSource };
+
 export interface NamedPart {
   readonly name: string;
   readonly bytes: Uint8Array;
@@ -114,7 +124,7 @@ export interface Store {
   save(durable: Durable): Promise<void>;
   /** Writes a snapshot and drops older ones, without delaying votes. The operation of its height must already be saved. E28: the work is
    *  spread over at most `withinMs`, and runs at full speed once the store is closing. */
-  saveSnapshot(snapshot: ReplicaSnapshot, withinMs?: number): Promise<void>;
+  saveSnapshot(snapshot: TakenSnapshot, withinMs?: number): Promise<void>;
   readonly snapshots: StoredSnapshots;
   /** E30: replaces the history with one from state sync. The record of what this key has signed is kept. It closes the store, and the
    *  node then restarts. */

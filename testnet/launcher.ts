@@ -37,7 +37,9 @@ async function run(line: string, modules: readonly LaunchedModule[]): Promise<nu
   const [{ runCommandLine }] = await LOADED;
   if (PLANTED_BUGS > 0) await plantBugs(modules, JSON.parse(process.argv[PLANTED_BUGS + 1] ?? ""));
   const args = JSON.parse(line) as string[];
-  return runCommandLine(args, { modules, ...(await withWatch(await withBids(await withStateSync(await partsOf(args))))) });
+  const parts = await withWatch(await withBids(await withStateSync(await partsOf(args))));
+  // Bugs are planted in this thread's copy of a module.
+  return runCommandLine(args, { modules, ...parts, ...(PLANTED_BUGS > 0 && { mayPart: () => false }) });
 }
 
 async function plantBugs(modules: readonly LaunchedModule[], bugs: Readonly<Record<string, number>>): Promise<void> {

@@ -1,6 +1,7 @@
 /** The application as the engine may read it (EL2). An `Application` is its own view. */
 
 import type { Application, CandidateTable, Queries, Query } from "./application.ts";
+import type { PlainReader } from "./transactions/plain.ts";
 
 export type Candidates = Omit<CandidateTable, "encode" | "restore">;
 
@@ -14,8 +15,8 @@ export interface ViewQueries
 /** What needs no state, and so runs on any thread. */
 export type ApplicationFormat = Pick<
   Application,
-  "name" | "chainId" | "takesSealed" | "takesCandidates" | "parse" | "plain" | "planOf" | "gasCounterOf"
->;
+  "name" | "chainId" | "takesSealed" | "takesCandidates" | "parse" | "planOf" | "gasCounterOf"
+> & { readonly plain?: Pick<PlainReader, "read" | "signatureOf"> | undefined };
 
 export interface ApplicationView extends ApplicationFormat, Pick<Application, "height" | "root" | "takesBids"> {
   readonly query: Query<ViewQueries>;

@@ -6,7 +6,6 @@ import type {
   ExecutableBlock,
   ExecutionResult,
   ParsedTransaction,
-  ParseResult,
   Queries,
   StateSnapshot,
   TransactionReceipt,
@@ -118,8 +117,6 @@ export interface OperationHandler {
 
 /** A transaction kind with its own encoding. */
 export interface TransactionHandler {
-  /** Never throws and never reads the state (L11). */
-  parse(bytes: Uint8Array): ParseResult;
   /** Left out for a free kind, which has no sender and no nonce. */
   envelopeOf?(transaction: ParsedTransaction): FeeEnvelope;
   /** Decides whether a transaction of a free kind is worth ordering. Returns the refusal if it is not. */

@@ -1,9 +1,10 @@
 /** The state side of a module with a `legacy` placement (L28): one that the released genesis, root and wire formats already have a place for.
  *  Such a module lays out its own tables, and a node's configuration may activate it. */
 
+import type { ParseResult } from "../../types/application.ts";
 import type { BlsBackend, VerifyEd25519 } from "../../types/backends.ts";
 import type { Genesis } from "../../types/genesis.ts";
-import type { AccountId } from "../../types/ids.ts";
+import type { AccountId, ChainId } from "../../types/ids.ts";
 import type { ShardThreads } from "../../types/shards/port.ts";
 import type { CostFigures, FixedTable } from "../tables/table_costs.ts";
 import type { ModuleStore } from "./hooks.ts";
@@ -63,6 +64,8 @@ export interface LegacyState<Parameters = unknown> {
   readonly genesisHint?: Readonly<Record<string, string>>;
   /** RW1: who pays for the rows of its tables. */
   tablesOf?(figures: CostFigures): readonly FixedTable[];
+  /** L11: by the first byte, for its own kinds of transaction. They never throw, and read no state. */
+  parsersOf?(chainId: ChainId): ReadonlyMap<number, (bytes: Uint8Array) => ParseResult>;
   /** Creates empty tables. It must not read the state, which may not be loaded yet. */
   open(context: LegacyContext<Parameters>): ModuleStore;
 }

@@ -58,6 +58,8 @@ export interface MachineOptions {
   readonly openNetwork?: typeof createNetwork;
   /** A file that calls `runThread`. Default: that of the release. */
   readonly threadProgram?: URL;
+  /** Whether the ledger may leave the main thread. Default: only if `threads` is set. */
+  readonly mayPart?: (config: NodeConfig) => boolean;
   /** Wraps the function that performs the replica's effects. */
   readonly wrapPerform?: (perform: DriverOptions["perform"]) => DriverOptions["perform"];
 }
@@ -65,7 +67,7 @@ export interface MachineOptions {
 /** The production parts that a process may replace. */
 export type ReplaceableParts = Pick<
   MachineOptions,
-  "openStore" | "wrapMachine" | "openNetwork" | "wrapPerform" | "distances" | "threadProgram"
+  "openStore" | "wrapMachine" | "openNetwork" | "wrapPerform" | "distances" | "threadProgram" | "mayPart"
 >;
 
 export interface Machine {
@@ -205,7 +207,9 @@ async function startLedger(
   const { genesis, bls, sealing } = identity;
   const { modules, log } = options;
   const connectionsMax = socketBudget(config.listen).rpcConnectionsMax;
-  const half = await import("../ledger/local.ts");
+  // TH7: a thread imports the modules anew, so a caller's own list stays in use unless a thread is asked for.
+  const mayPart = options.mayPart?.(config) ?? config.threads !== undefined;
+  const half = mayPart && threads.hasOwn("ledger") ? await import("../ledger/remote.ts") : await import("../ledger/local.ts");
   return half.startLedger({ config, genesis, modules, bls, suite: sealing?.suite, connectionsMax, threads, log }, cleanups);
 }
 

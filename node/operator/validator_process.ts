@@ -56,6 +56,9 @@ async function run(options: ValidatorProcessOptions): Promise<number> {
   }
 }
 
+/** TH7: a builder's halves part only on request. */
+const mayPart = ({ builder, threads }: NodeConfig): boolean => builder === undefined || threads !== undefined;
+
 async function serve(options: ValidatorProcessOptions, config: NodeConfig, log: Logger): Promise<number> {
   const crashed = watchForCrash(log);
   // Signals are handled from the beginning, so a stop requested during startup takes effect after it.
@@ -65,7 +68,7 @@ async function serve(options: ValidatorProcessOptions, config: NodeConfig, log: 
   const vouched = { acceptMissingCounter, resumeSigning };
   // The operator's confirmations apply only to the store as it was at the first start.
   const start = (port: number, vouchedFor = { acceptMissingCounter: false, resumeSigning: false }): Promise<RunningNode> =>
-    startNode({ ...config, rpc: { ...config.rpc, port } }, { modules, passphrase, log, ...vouchedFor, ...parts });
+    startNode({ ...config, rpc: { ...config.rpc, port } }, { modules, passphrase, log, mayPart, ...vouchedFor, ...parts });
   await requireFreeSpace(config.dataDirectory);
   let node = await start(config.rpc.port, vouched);
   tuneHeap();

@@ -6,7 +6,7 @@ import { hashesOf } from "../../types/collections/hash_column.ts";
 import { HashMap } from "../../types/collections/hash_map.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import { receiptsOfBundle } from "../driver/effects.ts";
-import type { LanePosition, NodeCore } from "../rpc/core.ts";
+import type { LanePosition, NodeCore, TransactionStatus } from "../rpc/core.ts";
 import type { OrderLinkLimits } from "./limits.ts";
 import type { Link } from "./link.ts";
 import { type Naming, type Result, writeRefusal, writeResult } from "./records.ts";
@@ -30,13 +30,13 @@ const LOOKUPS_MAX = 256;
 export class OpenOrders {
   count = 0;
   readonly outcomes = { executed: 0, refused: 0, dropped: 0 };
-  readonly #core: Naming & Pick<NodeCore, "transaction">;
+  readonly #core: Naming & Pick<NodeCore, "transaction" | "lookUp">;
   readonly #limits: OrderLinkLimits;
   /** The same bytes may come more than once, and over several links. */
   readonly #byHash: HashMap<Set<OpenOrder>>;
   readonly #byLink = new Map<Link, Set<OpenOrder>>();
 
-  constructor(core: Naming & Pick<NodeCore, "transaction">, limits: OrderLinkLimits) {
+  constructor(core: Naming & Pick<NodeCore, "transaction" | "lookUp">, limits: OrderLinkLimits) {
     this.#core = core;
     this.#limits = limits;
     this.#byHash = new HashMap(limits.allOpenMax + limits.linksMax * limits.openMin);
@@ -70,7 +70,11 @@ export class OpenOrders {
 
   /** Reports the outcome if the transaction has had one already. */
   lookUp(order: OpenOrder): void {
-    const status = this.#core.transaction(order.hash);
+    if (this.#core.lookUp === undefined) this.#noteStatus(order, this.#core.transaction(order.hash));
+    else void this.#core.lookUp(order.hash).then((status) => status && this.#noteStatus(order, status));
+  }
+
+  #noteStatus(order: OpenOrder, status: TransactionStatus): void {
     if (status.status === "final" && this.#remove(order)) this.#writeResult(order, status);
     else if (status.status === "unknown") this.#drop(order, status.refusal ?? FORGOTTEN);
   }

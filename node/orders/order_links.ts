@@ -18,7 +18,7 @@ import { type OpenOrder, OpenOrders } from "./open_orders.ts";
 import { createPriceFeed, type PriceFeed } from "./price_feed.ts";
 import { type Naming, writeAccepted, writeHeight, writeHello } from "./records.ts";
 
-export type LinkCore = Naming & Pick<NodeCore, "chainId" | "submit" | "closedTo" | "transaction" | "acceptedAtMs" | "replica">;
+export type LinkCore = Naming & Pick<NodeCore, "chainId" | "submit" | "closedTo" | "transaction" | "lookUp" | "acceptedAtMs" | "replica">;
 
 interface Client extends LinkRequest {
   readonly address: string;
@@ -165,7 +165,7 @@ export class OrderLinks implements OrderLinkHost, OutcomeListener {
       order.seenAtMs = startMs;
       if (this.#clients.get(link)?.wantsAcks === true) writeAccepted(link, number);
       // OL8: known bytes are accepted again, and may have been executed long ago.
-      if ((this.#core.acceptedAtMs(hash) ?? Number.NEGATIVE_INFINITY) < startMs) this.open.lookUp(order);
+      if (results.known?.has(index) ?? (this.#core.acceptedAtMs(hash) ?? Number.NEGATIVE_INFINITY) < startMs) this.open.lookUp(order);
     }
   }
 

@@ -80,8 +80,11 @@ export type AccountResponse = Omit<ResponseOf<typeof accountRoute>, "builder">;
 export interface NodeCore {
   readonly chainId: ChainId;
   readonly genesis: Genesis;
-  /** One result for each transaction, in order. Never rejects. */
-  submit(transactions: readonly Uint8Array[], connection?: string): Promise<Sequence<SubmitResult>>;
+  /** One result for each transaction, in order. Never rejects. `known`, if given, has the positions of those accepted earlier. */
+  submit(
+    transactions: readonly Uint8Array[],
+    connection?: string,
+  ): Promise<Sequence<SubmitResult> & { readonly known?: ReadonlySet<number> }>;
   /** W2: why admission control rejects this client's large requests without reading them; undefined while it accepts them. */
   closedTo(connection: string): Refusal | undefined;
   /** W7: priority transactions since the start that were admitted although admission control refused them. */
@@ -92,6 +95,8 @@ export interface NodeCore {
   readonly sealedTimesOf: SealedProgress["timesOf"];
   /** Resolves when the transaction is final here, or after `waitMs`, or on abort; undefined when too many wait already. */
   waitForFinal(hash: TransactionHash, options: WaitOptions): Promise<void> | undefined;
+  /** TH7: where the engine is on another thread, `transaction` without blocking, after an optional wait. Undefined: too many wait. */
+  readonly lookUp?: ((hash: TransactionHash, wait?: WaitOptions) => Promise<TransactionStatus | undefined>) | undefined;
   /** OL1. Undefined where the application is no ledger. */
   readonly orderLinks: OrderLinkHost | undefined;
   readonly proofs: Proofs;

@@ -50,6 +50,8 @@ export interface CallsOptions {
   readonly openBytesMax: number;
   /** Gets what a notice's function throws, and a port that is full. */
   readonly fail: (error: unknown) => void;
+  /** Resolves with the reason if the other thread fails. */
+  readonly ended?: Promise<unknown>;
   /** May put off the other thread's questions and blocking calls, in order. */
   readonly schedule?: (respond: () => void) => void;
 }
@@ -57,7 +59,8 @@ export interface CallsOptions {
 /** What an open question counts beside its input. */
 const QUESTION_BYTES = 512;
 const TICK_MS = 100;
-const closedError = (): Error => new Error("the other thread has ended");
+/** The name of the error of a call that can get no response. */
+export const THREAD_ENDED = "ThreadEnded";
 
 export class Calls {
   /** What the other thread may call. */
@@ -71,9 +74,13 @@ export class Calls {
   readonly #aborts = new Map<number, AbortController>();
   readonly #timer = setInterval(() => (this.#options.port.isClosed ? this.close() : this.refresh()), TICK_MS);
   #lastId = 0;
+  #endReason: unknown = Object.assign(new Error("the other thread has ended"), { name: THREAD_ENDED });
 
   constructor(options: CallsOptions) {
     this.#options = options;
+    void options.ended?.then((reason) => {
+      this.#endReason = reason;
+    });
     options.port.listen((message) => this.#receive(message));
   }
 
@@ -89,7 +96,7 @@ export class Calls {
 
   /** The last input may be an AbortSignal. Rejects with QueueFullError if too many are open. */
   async ask(name: string, input: readonly unknown[]): Promise<unknown> {
-    if (this.#options.port.isClosed) throw closedError();
+    if (this.#options.port.isClosed) throw this.#endReason;
     const openBytes = this.#openBytes.get(name) ?? 0;
     if (openBytes >= this.#options.openBytesMax) throw new QueueFullError(`too many calls of ${name} wait for another thread`);
     const call = this.#callOf("question", name, input);
@@ -122,7 +129,7 @@ export class Calls {
     port.send(call, { bytes: call.input.bytes });
     // The notification of the last response may come late, and wake us too early.
     while (Atomics.load(blocking.isAnswered, 0) === 0) {
-      if (port.isClosed) throw closedError();
+      if (port.isClosed) throw this.#endReason;
       Atomics.wait(blocking.isAnswered, 0, 0, TICK_MS);
     }
     return resultOf(receiveMessageOnPort(blocking.wire)?.message as Response);
@@ -132,7 +139,7 @@ export class Calls {
   close(): void {
     clearInterval(this.#timer);
     this.#options.blocking.wire.close();
-    for (const resolve of this.#open.values()) resolve({ error: errorToData(closedError()) });
+    for (const resolve of this.#open.values()) resolve({ error: errorToData(this.#endReason) });
   }
 
   #callOf(type: Call["type"], name: string, input: readonly unknown[]): Call {

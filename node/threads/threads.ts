@@ -3,6 +3,7 @@
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { type Transferable, Worker } from "node:worker_threads";
+import { assert } from "../../types/assert.ts";
 import { CommandFailure, messageOf } from "../command/failure.ts";
 import { moduleFile } from "../command/module_file.ts";
 import { PROJECT_ROOT } from "../command/paths.ts";
@@ -20,7 +21,7 @@ import { createChannel, openPort, type Port, transferOf } from "./port.ts";
 export interface PartOptions<Setup, ToPart, FromPart> {
   readonly name: ThreadName;
   /** Runs if the part gets no thread. A thread finds the same function by its name, in its program. */
-  readonly part: Part<Setup, ToPart, FromPart>;
+  readonly part?: Part<Setup, ToPart, FromPart>;
   /** Plain data, if the part gets a thread. */
   readonly setup: Setup;
   readonly transfer?: readonly Transferable[];
@@ -86,6 +87,7 @@ export function createThreads(options: ThreadsOptions): Threads {
         };
         return startWorker({ name, setup, end, busyUs: cellOf(name) }, { ...options, transfer: given.transfer ?? [], fail, onExit });
       }
+      assert(given.part !== undefined, "a part without a thread runs here");
       const far = openPort(end, fail);
       const part = await given.part({ setup, port: far, log, hasOwnThread: false, loadModules: async () => modules, fail });
       return {

@@ -20,6 +20,7 @@ export const ON_DENO: readonly string[] = [
   "test/ledger/state_root.test.ts",
   "test/node/command/",
   "test/node/ingress/",
+  "test/node/ledger/thread.test.ts",
   "test/node/machine/",
   "test/node/operator/validator_process.test.ts",
   "test/node/orders/",

@@ -3,6 +3,8 @@
 import { runThread } from "../../node/threads/worker.ts";
 
 runThread({
-  parts: {},
+  parts: {
+    ledger: async () => (await import("../../node/ledger/thread.ts")).ledgerPart,
+  },
   modules: async () => (await import("../../modules/index.ts")).MODULES,
 });

@@ -11,6 +11,7 @@ import { runScenario } from "../run.ts";
 import { listCorpus, readCorpusScenario } from "../scenario/corpus.ts";
 import { seedWithDistance } from "../scenario/distance.ts";
 import { expandSeed } from "../scenario/expand.ts";
+import { seedWithLedgerDelay } from "../scenario/ledger_delay.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import { seedWithRevision } from "../scenario/revision.ts";
 import { NAMED_CASES } from "./named_cases.ts";
@@ -44,7 +45,10 @@ export function caseAt(index: number, source: string | undefined, modules: reado
   if (source !== undefined) {
     const seed = index + 1;
     const name = { index, name: `${source} seed ${seed}`, replay: ["scripts/simulate.ts", "--module", source, "--seed", String(seed)] };
-    return clusterCase(name, seedWithRevision(seedWithChosen(seedWithDistance(expandSeed(seed)), { modules, chosen: [source] }), modules));
+    return clusterCase(
+      name,
+      seedWithRevision(seedWithChosen(seedWithLedgerDelay(seedWithDistance(expandSeed(seed))), { modules, chosen: [source] }), modules),
+    );
   }
   const named = index < 0 ? NAMED_CASES.at(index) : undefined;
   if (named !== undefined)
@@ -58,7 +62,7 @@ export function caseAt(index: number, source: string | undefined, modules: reado
   const seed = index - corpus.length + 1;
   return clusterCase(
     { index, name: `seed ${seed}`, replay: ["scripts/simulate.ts", "--seed", String(seed)] },
-    seedWithRevision(seedWithDistance(expandSeed(seed)), modules),
+    seedWithRevision(seedWithLedgerDelay(seedWithDistance(expandSeed(seed))), modules),
   );
 }
 

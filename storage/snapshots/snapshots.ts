@@ -13,7 +13,7 @@ import { isCommon } from "../../types/sync/common_heights.ts";
 import { corruptError, invalidCall, unreadableSnapshotError, versionError } from "../errors.ts";
 import { ByteReader, ByteWriter } from "../files/byte_io.ts";
 import type { Files } from "../files/files.ts";
-import type { NamedPart, StoredSnapshot, StoredSnapshots } from "../interface.ts";
+import type { NamedPart, StoredSnapshot, StoredSnapshots, TakenSnapshot } from "../interface.ts";
 import { PARTS_READ_BYTES, type StoreLimits } from "../limits.ts";
 import { CHECKSUM_BYTES, decodeFrame, FRAME_TYPES, frameHeader } from "../logs/frame.ts";
 import type { Beginning } from "../logs/live_state.ts";
@@ -69,17 +69,22 @@ export class Snapshots implements StoredSnapshots {
   }
 
   /** The snapshot is durable when this resolves. It yields to the event loop, and may stretch the work over `withinMs`. */
-  async save(snapshot: ReplicaSnapshot, withinMs = 0): Promise<void> {
-    const { chunks, names, keygen } = snapshot;
+  async save(snapshot: TakenSnapshot, withinMs = 0): Promise<void> {
+    const { chunks, names, keygen, source } = snapshot;
     const keygenName = nameOfBytes(keygen);
-    const parts = [...names.map((name, index) => ({ name, bytes: chunks[index] as Chunk })), { name: keygenName, bytes: keygen }];
+    const parts = [
+      ...names.map((name, index) => ({ name, index, bytes: chunks[index] as Chunk })),
+      { name: keygenName, index: undefined, bytes: keygen },
+    ];
     this.#notice();
     // The buffer is reused. A fresh one for each pack would survive just long enough to need a full garbage collection.
     const readChunks = createChunkReader();
     const steps = this.#missingInPacks(parts).map((group) => ({
       bytes: group.reduce((sum, { bytes }) => sum + bytes.length, 0),
-      run: () => {
-        const read = readChunks(group.map(({ bytes }) => bytes));
+      run: async () => {
+        // The engine's own part is the last of all.
+        const fetched = source && (await source.read(group.flatMap(({ index }) => index ?? [])));
+        const read = readChunks(group.map(({ bytes }, at) => fetched?.[at] ?? bytes));
         return this.keepParts(group.map(({ name }, index) => ({ name, bytes: read[index] as Uint8Array })));
       },
     }));

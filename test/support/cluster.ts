@@ -90,6 +90,8 @@ export interface ClusterOptions {
   /** Left out: the latest. */
   readonly revision?: number;
   readonly delayMs?: readonly [number, number];
+  /** EL5. Left out: ledgers reply within the step. */
+  readonly ledgerMs?: readonly [number, number];
   readonly config?: Partial<ReplicaConfig>;
   /** Left out: nobody starts before `restart`. */
   readonly isDown?: boolean;
@@ -191,6 +193,7 @@ function fixtureOf({
   observers = 0,
   delayMs = [1, 5],
   ledger,
+  ledgerMs,
   answerBytesMax,
   fixture,
   finality,
@@ -200,7 +203,7 @@ function fixtureOf({
     seed,
     weights,
     topology: { type: "uniform", delayMs },
-    protocol: { syncMs: [0, 0], ...(answerBytesMax === undefined ? {} : { answerBytesMax }) },
+    protocol: { syncMs: [0, 0], ...(ledgerMs && { ledgerMs }), ...(answerBytesMax === undefined ? {} : { answerBytesMax }) },
     application: ledger === undefined ? "null" : "ledger",
     workload: { clients: 0 },
     ...(finality === "fast" ? { finality } : {}),

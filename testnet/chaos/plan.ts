@@ -72,6 +72,7 @@ function planCluster(scenario: Scenario, modules: readonly (GenesisHooks & Decla
   const obstacles = [
     ...[findChoiceError(scenario, modules)].filter((error) => error !== undefined),
     ...otherFiles.map(() => "modules: a real validator loads one application file, and this scenario has a module of its own"),
+    ...(scenario.protocol.ledgerMs === undefined ? [] : ["protocol.ledgerMs: exists only in the simulator"]),
     ...(scenario.signers === undefined ? [] : ["signers: exists only in the simulator"]),
     ...PARTS.flatMap((part) => part.obstacles(scenario)),
     ...faults.flatMap((fault) => (typeof fault === "string" ? [fault] : [])),

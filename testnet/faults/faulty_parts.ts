@@ -24,6 +24,8 @@ export function createFaultyParts({ feed, directory, conspire }: FaultyPartsOpti
   setClock(feed, self);
   const misbehaviour = createMisbehaviour({ feed, conspire, tell: createLogWriter("byzantine") });
   return {
+    // A shard worker is made to die from within a block.
+    mayPart: ({ shardWorkers = 0 }) => shardWorkers === 0,
     openStore: createFaultyDisk(feed, { self, directory }),
     wrapMachine: (machine) => misbehaviour.wrapMachine(withDyingWorker(machine, directory)),
     openNetwork: misbehaviour.wrapNetwork(withFaults(createNetwork, feed, openRoster(directory))),

@@ -44,7 +44,7 @@ export interface PlainReader {
 }
 
 /** An application without a reader leaves everything to `parse`. */
-export const plainReaderOf = ({ plain }: { readonly plain?: PlainReader | undefined }): PlainReader => plain ?? NOTHING_PLAIN;
+export const plainReaderOf = <Reader>({ plain }: { readonly plain?: Reader | undefined }): Reader | PlainReader => plain ?? NOTHING_PLAIN;
 
 function neverRead(): never {
   assert(false, "SP2: only what `read` has accepted is read in place");

@@ -1,7 +1,8 @@
 /** EL1: a block on its way to a ledger on another thread. Its transactions are copied into one buffer, since the pool's rings are reused
  *  (SP3), and the plain ones are executed where they lie (SP7). */
 
-import type { Application, ExecutableBlock, ExecutableTransactions, ParsedTransaction } from "../../../types/application.ts";
+import type { ExecutableBlock, ExecutableTransactions, ParsedTransaction } from "../../../types/application.ts";
+import type { ApplicationFormat } from "../../../types/application_view.ts";
 import { assert } from "../../../types/assert.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { HashColumn, hashesOf } from "../../../types/collections/hash_column.ts";
@@ -23,7 +24,7 @@ export interface PackedBlock extends Omit<ExecutableBlock, "transactions" | "bun
   readonly bundle: readonly PackedTransactions[] | undefined;
 }
 
-type Parser = Pick<Application, "parse" | "plain">;
+type Parser = Pick<ApplicationFormat, "parse" | "plain">;
 
 const SENDER_BYTES = 32;
 

@@ -1,7 +1,7 @@
 /** EL2: the application as the engine sees it: the last summary that the ledger has sent, and the functions that need no state. */
 
-import type { Application, GasCounter } from "../../../types/application.ts";
-import type { ApplicationView, Candidates, ViewQueries } from "../../../types/application_view.ts";
+import type { GasCounter } from "../../../types/application.ts";
+import type { ApplicationFormat, ApplicationView, Candidates, ViewQueries } from "../../../types/application_view.ts";
 import { type BuilderRecord, builderOfRecord } from "../../../types/blocks/builder.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { LedgerSummary, LedgerUpdate } from "./messages.ts";
@@ -11,7 +11,7 @@ export interface LedgerView extends ApplicationView {
 }
 
 /** `first` is a whole summary. */
-export function createLedgerView(format: Application, first: LedgerUpdate): LedgerView {
+export function createLedgerView(format: ApplicationFormat, first: LedgerUpdate): LedgerView {
   const bidders = new Map<AccountId, BuilderRecord>();
   let summary = first.summary as LedgerSummary;
   let gasCounter: GasCounter | undefined;

@@ -18,7 +18,7 @@ import { createMembers } from "./member_block.ts";
 import { returnInheritedBonds } from "./member_bonds.ts";
 import { epochActivationOf, findPlanError, withPlanned } from "./member_plan.ts";
 import { MemberStore } from "./member_store.ts";
-import { inactiveHandlers, reportHandler, requestHandler } from "./member_transactions.ts";
+import { inactiveHandlers, parsersOf, reportHandler, requestHandler } from "./member_transactions.ts";
 
 type Context = LegacyContext<MembersParameters>;
 
@@ -30,6 +30,7 @@ const legacy: LegacyState<MembersParameters> = {
   accountsIn: (genesis) => ({ opensValidators: genesis.members !== undefined }),
   // RW7: a candidate without a bond or a vote is displaced, so only the validators' choice fills the table.
   tablesOf: () => [{ name: "members", rowsMax: MEMBERS_MAX, rule: "operator" }],
+  parsersOf,
   open,
 };
 
@@ -59,7 +60,7 @@ function hooksOf(
   const { chainId } = ledger.meta;
   if (store.activation === undefined) {
     return {
-      transactions: inactiveHandlers(chainId),
+      transactions: inactiveHandlers(),
       beginBlock: ({ epoch }) => assert(epoch === undefined, "E13: only a chain with members has epoch updates"),
     };
   }
@@ -71,7 +72,7 @@ function hooksOf(
     funds: fundsOf(store),
     transactions: new Map<number, TransactionHandler>([
       [TRANSACTION_KINDS.member, requestHandler(ledger, members.executor, work, reader)],
-      [TRANSACTION_KINDS.report, reportHandler(ledger, members.slashing, chainId)],
+      [TRANSACTION_KINDS.report, reportHandler(ledger, members.slashing)],
     ]),
     beginBlock: members.begin,
     endBlock(block) {

@@ -30,7 +30,6 @@ export function requestHandler(
   reader: TransactionReader,
 ): TransactionHandler {
   return {
-    parse: parseMemberRequest,
     envelopeOf: requestOf,
     spendingOf(transaction) {
       const { operation } = requestOf(transaction);
@@ -48,9 +47,8 @@ export function requestHandler(
   };
 }
 
-export function reportHandler({ undo, meta }: KernelState, slashing: MemberSlashing, chainId: ChainId): TransactionHandler {
+export function reportHandler({ undo, meta }: KernelState, slashing: MemberSlashing): TransactionHandler {
   return {
-    parse: (bytes) => parseReport(bytes, chainId),
     check: (transaction) => (slashing.isNew(reportOf(transaction), meta.timeMs) ? { ok: true } : { ok: false, refusal: REPORT_VOID }),
     execute(transaction) {
       const isCounted = !undo.isOpen && slashing.execute(reportOf(transaction));
@@ -60,16 +58,22 @@ export function reportHandler({ undo, meta }: KernelState, slashing: MemberSlash
 }
 
 /** E45: while the validator set is fixed both kinds still parse, because a peer that is further ahead may rightly send them. */
-export function inactiveHandlers(chainId: ChainId): ReadonlyMap<number, TransactionHandler> {
-  const refusing: Omit<TransactionHandler, "parse"> = {
+export const parsersOf = (chainId: ChainId): ReadonlyMap<number, (bytes: Uint8Array) => ParseResult> =>
+  new Map([
+    [TRANSACTION_KINDS.member, parseMemberRequest],
+    [TRANSACTION_KINDS.report, (bytes) => parseReport(bytes, chainId)],
+  ]);
+
+export function inactiveHandlers(): ReadonlyMap<number, TransactionHandler> {
+  const refusing: TransactionHandler = {
     check: () => ({ ok: false, refusal: MEMBERS_OFF }),
     execute() {
       assert(false, "E45: the engine executes no transaction about members before there are any");
     },
   };
   return new Map([
-    [TRANSACTION_KINDS.member, { ...refusing, parse: parseMemberRequest }],
-    [TRANSACTION_KINDS.report, { ...refusing, parse: (bytes) => parseReport(bytes, chainId) }],
+    [TRANSACTION_KINDS.member, refusing],
+    [TRANSACTION_KINDS.report, refusing],
   ]);
 }
 

@@ -17,6 +17,7 @@ import { bodyOf } from "../http/body.ts";
 import { badRequest, busy, failureResponse, refused } from "../http/errors.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";
 import { contentsAt, nameResults } from "../modules/results.ts";
+import { statusAfterWait } from "../readers/status_after_wait.ts";
 import { transactionFromJson } from "./transaction_json.ts";
 
 /** JSON is at most this much longer than the encoding: every byte as two digits, names and punctuation of each operation. */
@@ -55,12 +56,9 @@ export const transactionRoutes = (core: NodeCore): ServedRoute[] => [
   }),
 
   serve(transactionRoute, async ({ hash, waitMs }, context) => {
-    if (waitMs > 0 && core.transaction(hash).status !== "final") {
-      const waiting = core.waitForFinal(hash, { waitMs, signal: context.req.raw.signal, address: addressOf(connectionOf(context)) });
-      if (waiting === undefined) return failureResponse(busy("too many requests wait for transactions already"));
-      await waiting;
-    }
-    const status = core.transaction(hash);
+    const wait = waitMs > 0 ? { waitMs, signal: context.req.raw.signal, address: addressOf(connectionOf(context)) } : undefined;
+    const status = await (core.lookUp?.(hash, wait) ?? (wait === undefined ? core.transaction(hash) : statusAfterWait(core, hash, wait)));
+    if (status === undefined) return failureResponse(busy("too many requests wait for transactions already"));
     // SP14: naming a failure takes the stored block.
     if (status.status === "final" && status.code !== 0) await core.proofs.whenStored();
     return statusOf(hash, status, core);

@@ -1,0 +1,44 @@
+/** TH7: the engine's part of `NodeCore` on the ledger's thread. It answers what most requests ask without a call to the engine. */
+
+import type { ReplicaStatus } from "../../engine/replica/interface.ts";
+import type { Store } from "../../storage/interface.ts";
+import type { Application } from "../../types/application.ts";
+import type { EngineCore } from "../rpc/engine_core.ts";
+import { extend } from "../threads/stubs.ts";
+import type { Threads } from "../threads/threads.ts";
+import { clientCoreOf } from "./client_calls.ts";
+import type { SharedCore } from "./crossings.ts";
+
+interface LedgerParts {
+  readonly application: Pick<Application, "height">;
+  readonly store: Pick<Store, "finalHeight">;
+  /** Those that this thread has started. */
+  readonly threads: Pick<Threads, "busySeconds">;
+}
+
+export function coreOfStub(stub: SharedCore, { application, store, threads }: LedgerParts): EngineCore {
+  const heights = {
+    get executedHeight() {
+      return application.height;
+    },
+    get provenHeight() {
+      return store.finalHeight;
+    },
+  };
+  return extend(stub, {
+    ...clientCoreOf(stub),
+    replica: extend(lazyStatusOf(stub), heights),
+    whenStored: () => (store.finalHeight >= application.height ? undefined : stub.whenStored()),
+    threads: { busySeconds: () => [...(stub.threads?.busySeconds() ?? []), ...threads.busySeconds().filter(([name]) => name !== "main")] },
+  });
+}
+
+/** Asks the engine only when a field is read. */
+function lazyStatusOf(stub: SharedCore): ReplicaStatus {
+  const status = {};
+  // Only this field comes and goes.
+  for (const key of new Set([...Object.keys(stub.replica), "obstacle"])) {
+    Object.defineProperty(status, key, { get: () => stub.replica[key as keyof ReplicaStatus], enumerable: true });
+  }
+  return status as ReplicaStatus;
+}

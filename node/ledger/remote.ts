@@ -1,0 +1,126 @@
+/** TH7: starts the ledger's half on its own thread (thread.ts), and stands in for it on the main thread. Nothing here waits for it. */
+
+import { setImmediate } from "node:timers/promises";
+import type { ReplicaInput } from "../../engine/replica/interface.ts";
+import { LedgerClient } from "../../engine/replica/ledger/client.ts";
+import { createLedgerView, type LedgerView } from "../../engine/replica/ledger/view.ts";
+import type { ChunkSource } from "../../storage/interface.ts";
+import { bytesOfChunk, type Chunk } from "../../types/sync/chunk.ts";
+import { CommandFailure, messageOf } from "../command/failure.ts";
+import type { OutcomeListener } from "../ingress/transaction_tracker.ts";
+import type { Cleanup } from "../shutdown.ts";
+import { type CallMessage, Calls, createBlockingEnds } from "../threads/calls.ts";
+import { extend, share, stubOf } from "../threads/stubs.ts";
+import { clientCallsOf } from "./client_calls.ts";
+import {
+  BUILDER_ACCESS,
+  CHAIN_ACCESS,
+  ENGINE_END,
+  type EngineEnd,
+  LEDGER_QUEUE_LIMITS,
+  type LedgerEnd,
+  type LedgerSetup,
+  OPEN,
+  type Opened,
+  SHARED_CORE,
+  type SharedCore,
+} from "./crossings.ts";
+import { loadFormat } from "./format.ts";
+import { HeldCalls } from "./held_calls.ts";
+import type { LedgerHost, LedgerOptions, NodeLedger } from "./interface.ts";
+import { replyOf, sentRequestOf } from "./sent_messages.ts";
+
+export async function startLedger(options: LedgerOptions, cleanups: Cleanup[]): Promise<NodeLedger> {
+  const held = new HeldCalls(() => view.height);
+  const { calls, port, failed } = await startThread(options, held, cleanups);
+  let submit: ((input: ReplicaInput) => void) | undefined;
+  let restored: readonly Chunk[] = [];
+  const sourceOf = (height: number): ChunkSource => ({
+    read: (indices) => end.readChunks(height, indices),
+    release: () => end.releaseSnapshot(height),
+  });
+  const engine: EngineEnd = {
+    onReply(reply) {
+      if (reply.type === "executed") held.noteResult(view.height + 1);
+      submit?.({ type: "ledger", reply: replyOf(reply, sourceOf) });
+    },
+    onProofsVerified: () => submit?.({ type: "proofsVerified" }),
+    chunkAt: (index) => bytesOfChunk(restored[index] as Chunk),
+  };
+  const opened = (await calls.ask(OPEN, [share(calls, "engine", engine, ENGINE_END)])) as Opened;
+  const end = stubOf(calls, opened.end);
+  const view: LedgerView = createLedgerView(await loadFormat(options, opened), opened.first);
+  return {
+    host: hostOf(end, calls),
+    client: new LedgerClient(view, (request) => void end.onRequest(sentRequestOf(request))),
+    async replay(request) {
+      if (request.type === "restore") restored = request.snapshot.chunks;
+      const reply = await end.replay(sentRequestOf(request));
+      restored = [];
+      return reply;
+    },
+    connect(given) {
+      submit = given;
+    },
+    poll() {
+      held.noteRound();
+      port.poll();
+    },
+    failed,
+    local: undefined,
+  };
+}
+
+async function startThread(options: LedgerOptions, { schedule }: HeldCalls, cleanups: Cleanup[]) {
+  const { config, genesis, connectionsMax, threads } = options;
+  const [near, blocking] = createBlockingEnds();
+  const { port, started, stop } = threads.start<LedgerSetup, CallMessage, CallMessage>({
+    name: "ledger",
+    setup: { config, genesis, connectionsMax, blocking, timeOrigin: performance.timeOrigin },
+    transfer: [blocking.wire],
+    bytesMax: LEDGER_QUEUE_LIMITS.bytesMax,
+  });
+  const failed = Promise.withResolvers<unknown>();
+  const fail = (cause: unknown): void =>
+    failed.resolve(
+      new CommandFailure(
+        "crash",
+        `a call to the ledger thread failed: ${messageOf(cause)}; start the node again, and report this message`,
+        { cause },
+      ),
+    );
+  const calls = new Calls({ ...LEDGER_QUEUE_LIMITS, port, blocking: near, schedule, fail, ended: threads.failed });
+  cleanups.push({ name: "ledger", run: () => stop().finally(() => calls.close()) });
+  await started;
+  return { calls, port, failed: failed.promise };
+}
+
+function hostOf(end: LedgerEnd, calls: Calls): LedgerHost {
+  return {
+    ...end,
+    startModules: (access) => end.startModules(share(calls, "chain", access, CHAIN_ACCESS)),
+    serve: (core, builder) =>
+      end.serve(
+        share<SharedCore>(calls, "core", extend(core, clientCallsOf(core)), SHARED_CORE),
+        builder && share(calls, "builder", builder, BUILDER_ACCESS),
+      ),
+    async stopFrom(step) {
+      // The responses to waiting clients go first.
+      await setImmediate();
+      await end.stopFrom(step);
+    },
+    onFinal: (blocks) => end.onFinal(blocks.map(({ blockHash, header, certificate }) => ({ blockHash, header, certificate }))),
+    outcomes: outcomesOf(end),
+  };
+}
+
+/** A step may drop thousands of transactions, which go in one message. */
+function outcomesOf(end: LedgerEnd): OutcomeListener {
+  const dropped: Parameters<OutcomeListener["onDropped"]>[] = [];
+  return {
+    onExecuted: end.onExecuted,
+    onDropped(hash, refusal) {
+      if (dropped.push([hash, refusal]) === 1) queueMicrotask(() => end.onDropped(dropped.splice(0)));
+    },
+  };
+}

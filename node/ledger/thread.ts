@@ -1,0 +1,92 @@
+/** TH7: the ledger's half on its own thread. It serves the engine's requests (remote.ts), and reaches the engine through stubs. */
+
+import type { Chunk } from "../../types/sync/chunk.ts";
+import { bytesOfChunk } from "../../types/sync/chunk.ts";
+import { loadBlsBackend } from "../machine/bls_backend.ts";
+import { replayingWith } from "../machine/recovery_start.ts";
+import { loadSealingBackend } from "../machine/sealing_backend.ts";
+import { takesSealed } from "../machine/sealing_setup.ts";
+import { type Cleanup, runCleanups } from "../shutdown.ts";
+import { type CallMessage, Calls } from "../threads/calls.ts";
+import type { Part } from "../threads/interface.ts";
+import { type Shared, share, stubOf } from "../threads/stubs.ts";
+import { createThreads, type Threads } from "../threads/threads.ts";
+import { coreOfStub } from "./core_stub.ts";
+import { type EngineEnd, LEDGER_END, LEDGER_QUEUE_LIMITS, type LedgerEnd, type LedgerSetup, OPEN, type Opened } from "./crossings.ts";
+import { type Host, startLedgerHost } from "./host.ts";
+import type { ChainAccess } from "./interface.ts";
+import { requestOf, sentReplyOf } from "./sent_messages.ts";
+
+export const ledgerPart: Part<LedgerSetup, CallMessage, CallMessage> = async ({ setup, port, log, loadModules, fail }) => {
+  const { config, genesis, blocking } = setup;
+  useClockOf(setup.timeOrigin);
+  const modules = await loadModules();
+  const { suite: bls } = await loadBlsBackend();
+  const suite = takesSealed(genesis) ? await loadSealingBackend() : undefined;
+  const threads = createThreads({ count: config.threads, modules, log });
+  void threads.failed.then(fail);
+  const calls = new Calls({ ...LEDGER_QUEUE_LIMITS, port, blocking, fail });
+  const cleanups: Cleanup[] = [];
+  calls.functions.set(OPEN, async (shared): Promise<Opened> => {
+    const engine = stubOf(calls, shared as Shared<EngineEnd>);
+    const { onProofsVerified } = engine;
+    // A block waits for one request of a client at most, however many have arrived.
+    const beforeRequest = (): void => port.poll();
+    const host = await startLedgerHost({ ...setup, modules, bls, suite, threads, log, fail, onProofsVerified, beforeRequest }, cleanups);
+    const end = share(calls, "ledger", ledgerEndOf(host, { engine, calls, threads }), LEDGER_END);
+    return { end, first: host.server.firstUpdate(), takesCandidates: host.started.application.application.takesCandidates };
+  });
+  return { stop: () => runCleanups(cleanups, log) };
+};
+
+/** Routes compare the engine's times with their own. On Deno, each thread's clock begins at that thread's start. */
+function useClockOf(timeOrigin: number): void {
+  const offsetMs = performance.timeOrigin - timeOrigin;
+  const now = performance.now.bind(performance);
+  if (offsetMs !== 0) performance.now = () => now() + offsetMs;
+}
+
+function ledgerEndOf(
+  host: Host,
+  { engine, calls, threads }: { readonly engine: EngineEnd; readonly calls: Calls; readonly threads: Threads },
+): LedgerEnd {
+  const { application, gate } = host.started.application;
+  const replay = replayingWith(host.server, gate);
+  /** TH8: by height, until the engine has written them or passed them over. */
+  const snapshots = new Map<number, readonly Chunk[]>();
+  let access: ChainAccess;
+  /** After a request that threw, a reply would be taken for that request's. */
+  let isReplyOwed = false;
+  return {
+    startModules(shared) {
+      access = stubOf(calls, shared);
+      return host.startModules(access);
+    },
+    replay: (request) => replay(requestOf(request, application, engine.chunkAt)),
+    endReplay: () => host.endReplay(),
+    serve: (core, builder) =>
+      host.serve(coreOfStub(stubOf(calls, core), { application, store: access.store, threads }), builder && stubOf(calls, builder)),
+    stopFrom: (step) => host.stopFrom(step),
+    readInquiry: (name, response) => host.readInquiry(name, response),
+    respondToExchange: (protocol, request) => host.respondToExchange(protocol, request),
+    fileBytes: () => host.fileBytes(),
+    onRequest(request) {
+      if (isReplyOwed) return;
+      isReplyOwed = true;
+      const reply = host.server.respond(requestOf(request, application, engine.chunkAt));
+      if (reply.type === "executed" && reply.snapshot !== undefined)
+        snapshots.set(reply.snapshot.state.height, reply.snapshot.state.chunks);
+      engine.onReply(sentReplyOf(reply));
+      isReplyOwed = false;
+    },
+    readChunks: async (height, indices) => indices.map((index) => bytesOfChunk(snapshots.get(height)?.[index] as Chunk)),
+    releaseSnapshot: (height) => void snapshots.delete(height),
+    onExecuted: host.outcomes.onExecuted,
+    onDropped(dropped) {
+      for (const [hash, refusal] of dropped) host.outcomes.onDropped(hash, refusal);
+    },
+    onFinal: (blocks) => host.onFinal(blocks),
+    builder: host.builder,
+    facts: host.facts,
+  };
+}
