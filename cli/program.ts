@@ -26,6 +26,7 @@ import { EXAMPLES } from "./examples.ts";
 import { addFaucet } from "./faucet.ts";
 import { addFix } from "./fix.ts";
 import { HYPERLIQUID_COMMANDS } from "./hyperliquid.ts";
+import { INDEX_COMMANDS } from "./indexer.ts";
 import { addInit } from "./init.ts";
 import { addInstall } from "./install.ts";
 import { addKeys } from "./keys.ts";
@@ -87,10 +88,14 @@ export function createProgram(ending: Ending, options: readonly OptionTable[], m
     addTable(program, table, ending);
     add?.(program, ending);
   }
+  addTable(program, INDEX_COMMANDS, ending);
   addFix(program, ending);
   addTable(program, HYPERLIQUID_COMMANDS, ending);
   program.commandsGroup(HELP_GROUPS.application).helpCommand("help [command]", "show the help of a command");
-  addWhatAllHave(program, Object.assign({}, EXAMPLES, ...[...modules, { table: HYPERLIQUID_COMMANDS }].map(examplesOf)));
+  addWhatAllHave(
+    program,
+    Object.assign({}, EXAMPLES, ...[...modules, { table: HYPERLIQUID_COMMANDS }, { table: INDEX_COMMANDS }].map(examplesOf)),
+  );
   program.addHelpText("after", `\nThe manual: ${manualPath("index.md")}.`);
   // In a shell's start file: source <(sealstone complete bash).
   tab(program);

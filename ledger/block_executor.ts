@@ -61,6 +61,8 @@ export class BlockExecutor {
   readonly priority: PriorityReader;
   /** Of the last block that this executor has run. */
   work: BlockWork = NO_WORK;
+  /** Called in each block before its first hook, when a plan of that height has started its modules. */
+  onBegin: (() => void) | undefined;
   readonly #state: LedgerState;
   readonly #groups: GroupExecutor;
   readonly #proofs: BlockProofs;
@@ -126,6 +128,7 @@ export class BlockExecutor {
     assert(built === undefined || fees !== undefined, "L19: only a chain that takes bids has built blocks");
     const { work } = runtime.frame;
     const { fixed, openFixed } = this.#openBudget(block, listed);
+    this.onBegin?.();
     this.#runBeginHooks(block);
     const used = new Float64Array(block.transactions.length);
     executor.begin(block, fixed);

@@ -11,6 +11,7 @@ import type { TariffReading } from "./fees/tariff.ts";
 import { accountKey } from "./genesis_state.ts";
 import type { LedgerState } from "./ledger_state.ts";
 import { type AssetOwners, listOpenPendings, listOwners, type OpenPending } from "./modules/owners.ts";
+import { createObserver, type LedgerObserver } from "./observer.ts";
 import { decodeAccountRecord } from "./proofs/account_proof.ts";
 import { type AccountQueryResult, queryAccount, readAccount } from "./proofs/account_query.ts";
 import { type FrozenAccounts, freezeAccounts } from "./proofs/frozen_accounts.ts";
@@ -29,6 +30,8 @@ export interface LedgerQueries {
   owners(asset: number): AssetOwners;
   /** All transfers that are still pending. No route may call it either. */
   openPendings(): readonly OpenPending[];
+  /** For an indexer, and valid until the next `restore`. No route may call it. */
+  observer(): LedgerObserver;
   /** The time of the last executed block. */
   timeMs(): number;
   /** The state as it is now, for proofs against its root at any later time. It is cheap; see `RecordTable.freeze`. */
@@ -65,6 +68,7 @@ export function createLedgerQueries(
     assets: (page) => current().state.assets.list(page),
     owners: (asset) => listOwners(current().state, current().executor, asset),
     openPendings: () => listOpenPendings(current().state),
+    observer: () => createObserver(current().state, current().executor),
     timeMs: () => current().state.meta.timeMs,
     frozenState() {
       const { state, root } = current();

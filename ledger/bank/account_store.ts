@@ -13,6 +13,7 @@ import { AMOUNT_WORDS, addAmount, copyWords, isAmountZero, isCovered, isSumInRan
 import { ExpiryQueue } from "./expiry_queue.ts";
 import type { Intake } from "./intake.ts";
 import type { MovementJournal } from "./movement_journal.ts";
+import type { MovementLog } from "./movement_log.ts";
 
 const ACTION_APPENDED = 1;
 const ACTION_TAKEN = 2;
@@ -46,6 +47,8 @@ export class AccountStore implements Undoable {
   readonly formerIds = new Map<number, Uint32Array>();
   /** MK27: undefined on a chain without statements. */
   journal: MovementJournal | undefined;
+  /** Undefined unless an indexer observes the ledger. */
+  log: MovementLog | undefined;
   /** MK51: undefined unless the ledger is audited. A module adds each credit that it takes into its own account. */
   intake: Intake | undefined;
 
@@ -200,6 +203,7 @@ export class AccountStore implements Undoable {
   move(payer: number, payee: number, amount: Uint32Array, from: number): boolean {
     if (this.debited !== undefined) this.#noteDebit(this.debited, payer);
     this.journal?.note(payer, payee, amount, from);
+    this.log?.note(payer, payee, amount, from);
     return this.#add(payer, ACCOUNT.debitsPosted, amount, from) && this.#add(payee, ACCOUNT.creditsPosted, amount, from);
   }
 

@@ -56,6 +56,8 @@ export class RecordTable {
   readonly dirty = new NodeList();
   /** The last BEFORE_WORDS words of each dirty slot before its first change, in the order of `dirty`; only if asked for (L1). */
   before: Uint32Array | undefined;
+  /** Gets `dirty` before a root clears it. */
+  onChanges: ((slots: NodeList) => void) | undefined;
   #pages: Page[] = [];
   #top: NodeHeap = emptyHeap(0, PAGE_DEPTH);
   #topDepth = 0;
@@ -124,6 +126,7 @@ export class RecordTable {
   root(): Uint8Array {
     // Most blocks change few tables, so the root is cached. Every change of a record or of the count marks a record dirty.
     if (this.#root !== undefined && this.dirty.count === 0) return this.#root;
+    this.onChanges?.(this.dirty);
     const dense = this.#hashDensePages();
     let level = this.#hashDirtyRecords();
     for (let depth = PAGE_DEPTH; depth > 0; depth--) {

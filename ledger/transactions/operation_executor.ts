@@ -78,13 +78,15 @@ export class OperationExecutor {
   /** Runs the operations of the transaction in the reader; one code for each slot. */
   run(context: BlockContext): Outcome {
     const { tenancy } = this.#runtime;
-    const { journal } = this.#state.accounts;
-    if (tenancy === undefined && journal === undefined) return this.runAll(context);
+    const { journal, log } = this.#state.accounts;
+    if (tenancy === undefined && journal === undefined && log === undefined) return this.runAll(context);
+    if (log !== undefined) log.running = this.#reader;
     if (journal !== undefined) journal.running = this.#reader;
     tenancy?.begin();
     const outcome = this.runAll(context);
     tenancy?.end(this.#reader);
     if (journal !== undefined) journal.running = undefined;
+    if (log !== undefined) log.running = undefined;
     return outcome;
   }
 

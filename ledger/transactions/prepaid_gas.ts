@@ -56,6 +56,7 @@ export function createPrepayment({ state, runtime, reader, meter }: Parts, feeAs
     copyWords(payerKey, ACCOUNT.id, reader.words, PAYLOAD.sender, ID_WORDS);
     const [payer, payee] = [accounts.find(payerKey), accounts.find(feeKey)];
     if (!accounts.hasFunds(payer, cost, 0) || !accounts.canDebit(payer, cost, 0) || !accounts.canCredit(payee, cost, 0)) return false;
+    accounts.log?.expectFee();
     accounts.journal?.label("fee", reader, 0);
     const isExact = accounts.move(payer, payee, cost, 0);
     assert(isExact, "L7: prepaid gas in range does not carry");

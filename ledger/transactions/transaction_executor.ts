@@ -338,6 +338,7 @@ export class TransactionExecutor {
 
   #moveFee(payee: number, amount: Uint32Array): boolean {
     const { accounts } = this.#state;
+    accounts.log?.expectFee();
     accounts.journal?.label("fee", this.#reader, 0);
     return accounts.move(this.#payer, payee, amount, 0);
   }

@@ -39,7 +39,7 @@ export const PEERS: readonly Peer[] = [
   { name: "assemblyscript", version: "0.28.20", use: "compiling programs" },
   { name: "jspurefix", version: "5.11.4", use: "the FIX gateway" },
   { name: "fast-xml-parser", version: "5.12.2", use: "bank statements in XML" },
-  { name: "pg", version: "8.23.1", use: "books in PostgreSQL" },
+  { name: "pg", version: "8.23.1", use: "the index and books in PostgreSQL" },
   { name: "ccxt", version: "4.5.92", use: "sealstone/ccxt" },
   { name: "viem", version: "2.58.13", use: "signing for an EVM chain" },
   { name: "solc", version: "0.8.39", use: "compiling the custody contract", isExact: true },

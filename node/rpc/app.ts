@@ -16,6 +16,7 @@ import { historyRoutes } from "./routes/history.ts";
 import { serveMetrics } from "./routes/metrics_route.ts";
 import { serveOpenApi } from "./routes/openapi.ts";
 import { serveOrders } from "./routes/orders.ts";
+import { serveReplay } from "./routes/replay.ts";
 import { sealingRoutes } from "./routes/sealing.ts";
 import { statusRoutes } from "./routes/status.ts";
 import { detailsRoutes } from "./routes/transaction_details.ts";
@@ -63,6 +64,7 @@ export function servedRoutes(options: Pick<RpcAppOptions, "core" | "modules" | "
     ...statusRoutes(core, modules),
     ...sealingRoutes(core),
     ...chainRoutes(core),
+    serveReplay(core),
     serveAccount(core, modules),
     ...historyRoutes(core),
     ...builderRoutes(core),

@@ -110,6 +110,12 @@ const OWN_BENCHES: readonly ComponentBench[] = [
     run: async () => (await import("./hyperliquid_bench.ts")).benchHyperliquid({ pairs: 2_000, seconds: 10 }),
   },
   {
+    name: "indexer",
+    about: "the back office on SQLite and PostgreSQL: catching up, its lag at 2,000 orders a second, and its memory",
+    relativeTo: "hash64Us",
+    run: async () => (await import("./indexer_bench.ts")).benchIndexer({ orders: 100_000 }),
+  },
+  {
     name: "browser",
     about: "a commit certificate of four validators, verified in Chromium; what a page loads",
     relativeTo: "blsVerifyUs",

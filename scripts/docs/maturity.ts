@@ -66,6 +66,7 @@ const OTHER_PARTS: readonly OtherPart[] = [
   ["CCXT", "build/ccxt", "beta"],
   ["FIX", "build/fix", "beta"],
   ["Hyperliquid's API", "build/hyperliquid", "beta"],
+  ["the back office", "venue/back-office", "beta"],
   ["the detector", "build/surveillance", "beta"],
 ];
 

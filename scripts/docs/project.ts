@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { DEFAULT_URL } from "../../client/testnet.ts";
 import { PROJECT_ROOT } from "../../node/command/paths.ts";
-import { TRANSCRIPT_VARIABLE } from "./terminal.ts";
+import { quote, TRANSCRIPT_VARIABLE } from "./terminal.ts";
 
 interface Manifest {
   readonly version: string;
@@ -55,6 +55,8 @@ export function linkPackage(folder: string, node: string): string {
   writeFileSync(join(home, "command.js"), command, { mode: 0o755 });
   symlinkSync(join(home, "command.js"), join(commands, "sealstone"));
   writeFileSync(join(tools, "npx"), NPX, { mode: 0o755 });
+  const postgres = `#!/bin/sh\nexec node ${quote(join(PROJECT_ROOT, "scripts", "docs", "postgres.ts"))}\n`;
+  writeFileSync(join(tools, "temporary-postgres"), postgres, { mode: 0o755 });
   symlinkSync(node, join(tools, "node"));
   return tools;
 }

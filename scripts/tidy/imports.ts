@@ -42,11 +42,16 @@ const MAY_IMPORT: Readonly<Record<string, { readonly values: readonly string[]; 
   "client/dashboard": { values: ["types", "crypto", "client"], typesOnly: [] },
   modules: { values: [...UP_TO_NODE, "node/cli", "simulator", "testnet"], typesOnly: [] },
   integrations: { values: ["types", "crypto", "client", "node/command", "node", "node/cli", "testnet"], typesOnly: [] },
+  // It executes blocks, as a node does.
+  "integrations/indexer": { values: [...UP_TO_NODE, "client", "node/cli"], typesOnly: [] },
   // The large commands are scripts, which the command line lists. The examples use the package's entries.
-  cli: { values: [...UP_TO_TESTNET, "integrations", "scripts"], typesOnly: [] },
+  cli: { values: [...UP_TO_TESTNET, "integrations", "integrations/indexer", "scripts"], typesOnly: [] },
   examples: { values: ["client", "scripts"], typesOnly: [] },
-  scripts: { values: [...UP_TO_TESTNET, "client/dashboard", "integrations", "cli"], typesOnly: [] },
-  test: { values: [...UP_TO_TESTNET, "client/dashboard", "integrations", "cli", "examples", "scripts"], typesOnly: [] },
+  scripts: { values: [...UP_TO_TESTNET, "client/dashboard", "integrations", "integrations/indexer", "cli"], typesOnly: [] },
+  test: {
+    values: [...UP_TO_TESTNET, "client/dashboard", "integrations", "integrations/indexer", "cli", "examples", "scripts"],
+    typesOnly: [],
+  },
 };
 
 /** Where packages may be imported; `scripts` and `test` may import any. A package that matches no row has no owner yet. */
@@ -69,7 +74,7 @@ const PACKAGE_OWNERS: readonly { readonly pattern: RegExp; readonly folders: rea
 ];
 
 /** Outside `modules/`, only these import a module. */
-const MODULE_IMPORTERS = ["integrations", "cli", "scripts", "test"];
+const MODULE_IMPORTERS = ["integrations", "integrations/indexer", "cli", "scripts", "test"];
 /** The SDK's index exports the modules' clients, and the markets' client names expired series from the events of options. */
 const SDK_IMPORTERS = ["client/index.ts", "client/markets/expired_series.ts"];
 /** All that a file contains which only keeps a released path working. */

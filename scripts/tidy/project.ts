@@ -41,6 +41,7 @@ const FOLDERS_LEFT_OUT = new Set(["node_modules", "bench-results", "coverage", "
 
 /** Folders below the top level that have a row of their own in the map. */
 const NESTED_FOLDERS = [
+  "integrations/indexer",
   "engine/mempool",
   "engine/sealing",
   "engine/builder",

@@ -95,7 +95,7 @@ export interface ExecutableFinalBlock {
 }
 
 /** What the replica itself derives from the chain, for snapshots. */
-function derivedPartOf({ keygen, epochs, application }: ExecutionParts, candidates: Uint8Array): Uint8Array {
+export function derivedPartOf({ keygen, epochs, application }: ExecutionParts, candidates: Uint8Array): Uint8Array {
   if (epochs !== undefined && application.query("candidates").epochDigest !== undefined) return encodeEpochPart(epochs, candidates);
   return keygen?.encode() ?? NO_KEYGEN;
 }

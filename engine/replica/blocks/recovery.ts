@@ -159,7 +159,10 @@ function* restore(options: RecoveryOptions, snapshot: ReplicaSnapshot): Steps<bo
 }
 
 /** Restores the DKG and the epoch machine, after the application's `restore` and `restoreCandidates`. */
-function restoreMachines({ application, sealing, epochs }: RecoveryOptions, snapshot: ReplicaSnapshot): boolean {
+export function restoreMachines(
+  { application, sealing, epochs }: Pick<RecoveryOptions, "application" | "sealing" | "epochs">,
+  snapshot: ReplicaSnapshot,
+): boolean {
   const candidates = application.query("candidates");
   if (epochs !== undefined && candidates.epochDigest !== undefined) return restoreEpochMachine(snapshot, epochs);
   return sealing === undefined || sealing.keygen.restore(snapshot.keygen);
@@ -227,8 +230,8 @@ function* replayNext(options: RecoveryOptions, replayed: Replayed): Steps<Recove
 }
 
 /** Decrypts a stored block's sealed items. The decryption results were validated before they were stored. */
-function openStored(
-  { sealing, chainId }: RecoveryOptions,
+export function openStored(
+  { sealing, chainId }: Pick<RecoveryOptions, "sealing" | "chainId">,
   block: OpenableBlock,
   openings: readonly DecryptionResult[],
 ): readonly OpenResult[] | undefined {

@@ -9,6 +9,7 @@ import { GENESIS_ASSETS_MAX } from "../../../types/limits.ts";
 import { grainOf, type ListingRequest, type NamedAsset, planListings, quoteAdmissionOf } from "../../../types/markets/listing.ts";
 import { DEFAULT_MARKET_FIGURES, LISTED_MARKETS_MAX, type Listings, type MarketParameters } from "../../../types/markets/markets.ts";
 import { findMarketsError } from "../state/genesis_markets.ts";
+import { indexerSection } from "./indexer_section.ts";
 
 export interface SpotMarket extends ListingRequest {
   /** Such as "ETH/USD". */
@@ -87,6 +88,7 @@ const schema = field
 export const section = defineSection({
   key: "spot",
   isAlways: true,
+  service: indexerSection,
   schema,
   example: `# Spot markets. The tick is the step of prices, and the lot the step of sizes. Neither can change
 # once a market is open. The account "venue" receives the trading fees.

@@ -20,7 +20,10 @@ export function findPostgres(): string | undefined {
   return initdb === undefined ? undefined : dirname(realpathSync(initdb));
 }
 
-export async function startPostgres(programs: string): Promise<{ urlOf(password?: string): string; stop(): Promise<void> }> {
+export async function startPostgres(
+  programs: string,
+  { syncs = false } = {},
+): Promise<{ urlOf(password?: string): string; stop(): Promise<void> }> {
   const directory = mkdtempSync(join(tmpdir(), "sealstone-pg-"));
   const [data, passwordFile] = [join(directory, "data"), join(directory, "password")];
   writeFileSync(passwordFile, PASSWORD);
@@ -29,7 +32,7 @@ export async function startPostgres(programs: string): Promise<{ urlOf(password?
   const options = { cwd: directory, env: { LC_ALL: "C" }, ...(isRoot ? { uid: NOBODY, gid: NOBODY } : {}) };
   const setup = ["-D", data, "-U", "books", "-A", "scram-sha-256", "--pwfile", passwordFile, "-E", "UTF8", "--no-sync"];
   execFileSync(join(programs, "initdb"), setup, { ...options, stdio: "pipe" });
-  const flags = ["-D", data, "-k", directory, "-p", "5432", "-c", "listen_addresses=", "-F"];
+  const flags = ["-D", data, "-k", directory, "-p", "5432", "-c", "listen_addresses=", "-c", `fsync=${syncs}`];
   const server = spawn(join(programs, "postgres"), flags, { ...options, stdio: ["ignore", "ignore", "pipe"] });
   const ended = once(server, "exit");
   let log = "";

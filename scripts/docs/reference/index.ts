@@ -6,6 +6,7 @@ import type { HelpText } from "../help_texts.ts";
 import { commandsPage } from "./commands.ts";
 import { costsPage } from "./costs.ts";
 import { configurationPage, genesisPage } from "./files.ts";
+import { indexTablesPage } from "./index_tables.ts";
 import { metricsPage } from "./metrics.ts";
 import { resultCodesPage } from "./result_codes.ts";
 import { rpcPage } from "./rpc.ts";
@@ -25,6 +26,7 @@ export async function generateReference(helpTexts: readonly HelpText[]): Promise
     "result-codes": resultCodesPage(),
     costs: await costsPage(),
     metrics: await metricsPage(),
+    "index-tables": indexTablesPage(),
     sdk: sdkPage(),
   };
   return new Map(Object.entries(pages).map(([name, text]) => [`docs/reference/${name}.md`, text])).set(

@@ -39,6 +39,7 @@ export const CHAPTERS: readonly Chapter[] = [
       ),
       ...inFolder("build", "surveillance"),
       ...inFolder("venue", "fees rent settlement bridges"),
+      ...inFolder("venue", "back-office"),
       ...inFolder("build", "reconcile outside-books"),
     ],
   },
@@ -70,7 +71,7 @@ export const CHAPTERS: readonly Chapter[] = [
     title: "Reference",
     pages: [
       ...inFolder("concepts", "glossary"),
-      ...inFolder("reference", "commands configuration venue genesis rpc result-codes costs metrics sdk"),
+      ...inFolder("reference", "commands configuration venue genesis rpc result-codes costs metrics index-tables sdk"),
     ],
   },
   { title: "Protocol", pages: inFolder("protocol", "consensus ledger sealing network storage") },

@@ -2,6 +2,7 @@
 
 import process from "node:process";
 import { messageOf, systemCodeOf, usageFailure } from "../../../../node/command/failure.ts";
+import { isPostgresUrl, withoutPasswords } from "../../../../node/command/postgres_url.ts";
 import { InputError } from "../../../../types/assets/units.ts";
 import { columnsOf, parseColumnChoice } from "../../books/columns.ts";
 import { type BookContent, checkEntryCount, type ReadOptions, shortened } from "../../books/reading.ts";
@@ -44,19 +45,11 @@ function urlOf(database: string | undefined): string | undefined {
   const { DATABASE_URL, PGHOST, PGDATABASE } = process.env;
   const url = database ?? (DATABASE_URL || undefined);
   if (url === undefined && (PGHOST || PGDATABASE)) return undefined;
-  // A raw "/", "?" or "#" in a password would make its rest the name of a host or a database, which errors repeat.
-  if (url !== undefined && /^postgres(ql)?:\/\/[^/?#]*([/?][^@#]*)?$/.test(url)) return url;
+  if (url !== undefined && isPostgresUrl(url)) return url;
   throw usageFailure(
     "name the server as postgres://USER@HOST:PORT/DATABASE with --database or in DATABASE_URL. " +
       "Put the password into PGPASSWORD, or percent-encode its signs",
   );
-}
-
-function withoutPasswords(message: string, url = ""): string {
-  const written = [/^[^/]*\/\/[^:/]*:(.*)@/.exec(url)?.[1], /[?&]password=([^&]*)/.exec(url)?.[1]];
-  const decoded = written.map((each) => new URLSearchParams(`p=${each?.replaceAll("+", "%2B").replaceAll("&", "%26") ?? ""}`).get("p"));
-  const { PGPASSWORD } = process.env;
-  return [...written, ...decoded, PGPASSWORD].reduce<string>((text, secret) => (secret ? text.replaceAll(secret, "***") : text), message);
 }
 
 /** Throws CommandFailure for the user's or the machine's setup, and InputError if the server or the view cannot be read now. */

@@ -1,5 +1,6 @@
 /** The report for a terminal, a spreadsheet and a browser. BR29 Whatever a book holds stays text in each of them. */
 
+import { csvTextOf, oneLine } from "../../../../node/command/cells.ts";
 import { escapeControls } from "../../../../node/command/failure.ts";
 import { formatTable } from "../../../../node/command/result.ts";
 import { plural, type Report, type ReportedBook, type ReportedDifference } from "./report_data.ts";
@@ -10,9 +11,6 @@ const SIDES = ["chain", "outside"] as const;
 
 const BOOK_HEADER = ["book", "entries", "from", "cut-off", "opening", "closing", "name"];
 const DIFFERENCE_HEADER = ["class", "time", "amount", "reference", "where", "what"];
-
-/** Text of a book must neither control the terminal, nor reorder a line, nor begin a new one. */
-const oneLine = (text: string): string => escapeControls(text.replace(/[\t\n\r\u2028\u2029]+/g, " "));
 
 const bookRowOf = (side: string, { entries, from, cutOff, opening, closing, name }: ReportedBook): string[] =>
   [side, entries ?? "unknown", from ?? "-", cutOff ?? "-", opening ?? "-", closing ?? "-", name].map(String);
@@ -54,14 +52,6 @@ export function reportText(report: Report): string {
     .map((lines) => lines.join("\n"))
     .join("\n\n");
 }
-
-/** A spreadsheet computes a cell that begins with one of these signs, and in some countries it splits a line at semicolons. */
-const csvTextOf = (text = ""): string =>
-  text === ""
-    ? ""
-    : `"${oneLine(text)
-        .replace(/(^|;)(?=[\s"]*[=+\-@＝＋－＠])/g, "$1'")
-        .replaceAll('"', '""')}"`;
 
 /** One row for each difference and each unknown book. The byte-order mark makes spreadsheets read it as UTF-8. */
 export function reportCsv(report: Report): string {

@@ -1,0 +1,37 @@
+/** Serves executed blocks to indexers. */
+
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { encodeReplayBlock } from "../../../storage/logs/replay_codec.ts";
+import { concatBytes } from "../../../types/bytes.ts";
+import { Height } from "../../../types/ids.ts";
+import { REPLAY_PAGE, replayRoute } from "../../../types/rpc/replay.ts";
+import type { NodeCore } from "../core.ts";
+import { failureResponse, pruned } from "../http/errors.ts";
+import type { ServedRoute } from "../http/serve.ts";
+import { serveStored } from "../http/serve_stored.ts";
+
+/** Blocks that are read before the event loop gets its turn. */
+const SLICE = 16;
+
+export const serveReplay = (core: NodeCore): ServedRoute =>
+  serveStored(core, replayRoute, async ({ from }) => {
+    if (from < core.oldestHeight) return failureResponse(pruned(from, core));
+    const parts: Uint8Array[] = [];
+    for (let bytes = 0; bytes < REPLAY_PAGE.bytes && parts.length < REPLAY_PAGE.blocks; ) {
+      const stored = core.blockAt(Height.plus(from, parts.length));
+      // After state sync, a node has some blocks that it never executed.
+      if (
+        stored !== undefined &&
+        stored.operation === undefined &&
+        parts.length === 0 &&
+        from + REPLAY_PAGE.blocks < core.replica.executedHeight
+      )
+        return failureResponse({ ...pruned(from, core), message: `this node began from a snapshot above height ${from}` });
+      if (stored?.operation === undefined) break;
+      const part = encodeReplayBlock({ block: stored.block, operation: stored.operation });
+      parts.push(part);
+      bytes += part.length;
+      if (parts.length % SLICE === 0) await nextTurn();
+    }
+    return new Response(concatBytes(parts) as Uint8Array<ArrayBuffer>, { headers: { "content-type": replayRoute.contentType } });
+  });
